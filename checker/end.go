@@ -94,7 +94,7 @@ func (c *Checker) end() *end {
 	unhosted := c.unhosted(e.order)
 	for _, i := range e.order {
 		p := &c.view.Places[i]
-		if !c.view.Routers[p.Owner].Connected() {
+		if !c.view.Routers[p.Owner].Connected() || c.view.Stalled(p) {
 			continue
 		}
 		e.places++

@@ -187,7 +187,7 @@ func (x *replicated) verdict(c *Checker, e *end) verdict.Verdict {
 	live, late, worst := 0, []string{}, sim.Never
 	for i := range c.members.list {
 		p := &c.members.list[i]
-		if !p.up || !p.judged || p.left {
+		if !p.up || !p.judged || p.left || c.view.Hangs(p.node) {
 			continue
 		}
 		live++

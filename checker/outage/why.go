@@ -44,7 +44,7 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 			}
 			switch {
 			case p.Service != s || p.Want == ledger.Unwanted:
-			case p.Hosted > 0 && w.view.Routers[p.Owner].Connected():
+			case p.Hosted > 0 && (w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)):
 				x.Hosts = append(x.Hosts, w.between(p, blind))
 			case !w.view.Routers[p.Owner].Up:
 				down = append(down, w.obstacle(p, w.place(int32(i))))
@@ -114,6 +114,8 @@ func (w *Watch) obstacle(of *view.Place, p *place) (o Obstacle) {
 		o.Ends = "allow " + service + " on " + who
 	case !r.Up:
 		o.Why, o.Ends = at+" is down", "start "+at
+	case w.view.Hangs(r.Node):
+		o.Why, o.Since, o.Ends = at+" hangs", w.channels[of.Owner], "resume "+at
 	case !r.Connected():
 		o.Why, o.Since = at+" has no control channel to any controller", w.channels[of.Owner]
 		o.Ends = "a controller that " + at + " knows and reaches"

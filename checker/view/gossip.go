@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -20,7 +21,7 @@ type Gossip struct {
 	copies  map[model.TermID]copies
 	running controllers // that have a store
 	asked   controllers // those of them that clients ask
-	members controllers
+	members controllers // that count for rows
 	joined  controllers // members from the start, or that a peer has connected to: a join may fail
 	differ  int         // terminators that only some of the asked ones show
 	dead    []uint64    // tombstones, by controller
@@ -89,7 +90,7 @@ func (v *View) keep(id model.TermID, x copies) ledger.Fact {
 	return f
 }
 
-// showing returns the members that show a terminator.
+// showing returns the members that show a terminator. One that hangs shows nothing, unless all do.
 func (v *View) showing(id model.TermID) controllers {
 	if _, ok := v.Log.Row(id); ok {
 		return ^controllers(0)
@@ -97,7 +98,12 @@ func (v *View) showing(id model.TermID) controllers {
 	if v.reach.member == 0 { // the last member cannot leave
 		return v.Gossip.copies[id].at
 	}
-	return v.Gossip.copies[id].at & v.reach.member
+	return v.Gossip.copies[id].at & cmp.Or(v.asked, v.reach.member)
+}
+
+// Shows reports whether the store of a controller shows a terminator.
+func (v *View) Shows(ctl sim.NodeID, id model.TermID) bool {
+	return v.Gossip.copies[id].at&v.reach.set(ctl) != 0
 }
 
 // Gossiped reports whether a row outlives its delete in the log, because a store shows it.
@@ -132,10 +138,11 @@ func (v *View) regroup(running controllers) {
 	g := v.Gossip
 	g.joined &= v.reach.member
 	asked := running & v.asked & g.joined
-	if running == g.running && asked == g.asked && v.reach.member == g.members {
+	members := cmp.Or(v.asked, v.reach.member)
+	if running == g.running && asked == g.asked && members == g.members {
 		return
 	}
-	g.running, g.asked, g.members, g.differ = running, asked, v.reach.member, 0
+	g.running, g.asked, g.members, g.differ = running, asked, members, 0
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
 		x := g.copies[id]
 		x.at &= running

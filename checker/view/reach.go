@@ -204,12 +204,28 @@ func (v *View) hang(node sim.NodeID, hangs bool) {
 	}
 	switch i := v.Router(node); {
 	case i >= 0:
+		r := &v.Routers[i]
+		before := r.Connected()
+		r.hung = hangs
 		v.see(i)
+		v.reconnected(r, before)
 	case v.reach.set(node) != 0:
 		v.relight()
 	default:
-		v.eachPlaceOf(node, v.touch)
+		v.eachPlaceOf(node, v.recount)
 	}
+}
+
+// Hangs reports whether a process is paused. Nothing is expected of it meanwhile, as of one that is down.
+func (v *View) Hangs(node sim.NodeID) bool { return v.reach.hung[node] }
+
+// Stalled reports whether a place is not hosted, and the program that would have to ask for that hangs.
+func (v *View) Stalled(p *Place) bool {
+	if len(v.reach.hung) == 0 || len(p.Rows) > 0 {
+		return false
+	}
+	host, ok := v.SDKs.Host(p.Index)
+	return ok && v.Hangs(host)
 }
 
 // line updates what two nodes see of each other.

@@ -45,6 +45,7 @@ type View struct {
 type Router struct {
 	Node     sim.NodeID
 	Up       bool
+	hung     bool
 	Wrong    int64 // wrong places, whether it is connected or not
 	channels []channel
 	places   []int32
@@ -59,8 +60,8 @@ type channel struct {
 	epoch uint64
 }
 
-// Connected reports whether the router is up and has a control channel. Only then it is judged.
-func (r *Router) Connected() bool { return r.Up && len(r.channels) > 0 }
+// Connected reports whether the router is up, does not hang, and has a control channel. Only then it is judged.
+func (r *Router) Connected() bool { return r.Up && !r.hung && len(r.channels) > 0 }
 
 // To reports whether the router has a control channel to a controller.
 func (r *Router) To(ctl sim.NodeID) bool {
@@ -207,7 +208,7 @@ func (v *View) touch(i int32) {
 func (v *View) recount(i int32) {
 	v.touch(i)
 	p := &v.Places[i]
-	wrong := !p.right()
+	wrong := !p.right() && !v.Stalled(p)
 	if wrong == p.Wrong {
 		return
 	}
