@@ -49,3 +49,12 @@ func TestLegend(t *testing.T) {
 		t.Errorf("80 wide:\n%s", have)
 	}
 }
+
+// A scenario about the design is traced, debugged and reported in the design. Any other is in the oldest release.
+func TestOpenKnowsTheDesign(t *testing.T) {
+	for name, want := range map[string]string{"../../docs/gossip/T2.txt": "ziti-gossip", "leader-spin": "ziti-1.0.0"} {
+		if s, err := new(overrides).open(name); err != nil || s.release != want {
+			t.Errorf("%s: %+v, %v; want %s", name, s, err, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"gyre/internal/realcode/program"
+	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"
 )
@@ -10,7 +11,7 @@ import (
 type opened struct {
 	plan     *plan.Plan
 	programs *program.Plan
-	release  string // of the model: that of a saved failure, otherwise the oldest that can play the plan
+	release  string // of the model: that of a saved failure, or the design that the plan is about, or the oldest
 }
 
 // open loads a scenario or a saved failure, and says of which kind it is.
@@ -27,6 +28,9 @@ func (o *overrides) open(name string) (*opened, error) {
 		return nil, err
 	}
 	s := &opened{plan: p, release: p.Algorithms()[0].Name}
+	if design := model.GossipAlgorithm().Name; about(p, "") == design {
+		s.release = design
+	}
 	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
 		s.release = failure.Algorithm
 	}
