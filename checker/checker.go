@@ -171,6 +171,8 @@ func (c *Checker) note(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
 		c.state(s, m)
+	case model.NoteDrained:
+		c.tell(event{what: ranked, stamp: s, msg: m})
 	case model.NoteShown, model.NoteHidden:
 		c.shown(s, m)
 	case model.NoteStore:

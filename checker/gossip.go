@@ -13,7 +13,9 @@ import (
 // What the checker does only in runs with ziti-gossip.
 
 // gossipProperties returns the properties that such a run has after the others.
-func gossipProperties() []property { return []property{&sameView{}, &storeRests{}, &noForbidden{}} }
+func gossipProperties() []property {
+	return []property{&sameView{}, &storeRests{}, &noForbidden{}, &keepsCost{}}
+}
 
 // PropertiesOf describes the properties by which runs of a release are judged.
 func PropertiesOf(release model.Release) []verdict.Property {

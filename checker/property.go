@@ -94,6 +94,7 @@ const (
 	restored                      // a controller restored a snapshot [msg]
 	showing                       // a store is about to show a terminator, or to hide it [msg]
 	stored                        // a store took entries [msg]
+	ranked                        // a store changed the precedence with which it shows a terminator [msg]
 	died                          // a process ended
 	outsideEvent                  // something came from outside
 )

@@ -29,6 +29,7 @@ func (c *Config) Gossips() bool {
 // Design has the settings of ziti-gossip: what its sketch leaves open, and our mends.
 type Design struct {
 	IDs, Told, Unknown, Delete, Allowed, Presence, Upgrade, OldRows, Canaries Choice
+	Precedence, Instances                                                     Choice
 
 	Mends   Mends
 	Cost    sim.Duration // a worker needs up to this long for a message; an assumption
@@ -70,12 +71,18 @@ const (
 	OldRowsMigration Choice = "migration" // the leader deletes those of every router that gossips
 	OldRowsStay      Choice = "stay"      // nobody looks at them
 
+	CostLog   Choice = "log"   // an operator's change of cost or precedence is a row of the log, with the id as its key
+	CostOwner Choice = "owner" // the controller passes it to the router, which publishes the entry again
+
+	InstancesNone   Choice = "none"   // programs claim no instance id
+	InstancesShared Choice = "shared" // those of a service all claim one, and a controller shows the first that it gets
+
 	CanariesNeeded Choice = "needed" // canaries are played for a while after each change
 	CanariesAll    Choice = "all"    // always
 )
 
-// Mends is a set of changes to the protocol of ziti-gossip. They are ours, and not part of OpenZiti.
-type Mends uint8
+// Mends is a set of changes to ziti-gossip. They are ours, and not part of OpenZiti.
+type Mends uint32
 
 // The mends, in the order of MendNames.
 const (
@@ -84,10 +91,44 @@ const (
 	MendOutbid                    // a router sends a live entry with a new version if a digest has one that beats it
 	MendRecount                   // a router that is told of a canary above its own counts on from there
 	MendSpare                     // controllers make no tombstones when a router restarts or disconnects
+
+	// These mend what the design inherits from ziti-2.1.0 and its SDKs.
+	MendWait     // a controller drops no message for a router whose queue is full
+	MendBackoff  // a router waits a second before it repeats a remove that the log has refused
+	MendList     // a controller names all routers of a program, also those that are not connected to it
+	MendPause    // a program waits a second before it repeats a bind that was refused
+	MendCap      // a program waits at most ten seconds before it dials, asks or binds again
+	MendRelisten // a program whose listener has ended asks about its service, and listens again
+	MendClients  // programs have none of the known faults of their SDKs
+	MendSigned   // programs have signed sessions, and none that only one controller knows
 )
 
 // MendNames returns the names of the mends.
-func MendNames() []string { return []string{"reap", "marks", "outbid", "recount", "spare"} }
+func MendNames() []string {
+	return []string{
+		"reap", "marks", "outbid", "recount", "spare", "wait", "backoff", "list", "pause", "cap", "relisten", "clients",
+		"signed",
+	}
+}
+
+// Mended reports whether a controller or router has a mend. One that runs a release has none.
+func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
+
+// Program returns the i-th SDK host as the mends leave it, and the mends. Programs have no release, so they have the
+// mends in every run with ziti-gossip.
+func (c *Config) Program(i int) (SDKHost, Mends) {
+	host, mends := c.Hosted[i], c.Params.Design.Mends
+	if !c.Gossips() {
+		return host, 0
+	}
+	if mends.Has(MendClients) {
+		host.Client.Faults = 0
+	}
+	if mends.Has(MendSigned) {
+		host.Issuer = 0
+	}
+	return host, mends
+}
 
 // Has reports whether a mend is in the set.
 func (s Mends) Has(m Mends) bool { return s&m != 0 }
@@ -146,6 +187,7 @@ func (d *Design) Questions() []Question {
 		{"presence", "which routers get calls", []Choice{PresenceConnected, PresenceGossip}, &d.Presence},
 		{"upgrade", "old and new nodes together", []Choice{UpgradeAll, UpgradeBoth, UpgradeLeader}, &d.Upgrade},
 		{"old-rows", "who deletes rows of the log", []Choice{OldRowsOwner, OldRowsMigration, OldRowsStay}, &d.OldRows},
+		{"cost", "who keeps an operator's cost and precedence", []Choice{CostLog, CostOwner}, &d.Precedence},
 	}
 }
 
@@ -170,7 +212,7 @@ func (q Question) have() string {
 }
 
 func defaultDesign() Design {
-	d := Design{Canaries: CanariesNeeded, Cost: 100 * sim.Microsecond, Started: 5 * sim.Minute}
+	d := Design{Canaries: CanariesNeeded, Instances: InstancesNone, Cost: 100 * sim.Microsecond, Started: 5 * sim.Minute}
 	for _, q := range d.Questions() {
 		*q.answer = q.Choices[0]
 	}
@@ -181,7 +223,8 @@ func (d *Design) knobs() []Knob {
 	const of = "ziti-gossip: "
 	var list []Knob
 	played := Question{"canaries", "which canaries are played", []Choice{CanariesNeeded, CanariesAll}, &d.Canaries}
-	for _, q := range append(d.Questions(), played) {
+	claims := Question{"instances", "instance ids of programs", []Choice{InstancesNone, InstancesShared}, &d.Instances}
+	for _, q := range append(d.Questions(), claims, played) {
 		list = append(list, Knob{Name: q.Name, What: of + q.What + " (" + q.have() + ")", words: q})
 	}
 	return append(list,

@@ -37,6 +37,8 @@ const (
 	DropIdentity
 	// MakeIdentity creates that identity again.
 	MakeIdentity
+	// Drain gives Terms the precedence failed, in ziti-gossip. It stands for any change of cost or precedence.
+	Drain
 
 	verbEnd // keep last
 )
@@ -50,7 +52,7 @@ type Entry struct {
 	Router  sim.NodeID
 	Source  sim.NodeID // controller that submitted it (SourceCtrl)
 	Term    TermID
-	Terms   []TermID // DeleteTerms
+	Terms   []TermID // DeleteTerms, Drain
 	Gen     uint64   // CreateTerm of the reference: its generation
 	Gens    []uint64 // DeleteTerms of the reference: the generation of each of Terms
 }

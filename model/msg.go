@@ -156,12 +156,14 @@ const (
 	NoteShown     // this controller shows a terminator to its clients [Term, Service, N, Router]
 	NoteHidden    // it no longer does [the same, Body=*Entry with the Origin and Source of the tombstone]
 	NoteStore     // its store has started or changed [Index=tombstones, Aux=entries just taken]
+	GossipDrain   // C->R: an operator has given these entries the precedence failed
+	NoteDrained   // this controller shows Term with the precedence failed (Flags&On), or no longer does
 
 	kindEnd // keep last
 )
 
 // Gossip reports whether this is a message of ziti-gossip.
-func (k Kind) Gossip() bool { return k >= GossipChange && k <= CanaryReport }
+func (k Kind) Gossip() bool { return k >= GossipChange && k <= CanaryReport || k == GossipDrain }
 
 // Flags of a Msg.
 type Flags uint8

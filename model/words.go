@@ -68,6 +68,8 @@ var kindWords = [...]string{ //tidy:ok constant table
 	DigestRequest:     "digest-request",
 	Canary:            "canary",
 	CanaryReport:      "canary-report",
+	GossipDrain:       "gossip-drain",
+	NoteDrained:       "drained",
 	NoteShown:         "shown",
 	NoteHidden:        "hidden",
 	NoteStore:         "store",
@@ -141,6 +143,7 @@ var verbWords = [...]string{ //tidy:ok constant table
 	Nothing:       "nothing",
 	DropIdentity:  "drop-identity",
 	MakeIdentity:  "make-identity",
+	Drain:         "drain",
 }
 
 func (v Verb) String() string { return word(verbWords[:], int(v)) }

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -10,13 +11,14 @@ import (
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/plantest"
 	"gyre/scenarios"
+	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
 
 // mended are the settings that docs/gossip.md recommends.
-const mended = "mends=all unknown=keep allowed=read old-rows=migration "
+const mended = "mends=all unknown=keep allowed=read cost=log old-rows=migration "
 
 func gossipPlan(t *testing.T, name string) *plan.Plan {
 	t.Helper()
@@ -55,6 +57,15 @@ func TestGossipNeedsEachMend(t *testing.T) {
 		{"T2", "mends=all-outbid", "reachable"},
 		{"L5", "mends=all-recount", "no-storm"},
 		{"N2", "mends=all-spare", "valid-delete"},
+		{"I1", "mends=all-wait", "reachable"},
+		{"I2", "mends=all-backoff", "no-storm"},
+		{"I3", "mends=all-list", "no-missing"},
+		{"I4", "mends=all-pause", "no-storm"},
+		{"I5", "mends=all-cap", "reachable"},
+		{"I6", "mends=all-relisten", "no-missing"},
+		{"I7", "mends=all-clients", "no-missing"},
+		{"I8", "mends=all-signed", "no-missing"},
+		{"cost", "cost=owner", "keeps-cost"},
 		{"T4", "unknown=ignore", "same-view"},
 		{"N3", "allowed=router", "no-forbidden"},
 		{"N4", "allowed=controller", "no-missing"},
@@ -68,6 +79,78 @@ func TestGossipNeedsEachMend(t *testing.T) {
 		if got := broken(playGossip(t, p, mended+c.without)); !slices.Contains(got, c.property) {
 			t.Errorf("%s, %s: violates %v, want %s", c.scenario, c.without, got, c.property)
 		}
+	}
+}
+
+// withoutGossip returns what a plan violates in ziti-2.1.0. Its upgrades go to ziti-next instead.
+func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
+	t.Helper()
+	p = plantest.Parse(t, strings.ReplaceAll(p.String(), "ziti-gossip", "ziti-next"))
+	return broken(plantest.Play(t, p, "ziti-2.1.0",
+		play.Options{Set: strings.Fields(settings), NoDigest: true, UntilRest: true}))
+}
+
+// What the design inherits fails without it, too. The mends change nothing in a release.
+func TestGossipInherits(t *testing.T) {
+	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8"} {
+		p := gossipPlan(t, name)
+		if got, want := withoutGossip(t, p, mended), p.Expect[0].Property; !slices.Contains(got, want) {
+			t.Errorf("%s in ziti-2.1.0: violates %v, want %s", name, got, want)
+		}
+	}
+}
+
+// An upgrade to gossip fails only where one without gossip does: the log takes no writes meanwhile, and old nodes have
+// no mends.
+func TestGossipUpgradesAsToday(t *testing.T) {
+	upgrade, failed, plans := gossipPlan(t, "upgrade"), 0, longtest.Or[sim.Seed](20, 800)
+	for seed := sim.Seed(1); seed <= plans; seed++ {
+		other := generate.Plan(seed, generate.Config{OneRelease: true})
+		p := generate.Choose(generate.Mutate(upgrade, other, seed, "varied"), seed)
+		got := broken(playGossip(t, p, mended))
+		if got == nil {
+			continue
+		}
+		failed++
+		today := withoutGossip(t, p, "")
+		if slices.ContainsFunc(got, func(property string) bool { return !slices.Contains(today, property) }) {
+			t.Errorf("seed %d violates %v, and without gossip %v:\n%s", seed, got, today, p)
+		}
+	}
+	t.Logf("%d of %d plans fail", failed, plans)
+}
+
+// A call avoids a drained terminator. The row of the log outlasts a snapshot, and the owner needs no leader.
+func TestGossipDrains(t *testing.T) {
+	for _, c := range []struct {
+		setting, steps string
+		drained        bool
+	}{
+		{"cost=log", "1m drain web on rtr1\n", true},
+		{"cost=owner", "1m drain web on rtr1\n", true},
+		{"cost=log ids=stable", "1m drain web on rtr1\n2m restart rtr1\n", true},
+		{"cost=log ids=fresh", "1m drain web on rtr1\n2m restart rtr1\n", false},
+		{"cost=owner ids=stable", "1m drain web on rtr1\n2m restart rtr1\n", false},
+		{"cost=log snapshot-every=3", "30s crash ctl3 for=2m\n1m drain web on rtr1\n70s toggle web on rtr2 every=1s until=79s\n" +
+			"90s snapshot ctl1,ctl2\n3m restart ctl3\n", true},
+		{"cost=log", "30s crash ctl1,ctl2\n1m drain web on rtr1\n", false},
+		{"cost=owner", "30s crash ctl1,ctl2\n1m drain web on rtr1\n", true},
+	} {
+		p := plantest.Parse(t, "# drain\n\ncluster controllers=3 routers=2\nservice web on routers\nset mends=all\nset "+
+			strings.ReplaceAll(c.setting, " ", "\nset ")+"\n"+c.steps+"5m call web at ctl3\nsettle 1s\n")
+		_, trace := plantest.Trace(t, p, "ziti-gossip", false)
+		if got := regexp.MustCompile(`rtr2 +< route `).MatchString(trace); got != c.drained {
+			t.Errorf("%s, %q: the call went to rtr2: %v, want %v", c.setting, c.steps, got, c.drained)
+		}
+	}
+}
+
+// Controllers agree on an instance id if all hear of the two claims in one order.
+func TestGossipInstancesWithoutPartition(t *testing.T) {
+	p := gossipPlan(t, "T9")
+	p.Steps = slices.DeleteFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" })
+	if got := broken(playGossip(t, p, "")); slices.Contains(got, "same-view") || !slices.Contains(got, "no-missing") {
+		t.Errorf("violates %v; one program must be hidden, and at all controllers the same", got)
 	}
 }
 

@@ -321,7 +321,7 @@ func (j *Judge) entry(e *model.Entry, code model.Code, facts []ledger.Fact) {
 			j.hosting.policy(j, f)
 		}
 	}
-	if e.Verb >= model.Bind && e.Verb != model.Nothing && code != model.AccessDenied {
+	if e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain && code != model.AccessDenied {
 		j.session.policy(j, j.index, e)
 	}
 }

@@ -49,6 +49,7 @@ func ranked() []Property {
 		{Name: "same-view", Fails: "shows other terminators at each controller", Mark: Behind},
 		{Name: "no-forbidden", Fails: "offers a terminator that policies forbid", Mark: Other},
 		{Name: "store-rests", Fails: "keeps its tombstones", Mark: Other},
+		{Name: "keeps-cost", Fails: "forgets an operator's precedence", Mark: Other},
 	}
 }
 

@@ -67,6 +67,7 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 		v.Count("identity", of.identity.index, of.identity.index)
 	}
 	d.fences.canon(v)
+	d.drained.canon(v)
 }
 
 func (c *controller) canonOps(v *sim.Canon) {

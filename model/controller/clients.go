@@ -71,7 +71,11 @@ func (c *controller) outdated(slot uint64, m model.Msg) bool {
 // issuesRows reports whether sessions of this program are rows of this controller.
 func (c *controller) issuesRows(host sim.NodeID) bool {
 	i := slices.Index(c.cfg.SDKs, host)
-	return i >= 0 && c.cfg.Hosted[i].Issuer == c.self
+	if i < 0 {
+		return false
+	}
+	program, _ := c.cfg.Program(i)
+	return program.Issuer == c.self
 }
 
 func (c *controller) clientSession(host sim.NodeID, service model.ServiceID) int {
@@ -151,8 +155,9 @@ func (c *controller) routersOf(host sim.NodeID) []sim.NodeID {
 	if c.cfg.Bugs.Has(model.B53) {
 		via = via[:min(len(via), routersMaxOld)]
 	}
+	all := c.now < sim.Time(bootTime) || c.cfg.Mended(model.MendList)
 	for _, router := range via {
-		if ch := c.channel(router); ch != nil && (ch.conn != 0 || c.now < sim.Time(bootTime)) && len(list) < routersMax {
+		if ch := c.channel(router); ch != nil && (ch.conn != 0 || all) && len(list) < routersMax {
 			list = append(list, router)
 		}
 	}

@@ -33,6 +33,7 @@ type db struct {
 	gone    []row // rows that the last apply deleted
 	ideal   bool  // the algorithm ideal: rows are created and deleted only as the policies say
 	fences  fences
+	drained drained
 
 	// Ids of the rows from the genesis. The records on disk add to them, until a snapshot is restored.
 	genesis map[model.TermID]bool
@@ -62,7 +63,7 @@ func (d *db) init(routers []sim.NodeID, places []int32) {
 	d.at = map[model.TermID]int32{}
 	d.byRoute = make([]routerRows, len(routers))
 	d.counts, d.touched = nil, nil
-	d.fences = nil
+	d.fences, d.drained = nil, nil
 }
 
 // router returns what is stored about a router.
@@ -191,6 +192,8 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		d.touched[e.Service].move(index)
 	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
 		d.router(e.Router).identity.move(index)
+	case model.Drain:
+		d.drained.add(e.Terms)
 	case model.Nothing:
 	default:
 		sim.Assert(false, "entry %d has verb %d", index, e.Verb)
@@ -229,7 +232,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if code != model.OK {
 		return
 	}
-	if c.gossip != nil && e.Verb >= model.Bind && e.Verb <= model.Deny {
+	if c.gossip != nil && (e.Verb >= model.Bind && e.Verb <= model.Deny || e.Verb == model.Drain) {
 		c.gossip.Review(e.Service)
 	}
 	if c.db.ideal {

@@ -52,6 +52,10 @@ func (c *controller) operateEntry(id sim.OpID, m model.Msg) {
 	if e.Source = c.self; e.Origin != model.ByCopy {
 		e.Origin = model.ByOperator
 	}
+	if e.Verb == model.Drain {
+		c.drain(id, &e)
+		return
+	}
 	if e.Verb == model.DeleteTerms && len(e.Terms) == 0 {
 		e.Terms = c.rowsOf(e.Service, e.Router, sim.Time(m.Index))
 		if c.gossip != nil && m.Index == 0 { // a restore does not touch the store

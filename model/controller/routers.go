@@ -140,13 +140,14 @@ func (c *controller) send(ch *channel, m model.Msg) {
 }
 
 // flushLate sends waiting messages as far as there is room, and drops those that have waited for the send timeout. The
-// algorithm ideal drops nothing.
+// algorithm ideal drops nothing, nor does ziti-gossip with the mend wait.
 func (c *controller) flushLate() {
+	patient := c.db.ideal || c.cfg.Mended(model.MendWait)
 	for i := range c.channels {
 		ch := &c.channels[i]
 		n := 0
 		for n < len(ch.late) {
-			old := !c.db.ideal && c.now.Sub(ch.late[n].at) > c.p.RequestTimeout
+			old := !patient && c.now.Sub(ch.late[n].at) > c.p.RequestTimeout
 			if !old && !c.out.Send(ch.conn, ch.late[n].msg) {
 				break
 			}

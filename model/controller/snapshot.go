@@ -16,6 +16,7 @@ type snapshot struct {
 	routers []routerRows
 	touched []stamp
 	fences  []fenced // ascending by id
+	drained drained
 }
 
 // Canon implements sim.Canonical.
@@ -44,7 +45,7 @@ func (s *snapshot) Canon(c *sim.Canon) {
 // Snapshot implements raftlog.Host.
 func (c *controller) Snapshot() raftlog.Snapshot {
 	d := &c.db
-	s := &snapshot{applied: d.applied, touched: slices.Clone(d.touched), fences: d.fences.list()}
+	s := &snapshot{applied: d.applied, touched: slices.Clone(d.touched), fences: d.fences.list(), drained: d.drained}
 	s.rows = make([]row, 0, len(d.at))
 	for i := range d.byRoute {
 		of := d.byRoute[i]
@@ -145,6 +146,8 @@ func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
 		c.saveStamp(recordTouch, 0, model.ServiceID(service), t)
 	}
 	c.unpackFences(s.fences)
+	d.drained = s.drained
+	c.saveDrained(d.drained)
 	c.saveApplied()
 	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: s.applied, Body: c.db.contents(c)})
 	c.out.Erase(fileMeta, slotBase)

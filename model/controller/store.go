@@ -20,6 +20,7 @@ const (
 	fileSessions // by token
 	fileFences   // by terminator id, of the reference
 	fileClients  // by program and service
+	fileDrained  // by terminator id, of ziti-gossip
 )
 
 // Slots of fileMeta.
@@ -106,6 +107,8 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 				p.bound.side ^= 1
 				c.saveBinding(e.Router, &p)
 			}
+		case model.Drain:
+			c.saveDrained(e.Terms)
 		case model.Touch:
 			c.saveStamp(recordTouch, 0, e.Service, d.touched[e.Service])
 		case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
@@ -165,6 +168,7 @@ func (c *controller) load(disk *sim.Disk[model.Msg]) {
 	d.loadPolicies(disk)
 	d.loadRows(disk, c.out)
 	d.loadFences(disk)
+	d.drained.load(disk)
 }
 
 // begin applies the genesis entries as indexes 1, 2, ... at time 0.

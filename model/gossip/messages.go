@@ -14,6 +14,7 @@ type Entry struct {
 	Service model.ServiceID
 	N       uint16
 	Dead    bool
+	Drained bool         // its precedence is failed
 	By      model.Origin // who made the tombstone; only for reports
 	Maker   sim.NodeID   // and at which controller
 }
@@ -31,6 +32,9 @@ func (e *Entry) Canon(c *sim.Canon) {
 	c.Ref("", model.ClassTerm, uint64(e.Term))
 	c.Int("v", int64(e.Version))
 	c.Flag("tombstone", e.Dead)
+	if e.Drained {
+		c.Flag("drained", true)
+	}
 	if !c.Rendering() {
 		c.Int("", int64(e.Epoch))
 	}

@@ -37,8 +37,9 @@ type Owner struct {
 	armed  [OwnerTimers]bool
 	late   []lateMsg
 
-	replies []model.Msg           // for the registries
-	logged  map[model.TermID]bool // ids that may have a row in the log
+	replies  []model.Msg           // for the registries
+	refusals []model.Msg           // of the log, which they get later
+	logged   map[model.TermID]bool // ids that may have a row in the log
 
 	number       uint64 // of the newest canary
 	awake        int    // canaries that are still played
@@ -64,6 +65,7 @@ const (
 	stampTimer uint32 = iota
 	sendTimer
 	replyTimer
+	refusalTimer
 	lateTimer
 	canaryTimer
 	refreshTimer
@@ -111,6 +113,9 @@ func (o *Owner) Expire(timer uint32) {
 	case sendTimer:
 		o.flush()
 	case replyTimer:
+		o.reply()
+	case refusalTimer:
+		o.replies, o.refusals = append(o.replies, o.refusals...), nil
 		o.reply()
 	case lateTimer:
 		o.sendLate()
@@ -210,6 +215,8 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 		o.reported(from, m)
 	case model.GossipStored:
 		o.confirmed(from, body[*Entries](m).List)
+	case model.GossipDrain:
+		o.drain(body[*Entries](m).List)
 	}
 }
 
@@ -254,7 +261,8 @@ func (o *Owner) Canon(c *sim.Canon) {
 	for _, n := range [...]uint64{o.clock, o.top, o.number, o.draw.Drawn()} {
 		c.Int("", int64(n))
 	}
-	for _, n := range [...]int{o.awake, o.refreshes, o.asking, len(o.late), len(o.replies), len(o.logged)} {
+	for _, n := range [...]int{o.awake, o.refreshes, o.asking, len(o.late), len(o.replies), len(o.refusals),
+		len(o.logged)} {
 		c.Int("", int64(n))
 	}
 	c.Node("subscription", o.subscription)

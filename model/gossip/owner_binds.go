@@ -49,6 +49,27 @@ func (o *Owner) Request(m *model.Msg) bool {
 	return !o.host.Mixed()
 }
 
+// Withholds reports whether a registry gets a reply of the log only a second later. That is the mend backoff: both
+// registries repeat a refused remove at once (S11), and the log refuses everything during an upgrade.
+func (o *Owner) Withholds(m *model.Msg) bool {
+	if m.Kind != model.RemoveReply || m.Code != model.Failed || !o.design.Mends.Has(model.MendBackoff) {
+		return false
+	}
+	o.refusals = append(o.refusals, *m)
+	o.arm(refusalTimer, retryAfter)
+	return true
+}
+
+// drain takes an operator's change of precedence. The router has it in memory only, as all of its entries.
+func (o *Owner) drain(list []Entry) {
+	for _, e := range list {
+		if i, found := o.find(e.Term); found && o.terms[i].hosted {
+			o.terms[i].Drained, o.terms[i].due = true, true
+			o.arm(stampTimer, handOver)
+		}
+	}
+}
+
 // tell answers the create requests whose entries have come far enough.
 func (o *Owner) tell() {
 	for _, t := range o.terms {

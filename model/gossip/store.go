@@ -16,6 +16,8 @@ type Controller interface {
 	Note(m model.Msg)
 	// Policy reports whether the database has the service of an entry, and whether the policies allow the entry.
 	Policy(e *Entry) (known, allowed bool)
+	// Drained reports whether the database has a row that gives a terminator the precedence failed.
+	Drained(id model.TermID) bool
 }
 
 // Store has the entries of one controller. It is in memory only.
@@ -47,6 +49,7 @@ type held struct {
 	old     bool // a tombstone that the reaper has seen
 	shown   bool // to clients
 	unknown bool // it came before its service
+	last    bool // it is shown with the precedence failed
 }
 
 // Timers of a Store.
@@ -222,6 +225,7 @@ func (s *Store) Canon(c *sim.Canon) {
 			c.Flag("old", h.old)
 			c.Flag("shown", h.shown)
 			c.Flag("unknown", h.unknown)
+			c.Flag("last", h.last)
 		}
 	}
 }

@@ -42,8 +42,10 @@ func (r *Router) take(ch *channel, m *model.Msg) {
 	case model.HeartbeatReply:
 		r.answered(ch, m)
 	case model.CreateReply, model.RemoveReply:
-		r.replied(ch.ctrl, m)
-	case model.PeerHello, model.Digest, model.CanaryReport, model.GossipStored:
+		if r.gossip == nil || !r.gossip.Withholds(m) {
+			r.replied(ch.ctrl, m)
+		}
+	case model.PeerHello, model.Digest, model.CanaryReport, model.GossipStored, model.GossipDrain:
 		r.takeGossip(ch, m)
 	case model.ValidateRequest:
 		task := model.Msg{Kind: model.Task, Peer: ch.ctrl, Req: m.Req, Aux: uint64(ch.conn), Body: m.Body}

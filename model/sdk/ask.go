@@ -78,7 +78,7 @@ func (h *Host) next() (what model.Code, l *listener, at sim.Time) {
 	}
 	what, at = model.AskRenewal, a.renewAt
 	for i := range h.listeners {
-		if x := &h.listeners[i]; x.open && (!x.ended || h.plan.Client.Tunneler) && x.at < at {
+		if x := &h.listeners[i]; x.open && (!x.ended || h.returns()) && x.at < at {
 			what, l, at = model.AskSession, x, x.at
 		}
 	}
@@ -183,7 +183,7 @@ func (h *Host) askFailed() {
 		a.conn = 0
 	}
 	a.to = (a.to + 1) % len(a.ctrls)
-	a.retryAt = h.now.Add(h.askWait(a.what, a.failures))
+	a.retryAt = h.now.Add(h.capped(h.askWait(a.what, a.failures)))
 	a.failures++
 	l := h.listenerOf(a.listener)
 	if l != nil {
@@ -266,6 +266,9 @@ func (h *Host) unauthorized(l *listener) {
 // follows its services looks again.
 func (h *Host) serviceGone(l *listener) {
 	l.last, l.at = h.now, h.now.Add(h.nextLook(l))
+	if h.mends.Has(model.MendRelisten) {
+		l.at = h.now.Add(lookPoll)
+	}
 	if h.has(model.MissesServices) {
 		l.at = sim.Never
 	}
@@ -300,11 +303,14 @@ func (h *Host) hostAt(l *listener, m *model.Msg) {
 	h.makeMore()
 }
 
+// returns reports whether the program listens again after the SDK has ended a listener.
+func (h *Host) returns() bool { return h.plan.Client.Tunneler || h.mends.Has(model.MendRelisten) }
+
 // follow makes a tunneler host a service anew that has changed or is back.
 func (h *Host) follow(l *listener, version uint64) {
-	was := l.version
+	changed := h.plan.Client.Tunneler && l.version != 0 && l.version != version
 	l.version = version
-	if !h.plan.Client.Tunneler || l != &h.listeners[0] || !l.ended && (was == 0 || was == version) {
+	if l != &h.listeners[0] || !changed && !(l.ended && h.returns()) {
 		return
 	}
 	old := *l

@@ -190,7 +190,7 @@ func (h *Host) up(in *sim.Input[model.Msg]) {
 func (h *Host) dialFailed(r *router) {
 	r.dialing = false
 	r.losses++
-	r.dialAt = h.now.Add(h.redialWait(r))
+	r.dialAt = h.now.Add(h.capped(h.redialWait(r)))
 }
 
 // down takes the end of a channel: its binds are gone, the listeners stay.
@@ -204,7 +204,7 @@ func (h *Host) down(in *sim.Input[model.Msg]) {
 // lost forgets a channel that has closed, and its binds.
 func (h *Host) lost(r *router) {
 	r.conn, r.refusals, r.probed = 0, 0, false
-	r.dialAt = h.now.Add(h.redialWait(r))
+	r.dialAt = h.now.Add(h.capped(h.redialWait(r)))
 	before := len(h.binds)
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool { return b.router == r.node })
 	if len(h.binds) < before {

@@ -42,6 +42,7 @@ type Host struct {
 	self      sim.NodeID
 	plan      model.SDKHost
 	bugs      model.Bugs
+	mends     model.Mends // in a run with ziti-gossip
 	names     *model.Names
 	draw      sim.Stream
 	out       *sim.Outbox[model.Msg]
@@ -79,8 +80,8 @@ type listener struct {
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	i := slices.Index(cfg.SDKs, self)
 	sim.Assert(i >= 0 && i < len(cfg.Hosted), "node %d is no SDK host", self)
-	h := &Host{self: self, plan: cfg.Hosted[i], bugs: cfg.Bugs, names: cfg.Names, tickAt: sim.Never, lookAt: sim.Never,
-		startOverAt: sim.Never}
+	h := &Host{self: self, bugs: cfg.Bugs, names: cfg.Names, tickAt: sim.Never, lookAt: sim.Never, startOverAt: sim.Never}
+	h.plan, h.mends = cfg.Program(i)
 	h.api.init(cfg, i, h.plan.Issuer)
 	for k, node := range h.plan.Via {
 		h.routers = append(h.routers, router{node: node, chosen: h.plan.Max == 0 || k < h.plan.Max})
@@ -172,7 +173,9 @@ func (h *Host) unlisten() {
 
 // end is what happens if the SDK hosts no more for a listener: the application is not told, or does not look.
 func (h *Host) end(l *listener, why model.Code) {
-	l.ended = true
+	if l.ended = true; h.mends.Has(model.MendRelisten) {
+		l.at = h.now.Add(lookPoll)
+	}
 	h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
 		Peer: h.routers[0].node})
 	h.unbindAll(l.id)

@@ -26,11 +26,14 @@ func (h *Host) closed(r *router, b *bind, m *model.Msg) {
 			r.given = true
 			return
 		}
-		r.bindAt = h.now.Add(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second)))
+		r.bindAt = h.now.Add(h.capped(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second))))
 		if b.session == l.session && (b.connected || !h.has(model.KeepsToken)) {
 			l.session, l.at = 0, h.now
 		}
 	default:
+		if h.mends.Has(model.MendPause) {
+			r.bindAt = h.now.Add(tick)
+		}
 		over := m.Code == model.WhySession || m.Flags&model.StartOver != 0
 		if over && b.session == l.session && h.startOverAt == sim.Never && !h.has(model.IgnoresHints) &&
 			!h.bugs.Has(model.B52) {
@@ -53,6 +56,14 @@ func (h *Host) lookAgain() {
 			l.at = h.now
 		}
 	}
+}
+
+// capped returns a wait before another attempt, as the mend cap leaves it.
+func (h *Host) capped(wait sim.Duration) sim.Duration {
+	if h.mends.Has(model.MendCap) {
+		return min(wait, 10*sim.Second)
+	}
+	return wait
 }
 
 // redialWait returns how long the SDK waits before it dials a router again. sdk-golang does so at its next tick.

@@ -135,6 +135,18 @@ func edits() []row {
 			On:    write(model.DeleteTerms),
 		},
 		{
+			Usage:  "TIME drain SERVICE on ROUTERS",
+			Text:   "The operator gives the terminators the precedence failed, so calls go to others. Only in ziti-gossip.",
+			Reason: "no release plays it: see docs/gossip/cost.txt",
+			On: func(c *Cluster, _ *directive, t target) string {
+				if !c.config.Gossips() {
+					return "has precedences in ziti-gossip only"
+				}
+				c.write(model.Entry{Verb: model.Drain, Service: model.ServiceID(t.Service), Router: t.Host})
+				return ""
+			},
+		},
+		{
 			Usage: "TIME toggle SERVICE on ROUTERS every=SPAN until=TIME",
 			Text:  "The operator keeps removing and restoring a service, the last time at until=.",
 			On:    func(c *Cluster, _ *directive, t target) string { c.toggle(about(t)); return "" },

@@ -87,6 +87,8 @@ func drawn(verb string) bool {
 	switch verb {
 	case "watch": // generated plans look services up one by one
 		return false
+	case "drain": // Choose draws it, for ziti-gossip only
+		return false
 	case "clone", "tunneler-off", "tunneler-on", "call", "restore": // drawing them would change the plans of all seeds
 		return false
 	}

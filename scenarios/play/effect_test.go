@@ -41,6 +41,7 @@ var effects = []struct{ verb, head, without, with, line string }{
 	{"tunneler-on", web, "30s tunneler-off rtr1\n", "30s tunneler-off rtr1\n40s tunneler-on rtr1\n",
 		`^   4\d\.\d*s  ctl1  ~ applied ok .* create rtr1#2 web`},
 	{"delete", web, "", "30s delete web on rtr1\n", `ctl1  ~ applied ok .* delete rtr1#1 .*by-operator`},
+	{"drain", web + "version all ziti-gossip\n", "", "30s drain web on rtr1\n", `^   30\.\d*s  ctl3  ~ drained rtr1#1 on`},
 	{"toggle", web, "", "30s toggle web on rtr1 every=5s until=40s\n", `^   40\.0\d\ds  ctl1  ~ applied ok .* unbind web`},
 	{"watch", web, "", "30s watch web every=1s until=32s\n", `^   32\.000s  ctl3  > op-done .*web n=1 ok .*to the operator`},
 	{"lookup", web, "", "30s lookup web at ctl2\n", `^   30\.000s  ctl2  > op-done .*web n=1 ok .*to the operator`},

@@ -1,0 +1,59 @@
+package checker
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// keepsCost finds terminators that have lost the precedence which an operator gave them. Today it lasts as long as the
+// row. So a terminator with a new id starts without it.
+type keepsCost struct {
+	drained map[model.TermID][]sim.NodeID // what was ever shown as drained, and the controllers that still do
+}
+
+func (*keepsCost) about() verdict.Property {
+	return verdict.Property{Name: "keeps-cost", Mode: verdict.AtRest,
+		Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is hosted"}
+}
+
+func (x *keepsCost) follow(_ *Checker, e event) {
+	if e.what != showing && e.what != ranked {
+		return
+	}
+	id, node := e.msg.Term, e.stamp.Node
+	if at, ok := x.drained[id]; ok {
+		x.drained[id] = slices.DeleteFunc(at, func(n sim.NodeID) bool { return n == node })
+	}
+	if e.what == ranked && e.msg.Flags&model.On != 0 {
+		if x.drained == nil {
+			x.drained = map[model.TermID][]sim.NodeID{}
+		}
+		x.drained[id] = append(x.drained[id], node)
+	}
+}
+
+func (x *keepsCost) verdict(c *Checker, e *end) verdict.Verdict {
+	subjects, found := 0, []finding(nil)
+	stores, _ := c.view.Stores()
+	for _, i := range e.order {
+		p := &c.view.Places[i]
+		for _, row := range p.Rows {
+			t := &c.view.Terms[row]
+			at, ok := x.drained[t.ID]
+			if !ok || !c.view.Hosts(t) || !c.view.Routers[p.Owner].Connected() {
+				continue
+			}
+			subjects++
+			lost := func(n sim.NodeID) bool { return c.view.Shows(n, t.ID) && !slices.Contains(at, n) }
+			if slices.ContainsFunc(stores, lost) {
+				found = append(found, finding{i, t.ID, c.name(i) + " " + c.id(t.ID), "lost-cost"})
+			}
+		}
+	}
+	v := c.restVerdict(e, subjects, found, "no longer drained", "no terminator that an operator drained is hosted")
+	v.Evidence = verdict.Evidence{} // no create or delete has led to it
+	return v
+}
