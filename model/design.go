@@ -94,6 +94,7 @@ const (
 
 	// These mend what the design inherits from ziti-2.1.0 and its SDKs.
 	MendWait     // a controller drops no message for a router whose queue is full
+	MendOrder    // a controller ignores a subscription to the data model that a newer one has overtaken
 	MendBackoff  // a router waits a second before it repeats a remove that the log has refused
 	MendList     // a controller names all routers of a program, also those that are not connected to it
 	MendPause    // a program waits a second before it repeats a bind that was refused
@@ -106,8 +107,8 @@ const (
 // MendNames returns the names of the mends.
 func MendNames() []string {
 	return []string{
-		"reap", "marks", "outbid", "recount", "spare", "wait", "backoff", "list", "pause", "cap", "relisten", "clients",
-		"signed",
+		"reap", "marks", "outbid", "recount", "spare",
+		"wait", "order", "backoff", "list", "pause", "cap", "relisten", "clients", "signed",
 	}
 }
 

@@ -65,6 +65,7 @@ func TestGossipNeedsEachMend(t *testing.T) {
 		{"I6", "mends=all-relisten", "no-missing"},
 		{"I7", "mends=all-clients", "no-missing"},
 		{"I8", "mends=all-signed", "no-missing"},
+		{"I9", "mends=all-order", "reachable"},
 		{"cost", "cost=owner", "keeps-cost"},
 		{"T4", "unknown=ignore", "same-view"},
 		{"N3", "allowed=router", "no-forbidden"},
@@ -92,8 +93,11 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 
 // What the design inherits fails without it, too. The mends change nothing in a release.
 func TestGossipInherits(t *testing.T) {
-	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8"} {
+	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9"} {
 		p := gossipPlan(t, name)
+		if name == "I9" {
+			p.Seed = 4 // a race
+		}
 		if got, want := withoutGossip(t, p, mended), p.Expect[0].Property; !slices.Contains(got, want) {
 			t.Errorf("%s in ziti-2.1.0: violates %v, want %s", name, got, want)
 		}

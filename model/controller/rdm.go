@@ -157,6 +157,9 @@ func (c *controller) subscribe(m model.Msg) {
 		c.synchronize(ch, r, held)
 		return
 	}
+	if c.cfg.Mended(model.MendOrder) && r.sub.conn == ch.conn && m.Req < r.sub.id {
+		return
+	}
 	defer c.sendAccess(ch)
 	r.sub = subscription{conn: ch.conn, id: m.Req, until: c.now.Add(c.p.LeaseTime), held: held}
 	switch {
