@@ -96,6 +96,7 @@ const (
 	MendWait     // a controller drops no message for a router whose queue is full
 	MendOrder    // a controller ignores a subscription to the data model that a newer one has overtaken
 	MendBackoff  // a router waits a second before it repeats a remove that the log has refused
+	MendPing     // a router sends programs heartbeats, and closes a channel that stays silent
 	MendList     // a controller names all routers of a program, also those that are not connected to it
 	MendPause    // a program waits a second before it repeats a bind that was refused
 	MendCap      // a program waits at most ten seconds before it dials, asks or binds again
@@ -108,7 +109,7 @@ const (
 func MendNames() []string {
 	return []string{
 		"reap", "marks", "outbid", "recount", "spare",
-		"wait", "order", "backoff", "list", "pause", "cap", "relisten", "clients", "signed",
+		"wait", "order", "backoff", "ping", "list", "pause", "cap", "relisten", "clients", "signed",
 	}
 }
 

@@ -10,7 +10,7 @@ func TestDesignSettings(t *testing.T) {
 	for setting, want := range map[string]string{
 		"mends=none":           "none",
 		"mends=spare+reap":     "reap+spare",
-		"mends=all-reap-marks": "outbid+recount+spare+wait+order+backoff+list+pause+cap+relisten+clients+signed",
+		"mends=all-reap-marks": "outbid+recount+spare+wait+order+backoff+ping+list+pause+cap+relisten+clients+signed",
 		"told=stored":          "stored",
 		"mends=all+reap":       `mends: unknown mend "all" (have reap, `,
 		"mends=":               `mends: unknown mend "" (have reap, `,

@@ -66,6 +66,7 @@ func TestGossipNeedsEachMend(t *testing.T) {
 		{"I7", "mends=all-clients", "no-missing"},
 		{"I8", "mends=all-signed", "no-missing"},
 		{"I9", "mends=all-order", "reachable"},
+		{"I10", "mends=all-ping", "no-duplicate"},
 		{"cost", "cost=owner", "keeps-cost"},
 		{"T4", "unknown=ignore", "same-view"},
 		{"N3", "allowed=router", "no-forbidden"},
@@ -93,7 +94,7 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 
 // What the design inherits fails without it, too. The mends change nothing in a release.
 func TestGossipInherits(t *testing.T) {
-	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9"} {
+	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
 		p := gossipPlan(t, name)
 		if name == "I9" {
 			p.Seed = 4 // a race
@@ -151,8 +152,8 @@ func TestGossipDrains(t *testing.T) {
 
 // Controllers agree on an instance id if all hear of the two claims in one order.
 func TestGossipInstancesWithoutPartition(t *testing.T) {
-	p := gossipPlan(t, "T9")
-	p.Steps = slices.DeleteFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" })
+	p := plantest.Parse(t, "# in turn\n\ncluster controllers=3 routers=2\nsdk web via rtr1\nsdk web via rtr2\n"+
+		"set instances=shared mends=all\n30s unlisten sdks\n3m listen sdk1\n4m listen sdk2\nsettle 45m\n")
 	if got := broken(playGossip(t, p, "")); slices.Contains(got, "same-view") || !slices.Contains(got, "no-missing") {
 		t.Errorf("violates %v; one program must be hidden, and at all controllers the same", got)
 	}

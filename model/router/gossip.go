@@ -1,6 +1,8 @@
 package router
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/model/gossip"
 	"gyre/model/hosting"
@@ -19,12 +21,41 @@ func (r *Router) bootGossip() {
 // gossipBase is the first timer of the gossip.
 func (r *Router) gossipBase() sim.TimerID { return timerChannels + 2*sim.TimerID(len(r.channels)) }
 
+// pingTimer is the timer of the mend ping.
+func (r *Router) pingTimer() sim.TimerID { return r.gossipBase() + sim.TimerID(gossip.OwnerTimers) }
+
 // registryBase is the first timer of the hosting registry.
 func (r *Router) registryBase() sim.TimerID {
 	if r.gossip != nil {
-		return r.gossipBase() + sim.TimerID(gossip.OwnerTimers)
+		return r.pingTimer() + 1
 	}
 	return r.gossipBase()
+}
+
+func (r *Router) expireGossip(timer sim.TimerID) {
+	if timer == r.pingTimer() {
+		r.edge.ping()
+		return
+	}
+	r.gossip.Expire(uint32(timer - r.gossipBase()))
+}
+
+// With the mend ping a router closes the channel of a program that has not answered so many heartbeats.
+const (
+	pingEvery = sim.Minute
+	pingsMax  = 3
+)
+
+func (e *edge) ping() {
+	e.r.out.Arm(e.r.pingTimer(), pingEvery)
+	for _, c := range slices.Clone(e.conns) {
+		if e.pings[c.conn]++; e.pings[c.conn] > pingsMax {
+			e.r.out.Close(c.conn)
+			e.closed(c.conn)
+		} else {
+			e.r.out.Send(c.conn, model.Msg{Kind: model.Heartbeat})
+		}
+	}
 }
 
 func (r *Router) takeGossip(ch *channel, m *model.Msg) {
@@ -94,6 +125,9 @@ func (r *Router) canonGossip(c *sim.Canon) {
 	for i := range r.channels {
 		c.Flag("gossips", r.channels[i].gossips)
 		c.Flag("shaken", r.channels[i].shaken)
+	}
+	for _, conn := range r.edge.conns {
+		c.Int("pings", int64(r.edge.pings[conn.conn]))
 	}
 	r.gossip.Canon(c)
 }

@@ -196,7 +196,7 @@ func (r *Router) expire(timer sim.TimerID) {
 		r.expireRegistry(timer)
 		r.listen()
 	case timer >= r.gossipBase():
-		r.gossip.Expire(uint32(timer - r.gossipBase()))
+		r.expireGossip(timer)
 	case timer >= timerChannels:
 		ch := &r.channels[(timer-timerChannels)/2]
 		if timer == ch.beatTimer() {

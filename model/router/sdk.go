@@ -9,13 +9,15 @@ import (
 )
 
 // edge is what a router has for SDKs (router/xgress_edge): their channels, and the registry of their terminators.
-// Without SDKs in the plan it is empty. It sends no heartbeats: a channel ends when one end closes it, or breaks.
+// Without SDKs in the plan it is empty. A release sends no heartbeats: a channel ends when one end closes it, or
+// breaks.
 type edge struct {
 	r       *Router
 	reg     hosting.SDK // nil without SDKs
 	draw    sim.Stream
 	conns   []sdkConn           // in order of acceptance
 	live    map[sim.ConnID]bool // the same, to look them up
+	pings   map[sim.ConnID]int  // heartbeats without an answer; nil without the mend ping
 	open    []validation
 	tickets uint64
 	told    bool         // by a controller, who may bind
@@ -58,6 +60,10 @@ func (e *edge) boot(r *Router) {
 	e.draw = r.stream("sdk")
 	e.reg = r.sdkMaker(r.cfg.Release, sdkEnv{env{r}})
 	e.reg.Boot()
+	if r.cfg.Mended(model.MendPing) {
+		e.pings = map[sim.ConnID]int{}
+		r.out.Arm(r.pingTimer(), pingEvery)
+	}
 }
 
 // bug reports whether the router has a bug of the hosting for SDKs.
@@ -79,15 +85,20 @@ func (e *edge) takes(in *sim.Input[model.Msg]) bool {
 		e.conns = append(e.conns, sdkConn{in.Conn, in.From})
 		e.live[in.Conn] = true
 	case sim.Down:
-		e.conns = slices.DeleteFunc(e.conns, func(c sdkConn) bool { return c.conn == in.Conn })
-		delete(e.live, in.Conn)
-		e.reg.Closed(in.Conn)
+		e.closed(in.Conn)
 	case sim.Deliver:
 		if e.has(in.Conn) {
 			e.deliver(in)
 		}
 	}
 	return true
+}
+
+func (e *edge) closed(conn sim.ConnID) {
+	e.conns = slices.DeleteFunc(e.conns, func(c sdkConn) bool { return c.conn == conn })
+	delete(e.live, conn)
+	delete(e.pings, conn)
+	e.reg.Closed(conn)
 }
 
 func (e *edge) has(conn sim.ConnID) bool { return e.live[conn] }
@@ -120,6 +131,8 @@ func (e *edge) deliver(in *sim.Input[model.Msg]) {
 		e.reg.Unbind(in.Conn, m.Req)
 	case model.Heartbeat:
 		e.r.out.Send(in.Conn, model.Msg{Kind: model.HeartbeatReply})
+	case model.HeartbeatReply:
+		delete(e.pings, in.Conn)
 	case model.SDKDialed:
 		e.endCalls(m.Code, func(k call) bool { return k.number == m.Aux })
 	case model.SDKInspected:

@@ -245,6 +245,8 @@ func (h *Host) deliver(in *sim.Input[model.Msg]) {
 			h.closed(r, &b, m)
 			h.makeMore()
 		}
+	case model.Heartbeat:
+		h.out.Send(r.conn, model.Msg{Kind: model.HeartbeatReply})
 	case model.SDKDial:
 		answer := model.Msg{Kind: model.SDKDialed, Req: m.Req, Aux: m.Aux, Code: model.Failed}
 		if i >= 0 {
