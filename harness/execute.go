@@ -130,6 +130,9 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 // endAll ends what directives of some verbs began on some targets: in the order of the rows, and the oldest first. It
 // reports whether there was anything to end.
 func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (some bool) {
+	if len(t.active) == 0 {
+		return false
+	}
 	for i := range t.rows {
 		if !slices.Contains(verbs, t.rows[i].Usage.Verb()) {
 			continue

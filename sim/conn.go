@@ -3,15 +3,16 @@ package sim
 // conn is one life of a connection between two hosts. End 0 dialled, end 1 accepted.
 type conn[M Canonical] struct {
 	id   ConnID
-	ends [2]end[M]
+	ends [2]end
 	tag  M // of the dial that made it
 }
 
 // end is one end of a connection and the direction that leaves from it.
-type end[M Canonical] struct {
+type end struct {
 	node    NodeID
 	state   endState
 	stalled bool
+	link    *link
 	lastAt  Time         // arrival of the newest message of the direction: nothing overtakes it
 	held    ring[parcel] // what was under way when the direction was cut, in order
 	queue   ring[parcel] // the send queue: what was sent since
@@ -47,16 +48,13 @@ func (c *conn[M]) end(node NodeID) int {
 		return 0
 	}
 	if c.ends[1].node != node {
-		Fail("node %d has no end of this connection", node)
+		panic(Fault{Text: "a node uses a connection of which it has no end"})
 	}
 	return 1
 }
 
-// blocked reports whether the direction that leaves from end i carries nothing now.
-func (w *World[M]) blocked(c *conn[M], i int) bool {
-	from := &c.ends[i]
-	return from.stalled || w.trait(from.node, c.ends[1-i].node).cut
-}
+// blocked reports whether the direction that leaves from the end carries nothing now.
+func (e *end) blocked() bool { return e.stalled || e.link.cut }
 
 // Room implements Rooms for the node that is taking a step.
 func (w *World[M]) Room(id ConnID) int {
@@ -64,23 +62,22 @@ func (w *World[M]) Room(id ConnID) int {
 	if c == nil {
 		return 0
 	}
-	i := c.end(w.stepping)
-	e := &c.ends[i]
+	e := &c.ends[c.end(w.stamp.Node)]
 	if e.state != endOpen {
 		return 0
 	}
-	room := w.trait(e.node, c.ends[1-i].node).Queue
+	room := e.link.Queue
 	if room == 0 {
 		room = queueDefault
 	}
-	if w.blocked(c, i) || e.queue.len() > 0 {
+	if e.blocked() || e.queue.len() > 0 {
 		return room - e.queue.len()
 	}
 	return room + 1 // the writer takes one message at once
 }
 
 // send puts a message on its way, or into the send queue while the direction is blocked.
-func (w *World[M]) send(h *host[M], id ConnID, msg M) {
+func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	c := w.find(id)
 	if c == nil {
 		return // closed earlier in this step
@@ -89,9 +86,10 @@ func (w *World[M]) send(h *host[M], id ConnID, msg M) {
 	if c.ends[i].state != endOpen {
 		return
 	}
-	cargo := w.load(Input[M]{Kind: Deliver, From: h.id, Conn: id, Msg: msg}, 0)
+	cargo, g := w.slot()
+	g.in.Kind, g.in.From, g.in.Conn, g.in.Msg = Deliver, h.id, id, *msg
 	p := parcel{cargo: cargo, cause: w.cause, root: w.root}
-	if w.blocked(c, i) {
+	if c.ends[i].blocked() {
 		c.ends[i].queue.push(p)
 		return
 	}
@@ -101,10 +99,10 @@ func (w *World[M]) send(h *host[M], id ConnID, msg M) {
 // transmit lets a parcel leave end i; it arrives after everything sent before it.
 func (w *World[M]) transmit(c *conn[M], i int, p parcel) {
 	from, to := &c.ends[i], &c.ends[1-i]
-	at := max(w.now.Add(w.delay(from.node, to.node)), from.lastAt)
+	at := max(w.now.Add(w.delay(from.link)), from.lastAt)
 	from.lastAt = at
 	e := event{at: at, cause: p.cause, root: p.root, host: to.node, cargo: p.cargo, kind: evArrive}
-	w.enqueue(e, sourceConn|uint64(c.id)<<1|uint64(i))
+	w.enqueue(&e, sourceConn|uint64(c.id)<<1|uint64(i))
 }
 
 // notify sends an Up or a Down to the other end of end i, in order with the messages.
@@ -127,7 +125,7 @@ func (w *World[M]) arrive(h *host[M], e *event) {
 		return
 	}
 	i := c.end(h.id)
-	if w.blocked(c, 1-i) {
+	if c.ends[1-i].blocked() {
 		if kind == Up {
 			w.drop(e.cargo)
 			w.abandon(c, i)
@@ -136,9 +134,9 @@ func (w *World[M]) arrive(h *host[M], e *event) {
 		c.ends[1-i].held.push(parcel{cargo: e.cargo, cause: e.cause, root: e.root})
 		return
 	}
-	w.unload(e.cargo)
 	switch {
 	case c.ends[i].state == endClosed:
+		w.drop(e.cargo)
 		return
 	case kind == Up:
 		c.ends[i].state = endOpen
@@ -146,7 +144,7 @@ func (w *World[M]) arrive(h *host[M], e *event) {
 		c.ends[i].state = endClosed
 		w.release(c)
 	}
-	w.take(h)
+	w.hand(h, e.cargo)
 }
 
 // close closes node h's end of a connection.
@@ -206,7 +204,7 @@ func (w *World[M]) hangUp(node NodeID) {
 
 // flush sends what waited in a direction: first what was under way, then the send queue.
 func (w *World[M]) flush(c *conn[M], i int) {
-	if w.blocked(c, i) {
+	if c.ends[i].blocked() {
 		return
 	}
 	for c.ends[i].held.len() > 0 {

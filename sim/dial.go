@@ -16,7 +16,7 @@ func (w *World[M]) dial(h *host[M], peer NodeID, tag M) {
 	}
 	i := w.load(Input[M]{Kind: DialFailed, From: h.id, Msg: tag}, h.life)
 	w.cargo[i].dialed = w.now
-	w.schedule(w.now.Add(w.delay(h.id, peer)), evSyn, peer, i, sourceOuter|uint64(h.id))
+	w.schedule(w.now.Add(w.delay(w.link(h.id, peer))), evSyn, peer, i, sourceOuter|uint64(h.id))
 }
 
 // syn handles the request for a connection at the acceptor.
@@ -31,7 +31,7 @@ func (w *World[M]) syn(h *host[M], e *event) {
 	if cut || h.paused || !h.up {
 		at, silent := request.dialed.Add(dialTimeout), cut || h.up
 		if !silent {
-			at = w.now.Add(w.delay(h.id, dialer.id))
+			at = w.now.Add(w.delay(w.link(h.id, dialer.id)))
 		}
 		in := Input[M]{Kind: DialFailed, Network: silent, From: h.id, Msg: request.in.Msg}
 		w.schedule(max(at, w.now), evInput, dialer.id, w.load(in, dialer.life), sourceOuter|uint64(dialer.id))
@@ -40,8 +40,7 @@ func (w *World[M]) syn(h *host[M], e *event) {
 	c := w.connect(dialer.id, h.id, request.in.Msg)
 	id := c.id
 	w.notify(c, 1, Up, request.in.Msg)
-	w.in = Input[M]{Kind: Up, Accepted: true, From: dialer.id, Conn: id, Msg: request.in.Msg}
-	w.take(h)
+	w.hand(h, w.load(Input[M]{Kind: Up, Accepted: true, From: dialer.id, Conn: id, Msg: request.in.Msg}, 0))
 }
 
 // connect makes a connection: the acceptor's end is open, the dialer's opens when it hears of it.
@@ -58,6 +57,7 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 		e := &c.ends[k]
 		e.node, e.state, e.stalled, e.lastAt = node, endOpening, false, 0
 	}
+	c.ends[0].link, c.ends[1].link = w.link(dialer, acceptor), w.link(acceptor, dialer)
 	c.ends[1].state = endOpen
 	c.tag = tag
 	return c

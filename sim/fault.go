@@ -18,7 +18,7 @@ func (w *World[M]) happen(e Outside) {
 		w.digest.fold(uint64(e.Node)<<32 | uint64(e.Peer))
 		w.digest.fold(uint64(e.Span) ^ uint64(e.Count)<<48)
 	}
-	for _, o := range w.observers {
+	for _, o := range w.observers.all {
 		o.Event(w.now, e)
 	}
 }
@@ -70,7 +70,7 @@ func (w *World[M]) Resume(id NodeID) {
 	h.backlog = nil
 	for _, e := range waiting {
 		e.at = w.now
-		w.enqueue(e, sourceOuter|uint64(id))
+		w.enqueue(&e, sourceOuter|uint64(id))
 	}
 }
 

@@ -11,7 +11,7 @@ type Arrival[M Canonical] struct {
 // own timers and the messages in coming reach it. If it sends something, a reply takes at least as long as answer. If
 // it closes a connection, the messages in coming on that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) {
-	here := w.stepping
+	here := w.stamp.Node
 	from, to := dialTimeout, dialTimeout // the least that a message takes
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
 		if id != here {
@@ -50,5 +50,5 @@ func (w *World[M]) delivers(e *event) bool {
 		return false
 	}
 	i := c.end(e.host)
-	return c.ends[i].state == endOpen && !w.blocked(c, 1-i)
+	return c.ends[i].state == endOpen && !c.ends[1-i].blocked()
 }

@@ -16,7 +16,7 @@ type host[M Canonical] struct {
 	factor  Duration // lanes take this many times as long
 	timers  timers
 	lanes   []lane[M]
-	links   []link // to each host, by NodeID, as far as used
+	links   []*link // to each host, by NodeID, as far as used
 	backlog []event
 	disk    Disk[M]
 	returns bool // its process has ended by itself and started again, so the disk is part of the host's state
@@ -57,27 +57,31 @@ func (w *World[M]) die(h *host[M]) {
 	w.hangUp(h.id)
 }
 
-// take lets the host's node take a step, with the input in w.in, and applies its effects.
-func (w *World[M]) take(h *host[M]) {
-	w.stepping = h.id
-	in := &w.in
+// take lets the host's node take a step, and applies its effects.
+func (w *World[M]) take(h *host[M], in *Input[M]) {
+	w.run(h, in)
+	w.apply(h)
+}
+
+// run lets the host's node take a step. Its effects are then in the outbox.
+func (w *World[M]) run(h *host[M], in *Input[M]) {
 	w.step++
-	s := Stamp{Step: w.step, Cause: w.cause, Root: w.root, At: w.now, Node: h.id}
+	s := &w.stamp
+	s.Step, s.Cause, s.Root, s.At, s.Node = w.step, w.cause, w.root, w.now, h.id
 	w.cause = w.step
 	if !w.cfg.NoDigest {
 		w.digestInput(h, in)
 	}
-	for _, o := range w.observers {
-		o.Input(s, in)
+	for _, o := range w.observers.inputs[in.Kind] {
+		o.Input(w.stamp, in)
 	}
 	w.out.Reset()
 	h.node.Step(w.now.Add(h.skew), in, &w.out)
 	h.booted = true
-	w.apply(h, s)
 }
 
 // apply applies the effects of a step in order, up to the point at which CrashAfter ends the process.
-func (w *World[M]) apply(h *host[M], s Stamp) {
+func (w *World[M]) apply(h *host[M]) {
 	limit := len(w.out.effects)
 	if h.cut > 0 {
 		limit = min(limit, h.cut-1)
@@ -88,8 +92,8 @@ func (w *World[M]) apply(h *host[M], s Stamp) {
 		if !w.cfg.NoDigest {
 			w.digestEffect(e)
 		}
-		for _, o := range w.observers {
-			o.Effect(s, e)
+		for _, o := range w.observers.effects[min(e.Kind, Refused)] {
+			o.Effect(w.stamp, e)
 		}
 		if e.Kind == Exit {
 			exit, down = true, e.After
@@ -117,7 +121,7 @@ func (w *World[M]) apply(h *host[M], s Stamp) {
 func (w *World[M]) effect(h *host[M], e *Effect[M]) {
 	switch e.Kind {
 	case Send:
-		w.send(h, e.Conn, e.Msg)
+		w.send(h, e.Conn, &e.Msg)
 	case Datagram:
 		w.datagram(h, e.Peer, e.Msg)
 	case Dial:

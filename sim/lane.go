@@ -53,12 +53,13 @@ func (w *World[M]) start(h *host[M], id LaneID, t task[M]) {
 	if l.Workers != 1 {
 		source |= l.stream.n << 16
 	}
-	w.enqueue(e, source)
+	w.enqueue(&e, source)
 }
 
 // worked ends a task: its worker takes the next one, and the node gets the result.
 func (w *World[M]) worked(h *host[M], e *event) {
-	if life := w.unload(e.cargo); !h.up || life != h.life {
+	if !h.up || w.cargo[e.cargo].life != h.life {
+		w.drop(e.cargo)
 		return
 	}
 	l := &h.lanes[e.lane]
@@ -69,7 +70,7 @@ func (w *World[M]) worked(h *host[M], e *event) {
 	if l.waiting.len() > 0 {
 		w.start(h, e.lane, l.waiting.pop())
 	}
-	w.take(h)
+	w.hand(h, e.cargo)
 }
 
 // ring is a queue that keeps its memory.

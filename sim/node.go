@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // NodeID numbers the hosts of a world from 1, in the order they were added. 0 is nobody.
 type NodeID int32
 
@@ -130,9 +132,12 @@ func (o *Outbox[M]) Put(e Effect[M]) { o.effects = append(o.effects, e) }
 
 // next returns a fresh effect of the given kind at the end of the list.
 func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
-	var zero Effect[M]
-	o.effects = append(o.effects, zero)
-	e := &o.effects[len(o.effects)-1]
+	n := len(o.effects)
+	if n == cap(o.effects) {
+		o.effects = slices.Grow(o.effects, 1)
+	}
+	o.effects = o.effects[:n+1] // Reset has cleared it
+	e := &o.effects[n]
 	e.Kind = kind
 	return e
 }

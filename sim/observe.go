@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 // Stamp says when and why a step happened.
 type Stamp struct {
 	Step  uint64 // number of the step, from 1
@@ -29,4 +31,36 @@ type Observer[M Canonical] interface {
 	Effect(s Stamp, e *Effect[M])
 	// Event is called when something happens from outside.
 	Event(at Time, e Outside)
+}
+
+// observers are those of a world, in the order in which they were added.
+type observers[M Canonical] struct {
+	all     []Observer[M]
+	inputs  [Overflow + 1][]Observer[M] // by kind
+	effects [Refused + 1][]Observer[M]
+}
+
+// Interest says which kinds of inputs and effects an observer looks at. An empty list stands for all of them.
+type Interest struct {
+	Inputs  []InputKind
+	Effects []EffectKind
+}
+
+// Observe adds an observer.
+func (w *World[M]) Observe(o Observer[M]) { w.ObserveOnly(o, Interest{}) }
+
+// ObserveOnly adds an observer that is spared the inputs and effects in which it has no interest.
+func (w *World[M]) ObserveOnly(o Observer[M], in Interest) {
+	x := &w.observers
+	x.all = append(x.all, o)
+	for kind := range x.inputs {
+		if len(in.Inputs) == 0 || slices.Contains(in.Inputs, InputKind(kind)) {
+			x.inputs[kind] = append(x.inputs[kind], o)
+		}
+	}
+	for kind := range x.effects {
+		if len(in.Effects) == 0 || slices.Contains(in.Effects, EffectKind(kind)) {
+			x.effects[kind] = append(x.effects[kind], o)
+		}
+	}
 }

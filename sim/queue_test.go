@@ -6,6 +6,42 @@ import (
 	"pgregory.net/rapid"
 )
 
+// TestPendingIsAHeap lets the number of events swell and shrink, so that they move between the list and the large queue.
+func TestPendingIsAHeap(t *testing.T) {
+	for seed := range Seed(40) {
+		draw := seed.Stream("queue")
+		queue, heap := pending{shuffled: seed%2 == 1}, heapQueue{}
+		now, moves := Time(0), 0
+		for n := range uint64(4000) {
+			was := queue.crowded
+			if draw.Chance(1+n/250%2*6, 10) {
+				e := event{at: now.Add(Duration(draw.Below(1 << draw.Below(30)))), seq: n}
+				if queue.shuffled {
+					e.seq |= draw.Below(8) << 40
+				}
+				queue.push(&e)
+				heap.push(e)
+			} else {
+				var got event
+				limit := now.Add(Duration(draw.Below(1 << 30)))
+				want, wantOK := heap.pop(limit)
+				if ok := queue.pop(limit, &got); got != want || ok != wantOK || queue.len() != heap.len() {
+					t.Fatalf("seed %d: popped %+v %v, the heap %+v %v", seed, got, ok, want, wantOK)
+				}
+				if now = limit; wantOK {
+					now = got.at
+				}
+			}
+			if was != queue.crowded {
+				moves++
+			}
+		}
+		if moves < 6 {
+			t.Errorf("seed %d: the events moved only %d times", seed, moves)
+		}
+	}
+}
+
 // TestWheelIsAHeap drives the wheel and its oracle with the same operations and demands the same events.
 func TestWheelIsAHeap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

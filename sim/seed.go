@@ -60,6 +60,10 @@ func (s *Stream) Drawn() uint64 { return s.n }
 // Below returns a number in [0, n). n must be positive.
 func (s *Stream) Below(n uint64) uint64 {
 	Assert(n > 0, "Below(0)")
+	return s.below(n)
+}
+
+func (s *Stream) below(n uint64) uint64 {
 	hi, _ := bits.Mul64(s.Next(), n)
 	return hi
 }
@@ -69,7 +73,7 @@ func (s *Stream) Between(lo, hi Duration) Duration {
 	if hi <= lo {
 		return lo
 	}
-	return lo + Duration(s.Below(uint64(hi-lo)+1))
+	return lo + Duration(s.below(uint64(hi-lo)+1))
 }
 
 // Chance returns true num times out of den.

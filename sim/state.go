@@ -80,10 +80,10 @@ func (w *World[M]) hostState(c *Canon, h *host[M]) {
 		}
 	}
 	for to, l := range h.links {
-		if l.trait != 0 {
+		if l != nil && l.trait != w.traits[0] {
 			c.Int("to", int64(to))
-			c.Flag("cut", w.traits[l.trait].cut)
-			c.Span("slow", w.traits[l.trait].slow)
+			c.Flag("cut", l.cut)
+			c.Span("slow", l.slow)
 		}
 	}
 	for i := range h.backlog {
@@ -182,14 +182,11 @@ func sortEvents(list []event) {
 // state visits the timers that are armed, in the order in which they are due.
 func (t *timers) state(c *Canon) {
 	order := slices.Clone(t.heap)
-	slices.SortFunc(order, func(a, b TimerID) int {
-		if t.less(a, b) {
-			return -1
-		}
-		return 1
+	slices.SortFunc(order, func(a, b alarm) int {
+		return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.order, b.order))
 	})
-	for _, id := range order {
-		c.Int("timer", int64(id))
-		c.When("due", t.entries[id].due)
+	for _, a := range order {
+		c.Int("timer", int64(a.id))
+		c.When("due", a.due)
 	}
 }

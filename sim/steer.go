@@ -23,7 +23,7 @@ type Steering[M Canonical] struct {
 	calls   int   // how often the world's caller was let in, in this instant
 
 	// What Release puts back.
-	queue eventQueue
+	queue pending
 	links []Link
 	lanes []Lane
 }
@@ -45,8 +45,7 @@ const burst = 8
 func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sent: make([]int, len(w.hosts)*len(w.hosts))}
-	for i := range w.traits {
-		t := &w.traits[i]
+	for _, t := range w.traits {
 		s.links = append(s.links, t.Link)
 		t.Latency, t.Jitter = 0, 0
 	}
@@ -57,7 +56,7 @@ func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 			l.Min, l.Max = 0, 0
 		}
 	}
-	w.queue = s
+	w.queue = only(s)
 	return s
 }
 
@@ -71,7 +70,7 @@ func (s *Steering[M]) Release() {
 	}
 	w.queue = s.queue
 	for _, e := range s.pending() {
-		w.enqueue(e.event, 0)
+		w.enqueue(&e.event, 0)
 	}
 	for _, h := range w.hosts[1:] {
 		for i := range h.lanes {
@@ -191,10 +190,10 @@ func (s *Steering[M]) forced(e *event) bool {
 		return true
 	case e.kind == evWake:
 		t := &h.timers
-		return e.wakeup != t.wakeups || len(t.heap) == 0 || t.entries[t.heap[0]].due > w.now
+		return e.wakeup != t.wakeups || len(t.heap) == 0 || t.heap[0].due > w.now
 	case e.kind == evArrive:
 		c := w.find(w.cargo[e.cargo].in.Conn)
-		return c.ends[c.end(h.id)].state == endClosed || w.blocked(c, 1-c.end(h.id))
+		return c.ends[c.end(h.id)].state == endClosed || c.ends[1-c.end(h.id)].blocked()
 	}
 	return w.cargo[e.cargo].in.Kind == Boot
 }

@@ -4,113 +4,122 @@ package sim
 // queue, for the earliest timer of the host, so moving another timer costs the queue nothing.
 type timers struct {
 	entries []timer // by TimerID
-	heap    []TimerID
+	heap    []alarm
 	armed   uint64
 	wakeAt  Time   // of the event in the queue; 0 is none, as no timer is armed before the first step
 	wakeups uint32 // how many such events there were; the newest counts, the others are stale
 }
 
-type timer struct {
+// alarm is a timer that is armed.
+type alarm struct {
 	due   Time
 	order uint64
+	id    TimerID
+}
+
+func (a *alarm) before(b *alarm) bool { return a.due < b.due || a.due == b.due && a.order < b.order }
+
+type timer struct {
 	cause uint64
 	root  uint32
 	pos   int32 // in heap, plus one; 0 is not armed
+	muted bool
 }
 
 func (t *timers) clear() {
-	for _, id := range t.heap {
-		t.entries[id].pos = 0
+	for _, a := range t.heap {
+		t.entries[a.id].pos = 0
 	}
 	t.heap = t.heap[:0]
 	t.wakeAt = 0
 	t.wakeups++
 }
 
-func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
+// grow makes room for a timer.
+func (t *timers) grow(id TimerID) {
 	if id >= TimersMax {
 		Fail("timer %d is over the limit of %d", id, TimersMax)
 	}
-	for int(id) >= len(t.entries) {
-		t.entries = append(t.entries, timer{})
+	t.entries = append(t.entries, make([]timer, max(int(id)+1, timersFirst)-len(t.entries))...)
+}
+
+// timersFirst is how many timers a host has room for at once.
+const timersFirst = 16
+
+func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
+	if uint(id) >= uint(len(t.entries)) {
+		t.grow(id)
+	}
+	e := &t.entries[id]
+	if e.muted {
+		return
 	}
 	t.armed++
-	e := &t.entries[id]
-	e.due, e.order, e.cause, e.root = due, t.armed, cause, root
+	e.cause, e.root = cause, root
 	if e.pos == 0 {
-		t.heap = append(t.heap, id)
+		t.heap = append(t.heap, alarm{})
 		e.pos = int32(len(t.heap))
 	}
-	t.fix(int(e.pos) - 1)
+	t.place(int(e.pos)-1, alarm{due, t.armed, id})
 }
 
 func (t *timers) disarm(id TimerID) {
 	if int(id) >= len(t.entries) || t.entries[id].pos == 0 {
 		return
 	}
-	i := int(t.entries[id].pos) - 1
+	i, n := int(t.entries[id].pos)-1, len(t.heap)-1
 	t.entries[id].pos = 0
-	last := t.heap[len(t.heap)-1]
-	t.heap = t.heap[:len(t.heap)-1]
-	if last != id {
-		t.put(i, last)
-		t.fix(i)
+	last := t.heap[n]
+	if t.heap = t.heap[:n]; i < n {
+		t.place(i, last)
 	}
 }
 
-func (t *timers) put(i int, id TimerID) {
-	t.heap[i] = id
-	t.entries[id].pos = int32(i) + 1
-}
-
-func (t *timers) less(a, b TimerID) bool {
-	x, y := &t.entries[a], &t.entries[b]
-	return x.due < y.due || x.due == y.due && x.order < y.order
-}
-
-// fix restores the heap around position i.
-func (t *timers) fix(i int) {
-	id := t.heap[i]
-	for i > 0 {
-		parent := (i - 1) / 2
-		if !t.less(id, t.heap[parent]) {
-			break
-		}
-		t.put(i, t.heap[parent])
-		i = parent
+// place puts an alarm into the heap, in which position i is empty.
+func (t *timers) place(i int, a alarm) {
+	heap, entries := t.heap, t.entries
+	move := func(from int) {
+		heap[i] = heap[from]
+		entries[heap[i].id].pos, i = int32(i)+1, from
 	}
-	for {
-		child := 2*i + 1
-		if child >= len(t.heap) {
-			break
-		}
-		if child+1 < len(t.heap) && t.less(t.heap[child+1], t.heap[child]) {
+	for i > 0 && a.before(&heap[(i-1)>>1]) {
+		move((i - 1) >> 1)
+	}
+	for child := 2*i + 1; child < len(heap); child = 2*i + 1 {
+		if child+1 < len(heap) && heap[child+1].before(&heap[child]) {
 			child++
 		}
-		if !t.less(t.heap[child], id) {
+		if !heap[child].before(&a) {
 			break
 		}
-		t.put(i, t.heap[child])
-		i = child
+		move(child)
 	}
-	t.put(i, id)
+	heap[i], entries[a.id].pos = a, int32(i)+1
+}
+
+// Mute disarms timers of a host for good: to arm them does nothing from now on. It is no event from outside, but a way
+// to leave out what is known to make no difference.
+func (w *World[M]) Mute(host NodeID, ids ...TimerID) {
+	t := &w.host(host).timers
+	for _, id := range ids {
+		t.arm(id, Never, 0, 0)
+		t.disarm(id)
+		t.entries[id].muted = true
+	}
 }
 
 // rearm schedules an event for the host's earliest timer, unless one comes in time already. An event that is no longer
 // needed is recognised when it comes.
 func (w *World[M]) rearm(h *host[M]) {
 	t := &h.timers
-	if len(t.heap) == 0 {
+	if len(t.heap) == 0 || t.wakeAt != 0 && t.wakeAt <= t.heap[0].due {
 		return
 	}
-	first := &t.entries[t.heap[0]]
-	if t.wakeAt != 0 && t.wakeAt <= first.due {
-		return
-	}
-	t.wakeAt = max(first.due, 1)
+	due := t.heap[0].due
+	t.wakeAt = max(due, 1)
 	t.wakeups++
-	e := event{at: max(first.due, w.now), host: h.id, cargo: -1, wakeup: t.wakeups, kind: evWake}
-	w.enqueue(e, sourceTimers|uint64(h.id))
+	e := event{at: max(due, w.now), host: h.id, cargo: -1, wakeup: t.wakeups, kind: evWake}
+	w.enqueue(&e, sourceTimers|uint64(h.id))
 }
 
 // wake lets the host's earliest timer expire.
@@ -123,12 +132,12 @@ func (w *World[M]) wake(h *host[M], e *event) {
 	if len(t.heap) == 0 {
 		return
 	}
-	id := t.heap[0]
-	if first := t.entries[id]; first.due <= w.now {
+	if id := t.heap[0].id; t.heap[0].due <= w.now {
+		first := &t.entries[id]
 		t.disarm(id)
 		w.cause, w.root = first.cause, first.root
-		w.in = Input[M]{Kind: Expire, Timer: id}
-		w.take(h)
+		w.expired.Timer = id
+		w.take(h, &w.expired)
 		return
 	}
 	w.rearm(h)

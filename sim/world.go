@@ -5,7 +5,8 @@ type World[M Canonical] struct {
 	cfg     Config
 	now     Time
 	limit   Time // nothing from outside happens before it is over
-	queue   eventQueue
+	queue   pending
+	event   event // the present one
 	shuffle bool
 	order   Stream
 	events  uint64 // events taken from the queue
@@ -14,15 +15,15 @@ type World[M Canonical] struct {
 	free    []int32
 
 	hosts     []*host[M] // by NodeID; index 0 is nobody
-	traits    []trait    // of links; the first is what most links are like
+	traits    []*trait   // of links; the first is what most links are like
 	net       uint64     // root of the links' random streams
 	conns     []conn[M]
 	connFree  []int32
 	out       Outbox[M]
-	in        Input[M] // of the present step
-	stepping  NodeID   // who takes it
+	stamp     Stamp    // of the present step
+	expired   Input[M] // the input of every timer
 	coming    []event  // of Horizon
-	observers []Observer[M]
+	observers observers[M]
 	history   []Op[M]
 
 	step   uint64 // steps taken
@@ -57,14 +58,13 @@ func New[M Canonical](cfg Config) *World[M] {
 	if cfg.Events == 0 {
 		w.cfg.Events = EventsMax
 	}
-	if cfg.Heap || cfg.Shuffle {
-		w.queue = &heapQueue{}
-	} else {
-		w.queue = &wheel{}
+	if w.queue.shuffled = cfg.Shuffle; cfg.Heap {
+		w.queue = only(&heapQueue{})
 	}
 	w.out.rooms = w
+	w.expired.Kind = Expire
 	w.net = mix(uint64(cfg.Seed), HashString("net"))
-	w.traits = []trait{{Link: cfg.Link}}
+	w.traits = []*trait{{Link: cfg.Link}}
 	w.digest.sum = uint64(cfg.Seed)
 	w.check = checkpointEvery
 	return w
@@ -91,6 +91,11 @@ func (w *World[M]) Reseed(seed Seed) {
 	w.net = mix(uint64(seed), HashString("net"))
 	w.order.key = seed.Stream("order").key
 	for _, h := range w.hosts[1:] {
+		for to, l := range h.links {
+			if l != nil {
+				l.stream.key = w.linkKey(h, w.hosts[to])
+			}
+		}
 		for i := range h.lanes {
 			l := &h.lanes[i]
 			l.stream.key = seed.Stream("lane/" + h.name + "/" + l.Name).key
@@ -98,9 +103,6 @@ func (w *World[M]) Reseed(seed Seed) {
 	}
 	w.digest.fold(uint64(seed))
 }
-
-// Observe adds an observer.
-func (w *World[M]) Observe(o Observer[M]) { w.observers = append(w.observers, o) }
 
 // Now returns the virtual time.
 func (w *World[M]) Now() Time { return w.now }
@@ -155,8 +157,8 @@ func (w *World[M]) RunUntil(limit Time) error {
 // false. The error is a Limit or nil.
 func (w *World[M]) Step(limit Time) (bool, error) {
 	w.limit = limit
-	e, ok := w.queue.pop(limit)
-	if !ok {
+	e := &w.event
+	if !w.queue.pop(limit, e) {
 		w.now = max(w.now, limit)
 		return false, nil
 	}
@@ -172,9 +174,10 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 	w.now = e.at
 	w.events++
 	w.cause, w.root = e.cause, e.root
-	w.dispatch(&e)
+	h := w.hosts[e.host]
+	w.dispatch(h, e)
 	w.cause, w.root = 0, 0
-	if len(w.hosts[e.host].backlog) > BacklogMax {
+	if len(h.backlog) > BacklogMax {
 		return false, Limit{Name: "inputs of a paused host", Max: BacklogMax}
 	}
 	if w.events >= w.check && !w.cfg.NoDigest {
@@ -185,8 +188,7 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 }
 
 // dispatch handles an event by its kind.
-func (w *World[M]) dispatch(e *event) {
-	h := w.hosts[e.host]
+func (w *World[M]) dispatch(h *host[M], e *event) {
 	if h.paused && e.kind != evSyn && e.kind != evRestart {
 		h.backlog = append(h.backlog, *e)
 		return
@@ -214,19 +216,21 @@ func (w *World[M]) dispatch(e *event) {
 
 // input hands the cargo to the host's node, if it is the process it was meant for.
 func (w *World[M]) input(h *host[M], e *event) {
-	if life := w.unload(e.cargo); h.up && (life == 0 || life == h.life) {
-		w.take(h)
+	if life := w.cargo[e.cargo].life; h.up && (life == 0 || life == h.life) {
+		w.hand(h, e.cargo)
+	} else {
+		w.drop(e.cargo)
 	}
 }
 
 // schedule puts an event into the queue, caused by the present step.
 func (w *World[M]) schedule(at Time, kind eventKind, host NodeID, cargo int32, source uint64) {
-	w.enqueue(event{at: at, cause: w.cause, root: w.root, host: host, cargo: cargo, kind: kind}, source)
+	w.enqueue(&event{at: at, cause: w.cause, root: w.root, host: host, cargo: cargo, kind: kind}, source)
 }
 
 // enqueue numbers the event and pushes it. In shuffled runs events of one instant are ranked by a draw; source
 // names the FIFO an event belongs to, and events of one source and instant share their rank.
-func (w *World[M]) enqueue(e event, source uint64) {
+func (w *World[M]) enqueue(e *event, source uint64) {
 	if e.at < w.now {
 		Fail("event scheduled in the past: %v before %v", e.at, w.now)
 	}
@@ -241,23 +245,28 @@ func (w *World[M]) enqueue(e event, source uint64) {
 
 // load puts an input into the cargo slab.
 func (w *World[M]) load(in Input[M], life uint32) int32 {
-	if n := len(w.free); n > 0 {
-		i := w.free[n-1]
-		w.free = w.free[:n-1]
-		w.cargo[i] = cargo[M]{in: in, life: life}
-		return i
-	}
-	w.cargo = append(w.cargo, cargo[M]{in: in, life: life})
-	return int32(len(w.cargo) - 1)
+	i, c := w.slot()
+	c.in, c.life = in, life
+	return i
 }
 
-// unload takes an input out of the cargo slab, for the next step, and returns the life it is meant for.
-func (w *World[M]) unload(i int32) uint32 {
-	c := &w.cargo[i]
-	w.in = c.in
-	life := c.life
+// slot returns an empty slot of the cargo slab.
+func (w *World[M]) slot() (int32, *cargo[M]) {
+	n := len(w.free)
+	if n == 0 {
+		w.cargo = append(w.cargo, cargo[M]{})
+		return int32(len(w.cargo) - 1), &w.cargo[len(w.cargo)-1]
+	}
+	i := w.free[n-1]
+	w.free = w.free[:n-1]
+	return i, &w.cargo[i]
+}
+
+// hand lets a host take a step with a cargo, and frees its slot.
+func (w *World[M]) hand(h *host[M], i int32) {
+	w.run(h, &w.cargo[i].in)
 	w.drop(i)
-	return life
+	w.apply(h)
 }
 
 // drop frees a slot of the cargo slab.

@@ -357,6 +357,38 @@ func TestTimersFireInOrderOfDueThenArming(t *testing.T) {
 	s.expect(Second, "10ms a expire 2", "15ms a expire 4", "20ms a expire 3", "20ms a expire 1")
 }
 
+func TestMutedTimersNeverFire(t *testing.T) {
+	s := newStage(t, tenMillis)
+	s.Command(s.a, "arm 1 10;arm 2 20")
+	s.run(0)
+	s.Mute(s.a, 1, 40)
+	s.Command(s.a, "arm 40 5;arm 3 30")
+	s.run(0)
+	s.expect(Second, "20ms a expire 2", "30ms a expire 3")
+}
+
+// kinds is an observer that lists the kinds of what it is shown.
+type kinds struct{ Interest }
+
+func (k *kinds) Input(_ Stamp, in *Input[word])  { k.Inputs = append(k.Inputs, in.Kind) }
+func (k *kinds) Effect(_ Stamp, e *Effect[word]) { k.Effects = append(k.Effects, e.Kind) }
+func (k *kinds) Event(Time, Outside)             {}
+
+func TestObserveOnly(t *testing.T) {
+	s := newStage(t, tenMillis)
+	var few, all kinds
+	s.ObserveOnly(&few, Interest{Inputs: []InputKind{Expire}, Effects: []EffectKind{Note}})
+	s.Observe(&all)
+	s.Command(s.a, "arm 1 10;note x")
+	s.run(Second)
+	if !slices.Equal(few.Inputs, []InputKind{Expire}) || !slices.Equal(few.Effects, []EffectKind{Note}) {
+		t.Errorf("with an interest: %v", few)
+	}
+	if !slices.Equal(all.Inputs, []InputKind{Command, Expire}) || !slices.Equal(all.Effects, []EffectKind{Arm, Note}) {
+		t.Errorf("without: %v", all)
+	}
+}
+
 func TestLanes(t *testing.T) {
 	serial := Lane{Name: "serial", Workers: 1, Queue: 2, Min: 10 * Millisecond, Max: 10 * Millisecond}
 	racing := Lane{Name: "racing", Min: Millisecond, Max: 9 * Millisecond}
