@@ -29,6 +29,7 @@ type Config struct {
 	SDKs        []sim.NodeID // SDK hosts, ascending, after the routers
 	Hosted      []SDKHost    // by SDK host: what it hosts
 	Genesis     []Entry      // entries that every controller has applied before the run, as indexes 1, 2, ...
+	LeanRaft    bool         // controllers do without etcd's raft library: the same run, but faster
 }
 
 // Twin is a router process with the identity of another router: a copied container, or a virtual machine that was

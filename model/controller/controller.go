@@ -25,7 +25,7 @@ type controller struct {
 
 	db       db
 	gossip   *gossip.Store // nil but in ziti-gossip
-	results  [resultsMax]result
+	results  []result      // by index modulo resultsMax
 	ops      []op
 	opsFree  []uint32
 	serial   uint64
@@ -61,7 +61,7 @@ type controller struct {
 // New returns controller self, with the release that cfg names.
 func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	c := newController(cfg, self)
-	c.log = raftlog.NewEtcd(self, cfg, c)
+	c.log = raftlog.New(self, cfg, c)
 	return c
 }
 

@@ -143,7 +143,9 @@ func (d *db) service(s model.ServiceID) {
 // apply applies a committed entry. A create fails if the id exists. A batch delete ignores unknown ids. A single
 // delete fails if the id is unknown.
 func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
-	sim.Assert(index > d.applied, "entry %d applied after %d", index, d.applied)
+	if index <= d.applied {
+		sim.Fail("entry %d applied after %d", index, d.applied)
+	}
 	d.applied = index
 	d.gone = d.gone[:0]
 	if d.ideal && !d.agrees(e) {
@@ -226,7 +228,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	c.commands = index
 	code := c.db.apply(c.now, index, e)
 	c.rowsGone()
-	c.results[index%resultsMax] = result{index: index, code: code}
+	*c.result(index) = result{index: index, code: code}
 	c.out.Note(model.Msg{Kind: model.NoteApplied, Index: index, Aux: term, Code: code, Body: e})
 	c.persist(index, e, code)
 	if code != model.OK {

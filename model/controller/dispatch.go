@@ -66,6 +66,15 @@ type result struct {
 
 const resultsMax = 1024
 
+// result returns the place for the result of an entry.
+func (c *controller) result(index uint64) *result {
+	at := int(index % resultsMax)
+	for at >= len(c.results) {
+		c.results = append(c.results, result{})
+	}
+	return &c.results[at]
+}
+
 // outcome is the outcome of a proposal to the log.
 type outcome struct {
 	ticket raftlog.Ticket
@@ -239,7 +248,7 @@ func (c *controller) reached() {
 func (c *controller) Outcome(t raftlog.Ticket, code model.Code, index uint64) {
 	if code == model.OK {
 		// If a snapshot covered the entry, it was not applied by itself, and its own error is unknown. That is rare.
-		if r := c.results[index%resultsMax]; r.index == index {
+		if r := c.result(index); r.index == index {
 			code = r.code
 		}
 	}
@@ -275,7 +284,9 @@ func (c *controller) settle() {
 
 // complete ends an operation and reports its outcome. The operation must not be used afterwards.
 func (c *controller) complete(o *op, code model.Code, index uint64) {
-	sim.Assert(!o.slot, "operation %d ends with its slot taken", o.id)
+	if o.slot {
+		sim.Fail("operation %d ends with its slot taken", o.id)
+	}
 	if o.stage == stageCrowd {
 		c.leave(o)
 	}

@@ -102,7 +102,7 @@ func TestApplyCrashPrefixes(t *testing.T) {
 						code = x.Msg.Code
 					}
 				}
-				if want := r.c.results[index%resultsMax].code; code != model.None && code != want {
+				if want := r.c.result(index).code; code != model.None && code != want {
 					t.Fatalf("seed %d step %d prefix %d: applied again with %v, first %v", seed, step, n, code, want)
 				}
 				if got := b.c.db.content(); got != after {

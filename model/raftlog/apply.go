@@ -10,7 +10,7 @@ import (
 )
 
 // enqueue queues committed entries. They are applied one by one, each after the cost of applying.
-func (l *etcd) enqueue(entries []*raftpb.Entry) {
+func (l *replica) enqueue(entries []*raftpb.Entry) {
 	if len(l.queue) == 0 {
 		l.applyAt = l.now
 		l.queue = append(l.queue[:0], entries...)
@@ -21,7 +21,7 @@ func (l *etcd) enqueue(entries []*raftpb.Entry) {
 }
 
 // setApplyTimer computes when the first entry of the queue is due, and sets the timer.
-func (l *etcd) setApplyTimer() {
+func (l *replica) setApplyTimer() {
 	if len(l.queue) == 0 {
 		if l.applyDue > l.now && l.applyDue != sim.Never {
 			l.out.Disarm(timerApply)
@@ -36,7 +36,7 @@ func (l *etcd) setApplyTimer() {
 }
 
 // applyDueEntries applies what is due and reports whether it applied anything.
-func (l *etcd) applyDueEntries() bool {
+func (l *replica) applyDueEntries() bool {
 	n := 0
 	for n < len(l.queue) && l.applyDue <= l.now {
 		l.apply(l.queue[n])
@@ -59,7 +59,7 @@ func (l *etcd) applyDueEntries() bool {
 }
 
 // confirm tells the library that entries were applied.
-func (l *etcd) confirm(entries []*raftpb.Entry) {
+func (l *replica) confirm(entries []*raftpb.Entry) {
 	if l.confirmation == nil {
 		to, from := uint64(l.self), raft.LocalApplyThread
 		l.confirmation = &raftpb.Message{Type: raftpb.MsgStorageApplyResp.Enum(), To: &to, From: &from}
@@ -70,16 +70,19 @@ func (l *etcd) confirm(entries []*raftpb.Entry) {
 }
 
 // apply hands one entry to the host. If this member proposed it and still leads, it reports the outcome.
-func (l *etcd) apply(e *raftpb.Entry) {
+func (l *replica) apply(e *raftpb.Entry) {
 	index := e.GetIndex()
-	sim.Assert(index == l.disk.applied+1, "raft: entry %d applied after %d", index, l.disk.applied)
+	if index != l.disk.applied+1 {
+		sim.Fail("raft: entry %d applied after %d", index, l.disk.applied)
+	}
 	changed := e.GetType() != raftpb.EntryNormal && l.applyChange(e)
 	var by proposal
 	var command *model.Entry
 	if e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 {
 		var ok bool
-		by, command, ok = decode(e.GetData())
-		sim.Assert(ok, "raft: entry %d does not decode", index)
+		if by, command, ok = decode(e.GetData()); !ok {
+			sim.Fail("raft: entry %d does not decode", index)
+		}
 	}
 	l.host.Apply(index, e.GetTerm(), command)
 	l.disk.applied = index
@@ -93,7 +96,7 @@ func (l *etcd) apply(e *raftpb.Entry) {
 
 // settle reports the outcome of a proposal that was applied here, unless the outcome was reported when leadership
 // ended.
-func (l *etcd) settle(t Ticket, index uint64) {
+func (l *replica) settle(t Ticket, index uint64) {
 	for i := range l.pending {
 		if l.pending[i] == t {
 			l.pending = append(l.pending[:i], l.pending[i+1:]...)
@@ -105,7 +108,7 @@ func (l *etcd) settle(t Ticket, index uint64) {
 
 // applyChange applies a membership change. It saves the membership before the host saves the applied index. If the
 // process crashes in between, the entry is applied again, without effect.
-func (l *etcd) applyChange(e *raftpb.Entry) bool {
+func (l *replica) applyChange(e *raftpb.Entry) bool {
 	if e.GetIndex() <= l.disk.conf.index {
 		return false
 	}
@@ -123,7 +126,7 @@ func (l *etcd) applyChange(e *raftpb.Entry) bool {
 
 // trail is the number of applied entries that a compaction keeps. The log is compacted when it has twice as many.
 // hashicorp/raft's own values differ: it keeps 10,240, and compacts every 8,192.
-func (l *etcd) trail() uint64 {
+func (l *replica) trail() uint64 {
 	if l.cfg.Params.SnapshotEvery == model.RaftSnapshots {
 		return 10_240
 	}

@@ -10,7 +10,7 @@ import (
 // Canon implements Log. Canonical state has indexes relative to the end of the log, and terms relative to the current
 // term. It omits where the log begins. That decides only whether a slow member gets entries or a snapshot, and with it
 // a loop that writes would never return to the same state.
-func (l *etcd) Canon(c *sim.Canon) {
+func (l *replica) Canon(c *sim.Canon) {
 	last := l.disk.last()
 	c.Kind(uint64(l.role), roleWords[l.role])
 	c.Node("leader", l.leader)
@@ -55,7 +55,7 @@ func (l *etcd) Canon(c *sim.Canon) {
 }
 
 // canonLeader visits what only a leader has.
-func (l *etcd) canonLeader(c *sim.Canon) {
+func (l *replica) canonLeader(c *sim.Canon) {
 	l.wake()
 	last := l.disk.last()
 	c.Int("ticks", int64(l.ticks))

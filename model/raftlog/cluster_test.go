@@ -156,7 +156,7 @@ func (c *cluster) boot(id sim.NodeID) {
 	if c.between != nil {
 		host = c.between(m)
 	}
-	m.log = NewEtcd(id, c.cfg, host)
+	m.log = New(id, c.cfg, host)
 	c.step(id, func(out *sim.Outbox[model.Msg]) { m.log.Boot(m.now(), &m.disk, m.life, out) })
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // Propose implements Log.
-func (l *etcd) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code) {
+func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code) {
 	l.now, l.out = now, out
 	if code := l.mayLead(); code != model.OK {
 		return 0, code
@@ -31,7 +31,7 @@ func (l *etcd) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg])
 }
 
 // mayLead returns OK if this member leads and is not handing over leadership.
-func (l *etcd) mayLead() model.Code {
+func (l *replica) mayLead() model.Code {
 	if l.led == 0 {
 		return model.Leaderless
 	}
@@ -44,7 +44,7 @@ func (l *etcd) mayLead() model.Code {
 // Elect implements Log. The member stands for election like the target of a leadership transfer: without a pre-vote,
 // and with a request that members must not refuse because they hear a leader. Otherwise a healthy leader would win
 // every such election.
-func (l *etcd) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
+func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	if l.led == 0 {
 		l.catchUp()
@@ -60,7 +60,7 @@ func (l *etcd) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 }
 
 // Transfer implements Log. It returns Other if the target is this member or not a voter, or if there is no other voter.
-func (l *etcd) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Msg]) model.Code {
+func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
 	if code := l.mayLead(); code != model.OK {
 		return code
@@ -87,7 +87,7 @@ func (l *etcd) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Msg])
 
 // Member implements Log. Only one change at a time is possible. The next one waits, as in hashicorp/raft, and is
 // dropped if this member stops leading. It returns Other if no voter would be left.
-func (l *etcd) Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code {
+func (l *replica) Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
 	if code := l.mayLead(); code != model.OK {
 		return code
@@ -103,13 +103,13 @@ func (l *etcd) Member(now sim.Time, node sim.NodeID, join, learner bool, out *si
 }
 
 // emptying reports whether a change would leave no voter.
-func (l *etcd) emptying(c change) bool {
+func (l *replica) emptying(c change) bool {
 	voters := l.disk.conf.voters
 	return (!c.join || c.learner) && len(voters) == 1 && voters[0] == uint64(c.node)
 }
 
 // proposeChange proposes the next membership change if the one before it is applied. It reports whether it did.
-func (l *etcd) proposeChange() bool {
+func (l *replica) proposeChange() bool {
 	for len(l.changes) > 0 && l.disk.applied >= l.confOpen && l.mayLead() == model.OK {
 		c := l.changes[0]
 		l.changes = append(l.changes[:0], l.changes[1:]...)
@@ -135,7 +135,7 @@ func (l *etcd) proposeChange() bool {
 }
 
 // SetLag implements Log.
-func (l *etcd) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg]) {
+func (l *replica) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	l.lag = d
 	if len(l.queue) > 0 {
@@ -145,7 +145,7 @@ func (l *etcd) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg]) 
 }
 
 // Compact implements Log. The host saves its own state. A member that needs a snapshot gets the state of that moment.
-func (l *etcd) Compact(now sim.Time, out *sim.Outbox[model.Msg]) {
+func (l *replica) Compact(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	if every := l.trail(); l.disk.applied > every {
 		l.compact(l.disk.applied - every)

@@ -155,7 +155,7 @@ func TestLoad(t *testing.T) {
 				chain = log.extend(chain, e)
 				disk.Put(fileEntries, i, model.Msg{Index: i, Aux: test.of, Req: chain, Body: savedEntry{e}})
 			}
-			l := &etcd{disk: log, out: sim.NewOutbox[model.Msg](nil)}
+			l := &replica{disk: log, out: sim.NewOutbox[model.Msg](nil)}
 			l.load(&disk)
 			s := l.disk
 			if s.base != test.base || s.baseT != test.baseT || s.last() != test.end {

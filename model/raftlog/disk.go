@@ -66,16 +66,16 @@ func (b *savedSnapshot) Canon(c *sim.Canon) {
 	}
 }
 
-func (l *etcd) saveVote() {
+func (l *replica) saveVote() {
 	l.out.Save(fileState, slotVote, model.Msg{Kind: model.Record, Index: l.disk.term, Peer: sim.NodeID(l.disk.vote)})
 }
 
-func (l *etcd) saveConf() {
+func (l *replica) saveConf() {
 	conf := l.disk.conf
 	l.out.Save(fileState, slotConf, model.Msg{Kind: model.Record, Index: conf.index, Body: &conf})
 }
 
-func (l *etcd) saveSnapshot(s snapshot) {
+func (l *replica) saveSnapshot(s snapshot) {
 	l.out.Save(fileSnapshot, 0, model.Msg{
 		Kind: model.Record, Index: s.index, Aux: s.term, Req: s.chain,
 		Body: &savedSnapshot{conf: s.conf, state: s.state},
@@ -84,7 +84,7 @@ func (l *etcd) saveSnapshot(s snapshot) {
 
 // saveEntries appends entries, on disk and in memory. It first erases a conflicting tail, beginning with the last
 // entry. So a crash leaves a shorter log, and never a mixture of two.
-func (l *etcd) saveEntries(entries []*raftpb.Entry) {
+func (l *replica) saveEntries(entries []*raftpb.Entry) {
 	first := entries[0].GetIndex()
 	for i := l.disk.last(); i > first; i-- {
 		l.out.Erase(fileEntries, i)
@@ -102,7 +102,7 @@ func (l *etcd) saveEntries(entries []*raftpb.Entry) {
 
 // takeSnapshot replaces the log by a snapshot. It saves the snapshot before it erases entries, because this member has
 // confirmed to others that it has these entries.
-func (l *etcd) takeSnapshot(s snapshot) {
+func (l *replica) takeSnapshot(s snapshot) {
 	l.saveSnapshot(s)
 	for i := l.disk.last(); i >= l.disk.erased && i > 0; i-- {
 		l.out.Erase(fileEntries, i)
@@ -114,7 +114,7 @@ func (l *etcd) takeSnapshot(s snapshot) {
 
 // compact drops the log up to and including an applied index. The entry at that index stays on disk, because its term
 // is needed.
-func (l *etcd) compact(index uint64) {
+func (l *replica) compact(index uint64) {
 	if index <= l.disk.base {
 		return
 	}
@@ -125,7 +125,7 @@ func (l *etcd) compact(index uint64) {
 	l.disk.drop(index)
 }
 
-func (l *etcd) noteAppended(index uint64) {
+func (l *replica) noteAppended(index uint64) {
 	l.out.Note(model.Msg{
 		Kind: model.NoteAppended, Index: index, Aux: l.disk.termAt(index), Req: l.disk.chainAt(index),
 	})
@@ -133,7 +133,7 @@ func (l *etcd) noteAppended(index uint64) {
 
 // load reads the saved log. It returns the snapshot with which the log begins, or false if there is no log. If a crash
 // interrupted the restore of a snapshot, old entries remain from before it. load erases them.
-func (l *etcd) load(disk *sim.Disk[model.Msg]) (snapshot, bool) {
+func (l *replica) load(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	s := l.disk
 	if m, ok := disk.Get(fileState, slotVote); ok {
 		s.term, s.vote = m.Index, uint64(m.Peer)
@@ -165,7 +165,7 @@ func (l *etcd) load(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 }
 
 // loadEntries fills the log from the records. The first record becomes the base, unless it follows the snapshot.
-func (l *etcd) loadEntries(disk *sim.Disk[model.Msg], slots []uint64) {
+func (l *replica) loadEntries(disk *sim.Disk[model.Msg], slots []uint64) {
 	s := l.disk
 	for n, slot := range slots {
 		m, _ := disk.Get(fileEntries, slot)

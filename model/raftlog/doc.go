@@ -1,6 +1,9 @@
 // Package raftlog is the replicated log of the controllers. It runs real raft (go.etcd.io/raft/v3) behind a small
 // interface, and reports the outcomes that OpenZiti knows from hashicorp/raft.
 //
+// Campaigns do without the library, which allocates a dozen objects for each message. The engine in lean*.go sends the
+// same messages in the same order, and the library is its judge: runs with either have the same digest.
+//
 // # Determinism
 //
 // The library draws its election timeout from a global source of randomness. It uses the number in one place only: when

@@ -20,7 +20,7 @@ type idle struct {
 }
 
 // rest makes a leader idle if every member has the whole log, and has applied it as far as this one knows.
-func (l *etcd) rest() {
+func (l *replica) rest() {
 	last := l.disk.last()
 	l.idle.on = l.committed == last && l.disk.applied == last && len(l.changes) == 0 && l.mayLead() == model.OK
 	if !l.idle.on {
@@ -39,7 +39,7 @@ func (l *etcd) rest() {
 
 // idleTick does a tick of an idle leader. It reports false if the library has to do it, because the leader is not idle
 // or lacks a quorum.
-func (l *etcd) idleTick() bool {
+func (l *replica) idleTick() bool {
 	if !l.idle.on {
 		return false
 	}
@@ -56,12 +56,12 @@ func (l *etcd) idleTick() bool {
 	for _, p := range l.idle.beats {
 		l.host.SendPacket(sim.NodeID(p.m.GetTo()), p)
 	}
-	l.out.Arm(timerTick, tick)
+	l.out.Arm(timerTick, Tick)
 	return true
 }
 
 // quorumActive reports whether a quorum has answered since the lease was last checked.
-func (l *etcd) quorumActive() bool {
+func (l *replica) quorumActive() bool {
 	active := 0
 	if l.voter(uint64(l.self)) {
 		active++
@@ -75,7 +75,7 @@ func (l *etcd) quorumActive() bool {
 }
 
 // wake lets the library catch up with a leader that was idle.
-func (l *etcd) wake() {
+func (l *replica) wake() {
 	if !l.idle.on {
 		return
 	}
@@ -97,7 +97,7 @@ func (l *etcd) wake() {
 }
 
 // answered tells the library that some members have answered a heartbeat.
-func (l *etcd) answered(by func(p *peer) bool) {
+func (l *replica) answered(by func(p *peer) bool) {
 	for i := range l.peers {
 		if p := &l.peers[i]; by(p) {
 			_ = l.node.Step(&raftpb.Message{Type: raftpb.MsgHeartbeatResp.Enum(), From: &p.id, Term: &l.led})

@@ -21,7 +21,7 @@ func TestIdleLeader(t *testing.T) {
 					for _, m := range c.nodes[1:] {
 						if m.up && run == 1 {
 							m.log.Canon(sim.NewDigest())
-						} else if m.up && m.log.(*etcd).idle.checked {
+						} else if m.up && m.log.(*replica).idle.checked {
 							idle++
 						}
 					}

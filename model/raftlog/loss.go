@@ -17,7 +17,7 @@ import (
 const noVoteMax = sim.Minute
 
 // screen checks a message before the library gets it. It returns the message to process, or nil.
-func (l *etcd) screen(m *raftpb.Message) *raftpb.Message {
+func (l *replica) screen(m *raftpb.Message) *raftpb.Message {
 	switch m.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		// This member may have confirmed entries that it has lost. It must not help to elect a leader without them.
@@ -41,7 +41,7 @@ func (l *etcd) screen(m *raftpb.Message) *raftpb.Message {
 }
 
 // trusted lets a member vote again once it has everything that its leader knows to be committed.
-func (l *etcd) trusted(m *raftpb.Message) {
+func (l *replica) trusted(m *raftpb.Message) {
 	if m.GetType() == raftpb.MsgApp && l.committed >= m.GetCommit() && m.GetTerm() == l.term {
 		l.noVoteUntil = 0
 	}
@@ -51,7 +51,7 @@ func (l *etcd) trusted(m *raftpb.Message) {
 // joins. So the member leaves and joins again, in this leader's view only. While it is gone, quorums may be smaller,
 // and must not commit anything. So there must be nothing to commit, or the quorum must keep its size. Otherwise the
 // leader steps down instead.
-func (l *etcd) startOver(id uint64) {
+func (l *replica) startOver(id uint64) {
 	if voters := len(l.disk.conf.voters); l.committed < l.disk.last() && voters%2 == 0 && l.voter(id) {
 		l.checkQuorum()
 		l.checkQuorum()
@@ -69,4 +69,4 @@ func (l *etcd) startOver(id uint64) {
 }
 
 // voter reports whether this member knows a node as a voter.
-func (l *etcd) voter(id uint64) bool { return slices.Contains(l.disk.conf.voters, id) }
+func (l *replica) voter(id uint64) bool { return slices.Contains(l.disk.conf.voters, id) }

@@ -76,8 +76,10 @@ func (v *Monitor) appended(node sim.NodeID, index uint64, m mark) {
 	}
 	for _, other := range s.marks {
 		if other.term == m.term {
-			sim.Assert(other.chain == m.chain, "raft: log matching: node %d has another log up to index %d term %d",
-				node, index, m.term)
+			if other.chain != m.chain {
+				sim.Fail("raft: log matching: node %d has another log up to index %d term %d",
+					node, index, m.term)
+			}
 			return
 		}
 	}
@@ -98,9 +100,13 @@ func (v *Monitor) applied(node sim.NodeID, m *model.Msg) {
 	}
 	command := v.digest.Sum()
 	if s.applied {
-		sim.Assert(s.term == m.Aux, "raft: agreement: node %d applied index %d of term %d, another one of term %d",
-			node, m.Index, m.Aux, s.term)
-		sim.Assert(s.command == command, "raft: agreement: node %d applied another entry at index %d", node, m.Index)
+		if s.term != m.Aux {
+			sim.Fail("raft: agreement: node %d applied index %d of term %d, another one of term %d",
+				node, m.Index, m.Aux, s.term)
+		}
+		if s.command != command {
+			sim.Fail("raft: agreement: node %d applied another entry at index %d", node, m.Index)
+		}
 		return
 	}
 	s.applied, s.term, s.command = true, m.Aux, command

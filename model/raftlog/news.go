@@ -12,7 +12,7 @@ import (
 // library's messages that only tell what is committed. A leader keeps the newest for each member until it is due.
 
 // withhold reports whether a message to a member is news that has to wait.
-func (l *etcd) withhold(m *raftpb.Message) bool {
+func (l *replica) withhold(m *raftpb.Message) bool {
 	timeout := l.cfg.Params.CommitTimeout
 	if timeout == 0 || m.GetType() != raftpb.MsgApp {
 		return false
@@ -38,7 +38,7 @@ func (l *etcd) withhold(m *raftpb.Message) bool {
 }
 
 // armNews sets the timer for the first news that are due.
-func (l *etcd) armNews() {
+func (l *replica) armNews() {
 	first := sim.Never
 	for i := range l.peers {
 		if p := &l.peers[i]; p.news != nil {
@@ -51,7 +51,7 @@ func (l *etcd) armNews() {
 }
 
 // tellNews sends the news that are due.
-func (l *etcd) tellNews() {
+func (l *replica) tellNews() {
 	if l.led == 0 {
 		return
 	}

@@ -14,6 +14,11 @@ type Packet struct {
 	state Snapshot // the host's state, in a snapshot; nil otherwise
 }
 
+// Heartbeat reports whether the packet is a heartbeat, or the answer to one.
+func (p *Packet) Heartbeat() bool {
+	return p.m.GetType() == raftpb.MsgHeartbeat || p.m.GetType() == raftpb.MsgHeartbeatResp
+}
+
 // packetWords are the names of the messages between members, by the library's number.
 var packetWords = [...]string{ //tidy:ok constant table
 	raftpb.MsgApp:           "app",

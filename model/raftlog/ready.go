@@ -11,7 +11,7 @@ import (
 )
 
 // run handles all consequences of a call to the library: it saves, sends, applies and reports.
-func (l *etcd) run() {
+func (l *replica) run() {
 	for more := true; more; {
 		l.ready()
 		more = l.applyDueEntries() || l.proposeChange()
@@ -20,7 +20,7 @@ func (l *etcd) run() {
 }
 
 // goOn is run after a step without a call to the library.
-func (l *etcd) goOn() {
+func (l *replica) goOn() {
 	if l.applyDueEntries() {
 		l.run()
 	}
@@ -28,7 +28,7 @@ func (l *etcd) goOn() {
 }
 
 // ready handles the library's output until there is none.
-func (l *etcd) ready() {
+func (l *replica) ready() {
 	for l.node.HasReady() {
 		rd := l.node.Ready()
 		l.take(&rd)
@@ -37,7 +37,7 @@ func (l *etcd) ready() {
 }
 
 // take handles one Ready. It saves first, then sends, then calls the host, and then confirms to the library.
-func (l *etcd) take(rd *raft.Ready) {
+func (l *replica) take(rd *raft.Ready) {
 	term, vote := l.disk.term, l.disk.vote
 	if !raft.IsEmptyHardState(rd.HardState) {
 		l.takeHardState(rd.HardState)
@@ -87,7 +87,7 @@ func (l *etcd) take(rd *raft.Ready) {
 }
 
 // takeHardState saves the term and the vote.
-func (l *etcd) takeHardState(h *raftpb.HardState) {
+func (l *replica) takeHardState(h *raftpb.HardState) {
 	l.committed = h.GetCommit()
 	if h.GetTerm() == l.disk.term && h.GetVote() == l.disk.vote {
 		return
@@ -98,7 +98,7 @@ func (l *etcd) takeHardState(h *raftpb.HardState) {
 }
 
 // takeRole handles a change of role or leader.
-func (l *etcd) takeRole(s *raft.SoftState) {
+func (l *replica) takeRole(s *raft.SoftState) {
 	was, led := l.role, l.led
 	leader := sim.NodeID(s.Lead)
 	heard := leader != l.leader
@@ -123,19 +123,19 @@ func (l *etcd) takeRole(s *raft.SoftState) {
 	}
 }
 
-func (l *etcd) ascend() {
+func (l *replica) ascend() {
 	l.ticks, l.transferring = 0, false
 	l.confOpen = l.disk.last()
 	sim.Assert(len(l.pending) == 0, "raft: %d proposals outlived their leader", len(l.pending))
 	l.peers = nil
 	l.updatePeers()
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: l.led})
-	l.out.Arm(timerTick, tick)
+	l.out.Arm(timerTick, Tick)
 }
 
 // stopLeading ends the leadership. The outcome of this member's own proposals is unknown: the next leader may still
 // commit them.
-func (l *etcd) stopLeading(led uint64) {
+func (l *replica) stopLeading(led uint64) {
 	l.out.Disarm(timerTick)
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: led})
 	l.caughtUp = l.now
@@ -150,7 +150,7 @@ func (l *etcd) stopLeading(led uint64) {
 }
 
 // send gives a message to the host. A snapshot gets the host's state.
-func (l *etcd) send(m *raftpb.Message) {
+func (l *replica) send(m *raftpb.Message) {
 	if l.withhold(m) {
 		return
 	}
@@ -169,7 +169,7 @@ func (l *etcd) send(m *raftpb.Message) {
 }
 
 // arrived returns the complete snapshot from the packet that is being received.
-func (l *etcd) arrived(s *raftpb.Snapshot) snapshot {
+func (l *replica) arrived(s *raftpb.Snapshot) snapshot {
 	meta := s.GetMetadata()
 	sim.Assert(l.incoming.state != nil, "raft: snapshot %d without a state", meta.GetIndex())
 	return snapshot{
@@ -185,7 +185,7 @@ func (l *etcd) arrived(s *raftpb.Snapshot) snapshot {
 
 // restore replaces the host's state by the snapshot that was just saved. The snapshot covers all entries that wait to
 // be applied.
-func (l *etcd) restore() {
+func (l *replica) restore() {
 	dropped := l.queue
 	l.queue = nil
 	l.setApplyTimer()

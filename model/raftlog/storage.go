@@ -76,8 +76,13 @@ func (s *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	if maxSize <= sizeMax && hi-lo > batchMax {
 		hi = lo + batchMax
 	}
+	return s.slice(lo, hi), nil
+}
+
+// slice returns the entries from lo up to, but without, hi. To append to it makes a copy.
+func (s *storage) slice(lo, hi uint64) []*raftpb.Entry {
 	from, to := lo-s.base-1, hi-s.base-1
-	return s.entries[from:to:to], nil
+	return s.entries[from:to:to]
 }
 
 // Term implements raft.Storage.
@@ -136,7 +141,9 @@ func (s *storage) extend(chain uint64, e *raftpb.Entry) uint64 {
 // append adds entries. It first removes entries that conflict with them.
 func (s *storage) append(entries []*raftpb.Entry) {
 	first := entries[0].GetIndex()
-	sim.Assert(first > s.base && first <= s.last()+1, "append at %d, log is %d..%d", first, s.base, s.last())
+	if first <= s.base || first > s.last()+1 {
+		sim.Fail("append at %d, log is %d..%d", first, s.base, s.last())
+	}
 	keep := first - s.base - 1
 	// The library may still hold a slice of the array. So copy the array instead of overwriting it.
 	if keep < uint64(len(s.entries)) {

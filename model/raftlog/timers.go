@@ -16,6 +16,9 @@ const (
 	timerNews  = TimerBase + 3 // of a leader: a member is told what is committed
 )
 
+// Heartbeats returns the timers that send heartbeats or wait for them.
+func Heartbeats() []sim.TimerID { return []sim.TimerID{timerTick, timerStand} }
+
 // clock decides when a member that does not lead stands for election. A message of the leader only moves the deadline,
 // and not the simulator's timer. If the timer fires before the deadline, it is set again.
 type clock struct {
@@ -29,22 +32,22 @@ type clock struct {
 }
 
 // leaseTicks returns the length of the library's lease in ticks.
-func (l *etcd) leaseTicks() int { return max(2, int(l.cfg.Params.RaftLease/tick)) }
+func (l *replica) leaseTicks() int { return max(2, int(l.cfg.Params.RaftLease/Tick)) }
 
 // expectLeader restarts the wait for a message of the leader.
-func (l *etcd) expectLeader() {
+func (l *replica) expectLeader() {
 	l.deadline = l.now.Add(l.cfg.Params.RaftHeartbeat + l.patience)
 }
 
 // expectVotes starts the wait of a candidate for votes.
-func (l *etcd) expectVotes() {
+func (l *replica) expectVotes() {
 	wait := l.cfg.Params.RaftElection
 	l.deadline = l.now.Add(wait + l.drawBelow(wait))
 }
 
-func (l *etcd) drawPatience() { l.patience = l.drawBelow(l.cfg.Params.RaftHeartbeat) }
+func (l *replica) drawPatience() { l.patience = l.drawBelow(l.cfg.Params.RaftHeartbeat) }
 
-func (l *etcd) drawBelow(d sim.Duration) sim.Duration {
+func (l *replica) drawBelow(d sim.Duration) sim.Duration {
 	if d < 1 {
 		return 0
 	}
@@ -53,12 +56,12 @@ func (l *etcd) drawBelow(d sim.Duration) sim.Duration {
 
 // catchUp lets the library count the ticks that have passed. A follower refuses to vote during a lease, and the library
 // measures the lease in ticks. TickQuiesced only counts.
-func (l *etcd) catchUp() {
+func (l *replica) catchUp() {
 	if l.led != 0 {
 		return
 	}
-	n := l.now.Sub(l.caughtUp) / tick
-	l.caughtUp = l.caughtUp.Add(n * tick)
+	n := l.now.Sub(l.caughtUp) / Tick
+	l.caughtUp = l.caughtUp.Add(n * Tick)
 	for i := min(n, sim.Duration(l.leaseTicks())); i > 0; i-- {
 		l.node.TickQuiesced()
 		l.ticked = true
@@ -66,7 +69,7 @@ func (l *etcd) catchUp() {
 }
 
 // rearm sets the timer if it is not set, or would fire too late.
-func (l *etcd) rearm() {
+func (l *replica) rearm() {
 	if l.led != 0 || l.deadline == sim.Never || l.armed != 0 && l.armed <= l.deadline {
 		return
 	}
@@ -75,7 +78,7 @@ func (l *etcd) rearm() {
 }
 
 // stand stands for election if the deadline has passed. It reports whether it called the library.
-func (l *etcd) stand() bool {
+func (l *replica) stand() bool {
 	l.armed = 0
 	if l.deadline != sim.Never && l.deadline.Sub(l.now) > 2*max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection) {
 		l.expectLeader() // the deadline is far ahead, so the clock was set back
@@ -100,7 +103,7 @@ func (l *etcd) stand() bool {
 }
 
 // tick is the periodic work of a leader: it checks its lease, sends heartbeats, and repeats lost snapshots.
-func (l *etcd) tick() {
+func (l *replica) tick() {
 	if l.led == 0 {
 		return
 	}
@@ -125,20 +128,20 @@ func (l *etcd) tick() {
 	l.node.Tick()
 	l.ready()
 	if l.led != 0 {
-		l.out.Arm(timerTick, tick)
+		l.out.Arm(timerTick, Tick)
 		l.rest()
 	}
 }
 
-func (l *etcd) checkQuorum() {
+func (l *replica) checkQuorum() {
 	from := raft.LocalAppendThread // Step accepts this message only from a local sender
 	_ = l.node.Step(&raftpb.Message{Type: raftpb.MsgCheckQuorum.Enum(), From: &from})
 }
 
 // quorumSilent reports whether no quorum has answered for longer than the lease (hashicorp/raft 1.7.3,
 // checkLeaderLease). Heartbeats are a tick apart, so the lease is a tick at least.
-func (l *etcd) quorumSilent() bool {
-	near, lease := 0, max(l.cfg.Params.RaftLease, tick)
+func (l *replica) quorumSilent() bool {
+	near, lease := 0, max(l.cfg.Params.RaftLease, Tick)
 	if l.voter(uint64(l.self)) {
 		near++
 	}
@@ -151,7 +154,7 @@ func (l *etcd) quorumSilent() bool {
 }
 
 // heard records that a member has answered this leader.
-func (l *etcd) heard(id, term uint64) {
+func (l *replica) heard(id, term uint64) {
 	if l.led == 0 || term != l.led {
 		return
 	}
@@ -161,7 +164,7 @@ func (l *etcd) heard(id, term uint64) {
 }
 
 // peer returns what this leader remembers of another member, or nil if the node is not a member.
-func (l *etcd) peer(id uint64) *peer {
+func (l *replica) peer(id uint64) *peer {
 	for i := range l.peers {
 		if l.peers[i].id == id {
 			return &l.peers[i]
@@ -171,8 +174,8 @@ func (l *etcd) peer(id uint64) *peer {
 }
 
 // retrySnapshots reports unanswered snapshots to the library as failed. Otherwise it would wait for ever.
-func (l *etcd) retrySnapshots() {
-	wait := max(1, int(l.cfg.Params.RaftElection/tick))
+func (l *replica) retrySnapshots() {
+	wait := max(1, int(l.cfg.Params.RaftElection/Tick))
 	for i := range l.peers {
 		p := &l.peers[i]
 		if !p.snapshot {
@@ -190,7 +193,7 @@ func (l *etcd) retrySnapshots() {
 }
 
 // progress returns the library's progress of a member. It is zero if the node is not a member.
-func (l *etcd) progress(id uint64) (found tracker.Progress) {
+func (l *replica) progress(id uint64) (found tracker.Progress) {
 	l.node.WithProgress(func(other uint64, _ raft.ProgressType, p tracker.Progress) {
 		if other == id {
 			found = p
@@ -200,7 +203,7 @@ func (l *etcd) progress(id uint64) (found tracker.Progress) {
 }
 
 // updatePeers updates the list of the other members, and keeps what is known of those that stay.
-func (l *etcd) updatePeers() {
+func (l *replica) updatePeers() {
 	old := l.peers
 	l.peers = nil
 	add := func(ids []uint64, voter bool) {

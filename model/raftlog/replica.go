@@ -1,7 +1,6 @@
 package raftlog
 
 import (
-	"math"
 	"strconv"
 
 	"go.etcd.io/raft/v3"
@@ -11,19 +10,16 @@ import (
 	"gyre/sim"
 )
 
-const (
-	tick        = sim.Second // of a leader, which sends heartbeats once per tick
-	sizeMax     = 1 << 40    // bytes in one append: unlimited, because storage limits the number of entries
-	inflightMax = 128        // appends to one member without an answer; hashicorp/raft has 2, of up to 64 entries each
-)
+// Tick is the time between two heartbeats of a leader.
+const Tick = sim.Second
 
-// etcd implements Log with etcd's raft library.
-type etcd struct {
+// replica implements Log.
+type replica struct {
 	self sim.NodeID
 	cfg  *model.Config
 	host Host
 	disk *storage
-	node *raft.RawNode
+	node engine
 
 	now  sim.Time // time of the current step
 	out  *sim.Outbox[model.Msg]
@@ -79,15 +75,15 @@ type peer struct {
 	newsAt sim.Time
 }
 
-// NewEtcd returns the log of a controller, based on etcd's raft. It does nothing before Boot. It calls host's methods
-// during its own. It uses the initial members, the parameters and the seed in cfg.
-func NewEtcd(self sim.NodeID, cfg *model.Config, host Host) Log {
-	return &etcd{self: self, cfg: cfg, host: host}
+// New returns the log of a controller. It does nothing before Boot. It calls host's methods during its own. It uses the
+// initial members, the parameters and the seed in cfg.
+func New(self sim.NodeID, cfg *model.Config, host Host) Log {
+	return &replica{self: self, cfg: cfg, host: host}
 }
 
 // Boot implements Log. If the disk is empty, an initial member starts with a configuration entry after the genesis, in
 // term 1, as if the cluster had been bootstrapped. Any other node waits until a leader adds it.
-func (l *etcd) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *sim.Outbox[model.Msg]) {
+func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *sim.Outbox[model.Msg]) {
 	l.now, l.out, l.life = now, out, life
 	l.disk = &storage{host: l.host, digest: sim.NewDigest()}
 	l.applyDue = sim.Never
@@ -104,24 +100,7 @@ func (l *etcd) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *s
 		l.resume(snap)
 		l.noteAppended(l.disk.last())
 	}
-	node, err := raft.NewRawNode(&raft.Config{
-		ID:                        uint64(l.self),
-		ElectionTick:              l.leaseTicks(),
-		HeartbeatTick:             1,
-		Storage:                   l.disk,
-		Applied:                   l.disk.applied,
-		AsyncStorageWrites:        true, // so that entries can be applied later, one by one, and raft knows how far
-		MaxSizePerMsg:             sizeMax,
-		MaxCommittedSizePerReady:  math.MaxUint64,
-		MaxInflightMsgs:           inflightMax,
-		CheckQuorum:               true, // the lease: without a quorum a leader steps down; with it, nobody else gets votes
-		PreVote:                   l.cfg.Params.PreVote != 0,
-		DisableProposalForwarding: true, // OpenZiti forwards commands itself
-		StepDownOnRemoval:         true, // as in hashicorp/raft
-		Logger:                    mute{},
-	})
-	sim.Assert(err == nil, "raft: %v", err)
-	l.node = node
+	l.node = l.newEngine()
 	l.term, l.committed = l.disk.term, max(l.disk.base, l.disk.applied)
 	l.caughtUp = now
 	l.drawPatience()
@@ -133,7 +112,7 @@ func (l *etcd) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *s
 }
 
 // founder reports whether this node is an initial member.
-func (l *etcd) founder() bool {
+func (l *replica) founder() bool {
 	for _, id := range l.cfg.Controllers {
 		if id == l.self {
 			return true
@@ -143,7 +122,7 @@ func (l *etcd) founder() bool {
 }
 
 // bootstrap starts the log of a new cluster. The entry after the genesis is the membership.
-func (l *etcd) bootstrap() snapshot {
+func (l *replica) bootstrap() snapshot {
 	conf := membership{index: uint64(len(l.cfg.Genesis)) + 1}
 	for i, id := range l.cfg.Controllers {
 		if i < l.cfg.Voters {
@@ -161,7 +140,7 @@ func (l *etcd) bootstrap() snapshot {
 
 // resume makes log and host agree after a restart. If the host is behind the start of the log, it catches up. Otherwise
 // the log continues where the host is.
-func (l *etcd) resume(snap snapshot) {
+func (l *replica) resume(snap snapshot) {
 	if l.host.Applied() < snap.index {
 		if snap.state != nil {
 			l.host.Restore(snap.index, snap.state) // a crash interrupted the restore
@@ -180,7 +159,7 @@ func (l *etcd) resume(snap snapshot) {
 		"raft: applied %d is outside of the log %d..%d", l.disk.applied, l.disk.base, l.disk.last())
 }
 
-func (l *etcd) tellMembers() {
+func (l *replica) tellMembers() {
 	conf := &l.disk.conf
 	l.host.MembersChanged(conf.index, nodes(conf.voters), nodes(conf.learners))
 }
@@ -194,7 +173,7 @@ func nodes(ids []uint64) []sim.NodeID {
 }
 
 // Receive implements Log.
-func (l *etcd) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox[model.Msg]) {
+func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	m := p.m
 	sim.Assert(sim.NodeID(m.GetFrom()) == from, "raft: packet of %d came from %d", m.GetFrom(), from)
@@ -233,14 +212,14 @@ func (l *etcd) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox
 
 // nothingNew reports whether the library would do nothing but answer this message. That is so if a follower gets a
 // heartbeat from the leader it knows, without a newer commit index. Most events in a quiet cluster are such heartbeats.
-func (l *etcd) nothingNew(m *raftpb.Message) bool {
+func (l *replica) nothingNew(m *raftpb.Message) bool {
 	return m.GetType() == raftpb.MsgHeartbeat && l.role == raft.StateFollower && !l.ticked &&
 		l.leader == sim.NodeID(m.GetFrom()) && l.term == m.GetTerm() && l.committed >= m.GetCommit() &&
 		m.Context == nil
 }
 
 // answerHeartbeat answers a heartbeat without news, as the library would.
-func (l *etcd) answerHeartbeat(m *raftpb.Message) {
+func (l *replica) answerHeartbeat(m *raftpb.Message) {
 	l.caughtUp = l.now
 	l.expectLeader()
 	if l.answer == nil || l.answer.m.GetTo() != m.GetFrom() || l.answer.m.GetTerm() != m.GetTerm() {
@@ -253,7 +232,7 @@ func (l *etcd) answerHeartbeat(m *raftpb.Message) {
 }
 
 // Expire implements Log.
-func (l *etcd) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg]) bool {
+func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg]) bool {
 	if timer < TimerBase || timer >= TimerEnd {
 		return false
 	}
@@ -281,19 +260,19 @@ func (l *etcd) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg
 }
 
 // IsLeader implements Log.
-func (l *etcd) IsLeader() bool { return l.led != 0 }
+func (l *replica) IsLeader() bool { return l.led != 0 }
 
 // Leader implements Log.
-func (l *etcd) Leader() sim.NodeID { return l.leader }
+func (l *replica) Leader() sim.NodeID { return l.leader }
 
 // Term implements Log.
-func (l *etcd) Term() uint64 { return l.term }
+func (l *replica) Term() uint64 { return l.term }
 
 // Applied implements Log.
-func (l *etcd) Applied() uint64 { return l.disk.applied }
+func (l *replica) Applied() uint64 { return l.disk.applied }
 
 // Committed implements Log.
-func (l *etcd) Committed() uint64 { return l.committed }
+func (l *replica) Committed() uint64 { return l.committed }
 
 // LastIndex implements Log.
-func (l *etcd) LastIndex() uint64 { return l.disk.last() }
+func (l *replica) LastIndex() uint64 { return l.disk.last() }

@@ -1,0 +1,62 @@
+package raftlog
+
+import (
+	"math"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
+
+	"gyre/sim"
+)
+
+const (
+	sizeMax     = 1 << 40 // bytes in one append: unlimited, because storage limits the number of entries
+	inflightMax = 128     // appends to one member without an answer; hashicorp/raft has 2, of up to 64 entries each
+)
+
+// engine decides what a member sends, saves and commits. These are the methods of raft.RawNode that a replica uses, and
+// comments call it the library. The other engine is lean.
+type engine interface {
+	Step(m *raftpb.Message) error
+	Tick()
+	TickQuiesced()
+	Campaign() error
+	ForgetLeader() error
+	Propose(data []byte) error
+	ProposeConfChange(change raftpb.ConfChangeI) error
+	ApplyConfChange(change raftpb.ConfChangeI) *raftpb.ConfState
+	TransferLeader(to uint64)
+	ReportSnapshot(to uint64, status raft.SnapshotStatus)
+
+	HasReady() bool
+	Ready() raft.Ready
+	BasicStatus() raft.BasicStatus
+	WithProgress(visit func(id uint64, kind raft.ProgressType, p tracker.Progress))
+}
+
+// newEngine returns an engine that begins with what the storage has.
+func (l *replica) newEngine() engine {
+	preVote := l.cfg.Params.PreVote != 0
+	if l.cfg.LeanRaft {
+		return newLean(uint64(l.self), l.disk, l.leaseTicks(), preVote)
+	}
+	node, err := raft.NewRawNode(&raft.Config{
+		ID:                        uint64(l.self),
+		ElectionTick:              l.leaseTicks(),
+		HeartbeatTick:             1,
+		Storage:                   l.disk,
+		Applied:                   l.disk.applied,
+		AsyncStorageWrites:        true, // so that entries can be applied later, one by one, and raft knows how far
+		MaxSizePerMsg:             sizeMax,
+		MaxCommittedSizePerReady:  math.MaxUint64,
+		MaxInflightMsgs:           inflightMax,
+		CheckQuorum:               true, // the lease: without a quorum a leader steps down; with it, nobody else gets votes
+		PreVote:                   preVote,
+		DisableProposalForwarding: true, // OpenZiti forwards commands itself
+		StepDownOnRemoval:         true, // as in hashicorp/raft
+		Logger:                    mute{},
+	})
+	sim.Assert(err == nil, "raft: %v", err)
+	return node
+}
