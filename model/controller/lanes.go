@@ -35,6 +35,9 @@ const (
 	timerGossip // the first of the store; keep last
 )
 
+// Heartbeats returns the timers that send heartbeats or wait for them.
+func Heartbeats() []sim.TimerID { return append(raftlog.Heartbeats(), timerMesh, timerSilence) }
+
 // Lanes returns the lanes the host of a controller needs (controller/config/config_network.go: the pool of
 // RouterMessaging has 100 workers and a queue of 100; its event queue holds 16; HEAD).
 func Lanes(p *model.Params) []sim.Lane {

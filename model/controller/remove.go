@@ -55,9 +55,9 @@ func (c *controller) removePresent(m model.Msg) {
 // removeToday is RemoveTerminators at HEAD. It drops ids that belong to another router, as far as this controller
 // knows. It keeps unknown ids: their create may be in the log, and then the delete comes after it.
 func (c *controller) removeToday(m model.Msg) {
-	list, ok := m.Body.(*model.TermList)
-	if !ok {
-		list = &model.TermList{Terms: []model.TermID{m.Term}}
+	list := model.TermList{Terms: []model.TermID{m.Term}}
+	if several, ok := m.Body.(*model.TermList); ok {
+		list = *several
 	}
 	terms := make([]model.TermID, 0, len(list.Terms))
 	for i, id := range list.Terms {

@@ -74,7 +74,23 @@ func (r *Router) choose(replaces func(ch, current *channel) bool) *channel {
 
 // any is AnyCtrlChannel: the best registered channel, connected or not, or nil. Of equally good ones it is the first.
 func (r *Router) any() *channel {
+	if best, alone := r.best(); alone {
+		return best
+	}
 	return r.choose(func(ch, current *channel) bool { return current == nil || r.better(ch, current) })
+}
+
+// best returns one of the best registered channels, and whether no other is as good. Then no order matters.
+func (r *Router) best() (best *channel, alone bool) {
+	for _, i := range r.places {
+		switch ch := &r.channels[i]; {
+		case best == nil || r.better(ch, best):
+			best, alone = ch, true
+		case !r.better(best, ch):
+			alone = false
+		}
+	}
+	return best, alone
 }
 
 // forModel is GetModelUpdateCtrlChannel. If the leader comes first, it is chosen whatever its state. If it comes later,
@@ -83,6 +99,9 @@ func (r *Router) forModel() *channel {
 	leader := r.registered(r.leader)
 	if leader == nil || r.cfg.Cured.Has(1) && (leader.beat.unresponsive || leader.phase != ready) {
 		return r.any()
+	}
+	if !leader.beat.unresponsive {
+		return leader
 	}
 	return r.choose(func(ch, current *channel) bool {
 		return current == nil || r.better(ch, current) && current != leader || !ch.beat.unresponsive && ch == leader

@@ -27,6 +27,15 @@ func (b *heartbeat) begin(now sim.Time) {
 	*b = heartbeat{born: now, sent: never, answered: now, planned: never}
 }
 
+// Heartbeats returns the timers that send heartbeats or wait for them, given the number of controllers with spares.
+func Heartbeats(controllers int) []sim.TimerID {
+	timers := make([]sim.TimerID, controllers)
+	for i := range timers {
+		timers[i] = (&channel{slot: sim.TimerID(i)}).beatTimer()
+	}
+	return timers
+}
+
 // beats reports whether the router sends heartbeats.
 func (r *Router) beats() bool { return r.p.HeartbeatEvery > 0 }
 

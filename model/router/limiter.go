@@ -214,36 +214,35 @@ const (
 // each has a life of random length, and a new one takes the place of the one whose life ends first.
 type sample struct {
 	chance   sim.Stream
-	outcomes []outcome
+	outcomes model.Heap[outcome]
 	good     int64  // successes among them
 	chances  uint64 // how often the result of compare was chance
 }
 
 type outcome struct {
 	until sim.Time
+	place uint8 // in the reservoir
 	good  bool
+}
+
+// Before orders outcomes by the end of their lives.
+func (o outcome) Before(p outcome) bool {
+	return o.until < p.until || o.until == p.until && o.place < p.place
 }
 
 // add takes an outcome.
 func (s *sample) add(now sim.Time, good bool) {
-	o := outcome{now.Add(exponential(&s.chance, sampleLife)), good}
+	o := outcome{now.Add(exponential(&s.chance, sampleLife)), uint8(len(s.outcomes)), good}
 	if good {
 		s.good++
 	}
-	if len(s.outcomes) < sampleMax {
-		s.outcomes = append(s.outcomes, o)
-		return
-	}
-	first := &s.outcomes[0]
-	for i := range s.outcomes {
-		if s.outcomes[i].until < first.until {
-			first = &s.outcomes[i]
+	if len(s.outcomes) == sampleMax {
+		first := s.outcomes.Pop()
+		if o.place = first.place; first.good {
+			s.good--
 		}
 	}
-	if first.good {
-		s.good--
-	}
-	*first = o
+	s.outcomes.Push(o)
 }
 
 // compare returns a number with the sign of (mean - 9/10), where 9/10 is the threshold of success.

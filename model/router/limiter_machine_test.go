@@ -162,7 +162,7 @@ func (m *limitMachine) end(now sim.Time, slot hosting.Slot, good, counts bool) {
 	}
 	most := sampleMax + map[string]int{"one more outcome": 1, "one outcome less": -1}[m.wrong]
 	m.outcomes = m.outcomes[max(0, len(m.outcomes)+1-most):]
-	m.outcomes = append(m.outcomes, outcome{now.Add(exponential(&m.chance, sampleLife)), good})
+	m.outcomes = append(m.outcomes, outcome{until: now.Add(exponential(&m.chance, sampleLife)), good: good})
 	slices.SortStableFunc(m.outcomes, func(a, b outcome) int { return cmp.Compare(a.until, b.until) })
 	rate := 0.0
 	for _, o := range m.outcomes {

@@ -13,18 +13,27 @@ type DeleteJob[T any] struct {
 	Terms []T
 	Fails uint // failures in a row, with the cure backoff of ziti#4156
 
-	ids   []model.TermID
-	flags model.Flags
-	msg   model.Msg // the job as the pool knows it
-	phase phase
-	slot  Slot
-	timer uint32
-	at    sim.Time     // when timer fires
-	end   sim.Time     // when the request times out
-	sleep sim.Duration // last sleep without a controller
-	ctrl  sim.NodeID
-	req   uint64
-	freed bool // its worker is free already
+	ids    []model.TermID
+	serial uint64
+	slot   Slot
+	at     sim.Time     // when timer fires
+	end    sim.Time     // when the request times out
+	sleep  sim.Duration // last sleep without a controller
+	req    uint64
+	timer  uint32
+	ctrl   sim.NodeID
+	flags  model.Flags
+	phase  phase
+	freed  bool // its worker is free already
+
+	// A storm has a million jobs with one or two terminators. Their lists are in here.
+	few    [2]T
+	fewIDs [2]model.TermID
+}
+
+// task returns the job as the pool knows it.
+func (j *DeleteJob[T]) task() model.Msg {
+	return model.Msg{Kind: model.Task, Aux: RemoveJob, Req: j.serial}
 }
 
 // phase is where a delete job is.
@@ -49,12 +58,12 @@ const (
 const RemoveJob uint64 = 1
 
 // QueueDelete is RemoveTerminatorsRateLimited. It returns false if the pool's queue is full. The flags go into the
-// request.
+// request. The lists are copied.
 func (l *RunLoop[T]) QueueDelete(terms []T, ids []model.TermID, flags model.Flags) bool {
 	l.newest++
-	j := &DeleteJob[T]{Terms: terms, ids: ids, flags: flags, at: sim.Never, end: sim.Never}
-	j.msg = model.Msg{Kind: model.Task, Aux: RemoveJob, Req: l.newest}
-	if !l.env.Queue(j.msg) {
+	j := &DeleteJob[T]{serial: l.newest, flags: flags, at: sim.Never, end: sim.Never}
+	j.Terms, j.ids = append(j.few[:0], terms...), append(j.fewIDs[:0], ids...)
+	if !l.env.Queue(j.task()) {
 		return false
 	}
 	l.jobs = append(l.jobs, j)
@@ -219,7 +228,7 @@ func (l *RunLoop[T]) free(j *DeleteJob[T]) bool {
 		return false
 	}
 	j.freed = true
-	return l.env.Done(j.msg)
+	return l.env.Done(j.task())
 }
 
 func (j *DeleteJob[T]) canon(c *sim.Canon) {

@@ -27,6 +27,7 @@ type RunLoop[T any] struct {
 	timers  Timers[DeleteJob[T]]
 	jobs    []*DeleteJob[T] // ascending by serial
 	failing []*DeleteJob[T] // that have failed at this instant
+	spare   []*DeleteJob[T] // memory for the next such list
 	newest  uint64          // serial of the newest job
 }
 
@@ -133,7 +134,7 @@ func (l *RunLoop[T]) Turn() {
 // the loop takes all of it together.
 func (l *RunLoop[T]) requeue() {
 	jobs := l.failing
-	l.failing = nil
+	l.failing, l.spare = l.spare, nil
 	for _, j := range jobs {
 		busy := false
 		for i, t := range j.Terms {
@@ -147,6 +148,7 @@ func (l *RunLoop[T]) requeue() {
 		}
 	}
 	l.Finish()
+	l.spare = jobs[:0]
 }
 
 // CanonFlush visits the time of the next flush.
@@ -177,7 +179,9 @@ func (l *RunLoop[T]) CanonJobs(c *sim.Canon, term func(t T)) {
 func (l *RunLoop[T]) JobTerms(job model.Msg) []model.TermID { return l.job(job).ids }
 
 func (l *RunLoop[T]) job(job model.Msg) *DeleteJob[T] {
-	i := slices.IndexFunc(l.jobs, func(j *DeleteJob[T]) bool { return j.msg.Req == job.Req })
-	sim.Assert(i >= 0, "job %d is not ours", job.Req)
+	i := slices.IndexFunc(l.jobs, func(j *DeleteJob[T]) bool { return j.serial == job.Req })
+	if i < 0 {
+		sim.Fail("job %d is not ours", job.Req)
+	}
 	return l.jobs[i]
 }

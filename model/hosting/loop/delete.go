@@ -15,9 +15,12 @@ type job = core.DeleteJob[*term]
 // when the pool's queue is full, and that takes thousands of jobs.
 func (r *registry) evaluateDelete() {
 	set := r.deleteSet
-	r.deleteSet = nil
+	if len(set) == 0 {
+		return
+	}
+	r.deleteSet, r.walked = r.walked[:0], set
 	size := int(r.env.Params().RemoveBatch)
-	var list []*term
+	list := r.order[:0]
 	for i, t := range set {
 		t.inDeleteSet = false
 		if !r.deletable(t) {
@@ -34,9 +37,9 @@ func (r *registry) evaluateDelete() {
 			}
 			return
 		}
-		list = nil
+		list = list[:0]
 	}
-	if len(list) > 0 {
+	if r.order = list; len(list) > 0 {
 		r.queueDelete(list)
 	}
 }
@@ -59,16 +62,17 @@ func (r *registry) deletable(t *term) bool {
 
 // queueDelete queues a delete job. It returns false if the pool's queue is full.
 func (r *registry) queueDelete(list []*term) bool {
-	ids, made := make([]model.TermID, len(list)), true
-	for i, t := range list {
+	made := true
+	r.listed = r.listed[:0]
+	for _, t := range list {
 		t.active = true
-		ids[i], made = t.id, made && t.made
+		r.listed, made = append(r.listed, t.id), made && t.made
 	}
 	flags := model.Flags(0)
 	if made && r.env.Bug(model.SkipAbsent) {
 		flags = model.On
 	}
-	if r.QueueDelete(list, ids, flags) {
+	if r.QueueDelete(list, r.listed, flags) {
 		return true
 	}
 	for _, t := range list {

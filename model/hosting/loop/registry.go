@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"cmp"
 	"slices"
 
 	"gyre/model"
@@ -38,9 +37,11 @@ type registry struct {
 	leader
 	closing []*term // S31 cured: closed terminators that are not removed yet, in the order of closing
 
-	order []*term     // scratch of evaluateEstablish
-	slots []core.Slot // that evaluateEstablish has taken ahead of time
-	spent int         // how many of them it has used
+	order  []*term        // scratch of evaluateEstablish and evaluateDelete
+	walked []*term        // the delete set before its last walk, for its memory
+	listed []model.TermID // scratch of queueDelete
+	slots  []core.Slot    // that evaluateEstablish has taken ahead of time
+	spent  int            // how many of them it has used
 }
 
 // term is a tunnelTerminator.
@@ -268,16 +269,26 @@ func (r *registry) Look(id model.TermID) (core.Looks, bool) {
 
 func (r *registry) find(id model.TermID) (int, bool) { return find(r.terms, id) }
 
+// find returns where an id is in a list, or would be.
 func find(list []*term, id model.TermID) (int, bool) {
-	return slices.BinarySearchFunc(list, id, func(t *term, id model.TermID) int {
-		return cmp.Compare(t.id, id)
-	})
+	low, high := 0, len(list)
+	for low < high { // twice as fast as slices.BinarySearchFunc, and a storm does little else
+		if middle := int(uint(low+high) / 2); list[middle].id < id {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low, low < len(list) && list[low].id == id
 }
 
 // current reports whether the registry has t under its id, and free whether it has nothing under that id.
 func (r *registry) current(t *term) (current, free bool) {
-	i, found := r.find(t.id)
-	return found && r.terms[i] == t, !found
+	if !t.gone {
+		return true, false
+	}
+	_, found := r.find(t.id)
+	return false, !found
 }
 
 // set changes the state of a terminator.

@@ -94,7 +94,9 @@ func (r *registry) unqueue(t *term) {
 		r.settling--
 	case settled:
 		i, found := find(r.establishSet, t.id)
-		sim.Assert(found && r.establishSet[i] == t, "terminator %d is not where it says", t.id)
+		if !found || r.establishSet[i] != t {
+			sim.Fail("terminator %d is not where it says", t.id)
+		}
 		r.establishSet = slices.Delete(r.establishSet, i, i+1)
 	}
 	t.place = outside
