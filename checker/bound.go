@@ -33,8 +33,11 @@ func Reaction(cfg *model.Config, quiet sim.Time) Bound {
 // AtRest reports whether nothing but heartbeats, polls and leases can follow, unless an event comes from outside. That
 // is so if there was nothing else for longer than the longest wait there is.
 func (c *Checker) AtRest() bool {
-	return c.settled && c.at.Sub(max(c.quiet, c.stirred)) > c.patience && c.storesRest() && !c.view.OutageGrows()
+	return c.settled && c.at.Sub(max(c.quiet, c.stirred)) > c.patience && c.storesRest()
 }
+
+// Converged reports whether the rows are the desired ones at present.
+func (c *Checker) Converged() bool { return c.view.Wrong == 0 }
 
 // patience returns the longest wait among those that Reaction adds up. With SDKs, single bugs or cures, it is at least
 // as long as a session lasts. Up to v1.2.0 it is endless: the raft timeouts are so short that chance can end a

@@ -26,6 +26,7 @@ type Checker struct {
 	linear    *linear.Judge
 	list      []property
 	followers []follower // those of the list that follow the run
+	event     event      // that they are told of
 	spin      *noSpin    // also in the list; other properties ask it
 
 	settled      bool
@@ -79,13 +80,35 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	return c
 }
 
+// Interest returns what a checker looks at: every input, and these effects.
+func Interest() sim.Interest {
+	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Close, sim.Reply, sim.Note, sim.Exit, sim.Refused}}
+}
+
 // Input implements sim.Observer.
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.noteReached()
 	c.at, c.view.Now = s.At, s.At
+	c.steps.add(s, in)
+	if in.Kind != sim.Expire && in.Kind != sim.Work && (in.Kind != sim.Deliver || !plumbing(in.Msg.Kind)) {
+		c.input(s, in)
+	} else {
+		c.linear.Pass(s)
+	}
+	if s.Cause == 0 && (in.Kind != sim.Command || in.Msg.Kind != model.OpLookup) { // a read disturbs nothing
+		c.outside(s.At)
+	}
+}
+
+// plumbing reports whether no property looks at a kind of message. These are most of all messages.
+func plumbing(k model.Kind) bool {
+	return k == model.RaftPacket || k == model.Heartbeat || k == model.HeartbeatReply
+}
+
+// input handles an input that may be news.
+func (c *Checker) input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.view.Arrived(s.Node, in)
 	c.linear.Input(s, in)
-	c.steps.add(s, in)
 	switch in.Kind {
 	case sim.Boot:
 		c.lastActivity, c.stirred = s.Step, s.At
@@ -107,15 +130,12 @@ func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		c.tell(event{what: hungUp, stamp: s, conn: in.Conn})
 	case sim.Command:
 		if in.Msg.Kind == model.OpLookup {
-			return // a read disturbs nothing
+			return
 		}
 		if in.Msg.Kind == model.OpMember {
 			c.members.told(&in.Msg)
 		}
 		c.cause(s.Root)
-	}
-	if s.Cause == 0 {
-		c.outside(s.At)
 	}
 }
 
@@ -131,6 +151,13 @@ func (c *Checker) delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
 
 // Effect implements sim.Observer.
 func (c *Checker) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if !plumbing(e.Msg.Kind) {
+		c.effect(s, e)
+	}
+}
+
+// effect handles an effect that may be news.
+func (c *Checker) effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind != model.NoteStore {
 		c.stirred = s.At

@@ -49,6 +49,7 @@ const (
 func (c *Checker) Finish(now sim.Time) Report {
 	c.noteReached()
 	c.at = max(c.at, now)
+	c.view.Now = c.at
 	c.lasso.close(now)
 	e := c.end()
 	r := e.Report

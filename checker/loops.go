@@ -110,7 +110,7 @@ func (l *loops) sent(c *Checker, s sim.Stamp, m *model.Msg) {
 }
 
 // bound handles the request of a program to a router.
-func (l *loops) bound(c *Checker, e event) {
+func (l *loops) bound(c *Checker, e *event) {
 	a := requestKey{kind: asksBind, host: e.stamp.Node, conn: e.conn}
 	if l.repeats(c, e.stamp, a) {
 		l.by = l.open[a].router
@@ -119,7 +119,7 @@ func (l *loops) bound(c *Checker, e event) {
 }
 
 // unbound handles the end of a bind, unless the program has replaced it. One that lasted was no refusal.
-func (l *loops) unbound(c *Checker, e event) {
+func (l *loops) unbound(c *Checker, e *event) {
 	a := requestKey{kind: asksBind, host: e.stamp.Node, conn: e.conn}
 	if o := l.open[a]; o != nil && e.stamp.At.Sub(o.again) >= c.cfg.Params.RequestTimeout {
 		delete(l.open, a)

@@ -19,7 +19,7 @@ func (*neverGivesUp) about() verdict.Property {
 		Why: "no router abandons a terminator that it should still host"}
 }
 
-func (x *neverGivesUp) follow(c *Checker, e event) {
+func (x *neverGivesUp) follow(c *Checker, e *event) {
 	if e.what == gaveUp && c.view.Places[e.place].Want != ledger.Unwanted {
 		x.refused = x.refused || !x.breach.found && c.view.Places[e.place].Want == ledger.Tolerated
 		x.breach.note(e.stamp, e.stamp.Node, e.place, e.msg.Term)

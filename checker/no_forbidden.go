@@ -17,7 +17,7 @@ func (*noForbidden) about() verdict.Property {
 		Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, and still do"}
 }
 
-func (x *noForbidden) follow(c *Checker, e event) {
+func (x *noForbidden) follow(c *Checker, e *event) {
 	if e.what != rowCreated {
 		return
 	}

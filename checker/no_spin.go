@@ -62,7 +62,7 @@ func (x *noSpin) again(c *Checker, place int32) bool {
 	return p != nil && p.outsides == c.outsides && p.cycles > 0
 }
 
-func (x *noSpin) follow(c *Checker, e event) {
+func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.what {
 	case outsideEvent:
 		x.top, x.topCycles = -1, 0

@@ -60,7 +60,7 @@ func (*noStorm) about() verdict.Property {
 			"requests than its limiter allows, and none once all has come to rest"}
 }
 
-func (x *noStorm) follow(c *Checker, e event) {
+func (x *noStorm) follow(c *Checker, e *event) {
 	switch e.what {
 	case outsideEvent:
 		x.restart()

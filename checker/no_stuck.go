@@ -30,7 +30,7 @@ func (*noStuck) about() verdict.Property {
 		Why: "no terminator of a connected router remains half created or half deleted"}
 }
 
-func (x *noStuck) follow(c *Checker, e event) {
+func (x *noStuck) follow(c *Checker, e *event) {
 	switch e.what {
 	case arrived:
 		r, p := c.view.Router(e.stamp.Node), c.members.position(e.peer)

@@ -18,7 +18,7 @@ func (*ownDelete) about() verdict.Property {
 		Why: "no router's request deletes the row of another"}
 }
 
-func (x *ownDelete) follow(c *Checker, e event) {
+func (x *ownDelete) follow(c *Checker, e *event) {
 	if e.what != rowDeleting || e.entry.Origin != model.ByRouter || e.entry.Router == 0 { // 0: nobody knows who asked
 		return
 	}

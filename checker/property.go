@@ -16,7 +16,7 @@ type property interface {
 
 // follower is a property that must see the events of the run.
 type follower interface {
-	follow(c *Checker, e event)
+	follow(c *Checker, e *event)
 }
 
 // properties returns all properties, in the order of Report.Verdicts. Add a new property here.
@@ -102,7 +102,8 @@ const (
 // tell reports an event to the followers.
 func (c *Checker) tell(e event) {
 	c.lastActivity, c.stirred = max(c.lastActivity, e.stamp.Step), max(c.stirred, e.stamp.At)
+	c.event = e // or it would be allocated, or copied for each
 	for _, f := range c.followers {
-		f.follow(c, e)
+		f.follow(c, &c.event)
 	}
 }

@@ -64,7 +64,7 @@ func (*replicated) about() verdict.Property {
 		Why: "every live controller applies the same entries with the same results, and catches up"}
 }
 
-func (x *replicated) follow(c *Checker, e event) {
+func (x *replicated) follow(c *Checker, e *event) {
 	switch e.what {
 	case applied:
 		if entry, ok := e.msg.Body.(*model.Entry); ok {

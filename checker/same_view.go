@@ -24,7 +24,7 @@ func (*sameView) about() verdict.Property {
 			span(sameWithin)}
 }
 
-func (x *sameView) follow(c *Checker, e event) {
+func (x *sameView) follow(c *Checker, e *event) {
 	switch e.what {
 	case outsideEvent:
 		x.longest = 0

@@ -24,7 +24,7 @@ func (*staysConverged) about() verdict.Property {
 		Why: "a terminator that is right does not go wrong without a cause from outside"}
 }
 
-func (x *staysConverged) follow(c *Checker, e event) {
+func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.what == outsideEvent {
 		x.found = false
 		return

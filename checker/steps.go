@@ -49,11 +49,12 @@ const (
 // add remembers a step.
 func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 	at := s.Step % stepsSize
-	for at >= uint64(len(x.ring)) {
-		x.ring = append(x.ring, make([]footstep, max(stepsFirst, len(x.ring)))...)
+	if at >= uint64(len(x.ring)) {
+		x.grow(at)
 	}
 	x.newest = s.Step
-	f := footstep{at: s.At, back: uint32(s.Step - s.Cause)}
+	f := &x.ring[at]
+	*f = footstep{at: s.At, back: uint32(s.Step - s.Cause)}
 	if s.Cause == 0 {
 		f.back = 0
 	}
@@ -78,7 +79,12 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 			}
 		}
 	}
-	x.ring[at] = f
+}
+
+func (x *steps) grow(at uint64) {
+	for at >= uint64(len(x.ring)) {
+		x.ring = append(x.ring, make([]footstep, max(stepsFirst, len(x.ring)))...)
+	}
 }
 
 // find returns what is remembered of a step, or nil. It is valid until the next step is added.

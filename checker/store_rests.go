@@ -23,7 +23,7 @@ func (*storeRests) about() verdict.Property {
 		Why: "with gossip, " + span(restsWithin) + " after the last change no controller takes entries or has tombstones"}
 }
 
-func (x *storeRests) follow(_ *Checker, e event) {
+func (x *storeRests) follow(_ *Checker, e *event) {
 	switch e.what {
 	case outsideEvent, entryNoted:
 		x.changed, x.late = e.stamp.At, breach{}

@@ -19,7 +19,7 @@ func (*validDelete) about() verdict.Property {
 		Why: "no validation deletes a row that is hosted and wanted when the delete is applied"}
 }
 
-func (x *validDelete) follow(c *Checker, e event) {
+func (x *validDelete) follow(c *Checker, e *event) {
 	if e.what != rowDeleting || e.entry.Origin != model.ByValidation {
 		return
 	}

@@ -151,7 +151,7 @@ func (j *Judge) is(node sim.NodeID, r role) bool {
 
 // Input implements sim.Observer.
 func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	j.at, j.step = s.At, s.Step
+	j.Pass(s)
 	switch in.Kind {
 	case sim.Deliver:
 		if relevant(in.Msg.Kind) && j.is(s.Node, router) {
@@ -172,6 +172,9 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		}
 	}
 }
+
+// Pass is Input for a step whose input does not matter: a timer, a task or a heartbeat.
+func (j *Judge) Pass(s sim.Stamp) { j.at, j.step = s.At, s.Step }
 
 // relevant reports whether a router reads replicated state from such a message.
 func relevant(kind model.Kind) bool {

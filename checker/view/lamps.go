@@ -206,13 +206,3 @@ func (v *View) DarkSince(s model.ServiceID) sim.Time {
 	}
 	return first
 }
-
-// OutageGrows reports whether the clock of an outage is running.
-func (v *View) OutageGrows() bool {
-	for s := range v.Lamps {
-		if v.DarkSince(model.ServiceID(s)) != sim.Never {
-			return true
-		}
-	}
-	return false
-}
