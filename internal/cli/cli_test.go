@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bufio"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -54,6 +56,20 @@ func TestFitting(t *testing.T) {
 		if got := fitting("half  12 seeds  3 new", width); got != want {
 			t.Errorf("%d wide: %q, want %q", width, got, want)
 		}
+	}
+}
+
+// TestWatchInALog: a long run says in whole lines how far it is, and stops saying so.
+func TestWatchInALog(t *testing.T) {
+	r, w := io.Pipe()
+	l := NewLive(w, true)
+	l.every = time.Millisecond
+	stop := l.Watch(func() float64 { return 0.5 })
+	line, _ := bufio.NewReader(r).ReadString('\n')
+	r.Close()
+	stop()
+	if !strings.HasPrefix(line, "[##########..........]  50%  about ") || !strings.HasSuffix(line, "s left\n") {
+		t.Errorf("the log has %q", line)
 	}
 }
 
