@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -14,6 +15,7 @@ import (
 	"gyre/internal/search/campaign/tell"
 	"gyre/internal/search/corpus"
 	"gyre/internal/show/reports"
+	"gyre/sim"
 )
 
 type fuzzFlags struct {
@@ -183,7 +185,9 @@ func (f *fuzzFlags) run(cmd *cobra.Command) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	end := tell.Exit(r)
-	if err != nil { // findings until then are still printed
+	if errors.As(err, new(sim.Fault)) {
+		end = cli.Exit(cli.Fault, err)
+	} else if err != nil { // findings until then are still printed
 		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: go on with %s", err,
 			tell.Resume(f.corpus)))
 	}

@@ -26,6 +26,11 @@ type watch struct {
 	answered []sim.OpID
 }
 
+// Interest returns what the observer of a cluster looks at.
+func Interest() sim.Interest {
+	return sim.Interest{Inputs: []sim.InputKind{sim.Boot}, Effects: []sim.EffectKind{sim.Reply, sim.Note}}
+}
+
 // Input implements sim.Observer.
 func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {

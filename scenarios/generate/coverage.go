@@ -60,6 +60,7 @@ func (c *Coverage) Each(visit func(transition int)) {
 type Scout struct {
 	Seen Coverage
 
+	plan        *plan.Plan
 	controllers int // spares included
 	routers     []scouted
 	byTerm      map[model.TermID]*scoutedKey
@@ -91,7 +92,7 @@ type scoutedKey struct {
 
 // NewScout returns a scout for a run of the plan.
 func NewScout(p *plan.Plan) *Scout {
-	s := &Scout{controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*scoutedKey{},
+	s := &Scout{plan: p, controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*scoutedKey{},
 		log: ledger.New()}
 	s.routers = make([]scouted, p.Routers)
 	for i := range s.routers {
@@ -106,6 +107,14 @@ func NewScout(p *plan.Plan) *Scout {
 		s.router(router).bound[ids[service]] = uint16(count)
 	})
 	return s
+}
+
+// Restart forgets all that the scout has seen.
+func (s *Scout) Restart() { *s = *NewScout(s.plan) }
+
+// Interest returns what a scout looks at.
+func (s *Scout) Interest() sim.Interest {
+	return sim.Interest{Inputs: []sim.InputKind{sim.Boot}, Effects: []sim.EffectKind{sim.Note}}
 }
 
 // Input implements sim.Observer: a process that starts has no registry and no channel.

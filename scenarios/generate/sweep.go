@@ -44,7 +44,7 @@ const sweepHorizon = 2 * sim.Minute
 type Survey struct {
 	until   sim.Time
 	sites   []Site                  // in order of time
-	steps   map[sim.NodeID]sim.Time // the newest, by node
+	steps   []sim.Time              // the newest, by node
 	applied map[sim.NodeID]sim.Time // the last entry, by controller
 
 	// the present step
@@ -58,7 +58,8 @@ type Survey struct {
 // NewSurvey returns an observer for one run of a plan.
 func NewSurvey(p *plan.Plan) *Survey {
 	return &Survey{
-		until: settleStart(p).Add(sweepHorizon), applied: map[sim.NodeID]sim.Time{}, steps: map[sim.NodeID]sim.Time{},
+		until: settleStart(p).Add(sweepHorizon), applied: map[sim.NodeID]sim.Time{},
+		steps: make([]sim.Time, len(p.Names().Nodes)),
 	}
 }
 

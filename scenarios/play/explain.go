@@ -144,11 +144,14 @@ func (o *Outcome) again(observer func(cfg *model.Config) sim.Observer[model.Msg]
 	remedy *plan.Directive) uint64 {
 	again := o.played
 	again.Seed, again.NoChecks, again.NoDigest, again.After = &o.Seed, true, !digest, nil
+	again.Lean = again.Lean && !digest
 	again.Measure, again.Record, again.Reconfirm, again.Enough = false, false, false, enough
 	r := newPlayer(o.Plan, again, o.params)
 	r.remedy = remedy
 	r.options.Observers = []sim.Observer[model.Msg]{observer(r.config)}
 	fault := r.guard(r.run)
 	sim.Assert(fault == nil, "the run differed when it was played again: %v", fault)
+	sim.Assert(!digest || r.atEnd.events == o.Events, "the run had %d events, and %d when it was played again", o.Events,
+		r.atEnd.events)
 	return r.atEnd.digest
 }

@@ -19,7 +19,8 @@ type Options struct {
 	Observers []sim.Observer[model.Msg]
 	NoChecks  bool // no checker: no verdicts
 	NoDigest  bool // compute no digest: Outcome.Digest is 0
-	// LateDigest computes a digest if most of the run is played again to be explained. It is for runs with NoDigest.
+	// LateDigest, with NoDigest, computes a digest if most of the run is played again to be explained. That
+	// play takes no short cuts.
 	LateDigest bool
 
 	Shuffle bool   // draw the order of events of one instant from the seed; a plan can ask for it, too
@@ -51,6 +52,12 @@ type Options struct {
 	// continues the run.
 	UntilRest bool
 
+	// Lean and Hush are the short cuts of campaigns. With Lean, controllers do without etcd's raft library: the run is the
+	// same, and so is its digest. Hush is UntilRest, and also leaves out the heartbeats of a calm end, if every observer
+	// is a Restarter. It works with a digest, too, which then covers only what was played.
+	Lean, Hush bool
+	loud       bool // the hush was broken, and this is the second try
+
 	Settle sim.Duration // least length of the settle phase, if the plan's is shorter
 	After  func(World)  // called after every event
 	Enough func() bool  // called after every event; true ends the run; nil plays all of it
@@ -70,6 +77,11 @@ type World interface {
 type Fork struct {
 	At   sim.Time
 	Seed sim.Seed
+}
+
+// endsEarly reports whether the quiet end of a run is left out.
+func (o *Options) endsEarly() bool {
+	return (o.UntilRest && o.NoDigest || o.Hush) && !o.Reconfirm && !o.NoChecks
 }
 
 // events returns how many events a run may have.

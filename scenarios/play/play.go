@@ -48,6 +48,9 @@ func Run(p *plan.Plan, o Options) (*Outcome, error) {
 	}
 	r := newPlayer(p, o, params)
 	r.fault = r.guard(r.run)
+	if r.hush != nil && r.hush.broken {
+		return aloud(p, o)
+	}
 	outcome := r.outcome()
 	if o.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
 		if err := fork(outcome, o, o.Forks); err != nil {
@@ -94,6 +97,8 @@ type player struct {
 	helm   *helm           // nil without Options.Order
 	window Window
 
+	hush     *hush // nil unless the heartbeats may be left out
+	hushable bool  // the options allow that, and the hush has not been made yet
 	settling bool
 	resting  bool // nothing but heartbeats can follow, so the rest of the run is left out
 	report   checker.Report
@@ -110,6 +115,7 @@ func newPlayer(p *plan.Plan, o Options, params model.Params) *player {
 	}
 	r := &player{plan: p, options: o, config: configure(p, o.Algorithm, params, seed)}
 	o.Supposed.apply(r.config)
+	r.config.LeanRaft, r.hushable = o.Lean, o.mayHush()
 	r.cluster = cluster.New(r.config)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
@@ -150,20 +156,24 @@ func (r *player) build() {
 		sim.Assert(added == self, "host %d was added as %d", self, added)
 	}
 	r.setLinks(link)
-	w.Observe(r.cluster.Observer())
+	w.ObserveOnly(r.cluster.Observer(), cluster.Interest())
 	if !r.options.NoChecks {
 		r.checker = checker.NewIn(cmp.Or(r.options.Memory, new(checker.Memory)), r.config)
 		if r.options.Record && !r.config.Gossips() { // its answers do not come from the log
 			r.recorder = r.checker.Recorder()
 		}
-		w.Observe(r.checker)
+		w.ObserveOnly(r.checker, checker.Interest())
 	}
 	if r.options.Measure {
 		r.gauge = gauge.New(r.config)
 		w.Observe(r.gauge)
 	}
 	for _, o := range r.options.Observers {
-		w.Observe(o)
+		var only sim.Interest
+		if o, ok := o.(interface{ Interest() sim.Interest }); ok {
+			only = o.Interest()
+		}
+		w.ObserveOnly(o, only)
 	}
 }
 
@@ -317,8 +327,9 @@ func (r *player) after() bool {
 	if r.options.After != nil {
 		r.options.After(r.cluster.World)
 	}
-	if o := &r.options; o.UntilRest && o.NoDigest && !o.Reconfirm && r.checker != nil && r.timeline.Over() {
-		r.resting = r.checker.AtRest()
+	if r.settling && r.options.endsEarly() && r.timeline.Over() {
+		r.attendHush()
+		r.resting = r.checker.AtRest() || r.hush != nil && r.hush.broken
 	}
 	return !r.resting && (r.options.Enough == nil || !r.options.Enough())
 }
@@ -329,7 +340,7 @@ func (r *player) outcome() *Outcome {
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.atEnd.digest, Events: r.atEnd.events, Virtual: r.atEnd.virtual,
-		played: r.options, rested: r.resting, params: r.config.Params,
+		played: r.options, rested: r.resting || r.hush != nil && r.hush.on, params: r.config.Params,
 	}
 	o.played.Memory = nil // another run may have it from here on
 	if r.timeline != nil {

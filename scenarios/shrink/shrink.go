@@ -49,7 +49,7 @@ type Stats struct {
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	s := &shrinker{o: o}
 	s.play = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap, NoDigest: true,
-		UntilRest: true}
+		UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
 	s.play.Registry = o.Options.Registry
 	s.stats.From, s.stats.To = len(p.Steps), len(p.Steps)
 	if s.o.Budget == 0 {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/model"
+	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -34,5 +35,21 @@ func TestAgain(t *testing.T) {
 	}
 	if got := Again(first, func(sim.Observer[model.Msg]) (*play.Outcome, error) { return first, nil }); got != "" {
 		t.Errorf("equal runs: %s", got)
+	}
+}
+
+// TestAgainJudgesLeanRaft: the sample that is played twice shows it if the two engines of raft part.
+func TestAgainJudgesLeanRaft(t *testing.T) {
+	c := config(t, "ziti-2.1.0", 3*sample)
+	c.Strategy, c.Twice = "uniform", true
+	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		out := &play.Outcome{Plan: p, Algorithm: o.Algorithm, Names: p.Names(), Digest: 1}
+		if o.Lean {
+			out.Digest = 2
+		}
+		return out, nil
+	}
+	if r := run(t, c); !strings.Contains(r.Diverged, "digest 0000000000000002 after 0 events, then 0000000000000001") {
+		t.Errorf("%d runs were played twice: %q", r.Twice, r.Diverged)
 	}
 }

@@ -53,13 +53,8 @@ func digest(r *Result) string {
 
 // quick plays plans without their settle phase, for tests that need no verdicts.
 func quick(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	q := *p
-	q.Settle = 30 * sim.Second
-	out, err := play.Run(&q, o)
-	if out != nil {
-		out.Plan = p
-	}
-	return out, err
+	p.Settle = 30 * sim.Second // in the plan itself: what is stored of it is played again
+	return play.Run(p, o)
 }
 
 // TestWorkers: the result of a campaign does not depend on the number of workers.

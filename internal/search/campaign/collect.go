@@ -9,6 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/harness"
+	"gyre/internal/search/corpus"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -47,9 +48,10 @@ func (r *runner) take(ctx context.Context, n uint64, w work) error {
 			r.closed = true
 		}
 		line.Shared += q.shared
+		found := corpus.NewWitness(o)
 		for _, b := range q.buckets {
 			line.Buckets = append(line.Buckets, b)
-			unsaved = errors.Join(unsaved, r.handle(ctx, w, o, b))
+			unsaved = errors.Join(unsaved, r.handle(ctx, w, found, b))
 		}
 	}
 	if fresh {

@@ -15,7 +15,8 @@ import (
 )
 
 // handle takes one bucket that a run violates. If the bucket is new, the plan is saved and shrunk.
-func (r *runner) handle(ctx context.Context, w work, o *play.Outcome, b verdict.Bucket) error {
+func (r *runner) handle(ctx context.Context, w work, run *corpus.Witness, b verdict.Bucket) error {
+	o := run.Outcome
 	if r.known[b] && r.mine[b] == nil && r.config.Resume {
 		if err := r.savedBefore(w, b); err != nil {
 			return err
@@ -33,7 +34,7 @@ func (r *runner) handle(ctx context.Context, w work, o *play.Outcome, b verdict.
 	f.Diagram = Diagram(o, b.Property)
 	var unsaved error
 	if r.corpus != nil {
-		unsaved = r.save(f, o)
+		unsaved = r.save(f, run)
 	}
 	r.finish(ctx, f, o.Algorithm, r.config.Shrink >= 0 && unsaved == nil) // what could not be saved is reported as it is
 	return unsaved
@@ -75,12 +76,11 @@ func text(o *play.Outcome, b verdict.Bucket) string {
 }
 
 // save writes a finding to a new file.
-func (r *runner) save(f *Finding, o *play.Outcome) error {
-	e, err := corpus.Finding(o, f.Bucket, r.found(f, notShrunk))
+func (r *runner) save(f *Finding, run *corpus.Witness) error {
+	e, err := run.Finding(f.Bucket, r.found(f, notShrunk))
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
-	o.Digest = e.Digest // so that the traces of the run's other violations need not play all of it
 	if f.File, _, err = corpus.Save(r.corpus.dir, e, cmp.Or(f.Bucket.Class, f.Bucket.Rung)); err != nil {
 		return err
 	}
@@ -114,8 +114,10 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		return nil
 	}
 	options := play.Options{Algorithm: a, Events: r.config.Events}
+	quick := options
+	quick.Lean, quick.Hush = true, true
 	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
-		Options: options, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
+		Options: quick, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
 		Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // this plan stays as it is, and the others are shrunk all the same

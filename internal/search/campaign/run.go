@@ -183,40 +183,55 @@ func (r *runner) playSeed(n uint64) work {
 	w := work{seed: r.config.seed(n)}
 	w.plan = r.config.plan(w.seed, p)
 	for _, a := range r.config.Algorithms {
-		s := w.seed.Stream("twice/" + a.Name)
-		twice := r.config.Twice && s.Chance(1, sample)
-		o := play.Options{Algorithm: a, Events: r.config.Events, NoDigest: !twice, LateDigest: true, UntilRest: true}
-		scout := generate.NewScout(w.plan)
-		watched := o
-		watched.Observers = []sim.Observer[model.Msg]{scout}
-		out, err := r.config.play(w.plan, watched)
+		q, err := r.config.playOne(w.plan, a, w.seed)
 		if err != nil {
 			w.err = err
 			return w
-		}
-		q := &played{outcome: out, seen: scout.Seen, again: twice}
-		violated := out.Violated()
-		own, err := r.config.dropShared(w.plan, out, violated)
-		if err != nil {
-			w.err = err
-			return w
-		}
-		if q.shared = len(violated) - len(own); len(own) > 0 {
-			found := out.Explain(own...)
-			q.outcome, q.buckets = found.Outcome, found.Buckets
-		}
-		if twice {
-			q.diverged = Again(out, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
-				o := o
-				if watch != nil {
-					o.Observers = []sim.Observer[model.Msg]{watch}
-				}
-				return r.config.play(w.plan, o)
-			})
 		}
 		w.plays = append(w.plays, q)
 	}
 	return w
+}
+
+// playOne plays a plan with the short cuts of campaigns, and explains what it violates.
+func (c *Config) playOne(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*played, error) {
+	lot := seed.Stream("twice/" + a.Name)
+	q := &played{again: c.Twice && lot.Chance(1, sample)}
+	o := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !q.again}
+	o.LateDigest = c.Corpus != "" // what is stored needs a digest
+	scout := generate.NewScout(p)
+	watched := o
+	watched.Observers = []sim.Observer[model.Msg]{scout}
+	out, err := c.play(p, watched)
+	if err != nil {
+		return nil, err
+	}
+	if q.again {
+		q.diverged = c.again(out, o)
+		out.Digest = 0 // it is not that of the whole run
+	}
+	violated := out.Violated()
+	own, err := c.dropShared(p, out, violated)
+	if err != nil {
+		return nil, err
+	}
+	q.outcome, q.seen, q.shared = out, scout.Seen, len(violated)-len(own)
+	if len(own) > 0 {
+		found := out.Explain(own...)
+		q.outcome, q.buckets = found.Outcome, found.Buckets
+	}
+	return q, nil
+}
+
+// again plays a run another time, with etcd's raft. So the sample shows whether runs repeat, and whether the lean raft
+// is right. If further plays are needed, the two take turns.
+func (c *Config) again(first *play.Outcome, o play.Options) string {
+	return Again(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+		if o.Lean, o.Observers = !o.Lean, nil; watch != nil {
+			o.Observers = []sim.Observer[model.Msg]{watch}
+		}
+		return c.play(first.Plan, o)
+	})
 }
 
 // dropShared returns the violated properties without those that the comparison algorithm, Config.Holds, also violates
@@ -225,7 +240,7 @@ func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([
 	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
 		return violated, nil
 	}
-	base, err := c.play(p, play.Options{Algorithm: c.Holds, Events: c.Events, NoDigest: true, UntilRest: true})
+	base, err := c.play(p, play.Options{Algorithm: c.Holds, Events: c.Events, NoDigest: true, Lean: true, Hush: true})
 	if err != nil {
 		return nil, err
 	}

@@ -139,7 +139,7 @@ func (c *Config) sweep(seed sim.Seed, s *sim.Stream) *plan.Plan {
 func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]generate.Site, error) {
 	survey := generate.NewSurvey(p)
 	_, err := c.play(p, play.Options{
-		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Enough: survey.Enough,
+		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Enough: survey.Enough, Lean: true,
 		Observers: []sim.Observer[model.Msg]{survey},
 	})
 	return survey.Sites(), err

@@ -2,12 +2,13 @@ package corpus
 
 import (
 	"bytes"
+	"fmt"
+	"slices"
 	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/show/tracetext"
 	"gyre/model"
-	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -22,18 +23,11 @@ const (
 // judged at the end of the run, it returns the lines around the last event from outside. The options must be those of
 // the outcome. The digest is that of the run, also if the outcome has none.
 func Trace(o *play.Outcome, property string, options play.Options) (lines []string, digest uint64, err error) {
-	at, before := sim.Time(o.Virtual), linesBefore+linesAfter
-	if v := o.Report.Verdict(property); o.Fault == nil && v.Status == verdict.Violated {
-		at, before = v.At, linesBefore
-		if v.Rung == verdict.Deadline {
-			at = o.Report.Quiet
-		}
-	}
-	known := *o
+	known, m := *o, momentOf(o, property)
 	lead := o.Virtual * leadEvents / sim.Duration(max(1, o.Events))
 	for {
-		from := max(0, at.Add(-lead))
-		lines, known.Digest, err = around(&known, at, from, before, options)
+		from := max(0, m.at.Add(-lead))
+		lines, known.Digest, err = around(&known, m, from, options)
 		if err != nil || from == 0 || len(lines) == linesBefore+linesAfter {
 			return lines, known.Digest, err
 		}
@@ -41,17 +35,35 @@ func Trace(o *play.Outcome, property string, options play.Options) (lines []stri
 	}
 }
 
+// moment is what a trace shows: a time, and so many lines up to it.
+type moment struct {
+	at     sim.Time
+	before int
+}
+
+func momentOf(o *play.Outcome, property string) moment {
+	switch v := o.Report.Verdict(property); {
+	case o.Fault != nil || v.Status != verdict.Violated:
+		return moment{sim.Time(o.Virtual), linesBefore + linesAfter}
+	case v.Rung == verdict.Deadline:
+		return moment{o.Report.Quiet, linesBefore}
+	default:
+		return moment{v.At, linesBefore}
+	}
+}
+
 // leadEvents is about how many events before a violation the lines of its trace begin, unless there are too few of
 // them. To render more takes longer than to play the run.
 const leadEvents = 3000
 
-// around plays the plan and returns the last lines from a time up to another, and the first ones after that.
-func around(o *play.Outcome, at, from sim.Time, before int, options play.Options) ([]string, uint64, error) {
-	r := &reader{at: max(1, at), past: window{most: before}, next: window{most: linesBefore + linesAfter - before}}
+// around plays the plan and returns the last lines from a time up to a moment, and the first ones after that. An
+// outcome without a digest may have taken short cuts: its plan is played in full, and must violate the same.
+func around(o *play.Outcome, m moment, from sim.Time, options play.Options) ([]string, uint64, error) {
+	r := &reader{at: max(1, m.at), past: window{most: m.before}, next: window{most: linesBefore + linesAfter - m.before}}
 	r.Text = tracetext.New(r, tracetext.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
-	options.NoChecks = o.Fault == nil // the fault may come from a check
+	options.NoChecks = o.Fault == nil && o.Digest != 0 // a fault may come from a check
 	options.Observers = []sim.Observer[model.Msg]{r}
 	if options.NoDigest = o.Digest != 0; options.NoDigest {
 		options.Enough = r.full
@@ -59,6 +71,10 @@ func around(o *play.Outcome, at, from sim.Time, before int, options play.Options
 	again, err := play.Run(o.Plan, options)
 	if err != nil {
 		return nil, 0, err
+	}
+	if o.Digest == 0 && o.Limit == nil && again.Limit == nil && !slices.Equal(o.Violated(), again.Violated()) {
+		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v with the short cuts of a search, and %v in full",
+			o.Plan.Name, o.Violated(), again.Violated())}
 	}
 	return append(r.past.lines, r.next.lines...), max(o.Digest, again.Digest), nil
 }
@@ -122,14 +138,4 @@ func (w *window) roll(line string) {
 	if w.lines = append(w.lines, line); len(w.lines) > w.most {
 		w.lines = append(w.lines[:0], w.lines[1:]...)
 	}
-}
-
-// Finding returns a complete entry, with trace, for an outcome that was played without Options.Set.
-func Finding(o *play.Outcome, b verdict.Bucket, found string) (*corpusfile.Entry, error) {
-	e, err := corpusfile.New(o, b, found)
-	if err != nil {
-		return nil, err
-	}
-	e.Trace, e.Digest, err = Trace(o, b.Property, play.Options{})
-	return e, err
 }

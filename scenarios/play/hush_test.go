@@ -1,0 +1,102 @@
+package play_test
+
+import (
+	"flag"
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/checker/verdict"
+	"gyre/internal/testkit/longtest"
+	"gyre/internal/testkit/plantest"
+	"gyre/model"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+var shortCuts = flag.Uint64("gyre.shortcuts", 0, "how many generated plans TestShortCuts plays")
+
+// TestShortCuts: the lean raft gives the run that the library gives, and a hush leaves out nothing that anybody notes.
+func TestShortCuts(t *testing.T) {
+	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal"}
+	whole, part := uint64(0), uint64(0)
+	for seed := range max(*shortCuts, longtest.Or[uint64](3, 100)) {
+		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.Or(3, 0), Routers: longtest.Or(3, 0), SDKs: seed%2 == 0})
+		if release := releases[seed%uint64(len(releases))]; p.Plays(plantest.Algorithm(t, release)) == nil {
+			rest, hushed := shortCut(t, p, release)
+			whole, part = whole+rest, part+hushed
+		}
+	}
+	if part > whole*longtest.Or[uint64](19, 15)/20 {
+		t.Errorf("%d of %d events were played", part, whole)
+	}
+}
+
+// shortCut compares the ways to play a plan. It returns the events until rest, without a hush and with one.
+func shortCut(t *testing.T, p *plan.Plan, release string) (rest, hushed uint64) {
+	t.Helper()
+	var want, got notes
+	full := plantest.Play(t, p, release, play.Options{})
+	if lean := plantest.Play(t, p, release, play.Options{Lean: true}); lean.Digest != full.Digest {
+		t.Errorf("%s, %s: the lean raft plays another run", p.Name, release)
+	}
+	o := play.Options{NoDigest: true, UntilRest: true, Lean: true, Observers: []sim.Observer[model.Msg]{&want}}
+	loud := plantest.Play(t, p, release, o)
+	o.Hush, o.Observers = true, []sim.Observer[model.Msg]{&got}
+	quiet := plantest.Play(t, p, release, o)
+	if got.count != want.count || got.last != want.last {
+		t.Errorf("%s, %s: %d notes until %v, and with a hush %d until %v", p.Name, release, want.count, want.last, got.count,
+			got.last)
+	}
+	for i, want := range full.Report.Verdicts {
+		v := quiet.Report.Verdicts[i]
+		if want.Status == verdict.Holds {
+			v.Text, v.Parts = want.Text, want.Parts // it may count the reads
+		}
+		if diff := cmp.Diff(want, v); diff != "" {
+			t.Errorf("%s, %s, %s: %s", p.Name, release, want.Property, diff)
+		}
+	}
+	return loud.Events, quiet.Events
+}
+
+// notes counts the notes of a run.
+type notes struct {
+	count, restarts int
+	last            sim.Time
+}
+
+func (n *notes) Input(sim.Stamp, *sim.Input[model.Msg]) {}
+func (n *notes) Event(sim.Time, sim.Outside)            {}
+func (n *notes) Restart()                               { *n = notes{restarts: n.restarts + 1} }
+func (n *notes) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	if e.Kind == sim.Note {
+		n.count, n.last = n.count+1, s.At
+	}
+}
+
+// TestHush: when heartbeats are left out, and when they are not.
+func TestHush(t *testing.T) {
+	for _, c := range []struct {
+		name, lines, gone string
+		hushed            bool
+		restarts          int
+	}{
+		{"a calm cluster", "", "", true, 0},
+		{"heartbeats may come too late", "set latency=700ms\nset jitter=300ms", "", false, 0},
+		{"a controller that is gone is still dialled", "20s crash ctl3", "without=ctl3", false, 0},
+		{"a router dials again after minutes", "10s cut rtr1<->ctl3 for=8m\n10s restart rtr1", "", true, 1},
+	} {
+		p := plantest.Parse(t, fmt.Sprintf("# hush: a test.\n\ncluster controllers=3 routers=1\nservice web on rtr1\n"+
+			"seed 1\n%s\nsettle 20m %s\n", c.lines, c.gone))
+		rest, hushed := shortCut(t, p, "ziti-2.1.0")
+		var n notes
+		plantest.Play(t, p, "ziti-2.1.0", play.Options{Hush: true, Observers: []sim.Observer[model.Msg]{&n}})
+		if (hushed < rest/2 || n.restarts > 0) != c.hushed || !c.hushed && hushed != rest || n.restarts != c.restarts {
+			t.Errorf("%s: %d of %d events, played again %d times", c.name, hushed, rest, n.restarts)
+		}
+	}
+}
