@@ -19,7 +19,7 @@ func (*keepsCost) about() verdict.Property {
 		Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is hosted"}
 }
 
-func (x *keepsCost) follow(_ *Checker, e event) {
+func (x *keepsCost) follow(_ *Checker, e *event) {
 	if e.what != showing && e.what != ranked {
 		return
 	}
