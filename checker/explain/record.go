@@ -96,6 +96,11 @@ func Record(cfg *model.Config) *Recording {
 	return r
 }
 
+// Interest returns what a recording looks at: every input, and these effects.
+func (r *Recording) Interest() sim.Interest {
+	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Note, sim.Exit}}
+}
+
 // Input implements sim.Observer.
 func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg

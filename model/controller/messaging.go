@@ -54,7 +54,7 @@ type loop struct {
 	events     []event
 	awake      bool             // a task is queued
 	toValidate []validationList // in the order of cfg.Routers
-	due        []sim.Time       // of each router: before, there is nothing to do for it, unless an event comes; 0 is now
+	due        agenda           // of each router: before, there is nothing to do for it, unless an event comes
 	asLeader   bool             // the newest turn was one of the leader
 	marker     uint64
 
@@ -68,7 +68,7 @@ type loop struct {
 // bootLoop starts the ticker of the loop. It ticks as long as the process lives.
 func (c *controller) bootLoop() {
 	c.loop.toValidate = make([]validationList, len(c.cfg.Routers))
-	c.loop.due = make([]sim.Time, len(c.cfg.Routers))
+	c.loop.due = newAgenda(len(c.cfg.Routers))
 	c.loop.invalid.at = map[model.TermID]int32{}
 	for i := range c.loop.toValidate {
 		c.loop.toValidate[i] = validationList{at: map[model.TermID]int32{}}
@@ -121,13 +121,9 @@ func (c *controller) runLoop() {
 	}
 	if leads := c.log.IsLeader(); leads != l.asLeader {
 		l.asLeader = leads
-		clear(l.due)
+		l.due.hurryAll()
 	}
-	for i, at := range l.due {
-		if at == 0 || at <= c.now { // the clock may have been set back to before 0
-			l.due[i] = c.look(&c.channels[i], &l.toValidate[i])
-		}
-	}
+	l.due.visit(c.now, func(i int) sim.Time { return c.look(&c.channels[i], &l.toValidate[i]) })
 	if c.prof.queuesDeletes {
 		c.deleteQueued()
 	}
@@ -145,7 +141,7 @@ func (c *controller) look(ch *channel, r *validationList) sim.Time {
 	}
 	switch {
 	case r.checking || r.unsorted:
-		return 0
+		return atOnce
 	case len(r.at) == 0:
 		return sim.Never
 	}
@@ -159,7 +155,7 @@ func (c *controller) read(l *event) {
 	var r *validationList
 	if l.router != 0 {
 		r = &c.loop.toValidate[c.places[l.router]-1]
-		c.loop.due[c.places[l.router]-1] = 0
+		c.loop.due.hurry(c.places[l.router] - 1)
 	}
 	switch l.kind {
 	case eventCreated:

@@ -76,7 +76,7 @@ func (c *controller) routerDown(ch *channel, conn sim.ConnID) {
 
 func (c *controller) disconnected(ch *channel) {
 	ch.conn = 0
-	c.loop.due[c.places[ch.router]-1] = 0
+	c.loop.due.hurry(c.places[ch.router] - 1)
 	c.late -= len(ch.late)
 	clear(ch.late)
 	ch.late = ch.late[:0]

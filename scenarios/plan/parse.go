@@ -16,7 +16,7 @@ import (
 // has a line for each mistake, such as `leader-spin.txt:14: slow: unknown node "rtr9" (have ctl1, ctl2, rtr1)`.
 func Parse(name, text string) (*Plan, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // a byte order mark, which some editors write
-	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}}
+	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, heads: heads()}
 	switch {
 	case strings.TrimSpace(text) == "":
 		return nil, fmt.Errorf("%s: it is empty: a scenario starts with its story, in lines of #", name)
@@ -89,6 +89,7 @@ const (
 )
 
 type parser struct {
+	heads    []headLine
 	file     string
 	line     int
 	plan     *Plan
@@ -212,7 +213,7 @@ func (p *parser) directive(words []string) {
 
 // headLine returns the head line with a verb, or nil.
 func (p *parser) headLine(verb string) *headLine {
-	for _, h := range heads() {
+	for _, h := range p.heads {
 		if h.Verb == verb {
 			return &h
 		}

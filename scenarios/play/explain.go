@@ -58,7 +58,7 @@ func (o *Outcome) explain(verdicts []verdict.Verdict) (digest uint64) {
 	late := o.played.LateDigest && o.Digest == 0 && !o.rested && r.through > o.Events/4*3
 	digest = o.again(func(cfg *model.Config) sim.Observer[model.Msg] {
 		r.Recording = explain.Record(cfg)
-		return r
+		return &r
 	}, func() bool { return !late && r.over() }, late, nil)
 	r.Explain(verdicts)
 	return digest
@@ -70,24 +70,24 @@ type beginning struct {
 	through uint64
 }
 
-func (r beginning) over() bool { return r.Steps() >= r.through }
+func (r *beginning) over() bool { return r.Steps() >= r.through }
 
 // Input implements sim.Observer.
-func (r beginning) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+func (r *beginning) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !r.over() {
 		r.Recording.Input(s, in)
 	}
 }
 
 // Effect implements sim.Observer.
-func (r beginning) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+func (r *beginning) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if s.Step <= r.through {
 		r.Recording.Effect(s, e)
 	}
 }
 
 // Event implements sim.Observer.
-func (r beginning) Event(at sim.Time, e sim.Outside) {
+func (r *beginning) Event(at sim.Time, e sim.Outside) {
 	if !r.over() {
 		r.Recording.Event(at, e)
 	}

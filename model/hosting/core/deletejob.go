@@ -25,10 +25,6 @@ type DeleteJob[T any] struct {
 	flags  model.Flags
 	phase  phase
 	freed  bool // its worker is free already
-
-	// A storm has a million jobs with one or two terminators. Their lists are in here.
-	few    [2]T
-	fewIDs [2]model.TermID
 }
 
 // task returns the job as the pool knows it.
@@ -61,8 +57,15 @@ const RemoveJob uint64 = 1
 // request. The lists are copied.
 func (l *RunLoop[T]) QueueDelete(terms []T, ids []model.TermID, flags model.Flags) bool {
 	l.newest++
-	j := &DeleteJob[T]{serial: l.newest, flags: flags, at: sim.Never, end: sim.Never}
-	j.Terms, j.ids = append(j.few[:0], terms...), append(j.fewIDs[:0], ids...)
+	var j *DeleteJob[T]
+	if n := len(l.ended); n > 0 {
+		j, l.ended = l.ended[n-1], l.ended[:n-1]
+	} else {
+		j = new(DeleteJob[T])
+	}
+	terms, ids = append(j.Terms[:0], terms...), append(j.ids[:0], ids...)
+	*j = DeleteJob[T]{}
+	j.Terms, j.ids, j.serial, j.flags, j.at, j.end = terms, ids, l.newest, flags, sim.Never, sim.Never
 	if !l.env.Queue(j.task()) {
 		return false
 	}
@@ -100,7 +103,7 @@ func (l *RunLoop[T]) request(j *DeleteJob[T]) {
 	if len(j.ids) == 1 {
 		m.Term = j.ids[0]
 	} else {
-		m.Body = &model.TermList{Terms: j.ids}
+		m.Body = &model.TermList{Terms: slices.Clone(j.ids)}
 	}
 	left := j.end.Sub(l.env.Now())
 	switch l.env.Send(j.ctrl, m) {

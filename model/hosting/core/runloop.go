@@ -28,6 +28,7 @@ type RunLoop[T any] struct {
 	jobs    []*DeleteJob[T] // ascending by serial
 	failing []*DeleteJob[T] // that have failed at this instant
 	spare   []*DeleteJob[T] // memory for the next such list
+	ended   []*DeleteJob[T] // to be used again: a storm has a million jobs
 	newest  uint64          // serial of the newest job
 }
 
@@ -148,7 +149,7 @@ func (l *RunLoop[T]) requeue() {
 		}
 	}
 	l.Finish()
-	l.spare = jobs[:0]
+	l.ended, l.spare = append(l.ended, jobs...), jobs[:0]
 }
 
 // CanonFlush visits the time of the next flush.
@@ -176,7 +177,7 @@ func (l *RunLoop[T]) CanonJobs(c *sim.Canon, term func(t T)) {
 }
 
 // JobTerms implements JobLister.
-func (l *RunLoop[T]) JobTerms(job model.Msg) []model.TermID { return l.job(job).ids }
+func (l *RunLoop[T]) JobTerms(job model.Msg) []model.TermID { return slices.Clone(l.job(job).ids) }
 
 func (l *RunLoop[T]) job(job model.Msg) *DeleteJob[T] {
 	i := slices.IndexFunc(l.jobs, func(j *DeleteJob[T]) bool { return j.serial == job.Req })
