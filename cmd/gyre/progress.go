@@ -18,6 +18,11 @@ func (c *clock) Input(s sim.Stamp, _ *sim.Input[model.Msg]) { c.now.Store(int64(
 func (c *clock) Effect(sim.Stamp, *sim.Effect[model.Msg])   {}
 func (c *clock) Event(sim.Time, sim.Outside)                {}
 
+// Interest spares the run most calls: timers are enough to tell the time.
+func (c *clock) Interest() sim.Interest {
+	return sim.Interest{Inputs: []sim.InputKind{sim.Expire}, Effects: []sim.EffectKind{sim.Exit}}
+}
+
 // largeCluster is the number of routers from which a run may take so long that a log gets lines of progress, too.
 const largeCluster = 500
 
