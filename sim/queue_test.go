@@ -11,10 +11,15 @@ func TestPendingIsAHeap(t *testing.T) {
 	for seed := range Seed(40) {
 		draw := seed.Stream("queue")
 		queue, heap := pending{shuffled: seed%2 == 1}, heapQueue{}
-		now, moves := Time(0), 0
+		now, moves, pushes := Time(0), 0, uint64(8)
 		for n := range uint64(4000) {
 			was := queue.crowded
-			if draw.Chance(1+n/250%2*6, 10) {
+			if heap.len() > fewMax+8 {
+				pushes = 2
+			} else if heap.len() < fewAgain-8 {
+				pushes = 8
+			}
+			if draw.Chance(pushes, 10) {
 				e := event{at: now.Add(Duration(draw.Below(1 << draw.Below(30)))), seq: n}
 				if queue.shuffled {
 					e.seq |= draw.Below(8) << 40

@@ -42,8 +42,8 @@ func (c *cluster) shake(n int) {
 	c.stir(n)
 	a, b := sim.NodeID(c.noise.Below(uint64(len(c.nodes)-1))+1), sim.NodeID(c.noise.Below(uint64(len(c.nodes)-1))+1)
 	switch l := c.leader(); c.noise.Below(16) {
-	case 0:
-		for i := 0; l != 0 && i < inflightMax+batchMax+5; i++ {
+	case 0: // so many that the last batch is just full, or not
+		for i := inflightMax + batchMax - 2 + int(c.noise.Below(5)); l != 0 && i > 0; i-- {
 			c.propose(l, i)
 		}
 	case 1:
