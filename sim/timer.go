@@ -136,7 +136,8 @@ func (w *World[M]) wake(h *host[M], e *event) {
 		first := &t.entries[id]
 		t.disarm(id)
 		w.cause, w.root = first.cause, first.root
-		w.expired.Timer = id
+		w.expired = Input[M]{}
+		w.expired.Kind, w.expired.Timer = Expire, id
 		w.take(h, &w.expired)
 		return
 	}

@@ -21,7 +21,7 @@ type World[M Canonical] struct {
 	connFree  []int32
 	out       Outbox[M]
 	stamp     Stamp    // of the present step
-	expired   Input[M] // the input of every timer
+	expired   Input[M] // the input of a timer, which has no cargo
 	coming    []event  // of Horizon
 	observers observers[M]
 	history   []Op[M]
@@ -62,7 +62,6 @@ func New[M Canonical](cfg Config) *World[M] {
 		w.queue = only(&heapQueue{})
 	}
 	w.out.rooms = w
-	w.expired.Kind = Expire
 	w.net = mix(uint64(cfg.Seed), HashString("net"))
 	w.traits = []*trait{{Link: cfg.Link}}
 	w.digest.sum = uint64(cfg.Seed)

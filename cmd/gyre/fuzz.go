@@ -60,7 +60,7 @@ fails. It shrinks that plan and writes it beside the scenario. The flags for tha
 Without a scenario it plays the model of OpenZiti: it draws plans from seeds, and shrinks and saves those that violate a
 property. Such a failure is a finding. If the corpus already has one of the same kind (same algorithm, property, rung
 and kind of cause), it is counted and not saved. What a campaign finds depends on its seeds and flags only, not on the
-number of workers. One run in twenty is played twice and compared.
+number of workers. One run in twenty is played twice and compared. A finding is played in full before it is stored.
 
 New findings are saved at once to the folder --corpus. Findings that are in a folder of --known do not count as new;
 nothing is written there. With --known only the newest release and the reference are played, unless -a names others.

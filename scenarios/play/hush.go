@@ -3,6 +3,7 @@ package play
 import (
 	"slices"
 
+	"gyre/checker/explain"
 	"gyre/model"
 	"gyre/model/controller"
 	"gyre/model/raftlog"
@@ -24,8 +25,9 @@ import (
 type hush struct {
 	wait    sim.Duration // how long it must be calm
 	stirred sim.Time     // since when it is
-	on      bool
-	broken  bool
+	on      bool         // the heartbeats are muted
+	step    uint64       // the last one before that
+	broken  bool         // the calm has ended since
 }
 
 // newHush returns the hush of a run, or nil if a heartbeat could come too late in it. delay is the longest that a
@@ -47,6 +49,9 @@ func (h *hush) due(now sim.Time) bool { return !h.on && now.Sub(h.stirred) > h.w
 
 // Input implements sim.Observer.
 func (h *hush) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if !h.on {
+		h.step = s.Step
+	}
 	switch in.Kind {
 	case sim.Expire, sim.Work, sim.Deliver: // what was sent is judged as an effect
 	default:
@@ -92,7 +97,13 @@ func (o *Options) mayHush() bool {
 		!slices.ContainsFunc(o.Observers, fixed)
 }
 
-// aloud plays a plan again whose hush was broken.
+// void reports whether the hush of a run that has ended may have made a difference.
+func (r *player) void() bool {
+	h := r.hush
+	return h != nil && h.on && (h.broken || r.fault != nil || explain.Through(r.report.Verdicts) > h.step)
+}
+
+// aloud plays a plan again, without a hush.
 func aloud(p *plan.Plan, o Options) (*Outcome, error) {
 	for _, x := range o.Observers {
 		x.(Restarter).Restart()

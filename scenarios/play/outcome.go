@@ -19,8 +19,8 @@ type Options struct {
 	Observers []sim.Observer[model.Msg]
 	NoChecks  bool // no checker: no verdicts
 	NoDigest  bool // compute no digest: Outcome.Digest is 0
-	// LateDigest, with NoDigest, computes a digest if most of the run is played again to be explained. That
-	// play takes no short cuts.
+	// LateDigest, with NoDigest, computes a digest if most of the run is played again to be explained. That play takes no
+	// short cuts.
 	LateDigest bool
 
 	Shuffle bool   // draw the order of events of one instant from the seed; a plan can ask for it, too
@@ -56,7 +56,7 @@ type Options struct {
 	// same, and so is its digest. Hush is UntilRest, and also leaves out the heartbeats of a calm end, if every observer
 	// is a Restarter. It works with a digest, too, which then covers only what was played.
 	Lean, Hush bool
-	loud       bool // the hush was broken, and this is the second try
+	loud       bool // the hush was void, and this is the second try
 
 	Settle sim.Duration // least length of the settle phase, if the plan's is shorter
 	After  func(World)  // called after every event

@@ -48,7 +48,7 @@ func Run(p *plan.Plan, o Options) (*Outcome, error) {
 	}
 	r := newPlayer(p, o, params)
 	r.fault = r.guard(r.run)
-	if r.hush != nil && r.hush.broken {
+	if r.void() {
 		return aloud(p, o)
 	}
 	outcome := r.outcome()
