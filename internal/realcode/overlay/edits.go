@@ -202,7 +202,9 @@ var edits = []edit{
 	{"os/sys_linux.go", "hostname", "", `if gyreHosted() { return Getenv("GYRE_HOST"), nil };`},
 
 	// Its disk may fail before a system call, and the simulator hears afterwards what was done to it.
+	{"syscall/syscall_linux.go", "RawSyscall6", "", "gyreEnters();"},
 	{"syscall/syscall_linux.go", "Syscall", "", "if gyreEach() { gyreShared(trap, &a1, &a2, &a3, nil, nil, nil) }; " +
+		"if trap == SYS_READ && gyreLoan.held && a1 == gyreLoan.near && a2 != 0 && a3 > 0 { return gyreBorrows(a2, a3) }; " +
 		"if now, b1, b2, b3, b4 := gyreModern(trap, a1, a2, a3); now != 0 { " +
 		"return Syscall6(now, b1, b2, b3, b4, 0, 0) }; if trap == SYS_FLOCK { gyreLock(a1, a2) }; " +
 		"if trap == SYS_FCNTL && gyreWaitsForPart(a2, a3) { return 0, 0, gyreLockPart(a1, a2) }; " +
@@ -213,7 +215,9 @@ var edits = []edit{
 		"trap, a1, a2, a3, a4, a5 = now, b1, b2, b3, b4, 0 }; a2 = gyreFound(trap, a2); " +
 		"if trap == SYS_OPENAT { if fd := gyreOpened(); fd >= 0 { return uintptr(fd), 0, 0 } }; " +
 		"if e := gyreFails(trap, a1, a2, a3, a4, a5); e != 0 { " +
-		"gyreCalled(trap, a1, a2, a3, a4, a5, 0, e); return ^uintptr(0), 0, e };"},
+		"gyreCalled(trap, a1, a2, a3, a4, a5, 0, e); return ^uintptr(0), 0, e }; " +
+		"if trap == SYS_FALLOCATE && gyreReserves(a1, a2, int64(a3), int64(a4)) { " +
+		"gyreKeep(trap, a1, a2, a3, a4, 0); gyreCalled(trap, a1, a2, a3, a4, a5, 0, 0); return 0, 0, 0 };"},
 	{"syscall/syscall_linux.go", "Syscall", "return",
 		"if a1 == gyreNowhere && a1 != 0 { r1, err = gyreMessage(trap, a2, a3, 0, 0) }; " +
 			"if err == 0 { gyreKeep(trap, a1, a2, a3, 0, r1) }; gyreCalled(trap, a1, a2, a3, 0, 0, r1, err);"},

@@ -76,6 +76,7 @@ var vital = map[string]bool{
 	"startupRand = gyreStartup[:];": true,
 	"sysHugePageOS(v, n);":          true, // it only saves time
 	"gyreSpins();":                  true, // see TestOrdinary of package gotest
+	"gyreEnters();":                 true, // the stack must not grow there; see TestAsOnLinux of package program
 	"gyreEnded();":                  true,
 	"if b { return 1 }; return 0;":  true, // see TestReplaced
 }

@@ -45,6 +45,7 @@ const (
 	wireChild
 	wireParent
 	wirePort
+	wireSilent
 
 	wireIn     = 8 * 24
 	wireOut    = wireIn + 1<<20
@@ -296,6 +297,9 @@ func (w *Wire) Sent() (records []byte, due time.Time, full bool) {
 	return w.mem[wireOut:][:w.word(wireSent)], Date(w.word(wireDue)), w.word(wireFull) != 0
 }
 
+// Silent reports whether the program cannot have printed anything since it went on.
+func (w *Wire) Silent() bool { return w.word(wireSilent) != 0 }
+
 // Date returns the time that a timer of the program is set to. 0 is none.
 func Date(timer uint64) time.Time {
 	if timer == 0 {
@@ -309,6 +313,7 @@ func (w *Wire) Go(now time.Time, ahead time.Duration, signal syscall.Signal, rec
 	w.set(wireNow, uint64(now.UnixNano()))
 	w.set(wireAhead, uint64(ahead))
 	w.set(wireSignal, uint64(signal))
+	w.set(wireSilent, 0)
 	w.set(wireGot, uint64(copy(w.mem[wireIn:wireOut], records)))
 	w.near.pass() // Wait tells if the process has ended
 }

@@ -114,9 +114,18 @@ func TestAsOnLinux(t *testing.T) {
 	for _, part := range []string{
 		"parent", "ondisk", "family talks", "family ends", "family late",
 		"family shells", "family reaps", "become", "clocks", "machine", "web", "addresses", "limits",
-		"kernel",
+		"kernel", "descriptor",
 	} {
 		t.Run(part, func(t *testing.T) { asOnLinux(t, dir, "./toy "+part) })
+	}
+}
+
+// The disk is in memory, so a large reservation takes no room. Failures of earlier releases are played as they were.
+func TestReservesNoMemory(t *testing.T) {
+	for clock, want := range map[string]string{moves: "1 <nil> 67108864 0", stands: "1 <nil> 67108864 131072"} {
+		if _, lines := play(t, toy(t), "client c runs ./toy reserve\nsettle 1s\nclock "+clock); lines[0] != want {
+			t.Errorf("clock %s: want %s, have %q", clock, want, lines)
+		}
 	}
 }
 

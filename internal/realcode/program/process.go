@@ -111,7 +111,9 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 			p.arm(now, next, out)
 			return
 		}
-		p.printed(out)
+		if !p.wire.Silent() {
+			p.printed(out)
+		}
 		switch {
 		case p.wire.Dark():
 			p.dark = true

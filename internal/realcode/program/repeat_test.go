@@ -77,6 +77,25 @@ func TestPrintsAtItsTime(t *testing.T) {
 	}
 }
 
+// A descriptor that is read from memory takes as much simulated time as one that is read from a socket pair.
+func TestReadsTakeTheirTime(t *testing.T) {
+	_, memory := play(t, toy(t), "client c runs ./toy reads\nsettle 1s")
+	_, pair := play(t, toy(t), "client c runs ./toy reads watching\nsettle 1s")
+	if memory[0] != pair[0] || !strings.HasSuffix(pair[0], "ms") {
+		t.Errorf("from memory %q, from a pair %q", memory, pair)
+	}
+}
+
+// Gyre looks for new lines only if the program may have printed one. It misses none.
+func TestPrintsInOtherWays(t *testing.T) {
+	for _, how := range []string{"raw", "copy", "runtime"} {
+		_, lines := play(t, toy(t), "client c runs ./toy whisper "+how+"\nsettle 1s")
+		if len(lines) != 1 || lines[0] != "1 "+how {
+			t.Errorf("%s: it prints %q", how, lines)
+		}
+	}
+}
+
 // clocks compares the time of a line with the time that the line tells.
 type clocks struct {
 	start time.Time

@@ -3,7 +3,12 @@ package net
 import (
 	"os"
 	"syscall"
+	_ "unsafe" // for go:linkname
 )
+
+//go:linkname gyreLends syscall.gyreLends
+//go:noescape
+func gyreLends(pair [2]int, b []byte) bool
 
 // gyreRaw serves programs that read or write the descriptor of a connection themselves. It lends them one end of a
 // socket pair: what has arrived is there, and what they write is sent.
@@ -72,6 +77,9 @@ func (s *gyreSocket) lend(write bool, f func(fd uintptr) bool) (done bool, err e
 	defer func() { loan.back(again && empty) }()
 	pair, buffer := loan.pair, loan.buffer
 	given := 0
+	if again && gyreLends(pair, s.in) {
+		given = len(s.in)
+	}
 	if !write {
 		for given < len(s.in) {
 			n, err := syscall.Write(pair[1], s.in[given:])

@@ -22,6 +22,16 @@ var gyreOutside struct {
 	ready    gList    // goroutines of bubbles that wait no longer, but have not been woken
 }
 
+// gyreCalls says that the program has made a system call since the simulator let it go on.
+//
+//go:linkname gyreCalls
+var gyreCalls = true
+
+// gyreSeesAll reports whether all system calls on the host go through this runtime or its package syscall.
+//
+//go:linkname gyreSeesAll
+func gyreSeesAll() bool { return !iscgo && !raceenabled && !gyreFamily() }
+
 // gyreAway waits, in the bubble of a test, for what its goroutines wait for outside. It reports whether one of them can
 // go on. The caller is the bubble's root, and holds b.mu.
 func gyreAway(b *synctestBubble) bool {

@@ -38,7 +38,8 @@ type gyreWire struct {
 	child  uint64 // input: the number of the program that it has just started, or 1 if a signal has found its program
 	parent uint64 // input: the number of the program that has started it, from 1; 0 is none
 	port   uint64 // input: the system begins so far behind its first port when it chooses one
-	_      [4]uint64
+	silent uint64 // output: 1 if the program cannot have printed anything since it went on
+	_      [3]uint64
 	in     [gyreWireIn]byte
 	out    [gyreWireOut]byte
 	soon   [gyreWireSoon]byte // records of the kind Alone: what arrives at a later time is the body
@@ -205,8 +206,11 @@ func gyreRoot(b *synctestBubble) {
 func gyreTurn(b *synctestBubble, due int64) {
 	w := gyreHost.wire
 	w.due = gyreDue(due)
+	if !gyreCalls && gyreSeesAll() {
+		w.silent = 1
+	}
 	gyreWait()
-	w.sent, b.now, gyreHost.heard = 0, max(b.now, w.now+gyreHost.lead), 0
+	w.sent, b.now, gyreHost.heard, gyreCalls = 0, max(b.now, w.now+gyreHost.lead), 0, false
 	if w.signal != 0 {
 		gyreSignalled(uint32(w.signal))
 	}
@@ -260,7 +264,7 @@ func gyreAhead(due int64) bool {
 //go:nosplit
 func gyreShow() {
 	if gyreHost.wire != nil {
-		gyreHost.wire.until = 0
+		gyreHost.wire.until, gyreCalls = 0, true
 	}
 }
 

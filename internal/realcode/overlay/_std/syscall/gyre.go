@@ -104,6 +104,15 @@ var gyreNowhere uintptr
 //go:linkname gyreSimulated runtime.gyreSimulated
 func gyreSimulated() bool
 
+// gyreTakes returns how long a system call with a result takes.
+func gyreTakes(trap, r1 uintptr) int64 {
+	const call, bytes = 1000, 4 // nanoseconds, and how many are read or written in one
+	if trap == SYS_WRITE || trap == SYS_READ || trap == SYS_PWRITE64 || trap == SYS_PREAD64 {
+		return call + max(0, int64(r1))/bytes
+	}
+	return call
+}
+
 // gyreCalled follows every system call.
 func gyreCalled(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	switch trap { // others may look at the same files
@@ -117,12 +126,7 @@ func gyreCalled(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	if !gyreHosted() {
 		return
 	}
-	const call, bytes = 1000, 4 // nanoseconds, and how many are read or written in one
-	took := int64(call)
-	if trap == SYS_WRITE || trap == SYS_READ || trap == SYS_PWRITE64 || trap == SYS_PREAD64 {
-		took += max(0, int64(r1)) / bytes
-	}
-	defer gyreServed(took) // others may run then
+	defer gyreServed(gyreTakes(trap, r1)) // others may run then
 	if err != 0 && (err != EIO || trap != SYS_FSYNC && trap != SYS_FDATASYNC) {
 		return
 	}

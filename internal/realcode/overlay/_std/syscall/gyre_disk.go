@@ -167,6 +167,18 @@ func gyreGrows(trap, fd, a2, a3, a4 uintptr) bool {
 	return gyreAt(fd)+int64(a3) > size
 }
 
+// gyreReserves takes the place of a fallocate(2) that makes a file much longer, and reports whether it has. The file
+// gets a hole instead: the disk is in memory, and databases reserve far more than a run writes.
+func gyreReserves(fd, mode uintptr, at, size int64) bool {
+	const much = 1 << 20
+	if !gyreHosted() || gyreAlone() || gyreStored() || mode != 0 || at < 0 || size < much || !gyreIsFile(fd) ||
+		at+size <= gyreLook.Size {
+		return false
+	}
+	_, _, err := RawSyscall6(SYS_FTRUNCATE, fd, uintptr(at+size), 0, 0, 0, 0)
+	return err == 0
+}
+
 // gyreKept is what a system call was given, for the functions that may let the stack grow.
 var gyreKept [2]gyrePath
 

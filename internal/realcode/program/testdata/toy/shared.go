@@ -57,6 +57,16 @@ var sharedCases = []fileCase{
 		more := syscall.Fallocate(int(f.Fd()), keep, 0, 9000)
 		return []any{err, size, more, try(f.Stat()).Size(), syscall.Fallocate(int(f.Fd()), 0, -1, 5)}
 	}},
+	{"much preallocated", func(d string) []any {
+		const much, keep = 2 << 20, 1
+		f := try(open(d+"/f", create))
+		f.WriteString("text")
+		var saw []any
+		for _, c := range [][3]int64{{0, 9, 2 * much}, {0, 0, much}, {keep, 0, 3 * much}, {0, -1, 4 * much}} {
+			saw = append(saw, syscall.Fallocate(int(f.Fd()), uint32(c[0]), c[1], c[2]), try(f.Stat()).Size())
+		}
+		return append(saw, text(d + "/f")[:4], syscall.Fallocate(int(try(os.Open(d+"/f")).Fd()), 0, 0, 5*much))
+	}},
 	{"a hole", func(d string) []any {
 		f := try(open(d+"/f", create))
 		f.WriteAt([]byte("end"), 1<<20)
