@@ -19,7 +19,7 @@ func (s *Search) draw(seed sim.Seed) *Plan {
 	drawn := s.Base.clone()
 	drawn.Seed, drawn.Steps = seed, nil
 	hosts, victims := s.Base.Hosts(), s.victims()
-	kinds := slices.DeleteFunc(s.kinds(hosts, victims), func(harness.Row[*world]) bool { return luck.Chance(1, 2) })
+	kinds := slices.DeleteFunc(drawable(s, hosts, victims), func(harness.Row[*world]) bool { return luck.Chance(1, 2) })
 	if len(kinds)+len(s.ops) == 0 {
 		return drawn
 	}

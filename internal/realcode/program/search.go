@@ -61,8 +61,9 @@ func (s *Search) span() sim.Duration {
 	return cmp.Or(s.Span, last, sim.Minute)
 }
 
-// kinds returns the faults that plans may have, for these hosts.
-func (s *Search) kinds(hosts, victims []string) []harness.Row[*world] {
+// drawable returns the faults that plans may have, for these hosts. It is no method: each package that uses a Search
+// would compile the simulator again, to which its result leads.
+func drawable(s *Search, hosts, victims []string) []harness.Row[*world] {
 	return slices.DeleteFunc(rows(), func(r harness.Row[*world]) bool {
 		verb, targets := r.Usage.Verb(), victims
 		if r.Usage.Links() {
