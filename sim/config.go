@@ -6,7 +6,7 @@ type Config struct {
 	Names   Namer  // names for the trace; nil shows numbers
 	Events  uint64 // limit on events; 0 means EventsMax
 	Shuffle bool   // draw the order of events of one instant from the seed instead of first come, first served
-	Heap    bool   // use the plain heap instead of the timing wheel: slower, the same run
+	Heap    bool   // use the plain heap instead of the list and the timing wheel: slower, the same run
 	Link    Link   // for links that SetLink did not change
 
 	Linger   bool // what was sent before a connection was closed leaves its send queue, as it does in TCP

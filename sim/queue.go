@@ -35,7 +35,7 @@ type eventQueue interface {
 	each(visit func(e *event))
 }
 
-// heapQueue is a plain binary heap: the oracle of the wheel, and the queue of shuffled runs.
+// heapQueue is a plain binary heap: the oracle of the wheel, and the queue of large shuffled runs.
 type heapQueue struct {
 	events []event
 }
