@@ -8,8 +8,8 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/harness"
-	"gyre/internal/search/corpus"
-	"gyre/internal/show/tracetext"
+	"gyre/internal/report/trace"
+	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/model/router"
 	"gyre/scenarios"
@@ -184,7 +184,7 @@ func (f *HostingFinding) String() string {
 	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
 	fmt.Fprintf(&b, "%s shrunk to %d\n\n%s", count(f.From, "directive"), len(f.Plan.Steps),
 		indent(f.Plan.String()))
-	fmt.Fprintf(&b, "\n# %s\n%s\n", tracetext.Legend, strings.Join(f.Trace, "\n"))
+	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {
 		fmt.Fprintf(&b, "\nrepeat: %s\n", f.Repeat)
 	}

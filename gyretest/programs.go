@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/realcode/overlay"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/sandbox"
-	"gyre/internal/show/tracetext"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/trace"
 	"gyre/sim"
 )
 
@@ -178,7 +178,7 @@ func search(test string, c *Config, hosts, dir string) (report string, err error
 	}
 	lines := &tail{most: c.Tail}
 	names := found.Plan.Cast()
-	trace := tracetext.Trace(lines, tracetext.Options{Names: names, Hosts: len(names)}, program.Words())
+	trace := trace.Trace(lines, trace.Options{Names: names, Hosts: len(names)}, program.Words())
 	if _, err := program.Run(found.Plan, trace); err != nil {
 		return report, err
 	}

@@ -54,7 +54,7 @@ type listener struct {
 
 func (l *listener) Error(args ...any) { l.text += fmt.Sprintln(args...) }
 
-const server = "host n1 runs ../internal/realcode/program/testdata/toy serve"
+const server = "host n1 runs ../internal/gosim/program/testdata/toy serve"
 
 // A server that answers too early loses a value when the power fails, and one that does not is fine.
 func TestPrograms(t *testing.T) {

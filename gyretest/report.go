@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/show/tracetext"
+	"gyre/internal/report/trace"
 	"gyre/sim"
 )
 
@@ -66,7 +66,7 @@ func (f *Finding) text(plan string, steps int) string {
 	}
 	b.WriteString("\n" + indent(plan))
 	if len(f.Trace) > 0 {
-		fmt.Fprintf(&b, "\n# %s\n%s\n", tracetext.Legend, strings.Join(f.Trace, "\n"))
+		fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	}
 	if f.Stack != "" {
 		fmt.Fprintf(&b, "\n%s", f.Stack)

@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"gyre/internal/show/tracetext"
+	"gyre/internal/report/trace"
 	"gyre/sim"
 )
 
@@ -37,7 +37,7 @@ func watch[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
 // observe returns a function that makes a world write its trace to w. That must not fail.
 func observe[M sim.Canonical](w io.Writer) func(*Bed[M]) func() {
 	return func(b *Bed[M]) func() {
-		text := tracetext.Trace(w, tracetext.Options{Names: b, Hosts: len(b.hosts), Inner: true}, tracetext.Words[M]{})
+		text := trace.Trace(w, trace.Options{Names: b, Hosts: len(b.hosts), Inner: true}, trace.Words[M]{})
 		b.Observe(text)
 		return func() { _ = text.Flush() }
 	}

@@ -5,7 +5,7 @@ package harness
 //
 // Hunt takes the results in the order of the plans, however many are played at a time. So what a search finds depends
 // on its seeds only. Hunt itself has no goroutines: Run does one job after the other, and package
-// internal/search/parallel does several at a time.
+// internal/parallel does several at a time.
 type Hunt[R any] struct {
 	Count uint64 // plans; 0 is no limit
 	Taken uint64 // plans whose results were taken. A search that goes on with an earlier one starts with those of that

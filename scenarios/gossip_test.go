@@ -9,7 +9,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

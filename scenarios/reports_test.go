@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/model/facts"
 	"gyre/scenarios"

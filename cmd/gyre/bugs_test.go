@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/catalogue"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/catalogue"
 	"gyre/model"
 	"gyre/scenarios/play"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/internal/calibrate"
 	"gyre/internal/cli"
+	"gyre/internal/ziti/calibrate"
 )
 
 // timelinesMax bounds a file of timelines.

@@ -12,7 +12,7 @@ import (
 
 // TestCalibrate compares the table of agreement with recorded timelines with its golden file.
 func TestCalibrate(t *testing.T) {
-	longtest.Only(t, "internal/calibrate plays a sample")
+	longtest.Only(t, "internal/ziti/calibrate plays a sample")
 	t.Parallel()
 	oneGoroutine(t, "it plays one timeline after the other")
 	const path = "testdata/calibrate.golden"
@@ -87,7 +87,7 @@ func TestCalibrateFile(t *testing.T) {
 // TestCalibrateCluster compares recordings of real clusters with their stories, and one with the story of another.
 func TestCalibrateCluster(t *testing.T) {
 	t.Parallel()
-	const logs, stories = "../../internal/clusterlog/oscillation/testdata/", "../../docs/calibration/"
+	const logs, stories = "../../internal/ziti/clusterlog/oscillation/testdata/", "../../docs/calibration/"
 	type row struct {
 		args, out, err string
 		code           int

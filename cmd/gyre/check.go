@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/clusterlog/check"
+	"gyre/internal/ziti/clusterlog/check"
 )
 
 func checkCommand() *cobra.Command {

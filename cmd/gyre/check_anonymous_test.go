@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
 // secrets returns every name, id and address in a recording.

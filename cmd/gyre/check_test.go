@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"gyre/internal/cli"
-	"gyre/internal/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-const recordings = "../../internal/clusterlog/oscillation/testdata/"
+const recordings = "../../internal/ziti/clusterlog/oscillation/testdata/"
 
 // savedLog returns the text of the log of one controller.
 func savedLog(t *testing.T, name string) string {

@@ -7,12 +7,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/ci"
-	"gyre/internal/show/reports"
+	"gyre/internal/report/ci"
+	"gyre/internal/report/reportfile"
 )
 
 // ciFlags name the report files for CI systems.
-type ciFlags struct{ reports.Files }
+type ciFlags struct{ reportfile.Files }
 
 func (c *ciFlags) flags(cmd *cobra.Command) {
 	c.files(cmd, "")
@@ -31,7 +31,7 @@ func (c *ciFlags) files(cmd *cobra.Command, when string) {
 
 // replayReport starts the report of a replay.
 func replayReport(start time.Time, files int) *ci.Report {
-	report := reports.New("gyre replay", start)
+	report := reportfile.New("gyre replay", start)
 	report.Facts = [][2]string{{"files", fmt.Sprint(files)}, {"wall time", cli.Wall(report.Wall)}}
 	return report
 }

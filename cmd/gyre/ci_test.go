@@ -13,8 +13,8 @@ import (
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/replay"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/replay"
 )
 
 // ciFiles are the report files of a command. args returns the flags that name them.

@@ -11,11 +11,11 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/realcode/openziti"
-	"gyre/internal/realcode/openziti/tell"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/sandbox"
-	"gyre/internal/show/answer"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/report/codereport"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -44,7 +44,7 @@ func (f *runFlags) bothWorlds(cmd *cobra.Command, p *plan.Plan) error {
 	if err := errors.Join(only(cmd, "cannot be combined with --code", have), f.code.ci.Check()); err != nil {
 		return err
 	}
-	ziti, err := openziti.BuildAll(f.code.paths)
+	ziti, err := realcode.BuildAll(f.code.paths)
 	if err != nil {
 		return cli.Usage("--code: %w", err)
 	}
@@ -73,23 +73,23 @@ func (f *runFlags) bothWorlds(cmd *cobra.Command, p *plan.Plan) error {
 		return err
 	}
 	out, real := cmd.OutOrStdout(), both.Code
-	fmt.Fprintf(out, "%s: %s\n\n", p.Name, answer.Headline(p))
+	fmt.Fprintf(out, "%s: %s\n\n", p.Name, runreport.Headline(p))
 	rows := [][]string{{"", "property", "verdict", "what happened"}}
-	rows = append(rows, tell.Judged("model, "+all[0].Algorithm.Name, both.Model)...)
-	rows = append(rows, tell.Judged("code, "+ziti.Version, real.World)...)
+	rows = append(rows, codereport.Judged("model, "+all[0].Algorithm.Name, both.Model)...)
+	rows = append(rows, codereport.Judged("code, "+ziti.Version, real.World)...)
 	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
-	tell.Notes(out, openziti.Differences(both.Model, real.World), real)
+	codereport.Notes(out, realcode.Differences(both.Model, real.World), real)
 	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
 		both.Seed, real.Digest)
 	var end error
 	if real.Violation != nil || real.Judge.Status() == verdict.Violated || both.Fails().Kind != "" {
 		end = cli.Exit(cli.Violated, nil)
 	}
-	return f.code.ci.Finish(tell.CI(p, both, ziti, start), end)
+	return f.code.ci.Finish(codereport.CI(p, both, ziti, start), end)
 }
 
 // like chooses the release of the model that stands for a program, unless a flag has chosen one.
-func (v *variant) like(cmd *cobra.Command, ziti openziti.Program) error {
+func (v *variant) like(cmd *cobra.Command, ziti realcode.Program) error {
 	if cmd.Flags().Changed("algorithm") {
 		return nil
 	}
@@ -115,11 +115,11 @@ func (f *codeFlags) folder() (dir string, remove func(), err error) {
 }
 
 // playCode plays a story in both worlds, and with --twice the code two times.
-func (f *runFlags) playCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti openziti.Program, dir string) (
-	*openziti.Pair, error) {
+func (f *runFlags) playCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program, dir string) (
+	*realcode.Pair, error) {
 	l := cli.NewLive(cmd.ErrOrStderr(), false)
 	defer l.Clear()
-	both, err := openziti.Play(p, o, ziti, dir, &onTheWay{live: l})
+	both, err := realcode.Play(p, o, ziti, dir, &onTheWay{live: l})
 	if err != nil {
 		return nil, notPlayed(err)
 	}

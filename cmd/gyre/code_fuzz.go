@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/openziti"
-	"gyre/internal/realcode/sandbox"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/ziti/realcode"
 	"gyre/scenarios/play"
 	"gyre/sim"
 )
@@ -33,17 +33,17 @@ func (f *fuzzFlags) realCode(cmd *cobra.Command) error {
 	out, l, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
 	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", s.Ziti.Version, s.First, lasting(s),
 		cli.Plural(len(s.Known), "failure"), f.corpus)
-	var last openziti.Tally
+	var last realcode.Tally
 	fresh := 0
-	sum := func(t openziti.Tally) string {
+	sum := func(t realcode.Tally) string {
 		return fmt.Sprintf("%s  %d new, %d known  %s virtual in %s  %s for shrinking", cli.Plural(t.Stories, "plan"), fresh,
 			t.Again, t.Virtual/sim.Second*sim.Second, cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "play"))
 	}
-	s.Played = func(t openziti.Tally) {
+	s.Played = func(t realcode.Tally) {
 		last = t
 		l.Show(func() string { return sum(t) })
 	}
-	s.Found = func(found *openziti.Finding) (bool, error) {
+	s.Found = func(found *realcode.Finding) (bool, error) {
 		fresh++
 		l.Clear()
 		return !f.first, f.saveCode(out, found)
@@ -63,7 +63,7 @@ func (f *fuzzFlags) realCode(cmd *cobra.Command) error {
 }
 
 // lasting says when a search ends.
-func lasting(s *openziti.Search) string {
+func lasting(s *realcode.Search) string {
 	if s.For > 0 {
 		return "for " + s.For.String()
 	}
@@ -71,7 +71,7 @@ func lasting(s *openziti.Search) string {
 }
 
 // saveCode saves a finding and prints it.
-func (f *fuzzFlags) saveCode(out io.Writer, found *openziti.Finding) error {
+func (f *fuzzFlags) saveCode(out io.Writer, found *realcode.Finding) error {
 	path, err := found.Save(f.corpus)
 	if err != nil {
 		return err
@@ -84,12 +84,12 @@ func (f *fuzzFlags) saveCode(out io.Writer, found *openziti.Finding) error {
 }
 
 // codeSearch returns the search that the flags ask for.
-func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*openziti.Search, error) {
+func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	have := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "stop-at-first", "no-shrink"}
 	if err := only(cmd, "cannot be combined with --code", have); err != nil {
 		return nil, err
 	}
-	s := &openziti.Search{First: 1, For: f.wall, Shrink: shrinkCode, Workers: f.workers}
+	s := &realcode.Search{First: 1, For: f.wall, Shrink: shrinkCode, Workers: f.workers}
 	var err error
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
@@ -108,10 +108,10 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*openziti.Search, error) {
 	if f.noShrink {
 		s.Shrink = 0
 	}
-	if s.Known, err = openziti.Kinds(f.corpus); err != nil {
+	if s.Known, err = realcode.Kinds(f.corpus); err != nil {
 		return nil, cli.Usage("--corpus: %w", err)
 	}
-	if s.Ziti, err = openziti.BuildAll(f.code); err != nil {
+	if s.Ziti, err = realcode.BuildAll(f.code); err != nil {
 		return nil, cli.Usage("--code: %w", err)
 	}
 	if err := sandbox.Enter(); err != nil {

@@ -46,7 +46,7 @@ func TestNoCode(t *testing.T) {
 func standIn(t *testing.T, from, to string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../internal/realcode/openziti/testdata/standin")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../internal/ziti/realcode/testdata/standin")); err != nil {
 		t.Fatal(err)
 	}
 	router := filepath.Join(dir, "ziti", "router.go")

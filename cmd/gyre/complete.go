@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"gyre/internal/show/lists"
+	"gyre/internal/ziti/report/lists"
 	"gyre/model"
 )
 

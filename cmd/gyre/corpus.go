@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/corpus"
+	"gyre/internal/ziti/corpus"
 )
 
 func corpusCommand() *cobra.Command {

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/corpus"
-	"gyre/internal/search/parallel"
-	"gyre/internal/search/replay"
+	"gyre/internal/parallel"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/replay"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/term"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/sandbox"
-	"gyre/internal/show/debugger"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/debugger"
 	"gyre/scenarios/play"
 )
 

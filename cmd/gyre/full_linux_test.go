@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/corpus"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/corpus"
 )
 
 // TestNoFolder: nobody can make a folder in /proc, although it exists.

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/campaign"
-	"gyre/internal/search/campaign/tell"
-	"gyre/internal/search/corpus"
-	"gyre/internal/show/reports"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/fuzzreport"
 	"gyre/sim"
 )
 
@@ -104,7 +104,7 @@ simulated, 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`,
 	flags.BoolVar(&f.first, "stop-at-first", false, "end at the first new finding")
 	flags.StringVar(&f.shard, "shard", "", "play the i-th of n parts of the seeds: i/n, i from 1")
 	flags.BoolVar(&f.resume, "resume", false, "go on with the campaign begun in the corpus folder, with its flags")
-	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+tell.Schema)
+	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+fuzzreport.Schema)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also say what was drawn")
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings as they are")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never drawn, as in delete,deny")
@@ -163,10 +163,10 @@ func (f *fuzzFlags) run(cmd *cobra.Command) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the plans in hand are finished", tell.Saved(c.Corpus))
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the plans in hand are finished", fuzzreport.Saved(c.Corpus))
 	defer stop()
 	start := time.Now()
-	p := &tell.Printer{
+	p := &fuzzreport.Printer{
 		Config: &c, Color: color, JSON: f.json, Verbose: f.verbose, Newest: f.current,
 		Variant: len(f.bugs)+len(f.without) > 0, Out: cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true),
 	}
@@ -184,12 +184,12 @@ func (f *fuzzFlags) run(cmd *cobra.Command) error {
 	if r == nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	end := tell.Exit(r)
+	end := fuzzreport.Exit(r)
 	if errors.As(err, new(sim.Fault)) {
 		end = cli.Exit(cli.Fault, err)
 	} else if err != nil { // findings until then are still printed
 		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: go on with %s", err,
-			tell.Resume(f.corpus)))
+			fuzzreport.Resume(f.corpus)))
 	}
 	if !f.json {
 		p.Summary(r)
@@ -199,5 +199,5 @@ func (f *fuzzFlags) run(cmd *cobra.Command) error {
 	if f.ci.HTML != "" {
 		f.ci.History, _ = campaign.ReadHistory(c.Corpus) // it has just been written
 	}
-	return f.ci.Finish(tell.CI(reports.New("gyre fuzz", start), r, &c), end)
+	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), r, &c), end)
 }

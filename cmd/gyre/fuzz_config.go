@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/campaign"
+	"gyre/internal/ziti/campaign"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/sim"

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/campaign/tell"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/report/fuzzreport"
 )
 
 // TestFuzzBadInput passes every kind of bad input to gyre fuzz.
@@ -92,7 +92,7 @@ func TestFuzz(t *testing.T) {
 	}
 	stdout, stderr, code = gyreRun(t, append(args, "--json")...)
 	lines := strings.Split(strings.TrimSpace(stdout), "\n")
-	var j tell.Campaign
+	var j fuzzreport.Campaign
 	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &j); err != nil || code != cli.Holds || j.Seeds != 3 || len(j.Known) == 0 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, stdout, stderr)
 	}

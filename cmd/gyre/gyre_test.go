@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/lists"
+	"gyre/internal/ziti/report/lists"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")

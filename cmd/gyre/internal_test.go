@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/tracetext"
+	"gyre/internal/report/trace"
 	"gyre/scenarios/plan"
 )
 
@@ -42,10 +42,10 @@ func TestAbout(t *testing.T) {
 
 // TestLegend: on a narrow terminal the legend of a trace breaks between its marks.
 func TestLegend(t *testing.T) {
-	if have := tracetext.Marks(cli.Unlimited); have != "# "+tracetext.Legend {
+	if have := trace.Marks(cli.Unlimited); have != "# "+trace.Legend {
 		t.Errorf("have %s", have)
 	}
-	if have := tracetext.Marks(80); !strings.HasSuffix(have, "  ! from outside\n# . timers and tasks") {
+	if have := trace.Marks(80); !strings.HasSuffix(have, "  ! from outside\n# . timers and tasks") {
 		t.Errorf("80 wide:\n%s", have)
 	}
 }

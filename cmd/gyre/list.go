@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"gyre/internal/show/lists"
+	"gyre/internal/ziti/report/lists"
 )
 
 func listCommand() *cobra.Command {

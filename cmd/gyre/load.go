@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/lists"
 	"gyre/internal/textfile"
+	"gyre/internal/ziti/report/lists"
 	"gyre/scenarios"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

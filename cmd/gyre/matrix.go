@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/openziti"
-	"gyre/internal/realcode/sandbox"
-	"gyre/internal/search/matrix"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/ziti/matrix"
+	"gyre/internal/ziti/realcode"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )
@@ -254,9 +254,9 @@ func (w *worlds) run(cmd *cobra.Command, checkouts []string) error {
 	if err := checkSettings(w.set); err != nil {
 		return err
 	}
-	var programs []openziti.Program
+	var programs []realcode.Program
 	for _, path := range checkouts {
-		ziti, err := openziti.Build(path)
+		ziti, err := realcode.Build(path)
 		if err != nil {
 			return cli.Usage("%w", err)
 		}
@@ -269,7 +269,7 @@ func (w *worlds) run(cmd *cobra.Command, checkouts []string) error {
 	if err != nil {
 		return err
 	}
-	plans = slices.DeleteFunc(plans, func(p *plan.Plan) bool { return openziti.Plays(p) != nil })
+	plans = slices.DeleteFunc(plans, func(p *plan.Plan) bool { return realcode.Plays(p) != nil })
 	for _, ziti := range programs {
 		if err := matrix.Worlds(cmd.OutOrStdout(), plans, ziti, w.seeds, w.set); err != nil {
 			return err

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/answer"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -107,7 +107,7 @@ func algorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, 
 			note := ""
 			a, note, ok = model.ForVersion(name, set...)
 			version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
-			if near := answer.Around(version, model.Older); ok && near != nil {
+			if near := runreport.Around(version, model.Older); ok && near != nil {
 				return nil, cli.Usage("--algorithm: there is no OpenZiti %s (the nearest are %s)", version,
 					strings.Join(near, " and "))
 			}

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/campaign"
-	"gyre/internal/search/corpus"
-	"gyre/internal/search/sweep"
-	"gyre/internal/show/answer"
-	"gyre/internal/show/page"
-	"gyre/internal/show/reports"
+	"gyre/internal/report/page"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/campaign"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/internal/ziti/sweep"
 	"gyre/scenarios/play"
 )
 
@@ -83,17 +83,17 @@ func (f *pageFlags) run(cmd *cobra.Command, scenario string) error {
 	if err != nil {
 		return err
 	}
-	if err := reports.Writable([][2]string{{"--output", f.output}}); err != nil {
+	if err := reportfile.Writable([][2]string{{"--output", f.output}}); err != nil {
 		return err
 	}
-	var outcomes []answer.Run
-	for run := range answer.PlayAll(s.plan, all, false) {
+	var outcomes []runreport.Run
+	for run := range runreport.PlayAll(s.plan, all, false) {
 		if run.Err != nil {
 			return cli.Exit(cli.BadUsage, run.Err)
 		}
 		outcomes = append(outcomes, run)
 	}
-	repeat := f.command("run", scenario, &outcomes[0].Seed, answer.AlgorithmsOf(outcomes)...)
+	repeat := f.command("run", scenario, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
 	if err := page.Save(f.output, page.Of(outcomes, repeat)); err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (f *pageFlags) run(cmd *cobra.Command, scenario string) error {
 
 // corpus writes the report on the findings in a folder, and on the campaigns that the folders are of.
 func (f *pageFlags) corpus(cmd *cobra.Command, dirs []string) error {
-	r := replayFlags{color: "auto", ci: ciFlags{reports.Files{HTML: f.output}}}
+	r := replayFlags{color: "auto", ci: ciFlags{reportfile.Files{HTML: f.output}}}
 	var err error
 	if r.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
 		return cli.Usage("%w", err)
@@ -130,5 +130,5 @@ func (f *pageFlags) finding(path string) error {
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	return page.Save(f.output, page.Of([]answer.Run{{Outcome: now.Explain().Outcome}}, "gyre replay "+cli.Quote(path)))
+	return page.Save(f.output, page.Of([]runreport.Run{{Outcome: now.Explain().Outcome}}, "gyre replay "+cli.Quote(path)))
 }

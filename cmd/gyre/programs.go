@@ -15,13 +15,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/overlay"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/program/tell"
-	"gyre/internal/realcode/sandbox"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/programreport"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/report/trace"
 	"gyre/internal/safefile"
-	"gyre/internal/show/reports"
-	"gyre/internal/show/tracetext"
 	"gyre/scenarios"
 	"gyre/sim"
 )
@@ -147,7 +147,7 @@ func (f *runFlags) programs(cmd *cobra.Command, p *program.Plan, err error) erro
 	}
 	if v := o.Violation; v != nil {
 		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
-		tell.Because(w, v)
+		programreport.Because(w, v)
 		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, cmd.Flags().Arg(0), p.Seed)
 		if f.states > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state is played, since this one fails already")
@@ -207,11 +207,11 @@ func (f *traceFlags) programs(cmd *cobra.Command, p *program.Plan, err error) er
 	if f.full {
 		words = program.Whole()
 	}
-	text := tracetext.Trace(w, show, words)
+	text := trace.Trace(w, show, words)
 	if err := sandbox.Enter(); err != nil { // before anything is printed, since the command begins again inside
 		return cli.Exit(cli.BadUsage, err)
 	}
-	fmt.Fprintf(w, "# %s  seed %s\n%s\n", p.Name, p.Seed, tracetext.Marks(cli.Width(cli.Unlimited)))
+	fmt.Fprintf(w, "# %s  seed %s\n%s\n", p.Name, p.Seed, trace.Marks(cli.Width(cli.Unlimited)))
 	o, err := playPrograms(p, text)
 	if err != nil {
 		return err
@@ -278,12 +278,12 @@ func (f *fuzzFlags) programs(cmd *cobra.Command, path string) error {
 	}
 	var unsaved error
 	to := strings.TrimSuffix(path, ".txt") + foundFile
-	s.Smaller = tell.Shrinking(l, to, &unsaved)
+	s.Smaller = programreport.Shrinking(l, to, &unsaved)
 	found, err := s.Run(ctx)
 	l.Clear()
 	w := cmd.OutOrStdout()
 	finish := func(end error) error {
-		return f.ci.Finish(tell.CI(reports.New("gyre fuzz", start), p, found, to, plans), end)
+		return f.ci.Finish(programreport.CI(reportfile.New("gyre fuzz", start), p, found, to, plans), end)
 	}
 	switch {
 	case err != nil:
@@ -296,17 +296,17 @@ func (f *fuzzFlags) programs(cmd *cobra.Command, path string) error {
 			fmt.Fprintln(w, "note:", line)
 		}
 		fmt.Fprintf(w, "%s  unknown  %s  %s\n", p.Name, (&program.Outcome{Missing: s.Missing}).Unknown(), plans)
-		tell.Unmet(w, &s)
+		programreport.Unmet(w, &s)
 		return finish(cli.Exit(cli.Unknown, nil))
 	case found == nil:
 		fmt.Fprintf(w, "%s  holds  %s\n", p.Name, plans)
-		tell.Unmet(w, &s)
+		programreport.Unmet(w, &s)
 		return finish(nil)
 	}
 	if err := safefile.Replace(to, found.Text()); err != nil {
 		return finish(cli.Exit(cli.BadUsage, err))
 	}
 	fmt.Fprintf(w, "%s  violated  %s  %s\n  %s\n", p.Name, found.Violation.Proven(), plans, found.Violation)
-	tell.Shrunk(w, found, to)
+	programreport.Shrunk(w, found, to)
 	return finish(cli.Exit(cli.Violated, nil))
 }

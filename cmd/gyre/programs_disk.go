@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/program/tell"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/programreport"
 )
 
 // recovers plays a scenario for each state in which a loss of power can leave the disk, and says from which the
@@ -24,7 +24,7 @@ func recovers(cmd *cobra.Command, p *program.Plan, most int) error {
 	if err != nil {
 		return notPlayed(err)
 	}
-	if tell.Recovered(cmd.OutOrStdout(), all) {
+	if programreport.Recovered(cmd.OutOrStdout(), all) {
 		return cli.Exit(cli.Violated, nil)
 	}
 	return nil

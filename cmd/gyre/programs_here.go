@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/program"
+	"gyre/internal/gosim/program"
 )
 
 // ownPrograms looks whether gyre fuzz was meant for programs in this folder: without a scenario it would play the model

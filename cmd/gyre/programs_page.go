@@ -4,16 +4,16 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
-	"gyre/internal/realcode/program"
-	"gyre/internal/show/page"
-	"gyre/internal/show/recording"
-	"gyre/internal/show/reports"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/page"
+	"gyre/internal/report/recording"
+	"gyre/internal/report/reportfile"
 	"gyre/sim"
 )
 
 // filmPrograms plays a scenario about real programs and writes a page about it.
 func filmPrograms(p *program.Plan, path, repeat string) (*program.Outcome, error) {
-	if err := reports.Writable([][2]string{{"the page", path}}); err != nil {
+	if err := reportfile.Writable([][2]string{{"the page", path}}); err != nil {
 		return nil, err
 	}
 	names := p.Cast()

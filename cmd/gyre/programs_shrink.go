@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/program/tell"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/programreport"
 	"gyre/internal/safefile"
 )
 
@@ -51,7 +51,7 @@ func (f *shrinkFlags) programs(cmd *cobra.Command, path string, p *program.Plan)
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var failed error
-	s := program.Search{Base: p, Budget: f.budget, Reseed: true, Smaller: tell.Shrinking(l, to, &failed)}
+	s := program.Search{Base: p, Budget: f.budget, Reseed: true, Smaller: programreport.Shrinking(l, to, &failed)}
 	found := &program.Finding{Outcome: o, Plan: p, From: from}
 	s.Reduce(ctx, found)
 	l.Clear()
@@ -61,7 +61,7 @@ func (f *shrinkFlags) programs(cmd *cobra.Command, path string, p *program.Plan)
 	if failed != nil {
 		return cli.Exit(cli.BadUsage, failed)
 	}
-	tell.Shrunk(w, found, to)
+	programreport.Shrunk(w, found, to)
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
 	}

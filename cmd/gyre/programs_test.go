@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/realcode/program"
-	"gyre/internal/realcode/program/tell"
-	"gyre/internal/show/ci"
-	"gyre/internal/show/reports"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/ci"
+	"gyre/internal/report/programreport"
+	"gyre/internal/report/reportfile"
 )
 
 // A finding among real programs is a case of its own, and its expectation is a rule of code scanning.
@@ -18,16 +18,16 @@ func TestProgramsReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := tell.CI(reports.New("gyre fuzz", time.Now()), p, nil, "kv-found.txt", "9 plans")
+	r := programreport.CI(reportfile.New("gyre fuzz", time.Now()), p, nil, "kv-found.txt", "9 plans")
 	if text := ci.JUnit(r); !strings.Contains(text, `tests="3" failures="0"`) {
 		t.Errorf("nothing was found, but:\n%s", text)
 	}
 	v := &program.Violation{Property: "expect linearizable", Host: "c1", Text: "a stale answer"}
 	f := &program.Finding{Outcome: &program.Outcome{Violation: v}, Plan: p, From: 5}
-	r = tell.CI(reports.New("gyre fuzz", time.Now()), p, f, "kv-found.txt", "9 plans")
+	r = programreport.CI(reportfile.New("gyre fuzz", time.Now()), p, f, "kv-found.txt", "9 plans")
 	for _, c := range []struct{ text, want string }{
 		{ci.JUnit(r), `tests="1" failures="1"`}, {ci.JUnit(r), `file="kv-found.txt"`}, {ci.Summary(r), "gyre run kv-found.txt"},
-		{ci.SARIF(r, append(reports.Rules(), r.Rules...)), `"ruleId": "expect linearizable"`},
+		{ci.SARIF(r, append(reportfile.Rules(), r.Rules...)), `"ruleId": "expect linearizable"`},
 	} {
 		if !strings.Contains(c.text, c.want) {
 			t.Errorf("no %s in:\n%s", c.want, c.text)

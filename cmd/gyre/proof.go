@@ -11,8 +11,8 @@ import (
 	"gyre/checker/linear"
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
-	"gyre/internal/search/certificate"
-	"gyre/internal/show/answer"
+	"gyre/internal/ziti/certificate"
+	"gyre/internal/ziti/report/runreport"
 )
 
 // certificateMax bounds a certificate's file.
@@ -68,7 +68,7 @@ func verify(w io.Writer, path string) error {
 }
 
 // certify writes the certificate of the first spin that was proven endless. It returns a note for the user.
-func (f *runFlags) certify(r *answer.Report) (string, error) {
+func (f *runFlags) certify(r *runreport.Report) (string, error) {
 	for _, o := range r.Runs {
 		for i := range o.Report.Verdicts {
 			loop := o.Report.Verdicts[i].Loop
@@ -94,7 +94,7 @@ func (f *runFlags) certify(r *answer.Report) (string, error) {
 }
 
 // drawHistory writes porcupine's picture of the first history that is not linearizable. It returns a note for the user.
-func (f *runFlags) drawHistory(outcomes []answer.Run) (string, error) {
+func (f *runFlags) drawHistory(outcomes []runreport.Run) (string, error) {
 	undecided, unrecorded := 0, ""
 	for _, o := range outcomes {
 		if o.Recorder == nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/corpus"
-	"gyre/internal/search/parallel"
-	"gyre/internal/search/replay"
-	"gyre/internal/show/ci"
+	"gyre/internal/parallel"
+	"gyre/internal/report/ci"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/replay"
 )
 
 type replayFlags struct {

@@ -7,14 +7,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
+	"gyre/internal/report/page"
+	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
-	"gyre/internal/search/corpus"
-	"gyre/internal/search/exhaust"
-	"gyre/internal/show/answer"
-	"gyre/internal/show/export"
-	"gyre/internal/show/lifeline"
-	"gyre/internal/show/page"
-	"gyre/internal/show/reports"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/exhaust"
+	"gyre/internal/ziti/report/export"
+	"gyre/internal/ziti/report/lifeline"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
@@ -82,7 +82,7 @@ If the scenario says what to expect, the exit code tells whether all is as expec
 	}
 	f.flags(cmd, "all")
 	flags := cmd.Flags()
-	flags.BoolVar(&f.json, "json", false, "one JSON object per algorithm and line, schema "+answer.Schema)
+	flags.BoolVar(&f.json, "json", false, "one JSON object per algorithm and line, schema "+runreport.Schema)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.twice, "twice", false, "play everything twice and compare")
@@ -163,7 +163,7 @@ func (f *runFlags) judge(cmd *cobra.Command, scenario string, plan *plan.Plan, a
 	if err := f.writable(); err != nil {
 		return err
 	}
-	r := &answer.Report{
+	r := &runreport.Report{
 		Plan: plan, Scenario: scenario, Set: f.set, Settings: f.settingsOf, Forks: f.forks > 0, Update: f.update,
 		Plain: !f.any(cmd) && f.forks == 0, AsWritten: !f.changes(cmd, all) && f.forks == 0,
 		W: cmd.OutOrStdout(), Chosen: f.algorithm, Color: color, Verbose: f.verbose, JSON: f.json,
@@ -197,14 +197,14 @@ func (f *runFlags) judge(cmd *cobra.Command, scenario string, plan *plan.Plan, a
 }
 
 // play plays the scenario in all algorithms, and in the released versions that none of them stands for.
-func (f *runFlags) play(cmd *cobra.Command, r *answer.Report, all []play.Options) error {
+func (f *runFlags) play(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
 	algorithms := len(all)
 	if !f.json && f.algorithm == "all" && len(f.bugs)+len(f.without) == 0 && len(all) > 1 {
 		all = append(all, r.WithVersions(all)...)
 	}
 	stop := watchRuns(cmd.ErrOrStderr(), r.Plan, all)
 	defer stop()
-	for run := range answer.PlayAll(r.Plan, all, f.twice) {
+	for run := range runreport.PlayAll(r.Plan, all, f.twice) {
 		if run.Err != nil {
 			return cli.Exit(cli.BadUsage, run.Err)
 		}
@@ -219,12 +219,12 @@ func (f *runFlags) writable() error {
 	if f.forks > forksMax {
 		return cli.Usage("--forks %d: is over the limit of %d", f.forks, forksMax)
 	}
-	return reports.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linear}, {"--svg", f.svg},
+	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linear}, {"--svg", f.svg},
 		{"--html", f.html}})
 }
 
 // files writes the files that the flags ask for, and returns a note about each.
-func (f *runFlags) files(scenario string, r *answer.Report, recorders []*lifeline.Recorder) (
+func (f *runFlags) files(scenario string, r *runreport.Report, recorders []*lifeline.Recorder) (
 	notes []string, err error) {
 	note := func(text string, err error) error {
 		notes = append(notes, text)
@@ -272,7 +272,7 @@ func (f *runFlags) updatable(cmd *cobra.Command, scenario string, plan *plan.Pla
 }
 
 // rewrite updates the expectations in the scenario file.
-func (f *runFlags) rewrite(path string, r *answer.Report) (string, error) {
+func (f *runFlags) rewrite(path string, r *runreport.Report) (string, error) {
 	text, err := read(path)
 	if err != nil {
 		return "", err

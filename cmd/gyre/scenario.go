@@ -1,7 +1,7 @@
 package main
 
 import (
-	"gyre/internal/realcode/program"
+	"gyre/internal/gosim/program"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

@@ -9,9 +9,9 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
-	"gyre/internal/search/corpus"
-	"gyre/internal/search/shrinkfile"
-	"gyre/internal/show/lists"
+	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/lists"
+	"gyre/internal/ziti/shrinkfile"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"

@@ -5,8 +5,8 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/safefile"
-	"gyre/internal/show/answer"
-	"gyre/internal/show/lifeline"
+	"gyre/internal/ziti/report/lifeline"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -24,7 +24,7 @@ func record(all []play.Options) []*lifeline.Recorder {
 }
 
 // draw writes the picture that --svg asks for.
-func draw(r *answer.Report, path string, recorders []*lifeline.Recorder) error {
+func draw(r *runreport.Report, path string, recorders []*lifeline.Recorder) error {
 	var runs []lifeline.Run
 	for i, o := range r.Runs {
 		runs = append(runs, lifeline.Run{Name: o.Algorithm.Label(), Lives: recorders[i]})

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/search/sweep"
-	"gyre/internal/show/reports"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/sweep"
 	"gyre/model"
 	"gyre/scenarios/plan"
 )
@@ -84,7 +84,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	if err != nil {
 		return err
 	}
-	if err := reports.Writable([][2]string{{"--output", f.output}, {"--csv", f.csv}, {"--html", f.html}}); err != nil {
+	if err := reportfile.Writable([][2]string{{"--output", f.output}, {"--csv", f.csv}, {"--html", f.html}}); err != nil {
 		return err
 	}
 	if err := s.Resume(f.output); err != nil {
@@ -106,7 +106,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 		f.output = file.Name()
 		file.Close()
 	}
-	repeat := reports.New("", time.Now()).Command
+	repeat := reportfile.New("", time.Now()).Command
 	if err := errors.Join(s.Save(f.output), s.Table(f.csv), s.Page(f.html, marks, repeat)); err != nil {
 		return err
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/realcode/gotest"
-	"gyre/internal/realcode/sandbox"
-	"gyre/internal/show/reports"
-	"gyre/internal/show/tests"
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/report/testreport"
 )
 
 type testFlags struct {
@@ -174,7 +174,7 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	l, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
-	c.Show = func(p gotest.Progress) { l.Show(func() string { return tests.Progress(p) }) }
+	c.Show = func(p gotest.Progress) { l.Show(func() string { return testreport.Progress(p) }) }
 	err = gotest.Fetch(c)
 	if l.Clear(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
@@ -219,11 +219,11 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 	default:
 		end = cli.Exit(cli.BadUsage, errors.New("these packages have no tests"))
 	}
-	report := reports.New("gyre test", start)
+	report := reportfile.New("gyre test", start)
 	f.command().Fill(report, r, failures)
 	return f.ci.Finish(report, end)
 }
 
-func (f *testFlags) command() *tests.Command {
-	return &tests.Command{Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args}
+func (f *testFlags) command() *testreport.Command {
+	return &testreport.Command{Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args}
 }

@@ -20,7 +20,7 @@ func TestSchedules(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", gyre, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if err := os.CopyFS(dir, os.DirFS("../../internal/realcode/overlay/testdata/toy")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../internal/gosim/overlay/testdata/toy")); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module toy\n\ngo 1.26\n"), 0o666); err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/answer"
-	"gyre/internal/show/tracetext"
+	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -38,9 +38,9 @@ func traceCommand() *cobra.Command {
 		Long: `Trace plays a scenario once more and writes a line for each thing that happens: the virtual time, the node, a
 mark, the message or change in its one canonical form, and the other end.
 
-Marks: ` + tracetext.Legend + `
+Marks: ` + trace.Legend + `
 
-Left out unless --all: ` + tracetext.Noise + `.`,
+Left out unless --all: ` + trace.Noise + `.`,
 		Example: `  gyre trace leader-spin | less
   gyre trace leader-spin --node rtr1 --from 5s --to 6s
   gyre trace leader-spin --at 5.2s --near 20ms --all
@@ -97,13 +97,13 @@ func (f *traceFlags) run(cmd *cobra.Command, scenario string) error {
 	if err != nil {
 		return err
 	}
-	text := tracetext.New(cmd.OutOrStdout(), show)
+	text := trace.New(cmd.OutOrStdout(), show)
 	seed := plan.Seed
 	if options.Seed != nil {
 		seed = *options.Seed
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "# %s  %s  seed %s\n%s\n", plan.Name, options.Algorithm.Name, seed,
-		tracetext.Marks(cli.Width(cli.Unlimited)))
+		trace.Marks(cli.Width(cli.Unlimited)))
 	options.Observers = []sim.Observer[model.Msg]{text}
 	options.NoChecks = true
 	out, err := untilPast(plan, options)
@@ -115,7 +115,7 @@ func (f *traceFlags) run(cmd *cobra.Command, scenario string) error {
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "# %s\n", f.summary(text, out))
 	if out != nil && out.Fault != nil {
-		return answer.FaultError(out, f.command("trace", scenario, &seed, options.Algorithm))
+		return runreport.FaultError(out, f.command("trace", scenario, &seed, options.Algorithm))
 	}
 	return nil
 }
@@ -138,8 +138,8 @@ func untilPast(plan *plan.Plan, options play.Options) (*play.Outcome, error) {
 }
 
 // show turns the flags into the options of the trace. nodes are the names of the nodes, in order.
-func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (tracetext.Options, error) {
-	o := tracetext.Options{Names: names, All: f.all, Past: runtime.Goexit}
+func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (trace.Options, error) {
+	o := trace.Options{Names: names, All: f.all, Past: runtime.Goexit}
 	var err error
 	if o.Color, err = cli.Colorful(f.color); err != nil {
 		return o, err
@@ -185,7 +185,7 @@ func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (
 }
 
 // summary is the last line of a trace.
-func (f *traceFlags) summary(text *tracetext.Text, out *play.Outcome) string {
+func (f *traceFlags) summary(text *trace.Text, out *play.Outcome) string {
 	var parts []string
 	if out != nil {
 		parts = append(parts, fmt.Sprintf("%s, %d events, digest %016x", out.Virtual, out.Events, out.Digest))
@@ -195,7 +195,7 @@ func (f *traceFlags) summary(text *tracetext.Text, out *play.Outcome) string {
 		parts = append(parts, "nothing to show: the run ends at "+out.Virtual.String())
 	}
 	if text.Hidden > 0 {
-		parts = append(parts, fmt.Sprintf("%d more with --all (%s)", text.Hidden, tracetext.Noise))
+		parts = append(parts, fmt.Sprintf("%d more with --all (%s)", text.Hidden, trace.Noise))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"gyre/internal/cli"
-	"gyre/internal/show/answer"
 	"gyre/internal/testkit/longtest"
+	"gyre/internal/ziti/report/runreport"
 	"gyre/scenarios"
 )
 
@@ -89,7 +89,7 @@ func TestNoCertificate(t *testing.T) {
 func TestExplained(t *testing.T) {
 	oneGoroutine(t, "it plays one run after the other")
 	out, _, _ := gyreRun(t, "run", "spin-high-latency", "-a", "ziti-1.0.0", "--forks", "3", "--json")
-	var run answer.RunJSON
+	var run runreport.RunJSON
 	if err := json.Unmarshal([]byte(out), &run); err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,5 @@
 // Package facts says which versions of OpenZiti and of its clients have which bugs. Its table is written by
-// gyre/internal/facts from commits in the upstream repositories. No version number of this kind is written by hand.
+// gyre/internal/ziti/facts from commits in the upstream repositories. No version number of this kind is written by hand.
 package facts
 
 import (

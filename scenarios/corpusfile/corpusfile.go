@@ -1,5 +1,5 @@
 // Package corpusfile is the file format for a saved failure: a header that says what is violated, the plan, and the
-// lines of the trace around the violation. Package internal/search/corpus manages the folder of such files.
+// lines of the trace around the violation. Package internal/ziti/corpus manages the folder of such files.
 package corpusfile
 
 import (

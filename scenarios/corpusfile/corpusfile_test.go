@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gyre/checker/verdict"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/plan"

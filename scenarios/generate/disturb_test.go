@@ -3,7 +3,7 @@ package generate_test
 import (
 	"testing"
 
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/generate"
 	"gyre/sim"
 )

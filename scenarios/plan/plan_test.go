@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/scenarios"
 	"gyre/scenarios/plan"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )

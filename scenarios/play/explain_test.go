@@ -8,7 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/testkit/longtest"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/corpusfile"
 	"gyre/scenarios/play"
 )

@@ -3,7 +3,7 @@ package play_test
 import (
 	"testing"
 
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios"
 	"gyre/scenarios/generate"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 )
 
 // A router is told of a controller that is no member. In the end it forgets that one, unless it has joined meanwhile.

@@ -10,7 +10,7 @@ import (
 
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/testkit/planted"
-	"gyre/internal/testkit/plantest"
+	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/generate"
 	"gyre/scenarios/plan"

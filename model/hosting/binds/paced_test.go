@@ -3,7 +3,7 @@ package binds
 import (
 	"testing"
 
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/model/hosting/ideal"

@@ -3,7 +3,7 @@ package loop
 import (
 	"testing"
 
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"

@@ -3,7 +3,7 @@ package reference
 import (
 	"testing"
 
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/sim"
 )

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/sim"

@@ -1,7 +1,7 @@
 package releases_test
 
 import (
-	"gyre/internal/testkit/hostingtest"
+	"gyre/internal/ziti/hostingtest"
 	"gyre/model"
 	"gyre/model/hosting/core"
 	"gyre/model/hosting/releases"

@@ -1,0 +1,147 @@
+package dpor
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+var (
+	seed  = flag.Uint64("gyre.seed", 1, "first seed of the programs that are drawn")
+	count = flag.Int("gyre.seeds", 60, "how many programs are drawn")
+)
+
+// outcomes plays a toy to the end of a search, and returns the outcomes, the classes, and how many orders were played.
+func (t toy) outcomes(s search, most int) (seen map[string][]Switch, classes map[uint64]bool, runs int, err error) {
+	seen, classes = map[string][]Switch{}, map[uint64]bool{}
+	var last *toyState
+	play := func(switches []Switch) (*Run, error) {
+		last = t.run(switches)
+		return &last.run, nil
+	}
+	for ; ; runs++ {
+		if runs == most {
+			return nil, nil, runs, nil
+		}
+		r, switches, err := s.step(play)
+		if r == nil || err != nil {
+			return seen, classes, runs, err
+		}
+		if o := last.outcome(); seen[o] == nil {
+			seen[o] = append([]Switch{}, switches...)
+		}
+		classes[explain(r).class] = true
+	}
+}
+
+// TestComplete compares what the reduced searches see with what there is.
+func TestComplete(t *testing.T) {
+	const most = 6_000
+	compared, all, some, fewer, differ := 0, 0, 0, 0, 0
+	for n := range uint64(*count) {
+		toy := random(rand.New(rand.NewPCG(*seed+n, 0)))
+		every := newLevels(most)
+		every.every = true
+		want, classes, runs, _ := toy.outcomes(every, most)
+		if want == nil {
+			continue
+		}
+		compared++
+		all += runs
+		differ += len(classes)
+		for name, s := range map[string]search{"levels": newLevels(most), "reduced": &reduced{}} {
+			got, seen, runs, err := toy.outcomes(s, most)
+			if err != nil {
+				t.Fatalf("seed %d, %s: %v", *seed+n, name, err)
+			}
+			if name == "reduced" {
+				fewer += runs
+			} else {
+				some += runs
+			}
+			for _, o := range slices.Sorted(maps.Keys(want)) {
+				if got[o] == nil {
+					t.Fatalf("seed %d: %s has %d of %d outcomes after %d runs, without\n%s\norder %v of\n%s",
+						*seed+n, name, len(got), len(want), runs, o, want[o], toy)
+				}
+			}
+			if !maps.Equal(seen, classes) {
+				t.Errorf("seed %d: %s has %d classes of %d", *seed+n, name, len(seen), len(classes))
+			}
+		}
+	}
+	t.Logf("%d programs with %d orders, of which %d differ: %d played by levels, %d reduced", compared, all, differ, some, fewer)
+	if compared < *count/2 {
+		t.Errorf("only %d of %d programs were small enough", compared, *count)
+	}
+}
+
+func (t toy) String() (s string) {
+	for i, body := range t.bodies {
+		s += fmt.Sprintf("%d: %v\n", i, body)
+	}
+	return s
+}
+
+// TestSearch looks at what a search says of tests that are small, that fail, and that are too large.
+func TestSearch(t *testing.T) {
+	work := []op{{"lock", 0, 0}, {"append", 0, 1}, {"unlock", 0, 0}}
+	many := slices.Repeat(work, 8)
+	for _, c := range []struct {
+		name string
+		toy  toy
+		runs int // after which it is over
+		want string
+	}{
+		{"one worker", toy{[][]op{{{"go", 1, 0}}, work}}, 100, "all 1, differ 1, switches 0, part 0, failing []"},
+		{"two workers", toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}}, work, work}}, 100,
+			"all 7, differ 2, switches 1, part 0, failing []"},
+		{"fails late", toy{[][]op{{{"go", 1, 0}, {"check", 0, 1}}, work}}, 100,
+			"not all 2, differ 2, switches 0, part 0, failing [{1 1 2 false}]"},
+		{"fails always", toy{[][]op{{{"check", 0, 0}}}}, 100, "not all 1, differ 1, switches -1, part 0, failing []"},
+		{"too large", toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}}, many, many}}, 1200,
+			"not all 1200, differ 1092, switches 2, part 0, failing []"},
+		{"no time", toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}}, work, work}}, 0, "not all 0, differ 0, switches -1, part 0, failing []"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			runs := 0
+			r, err := Search(func(s []Switch) (*Run, error) { runs++; return &c.toy.run(s).run, nil },
+				func() bool { return runs >= c.runs })
+			if err != nil {
+				t.Fatal(err)
+			}
+			all := map[bool]string{true: "all", false: "not all"}[r.All]
+			if got := fmt.Sprintf("%s %d, differ %d, switches %d, part %d, failing %v", all, r.Played, r.Differ, r.Switches, r.Part,
+				r.Failing); got != c.want {
+				t.Errorf("got  %s\nwant %s", got, c.want)
+			}
+		})
+	}
+}
+
+// TestPlain looks for variables that are used without synchronisation, and for those that only seem to be.
+func TestPlain(t *testing.T) {
+	x := op{"plain", 0, 0}
+	inside := []op{{"lock", 0, 0}, x, {"unlock", 0, 0}}
+	behind := []op{{"lock", 0, 0}, {"unlock", 0, 0}, x}
+	for name, c := range map[string]struct {
+		toy  toy
+		want bool
+	}{
+		"before go":    {toy{[][]op{{x, {"go", 1, 0}}, {x}}}, false},
+		"after go":     {toy{[][]op{{{"go", 1, 0}, x}, {x}}}, true},
+		"locked":       {toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}}, inside, inside}}, false},
+		"after unlock": {toy{[][]op{{{"go", 1, 0}, {"go", 2, 0}}, behind, behind}}, true},
+		"waits":        {toy{[][]op{{{"add", 0, 1}, {"go", 1, 0}, {"wait", 0, 0}, x}, {x, {"done", 0, 0}}}}, false},
+		"sent":         {toy{[][]op{{{"go", 1, 0}, {"take", 0, 0}, x}, {x, {"send", 0, 1}}}}, false},
+		"sleeps":       {toy{[][]op{{{"go", 1, 0}, {"sleep", 0, 1}, x}, {x}}}, false},
+	} {
+		r, err := Search(func(s []Switch) (*Run, error) { return &c.toy.run(s).run, nil }, func() bool { return false })
+		if err != nil || (r.Naked != nil) != c.want {
+			t.Errorf("%s: %v, %v", name, r.Naked, err)
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package gotest
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/longtest"
+)
+
+func TestScheduleText(t *testing.T) {
+	s := Schedule{Seed: 7 << 40, Switches: []overlay.Switch{
+		{Goroutine: 2, Operation: 5, Next: 3}, {Goroutine: 3, Operation: 1, Next: 2},
+	}}
+	got, err := parse(formats[1] + "\n# a comment\n\n" + s.String())
+	if err != nil || !cmp.Equal(got, s) {
+		t.Errorf("%+v, %v", got, err)
+	}
+	s.Sub = `a b/"c"`
+	if got, err := parse(formats[2] + "\n" + s.String()); err != nil || !cmp.Equal(got, s) {
+		t.Errorf("%+v, %v", got, err)
+	}
+	for text, want := range map[string]string{
+		"":                                  "1: it does not begin with",
+		formats[1] + "\nseed x":             "2: \"seed x\" is neither",
+		formats[1] + "\nseed 1\nswitch 1 2": "3: \"switch 1 2\" is neither",
+		formats[1] + "\nchoice 1":           "2: \"choice 1\" is neither",
+	} {
+		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+// A schedule that is too long to list is kept as the seed that drew it.
+func TestKeepDrawn(t *testing.T) {
+	drawn := Schedule{Seed: 7, Modes: overlay.Finely, Drawn: true}
+	long := Schedule{Seed: 8, Switches: make([]overlay.Switch, switchesMax+1)}
+	for _, s := range []Schedule{drawn, long} {
+		f := &Failure{Test: Test{Package: &Package{Dir: t.TempDir()}, Name: "TestX"}, Schedule: s, drawn: drawn}
+		if err := f.keep(); err != nil {
+			t.Fatal(err)
+		}
+		if _, kept, err := f.Test.kept(); err != nil || len(kept) != 1 || !cmp.Equal(kept[0], drawn) {
+			t.Errorf("%+v, %v", kept, err)
+		}
+	}
+}
+
+// A race is found, made small and kept. The next run plays it first, and a repaired program passes.
+func TestRun(t *testing.T) {
+	longtest.Only(t, "it compiles the standard library")
+	dir := t.TempDir()
+	put := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	toy := func(name string) string {
+		text, err := os.ReadFile(filepath.Join("../overlay/testdata/toy", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	put("go.mod", "module toy\n\ngo 1.26\n")
+	race := toy("toy.go")
+	put("toy.go", race)
+	put("toy_test.go", toy("toy_test.go"))
+	t.Chdir(dir)
+	wall := time.Duration(0)
+	run := func(count uint64) (*Result, []*Failure) {
+		var failures []*Failure
+		r, err := Run(context.Background(), &Config{
+			Patterns: []string{"."}, First: 1, Count: count, For: wall, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
+			Skip:  "TestThreads", // each run starts a thousand
+			Found: func(f *Failure) { failures = append(failures, f) },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r, failures
+	}
+	_, first := run(300)
+	if len(first) != 1 || first[0].Name != "TestOnce" || len(first[0].Switches) > 2 || !first[0].Exact {
+		t.Fatalf("failures: %+v", first)
+	}
+	_, again := run(1)
+	if len(again) != 1 || again[0].Output != first[0].Output || again[0].Hash != first[0].Hash || again[0].Kept == "" {
+		t.Errorf("the kept schedule: %+v", again)
+	}
+	repaired := strings.NewReplacer(
+		"v, ok := c.values[key]\n\tc.mu.Unlock()", "defer c.mu.Unlock()\n\tv, ok := c.values[key]",
+		"\tc.mu.Lock() // another goroutine may have loaded it by now\n\tdefer c.mu.Unlock()\n", "",
+	).Replace(race)
+	put("toy.go", repaired)
+	if r, failures := run(200); len(failures) != 0 || r.Seeds != 200 {
+		t.Errorf("after the repair: %+v, %+v", r, failures)
+	}
+	wall = 2 * time.Second // the time that it takes to build the tests does not count
+	if r, _ := run(0); r.Seeds == 0 || r.Seeds > r.Runs {
+		t.Errorf("%d seeds in %d runs", r.Seeds, r.Runs)
+	}
+}
+
+func TestBubbles(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "a_test.go")
+	text := `package a
+import ("testing"; st "testing/synctest")
+func TestDirect(t *testing.T) { st.Test(t, nil) }
+func TestHelper(t *testing.T) { helper(t) }
+func TestTable(t *testing.T) { for _, f := range table { f(t) } }
+func TestPlain(t *testing.T) { plain() }
+func helper(t *testing.T) { more(t) }
+func more(t *testing.T) { st.Test(t, nil) }
+func plain() {}
+var table = []func(*testing.T){helper}
+`
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	files, err := parsed([]string{file})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := bubbles(files, map[string]bool{"testing/synctest": true})
+	for name, want := range map[string]bool{
+		"TestDirect": true, "TestHelper": true, "TestTable": true, "TestPlain": false,
+	} {
+		if got[name] != want {
+			t.Errorf("%s: %v", name, got[name])
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package program
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/sim"
+)
+
+// Message is what travels between programs, and what a program tells about itself.
+type Message struct {
+	Kind Kind
+	Text string
+}
+
+// Kind is the kind of a message.
+type Kind uint8
+
+// The kinds of messages.
+const (
+	Records Kind = iota // over a connection, see overlay.Append; of a dial, its tag
+	Output              // a line that the program printed
+	Exit                // the program ended by itself: "exit status 1"
+	Missing             // the program asked for something that is not simulated
+	Signal              // the number of a signal for the program
+	Packet              // a datagram: a tag as that of a dial, and the data
+	Typed               // a line for the program's standard input
+	Asserts             // what an assertion of the program came to, as Antithesis' SDK writes it
+)
+
+// Canon implements sim.Canonical.
+func (m Message) Canon(c *sim.Canon) {
+	c.Int("kind", int64(m.Kind))
+	c.Str("text", m.Text)
+}
+
+// String renders the message for people.
+func (m Message) String() string { return m.text(40) }
+
+// text renders the message with at most so many bytes of what was sent.
+func (m Message) text(most int) string {
+	switch m.Kind {
+	case Output:
+		return "| " + m.Text
+	case Exit:
+		return m.Text
+	case Asserts:
+		if a := readAssert(m.Text); a != nil {
+			return a.String()
+		}
+		return m.Text
+	case Missing:
+		return "not simulated: " + m.Text
+	case Typed:
+		return "typed " + m.Text
+	case Signal:
+		return "signal " + m.Text
+	case Packet:
+		data := m.Text[overlay.TagSize:]
+		return fmt.Sprintf("datagram of %d bytes%s", len(data), excerpt([]byte(data), most))
+	}
+	data := 0
+	var first []byte
+	words := []string{}
+	for b := []byte(m.Text); len(b) >= overlay.Header; {
+		var kind overlay.Kind
+		var body []byte
+		kind, _, body, b = overlay.Next(b)
+		switch kind {
+		case overlay.Data:
+			if len(first) < most {
+				first = append(first, body...)
+			}
+			data += len(body)
+		case overlay.Fin:
+			words = append(words, "end")
+		case overlay.Reset:
+			words = append(words, "reset")
+		case overlay.Open:
+			words = append(words, "open")
+		case overlay.Broken:
+			words = append(words, "the connection is broken")
+		case overlay.Silence:
+			words = append(words, "nobody answers")
+		}
+	}
+	if data > 0 {
+		words = append(words, fmt.Sprintf("%d bytes%s", data, excerpt(first, most)))
+	}
+	return strings.Join(words, ", ")
+}
+
+// excerpt returns the beginning of data, quoted, if it is text. Without a limit it returns all, whatever that is.
+func excerpt(data []byte, most int) string {
+	start := data[:min(len(data), most)]
+	strange := 0
+	for _, c := range start {
+		if (c < ' ' || c > '~') && c != '\n' && c != '\r' && c != '\t' {
+			strange++
+		}
+	}
+	text := strconv.QuoteToASCII(string(start))
+	switch {
+	case strange > len(start)/4 && most < math.MaxInt:
+		return ""
+	case len(data) > most:
+		return " " + text + "..."
+	}
+	return " " + text
+}
+
+// records turns an input into records for the program. from is the number of the host where it comes from.
+func records(b []byte, in *sim.Input[Message], from uint32) []byte {
+	conn := uint64(in.Conn)
+	switch {
+	case in.Kind == sim.Command && in.Msg.Kind == Records:
+		return append(b, in.Msg.Text...)
+	case in.Kind == sim.Deliver && in.Conn == 0:
+		return overlay.Append(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, from))
+	case in.Kind == sim.Deliver:
+		return append(b, in.Msg.Text...)
+	case in.Kind == sim.Up && in.Accepted:
+		return overlay.Append(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, from))
+	case in.Kind == sim.Up:
+		return overlay.Append(b, overlay.Up, conn, in.Msg.Text)
+	case in.Kind == sim.Down && in.Network:
+		return overlay.Append(b, overlay.Broken, conn, "")
+	case in.Kind == sim.Down:
+		return overlay.Append(b, overlay.Down, conn, "")
+	case in.Kind == sim.DialFailed && in.Network:
+		return overlay.Append(b, overlay.Silence, conn, in.Msg.Text)
+	case in.Kind == sim.DialFailed:
+		return overlay.Append(b, overlay.Closed, conn, in.Msg.Text)
+	}
+	return b
+}

@@ -1,0 +1,358 @@
+package program
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/testkit/longtest"
+	"gyre/sim"
+)
+
+var toyDir string // has the toy, once it is built
+
+// What runs by hand, to be compared, has no network but loopback. So nothing runs where the system refuses that.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if longtest.On() {
+		// There is no network later. If this fails, the test that needs the module says so.
+		_ = exec.Command("go", "-C", "testdata/asserts", "mod", "download").Run()
+		if err := sandbox.Enter(); err != nil {
+			fmt.Println("skipped:", err)
+			return
+		}
+	}
+	code := m.Run()
+	os.RemoveAll(toyDir)
+	os.Exit(code)
+}
+
+// toy builds the toy and returns its folder.
+func toy(t *testing.T) string {
+	t.Helper()
+	longtest.Only(t, "it compiles the standard library")
+	if toyDir != "" {
+		return toyDir
+	}
+	dir, err := os.MkdirTemp("", "gyre-toy")
+	if err != nil {
+		t.Fatal(err)
+	}
+	build(t, dir, "build", "-o", filepath.Join(dir, "toy"))
+	toyDir = dir
+	return dir
+}
+
+// build builds the toy with a go command. The changed standard library is below dir.
+func build(t *testing.T, dir string, args ...string) {
+	t.Helper()
+	list, err := overlay.Write(filepath.Join(dir, "std"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := exec.Command("go", append(args, "-overlay", list, "./testdata/toy")...)
+	c.Stdout, c.Stderr = os.Stdout, os.Stderr
+	if err := overlay.Go(c); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// printed collects the output of all programs.
+type printed struct{ lines []string }
+
+func (p *printed) Input(sim.Stamp, *sim.Input[Message]) {}
+func (p *printed) Event(sim.Time, sim.Outside)          {}
+func (p *printed) Effect(s sim.Stamp, e *sim.Effect[Message]) {
+	if e.Kind == sim.Note {
+		p.lines = append(p.lines, fmt.Sprintf("%d %s", s.Node, e.Msg.Text))
+	}
+}
+
+func play(t *testing.T, dir, text string) (*Outcome, []string) {
+	t.Helper()
+	p, err := Parse(filepath.Join(dir, "test.txt"), text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out printed
+	o, err := Run(p, &out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o, out.lines
+}
+
+// Nothing that a played program does with package net, or with a child, reaches a real socket. The same program, run by
+// hand, reaches them.
+func TestNothingLeaves(t *testing.T) {
+	dir := toy(t)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	u, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer u.Close()
+	reached := func(wait time.Duration) (ways []string) {
+		l.(*net.TCPListener).SetDeadline(time.Now().Add(wait))
+		if c, err := l.Accept(); err == nil {
+			c.Close()
+			ways = append(ways, "tcp")
+		}
+		u.SetDeadline(time.Now().Add(wait))
+		if _, _, err := u.ReadFrom(make([]byte, 1000)); err == nil {
+			ways = append(ways, "udp")
+		}
+		return ways
+	}
+	o, lines := play(t, dir, fmt.Sprintf("host n1 runs ./toy escape %s %s\nsettle 10m", l.Addr(), u.LocalAddr()))
+	if ways := reached(100 * time.Millisecond); len(ways) > 0 {
+		t.Errorf("the program reached real listeners: %s", ways)
+	}
+	refused := 0
+	for _, line := range lines {
+		if strings.Contains(line, " refused: ") {
+			refused++
+		}
+		if strings.Contains(line, "escaped") {
+			t.Error(line)
+		}
+	}
+	if refused != 21 || len(o.Missing) == 0 {
+		t.Errorf("%d ways were refused, of 21; reported as missing: %q\n%s", refused, o.Missing, strings.Join(lines, "\n"))
+	}
+
+	c := exec.Command(filepath.Join(dir, "toy"), "escape", l.Addr().String(), u.LocalAddr().String())
+	c.Start()
+	if ways := reached(time.Minute); len(ways) != 2 {
+		t.Errorf("run by hand, it reaches only %s: the test proves nothing", ways)
+	}
+	c.Process.Kill()
+	c.Wait()
+}
+
+// A program that waits for time in vain is ended, with the place where it does.
+func TestStuck(t *testing.T) {
+	dir := toy(t)
+	defer func(d time.Duration) { patience = d }(patience)
+	patience = time.Second
+	o, lines := play(t, dir, "host n1 runs ./toy spin\nsettle 3s")
+	all := strings.Join(lines, "\n")
+	if o.Violation == nil || !strings.HasPrefix(o.Violation.Text, "stuck: ") ||
+		!strings.HasSuffix(o.Violation.Text, ", in main.spin"+CalledFrom+"main.main") ||
+		!strings.Contains(all, "two seconds are over") {
+		t.Errorf("%v\n%s", o.Violation, all)
+	}
+}
+
+func TestPlay(t *testing.T) {
+	const talks = "host n1 runs ./toy serve\nclient c runs ./toy talk n1:7000\n"
+	dir := toy(t)
+	for _, c := range []struct{ name, plan, says, violated string }{
+		{"what was synced survives", `host n1 runs ./toy serve
+			client c runs ./toy ask n1:7000 put k v
+			2s crash n1 for=1s
+			settle 10s
+			expect succeeds ./toy ask n1:7000 get k`, "1 n1 has 1 values", ""},
+		{"without power, what was not synced is lost", `host n1 runs ./toy serve
+			client c runs ./toy ask n1:7000 put k v
+			client d at 1s runs ./toy ask n1:7000 try l w
+			2s unplug n1 for=1s
+			settle 10s
+			expect succeeds ./toy ask n1:7000 get k`, "1 n1 has 1 values", ""},
+		{"there are several ways to sync a file", `host a runs ./toy store fsync
+			host b runs ./toy store O_DSYNC
+			host c runs ./toy store msync
+			host d runs ./toy store not
+			1s unplug a,b,c,d for=1s
+			settle 10s
+			expect never of not`, `1 of fsync there is "fsync"
+1 exit status 0
+2 of O_DSYNC there is "O_DSYNC"
+2 exit status 0
+3 of msync there is "msync"
+3 exit status 0`, ""},
+		{"but it survives the end of the process", `host n1 runs ./toy serve
+			client d at 1s runs ./toy ask n1:7000 try l w
+			2s crash n1 for=1s
+			settle 10s`, "1 n1 has 1 values", ""},
+		{"a wiped disk is empty", `host n1 runs ./toy serve
+			client c runs ./toy ask n1:7000 put k v
+			2s wipe n1
+			settle 10s
+			expect never has 1 values`, "1 n1 has 0 values", ""},
+		{"a full disk", `host n1 runs ./toy serve
+			client c at 2s runs ./toy ask n1:7000 put k v
+			client d at 4s runs ./toy ask n1:7000 put l w
+			1s full-disk n1 for=2s
+			settle 10s`, "1 write values: no space left on device\n2 answer v\n2 exit status 0\n3 answer w", ""},
+		{"a slow disk, until the client gives up", `host n1 runs ./toy serve
+			client c at 2s runs ./toy ask n1:7000 put k v
+			0s slow-disk n1 by=2s for=1m
+			settle 1m`, "2 no answer: read tcp 10.0.0.2:42149->10.0.0.1:7000: i/o timeout", ""},
+		{"a clock that is wrong, and time that passes as ever", talks + "1500ms skew c by=2h for=9s\nsettle 1m",
+			"2 answered after 0s 2:00AM <nil>", ""},
+		{"a connection that stands still", talks + "1500ms stall n1->c for=9s\nsettle 1m",
+			"2 answered after 8s 12:00AM <nil>", ""},
+		{"a connection that is gone at one end", talks + "1500ms half-open c->n1\nsettle 1m", "2 answered after 0s 12:00AM " +
+			"write tcp 10.0.0.2:42140->10.0.0.1:7000: write: connection reset by peer", ""},
+		{"a process that stands still", talks + "1500ms pause n1 for=9s\nsettle 1m",
+			"2 answered after 8s 12:00AM <nil>", ""},
+		{"a server is asked to end", "host n1 runs ./toy serve\n1s stop n1 for=1s\nsettle 5s",
+			"1 asked to end by terminated", ""},
+		{"a server is asked twice to end", "host n1 runs ./toy hurries\n1s stop n1\n2s stop n1\nsettle 5s",
+			"1 exit status 1", ""},
+		{"a server that starts again when it has ended", "host n1 runs ./toy serve\n" +
+			"host n2 every 2s runs ./toy ask n1:7000 put k {n}\nsettle 3s", "2 answer 2", ""},
+		{"a server that gives up, and starts again", "host n1 at 15s runs ./toy serve\n" +
+			"host n2 every 1m runs ./toy ask n1:7000 put k {n}\nsettle 90s", "2 answer 2", ""},
+		{"a server that gives up in the end", "host n2 runs ./toy serve\n" +
+			"host n1 every 1h runs ./toy ask n2:7001 get k\nsettle 1m", "", Failed},
+		{"a role", `host n1,n2 runs ./toy serve
+			role newest says has . values
+			2s crash n2 for=1s
+			4s stop newest for=1s
+			settle 5s`, "2 asked to end by terminated", ""},
+		{"a program that does not expect a signal dies", "host n1 runs ./toy bulk\n1s stop n1 for=1s\nsettle 5s",
+			"1 signal: terminated", ""},
+		{"a port without a listener", "host n1 runs ./toy serve\nclient c runs ./toy ask n1:7001 get k\nsettle 1m",
+			"2 no answer: dial tcp 10.0.0.1:7001: connect: connection refused", ""},
+		{"a cluster for one machine", "host n1 runs ./toy serve localhost:7001\nhost n2 runs ./toy serve localhost:7002\n" +
+			"client c runs ./toy ask localhost:7002 put k v\nsettle 1m\nexpect succeeds ./toy ask localhost:7002 get k",
+			"3 answer v", ""},
+		{"a port that nobody has", "host n1 runs ./toy serve localhost:7001\nclient c runs ./toy ask localhost:7002 get k\n" +
+			"settle 1m", "2 no answer: dial tcp 127.0.0.1:7002: connect: connection refused", ""},
+		{"a cut network", "host n1 runs ./toy serve\nclient c runs ./toy ask n1:7000 get k\n0s cut n1->c for=1m\nsettle 1m",
+			"2 no answer: dial tcp 10.0.0.1:7000: i/o timeout", ""},
+		{"windows and half-closed connections", "host n1 runs ./toy bulk\nclient c runs ./toy bulk n1:7000\n" +
+			"100ms cut n1->c for=3s\nsettle 5m", "2 reader: 10485760 bytes, EOF", ""},
+		{"a network that is cut for too long", "host n1 runs ./toy bulk\nclient c runs ./toy bulk n1:7000\n" +
+			"100ms cut n1->c for=16m\nsettle 1m", "2 write tcp 10.0.0.2:42140->10.0.0.1:7000: write: connection timed out", ""},
+		{"datagrams", "host n1 runs ./toy gossip\nhost n2 runs ./toy gossip n1 localhost\nsettle 1s",
+			"2 welcome from 10.0.0.1:7000 <nil>", ""},
+		{"a descriptor that is read", "client c runs ./toy raw\nsettle 1s", "1 read -1 resource temporarily unavailable\n" +
+			"1 read 1 <nil>\n1 rest \"bc\"\n1 read 0 <nil>\n1 [127.0.0.1/8 10.0.0.1/8] <nil>\n" +
+			"1 hello socket S---------\n1 <nil> dial unix socket: connect: no such file or directory", ""},
+		{"signals and files of its own", "client c runs ./toy self\nsettle 1m", `1 user defined signal 1 <nil>
+1 os: process already finished
+1 context canceled
+1 read |0: i/o timeout 1s
+1 the reader waits until nobody else can run
+1 read 1
+1 10.0.0.1 is [c] <nil>
+1 "raw" from 127.0.0.1 9000
+1 asked to end
+1 signal: terminated`, ""},
+		{"a server that fails", "host n1 runs ./toy ask n1:7000 get k\nsettle 1m", "", Failed},
+		{"a check that fails", "host n1 runs ./toy serve\nsettle 1s\nexpect succeeds ./toy ask n1:7001 get k", "",
+			"expect succeeds ./toy ask n1:7001 get k"},
+		{"what never ends", "host n1 runs ./toy flap tells\nsettle 1m\nexpect rests created", "", "expect rests created"},
+		{"what ends in time", "host n1 runs ./toy flap tells 5\nsettle 1m\nexpect rests created", "1 deleted 4", ""},
+		{"a test", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n1 for=2s\n1s tell t put 2\n5s pause n1 for=1s\n" +
+			"settle 1m", "2 answer 2\n2 told settle 1m\n2 fault crash n1 for=2s\n1 n1 has 1 values\n1 this is /proc/self/fd/30/toy\n2 answer 2", ""},
+		{"a test that fails", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n1 for=1s\nsettle 1m", "",
+			"it lasts two seconds"},
+		{"a test that does not end", "host n1 runs ./toy serve\ntest t runs ./toy flap\nsettle 1m", "", passes},
+		{"a test with a mistake", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n2\nsettle 1m", "", passes},
+		{"two hosts that say the same", "host n1,n2 runs ./toy says {n} 'term 1 has leader n1'\nsettle 1s\n" +
+			`expect agree term (\d+) has leader (\S+)`, "", ""},
+		{"two hosts that do not agree", "host n1 runs ./toy says 'term 1 has leader n1' 'term 2 has leader n2'\n" +
+			"host n2 at 1s runs ./toy says 'term 2 has leader n1'\nsettle 2s\n" +
+			`expect agree term (\d+) has leader (\S+)`, "", `expect agree term (\d+) has leader (\S+)`},
+		{"one after the other", "host n1 runs ./toy says 'state holds a' 'state idle'\n" +
+			"host n2 at 1s runs ./toy says 'state holds a'\nsettle 2s\nexpect one holds (.*)", "", ""},
+		{"two at a time", "host n1,n2 runs ./toy says 'state holds a'\nsettle 2s\nexpect one holds (.*)", "",
+			"expect one holds (.*)"},
+		{"one of each", "host n1 runs ./toy says 'state holds a'\nhost n2 runs ./toy says 'state holds b'\nsettle 2s\n" +
+			"expect one holds (.*)", "", ""},
+		{"two, of which one is down", "client n1 runs ./toy says 'state holds a'\n" +
+			"host n2 at 2s runs ./toy says 'state holds a'\n1s crash n1\nsettle 2s\nexpect one holds (.*)", "", ""},
+		{"each says it once, before the last fault", "client c1,c2 runs ./toy says done\n5s crash c1\nsettle 1s\n" +
+			"expect each c1..c2 says ^done$", "", ""},
+		{"one of them does not", "client c1,c2 runs ./toy says done{host}\nsettle 1s\nexpect each c1..c2 says done.*1", "",
+			"expect each c1..c2 says done.*1"},
+		{"clients have ended when the last commands look", "host n1 runs ./toy serve\nclient c runs ./toy flap\n" +
+			"client d every 10ms runs ./toy ask n1:7000 put k {n}\nsettle 3s\nexpect succeeds ./toy rests n1:7000", "", ""},
+		{"but not those that others call", "client s runs ./toy serve\nclient c runs ./toy flap\nsettle 3s\n" +
+			"expect succeeds ./toy ask s:7000 put k v", "", ""},
+		{"what nobody says", "host n1 runs ./toy serve\nsettle 1s\nexpect says something", "", "expect says something"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o, lines := play(t, dir, c.plan)
+			all := strings.Join(lines, "\n")
+			if violated := o.Violation != nil; violated != (c.violated != "") || violated && o.Violation.Property != c.violated {
+				t.Errorf("violated: %v, want %q\n%s", o.Violation, c.violated, all)
+			}
+			if !strings.Contains(all+"\n", c.says+"\n") {
+				t.Errorf("nobody says %q:\n%s", c.says, all)
+			}
+		})
+	}
+}
+
+// A host begins with files of its own, also after its disk was wiped. What it has in the end can be kept.
+func TestFiles(t *testing.T) {
+	text := "host n1,n2 runs ./toy serve\nfiles %s\nclient c runs ./toy ask n1:7000 put l w\n2s wipe n1\nsettle 5s"
+	p, err := Parse(filepath.Join(toy(t), "test.txt"), fmt.Sprintf(text, t.TempDir()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Keep = t.TempDir()
+	if err := copyFiles(filepath.Join(p.Files, "n1"), filepath.Join("testdata", "files")); err != nil {
+		t.Fatal(err)
+	}
+	var out printed
+	if _, err := Run(p, &out); err != nil {
+		t.Fatal(err)
+	}
+	all := strings.Join(out.lines, "\n") + "\n"
+	if strings.Count(all, "1 n1 has 1 values\n") != 2 || !strings.Contains(all, "2 n2 has 0 values\n") {
+		t.Error(all)
+	}
+	kept, err := os.ReadFile(filepath.Join(p.Keep, "n1", "values"))
+	if err != nil || string(kept) != "k v\n" {
+		t.Errorf("kept %q, %v", kept, err)
+	}
+}
+
+// A program that the machine does not start is no mistake of Gyre.
+func TestCannotStart(t *testing.T) {
+	dir := toy(t)
+	if err := copyFile(filepath.Join(dir, "locked"), filepath.Join(dir, "toy")); err != nil {
+		t.Fatal(err)
+	}
+	p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./locked serve\nsettle 1s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = Run(p)
+	if fault := (sim.Fault{}); errors.As(err, &fault) || err == nil || !strings.Contains(err.Error(), "starting ./locked: ") {
+		t.Errorf("have %v", err)
+	}
+}
+
+// A host goes on with another program, from the same disk.
+func TestUpgrade(t *testing.T) {
+	dir := toy(t)
+	if err := os.Link(filepath.Join(dir, "toy"), filepath.Join(dir, "newer")); err != nil {
+		t.Fatal(err)
+	}
+	o, lines := play(t, dir, "host n1 runs ./toy serve\nclient c runs ./toy ask n1:7000 put k v\n2s upgrade n1 ./newer\n"+
+		"4s crash n1 for=1s\nsettle 5s")
+	all := strings.Join(lines, "\n") + "\n"
+	if o.Violation != nil || strings.Count(all, "n1 has 1 values\n1 this is /proc/self/fd/30/newer\n") != 2 {
+		t.Errorf("%v\n%s", o.Violation, all)
+	}
+}

@@ -1,0 +1,83 @@
+package parallel_test
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/parallel"
+)
+
+// All workers play at the same time, and the results still come in order.
+func TestRun(t *testing.T) {
+	const workers = 4
+	var playing atomic.Int32
+	together := make(chan bool)
+	next, after := uint64(0), 0
+	h := &harness.Hunt[uint64]{
+		Count: 100,
+		Play: func(n uint64) uint64 {
+			if n < workers { // no worker goes on before all have begun
+				if playing.Add(1) == workers {
+					close(together)
+				}
+				<-together
+			}
+			return n
+		},
+	}
+	h.Take = func(n, r uint64) bool {
+		if n != next || r != n {
+			t.Errorf("took %d, want %d", n, next)
+		}
+		next++
+		h.After(func() {}, func() { after++ })
+		return true
+	}
+	parallel.Run(t.Context(), h, workers)
+	if next != 100 || after != 100 {
+		t.Errorf("took %d results, reported %d", next, after)
+	}
+}
+
+// A context that ends lets the plans in hand be finished, and begins no more.
+func TestRunEnds(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	played, taken := atomic.Int64{}, int64(0)
+	h := &harness.Hunt[bool]{
+		Play: func(n uint64) bool {
+			if n == 20 {
+				cancel()
+			}
+			played.Add(1)
+			return true
+		},
+		Take: func(uint64, bool) bool { taken++; return true },
+	}
+	parallel.Run(ctx, h, 1)
+	if taken != 21 || taken != played.Load() {
+		t.Errorf("played %d, took %d, want 21", played.Load(), taken)
+	}
+}
+
+// TestEach: results come in order, however long each takes, and the caller may stop early.
+func TestEach(t *testing.T) {
+	got := []int{}
+	for i := range parallel.Each(100, func(i int) int {
+		time.Sleep(time.Duration(i*7%5) * 100 * time.Microsecond)
+		return i
+	}) {
+		if got = append(got, i); len(got) == 60 {
+			break
+		}
+	}
+	if !slices.IsSorted(got) || len(got) != 60 {
+		t.Error(got)
+	}
+	for range parallel.Each(0, func(i int) int { return i }) {
+		t.Error("nothing is something")
+	}
+}

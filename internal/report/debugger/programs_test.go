@@ -1,0 +1,25 @@
+package debugger
+
+import (
+	"testing"
+
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/recording"
+	"gyre/sim"
+)
+
+// The debugger shows the state that a program has told last, until the program ends.
+func TestBeliefs(t *testing.T) {
+	b := &beliefs{tracks: []*recording.Track{{}, {}}}
+	for at, m := range []program.Message{
+		{Kind: program.Output, Text: "state follower"}, {Kind: program.Output, Text: "hello"},
+		{Kind: program.Output, Text: "state leader"}, {Kind: program.Exit, Text: "exit status 0"},
+	} {
+		b.Effect(sim.Stamp{At: sim.Time(at), Node: 2}, &sim.Effect[program.Message]{Kind: sim.Note, Msg: m})
+	}
+	for at, want := range []string{"follower", "follower", "leader", ""} {
+		if have := b.tracks[1].Value(sim.Time(at)); have != want {
+			t.Errorf("at %d: want %q, have %q", at, want, have)
+		}
+	}
+}

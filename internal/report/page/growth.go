@@ -1,0 +1,79 @@
+package page
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/internal/ziti/campaign"
+)
+
+// Sizes of the picture of a campaign.
+const (
+	growthWidth  = 720
+	growthHeight = 160
+)
+
+// Curve returns the points of an SVG line: how many transitions were known after each seed.
+func (c *Cases) Curve(h *campaign.History) string {
+	var b strings.Builder
+	step := max(1, len(h.Reached)/growthWidth)
+	for i := 0; i < len(h.Reached); i += step {
+		fmt.Fprintf(&b, "%d,%d ", c.x(i+1), c.y(h.Reached[i]))
+	}
+	fmt.Fprintf(&b, "%d,%d", c.x(len(h.Reached)), c.y(h.Reached[len(h.Reached)-1]))
+	return b.String()
+}
+
+// Dot returns where a finding lies on the line of its campaign.
+func (c *Cases) Dot(h *campaign.History, f campaign.First) [2]int {
+	return [2]int{c.x(f.Seed), c.y(h.Reached[f.Seed-1])}
+}
+
+func (c *Cases) x(seeds int) int {
+	return 4 + seeds*(growthWidth-8)/c.most(func(h *campaign.History) int { return len(h.Reached) })
+}
+
+func (c *Cases) y(reached int) int {
+	return growthHeight - 4 - reached*(growthHeight-8)/c.most(c.Reached)
+}
+
+// most returns the greater number of the two campaigns.
+func (c *Cases) most(of func(*campaign.History) int) int {
+	n := max(1, of(c.History))
+	if c.Earlier != nil {
+		n = max(n, of(c.Earlier))
+	}
+	return n
+}
+
+// Reached returns how many transitions a campaign saw.
+func (*Cases) Reached(h *campaign.History) int { return h.Reached[len(h.Reached)-1] }
+
+// Last returns how many transitions the last tenth of the seeds added.
+func (*Cases) Last(h *campaign.History) int {
+	n := len(h.Reached)
+	return h.Reached[n-1] - h.Reached[n-1-n/10]
+}
+
+// Trend is the difference between two campaigns.
+type Trend struct {
+	Seeds       int // that both have played
+	Now, Before int // transitions that each knew after so many seeds
+	New, Gone   []campaign.First
+}
+
+// Trend compares the campaign with the earlier one.
+func (c *Cases) Trend() Trend {
+	n := min(len(c.History.Reached), len(c.Earlier.Reached))
+	lacks := func(h *campaign.History) func(campaign.First) bool {
+		return func(f campaign.First) bool {
+			return !slices.ContainsFunc(h.Found, func(g campaign.First) bool { return g.Bucket == f.Bucket })
+		}
+	}
+	pick := func(all []campaign.First, keep func(campaign.First) bool) []campaign.First {
+		return slices.DeleteFunc(slices.Clone(all), func(f campaign.First) bool { return !keep(f) })
+	}
+	return Trend{Seeds: n, Now: c.History.Reached[n-1], Before: c.Earlier.Reached[n-1],
+		New: pick(c.History.Found, lacks(c.Earlier)), Gone: pick(c.Earlier.Found, lacks(c.History))}
+}

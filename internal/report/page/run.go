@@ -1,0 +1,140 @@
+package page
+
+import (
+	"bytes"
+	"slices"
+
+	"gyre/checker/ledger"
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/recording"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Save writes a report into a file.
+func Save(path string, p *Report) error {
+	var b bytes.Buffer
+	if err := Write(&b, p); err != nil {
+		return err
+	}
+	if err := safefile.Replace(path, b.String()); err != nil {
+		return cli.Usage("%s: %w", path, err)
+	}
+	return nil
+}
+
+// Of returns the report on the runs of a plan. It plays each once more.
+func Of(outcomes []runreport.Run, repeat string) *Report {
+	plan := outcomes[0].Plan
+	p := &Report{Title: plan.Name, Command: repeat}
+	if len(plan.Story) > 0 {
+		p.Story = runreport.Headline(plan)
+	}
+	violated := "" // what one run violates and another keeps is worth saying of both
+	for _, o := range outcomes {
+		if v := verdictsOf(o.Outcome, "")[0]; v.Status == verdict.Violated.String() && violated == "" {
+			violated = v.Property
+		}
+	}
+	for _, o := range outcomes {
+		var r *recording.Cluster
+		play.Watch(o.Outcome, func(cfg *model.Config) sim.Observer[model.Msg] {
+			r = recording.RecordCluster(cfg, detail(o.Outcome, eventsKept/len(outcomes)))
+			return r
+		}, nil)
+		p.Runs = append(p.Runs, Run{Name: o.Algorithm.Label(), Verdicts: verdictsOf(o.Outcome, violated),
+			Playback: r.Run(sim.Time(o.Virtual))})
+	}
+	return p
+}
+
+// eventsKept is how many events of a long run a page has about. More would make it larger than 2 MiB.
+const eventsKept = 80_000
+
+// detail keeps all events of a run if there are few. Otherwise it keeps those that follow what matters: the steps to
+// each violation, and the faults.
+func detail(o *play.Outcome, most int) recording.Detail {
+	if o.Events < 2*uint64(most) { // about every second one is shown
+		return recording.Detail{}
+	}
+	points := []sim.Time{0}
+	for i := range o.Report.Verdicts {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated {
+			points = append(points, v.At, v.At.Add(v.Length))
+			for _, l := range v.Chain {
+				points = append(points, l.At)
+			}
+		}
+	}
+	for i := range o.Plan.Steps {
+		points = append(points, o.Plan.Steps[i].At)
+	}
+	slices.Sort(points)
+	points = slices.Compact(points)
+	return recording.Detail{After: points, Each: max(1, most/len(points)), End: sim.Time(o.Virtual)}
+}
+
+// verdictsOf returns the verdicts of a run: the violations, or else the named property, or else the first one that it
+// was judged by.
+func verdictsOf(o *play.Outcome, property string) []Verdict {
+	var list []Verdict
+	for i := range o.Report.Verdicts {
+		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && !v.Advisory {
+			list = append(list, verdictOf(o, v))
+		}
+	}
+	rank := func(v Verdict) int {
+		if v.Status == "holds" && v.Property != property {
+			return 3
+		}
+		return slices.Index([]string{"violated", "unknown", "holds"}, v.Status)
+	}
+	slices.SortStableFunc(list, func(a, b Verdict) int { return rank(a) - rank(b) })
+	end := slices.IndexFunc(list, func(v Verdict) bool { return v.Status == "holds" })
+	switch {
+	case o.Fault != nil:
+		return []Verdict{{Status: "fault", Text: o.Fault.Text}}
+	case o.Limit != nil && end <= 0:
+		return []Verdict{{Status: "unknown", Text: o.Limit.Error()}}
+	case len(list) == 0:
+		return []Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
+	case end >= 0:
+		return list[:max(1, end)]
+	}
+	return list
+}
+
+func verdictOf(o *play.Outcome, v *verdict.Verdict) Verdict {
+	p := Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(), At: v.At, Period: v.Period,
+		Length: v.Length}
+	if v.Period > 0 && v.Creates > 0 { // the period of a lasso may have many creates
+		p.Period = v.Length / sim.Duration(v.Creates)
+	}
+	p.Text, p.More = v.Sentence().What, v.Sentence().More
+	if v.Subject.Router != 0 {
+		p.Subject = recording.Place(o.Names, ledger.Place{
+			Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index,
+		})
+	}
+	if v.Status != verdict.Violated {
+		return p
+	}
+	if v.Rung != verdict.None {
+		p.Rung, p.Proof = v.Rung.String(), v.Rung.Proof()
+	}
+	if d := v.Dispute; d != nil {
+		for i := range d.Turns {
+			p.Steps = append(p.Steps, Step{At: d.Turns[i].At, Text: d.Turns[i].Words(o.Names)})
+		}
+		p.Repeats = true
+		return p
+	}
+	for _, l := range slices.Backward(v.Chain) {
+		p.Steps = append(p.Steps, Step{At: l.At, Text: o.Names.Name(sim.Nodes, uint64(l.Node)) + ": " + l.What})
+	}
+	return p
+}

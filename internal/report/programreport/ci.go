@@ -1,0 +1,36 @@
+package programreport
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/ci"
+)
+
+// CI adds the result of a search to a CI report. It has a case for the finding or, if there is none, for each
+// expectation.
+func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans string) *ci.Report {
+	report.Facts = [][2]string{{"played", plans}}
+	for _, e := range p.Properties() {
+		report.Rules = append(report.Rules, ci.Rule{ID: e[0], Text: e[1]})
+		if f == nil {
+			b := verdict.Bucket{Algorithm: p.Name, Property: e[0]}
+			report.Cases = append(report.Cases, ci.Case{Bucket: b, Status: ci.Holds})
+		}
+	}
+	if f == nil {
+		return report
+	}
+	v := f.Violation
+	if !slices.ContainsFunc(report.Rules, func(r ci.Rule) bool { return r.ID == v.Property }) {
+		report.Rules = append(report.Rules, ci.Rule{ID: v.Property, Text: "An assertion in the program itself."})
+	}
+	report.Cases = append(report.Cases, ci.Case{
+		Bucket: verdict.Bucket{Algorithm: p.Name, Property: v.Property, Rung: v.Rung}, Status: ci.New,
+		Seed: f.Plan.Seed.String(), File: file, First: 1, Size: len(f.Plan.Steps), Drawn: f.From, Text: v.String(),
+		Plan: f.Text(), Repeat: "gyre run " + cli.Quote(file),
+	})
+	return report
+}

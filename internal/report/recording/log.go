@@ -1,0 +1,166 @@
+package recording
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/sim"
+)
+
+// Log makes the playback of a real cluster from its event log: the terminators of some places, and what happened to the
+// cluster meanwhile. The log says what the controllers know, so what the routers believe is missing.
+type Log struct {
+	run    *Run
+	start  time.Time
+	names  map[string]string
+	places map[oscillation.Place]oscillation.Place
+	tracks map[oscillation.Place]*Track
+	rows   map[string]oscillation.Place // terminators that exist, by id
+	known  map[string]bool              // ids that the log has spoken of
+	hosts  map[string]sim.NodeID
+	leader Track
+	state  map[string]*Track // of each controller: read-only or leaderless
+}
+
+// logEvents is how many events of a log are kept.
+const logEvents = 100_000
+
+// RecordLog returns a recorder of the event log that a judge has read. places are those to show, with their names.
+func RecordLog(j *oscillation.Judge, places map[oscillation.Place]oscillation.Place) *Log {
+	return &Log{
+		run:   &Run{Hosts: []string{""}, End: sim.Time(j.To.Sub(j.From).Microseconds() + 1), Busy: [][]uint32{nil}},
+		start: j.From, names: j.Names, places: places, tracks: map[oscillation.Place]*Track{},
+		rows: map[string]oscillation.Place{}, known: map[string]bool{}, hosts: map[string]sim.NodeID{},
+		leader: Track{Kind: Leader}, state: map[string]*Track{},
+	}
+}
+
+// Add takes the next event of the log.
+func (l *Log) Add(e *eventlog.Event) {
+	at := max(0, sim.Time(e.Time.Sub(l.start).Microseconds()))
+	writer := cmp.Or(e.Controller, strings.TrimSuffix(filepath.Base(e.File), ".log"))
+	switch e.Kind {
+	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
+		if e.Entity != eventlog.Terminators {
+			what := strings.TrimSpace(e.Kind.String()[len("entityChange "):] + " " + e.Entity + " " + cmp.Or(e.Name, e.ID))
+			l.event(at, cmp.Or(e.Author.Name, "operator"), "", what)
+			return
+		}
+		l.terminator(at, e)
+	case eventlog.TerminatorCreated, eventlog.TerminatorDeleted, eventlog.TerminatorOnline:
+		l.terminator(at, e)
+	case eventlog.RouterOnline:
+		l.event(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "connected")
+	case eventlog.RouterOffline:
+		l.event(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "disconnected")
+	case eventlog.LeadershipGained:
+		l.leader.set(at, writer)
+		l.event(at, writer, "", "leads")
+	case eventlog.ReadOnly:
+		l.controller(writer).set(at, readOnly)
+	case eventlog.Leaderless:
+		l.controller(writer).set(at, "leaderless")
+	case eventlog.ReadWrite, eventlog.HasLeader:
+		l.controller(writer).set(at, "")
+	}
+}
+
+// controller returns the track with the state of a controller.
+func (l *Log) controller(name string) *Track {
+	if l.state[name] == nil {
+		l.state[name] = &Track{Kind: Process, Host: name}
+	}
+	return l.state[name]
+}
+
+// terminator takes what the log says of a terminator. Each controller says so, and only the first one counts.
+func (l *Log) terminator(at sim.Time, e *eventlog.Event) {
+	place := oscillation.Place{Service: e.Terminator.Service, Router: e.Terminator.Router,
+		Host: cmp.Or(e.Terminator.Host, e.Terminator.Router)}
+	names, wanted := l.places[place]
+	if !wanted {
+		return
+	}
+	t := l.tracks[place]
+	if t == nil {
+		t = &Track{Kind: Terminator, Host: "the log", About: names.String()}
+		l.tracks[place] = t
+	}
+	created := e.Kind == eventlog.Created || e.Kind == eventlog.TerminatorCreated
+	deleted := e.Kind == eventlog.Deleted || e.Kind == eventlog.TerminatorDeleted
+	if !created && !l.known[e.ID] { // it was there before the log began
+		l.rows[e.ID] = place
+		t.set(at, l.value(place))
+	}
+	l.known[e.ID] = true
+	_, exists := l.rows[e.ID]
+	switch {
+	case created && !exists:
+		l.rows[e.ID] = place
+		l.event(at, cmp.Or(e.Author.Name, names.Router), "", "created "+names.Service+" "+e.ID)
+	case deleted && exists:
+		delete(l.rows, e.ID)
+		l.event(at, cmp.Or(e.Author.Name, names.Router), "", "deleted "+names.Service+" "+e.ID)
+	}
+	t.set(at, l.value(place))
+}
+
+// value lists the terminators of a place that exist.
+func (l *Log) value(place oscillation.Place) string {
+	var ids []string
+	for id, p := range l.rows {
+		if p == place {
+			ids = append(ids, row+" "+id)
+		}
+	}
+	slices.Sort(ids)
+	return strings.Join(ids, ", ")
+}
+
+func (l *Log) event(at sim.Time, host, to, text string) {
+	e := Event{At: at, Node: l.host(host), Cause: -1, Mark: '~', Text: text}
+	if to != "" {
+		e.To = l.host(to)
+	}
+	l.run.Busy[e.Node][slot(at, l.run.End)]++
+	if len(l.run.Events) == logEvents {
+		l.run.LeftOut++
+		return
+	}
+	l.run.Events = append(l.run.Events, e)
+}
+
+func (l *Log) host(name string) sim.NodeID {
+	id, ok := l.hosts[name]
+	if !ok {
+		id = sim.NodeID(len(l.run.Hosts))
+		l.hosts[name] = id
+		l.run.Hosts = append(l.run.Hosts, name)
+		l.run.Busy = append(l.run.Busy, make([]uint32, Slots))
+	}
+	return id
+}
+
+// Run returns what was recorded.
+func (l *Log) Run() *Run {
+	l.run.Busy[0] = make([]uint32, Slots)
+	l.run.Tracks = append(l.run.Tracks, &l.leader)
+	for _, name := range l.run.Hosts {
+		if t := l.state[name]; t != nil {
+			l.run.Tracks = append(l.run.Tracks, t)
+		}
+	}
+	var tracks []*Track
+	for _, t := range l.tracks {
+		tracks = append(tracks, t)
+	}
+	slices.SortFunc(tracks, func(a, b *Track) int { return cmp.Compare(a.About, b.About) })
+	l.run.Tracks = append(l.run.Tracks, tracks...)
+	slices.SortStableFunc(l.run.Events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	return l.run
+}

@@ -1,0 +1,105 @@
+// Package recording keeps a run so that people can look at it: what happened, what led to it, and what each host
+// believed at each moment.
+//
+// A page, a terminal and the formats of other programs all show the same Run. It has events
+// and tracks. An event is what a line of gyre trace shows. A message is one event, from when it was sent to when it
+// arrived. A track is a value that changes over time, such as the state of a process, or what a controller knows of a
+// terminator.
+package recording
+
+import (
+	"sort"
+	"strings"
+
+	"gyre/internal/report/trace"
+	"gyre/sim"
+)
+
+// Run is a run as data.
+type Run struct {
+	Hosts  []string // by sim.NodeID; 0 is the world outside
+	Events []Event  // in order of time
+	Tracks []*Track // in the order in which they are shown
+	End    sim.Time
+
+	LeftOut uint64     // number of events that Events lacks, see Detail
+	Busy    [][]uint32 // number of events of each host in each of Slots equal parts of the run
+}
+
+// Slots is the number of parts in Run.Busy.
+const Slots = 2000
+
+// Detail says which events of a long run are kept: so many after each of some points of time.
+type Detail struct {
+	After []sim.Time // ascending
+	Each  int        // 0: all events are kept
+	End   sim.Time   // of the run
+}
+
+// Event is something that happened.
+type Event struct {
+	At    sim.Time
+	Until sim.Time   // of a message: when it arrived, or sim.Never if it did not
+	Node  sim.NodeID // 0: the world outside
+	To    sim.NodeID // the receiver of a message, or the other host that the event is about; 0 if there is none
+	Cause int        // number of the event that led to it, or -1
+	Mark  byte       // the kind of the event, see trace.Legend
+	Text  string
+}
+
+// Arrived reports whether the event is a message that arrived.
+func (e *Event) Arrived() bool { return e.Until > 0 && e.Until != sim.Never }
+
+// Kind says in a word or two what kind of event it is.
+func (e *Event) Kind() string {
+	for part := range strings.SplitSeq(trace.Legend, "  ") {
+		if part[0] == e.Mark {
+			return part[2:]
+		}
+	}
+	return ""
+}
+
+// Track is a value that changes over time.
+type Track struct {
+	Kind    Kind
+	Host    string   // that has the value, or believes it
+	About   string   // of a terminator: "web on rtr1"; of a link: the other host
+	Changes []Change // in order of time; before the first one the value is empty
+}
+
+// Kind says what the value of a track is.
+type Kind string
+
+// Kinds of tracks.
+const (
+	Process    Kind = "process"    // empty while it runs; down or paused
+	Link       Kind = "link"       // empty while it carries messages; cut or stalled
+	Leader     Kind = "leader"     // of the cluster, and its term
+	Terminator Kind = "terminator" // what the host knows of a terminator
+	Curve      Kind = "curve"      // a number of the whole cluster
+	Belief     Kind = "belief"     // anything else that the host knows
+)
+
+// Change is a new value.
+type Change struct {
+	At    sim.Time
+	Value string // empty: none, or nothing special
+}
+
+// Value returns the value at a time.
+func (t *Track) Value(at sim.Time) string {
+	next := sort.Search(len(t.Changes), func(i int) bool { return t.Changes[i].At > at })
+	if next == 0 {
+		return ""
+	}
+	return t.Changes[next-1].Value
+}
+
+// set changes the value, unless it is the same.
+func (t *Track) set(at sim.Time, value string) {
+	if n := len(t.Changes); n == 0 && value == "" || n > 0 && t.Changes[n-1].Value == value {
+		return
+	}
+	t.Changes = append(t.Changes, Change{at, value})
+}

@@ -1,0 +1,143 @@
+// Package reportfile writes what a command has found into the files that were asked for: for CI systems, and for people.
+package reportfile
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"gyre/checker"
+	"gyre/internal/cli"
+	"gyre/internal/report/ci"
+	"gyre/internal/report/page"
+	"gyre/internal/report/testreport"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/campaign"
+)
+
+// Files are the report files of a command. An empty path asks for none.
+type Files struct {
+	JUnit, SARIF, Summary, HTML string
+
+	Cause            string            // where SARIF alerts point, as FILE:LINE; empty: to the plan that fails
+	History, Earlier *campaign.History // for the page, if there was a campaign
+}
+
+// Asked reports whether any report file is asked for.
+func (c *Files) Asked() bool {
+	return c.JUnit != "" || c.SARIF != "" || c.Summary != "" || c.HTML != ""
+}
+
+// Check refuses flags that cannot be carried out, before anything is played.
+func (c *Files) Check() error {
+	if _, err := c.place(); err != nil {
+		return err
+	}
+	return Writable([][2]string{{"--junit", c.JUnit}, {"--sarif", c.SARIF}, {"--summary", c.Summary},
+		{"--html", c.HTML}})
+}
+
+// place returns the line that --sarif-at names, or nil.
+func (c *Files) place() (*ci.Place, error) {
+	if c.Cause == "" {
+		return nil, nil
+	}
+	colon := max(0, strings.LastIndexByte(c.Cause, ':')) // a path may have colons, too
+	line, err := strconv.Atoi(strings.TrimPrefix(c.Cause[colon:], ":"))
+	if colon == 0 || err != nil || line < 1 {
+		return nil, cli.Usage("--sarif-at is %q: write FILE:LINE, as in model/router/router.go:12", c.Cause)
+	}
+	return &ci.Place{File: c.Cause[:colon], Line: line}, nil
+}
+
+// Writable refuses files that cannot be written, before hours are spent on a run. Each element is a flag and its path.
+func Writable(files [][2]string) error {
+	names := map[string]string{}
+	for _, f := range files {
+		flag, path := f[0], f[1]
+		if path == "" {
+			continue
+		}
+		clean := filepath.Clean(path)
+		if other, taken := names[clean]; taken {
+			return cli.Usage("%s and %s: both name %s (give each a file of its own)", other, flag, path)
+		}
+		names[clean] = flag
+		if err := safefile.Writable(path); err != nil {
+			return cli.Usage("%s: %w", flag, err)
+		}
+	}
+	return nil
+}
+
+// write writes the report files. If one fails, the others are still written.
+func (c *Files) write(r *ci.Report) error {
+	var failed []error
+	put := func(flag, path string, text func() string) {
+		if path == "" {
+			return
+		}
+		if err := safefile.Replace(path, text()); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", flag, err))
+		}
+	}
+	put("--junit", c.JUnit, func() string { return ci.JUnit(r) })
+	put("--sarif", c.SARIF, func() string { return ci.SARIF(r, append(Rules(), r.Rules...)) })
+	put("--summary", c.Summary, func() string { return ci.Summary(r) })
+	put("--html", c.HTML, func() string {
+		var b strings.Builder
+		cases := page.Cases{Report: r, Rules: append(Rules(), r.Rules...), History: c.History, Earlier: c.Earlier}
+		failed = append(failed, page.WriteCases(&b, &cases))
+		return b.String()
+	})
+	return errors.Join(failed...)
+}
+
+// Finish writes the report files at the end of a command that returned the error end, or nil. A file that cannot be
+// written is bad input, unless end is worse.
+func (c *Files) Finish(r *ci.Report, end error) error {
+	code := cli.Holds
+	var exit cli.ExitError
+	if errors.As(end, &exit) {
+		code = exit.Code
+		if exit.Err != nil {
+			r.Notices = append(r.Notices, ci.Notice{Error: true, Text: exit.Err.Error()})
+		}
+	}
+	r.Exit = code
+	if cause, err := c.place(); err == nil {
+		r.Cause = cause
+	}
+	err := c.write(r)
+	if err == nil {
+		return end
+	}
+	if code != cli.Fault && code != cli.Diverged && code != cli.Interrupted {
+		code = cli.BadUsage
+	}
+	return cli.Exit(code, errors.Join(exit.Err, err))
+}
+
+// Rules lists the properties as SARIF rules.
+func Rules() []ci.Rule {
+	list := []ci.Rule{{ID: testreport.AnyOrder, Text: "A test passes in every order of its goroutines."}}
+	for _, p := range checker.AllProperties() {
+		list = append(list, ci.Rule{ID: p.Name, Text: p.Why})
+	}
+	return list
+}
+
+// New starts a report: which tool, which command, when.
+func New(tool string, start time.Time) *ci.Report {
+	words := []string{"gyre"}
+	for _, a := range os.Args[1:] {
+		words = append(words, cli.Quote(a))
+	}
+	return &ci.Report{
+		Tool: tool, Version: cli.Version(), Command: strings.Join(words, " "), Start: start, Wall: time.Since(start),
+	}
+}

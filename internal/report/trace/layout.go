@@ -1,0 +1,83 @@
+package trace
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"gyre/sim"
+)
+
+// textWidth is the width of the text column. A longer text moves the last column to the right.
+const textWidth = 48
+
+func (t *Tracer[M]) show(at sim.Time, node sim.NodeID, mark byte, text, far string) {
+	if !t.wanted(at, node) {
+		return
+	}
+	if timer := t.expire; timer != nil {
+		t.expire = nil
+		timer()
+	}
+	if t.o.Lines != nil {
+		t.o.Lines(Line{at, node, mark, text, far})
+		return
+	}
+	name := t.name(node)
+	if node == 0 {
+		name = ""
+	}
+	b := fmt.Appendf(t.line[:0], "%10s  %-*s  ", Clock(at), t.wide, name)
+	head := len(b)
+	b = append(b, mark, ' ')
+	b = append(b, text...)
+	if far != "" {
+		for n := utf8.RuneCountInString(text); n < textWidth; n++ {
+			b = append(b, ' ')
+		}
+		b = append(b, "  "...)
+		b = append(b, far...)
+	}
+	t.line = b
+	if t.o.Match != nil && !t.o.Match.Match(b) {
+		return
+	}
+	t.Shown++
+	if t.o.Color {
+		t.write(colored(b[:head], mark, b[head:]))
+	} else {
+		t.write(b)
+	}
+	t.write([]byte{'\n'})
+}
+
+func (t *Tracer[M]) write(b []byte) {
+	if _, err := t.w.Write(b); err != nil && t.err == nil {
+		t.err = err
+	}
+}
+
+// colored dims the head and paints the rest by the kind of line.
+func colored(head []byte, mark byte, rest []byte) []byte {
+	color := map[byte]string{
+		received: "36", sent: "34", changed: "1", saved: "2", refused: "31", outside: "1;35", inner: "2",
+	}[mark]
+	return fmt.Appendf(nil, "\x1b[2m%s\x1b[0m\x1b[%sm%s\x1b[0m", head, color, rest)
+}
+
+// Marks explains the marks, in comments of at most this width.
+func Marks(width int) string {
+	lines := []string{"#"}
+	for i, mark := range strings.Split(Legend, "  ") {
+		last := &lines[len(lines)-1]
+		switch {
+		case i == 0:
+			*last += " " + mark
+		case len(*last)+2+len(mark) <= width:
+			*last += "  " + mark
+		default:
+			lines = append(lines, "# "+mark)
+		}
+	}
+	return strings.Join(lines, "\n")
+}

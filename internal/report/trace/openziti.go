@@ -1,0 +1,46 @@
+package trace
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"gyre/model"
+)
+
+// Text is the trace of an OpenZiti cluster.
+type Text = Tracer[model.Msg]
+
+// Noise describes what the trace of a cluster leaves out unless Options.All is set.
+const Noise = "raft packets, heartbeats, polls, log appends, saves, timers and tasks"
+
+// New returns an observer of an OpenZiti cluster that writes to w.
+func New(w io.Writer, o Options) *Text {
+	if names, ok := o.Names.(*model.Names); ok {
+		o.Hosts = len(names.Nodes) - 1
+	}
+	return Trace(w, o, OpenZiti)
+}
+
+// OpenZiti says how the messages of a cluster are shown.
+var OpenZiti = Words[model.Msg]{Noise: noisy, Plain: plain, Asker: "the operator"}
+
+func noisy(m *model.Msg) bool {
+	switch m.Kind {
+	case model.RaftPacket, model.Heartbeat, model.HeartbeatReply, model.ListServices, model.NoteAppended:
+		return true
+	}
+	return false
+}
+
+// plain renders request numbers like the names of terminators: they count from 1 in each life of a process.
+func plain(m *model.Msg, text string) string {
+	life, serial := m.Req>>32, m.Req&0xffffffff
+	switch {
+	case life == 0:
+		return text
+	case life == 1:
+		return strings.Replace(text, fmt.Sprintf("req=%d", m.Req), fmt.Sprintf("req=%d", serial), 1)
+	}
+	return strings.Replace(text, fmt.Sprintf("req=%d", m.Req), fmt.Sprintf("req=%d.%d", life, serial), 1)
+}

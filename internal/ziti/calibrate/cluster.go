@@ -1,0 +1,160 @@
+package calibrate
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/report/export"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Life is the life of a terminator in a cluster. One that was there when the recording ended was deleted at sim.Never.
+type Life struct {
+	Router, Service  string
+	Created, Deleted sim.Time
+	ByController     bool // a controller or an operator decided to delete it, not its router
+}
+
+// Counts are what is compared of a service at a router.
+type Counts struct {
+	Created      int `json:"created"`
+	ByRouter     int `json:"deleted_by_router"`
+	ByController int `json:"deleted_by_controller"`
+	Absent       int `json:"absent_s"` // the longest time between two terminators, in seconds
+}
+
+// Fate is what happened to some services at a router, and the most similar thing that happened in the model.
+type Fate struct {
+	Router   string  `json:"router"` // its name in the recording
+	Services int     `json:"services"`
+	Recorded Counts  `json:"recorded"`
+	Model    Counts  `json:"model"`
+	Verdict  Verdict `json:"verdict"`
+}
+
+// storySeeds is how many seeds the story of a cluster is played with.
+const storySeeds = 20
+
+// Compare plays a scenario that tells what happened to a real cluster, with several seeds. Then it looks for each
+// recorded service whether the same happened to a service in the model, with any seed.
+func Compare(recorded []Life, story *plan.Plan, a model.Algorithm) ([]Fate, error) {
+	var played []Life
+	for n := range storySeeds {
+		lives, err := livesOf(story, a, sim.Seed(n+1))
+		if err != nil {
+			return nil, err
+		}
+		played = append(played, lives...)
+	}
+	real, ours := count(recorded), count(played)
+	var fates []Fate
+	for i, name := range slices.Sorted(maps.Keys(real)) {
+		router := counterpart(name, i)
+		for _, have := range slices.SortedFunc(maps.Keys(real[name]), compareCounts) {
+			f := Fate{Router: name, Services: real[name][have], Recorded: have, Verdict: Differed}
+			least := -1
+			for _, model := range slices.SortedFunc(maps.Keys(ours[router]), compareCounts) {
+				if off := have.off(model); least < 0 || off < least {
+					f.Model, least = model, off
+				}
+			}
+			if least == 0 {
+				f.Verdict = Agreed
+			}
+			fates = append(fates, f)
+		}
+	}
+	return fates, nil
+}
+
+// counterpart returns the router of a scenario that stands for a recorded one. It has the same number at the end of its
+// name. A recorded router without a number is the n-th of the scenario, from 0.
+func counterpart(name string, n int) string {
+	if number := name[len(strings.TrimRight(name, "0123456789")):]; number != "" {
+		return "rtr" + number
+	}
+	return fmt.Sprintf("rtr%d", n+1)
+}
+
+func compareCounts(a, b Counts) int {
+	return cmp.Or(cmp.Compare(a.Created, b.Created), cmp.Compare(a.ByRouter, b.ByRouter),
+		cmp.Compare(a.ByController, b.ByController), cmp.Compare(a.Absent, b.Absent))
+}
+
+// off says by how much two counts differ, beyond a quarter and, for times, a second. That much is chance: the services
+// of one recording differ by a quarter, and so do two spins of one terminator.
+func (c Counts) off(model Counts) int {
+	far := func(a, b, slack int) int { return max(0, max(a-b, b-a)-max(slack, a/4)) }
+	return far(c.Created, model.Created, 0) + far(c.ByRouter, model.ByRouter, 0) +
+		far(c.ByController, model.ByController, 0) + far(c.Absent, model.Absent, 1)
+}
+
+// count returns for each router how many of its services have which counts.
+func count(lives []Life) map[string]map[Counts]int {
+	services := map[[2]string][]Life{}
+	for _, l := range lives {
+		at := [2]string{l.Router, l.Service}
+		services[at] = append(services[at], l)
+	}
+	all := map[string]map[Counts]int{}
+	for at, lives := range services {
+		if all[at[0]] == nil {
+			all[at[0]] = map[Counts]int{}
+		}
+		all[at[0]][tally(lives)]++
+	}
+	return all
+}
+
+// tally counts what happened to one service at one router.
+func tally(lives []Life) Counts {
+	slices.SortStableFunc(lives, func(a, b Life) int { return cmp.Compare(a.Created, b.Created) })
+	c := Counts{Created: len(lives)}
+	until := lives[0].Deleted // up to when there was a terminator
+	for _, l := range lives {
+		if l.Created > until {
+			c.Absent = max(c.Absent, int((l.Created.Sub(until)+sim.Second/2)/sim.Second))
+		}
+		until = max(until, l.Deleted)
+		switch {
+		case l.Deleted == sim.Never:
+		case l.ByController:
+			c.ByController++
+		default:
+			c.ByRouter++
+		}
+	}
+	return c
+}
+
+// livesOf plays the story once, and reads what the model's controllers write into their event logs. The seed becomes a
+// part of the names of the services, so every run counts on its own.
+func livesOf(story *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error) {
+	var log bytes.Buffer
+	write := func(_ sim.NodeID, line []byte) { log.Write(line) }
+	out, err := play.Run(story, play.Options{
+		Algorithm: a, Seed: &seed, NoChecks: true, NoDigest: true,
+		Observers: []sim.Observer[model.Msg]{export.Events(story, a.Release, write)},
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case out.Fault != nil:
+		return nil, *out.Fault
+	case out.Limit != nil:
+		return nil, out.Limit
+	}
+	lives, err := readLog(eventlog.Open([]string{"-"}, &log))
+	for i := range lives {
+		lives[i].Service += " with seed " + seed.String()
+	}
+	return lives, err
+}

@@ -1,0 +1,122 @@
+package calibrate
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/safefile"
+	"gyre/internal/textfile"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/sim"
+)
+
+// tableMax bounds a table of terminators.
+const tableMax = 64 << 20
+
+// columns are those that a table of terminators must have.
+var columns = []string{"service", "router", "created", "deleted"}
+
+// ReadLives reads the lives of the terminators of a cluster: from the event logs of its controllers, which may be a
+// folder, or from a table. What the file begins with tells which it is.
+func ReadLives(path string) ([]Life, error) {
+	if path == textfile.StandardInput {
+		return readLog(eventlog.Open([]string{path}, os.Stdin))
+	}
+	begin, _ := textfile.Begin(path) // the log says what is wrong with the path
+	name := strings.TrimSuffix(strings.ToLower(path), ".gz")
+	if _, err := textfile.ReadTable(begin, columns...); err == nil || strings.HasSuffix(name, ".tsv") ||
+		strings.HasSuffix(name, ".csv") {
+		text, err := textfile.Read(path, tableMax)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, safefile.Bare(err))
+		}
+		return ParseTruth(path, text)
+	}
+	return readLog(eventlog.Open([]string{path}, os.Stdin))
+}
+
+// readLog reads the lives of terminators from event logs.
+func readLog(log *eventlog.Log) ([]Life, error) {
+	var lives []Life
+	open, names := map[string]int{}, map[string]string{}
+	for e := range log.Events() {
+		at, known := open[e.ID]
+		switch {
+		case e.Entity != "terminators":
+		case e.Kind == eventlog.Created:
+			open[e.ID] = len(lives)
+			lives = append(lives, Life{Router: e.Terminator.Router, Service: e.Terminator.Service,
+				Created: sim.Time(e.Time.UnixMicro()), Deleted: sim.Never})
+			if e.Author.Type == "router" {
+				names[e.Terminator.Router] = e.Author.Name
+			}
+		case e.Kind == eventlog.Deleted && known:
+			byRouter := e.Author.Type == "router" || e.Author.Type == "identity" && e.Source == "ctrl.channel" // for an SDK
+			lives[at].Deleted, lives[at].ByController = sim.Time(e.Time.UnixMicro()), !byRouter
+			delete(open, e.ID)
+		}
+	}
+	for _, f := range log.Files {
+		if f.Err != nil {
+			return nil, fmt.Errorf("%s: %w", f.Name, f.Err)
+		}
+	}
+	for i := range lives {
+		if name := names[lives[i].Router]; name != "" {
+			lives[i].Router = name
+		}
+	}
+	return lives, nil
+}
+
+// ParseTruth reads the lives of terminators from a table. It has the columns service, router, created, deleted and by;
+// others are ignored. By comes after deleted, and says who deleted the terminator. A time is written
+// 2026-12-17T06:32:29.269Z or 07:09:51.942Z. Terminators that were created before the recording are left out, as
+// ReadLives leaves them out of a log.
+func ParseTruth(name, text string) ([]Life, error) {
+	table, err := textfile.ReadTable(text, columns...)
+	if err != nil {
+		return nil, fmt.Errorf("%s:1: %w", name, err)
+	}
+	column := func(name string) int { return slices.Index(table.Head, name) }
+	service, router, created, deleted := column("service"), column("router"), column("created"), column("deleted")
+	by := deleted + 1 + slices.Index(table.Head[deleted+1:], "by")
+	var lives []Life
+	for _, row := range table.Rows {
+		if row.Given <= max(service, router, created) {
+			return nil, fmt.Errorf("%s:%d: %d columns, the first line has %d", name, row.Line, row.Given, len(table.Head))
+		}
+		if row.Cells[created] == "before" {
+			continue
+		}
+		l := Life{Router: row.Cells[router], Service: row.Cells[service], Deleted: sim.Never}
+		l.Created, err = instant(row.Cells[created])
+		if end := row.Cells[deleted]; err == nil && end != "" {
+			l.Deleted, err = instant(end)
+			l.ByController = by > deleted && !strings.HasPrefix(row.Cells[by], "router")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s:%d: %w", name, row.Line, err)
+		}
+		lives = append(lives, l)
+	}
+	return lives, nil
+}
+
+// instant reads a time of day, with or without its date. Spreadsheets leave out the letters T and Z.
+func instant(text string) (sim.Time, error) {
+	at, err := time.Time{}, error(nil)
+	for _, form := range []string{time.RFC3339Nano, "15:04:05Z", "15:04:05", "2006-01-02T15:04:05", "2006-01-02 15:04:05",
+		"2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00"} {
+		if at, err = time.Parse(form, text); err == nil {
+			break
+		}
+	}
+	if err != nil {
+		return 0, fmt.Errorf("bad time %q (write 2026-12-17T06:32:29.269Z or 07:09:51.942Z)", text)
+	}
+	return sim.Time(at.UnixMicro()), nil
+}

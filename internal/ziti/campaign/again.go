@@ -1,0 +1,39 @@
+package campaign
+
+import (
+	"fmt"
+
+	"gyre/harness"
+	"gyre/internal/report/trace"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Again plays a run another time. It returns an empty text if the digests are equal, and otherwise where two runs part.
+// play may get an observer, or nil.
+func Again(first *play.Outcome, play func(watch sim.Observer[model.Msg]) (*play.Outcome, error)) string {
+	second, err := play(nil)
+	if err != nil {
+		return err.Error()
+	}
+	if first.Digest == second.Digest && first.Events == second.Events {
+		return ""
+	}
+	where := "further runs agreed in every line of their traces"
+	d, err := harness.Differ(func(trace *harness.Transcript) error {
+		text := trace.New(transcript, trace.Options{Names: first.Names, All: true})
+		if _, err := play(text); err != nil {
+			return err
+		}
+		return text.Flush()
+	})
+	switch {
+	case err != nil:
+		where = err.Error()
+	case d != nil:
+		where = fmt.Sprintf("first diverging line, number %d:\n%s", d.Line, d)
+	}
+	return fmt.Sprintf("digest %016x after %d events, then %016x after %d; %s",
+		first.Digest, first.Events, second.Digest, second.Events, where)
+}

@@ -1,0 +1,168 @@
+package campaign
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/harness"
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// faulty returns a campaign that plays nothing: seeds that end in 3 have one fault, those that end in 7 another.
+func faulty(t *testing.T, seeds uint64) Config {
+	c := config(t, "ziti-2.1.0", seeds)
+	c.Strategy = "uniform"
+	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		out := &play.Outcome{Plan: p, Algorithm: o.Algorithm, Seed: p.Seed, Events: 10}
+		if text := map[sim.Seed]string{3: "three", 7: "seven"}[p.Seed%10]; text != "" {
+			out.Fault = &sim.Fault{Text: text}
+		}
+		return out, nil
+	}
+	return c
+}
+
+// Each kind of failure is one finding, of the first seed that has it. The others are counted.
+func TestFindings(t *testing.T) {
+	c := faulty(t, 40)
+	told := ""
+	c.Found = func(f *Finding) { told += fmt.Sprint(f.Bucket.Class, " ", f.Seed, " ") }
+	r := run(t, c)
+	counts := ""
+	for _, f := range r.Findings {
+		counts += fmt.Sprint(f.Bucket.Class, " ", f.Count, " ")
+	}
+	if told != "three 3 seven 7 " || counts != "three 4 seven 4 " || r.Seeds != 40 || r.Events != 400 {
+		t.Errorf("told %q, counted %q, %d seeds, %d events", told, counts, r.Seeds, r.Events)
+	}
+	c.StopFirst, told = true, ""
+	if r := run(t, c); told != "three 3 " || r.Seeds != 3 {
+		t.Errorf("after the first: %q, %d seeds", told, r.Seeds)
+	}
+	c.Shrink = 1 // really plays the plan, which has no fault
+	c.Note = func(text string) { told = text }
+	if r := run(t, c); !strings.HasPrefix(told, "seed 3: it is not shrunk: ") || len(r.Findings) != 1 {
+		t.Errorf("of a plan that cannot be shrunk it says %q", told)
+	}
+}
+
+// What the corpus has is no finding.
+func TestKnownFindings(t *testing.T) {
+	c := faulty(t, 40)
+	c.Corpus, c.Known = t.TempDir(), []string{t.TempDir()}
+	for i, dir := range []string{c.Corpus, c.Known[0]} {
+		o, _ := c.play(c.draw(sim.Seed(3+4*i), nil), play.Options{Algorithm: c.Algorithms[0]})
+		e, err := corpusfile.New(o, o.Explain().Buckets[0], "a test")
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(t, dir, "one.trace", e.String())
+	}
+	r := run(t, c)
+	for b, n := range r.Known {
+		if n != 4 {
+			t.Errorf("%s was seen %d times, want 4", b, n)
+		}
+	}
+	if len(r.Findings) > 0 || len(r.Known) != 2 {
+		t.Errorf("%d findings, %d known", len(r.Findings), len(r.Known))
+	}
+}
+
+// A property counts only if the other algorithm certainly holds it.
+func TestShared(t *testing.T) {
+	violated := []string{"no-spin", "no-orphan", "agree", "no-stuck"}
+	c := Config{Holds: model.Algorithm{Name: "other"}}
+	base := &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{
+		{Property: "no-spin", Status: verdict.Violated}, {Property: "no-orphan", Status: verdict.Unknown},
+		{Property: "agree", Status: verdict.Holds}, {Property: "no-stuck", Status: verdict.Holds},
+	}}}
+	c.play = func(*plan.Plan, play.Options) (*play.Outcome, error) { return base, nil }
+	own, err := c.dropShared(&plan.Plan{}, &play.Outcome{}, violated)
+	if err != nil || !slices.Equal(own, violated[2:]) {
+		t.Errorf("%q count, %v", own, err)
+	}
+	if own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{Fault: &sim.Fault{}}, violated); len(own) != 4 {
+		t.Errorf("of a fault only %q count", own)
+	}
+	base.Fault = &sim.Fault{}
+	if own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{}, violated); len(own) != 0 {
+		t.Errorf("%q count, though nobody knows", own)
+	}
+}
+
+// A sweep has another disturbance for each seed, and the settings of a campaign are in all its plans.
+func TestPlans(t *testing.T) {
+	c := config(t, "ziti-2.1.0", 0)
+	c.Strategy, c.Scenario, c.Set = "sweep", plantest.Builtin(t, "quiet-start"), []string{"latency=77ms"}
+	if err := c.check(); err != nil {
+		t.Fatal(err)
+	}
+	seen := map[string]bool{}
+	for seed := range sim.Seed(10) {
+		p := c.plan(seed+1, nil)
+		if text := p.String(); !strings.Contains(text, "latency=77ms") {
+			t.Errorf("the setting is lost:\n%s", text)
+		}
+		seen[fmt.Sprint(p.Steps)] = true
+	}
+	if len(seen) != 10 || c.Count != uint64(len(c.sites)) {
+		t.Errorf("%d plans of 10 seeds; %d seeds for %d disturbances", len(seen), c.Count, len(c.sites))
+	}
+}
+
+// Plans that reached new states are there for the epoch after the next, and no others.
+func TestPool(t *testing.T) {
+	c := faulty(t, 0)
+	c.Shard, c.Shards = 1, 1
+	r := &runner{config: &c, result: &Result{Known: map[verdict.Bucket]uint64{}, Coverage: make([]int, 1)},
+		seen: make([]generate.Coverage, 1), pools: map[uint64]pool{}}
+	for n := range uint64(harness.Epoch) {
+		q := &played{outcome: &play.Outcome{}}
+		q.seen.Add(int(n) / 16)
+		w := work{seed: c.seed(n), plan: &plan.Plan{Seed: c.seed(n)}, plays: []*played{q}}
+		if err := r.take(t.Context(), n, w); err != nil {
+			t.Fatal(err)
+		}
+	}
+	seeds := []sim.Seed{}
+	for _, p := range r.pools[2] {
+		seeds = append(seeds, p.Seed)
+	}
+	if !slices.Equal(seeds, []sim.Seed{1, 17, 33, 49}) || len(r.pools) != 1 {
+		t.Errorf("the pool has the plans of %v, and there are %d pools", seeds, len(r.pools))
+	}
+}
+
+// TestResumePool: a campaign that learns from its plans draws the same ones after it was resumed, in the third epoch and
+// later: those are the first to see what others have reached.
+func TestResumePool(t *testing.T) {
+	c := config(t, "ziti-2.1.0", 3*harness.Epoch+9)
+	c.Corpus, c.Strategy = t.TempDir(), "coverage"
+	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) { // each seed reaches something of its own
+		o.Observers[0].(*generate.Scout).Seen.Add(int(p.Seed))
+		return &play.Outcome{Plan: p, Algorithm: o.Algorithm, Seed: p.Seed, Events: 10}, nil
+	}
+	whole := run(t, c)
+	text, err := os.ReadFile(c.journalPath())
+	if err != nil {
+		t.Fatal(err)
+	}
+	begun, _, _ := strings.Cut(string(text), fmt.Sprintf(`{"seed":%d,`, 2*harness.Epoch+5))
+	write(t, c.Corpus, "campaign.journal", begun)
+	c.Resume = true
+	if again := run(t, c); digest(again) != digest(whole) || again.Resumed != 2*harness.Epoch+4 {
+		t.Errorf("%d resumed:\n%s\nwant\n%s", again.Resumed, digest(again), digest(whole))
+	}
+}

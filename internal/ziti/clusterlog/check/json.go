@@ -1,0 +1,174 @@
+package check
+
+import (
+	"encoding/json"
+	"io"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/known"
+	"gyre/internal/ziti/clusterlog/oscillation"
+)
+
+// checkSchema is the version of the format of check --json. Fields may be added, but never change their meaning.
+const checkSchema = "gyre.check/1"
+
+// lifeJSON is a finding as JSON.
+type lifeJSON struct {
+	Schema   string            `json:"schema"`
+	Property string            `json:"property"`
+	Status   string            `json:"status"`
+	Rung     string            `json:"rung,omitempty"`
+	Service  thingJSON         `json:"service"`
+	Router   thingJSON         `json:"router"`
+	Host     thingJSON         `json:"host"`
+	From     time.Time         `json:"from"`
+	To       time.Time         `json:"to"`
+	Going    bool              `json:"going"` // it had not stopped when the log ended
+	Creates  uint64            `json:"creates"`
+	PeriodMS int64             `json:"period_ms"`
+	DarkMS   int64             `json:"dark_ms"` // how long there was no terminator, in all
+	IDs      int               `json:"ids"`
+	Twins    bool              `json:"twins"`              // two processes with one identity
+	Machines []string          `json:"machines,omitempty"` // that they connect from
+	Hidden   []string          `json:"hidden,omitempty"`   // what the log would have to show for a surer verdict
+	Deletes  map[string]uint64 `json:"deletes"`
+	Causes   map[string]uint64 `json:"causes"`
+	Before   string            `json:"before"`            // what happened within a minute before it began, or none
+	Bug      string            `json:"bug,omitempty"`     // that it looks most like
+	Near     int               `json:"near,omitempty"`    // how near it is, in percent
+	Refused  uint64            `json:"refused,omitempty"` // how often clients or programs asked in vain
+	Failure  string            `json:"failure,omitempty"` // what they were told
+	Offline  []string          `json:"offline,omitempty"` // routers that have its terminators and no connection
+	SDK      string            `json:"sdk,omitempty"`     // of the program that hosts the service
+	Text     string            `json:"text"`
+}
+
+type thingJSON struct {
+	ID   string `json:"id"`
+	Name string `json:"name"` // the id if the name is not known
+}
+
+// logJSON is the last object.
+type logJSON struct {
+	Schema  string    `json:"schema"`
+	Status  string    `json:"status"` // of the whole log
+	From    time.Time `json:"from"`
+	To      time.Time `json:"to"`
+	Lines   uint64    `json:"lines"`
+	Bad     uint64    `json:"bad_lines"`
+	Creates uint64    `json:"creates"`
+	Deletes uint64    `json:"deletes"`
+
+	Missing []missingJSON `json:"missing_logs,omitempty"` // of controllers that led
+	Unread  []unreadJSON  `json:"unread,omitempty"`       // events
+	Clues   []clueJSON    `json:"clues,omitempty"`        // in ordinary logs
+}
+
+// clueJSON is a message that tells why something went wrong.
+type clueJSON struct {
+	Text  string    `json:"text"`
+	Times uint64    `json:"times"`
+	From  time.Time `json:"from"`
+	To    time.Time `json:"to"`
+	Quote string    `json:"quote,omitempty"` // the line, if it has a reason
+
+	Sure string `json:"sure,omitempty"` // what it means in any case
+
+	// The likely cause, and all that the rest of the log leaves.
+	Why    string      `json:"why"`
+	Until  string      `json:"until"` // what to do
+	Causes []causeJSON `json:"causes"`
+}
+
+// causeJSON is one thing that a message can mean.
+type causeJSON struct {
+	Why      string `json:"why"`
+	Versions string `json:"versions,omitempty"` // that have it
+	Until    string `json:"until"`
+	If       string `json:"if,omitempty"` // what tells it from the other causes
+	Scenario string `json:"scenario,omitempty"`
+}
+
+func clueOf(c *oscillation.Clue) clueJSON {
+	o := clueJSON{Text: c.Text, Times: c.Times, From: c.From, To: c.To, Quote: c.Quote, Sure: c.Sure, Why: c.Causes[0].Why,
+		Until: c.Causes[0].Until}
+	for _, cause := range c.Causes {
+		o.Causes = append(o.Causes, causeJSON{cause.Why, cause.Versions(), cause.Until, cause.If, cause.Scenario})
+	}
+	return o
+}
+
+// unreadJSON says which events could not be read. Without a line, that is the rest of the file.
+type unreadJSON struct {
+	File   string `json:"file"`
+	Line   uint64 `json:"line,omitempty"`
+	Lines  uint64 `json:"lines,omitempty"`
+	Reason string `json:"reason"`
+}
+
+type missingJSON struct {
+	Controller string    `json:"controller"`
+	From       time.Time `json:"from"`
+	To         time.Time `json:"to"`
+}
+
+func lifeOf(f *oscillation.Finding) lifeJSON {
+	o := lifeJSON{
+		Schema: checkSchema, Property: f.Verdict.Property, Status: f.Verdict.Status.String(),
+		Service: thingJSON{f.Service, f.Names.Service}, Router: thingJSON{f.Router, f.Names.Router},
+		Host: thingJSON{f.Host, f.Names.Host}, From: f.From, To: f.To, Going: f.Going, Creates: f.Creates,
+		PeriodMS: f.Period.Milliseconds(), DarkMS: f.Dark.Milliseconds(), IDs: f.IDs, Twins: f.Twins,
+		Machines: f.Machines, Hidden: f.Hidden, Refused: f.Refused, Failure: f.Failure, Offline: f.Away, SDK: f.SDK,
+		Deletes: map[string]uint64{}, Causes: map[string]uint64{}, Before: f.Before.String(), Text: f.Text(),
+	}
+	if f.Verdict.Status == verdict.Violated {
+		o.Rung = f.Verdict.Rung.String()
+		if bug, near := known.Nearest(f); bug != nil {
+			o.Bug, o.Near = bug.Name, near
+		}
+	}
+	if bug := known.Explain(f); bug != nil {
+		o.Bug = bug.Name
+	}
+	for by, n := range f.Deletes {
+		o.Deletes[by.String()] = n
+	}
+	for cause, n := range f.Causes {
+		o.Causes[cause.String()] = n
+	}
+	return o
+}
+
+func printFindings(w io.Writer, j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	for i := range findings {
+		if err := encoder.Encode(lifeOf(&findings[i])); err != nil {
+			return err
+		}
+	}
+	s := logJSON{Schema: "gyre.check.sums/1", Status: statusOf(j, log).String(), From: j.From, To: j.To,
+		Creates: j.Seen.Creates, Deletes: j.Seen.Deletes}
+	for _, f := range log.Files {
+		s.Lines += f.Lines
+		for _, b := range f.Bad {
+			s.Bad += b.Lines
+			if b.Lost {
+				s.Unread = append(s.Unread, unreadJSON{f.Title(), b.First, b.Lines, b.Reason.Error()})
+			}
+		}
+		if f.Err != nil {
+			s.Unread = append(s.Unread, unreadJSON{File: f.Title(), Reason: safefile.Reason(f.Err).Error()})
+		}
+	}
+	for _, m := range j.Missing() {
+		s.Missing = append(s.Missing, missingJSON{m.Leader, m.From, m.To})
+	}
+	for _, c := range j.Clues() {
+		s.Clues = append(s.Clues, clueOf(&c))
+	}
+	return encoder.Encode(s)
+}

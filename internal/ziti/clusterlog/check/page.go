@@ -1,0 +1,89 @@
+package check
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/page"
+	"gyre/internal/report/recording"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+)
+
+// placesShown is how many places a page about a log has pictures of.
+const placesShown = 100
+
+// page writes the page that --html asks for. It reads the log once more, because only now it is known which terminators
+// matter.
+func (c *checking) page(
+	args []string, j *oscillation.Judge, findings []oscillation.Finding, read *eventlog.Log,
+) error {
+	places := map[oscillation.Place]oscillation.Place{}
+	run := page.Run{Name: "a real cluster"}
+	for i := range findings {
+		f := &findings[i]
+		if len(places) == placesShown {
+			break
+		}
+		places[f.Place] = f.Names
+		v := page.Verdict{
+			Property: f.Verdict.Property, Why: why(f.Verdict.Property), Status: f.Verdict.Status.String(),
+			Subject: f.Names.String(), Text: eventlog.Clean(f.Text()), At: f.Verdict.At, Period: f.Verdict.Period,
+			Length: f.Verdict.Length,
+		}
+		if f.Verdict.Status == verdict.Violated && f.Verdict.Rung != verdict.None {
+			v.Rung, v.Proof = f.Verdict.Rung.String(), "nobody changed anything, and the log would show it"
+		}
+		run.Verdicts = append(run.Verdicts, v)
+	}
+	if len(run.Verdicts) == 0 {
+		run.Verdicts = []page.Verdict{{Status: statusOf(j, read).String(), Text: strings.TrimSuffix(atRest(j, read), ".")}}
+	}
+	others := slices.SortedFunc(maps.Keys(j.Places), func(a, b oscillation.Place) int {
+		return cmp.Or(cmp.Compare(j.Places[b].Creates, j.Places[a].Creates), cmp.Compare(a.String(), b.String()))
+	})
+	for _, p := range others {
+		if len(places) < placesShown {
+			places[p] = j.Places[p].Names
+		}
+	}
+	log := recording.RecordLog(j, places)
+	for e := range read.Again().Events() {
+		c.words.Hide(e)
+		log.Add(e)
+	}
+	run.Playback = log.Run()
+	var files []string
+	for _, name := range args {
+		files = append(files, c.file(name))
+	}
+	var b bytes.Buffer
+	err := page.Write(&b, &page.Report{
+		Title: "gyre check", Story: "What the event log of a real cluster shows. Times are in UTC.", Start: j.From,
+		Command: "gyre check " + strings.Join(files, " "), Runs: []page.Run{run},
+	})
+	if err != nil {
+		return err
+	}
+	if err := safefile.Replace(c.HTML, b.String()); err != nil {
+		return cli.Usage("%s: %w", c.HTML, err)
+	}
+	return nil
+}
+
+// why returns the sentence about why a property matters.
+func why(property string) string {
+	for _, p := range checker.Properties() {
+		if p.Name == property {
+			return p.Why
+		}
+	}
+	return ""
+}

@@ -1,0 +1,265 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+)
+
+// What is printed without --all.
+const (
+	findingsShown = 10      // lines
+	servicesShown = 5       // names in a line
+	passedShown   = 5       // files without events
+	endless       = 1 << 20 // width of a line that does not go to a terminal, so that programs can search it
+)
+
+// text renders the answer: what oscillates, a picture of it, what was replaced for a reason, and what was read.
+func (c *checking) text(j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) string {
+	var b strings.Builder
+	var proven, wrong, explained []oscillation.Finding
+	for _, f := range findings {
+		switch {
+		case f.Verdict.Property != oscillation.NoSpin:
+			wrong = append(wrong, f)
+		case f.Verdict.Status == verdict.Holds:
+			explained = append(explained, f)
+		default:
+			proven = append(proven, f)
+		}
+	}
+	lacks := slices.ContainsFunc(wrong, func(f oscillation.Finding) bool { return f.Lacks() })
+	explanations := clues(j)
+	switch {
+	case len(proven) > 0 || lacks:
+	case explanations != "" && len(findings) == 0 && j.Seen.Creates+j.Seen.Deletes == 0 && !log.Lost():
+		b.WriteString(strings.TrimPrefix(explanations, "\n"))
+		explanations = ""
+	default:
+		b.WriteString(atRest(j, log) + "\n")
+		for _, f := range log.Files {
+			if explanations == "" && !j.Shows() {
+				b.WriteString(firstErrors(f))
+			}
+		}
+	}
+	c.lines(&b, proven)
+	if len(proven) > 0 {
+		b.WriteString("\n" + comb(j, proven[:min(len(proven), findingsShown)], min(cli.Width(cli.PageWidth), cli.PageWidth)))
+	}
+	b.WriteString(looksLike(proven))
+	if len(wrong) > 0 {
+		if b.Len() > 0 {
+			b.WriteString("\nMissing or left over:\n")
+		}
+		c.lines(&b, wrong)
+		b.WriteString(causes(wrong))
+	}
+	if len(explained) > 0 {
+		b.WriteString("\nReplaced for a reason, or only a few times:\n")
+		c.lines(&b, explained)
+	}
+	if text := unread(log); text != "" {
+		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
+	}
+	b.WriteString(explanations)
+	b.WriteString(flapping(j))
+	for _, text := range []string{missing(j), hidden(j)} {
+		if text != "" && (!lacks || j.Shows()) {
+			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
+		}
+	}
+	b.WriteString("\n" + cli.Hang(sums(j, log), cli.Width(endless), 0))
+	return b.String()
+}
+
+// flapping names the routers whose terminators come and go for clients only, or returns nothing.
+func flapping(j *oscillation.Judge) string {
+	lines := j.Flapping()
+	if lines == nil {
+		return ""
+	}
+	text := strings.Join(lines[:min(len(lines), servicesShown)], "; ") +
+		". While a router is away, clients do not get its terminators."
+	return "\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0)
+}
+
+// atRest is the answer if nothing was found.
+func atRest(j *oscillation.Judge, log *eventlog.Log) string {
+	switch {
+	case log.Lost():
+		return "It is not known whether a terminator oscillates: events could not be read."
+	case j.Ordinary() && j.Seen.Creates+j.Seen.Deletes > 0:
+		return "No terminator oscillates in these ordinary logs. They do not show everything."
+	case !j.Shows():
+		return "The log does not show what happens to terminators."
+	case len(j.Missing()) > 0:
+		return "It is not known whether a terminator oscillates: a log is missing."
+	case j.Short():
+		return fmt.Sprintf("The log covers only %s, so it does not say whether a terminator oscillates.",
+			j.To.Sub(j.From).Round(time.Millisecond))
+	case j.Doubted():
+		return "It is not known whether each service has its terminator: the log ends with messages that speak against it. " +
+			"None oscillates."
+	default:
+		return "No terminator oscillates."
+	}
+}
+
+// unread says where events could not be read and why, or returns nothing.
+func unread(log *eventlog.Log) string {
+	var places []string
+	for _, f := range log.Files {
+		if f.Err != nil {
+			places = append(places, fmt.Sprintf("%s: %s", f.Title(), safefile.Reason(f.Err)))
+		}
+		for _, b := range f.Bad {
+			if b.Lost {
+				places = append(places, fmt.Sprintf("%s:%d: %s (%s)", f.Title(), b.First, b.Reason,
+					cli.Plural(int(b.Lines), "line")))
+			}
+		}
+	}
+	if places == nil {
+		return ""
+	}
+	return "Not read: " + strings.Join(places, "; ") + "."
+}
+
+// missing names the controllers whose logs are missing, or returns nothing.
+func missing(j *oscillation.Judge) string {
+	if j.Ordinary() {
+		return "Each program's ordinary log has only what it did itself. The event logs of the controllers say more, also " +
+			"who changes what: gyre check --print-config."
+	}
+	during := func(m oscillation.Blind) string {
+		return fmt.Sprintf("between %s and %s", m.From.Format(j.Layout()), m.To.Format(j.Layout()))
+	}
+	var logs []string
+	for _, m := range j.Missing() {
+		logs = append(logs, fmt.Sprintf("that of %s, which led %s", m.Leader, during(m)))
+	}
+	quiet := j.Quiet()
+	switch {
+	case logs != nil:
+		return "Only the controller that leads the cluster writes what happens to terminators. Give this log, too: " +
+			strings.Join(logs, "; ") + "."
+	case quiet.Leader != "" && j.Shows():
+		return fmt.Sprintf("%s led the cluster, but its log has no line %s. Either nothing happened to terminators, or a "+
+			"part of that log is missing.", quiet.Leader, during(quiet))
+	case !j.Shows():
+		return "Only the controller that leads a cluster writes what happens to terminators. " +
+			"Give the logs of all controllers."
+	default:
+		return ""
+	}
+}
+
+// hidden says what the log leaves out, or returns nothing.
+func hidden(j *oscillation.Judge) string {
+	hidden := j.Hidden()
+	if hidden == nil || j.Ordinary() {
+		return ""
+	}
+	return "The log does not show " + strings.Join(hidden, " and ") + ". gyre check --print-config prints what the " +
+		"controllers' configuration needs for that."
+}
+
+// lines prints a line for each finding, or for the first few. Services of one router with the same story share a line.
+func (c *checking) lines(b *strings.Builder, findings []oscillation.Finding) {
+	type story struct{ router, host, text string }
+	var stories []story
+	services := map[story][]string{}
+	for i := range findings {
+		f := &findings[i]
+		s := story{f.Names.Router, f.Names.Host, f.Text()}
+		if services[s] == nil {
+			stories = append(stories, s)
+		}
+		services[s] = append(services[s], f.Names.Service)
+	}
+	for i, s := range stories {
+		if i == findingsShown && !c.All {
+			fmt.Fprintf(b, "and %d more (--all shows them)\n", len(stories)-i)
+			return
+		}
+		names := services[s]
+		if more := len(names) - servicesShown; more > 0 && !c.All {
+			names = append(names[:servicesShown:servicesShown], fmt.Sprintf("%d more", more))
+		}
+		place := oscillation.Place{Service: strings.Join(names, ", "), Router: s.router, Host: s.host}
+		b.WriteString(cli.Hang(place.String()+": "+s.text, cli.Width(endless), 2))
+	}
+}
+
+// sums says what was read.
+func sums(j *oscillation.Judge, log *eventlog.Log) string {
+	lines := uint64(0)
+	for _, f := range log.Files {
+		lines += f.Lines
+	}
+	text := fmt.Sprintf("%s in %s", cli.Plural(int(lines), "line"), cli.Plural(len(log.Files), "file"))
+	if !j.From.IsZero() {
+		during := fmt.Sprintf("from %s to %s UTC", j.From.Format(time.DateTime), j.To.Format(time.DateTime))
+		if eventlog.Undated(j.To) {
+			during = "without dates, so times count from the start of the program"
+		}
+		text += fmt.Sprintf(", %s: %s, %s", during, cli.Plural(int(j.Seen.Creates), "create"),
+			cli.Plural(int(j.Seen.Deletes), "delete"))
+	}
+	if n := len(log.Passed); n > 0 {
+		names := log.Passed
+		if n > passedShown {
+			names = append(names[:passedShown:passedShown], fmt.Sprintf("%d more", n-passedShown))
+		}
+		text += "; no events in " + strings.Join(names, ", ")
+	}
+	return text
+}
+
+// comb draws for each place when it had a terminator, from the begin of the log to its end.
+func comb(j *oscillation.Judge, findings []oscillation.Finding, width int) string {
+	var places []oscillation.Place
+	combs := map[oscillation.Place][]oscillation.Comb{}
+	names := 0
+	for _, f := range findings {
+		if combs[f.Names] == nil {
+			places = append(places, f.Names)
+			names = max(names, len([]rune(f.Names.String())))
+		}
+		combs[f.Names] = append(combs[f.Names], f.Comb)
+	}
+	columns := max(width-names-2, 20)
+	from, to := j.From.Format(j.Layout()), j.To.Format(j.Layout())
+	var b strings.Builder
+	fmt.Fprintf(&b, "%-*s  %s%*s\n", names, "", from, columns-len(from), to)
+	step := j.To.Sub(j.From) / time.Duration(columns)
+	for _, p := range places {
+		fmt.Fprintf(&b, "%-*s  ", names, p)
+		for i := range columns {
+			at, dark := j.From.Add(time.Duration(i)*step), time.Duration(0)
+			for _, c := range combs[p] {
+				dark += c.DarkBetween(at, at.Add(step))
+			}
+			b.WriteRune(tooth(dark, step))
+		}
+		b.WriteByte('\n')
+	}
+	return b.String()
+}
+
+// tooth returns a block that is the darker the longer there was a terminator.
+func tooth(without, of time.Duration) rune {
+	blocks := []rune("█▓▒░ ")
+	if without <= 0 || of <= 0 {
+		return blocks[0]
+	}
+	return blocks[min(1+int(without*4/of), len(blocks)-1)]
+}

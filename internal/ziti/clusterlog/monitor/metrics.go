@@ -1,0 +1,89 @@
+package monitor
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+)
+
+// Metrics. Their names are an interface: alert rules and dashboards use them.
+var (
+	oscillating = prometheus.NewDesc("gyre_terminators_oscillating",
+		"Terminators that are created and deleted over and over.", nil, nil)
+	missing = prometheus.NewDesc("gyre_terminators_missing",
+		"Services without a terminator that should have one.", nil, nil)
+	leftOver = prometheus.NewDesc("gyre_terminators_left_over",
+		"Services with an old terminator beside the new one.", nil, nil)
+	turns = prometheus.NewDesc("gyre_terminator_oscillation_creates",
+		"How often the terminator was created since it began to oscillate.", []string{"service", "router", "host"}, nil)
+	alarms = prometheus.NewDesc("gyre_oscillations_total",
+		"Oscillations that have begun.", nil, nil)
+	creates  = prometheus.NewDesc("gyre_terminator_creates_total", "Terminators that were created.", nil, nil)
+	deletes  = prometheus.NewDesc("gyre_terminator_deletes_total", "Terminators that were deleted.", nil, nil)
+	existing = prometheus.NewDesc("gyre_terminators",
+		"Terminators that exist, as far as the log has shown them.", nil, nil)
+	lines    = prometheus.NewDesc("gyre_log_lines_total", "Lines of the event log that were read.", nil, nil)
+	badLines = prometheus.NewDesc("gyre_log_bad_lines_total", "Lines that were no events.", []string{"reason"}, nil)
+	newest   = prometheus.NewDesc("gyre_log_newest_event_timestamp_seconds", "Time of the newest event.", nil, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (m *Monitor) Describe(descriptions chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{
+		oscillating, missing, leftOver, turns, alarms, creates, deletes, existing, lines, badLines, newest,
+	} {
+		descriptions <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
+		metrics <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
+	}
+	counter := func(d *prometheus.Desc, value uint64, labels ...string) {
+		metrics <- prometheus.MustNewConstMetric(d, prometheus.CounterValue, float64(value), labels...)
+	}
+	now := map[string]int{}
+	for a := range m.alarms {
+		now[a.Property]++
+	}
+	gauge(oscillating, float64(now[oscillation.NoSpin]))
+	gauge(missing, float64(now[oscillation.NoMissing]))
+	gauge(leftOver, float64(now[oscillation.NoOrphan]))
+	perName := map[oscillation.Place]uint64{} // a service may have been deleted and created again with the same name
+	for _, f := range m.alarms {
+		if f.Oscillates() {
+			perName[f.Names] += f.Creates
+		}
+	}
+	for p, n := range perName {
+		gauge(turns, float64(n), p.Service, p.Router, p.Host)
+	}
+	counter(alarms, m.counts.alarms)
+	counter(creates, m.judge.Seen.Creates)
+	counter(deletes, m.judge.Seen.Deletes)
+	gauge(existing, float64(m.judge.Existing()))
+	counter(lines, m.counts.lines)
+	for reason, n := range m.counts.bad {
+		counter(badLines, n, reason)
+	}
+	if !m.newest.IsZero() {
+		gauge(newest, float64(m.newest.UnixMilli())/1000)
+	}
+}
+
+// Count adds the lines of a piece of the log to the metrics.
+func (m *Monitor) Count(log *eventlog.Log) {
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	for _, f := range log.Files {
+		m.counts.lines += f.Lines
+		for _, b := range f.Bad {
+			m.counts.bad[b.Reason.Error()] += b.Lines
+		}
+	}
+}

@@ -1,0 +1,260 @@
+package oscillation
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/sim"
+)
+
+// Finding is a place whose terminator was deleted and came back several times, or where something else is wrong. In the
+// second case it has no more than times, names and a verdict.
+type Finding struct {
+	Place          // ids
+	Names    Place // the same in names, where the log has them
+	From, To time.Time
+	Turns    uint64        // how often a terminator was deleted and came back
+	Creates  uint64        // at least as many as turns
+	Period   time.Duration // typical time between two creates
+	Dark     time.Duration // how long the place had no terminator, in all
+	Going    bool          // it had not stopped when the log ended
+	IDs      int           // how many terminator ids took part; 8 may mean more
+	Twins    bool          // two processes with one identity contradict each other
+	Machines []string      // addresses that they have connected from, if the log has several
+	Deletes  map[Deleter]uint64
+	Causes   map[CauseKind]uint64
+	Before   CauseKind // what happened within a minute before it began, or Nothing
+	Who      string    // made the newest edit that was a cause, or deleted what is missing
+	Hidden   []string  // what the log would have to show for a verdict
+	Comb     Comb
+
+	// Of what is missing:
+	Age     time.Duration // of the terminator when it was deleted, if the log shows its begin
+	Refused uint64        // clients or programs that asked in vain
+	Failure string        // why, in OpenZiti's words
+	Away    []string      // routers that have the terminators and no connection
+	Asked   string        // the controller that clients asked, if those routers are connected to others
+	SDK     string        // of the program that hosts the service
+	Version string        // of the controllers
+
+	layout  string          // of times
+	Verdict verdict.Verdict // on no-spin, no-missing or no-orphan
+}
+
+// Properties that findings are about. Their names are those of package checker.
+const (
+	NoSpin    = "no-spin"
+	NoMissing = "no-missing"
+	NoOrphan  = "no-orphan"
+	OwnDelete = "own-delete"
+)
+
+// Oscillates reports whether the terminator was created and deleted over and over with nothing that explains it.
+func (f *Finding) Oscillates() bool {
+	return f.Verdict.Property == NoSpin && f.Verdict.Status == verdict.Violated
+}
+
+// Lacks reports whether a terminator is missing or left over when the log ends.
+func (f *Finding) Lacks() bool {
+	return f.Going && (f.Verdict.Property == NoMissing || f.Verdict.Property == NoOrphan)
+}
+
+// Offline reports whether the service has terminators, and clients do not get them because their routers are away.
+func (f *Finding) Offline() bool { return f.Failure == noneOnline && f.Router == "" }
+
+// turnsShown is how many turns with a cause make a finding.
+const turnsShown = 3
+
+// findingsMax limits the findings that are kept. The least important ones are dropped.
+const findingsMax = 10_000
+
+// report keeps a run that is over, if it says anything.
+func (j *Judge) report(p *place, r *run) {
+	if r == nil || !r.Proven && r.Turns < turnsShown {
+		return
+	}
+	j.keep(j.finding(p, r))
+}
+
+func (j *Judge) keep(f Finding) {
+	j.findings = append(j.findings, f)
+	if len(j.findings) > findingsMax {
+		slices.SortFunc(j.findings, worse)
+		j.findings = j.findings[:findingsMax/2]
+	}
+}
+
+// Oscillating returns the places that oscillate and whose terminator has come back since then.
+func (j *Judge) Oscillating(since time.Time) iter.Seq[Finding] {
+	return func(yield func(Finding) bool) {
+		for _, p := range j.Places {
+			if p.Spin == nil || !p.Spin.Proven || p.Spin.To.Before(since) {
+				continue
+			}
+			if f := j.finding(p, p.Spin); f.Oscillates() && !yield(f) {
+				return
+			}
+		}
+	}
+}
+
+// finding describes a run.
+func (j *Judge) finding(p *place, r *run) Finding {
+	f := Finding{
+		layout: j.Layout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
+		Period: cmp.Or(r.Periods.median(), r.mean()), Dark: r.Dark, // a log may have whole seconds
+		Going: j.To.Sub(r.To) <= 2*r.mean(), IDs: len(r.IDs), Twins: r.contradicted(),
+		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: r.Before, Who: r.Who, Comb: r.Comb,
+		Version: j.Hosts.Version,
+	}
+	for by, n := range r.By {
+		if n > 0 {
+			f.Deletes[Deleter(by)] = n
+		}
+	}
+	for kind, n := range r.Causes {
+		if n > 0 {
+			f.Causes[CauseKind(kind)] = n
+		}
+	}
+	if machines := j.Outside.About[p.Router].Machines; f.Twins && len(machines) > 1 {
+		f.Machines = slices.Sorted(slices.Values(machines))
+	}
+	f.Verdict = j.verdict(NoSpin, &f)
+	if r.Proven {
+		f.Verdict.Status, f.Verdict.Rung = j.status(&f, r.Last.Gap.Spoken)
+	}
+	return f
+}
+
+// verdict returns the verdict on a finding as the checker writes it. Its status is still that nothing is wrong.
+func (j *Judge) verdict(property string, f *Finding) verdict.Verdict {
+	return verdict.Verdict{
+		Property: property, Status: verdict.Holds, At: sim.Time(f.From.Sub(j.From).Microseconds()),
+		Period: sim.Duration(f.Period.Microseconds()), Length: sim.Duration(f.To.Sub(f.From).Microseconds()),
+		Going: f.Going, Creates: f.Creates, Deletes: f.Turns,
+	}
+}
+
+// byHand is the least time in which people or scripts can make a terminator go and come back. A router waits for two
+// seconds before it hosts a service.
+const byHand = 2 * time.Second
+
+// status says whether the log proves an oscillation. A slow series of deletes and creates may have a cause that the log
+// leaves out. An ordinary log always leaves out who edits what.
+func (j *Judge) status(f *Finding, spoken bool) (verdict.Status, verdict.Rung) {
+	f.Hidden = hidden(j.Seen.Edits && !spoken, j.Seen.Routers)
+	if by := f.deleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
+		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
+	}
+	if f.Host == eventlog.AnyProgram && !f.Twins { // several may have started again, one after the other
+		f.Hidden = append(f.Hidden, "which programs host it")
+		return unknown()
+	}
+	if f.Hidden == nil || f.Twins || f.Period < byHand {
+		return verdict.Violated, verdict.Closure
+	}
+	return verdict.Unknown, verdict.None
+}
+
+// Hidden says what the log does not show, although the controllers could write it.
+func (j *Judge) Hidden() []string { return hidden(j.Seen.Edits, j.Seen.Routers) }
+
+func hidden(edits, routers bool) (hidden []string) {
+	if !edits {
+		hidden = append(hidden, "who edits services and policies")
+	}
+	if !routers {
+		hidden = append(hidden, "when routers connect")
+	}
+	return hidden
+}
+
+// contradicted reports whether two processes with one identity are at work.
+func (r *run) contradicted() bool {
+	return r.Denied >= denials
+}
+
+// Findings ends the log and returns what was found, worst first.
+func (j *Judge) Findings() []Finding {
+	for _, p := range j.Places {
+		j.end(p)
+	}
+	j.ended = true
+	for f := range j.Wrong(j.To) {
+		j.keep(f)
+	}
+	slices.SortFunc(j.findings, worse)
+	for i := range j.findings {
+		j.findings[i].layout = j.Layout()
+	}
+	return j.findings
+}
+
+// Layout is how times are written: with a date if the log is longer than a day.
+func (j *Judge) Layout() string {
+	if eventlog.Undated(j.To) && j.To.YearDay() > 1 {
+		return "day 2, 15:04:05"
+	}
+	if j.To.Sub(j.From) > 24*time.Hour {
+		return time.DateTime
+	}
+	return time.TimeOnly
+}
+
+// Dated returns a finding that was saved, with times as this judge writes them.
+func (j *Judge) Dated(f Finding) Finding {
+	f.layout = j.Layout()
+	return f
+}
+
+// Shows reports whether the log can show what happens to terminators. A log without any change is enough only if it has
+// the lines of a leader, because the other controllers write none.
+func (j *Judge) Shows() bool {
+	return j.Seen.Changes || j.Seen.Creates+j.Seen.Deletes > 0 || j.Seen.Edits && j.Leaders.Now != ""
+}
+
+// Short reports whether the log is too short to say that all is well.
+func (j *Judge) Short() bool { return j.To.Sub(j.From) < 10*time.Second }
+
+// Ordinary reports whether there are only ordinary logs. They can prove that something is wrong, not that all is well.
+func (j *Judge) Ordinary() bool { return j.Seen.Spoken && !j.Seen.Changes }
+
+// Status is the verdict on the whole log: whether something oscillates.
+func (j *Judge) Status() verdict.Status {
+	status := verdict.Holds
+	if !j.Shows() || len(j.Missing()) > 0 || j.Ordinary() || j.Short() {
+		status = verdict.Unknown
+	}
+	for i := range j.findings {
+		if f := &j.findings[i]; f.Oscillates() || f.Lacks() && f.Verdict.Status == verdict.Violated {
+			return verdict.Violated
+		}
+		if j.findings[i].Verdict.Status == verdict.Unknown {
+			status = verdict.Unknown
+		}
+	}
+	if j.Doubted() {
+		return verdict.Unknown
+	}
+	return status
+}
+
+// worse orders findings: first what oscillates, first what still does, first what is created most often.
+func worse(a, b Finding) int {
+	going := func(f *Finding) int {
+		if f.Going {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(
+		cmp.Compare(b.Verdict.Rung, a.Verdict.Rung), cmp.Compare(b.Verdict.Status, a.Verdict.Status),
+		cmp.Compare(going(&b), going(&a)), cmp.Compare(b.Turns, a.Turns),
+		cmp.Compare(a.Names.Service, b.Names.Service), cmp.Compare(a.Names.Router, b.Names.Router), a.From.Compare(b.From),
+	)
+}

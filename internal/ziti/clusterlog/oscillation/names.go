@@ -1,0 +1,96 @@
+package oscillation
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"gyre/internal/textfile"
+	"gyre/internal/ziti/clusterlog/eventlog"
+)
+
+// Name takes names of services and routers from the output of commands such as ziti edge list services. It reads their
+// tables and any JSON that has objects with an id and a name. A log has only the names of what was edited.
+func (j *Judge) Name(list []byte) error {
+	list = []byte(textfile.Decode(list))
+	if !utf8.Valid(list) {
+		return errors.New("it is not UTF-8")
+	}
+	if j.nameRows(string(list)) {
+		return nil
+	}
+	lists := json.NewDecoder(bytes.NewReader(list))
+	for n := 0; ; n++ {
+		var all any
+		switch err := lists.Decode(&all); {
+		case n > 0 && errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("it is neither what ziti edge list services prints nor JSON: %w", err)
+		}
+		j.nameAll(all)
+	}
+}
+
+// nameRows takes names from tables whose first columns are ID and NAME. It returns false if there is none.
+func (j *Judge) nameRows(list string) (found bool) {
+	for line := range strings.Lines(list) {
+		cells := strings.FieldsFunc(line, func(r rune) bool { return r == '│' || r == '|' })
+		if len(cells) < 2 || !strings.ContainsAny(line[:min(len(line), 4)], "│|") {
+			continue
+		}
+		id, name := strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1])
+		if found = found || id == "ID" && name == "NAME"; found && id != "" && name != "" {
+			j.Names[id] = name
+		}
+	}
+	return found
+}
+
+func (j *Judge) nameAll(value any) {
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			j.nameAll(item)
+		}
+	case map[string]any:
+		id, _ := v["id"].(string)
+		if name, ok := v["name"].(string); ok && id != "" {
+			j.Names[id] = name
+		}
+		for _, item := range v {
+			j.nameAll(item)
+		}
+	}
+}
+
+// learn notes the names of the things that exist.
+func (j *Judge) learn(e *eventlog.Event) {
+	switch {
+	case e.Author.Name != "" && e.Author.Type == "router":
+		j.Names[e.Author.ID] = e.Author.Name
+	case e.Name != "" && e.Kind == eventlog.Deleted:
+		delete(j.Names, e.ID)
+	case e.Name != "":
+		j.Names[e.ID] = e.Name
+	}
+}
+
+// rename looks the names up. They are kept, because the log may delete the service before there is a finding.
+func (j *Judge) rename(p *place) {
+	at := p.Place
+	for _, n := range []struct {
+		name *string
+		id   string
+	}{{&p.Names.Service, at.Service}, {&p.Names.Router, at.Router}, {&p.Names.Host, at.Host}} {
+		if name, known := j.Names[n.id]; known {
+			*n.name = name
+		} else if *n.name == "" {
+			*n.name = n.id
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package corpus
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/parallel"
+	"gyre/internal/safefile"
+	"gyre/scenarios/play"
+)
+
+// StatsSchema is the version of the format of gyre corpus stats --json.
+const StatsSchema = "gyre.corpus/1"
+
+// Stats prints how many files each bucket has.
+func Stats(w io.Writer, files []File, asJSON bool) error {
+	rows := [][]string{{"files", "size", "algorithm", "violates", "rung", "class", "smallest file"}}
+	groups := Group(files)
+	for _, g := range groups {
+		b, best := g[0].Entry.Bucket(), g[0]
+		directives, _ := best.Entry.Size()
+		if asJSON {
+			err := json.NewEncoder(w).Encode(map[string]any{
+				"schema": StatsSchema, "algorithm": b.Algorithm, "property": b.Property, "rung": b.Rung, "class": b.Class,
+				"files": len(g), "directives": directives, "smallest": best.Path,
+			})
+			if err != nil {
+				return err
+			}
+			continue
+		}
+		rows = append(rows, []string{strconv.Itoa(len(g)), strconv.Itoa(directives), b.Algorithm, b.Property, b.Rung,
+			b.Class, best.Path})
+	}
+	if asJSON {
+		return nil
+	}
+	_, err := fmt.Fprintf(w, "%s\n%s in %s\n",
+		cli.LayOut(rows, cli.Width(cli.Unlimited), nil), cli.Plural(len(files), "file"), cli.Plural(len(groups), "bucket"))
+	return err
+}
+
+// Minimise deletes the files that add nothing; if dry, it only says which.
+func Minimise(w io.Writer, files []File, dry bool) error {
+	groups := Group(files)
+	gone, verb := 0, "deleted"
+	if dry {
+		verb = "would delete"
+	}
+	for surplus := range parallel.Each(len(groups), func(i int) []File { return surplus(groups[i]) }) {
+		for _, f := range surplus {
+			if !dry {
+				if err := os.Remove(f.Path); err != nil && !errors.Is(err, os.ErrNotExist) { // another process was faster
+					return cli.Usage("cannot delete %s: %w", f.Path, safefile.Reason(err))
+				}
+			}
+			gone++
+			fmt.Fprintf(w, "%s %s (%s)\n", verb, f.Path, f.Entry.Bucket())
+		}
+	}
+	fmt.Fprintf(w, "%s, %s %d, %d left\n", cli.Plural(len(files), "file"), verb, gone, len(files)-gone)
+	return nil
+}
+
+// surplus returns the files that can be deleted from a bucket: all after the smallest one that still violates its
+// property.
+func surplus(group []File) []File {
+	for i, f := range group[:len(group)-1] {
+		r, err := f.Entry.Replay(play.Options{})
+		if err == nil && r.Violated && r.Now == f.Entry.Bucket() {
+			return group[i+1:]
+		}
+	}
+	return nil
+}
+
+// findings returns the keys of the findings in a folder. A missing folder has none, and files that cannot be read are
+// skipped.
+func findings(dir string) (map[string]bool, error) {
+	keys := map[string]bool{}
+	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
+		return keys, nil
+	}
+	paths, err := Find([]string{dir})
+	if err != nil {
+		return nil, cli.Usage("%w", err)
+	}
+	for _, path := range paths {
+		if e, err := Read(path); err == nil {
+			keys[Key(e)] = true
+		}
+	}
+	return keys, nil
+}
+
+// Merge copies findings into a folder that does not have them, and prints the path of each.
+func Merge(w io.Writer, into string, files []File) error {
+	there, err := findings(into)
+	if err != nil {
+		return err
+	}
+	safefile.Sweep(into, Extension)
+	added, known := 0, 0
+	for _, f := range files {
+		if there[Key(f.Entry)] {
+			known++
+			continue
+		}
+		path, fresh, err := Add(into, strings.TrimSuffix(filepath.Base(f.Path), Extension), f.Entry)
+		if err != nil {
+			return cli.Usage("%w", err)
+		}
+		there[Key(f.Entry)] = true
+		if !fresh {
+			known++
+			continue
+		}
+		added++
+		fmt.Fprintf(w, "%s\n", path)
+	}
+	_, err = fmt.Fprintf(w, "%s, %d added to %s, %d there already\n", cli.Plural(len(files), "file"), added, into, known)
+	return err
+}

@@ -1,0 +1,297 @@
+package facts
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gyre/model/facts"
+)
+
+// Derived is what follows from the two tables.
+type Derived struct {
+	Facts    []facts.Fact
+	Releases []facts.Release
+	Builds   []facts.Build
+	Read     map[string]facts.Reading // of a program
+	Tags     map[string][]string      // of a program, oldest first
+}
+
+// deriver has both tables.
+type deriver struct {
+	rows []Row
+	up   *Upstream
+}
+
+// Derive reads the tables and derives the versions.
+func Derive() (*Derived, error) {
+	rows, err := Rows()
+	if err != nil {
+		return nil, err
+	}
+	up, err := Read()
+	if err != nil {
+		return nil, err
+	}
+	return derive(rows, up)
+}
+
+func derive(rows []Row, up *Upstream) (*Derived, error) {
+	d := deriver{rows, up}
+	programsOnly := func(b facts.Build) bool { return b.Program == "ziti" }
+	all := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), programsOnly), Read: map[string]facts.Reading{},
+		Tags: map[string][]string{}}
+	for i := range rows {
+		f, err := d.fact(&rows[i])
+		if err != nil {
+			return nil, err
+		}
+		if rows[i].In != "model" {
+			all.Facts = append(all.Facts, f)
+		}
+	}
+	for i := range all.Facts {
+		all.Facts[i].Source = reference.ReplaceAllStringFunc(all.Facts[i].Source, func(id string) string {
+			for _, f := range all.Facts {
+				if f.ID == id[1:] {
+					return f.In + " " + f.Span()
+				}
+			}
+			return id
+		})
+	}
+	names, err := Names()
+	if err != nil {
+		return nil, err
+	}
+	all.Facts = append(all.Facts, d.named(names)...)
+	all.Releases = d.releases()
+	for _, program := range programs {
+		r := up.Repositories[repositoryOf(program)]
+		if r == nil {
+			continue
+		}
+		read := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: r.Day, Lines: strings.Join(r.Lines, " ")}
+		for _, tag := range r.Tags {
+			if !strings.Contains(tag, "-") {
+				read.Stable = tag
+			}
+		}
+		all.Read[program], all.Tags[program] = read, r.Tags
+	}
+	return all, nil
+}
+
+// reference matches the id of another row in the notes.
+var reference = regexp.MustCompile(`@[\w-]+`)
+
+// programs have versions that people name.
+var programs = []string{
+	"ziti", "ziti-tunnel", "sdk-golang", "zrok", "ziti-sdk-c", "ziti-edge-tunnel", "ziti-sdk-jvm", "ziti-sdk-py",
+}
+
+// in returns the versions of a program that have a commit. Code of edge came to ziti as a module first.
+func (d *deriver) in(program, commit string) (Tags, error) {
+	r := d.up.Repositories[repositoryOf(program)]
+	if r == nil || r.Commits[commit] == nil {
+		return nil, fmt.Errorf("%s is in no clone of %s that was read: go run ./internal/ziti/facts/update %[2]s=DIR", commit,
+			repositoryOf(program))
+	}
+	if program != "edge" {
+		return r.Commits[commit], nil
+	}
+	ziti := d.up.Repositories["ziti"]
+	set := slices.Clone(ziti.Commits[commit])
+	for i, tag := range ziti.Tags {
+		if at := slices.Index(r.Tags, d.built("ziti", "edge", tag)); at >= 0 {
+			set[i] = set[i] || r.Commits[commit][at]
+		}
+	}
+	return set, nil
+}
+
+// built returns the version of the SDK in a version of a program.
+func (d *deriver) built(program, sdk, version string) (found string) {
+	for _, b := range d.up.Builds {
+		if b.Program == program && b.SDK == sdk && !facts.Older(version, b.Since) {
+			found = b.Version
+		}
+	}
+	return found
+}
+
+// repository returns the one whose versions a row is about.
+func (d *deriver) repository(r *Row) *Repository {
+	if r.In == "edge" {
+		return d.up.Repositories["ziti"]
+	}
+	return d.up.Repositories[repositoryOf(r.In)]
+}
+
+// has returns the versions that have what a row is about.
+func (d *deriver) has(r *Row) (has, mended Tags, err error) {
+	repository := d.repository(r)
+	if repository == nil {
+		return nil, nil, fmt.Errorf("%s: no clone of %s was read", r.ID, repositoryOf(r.In))
+	}
+	has, mended = make(Tags, len(repository.Tags)), make(Tags, len(repository.Tags))
+	if r.Unknown {
+		return has, mended, nil
+	}
+	add := func(to Tags, commits []string) error {
+		for _, commit := range commits {
+			set, err := d.in(r.In, commit)
+			if err != nil {
+				return fmt.Errorf("%s: %w", r.ID, err)
+			}
+			for i := range to {
+				to[i] = to[i] || set[i]
+			}
+		}
+		return nil
+	}
+	if err := add(has, r.Brought); err != nil {
+		return nil, nil, err
+	}
+	if err := add(mended, r.Mended); err != nil {
+		return nil, nil, err
+	}
+	for i := range has {
+		if r.Always { // the commits in brought bring it back
+			has[i] = has[i] || !mended[i]
+		} else {
+			has[i] = has[i] && !mended[i]
+		}
+	}
+	return has, mended, nil
+}
+
+// fact derives one row.
+func (d *deriver) fact(r *Row) (facts.Fact, error) {
+	f := facts.Fact{ID: r.ID, In: r.In, Issue: r.Issue, Evidence: r.Evidence, Unknown: r.Unknown}
+	has, mended, err := d.has(r)
+	if err != nil {
+		return f, err
+	}
+	if f.In == "edge" {
+		f.In = "ziti"
+	}
+	repository := d.repository(r)
+	f.Ranges = repository.ranges(has)
+	if len(f.Ranges) > 0 && has[0] {
+		f.Ranges[0].First = ""
+	}
+	f.Open = has[len(has)-1]
+	for i := 1; i < len(has); i++ {
+		if has[i-1] && !has[i] && mended[i] {
+			f.Fixed = append(f.Fixed, repository.Tags[i])
+		}
+	}
+	var parts []string
+	for _, p := range r.Partly {
+		set, err := d.in(r.In, p.Commit)
+		if err != nil {
+			return f, fmt.Errorf("%s: %w", r.ID, err)
+		}
+		parts = append(parts, "for "+p.What+" in "+first(repository, set))
+	}
+	if parts != nil {
+		f.Partly = "Fixed earlier " + strings.Join(parts, ", ")
+	}
+	f.Source, err = d.source(r)
+	return f, err
+}
+
+func first(r *Repository, set Tags) string {
+	if i := slices.Index(set, true); i >= 0 {
+		return r.Tags[i]
+	}
+	return "no release yet"
+}
+
+// source names the commits and the first version with each.
+func (d *deriver) source(r *Row) (string, error) {
+	named := func(commits []string) (string, error) {
+		var parts []string
+		for _, commit := range commits {
+			set, err := d.in(r.In, commit)
+			if err != nil {
+				return "", fmt.Errorf("%s: %w", r.ID, err)
+			}
+			parts = append(parts, commit+" ("+first(d.repository(r), set)+")")
+		}
+		return strings.Join(parts, ", "), nil
+	}
+	brought, err := named(r.Brought)
+	if err != nil {
+		return "", err
+	}
+	mended, err := named(r.Mended)
+	if err != nil {
+		return "", err
+	}
+	text := "in every version that was read"
+	switch {
+	case brought != "" && mended != "":
+		text = "from " + brought + " to " + mended
+	case brought != "":
+		text = "since " + brought
+	case mended != "":
+		text = "until " + mended
+	case r.Unknown:
+		text = "not known"
+	}
+	if r.Notes != "" {
+		text += ": " + r.Notes
+	}
+	return text, nil
+}
+
+// bug matches what the versions of OpenZiti in the model are told apart by.
+var bug = regexp.MustCompile(`^B\d\d$`)
+
+// oldest is the first version that the model represents.
+const oldest = "v0.34.0"
+
+// releases returns OpenZiti's versions, with neighbours that have the same bugs in one row.
+func (d *deriver) releases() []facts.Release {
+	repository := d.up.Repositories["ziti"]
+	if repository == nil {
+		return nil
+	}
+	of := make([][]string, len(repository.Tags))
+	for i := range d.rows {
+		r := &d.rows[i]
+		if repositoryOf(r.In) != "ziti" && r.In != "edge" || r.In != "model" && !bug.MatchString(r.ID) {
+			continue
+		}
+		has, _, err := d.has(r)
+		if err != nil {
+			continue // fact has reported it
+		}
+		for _, p := range r.Partly { // the model has a release that differs, or a setting
+			set, _ := d.in(r.In, p.Commit)
+			for k := range has {
+				has[k] = has[k] && !set[k]
+			}
+		}
+		for k := range has {
+			if has[k] {
+				of[k] = append(of[k], r.ID)
+			}
+		}
+	}
+	var list []facts.Release
+	for i, tag := range repository.Tags {
+		ids := strings.Join(of[i], " ")
+		switch {
+		case facts.Older(tag, oldest):
+		case list != nil && list[len(list)-1].Facts == ids:
+			list[len(list)-1].Last = tag
+		default:
+			list = append(list, facts.Release{First: tag, Last: tag, Facts: ids})
+		}
+	}
+	return list
+}

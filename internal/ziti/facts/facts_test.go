@@ -1,0 +1,42 @@
+package facts
+
+import (
+	"flag"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "rewrite what follows from the tables")
+
+// TestWritten: the versions in the code and in the pages are what the two tables say.
+func TestWritten(t *testing.T) {
+	d, err := Derive()
+	if err != nil {
+		t.Fatal(err)
+	}
+	stale, err := d.Write("../../..", *update)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(stale) > 0 && !*update {
+		t.Errorf("%s: not what the tables say: go test ./internal/ziti/facts -update writes it", strings.Join(stale, ", "))
+	}
+}
+
+// TestByHand: nobody has written a version into these pages. Commands name versions to play, and may.
+func TestByHand(t *testing.T) {
+	version := regexp.MustCompile(`v\d+\.\d+(\.\d+)?(-pre\d+)?`)
+	code := regexp.MustCompile("(?s)```.*?```|`[^`]*`")
+	for _, name := range Pages {
+		text, err := os.ReadFile("../../../" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rest := code.ReplaceAllString(derived.ReplaceAllString(string(text), ""), "")
+		for _, found := range version.FindAllString(rest, -1) {
+			t.Errorf("%s: %s is written by hand: name the bug in a comment, as the other lines do", name, found)
+		}
+	}
+}

@@ -1,0 +1,157 @@
+package facts
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"gyre/internal/ziti/clusterlog/message"
+	"gyre/model/facts"
+)
+
+//go:embed names.table
+var namesTable string
+
+// Name is a command, a setting or a message of OpenZiti that Gyre names.
+type Name struct {
+	Name  string
+	Files []string // of openziti/ziti; none: it is a message, and may be in any source file of any repository
+	Text  string   // in the sources
+}
+
+// key is how upstream.table knows it.
+func (n Name) key() string { return strings.ReplaceAll(n.Name, " ", "_") }
+
+// Names returns those of names.table, and the messages of gyre check.
+func Names() ([]Name, error) {
+	var list []Name
+	instead := map[string]string{}
+	for i, line := range strings.Split(namesTable, "\n") {
+		switch f := strings.Split(strings.TrimSpace(line), " | "); {
+		case f[0] == "" || f[0][0] == '#':
+		case len(f) == 3:
+			list = append(list, Name{f[0], strings.Fields(f[1]), f[2]})
+		case len(f) == 2:
+			instead[f[0]] = f[1]
+		default:
+			return nil, fmt.Errorf("names.table, line %d: %d columns, want 2 or 3", i+1, len(f))
+		}
+	}
+	for _, text := range message.Texts() {
+		switch source, ok := instead[strings.TrimSpace(text)]; {
+		case !ok:
+			list = append(list, Name{Name: text, Text: text})
+		case source[0] != '(':
+			list = append(list, Name{Name: text, Text: source})
+		}
+	}
+	return list, nil
+}
+
+// inCode reports whether a line that is no comment has a text.
+func inCode(source, text string) bool {
+	for line := range strings.Lines(source) {
+		if strings.Contains(line, text) && !strings.HasPrefix(strings.TrimSpace(line), "//") {
+			return true
+		}
+	}
+	return false
+}
+
+// Find returns the versions in which the names are. Of a message it is the newest only, among the last versions of
+// each line.
+func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
+	found := map[string]Tags{}
+	look := func(n Name, tag int, source string) {
+		if inCode(source, n.Text) {
+			if found[n.key()] == nil {
+				found[n.key()] = make(Tags, len(tags))
+			}
+			found[n.key()][tag] = true
+		}
+	}
+	var messages []Name
+	for _, n := range names {
+		if n.Files == nil {
+			messages = append(messages, n)
+		} else if c.Name != "ziti" {
+			continue
+		}
+		for _, file := range n.Files {
+			sources, err := c.files(tags, file)
+			if err != nil {
+				return nil, err
+			}
+			for tag, source := range sources {
+				look(n, tag, source)
+			}
+		}
+	}
+	parts := 2 // of a version that make a line
+	if c.Name == "ziti" || c.Name == "edge" {
+		parts = 1 // they are large
+	}
+	for i, tag := range slices.Backward(tags) {
+		messages = slices.DeleteFunc(messages, func(n Name) bool { return found[n.key()] != nil })
+		last := i+1 == len(tags) || !slices.Equal(facts.Numbers(tags[i+1])[:parts], facts.Numbers(tag)[:parts])
+		if len(messages) == 0 || !last {
+			continue
+		}
+		lines, err := c.grep(messages, tag)
+		if err != nil {
+			return nil, err
+		}
+		for _, n := range messages {
+			look(n, i, lines)
+		}
+	}
+	return found, nil
+}
+
+// grep returns the lines of the sources of a version that have the text of one of the names.
+func (c Clone) grep(names []Name, tag string) (string, error) {
+	args := []string{"grep", "-hIF"}
+	for _, n := range names {
+		args = append(args, "-e", n.Text)
+	}
+	lines, err := c.git(append(args, tag, "--", "*.go", "*.c", "*.h", "*.kt", ":!*_test.go", ":!zititest", ":!tests")...)
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok && failed.ExitCode() == 1 { // there is none
+		return "", nil
+	}
+	return lines, err
+}
+
+// Unfound returns an error for each name that no clone had.
+func (u *Upstream) Unfound(names []Name) error {
+	var all []error
+	for _, n := range names {
+		if !slices.ContainsFunc(Repositories(), func(name string) bool {
+			return u.Repositories[name] != nil && u.Repositories[name].Names[n.key()] != nil
+		}) {
+			all = append(all, fmt.Errorf("%q is in no version that was read: correct it or names.table, and run "+
+				"go run ./internal/ziti/facts/update", n.Name))
+		}
+	}
+	return errors.Join(all...)
+}
+
+// named returns a fact for each command and setting that some version in the model lacks.
+func (d *deriver) named(names []Name) (list []facts.Fact) {
+	r := d.up.Repositories["ziti"]
+	from := slices.Index(r.Tags, oldest)
+	for _, n := range names {
+		has := slices.Clone(r.Names[n.key()])
+		if n.Files == nil || has == nil || !slices.Contains(has[from:], false) {
+			continue
+		}
+		clear(has[:from]) // the files were elsewhere
+		list = append(list, facts.Fact{
+			ID: n.Name, In: "ziti", Issue: "none", Evidence: "text", Ranges: r.ranges(has), Open: has[len(has)-1],
+			Source: n.Files[0],
+		})
+	}
+	return list
+}

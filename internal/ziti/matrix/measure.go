@@ -1,0 +1,109 @@
+package matrix
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"gyre/checker/gauge"
+	"gyre/internal/cli"
+	"gyre/internal/parallel"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Row is a row of the table: a scenario in one release.
+type Row struct {
+	Plan      *plan.Plan
+	Algorithm model.Algorithm
+
+	votes    Votes
+	readings []*gauge.Reading
+}
+
+// Measure plays everything and prints the table.
+func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
+	done := 0
+	for s := range parallel.Each(len(rows)*seeds, func(i int) sample {
+		row, seed := &rows[i/seeds], sim.Seed(i%seeds+1)
+		return playSample(row.Plan, play.Options{Algorithm: row.Algorithm, Seed: &seed, NoDigest: true, Measure: true})
+	}) {
+		if s.err != nil {
+			live.Clear()
+			return cli.Exit(cli.Fault, s.err)
+		}
+		row := &rows[done/seeds]
+		row.votes.Add(s.outcome)
+		row.readings = append(row.readings, s.outcome.Reading)
+		done++
+		live.Show(func() string {
+			return fmt.Sprintf("%s  %s", cli.Bar(float64(done)/float64(len(rows)*seeds)), row.Plan.Name)
+		})
+	}
+	live.Clear()
+	table := [][]string{{"scenario", "release", "violated", "removes", "missing", "dark", "orphan"}}
+	for i := range rows {
+		table = append(table, rows[i].cells(i > 0 && rows[i].Plan == rows[i-1].Plan))
+	}
+	fmt.Fprintf(w, "%s\n%s", cli.Align(table, nil), cli.LayOut([][]string{
+		{"1 / 2", "median and worst of the seeds 1 to " + fmt.Sprint(seeds) + "; one number if they are equal"},
+		{"1 / 2 (3)", "in 3 of the seeds it was more than a minute"},
+	}, cli.Width(cli.PageWidth), nil))
+	return nil
+}
+
+// cells are the texts of a row.
+func (m *Row) cells(again bool) []string {
+	name, violated := m.Plan.Name, "."
+	if again {
+		name = ""
+	}
+	if p := m.votes.Most(); p != "" {
+		violated = fmt.Sprintf("%s %d/%d", p, m.votes.Violated[p], m.votes.played)
+	}
+	span := func(of func(r *gauge.Reading) gauge.Span) string {
+		var list []sim.Duration
+		minutes := 0
+		for _, r := range m.readings {
+			list = append(list, of(r).Length)
+			if of(r).Length > sim.Minute {
+				minutes++
+			}
+		}
+		text := spread(list, rounded)
+		if minutes > 0 {
+			text += fmt.Sprintf(" (%d)", minutes)
+		}
+		return text
+	}
+	var removes []uint64
+	for _, r := range m.readings {
+		removes = append(removes, r.Removes)
+	}
+	return []string{
+		name, m.Algorithm.Name, violated, spread(removes, func(n uint64) string { return fmt.Sprint(n) }),
+		span(func(r *gauge.Reading) gauge.Span { return r.Missing }),
+		span(func(r *gauge.Reading) gauge.Span { return r.Dark }),
+		span(func(r *gauge.Reading) gauge.Span { return r.Orphan }),
+	}
+}
+
+// spread is the median and the worst of a list.
+func spread[T uint64 | sim.Duration](list []T, text func(T) string) string {
+	slices.Sort(list)
+	median, worst := text(list[len(list)/2]), text(list[len(list)-1])
+	if median == worst {
+		return median
+	}
+	return median + " / " + worst
+}
+
+// rounded renders a duration: to a tenth of a second below ten seconds, otherwise to a second.
+func rounded(d sim.Duration) string {
+	if d > 0 && d < 10*sim.Second {
+		return fmt.Sprintf("%d.%ds", d/sim.Second, d%sim.Second/(100*sim.Millisecond))
+	}
+	return (d / sim.Second * sim.Second).String()
+}

@@ -1,0 +1,156 @@
+package matrix
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/checker"
+	"gyre/internal/cli"
+	"gyre/internal/parallel"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Releases compares releases over several scenarios and seeds.
+type Releases struct {
+	Algorithms []model.Algorithm // nil is every release
+	Set        []string          // settings, as name=value
+
+	Seeds int
+	Long  bool // name every violated property, a line per release
+	Color bool
+	Out   io.Writer
+	Live  *cli.Live
+}
+
+// Print plays everything. It prints the rows of each scenario as soon as its runs are done.
+func (m *Releases) Print(plans []*plan.Plan) error {
+	algorithms := slices.Insert(model.Algorithms(), len(model.Algorithms())-1, model.NextAlgorithm())
+	if m.Algorithms != nil {
+		algorithms = m.Algorithms
+	}
+	runs := len(algorithms) * m.Seeds
+	m.head(algorithms)
+	row, done := make([]Votes, len(algorithms)), 0
+	for s := range parallel.Each(len(plans)*runs, func(i int) sample {
+		a, seed := algorithms[i%runs/m.Seeds], sim.Seed(i%m.Seeds+1)
+		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
+		return playSample(plans[i/runs], play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
+	}) {
+		if s.err != nil {
+			m.Live.Clear()
+			return cli.Exit(cli.Fault, s.err)
+		}
+		row[done%runs/m.Seeds].Add(s.outcome)
+		done++
+		m.Live.Show(func() string {
+			share := float64(done) / float64(len(plans)*runs)
+			return fmt.Sprintf("%s  %s", cli.Bar(share), plans[(done-1)/runs].Name)
+		})
+		if done%runs == 0 {
+			m.Live.Clear()
+			m.rows(plans[done/runs-1].Name, algorithms, row)
+			clear(row)
+		}
+	}
+	if !m.Long {
+		fmt.Fprintf(m.Out, "\n%d/%d  violated with all of the seeds 1 to %d\n.      holds with all of them\n"+
+			"-      not played: in the model this release has no SDKs, or cannot be mixed\n", m.Seeds, m.Seeds, m.Seeds)
+	}
+	return nil
+}
+
+// Widths of the matrix, so that it fits a terminal of 80 columns.
+const (
+	matrixName = 29
+	matrixCell = 5
+)
+
+// releaseHead abbreviates a release for the head of the matrix.
+func releaseHead(a model.Algorithm) string {
+	return strings.NewReplacer("ziti-", "", ".0-pre", "pre", "reference", "ref").Replace(a.Label())
+}
+
+func (m *Releases) head(algorithms []model.Algorithm) {
+	if m.Long {
+		return
+	}
+	line := fmt.Sprintf("%-*s", matrixName, "scenario: violated property")
+	for _, a := range algorithms {
+		line += fmt.Sprintf(" %*s", matrixCell, releaseHead(a))
+	}
+	fmt.Fprintln(m.Out, cli.Paint(m.Color, "2", line))
+}
+
+// rows prints the rows of a scenario.
+func (m *Releases) rows(name string, algorithms []model.Algorithm, row []Votes) {
+	if m.Long {
+		m.longRows(name, algorithms, row)
+		return
+	}
+	properties := []string{}
+	for i := range row {
+		if p := row[i].Most(); p != "" && !slices.Contains(properties, p) {
+			properties = append(properties, p)
+		}
+	}
+	if len(properties) == 0 {
+		properties = append(properties, "")
+	}
+	for _, p := range properties {
+		label := name
+		if p != "" {
+			label += ": " + strings.TrimPrefix(strings.TrimPrefix(p, "no-"), "never-")
+		}
+		line := fmt.Sprintf("%-*s", matrixName, label)
+		for i, a := range algorithms {
+			cell, code := row[i].cell(p)
+			wide := max(matrixCell, len(releaseHead(a)))
+			line += " " + strings.Repeat(" ", max(0, wide-len(cell))) + cli.Paint(m.Color && code != "", code, cell)
+		}
+		fmt.Fprintln(m.Out, line)
+	}
+}
+
+// cell returns the text of a cell and its colour.
+func (t *Votes) cell(property string) (text, code string) {
+	switch {
+	case t.played == 0:
+		return "-", "2"
+	case t.Violated[property] > 0:
+		return fmt.Sprintf("%d/%d", t.Violated[property], t.played), "1;31"
+	case t.Unknown > 0:
+		return "?", "33"
+	}
+	return ".", "32"
+}
+
+// longRows prints a line for each release, with everything that it violates.
+func (m *Releases) longRows(name string, algorithms []model.Algorithm, all []Votes) {
+	fmt.Fprintln(m.Out, cli.Paint(m.Color, "1", name))
+	for i, a := range algorithms {
+		t, parts := &all[i], []string{}
+		for _, p := range checker.AllProperties() {
+			for _, r := range slices.Sorted(maps.Keys(t.rungs)) {
+				if r == p.Name || strings.HasPrefix(r, p.Name+" (") {
+					parts = append(parts, fmt.Sprintf("%s %d/%d", r, t.rungs[r], t.played))
+				}
+			}
+		}
+		text := strings.Join(parts, ", ")
+		switch {
+		case t.played == 0:
+			text = "not played: no SDKs"
+		case text == "" && t.Unknown > 0:
+			text = fmt.Sprintf("unknown %d/%d", t.Unknown, t.played)
+		case text == "":
+			text = "holds"
+		}
+		io.WriteString(m.Out, cli.TableRow([]int{16}, cli.Width(cli.PageWidth), "  "+a.Label(), text))
+	}
+}

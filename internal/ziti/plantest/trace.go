@@ -1,0 +1,24 @@
+package plantest
+
+import (
+	"strings"
+	"testing"
+
+	"gyre/internal/report/trace"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Trace plays a plan and returns the outcome and its trace as text.
+func Trace(t *testing.T, p *plan.Plan, algorithm string, all bool) (*play.Outcome, string) {
+	t.Helper()
+	var b strings.Builder
+	text := trace.New(&b, trace.Options{Names: p.Names(), All: all})
+	o := Play(t, p, algorithm, play.Options{Observers: []sim.Observer[model.Msg]{text}})
+	if err := text.Flush(); err != nil || o.Fault != nil {
+		t.Fatal(err, o.Fault)
+	}
+	return o, b.String()
+}

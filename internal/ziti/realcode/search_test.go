@@ -1,0 +1,182 @@
+package realcode
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/gosim/program"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// TestSearch looks for the stories in which a stand-in for the code fails: it cannot bear a cut link. One is found, and
+// has nothing else. The others are counted, and so is that one in the next search.
+func TestSearch(t *testing.T) {
+	var found []*Finding
+	var sum Tally
+	s := Search{
+		First: 1, Count: 100, Shrink: time.Minute, Played: func(t Tally) { sum = t },
+		Found: func(f *Finding) (bool, error) { found = append(found, f); return true, nil },
+	}
+	s.play = func(p *plan.Plan) (*Pair, error) {
+		if err := Plays(p); err != nil || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return !shared(s) }) {
+			t.Errorf("the code cannot play this: %v\n%s", err, p)
+		}
+		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
+		if i := slices.IndexFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" }); i >= 0 {
+			real.Violation = &program.Violation{Property: program.Failed, Host: "rtr1", Text: fmt.Sprint("panic: cut off, seed ", p.Seed)}
+		}
+		return &Pair{Model: &World{Judge: oscillation.New()}, Code: real}, nil
+	}
+	if err := s.Run(t.Context()); err != nil || len(found) != 1 || sum.Again == 0 {
+		t.Fatalf("%d found, %+v: %v", len(found), sum, err)
+	}
+	f, before := found[0], sum.Again
+	if len(f.Story.Steps) != 1 || f.Story.Steps[0].Verb != "cut" || !strings.HasPrefix(f.Fails.Kind, program.Failed) {
+		t.Errorf("%+v\n%s", f.Fails, f.Story)
+	}
+	dir := t.TempDir()
+	path, err := f.Save(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if again, err := plan.Parse(path, f.Story.String()); err != nil || !strings.Contains(again.Story[0], "cut off") {
+		t.Errorf("%v\n%s", err, f.Story)
+	}
+	if s.Known, err = Kinds(dir); err != nil || len(s.Known) != 1 {
+		t.Fatalf("%q: %v", s.Known, err)
+	}
+	if err := s.Run(t.Context()); err != nil || len(found) != 1 || sum.Again != before+1 {
+		t.Errorf("the second search has %d findings, and knows %d: %v", len(found), sum.Again, err)
+	}
+}
+
+// Where in a loop a program was stuck does not matter.
+func TestKind(t *testing.T) {
+	kind := func(text string) string {
+		v := &program.Violation{Property: program.Failed, Text: text}
+		return (&Pair{Code: &Outcome{Outcome: &program.Outcome{Violation: v}}}).Fails().Kind
+	}
+	one, other := kind("stuck: busy, in db.read, called from cache.run"), kind("stuck: busy, in cache.run")
+	if one != other || one == kind("stuck: busy, in db.read, called from cache.stop") {
+		t.Errorf("%q and %q", one, other)
+	}
+}
+
+// TestLeft compares what the two worlds have in the end. What has just changed does not count, nor what the model does
+// after the code has ended.
+func TestLeft(t *testing.T) {
+	at := oscillation.Place{Service: "web", Router: "rtr1", Host: "rtr1"}
+	world := func(minutes ...int) *World { // a create, a delete, a create, and so on
+		w := &World{Judge: oscillation.New(), changes: map[oscillation.Place][]change{}}
+		for i, m := range minutes {
+			kind := []eventlog.Kind{eventlog.Created, eventlog.Deleted}[i%2]
+			w.changes[at] = append(w.changes[at], change{at: zero.Add(time.Duration(m) * time.Minute), kind: kind})
+		}
+		return w
+	}
+	for _, c := range []struct {
+		model, code []int
+		want        string
+	}{
+		{[]int{1}, []int{2}, ""},
+		{[]int{1, 2, 3}, []int{1}, ""},
+		{[]int{1}, nil, "only the model has the terminator"},
+		{[]int{1, 2}, []int{1}, "only the code has the terminator"},
+		{[]int{10}, nil, ""},
+		{[]int{15}, nil, ""},
+	} {
+		real := &Outcome{Outcome: &program.Outcome{Virtual: 10*sim.Minute + sim.Second}, World: world(c.code...)}
+		if got := (&Pair{Model: world(c.model...), Code: real}).Fails().Kind; got != c.want {
+			t.Errorf("model %v, code %v: %q, want %q", c.model, c.code, got, c.want)
+		}
+	}
+}
+
+// TestShown: a failure that the model shows too is no finding. One of another property is.
+func TestShown(t *testing.T) {
+	world := func(property string) *World {
+		w := &World{Judge: oscillation.New()}
+		if property != "" {
+			f := oscillation.Finding{Verdict: verdict.Verdict{Property: property, Status: verdict.Violated}}
+			w.Found = append(w.Found, f)
+		}
+		return w
+	}
+	for _, c := range []struct{ model, code, want string }{
+		{"", oscillation.NoSpin, oscillation.NoSpin},
+		{oscillation.NoSpin, oscillation.NoSpin, ""},
+		{oscillation.NoMissing, oscillation.NoSpin, oscillation.NoSpin},
+		{oscillation.NoSpin, "", ""},
+	} {
+		real := &Outcome{Outcome: &program.Outcome{}, World: world(c.code)}
+		if got := (&Pair{Model: world(c.model), Code: real}).Fails().Kind; got != c.want {
+			t.Errorf("the model shows %q, the code %q: %q, want %q", c.model, c.code, got, c.want)
+		}
+	}
+}
+
+// What ends a search: an error of a run, the caller, or one of its own.
+func TestSearchEnds(t *testing.T) {
+	wrong := errors.New("no such program")
+	fails := func(p *plan.Plan) (*Pair, error) {
+		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
+		real.Violation = &program.Violation{Property: program.Failed, Text: fmt.Sprint("panic: ", strings.Repeat("x", int(p.Seed)))}
+		return &Pair{Model: &World{Judge: oscillation.New()}, Code: real}, nil
+	}
+	for _, c := range []struct {
+		name  string
+		play  func(p *plan.Plan) (*Pair, error)
+		more  bool
+		err   error // of the caller
+		found int
+		want  error
+	}{
+		{"a run without a verdict does not", func(*plan.Plan) (*Pair, error) { return nil, sim.Limit{} }, true, nil, 0, nil},
+		{"an error does", func(*plan.Plan) (*Pair, error) { return nil, wrong }, true, nil, 0, wrong},
+		{"each story fails in another way", fails, true, nil, 20, nil},
+		{"the caller wants no more", fails, false, nil, 1, nil},
+		{"the caller cannot save it", fails, true, wrong, 1, wrong},
+	} {
+		found := 0
+		s := Search{First: 1, Count: 20, Workers: 1, Played: func(Tally) {}, play: c.play}
+		s.Found = func(*Finding) (bool, error) { found++; return c.more, c.err }
+		if err := s.Run(t.Context()); !errors.Is(err, c.want) || found != c.found {
+			t.Errorf("%s: found %d, want %d; %v, want %v", c.name, found, c.found, err, c.want)
+		}
+	}
+}
+
+// A smaller story fails in the same way. What fails in another way, or in none, is no smaller story.
+func TestSmallerStory(t *testing.T) {
+	s := Search{Shrink: time.Minute, Played: func(Tally) {}}
+	s.play = func(p *plan.Plan) (*Pair, error) {
+		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
+		has := func(verb string) bool {
+			return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
+		}
+		if has("cut") && has("crash") {
+			real.Violation = &program.Violation{Property: program.Failed, Text: "panic: split"}
+		} else if len(p.Steps) > 0 {
+			real.Violation = &program.Violation{Property: program.Failed, Text: "panic: slow"}
+		}
+		return &Pair{Model: &World{Judge: oscillation.New()}, Code: real}, nil
+	}
+	p, err := plan.Parse("a", "# a: a story.\n\ncluster controllers=1 routers=2\nservice web on rtr1\nseed 1\n\n"+
+		"1s pause rtr2 for=1s\n10s cut ctl1<->rtr1 for=1s\n20s crash rtr1\nsettle 1m\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	both, _ := s.play(p)
+	f := s.shrink(t.Context(), p, both.Fails())
+	if len(f.Story.Steps) != 2 || f.Story.Steps[0].Verb != "cut" || !strings.Contains(f.Fails.Text, "split") || f.From != 3 {
+		t.Errorf("%+v\n%s", f, f.Story)
+	}
+}

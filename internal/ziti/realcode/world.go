@@ -1,0 +1,213 @@
+package realcode
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/internal/ziti/report/export"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// World is what the controllers of a cluster have written into their event logs.
+type World struct {
+	Judge   *oscillation.Judge
+	Found   []oscillation.Finding
+	changes map[oscillation.Place][]change // by names
+}
+
+// change is a create or a delete of a terminator.
+type change struct {
+	at     time.Time
+	kind   eventlog.Kind
+	author string // the type of who made it: router, controller, identity
+	method string
+}
+
+// read reads the event logs of a run that lasted so long. names has the ids and names of services and routers, as JSON.
+func read(logs []string, length sim.Duration, names []byte) (*World, error) {
+	w := &World{Judge: oscillation.New(), changes: map[oscillation.Place][]change{}}
+	if names != nil {
+		if err := w.Judge.Name(names); err != nil {
+			return nil, err
+		}
+	}
+	for e := range eventlog.Open(logs, nil).Events() {
+		w.Judge.Add(e)
+		if e.Entity != eventlog.Terminators || e.Kind != eventlog.Created && e.Kind != eventlog.Deleted {
+			continue
+		}
+		name := func(id string) string { return cmp.Or(w.Judge.Names[id], id) }
+		at := oscillation.Place{Service: name(e.Terminator.Service), Router: name(e.Terminator.Router)}
+		at.Host = cmp.Or(name(e.Terminator.Host), at.Router)
+		w.changes[at] = append(w.changes[at], change{e.Time, e.Kind, e.Author.Type, e.Method})
+	}
+	w.Judge.Add(&eventlog.Event{Time: zero.Add(time.Duration(length) * time.Microsecond)}) // by then it may have stopped
+	w.Found = w.Judge.Findings()
+	return w, nil
+}
+
+// Model plays a story in the model. Its controllers write event logs, too, which go to a folder.
+func Model(p *plan.Plan, o play.Options, dir string) (*World, error) {
+	logs, files := map[sim.NodeID]*strings.Builder{}, []string{}
+	write := func(controller sim.NodeID, line []byte) {
+		if logs[controller] == nil {
+			logs[controller] = &strings.Builder{}
+		}
+		logs[controller].Write(line)
+	}
+	o.Observers = append(o.Observers, export.Events(p, o.Algorithm.Release, write))
+	outcome, err := play.Run(p, o)
+	switch {
+	case err != nil:
+		return nil, err
+	case outcome.Fault != nil:
+		return nil, *outcome.Fault
+	}
+	for _, id := range slices.Sorted(maps.Keys(logs)) {
+		file := filepath.Join(dir, outcome.Names.Nodes[id]+".log")
+		if err := os.WriteFile(file, []byte(logs[id].String()), 0o666); err != nil {
+			return nil, err
+		}
+		files = append(files, file)
+	}
+	return read(files, outcome.Virtual, nil)
+}
+
+// Story is what happened to a terminator, and in the same way to those of other services at the router.
+type Story struct {
+	oscillation.Place // by names
+	Others            int
+	Property          string
+	Status            verdict.Status
+	Text              string
+}
+
+func (s *Story) String() string {
+	at := s.Place
+	if s.Others > 0 {
+		at.Service = fmt.Sprintf("%s and %d more", at.Service, s.Others)
+	}
+	return at.String() + ": " + s.Text
+}
+
+// tell adds a story, unless one about another service at the same router is like it.
+func tell(stories []Story, alike func(*Story) bool, s Story) []Story {
+	for i := range stories {
+		if t := &stories[i]; t.Router == s.Router && alike(t) {
+			t.Others++
+			return stories
+		}
+	}
+	return append(stories, s)
+}
+
+// Wrong returns what is wrong, worst first.
+func (w *World) Wrong() (stories []Story) {
+	for i := range w.Found {
+		f := &w.Found[i]
+		s := Story{Place: f.Names, Property: f.Verdict.Property, Status: f.Verdict.Status, Text: f.Text()}
+		if s.Status != verdict.Holds {
+			stories = tell(stories, func(t *Story) bool { return t.Property == s.Property && t.Status == s.Status }, s)
+		}
+	}
+	return stories
+}
+
+// Sum describes all terminators in a few words.
+func (w *World) Sum() string {
+	spins, worst := 0, oscillation.Finding{}
+	for i := range w.Found {
+		if f := &w.Found[i]; f.Oscillates() {
+			if spins++; f.Turns > worst.Turns {
+				worst = *f
+			}
+		}
+	}
+	if spins > 0 {
+		return fmt.Sprintf("%d spin, up to %d times, every %s", spins, worst.Turns, worst.Period.Round(time.Millisecond))
+	}
+	return fmt.Sprintf("at rest: %d created, %d deleted", w.Judge.Seen.Creates, w.Judge.Seen.Deletes)
+}
+
+// Differences says where the model and the code part.
+func Differences(model, code *World) (stories []Story) {
+	places := slices.Collect(maps.Keys(model.changes))
+	for at := range code.changes {
+		if _, both := model.changes[at]; !both {
+			places = append(places, at)
+		}
+	}
+	slices.SortFunc(places, func(a, b oscillation.Place) int { return cmp.Compare(a.String(), b.String()) })
+	kinds := map[oscillation.Place]parting{}
+	for _, at := range places {
+		p, some := part(model.changes[at], code.changes[at])
+		if !some || model.oscillates(at) && code.oscillates(at) {
+			continue
+		}
+		kinds[at] = p.kind()
+		alike := func(t *Story) bool { return kinds[t.Place] == kinds[at] }
+		stories = tell(stories, alike, Story{Place: at, Text: p.String()})
+	}
+	return stories
+}
+
+func (w *World) oscillates(at oscillation.Place) bool {
+	return slices.ContainsFunc(w.Found, func(f oscillation.Finding) bool { return f.Names == at && f.Oscillates() })
+}
+
+// parting is the first change of a terminator that is not the same in both worlds. One of the two may be missing.
+type parting struct{ model, code change }
+
+// part compares what happened to a terminator. When it happened does not matter.
+func part(model, code []change) (p parting, some bool) {
+	for i := range max(len(model), len(code)) {
+		p = parting{}
+		if i < len(model) {
+			p.model = model[i]
+		}
+		if i < len(code) {
+			p.code = code[i]
+		}
+		if k := p.kind(); k.model != k.code {
+			return p, true
+		}
+	}
+	return p, false
+}
+
+// kind leaves out everything but what was done, and by whom.
+func (p parting) kind() parting {
+	return parting{change{kind: p.model.kind, author: p.model.author}, change{kind: p.code.kind, author: p.code.author}}
+}
+
+func (p parting) String() string {
+	switch {
+	case p.model.kind == eventlog.Ignored:
+		return fmt.Sprintf("%s in the code, and not in the model", &p.code)
+	case p.code.kind == eventlog.Ignored:
+		return fmt.Sprintf("%s in the model, and not in the code", &p.model)
+	}
+	return fmt.Sprintf("%s in the model, but %s in the code", &p.model, &p.code)
+}
+
+func (c *change) String() string {
+	words := map[eventlog.Kind]string{eventlog.Created: "created", eventlog.Deleted: "deleted"}
+	by := map[string]string{"router": "its router", "identity": "an operator"}[c.author]
+	at := sim.Time(c.at.Sub(zero) / time.Millisecond * 1000)
+	text := fmt.Sprintf("%s at %s by %s", words[c.kind], at, cmp.Or(by, "a controller"))
+	if c.method != "" {
+		text += " (" + c.method + ")"
+	}
+	return text
+}

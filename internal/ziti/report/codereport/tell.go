@@ -1,0 +1,80 @@
+// Package codereport says what the model and real code have done in the same story.
+package codereport
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/ci"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/realcode"
+	"gyre/scenarios/plan"
+)
+
+// CI turns a run into a report for CI systems. What the model does as well is known, all else is new.
+func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Time) *ci.Report {
+	r := reportfile.New("gyre run --code", start)
+	r.Facts = [][2]string{
+		{"version", ziti.Version}, {"seed", both.Seed.String()}, {"virtual time", both.Code.Virtual.String()},
+	}
+	add := func(status ci.Status, property, text string) {
+		r.Cases = append(r.Cases, ci.Case{
+			Bucket: verdict.Bucket{Algorithm: p.Name, Property: property}, Status: status, Text: text, Seed: both.Seed.String(),
+			Plan: p.String(), Size: len(p.Steps), Repeat: r.Command, Wall: r.Wall,
+		})
+		if !slices.ContainsFunc(append(reportfile.Rules(), r.Rules...), func(r ci.Rule) bool { return r.ID == property }) {
+			r.Rules = append(r.Rules, ci.Rule{ID: property, Text: "The real code does what the model does."})
+		}
+	}
+	fails := both.Fails()
+	for _, s := range both.Code.Wrong() {
+		if s.Status == verdict.Violated && s.Property != fails.Property {
+			add(ci.Known, s.Property, s.String())
+		}
+	}
+	if fails.Kind != "" {
+		add(ci.New, fails.Property, fails.Text)
+	} else if len(r.Cases) == 0 {
+		add(ci.Holds, "as-the-model", "")
+	}
+	return r
+}
+
+// Judged returns rows with the verdicts of one world.
+func Judged(name string, w *realcode.World) (rows [][]string) {
+	for _, s := range w.Wrong() {
+		rows = append(rows, []string{name, s.Property, s.Status.String(), s.String()})
+		name = ""
+	}
+	if rows == nil {
+		seen := &w.Judge.Seen
+		text := cli.Plural(int(seen.Creates), "create") + ", " + cli.Plural(int(seen.Deletes), "delete")
+		rows = [][]string{{name, "no-spin", w.Judge.Status().String(), text}}
+	}
+	return rows
+}
+
+// Notes prints where the two worlds part, and what real code did not do as the story has it.
+func Notes(out io.Writer, differences []realcode.Story, real *realcode.Outcome) {
+	var rows [][]string
+	add := func(what string, lines ...string) {
+		for _, line := range lines {
+			rows = append(rows, []string{what, line})
+		}
+	}
+	for i := range differences {
+		add("differs", differences[i].String())
+	}
+	if real.Violation != nil {
+		add("failed", real.Violation.String())
+	}
+	add("not done", slices.Concat(real.Left, real.Idle)...)
+	add("not simulated", real.Missing...)
+	if len(rows) > 0 {
+		fmt.Fprintf(out, "\n%s", cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
+	}
+}

@@ -1,0 +1,150 @@
+package export
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"gyre/internal/report/recording"
+	"gyre/sim"
+)
+
+// Lines writes each event of a run as a line of JSON.
+func Lines(w io.Writer, run *recording.Run) error {
+	type event struct {
+		Number  int       `json:"number"`
+		At      sim.Time  `json:"at_us"`
+		Arrived *sim.Time `json:"arrived_us,omitempty"`
+		Host    string    `json:"host"`
+		To      string    `json:"to,omitempty"`
+		Cause   *int      `json:"cause,omitempty"` // its number
+		Kind    string    `json:"kind"`
+		Text    string    `json:"text"`
+	}
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	for i := range run.Events {
+		e := &run.Events[i]
+		line := event{Number: i, At: e.At, Host: run.Hosts[e.Node], To: run.Hosts[e.To], Text: e.Text,
+			Kind: e.Kind()}
+		if e.Arrived() {
+			line.Arrived = &e.Until
+		}
+		if e.Cause >= 0 {
+			line.Cause = &e.Cause
+		}
+		if err := encoder.Encode(line); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// slice is an event of the format that Perfetto and chrome://tracing read, "Trace Event Format".
+type slice struct {
+	Phase   string            `json:"ph"` // X: a slice, s and f: the ends of an arrow, M: a name
+	Time    sim.Time          `json:"ts"`
+	Length  sim.Duration      `json:"dur,omitempty"`
+	Process int               `json:"pid"`
+	Thread  int               `json:"tid"`
+	Name    string            `json:"name"`
+	Kind    string            `json:"cat,omitempty"`
+	ID      int               `json:"id,omitempty"`
+	Bind    string            `json:"bp,omitempty"`
+	Args    map[string]string `json:"args,omitempty"`
+}
+
+// Perfetto writes a run for ui.perfetto.dev: a process for each host, with its events, and below them what it believed.
+// Arrows are messages.
+func Perfetto(w io.Writer, run *recording.Run) error {
+	var all []slice
+	hosts := map[string]int{}
+	for id, name := range run.Hosts {
+		hosts[name] = id
+		if id == 0 {
+			name = "the cluster"
+		}
+		all = append(all, slice{Phase: "M", Process: id, Name: "process_name", Args: map[string]string{"name": name}})
+	}
+	for i := range run.Events {
+		e := &run.Events[i]
+		sent := slice{Phase: "X", Time: e.At, Length: 1, Process: int(e.Node), Name: e.Text, Kind: e.Kind()}
+		all = append(all, sent)
+		if e.Arrived() {
+			got := sent
+			got.Time, got.Process, got.Kind = e.Until, int(e.To), "received"
+			from, to := sent, got
+			from.Phase, from.Length, from.ID, from.Name, from.Kind = "s", 0, i+1, "message", "message"
+			to.Phase, to.Length, to.ID, to.Name, to.Kind, to.Bind = "f", 0, i+1, "message", "message", "e"
+			all = append(all, got, from, to)
+		}
+	}
+	for i, t := range run.Tracks {
+		host := hosts[t.Host]
+		all = append(all, slice{Phase: "M", Process: host, Thread: i + 1, Name: "thread_name",
+			Args: map[string]string{"name": string(t.Kind) + " " + t.About}})
+		for k, c := range t.Changes {
+			end := run.End
+			if k+1 < len(t.Changes) {
+				end = t.Changes[k+1].At
+			}
+			if c.Value != "" && end > c.At {
+				all = append(all, slice{Phase: "X", Time: c.At, Length: end.Sub(c.At), Process: host, Thread: i + 1, Name: c.Value})
+			}
+		}
+	}
+	return json.NewEncoder(w).Encode(map[string]any{"traceEvents": all, "displayTimeUnit": "ms"})
+}
+
+// span is a span of OpenTelemetry, in the JSON form of its protocol.
+type span struct {
+	Trace  string `json:"traceId"`
+	ID     string `json:"spanId"`
+	Parent string `json:"parentSpanId,omitempty"`
+	Name   string `json:"name"`
+	Start  string `json:"startTimeUnixNano"`
+	End    string `json:"endTimeUnixNano"`
+}
+
+// Spans writes a run as OpenTelemetry traces: one for each cause from outside, with everything that it led to. The run
+// began at start, from which its traces have their ids, too, so that a viewer keeps two runs apart.
+func Spans(w io.Writer, run *recording.Run, start time.Time) error {
+	type object = map[string]any
+	number := func(bytes, n int) string {
+		id := make([]byte, bytes)
+		for i, n := bytes-1, uint64(n)+1; n > 0; i, n = i-1, n>>8 {
+			id[i] = byte(n)
+		}
+		return hex.EncodeToString(id)
+	}
+	nano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
+	own := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
+	spans, roots := make([][]span, len(run.Hosts)), make([]int, len(run.Events))
+	for i := range run.Events {
+		e := &run.Events[i]
+		s := span{ID: number(8, i), Name: e.Text, Start: nano(e.At), End: nano(e.At)}
+		if e.Arrived() {
+			s.End = nano(e.Until)
+		}
+		roots[i] = i
+		if e.Cause >= 0 {
+			roots[i], s.Parent = roots[e.Cause], number(8, e.Cause)
+		}
+		s.Trace = hex.EncodeToString(own[:8]) + number(8, roots[i])
+		spans[e.Node] = append(spans[e.Node], s)
+	}
+	var resources []object
+	for id, name := range run.Hosts {
+		if id == 0 {
+			name = "outside"
+		}
+		service := object{"key": "service.name", "value": object{"stringValue": name}}
+		resources = append(resources, object{"resource": object{"attributes": []object{service}},
+			"scopeSpans": []object{{"scope": object{"name": "gyre"}, "spans": append([]span{}, spans[id]...)}}})
+	}
+	return json.NewEncoder(w).Encode(object{"resourceSpans": resources})
+}

@@ -1,0 +1,195 @@
+package export
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/checker/ledger"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// begin is the time of day at which every run begins.
+var begin = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// lateKinds are the events that controllers before ziti-1.4.0-pre do not write.
+var lateKinds = []eventlog.Kind{
+	eventlog.Connected, eventlog.HasLeader, eventlog.Leaderless, eventlog.ReadOnly, eventlog.ReadWrite,
+}
+
+// line writes an event to the log of a controller, if its release writes such events.
+func (x *events) line(at sim.Time, c *controller, e eventlog.Event) {
+	if c.release < model.Ziti140Pre && slices.Contains(lateKinds, e.Kind) {
+		return
+	}
+	e.Time = begin.Add(time.Duration(at) * time.Microsecond)
+	before := c.release < model.Ziti140Pre
+	if !before {
+		e.Controller = x.name(c.node)
+	}
+	x.buffer = e.Append(x.buffer[:0], before)
+	x.write(c.node, x.buffer)
+}
+
+func (x *events) name(node sim.NodeID) string { return x.names.Name(sim.Nodes, uint64(node)) }
+
+// connect writes that a process has connected, and from where. Each process has a machine of its own.
+func (x *events) connect(at sim.Time, c *controller, what string, who, process sim.NodeID) {
+	x.line(at, c, eventlog.Event{Kind: eventlog.Connected, Entity: what, ID: x.name(who),
+		Address: fmt.Sprintf("10.0.%d.%d:6262", process>>8, process&0xff)})
+}
+
+// online writes that a router has connected to a controller, or is gone, and the same of each of its terminators.
+func (x *events) online(at sim.Time, c *controller, router sim.NodeID, on bool) {
+	kind, each := eventlog.RouterOffline, eventlog.TerminatorOffline
+	if on {
+		kind, each = eventlog.RouterOnline, eventlog.TerminatorOnline
+	}
+	x.line(at, c, eventlog.Event{Kind: kind, ID: x.name(router)})
+	for _, r := range x.rowsOf(router) {
+		x.line(at, c, x.about(each, r))
+	}
+}
+
+// peer writes that another controller has connected or is gone. The leader keeps that in the model, too.
+func (x *events) peer(at sim.Time, c *controller, peer sim.NodeID, on bool) {
+	kind, why := eventlog.PeerDisconnected, "raft.peers.disconnected"
+	if on {
+		kind, why = eventlog.PeerConnected, "raft.peers.connected"
+	}
+	x.line(at, c, eventlog.Event{Kind: kind, Entity: "controllers", ID: x.name(peer)})
+	if c.leads {
+		x.updateController(at, c, peer, why)
+	}
+}
+
+// updateController writes that the leader updates the state of a controller in the model.
+func (x *events) updateController(at sim.Time, leader *controller, id sim.NodeID, why string) {
+	x.commit(at, leader, 0, []eventlog.Event{{Kind: eventlog.Updated, Entity: "controllers", ID: x.name(id),
+		Name: x.name(id), Author: eventlog.Author{Type: "controller"}, Source: why}})
+}
+
+// about returns an event about a terminator.
+func (x *events) about(kind eventlog.Kind, r ledger.Row) eventlog.Event {
+	t := eventlog.Terminator{
+		Service: x.names.Services[r.Service], Router: x.name(r.Router), Host: x.name(r.Router), Binding: "tunnel",
+		Precedence: "default",
+	}
+	if r.Index >= model.SDKIndex {
+		t.Binding, t.Host = "edge", fmt.Sprintf("sdk%d", r.Index-model.SDKIndex+1)
+	}
+	return eventlog.Event{
+		Kind: kind, Entity: eventlog.Terminators, ID: x.names.Name(model.ClassTerm, uint64(r.Term)), Terminator: t,
+	}
+}
+
+// entry writes what an entry of the replicated log changed.
+func (x *events) entry(at sim.Time, c *controller, e *model.Entry, did *change) {
+	var list []eventlog.Event
+	for _, r := range did.created {
+		list = append(list, x.about(eventlog.Created, r))
+	}
+	for _, r := range did.deleted {
+		list = append(list, x.about(eventlog.Deleted, r))
+	}
+	if edit, ok := x.edit(e); ok {
+		list = append(list, edit)
+	}
+	for i := range list {
+		x.attribute(c, e, &list[i])
+	}
+	x.commit(at, c, did.index, list)
+}
+
+// commit writes the changes of one transaction, and then for each that it is committed.
+func (x *events) commit(at sim.Time, c *controller, index uint64, list []eventlog.Event) {
+	for i := range list {
+		e := &list[i]
+		x.serial++
+		e.Change, e.Version = fmt.Sprintf("%08x-0000-4000-8000-%012x", c.node, x.serial), versionOf(c.release)
+		if c.release >= model.Ziti140Pre {
+			e.Index = index
+		}
+		x.line(at, c, *e)
+	}
+	for _, e := range list {
+		x.line(at, c, eventlog.Event{Kind: eventlog.Committed, Change: e.Change})
+		if e.Entity == eventlog.Terminators && c.release < model.Ziti210 { // ziti 2 no longer says it twice
+			e.Kind += eventlog.TerminatorCreated - eventlog.Created
+			x.line(at, c, e)
+		}
+	}
+}
+
+// edit returns what an operator's entry does, other than to terminators.
+func (x *events) edit(e *model.Entry) (eventlog.Event, bool) {
+	service, router := x.names.Services[e.Service], x.name(e.Router)
+	policy := eventlog.Event{Name: service + " on " + router}
+	policy.ID = policy.Name
+	switch e.Verb {
+	case model.Bind, model.Unbind:
+		policy.Entity, policy.Type = "servicePolicies", "Bind"
+	case model.Allow, model.Deny:
+		policy.Entity = "edgeRouterPolicies"
+	case model.Touch:
+		return eventlog.Event{Kind: eventlog.Updated, Entity: "services", ID: service, Name: service}, true
+	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
+		kind := map[model.Verb]eventlog.Kind{model.TouchIdentity: eventlog.Updated, model.DropIdentity: eventlog.Deleted,
+			model.MakeIdentity: eventlog.Created}[e.Verb]
+		return eventlog.Event{Kind: kind, Entity: "identities", ID: router, Name: router}, true
+	default:
+		return eventlog.Event{}, false
+	}
+	policy.Kind = eventlog.Created
+	if e.Verb == model.Unbind || e.Verb == model.Deny {
+		policy.Kind = eventlog.Deleted
+	}
+	return policy, true
+}
+
+// attribute fills in who caused an entry, and by which call.
+func (x *events) attribute(c *controller, e *model.Entry, to *eventlog.Event) {
+	to.Source = "ctrl.channel"
+	switch {
+	case e.Origin == model.ByOperator:
+		to.Author = eventlog.Author{Type: "identity", ID: "admin", Name: "Default Admin"}
+		to.Source, to.Method = "rest", map[eventlog.Kind]string{
+			eventlog.Created: "POST", eventlog.Updated: "PATCH", eventlog.Deleted: "DELETE"}[to.Kind]
+	case e.Origin == model.ByRouter && to.Terminator.Binding == "edge" && to.Kind == eventlog.Created:
+		to.Author = eventlog.Author{Type: "identity", ID: to.Terminator.Host, Name: to.Terminator.Host}
+		to.Method = "create.terminator"
+	case e.Origin == model.ByRouter:
+		to.Author = eventlog.Author{Type: "router", ID: x.name(e.Router), Name: x.name(e.Router)}
+		to.Method = methodOf(e.Verb, c.release)
+	case c.release < model.Ziti140:
+		to.Author.Type, to.Source = "unattributed", "unattributed"
+	default:
+		to.Author = eventlog.Author{Type: "controller", Name: x.name(e.Source)}
+	}
+}
+
+// methodOf returns the call by which a router creates or deletes its terminators.
+func methodOf(verb model.Verb, release model.Release) string {
+	switch {
+	case verb == model.CreateTerm && release < model.Ziti118:
+		return "tunnel.create.terminator"
+	case verb == model.CreateTerm:
+		return "tunnel.create.terminator.v2"
+	case verb == model.DeleteTerm:
+		return "tunnel.remove.terminator"
+	}
+	return "fabric.remove.terminators.batch"
+}
+
+// versionOf returns the version that a release of the model calls itself.
+func versionOf(release model.Release) string {
+	for _, a := range model.Algorithms() {
+		if a.Release == release {
+			return "v" + strings.TrimPrefix(a.Name, "ziti-")
+		}
+	}
+	return ""
+}

@@ -1,0 +1,121 @@
+package export
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gyre/internal/report/recording"
+	"gyre/sim"
+)
+
+// ShiViz writes a run for ShiViz, which draws it as a space-time diagram: each event with a vector clock, that is, the
+// number of events of each host that led to it. The first line tells ShiViz how to read the others.
+func ShiViz(w io.Writer, run *recording.Run) error {
+	type moment struct {
+		at    sim.Time
+		event int
+		got   bool // the message arrives
+	}
+	var moments []moment
+	for i := range run.Events {
+		moments = append(moments, moment{at: run.Events[i].At, event: i})
+		if run.Events[i].Arrived() {
+			moments = append(moments, moment{run.Events[i].Until, i, true})
+		}
+	}
+	slices.SortStableFunc(moments, func(a, b moment) int { return int(a.at - b.at) })
+	clocks, sent := make([][]int, len(run.Hosts)), map[int][]int{}
+	for i := range clocks {
+		clocks[i] = make([]int, len(run.Hosts))
+	}
+	out := bufio.NewWriter(w)
+	fmt.Fprintf(out, "%s\n\n", `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`)
+	for _, m := range moments {
+		e := &run.Events[m.event]
+		host, text := e.Node, e.Text
+		if m.got {
+			host, text = e.To, "got "+e.Text
+			for i, n := range sent[m.event] {
+				clocks[host][i] = max(clocks[host][i], n)
+			}
+			delete(sent, m.event)
+		}
+		clocks[host][host]++
+		if e.Arrived() && !m.got {
+			sent[m.event] = slices.Clone(clocks[host])
+		}
+		clock := map[string]int{}
+		for i, n := range clocks[host] {
+			if n > 0 {
+				clock[word(run, i)] = n
+			}
+		}
+		known, err := json.Marshal(clock)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "%s %s\n%s %s\n", word(run, int(host)), known, m.at.Clock(), strings.ReplaceAll(text, "\n", " "))
+	}
+	return out.Flush()
+}
+
+// word returns the name of a host in one word.
+func word(run *recording.Run, host int) string {
+	if host == 0 {
+		return "outside"
+	}
+	return strings.Join(strings.Fields(run.Hosts[host]), "_")
+}
+
+// States writes a run in the Informal Trace Format of model checkers: a state for each time at which a terminator, a
+// process, a link or the leader changed, with what every host then believed of them.
+func States(w io.Writer, run *recording.Run) error {
+	type object = map[string]any
+	type list = []any
+	var times []sim.Time
+	tracks := slices.DeleteFunc(slices.Clone(run.Tracks), func(t *recording.Track) bool {
+		return t.Kind == recording.Belief || t.Kind == recording.Curve // they change all the time
+	})
+	for _, t := range tracks {
+		for _, c := range t.Changes {
+			times = append(times, c.At)
+		}
+	}
+	slices.Sort(times)
+	out := bufio.NewWriter(w)
+	fmt.Fprint(out, `{"#meta":{"format":"ITF","source":"gyre"},"vars":["time_us","believed"],"states":[`)
+	for i, at := range slices.Compact(times) {
+		believed := map[string]list{}
+		var hosts []string
+		for _, t := range tracks {
+			if value := t.Value(at); value != "" {
+				host := t.Host
+				if host == "" {
+					host = "the cluster"
+				}
+				if believed[host] == nil {
+					hosts = append(hosts, host)
+				}
+				believed[host] = append(believed[host], list{strings.TrimSpace(string(t.Kind) + " " + t.About), value})
+			}
+		}
+		all := list{}
+		for _, host := range hosts {
+			all = append(all, list{host, object{"#map": believed[host]}})
+		}
+		state, err := json.Marshal(object{"#meta": object{"index": i}, "time_us": at, "believed": object{"#map": all}})
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			fmt.Fprint(out, ",")
+		}
+		fmt.Fprintf(out, "\n%s", state)
+	}
+	fmt.Fprint(out, "]}\n")
+	return out.Flush()
+}

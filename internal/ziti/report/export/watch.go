@@ -1,0 +1,171 @@
+package export
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/recording"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// format is a format of --export.
+type format struct {
+	name string
+	to   string // DIR or FILE
+	what string
+	// watch adds an observer to each run. It returns a function that completes the files.
+	watch func(path string, p *plan.Plan, all []play.Options) (finish exported, err error)
+}
+
+// exported completes the files when all runs are over.
+type exported func(runs []runreport.Run) error
+
+func formats() []format {
+	return []format{
+		{"events", "DIR", "the event log of each controller, for gyre check", toFolder},
+		{"perfetto", "FILE", "hosts, messages and states over time, for ui.perfetto.dev", toFile(Perfetto)},
+		{"otlp", "FILE", "what led to what, as OpenTelemetry traces, for Jaeger and others", toFile(spans)},
+		{"ndjson", "FILE", "each event as a line of JSON, for jq", toFile(Lines)},
+		{"shiviz", "FILE", "each event with its vector clock, for ShiViz", toFile(ShiViz)},
+		{"itf", "FILE", "the terminators, state by state, as model checkers write a run", toFile(States)},
+		{"mermaid", "FILE", "one turn of a spin as a sequence diagram", ofSpin((*verdict.Dispute).Mermaid)},
+		{"sequence", "FILE", "the same diagram as a picture, in SVG", ofSpin(Sequence)},
+	}
+}
+
+// Usage is the help of --export.
+func Usage() string {
+	text := "write the run in the format of other programs:"
+	for _, f := range formats() {
+		text += "\n" + f.name + "=" + f.to + "  " + f.what
+	}
+	return text
+}
+
+// Watch carries out --export. It adds the observers, and returns a function that completes the files.
+func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish exported, err error) {
+	var last []exported
+	for _, w := range wanted {
+		name, path, _ := strings.Cut(w, "=")
+		have := formats()
+		at := slices.IndexFunc(have, func(f format) bool { return f.name == name })
+		switch {
+		case at < 0:
+			return nil, cli.Usage("--export %s: unknown format\n%s", w, Usage())
+		case path == "":
+			return nil, cli.Usage("--export %s: write %s=%s", w, name, have[at].to)
+		}
+		done, err := have[at].watch(path, p, all)
+		if err != nil {
+			return nil, cli.Usage("--export: %w", err)
+		}
+		last = append(last, done)
+	}
+	return func(runs []runreport.Run) error {
+		for _, done := range last {
+			if err := done(runs); err != nil {
+				return cli.Usage("--export: %w", err)
+			}
+		}
+		return nil
+	}, nil
+}
+
+// toFolder writes the event logs of each run into a folder. If there are several runs, each has a folder in it.
+func toFolder(dir string, p *plan.Plan, all []play.Options) (exported, error) {
+	var files []*os.File
+	var buffers []*bufio.Writer
+	for i := range all {
+		own := dir
+		if len(all) > 1 {
+			own = filepath.Join(dir, all[i].Algorithm.Label())
+		}
+		if err := os.MkdirAll(own, 0o755); err != nil {
+			return nil, err
+		}
+		logs := map[sim.NodeID]*bufio.Writer{}
+		for node, name := range p.Names().Nodes {
+			if id := sim.NodeID(node); id > 0 && p.IsController(id) {
+				f, err := os.Create(filepath.Join(own, "events-"+name+".log"))
+				if err != nil {
+					return nil, err
+				}
+				logs[id] = bufio.NewWriter(f)
+				files, buffers = append(files, f), append(buffers, logs[id])
+			}
+		}
+		write := func(controller sim.NodeID, line []byte) { _, _ = logs[controller].Write(line) }
+		all[i].Observers = append(all[i].Observers, Events(p, all[i].Algorithm.Release, write))
+	}
+	return func([]runreport.Run) error {
+		var errs []error
+		for i := range files {
+			errs = append(errs, buffers[i].Flush(), files[i].Close()) // Flush returns the first error of writing
+		}
+		return errors.Join(errs...)
+	}, nil
+}
+
+// spans writes a run as if it had ended just now, since viewers of traces show the last hours.
+func spans(w io.Writer, run *recording.Run) error {
+	return Spans(w, run, time.Now().Add(-time.Duration(run.End)*time.Microsecond))
+}
+
+// toFile writes each run into a file. If there are several runs, the names of the files have that of the release.
+func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan, []play.Options) (exported, error) {
+	return func(path string, p *plan.Plan, all []play.Options) (exported, error) {
+		if err := safefile.Writable(path); err != nil {
+			return nil, err
+		}
+		var recorders []*recording.Cluster
+		for i := range all {
+			r := recording.RecordCluster(&model.Config{Names: p.Names()}, recording.Detail{})
+			all[i].Observers = append(all[i].Observers, sim.Observer[model.Msg](r))
+			recorders = append(recorders, r)
+		}
+		return func(runs []runreport.Run) error {
+			for i, r := range recorders {
+				own := path
+				if len(all) > 1 {
+					extension := filepath.Ext(path)
+					own = strings.TrimSuffix(path, extension) + "-" + all[i].Algorithm.Label() + extension
+				}
+				var b strings.Builder
+				if err := errors.Join(write(&b, r.Run(sim.Time(runs[i].Virtual))), safefile.Replace(own, b.String())); err != nil {
+					return err
+				}
+			}
+			return nil
+		}, nil
+	}
+}
+
+// ofSpin draws the first spin whose turns are known.
+func ofSpin(draw func(*verdict.Dispute) string) func(string, *plan.Plan, []play.Options) (exported, error) {
+	return func(path string, _ *plan.Plan, _ []play.Options) (exported, error) {
+		return func(runs []runreport.Run) error {
+			for _, r := range runs {
+				for i := range r.Report.Verdicts {
+					if d := r.Report.Verdicts[i].Dispute; d != nil {
+						return safefile.Replace(path, draw(d))
+					}
+				}
+			}
+			return fmt.Errorf("%s: nothing spins, so there is nothing to draw", path)
+		}, safefile.Writable(path)
+	}
+}

@@ -1,0 +1,78 @@
+package fuzzreport
+
+import (
+	"encoding/json"
+
+	"gyre/internal/ziti/campaign"
+)
+
+// Schema is the version of the format of gyre fuzz --json.
+const Schema = "gyre.fuzz/1"
+
+type findingJSON struct {
+	Schema     string `json:"schema"`
+	Kind       string `json:"kind"` // new or known
+	Algorithm  string `json:"algorithm"`
+	Property   string `json:"property"`
+	Rung       string `json:"rung,omitempty"`
+	Class      string `json:"class,omitempty"`
+	Runs       uint64 `json:"runs,omitempty"`
+	Seed       string `json:"seed,omitempty"`
+	Directives int    `json:"directives,omitempty"`
+	Drawn      int    `json:"drawn,omitempty"`
+	File       string `json:"file,omitempty"`
+	Text       string `json:"text,omitempty"`
+	Gone       bool   `json:"gone,omitempty"` // an earlier run found it, and the model does not violate it any more
+	Plan       string `json:"plan,omitempty"` // only if the finding could not be saved
+}
+
+// Campaign is the last line of gyre fuzz --json.
+type Campaign struct {
+	Schema      string        `json:"schema"`
+	Kind        string        `json:"kind"` // always campaign
+	Seeds       uint64        `json:"seeds"`
+	Plays       uint64        `json:"plays"`
+	Events      uint64        `json:"events"`
+	VirtualMS   int64         `json:"virtual_ms"`
+	Twice       uint64        `json:"twice"`
+	Unknown     uint64        `json:"unknown"`
+	Skipped     uint64        `json:"skipped"`
+	Shared      uint64        `json:"shared,omitempty"`
+	Coverage    []int         `json:"coverage"`
+	Curve       []int         `json:"curve"`
+	New         int           `json:"new"`
+	Known       []findingJSON `json:"known"`
+	Interrupted bool          `json:"interrupted"`
+	Diverged    string        `json:"diverged,omitempty"`
+	WallMS      int64         `json:"wall_ms"`
+}
+
+func findingOf(f *campaign.Finding) findingJSON {
+	b := f.Bucket
+	j := findingJSON{
+		Schema: Schema, Kind: "new", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
+		Seed: f.Seed.String(), Directives: len(f.Plan.Steps), Drawn: f.Drawn, File: f.File, Text: f.Text,
+		Gone: f.Gone,
+	}
+	if f.File == "" {
+		j.Plan = f.Plan.String()
+	}
+	return j
+}
+
+// Encode prints the result as JSON.
+func (p *Printer) Encode(r *campaign.Result) error {
+	j := Campaign{
+		Schema: Schema, Kind: "campaign", Seeds: r.Seeds, Plays: r.Plays, Events: r.Events,
+		VirtualMS: r.Virtual.Milliseconds(), Twice: r.Twice, Unknown: r.Unknown, Skipped: r.Skipped, Shared: r.Shared,
+		Coverage: r.Coverage, Curve: append([]int{}, r.Curve...), New: r.News(), Known: []findingJSON{},
+		Interrupted: r.Interrupted, Diverged: r.Diverged, WallMS: r.Wall.Milliseconds(),
+	}
+	for _, b := range knownBuckets(r) {
+		j.Known = append(j.Known, findingJSON{
+			Schema: Schema, Kind: "known", Algorithm: b.Algorithm, Property: b.Property, Rung: b.Rung, Class: b.Class,
+			Runs: r.Known[b],
+		})
+	}
+	return json.NewEncoder(p.Out).Encode(j)
+}

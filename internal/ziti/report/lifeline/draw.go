@@ -1,0 +1,198 @@
+package lifeline
+
+import (
+	"fmt"
+	"html"
+	"strings"
+
+	"gyre/internal/report/recording"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// Run is a scenario as one algorithm played it.
+type Run struct {
+	Name  string // of the algorithm
+	Lives *Recorder
+}
+
+// Sizes in pixels.
+const (
+	width    = 860
+	left     = 130 // where the time axis begins
+	right    = 716 // where it ends
+	top      = 72  // above the first bar
+	row      = 58  // from one bar to the next
+	bar      = 28
+	between  = 200 // minimum distance between the labels of two events
+	rowsMost = 6   // of one run; the busiest places are shown
+)
+
+// style suits light and dark pages, because the picture has its own background.
+const style = `<style>
+text { font: 13px system-ui, -apple-system, "Segoe UI", sans-serif; fill: #1f2328 }
+.title { font-size: 16px; font-weight: 600 } .name { font-weight: 600 } .small { font-size: 12px; fill: #59636e }
+.page { fill: #ffffff; stroke: #d1d9e0 } .life { fill: #0969da } .gap { fill: #ffd8d3 } .line { stroke: #818b98 }
+@media (prefers-color-scheme: dark) {
+text { fill: #f0f6fc } .small { fill: #9198a1 }
+.page { fill: #0d1117; stroke: #3d444d } .life { fill: #58a6ff } .gap { fill: #67211f }
+}
+</style>
+`
+
+// picture is an SVG that is being drawn.
+type picture struct {
+	strings.Builder
+	from, until sim.Time // the time range that is shown
+}
+
+// Draw returns an SVG with the runs of one scenario below each other, on a common time axis.
+func Draw(title string, names *model.Names, runs []Run) string {
+	p := &picture{}
+	p.from, p.until = window(runs)
+	y := top
+	for _, r := range runs {
+		for i, place := range r.Lives.busiest(rowsMost) {
+			if i == 0 {
+				p.text(16, y+12, "name", r.Name)
+			}
+			p.text(16, y+27, "small", recording.Place(names, place))
+			p.lives(y, r.Lives.lives[place])
+			y += row
+		}
+	}
+	if len(runs) > 0 {
+		p.events(y-row+bar, names, runs[0].Lives.events)
+	}
+	p.axis(y - row + bar + 8)
+	p.legend(y + 24)
+	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" role="img">
+%s<title>%s</title>
+<rect class="page" x="0.5" y="0.5" width="%d" height="%d" rx="6"/>
+<text class="title" x="16" y="28">%s</text>
+%s</svg>
+`, width, y+42, style, html.EscapeString(title), width-1, y+41, html.EscapeString(title), p)
+}
+
+// lives draws the bar of one place, and the number of times its terminator was created.
+func (p *picture) lives(y int, lives []*Life) {
+	p.rect("gap", y, lives[0].From, p.until)
+	for _, l := range lives {
+		p.rect("life", y, l.From, l.Until)
+	}
+	if len(lives) == 1 {
+		p.text(right+10, y+12, "", "created once")
+		return
+	}
+	p.text(right+10, y+12, "", fmt.Sprintf("created %d times", len(lives)))
+	last := lives[len(lives)-1].From
+	p.text(right+10, y+27, "small", fmt.Sprintf("the last at %s", last-last%sim.Time(sim.Second)))
+}
+
+// events marks the events from outside, each with a line down to y.
+func (p *picture) events(y int, names *model.Names, events []Event) {
+	free := 0.0
+	for _, e := range events {
+		if e.At < p.from || e.At > p.until {
+			continue
+		}
+		x := p.x(e.At)
+		fmt.Fprintf(p, `<line class="line" x1="%g" x2="%g" y1="%d" y2="%d" stroke-dasharray="3 3"/>`+"\n", x, x, top-12, y)
+		if x < free {
+			continue
+		}
+		free = x + between
+		who := names.Nodes[e.What.Node]
+		if e.What.Peer != 0 {
+			who = "connection " + who + "–" + names.Nodes[e.What.Peer]
+		}
+		p.text(int(x)-4, top-18, "small", who+": "+e.What.Name)
+	}
+}
+
+// axis draws the time below the bars.
+func (p *picture) axis(y int) {
+	span := p.until.Sub(p.from)
+	step := steps[len(steps)-1]
+	for i := len(steps) - 1; i >= 0 && span/steps[i] < 4; i-- {
+		step = steps[i]
+	}
+	fmt.Fprintf(p, `<line class="line" x1="%d" x2="%d" y1="%d" y2="%d"/>`+"\n", left, right, y, y)
+	for t := sim.Time((sim.Duration(p.from) + step - 1) / step * step); t <= p.until; t = t.Add(step) {
+		fmt.Fprintf(p, `<line class="line" x1="%g" x2="%g" y1="%d" y2="%d"/>`+"\n", p.x(t), p.x(t), y, y+5)
+		fmt.Fprintf(p, `<text class="small" x="%g" y="%d" text-anchor="middle">%s</text>`+"\n", p.x(t), y+19, t)
+	}
+}
+
+// steps are the possible distances between marks on the axis.
+var steps = []sim.Duration{
+	10 * sim.Millisecond, 50 * sim.Millisecond, 100 * sim.Millisecond, 500 * sim.Millisecond, sim.Second, 5 * sim.Second,
+	10 * sim.Second, 30 * sim.Second, sim.Minute, 5 * sim.Minute, 10 * sim.Minute, 30 * sim.Minute, 60 * sim.Minute,
+}
+
+// legend says what the colours mean.
+func (p *picture) legend(y int) {
+	fmt.Fprintf(p, `<rect class="life" x="%d" y="%d" width="14" height="12"/>`+"\n", left, y-10)
+	p.text(left+20, y, "small", "the terminator exists: clients can reach the service")
+	fmt.Fprintf(p, `<rect class="gap" x="%d" y="%d" width="14" height="12"/>`+"\n", left+350, y-10)
+	p.text(left+370, y, "small", "it is deleted: they cannot")
+}
+
+func (p *picture) text(x, y int, class, text string) {
+	fmt.Fprintf(p, `<text class="%s" x="%d" y="%d">%s</text>`+"\n", class, x, y, html.EscapeString(text))
+}
+
+// rect draws a time range as a box. It clips what lies outside the picture.
+func (p *picture) rect(class string, y int, from, until sim.Time) {
+	from, until = max(from, p.from), min(until, p.until)
+	if from < until {
+		fmt.Fprintf(p, `<rect class="%s" x="%g" y="%d" width="%g" height="%d"/>`+"\n",
+			class, p.x(from), y, tenths(p.x(until)-p.x(from)), bar)
+	}
+}
+
+// x returns the position of a time on the axis. It is in tenths of a pixel, rounded, so that every machine draws the
+// same.
+func (p *picture) x(t sim.Time) float64 {
+	return left + float64(int64(t.Sub(p.from))*(right-left)*10/int64(p.until.Sub(p.from)))/10
+}
+
+func tenths(x float64) float64 { return float64(int64(x*10+0.5)) / 10 }
+
+// window returns the time range to show: from the start to the last change. If a spin would then look like a solid
+// block, it is the first range in which the bars of the busiest place are nearly as dense as they ever get, and can
+// still be told apart.
+func window(runs []Run) (from, until sim.Time) {
+	const teeth = 24
+	var busiest []*Life
+	for _, r := range runs {
+		for _, place := range r.Lives.busiest(1) {
+			if lives := r.Lives.lives[place]; len(lives) > len(busiest) {
+				busiest = lives
+			}
+		}
+		for _, lives := range r.Lives.lives {
+			for _, l := range lives {
+				until = max(until, l.From)
+				if l.Until != sim.Never {
+					until = max(until, l.Until)
+				}
+			}
+		}
+	}
+	until += until/4 + 1
+	if len(busiest) <= 2*teeth {
+		return 0, until
+	}
+	span := func(i int) sim.Duration { return busiest[i+teeth].Until.Sub(busiest[i].Until) }
+	least := span(0)
+	for i := range len(busiest) - teeth - 1 {
+		least = min(least, span(i))
+	}
+	first := 0
+	for span(first) > 2*least {
+		first++
+	}
+	start := busiest[first].Until
+	return start.Add(-span(first) / 4), start.Add(span(first))
+}

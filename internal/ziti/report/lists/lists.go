@@ -1,0 +1,237 @@
+// Package lists has what gyre list knows.
+package lists
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gyre/checker"
+	"gyre/internal/cli"
+	"gyre/internal/gosim/program"
+	"gyre/internal/ziti/catalogue"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios"
+	"gyre/scenarios/plan"
+)
+
+// Item is one line of a list.
+type Item struct {
+	Name string `json:"name"`
+	Form string `json:"form,omitempty"` // its usage or current value
+	Text string `json:"text"`
+	*bugItem
+}
+
+// All are what gyre list knows.
+func All() []struct {
+	Name, Text string
+	Items      func() []Item
+} {
+	return []struct {
+		Name, Text string
+		Items      func() []Item
+	}{
+		{"scenarios", "scenarios that are built in, and their story in a line", Scenarios},
+		{"algorithms", "releases of OpenZiti, oldest first, and what each assumes", Algorithms},
+		{"versions", "versions of OpenZiti, and the algorithm that stands for each", versions},
+		{"properties", "properties that are checked", Properties},
+		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", bugs},
+		{"clients", "faults of SDKs and tunnelers, and the versions that have and mend them", clients},
+		{"reports", "reported faults of OpenZiti and its SDKs: what people saw, and what plays it", reports},
+		{"faults", "every line that a scenario can have: what there is, what happens to it, what is expected", faults},
+		{"settings", "parameters for --set and a scenario's set, with their defaults", Settings},
+	}
+}
+
+// Print prints a list as a table, or as JSON.
+func Print(w io.Writer, items []Item, asJSON bool) error {
+	if asJSON {
+		encoder := json.NewEncoder(w)
+		encoder.SetEscapeHTML(false)
+		for _, i := range items {
+			if err := encoder.Encode(i); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	rows := make([][]string, 0, len(items))
+	for _, i := range items {
+		row := []string{i.Name, i.Form, i.Text}
+		if i.Form == "" || strings.Contains(" "+i.Form+" ", " "+i.Name+" ") { // the usage of a directive has its name
+			row = []string{cmp.Or(i.Form, i.Name), i.Text}
+		}
+		rows = append(rows, row)
+	}
+	_, err := io.WriteString(w, cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
+	return err
+}
+
+// Scenarios lists the scenarios that are built in.
+func Scenarios() []Item {
+	var items []Item
+	for _, f := range append(scenarios.Builtin(), scenarios.BugStories()...) {
+		items = append(items, Item{Name: f.Name, Text: title(f)})
+	}
+	return items
+}
+
+// title returns the first line of a scenario's story without its name.
+func title(f scenarios.File) string {
+	plan, err := plan.Parse(f.Name, f.Text)
+	if err != nil || len(plan.Story) == 0 {
+		return ""
+	}
+	return runreport.Headline(plan)
+}
+
+// Algorithms lists the releases of OpenZiti.
+func Algorithms() []Item {
+	var items []Item
+	for _, a := range append(model.Algorithms(), model.NextAlgorithm()) {
+		items = append(items, Item{Name: a.Name, Text: "assumes that " + a.Belief + "; known for: " + a.Known})
+	}
+	a := model.GossipAlgorithm()
+	return append(items, Item{Name: a.Name,
+		Text: "a design, not a release, played only when named: assumes that " + a.Belief + "; known for: " + a.Known})
+}
+
+func versions() []Item {
+	var items []Item
+	for _, v := range model.AllVersions() {
+		name := v.First
+		if v.Last != v.First {
+			name += " to " + v.Last
+		}
+		items = append(items, Item{Name: name, Form: v.Algorithm().Name, Text: v.Differences(v.Set)})
+	}
+	return items
+}
+
+// clients lists the faults of clients.
+func clients() []Item {
+	var items []Item
+	for _, f := range model.ClientCatalogue() {
+		text := f.What + " (" + f.Issue + "), " + f.Versions
+		if f.Issue == "none" {
+			text = f.What + ", " + f.Versions
+		}
+		items = append(items, Item{Name: f.ID, Form: f.In[0].Client, Text: text})
+	}
+	return items
+}
+
+// reports lists what people have reported. If nothing plays a report, its text says what Gyre leaves out.
+func reports() []Item {
+	var items []Item
+	for _, r := range scenarios.Reports() {
+		i := Item{Name: r.Name, Form: r.Issues, Text: r.Said + ". In " + r.In + ", not mended"}
+		if r.Mended != "" {
+			i.Text = r.Said + ". In " + r.In + ", mended in " + r.Mended
+		}
+		if i.Name == "" {
+			i.Name, i.Text = "-", r.Said+". Not played: "+r.Left
+		}
+		items = append(items, i)
+	}
+	return items
+}
+
+// Properties lists the properties.
+func Properties() []Item {
+	var items []Item
+	for _, p := range checker.AllProperties() {
+		items = append(items, Item{Name: p.Name, Form: p.Mode.String(), Text: p.Why})
+	}
+	return items
+}
+
+func faults() []Item {
+	var items []Item
+	for _, d := range plan.Directives() {
+		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: d.Text})
+	}
+	for _, d := range program.Directives() { // many are those of the model
+		if !slices.ContainsFunc(items, func(i Item) bool { return i.Form == d[0] && i.Text == d[1] }) {
+			words := strings.Fields(strings.TrimPrefix(d[0], "TIME "))
+			items = append(items, Item{Name: words[0], Form: d[0], Text: "Real programs. " + d[1]})
+		}
+	}
+	return items
+}
+
+// Settings lists the settings.
+func Settings() []Item {
+	params := model.DefaultParams()
+	var items []Item
+	for _, k := range params.AllKnobs() {
+		items = append(items, Item{Name: k.Name, Form: k.Value(), Text: k.What})
+	}
+	return items
+}
+
+// bugItem has the fields that only bugs have in JSON.
+type bugItem struct {
+	Belief   string   `json:"belief"`
+	Issue    string   `json:"issue"`
+	Source   string   `json:"source"`
+	Releases []string `json:"releases"` // in which it can be switched on
+	Inherent []string `json:"inherent"` // that have it without a switch
+	Scenario string   `json:"scenario,omitempty"`
+	Property string   `json:"property,omitempty"`
+	Rung     string   `json:"rung,omitempty"`
+	Reason   string   `json:"reason,omitempty"`
+}
+
+// bugs lists the catalogue.
+func bugs() []Item {
+	var items []Item
+	for _, i := range model.Catalogue() {
+		form := i.ShownIn()
+		if form == "" {
+			form = "-"
+		}
+		text := i.Belief + " (" + i.Issue + ")"
+		if f := facts.Of(i.Bug.String()); f.In != "" {
+			text += "; versions of " + f.In + ": " + strings.TrimSuffix(f.Versions(), ".")
+		}
+		if len(i.Releases) > 0 {
+			text += "; a switch in " + i.SwitchedIn()
+		}
+		if has := i.AlwaysIn(); has != "" {
+			text += "; " + has + " has it"
+		}
+		switch {
+		case i.Cure:
+			text += "; a cure: " + i.Reason
+		case i.Scenario == "":
+			text += "; not shown: " + i.Reason
+		case i.Rung == catalogue.Score:
+			text += fmt.Sprintf("; %s: %s", i.Scenario, catalogue.Measured(&i))
+		default:
+			text += fmt.Sprintf("; %s: %s (%s)", i.Scenario, i.Property, i.Rung)
+		}
+		items = append(items, Item{Name: i.Bug.String(), Form: form, Text: text, bugItem: &bugItem{
+			Belief: i.Belief, Issue: i.Issue, Source: i.Source, Releases: namesIn(i.Releases), Inherent: namesIn(i.Inherent),
+			Scenario: i.Scenario, Property: i.Property, Rung: i.Rung, Reason: i.Reason,
+		}})
+	}
+	return items
+}
+
+// namesIn returns the names of the releases.
+func namesIn(releases []model.Release) []string {
+	names := []string{}
+	for _, a := range model.Algorithms() {
+		if slices.Contains(releases, a.Release) {
+			names = append(names, a.Name)
+		}
+	}
+	return names
+}

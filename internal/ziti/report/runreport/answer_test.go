@@ -1,0 +1,70 @@
+package runreport_test
+
+import (
+	"slices"
+	"testing"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/report/runreport"
+	"gyre/model"
+	"gyre/scenarios/play"
+)
+
+// TestWhere names versions. A run is a letter: lower case for routers without ha.enabled, upper case for those with it.
+func TestWhere(t *testing.T) {
+	versions := []runreport.Version{
+		{model.Versions{First: "v0.34.0", Last: "v1.0.0"}, 'a', 'a'},
+		{model.Versions{First: "v1.1.0", Last: "v1.1.7"}, 'b', 'b'},
+		{model.Versions{First: "v1.1.8", Last: "v1.2.0"}, 'c', 'C'},
+		{model.Versions{First: "v1.2.1", Last: "v1.2.2"}, 'd', 'D'},
+		{model.Versions{First: "v1.3.0", Last: "v1.3.3"}, 'e', 'e'},
+		{model.Versions{First: "v2.0.0-pre12", Last: "v2.0.0"}, 'f', 'f'},
+		{model.Versions{First: "v2.1.0-pre2", Last: "v2.1.0-pre2"}, 'g', 'g'},
+	}
+	for runs, want := range map[string]string{
+		"":            "",
+		"abcCdDefg":   "every version",
+		"abcd":        "up to 1.2.2 (from 1.1.8 on only without ha.enabled)",
+		"CDefg":       "from 1.1.8 on (1.1.8 to 1.2.2 only with ha.enabled)",
+		"cD":          "1.1.8 to 1.2.2 (1.1.8 to 1.2.0 only without ha.enabled, from 1.2.1 on only with ha.enabled)",
+		"cd":          "1.1.8 to 1.2.2, only without ha.enabled",
+		"af":          "up to 1.0.0, 2.0.0",
+		"bfg":         "1.1.0 to 1.1.7, from 2.0.0 on",
+		"g":           "2.1.0-pre2",
+		"abcCdDe":     "up to 1.3.3",
+		"bcCdDf":      "1.1.0 to 1.2.2, 2.0.0",
+		"abcCdDefgXY": "every version",
+	} {
+		is := func(run int) bool { return slices.Contains([]byte(runs), byte(run)) }
+		if have := runreport.Where(versions, is, true); have != want {
+			t.Errorf("%s: %q, want %q", runs, have, want)
+		}
+	}
+	holds := func(run int) bool { return slices.Contains([]byte("CDefg"), byte(run)) }
+	if have := runreport.Where(versions, holds, false); have != "from 1.3.0 on" {
+		t.Errorf("without what depends: %q", have)
+	}
+}
+
+// TestWords: each property has words of its own for its violation.
+func TestWords(t *testing.T) {
+	for _, p := range checker.Properties() {
+		o := &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{{Property: p.Name, Status: verdict.Violated}}}}
+		if runreport.Of(o, "").Words == "fails" {
+			t.Errorf("%s: say in failures what the system does then", p.Name)
+		}
+	}
+}
+
+// TestAround refuses versions that never existed. A line may have gone on since Gyre's knowledge ends.
+func TestAround(t *testing.T) {
+	for version, want := range map[string][]string{
+		"1.6.4": {"1.6.3", "1.6.5"}, "2.0.0-pre99": {"2.0.0-pre15", "2.0.0"},
+		"1.1.20": nil, "2.0.0": nil, "2.0.0-pre12": nil, "0.28.4": nil, "2.1.0": nil, "3.0.0": nil, "2.0.8": nil, "1.6.21": nil,
+	} {
+		if have := runreport.Around(version, model.Older); !slices.Equal(have, want) {
+			t.Errorf("%s: %v, want %v", version, have, want)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package runreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/play"
+)
+
+// printClientFault names the faults of clients that the newest failing run shows.
+func (r *Report) printClientFault() {
+	runs := slices.Clone(r.Runs)
+	for _, v := range r.Versions {
+		runs = append(runs, r.all()[v.Off])
+	}
+	for _, o := range slices.Backward(runs) {
+		if Of(o.Outcome, r.about()).Main.Status == verdict.Violated {
+			for _, text := range r.clientFaults(o) {
+				fmt.Fprintf(r.W, "client   %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
+			}
+			return
+		}
+	}
+}
+
+// clientFaults names the faults of clients that a run shows, and the versions that mend them. It plays the run again
+// with newer versions of each client until the property holds, and else without each fault that no version mends.
+func (r *Report) clientFaults(o Run) []string {
+	main := Of(o.Outcome, r.about()).Main
+	if main.Status != verdict.Violated {
+		return nil
+	}
+	holds := func(name, instead string, without model.ClientFaults) bool {
+		p := r.Plan.Clone()
+		for k := range p.SDKs {
+			if p.SDKs[k].Client == name {
+				p.SDKs[k].Client = instead
+			}
+		}
+		again, err := play.Run(p, play.Options{Algorithm: o.Algorithm, Set: r.Settings(o.Algorithm), Seed: &o.Seed,
+			NoDigest: true, Supposed: play.Supposed{Mended: without}})
+		return err == nil && again.Report.Verdict(main.Property).Status == verdict.Holds
+	}
+	var list []string
+	for _, c := range clientsIn(r.Plan) {
+		newer := newerClients(c)
+		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holds(c.Name, n.name, 0) }); i >= 0 {
+			what := culprits(newer[i].faults, func(f model.ClientFaultInfo) bool { return holds(c.Name, c.Name, 1<<f.Fault) })
+			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
+			continue
+		}
+		for _, f := range model.ClientCatalogue() {
+			fact := facts.Of(f.ID)
+			if c.Faults.Has(f.Fault) && !f.Lacking && fact.MendedFor(c.Program, c.Version) == "" &&
+				holds(c.Name, c.Name, 1<<f.Fault) {
+				list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s mends it", c.Name, f.What,
+					f.Issue, main.Property, c.Program, facts.Read(c.Program).Stable))
+			}
+		}
+	}
+	return list
+}
+
+// culprits describes the faults that one version mends: only one, if it is enough to mend that.
+func culprits(faults []model.ClientFaultInfo, enough func(model.ClientFaultInfo) bool) string {
+	var all []string
+	for _, f := range faults {
+		what := fmt.Sprintf("%s (%s)", f.What, f.Issue)
+		if len(faults) > 1 && enough(f) {
+			return what
+		}
+		all = append(all, what)
+	}
+	return strings.Join(all, ", and ")
+}
+
+// newerClient is the first version of a client without some faults.
+type newerClient struct {
+	name   string
+	faults []model.ClientFaultInfo
+}
+
+// newerClients returns the versions that mend a fault of a client, oldest first.
+func newerClients(client model.Client) []newerClient {
+	at := len(client.Program)
+	var list []newerClient
+	for _, f := range model.ClientCatalogue() {
+		fact := facts.Of(f.ID)
+		if !client.Faults.Has(f.Fault) {
+			continue
+		}
+		mended := fact.MendedFor(client.Program, client.Version)
+		if mended == "" {
+			continue
+		}
+		next := client.Program + "-" + strings.TrimPrefix(mended, "v")
+		i := slices.IndexFunc(list, func(n newerClient) bool { return n.name == next })
+		if i < 0 {
+			i = len(list)
+			list = append(list, newerClient{name: next})
+		}
+		list[i].faults = append(list[i].faults, f)
+	}
+	slices.SortFunc(list, func(a, b newerClient) int {
+		return slices.Compare(facts.Numbers(a.name[at+1:]), facts.Numbers(b.name[at+1:]))
+	})
+	return list
+}

@@ -1,0 +1,89 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/plan"
+)
+
+// Doubt is why a run says less than it seems to: something in it is beyond Gyre's knowledge, or has a bug that was not
+// played. A run that holds then proves nothing.
+type Doubt struct {
+	Played string   // what was played instead: as OpenZiti v2.0.3
+	Why    string   // v2.0.8 is newer than what Gyre knows, of 22 August 2026
+	Breaks []string // the properties that it is about; none: all
+}
+
+// status returns that of a verdict. What holds is not known if a doubt is about it.
+func status(v *verdict.Verdict, doubts []Doubt) verdict.Status {
+	about := func(d Doubt) bool { return d.Breaks == nil || slices.Contains(d.Breaks, v.Property) }
+	if v.Status == verdict.Holds && slices.ContainsFunc(doubts, about) {
+		return verdict.Unknown
+	}
+	return v.Status
+}
+
+// versionsIn returns the versions of OpenZiti that nodes run when a plan is played in one, which may be empty.
+func versionsIn(p *plan.Plan, played string) []string {
+	names := []string{cmp.Or(p.OwnVersion(), played)}
+	for i := range p.Versions {
+		names = append(names, p.Versions[i].Release)
+	}
+	for i := range p.Steps {
+		if p.Steps[i].Verb == "upgrade" {
+			names = append(names, p.Steps[i].Word)
+		}
+	}
+	var list []string
+	for _, name := range names {
+		if a, _, _ := model.RunAs(name); a.Version != "" && !slices.Contains(list, a.Version) {
+			list = append(list, a.Version)
+		}
+	}
+	return list
+}
+
+// clientsIn returns the clients of a plan, each once.
+func clientsIn(p *plan.Plan) []model.Client {
+	var list []model.Client
+	for i := range p.SDKs {
+		if c, err := model.ParseClient(cmp.Or(p.SDKs[i].Client, "sdk-golang")); err == nil && !slices.Contains(list, c) {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// unread returns a doubt for each version of OpenZiti or of a client that the model does not stand for.
+func unread(p *plan.Plan, played string) []Doubt {
+	var list []Doubt
+	add := func(program, as, name, version string) {
+		switch nearest, is := facts.Known(program, version); is {
+		case facts.Newer:
+			list = append(list, Doubt{Played: "as " + as + " " + nearest,
+				Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", name, facts.Read(program).Day)})
+		case facts.Missing:
+			list = append(list, Doubt{Played: strings.TrimSpace("as " + as + " " + nearest),
+				Why: name + " is no release that Gyre knows"})
+		case facts.Released:
+		}
+	}
+	oldest := facts.Releases()[0].First
+	for _, version := range versionsIn(p, played) {
+		if facts.Older(version, oldest) {
+			list = append(list, Doubt{Played: "in the model of " + oldest, Why: version + " is older, and hosts in another way"})
+			continue
+		}
+		add("ziti", "OpenZiti", version, version)
+	}
+	for _, c := range clientsIn(p) {
+		add(c.Program, c.Program, c.Name, c.Version)
+	}
+	return list
+}

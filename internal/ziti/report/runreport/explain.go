@@ -1,0 +1,108 @@
+package runreport
+
+import (
+	"fmt"
+	"strings"
+
+	"gyre/checker"
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/trace"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Why returns the sentence about why a property matters.
+func Why(property string) string {
+	for _, p := range checker.AllProperties() {
+		if p.Name == property {
+			return p.Why
+		}
+	}
+	return ""
+}
+
+// printChains explains each violation with --verbose: why the property matters, which terminator is concerned, and the
+// steps that led to the violation, newest first.
+func (r *Report) printChains() {
+	if !r.Verbose {
+		return
+	}
+	for _, o := range r.Runs {
+		for i := range o.Report.Verdicts {
+			if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && o.Fault == nil {
+				r.printChain(o, v)
+			}
+		}
+	}
+}
+
+func (r *Report) printChain(o Run, v *verdict.Verdict) {
+	about := ""
+	if v.Subject.Router != 0 {
+		about = ", " + play.Subject(o.Names, v.Subject)
+	}
+	at := ""
+	if v.Step != 0 {
+		at = fmt.Sprintf(", step %d", v.Step)
+	}
+	name := cli.Paint(r.Color, "1", v.Property)
+	text := fmt.Sprintf("%s, %s%s%s: %s", o.Algorithm.Label(), name, about, at, Why(v.Property))
+	fmt.Fprintf(r.W, "chain    %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
+	var rows [][]string
+	for _, l := range v.Chain {
+		step := "-"
+		if l.Step != 0 {
+			step = fmt.Sprint(l.Step)
+		}
+		rows = append(rows, []string{"  " + trace.Clock(l.At), step, o.Names.Name(sim.Nodes, uint64(l.Node)), l.What})
+	}
+	fmt.Fprintf(r.W, "%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
+}
+
+// printDisputes shows one period of each spin: which node wrote what, and which read made it do so.
+func (r *Report) printDisputes() {
+	for _, o := range r.Runs {
+		for i := range o.Report.Verdicts {
+			v := &o.Report.Verdicts[i]
+			if d := v.Dispute; d != nil && o.Fault == nil {
+				r.printDispute(o, v, d)
+			}
+		}
+	}
+}
+
+func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
+	about := play.Subject(o.Names, v.Subject)
+	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), about, cli.Paint(r.Color, "1", d.Class), d.Why)
+	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
+	for _, line := range d.Words(o.Names) {
+		for i, part := range wrapText(line, max(40, min(cli.Width(cli.PageWidth), cli.PageWidth)-11)) {
+			fmt.Fprintf(r.W, "%s%s\n", []string{"  ", "             "}[min(i, 1)], part)
+		}
+	}
+	if d.Closed {
+		fmt.Fprintln(r.W, "  and so on from the first")
+	} else {
+		fmt.Fprintln(r.W, "  and so on, by a way that was not followed")
+	}
+	if r.Verbose {
+		fmt.Fprintf(r.W, "\n%s", d.Mermaid())
+	}
+	fmt.Fprintln(r.W)
+}
+
+// wrapText breaks a line between words.
+func wrapText(line string, room int) []string {
+	var lines []string
+	for len([]rune(line)) > room {
+		cut := strings.LastIndex(line[:room], " ")
+		if cut <= 12 {
+			break
+		}
+		lines = append(lines, line[:cut])
+		line = strings.TrimLeft(line[cut:], " ")
+		room = max(20, room-11)
+	}
+	return append(lines, line)
+}

@@ -1,0 +1,64 @@
+package runreport
+
+import (
+	"cmp"
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/scenarios/play"
+)
+
+// Result is what a run shows, in a few words.
+type Result struct {
+	Words string
+	Fails bool              // something is violated, or nobody knows
+	Main  verdict.Verdict   // the violation that describes the run best, or else what the scenario is about
+	Also  []verdict.Verdict // the other violations
+}
+
+// Of sums up a run. The parameter about is the property that the scenario is about, if it says so.
+func Of(o *play.Outcome, about string) Result {
+	if o.Fault != nil {
+		return Result{Words: "hits a fault in Gyre itself", Fails: true}
+	}
+	var broken []verdict.Verdict
+	for i := range o.Report.Verdicts {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && (!v.Advisory || v.Property == about) {
+			broken = append(broken, *v)
+		}
+	}
+	if len(broken) > 0 {
+		slices.SortStableFunc(broken, func(a, b verdict.Verdict) int { return rank(a, about) - rank(b, about) })
+		words := verdict.About(broken[0].Property).Fails
+		if broken[0].Problem == late {
+			words = "comes to rest too late"
+		}
+		return Result{words, true, broken[0], broken[1:]}
+	}
+	main := o.Report.Verdict(cmp.Or(about, "no-spin"))
+	rest := o.Report.Verdict("converges").Status
+	switch {
+	case o.Limit != nil:
+		return Result{Words: "is undecided", Fails: true, Main: main}
+	case rest == verdict.Holds:
+		return Result{Words: "comes to rest", Main: main}
+	case rest == verdict.NotJudged:
+		return Result{Words: "has nothing to judge", Main: main}
+	}
+	return Result{Words: "shows no failure", Main: main}
+}
+
+// late is the problem of a system that has come to rest, but not in time.
+const late = "late"
+
+// rank orders violations: first that of the property that the scenario is about. Requests that come late are no storm,
+// but a sign that the system has not come to rest.
+func rank(v verdict.Verdict, about string) int {
+	switch {
+	case v.Property == about:
+		return -1
+	case v.Property == "no-storm" && v.Rung == verdict.Deadline:
+		return 2*verdict.About("converges").Rank + 1
+	}
+	return 2 * verdict.About(v.Property).Rank
+}

@@ -1,0 +1,256 @@
+package runreport
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/trace"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// sameRuns are runs that did the same: one line of the answer.
+type sameRuns struct {
+	Result        // of the newest run
+	run    int    // the newest
+	name   string // what it stands for
+	runs   []int
+}
+
+// WithVersions returns the runs that are still to be played to know what the released versions do.
+func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
+	options := func(a model.Algorithm) play.Options {
+		o := all[0]
+		o.Algorithm, o.Set, o.Observers = a, r.Settings(a), nil
+		return o
+	}
+	r.Versions, more = Versions(r.Plan, all, r.Set, options)
+	return more
+}
+
+// printAnswer says which versions fail and how, then what happened in them.
+func (r *Report) printAnswer() {
+	groups := r.groups()
+	subject, wide := "", 0
+	if r.Versions != nil {
+		subject = "OpenZiti "
+	}
+	for _, g := range groups {
+		wide = max(wide, len(g.Words))
+	}
+	for i, g := range groups {
+		code := "32"
+		if g.Fails {
+			code = "1;31"
+		} else if g.Words == notKnown {
+			code = "33"
+		}
+		if i > 0 {
+			subject = strings.Repeat(" ", len(subject))
+		}
+		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, code, g.Words), strings.Repeat(" ", wide-len(g.Words)),
+			cli.Hang(r.withOwn(r.where(g)), cli.Width(cli.PageWidth), len(subject)+wide+2))
+	}
+	io.WriteString(r.W, "\n")
+	r.printDoubts(groups)
+	if r.Verbose {
+		return
+	}
+	for _, g := range groups {
+		if g.Fails || !groups[0].Fails {
+			r.printGroup(g)
+		}
+	}
+	if i := slices.IndexFunc(groups, func(g *sameRuns) bool { return g.Main.Dispute != nil }); i >= 0 {
+		r.printRound(groups[i])
+	}
+}
+
+// groups returns the runs in groups that did the same, those that fail first.
+func (r *Report) groups() []*sameRuns {
+	about := r.about()
+	var fail, hold []*sameRuns
+	add := func(run int, name string) {
+		sum := Of(r.all()[run].Outcome, about)
+		if !sum.Fails && r.doubts(run) != nil {
+			sum.Words = notKnown
+		}
+		groups := &hold
+		if sum.Fails {
+			groups = &fail
+		}
+		i := slices.IndexFunc(*groups, func(g *sameRuns) bool { return g.Words == sum.Words })
+		if i < 0 {
+			i = len(*groups)
+			*groups = append(*groups, &sameRuns{})
+		}
+		g := (*groups)[i]
+		g.Result, g.run, g.name, g.runs = sum, run, name, append(g.runs, run)
+	}
+	for i, o := range r.Runs {
+		if r.Versions == nil || r.unreleased(i) && Of(o.Outcome, about).Fails {
+			add(i, o.Algorithm.Label())
+		}
+	}
+	for _, v := range r.Versions {
+		add(v.On, v.Name())
+		if v.Off != v.On {
+			add(v.Off, v.Name())
+		}
+	}
+	return append(fail, hold...)
+}
+
+// about returns the property that the scenario is about, if it or the list of reports says so.
+func (r *Report) about() string {
+	if len(r.Plan.Expect) > 0 {
+		return r.Plan.Expect[0].Property
+	}
+	for _, known := range scenarios.Reports() {
+		if known.Name != "" && known.Name == r.Scenario {
+			return known.Property
+		}
+	}
+	return ""
+}
+
+// all returns the runs of the algorithms, then those of further versions.
+func (r *Report) all() []Run { return slices.Concat(r.Runs, r.Others) }
+
+// unreleased reports whether a run is that of an algorithm that no version has.
+func (r *Report) unreleased(run int) bool {
+	return run < len(r.Runs) && !slices.ContainsFunc(r.Versions, func(v Version) bool {
+		return v.Release == r.Runs[run].Algorithm.Release
+	})
+}
+
+// where names the versions and algorithms of a group.
+func (r *Report) where(g *sameRuns) string {
+	var names []string
+	is := func(run int) bool { return slices.Contains(g.runs, run) }
+	if where := Where(r.Versions, is, g.Fails || g.Words == notKnown); where != "" {
+		names = append(names, where)
+	}
+	for i, o := range r.Runs {
+		if is(i) && r.unreleased(i) {
+			names = append(names, o.Algorithm.Label())
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// printGroup says what happened in one run of a group. If it is the only run, that is every violation.
+func (r *Report) printGroup(g *sameRuns) {
+	o, room := r.all()[g.run], cli.Width(cli.PageWidth)
+	say := func(text string) { io.WriteString(r.W, cli.Hang(text, room, 2)) }
+	broken := append([]verdict.Verdict{g.Main}, g.Also...)
+	brief := func(v verdict.Verdict) string {
+		if r.Forks { // their Run is at the end of the text
+			return v.Text
+		}
+		s := v.Sentence()
+		if s.Who != "" && v.Subject.Index == 0 {
+			s.Who = o.Names.Name(model.ClassService, uint64(v.Subject.Service)) + " on " +
+				o.Names.Name(sim.Nodes, uint64(v.Subject.Router))
+		}
+		return s.Brief()
+	}
+	switch {
+	case o.Fault != nil:
+		say(g.name + ": " + o.Fault.Text)
+		return
+	case o.Limit != nil:
+		text := o.Limit.Error()
+		if o.Limit.Name == "events" {
+			text += " (--events allows more)"
+		}
+		say(g.name + ": " + text)
+	}
+	switch {
+	case g.Main.Status != verdict.Violated && o.Limit != nil, g.Main.Text == "": // nobody knows more
+	case len(r.all()) == 1:
+		for _, v := range broken {
+			say(v.Property + ": " + brief(v))
+		}
+	case g.Main.Status == verdict.Violated:
+		var names []string
+		for _, v := range broken {
+			names = append(names, v.Property)
+		}
+		say(g.name + ": " + brief(g.Main) + ". Violates " + strings.Join(names, ", ") + ".")
+	default:
+		say(g.name + ": " + brief(g.Main))
+	}
+}
+
+// printFixed names the versions that may be better than the run which stands for them, because they have fixed a bug
+// that the model still has there.
+func (r *Report) printFixed() {
+	groups, spans, order := r.groups(), map[string][]string{}, []string{}
+	for _, v := range r.Versions {
+		var bugs []string
+		for _, b := range v.Fixed.List() {
+			if slices.ContainsFunc(groups, func(g *sameRuns) bool {
+				return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property)
+			}) {
+				bugs = append(bugs, b.String())
+			}
+		}
+		if key := strings.Join(bugs, ", "); key != "" {
+			if spans[key] == nil {
+				order = append(order, key)
+			}
+			spans[key] = append(spans[key], v.Span())
+		}
+	}
+	for _, bugs := range order {
+		text := fmt.Sprintf("%s may do better: they have no %s, the model has", strings.Join(spans[bugs], ", "), bugs)
+		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
+	}
+}
+
+func (g *sameRuns) violates(property string) bool {
+	return slices.ContainsFunc(append([]verdict.Verdict{g.Main}, g.Also...), func(v verdict.Verdict) bool {
+		return v.Status == verdict.Violated && v.Property == property
+	})
+}
+
+// roundMax bounds the lines about one cycle of a spin.
+const roundMax = 8
+
+// printRound shows one cycle of a spin: what each node did.
+func (r *Report) printRound(g *sameRuns) {
+	turns, terms := g.Main.Dispute.Turns, map[string]bool{}
+	for i := range turns {
+		for _, d := range turns[i].Did {
+			if !d.Aside && d.Term != "" {
+				terms[d.Term] = true
+			}
+		}
+	}
+	fmt.Fprintf(r.W, "\nOne cycle of the spin in %s:\n", g.name)
+	shown := 0
+	for i := range turns {
+		var did []string
+		for _, d := range turns[i].Did {
+			term := d.Term
+			if len(terms) == 1 {
+				term = "the terminator"
+			}
+			if !d.Aside {
+				did = append(did, d.Brief(term))
+			}
+		}
+		if len(did) > 0 && shown < roundMax {
+			text := turns[i].Party + " " + strings.Join(did, ", ")
+			fmt.Fprintf(r.W, "  %-10s  %s", trace.Clock(turns[i].At), cli.Hang(text, cli.Width(cli.PageWidth), 14))
+			shown++
+		}
+	}
+}

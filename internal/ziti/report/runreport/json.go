@@ -1,0 +1,244 @@
+package runreport
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Schema is the version of the --json format. Fields may be added, but never change their meaning.
+const Schema = "gyre.run/2"
+
+// RunJSON is the run of one algorithm as JSON. Nothing in it depends on the machine.
+type RunJSON struct {
+	Schema    string        `json:"schema"`
+	Scenario  string        `json:"scenario"`
+	Seed      string        `json:"seed"`
+	Algorithm string        `json:"algorithm"`
+	Set       []string      `json:"set"`
+	Bugs      []string      `json:"bugs"`
+	Without   []string      `json:"without"`
+	Status    string        `json:"status"`            // holds, violated, unknown, fault or nondeterminism
+	Doubts    []string      `json:"doubts,omitempty"`  // why what holds is not known to hold
+	Notes     []string      `json:"notes,omitempty"`   // where the version may differ from the model
+	Clients   []string      `json:"clients,omitempty"` // faults of clients that the run shows
+	Verdicts  []verdictJSON `json:"verdicts"`
+	Fault     string        `json:"fault,omitempty"`
+	Limit     string        `json:"limit,omitempty"`
+	Diverged  string        `json:"diverged,omitempty"`
+	Judged    []string      `json:"judged"` // properties that had something to judge in this run
+	Skipped   []string      `json:"skipped"`
+	Creates   uint64        `json:"creates"`
+	Deletes   uint64        `json:"deletes"`
+	Causes    uint64        `json:"causes"`
+	Churn     json.Number   `json:"churn"`
+	Events    uint64        `json:"events"`
+	VirtualMS int64         `json:"virtual_ms"`
+	Measure   *measureJSON  `json:"measure,omitempty"` // with --measure
+	Outages   []outageJSON  `json:"outages,omitempty"` // services that clients cannot reach in the end
+	Digest    string        `json:"digest"`
+	Replay    string        `json:"replay"`
+}
+
+// outageJSON says why clients cannot reach a service.
+type outageJSON struct {
+	Service string         `json:"service"`
+	Says    string         `json:"says"` // what a caller is told, in OpenZiti's words
+	Hosts   []obstacleJSON `json:"hosts"`
+}
+
+type obstacleJSON struct {
+	Host    string `json:"host"` // who should host it
+	Why     string `json:"why"`  // what stands in the way
+	SinceMS int64  `json:"since_ms"`
+	Ends    string `json:"ends,omitempty"`   // what should end it; without it, it ends by itself
+	Played  string `json:"played,omitempty"` // the same, with what came of it when it was played
+}
+
+func outagesOf(o Run) []outageJSON {
+	var list []outageJSON
+	for _, s := range play.Outages(o.Outcome) {
+		x := outageJSON{Service: o.Names.Services[s.Service], Says: "service " + s.Says}
+		for _, h := range s.Hosts {
+			x.Hosts = append(x.Hosts, obstacleJSON{h.Host, h.Why, sim.Duration(h.Since).Milliseconds(), h.Ends, h.Played})
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+type verdictJSON struct {
+	Property string       `json:"property"`
+	Why      string       `json:"why"` // why it matters
+	Status   string       `json:"status"`
+	Rung     string       `json:"rung,omitempty"`
+	AtMS     *int64       `json:"at_ms,omitempty"`
+	Step     uint64       `json:"step,omitempty"`    // the step that violated it; for a deadline, the last relevant one
+	Problem  string       `json:"problem,omitempty"` // for properties of the end of a run: what is wrong with the subject
+	Class    string       `json:"class,omitempty"`   // the actions that caused it, oldest first
+	PeriodMS *int64       `json:"period_ms,omitempty"`
+	LengthMS *int64       `json:"length_ms,omitempty"`
+	Growth   json.Number  `json:"growth,omitempty"`      // for a damped spin: this period divided by the one before
+	Fairness string       `json:"fairness,omitempty"`    // for a loop that depends on chance: the fairness it needs
+	Factor   uint64       `json:"reconfirmed,omitempty"` // for a deadline: also missed with this many times the bound
+	Forks    uint64       `json:"forks,omitempty"`
+	Escaped  *uint64      `json:"escaped,omitempty"`
+	Creates  uint64       `json:"creates,omitempty"`
+	Deletes  uint64       `json:"deletes,omitempty"`
+	Subject  *subjectJSON `json:"subject,omitempty"`
+	Text     string       `json:"text"`
+	Chain    []linkJSON   `json:"chain,omitempty"` // the causal chain, newest step first
+	Dispute  *disputeJSON `json:"dispute,omitempty"`
+}
+
+type linkJSON struct {
+	Step   uint64 `json:"step"` // 0 for an event from outside
+	Cause  uint64 `json:"cause,omitempty"`
+	AtMS   int64  `json:"at_ms"`
+	Node   string `json:"node"`
+	What   string `json:"what"`
+	Action string `json:"action,omitempty"`
+}
+
+// disputeJSON is one period of a spin.
+type disputeJSON struct {
+	Class   string     `json:"class"`
+	Why     string     `json:"why"`
+	Closed  bool       `json:"closed"`
+	Turns   []turnJSON `json:"turns"`
+	Mermaid string     `json:"mermaid"`
+}
+
+type turnJSON struct {
+	AtMS    int64    `json:"at_ms"`
+	Node    string   `json:"node"`
+	From    string   `json:"from,omitempty"`
+	Read    string   `json:"read,omitempty"`
+	Version uint64   `json:"version,omitempty"`
+	Wrote   []string `json:"wrote"`
+}
+
+type subjectJSON struct {
+	Router  string `json:"router"`
+	Service string `json:"service"`
+	Index   uint16 `json:"index"`
+	Term    string `json:"term,omitempty"`
+}
+
+func (r *Report) printJSON(o Run, doubts []Doubt) error {
+	j := RunJSON{
+		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
+		Set:     append(append([]string{}, model.SettingsOf(o.Algorithm.Version, r.Set...)...), r.Set...),
+		Bugs:    words(o.Algorithm.Bugs.List()),
+		Without: append(words(o.Algorithm.Without.List()), words(o.Algorithm.Cured.List())...),
+		Judged:  o.Report.Judged(), Verdicts: []verdictJSON{}, Diverged: o.Diverged,
+		Skipped: append([]string{}, o.Skipped...),
+		Creates: o.Report.Creates, Deletes: o.Report.Deletes, Causes: o.Report.Causes,
+		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
+		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
+		Measure: measureOf(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.clientFaults(o),
+		Replay: r.Command(&o.Seed, o.Algorithm),
+	}
+	j.Status = "holds"
+	for i := range o.Report.Verdicts {
+		v := &o.Report.Verdicts[i]
+		j.Verdicts = append(j.Verdicts, verdictOf(v, o.Names))
+		j.Verdicts[i].Status = status(v, doubts).String()
+		if !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown && j.Status == "holds") {
+			j.Status = v.Status.String()
+		}
+	}
+	for _, d := range doubts {
+		j.Doubts = append(j.Doubts, "played "+d.Played+"; "+d.Why)
+		if j.Status == "holds" {
+			j.Status = "unknown"
+		}
+	}
+	if o.Limit != nil {
+		j.Limit = o.Limit.Error()
+		if j.Status == "holds" {
+			j.Status = "unknown"
+		}
+	}
+	if o.Diverged != "" {
+		j.Status = "nondeterminism"
+	}
+	if o.Fault != nil {
+		j.Status, j.Fault = "fault", o.Fault.Text
+	}
+	encoder := json.NewEncoder(r.W)
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(j)
+}
+
+func verdictOf(v *verdict.Verdict, names *model.Names) verdictJSON {
+	j := verdictJSON{
+		Property: v.Property, Why: Why(v.Property), Status: v.Status.String(), Creates: v.Creates,
+		Deletes: v.Deletes, Text: v.Text,
+	}
+	if v.Status != verdict.Violated {
+		return j
+	}
+	at, period, length := v.At.Milliseconds(), v.Period.Milliseconds(), v.Length.Milliseconds()
+	j.Rung, j.AtMS = v.Rung.String(), &at
+	j.Step, j.Problem, j.Class = v.Step, v.Problem, v.Class
+	if v.Period > 0 {
+		j.PeriodMS = &period
+	}
+	if v.Length > 0 {
+		j.LengthMS = &length
+	}
+	if v.Subject.Router != 0 {
+		j.Subject = &subjectJSON{
+			Router:  names.Name(sim.Nodes, uint64(v.Subject.Router)),
+			Service: names.Name(model.ClassService, uint64(v.Subject.Service)),
+			Index:   v.Subject.Index,
+		}
+		if v.Subject.Term != 0 {
+			j.Subject.Term = names.Name(model.ClassTerm, uint64(v.Subject.Term))
+		}
+	}
+	j.Fairness, j.Factor, j.Forks = v.Fairness, v.Factor, v.Forks
+	if v.Growth > 0 {
+		j.Growth = json.Number(fmt.Sprintf("%d.%03d", v.Growth/1000, v.Growth%1000))
+	}
+	if v.Forks > 0 {
+		j.Escaped = &v.Escaped
+	}
+	for _, l := range v.Chain {
+		j.Chain = append(j.Chain, linkJSON{
+			l.Step, l.Cause, l.At.Milliseconds(), names.Name(sim.Nodes, uint64(l.Node)), l.What, l.Action,
+		})
+	}
+	if v.Dispute != nil {
+		j.Dispute = disputeOf(v.Dispute, names)
+	}
+	return j
+}
+
+func disputeOf(d *verdict.Dispute, names *model.Names) *disputeJSON {
+	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(), Turns: []turnJSON{}}
+	for i := range d.Turns {
+		t := &d.Turns[i]
+		to := turnJSON{AtMS: sim.Duration(t.At).Milliseconds(), Node: t.Party, Read: t.Read, Version: t.Version,
+			Wrote: t.Wrote}
+		if t.From != 0 {
+			to.From = names.Name(sim.Nodes, uint64(t.From))
+		}
+		j.Turns = append(j.Turns, to)
+	}
+	return j
+}
+
+// words renders values. An empty list stays a list and does not become null.
+func words[T fmt.Stringer](values []T) []string {
+	list := []string{}
+	for _, v := range values {
+		list = append(list, v.String())
+	}
+	return list
+}

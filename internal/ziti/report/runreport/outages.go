@@ -1,0 +1,54 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"gyre/checker/outage"
+	"gyre/internal/cli"
+	"gyre/scenarios/play"
+)
+
+// hostsShown is how many hosts of an unreachable service are named.
+const hostsShown = 3
+
+// printOutages says why clients cannot reach a service at the end of a run. Releases with the same reasons share them.
+func (r *Report) printOutages() {
+	var texts, reasons []string
+	of := map[string][]string{}
+	for _, o := range slices.Concat(r.Runs, r.Others) {
+		for _, s := range play.Outages(o.Outcome) {
+			name, reason := o.Names.Services[s.Service], ""
+			for _, h := range s.Hosts {
+				reason += h.Host + h.Ends + h.Played + h.Cause
+			}
+			reason += name
+			if of[reason] == nil {
+				reasons, texts = append(reasons, reason), append(texts, outageText(name, &s))
+			}
+			of[reason] = append(of[reason], o.Algorithm.Label())
+		}
+	}
+	for i, reason := range reasons {
+		fmt.Fprintf(r.W, "%s  in %s\n", texts[i], cli.Few(of[reason]))
+	}
+	if len(texts) > 0 {
+		fmt.Fprintln(r.W)
+	}
+}
+
+func outageText(name string, s *outage.Service) string {
+	text := "clients cannot reach " + name + ": service " + name + " " + s.Says + "\n"
+	for i, h := range s.Hosts {
+		if i == hostsShown {
+			return text + fmt.Sprintf("  and %d more hosts\n", len(s.Hosts)-i)
+		}
+		line := fmt.Sprintf("%s, since %s: %s", h.Host, h.Since.Clock(), h.Why)
+		if remedy := cmp.Or(h.Played, h.Ends); remedy != "" {
+			line += "; remedy: " + remedy
+		}
+		text += "  " + cli.Hang(line, cli.Width(cli.PageWidth), 4)
+	}
+	return text
+}

@@ -1,0 +1,46 @@
+package runreport
+
+import (
+	"iter"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"time"
+
+	"gyre/internal/parallel"
+	"gyre/internal/ziti/campaign"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// runMemory is what one run may take before the collector works more often.
+const runMemory = 800 << 20
+
+// PlayAll plays a plan in several ways in parallel and yields the results in order.
+func PlayAll(plan *plan.Plan, all []play.Options, twice bool) iter.Seq[Run] {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(runMemory * int64(min(len(all), runtime.GOMAXPROCS(0))))
+	}
+	return parallel.Each(len(all), func(i int) (r Run) {
+		o, start := all[i], time.Now()
+		r.Outcome, r.Err = play.Run(plan, o)
+		if r.Err == nil && twice {
+			r.Diverged = campaign.Again(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+				second := o
+				second.Forks = 0
+				second.Observers = nil // those of the flags have seen the run
+				if watch != nil {
+					second.Observers = []sim.Observer[model.Msg]{watch}
+				}
+				return play.Run(plan, second)
+			})
+		}
+		r.Wall = time.Since(start)
+		if r.Err == nil {
+			r.Outcome = r.Explain().Outcome
+		}
+		return r
+	})
+}

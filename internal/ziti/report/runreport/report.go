@@ -1,0 +1,302 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/report/trace"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Run is one algorithm's run.
+type Run struct {
+	*play.Outcome
+	Wall     time.Duration
+	Diverged string // where a second run of the same plan differed; empty if it did not
+	Err      error
+}
+
+// Report is what gyre run says.
+type Report struct {
+	Plan      *plan.Plan
+	Scenario  string // as the user typed it
+	Runs      []Run
+	Versions  []Version // released versions; empty if the user has chosen what to play
+	Others    []Run     // the runs of versions that are not among the others
+	Plain     bool      // no flag changed the run
+	AsWritten bool      // no flag changed it but the choice of releases
+	Forks     bool      // runs were repeated with other random numbers
+	Chosen    string    // the releases that -a names
+	Set       []string  // settings that the user has chosen, as name=value
+
+	W       io.Writer
+	Color   bool
+	Verbose bool
+	JSON    bool
+	Update  bool // expectations will be written
+
+	// Settings returns all settings for an algorithm. Command returns the command that repeats runs.
+	Settings func(model.Algorithm) []string
+	Command  func(seed *sim.Seed, all ...model.Algorithm) string
+
+	leftOut string          // algorithms that cannot play the scenario, and why
+	doubted map[int][]Doubt // by run
+}
+
+// Headline is the first line of a scenario's story without its name.
+func Headline(p *plan.Plan) string { return strings.TrimPrefix(p.Story[0], p.Name+": ") }
+
+// Print writes the whole report, as text or, with --json, as JSON.
+func (r *Report) Print(notes []string) error {
+	if !r.JSON {
+		r.printText()
+		for _, text := range notes {
+			fmt.Fprintf(r.W, "\n%s\n", text)
+		}
+		return nil
+	}
+	for run, o := range r.Runs {
+		if err := r.printJSON(o, r.doubts(run)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// printText writes the verdicts, the runs, and the command that repeats them.
+func (r *Report) printText() {
+	if len(r.Plan.Story) > 0 {
+		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
+		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, "1", r.Plan.Name), 1))
+	}
+	r.printAnswer()
+	io.WriteString(r.W, "\n")
+	if r.Verbose {
+		r.printTable()
+	}
+	r.printOutages()
+	r.printMeasures()
+	if r.Verbose {
+		r.printDisputes()
+		r.printChains()
+	}
+	r.printLeftOut()
+	fmt.Fprintf(r.W, "seed     %s\nrepeat   %s\n", r.Runs[0].Seed, r.Repeat())
+	if !r.Verbose {
+		fmt.Fprintln(r.W, "more     -v shows every release and property, gyre report draws a page")
+	}
+	if r.checksExpectations() {
+		r.printExpected()
+	}
+}
+
+// printTable prints every verdict of every algorithm, then the runs.
+func (r *Report) printTable() {
+	rows := [][]string{{"algorithm", "property", "verdict", "rung", "when", "churn", "what happened"}}
+	for run, o := range r.Runs {
+		doubts := r.doubts(run)
+		if r.Versions != nil { // the table is about the releases of the model
+			doubts = unread(r.Plan, "")
+		}
+		rows = append(rows, r.rows(o, doubts)...)
+	}
+	io.WriteString(r.W, cli.LayOut(rows, cli.Width(cli.PageWidth), r.paintVerdict))
+	runs := [][]string{{"", "virtual", "wall", "events", "digest"}}
+	for _, o := range r.Runs {
+		runs = append(runs, []string{o.Algorithm.Label(), o.Virtual.String(), cli.Wall(o.Wall), fmt.Sprint(o.Events),
+			fmt.Sprintf("%016x", o.Digest)})
+	}
+	fmt.Fprintf(r.W, "\n%s\n", cli.Align(runs, r.paintHead))
+}
+
+// printLeftOut says what was not played or not judged.
+func (r *Report) printLeftOut() {
+	r.printOnce("skipped", func(o Run) []string { return o.Skipped })
+	r.printOnce("idle", func(o Run) []string { return o.Idle })
+	r.printOnce("unjudged", r.unjudged)
+	r.printFixed()
+	r.printClientFault()
+	r.printOnce("note", r.notes)
+	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own {
+		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
+	}
+	if r.leftOut != "" {
+		fmt.Fprintf(r.W, "left out %s", cli.Hang(r.leftOut, cli.Width(cli.PageWidth), 9))
+	}
+}
+
+// Playable returns the runs that the scenario can be played in, and notes why others are left out. A single one reports
+// that error itself.
+func (r *Report) Playable(all []play.Options) []play.Options {
+	if len(all) == 1 {
+		return all
+	}
+	var names []string
+	var why error
+	all = slices.DeleteFunc(all, func(o play.Options) bool {
+		err := r.Plan.Plays(o.Algorithm)
+		if err != nil {
+			names, why = append(names, o.Algorithm.Label()), cmp.Or(why, err)
+		}
+		return err != nil
+	})
+	if why != nil {
+		r.leftOut = strings.Join(names, ", ") + ": " + strings.TrimPrefix(why.Error(), r.Plan.Name+": ")
+	}
+	return all
+}
+
+// printOnce prints what there is to say about runs, each text once, with the runs that it is about.
+func (r *Report) printOnce(head string, texts func(o Run) []string) {
+	var order []string
+	of := map[string][]string{}
+	for _, o := range r.Runs {
+		for _, text := range texts(o) {
+			if of[text] == nil {
+				order = append(order, text)
+			}
+			of[text] = append(of[text], o.Algorithm.Label())
+		}
+	}
+	for _, text := range order {
+		fmt.Fprintf(r.W, "%-9s%s", head, cli.Hang(cli.Few(of[text])+": "+text, cli.Width(cli.PageWidth), 9))
+	}
+}
+
+// unjudged says whether a run ended with no terminators to judge. It would look healthy, though nothing was checked.
+func (r *Report) unjudged(o Run) []string {
+	rest := o.Report.Verdict("converges")
+	if r.Verbose || o.Fault != nil || rest.Status != verdict.NotJudged {
+		return nil
+	}
+	n := 0
+	for i := range o.Report.Verdicts {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.NotJudged && v.Text == rest.Text {
+			n++
+		}
+	}
+	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", n, len(o.Report.Verdicts), rest.Text)}
+}
+
+// Repeat returns the command that repeats the whole run.
+func (r *Report) Repeat() string {
+	if r.Plain {
+		return r.Command(nil)
+	}
+	all := AlgorithmsOf(r.Runs)
+	if slices.EqualFunc(all, model.Algorithms(), func(a, b model.Algorithm) bool { return a.Label() == b.Name }) {
+		all = nil
+	}
+	return r.Command(&r.Runs[0].Seed, all...)
+}
+
+// AlgorithmsOf returns the algorithms of runs.
+func AlgorithmsOf(runs []Run) (all []model.Algorithm) {
+	for _, o := range runs {
+		all = append(all, o.Algorithm)
+	}
+	return all
+}
+
+// printExpected compares the verdicts with the scenario's expectations.
+func (r *Report) printExpected() {
+	mismatches := r.mismatches()
+	if len(mismatches) == 0 {
+		fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, "32", "as expected"))
+		return
+	}
+	var blank []string // properties without an expectation so far
+	said := false
+	for _, m := range mismatches {
+		if m.Want == "" {
+			if !slices.Contains(blank, m.Property) {
+				blank = append(blank, m.Property)
+			}
+			continue
+		}
+		if !said {
+			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, "31", "not as expected:"))
+			said = true
+		}
+		fmt.Fprintf(r.W, "  %s, %s, line %d\n    want  %s\n    have  %s\n", m.Property, m.Algorithm, m.Line, m.Want, m.Got)
+	}
+	if said && !r.Update {
+		fmt.Fprintln(r.W, "\nIf nobody has edited the scenario, the model was corrected since it was written.\n"+
+			"Look at what is new; this accepts it: gyre run FILE --update")
+	}
+	if len(blank) > 0 && !r.Update {
+		fmt.Fprintf(r.W, "\n%s for %s: gyre run FILE --update writes it\n",
+			cli.Paint(r.Color, "33", "nothing is expected yet"), strings.Join(blank, ", "))
+	}
+}
+
+// rows returns the lines of one algorithm: its violations or, if there are none, the property that the scenario is
+// about.
+func (r *Report) rows(o Run, doubts []Doubt) [][]string {
+	name := o.Algorithm.Label()
+	if o.Fault != nil {
+		return [][]string{{name, "", "fault", "", "", "", o.Fault.Text}}
+	}
+	var rows [][]string
+	var headline []string
+	for i := range o.Report.Verdicts {
+		v := &o.Report.Verdicts[i]
+		row := []string{name, v.Property, status(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
+		if v.Status == verdict.Violated {
+			row[4] = trace.Clock(v.At)
+			if v.Rung != verdict.None {
+				row[3] = v.Rung.String()
+			}
+		}
+		if len(r.Plan.Expect) > 0 && v.Property == r.Plan.Expect[0].Property || headline == nil {
+			headline = row
+		}
+		if r.Verbose || !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
+			rows = append(rows, row)
+		}
+	}
+	if len(rows) == 0 && headline != nil && o.Limit == nil { // a run that hit a limit shows nothing to hold
+		rows = append(rows, headline)
+	}
+	if o.Limit != nil {
+		text := o.Limit.Error()
+		if o.Limit.Name == "events" {
+			text += " (--events allows more)"
+		}
+		rows = append(rows, []string{name, "", "unknown", "", "", "", text})
+	}
+	for i := 1; i < len(rows); i++ { // only the first row names the algorithm
+		rows[i][0], rows[i][5] = "", ""
+	}
+	return rows
+}
+
+func (r *Report) paintVerdict(row, column int, cell string) string {
+	if row == 0 {
+		return r.paintHead(row, column, cell)
+	}
+	if column != 2 {
+		return cell
+	}
+	code := map[string]string{"holds": "32", "violated": "1;31", "unknown": "33", "fault": "1;35"}[cell]
+	return cli.Paint(r.Color && code != "", code, cell)
+}
+
+func (r *Report) paintHead(row, _ int, cell string) string {
+	return cli.Paint(r.Color && row == 0, "2", cell)
+}
+
+// thousandths renders n/1000 with one decimal.
+func thousandths(n uint64) string {
+	n = (n + 50) / 100
+	return fmt.Sprintf("%d.%d", n/10, n%10)
+}

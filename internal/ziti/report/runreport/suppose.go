@@ -1,0 +1,94 @@
+package runreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// Some bugs strike only by chance, or depend on what a scenario does not say. A version is played without them. Then
+// the run is played again with them, and what fails only then is not known.
+
+// supposition is one such bug.
+type supposition struct {
+	play.Supposed
+	says string
+}
+
+// suppositions returns those that the versions and clients in a plan have.
+func suppositions(p *plan.Plan, played string) []supposition {
+	var list []supposition
+	var seen model.Bugs
+	race := func(who string, b model.Bug) {
+		if i := b.Info(); i.Race != "" && !seen.Has(b) {
+			seen = seen.With(b)
+			list = append(list, supposition{play.Supposed{Bugs: model.BugsOf(b)},
+				fmt.Sprintf("%s has a race (%s): %s", who, strings.TrimSuffix(b.String()+", "+i.Issue, ", none"), i.Race)})
+		}
+	}
+	versions := versionsIn(p, played)
+	if versions == nil { // a release of the model is what it is
+		return nil
+	}
+	for _, version := range versions {
+		for _, b := range model.Lacking(version).List() {
+			race(version, b)
+		}
+	}
+	startOver := facts.Of(model.B52.String())
+	for _, c := range clientsIn(p) {
+		if startOver.HasProgram(c.Program, c.Version) {
+			race(c.Name, model.B52)
+		}
+		for _, f := range model.ClientCatalogue() {
+			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
+				list = append(list, supposition{play.Supposed{LegacyLogin: true},
+					fmt.Sprintf("%s %s (%s)", c.Name, f.What, f.Issue)})
+			}
+		}
+	}
+	return list
+}
+
+// supposed returns the doubt about the first bug with which a property fails that holds in the run.
+func supposed(p *plan.Plan, o *play.Outcome, version string) []Doubt {
+	list := suppositions(p, version)
+	if list == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
+		return nil // each of them takes something that happens
+	}
+	breaks := func(s play.Supposed) []string {
+		s.Version = version
+		again, err := o.Supposing(s)
+		if err != nil || again.Fault != nil {
+			return nil
+		}
+		broken := again.Violated()
+		// After B42 a controller takes a connected router for offline, and leads no call there. No observer sees that.
+		if s.Bugs.Has(model.B42) && again.Events != o.Events && !slices.Contains(broken, "reachable") {
+			broken = append(broken, "reachable")
+		}
+		return slices.DeleteFunc(broken, func(property string) bool {
+			return o.Report.Verdict(property).Status == verdict.Violated
+		})
+	}
+	var all play.Supposed
+	for _, s := range list {
+		all.Bugs, all.LegacyLogin = all.Bugs|s.Bugs, all.LegacyLogin || s.LegacyLogin
+	}
+	if len(breaks(all)) == 0 { // as in most runs
+		return nil
+	}
+	for _, s := range list {
+		if properties := breaks(s.Supposed); len(properties) > 0 {
+			why := s.says + ". That breaks " + strings.Join(properties, ", ")
+			return []Doubt{{"without bad luck", why, properties}}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,151 @@
+// Package runreport says in which versions of OpenZiti a scenario fails, and how.
+package runreport
+
+import (
+	"slices"
+	"strings"
+
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+)
+
+// Version is a range of released versions that behave alike.
+type Version struct {
+	model.Versions
+	Off, On int // the runs without and with ha.enabled; the same run where the setting makes no difference
+}
+
+// Versions returns the released versions that a plan can be played in, oldest first, and the development version at the
+// end. Several ranges may share a run. The runs that all does not have yet are returned too: they come after all. Set
+// has the settings that the user has chosen, and options makes a run of a version.
+func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
+	versions []Version, more []play.Options,
+) {
+	run := func(version string, ha ...string) int {
+		a, _, _ := model.ForVersion(version, slices.Concat(set, ha)...)
+		if len(p.SDKs) == 0 { // then more versions do the same, and are played once
+			a.Bugs &^= model.OnlySDKs()
+			a, _ = a.Variant(0, 0, 0)
+		}
+		o := options(a)
+		o.Set = slices.Concat(ha, o.Set)
+		same := func(x play.Options) bool { return x.Algorithm.Name == a.Name && slices.Equal(x.Set, o.Set) }
+		if i := slices.IndexFunc(all, same); i >= 0 {
+			return i
+		}
+		if i := slices.IndexFunc(more, same); i >= 0 {
+			return len(all) + i
+		}
+		more = append(more, o)
+		return len(all) + len(more) - 1
+	}
+	chosen := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
+	table := model.AllVersions()
+	for i, v := range table {
+		if !released(v.First) && !released(v.Last) && i < len(table)-1 || p.Plays(v.Algorithm()) != nil {
+			continue
+		}
+		off := run(v.Last)
+		on := off
+		if v.HA && !chosen {
+			on = run(v.Last, "ha=1")
+		}
+		versions = append(versions, Version{v, off, on})
+	}
+	return versions, more
+}
+
+// released reports whether a version is no preliminary one.
+func released(version string) bool { return !strings.Contains(version, "-") }
+
+// Name is the newest version of the range.
+func (v Version) Name() string { return v.last() }
+
+// Span names the whole range.
+func (v Version) Span() string {
+	if v.first() == v.last() {
+		return v.last()
+	}
+	return v.first() + " to " + v.last()
+}
+
+// first and last are the ends of the range as people write them. A preliminary version is named only where there is no
+// other.
+func (v Version) first() string {
+	if core, _, early := strings.Cut(v.First, "-"); early && core == v.Last {
+		return v.last()
+	}
+	return strings.TrimPrefix(v.First, "v")
+}
+
+func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
+
+// Where says in words in which versions something is so: up to 1.2.2 (from 1.1.8 on only without ha.enabled). The
+// function is tells whether it is so in a run. Without partly, the versions in which it depends on ha.enabled are left
+// out.
+func Where(versions []Version, is func(run int) bool, partly bool) string {
+	var parts []string
+	in := func(v Version) bool {
+		return is(v.Off) && is(v.On) || partly && (is(v.Off) || is(v.On))
+	}
+	for i := 0; i < len(versions); i++ {
+		end := i
+		for end < len(versions) && in(versions[end]) {
+			end++
+		}
+		if end > i {
+			parts = append(parts, span(versions, i, end)+condition(versions[i:end], is))
+			i = end
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// span names the versions from i up to, but not including, end.
+func span(versions []Version, i, end int) string {
+	first, last := versions[i].first(), versions[end-1].last()
+	switch {
+	case i == 0 && end == len(versions):
+		return "every version"
+	case i == 0:
+		return "up to " + last
+	case end == len(versions) && i < end-1:
+		return "from " + first + " on"
+	case first == last:
+		return first
+	}
+	return first + " to " + last
+}
+
+// condition names those of the versions in which it depends on ha.enabled.
+func condition(versions []Version, is func(run int) bool) string {
+	var parts []string
+	for i := 0; i < len(versions); i++ {
+		off, on := is(versions[i].Off), is(versions[i].On)
+		if off == on {
+			continue
+		}
+		end := i + 1
+		for end < len(versions) && is(versions[end].Off) == off && is(versions[end].On) == on {
+			end++
+		}
+		how := "only with ha.enabled"
+		if off {
+			how = "only without ha.enabled"
+		}
+		switch {
+		case i == 0 && end == len(versions):
+			return ", " + how
+		case end == len(versions):
+			parts = append(parts, "from "+versions[i].first()+" on "+how)
+		default:
+			parts = append(parts, versions[i].first()+" to "+versions[end-1].last()+" "+how)
+		}
+		i = end - 1
+	}
+	if parts == nil {
+		return ""
+	}
+	return " (" + strings.Join(parts, ", ") + ")"
+}

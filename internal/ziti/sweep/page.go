@@ -1,0 +1,100 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/report/page"
+	"gyre/internal/safefile"
+)
+
+// Report writes a page about the map that gyre sweep has left in a file.
+func Report(path, output string) error {
+	s, err := readMap(path)
+	if err != nil {
+		return err
+	}
+	done, stop := context.WithCancel(context.Background())
+	stop() // play nothing
+	marks, err := s.Play(done, cli.NewLive(nil, false))
+	if err != nil {
+		return err
+	}
+	return s.Page(output, marks, "gyre report "+cli.Quote(path))
+}
+
+// Page writes the map as a page, if a file is given.
+func (s *Map) Page(path string, marks map[Point]byte, command string) error {
+	if path == "" {
+		return nil
+	}
+	m := page.Map{Scenario: s.Scenario, Command: command, X: s.X.Name, Y: s.Y.Name, Columns: s.X.Values, Rows: s.Y.Values,
+		Seeds: s.Seeds}
+	known := map[[3]string]*Played{}
+	for i := range s.Points {
+		p := &s.Points[i]
+		known[[3]string{p.Algorithm, p.X, p.Y}] = p
+	}
+	used := map[string]bool{}
+	var wrong []string
+	for i, name := range s.Algorithms {
+		release := page.MapRelease{Name: name}
+		for y, row := range s.Y.Values {
+			for x, column := range s.X.Values {
+				mark, ok := marks[Point{Map: i, X: x, Y: y}]
+				if !ok {
+					continue
+				}
+				cell := page.Cell{X: x, Y: y, Kind: kindOf(mark).class, Some: mark >= 'a', Text: s.X.Name + "=" + column}
+				if s.Y.Name != "" {
+					cell.Text += " " + s.Y.Name + "=" + row
+				}
+				cell.Text += ": " + known[[3]string{name, column, row}].text(s.Seeds)
+				used[cell.Kind] = true
+				if cell.Kind != "" && !slices.Contains(wrong, name) {
+					wrong = append(wrong, name)
+				}
+				release.Cells = append(release.Cells, cell)
+			}
+		}
+		m.Releases = append(m.Releases, release)
+	}
+	for _, k := range kinds() {
+		if used[k.class] {
+			m.Kinds = append(m.Kinds, [2]string{k.class, k.text})
+		}
+	}
+	switch len(wrong) {
+	case 0:
+		m.Title = "All is right everywhere on this map"
+	case len(s.Algorithms):
+		m.Title = "Something goes wrong in " + strings.Join(wrong, ", ")
+	default:
+		m.Title = "Something goes wrong in " + strings.Join(wrong, ", ") + ". The others are right everywhere on this map"
+	}
+	var b bytes.Buffer
+	if err := page.WriteMap(&b, &m); err != nil {
+		return err
+	}
+	return safefile.Replace(path, b.String())
+}
+
+// text says what is violated at a point, and with how many seeds.
+func (p *Played) text(seeds int) string {
+	switch {
+	case p == nil:
+		return "not played, as the points around it are the same"
+	case len(p.Violated) == 0:
+		return "all holds"
+	}
+	var parts []string
+	for _, property := range slices.Sorted(maps.Keys(p.Violated)) {
+		parts = append(parts, fmt.Sprintf("%s violated with %d of %d seeds", property, p.Violated[property], seeds))
+	}
+	return strings.Join(parts, ", ")
+}

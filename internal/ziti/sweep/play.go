@@ -1,0 +1,207 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/parallel"
+	"gyre/internal/ziti/matrix"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Schema names the format of the file.
+const Schema = "gyre.sweep/1"
+
+// Map has the maps of all releases, as the file has them. Two sweeps with the same head give the same points.
+type Map struct {
+	Head
+	Points []Played
+
+	plans   map[[2]string]*plan.Plan
+	options []play.Options
+	first   sim.Seed
+	file    *os.File // gets each point at once; nil without --output
+}
+
+// Head says what is played.
+type Head struct {
+	Schema     string   `json:"schema"`
+	Gyre       string   `json:"gyre"` // the version that made it
+	Scenario   string   `json:"scenario"`
+	Text       string   `json:"text"` // of the scenario
+	Algorithms []string `json:"algorithms"`
+	First      string   `json:"first_seed"`
+	Seeds      int      `json:"seeds"`
+	X          Axis     `json:"x"`
+	Y          Axis     `json:"y"`
+}
+
+// Played says with how many seeds a release violates what, at one point of the map.
+type Played struct {
+	Algorithm string         `json:"algorithm"`
+	X         string         `json:"x"`
+	Y         string         `json:"y"`
+	Violated  map[string]int `json:"violated"`
+	Unknown   int            `json:"unknown"`
+
+	err error
+}
+
+// New returns the map of a plan before anything is played. settings are the names of all settings that there are.
+func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, error) {
+	s := &Map{Head: head, plans: map[[2]string]*plan.Plan{}, first: 1}
+	s.Schema, s.Gyre, s.Scenario = Schema, cli.Version(), p.Name
+	if all[0].Seed != nil {
+		s.first = *all[0].Seed
+	}
+	s.First = s.first.String()
+	for _, o := range all {
+		if p.Plays(o.Algorithm) == nil {
+			o.Set, o.NoDigest = nil, true
+			s.options, s.Algorithms = append(s.options, o), append(s.Algorithms, o.Algorithm.Name)
+		}
+	}
+	if len(s.options) == 0 {
+		return nil, cli.Usage("%w", p.Plays(all[0].Algorithm))
+	}
+	return s, s.vary(p, settings)
+}
+
+// Close ends the file that gets each point.
+func (s *Map) Close() { _ = s.file.Close() } // each point was written at once
+
+// vary makes the plan of each point.
+func (s *Map) vary(p *plan.Plan, settings []string) error {
+	known := append(settings, p.Options()...)
+	for _, a := range []Axis{s.X, s.Y} {
+		if a.Name != "" && !slices.Contains(known, a.Name) {
+			return cli.Usage("%q is no setting, and no line of the scenario has the option %s=%s", a.Name, a.Name,
+				cli.Near(a.Name, known, "settings: gyre list settings; options: "+strings.Join(p.Options(), ", ")))
+		}
+	}
+	for _, y := range s.Y.Values {
+		row, err := p, error(nil)
+		if s.Y.Name != "" {
+			if row, err = p.With(s.Y.Name, y); err != nil {
+				return cli.Usage("--y %s=%s: %w", s.Y.Name, y, err)
+			}
+		}
+		for _, x := range s.X.Values {
+			if s.plans[[2]string{x, y}], err = row.With(s.X.Name, x); err != nil {
+				return cli.Usage("--x %s=%s: %w", s.X.Name, x, err)
+			}
+		}
+	}
+	return nil
+}
+
+// Play plays the points. It returns the mark of each, or of the nearest one that was played.
+func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
+	known := map[[3]string]Played{}
+	for _, p := range s.Points {
+		known[[3]string{p.Algorithm, p.X, p.Y}] = p
+	}
+	var failed error
+	round := func(points []Point, got func(Point, byte)) bool {
+		done := 0
+		for p := range parallel.Each(len(points), func(i int) *Played {
+			at := points[i]
+			p, ok := known[[3]string{s.Algorithms[at.Map], s.X.Values[at.X], s.Y.Values[at.Y]}]
+			switch {
+			case ok:
+				return &p
+			case ctx.Err() != nil:
+				return nil
+			}
+			found := s.point(at)
+			if s.file != nil && found.err == nil {
+				_, found.err = s.file.WriteString(s.line(found))
+			}
+			return found
+		}) {
+			if p == nil { // interrupted
+				return false
+			}
+			if failed = p.err; failed != nil {
+				return false
+			}
+			if _, ok := known[[3]string{p.Algorithm, p.X, p.Y}]; !ok {
+				s.Points = append(s.Points, *p)
+			}
+			got(points[done], p.mark(s.Seeds))
+			done++
+			l.Show(func() string {
+				return fmt.Sprintf("%s  %d points played  %s  %s=%s %s=%s", cli.Bar(float64(done)/float64(len(points))),
+					len(s.Points), p.Algorithm, s.X.Name, p.X, s.Y.Name, p.Y)
+			})
+		}
+		return failed == nil
+	}
+	marks := Explore(len(s.Algorithms), len(s.X.Values), len(s.Y.Values), round)
+	l.Clear()
+	return marks, failed
+}
+
+// point plays one point of the map with all seeds.
+func (s *Map) point(at Point) *Played {
+	o := s.options[at.Map]
+	p := &Played{Algorithm: o.Algorithm.Name, X: s.X.Values[at.X], Y: s.Y.Values[at.Y]}
+	var all matrix.Votes
+	for i := range s.Seeds {
+		seed := s.first + sim.Seed(i)
+		o.Seed = &seed
+		out, err := play.Run(s.plans[[2]string{p.X, p.Y}], o)
+		switch {
+		case err != nil:
+			p.err = cli.Exit(cli.BadUsage, err)
+			return p
+		case out.Fault != nil:
+			p.err = cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s", p.Algorithm,
+				s.X.Name, p.X, s.Y.Name, p.Y, seed, out.Fault.Text))
+			return p
+		}
+		all.Add(out)
+	}
+	p.Violated, p.Unknown = all.Violated, all.Unknown
+	return p
+}
+
+// kind says what a mark of the map stands for.
+type kind struct {
+	mark  verdict.Mark
+	color string
+	class string // of the fields on the page
+	text  string
+}
+
+func kinds() []kind {
+	return []kind{
+		{verdict.Spins, "1;31", "spin", "spins: creates and deletes without end"},
+		{verdict.Storms, "1;35", "storm", "storms: repeats refused requests"},
+		{verdict.Behind, "33", "behind", "stays behind: terminators are missing, left over or wrong"},
+		{verdict.Unreachable, "1;33", "dark", "clients cannot reach a service"},
+		{verdict.Other, "36", "other", "violates something else"},
+	}
+}
+
+// mark returns the letter of a point: a capital if all seeds violate the property, a small one if some do.
+func (p *Played) mark(seeds int) byte {
+	worst := (&matrix.Votes{Violated: p.Violated}).Most()
+	switch mark := byte(verdict.About(worst).Mark); {
+	case worst == "" && p.Unknown > 0:
+		return '?'
+	case worst == "":
+		return '.'
+	case p.Violated[worst] < seeds:
+		return mark | 0x20 // small
+	default:
+		return mark
+	}
+}
