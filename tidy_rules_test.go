@@ -148,7 +148,8 @@ func (h *house) check(dir string, texts map[string]string) {
 		h.lengths(f, texts[name])
 	}
 	h.thin(dir, texts)
-	if h.folder = folderOf(dir); h.folder == "" {
+	h.folder = folderOf(dir)
+	if h.folder == "" {
 		return
 	}
 	h.types(dir, files)

@@ -62,7 +62,8 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
 	c.members.init(cfg)
-	if c.list = properties(c); cfg.Gossips() {
+	c.list = properties(c)
+	if cfg.Gossips() {
 		c.list = append(c.list, gossipProperties()...)
 		c.gossip.overdue = map[showed]bool{}
 	}

@@ -82,7 +82,8 @@ func (c *Checker) shown(s sim.Stamp, m *model.Msg) {
 
 // stored handles a controller's note on its store. The reaper alone stirs nothing up.
 func (c *Checker) stored(s sim.Stamp, m *model.Msg) {
-	if c.view.Stored(s.Node, m); m.Aux > 0 {
+	c.view.Stored(s.Node, m)
+	if m.Aux > 0 {
 		c.tell(event{what: stored, stamp: s, msg: m})
 	}
 }

@@ -134,7 +134,8 @@ func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place i
 	if second := int64(s.At) / int64(sim.Second); second != q.second {
 		q.second, q.count = second, 0
 	}
-	if q.count += n; q.count > q.most {
+	q.count += n
+	if q.count > q.most {
 		q.most, q.mostAt = q.count, s.At
 	}
 	q.last = s.At

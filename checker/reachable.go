@@ -38,7 +38,8 @@ type outages struct {
 // add takes the outages of a service, and keeps them if one is worse than those so far.
 func (x *outages) add(s model.ServiceID, list []view.Outage) {
 	for _, o := range list {
-		if x.found = true; o.Span > x.worst.Span {
+		x.found = true
+		if o.Span > x.worst.Span {
 			x.service, x.list, x.worst = s, list, o
 		}
 	}

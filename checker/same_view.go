@@ -59,11 +59,13 @@ func (x *sameView) verdict(c *Checker, e *end) verdict.Verdict {
 		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.name(t.Place), c.id(t.ID),
 			strings.Join(names, ", "))
 	}
-	if v.Text += "; they may for " + span(sameWithin); x.longest <= sameWithin {
+	v.Text += "; they may for " + span(sameWithin)
+	if x.longest <= sameWithin {
 		return v
 	}
 	v.Status, v.Rung, v.At = verdict.Violated, verdict.Deadline, x.from.Add(sameWithin)
-	if v.Problem, v.Over = problemLate, t == nil; t != nil {
+	v.Problem, v.Over = problemLate, t == nil
+	if t != nil {
 		v.Problem, v.Subject = "differs", c.subject(t.Place, t.ID)
 	}
 	return v

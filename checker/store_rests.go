@@ -28,7 +28,8 @@ func (x *storeRests) follow(_ *Checker, e *event) {
 	case outsideEvent, entryNoted:
 		x.changed, x.late = e.stamp.At, breach{}
 	case stored:
-		if x.taken = e.stamp.At; x.taken.Sub(x.changed) > restsWithin {
+		x.taken = e.stamp.At
+		if x.taken.Sub(x.changed) > restsWithin {
 			x.late.note(e.stamp, e.stamp.Node, -1, 0)
 		}
 	}

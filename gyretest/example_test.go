@@ -28,7 +28,8 @@ type till struct {
 func (t *till) Step(_ sim.Time, in *sim.Input[note], out *sim.Outbox[note]) {
 	switch {
 	case in.Kind == sim.Command:
-		if t.want++; t.want > t.done+1 {
+		t.want++
+		if t.want > t.done+1 {
 			return // a payment is under way
 		}
 	case in.Kind == sim.Deliver && in.Msg.id == t.done+1:

@@ -127,7 +127,8 @@ func (h *Hosting) search(stories []*plan.Plan, o play.Options) (r *HostingReport
 			f = &HostingFinding{Plan: generate.Plan(seed, h.Plans), Seed: seed}
 		}
 		var out *play.Outcome
-		if out, wrong = play.Run(f.Plan, o); wrong == nil {
+		out, wrong = play.Run(f.Plan, o)
+		if wrong == nil {
 			r.Events += out.Events
 			f.Bucket = h.worst(out)
 		}

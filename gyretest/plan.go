@@ -66,7 +66,8 @@ func readPlan[M sim.Canonical](text string, b *Bed[M]) (*Plan, error) {
 		rows := b.rows()
 		have := make([]string, len(rows))
 		for i := range rows {
-			if have[i] = rows[i].Usage.Verb(); have[i] == verb {
+			have[i] = rows[i].Usage.Verb()
+			if have[i] == verb {
 				o, _ := b.op(verb)
 				return rows[i].Usage, o.below, nil
 			}

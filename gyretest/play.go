@@ -162,7 +162,8 @@ func (r *player[M]) settle() {
 			return
 		}
 	}
-	if r.due = true; r.judge(end) {
+	r.due = true
+	if r.judge(end) {
 		r.o.resting = r.bed.Pending() == 0
 	}
 }

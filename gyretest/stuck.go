@@ -36,7 +36,8 @@ func playOnce[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch fu
 			return o
 		case <-clock.C:
 			now := events.Load()
-			if still++; now != before {
+			still++
+			if now != before {
 				before, still = now, 0
 			}
 			if still >= ticks {

@@ -56,7 +56,8 @@ func (t *Transcript) Write(text []byte) (int, error) {
 }
 
 func (t *Transcript) line(text string) {
-	if t.count++; t.count > linesMax {
+	t.count++
+	if t.count > linesMax {
 		return
 	}
 	if t.first == nil {

@@ -28,7 +28,8 @@ func DrawFault(s *sim.Stream, d *Directive, u Usage, hosts, victims []string, lo
 	case u.Has("by=SPAN"):
 		d.Span = drawSpan(s, longest/2)
 	case u.Has("by="): // or back
-		if d.Span = drawSpan(s, longest); s.Chance(1, 2) {
+		d.Span = drawSpan(s, longest)
+		if s.Chance(1, 2) {
 			d.Span = -d.Span
 		}
 	}

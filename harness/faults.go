@@ -124,7 +124,8 @@ func Wipe[W World](nodes string) Row[W] {
 			if up {
 				w.Crash(t.Host)
 			}
-			if w.Wipe(t.Host); up && d.For == 0 {
+			w.Wipe(t.Host)
+			if up && d.For == 0 {
 				w.Start(t.Host)
 			}
 			return ""

@@ -83,11 +83,13 @@ func (u Usage) operand(d *Directive, token, word string, nouns Nouns) (err error
 	case strings.Contains(token, "->"):
 		d.Pairs, err = pairs(token, word, nouns)
 	case len(choice) > 1:
-		if d.Word = word; !slices.Contains(choice, word) {
+		d.Word = word
+		if !slices.Contains(choice, word) {
 			return fmt.Errorf("%q is neither %s", word, strings.Join(choice, " nor "))
 		}
 	case token == strings.ToLower(token) && optional:
-		if d.Word = word; word != token {
+		d.Word = word
+		if word != token {
 			return fmt.Errorf("unexpected %q (write %s)", word, u)
 		}
 	case token == strings.ToLower(token):
@@ -95,7 +97,8 @@ func (u Usage) operand(d *Directive, token, word string, nouns Nouns) (err error
 			return fmt.Errorf("write %s", u)
 		}
 	case token == "RELEASE":
-		if d.Word = word; nouns.Wrong(token, word) != "" {
+		d.Word = word
+		if nouns.Wrong(token, word) != "" {
 			return errors.New(nouns.Wrong(token, word))
 		}
 	default:

@@ -18,7 +18,8 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 		steps := *s.Steps(p)
 		for k := i; k < len(steps); k++ {
 			d := &steps[k]
-			if d.At = d.At.Add(-by); d.Until > 0 {
+			d.At = d.At.Add(-by)
+			if d.Until > 0 {
 				d.Until = d.Until.Add(-by)
 			}
 		}

@@ -45,7 +45,8 @@ func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 				if a == b || several && !t.resolver.Linked(a, b) {
 					continue
 				}
-				if visit(a, b); pair.Both {
+				visit(a, b)
+				if pair.Both {
 					visit(b, a)
 				}
 			}

@@ -58,7 +58,8 @@ func (u Usage) Print(d *Directive) string {
 	forms, options := u.forms()
 	for _, token := range forms[0] {
 		optional := strings.HasPrefix(token, "[")
-		switch token = strings.Trim(token, "[]"); {
+		token = strings.Trim(token, "[]")
+		switch {
 		case token == "N":
 			add(strconv.Itoa(d.Count))
 		case token == "SERVICE":
@@ -96,7 +97,8 @@ func (d *Directive) value(key string, required bool) string {
 	number, span := 0, sim.Duration(0)
 	switch key {
 	case "after", "x", "terminators":
-		if number = d.Count; number != 0 || required {
+		number = d.Count
+		if number != 0 || required {
 			return strconv.Itoa(number)
 		}
 		return ""

@@ -198,10 +198,12 @@ func Older(a, b string) bool { return facts.Older(a, b) }
 // RunAs finds what a node runs that a plan gives a release: an algorithm by its name, or a version of OpenZiti. The
 // number of a version grows with it, and is 0 for an algorithm.
 func RunAs(name string) (a Algorithm, version uint64, ok bool) {
-	if a, ok = LookupAlgorithm(name); ok {
+	a, ok = LookupAlgorithm(name)
+	if ok {
 		return a, 0, true
 	}
-	if a, _, ok = ForVersion(name); !ok {
+	a, _, ok = ForVersion(name)
+	if !ok {
 		return a, 0, false
 	}
 	return a, rank(a.Version), true

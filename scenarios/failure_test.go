@@ -22,7 +22,8 @@ func fewer(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 		for to := len(best.Steps); to > 0; to = min(to, len(best.Steps)) {
 			from := max(0, to-size)
 			q := best.Clone()
-			if q.Steps = slices.Delete(q.Steps, from, to); fails(q) {
+			q.Steps = slices.Delete(q.Steps, from, to)
+			if fails(q) {
 				best = q
 			}
 			to = from

@@ -96,7 +96,8 @@ func TestOvertaking(t *testing.T) {
 				answered[m[1]] = true
 			}
 			if m := made.FindStringSubmatch(line); m != nil && answered[m[2]] {
-				if overtaken++; !strings.HasPrefix(m[1], "2m") {
+				overtaken++
+				if !strings.HasPrefix(m[1], "2m") {
 					t.Errorf("%s: too early: %s", a.Name, line)
 				}
 			}

@@ -94,7 +94,8 @@ func (r *ring[T]) pop() T {
 	var zero T
 	v := r.items[r.head]
 	r.items[r.head] = zero
-	if r.head++; r.head == len(r.items) {
+	r.head++
+	if r.head == len(r.items) {
 		r.items, r.head = r.items[:0], 0
 	}
 	return v

@@ -54,7 +54,8 @@ func (p *pending) push(e *event) {
 // pop takes the first event into e, if it is at or before limit.
 func (p *pending) pop(limit Time, e *event) (ok bool) {
 	if p.crowded {
-		if *e, ok = p.many.pop(limit); !p.fixed && p.many.len() <= fewAgain {
+		*e, ok = p.many.pop(limit)
+		if !p.fixed && p.many.len() <= fewAgain {
 			p.thin()
 		}
 		return ok

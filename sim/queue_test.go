@@ -33,7 +33,8 @@ func TestPendingIsAHeap(t *testing.T) {
 				if ok := queue.pop(limit, &got); got != want || ok != wantOK || queue.len() != heap.len() {
 					t.Fatalf("seed %d: popped %+v %v, the heap %+v %v", seed, got, ok, want, wantOK)
 				}
-				if now = limit; wantOK {
+				now = limit
+				if wantOK {
 					now = got.at
 				}
 			}
@@ -69,7 +70,8 @@ func TestWheelIsAHeap(t *testing.T) {
 			if got != want || ok != wantOK {
 				t.Fatalf("wheel popped %+v %v, heap %+v %v", got, ok, want, wantOK)
 			}
-			if now = limit; ok {
+			now = limit
+			if ok {
 				now = got.at
 			}
 		}

@@ -64,7 +64,8 @@ func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 func (s *Steering[M]) Release() {
 	w := s.w
 	for i := range w.traits {
-		if w.traits[i].Link = s.links[0]; i < len(s.links) {
+		w.traits[i].Link = s.links[0]
+		if i < len(s.links) {
 			w.traits[i].Link = s.links[i]
 		}
 	}
@@ -124,7 +125,8 @@ func (s *Steering[M]) pace(e *event) {
 	s.tick()
 	in := &w.cargo[e.cargo].in
 	sent := &s.sent[int(in.From)*len(w.hosts)+int(e.host)]
-	if *sent++; *sent > burst {
+	*sent++
+	if *sent > burst {
 		c := w.find(in.Conn)
 		e.at = max(e.at, w.now.Add(2*burst*w.cfg.Link.Latency))
 		c.ends[c.end(in.From)].lastAt = e.at
@@ -152,7 +154,8 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			s.calls++
 			return event{}, false
 		}
-		if w.now = limit; len(s.events) > 0 {
+		w.now = limit
+		if len(s.events) > 0 {
 			w.now = min(limit, s.events[0].at)
 		}
 	}

@@ -28,7 +28,8 @@ func (n *writer) Step(_ Time, in *Input[letter], out *Outbox[letter]) {
 			out.Send(in.Conn, l)
 		}
 	case in.Kind == Deliver:
-		if n.got += in.Msg; n.echoes {
+		n.got += in.Msg
+		if n.echoes {
 			out.Send(in.Conn, in.Msg)
 		}
 	}

@@ -145,7 +145,8 @@ func ParseDuration(s string) (Duration, error) {
 			return bad(err.Error())
 		}
 		rest = rest[end:]
-		if sum += part; sum > durationMax {
+		sum += part
+		if sum > durationMax {
 			return bad("it is longer than ten years")
 		}
 	}

@@ -70,7 +70,8 @@ func (t *timers) disarm(id TimerID) {
 	i, n := int(t.entries[id].pos)-1, len(t.heap)-1
 	t.entries[id].pos = 0
 	last := t.heap[n]
-	if t.heap = t.heap[:n]; i < n {
+	t.heap = t.heap[:n]
+	if i < n {
 		t.place(i, last)
 	}
 }

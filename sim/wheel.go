@@ -93,7 +93,8 @@ func (w *wheel) next(level int, from uint64) (uint64, bool) {
 
 // vacate marks a slot as empty.
 func (w *wheel) vacate(level int, slot uint64) {
-	if w.used[level][slot/64] &^= 1 << (slot % 64); w.used[level][slot/64] == 0 {
+	w.used[level][slot/64] &^= 1 << (slot % 64)
+	if w.used[level][slot/64] == 0 {
 		w.words[level] &^= 1 << (slot / 64)
 	}
 }
@@ -130,7 +131,8 @@ func (w *wheel) unlink(level int, slot uint64) event {
 	list := &w.heads[level][slot]
 	i := list.first
 	node := &w.nodes[i-1]
-	if list.first = node.next; list.first == 0 {
+	list.first = node.next
+	if list.first == 0 {
 		w.vacate(level, slot)
 	}
 	node.next, w.free = w.free, i

@@ -58,7 +58,8 @@ func New[M Canonical](cfg Config) *World[M] {
 	if cfg.Events == 0 {
 		w.cfg.Events = EventsMax
 	}
-	if w.queue.shuffled = cfg.Shuffle; cfg.Heap {
+	w.queue.shuffled = cfg.Shuffle
+	if cfg.Heap {
 		w.queue = only(&heapQueue{})
 	}
 	w.out.rooms = w

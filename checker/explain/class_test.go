@@ -40,7 +40,8 @@ func TestClass(t *testing.T) {
 	} {
 		r := Record(&model.Config{Controllers: []sim.NodeID{ctl}, Routers: []sim.NodeID{rtr, other}})
 		r.versions.add(version{step: 3, index: 5, node: ctl})
-		if c.undo.Term = id; c.undo.Owner == 0 {
+		c.undo.Term = id
+		if c.undo.Owner == 0 {
 			c.undo.Owner = rtr
 		}
 		if have, why := r.class(&cycle{Undo: &c.undo, steps: c.steps}); have != c.want {

@@ -16,7 +16,8 @@ func (r *Recording) hasRow(id model.TermID) bool {
 func (r *Recording) shown(s sim.Stamp, m *model.Msg, changed bool) {
 	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, changed: changed, what: actDeleted,
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
-	switch a.entry, _ = m.Body.(*model.Entry); {
+	a.entry, _ = m.Body.(*model.Entry)
+	switch {
 	case a.entry == nil:
 		a.what, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
 		r.begin(m.Term)

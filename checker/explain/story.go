@@ -126,7 +126,8 @@ func (r *Recording) decided(p ledger.Place) *act {
 				continue
 			}
 			ruled := *a
-			if ruled.what = actUnwanted; now == ledger.Wanted {
+			ruled.what = actUnwanted
+			if now == ledger.Wanted {
 				ruled.what = actWanted
 			}
 			return &ruled

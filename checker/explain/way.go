@@ -69,7 +69,8 @@ func (r *Recording) pathTo(a *act) chain {
 			}
 			return c
 		}
-		if next = by; by == 0 {
+		next = by
+		if by == 0 {
 			next = r.before(n, what, a.term)
 		}
 	}
@@ -205,7 +206,8 @@ func (r *Recording) doing(n uint64, id, about model.TermID) (what actKind, by ui
 				what = a.what
 			}
 		case a.kind == model.NoteApplied:
-			if what = actDeleted; a.entry.Verb == model.CreateTerm {
+			what = actDeleted
+			if a.entry.Verb == model.CreateTerm {
 				what = actCreated
 			}
 		case a.what == actAskedCreate || a.what == actAsked || a.what == actQueued || a.what == actAnswered:

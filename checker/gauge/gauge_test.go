@@ -82,7 +82,8 @@ func TestTimes(t *testing.T) {
 	if r.Log != 5 || r.Idle != 0 {
 		t.Errorf("%d entries, %d idle", r.Log, r.Idle)
 	}
-	if r = g.Read(60 * s); r.Orphan.Length != 20*sim.Second || r.Orphan.From != 40*s {
+	r = g.Read(60 * s)
+	if r.Orphan.Length != 20*sim.Second || r.Orphan.From != 40*s {
 		t.Errorf("what is still there does not count: %+v", r.Orphan)
 	}
 }

@@ -215,7 +215,8 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			}
 		case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.is(s.Node, router):
 			t := &j.session.routers[j.place[s.Node]]
-			if t.askedPolicies(m.Req); m.Kind == model.Subscribe {
+			t.askedPolicies(m.Req)
+			if m.Kind == model.Subscribe {
 				t.lease = m.Req
 			}
 		case relevant(m.Kind) && j.is(s.Node, controller):

@@ -118,7 +118,8 @@ func (r *Recorder) Full() bool { return r.full }
 func (r *Recorder) term(id model.TermID) *History {
 	i, ok := r.terms[id]
 	if !ok {
-		if i = r.begin(History{Register: Registry, Term: id}); i >= 0 {
+		i = r.begin(History{Register: Registry, Term: id})
+		if i >= 0 {
 			r.terms[id] = i
 		}
 	}
@@ -128,7 +129,8 @@ func (r *Recorder) term(id model.TermID) *History {
 func (r *Recorder) service(id model.ServiceID) *History {
 	i, ok := r.services[id]
 	if !ok {
-		if i = r.begin(History{Register: Hosting, Service: id}); i >= 0 {
+		i = r.begin(History{Register: Hosting, Service: id})
+		if i >= 0 {
 			r.services[id] = i
 		}
 	}

@@ -68,7 +68,8 @@ func (w *wires) arrive(id sim.ConnID) (uint64, bool) {
 		return 0, false
 	}
 	index := x.behind[x.head]
-	if x.head++; x.head == len(x.behind) {
+	x.head++
+	if x.head == len(x.behind) {
 		x.behind, x.head = x.behind[:0], 0
 	}
 	return index, true

@@ -75,7 +75,8 @@ func (w *Watch) change(node sim.NodeID, change func()) {
 		return
 	}
 	before := w.view.Routers[r].Connected()
-	if change(); w.view.Routers[r].Connected() != before {
+	change()
+	if w.view.Routers[r].Connected() != before {
 		w.channels[r] = w.view.Now
 	}
 }

@@ -131,7 +131,8 @@ func (w *Watch) obstacle(of *view.Place, p *place) (o Obstacle) {
 		o.Since, o.Cause = p.refused.since, words(p.refused.code)
 	case sdk && w.listed[host].by != 0 && !w.listed[host].some:
 		l := w.listed[host]
-		if o.Why, o.Since = w.node(l.by)+", which it asks, lists none of its routers", l.since; !r.To(l.by) {
+		o.Why, o.Since = w.node(l.by)+", which it asks, lists none of its routers", l.since
+		if !r.To(l.by) {
 			o.Why += ": they are not connected to " + w.node(l.by)
 			o.Ends = "connect " + at + "->" + w.node(l.by)
 		}

@@ -73,7 +73,8 @@ func (v *View) Event(at sim.Time, e sim.Outside) {
 // Lead takes a controller's note that it leads, or no longer does.
 func (v *View) Lead(s sim.Stamp, m *model.Msg) {
 	was := v.Leader.Node
-	if v.Leader.Note(s.At, s.Node, m); v.Leader.Node != was {
+	v.Leader.Note(s.At, s.Node, m)
+	if v.Leader.Node != was {
 		v.disturbed()
 	}
 }
@@ -111,7 +112,8 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 		return -1, false
 	}
 	at := v.Place(r, row.Service, row.Index)
-	if term = v.Term(row.Term); term < 0 {
+	term = v.Term(row.Term)
+	if term < 0 {
 		term = v.newTerm(row.Term)
 	}
 	t, p := &v.Terms[term], &v.Places[at]
@@ -256,7 +258,8 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 		return false
 	}
 	p := v.SDKs.Listen(host, m)
-	if changed = v.updateWant(v.Place(r, p.Service, p.Index)); changed {
+	changed = v.updateWant(v.Place(r, p.Service, p.Index))
+	if changed {
 		v.disturbed()
 	}
 	return changed

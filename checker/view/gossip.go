@@ -43,7 +43,8 @@ func newGossip(cfg *model.Config) *Gossip {
 
 // split returns 1 if a set has some of the controllers that clients ask, but not all.
 func (g *Gossip) split(at controllers) int {
-	if at &= g.asked; at != 0 && at != g.asked {
+	at &= g.asked
+	if at != 0 && at != g.asked {
 		return 1
 	}
 	return 0
@@ -75,7 +76,8 @@ func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 
 // keep remembers who shows a terminator, and returns what follows for its row.
 func (v *View) keep(id model.TermID, x copies) ledger.Fact {
-	if v.Gossip.copies[id] = x; x.at == 0 {
+	v.Gossip.copies[id] = x
+	if x.at == 0 {
 		delete(v.Gossip.copies, id)
 	}
 	f, i := ledger.Fact{Row: ledger.Row{Place: x.place, Term: id}}, v.Term(id)

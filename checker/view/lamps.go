@@ -69,7 +69,8 @@ func (v *View) shine(i int32) {
 		now.able, now.ready = r.knew, r.seen
 	}
 	if p.Hosted > 0 && r.Up && v.answers(p) {
-		if now.lit = r.seen; v.Gossip != nil {
+		now.lit = r.seen
+		if v.Gossip != nil {
 			now.lit &= v.offering(p)
 		}
 	}

@@ -59,7 +59,8 @@ func (x *reach) set(node sim.NodeID) controllers {
 }
 
 func (s *controllers) put(of controllers, in bool) {
-	if *s &^= of; in {
+	*s &^= of
+	if in {
 		*s |= of
 	}
 }
@@ -96,7 +97,8 @@ func (x *reach) open(a, b sim.NodeID) bool {
 func (x *reach) change(from, to sim.NodeID, change func(l *line)) {
 	pair := [2]sim.NodeID{from, to}
 	l := x.lines[pair]
-	if change(&l); l == (line{}) {
+	change(&l)
+	if l == (line{}) {
 		delete(x.lines, pair)
 	} else {
 		x.lines[pair] = l

@@ -2,12 +2,13 @@ package main
 
 import (
 	"encoding/json"
-	"gyre/internal/cli"
-	"gyre/internal/testkit/longtest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestCalibrate compares the table of agreement with recorded timelines with its golden file.

@@ -9,6 +9,8 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/report/testreport"
+	"gyre/internal/ziti/report/fuzzreport"
 )
 
 // ciFlags name the report files for CI systems.
@@ -34,4 +36,16 @@ func replayReport(start time.Time, files int) *ci.Report {
 	report := reportfile.New("gyre replay", start)
 	report.Facts = [][2]string{{"files", fmt.Sprint(files)}, {"wall time", cli.Wall(report.Wall)}}
 	return report
+}
+
+// Finish writes the report files, with the rules of all subjects.
+func (c *ciFlags) Finish(report *ci.Report, end error) error {
+	c.Rules = allRules()
+	return c.Files.Finish(report, end)
+}
+
+// allRules returns the SARIF rules of Go tests and of the model.
+func allRules() []ci.Rule {
+	anyOrder := ci.Rule{ID: testreport.AnyOrder, Text: "A test passes in every order of its goroutines."}
+	return append([]ci.Rule{anyOrder}, fuzzreport.Rules()...)
 }

@@ -311,15 +311,18 @@ func TestShrinkCommand(t *testing.T) {
 		t.Fatalf("%v\n%s", err, stdout)
 	}
 	for _, args := range [][]string{{"shrink", file, "-a", "1.1.9"}, {"shrink", file, "--set", "latency=90ms"}} {
-		if _, stderr, code = gyreRun(t, args...); code != cli.BadUsage || !strings.Contains(stderr, "before the scenario changed") {
+		_, stderr, code = gyreRun(t, args...)
+		if code != cli.BadUsage || !strings.Contains(stderr, "before the scenario changed") {
 			t.Errorf("%v: exit code %d: %s", args, code, stderr)
 		}
 	}
 	trace := filepath.Join(dir, "mine.trace")
-	if stdout, _, code = gyreRun(t, "shrink", file, "-p", "stays-converged", "-o", trace); code != cli.Holds {
+	stdout, _, code = gyreRun(t, "shrink", file, "-p", "stays-converged", "-o", trace)
+	if code != cli.Holds {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
-	if stdout, _, code = gyreRun(t, "replay", trace); code != cli.Holds {
+	stdout, _, code = gyreRun(t, "replay", trace)
+	if code != cli.Holds {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	e, err := corpus.Read(trace)
@@ -364,7 +367,8 @@ func TestMergeAndMinimise(t *testing.T) {
 	if code != cli.Holds || !strings.Contains(stdout, "files in 1 bucket") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
-	if stdout, _, code = gyreRun(t, "corpus", "minimise", "-n", into); code != cli.Holds || !strings.Contains(stdout, "1 left") {
+	stdout, _, code = gyreRun(t, "corpus", "minimise", "-n", into)
+	if code != cli.Holds || !strings.Contains(stdout, "1 left") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	if left, _ := corpus.Find([]string{into}); len(left) != len(files) {

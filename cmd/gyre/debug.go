@@ -14,6 +14,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
+	"gyre/internal/ziti/report/runpage"
 	"gyre/scenarios/play"
 )
 
@@ -70,7 +71,7 @@ func stepThrough(cmd *cobra.Command, f *overrides, file string) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	return debugger.Record(out).Show()
+	return runpage.Record(out).Show()
 }
 
 // stepPrograms shows a run of real programs. In the sandbox, in which they are played, the terminal gives no input. So

@@ -5,8 +5,6 @@ package main
 import (
 	"bytes"
 	"errors"
-	"gyre/internal/cli"
-	"gyre/internal/testkit/longtest"
 	"maps"
 	"os"
 	"os/exec"
@@ -14,6 +12,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 )
 
 // plainRun is gyreRun as a user without root's rights.

@@ -4,14 +4,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/xml"
-	"gyre/internal/cli"
-	"gyre/internal/testkit/longtest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/testkit/longtest"
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/encoding/protojson"

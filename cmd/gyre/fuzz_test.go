@@ -201,7 +201,8 @@ func TestFuzzInterruptTwice(t *testing.T) {
 	var dir, said string
 	for range 20 { // a signal that comes before the first plan ends the campaign at once: then once more
 		dir = filepath.Join(t.TempDir(), "corpus")
-		if said = interruptUntilEnd(t, dir); strings.Contains(said, "stopped") {
+		said = interruptUntilEnd(t, dir)
+		if strings.Contains(said, "stopped") {
 			break
 		}
 	}

@@ -210,7 +210,8 @@ func TestRun(t *testing.T) {
 		strings.Contains(stdout, "holds") {
 		t.Errorf("ten events: exit code %d, want %d\n%s", code, cli.Unknown, stdout)
 	}
-	if stdout, stderr, code = gyreRun(t, "run", quiet, "--twice"); code != cli.Holds {
+	stdout, stderr, code = gyreRun(t, "run", quiet, "--twice")
+	if code != cli.Holds {
 		t.Errorf("--twice: exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -437,7 +438,8 @@ func TestLists(t *testing.T) {
 		if code != cli.Holds || stderr != "" || rows == 0 {
 			t.Errorf("list %s: exit code %d\n%s%s", l.Name, code, stdout, stderr)
 		}
-		if stdout, _, _ = gyreRun(t, "list", l.Name, "--json"); strings.Count(stdout, "\n") != rows || !json.Valid([]byte(
+		stdout, _, _ = gyreRun(t, "list", l.Name, "--json")
+		if strings.Count(stdout, "\n") != rows || !json.Valid([]byte(
 			"["+strings.ReplaceAll(strings.TrimSpace(stdout), "\n", ",")+"]")) {
 			t.Errorf("list %s --json has other lines than without:\n%s", l.Name, stdout)
 		}

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/page"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/campaign"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/internal/ziti/sweep"
 	"gyre/scenarios/play"
@@ -94,7 +94,7 @@ func (f *pageFlags) run(cmd *cobra.Command, scenario string) error {
 		outcomes = append(outcomes, run)
 	}
 	repeat := f.command("run", scenario, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
-	if err := page.Save(f.output, page.Of(outcomes, repeat)); err != nil {
+	if err := runpage.Save(f.output, runpage.Of(outcomes, repeat)); err != nil {
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", f.output)
@@ -130,5 +130,5 @@ func (f *pageFlags) finding(path string) error {
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	return page.Save(f.output, page.Of([]runreport.Run{{Outcome: now.Explain().Outcome}}, "gyre replay "+cli.Quote(path)))
+	return runpage.Save(f.output, runpage.Of([]runreport.Run{{Outcome: now.Explain().Outcome}}, "gyre replay "+cli.Quote(path)))
 }

@@ -8,6 +8,7 @@ import (
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
 	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/report/runpage"
 	"gyre/sim"
 )
 
@@ -35,7 +36,7 @@ func filmPrograms(p *program.Plan, path, repeat string) (*program.Outcome, error
 	case o.Unknown() != "":
 		judged = page.Verdict{Status: verdict.Unknown.String(), Text: o.Unknown()}
 	}
-	return o, page.Save(path, &page.Report{
+	return o, runpage.Save(path, &page.Report{
 		Title: p.Name, Story: "real programs in simulated time", Command: repeat,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{judged},
 			Playback: r.Run(sim.Time(o.Virtual))}},

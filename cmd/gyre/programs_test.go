@@ -27,7 +27,7 @@ func TestProgramsReport(t *testing.T) {
 	r = programreport.CI(reportfile.New("gyre fuzz", time.Now()), p, f, "kv-found.txt", "9 plans")
 	for _, c := range []struct{ text, want string }{
 		{ci.JUnit(r), `tests="1" failures="1"`}, {ci.JUnit(r), `file="kv-found.txt"`}, {ci.Summary(r), "gyre run kv-found.txt"},
-		{ci.SARIF(r, append(reportfile.Rules(), r.Rules...)), `"ruleId": "expect linearizable"`},
+		{ci.SARIF(r, append(allRules(), r.Rules...)), `"ruleId": "expect linearizable"`},
 	} {
 		if !strings.Contains(c.text, c.want) {
 			t.Errorf("no %s in:\n%s", c.want, c.text)

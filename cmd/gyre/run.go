@@ -7,13 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"gyre/internal/cli"
-	"gyre/internal/report/page"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/corpus"
 	"gyre/internal/ziti/exhaust"
 	"gyre/internal/ziti/report/export"
 	"gyre/internal/ziti/report/lifeline"
+	"gyre/internal/ziti/report/runpage"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios"
@@ -240,7 +240,7 @@ func (f *runFlags) files(scenario string, r *runreport.Report, recorders []*life
 		err = draw(r, f.svg, recorders)
 	}
 	if f.html != "" && err == nil {
-		err = page.Save(f.html, page.Of(r.Runs, r.Repeat()))
+		err = runpage.Save(f.html, runpage.Of(r.Runs, r.Repeat()))
 	}
 	if f.update && err == nil && r.Sound() {
 		err = note(f.rewrite(scenario, r))

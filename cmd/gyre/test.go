@@ -176,7 +176,8 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 	l, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
 	c.Show = func(p gotest.Progress) { l.Show(func() string { return testreport.Progress(p) }) }
 	err = gotest.Fetch(c)
-	if l.Clear(); err != nil {
+	l.Clear()
+	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	if err := sandbox.Enter(); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"gyre/internal/cli"
 	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -40,7 +41,7 @@ mark, the message or change in its one canonical form, and the other end.
 
 Marks: ` + trace.Legend + `
 
-Left out unless --all: ` + trace.Noise + `.`,
+Left out unless --all: ` + clustertrace.Noise + `.`,
 		Example: `  gyre trace leader-spin | less
   gyre trace leader-spin --node rtr1 --from 5s --to 6s
   gyre trace leader-spin --at 5.2s --near 20ms --all
@@ -97,7 +98,7 @@ func (f *traceFlags) run(cmd *cobra.Command, scenario string) error {
 	if err != nil {
 		return err
 	}
-	text := trace.New(cmd.OutOrStdout(), show)
+	text := clustertrace.New(cmd.OutOrStdout(), show)
 	seed := plan.Seed
 	if options.Seed != nil {
 		seed = *options.Seed
@@ -185,7 +186,7 @@ func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (
 }
 
 // summary is the last line of a trace.
-func (f *traceFlags) summary(text *trace.Text, out *play.Outcome) string {
+func (f *traceFlags) summary(text *clustertrace.Text, out *play.Outcome) string {
 	var parts []string
 	if out != nil {
 		parts = append(parts, fmt.Sprintf("%s, %d events, digest %016x", out.Virtual, out.Events, out.Digest))
@@ -195,7 +196,7 @@ func (f *traceFlags) summary(text *trace.Text, out *play.Outcome) string {
 		parts = append(parts, "nothing to show: the run ends at "+out.Virtual.String())
 	}
 	if text.Hidden > 0 {
-		parts = append(parts, fmt.Sprintf("%d more with --all (%s)", text.Hidden, trace.Noise))
+		parts = append(parts, fmt.Sprintf("%d more with --all (%s)", text.Hidden, clustertrace.Noise))
 	}
 	return strings.Join(parts, ", ")
 }

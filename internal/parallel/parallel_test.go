@@ -70,7 +70,8 @@ func TestEach(t *testing.T) {
 		time.Sleep(time.Duration(i*7%5) * 100 * time.Microsecond)
 		return i
 	}) {
-		if got = append(got, i); len(got) == 60 {
+		got = append(got, i)
+		if len(got) == 60 {
 			break
 		}
 	}

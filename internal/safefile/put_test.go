@@ -11,7 +11,8 @@ func TestSweptWhileWritten(t *testing.T) {
 	dir := t.TempDir()
 	path, tries := filepath.Join(dir, "a.trace"), 0
 	err := put(path, "whole", 0o644, func(temp, path string) error {
-		if tries++; tries == 1 {
+		tries++
+		if tries == 1 {
 			Sweep(dir, ".trace")
 		}
 		return os.Link(temp, path)

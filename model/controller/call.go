@@ -42,7 +42,8 @@ func (c *controller) call(k call, not model.TermID) {
 			c.route(k, ch, e.Term)
 			return
 		}
-		if code = model.NoChannel; c.gossip.Present(e.Owner) {
+		code = model.NoChannel
+		if c.gossip.Present(e.Owner) {
 			break // it is chosen, and there is no channel for the route
 		}
 	}

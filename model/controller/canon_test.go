@@ -46,13 +46,15 @@ func TestCanonForgetsAge(t *testing.T) {
 	at := 10 * sim.Minute
 	run(t, w, at)
 	before := state()
-	if run(t, w, at+2*sim.Minute); state() != before {
+	run(t, w, at+2*sim.Minute)
+	if state() != before {
 		t.Error("the state of rest changes")
 	}
 	for i := range uint32(5) { // ten successes, because the limiter acts on every tenth
 		cycle(300 + i)
 	}
-	if run(t, w, at+6*sim.Minute); state() != before {
+	run(t, w, at+6*sim.Minute)
+	if state() != before {
 		t.Error("creates and deletes left a trace in the state")
 	}
 }

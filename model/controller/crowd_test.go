@@ -44,7 +44,8 @@ func TestCrowdLosesPatience(t *testing.T) {
 	if m == nil || m.Code != model.Busy || m.N != 1000 {
 		t.Errorf("answer %+v, want busy after %s", m, patience)
 	}
-	if r.commit(); len(r.log.proposed) != 1 {
+	r.commit()
+	if len(r.log.proposed) != 1 {
 		t.Error("a create that was refused is written")
 	}
 }

@@ -206,7 +206,8 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 // bind sets how many terminators a router may host. In a copied file the change is older than what routers have.
 func (d *db) bind(e *model.Entry, n uint16, index uint64) {
 	p := d.policy(e.Router, e.Service)
-	if p.bind(n, index); e.Origin == model.ByCopy {
+	p.bind(n, index)
+	if e.Origin == model.ByCopy {
 		p.bound.index, d.copied = 0, true
 	}
 }

@@ -107,7 +107,8 @@ func (c *controller) workGossip(lane sim.LaneID, m model.Msg) {
 }
 
 func (c *controller) expireGossip(timer uint32) {
-	if c.gossip.Expire(timer); timer == gossip.CheckTimer {
+	c.gossip.Expire(timer)
+	if timer == gossip.CheckTimer {
 		c.migrate()
 	}
 }

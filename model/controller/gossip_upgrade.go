@@ -43,7 +43,8 @@ func (c *controller) translateCreate(m *model.Msg) {
 // translateRemove buries terminators, and returns those that have a row as well.
 func (c *controller) translateRemove(m *model.Msg, terms []model.TermID) (rows []model.TermID) {
 	for _, id := range terms {
-		if c.gossip.Bury(gossip.Entry{Term: id, Owner: m.Router}, model.ByRouter); c.db.find(id) != nil {
+		c.gossip.Bury(gossip.Entry{Term: id, Owner: m.Router}, model.ByRouter)
+		if c.db.find(id) != nil {
 			rows = append(rows, id)
 		}
 	}

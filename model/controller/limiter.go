@@ -57,12 +57,14 @@ func (l *limiter) end(how ending) bool {
 	switch how {
 	case slotSuccess:
 		l.record(true)
-		if l.successes++; l.successes%10 == 0 && l.good*10 > int64(l.sampled)*9 {
+		l.successes++
+		if l.successes%10 == 0 && l.good*10 > int64(l.sampled)*9 {
 			l.window = min(l.high, max(l.window+1, l.window*102/100))
 		}
 	case slotBackoff:
 		l.record(false)
-		if l.backoffs++; l.backoffs%10 == 0 && l.good*10 < int64(l.sampled)*9 {
+		l.backoffs++
+		if l.backoffs%10 == 0 && l.good*10 < int64(l.sampled)*9 {
 			l.window = max(l.low, min(l.window-1, l.window*9/10))
 		}
 	}

@@ -206,7 +206,8 @@ func (c *controller) fromPeer(from sim.NodeID, conn sim.ConnID, m model.Msg) {
 	case model.ForwardReply:
 		c.forwardReply(conn, m)
 	case model.PeerHello:
-		if p.version = m.Aux; c.gossip != nil && p.gossips() {
+		p.version = m.Aux
+		if c.gossip != nil && p.gossips() {
 			c.gossip.PeerUp(from)
 		}
 	case model.GossipChange, model.GossipRepair, model.GossipRound, model.Canary:

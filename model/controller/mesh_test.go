@@ -55,7 +55,8 @@ func TestOnlyMembersAreDialled(t *testing.T) {
 	if got := dials(r.expire(timerMesh, 10*sim.Second)); len(got) != 0 {
 		t.Errorf("after leaving it dials %v", got)
 	}
-	if r = spareRig(t, false); len(dials(r.out.Effects()))+len(dials(r.expire(timerMesh, sim.Second))) != 0 {
+	r = spareRig(t, false)
+	if len(dials(r.out.Effects()))+len(dials(r.expire(timerMesh, sim.Second))) != 0 {
 		t.Error("a spare dials")
 	}
 }

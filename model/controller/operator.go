@@ -49,7 +49,8 @@ func (c *controller) operateEntry(id sim.OpID, m model.Msg) {
 	from, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")
 	e := *from
-	if e.Source = c.self; e.Origin != model.ByCopy {
+	e.Source = c.self
+	if e.Origin != model.ByCopy {
 		e.Origin = model.ByOperator
 	}
 	if e.Verb == model.Drain {

@@ -100,7 +100,8 @@ func (d *db) wanted(router sim.NodeID, stamp uint64) *model.DesiredList {
 			continue
 		}
 		w := model.Wanted{Service: p.service, N: n, Version: d.version(p)}
-		if w.Index = w.Version; stamp != 0 {
+		w.Index = w.Version
+		if stamp != 0 {
 			w.Index = stamp
 		}
 		list.Wanted = append(list.Wanted, w)

@@ -51,7 +51,8 @@ func TestGenerationsCommute(t *testing.T) {
 		newest := map[model.TermID]bool{}
 		for i := range ops {
 			id := term(uint32(rapid.IntRange(1, 3).Draw(rt, "id")))
-			if ops[i] = claimed(id, web, uint64(i+1)); rapid.Bool().Draw(rt, "delete") {
+			ops[i] = claimed(id, web, uint64(i+1))
+			if rapid.Bool().Draw(rt, "delete") {
 				ops[i] = model.Entry{Verb: model.DeleteTerms, Origin: model.ByRouter, Router: rtr4, Source: ctl1,
 					Terms: []model.TermID{id}, Gens: []uint64{uint64(i + 1)}}
 			}

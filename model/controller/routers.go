@@ -52,7 +52,8 @@ func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 		}
 	}
 	ch.conn, ch.since, ch.heard, ch.speaks = conn, c.now, c.now, 0
-	if c.greet(ch); c.gossip == nil { // or else after its hello
+	c.greet(ch)
+	if c.gossip == nil { // or else after its hello
 		c.validateRows(ch)
 	}
 	c.watchSilence(ch)
@@ -134,7 +135,8 @@ func (c *controller) send(ch *channel, m model.Msg) {
 		return
 	}
 	ch.late = append(ch.late, lateMsg{at: c.now, msg: m})
-	if c.late++; c.late == 1 {
+	c.late++
+	if c.late == 1 {
 		c.out.Arm(timerLate, lateRetry)
 	}
 }

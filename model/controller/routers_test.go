@@ -166,10 +166,12 @@ func TestLateSends(t *testing.T) {
 	if count(effects) != 2 || len(ch.late) != 3 {
 		t.Errorf("%d sent, %d late", count(effects), len(ch.late))
 	}
-	if effects = r.expire(timerLate, lateRetry); count(effects) != 2 || ch.late[0].msg.Req != 4 {
+	effects = r.expire(timerLate, lateRetry)
+	if count(effects) != 2 || ch.late[0].msg.Req != 4 {
 		t.Errorf("%d sent, then %v", count(effects), ch.late)
 	}
-	if r.expire(timerLate, 6*sim.Second); r.c.late != 0 || len(ch.late) != 0 {
+	r.expire(timerLate, 6*sim.Second)
+	if r.c.late != 0 || len(ch.late) != 0 {
 		t.Error("a sender waits after the timeout")
 	}
 }

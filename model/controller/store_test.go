@@ -61,7 +61,8 @@ func draw(rnd *rand.Rand) model.Entry {
 	id := func() model.TermID { return model.NewTermID(rtr4+sim.NodeID(rnd.IntN(2)), 1, 1+rnd.Uint32N(4)) }
 	e := model.Entry{Service: 1 + model.ServiceID(rnd.IntN(3)), Router: rtr4 + sim.NodeID(rnd.IntN(2)),
 		N: uint16(rnd.IntN(3))}
-	switch e.Verb = model.CreateTerm + model.Verb(rnd.IntN(10)); e.Verb {
+	e.Verb = model.CreateTerm + model.Verb(rnd.IntN(10))
+	switch e.Verb {
 	case model.CreateTerm, model.DeleteTerm:
 		e.Term = id()
 		e.Router = e.Term.Router()

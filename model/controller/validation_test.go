@@ -53,7 +53,8 @@ func TestSourceOrLeaderRule(t *testing.T) {
 	for _, test := range tests {
 		r := newRig(t, model.Ziti210)
 		r.connect(rtr4)
-		if r.follow(ctl3); test.leads {
+		r.follow(ctl3)
+		if test.leads {
 			r.lead()
 		}
 		r.apply(createEntry(term(1), test.source))
@@ -125,7 +126,8 @@ func TestValidationDeletes(t *testing.T) {
 		if want := min(left, 100); len(batch.Terms) != want || batch.Origin != model.ByValidation {
 			t.Fatalf("a batch of %d, want %d; effects %v", len(batch.Terms), want, len(effects))
 		}
-		if r.turn(); len(r.log.proposed) != r.log.done+1 {
+		r.turn()
+		if len(r.log.proposed) != r.log.done+1 {
 			t.Fatal("a second batch was sent before the first was done")
 		}
 		r.commit()
@@ -267,11 +269,13 @@ func TestDeleteGuard(t *testing.T) {
 	r.verdict(checks, false)
 	r.turn()
 	r.wait(29 * sim.Second)
-	if r.turn(); len(r.log.proposed) != 1 {
+	r.turn()
+	if len(r.log.proposed) != 1 {
 		t.Errorf("%d batches within the guard", len(r.log.proposed))
 	}
 	r.wait(sim.Second)
-	if r.turn(); len(r.log.proposed) != 2 {
+	r.turn()
+	if len(r.log.proposed) != 2 {
 		t.Errorf("%d batches after the guard", len(r.log.proposed))
 	}
 }
@@ -294,12 +298,14 @@ func TestFailedBatch(t *testing.T) {
 		t.Fatal("the id is no longer queued")
 	}
 	r.log.refuse = model.None
-	if r.turn(); len(r.log.proposed) != 1 {
+	r.turn()
+	if len(r.log.proposed) != 1 {
 		t.Error("not tried again")
 	}
 	r.apply(model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{term(1)}})
 	r.wait(31 * sim.Second)
-	if r.turn(); len(r.log.proposed) != 1 || len(r.c.loop.invalid.at) != 0 {
+	r.turn()
+	if len(r.log.proposed) != 1 || len(r.c.loop.invalid.at) != 0 {
 		t.Error("an absent id was deleted or kept")
 	}
 }

@@ -212,7 +212,8 @@ const (
 // Known says what is known of a version of a program, and which version that was read is the nearest before it.
 func Known(program, version string) (nearest string, is Knowledge) {
 	v := Numbers(version)
-	if is = Newer; v == nil { // no version at all
+	is = Newer
+	if v == nil { // no version at all
 		return "", is
 	}
 	for tag := range strings.FieldsSeq(Tags(program)) {

@@ -246,7 +246,8 @@ func (o *Owner) answer(to sim.NodeID, digest []Entry) {
 		if found && o.terms[i].hosted || e.Dead {
 			continue
 		}
-		if list = append(list, o.tombstone(e)); found {
+		list = append(list, o.tombstone(e))
+		if found {
 			o.terms[i].Version = 0
 		}
 	}

@@ -32,7 +32,8 @@ func (o *Owner) Connected(node sim.NodeID) {
 
 // wake has canaries played. Their ticker has gone on meanwhile, so the next one is due at any moment.
 func (o *Owner) wake() {
-	if o.awake = awakeFor; !o.armed[canaryTimer] {
+	o.awake = awakeFor
+	if !o.armed[canaryTimer] {
 		o.arm(canaryTimer, o.draw.Between(0, canaryEvery))
 	}
 }
@@ -62,7 +63,8 @@ func (o *Owner) sing() {
 
 // reported takes the number of the newest canary that a controller has.
 func (o *Owner) reported(from sim.NodeID, m *model.Msg) {
-	if o.ctrl(from).reported = m.Index; m.Flags&model.On != 0 {
+	o.ctrl(from).reported = m.Index
+	if m.Flags&model.On != 0 {
 		o.wake()
 	}
 	if m.Index > o.number && o.design.Mends.Has(model.MendRecount) {
@@ -81,7 +83,8 @@ func (o *Owner) refresh() {
 		return
 	}
 	moved := o.subscription != 0 && o.subscription != sub
-	if o.subscription = sub; moved {
+	o.subscription = sub
+	if moved {
 		o.wake()
 	}
 	newest := o.ctrl(sub).reported
@@ -115,7 +118,8 @@ const (
 func (o *Owner) send(to sim.NodeID, m model.Msg) { o.try(lateMsg{to: to, msg: m}) }
 
 func (o *Owner) try(l lateMsg) {
-	if l.tries++; o.host.Send(l.to, l.msg) == model.TooBusy && l.tries <= lateTries {
+	l.tries++
+	if o.host.Send(l.to, l.msg) == model.TooBusy && l.tries <= lateTries {
 		o.late = append(o.late, l)
 		o.arm(lateTimer, latePoll)
 	}

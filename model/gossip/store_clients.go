@@ -46,7 +46,8 @@ func (s *Store) rank(h *held) {
 		return
 	}
 	m := model.Msg{Kind: model.NoteDrained, Term: h.Term}
-	if h.last = last; last {
+	h.last = last
+	if last {
 		m.Flags = model.On
 	}
 	s.host.Note(m)

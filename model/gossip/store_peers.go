@@ -19,7 +19,8 @@ func (s *Store) PeerUp(peer sim.NodeID) {
 	var known []canary
 	for i := range s.owners {
 		o := &s.owners[i]
-		if entries = o.appendTo(entries); o.canary.number != 0 {
+		entries = o.appendTo(entries)
+		if o.canary.number != 0 {
 			known = append(known, o.canary)
 		}
 	}

@@ -34,7 +34,8 @@ func (w *watch) canon(c *sim.Canon) {
 // so before or after the sweep (accept.go).
 func (s *Store) RouterUp(router sim.NodeID, epoch uint64) {
 	o, early := s.of(router), s.draw.Chance(1, 2)
-	if o.watch = (watch{connected: true}); early {
+	o.watch = (watch{connected: true})
+	if early {
 		s.digest(o)
 	}
 	if epoch > o.canary.epoch {
@@ -60,7 +61,8 @@ func (s *Store) FromRouter(router sim.NodeID, m *model.Msg) {
 	switch o := s.of(router); m.Kind {
 	case model.GossipChange:
 		list := body[*Entries](m).List
-		if s.publish(list); confirms(s.design) {
+		s.publish(list)
+		if confirms(s.design) {
 			s.confirm(o, list)
 		}
 	case model.Canary:
@@ -95,10 +97,12 @@ func (s *Store) confirm(o *shelf, list []Entry) {
 func (s *Store) hear(k canary) bool {
 	o := s.of(k.owner)
 	was := o.canary
-	if s.clock = max(s.clock, k.number); k.number <= was.number {
+	s.clock = max(s.clock, k.number)
+	if k.number <= was.number {
 		return false
 	}
-	if o.canary = k; was.number != 0 && k.epoch > was.epoch {
+	o.canary = k
+	if was.number != 0 && k.epoch > was.epoch {
 		s.sweep(o, k.epoch)
 	}
 	return true
@@ -120,17 +124,20 @@ func (s *Store) check(o *shelf) {
 	if !w.connected {
 		return
 	}
-	if s.report(o); k.number == 0 {
+	s.report(o)
+	if k.number == 0 {
 		return
 	}
 	w.cooldown = max(0, w.cooldown-1)
-	if w.behind++; k.top <= max(w.synced, o.top) || s.suspect(o, w.behind) {
+	w.behind++
+	if k.top <= max(w.synced, o.top) || s.suspect(o, w.behind) {
 		w.behind, w.synced = 0, max(w.synced, k.top)
 	}
 	if pair := [2]uint64{k.hash, o.hash}; k.count == o.count && pair != w.hashes {
 		w.differs, w.hashes = 0, pair
 	}
-	if w.differs++; k.hash == o.hash || s.suspect(o, w.differs) {
+	w.differs++
+	if k.hash == o.hash || s.suspect(o, w.differs) {
 		w.differs, w.hashes = 0, [2]uint64{}
 	}
 }

@@ -80,7 +80,8 @@ func (l *replica) apply(e *raftpb.Entry) {
 	var command *model.Entry
 	if e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 {
 		var ok bool
-		if by, command, ok = decode(e.GetData()); !ok {
+		by, command, ok = decode(e.GetData())
+		if !ok {
 			sim.Fail("raft: entry %d does not decode", index)
 		}
 	}

@@ -35,7 +35,8 @@ func (l *replica) mayLead() model.Code {
 	if l.led == 0 {
 		return model.Leaderless
 	}
-	if l.transferring = l.transferring && l.node.BasicStatus().LeadTransferee != raft.None; l.transferring {
+	l.transferring = l.transferring && l.node.BasicStatus().LeadTransferee != raft.None
+	if l.transferring {
 		return model.TransferInProgress
 	}
 	return model.OK

@@ -212,7 +212,8 @@ func (n *lean) regroup() {
 
 // Tick implements engine, for a leader. A transfer that has lasted for a lease is given up.
 func (n *lean) Tick() {
-	if n.ticks++; n.ticks >= n.lease {
+	n.ticks++
+	if n.ticks >= n.lease {
 		n.ticks, n.successor = 0, raft.None
 		n.checkLease()
 	}

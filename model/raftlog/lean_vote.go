@@ -100,10 +100,12 @@ func (n *lean) castVote(m *raftpb.Message) {
 		kind = raftpb.MsgVoteResp
 	}
 	answer := n.send(kind, from)
-	if answer.reject = !free || !fit; answer.reject {
+	answer.reject = !free || !fit
+	if answer.reject {
 		return
 	}
-	if answer.term = m.GetTerm(); binding {
+	answer.term = m.GetTerm()
+	if binding {
 		n.vote, n.ticks = from, 0
 	}
 }
@@ -111,7 +113,8 @@ func (n *lean) castVote(m *raftpb.Message) {
 // count takes the first answer of a member, and ends the election if it is decided.
 func (n *lean) count(s *seat, yes bool) {
 	if s.ballot == silent {
-		if s.ballot = denied; yes {
+		s.ballot = denied
+		if yes {
 			s.ballot = granted
 		}
 	}

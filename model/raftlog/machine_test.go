@@ -158,7 +158,8 @@ func (m *logMachine) check(rt *rapid.T) {
 		at, there := m.where[i]
 		switch {
 		case settled && r.code == model.OK:
-			if a.done = true; !there || at != r.index {
+			a.done = true
+			if !there || at != r.index {
 				rt.Fatalf("ctl%d said that command %d is at index %d: there %v, at %d", a.node, i, r.index, there, at)
 			}
 		case a.code != model.OK, settled && r.code != model.LeadershipLost:

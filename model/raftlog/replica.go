@@ -197,7 +197,8 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
 		l.heard(m.GetFrom(), m.GetTerm())
 	}
-	if m = l.screen(m); m != nil {
+	m = l.screen(m)
+	if m != nil {
 		// Errors come from messages of nodes that are no longer members. Ignore them.
 		_ = l.node.Step(m)
 	}
@@ -239,7 +240,8 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 	l.now, l.out = now, out
 	switch timer {
 	case timerTick:
-		if l.tick(); l.idle.on {
+		l.tick()
+		if l.idle.on {
 			return true
 		}
 	case timerStand:

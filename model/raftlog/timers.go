@@ -185,7 +185,8 @@ func (l *replica) retrySnapshots() {
 			p.snapshot, p.waiting = false, 0
 			continue
 		}
-		if p.waiting++; p.waiting > wait {
+		p.waiting++
+		if p.waiting > wait {
 			p.waiting = 0
 			l.node.ReportSnapshot(p.id, raft.SnapshotFailure)
 		}

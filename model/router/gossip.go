@@ -49,7 +49,8 @@ const (
 func (e *edge) ping() {
 	e.r.out.Arm(e.r.pingTimer(), pingEvery)
 	for _, c := range slices.Clone(e.conns) {
-		if e.pings[c.conn]++; e.pings[c.conn] > pingsMax {
+		e.pings[c.conn]++
+		if e.pings[c.conn] > pingsMax {
 			e.r.out.Close(c.conn)
 			e.closed(c.conn)
 		} else {

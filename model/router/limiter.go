@@ -238,7 +238,8 @@ func (s *sample) add(now sim.Time, good bool) {
 	}
 	if len(s.outcomes) == sampleMax {
 		first := s.outcomes.Pop()
-		if o.place = first.place; first.good {
+		o.place = first.place
+		if first.good {
 			s.good--
 		}
 	}

@@ -192,11 +192,13 @@ func (m *limitMachine) learn(good bool, rate float64) {
 	}
 	switch {
 	case good && m.window < m.top:
-		if m.good++; m.good%windowCheck == 0 && enough {
+		m.good++
+		if m.good%windowCheck == 0 && enough {
 			m.window = min(m.top, grown)
 		}
 	case !good && m.window > m.low:
-		if m.bad++; m.bad%windowCheck == 0 && bad {
+		m.bad++
+		if m.bad%windowCheck == 0 && bad {
 			m.window = max(low, shrunk)
 		}
 	}

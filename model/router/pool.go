@@ -71,7 +71,8 @@ func (p *pool) start(job model.Msg) {
 func (p *pool) take() model.Msg {
 	job := p.queue[p.head]
 	p.queue[p.head] = model.Msg{}
-	if p.head++; p.head == len(p.queue) {
+	p.head++
+	if p.head == len(p.queue) {
 		p.queue, p.head = p.queue[:0], 0
 	}
 	return job

@@ -77,10 +77,12 @@ func TestPositionSweep(t *testing.T) {
 		b := newBench(t, config(release), maker)
 		b.run(sim.Time(sim.Second))
 		b.inside(func() { b.r.lim.Acquire() })
-		if b.run(sim.Time(60*sim.Second) - 1); b.r.lim.window != 250 {
+		b.run(sim.Time(60*sim.Second) - 1)
+		if b.r.lim.window != 250 {
 			t.Errorf("release %d: window %d before the sweep", release, b.r.lim.window)
 		}
-		if b.run(sim.Time(60 * sim.Second)); b.r.lim.window != want || len(b.r.lim.held) != 0 {
+		b.run(sim.Time(60 * sim.Second))
+		if b.r.lim.window != want || len(b.r.lim.held) != 0 {
 			t.Errorf("release %d: window %d after the sweep, want %d", release, b.r.lim.window, want)
 		}
 	}

@@ -256,7 +256,8 @@ func (r *Router) validate(task *model.Msg) {
 	for i, check := range asked.Checks {
 		check.Reason = model.None
 		check.Valid = !r.starting || r.started
-		if check.Valid = check.Valid && r.reg.Valid(check.Term); !check.Valid {
+		check.Valid = check.Valid && r.reg.Valid(check.Term)
+		if !check.Valid {
 			check.Reason = model.NotFound
 		}
 		answer.Checks[i] = check

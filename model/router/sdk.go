@@ -199,7 +199,8 @@ func (e *edge) decide(ticket uint64, valid, decided bool) {
 	if !valid {
 		v.answer[i].Reason = model.NotFound
 	}
-	if v.left--; v.left > 0 {
+	v.left--
+	if v.left > 0 {
 		return
 	}
 	answer := &model.CheckList{}

@@ -117,7 +117,8 @@ func (h *Host) send() {
 	a.req++
 	m := model.Msg{Kind: model.SDKAsk, Req: a.req, Code: a.what, Index: uint64(a.since)}
 	if l := h.listenerOf(a.listener); l != nil {
-		if m.Service, m.Token = l.service, l.session; l.session == 0 {
+		m.Service, m.Token = l.service, l.session
+		if l.session == 0 {
 			h.session++
 			m.Flags, m.Token = model.On, h.token()
 		}
@@ -159,7 +160,8 @@ func (h *Host) fromController(in *sim.Input[model.Msg]) {
 		}
 	case sim.Down:
 		if a.conn == in.Conn {
-			if a.conn = 0; a.asking {
+			a.conn = 0
+			if a.asking {
 				h.askFailed()
 			}
 		}

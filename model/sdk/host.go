@@ -173,7 +173,8 @@ func (h *Host) unlisten() {
 
 // end is what happens if the SDK hosts no more for a listener: the application is not told, or does not look.
 func (h *Host) end(l *listener, why model.Code) {
-	if l.ended = true; h.mends.Has(model.MendRelisten) {
+	l.ended = true
+	if h.mends.Has(model.MendRelisten) {
 		l.at = h.now.Add(lookPoll)
 	}
 	h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
@@ -186,7 +187,8 @@ func (h *Host) note(l *listener) {
 	m := model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index}
 	for _, on := range []bool{false, true} {
 		for _, r := range h.routers {
-			if m.Peer = r.node; (l.open && (r.chosen || h.homeless)) == on {
+			m.Peer = r.node
+			if (l.open && (r.chosen || h.homeless)) == on {
 				h.out.Note(m)
 			}
 		}

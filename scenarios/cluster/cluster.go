@@ -175,7 +175,8 @@ func (c *Cluster) introduce(router, ctl sim.NodeID, on bool) string {
 		c.wronglyTold[router] = append(c.wronglyTold[router], ctl)
 	}
 	*from = without(*from, ctl)
-	if *to = append(*to, ctl); c.Up(router) {
+	*to = append(*to, ctl)
+	if c.Up(router) {
 		c.Command(router, model.Msg{Kind: kind, Peer: ctl})
 	}
 	return ""

@@ -254,7 +254,8 @@ func processes() []row {
 				if up {
 					c.Crash(t.Peer)
 				}
-				if c.Clone(t.Peer, t.Host); up {
+				c.Clone(t.Peer, t.Host)
+				if up {
 					c.Start(t.Peer)
 				}
 				return ""

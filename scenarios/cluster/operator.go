@@ -145,7 +145,8 @@ func (c *Cluster) answer(op sim.OpID) {
 // next removes the first order about a subject and sends the next one.
 func (c *Cluster) next(key subject) {
 	queue := c.operator.queues[key][1:]
-	if c.operator.queues[key] = queue; len(queue) == 0 {
+	c.operator.queues[key] = queue
+	if len(queue) == 0 {
 		delete(c.operator.queues, key)
 		return
 	}

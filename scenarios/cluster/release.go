@@ -49,7 +49,8 @@ func (c *Cluster) finishUpgrade() {
 		if same(c.running[id], newest) {
 			continue
 		}
-		if c.running[id] = newest; c.Up(id) {
+		c.running[id] = newest
+		if c.Up(id) {
 			c.Crash(id) // Settle starts it
 		}
 	}

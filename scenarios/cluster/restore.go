@@ -40,7 +40,8 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 		if p.hosted != n {
 			c.order(e)
 		}
-		if e.Verb, e.N = model.Deny, 0; p.allowed {
+		e.Verb, e.N = model.Deny, 0
+		if p.allowed {
 			e.Verb = model.Allow
 		}
 		if p.allowed != allowed {

@@ -82,7 +82,8 @@ func (e *Entry) Size() (directives, bytes int) { return len(e.Plan.Steps), len(e
 // with that name.
 func (e *Entry) FileName(what string, n int) string {
 	words := []string{e.Algorithm, e.Property}
-	if what = slug(what); what != "" {
+	what = slug(what)
+	if what != "" {
 		words = append(words, what)
 	}
 	if n > 1 {

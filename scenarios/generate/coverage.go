@@ -301,7 +301,8 @@ func (s *Scout) state(r *scouted, k *scoutedKey) int {
 		follows = 2
 	}
 	n := int(k.state)%entryStates*rowStates + row
-	if n *= wantStates; k.wanted {
+	n *= wantStates
+	if k.wanted {
 		n++
 	}
 	return (n*channelStates+channel)*leaderStates + follows

@@ -138,7 +138,8 @@ func weighted(s *sim.Stream, pairs ...int) int {
 	}
 	n := int(s.Below(uint64(total)))
 	for i := 0; ; i += 2 {
-		if n -= pairs[i+1]; n < 0 {
+		n -= pairs[i+1]
+		if n < 0 {
 			return pairs[i]
 		}
 	}

@@ -93,7 +93,8 @@ func TestSweepTakesHold(t *testing.T) {
 		sites := survey.Sites()
 		count := map[generate.SiteKind]int{}
 		for _, site := range sites {
-			if count[site.Kind]++; !longtest.On() && count[site.Kind]%4 != 1 {
+			count[site.Kind]++
+			if !longtest.On() && count[site.Kind]%4 != 1 {
 				continue // the sample is every fourth site of each kind
 			}
 			q := site.Disturb(p, 0, "test")
@@ -110,7 +111,8 @@ func TestSweepTakesHold(t *testing.T) {
 				return
 			}
 		}
-		if t.Logf("%s: %v", a.Name, count); len(count) != 3 {
+		t.Logf("%s: %v", a.Name, count)
+		if len(count) != 3 {
 			t.Errorf("%s: not every kind of disturbance: %v", a.Name, count)
 		}
 	}

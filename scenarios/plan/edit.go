@@ -51,7 +51,8 @@ func (p *Plan) DropControllers(from, to int) {
 func (p *Plan) DropSDKs(from, to int) {
 	first, last := 0, 0
 	for i := range p.SDKs[:to] {
-		if last += p.SDKs[i].Number(); i < from {
+		last += p.SDKs[i].Number()
+		if i < from {
 			first = last
 		}
 	}

@@ -175,7 +175,8 @@ func (p *parser) directive(words []string) {
 			p.fail("time", "%v", err)
 			return
 		}
-		if at, words = sim.Time(d), words[1:]; len(words) == 0 {
+		at, words = sim.Time(d), words[1:]
+		if len(words) == 0 {
 			p.fail("time", "a directive is missing after %s", d)
 			return
 		}

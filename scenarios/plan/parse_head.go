@@ -57,7 +57,8 @@ func (p *parser) readCluster(args []string) {
 	if ok && (o["controllers"] == "" || o["routers"] == "") {
 		p.fail("cluster", "it needs both counts (write cluster controllers=3 routers=2)")
 	}
-	if p.hopeless = len(p.errs) > before; p.hopeless {
+	p.hopeless = len(p.errs) > before
+	if p.hopeless {
 		return
 	}
 	c := p.plan
@@ -118,7 +119,8 @@ func (p *parser) newService(verb, name string) {
 		return
 	}
 	p.once(verb, "service "+name, "service "+name)
-	if p.services++; p.services > ServicesMax {
+	p.services++
+	if p.services > ServicesMax {
 		p.fail(verb, "%d services are too many (at most %d)", p.services, ServicesMax)
 	}
 }

@@ -31,7 +31,8 @@ func (p *parser) checkAmount(d *Directive, usage harness.Usage) {
 		return
 	}
 	before := p.writes
-	if p.writes += requests * int(turns); before <= WritesMax && p.writes > WritesMax { // report it once
+	p.writes += requests * int(turns)
+	if before <= WritesMax && p.writes > WritesMax { // report it once
 		p.fail(d.Verb, "with it the timeline has %d changes of policy, which are too many (at most %d)", p.writes, WritesMax)
 	}
 }

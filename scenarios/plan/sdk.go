@@ -112,10 +112,12 @@ func (p *parser) readSDK(args []string) {
 	}
 	s.Count = p.count("sdk", "x", o["x"], 1, SDKsMax, 0)
 	s.Max = p.count("sdk", "max", o["max"], 1, RoutersMax, 0)
-	if s.Legacy = o["legacy"]; s.Legacy != "" && p.nodes("sdk", s.Legacy, "CTL") == nil {
+	s.Legacy = o["legacy"]
+	if s.Legacy != "" && p.nodes("sdk", s.Legacy, "CTL") == nil {
 		return
 	}
-	if s.Client = o["client"]; s.Client != "" {
+	s.Client = o["client"]
+	if s.Client != "" {
 		if _, err := model.ParseClient(s.Client); err != nil {
 			p.fail("sdk", "client: %v", err)
 			return

@@ -52,7 +52,8 @@ func (p *Plan) OwnVersion() string {
 	first, named := "", 0
 	for _, v := range p.Versions {
 		ids := p.Members(v.Nodes)
-		if named += len(ids); slices.Contains(ids, 1) {
+		named += len(ids)
+		if slices.Contains(ids, 1) {
 			first = v.Release
 		}
 	}

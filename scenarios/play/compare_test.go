@@ -61,7 +61,8 @@ func TestUpdate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if first.Plan = p; len(play.Mismatches(first)) > 0 {
+	first.Plan = p
+	if len(play.Mismatches(first)) > 0 {
 		t.Errorf("the updated file does not agree with its own outcome: %v", play.Mismatches(first))
 	}
 	second := handMade(t, "ziti-2.1.0", verdict.Verdict{Property: "no-spin", Status: verdict.Holds})

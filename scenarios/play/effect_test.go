@@ -117,7 +117,8 @@ func TestEffects(t *testing.T) {
 			if d.head != "" && !strings.Contains(text, "manual") {
 				text += "1s elect ctl1\n"
 			}
-			if text += steps; !strings.Contains(text, "settle") {
+			text += steps
+			if !strings.Contains(text, "settle") {
 				text += "1m settle 2m\n"
 			}
 			return plantest.Trace(t, plantest.Parse(t, text), "ziti-2.1.0", true)

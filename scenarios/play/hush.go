@@ -116,7 +116,8 @@ func aloud(p *plan.Plan, o Options) (*Outcome, error) {
 func (r *player) attendHush() {
 	if r.hushable {
 		r.hushable = false
-		if r.hush = newHush(&r.config.Params, r.cluster.Now(), r.cluster.Slowest()); r.hush != nil {
+		r.hush = newHush(&r.config.Params, r.cluster.Now(), r.cluster.Slowest())
+		if r.hush != nil {
 			r.cluster.Observe(r.hush)
 		}
 	}

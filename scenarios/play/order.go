@@ -181,7 +181,8 @@ type hurried struct {
 
 // Step implements sim.Node.
 func (h hurried) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
-	if h.Node.Step(now, in, out); h.helm.steers() {
+	h.Node.Step(now, in, out)
+	if h.helm.steers() {
 		raftlog.Hurry(out.Effects(), &h.helm.config.Params)
 	}
 }

@@ -147,7 +147,8 @@ func lied(t *testing.T, p *plan.Plan, tell func(s sim.Stamp, m *model.Msg)) []st
 		Observers: []sim.Observer[model.Msg]{l}}, params)
 	l.Checker = checker.New(r.config)
 	r.checker = l.Checker
-	if r.fault = r.guard(r.run); r.fault != nil {
+	r.fault = r.guard(r.run)
+	if r.fault != nil {
 		t.Fatalf("seed %s: %s", p.Seed, r.fault.Text)
 	}
 	var violated []string

@@ -246,7 +246,8 @@ func (r *player) setLinks(link sim.Link) {
 			if r.plan.IsController(from) && r.plan.IsController(to) {
 				special.Queue = meshQueue
 			}
-			if special.Latency = l.Latency; l.Jitter >= 0 {
+			special.Latency = l.Latency
+			if l.Jitter >= 0 {
 				special.Jitter = l.Jitter
 			}
 			r.cluster.SetLink(from, to, special)

@@ -31,7 +31,8 @@ func TestSameFailure(t *testing.T) {
 			o.Limit = &sim.Limit{}
 		}, true},
 		{"it takes much longer", func(o *play.Outcome, run play.Options, _ *plan.Plan) {
-			if o.Events = 1_000_000; run.Events > 0 && run.Events < o.Events {
+			o.Events = 1_000_000
+			if run.Events > 0 && run.Events < o.Events {
 				o.Limit, o.Fault = &sim.Limit{}, nil
 			}
 		}, true},

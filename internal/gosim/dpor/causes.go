@@ -106,7 +106,8 @@ func explain(r *Run) *causes {
 		w.clock.join(make(clock, w.number+1))
 		w.clock[w.number] = int32(len(c.steps))
 		for _, t := range p.Touches {
-			if c.touch(w, t); t.How != ReadsPlain && t.How != WritesPlain {
+			c.touch(w, t)
+			if t.How != ReadsPlain && t.How != WritesPlain {
 				s.touches = append(s.touches, t)
 			}
 		}

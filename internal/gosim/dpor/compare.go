@@ -18,7 +18,8 @@ func Compare(play Play, runs int) (differ int, whole bool, err error) {
 		return 0, false, err
 	}
 	counted, err := differences(newLevels(math.MaxInt), play, runs)
-	if whole = err == nil; !whole && !errors.Is(err, ErrMany) {
+	whole = err == nil
+	if !whole && !errors.Is(err, ErrMany) {
 		return 0, false, err
 	}
 	for class, order := range counted {

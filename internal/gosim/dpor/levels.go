@@ -71,7 +71,8 @@ func (l *levels) step(play Play) (*Run, []Switch, error) {
 		l.seen[states[i]] = true
 		p := &r.Points[i]
 		for _, next := range p.Choices[1:] {
-			if l.dropped = l.number == l.most || len(l.next) == waitingMax; l.dropped {
+			l.dropped = l.number == l.most || len(l.next) == waitingMax
+			if l.dropped {
 				return r, s.switches, nil
 			}
 			l.next = append(l.next, start{append(slices.Clip(s.switches), p.to(next)), i + 1})

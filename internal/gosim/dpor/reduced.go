@@ -62,7 +62,8 @@ func (d *reduced) step(play Play) (*Run, []Switch, error) {
 		}
 		awake := -1
 		for k := range n.Choices {
-			if n.done[k] = d.asleep(c, i, k); !n.done[k] && awake < 0 {
+			n.done[k] = d.asleep(c, i, k)
+			if !n.done[k] && awake < 0 {
 				awake = k
 			}
 		}
@@ -147,7 +148,8 @@ func (d *reduced) want(c *causes, r race) {
 		for w, since := range begun {
 			free = free && t.clock.of(w) <= since
 		}
-		if begun[t.by] = s; free {
+		begun[t.by] = s
+		if free {
 			first = append(first, t.goroutine)
 		}
 	}

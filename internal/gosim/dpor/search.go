@@ -76,7 +76,8 @@ func (s *searcher) follow(with search, enough func() bool) bool {
 			s.All = !counts || !l.dropped
 			return !s.All
 		}
-		if s.add(run); counts && l.whole() >= s.Switches {
+		s.add(run)
+		if counts && l.whole() >= s.Switches {
 			s.Switches, s.Part = l.whole(), 100*l.played/len(l.now)%100
 		}
 	}

@@ -204,7 +204,8 @@ func (s *toyState) do(g *toyRoutine, o op) *toyRoutine {
 		s.counter[o.what] += o.n
 	case "done":
 		s.touch(Dones, counters+o.what, s.counter[o.what])
-		if s.counter[o.what]--; s.counter[o.what] < 0 {
+		s.counter[o.what]--
+		if s.counter[o.what] < 0 {
 			s.run.Failed = true
 			return nil
 		}
@@ -243,7 +244,8 @@ func (s *toyState) channel(g *toyRoutine, o op, see func(any)) *toyRoutine {
 		return s.decide(Passes, g)
 	case len(s.buffer[c]) > 0:
 		see(fmt.Sprint("got", s.buffer[c][0]))
-		if s.buffer[c] = s.buffer[c][1:]; len(s.sends[c]) > 0 {
+		s.buffer[c] = s.buffer[c][1:]
+		if len(s.sends[c]) > 0 {
 			s.buffer[c] = append(s.buffer[c], s.sends[c][0].value)
 			s.wake(s.sends[c][0])
 			s.sends[c] = s.sends[c][1:]

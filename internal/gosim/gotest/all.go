@@ -72,7 +72,8 @@ func (p *player) every(t Test, over func() bool) (*Every, *run) {
 	e, failed := p.everyIn(t, 0, over)
 	if strings.HasPrefix(e.But, "it waits in a loop") {
 		var fair *Every
-		if fair, failed = p.everyIn(t, overlay.Yielding, over); fair.All && fair.But == "" {
+		fair, failed = p.everyIn(t, overlay.Yielding, over)
+		if fair.All && fair.But == "" {
 			e.But += fmt.Sprintf("; none fails if the others run whenever it yields (%d that differ)", fair.Differ)
 		}
 	}

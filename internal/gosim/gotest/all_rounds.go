@@ -118,7 +118,8 @@ func (r *rounds) start() error {
 		leave()
 	}
 	with, err := r.p.board.Rounds(c, r.order)
-	if r.with = with; err != nil {
+	r.with = with
+	if err != nil {
 		r.wait()
 	}
 	return err

@@ -114,11 +114,13 @@ func drawn(t *testing.T, p player, test Test) {
 			}
 			order, from = longer(order, run, from+draw.IntN(4), draw)
 		}
-		if r.end(); found.All {
+		r.end()
+		if found.All {
 			compared++
 		}
 	}
-	if t.Log(compared, "programs were small enough"); compared < *programs/2 {
+	t.Log(compared, "programs were small enough")
+	if compared < *programs/2 {
 		t.Fail()
 	}
 }
@@ -171,7 +173,8 @@ func TestEveryOf(t *testing.T) {
 			mark = "ok, later"
 		}
 		counts[mark]++
-		if t.Log(mark, test.Name, text); e.But != "" || mark == "ok?" || strings.HasPrefix(text, "panic") {
+		t.Log(mark, test.Name, text)
+		if e.But != "" || mark == "ok?" || strings.HasPrefix(text, "panic") {
 			continue
 		}
 		r := p.rounds(test.Test, e.Lasts || failed != nil, 0)
@@ -182,7 +185,8 @@ func TestEveryOf(t *testing.T) {
 			}
 			return run, err
 		}, 200)
-		if r.end(); errors.Is(err, dpor.ErrLost) {
+		r.end()
+		if errors.Is(err, dpor.ErrLost) {
 			t.Errorf("%s: %v", test.Name, err)
 		} else if t.Log("  ", differ, "differ", err); err == nil {
 			counts[map[bool]string{true: "the same orders", false: "none lost so far"}[whole]]++

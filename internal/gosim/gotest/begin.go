@@ -36,7 +36,8 @@ func (p *player) begin(t Test) *round {
 	r := p.first(t, true)
 	if r.aside != nil && r.aside.Kind == Lonely {
 		t.After = t.earlier()
-		if r = p.first(t, true); r.aside != nil && r.aside.Kind == Native { // in some runs it fails, in others not
+		r = p.first(t, true)
+		if r.aside != nil && r.aside.Kind == Native { // in some runs it fails, in others not
 			r.aside.Kind = Unsure
 		}
 	}

@@ -138,7 +138,8 @@ func modules(packages []*Package, flags []string) (folders []string) {
 	}
 	for _, p := range packages {
 		folder, err := filepath.Rel(here, p.Module)
-		if folder = "./" + filepath.ToSlash(folder); err == nil && p.Module != "" && !slices.Contains(folders, folder) {
+		folder = "./" + filepath.ToSlash(folder)
+		if err == nil && p.Module != "" && !slices.Contains(folders, folder) {
 			folders = append(folders, folder)
 		}
 	}

@@ -140,7 +140,8 @@ func (f *Failure) lags() map[string]*lag {
 			l = &lag{}
 			all[s.Stopped.ID] = l
 		}
-		if l.times++; d > l.longest {
+		l.times++
+		if d > l.longest {
 			l.longest, l.at = d, s.Stopped
 		}
 		l.lost += d

@@ -116,7 +116,8 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	}
 	for _, t := range s.tests {
 		t.Test = t.current()
-		switch t.Varies, t.Seeds, t.Took = t.varies.Load(), t.played, t.took; {
+		t.Varies, t.Seeds, t.Took = t.varies.Load(), t.played, t.took
+		switch {
 		case t.closed.Load():
 		case t.seen:
 			s.Passed = append(s.Passed, t.Test)
@@ -186,7 +187,8 @@ func (s *search) plain(ctx context.Context, tests []*state) *harness.Hunt[*round
 		p, done := s.player(s.limit())
 		defer done()
 		start := time.Now()
-		if p.until = s.portion(len(tests) - int(n)); p.late() {
+		p.until = s.portion(len(tests) - int(n))
+		if p.late() {
 			return &round{test: tests[n].Test, over: true}
 		}
 		r := p.begin(tests[n].Test)
@@ -278,7 +280,8 @@ func (s *search) failed(ctx context.Context, h *harness.Hunt[*round], t *state, 
 		p.tell(test, f)
 		f.Orders, f.Failing = p.often(ctx, test, end)
 		f.Repeated = first.order.Given && first.kept == "" && !f.OfAll()
-		if f.Kept = first.kept; f.Kept == "" && !f.Repeated && test.After == "" && test.Real == "" {
+		f.Kept = first.kept
+		if f.Kept == "" && !f.Repeated && test.After == "" && test.Real == "" {
 			f.Lost = f.keep()
 			f.New = f.Lost == nil
 		}

@@ -32,7 +32,8 @@ func (f *Failure) keep() error {
 		s = f.drawn
 	}
 	format := formats[1]
-	if s.Sub = f.Test.Sub; s.Sub != "" {
+	s.Sub = f.Test.Sub
+	if s.Sub != "" {
 		format = formats[2]
 	}
 	text := format + "\n" + s.String()

@@ -100,7 +100,8 @@ func TestEarlyTimer(t *testing.T) {
 	if got := f.Cause(); len(got) != 1 || !strings.HasPrefix(got[0], "the timer fires before goroutine 8 reaches a;") {
 		t.Error(got)
 	}
-	if f.story = f.passing; len(f.Cause()) > 0 {
+	f.story = f.passing
+	if len(f.Cause()) > 0 {
 		t.Error(f.Cause())
 	}
 }

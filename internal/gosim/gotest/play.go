@@ -86,7 +86,8 @@ func (p *player) again(t Test, o overlay.Order, out Outcome, args ...string) Out
 	}
 	_, leave := t.Package.enter(true)
 	defer leave()
-	if out = p.once(t, o, args...); !out.Failed {
+	out = p.once(t, o, args...)
+	if !out.Failed {
 		t.Package.shares.Store(true)
 	}
 	return out

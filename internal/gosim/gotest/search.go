@@ -88,7 +88,8 @@ func (p *player) shortest(t Test, r *run, over func() bool) *Failure {
 	const few, tries = 1, 3
 	for n := 0; n < tries && !f.OfAll() && len(f.Switches) > few && !over(); n++ {
 		if other := p.thin(t, *f, uint64(n), symptom, over); other != nil {
-			if p.reduce(t, other, symptom, over); len(other.Switches) < len(f.Switches) {
+			p.reduce(t, other, symptom, over)
+			if len(other.Switches) < len(f.Switches) {
 				f.Schedule, f.Outcome = other.Schedule, other.Outcome
 			}
 		}
@@ -142,7 +143,8 @@ func (p *player) thin(t Test, f Failure, number uint64, symptom string, over fun
 				continue
 			}
 			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Made}
-			if o = p.play(t, f.order()); o.symptom() == symptom {
+			o = p.play(t, f.order())
+			if o.symptom() == symptom {
 				f.Outcome, found = o, true
 				best = &Failure{Test: t, Schedule: f.Schedule, Outcome: o}
 			}

@@ -73,15 +73,18 @@ func (p *player) seeds(ctx context.Context, t *state, from, n uint64) *round {
 	r := &round{test: test}
 	if n >= batchMin && t.together() && p.repeat == 1 {
 		played, how := p.together(test, from, n)
-		if r.seeds = played; how == alike || how == begun && !t.begins.CompareAndSwap(false, true) {
+		r.seeds = played
+		if how == alike || how == begun && !t.begins.CompareAndSwap(false, true) {
 			return r
 		}
 		if played < n {
-			if r.first = p.fails(test, from+played); r.first != nil || p.late() {
+			r.first = p.fails(test, from+played)
+			if r.first != nil || p.late() {
 				return r
 			}
 		}
-		if r.seeds = 0; how == begun {
+		r.seeds = 0
+		if how == begun {
 			t.fresh.Store(freshSeeds)
 		} else {
 			r.apart = true
@@ -199,7 +202,8 @@ func (p *player) often(ctx context.Context, t Test, end time.Time) (orders, fail
 		end = soon
 	}
 	for orders < most && ctx.Err() == nil && time.Now().Before(end) {
-		if orders++; p.fails(t, orders) != nil {
+		orders++
+		if p.fails(t, orders) != nil {
 			failing++
 		}
 	}

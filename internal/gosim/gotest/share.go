@@ -99,7 +99,8 @@ func (s *search) least() uint64 {
 	var simulated, all []uint64
 	for _, t := range s.tests {
 		if t.seen && !t.closed.Load() {
-			if all = append(all, t.played); t.current().Real == "" {
+			all = append(all, t.played)
+			if t.current().Real == "" {
 				simulated = append(simulated, t.played)
 			}
 		}

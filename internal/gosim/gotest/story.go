@@ -43,7 +43,8 @@ func (p *player) tell(t Test, f *Failure) {
 		order = t.seeded(seed)
 		if o := p.play(t, order); !o.Failed && !o.cut {
 			order.Given, order.Switches, order.Story = true, o.Made, true
-			if o = p.play(t, order); !o.Failed {
+			o = p.play(t, order)
+			if !o.Failed {
 				f.passing = f.deeds(p.board.Story())
 			}
 			return
@@ -58,7 +59,8 @@ func (f *Failure) deeds(steps []overlay.Step) (all []deed) {
 		d := deed{number: s.Number, id: s.ID}
 		switch at := f.own(s.At); {
 		case s.Does == overlay.Fires:
-			if d.text = timers[s.Object]; d.text == "" {
+			d.text = timers[s.Object]
+			if d.text == "" {
 				continue
 			}
 			d.timer = true
@@ -147,7 +149,8 @@ func (f *Failure) fired() (more []string) {
 	}
 	for _, d := range f.story {
 		if d.timer {
-			if count[d.text]++; count[d.text] == 1 {
+			count[d.text]++
+			if count[d.text] == 1 {
 				more = append(more, d.text)
 			}
 		}
@@ -198,7 +201,8 @@ func byGoroutine(story []deed) map[string][]deed {
 // parts says how a goroutine leaves the way that it takes in an order that passes, if it does so in its step i.
 func parts(here, there []deed, i int) string {
 	if i < len(there) && here[i].text == there[i].text {
-		if i++; i < len(here) {
+		i++
+		if i < len(here) {
 			return ""
 		}
 	}

@@ -203,7 +203,8 @@ func (b *Board) Close() {
 
 // Give prepares a command to run under an order. The command's program was built with the overlay.
 func (b *Board) Give(c *exec.Cmd, o Order) {
-	if b.order(o); !o.Alone.IsZero() {
+	b.order(o)
+	if !o.Alone.IsZero() {
 		c.Env = append(c.Environ(), "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
 	}
 	c.ExtraFiles = append(c.ExtraFiles, b.file)

@@ -116,7 +116,8 @@ func run(log []byte, order []dpor.Switch) (r dpor.Run) {
 				}
 				p.Choices = append(p.Choices, word(at))
 			}
-			if at++; at > end || len(p.Choices) == 0 {
+			at++
+			if at > end || len(p.Choices) == 0 {
 				return r
 			}
 			r.Points = append(r.Points, p)

@@ -78,7 +78,8 @@ func right(t *testing.T, path string) map[string]bool {
 			if !ok || f.Recv != nil {
 				continue
 			}
-			if does[f.Name.Name] = f.Body != nil; f.Body == nil {
+			does[f.Name.Name] = f.Body != nil
+			if f.Body == nil {
 				does[f.Name.Name] = strings.Contains(assembly, "·"+f.Name.Name+"(SB)") ||
 					strings.Contains(with, "go:linkname "+f.Name.Name+" ")
 			} else if len(f.Body.List) > 0 {

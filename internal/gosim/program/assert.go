@@ -119,7 +119,8 @@ func (w *world) asserts(h *host, line string) {
 		return
 	}
 	it := Assertion{a.Assert.Kind, a.Assert.Message, a.place(), a.Assert.Hit && a.Assert.Condition}
-	if w.o.Asserts = meet(w.o.Asserts, it); !a.wrong() {
+	w.o.Asserts = meet(w.o.Asserts, it)
+	if !a.wrong() {
 		return
 	}
 	what := "it is false"

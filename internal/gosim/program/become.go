@@ -37,7 +37,8 @@ func (p *process) left(out *sim.Outbox[Message]) {
 // inherit begins the life of the other program in the process, if the host's last program has left it.
 func (h *host) inherit(order overlay.Order) bool {
 	old := h.heir
-	if h.heir = nil; old == nil || old.wire == nil { // killed meanwhile
+	h.heir = nil
+	if old == nil || old.wire == nil { // killed meanwhile
 		return false
 	}
 	old.wire.Close()

@@ -90,7 +90,8 @@ func (p *Plan) check() error {
 	for _, name := range p.programs() {
 		wrong = append(wrong, overlay.Built(p.program(name)))
 		yes, off := carries(p.program(name))
-		if p.sdk = p.sdk || yes; off {
+		p.sdk = p.sdk || yes
+		if off {
 			p.muted = name
 		}
 	}

@@ -24,7 +24,8 @@ const (
 var found = regexp.MustCompile(`^# .+: (\d+(h|m|s|ms|us))+( [a-z0-9./-]+)?: `)
 
 func (p *Plan) clock(how string) error {
-	if p.Clock = how; how != moves && how != stands {
+	p.Clock = how
+	if how != moves && how != stands {
 		return errors.New("clock: write clock moves, which is the usual, or clock stands")
 	}
 	return nil

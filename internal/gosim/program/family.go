@@ -39,7 +39,8 @@ func (w *world) family(h *host) []sim.NodeID {
 // started takes a process into the world that p has started, and returns its number on the host.
 func (p *process) started(pid int) int {
 	w, home := p.world, p.host.home
-	if home.born++; home.born > childrenMost {
+	home.born++
+	if home.born > childrenMost {
 		fail("starting programs", fmt.Errorf("%s has started more than %d", home.name, childrenMost))
 	}
 	p.wire.Family(p.number(), p.host.parent)
@@ -278,7 +279,8 @@ func (m mask) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 func (m mask) Event(at sim.Time, e sim.Outside) {
 	var a, b bool
 	e.Node, a = m.shown(e.Node)
-	if e.Peer, b = m.shown(e.Peer); a && b {
+	e.Peer, b = m.shown(e.Peer)
+	if a && b {
 		m.to.Event(at, e)
 	}
 }

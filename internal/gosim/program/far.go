@@ -50,7 +50,8 @@ func (f *far) next(now sim.Time) (at sim.Time, last bool) {
 		at = at.Add(span)
 		last := i == times-1
 		if end := max(f.since, f.sent).Add(f.most); f.most > 0 {
-			if last = at >= end; f.sent != 0 {
+			last = at >= end
+			if f.sent != 0 {
 				at = min(at, end)
 			}
 		}
@@ -78,7 +79,8 @@ func (p *process) meets(in *sim.Input[Message]) bool {
 	switch in.Kind {
 	case sim.Up:
 		f := &far{conn: conn, host: in.From, idle: keepAlive, span: keepAlive, times: keepAlives}
-		if p.fars = append(p.fars, f); p.world.forgot[conn] {
+		p.fars = append(p.fars, f)
+		if p.world.forgot[conn] {
 			p.loses(f)
 		}
 	case sim.Down:
@@ -114,7 +116,8 @@ func (w *world) halfOpen(told, untold sim.NodeID) {
 
 // loses notes that the other end has forgotten a connection.
 func (p *process) loses(f *far) {
-	if f.gone = true; !f.silent {
+	f.gone = true
+	if !f.silent {
 		f.since, f.sent = p.world.Now(), 0
 		p.waits(f)
 	}
@@ -209,7 +212,8 @@ func (w *world) hush(a, b sim.NodeID, silent bool) {
 			if f.host != pair[1] || f.silent == silent {
 				continue
 			}
-			if f.silent = silent; silent {
+			f.silent = silent
+			if silent {
 				f.since, f.sent = w.Now(), 0
 				p.waits(f)
 			} else if !f.gone {

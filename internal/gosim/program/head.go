@@ -54,7 +54,8 @@ func heads() []head {
 			}},
 		{"disk ext4|strict", "What a loss of power leaves of the last changes: what ext4 does, or all that POSIX allows.",
 			func(p *Plan, rest string) error {
-				if p.Disk = rest; rest != strict && rest != "ext4" {
+				p.Disk = rest
+				if rest != strict && rest != "ext4" {
 					return errors.New("disk: write disk ext4, which is the usual, or disk strict")
 				}
 				return nil

@@ -49,7 +49,8 @@ func (h *history) printed(host string, client *process, at sim.Time, line string
 		h.open[client] = len(h.operations)
 	case len(words) > 0 && words[0] == "return" && h.open[client] > 0:
 		o := &h.operations[h.open[client]-1]
-		if o.end = at; !o.put {
+		o.end = at
+		if !o.put {
 			o.value = strings.Join(words[1:], " ")
 		}
 		h.open[client] = 0
@@ -126,7 +127,8 @@ func linearizable(all []operation, until sim.Time, left int) (legal, sure bool) 
 		Init: func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
 			o := input.(operation)
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return false, state
 			}
 			if o.put {

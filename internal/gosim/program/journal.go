@@ -217,7 +217,8 @@ func (d *disk) rename(body []byte) {
 		}
 		folder.link(e.Name, to)
 	}
-	if c.when = d.clock(); len(c.names) > 0 {
+	c.when = d.clock()
+	if len(c.names) > 0 {
 		d.journal = append(d.journal, c)
 	}
 }
@@ -248,7 +249,8 @@ func (d *disk) sync(promised func(*change) bool) error {
 			left = append(left, *c)
 			continue
 		}
-		if d.waiting -= len(c.data); !c.lost {
+		d.waiting -= len(c.data)
+		if !c.lost {
 			if c.of != nil && c.data == nil {
 				left = d.cut(left, c)
 			}
@@ -276,7 +278,8 @@ func (d *disk) write(c *change, from, to int) error {
 		if was := e.folder.synced[e.name]; was != nil {
 			was.kept--
 		}
-		if delete(e.folder.synced, e.name); e.to != nil {
+		delete(e.folder.synced, e.name)
+		if e.to != nil {
 			e.folder.synced[e.name] = e.to
 			e.to.kept++
 		}

@@ -116,7 +116,8 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 
 // misses records what a program did not get.
 func (w *world) misses(h *host, what string) {
-	if what = h.name + ": " + what; !slices.Contains(w.o.Missing, what) {
+	what = h.name + ": " + what
+	if !slices.Contains(w.o.Missing, what) {
 		w.o.Missing = append(w.o.Missing, what)
 	}
 }
@@ -176,7 +177,8 @@ func (w *world) printed(h *host, line string) {
 		if early {
 			continue
 		}
-		switch w.said[e] = true; e.Kind {
+		w.said[e] = true
+		switch e.Kind {
 		case never:
 			w.violate(e.String(), h.name, line)
 		case agree:
@@ -217,7 +219,8 @@ func (w *world) exited(h *host, how string) {
 	case h.group.Test:
 		w.violate(passes, h.name, h.why(how))
 	case h.check != nil:
-		if w.said[*h.check] = good; !good {
+		w.said[*h.check] = good
+		if !good {
 			w.violate(h.check.String(), h.name, h.why(how), h.before...)
 		}
 	case h.group.Client || good || h.asked > 0 && how == "signal: terminated":

@@ -151,7 +151,8 @@ func asOnLinux(t *testing.T, dir, command string) {
 	_, lines := play(t, dir, "client c runs "+command+"\n1h unplug c\nsettle 1m") // so it keeps a journal
 	var gyre strings.Builder
 	for _, line := range lines {
-		if _, line, _ = strings.Cut(line, " "); line != "exit status 0" && line != "" {
+		_, line, _ = strings.Cut(line, " ")
+		if line != "exit status 0" && line != "" {
 			fmt.Fprintln(&gyre, line)
 		}
 	}

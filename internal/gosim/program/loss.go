@@ -37,7 +37,8 @@ func (d *disk) states() [][]part {
 		for i := range parts {
 			parts[i] = pick(i)
 		}
-		if d.allow(parts); !seen[string(parts)] {
+		d.allow(parts)
+		if !seen[string(parts)] {
 			seen[string(parts)] = true
 			all = append(all, parts)
 		}

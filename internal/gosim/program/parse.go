@@ -166,7 +166,8 @@ func (p *Plan) link(rest string) error {
 func (p *Plan) expect(rest string) error {
 	kind, text, _ := strings.Cut(rest, " ")
 	var err error
-	switch text = strings.TrimSpace(text); {
+	text = strings.TrimSpace(text)
+	switch {
 	case text == "" && kind == register:
 	case text != "" && kind == succeeds:
 		_, _, err = split(text)
@@ -222,7 +223,8 @@ func (p *Plan) read(d *harness.Directive, words []string) error {
 			have = append(have, r.Usage.Verb())
 		}
 		like := ""
-		if like = meant(words[0], have); like != "" {
+		like = meant(words[0], have)
+		if like != "" {
 			like = "did you mean " + like + "? "
 		}
 		return fmt.Errorf("unknown directive %q (%shave %s)", words[0], like, strings.Join(have, ", "))

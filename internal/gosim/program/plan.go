@@ -204,7 +204,8 @@ func rows() []harness.Row[*world] {
 			Usage: "TIME upgrade NODES WORD [down=SPAN]",
 			Text:  "Kills the programs and starts this one instead, 1s later unless told, with the same arguments and disk.",
 			On: func(w *world, d *harness.Directive, t harness.Target) string {
-				if w.hosts[t.Host-1].program = d.Word; w.Up(t.Host) {
+				w.hosts[t.Host-1].program = d.Word
+				if w.Up(t.Host) {
 					w.Crash(t.Host)
 				}
 				return ""

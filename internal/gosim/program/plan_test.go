@@ -174,7 +174,8 @@ func TestRest(t *testing.T) {
 		r := rest{}
 		at := sim.Time(0)
 		for line := range strings.SplitSeq(c.printed, ",") {
-			if at = at.Add(sim.Second); strings.HasPrefix(line, "state ") {
+			at = at.Add(sim.Second)
+			if strings.HasPrefix(line, "state ") {
 				r.told(at, line)
 			} else {
 				r.printed(at, "n1", line)

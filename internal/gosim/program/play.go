@@ -216,7 +216,8 @@ func (w *world) run() error {
 		goes = func() bool { return w.fine() && w.tests > 0 }
 	}
 	_, err := w.line.Advance(end.Add(p.Settle), goes)
-	if w.o.Idle = append(w.line.Idle, w.line.Skipped...); p.muted != "" {
+	w.o.Idle = append(w.line.Idle, w.line.Skipped...)
+	if p.muted != "" {
 		w.o.Unjudged = []string{p.muted + " has its assertions switched off: gyre build -tags enable_antithesis_sdk"}
 	}
 	if err != nil {

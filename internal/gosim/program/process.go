@@ -107,7 +107,8 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		}
 		sent, due, full := p.wire.Sent()
 		var next time.Time
-		if next, p.ahead = p.apply(sent[p.done:], out); p.ahead {
+		next, p.ahead = p.apply(sent[p.done:], out)
+		if p.ahead {
 			p.arm(now, next, out)
 			return
 		}

@@ -54,7 +54,8 @@ func (p *Plan) recover(step, most int, played func(), r *Recovery) error {
 		var states []Failure // still to be tried, in the middle of these operations
 		after := first
 		for o := range parallel.Each(min(block, most-r.Tried), func(k int) result { return p.lose(step, first+k, 0) }) {
-			if played(); o.err != nil {
+			played()
+			if o.err != nil {
 				return o.err
 			}
 			n, late := o.losses(step)
@@ -74,7 +75,8 @@ func (p *Plan) recover(step, most int, played func(), r *Recovery) error {
 		k := 0
 		play := func(k int) result { return p.lose(step, states[k].After, states[k].State) }
 		for o := range parallel.Each(len(states), play) {
-			if played(); o.err != nil {
+			played()
+			if o.err != nil {
 				return o.err
 			}
 			r.add(o, states[k].After, states[k].State)

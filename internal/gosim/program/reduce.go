@@ -74,7 +74,8 @@ func alone(search *harness.Search[*Plan], f *Finding) {
 			moments = append(moments, other.At)
 		}
 		for _, at := range moments {
-			if d.At = at; at >= 0 && search.Try(func(p *Plan) { p.Steps = []harness.Directive{d} }) {
+			d.At = at
+			if at >= 0 && search.Try(func(p *Plan) { p.Steps = []harness.Directive{d} }) {
 				return
 			}
 		}

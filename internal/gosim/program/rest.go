@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"gyre/checker/verdict"
 	"gyre/harness"
+	"gyre/harness/evidence"
 	"gyre/sim"
 )
 
@@ -39,7 +39,8 @@ func (r *rest) printed(at sim.Time, host, line string) {
 	r.lines++
 	r.at, r.host = at, host
 	r.states.Act(at, sim.HashString(line), true)
-	if r.latest = append(r.latest, line); len(r.latest) == 2*turnMax {
+	r.latest = append(r.latest, line)
+	if len(r.latest) == 2*turnMax {
 		r.latest = append([]string{}, r.latest[turnMax:]...)
 	}
 }
@@ -101,21 +102,21 @@ func (w *world) rests(e Expectation) error {
 		case !w.fine() || !late:
 			return nil
 		case r.loop != nil:
-			w.unrest(e, verdict.AdversarialLasso, r.loop.String())
+			w.unrest(e, evidence.AdversarialLasso, r.loop.String())
 			return nil
 		case r.lines == before:
-			w.unrest(e, verdict.Deadline, fmt.Sprintf("%q: it came to an end by itself, but not within %s",
+			w.unrest(e, evidence.Deadline, fmt.Sprintf("%q: it came to an end by itself, but not within %s",
 				r.latest[len(r.latest)-1], w.plan.Settle))
 			return nil
 		}
 	}
-	w.unrest(e, verdict.Deadline, fmt.Sprintf(
+	w.unrest(e, evidence.Deadline, fmt.Sprintf(
 		"%q: there were %d such lines since the last fault, and no end after 16 times %s",
 		r.latest[len(r.latest)-1], r.lines, w.plan.Settle))
 	return nil
 }
 
-func (w *world) unrest(e Expectation, rung verdict.Rung, text string) {
+func (w *world) unrest(e Expectation, rung evidence.Rung, text string) {
 	w.violate(e.String(), w.rest[e].host, text)
 	w.o.Violation.Rung, w.o.Violation.At = rung.String(), w.rest[e].at
 }

@@ -111,7 +111,8 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 		return s.first(ctx, p, o), nil
 	}
 	s.ops, s.Asserts, s.Missing, s.Unjudged = o.Ops, o.Asserts, o.Missing, o.Unjudged
-	if p = s.Base.clone(); len(p.Steps) > 0 { // drawn plans do not have the scenario's own faults
+	p = s.Base.clone()
+	if len(p.Steps) > 0 { // drawn plans do not have the scenario's own faults
 		if o, err = s.play(p); err != nil {
 			s.Unjudged = append(s.Unjudged, fmt.Sprintf("the scenario as it is written has no verdict: %v", err))
 		} else if o.Violation != nil {

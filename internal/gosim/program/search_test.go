@@ -122,10 +122,11 @@ func TestDraw(t *testing.T) {
 	if slices.Contains(verbs, "wipe") || slices.Contains(verbs, "full-disk") || len(verbs) < 8 || len(victims) != 3 || most != 32 {
 		t.Errorf("%q on %q, at most %d", verbs, victims, most)
 	}
-	if verbs, _, _ = drawn(func(s *Search) {
+	verbs, _, _ = drawn(func(s *Search) {
 		s.Base = s.Base.clone()
 		s.Base.Steps = append(s.Base.Steps, harness.Directive{Verb: "full-disk", Nodes: []string{"n1"}})
-	}); !slices.Contains(verbs, "full-disk") || slices.Contains(verbs, "wipe") {
+	})
+	if !slices.Contains(verbs, "full-disk") || slices.Contains(verbs, "wipe") {
 		t.Errorf("a scenario with a full disk: %q", verbs)
 	}
 	verbs, victims, most = drawn(func(s *Search) {
@@ -219,7 +220,8 @@ func TestAlone(t *testing.T) {
 		t.Errorf("after %d plays, stopped %t:\n%s", f.Plays, f.Stopped, f.Plan)
 	}
 	s.Budget, f = 2, &Finding{Outcome: o, Plan: p}
-	if s.Reduce(t.Context(), f); !f.Stopped {
+	s.Reduce(t.Context(), f)
+	if !f.Stopped {
 		t.Error("it had no time to finish, and does not say so")
 	}
 }

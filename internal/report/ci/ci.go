@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 )
 
 // Status is the result of a case.
@@ -39,7 +39,7 @@ func (s Status) Failed() bool { return s >= Changed }
 
 // Case is a bucket, or a property that nothing violates.
 type Case struct {
-	Bucket verdict.Bucket // rung and class are empty if the property holds
+	Bucket evidence.Bucket // rung and class are empty if the property holds
 	Status Status
 	Detail string // a few words if the status does not say everything, such as: holds now, not readable
 	Runs   uint64 // runs with this result; 0 if the number has no meaning

@@ -12,7 +12,7 @@ import (
 	"github.com/joshdk/go-junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 )
 
 var properties = []Rule{{"no-spin", "nothing turns for ever"}, {"no-orphan", "no row without its terminator."}}
@@ -20,22 +20,22 @@ var properties = []Rule{{"no-spin", "nothing turns for ever"}, {"no-orphan", "no
 // sample has a case of each status. Its texts have everything that needs escaping.
 func sample() *Report {
 	nasty := "a <b> & \"c\" ]]> | `x` \x00\x1b[31m \xff```\nsecond line"
-	bucket := func(algorithm, property string) verdict.Bucket {
-		return verdict.Bucket{Algorithm: algorithm, Property: property, Rung: "closure", Class: "learned>dropped>deleted"}
+	bucket := func(algorithm, property string) evidence.Bucket {
+		return evidence.Bucket{Algorithm: algorithm, Property: property, Rung: "closure", Class: "learned>dropped>deleted"}
 	}
 	return &Report{
 		Tool: "gyre fuzz", Version: "0123456789ab", Command: "gyre fuzz " + nasty, Exit: 1,
 		Facts: [][2]string{{"plans", "7"}, {nasty, nasty}}, Start: time.Unix(1_800_000_000, 0), Wall: 90 * time.Second,
 		Notices: []Notice{{Text: "interrupted"}, {Error: true, Text: nasty}},
 		Cases: []Case{
-			{Bucket: verdict.Bucket{Algorithm: "ziti-1.0.0", Property: "no-orphan"}, Status: Holds},
+			{Bucket: evidence.Bucket{Algorithm: "ziti-1.0.0", Property: "no-orphan"}, Status: Holds},
 			{Bucket: bucket("ziti-1.0.0", "no-spin"), Status: New, Runs: 3, Seed: "7", File: "found/a b#.trace", First: 11, Last: 17,
 				Size: 2, Drawn: 9, Text: nasty, More: []string{nasty}, Plan: nasty, Trace: []string{nasty}, Diagram: "sequenceDiagram\n",
 				Repeat: "gyre replay 'found/a b#.trace'", Wall: time.Second},
 			{Bucket: bucket("ziti-1.1.8", "no-spin"), Status: Known, Runs: 4, File: "corpus/k.trace", First: 1},
 			{Bucket: bucket("ziti-1.1.8", "no-orphan"), Status: Recorded, File: "corpus/r.trace", First: 11, Last: 12, Text: "why"},
 			{Bucket: bucket("ziti-2.1.0", "no-orphan"), Status: Changed, Detail: "holds now", File: "/tmp/x.trace", First: 1},
-			{Bucket: verdict.Bucket{Algorithm: "ziti-2.1.0", Property: verdict.Fault, Class: "at-N"}, Status: New, Seed: "9"},
+			{Bucket: evidence.Bucket{Algorithm: "ziti-2.1.0", Property: evidence.Fault, Class: "at-N"}, Status: New, Seed: "9"},
 			{Status: Bad, Detail: "not readable", File: "corpus/half.trace", First: 1},
 		},
 	}
@@ -186,7 +186,7 @@ func TestFingerprint(t *testing.T) {
 func TestSARIFMany(t *testing.T) {
 	r := &Report{Tool: "gyre fuzz"}
 	for i := range resultsMax + 5 {
-		b := verdict.Bucket{Algorithm: fmt.Sprint(i), Property: "no-spin"}
+		b := evidence.Bucket{Algorithm: fmt.Sprint(i), Property: "no-spin"}
 		r.Cases = append(r.Cases, Case{Bucket: b, Status: map[bool]Status{true: New, false: Known}[i >= resultsMax]})
 	}
 	log, err := sarif.FromString(SARIF(r, properties))

@@ -60,7 +60,8 @@ func TestKeys(t *testing.T) {
 			t.Errorf("after %s the screen lacks %q:\n%s", c.keys, c.want, have)
 		}
 	}
-	if s.Key("q"); !s.Done {
+	s.Key("q")
+	if !s.Done {
 		t.Error("q does not end it")
 	}
 }
@@ -73,7 +74,8 @@ func TestViolations(t *testing.T) {
 		s.Violations = append(s.Violations, debugger.Violation{At: sim.Time(i+2) * sim.Time(sim.Second), Text: text})
 	}
 	for _, c := range []struct{ key, want string }{{"v", "one"}, {"v", "two"}, {"v", "three"}, {"V", "two"}, {"V", "one"}} {
-		if s.Key(c.key); !strings.HasSuffix(s.String(), c.want) {
+		s.Key(c.key)
+		if !strings.HasSuffix(s.String(), c.want) {
 			t.Errorf("%s does not go to %s:\n%s", c.key, c.want, s)
 		}
 	}

@@ -22,7 +22,8 @@ func (m terminal) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.Width, m.Height = msg.Width, msg.Height
 	case tea.KeyPressMsg:
-		if m.Key(msg.String()); m.Done {
+		m.Key(msg.String())
+		if m.Done {
 			return m, tea.Quit
 		}
 	}

@@ -8,15 +8,14 @@ import (
 	"strings"
 
 	"gyre/internal/report/ci"
-	"gyre/internal/ziti/campaign"
 )
 
 // Cases is the result of a campaign, a replay or a search in tests.
 type Cases struct {
 	*ci.Report
-	Rules   []ci.Rule         // what each property says
-	History *campaign.History // how the campaign went; nil if there was none
-	Earlier *campaign.History // another campaign to compare with, or nil
+	Rules   []ci.Rule   // what each property says
+	History *ci.History // how the campaign went; nil if there was none
+	Earlier *ci.History // another campaign to compare with, or nil
 }
 
 // group has the violations of one property.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/internal/report/recording"
 	"gyre/sim"
 )
@@ -96,7 +96,7 @@ func focus(runs []Run) (from, to sim.Time) {
 		to = max(to, runs[i].Playback.End)
 		for k := range runs[i].Verdicts {
 			switch v := &runs[i].Verdicts[k]; {
-			case v.Status != verdict.Violated.String():
+			case v.Status != evidence.Violated.String():
 			case v.Period > 0:
 				return v.cycle()
 			case wrong == nil:

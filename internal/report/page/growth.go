@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gyre/internal/ziti/campaign"
+	"gyre/internal/report/ci"
 )
 
 // Sizes of the picture of a campaign.
@@ -15,7 +15,7 @@ const (
 )
 
 // Curve returns the points of an SVG line: how many transitions were known after each seed.
-func (c *Cases) Curve(h *campaign.History) string {
+func (c *Cases) Curve(h *ci.History) string {
 	var b strings.Builder
 	step := max(1, len(h.Reached)/growthWidth)
 	for i := 0; i < len(h.Reached); i += step {
@@ -26,12 +26,12 @@ func (c *Cases) Curve(h *campaign.History) string {
 }
 
 // Dot returns where a finding lies on the line of its campaign.
-func (c *Cases) Dot(h *campaign.History, f campaign.First) [2]int {
+func (c *Cases) Dot(h *ci.History, f ci.First) [2]int {
 	return [2]int{c.x(f.Seed), c.y(h.Reached[f.Seed-1])}
 }
 
 func (c *Cases) x(seeds int) int {
-	return 4 + seeds*(growthWidth-8)/c.most(func(h *campaign.History) int { return len(h.Reached) })
+	return 4 + seeds*(growthWidth-8)/c.most(func(h *ci.History) int { return len(h.Reached) })
 }
 
 func (c *Cases) y(reached int) int {
@@ -39,7 +39,7 @@ func (c *Cases) y(reached int) int {
 }
 
 // most returns the greater number of the two campaigns.
-func (c *Cases) most(of func(*campaign.History) int) int {
+func (c *Cases) most(of func(*ci.History) int) int {
 	n := max(1, of(c.History))
 	if c.Earlier != nil {
 		n = max(n, of(c.Earlier))
@@ -48,10 +48,10 @@ func (c *Cases) most(of func(*campaign.History) int) int {
 }
 
 // Reached returns how many transitions a campaign saw.
-func (*Cases) Reached(h *campaign.History) int { return h.Reached[len(h.Reached)-1] }
+func (*Cases) Reached(h *ci.History) int { return h.Reached[len(h.Reached)-1] }
 
 // Last returns how many transitions the last tenth of the seeds added.
-func (*Cases) Last(h *campaign.History) int {
+func (*Cases) Last(h *ci.History) int {
 	n := len(h.Reached)
 	return h.Reached[n-1] - h.Reached[n-1-n/10]
 }
@@ -60,19 +60,19 @@ func (*Cases) Last(h *campaign.History) int {
 type Trend struct {
 	Seeds       int // that both have played
 	Now, Before int // transitions that each knew after so many seeds
-	New, Gone   []campaign.First
+	New, Gone   []ci.First
 }
 
 // Trend compares the campaign with the earlier one.
 func (c *Cases) Trend() Trend {
 	n := min(len(c.History.Reached), len(c.Earlier.Reached))
-	lacks := func(h *campaign.History) func(campaign.First) bool {
-		return func(f campaign.First) bool {
-			return !slices.ContainsFunc(h.Found, func(g campaign.First) bool { return g.Bucket == f.Bucket })
+	lacks := func(h *ci.History) func(ci.First) bool {
+		return func(f ci.First) bool {
+			return !slices.ContainsFunc(h.Found, func(g ci.First) bool { return g.Bucket == f.Bucket })
 		}
 	}
-	pick := func(all []campaign.First, keep func(campaign.First) bool) []campaign.First {
-		return slices.DeleteFunc(slices.Clone(all), func(f campaign.First) bool { return !keep(f) })
+	pick := func(all []ci.First, keep func(ci.First) bool) []ci.First {
+		return slices.DeleteFunc(slices.Clone(all), func(f ci.First) bool { return !keep(f) })
 	}
 	return Trend{Seeds: n, Now: c.History.Reached[n-1], Before: c.Earlier.Reached[n-1],
 		New: pick(c.History.Found, lacks(c.Earlier)), Gone: pick(c.Earlier.Found, lacks(c.History))}

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
-	"gyre/internal/ziti/campaign"
 	"gyre/sim"
 )
 
@@ -75,14 +74,14 @@ func TestWrite(t *testing.T) {
 func TestWriteCases(t *testing.T) {
 	count := func(name string) int {
 		var b bytes.Buffer
-		bucket := verdict.Bucket{Algorithm: "ziti-1.0.0" + name, Property: "no-spin", Rung: "closure"}
+		bucket := evidence.Bucket{Algorithm: "ziti-1.0.0" + name, Property: "no-spin", Rung: "closure"}
 		found := ci.Case{Bucket: bucket, Status: ci.New, Text: "it spins" + name, Plan: name, Trace: []string{name},
 			Repeat: "gyre replay it" + name}
-		held := ci.Case{Bucket: verdict.Bucket{Algorithm: "reference" + name, Property: "no-orphan"}}
+		held := ci.Case{Bucket: evidence.Bucket{Algorithm: "reference" + name, Property: "no-orphan"}}
 		report := &ci.Report{Tool: "gyre fuzz", Command: "gyre fuzz" + name, Cases: []ci.Case{held, found}}
-		h := &campaign.History{Reached: []int{3, 5}, Found: []campaign.First{{Bucket: bucket, Seed: 1, Runs: 2}},
-			Strategies: []campaign.Share{{Name: "uniform", Seeds: 2, Reached: 5, Found: 1}}}
-		earlier := &campaign.History{Reached: []int{2}}
+		h := &ci.History{Reached: []int{3, 5}, Found: []ci.First{{Bucket: bucket, Seed: 1, Runs: 2}},
+			Strategies: []ci.Share{{Name: "uniform", Seeds: 2, Reached: 5, Found: 1}}}
+		earlier := &ci.History{Reached: []int{2}}
 		err := page.WriteCases(&b, &page.Cases{Report: report, History: h, Earlier: earlier})
 		if err != nil {
 			t.Fatal(err)

@@ -3,7 +3,7 @@ package programreport
 import (
 	"slices"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/report/ci"
@@ -16,7 +16,7 @@ func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans stri
 	for _, e := range p.Properties() {
 		report.Rules = append(report.Rules, ci.Rule{ID: e[0], Text: e[1]})
 		if f == nil {
-			b := verdict.Bucket{Algorithm: p.Name, Property: e[0]}
+			b := evidence.Bucket{Algorithm: p.Name, Property: e[0]}
 			report.Cases = append(report.Cases, ci.Case{Bucket: b, Status: ci.Holds})
 		}
 	}
@@ -28,7 +28,7 @@ func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans stri
 		report.Rules = append(report.Rules, ci.Rule{ID: v.Property, Text: "An assertion in the program itself."})
 	}
 	report.Cases = append(report.Cases, ci.Case{
-		Bucket: verdict.Bucket{Algorithm: p.Name, Property: v.Property, Rung: v.Rung}, Status: ci.New,
+		Bucket: evidence.Bucket{Algorithm: p.Name, Property: v.Property, Rung: v.Rung}, Status: ci.New,
 		Seed: f.Plan.Seed.String(), File: file, First: 1, Size: len(f.Plan.Steps), Drawn: f.From, Text: v.String(),
 		Plan: f.Text(), Repeat: "gyre run " + cli.Quote(file),
 	})

@@ -96,8 +96,8 @@ func (t *Track) Value(at sim.Time) string {
 	return t.Changes[next-1].Value
 }
 
-// set changes the value, unless it is the same.
-func (t *Track) set(at sim.Time, value string) {
+// Set changes the value, unless it is the same.
+func (t *Track) Set(at sim.Time, value string) {
 	if n := len(t.Changes); n == 0 && value == "" || n > 0 && t.Changes[n-1].Value == value {
 		return
 	}

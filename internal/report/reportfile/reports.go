@@ -1,4 +1,4 @@
-// Package reportfile writes what a command has found into the files that were asked for: for CI systems, and for people.
+// Package reportfile writes the results of a command to the requested files: JUnit, SARIF, Markdown and HTML.
 package reportfile
 
 import (
@@ -6,25 +6,24 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"gyre/checker"
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/report/page"
-	"gyre/internal/report/testreport"
 	"gyre/internal/safefile"
-	"gyre/internal/ziti/campaign"
 )
 
 // Files are the report files of a command. An empty path asks for none.
 type Files struct {
 	JUnit, SARIF, Summary, HTML string
 
-	Cause            string            // where SARIF alerts point, as FILE:LINE; empty: to the plan that fails
-	History, Earlier *campaign.History // for the page, if there was a campaign
+	Rules            []ci.Rule   // the properties that a report may refer to, besides its own rules
+	Cause            string      // where SARIF alerts point, as FILE:LINE; empty: to the plan that fails
+	History, Earlier *ci.History // for the page, if there was a campaign
 }
 
 // Asked reports whether any report file is asked for.
@@ -86,11 +85,11 @@ func (c *Files) write(r *ci.Report) error {
 		}
 	}
 	put("--junit", c.JUnit, func() string { return ci.JUnit(r) })
-	put("--sarif", c.SARIF, func() string { return ci.SARIF(r, append(Rules(), r.Rules...)) })
+	put("--sarif", c.SARIF, func() string { return ci.SARIF(r, slices.Concat(c.Rules, r.Rules)) })
 	put("--summary", c.Summary, func() string { return ci.Summary(r) })
 	put("--html", c.HTML, func() string {
 		var b strings.Builder
-		cases := page.Cases{Report: r, Rules: append(Rules(), r.Rules...), History: c.History, Earlier: c.Earlier}
+		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
 		failed = append(failed, page.WriteCases(&b, &cases))
 		return b.String()
 	})
@@ -120,15 +119,6 @@ func (c *Files) Finish(r *ci.Report, end error) error {
 		code = cli.BadUsage
 	}
 	return cli.Exit(code, errors.Join(exit.Err, err))
-}
-
-// Rules lists the properties as SARIF rules.
-func Rules() []ci.Rule {
-	list := []ci.Rule{{ID: testreport.AnyOrder, Text: "A test passes in every order of its goroutines."}}
-	for _, p := range checker.AllProperties() {
-		list = append(list, ci.Rule{ID: p.Name, Text: p.Why})
-	}
-	return list
 }
 
 // New starts a report: which tool, which command, when.

@@ -53,7 +53,8 @@ func printStory(w io.Writer, rows [][2]string) {
 	for begin < len(rows) && rows[begin][0] == rows[begin][1] {
 		begin++
 	}
-	if begin = max(0, begin-before); len(rows) == 0 {
+	begin = max(0, begin-before)
+	if len(rows) == 0 {
 		return
 	}
 	fmt.Fprintf(w, "\n%-*s  %s\n", column, "GOROUTINE, STEP", "IN AN ORDER THAT PASSES")

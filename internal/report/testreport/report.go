@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
 	"gyre/internal/report/ci"
@@ -25,8 +25,8 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result, failures []*gotest.F
 	if n := r.InRealTime(); n > 0 {
 		report.Facts = append(report.Facts, [2]string{"tests in real time, which may have fewer seeds", fmt.Sprint(n)})
 	}
-	bucket := func(t gotest.Test) verdict.Bucket {
-		return verdict.Bucket{Algorithm: t.Package.Path, Property: AnyOrder, Class: t.Name}
+	bucket := func(t gotest.Test) evidence.Bucket {
+		return evidence.Bucket{Algorithm: t.Package.Path, Property: AnyOrder, Class: t.Name}
 	}
 	for _, x := range failures {
 		report.Cases = append(report.Cases, ci.Case{

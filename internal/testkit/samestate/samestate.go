@@ -103,7 +103,8 @@ func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 		s.seen[before] = did{c.Sum(), now}
 		return
 	}
-	if s.Repeated++; was.sum != c.Sum() && len(s.Differed) < differedMax {
+	s.Repeated++
+	if was.sum != c.Sum() && len(s.Differed) < differedMax {
 		s.Differed = append(s.Differed, Difference{n.id, was.at, now, in.Kind})
 	}
 }

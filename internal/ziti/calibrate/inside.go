@@ -22,7 +22,8 @@ func (p *player) noted(m model.Msg) {
 		if m.Code == model.WhyReplaced { // OpenZiti logs nothing: the new terminator takes the place in its map
 			return
 		}
-		if p.states[m.Term] = m.State; m.State == model.Absent {
+		p.states[m.Term] = m.State
+		if m.State == model.Absent {
 			delete(p.states, m.Term)
 		}
 		if !p.suite.created {

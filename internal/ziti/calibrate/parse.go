@@ -88,7 +88,8 @@ func (p *parser) fail(at int, format string, args ...any) error {
 
 // line returns the number of the line at an offset. It counts on from the last one.
 func (p *parser) line(at int) int {
-	if at = min(at, len(p.text)); at < p.counted {
+	at = min(at, len(p.text))
+	if at < p.counted {
 		p.counted, p.lines = 0, 0
 	}
 	p.lines += bytes.Count(p.text[p.counted:at], []byte("\n"))
@@ -201,11 +202,13 @@ func (p *parser) event(t *Timeline) (Event, error) {
 	}
 	if field, unknown := strings.CutPrefix(e.odd, unknownField); unknown && e.Event != action {
 		e.odd = ""
-		if field = strings.Trim(field, `"`); !slices.Contains(t.unknown, field) {
+		field = strings.Trim(field, `"`)
+		if !slices.Contains(t.unknown, field) {
 			t.unknown = append(t.unknown, field)
 		}
 	}
-	if p.events++; p.events > EventsMax {
+	p.events++
+	if p.events > EventsMax {
 		return e, p.fail(at, "more than %d events: split the file", EventsMax)
 	}
 	wrong := e.wrong()

@@ -126,7 +126,8 @@ func (p *player) schedule(i int, e *Event) {
 	switch e.Event {
 	case action:
 		p.at(when, p.late(judge(func() outcome {
-			if p.why = p.act(e); p.why != "" {
+			p.why = p.act(e)
+			if p.why != "" {
 				p.stuck = i
 			}
 			return agreed
@@ -156,7 +157,8 @@ func (p *player) schedule(i int, e *Event) {
 
 // see writes down what the model does, in the fields of the timelines.
 func (p *player) see(term model.TermID, e Event) {
-	if e.Ms = float64(p.now) / 1000; term != 0 {
+	e.Ms = float64(p.now) / 1000
+	if term != 0 {
 		e.Term = p.name(term)
 	}
 	p.seen = append(p.seen, e)

@@ -125,7 +125,8 @@ func (e *environment) Queue(job model.Msg) bool {
 	if len(g.queued) == 0 && !g.lateWorker() {
 		return e.Env.Queue(job)
 	}
-	if g.queued = append(g.queued, func() { e.Env.Queue(job) }); len(g.queued) == 1 {
+	g.queued = append(g.queued, func() { e.Env.Queue(job) })
+	if len(g.queued) == 1 {
 		g.b.atLast(func() { g.b.inside(g.queueAll) })
 	}
 	return true

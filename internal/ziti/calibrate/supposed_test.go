@@ -15,7 +15,8 @@ func record(t *testing.T, suite string, script []Event, without ...string) Timel
 	s, _ := suiteOf(suite)
 	made := Timeline{Suite: suite, Name: "made", Determinism: exact, Events: script}
 	p := newPlayer(&made, s, model.DefaultParams(), 0, reading{answers: []Answer{{To: toInspect, With: withOK}}})
-	if p.play(); p.stuck >= 0 {
+	p.play()
+	if p.stuck >= 0 {
 		t.Fatal(p.why)
 	}
 	made.Events = slices.DeleteFunc(append(slices.Clone(script), p.seen...), func(e Event) bool {
@@ -107,7 +108,8 @@ func TestSupposition(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	var r Result
-	if r.suppose(reading{lateActions: true}, reading{}, 1); len(r.Supposed) != 2 {
+	r.suppose(reading{lateActions: true}, reading{}, 1)
+	if len(r.Supposed) != 2 {
 		t.Errorf("another reading and another seed: %q", r.Supposed)
 	}
 }

@@ -90,7 +90,8 @@ func (u *unsaid) look(e *Event) {
 		if e.What == withFailed && u.refused < 2 && u.t.at(e.Ms, "to-sdk", "StateClosed") {
 			e.What = withStartOver
 		}
-		if u.refused++; e.What == withOK {
+		u.refused++
+		if e.What == withOK {
 			u.refused = 0
 		}
 	case createSent, "create-attempt":

@@ -54,7 +54,8 @@ func (p *player) validated(i int) outcome {
 		if p.names[c.Term] != e.Term && (p.names[c.Term] != "" || strings.HasPrefix(e.Term, "T")) {
 			continue
 		}
-		if missing--; c.Valid != (e.What == "valid") {
+		missing--
+		if c.Valid != (e.What == "valid") {
 			return differed(fmt.Sprintf("%s valid=%v", e.Term, c.Valid))
 		}
 	}
@@ -78,7 +79,8 @@ func (p *player) validateOld(e *Event) outcome {
 	}
 	for _, name := range terms(e.Term) {
 		id, valid := p.term(name), false
-		if p.inside(func() { valid = p.reg.Valid(id) }); !valid {
+		p.inside(func() { valid = p.reg.Valid(id) })
+		if !valid {
 			unknown = append(unknown, id)
 		}
 	}

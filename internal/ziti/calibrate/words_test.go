@@ -55,7 +55,8 @@ func TestWords(t *testing.T) {
 	} {
 		e := Event{Event: c.event, Detail: c.detail}
 		e.words()
-		if c.want.Event, c.want.Detail = c.event, c.detail; !reflect.DeepEqual(e, c.want) {
+		c.want.Event, c.want.Detail = c.event, c.detail
+		if !reflect.DeepEqual(e, c.want) {
 			t.Errorf("%s %s:\nhave %+v\nwant %+v", c.event, c.detail, e, c.want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"gyre/harness"
 	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -21,8 +22,8 @@ func Again(first *play.Outcome, play func(watch sim.Observer[model.Msg]) (*play.
 		return ""
 	}
 	where := "further runs agreed in every line of their traces"
-	d, err := harness.Differ(func(trace *harness.Transcript) error {
-		text := trace.New(transcript, trace.Options{Names: first.Names, All: true})
+	d, err := harness.Differ(func(transcript *harness.Transcript) error {
+		text := clustertrace.New(transcript, trace.Options{Names: first.Names, All: true})
 		if _, err := play(text); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gyre/harness"
+	"gyre/internal/report/ci"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
@@ -137,11 +138,11 @@ func checkHistory(t *testing.T, dir string, r *Result) {
 	if err != nil || h == nil {
 		t.Fatal(h, err)
 	}
-	var sum Share
+	var sum ci.Share
 	for _, s := range h.Strategies {
-		sum = Share{Seeds: sum.Seeds + s.Seeds, Reached: sum.Reached + s.Reached, Found: sum.Found + s.Found}
+		sum = ci.Share{Seeds: sum.Seeds + s.Seeds, Reached: sum.Reached + s.Reached, Found: sum.Found + s.Found}
 	}
-	if want := (Share{Seeds: int(r.Seeds), Reached: r.Coverage[0], Found: len(r.Findings)}); sum != want {
+	if want := (ci.Share{Seeds: int(r.Seeds), Reached: r.Coverage[0], Found: len(r.Findings)}); sum != want {
 		t.Errorf("the journal tells of %+v, want %+v", sum, want)
 	}
 	if len(h.Reached) != sum.Seeds || h.Reached[sum.Seeds-1] != sum.Reached || len(h.Found) != sum.Found {
@@ -203,7 +204,8 @@ func TestInterrupt(t *testing.T) {
 		t.Fatalf("%v %+v", err, r)
 	}
 	c.Progress, c.Resume, c.Workers = nil, true, 2
-	if r = run(t, c); r.Seeds != c.Count || r.Resumed != 20 {
+	r = run(t, c)
+	if r.Seeds != c.Count || r.Resumed != 20 {
 		t.Fatalf("%d seeds, %d of them resumed", r.Seeds, r.Resumed)
 	}
 }

@@ -93,11 +93,13 @@ func TestShared(t *testing.T) {
 	if err != nil || !slices.Equal(own, violated[2:]) {
 		t.Errorf("%q count, %v", own, err)
 	}
-	if own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{Fault: &sim.Fault{}}, violated); len(own) != 4 {
+	own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{Fault: &sim.Fault{}}, violated)
+	if len(own) != 4 {
 		t.Errorf("of a fault only %q count", own)
 	}
 	base.Fault = &sim.Fault{}
-	if own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{}, violated); len(own) != 0 {
+	own, _ = c.dropShared(&plan.Plan{}, &play.Outcome{}, violated)
+	if len(own) != 0 {
 		t.Errorf("%q count, though nobody knows", own)
 	}
 }

@@ -8,34 +8,13 @@ import (
 	"slices"
 
 	"gyre/checker/verdict"
+	"gyre/internal/report/ci"
 	"gyre/internal/safefile"
 	"gyre/sim"
 )
 
-// History says how a campaign went, as its journals tell. A campaign with several shards has a journal for each.
-type History struct {
-	Reached    []int // transitions that were known after each seed
-	Found      []First
-	Strategies []Share // in the order of Strategies
-}
-
-// First is the first finding of a bucket.
-type First struct {
-	Bucket verdict.Bucket
-	Seed   int // number of seeds until then, this one included
-	Runs   int // that violated it in the whole campaign
-}
-
-// Share is what the plans of one strategy gave.
-type Share struct {
-	Name    string
-	Seeds   int
-	Reached int // transitions that no seed before had reached
-	Found   int // buckets
-}
-
 // ReadHistory reads the journals in a corpus folder. It returns nothing if there are none.
-func ReadHistory(dir string) (*History, error) {
+func ReadHistory(dir string) (*ci.History, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
 	if err != nil || len(paths) == 0 {
 		return nil, err
@@ -61,17 +40,17 @@ func ReadHistory(dir string) (*History, error) {
 	return history(strategy, all), nil
 }
 
-func history(strategy string, seeds []entry) *History {
-	h := &History{}
+func history(strategy string, seeds []entry) *ci.History {
+	h := &ci.History{}
 	for _, s := range Strategies()[1:] {
-		h.Strategies = append(h.Strategies, Share{Name: s[0]})
+		h.Strategies = append(h.Strategies, ci.Share{Name: s[0]})
 	}
 	reached, found := map[int]bool{}, map[verdict.Bucket]int{}
 	for n, e := range seeds {
 		name, _ := strategyOf(strategy, e.Seed)
-		i := slices.IndexFunc(h.Strategies, func(s Share) bool { return s.Name == name })
+		i := slices.IndexFunc(h.Strategies, func(s ci.Share) bool { return s.Name == name })
 		if i < 0 { // of a strategy that there is no more
-			h.Strategies, i = append(h.Strategies, Share{Name: name}), len(h.Strategies)
+			h.Strategies, i = append(h.Strategies, ci.Share{Name: name}), len(h.Strategies)
 		}
 		s := &h.Strategies[i]
 		s.Seeds++
@@ -87,13 +66,13 @@ func history(strategy string, seeds []entry) *History {
 			if !known {
 				at = len(h.Found)
 				found[b] = at
-				h.Found = append(h.Found, First{Bucket: b, Seed: n + 1})
+				h.Found = append(h.Found, ci.First{Bucket: b, Seed: n + 1})
 				s.Found++
 			}
 			h.Found[at].Runs++
 		}
 	}
-	h.Strategies = slices.DeleteFunc(h.Strategies, func(s Share) bool { return s.Seeds == 0 })
+	h.Strategies = slices.DeleteFunc(h.Strategies, func(s ci.Share) bool { return s.Seeds == 0 })
 	return h
 }
 

@@ -184,7 +184,8 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 		if !ok {
 			return j, nil
 		}
-		if j.Ended = string(line)+"\n" == ended; j.Ended {
+		j.Ended = string(line)+"\n" == ended
+		if j.Ended {
 			return j, nil
 		}
 		if !j.add(line) {

@@ -159,7 +159,8 @@ func (r *runner) run(ctx context.Context) error {
 		failed = r.take(shrink, n, w)
 		return failed == nil && !r.closed
 	}
-	if r.hunt.Count = r.config.total(); r.hunt.Count == 0 { // there are more shards than seeds
+	r.hunt.Count = r.config.total()
+	if r.hunt.Count == 0 { // there are more shards than seeds
 		r.hunt.Stop()
 	}
 	r.catchUp(shrink)
@@ -227,7 +228,8 @@ func (c *Config) playOne(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*playe
 // is right. If further plays are needed, the two take turns.
 func (c *Config) again(first *play.Outcome, o play.Options) string {
 	return Again(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
-		if o.Lean, o.Observers = !o.Lean, nil; watch != nil {
+		o.Lean, o.Observers = !o.Lean, nil
+		if watch != nil {
 			o.Observers = []sim.Observer[model.Msg]{watch}
 		}
 		return c.play(first.Plan, o)

@@ -24,7 +24,8 @@ func TestCatalogue(t *testing.T) {
 			}
 			continue
 		}
-		if told[i.Scenario] = true; !longtest.On() && n%10 > 0 {
+		told[i.Scenario] = true
+		if !longtest.On() && n%10 > 0 {
 			continue // the sample is every tenth row
 		}
 		t.Run(i.Bug.String(), func(t *testing.T) {

@@ -36,7 +36,8 @@ func TestSaveTogether(t *testing.T) {
 		wait.Go(func() {
 			for i := range findings {
 				e := *spin(t)
-				if e.Digest = uint64(c*findings + i); i == 0 {
+				e.Digest = uint64(c*findings + i)
+				if i == 0 {
 					e.Digest = 1 << 40 // all campaigns have found this one
 				}
 				if _, _, err := Save(dir, &e, "spin"); err != nil {
@@ -252,7 +253,8 @@ func TestGroup(t *testing.T) {
 		e := *spin(t)
 		plan := *e.Plan
 		plan.Settle *= 1
-		if e.Plan = &plan; settle > 1 {
+		e.Plan = &plan
+		if settle > 1 {
 			plan.Steps = append(plan.Steps[:1:1], plan.Steps[0])
 		}
 		files = append(files, File{fmt.Sprint(i), &e})

@@ -8,6 +8,7 @@ import (
 
 	"gyre/checker/verdict"
 	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -60,12 +61,13 @@ const leadEvents = 3000
 // outcome without a digest may have taken short cuts: its plan is played in full, and must violate the same.
 func around(o *play.Outcome, m moment, from sim.Time, options play.Options) ([]string, uint64, error) {
 	r := &reader{at: max(1, m.at), past: window{most: m.before}, next: window{most: linesBefore + linesAfter - m.before}}
-	r.Text = trace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
+	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
 	options.NoChecks = o.Fault == nil && o.Digest != 0 // a fault may come from a check
 	options.Observers = []sim.Observer[model.Msg]{r}
-	if options.NoDigest = o.Digest != 0; options.NoDigest {
+	options.NoDigest = o.Digest != 0
+	if options.NoDigest {
 		options.Enough = r.full
 	}
 	again, err := play.Run(o.Plan, options)
@@ -81,7 +83,7 @@ func around(o *play.Outcome, m moment, from sim.Time, options play.Options) ([]s
 
 // reader reads the trace of a run: the last lines up to a time, and the first ones after that.
 type reader struct {
-	*trace.Text
+	*clustertrace.Text
 	at         sim.Time
 	past, next window
 	now        sim.Time
@@ -92,7 +94,8 @@ func (r *reader) full() bool { return r.now > r.at && len(r.next.lines) >= r.nex
 
 // Input implements sim.Observer.
 func (r *reader) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	if r.now = s.At; !r.full() {
+	r.now = s.At
+	if !r.full() {
 		r.Text.Input(s, in)
 		_ = r.Flush() // a window accepts every write
 	}
@@ -108,7 +111,8 @@ func (r *reader) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 
 // Event implements sim.Observer.
 func (r *reader) Event(at sim.Time, e sim.Outside) {
-	if r.now = at; !r.full() {
+	r.now = at
+	if !r.full() {
 		r.Text.Event(at, e)
 		_ = r.Flush()
 	}
@@ -135,7 +139,8 @@ type window struct {
 
 // roll adds a line and drops the oldest one too many.
 func (w *window) roll(line string) {
-	if w.lines = append(w.lines, line); len(w.lines) > w.most {
+	w.lines = append(w.lines, line)
+	if len(w.lines) > w.most {
 		w.lines = append(w.lines[:0], w.lines[1:]...)
 	}
 }

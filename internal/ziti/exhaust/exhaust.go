@@ -134,7 +134,8 @@ func (s *search) play(b *branch) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if s.Window = out.Window; r.late {
+	s.Window = out.Window
+	if r.late {
 		return false, nil
 	}
 	s.Runs++
@@ -143,7 +144,8 @@ func (s *search) play(b *branch) (bool, error) {
 			return false, err
 		}
 	}
-	if s.Diverged = !r.end(); s.Diverged {
+	s.Diverged = !r.end()
+	if s.Diverged {
 		s.Order = b.order()
 	}
 	return !s.Diverged, nil

@@ -60,7 +60,8 @@ func TestEqualStates(t *testing.T) {
 // canonical state of the controller does not say which request it has handled last.
 func TestUnequalStates(t *testing.T) {
 	c := config(t, "ziti-1.4.0", "service web on rtr1\n20s restart rtr1\n25s host db on rtr1\n", 30)
-	if c.calm = true; searched(t, c).Diverged {
+	c.calm = true
+	if searched(t, c).Diverged {
 		t.Error("equal memory went on differently")
 	}
 	c.shallow = true

@@ -98,7 +98,8 @@ func (r *reader) follow(v reflect.Value) {
 		back := slices.IndexFunc(r.path, func(p reflect.Value) bool {
 			return p.Pointer() == v.Pointer() && p.Type() == v.Type()
 		})
-		if r.add(uint64(back + 2)); back < 0 {
+		r.add(uint64(back + 2))
+		if back < 0 {
 			r.path = append(r.path, v)
 			r.read(v.Elem())
 			r.path = r.path[:len(r.path)-1]

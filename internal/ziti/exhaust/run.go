@@ -53,7 +53,8 @@ func (r *run) visit(p play.Point) {
 	case r.known != nil, b != nil && p.Number < b.Point:
 		return
 	case b != nil && p.Number == b.Point:
-		if move = b.N; b.Kind != play.OtherMove {
+		move = b.N
+		if b.Kind != play.OtherMove {
 			return
 		}
 	case !r.reach(p):

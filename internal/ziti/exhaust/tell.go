@@ -107,7 +107,8 @@ func (c Command) print(o play.Options, r *Result) error {
 	}
 	text := fmt.Sprintf("%-*s%s", indent, mark, cli.Hang(a.Algorithm+": "+a.Text, cli.Width(cli.PageWidth), indent))
 	if r.Failure != nil || r.Diverged || r.Unknown != "" {
-		if a.Replay = c.Repeat(o); r.Order != nil {
+		a.Replay = c.Repeat(o)
+		if r.Order != nil {
 			a.Replay += " --order " + r.Order.String()
 		}
 		text += fmt.Sprintf("%*s%s\n", indent, "", a.Replay)

@@ -179,7 +179,8 @@ func Plan(t *rapid.T) *plan.Plan {
 		at += sim.Time(n(0, int(sim.Minute), "gap"))
 		p.Steps = append(p.Steps, Step(t, p, at))
 	}
-	if p.Settle = span("settle"); rapid.Bool().Draw(t, "late") {
+	p.Settle = span("settle")
+	if rapid.Bool().Draw(t, "late") {
 		p.SettleAt = at + 1
 	}
 	for _, property := range checker.Properties() {
@@ -225,7 +226,8 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 	line := ""
 	for _, word := range strings.Fields(rapid.SampledFrom(usages).Draw(t, "usage")) {
 		if strings.HasPrefix(word, "[") {
-			if word = strings.Trim(word, "[]"); rapid.Bool().Draw(t, word) {
+			word = strings.Trim(word, "[]")
+			if rapid.Bool().Draw(t, word) {
 				continue
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -15,7 +16,7 @@ import (
 func Trace(t *testing.T, p *plan.Plan, algorithm string, all bool) (*play.Outcome, string) {
 	t.Helper()
 	var b strings.Builder
-	text := trace.New(&b, trace.Options{Names: p.Names(), All: all})
+	text := clustertrace.New(&b, trace.Options{Names: p.Names(), All: all})
 	o := Play(t, p, algorithm, play.Options{Observers: []sim.Observer[model.Msg]{text}})
 	if err := text.Flush(); err != nil || o.Fault != nil {
 		t.Fatal(err, o.Fault)

@@ -129,7 +129,8 @@ func (s *stage) want(at sim.Time, service, router string, on bool) {
 	if s.hosted[key] == on {
 		return
 	}
-	if s.hosted[key] = on; on {
+	s.hosted[key] = on
+	if on {
 		s.orders = append(s.orders, bind(at, service, router))
 	} else {
 		s.orders = append(s.orders, unbind(at, service, router))

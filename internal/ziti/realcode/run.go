@@ -137,7 +137,8 @@ func (s *stage) links() (list []program.Link) {
 				back = program.Link{Latency: params.Latency, Jitter: params.Jitter}
 			}
 			there.Pair, back.Pair = plan.Pair{From: a, To: b, Both: there == back}, plan.Pair{From: b, To: a}
-			if list = append(list, there); !there.Pair.Both {
+			list = append(list, there)
+			if !there.Pair.Both {
 				list = append(list, back)
 			}
 		}

@@ -89,7 +89,8 @@ func turns(steps []plan.Directive) (all []*plan.Directive) {
 	}
 	for i := 0; i < len(all); i++ {
 		turn := *all[i]
-		if turn.At = turn.At.Add(turn.Span); turn.Verb == "toggle" && turn.At <= turn.Until {
+		turn.At = turn.At.Add(turn.Span)
+		if turn.Verb == "toggle" && turn.At <= turn.Until {
 			later := slices.IndexFunc(all, func(d *plan.Directive) bool { return d.At > turn.At })
 			if later < 0 {
 				later = len(all)

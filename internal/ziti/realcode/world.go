@@ -129,7 +129,8 @@ func (w *World) Sum() string {
 	spins, worst := 0, oscillation.Finding{}
 	for i := range w.Found {
 		if f := &w.Found[i]; f.Oscillates() {
-			if spins++; f.Turns > worst.Turns {
+			spins++
+			if f.Turns > worst.Turns {
 				worst = *f
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/ci"
 	"gyre/internal/ziti/corpus"
+	"gyre/internal/ziti/report/fuzzreport"
 )
 
 // Buckets returns the buckets of all files in the corpora, each with a file that has it.
@@ -46,7 +47,7 @@ func (r *File) bucket() verdict.Bucket {
 func (r *File) Case() ci.Case {
 	c := ci.Case{File: r.File, First: 1, More: r.Text, Repeat: r.Replay, Wall: r.wall}
 	if r.entry != nil && r.entry.Plan != nil {
-		c.Fill(r.entry, r.diagram)
+		fuzzreport.FillCase(&c, r.entry, r.diagram)
 	}
 	c.Bucket, c.Seed = r.bucket(), r.Seed
 	switch r.Status {

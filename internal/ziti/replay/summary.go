@@ -58,7 +58,8 @@ func (s *Summary) Print(w io.Writer, color bool) {
 	}
 	total, parts := 0, []string{}
 	for _, status := range statuses {
-		if total += s.counts[status]; s.counts[status] > 0 {
+		total += s.counts[status]
+		if s.counts[status] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", s.counts[status], status))
 		}
 	}

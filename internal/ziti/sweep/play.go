@@ -129,7 +129,8 @@ func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
 			if p == nil { // interrupted
 				return false
 			}
-			if failed = p.err; failed != nil {
+			failed = p.err
+			if failed != nil {
 				return false
 			}
 			if _, ok := known[[3]string{p.Algorithm, p.X, p.Y}]; !ok {

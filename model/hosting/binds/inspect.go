@@ -149,7 +149,8 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	case !r.env.Open(t.Conn):
 		r.decide(v, false)
 	default:
-		if v.sequence = r.inspect(t); v.sequence == 0 {
+		v.sequence = r.inspect(t)
+		if v.sequence == 0 {
 			r.env.Decided(ticket, true, false)
 			return
 		}

@@ -130,7 +130,8 @@ const failuresMax = 3
 // controllers will find it.
 func (r *registry) refused(t *bound, m *model.Msg) {
 	if m.Flags&model.StartOver == 0 && !r.env.Bug(model.B30) {
-		if t.failures++; t.failures != failuresMax {
+		t.failures++
+		if t.failures != failuresMax {
 			return
 		}
 	}

@@ -18,7 +18,8 @@ func TestIdeal(t *testing.T) {
 	f.Answer = func(w hostingtest.Request) {
 		f.When(f.Now().Add(20*sim.Millisecond), func() {
 			m := w.Msg
-			if m.Code = model.OK; refusals > 0 {
+			m.Code = model.OK
+			if refusals > 0 {
 				m.Code = model.Failed
 				refusals--
 			}

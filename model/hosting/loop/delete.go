@@ -39,7 +39,8 @@ func (r *registry) evaluateDelete() {
 		}
 		list = list[:0]
 	}
-	if r.order = list; len(list) > 0 {
+	r.order = list
+	if len(list) > 0 {
 		r.queueDelete(list)
 	}
 }

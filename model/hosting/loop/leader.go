@@ -80,7 +80,8 @@ func (r *registry) pass() {
 func (r *registry) passOn() {
 	if r.phase == pausing {
 		r.required = false
-		if r.list = r.flip(); len(r.list) == 0 {
+		r.list = r.flip()
+		if len(r.list) == 0 {
 			r.endPass()
 			return
 		}

@@ -25,7 +25,8 @@ func (q *fifo) push(t *claim) { q.list = append(q.list, t) }
 func (q *fifo) pop() *claim {
 	t := q.list[q.head]
 	q.list[q.head] = nil
-	if q.head++; q.head == len(q.list) {
+	q.head++
+	if q.head == len(q.list) {
 		q.list, q.head = q.list[:0], 0
 	}
 	return t
@@ -168,7 +169,8 @@ func (r *registry) send(terms []*claim, m model.Msg, slot core.Slot) bool {
 	}
 	if code == model.OK {
 		for _, t := range terms {
-			if t.req = m.Req; t.first == 0 {
+			t.req = m.Req
+			if t.first == 0 {
 				t.first = m.Req
 			}
 		}

@@ -115,11 +115,13 @@ func (m *hostMachine) answer(code model.Code) {
 	create := m.creates < len(f.Creates) && (m.removes == len(f.Removes) || f.Creates[m.creates].At <= f.Removes[m.removes].At)
 	switch {
 	case create:
-		if m.creates++; code != 0 {
+		m.creates++
+		if code != 0 {
 			f.When(f.Now(), func() { f.CreateReply(m.creates, code) })
 		}
 	case m.removes < len(f.Removes):
-		if m.removes++; code != 0 {
+		m.removes++
+		if code != 0 {
 			f.When(f.Now(), func() { f.RemoveReply(m.removes, code) })
 		}
 	}
@@ -206,7 +208,8 @@ func (m *hostMachine) rest(rt *rapid.T) {
 	}
 	keys := []core.Key{}
 	f.Reg.Entries(func(id model.TermID, key core.Key, state model.State) {
-		if keys = append(keys, key); state != model.Established {
+		keys = append(keys, key)
+		if state != model.Established {
 			rt.Fatalf("at rest, entry %d of %v is %s", id, key, state)
 		}
 	})

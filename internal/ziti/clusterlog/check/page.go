@@ -11,10 +11,10 @@ import (
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
 	"gyre/internal/report/page"
-	"gyre/internal/report/recording"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/internal/ziti/report/clusterrecording"
 )
 
 // placesShown is how many places a page about a log has pictures of.
@@ -54,7 +54,7 @@ func (c *checking) page(
 			places[p] = j.Places[p].Names
 		}
 	}
-	log := recording.RecordLog(j, places)
+	log := clusterrecording.RecordLog(j, places)
 	for e := range read.Again().Events() {
 		c.words.Hide(e)
 		log.Add(e)

@@ -94,7 +94,8 @@ func (c *clock) when(line []byte) time.Time {
 		p.start = start
 	}
 	p.last = since
-	if at = p.start.Add(since); Undated(at) {
+	at = p.start.Add(since)
+	if Undated(at) {
 		c.now = at
 	}
 	return at
@@ -116,7 +117,8 @@ func moment(head []byte) time.Time {
 		return time.Time{}
 	}
 	now := time.Now()
-	if at = at.AddDate(now.Year(), 0, 0); at.After(now.AddDate(0, 0, 1)) {
+	at = at.AddDate(now.Year(), 0, 0)
+	if at.After(now.AddDate(0, 0, 1)) {
 		at = at.AddDate(-1, 0, 0)
 	}
 	return at

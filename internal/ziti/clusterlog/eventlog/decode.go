@@ -279,7 +279,8 @@ func (d *decoder) finish() (Event, error) {
 	e := &d.Event
 	e.Kind = kind(d.namespace, d.event)
 	at, err := parseTime(d.at)
-	if e.Time = at.UTC(); e.Time.Year() < 2000 || e.Time.Year() >= 2100 { // a clock that is not set
+	e.Time = at.UTC()
+	if e.Time.Year() < 2000 || e.Time.Year() >= 2100 { // a clock that is not set
 		e.Time, err = time.Time{}, ErrInvalid
 	}
 	switch {

@@ -200,7 +200,8 @@ func (f *File) settle() {
 func (f *File) find(line []byte) {
 	switch {
 	case f.table == nil:
-		if f.table = header(line); f.table != nil {
+		f.table = header(line)
+		if f.table != nil {
 			return
 		}
 	case !f.line.rest:

@@ -127,7 +127,8 @@ func (f *finder) outside() {
 	case bytes.HasPrefix(next, []byte(`""`)), len(next) == 0 && f.begin > 0 && f.text[f.begin-1] == '"':
 		f.quote = doubled
 	default:
-		if f.prefix = f.prefix[:0]; f.begin < prefixMax {
+		f.prefix = f.prefix[:0]
+		if f.begin < prefixMax {
 			f.prefix = append(f.prefix, f.text[:f.begin]...)
 		}
 		f.open = append(f.open, object{begin: f.begin, line: f.line})

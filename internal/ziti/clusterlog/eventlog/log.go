@@ -108,7 +108,8 @@ func (l *Log) add(name string, fromFolder bool) {
 		return
 	}
 	f := &File{Name: name, follow: l.follow}
-	if f.Err = f.open(l.stdin); f.Err != nil {
+	f.Err = f.open(l.stdin)
+	if f.Err != nil {
 		l.Files = append(l.Files, f)
 		return
 	}

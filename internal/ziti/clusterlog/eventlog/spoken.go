@@ -59,7 +59,8 @@ func (s *speech) read(line []byte) (events []Event, ours bool) {
 	line = s.whole(asWritten(line))
 	ours = bytes.Contains(line, []byte("ziti")) || bytes.Contains(line, []byte("zrok"))
 	s.ours = s.ours || ours
-	if events = s.said(line); len(events) == 0 {
+	events = s.said(line)
+	if len(events) == 0 {
 		if bytes.Contains(line, []byte("starting at (")) {
 			s.clock.read(line)
 		}
@@ -163,7 +164,8 @@ func (s *speech) terminators(line []byte) (events []Event) {
 		ids = strings.FieldsFunc(string(m[1]), func(r rune) bool { return strings.ContainsRune(`", `, r) })
 	}
 	for _, id := range ids {
-		if e.ID, e.Terminator = id, t; id != "" {
+		e.ID, e.Terminator = id, t
+		if id != "" {
 			events = append(events, e)
 		}
 	}

@@ -55,7 +55,8 @@ func wrappingOf(text []byte) *wrapping {
 	}
 	for i, line := range lines {
 		lines[i] = w.plain(line)
-		if w.width = max(w.width, utf8.RuneCount(lines[i])); w.width > widthMax {
+		w.width = max(w.width, utf8.RuneCount(lines[i]))
+		if w.width > widthMax {
 			return nil
 		}
 		for _, head := range starts {

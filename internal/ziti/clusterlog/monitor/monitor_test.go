@@ -24,7 +24,8 @@ func TestMonitor(t *testing.T) {
 		m := New(oscillation.New(), tell)
 		n := 0
 		for e := range eventlog.Open([]string{"../oscillation/testdata/twins"}, nil).Events() {
-			if n++; restart && n%500 == 0 {
+			n++
+			if restart && n%500 == 0 {
 				text, err := m.Save(map[uint64]int64{7: int64(n)}, func() []string { return []string{"a", "b"} })
 				if err != nil {
 					t.Fatal(err)
@@ -94,7 +95,8 @@ func TestQuestion(t *testing.T) {
 	for range m.judge.Wrong(now) {
 		questions++
 	}
-	if m.look(now); questions != 1 {
+	m.look(now)
+	if questions != 1 {
 		t.Errorf("%d questions, want 1", questions)
 	}
 }
@@ -155,7 +157,8 @@ func TestOldState(t *testing.T) {
 		t.Fatal(untold, err)
 	}
 	known := len(m.alarms)
-	if m.Tick(); known != 3 || len(notices) > 0 {
+	m.Tick()
+	if known != 3 || len(notices) > 0 {
 		t.Errorf("%d alarms in the state, told again: %q", known, notices)
 	}
 	for e := range eventlog.Open([]string{"../oscillation/testdata/twins/events-ctrl1.log.gz"}, nil).Events() {

@@ -123,7 +123,8 @@ func (t *Teller) keep(m *Monitor, read map[uint64]int64) (lines []string, file *
 func (t *Teller) cut(rest string) {
 	t.lock.Lock()
 	defer t.lock.Unlock()
-	if t.lines[0] = rest; rest == "" {
+	t.lines[0] = rest
+	if rest == "" {
 		t.lines = t.lines[1:]
 	}
 }

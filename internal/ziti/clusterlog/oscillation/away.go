@@ -40,7 +40,8 @@ func (j *Judge) linked(router string, a *about, e *eventlog.Event) {
 // the log does not say which controller is meant, it must have none at all.
 func (a *about) away(controller string) (since time.Time, away, elsewhere bool) {
 	for _, l := range a.Links {
-		if elsewhere = elsewhere || l.Up; !l.Up && l.Since.After(since) {
+		elsewhere = elsewhere || l.Up
+		if !l.Up && l.Since.After(since) {
 			since = l.Since
 		}
 	}
@@ -64,14 +65,16 @@ func (j *Judge) offline(f *Finding, asked string) {
 		if !away {
 			continue
 		}
-		if f.Away = append(f.Away, name); since.After(last) {
+		f.Away = append(f.Away, name)
+		if since.After(last) {
 			last = since
 		}
 		if elsewhere {
 			f.Asked = cmp.Or(j.Names[asked], asked)
 		}
 	}
-	if slices.Sort(f.Away); f.Away != nil {
+	slices.Sort(f.Away)
+	if f.Away != nil {
 		f.From = last
 	}
 }

@@ -122,7 +122,8 @@ func TestShows(t *testing.T) {
 		"0 connect r\n900 later x\n": verdict.Unknown, "0 connect r\n1 create a\n900 later x\n": verdict.Holds,
 	} {
 		j := follow(t, history)
-		if j.Findings(); j.Status() != want {
+		j.Findings()
+		if j.Status() != want {
 			t.Errorf("%q: %s, want %s", history, j.Status(), want)
 		}
 	}

@@ -255,7 +255,8 @@ func (j *Judge) created(p *place, e *eventlog.Event) {
 		if p.Spin == nil || !p.Spin.Proven {
 			t.Before = j.Outside.newest(p, g.At.Add(-beforeMax)).Kind
 		}
-		if r.Unasked = g.Row.Unasked + 1; t.Why.Kind != Nothing {
+		r.Unasked = g.Row.Unasked + 1
+		if t.Why.Kind != Nothing {
 			r.Unasked = max(0, g.Row.Unasked-1)
 		}
 		t.Unasked = r.Unasked

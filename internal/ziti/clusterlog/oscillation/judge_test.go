@@ -207,7 +207,8 @@ func TestCentury(t *testing.T) {
 		e.Kind, e.Time = kind, time.Date(2000+99*(i/2%2), 1, 1, 0, 0, i, 0, time.UTC)
 		j.Add(&e)
 	}
-	if j.Findings(); j.Existing() != 1 {
+	j.Findings()
+	if j.Existing() != 1 {
 		t.Errorf("%d terminators", j.Existing())
 	}
 }

@@ -78,7 +78,8 @@ func told(t *testing.T, history string) *oscillation.Judge {
 		if _, err := fmt.Sscan(line, &seconds, &e.Controller, &e.ID); err != nil {
 			t.Fatal(line, err)
 		}
-		switch e.Time = start.Add(time.Duration(seconds) * time.Second); e.ID {
+		e.Time = start.Add(time.Duration(seconds) * time.Second)
+		switch e.ID {
 		case "x": // a session: every controller writes its own
 			e.Kind, e.Entity, e.ID = eventlog.Created, "apiSessions", ""
 		case "edit":

@@ -44,7 +44,8 @@ func (j *Judge) nameRows(list string) (found bool) {
 			continue
 		}
 		id, name := strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1])
-		if found = found || id == "ID" && name == "NAME"; found && id != "" && name != "" {
+		found = found || id == "ID" && name == "NAME"
+		if found && id != "" && name != "" {
 			j.Names[id] = name
 		}
 	}

@@ -113,7 +113,8 @@ func TestMemory(t *testing.T) {
 	events, most := 0, uint64(0)
 	for e := range log.Events() {
 		j.Add(e)
-		if events++; events%100_000 == 0 {
+		events++
+		if events%100_000 == 0 {
 			var m runtime.MemStats
 			runtime.ReadMemStats(&m)
 			most = max(most, m.Sys-m.HeapReleased)

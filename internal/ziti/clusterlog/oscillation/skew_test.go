@@ -45,7 +45,8 @@ func TestSkew(t *testing.T) {
 				for _, e := range shifted(events, controller, skew) {
 					wrong.Add(&e)
 				}
-				if wrong.Findings(); wrong.Existing() != right.Existing() || wrong.Status() != right.Status() {
+				wrong.Findings()
+				if wrong.Existing() != right.Existing() || wrong.Status() != right.Status() {
 					t.Errorf("%s, %s by %s: %d terminators, %s, want %d, %s", recording, controller, skew,
 						wrong.Existing(), wrong.Status(), right.Existing(), right.Status())
 				}

@@ -159,7 +159,8 @@ func (l *Log) begin(h happening, at time.Time) {
 		return
 	}
 	key := h
-	if h.when = at; l.note(h) {
+	h.when = at
+	if l.note(h) {
 		l.open[key] = len(l.happened) - 1
 	}
 }

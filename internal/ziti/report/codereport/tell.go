@@ -12,6 +12,7 @@ import (
 	"gyre/internal/report/ci"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/ziti/realcode"
+	"gyre/internal/ziti/report/fuzzreport"
 	"gyre/scenarios/plan"
 )
 
@@ -26,7 +27,7 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 			Bucket: verdict.Bucket{Algorithm: p.Name, Property: property}, Status: status, Text: text, Seed: both.Seed.String(),
 			Plan: p.String(), Size: len(p.Steps), Repeat: r.Command, Wall: r.Wall,
 		})
-		if !slices.ContainsFunc(append(reportfile.Rules(), r.Rules...), func(r ci.Rule) bool { return r.ID == property }) {
+		if !slices.ContainsFunc(append(fuzzreport.Rules(), r.Rules...), func(r ci.Rule) bool { return r.ID == property }) {
 			r.Rules = append(r.Rules, ci.Rule{ID: property, Text: "The real code does what the model does."})
 		}
 	}

@@ -41,7 +41,8 @@ func connected(conns map[sim.ConnID]sim.NodeID, node sim.NodeID) bool {
 // peerUp handles a new connection to another controller. Two controllers may have two for a moment.
 func (x *events) peerUp(s sim.Stamp, c *controller, conn sim.ConnID, peer sim.NodeID) {
 	known := connected(c.peers, peer)
-	if c.peers[conn] = peer; !known {
+	c.peers[conn] = peer
+	if !known {
 		x.peer(s.At, c, peer, true)
 	}
 }
@@ -70,7 +71,8 @@ func (x *events) closed(s sim.Stamp, c *controller, conn sim.ConnID) {
 	if !ok {
 		return
 	}
-	if delete(c.peers, conn); !connected(c.peers, peer) {
+	delete(c.peers, conn)
+	if !connected(c.peers, peer) {
 		delete(c.versions, peer)
 		x.peer(s.At, c, peer, false)
 		x.compareVersions(s, c)

@@ -15,6 +15,7 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/report/recording"
 	"gyre/internal/safefile"
+	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/plan"
@@ -131,9 +132,9 @@ func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan
 		if err := safefile.Writable(path); err != nil {
 			return nil, err
 		}
-		var recorders []*recording.Cluster
+		var recorders []*clusterrecording.Cluster
 		for i := range all {
-			r := recording.RecordCluster(&model.Config{Names: p.Names()}, recording.Detail{})
+			r := clusterrecording.RecordCluster(&model.Config{Names: p.Names()}, recording.Detail{})
 			all[i].Observers = append(all[i].Observers, sim.Observer[model.Msg](r))
 			recorders = append(recorders, r)
 		}

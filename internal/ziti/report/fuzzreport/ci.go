@@ -63,7 +63,7 @@ func findingCase(f *campaign.Finding) ci.Case {
 		Repeat: fmt.Sprintf("gyre fuzz --seeds %s..%s --algorithm %s", f.Seed, f.Seed, f.Bucket.Algorithm),
 	}
 	if f.Entry != nil {
-		c.Fill(f.Entry, f.Diagram)
+		FillCase(&c, f.Entry, f.Diagram)
 	} else {
 		c.Text, c.Plan, c.Size, c.Diagram = f.Text, f.Plan.String(), len(f.Plan.Steps), f.Diagram
 	}

@@ -5,7 +5,7 @@ import (
 	"html"
 	"strings"
 
-	"gyre/internal/report/recording"
+	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -56,7 +56,7 @@ func Draw(title string, names *model.Names, runs []Run) string {
 			if i == 0 {
 				p.text(16, y+12, "name", r.Name)
 			}
-			p.text(16, y+27, "small", recording.Place(names, place))
+			p.text(16, y+27, "small", clusterrecording.Place(names, place))
 			p.lives(y, r.Lives.lives[place])
 			y += row
 		}

@@ -78,7 +78,8 @@ func (r *Recorder) hold(at sim.Time, by sim.NodeID, id model.TermID, place ledge
 
 func (r *Recorder) release(at sim.Time, by sim.NodeID, id model.TermID) {
 	h := r.open[id]
-	if h.by = slices.DeleteFunc(h.by, func(n sim.NodeID) bool { return n == by }); len(h.by) == 0 {
+	h.by = slices.DeleteFunc(h.by, func(n sim.NodeID) bool { return n == by })
+	if len(h.by) == 0 {
 		h.Until = at
 		delete(r.open, id)
 	}

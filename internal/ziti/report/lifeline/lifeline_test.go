@@ -56,7 +56,8 @@ func TestSlowStart(t *testing.T) {
 		at = at.Add(20 * sim.Millisecond)
 		note(r, at, index+2, &model.Entry{Verb: model.DeleteTerm, Term: 7})
 		index += 2
-		if at = at.Add(30 * sim.Millisecond); n < 60 {
+		at = at.Add(30 * sim.Millisecond)
+		if n < 60 {
 			at = at.Add(10 * sim.Second)
 		}
 	}

@@ -29,7 +29,8 @@ func (r *Report) doubts(run int) []Doubt {
 	}
 	o, version, about := r.all()[run].Outcome, r.version(run), r.about()
 	fails := Of(o, about).Fails
-	if list = unread(r.Plan, version); !fails {
+	list = unread(r.Plan, version)
+	if !fails {
 		list = append(list, unexplained(r.Plan, version)...)
 	}
 	if r.Versions == nil || !fails {

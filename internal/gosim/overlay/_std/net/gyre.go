@@ -152,7 +152,8 @@ func gyreLookupIP(name string) ([]IPAddr, error) {
 	if len(name) > 1 && name[len(name)-1] == '.' {
 		name = name[:len(name)-1]
 	}
-	if name = gyreLower(name); name == "localhost" {
+	name = gyreLower(name)
+	if name == "localhost" {
 		return []IPAddr{{IP: IPv4(127, 0, 0, 1)}}, nil
 	}
 	if i := slices.Index(gyreNet.hosts, name); i >= 0 {
@@ -262,7 +263,8 @@ func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 	done := int64(0)
 	for _, b := range *v {
 		n, err := s.write(b)
-		if done += int64(n); err != nil {
+		done += int64(n)
+		if err != nil {
 			v.consume(done)
 			return done, wrapSyscallError("writev", err)
 		}

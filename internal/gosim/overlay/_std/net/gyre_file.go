@@ -74,7 +74,8 @@ func gyreSought(name string, datagrams bool) (s *gyreSocket, file uint64, err er
 	if err != nil {
 		return nil, 0, err
 	}
-	switch s = gyreNamed(file, datagrams); {
+	s = gyreNamed(file, datagrams)
+	switch {
 	case s != nil:
 		return s, 0, nil
 	case gyreNamed(file, !datagrams) != nil && !gyreAbstract(name):

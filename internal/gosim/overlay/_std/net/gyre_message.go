@@ -73,7 +73,8 @@ func (s *gyreSocket) message(b, control []byte, to netip.AddrPort) (n, controls 
 	}
 	for first := true; first || n < len(b); first = false {
 		sent, err := s.post(b[n:min(len(b), n+size)], to)
-		if n += sent; err != nil {
+		n += sent
+		if err != nil {
 			return n, 0, err
 		}
 	}

@@ -54,7 +54,8 @@ func (s *gyreSocket) dial(ctx context.Context, fd *netFD, from, to sockaddr) err
 	self := gyreAddress(gyreNet.self)
 	local := &TCPAddr{IP: gyreSource(ip)}
 	if f, ok := from.(*TCPAddr); ok && f != nil {
-		if local.Port = f.Port; len(f.IP) > 0 && !f.IP.IsUnspecified() {
+		local.Port = f.Port
+		if len(f.IP) > 0 && !f.IP.IsUnspecified() {
 			local.IP = f.IP
 		}
 	}
@@ -65,7 +66,8 @@ func (s *gyreSocket) dial(ctx context.Context, fd *netFD, from, to sockaddr) err
 		local.Port != 0 && gyreTaken[s.way()][local.Port] != 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
-	if local.Port = s.take(local.Port); local.Port == 0 {
+	local.Port = s.take(local.Port)
+	if local.Port == 0 {
 		return os.NewSyscallError("connect", syscall.EADDRNOTAVAIL)
 	}
 	s.local, s.remote = local, &TCPAddr{IP: ip, Port: a.Port}

@@ -96,7 +96,8 @@ func (s *gyreSocket) post(b []byte, to netip.AddrPort) (int, error) {
 	call := "sendto"
 	remote, connected := s.remote.(*UDPAddr)
 	if !to.IsValid() {
-		if call = "write"; connected {
+		call = "write"
+		if connected {
 			to = remote.AddrPort()
 		}
 	}

@@ -39,14 +39,16 @@ func (s *gyreSocket) take(port int) int {
 		if port != 0 {
 			break
 		}
-		if gyreNet.port++; gyreNet.port > gyrePortLast {
+		gyreNet.port++
+		if gyreNet.port > gyrePortLast {
 			gyreNet.port = gyrePortFirst
 		}
 		if gyreTaken[s.way()][gyreNet.port] == 0 {
 			port = gyreNet.port
 		}
 	}
-	if s.port = port; port != 0 {
+	s.port = port
+	if port != 0 {
 		gyreTaken[s.way()][port]++
 	}
 	return port
@@ -102,10 +104,12 @@ func (p gyrePorts) bind(s *gyreSocket, fd *netFD, ip IP, port int) error {
 			}
 		}
 	}
-	if port = s.take(port); port == 0 {
+	port = s.take(port)
+	if port == 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
-	if s.local = (&TCPAddr{IP: ip, Port: port}); s.datagrams {
+	s.local = (&TCPAddr{IP: ip, Port: port})
+	if s.datagrams {
 		s.local = &UDPAddr{IP: ip, Port: port}
 	}
 	p.add(s)
@@ -157,7 +161,8 @@ func (p gyrePorts) add(s *gyreSocket) { p[s.local.String()] = append(p[s.local.S
 
 func (p gyrePorts) remove(s *gyreSocket) {
 	key := s.local.String()
-	if p[key] = slices.DeleteFunc(p[key], func(o *gyreSocket) bool { return o == s }); len(p[key]) == 0 {
+	p[key] = slices.DeleteFunc(p[key], func(o *gyreSocket) bool { return o == s })
+	if len(p[key]) == 0 {
 		delete(p, key)
 	}
 }

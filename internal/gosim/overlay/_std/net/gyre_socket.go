@@ -157,7 +157,8 @@ func (s *gyreSocket) reset() {
 
 // credit lets the other end send more. It collects small amounts.
 func (s *gyreSocket) credit(n int) {
-	if s.owed += n; s.owed >= gyreWindow/2 {
+	s.owed += n
+	if s.owed >= gyreWindow/2 {
 		body := make([]byte, 4)
 		byteorder.LEPutUint32(body, uint32(s.owed))
 		s.owed = 0
@@ -177,8 +178,10 @@ func (s *gyreSocket) deadline(t time.Time, ways ...int) error {
 		return errClosed
 	}
 	for _, way := range ways {
-		if s.due[way] = 0; !t.IsZero() {
-			if s.due[way] = gyreNano() + int64(after); after > 0 && s.due[way] < 0 { // so late that it does not count
+		s.due[way] = 0
+		if !t.IsZero() {
+			s.due[way] = gyreNano() + int64(after)
+			if after > 0 && s.due[way] < 0 { // so late that it does not count
 				s.due[way] = 0
 			}
 		}
@@ -304,7 +307,8 @@ func (s *gyreSocket) close(fd *netFD) {
 	case !s.streams():
 		s.hangUp()
 	default:
-		if s.finish(); s.eof {
+		s.finish()
+		if s.eof {
 			s.hangUp()
 		}
 	}

@@ -127,7 +127,8 @@ func gyreModified(at time.Time, inode uint64) time.Time {
 	if !gyreHosted() {
 		return at
 	}
-	if gyreLooksAtFile(); inode == 0 {
+	gyreLooksAtFile()
+	if inode == 0 {
 		return at
 	}
 	now, on, t := gyreRealTime(), at.UnixNano(), &gyreFiles

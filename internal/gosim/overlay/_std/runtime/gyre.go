@@ -147,7 +147,8 @@ func gyreOpen(b *synctestBubble) {
 func gyreClose(b *synctestBubble) {
 	if b.gyre.on {
 		b.gyre.on = false
-		if gyre.active--; gyre.active == 0 {
+		gyre.active--
+		if gyre.active == 0 {
 			debug.gcstoptheworld = 0
 		}
 	}

@@ -45,7 +45,8 @@ func gyreIdle(b *synctestBubble) {
 //go:linkname gyreOffspring
 func gyreOffspring(more int) {
 	gyre.board.uses |= gyreUsedChild | gyreUsesChild
-	if gyreOutside.children += more; gyreOutside.children <= 0 {
+	gyreOutside.children += more
+	if gyreOutside.children <= 0 {
 		gyre.board.uses &^= gyreUsesChild
 	}
 }

@@ -80,7 +80,8 @@ func gyreTook(ns int64) {
 	case gyreAlone():
 		h.bubble.now += ns
 	default:
-		if h.owes += ns; h.owes >= nap && gyreHolds(gp) && gp.gyreOurs == 0 {
+		h.owes += ns
+		if h.owes >= nap && gyreHolds(gp) && gp.gyreOurs == 0 {
 			ns, h.owes = h.owes, 0
 			timeSleep(ns)
 		}

@@ -78,7 +78,8 @@ func gyreWhere(gp *g, most int) (n int) {
 			if name := iu.srcFunc(frame).name(); !gyreLibrary(name) {
 				file, line := iu.fileLine(frame)
 				gyre.frames[n] = gyreFrame{gyreConstant(name), gyreConstant(file), line}
-				if n++; n == most {
+				n++
+				if n == most {
 					return n
 				}
 			}

@@ -53,7 +53,8 @@ func gyreOperated() {
 	if w.fuse == 0 {
 		return
 	}
-	if w.fuse--; w.fuse == 0 {
+	w.fuse--
+	if w.fuse == 0 {
 		w.full = dark
 		gyreWait() // for ever
 	}

@@ -12,7 +12,8 @@ func gyreLeaked() bool {
 		return false
 	}
 	ended := gyreHost.bubble.now
-	if timeSleep(settle); !gyreBlocked(_Gwaiting) {
+	timeSleep(settle)
+	if !gyreBlocked(_Gwaiting) {
 		return false
 	}
 	works := func(gp *g) bool { return gyreLeft(gp, _Gwaiting) && gp.gyreSince > ended+settle/2 }

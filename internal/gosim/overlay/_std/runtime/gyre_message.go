@@ -138,9 +138,11 @@ func (m *gyreMail) send(h *gyreMessageHeader) (size uintptr) {
 		size += n
 	}
 	m.size = int(size)
-	if m.named = h.name != nil && h.nameSize > 0; m.named {
+	m.named = h.name != nil && h.nameSize > 0
+	if m.named {
 		m.port = uint16(h.name.port[0])<<8 | uint16(h.name.port[1])
-		if m.address = h.name.v6; h.name.family == inet {
+		m.address = h.name.v6
+		if h.name.family == inet {
 			m.address = h.name.v4
 		}
 	}

@@ -88,7 +88,8 @@ func gyreWord(w uint32) {
 		return
 	}
 	if e := &gyreEvery; e.full || b.text+4 > uint64(len(b.words)-gyreNotes) {
-		if e.full = true; e.chose {
+		e.full = true
+		if e.chose {
 			b.logs = 2
 		}
 		return
@@ -145,10 +146,12 @@ func gyreTouch(object unsafe.Pointer, how uint32, n int) {
 func (gp *g) gyreStand(object uintptr, how uint32) {
 	const patience, nap = 4_999, 1_000_000 // a prime, so that a loop rests at each of its operations in turn
 	d, e := &gp.bubble.gyre, &gyreEvery
-	if e.vain++; e.vain == patience && !e.full && d.others(gp) {
+	e.vain++
+	if e.vain == patience && !e.full && d.others(gp) {
 		gyreLoops()
 	}
-	if e.touches++; e.touches > gyreTouchesMax && e.touches%patience == 0 {
+	e.touches++
+	if e.touches > gyreTouchesMax && e.touches%patience == 0 {
 		gyreRest(nap) // it may go on for ever
 	}
 	gp.gyreBefore, gp.gyreHow = object, how
@@ -223,7 +226,8 @@ func (d *gyreSched) pass(gp *g) (next *g) {
 	i, usual := d.next-1, gp
 	if i < 0 {
 		gp.gyreOperation++
-		if i = d.first(gp); i < 0 {
+		i = d.first(gp)
+		if i < 0 {
 			for i = d.n - 1; i >= 0 && (d.at(i) != gp || !d.open(gp)); i-- {
 			}
 			if i < 0 {

@@ -48,7 +48,8 @@ func (t *timer) gyreAtOnce() {
 	if t.gyreLeft() {
 		t.gyreLoosen()
 	}
-	if gyreEvery.wound = 0; gyreHosted() {
+	gyreEvery.wound = 0
+	if gyreHosted() {
 		gyreBrief(t.when - gyreHost.bubble.now)
 	}
 }
@@ -99,7 +100,8 @@ func (t *timer) gyreLoosen() {
 func gyreFire(p unsafe.Pointer) {
 	t, b := (*timer)(p), getg().bubble
 	t.gyreTouch()
-	if t.lock(); t.state&timerHeaped == 0 && t.when > 0 && t.when <= b.now {
+	t.lock()
+	if t.state&timerHeaped == 0 && t.when > 0 && t.when <= b.now {
 		gp := getg()
 		systemstack(func() {
 			gp.m.curg = nil // as in synctestRun: to the race detector, it is the timer that starts a goroutine

@@ -96,7 +96,8 @@ func (b *synctestBubble) gyreStands(due int64) bool {
 	if d.outside[gyreReal] > 0 {
 		gyreBeyond(gyreWorld)
 	}
-	if gyreEvery.touches++; d.n > 0 && !d.shut && (due == 0 || b.done || gyreEvery.touches > gyreTouchesMax) {
+	gyreEvery.touches++
+	if d.n > 0 && !d.shut && (due == 0 || b.done || gyreEvery.touches > gyreTouchesMax) {
 		d.shut = true
 		return true
 	}

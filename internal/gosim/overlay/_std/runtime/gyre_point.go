@@ -54,7 +54,8 @@ func gyrePoint() {
 	}
 	gyreInterrupt(gyre.board.chance)
 	if gp := getg(); gyre.board.modes != 0 && gyreHolds(gp) && gp.gyreOurs == 0 {
-		if gp.gyreAsked++; gp.gyreAsked%patience == 0 { // it may wait for something by asking again and again
+		gp.gyreAsked++
+		if gp.gyreAsked%patience == 0 { // it may wait for something by asking again and again
 			gyreRest(100 * patience)
 		}
 	}

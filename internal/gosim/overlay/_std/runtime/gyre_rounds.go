@@ -44,7 +44,8 @@ func gyreRecorded() {
 		if gyre.board.logs == 1 {
 			gyre.board.logs = 3
 		}
-		if b.gyre.shut = true; b.gyre.n > 0 {
+		b.gyre.shut = true
+		if b.gyre.n > 0 {
 			timeSleep(1)
 		}
 	}

@@ -108,14 +108,16 @@ func gyreOver(failed uint32) bool {
 	}
 	if board.asks == 0 && board.runs > 0 && board.over < board.runs {
 		r := board.run(board.over)
-		if r.schedule = schedule; leaks || failed > gyreBegan.failed {
+		r.schedule = schedule
+		if leaks || failed > gyreBegan.failed {
 			r.failed = 1
 		}
 		board.over++
 	} else if board.asks != 0 {
 		board.over++
 	}
-	if gyreBegan.failed = failed; leaks {
+	gyreBegan.failed = failed
+	if leaks {
 		gyreBegan.failed++
 	}
 	return leaks

@@ -56,7 +56,8 @@ func gyreSpins() {
 	if s.turn != gyre.board.turns {
 		s.turn, s.calls = gyre.board.turns, 0
 	}
-	if s.calls++; s.calls == patience {
+	s.calls++
+	if s.calls == patience {
 		gyreRest(nap)
 	}
 }

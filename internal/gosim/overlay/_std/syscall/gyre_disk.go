@@ -205,7 +205,8 @@ func (p *gyrePath) keep(folder, text uintptr) {
 //go:nosplit
 //go:norace
 func gyreKeep(trap, a1, a2, a3, a4, r1 uintptr) {
-	switch gyreFigures(trap, a1, a2, r1); trap {
+	gyreFigures(trap, a1, a2, r1)
+	switch trap {
 	case SYS_FSTAT:
 		gyreAges(a2)
 	case gyreStat:

@@ -119,7 +119,8 @@ func (p *gyrePath) entry(b []byte, exists bool) []byte {
 	if exists && gyreLookAt(p.folder, &p.text[0], noFollow) {
 		inode, mode = gyreLook.Ino, uint64(gyreLook.Mode)
 	}
-	if p.text[start] = 0; start == 0 {
+	p.text[start] = 0
+	if start == 0 {
 		p.text[0], p.text[1] = '.', 0
 	}
 	folder := uint64(0)

@@ -60,7 +60,8 @@ func gyreBorrows(p, size uintptr) (n, _ uintptr, err Errno) {
 //go:norace
 func gyreEnters() {
 	l := &gyreLoan
-	if gyreCalls = true; !l.held {
+	gyreCalls = true
+	if !l.held {
 		return
 	}
 	if l.from < l.to {

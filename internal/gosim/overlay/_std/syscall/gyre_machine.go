@@ -95,7 +95,8 @@ var gyreSought struct {
 //go:norace
 func gyreFound(trap, path uintptr) uintptr {
 	s := &gyreSought
-	if s.size = 0; trap != SYS_OPENAT && trap != gyreStat && trap != SYS_READLINKAT || path == 0 || !gyreHosted() {
+	s.size = 0
+	if trap != SYS_OPENAT && trap != gyreStat && trap != SYS_READLINKAT || path == 0 || !gyreHosted() {
 		return path
 	}
 	at := func(i int) byte { return *(*byte)(unsafe.Pointer(path + uintptr(i))) }
@@ -115,7 +116,8 @@ func gyreFound(trap, path uintptr) uintptr {
 		from, to = 0, 0
 	}
 	for ; to < len(s.text); from, to = from+1, to+1 {
-		if s.text[to] = at(from); s.text[to] == 0 {
+		s.text[to] = at(from)
+		if s.text[to] == 0 {
 			s.size = to
 			return uintptr(unsafe.Pointer(&s.text))
 		}

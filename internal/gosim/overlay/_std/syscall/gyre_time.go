@@ -71,7 +71,8 @@ func gyreStamp() {
 	const omit = 1<<30 - 2 // UTIME_OMIT
 	gyreTimes[1] = Timespec{Sec: now / 1e9, Nsec: now % 1e9}
 	for i := range t.n {
-		if gyreTimes[0] = gyreTimes[1]; t.wrote[i] {
+		gyreTimes[0] = gyreTimes[1]
+		if t.wrote[i] {
 			gyreTimes[0].Nsec = omit
 		}
 		RawSyscall6(SYS_UTIMENSAT, t.fds[i], 0, uintptr(unsafe.Pointer(&gyreTimes)), 0, 0, 0)

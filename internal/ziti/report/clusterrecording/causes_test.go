@@ -1,4 +1,4 @@
-package recording_test
+package clusterrecording_test
 
 import (
 	"regexp"
@@ -8,6 +8,7 @@ import (
 
 	"gyre/internal/report/recording"
 	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/model"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -113,7 +114,7 @@ func TestTracks(t *testing.T) {
 // TestRestore: a controller that restores a snapshot believes what is in it, and nothing else.
 func TestRestore(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web", "db"}}
-	r := recording.RecordCluster(&model.Config{Names: names, Controllers: []sim.NodeID{1}, Routers: []sim.NodeID{2}}, recording.Detail{})
+	r := clusterrecording.RecordCluster(&model.Config{Names: names, Controllers: []sim.NodeID{1}, Routers: []sim.NodeID{2}}, recording.Detail{})
 	step := sim.Stamp{Step: 1, At: 1, Node: 1}
 	r.Input(step, &sim.Input[model.Msg]{Kind: sim.Boot})
 	note := func(m model.Msg) { r.Effect(step, &sim.Effect[model.Msg]{Kind: sim.Note, Msg: m}) }

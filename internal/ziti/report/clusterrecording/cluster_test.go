@@ -1,4 +1,4 @@
-package recording_test
+package clusterrecording_test
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"gyre/internal/report/recording"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/plantest"
+	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
@@ -28,9 +29,9 @@ func (r rows) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 
 // recorded plays a run again and records it.
 func recorded(o *play.Outcome) *recording.Run {
-	var record *recording.Cluster
+	var record *clusterrecording.Cluster
 	play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {
-		record = recording.RecordCluster(cfg, recording.Detail{})
+		record = clusterrecording.RecordCluster(cfg, recording.Detail{})
 		return record
 	}, nil)
 	return record.Run(sim.Time(o.Virtual))
@@ -130,7 +131,7 @@ func values(p *plan.Plan, log *ledger.Ledger, track *recording.Track) []string {
 		for service := range names.Services {
 			for index := range uint16(5) {
 				place := ledger.Place{Router: sim.NodeID(router), Service: model.ServiceID(service), Index: index}
-				if recording.Place(names, place) != track.About {
+				if clusterrecording.Place(names, place) != track.About {
 					continue
 				}
 				ids := log.Rows(place)

@@ -1,18 +1,19 @@
-package ci
+package fuzzreport
 
 import (
 	"cmp"
 	"strings"
 
+	"gyre/internal/report/ci"
 	"gyre/scenarios/corpusfile"
 )
 
-// Fill copies the content of a corpus entry into a case.
-func (c *Case) Fill(e *corpusfile.Entry, diagram string) {
+// FillCase copies the content of a corpus entry into a case.
+func FillCase(c *ci.Case, e *corpusfile.Entry, diagram string) {
 	c.Bucket, c.Seed, c.Text, c.Trace = e.Bucket(), e.Seed, e.Why, e.Trace
 	c.Plan, c.Size = e.Plan.String(), len(e.Plan.Steps)
 	c.First, c.Last = planLines(e)
-	c.Diagram = cmp.Or(diagram, Sequence(e.Trace))
+	c.Diagram = cmp.Or(diagram, ci.Sequence(e.Trace))
 }
 
 // planLines returns the first and last line of the plan in its corpus file.

@@ -1,4 +1,5 @@
-package page
+// Package runpage turns runs of the OpenZiti model into HTML reports and debugger screens.
+package runpage
 
 import (
 	"bytes"
@@ -7,8 +8,10 @@ import (
 	"gyre/checker/ledger"
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
 	"gyre/internal/safefile"
+	"gyre/internal/ziti/report/clusterrecording"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -16,9 +19,9 @@ import (
 )
 
 // Save writes a report into a file.
-func Save(path string, p *Report) error {
+func Save(path string, p *page.Report) error {
 	var b bytes.Buffer
-	if err := Write(&b, p); err != nil {
+	if err := page.Write(&b, p); err != nil {
 		return err
 	}
 	if err := safefile.Replace(path, b.String()); err != nil {
@@ -28,9 +31,9 @@ func Save(path string, p *Report) error {
 }
 
 // Of returns the report on the runs of a plan. It plays each once more.
-func Of(outcomes []runreport.Run, repeat string) *Report {
+func Of(outcomes []runreport.Run, repeat string) *page.Report {
 	plan := outcomes[0].Plan
-	p := &Report{Title: plan.Name, Command: repeat}
+	p := &page.Report{Title: plan.Name, Command: repeat}
 	if len(plan.Story) > 0 {
 		p.Story = runreport.Headline(plan)
 	}
@@ -41,12 +44,12 @@ func Of(outcomes []runreport.Run, repeat string) *Report {
 		}
 	}
 	for _, o := range outcomes {
-		var r *recording.Cluster
+		var r *clusterrecording.Cluster
 		play.Watch(o.Outcome, func(cfg *model.Config) sim.Observer[model.Msg] {
-			r = recording.RecordCluster(cfg, detail(o.Outcome, eventsKept/len(outcomes)))
+			r = clusterrecording.RecordCluster(cfg, detail(o.Outcome, eventsKept/len(outcomes)))
 			return r
 		}, nil)
-		p.Runs = append(p.Runs, Run{Name: o.Algorithm.Label(), Verdicts: verdictsOf(o.Outcome, violated),
+		p.Runs = append(p.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: verdictsOf(o.Outcome, violated),
 			Playback: r.Run(sim.Time(o.Virtual))})
 	}
 	return p
@@ -80,43 +83,43 @@ func detail(o *play.Outcome, most int) recording.Detail {
 
 // verdictsOf returns the verdicts of a run: the violations, or else the named property, or else the first one that it
 // was judged by.
-func verdictsOf(o *play.Outcome, property string) []Verdict {
-	var list []Verdict
+func verdictsOf(o *play.Outcome, property string) []page.Verdict {
+	var list []page.Verdict
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && !v.Advisory {
 			list = append(list, verdictOf(o, v))
 		}
 	}
-	rank := func(v Verdict) int {
+	rank := func(v page.Verdict) int {
 		if v.Status == "holds" && v.Property != property {
 			return 3
 		}
 		return slices.Index([]string{"violated", "unknown", "holds"}, v.Status)
 	}
-	slices.SortStableFunc(list, func(a, b Verdict) int { return rank(a) - rank(b) })
-	end := slices.IndexFunc(list, func(v Verdict) bool { return v.Status == "holds" })
+	slices.SortStableFunc(list, func(a, b page.Verdict) int { return rank(a) - rank(b) })
+	end := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
 	switch {
 	case o.Fault != nil:
-		return []Verdict{{Status: "fault", Text: o.Fault.Text}}
+		return []page.Verdict{{Status: "fault", Text: o.Fault.Text}}
 	case o.Limit != nil && end <= 0:
-		return []Verdict{{Status: "unknown", Text: o.Limit.Error()}}
+		return []page.Verdict{{Status: "unknown", Text: o.Limit.Error()}}
 	case len(list) == 0:
-		return []Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
+		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
 	case end >= 0:
 		return list[:max(1, end)]
 	}
 	return list
 }
 
-func verdictOf(o *play.Outcome, v *verdict.Verdict) Verdict {
-	p := Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(), At: v.At, Period: v.Period,
+func verdictOf(o *play.Outcome, v *verdict.Verdict) page.Verdict {
+	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(), At: v.At, Period: v.Period,
 		Length: v.Length}
 	if v.Period > 0 && v.Creates > 0 { // the period of a lasso may have many creates
 		p.Period = v.Length / sim.Duration(v.Creates)
 	}
 	p.Text, p.More = v.Sentence().What, v.Sentence().More
 	if v.Subject.Router != 0 {
-		p.Subject = recording.Place(o.Names, ledger.Place{
+		p.Subject = clusterrecording.Place(o.Names, ledger.Place{
 			Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index,
 		})
 	}
@@ -128,13 +131,13 @@ func verdictOf(o *play.Outcome, v *verdict.Verdict) Verdict {
 	}
 	if d := v.Dispute; d != nil {
 		for i := range d.Turns {
-			p.Steps = append(p.Steps, Step{At: d.Turns[i].At, Text: d.Turns[i].Words(o.Names)})
+			p.Steps = append(p.Steps, page.Step{At: d.Turns[i].At, Text: d.Turns[i].Words(o.Names)})
 		}
 		p.Repeats = true
 		return p
 	}
 	for _, l := range slices.Backward(v.Chain) {
-		p.Steps = append(p.Steps, Step{At: l.At, Text: o.Names.Name(sim.Nodes, uint64(l.Node)) + ": " + l.What})
+		p.Steps = append(p.Steps, page.Step{At: l.At, Text: o.Names.Name(sim.Nodes, uint64(l.Node)) + ": " + l.What})
 	}
 	return p
 }

@@ -1,4 +1,4 @@
-package recording
+package clusterrecording
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/report/recording"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
 	"gyre/sim"
@@ -15,16 +16,16 @@ import (
 // Log makes the playback of a real cluster from its event log: the terminators of some places, and what happened to the
 // cluster meanwhile. The log says what the controllers know, so what the routers believe is missing.
 type Log struct {
-	run    *Run
+	run    *recording.Run
 	start  time.Time
 	names  map[string]string
 	places map[oscillation.Place]oscillation.Place
-	tracks map[oscillation.Place]*Track
+	tracks map[oscillation.Place]*recording.Track
 	rows   map[string]oscillation.Place // terminators that exist, by id
 	known  map[string]bool              // ids that the log has spoken of
 	hosts  map[string]sim.NodeID
-	leader Track
-	state  map[string]*Track // of each controller: read-only or leaderless
+	leader recording.Track
+	state  map[string]*recording.Track // of each controller: read-only or leaderless
 }
 
 // logEvents is how many events of a log are kept.
@@ -33,10 +34,10 @@ const logEvents = 100_000
 // RecordLog returns a recorder of the event log that a judge has read. places are those to show, with their names.
 func RecordLog(j *oscillation.Judge, places map[oscillation.Place]oscillation.Place) *Log {
 	return &Log{
-		run:   &Run{Hosts: []string{""}, End: sim.Time(j.To.Sub(j.From).Microseconds() + 1), Busy: [][]uint32{nil}},
-		start: j.From, names: j.Names, places: places, tracks: map[oscillation.Place]*Track{},
+		run:   &recording.Run{Hosts: []string{""}, End: sim.Time(j.To.Sub(j.From).Microseconds() + 1), Busy: [][]uint32{nil}},
+		start: j.From, names: j.Names, places: places, tracks: map[oscillation.Place]*recording.Track{},
 		rows: map[string]oscillation.Place{}, known: map[string]bool{}, hosts: map[string]sim.NodeID{},
-		leader: Track{Kind: Leader}, state: map[string]*Track{},
+		leader: recording.Track{Kind: recording.Leader}, state: map[string]*recording.Track{},
 	}
 }
 
@@ -59,21 +60,21 @@ func (l *Log) Add(e *eventlog.Event) {
 	case eventlog.RouterOffline:
 		l.event(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "disconnected")
 	case eventlog.LeadershipGained:
-		l.leader.set(at, writer)
+		l.leader.Set(at, writer)
 		l.event(at, writer, "", "leads")
 	case eventlog.ReadOnly:
-		l.controller(writer).set(at, readOnly)
+		l.controller(writer).Set(at, readOnly)
 	case eventlog.Leaderless:
-		l.controller(writer).set(at, "leaderless")
+		l.controller(writer).Set(at, "leaderless")
 	case eventlog.ReadWrite, eventlog.HasLeader:
-		l.controller(writer).set(at, "")
+		l.controller(writer).Set(at, "")
 	}
 }
 
 // controller returns the track with the state of a controller.
-func (l *Log) controller(name string) *Track {
+func (l *Log) controller(name string) *recording.Track {
 	if l.state[name] == nil {
-		l.state[name] = &Track{Kind: Process, Host: name}
+		l.state[name] = &recording.Track{Kind: recording.Process, Host: name}
 	}
 	return l.state[name]
 }
@@ -88,14 +89,14 @@ func (l *Log) terminator(at sim.Time, e *eventlog.Event) {
 	}
 	t := l.tracks[place]
 	if t == nil {
-		t = &Track{Kind: Terminator, Host: "the log", About: names.String()}
+		t = &recording.Track{Kind: recording.Terminator, Host: "the log", About: names.String()}
 		l.tracks[place] = t
 	}
 	created := e.Kind == eventlog.Created || e.Kind == eventlog.TerminatorCreated
 	deleted := e.Kind == eventlog.Deleted || e.Kind == eventlog.TerminatorDeleted
 	if !created && !l.known[e.ID] { // it was there before the log began
 		l.rows[e.ID] = place
-		t.set(at, l.value(place))
+		t.Set(at, l.value(place))
 	}
 	l.known[e.ID] = true
 	_, exists := l.rows[e.ID]
@@ -107,7 +108,7 @@ func (l *Log) terminator(at sim.Time, e *eventlog.Event) {
 		delete(l.rows, e.ID)
 		l.event(at, cmp.Or(e.Author.Name, names.Router), "", "deleted "+names.Service+" "+e.ID)
 	}
-	t.set(at, l.value(place))
+	t.Set(at, l.value(place))
 }
 
 // value lists the terminators of a place that exist.
@@ -123,11 +124,11 @@ func (l *Log) value(place oscillation.Place) string {
 }
 
 func (l *Log) event(at sim.Time, host, to, text string) {
-	e := Event{At: at, Node: l.host(host), Cause: -1, Mark: '~', Text: text}
+	e := recording.Event{At: at, Node: l.host(host), Cause: -1, Mark: '~', Text: text}
 	if to != "" {
 		e.To = l.host(to)
 	}
-	l.run.Busy[e.Node][slot(at, l.run.End)]++
+	l.run.Busy[e.Node][recording.Slot(at, l.run.End)]++
 	if len(l.run.Events) == logEvents {
 		l.run.LeftOut++
 		return
@@ -141,26 +142,26 @@ func (l *Log) host(name string) sim.NodeID {
 		id = sim.NodeID(len(l.run.Hosts))
 		l.hosts[name] = id
 		l.run.Hosts = append(l.run.Hosts, name)
-		l.run.Busy = append(l.run.Busy, make([]uint32, Slots))
+		l.run.Busy = append(l.run.Busy, make([]uint32, recording.Slots))
 	}
 	return id
 }
 
 // Run returns what was recorded.
-func (l *Log) Run() *Run {
-	l.run.Busy[0] = make([]uint32, Slots)
+func (l *Log) Run() *recording.Run {
+	l.run.Busy[0] = make([]uint32, recording.Slots)
 	l.run.Tracks = append(l.run.Tracks, &l.leader)
 	for _, name := range l.run.Hosts {
 		if t := l.state[name]; t != nil {
 			l.run.Tracks = append(l.run.Tracks, t)
 		}
 	}
-	var tracks []*Track
+	var tracks []*recording.Track
 	for _, t := range l.tracks {
 		tracks = append(tracks, t)
 	}
-	slices.SortFunc(tracks, func(a, b *Track) int { return cmp.Compare(a.About, b.About) })
+	slices.SortFunc(tracks, func(a, b *recording.Track) int { return cmp.Compare(a.About, b.About) })
 	l.run.Tracks = append(l.run.Tracks, tracks...)
-	slices.SortStableFunc(l.run.Events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(l.run.Events, func(a, b recording.Event) int { return cmp.Compare(a.At, b.At) })
 	return l.run
 }

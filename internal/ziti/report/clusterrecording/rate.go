@@ -1,14 +1,15 @@
-package recording
+package clusterrecording
 
 import (
 	"strconv"
 
+	"gyre/internal/report/recording"
 	"gyre/sim"
 )
 
 // rate counts the requests that reach the controllers in each second.
 type rate struct {
-	track  Track
+	track  recording.Track
 	second sim.Time // when the present one began
 	n      int      // requests in it
 }
@@ -26,7 +27,7 @@ func (r *rate) end() {
 	if last := len(r.track.Changes) - 1; last >= 0 && r.track.Changes[last].At == r.second {
 		r.track.Changes = r.track.Changes[:last]
 	}
-	r.track.set(r.second, strconv.Itoa(r.n))
-	r.track.set(r.second.Add(sim.Second), "0")
+	r.track.Set(r.second, strconv.Itoa(r.n))
+	r.track.Set(r.second.Add(sim.Second), "0")
 	r.n = 0
 }

@@ -1,4 +1,4 @@
-package trace_test
+package clustertrace_test
 
 import (
 	"flag"
@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/report/trace"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/sim"
 )
@@ -75,7 +76,7 @@ func TestOptions(t *testing.T) {
 // TestClosed: what a node sends over a connection that it or the other end has closed goes nowhere.
 func TestClosed(t *testing.T) {
 	var b strings.Builder
-	text := trace.New(&b, trace.Options{Names: &model.Names{Nodes: []string{"", "ctl1", "rtr1"}}})
+	text := clustertrace.New(&b, trace.Options{Names: &model.Names{Nodes: []string{"", "ctl1", "rtr1"}}})
 	s := sim.Stamp{Node: 2}
 	for conn, closes := range []func(sim.ConnID){
 		func(c sim.ConnID) { text.Input(s, &sim.Input[model.Msg]{Kind: sim.Down, Conn: c, From: 1}) },
@@ -90,11 +91,13 @@ func TestClosed(t *testing.T) {
 			}
 		}
 		text.Input(s, &sim.Input[model.Msg]{Kind: sim.Up, Conn: c, From: 1})
-		if send(); text.Peer(2, c) != 1 || !strings.Contains(b.String(), "> create-request") {
+		send()
+		if text.Peer(2, c) != 1 || !strings.Contains(b.String(), "> create-request") {
 			t.Errorf("connection %d is open, but: %s", c, b.String())
 		}
 		closes(c)
-		if send(); text.Peer(2, c) != 0 || !strings.Contains(b.String(), "connection closed") {
+		send()
+		if text.Peer(2, c) != 0 || !strings.Contains(b.String(), "connection closed") {
 			t.Errorf("connection %d is closed, but: %s", c, b.String())
 		}
 	}
@@ -128,7 +131,7 @@ func TestClock(t *testing.T) {
 func show(t *testing.T, o trace.Options) string {
 	var b strings.Builder
 	o.Names = &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web"}}
-	text := trace.New(&b, o)
+	text := clustertrace.New(&b, o)
 	w := sim.New[model.Msg](sim.Config{Seed: 7, Link: sim.Link{Latency: 2 * sim.Millisecond, Queue: 2}})
 	lanes := []sim.Lane{{Name: "work", Workers: 1, Queue: 1, Min: sim.Millisecond, Max: sim.Millisecond}}
 	ctl := w.AddHost("ctl1", lanes, func(uint32) sim.Node[model.Msg] { return &actor{self: 1} })

@@ -1,4 +1,5 @@
-package recording
+// Package clusterrecording records an OpenZiti cluster, simulated or read from logs, for reports and the debugger.
+package clusterrecording
 
 import (
 	"cmp"
@@ -9,21 +10,22 @@ import (
 
 	"gyre/checker/ledger"
 	"gyre/checker/view"
-	"gyre/internal/report/trace"
+	"gyre/internal/report/recording"
+	"gyre/internal/ziti/report/clustertrace"
 	"gyre/model"
 	"gyre/sim"
 )
 
 // Cluster makes the playback of an OpenZiti cluster. It is a sim.Observer of a run from its start.
 type Cluster struct {
-	*Events[model.Msg]
+	*recording.Events[model.Msg]
 	names   *model.Names
 	logs    map[sim.NodeID]*ledger.Ledger // what each controller has applied
 	shown   map[belief]bool               // by the stores of ziti-gossip
 	places  map[belief]*holding
-	beliefs map[topic]*Track
+	beliefs map[topic]*recording.Track
 	words   map[string]string // one copy of each value
-	leader  Track
+	leader  recording.Track
 	asked   map[request]int // the event that asked last for a change of a terminator
 	applied map[belief]int  // the event with which a controller applied the last one
 	wrong   *wrong
@@ -55,7 +57,7 @@ type request struct {
 
 // holding has the terminators that a host knows of a place, usually one at most.
 type holding struct {
-	track Track
+	track recording.Track
 	terms []entry
 }
 
@@ -65,11 +67,11 @@ type entry struct {
 }
 
 // RecordCluster returns a recorder of one run of a cluster.
-func RecordCluster(cfg *model.Config, detail Detail) *Cluster {
+func RecordCluster(cfg *model.Config, detail recording.Detail) *Cluster {
 	names := cfg.Names
-	return &Cluster{Events: Record(names.Nodes, names, trace.OpenZiti, detail), names: names,
-		logs: map[sim.NodeID]*ledger.Ledger{}, places: map[belief]*holding{}, beliefs: map[topic]*Track{},
-		words: map[string]string{}, leader: Track{Kind: Leader}, asked: map[request]int{}, applied: map[belief]int{},
+	return &Cluster{Events: recording.Record(names.Nodes, names, clustertrace.OpenZiti, detail), names: names,
+		logs: map[sim.NodeID]*ledger.Ledger{}, places: map[belief]*holding{}, beliefs: map[topic]*recording.Track{},
+		words: map[string]string{}, leader: recording.Track{Kind: recording.Leader}, asked: map[request]int{}, applied: map[belief]int{},
 		wrong: newWrong(cfg), processes: map[sim.NodeID]loaded{}}
 }
 
@@ -81,9 +83,9 @@ func (r *Cluster) see(change func(v *view.View)) {
 	r.wrong.note()
 	switch {
 	case v.Leader.Node == 0:
-		r.leader.set(v.Now, "")
+		r.leader.Set(v.Now, "")
 	case v.Leader != led:
-		r.leader.set(v.Now, fmt.Sprintf("%s, term %d", r.names.Nodes[v.Leader.Node], v.Leader.Term))
+		r.leader.Set(v.Now, fmt.Sprintf("%s, term %d", r.names.Nodes[v.Leader.Node], v.Leader.Term))
 	}
 }
 
@@ -100,7 +102,7 @@ func (r *Cluster) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if m := &in.Msg; in.Kind == sim.Deliver && (m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest) {
 		r.rate.count(s.At)
 		for _, id := range terms(m) {
-			r.asked[request{m.Kind == model.CreateRequest, id}] = r.why[s.Step]
+			r.asked[request{m.Kind == model.CreateRequest, id}] = r.CauseOfStep[s.Step]
 		}
 	}
 }
@@ -125,12 +127,12 @@ func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		return
 	}
 	m := &e.Msg
-	usual := r.why[s.Step]
+	usual := r.CauseOfStep[s.Step]
 	if e.Kind == sim.Note || e.Kind == sim.Send {
-		r.why[s.Step] = r.cause(s, m)
+		r.CauseOfStep[s.Step] = r.cause(s, m)
 	}
 	r.Events.Effect(s, e)
-	r.why[s.Step] = usual
+	r.CauseOfStep[s.Step] = usual
 	r.see(func(v *view.View) { v.Effect(s, e) })
 	switch {
 	case e.Kind == sim.Exit:
@@ -144,7 +146,7 @@ func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // entries in batches, so the packet that made a controller apply an entry may be there because of another one. Then the
 // cause is the request for the entry. The cause of the answer to a request is that the entry was applied.
 func (r *Cluster) cause(s sim.Stamp, m *model.Msg) int {
-	cause := r.why[s.Step]
+	cause := r.CauseOfStep[s.Step]
 	ids := terms(m)
 	if len(ids) == 0 {
 		return cause
@@ -158,7 +160,7 @@ func (r *Cluster) cause(s sim.Stamp, m *model.Msg) int {
 		if asked, ok := r.asked[request{e.Verb == model.CreateTerm, ids[0]}]; ok {
 			cause = asked
 		}
-		r.applied[belief{host: s.Node, term: ids[0]}] = len(r.run.Events)
+		r.applied[belief{host: s.Node, term: ids[0]}] = len(r.Recorded.Events)
 	case model.CreateReply, model.RemoveReply:
 		if asked, ok := r.asked[request{m.Kind == model.CreateReply, ids[0]}]; ok {
 			cause = max(asked, r.applied[belief{host: s.Node, term: ids[0]}])
@@ -193,13 +195,13 @@ func (r *Cluster) note(s sim.Stamp, m *model.Msg) {
 func (r *Cluster) believe(at sim.Time, host sim.NodeID, about, value string) {
 	t := r.beliefs[topic{host, about}]
 	if t == nil {
-		t = &Track{Kind: Belief, Host: r.names.Nodes[host], About: about}
+		t = &recording.Track{Kind: recording.Belief, Host: r.names.Nodes[host], About: about}
 		if about == readOnly {
-			t.Kind, t.About = Process, ""
+			t.Kind, t.About = recording.Process, ""
 		}
 		r.beliefs[topic{host, about}] = t
 	}
-	r.follow(t, at, r.word(value))
+	r.Follow(t, at, r.word(value))
 }
 
 // Event implements sim.Observer.
@@ -269,13 +271,13 @@ func (r *Cluster) died(at sim.Time, node sim.NodeID) {
 	for b, h := range r.places {
 		if b.host == node && b.place.Router == node {
 			h.terms = h.terms[:0]
-			h.track.set(at, "")
+			h.track.Set(at, "")
 		}
 	}
 	r.loseStore(at, node)
 	for b, t := range r.beliefs {
 		if b.host == node && b.about != "log index" {
-			t.set(at, "")
+			t.Set(at, "")
 		}
 	}
 }
@@ -285,7 +287,7 @@ func (r *Cluster) hold(at sim.Time, host sim.NodeID, place ledger.Place, term mo
 	b := belief{host: host, place: place}
 	h := r.places[b]
 	if h == nil {
-		h = &holding{track: Track{Kind: Terminator, Host: r.names.Nodes[host], About: Place(r.names, place)}}
+		h = &holding{track: recording.Track{Kind: recording.Terminator, Host: r.names.Nodes[host], About: Place(r.names, place)}}
 		r.places[b] = h
 	}
 	h.terms = slices.DeleteFunc(h.terms, func(e entry) bool { return e.term == term })
@@ -296,7 +298,7 @@ func (r *Cluster) hold(at sim.Time, host sim.NodeID, place ledger.Place, term mo
 	for _, e := range h.terms {
 		parts = append(parts, e.state+" "+r.names.Name(model.ClassTerm, uint64(e.term)))
 	}
-	h.track.set(at, r.word(strings.Join(parts, ", ")))
+	h.track.Set(at, r.word(strings.Join(parts, ", ")))
 }
 
 // word returns the one copy of a text.
@@ -321,10 +323,10 @@ func Place(names *model.Names, p ledger.Place) string {
 
 // Run returns what was recorded. The terminators are in order of place, each as its router believes it, then as the
 // controllers do.
-func (r *Cluster) Run(end sim.Time) *Run {
+func (r *Cluster) Run(end sim.Time) *recording.Run {
 	run := r.Events.Run(end)
 	r.rate.end()
-	r.rate.track.Kind, r.rate.track.About = Curve, "requests a second"
+	r.rate.track.Kind, r.rate.track.About = recording.Curve, "requests a second"
 	run.Tracks = append(run.Tracks, &r.leader, &r.wrong.track, &r.rate.track)
 	var places []belief
 	for b := range r.places {

@@ -1,29 +1,31 @@
-package trace
+// Package clustertrace formats the trace of a simulated OpenZiti cluster.
+package clustertrace
 
 import (
 	"fmt"
 	"io"
 	"strings"
 
+	"gyre/internal/report/trace"
 	"gyre/model"
 )
 
 // Text is the trace of an OpenZiti cluster.
-type Text = Tracer[model.Msg]
+type Text = trace.Tracer[model.Msg]
 
 // Noise describes what the trace of a cluster leaves out unless Options.All is set.
 const Noise = "raft packets, heartbeats, polls, log appends, saves, timers and tasks"
 
 // New returns an observer of an OpenZiti cluster that writes to w.
-func New(w io.Writer, o Options) *Text {
+func New(w io.Writer, o trace.Options) *Text {
 	if names, ok := o.Names.(*model.Names); ok {
 		o.Hosts = len(names.Nodes) - 1
 	}
-	return Trace(w, o, OpenZiti)
+	return trace.Trace(w, o, OpenZiti)
 }
 
 // OpenZiti says how the messages of a cluster are shown.
-var OpenZiti = Words[model.Msg]{Noise: noisy, Plain: plain, Asker: "the operator"}
+var OpenZiti = trace.Words[model.Msg]{Noise: noisy, Plain: plain, Asker: "the operator"}
 
 func noisy(m *model.Msg) bool {
 	switch m.Kind {

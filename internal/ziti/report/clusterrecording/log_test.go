@@ -1,13 +1,13 @@
-package recording_test
+package clusterrecording_test
 
 import (
 	"cmp"
 	"strings"
 	"testing"
 
-	"gyre/internal/report/recording"
 	"gyre/internal/ziti/clusterlog/eventlog"
 	"gyre/internal/ziti/clusterlog/oscillation"
+	"gyre/internal/ziti/report/clusterrecording"
 )
 
 // TestLog: the playback of a recorded cluster has each create and delete once, although three controllers wrote it down.
@@ -21,7 +21,7 @@ func TestLog(t *testing.T) {
 			places[p] = p
 		}
 	}
-	log := recording.RecordLog(judge, places)
+	log := clusterrecording.RecordLog(judge, places)
 	for e := range eventlog.Open(files, nil).Events() {
 		log.Add(e)
 	}

@@ -1,23 +1,24 @@
-package recording
+package clusterrecording
 
 import (
 	"strconv"
 
 	"gyre/checker/ledger"
 	"gyre/checker/view"
+	"gyre/internal/report/recording"
 	"gyre/model"
 )
 
 // wrong counts the terminators that are missing or too many, compared with what the policies want.
 type wrong struct {
-	track  Track
+	track  recording.Track
 	view   *view.View
 	places []int // by place
 	count  int
 }
 
 func newWrong(cfg *model.Config) *wrong {
-	w := &wrong{track: Track{Kind: Curve, About: "terminators missing or too many"}, view: view.New(cfg)}
+	w := &wrong{track: recording.Track{Kind: recording.Curve, About: "terminators missing or too many"}, view: view.New(cfg)}
 	w.view.Changed = w.recount
 	for i := range cfg.Genesis {
 		w.view.Begin(&cfg.Genesis[i])
@@ -44,4 +45,4 @@ func (w *wrong) recount(place int32) {
 }
 
 // note notes the count after an event.
-func (w *wrong) note() { w.track.set(w.view.Now, strconv.Itoa(w.count)) }
+func (w *wrong) note() { w.track.Set(w.view.Now, strconv.Itoa(w.count)) }

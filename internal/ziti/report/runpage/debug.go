@@ -1,0 +1,31 @@
+package runpage
+
+import (
+	"slices"
+
+	"gyre/checker/verdict"
+	"gyre/internal/report/debugger"
+	"gyre/internal/report/recording"
+	"gyre/internal/ziti/report/clusterrecording"
+	"gyre/model"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// Record plays a run again and records it.
+func Record(o *play.Outcome) *debugger.Screen {
+	var r *clusterrecording.Cluster
+	play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {
+		r = clusterrecording.RecordCluster(cfg, recording.Detail{})
+		return r
+	}, nil)
+	s := &debugger.Screen{Title: o.Plan.Name + "  " + o.Algorithm.Name, Run: r.Run(sim.Time(o.Virtual)), Width: 80,
+		Height: 24}
+	for i := range o.Report.Verdicts {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && !v.Advisory {
+			s.Violations = append(s.Violations, debugger.Violation{At: v.At, Text: v.Property + ": " + v.Text})
+		}
+	}
+	slices.SortStableFunc(s.Violations, func(a, b debugger.Violation) int { return int(a.At - b.At) })
+	return s
+}
