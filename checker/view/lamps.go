@@ -13,8 +13,32 @@ import (
 // router hosts it, the controller must see that router, and the program must answer. A service is dark while that is
 // not so although some router is up that should host it.
 type Lamp struct {
-	rays   []ray // by controller
-	wanted bool  // a router that was up, and knew a controller, should have hosted it
+	// Able counts the places of the service that a running router should host.
+	//
+	// Deprecated: Use Wanted, which also requires that the router knows a controller.
+	Able int32
+
+	// Since is when the last connected router stopped hosting the service although Able > 0, or sim.Never.
+	//
+	// Deprecated: Use View.DarkSince, which also accounts for partitions, pauses and each controller's view.
+	Since sim.Time
+
+	// Worst is the longest outage, as Since defines one, up to the last change of the service. Its At is zero.
+	//
+	// Deprecated: Use Outages.
+	Worst Outage
+
+	hosted int32  // hosted counts the places that a connected router hosts, for the deprecated fields.
+	wanted bool   // wanted is what Wanted returns.
+	state  *[]ray // state has one element per controller. It is a pointer so that Lamp stays comparable.
+}
+
+// rays returns the reachability state for each controller. The zero Lamp has none.
+func (l *Lamp) rays() []ray {
+	if l.state == nil {
+		return nil
+	}
+	return *l.state
 }
 
 // Wanted reports whether there was ever a router that should have hosted the service, was up, and knew a controller.
@@ -55,7 +79,7 @@ func (v *View) lamp(s model.ServiceID) *Lamp {
 		for i, at := range v.reach.ctls {
 			rays[i] = ray{dark: sim.Never, late: sim.Never, worst: Outage{At: at}, worse: Outage{At: at}}
 		}
-		v.Lamps = append(v.Lamps, Lamp{rays: rays})
+		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &rays})
 	}
 	return &v.Lamps[s]
 }
@@ -64,6 +88,7 @@ func (v *View) lamp(s model.ServiceID) *Lamp {
 func (v *View) shine(i int32) {
 	p := &v.Places[i]
 	r := &v.Routers[p.Owner]
+	v.updateDeprecated(p, r)
 	var now way
 	if p.Want == ledger.Wanted && r.Up {
 		now.able, now.ready = r.knew, r.seen
@@ -83,7 +108,7 @@ func (v *View) shine(i int32) {
 	l.wanted = l.wanted || now.able != 0
 	for left := (now.able ^ was.able) | (now.ready ^ was.ready) | (now.lit ^ was.lit); left != 0; left &= left - 1 {
 		k := bits.TrailingZeros16(uint16(left))
-		x := &l.rays[k]
+		x := &l.rays()[k]
 		x.able += step(was.able, now.able, k)
 		x.ready += step(was.ready, now.ready, k)
 		x.lit += step(was.lit, now.lit, k)
@@ -134,8 +159,8 @@ func (v *View) relight() {
 
 func (v *View) eachRay(visit func(x *ray, k int)) {
 	for i := range v.Lamps {
-		for k := range v.Lamps[i].rays {
-			visit(&v.Lamps[i].rays[k], k)
+		for k := range v.Lamps[i].rays() {
+			visit(&v.Lamps[i].rays()[k], k)
 		}
 	}
 }
@@ -155,9 +180,9 @@ func (v *View) disturbed() {
 // Outages returns the longest outages of a service up to now, one for each controller that clients may have asked.
 func (l *Lamp) Outages(now sim.Time) []Outage {
 	var list []Outage
-	for i := range l.rays {
-		o := l.rays[i].worst
-		o.take(l.rays[i].dark, now)
+	for i := range l.rays() {
+		o := l.rays()[i].worst
+		o.take(l.rays()[i].dark, now)
 		list = append(list, o)
 	}
 	return list
@@ -167,8 +192,8 @@ func (l *Lamp) Outages(now sim.Time) []Outage {
 // service, or nobody led. Each event from outside starts the clock again.
 func (v *View) Late(s model.ServiceID) []Outage {
 	var list []Outage
-	for i := range v.Lamps[s].rays {
-		x := &v.Lamps[s].rays[i]
+	for i := range v.Lamps[s].rays() {
+		x := &v.Lamps[s].rays()[i]
 		o := x.worse
 		o.take(max(x.late, v.reach.calm), v.Now)
 		list = append(list, o)
@@ -179,7 +204,7 @@ func (v *View) Late(s model.ServiceID) []Outage {
 // Blind returns the controllers whose clients cannot reach a service now, although it should be hosted.
 func (v *View) Blind(s model.ServiceID) []sim.NodeID {
 	var list []sim.NodeID
-	for k, x := range v.lamp(s).rays {
+	for k, x := range v.lamp(s).rays() {
 		if v.asked>>k&1 == 1 && x.lit == 0 {
 			list = append(list, v.reach.ctls[k])
 		}
@@ -202,7 +227,7 @@ func (v *View) Dark() []model.ServiceID {
 // DarkSince returns since when some clients cannot reach a service that a running router should host; Never: all can.
 func (v *View) DarkSince(s model.ServiceID) sim.Time {
 	first := sim.Never
-	for _, x := range v.lamp(s).rays {
+	for _, x := range v.lamp(s).rays() {
 		first = min(first, x.dark)
 	}
 	return first

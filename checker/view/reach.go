@@ -265,7 +265,7 @@ func (v *View) answers(p *Place) bool {
 // Estranged returns the controllers that see no router that should host a service, although such a router knows them,
 // and nothing stands in between; and since when their clients cannot reach the service.
 func (v *View) Estranged(s model.ServiceID) (list []Outage) {
-	for k, x := range v.Lamps[s].rays {
+	for k, x := range v.Lamps[s].rays() {
 		at := v.reach.ctls[k]
 		if x.dark == sim.Never || x.ready > 0 || !slices.ContainsFunc(v.Places, func(p Place) bool {
 			r := &v.Routers[p.Owner]

@@ -79,6 +79,8 @@ type Place struct {
 	Want    ledger.Want
 	Wrong   bool
 	GaveUp  bool // its router has given it up
+	Able    bool // Able reports whether its router is up and should host it.
+	served  bool // served reports whether a router with a control channel hosts it; see Lamp.hosted.
 	way     way
 	Owner   int32   // position of its router in Routers
 	Hosted  int32   // rows that the router hosts
