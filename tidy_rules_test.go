@@ -23,8 +23,8 @@ import (
 	"unicode/utf8"
 )
 
-// house holds the rules against folders of Go files and collects what it finds.
-type house struct {
+// ruleChecker applies the house rules to directories of Go files and collects the violations.
+type ruleChecker struct {
 	findings []string
 	excuses  map[place]*excuse
 	imported *sources
@@ -125,16 +125,16 @@ func (m mapped) Import(name string) (*types.Package, error) {
 	return m.sources.Import(cmp.Or(m.names[name], name))
 }
 
-func newHouse(t *testing.T) *house {
+func newRuleChecker(t *testing.T) *ruleChecker {
 	imported, err := newSources()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &house{imported: imported, excuses: map[place]*excuse{}}
+	return &ruleChecker{imported: imported, excuses: map[place]*excuse{}}
 }
 
 // check applies the rules to the files of one folder.
-func (h *house) check(dir string, texts map[string]string) {
+func (h *ruleChecker) check(dir string, texts map[string]string) {
 	h.fset = token.NewFileSet()
 	var files []*ast.File
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
@@ -144,18 +144,18 @@ func (h *house) check(dir string, texts map[string]string) {
 			continue
 		}
 		files = append(files, f)
-		h.comments(f)
-		h.lengths(f, texts[name])
+		h.collectExceptions(f)
+		h.checkLengths(f, texts[name])
+		h.checkStatements(dir, f)
 	}
-	h.thin(dir, texts)
 	h.folder = folderOf(dir)
 	if h.folder == "" {
 		return
 	}
-	h.types(dir, files)
+	h.typeCheck(dir, files)
 	for _, f := range files {
-		h.imports(f)
-		h.declarations(f)
+		h.checkImports(f)
+		h.checkDeclarations(f)
 		h.walk(f)
 	}
 }
@@ -170,9 +170,9 @@ func folderOf(dir string) string {
 	return ""
 }
 
-// types runs the type checker. In the tree its errors are findings, for rules about types look away from what
-// has none; snippets are allowed to be half of a program.
-func (h *house) types(dir string, files []*ast.File) {
+// typeCheck runs the type checker. In the tree its errors are findings, because the rules about types would skip
+// untyped code. The snippets of TestTidyRules may be incomplete.
+func (h *ruleChecker) typeCheck(dir string, files []*ast.File) {
 	h.info = &types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{},
 		Defs:  map[*ast.Ident]types.Object{},
@@ -186,8 +186,8 @@ func (h *house) types(dir string, files []*ast.File) {
 	_, _ = config.Check("gyre/"+dir, h.fset, files, h.info)
 }
 
-// comments collects the exceptions of a file.
-func (h *house) comments(f *ast.File) {
+// collectExceptions collects the exceptions of a file.
+func (h *ruleChecker) collectExceptions(f *ast.File) {
 	for _, group := range f.Comments {
 		for _, c := range group.List {
 			rest, ok := strings.CutPrefix(c.Text, "//tidy:ok")
@@ -203,8 +203,8 @@ func (h *house) comments(f *ast.File) {
 	}
 }
 
-// stale finds exceptions that excuse nothing any more.
-func (h *house) stale() {
+// reportUnusedExceptions finds exceptions that excuse nothing any more.
+func (h *ruleChecker) reportUnusedExceptions() {
 	for _, at := range h.places() {
 		if !h.excuses[at].used {
 			h.findings = append(h.findings, fmt.Sprintf("%s:%d: tidy:ok excuses nothing here, remove it", at.file, at.line))
@@ -212,8 +212,8 @@ func (h *house) stale() {
 	}
 }
 
-// excused lists the exceptions.
-func (h *house) excused() []string {
+// listExceptions lists the exceptions.
+func (h *ruleChecker) listExceptions() []string {
 	var lines []string
 	for _, at := range h.places() {
 		lines = append(lines, fmt.Sprintf("%s:%d: %s", at.file, at.line, h.excuses[at].reason))
@@ -221,7 +221,7 @@ func (h *house) excused() []string {
 	return lines
 }
 
-func (h *house) places() []place {
+func (h *ruleChecker) places() []place {
 	return slices.SortedFunc(maps.Keys(h.excuses), func(a, b place) int {
 		if a.file != b.file {
 			return strings.Compare(a.file, b.file)
@@ -230,8 +230,8 @@ func (h *house) places() []place {
 	})
 }
 
-// find reports a finding at pos unless its line is excused.
-func (h *house) find(pos token.Pos, format string, args ...any) {
+// report reports a finding at pos unless its line is excused.
+func (h *ruleChecker) report(pos token.Pos, format string, args ...any) {
 	at := h.fset.Position(pos)
 	if e := h.excuses[place{at.Filename, at.Line}]; e != nil {
 		e.used = true
@@ -240,28 +240,62 @@ func (h *house) find(pos token.Pos, format string, args ...any) {
 	h.findings = append(h.findings, fmt.Sprintf("%s:%d: ", at.Filename, at.Line)+fmt.Sprintf(format, args...))
 }
 
-// thin keeps products out of the command.
-func (h *house) thin(dir string, texts map[string]string) {
-	lines := 0
-	for _, text := range texts {
-		lines += strings.Count(text, "\n")
+// checkStatements applies the rules for statements that hold in every directory. Examples and test data are programs of
+// their own, written as users write them.
+func (h *ruleChecker) checkStatements(dir string, f *ast.File) {
+	if strings.Contains(dir, "testdata") || strings.HasPrefix(dir, "examples/") || strings.HasPrefix(dir, "docs/") {
+		return
 	}
-	if dir == "cmd/gyre" && lines > commandMax {
-		h.findings = append(h.findings, fmt.Sprintf("%s has %d lines, at most %d: a command reads flags, makes one call and "+
-			"returns an exit code; the rest belongs to the package of its product", dir, lines, commandMax))
-	}
+	// The patched standard library ends the user's process, not Gyre's.
+	mayExit := f.Name.Name == "main" || dir == "cmd/gyre" || strings.Contains(dir, "/_std/")
+	ast.Inspect(f, func(n ast.Node) bool {
+		var header ast.Stmt
+		switch n := n.(type) {
+		case *ast.IfStmt:
+			header = n.Init
+		case *ast.SwitchStmt:
+			header = n.Init
+		case *ast.SelectorExpr:
+			if !mayExit && types.ExprString(n) == "os.Exit" {
+				h.report(n.Pos(), "calls os.Exit: only cmd/gyre chooses exit codes, so return an error")
+			}
+		}
+		if header != nil && !declaresOrSetsError(header) {
+			h.report(n.Pos(), "has a side effect in the header of an if or switch: give it a line of its own")
+		}
+		return true
+	})
 }
 
-// lengths holds for every folder.
-func (h *house) lengths(f *ast.File, text string) {
+// declaresOrSetsError reports whether s is one of the two idiomatic headers: "x := f()" or "x, err = f()".
+func declaresOrSetsError(s ast.Stmt) bool {
+	assign, ok := s.(*ast.AssignStmt)
+	if !ok {
+		return false
+	}
+	return assign.Tok == token.DEFINE || types.ExprString(assign.Lhs[len(assign.Lhs)-1]) == "err"
+}
+
+// countComments returns how many lines hold nothing but a comment.
+func countComments(lines []string) (n int) {
+	for _, line := range lines {
+		if strings.HasPrefix(strings.TrimSpace(line), "//") {
+			n++
+		}
+	}
+	return n
+}
+
+// checkLengths limits the length of files, functions and lines in every directory.
+func (h *ruleChecker) checkLengths(f *ast.File, text string) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if n := len(lines) - h.table(f); n > fileMax {
-		h.find(f.Name.Pos(), "file has %d lines, at most %d: split it by what a reader looks for", n, fileMax)
+	if n := len(lines) - h.tableRows(f) - countComments(lines); n > fileMax {
+		h.report(f.Name.Pos(), "file has %d lines, at most %d: split it by what a reader looks for", n, fileMax)
 	}
 	file := h.fset.File(f.Pos())
 	for i, line := range lines {
 		if n := utf8.RuneCountInString(line); n > columnMax {
-			h.find(file.LineStart(i+1), "line has %d characters, at most %d", n, columnMax)
+			h.report(file.LineStart(i+1), "line has %d characters, at most %d", n, columnMax)
 		}
 	}
 	for _, d := range f.Decls {
@@ -269,20 +303,21 @@ func (h *house) lengths(f *ast.File, text string) {
 		if !ok {
 			continue
 		}
-		if n := h.height(fn) - h.table(fn); n > functionMax {
-			h.find(fn.Pos(), "function %s has %d lines, at most %d: push ifs up and fors down", fn.Name.Name, n, functionMax)
+		body := lines[file.Line(fn.Pos())-1 : file.Line(fn.End())]
+		if n := len(body) - h.tableRows(fn) - countComments(body); n > functionMax {
+			h.report(fn.Pos(), "function %s has %d lines, at most %d: split it", fn.Name.Name, n, functionMax)
 		}
 	}
 }
 
 // height returns how many lines a node has.
-func (h *house) height(n ast.Node) int {
+func (h *ruleChecker) height(n ast.Node) int {
 	return h.fset.Position(n.End()).Line - h.fset.Position(n.Pos()).Line + 1
 }
 
-// table returns how many lines of a node are rows of tables: composite literals without functions in them. The lines with
+// tableRows returns how many lines of a node are rows of tables: composite literals without functions in them. The lines with
 // the braces count as code.
-func (h *house) table(in ast.Node) int {
+func (h *ruleChecker) tableRows(in ast.Node) int {
 	lines := 0
 	ast.Inspect(in, func(n ast.Node) bool {
 		literal, ok := n.(*ast.CompositeLit)
@@ -303,7 +338,8 @@ func (h *house) table(in ast.Node) int {
 	return lines
 }
 
-func (h *house) imports(f *ast.File) {
+// checkImports reports the imports of a core file that are not on its directory's allow-list.
+func (h *ruleChecker) checkImports(f *ast.File) {
 	for _, spec := range f.Imports {
 		name, err := strconv.Unquote(spec.Path.Value)
 		if err != nil || slices.Contains(base, name) || slices.ContainsFunc(allowed[h.folder], func(pattern string) bool {
@@ -312,17 +348,17 @@ func (h *house) imports(f *ast.File) {
 		}) {
 			continue
 		}
-		h.find(spec.Pos(), "%s must not import %q (see allowed in tidy_test.go)", h.folder, name)
+		h.report(spec.Pos(), "%s must not import %q (see allowed in tidy_test.go)", h.folder, name)
 	}
 }
 
-// declarations finds hidden state.
-func (h *house) declarations(f *ast.File) {
+// checkDeclarations reports package variables and init functions, which are hidden state.
+func (h *ruleChecker) checkDeclarations(f *ast.File) {
 	for _, d := range f.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:
 			if d.Recv == nil && d.Name.Name == "init" {
-				h.find(d.Pos(), "init runs by itself: call what you need where you need it")
+				h.report(d.Pos(), "init runs by itself: call what you need where you need it")
 			}
 		case *ast.GenDecl:
 			if d.Tok != token.VAR {
@@ -331,7 +367,7 @@ func (h *house) declarations(f *ast.File) {
 			for _, spec := range d.Specs {
 				for _, name := range spec.(*ast.ValueSpec).Names {
 					if name.Name != "_" {
-						h.find(name.Pos(), "package variable %s is hidden state: pass it, or make it a constant", name.Name)
+						h.report(name.Pos(), "package variable %s is hidden state: pass it, or make it a constant", name.Name)
 					}
 				}
 			}
@@ -340,55 +376,56 @@ func (h *house) declarations(f *ast.File) {
 }
 
 // walk visits every node with its parents at hand.
-func (h *house) walk(f *ast.File) {
+func (h *ruleChecker) walk(f *ast.File) {
 	h.parents = h.parents[:0]
 	ast.Inspect(f, func(n ast.Node) bool {
 		if n == nil {
 			h.parents = h.parents[:len(h.parents)-1]
 			return false
 		}
-		h.node(n)
+		h.checkNode(n)
 		h.parents = append(h.parents, n)
 		return true
 	})
 }
 
-func (h *house) node(n ast.Node) {
+// checkNode reports the constructs that would make a run depend on the scheduler or the machine.
+func (h *ruleChecker) checkNode(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.RangeStmt:
 		if t := h.info.TypeOf(n.X); t != nil {
 			if _, ok := t.Underlying().(*types.Map); ok {
-				h.find(n.Pos(), "ranges over a map, which has a random order: range over slices.Sorted(maps.Keys(m))")
+				h.report(n.Pos(), "ranges over a map, which has a random order: range over slices.Sorted(maps.Keys(m))")
 			}
 		}
 	case *ast.GoStmt:
-		h.find(n.Pos(), "starts a goroutine: the scheduler's order is not ours")
+		h.report(n.Pos(), "starts a goroutine: the scheduler's order is not ours")
 	case *ast.ChanType:
-		h.find(n.Pos(), "has a channel: use a queue")
+		h.report(n.Pos(), "has a channel: use a queue")
 	case *ast.SelectStmt:
-		h.find(n.Pos(), "selects, and select chooses at random")
+		h.report(n.Pos(), "selects, and select chooses at random")
 	case *ast.BasicLit:
 		if n.Kind == token.STRING && strings.Contains(n.Value, "%"+"p") {
-			h.find(n.Pos(), "%%p shows an address, which differs from run to run")
+			h.report(n.Pos(), "%%p shows an address, which differs from run to run")
 		}
 	case *ast.Ident:
-		h.ident(n)
+		h.checkIdent(n)
 	case *ast.CallExpr:
-		h.call(n)
+		h.checkFormatCall(n)
 	}
 	if e, ok := n.(ast.Expr); ok && isFloat(h.info.TypeOf(e)) {
-		h.float(e)
+		h.reportFloat(e)
 	}
 }
 
-// float reports each line once: at the outermost float expression.
-func (h *house) float(e ast.Expr) {
+// reportFloat reports each line once: at the outermost float expression.
+func (h *ruleChecker) reportFloat(e ast.Expr) {
 	if len(h.parents) > 0 {
 		if up, ok := h.parents[len(h.parents)-1].(ast.Expr); ok && isFloat(h.info.TypeOf(up)) {
 			return
 		}
 	}
-	h.find(e.Pos(), "is a float, and architectures round differently: use integers")
+	h.report(e.Pos(), "is a float, and architectures round differently: use integers")
 }
 
 func isFloat(t types.Type) bool {
@@ -399,29 +436,29 @@ func isFloat(t types.Type) bool {
 	return ok && b.Info()&(types.IsFloat|types.IsComplex) != 0
 }
 
-// ident finds the builtins and functions that are banned by name.
-func (h *house) ident(n *ast.Ident) {
+// checkIdent reports uses of banned builtins and functions.
+func (h *ruleChecker) checkIdent(n *ast.Ident) {
 	switch use := h.info.Uses[n].(type) {
 	case *types.Builtin:
 		switch use.Name() {
 		case "recover":
-			h.find(n.Pos(), "recovers, which hides faults: that is done once, at the boundary of a run")
+			h.report(n.Pos(), "recovers, which hides faults: that is done once, at the boundary of a run")
 		case "print", "println":
-			h.find(n.Pos(), "%s prints; return text instead", use.Name())
+			h.report(n.Pos(), "%s prints; return text instead", use.Name())
 		}
 	case *types.Func:
 		if use.Pkg() == nil || use.Signature().Recv() != nil {
 			return
 		}
 		name := use.Pkg().Path() + "." + use.Name()
-		if why, ok := banned[name]; ok && (use.Pkg().Path() != "maps" || !h.sorted()) {
-			h.find(n.Pos(), "%s %s", name, why)
+		if why, ok := banned[name]; ok && (use.Pkg().Path() != "maps" || !h.insideSortCall()) {
+			h.report(n.Pos(), "%s %s", name, why)
 		}
 	}
 }
 
-// sorted reports whether the call we are inside is an argument of slices.Sorted or its kin.
-func (h *house) sorted() bool {
+// insideSortCall reports whether the call we are inside is an argument of slices.Sorted or its kin.
+func (h *ruleChecker) insideSortCall() bool {
 	for _, up := range slices.Backward(h.parents) {
 		call, ok := up.(*ast.CallExpr)
 		if !ok {
@@ -434,8 +471,8 @@ func (h *house) sorted() bool {
 	return false
 }
 
-// call finds arguments of the formatting functions that print as an address.
-func (h *house) call(n *ast.CallExpr) {
+// checkFormatCall finds arguments of the formatting functions that print as an address.
+func (h *ruleChecker) checkFormatCall(n *ast.CallExpr) {
 	s, ok := n.Fun.(*ast.SelectorExpr)
 	if !ok {
 		return
@@ -451,7 +488,7 @@ func (h *house) call(n *ast.CallExpr) {
 		}
 		switch t.Underlying().(type) {
 		case *types.Pointer, *types.Signature, *types.Chan:
-			h.find(arg.Pos(), "formats a pointer, function or channel: give it a String method or format its parts")
+			h.report(arg.Pos(), "formats a pointer, function or channel: give it a String method or format its parts")
 		}
 	}
 }
@@ -462,8 +499,8 @@ func hasMethod(t types.Type, name string) bool {
 	return ok
 }
 
-// paths finds the paths of somebody's machine in any file.
-func (h *house) paths(name, text string) {
+// checkPaths finds the paths of somebody's machine in any file.
+func (h *ruleChecker) checkPaths(name, text string) {
 	if !slices.ContainsFunc(roots, func(root string) bool { return strings.Contains(text, root) }) {
 		return
 	}

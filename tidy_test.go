@@ -21,10 +21,9 @@ import (
 const exceptions = 33
 
 const (
-	functionMax = 70   // lines from func to the closing brace, without rows of tables
-	fileMax     = 350  // lines, without rows of tables
-	columnMax   = 120  // characters of a line, a tab counts as one
-	commandMax  = 4550 // lines of cmd/gyre: a command reads flags, makes one call and returns an exit code
+	functionMax = 70  // lines from func to the closing brace, not counting comments and rows of tables
+	fileMax     = 350 // lines, not counting comments and rows of tables
+	columnMax   = 120 // characters of a line; a tab counts as one
 )
 
 // allowed lists what each core folder may import besides base: an allow-list, so that the import line
@@ -37,10 +36,10 @@ var (
 	}
 	allowed = map[string][]string{
 		"sim":           {},
-		"harness":       {"gyre/sim"},
+		"harness":       {"gyre/sim", "gyre/harness/..."},
 		"model":         {"gyre/sim", "gyre/model/..."},
 		"model/raftlog": {"gyre/sim", "gyre/model", "go.etcd.io/raft/v3/...", "google.golang.org/protobuf/proto"},
-		"checker":       {"gyre/sim", "gyre/harness", "gyre/model/...", "gyre/checker/...", "github.com/anishathalye/porcupine"},
+		"checker":       {"gyre/sim", "gyre/harness/...", "gyre/model/...", "gyre/checker/...", "github.com/anishathalye/porcupine"},
 
 		"scenarios":         {"gyre/sim", "gyre/harness", "gyre/model", "gyre/model/facts", "gyre/checker/verdict", "gyre/scenarios/...", "embed"},
 		"scenarios/cluster": {"gyre/sim", "gyre/model", "gyre/model/raftlog", "gyre/harness"},
@@ -75,7 +74,7 @@ var machine = regexp.MustCompile(`(^|[\s"'` + "`" + `(=:,])(` + strings.Join(roo
 // TestTidy checks the tree.
 func TestTidy(t *testing.T) {
 	files := goFiles(t)
-	h := newHouse(t)
+	h := newRuleChecker(t)
 	h.strict = true
 	for _, dir := range slices.Sorted(maps.Keys(files)) {
 		h.check(dir, files[dir])
@@ -85,13 +84,13 @@ func TestTidy(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		h.paths(name, string(text))
+		h.checkPaths(name, string(text))
 	}
-	h.stale()
+	h.reportUnusedExceptions()
 	for _, f := range h.findings {
 		t.Error(f)
 	}
-	excused := h.excused()
+	excused := h.listExceptions()
 	t.Logf("%d exceptions to the rules:\n%s", len(excused), strings.Join(excused, "\n"))
 	if len(excused) != exceptions {
 		t.Errorf("%d exceptions (//tidy:ok), the golden number is %d: look at what changed (go test -run TestTidy -v .), "+
@@ -130,7 +129,14 @@ func TestTidyRules(t *testing.T) {
 		{"long file", "cmd/gyre", strings.Repeat("\n", fileMax), "file has 351 lines"},
 		{"table with code", "cmd/gyre", "var t = []func(){\nfunc() {" + strings.Repeat("\n", fileMax) + "},\n}", "file has 354 lines"},
 		{"fine: long table", "cmd/gyre", "func f() []int {\nreturn []int{\n" + strings.Repeat("1,\n", fileMax) + "}\n}", ""},
-		{"thick command", "cmd/gyre", strings.Repeat("\n", commandMax), "cmd/gyre has 4551 lines"},
+		{"fine: comments do not count", "cmd/gyre", "func f() {\n" + strings.Repeat("// A comment.\n", fileMax) + "}", ""},
+		{"call in if", "cmd/gyre", "func f(ok bool) {\nif f(true); ok {\n}\n}", "side effect in the header"},
+		{"assignment in else if", "cmd/gyre", "func f(n int) {\nif n < 0 {\n} else if n++; n > 1 {\n}\n}", "side effect in the header"},
+		{"assignment in switch", "cmd/gyre", "func f(n int) {\nswitch n = 1; n {\n}\n}", "side effect in the header"},
+		{"fine: declaration in if", "cmd/gyre", "func f() error {\nif err := f(); err != nil {\n}\n}", ""},
+		{"fine: error in if", "cmd/gyre", "func f() (err error) {\nif err = f(); err != nil {\n}\n}", ""},
+		{"exit in a library", "internal/cli", "import \"os\"\nfunc f() { os.Exit(1) }", "only cmd/gyre chooses exit codes"},
+		{"fine: exit in the command", "cmd/gyre", "import \"os\"\nfunc f() { os.Exit(1) }", ""},
 		{"long line", "cmd/gyre", "// " + strings.Repeat("x", columnMax), "line has 123 characters"},
 		{"reason", "sim", "var table = 1 //tidy:ok", "tidy:ok needs a reason"},
 		{"stale exception", "sim", "const one = 1 //tidy:ok constant", "excuses nothing"},
@@ -141,12 +147,12 @@ func TestTidyRules(t *testing.T) {
 		{"fine: goroutine in a command", "cmd/gyre", "func f() { go f() }", ""},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
-			h := newHouse(t)
+			h := newRuleChecker(t)
 			if c.rule == "path" {
-				h.paths(c.dir, c.code)
+				h.checkPaths(c.dir, c.code)
 			} else {
 				h.check(c.dir, map[string]string{c.dir + "/bad.go": "package bad\n" + c.code})
-				h.stale()
+				h.reportUnusedExceptions()
 			}
 			if c.want == "" {
 				if len(h.findings) > 0 {

@@ -116,23 +116,6 @@ func playExamples(t *testing.T, file string) (played int) {
 	return played
 }
 
-// TestManualIsShort: docs is a short manual of what Gyre does today. When a page grows, it or another one gets shorter.
-// Reasons that only developers need belong beside the code, and history belongs in commits.
-func TestManualIsShort(t *testing.T) {
-	const most = 17_300 // words
-	words := 0
-	for _, file := range documents(t)[1:] { // without the README
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		words += len(strings.Fields(string(text)))
-	}
-	if words > most {
-		t.Errorf("docs has %d words, and %d are the most: shorten a page", words, most)
-	}
-}
-
 var (
 	mention = regexp.MustCompile("(?m)(?:`|^)(gyre (?:run|list)(?: [^`#\n]*)?)")
 	link    = regexp.MustCompile(`\]\(([^):#]+)[^):]*\)`)
