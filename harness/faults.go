@@ -133,3 +133,12 @@ func Wipe[W World](nodes string) Row[W] {
 		Starts: true,
 	}
 }
+
+// CanonicalVerb returns the verb that a word in a scenario stands for: cut for its synonym partition, and otherwise the
+// word itself. Parsers store the canonical verb, so printed and saved scenarios never contain a synonym.
+func CanonicalVerb(word string) string {
+	if word == "partition" {
+		return "cut"
+	}
+	return word
+}

@@ -181,7 +181,7 @@ func (p *parser) directive(words []string) {
 			return
 		}
 	}
-	verb, args := words[0], words[1:]
+	verb, args := harness.CanonicalVerb(words[0]), words[1:]
 	form, h := Form(verb), (*headLine)(nil)
 	if form == nil || verb == "connect" && !timed && p.section != inTimeline { // connect is in both
 		form, h = nil, p.headLine(verb)

@@ -48,7 +48,7 @@ func TestParseErrors(t *testing.T) {
 		{head + "5x crash ctl1\nsettle 1m", `bad.txt:5: time: bad duration "5x": unknown unit "x" (have h, m, s, ms, us)`},
 		{head + "5s\nsettle 1m", "bad.txt:5: time: a directive is missing after 5s"},
 		{head + "5s blow up\nsettle 1m", "bad.txt:5: blow: unknown directive (have cluster, service, services, sdk, seed"},
-		{head + "5s partition ctl1\nsettle 1m", "bad.txt:5: partition: unknown directive (did you mean cut? write TIME cut A->B"},
+		{head + "5s isolate ctl1\nsettle 1m", "bad.txt:5: isolate: unknown directive (did you mean cut? write TIME cut A->B"},
 		{head + "5s Restart ctl1\nsettle 1m", "bad.txt:5: Restart: unknown directive (did you mean restart? write TIME restart NODES"},
 		{"# s\nCluster controllers=1 routers=1\nsettle 1m", "bad.txt:2: Cluster: unknown directive (write cluster controllers=N"},
 		{head + "5s crash ctl1 for=1,5s\nsettle 1m", `bad duration "1,5s": a fraction has a point: write 1.5s`},
@@ -211,6 +211,21 @@ func TestParseLists(t *testing.T) {
 		if err != nil || have.String() != same.String() {
 			t.Errorf("%s: %v\n%s\nwant\n%s", list, err, have, same)
 		}
+	}
+}
+
+func TestPartitionIsReadAndPrintedAsCut(t *testing.T) {
+	text := head + "5s cut ctl1 | ctl2,rtr1 for=3s\n9s cut ctl1->rtr1\nsettle 1m\n"
+	want, err := plan.Parse("x", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	have, err := plan.Parse("x", strings.ReplaceAll(text, "cut", "partition"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, have); diff != "" || strings.Contains(have.String(), "partition") {
+		t.Errorf("%s\n%s", have, diff)
 	}
 }
 

@@ -215,8 +215,8 @@ func (p *Plan) read(d *harness.Directive, words []string) error {
 	if len(words) == 0 {
 		return errors.New("no directive (write crash n1)")
 	}
-	all := rows()
-	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == words[0] })
+	all, verb := rows(), harness.CanonicalVerb(words[0])
+	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
 	if i < 0 {
 		var have []string
 		for _, r := range all {
@@ -229,7 +229,7 @@ func (p *Plan) read(d *harness.Directive, words []string) error {
 		}
 		return fmt.Errorf("unknown directive %q (%shave %s)", words[0], like, strings.Join(have, ", "))
 	}
-	d.Verb = words[0]
+	d.Verb = verb
 	if err := all[i].Usage.Read(d, words[1:], nouns{p.Hosts(), p.Roles}); err != nil {
 		return fmt.Errorf("%s: %w", words[0], err)
 	}
