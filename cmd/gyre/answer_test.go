@@ -8,8 +8,6 @@ import (
 	"sync"
 	"testing"
 	"unicode/utf8"
-
-	"gyre/internal/cli"
 )
 
 // printed is the output of a command and its exit code.
@@ -29,7 +27,7 @@ var firstScreen = sync.OnceValue(func() printed {
 func TestFirstScreen(t *testing.T) {
 	run := firstScreen()
 	stdout := run.stdout
-	if run.code != cli.Holds || run.stderr != "" || !strings.Contains(stdout, `
+	if run.code != exitOK || run.stderr != "" || !strings.Contains(stdout, `
 
 OpenZiti spins          up to 1.2.2 (from 1.1.8 on only without ha.enabled)
          comes to rest  from 1.3.0 on

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/catalogue"
 	"gyre/model"
@@ -58,7 +57,7 @@ func TestCorpusCoversBugs(t *testing.T) {
 // TestListBugs checks gyre list bugs, as text and as JSON.
 func TestListBugs(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "list", "bugs")
-	if code != cli.Holds || stderr != "" || strings.Count(stdout, "\n") != len(model.Catalogue()) {
+	if code != exitOK || stderr != "" || strings.Count(stdout, "\n") != len(model.Catalogue()) {
 		t.Errorf("exit %d: %s\n%s", code, stderr, stdout)
 	}
 	if !strings.Contains(stdout, "(ziti#3609); versions of ziti: v1.4.0 to") || !strings.Contains(stdout, "early-remove: no-orphan (deadline)") {

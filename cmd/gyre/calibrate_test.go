@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -18,7 +17,7 @@ func TestCalibrate(t *testing.T) {
 	oneGoroutine(t, "it plays one timeline after the other")
 	const path = "testdata/calibrate.golden"
 	stdout, stderr, code := gyreRun(t, "calibrate")
-	if code != cli.Holds || stderr != "" {
+	if code != exitOK || stderr != "" {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
 	if *update {
@@ -55,13 +54,13 @@ func TestCalibrateFile(t *testing.T) {
 		code                         int
 	}{
 		{"agrees", hosted + `{"ms": 9000, "event": "create-sent", "detail": "T1 #1 to c1"}`,
-			"1 of 1 timelines agree, 1 of them to the millisecond", "", cli.Holds},
+			"1 of 1 timelines agree, 1 of them to the millisecond", "", exitOK},
 		{"differs", hosted + `{"ms": 9001, "event": "create-sent", "detail": "T1 #1 to c1"}`,
-			"differences: 1, the first in create-sent at 9001 ms (line 5)", "", cli.Violated},
+			"differences: 1, the first in create-sent at 9001 ms (line 5)", "", exitViolated},
 		{"unknown", hosted + `{"ms": 9000, "event": "create-sent", "detail": "T1 #1 to c1"},
 {"ms": 9500, "event": "omen", "detail": "a raven"}`,
-			`unknown event kind "omen"`, "", cli.Holds},
-		{"bad", hosted + `{"ms": 9000}`, "", `t.json:5: event of mine: no "event"`, cli.BadUsage},
+			`unknown event kind "omen"`, "", exitOK},
+		{"bad", hosted + `{"ms": 9000}`, "", `t.json:5: event of mine: no "event"`, exitBadUsage},
 	} {
 		stdout, stderr, code := gyreRun(t, "calibrate", write(c.events))
 		if code != c.code || !strings.Contains(stdout, c.stdout) || !strings.Contains(stderr, c.stderr) {
@@ -69,7 +68,7 @@ func TestCalibrateFile(t *testing.T) {
 		}
 	}
 	_, stderr, code := gyreRun(t, "calibrate", "no/such/file.json")
-	if code != cli.BadUsage || !strings.Contains(stderr, "none for those that come with Gyre") {
+	if code != exitBadUsage || !strings.Contains(stderr, "none for those that come with Gyre") {
 		t.Errorf("no such file: exit %d: %s", code, stderr)
 	}
 	stdout, _, code := gyreRun(t, "calibrate", "--json",
@@ -79,7 +78,7 @@ func TestCalibrateFile(t *testing.T) {
 		Schema        string
 		Agreed, Exact int
 	}
-	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || code != cli.Holds || len(lines) != 2 ||
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &sum); err != nil || code != exitOK || len(lines) != 2 ||
 		sum.Schema != "gyre.calibrate.sum/1" || sum.Exact != 1 {
 		t.Errorf("json: exit %d, %v:\n%s", code, err, stdout)
 	}
@@ -94,14 +93,14 @@ func TestCalibrateCluster(t *testing.T) {
 		code           int
 	}
 	for _, c := range longtest.Every(6, []row{ // the first, and a usage
-		{logs + "base --story " + stories + "base.txt", "10 of 10 services", "", cli.Holds},
-		{logs + "upgrade --story " + stories + "upgrade.txt", "200 of 200 services", "", cli.Holds},
+		{logs + "base --story " + stories + "base.txt", "10 of 10 services", "", exitOK},
+		{logs + "upgrade --story " + stories + "upgrade.txt", "200 of 200 services", "", exitOK},
 		{logs + "upgrade --story " + stories + "upgrade.txt --json", `{"schema":"gyre.calibrate.cluster/1","fates":[{"router":"er1",`,
-			"", cli.Holds},
-		{logs + "upgrade --story " + stories + "edits.txt --brief", "100 of 200 services", "", cli.Violated},
-		{"--story " + stories + "edits.txt", "", "name the recording, too", cli.BadUsage},
-		{logs + "services.json --story " + stories + "edits.txt", "", "has no terminators", cli.BadUsage},
-		{logs + "upgrade", "", "needs --story SCENARIO", cli.BadUsage},
+			"", exitOK},
+		{logs + "upgrade --story " + stories + "edits.txt --brief", "100 of 200 services", "", exitViolated},
+		{"--story " + stories + "edits.txt", "", "name the recording, too", exitBadUsage},
+		{logs + "services.json --story " + stories + "edits.txt", "", "has no terminators", exitBadUsage},
+		{logs + "upgrade", "", "needs --story SCENARIO", exitBadUsage},
 	}) {
 		stdout, stderr, code := gyreRun(t, append([]string{"calibrate"}, strings.Fields(c.args)...)...)
 		if code != c.code || !strings.Contains(stdout, c.out) || !strings.Contains(stderr, c.err) {

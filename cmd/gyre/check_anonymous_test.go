@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
@@ -49,7 +48,7 @@ func TestCheckAnonymous(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, append(logs, "--names", recordings+"services.json", "--html", html)...)
 	lines, errs, _ := gyreRun(t, append(logs, "--json")...)
 	outputs := map[string]string{"text": stdout, "messages": stderr, "JSON": lines, "messages beside JSON": errs}
-	if _, stderr, code := gyreRun(t, append(logs, "--reproduce", scenario)...); code != cli.Violated {
+	if _, stderr, code := gyreRun(t, append(logs, "--reproduce", scenario)...); code != exitViolated {
 		t.Fatal(stderr)
 	}
 	for _, file := range []string{html, scenario} {
@@ -60,7 +59,7 @@ func TestCheckAnonymous(t *testing.T) {
 		outputs[file] = string(text)
 	}
 	worst := regexp.MustCompile(`service-\d+`).FindString(stdout)
-	if code != cli.Violated || worst == "" {
+	if code != exitViolated || worst == "" {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	for what, text := range outputs {

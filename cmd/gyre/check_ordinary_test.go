@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestCheckOrdinary: what people paste from ordinary logs gets an answer with a cause, and no accusation beyond what it
@@ -41,65 +39,65 @@ func TestCheckOrdinary(t *testing.T) {
 		code            int
 	}{
 		{"a client is refused, as the controller and the router write", strings.Replace(refused, "%s", "100", 1) +
-			strings.Replace(refused, "%s", "104", 1), `s7: no terminator since 00:00:12; clients were told once`, cli.Violated},
-		{"a router's terminator spins", router, "web at r1: created and deleted 7 times in 6 s since 00:00:00", cli.Violated},
+			strings.Replace(refused, "%s", "104", 1), `s7: no terminator since 00:00:12; clients were told once`, exitViolated},
+		{"a router's terminator spins", router, "web at r1: created and deleted 7 times in 6 s since 00:00:00", exitViolated},
 		{"ten programs are updated again and again", updates, "does not show who edits services and policies, when routers " +
-			"connect, when the application stops and starts to listen and which programs host it", cli.Unknown},
-		{"two programs in one log", both, "web at r1: created and deleted 7 times in 6 s since 00:15:00", cli.Violated},
+			"connect, when the application stops and starts to listen and which programs host it", exitInconclusive},
+		{"two programs in one log", both, "web at r1: created and deleted 7 times in 6 s since 00:15:00", exitViolated},
 		{"it was long ago", strings.Replace(refused, "%s", "100", 1) +
 			"[4000.000] WARNING ziti/controller/raft.x: cluster running without leader for longer\n",
-			`(NO_TERMINATORS); the log does not show whether it has got one since then`, cli.Unknown},
+			`(NO_TERMINATORS); the log does not show whether it has got one since then`, exitInconclusive},
 		{"it has come since", strings.Replace(refused, "%s", "100", 1) +
 			"[  13.000]    INFO ziti/controller.x: {routerId=[r1] terminatorId=[t1] serviceId=[s7]} created terminator\n",
-			`No terminator oscillates in these ordinary logs`, cli.Unknown},
+			`No terminator oscillates in these ordinary logs`, exitInconclusive},
 		{"a tunneler says when it started", "(7)[    0.010]    INFO ziti-sdk:utils.c:165 ziti_log_init() Ziti C SDK version 1.9.1 " +
 			"starting at (2025-10-17T17:38:33.123)\n(7)[   60.010]   ERROR ziti-sdk:connect.c:1 reason=service s7 has no terminators\n",
-			"s7: no terminator since 17:39:33;", cli.Violated},
+			"s7: no terminator since 17:39:33;", exitViolated},
 		{"another instance", "[ 7.100] ERROR ziti-sdk:connect.c:941 connect_reply_cb() reason=service s7 has no terminators for " +
-			"instanceId web-3\n", `none of the instance that the client asked for`, cli.Unknown},
-		{"a part of a line", `"msg":"updated state","newState":3,"reason":"post-create inspect timed out"`, `Fixed in v2.0.1`, cli.Unknown},
+			"instanceId web-3\n", `none of the instance that the client asked for`, exitInconclusive},
+		{"a part of a line", `"msg":"updated state","newState":3,"reason":"post-create inspect timed out"`, `Fixed in v2.0.1`, exitInconclusive},
 		{"a crash", "panic: timelineId initialization attempted after startup\n\ngoroutine 57 [running]:\nmain.main()\n",
-			`gyre check --print-config`, cli.Unknown},
-		{"another program", `{"level":"error","msg":"login refused: invalid session"}` + "\n", "no event", cli.BadUsage},
+			`gyre check --print-config`, exitInconclusive},
+		{"another program", `{"level":"error","msg":"login refused: invalid session"}` + "\n", "no event", exitBadUsage},
 		{"other things", "[ 1.200] INFO ziti/router.(*xlinkAccepter).Accept: accepted new link [l/x]\n",
-			`says nothing of terminators`, cli.BadUsage},
+			`says nothing of terminators`, exitBadUsage},
 		{"enrollment", "(7)[ 0.178] ERROR ziti-sdk:ziti_enroll.c:66 verify_controller_jwt() failed to verify JWT signature\n",
-			`says nothing of terminators Its first errors: failed to verify JWT signature`, cli.BadUsage},
+			`says nothing of terminators Its first errors: failed to verify JWT signature`, exitBadUsage},
 		{"a tunneler under journald", "Nov 10 11:22:50 host ziti-edge-tunnel[28]: (28)[ 0.000] ERROR ziti-edge-tunnel:x.c:61 load() no " +
-			"permission\n", `errors: no permission`, cli.BadUsage},
+			"permission\n", `errors: no permission`, exitBadUsage},
 		{"a program that uses OpenZiti", "[449248.524]   ERROR zrok/controller.(*enableHandler).Handle: Post \"https://c\" failed\n",
-			`errors: Post "https://c" failed`, cli.BadUsage},
+			`errors: Post "https://c" failed`, exitBadUsage},
 		{"another SDK", "[ 0.566] ERROR sdk-golang/edge-apis.(*BaseClient[...]).x: {error=[[GET /controllers][401] Unauthorized {}]} " +
-			"could not list ziti controllers\n", `errors: could not list ziti controllers: [GET /controllers][401] Unauthorized {}`, cli.BadUsage},
+			"could not list ziti controllers\n", `errors: could not list ziti controllers: [GET /controllers][401] Unauthorized {}`, exitBadUsage},
 		{"a controller that ends", `{"level":"info","msg":"starting ziti-controller","version":"v1.7.2"}` + "\n" +
 			`{"error":"address in use","func":"ziti.x","level":"fatal","msg":"cannot listen"}` + "\n",
-			`The log does not show what happens to terminators. Its first errors: cannot listen: address in use`, cli.Unknown},
+			`The log does not show what happens to terminators. Its first errors: cannot listen: address in use`, exitInconclusive},
 		{"a router that crashes", "panic: runtime error: invalid memory address\n\ngoroutine 7 [running]:\n" +
 			"ziti/router/state.(*ManagerImpl).Handle(0xc0, 0xc1)\n\tmanager.go:628 +0x240\n",
-			`A program of OpenZiti has crashed`, cli.Unknown},
+			`A program of OpenZiti has crashed`, exitInconclusive},
 		{"another program that crashes", "panic: runtime error: invalid memory address\n\ngoroutine 7 [running]:\nmain.main()\n",
-			`there is no event of a controller`, cli.BadUsage},
+			`there is no event of a controller`, exitBadUsage},
 		{"the application is down", "(7)[ 1.100] ERROR tunnel-cbs:ziti_hosting.c:259 x() hosted_service[web], client[ann]: connect to " +
-			"tcp:10.0.0.1:80 failed: connection refused\n", `does not reach the application`, cli.Unknown},
+			"tcp:10.0.0.1:80 failed: connection refused\n", `does not reach the application`, exitInconclusive},
 		{"a certificate", "[2024-12-17T13:20:08.199Z] WARN ziti-sdk:ziti_ctrl.c:323 internal_version_cb() ctrl[c:8441] " +
-			"CONTROLLER_UNAVAILABLE(software caused connection abort)\n", `does not trust the certificate`, cli.Unknown},
+			"CONTROLLER_UNAVAILABLE(software caused connection abort)\n", `does not trust the certificate`, exitInconclusive},
 		{"a renewed certificate, or two authorities", `{"level":"error","msg":"failed to accept connection","error":"invalid client ` +
-			`certificate for api session","time":"2026-12-01T10:00:00Z"}` + "\n", `(ziti#2813). this if`, cli.Unknown},
+			`certificate for api session","time":"2026-12-01T10:00:00Z"}` + "\n", `(ziti#2813). this if`, exitInconclusive},
 		{"a left-over terminator", `{"level":"error","msg":"failure while handling route update","error":"error creating route for ` +
-			`[c/a]: host for terminator address '5U' not found"}` + "\n", `A terminator is left over`, cli.Unknown},
+			`[c/a]: host for terminator address '5U' not found"}` + "\n", `A terminator is left over`, exitInconclusive},
 		{"a router that a program does not reach", "[ 15.000] ERROR sdk-golang/ziti.(*ContextImpl).connectEdgeRouter: {router=[r1]} " +
-			"dial tcp 192.0.2.7:3022: i/o timeout\n", `did not reach one of its routers`, cli.Unknown},
+			"dial tcp 192.0.2.7:3022: i/o timeout\n", `did not reach one of its routers`, exitInconclusive},
 		{"no memory", "Jul 28 06:20:43 r1 kernel: Out of memory: Killed process 1411 (ziti) total-vm:9183012kB\n",
-			`killed a program of OpenZiti for lack of memory`, cli.Unknown},
+			`killed a program of OpenZiti for lack of memory`, exitInconclusive},
 		{"no memory for another program", "Jul 28 06:20:43 ziti1 kernel: Out of memory: Killed process 14 (postgres) total-vm:9kB\n",
-			`says nothing of terminators`, cli.BadUsage},
+			`says nothing of terminators`, exitBadUsage},
 		{"a user that is missing", "Jul 28 06:20:43 r1 systemd[1]: ziti-router.service: Main process exited, code=exited, " +
-			"status=217/USER\n", `names a user who does not exist`, cli.Unknown},
+			"status=217/USER\n", `names a user who does not exist`, exitInconclusive},
 		{"a controller that cannot join", `{"error":"local cluster id a doesn't match peer cluster id b","level":"error",` +
 			`"msg":"unable to get or connect raft peer channel","file":"ziti/controller/raft/mesh/mesh.go:460"}` + "\n",
-			`it belongs to another cluster`, cli.Unknown},
+			`it belongs to another cluster`, exitInconclusive},
 		{"a refusal with its reason", "[ 9.000] ERROR sdk-golang/ziti/edge/network.(*edgeHostConn).AcceptMessage: {connId=[1]} " +
-			"router reported hosting error: no way\n", `The log says "router reported hosting error: no way"`, cli.Unknown},
+			"router reported hosting error: no way\n", `The log says "router reported hosting error: no way"`, exitInconclusive},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			stdout, stderr, code := pipedRun(t, c.log, "check", "-")
@@ -121,7 +119,7 @@ func TestCheckOrdinaryJSON(t *testing.T) {
 			Causes      []struct{ Why, If string }
 		}
 	}
-	if err := json.Unmarshal([]byte(stdout), &sums); err != nil || code != cli.Unknown {
+	if err := json.Unmarshal([]byte(stdout), &sums); err != nil || code != exitInconclusive {
 		t.Fatal(err, code, stdout)
 	}
 	if len(sums.Clues) != 1 || sums.Clues[0].Text != "invalid session" || sums.Clues[0].Until == "" ||
@@ -145,7 +143,7 @@ func TestCheckOrdinaryAnonymous(t *testing.T) {
 	}
 	plain, _, code := pipedRun(t, log, "check", "-")
 	hidden, _, same := pipedRun(t, log, "check", "-", "--anonymous")
-	if !strings.HasPrefix(plain, "secret3 of a program at secret1: ") || code != cli.Unknown {
+	if !strings.HasPrefix(plain, "secret3 of a program at secret1: ") || code != exitInconclusive {
 		t.Errorf("exit code %d\n%s", code, plain)
 	}
 	if !strings.HasPrefix(hidden, "service-1 of a program at router-1: ") || strings.Contains(hidden, "secret") || same != code {

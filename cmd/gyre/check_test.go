@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/cli"
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
@@ -61,19 +60,19 @@ func TestCheckBadInput(t *testing.T) {
 		name, log, want string // what stderr must match
 		code            int
 	}{
-		{"whole", log, `^$`, cli.Violated},
-		{"copied while it was written", log + lines[half][:100], `^$`, cli.Violated},
-		{"cut in the middle", insert(lines[half][:100] + "\n"), `events\.log:\d+: broken JSON \(1 line like this\)`, cli.Violated},
+		{"whole", log, `^$`, exitViolated},
+		{"copied while it was written", log + lines[half][:100], `^$`, exitViolated},
+		{"cut in the middle", insert(lines[half][:100] + "\n"), `events\.log:\d+: broken JSON \(1 line like this\)`, exitViolated},
 		{"lines of another program", insert("level=info msg=hello\n" + `{"level":"info","msg":"x"}` + "\n"),
-			`events\.log:\d+: not a line of an event log \(2 lines like this\)`, cli.Violated},
+			`events\.log:\d+: not a line of an event log \(2 lines like this\)`, exitViolated},
 		{"wrong types", insert(`{"namespace":"router","event_type":"router-online","timestamp":"now","router_id":[1]}` + "\n"),
-			`events\.log:\d+: not a valid event \(1 line like this\)`, cli.Violated},
-		{"a new namespace", insert(`{"namespace":"weather","timestamp":7}` + "\n"), `^$`, cli.Violated},
-		{"a line of 3 MB", insert(strings.Repeat("x", 3<<20) + "\n"), `events\.log:\d+: longer than 1 MB \(1 line like this\)`, cli.Violated},
-		{"time runs backwards", log + lines[0], `events\.log:\d+: more than a minute earlier`, cli.Violated},
-		{"newest first", reversed, `events\.log:\d+: more than a minute earlier`, cli.Violated},
-		{"empty", "", `events\.log has no event\n.*there is no event of a controller`, cli.BadUsage},
-		{"another log", "hello\nworld\n", `events\.log:1: not a line of an event log \(2 lines`, cli.BadUsage},
+			`events\.log:\d+: not a valid event \(1 line like this\)`, exitViolated},
+		{"a new namespace", insert(`{"namespace":"weather","timestamp":7}` + "\n"), `^$`, exitViolated},
+		{"a line of 3 MB", insert(strings.Repeat("x", 3<<20) + "\n"), `events\.log:\d+: longer than 1 MB \(1 line like this\)`, exitViolated},
+		{"time runs backwards", log + lines[0], `events\.log:\d+: more than a minute earlier`, exitViolated},
+		{"newest first", reversed, `events\.log:\d+: more than a minute earlier`, exitViolated},
+		{"empty", "", `events\.log has no event\n.*there is no event of a controller`, exitBadUsage},
+		{"another log", "hello\nworld\n", `events\.log:1: not a line of an event log \(2 lines`, exitBadUsage},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "events.log")
@@ -84,7 +83,7 @@ func TestCheckBadInput(t *testing.T) {
 			if code != c.code || !regexp.MustCompile(c.want).MatchString(stderr) {
 				t.Errorf("exit code %d, want %d\n%s", code, c.code, stderr)
 			}
-			if code == cli.Violated && !strings.HasPrefix(stdout, answer) {
+			if code == exitViolated && !strings.HasPrefix(stdout, answer) {
 				t.Errorf("the verdict has changed:\n%s", stdout)
 			}
 		})
@@ -104,14 +103,14 @@ func TestCheckLost(t *testing.T) {
 		name, file, want string
 		code             int
 	}{
-		{"notes", "hello\n{world\n", `\d+ lines in 3 files, .*; no events in \S+more\.log\n$`, cli.Holds},
-		{"the log of a cluster", `{"level":"info","namespace":"ziti","msg":"x"}` + "\n", `No terminator oscillates`, cli.Holds},
-		{"a program that was refused", refused + `"2026-12-17T06:54:20Z"}` + "\n", `not known whether each service has its`, cli.Unknown},
-		{"a program that was refused long ago", refused + `"2026-12-17T06:40:00Z"}` + "\n", `No terminator oscillates`, cli.Holds},
-		{"an event that is cut", "hello\n" + part, `Not read: \S+more\.log:2: broken JSON \(1 line\)`, cli.Unknown},
-		{"the words of a script", "{'namespace': 'entityChange', 'eventType': 'deleted'}\n", `more\.log:1: an event in a form`, cli.Unknown},
-		{"a text that is left out", "Dec 17 07:14:00 ctrl1 ziti[1234]: [5.3K blob data]\n", `more\.log:1: journalctl`, cli.Unknown},
-		{"a copy that is cut", string(whole[:len(whole)/2]), `Not read: \S+more\.log: unexpected EOF`, cli.Unknown},
+		{"notes", "hello\n{world\n", `\d+ lines in 3 files, .*; no events in \S+more\.log\n$`, exitOK},
+		{"the log of a cluster", `{"level":"info","namespace":"ziti","msg":"x"}` + "\n", `No terminator oscillates`, exitOK},
+		{"a program that was refused", refused + `"2026-12-17T06:54:20Z"}` + "\n", `not known whether each service has its`, exitInconclusive},
+		{"a program that was refused long ago", refused + `"2026-12-17T06:40:00Z"}` + "\n", `No terminator oscillates`, exitOK},
+		{"an event that is cut", "hello\n" + part, `Not read: \S+more\.log:2: broken JSON \(1 line\)`, exitInconclusive},
+		{"the words of a script", "{'namespace': 'entityChange', 'eventType': 'deleted'}\n", `more\.log:1: an event in a form`, exitInconclusive},
+		{"a text that is left out", "Dec 17 07:14:00 ctrl1 ziti[1234]: [5.3K blob data]\n", `more\.log:1: journalctl`, exitInconclusive},
+		{"a copy that is cut", string(whole[:len(whole)/2]), `Not read: \S+more\.log: unexpected EOF`, exitInconclusive},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "more.log")
@@ -120,11 +119,11 @@ func TestCheckLost(t *testing.T) {
 			}
 			stdout, stderr, code := gyreRun(t, "check", recordings+"edits", filepath.Dir(file))
 			if code != c.code || !regexp.MustCompile(c.want).MatchString(stdout) ||
-				strings.Contains(stdout, "No terminator oscillates") != (code == cli.Holds) {
+				strings.Contains(stdout, "No terminator oscillates") != (code == exitOK) {
 				t.Errorf("exit code %d, want %d, %s\n%s%s", code, c.code, c.want, stdout, stderr)
 			}
 			stdout, _, code = gyreRun(t, "check", recordings+"twins", filepath.Dir(file))
-			if code != cli.Violated {
+			if code != exitViolated {
 				t.Errorf("an oscillation elsewhere: exit code %d\n%s", code, stdout)
 			}
 		})
@@ -166,7 +165,7 @@ func TestCheckSources(t *testing.T) {
 		"standard input":      func() (string, string, int) { return pipedRun(t, log, "check", "-") },
 	} {
 		stdout, stderr, code := run()
-		if have, _, _ := strings.Cut(stdout, "\n\n"); have != answer || stderr != "" || code != cli.Violated {
+		if have, _, _ := strings.Cut(stdout, "\n\n"); have != answer || stderr != "" || code != exitViolated {
 			t.Errorf("%s: exit code %d\n%s%s", name, code, stdout, stderr)
 		}
 	}
@@ -176,7 +175,7 @@ func TestCheckSources(t *testing.T) {
 		t.Fatal(err)
 	}
 	stdout, _, code := gyreRun(t, "check", joined)
-	if several, _, _ := gyreRun(t, "check", recordings+"twins"); code != cli.Violated ||
+	if several, _, _ := gyreRun(t, "check", recordings+"twins"); code != exitViolated ||
 		stdout != strings.Replace(several, "in 3 files", "in 1 file", 1) {
 		t.Errorf("three logs in one file: exit code %d\n%s\nwant\n%s", code, stdout, several)
 	}
@@ -184,13 +183,13 @@ func TestCheckSources(t *testing.T) {
 	if err := os.Symlink(rotated, link); err != nil {
 		t.Fatal(err)
 	}
-	if stdout, stderr, code := gyreRun(t, "check", link); !strings.HasPrefix(stdout, answer) || code != cli.Violated {
+	if stdout, stderr, code := gyreRun(t, "check", link); !strings.HasPrefix(stdout, answer) || code != exitViolated {
 		t.Errorf("a link to a folder: exit code %d\n%s%s", code, stdout, stderr)
 	}
-	if _, stderr, code := gyreRun(t, "check", t.TempDir()); code != cli.BadUsage || !strings.Contains(stderr, "no event") {
+	if _, stderr, code := gyreRun(t, "check", t.TempDir()); code != exitBadUsage || !strings.Contains(stderr, "no event") {
 		t.Errorf("an empty folder: exit code %d\n%s", code, stderr)
 	}
-	if _, stderr, code := gyreRun(t, "check", dir, dir+"/none"); code != cli.Violated || !strings.Contains(stderr, "none: no such file") {
+	if _, stderr, code := gyreRun(t, "check", dir, dir+"/none"); code != exitViolated || !strings.Contains(stderr, "none: no such file") {
 		t.Errorf("a file that does not exist: exit code %d\n%s", code, stderr)
 	}
 }
@@ -199,7 +198,7 @@ func TestCheckSources(t *testing.T) {
 func TestCheckEscapes(t *testing.T) {
 	log := strings.ReplaceAll(savedLog(t, "twins/events-ctrl1"), `"name":"er1"`, `"name":"er1\u001b[2J\u0007"`)
 	stdout, _, code := pipedRun(t, log, "check", "-")
-	if code != cli.Violated || strings.ContainsAny(stdout, "\x1b\x07") || !strings.Contains(stdout, "er1\ufffd[2J") {
+	if code != exitViolated || strings.ContainsAny(stdout, "\x1b\x07") || !strings.Contains(stdout, "er1\ufffd[2J") {
 		t.Errorf("exit code %d\n%q", code, stdout)
 	}
 }
@@ -207,7 +206,7 @@ func TestCheckEscapes(t *testing.T) {
 // TestCheckJSON: every line is an object that says what format it has.
 func TestCheckJSON(t *testing.T) {
 	stdout, _, code := gyreRun(t, "check", "--json", recordings+"twins")
-	if code != cli.Violated {
+	if code != exitViolated {
 		t.Fatal(code)
 	}
 	schemas := map[string]int{}
@@ -227,11 +226,11 @@ func TestCheckJSON(t *testing.T) {
 func TestCheckTooLittle(t *testing.T) {
 	const line = `{"namespace":"router","event_type":"router-online","timestamp":"2026-12-17T06:32:29Z","router_id":"r"}`
 	stdout, _, code := pipedRun(t, line, "check", "-")
-	if code != cli.Unknown || !strings.Contains(stdout, "--print-config") {
+	if code != exitInconclusive || !strings.Contains(stdout, "--print-config") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	stdout, _, code = gyreRun(t, "check", recordings+"twins/events-ctrl2.log.gz")
-	if code != cli.Unknown || !strings.Contains(stdout, "Give this log, too: that of ctrl1,") {
+	if code != exitInconclusive || !strings.Contains(stdout, "Give this log, too: that of ctrl1,") {
 		t.Errorf("the log of the leader is missing: exit code %d\n%s", code, stdout)
 	}
 	config, _, code := gyreRun(t, "check", "--print-config")
@@ -240,7 +239,7 @@ func TestCheckTooLittle(t *testing.T) {
 		for _, before := range []bool{false, true} { // the names before ziti 1.4 are good for all releases
 			namespace := regexp.MustCompile(`"namespace":"(?:fabric\.|edge\.)?(\w+?)s?"`).FindSubmatch(e.Append(nil, before))[1]
 			if k != eventlog.LoggedIn && !regexp.MustCompile(`type: (fabric\.|edge\.)?`+string(namespace)).MatchString(config) ||
-				code != cli.Holds {
+				code != exitOK {
 				t.Errorf("the configuration has no %s", namespace)
 			}
 		}
@@ -276,7 +275,7 @@ func TestCheckMissing(t *testing.T) {
 			t.Errorf("lacks %q", want)
 		}
 	}
-	if code != cli.Violated || stderr != "" || strings.Contains(stdout, "No terminator oscillates") {
+	if code != exitViolated || stderr != "" || strings.Contains(stdout, "No terminator oscillates") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -289,7 +288,7 @@ func TestCheckFollow(t *testing.T) {
 	told := map[string]int{}
 	for _, text := range []string{strings.Join(lines[:half], ""), strings.Join(lines[half:], "")} {
 		stdout, stderr, code := pipedRun(t, text, "check", "-", "--follow", "--state", state)
-		if code != cli.Holds || stderr != "" {
+		if code != exitOK || stderr != "" {
 			t.Fatalf("exit code %d\n%s", code, stderr)
 		}
 		for line := range strings.Lines(stdout) {

@@ -41,7 +41,8 @@ func replayReport(start time.Time, files int) *ci.Report {
 // Finish writes the report files, with the rules of all subjects.
 func (c *ciFlags) Finish(report *ci.Report, end error) error {
 	c.Rules = allRules()
-	return c.Files.Finish(report, end)
+	outcome, _ := cli.OutcomeOf(end)
+	return c.Files.Finish(report, end, exitCode(outcome))
 }
 
 // allRules returns the SARIF rules of Go tests and of the model.

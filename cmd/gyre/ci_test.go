@@ -12,7 +12,6 @@ import (
 	"github.com/joshdk/go-junit"
 	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/replay"
 )
@@ -64,7 +63,7 @@ func TestFuzzCI(t *testing.T) {
 	found := filepath.Join(t.TempDir(), "found")
 	files, args := newCIFiles(t)
 	fuzz := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..2", "--no-shrink"}
-	if _, stderr, code := gyreRun(t, append(append(fuzz, args...), "--corpus", found)...); code != cli.Violated {
+	if _, stderr, code := gyreRun(t, append(append(fuzz, args...), "--corpus", found)...); code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	totals, levels, summary := files.read(t)
@@ -93,7 +92,7 @@ func TestFuzzCI(t *testing.T) {
 	}
 
 	at := []string{"--sarif-at", "model/router/router.go:12", "--corpus", t.TempDir()}
-	if _, stderr, code := gyreRun(t, append(append(fuzz, args...), at...)...); code != cli.Violated {
+	if _, stderr, code := gyreRun(t, append(append(fuzz, args...), at...)...); code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	if log, err = sarif.Open(files.sarif); err != nil {
@@ -106,7 +105,7 @@ func TestFuzzCI(t *testing.T) {
 		}
 	}
 
-	if stdout, stderr, code := gyreRun(t, append(append(fuzz, args...), "--corpus", t.TempDir(), "--known", found)...); code != cli.Holds {
+	if stdout, stderr, code := gyreRun(t, append(append(fuzz, args...), "--corpus", t.TempDir(), "--known", found)...); code != exitOK {
 		t.Fatal(code, stdout, stderr)
 	}
 	again, levels, summary := files.read(t)
@@ -122,7 +121,7 @@ func TestReplayCI(t *testing.T) {
 	change(t, dir, "fine.trace")
 	change(t, dir, "half.trace", "-- end --\n", "")
 	change(t, dir, "lost.trace", lostSpin...)
-	if _, stderr, code := gyreRun(t, append([]string{"replay", dir}, args...)...); code != cli.BadUsage {
+	if _, stderr, code := gyreRun(t, append([]string{"replay", dir}, args...)...); code != exitBadUsage {
 		t.Fatal(code, stderr)
 	}
 	totals, levels, summary := files.read(t)
@@ -136,7 +135,7 @@ func TestReplayCI(t *testing.T) {
 	for _, c := range []struct {
 		known, want string
 		code        int
-	}{{fine, "1 file: 1 known", cli.Holds}, {other, "1 file: 1 new", cli.Violated}} {
+	}{{fine, "1 file: 1 known", exitOK}, {other, "1 file: 1 new", exitViolated}} {
 		stdout, stderr, code := gyreRun(t, append([]string{"replay", fine, "--known", c.known}, args...)...)
 		if code != c.code || !strings.Contains(stdout, c.want) {
 			t.Errorf("exit code %d, want %d\n%s%s", code, c.code, stdout, stderr)
@@ -160,20 +159,20 @@ func TestCIBadInput(t *testing.T) {
 	} {
 		for _, command := range []string{"fuzz --seeds 1..1 -a ziti-2.1.0 --corpus " + dir, "replay " + corpusDir} {
 			stdout, stderr, code := gyreRun(t, strings.Fields(command+" "+c.args)...)
-			if code != cli.BadUsage || stderr != "gyre: "+c.want+"\n" || strings.Contains(stdout, "plans") {
+			if code != exitBadUsage || stderr != "gyre: "+c.want+"\n" || strings.Contains(stdout, "plans") {
 				t.Errorf("gyre %s %s: exit code %d\n%s%swant %s", command, c.args, code, stdout, stderr, c.want)
 			}
 		}
 	}
 	other := filepath.Join(dir, "other.xml")
 	_, stderr, code := gyreRun(t, "replay", change(t, dir, "a.trace"), "--sarif", "/dev/full", "--junit", other)
-	if code != cli.BadUsage || stderr != "gyre: --sarif: cannot write /dev/full: no space left on device (make room, or name another place)\n" {
+	if code != exitBadUsage || stderr != "gyre: --sarif: cannot write /dev/full: no space left on device (make room, or name another place)\n" {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 	if suites, err := junit.IngestFile(other); err != nil || len(suites) != 1 {
 		t.Errorf("%v, %v", suites, err)
 	}
-	if _, stderr, code := gyreRun(t, "replay", corpusDir, "--known", dir+"/none"); code != cli.BadUsage ||
+	if _, stderr, code := gyreRun(t, "replay", corpusDir, "--known", dir+"/none"); code != exitBadUsage ||
 		!strings.HasPrefix(stderr, "gyre: --known: corpus "+dir+"/none: no such file or directory") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
@@ -207,7 +206,7 @@ func TestFuzzKill(t *testing.T) {
 	whole, killed := filepath.Join(dir, "whole"), filepath.Join(dir, "killed")
 	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "--corpus"}
 	want, stderr, code := gyreRun(t, append(args, whole)...)
-	if code != cli.Violated {
+	if code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	resume := []string{}
@@ -219,7 +218,7 @@ func TestFuzzKill(t *testing.T) {
 		resume = []string{"--resume"}
 	}
 	have, stderr, code := gyreRun(t, append(append(args, killed), resume...)...)
-	if code != cli.Violated {
+	if code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	table := func(s string) string { return strings.ReplaceAll(s[strings.Index(s, "\n    "):], killed, whole) }
@@ -267,7 +266,7 @@ func TestShrinkInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code != cli.Interrupted || !strings.Contains(stderr.String(), "the best so far is saved") {
+	if code := cmd.ProcessState.ExitCode(); code != exitInterrupted || !strings.Contains(stderr.String(), "the best so far is saved") {
 		t.Fatalf("exit code %d, %s", code, stderr)
 	}
 	if files := contents(t, dir); len(files) != 1 {
@@ -276,7 +275,7 @@ func TestShrinkInterrupt(t *testing.T) {
 	if r := replay.Play(out, false); r.Status != replay.AsRecorded {
 		t.Errorf("%+v", r)
 	}
-	if stdout, stderr, code := gyreRun(t, append(args, "--budget", "3")...); code != cli.Holds || !strings.Contains(stdout, "going on from") {
+	if stdout, stderr, code := gyreRun(t, append(args, "--budget", "3")...); code != exitOK || !strings.Contains(stdout, "going on from") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -315,7 +314,7 @@ func TestCampaignScript(t *testing.T) {
 	}
 	summary := filepath.Join(out, "step.md")
 	merged := []string{"GYRE_OUT=" + filepath.Join(out, "merged"), "GITHUB_STEP_SUMMARY=" + summary}
-	if text, code := script(merged, "merge", filepath.Join(out, "a"), filepath.Join(out, "b")); code != cli.Violated {
+	if text, code := script(merged, "merge", filepath.Join(out, "a"), filepath.Join(out, "b")); code != exitViolated {
 		t.Errorf("exit code %d\n%s", code, text)
 	}
 	for _, file := range []string{summary, filepath.Join(out, "merged", "issue.md")} {
@@ -323,7 +322,7 @@ func TestCampaignScript(t *testing.T) {
 			t.Errorf("%s: %v\n%s", file, err, text)
 		}
 	}
-	if text, code := script(nil, "merge", t.TempDir()); code != cli.BadUsage || !strings.Contains(text, "no campaign ran in ") {
+	if text, code := script(nil, "merge", t.TempDir()); code != exitBadUsage || !strings.Contains(text, "no campaign ran in ") {
 		t.Errorf("exit code %d\n%s", code, text)
 	}
 	if text, code := script([]string{"GYRE=true", "GYRE_OUT=" + out}, "canary"); code != 1 || !strings.Contains(text, "the canary is dead") {

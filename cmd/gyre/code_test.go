@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -19,7 +18,7 @@ func TestCode(t *testing.T) {
 	out, errs, code := gyreRun(t, "run", "leader-spin", "--code", checkout, "--twice")
 	spins := strings.Count(out, "violated")
 	if errs != "" || strings.Contains(out, "failed") || !strings.Contains(out, "\ncode, v") || spins == 1 ||
-		(code == cli.Violated) != (spins == 2) {
+		(code == exitViolated) != (spins == 2) {
 		t.Errorf("exit code %d\n%s%s", code, errs, out)
 	}
 }
@@ -36,7 +35,7 @@ func TestNoCode(t *testing.T) {
 		{"--code . --json", "--json cannot be combined with --code"},
 	} {
 		_, errs, code := gyreRun(t, append([]string{"run", "leader-spin"}, strings.Fields(c.args)...)...)
-		if code != cli.BadUsage || !strings.Contains(errs, c.want) {
+		if code != exitBadUsage || !strings.Contains(errs, c.want) {
 			t.Errorf("%s: exit code %d, want %q, have %s", c.args, code, c.want, errs)
 		}
 	}
@@ -74,8 +73,8 @@ func TestRegression(t *testing.T) {
 		name, from, to, want string
 		code, failed         int
 	}{
-		{"as the model", "hosts = true", "hosts = true", "1 create, 0 deletes", cli.Holds, 0},
-		{"hosts nothing", "hosts = true", "hosts = false", "web at rtr1: created", cli.Violated, 1},
+		{"as the model", "hosts = true", "hosts = true", "1 create, 0 deletes", exitOK, 0},
+		{"hosts nothing", "hosts = true", "hosts = false", "web at rtr1: created", exitViolated, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			files, args := newCIFiles(t)
@@ -98,7 +97,7 @@ func TestRegression(t *testing.T) {
 func TestOddCheckout(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	_, errs, code := pipedRun(t, "", "run", "leader-spin", "--code", standIn(t, "hosts = true", "hosts = true"))
-	if code != cli.BadUsage || !strings.Contains(errs, "git fetch --tags") {
+	if code != exitBadUsage || !strings.Contains(errs, "git fetch --tags") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 	newer := standIn(t, "hosts = true", "hosts = true")
@@ -107,7 +106,7 @@ func TestOddCheckout(t *testing.T) {
 	}
 	t.Setenv("GOTOOLCHAIN", "local")
 	_, errs, code = pipedRun(t, "", "run", "leader-spin", "--code", newer)
-	if code != cli.BadUsage || !strings.Contains(errs, "requires go >= 1.99") {
+	if code != exitBadUsage || !strings.Contains(errs, "requires go >= 1.99") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/parallel"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
@@ -155,11 +154,11 @@ func TestSavedFailure(t *testing.T) {
 	const file = "ziti-1.8.0-converges-dropped-delete.trace"
 	path := filepath.Join(corpusDir, file)
 	stdout, stderr, code := gyreRun(t, "run", path, "-a", "ziti-1.8.0,ziti-2.1.0")
-	if code != cli.Violated || stderr != "" || !strings.Contains(stdout, "comes to rest            ziti-2.1.0\n") {
+	if code != exitViolated || stderr != "" || !strings.Contains(stdout, "comes to rest            ziti-2.1.0\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = gyreRun(t, "trace", path, "--to", "1s")
-	if code != cli.Holds || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed 3\n") {
+	if code != exitOK || stderr != "" || !strings.Contains(stdout, "  ziti-1.8.0  seed 3\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -175,24 +174,24 @@ func TestReplay(t *testing.T) {
 		want []string
 		code int
 	}{
-		{"fine", change(t, dir, "fine.trace"), []string{"as recorded", "1 file: 1 as recorded"}, cli.Holds},
+		{"fine", change(t, dir, "fine.trace"), []string{"as recorded", "1 file: 1 as recorded"}, exitOK},
 		{"digest", change(t, dir, "digest.trace", digest, "0123456789abcdef"), []string{"drifted",
 			"digest was 0123456789abcdef, is " + digest, "the recorded lines of the trace are the same",
-			"accept it with: gyre replay --update "}, cli.Violated},
+			"accept it with: gyre replay --update "}, exitViolated},
 		{"trace", change(t, dir, "trace.trace", digest, "0123456789abcdef", "-- trace --\n", "-- trace --\n    0.001s  other\n"),
-			[]string{"first line of the trace that differs, number 1:", "  was     0.001s  other"}, cli.Violated},
-		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, cli.Violated},
+			[]string{"first line of the trace that differs, number 1:", "  was     0.001s  other"}, exitViolated},
+		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, exitViolated},
 		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"holds now",
 			"no-spin was violated (closure learned>dropped>deleted), now: ",
-			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the plan was edited"}, cli.Violated},
+			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the plan was edited"}, exitViolated},
 		{"lost in the same run", change(t, dir, "blind.trace", "violates   no-spin", "violates   no-stuck"), []string{"holds now",
-			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, cli.Violated},
+			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, exitViolated},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
-			"they violate no-spin all the same (closure): rtr1 web.0"}, cli.Violated},
+			"they violate no-spin all the same (closure): rtr1 web.0"}, exitViolated},
 		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 2"), []string{"not readable",
-			"newer.trace:1: it has format 2, which is newer than this gyre, which reads up to 1: use a newer gyre"}, cli.BadUsage},
-		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, cli.BadUsage},
+			"newer.trace:1: it has format 2, which is newer than this gyre, which reads up to 1: use a newer gyre"}, exitBadUsage},
+		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, exitBadUsage},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			stdout, stderr, code := gyreRun(t, "replay", c.path)
@@ -207,7 +206,7 @@ func TestReplay(t *testing.T) {
 		})
 	}
 	stdout, _, code := gyreRun(t, "replay", "--json", dir)
-	if code != cli.BadUsage || strings.Count(stdout, "\n") != 9 {
+	if code != exitBadUsage || strings.Count(stdout, "\n") != 9 {
 		t.Errorf("all together: exit code %d\n%s", code, stdout)
 	}
 	for line := range strings.Lines(stdout) {
@@ -223,7 +222,7 @@ func TestReplayUpdate(t *testing.T) {
 	dir := t.TempDir()
 	digest := fmt.Sprintf("%016x", entries(t)[spinFile].Digest)
 	drifted := change(t, dir, "drifted.trace", digest, "0123456789abcdef", "-- trace --\n", "-- trace --\nold\n")
-	if stdout, _, code := gyreRun(t, "replay", "--update", drifted); code != cli.Holds || !strings.Contains(stdout, "updated") {
+	if stdout, _, code := gyreRun(t, "replay", "--update", drifted); code != exitOK || !strings.Contains(stdout, "updated") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	want, _ := os.ReadFile(filepath.Join(corpusDir, spinFile))
@@ -235,7 +234,7 @@ func TestReplayUpdate(t *testing.T) {
 	} {
 		before, _ := os.ReadFile(path)
 		stdout, _, code := gyreRun(t, "replay", "--update", path)
-		if after, _ := os.ReadFile(path); code != cli.Violated || string(after) != string(before) {
+		if after, _ := os.ReadFile(path); code != exitViolated || string(after) != string(before) {
 			t.Errorf("exit code %d\n%s", code, stdout)
 		}
 	}
@@ -277,8 +276,8 @@ func TestCorpusBadInput(t *testing.T) {
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			_, stderr, code := gyreRun(t, strings.Fields(c.args)...)
-			if stderr != "gyre: "+c.want+"\n" || code != cli.BadUsage {
-				t.Errorf("gyre %s: exit code %d, want %d\nhave %swant gyre: %s", c.args, code, cli.BadUsage, stderr, c.want)
+			if stderr != "gyre: "+c.want+"\n" || code != exitBadUsage {
+				t.Errorf("gyre %s: exit code %d, want %d\nhave %swant gyre: %s", c.args, code, exitBadUsage, stderr, c.want)
 			}
 		})
 	}
@@ -299,11 +298,11 @@ func TestShrinkCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	stdout, stderr, code := gyreRun(t, "shrink", file, "--budget", "12")
-	if code != cli.Holds || stderr != "" || !strings.Contains(stdout, "the budget is used up: the same command goes on") {
+	if code != exitOK || stderr != "" || !strings.Contains(stdout, "the budget is used up: the same command goes on") {
 		t.Fatalf("exit code %d: %s\n%s", code, stderr, stdout)
 	}
 	stdout, _, code = gyreRun(t, "shrink", file)
-	if code != cli.Holds || !strings.Contains(stdout, "going on from ") || !strings.Contains(stdout, "nothing is left to try") {
+	if code != exitOK || !strings.Contains(stdout, "going on from ") || !strings.Contains(stdout, "nothing is left to try") {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
 	small, err := load(filepath.Join(dir, "mine.shrunk.txt"))
@@ -312,17 +311,17 @@ func TestShrinkCommand(t *testing.T) {
 	}
 	for _, args := range [][]string{{"shrink", file, "-a", "1.1.9"}, {"shrink", file, "--set", "latency=90ms"}} {
 		_, stderr, code = gyreRun(t, args...)
-		if code != cli.BadUsage || !strings.Contains(stderr, "before the scenario changed") {
+		if code != exitBadUsage || !strings.Contains(stderr, "before the scenario changed") {
 			t.Errorf("%v: exit code %d: %s", args, code, stderr)
 		}
 	}
 	trace := filepath.Join(dir, "mine.trace")
 	stdout, _, code = gyreRun(t, "shrink", file, "-p", "stays-converged", "-o", trace)
-	if code != cli.Holds {
+	if code != exitOK {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
 	stdout, _, code = gyreRun(t, "replay", trace)
-	if code != cli.Holds {
+	if code != exitOK {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	e, err := corpus.Read(trace)
@@ -352,7 +351,7 @@ func TestMergeAndMinimise(t *testing.T) {
 	for range 2 {
 		both.Go(func() {
 			cmd := exec.Command(binary, "corpus", "merge", "--into", into, a, b)
-			if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != cli.BadUsage || // because of the half-written file
+			if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != exitBadUsage || // because of the half-written file
 				!strings.Contains(string(out), "half.trace:62: it is cut short") {
 				t.Errorf("exit code %d\n%s", cmd.ProcessState.ExitCode(), out)
 			}
@@ -364,11 +363,11 @@ func TestMergeAndMinimise(t *testing.T) {
 		t.Fatalf("%q, %v", files, err)
 	}
 	stdout, _, code := gyreRun(t, "corpus", "stats", into)
-	if code != cli.Holds || !strings.Contains(stdout, "files in 1 bucket") {
+	if code != exitOK || !strings.Contains(stdout, "files in 1 bucket") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	stdout, _, code = gyreRun(t, "corpus", "minimise", "-n", into)
-	if code != cli.Holds || !strings.Contains(stdout, "1 left") {
+	if code != exitOK || !strings.Contains(stdout, "1 left") {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 	if left, _ := corpus.Find([]string{into}); len(left) != len(files) {
@@ -400,7 +399,7 @@ func TestMinimiseOnce(t *testing.T) {
 	}
 	t.Chdir(dir)
 	stdout, stderr, code := gyreRun(t, "corpus", "minimise", "there", there, "here", "./there/../there/b.trace")
-	if code != cli.Holds || stdout != "1 file, deleted 0, 1 left\n" {
+	if code != exitOK || stdout != "1 file, deleted 0, 1 left\n" {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	if _, err := corpus.Read(file); err != nil {
@@ -422,7 +421,7 @@ func TestLeftBehind(t *testing.T) {
 	for _, args := range [][]string{
 		{"corpus", "merge", "--into", dir, file}, {"shrink", file, "-o", filepath.Join(dir, "small.txt"), "--budget", "1"},
 	} {
-		if stdout, stderr, code := gyreRun(t, args...); code != cli.Holds {
+		if stdout, stderr, code := gyreRun(t, args...); code != exitOK {
 			t.Errorf("gyre %v: exit code %d\n%s%s", args, code, stdout, stderr)
 		}
 	}
@@ -448,7 +447,7 @@ func TestReplayMany(t *testing.T) {
 		}
 	}
 	stdout, _, code := gyreRun(t, "replay", dir)
-	if code != cli.BadUsage || !strings.Contains(stdout, "0070.trace") || strings.Contains(stdout, "0071.trace") ||
+	if code != exitBadUsage || !strings.Contains(stdout, "0070.trace") || strings.Contains(stdout, "0071.trace") ||
 		!strings.HasSuffix(stdout, fmt.Sprintf("%d files: %d as recorded, 1 not readable\n", many, many-1)) {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}

@@ -13,7 +13,6 @@ import (
 	"syscall"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -107,7 +106,7 @@ func TestDenied(t *testing.T) {
 		if c.said {
 			where = stdout
 		}
-		if code != cli.BadUsage || !strings.Contains(where, c.want) || !strings.Contains(where, denied) {
+		if code != exitBadUsage || !strings.Contains(where, c.want) || !strings.Contains(where, denied) {
 			t.Errorf("gyre %s: exit code %d\n%s%swant %s", c.args, code, stdout, stderr, c.want)
 		}
 	}

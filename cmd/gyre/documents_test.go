@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -81,7 +80,7 @@ func playExamples(t *testing.T, file string) (played int) {
 		} else {
 			run.stdout, run.stderr, run.code = gyreRun(t, strings.Fields(args)...)
 		}
-		if run.code > cli.Violated {
+		if run.code > exitViolated {
 			t.Errorf("%s: gyre %s: exit %d: %s", file, args, run.code, run.stderr)
 		}
 		masked := wallHead.ReplaceAllString(wallTime.ReplaceAllString(run.stdout, "$1...  $2"), "$1  ")
@@ -145,7 +144,7 @@ func TestMentions(t *testing.T) {
 			if args[0] == "run" {
 				args = append(args, "--events", "1")
 			}
-			if _, stderr, code := gyreRun(t, args...); code == cli.BadUsage {
+			if _, stderr, code := gyreRun(t, args...); code == exitBadUsage {
 				t.Errorf("%s: %s: %s", file, m[1], stderr)
 			}
 		}
@@ -161,7 +160,7 @@ func TestPicture(t *testing.T) {
 	t.Parallel()
 	const golden = "../../docs/spin.svg"
 	drawn := filepath.Join(t.TempDir(), "spin.svg")
-	if _, stderr, code := gyreRun(t, "run", leaderSpin, "-a", "ziti-1.0.0,ziti-2.1.0", "--svg", drawn); code != cli.Holds {
+	if _, stderr, code := gyreRun(t, "run", leaderSpin, "-a", "ziti-1.0.0,ziti-2.1.0", "--svg", drawn); code != exitOK {
 		t.Fatalf("exit %d: %s", code, stderr)
 	}
 	have, err := os.ReadFile(drawn)

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestNotKnown: what holds in a version or client that Gyre does not know is not known to hold.
@@ -25,13 +23,13 @@ func TestNotKnown(t *testing.T) {
 		code              int
 		want              string
 	}{
-		{"testdata/quiet.txt", "2.0.3", cli.Holds, "comes to rest  v2.0.3"},
-		{"testdata/quiet.txt", "2.0.8", cli.Unknown, "Played as OpenZiti v2.0.3, it comes to rest. But v2.0.8 is newer"},
-		{"testdata/quiet.txt", "2.1.0", cli.Unknown, "not known  v2.1.0"},
-		{scenario("sdk-golang-1.9.0"), "2.0.3", cli.Holds, "comes to rest"},
-		{scenario("sdk-golang-9.9.9"), "2.0.3", cli.Unknown, "sdk-golang-9.9.9 is newer"},
-		{"sdk-golang-813", "1.6.8", cli.Violated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},
-		{"ziti-2692", "2.0.3", cli.Violated, "with all at 1.2.2 and an upgrade to 1.3.1"},
+		{"testdata/quiet.txt", "2.0.3", exitOK, "comes to rest  v2.0.3"},
+		{"testdata/quiet.txt", "2.0.8", exitInconclusive, "Played as OpenZiti v2.0.3, it comes to rest. But v2.0.8 is newer"},
+		{"testdata/quiet.txt", "2.1.0", exitInconclusive, "not known  v2.1.0"},
+		{scenario("sdk-golang-1.9.0"), "2.0.3", exitOK, "comes to rest"},
+		{scenario("sdk-golang-9.9.9"), "2.0.3", exitInconclusive, "sdk-golang-9.9.9 is newer"},
+		{"sdk-golang-813", "1.6.8", exitViolated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},
+		{"ziti-2692", "2.0.3", exitViolated, "with all at 1.2.2 and an upgrade to 1.3.1"},
 	} {
 		stdout, _, code := gyreRun(t, "run", c.scenario, "-a", c.version)
 		if code != c.code || !strings.Contains(strings.Join(strings.Fields(stdout), " "), strings.Join(strings.Fields(c.want), " ")) {

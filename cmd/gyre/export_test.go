@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
@@ -24,10 +23,10 @@ func TestExport(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	spin := shorter(t, leaderSpin, longtest.Or("1m", "45m"))
-	if _, stderr, code := gyreRun(t, "run", spin, "-a", "ziti-1.0.0,ziti-2.1.0", "--export", "events="+dir); code == cli.BadUsage {
+	if _, stderr, code := gyreRun(t, "run", spin, "-a", "ziti-1.0.0,ziti-2.1.0", "--export", "events="+dir); code == exitBadUsage {
 		t.Fatal(stderr)
 	}
-	if out, stderr, code := gyreRun(t, "check", dir+"/ziti-2.1.0"); code != cli.Holds || !strings.Contains(out, "No terminator oscillates") {
+	if out, stderr, code := gyreRun(t, "check", dir+"/ziti-2.1.0"); code != exitOK || !strings.Contains(out, "No terminator oscillates") {
 		t.Errorf("today's release: exit code %d, %s%s", code, out, stderr)
 	}
 	args := []string{"check", dir + "/ziti-1.0.0"}
@@ -35,7 +34,7 @@ func TestExport(t *testing.T) {
 		args = append(args, "--reproduce", dir+"/again.txt")
 	}
 	out, stderr, code := gyreRun(t, args...)
-	if code != cli.Violated || !strings.Contains(out, "web at rtr1: created and deleted") || !strings.Contains(out, "looks like B01") {
+	if code != exitViolated || !strings.Contains(out, "web at rtr1: created and deleted") || !strings.Contains(out, "looks like B01") {
 		t.Errorf("exit code %d, %s", code, out)
 	}
 	if longtest.On() {
@@ -47,11 +46,11 @@ func TestExport(t *testing.T) {
 	for _, c := range []struct{ flag, want string }{
 		{"events", "write events=DIR"}, {"film=x", "unknown format"}, {"events=/dev/null/x", "not a directory"},
 	} {
-		if _, stderr, code := gyreRun(t, "run", "leader-spin", "--export", c.flag); code != cli.BadUsage || !strings.Contains(stderr, c.want) {
+		if _, stderr, code := gyreRun(t, "run", "leader-spin", "--export", c.flag); code != exitBadUsage || !strings.Contains(stderr, c.want) {
 			t.Errorf("--export %s: exit code %d, %s", c.flag, code, stderr)
 		}
 	}
-	if _, stderr, code := gyreRun(t, "check", "-", "--reproduce", dir+"/x"); code != cli.BadUsage || !strings.Contains(stderr, "twice") {
+	if _, stderr, code := gyreRun(t, "check", "-", "--reproduce", dir+"/x"); code != exitBadUsage || !strings.Contains(stderr, "twice") {
 		t.Errorf("--reproduce of standard input: exit code %d, %s", code, stderr)
 	}
 }
@@ -65,7 +64,7 @@ func TestExportFormats(t *testing.T) {
 	for _, f := range []string{"ndjson", "otlp", "perfetto", "shiviz", "itf", "mermaid", "sequence"} {
 		args = append(args, "--export", f+"="+filepath.Join(dir, f))
 	}
-	if _, stderr, code := gyreRun(t, args...); code != cli.Holds {
+	if _, stderr, code := gyreRun(t, args...); code != exitOK {
 		t.Fatalf("exit %d: %s", code, stderr)
 	}
 	text := func(name string) []byte {

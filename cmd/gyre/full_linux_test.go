@@ -8,7 +8,6 @@ import (
 	"syscall"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/corpus"
 )
@@ -16,7 +15,7 @@ import (
 // TestNoFolder: nobody can make a folder in /proc, although it exists.
 func TestNoFolder(t *testing.T) {
 	_, stderr, code := gyreRun(t, "fuzz", "--seeds", "1..1", "--corpus", "/proc/gyre")
-	if code != cli.BadUsage || stderr != "gyre: corpus /proc/gyre: no folder can be made in /proc (name another place)\n" {
+	if code != exitBadUsage || stderr != "gyre: corpus /proc/gyre: no folder can be made in /proc (name another place)\n" {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 }
@@ -42,7 +41,7 @@ func TestFullCorpus(t *testing.T) {
 	}
 	const full = "no space left on device (make room, or name another place)\n"
 	fuzz := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "12..13", "--no-shrink", "--corpus"}
-	if _, stderr, code := gyreRun(t, append(fuzz, wide)...); code != cli.Violated {
+	if _, stderr, code := gyreRun(t, append(fuzz, wide)...); code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	want := contents(t, wide)
@@ -52,22 +51,22 @@ func TestFullCorpus(t *testing.T) {
 	}
 
 	fill(6)
-	if _, stderr, code := gyreRun(t, append(fuzz, disk)...); code != cli.BadUsage || !strings.HasSuffix(stderr, "cannot write: "+full) {
+	if _, stderr, code := gyreRun(t, append(fuzz, disk)...); code != exitBadUsage || !strings.HasSuffix(stderr, "cannot write: "+full) {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
-	if _, stderr, code := gyreRun(t, append(fuzz, disk, "--resume")...); code != cli.BadUsage ||
+	if _, stderr, code := gyreRun(t, append(fuzz, disk, "--resume")...); code != exitBadUsage ||
 		!strings.Contains(stderr, "(leave out --resume)") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 
 	fill(4) // for a journal and a finding
 	stdout, stderr, code := gyreRun(t, append(fuzz, disk)...)
-	if code != cli.BadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "go on with gyre fuzz --resume --corpus "+disk) ||
+	if code != exitBadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "go on with gyre fuzz --resume --corpus "+disk) ||
 		strings.Count(stdout, "\nnot saved: ") != lost || strings.Count(stdout, "\nsettle ") != lost {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	fill(0)
-	if _, stderr, code := gyreRun(t, append(fuzz, disk, "--resume")...); code != cli.Violated {
+	if _, stderr, code := gyreRun(t, append(fuzz, disk, "--resume")...); code != exitViolated {
 		t.Fatal(code, stderr)
 	}
 	have := contents(t, disk)
@@ -89,7 +88,7 @@ func TestFullCorpus(t *testing.T) {
 	fill(4)
 	stdout, stderr, code = gyreRun(t, "corpus", "merge", "--into", disk, corpusDir)
 	files, err := corpus.Find([]string{disk})
-	if code != cli.BadUsage || !strings.HasSuffix(stderr, full) || err != nil || len(files) == 0 || strings.Count(stdout, "\n") != len(files) {
+	if code != exitBadUsage || !strings.HasSuffix(stderr, full) || err != nil || len(files) == 0 || strings.Count(stdout, "\n") != len(files) {
 		t.Errorf("exit code %d, %d files\n%s%s", code, len(files), stdout, stderr)
 	}
 	for _, f := range files {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/report/fuzzreport"
 )
@@ -63,7 +62,7 @@ func TestFuzzBadInput(t *testing.T) {
 	} {
 		stdout, stderr, code := gyreRun(t, append([]string{"fuzz"}, strings.Fields(c.args)...)...)
 		lines := strings.Split(strings.TrimSpace(stderr), "\n")
-		if code != cli.BadUsage || len(lines) != 1 || !strings.HasPrefix(stderr, "gyre: ") || !strings.Contains(stderr, c.want) {
+		if code != exitBadUsage || len(lines) != 1 || !strings.HasPrefix(stderr, "gyre: ") || !strings.Contains(stderr, c.want) {
 			t.Errorf("gyre fuzz %s: exit code %d, said\n%s%s\nwant %s", c.args, code, stdout, stderr, c.want)
 		}
 	}
@@ -83,17 +82,17 @@ func TestFuzz(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "corpus")
 	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink"}
 	stdout, stderr, code := gyreRun(t, args...)
-	if code != cli.Violated || !regexp.MustCompile(`(?m)^new +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
+	if code != exitViolated || !regexp.MustCompile(`(?m)^new +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = gyreRun(t, args...)
-	if code != cli.Holds || !regexp.MustCompile(`(?m)^known +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
+	if code != exitOK || !regexp.MustCompile(`(?m)^known +\d+ +ziti-1.0.0 +no-spin +closure`).MatchString(stdout) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = gyreRun(t, append(args, "--json")...)
 	lines := strings.Split(strings.TrimSpace(stdout), "\n")
 	var j fuzzreport.Campaign
-	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &j); err != nil || code != cli.Holds || j.Seeds != 3 || len(j.Known) == 0 {
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &j); err != nil || code != exitOK || j.Seeds != 3 || len(j.Known) == 0 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, stdout, stderr)
 	}
 }
@@ -103,7 +102,7 @@ func TestFuzzKnown(t *testing.T) {
 	run := func(args ...string) string {
 		args = append([]string{"fuzz", "--seeds", "1..1", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
 		out, errs, code := gyreRun(t, args...)
-		if code > cli.Violated {
+		if code > exitViolated {
 			t.Fatalf("exit code %d: %s", code, errs)
 		}
 		return out
@@ -126,7 +125,7 @@ func TestFuzzHolds(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..4", "--no-shrink",
 		"--strategy", "uniform", "--corpus", t.TempDir())
 	shared := regexp.MustCompile(`(?m)^shared   [1-9]\d* violations that cannot be told from those of ziti-1.1.8$`)
-	if code != cli.Violated || !shared.MatchString(stdout) || !strings.Contains(stdout, "ziti-1.0.0  session-reads") {
+	if code != exitViolated || !shared.MatchString(stdout) || !strings.Contains(stdout, "ziti-1.0.0  session-reads") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -149,26 +148,26 @@ func TestFuzzInterrupt(t *testing.T) {
 			break
 		}
 	}
-	if _, second, code := gyreRun(t, args...); code != cli.BadUsage || !strings.Contains(second, "another campaign writes it") {
+	if _, second, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(second, "another campaign writes it") {
 		t.Errorf("a second campaign in one folder: exit code %d, %s", code, second)
 	}
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code != cli.Interrupted || !strings.Contains(stdout.String(), "--resume") {
+	if code := cmd.ProcessState.ExitCode(); code != exitInterrupted || !strings.Contains(stdout.String(), "--resume") {
 		t.Fatalf("exit code %d\n%s%s", code, &stdout, &stderr)
 	}
 	_, errs, code := gyreRun(t, "fuzz", "--seeds", "1..3", "--corpus", dir)
-	if code != cli.BadUsage || !strings.Contains(errs, "corpus "+dir+": an unfinished campaign is here, with ") ||
+	if code != exitBadUsage || !strings.Contains(errs, "corpus "+dir+": an unfinished campaign is here, with ") ||
 		!strings.Contains(errs, "--algorithm=ziti-2.1.0") || !strings.Contains(errs, "type: gyre fuzz --resume --corpus "+dir+"\n") {
 		t.Errorf("another campaign in the same folder: exit code %d, %s", code, errs)
 	}
 	out, errs, code := gyreRun(t, "fuzz", "--resume", "--corpus", dir, "--for", "1ms")
-	if !strings.Contains(out, "of them done before") || !strings.Contains(out, " of ziti-2.1.0\n") || code > cli.Violated {
+	if !strings.Contains(out, "of them done before") || !strings.Contains(out, " of ziti-2.1.0\n") || code > exitViolated {
 		t.Fatalf("exit code %d\n%s%s", code, out, errs)
 	}
-	if out, errs, code := gyreRun(t, "fuzz", "--seeds", "1..1", "-a", "ziti-2.1.0", "--corpus", dir); code > cli.Violated {
+	if out, errs, code := gyreRun(t, "fuzz", "--seeds", "1..1", "-a", "ziti-2.1.0", "--corpus", dir); code > exitViolated {
 		t.Errorf("a campaign after one that ended: exit code %d\n%s%s", code, out, errs)
 	}
 }
@@ -183,7 +182,7 @@ func interruptUntilEnd(t *testing.T, dir string) string {
 	for {
 		select {
 		case <-ended:
-			if code := cmd.ProcessState.ExitCode(); code != cli.Interrupted {
+			if code := cmd.ProcessState.ExitCode(); code != exitInterrupted {
 				t.Errorf("exit code %d", code)
 			}
 			return stderr.String()
@@ -214,7 +213,7 @@ func TestFuzzInterruptTwice(t *testing.T) {
 		t.Errorf("%d files", len(all))
 	}
 	if _, errs, code := gyreRun(t, "fuzz", "--scenario", "testdata/endless.txt", "-a", "ziti-2.1.0", "--seeds", "1..4", "--corpus", dir,
-		"--resume", "--for", "1ms", "--strategy", "uniform"); code != cli.BadUsage || !strings.Contains(errs, "is of a campaign with other flags: gyre fuzz --algorithm=ziti-2.1.0 --scenario=") {
+		"--resume", "--for", "1ms", "--strategy", "uniform"); code != exitBadUsage || !strings.Contains(errs, "is of a campaign with other flags: gyre fuzz --algorithm=ziti-2.1.0 --scenario=") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 }
@@ -226,7 +225,7 @@ func TestFuzzIdeal(t *testing.T) {
 	for _, args := range [][]string{{"--fault-free"}, {}} {
 		args = append([]string{"fuzz", "-a", "ideal", "--seeds", "1..3", "--corpus", t.TempDir()}, args...)
 		stdout, stderr, code := gyreRun(t, args...)
-		if code != cli.Holds || !strings.Contains(stdout, "nothing is violated") {
+		if code != exitOK || !strings.Contains(stdout, "nothing is violated") {
 			t.Errorf("gyre %s: exit code %d\n%s%s", strings.Join(args, " "), code, stdout, stderr)
 		}
 	}

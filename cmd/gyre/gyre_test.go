@@ -16,7 +16,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/internal/cli"
 	"gyre/internal/ziti/report/lists"
 )
 
@@ -154,15 +153,15 @@ func TestBadInput(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			stdout, stderr, code := gyreRun(t, strings.Fields(c.args)...)
-			if stdout != "" || stderr != "gyre: "+c.want+"\n" || code != cli.BadUsage {
-				t.Errorf("gyre %s: exit code %d, want %d\nstdout %q\nhave %s\nwant gyre: %s", c.args, code, cli.BadUsage, stdout,
+			if stdout != "" || stderr != "gyre: "+c.want+"\n" || code != exitBadUsage {
+				t.Errorf("gyre %s: exit code %d, want %d\nstdout %q\nhave %s\nwant gyre: %s", c.args, code, exitBadUsage, stdout,
 					stderr, c.want)
 			}
 		})
 	}
 	t.Run("parse error", func(t *testing.T) { // the words are the parser's
 		_, stderr, code := gyreRun(t, "run", wrong)
-		if !strings.HasPrefix(stderr, "gyre: "+wrong+":3: ") || code != cli.BadUsage {
+		if !strings.HasPrefix(stderr, "gyre: "+wrong+":3: ") || code != exitBadUsage {
 			t.Errorf("exit code %d, %s", code, stderr)
 		}
 	})
@@ -172,7 +171,7 @@ func TestBadInput(t *testing.T) {
 		}
 		os.Chmod(mute, 0)
 		_, stderr, code := gyreRun(t, "run", mute)
-		if !strings.Contains(stderr, "permission denied") || code != cli.BadUsage {
+		if !strings.Contains(stderr, "permission denied") || code != exitBadUsage {
 			t.Errorf("exit code %d, %s", code, stderr)
 		}
 	})
@@ -182,7 +181,7 @@ func TestBadInput(t *testing.T) {
 func TestRun(t *testing.T) {
 	const quiet = "testdata/quiet.txt"
 	stdout, stderr, code := gyreRun(t, "run", quiet)
-	if code != cli.Holds || stderr != "" || !strings.Contains(stdout, "\nas expected\n") {
+	if code != exitOK || stderr != "" || !strings.Contains(stdout, "\nas expected\n") {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	for _, want := range []string{"OpenZiti comes to rest  every version\n", "repeat   gyre run testdata/quiet.txt\n"} {
@@ -202,16 +201,16 @@ func TestRun(t *testing.T) {
 	name := algorithmNames()[0]
 	stdout, _, code = gyreRun(t, "run", quiet, "-v", "-a", name, "--seed", "0x2a", "--set", "latency=20ms", "--color", "always")
 	repeat := "repeat   gyre run testdata/quiet.txt --algorithm " + name + " --seed 42 --set latency=20ms\n"
-	if code != cli.Holds || !strings.Contains(stdout, repeat) || !strings.Contains(stdout, "\x1b[32mholds") {
+	if code != exitOK || !strings.Contains(stdout, repeat) || !strings.Contains(stdout, "\x1b[32mholds") {
 		t.Errorf("exit code %d, want 0 and %s\n%s", code, repeat, stdout)
 	}
 	stdout, _, code = gyreRun(t, "run", quiet, "--events", "10")
-	if code != cli.Unknown || !strings.Contains(stdout, "limit: more than 10 events (--events allows more)") ||
+	if code != exitInconclusive || !strings.Contains(stdout, "limit: more than 10 events (--events allows more)") ||
 		strings.Contains(stdout, "holds") {
-		t.Errorf("ten events: exit code %d, want %d\n%s", code, cli.Unknown, stdout)
+		t.Errorf("ten events: exit code %d, want %d\n%s", code, exitInconclusive, stdout)
 	}
 	stdout, stderr, code = gyreRun(t, "run", quiet, "--twice")
-	if code != cli.Holds {
+	if code != exitOK {
 		t.Errorf("--twice: exit code %d\n%s%s", code, stdout, stderr)
 	}
 }
@@ -219,7 +218,7 @@ func TestRun(t *testing.T) {
 // TestJSON checks the output of --json.
 func TestJSON(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "--json")
-	if code != cli.Holds || stderr != "" {
+	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	var names []string
@@ -264,23 +263,23 @@ func TestUpdate(t *testing.T) {
 		t.Fatal(err)
 	}
 	stdout, _, code := gyreRun(t, "run", path)
-	if code != cli.Violated || !strings.Contains(stdout, "not as expected:\n  no-spin, "+algorithmNames()[0]) ||
+	if code != exitViolated || !strings.Contains(stdout, "not as expected:\n  no-spin, "+algorithmNames()[0]) ||
 		!strings.Contains(stdout, "the model was corrected since") || !strings.Contains(stdout, "gyre run FILE --update") {
-		t.Fatalf("exit code %d, want %d\n%s", code, cli.Violated, stdout)
+		t.Fatalf("exit code %d, want %d\n%s", code, exitViolated, stdout)
 	}
 	last := algorithmNames()[len(algorithmNames())-1]
-	if stdout, _, code := gyreRun(t, "run", path, "-a", last); code != cli.Violated || !strings.Contains(stdout, "no-spin, "+last) {
+	if stdout, _, code := gyreRun(t, "run", path, "-a", last); code != exitViolated || !strings.Contains(stdout, "no-spin, "+last) {
 		t.Errorf("one release that is not as expected: exit code %d\n%s", code, stdout)
 	}
-	if stdout, _, code := pipedRun(t, string(right), "run", "-"); code != cli.Holds || !strings.Contains(stdout, "as expected") {
+	if stdout, _, code := pipedRun(t, string(right), "run", "-"); code != exitOK || !strings.Contains(stdout, "as expected") {
 		t.Errorf("standard input: exit code %d\n%s", code, stdout)
 	}
-	if _, stderr, code := pipedRun(t, string(right), "run", "-", "--update"); code != cli.BadUsage ||
+	if _, stderr, code := pipedRun(t, string(right), "run", "-", "--update"); code != exitBadUsage ||
 		!strings.Contains(stderr, "standard input cannot be rewritten") {
 		t.Errorf("standard input rewritten: exit code %d, %s", code, stderr)
 	}
 	stdout, stderr, code := gyreRun(t, "run", path, "--update")
-	if code != cli.Holds || !strings.Contains(stdout, "expectations updated in "+path) {
+	if code != exitOK || !strings.Contains(stdout, "expectations updated in "+path) {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	if updated, err := os.ReadFile(path); err != nil || !bytes.Equal(updated, right) {
@@ -318,8 +317,8 @@ func TestInterrupt(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd.Wait()
-		if code := cmd.ProcessState.ExitCode(); code != cli.Interrupted || stderr.String() != "gyre: interrupted\n" {
-			t.Errorf("gyre %v: exit code %d, want %d, %s", args, code, cli.Interrupted, &stderr)
+		if code := cmd.ProcessState.ExitCode(); code != exitInterrupted || stderr.String() != "gyre: interrupted\n" {
+			t.Errorf("gyre %v: exit code %d, want %d, %s", args, code, exitInterrupted, &stderr)
 		}
 	}
 }
@@ -342,7 +341,7 @@ func TestUpdateWithoutReader(t *testing.T) {
 	cmd := exec.Command(binary, "run", path, "--update")
 	cmd.Stdout = writer
 	_ = cmd.Run()
-	if updated, err := os.ReadFile(path); err != nil || !bytes.Equal(updated, right) || cmd.ProcessState.ExitCode() != cli.ClosedPipe {
+	if updated, err := os.ReadFile(path); err != nil || !bytes.Equal(updated, right) || cmd.ProcessState.ExitCode() != exitClosedPipe {
 		t.Errorf("exit code %d, %v:\n%s", cmd.ProcessState.ExitCode(), err, updated)
 	}
 }
@@ -364,7 +363,7 @@ func TestClosedPipe(t *testing.T) {
 	}
 	out.Close()
 	cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code != cli.ClosedPipe || stderr.Len() > 0 {
+	if code := cmd.ProcessState.ExitCode(); code != exitClosedPipe || stderr.Len() > 0 {
 		t.Errorf("exit code %d: %s", code, &stderr)
 	}
 }
@@ -381,7 +380,7 @@ func TestFullDisk(t *testing.T) {
 	cmd.Stdout, cmd.Stderr = full, &stderr
 	cmd.Run()
 	want := "gyre: cannot write the output: no space left on device\n"
-	if code := cmd.ProcessState.ExitCode(); code != cli.BadUsage || stderr.String() != want {
+	if code := cmd.ProcessState.ExitCode(); code != exitBadUsage || stderr.String() != want {
 		t.Errorf("exit code %d, %s", code, &stderr)
 	}
 }
@@ -389,7 +388,7 @@ func TestFullDisk(t *testing.T) {
 // TestTrace shows a part of a run.
 func TestTrace(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "trace", "testdata/quiet.txt", "--node", "rtr1", "--to", "1s")
-	if code != cli.Holds || stderr != "" {
+	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
 	for line := range strings.Lines(stdout) {
@@ -413,7 +412,7 @@ func TestTrace(t *testing.T) {
 func TestTraceGolden(t *testing.T) {
 	const name = "testdata/quiet.trace"
 	got, stderr, code := gyreRun(t, "trace", "testdata/quiet.txt", "-a", "ziti-1.1.8")
-	if code != cli.Holds || stderr != "" {
+	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
 	if *update {
@@ -435,7 +434,7 @@ func TestLists(t *testing.T) {
 	for _, l := range lists.All() {
 		stdout, stderr, code := gyreRun(t, "list", l.Name)
 		rows := strings.Count(stdout, "\n")
-		if code != cli.Holds || stderr != "" || rows == 0 {
+		if code != exitOK || stderr != "" || rows == 0 {
 			t.Errorf("list %s: exit code %d\n%s%s", l.Name, code, stdout, stderr)
 		}
 		stdout, _, _ = gyreRun(t, "list", l.Name, "--json")
@@ -458,7 +457,7 @@ func TestLists(t *testing.T) {
 		}
 	}
 	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
-		if stdout, _, code := gyreRun(t, "completion", shell); code != cli.Holds || stdout == "" {
+		if stdout, _, code := gyreRun(t, "completion", shell); code != exitOK || stdout == "" {
 			t.Errorf("completion %s: exit code %d", shell, code)
 		}
 	}
@@ -468,7 +467,7 @@ func TestLists(t *testing.T) {
 func TestHelp(t *testing.T) {
 	for _, args := range []string{"", "run", "trace", "list", "list scenarios"} {
 		stdout, stderr, code := gyreRun(t, append(strings.Fields(args), "--help")...)
-		if code != cli.Holds || stderr != "" || !strings.Contains(stdout, "Examples:\n  gyre ") {
+		if code != exitOK || stderr != "" || !strings.Contains(stdout, "Examples:\n  gyre ") {
 			t.Errorf("gyre %s --help: exit code %d\n%s%s", args, code, stdout, stderr)
 		}
 		for line := range strings.Lines(stdout) {

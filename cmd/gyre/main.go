@@ -28,6 +28,7 @@ func main() {
 		debug.SetGCPercent(400) // runs are small and the raft library allocates: memory for speed
 	}
 	signal.Ignore(syscall.SIGPIPE) // a closed pipe shows as an error of the write
+	cli.Terminate = terminate
 	cli.HandleSignals()
 	os.Exit(gyre(os.Args[1:], output{os.Stdout}, os.Stderr))
 }
@@ -42,13 +43,13 @@ func gyre(args []string, stdout, stderr io.Writer) int {
 	}
 	cmd.SetArgs(args)
 	cmd.SetErr(stderr)
-	code, err := cli.CodeOf(cmd.Execute())
+	outcome, err := cli.OutcomeOf(cmd.Execute())
 	if err != nil {
 		for line := range strings.Lines(err.Error()) { // only a file with several errors gives several lines
 			fmt.Fprintf(stderr, "gyre: %s\n", strings.TrimSpace(line))
 		}
 	}
-	return code
+	return exitCode(outcome)
 }
 
 // output is standard output. If its reader closes the pipe, the program ends silently and without a verdict. Any other
@@ -58,11 +59,11 @@ type output struct{ file *os.File }
 func (o output) Write(b []byte) (int, error) {
 	n, err := o.file.Write(b)
 	if closedPipe(err) {
-		os.Exit(cli.ClosedPipe)
+		terminate(cli.ClosedPipe)
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "gyre: cannot write the output: %v\n", errors.Unwrap(err))
-		os.Exit(cli.BadUsage)
+		terminate(cli.BadUsage)
 	}
 	return n, nil
 }

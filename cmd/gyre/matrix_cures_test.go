@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -43,7 +42,7 @@ func golden(t *testing.T, file, have string) {
 // TestCuresUsage passes invalid numbers of samples.
 func TestCuresUsage(t *testing.T) {
 	_, stderr, code := gyreRun(t, "matrix", "cures", "--seeds", "0")
-	if code != cli.BadUsage || !strings.Contains(stderr, "write a number from 1") {
+	if code != exitBadUsage || !strings.Contains(stderr, "write a number from 1") {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
 }

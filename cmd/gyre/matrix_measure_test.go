@@ -3,14 +3,12 @@ package main
 import (
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestMeasure measures a scenario in which the router waits for a minute, unless it has the cure.
 func TestMeasure(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "matrix", "measure", "../../docs/suspects/S14-no-wake-up.txt", "--seeds", "3")
-	if code != cli.Holds || stderr != "" {
+	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d\n%s", code, stderr)
 	}
 	rows := strings.Split(stdout, "\n")
@@ -23,7 +21,7 @@ func TestMeasure(t *testing.T) {
 		{"leader-spin --seeds 0", "write a number from 1 to"},
 	} {
 		args := append([]string{"matrix", "measure"}, strings.Fields(c.args)...)
-		if _, stderr, code := gyreRun(t, args...); code != cli.BadUsage || !strings.Contains(stderr, c.want) {
+		if _, stderr, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(stderr, c.want) {
 			t.Errorf("%s: exit code %d, %s", c.args, code, stderr)
 		}
 	}

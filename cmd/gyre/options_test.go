@@ -6,8 +6,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestVersionIsPlayed plays versions with the bugs and settings that they need. The command that repeats the run names
@@ -19,10 +17,10 @@ func TestVersionIsPlayed(t *testing.T) {
 		code int
 		want string
 	}{
-		{"leader-spin -a 1.3.3", cli.Holds, "--algorithm ziti-1.1.8 --seed 7 --set ha=1 --set raft-heartbeat=3s"},
-		{"leader-spin -a 1.3.3 --set raft-heartbeat=1s --events 50000", cli.Holds,
+		{"leader-spin -a 1.3.3", exitOK, "--algorithm ziti-1.1.8 --seed 7 --set ha=1 --set raft-heartbeat=3s"},
+		{"leader-spin -a 1.3.3 --set raft-heartbeat=1s --events 50000", exitOK,
 			"--algorithm ziti-1.1.8 --seed 7 --set ha=1 --set raft-election=5s --set raft-lease=3s --set raft-heartbeat=1s"},
-		{"no-goodbye -a 2.0.3", cli.Violated, "--algorithm ziti-2.1.0+B40+B44+B45+B46 --seed 1\n"},
+		{"no-goodbye -a 2.0.3", exitViolated, "--algorithm ziti-2.1.0+B40+B44+B45+B46 --seed 1\n"},
 	} {
 		stdout, _, code := gyreRun(t, append([]string{"run", "-v"}, strings.Fields(c.args)...)...)
 		_, repeat, _ := strings.Cut(stdout, "repeat   gyre ")
@@ -42,12 +40,12 @@ func TestVersionsDiffer(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "-a", "1.1.9,1.3.3", "--seed", "3")
 	for _, want := range []string{"\ncomes to rest  v1.1.9, v1.3.3\n", "--algorithm ziti-1.1.8+B22 --seed 3; gyre run testdata/quiet.txt " +
 		"--algorithm ziti-1.1.8 --seed 3 --set ha=1"} {
-		if code != cli.Holds || !strings.Contains(stdout, want) {
+		if code != exitOK || !strings.Contains(stdout, want) {
 			t.Errorf("exit code %d, no %q:\n%s%s", code, want, stdout, stderr)
 		}
 	}
 	_, stderr, code = gyreRun(t, "fuzz", "--seeds", "1..1", "-a", "1.1.9,1.3.3", "--corpus", t.TempDir())
-	if code != cli.BadUsage || !strings.Contains(stderr, "v1.1.9 and v1.3.3 need different settings") {
+	if code != exitBadUsage || !strings.Contains(stderr, "v1.1.9 and v1.3.3 need different settings") {
 		t.Errorf("exit code %d: %s", code, stderr)
 	}
 }
@@ -58,7 +56,7 @@ func TestCampaignOfVersion(t *testing.T) {
 	dir := t.TempDir()
 	stdout, stderr, code := gyreRun(t, "fuzz", "--scenario", "../../docs/bug-report/after-lunch.txt", "--seeds", "2..2",
 		"--no-shrink", "--set", "latency=30ms", "-a", "1.3.3", "--corpus", dir)
-	if code != cli.Violated {
+	if code != exitViolated {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))

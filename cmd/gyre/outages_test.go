@@ -4,15 +4,13 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestReportedVersion: a scenario without expectations fails if it fails in any version that the answer names, and JSON
 // says why clients cannot reach the service.
 func TestReportedVersion(t *testing.T) {
 	stdout, _, code := gyreRun(t, "run", "ziti-4011")
-	if code != cli.Violated || !strings.Contains(stdout, "2.0.0\n") {
+	if code != exitViolated || !strings.Contains(stdout, "2.0.0\n") {
 		t.Errorf("exit %d: %s", code, stdout)
 	}
 	stdout, _, code = gyreRun(t, "run", "ziti-4011", "-a", "2.0.0", "--json")
@@ -22,7 +20,7 @@ func TestReportedVersion(t *testing.T) {
 			Hosts         []struct{ Host, Why, Ends string }
 		}
 	}
-	if err := json.Unmarshal([]byte(stdout), &run); err != nil || code != cli.Violated {
+	if err := json.Unmarshal([]byte(stdout), &run); err != nil || code != exitViolated {
 		t.Fatalf("exit %d: %v: %s", code, err, stdout)
 	}
 	if len(run.Outages) != 1 || run.Outages[0].Says != "service has no terminators" || len(run.Outages[0].Hosts) != 1 ||

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestReport: on top is the verdict on each run, also if there is nothing to judge. If only one of two runs violates a
@@ -24,7 +22,7 @@ func TestReport(t *testing.T) {
 		{"upgrade-read-only", "ziti-2.1.0,ziti-2.1.0-S11", []string{"7580 times", "holds in <bdi>ziti-2.1.0-S11"}},
 	} {
 		file := filepath.Join(t.TempDir(), "report.html")
-		if _, stderr, code := gyreRun(t, "report", c.scenario, "-a", c.algorithm, "-o", file); code != cli.Holds {
+		if _, stderr, code := gyreRun(t, "report", c.scenario, "-a", c.algorithm, "-o", file); code != exitOK {
 			t.Fatalf("exit %d: %s", code, stderr)
 		}
 		text, err := os.ReadFile(file)

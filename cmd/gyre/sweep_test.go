@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestSweep makes a map of two points, in a file, as a table and as a page. A second sweep with the same file plays
@@ -17,7 +15,7 @@ func TestSweep(t *testing.T) {
 	pages := []string{filepath.Join(t.TempDir(), "map.html"), filepath.Join(t.TempDir(), "again.html")}
 	args := []string{"sweep", "leader-spin", "--x", "controllers=3,4", "--seeds", "1", "-a", "ziti-2.1.0", "-o", file}
 	first, stderr, code := gyreRun(t, append(args, "--csv", table, "--html", pages[0])...)
-	if code != cli.Holds || !strings.Contains(first, "  ..") {
+	if code != exitOK || !strings.Contains(first, "  ..") {
 		t.Fatalf("exit %d: %s%s", code, first, stderr)
 	}
 	f, err := os.Open(table)
@@ -36,10 +34,10 @@ func TestSweep(t *testing.T) {
 	if err := os.WriteFile(file, []byte(spin), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if again, stderr, code := gyreRun(t, args...); code != cli.Holds || !strings.Contains(again, "  S.") {
+	if again, stderr, code := gyreRun(t, args...); code != exitOK || !strings.Contains(again, "  S.") {
 		t.Errorf("it does not go on with the file: exit %d: %s%s", code, again, stderr)
 	}
-	if _, stderr, code := gyreRun(t, "report", file, "-o", pages[1]); code != cli.Holds {
+	if _, stderr, code := gyreRun(t, "report", file, "-o", pages[1]); code != exitOK {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
 	for i, want := range []string{"All is right everywhere", "Something goes wrong in ziti-2.1.0"} {
@@ -48,7 +46,7 @@ func TestSweep(t *testing.T) {
 		}
 	}
 	other := append(args, "--seed", "9")
-	if _, stderr, code := gyreRun(t, other...); code != cli.BadUsage || !strings.Contains(stderr, "the map of another sweep") {
+	if _, stderr, code := gyreRun(t, other...); code != exitBadUsage || !strings.Contains(stderr, "the map of another sweep") {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 )
 
@@ -29,7 +28,7 @@ func TestSchedules(t *testing.T) {
 	c := exec.Command(gyre, "test")
 	c.Dir = dir
 	out, err := c.Output()
-	if c.ProcessState.ExitCode() != cli.Violated {
+	if c.ProcessState.ExitCode() != exitViolated {
 		t.Fatalf("%v\n%s%s", err, out, err.(*exec.ExitError).Stderr)
 	}
 	have := "$ gyre test\n" + regexp.MustCompile(`\(\d+ runs, .*\)`).ReplaceAllString(string(out), "(...)")
@@ -67,7 +66,7 @@ func TestTestUsage(t *testing.T) {
 		"test -p 4":                  "gyre test has no -p: use -j N",
 	} {
 		stdout, stderr, code := gyreRun(t, strings.Fields(args)...)
-		if code != cli.BadUsage || stdout != "" || !strings.Contains(stderr, want) {
+		if code != exitBadUsage || stdout != "" || !strings.Contains(stderr, want) {
 			t.Errorf("gyre %s: exit %d\n%s%s", args, code, stdout, stderr)
 		}
 	}

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"gyre/internal/cli"
 )
 
 // TestUpdateFirst: whoever writes the first expectations with --update is not told to use --update.
@@ -17,10 +15,10 @@ func TestUpdateFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	const hint = "nothing is expected yet"
-	if stdout, _, code := gyreRun(t, "run", file); code != cli.Violated || !strings.Contains(stdout, hint) {
+	if stdout, _, code := gyreRun(t, "run", file); code != exitViolated || !strings.Contains(stdout, hint) {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
-	if stdout, _, code := gyreRun(t, "run", file, "--update"); code != cli.Holds || strings.Contains(stdout, hint) {
+	if stdout, _, code := gyreRun(t, "run", file, "--update"); code != exitOK || strings.Contains(stdout, hint) {
 		t.Errorf("exit code %d\n%s", code, stdout)
 	}
 }

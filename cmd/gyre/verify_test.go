@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/internal/cli"
 	"gyre/internal/testkit/longtest"
 	"gyre/internal/ziti/report/runreport"
 	"gyre/scenarios"
@@ -34,11 +33,11 @@ func TestVerify(t *testing.T) {
 	path := filepath.Join(dir, "spin.cert")
 	lasso := shorter(t, "spin-lasso", "3m") // by then the loop has closed
 	out, errs, code := gyreRun(t, "run", lasso, "-a", "ziti-1.0.0", "--certificate", path)
-	if code != cli.Holds || !strings.Contains(out, "certificate of ziti-1.0.0 written to ") {
+	if code != exitOK || !strings.Contains(out, "certificate of ziti-1.0.0 written to ") {
 		t.Fatalf("exit code %d\n%s%s", code, out, errs)
 	}
 	out, errs, code = gyreRun(t, "verify", path)
-	if code != cli.Holds || !strings.HasPrefix(out, "spin-lasso: as certified: ") ||
+	if code != exitOK || !strings.HasPrefix(out, "spin-lasso: as certified: ") ||
 		!strings.Contains(out, "600 creates and 600 deletes") {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)
 	}
@@ -51,10 +50,10 @@ func TestVerify(t *testing.T) {
 		code           int
 	}
 	for _, x := range longtest.Every(3, []spoiling{
-		{"\nstate ", "\nstate z", "bad number", cli.BadUsage},
-		{"delete rtr1 web.0", "delete rtr2 web.0", "not as certified: period 1: action 1 is", cli.Violated},
-		{"handler-max=4ms", "handler-max=5ms", "not as certified: ", cli.Violated},
-		{"gyre certificate", "gyre", "no certificate of ours", cli.BadUsage},
+		{"\nstate ", "\nstate z", "bad number", exitBadUsage},
+		{"delete rtr1 web.0", "delete rtr2 web.0", "not as certified: period 1: action 1 is", exitViolated},
+		{"handler-max=4ms", "handler-max=5ms", "not as certified: ", exitViolated},
+		{"gyre certificate", "gyre", "no certificate of ours", exitBadUsage},
 	}) {
 		spoiled := filepath.Join(dir, "spoiled.cert")
 		if err := os.WriteFile(spoiled, []byte(strings.Replace(string(text), x.old, x.new, 1)), 0o644); err != nil {
@@ -70,7 +69,7 @@ func TestVerify(t *testing.T) {
 		"no such file or directory (gyre run -": {"verify", "/nonexistent"},
 		"--forks 10001: is over the limit":      {"run", "--forks", "10001"},
 	} {
-		if _, errs, code := gyreRun(t, args...); code != cli.BadUsage || !strings.Contains(errs, want) {
+		if _, errs, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(errs, want) {
 			t.Errorf("%v: exit code %d: %s", args, code, errs)
 		}
 	}

@@ -40,7 +40,7 @@ var interrupt = func() {
 	NewLive(os.Stderr, false).Clear()
 	fmt.Fprintln(os.Stderr, "gyre: interrupted")
 	safefile.FinishWrites() // so that no file is left half-written
-	os.Exit(Interrupted)
+	Terminate(Interrupted)
 }
 
 // Interruptible returns a context that the first Ctrl-C cancels. The second Ctrl-C ends the program. first and second
@@ -59,7 +59,7 @@ func Interruptible(w io.Writer, first, second string) (context.Context, func()) 
 		if _, ok := <-signals; ok {
 			fmt.Fprintf(w, "gyre: stopped: %s\n", second)
 			safefile.FinishWrites()
-			os.Exit(Interrupted)
+			Terminate(Interrupted)
 		}
 	}()
 	return ctx, func() {

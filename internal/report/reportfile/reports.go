@@ -96,29 +96,26 @@ func (c *Files) write(r *ci.Report) error {
 	return errors.Join(failed...)
 }
 
-// Finish writes the report files at the end of a command that returned the error end, or nil. A file that cannot be
-// written is bad input, unless end is worse.
-func (c *Files) Finish(r *ci.Report, end error) error {
-	code := cli.Holds
-	var exit cli.ExitError
-	if errors.As(end, &exit) {
-		code = exit.Code
-		if exit.Err != nil {
-			r.Notices = append(r.Notices, ci.Notice{Error: true, Text: exit.Err.Error()})
-		}
+// Finish writes the report files when a command ends. end is the command's error, or nil, and exitCode is the exit code
+// that the reports record for it. Finish returns end if all files were written. A file that cannot be written turns the
+// outcome into bad usage, unless the outcome is an internal error, nondeterminism or an interruption.
+func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
+	outcome, cause := cli.OutcomeOf(end)
+	if cause != nil {
+		r.Notices = append(r.Notices, ci.Notice{Error: true, Text: cause.Error()})
 	}
-	r.Exit = code
-	if cause, err := c.place(); err == nil {
-		r.Cause = cause
+	r.Exit = exitCode
+	if place, err := c.place(); err == nil {
+		r.Cause = place
 	}
 	err := c.write(r)
 	if err == nil {
 		return end
 	}
-	if code != cli.Fault && code != cli.Diverged && code != cli.Interrupted {
-		code = cli.BadUsage
+	if outcome != cli.Fault && outcome != cli.Diverged && outcome != cli.Interrupted {
+		outcome = cli.BadUsage
 	}
-	return cli.Exit(code, errors.Join(exit.Err, err))
+	return cli.Exit(outcome, errors.Join(cause, err))
 }
 
 // New starts a report: which tool, which command, when.

@@ -93,7 +93,7 @@ func TestAnswers(t *testing.T) {
 func TestFailure(t *testing.T) {
 	c := config(t, "ziti-2.1.0", hosting, 0)
 	var out bytes.Buffer
-	code, _ := cli.CodeOf(Command{Plan: c.Plan, For: time.Hour, JSON: true, Out: &out, Err: io.Discard,
+	code, _ := cli.OutcomeOf(Command{Plan: c.Plan, For: time.Hour, JSON: true, Out: &out, Err: io.Discard,
 		Repeat: func(play.Options) string { return "" }}.Run([]play.Options{c.Options}))
 	var a answer
 	if err := json.Unmarshal(out.Bytes(), &a); err != nil || code != cli.Violated {

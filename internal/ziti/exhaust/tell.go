@@ -56,7 +56,7 @@ func (c Command) Run(all []play.Options) error {
 	}
 	var last *Result
 	var refused error
-	codes, compared := map[int]int{}, 0
+	codes, compared := map[cli.Outcome]cli.Outcome{}, 0
 	for _, o := range all {
 		if err := c.Plan.Plays(o.Algorithm); err != nil {
 			refused = err
@@ -82,7 +82,7 @@ func (c Command) Run(all []play.Options) error {
 	if !c.JSON && compared > 0 {
 		fmt.Fprintf(c.Out, "Equal states went on equally in %s.\n", cli.Plural(compared, "comparison"))
 	}
-	if code := cmp.Or(codes[cli.Fault], codes[cli.Violated], codes[cli.Unknown]); code != 0 {
+	if code := cmp.Or(codes[cli.Fault], codes[cli.Violated], codes[cli.Unknown]); code != "" {
 		return cli.Exit(code, nil)
 	}
 	return nil
@@ -121,10 +121,10 @@ func (c Command) print(o play.Options, r *Result) error {
 }
 
 // status returns the result as a mark for people, a word for programs, and an exit code.
-func (r *Result) status() (mark, word string, code int) {
+func (r *Result) status() (mark, word string, code cli.Outcome) {
 	switch {
 	case r.All:
-		return "ok", "holds", 0
+		return "ok", "holds", cli.Holds
 	case r.Failure != nil && r.Failure.Fault != nil:
 		return "FAIL", "fault", cli.Fault
 	case r.Failure != nil:

@@ -91,7 +91,7 @@ func (t *Teller) Save(m *Monitor, read map[uint64]int64) {
 	for _, line := range lines {
 		n, failed := io.WriteString(t.out, line)
 		if errors.Is(failed, syscall.EPIPE) {
-			os.Exit(cli.ClosedPipe)
+			cli.Terminate(cli.ClosedPipe)
 		}
 		if failed != nil {
 			t.cut(line[n:])

@@ -24,7 +24,7 @@ func TestExitCodes(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		out  Run
-		code int
+		code cli.Outcome
 		said string
 		json string
 	}{
@@ -51,8 +51,8 @@ func TestExitCodes(t *testing.T) {
 					return fmt.Sprintf("gyre run 'my plan.txt' -a %s --seed %s", all[0].Name, seed)
 				}}
 			err := r.Exit()
-			if code, said := cli.CodeOf(err); code != c.code || said != nil && said.Error() != c.said {
-				t.Errorf("exit code %d, want %d: %v", code, c.code, err)
+			if code, said := cli.OutcomeOf(err); code != c.code || said != nil && said.Error() != c.said {
+				t.Errorf("outcome %s, want %s: %v", code, c.code, err)
 			}
 			r.printText()
 			if err := r.printJSON(c.out, nil); err != nil || !strings.Contains(text.String(), `"status":"`+c.json+`"`) {

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"os"
+
+	"gyre/internal/cli"
+)
+
+// These are the exit codes of gyre. Scripts rely on them, so they never change.
+const (
+	exitOK               = 0
+	exitViolated         = 1
+	exitBadUsage         = 2
+	exitInconclusive     = 3
+	exitInternalError    = 4
+	exitNondeterministic = 5
+	exitInterrupted      = 130 // 128 + SIGINT, as a shell reports it
+	exitClosedPipe       = 141 // 128 + SIGPIPE
+)
+
+// exitCode maps the outcome of a command to the exit code of the process. No other code chooses an exit code. An
+// outcome that is missing here is a bug in Gyre, and so counts as an internal error.
+func exitCode(outcome cli.Outcome) int {
+	switch outcome {
+	case cli.Holds:
+		return exitOK
+	case cli.Violated:
+		return exitViolated
+	case cli.BadUsage:
+		return exitBadUsage
+	case cli.Unknown:
+		return exitInconclusive
+	case cli.Diverged:
+		return exitNondeterministic
+	case cli.Interrupted:
+		return exitInterrupted
+	case cli.ClosedPipe:
+		return exitClosedPipe
+	}
+	return exitInternalError
+}
+
+// terminate ends the process with the exit code of the outcome.
+func terminate(outcome cli.Outcome) { os.Exit(exitCode(outcome)) }
