@@ -9,6 +9,7 @@ import (
 	"gyre/checker/verdict"
 	"gyre/harness"
 	"gyre/internal/report/trace"
+	"gyre/internal/testkit/seedflag"
 	"gyre/internal/ziti/corpus"
 	"gyre/model"
 	"gyre/model/router"
@@ -56,19 +57,17 @@ type HostingFinding struct {
 // out.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	t.Helper()
-	c := Config{First: h.First, Seeds: h.Seeds}
-	if err := c.flags(); err != nil {
+	if err := seedflag.Apply(&h.First, &h.Seeds); err != nil {
 		t.Fatal(err)
 	}
-	h.First, h.Seeds = c.First, c.Seeds
-	r, err := runHosting(h, maker, *seedFlag == "" && *seedsFlag == 0)
+	r, err := runHosting(h, maker, !seedflag.Given())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Log(r)
 	if f := r.Finding; f != nil {
 		if f.Seed != 0 {
-			f.Repeat = repeat(t.Name(), f.Seed)
+			f.Repeat = seedflag.Command(t.Name(), f.Seed)
 		}
 		t.Error(f)
 	}
@@ -183,8 +182,12 @@ func (f *HostingFinding) String() string {
 		where = "scenario " + f.Plan.Name
 	}
 	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
-	fmt.Fprintf(&b, "%s shrunk to %d\n\n%s", count(f.From, "directive"), len(f.Plan.Steps),
-		indent(f.Plan.String()))
+	noun := "directives"
+	if f.From == 1 {
+		noun = "directive"
+	}
+	indented := strings.ReplaceAll(strings.TrimSuffix(f.Plan.String(), "\n"), "\n", "\n    ")
+	fmt.Fprintf(&b, "%d %s shrunk to %d\n\n    %s\n", f.From, noun, len(f.Plan.Steps), indented)
 	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {
 		fmt.Fprintf(&b, "\nrepeat: %s\n", f.Repeat)

@@ -12,6 +12,15 @@ import (
 	"gyre/model/hosting/releases"
 )
 
+// recorder is a testing.TB that records messages instead of failing the test.
+type recorder struct {
+	testing.TB
+	text string
+}
+
+func (r *recorder) Log(args ...any)   { r.text += fmt.Sprintln(args...) }
+func (r *recorder) Error(args ...any) { r.text += fmt.Sprintln(args...) }
+
 func maker(patient bool) func(model.Release, hosting.Env) hosting.Registry {
 	return func(_ model.Release, env hosting.Env) hosting.Registry { return &own{env: env, patient: patient} }
 }

@@ -1,5 +1,5 @@
 // Package harness is what all simulated systems share, whatever their nodes and messages are: the model of OpenZiti,
-// real programs, the tests of a Go package, and what users of gyretest bring.
+// real programs, the tests of a Go package, and what users of simtest bring.
 //
 //   - Hunt plays the plans of a search and takes what comes of them.
 //   - Search makes a plan smaller that fails.
@@ -20,6 +20,6 @@
 //
 // Shrink fills in a Search and calls those of its methods that suit the plan.
 //
-// Each system adds directives of its own: OpenZiti its policies and members, a test with gyretest the operations of
+// Each system adds directives of its own: OpenZiti its policies and members, a test with simtest the operations of
 // its users. One Row has everything about one directive, so a new directive is added in one place.
 package harness

@@ -1,4 +1,4 @@
-// Package informer is an example for package gyretest: a small Kubernetes controller. An API server stores a ReplicaSet
+// Package informer is an example for package simtest: a small Kubernetes controller. An API server stores a ReplicaSet
 // and its pods. The controller lists and watches them into a cache, and creates or deletes pods until there are as many
 // as wanted.
 //

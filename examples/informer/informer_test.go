@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/gyretest"
+	"gyre/simtest"
 )
 
 const overCreated = "no more pods than were ever wanted"
 
 // TestNaive: the naive controller creates too many pods, and a short plan shows it.
 func TestNaive(t *testing.T) {
-	r := gyretest.Run(gyretest.Config{Seeds: 300}, World(Naive))
+	r := simtest.Run(simtest.Config{Seeds: 300}, World(Naive))
 	f := r.Finding
 	if f == nil || f.Property != overCreated || len(f.Plan.Steps) > 3 {
 		t.Fatalf("want a short story of %q, have %v\n%s", overCreated, f, r)
@@ -27,8 +27,8 @@ func TestNaive(t *testing.T) {
 }
 
 // Both remedies hold.
-func TestExpecting(t *testing.T) { gyretest.Test(t, gyretest.Config{Seeds: 300}, World(Expecting)) }
-func TestNaming(t *testing.T)    { gyretest.Test(t, gyretest.Config{Seeds: 300}, World(Naming)) }
+func TestExpecting(t *testing.T) { simtest.Test(t, simtest.Config{Seeds: 300}, World(Expecting)) }
+func TestNaming(t *testing.T)    { simtest.Test(t, simtest.Config{Seeds: 300}, World(Naming)) }
 
 // TestForgotten: expectations are kept in memory. If the process dies while a create is on its way, the new process
 // does not expect it. With fixed names the second create is refused.
@@ -38,11 +38,11 @@ func TestForgotten(t *testing.T) {
 1s       slow controller->api by=5s for=1s
 1.5s     crash controller for=1s
 `
-	f, err := gyretest.Replay(gyretest.Config{}, plan, World(Expecting))
+	f, err := simtest.Replay(simtest.Config{}, plan, World(Expecting))
 	if err != nil || f == nil || f.Property != overCreated {
 		t.Errorf("expecting: %v, %v", f, err)
 	}
-	if f, err := gyretest.Replay(gyretest.Config{}, plan, World(Naming)); err != nil || f != nil {
+	if f, err := simtest.Replay(simtest.Config{}, plan, World(Naming)); err != nil || f != nil {
 		t.Errorf("naming: %v, %v", f, err)
 	}
 }

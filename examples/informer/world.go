@@ -3,13 +3,13 @@ package informer
 import (
 	"fmt"
 
-	"gyre/gyretest"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // World builds an API server, a controller and their users, and the checks.
-func World(remedy Remedy) func(b *gyretest.Bed[Msg]) {
-	return func(b *gyretest.Bed[Msg]) {
+func World(remedy Remedy) func(b *simtest.Bed[Msg]) {
+	return func(b *simtest.Bed[Msg]) {
 		var server *Server
 		b.Class(Pods, "pod")
 		api := b.AddHost("api", []sim.Lane{watchLane()}, func(uint32) sim.Node[Msg] {

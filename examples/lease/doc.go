@@ -1,4 +1,4 @@
-// Package lease is an example for package gyretest: leader election with a lease. Candidates acquire and renew a lease
+// Package lease is an example for package simtest: leader election with a lease. Candidates acquire and renew a lease
 // at an API server, as client-go's leaderelection does. The leader writes to a store.
 //
 // A lease tells who led when it was last read. A leader that pauses for a while, for instance for garbage collection or

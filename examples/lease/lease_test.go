@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/gyretest"
+	"gyre/simtest"
 )
 
 const afterNewer = "nobody writes after a newer leader"
@@ -16,7 +16,7 @@ func faults() []string { return []string{"crash", "pause", "skew", "cut", "slow"
 
 // TestLeaseAlone: without fencing, an old leader writes after a new one, and a short plan shows it.
 func TestLeaseAlone(t *testing.T) {
-	r := gyretest.Run(gyretest.Config{Seeds: 200, Faults: faults()}, World(false))
+	r := simtest.Run(simtest.Config{Seeds: 200, Faults: faults()}, World(false))
 	f := r.Finding
 	if f == nil || f.Property != afterNewer || len(f.Plan.Steps) > 2 {
 		t.Fatalf("want a short story of %q, have %v\n%s", afterNewer, f, r)
@@ -37,7 +37,7 @@ func TestEachFault(t *testing.T) {
 		fault string
 		found bool
 	}{{"pause", true}, {"crash", false}, {"cut", false}, {"skew", false}} {
-		r := gyretest.Run(gyretest.Config{Seeds: 100, Faults: []string{c.fault}}, World(false))
+		r := simtest.Run(simtest.Config{Seeds: 100, Faults: []string{c.fault}}, World(false))
 		if found := r.Finding != nil; found != c.found {
 			t.Errorf("%s: found %v, want %v\n%s\n%v", c.fault, found, c.found, r, r.Finding)
 		}
@@ -46,5 +46,5 @@ func TestEachFault(t *testing.T) {
 
 // TestFencing: with fencing the check holds, although two candidates may believe that they lead.
 func TestFencing(t *testing.T) {
-	gyretest.Test(t, gyretest.Config{Seeds: 100, Faults: faults()}, World(true))
+	simtest.Test(t, simtest.Config{Seeds: 100, Faults: faults()}, World(true))
 }

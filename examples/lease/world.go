@@ -3,13 +3,13 @@ package lease
 import (
 	"fmt"
 
-	"gyre/gyretest"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // World builds an API server, a store and two candidates, and the check that no old leader writes after a new one.
-func World(fencing bool) func(b *gyretest.Bed[Msg]) {
-	return func(b *gyretest.Bed[Msg]) {
+func World(fencing bool) func(b *simtest.Bed[Msg]) {
+	return func(b *simtest.Bed[Msg]) {
 		var store *Store
 		var candidates [2]*Candidate
 		b.Class(Versions, "v")

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
-	"gyre/gyretest"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // msg is all that travels: an order of the user, a question of the controller, its answer, an order of the controller.
@@ -54,8 +54,8 @@ func (n *controller) Step(_ sim.Time, in *sim.Input[msg], out *sim.Outbox[msg]) 
 func (n *controller) Canon(*sim.Canon) {} // it remembers nothing
 
 func TestReplicas(t *testing.T) {
-	config := gyretest.Config{Seeds: 200, Immune: []string{"server"}}
-	gyretest.Test(t, config, func(b *gyretest.Bed[msg]) {
+	config := simtest.Config{Seeds: 200, Immune: []string{"server"}}
+	simtest.Test(t, config, func(b *simtest.Bed[msg]) {
 		s, most := &server{}, 0
 		id := b.AddHost("server", nil, func(uint32) sim.Node[msg] { return s })
 		b.AddHost("controller", nil, func(uint32) sim.Node[msg] { return &controller{id} })

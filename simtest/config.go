@@ -1,4 +1,4 @@
-package gyretest
+package simtest
 
 import (
 	"slices"

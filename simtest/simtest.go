@@ -1,18 +1,13 @@
-package gyretest
+package simtest
 
 import (
-	"flag"
 	"fmt"
 	"testing"
 
 	"gyre/harness"
 	"gyre/internal/testkit/samestate"
+	"gyre/internal/testkit/seedflag"
 	"gyre/sim"
-)
-
-var (
-	seedFlag  = flag.String("gyre.seed", "", "the seed to play, or the first of them: decimal, 0x hex or a commit hash")
-	seedsFlag = flag.Int("gyre.seeds", 0, "how many seeds to play")
 )
 
 // Test tests the worlds that build makes. It draws a plan from each seed and plays it. It fails at the first plan that
@@ -20,13 +15,13 @@ var (
 // -gyre.seed and -gyre.seeds override the configuration.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
-	if err := c.flags(); err != nil {
+	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
 	r := Run(c, build)
 	t.Log(r)
 	if f := r.Finding; f != nil {
-		f.Repeat = repeat(t.Name(), f.Seed)
+		f.Repeat = seedflag.Command(t.Name(), f.Seed)
 		t.Error(f)
 	}
 }
@@ -79,24 +74,6 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 		return explain(&c, p, v, build), nil
 	}
 	return nil, nil
-}
-
-// flags applies the flags, which override the caller's configuration.
-func (c *Config) flags() error {
-	if *seedFlag != "" {
-		seed, err := sim.ParseSeed(*seedFlag)
-		if err != nil {
-			return fmt.Errorf("-gyre.seed: %w", err)
-		}
-		c.First, c.Seeds = seed, 1
-	}
-	if *seedsFlag < 0 {
-		return fmt.Errorf("-gyre.seeds: %d is no number of seeds (write 1 or more)", *seedsFlag)
-	}
-	if *seedsFlag > 0 {
-		c.Seeds = *seedsFlag
-	}
-	return nil
 }
 
 // add counts the directives of a plan.

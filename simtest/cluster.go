@@ -1,4 +1,4 @@
-package gyretest
+package simtest
 
 import (
 	"bufio"
@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"gyre/checker/verdict"
+	"gyre/harness/evidence"
 	"gyre/sim"
 )
 
@@ -67,10 +67,10 @@ func (k *Cluster) run(settle sim.Duration) {
 			}
 		}
 	}
-	for _, rung := range []verdict.Rung{verdict.Deadline, verdict.Closure} {
+	for _, rung := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
 		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-each.C {
 			k.safe()
-			if rung == verdict.Closure {
+			if rung == evidence.Closure {
 				k.settled(rung, "it was right, and went wrong by itself")
 				continue
 			}
@@ -86,13 +86,13 @@ func (k *Cluster) run(settle sim.Duration) {
 func (k *Cluster) safe() {
 	for _, a := range k.always {
 		if err := a.holds(); err != nil {
-			violated(a.name, verdict.Witness, err.Error())
+			violated(a.name, evidence.Witness, err.Error())
 		}
 	}
 }
 
 // settled evaluates each Eventually.
-func (k *Cluster) settled(rung verdict.Rung, text string) {
+func (k *Cluster) settled(rung evidence.Rung, text string) {
 	for _, s := range k.soon {
 		if err := s.holds(); err != nil {
 			violated(s.name, rung, fmt.Sprintf("%v, %s", err, text))
@@ -101,7 +101,7 @@ func (k *Cluster) settled(rung verdict.Rung, text string) {
 }
 
 // violated ends the run.
-func violated(name string, rung verdict.Rung, text string) {
+func violated(name string, rung evidence.Rung, text string) {
 	fmt.Printf("violated %q %s: %s\n", name, rung, strings.ReplaceAll(text, "\n", " "))
 	select {}
 }

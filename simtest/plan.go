@@ -1,4 +1,4 @@
-package gyretest
+package simtest
 
 import (
 	"cmp"
@@ -127,3 +127,21 @@ func (p *Plan) read(words []string, find lookUp, nouns harness.Nouns) (err error
 	p.Steps = append(p.Steps, d)
 	return nil
 }
+
+// ParsePlan parses a plan without a world to check it against. It accepts any host name, and treats any unknown
+// directive as an operation. To run a plan, pass its text to Replay, which also rejects unknown hosts and operations.
+func ParsePlan(text string) (*Plan, error) {
+	return parse(text, func(verb string) (harness.Usage, int, error) {
+		if k, ok := kindOf(verb); ok {
+			return k.Usage, 0, nil
+		}
+		return operation(verb), 0, nil
+	}, anyHost{})
+}
+
+// anyHost implements harness.Nouns for a world that is not known yet.
+type anyHost struct{}
+
+func (anyHost) Wrong(string, string) string { return "" }
+
+func (anyHost) Several(string) bool { return false }

@@ -1,11 +1,11 @@
-package gyretest_test
+package simtest_test
 
 import (
 	"errors"
 	"fmt"
 
-	"gyre/gyretest"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // note is a message between a till and a bank: pay this, or paid.
@@ -71,8 +71,8 @@ func (k *bank) Canon(c *sim.Canon) {
 }
 
 // shop builds a world with a till, a bank and customers, and its checks.
-func shop(idempotent bool) func(b *gyretest.Bed[note]) {
-	return func(b *gyretest.Bed[note]) {
+func shop(idempotent bool) func(b *simtest.Bed[note]) {
+	return func(b *simtest.Bed[note]) {
 		asked := uint64(0)
 		k := &bank{idempotent: idempotent}
 		server := b.AddHost("bank", nil, func(uint32) sim.Node[note] { return k })
@@ -99,11 +99,11 @@ func shop(idempotent bool) func(b *gyretest.Bed[note]) {
 // A till asks again when it hears nothing, and a bank that does not know a payment from its repetition pays twice. The
 // finding is the shortest story of it: one payment on a slow link.
 func Example() {
-	c := gyretest.Config{Faults: []string{"slow", "cut"}, Tail: 8}
-	r := gyretest.Run(c, shop(false))
+	c := simtest.Config{Faults: []string{"slow", "cut"}, Tail: 8}
+	r := simtest.Run(c, shop(false))
 	fmt.Print(r.Finding)
 
-	r = gyretest.Run(c, shop(true))
+	r = simtest.Run(c, shop(true))
 	fmt.Println("with the remedy:", r.Finding == nil)
 	// Output:
 	// seed 3, nobody pays twice (witness): paid 2 times, asked for 1

@@ -1,4 +1,4 @@
-package gyretest_test
+package simtest_test
 
 import (
 	"errors"
@@ -10,9 +10,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gyre/gyretest"
 	"gyre/harness"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // recorder is a testing.TB that records messages.
@@ -43,7 +43,7 @@ func (n node) Canon(c *sim.Canon) {
 	}
 }
 
-func host(b *gyretest.Bed[word], name string, n node) sim.NodeID {
+func host(b *simtest.Bed[word], name string, n node) sim.NodeID {
 	return b.AddHost(name, nil, func(uint32) sim.Node[word] { return n })
 }
 
@@ -72,28 +72,28 @@ func when(wrong *bool) func() error {
 func TestVerdicts(t *testing.T) {
 	for _, c := range []struct {
 		name, property, rung, text string
-		build                      func(b *gyretest.Bed[word], wrong *bool)
+		build                      func(b *simtest.Bed[word], wrong *bool)
 	}{
-		{"all is well", "", "", "", func(b *gyretest.Bed[word], _ *bool) {
+		{"all is well", "", "", "", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 		}},
-		{"wrong at once", "always", "witness", "wrong", func(b *gyretest.Bed[word], wrong *bool) {
+		{"wrong at once", "always", "witness", "wrong", func(b *simtest.Bed[word], wrong *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) { *wrong = true }))
 			b.Always("always", when(wrong))
 		}},
 		{"to and fro", "settled", "lasso", "wrong, again and again: the state of 1s comes back every 2s (2 events), with no " +
-			"draw and nothing from outside in between", func(b *gyretest.Bed[word], wrong *bool) {
+			"draw and nothing from outside in between", func(b *simtest.Bed[word], wrong *bool) {
 			n := every(sim.Second, func(sim.Time, *sim.Outbox[word]) { *wrong = !*wrong })
 			n.state = func(c *sim.Canon) { c.Flag("wrong", *wrong) }
 			host(b, "a", n)
 		}},
 		{"wrong for ever", "settled", "lasso", "wrong, for ever: the state of 1s comes back every 1s (1 event), with no " +
-			"draw and nothing from outside in between", func(b *gyretest.Bed[word], wrong *bool) {
+			"draw and nothing from outside in between", func(b *simtest.Bed[word], wrong *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 			*wrong = true
 		}},
 		{"to and fro by chance", "settled", "deadline", "wrong, 2m after the last fault had ended",
-			func(b *gyretest.Bed[word], wrong *bool) {
+			func(b *simtest.Bed[word], wrong *bool) {
 				peer := host(b, "peer", every(sim.Hour, func(sim.Time, *sim.Outbox[word]) {}))
 				n := every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) {
 					*wrong = !*wrong
@@ -102,40 +102,40 @@ func TestVerdicts(t *testing.T) {
 				n.state = func(c *sim.Canon) { c.Flag("wrong", *wrong) }
 				b.SetLink(host(b, "a", n), peer, sim.Link{Latency: sim.Millisecond, Jitter: sim.Millisecond})
 			}},
-		{"too late", "settled", "deadline", "wrong, 2m after the last fault had ended", func(b *gyretest.Bed[word], wrong *bool) {
+		{"too late", "settled", "deadline", "wrong, 2m after the last fault had ended", func(b *simtest.Bed[word], wrong *bool) {
 			host(b, "a", every(3*sim.Minute, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now == 0 }))
 		}},
 		{"not for good", "settled", "closure", "wrong: it was right, and went wrong by itself",
-			func(b *gyretest.Bed[word], wrong *bool) {
+			func(b *simtest.Bed[word], wrong *bool) {
 				host(b, "a", every(3*sim.Minute, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now > 0 }))
 			}},
-		{"well after thirty restarts", "", "", "", func(b *gyretest.Bed[word], wrong *bool) {
+		{"well after thirty restarts", "", "", "", func(b *simtest.Bed[word], wrong *bool) {
 			*wrong = true
 			host(b, "a", restarts(30, wrong))
 		}},
-		{"well after a count that Canon leaves out", gyretest.Incomplete, "", "at 1s and at 9s its state was the same",
-			func(b *gyretest.Bed[word], wrong *bool) {
+		{"well after a count that Canon leaves out", simtest.Incomplete, "", "at 1s and at 9s its state was the same",
+			func(b *simtest.Bed[word], wrong *bool) {
 				*wrong = true
 				n := every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now < sim.Time(9*sim.Second) })
 				n.state = func(c *sim.Canon) { c.Flag("wrong", *wrong) }
 				host(b, "a", n)
 			}},
-		{"no end", gyretest.Limit, "", "more than 10000 events", func(b *gyretest.Bed[word], _ *bool) {
+		{"no end", simtest.Limit, "", "more than 10000 events", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(0, func(sim.Time, *sim.Outbox[word]) {}))
 		}},
-		{"no such peer", gyretest.Panic, "", "no host 7", func(b *gyretest.Bed[word], _ *bool) {
+		{"no such peer", simtest.Panic, "", "no host 7", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) { out.Datagram(7, "x") }))
 		}},
-		{"twice there", gyretest.Panic, "", "host a is there already", func(b *gyretest.Bed[word], _ *bool) {
+		{"twice there", simtest.Panic, "", "host a is there already", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := gyretest.Run(gyretest.Config{Seeds: 1, Faults: []string{}, Events: 10_000}, func(b *gyretest.Bed[word]) {
+			r := simtest.Run(simtest.Config{Seeds: 1, Faults: []string{}, Events: 10_000}, func(b *simtest.Bed[word]) {
 				wrong := false
 				c.build(b, &wrong)
-				if c.property == "" || c.property == "settled" || c.property == gyretest.Incomplete {
+				if c.property == "" || c.property == "settled" || c.property == simtest.Incomplete {
 					b.Eventually("settled", when(&wrong))
 				}
 			})
@@ -169,7 +169,7 @@ func restarts(times int, wrong *bool) node {
 // TestDeterminism: if two runs of a plan differ, that is a finding, which shows the first difference.
 func TestDeterminism(t *testing.T) {
 	runs := 0
-	r := gyretest.Run(gyretest.Config{Seeds: 1}, func(b *gyretest.Bed[word]) {
+	r := simtest.Run(simtest.Config{Seeds: 1}, func(b *simtest.Bed[word]) {
 		runs++
 		mine := fmt.Sprint("run-", runs)
 		peer := host(b, "peer", every(sim.Hour, func(sim.Time, *sim.Outbox[word]) {}))
@@ -177,7 +177,7 @@ func TestDeterminism(t *testing.T) {
 		b.Eventually("quiet", func() error { return nil })
 	})
 	f := r.Finding
-	if f == nil || f.Property != gyretest.Determinism || !strings.Contains(f.Text, "part at line") ||
+	if f == nil || f.Property != simtest.Determinism || !strings.Contains(f.Text, "part at line") ||
 		strings.Count(f.Text, "> run-") != 2 || len(f.Plan.Steps) != 0 {
 		t.Errorf("%v", f)
 	}
@@ -186,7 +186,7 @@ func TestDeterminism(t *testing.T) {
 // TestImmune: a host that is immune has no faults, and the others have some.
 func TestImmune(t *testing.T) {
 	fell := map[string]bool{}
-	r := gyretest.Run(gyretest.Config{Seeds: 30, Faults: []string{"crash"}, Immune: []string{"a"}}, func(b *gyretest.Bed[word]) {
+	r := simtest.Run(simtest.Config{Seeds: 30, Faults: []string{"crash"}, Immune: []string{"a"}}, func(b *simtest.Bed[word]) {
 		ids := map[string]sim.NodeID{}
 		for _, name := range []string{"a", "b", "c"} {
 			ids[name] = host(b, name, every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
@@ -206,7 +206,7 @@ func TestImmune(t *testing.T) {
 // TestSameProperty: a plan is shrunk for the property that it violates. With one poke less it would violate another.
 func TestSameProperty(t *testing.T) {
 	for first := range sim.Seed(20) {
-		r := gyretest.Run(gyretest.Config{First: first + 1, Seeds: 1, Faults: []string{}}, func(b *gyretest.Bed[word]) {
+		r := simtest.Run(simtest.Config{First: first + 1, Seeds: 1, Faults: []string{}}, func(b *simtest.Bed[word]) {
 			pokes := 0
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 			b.Op("poke", 1, func(int) { pokes++ })
@@ -236,7 +236,7 @@ func TestSameProperty(t *testing.T) {
 // TestHiddenDraw: a draw that only the state of a node shows makes two runs differ, too.
 func TestHiddenDraw(t *testing.T) {
 	runs := 0
-	r := gyretest.Run(gyretest.Config{Seeds: 1}, func(b *gyretest.Bed[word]) {
+	r := simtest.Run(simtest.Config{Seeds: 1}, func(b *simtest.Bed[word]) {
 		runs++
 		drawn := runs
 		n := every(sim.Hour, func(sim.Time, *sim.Outbox[word]) {})
@@ -244,7 +244,7 @@ func TestHiddenDraw(t *testing.T) {
 		host(b, "a", n)
 		b.Eventually("quiet", func() error { return nil })
 	})
-	if f := r.Finding; f == nil || f.Property != gyretest.Determinism || !strings.Contains(f.Text, "the state of some node differs") {
+	if f := r.Finding; f == nil || f.Property != simtest.Determinism || !strings.Contains(f.Text, "the state of some node differs") {
 		t.Errorf("%v", f)
 	}
 }
@@ -252,8 +252,8 @@ func TestHiddenDraw(t *testing.T) {
 // TestCompleteCanon: Canon is complete although two hosts without a state do different things, and although a node does
 // something else when the network takes no more. With seed 73 it does not.
 func TestCompleteCanon(t *testing.T) {
-	c := gyretest.Config{First: 73, Seeds: 9, Faults: []string{"cut"}, Link: sim.Link{Queue: 2}}
-	r := gyretest.Run(c, func(b *gyretest.Bed[word]) {
+	c := simtest.Config{First: 73, Seeds: 9, Faults: []string{"cut"}, Link: sim.Link{Queue: 2}}
+	r := simtest.Run(c, func(b *simtest.Bed[word]) {
 		host(b, "idle", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 		host(b, "slow", every(2*sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 		peer := host(b, "peer", node{step: func(sim.Time, *sim.Input[word], *sim.Outbox[word]) {}})
@@ -284,12 +284,12 @@ func TestCompleteCanon(t *testing.T) {
 
 // TestConfigNames: a fault or a host that does not exist is refused.
 func TestConfigNames(t *testing.T) {
-	for want, c := range map[string]gyretest.Config{
+	for want, c := range map[string]simtest.Config{
 		`Config.Faults: there is no "crsh" (there are crash`: {Faults: []string{"crsh"}},
 		`Config.Immune: there is no "z" (there are a)`:       {Immune: []string{"z"}},
 	} {
-		r := gyretest.Run(c, func(b *gyretest.Bed[word]) { host(b, "a", node{}) })
-		if f := r.Finding; f == nil || f.Property != gyretest.Panic || !strings.Contains(f.Text, want) {
+		r := simtest.Run(c, func(b *simtest.Bed[word]) { host(b, "a", node{}) })
+		if f := r.Finding; f == nil || f.Property != simtest.Panic || !strings.Contains(f.Text, want) {
 			t.Errorf("want %s, have %v", want, f)
 		}
 	}
@@ -298,7 +298,7 @@ func TestConfigNames(t *testing.T) {
 // TestSeedIsTheRuns: a node may draw from the seed of its run, and different seeds give different numbers.
 func TestSeedIsTheRuns(t *testing.T) {
 	drawn := map[uint64]bool{}
-	r := gyretest.Run(gyretest.Config{Seeds: 16}, func(b *gyretest.Bed[word]) {
+	r := simtest.Run(simtest.Config{Seeds: 16}, func(b *simtest.Bed[word]) {
 		s := b.Seed.Stream("a")
 		host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) { drawn[s.Next()] = true }))
 		b.Eventually("quiet", func() error { return nil })
@@ -310,7 +310,7 @@ func TestSeedIsTheRuns(t *testing.T) {
 
 // ring builds a world of three hosts that ping each other every second. It is well if the latest pings were answered as
 // fast as the links allow, and all clocks are right.
-func ring(b *gyretest.Bed[word]) {
+func ring(b *simtest.Bed[word]) {
 	const n = 3
 	var at [n + 1]sim.Time    // of the latest ping, by the world's clock
 	var bad [n + 1]int        // missing answers to the latest pings
@@ -354,7 +354,7 @@ func ring(b *gyretest.Bed[word]) {
 func TestEverythingHeals(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		p := drawPlan(rt)
-		f, err := gyretest.Replay(gyretest.Config{Settle: 10 * sim.Second}, p.String(), ring)
+		f, err := simtest.Replay(simtest.Config{Settle: 10 * sim.Second}, p.String(), ring)
 		if err != nil {
 			rt.Fatal(err)
 		}
@@ -365,9 +365,9 @@ func TestEverythingHeals(t *testing.T) {
 }
 
 // drawPlan draws a random plan for a ring.
-func drawPlan(t *rapid.T) *gyretest.Plan {
+func drawPlan(t *rapid.T) *simtest.Plan {
 	n := func(low, high int, what string) int { return rapid.IntRange(low, high).Draw(t, what) }
-	p := &gyretest.Plan{Seed: sim.Seed(n(0, 1<<30, "seed")), Shuffle: n(0, 1, "shuffle") == 1,
+	p := &simtest.Plan{Seed: sim.Seed(n(0, 1<<30, "seed")), Shuffle: n(0, 1, "shuffle") == 1,
 		Jitter: sim.Duration(n(0, 10_000, "jitter"))}
 	at := sim.Time(0)
 	for range n(0, 8, "steps") {
@@ -383,7 +383,7 @@ func drawPlan(t *rapid.T) *gyretest.Plan {
 func drawFault(t *rapid.T, d harness.Directive, hosts []string) harness.Directive {
 	n := func(low, high int, what string) int { return rapid.IntRange(low, high).Draw(t, what) }
 	span := func(what string) sim.Duration { return sim.Duration(n(1, int(10*sim.Second), what)) }
-	d.Verb, _, _ = strings.Cut(rapid.SampledFrom(gyretest.Faults()).Draw(t, "fault"), ":")
+	d.Verb, _, _ = strings.Cut(rapid.SampledFrom(simtest.Faults()).Draw(t, "fault"), ":")
 	switch d.Verb {
 	case "cut", "slow", "stall", "break", "half-open":
 		both := d.Verb != "half-open" && n(0, 1, "both") == 1
@@ -426,7 +426,7 @@ func TestPlanErrors(t *testing.T) {
 		"1s slow a->b by=-1s for=1s":   `plan:1: slow: by: bad duration "-1s"`,
 		"# a remark\n\n1s wipe a for=": "plan:3: wipe: for= has no value",
 	} {
-		if _, err := gyretest.Replay(gyretest.Config{}, text, ring); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := simtest.Replay(simtest.Config{}, text, ring); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q:\nhave %v\nwant %s", text, err, want)
 		}
 	}
@@ -438,8 +438,8 @@ func TestStuck(t *testing.T) {
 	var free atomic.Bool
 	defer free.Store(true)
 	failing := &recorder{TB: t}
-	c := gyretest.Config{Patience: 100 * time.Millisecond}
-	gyretest.Test(failing, c, func(b *gyretest.Bed[word]) {
+	c := simtest.Config{Patience: 100 * time.Millisecond}
+	simtest.Test(failing, c, func(b *simtest.Bed[word]) {
 		host(b, "a", every(sim.Second, func(now sim.Time, _ *sim.Outbox[word]) {
 			for now >= sim.Time(5*sim.Second) && !free.Load() {
 			}
@@ -458,11 +458,11 @@ func TestStuck(t *testing.T) {
 // TestMessage: the message of a failed test has everything needed to repeat the run.
 func TestMessage(t *testing.T) {
 	failing := &recorder{TB: t}
-	gyretest.Test(failing, gyretest.Config{Faults: []string{"slow"}, Tail: 3}, shop(false))
+	simtest.Test(failing, simtest.Config{Faults: []string{"slow"}, Tail: 3}, shop(false))
 	for _, part := range []string{
 		"6 seeds, ", "drawn: pay ", "slow ", "seed 6, nobody pays twice (witness): paid 2 times, asked for 1", "shrunk to 2",
 		"    seed 6\n    0s       slow bank<->till by=500ms for=1s\n    0s       pay 0\n", "bank  < payment=1",
-		"repeat: go test ./gyretest -run '^TestX$/^with space$' -gyre.seed 6",
+		"repeat: go test ./simtest -run '^TestX$/^with space$' -gyre.seed 6",
 	} {
 		if !strings.Contains(failing.text, part) {
 			t.Errorf("the message lacks %q:\n%s", part, failing.text)

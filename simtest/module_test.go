@@ -1,4 +1,4 @@
-package gyretest_test
+package simtest_test
 
 import (
 	"os"

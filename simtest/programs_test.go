@@ -1,4 +1,4 @@
-package gyretest_test
+package simtest_test
 
 import (
 	"bufio"
@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"gyre/gyretest"
 	"gyre/internal/testkit/longtest"
 	"gyre/sim"
+	"gyre/simtest"
 )
 
 // say sends a line to a server and returns its answer.
@@ -28,8 +28,8 @@ func say(to, line string) (string, error) {
 }
 
 // The server of the toy syncs a value before it answers "put", but not for "try".
-func store(verb string) func(*gyretest.Cluster) {
-	return func(k *gyretest.Cluster) {
+func store(verb string) func(*simtest.Cluster) {
+	return func(k *simtest.Cluster) {
 		want := ""
 		k.Op("write", 9, func(n int) {
 			if _, err := say("n1:7000", fmt.Sprint(verb, " k ", n)); err == nil {
@@ -59,10 +59,10 @@ const server = "host n1 runs ../internal/gosim/program/testdata/toy serve"
 // A server that answers too early loses a value when the power fails, and one that does not is fine.
 func TestPrograms(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
-	c := gyretest.Config{Settle: 10 * sim.Second, Faults: []string{"unplug"}}
+	c := simtest.Config{Settle: 10 * sim.Second, Faults: []string{"unplug"}}
 	t.Run("early", func(t *testing.T) {
 		l := &listener{TB: t}
-		gyretest.TestPrograms(l, c, server, store("try"))
+		simtest.TestPrograms(l, c, server, store("try"))
 		for _, part := range []string{
 			"what was written is there (deadline): have , want ", "shrunk to 2", "unplug n1 for=", "tell test write 0",
 			"n1    ! crash", "-run '^TestPrograms$/^early$' -gyre.seed",
@@ -72,14 +72,14 @@ func TestPrograms(t *testing.T) {
 			}
 		}
 	})
-	t.Run("synced", func(t *testing.T) { gyretest.TestPrograms(t, c, server, store("put")) })
+	t.Run("synced", func(t *testing.T) { simtest.TestPrograms(t, c, server, store("put")) })
 }
 
 // A test may as well do everything itself.
 func TestScript(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	l := &listener{TB: t}
-	gyretest.TestPrograms(l, gyretest.Config{Faults: []string{}}, server, func(k *gyretest.Cluster) {
+	simtest.TestPrograms(l, simtest.Config{Faults: []string{}}, server, func(k *simtest.Cluster) {
 		for n := range 3 {
 			if _, err := say("n1:7000", fmt.Sprint("try k ", n)); err != nil {
 				t.Fatal(err)

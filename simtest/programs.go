@@ -1,4 +1,4 @@
-package gyretest
+package simtest
 
 import (
 	"cmp"
@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/trace"
+	"gyre/internal/testkit/seedflag"
 	"gyre/sim"
 )
 
@@ -45,7 +46,7 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	t.Helper()
 	faults := c.Faults // nil means more to programs
 	c.Seeds, c.Settle, c.Budget = cmp.Or(c.Seeds, 10), cmp.Or(c.Settle, 30*sim.Second), cmp.Or(c.Budget, 50)
-	if err := c.flags(); err != nil {
+	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
 	}
 	c = c.withDefaults()
@@ -117,7 +118,7 @@ func prepare(t testing.TB, c *Config, hosts string) {
 
 // arguments returns those of a process that runs one test, with the user's own flags.
 func arguments(test string) []string {
-	args := []string{"-test.run=" + pattern(test), "-test.timeout=0"}
+	args := []string{"-test.run=" + seedflag.RunPattern(test), "-test.timeout=0"}
 	for _, a := range os.Args[1:] {
 		if !strings.HasPrefix(a, "-test.") {
 			args = append(args, a)
@@ -174,7 +175,7 @@ func search(test string, c *Config, hosts, dir string) (report string, err error
 	f := &Finding{
 		Property: found.Violation.Property, Rung: found.Violation.Rung, Text: found.Violation.Text, Seed: found.Plan.Seed,
 		At: found.Violation.At, Event: found.Events, Digest: found.Digest, From: found.From, Plays: found.Plays,
-		Repeat: repeat(test, found.Plan.Seed),
+		Repeat: seedflag.Command(test, found.Plan.Seed),
 	}
 	lines := &tail{most: c.Tail}
 	names := found.Plan.Cast()

@@ -1,4 +1,4 @@
-package gyretest
+package simtest
 
 import (
 	"fmt"
@@ -42,7 +42,7 @@ func playOnce[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch fu
 			}
 			if still >= ticks {
 				text := fmt.Sprintf("a step, or a check after it, has not ended within %s", c.Patience)
-				return &outcome{violation: &violation{Stuck, "", text, stack("gyretest.playHere")}, events: now}
+				return &outcome{violation: &violation{Stuck, "", text, stack("simtest.playHere")}, events: now}
 			}
 		}
 	}

@@ -1,12 +1,12 @@
-package gyretest
+package simtest
 
 import (
 	"fmt"
 	"runtime/debug"
 	"sync/atomic"
 
-	"gyre/checker/verdict"
 	"gyre/harness"
+	"gyre/harness/evidence"
 	"gyre/sim"
 )
 
@@ -138,7 +138,7 @@ func (r *player[M]) safe() bool {
 	defer r.events.Add(1)
 	for _, a := range r.bed.always {
 		if err := a.holds(); err != nil {
-			r.o.violation = &violation{a.name, verdict.Witness.String(), err.Error(), ""}
+			r.o.violation = &violation{a.name, evidence.Witness.String(), err.Error(), ""}
 			return false
 		}
 	}
@@ -157,7 +157,7 @@ func (r *player[M]) settle() {
 	}
 	for i, err := range r.wrong {
 		if err != nil {
-			r.o.violation = &violation{r.bed.soon[i].name, verdict.Deadline.String(), fmt.Sprintf(
+			r.o.violation = &violation{r.bed.soon[i].name, evidence.Deadline.String(), fmt.Sprintf(
 				"%v, %s after the last fault had ended", err, r.c.Settle), ""}
 			return
 		}
@@ -185,7 +185,7 @@ func (r *player[M]) look() bool {
 		r.latest[i] = r.wrong[i]
 		if r.due {
 			text := fmt.Sprintf("%v: it was right, and went wrong by itself", r.wrong[i])
-			r.o.violation = &violation{s.name, verdict.Closure.String(), text, ""}
+			r.o.violation = &violation{s.name, evidence.Closure.String(), text, ""}
 			return false
 		}
 	}
@@ -214,7 +214,7 @@ func (r *player[M]) around() bool {
 		if wrong == events {
 			how = "for ever"
 		}
-		r.o.violation = &violation{s.name, verdict.Lasso.String(), fmt.Sprintf(
+		r.o.violation = &violation{s.name, evidence.Lasso.String(), fmt.Sprintf(
 			"%v, %s: the state of %s comes back every %s (%s), with no draw and nothing from outside in between",
 			r.latest[i], how, r.loop.From.At, r.loop.Period, count(events, "event")), ""}
 		return false

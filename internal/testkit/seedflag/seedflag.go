@@ -1,0 +1,75 @@
+// Package seedflag defines the test flags -gyre.seed and -gyre.seeds, and formats the command that uses them to
+// reproduce a failure. Packages simtest and gyretest share it, because a flag can be registered only once.
+package seedflag
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"gyre/sim"
+)
+
+var (
+	seedFlag  = flag.String("gyre.seed", "", "the seed to run, or the first of several: decimal, 0x hex or a commit hash")
+	seedsFlag = flag.Int("gyre.seeds", 0, "how many seeds to run")
+)
+
+// Given reports whether the command line selects seeds.
+func Given() bool { return *seedFlag != "" || *seedsFlag != 0 }
+
+// Apply overrides a test's first seed and number of seeds with the flags that were given. -gyre.seed without
+// -gyre.seeds selects exactly one seed.
+func Apply(first *sim.Seed, count *int) error {
+	if *seedFlag != "" {
+		seed, err := sim.ParseSeed(*seedFlag)
+		if err != nil {
+			return fmt.Errorf("-gyre.seed: %w", err)
+		}
+		*first, *count = seed, 1
+	}
+	if *seedsFlag < 0 {
+		return fmt.Errorf("-gyre.seeds: %d is not a valid number of seeds (use 1 or more)", *seedsFlag)
+	}
+	if *seedsFlag > 0 {
+		*count = *seedsFlag
+	}
+	return nil
+}
+
+// Command returns the go test command that reruns one seed of a test. It must be run in the root of the module.
+func Command(test string, seed sim.Seed) string {
+	return fmt.Sprintf("go test %s -run '%s' -gyre.seed %s", packageDir(), RunPattern(test), seed)
+}
+
+// RunPattern returns the regular expression for -run that selects one test.
+func RunPattern(test string) string {
+	parts := strings.Split(test, "/")
+	for i, part := range parts {
+		parts[i] = "^" + part + "$"
+	}
+	return strings.Join(parts, "/")
+}
+
+// packageDir returns the directory of the package under test, relative to the root of its module. It relies on go test
+// running tests in that directory, and returns "." if it finds no go.mod.
+func packageDir() string {
+	here, err := os.Getwd()
+	if err != nil {
+		return "."
+	}
+	for root := here; ; root = filepath.Dir(root) {
+		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
+			rel, err := filepath.Rel(root, here)
+			if err != nil || rel == "." {
+				return "."
+			}
+			return "./" + filepath.ToSlash(rel)
+		}
+		if root == filepath.Dir(root) {
+			return "."
+		}
+	}
+}
