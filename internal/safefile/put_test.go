@@ -10,7 +10,7 @@ import (
 func TestSweptWhileWritten(t *testing.T) {
 	dir := t.TempDir()
 	path, tries := filepath.Join(dir, "a.trace"), 0
-	err := put(path, "whole", 0o644, func(temp, path string) error {
+	err := writeAtomically(path, "whole", 0o644, func(temp, path string) error {
 		tries++
 		if tries == 1 {
 			Sweep(dir, ".trace")

@@ -14,7 +14,7 @@ func Create(path, text string) error {
 	if _, err := os.Lstat(path); err == nil {
 		return fs.ErrExist
 	}
-	return put(path, text, 0o644, os.Link) // fails if another process has taken the name meanwhile
+	return writeAtomically(path, text, 0o644, os.Link) // fails if another process has taken the name meanwhile
 }
 
 // Replace writes a file atomically, whether it exists or not. It keeps the permissions of the file, and follows a link.
@@ -23,41 +23,42 @@ func Replace(path, text string) error {
 	mode := fs.FileMode(0o644)
 	if info, err := os.Stat(path); err == nil {
 		if !info.Mode().IsRegular() {
-			return describe(path, os.WriteFile(path, []byte(text), 0o666))
+			return wrapWriteError(path, os.WriteFile(path, []byte(text), 0o666))
 		}
 		mode = info.Mode().Perm()
 		if real, err := filepath.EvalSymlinks(path); err == nil {
 			path = real
 		}
 	}
-	return describe(path, put(path, text, mode, os.Rename))
+	return wrapWriteError(path, writeAtomically(path, text, mode, os.Rename))
 }
 
-// put writes a temporary file and gives it its name. If another process has swept it away meanwhile, put begins again.
-func put(path, text string, mode fs.FileMode, name func(temp, path string) error) error {
+// writeAtomically writes text to a temporary file, and then calls publish to give it the name path. If another
+// process has removed the temporary file as a leftover in the meantime, it starts again.
+func writeAtomically(path, text string, mode fs.FileMode, publish func(temp, path string) error) error {
 	writes.RLock()
 	defer writes.RUnlock()
 	for {
-		temp, err := written(path, text, mode)
+		temp, err := writeTemp(path, text, mode)
 		if err != nil {
 			return err
 		}
-		err = name(temp, path)
+		err = publish(temp, path)
 		if gone := errors.Is(os.Remove(temp), fs.ErrNotExist); err == nil || !gone {
 			return err
 		}
 	}
 }
 
-func describe(path string, err error) error {
+func wrapWriteError(path string, err error) error {
 	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("cannot write %s: %w", path, Reason(err))
 }
 
-// written writes text to a temporary file beside path, syncs it to disk, and returns its name.
-func written(path, text string, mode fs.FileMode) (name string, err error) {
+// writeTemp writes text to a temporary file beside path, syncs it to disk, and returns its name.
+func writeTemp(path, text string, mode fs.FileMode) (name string, err error) {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*"+tempExtension)
 	if err != nil {
 		return "", err

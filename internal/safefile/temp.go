@@ -57,9 +57,9 @@ func Writable(path string) error {
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():
-		return describe(path, errors.New("it is a folder (name a file in it)"))
+		return wrapWriteError(path, errors.New("it is a folder (name a file in it)"))
 	case err == nil && !info.Mode().IsRegular(): // a pipe or a device: opening it may have an effect
 		return nil
 	}
-	return describe(path, put(path, "", 0o644, func(_, _ string) error { return nil }))
+	return wrapWriteError(path, writeAtomically(path, "", 0o644, func(_, _ string) error { return nil }))
 }

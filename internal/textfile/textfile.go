@@ -35,7 +35,7 @@ func (e LongError) Error() string {
 // Read returns the text of a file or of standard input, as Decode does. A text of more than most bytes is refused, not
 // cut. The file may be compressed with gzip; the limit is about what is in it.
 func Read(path string, most int64) (string, error) {
-	data, err := read(path, most+1)
+	data, err := readAtMost(path, most+1)
 	if err == nil && int64(len(data)) > most {
 		err = LongError{most}
 	}
@@ -47,12 +47,12 @@ func Read(path string, most int64) (string, error) {
 
 // Begin returns the beginning of a text: enough to tell what it is.
 func Begin(path string) (string, error) {
-	data, err := read(path, 1<<16)
+	data, err := readAtMost(path, 1<<16)
 	return Decode(data), err
 }
 
-// read returns at most so many bytes of a file.
-func read(path string, most int64) ([]byte, error) {
+// readAtMost returns at most limit bytes of a file or of standard input, after decompressing it if it is gzip.
+func readAtMost(path string, limit int64) ([]byte, error) {
 	f := os.Stdin
 	if path != StandardInput {
 		var err error
@@ -72,7 +72,7 @@ func read(path string, most int64) ([]byte, error) {
 		}
 		text = unpacked
 	}
-	return io.ReadAll(io.LimitReader(text, most))
+	return io.ReadAll(io.LimitReader(text, limit))
 }
 
 // Decode returns a text as UTF-8 without a byte-order mark. It may be UTF-16, as Windows PowerShell writes it. What is

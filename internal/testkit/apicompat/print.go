@@ -1,6 +1,6 @@
 //go:build ignore
 
-// This command prints the program of package promise for the packages that its arguments match. It is no part of the
+// This command prints the program of package apicompat for the packages that its arguments match. It is no part of the
 // build, because it needs much of Go's own tools.
 package main
 

@@ -1,5 +1,5 @@
-// Package longtest is for tests that would take long. They play a sample, or all of it with -gyre.long.
-// Importing it trades memory for speed.
+// Package longtest lets slow tests run a sample by default, and everything with -gyre.long. Importing it also
+// makes the garbage collector trade memory for speed.
 package longtest
 
 import (
@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var long = flag.Bool("gyre.long", false, "play all of it, not a sample")
+var long = flag.Bool("gyre.long", false, "run the slow tests in full, not a sample")
 
 func init() {
 	if os.Getenv("GOGC") == "" {
@@ -20,11 +20,11 @@ func init() {
 // On reports whether -gyre.long is given.
 func On() bool { return *long }
 
-// Only leaves a test to -gyre.long. why says what takes long, or which test plays a sample.
+// Only skips the test unless -gyre.long is given. why says what is slow, or which other test runs a sample.
 func Only(t testing.TB, why string) {
 	t.Helper()
 	if !*long {
-		t.Skip(why + ": -gyre.long plays it")
+		t.Skip(why + ": run it with -gyre.long")
 	}
 }
 

@@ -15,7 +15,7 @@ func TestFound(t *testing.T) {
 		}
 	}
 	Found(t, "a number is large", small)
-	var said verdict
+	var said recordingTB
 	rapid.Check(&said, func(rt *rapid.T) { rapid.Bool().Draw(rt, "b") })
 	if said.failed {
 		t.Error(said.text)

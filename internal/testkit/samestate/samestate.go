@@ -11,7 +11,7 @@ import (
 
 // Steps remembers the steps by state and input. Use New to make one.
 type Steps[M sim.Canonical] struct {
-	seen     map[uint64]did
+	seen     map[uint64]stepResult
 	Repeated uint64       // steps whose state and input had occurred before
 	Differed []Difference // of those, the ones with another result; at most a few
 }
@@ -28,16 +28,16 @@ func (d Difference) String() string {
 		d.Again)
 }
 
-// did records a step: what it led to, and when.
-type did struct {
+// stepResult records what a step did, and when.
+type stepResult struct {
 	sum uint64 // of the effects and the new state
 	at  sim.Time
 }
 
-const differedMax = 5
+const maxDifferences = 5
 
 // New returns an empty Steps.
-func New[M sim.Canonical]() *Steps[M] { return &Steps[M]{seen: map[uint64]did{}} }
+func New[M sim.Canonical]() *Steps[M] { return &Steps[M]{seen: map[uint64]stepResult{}} }
 
 // Wrap returns a node that behaves like n and is watched. Only steps of the same id are compared. canon visits the
 // state of the node; if it is nil, n.Canon does.
@@ -61,7 +61,9 @@ const (
 	operations  sim.Class = 251
 )
 
-// Step implements sim.Node.
+// Step implements sim.Node. It hashes the state and input before the step, and the effects and state after it. If
+// the first hash was seen before, the second must match the earlier one; otherwise the node has state that its
+// Canon method omits.
 func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 	if in.Kind == sim.Boot { // the state it boots from is on disk
 		n.Node.Step(now, in, out)
@@ -100,11 +102,11 @@ func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 	s := n.steps
 	was, known := s.seen[before]
 	if !known {
-		s.seen[before] = did{c.Sum(), now}
+		s.seen[before] = stepResult{c.Sum(), now}
 		return
 	}
 	s.Repeated++
-	if was.sum != c.Sum() && len(s.Differed) < differedMax {
+	if was.sum != c.Sum() && len(s.Differed) < maxDifferences {
 		s.Differed = append(s.Differed, Difference{n.id, was.at, now, in.Kind})
 	}
 }

@@ -1,4 +1,3 @@
-// Package released has programs as others write them, for the exported names of earlier revisions. They must compile
-// and work. released_test.go uses every name of the latest release; if it does not compile, the compiler names what
-// broke.
+// Package released tests programs that were written for earlier revisions, and so use deprecated names. They must still
+// compile and work. The script .ci/compat checks that no other exported name has changed.
 package released

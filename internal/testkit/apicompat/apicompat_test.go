@@ -44,7 +44,7 @@ func TestNamesWhatBroke(t *testing.T) {
 		p := &printer{used: map[*types.Package]bool{}}
 		before := compile(t, library, nil)
 		for _, name := range before.Scope().Names() {
-			p.object(before.Scope().Lookup(name))
+			p.printObject(before.Scope().Lookup(name))
 		}
 		var errs []string
 		after := compile(t, strings.Replace(library, c.old, c.new, 1), nil)

@@ -1,0 +1,23 @@
+# shellcheck shell=bash
+# Functions that .ci/run and .ci/nightly share.
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+
+step() { printf '\n=== %s (%s s so far)\n' "$*" "$SECONDS"; }
+note() { printf '    %s\n' "$*"; }
+
+# slow_packages prints the packages whose tests take the flag -gyre.long.
+slow_packages() {
+	grep -rl --include='*_test.go' '"gyre/internal/testkit/longtest"' . | xargs -n1 dirname | sort -u
+}
+
+# digests runs the default scenario with the given environment, and compares the result with that of the first call.
+digests() { # the run's JSON has nothing in it that depends on the machine, so all of it must be equal
+	env "$@" "$scratch/gyre" run --json >"$scratch/now.json" || [ $? -eq 1 ]
+	if [ ! -s "$scratch/first.json" ]; then
+		cp "$scratch/now.json" "$scratch/first.json"
+	fi
+	cmp "$scratch/first.json" "$scratch/now.json"
+	note "$* $(grep -o '"digest":"[^"]*"' "$scratch/now.json" | tr '\n' ' ')"
+}
