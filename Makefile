@@ -5,7 +5,7 @@
 check: ## everything CI does
 	.ci/run
 
-test: ## the smoke
+test: ## a sample of everything
 	go test ./...
 
 race: ## the parts that use goroutines
