@@ -6,47 +6,50 @@ import (
 	"math"
 )
 
-// ErrMany says that a test has too many orders.
-var ErrMany = errors.New("too many orders")
+// ErrTooMany means that a search did not finish within its limit of runs.
+var ErrTooMany = errors.New("too many schedules")
 
-// Compare plays the orders of a test in the two ways of this package, at most so many in each: reduced, and by their
-// switches. It returns how many differ, and whether the second way came to an end, too. If that sees a difference which
-// the first has not, the package is wrong, or a run does not tell all that is touched. Tests call it.
-func Compare(play Play, runs int) (differ int, whole bool, err error) {
-	less, err := differences(&reduced{}, play, runs)
+// CrossCheck explores a test twice, with DPOR and with the bounded search without a bound, using at most maxRuns
+// runs for each. It returns the number of distinct interleavings, and whether the bounded search finished too.
+//
+// It returns ErrMissed if the two disagree, which means that this package has a bug or that the runs do not record
+// every access. It is meant for tests.
+func CrossCheck(run Runner, maxRuns int) (distinct int, finished bool, err error) {
+	byDPOR, err := collectClasses(&dporSearch{}, run, maxRuns)
 	if err != nil {
 		return 0, false, err
 	}
-	counted, err := differences(newLevels(math.MaxInt), play, runs)
-	whole = err == nil
-	if !whole && !errors.Is(err, ErrMany) {
+	byBound, err := collectClasses(newBoundedSearch(math.MaxInt), run, maxRuns)
+	finished = err == nil
+	if !finished && !errors.Is(err, ErrTooMany) {
 		return 0, false, err
 	}
-	for class, order := range counted {
-		if _, ok := less[class]; !ok {
-			return 0, false, fmt.Errorf("%w: %v is none of %d", ErrLost, order, len(less))
+	for class, schedule := range byBound {
+		if _, ok := byDPOR[class]; !ok {
+			return 0, false, fmt.Errorf("%w: schedule %v is not among the %d that DPOR found", ErrMissed, schedule, len(byDPOR))
 		}
 	}
-	if whole && len(counted) < len(less) {
-		return 0, false, fmt.Errorf("%w: counting switches finds %d of %d", ErrLost, len(counted), len(less))
+	if finished && len(byBound) < len(byDPOR) {
+		return 0, false, fmt.Errorf("%w: the bounded search finds %d of %d", ErrMissed, len(byBound), len(byDPOR))
 	}
-	return len(less), whole, nil
+	return len(byDPOR), finished, nil
 }
 
-// ErrLost says that the two ways do not find the same orders.
-var ErrLost = errors.New("an order is lost")
+// ErrMissed means that DPOR and the bounded search found different sets of interleavings.
+var ErrMissed = errors.New("an interleaving was missed")
 
-// differences returns an order of each class.
-func differences(s search, play Play, runs int) (map[uint64][]Switch, error) {
+// collectClasses runs a strategy to its end and returns one schedule for each equivalence class that it reached.
+// After maxRuns runs it returns the classes so far and ErrTooMany.
+func collectClasses(s strategy, run Runner, maxRuns int) (map[uint64][]Switch, error) {
 	seen := map[uint64][]Switch{}
-	for range runs {
-		r, order, err := s.step(play)
+	for range maxRuns {
+		r, schedule, err := s.runNext(run)
 		if r == nil || err != nil {
 			return seen, err
 		}
-		if class := explain(r).class; seen[class] == nil {
-			seen[class] = order
+		if class := analyze(r).class; seen[class] == nil {
+			seen[class] = schedule
 		}
 	}
-	return seen, ErrMany
+	return seen, ErrTooMany
 }

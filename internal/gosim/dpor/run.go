@@ -1,117 +1,124 @@
-// Package dpor plays every order in which the goroutines of a small test can follow each other, but for those that
-// cannot make a difference.
+// Package dpor enumerates the interleavings of a small concurrent test. It implements stateless model checking
+// with dynamic partial-order reduction (DPOR), and a search with a preemption bound for tests that are too large
+// for that.
 //
-// It knows nothing of Go's runtime: whoever uses it plays the orders, and tells what happened in each as a [Run].
+// The package knows nothing of Go's runtime. The caller supplies a [Runner], which executes the test under a given
+// schedule and returns its scheduling points and accesses as a [Run]. docs/design/dpor.md describes the design.
 package dpor
 
-// A Run is what happened in one order: the points at which something else could have happened, and what came after
-// each. At the first one, the test begins.
+// A Run is the record of one execution of the test: its scheduling points, and the accesses that follow each. The
+// test begins at the first point.
 type Run struct {
 	Points []Point
 	Failed bool
 
-	causes *causes // once they are known
+	analysis *happensBefore // cached by analyze
 }
 
-// A Point is a moment of a run at which it was decided who goes on, or which case a select takes.
+// A Point is a scheduling point: a moment at which the scheduler chose the next goroutine, or a select chose a
+// case.
 type Point struct {
 	Kind      Kind
-	Goroutine uint32   // that may be interrupted, has blocked or ended, or selects
-	Operation uint32   // at which of its operations; both together name the point
-	Choices   []uint32 // the goroutines that could go on, or the cases that were ready; by itself, the first one does
-	Took      int      // the place in Choices of the one that did
-	Touches   []Touch  // what happened until the next point, in its order
+	Goroutine uint32   // the goroutine that can be preempted, has blocked or exited, or is in a select
+	Operation uint32   // the goroutine's operation count; Goroutine and Operation identify the point across runs
+	Choices   []uint32 // the enabled goroutines, or the ready cases of a select; the first is the default
+	Took      int      // the index in Choices of the choice that was taken
+	Touches   []Touch  // the accesses up to the next point, in program order
 }
 
 // Kind says what is decided at a point.
 type Kind uint8
 
-// The kinds of points.
+// The kinds of scheduling points. The values match those in the overlay's runtime.
 const (
-	Interrupts Kind = iota // the goroutine can go on; others could instead
-	Passes                 // it cannot, or lets the others go first
-	Selects                // which case it takes
+	PreemptionPoint Kind = iota // the running goroutine can continue, or be preempted by another
+	BlockingPoint               // the running goroutine has blocked, exited or yielded
+	SelectPoint                 // a select chooses among several ready cases
 )
 
-// runner returns the goroutine that goes on after a point.
-func (p *Point) runner() uint32 {
-	if p.Kind == Selects {
+// nextGoroutine returns the goroutine that runs after the point.
+func (p *Point) nextGoroutine() uint32 {
+	if p.Kind == SelectPoint {
 		return p.Goroutine
 	}
 	return p.Choices[p.Took]
 }
 
-// A Touch is what a goroutine does to something that others may use, too.
+// An Access is an operation of a goroutine on an object that other goroutines may share.
 type Touch struct {
 	How    How
-	Object uint64 // its address; for Starts and Wakes, the number of the other goroutine
-	N      int32  // for Adds, by how much; for Dones, what the counter was; for Starts and Wakes, 1 if a timer did it
-	Place  uint64 // where in the program, for ReadsPlain and WritesPlain
-	Asks   bool   // it was not possible: the goroutine stands there until it is
+	Object uint64 // the object's address; for Starts and Wakes, the number of the other goroutine
+	N      int32  // for Adds, the delta; for Dones, the counter before; for Starts and Wakes, 1 if a timer did it
+	Place  uint64 // the program counter, for ReadsPlain and WritesPlain
+	Asks   bool   // the operation is disabled: the goroutine waits in front of it until it is enabled
 }
 
-// For ReadsPlain and WritesPlain, Touch.N is the size of the variable. For Reads and Writes it is 0 or one of these.
+// For Reads and Writes, Access.N is 0 or one of these classes of objects. For ReadsPlain and WritesPlain it is the size
+// of the variable.
 const (
-	Atom = 1 + iota // an atomic variable
+	Atomic = 1 + iota // an atomic variable
 	File
 	Socket
-	Deserted // a channel of a select that is being woken; the order of these depends on their addresses
+	AbandonedCase // a channel that a woken select stops waiting on; such accesses are recorded in the order of their addresses
 )
 
-// How says in which way an object is touched. It decides which touches can change places without a difference.
+// An Op is the kind of an access. It determines which accesses to one object commute.
 type How uint8
 
-// The ways of touching something.
+// The kinds of accesses. The values match those in the overlay's runtime, and the code compares them by order.
 const (
-	Reads       How = iota
-	Writes          // also all operations of channels and conditions, and what tries to lock without waiting
-	Locks           // a mutex that is free
-	Unlocks         //
-	Adds            // to the counter of a WaitGroup
-	Dones           // takes one away
-	Waits           // goes on, since the counter is zero
-	ReadsPlain      // a variable, without synchronisation
-	WritesPlain     //
-	Starts          // a goroutine
-	Wakes           // a goroutine that was blocked
-	Times           // nobody could run, so time has passed
-	hows
+	Reads        How = iota // an atomic load, len of a channel, or another synchronized read
+	Writes                  // a synchronized write, any operation on a channel or sync.Cond, or TryLock
+	Locks                   // acquires a mutex that is free
+	Unlocks                 // releases a mutex
+	Adds                    // adds to the counter of a WaitGroup
+	Dones                   // decrements the counter of a WaitGroup
+	Waits                   // returns from WaitGroup.Wait, because the counter is zero
+	ReadsPlain              // reads a variable without synchronization
+	WritesPlain             // writes a variable without synchronization
+	Starts                  // starts a goroutine
+	Wakes                   // makes a blocked goroutine runnable
+	AdvancesTime            // no goroutine was runnable, so simulated time advanced
+	numOps
 )
 
-type set uint16
+// An opSet is a bit set of Ops.
+type opSet uint16
 
-func of(all ...How) (s set) {
+func setOf(all ...How) (s opSet) {
 	for _, h := range all {
 		s |= 1 << h
 	}
 	return s
 }
 
-func (s set) has(h How) bool { return s>>h&1 != 0 }
+func (s opSet) has(h How) bool { return s>>h&1 != 0 }
 
 var (
-	// after has, for each way, those that make a difference if they come before it. Two touches that are in neither one's
-	// row lead to the same state in both orders.
-	after = [hows]set{
-		Reads: of(Writes), Writes: of(Reads, Writes, Locks, Unlocks), Locks: of(Writes, Locks, Unlocks),
-		Unlocks: of(Writes, Locks, Unlocks), Adds: of(Waits), Dones: of(Waits), Waits: of(Adds, Dones),
+	// dependsOn[k] holds the kinds of earlier accesses to the same object that happen before an access of kind k. Two
+	// accesses that are in neither one's row leave the same state in both orders.
+	dependsOn = [numOps]opSet{
+		Reads: setOf(Writes), Writes: setOf(Reads, Writes, Locks, Unlocks), Locks: setOf(Writes, Locks, Unlocks),
+		Unlocks: setOf(Writes, Locks, Unlocks), Adds: setOf(Waits), Dones: setOf(Waits), Waits: setOf(Adds, Dones),
 	}
-	// swaps has those that could have come after it instead. A lock cannot be taken before it is released, for example.
-	swaps = [hows]set{
-		Reads: of(Writes), Writes: of(Reads, Writes, Locks, Unlocks), Locks: of(Writes, Locks), Unlocks: of(Writes),
-		Adds: of(Waits), Waits: of(Adds),
+	// racesWith[k] holds the kinds of earlier accesses that an access of kind k could have overtaken. It is smaller than
+	// dependsOn[k] because both must be enabled at once: a Lock cannot overtake the Unlock that enables it.
+	racesWith = [numOps]opSet{
+		Reads: setOf(Writes), Writes: setOf(Reads, Writes, Locks, Unlocks), Locks: setOf(Writes, Locks), Unlocks: setOf(Writes),
+		Adds: setOf(Waits), Waits: setOf(Adds),
 	}
 )
 
-// swapped reports whether b, which came after a, might as well have come before it, and whether that matters.
-func swapped(a, b Touch) bool {
+// reversible reports whether b, which followed a on the same object, could have preceded it with a different
+// result. Such a pair is a race in the sense of DPOR, unless happens-before already orders it.
+func reversible(a, b Touch) bool {
 	if a.How == Adds && b.How == Dones { // the counter may not become negative
 		return b.N <= a.N
 	}
-	return swaps[b.How].has(a.How)
+	return racesWith[b.How].has(a.How)
 }
 
-// free reports whether two touches of the same object can change places without a difference.
-func free(a, b Touch) bool {
-	return !after[a.How].has(b.How) && !after[b.How].has(a.How) && !swapped(a, b) && !swapped(b, a)
+// independent reports whether two accesses to one object commute. DPOR explores only one order of such a pair.
+func independent(a, b Touch) bool {
+	return !dependsOn[a.How].has(b.How) && !dependsOn[b.How].has(a.How) && !reversible(a, b) && !reversible(b, a)
 }

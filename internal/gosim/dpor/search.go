@@ -1,95 +1,116 @@
 package dpor
 
-// A Result says what is known of the orders of a test.
+// A Result says how far a search got and what it found.
 type Result struct {
-	Failing  []Switch // an order in which it fails; nil if there is none, and empty if it fails by itself
-	Played   int
-	Differ   int  // how many of them made a difference
-	All      bool // every order was played, but for those that make none
-	Switches int  // without All: every order with so many switches was played, or fewer; -1 if not even one was
-	Part     int  // and how much of those with one more, in percent
-	Doubts
+	Failing     []Switch // a failing schedule; nil if none was found, and empty if the default schedule fails
+	Runs        int      // the number of schedules that were run
+	Distinct    int      // the number of distinct interleavings (equivalence classes) among them
+	Complete    bool     // the search finished: every equivalence class was run
+	Bound       int      // all schedules with at most this many switches were run; -1 if not even the default one was
+	NextPercent int      // the percentage of the schedules with one more switch that were run
+	Gaps
 }
 
-// Doubts are reasons why orders may be missing.
-type Doubts struct {
-	Naked   *[2]uint64 // two places that use a variable without synchronisation; 0 stands for an atomic operation
-	Sockets bool       // were used
-	Files   bool       // were used by two goroutines at a time
-	Reused  bool       // a WaitGroup was added to while somebody may have waited for it
+// Gaps are observations that make a search incomplete even if it finishes, because the test does something whose
+// interleavings the recorded accesses do not capture.
+type Gaps struct {
+	DataRace        *[2]uint64 // the program counters of the two sides of a data race; 0 stands for an atomic operation
+	Sockets         bool       // the test used sockets
+	Files           bool       // two goroutines used files concurrently
+	WaitGroupReused bool       // an Add of a WaitGroup raced with a Wait
 }
 
 const (
-	blind = 200 // how many orders with one switch are played whether or not they seem to make a difference
-	few   = 500 // after so many orders a test does not count as small
-	most  = 2   // how many switches are counted; nearly all bugs need no more
+	unprunedRuns    = 200 // the most runs in the first phase, which prunes nothing
+	smallTestRuns   = 500 // the number of runs after which DPOR gives way to the bounded search
+	preemptionBound = 2   // the bound of that search; nearly all concurrency bugs need no more switches
 )
 
-// A search has one way of choosing the next order. It returns no run when none is left.
-type search interface {
-	step(Play) (*Run, []Switch, error)
+// A strategy enumerates the schedules of a test.
+type strategy interface {
+	// runNext runs the next schedule, and returns the run and the schedule. The run is nil if no schedule is left.
+	runNext(Runner) (*Run, []Switch, error)
 }
 
-// Search plays the orders of a test until one fails, none is left, or it is over. It begins with no switch and with
-// one, and leaves none of these out: goroutines may share something that no run tells of. Then it tries whether the
-// test is small. If not, it plays the orders with two switches, and goes on without a limit.
-func Search(play Play, over func() bool) (*Result, error) {
-	s := &searcher{Result: Result{Switches: -1}, play: play, over: over, classes: map[uint64]bool{}}
-	first, counted, all := newLevels(1), newLevels(most), &reduced{}
-	first.every = true
-	naked := func() bool { return s.Naked != nil }
-	_ = s.follow(first, func() bool { return s.Played >= blind }) &&
-		s.follow(all, func() bool { return naked() || s.Played >= few }) &&
-		s.follow(counted, naked) &&
-		s.follow(all, naked)
-	if len(s.Failing) > most { // fewer may do
-		s.follow(counted, naked)
+// Search runs schedules of a test until one fails, none is left, or outOfTime reports true. It has four phases:
+//
+//  1. Schedules with at most one switch, unpruned, since goroutines may share state that no run records.
+//  2. DPOR for a few hundred runs, which finishes a small test.
+//  3. All schedules within the preemption bound, which finds shallow bugs sooner than a depth-first search.
+//  4. DPOR again, from where it stopped.
+//
+// A data race ends the search after the first phase, because the reduction is unsound for a test that has one.
+func Search(run Runner, outOfTime func() bool) (*Result, error) {
+	s := &searcher{Result: Result{Bound: -1}, run: run, outOfTime: outOfTime, classes: map[uint64]bool{}}
+	unpruned, bounded, unbounded := newBoundedSearch(1), newBoundedSearch(preemptionBound), &dporSearch{}
+	unpruned.noPruning = true
+	foundDataRace := func() bool { return s.DataRace != nil }
+	phases := []struct {
+		strategy strategy
+		until    func() bool
+	}{
+		{unpruned, func() bool { return s.Runs >= unprunedRuns }},
+		{unbounded, func() bool { return foundDataRace() || s.Runs >= smallTestRuns }},
+		{bounded, foundDataRace},
+		{unbounded, foundDataRace},
+	}
+	for _, phase := range phases {
+		if !s.runPhase(phase.strategy, phase.until) {
+			break
+		}
+	}
+	if len(s.Failing) > preemptionBound { // a shorter schedule may fail too
+		s.runPhase(bounded, foundDataRace)
 	}
 	return &s.Result, s.err
 }
 
+// A searcher accumulates the Result over the phases of a search.
 type searcher struct {
 	Result
-	play    Play
-	over    func() bool
-	classes map[uint64]bool
-	err     error
+	run       Runner
+	outOfTime func() bool
+	classes   map[uint64]bool
+	err       error
 }
 
-// follow plays the orders of a search until there are enough. It reports whether another search should follow.
-func (s *searcher) follow(with search, enough func() bool) bool {
-	l, counts := with.(*levels)
-	for !enough() {
-		if s.over() {
+// runPhase runs the schedules of a strategy until phaseDone reports true or the strategy has none left. It reports
+// whether the search should continue with another phase, which it should not after a failure, an error, the
+// deadline, or a complete exploration.
+func (s *searcher) runPhase(st strategy, phaseDone func() bool) bool {
+	bounded, isBounded := st.(*boundedSearch)
+	for !phaseDone() {
+		if s.outOfTime() {
 			return false
 		}
-		run, order, err := with.step(s.play)
+		run, schedule, err := st.runNext(s.run)
 		switch {
 		case run != nil && run.Failed:
-			s.add(run)
-			s.Failing = append([]Switch{}, order...)
+			s.addRun(run)
+			s.Failing = append([]Switch{}, schedule...)
 			return false
 		case err != nil:
 			s.err = err
 			return false
 		case run == nil:
-			s.All = !counts || !l.dropped
-			return !s.All
+			s.Complete = !isBounded || !bounded.truncated
+			return !s.Complete
 		}
-		s.add(run)
-		if counts && l.whole() >= s.Switches {
-			s.Switches, s.Part = l.whole(), 100*l.played/len(l.now)%100
+		s.addRun(run)
+		if isBounded && bounded.completedDepth() >= s.Bound {
+			s.Bound, s.NextPercent = bounded.completedDepth(), 100*bounded.done/len(bounded.current)%100
 		}
 	}
 	return true
 }
 
-func (s *searcher) add(run *Run) {
-	c := explain(run)
-	s.classes[c.class] = true
-	s.Played, s.Differ = s.Played+1, len(s.classes)
-	s.Sockets, s.Files, s.Reused = s.Sockets || c.Sockets, s.Files || c.Files, s.Reused || c.Reused
-	if s.Naked == nil {
-		s.Naked = c.Naked
+// addRun counts a run and its equivalence class, and merges its gaps into the result.
+func (s *searcher) addRun(run *Run) {
+	hb := analyze(run)
+	s.classes[hb.class] = true
+	s.Runs, s.Distinct = s.Runs+1, len(s.classes)
+	s.Sockets, s.Files, s.WaitGroupReused = s.Sockets || hb.Sockets, s.Files || hb.Files, s.WaitGroupReused || hb.WaitGroupReused
+	if s.DataRace == nil {
+		s.DataRace = hb.DataRace
 	}
 }

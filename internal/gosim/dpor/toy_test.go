@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// A toy is a small program of goroutines. It is played as package overlay plays real ones: one goroutine runs at a time,
-// and may be interrupted before it touches something. What its goroutines see, and what is left, is its outcome. So all
-// outcomes can be compared, and not only what this package believes to be different.
+// A toy is a small concurrent program for an interpreter that schedules like package overlay: one goroutine runs
+// at a time, and can be preempted before each access. Its outcome consists of the values that the goroutines
+// observed and the final memory, so tests can compare searches without trusting this package's notion of
+// equivalence.
 type toy struct {
 	bodies [][]op // the first is the test itself
 }
@@ -45,7 +46,7 @@ type toyRoutine struct {
 	saw           []string
 	value         int
 	until         int
-	stands        bool // it was interrupted before its next operation, or waits until that is possible
+	atPoint       bool // it was interrupted before its next operation, or waits until that is possible
 }
 
 func (t toy) run(switches []Switch) *toyState {
@@ -54,8 +55,8 @@ func (t toy) run(switches []Switch) *toyState {
 		s.listed[[2]uint32{w.Goroutine, w.Operation}] = w
 	}
 	s.start(0)
-	for g := s.decide(Passes, &s.root); g != nil; {
-		g = s.goOn(g)
+	for g := s.schedule(BlockingPoint, &s.root); g != nil; {
+		g = s.runOperation(g)
 	}
 	return s
 }
@@ -67,14 +68,14 @@ func (s *toyState) start(body int) *toyRoutine {
 	return g
 }
 
-func (s *toyState) touch(how How, object, n int) {
+func (s *toyState) recordAccess(how How, object, n int) {
 	p := &s.run.Points[len(s.run.Points)-1]
 	p.Touches = append(p.Touches, Touch{How: how, Object: uint64(object), N: int32(n)})
 }
 
-// can reports whether a goroutine that stands before an operation could do it now.
-func (s *toyState) can(g *toyRoutine) bool {
-	if !g.stands || len(g.ops) == 0 {
+// enabled reports whether the next operation of g can proceed now.
+func (s *toyState) enabled(g *toyRoutine) bool {
+	if !g.atPoint || len(g.ops) == 0 {
 		return true
 	}
 	switch o := g.ops[0]; o.do {
@@ -86,78 +87,81 @@ func (s *toyState) can(g *toyRoutine) bool {
 	return true
 }
 
-// decide adds a point, and returns who goes on. The first is who does by itself.
-func (s *toyState) decide(kind Kind, g *toyRoutine, first ...*toyRoutine) *toyRoutine {
-	who := first
+// schedule records a scheduling point of g and returns the goroutine that runs next: the default, unless the
+// schedule has a switch there. The goroutines in first precede the run queue. If none is enabled, time advances.
+func (s *toyState) schedule(kind Kind, g *toyRoutine, first ...*toyRoutine) *toyRoutine {
+	enabled := first
 	for _, o := range s.queue {
-		if s.can(o) {
-			who = append(who, o)
+		if s.enabled(o) {
+			enabled = append(enabled, o)
 		}
 	}
 	g.operation++
-	if len(who) == 0 {
-		return s.later()
+	if len(enabled) == 0 {
+		return s.advanceTime()
 	}
-	if kind == Interrupts && len(who) == 1 {
-		return who[0]
+	if kind == PreemptionPoint && len(enabled) == 1 {
+		return enabled[0]
 	}
 	p := Point{Kind: kind, Goroutine: g.id, Operation: g.operation}
-	for _, o := range who {
+	for _, o := range enabled {
 		p.Choices = append(p.Choices, o.id)
 	}
 	if w, ok := s.listed[[2]uint32{g.id, g.operation}]; ok {
 		p.Took = slices.Index(p.Choices, w.Next)
 	}
 	s.run.Points = append(s.run.Points, p)
-	next := who[p.Took]
+	next := enabled[p.Took]
 	s.queue = slices.DeleteFunc(s.queue, func(o *toyRoutine) bool { return o == next })
 	return next
 }
 
-// later lets time pass.
-func (s *toyState) later() *toyRoutine {
+// advanceTime wakes the sleepers with the earliest deadline and returns the goroutine that runs next, or nil if
+// nobody sleeps.
+func (s *toyState) advanceTime() *toyRoutine {
 	if len(s.asleep) == 0 {
 		return nil
 	}
 	now := slices.MinFunc(s.asleep, func(a, b *toyRoutine) int { return a.until - b.until }).until
-	s.touch(Times, 0, 0)
+	s.recordAccess(AdvancesTime, 0, 0)
 	s.asleep = slices.DeleteFunc(s.asleep, func(g *toyRoutine) bool {
 		if g.until == now {
-			s.touch(Wakes, int(g.id), 1)
+			s.recordAccess(Wakes, int(g.id), 1)
 			s.queue = append(s.queue, g)
 		}
 		return g.until == now
 	})
-	return s.decide(Passes, &s.root)
+	return s.schedule(BlockingPoint, &s.root)
 }
 
 func (s *toyState) wake(g *toyRoutine) {
-	s.touch(Wakes, int(g.id), 0)
+	s.recordAccess(Wakes, int(g.id), 0)
 	s.queue = append(s.queue, g)
 }
 
-// goOn lets a goroutine do its next operation, and returns who runs then.
-func (s *toyState) goOn(g *toyRoutine) *toyRoutine {
+// runOperation offers a scheduling point before the next operation of g, and executes the operation unless g
+// blocks or is preempted there. It returns the goroutine that runs next.
+func (s *toyState) runOperation(g *toyRoutine) *toyRoutine {
 	if len(g.ops) == 0 {
-		return s.decide(Passes, g)
+		return s.schedule(BlockingPoint, g)
 	}
 	o := g.ops[0]
-	if !g.stands && o.do != "go" && o.do != "yield" && o.do != "sleep" && o.do != "plain" {
-		g.stands = true
-		if !s.can(g) {
-			s.touch(map[string]How{"lock": Locks, "wait": Waits}[o.do], base[o.do]+o.what, 0)
+	if !g.atPoint && o.do != "go" && o.do != "yield" && o.do != "sleep" && o.do != "plain" {
+		g.atPoint = true
+		if !s.enabled(g) {
+			s.recordAccess(map[string]How{"lock": Locks, "wait": Waits}[o.do], base[o.do]+o.what, 0)
 			last := s.run.Points[len(s.run.Points)-1].Touches
 			last[len(last)-1].Asks = true
 			s.queue = append(s.queue, g)
-			return s.decide(Passes, g)
+			return s.schedule(BlockingPoint, g)
 		}
-		if next := s.decide(Interrupts, g, g); next != g {
+		if next := s.schedule(PreemptionPoint, g, g); next != g {
 			s.queue = append(s.queue, g)
 			return next
 		}
 	}
-	g.ops, g.stands = g.ops[1:], false
-	return s.do(g, o)
+	g.ops, g.atPoint = g.ops[1:], false
+	return s.execute(g, o)
 }
 
 const (
@@ -170,66 +174,70 @@ const (
 
 var base = map[string]int{"lock": mutexes, "wait": counters}
 
-func (s *toyState) do(g *toyRoutine, o op) *toyRoutine {
+// execute performs an enabled operation and records its access. It returns the goroutine that runs next, or nil if
+// the program has failed.
+func (s *toyState) execute(g *toyRoutine, o op) *toyRoutine {
 	see := func(v any) { g.saw = append(g.saw, fmt.Sprint(v)) }
 	switch o.do {
 	case "read":
-		s.touch(Reads, cells+o.what, 0)
+		s.recordAccess(Reads, cells+o.what, 0)
 		see(s.memory[o.what])
 	case "check":
-		s.touch(Reads, cells+o.what, 0)
+		s.recordAccess(Reads, cells+o.what, 0)
 		if s.memory[o.what] == o.n {
 			s.run.Failed = true
 			return nil
 		}
 	case "write":
-		s.touch(Writes, cells+o.what, 0)
+		s.recordAccess(Writes, cells+o.what, 0)
 		s.memory[o.what] = o.n
 	case "append":
-		s.touch(Writes, cells+o.what, 0)
+		s.recordAccess(Writes, cells+o.what, 0)
 		s.memory[o.what] = s.memory[o.what]*10 + o.n
 	case "plain":
-		s.touch(WritesPlain, plains+o.what, 1)
+		s.recordAccess(WritesPlain, plains+o.what, 1)
 	case "lock":
-		s.touch(Locks, mutexes+o.what, 0)
+		s.recordAccess(Locks, mutexes+o.what, 0)
 		s.locked[o.what] = true
 	case "try":
-		s.touch(Writes, mutexes+o.what, 0)
+		s.recordAccess(Writes, mutexes+o.what, 0)
 		see(s.locked[o.what])
 	case "unlock":
-		s.touch(Unlocks, mutexes+o.what, 0)
+		s.recordAccess(Unlocks, mutexes+o.what, 0)
 		s.locked[o.what] = false
 	case "add":
-		s.touch(Adds, counters+o.what, o.n)
+		s.recordAccess(Adds, counters+o.what, o.n)
 		s.counter[o.what] += o.n
 	case "done":
-		s.touch(Dones, counters+o.what, s.counter[o.what])
+		s.recordAccess(Dones, counters+o.what, s.counter[o.what])
 		s.counter[o.what]--
 		if s.counter[o.what] < 0 {
 			s.run.Failed = true
 			return nil
 		}
 	case "wait":
-		s.touch(Waits, counters+o.what, 0)
+		s.recordAccess(Waits, counters+o.what, 0)
 	case "go":
-		s.touch(Starts, int(s.start(o.what).id), 0)
+		s.recordAccess(Starts, int(s.start(o.what).id), 0)
 	case "yield":
 		s.queue = append(s.queue, g)
-		return s.decide(Passes, g)
+		return s.schedule(BlockingPoint, g)
 	case "sleep":
 		g.until = o.n
 		s.asleep = append(s.asleep, g)
-		return s.decide(Passes, g)
+		return s.schedule(BlockingPoint, g)
 	case "send", "take":
-		return s.channel(g, o, see)
+		return s.executeChannelOp(g, o, see)
 	}
 	return g
 }
 
-func (s *toyState) channel(g *toyRoutine, o op, see func(any)) *toyRoutine {
+// executeChannelOp performs a send or a receive with the semantics of Go's channels, and returns the goroutine
+// that runs next. Channel 0 is unbuffered, and channel 1 has room for one value.
+func (s *toyState) executeChannelOp(g *toyRoutine, o op, see func(any)) *toyRoutine {
 	const room = 1 // of the second channel; the others have none
 	c := o.what
-	s.touch(Writes, channels+c, 0)
+	s.recordAccess(Writes, channels+c, 0)
 	switch {
 	case o.do == "send" && len(s.takes[c]) > 0:
 		other := s.takes[c][0]
@@ -241,7 +249,7 @@ func (s *toyState) channel(g *toyRoutine, o op, see func(any)) *toyRoutine {
 	case o.do == "send":
 		g.value = o.n
 		s.sends[c] = append(s.sends[c], g)
-		return s.decide(Passes, g)
+		return s.schedule(BlockingPoint, g)
 	case len(s.buffer[c]) > 0:
 		see(fmt.Sprint("got", s.buffer[c][0]))
 		s.buffer[c] = s.buffer[c][1:]
@@ -256,7 +264,7 @@ func (s *toyState) channel(g *toyRoutine, o op, see func(any)) *toyRoutine {
 		s.sends[c] = s.sends[c][1:]
 	default:
 		s.takes[c] = append(s.takes[c], g)
-		return s.decide(Passes, g)
+		return s.schedule(BlockingPoint, g)
 	}
 	return g
 }
@@ -271,8 +279,9 @@ func (s *toyState) outcome() string {
 	return fmt.Sprint(s.memory, s.run.Failed, all)
 }
 
-// random returns a program with a few goroutines that often use the same objects.
-func random(r *rand.Rand) toy {
+// randomToy generates a program of two or three workers that often use the same objects. The main goroutine either
+// waits for them or competes with them.
+func randomToy(r *rand.Rand) toy {
 	workers := 2 + r.IntN(5)/4
 	t := toy{bodies: make([][]op, workers+1)}
 	waits := r.IntN(3) > 0
@@ -282,7 +291,7 @@ func random(r *rand.Rand) toy {
 	for w := 1; w <= workers; w++ {
 		t.bodies[0] = append(t.bodies[0], op{"go", w, 0})
 		for range 1 + r.IntN(5-workers) {
-			t.bodies[w] = append(t.bodies[w], some(r, w)...)
+			t.bodies[w] = append(t.bodies[w], randomOps(r, w)...)
 		}
 		if waits {
 			t.bodies[w] = append(t.bodies[w], op{"done", 0, 0})
@@ -291,12 +300,14 @@ func random(r *rand.Rand) toy {
 	if waits {
 		t.bodies[0] = append(t.bodies[0], op{"wait", 0, 0})
 	} else {
-		t.bodies[0] = append(t.bodies[0], some(r, 7)...)
+		t.bodies[0] = append(t.bodies[0], randomOps(r, 7)...)
 	}
 	return t
 }
 
-func some(r *rand.Rand, w int) []op {
+// randomOps generates a short sequence of operations that leaves no mutex locked. w is the value that it writes or
+// sends.
+func randomOps(r *rand.Rand, w int) []op {
 	x := r.IntN(4) / 3 // often the first one
 	switch r.IntN(16) {
 	case 0, 1:

@@ -23,9 +23,9 @@ type Every struct {
 // Mark is a word for it: whether all orders pass, some do, or nothing can be said of all.
 func (e *Every) Mark() string {
 	switch {
-	case e.But != "" || e.Switches < 0:
+	case e.But != "" || e.Bound < 0:
 		return "-"
-	case e.All:
+	case e.Complete:
 		return "ok"
 	}
 	return "ok?"
@@ -36,22 +36,22 @@ func (e *Every) String() string {
 	switch {
 	case e.But != "":
 		return "not all orders: " + e.But
-	case e.All:
-		return fmt.Sprintf("no order fails (%d that differ)", e.Differ)
-	case e.Switches < 0:
+	case e.Complete:
+		return fmt.Sprintf("no order fails (%d that differ)", e.Distinct)
+	case e.Bound < 0:
 		return "no time was left for its orders"
 	}
 	s := "too many orders; none fails without a switch"
-	if e.Switches > 0 {
-		s = fmt.Sprintf("too many orders; none fails with up to %s", count(e.Switches, "switch"))
+	if e.Bound > 0 {
+		s = fmt.Sprintf("too many orders; none fails with up to %s", count(e.Bound, "switch"))
 	}
-	if e.Part > 0 {
-		s += fmt.Sprintf(", nor in %d %% of those with %d", e.Part, e.Switches+1)
+	if e.NextPercent > 0 {
+		s += fmt.Sprintf(", nor in %d %% of those with %d", e.NextPercent, e.Bound+1)
 	}
 	if e.Lasts {
-		return s + fmt.Sprintf(" (%d played, in a process each: %v)", e.Played, errLasts)
+		return s + fmt.Sprintf(" (%d played, in a process each: %v)", e.Runs, errLasts)
 	}
-	return s + fmt.Sprintf(" (%d played)", e.Played)
+	return s + fmt.Sprintf(" (%d played)", e.Runs)
 }
 
 // OfAll reports whether the failure was found among all orders, and not by a seed.
@@ -73,8 +73,8 @@ func (p *player) every(t Test, over func() bool) (*Every, *run) {
 	if strings.HasPrefix(e.But, "it waits in a loop") {
 		var fair *Every
 		fair, failed = p.everyIn(t, overlay.Yielding, over)
-		if fair.All && fair.But == "" {
-			e.But += fmt.Sprintf("; none fails if the others run whenever it yields (%d that differ)", fair.Differ)
+		if fair.Complete && fair.But == "" {
+			e.But += fmt.Sprintf("; none fails if the others run whenever it yields (%d that differ)", fair.Distinct)
 		}
 	}
 	return e, failed
@@ -86,7 +86,7 @@ func (p *player) everyIn(t Test, modes overlay.Modes, over func() bool) (*Every,
 		r := p.rounds(t, fresh, modes)
 		found, err := dpor.Search(r.play, over)
 		r.end()
-		e := &Every{Result: *found, But: t.Package.doubt(found.Doubts), Lasts: fresh}
+		e := &Every{Result: *found, But: t.Package.doubt(found.Gaps), Lasts: fresh}
 		if found.Failing != nil {
 			order := r.order
 			order.Switches = overlay.Listed(found.Failing)
@@ -96,13 +96,13 @@ func (p *player) everyIn(t Test, modes overlay.Modes, over func() bool) (*Every,
 			case o.Failed:
 				return e, &run{order, "", o}
 			default:
-				err = dpor.ErrVaries
+				err = dpor.ErrNondeterministic
 			}
 		}
-		if !fresh && (errors.Is(err, errLasts) || errors.Is(err, dpor.ErrVaries)) {
+		if !fresh && (errors.Is(err, errLasts) || errors.Is(err, dpor.ErrNondeterministic)) {
 			continue
 		}
-		if err != nil && found.Naked == nil {
+		if err != nil && found.DataRace == nil {
 			e.But = err.Error()
 		}
 		return e, nil
@@ -110,15 +110,15 @@ func (p *player) everyIn(t Test, modes overlay.Modes, over func() bool) (*Every,
 }
 
 // doubt says why orders may be missing, or nothing.
-func (p *Package) doubt(d dpor.Doubts) string {
+func (p *Package) doubt(d dpor.Gaps) string {
 	switch {
 	case d.Sockets:
 		return "it uses sockets"
 	case d.Files:
 		return "two goroutines use files at a time"
-	case d.Naked != nil:
-		return p.naked(*d.Naked)
-	case d.Reused:
+	case d.DataRace != nil:
+		return p.naked(*d.DataRace)
+	case d.WaitGroupReused:
 		return "a WaitGroup is used again while Wait may not have returned"
 	case slices.Contains(p.Flags, "-race"):
 		return "-race hides atomic operations"

@@ -18,7 +18,7 @@ type rounds struct {
 	fresh bool // each run has a process of its own
 	with  *overlay.Rounds
 	wait  func()
-	left  dpor.Leftovers // in the process
+	left  dpor.WrittenMemory // in the process
 
 	partial bool // the last run does not tell all that has happened
 }
@@ -58,7 +58,7 @@ func (r *rounds) play(list []dpor.Switch) (*dpor.Run, error) {
 // repeats returns errLasts unless the second run of a process does what the first has done, without its help.
 func (r *rounds) repeats() (err error) {
 	var runs [2]*dpor.Run
-	r.left = dpor.Leftovers{}
+	r.left = dpor.WrittenMemory{}
 	for i := range runs {
 		if runs[i], err = r.once(nil); err != nil && i == 0 {
 			return err
@@ -67,7 +67,7 @@ func (r *rounds) repeats() (err error) {
 			return errLasts
 		}
 	}
-	if !dpor.Alike(runs[0], runs[1]) {
+	if !dpor.SameBehavior(runs[0], runs[1]) {
 		return errLasts
 	}
 	return nil

@@ -72,7 +72,7 @@ func TestEvery(t *testing.T) {
 		}
 		if e.Mark() == "ok" {
 			r := p.rounds(test.Test, e.Lasts, 0)
-			if _, _, err := dpor.Compare(r.play, 1000); err != nil {
+			if _, _, err := dpor.CrossCheck(r.play, 1000); err != nil {
 				t.Errorf("%s: %v", test.Name, err)
 			}
 			r.end()
@@ -102,20 +102,20 @@ func drawn(t *testing.T, p player, test Test) {
 			seen[outcomeOf(run)] = true
 			return run, err
 		}, p.within(500))
-		if err != nil || found.Failing != nil || found.Doubts != (dpor.Doubts{}) {
+		if err != nil || found.Failing != nil || found.Gaps != (dpor.Gaps{}) {
 			t.Errorf("program %d: %v, %+v", n, err, found)
 		}
 		var order []dpor.Switch
-		for i, from := 0, 0; found.All && i < walks; i++ {
+		for i, from := 0, 0; found.Complete && i < walks; i++ {
 			run, err := r.play(order)
 			if err != nil || !seen[outcomeOf(run)] {
-				t.Errorf("program %d: order %v ends as none of %d has: %v", n, order, found.Played, err)
+				t.Errorf("program %d: order %v ends as none of %d has: %v", n, order, found.Runs, err)
 				break
 			}
 			order, from = longer(order, run, from+draw.IntN(4), draw)
 		}
 		r.end()
-		if found.All {
+		if found.Complete {
 			compared++
 		}
 	}
@@ -130,7 +130,7 @@ func longer(order []dpor.Switch, run *dpor.Run, from int, draw *rand.Rand) ([]dp
 	for i := from; i < len(run.Points); i++ {
 		if p := run.Points[i]; len(p.Choices) > 1 {
 			return append(order, dpor.Switch{Goroutine: p.Goroutine, Operation: p.Operation,
-				Next: p.Choices[1+draw.IntN(len(p.Choices)-1)], Case: p.Kind == dpor.Selects}), i + 1
+				Next: p.Choices[1+draw.IntN(len(p.Choices)-1)], Case: p.Kind == dpor.SelectPoint}), i + 1
 		}
 	}
 	return nil, 0
@@ -178,7 +178,7 @@ func TestEveryOf(t *testing.T) {
 			continue
 		}
 		r := p.rounds(test.Test, e.Lasts || failed != nil, 0)
-		differ, whole, err := dpor.Compare(func(order []dpor.Switch) (*dpor.Run, error) {
+		differ, whole, err := dpor.CrossCheck(func(order []dpor.Switch) (*dpor.Run, error) {
 			run, err := r.play(order)
 			if r.partial { // also if it has failed
 				err = errLong
@@ -186,7 +186,7 @@ func TestEveryOf(t *testing.T) {
 			return run, err
 		}, 200)
 		r.end()
-		if errors.Is(err, dpor.ErrLost) {
+		if errors.Is(err, dpor.ErrMissed) {
 			t.Errorf("%s: %v", test.Name, err)
 		} else if t.Log("  ", differ, "differ", err); err == nil {
 			counts[map[bool]string{true: "the same orders", false: "none lost so far"}[whole]]++

@@ -14,8 +14,9 @@ var (
 	count = flag.Int("gyre.seeds", 60, "how many programs are drawn")
 )
 
-// outcomes plays a toy to the end of a search, and returns the outcomes, the classes, and how many orders were played.
-func (t toy) outcomes(s search, most int) (seen map[string][]Switch, classes map[uint64]bool, runs int, err error) {
+// explore runs a strategy on the program to its end. It returns a schedule for each outcome, the equivalence
+// classes, and the number of runs. The maps are nil if maxRuns runs were not enough.
+func (t toy) explore(s strategy, maxRuns int) (seen map[string][]Switch, classes map[uint64]bool, runs int, err error) {
 	seen, classes = map[string][]Switch{}, map[uint64]bool{}
 	var last *toyState
 	play := func(switches []Switch) (*Run, error) {
@@ -23,37 +24,38 @@ func (t toy) outcomes(s search, most int) (seen map[string][]Switch, classes map
 		return &last.run, nil
 	}
 	for ; ; runs++ {
-		if runs == most {
+		if runs == maxRuns {
 			return nil, nil, runs, nil
 		}
-		r, switches, err := s.step(play)
+		r, switches, err := s.runNext(play)
 		if r == nil || err != nil {
 			return seen, classes, runs, err
 		}
 		if o := last.outcome(); seen[o] == nil {
 			seen[o] = append([]Switch{}, switches...)
 		}
-		classes[explain(r).class] = true
+		classes[analyze(r).class] = true
 	}
 }
 
-// TestComplete compares what the reduced searches see with what there is.
-func TestComplete(t *testing.T) {
+// TestReductionsReachEveryOutcome checks on random programs that DPOR and the pruned bounded search reach the same
+// outcomes and equivalence classes as an enumeration of all schedules.
+func TestReductionsReachEveryOutcome(t *testing.T) {
 	const most = 6_000
 	compared, all, some, fewer, differ := 0, 0, 0, 0, 0
 	for n := range uint64(*count) {
-		toy := random(rand.New(rand.NewPCG(*seed+n, 0)))
-		every := newLevels(most)
-		every.every = true
-		want, classes, runs, _ := toy.outcomes(every, most)
+		toy := randomToy(rand.New(rand.NewPCG(*seed+n, 0)))
+		every := newBoundedSearch(most)
+		every.noPruning = true
+		want, classes, runs, _ := toy.explore(every, most)
 		if want == nil {
 			continue
 		}
 		compared++
 		all += runs
 		differ += len(classes)
-		for name, s := range map[string]search{"levels": newLevels(most), "reduced": &reduced{}} {
-			got, seen, runs, err := toy.outcomes(s, most)
+		for name, s := range map[string]strategy{"levels": newBoundedSearch(most), "reduced": &dporSearch{}} {
+			got, seen, runs, err := toy.explore(s, most)
 			if err != nil {
 				t.Fatalf("seed %d, %s: %v", *seed+n, name, err)
 			}
@@ -86,8 +88,8 @@ func (t toy) String() (s string) {
 	return s
 }
 
-// TestSearch looks at what a search says of tests that are small, that fail, and that are too large.
-func TestSearch(t *testing.T) {
+// TestSearchReportsHowFarItGot checks the Result for programs that are small, that fail, and that are too large.
+func TestSearchReportsHowFarItGot(t *testing.T) {
 	work := []op{{"lock", 0, 0}, {"append", 0, 1}, {"unlock", 0, 0}}
 	many := slices.Repeat(work, 8)
 	for _, c := range []struct {
@@ -113,8 +115,8 @@ func TestSearch(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			all := map[bool]string{true: "all", false: "not all"}[r.All]
-			if got := fmt.Sprintf("%s %d, differ %d, switches %d, part %d, failing %v", all, r.Played, r.Differ, r.Switches, r.Part,
+			all := map[bool]string{true: "all", false: "not all"}[r.Complete]
+			if got := fmt.Sprintf("%s %d, differ %d, switches %d, part %d, failing %v", all, r.Runs, r.Distinct, r.Bound, r.NextPercent,
 				r.Failing); got != c.want {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
@@ -122,8 +124,9 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// TestPlain looks for variables that are used without synchronisation, and for those that only seem to be.
-func TestPlain(t *testing.T) {
+// TestSearchDetectsDataRaces checks that unsynchronized accesses are reported, and that accesses ordered by
+// happens-before are not.
+func TestSearchDetectsDataRaces(t *testing.T) {
 	x := op{"plain", 0, 0}
 	inside := []op{{"lock", 0, 0}, x, {"unlock", 0, 0}}
 	behind := []op{{"lock", 0, 0}, {"unlock", 0, 0}, x}
@@ -140,8 +143,8 @@ func TestPlain(t *testing.T) {
 		"sleeps":       {toy{[][]op{{{"go", 1, 0}, {"sleep", 0, 1}, x}, {x}}}, false},
 	} {
 		r, err := Search(func(s []Switch) (*Run, error) { return &c.toy.run(s).run, nil }, func() bool { return false })
-		if err != nil || (r.Naked != nil) != c.want {
-			t.Errorf("%s: %v, %v", name, r.Naked, err)
+		if err != nil || (r.DataRace != nil) != c.want {
+			t.Errorf("%s: %v, %v", name, r.DataRace, err)
 		}
 	}
 }
