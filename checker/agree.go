@@ -16,14 +16,16 @@ func (agree) about() verdict.Property {
 		Why: "what a connected router takes for established has a row on the leader"}
 }
 
-func (agree) verdict(c *Checker, e *end) verdict.Verdict {
-	return c.lastingVerdict(e, c.entries(func(t *view.Term) (string, sim.Time) {
-		return c.rowless(t), max(t.Since, t.Gone)
+// verdict reports entries that stayed established without a usable row for longer than the bound.
+func (agree) verdict(c *Checker, e *endState) verdict.Verdict {
+	return c.transientVerdict(e, c.findEntryProblems(func(t *view.Term) (string, sim.Time) {
+		return c.missingRowReason(t), max(t.Since, t.Gone)
 	}), "everything established has its row")
 }
 
-// rowless says why an established entry has no usable row, or returns an empty string.
-func (c *Checker) rowless(t *view.Term) string {
+// missingRowReason says why an entry that its router considers established has no usable row on the leader. It
+// returns an empty string if the entry is not established or its row is in order.
+func (c *Checker) missingRowReason(t *view.Term) string {
 	switch {
 	case t.State != model.Established:
 		return ""
@@ -34,7 +36,7 @@ func (c *Checker) rowless(t *view.Term) string {
 	case c.view.Places[t.Place].Owner != t.Host:
 		return "has a row of another router"
 	}
-	if p := c.members.member(c.view.Leader.Node); p != nil && p.judged && p.applied < t.Created {
+	if p := c.members.member(c.view.Leader.Node); p != nil && p.checked && p.applied < t.Created {
 		return "has no row on the leader"
 	}
 	return ""

@@ -61,8 +61,8 @@ func spinOnce(b *tale, a uint64, e *[2]model.Entry) uint64 {
 	return b.got(rtr1, a, model.Msg{Kind: model.CreateReply, Term: id(rtr1, 1), Code: model.OK})
 }
 
-// TestNoAllocation keeps the steady state of a spin free of allocations.
-func TestNoAllocation(t *testing.T) {
+// TestSpinDoesNotAllocate keeps the steady state of a spin free of allocations.
+func TestSpinDoesNotAllocate(t *testing.T) {
 	b := newTale()
 	a := b.up()
 	b.settle()
@@ -79,8 +79,8 @@ func TestNoAllocation(t *testing.T) {
 	expect(t, b.finish(sim.Hour), "no-spin", Violated, Closure)
 }
 
-// TestFreshIDs spins with a new id each time: the checker must forget ids that are gone.
-func TestFreshIDs(t *testing.T) {
+// TestDeletedIDsAreForgotten spins with a new id each time: the checker must forget ids that are gone.
+func TestDeletedIDsAreForgotten(t *testing.T) {
 	b := newTale()
 	a := b.up()
 	for n := uint32(1); n < 20000; n++ {

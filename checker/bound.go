@@ -14,8 +14,8 @@ type Bound struct {
 	Text   string // "redial 15s + election 16s + ..."
 }
 
-// part is one term of the sum.
-type part struct {
+// boundTerm is one named timeout in the sum that makes up a Bound.
+type boundTerm struct {
 	what string
 	span sim.Duration
 }
@@ -27,22 +27,23 @@ const dialTimeout = 5 * sim.Second
 // waits that can follow each other, each counted once. A backoff counts with its limit or, if that is less, with the
 // longest wait that it can have reached in a run whose last outside event was at quiet.
 func Reaction(cfg *model.Config, quiet sim.Time) Bound {
-	return longest(cfg, func(r model.Release) []part { return reactions(cfg, r, quiet) })
+	return maxOverReleases(cfg, func(r model.Release) []boundTerm { return reactionTimeouts(cfg, r, quiet) })
 }
 
-// AtRest reports whether nothing but heartbeats, polls and leases can follow, unless an event comes from outside. That
-// is so if there was nothing else for longer than the longest wait there is.
+// AtRest reports whether the system is quiescent: only heartbeats, polls and leases can follow until the next
+// outside event. That is the case once nothing else has happened for longer than the longest timeout.
 func (c *Checker) AtRest() bool {
-	return c.settled && c.at.Sub(max(c.quiet, c.stirred)) > c.patience && c.storesRest()
+	return c.settled && c.now.Sub(max(c.quietSince, c.lastBusy)) > c.idleLimit && c.storesQuiescent()
 }
 
 // Converged reports whether the rows are the desired ones at present.
 func (c *Checker) Converged() bool { return c.view.Wrong == 0 }
 
-// patience returns the longest wait among those that Reaction adds up. With SDKs, single bugs or cures, it is at least
-// as long as a session lasts. Up to v1.2.0 it is endless: the raft timeouts are so short that chance can end a
-// leadership at any time.
-func patience(cfg *model.Config, quiet sim.Time) sim.Duration {
+// longestSingleWait returns the longest of the timeouts that Reaction adds up. A system that has been idle for
+// longer has no timer left that could wake it. With SDKs, or with individual bugs or fixes switched on, it is at
+// least the lifetime of an API session. Up to v1.2.0 it is infinite, because the raft timeouts are so short that a
+// leader can be lost by chance at any time.
+func longestSingleWait(cfg *model.Config, quiet sim.Time) sim.Duration {
 	if cfg.Params.RaftHeartbeat < 2*sim.Second {
 		return sim.Duration(sim.Never)
 	}
@@ -51,7 +52,7 @@ func patience(cfg *model.Config, quiet sim.Time) sim.Duration {
 		wait = model.APISessionTimeout
 	}
 	for _, release := range append([]model.Release{cfg.Release}, cfg.Others...) {
-		for _, p := range reactions(cfg, release, quiet) {
+		for _, p := range reactionTimeouts(cfg, release, quiet) {
 			wait = max(wait, p.span)
 		}
 	}
@@ -64,30 +65,33 @@ func Converge(cfg *model.Config, quiet sim.Time, keys int) Bound {
 	p := &cfg.Params
 	hops := 8 * (p.Latency + p.Jitter) // request, forward, append, acknowledge, and back
 	each := 2 * (hops + p.HandlerMax + p.ApplyCost)
-	return longest(cfg, func(r model.Release) []part {
-		return append(reactions(cfg, r, quiet), part{"one by one", sim.Duration(keys) * each})
+	return maxOverReleases(cfg, func(r model.Release) []boundTerm {
+		return append(reactionTimeouts(cfg, r, quiet), boundTerm{"one by one", sim.Duration(keys) * each})
 	})
 }
 
-// longest returns the largest bound among the releases that take part in a run.
-func longest(cfg *model.Config, parts func(model.Release) []part) Bound {
-	bound := total(parts(cfg.Release))
+// maxOverReleases returns the largest bound among the releases that take part in a run.
+func maxOverReleases(cfg *model.Config, parts func(model.Release) []boundTerm) Bound {
+	bound := sumTerms(parts(cfg.Release))
 	for _, r := range cfg.Others {
-		if b := total(parts(r)); b.Length > bound.Length {
+		if b := sumTerms(parts(r)); b.Length > bound.Length {
 			bound = b
 		}
 	}
 	return bound
 }
 
-func reactions(cfg *model.Config, release model.Release, quiet sim.Time) []part {
+// reactionTimeouts lists the timeouts of a release that can expire one after another in reaction to a single
+// outside event, such as detecting a dead connection, redialing, electing a leader and retrying. quiet is the time
+// of the last outside event, which limits how far a backoff can have grown.
+func reactionTimeouts(cfg *model.Config, release model.Release, quiet sim.Time) []boundTerm {
 	p := &cfg.Params
 	noticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
-	redial := dialTimeout + p.RedialDelay + grown(p.DialFirst, p.DialMax, 50, sim.Duration(quiet)+noticed)
+	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, 50, sim.Duration(quiet)+noticed)
 	if release >= model.Ziti210 { // grouped channels
-		redial = max(redial, dialTimeout+grown(p.GroupRedialMin, p.GroupRedialMax, 0, sim.Duration(quiet)+noticed))
+		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, 0, sim.Duration(quiet)+noticed))
 	}
-	parts := []part{
+	parts := []boundTerm{
 		{"silence noticed", noticed},
 		{"redial", redial},
 		{"restart after a snapshot", p.RestartSelf + p.RestartDown},
@@ -96,42 +100,46 @@ func reactions(cfg *model.Config, release model.Release, quiet sim.Time) []part 
 		{"a lost request", p.RequestTimeout},
 	}
 	if release < model.Ziti118 {
-		parts = append(parts, part{"service poll", p.ServicePoll})
+		parts = append(parts, boundTerm{"service poll", p.ServicePoll})
 	} else {
-		parts = append(parts, part{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent})
+		parts = append(parts, boundTerm{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent})
 	}
 	if cfg.Release == model.Ideal {
-		return append(parts, part{"ask again", p.RequestTimeout + model.IdealRetry}, part{"audit", model.IdealAudit})
+		return append(parts, boundTerm{"ask again", p.RequestTimeout + model.IdealRetry},
+			boundTerm{"audit", model.IdealAudit})
 	}
-	parts = append(parts, part{"re-establish", p.ReestablishWait + p.ReestablishDelay})
+	parts = append(parts, boundTerm{"re-establish", p.ReestablishWait + p.ReestablishDelay})
 	if release >= model.Ziti210 {
-		parts = append(parts, part{"settle", p.Settle + p.SettleCheck})
+		parts = append(parts, boundTerm{"settle", p.Settle + p.SettleCheck})
 	}
 	if release >= model.Ziti140Pre {
 		parts = append(parts,
-			part{"slots", p.SlotAge + p.SlotSweep},
-			part{"operation guard", p.OperationGuard},
-			part{"retry scan", p.RetryAge + p.Scan})
+			boundTerm{"slots", p.SlotAge + p.SlotSweep},
+			boundTerm{"operation guard", p.OperationGuard},
+			boundTerm{"retry scan", p.RetryAge + p.Scan})
 	} else {
-		tried := sim.Duration(quiet) + total(parts).Length
-		parts = append(parts, part{"retry", p.CreatedWait + grown(p.RetryFirst, p.RetryMax, p.RetryJitter, tried)})
+		tried := sim.Duration(quiet) + sumTerms(parts).Length
+		parts = append(parts, boundTerm{"retry", p.CreatedWait + maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, tried)})
 	}
 	if release == model.ZitiGossip {
-		return append(parts, part{"three digests", 3 * (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery})
+		return append(parts, boundTerm{"three digests", 3 * (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery})
 	}
-	return append(parts, part{"validation", p.ValidateAge + 2*p.ValidateTick + p.ValidateGuard + p.DeleteGuard})
+	return append(parts, boundTerm{"validation", p.ValidateAge + 2*p.ValidateTick + p.ValidateGuard + p.DeleteGuard})
 }
 
-// grown returns the longest wait of an exponential backoff that has been failing for at most tried. With a factor of
-// 1.5 and 50 % jitter, the waits so far add up to at least 1.5 times the last nominal one. The next wait is at most
-// 2.25 times the last nominal one, which is 1.5 times the sum. A factor of 2 without jitter needs no more.
-func grown(first, limit sim.Duration, jitter int64, tried sim.Duration) sim.Duration {
+// maxBackoff returns the longest wait of an exponential backoff that has been failing for at most tried; jitter is
+// in percent. With a factor of 1.5 and 50 % jitter, the waits so far add up to at least 1.5 times the last nominal
+// one. The next wait is at most 2.25 times the last nominal one, which is 1.5 times the sum. A factor of 2 without
+// jitter needs no more.
+func maxBackoff(first, limit sim.Duration, jitter int64, tried sim.Duration) sim.Duration {
 	limit += limit * sim.Duration(jitter) / 100
 	first += first * sim.Duration(jitter) / 100
 	return min(limit, first+tried+tried/2)
 }
 
-func total(parts []part) Bound {
+// sumTerms adds up the positive terms and returns the sum with its derivation, such as "redial 15s + election
+// 16s".
+func sumTerms(parts []boundTerm) Bound {
 	var sum sim.Duration
 	var b strings.Builder
 	for _, p := range parts {
@@ -142,7 +150,7 @@ func total(parts []part) Bound {
 			b.WriteString(" + ")
 		}
 		sum += p.span
-		b.WriteString(p.what + " " + span(p.span))
+		b.WriteString(p.what + " " + formatSpan(p.span))
 	}
 	return Bound{sum, b.String()}
 }

@@ -19,8 +19,8 @@ func (b *tale) idle(steps int) {
 	b.hop = 5 * sim.Millisecond
 }
 
-// TestChains checks that a problem at the end of a run is explained, however long ago its cause was.
-func TestChains(t *testing.T) {
+// TestOldCausesAreExplained checks that a problem at the end of a run is explained, however long ago its cause was.
+func TestOldCausesAreExplained(t *testing.T) {
 	for _, x := range []struct {
 		property string
 		name     string
@@ -113,8 +113,8 @@ func TestChains(t *testing.T) {
 	}
 }
 
-// TestChainCauses checks that each link names the link that caused it.
-func TestChainCauses(t *testing.T) {
+// TestEachLinkNamesItsCause checks that each link names the link that caused it.
+func TestEachLinkNamesItsCause(t *testing.T) {
 	b := recordedTale()
 	b.up()
 	b.command(model.Entry{Verb: model.DeleteTerm, Term: id(rtr1, 1)})

@@ -9,41 +9,44 @@ import (
 	"gyre/sim"
 )
 
-// Checker judges one run while it happens. It implements sim.Observer[model.Msg]. It does constant work for each
-// event, allocates nothing in steady state, and its memory grows with the objects of the run, not with its length.
+// Checker checks the properties of one run while it happens. It implements sim.Observer[model.Msg]. It does
+// constant work for each event, allocates nothing in steady state, and its memory grows with the objects of the
+// run, not with its length.
 //
-// It keeps what several properties need: the state of the cluster, the causes of recent steps, and when the last
-// outside event was. Each property is a type of its own: see properties.
+// It keeps what several properties need: the state of the cluster, the causes of recent steps, and the time of the
+// last outside event. Each property is a type of its own: see properties.
 type Checker struct {
 	cfg       *model.Config
 	names     *model.Names
 	view      *view.View
-	pasts     []past // of the rows, by position of their term
+	histories []rowHistory // histories has the history of each row, indexed like View.Terms.
 	steps     steps
 	members   members
 	lasso     lasso
-	gossip    gossiping
+	gossip    gossipState
 	linear    *linear.Judge
 	list      []property
-	followers []follower // those of the list that follow the run
-	event     event      // that they are told of
+	followers []follower // followers are the properties in list that receive events.
+	event     event      // event is the event that is being dispatched.
 	spin      *noSpin    // also in the list; other properties ask it
 
-	settled      bool
-	at           sim.Time // of the newest event
-	quiet        sim.Time // of the newest outside event
-	outsides     uint64   // outside events so far
-	reached      sim.Time // first time in the desired set since quiet, or Never
-	left         sim.Time // since when something is wrong, or Never
+	settled       bool
+	now           sim.Time // now is the time of the latest event.
+	quietSince    sim.Time // quietSince is the time of the latest outside event.
+	outsideEvents uint64   // outsideEvents counts the outside events so far.
+	// convergedAt is when the cluster first converged after quietSince, or Never.
+	convergedAt  sim.Time
+	divergedAt   sim.Time // divergedAt is since when some place has been wrong, or Never.
 	reactionsEnd sim.Time // until then a departure may be a reaction to the last outside event; known once settled
 	deadline     sim.Time // by then the desired set must be reached; known once settled
 
-	stirred  sim.Time     // when something last happened but heartbeats, polls and leases
-	patience sim.Duration // see AtRest; known once settled
+	// lastBusy is when something other than a heartbeat, poll or lease last happened.
+	lastBusy  sim.Time
+	idleLimit sim.Duration // see AtRest; known once settled
 
 	creates, deletes, noops uint64
 	lastActivity            uint64 // newest step that concerned a terminator or a process
-	tried                   uint64 // how often a router began to establish a terminator
+	establishAttempts       uint64 // how often a router began to establish a terminator
 	causes                  uint64
 	roots                   []uint64 // bit set of the outside events counted as causes
 	started                 []uint64 // bit set of nodes that have started: the first start is no cause
@@ -52,10 +55,10 @@ type Checker struct {
 // New returns a checker for one run of cfg. Entries of cfg.Genesis count as applied before the run.
 func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 
-// NewIn is New with the memory of a checker whose run has ended.
+// NewIn is like New, but reuses the memory of a checker whose run has ended.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
-	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, reached: sim.Never,
-		left: sim.Never, steps: steps{Memory: m}}
+	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, convergedAt: sim.Never,
+		divergedAt: sim.Never, steps: steps{Memory: m}}
 	if c.names == nil {
 		c.names = &model.Names{}
 	}
@@ -65,7 +68,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.list = properties(c)
 	if cfg.Gossips() {
 		c.list = append(c.list, gossipProperties()...)
-		c.gossip.overdue = map[showed]bool{}
+		c.gossip.overdue = map[appearance]bool{}
 	}
 	for _, p := range c.list {
 		if f, ok := p.(follower); ok {
@@ -74,8 +77,8 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	}
 	for i := range cfg.Genesis {
 		c.view.Log.Begin(&cfg.Genesis[i])
-		c.tell(event{what: begun})
-		c.apply(sim.Stamp{}, &cfg.Genesis[i])
+		c.dispatch(event{kind: genesisApplied})
+		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i])
 	}
 	c.creates, c.deletes, c.noops, c.view.Needed = 0, 0, 0, c.view.Lacking()
 	return c
@@ -86,85 +89,90 @@ func Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Close, sim.Reply, sim.Note, sim.Exit, sim.Refused}}
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It records the cause of every step, skips background traffic, and treats a step
+// without a cause as an outside event, unless it is a lookup.
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	c.noteReached()
-	c.at, c.view.Now = s.At, s.At
+	c.trackConvergence()
+	c.now, c.view.Now = s.At, s.At
 	c.steps.add(s, in)
-	if in.Kind != sim.Expire && in.Kind != sim.Work && (in.Kind != sim.Deliver || !plumbing(in.Msg.Kind)) {
-		c.input(s, in)
+	if in.Kind != sim.Expire && in.Kind != sim.Work && (in.Kind != sim.Deliver || !isBackground(in.Msg.Kind)) {
+		c.handleInput(s, in)
 	} else {
 		c.linear.Pass(s)
 	}
 	if s.Cause == 0 && (in.Kind != sim.Command || in.Msg.Kind != model.OpLookup) { // a read disturbs nothing
-		c.outside(s.At)
+		c.restartQuietPhase(s.At)
 	}
 }
 
-// plumbing reports whether no property looks at a kind of message. These are most of all messages.
-func plumbing(k model.Kind) bool {
+// isBackground reports whether a kind of message is raft or heartbeat traffic, which no property inspects. Most
+// messages are.
+func isBackground(k model.Kind) bool {
 	return k == model.RaftPacket || k == model.Heartbeat || k == model.HeartbeatReply
 }
 
-// input handles an input that may be news.
-func (c *Checker) input(s sim.Stamp, in *sim.Input[model.Msg]) {
+// handleInput updates the cluster state for an input that is not background traffic, and dispatches the events
+// that properties follow: process starts, requests and replies, closed connections and operator commands.
+func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.view.Arrived(s.Node, in)
 	c.linear.Input(s, in)
 	switch in.Kind {
 	case sim.Boot:
-		c.lastActivity, c.stirred = s.Step, s.At
+		c.lastActivity, c.lastBusy = s.Step, s.At
 		c.view.Boot(s.Node)
-		c.members.process(s.Node, true)
+		c.members.setRunning(s.Node, true)
 		if p := c.members.member(s.Node); p != nil {
 			p.booted = s.At
 		}
 	case sim.Deliver:
 		switch in.Msg.Kind {
 		case model.CreateReply, model.RemoveReply, model.CreateRequest, model.RemoveRequest, model.ValidateRequest:
-			c.delivered(s, in)
+			c.handleDelivery(s, in)
 		case model.Digest, model.GossipChange:
-			c.gossiped(s, in)
+			c.countGossip(s, in)
 		case model.SDKClosed:
-			c.tell(event{what: unbound, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
+			c.dispatch(event{kind: unbound, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
 		}
 	case sim.Down:
-		c.tell(event{what: hungUp, stamp: s, conn: in.Conn})
+		c.dispatch(event{kind: validationClosed, stamp: s, conn: in.Conn})
 	case sim.Command:
 		if in.Msg.Kind == model.OpLookup {
 			return
 		}
 		if in.Msg.Kind == model.OpMember {
-			c.members.told(&in.Msg)
+			c.members.changeMembership(&in.Msg)
 		}
-		c.cause(s.Root)
+		c.countCause(s.Root)
 	}
 }
 
-// delivered handles a request or a reply that arrived.
-func (c *Checker) delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
+// handleDelivery dispatches the arrival of a request or reply. It also records the step in which a router first
+// learns that its create succeeded, for the causal analysis of spins.
+func (c *Checker) handleDelivery(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Msg.Kind == model.CreateReply && in.Msg.Code == model.OK {
-		if t := c.row(in.Msg.Term); t != nil && c.past(t).answer == 0 {
-			c.past(t).answer = s.Step
+		if t := c.row(in.Msg.Term); t != nil && c.history(t).answer == 0 {
+			c.history(t).answer = s.Step
 		}
 	}
-	c.tell(event{what: arrived, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
+	c.dispatch(event{kind: arrived, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
 }
 
 // Effect implements sim.Observer.
 func (c *Checker) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
-	if !plumbing(e.Msg.Kind) {
-		c.effect(s, e)
+	if !isBackground(e.Msg.Kind) {
+		c.handleEffect(s, e)
 	}
 }
 
-// effect handles an effect that may be news.
-func (c *Checker) effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// handleEffect routes an effect that is not background traffic. Notes update the cluster state; sends and closed
+// connections become events for the properties.
+func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind != model.NoteStore {
-		c.stirred = s.At
+		c.lastBusy = s.At
 	}
 	if e.Kind == sim.Note && m.Kind == model.NoteApplied {
-		c.applied(s, m)
+		c.handleApply(s, m)
 		return
 	}
 	c.linear.Effect(s, e)
@@ -172,64 +180,65 @@ func (c *Checker) effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Send:
 		switch m.Kind {
 		case model.ValidateReply:
-			c.tell(event{what: hungUp, stamp: s, conn: e.Conn}) // the question is answered
+			c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn}) // the question is answered
 		case model.CreateRequest:
-			c.tell(event{what: sent, stamp: s, msg: m})
+			c.dispatch(event{kind: sent, stamp: s, msg: m})
 		case model.SDKBind:
-			c.tell(event{what: bound, stamp: s, msg: m, conn: e.Conn})
+			c.dispatch(event{kind: bound, stamp: s, msg: m, conn: e.Conn})
 		case model.RemoveRequest:
-			c.tell(event{what: sent, stamp: s, msg: m})
-			eachTerm(m, func(id model.TermID) { c.decide(s, id, verdict.AskedRemove) })
+			c.dispatch(event{kind: sent, stamp: s, msg: m})
+			eachTerm(m, func(id model.TermID) { c.recordUndoByID(s, id, verdict.AskedRemove) })
 		}
 	case sim.Close:
-		c.tell(event{what: hungUp, stamp: s, conn: e.Conn})
+		c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn})
 	case sim.Refused:
 		if m.Kind == model.ValidateReply {
-			c.tell(event{what: hungUp, stamp: s, conn: e.Conn})
+			c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn})
 		}
 	case sim.Exit:
-		c.died(s.Node)
+		c.handleExit(s.Node)
 	case sim.Note:
-		c.note(s, m)
+		c.handleNote(s, m)
 	}
 }
 
-// note handles a note of a node.
-func (c *Checker) note(s sim.Stamp, m *model.Msg) {
+// handleNote updates the cluster state from a note, which is a node's report about its internal state, and
+// dispatches the matching event to the properties.
+func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
-		c.state(s, m)
+		c.handleEntryState(s, m)
 	case model.NoteDrained:
-		c.tell(event{what: ranked, stamp: s, msg: m})
+		c.dispatch(event{kind: precedenceChanged, stamp: s, msg: m})
 	case model.NoteShown, model.NoteHidden:
-		c.shown(s, m)
+		c.handleVisibility(s, m)
 	case model.NoteStore:
-		c.stored(s, m)
+		c.handleStoreNote(s, m)
 	case model.NoteChannel:
 		c.view.Channel(s.Node, m)
 	case model.NoteListener:
 		if c.view.Listen(s.Node, m) {
-			c.outside(s.At)
+			c.restartQuietPhase(s.At)
 		}
 	case model.NoteWhy, model.NoteSession:
 		c.lastActivity = s.Step
 	case model.NoteValidation:
 		c.lastActivity = s.Step
-		c.decide(s, m.Term, verdict.QueuedDelete)
-		if t := c.row(m.Term); t != nil && c.past(t).queued.step == 0 {
-			c.past(t).queued = queued{s.Step, s.At, s.Node}
+		c.recordUndoByID(s, m.Term, verdict.QueuedDelete)
+		if t := c.row(m.Term); t != nil && c.history(t).queued.step == 0 {
+			c.history(t).queued = queuedDelete{s.Step, s.At, s.Node}
 		}
 	case model.NoteGaveUp:
 		if p := c.view.GiveUp(s.Node, m); p >= 0 {
-			c.tell(event{what: gaveUp, stamp: s, msg: m, place: p})
+			c.dispatch(event{kind: gaveUp, stamp: s, msg: m, place: p})
 		}
 	case model.NoteRefused:
-		c.tell(event{what: repeated, stamp: s, msg: m})
+		c.dispatch(event{kind: repeated, stamp: s, msg: m})
 	case model.NoteLeader:
 		c.view.Lead(s, m)
 	case model.NoteRestore:
 		c.members.restored(s.Node, m.Index)
-		c.tell(event{what: restored, stamp: s, msg: m})
+		c.dispatch(event{kind: restored, stamp: s, msg: m})
 	}
 }
 
@@ -240,62 +249,67 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Restarted || e.Kind() == sim.Commanded || e.Kind() == sim.Invoked {
 		return
 	}
-	c.noteReached()
-	c.at = at
+	c.trackConvergence()
+	c.now = at
 	c.view.Outside(at, e)
 	if e.Kind() == sim.Crashed {
-		c.died(e.Node)
+		c.handleExit(e.Node)
 	}
-	if e.Kind() != sim.Started || !setBit(&c.started, uint32(e.Node)) {
-		c.cause(e.Root)
+	firstStart := false
+	if e.Kind() == sim.Started {
+		firstStart = setBit(&c.started, uint32(e.Node))
 	}
-	c.outside(at)
+	if !firstStart {
+		c.countCause(e.Root)
+	}
+	c.restartQuietPhase(at)
 }
 
-// died handles the end of a process.
-func (c *Checker) died(node sim.NodeID) {
+// handleExit handles the crash or exit of a process. The deletes that it had queued are lost with it.
+func (c *Checker) handleExit(node sim.NodeID) {
 	c.lastActivity = c.steps.newest + 1 // a crash comes between two steps
-	c.tell(event{what: died, stamp: sim.Stamp{At: c.at, Node: node}})
-	for i := range c.pasts {
-		if c.pasts[i].queued.node == node {
-			c.pasts[i].queued = queued{}
+	c.dispatch(event{kind: died, stamp: sim.Stamp{At: c.now, Node: node}})
+	for i := range c.histories {
+		if c.histories[i].queued.node == node {
+			c.histories[i].queued = queuedDelete{}
 		}
 	}
 	c.view.Crash(node)
-	c.members.process(node, false)
+	c.members.setRunning(node, false)
 }
 
 // Settle announces that no outside event will follow, so the quiet phase began at the last one. If one follows all the
 // same, the quiet phase starts again.
 func (c *Checker) Settle(now sim.Time) {
-	c.noteReached()
-	c.at = max(c.at, now)
+	c.trackConvergence()
+	c.now = max(c.now, now)
 	c.settled = true
-	c.bounds()
+	c.updateDeadlines()
 }
 
-// outside handles an outside event: everything that only the quiet phase can prove starts again.
-func (c *Checker) outside(at sim.Time) {
-	c.outsides++
-	c.quiet = at
-	c.reached = sim.Never
+// restartQuietPhase handles an outside event. The quiet phase begins anew, so all evidence that depends on it is
+// discarded and the deadlines are recomputed.
+func (c *Checker) restartQuietPhase(at sim.Time) {
+	c.outsideEvents++
+	c.quietSince = at
+	c.convergedAt = sim.Never
 	c.lasso.reset()
-	c.gossip.late = breach{}
-	c.tell(event{what: outsideEvent, stamp: sim.Stamp{At: at}})
+	c.gossip.late = violation{}
+	c.dispatch(event{kind: outsideEvent, stamp: sim.Stamp{At: at}})
 	if c.settled {
-		c.bounds()
+		c.updateDeadlines()
 	}
 }
 
-// bounds computes when reactions must be over and when the desired set must be reached.
-func (c *Checker) bounds() {
-	c.reactionsEnd = c.quiet.Add(Reaction(c.cfg, c.quiet).Length)
-	c.deadline = c.quiet.Add(Converge(c.cfg, c.quiet, len(c.view.Places)).Length)
-	c.patience = patience(c.cfg, c.quiet)
+// updateDeadlines computes when reactions must be over and when the desired set must be reached.
+func (c *Checker) updateDeadlines() {
+	c.reactionsEnd = c.quietSince.Add(Reaction(c.cfg, c.quietSince).Length)
+	c.deadline = c.quietSince.Add(Converge(c.cfg, c.quietSince, len(c.view.Places)).Length)
+	c.idleLimit = longestSingleWait(c.cfg, c.quietSince)
 }
 
-// cause counts an outside event once, for the churn.
-func (c *Checker) cause(root uint32) {
+// countCause counts an outside event once, as the denominator of Report.Churn.
+func (c *Checker) countCause(root uint32) {
 	if setBit(&c.roots, root) {
 		c.causes++
 	}
@@ -312,24 +326,24 @@ func setBit(set *[]uint64, n uint32) bool {
 	return fresh
 }
 
-// noteReached runs between two events, when all effects of the first are known, and notes when the desired set is
-// reached.
-func (c *Checker) noteReached() {
+// trackConvergence records when the cluster first converged in this quiet phase, and since when it has diverged.
+// It must run between two events, when all effects of the first are known.
+func (c *Checker) trackConvergence() {
 	switch {
 	case c.view.Wrong == 0:
-		c.left = sim.Never
-		if c.reached == sim.Never && c.view.Connected > 0 {
-			c.reached = c.at
+		c.divergedAt = sim.Never
+		if c.convergedAt == sim.Never && c.view.Connected > 0 {
+			c.convergedAt = c.now
 		}
-	case c.left == sim.Never:
-		c.left = c.at
+	case c.divergedAt == sim.Never:
+		c.divergedAt = c.now
 	}
 }
 
-// rule handles a change of policy. It takes effect some time after the command that asked for it, so it is an outside
-// event of its own.
-func (c *Checker) rule(s sim.Stamp, f *ledger.Fact) {
+// handlePolicyChange handles a change of policy. It takes effect some time after the command that asked for it, so it
+// is an outside event of its own.
+func (c *Checker) handlePolicyChange(s sim.Stamp, f *ledger.Fact) {
 	if c.view.Rule(f) && f.Was != f.Now {
-		c.outside(s.At)
+		c.restartQuietPhase(s.At)
 	}
 }

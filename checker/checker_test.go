@@ -40,9 +40,9 @@ func TestCanaries(t *testing.T) {
 	}
 }
 
-// TestToggling lets the operator bind and unbind, and processes crash and start, for a long time. All that the system
-// does is a reaction to that, so nothing is violated.
-func TestToggling(t *testing.T) {
+// TestReactionToTogglingIsNoViolation lets the operator bind and unbind, and processes crash and start, for a long
+// time. All that the system does is a reaction to that, so nothing is violated.
+func TestReactionToTogglingIsNoViolation(t *testing.T) {
 	b := newTale()
 	a := b.up()
 	for n := range uint32(1000) {
@@ -94,8 +94,8 @@ func TestSpinText(t *testing.T) {
 	}
 }
 
-// TestDamped spins with a period that doubles.
-func TestDamped(t *testing.T) {
+// TestSpinWithDoublingPeriodIsDamped spins with a period that doubles.
+func TestSpinWithDoublingPeriodIsDamped(t *testing.T) {
 	b := newTale()
 	a := b.up()
 	b.settle()
@@ -109,8 +109,8 @@ func TestDamped(t *testing.T) {
 	}
 }
 
-// TestLookups lets clients read all the time, which must not end the quiet phase.
-func TestLookups(t *testing.T) {
+// TestLookupsDoNotEndQuietPhase lets clients read all the time, which must not end the quiet phase.
+func TestLookupsDoNotEndQuietPhase(t *testing.T) {
 	b := newTale()
 	a := b.up()
 	b.settle()

@@ -26,7 +26,7 @@ func (b *tale) turn(answer uint64, before func(b *tale)) uint64 {
 	return b.create(step, id, web, 0)
 }
 
-func TestDispute(t *testing.T) {
+func TestSpinIsExplainedAsDispute(t *testing.T) {
 	for _, x := range []struct {
 		class string
 		turns int

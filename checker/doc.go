@@ -1,10 +1,12 @@
-// Package checker watches a run and says of each property whether the run has it. It never influences the run.
+// Package checker checks the safety and liveness properties of a simulated OpenZiti cluster while it runs. It only
+// observes, and never influences the run.
 //
-// A property holds, is violated, is unknown (the run was too short), or was not judged (nothing in the run concerns
-// it). Each violation has a rung, which says how strong its proof is. The checker keeps only what a proof needs. The
-// cause of a violation is found afterwards, by playing the run again: see package explain.
+// A property holds, is violated, is unknown (the run was too short), or is not judged (nothing in the run concerns
+// it). Each violation has a rung, which is the strength of its evidence. The checker keeps only what a proof needs.
+// The root cause of a violation is found afterwards by replaying the run: see package explain.
 //
-// Each property is a small type in a file with its name, listed in property.go. They share what this page explains.
+// Each property is a small type in a file with its name, listed in property.go. This page explains the terms that
+// they share. A row is a terminator in the controllers' database; an entry is a terminator in a router's registry.
 //
 // # What should be there, and what is
 //
@@ -26,7 +28,7 @@
 //
 // Outside events are faults, repairs and commands of the operator, and also the moment when such a command takes
 // effect. A lookup is not one, because it disturbs nothing. The quiet phase begins after the last outside event. The
-// checker does not know which one is the last until the player calls Settle, so it starts again after each.
+// checker does not know which one is the last until the runner calls Settle, so it starts again after each.
 //
 // # Did the system undo its own work?
 //
@@ -66,8 +68,8 @@
 // # Deadlines
 //
 // A deadline is the sum of the timeouts that can follow one another. The verdict prints that sum. A missed deadline is
-// the weakest proof. The player can therefore continue the run to 4 and to 16 times the deadline and ask again
-// (Reconfirm): if the problem is over by then, the system was slow and not stuck. The player can also repeat the run
+// the weakest proof. The runner can therefore continue the run to 4 and to 16 times the deadline and ask again
+// (Reconfirm): if the problem is over by then, the system was slow and not stuck. The runner can also replay the run
 // from the last outside event on with other random numbers (Forked). If the violation remains in all of these runs,
 // the rung becomes statistical.
 package checker

@@ -12,19 +12,19 @@ import (
 	"gyre/sim"
 )
 
-// end is the state of a run at its end, as far as several properties need it.
-type end struct {
+// endState summarizes the places of connected routers at the end of a run. Several properties share it.
+type endState struct {
 	*Report
-	order  []int32 // the places by router, service and index
-	places int     // of connected routers
-	wanted int     // of those: places that should have a row
-	rows   int     // places that ever had one
-	right  int     // wanted places that are right
+	order         []int32 // the places by router, service and index
+	checkedPlaces int     // checkedPlaces counts the places of connected routers.
+	wanted        int     // wanted counts the checked places that should have a row.
+	withRows      int     // withRows counts the checked places that ever had a row.
+	right         int     // wanted places that are right
 
-	wrong   []finding
-	orphans []finding
-	missing []finding
-	doubles []finding
+	wrong      []finding
+	orphans    []finding
+	missing    []finding
+	duplicates []finding
 }
 
 // finding is a problem of one place.
@@ -45,13 +45,15 @@ const (
 	problemSeveral  = "several-rows"
 )
 
-// Finish returns the verdicts on the run up to now. It may be called again after the run has continued.
+// Finish returns the report on the run up to now, with one verdict for each property. A missed deadline is
+// reported as unknown if the cluster has lost its quorum, since nothing can be written then. Finish may be called
+// again after the run has continued.
 func (c *Checker) Finish(now sim.Time) Report {
-	c.noteReached()
-	c.at = max(c.at, now)
-	c.view.Now = c.at
+	c.trackConvergence()
+	c.now = max(c.now, now)
+	c.view.Now = c.now
 	c.lasso.close(now)
-	e := c.end()
+	e := c.collectEndState()
 	r := e.Report
 	ops := r.Creates + r.Deletes
 	r.Churn = ops * 1000 / max(1, r.Causes)
@@ -71,51 +73,54 @@ func (c *Checker) Finish(now sim.Time) Report {
 	for _, p := range c.list {
 		v := p.verdict(c, e)
 		v.Property = p.about().Name
-		if v.Status == verdict.Violated && v.Rung == verdict.Deadline && v.Property != "replicated" && c.leaderless(now, r) {
+		if v.Status == verdict.Violated && v.Rung == verdict.Deadline && v.Property != "replicated" && c.lostQuorum(now, r) {
 			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Text: fmt.Sprintf(
 				"nobody has led for the last %s, since %s, "+
-					"so nothing could be written", span(now.Sub(c.view.Leader.Lost)), point(c.view.Leader.Lost))}
+					"so nothing could be written", formatSpan(now.Sub(c.view.Leader.Lost)), formatTime(c.view.Leader.Lost))}
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}
 	return *r
 }
 
-// leaderless reports whether the cluster has lost its leader for good, because a majority of the voters is gone. That
+// lostQuorum reports whether the cluster has lost its leader for good, because a majority of the voters is gone. That
 // happens, for example, if the leader of three voters dies after one has left and before the other has heard of it.
 // Then nothing can be written, and no algorithm could reach the desired set.
-func (c *Checker) leaderless(now sim.Time, r *Report) bool {
+func (c *Checker) lostQuorum(now sim.Time, r *Report) bool {
 	l := &c.view.Leader
 	return c.settled && l.Node == 0 && l.Term != 0 && now.Sub(l.Lost) > r.Bound.Length
 }
 
-// end collects the state of the places of connected routers.
-func (c *Checker) end() *end {
-	e := &end{order: c.sorted()}
-	unhosted := c.unhosted(e.order)
+// collectEndState classifies the places of connected routers as wrong, missing, duplicated or orphaned, and fills
+// in the counters of the report. It skips places whose hosting program is paused, since nothing is expected of
+// them.
+func (c *Checker) collectEndState() *endState {
+	e := &endState{order: c.sortedPlaces()}
+	unhosted := c.unhostedRows(e.order)
 	for _, i := range e.order {
 		p := &c.view.Places[i]
 		if !c.view.Routers[p.Owner].Connected() || c.view.Stalled(p) {
 			continue
 		}
-		e.places++
+		e.checkedPlaces++
 		if p.Want == ledger.Wanted {
 			e.wanted++
 			if !p.Wrong {
 				e.right++
 			}
 			if p.Hosted == 0 {
-				e.missing = append(e.missing, finding{i, 0, c.name(i) + gaveUpText(p), problem(p)})
+				e.missing = append(e.missing, finding{i, 0, c.placeName(i) + gaveUpText(p), problemCode(p)})
 			}
 		}
 		if p.Creates > 0 || len(p.Rows) > 0 {
-			e.rows++
+			e.withRows++
 		}
 		if len(p.Rows) > 1 {
-			e.doubles = append(e.doubles, finding{i, 0, fmt.Sprintf("%s (%d rows)", c.name(i), len(p.Rows)), problemSeveral})
+			e.duplicates = append(e.duplicates, finding{i, 0, fmt.Sprintf("%s (%d rows)", c.placeName(i), len(p.Rows)),
+				problemSeveral})
 		}
 		if p.Wrong {
-			e.wrong = append(e.wrong, finding{i, 0, c.name(i) + " " + wrongWith(p), problem(p)})
+			e.wrong = append(e.wrong, finding{i, 0, c.placeName(i) + " " + describeProblem(p), problemCode(p)})
 		}
 		for ; len(unhosted) > 0 && unhosted[0].Place == i; unhosted = unhosted[1:] {
 			what := problemUnhosted
@@ -123,19 +128,20 @@ func (c *Checker) end() *end {
 				what = problemUnwanted
 			}
 			id := unhosted[0].ID
-			e.orphans = append(e.orphans, finding{i, id, c.name(i) + " " + c.id(id), what})
+			e.orphans = append(e.orphans, finding{i, id, c.placeName(i) + " " + c.termName(id), what})
 		}
 	}
 	e.Report = &Report{
 		Creates: c.creates, Deletes: c.deletes, NoOps: c.noops, Needed: c.view.Needed, Causes: c.causes,
-		Quiet: c.quiet, reached: c.reached, Settled: c.settled, Dropped: c.lasso.dropped,
-		Reaction: Reaction(c.cfg, c.quiet), Bound: Converge(c.cfg, c.quiet, e.wanted),
+		Quiet: c.quietSince, convergedAt: c.convergedAt, Settled: c.settled, Dropped: c.lasso.dropped,
+		Reaction: Reaction(c.cfg, c.quietSince), Bound: Converge(c.cfg, c.quietSince, e.wanted),
 	}
 	return e
 }
 
-// sorted returns the places by router, service and index.
-func (c *Checker) sorted() []int32 {
+// sortedPlaces returns the indexes of all places, ordered by router, service and index, so that reports are
+// deterministic.
+func (c *Checker) sortedPlaces() []int32 {
 	order := make([]int32, len(c.view.Places))
 	for i := range order {
 		order[i] = int32(i)
@@ -147,8 +153,9 @@ func (c *Checker) sorted() []int32 {
 	return order
 }
 
-// unhosted returns the rows of connected routers that nobody hosts, in the order of their places and then by id.
-func (c *Checker) unhosted(order []int32) []*view.Term {
+// unhostedRows returns the rows that their router does not host although it is connected. They are sorted by the
+// position of their place in order, and then by id.
+func (c *Checker) unhostedRows(order []int32) []*view.Term {
 	rank := make([]int32, len(order))
 	for n, i := range order {
 		rank[i] = int32(n)
@@ -166,8 +173,8 @@ func (c *Checker) unhosted(order []int32) []*view.Term {
 	return list
 }
 
-// problem says in a word what is wrong with a place.
-func problem(p *view.Place) string {
+// problemCode returns the short code for what is wrong with a place, as stored in corpus files.
+func problemCode(p *view.Place) string {
 	switch {
 	case p.GaveUp:
 		return problemGaveUp
@@ -181,8 +188,8 @@ func problem(p *view.Place) string {
 	return problemUnhosted
 }
 
-// wrongWith says what is wrong with a place, for people.
-func wrongWith(p *view.Place) string {
+// describeProblem describes what is wrong with a place, as the rest of a sentence that begins with its name.
+func describeProblem(p *view.Place) string {
 	switch {
 	case p.Want == ledger.Unwanted && len(p.Rows) == 1:
 		return "has a row that nobody wants"
@@ -204,20 +211,21 @@ func gaveUpText(p *view.Place) string {
 	return ""
 }
 
-func texts(list []finding) string {
+func joinFindings(list []finding) string {
 	all := make([]string, len(list))
 	for i := range list {
 		all[i] = list[i].text
 	}
-	return some(all)
+	return joinFirstFew(all)
 }
 
-// nothing returns the verdict if there is nothing to judge: no terminators, or no quiet phase.
-func (c *Checker) nothing(e *end) (verdict.Verdict, bool) {
+// trivialVerdict returns a verdict and true if a liveness property cannot be checked, because the run has no
+// terminators, no connected router with terminators, or no quiet phase.
+func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 	switch {
 	case len(c.view.Places) == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}, true
-	case e.places == 0:
+	case e.checkedPlaces == 0:
 		return verdict.Verdict{Status: verdict.NotJudged,
 			Text: "every router with terminators is down or has no control channel"}, true
 	case !c.settled:
@@ -226,40 +234,43 @@ func (c *Checker) nothing(e *end) (verdict.Verdict, bool) {
 	return verdict.Verdict{}, false
 }
 
-func (c *Checker) tooShort(r *Report, found string) verdict.Verdict {
+// tooShortVerdict returns the verdict unknown for a problem that was seen in a quiet phase shorter than the bound.
+func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Unknown, Text: found}
-	v.Remark("settle too short: %s since the last outside event, bound is %s: %s", span(c.at.Sub(c.quiet)),
-		span(r.Bound.Length), r.Bound.Text)
+	v.Remark("settle too short: %s since the last outside event, bound is %s: %s", formatSpan(c.now.Sub(c.quietSince)),
+		formatSpan(r.Bound.Length), r.Bound.Text)
 	return v
 }
 
-// restVerdict judges a property that must hold at the end of the run. found has the subjects that break it, and none
-// is the text if there are no subjects.
-func (c *Checker) restVerdict(e *end, subjects int, found []finding, what, none string) verdict.Verdict {
-	if v, done := c.nothing(e); done && (v.Status == verdict.NotJudged || subjects > 0) {
+// endStateVerdict returns the verdict for a property that must hold at the end of the run. subjects counts what
+// was checked, and found lists what breaks the property, which the adjective what describes. A finding is a
+// violation only if the quiet phase lasted as long as the bound. none is the text if there was nothing to check.
+func (c *Checker) endStateVerdict(e *endState, subjects int, found []finding, what, none string) verdict.Verdict {
+	if v, done := c.trivialVerdict(e); done && (v.Status == verdict.NotJudged || subjects > 0) {
 		return v
 	}
 	if subjects == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: none}
 	}
-	rested := c.at.Sub(c.quiet)
+	quietFor := c.now.Sub(c.quietSince)
 	if len(found) == 0 {
 		return verdict.Verdict{Status: verdict.Holds,
-			Text: fmt.Sprintf("none at the end, %s after the last outside event", span(rested))}
+			Text: fmt.Sprintf("none at the end, %s after the last outside event", formatSpan(quietFor))}
 	}
-	if rested < e.Bound.Length {
-		return c.tooShort(e.Report, fmt.Sprintf("%d %s so far: %s", len(found), what, texts(found)))
+	if quietFor < e.Bound.Length {
+		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d %s so far: %s", len(found), what, joinFindings(found)))
 	}
 	v := verdict.Verdict{
-		Status: verdict.Violated, Rung: verdict.Deadline, At: c.quiet.Add(e.Bound.Length),
-		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(found), what, span(rested), texts(found)),
+		Status: verdict.Violated, Rung: verdict.Deadline, At: c.quietSince.Add(e.Bound.Length),
+		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(found), what, formatSpan(quietFor),
+			joinFindings(found)),
 	}
-	c.concern(&v, found)
+	c.setSubject(&v, found)
 	return v
 }
 
-// concern makes the first of several findings the subject of a verdict.
-func (c *Checker) concern(v *verdict.Verdict, found []finding) {
+// setSubject makes the first finding, if there is one, the subject and evidence of a verdict.
+func (c *Checker) setSubject(v *verdict.Verdict, found []finding) {
 	if len(found) > 0 {
 		f := &found[0]
 		p := &c.view.Places[f.place]

@@ -11,8 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// lasting is a state that may occur but must not last.
-type lasting struct {
+// transient is a state that may occur but must not last longer than the bound, such as a half-created terminator.
+type transient struct {
 	since   sim.Time
 	text    string       // what is wrong: "has no row"
 	name    string       // of the subject
@@ -22,9 +22,10 @@ type lasting struct {
 	step    uint64       // in which it began, if no terminator is concerned
 }
 
-// entries returns what is wrong with the registry entries of connected routers, by router and id. For each entry
-// wrongWith returns the problem and since when there is one; an empty text means that there is none.
-func (c *Checker) entries(wrongWith func(t *view.Term) (text string, since sim.Time)) []lasting {
+// findEntryProblems applies a check to every registry entry of the connected routers, in order of router and id,
+// and returns the problems. The check returns a description, which is empty if the entry is fine, and when the
+// problem began.
+func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since sim.Time)) []transient {
 	var terms []*view.Term
 	for i := range c.view.Terms {
 		if t := &c.view.Terms[i]; t.Entry && c.view.Routers[t.Host].Connected() {
@@ -34,18 +35,20 @@ func (c *Checker) entries(wrongWith func(t *view.Term) (text string, since sim.T
 	slices.SortFunc(terms, func(a, b *view.Term) int {
 		return cmp.Or(cmp.Compare(c.view.Routers[a.Host].Node, c.view.Routers[b.Host].Node), cmp.Compare(a.ID, b.ID))
 	})
-	var list []lasting
+	var list []transient
 	for _, t := range terms {
-		if text, since := wrongWith(t); text != "" {
-			list = append(list, c.lasting(t, since, text))
+		if text, since := check(t); text != "" {
+			list = append(list, c.newTransient(t, since, text))
 		}
 	}
 	return list
 }
 
-// lasting returns the problem of a terminator as a state that must not last.
-func (c *Checker) lasting(t *view.Term, since sim.Time, text string) lasting {
-	l := lasting{since: max(since, c.quiet), text: text, problem: text, term: t.ID, place: -1}
+// newTransient describes a problem of terminator t that began at since. Time before the last outside event does
+// not count. The terminator is named after the place of its registry entry if that is known, else after its router
+// or its row.
+func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transient {
+	l := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: -1}
 	switch {
 	case t.EntryPlace >= 0:
 		l.place = t.EntryPlace
@@ -54,30 +57,32 @@ func (c *Checker) lasting(t *view.Term, since sim.Time, text string) lasting {
 	}
 	switch {
 	case t.Host < 0:
-		l.name = c.name(t.Place)
+		l.name = c.placeName(t.Place)
 	case t.EntryPlace < 0:
-		l.name = c.node(c.view.Routers[t.Host].Node)
+		l.name = c.nodeName(c.view.Routers[t.Host].Node)
 	default:
-		l.name = c.name(t.EntryPlace)
+		l.name = c.placeName(t.EntryPlace)
 	}
-	l.name += " " + c.id(t.ID)
+	l.name += " " + c.termName(t.ID)
 	return l
 }
 
-// lastingVerdict judges states that must not last longer than the bound. none is the text if there are none.
-func (c *Checker) lastingVerdict(e *end, found []lasting, none string) verdict.Verdict {
-	if v, done := c.nothing(e); done {
+// transientVerdict returns the verdict for states that must not outlast the bound. The property is violated if one
+// of them has, and unknown if some remain in a quiet phase that was too short to tell. none is the text if found
+// is empty.
+func (c *Checker) transientVerdict(e *endState, found []transient, none string) verdict.Verdict {
+	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
-	if c.tried == 0 {
+	if c.establishAttempts == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever tried to establish a terminator"}
 	}
 	bound := &e.Bound
-	var first *lasting
-	texts, since := []string{}, c.at
+	var first *transient
+	texts, since := []string{}, c.now
 	for i := range found {
 		l := &found[i]
-		if c.at.Sub(l.since) < bound.Length {
+		if c.now.Sub(l.since) < bound.Length {
 			continue
 		}
 		if first == nil {
@@ -90,7 +95,7 @@ func (c *Checker) lastingVerdict(e *end, found []lasting, none string) verdict.V
 	case first != nil:
 		v := withBound(bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: first.problem,
-			Text: fmt.Sprintf("%d for the last %s: %s", len(texts), span(c.at.Sub(since)), some(texts))})
+			Text: fmt.Sprintf("%d for the last %s: %s", len(texts), formatSpan(c.now.Sub(since)), joinFirstFew(texts))})
 		if first.term == 0 {
 			v.Step, v.Evidence = first.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: first.step}
 			return v
@@ -100,12 +105,12 @@ func (c *Checker) lastingVerdict(e *end, found []lasting, none string) verdict.V
 			v.Subject, v.Evidence.Want = c.subject(first.place, first.term), c.view.Places[first.place].Want
 		}
 		return v
-	case len(found) > 0 && c.at.Sub(c.quiet) < bound.Length:
-		return c.tooShort(e.Report, fmt.Sprintf("%d so far: %s %s", len(found), found[0].name, found[0].text))
+	case len(found) > 0 && c.now.Sub(c.quietSince) < bound.Length:
+		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d so far: %s %s", len(found), found[0].name, found[0].text))
 	case len(found) > 0:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"%d at the end, none for as long as the bound of %s", len(found),
-			span(bound.Length))}
+			formatSpan(bound.Length))}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: none}
 }

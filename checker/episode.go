@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// episode is a series of cycles of a spin, one after the other.
+// episode holds the statistics of consecutive create-and-delete cycles of one spinning terminator.
 type episode struct {
 	first    sim.Time // first delete
 	last     sim.Time // newest create or delete
@@ -26,15 +26,17 @@ type episode struct {
 	undo     verdict.Undo // of the first delete
 }
 
-func (e *episode) worse(than *episode) bool {
+// worseThan reports whether e is a better example of a spin: a proven episode wins, and then the one with more
+// deletes.
+func (e *episode) worseThan(than *episode) bool {
 	if e.proven != than.proven {
 		return e.proven
 	}
 	return e.deletes > than.deletes
 }
 
-// going reports whether the spin was still going on: the time since the last change is no longer than its periods.
-func (e *episode) going(now sim.Time) bool {
+// stillGoing reports whether the spin was still going on: the time since the last change is no longer than its periods.
+func (e *episode) stillGoing(now sim.Time) bool {
 	return now.Sub(e.last) <= 2*max(e.longest, e.last.Sub(e.first)/sim.Duration(e.deletes))
 }
 
@@ -50,6 +52,8 @@ type sample struct {
 	skip   uint64
 }
 
+// add offers the next span of the series. Only every (stride+1)th span is kept, and a full sample is thinned to
+// half its size, so memory stays constant.
 func (s *sample) add(d sim.Duration) {
 	if s.skip > 0 {
 		s.skip--
@@ -79,8 +83,9 @@ func (s *sample) growth() (first, last sim.Duration) {
 // growthMin is the least ratio of a period to the previous one for which a spin counts as damped.
 const growthMin = 1050 // thousandths
 
-// damped returns the typical ratio of a period to the previous one, in thousandths, or 0 if the periods do not grow.
-func (e *episode) damped() uint64 {
+// growthRatio returns the typical ratio of a period to the previous one, in thousandths, or 0 if the periods do not
+// grow.
+func (e *episode) growthRatio() uint64 {
 	first, last := e.periods.growth()
 	ratio := e.ratios.median()
 	if e.ratios.n < 2 || last <= first+first/2 || ratio < growthMin {
@@ -98,9 +103,9 @@ func median(spans []sim.Duration) sim.Duration {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// text describes the spin: how often, how fast, how long, how it ended, and why. wrong tells whether the terminator is
-// wrong now.
-func (e *episode) text(c *Checker, wrong bool) string {
+// describe says how often and how fast the terminator spun, for how long, and how the spin ended. wrong reports
+// whether its place is wrong now.
+func (e *episode) describe(c *Checker, wrong bool) string {
 	text := "deleted " + times(e.deletes) + " and created again " + times(e.creates)
 	if e.creates == e.deletes {
 		text = "created and deleted " + times(e.deletes) + " each"
@@ -108,18 +113,18 @@ func (e *episode) text(c *Checker, wrong bool) string {
 	first, last := e.periods.growth()
 	switch {
 	case last > first+first/2:
-		text += fmt.Sprintf(", at first every %s, at last every %s", span(first), span(last))
-		if ratio := e.damped(); ratio > 0 {
+		text += fmt.Sprintf(", at first every %s, at last every %s", formatSpan(first), formatSpan(last))
+		if ratio := e.growthRatio(); ratio > 0 {
 			text += fmt.Sprintf(" (damped: each period is %s times the one before)", decimal(int64(ratio+5)/10, 100))
 		}
 	case e.creates > 1:
-		text += ", every " + span(e.periods.median())
+		text += ", every " + formatSpan(e.periods.median())
 	}
-	text += fmt.Sprintf(", from %s for %s", point(e.first), span(e.last.Sub(e.first)))
+	text += fmt.Sprintf(", from %s for %s", formatTime(e.first), formatSpan(e.last.Sub(e.first)))
 	switch {
-	case e.going(c.at):
+	case e.stillGoing(c.now):
 		text += ", and it was still going at the end"
-	case e.outsides != c.outsides:
+	case e.outsides != c.outsideEvents:
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"
@@ -130,8 +135,9 @@ func (e *episode) text(c *Checker, wrong bool) string {
 	return text
 }
 
-// cause says why no outside event explains the deletes.
-func (e *episode) cause() string {
+// describeCause explains why the deletes of a spin cannot be blamed on an outside event: either the preceding
+// create caused them, or they came after all reactions must have ended.
+func (e *episode) describeCause() string {
 	switch {
 	case e.late == e.deletes:
 		return "no outside event was left that could have caused it"

@@ -11,8 +11,8 @@ import (
 // Terms returns how many terminator ids the checker has room for.
 func (c *Checker) Terms() int { return len(c.view.Terms) }
 
-// TestGenesis begins with rows in the database.
-func TestGenesis(t *testing.T) {
+// TestGenesisRowsCountAsExisting begins with rows in the database.
+func TestGenesisRowsCountAsExisting(t *testing.T) {
 	cfg := &model.Config{Release: model.Ziti210, Params: model.DefaultParams(), Controllers: []sim.NodeID{1},
 		Routers: []sim.NodeID{2}}
 	cfg.Genesis = []model.Entry{
@@ -30,30 +30,30 @@ func TestGenesis(t *testing.T) {
 	}
 }
 
-// TestBounds: the bounds follow the configuration, and backoff cannot have grown beyond the run.
-func TestBounds(t *testing.T) {
+// TestBoundsFollowConfiguration: the bounds follow the configuration, and backoff cannot have grown beyond the run.
+func TestBoundsFollowConfiguration(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti118, model.Ziti210} {
 		cfg := &model.Config{Release: release, Params: model.DefaultParams()}
 		early, late := Reaction(cfg, 0), Reaction(cfg, sim.Time(sim.Hour))
 		if early.Length < 5*sim.Minute || late.Length <= early.Length || late.Length > 30*sim.Minute {
-			t.Errorf("release %d: %s early, %s late: %s", release, span(early.Length), span(late.Length), late.Text)
+			t.Errorf("release %d: %s early, %s late: %s", release, formatSpan(early.Length), formatSpan(late.Length), late.Text)
 		}
 		if more := Converge(cfg, 0, 1000); more.Length < early.Length+sim.Minute {
-			t.Errorf("release %d: %s for a thousand", release, span(more.Length))
+			t.Errorf("release %d: %s for a thousand", release, formatSpan(more.Length))
 		}
 	}
 }
 
-func TestSpan(t *testing.T) {
+func TestFormatSpan(t *testing.T) {
 	for d, want := range map[sim.Duration]string{
 		0: "0s", 7: "7us", 42100: "42.1ms", 40000: "40ms", 5214 * sim.Millisecond: "5.214s",
 		5 * sim.Minute: "5m0s", sim.Hour + 2*sim.Minute: "1h2m0s", -sim.Second: "-1s",
 	} {
-		if have := span(d); have != want {
+		if have := formatSpan(d); have != want {
 			t.Errorf("%d: have %s, want %s", d, have, want)
 		}
 	}
-	if have := point(sim.Time(sim.Minute + 192*sim.Millisecond)); have != "1m00.192s" {
+	if have := formatTime(sim.Time(sim.Minute + 192*sim.Millisecond)); have != "1m00.192s" {
 		t.Error(have)
 	}
 }

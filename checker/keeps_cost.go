@@ -19,15 +19,17 @@ func (*keepsCost) about() verdict.Property {
 		Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is hosted"}
 }
 
+// follow tracks which controllers list each terminator as drained. A controller is removed whenever it lists,
+// hides or re-ranks the terminator, and added back if the new precedence is drained.
 func (x *keepsCost) follow(_ *Checker, e *event) {
-	if e.what != showing && e.what != ranked {
+	if e.kind != visibilityChanging && e.kind != precedenceChanged {
 		return
 	}
 	id, node := e.msg.Term, e.stamp.Node
 	if at, ok := x.drained[id]; ok {
 		x.drained[id] = slices.DeleteFunc(at, func(n sim.NodeID) bool { return n == node })
 	}
-	if e.what == ranked && e.msg.Flags&model.On != 0 {
+	if e.kind == precedenceChanged && e.msg.Flags&model.On != 0 {
 		if x.drained == nil {
 			x.drained = map[model.TermID][]sim.NodeID{}
 		}
@@ -35,7 +37,9 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 	}
 }
 
-func (x *keepsCost) verdict(c *Checker, e *end) verdict.Verdict {
+// verdict reports hosted terminators that an operator once drained and that some controller now lists without that
+// precedence.
+func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 	subjects, found := 0, []finding(nil)
 	stores, _ := c.view.Stores()
 	for _, i := range e.order {
@@ -49,11 +53,11 @@ func (x *keepsCost) verdict(c *Checker, e *end) verdict.Verdict {
 			subjects++
 			lost := func(n sim.NodeID) bool { return c.view.Shows(n, t.ID) && !slices.Contains(at, n) }
 			if slices.ContainsFunc(stores, lost) {
-				found = append(found, finding{i, t.ID, c.name(i) + " " + c.id(t.ID), "lost-cost"})
+				found = append(found, finding{i, t.ID, c.placeName(i) + " " + c.termName(t.ID), "lost-cost"})
 			}
 		}
 	}
-	v := c.restVerdict(e, subjects, found, "no longer drained", "no terminator that an operator drained is hosted")
+	v := c.endStateVerdict(e, subjects, found, "no longer drained", "no terminator that an operator drained is hosted")
 	v.Evidence = verdict.Evidence{} // no create or delete has led to it
 	return v
 }

@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// TestAdversarial repeats the state of the world, but with random draws in between.
-func TestAdversarial(t *testing.T) {
+// TestRepeatWithDrawsIsAdversarialLasso repeats the state of the world, but with random draws in between.
+func TestRepeatWithDrawsIsAdversarialLasso(t *testing.T) {
 	b := newTale()
 	loop(b, 20, constant, distinct, nil)
 	v := expect(t, b.finish(b.hop), "no-spin", Violated, Closure)
@@ -43,8 +43,8 @@ func TestNeverConverges(t *testing.T) {
 	}
 }
 
-// TestLaw recognises by how much a growing period grows.
-func TestLaw(t *testing.T) {
+// TestGrowthRatioIsRecognized recognises by how much a growing period grows.
+func TestGrowthRatioIsRecognized(t *testing.T) {
 	for _, x := range []struct {
 		name string
 		next func(d sim.Duration) sim.Duration
@@ -75,8 +75,8 @@ func TestLaw(t *testing.T) {
 	}
 }
 
-// TestReconfirm continues the run after a missed deadline.
-func TestReconfirm(t *testing.T) {
+// TestReconfirmTellsSlowFromStuck continues the run after a missed deadline.
+func TestReconfirmTellsSlowFromStuck(t *testing.T) {
 	for _, x := range []struct {
 		name   string
 		tell   func(b *tale)
@@ -110,8 +110,8 @@ func TestReconfirm(t *testing.T) {
 	}
 }
 
-// TestForked checks the confidence bound that the number of forks gives.
-func TestForked(t *testing.T) {
+// TestForksGiveConfidenceBound checks the confidence bound that the number of forks gives.
+func TestForksGiveConfidenceBound(t *testing.T) {
 	report := func() checker.Report {
 		b := newTale()
 		b.bind(rtr1, web, 1)

@@ -22,12 +22,12 @@ type lasso struct {
 	skip    uint64
 	place   int32 // the place whose create led to the probe
 	claimed int32 // and to the claim of a loop
-	chance  chance
+	chance  chanceLoop
 	dropped uint64
 }
 
-// chance is a loop that closes only if the random numbers drawn in it repeat as well.
-type chance struct {
+// chanceLoop is a loop that closes only if the random numbers drawn in it repeat as well.
+type chanceLoop struct {
 	harness.Return
 	place int32
 }
@@ -38,18 +38,18 @@ func (c *Checker) WantsState() bool { return c.lasso.wants }
 // State takes the canonical hash of the world after the event with the given number, and how many random numbers the
 // world has drawn so far. What its nodes drew is part of their state.
 func (c *Checker) State(now sim.Time, event, hash, draws uint64) {
-	c.lasso.show(now, event, hash, draws)
+	c.lasso.observe(now, event, hash, draws)
 }
 
 // reset forgets everything, because an outside event came.
 func (l *lasso) reset() {
 	l.loop.Reset()
-	l.wants, l.probes, l.skip, l.chance = false, 0, 0, chance{}
+	l.wants, l.probes, l.skip, l.chance = false, 0, 0, chanceLoop{}
 }
 
-// ask requests the state of the world after a create of the place that spins most. The longer no loop is found, the
-// more rarely it asks. A loop of n cycles is then found at a multiple of n.
-func (l *lasso) ask(place int32) {
+// requestState requests the state of the world after a create of the place that spins most. The longer no loop is
+// found, the more rarely it asks. A loop of n cycles is then found at a multiple of n.
+func (l *lasso) requestState(place int32) {
 	if l.loop.Held || l.loop.Refuted {
 		return
 	}
@@ -60,8 +60,10 @@ func (l *lasso) ask(place int32) {
 	l.wants, l.place = true, place
 }
 
-// show compares a state with earlier ones.
-func (l *lasso) show(now sim.Time, event, hash, draws uint64) {
+// observe compares a requested state hash with the earlier ones and notes a loop if it has recurred. A recurrence
+// with random draws in between is kept as weaker evidence. It also sets how many requests to skip before the next
+// probe.
+func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	if !l.wants {
 		return
 	}
@@ -72,54 +74,56 @@ func (l *lasso) show(now sim.Time, event, hash, draws uint64) {
 	if l.loop.Held {
 		l.claimed = l.place
 	} else if back.Times > 0 && l.chance.Times == 0 {
-		l.chance = chance{back, l.place}
+		l.chance = chanceLoop{back, l.place}
 	}
 }
 
-// act handles the create or the delete of a place.
-func (l *lasso) act(at sim.Time, place int32, deleted bool) {
+// recordAction handles the create or the delete of a place.
+func (l *lasso) recordAction(at sim.Time, place int32, deleted bool) {
 	label := uint64(place) << 1
 	if deleted {
 		label |= 1
 	}
 	before := l.loop.Refuted
 	l.loop.Act(at, label, deleted)
-	l.drop(before)
+	l.countRefuted(before)
 }
 
 // close drops the claim if the present period should be over by now and is not.
 func (l *lasso) close(now sim.Time) {
 	before := l.loop.Refuted
 	l.loop.Until(now)
-	l.drop(before)
+	l.countRefuted(before)
 }
 
-// drop counts claims that turned out wrong.
-func (l *lasso) drop(before bool) {
+// countRefuted counts a claimed loop that has just been refuted. before is whether it had been refuted already.
+func (l *lasso) countRefuted(before bool) {
 	if l.loop.Refuted && !before {
 		l.dropped++
 	}
 }
 
-// fairness says which random choices keep a loop going, and what would end it.
-func (c *Checker) fairness(a *chance) string {
+// describeFairness describes a loop that depends on random numbers: which kinds of draws it contains, and that
+// only a fair choice among their outcomes ends it.
+func (c *Checker) describeFairness(a *chanceLoop) string {
 	p := &c.cfg.Params
 	kinds := []string{}
 	if p.Jitter > 0 {
-		kinds = append(kinds, "message delays (jitter "+span(p.Jitter)+")")
+		kinds = append(kinds, "message delays (jitter "+formatSpan(p.Jitter)+")")
 	}
 	if p.HandlerMax > p.HandlerMin {
-		kinds = append(kinds, "handler times ("+span(p.HandlerMin)+" to "+span(p.HandlerMax)+")")
+		kinds = append(kinds, "handler times ("+formatSpan(p.HandlerMin)+" to "+formatSpan(p.HandlerMax)+")")
 	}
 	if p.CtrlEventMax > 0 {
-		kinds = append(kinds, "delays of channel events (up to "+span(p.CtrlEventMax)+")")
+		kinds = append(kinds, "delays of channel events (up to "+formatSpan(p.CtrlEventMax)+")")
 	}
 	of := ""
 	if len(kinds) > 0 {
 		of = ", of " + strings.Join(kinds, ", ")
 	}
 	return fmt.Sprintf("the state of the whole world came back after %s with %d draws in between%s: whoever may choose "+
-		"them keeps it going for ever, and only a chance that is fair to every outcome ends it", span(a.Period), a.Draws, of)
+		"them keeps it going for ever, and only a chance that is fair to every outcome ends it", formatSpan(a.Period),
+		a.Draws, of)
 }
 
 func periodsText(periods uint64) string {

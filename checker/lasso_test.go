@@ -33,7 +33,7 @@ func loop(b *tale, n int, hash, draws func(n int) uint64, meddle func(b *tale, n
 func constant(int) uint64   { return 7 }
 func distinct(n int) uint64 { return uint64(n)*0x9e3779b97f4a7c15 + 1 }
 
-func TestLasso(t *testing.T) {
+func TestRepeatedStateIsLasso(t *testing.T) {
 	period := func(p int) func(int) uint64 { return func(n int) uint64 { return distinct(n % p) } }
 	for _, c := range []struct {
 		name   string
@@ -78,8 +78,8 @@ func TestLasso(t *testing.T) {
 	}
 }
 
-// TestLassoEnds claims a lasso from two equal hashes and then lets the spin end: the claim was wrong.
-func TestLassoEnds(t *testing.T) {
+// TestLassoIsDroppedWhenSpinEnds claims a lasso from two equal hashes and then lets the spin end: the claim was wrong.
+func TestLassoIsDroppedWhenSpinEnds(t *testing.T) {
 	b := newTale()
 	loop(b, 5, constant, constant, nil)
 	r := b.finish(sim.Hour)
@@ -89,8 +89,8 @@ func TestLassoEnds(t *testing.T) {
 	}
 }
 
-// TestProbes bounds how often the state of the world is asked for, however long the spin.
-func TestProbes(t *testing.T) {
+// TestStateProbesAreBounded bounds how often the state of the world is asked for, however long the spin.
+func TestStateProbesAreBounded(t *testing.T) {
 	shown := loop(newTale(), 20000, distinct, constant, nil)
 	if shown < 1000 || shown > 3000 {
 		t.Errorf("%d probes in 20000 cycles", shown)

@@ -8,9 +8,9 @@ import (
 	"gyre/model"
 )
 
-// TestLeaderless: if the cluster has had no leader for longer than the bound, missing rows are no violation. If it has
-// a leader, or lost it only recently, they are.
-func TestLeaderless(t *testing.T) {
+// TestLostQuorumExcusesDeadlines: if the cluster has had no leader for longer than the bound, missing rows are no
+// violation. If it has a leader, or lost it only recently, they are.
+func TestLostQuorumExcusesDeadlines(t *testing.T) {
 	for name, c := range map[string]struct {
 		after func(b *tale)
 		want  Status

@@ -14,11 +14,12 @@ func (linearizable) about() verdict.Property {
 		Why: "every answer about a terminator or a service fits one order of all operations, that of the log"}
 }
 
-func (linearizable) verdict(c *Checker, e *end) verdict.Verdict {
+// verdict returns the result of package linear. Gossip does not promise linearizability.
+func (linearizable) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {
-		return c.gossip.givenUp()
+		return c.gossip.notApplicableVerdict()
 	}
-	answers, _ := c.linear.Finish(c.due(e))
+	answers, _ := c.linear.Finish(c.convergenceDue(e))
 	return answerVerdict(&answers)
 }
 
@@ -26,16 +27,16 @@ func (linearizable) verdict(c *Checker, e *end) verdict.Verdict {
 // run.
 func (c *Checker) Recorder() *linear.Recorder { return c.linear.Record() }
 
-// due returns from when on answers must show the desired state.
-func (c *Checker) due(e *end) sim.Time {
+// convergenceDue returns from when on answers must show the desired state.
+func (c *Checker) convergenceDue(e *endState) sim.Time {
 	if c.settled && len(e.Exempt) == 0 {
 		return e.Quiet.Add(e.Bound.Length)
 	}
 	return sim.Never
 }
 
-// answerVerdict turns a finding into a verdict. It has no rung, because rungs are about oscillation. Here two answers
-// that contradict each other are the whole proof.
+// answerVerdict converts a finding of package linear into an advisory verdict. It has no rung, because rungs grade
+// evidence of oscillation; here two answers that contradict each other are the whole proof.
 func answerVerdict(f *linear.Finding) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Holds, Advisory: true}
 	v.Say(f.Parts)

@@ -281,8 +281,9 @@ var answers = []canary{
 	}},
 }
 
-// TestAdvisory checks that answers are judged only if there are any, and that their verdicts are advisory.
-func TestAdvisory(t *testing.T) {
+// TestAnswerVerdictsAreAdvisory checks that answers are judged only if there are any, and that their verdicts are
+// advisory.
+func TestAnswerVerdictsAreAdvisory(t *testing.T) {
 	b := newTale()
 	b.up()
 	b.settle()

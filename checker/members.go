@@ -9,7 +9,7 @@ import (
 type member struct {
 	node      sim.NodeID
 	up        bool
-	judged    bool // it was a member at the start, or has joined and applied something
+	checked   bool // it was a member at the start, or has joined and applied something
 	left      bool
 	mayRepeat bool   // it has started or restored a snapshot, so it may apply entries again
 	applied   uint64 // newest index
@@ -22,10 +22,12 @@ type members struct {
 	byNode []int32 // position in list plus one, by NodeID
 }
 
+// init lists the initial controllers and then the spares, all with the genesis entries applied, and indexes them
+// by node. A spare is not checked until it has applied an entry.
 func (m *members) init(cfg *model.Config) {
 	base := uint64(len(cfg.Genesis))
 	for _, id := range cfg.Controllers {
-		m.list = append(m.list, member{node: id, judged: true, applied: base})
+		m.list = append(m.list, member{node: id, checked: true, applied: base})
 	}
 	for _, id := range cfg.Spares {
 		m.list = append(m.list, member{node: id, applied: base})
@@ -57,24 +59,25 @@ func (m *members) member(node sim.NodeID) *member {
 // restored handles a controller's note that it restored a snapshot.
 func (m *members) restored(node sim.NodeID, index uint64) {
 	if p := m.member(node); p != nil {
-		p.applied, p.mayRepeat, p.judged = index, true, true
+		p.applied, p.mayRepeat, p.checked = index, true, true
 	}
 }
 
-// told handles an operator's change of membership.
-func (m *members) told(n *model.Msg) {
+// changeMembership applies an operator's command to add or remove a controller. A removed controller is no longer
+// checked.
+func (m *members) changeMembership(n *model.Msg) {
 	p := m.member(n.Peer)
 	if p == nil {
 		return
 	}
 	p.left = n.Flags&model.On == 0
 	if p.left {
-		p.judged = false
+		p.checked = false
 	}
 }
 
-// process handles the start or the end of a controller's process.
-func (m *members) process(node sim.NodeID, up bool) {
+// setRunning handles the start or the end of a controller's process.
+func (m *members) setRunning(node sim.NodeID, up bool) {
 	if p := m.member(node); p != nil {
 		p.up, p.mayRepeat = up, up || p.mayRepeat
 	}

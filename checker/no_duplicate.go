@@ -10,6 +10,6 @@ func (noDuplicate) about() verdict.Property {
 		Why: "no terminator of a connected router has two rows"}
 }
 
-func (noDuplicate) verdict(c *Checker, e *end) verdict.Verdict {
-	return c.restVerdict(e, e.rows, e.doubles, "in several rows", "no connected router ever had a row")
+func (noDuplicate) verdict(c *Checker, e *endState) verdict.Verdict {
+	return c.endStateVerdict(e, e.withRows, e.duplicates, "in several rows", "no connected router ever had a row")
 }

@@ -9,7 +9,8 @@ import (
 // noForbidden finds terminators that stores show although edge-router policies forbid them. Today a controller refuses
 // to create those. One that was there before the policy may stay, as today.
 type noForbidden struct {
-	forbidden map[model.TermID]bool // when a store first showed it
+	// forbidden says whether policies forbade the terminator every time that its row appeared.
+	forbidden map[model.TermID]bool
 }
 
 func (*noForbidden) about() verdict.Property {
@@ -17,8 +18,10 @@ func (*noForbidden) about() verdict.Property {
 		Why: "with gossip, no controller keeps showing a terminator that policies forbade when it appeared, and still do"}
 }
 
+// follow records whether a row that appears through gossip is forbidden. A forbidden terminator is checked again
+// each time it reappears; one that was allowed once stays allowed.
 func (x *noForbidden) follow(c *Checker, e *event) {
-	if e.what != rowCreated {
+	if e.kind != rowCreated {
 		return
 	}
 	if x.forbidden == nil {
@@ -29,7 +32,9 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 	}
 }
 
-func (x *noForbidden) verdict(c *Checker, e *end) verdict.Verdict {
+// verdict reports the rows of connected routers that policies forbade when they appeared and still forbid at the
+// end.
+func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
 	subjects, found := 0, []finding(nil)
 	for _, i := range e.order {
 		p := &c.view.Places[i]
@@ -39,11 +44,11 @@ func (x *noForbidden) verdict(c *Checker, e *end) verdict.Verdict {
 		subjects++
 		for _, row := range p.Rows {
 			if id := c.view.Terms[row].ID; x.forbidden[id] {
-				found = append(found, finding{i, id, c.name(i) + " " + c.id(id), "forbidden-row"})
+				found = append(found, finding{i, id, c.placeName(i) + " " + c.termName(id), "forbidden-row"})
 			}
 		}
 	}
-	v := c.restVerdict(e, subjects, found, "forbidden", "policies forbid nothing that a connected router hosts")
+	v := c.endStateVerdict(e, subjects, found, "forbidden", "policies forbid nothing that a connected router hosts")
 	v.Evidence = verdict.Evidence{} // nothing has led to it: nobody has looked
 	return v
 }

@@ -10,6 +10,6 @@ func (noMissing) about() verdict.Property {
 		Why: "every terminator a connected router should host has a row with the id it is hosted under"}
 }
 
-func (noMissing) verdict(c *Checker, e *end) verdict.Verdict {
-	return c.restVerdict(e, e.wanted, e.missing, "missing", "no connected router should host anything")
+func (noMissing) verdict(c *Checker, e *endState) verdict.Verdict {
+	return c.endStateVerdict(e, e.wanted, e.missing, "missing", "no connected router should host anything")
 }

@@ -10,6 +10,6 @@ func (noOrphan) about() verdict.Property {
 		Why: "every row of a connected router is hosted by that router"}
 }
 
-func (noOrphan) verdict(c *Checker, e *end) verdict.Verdict {
-	return c.restVerdict(e, e.rows, e.orphans, "not hosted", "no connected router ever had a row")
+func (noOrphan) verdict(c *Checker, e *endState) verdict.Verdict {
+	return c.endStateVerdict(e, e.withRows, e.orphans, "not hosted", "no connected router ever had a row")
 }

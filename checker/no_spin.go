@@ -22,8 +22,8 @@ const (
 // come at a time when all reactions to outside events are over. A new cycle begins only after the previous one has
 // ended.
 type noSpin struct {
-	spins     []*spin // by place; nil until the terminator first undoes itself
-	top       int32   // the place with most cycles in this quiet phase, or -1
+	spins     []*spinState // by place; nil until the terminator first undoes itself
+	top       int32        // the place with most cycles in this quiet phase, or -1
 	topCycles uint64
 }
 
@@ -32,8 +32,8 @@ func (*noSpin) about() verdict.Property {
 		Why: "no terminator is created and deleted over and over because it was created"}
 }
 
-// spin follows a terminator that has undone itself.
-type spin struct {
+// spinState tracks a place whose row has been undone at least once because it was created.
+type spinState struct {
 	cycles    uint64 // in a row, since outside event number outsides
 	viaTicker bool   // the cause of one of them passed a timer that may be a ticker
 	outsides  uint64
@@ -45,111 +45,115 @@ type spin struct {
 	best      episode // the worst episode that is over
 }
 
-// of returns the spin of a place, or nil.
-func (x *noSpin) of(place int32) *spin {
+// stateOf returns the spin of a place, or nil.
+func (x *noSpin) stateOf(place int32) *spinState {
 	if int(place) < len(x.spins) {
 		return x.spins[place]
 	}
 	return nil
 }
 
-// undid reports whether a terminator has ever undone itself.
-func (x *noSpin) undid(place int32) bool { return x.of(place) != nil }
+// hasUndone reports whether a terminator has ever undone itself.
+func (x *noSpin) hasUndone(place int32) bool { return x.stateOf(place) != nil }
 
-// again reports whether a terminator has undone itself before in this quiet phase.
-func (x *noSpin) again(c *Checker, place int32) bool {
-	p := x.of(place)
-	return p != nil && p.outsides == c.outsides && p.cycles > 0
+// undoneThisPhase reports whether a terminator has undone itself before in this quiet phase.
+func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
+	p := x.stateOf(place)
+	return p != nil && p.outsides == c.outsideEvents && p.cycles > 0
 }
 
+// follow counts the create-and-delete cycles of each place and passes them to the lasso detector. Once the place
+// that spins most has two cycles in the quiet phase, each of its creates requests a state hash.
 func (x *noSpin) follow(c *Checker, e *event) {
-	switch e.what {
+	switch e.kind {
 	case outsideEvent:
 		x.top, x.topCycles = -1, 0
 	case rowCreated:
-		if p := x.of(e.place); p != nil {
-			p.returned(e.stamp.At)
+		if p := x.stateOf(e.place); p != nil {
+			p.recordCreate(e.stamp.At)
 		}
-		c.lasso.act(e.stamp.At, e.place, false)
+		c.lasso.recordAction(e.stamp.At, e.place, false)
 		if c.settled && e.place == x.top && x.topCycles >= 2 {
-			c.lasso.ask(e.place)
+			c.lasso.requestState(e.place)
 		}
 	case rowDeleted:
 		if c.view.Places[e.place].Want == ledger.Wanted {
-			x.deleted(c, e.stamp, e.term)
+			x.countCycle(c, e.stamp, e.term)
 		}
-		c.lasso.act(e.stamp.At, e.place, true)
+		c.lasso.recordAction(e.stamp.At, e.place, true)
 	}
 }
 
-// deleted handles the delete of a wanted row, which may end another cycle.
-func (x *noSpin) deleted(c *Checker, s sim.Stamp, t *view.Term) {
+// countCycle handles the delete of a wanted row. The delete completes a cycle if the row's own create caused it,
+// or if it comes too late to be a reaction to an outside event. Any other delete ends the current episode. Enough
+// cycles in a row prove a spin.
+func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	late := c.settled && s.At > c.reactionsEnd
-	p := x.of(t.Place)
-	u := c.past(t)
-	if !u.descent.byCreate && !late {
-		if p != nil {
-			p.over()
+	state := x.stateOf(t.Place)
+	history := c.history(t)
+	if !history.causality.byCreate && !late {
+		if state != nil {
+			state.endEpisode()
 		}
 		return
 	}
-	if p == nil {
+	if state == nil {
 		for int(t.Place) >= len(x.spins) {
 			x.spins = append(x.spins, nil)
 		}
-		p = &spin{}
-		x.spins[t.Place] = p
+		state = &spinState{}
+		x.spins[t.Place] = state
 	}
-	e := &p.now
-	if e.deletes == 0 {
-		e.first, e.last = s.At, s.At
-		e.undo = c.undoing(s, t, verdict.RowDeleted)
+	current := &state.now
+	if current.deletes == 0 {
+		current.first, current.last = s.At, s.At
+		current.undo = c.undoEvidence(s, t, verdict.RowDeleted)
 	}
-	e.deletes++
-	e.last, e.outsides = s.At, c.outsides
+	current.deletes++
+	current.last, current.outsides = s.At, c.outsideEvents
 	switch {
-	case !u.descent.byCreate:
-		e.late++
-	case !u.descent.byAnswer:
-		e.indirect++
+	case !history.causality.byCreate:
+		current.late++
+	case !history.causality.byAnswer:
+		current.indirect++
 	}
-	if u.created <= p.ended {
+	if history.created <= state.ended {
 		return // a second row of the same cycle
 	}
-	before, row := p.decided, p.row
-	p.ended, p.decided, p.row = s.Step, u.decided, t.ID
-	if p.outsides != c.outsides {
-		p.outsides, p.cycles, p.viaTicker = c.outsides, 0, false
+	before, row := state.decided, state.row
+	state.ended, state.decided, state.row = s.Step, history.decided, t.ID
+	if state.outsides != c.outsideEvents {
+		state.outsides, state.cycles, state.viaTicker = c.outsideEvents, 0, false
 	}
-	if u.outsides != c.outsides && !late {
+	if history.outsides != c.outsideEvents && !late {
 		return
 	}
-	p.cycles++
-	if p.cycle.Decided == 0 && p.cycles >= cyclesQuiet {
-		p.cycle = c.undoing(s, t, verdict.RowDeleted)
-		p.cycle.Before, p.cycle.Row = before, row
+	state.cycles++
+	if state.cycle.Decided == 0 && state.cycles >= cyclesQuiet {
+		state.cycle = c.undoEvidence(s, t, verdict.RowDeleted)
+		state.cycle.Before, state.cycle.Row = before, row
 	}
-	p.viaTicker = p.viaTicker || u.descent.viaTicker && !late
-	if p.proves(cyclesBusy) || c.settled && p.proves(cyclesQuiet) {
-		e.proven = true
+	state.viaTicker = state.viaTicker || history.causality.viaTicker && !late
+	if state.proves(cyclesBusy) || c.settled && state.proves(cyclesQuiet) {
+		current.proven = true
 	}
-	if p.cycles > x.topCycles {
-		x.top, x.topCycles = t.Place, p.cycles
+	if state.cycles > x.topCycles {
+		x.top, x.topCycles = t.Place, state.cycles
 	}
 }
 
-// undoing returns the evidence of how a row is undone.
-func (c *Checker) undoing(s sim.Stamp, t *view.Term, how verdict.Departure) verdict.Undo {
-	u := c.past(t)
+// undoEvidence returns the evidence of how a row is undone.
+func (c *Checker) undoEvidence(s sim.Stamp, t *view.Term, how verdict.Departure) verdict.Undo {
+	u := c.history(t)
 	return verdict.Undo{
 		Term: t.ID, Owner: c.view.Places[t.Place].Router, Created: u.created, Index: t.Created, Decided: u.decided, By: u.by,
-		Ticker: u.descent.viaTicker, Early: t.Deleting != 0 && t.Deleting < u.created, How: how, Applied: s.Step,
+		Ticker: u.causality.viaTicker, Early: t.Deleting != 0 && t.Deleting < u.created, How: how, Applied: s.Step,
 	}
 }
 
-// over ends an episode and keeps it if it is the worst of the terminator.
-func (p *spin) over() {
-	if p.now.worse(&p.best) {
+// endEpisode ends an episode and keeps it if it is the worst of the terminator.
+func (p *spinState) endEpisode() {
+	if p.now.worseThan(&p.best) {
 		p.best = p.now
 	}
 	p.now = episode{}
@@ -157,15 +161,16 @@ func (p *spin) over() {
 }
 
 // proves reports whether the cycles in a row are enough.
-func (p *spin) proves(cycles uint64) bool {
+func (p *spinState) proves(cycles uint64) bool {
 	if p.viaTicker {
 		cycles++
 	}
 	return p.cycles >= cycles
 }
 
-// returned handles a create of the terminator's row during an episode.
-func (p *spin) returned(at sim.Time) {
+// recordCreate counts a create during an episode. It samples the time since the previous create and its ratio to
+// the period before, which shows whether the spin is slowing down.
+func (p *spinState) recordCreate(at sim.Time) {
 	e := &p.now
 	if e.deletes == 0 {
 		return
@@ -183,36 +188,38 @@ func (p *spin) returned(at sim.Time) {
 	e.created, e.last = at, at
 }
 
-// worst returns the worst episode of the terminator. settled tells whether the quiet phase has begun.
-func (p *spin) worst(settled bool, outsides uint64) *episode {
+// worstEpisode returns the worst episode of the terminator. settled tells whether the quiet phase has begun.
+func (p *spinState) worstEpisode(settled bool, outsides uint64) *episode {
 	if settled && p.outsides == outsides && p.proves(cyclesQuiet) {
 		p.now.proven = true
 	}
-	if p.now.worse(&p.best) {
+	if p.now.worseThan(&p.best) {
 		return &p.now
 	}
 	return &p.best
 }
 
-func (x *noSpin) verdict(c *Checker, end *end) verdict.Verdict {
+// verdict reports the worst proven spin: the one with a repeating state if there is one, else the one with the
+// most deletes. A repeating state raises the evidence from closure to lasso, which means that the spin never ends.
+func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	if len(end.order) == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}
 	}
 	var worst *episode
 	at, others := int32(0), -1
 	for _, i := range end.order {
-		p := x.of(i)
+		p := x.stateOf(i)
 		if p == nil {
 			continue
 		}
-		e := p.worst(c.settled, c.outsides)
+		e := p.worstEpisode(c.settled, c.outsideEvents)
 		if !e.proven {
 			continue
 		}
 		others++
-		mine := c.lasso.loop.Held && c.lasso.claimed == i
-		theirs := c.lasso.loop.Held && c.lasso.claimed == at
-		if worst == nil || mine || e.deletes > worst.deletes && !theirs {
+		thisLoops := c.lasso.loop.Held && c.lasso.claimed == i
+		worstLoops := c.lasso.loop.Held && c.lasso.claimed == at
+		if worst == nil || thisLoops || e.deletes > worst.deletes && !worstLoops {
 			worst, at = e, i
 		}
 	}
@@ -223,20 +230,20 @@ func (x *noSpin) verdict(c *Checker, end *end) verdict.Verdict {
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: worst.first, Period: worst.periods.median(),
 		Length: worst.last.Sub(worst.first), Creates: worst.creates, Deletes: worst.deletes,
-		Going: worst.going(c.at), Growth: worst.damped(), Subject: c.subject(at, c.view.Places[at].Newest),
+		Going: worst.stillGoing(c.now), Growth: worst.growthRatio(), Subject: c.subject(at, c.view.Places[at].Newest),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[at].cycle},
 	}
-	v.Say(verdict.Sentence{Who: c.name(at), What: worst.text(c, c.view.Places[at].Wrong)})
-	v.Remark("%s", worst.cause())
+	v.Say(verdict.Sentence{Who: c.placeName(at), What: worst.describe(c, c.view.Places[at].Wrong)})
+	v.Remark("%s", worst.describeCause())
 	if l := &c.lasso.loop; l.Held && c.lasso.claimed == at {
 		v.Rung, v.Period = verdict.Lasso, l.Period
 		v.Loop = &verdict.Loop{At: l.From.At, Period: l.Period, Event: l.From.Events, Events: l.Again.Events - l.From.Events,
 			State: l.Hash, Confirmed: l.Confirmed}
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
-			"so it never ends (%s)", span(l.Period), periodsText(l.Confirmed))
+			"so it never ends (%s)", formatSpan(l.Period), periodsText(l.Confirmed))
 	}
 	if a := &c.lasso.chance; a.Times > 0 && a.place == at && v.Rung != verdict.Lasso {
-		v.Fairness = c.fairness(a)
+		v.Fairness = c.describeFairness(a)
 		v.Remark("%s", v.Fairness)
 	}
 	if others == 1 {

@@ -14,7 +14,7 @@ import (
 type noStorm struct {
 	meters  []meter // by router and kind of request
 	counted bool    // a request was counted since the measurement started again
-	loops   loops
+	loops   retryLoops
 	fastest sim.Duration // the shortest time that a message took so far, or Never
 
 	// The most requests in one second before this quiet phase: the limiter has to work during faults, too.
@@ -27,10 +27,10 @@ type noStorm struct {
 type request int
 
 const (
-	asksCreate request = iota
-	asksRemove
-	asks     // how many kinds a router has
-	asksBind // of a program, to a router
+	createRequest request = iota
+	removeRequest
+	routerRequestKinds // routerRequestKinds is the number of kinds that a router sends.
+	bindRequest        // bindRequest is a program's request to a router.
 )
 
 func (r request) String() string { return [...]string{"create", "remove", "", "bind"}[r] }
@@ -38,9 +38,9 @@ func (r request) String() string { return [...]string{"create", "remove", "", "b
 // requestOf returns the kind of a request or of its reply.
 func requestOf(m *model.Msg) request {
 	if m.Kind == model.RemoveRequest || m.Kind == model.RemoveReply {
-		return asksRemove
+		return removeRequest
 	}
-	return asksCreate
+	return createRequest
 }
 
 // meter counts the requests of one kind that one router sends.
@@ -51,7 +51,7 @@ type meter struct {
 	most   uint64 // in one second of this quiet phase
 	mostAt sim.Time
 	last   sim.Time
-	late   breach // requests sent when the system should have come to rest
+	late   violation // requests sent when the system should have come to rest
 }
 
 func (*noStorm) about() verdict.Property {
@@ -60,8 +60,10 @@ func (*noStorm) about() verdict.Property {
 			"requests than its limiter allows, and none once all has come to rest"}
 }
 
+// follow passes requests, replies and binds to the rate meters and the retry-loop detector. It also measures the
+// lowest message latency, from which maxRate follows.
 func (x *noStorm) follow(c *Checker, e *event) {
-	switch e.what {
+	switch e.kind {
 	case outsideEvent:
 		x.restart()
 	case entryNoted:
@@ -69,13 +71,13 @@ func (x *noStorm) follow(c *Checker, e *event) {
 			x.loops.end(e.msg.Term)
 		}
 	case bound:
-		x.loops.bound(c, e)
+		x.loops.handleBind(c, e)
 	case unbound:
-		x.loops.unbound(c, e)
+		x.loops.handleUnbind(c, e)
 	case sent:
-		x.sent(c, e.stamp, e.msg)
+		x.handleRequest(c, e.stamp, e.msg)
 	case repeated:
-		x.count(c, e.stamp, asksCreate, uint64(e.msg.N), -1, e.msg.Term)
+		x.count(c, e.stamp, createRequest, uint64(e.msg.N), -1, e.msg.Term)
 	case arrived:
 		if e.msg.Kind == model.ValidateRequest {
 			return
@@ -84,12 +86,12 @@ func (x *noStorm) follow(c *Checker, e *event) {
 			x.fastest = min(x.fastest, e.stamp.At.Sub(from.at))
 		}
 		if e.msg.Kind == model.CreateReply || e.msg.Kind == model.RemoveReply {
-			x.loops.refused(e.stamp, e.msg)
+			x.loops.handleReply(e.stamp, e.msg)
 		}
 	}
 }
 
-// restart starts the measurement again for a new quiet phase.
+// restart resets the meters for a new quiet phase, keeping their totals and the highest rate seen so far.
 func (x *noStorm) restart() {
 	if !x.counted {
 		return
@@ -104,74 +106,80 @@ func (x *noStorm) restart() {
 	}
 }
 
-// sent counts a request of a router. A create that the policies do not allow is retried for ever, as it should be, so
-// it does not count.
-func (x *noStorm) sent(c *Checker, s sim.Stamp, m *model.Msg) {
+// handleRequest counts a create or remove request of a router. A create that the policies do not allow is rightly
+// retried for ever, so it is checked for tight loops but not metered.
+func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 	r := c.view.Router(s.Node)
 	if r < 0 {
 		return
 	}
 	kind, place := requestOf(m), int32(-1)
-	x.loops.sent(c, s, m)
-	if kind == asksRemove {
+	x.loops.handleRequest(c, s, m)
+	if kind == removeRequest {
 		if i := c.view.Term(m.Term); i >= 0 {
 			place = c.view.Terms[i].Place
 		}
-	} else if place = c.view.Place(r, m.Service, m.N); c.view.Places[place].Want == ledger.Tolerated {
-		return
+	} else {
+		place = c.view.Place(r, m.Service, m.N)
+		if c.view.Places[place].Want == ledger.Tolerated {
+			return
+		}
 	}
 	x.count(c, s, kind, 1, place, m.Term)
 }
 
-// count counts n requests of a router about a terminator.
+// count adds n requests to the router's meter, updates its peak per second, and records a violation if they were
+// sent after the deadline for convergence.
 func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
 	if x.meters == nil {
-		x.meters = make([]meter, len(c.view.Routers)*int(asks))
+		x.meters = make([]meter, len(c.view.Routers)*int(routerRequestKinds))
 	}
-	q := &x.meters[int(c.view.Router(s.Node))*int(asks)+int(kind)]
-	q.total += n
+	m := &x.meters[int(c.view.Router(s.Node))*int(routerRequestKinds)+int(kind)]
+	m.total += n
 	x.counted = true
-	if second := int64(s.At) / int64(sim.Second); second != q.second {
-		q.second, q.count = second, 0
+	if second := int64(s.At) / int64(sim.Second); second != m.second {
+		m.second, m.count = second, 0
 	}
-	q.count += n
-	if q.count > q.most {
-		q.most, q.mostAt = q.count, s.At
+	m.count += n
+	if m.count > m.most {
+		m.most, m.mostAt = m.count, s.At
 	}
-	q.last = s.At
+	m.last = s.At
 	if c.settled && s.At > c.deadline {
-		q.late.note(s, s.Node, place, term)
-		q.late.count += n - 1
+		m.late.record(s, s.Node, place, term)
+		m.late.count += n - 1
 	}
 }
 
-// ceiling returns how many requests of a kind a router can send in a second if its limiter and its pool work. A place
+// maxRate returns how many requests of a kind a router can send in a second if its limiter and its pool work. A place
 // in the window or the pool is free again after one round trip at the earliest, and so is a terminator that retries on
 // its own.
-func (x *noStorm) ceiling(c *Checker) uint64 {
+func (x *noStorm) maxRate(c *Checker) uint64 {
 	p := &c.cfg.Params
 	places := uint64(p.WindowMax+p.PoolWorkers) + uint64(len(c.view.Places))
 	return places * uint64(sim.Second/max(1, 2*min(x.fastest, sim.Second))+2)
 }
 
-func (x *noStorm) verdict(c *Checker, e *end) verdict.Verdict {
+func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 	v := x.requestVerdict(c, e)
 	if c.gossip.messages > 0 && (v.Status == verdict.Holds || v.Status == verdict.NotJudged) {
-		return c.gossip.storm(c, e)
+		return c.gossip.stormVerdict(c, e)
 	}
 	return v
 }
 
-func (x *noStorm) requestVerdict(c *Checker, e *end) verdict.Verdict {
-	most, last := -1, sim.Time(0)
+// requestVerdict checks the routers' requests for three kinds of storm, in this order: a tight retry loop, a rate
+// above what the limiter allows, and requests after the deadline. It also adds their number to the report.
+func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
+	busiest, last := -1, sim.Time(0)
 	for i := range x.meters {
 		m := &x.meters[i]
 		e.Requests += m.total
 		if m.total > 0 {
 			last = max(last, m.last)
 		}
-		if m.count > 0 && (most < 0 || m.most > x.meters[most].most) {
-			most = i
+		if m.count > 0 && (busiest < 0 || m.most > x.meters[busiest].most) {
+			busiest = i
 		}
 	}
 	switch {
@@ -181,22 +189,24 @@ func (x *noStorm) requestVerdict(c *Checker, e *end) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
 	peak, at, by := x.peak, x.peakAt, x.peakBy
-	if most >= 0 && x.meters[most].most > peak {
-		peak, at, by = x.meters[most].most, x.meters[most].mostAt, most
+	if busiest >= 0 && x.meters[busiest].most > peak {
+		peak, at, by = x.meters[busiest].most, x.meters[busiest].mostAt, busiest
 	}
-	if peak > x.ceiling(c) {
+	if peak > x.maxRate(c) {
 		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: at, Subject: c.sender(by),
-			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.node(c.sender(by).Router), peak,
-				request(by%int(asks)), point(at))}
+			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(c.sender(by).Router), peak,
+				request(by%int(routerRequestKinds)), formatTime(at))}
 		v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
-			"at the earliest", x.ceiling(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
-			span(2*x.fastest))
+			"at the earliest", x.maxRate(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
+			formatSpan(2*x.fastest))
 		return v
 	}
-	return x.lateVerdict(c, e.Report, last, most)
+	return x.lateVerdict(c, e.Report, last, busiest)
 }
 
-// lateVerdict judges whether the requests ended in the quiet phase.
+// lateVerdict checks that requests stopped by the deadline. last is the time of the latest request, and most is
+// the index of the busiest meter, or -1. The verdict is unknown if the quiet phase was too short and requests were
+// still sent in its second half.
 func (x *noStorm) lateVerdict(c *Checker, r *Report, last sim.Time, most int) verdict.Verdict {
 	if !c.settled {
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
@@ -211,22 +221,24 @@ func (x *noStorm) lateVerdict(c *Checker, r *Report, last sim.Time, most int) ve
 			v.Subject = c.sender(i)
 		}
 		v.Text = fmt.Sprintf("%s sent %d %s requests more than %s after the last outside event, the first at %s and the "+
-			"newest at %s", c.node(m.late.node), m.late.count, request(i%int(asks)), span(r.Bound.Length),
-			point(m.late.at), point(m.last))
+			"newest at %s", c.nodeName(m.late.node), m.late.count, request(i%int(routerRequestKinds)),
+			formatSpan(r.Bound.Length),
+			formatTime(m.late.at), formatTime(m.last))
 		return withBound(&r.Bound, v)
 	}
-	rested := c.at.Sub(c.quiet)
-	if rested < r.Bound.Length && last > c.quiet.Add(rested/2) {
-		return c.tooShort(r, "requests were still being sent at "+point(last))
+	quietFor := c.now.Sub(c.quietSince)
+	if quietFor < r.Bound.Length && last > c.quietSince.Add(quietFor/2) {
+		return c.tooShortVerdict(r, "requests were still being sent at "+formatTime(last))
 	}
 	text := "no request after the last outside event"
 	if most >= 0 {
-		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", point(last), x.meters[most].most)
+		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(last),
+			x.meters[most].most)
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }
 
 // sender returns the router of a meter as a subject.
 func (c *Checker) sender(meter int) verdict.Subject {
-	return verdict.Subject{Router: c.view.Routers[meter/int(asks)].Node}
+	return verdict.Subject{Router: c.view.Routers[meter/int(routerRequestKinds)].Node}
 }

@@ -9,8 +9,8 @@ import (
 
 // ownDelete finds rows that were deleted at the request of another router.
 type ownDelete struct {
-	judged uint64
-	breach breach
+	checked   uint64
+	violation violation
 }
 
 func (*ownDelete) about() verdict.Property {
@@ -19,24 +19,29 @@ func (*ownDelete) about() verdict.Property {
 }
 
 func (x *ownDelete) follow(c *Checker, e *event) {
-	if e.what != rowDeleting || e.entry.Origin != model.ByRouter || e.entry.Router == 0 { // 0: nobody knows who asked
+	if e.kind != rowDeleting || e.entry.Origin != model.ByRouter || e.entry.Router == 0 { // 0: nobody knows who asked
 		return
 	}
-	x.judged++
-	if e.entry.Router != c.view.Places[e.place].Router && x.breach.note(e.stamp, e.entry.Router, e.place, e.term.ID) {
-		x.breach.undo = c.undoing(e.stamp, e.term, verdict.RowDeleted)
+	x.checked++
+	if e.entry.Router == c.view.Places[e.place].Router {
+		return
+	}
+	if first := x.violation.record(e.stamp, e.entry.Router, e.place, e.term.ID); first {
+		x.violation.undo = c.undoEvidence(e.stamp, e.term, verdict.RowDeleted)
 	}
 }
 
-func (x *ownDelete) verdict(c *Checker, _ *end) verdict.Verdict {
-	b := &x.breach
+// verdict reports the first row that was deleted at the request of a router other than its owner.
+func (x *ownDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
+	b := &x.violation
 	switch {
 	case b.found:
-		return b.witness(c, fmt.Sprintf("%s had asked for the delete of %s, a row of %s", c.node(b.node), c.id(b.term),
-			c.node(c.view.Places[b.place].Router)))
-	case x.judged == 0:
+		return b.witnessVerdict(c, fmt.Sprintf("%s had asked for the delete of %s, a row of %s", c.nodeName(b.node),
+			c.termName(b.term),
+			c.nodeName(c.view.Places[b.place].Router)))
+	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete was applied that a router had asked for"}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%d deletes that a router had asked for, all of its own rows", x.judged)}
+		"%d deletes that a router had asked for, all of its own rows", x.checked)}
 }

@@ -7,11 +7,11 @@ import (
 	"gyre/sim"
 )
 
-// property judges one property of one run. Each is a type of its own, in the file that has the property's name.
+// property checks one property of one run. Each is a type of its own, in the file that has the property's name.
 type property interface {
 	about() verdict.Property
-	// verdict judges the run at its end. It may be called again when the run was played on.
-	verdict(c *Checker, e *end) verdict.Verdict
+	// verdict checks the property at the end of the run. It may be called again after the run has continued.
+	verdict(c *Checker, e *endState) verdict.Verdict
 }
 
 // follower is a property that must see the events of the run.
@@ -19,7 +19,8 @@ type follower interface {
 	follow(c *Checker, e *event)
 }
 
-// properties returns all properties, in the order of Report.Verdicts. Add a new property here.
+// properties returns new instances of the properties that every run has, in the order of Report.Verdicts. Add a
+// new property here.
 func properties(c *Checker) []property {
 	c.spin = &noSpin{top: -1}
 	return []property{
@@ -59,9 +60,9 @@ func describe(properties []property) []verdict.Property {
 	return list
 }
 
-// event is something that properties may follow. The comments on the happenings say which fields are set.
+// event is something that properties may follow. The comments on the kinds say which fields are set.
 type event struct {
-	what  happening
+	kind  eventKind
 	how   verdict.Departure
 	place int32 // position in places
 	stamp sim.Stamp
@@ -73,36 +74,36 @@ type event struct {
 	index uint64     // newest log index before an apply
 }
 
-// happening is the kind of an event.
-type happening uint8
+// eventKind is the kind of an event.
+type eventKind uint8
 
 const (
-	rowCreated   happening = iota // [term, place]
-	rowDeleting                   // the row is about to be deleted [term, place, entry]
-	rowDeleted                    // [term, place, entry]
-	departed                      // a place went from right to wrong, but not through a policy [term, place, how]
-	entryNoted                    // a router changed its registry [msg]
-	gaveUp                        // a router gave up a terminator for good [place, msg]
-	sent                          // a request to create or remove left its router [msg]
-	repeated                      // a router was refused more often than was played: model.NoteRefused [msg]
-	arrived                       // a request, a reply or a validation reached its destination [msg, conn, peer]
-	bound                         // a program asked a router to host for it [msg, conn]
-	unbound                       // and learned that the router does not, or no longer does [msg, conn, peer=router]
-	hungUp                        // a validation was answered, or its connection is gone [conn]
-	applied                       // a controller applied an entry [msg, index]
-	begun                         // an entry was in the log before the run
-	restored                      // a controller restored a snapshot [msg]
-	showing                       // a store is about to show a terminator, or to hide it [msg]
-	stored                        // a store took entries [msg]
-	ranked                        // a store changed the precedence with which it shows a terminator [msg]
-	died                          // a process ended
-	outsideEvent                  // something came from outside
+	rowCreated         eventKind = iota // [term, place]
+	rowDeleting                         // the row is about to be deleted [term, place, entry]
+	rowDeleted                          // [term, place, entry]
+	placeWentWrong                      // a place went from right to wrong, but not through a policy [term, place, how]
+	entryNoted                          // a router changed its registry [msg]
+	gaveUp                              // a router gave up a terminator for good [place, msg]
+	sent                                // a request to create or remove left its router [msg]
+	repeated                            // a router had refusals that were not simulated: model.NoteRefused [msg]
+	arrived                             // a request, a reply or a validation reached its destination [msg, conn, peer]
+	bound                               // a program asked a router to host for it [msg, conn]
+	unbound                             // a router refused or ended a program's bind [msg, conn, peer=router]
+	validationClosed                    // a validation was answered, or its connection is gone [conn]
+	applied                             // a controller applied an entry [msg, index]
+	genesisApplied                      // an entry was in the log before the run
+	restored                            // a controller restored a snapshot [msg]
+	visibilityChanging                  // a store is about to show a terminator, or to hide it [msg]
+	stored                              // a store took entries [msg]
+	precedenceChanged                   // a store changed the precedence with which it shows a terminator [msg]
+	died                                // a process ended
+	outsideEvent                        // something came from outside
 )
 
-// tell reports an event to the followers.
-func (c *Checker) tell(e event) {
-	c.lastActivity, c.stirred = max(c.lastActivity, e.stamp.Step), max(c.stirred, e.stamp.At)
-	c.event = e // or it would be allocated, or copied for each
+// dispatch passes an event to every property that follows events, and records it as the latest activity.
+func (c *Checker) dispatch(e event) {
+	c.lastActivity, c.lastBusy = max(c.lastActivity, e.stamp.Step), max(c.lastBusy, e.stamp.At)
+	c.event = e // Storing it in the checker avoids an allocation.
 	for _, f := range c.followers {
 		f.follow(c, &c.event)
 	}

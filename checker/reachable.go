@@ -11,15 +11,15 @@ import (
 	"gyre/sim"
 )
 
-// reachable finds services that clients cannot reach for too long, at any time of the run. How long that is, the user
-// says with reachable-within. Then an outage counts whatever its cause is.
+// reachable finds services that clients cannot reach for too long, at any time of the run. If the scenario sets
+// reachable-within, that is the limit, and an outage counts whatever its cause.
 //
-// If he says nothing, it is lateAfter, and only the time counts in which nothing stands in the way: see View.Late. A
-// service also breaks the property if a controller has lost sight of its routers for good.
+// Otherwise the limit is defaultOutageLimit, and only time without faults counts: see View.Late. The property is
+// then also violated if a controller has permanently lost its connection to the routers of a service.
 type reachable struct{}
 
-// lateAfter is how long nobody minds that a service is out of reach after an event from outside.
-const lateAfter = 1 * sim.Minute
+// defaultOutageLimit is how long a service may be unreachable after an outside event.
+const defaultOutageLimit = 1 * sim.Minute
 
 func (reachable) about() verdict.Property {
 	return verdict.Property{Name: "reachable", Mode: verdict.Always,
@@ -45,16 +45,19 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 	}
 }
 
-func (reachable) verdict(c *Checker, e *end) verdict.Verdict {
-	var all, late, lost outages
+// verdict compares the longest outage of any service with the limit. With reachable-within every outage counts.
+// Without it, only outages that no fault explains count, and those of a controller that never reconnected to the
+// routers.
+func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
+	var all, avoidable, disconnected outages
 	for i := range c.view.Lamps {
 		s := model.ServiceID(i)
 		if !c.view.Lamps[i].Wanted() {
 			continue
 		}
-		all.add(s, c.view.Lamps[i].Outages(c.at))
-		late.add(s, c.view.Late(s))
-		lost.add(s, c.view.Estranged(s))
+		all.add(s, c.view.Lamps[i].Outages(c.now))
+		avoidable.add(s, c.view.Late(s))
+		disconnected.add(s, c.view.Estranged(s))
 	}
 	within := c.cfg.Params.ReachableWithin
 	switch {
@@ -62,43 +65,43 @@ func (reachable) verdict(c *Checker, e *end) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
 			"hosted anything"}
 	case within > 0 && all.worst.Span > within:
-		return c.unreached(&all, within, "")
-	case within == 0 && late.worst.Span > lateAfter:
-		return c.unreached(&late, lateAfter, ", and nothing stood in the way")
-	case within == 0 && lost.found && c.at.Sub(max(c.quiet, lost.worst.From)) >= e.Bound.Length:
-		return c.unreached(&lost, lateAfter, ": no router that should host it has a control channel")
+		return c.outageVerdict(&all, within, "")
+	case within == 0 && avoidable.worst.Span > defaultOutageLimit:
+		return c.outageVerdict(&avoidable, defaultOutageLimit, ", and nothing stood in the way")
+	case within == 0 && disconnected.found && c.now.Sub(max(c.quietSince, disconnected.worst.From)) >= e.Bound.Length:
+		return c.outageVerdict(&disconnected, defaultOutageLimit, ": no router that should host it has a control channel")
 	}
-	text := "the longest outage of a service took " + span(all.worst.Span)
-	if within == 0 && all.worst.Span > lateAfter {
-		text += " from " + point(all.worst.From) + ", but faults and the first start of the cluster do not count " +
+	text := "the longest outage of a service took " + formatSpan(all.worst.Span)
+	if within == 0 && all.worst.Span > defaultOutageLimit {
+		text += " from " + formatTime(all.worst.From) + ", but faults and the first start of the cluster do not count " +
 			"(set reachable-within=1m judges that, too)"
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }
 
-// unreached returns the verdict on an outage that took longer than it may.
-func (c *Checker) unreached(x *outages, within sim.Duration, why string) verdict.Verdict {
-	who, o := c.callers(x, within)
-	lasts := o.From.Add(o.Span) >= c.at
+// outageVerdict returns the violation for an outage longer than within. why is appended to its text.
+func (c *Checker) outageVerdict(x *outages, within sim.Duration, why string) verdict.Verdict {
+	who, o := c.affectedClients(x, within)
+	lasts := o.From.Add(o.Span) >= c.now
 	text := fmt.Sprintf("%s could not reach %s for %s, from %s", who,
-		c.names.Name(model.ClassService, uint64(x.service)), span(o.Span), point(o.From))
+		c.names.Name(model.ClassService, uint64(x.service)), formatSpan(o.Span), formatTime(o.From))
 	if lasts {
 		text += " to the end"
 	}
 	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: o.From.Add(within), Length: o.Span,
 		Going: lasts, Text: text + why,
 		Subject: verdict.Subject{Router: c.firstRouter(x.service), Service: x.service}}
-	return c.gossip.blame(v, x)
+	return c.gossip.attributeOutage(v, x)
 }
 
-// callers says whose clients had an outage, and how long it was: the longest, or what the clients of all controllers
-// had.
-func (c *Checker) callers(x *outages, within sim.Duration) (who string, of view.Outage) {
+// affectedClients names the clients whose outage exceeded within and returns the outage to report. If the clients
+// of every controller were affected, that is the shortest of their outages; otherwise it is the longest.
+func (c *Checker) affectedClients(x *outages, within sim.Duration) (who string, of view.Outage) {
 	var names []string
 	least := x.worst
 	for _, o := range x.list {
 		if o.Span > within {
-			names = append(names, c.node(o.At))
+			names = append(names, c.nodeName(o.At))
 			if o.Span < least.Span {
 				least = o
 			}

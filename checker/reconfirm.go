@@ -7,33 +7,35 @@ import (
 	"gyre/sim"
 )
 
-// Reconfirms reports whether a deadline was missed and it is not yet known whether the system is stuck or only slow.
+// Reconfirms reports whether a deadline was missed and the run should continue, to tell a stuck system from a slow
+// one.
 func (r *Report) Reconfirms() bool {
 	for i := range r.Verdicts {
-		if missed(&r.Verdicts[i]) {
+		if isOpenDeadline(&r.Verdicts[i]) {
 			return true
 		}
 	}
 	return false
 }
 
-// missed reports whether a verdict is a missed deadline that may still be over later.
-func missed(v *verdict.Verdict) bool {
+// isOpenDeadline reports whether a verdict is a missed deadline that may still be over later.
+func isOpenDeadline(v *verdict.Verdict) bool {
 	return v.Status == verdict.Violated && v.Rung == verdict.Deadline && !v.Over
 }
 
-// Reconfirm takes the report of the same run after it has continued to factor times the bound. A missed deadline stays
-// a violation, but the verdict now says whether the system is stuck or was only slow.
+// Reconfirm updates the missed deadlines from later, the report of the same run after it has continued to factor
+// times the bound. A missed deadline stays a violation, but its verdict now says whether the system is stuck or
+// was only slow.
 func (r *Report) Reconfirm(factor uint64, later *Report) {
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
-		if !missed(v) {
+		if !isOpenDeadline(v) {
 			continue
 		}
 		still := later.Verdicts[i].Status == verdict.Violated
 		switch v.Property {
 		case "converges":
-			still = later.reached == sim.Never
+			still = later.convergedAt == sim.Never
 		case "no-storm": // the violation stays; the question is whether more requests came
 			w := &later.Verdicts[i]
 			still, v.Breaches = w.Breaches > v.Breaches, w.Breaches
@@ -60,15 +62,15 @@ func (r *Report) Reconfirm(factor uint64, later *Report) {
 // Unconfirmed notes why the run could not continue to factor times the bound.
 func (r *Report) Unconfirmed(factor uint64, why string) {
 	for i := range r.Verdicts {
-		if v := &r.Verdicts[i]; missed(v) {
+		if v := &r.Verdicts[i]; isOpenDeadline(v) {
 			v.Remark("not reconfirmed at %d times the bound: %s", factor, why)
 		}
 	}
 }
 
-// Forked takes the result of repeating the run with other random numbers from the last outside event on. violated says
-// in how many of the runs each property is violated. If it is violated in all of them, then with 95 % confidence fewer
-// than 3 in that many runs would escape, and a missed deadline gets the rung statistical.
+// Forked adds the result of rerunning with other random numbers from the last outside event on. violated says in
+// how many of the runs each property was violated. If it was in all of them, then with 95 % confidence fewer than
+// 3 in that many runs would pass (the rule of three), and a missed deadline gets the rung statistical.
 func (r *Report) Forked(runs uint64, violated []uint64) {
 	if runs == 0 {
 		return
@@ -85,7 +87,7 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 		}
 		v.Remark("0 of %d forks with other delays and durations escape: fewer than %s%% do, at 95%%", runs,
 			decimal(int64(min(1000, 3000/runs)), 10))
-		if missed(v) {
+		if isOpenDeadline(v) {
 			v.Rung = verdict.Statistical
 		}
 	}

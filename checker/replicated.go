@@ -15,9 +15,9 @@ import (
 // the registry as of its newest entry. After a controller restored a snapshot, its database is compared with the log:
 // see snapshot.go. At the end no controller may have lacked an entry for longer than the bound.
 type replicated struct {
-	log         []logged // by index modulo logSize
-	breach      breach
-	how         split
+	log         []logRecord // by index modulo logSize
+	violation   violation
+	how         divergence
 	sum         uint64 // of the rows and rules
 	base        uint64 // the sum before the first entry of the run
 	difference  string // how a restored database differs
@@ -30,8 +30,8 @@ const (
 	logFirst = 1 << 6  // room for a short run; a power of two
 )
 
-// logged is an entry as the first controller applied it.
-type logged struct {
+// logRecord is an entry as the first controller applied it.
+type logRecord struct {
 	index uint64
 	prev  uint64 // index of the previous entry; raft's own entries may lie between the two
 	at    sim.Time
@@ -40,23 +40,23 @@ type logged struct {
 	sum   uint64 // of the registry after it
 }
 
-// split says in what way two controllers differ.
-type split uint8
+// divergence says in what way two controllers differ.
+type divergence uint8
 
 const (
-	splitResult split = iota
-	splitEntry
-	splitSkipped
-	splitAgain
-	splitRestored
+	differentResult divergence = iota
+	differentEntry
+	skippedEntry
+	reappliedEntry
+	badSnapshot
 )
 
-var splitWords = [...]string{ //tidy:ok constant table
-	splitResult:   "applied an entry with another result than the controller before it",
-	splitEntry:    "applied another entry under an index than the controller before it",
-	splitSkipped:  "left out an entry of the log",
-	splitAgain:    "applied an entry again",
-	splitRestored: "restored a snapshot that is not what the log says",
+var divergenceText = [...]string{ //tidy:ok constant table
+	differentResult: "applied an entry with another result than the controller before it",
+	differentEntry:  "applied another entry under an index than the controller before it",
+	skippedEntry:    "left out an entry of the log",
+	reappliedEntry:  "applied an entry again",
+	badSnapshot:     "restored a snapshot that is not what the log says",
 }
 
 func (*replicated) about() verdict.Property {
@@ -64,90 +64,95 @@ func (*replicated) about() verdict.Property {
 		Why: "every live controller applies the same entries with the same results, and catches up"}
 }
 
+// follow checks each applied entry and restored snapshot, and includes the genesis entries in the checksum.
 func (x *replicated) follow(c *Checker, e *event) {
-	switch e.what {
+	switch e.kind {
 	case applied:
 		if entry, ok := e.msg.Body.(*model.Entry); ok {
-			x.applied(c, e.stamp, e.msg, entry, e.index)
+			x.checkApply(c, e.stamp, e.msg, entry, e.index)
 		}
-	case begun:
+	case genesisApplied:
 		x.updateSum(c.view.Log.Facts())
 		x.base = x.sum
 	case restored:
-		x.restored(c, e.stamp, e.msg)
+		x.checkSnapshot(c, e.stamp, e.msg)
 	}
 }
 
-// applied handles a controller's note that it applied an entry. newest is the newest index that was applied before.
-func (x *replicated) applied(c *Checker, s sim.Stamp, n *model.Msg, e *model.Entry, newest uint64) {
-	first := n.Index > newest
+// checkApply compares an entry that a controller applied with the first apply of that index. Content and result
+// must match, no entry may be skipped, and none may be applied twice except after a restart or a snapshot. newest
+// is the highest index that any controller had applied before.
+func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, e *model.Entry, newest uint64) {
+	first := note.Index > newest
 	if first {
-		x.add(logged{index: n.Index, prev: newest, at: s.At, code: n.Code, entry: e}, c.view.Log.Facts())
+		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: e}, c.view.Log.Facts())
 	}
-	p := c.members.member(s.Node)
-	if p == nil {
+	ctl := c.members.member(s.Node)
+	if ctl == nil {
 		return
 	}
-	slot := x.find(n.Index)
+	slot := x.find(note.Index)
 	switch {
 	case slot == nil:
-		p.applied, p.judged = max(p.applied, n.Index), true
+		ctl.applied, ctl.checked = max(ctl.applied, note.Index), true
 		return // too old to compare
-	case slot.code != n.Code:
-		x.differ(s, splitResult, e)
-	case !same(slot.entry, e):
-		x.differ(s, splitEntry, e)
+	case slot.code != note.Code:
+		x.recordDivergence(s, differentResult, e)
+	case !equalEntries(slot.entry, e):
+		x.recordDivergence(s, differentEntry, e)
 	}
 	switch {
-	case slot.prev > p.applied:
-		x.differ(s, splitSkipped, slot.entry)
-	case n.Index <= p.applied && !p.mayRepeat:
-		x.differ(s, splitAgain, e)
+	case slot.prev > ctl.applied:
+		x.recordDivergence(s, skippedEntry, slot.entry)
+	case note.Index <= ctl.applied && !ctl.mayRepeat:
+		x.recordDivergence(s, reappliedEntry, e)
 	}
-	p.applied, p.mayRepeat, p.judged = n.Index, false, true
+	ctl.applied, ctl.mayRepeat, ctl.checked = note.Index, false, true
 }
 
 // add remembers an entry that was applied for the first time.
-func (x *replicated) add(l logged, facts []ledger.Fact) {
+func (x *replicated) add(l logRecord, facts []ledger.Fact) {
 	x.updateSum(facts)
 	l.sum = x.sum
 	at := l.index % logSize
 	for at >= uint64(len(x.log)) {
-		x.log = append(x.log, make([]logged, max(logFirst, len(x.log)))...)
+		x.log = append(x.log, make([]logRecord, max(logFirst, len(x.log)))...)
 	}
 	x.log[at] = l
 }
 
 // find returns a remembered entry, or nil.
-func (x *replicated) find(index uint64) *logged {
+func (x *replicated) find(index uint64) *logRecord {
 	if at := index % logSize; at < uint64(len(x.log)) && x.log[at].index == index && index != 0 {
 		return &x.log[at]
 	}
 	return nil
 }
 
-// same reports whether two entries are equal. It also compares who submitted them.
-func same(a, b *model.Entry) bool {
+// equalEntries reports whether two entries are equal. It also compares who submitted them.
+func equalEntries(a, b *model.Entry) bool {
 	return a == b || a.Verb == b.Verb && a.N == b.N && a.Origin == b.Origin && a.Service == b.Service &&
 		a.Router == b.Router && a.Source == b.Source && a.Term == b.Term && slices.Equal(a.Terms, b.Terms) &&
 		a.Gen == b.Gen && slices.Equal(a.Gens, b.Gens)
 }
 
-// differ notes that a controller differs from the others, and reports whether it is the first time.
-func (x *replicated) differ(s sim.Stamp, how split, e *model.Entry) (first bool) {
+// recordDivergence records that a controller diverged from the others at entry e, and reports whether this is the
+// first divergence.
+func (x *replicated) recordDivergence(s sim.Stamp, how divergence, e *model.Entry) (first bool) {
 	id := e.Term
 	if id == 0 && len(e.Terms) > 0 {
 		id = e.Terms[0]
 	}
-	if !x.breach.note(s, s.Node, -1, id) {
+	if !x.violation.record(s, s.Node, -1, id) {
 		return false
 	}
 	x.how = how
 	return true
 }
 
-// behind returns since when a controller lacks an entry that another has applied; Never if it lacks none.
-func (x *replicated) behind(p *member, newest uint64) sim.Time {
+// laggingSince returns when the oldest entry that a controller lacks was first applied elsewhere, or Never if it
+// has caught up.
+func (x *replicated) laggingSince(p *member, newest uint64) sim.Time {
 	since := sim.Never
 	for index := newest; index > p.applied; {
 		slot := x.find(index)
@@ -159,8 +164,8 @@ func (x *replicated) behind(p *member, newest uint64) sim.Time {
 	return since
 }
 
-// snapshots says how many restored snapshots were compared, if there were any.
-func (x *replicated) snapshots() string {
+// describeSnapshots says how many restored snapshots were compared, if there were any.
+func (x *replicated) describeSnapshots() string {
 	text := ""
 	if x.compared > 0 {
 		text = fmt.Sprintf(", and %s held what the log says", count(x.compared, "restored snapshot"))
@@ -171,14 +176,16 @@ func (x *replicated) snapshots() string {
 	return text
 }
 
-func (x *replicated) verdict(c *Checker, e *end) verdict.Verdict {
-	if b := &x.breach; b.found {
+// verdict reports the first divergence between controllers, if there was one. Otherwise it checks liveness: no
+// running member may lag behind the log for as long as the bound during the quiet phase.
+func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
+	if b := &x.violation; b.found {
 		v := b.verdict(c, verdict.Witness)
-		v.Text = fmt.Sprintf("%s %s, at %s", c.node(b.node), splitWords[x.how], point(b.at))
+		v.Text = fmt.Sprintf("%s %s, at %s", c.nodeName(b.node), divergenceText[x.how], formatTime(b.at))
 		if b.term != 0 {
-			v.Text += ": " + c.id(b.term)
+			v.Text += ": " + c.termName(b.term)
 		}
-		if x.how == splitRestored {
+		if x.how == badSnapshot {
 			v.Remark("%s", x.difference)
 		}
 		return v
@@ -186,17 +193,17 @@ func (x *replicated) verdict(c *Checker, e *end) verdict.Verdict {
 	newest, base := c.view.Log.Index(), uint64(len(c.cfg.Genesis))
 	live, late, worst := 0, []string{}, sim.Never
 	for i := range c.members.list {
-		p := &c.members.list[i]
-		if !p.up || !p.judged || p.left || c.view.Hangs(p.node) {
+		ctl := &c.members.list[i]
+		if !ctl.up || !ctl.checked || ctl.left || c.view.Hangs(ctl.node) {
 			continue
 		}
 		live++
-		if since := x.behind(p, newest); since != sim.Never {
-			worst = min(worst, max(since, c.quiet))
-			late = append(late, c.node(p.node))
+		if since := x.laggingSince(ctl, newest); since != sim.Never {
+			worst = min(worst, max(since, c.quietSince))
+			late = append(late, c.nodeName(ctl.node))
 		}
 	}
-	lasted := c.at.Sub(min(worst, c.at))
+	lasted := c.now.Sub(min(worst, c.now))
 	switch {
 	case live < 2 || newest == base:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no two live members had an entry to apply"}
@@ -205,15 +212,15 @@ func (x *replicated) verdict(c *Checker, e *end) verdict.Verdict {
 	case len(late) == 0:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"%d live members applied the same %d entries%s", live, newest-base,
-			x.snapshots())}
+			x.describeSnapshots())}
 	case lasted >= e.Bound.Length:
 		return withBound(&e.Bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: worst.Add(e.Bound.Length),
-			Text: fmt.Sprintf("%s lacked entries for the last %s", some(late), span(lasted))})
-	case c.at.Sub(c.quiet) < e.Bound.Length:
-		return c.tooShort(e.Report, some(late)+" not caught up yet")
+			Text: fmt.Sprintf("%s lacked entries for the last %s", joinFirstFew(late), formatSpan(lasted))})
+	case c.now.Sub(c.quietSince) < e.Bound.Length:
+		return c.tooShortVerdict(e.Report, joinFirstFew(late)+" not caught up yet")
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%s lacked entries at the end, but for %s only", some(late),
-		span(lasted))}
+		"%s lacked entries at the end, but for %s only", joinFirstFew(late),
+		formatSpan(lasted))}
 }

@@ -24,13 +24,13 @@ type Report struct {
 	Worst    verdict.Subject // the terminator with most creates and deletes
 	WorstOps uint64
 
-	Quiet    sim.Time     // the last outside event
-	reached  sim.Time     // first time in the desired set since Quiet
-	Settled  bool         // Settle was called, so Quiet really is the last one
-	Exempt   []sim.NodeID // routers down or without a channel at the end, ascending
-	Reaction Bound        // counted from Quiet: what goes wrong later is no reaction to an outside event
-	Bound    Bound        // counted from Quiet: the deadline for the desired set
-	Dropped  uint64       // lasso claims that a later period refuted, because canonical state left something out
+	Quiet       sim.Time     // the last outside event
+	convergedAt sim.Time     // first time in the desired set since Quiet
+	Settled     bool         // Settle was called, so Quiet really is the last one
+	Exempt      []sim.NodeID // routers down or without a channel at the end, ascending
+	Reaction    Bound        // counted from Quiet: what goes wrong later is no reaction to an outside event
+	Bound       Bound        // counted from Quiet: the deadline for the desired set
+	Dropped     uint64       // lasso claims that a later period refuted, because canonical state left something out
 }
 
 // Judged returns the names of the properties that had something to judge.
@@ -57,8 +57,8 @@ func (r *Report) Verdict(property string) verdict.Verdict {
 // Took returns how long after the last outside event the desired set was first reached; 0 if it was already reached,
 // and false if it never was.
 func (r *Report) Took() (sim.Duration, bool) {
-	if r.reached == sim.Never {
+	if r.convergedAt == sim.Never {
 		return 0, false
 	}
-	return max(0, r.reached.Sub(r.Quiet)), true
+	return max(0, r.convergedAt.Sub(r.Quiet)), true
 }

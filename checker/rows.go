@@ -8,71 +8,75 @@ import (
 	"gyre/sim"
 )
 
-// How rows are created and deleted, and who decides to undo them.
+// This file tracks how rows are created and deleted, and which step first decides to undo each of them.
 
-// queued is a delete that a controller has decided on after a validation and not applied yet.
-type queued struct {
+// queuedDelete is a delete that a controller has decided on after a validation and not applied yet.
+type queuedDelete struct {
 	step uint64
 	at   sim.Time
 	node sim.NodeID
 }
 
-// applied handles a controller's note that it applied an entry. The first controller to apply an entry changes the
-// state of the cluster. When another controller applies a create, that is one more step that a reaction may come from.
-func (c *Checker) applied(s sim.Stamp, m *model.Msg) {
+// handleApply handles a controller's note that it applied a log entry. The first controller to apply an entry
+// changes the state of the cluster. When another controller applies a create, its step is recorded as one more
+// possible cause of a later delete.
+func (c *Checker) handleApply(s sim.Stamp, m *model.Msg) {
 	before := c.view.Log.Index()
 	c.gossip.applied = s.Step
 	e := c.view.Log.Apply(m)
 	if e != nil {
 		c.linear.Applied(s, m, c.view.Log.Facts())
-		c.tell(event{what: applied, stamp: s, msg: m, index: before})
-		c.apply(s, e)
+		c.dispatch(event{kind: applied, stamp: s, msg: m, index: before})
+		c.applyFacts(s, e)
 		return
 	}
 	c.linear.Applied(s, m, nil)
-	c.tell(event{what: applied, stamp: s, msg: m, index: before})
+	c.dispatch(event{kind: applied, stamp: s, msg: m, index: before})
 	if e, ok := m.Body.(*model.Entry); ok && e.Verb == model.CreateTerm {
 		if t := c.row(e.Term); t != nil && t.Created == m.Index {
-			c.past(t).addKnown(s.Step)
+			c.history(t).addKnown(s.Step)
 		}
 	}
 }
 
-// apply changes the state of the cluster as the newest entry of the log says.
-func (c *Checker) apply(s sim.Stamp, e *model.Entry) {
+// applyFacts updates the cluster state with each change that log entry e made: created rows, deleted rows and
+// policies. It counts the operations that changed nothing.
+func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 	for _, f := range c.view.Log.Facts() {
 		switch f.Kind {
 		case ledger.Created:
-			c.created(s, &f)
+			c.handleCreate(s, &f)
 		case ledger.Deleted:
-			c.deleted(s, e, &f)
+			c.handleDelete(s, e, &f)
 		case ledger.Ruled:
-			c.rule(s, &f)
+			c.handlePolicyChange(s, &f)
 		case ledger.Nothing, ledger.Renewed:
 			c.noops++
 		}
 	}
 }
 
-// created handles the create of a row.
-func (c *Checker) created(s sim.Stamp, f *ledger.Fact) {
+// handleCreate adds a new row to the view, starts its history, and notifies the properties, first of all if the
+// row made a correct place wrong.
+func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	i, wentWrong := c.view.Create(&f.Row)
 	if i < 0 {
 		return
 	}
 	t := &c.view.Terms[i]
-	u := c.past(t)
-	*u = past{undo: undo{createdAt: s.At, created: s.Step, outsides: c.outsides}}
+	u := c.history(t)
+	*u = rowHistory{undo: undo{createdAt: s.At, created: s.Step, outsides: c.outsideEvents}}
 	u.addKnown(s.Step)
 	c.creates++
 	if wentWrong {
-		c.tell(event{what: departed, stamp: s, term: t, place: t.Place, how: verdict.RowAppeared})
+		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowAppeared})
 	}
-	c.tell(event{what: rowCreated, stamp: s, term: t, place: t.Place})
+	c.dispatch(event{kind: rowCreated, stamp: s, term: t, place: t.Place})
 }
 
-// deleted handles the delete of a row.
-func (c *Checker) deleted(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
+// handleDelete removes a row from the view and notifies the properties before and after. A row that a gossip store
+// still lists stays. An operator's delete counts as an outside event.
+func (c *Checker) handleDelete(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
 	t := c.row(f.Row.Term)
 	if t == nil {
 		return // the row's router is not part of this cluster
@@ -82,34 +86,35 @@ func (c *Checker) deleted(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
 		return
 	}
 	if e.Origin == model.ByOperator {
-		c.outside(s.At) // like a policy, it takes effect some time after the command
+		c.restartQuietPhase(s.At) // like a policy, it takes effect some time after the command
 	}
-	c.tell(event{what: rowDeleting, stamp: s, term: t, place: t.Place, entry: e})
+	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: e})
 	wentWrong := c.view.Delete(t.At)
 	c.deletes++
 	if wentWrong {
-		c.tell(event{what: departed, stamp: s, term: t, place: t.Place, how: verdict.RowDeleted})
+		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowDeleted})
 	}
-	c.tell(event{what: rowDeleted, stamp: s, term: t, place: t.Place, entry: e})
+	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: e})
 }
 
-// state handles a note on a router's registry.
-func (c *Checker) state(s sim.Stamp, m *model.Msg) {
+// handleEntryState handles a router's note that an entry of its registry changed state. A router that stops
+// hosting a row has thereby decided to undo it, which is recorded for the analysis of spins.
+func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	c.gossip.changed = s.At
-	c.tell(event{what: entryNoted, stamp: s, msg: m})
+	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
 	i := c.view.Noted(s.Node, m)
 	if i < 0 {
 		return
 	}
 	t := &c.view.Terms[i]
 	if t.Row && t.Live && m.State != model.Establishing && m.State != model.Established {
-		c.resolve(s, t, verdict.DroppedEntry)
+		c.recordUndo(s, t, verdict.DroppedEntry)
 	}
 	if m.State == model.Establishing && t.State != model.Establishing {
-		c.tried++
+		c.establishAttempts++
 	}
 	if c.view.Enter(i, s, m) {
-		c.tell(event{what: departed, stamp: s, term: t, place: t.Place, how: verdict.EntryLeft})
+		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.EntryLeft})
 	}
 }
 
@@ -121,35 +126,35 @@ func (c *Checker) row(id model.TermID) *view.Term {
 	return nil
 }
 
-// past is what the checker remembers of a row besides its state.
-type past struct {
-	queued queued // a delete that a controller has queued after a validation
-	undo          // how the row was created, and who first decided to undo it
+// rowHistory is what the checker remembers of a row besides its state.
+type rowHistory struct {
+	queued queuedDelete // a delete that a controller has queued after a validation
+	undo                // how the row was created, and who first decided to undo it
 }
 
-// past returns the past of a row.
-func (c *Checker) past(t *view.Term) *past {
-	for int(t.At) >= len(c.pasts) {
-		c.pasts = append(c.pasts, past{})
+// history returns the history of a row, growing the table as needed.
+func (c *Checker) history(t *view.Term) *rowHistory {
+	for int(t.At) >= len(c.histories) {
+		c.histories = append(c.histories, rowHistory{})
 	}
-	return &c.pasts[t.At]
+	return &c.histories[t.At]
 }
 
-// decide handles a decision to undo a row.
-func (c *Checker) decide(s sim.Stamp, id model.TermID, by verdict.Decision) {
+// recordUndoByID calls recordUndo if the terminator has a row.
+func (c *Checker) recordUndoByID(s sim.Stamp, id model.TermID, by verdict.Decision) {
 	if t := c.row(id); t != nil {
-		c.resolve(s, t, by)
+		c.recordUndo(s, t, by)
 	}
 }
 
-// resolve remembers the first decision to undo the row of a term, and whether the create of the row caused it.
-func (c *Checker) resolve(s sim.Stamp, t *view.Term, by verdict.Decision) {
-	u := c.past(t)
+// recordUndo remembers the first decision to undo a row, and whether the create of that row caused it.
+func (c *Checker) recordUndo(s sim.Stamp, t *view.Term, by verdict.Decision) {
+	u := c.history(t)
 	if u.decided != 0 {
 		return
 	}
 	u.decided, u.by = s.Step, by
-	if u.outsides == c.outsides || c.spin.undid(t.Place) {
-		u.descent = c.steps.descends(s.Step, t.ID, &u.undo)
+	if u.outsides == c.outsideEvents || c.spin.hasUndone(t.Place) {
+		u.causality = c.steps.traceToCreate(s.Step, t.ID, &u.undo)
 	}
 }

@@ -21,26 +21,28 @@ const sameWithin = 20 * gossip.RoundEvery
 func (*sameView) about() verdict.Property {
 	return verdict.Property{Name: "same-view", Mode: verdict.Quiet,
 		Why: "with gossip, once nothing comes from outside, all controllers show the same terminators within " +
-			span(sameWithin)}
+			formatSpan(sameWithin)}
 }
 
 func (x *sameView) follow(c *Checker, e *event) {
-	switch e.what {
+	switch e.kind {
 	case outsideEvent:
 		x.longest = 0
-	case showing:
+	case visibilityChanging:
 		x.measure(c)
 	}
 }
 
 func (x *sameView) measure(c *Checker) {
-	if from := max(c.view.Gossip.Apart, c.quiet); from != sim.Never && c.at.Sub(from) > x.longest {
-		x.longest, x.from = c.at.Sub(from), from
+	if from := max(c.view.Gossip.Apart, c.quietSince); from != sim.Never && c.now.Sub(from) > x.longest {
+		x.longest, x.from = c.now.Sub(from), from
 	}
 }
 
-func (x *sameView) verdict(c *Checker, e *end) verdict.Verdict {
-	if v, done := c.nothing(e); done {
+// verdict checks eventual consistency: in the quiet phase, connected controllers may list different terminators
+// for at most sameWithin. If they still differ at the end but not yet for that long, the verdict is unknown.
+func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
+	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
 	if stores, meshed := c.view.Stores(); len(stores) < 2 || !meshed {
@@ -48,18 +50,18 @@ func (x *sameView) verdict(c *Checker, e *end) verdict.Verdict {
 	}
 	x.measure(c)
 	v := verdict.Verdict{Status: verdict.Holds,
-		Text: fmt.Sprintf("controllers differed for %s after the last outside event", span(x.longest))}
+		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
 	t, lacking := c.view.Disputed()
 	if t != nil {
 		var names []string
 		for _, id := range lacking {
-			names = append(names, c.node(id))
+			names = append(names, c.nodeName(id))
 		}
 		v.Status = verdict.Unknown
-		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.name(t.Place), c.id(t.ID),
+		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.placeName(t.Place), c.termName(t.ID),
 			strings.Join(names, ", "))
 	}
-	v.Text += "; they may for " + span(sameWithin)
+	v.Text += "; they may for " + formatSpan(sameWithin)
 	if x.longest <= sameWithin {
 		return v
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // Punctuation decides nothing: two answers that contradict each other stay together in the brief form.
-func TestSentence(t *testing.T) {
+func TestBriefFormKeepsBothAnswers(t *testing.T) {
 	v := verdict.Verdict{Text: "ctl1 answered 1; ctl2 answered 0"}
 	v.Remark("a")
 	v.Remark("b")

@@ -10,10 +10,10 @@ func (sessionReads) about() verdict.Property {
 		Why: "no controller answers a router from a state older than what that router has written or read"}
 }
 
-func (sessionReads) verdict(c *Checker, e *end) verdict.Verdict {
+func (sessionReads) verdict(c *Checker, e *endState) verdict.Verdict {
 	if c.view.Gossip != nil {
-		return c.gossip.givenUp()
+		return c.gossip.notApplicableVerdict()
 	}
-	_, sessions := c.linear.Finish(c.due(e))
+	_, sessions := c.linear.Finish(c.convergenceDue(e))
 	return answerVerdict(&sessions)
 }

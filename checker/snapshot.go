@@ -18,7 +18,7 @@ const factor = 0x9e3779b97f4a7c15
 
 // rowSum is what a row adds to the sum.
 func rowSum(id model.TermID, service model.ServiceID, router sim.NodeID, n uint16) uint64 {
-	return scatter(scatter(uint64(id)) ^ uint64(service)<<48 ^ uint64(router)<<16 ^ uint64(n))
+	return mixBits(mixBits(uint64(id)) ^ uint64(service)<<48 ^ uint64(router)<<16 ^ uint64(n))
 }
 
 // ruleSum is what a rule adds to the sum: nothing if the service is neither bound nor allowed.
@@ -29,17 +29,17 @@ func ruleSum(router sim.NodeID, service model.ServiceID, r ledger.Rule) uint64 {
 	} else if r.Count == 0 {
 		return 0
 	}
-	return scatter(scatter(v + factor))
+	return mixBits(mixBits(v + factor))
 }
 
-// scatter mixes the bits of a number.
-func scatter(v uint64) uint64 {
+// mixBits mixes the bits of a number.
+func mixBits(v uint64) uint64 {
 	v = (v ^ v>>31) * factor
 	v = (v ^ v>>29) * 0xbf58476d1ce4e5b9
 	return v ^ v>>32
 }
 
-// updateSum updates the sum after an entry.
+// updateSum updates the order-independent checksum of all rows and rules with the changes that one log entry made.
 func (x *replicated) updateSum(facts []ledger.Fact) {
 	for i := range facts {
 		f := &facts[i]
@@ -55,7 +55,8 @@ func (x *replicated) updateSum(facts []ledger.Fact) {
 	}
 }
 
-// sumAt returns the sum of the registry as of a log index; false if that is too old.
+// sumAt returns the checksum of the registry as of a log index, which is that of the latest remembered entry at or
+// before it. It returns false if the index is older than the entries remembered.
 func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
 	if index >= newest {
 		return x.sum, true
@@ -68,8 +69,9 @@ func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
 	return x.base, index == 0 && newest < logSize
 }
 
-// restored handles a controller's note that it restored a snapshot, and compares its database with the log.
-func (x *replicated) restored(c *Checker, s sim.Stamp, n *model.Msg) {
+// checkSnapshot compares the checksum of a database that a controller restored from a snapshot with the checksum
+// of the log at the snapshot's index, and records a divergence if they differ.
+func (x *replicated) checkSnapshot(c *Checker, s sim.Stamp, n *model.Msg) {
 	list, ok := n.Body.(*model.Rows)
 	if !ok {
 		return
@@ -92,15 +94,16 @@ func (x *replicated) restored(c *Checker, s sim.Stamp, n *model.Msg) {
 	if have == want {
 		return
 	}
-	id, what := c.difference(n.Index, list)
-	if x.differ(s, splitRestored, &model.Entry{Term: id}) {
+	id, what := c.describeSnapshotDiff(n.Index, list)
+	if x.recordDivergence(s, badSnapshot, &model.Entry{Term: id}) {
 		x.difference = what
 	}
 }
 
-// difference describes one row that a restored database lacks or should not have. Rows that were deleted after the
-// snapshot are unknown by now.
-func (c *Checker) difference(index uint64, list *model.Rows) (model.TermID, string) {
+// describeSnapshotDiff finds a row in which a restored database differs from the log as of index, and describes
+// the difference. Rows that were deleted after the snapshot are no longer known, so it may only be able to give
+// the size of the database.
+func (c *Checker) describeSnapshotDiff(index uint64, list *model.Rows) (model.TermID, string) {
 	has := make(map[model.TermID]bool, len(list.Rows))
 	for i := range list.Rows {
 		r := &list.Rows[i]

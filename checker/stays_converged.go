@@ -24,36 +24,42 @@ func (*staysConverged) about() verdict.Property {
 		Why: "a terminator that is right does not go wrong without a cause from outside"}
 }
 
+// follow records the first place of a connected router that goes wrong without an outside cause: either the create
+// of its own row led to it, or all reactions to the last outside event must be over. A causal path through a
+// ticker counts only if the place has undone itself before.
 func (x *staysConverged) follow(c *Checker, e *event) {
-	if e.what == outsideEvent {
+	if e.kind == outsideEvent {
 		x.found = false
 		return
 	}
-	if e.what != departed || x.found || !c.view.Routers[c.view.Places[e.place].Owner].Connected() {
+	if e.kind != placeWentWrong || x.found || !c.view.Routers[c.view.Places[e.place].Owner].Connected() {
 		return
 	}
-	u := c.past(e.term)
-	byCreate := e.how != verdict.RowAppeared && u.descent.byCreate && u.outsides == c.outsides
-	if u.descent.viaTicker && !c.spin.again(c, e.place) {
+	history := c.history(e.term)
+	byCreate := e.how != verdict.RowAppeared && history.causality.byCreate && history.outsides == c.outsideEvents
+	if history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place) {
 		byCreate = false
 	}
 	if !byCreate && (!c.settled || e.stamp.At <= c.reactionsEnd) {
 		return
 	}
-	*x = staysConverged{found: true, byCreate: byCreate, byAnswer: u.descent.byAnswer, place: e.place, at: e.stamp.At,
-		createdAt: u.createdAt, undo: c.undoing(e.stamp, e.term, e.how)}
+	*x = staysConverged{found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place,
+		at:        e.stamp.At,
+		createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how)}
 }
 
-func (x *staysConverged) verdict(c *Checker, e *end) verdict.Verdict {
-	if v, done := c.nothing(e); done {
+// verdict reports the place that went from right to wrong during the quiet phase, if any, with how it went wrong
+// and why no outside event explains it.
+func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
+	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
 	if !x.found {
-		if e.right == 0 && c.reached == sim.Never {
+		if e.right == 0 && c.convergedAt == sim.Never {
 			return verdict.Verdict{Status: verdict.NotJudged, Text: "nothing was ever right that could have gone wrong"}
 		}
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"nothing went wrong without a cause in the %s after the last outside event", span(c.at.Sub(c.quiet)))}
+			"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.now.Sub(c.quietSince)))}
 	}
 	how := "its row was deleted"
 	switch x.undo.How {
@@ -68,17 +74,18 @@ func (x *staysConverged) verdict(c *Checker, e *end) verdict.Verdict {
 	case x.byCreate:
 		how += " in reaction to its create, with nothing from outside in between"
 	}
-	since := fmt.Sprintf("%s after the last outside event", span(x.at.Sub(c.quiet)))
+	since := fmt.Sprintf("%s after the last outside event", formatSpan(x.at.Sub(c.quietSince)))
 	if x.byCreate {
-		since = fmt.Sprintf("%s after it had been created", span(x.at.Sub(x.createdAt)))
+		since = fmt.Sprintf("%s after it had been created", formatSpan(x.at.Sub(x.createdAt)))
 	}
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: x.at, Subject: c.subject(x.place, x.undo.Term),
 		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: x.undo},
 	}
-	v.Say(verdict.Sentence{Who: c.name(x.place), What: fmt.Sprintf("went wrong at %s, %s: %s", point(x.at), since, how)})
+	v.Say(verdict.Sentence{Who: c.placeName(x.place),
+		What: fmt.Sprintf("went wrong at %s, %s: %s", formatTime(x.at), since, how)})
 	if !x.byCreate {
-		v.Remark("reactions to that event are over after %s: %s", span(e.Reaction.Length), e.Reaction.Text)
+		v.Remark("reactions to that event are over after %s: %s", formatSpan(e.Reaction.Length), e.Reaction.Text)
 	}
 	return v
 }

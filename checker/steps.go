@@ -16,7 +16,7 @@ type steps struct {
 
 // Memory is the largest table of a checker. A checker whose run has ended can leave it to another one.
 type Memory struct {
-	ring []footstep // by step modulo stepsSize
+	ring []stepRecord // by step modulo stepsSize
 }
 
 const (
@@ -26,8 +26,8 @@ const (
 	ticker     = sim.Second // a timer that ran at least this long may be a ticker
 )
 
-// footstep is what the checker remembers of a step.
-type footstep struct {
+// stepRecord is what the checker remembers of a step.
+type stepRecord struct {
 	at   sim.Time
 	term model.TermID // the terminator that the message is about
 	back uint32       // the cause is so many steps earlier; 0: it came from outside
@@ -46,7 +46,8 @@ const (
 	gotRemoveReply
 )
 
-// add remembers a step.
+// add records a step in the ring buffer: its time, the distance to its cause, and whether it was a timer or a
+// request or reply about a terminator.
 func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 	at := s.Step % stepsSize
 	if at >= uint64(len(x.ring)) {
@@ -54,7 +55,7 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	x.newest = s.Step
 	f := &x.ring[at]
-	*f = footstep{at: s.At, back: uint32(s.Step - s.Cause)}
+	*f = stepRecord{at: s.At, back: uint32(s.Step - s.Cause)}
 	if s.Cause == 0 {
 		f.back = 0
 	}
@@ -83,12 +84,12 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 
 func (x *steps) grow(at uint64) {
 	for at >= uint64(len(x.ring)) {
-		x.ring = append(x.ring, make([]footstep, max(stepsFirst, len(x.ring)))...)
+		x.ring = append(x.ring, make([]stepRecord, max(stepsFirst, len(x.ring)))...)
 	}
 }
 
 // find returns what is remembered of a step, or nil. It is valid until the next step is added.
-func (x *steps) find(step uint64) *footstep {
+func (x *steps) find(step uint64) *stepRecord {
 	if step == 0 || step > x.newest || x.newest-step >= stepsSize {
 		return nil
 	}
@@ -96,7 +97,7 @@ func (x *steps) find(step uint64) *footstep {
 }
 
 // cause returns the step that caused a step; 0 if it came from outside.
-func (f *footstep) cause(step uint64) uint64 {
+func (f *stepRecord) cause(step uint64) uint64 {
 	if f.back == 0 {
 		return 0
 	}
@@ -117,7 +118,7 @@ type undo struct {
 	answer     uint64 // step in which the router first got its answer
 	decided    uint64
 	by         verdict.Decision
-	descent    descent
+	causality  causality
 }
 
 // addKnown remembers a step in which the row was created or became known.
@@ -128,27 +129,28 @@ func (u *undo) addKnown(step uint64) {
 	}
 }
 
-// descent says whether a decision to undo a row was caused by the create of that row.
-type descent struct {
+// causality says whether a decision to undo a row was caused by the create of that row.
+type causality struct {
 	byCreate  bool // the create caused the decision
 	byAnswer  bool // by way of the answer to the create
 	viaTicker bool // a timer that may be a ticker lies in between
 }
 
-// descends walks from a step back through its causes. It reports whether the walk reaches a step in which the row was
-// created or became known. Causes are older than their effects, so the walk ends at the age of the row.
+// traceToCreate follows the causes of a step backwards and reports whether they lead to a step in which the row
+// was created or became known. Causes are older than their effects, so the walk ends at the step that created the
+// row.
 //
-// If the walk comes to an answer about another row, it continues at the request for that answer. It skips the packets
-// and applies in between: entries are applied one after the other, so each apply seems to be caused by the one before
+// At a reply about another row, the walk continues at the request for that reply. It skips the packets and applies
+// in between, because entries are applied one after another and each apply seems to be caused by the one before
 // it.
-func (x *steps) descends(step uint64, row model.TermID, u *undo) descent {
+func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality {
 	viaTicker := false
 	for n := 0; n < walkMax && step >= u.created && step != 0; n++ {
 		if step == u.answer {
-			return descent{true, true, viaTicker}
+			return causality{true, true, viaTicker}
 		}
 		if slices.Contains(u.known[:u.knownCount], step) {
-			return descent{true, false, viaTicker}
+			return causality{true, false, viaTicker}
 		}
 		f := x.find(step)
 		if f == nil {
@@ -159,7 +161,7 @@ func (x *steps) descends(step uint64, row model.TermID, u *undo) descent {
 			if f.kind == gotRemoveReply {
 				asked = gotRemoveRequest
 			}
-			step = x.request(step, max(1, u.created), asked, f.term)
+			step = x.findRequest(step, max(1, u.created), asked, f.term)
 			continue
 		}
 		cause := f.cause(step)
@@ -169,12 +171,12 @@ func (x *steps) descends(step uint64, row model.TermID, u *undo) descent {
 		}
 		step = cause
 	}
-	return descent{}
+	return causality{}
 }
 
-// request returns the newest step in which a controller got a request of a kind about a row; 0 if there is none. The
-// step is older than the given one, and not older than oldest.
-func (x *steps) request(step, oldest uint64, kind stepKind, id model.TermID) uint64 {
+// findRequest returns the latest step in [oldest, step) in which a controller received a request of the given kind
+// about a row, or 0 if none is remembered.
+func (x *steps) findRequest(step, oldest uint64, kind stepKind, id model.TermID) uint64 {
 	for step--; step >= oldest; step-- {
 		f := x.find(step)
 		if f == nil {

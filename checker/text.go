@@ -10,11 +10,11 @@ import (
 	"gyre/sim"
 )
 
-// span renders a duration for people: 42.1ms, 5.214s, 5m0s, 1h2m0s.
-func span(d sim.Duration) string {
+// formatSpan formats a duration with a precision that suits its size: 42.1ms, 5.214s, 5m0s, 1h2m0s.
+func formatSpan(d sim.Duration) string {
 	switch {
 	case d < 0:
-		return "-" + span(-d)
+		return "-" + formatSpan(-d)
 	case d == 0:
 		return "0s"
 	case d < sim.Millisecond:
@@ -40,8 +40,8 @@ func decimal(n, one int64) string {
 	return whole + "." + strings.TrimRight(fraction, "0")
 }
 
-// point renders a moment in the same form as the trace, so that it can be found there.
-func point(t sim.Time) string { return t.Clock() }
+// formatTime renders a moment in the same form as the trace, so that it can be found there.
+func formatTime(t sim.Time) string { return t.Clock() }
 
 // count renders how many: no deletes, 1 create, 2 creates.
 func count(n uint64, what string) string {
@@ -66,27 +66,27 @@ func times(n uint64) string {
 	}
 }
 
-// name renders place i as people know it: "rtr1 web.0".
-func (c *Checker) name(i int32) string {
+// placeName renders place i as people know it: "rtr1 web.0".
+func (c *Checker) placeName(i int32) string {
 	p := &c.view.Places[i]
-	router, service := c.node(p.Router), c.names.Name(model.ClassService, uint64(p.Service))
+	router, service := c.nodeName(p.Router), c.names.Name(model.ClassService, uint64(p.Service))
 	if host, ok := c.view.SDKs.Host(p.Index); ok {
-		return fmt.Sprintf("%s %s of %s", router, service, c.node(host))
+		return fmt.Sprintf("%s %s of %s", router, service, c.nodeName(host))
 	}
 	return fmt.Sprintf("%s %s.%d", router, service, p.Index)
 }
 
-func (c *Checker) node(id sim.NodeID) string { return c.names.Name(sim.Nodes, uint64(id)) }
+func (c *Checker) nodeName(id sim.NodeID) string { return c.names.Name(sim.Nodes, uint64(id)) }
 
-func (c *Checker) id(id model.TermID) string { return c.names.Name(model.ClassTerm, uint64(id)) }
+func (c *Checker) termName(id model.TermID) string { return c.names.Name(model.ClassTerm, uint64(id)) }
 
 func (c *Checker) subject(i int32, id model.TermID) verdict.Subject {
 	p := &c.view.Places[i]
 	return verdict.Subject{Router: p.Router, Service: p.Service, Index: p.Index, Term: id}
 }
 
-// some joins the first few of a list and counts the rest.
-func some(list []string) string {
+// joinFirstFew joins the first few of a list and counts the rest.
+func joinFirstFew(list []string) string {
 	const shown = 3
 	if len(list) <= shown {
 		return strings.Join(list, ", ")
@@ -96,6 +96,6 @@ func some(list []string) string {
 
 // withBound adds to a verdict which bound was missed, and what the bound is made of.
 func withBound(b *Bound, v verdict.Verdict) verdict.Verdict {
-	v.Remark("bound is %s: %s", span(b.Length), b.Text)
+	v.Remark("bound is %s: %s", formatSpan(b.Length), b.Text)
 	return v
 }

@@ -10,8 +10,8 @@ import (
 
 // validDelete finds rows that a controller deleted after a validation although they were in use.
 type validDelete struct {
-	judged uint64
-	breach breach
+	checked   uint64
+	violation violation
 }
 
 func (*validDelete) about() verdict.Property {
@@ -20,28 +20,32 @@ func (*validDelete) about() verdict.Property {
 }
 
 func (x *validDelete) follow(c *Checker, e *event) {
-	if e.what != rowDeleting || e.entry.Origin != model.ByValidation {
+	if e.kind != rowDeleting || e.entry.Origin != model.ByValidation {
 		return
 	}
-	x.judged++
-	if c.view.Places[e.place].Want == ledger.Wanted && c.view.Hosts(e.term) &&
-		x.breach.note(e.stamp, e.entry.Source, e.place, e.term.ID) {
-		x.breach.undo = c.undoing(e.stamp, e.term, verdict.RowDeleted)
+	x.checked++
+	if c.view.Places[e.place].Want != ledger.Wanted || !c.view.Hosts(e.term) {
+		return
+	}
+	if first := x.violation.record(e.stamp, e.entry.Source, e.place, e.term.ID); first {
+		x.violation.undo = c.undoEvidence(e.stamp, e.term, verdict.RowDeleted)
 	}
 }
 
-func (x *validDelete) verdict(c *Checker, _ *end) verdict.Verdict {
-	b := &x.breach
+// verdict reports the first row that a validation, or with gossip a tombstone, deleted while its router hosted it
+// and the policies wanted it.
+func (x *validDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
+	b := &x.violation
 	switch {
 	case b.found && b.undo.Index == 0 && c.view.Gossip != nil:
-		return b.witness(c, fmt.Sprintf("a tombstone that %s had made ended %s, although %s hosted and wanted it",
-			c.node(b.node), c.id(b.term), c.node(c.view.Places[b.place].Router)))
+		return b.witnessVerdict(c, fmt.Sprintf("a tombstone that %s had made ended %s, although %s hosted and wanted it",
+			c.nodeName(b.node), c.termName(b.term), c.nodeName(c.view.Places[b.place].Router)))
 	case b.found:
-		return b.witness(c, fmt.Sprintf("%s deleted %s after a validation, although %s hosted and wanted it when the delete "+
-			"was applied", c.node(b.node), c.id(b.term), c.node(c.view.Places[b.place].Router)))
-	case x.judged == 0:
+		return b.witnessVerdict(c, fmt.Sprintf("%s deleted %s after a validation, although %s hosted and wanted it "+
+			"when the delete was applied", c.nodeName(b.node), c.termName(b.term), c.nodeName(c.view.Places[b.place].Router)))
+	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete after a validation was applied"}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-		"%d deletes after a validation, all of rows that nobody hosted or wanted", x.judged)}
+		"%d deletes after a validation, all of rows that nobody hosted or wanted", x.checked)}
 }

@@ -7,39 +7,39 @@ import "gyre/model"
 type actKind uint8
 
 const (
-	actNone        actKind = iota
-	actAsked               // a router sent a remove request
-	actLeft                // a router dropped its entry
-	actQueued              // a controller queued the delete after a validation
-	actDeleted             // the delete was applied
-	actCreated             // the create was applied
-	actAnswered            // a router learned that the row exists
-	actGaveUp              // a router abandoned the terminator
-	actAskedCreate         // a router sent a create request
-	actHosted              // a router began to establish it
-	actEstablished         // a router considered it established
-	actDoomed              // a router began to delete it
-	actRefused             // a request was refused, or the router was told so
-	actGone                // a router learned that the row is gone
-	actDied                // a router's process ended, and its registry with it
-	actWanted              // a policy that wants the terminator was applied
-	actUnwanted            // a policy that does not want it was applied
-	actOutside             // an outside event
-	actOperated            // the operator's delete was applied
-	actJudged              // the delete after a validation was applied
-	actArrived             // a controller got a request
-	actRuled               // a policy was applied
-	actCommanded           // the operator asked a controller for an entry
+	actNone              actKind = iota
+	actAsked                     // a router sent a remove request
+	actDropped                   // a router dropped its entry
+	actQueued                    // a controller queued the delete after a validation
+	actDeleted                   // the delete was applied
+	actCreated                   // the create was applied
+	actAnswered                  // a router learned that the row exists
+	actGaveUp                    // a router abandoned the terminator
+	actAskedCreate               // a router sent a create request
+	actHosted                    // a router began to establish it
+	actEstablished               // a router considered it established
+	actDeleting                  // a router began to delete it
+	actRefused                   // a request was refused, or the router was told so
+	actGone                      // a router learned that the row is gone
+	actDied                      // a router's process ended, and its registry with it
+	actWanted                    // a policy that wants the terminator was applied
+	actUnwanted                  // a policy that does not want it was applied
+	actOutside                   // an outside event
+	actOperatorDeleted           // the operator's delete was applied
+	actValidationDeleted         // the delete after a validation was applied
+	actArrived                   // a controller got a request
+	actPolicy                    // a policy was applied
+	actCommanded                 // the operator asked a controller for an entry
 )
 
 // actWords are the acts as part of a sentence. Acts without words are not reported.
 var actWords = [...]string{ //tidy:ok constant table
 	actAskedCreate: "asked to create", actAsked: "asked to remove", actAnswered: "learned of the create of",
 	actGone: "learned of the end of", actRefused: "refused", actQueued: "queued the delete of", actGaveUp: "gave up",
-	actHosted: "took up", actEstablished: "took for established", actDoomed: "set out to delete",
-	actLeft: "dropped its entry", actDied: "died with", actCreated: "applied the create of",
-	actDeleted: "applied the delete of", actOperated: "applied the operator's delete of",
-	actJudged: "applied the delete after a validation of", actWanted: "made it wanted",
+	actHosted: "took up", actEstablished: "took for established", actDeleting: "set out to delete",
+	actDropped: "dropped its entry", actDied: "died with", actCreated: "applied the create of",
+	actDeleted: "applied the delete of", actOperatorDeleted: "applied the operator's delete of",
+	actValidationDeleted: "applied the delete after a validation of", actWanted: "made it wanted",
 	actUnwanted: "made it unwanted",
 	actOutside:  "",
 }
@@ -49,22 +49,25 @@ var actClasses = [...]string{ //tidy:ok constant table
 	actAskedCreate: "wished", actAsked: "asked", actAnswered: "learned", actGone: "learned-end",
 	actRefused: "refused",
 	actQueued:  "queued", actGaveUp: "gave-up", actHosted: "hosted", actEstablished: "established",
-	actDoomed: "doomed", actLeft: "dropped", actDied: "died", actCreated: "created", actDeleted: "deleted",
-	actOperated: "operator-deleted", actJudged: "validation-deleted", actWanted: "wanted", actUnwanted: "unwanted",
-	actOutside: "",
+	actDeleting: "doomed", actDropped: "dropped", actDied: "died", actCreated: "created", actDeleted: "deleted",
+	actOperatorDeleted: "operator-deleted", actValidationDeleted: "validation-deleted", actWanted: "wanted",
+	actUnwanted: "unwanted",
+	actOutside:  "",
 }
 
 // stateActs are the acts of a router that changes an entry of its registry.
 var stateActs = [...]actKind{ //tidy:ok constant table
-	model.Absent: actLeft, model.Establishing: actHosted, model.Established: actEstablished, model.Deleting: actDoomed,
+	model.Absent: actDropped, model.Establishing: actHosted, model.Established: actEstablished,
+	model.Deleting: actDeleting,
 }
 
-// actKindOf returns the kind of act of a message or a note. got tells whether the node received it.
-func actKindOf(m *model.Msg, got bool) actKind {
+// actKindOf classifies a message or note as an act on a terminator, or returns actNone. received distinguishes the
+// node that got a message from the one that sent it; a reply counts only on receipt.
+func actKindOf(m *model.Msg, received bool) actKind {
 	switch m.Kind {
 	case model.CreateRequest, model.RemoveRequest:
 		switch {
-		case got:
+		case received:
 			return actArrived
 		case m.Kind == model.CreateRequest:
 			return actAskedCreate
@@ -72,7 +75,7 @@ func actKindOf(m *model.Msg, got bool) actKind {
 		return actAsked
 	case model.CreateReply, model.RemoveReply:
 		switch {
-		case !got:
+		case !received:
 		case m.Kind == model.CreateReply && m.Code == model.OK:
 			return actAnswered
 		case m.Kind == model.RemoveReply && (m.Code == model.OK || m.Code == model.NotFound):

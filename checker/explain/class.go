@@ -19,31 +19,35 @@ const (
 	unfollowed  = "unfollowed" // nothing in the cycle shows the reason for the decision
 )
 
-// signs are the features of a cycle's steps that tell the classes apart.
-type signs struct {
-	waits  bool // a request was refused because a queue or limiter was full
-	fails  bool // a request failed
-	news   bool // a node was told that a session is gone
-	answer bool // a node got the answer to the create of the row
+// symptoms are the features of a cycle's steps that tell the classes apart.
+type symptoms struct {
+	throttled      bool // a request was refused because a queue or limiter was full
+	failed         bool // a request failed
+	sessionGone    bool // a node was told that a session is gone
+	createAnswered bool // a node got the answer to the create of the row
 }
 
-func (t *cycle) signs() signs {
-	g := signs{}
+// symptoms scans the steps of a spin's cycle for the features by which classify tells the kinds of spin apart.
+func (t *cycle) symptoms() symptoms {
+	found := symptoms{}
 	for i := range t.steps {
 		s := &t.steps[i]
 		for _, a := range s.acts {
-			g.news = g.news || a.kind == model.NoteSession || a.kind == model.NoteState && a.code == model.WhySession
+			found.sessionGone = found.sessionGone || a.kind == model.NoteSession || a.kind == model.NoteState &&
+				a.code == model.WhySession
 		}
 		waits, fails := s.refusal()
-		g.waits, g.fails = g.waits || waits, g.fails || fails
-		g.answer = g.answer || s.input == sim.Deliver && s.code == model.OK && s.kind == model.CreateReply &&
+		found.throttled, found.failed = found.throttled || waits, found.failed || fails
+		found.createAnswered = found.createAnswered || s.input == sim.Deliver && s.code == model.OK &&
+			s.kind == model.CreateReply &&
 			(s.term == t.Term || s.term == t.Row)
 	}
-	return g
+	return found
 }
 
-// refusal reports whether a node learned in a step that a request was refused: for want of room, or for another reason.
-func (s *cycleStep) refusal() (waits, fails bool) {
+// refusal reports whether the node learned in this step that a request was refused: throttled by a full queue or
+// rate limiter, or failed for another reason.
+func (s *cycleStep) refusal() (throttled, failed bool) {
 	if s.input != sim.Deliver {
 		return s.input == sim.Overflow, false
 	}
@@ -56,28 +60,29 @@ func (s *cycleStep) refusal() (waits, fails bool) {
 	return false, false
 }
 
-// class returns the class of a dispute and the reason for it. It claims nothing of which the cycle has no sign.
-func (r *Recording) class(t *cycle) (class, why string) {
-	decision, signs := &t.steps[0], t.signs()
+// classify names the kind of feedback loop behind one cycle of a spin, and gives the reason in a sentence. The
+// first class whose symptoms the cycle shows wins; if it shows none, the class is unfollowed.
+func (r *Recording) classify(t *cycle) (class, why string) {
+	decision, signs := &t.steps[0], t.symptoms()
 	who, owner := r.node(decision.node), t.Owner
-	version := r.version(decision.n, decision.node)
+	version := r.appliedIndex(decision.n, decision.node)
 	switch {
 	case t.By == verdict.QueuedDelete && version < t.Index:
 		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, t.Index, version)
-	case signs.news:
+	case signs.sessionGone:
 		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, t.Index)
 	case decision.node != owner:
 		return twoWriters, fmt.Sprintf("%s undoes what %s writes", who, r.node(owner))
-	case signs.waits:
+	case signs.throttled:
 		return starvation, fmt.Sprintf("%s is refused for want of room, and undoes what it has", who)
 	case t.Early:
 		return retryStorm, fmt.Sprintf("no answer came in time: %s had given %s up and tried again before its create "+
 			"was applied", who, r.term(t.Term))
-	case signs.fails:
+	case signs.failed:
 		return retryStorm, fmt.Sprintf("%s undoes and tries again because a request failed", who)
-	case t.Ticker && signs.answer:
+	case t.Ticker && signs.createAnswered:
 		return resonance, fmt.Sprintf("a timer of %s comes round when its own write has settled, and begins the next", who)
-	case signs.answer:
+	case signs.createAnswered:
 		return echo, fmt.Sprintf("%s reacts to the answer to its own write", who)
 	}
 	return unfollowed, fmt.Sprintf("%s undoes what it has, and what made it do so could not be followed", who)

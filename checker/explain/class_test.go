@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// TestClass: the class of a dispute follows from what can be seen in one cycle of it. Each case has one sign more or less
-// than a case of another class.
-func TestClass(t *testing.T) {
+// TestEachSymptomGivesItsClass: the class of a dispute follows from what can be seen in one cycle of it. Each case has
+// one sign more or less than a case of another class.
+func TestEachSymptomGivesItsClass(t *testing.T) {
 	const ctl, rtr, other sim.NodeID = 1, 2, 3
 	id := model.NewTermID(rtr, 1, 1)
 	got := func(kind model.Kind, code model.Code) cycleStep {
@@ -44,7 +44,7 @@ func TestClass(t *testing.T) {
 		if c.undo.Owner == 0 {
 			c.undo.Owner = rtr
 		}
-		if have, why := r.class(&cycle{Undo: &c.undo, steps: c.steps}); have != c.want {
+		if have, why := r.classify(&cycle{Undo: &c.undo, steps: c.steps}); have != c.want {
 			t.Errorf("%s: %s (%s), want %s", c.name, have, why, c.want)
 		}
 	}

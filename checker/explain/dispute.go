@@ -22,67 +22,70 @@ type cycleStep struct {
 	acts []*act
 }
 
-// cycleOf follows the causes of a decision back to the decision before it, and to what that one was based on.
+// cycleOf reconstructs one cycle of a spin. It follows causes backwards from the decision to undo a row to the
+// previous cycle's decision, and on to the message that one was based on. From the apply of a log entry it jumps
+// to the request for it, and it omits steps that only relay something.
 func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
-	t := &cycle{Undo: u}
+	c := &cycle{Undo: u}
 	about := u.Term
 	for n := u.Decided; ; {
 		s := r.step(n)
-		if s == nil || n < u.Before && (!t.closed || len(t.steps) > 0 && s.node != t.steps[len(t.steps)-1].node) {
-			return t
+		if s == nil || n < u.Before && (!c.closed || len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node) {
+			return c
 		}
-		t.closed = t.closed || n == u.Before
+		c.closed = c.closed || n == u.Before
 		if s.input == sim.Deliver && s.term != 0 {
 			about = s.term
 		}
 		next := uint64(s.cause)
 		x := cycleStep{step: s, n: n}
-		for a := range r.did(n) {
-			if a.got || a.kind == 0 {
+		for a := range r.actsOf(n) {
+			if a.received || a.kind == 0 {
 				continue
 			}
 			if a.term == u.Term || a.term == u.Row || a.term == 0 {
 				x.acts = append(x.acts, a)
 			}
 			if a.kind == model.NoteApplied && a.term == about {
-				if asked := r.arrival(about, a.entry.Verb, n, 0); asked != 0 && asked >= u.Before {
+				if asked := r.requestArrival(about, a.entry.Verb, n, 0); asked != 0 && asked >= u.Before {
 					next = asked
 				}
 			}
 		}
-		if len(x.acts) > 0 || n == u.Before || len(t.steps) == 0 || !r.relays(s, u.Term) || !r.relays(s, u.Row) {
-			t.steps = append(t.steps, x)
+		if len(x.acts) > 0 || n == u.Before || len(c.steps) == 0 || !r.onlyRelays(s, u.Term) || !r.onlyRelays(s, u.Row) {
+			c.steps = append(c.steps, x)
 		}
-		if t.closed && n < u.Before && s.input == sim.Deliver {
-			return t
+		if c.closed && n < u.Before && s.input == sim.Deliver {
+			return c
 		}
 		n = next
 	}
 }
 
-// dispute returns one cycle of a spin as a cycle of decisions.
-func (r *Recording) dispute(u *verdict.Undo) *verdict.Dispute {
+// buildDispute turns one cycle of a spin into a classified sequence of turns, each of which says what a node read
+// and then wrote. It returns nil if the cycle is no longer in the recording.
+func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	t := r.cycleOf(u)
 	if len(t.steps) == 0 {
 		return nil
 	}
 	d := &verdict.Dispute{Closed: t.closed}
 	for i := len(t.steps) - 1; i >= 0; i-- {
-		r.join(d, t, &t.steps[i])
+		r.appendTurn(d, t, &t.steps[i])
 	}
 	if last := len(d.Turns) - 1; t.closed && last > 0 && d.Turns[last].Node == d.Turns[0].Node {
 		// The last turn is the first one, a cycle later. What the node got is whole there.
 		d.Turns[0].Read, d.Turns[0].From = cmp.Or(d.Turns[last].Read, d.Turns[0].Read), d.Turns[last].From
 		d.Turns = d.Turns[:last]
 	}
-	d.Class, d.Why = r.class(t)
+	d.Class, d.Why = r.classify(t)
 	return d
 }
 
-// join adds a step to a dispute. Consecutive steps of one node are one turn. Of all that the node got in a turn, a
-// refusal is shown first: the reason for the dispute may speak of it.
-func (r *Recording) join(d *verdict.Dispute, t *cycle, s *cycleStep) {
-	read, did := r.read(s), r.deeds(t, s)
+// appendTurn adds a step to a dispute, merging consecutive steps of one node into one turn. A turn shows the first
+// input that the node read, but prefers a refusal, which the dispute's explanation may refer to.
+func (r *Recording) appendTurn(d *verdict.Dispute, t *cycle, s *cycleStep) {
+	read, did := r.describeRead(s), r.deeds(t, s)
 	last := len(d.Turns) - 1
 	if last >= 0 && d.Turns[last].Node == s.node {
 		p := &d.Turns[last]
@@ -96,7 +99,7 @@ func (r *Recording) join(d *verdict.Dispute, t *cycle, s *cycleStep) {
 	if read == "" && len(did) == 0 && last >= 0 {
 		return // the node only passed something on
 	}
-	p := verdict.Turn{At: s.at, Node: s.node, Party: r.node(s.node), Read: read, Version: r.version(s.n, s.node),
+	p := verdict.Turn{At: s.at, Node: s.node, Party: r.node(s.node), Read: read, Version: r.appliedIndex(s.n, s.node),
 		Wrote: []string{}}
 	p.Add(did)
 	if last >= 0 {
@@ -107,8 +110,9 @@ func (r *Recording) join(d *verdict.Dispute, t *cycle, s *cycleStep) {
 	d.Turns = append(d.Turns, p)
 }
 
-// read says what a step read. Log packets and tasks within a process only pass something on, so they do not count.
-func (r *Recording) read(s *cycleStep) string {
+// describeRead describes the input of a step for a dispute. It returns an empty string for timers, raft traffic
+// and tasks within a process, which carry no news.
+func (r *Recording) describeRead(s *cycleStep) string {
 	switch s.input {
 	case sim.Deliver:
 		switch s.kind {
@@ -132,14 +136,16 @@ func (r *Recording) read(s *cycleStep) string {
 // deeds returns what the node did in a step, as far as it matters to the dispute.
 func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 	for _, a := range s.acts {
-		if d := r.deed(t, a); d.What != "" {
+		if d := r.describeAct(t, a); d.What != "" {
 			list = append(list, d)
 		}
 	}
 	return list
 }
 
-func (r *Recording) deed(t *cycle, a *act) verdict.Deed {
+// describeAct puts an act of a spin's cycle into words. It returns the zero Deed for acts that a dispute does not
+// show.
+func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
 	id := r.term(cmp.Or(a.term, t.Term))
 	switch a.kind {
 	case model.CreateRequest:

@@ -1,9 +1,9 @@
-// Package explain finds the causes of a run's violations.
+// Package explain finds the root causes of a run's violations.
 //
-// The checker only proves that a property is violated. A run is repeatable, so a run with a violation is played again,
-// this time with a Recording as its observer, which keeps the complete causal graph. Explain then follows that graph
-// from the checker's evidence (verdict.Evidence) back to the root cause. A run without a violation never pays for
-// this.
+// The checker only proves that a property is violated. Runs are deterministic, so a run with a violation is
+// replayed with a Recording as its observer, which keeps the complete causal graph. Explain then follows that
+// graph from the checker's evidence (verdict.Evidence) back to the root cause. A run without a violation never
+// pays for this.
 package explain
 
 import (
@@ -13,14 +13,15 @@ import (
 	"gyre/sim"
 )
 
-// Explain adds the cause to each violation: Chain, Class, Dispute and Step of its verdict, and a sentence at the end of
-// Text. The recording must be of the same run.
+// Explain adds the root cause to each violation: Chain, Class, Dispute and Step of its verdict, and a sentence at
+// the end of Text. If the cause is older than the recording reaches, a remark says so. The recording must be of
+// the same run.
 func (r *Recording) Explain(verdicts []verdict.Verdict) {
 	for i := range verdicts {
 		if v := &verdicts[i]; v.Status == verdict.Violated {
-			r.lost = false
-			r.explain(v)
-			if r.lost {
+			r.truncated = false
+			r.explainVerdict(v)
+			if r.truncated {
 				v.Remark("what led to it began earlier than the newest %d steps, which is as far as a "+
 					"recording reaches", Max)
 			}
@@ -42,30 +43,33 @@ func Through(verdicts []verdict.Verdict) uint64 {
 // Steps returns how many steps the recording has seen.
 func (r *Recording) Steps() uint64 { return r.steps.count - 1 }
 
-func (r *Recording) explain(v *verdict.Verdict) {
+// explainVerdict builds the causal chain of one violation, starting from the kind of evidence that the checker
+// left: a forbidden step, a wrong answer, an undone row, or a wrong final state.
+func (r *Recording) explainVerdict(v *verdict.Verdict) {
 	switch e := &v.Evidence; e.Kind {
 	case verdict.AtStep:
-		v.Chain = r.links(r.causes(e.Step, e.Term))
+		v.Chain = r.links(r.causalChain(e.Step, e.Term))
 	case verdict.OfAnswer:
 		v.Chain = r.links(r.pathTo(&act{step: uint32(e.Step), term: e.Term}))
 		for i := range v.Chain {
 			v.Chain[i].Action = "" // an answer does nothing to the terminator
 		}
 	case verdict.OfUndo:
-		v.Chain = r.links(r.undone(&e.Undo))
+		v.Chain = r.links(r.undoChain(&e.Undo))
 		if e.Cycle.Decided != 0 {
-			v.Dispute = r.dispute(&e.Cycle)
+			v.Dispute = r.buildDispute(&e.Cycle)
 		}
 	case verdict.AtEnd:
-		var s story
+		var s history
 		if e.Term != 0 {
-			s = r.ofRow(e.Term, e.Want)
+			s = r.rowHistory(e.Term, e.Want)
 		} else {
-			s = r.ofPlace(ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index}, e.Want)
+			s = r.placeHistory(ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index},
+				e.Want)
 		}
-		v.Chain, v.Class = r.chain(s), s.class()
+		v.Chain, v.Class = r.mergeChains(s), s.class()
 		if v.Property != "converges" { // other properties explain the rows
-			r.tell(v, s)
+			r.addHistory(v, s)
 		}
 	}
 	for i := range v.Chain {
@@ -75,12 +79,13 @@ func (r *Recording) explain(v *verdict.Verdict) {
 	}
 }
 
-// causes returns a step and all the steps that led to it, newest first.
-func (r *Recording) causes(n uint64, term model.TermID) chain {
+// causalChain returns step n and all the steps that led to it, newest first. If a router gave up in step n, the
+// first link says so.
+func (r *Recording) causalChain(n uint64, term model.TermID) chain {
 	var c chain
 	for s := r.step(n); s != nil; s = r.step(n) {
 		what := actNone
-		for a := range r.did(n) {
+		for a := range r.actsOf(n) {
 			if len(c) == 0 && a.what == actGaveUp {
 				what = actGaveUp
 			}
@@ -93,12 +98,12 @@ func (r *Recording) causes(n uint64, term model.TermID) chain {
 
 // decisions are the acts that correspond to the checker's decisions to undo a row.
 var decisions = [...]actKind{ //tidy:ok constant table
-	verdict.AskedRemove: actAsked, verdict.DroppedEntry: actLeft, verdict.QueuedDelete: actQueued,
+	verdict.AskedRemove: actAsked, verdict.DroppedEntry: actDropped, verdict.QueuedDelete: actQueued,
 }
 
-// undone returns how a row was undone, newest step first: the step that undid it, the decision, and the steps that led
-// from the create of the row, or another beginning, to the decision.
-func (r *Recording) undone(u *verdict.Undo) chain {
+// undoChain returns how a row was undone, newest step first: the step that undid it, the decision, and the steps that
+// led from the create of the row, or another beginning, to the decision.
+func (r *Recording) undoChain(u *verdict.Undo) chain {
 	var c chain
 	n, what := u.Decided, decisions[u.By]
 	switch u.How {
@@ -111,7 +116,7 @@ func (r *Recording) undone(u *verdict.Undo) chain {
 	if s := r.step(u.Applied); n == 0 && s != nil {
 		n, what = uint64(s.cause), actNone
 	}
-	answer := r.answer(u)
+	answer := r.firstAnswerStep(u)
 	for s := r.step(n); s != nil; s = r.step(n) {
 		applied := r.appliedCreate(n, u)
 		switch {
@@ -130,10 +135,11 @@ func (r *Recording) undone(u *verdict.Undo) chain {
 	return c
 }
 
-// answer returns the step in which the router first learned of the row; 0 if it never did.
-func (r *Recording) answer(u *verdict.Undo) uint64 {
+// firstAnswerStep returns the first step after the create in which the router learned that the row exists, or 0 if
+// it never did.
+func (r *Recording) firstAnswerStep(u *verdict.Undo) uint64 {
 	first := uint64(0)
-	for _, a := range r.backwards(u.Term, r.acts.count) {
+	for _, a := range r.actsBefore(u.Term, r.acts.count) {
 		if uint64(a.step) <= u.Created && a.step != 0 {
 			break
 		}
@@ -146,7 +152,7 @@ func (r *Recording) answer(u *verdict.Undo) uint64 {
 
 // appliedCreate reports whether a controller applied the create of the row in a step.
 func (r *Recording) appliedCreate(n uint64, u *verdict.Undo) bool {
-	for a := range r.did(n) {
+	for a := range r.actsOf(n) {
 		if a.kind == model.NoteApplied && a.term == u.Term && uint64(a.index) == u.Index && a.entry.Verb == model.CreateTerm {
 			return true
 		}

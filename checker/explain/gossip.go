@@ -11,21 +11,21 @@ func (r *Recording) hasRow(id model.TermID) bool {
 	return i >= 0 && r.view.Terms[i].Row
 }
 
-// shown records that a store of ziti-gossip shows or hides a terminator, as if it had applied a create or a delete.
-// changed says that it was the first to show it, or the last.
-func (r *Recording) shown(s sim.Stamp, m *model.Msg, changed bool) {
+// recordVisibility records that a gossip store lists or hides a terminator, as if it had applied a create or a
+// delete. changed means that it was the first store to list it, or the last to hide it.
+func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, changed bool) {
 	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, changed: changed, what: actDeleted,
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
 	a.entry, _ = m.Body.(*model.Entry)
 	switch {
 	case a.entry == nil:
 		a.what, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
-		r.begin(m.Term)
+		r.beginLifetime(m.Term)
 	case changed && a.entry.Origin == model.ByOperator:
-		a.what = actOperated
+		a.what = actOperatorDeleted
 	case changed && a.entry.Origin == model.ByValidation:
-		a.what = actJudged
+		a.what = actValidationDeleted
 	}
 	r.add(s, a)
-	r.end(m.Term)
+	r.endLifetime(m.Term)
 }

@@ -18,19 +18,20 @@ func (r *Recording) step(n uint64) *step {
 		return nil
 	}
 	s := r.steps.at(n)
-	r.lost = r.lost || s == nil
+	r.truncated = r.truncated || s == nil
 	return s
 }
 
 // act returns an act by its number, or nil if it is forgotten.
 func (r *Recording) act(n uint64) *act {
 	a := r.acts.at(n)
-	r.lost = r.lost || a == nil
+	r.truncated = r.truncated || a == nil
 	return a
 }
 
-// did returns the acts of a step.
-func (r *Recording) did(n uint64) iter.Seq[*act] {
+// actsOf iterates over the acts of step n in the order in which they happened. It yields nothing if the step is no
+// longer in the recording.
+func (r *Recording) actsOf(n uint64) iter.Seq[*act] {
 	return func(yield func(*act) bool) {
 		from := r.step(n)
 		if from == nil {
@@ -44,8 +45,9 @@ func (r *Recording) did(n uint64) iter.Seq[*act] {
 	}
 }
 
-// backwards returns the acts about a terminator that came before an act, newest first, with their numbers.
-func (r *Recording) backwards(id model.TermID, before uint64) iter.Seq2[uint64, *act] {
+// actsBefore iterates over the acts about a terminator whose numbers are less than before, newest first. It stops
+// at the first act that is no longer in the recording.
+func (r *Recording) actsBefore(id model.TermID, before uint64) iter.Seq2[uint64, *act] {
 	return func(yield func(uint64, *act) bool) {
 		list := r.about[id]
 		for i, _ := slices.BinarySearch(list, uint32(before)); i > 0; i-- {
@@ -57,8 +59,8 @@ func (r *Recording) backwards(id model.TermID, before uint64) iter.Seq2[uint64, 
 	}
 }
 
-// version returns the newest log index that a controller had applied when it took a step; 0 for a router.
-func (r *Recording) version(n uint64, node sim.NodeID) uint64 {
+// appliedIndex returns the highest log index that a controller had applied before step n, or 0 for a router.
+func (r *Recording) appliedIndex(n uint64, node sim.NodeID) uint64 {
 	if r.isRouter(node) {
 		return 0
 	}

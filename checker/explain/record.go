@@ -18,17 +18,17 @@ const Max = 1 << 20
 // Recording is the causal graph of a run: every step with the step that caused it, and every act that concerned a
 // terminator. It implements sim.Observer[model.Msg] and only ever appends.
 type Recording struct {
-	cfg      *model.Config
-	names    *model.Names
-	view     *view.View
-	since    map[model.TermID]uint64 // the first act of each terminator that has a row or an entry
-	steps    tape[step]              // by number
-	acts     tape[act]
-	about    map[model.TermID][]uint32 // the acts about each terminator
-	policies [][2]ledger.Rule          // rules before and after each change of policy
-	versions tape[version]
-	events   []outside // by number
-	lost     bool      // an explanation needed a step or act that the recording no longer has
+	cfg       *model.Config
+	names     *model.Names
+	view      *view.View
+	since     map[model.TermID]uint64 // the first act of each terminator that has a row or an entry
+	steps     appendLog[step]         // by number
+	acts      appendLog[act]
+	about     map[model.TermID][]uint32 // the acts about each terminator
+	policies  [][2]ledger.Rule          // rules before and after each change of policy
+	versions  appendLog[version]
+	events    []outside // by number
+	truncated bool      // an explanation needed a step or act that the recording no longer has
 }
 
 // step is one step of a node.
@@ -48,20 +48,20 @@ type step struct {
 
 // act is something that a node did or learned about a terminator.
 type act struct {
-	at      sim.Time
-	term    model.TermID
-	entry   *model.Entry // the applied entry, or the operator's command
-	place   ledger.Place // zero if it is not known
-	step    uint32       // 0: a crash, which is no step
-	root    uint32
-	node    sim.NodeID
-	index   uint32 // log index of an applied entry; of a change of policy, its position in policies
-	what    actKind
-	kind    model.Kind // of the message or note
-	code    model.Code
-	state   model.State
-	got     bool // the message was received, not sent
-	changed bool // this apply changed the log's state, because no controller had applied the entry before
+	at       sim.Time
+	term     model.TermID
+	entry    *model.Entry // the applied entry, or the operator's command
+	place    ledger.Place // zero if it is not known
+	step     uint32       // 0: a crash, which is no step
+	root     uint32
+	node     sim.NodeID
+	index    uint32 // log index of an applied entry; of a change of policy, its position in policies
+	what     actKind
+	kind     model.Kind // of the message or note
+	code     model.Code
+	state    model.State
+	received bool // the message was received, not sent
+	changed  bool // this apply changed the log's state, because no controller had applied the entry before
 }
 
 // outside is an event from outside.
@@ -80,7 +80,8 @@ type version struct {
 	node  sim.NodeID
 }
 
-// Record returns a recording of one run of cfg. It has to observe the run from the start.
+// Record returns an empty recording for one run of cfg, with the genesis entries applied. It must observe the run
+// from the start.
 func Record(cfg *model.Config) *Recording {
 	r := &Recording{cfg: cfg, names: cfg.Names, view: view.New(cfg), since: map[model.TermID]uint64{},
 		about: map[model.TermID][]uint32{}}
@@ -91,7 +92,7 @@ func Record(cfg *model.Config) *Recording {
 	}
 	for i := range cfg.Genesis {
 		r.view.Begin(&cfg.Genesis[i])
-		r.facts(sim.Stamp{}, &cfg.Genesis[i], model.OK)
+		r.recordChanges(sim.Stamp{}, &cfg.Genesis[i], model.OK)
 	}
 	return r
 }
@@ -101,7 +102,8 @@ func (r *Recording) Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Note, sim.Exit}}
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It records every step with its cause, and an act for each operator command and
+// for each create or remove request or reply that arrives.
 func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	r.view.Input(s, in)
@@ -114,7 +116,7 @@ func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		}
 		if e, ok := m.Body.(*model.Entry); ok {
 			x.verb = e.Verb
-			r.add(s, act{what: actCommanded, term: e.Term, got: true, entry: e})
+			r.add(s, act{what: actCommanded, term: e.Term, received: true, entry: e})
 		}
 	case sim.Deliver:
 		if m.Kind != model.CreateRequest && m.Kind != model.RemoveRequest && m.Kind != model.CreateReply &&
@@ -124,24 +126,25 @@ func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if list, ok := m.Body.(*model.TermList); ok && m.Term == 0 && len(list.Terms) == 1 {
 			x.term = list.Terms[0]
 		}
-		r.message(s, m, true)
+		r.recordMessage(s, m, true)
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It records exits, notes, and the messages about terminators and sessions that a
+// node sends.
 func (r *Recording) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch e.Kind {
 	case sim.Exit:
-		r.died(s)
+		r.recordExit(s)
 	case sim.Send:
 		switch m.Kind {
 		case model.CreateRequest, model.RemoveRequest, model.CreateReply, model.RemoveReply, model.ValidateRequest,
 			model.ValidateReply, model.SessionRemoved, model.ValidateSessions:
-			r.message(s, m, false)
+			r.recordMessage(s, m, false)
 		}
 	case sim.Note:
-		r.note(s, e)
+		r.recordNote(s, e)
 	}
 }
 
@@ -152,30 +155,31 @@ func (r *Recording) Event(at sim.Time, e sim.Outside) {
 	}
 	r.events[e.Root] = outside{at: at, name: e.Name, node: e.Node, peer: e.Peer}
 	if e.Kind() == sim.Crashed {
-		r.died(sim.Stamp{At: at, Root: e.Root, Node: e.Node})
+		r.recordExit(sim.Stamp{At: at, Root: e.Root, Node: e.Node})
 	}
 }
 
-// note records a note of a node.
-func (r *Recording) note(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// recordNote passes a node's note to the view and records it as an act if it concerns a terminator. It compares
+// the view before and after to tell whether this node was the first to make the change.
+func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m, index := &e.Msg, r.view.Log.Index()
 	counts := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
 	had := r.hasRow(m.Term)
 	r.view.Effect(s, e)
 	switch m.Kind {
 	case model.NoteShown, model.NoteHidden:
-		r.shown(s, m, had != r.hasRow(m.Term))
+		r.recordVisibility(s, m, had != r.hasRow(m.Term))
 	case model.NoteApplied:
 		r.versions.add(version{uint32(s.Step), uint32(m.Index), s.Node})
-		r.applied(s, m, r.view.Log.Index() > index)
+		r.recordApply(s, m, r.view.Log.Index() > index)
 	case model.NoteRestore:
 		r.versions.add(version{uint32(s.Step), uint32(m.Index), s.Node})
 	case model.NoteState:
 		if counts {
-			r.state(s, m)
+			r.recordEntryState(s, m)
 		}
 	case model.NoteWhy, model.NoteGaveUp, model.NoteValidation, model.NoteSession:
-		r.message(s, m, false)
+		r.recordMessage(s, m, false)
 	}
 }
 
@@ -185,9 +189,10 @@ func (r *Recording) add(s sim.Stamp, a act) {
 	r.about[a.term] = append(r.about[a.term], uint32(r.acts.add(a)))
 }
 
-// message appends an act for each terminator that a message or a note names.
-func (r *Recording) message(s sim.Stamp, m *model.Msg, got bool) {
-	a := act{what: actKindOf(m, got), kind: m.Kind, got: got, code: m.Code, term: m.Term}
+// recordMessage records an act for each terminator that a message or note names. received is whether the node got
+// the message or sent it.
+func (r *Recording) recordMessage(s sim.Stamp, m *model.Msg, received bool) {
+	a := act{what: actKindOf(m, received), kind: m.Kind, received: received, code: m.Code, term: m.Term}
 	if m.Service != 0 {
 		router := s.Node
 		if !r.isRouter(router) {
@@ -197,17 +202,17 @@ func (r *Recording) message(s sim.Stamp, m *model.Msg, got bool) {
 	}
 	list, ok := m.Body.(*model.TermList)
 	if !ok || m.Term != 0 {
-		r.placed(s, a)
+		r.addWithPlace(s, a)
 		return
 	}
 	for _, id := range list.Terms {
 		a.term = id
-		r.placed(s, a)
+		r.addWithPlace(s, a)
 	}
 }
 
-// placed appends an act, with the place of its terminator if that is known.
-func (r *Recording) placed(s sim.Stamp, a act) {
+// addWithPlace appends an act, with the place of its terminator if that is known.
+func (r *Recording) addWithPlace(s sim.Stamp, a act) {
 	if a.place == (ledger.Place{}) {
 		a.place = r.placeOf(a.term)
 	}
@@ -222,11 +227,12 @@ func (r *Recording) placeOf(id model.TermID) ledger.Place {
 	return ledger.Place{}
 }
 
-// applied records a controller's note that it applied an entry. first reports whether no other had.
-func (r *Recording) applied(s sim.Stamp, m *model.Msg, first bool) {
+// recordApply records that a controller applied a log entry. For the first controller to do so it records what the
+// entry changed; for the others, one act without effect for each terminator that the entry creates or deletes.
+func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, first bool) {
 	e, ok := m.Body.(*model.Entry)
 	if first {
-		r.facts(s, e, m.Code)
+		r.recordChanges(s, e, m.Code)
 		return
 	}
 	if !ok || e.Verb > model.DeleteTerm {
@@ -244,61 +250,63 @@ func (r *Recording) applied(s sim.Stamp, m *model.Msg, first bool) {
 	}
 }
 
-// facts appends the changes that an entry made when the first controller applied it.
-func (r *Recording) facts(s sim.Stamp, e *model.Entry, code model.Code) {
+// recordChanges records an act for each change that log entry e made when it was first applied. A delete is
+// attributed to the operator or to a validation if one of them asked for it.
+func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
 	for _, f := range r.view.Log.Facts() {
 		a := act{kind: model.NoteApplied, code: code, term: f.Row.Term, place: f.Row.Place, index: uint32(r.view.Log.Index()),
 			entry: e, what: actDeleted}
 		switch f.Kind {
 		case ledger.Created:
-			r.begin(f.Row.Term)
+			r.beginLifetime(f.Row.Term)
 			a.changed = true
 		case ledger.Deleted:
 			a.changed = true
 		case ledger.Ruled:
-			a.kind, a.what, a.changed, a.index = 0, actRuled, true, uint32(len(r.policies))
+			a.kind, a.what, a.changed, a.index = 0, actPolicy, true, uint32(len(r.policies))
 			r.policies = append(r.policies, [2]ledger.Rule{f.Was, f.Now})
 		}
 		switch {
 		case e.Verb == model.CreateTerm:
 			a.what = actCreated
 		case f.Kind == ledger.Deleted && e.Origin == model.ByOperator:
-			a.what = actOperated
+			a.what = actOperatorDeleted
 		case f.Kind == ledger.Deleted && e.Origin == model.ByValidation:
-			a.what = actJudged
+			a.what = actValidationDeleted
 		}
 		r.add(s, a)
-		r.end(f.Row.Term)
+		r.endLifetime(f.Row.Term)
 	}
 }
 
-// begin begins the life of a terminator id, unless it has begun.
-func (r *Recording) begin(id model.TermID) {
+// beginLifetime marks the next act as the first in the life of a terminator id, unless the id is alive already.
+func (r *Recording) beginLifetime(id model.TermID) {
 	if _, ok := r.since[id]; !ok {
 		r.since[id] = r.acts.count
 	}
 }
 
-// end ends the life of a terminator id that has neither a row nor an entry.
-func (r *Recording) end(id model.TermID) {
+// endLifetime ends the life of a terminator id if it has neither a row nor an entry left.
+func (r *Recording) endLifetime(id model.TermID) {
 	if r.view.Term(id) < 0 {
 		delete(r.since, id)
 	}
 }
 
-// state records a note on an entry of a router's registry.
-func (r *Recording) state(s sim.Stamp, m *model.Msg) {
+// recordEntryState records a note on an entry of a router's registry.
+func (r *Recording) recordEntryState(s sim.Stamp, m *model.Msg) {
 	place := r.placeOf(m.Term)
 	if m.Service != 0 {
 		place = ledger.Place{Router: cmp.Or(m.Router, s.Node), Service: m.Service, Index: m.N}
 	}
-	r.begin(m.Term)
+	r.beginLifetime(m.Term)
 	r.add(s, act{what: stateActs[m.State], kind: m.Kind, code: m.Code, state: m.State, term: m.Term, place: place})
-	r.end(m.Term)
+	r.endLifetime(m.Term)
 }
 
-// died records the end of a process. A router loses its registry.
-func (r *Recording) died(s sim.Stamp) {
+// recordExit records the end of a process. A router loses its registry, so each of its entries gets an act, in
+// order of id.
+func (r *Recording) recordExit(s sim.Stamp) {
 	host := r.view.Router(s.Node)
 	var ids []model.TermID
 	for i := range r.view.Terms {
@@ -312,6 +320,6 @@ func (r *Recording) died(s sim.Stamp) {
 	}
 	r.view.Crash(s.Node)
 	for _, id := range ids {
-		r.end(id)
+		r.endLifetime(id)
 	}
 }

@@ -25,7 +25,8 @@ func (r *Recording) event(root uint32) *outside {
 	return &r.events[root]
 }
 
-// eventText renders an outside event: restart rtr1, cut ctl1 and rtr1, op-connect rtr1.
+// eventText formats an outside event with the nodes that it affects: "restart rtr1", "cut ctl1 and rtr1",
+// "op-connect rtr1".
 func (r *Recording) eventText(e *outside) string {
 	text := e.name
 	if e.kind != 0 {
@@ -40,7 +41,8 @@ func (r *Recording) eventText(e *outside) string {
 	return text
 }
 
-// actText says who did what: rtr1 dropped its entry rtr1#1.
+// actText says who did what to which terminator, such as "rtr1 dropped its entry rtr1#1". A refusal includes its
+// code.
 func (r *Recording) actText(a *act) string {
 	text := r.node(a.node) + " " + actWords[a.what]
 	if a.what == actWanted || a.what == actUnwanted {
@@ -55,7 +57,7 @@ func (r *Recording) actText(a *act) string {
 	return text
 }
 
-// links renders a chain.
+// links converts a chain into the links of a verdict, in which each link names the next older one as its cause.
 func (r *Recording) links(c chain) []verdict.Link {
 	list := make([]verdict.Link, len(c))
 	for i := range c {
@@ -68,7 +70,8 @@ func (r *Recording) links(c chain) []verdict.Link {
 	return list
 }
 
-// linkText says why a step was taken and what was done in it.
+// linkText formats one link of a causal chain as "trigger: action", or as the trigger alone if the step did
+// nothing to the terminator.
 func (r *Recording) linkText(l *link) string {
 	why := r.inputText(l)
 	if l.n == 0 {
@@ -90,7 +93,8 @@ func (r *Recording) linkText(l *link) string {
 	return text
 }
 
-// inputText says what made a node take a step.
+// inputText describes the input that triggered a step, such as a message, a timer or a command, with the
+// terminator that it concerns.
 func (r *Recording) inputText(l *link) string {
 	var text string
 	switch l.input {

@@ -1,5 +1,5 @@
-// Package gauge measures a run: how many requests there were, how many of them changed nothing, and how long clients
-// could not reach what they should. It judges nothing; see package checker for that.
+// Package gauge collects the metrics of a run: how many requests there were, how many of them changed nothing, and
+// how long clients could not reach a service. It checks no properties; see package checker for that.
 package gauge
 
 import (
@@ -41,11 +41,11 @@ type Span struct {
 
 // Gauge watches one run. It is a sim.Observer.
 type Gauge struct {
-	reading Reading
-	view    *view.View
-	missing []sim.Time // by place: since when a wanted terminator has no row; Never: it has one, or should have none
-	of      []*service // by place
-	all     map[ledger.Place]*service
+	reading   Reading
+	view      *view.View
+	missing   []sim.Time // by place: since when a wanted terminator has no row; Never: it has one, or should have none
+	serviceOf []*service // by place
+	all       map[ledger.Place]*service
 
 	orphans map[model.TermID]sim.Time // since when the router of a row does not host it
 	seconds []second                  // by router
@@ -56,11 +56,12 @@ type Gauge struct {
 
 // service is a service on a router.
 type service struct {
-	router sim.NodeID
-	id     model.ServiceID
-	places []int32
-	lit    bool     // a client has been able to reach it
-	dark   sim.Time // since when no client can; Never: clients can, or should not
+	router       sim.NodeID
+	id           model.ServiceID
+	places       []int32
+	wasReachable bool // a client has been able to reach it
+	// unreachableSince is Never while clients can reach the service, or are not meant to.
+	unreachableSince sim.Time
 }
 
 // second counts the requests of a router within one second.
@@ -73,14 +74,15 @@ type second struct {
 func New(cfg *model.Config) *Gauge {
 	g := &Gauge{view: view.New(cfg), all: map[ledger.Place]*service{}, orphans: map[model.TermID]sim.Time{},
 		seconds: make([]second, len(cfg.Routers)), rows: map[int32][]model.TermID{}}
-	g.view.Changed = g.update
+	g.view.Changed = g.updateTimers
 	for i := range cfg.Genesis {
 		g.view.Begin(&cfg.Genesis[i])
 	}
 	return g
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It counts dropped gossip messages, and the busy and error replies that routers
+// receive.
 func (g *Gauge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	g.view.Input(s, in)
 	if in.Kind == sim.Overflow && hasEntries(&in.Msg) {
@@ -99,7 +101,8 @@ func (g *Gauge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It counts create, remove and validation requests, including refused creates that
+// were fast-forwarded instead of simulated, and new log entries.
 func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	index := g.view.Log.Index()
 	g.view.Effect(s, e)
@@ -108,32 +111,33 @@ func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch {
 	case e.Kind == sim.Send && m.Kind == model.CreateRequest:
 		g.reading.Creates++
-		g.asked(s, 1)
+		g.countRate(s, 1)
 	case e.Kind == sim.Note && m.Kind == model.NoteRefused:
 		g.reading.Creates += uint64(m.N)
 		g.reading.Busy += uint64(m.N)
-		g.asked(s, uint64(m.N))
+		g.countRate(s, uint64(m.N))
 	case e.Kind == sim.Send && m.Kind == model.RemoveRequest:
 		n := uint64(1)
 		if list, ok := m.Body.(*model.TermList); ok {
 			n = uint64(len(list.Terms))
 		}
 		g.reading.Removes += n
-		g.asked(s, 1)
+		g.countRate(s, 1)
 	case e.Kind == sim.Send && m.Kind == model.ValidateRequest:
 		if list, ok := m.Body.(*model.CheckList); ok {
 			g.reading.Checked += uint64(len(list.Checks))
 		}
 	case g.view.Log.Index() != index:
-		g.entry(m.Body.(*model.Entry))
+		g.countEntry(m.Body.(*model.Entry))
 	}
 }
 
 // Event implements sim.Observer.
 func (g *Gauge) Event(at sim.Time, e sim.Outside) { g.view.Event(at, e) }
 
-// asked counts requests of a router towards the second they fall into.
-func (g *Gauge) asked(s sim.Stamp, n uint64) {
+// countRate adds n requests to the router's count for the current second and updates the peak rate. It ignores
+// other nodes.
+func (g *Gauge) countRate(s sim.Stamp, n uint64) {
 	r := g.view.Router(s.Node)
 	if r < 0 {
 		return
@@ -146,13 +150,14 @@ func (g *Gauge) asked(s sim.Stamp, n uint64) {
 	g.reading.Peak = max(g.reading.Peak, x.count)
 }
 
-// entry takes what the next entry of the log did.
-func (g *Gauge) entry(e *model.Entry) {
+// countEntry counts a newly applied log entry about terminators, and whether it changed nothing. A row that it
+// deleted stops being an orphan.
+func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
 	for _, f := range g.view.Log.Facts() {
 		changed = changed || f.Kind == ledger.Created || f.Kind == ledger.Deleted || f.Kind == ledger.Ruled
 		if since, ok := g.orphans[f.Row.Term]; ok && f.Kind == ledger.Deleted && !g.view.Gossiped(f.Row.Term) {
-			g.close(&g.reading.Orphan, since, f.Row.Router, f.Row.Service)
+			g.keepLongest(&g.reading.Orphan, since, f.Row.Router, f.Row.Service)
 			delete(g.orphans, f.Row.Term)
 		}
 	}
@@ -164,67 +169,71 @@ func (g *Gauge) entry(e *model.Entry) {
 	}
 }
 
-// update brings the clocks of a place up to date, and those of its service on its router.
-func (g *Gauge) update(place int32) {
-	for i := len(g.of); i <= int(place); i++ {
-		g.add(int32(i))
+// updateTimers starts or stops three timers after a change of a place: for a wanted terminator without a row, for
+// each row that its router does not host, and for a service that was reachable on this router and no longer is.
+func (g *Gauge) updateTimers(place int32) {
+	for i := len(g.serviceOf); i <= int(place); i++ {
+		g.addPlace(int32(i))
 	}
 	if g.view.Gossip != nil {
-		g.hidden(place)
+		g.closeHiddenRows(place)
 	}
-	p, x := &g.view.Places[place], g.of[place]
-	g.clock(&g.reading.Missing, &g.missing[place], p.Want == ledger.Wanted && len(p.Rows) == 0, x)
+	p, svc := &g.view.Places[place], g.serviceOf[place]
+	g.setTimer(&g.reading.Missing, &g.missing[place], p.Want == ledger.Wanted && len(p.Rows) == 0, svc)
 	for _, i := range p.Rows {
 		t := &g.view.Terms[i]
 		since, ok := g.orphans[t.ID]
 		if !ok {
 			since = sim.Never
 		}
-		g.clock(&g.reading.Orphan, &since, !g.view.Hosts(t), x)
+		g.setTimer(&g.reading.Orphan, &since, !g.view.Hosts(t), svc)
 		g.orphans[t.ID] = since
 	}
-	works, wanted, programs := false, false, false
-	for _, i := range x.places {
+	reachable, wanted, programs := false, false, false
+	for _, i := range svc.places {
 		p := &g.view.Places[i]
-		works, wanted = works || p.Reached(), wanted || p.Want == ledger.Wanted
+		reachable, wanted = reachable || p.Reached(), wanted || p.Want == ledger.Wanted
 		programs = programs || p.Index >= model.SDKIndex
 	}
-	x.lit = (x.lit || works) && (wanted || programs) // a program that restarts wants nothing for a moment
-	g.clock(&g.reading.Dark, &x.dark, x.lit && !works && wanted, x)
+	// A program that restarts wants nothing for a moment, which must not reset wasReachable.
+	svc.wasReachable = (svc.wasReachable || reachable) && (wanted || programs)
+	g.setTimer(&g.reading.Dark, &svc.unreachableSince, svc.wasReachable && !reachable && wanted, svc)
 }
 
-// add adds the next place.
-func (g *Gauge) add(place int32) {
+// addPlace starts tracking a place. Places must be added in the order of their indexes.
+func (g *Gauge) addPlace(place int32) {
 	p := &g.view.Places[place]
 	at := ledger.Place{Router: p.Router, Service: p.Service}
 	x := g.all[at]
 	if x == nil {
-		x = &service{router: p.Router, id: p.Service, dark: sim.Never}
+		x = &service{router: p.Router, id: p.Service, unreachableSince: sim.Never}
 		g.all[at] = x
 	}
 	x.places = append(x.places, place)
-	g.of, g.missing = append(g.of, x), append(g.missing, sim.Never)
+	g.serviceOf, g.missing = append(g.serviceOf, x), append(g.missing, sim.Never)
 }
 
-// clock starts a clock when something goes wrong, and stops it when that is over.
-func (g *Gauge) clock(longest *Span, since *sim.Time, wrong bool, of *service) {
+// setTimer starts a clock when something goes wrong, and stops it when that is over.
+func (g *Gauge) setTimer(longest *Span, since *sim.Time, wrong bool, of *service) {
 	switch {
 	case wrong && *since == sim.Never:
 		*since = g.view.Now
 	case !wrong:
-		g.close(longest, *since, of.router, of.id)
+		g.keepLongest(longest, *since, of.router, of.id)
 		*since = sim.Never
 	}
 }
 
-// close takes a stretch of time that ends, and keeps the longest.
-func (g *Gauge) close(longest *Span, since sim.Time, router sim.NodeID, service model.ServiceID) {
+// keepLongest stores the interval from since until now in longest if it is longer. It does nothing if since is
+// Never.
+func (g *Gauge) keepLongest(longest *Span, since sim.Time, router sim.NodeID, service model.ServiceID) {
 	if since != sim.Never && g.view.Now.Sub(since) > longest.Length {
 		*longest = Span{Length: g.view.Now.Sub(since), From: since, Router: router, Service: service}
 	}
 }
 
-// Read returns the result up to now. What is still wrong counts until now.
+// Read returns the metrics up to now. Intervals that are still open count until now, but stay open, so the run can
+// continue.
 func (g *Gauge) Read(now sim.Time) Reading {
 	kept := g.reading
 	g.view.Now = now
@@ -233,12 +242,12 @@ func (g *Gauge) Read(now sim.Time) Reading {
 	})
 	for _, x := range all {
 		for _, i := range x.places {
-			g.close(&g.reading.Missing, g.missing[i], x.router, x.id)
+			g.keepLongest(&g.reading.Missing, g.missing[i], x.router, x.id)
 			for _, t := range g.view.Places[i].Rows {
-				g.close(&g.reading.Orphan, g.orphans[g.view.Terms[t].ID], x.router, x.id)
+				g.keepLongest(&g.reading.Orphan, g.orphans[g.view.Terms[t].ID], x.router, x.id)
 			}
 		}
-		g.close(&g.reading.Dark, x.dark, x.router, x.id)
+		g.keepLongest(&g.reading.Dark, x.unreachableSince, x.router, x.id)
 	}
 	r := g.reading
 	g.reading, r.Gossip = kept, g.readGossip(now)

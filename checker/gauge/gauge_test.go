@@ -54,9 +54,9 @@ func (t *tale) send(at sim.Time, m model.Msg) {
 
 const s = sim.Time(sim.Second)
 
-// TestTimes: a wanted terminator without a row is missing, a row without a host is an orphan, and a service that no
-// client can reach is dark, but only if a client could reach it before.
-func TestTimes(t *testing.T) {
+// TestMissingOrphanAndOutageTimes: a wanted terminator without a row is missing, a row without a host is an orphan, and
+// a service that no client can reach is dark, but only if a client could reach it before.
+func TestMissingOrphanAndOutageTimes(t *testing.T) {
 	g := newTale()
 	g.state(1*s, 7, model.Establishing)
 	g.log(5*s, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7}) // missing for 5 s, from the start
@@ -88,8 +88,9 @@ func TestTimes(t *testing.T) {
 	}
 }
 
-// TestCutOff: no client is led to a router without a control channel, whatever the router hosts.
-func TestCutOff(t *testing.T) {
+// TestRouterWithoutChannelIsUnreachable: no client is led to a router without a control channel, whatever the router
+// hosts.
+func TestRouterWithoutChannelIsUnreachable(t *testing.T) {
 	g := newTale()
 	g.state(1*s, 7, model.Establishing)
 	g.log(1*s, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7})
@@ -100,8 +101,8 @@ func TestCutOff(t *testing.T) {
 	}
 }
 
-// TestCounts: requests, replies, entries that changed nothing, and the fullest second.
-func TestCounts(t *testing.T) {
+// TestRequestsAndEntriesAreCounted: requests, replies, entries that changed nothing, and the fullest second.
+func TestRequestsAndEntriesAreCounted(t *testing.T) {
 	g := newTale()
 	for i := range sim.Time(5) {
 		g.send(3*s+i, model.Msg{Kind: model.CreateRequest, Term: 7})
@@ -123,8 +124,9 @@ func TestCounts(t *testing.T) {
 	}
 }
 
-// TestRefused: a delete that the controllers refused when they applied it leaves the service where it is.
-func TestRefused(t *testing.T) {
+// TestRefusedDeleteKeepsService: a delete that the controllers refused when they applied it leaves the service where it
+// is.
+func TestRefusedDeleteKeepsService(t *testing.T) {
 	g := newTale()
 	g.state(1*s, 7, model.Establishing)
 	g.log(1*s, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7})
@@ -134,8 +136,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// TestUnhosted: a row that its router does not host leads clients nowhere.
-func TestUnhosted(t *testing.T) {
+// TestUnhostedRowIsUnreachable: a row that its router does not host leads clients nowhere.
+func TestUnhostedRowIsUnreachable(t *testing.T) {
 	g := newTale()
 	g.state(1*s, 7, model.Establishing)
 	g.log(1*s, model.OK, model.Entry{Verb: model.CreateTerm, Term: 7})

@@ -38,12 +38,13 @@ func (g *Gauge) readGossip(now sim.Time) *Gossip {
 	return &read
 }
 
-// hidden stops the clocks of the rows that a place no longer has. With gossip no entry of the log says so.
-func (g *Gauge) hidden(place int32) {
+// closeHiddenRows stops the orphan timers of rows that no gossip store lists any more, and remembers the place's
+// current rows for the next call. With gossip no log entry announces such a delete.
+func (g *Gauge) closeHiddenRows(place int32) {
 	p := &g.view.Places[place]
 	for _, id := range g.rows[place] {
 		if since, ok := g.orphans[id]; ok && !g.view.Gossiped(id) {
-			g.close(&g.reading.Orphan, since, p.Router, p.Service)
+			g.keepLongest(&g.reading.Orphan, since, p.Router, p.Service)
 			delete(g.orphans, id)
 		}
 	}

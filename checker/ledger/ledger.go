@@ -98,35 +98,37 @@ func (l *Ledger) Row(id model.TermID) (Row, bool) {
 
 // Rule returns what the policies say of a service on a router.
 func (l *Ledger) Rule(router sim.NodeID, service model.ServiceID) Rule {
-	return l.rules[pair(router, service)]
+	return l.rules[ruleKey(router, service)]
 }
 
-func pair(router sim.NodeID, service model.ServiceID) uint64 {
+func ruleKey(router sim.NodeID, service model.ServiceID) uint64 {
 	return uint64(router)<<16 | uint64(service)
 }
 
-// Apply takes a controller's note that it applied an entry (model.NoteApplied). If it is the first one to do so, Apply
-// returns the entry; Facts then has what it changed. Otherwise it returns nil.
+// Apply handles a controller's note that it applied an entry (model.NoteApplied). If that controller is the first
+// to do so, Apply returns the entry, and Facts has what it changed. Otherwise it returns nil.
 func (l *Ledger) Apply(m *model.Msg) *model.Entry {
 	e, ok := m.Body.(*model.Entry)
 	if !ok || m.Index <= l.index {
 		return nil
 	}
 	l.index = m.Index
-	l.take(e, m.Code)
+	l.applyEntry(e, m.Code)
 	return e
 }
 
 // Begin applies an entry that was in the log before the run.
 func (l *Ledger) Begin(e *model.Entry) {
 	l.index++
-	l.take(e, model.OK)
+	l.applyEntry(e, model.OK)
 }
 
 // Facts returns what the newest entry did. The slice is valid until the next entry.
 func (l *Ledger) Facts() []Fact { return l.facts }
 
-func (l *Ledger) take(e *model.Entry, code model.Code) {
+// applyEntry applies one log entry with the result code that the controller reported, and replaces the facts with
+// what it changed.
+func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 	l.facts = l.facts[:0]
 	switch e.Verb {
 	case model.CreateTerm:
@@ -139,46 +141,51 @@ func (l *Ledger) take(e *model.Entry, code model.Code) {
 		}
 	case model.Bind, model.Unbind, model.Allow, model.Deny:
 		if code != model.AccessDenied {
-			l.rule(e)
+			l.applyPolicy(e)
 		}
 	}
 }
 
-func (l *Ledger) tell(f Fact) { l.facts = append(l.facts, f) }
+func (l *Ledger) addFact(f Fact) { l.facts = append(l.facts, f) }
 
+// create applies the create of a row. A failed create changes nothing, and a create of an existing id only updates
+// its generation.
 func (l *Ledger) create(e *model.Entry, code model.Code) {
 	old, exists := l.rows[e.Term]
 	switch {
 	case code != model.OK:
-		l.tell(Fact{Kind: Nothing, Row: Row{Term: e.Term}})
+		l.addFact(Fact{Kind: Nothing, Row: Row{Term: e.Term}})
 	case exists:
 		old.Gen = e.Gen
 		l.rows[e.Term] = old
-		l.tell(Fact{Kind: Renewed, Row: old})
+		l.addFact(Fact{Kind: Renewed, Row: old})
 	default:
 		r := Row{Place{e.Router, e.Service, e.N}, e.Term, l.index, e.Gen}
 		l.rows[e.Term] = r
-		l.tell(Fact{Kind: Created, Row: r})
+		l.addFact(Fact{Kind: Created, Row: r})
 	}
 }
 
-// delete takes the delete of one row: the n-th of a batch, or the only one if n is negative.
+// delete applies the delete of one row: the n-th of a batch, or the only one if n is negative. A delete in a batch
+// spares a row that is newer than the generation it was meant for.
 func (l *Ledger) delete(e *model.Entry, n int, id model.TermID, code model.Code) {
 	r, exists := l.rows[id]
 	switch {
 	case !exists || code == model.AccessDenied: // the controllers refused it when they applied it
-		l.tell(Fact{Kind: Nothing, Row: Row{Term: id}})
+		l.addFact(Fact{Kind: Nothing, Row: Row{Term: id}})
 	case n >= 0 && e.Keeps(n, r.Gen):
-		l.tell(Fact{Kind: Spared, Row: r})
+		l.addFact(Fact{Kind: Spared, Row: r})
 	default:
 		delete(l.rows, id)
-		l.tell(Fact{Kind: Deleted, Row: r})
+		l.addFact(Fact{Kind: Deleted, Row: r})
 	}
 }
 
-func (l *Ledger) rule(e *model.Entry) {
-	code := pair(e.Router, e.Service)
-	was := l.rules[code]
+// applyPolicy applies a bind, unbind, allow or deny to the rule for a service on a router, and records the rule
+// before and after.
+func (l *Ledger) applyPolicy(e *model.Entry) {
+	key := ruleKey(e.Router, e.Service)
+	was := l.rules[key]
 	now := was
 	switch e.Verb {
 	case model.Bind:
@@ -190,8 +197,8 @@ func (l *Ledger) rule(e *model.Entry) {
 	case model.Deny:
 		now.Allowed = false
 	}
-	l.rules[code] = now
-	l.tell(Fact{Kind: Ruled, Row: Row{Place: Place{Router: e.Router, Service: e.Service}}, Was: was, Now: now})
+	l.rules[key] = now
+	l.addFact(Fact{Kind: Ruled, Row: Row{Place: Place{Router: e.Router, Service: e.Service}}, Was: was, Now: now})
 }
 
 // Rows returns the ids of the rows of a place, in order. It looks at all rows.
@@ -214,7 +221,7 @@ func Restore(index uint64, db *model.Rows) *Ledger {
 		l.rows[r.Term] = Row{Place{r.Router, r.Service, r.N}, r.Term, index, r.Gen}
 	}
 	for _, r := range db.Rules {
-		l.rules[pair(r.Router, r.Service)] = Rule{r.N, r.Allowed}
+		l.rules[ruleKey(r.Router, r.Service)] = Rule{r.N, r.Allowed}
 	}
 	return l
 }

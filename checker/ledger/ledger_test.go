@@ -31,7 +31,7 @@ func script(l *ledger.Ledger, index uint64, code model.Code, e model.Entry) stri
 	return strings.Join(words, " ")
 }
 
-func TestLedger(t *testing.T) {
+func TestEntriesYieldFacts(t *testing.T) {
 	create := func(id model.TermID, gen uint64) model.Entry {
 		return model.Entry{Verb: model.CreateTerm, Router: rtr, Service: web, N: 1, Term: id, Gen: gen}
 	}

@@ -21,7 +21,7 @@ type listener struct {
 	open []sim.NodeID // routers at which it is open
 }
 
-// Listen takes the note of a process that it has opened or closed a listener at a router (model.NoteListener). It
+// Listen handles a process's note that it has opened or closed a listener at a router (model.NoteListener). It
 // returns the place that the listener is for.
 func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
 	at := int(m.N - model.SDKIndex)

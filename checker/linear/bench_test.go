@@ -58,8 +58,8 @@ func BenchmarkBystander(b *testing.B) {
 	}
 }
 
-// TestNoAllocation keeps the steady state free of allocations.
-func TestNoAllocation(t *testing.T) {
+// TestSteadyStateDoesNotAllocate keeps the steady state free of allocations.
+func TestSteadyStateDoesNotAllocate(t *testing.T) {
 	x, conn, entries := spinning()
 	for range 1000 {
 		cycle(x, conn, entries)
@@ -74,8 +74,8 @@ func TestNoAllocation(t *testing.T) {
 	}
 }
 
-// TestFreshIDs has a new id each time: what every controller knows to be gone must be forgotten.
-func TestFreshIDs(t *testing.T) {
+// TestDeletedIDsAreForgotten has a new id each time: what every controller knows to be gone must be forgotten.
+func TestDeletedIDsAreForgotten(t *testing.T) {
 	x, conn, entries := spinning()
 	for n := range uint32(20_000) {
 		e := *entries
@@ -131,8 +131,9 @@ func BenchmarkPorcupine(b *testing.B) {
 	}
 }
 
-// TestMemory bounds what the independent judge takes for a history of one id, and says how much it is.
-func TestMemory(t *testing.T) {
+// TestMemoryPerHistoryIsBounded bounds what the independent judge takes for a history of one id, and says how much it
+// is.
+func TestMemoryPerHistoryIsBounded(t *testing.T) {
 	for _, c := range []struct {
 		ops   int
 		limit uint64 // KiB allocated in all
@@ -150,8 +151,8 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// TestBudget stops at the same step every time, and never calls an open question by a wrong name.
-func TestBudget(t *testing.T) {
+// TestBudgetStopsDeterministically stops at the same step every time, and never calls an open question by a wrong name.
+func TestBudgetStopsDeterministically(t *testing.T) {
 	h := concurrent(200, 12)
 	for i := range 12 { // lost ones that may come at any time make the search explode
 		h.Ops = append(h.Ops, Op{Client: sim.NodeID(100 + i), Act: Create + Act(i%2), Call: int64(i), Return: 1<<63 - 1})

@@ -42,7 +42,7 @@ func (t *tale) start(at sim.Time) {
 func (t *tale) log(at sim.Time, e model.Entry) {
 	t.index++
 	e.Service, e.Router = web, rtr
-	t.note(at, ctl, model.Msg{Kind: model.NoteApplied, Index: t.index, Body: &e})
+	t.note(at, ctl, model.Msg{Kind: model.NoteApplied, Index: t.index, Code: model.OK, Body: &e})
 }
 
 // refuse lets the router ask for a terminator in vain.
@@ -51,8 +51,9 @@ func (t *tale) refuse(at sim.Time) {
 	t.note(at, rtr, model.Msg{Kind: model.NoteWhy, Term: 7, Code: model.InvalidService})
 }
 
-// TestWhy: what stands in the way, since when, and what is forgotten with a restart or a new policy.
-func TestWhy(t *testing.T) {
+// TestObstacleAndItsStartTime: what stands in the way, since when, and what is forgotten with a restart or a new
+// policy.
+func TestObstacleAndItsStartTime(t *testing.T) {
 	for _, c := range []struct {
 		why   string
 		since sim.Time

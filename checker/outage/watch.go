@@ -1,6 +1,6 @@
-// Package outage says why clients cannot reach a service: who should host it, what stands in the way, since when, and
-// what would end it. It watches a run that was played before, because most runs have no such service, and uses the
-// words of OpenZiti, so that a search for an error text leads here.
+// Package outage diagnoses why clients cannot reach a service: who should host it, what prevents that, since when,
+// and what would fix it. It observes a replay, because most runs have no such service. It quotes OpenZiti's error
+// messages, so that a search for one leads here.
 package outage
 
 import (
@@ -12,12 +12,13 @@ import (
 
 // Watch collects what it takes to explain the outages of one run. It implements sim.Observer.
 type Watch struct {
-	cfg      *model.Config
-	view     *view.View
-	places   []place                // as in the view
-	channels []sim.Time             // by router: since when it has had a channel, or none
-	ended    map[sim.NodeID]refusal // listeners that an SDK has given up
-	listed   map[sim.NodeID]listing // what controllers have told programs
+	cfg    *model.Config
+	view   *view.View
+	places []place // as in the view
+	// connectedChanged says for each router when it last connected or disconnected.
+	connectedChanged []sim.Time
+	ended            map[sim.NodeID]refusal // listeners that an SDK has given up
+	listed           map[sim.NodeID]listing // what controllers have told programs
 }
 
 // place is what the view does not know of a place.
@@ -40,14 +41,15 @@ type refusal struct {
 
 // listing says how many routers a controller has last named to a program.
 type listing struct {
-	by    sim.NodeID
-	since sim.Time
-	some  bool
+	by       sim.NodeID
+	since    sim.Time
+	nonEmpty bool
 }
 
-// New returns a watch for one run of cfg.
+// New returns a Watch for one run of cfg. Whenever the policies change what is wanted of a place, the Watch
+// forgets the earlier refusals of that place.
 func New(cfg *model.Config) *Watch {
-	w := &Watch{cfg: cfg, view: view.New(cfg), channels: make([]sim.Time, len(cfg.Routers)),
+	w := &Watch{cfg: cfg, view: view.New(cfg), connectedChanged: make([]sim.Time, len(cfg.Routers)),
 		ended: map[sim.NodeID]refusal{}, listed: map[sim.NodeID]listing{}}
 	w.view.Changed = func(i int32) {
 		if p, now := w.place(i), w.view.Places[i].Want; now != p.want {
@@ -67,8 +69,9 @@ func (w *Watch) place(i int32) *place {
 	return &w.places[i]
 }
 
-// change changes the view, and notes when a router gets its first channel or loses the last one.
-func (w *Watch) change(node sim.NodeID, change func()) {
+// trackConnection calls change, which updates the view. If node is a router that thereby connects or disconnects,
+// it records the time.
+func (w *Watch) trackConnection(node sim.NodeID, change func()) {
 	r := w.view.Router(node)
 	if r < 0 {
 		change()
@@ -77,34 +80,36 @@ func (w *Watch) change(node sim.NodeID, change func()) {
 	before := w.view.Routers[r].Connected()
 	change()
 	if w.view.Routers[r].Connected() != before {
-		w.channels[r] = w.view.Now
+		w.connectedChanged[r] = w.view.Now
 	}
 }
 
 // Input implements sim.Observer.
 func (w *Watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	w.change(s.Node, func() { w.view.Input(s, in) })
+	w.trackConnection(s.Node, func() { w.view.Input(s, in) })
 	switch m := &in.Msg; {
 	case in.Kind == sim.Boot:
-		w.died(s.Node)
+		w.forgetProcess(s.Node)
 	case in.Kind == sim.Deliver && m.Kind == model.SDKAnswer:
-		w.answered(s, in.From, m)
+		w.recordRouterList(s, in.From, m)
 	}
 }
 
-// answered takes the list of routers that a program has got.
-func (w *Watch) answered(s sim.Stamp, from sim.NodeID, m *model.Msg) {
+// recordRouterList remembers which controller last sent a program its list of routers, and since when that list
+// has been empty or not empty.
+func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	if !ok {
 		return
 	}
 	was, some := w.listed[s.Node], len(list.Nodes) > 0
-	if was.by != from || was.some != some {
+	if was.by != from || was.nonEmpty != some {
 		w.listed[s.Node] = listing{from, s.At, some}
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It updates the view and records what a diagnosis needs besides: refusals and
+// their reasons, when an entry was lost, and when a router or an SDK gave up.
 func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	note := model.Kind(0)
@@ -116,12 +121,12 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		return
 	}
 	entry := w.entry(m.Term)
-	w.change(s.Node, func() { w.view.Effect(s, e) })
+	w.trackConnection(s.Node, func() { w.view.Effect(s, e) })
 	switch {
 	case e.Kind == sim.Exit:
-		w.died(s.Node)
+		w.forgetProcess(s.Node)
 	case e.Kind == sim.Send && m.Kind == model.SDKClosed && m.Code != model.WhyNewer:
-		w.closed(s, e.Peer, m)
+		w.recordClosedBind(s, e.Peer, m)
 	case note == model.NoteListener:
 		delete(w.ended, s.Node)
 	case note == model.NoteState:
@@ -150,9 +155,9 @@ func (w *Watch) entry(id model.TermID) *place {
 
 // Event implements sim.Observer.
 func (w *Watch) Event(at sim.Time, e sim.Outside) {
-	w.change(e.Node, func() { w.view.Event(at, e) })
+	w.trackConnection(e.Node, func() { w.view.Event(at, e) })
 	if e.Kind() == sim.Crashed {
-		w.died(e.Node)
+		w.forgetProcess(e.Node)
 	}
 }
 
@@ -165,8 +170,9 @@ func (r *refusal) add(code model.Code, by sim.NodeID, at sim.Time) {
 	r.times++
 }
 
-// closed takes a bind that a router has refused or ended. What a controller has said about it counts more.
-func (w *Watch) closed(s sim.Stamp, host sim.NodeID, m *model.Msg) {
+// recordClosedBind counts a bind that a router refused or ended as a refusal of the program's places on that
+// router. If the router only passes on a controller's refusal, the controller's reason is kept.
+func (w *Watch) recordClosedBind(s sim.Stamp, host sim.NodeID, m *model.Msg) {
 	for i, p := range w.view.Places {
 		if of, ok := w.view.SDKs.Host(p.Index); ok && of == host && p.Router == s.Node && m.Code != model.WhyRefused {
 			w.place(int32(i)).refused.add(m.Code, s.Node, s.At)
@@ -174,8 +180,8 @@ func (w *Watch) closed(s sim.Stamp, host sim.NodeID, m *model.Msg) {
 	}
 }
 
-// died forgets what a process had.
-func (w *Watch) died(node sim.NodeID) {
+// forgetProcess forgets what a process had.
+func (w *Watch) forgetProcess(node sim.NodeID) {
 	delete(w.ended, node)
 	for i, p := range w.view.Places {
 		if p.Router == node {

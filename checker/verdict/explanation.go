@@ -90,7 +90,8 @@ func (d *Dispute) Words(names *model.Names) []string {
 	return lines
 }
 
-// Words says what the party read, and what it did then.
+// Words describes a turn in one sentence: what the node received and from whom, how far it had applied the log,
+// and what it did.
 func (t *Turn) Words(names *model.Names) string {
 	text := t.Party
 	if t.Read != "" {
@@ -108,7 +109,8 @@ func (t *Turn) Words(names *model.Names) string {
 	return text
 }
 
-// Mermaid draws the dispute as a sequence diagram.
+// Mermaid returns the dispute as the source of a Mermaid sequence diagram, with one loop that is labelled with its
+// class.
 func (d *Dispute) Mermaid() string {
 	var b strings.Builder
 	b.WriteString("sequenceDiagram\n")
@@ -130,7 +132,8 @@ func (d *Dispute) Mermaid() string {
 	return b.String()
 }
 
-// Each goes through the dispute as a sequence diagram shows it: what each party did, and what the next one read of it.
+// Each walks the dispute in the order of a sequence diagram. It calls did for what a party did in its turn, and
+// told for the message that leads to the next turn. In a closed dispute the last turn leads back to the first.
 func (d *Dispute) Each(did func(party, text string), told func(from, to, text string)) {
 	for i := range d.Turns {
 		t := &d.Turns[i]

@@ -26,8 +26,8 @@ const (
 	Other       Mark = 'X'
 )
 
-// ranked returns how each property fails, the one that describes a run best first. Properties of the terminators
-// themselves come before those that follow from them.
+// ranked returns the failure description and map mark of every property, in order of how well a violation
+// characterizes a run. Properties of the terminators themselves come before those that follow from them.
 func ranked() []Property {
 	return []Property{
 		{Name: "no-spin", Fails: "spins", Mark: Spins},

@@ -1,5 +1,5 @@
-// Package verdict has the words for what Gyre finds out: whether a property holds, how strong the proof of a violation
-// is, and what caused it. Runs of the model and logs of real clusters are judged in the same words.
+// Package verdict defines the results of checking a property: whether it holds, how strong the evidence for a
+// violation is, and what caused it. Simulated runs and logs of real clusters use the same types.
 package verdict
 
 import (

@@ -17,19 +17,20 @@ func (v *View) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Arrived takes what an input says of the way to a process: a command of the operator, or a new connection.
+// Arrived updates the view for an input that affects connectivity: an operator's command or a new connection.
 func (v *View) Arrived(node sim.NodeID, in *sim.Input[model.Msg]) {
 	switch in.Kind {
 	case sim.Up:
-		v.renew(node, in.From)
-		v.met(node, in.From)
+		v.reviveLink(node, in.From)
+		v.markJoined(node, in.From)
 	case sim.Command:
 		v.Told(node, &in.Msg)
 	default:
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It treats an exit as a crash, and passes each kind of note to the method that
+// updates that part of the cluster state.
 func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	v.Now = s.At
 	if e.Kind == sim.Exit {
@@ -44,7 +45,7 @@ func (v *View) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			v.apply()
 		}
 	case model.NoteShown, model.NoteHidden:
-		v.take(v.Show(s.Node, m))
+		v.applyFact(v.Show(s.Node, m))
 	case model.NoteStore:
 		v.Stored(s.Node, m)
 	case model.NoteState:
@@ -70,12 +71,12 @@ func (v *View) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-// Lead takes a controller's note that it leads, or no longer does.
+// Lead handles a controller's note that it became the leader or stepped down.
 func (v *View) Lead(s sim.Stamp, m *model.Msg) {
 	was := v.Leader.Node
 	v.Leader.Note(s.At, s.Node, m)
 	if v.Leader.Node != was {
-		v.disturbed()
+		v.restartCalm()
 	}
 }
 
@@ -87,11 +88,12 @@ func (v *View) Begin(e *model.Entry) {
 
 func (v *View) apply() {
 	for _, f := range v.Log.Facts() {
-		v.take(f)
+		v.applyFact(f)
 	}
 }
 
-func (v *View) take(f ledger.Fact) {
+// applyFact updates the view with one change of the registry: a created row, a deleted row or a policy.
+func (v *View) applyFact(f ledger.Fact) {
 	switch f.Kind {
 	case ledger.Created:
 		v.Create(&f.Row)
@@ -104,8 +106,8 @@ func (v *View) take(f ledger.Fact) {
 	}
 }
 
-// Create takes a new row. It returns its term, or -1 if its router is not part of the cluster or gossip has brought it
-// before. departed reports whether the place went from right to wrong.
+// Create adds a row and returns its index in Terms. It returns -1 if the row's router is not part of the cluster,
+// or if gossip has delivered the row already. departed reports whether the place went from right to wrong.
 func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	r := v.Router(row.Router)
 	if r < 0 {
@@ -118,7 +120,7 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	}
 	t, p := &v.Terms[term], &v.Places[at]
 	if t.Row {
-		v.touch(t.Place)
+		v.placeChanged(t.Place)
 		return -1, false
 	}
 	t.Row, t.Place, t.Created = true, at, row.Created
@@ -133,14 +135,15 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	return term, right && p.Wrong
 }
 
-// Delete takes the end of a row. It reports whether that made its place go from right to wrong.
+// Delete removes the row of Terms[term], unless a gossip store still lists it. It reports whether that made its
+// place go from right to wrong.
 func (v *View) Delete(term int32) (departed bool) {
 	t := &v.Terms[term]
 	if !t.Row {
 		return false
 	}
 	if v.Gossiped(t.ID) {
-		v.touch(t.Place)
+		v.placeChanged(t.Place)
 		return false
 	}
 	p := &v.Places[t.Place]
@@ -157,10 +160,11 @@ func (v *View) Delete(term int32) (departed bool) {
 	return right && p.Wrong
 }
 
-// Rule takes a change of policy. It reports whether the policy is about a router or an SDK host of the cluster.
+// Rule applies a change of policy to the places that it affects. It reports whether the policy is about a router
+// or an SDK host of the cluster.
 func (v *View) Rule(f *ledger.Fact) (known bool) {
 	if f.Was != f.Now {
-		v.disturbed()
+		v.restartCalm()
 	}
 	if r := v.Router(f.Row.Router); r >= 0 {
 		for n := range max(f.Was.Count, f.Now.Count) {
@@ -175,8 +179,9 @@ func (v *View) Rule(f *ledger.Fact) (known bool) {
 	return true
 }
 
-// Noted returns the term that a note on a router's registry is about, or -1 if the note does not count. Two routers may
-// use the same id by mistake. Then the entry of the one that the row belongs to counts.
+// Noted returns the index in Terms that a note on a router's registry is about, adding the term if it is new, or
+// -1 if the note should be ignored. If two routers use the same id by mistake, the entry of the router that owns
+// the row counts.
 func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 	host := v.host(node, m)
 	if host < 0 {
@@ -204,8 +209,8 @@ func (v *View) host(node sim.NodeID, m *model.Msg) int32 {
 	return v.Router(node)
 }
 
-// Enter takes the new state of an entry. term is what Noted returned. It reports whether that made the place of the row
-// go from right to wrong.
+// Enter records the new state of a router's registry entry. term is what Noted returned. It reports whether that
+// made the place of the row go from right to wrong.
 func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
 	host, t := v.host(s.Node, m), &v.Terms[term]
 	t.State, t.Since = m.State, s.At
@@ -220,7 +225,8 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
 	return departed
 }
 
-// setEntry changes the state of a terminator's entry in a router's registry.
+// setEntry records which router has an entry for t and whether it is live. If that changes whether the row is
+// hosted, it updates the place and reports whether the place went from right to wrong.
 func (v *View) setEntry(t *Term, host int32, to model.State) (departed bool) {
 	was := v.Hosts(t)
 	t.Host, t.Entry = host, to != model.Absent
@@ -240,7 +246,8 @@ func (v *View) setEntry(t *Term, host int32, to model.State) (departed bool) {
 	return right && p.Wrong
 }
 
-// GiveUp takes the note of a router that it has given up a terminator. It returns its place, or -1.
+// GiveUp records that a router has abandoned a terminator. It returns the index of its place, or -1 if node is not
+// a router.
 func (v *View) GiveUp(node sim.NodeID, m *model.Msg) int32 {
 	r := v.Router(node)
 	if r < 0 {
@@ -260,12 +267,14 @@ func (v *View) Listen(host sim.NodeID, m *model.Msg) (changed bool) {
 	p := v.SDKs.Listen(host, m)
 	changed = v.updateWant(v.Place(r, p.Service, p.Index))
 	if changed {
-		v.disturbed()
+		v.restartCalm()
 	}
 	return changed
 }
 
-// Channel takes a note on a router's control channel. A note with an older epoch than the present one came late.
+// Channel handles a router's note that its control channel to a controller opened or closed, and updates
+// reachability. It ignores a close with an older epoch than the current channel, which refers to an earlier
+// connection.
 func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	i := v.Router(node)
 	if i < 0 {
@@ -285,14 +294,15 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 		r.channels = append(r.channels, channel{m.Peer, m.Aux})
 	}
 	if m.Flags&model.On != 0 {
-		r.learn(v.reach.set(m.Peer), true)
+		r.learn(v.net.bitOf(m.Peer), true)
 	}
-	v.see(i)
-	v.reconnected(r, before)
+	v.updateSeenBy(i)
+	v.updateConnected(r, before)
 }
 
-// reconnected adds or removes a router's wrong places in the total if the router has connected or disconnected.
-func (v *View) reconnected(r *Router, before bool) {
+// updateConnected updates the totals if a router has connected or disconnected; before is whether it was
+// connected. Only the wrong places of connected routers count in View.Wrong.
+func (v *View) updateConnected(r *Router, before bool) {
 	switch after := r.Connected(); {
 	case after && !before:
 		v.Connected++
@@ -304,6 +314,6 @@ func (v *View) reconnected(r *Router, before bool) {
 		return
 	}
 	for _, i := range r.places {
-		v.touch(i)
+		v.placeChanged(i)
 	}
 }

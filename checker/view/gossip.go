@@ -41,8 +41,8 @@ func newGossip(cfg *model.Config) *Gossip {
 		dead: make([]uint64, len(cfg.Controllers)+len(cfg.Spares))}
 }
 
-// split returns 1 if a set has some of the controllers that clients ask, but not all.
-func (g *Gossip) split(at controllers) int {
+// disagreement returns 1 if a set has some of the controllers that clients ask, but not all.
+func (g *Gossip) disagreement(at controllers) int {
 	at &= g.asked
 	if at != 0 && at != g.asked {
 		return 1
@@ -50,7 +50,8 @@ func (g *Gossip) split(at controllers) int {
 	return 0
 }
 
-func (g *Gossip) compare(now sim.Time) {
+// trackDivergence starts or stops the timer for how long the controllers have listed different terminators.
+func (g *Gossip) trackDivergence(now sim.Time) {
 	switch {
 	case g.differ > 0:
 		g.Apart = min(g.Apart, now)
@@ -59,23 +60,24 @@ func (g *Gossip) compare(now sim.Time) {
 	}
 }
 
-// Show takes a controller's note that it shows a terminator, or no longer does. It returns what follows for the row,
-// which the caller carries out with Create or Delete.
+// Show handles a controller's note that its gossip store now lists a terminator, or no longer does. It returns the
+// resulting change of the row, if any, which the caller applies with Create or Delete.
 func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	g := v.Gossip
 	x := g.copies[m.Term]
 	if m.Kind == model.NoteShown {
 		x.place = ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}
 	}
-	g.differ -= g.split(x.at)
-	x.at.put(v.reach.set(node), m.Kind == model.NoteShown)
-	g.differ += g.split(x.at)
-	g.compare(v.Now)
-	return v.keep(m.Term, x)
+	g.differ -= g.disagreement(x.at)
+	x.at.put(v.net.bitOf(node), m.Kind == model.NoteShown)
+	g.differ += g.disagreement(x.at)
+	g.trackDivergence(v.Now)
+	return v.setCopies(m.Term, x)
 }
 
-// keep remembers who shows a terminator, and returns what follows for its row.
-func (v *View) keep(id model.TermID, x copies) ledger.Fact {
+// setCopies stores which controllers list a terminator. It returns a Created or Deleted fact if the row thereby
+// appears or disappears, and otherwise a fact of kind Nothing.
+func (v *View) setCopies(id model.TermID, x copies) ledger.Fact {
 	v.Gossip.copies[id] = x
 	if x.at == 0 {
 		delete(v.Gossip.copies, id)
@@ -83,7 +85,7 @@ func (v *View) keep(id model.TermID, x copies) ledger.Fact {
 	f, i := ledger.Fact{Row: ledger.Row{Place: x.place, Term: id}}, v.Term(id)
 	switch was, is := i >= 0 && v.Terms[i].Row, v.showing(id) != 0; {
 	case was && is:
-		v.touch(v.Terms[i].Place)
+		v.placeChanged(v.Terms[i].Place)
 	case was:
 		f.Kind = ledger.Deleted
 	case is:
@@ -97,15 +99,15 @@ func (v *View) showing(id model.TermID) controllers {
 	if _, ok := v.Log.Row(id); ok {
 		return ^controllers(0)
 	}
-	if v.reach.member == 0 { // the last member cannot leave
+	if v.net.member == 0 { // the last member cannot leave
 		return v.Gossip.copies[id].at
 	}
-	return v.Gossip.copies[id].at & cmp.Or(v.asked, v.reach.member)
+	return v.Gossip.copies[id].at & cmp.Or(v.asked, v.net.member)
 }
 
 // Shows reports whether the store of a controller shows a terminator.
 func (v *View) Shows(ctl sim.NodeID, id model.TermID) bool {
-	return v.Gossip.copies[id].at&v.reach.set(ctl) != 0
+	return v.Gossip.copies[id].at&v.net.bitOf(ctl) != 0
 }
 
 // Gossiped reports whether a row outlives its delete in the log, because a store shows it.
@@ -121,26 +123,28 @@ func (v *View) offering(p *Place) (set controllers) {
 	return set
 }
 
-// Stored takes a controller's note on its store.
+// Stored handles a controller's note that its gossip store is running, with its number of tombstones.
 func (v *View) Stored(node sim.NodeID, m *model.Msg) {
-	v.Gossip.dead[slices.Index(v.reach.ctls, node)] = m.Index
-	v.regroup(v.Gossip.running | v.reach.set(node))
+	v.Gossip.dead[slices.Index(v.net.ctls, node)] = m.Index
+	v.updateStores(v.Gossip.running | v.net.bitOf(node))
 }
 
-// met takes a new connection.
-func (v *View) met(node, peer sim.NodeID) {
-	if g := v.Gossip; g != nil && v.reach.set(peer) != 0 {
-		g.joined |= v.reach.set(node)
-		v.regroup(g.running)
+// markJoined marks a controller as having joined once it has a connection to another controller.
+func (v *View) markJoined(node, peer sim.NodeID) {
+	if g := v.Gossip; g != nil && v.net.bitOf(peer) != 0 {
+		g.joined |= v.net.bitOf(node)
+		v.updateStores(g.running)
 	}
 }
 
-// regroup takes a change of the controllers that have a store, are members, or hang.
-func (v *View) regroup(running controllers) {
+// updateStores recomputes which rows exist and on which of them the controllers disagree, after a controller has
+// started, stopped, paused, joined or left. running is the set of controllers that have a gossip store; the copies
+// of all others are dropped.
+func (v *View) updateStores(running controllers) {
 	g := v.Gossip
-	g.joined &= v.reach.member
+	g.joined &= v.net.member
 	asked := running & v.asked & g.joined
-	members := cmp.Or(v.asked, v.reach.member)
+	members := cmp.Or(v.asked, v.net.member)
 	if running == g.running && asked == g.asked && members == g.members {
 		return
 	}
@@ -148,17 +152,17 @@ func (v *View) regroup(running controllers) {
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
 		x := g.copies[id]
 		x.at &= running
-		g.differ += g.split(x.at)
-		v.take(v.keep(id, x))
+		g.differ += g.disagreement(x.at)
+		v.applyFact(v.setCopies(id, x))
 	}
-	g.compare(v.Now)
+	g.trackDivergence(v.Now)
 }
 
 // Tombstones returns the controller with most tombstones among those that clients ask, and how many it has.
 func (v *View) Tombstones() (at sim.NodeID, most uint64) {
 	for k, n := range v.Gossip.dead {
 		if v.Gossip.asked>>k&1 == 1 && n > most {
-			at, most = v.reach.ctls[k], n
+			at, most = v.net.ctls[k], n
 		}
 	}
 	return at, most
@@ -167,9 +171,9 @@ func (v *View) Tombstones() (at sim.NodeID, most uint64) {
 // Stores returns the controllers that clients ask and that have a store, and whether all of them can reach each other.
 func (v *View) Stores() (list []sim.NodeID, meshed bool) {
 	meshed = true
-	for k, id := range v.reach.ctls {
+	for k, id := range v.net.ctls {
 		if v.Gossip.asked>>k&1 == 1 {
-			meshed = meshed && !slices.ContainsFunc(list, func(other sim.NodeID) bool { return !v.reach.carries(id, other) })
+			meshed = meshed && !slices.ContainsFunc(list, func(other sim.NodeID) bool { return !v.net.carries(id, other) })
 			list = append(list, id)
 		}
 	}
@@ -180,9 +184,9 @@ func (v *View) Stores() (list []sim.NodeID, meshed bool) {
 func (v *View) Disputed() (t *Term, lacking []sim.NodeID) {
 	g := v.Gossip
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
-		if at := g.copies[id].at; g.split(at) == 1 {
+		if at := g.copies[id].at; g.disagreement(at) == 1 {
 			lacking, _ = v.Stores()
-			return &v.Terms[v.Term(id)], slices.DeleteFunc(lacking, func(c sim.NodeID) bool { return at&v.reach.set(c) != 0 })
+			return &v.Terms[v.Term(id)], slices.DeleteFunc(lacking, func(c sim.NodeID) bool { return at&v.net.bitOf(c) != 0 })
 		}
 	}
 	return nil, nil
@@ -190,5 +194,5 @@ func (v *View) Disputed() (t *Term, lacking []sim.NodeID) {
 
 // Withholds reports whether a controller shows nothing of what is hosted at a place, in a run with gossip.
 func (v *View) Withholds(ctl sim.NodeID, p *Place) bool {
-	return v.Gossip != nil && v.offering(p)&v.reach.set(ctl) == 0
+	return v.Gossip != nil && v.offering(p)&v.net.bitOf(ctl) == 0
 }

@@ -12,7 +12,8 @@ type Leader struct {
 	Lost sim.Time   // when the last one was lost
 }
 
-// Note takes a controller's note that it leads, or no longer does (model.NoteLeader).
+// Note handles a controller's note that it became the leader or stepped down (model.NoteLeader). The highest raft
+// term wins.
 func (l *Leader) Note(at sim.Time, node sim.NodeID, m *model.Msg) {
 	switch {
 	case m.Flags&model.On == 0:
@@ -22,7 +23,7 @@ func (l *Leader) Note(at sim.Time, node sim.NodeID, m *model.Msg) {
 	}
 }
 
-// Lose takes the end of a process, or of its leadership.
+// Lose records that node is no longer the leader, if it was.
 func (l *Leader) Lose(at sim.Time, node sim.NodeID) {
 	if l.Node == node {
 		l.Node, l.Lost = 0, at

@@ -5,31 +5,32 @@ import (
 	"gyre/sim"
 )
 
-// Boot takes the start of a process. The registry of a router is then empty, and it has no channels.
+// Boot handles the start of a process. It first discards the state of any earlier process on that node, so a
+// router starts with an empty registry and no channels.
 func (v *View) Boot(node sim.NodeID) {
 	v.Crash(node)
-	v.reach.up |= v.reach.set(node)
-	v.relight()
+	v.net.up |= v.net.bitOf(node)
+	v.updateServingControllers()
 	if i := v.Router(node); i >= 0 {
 		r := &v.Routers[i]
 		r.Up, r.knows = true, 0 // a new process knows the controllers that it is told of
 		for _, i := range r.places {
-			v.touch(i)
+			v.placeChanged(i)
 		}
 	}
 }
 
-// Crash takes the end of a process: a router loses its registry and its channels, an SDK host its listeners, and a
-// leader its office.
+// Crash handles the end of a process. A router loses its registry and its channels, an SDK host its listeners, and
+// a leader its leadership. Faults that affect only the process, such as a pause, end too.
 func (v *View) Crash(node sim.NodeID) {
 	if v.Leader.Node == node {
 		v.Leader.Lose(v.Now, node)
-		v.disturbed()
+		v.restartCalm()
 	}
-	v.reach.up &^= v.reach.set(node)
-	v.hang(node, false)
-	v.relight()
-	v.reach.over(node)
+	v.net.up &^= v.net.bitOf(node)
+	v.setPaused(node, false)
+	v.updateServingControllers()
+	v.net.endProcessFaults(node)
 	if v.SDKs.HangUp(node) {
 		v.updateListenerWants(node)
 	}
@@ -40,7 +41,7 @@ func (v *View) Crash(node sim.NodeID) {
 	r := &v.Routers[at]
 	before := r.Connected()
 	r.Up, r.channels, r.seen = false, r.channels[:0], 0
-	v.reconnected(r, before)
+	v.updateConnected(r, before)
 	for i := range v.Terms {
 		if t := &v.Terms[i]; t.Entry && t.Host == at {
 			t.State = model.Absent
@@ -50,6 +51,6 @@ func (v *View) Crash(node sim.NodeID) {
 	}
 	for _, i := range r.places {
 		v.Places[i].GaveUp = false
-		v.touch(i)
+		v.placeChanged(i)
 	}
 }

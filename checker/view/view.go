@@ -31,7 +31,7 @@ type View struct {
 	// Changed is called after a change of what a place has, of what is wanted of it, or of its router. It may be nil.
 	Changed func(place int32)
 
-	reach reach
+	net   network
 	asked controllers // that clients ask now
 
 	byNode  []int32 // position in Routers plus one, by NodeID
@@ -81,7 +81,7 @@ type Place struct {
 	GaveUp  bool // its router has given it up
 	Able    bool // Able reports whether its router is up and should host it.
 	served  bool // served reports whether a router with a control channel hosts it; see Lamp.hosted.
-	way     way
+	routes  placeRoutes
 	Owner   int32   // position of its router in Routers
 	Hosted  int32   // rows that the router hosts
 	Rows    []int32 // positions in Terms
@@ -91,7 +91,7 @@ type Place struct {
 }
 
 // Reached reports whether clients reach the place, by whatever controller.
-func (p *Place) Reached() bool { return p.way.lit != 0 }
+func (p *Place) Reached() bool { return p.routes.reachable != 0 }
 
 // right reports whether the place has as many rows as it should, each of them hosted.
 func (p *Place) right() bool {
@@ -123,10 +123,11 @@ type Term struct {
 	Deleting   uint64      // the newest step in which the router began to delete it
 }
 
-// New returns the view of a cluster before the run. The caller applies the entries of cfg.Genesis, see Begin.
+// New returns the view of a cluster before the run, with all processes down. The caller applies the entries of
+// cfg.Genesis with Begin.
 func New(cfg *model.Config) *View {
 	v := &View{Log: ledger.New(), byPlace: map[ledger.Place]int32{}, byTerm: map[model.TermID]int32{},
-		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, reach: newReach(cfg), Gossip: newGossip(cfg)}
+		SDKs: ledger.Listeners{Hosts: cfg.SDKs}, net: newNetwork(cfg), Gossip: newGossip(cfg)}
 	for _, node := range cfg.Routers {
 		for int(node) >= len(v.byNode) {
 			v.byNode = append(v.byNode, 0)
@@ -145,7 +146,8 @@ func (v *View) Router(node sim.NodeID) int32 {
 	return v.byNode[node] - 1
 }
 
-// Place returns the position of a place. It adds the place if it is new.
+// Place returns the index in Places of a router's index-th terminator for a service. A new place is added, and
+// what the policies want of it is computed.
 func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 {
 	at := ledger.Place{Router: v.Routers[router].Node, Service: service, Index: index}
 	if i, ok := v.byPlace[at]; ok {
@@ -173,6 +175,7 @@ func (v *View) Term(id model.TermID) int32 {
 	return -1
 }
 
+// newTerm adds a terminator id to Terms, reusing a free slot if there is one, and returns its index.
 func (v *View) newTerm(id model.TermID) int32 {
 	var i int32
 	if n := len(v.free); n > 0 {
@@ -198,17 +201,18 @@ func (v *View) forget(i int32) {
 // Hosts reports whether the router of a row hosts it.
 func (v *View) Hosts(t *Term) bool { return t.Row && t.Live && t.Host == v.Places[t.Place].Owner }
 
-// touch takes a change of place i or of its router.
-func (v *View) touch(i int32) {
-	v.shine(i)
+// placeChanged updates reachability and calls Changed after a change of place i or of its router.
+func (v *View) placeChanged(i int32) {
+	v.updateReachability(i)
 	if v.Changed != nil {
 		v.Changed(i)
 	}
 }
 
-// recount updates the counts of wrong places after a change of place i.
+// recount re-evaluates whether place i is wrong, and updates the counts of wrong places for its router and for the
+// cluster.
 func (v *View) recount(i int32) {
-	v.touch(i)
+	v.placeChanged(i)
 	p := &v.Places[i]
 	wrong := !p.right() && !v.Stalled(p)
 	if wrong == p.Wrong {
@@ -226,7 +230,8 @@ func (v *View) recount(i int32) {
 	}
 }
 
-// updateWant updates what is wanted of place i after a change of policy.
+// updateWant recomputes what the policies and listeners want of place i, and reports whether that changed. If the
+// change requires a create or a delete, it is counted in Needed.
 func (v *View) updateWant(i int32) (changed bool) {
 	p := &v.Places[i]
 	now := v.Log.Want(p.Place, &v.SDKs)

@@ -64,8 +64,8 @@ func (c *cluster) wrong(want int64, when string) {
 	}
 }
 
-// TestLife follows a terminator: wanted, created, hosted, lost in a crash, deleted.
-func TestLife(t *testing.T) {
+// TestTerminatorLifecycle follows a terminator: wanted, created, hosted, lost in a crash, deleted.
+func TestTerminatorLifecycle(t *testing.T) {
 	c := newCluster(t)
 	c.wrong(0, "no router is connected")
 	c.channel(1, model.On)
@@ -97,8 +97,8 @@ func TestLife(t *testing.T) {
 	}
 }
 
-// TestLateChannel: the end of an old connection says nothing about the new one.
-func TestLateChannel(t *testing.T) {
+// TestStaleChannelCloseIsIgnored: the end of an old connection says nothing about the new one.
+func TestStaleChannelCloseIsIgnored(t *testing.T) {
 	c := newCluster(t)
 	c.channel(1, model.On)
 	c.channel(2, model.On)
@@ -112,8 +112,9 @@ func TestLateChannel(t *testing.T) {
 	}
 }
 
-// TestSameID: two routers use one id by mistake. The entry of the one that the row belongs to counts.
-func TestSameID(t *testing.T) {
+// TestOwnerWinsWhenRoutersShareAnID: two routers use one id by mistake. The entry of the one that the row belongs to
+// counts.
+func TestOwnerWinsWhenRoutersShareAnID(t *testing.T) {
 	c := newCluster(t)
 	c.log(model.Entry{Verb: model.CreateTerm, Service: web, Router: rtr1, Term: 7})
 	c.state(rtr2, 7, model.Established)
@@ -129,8 +130,8 @@ func TestSameID(t *testing.T) {
 	}
 }
 
-// TestListener: what a program wants of a router ends with its process.
-func TestListener(t *testing.T) {
+// TestListenerEndsWithItsProcess: what a program wants of a router ends with its process.
+func TestListenerEndsWithItsProcess(t *testing.T) {
 	c := newCluster(t)
 	c.log(model.Entry{Verb: model.Bind, Service: web, Router: sdk, N: 1})
 	c.log(model.Entry{Verb: model.Allow, Service: web, Router: sdk})
@@ -145,8 +146,8 @@ func TestListener(t *testing.T) {
 	}
 }
 
-// TestLeader: the newest term counts, and a leader that dies leads no longer.
-func TestLeader(t *testing.T) {
+// TestHighestTermLeads: the newest term counts, and a leader that dies leads no longer.
+func TestHighestTermLeads(t *testing.T) {
 	c := newCluster(t)
 	lead := func(node sim.NodeID, term uint64, flags model.Flags) {
 		c.note(node, model.Msg{Kind: model.NoteLeader, Index: term, Flags: flags})
@@ -166,8 +167,9 @@ func TestLeader(t *testing.T) {
 	}
 }
 
-// TestReach: what stands between a client and a router, and that it counts only as long as it lasts.
-func TestReach(t *testing.T) {
+// TestFaultBlocksClientsWhileItLasts: what stands between a client and a router, and that it counts only as long as it
+// lasts.
+func TestFaultBlocksClientsWhileItLasts(t *testing.T) {
 	far := 3 * sim.Second
 	for _, x := range []struct {
 		what      string

@@ -46,12 +46,12 @@ func (r *Recording) pathTo(a *act) chain {
 		return chain{{step: &step{at: a.at, node: a.node, root: a.root}, what: a.what, term: a.term, code: a.code}}
 	}
 	c := chain{{step: last, n: first, what: a.what, term: a.term, code: a.code}}
-	about, next := a.term, r.request(a)
+	about, next := a.term, r.requestStep(a)
 	if a.what == actNone {
-		c[0].what, next = r.doing(first, a.term, about)
+		c[0].what, next = r.actionInStep(first, a.term, about)
 	}
 	if next == 0 {
-		next = r.before(first, c[0].what, a.term)
+		next = r.predecessor(first, c[0].what, a.term)
 	}
 	for r.step(next) != nil {
 		n := next
@@ -59,11 +59,11 @@ func (r *Recording) pathTo(a *act) chain {
 		if last.input == sim.Deliver && last.term != 0 {
 			about = last.term
 		}
-		what, by := r.doing(n, a.term, about)
-		if what != actNone || !r.relays(last, a.term) {
+		what, by := r.actionInStep(n, a.term, about)
+		if what != actNone || !r.onlyRelays(last, a.term) {
 			c.add(r, n, what, a.term)
 		}
-		if r.ticks(last) {
+		if r.isTicker(last) {
 			if at := &c[len(c)-1]; at.n == n {
 				at.ticks = true
 			}
@@ -71,7 +71,7 @@ func (r *Recording) pathTo(a *act) chain {
 		}
 		next = by
 		if by == 0 {
-			next = r.before(n, what, a.term)
+			next = r.predecessor(n, what, a.term)
 		}
 	}
 	if last.cause != 0 || last.input == sim.Boot || last.input == sim.Command {
@@ -83,49 +83,51 @@ func (r *Recording) pathTo(a *act) chain {
 	return c
 }
 
-// request returns the step that asked for an applied entry: the delivery of a router's request, the validation that
-// queued the delete, or the operator's command. It is 0 if nobody asked.
-func (r *Recording) request(a *act) uint64 {
+// requestStep returns the step that asked for an applied log entry: the delivery of a router's request, the
+// validation that queued the delete, or the operator's command. It returns 0 if the act changed nothing or no
+// request is recorded.
+func (r *Recording) requestStep(a *act) uint64 {
 	if !a.changed {
 		return 0
 	}
 	switch a.what {
-	case actOperated, actRuled, actWanted, actUnwanted:
+	case actOperatorDeleted, actPolicy, actWanted, actUnwanted:
 		e := a.entry
-		return r.newest(e.Term, uint64(a.step), func(o *act) bool {
+		return r.latestStep(e.Term, uint64(a.step), func(o *act) bool {
 			return o.what == actCommanded && o.entry.Verb == e.Verb && o.entry.Router == e.Router &&
 				o.entry.Service == e.Service && o.entry.N == e.N
 		})
-	case actJudged:
-		return r.newest(a.term, uint64(a.step), func(o *act) bool { return o.what == actQueued })
+	case actValidationDeleted:
+		return r.latestStep(a.term, uint64(a.step), func(o *act) bool { return o.what == actQueued })
 	case actCreated, actDeleted:
-		if n := r.arrival(a.term, a.entry.Verb, uint64(a.step), a.entry.Source); n != 0 {
+		if n := r.requestArrival(a.term, a.entry.Verb, uint64(a.step), a.entry.Source); n != 0 {
 			return n
 		}
-		return r.arrival(a.term, a.entry.Verb, uint64(a.step), 0)
+		return r.requestArrival(a.term, a.entry.Verb, uint64(a.step), 0)
 	}
 	return 0
 }
 
-// arrival returns the step in which a controller (0: any) got the newest request to create or delete a row, before the
-// given step; 0 if there is none.
-func (r *Recording) arrival(id model.TermID, verb model.Verb, before uint64, at sim.NodeID) uint64 {
+// requestArrival returns the step in which a controller (0: any) got the newest request to create or delete a row,
+// before the given step; 0 if there is none.
+func (r *Recording) requestArrival(id model.TermID, verb model.Verb, before uint64, at sim.NodeID) uint64 {
 	kind := model.RemoveRequest
 	if verb == model.CreateTerm {
 		kind = model.CreateRequest
 	}
-	return r.newest(id, before, func(a *act) bool {
+	return r.latestStep(id, before, func(a *act) bool {
 		return a.what == actArrived && a.kind == kind && (at == 0 || a.node == at)
 	})
 }
 
-// newest returns the step of the newest act of a kind about a terminator before a step; 0 if there is none.
-func (r *Recording) newest(id model.TermID, before uint64, kind func(*act) bool) uint64 {
+// latestStep returns the latest step before the given one with a matching act about a terminator, or 0 if there is
+// none.
+func (r *Recording) latestStep(id model.TermID, before uint64, kind func(*act) bool) uint64 {
 	from := r.step(before)
 	if from == nil {
 		return 0
 	}
-	for _, a := range r.backwards(id, uint64(from.acts)) {
+	for _, a := range r.actsBefore(id, uint64(from.acts)) {
 		if a.step != 0 && kind(a) {
 			return uint64(a.step)
 		}
@@ -133,10 +135,12 @@ func (r *Recording) newest(id model.TermID, before uint64, kind func(*act) bool)
 	return 0
 }
 
-// before returns the step before a given one on the path.
-func (r *Recording) before(n uint64, what actKind, id model.TermID) uint64 {
+// predecessor returns the step that precedes step n on the causal path of terminator id. Usually that is its
+// cause. But if a worker sent the request only because it had finished with another row, it is the step that gave
+// the worker this row.
+func (r *Recording) predecessor(n uint64, what actKind, id model.TermID) uint64 {
 	s := r.step(n)
-	if s.answers(id) {
+	if s.isReplyAboutOther(id) {
 		began := model.Absent
 		switch what {
 		case actAskedCreate:
@@ -145,7 +149,7 @@ func (r *Recording) before(n uint64, what actKind, id model.TermID) uint64 {
 			began = model.Deleting
 		}
 		if began != model.Absent {
-			turn := r.newest(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == began })
+			turn := r.latestStep(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == began })
 			if turn != 0 {
 				return turn
 			}
@@ -154,14 +158,14 @@ func (r *Recording) before(n uint64, what actKind, id model.TermID) uint64 {
 	return uint64(s.cause)
 }
 
-// answers reports whether the step received an answer about another row.
-func (s *step) answers(id model.TermID) bool {
+// isReplyAboutOther reports whether the step received an answer about another row.
+func (s *step) isReplyAboutOther(id model.TermID) bool {
 	return s.input == sim.Deliver && s.term != 0 && s.term != id &&
 		(s.kind == model.CreateReply || s.kind == model.RemoveReply)
 }
 
-// ticks reports whether a timer was armed by its own previous expiry.
-func (r *Recording) ticks(s *step) bool {
+// isTicker reports whether a timer was armed by its own previous expiry.
+func (r *Recording) isTicker(s *step) bool {
 	if s.input != sim.Expire {
 		return false
 	}
@@ -169,8 +173,9 @@ func (r *Recording) ticks(s *step) bool {
 	return armed != nil && armed.input == sim.Expire && armed.timer == s.timer && armed.node == s.node
 }
 
-// relays reports whether the step only passed something on, or concerned another row.
-func (r *Recording) relays(s *step, id model.TermID) bool {
+// onlyRelays reports whether a step is noise in the causal path of terminator id: internal work, raft traffic and
+// timers, forwarding, or a request or reply about another terminator.
+func (r *Recording) onlyRelays(s *step, id model.TermID) bool {
 	switch s.input {
 	case sim.Work:
 		return true
@@ -187,22 +192,23 @@ func (r *Recording) relays(s *step, id model.TermID) bool {
 	return false
 }
 
-// doing returns what a step on the path did to a row. If the step applied an entry about the row that the path has
-// come to (about), by is the step with the request for that entry.
-func (r *Recording) doing(n uint64, id, about model.TermID) (what actKind, by uint64) {
-	for a := range r.did(n) {
+// actionInStep returns what step n did to terminator id. about is the terminator that the causal path is following
+// at this point, which may be another one. If the step applied an entry about that one, requestedAt is the step in
+// which the request for the entry arrived.
+func (r *Recording) actionInStep(n uint64, id, about model.TermID) (what actKind, requestedAt uint64) {
+	for a := range r.actsOf(n) {
 		if a.term == 0 {
 			continue
 		}
 		if a.kind == model.NoteApplied && a.term == about {
-			by = r.arrival(about, a.entry.Verb, n, 0)
+			requestedAt = r.requestArrival(about, a.entry.Verb, n, 0)
 		}
 		if a.term != id {
 			continue
 		}
 		switch {
 		case a.kind == model.NoteState:
-			if what == actNone || a.what == actLeft {
+			if what == actNone || a.what == actDropped {
 				what = a.what
 			}
 		case a.kind == model.NoteApplied:
@@ -214,5 +220,5 @@ func (r *Recording) doing(n uint64, id, about model.TermID) (what actKind, by ui
 			what = a.what
 		}
 	}
-	return what, by
+	return what, requestedAt
 }

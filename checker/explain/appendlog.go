@@ -1,7 +1,8 @@
 package explain
 
-// tape is a list that only grows. When it has too many items it forgets the oldest.
-type tape[T any] struct {
+// appendLog is an append-only list with stable indexes. It bounds its memory by discarding the oldest items, a
+// block at a time.
+type appendLog[T any] struct {
 	blocks [][]T // of blockSize items each; nil: forgotten
 	count  uint64
 	max    uint64 // least number of items kept; 0: all of them
@@ -10,8 +11,9 @@ type tape[T any] struct {
 // blockSize is how many items are allocated, and forgotten, at a time.
 const blockSize = 1 << 11
 
-// add appends an item and returns its number.
-func (t *tape[T]) add(item T) uint64 {
+// add appends an item and returns its index. When it starts a new block, it frees the oldest one that is not
+// needed to keep max items.
+func (t *appendLog[T]) add(item T) uint64 {
 	n := t.count
 	if n%blockSize == 0 {
 		t.blocks = append(t.blocks, make([]T, blockSize))
@@ -25,7 +27,7 @@ func (t *tape[T]) add(item T) uint64 {
 }
 
 // at returns an item by its number, or nil if it is forgotten or not there yet.
-func (t *tape[T]) at(n uint64) *T {
+func (t *appendLog[T]) at(n uint64) *T {
 	if n >= t.count || t.blocks[n/blockSize] == nil {
 		return nil
 	}

@@ -145,8 +145,8 @@ var insistence = []canary{
 	}},
 }
 
-// TestInsistenceText checks that the verdict says how its bound is computed.
-func TestInsistenceText(t *testing.T) {
+// TestRetryLoopVerdictExplainsBound checks that the verdict says how its bound is computed.
+func TestRetryLoopVerdictExplainsBound(t *testing.T) {
 	b := recordedTale()
 	b.up()
 	b.insist(rtr1, model.Msg{Kind: model.RemoveRequest, Term: id(rtr1, 1)}, model.Failed, 6000, never)

@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-func TestTape(t *testing.T) {
-	x := tape[int]{max: 3 * blockSize}
+func TestAppendLogDiscardsOldest(t *testing.T) {
+	x := appendLog[int]{max: 3 * blockSize}
 	for i := range 10 * blockSize {
 		if n := x.add(i); n != uint64(i) {
 			t.Fatalf("item %d has number %d", i, n)
@@ -26,8 +26,8 @@ func TestTape(t *testing.T) {
 	}
 }
 
-// TestForgotten: an explanation that needs more than the recording has says so, and only then.
-func TestForgotten(t *testing.T) {
+// TestTruncatedRecordingIsReported: an explanation that needs more than the recording has says so, and only then.
+func TestTruncatedRecordingIsReported(t *testing.T) {
 	for _, steps := range []uint64{blockSize, 4 * blockSize} {
 		r := Record(&model.Config{Routers: []sim.NodeID{1}})
 		r.steps.max = blockSize

@@ -11,19 +11,19 @@ import (
 	"gyre/sim"
 )
 
-// storyMax is how many acts a story has at most.
-const storyMax = 6
+// historyMax is how many acts a story has at most.
+const historyMax = 6
 
-// story is the list of acts that explain the final state of a terminator, or of one of its rows: the newest acts about
-// it, oldest first.
-type story []*act
+// history is the list of acts that explain the final state of a terminator, or of one of its rows: the newest acts
+// about it, oldest first.
+type history []*act
 
 // Groups of acts that a story looks for.
 
 func creates(d actKind) bool { return d == actCreated }
 
 func changesEntry(d actKind) bool {
-	return d == actHosted || d == actEstablished || d == actDoomed || d == actLeft || d == actDied
+	return d == actHosted || d == actEstablished || d == actDeleting || d == actDropped || d == actDied
 }
 
 func asksOrAnswers(d actKind) bool {
@@ -31,53 +31,55 @@ func asksOrAnswers(d actKind) bool {
 		d == actQueued || d == actGaveUp
 }
 
-// ofRow collects the acts that concern a row, or an entry without a row.
-func (r *Recording) ofRow(id model.TermID, want ledger.Want) story {
-	var s story
+// rowHistory collects the acts that explain the final state of one terminator id: its create, the last change of
+// its entry, the last request or reply about it, and the decision that made it unwanted or deleted it.
+func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
+	var s history
 	row, exists := r.view.Log.Row(id)
 	if exists {
-		s.add(r.newestOf(id, creates))
+		s.add(r.latestAct(id, creates))
 		if want == ledger.Unwanted {
-			s.add(r.decided(row.Place))
+			s.add(r.latestDecision(row.Place))
 		}
-		if said := r.said(row.Place); said != nil && said.term == id {
+		if said := r.latestActivity(row.Place); said != nil && said.term == id {
 			s.add(said)
 		}
 	}
-	s.add(r.newestOf(id, changesEntry), r.newestOf(id, asksOrAnswers))
+	s.add(r.latestAct(id, changesEntry), r.latestAct(id, asksOrAnswers))
 	if p := r.placeOf(id); !exists && p != (ledger.Place{}) {
-		s.add(r.decided(p))
+		s.add(r.latestDecision(p))
 	}
 	return s.sorted()
 }
 
-// ofPlace collects the acts that concern a terminator: those about its rows and, if a row is missing or unwanted, the
-// newest decision and the newest message about it.
-func (r *Recording) ofPlace(p ledger.Place, want ledger.Want) story {
-	var s story
+// placeHistory collects the acts that explain the final state of a place: those about each of its rows and, if a
+// row is missing or unwanted, the latest decision and the latest message about the place.
+func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
+	var s history
 	rows := r.view.Log.Rows(p)
 	hosted := false
 	for _, id := range rows {
-		s.add(r.newestOf(id, creates))
+		s.add(r.latestAct(id, creates))
 		if i := r.view.Term(id); i >= 0 && r.view.Hosts(&r.view.Terms[i]) {
 			hosted = true
 			continue
 		}
-		s.add(r.newestOf(id, changesEntry), r.newestOf(id, asksOrAnswers))
+		s.add(r.latestAct(id, changesEntry), r.latestAct(id, asksOrAnswers))
 	}
 	if len(rows) == 0 || want == ledger.Unwanted || want == ledger.Wanted && !hosted {
-		s.add(r.decided(p), r.said(p))
+		s.add(r.latestDecision(p), r.latestActivity(p))
 	}
 	return s.sorted()
 }
 
-// newestOf returns the newest act of a group in the present life of a terminator id, or nil.
-func (r *Recording) newestOf(id model.TermID, kind func(actKind) bool) *act {
+// latestAct returns the latest act of a matching kind in the present life of a terminator id, or nil. Of the
+// applies of an entry only the first counts, since the others change nothing.
+func (r *Recording) latestAct(id model.TermID, kind func(actKind) bool) *act {
 	since, ok := r.since[id]
 	if !ok {
 		return nil
 	}
-	for n, a := range r.backwards(id, r.acts.count) {
+	for n, a := range r.actsBefore(id, r.acts.count) {
 		if n < since {
 			break
 		}
@@ -88,8 +90,9 @@ func (r *Recording) newestOf(id model.TermID, kind func(actKind) bool) *act {
 	return nil
 }
 
-// said returns the newest request or answer about a place, or the newest change of its entry, or nil.
-func (r *Recording) said(p ledger.Place) *act {
+// latestActivity returns the latest request, reply or registry change about a place, or nil if the recording has
+// none.
+func (r *Recording) latestActivity(p ledger.Place) *act {
 	for i := r.acts.count; i > 0; i-- {
 		a := r.act(i - 1)
 		if a == nil {
@@ -102,8 +105,9 @@ func (r *Recording) said(p ledger.Place) *act {
 	return nil
 }
 
-// decided returns the newest act that deleted a row of a place or changed what is wanted of it, or nil.
-func (r *Recording) decided(p ledger.Place) *act {
+// latestDecision returns the latest act that deleted a row of a place or changed whether the policies want it, or
+// nil. A policy change is returned as a copy whose kind is actWanted or actUnwanted.
+func (r *Recording) latestDecision(p ledger.Place) *act {
 	of := ledger.Place{Router: p.Router, Service: p.Service} // the router or SDK host that the policy names
 	index := p.Index
 	if host, ok := r.view.SDKs.Host(index); ok {
@@ -118,9 +122,9 @@ func (r *Recording) decided(p ledger.Place) *act {
 			continue
 		}
 		switch {
-		case a.place == p && (a.what == actDeleted || a.what == actOperated || a.what == actJudged):
+		case a.place == p && (a.what == actDeleted || a.what == actOperatorDeleted || a.what == actValidationDeleted):
 			return a
-		case a.what == actRuled && a.place == of:
+		case a.what == actPolicy && a.place == of:
 			was, now := r.policies[a.index][0].Want(index), r.policies[a.index][1].Want(index)
 			if was == now {
 				continue
@@ -137,7 +141,7 @@ func (r *Recording) decided(p ledger.Place) *act {
 }
 
 // add adds acts, each once. It ignores nil.
-func (s *story) add(acts ...*act) {
+func (s *history) add(acts ...*act) {
 	for _, a := range acts {
 		if a != nil && !slices.ContainsFunc(*s, func(o *act) bool {
 			return o.step == a.step && o.at == a.at && o.what == a.what && o.term == a.term
@@ -149,15 +153,15 @@ func (s *story) add(acts ...*act) {
 
 // sorted puts the acts in order of time, an outside event after the steps of the same instant. If there are too many,
 // the newest remain.
-func (s story) sorted() story {
+func (s history) sorted() history {
 	slices.SortStableFunc(s, func(a, b *act) int {
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step-1, b.step-1), cmp.Compare(a.what, b.what))
 	})
-	return s[max(0, len(s)-storyMax):]
+	return s[max(0, len(s)-historyMax):]
 }
 
 // class lists the acts, a word each.
-func (s story) class() string {
+func (s history) class() string {
 	var list []string
 	for _, a := range s {
 		if word := actClasses[a.what]; !slices.Contains(list, word) {
@@ -167,8 +171,9 @@ func (s story) class() string {
 	return strings.Join(list, ">")
 }
 
-// chain returns the acts and everything that led to them, newest first, each step once.
-func (r *Recording) chain(s story) []verdict.Link {
+// mergeChains merges the causal paths to all acts of a history into one chain, newest first. A step on several
+// paths appears once, with its most informative description.
+func (r *Recording) mergeChains(s history) []verdict.Link {
 	var all []verdict.Link
 	for _, a := range s {
 		for _, l := range r.links(r.pathTo(a)) {
@@ -191,8 +196,9 @@ func (r *Recording) chain(s story) []verdict.Link {
 	return all
 }
 
-// tell adds the acts to a verdict, with the root cause of the newest one.
-func (r *Recording) tell(v *verdict.Verdict, s story) {
+// addHistory appends two remarks to a verdict: the acts that led to the final state, and the root cause of the
+// last of them.
+func (r *Recording) addHistory(v *verdict.Verdict, s history) {
 	if len(s) == 0 {
 		return
 	}
@@ -201,11 +207,11 @@ func (r *Recording) tell(v *verdict.Verdict, s story) {
 		parts[i] = r.actText(a) + " at " + a.at.Clock()
 	}
 	v.Remark("how: %s", strings.Join(parts, ", "))
-	way := r.pathTo(s[len(s)-1])
-	if len(way) < 2 {
+	path := r.pathTo(s[len(s)-1])
+	if len(path) < 2 {
 		return
 	}
-	first := &way[len(way)-1]
+	first := &path[len(path)-1]
 	var root string
 	if first.what == actOutside {
 		root = r.eventText(r.event(first.root))

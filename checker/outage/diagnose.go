@@ -26,11 +26,12 @@ type Obstacle struct {
 	Since sim.Time
 	Ends  string // what should end it; empty: it ends by itself
 
-	// Played is Ends with what came of it when it was played; empty: it was not played. Package play fills it in.
+	// Played is Ends with the outcome of simulating it, or empty if that was not tried. The caller fills it in.
 	Played string
 }
 
-// Explain says why clients cannot reach the given services.
+// Explain diagnoses why clients cannot reach the given services. It returns an obstacle for each host that should
+// serve one, with routers that are down last, and omits services that nobody should host.
 func (w *Watch) Explain(services []model.ServiceID) []Service {
 	var list []Service
 	for _, s := range services {
@@ -45,11 +46,11 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 			switch {
 			case p.Service != s || p.Want == ledger.Unwanted:
 			case p.Hosted > 0 && (w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)):
-				x.Hosts = append(x.Hosts, w.between(p, blind))
+				x.Hosts = append(x.Hosts, w.diagnosePath(p, blind))
 			case !w.view.Routers[p.Owner].Up:
-				down = append(down, w.obstacle(p, w.place(int32(i))))
+				down = append(down, w.diagnoseHost(p, w.place(int32(i))))
 			default:
-				x.Hosts = append(x.Hosts, w.obstacle(p, w.place(int32(i))))
+				x.Hosts = append(x.Hosts, w.diagnoseHost(p, w.place(int32(i))))
 			}
 		}
 		x.Hosts = append(x.Hosts, down...)
@@ -60,11 +61,13 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 	return list
 }
 
-// between says what stands between clients and a terminator that is there.
-func (w *Watch) between(of *view.Place, blind []sim.NodeID) Obstacle {
+// diagnosePath explains why clients cannot reach a terminator that exists and is hosted. blind lists the
+// controllers whose clients fail. One of them may lack a control channel to the router or not list the terminator;
+// otherwise a link is broken or a process is paused.
+func (w *Watch) diagnosePath(of *view.Place, blind []sim.NodeID) Obstacle {
 	at := w.node(of.Router)
 	who := at
-	o := Obstacle{Host: at, Since: w.channels[of.Owner]}
+	o := Obstacle{Host: at, Since: w.connectedChanged[of.Owner]}
 	if since := w.view.DarkSince(of.Service); since != sim.Never {
 		o.Since = since
 	}
@@ -91,8 +94,9 @@ func (w *Watch) between(of *view.Place, blind []sim.NodeID) Obstacle {
 
 func (w *Watch) node(id sim.NodeID) string { return w.cfg.Names.Name(sim.Nodes, uint64(id)) }
 
-// obstacle finds what stands in the way of one terminator: what has to end first comes first.
-func (w *Watch) obstacle(of *view.Place, p *place) (o Obstacle) {
+// diagnoseHost explains why a place has no working terminator, and suggests a remedy. The cases are ordered so
+// that the obstacle that must be removed first is the one reported.
+func (w *Watch) diagnoseHost(of *view.Place, p *place) (o Obstacle) {
 	host, sdk := w.view.SDKs.Host(of.Index)
 	at, service := w.node(of.Router), w.cfg.Names.Name(model.ClassService, uint64(of.Service))
 	o = Obstacle{Host: at, Since: p.since}
@@ -115,21 +119,22 @@ func (w *Watch) obstacle(of *view.Place, p *place) (o Obstacle) {
 	case !r.Up:
 		o.Why, o.Ends = at+" is down", "start "+at
 	case w.view.Hangs(r.Node):
-		o.Why, o.Since, o.Ends = at+" hangs", w.channels[of.Owner], "resume "+at
+		o.Why, o.Since, o.Ends = at+" hangs", w.connectedChanged[of.Owner], "resume "+at
 	case !r.Connected():
-		o.Why, o.Since = at+" has no control channel to any controller", w.channels[of.Owner]
+		o.Why, o.Since = at+" has no control channel to any controller", w.connectedChanged[of.Owner]
 		o.Ends = "a controller that " + at + " knows and reaches"
 	case sdk && gaveUp:
-		o.Why, o.Since = "its SDK has closed the listener ("+words(ended.code)+"), and the application goes on", ended.since
+		o.Why, o.Since = "its SDK has closed the listener ("+zitiErrorText(ended.code)+"), and the application goes on",
+			ended.since
 		o.Ends = "listen " + who + ", or restart " + who
 	case p.gaveUp != sim.Never:
 		o.Why, o.Since = at+" has given up after too many failures", p.gaveUp
 		o.Ends = "touch " + service + ", or restart " + at
 	case p.refused.times > 0:
-		o.Why = fmt.Sprintf("refused %s with %q, last by %s at %s", times(p.refused.times), words(p.refused.code),
+		o.Why = fmt.Sprintf("refused %s with %q, last by %s at %s", times(p.refused.times), zitiErrorText(p.refused.code),
 			w.node(p.refused.by), p.refused.at.Clock())
-		o.Since, o.Cause = p.refused.since, words(p.refused.code)
-	case sdk && w.listed[host].by != 0 && !w.listed[host].some:
+		o.Since, o.Cause = p.refused.since, zitiErrorText(p.refused.code)
+	case sdk && w.listed[host].by != 0 && !w.listed[host].nonEmpty:
 		l := w.listed[host]
 		o.Why, o.Since = w.node(l.by)+", which it asks, lists none of its routers", l.since
 		if !r.To(l.by) {
@@ -138,13 +143,15 @@ func (w *Watch) obstacle(of *view.Place, p *place) (o Obstacle) {
 		}
 	default:
 		o.Since = max(p.since, p.lost)
-		w.silent(of, sdk, who, &o)
+		w.diagnoseUnrefused(of, sdk, who, &o)
 	}
 	return o
 }
 
-// silent is about a terminator that nobody has refused.
-func (w *Watch) silent(of *view.Place, sdk bool, who string, o *Obstacle) {
+// diagnoseUnrefused fills in o for a terminator that is missing although no request for it was refused. It
+// compares the router's registry entry with the controllers' rows to see who is out of date. who is the program
+// that hosts the service if sdk is set, and otherwise the router.
+func (w *Watch) diagnoseUnrefused(of *view.Place, sdk bool, who string, o *Obstacle) {
 	row, at := len(of.Rows) > 0, w.node(of.Router)
 	term := slices.IndexFunc(w.view.Terms, func(t view.Term) bool {
 		return t.Live && t.EntryPlace >= 0 && &w.view.Places[t.EntryPlace] == of
@@ -177,8 +184,9 @@ func times(n int) string {
 	return fmt.Sprintf("%d times", n)
 }
 
-// words renders a reason as OpenZiti's logs do.
-func words(code model.Code) string {
+// zitiErrorText returns the message with which OpenZiti logs a reason for a refusal, or the name of the code if
+// there is none.
+func zitiErrorText(code model.Code) string {
 	switch code {
 	case model.NotFound, model.WhySession:
 		return "invalid session"

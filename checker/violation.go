@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// breach is an event that must never happen: by itself it proves that a property is violated. The first one is kept,
-// the others are counted.
-type breach struct {
+// violation records events that violate a safety property by themselves. It keeps the details of the first one and
+// counts the others.
+type violation struct {
 	found bool
 	count uint64
 	at    sim.Time
@@ -21,8 +21,8 @@ type breach struct {
 	undo  verdict.Undo // if it is the delete of a row
 }
 
-// note counts a breach and reports whether it is the first.
-func (b *breach) note(s sim.Stamp, node sim.NodeID, place int32, term model.TermID) (first bool) {
+// record counts a violation, keeps its details if it is the first, and reports whether it is.
+func (b *violation) record(s sim.Stamp, node sim.NodeID, place int32, term model.TermID) (first bool) {
 	b.count++
 	if b.found {
 		return false
@@ -31,8 +31,8 @@ func (b *breach) note(s sim.Stamp, node sim.NodeID, place int32, term model.Term
 	return true
 }
 
-// verdict is the verdict on a breach, without its text.
-func (b *breach) verdict(c *Checker, rung verdict.Rung) verdict.Verdict {
+// verdict returns the verdict for the first violation, with its evidence and subject. The caller adds the text.
+func (b *violation) verdict(c *Checker, rung verdict.Rung) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Violated, Rung: rung, At: b.at, Step: b.step, Breaches: b.count,
 		Evidence: verdict.Evidence{Kind: verdict.AtStep, Step: b.step, Term: b.term}}
 	if b.undo.Applied != 0 {
@@ -44,10 +44,10 @@ func (b *breach) verdict(c *Checker, rung verdict.Rung) verdict.Verdict {
 	return v
 }
 
-// witness returns the verdict on a breach that is the whole proof. how says what was done.
-func (b *breach) witness(c *Checker, how string) verdict.Verdict {
+// witnessVerdict returns the verdict for a violation that needs no further proof. how describes what happened.
+func (b *violation) witnessVerdict(c *Checker, how string) verdict.Verdict {
 	v := b.verdict(c, verdict.Witness)
-	v.Say(verdict.Sentence{Who: c.name(b.place), What: fmt.Sprintf("at %s %s", point(b.at), how)})
+	v.Say(verdict.Sentence{Who: c.placeName(b.place), What: fmt.Sprintf("at %s %s", formatTime(b.at), how)})
 	if b.count > 1 {
 		v.Remark("it happened %s in all", times(b.count))
 	}

@@ -1,0 +1,188 @@
+package checker
+
+import (
+	"fmt"
+
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// retryLoops finds tight loops without backoff: a router repeats a refused request without a pause, over and over. It
+// may try every controller that way. It may also repeat requests as slowly as a router that gets no answers. A router
+// is in a tight loop if it asks more often than that, for longer than one request timeout. Busy answers do not count:
+// they ask for a prompt retry, and the limiter slows the router down.
+//
+// A router that repeats many requests at once has them wait for each other. So a short wait is no pause.
+//
+// A request that follows a change of what is wanted counts as new, however soon it comes.
+//
+// A program that asks a router to host for it, is refused and asks again counts in the same way. It does not matter
+// whether the router has refused it by itself or because a controller did not let it create the terminator.
+//
+// This is judged throughout the run: an outside event may be the reason why a request is refused, but not why it is
+// repeated.
+type retryLoops struct {
+	open  map[requestKey]*refusalStreak
+	worst violation // the first loop; the fields below are about the longest one
+	what  requestKey
+	by    sim.NodeID // the router, if it is about binds
+	from  sim.Time
+	to    sim.Time
+	times uint64
+}
+
+// requestKey is a kind of request about one terminator, whose id names the router; or the binds of a program over one
+// connection to a router.
+type requestKey struct {
+	term model.TermID
+	kind request
+	host sim.NodeID
+	conn sim.ConnID
+}
+
+// refusalStreak tracks a request that has been refused and retried without a pause.
+type refusalStreak struct {
+	router  sim.NodeID // that has refused a bind
+	from    sim.Time   // first refusal of those in a row
+	refused sim.Time   // newest refusal
+	again   sim.Time   // when the request was repeated last
+	waiting bool       // the request was not repeated since
+	times   uint64     // how often it was repeated without a pause, in a row
+}
+
+// eachTerm visits the ids of a request or a reply.
+func eachTerm(m *model.Msg, visit func(id model.TermID)) {
+	if list, ok := m.Body.(*model.TermList); ok {
+		for _, id := range list.Terms {
+			visit(id)
+		}
+		return
+	}
+	visit(m.Term)
+}
+
+// handleReply updates the retry streak of each terminator in a reply. Success ends its streaks, a failure starts
+// or extends one, and any other code, such as busy, resets it.
+func (l *retryLoops) handleReply(s sim.Stamp, m *model.Msg) {
+	eachTerm(m, func(id model.TermID) {
+		a := requestKey{term: id, kind: requestOf(m)}
+		switch m.Code {
+		case model.OK:
+			l.end(id) // what comes next is about another state of things
+		case model.Failed:
+			l.recordRefusal(s, a, 0)
+		default:
+			delete(l.open, a)
+		}
+	})
+}
+
+// recordRefusal starts or extends the streak of a request. by is the router that refused a bind, or 0.
+func (l *retryLoops) recordRefusal(s sim.Stamp, a requestKey, by sim.NodeID) {
+	if l.open == nil {
+		l.open = map[requestKey]*refusalStreak{}
+	}
+	if o := l.open[a]; o != nil {
+		o.refused, o.waiting = s.At, true
+		return
+	}
+	l.open[a] = &refusalStreak{router: by, from: s.At, refused: s.At, waiting: true}
+}
+
+// minBackoff returns the shortest wait before a retry that counts as backing off.
+func (c *Checker) minBackoff() sim.Duration { return c.cfg.Params.RequestTimeout / 10 }
+
+// handleRequest records a violation for each terminator in a create or remove request that is part of a tight
+// retry loop.
+func (l *retryLoops) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
+	if len(l.open) == 0 {
+		return
+	}
+	eachTerm(m, func(id model.TermID) {
+		a := requestKey{term: id, kind: requestOf(m)}
+		if !l.recordRetry(c, s, a) {
+			return
+		}
+		place := int32(-1)
+		if i := c.view.Term(id); i >= 0 {
+			place = c.view.Terms[i].EntryPlace
+		}
+		l.worst.record(s, s.Node, place, id)
+	})
+}
+
+// handleBind records a violation if a program's bind request is part of a tight retry loop.
+func (l *retryLoops) handleBind(c *Checker, e *event) {
+	a := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
+	if l.recordRetry(c, e.stamp, a) {
+		l.by = l.open[a].router
+		l.worst.record(e.stamp, e.stamp.Node, c.view.Place(c.view.Router(l.by), e.msg.Service, e.msg.N), 0)
+	}
+}
+
+// handleUnbind counts the end of a bind as a refusal, unless the program replaced it. A bind that lasted a request
+// timeout resets the streak.
+func (l *retryLoops) handleUnbind(c *Checker, e *event) {
+	a := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
+	if o := l.open[a]; o != nil && e.stamp.At.Sub(o.again) >= c.cfg.Params.RequestTimeout {
+		delete(l.open, a)
+	}
+	if e.msg.Code != model.WhyNewer {
+		l.recordRefusal(e.stamp, a, e.peer)
+	}
+}
+
+// recordRetry extends the streak of a refused request and reports whether it is now a tight loop: longer than a
+// request timeout, with more retries than maxRetries allows. A retry after a pause ends the streak. The longest
+// loop is kept for the verdict.
+func (l *retryLoops) recordRetry(c *Checker, s sim.Stamp, key requestKey) bool {
+	streak := l.open[key]
+	if streak == nil {
+		return false
+	}
+	if !streak.waiting || s.At.Sub(streak.refused) >= c.minBackoff() {
+		delete(l.open, key)
+		return false
+	}
+	streak.waiting, streak.again = false, s.At
+	streak.times++
+	if span := s.At.Sub(streak.from); span < c.cfg.Params.RequestTimeout || streak.times <= c.maxRetries(span) {
+		return false
+	}
+	if streak.times > l.times {
+		l.what, l.from, l.to, l.times = key, streak.from, s.At, streak.times
+	}
+	return true
+}
+
+// end ends the loops about a terminator that was just created or removed, or whose router was told to host it or to
+// stop.
+func (l *retryLoops) end(id model.TermID) {
+	delete(l.open, requestKey{term: id, kind: createRequest})
+	delete(l.open, requestKey{term: id, kind: removeRequest})
+}
+
+// maxRetries returns how often a request may be repeated without a pause within a span.
+func (c *Checker) maxRetries(span sim.Duration) uint64 {
+	return c.controllers() + uint64(span/max(1, c.cfg.Params.RequestTimeout))
+}
+
+// controllers returns how many controllers a router can ask.
+func (c *Checker) controllers() uint64 { return uint64(len(c.cfg.Controllers) + len(c.cfg.Spares)) }
+
+// verdict describes the longest tight retry loop and how many retries would have been acceptable.
+func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
+	v := l.worst.verdict(c, verdict.Witness)
+	length := l.to.Sub(l.from)
+	who, what := c.nodeName(l.what.term.Router()),
+		fmt.Sprintf("the %s request for %s", l.what.kind, c.termName(l.what.term))
+	if l.what.kind == bindRequest {
+		who, what = c.nodeName(l.what.host), "the request to host through "+c.nodeName(l.by)
+	}
+	v.Text = fmt.Sprintf("%s sent %s again and again, each time less than %s after it was refused, %d "+
+		"times from %s for %s", who, what, formatSpan(c.minBackoff()), l.times, formatTime(l.from), formatSpan(length))
+	v.Remark("with %s to ask and a request-timeout of %s, after which it would repeat what is not answered, it should "+
+		"be %d at most", count(c.controllers(), "controller"), formatSpan(c.cfg.Params.RequestTimeout), c.maxRetries(length))
+	return v
+}

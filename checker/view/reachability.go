@@ -1,0 +1,249 @@
+package view
+
+import (
+	"math/bits"
+	"slices"
+
+	"gyre/checker/ledger"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// Lamp tracks the reachability of a service, separately for the clients of each controller. A client reaches the
+// service if a router hosts one of its rows, the client's controller is connected to that router, and the program
+// answers. A service is dark (has an outage) while that is not so although a running router should host it.
+type Lamp struct {
+	// Able counts the places of the service that a running router should host.
+	//
+	// Deprecated: Use Wanted, which also requires that the router knows a controller.
+	Able int32
+
+	// Since is when the last connected router stopped hosting the service although Able > 0, or sim.Never.
+	//
+	// Deprecated: Use View.DarkSince, which also accounts for partitions, pauses and each controller's view.
+	Since sim.Time
+
+	// Worst is the longest outage, as Since defines one, up to the last change of the service. Its At is zero.
+	//
+	// Deprecated: Use Outages.
+	Worst Outage
+
+	hosted int32    // hosted counts the places that a connected router hosts, for the deprecated fields.
+	wanted bool     // wanted is what Wanted returns.
+	state  *[]route // state has one element per controller. It is a pointer so that Lamp stays comparable.
+}
+
+// routes returns the reachability state for each controller. The zero Lamp has none.
+func (l *Lamp) routes() []route {
+	if l.state == nil {
+		return nil
+	}
+	return *l.state
+}
+
+// Wanted reports whether there was ever a router that should have hosted the service, was up, and knew a controller.
+func (l *Lamp) Wanted() bool { return l.wanted }
+
+// route is the reachability of one service for the clients of one controller.
+type route struct {
+	// expected counts the wanted places whose router has ever known the controller.
+	expected int32
+	// connected counts the expected places whose router is connected to the controller.
+	connected int32
+	reachable int32 // reachable counts the places that a client can reach.
+
+	wasReachable bool // wasReachable is set once a client could reach the service.
+	// booting is set during the outage that begins with the start of the cluster.
+	booting          bool
+	outageSince      sim.Time // outageSince is when the current outage began, or Never.
+	avoidableSince   sim.Time // avoidableSince is the same while a router that should host is connected.
+	longestOutage    Outage   // longestOutage is the longest outage that has ended.
+	longestAvoidable Outage   // longestAvoidable is the longest avoidable outage that has ended.
+}
+
+// Outage is a stretch of time in which the clients of one controller could not reach a service.
+type Outage struct {
+	From sim.Time
+	Span sim.Duration
+	At   sim.NodeID // the controller
+}
+
+// keepLonger replaces o with the interval from from to to if that is longer.
+func (o *Outage) keepLonger(from, to sim.Time) {
+	if from < to && to.Sub(from) > o.Span {
+		o.From, o.Span = from, to.Sub(from)
+	}
+}
+
+// placeRoutes holds the sets of controllers in whose route counters a place is included.
+type placeRoutes struct{ expected, connected, reachable controllers }
+
+// lamp returns the reachability state of a service, adding the states of all services up to it as needed.
+func (v *View) lamp(s model.ServiceID) *Lamp {
+	for int(s) >= len(v.Lamps) {
+		routes := make([]route, len(v.net.ctls))
+		for i, at := range v.net.ctls {
+			routes[i] = route{outageSince: sim.Never, avoidableSince: sim.Never, longestOutage: Outage{At: at},
+				longestAvoidable: Outage{At: at}}
+		}
+		v.Lamps = append(v.Lamps, Lamp{Since: sim.Never, state: &routes})
+	}
+	return &v.Lamps[s]
+}
+
+// updateReachability recomputes through which controllers place i is expected, connected and reachable. For each
+// controller where that changed, it adjusts the service's counters and outage timers.
+func (v *View) updateReachability(i int32) {
+	p := &v.Places[i]
+	r := &v.Routers[p.Owner]
+	v.updateDeprecated(p, r)
+	var now placeRoutes
+	if p.Want == ledger.Wanted && r.Up {
+		now.expected, now.connected = r.knew, r.seen
+	}
+	if p.Hosted > 0 && r.Up && v.answers(p) {
+		now.reachable = r.seen
+		if v.Gossip != nil {
+			now.reachable &= v.offering(p)
+		}
+	}
+	was := p.routes
+	if now == was {
+		return
+	}
+	p.routes = now
+	l := v.lamp(p.Service)
+	l.wanted = l.wanted || now.expected != 0
+	changed := (now.expected ^ was.expected) | (now.connected ^ was.connected) | (now.reachable ^ was.reachable)
+	for ; changed != 0; changed &= changed - 1 {
+		k := bits.TrailingZeros16(uint16(changed))
+		x := &l.routes()[k]
+		x.expected += bitDelta(was.expected, now.expected, k)
+		x.connected += bitDelta(was.connected, now.connected, k)
+		x.reachable += bitDelta(was.reachable, now.reachable, k)
+		v.updateOutageTimers(x, k)
+	}
+}
+
+// bitDelta returns 1 if controller k was added to a set, -1 if it was removed, and otherwise 0.
+func bitDelta(was, is controllers, k int) int32 { return int32(is>>k&1) - int32(was>>k&1) }
+
+// bootTime is how long the start of a run takes, in which all processes boot at once. Real clusters do not start like
+// that, so a service that nobody has reached yet since then is not late.
+const bootTime = 10 * sim.Second
+
+// updateOutageTimers starts or stops the two outage timers of a service for the k-th controller. There is an
+// outage while clients use that controller and reach nothing although a router should host the service. It is
+// avoidable while such a router is connected, except during the initial start of the cluster.
+func (v *View) updateOutageTimers(x *route, k int) {
+	outage := v.asked>>k&1 == 1 && x.expected > 0 && x.reachable == 0
+	if was := x.outageSince != sim.Never; was != outage {
+		x.longestOutage.keepLonger(x.outageSince, v.Now)
+		x.outageSince = since(outage, v.Now)
+	}
+	x.wasReachable = x.wasReachable || x.reachable > 0
+	x.booting = outage && !x.wasReachable && (x.booting || v.Now < sim.Time(bootTime))
+	avoidable := outage && x.connected > 0 && !x.booting
+	if was := x.avoidableSince != sim.Never; was != avoidable {
+		x.longestAvoidable.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now)
+		x.avoidableSince = since(avoidable, v.Now)
+	}
+}
+
+func since(on bool, now sim.Time) sim.Time {
+	if on {
+		return now
+	}
+	return sim.Never
+}
+
+// updateServingControllers updates all outage timers and the gossip state after a controller has started, stopped,
+// paused, joined or left.
+func (v *View) updateServingControllers() {
+	if now := v.net.asked(); now != v.asked {
+		v.asked = now
+		v.eachRoute(v.updateOutageTimers)
+	}
+	if v.Gossip != nil {
+		v.updateStores(v.Gossip.running & v.net.up)
+	}
+}
+
+func (v *View) eachRoute(visit func(x *route, k int)) {
+	for i := range v.Lamps {
+		for k := range v.Lamps[i].routes() {
+			visit(&v.Lamps[i].routes()[k], k)
+		}
+	}
+}
+
+// negligibleOutage is the length below which an interrupted outage is not worth recording.
+const negligibleOutage = 10 * sim.Second
+
+// restartCalm handles an outside event or a change of leader. It records the avoidable outages so far, and counts
+// them anew from now, or not at all while a fault is in force or there is no leader.
+func (v *View) restartCalm() {
+	if x := &v.net; x.calmSince != sim.Never && v.Now.Sub(x.calmSince) >= negligibleOutage {
+		v.eachRoute(func(x *route, _ int) { x.longestAvoidable.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now) })
+	}
+	// The first election does not excuse an outage, unless a controller has crashed.
+	led := v.Leader.Node != 0 || v.Leader.Term == 0 && !v.net.ctlCrashed
+	v.net.calmSince = since(len(v.net.faults) == 0 && led, max(v.Now, v.net.skewEnds))
+}
+
+// Outages returns the longest outages of a service up to now, one for each controller that clients may have asked.
+func (l *Lamp) Outages(now sim.Time) []Outage {
+	var list []Outage
+	for i := range l.routes() {
+		o := l.routes()[i].longestOutage
+		o.keepLonger(l.routes()[i].outageSince, now)
+		list = append(list, o)
+	}
+	return list
+}
+
+// Late returns the longest avoidable outage of a service for each controller. It is like Lamp.Outages, but
+// excludes the time in which a fault was in force, the controller was connected to no router that should host the
+// service, or there was no leader. Each outside event restarts the timer.
+func (v *View) Late(s model.ServiceID) []Outage {
+	var list []Outage
+	for i := range v.Lamps[s].routes() {
+		x := &v.Lamps[s].routes()[i]
+		o := x.longestAvoidable
+		o.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now)
+		list = append(list, o)
+	}
+	return list
+}
+
+// Blind returns the controllers whose clients cannot reach a service now, although it should be hosted.
+func (v *View) Blind(s model.ServiceID) []sim.NodeID {
+	var list []sim.NodeID
+	for k, x := range v.lamp(s).routes() {
+		if v.asked>>k&1 == 1 && x.reachable == 0 {
+			list = append(list, v.net.ctls[k])
+		}
+	}
+	return list
+}
+
+// Dark returns the services that somebody should host and that not all clients can reach.
+func (v *View) Dark() []model.ServiceID {
+	var list []model.ServiceID
+	for i := range v.Places {
+		if p := &v.Places[i]; p.Want != ledger.Unwanted && len(v.Blind(p.Service)) > 0 {
+			list = append(list, p.Service)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// DarkSince returns since when some clients cannot reach a service that a running router should host; Never: all can.
+func (v *View) DarkSince(s model.ServiceID) sim.Time {
+	first := sim.Never
+	for _, x := range v.lamp(s).routes() {
+		first = min(first, x.outageSince)
+	}
+	return first
+}
