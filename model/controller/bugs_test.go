@@ -8,7 +8,7 @@ import (
 )
 
 // B19: the router denies a row, which is created again meanwhile. The delete removes the new row.
-func TestMarkerIgnored(t *testing.T) {
+func TestIgnoredMarkerDeletesRecreatedRow(t *testing.T) {
 	for bugs, deletes := range map[model.Bugs]int{0: 0, model.BugsOf(model.B19): 1} {
 		r := newRig(t, model.Ziti210)
 		r.cfg.Bugs = bugs
@@ -31,7 +31,7 @@ func TestMarkerIgnored(t *testing.T) {
 }
 
 // B41: a router removes the row of another router.
-func TestForeignRemove(t *testing.T) {
+func TestRouterRemovesForeignRowOnlyWithBug(t *testing.T) {
 	for bugs, submitted := range map[model.Bugs]int{0: 0, model.BugsOf(model.B41): 1} {
 		r := newRig(t, model.Ziti210)
 		r.cfg.Bugs = bugs

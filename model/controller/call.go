@@ -7,8 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// call is a client's dial that waits for the answer of a router.
-type call struct {
+// pendingCall is a client's dial of a service that waits for a router's answer.
+type pendingCall struct {
 	op      sim.OpID
 	req     uint64
 	service model.ServiceID
@@ -16,30 +16,31 @@ type call struct {
 	failed  model.Code // how a first terminator has failed
 }
 
-// call leads a client to a terminator of a service whose router is connected (controller/network, selectPath). Here it
-// takes the first one, and not the cheapest.
-func (c *controller) call(k call, not model.TermID) {
-	code := cmp.Or(k.failed, model.NotFound) // service has no terminators
+// selectTerminator routes a client's dial to a terminator of the service, other than exclude, whose router is
+// connected (controller/network, selectPath). It tries the database and then the gossip store, and takes the first
+// match where OpenZiti takes the cheapest. If there is none, the dial fails.
+func (c *controller) selectTerminator(call pendingCall, exclude model.TermID) {
+	code := cmp.Or(call.failed, model.NotFound) // service has no terminators
 	for i := range c.channels {
 		ch := &c.channels[i]
-		for at := c.db.byRoute[i].first; at != 0; at = c.db.rows[at].next {
+		for at := c.db.byRouter[i].first; at != 0; at = c.db.rows[at].next {
 			r := &c.db.rows[at]
 			switch {
-			case r.service != k.service || r.term == not:
+			case r.service != call.service || r.term == exclude:
 			case ch.conn == 0:
 				code = model.NoChannel // service has no online terminators
 			default:
-				c.route(k, ch, r.term)
+				c.sendRoute(call, ch, r.term)
 				return
 			}
 		}
 	}
-	for _, e := range c.gossiped(k.service, 0) {
-		if e.Term == not {
+	for _, e := range c.gossipOnlyTerminators(call.service, 0) {
+		if e.Term == exclude {
 			continue
 		}
 		if ch := c.channel(e.Owner); ch.conn != 0 {
-			c.route(k, ch, e.Term)
+			c.sendRoute(call, ch, e.Term)
 			return
 		}
 		code = model.NoChannel
@@ -47,36 +48,37 @@ func (c *controller) call(k call, not model.TermID) {
 			break // it is chosen, and there is no channel for the route
 		}
 	}
-	c.answer(k.op, model.Msg{Kind: model.OpDone, Code: code})
+	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: code})
 }
 
-// route asks a router to lead a call to a terminator.
-func (c *controller) route(k call, ch *channel, term model.TermID) {
+// sendRoute asks a router to lead a call to a terminator.
+func (c *controller) sendRoute(call pendingCall, ch *channel, term model.TermID) {
 	c.serial++
-	k.req, k.term = c.serial, term
-	c.calls = append(c.calls, k)
-	c.send(ch, model.Msg{Kind: model.Route, Req: k.req, Term: k.term})
+	call.req, call.term = c.serial, term
+	c.calls = append(c.calls, call)
+	c.send(ch, model.Msg{Kind: model.Route, Req: call.req, Term: call.term})
 }
 
-// routed takes the answer of a router. If the router does not know the terminator, the controller deletes it. After
-// any failure it tries another one, once (controller/network/routesender.go, handleRouteSend).
-func (c *controller) routed(m *model.Msg) {
+// handleRouteReply completes a client's dial with the router's answer. If the router does not know the terminator,
+// the controller deletes it. After any failure it tries one other terminator (controller/network/routesender.go,
+// handleRouteSend).
+func (c *controller) handleRouteReply(m *model.Msg) {
 	for i := range c.calls {
-		k := c.calls[i]
-		if k.req != m.Req {
+		call := c.calls[i]
+		if call.req != m.Req {
 			continue
 		}
 		c.calls = append(c.calls[:i], c.calls[i+1:]...)
-		if m.Code == model.NotFound && !c.deleteGossiped(k) {
-			c.dispatch(&model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: []model.TermID{k.term},
-				Source: c.self}, asker{purpose: forNobody})
+		if m.Code == model.NotFound && !c.deleteGossiped(call) {
+			c.dispatch(&model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: []model.TermID{call.term},
+				Source: c.self}, requester{purpose: forNobody})
 		}
-		if m.Code != model.OK && k.failed == 0 {
-			k.failed = m.Code
-			c.call(k, k.term)
+		if m.Code != model.OK && call.failed == 0 {
+			call.failed = m.Code
+			c.selectTerminator(call, call.term)
 			return
 		}
-		c.answer(k.op, model.Msg{Kind: model.OpDone, Code: m.Code})
+		c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: m.Code})
 		return
 	}
 }

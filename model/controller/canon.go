@@ -5,15 +5,16 @@ import (
 	"gyre/sim"
 )
 
-// Canon implements sim.Node. It omits the age of things that are too old to matter. So a state that has only grown
-// older counts as the same.
+// Canon implements sim.Node: it writes the controller's state fingerprint, by which the simulator detects that a
+// state recurs. It omits the age of things that are too old to matter, so a state that has only grown older counts
+// as the same.
 func (c *controller) Canon(v *sim.Canon) {
 	v.Kind(uint64(c.release), "controller")
-	v.Flag("read-only", c.forced)
+	v.Flag("read-only", c.forcedReadOnly)
 	v.Flag("leads", c.leads)
 	v.Node("follows", c.follows)
 	v.Count("conf", c.confIndex, c.confIndex)
-	if c.prof.listIndex == byCommand {
+	if c.profile.listIndex == byCommand {
 		v.Count("commands", c.commands, c.db.applied)
 	}
 	c.members.Canon(v)
@@ -23,10 +24,10 @@ func (c *controller) Canon(v *sim.Canon) {
 		v.Int("open", int64(c.audit.open))
 	}
 	c.canonOps(v)
-	c.window.canon(v)
+	c.limiter.canon(v)
 	c.canonMesh(v)
 	c.canonRouters(v)
-	c.canonLoop(v)
+	c.canonValidator(v)
 	c.sessions.canon(v)
 	c.canonClients(v)
 	c.log.Canon(v)
@@ -35,8 +36,8 @@ func (c *controller) Canon(v *sim.Canon) {
 	}
 }
 
-// since visits a time in the past. After the given age it no longer matters.
-func (c *controller) since(v *sim.Canon, label string, t sim.Time, age sim.Duration) {
+// canonAge writes a past time to the fingerprint. All times older than age are equivalent.
+func (c *controller) canonAge(v *sim.Canon, label string, t sim.Time, age sim.Duration) {
 	if c.now.Sub(t) > age {
 		v.Int(label, -1)
 		return
@@ -44,10 +45,12 @@ func (c *controller) since(v *sim.Canon, label string, t sim.Time, age sim.Durat
 	v.When(label, t)
 }
 
+// canon writes the database to the state fingerprint: for each router its terminators and policies. Log indexes
+// are written as counters, so that their growth alone does not make a new state.
 func (d *db) canon(v *sim.Canon, c *controller) {
 	v.Count("applied", d.applied, d.applied)
-	for i := range d.byRoute {
-		of := &d.byRoute[i]
+	for i := range d.byRouter {
+		of := &d.byRouter[i]
 		v.Int("rows", int64(of.count))
 		for k := of.first; k != 0; k = d.rows[k].next {
 			r := &d.rows[k]
@@ -55,7 +58,7 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 			v.Ref("", model.ClassService, uint64(r.service))
 			v.Int("n", int64(r.n))
 			v.Node("via", r.source)
-			c.since(v, "created", r.createdAt, c.p.ValidateAge)
+			c.canonAge(v, "created", r.createdAt, c.params.ValidateAge)
 		}
 		for k := range of.policies {
 			p := &of.policies[k]
@@ -70,38 +73,42 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 	d.drained.canon(v)
 }
 
+// canonOps writes the writes in progress, oldest first, and the queue of forwarded commands to the state
+// fingerprint.
 func (c *controller) canonOps(v *sim.Canon) {
-	for _, id := range c.stalled(func(*op) bool { return true }) {
-		o := c.op(id)
+	for _, id := range c.findOps(func(*writeOp) bool { return true }) {
+		o := c.findOp(id)
 		v.Int("op", int64(o.stage))
-		v.Int("for", int64(o.asker.purpose))
-		v.Flag("slot", o.slot)
+		v.Int("for", int64(o.requester.purpose))
+		v.Flag("slot", o.holdsSlot)
 		v.Node("at", o.peer)
 		o.entry.Canon(v)
 		v.Count("index", o.index, o.index)
-		c.since(v, "since", o.since, c.p.RaftSlotAge)
+		c.canonAge(v, "since", o.since, c.params.RaftSlotAge)
 		if o.stage != stageLog {
 			v.When("until", o.deadline)
 		}
-		o.asker.msg.Canon(v)
+		o.requester.msg.Canon(v)
 	}
 	v.Int("waiters", int64(len(c.waiters)))
-	v.Int("working", c.inbound.working)
-	for i := c.inbound.head; i < len(c.inbound.queue); i++ {
-		f := &c.inbound.queue[i]
+	v.Int("working", c.forwards.working)
+	for i := c.forwards.head; i < len(c.forwards.queue); i++ {
+		f := &c.forwards.queue[i]
 		v.Node("from", f.from)
 		f.body.Canon(v)
 	}
 }
 
+// canon writes the limiter to the state fingerprint. The counters matter only modulo 10, the interval at which the
+// window is adjusted. The recent results are packed into bits, and left out of traces.
 func (l *limiter) canon(v *sim.Canon) {
 	v.Int("window", l.window)
-	v.Int("taken", l.taken)
+	v.Int("taken", l.inFlight)
 	v.Int("successes", l.successes%10)
 	v.Int("backoffs", l.backoffs%10)
 	v.Int("sampled", int64(l.sampled))
-	v.Flag("swept", l.swept)
-	l.crowd.canon(v)
+	v.Flag("swept", l.sweepArmed)
+	l.pool.canon(v)
 	if v.Rendering() {
 		return
 	}
@@ -117,6 +124,7 @@ func (l *limiter) canon(v *sim.Canon) {
 	}
 }
 
+// canonMesh writes the state of the connections to the other controllers to the state fingerprint.
 func (c *controller) canonMesh(v *sim.Canon) {
 	v.When("tick", c.meshTick)
 	for i := range c.peers {
@@ -125,18 +133,20 @@ func (c *controller) canonMesh(v *sim.Canon) {
 		v.Flag("connected", p.conn != 0)
 		v.Flag("dialing", p.dialing)
 		v.Flag("member", p.member)
-		v.Flag("mine", p.mine)
+		v.Flag("mine", p.outbound)
 		v.Int("version", int64(p.version))
 		v.Span("backoff", p.backoff)
 		switch {
 		case p.conn != 0:
-			v.When("heard", p.heard)
-		case c.dials(p) && !p.dialing:
+			v.When("heard", p.lastHeard)
+		case c.responsibleForDial(p) && !p.dialing:
 			v.When("retry", p.retryAt)
 		}
 	}
 }
 
+// canonRouters writes each router's data model and, if it is connected, its control channel and subscription to
+// the state fingerprint.
 func (c *controller) canonRouters(v *sim.Canon) {
 	for i := range c.channels {
 		ch := &c.channels[i]
@@ -151,27 +161,27 @@ func (c *controller) canonRouters(v *sim.Canon) {
 		if ch.conn == 0 {
 			continue
 		}
-		if ch.speaks != 0 {
-			v.Int("speaks", int64(ch.speaks))
+		if ch.release != 0 {
+			v.Int("speaks", int64(ch.release))
 		}
-		c.since(v, "since", ch.since, max(c.p.ChurnLimit, 2*c.p.CloseSilent))
-		if c.prof.closesSilent {
-			v.When("heard", ch.heard)
+		c.canonAge(v, "since", ch.since, max(c.params.ChurnLimit, 2*c.params.CloseSilent))
+		if c.profile.closesSilent {
+			v.When("heard", ch.lastHeard)
 		}
-		v.Int("late", int64(len(ch.late)))
-		for k := range ch.late {
-			v.When("at", ch.late[k].at)
-			ch.late[k].msg.Canon(v)
+		v.Int("late", int64(len(ch.backlog)))
+		for k := range ch.backlog {
+			v.When("at", ch.backlog[k].at)
+			ch.backlog[k].msg.Canon(v)
 		}
 		if m.sub.conn != 0 {
-			v.Count("held", m.sub.held, m.index)
-			c.until(v, "lease", m.sub.until)
+			v.Count("held", m.sub.routerIndex, m.index)
+			c.canonDeadline(v, "lease", m.sub.until)
 		}
 	}
 }
 
-// until visits a time in the future. Once it is past, it no longer matters.
-func (c *controller) until(v *sim.Canon, label string, t sim.Time) {
+// canonDeadline writes a deadline to the fingerprint. All deadlines that have passed are equivalent.
+func (c *controller) canonDeadline(v *sim.Canon, label string, t sim.Time) {
 	if t <= c.now {
 		v.Int(label, -1)
 		return
@@ -179,8 +189,10 @@ func (c *controller) until(v *sim.Canon, label string, t sim.Time) {
 	v.When(label, t)
 }
 
-func (c *controller) canonLoop(v *sim.Canon) {
-	l := &c.loop
+// canonValidator writes the validation loop to the state fingerprint: its queued events, the unvalidated rows of
+// each router, and the queued deletes.
+func (c *controller) canonValidator(v *sim.Canon) {
+	l := &c.validator
 	v.Flag("awake", l.awake)
 	v.Int("events", int64(len(l.events)))
 	for i := range l.events {
@@ -198,24 +210,24 @@ func (c *controller) canonLoop(v *sim.Canon) {
 	}
 	for i := range l.toValidate {
 		r := &l.toValidate[i]
-		v.Int("unvalidated rows", int64(len(r.at)))
+		v.Int("unvalidated rows", int64(len(r.position)))
 		for k := range r.list {
 			if r.list[k].term != 0 {
 				c.canonUnvalidated(v, &r.list[k])
-				v.Flag("ruled", k < r.ruled)
+				v.Flag("ruled", k < r.filtered)
 			}
 		}
 		v.Flag("as-leader", r.asLeader)
 		v.Flag("checking", r.checking)
 		if r.checking {
-			c.since(v, "sent", r.sentAt, c.p.ValidateGuard)
+			c.canonAge(v, "sent", r.sentAt, c.params.ValidateGuard)
 		}
 	}
 	v.Flag("deleting", l.deleting)
 	if l.deleting {
-		c.since(v, "since", l.since, c.p.DeleteGuard)
+		c.canonAge(v, "since", l.deletingSince, c.params.DeleteGuard)
 	}
-	for _, term := range l.invalid.list {
+	for _, term := range l.deletes.list {
 		if term != 0 {
 			v.Ref("queued", model.ClassTerm, uint64(term))
 		}
@@ -225,9 +237,10 @@ func (c *controller) canonLoop(v *sim.Canon) {
 func (c *controller) canonUnvalidated(v *sim.Canon, s *unvalidated) {
 	v.Ref("", model.ClassTerm, uint64(s.term))
 	v.Node("via", s.source)
-	c.since(v, "created", s.createdAt, c.p.ValidateAge)
+	c.canonAge(v, "created", s.createdAt, c.params.ValidateAge)
 }
 
+// canon writes the routers' sessions and their expiry times to the state fingerprint.
 func (s *sessions) canon(v *sim.Canon) {
 	for _, i := range s.idle {
 		v.Node("idle", i.router)

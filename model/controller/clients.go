@@ -11,30 +11,31 @@ import (
 // sessions need no memory, as every controller can check them. Any other session is a row in the local database of the
 // controller that has issued it (controller/model/session_manager.go). It survives a restart.
 
-// clientSession is such a row. One without a service is an API session.
+// findClientSession is a session of an SDK host in the local database. One without a service is an API session.
 type clientSession struct {
 	host    sim.NodeID
 	service model.ServiceID
 	token   model.Token
 }
 
-// routersMax is how many routers an answer can name. Until ziti#2046 it was 10, and they were the first ones, whether
+// maxListedRouters is how many routers an answer can name. Until ziti#2046 it was 10, and they were the first ones, whether
 // connected or not.
 const (
-	routersMax    = 25
-	routersMaxOld = 10
+	maxListedRouters    = 25
+	maxListedRoutersOld = 10
 )
 
 func (c *controller) isClient(node sim.NodeID) bool {
-	return int(node) < len(c.places) && node > 0 && int(c.places[node]) > len(c.channels)
+	return int(node) < len(c.nodeIndex) && node > 0 && int(c.nodeIndex[node]) > len(c.channels)
 }
 
-// loadClients reads the sessions of programs. With B47 the policy enforcer checks them once, within a second after the
-// start, finds no policy for any (ziti#4141) and deletes them. Here this happens before the first router connects.
-func (c *controller) loadClients(disk *sim.Disk[model.Msg]) {
+// loadClientSessions reads the sessions of SDK hosts from disk after a start. With B47 the policy enforcer checks
+// them once, within a second after the start, finds no policy for any (ziti#4141) and deletes them. In the model
+// that happens before the first router connects.
+func (c *controller) loadClientSessions(disk *sim.Disk[model.Msg]) {
 	for _, slot := range disk.Slots(fileClients) {
 		m, _ := disk.Get(fileClients, slot)
-		if m.Service != 0 && c.outdated(slot, m) {
+		if m.Service != 0 && c.dropPreUpgradeSession(slot, m) {
 			continue
 		}
 		if c.cfg.Bugs.Has(model.B47) && m.Service != 0 {
@@ -47,29 +48,30 @@ func (c *controller) loadClients(disk *sim.Disk[model.Msg]) {
 
 // Flags of a row of a session, in a controller that was upgraded from before v1.7.0.
 const (
-	signed  = model.Full // its token is a signed one
-	deleted = model.On   // by the upgrade
+	sessionSigned  = model.Full // its token is a signed one
+	sessionDeleted = model.On   // by the upgrade
 )
 
-func (c *controller) upgraded() bool {
+func (c *controller) upgradedToSignedSessions() bool {
 	return c.cfg.From != 0 && !c.cfg.FromSigned && c.cfg.SignsSessions()
 }
 
-// outdated reports whether a session is from before v1.7.0. An upgrade deletes such sessions
-// (controller/db/migrations.go), but programs still have their tokens, which no controller can read any more.
-func (c *controller) outdated(slot uint64, m model.Msg) bool {
-	if c.upgraded() && m.Flags == 0 {
-		m.Flags = deleted
+// dropPreUpgradeSession marks a saved session as deleted if it dates from before v1.7.0, and reports whether it is
+// deleted. An upgrade deletes such sessions (controller/db/migrations.go), but programs still hold their tokens,
+// which are recorded as malformed because no controller can parse them.
+func (c *controller) dropPreUpgradeSession(slot uint64, m model.Msg) bool {
+	if c.upgradedToSignedSessions() && m.Flags == 0 {
+		m.Flags = sessionDeleted
 		c.out.Save(fileClients, slot, m)
 	}
-	if m.Flags == deleted {
+	if m.Flags == sessionDeleted {
 		c.malformed = append(c.malformed, m.Token)
 	}
-	return m.Flags == deleted
+	return m.Flags == sessionDeleted
 }
 
-// issuesRows reports whether sessions of this program are rows of this controller.
-func (c *controller) issuesRows(host sim.NodeID) bool {
+// storesSessionsOf reports whether this controller keeps the sessions of an SDK host in its local database.
+func (c *controller) storesSessionsOf(host sim.NodeID) bool {
 	i := slices.Index(c.cfg.SDKs, host)
 	if i < 0 {
 		return false
@@ -78,7 +80,7 @@ func (c *controller) issuesRows(host sim.NodeID) bool {
 	return program.Issuer == c.self
 }
 
-func (c *controller) clientSession(host sim.NodeID, service model.ServiceID) int {
+func (c *controller) findClientSession(host sim.NodeID, service model.ServiceID) int {
 	return slices.IndexFunc(c.clients, func(s clientSession) bool { return s.host == host && s.service == service })
 }
 
@@ -86,17 +88,17 @@ func (c *controller) hasToken(token model.Token) bool {
 	return slices.ContainsFunc(c.clients, func(s clientSession) bool { return s.token == token })
 }
 
-func (c *controller) addClient(s clientSession) {
+func (c *controller) addClientSession(s clientSession) {
 	c.clients = append(c.clients, s)
 	row := model.Msg{Kind: model.Record, Router: s.host, Service: s.service, Token: s.token}
-	if c.upgraded() {
-		row.Flags = signed
+	if c.upgradedToSignedSessions() {
+		row.Flags = sessionSigned
 	}
 	c.out.Save(fileClients, uint64(s.host)<<16|uint64(s.service), row)
 }
 
-// fromClient handles what a program sends.
-func (c *controller) fromClient(in *sim.Input[model.Msg]) {
+// handleClientMessage answers a management API request of an SDK host.
+func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 	if in.Kind != sim.Deliver || in.Msg.Kind != model.SDKAsk {
 		return
 	}
@@ -105,68 +107,72 @@ func (c *controller) fromClient(in *sim.Input[model.Msg]) {
 	c.out.Send(in.Conn, answer)
 }
 
+// answerClient fills in the answer to an SDK host's request. A login creates an API session. Every other request
+// needs a valid one. A session request also needs a bind policy: with the flag On it creates a service session,
+// and otherwise refreshes one. Its answer lists the routers that the host can use.
 func (c *controller) answerClient(host sim.NodeID, m, answer *model.Msg) {
-	rows := c.issuesRows(host)
+	stored := c.storesSessionsOf(host)
 	if m.Code == model.AskLogin {
-		if rows && c.clientSession(host, 0) < 0 {
-			c.addClient(clientSession{host: host})
+		if stored && c.findClientSession(host, 0) < 0 {
+			c.addClientSession(clientSession{host: host})
 		}
-		if c.cfg.Bugs.Has(model.B54) { // the others belong to the API session before
+		if c.cfg.Bugs.Has(model.B54) { // the service sessions belong to the previous API session
 			c.clients = slices.DeleteFunc(c.clients, func(s clientSession) bool { return s.host == host && s.service != 0 })
 		}
 		return
 	}
-	if c.now.Sub(sim.Time(m.Index)) > model.APISessionTimeout || rows && c.clientSession(host, 0) < 0 {
+	if c.now.Sub(sim.Time(m.Index)) > model.APISessionTimeout || stored && c.findClientSession(host, 0) < 0 {
 		answer.Code = model.Unauthorized
 		return
 	}
 	if m.Code != model.AskSession {
 		return
 	}
-	access := c.db.access(host, m.Service)
+	access := c.db.lookupPolicy(host, m.Service)
 	if access.n == 0 {
 		answer.Code = model.InvalidService
 		return
 	}
 	answer.Token = m.Token
-	if i := c.clientSession(host, m.Service); rows {
+	if i := c.findClientSession(host, m.Service); stored {
 		switch {
 		case m.Flags&model.On != 0 && i >= 0:
 			if !c.cfg.Bugs.Has(model.B54) {
 				answer.Token = c.clients[i].token // there is one for each API session and service
 			}
 		case m.Flags&model.On != 0:
-			c.addClient(clientSession{host, m.Service, m.Token})
+			c.addClientSession(clientSession{host, m.Service, m.Token})
 		case !c.hasToken(m.Token) && (c.release < model.Ziti210 || slices.Contains(c.malformed, m.Token)):
 			answer.Code = model.NotFound // later the SDK asks for routers with the session, and nobody looks at that
 			return
 		}
 	}
 	answer.Index = c.db.version(&access)
-	answer.Body = &model.NodeList{Nodes: c.routersOf(host)}
+	answer.Body = &model.NodeList{Nodes: c.usableRouters(host)}
 }
 
 // bootTime is how long everything counts as connected at the start of a run, in which all processes boot at once.
 const bootTime = 10 * sim.Second
 
-// routersOf returns the routers through which a program can host, as far as this controller is connected to them.
-func (c *controller) routersOf(host sim.NodeID) []sim.NodeID {
+// usableRouters returns the routers through which an SDK host can bind, as far as they are connected to this
+// controller. During bootTime, and with the fix MendList, disconnected routers are listed too.
+func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
 	via, list := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via, []sim.NodeID(nil)
 	if c.cfg.Bugs.Has(model.B53) {
-		via = via[:min(len(via), routersMaxOld)]
+		via = via[:min(len(via), maxListedRoutersOld)]
 	}
 	all := c.now < sim.Time(bootTime) || c.cfg.Mended(model.MendList)
 	for _, router := range via {
-		if ch := c.channel(router); ch != nil && (ch.conn != 0 || all) && len(list) < routersMax {
+		if ch := c.channel(router); ch != nil && (ch.conn != 0 || all) && len(list) < maxListedRouters {
 			list = append(list, router)
 		}
 	}
 	return list
 }
 
-// endSessions deletes the sessions of a program for a service that it may no longer host, and tells the routers.
+// endSessions deletes an SDK host's session for a service that it may no longer bind, and tells all routers.
 func (c *controller) endSessions(host sim.NodeID, service model.ServiceID) {
-	i := c.clientSession(host, service)
+	i := c.findClientSession(host, service)
 	if i < 0 {
 		return
 	}
@@ -178,9 +184,9 @@ func (c *controller) endSessions(host sim.NodeID, service model.ServiceID) {
 	}
 }
 
-// validateClients tells a router which sessions of programs this controller does not know. Until ziti#1936 that is so
-// for signed ones, too.
-func (c *controller) validateClients(m *model.Msg) {
+// validateClientSessions tells a router which of the listed SDK sessions this controller does not know. Until
+// ziti#1936 that includes signed sessions.
+func (c *controller) validateClientSessions(m *model.Msg) {
 	list, ok := m.Body.(*model.TokenList)
 	sim.Assert(ok, "a validation of sessions without tokens")
 	var unknown []model.Token
@@ -194,7 +200,7 @@ func (c *controller) validateClients(m *model.Msg) {
 	}
 }
 
-// canonClients visits the sessions.
+// canonClients writes the pending dials and the sessions of SDK hosts to the state fingerprint.
 func (c *controller) canonClients(v *sim.Canon) {
 	for i := range c.calls {
 		v.Ref("call", model.ClassTerm, uint64(c.calls[i].term))

@@ -9,51 +9,52 @@ import (
 	"gyre/sim"
 )
 
-// controller is the node. Each start of its process makes a new one, and load restores what was saved.
+// controller is the simulated node. Each start of its process creates a new one, which restores its state from
+// disk.
 type controller struct {
-	cfg     *model.Config
-	p       *model.Params
-	release model.Release
-	prof    profile
-	self    sim.NodeID
-	life    uint32
-	booted  bool
-	now     sim.Time // of the present step
-	out     *sim.Outbox[model.Msg]
-	log     raftlog.Log
-	places  []int32 // by node id: for a router its place in channels plus 1, for a peer its negated place, otherwise 0
+	cfg       *model.Config
+	params    *model.Params
+	release   model.Release
+	profile   profile
+	self      sim.NodeID
+	life      uint32
+	booted    bool
+	now       sim.Time // of the present step
+	out       *sim.Outbox[model.Msg]
+	log       raftlog.Log
+	nodeIndex []int32 // by node id: for a router its place in channels plus 1, for a peer its negated place, otherwise 0
 
-	db       db
-	gossip   *gossip.Store // nil but in ziti-gossip
-	results  []result      // by index modulo resultsMax
-	ops      []op
-	opsFree  []uint32
-	serial   uint64
-	tickets  map[raftlog.Ticket]uint64
-	outcomes []outcome
-	waiters  []waiter // sorted by index
-	due      model.Heap[deadline]
-	armed    sim.Time // when timerDeadline fires; Never if it is not armed
-	window   limiter
-	inbound  inbound
-	forced   bool // the operator says that the mesh has another version
+	db              db
+	gossip          *gossip.Store // nil except in ziti-gossip
+	results         []result      // by index modulo resultsMax
+	ops             []writeOp
+	opsFree         []uint32
+	serial          uint64
+	tickets         map[raftlog.Ticket]uint64
+	outcomes        []outcome
+	waiters         []waiter // sorted by index
+	deadlines       model.Heap[deadline]
+	deadlineTimerAt sim.Time // when timerDeadline fires; Never if it is not armed
+	limiter         limiter
+	forwards        forwardQueue
+	forcedReadOnly  bool // the operator says that the mesh has another version
 
-	peers     []peer // ascending by node
-	meshTick  sim.Time
-	channels  []channel // in the order of cfg.Routers
-	late      int       // messages of all channels that wait for room
-	silenceAt sim.Time  // when timerSilence fires; Never if it is not armed
-	members   *model.NodeList
-	confIndex uint64
-	commands  uint64 // index of the newest entry with a command, as far as known
-	leads     bool
-	follows   sim.NodeID
+	peers      []peer // ascending by node
+	meshTick   sim.Time
+	channels   []channel // in the order of cfg.Routers
+	backlogLen int       // messages of all channels that wait for room
+	silenceAt  sim.Time  // when timerSilence fires; Never if it is not armed
+	members    *model.NodeList
+	confIndex  uint64
+	commands   uint64 // index of the newest entry with a command, as far as known
+	leads      bool
+	follows    sim.NodeID
 
-	loop      loop
+	validator validationLoop
 	sessions  sessions
 	clients   []clientSession
 	malformed []model.Token // of programs, from before an upgrade
-	calls     []call
+	calls     []pendingCall
 	audit     audit
 	models    []routerModel // in the order of cfg.Routers
 }
@@ -65,10 +66,12 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	return c
 }
 
+// newController returns a controller without a log. It builds the tables of peers and routers from cfg, and
+// selects the behaviour of the release.
 func newController(cfg *model.Config, self sim.NodeID) *controller {
 	c := &controller{
-		cfg: cfg, p: &cfg.Params, release: cfg.Release, prof: profileOf(cfg.Release).with(cfg.Bugs), self: self,
-		tickets: map[raftlog.Ticket]uint64{}, armed: sim.Never, silenceAt: sim.Never,
+		cfg: cfg, params: &cfg.Params, release: cfg.Release, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
+		tickets: map[raftlog.Ticket]uint64{}, deadlineTimerAt: sim.Never, silenceAt: sim.Never,
 		channels: make([]channel, len(cfg.Routers)),
 		models:   make([]routerModel, len(cfg.Routers)),
 	}
@@ -78,89 +81,91 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 		}
 	}
 	for i, id := range cfg.Routers {
-		c.place(id, int32(i)+1)
+		c.setNodeIndex(id, int32(i)+1)
 		c.channels[i].router = id
 	}
 	for _, t := range cfg.Twins {
-		c.place(t.Node, c.places[t.Of])
+		c.setNodeIndex(t.Node, c.nodeIndex[t.Of])
 	}
 	for i, id := range cfg.SDKs {
-		c.place(id, int32(len(cfg.Routers)+i)+1)
+		c.setNodeIndex(id, int32(len(cfg.Routers)+i)+1)
 	}
 	for i := range c.peers {
-		c.place(c.peers[i].node, -int32(i)-1)
+		c.setNodeIndex(c.peers[i].node, -int32(i)-1)
 	}
 	c.members = &model.NodeList{} // a spare has no members until it joins
 	if slices.Contains(cfg.Controllers, self) {
 		c.members = &model.NodeList{Nodes: cfg.Controllers}
 	}
-	c.knowMembers()
-	c.db.init(cfg.Identities(), c.places)
+	c.updateMembership()
+	c.db.init(cfg.Identities(), c.nodeIndex)
 	if cfg.Release == model.Ideal {
 		c.release, c.db.ideal = model.Ziti210, true
 	}
-	c.window.init(c.p, c.crowded())
+	c.limiter.init(c.params, c.newWaitPool())
 	return c
 }
 
-func (c *controller) place(id sim.NodeID, at int32) {
-	for int(id) >= len(c.places) {
-		c.places = append(c.places, 0)
+func (c *controller) setNodeIndex(id sim.NodeID, at int32) {
+	for int(id) >= len(c.nodeIndex) {
+		c.nodeIndex = append(c.nodeIndex, 0)
 	}
-	c.places[id] = at
+	c.nodeIndex[id] = at
 }
 
 // channel returns what the controller knows of a router, or nil if the node is no router.
 func (c *controller) channel(router sim.NodeID) *channel {
-	if int(router) >= len(c.places) || router < 0 || c.places[router] <= 0 || int(c.places[router]) > len(c.channels) {
+	if int(router) >= len(c.nodeIndex) || router < 0 || c.nodeIndex[router] <= 0 || int(c.nodeIndex[router]) > len(c.channels) {
 		return nil
 	}
-	return &c.channels[c.places[router]-1]
+	return &c.channels[c.nodeIndex[router]-1]
 }
 
-// Step implements sim.Node.
+// Step implements sim.Node. It handles one input from the simulator, then completes the writes that the input has
+// unblocked, and arms the timer for the next timeout.
 func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	c.now, c.out = now, out
 	switch in.Kind {
 	case sim.Boot:
 		c.boot(in.Life, in.Disk)
 	case sim.Deliver:
-		c.deliver(in)
+		c.handleMessage(in)
 	case sim.Expire:
-		c.expire(in.Timer)
+		c.handleTimer(in.Timer)
 	case sim.Command:
-		c.operate(in.Op, in.Msg)
+		c.handleOperatorCommand(in.Op, in.Msg)
 	case sim.Up:
-		c.up(in)
+		c.handleConnect(in)
 	case sim.Down:
-		c.down(in)
+		c.handleDisconnect(in)
 	case sim.DialFailed:
 		c.dialFailed(in.From)
 	case sim.Work:
-		c.work(in.Lane, in.Msg)
+		c.runTask(in.Lane, in.Msg)
 	case sim.Overflow:
-		c.overflow(in.Lane, in.Msg)
+		c.handleQueueOverflow(in.Lane, in.Msg)
 	}
-	c.pump()
+	c.drainCompletions()
 	c.armDeadline()
 	c.out = nil
 }
 
+// boot restores the controller from its disk and starts its components. life counts the starts of the process.
 func (c *controller) boot(life uint32, disk *sim.Disk[model.Msg]) {
 	c.life = life
-	c.load(disk)
+	c.loadDB(disk)
 	c.commands = c.db.applied
 	c.sessions.load(disk)
-	c.loadClients(disk)
+	c.loadClientSessions(disk)
 	c.bootModels()
-	c.bootLoop()
+	c.bootValidator()
 	c.bootGossip()
 	c.log.Boot(c.now, disk, life, c.out)
 	c.bootMesh() // the log has reported the members by now
 	c.booted = true
 }
 
-func (c *controller) up(in *sim.Input[model.Msg]) {
+func (c *controller) handleConnect(in *sim.Input[model.Msg]) {
 	if c.isClient(in.From) {
 		return
 	}
@@ -171,7 +176,7 @@ func (c *controller) up(in *sim.Input[model.Msg]) {
 	c.peerUp(in.From, in.Conn, in.Accepted)
 }
 
-func (c *controller) down(in *sim.Input[model.Msg]) {
+func (c *controller) handleDisconnect(in *sim.Input[model.Msg]) {
 	if c.isClient(in.From) {
 		return
 	}
@@ -182,41 +187,43 @@ func (c *controller) down(in *sim.Input[model.Msg]) {
 	c.peerDown(in.From, in.Conn)
 }
 
-func (c *controller) deliver(in *sim.Input[model.Msg]) {
+// handleMessage dispatches a network message by the kind of its sender: SDK host, router or controller.
+func (c *controller) handleMessage(in *sim.Input[model.Msg]) {
 	if c.isClient(in.From) {
-		c.fromClient(in)
+		c.handleClientMessage(in)
 		return
 	}
 	if ch := c.channel(in.From); ch != nil {
-		c.fromRouter(ch, in.Conn, in.Msg)
+		c.handleRouterMessage(ch, in.Conn, in.Msg)
 		return
 	}
-	c.fromPeer(in.From, in.Conn, in.Msg)
+	c.handlePeerMessage(in.From, in.Conn, in.Msg)
 }
 
-func (c *controller) expire(timer sim.TimerID) {
+// handleTimer dispatches an expired timer to its owner: the controller, the gossip store or the raft log.
+func (c *controller) handleTimer(timer sim.TimerID) {
 	switch timer {
 	case timerDeadline:
-		c.armed = sim.Never
-		c.overdue()
+		c.deadlineTimerAt = sim.Never
+		c.timeOutOps()
 	case timerMesh:
 		c.tickMesh()
 	case timerSilence:
 		c.silenceAt = sim.Never
-		c.closeSilent()
+		c.closeSilentChannels()
 	case timerValidate:
-		c.out.Arm(timerValidate, c.p.ValidateTick)
-		c.wakeLoop()
+		c.out.Arm(timerValidate, c.params.ValidateTick)
+		c.wakeValidator()
 	case timerSweep:
-		c.sweep()
-	case timerLate:
-		c.flushLate()
+		c.sweepExpiredSlots()
+	case timerBacklog:
+		c.flushBacklogs()
 	case timerIdle:
 		c.expireSessions()
 	case timerRestart:
-		c.out.Exit(c.p.RestartDown)
+		c.out.Exit(c.params.RestartDown)
 	case timerAudit:
-		c.compare()
+		c.reconcileRows()
 	default:
 		if timer >= timerGossip {
 			c.expireGossip(uint32(timer - timerGossip))
@@ -227,36 +234,38 @@ func (c *controller) expire(timer sim.TimerID) {
 	}
 }
 
-func (c *controller) work(lane sim.LaneID, m model.Msg) {
+// runTask runs a deferred task that a worker of the given lane (a simulated goroutine pool) has picked up.
+func (c *controller) runTask(lane sim.LaneID, m model.Msg) {
 	switch lane {
 	case laneHandlers:
-		c.handle(m)
+		c.handleRequest(m)
 	case laneSubmit:
 		c.submitCreate(m)
-	case laneLoop:
-		c.runLoop()
+	case laneValidator:
+		c.runValidator()
 	case lanePool:
-		c.runJob(m)
+		c.runPoolJob(m)
 	case laneGossip, lanePeers:
-		c.workGossip(lane, m)
+		c.runGossipTask(lane, m)
 	}
 }
 
-// handle runs a request. Index is the connection on which it came, and Router is the sender; see fromRouter.
-func (c *controller) handle(m model.Msg) {
-	if !c.handles(&m) {
+// handleRequest runs the handler for a router's request, or drops the request if this release has none. m.Router
+// is the sender and m.Index the connection on which it came; see handleRouterMessage.
+func (c *controller) handleRequest(m model.Msg) {
+	if !c.hasHandler(&m) {
 		return
 	}
 	switch m.Kind {
 	case model.CreateRequest:
-		c.create(m)
+		c.handleCreate(m)
 	case model.RemoveRequest:
-		c.remove(m)
+		c.handleRemove(m)
 	case model.ValidateReply:
-		c.denied(m)
+		c.deleteDeniedRows(m)
 	case model.ValidateSessions:
 		if m.Peer != 0 {
-			c.validateClients(&m)
+			c.validateClientSessions(&m)
 		} else {
 			c.validateSessions(m)
 		}
@@ -265,40 +274,41 @@ func (c *controller) handle(m model.Msg) {
 	case model.ListServices:
 		c.listServices(m)
 	case model.Subscribe:
-		c.subscribe(m)
+		c.handleSubscribe(m)
 	case model.Audit:
 		c.answerAudit(m)
 	case model.RouteReply:
-		c.routed(&m)
+		c.handleRouteReply(&m)
 	case model.Task:
-		c.rowsOfConnected(m)
+		c.queueRowsForValidation(m)
 	default:
 		sim.Assert(false, "controller %d cannot handle %v", c.self, m.Kind)
 	}
 }
 
-// overflow handles a task that did not fit into the queue of its lane. What was for the gossip is lost.
-func (c *controller) overflow(lane sim.LaneID, m model.Msg) {
+// handleQueueOverflow handles a task that did not fit into the queue of its lane. Gossip messages are simply lost.
+func (c *controller) handleQueueOverflow(lane sim.LaneID, m model.Msg) {
 	switch lane {
-	case laneLoop:
-		c.loop.awake = false
+	case laneValidator:
+		c.validator.awake = false
 	case lanePool:
-		c.jobRefused(m)
+		c.handlePoolOverflow(m)
 	}
 }
 
-// pump handles everything that became possible during the step: outcomes, waits for an index, and forwarded commands.
-// It runs at the end of the step, because the log must not be called while it calls the controller.
-func (c *controller) pump() {
+// drainCompletions advances the writes that were unblocked during the step: those with an outcome from the log,
+// those whose index was applied, and those that waited for the limiter or a worker. It runs at the end of the
+// step, because the log must not be called while it calls the controller.
+func (c *controller) drainCompletions() {
 	for {
 		switch {
 		case len(c.outcomes) > 0:
-			c.settle()
+			c.processOutcomes()
 		case len(c.waiters) > 0 && c.waiters[0].index <= c.db.applied:
-			c.reached()
-		case c.admits():
-			c.admit()
-		case c.inbound.ready():
+			c.wakeIndexWaiters()
+		case c.canAdmitParked():
+			c.admitParked()
+		case c.forwards.ready():
 			c.serveForward()
 		default:
 			return

@@ -7,9 +7,11 @@ import (
 	"gyre/sim"
 )
 
-// create is the first half of the create handler: it reads the database, and the second half submits the command. In
-// between, the database may change and later requests may overtake.
-func (c *controller) create(m model.Msg) {
+// handleCreate is the first half of the handler that creates a terminator. It picks the variant for the release
+// and the requester (m.Peer is the SDK host, or 0 for a router's own terminator). The variants read the database,
+// and defer the write to submitCreate. In between, the database may change and later requests may overtake this
+// one.
+func (c *controller) handleCreate(m model.Msg) {
 	switch {
 	case c.db.ideal:
 		c.submitCreate(m)
@@ -17,16 +19,16 @@ func (c *controller) create(m model.Msg) {
 		c.createReference(m)
 	case m.Peer != 0 && c.wantsSession(&m) && c.cfg.SignsSessions():
 		c.refuse(&m, model.Unauthorized) // without ha.enabled the router leaves the token of the API session out
-	case m.Peer != 0 && !c.prof.answersRefusals:
+	case m.Peer != 0 && !c.profile.answersRefusals:
 		c.createForSDK(m)
 	case c.wantsSession(&m):
 		c.createWithSession(m)
-	case !c.prof.answersFailures:
+	case !c.profile.answersFailures:
 		c.createSilently(m)
-	case !c.prof.answersRefusals:
-		c.createAnswered(m)
+	case !c.profile.answersRefusals:
+		c.createReportingFailures(m)
 	default:
-		c.createToday(m)
+		c.createAtHead(m)
 	}
 }
 
@@ -36,7 +38,7 @@ func (c *controller) create(m model.Msg) {
 // no session is made if the policies forbid the service.
 func (c *controller) createWithSession(m model.Msg) {
 	c.ensureAPISession(m.Router)
-	if !c.mayHost(&m) {
+	if !c.checkPoliciesSilently(&m) {
 		return
 	}
 	m.Token = c.ensureSession(m.Router, m.Service, m.Token)
@@ -45,63 +47,65 @@ func (c *controller) createWithSession(m model.Msg) {
 
 // createSilently is CreateTunnelTerminatorV2 of v1.1.8: like createWithSession, but without sessions.
 func (c *controller) createSilently(m model.Msg) {
-	if c.mayHost(&m) {
+	if c.checkPoliciesSilently(&m) {
 		c.createOrFind(m)
 	}
 }
 
-// mayHost checks both kinds of policies before v1.2: whether the router may bind the service, and whether service and
-// router may be used together (verifyEdgeRouterAccess; IsAccessToEdgeRouterAllowed). A refusal is only logged, so the
-// router waits for an answer and finally gives up (B08).
-func (c *controller) mayHost(m *model.Msg) bool {
-	access := c.db.access(m.Router, m.Service)
+// checkPoliciesSilently reports whether the router may bind the service, and whether service and router may be
+// used together (verifyEdgeRouterAccess; IsAccessToEdgeRouterAllowed), as checked before v1.2. A refusal is only
+// logged, so the router waits for an answer and finally gives up (B08).
+func (c *controller) checkPoliciesSilently(m *model.Msg) bool {
+	access := c.db.lookupPolicy(m.Router, m.Service)
 	switch {
 	case access.n == 0:
-		c.why(m, model.InvalidService)
+		c.traceRefusal(m, model.InvalidService)
 	case !access.allowed:
-		c.why(m, model.AccessDenied)
+		c.traceRefusal(m, model.AccessDenied)
 	default:
 		return true
 	}
 	return false
 }
 
-// createOrFind answers success at once if this controller has the row, even if its database is outdated. If the id has
-// the row of another service or router, the request ends without an answer that the router would understand.
+// createOrFind submits a create unless this controller has the row already. In that case it answers success, even
+// if its database is stale. If the row belongs to another service or router, the request ends without an answer
+// that the router would understand.
 func (c *controller) createOrFind(m model.Msg) {
 	r := c.db.find(m.Term)
 	switch {
 	case r == nil:
 		c.out.Defer(laneSubmit, m)
 	case r.matches(&m):
-		c.createReply(&m, model.OK)
+		c.sendCreateReply(&m, model.OK)
 	default:
-		c.why(&m, model.Mismatch)
+		c.traceRefusal(&m, model.Mismatch)
 	}
 }
 
-// createAnswered is CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744). A refusal by
+// createReportingFailures is CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744). A refusal by
 // policies is still only logged; every other failure is answered. Until 10f4ad046 (v1.6.6) any controller that has
 // the row answers success, although the delete of the row may be on its way (B26).
-func (c *controller) createAnswered(m model.Msg) {
-	if !c.mayHost(&m) {
+func (c *controller) createReportingFailures(m model.Msg) {
+	if !c.checkPoliciesSilently(&m) {
 		return
 	}
-	if r := c.db.find(m.Term); r != nil && (c.prof.trustsOwnRow && c.p.LeaderConfirms == 0 || c.log.IsLeader()) {
+	if r := c.db.find(m.Term); r != nil && (c.profile.trustsOwnRow && c.params.LeaderConfirms == 0 || c.log.IsLeader()) {
 		if !r.matches(&m) {
 			c.refuse(&m, model.Mismatch)
 			return
 		}
-		c.createReply(&m, model.OK)
+		c.sendCreateReply(&m, model.OK)
 		return
 	}
 	c.out.Defer(laneSubmit, m)
 }
 
-// createToday is CreateTunnelTerminatorV2 at HEAD. Every failure is answered. See answersFromRow for who
-// answers from its own row.
-func (c *controller) createToday(m model.Msg) {
-	if m.Peer != 0 && !c.knows(&m) {
+// createAtHead models CreateTunnelTerminatorV2, and the handler for SDKs, at OpenZiti's HEAD. It checks the SDK's
+// session and the policies, and answers every failure. It then answers from the existing row, if answersFromRow
+// allows that, or submits the create.
+func (c *controller) createAtHead(m model.Msg) {
+	if m.Peer != 0 && !c.acceptsSession(&m) {
 		if c.cfg.Bugs.Has(model.B55) && slices.Contains(c.malformed, m.Token) {
 			c.refuse(&m, model.Malformed)
 			return
@@ -109,13 +113,13 @@ func (c *controller) createToday(m model.Msg) {
 		c.refuse(&m, model.NotFound)
 		return
 	}
-	access := c.db.access(identity(&m), m.Service)
+	access := c.db.lookupPolicy(hostOf(&m), m.Service)
 	if access.n == 0 {
-		c.forbid(&m, model.InvalidService)
+		c.refuseByPolicy(&m, model.InvalidService)
 		return
 	}
 	if !access.allowed {
-		c.forbid(&m, model.AccessDenied)
+		c.refuseByPolicy(&m, model.AccessDenied)
 		return
 	}
 	if r := c.db.find(m.Term); r != nil && c.answersFromRow(&m) {
@@ -123,19 +127,20 @@ func (c *controller) createToday(m model.Msg) {
 			c.refuse(&m, model.Mismatch)
 			return
 		}
-		c.createReply(&m, model.OK)
+		c.sendCreateReply(&m, model.OK)
 		return
 	}
 	c.out.Defer(laneSubmit, m)
 }
 
-// createForSDK is CreateTerminatorV2 from v1.0.0 to v1.8.0-pre5 (create_terminator_v2.go). Every refusal is answered,
-// without a hint. Any controller that has the row answers from it.
+// createForSDK models CreateTerminatorV2, the handler for terminators of SDK hosts, from v1.0.0 to v1.8.0-pre5
+// (create_terminator_v2.go). It checks the session and the policies, and answers every refusal. Any controller
+// that has the row answers from it, without a write.
 func (c *controller) createForSDK(m model.Msg) {
-	access := c.db.access(m.Peer, m.Service)
+	access := c.db.lookupPolicy(m.Peer, m.Service)
 	r := c.db.find(m.Term)
 	switch {
-	case !c.knows(&m):
+	case !c.acceptsSession(&m):
 		c.refuse(&m, model.NotFound)
 	case access.n == 0:
 		c.refuse(&m, model.InvalidService)
@@ -144,15 +149,15 @@ func (c *controller) createForSDK(m model.Msg) {
 	case r == nil:
 		c.out.Defer(laneSubmit, m)
 	case r.matches(&m):
-		c.createReply(&m, model.OK)
+		c.sendCreateReply(&m, model.OK)
 	default:
 		c.refuse(&m, model.Mismatch)
 	}
 }
 
-// knows reports whether this controller takes the session of an SDK host for good: every controller can check a signed
-// one, but only the one that has issued it knows any other.
-func (c *controller) knows(m *model.Msg) bool {
+// acceptsSession reports whether this controller accepts the session in an SDK host's request. Every controller
+// can verify a signed session, but only the issuer knows any other.
+func (c *controller) acceptsSession(m *model.Msg) bool {
 	issuer := m.Token.Issuer()
 	return issuer == 0 || issuer == m.Peer || issuer == c.self && c.hasToken(m.Token)
 }
@@ -161,13 +166,14 @@ func (c *controller) knows(m *model.Msg) bool {
 // SDKs any controller does (create_terminator_v2.go), for the others only the leader: 10f4ad046 changed one handler of
 // two (S32).
 func (c *controller) answersFromRow(m *model.Msg) bool {
-	any := c.cfg.Bugs.Has(model.B26) || m.Peer != 0 && !c.cfg.Cured.Has(32)
-	return (any || c.log.IsLeader()) && !c.cfg.Bugs.Has(model.B13)
+	followersToo := c.cfg.Bugs.Has(model.B26) || m.Peer != 0 && !c.cfg.Cured.Has(32)
+	return (followersToo || c.log.IsLeader()) && !c.cfg.Bugs.Has(model.B13)
 }
 
-// submitCreate is the second half of the create handler in every release.
+// submitCreate is the second half of the create handler in every release: it writes the terminator to the raft
+// log, or to the gossip store if the request is translated.
 func (c *controller) submitCreate(m model.Msg) {
-	if c.translates(&m) {
+	if c.translatesToGossip(&m) {
 		c.translateCreate(&m)
 		return
 	}
@@ -176,20 +182,21 @@ func (c *controller) submitCreate(m model.Msg) {
 	if c.release == model.Reference {
 		e.Gen = m.Aux
 	}
-	c.dispatch(e, asker{purpose: forCreate, msg: m})
+	c.dispatch(e, requester{purpose: forCreate, msg: m})
 }
 
-// created answers a create. After an error it reads the database again: if there is a matching row, the create has
-// succeeded, even if nothing was submitted.
-func (c *controller) created(a asker, code model.Code) {
+// finishCreate answers a create request once its write has an outcome. After an error it reads the database again:
+// if there is a matching row, the create has succeeded, even if nothing was submitted. Otherwise the release and
+// the error decide between no answer, busy and failed.
+func (c *controller) finishCreate(a requester, code model.Code) {
 	m := &a.msg
 	m.Aux = uint64(a.waited / sim.Millisecond)
 	if c.db.ideal {
-		c.createReply(m, done(code))
+		c.sendCreateReply(m, idealReplyCode(code))
 		return
 	}
 	if code == model.OK {
-		c.createReply(m, model.OK)
+		c.sendCreateReply(m, model.OK)
 		return
 	}
 	r := c.db.find(m.Term)
@@ -198,31 +205,33 @@ func (c *controller) created(a asker, code model.Code) {
 	}
 	switch {
 	case r != nil && r.matches(m):
-		c.createReply(m, model.OK)
-	case !c.answers(m) && r != nil:
-		c.why(m, model.Mismatch)
-	case !c.answers(m):
-		c.why(m, code)
+		c.sendCreateReply(m, model.OK)
+	case !c.reportsFailure(m) && r != nil:
+		c.traceRefusal(m, model.Mismatch)
+	case !c.reportsFailure(m):
+		c.traceRefusal(m, code)
 	case r != nil:
 		c.refuse(m, model.Mismatch)
-	case c.busy(code), c.cfg.Cured.Has(9) && passing(code):
-		c.why(m, code)
-		c.createReply(m, model.Busy)
+	case c.isRetryable(code), c.cfg.Cured.Has(9) && isTransient(code):
+		c.traceRefusal(m, code)
+		c.sendCreateReply(m, model.Busy)
 	default:
 		c.refuse(m, code)
 	}
 }
 
-// answers reports whether a failed create is answered. The handler for SDKs always does.
-func (c *controller) answers(m *model.Msg) bool { return c.prof.answersFailures || m.Peer != 0 }
+// reportsFailure reports whether a failed create is answered. The handler for SDKs always does.
+func (c *controller) reportsFailure(m *model.Msg) bool {
+	return c.profile.answersFailures || m.Peer != 0
+}
 
-// passing reports whether a failure comes from a change of leadership, so that the next try may succeed (S09).
-func passing(code model.Code) bool {
+// isTransient reports whether a failure comes from a change of leadership, so that the next try may succeed (S09).
+func isTransient(code model.Code) bool {
 	return code == model.LeadershipLost || code == model.TransferInProgress || code == model.WaitIndexTimeout
 }
 
-// identity returns who hosts the terminator: an SDK host, or the router itself.
-func identity(m *model.Msg) sim.NodeID {
+// hostOf returns who hosts the terminator: an SDK host, or the router itself.
+func hostOf(m *model.Msg) sim.NodeID {
 	if m.Peer != 0 {
 		return m.Peer
 	}
@@ -231,22 +240,22 @@ func identity(m *model.Msg) sim.NodeID {
 
 // refuse answers FailedOther.
 func (c *controller) refuse(m *model.Msg, why model.Code) {
-	c.why(m, why)
-	c.createReply(m, model.Failed, startsOver(why))
+	c.traceRefusal(m, why)
+	c.sendCreateReply(m, model.Failed, retryHint(why))
 }
 
-// forbid answers that policies forbid the terminator. With B30 only terminators of SDKs get this answer.
-func (c *controller) forbid(m *model.Msg, why model.Code) {
+// refuseByPolicy answers that policies forbid the terminator. With B30 only terminators of SDKs get this answer.
+func (c *controller) refuseByPolicy(m *model.Msg, why model.Code) {
 	if c.cfg.Bugs.Has(model.B30) && m.Peer == 0 {
-		c.why(m, why)
+		c.traceRefusal(m, why)
 		return
 	}
 	c.refuse(m, why)
 }
 
-// startsOver returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). If policies forbid the
+// retryHint returns the retry hint of a refusal (controller/handler_edge_ctrl, errors.go). If policies forbid the
 // terminator, the client must not retry with the same session. Other errors have no hint. Only binds of SDKs use it.
-func startsOver(why model.Code) model.Flags {
+func retryHint(why model.Code) model.Flags {
 	switch why {
 	case model.NotFound, model.InvalidService, model.AccessDenied, model.Mismatch:
 		return model.StartOver
@@ -255,9 +264,11 @@ func startsOver(why model.Code) model.Flags {
 	}
 }
 
-func (c *controller) createReply(m *model.Msg, code model.Code, hints ...model.Flags) {
+// sendCreateReply answers a create request. It adds the time waited in the wait pool, a retry hint for SDKs, and
+// the session for routers of v1.0.0, where these apply.
+func (c *controller) sendCreateReply(m *model.Msg, code model.Code, hints ...model.Flags) {
 	answer := model.Msg{Kind: model.CreateReply, Req: m.Req, Term: m.Term, Code: code}
-	if c.window.crowd.open {
+	if c.limiter.pool.enabled {
 		answer.N = uint16(m.Aux)
 	}
 	if m.Term.SDK() && len(hints) > 0 {
@@ -269,7 +280,7 @@ func (c *controller) createReply(m *model.Msg, code model.Code, hints ...model.F
 	c.reply(m, answer)
 }
 
-// why notes for the trace why a request was refused. The router does not learn it.
-func (c *controller) why(m *model.Msg, code model.Code) {
+// traceRefusal records in the trace why a request was refused. The router does not learn the reason.
+func (c *controller) traceRefusal(m *model.Msg, code model.Code) {
 	c.out.Note(model.Msg{Kind: model.NoteWhy, Code: code, Term: m.Term, Service: m.Service, Router: m.Router})
 }

@@ -22,24 +22,24 @@ func (r *row) matches(m *model.Msg) bool { return r.service == m.Service && r.ro
 
 // db is the replicated database of one controller. It depends only on the log, except for createdAt.
 type db struct {
-	applied uint64
-	rows    []row // rows[0] is unused
-	free    int32
-	at      map[model.TermID]int32
-	byRoute []routerRows // in the order of cfg.Routers
-	counts  []int32      // rows by service
-	touched []stamp      // by service: index of its last edit
-	places  []int32
-	gone    []row // rows that the last apply deleted
-	ideal   bool  // the algorithm ideal: rows are created and deleted only as the policies say
-	fences  fences
-	drained drained
+	applied     uint64
+	rows        []row // rows[0] is unused
+	free        int32
+	rowByTerm   map[model.TermID]int32
+	byRouter    []routerRows // in the order of cfg.Routers
+	counts      []int32      // rows by service
+	touched     []stamp      // by service: index of its last edit
+	nodeIndex   []int32
+	justDeleted []row // rows that the last apply deleted
+	ideal       bool  // the algorithm ideal: rows are created and deleted only as the policies say
+	fences      fences
+	drained     drainedSet
 
 	// Ids of the rows from the genesis. The records on disk add to them, until a snapshot is restored.
 	genesis map[model.TermID]bool
 	full    bool
 
-	copied bool // it is an old file that somebody has put in place
+	copied bool // the database was replaced by a copy of an old file
 }
 
 // stamp is a log index that is saved in two records in turn. side is the record with the current value.
@@ -57,31 +57,31 @@ type routerRows struct {
 }
 
 func (d *db) init(routers []sim.NodeID, places []int32) {
-	d.places = places
+	d.nodeIndex = places
 	d.applied, d.free, d.full = 0, 0, false
 	d.rows = append(d.rows[:0], row{})
-	d.at = map[model.TermID]int32{}
-	d.byRoute = make([]routerRows, len(routers))
+	d.rowByTerm = map[model.TermID]int32{}
+	d.byRouter = make([]routerRows, len(routers))
 	d.counts, d.touched = nil, nil
 	d.fences, d.drained = nil, nil
 }
 
 // router returns what is stored about a router.
 func (d *db) router(id sim.NodeID) *routerRows {
-	known := id > 0 && int(id) < len(d.places) && d.places[id] > 0
+	known := id > 0 && int(id) < len(d.nodeIndex) && d.nodeIndex[id] > 0
 	sim.Assert(known, "node %d is no router of this plan", id)
-	return &d.byRoute[d.places[id]-1]
+	return &d.byRouter[d.nodeIndex[id]-1]
 }
 
 // find returns the row of a terminator, or nil. The pointer is valid until the next apply.
 func (d *db) find(term model.TermID) *row {
-	if i := d.at[term]; i != 0 {
+	if i := d.rowByTerm[term]; i != 0 {
 		return &d.rows[i]
 	}
 	return nil
 }
 
-// insert adds a row, as the last one of its router.
+// insert adds a row to the end of its router's list and to the indexes. It reuses a free slot if there is one.
 func (d *db) insert(r row) {
 	i := d.free
 	if i != 0 {
@@ -90,70 +90,71 @@ func (d *db) insert(r row) {
 		i = int32(len(d.rows))
 		d.rows = append(d.rows, row{})
 	}
-	of := d.router(r.router)
-	r.prev, r.next = of.last, 0
+	owner := d.router(r.router)
+	r.prev, r.next = owner.last, 0
 	d.rows[i] = r
-	if of.last != 0 {
-		d.rows[of.last].next = i
+	if owner.last != 0 {
+		d.rows[owner.last].next = i
 	} else {
-		of.first = i
+		owner.first = i
 	}
-	of.last = i
-	of.count++
-	d.at[r.term] = i
-	d.service(r.service)
+	owner.last = i
+	owner.count++
+	d.rowByTerm[r.term] = i
+	d.ensureService(r.service)
 	d.counts[r.service]++
 }
 
-// remove deletes a row and adds it to gone. It returns false if there is no such row.
+// remove deletes the row of a terminator and appends a copy to justDeleted. It returns false if there is no such
+// row.
 func (d *db) remove(term model.TermID) bool {
-	i := d.at[term]
+	i := d.rowByTerm[term]
 	if i == 0 {
 		return false
 	}
 	r := &d.rows[i]
-	d.gone = append(d.gone, *r)
-	of := d.router(r.router)
+	d.justDeleted = append(d.justDeleted, *r)
+	owner := d.router(r.router)
 	if r.prev != 0 {
 		d.rows[r.prev].next = r.next
 	} else {
-		of.first = r.next
+		owner.first = r.next
 	}
 	if r.next != 0 {
 		d.rows[r.next].prev = r.prev
 	} else {
-		of.last = r.prev
+		owner.last = r.prev
 	}
-	of.count--
+	owner.count--
 	d.counts[r.service]--
-	delete(d.at, term)
+	delete(d.rowByTerm, term)
 	*r = row{next: d.free}
 	d.free = i
 	return true
 }
 
-// service extends the tables by a service, if needed.
-func (d *db) service(s model.ServiceID) {
+// ensureService extends the tables by a service, if needed.
+func (d *db) ensureService(s model.ServiceID) {
 	for int(s) >= len(d.counts) {
 		d.counts = append(d.counts, 0)
 		d.touched = append(d.touched, stamp{})
 	}
 }
 
-// apply applies a committed entry. A create fails if the id exists. A batch delete ignores unknown ids. A single
-// delete fails if the id is unknown.
+// apply is the state machine: it applies a committed entry to the database and returns the entry's own result. A
+// create fails if the id exists. A batch delete ignores unknown ids. A single delete fails if the id is unknown.
 func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	if index <= d.applied {
 		sim.Fail("entry %d applied after %d", index, d.applied)
 	}
 	d.applied = index
-	d.gone = d.gone[:0]
-	if d.ideal && !d.agrees(e) {
+	d.justDeleted = d.justDeleted[:0]
+	if d.ideal && !d.consistentWithPolicies(e) {
 		return model.AccessDenied
 	}
 	switch e.Verb {
 	case model.CreateTerm:
-		if d.at[e.Term] != 0 && d.ideal {
+		if d.rowByTerm[e.Term] != 0 && d.ideal {
 			return model.OK
 		}
 		if e.Gen != 0 {
@@ -161,14 +162,14 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 				return code
 			}
 		}
-		if d.at[e.Term] != 0 {
+		if d.rowByTerm[e.Term] != 0 {
 			return model.Duplicate
 		}
 		d.insert(row{term: e.Term, service: e.Service, n: e.N, router: e.Router, source: e.Source,
 			index: index, createdAt: now})
 	case model.DeleteTerms:
 		if len(e.Gens) > 0 {
-			return d.removeGens(index, e)
+			return d.removeFenced(index, e)
 		}
 		for _, term := range e.Terms {
 			d.remove(term)
@@ -180,20 +181,20 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	case model.Bind:
 		d.bind(e, max(e.N, 1), index)
 	case model.Unbind:
-		if d.access(e.Router, e.Service).n > 0 {
+		if d.lookupPolicy(e.Router, e.Service).n > 0 {
 			d.bind(e, 0, index)
 		}
 	case model.Allow:
-		d.policy(e.Router, e.Service).allow(true, index)
+		d.ensurePolicy(e.Router, e.Service).allow(true, index)
 	case model.Deny:
-		if d.access(e.Router, e.Service).allowed {
-			d.policy(e.Router, e.Service).allow(false, index)
+		if d.lookupPolicy(e.Router, e.Service).allowed {
+			d.ensurePolicy(e.Router, e.Service).allow(false, index)
 		}
 	case model.Touch:
-		d.service(e.Service)
-		d.touched[e.Service].move(index)
+		d.ensureService(e.Service)
+		d.touched[e.Service].advance(index)
 	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
-		d.router(e.Router).identity.move(index)
+		d.router(e.Router).identity.advance(index)
 	case model.Drain:
 		d.drained.add(e.Terms)
 	case model.Nothing:
@@ -205,18 +206,18 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 
 // bind sets how many terminators a router may host. In a copied file the change is older than what routers have.
 func (d *db) bind(e *model.Entry, n uint16, index uint64) {
-	p := d.policy(e.Router, e.Service)
+	p := d.ensurePolicy(e.Router, e.Service)
 	p.bind(n, index)
 	if e.Origin == model.ByCopy {
-		p.bound.index, d.copied = 0, true
+		p.bindStamp.index, d.copied = 0, true
 	}
 }
 
-// move sets a stamp. Its next record overwrites the older of the two.
-func (s *stamp) move(index uint64) { s.index, s.side = index, s.side^1 }
+// advance sets a stamp. Its next record overwrites the older of the two.
+func (s *stamp) advance(index uint64) { s.index, s.side = index, s.side^1 }
 
-// Apply implements raftlog.Host. It applies an entry and saves the result. Then it informs the parts of the controller
-// that the entry concerns.
+// Apply implements raftlog.Host. It applies an entry to the database and saves the result. Then it notifies the
+// components that the entry concerns: the gossip store, the validation loop, and the routers' data models.
 func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if index <= c.db.applied {
 		return // applied in an earlier life
@@ -228,8 +229,8 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	}
 	c.commands = index
 	code := c.db.apply(c.now, index, e)
-	c.rowsGone()
-	*c.result(index) = result{index: index, code: code}
+	c.noteDeletedRows()
+	*c.resultSlot(index) = result{index: index, code: code}
 	c.out.Note(model.Msg{Kind: model.NoteApplied, Index: index, Aux: term, Code: code, Body: e})
 	c.persist(index, e, code)
 	if code != model.OK {
@@ -239,7 +240,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 		c.gossip.Review(e.Service)
 	}
 	if c.db.ideal {
-		c.follow(index, e)
+		c.afterIdealApply(index, e)
 		return
 	}
 	switch e.Verb {
@@ -247,10 +248,10 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 		if c.release == model.Reference {
 			return // in the reference controllers do not validate: a router audits its own rows
 		}
-		c.tellLoop(event{kind: eventCreated, router: e.Router,
+		c.postValidatorEvent(validatorEvent{kind: eventCreated, router: e.Router,
 			check: unvalidated{term: e.Term, source: e.Source, createdAt: c.now}})
 	case model.Bind, model.Unbind, model.Touch, model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
-		c.modelChanged(index, e)
+		c.publishModelChange(index, e)
 	}
 }
 

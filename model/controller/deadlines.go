@@ -14,33 +14,33 @@ type deadline struct {
 // Before orders deadlines by time, and equal ones by the age of the operation.
 func (d deadline) Before(e deadline) bool { return d.at < e.at || d.at == e.at && d.id < e.id }
 
-// wait sets the deadline of an operation.
-func (c *controller) wait(o *op, span sim.Duration) {
+// setDeadline makes an operation time out after span.
+func (c *controller) setDeadline(o *writeOp, span sim.Duration) {
 	o.deadline = c.now.Add(span)
-	c.due.Push(deadline{at: o.deadline, id: o.id})
+	c.deadlines.Push(deadline{at: o.deadline, id: o.id})
 }
 
-// live reports whether an operation still waits for this deadline.
-func (c *controller) live(d deadline) bool {
-	o := c.op(d.id)
+// isCurrentDeadline reports whether an operation still waits for this deadline.
+func (c *controller) isCurrentDeadline(d deadline) bool {
+	o := c.findOp(d.id)
 	return o != nil && o.deadline == d.at && o.stage != stageLog
 }
 
-// overdue ends the operations whose deadline has passed.
-func (c *controller) overdue() {
-	for len(c.due) > 0 && c.due[0].at <= c.now {
-		d := c.due.Pop()
-		if !c.live(d) {
+// timeOutOps fails the operations whose deadline has passed. The error depends on what each was waiting for.
+func (c *controller) timeOutOps() {
+	for len(c.deadlines) > 0 && c.deadlines[0].at <= c.now {
+		d := c.deadlines.Pop()
+		if !c.isCurrentDeadline(d) {
 			continue
 		}
-		o := c.op(d.id)
+		o := c.findOp(d.id)
 		switch {
 		case o.stage == stageIndex:
 			c.complete(o, model.WaitIndexTimeout, o.index)
-		case o.stage == stageCrowd:
+		case o.stage == stageParked:
 			c.complete(o, model.RateLimited, 0)
 		default:
-			c.complete(o, c.unheard(&o.asker), 0)
+			c.complete(o, c.leaderUnreachableCode(&o.requester), 0)
 		}
 	}
 }
@@ -48,12 +48,12 @@ func (c *controller) overdue() {
 // armDeadline keeps one timer for the earliest deadline. The timer stays armed when the operation ends. It then fires
 // without effect and is armed for the next deadline.
 func (c *controller) armDeadline() {
-	for len(c.due) > 0 && !c.live(c.due[0]) {
-		c.due.Pop()
+	for len(c.deadlines) > 0 && !c.isCurrentDeadline(c.deadlines[0]) {
+		c.deadlines.Pop()
 	}
-	if len(c.due) == 0 || c.due[0].at >= c.armed {
+	if len(c.deadlines) == 0 || c.deadlines[0].at >= c.deadlineTimerAt {
 		return
 	}
-	c.armed = c.due[0].at
-	c.out.Arm(timerDeadline, max(0, c.armed.Sub(c.now)))
+	c.deadlineTimerAt = c.deadlines[0].at
+	c.out.Arm(timerDeadline, max(0, c.deadlineTimerAt.Sub(c.now)))
 }

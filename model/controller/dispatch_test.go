@@ -38,7 +38,7 @@ func (r *rig) replied(m *model.Msg, code model.Code, index uint64) model.Code {
 	return opDone(r.deliver(ctl3, model.Msg{Kind: model.ForwardReply, Req: m.Req, Code: code, Index: index}))
 }
 
-func TestDispatchClasses(t *testing.T) {
+func TestDispatchClassifiesFailures(t *testing.T) {
 	tests := []struct {
 		name string
 		run  func(r *rig) model.Code
@@ -134,8 +134,8 @@ func TestDispatchClasses(t *testing.T) {
 			if got != test.want {
 				t.Errorf("outcome %v, want %v", got, test.want)
 			}
-			if r.c.busy(got) != class[got] {
-				t.Errorf("%v is busy: %v", got, r.c.busy(got))
+			if r.c.isRetryable(got) != class[got] {
+				t.Errorf("%v is busy: %v", got, r.c.isRetryable(got))
 			}
 		})
 	}
@@ -165,7 +165,7 @@ func (r *rig) forwardIn(n int) {
 	}
 }
 
-func TestForwardWorkers(t *testing.T) {
+func TestForwardsAreLimitedByWorkers(t *testing.T) {
 	for _, test := range []struct {
 		release model.Release
 		want    int
@@ -196,7 +196,7 @@ func TestForwardWorkers(t *testing.T) {
 	}
 }
 
-func TestLimiter(t *testing.T) {
+func TestLimiterAdaptsItsWindow(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.lead()
 	for range 200 {
@@ -204,19 +204,19 @@ func TestLimiter(t *testing.T) {
 	}
 	r.now = r.now.Add(6 * sim.Second) // longer than the apply timeout, which counts as backoff
 	r.commit()
-	if w := r.c.window.window; w >= 250 || r.c.window.taken != 0 {
-		t.Errorf("after 200 backoffs: window %d, taken %d", w, r.c.window.taken)
+	if w := r.c.limiter.window; w >= 250 || r.c.limiter.inFlight != 0 {
+		t.Errorf("after 200 backoffs: window %d, taken %d", w, r.c.limiter.inFlight)
 	}
 	for range 400 {
 		r.ask()
 		r.commit()
 	}
-	if w := r.c.window.window; w < 35 {
+	if w := r.c.limiter.window; w < 35 {
 		t.Errorf("the window did not grow again: %d", w)
 	}
 	r.ask()
 	r.expire(timerSweep, 31*sim.Second)
-	if r.c.window.taken != 0 {
+	if r.c.limiter.inFlight != 0 {
 		t.Error("the sweep left an old slot")
 	}
 	if got := opDone(r.commit()); got != model.OK {

@@ -5,40 +5,40 @@ import (
 	"gyre/sim"
 )
 
-// inbound is the queue of commands that followers have forwarded to this leader (controller/raft/mesh, NewLogEntry).
+// forwardQueue is the queue of commands that followers have forwarded to this leader (controller/raft/mesh, NewLogEntry).
 // Before ffe6e16b7 (ziti#3318) one worker took a command only when the one before it was applied. Since then 64
 // workers submit in order and wait in parallel.
-type inbound struct {
-	queue   []forwarded
-	head    int
-	working int64
-	workers int64
-	room    int64
+type forwardQueue struct {
+	queue    []forwardedCommand
+	head     int
+	working  int64
+	workers  int64
+	capacity int64
 }
 
-type forwarded struct {
+type forwardedCommand struct {
 	conn sim.ConnID
 	from sim.NodeID
 	req  uint64
 	body *model.Entry
 }
 
-func (q *inbound) init(p *model.Params, prof profile) {
-	q.room, q.workers = p.ForwardQueue, p.ForwardWorkers
+func (q *forwardQueue) init(p *model.Params, prof profile) {
+	q.capacity, q.workers = p.ForwardQueue, p.ForwardWorkers
 	if !prof.parallelForwards {
 		q.workers = 1
 	}
 }
 
-func (q *inbound) waiting() int { return len(q.queue) - q.head }
+func (q *forwardQueue) waiting() int { return len(q.queue) - q.head }
 
 // ready reports whether a worker is free for a command that waits.
-func (q *inbound) ready() bool { return q.waiting() > 0 && q.working < q.workers }
+func (q *forwardQueue) ready() bool { return q.waiting() > 0 && q.working < q.workers }
 
 // pop takes the oldest command.
-func (q *inbound) pop() forwarded {
+func (q *forwardQueue) pop() forwardedCommand {
 	f := q.queue[q.head]
-	q.queue[q.head] = forwarded{}
+	q.queue[q.head] = forwardedCommand{}
 	q.head++
 	if q.head == len(q.queue) {
 		q.queue, q.head = q.queue[:0], 0
@@ -47,8 +47,8 @@ func (q *inbound) pop() forwarded {
 }
 
 // push queues a command. If the queue is full, the command is dropped, and its follower waits until the timeout.
-func (q *inbound) push(f forwarded) {
-	if int64(q.waiting()) >= q.room {
+func (q *forwardQueue) push(f forwardedCommand) {
+	if int64(q.waiting()) >= q.capacity {
 		return
 	}
 	if q.head > 0 && len(q.queue) == cap(q.queue) {
@@ -58,24 +58,24 @@ func (q *inbound) push(f forwarded) {
 	q.queue = append(q.queue, f)
 }
 
-// forwarded handles a command that a follower has forwarded.
-func (c *controller) forwarded(from sim.NodeID, conn sim.ConnID, m model.Msg) {
+// enqueueForwarded handles a command that a follower has forwarded.
+func (c *controller) enqueueForwarded(from sim.NodeID, conn sim.ConnID, m model.Msg) {
 	e, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "a forwarded command without an entry")
-	c.inbound.push(forwarded{conn: conn, from: from, req: m.Req, body: e})
+	c.forwards.push(forwardedCommand{conn: conn, from: from, req: m.Req, body: e})
 }
 
 // serveForward gives the next command to a free worker.
 func (c *controller) serveForward() {
-	f := c.inbound.pop()
-	c.inbound.working++
-	a := asker{purpose: forForward, conn: f.conn, msg: model.Msg{Req: f.req, Peer: f.from}}
-	c.submit(c.newOp(f.body, a))
+	f := c.forwards.pop()
+	c.forwards.working++
+	a := requester{purpose: forForward, conn: f.conn, msg: model.Msg{Req: f.req, Peer: f.from}}
+	c.propose(c.newOp(f.body, a))
 }
 
-// served answers a follower and frees the worker.
-func (c *controller) served(a asker, code model.Code, index uint64) {
-	c.inbound.working--
+// finishForward answers a follower and frees the worker.
+func (c *controller) finishForward(a requester, code model.Code, index uint64) {
+	c.forwards.working--
 	if p := c.peer(a.msg.Peer); p != nil && p.conn == a.conn {
 		c.out.Send(p.conn, model.Msg{Kind: model.ForwardReply, Req: a.msg.Req, Code: code, Index: index,
 			N: uint16(a.waited / sim.Millisecond)})

@@ -19,8 +19,8 @@ func LanesOf(cfg *model.Config) []sim.Lane {
 	return append(Lanes(&cfg.Params), gossip.Pools(cfg.Params.Design.Cost)...)
 }
 
-// gossiper is what the store sees of its controller. It implements gossip.Controller.
-type gossiper struct {
+// gossipHost is what the store sees of its controller. It implements gossip.Controller.
+type gossipHost struct {
 	c     *controller
 	peers []sim.NodeID
 }
@@ -28,14 +28,14 @@ type gossiper struct {
 func (c *controller) bootGossip() {
 	if c.release == model.ZitiGossip {
 		draw := c.cfg.Seed.Stream(fmt.Sprintf("%s/gossip/%d", c.cfg.Names.Name(sim.Nodes, uint64(c.self)), c.life))
-		c.gossip = gossip.NewStore(c.cfg, c.self, c.life, draw, &gossiper{c: c})
+		c.gossip = gossip.NewStore(c.cfg, c.self, c.life, draw, &gossipHost{c: c})
 	}
 }
 
 func (p *peer) gossips() bool { return model.Release(p.version) == model.ZitiGossip }
 
 // Peers implements gossip.Controller.
-func (g *gossiper) Peers() []sim.NodeID {
+func (g *gossipHost) Peers() []sim.NodeID {
 	g.peers = g.peers[:0]
 	for i := range g.c.peers {
 		if p := &g.c.peers[i]; p.gossips() {
@@ -46,7 +46,7 @@ func (g *gossiper) Peers() []sim.NodeID {
 }
 
 // Send implements gossip.Controller.
-func (g *gossiper) Send(to sim.NodeID, m model.Msg) {
+func (g *gossipHost) Send(to sim.NodeID, m model.Msg) {
 	if p := g.c.peer(to); p == nil {
 		g.c.send(g.c.channel(to), m)
 	} else if p.gossips() {
@@ -55,32 +55,33 @@ func (g *gossiper) Send(to sim.NodeID, m model.Msg) {
 }
 
 // Arm implements gossip.Controller.
-func (g *gossiper) Arm(timer uint32, after sim.Duration) {
+func (g *gossipHost) Arm(timer uint32, after sim.Duration) {
 	g.c.out.Arm(timerGossip+sim.TimerID(timer), after)
 }
 
 // Note implements gossip.Controller.
-func (g *gossiper) Note(m model.Msg) { g.c.out.Note(m) }
+func (g *gossipHost) Note(m model.Msg) { g.c.out.Note(m) }
 
 // Policy implements gossip.Controller. In the model a service exists from its first policy on.
-func (g *gossiper) Policy(e *gossip.Entry) (known, allowed bool) {
+func (g *gossipHost) Policy(e *gossip.Entry) (known, allowed bool) {
 	c, host := g.c, e.Owner
 	if e.N >= model.SDKIndex {
 		host = c.cfg.SDKs[e.N-model.SDKIndex]
 	}
-	has := func(id sim.NodeID) bool { return c.db.access(id, e.Service).service != 0 }
-	p := c.db.access(host, e.Service)
+	has := func(id sim.NodeID) bool { return c.db.lookupPolicy(id, e.Service).service != 0 }
+	p := c.db.lookupPolicy(host, e.Service)
 	return has(host) || slices.ContainsFunc(c.cfg.Identities(), has), p.n > 0 && p.allowed
 }
 
-// gossipFrom takes a message of a router, and reports whether it was for the store. The hello has the router's epoch.
-// Upstream it is part of the handshake, so gossip begins only with the answer to it.
-func (c *controller) gossipFrom(ch *channel, m model.Msg) bool {
+// interceptGossip handles a router's message if it is meant for the gossip store, and reports whether it was. The
+// hello carries the router's epoch. In OpenZiti it is part of the handshake, so gossip begins only with the answer
+// to it.
+func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 	switch {
 	case m.Kind == model.PeerHello:
-		ch.speaks = model.Release(m.Aux)
+		ch.release = model.Release(m.Aux)
 		c.validateRows(ch)
-		if ch.speaks == model.ZitiGossip {
+		if ch.release == model.ZitiGossip {
 			c.send(ch, model.Msg{Kind: model.PeerHello})
 			c.gossip.RouterUp(ch.router, m.Index)
 		} else {
@@ -89,16 +90,17 @@ func (c *controller) gossipFrom(ch *channel, m model.Msg) bool {
 	case m.Kind.Gossip():
 		m.Router, m.Index = ch.router, uint64(ch.conn)
 		c.out.Defer(laneGossip, m)
-	case m.Kind == model.ValidateReply && m.Req == translated:
-		c.buryDenied(ch, &m)
+	case m.Kind == model.ValidateReply && m.Req == translatedValidation:
+		c.tombstoneDenied(ch, &m)
 	default:
 		return false
 	}
 	return true
 }
 
-// workGossip gives the store a message that has found a worker.
-func (c *controller) workGossip(lane sim.LaneID, m model.Msg) {
+// runGossipTask passes a message to the store once a worker has picked it up. It drops a router's message if its
+// connection has ended meanwhile.
+func (c *controller) runGossipTask(lane sim.LaneID, m model.Msg) {
 	if lane == lanePeers {
 		c.gossip.FromPeer(m.Peer, &m)
 	} else if uint64(c.channel(m.Router).conn) == m.Index {
@@ -109,12 +111,13 @@ func (c *controller) workGossip(lane sim.LaneID, m model.Msg) {
 func (c *controller) expireGossip(timer uint32) {
 	c.gossip.Expire(timer)
 	if timer == gossip.CheckTimer {
-		c.migrate()
+		c.deleteMigratedRows()
 	}
 }
 
-// gossiped returns the terminators of a service on a router that only the store has. 0 stands for any.
-func (c *controller) gossiped(service model.ServiceID, router sim.NodeID) []gossip.Entry {
+// gossipOnlyTerminators returns the terminators of a service on a router that are in the gossip store but not in
+// the database. 0 stands for any service or router.
+func (c *controller) gossipOnlyTerminators(service model.ServiceID, router sim.NodeID) []gossip.Entry {
 	if c.gossip == nil {
 		return nil
 	}
@@ -124,8 +127,8 @@ func (c *controller) gossiped(service model.ServiceID, router sim.NodeID) []goss
 }
 
 // deleteGossiped deletes the terminator of a failed call, and reports whether the log has nothing to do for that.
-func (c *controller) deleteGossiped(k call) bool {
-	for _, e := range c.gossiped(k.service, 0) {
+func (c *controller) deleteGossiped(k pendingCall) bool {
+	for _, e := range c.gossipOnlyTerminators(k.service, 0) {
 		if e.Term == k.term {
 			c.gossip.Delete(e, model.ByValidation)
 		}

@@ -7,40 +7,43 @@ import (
 	"gyre/model/gossip"
 )
 
-// What a controller of ziti-gossip does about old routers and old rows: the settings upgrade and old-rows.
+// This file has what a controller of ziti-gossip does about old routers and old rows (the settings "upgrade" and
+// "old-rows").
 
 // validatesRows reports whether the rows of a router are validated when it connects.
 func (c *controller) validatesRows(ch *channel) bool {
-	return ch.speaks != model.ZitiGossip || c.p.Design.OldRows == model.OldRowsOwner
+	return ch.release != model.ZitiGossip || c.params.Design.OldRows == model.OldRowsOwner
 }
 
-// migrate has the leader delete the rows of routers that gossip, even of those that are not connected to it.
-func (c *controller) migrate() {
-	if c.p.Design.OldRows != model.OldRowsMigration || !c.leads || c.readOnly() || len(c.db.at) == 0 {
+// deleteMigratedRows makes the leader delete the database rows of all routers that gossip, even of those that are
+// not connected to it. It runs periodically, and only in the design OldRowsMigration.
+func (c *controller) deleteMigratedRows() {
+	if c.params.Design.OldRows != model.OldRowsMigration || !c.leads || c.readOnly() || len(c.db.rowByTerm) == 0 {
 		return
 	}
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByAudit, Source: c.self}
 	for i := range c.channels {
 		if ch := &c.channels[i]; c.gossip.Knows(ch.router) {
-			e.Terms = append(e.Terms, c.rowsOf(0, ch.router, math.MinInt64)...)
+			e.Terms = append(e.Terms, c.findRows(0, ch.router, math.MinInt64)...)
 		}
 	}
 	if len(e.Terms) > 0 {
-		c.dispatch(e, asker{purpose: forNobody})
+		c.dispatch(e, requester{purpose: forNobody})
 	}
 }
 
-// translates reports whether a request of an old router becomes an entry of the store.
-func (c *controller) translates(m *model.Msg) bool {
-	return c.gossip != nil && c.p.Design.Upgrade == model.UpgradeLeader && c.spoken(m) != model.ZitiGossip
+// translatesToGossip reports whether a request of an old router becomes an entry of the store.
+func (c *controller) translatesToGossip(m *model.Msg) bool {
+	return c.gossip != nil && c.params.Design.Upgrade == model.UpgradeLeader && c.senderRelease(m) != model.ZitiGossip
 }
 
 func (c *controller) translateCreate(m *model.Msg) {
 	c.gossip.Write(gossip.Entry{Term: m.Term, Owner: m.Router, Service: m.Service, N: m.N})
-	c.createReply(m, model.OK)
+	c.sendCreateReply(m, model.OK)
 }
 
-// translateRemove buries terminators, and returns those that have a row as well.
+// translateRemove writes tombstones for an old router's terminators to the gossip store. It returns those that
+// also have a row in the database.
 func (c *controller) translateRemove(m *model.Msg, terms []model.TermID) (rows []model.TermID) {
 	for _, id := range terms {
 		c.gossip.Bury(gossip.Entry{Term: id, Owner: m.Router}, model.ByRouter)
@@ -51,21 +54,23 @@ func (c *controller) translateRemove(m *model.Msg, terms []model.TermID) (rows [
 	return rows
 }
 
-// translated is the number of a validation that is about entries, and not about rows.
-const translated = math.MaxInt32
+// translatedValidation is the request id of a validation that is about gossip entries, and not about rows.
+const translatedValidation = math.MaxInt32
 
-// validateTranslated asks an old router that has connected about its entries, since it understands no digest.
+// validateTranslated asks an old router that has connected whether it still hosts its gossip entries, since it
+// understands no digest.
 func (c *controller) validateTranslated(ch *channel) {
 	list := &model.CheckList{}
 	for _, e := range c.gossip.Shown(0, ch.router) {
 		list.Checks = append(list.Checks, model.Check{Term: e.Term})
 	}
 	if len(list.Checks) > 0 {
-		c.send(ch, model.Msg{Kind: model.ValidateRequest, Req: translated, Body: list})
+		c.send(ch, model.Msg{Kind: model.ValidateRequest, Req: translatedValidation, Body: list})
 	}
 }
 
-func (c *controller) buryDenied(ch *channel, m *model.Msg) {
+// tombstoneDenied writes a tombstone for each gossip entry that an old router's validation reply denies.
+func (c *controller) tombstoneDenied(ch *channel, m *model.Msg) {
 	if list, ok := m.Body.(*model.CheckList); ok {
 		for _, k := range list.Checks {
 			if !k.Valid {

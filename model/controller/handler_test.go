@@ -170,7 +170,7 @@ func TestRemoveOutcomes(t *testing.T) {
 	if got := r.code(r.request(rtr4, foreign), model.RemoveReply); got != model.OK {
 		t.Errorf("only another router's: %v", got)
 	}
-	r.c.forced = true
+	r.c.forcedReadOnly = true
 	if got := r.code(r.request(rtr4, list), model.RemoveReply); got != model.Failed {
 		t.Errorf("read-only: %v", got)
 	}
@@ -210,8 +210,8 @@ func TestReplyIsLostWithItsConnection(t *testing.T) {
 	}
 }
 
-// TestSessions: only the controller that issued a token knows it, also after a restart.
-func TestSessions(t *testing.T) {
+// TestOnlyIssuerKnowsSession: only the controller that issued a token knows it, also after a restart.
+func TestOnlyIssuerKnowsSession(t *testing.T) {
 	r := newRig(t, model.Ziti100)
 	r.lead()
 	r.connect(rtr4)
@@ -249,7 +249,7 @@ func TestSessions(t *testing.T) {
 	}
 }
 
-func TestListServices(t *testing.T) {
+func TestListServicesAnswersOnlyChanges(t *testing.T) {
 	r := newRig(t, model.Ziti100)
 	r.connect(rtr4)
 	ask := func(token uint64) *model.Msg {
@@ -274,7 +274,7 @@ func TestListServices(t *testing.T) {
 	}
 }
 
-func TestOperator(t *testing.T) {
+func TestOperatorCommandsAreAnswered(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.lead()
 	for i := range uint32(3) {

@@ -12,8 +12,8 @@ const (
 	laneHandlers sim.LaneID = iota
 	// laneSubmit runs the second half of a create. What the first half has read may be outdated by then.
 	laneSubmit
-	// laneLoop runs the single goroutine of RouterMessaging.
-	laneLoop
+	// laneValidator runs the single goroutine of RouterMessaging.
+	laneValidator
 	// lanePool runs RouterMessaging's jobs.
 	lanePool
 	// laneGossip and lanePeers are gossip.Pools.
@@ -28,7 +28,7 @@ const (
 	timerSilence
 	timerValidate
 	timerSweep
-	timerLate
+	timerBacklog
 	timerRestart
 	timerAudit
 	timerIdle   // B03
@@ -42,14 +42,14 @@ func Heartbeats() []sim.TimerID { return append(raftlog.Heartbeats(), timerMesh,
 // RouterMessaging has 100 workers and a queue of 100; its event queue holds 16; HEAD).
 func Lanes(p *model.Params) []sim.Lane {
 	return []sim.Lane{
-		laneHandlers: {Name: "handlers", Min: p.HandlerMin, Max: p.HandlerMax},
-		laneSubmit:   {Name: "submit", Min: p.HandlerMin, Max: p.HandlerMax},
-		laneLoop:     {Name: "loop", Workers: 1, Queue: 16, Min: p.HandlerMin / 5, Max: p.HandlerMax / 15},
-		lanePool:     {Name: "pool", Workers: 100, Queue: 100, Min: p.HandlerMin, Max: p.HandlerMax},
+		laneHandlers:  {Name: "handlers", Min: p.HandlerMin, Max: p.HandlerMax},
+		laneSubmit:    {Name: "submit", Min: p.HandlerMin, Max: p.HandlerMax},
+		laneValidator: {Name: "loop", Workers: 1, Queue: 16, Min: p.HandlerMin / 5, Max: p.HandlerMax / 15},
+		lanePool:      {Name: "pool", Workers: 100, Queue: 100, Min: p.HandlerMin, Max: p.HandlerMax},
 	}
 }
 
-// TimerWord returns the name of a controller's timer in traces.
+// TimerWord returns the name of a controller's timer in traces, or "" if it has none.
 func TimerWord(timer sim.TimerID) string {
 	switch timer {
 	case timerDeadline:
@@ -62,7 +62,7 @@ func TimerWord(timer sim.TimerID) string {
 		return "validation"
 	case timerSweep:
 		return "sweep of the limiter"
-	case timerLate:
+	case timerBacklog:
 		return "channel queue"
 	case timerRestart:
 		return "restart"

@@ -7,34 +7,35 @@ import "gyre/model"
 // success. Upstream computes the rate from a sample that decays exponentially; here it is the rate among the last
 // 128.
 type limiter struct {
-	low, high int64
-	window    int64
-	taken     int64
-	successes int64
-	backoffs  int64
-	sample    [128]bool
-	sampled   int
-	next      int
-	good      int64
-	swept     bool // the sweep is scheduled
-	crowd     crowd
+	low, high  int64
+	window     int64
+	inFlight   int64
+	successes  int64
+	backoffs   int64
+	sample     [128]bool
+	sampled    int
+	next       int
+	good       int64
+	sweepArmed bool // the sweep is scheduled
+	pool       waitPool
 }
 
-// ending is the result of the operation that had a slot.
-type ending uint8
+// slotResult is the result of the operation that had a slot.
+type slotResult uint8
 
 const (
-	slotSuccess ending = iota
+	slotSuccess slotResult = iota
 	slotBackoff
 	slotFailed // has no effect on the window
 )
 
-func (l *limiter) init(p *model.Params, c crowd) {
-	l.crowd = c
+func (l *limiter) init(p *model.Params, c waitPool) {
+	l.pool = c
 	l.low, l.high = p.RaftWindowMin, p.RaftWindowMax
 	l.window = l.high
 }
 
+// record adds a result to the ring buffer of recent results, and keeps the count of good ones up to date.
 func (l *limiter) record(good bool) {
 	if l.sampled == len(l.sample) {
 		if l.sample[l.next] {
@@ -50,11 +51,12 @@ func (l *limiter) record(good bool) {
 	l.next = (l.next + 1) % len(l.sample)
 }
 
-// end frees a slot and reports whether the window has changed.
-func (l *limiter) end(how ending) bool {
-	l.taken--
+// release frees a slot, and reports whether the window has changed. Every tenth success grows the window if more
+// than 90% of recent results were good. Every tenth backoff shrinks it if fewer than 90% were.
+func (l *limiter) release(result slotResult) bool {
+	l.inFlight--
 	was := l.window
-	switch how {
+	switch result {
 	case slotSuccess:
 		l.record(true)
 		l.successes++
@@ -71,53 +73,54 @@ func (l *limiter) end(how ending) bool {
 	return l.window != was
 }
 
-// Load tells how much the controller has to do, for pictures of a run.
-func (c *controller) Load(tell func(what string, n int64)) {
-	tell("writes at once", c.window.window)
-	tell("writes under way", c.window.taken)
-	tell("requests in the queue", int64(len(c.inbound.queue)-c.inbound.head))
-	tell("requests that wait for the log", int64(len(c.waiters)))
+// Load reports the controller's load gauges by name, for the charts of a run.
+func (c *controller) Load(report func(what string, n int64)) {
+	report("writes at once", c.limiter.window)
+	report("writes under way", c.limiter.inFlight)
+	report("requests in the queue", int64(len(c.forwards.queue)-c.forwards.head))
+	report("requests that wait for the log", int64(len(c.waiters)))
 	readOnly := int64(0)
 	if c.readOnly() {
 		readOnly = 1
 	}
-	tell("read-only", readOnly)
+	report("read-only", readOnly)
 }
 
-// takeSlot takes a slot. It returns false if the window is full.
-func (c *controller) takeSlot() bool {
-	l := &c.window
-	if l.taken >= l.window {
+// acquireSlot takes a slot of the limiter, and makes sure that the sweep of expired slots is scheduled. It returns
+// false if the window is full.
+func (c *controller) acquireSlot() bool {
+	l := &c.limiter
+	if l.inFlight >= l.window {
 		return false
 	}
-	l.taken++
-	if !l.swept {
-		l.swept = true
-		c.out.Arm(timerSweep, c.p.RaftSlotAge)
+	l.inFlight++
+	if !l.sweepArmed {
+		l.sweepArmed = true
+		c.out.Arm(timerSweep, c.params.RaftSlotAge)
 	}
 	return true
 }
 
-// endSlot frees the slot of an operation, unless the sweep has freed it already.
-func (c *controller) endSlot(o *op, how ending) {
-	if !o.slot {
+// releaseSlot frees the slot of an operation, unless the sweep has freed it already.
+func (c *controller) releaseSlot(o *writeOp, how slotResult) {
+	if !o.holdsSlot {
 		return
 	}
-	o.slot = false
-	if c.window.end(how) {
-		c.out.Note(model.Msg{Kind: model.NoteWindow, N: uint16(c.window.window), Aux: uint64(c.window.taken)})
+	o.holdsSlot = false
+	if c.limiter.release(how) {
+		c.out.Note(model.Msg{Kind: model.NoteWindow, N: uint16(c.limiter.window), Aux: uint64(c.limiter.inFlight)})
 	}
 }
 
-// sweep frees slots that are too old, as after a backoff. It repeats itself until no slot is taken.
-func (c *controller) sweep() {
+// sweepExpiredSlots frees slots that are too old, as after a backoff. It repeats itself until no slot is taken.
+func (c *controller) sweepExpiredSlots() {
 	for i := range c.ops {
-		if o := &c.ops[i]; o.slot && c.now.Sub(o.since) > c.p.RaftSlotAge {
-			c.endSlot(o, slotBackoff)
+		if o := &c.ops[i]; o.holdsSlot && c.now.Sub(o.since) > c.params.RaftSlotAge {
+			c.releaseSlot(o, slotBackoff)
 		}
 	}
-	c.window.swept = c.window.taken > 0
-	if c.window.swept {
-		c.out.Arm(timerSweep, c.p.RaftSlotAge)
+	c.limiter.sweepArmed = c.limiter.inFlight > 0
+	if c.limiter.sweepArmed {
+		c.out.Arm(timerSweep, c.params.RaftSlotAge)
 	}
 }

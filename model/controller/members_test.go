@@ -84,9 +84,9 @@ func (m *memberWorld) agree(what string, ids ...sim.NodeID) {
 	}
 }
 
-// TestJoinAndLeave: a spare joins as a voter or non-voter, is restarted, leaves and joins again, whatever its id and
+// TestControllerJoinsAndLeavesMesh: a spare joins as a voter or non-voter, is restarted, leaves and joins again, whatever its id and
 // whoever leads. Before it joins, it has no connections.
-func TestJoinAndLeave(t *testing.T) {
+func TestControllerJoinsAndLeavesMesh(t *testing.T) {
 	for _, release := range releases() {
 		for _, spare := range []sim.NodeID{ctl1, ctl2, ctl3} {
 			members := slices.DeleteFunc([]sim.NodeID{ctl1, ctl2, ctl3}, func(id sim.NodeID) bool { return id == spare })
@@ -132,7 +132,7 @@ func (m *memberWorld) leave(spare sim.NodeID, members []sim.NodeID) {
 	m.after(2 * sim.Minute)
 	m.agree("left", members...)
 	for _, id := range members {
-		if m.node(id).peer(spare).dialing || m.node(id).lacks(m.node(id).peer(spare)) {
+		if m.node(id).peer(spare).dialing || m.node(id).needsDial(m.node(id).peer(spare)) {
 			m.t.Errorf("%d still dials %d", id, spare)
 		}
 	}
@@ -156,7 +156,7 @@ func TestMembersSurviveRestart(t *testing.T) {
 	}
 	m.after(30 * sim.Second)
 	m.agree("restarted without the first", ctl2, ctl3)
-	if m.node(ctl2).dials(m.node(ctl2).peer(ctl1)) || m.node(ctl3).dials(m.node(ctl3).peer(ctl1)) {
+	if m.node(ctl2).responsibleForDial(m.node(ctl2).peer(ctl1)) || m.node(ctl3).responsibleForDial(m.node(ctl3).peer(ctl1)) {
 		t.Error("who has left is dialled after a restart")
 	}
 }

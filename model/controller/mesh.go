@@ -12,15 +12,15 @@ import (
 // has something to send. Here the member with the lower id dials the other one and keeps trying. A leader also dials
 // every member that it has no connection to, because a controller that is joining knows nobody.
 type peer struct {
-	node    sim.NodeID
-	member  bool       // it and this controller are members, as far as this controller has applied
-	conn    sim.ConnID // 0 is none
-	mine    bool       // this end dialled the connection
-	dialing bool
-	heard   sim.Time
-	retryAt sim.Time     // of the next dial, while there is no connection
-	backoff sim.Duration // doubled by every failure
-	version uint64       // version of the peer; 0 until its hello arrives
+	node      sim.NodeID
+	member    bool       // it and this controller are members, as far as this controller has applied
+	conn      sim.ConnID // 0 is none
+	outbound  bool       // this end dialled the connection
+	dialing   bool
+	lastHeard sim.Time
+	retryAt   sim.Time     // of the next dial, while there is no connection
+	backoff   sim.Duration // doubled by every failure
+	version   uint64       // version of the peer; 0 until its hello arrives
 }
 
 // addPeer adds a peer. The list is ordered by node.
@@ -36,20 +36,24 @@ func (c *controller) addPeer(id sim.NodeID) {
 
 // peer returns what is known of another controller, or nil if the node is none.
 func (c *controller) peer(id sim.NodeID) *peer {
-	if int(id) >= len(c.places) || id < 0 || c.places[id] >= 0 {
+	if int(id) >= len(c.nodeIndex) || id < 0 || c.nodeIndex[id] >= 0 {
 		return nil
 	}
-	return &c.peers[-c.places[id]-1]
+	return &c.peers[-c.nodeIndex[id]-1]
 }
 
-func (c *controller) dials(p *peer) bool { return p.member && (c.self < p.node || c.leads) }
+func (c *controller) responsibleForDial(p *peer) bool {
+	return p.member && (c.self < p.node || c.leads)
+}
 
-// lacks reports whether this controller should dial a peer and is not doing so yet.
-func (c *controller) lacks(p *peer) bool { return p.conn == 0 && !p.dialing && c.dials(p) }
+// needsDial reports whether this controller should dial a peer and is not doing so yet.
+func (c *controller) needsDial(p *peer) bool {
+	return p.conn == 0 && !p.dialing && c.responsibleForDial(p)
+}
 
-// knowMembers applies a new list of members. A controller that is not a member dials nobody. A connection to a
+// updateMembership applies a new list of members. A controller that is not a member dials nobody. A connection to a
 // controller that has left gets no more heartbeats, and so it ends.
-func (c *controller) knowMembers() {
+func (c *controller) updateMembership() {
 	inside := slices.Contains(c.members.Nodes, c.self)
 	for i := range c.peers {
 		p := &c.peers[i]
@@ -60,7 +64,7 @@ func (c *controller) knowMembers() {
 // dialMembers dials every member without a connection at once, without backoff.
 func (c *controller) dialMembers() {
 	for i := range c.peers {
-		if p := &c.peers[i]; c.lacks(p) && p.retryAt <= c.now {
+		if p := &c.peers[i]; c.needsDial(p) && p.retryAt <= c.now {
 			c.dial(p)
 		}
 	}
@@ -69,14 +73,16 @@ func (c *controller) dialMembers() {
 
 // meshBackoffMax is the longest wait between dials. Heartbeats of raft to a dead peer back off to half the heartbeat
 // timeout (hashicorp/raft 1.7.3, replication.go).
-func (c *controller) meshBackoffMax() sim.Duration { return max(c.p.RaftHeartbeat/2, c.p.DialFirst) }
+func (c *controller) meshBackoffMax() sim.Duration {
+	return max(c.params.RaftHeartbeat/2, c.params.DialFirst)
+}
 
 func (c *controller) bootMesh() {
-	c.inbound.init(c.p, c.prof)
+	c.forwards.init(c.params, c.profile)
 	if c.db.ideal { // or repeated requests would keep a single worker busy for ever
-		c.inbound.workers = max(c.inbound.workers, model.DefaultParams().ForwardWorkers)
+		c.forwards.workers = max(c.forwards.workers, model.DefaultParams().ForwardWorkers)
 	}
-	c.meshTick = c.now.Add(c.p.HeartbeatEvery)
+	c.meshTick = c.now.Add(c.params.HeartbeatEvery)
 	c.dialMembers()
 }
 
@@ -87,18 +93,19 @@ func (c *controller) dial(p *peer) {
 
 // redialNow ends the backoff of a peer, because an operation needs the connection.
 func (c *controller) redialNow(p *peer) {
-	if c.lacks(p) {
+	if c.needsDial(p) {
 		c.dial(p)
 	}
 }
 
+// dialFailed schedules the next dial of a peer after a failed one, with exponential backoff.
 func (c *controller) dialFailed(node sim.NodeID) {
 	p := c.peer(node)
 	if p == nil || !p.dialing {
 		return
 	}
 	p.dialing = false
-	p.backoff = min(max(2*p.backoff, c.p.DialFirst), c.meshBackoffMax())
+	p.backoff = min(max(2*p.backoff, c.params.DialFirst), c.meshBackoffMax())
 	p.retryAt = c.now.Add(p.backoff)
 	c.armMesh()
 }
@@ -107,7 +114,7 @@ func (c *controller) dialFailed(node sim.NodeID) {
 func (c *controller) armMesh() {
 	at := c.meshTick
 	for i := range c.peers {
-		if p := &c.peers[i]; c.lacks(p) {
+		if p := &c.peers[i]; c.needsDial(p) {
 			at = min(at, p.retryAt)
 		}
 	}
@@ -116,29 +123,30 @@ func (c *controller) armMesh() {
 
 func (c *controller) tickMesh() {
 	if c.now >= c.meshTick {
-		c.meshTick = c.now.Add(c.p.HeartbeatEvery)
+		c.meshTick = c.now.Add(c.params.HeartbeatEvery)
 		for i := range c.peers {
-			c.beat(&c.peers[i])
+			c.heartbeatPeer(&c.peers[i])
 		}
 	}
 	c.dialMembers()
 }
 
-// beat sends a heartbeat to a peer, or closes the connection if the peer was silent for too long.
-func (c *controller) beat(p *peer) {
+// heartbeatPeer sends a heartbeat to a peer, or closes the connection if the peer was silent for too long.
+func (c *controller) heartbeatPeer(p *peer) {
 	switch {
 	case p.conn == 0:
-	case c.now.Sub(p.heard) > c.p.CloseSilent:
+	case c.now.Sub(p.lastHeard) > c.params.CloseSilent:
 		conn := p.conn
 		c.out.Close(conn)
 		c.peerDown(p.node, conn)
-	case p.mine && p.member:
+	case p.outbound && p.member:
 		c.out.Send(p.conn, model.Msg{Kind: model.Heartbeat})
 	}
 }
 
-// peerUp handles a new connection, which replaces the one before. If both controllers have dialled at the same time,
-// both keep the connection that the controller with the lower id has dialled.
+// peerUp handles a new connection to another controller, which replaces the previous one, and forwards the writes
+// that were waiting for it. If both controllers have dialled at the same time, both keep the connection that the
+// one with the lower id has dialled.
 func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, accepted bool) {
 	p := c.peer(node)
 	sim.Assert(p != nil, "node %d is neither router nor controller", node)
@@ -146,21 +154,24 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, accepted bool) {
 		p.dialing = false
 	}
 	if p.conn != 0 {
-		if lower := c.self < node; p.mine == lower && !accepted != lower {
+		lower := c.self < node
+		oldByLower, newByLower := p.outbound == lower, accepted != lower
+		if oldByLower && !newByLower {
 			c.out.Close(conn)
 			return
 		}
 		c.out.Close(p.conn)
 		c.peerDown(node, p.conn)
 	}
-	p.conn, p.mine, p.backoff, p.heard = conn, !accepted, 0, c.now
+	p.conn, p.outbound, p.backoff, p.lastHeard = conn, !accepted, 0, c.now
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
-	for _, id := range c.stalled(func(o *op) bool { return o.stage == stagePeer && o.peer == node }) {
-		c.forward(c.op(id), node)
+	for _, id := range c.findOps(func(o *writeOp) bool { return o.stage == stagePeer && o.peer == node }) {
+		c.forwardToLeader(c.findOp(id), node)
 	}
 }
 
-// peerDown ends the operations that wait for a reply of the peer, with an unknown outcome.
+// peerDown handles the loss of the connection to another controller, and schedules a redial. Writes that were
+// forwarded over it fail with an unknown outcome.
 func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	p := c.peer(node)
 	if p == nil || p.conn != conn {
@@ -170,16 +181,16 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 	if c.gossip != nil {
 		c.gossip.PeersChanged()
 	}
-	for _, id := range c.stalled(func(o *op) bool { return o.stage == stageReply && o.conn == conn }) {
-		c.complete(c.op(id), model.Other, 0)
+	for _, id := range c.findOps(func(o *writeOp) bool { return o.stage == stageReply && o.conn == conn }) {
+		c.complete(c.findOp(id), model.Other, 0)
 	}
-	p.retryAt = c.now.Add(c.p.DialFirst)
+	p.retryAt = c.now.Add(c.params.DialFirst)
 	c.armMesh()
 }
 
 // readOnly reports whether a connected peer runs another version. Then every write is refused.
 func (c *controller) readOnly() bool {
-	if c.forced {
+	if c.forcedReadOnly {
 		return true
 	}
 	for i := range c.peers {
@@ -190,21 +201,23 @@ func (c *controller) readOnly() bool {
 	return false
 }
 
-func (c *controller) fromPeer(from sim.NodeID, conn sim.ConnID, m model.Msg) {
+// handlePeerMessage dispatches a message from another controller. It drops messages from a connection that has
+// been replaced.
+func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model.Msg) {
 	p := c.peer(from)
 	if p == nil || p.conn != conn {
 		return
 	}
-	p.heard = c.now
+	p.lastHeard = c.now
 	switch m.Kind {
 	case model.RaftPacket:
 		packet, ok := m.Body.(*raftlog.Packet)
 		sim.Assert(ok, "a raft packet without a packet")
 		c.log.Receive(c.now, from, packet, c.out)
 	case model.Forward:
-		c.forwarded(from, conn, m)
+		c.enqueueForwarded(from, conn, m)
 	case model.ForwardReply:
-		c.forwardReply(conn, m)
+		c.handleForwardReply(conn, m)
 	case model.PeerHello:
 		p.version = m.Aux
 		if c.gossip != nil && p.gossips() {
@@ -242,14 +255,14 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 		return
 	}
 	c.leads = true
-	c.auditSoon()
+	c.scheduleAudit()
 	if c.booted {
 		c.dialMembers()
 	}
 	for i := range c.channels {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
-		if c.cfg.Cured.Has(5) && ch.conn != 0 { // the cure of S05: a new leader validates all rows
+		if c.cfg.Cured.Has(5) && ch.conn != 0 { // the fix for S05: a new leader validates all rows
 			c.out.Defer(laneHandlers, model.Msg{Kind: model.Task, Router: ch.router, Index: uint64(ch.conn)})
 		}
 	}
@@ -257,9 +270,9 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 
 // MembersChanged implements raftlog.Host.
 func (c *controller) MembersChanged(index uint64, voters, learners []sim.NodeID) {
-	c.members = &model.NodeList{Nodes: merge(voters, learners)}
+	c.members = &model.NodeList{Nodes: sortedUnion(voters, learners)}
 	c.confIndex = index
-	c.knowMembers()
+	c.updateMembership()
 	if c.booted {
 		c.dialMembers()
 	}
@@ -268,17 +281,13 @@ func (c *controller) MembersChanged(index uint64, voters, learners []sim.NodeID)
 	}
 }
 
-// merge returns the ids of both lists, ascending.
-func merge(a, b []sim.NodeID) []sim.NodeID {
+// sortedUnion returns the ids of both lists, ascending.
+func sortedUnion(a, b []sim.NodeID) []sim.NodeID {
 	all := make([]sim.NodeID, 0, len(a)+len(b))
 	all = append(append(all, a...), b...)
-	for i := 1; i < len(all); i++ {
-		for k := i; k > 0 && all[k] < all[k-1]; k-- {
-			all[k], all[k-1] = all[k-1], all[k]
-		}
-	}
+	slices.Sort(all)
 	return all
 }
 
-// version is what peers compare: a cluster of several versions refuses every write.
+// version returns what peers compare in their hello: a cluster of several versions refuses every write.
 func (c *controller) version() uint64 { return c.cfg.Version<<8 | uint64(c.release) }

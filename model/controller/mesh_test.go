@@ -75,9 +75,9 @@ func TestLeaderDialsEveryMember(t *testing.T) {
 	}
 }
 
-// TestBothDial: if two controllers dial each other at once, both keep the connection that the lower id has dialled,
+// TestSimultaneousDialsKeepOneConnection: if two controllers dial each other at once, both keep the connection that the lower id has dialled,
 // whichever comes first.
-func TestBothDial(t *testing.T) {
+func TestSimultaneousDialsKeepOneConnection(t *testing.T) {
 	for _, accepted := range []bool{false, true} { // whether the other controller has dialled the first connection
 		for _, peer := range []sim.NodeID{ctl1, ctl3} {
 			r := newRig(t, model.Ziti210)

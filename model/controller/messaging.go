@@ -16,17 +16,17 @@ type unvalidated struct {
 // validationList has the unvalidated rows of one router.
 type validationList struct {
 	list     []unvalidated // in the order in which they were added
-	at       map[model.TermID]int32
+	position map[model.TermID]int32
 	checking bool     // checkInProgress
 	sentAt   sim.Time // lastSend
-	ruled    int      // the source-or-leader rule was applied to the rows before this one
+	filtered int      // the source-or-leader rule was applied to the rows before this one
 	asLeader bool     // the rule was applied as leader
 	head     int      // all rows before this one were removed
 	unsorted bool     // the list is not ordered by creation
 }
 
-// event is an input of the loop.
-type event struct {
+// validatorEvent is an input of the validation loop.
+type validatorEvent struct {
 	kind   eventKind
 	router sim.NodeID
 	check  unvalidated   // eventCreated
@@ -45,56 +45,58 @@ const (
 	eventAllValid                       // v1.1.8: a follower answers in place of the router
 )
 
-// loop is RouterMessaging (controller/network/router_messaging.go). One goroutine asks routers whether they host the
+// validationLoop is RouterMessaging (controller/network/router_messaging.go). One goroutine asks routers whether they host the
 // terminators in the database. Its state is only in memory, so a crash loses validations and deletes that are due.
 //
 // Upstream the queue of events has 16 places, and a sender waits while it is full. Here the queue has no limit, and one
 // task at a time handles all events in it.
-type loop struct {
-	events     []event
+type validationLoop struct {
+	events     []validatorEvent
 	awake      bool             // a task is queued
 	toValidate []validationList // in the order of cfg.Routers
-	due        agenda           // of each router: before, there is nothing to do for it, unless an event comes
-	asLeader   bool             // the newest turn was one of the leader
+	due        dueTable         // when each router next needs attention, unless an event comes first
+	asLeader   bool             // this controller was the leader in the last iteration
 	marker     uint64
 
 	// From ziti-1.4.0-pre on, see validation.go.
-	invalid  invalid // queuedDeletes
-	deleting bool    // a batch is being deleted
-	since    sim.Time
-	req      uint64
+	deletes       deleteQueue // queuedDeletes
+	deleting      bool        // a batch is being deleted
+	deletingSince sim.Time
+	req           uint64
 }
 
-// bootLoop starts the ticker of the loop. It ticks as long as the process lives.
-func (c *controller) bootLoop() {
-	c.loop.toValidate = make([]validationList, len(c.cfg.Routers))
-	c.loop.due = newAgenda(len(c.cfg.Routers))
-	c.loop.invalid.at = map[model.TermID]int32{}
-	for i := range c.loop.toValidate {
-		c.loop.toValidate[i] = validationList{at: map[model.TermID]int32{}}
+// bootValidator initializes the validation loop and starts its ticker at a random phase. It ticks as long as the
+// process lives.
+func (c *controller) bootValidator() {
+	c.validator.toValidate = make([]validationList, len(c.cfg.Routers))
+	c.validator.due = newDueTable(len(c.cfg.Routers))
+	c.validator.deletes.position = map[model.TermID]int32{}
+	for i := range c.validator.toValidate {
+		c.validator.toValidate[i] = validationList{position: map[model.TermID]int32{}}
 	}
 	if c.release == model.Reference {
 		return // the reference has no validation
 	}
 	phase := c.cfg.Seed.Stream("validate/" + c.cfg.Names.Name(sim.Nodes, uint64(c.self)))
-	c.out.Arm(timerValidate, sim.Duration(phase.At(uint64(c.life))%uint64(c.p.ValidateTick)))
+	c.out.Arm(timerValidate, sim.Duration(phase.At(uint64(c.life))%uint64(c.params.ValidateTick)))
 }
 
-// tellLoop sends an event to the loop.
-func (c *controller) tellLoop(l event) {
-	c.loop.events = append(c.loop.events, l)
-	c.wakeLoop()
+// postValidatorEvent queues an event for the validation loop and wakes it.
+func (c *controller) postValidatorEvent(ev validatorEvent) {
+	c.validator.events = append(c.validator.events, ev)
+	c.wakeValidator()
 }
 
-func (c *controller) wakeLoop() {
-	if !c.loop.awake {
-		c.loop.awake = true
-		c.out.Defer(laneLoop, model.Msg{Kind: model.Task})
+func (c *controller) wakeValidator() {
+	if !c.validator.awake {
+		c.validator.awake = true
+		c.out.Defer(laneValidator, model.Msg{Kind: model.Task})
 	}
 }
 
-// rowsOfConnected is ValidateTerminators. It runs a moment after a router has connected.
-func (c *controller) rowsOfConnected(m model.Msg) {
+// queueRowsForValidation hands all rows of a router to the validation loop (ValidateTerminators). It runs a moment
+// after the router has connected.
+func (c *controller) queueRowsForValidation(m model.Msg) {
 	of := c.db.router(m.Router)
 	if of.count == 0 || c.db.ideal || c.release == model.Reference {
 		return
@@ -104,115 +106,119 @@ func (c *controller) rowsOfConnected(m model.Msg) {
 		r := &c.db.rows[i]
 		rows = append(rows, unvalidated{term: r.term, source: r.source, createdAt: r.createdAt})
 	}
-	c.tellLoop(event{kind: eventConnected, router: m.Router, rows: rows})
+	c.postValidatorEvent(validatorEvent{kind: eventConnected, router: m.Router, rows: rows})
 }
 
-// runLoop is one turn of the loop. It handles all events, and then looks at every router.
-func (c *controller) runLoop() {
-	l := &c.loop
+// runValidator is one iteration of the validation loop. It handles all queued events, sends validation requests to
+// the routers that are due, and starts the next batch of deletes.
+func (c *controller) runValidator() {
+	l := &c.validator
 	l.awake = false
 	for i := range l.events {
-		c.read(&l.events[i])
+		c.handleValidatorEvent(&l.events[i])
 	}
 	clear(l.events)
 	l.events = l.events[:0]
-	if c.prof.pausesLeaderless && c.leaderless() {
+	if c.profile.pausesLeaderless && c.leaderless() {
 		return
 	}
 	if leads := c.log.IsLeader(); leads != l.asLeader {
 		l.asLeader = leads
-		l.due.hurryAll()
+		l.due.markAllDue()
 	}
-	l.due.visit(c.now, func(i int) sim.Time { return c.look(&c.channels[i], &l.toValidate[i]) })
-	if c.prof.queuesDeletes {
-		c.deleteQueued()
+	l.due.forEachDue(c.now, func(i int) sim.Time { return c.validateRouter(&c.channels[i], &l.toValidate[i]) })
+	if c.profile.queuesDeletes {
+		c.processQueuedDeletes()
 	}
 }
 
-// look validates the rows of a router. It returns when to do so again: when the oldest row has the age at which it is
-// validated.
-func (c *controller) look(ch *channel, r *validationList) sim.Time {
-	if len(r.at) > 0 || r.checking {
-		if c.prof.queuesDeletes {
-			c.validate(ch, r)
+// validateRouter sends a router a validation request if it has rows that are ready for one. It returns when to
+// look at the router again, which is normally when its oldest unvalidated row reaches Params.ValidateAge.
+func (c *controller) validateRouter(ch *channel, r *validationList) sim.Time {
+	if len(r.position) > 0 || r.checking {
+		if c.profile.queuesDeletes {
+			c.validateAtHead(ch, r)
 		} else {
 			c.validateOld(ch, r)
 		}
 	}
 	switch {
 	case r.checking || r.unsorted:
-		return atOnce
-	case len(r.at) == 0:
+		return immediately
+	case len(r.position) == 0:
 		return sim.Never
 	}
-	return r.list[r.head].createdAt.Add(c.p.ValidateAge) + 1
+	return r.list[r.head].createdAt.Add(c.params.ValidateAge) + 1
 }
 
 func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leader() == 0 }
 
-// read handles one event.
-func (c *controller) read(l *event) {
+// handleValidatorEvent applies one event to the state of the validation loop, and marks the router that it
+// concerns as due.
+func (c *controller) handleValidatorEvent(ev *validatorEvent) {
 	var r *validationList
-	if l.router != 0 {
-		r = &c.loop.toValidate[c.places[l.router]-1]
-		c.loop.due.hurry(c.places[l.router] - 1)
+	if ev.router != 0 {
+		r = &c.validator.toValidate[c.nodeIndex[ev.router]-1]
+		c.validator.due.markDue(c.nodeIndex[ev.router] - 1)
 	}
-	switch l.kind {
+	switch ev.kind {
 	case eventCreated:
-		c.addUnvalidated(r, l.check)
+		c.addUnvalidated(r, ev.check)
 	case eventConnected:
-		for _, s := range l.rows {
+		for _, s := range ev.rows {
 			c.addUnvalidated(r, s)
 		}
 	case eventReply:
-		body, ok := l.body.(*model.CheckList)
+		body, ok := ev.body.(*model.CheckList)
 		sim.Assert(ok, "a validation reply without a list")
-		if c.prof.queuesDeletes {
-			c.answered(l.router, r, body)
+		if c.profile.queuesDeletes {
+			c.handleValidationReply(ev.router, r, body)
 		} else {
-			c.answeredOld(r, body, l.done)
+			c.handleOldValidationReply(r, body, ev.done)
 		}
 	case eventAllValid:
 		r.reset()
 	case eventDeleted:
-		c.batchDone(l.body.(*model.TermList))
+		c.dequeueDeleted(ev.body.(*model.TermList))
 	}
 }
 
-// addUnvalidated adds a row to the list of its router, with a new marker.
+// addUnvalidated appends a row to its router's validation list, replacing an earlier item for the same terminator.
+// The row gets a new marker, by which answers about the earlier item can be told apart.
 func (c *controller) addUnvalidated(r *validationList, s unvalidated) {
-	c.loop.marker++
-	s.marker = c.loop.marker
-	if i, ok := r.at[s.term]; ok {
+	c.validator.marker++
+	s.marker = c.validator.marker
+	if i, ok := r.position[s.term]; ok {
 		r.list[i].term = 0
 	}
 	if n := len(r.list); n > 0 && r.list[n-1].createdAt > s.createdAt {
 		r.unsorted = true
 	}
-	r.at[s.term] = int32(len(r.list))
+	r.position[s.term] = int32(len(r.list))
 	r.list = append(r.list, s)
-	if len(r.list) > 64 && len(r.list) > 2*len(r.at) {
+	if len(r.list) > 64 && len(r.list) > 2*len(r.position) {
 		r.compact()
 	}
 }
 
 // drop removes a terminator from the list.
 func (r *validationList) drop(term model.TermID) {
-	i, ok := r.at[term]
+	i, ok := r.position[term]
 	if !ok {
 		return
 	}
 	r.list[i].term = 0
-	delete(r.at, term)
+	delete(r.position, term)
 }
 
 // reset clears the list: delete(validations, id).
 func (r *validationList) reset() {
-	clear(r.at)
-	*r = validationList{list: r.list[:0], at: r.at}
+	clear(r.position)
+	*r = validationList{list: r.list[:0], position: r.position}
 }
 
-// compact removes the gaps from the list.
+// compact removes the gaps that dropped rows have left in the list, and recomputes the positions that refer into
+// it.
 func (r *validationList) compact() {
 	n, ruled := 0, 0
 	r.head, r.unsorted = 0, false
@@ -225,19 +231,19 @@ func (r *validationList) compact() {
 			r.unsorted = true
 		}
 		r.list[n] = s
-		r.at[s.term] = int32(n)
+		r.position[s.term] = int32(n)
 		n++
-		if i < r.ruled {
+		if i < r.filtered {
 			ruled = n
 		}
 	}
-	r.list, r.ruled = r.list[:n], ruled
+	r.list, r.filtered = r.list[:n], ruled
 }
 
-// aged returns the rows that are old enough to be validated, or nil if there are none. It is called in every turn of
-// the loop, and mostly looks only at the first row.
-func (c *controller) aged(r *validationList) *model.CheckList {
-	if len(r.at) == 0 {
+// agedRows returns the rows that are old enough to be validated, or nil if there are none. It is called in every
+// iteration of the loop. While the list is ordered by creation, it stops at the first row that is too young.
+func (c *controller) agedRows(r *validationList) *model.CheckList {
+	if len(r.position) == 0 {
 		return nil
 	}
 	for r.list[r.head].term == 0 {
@@ -246,37 +252,40 @@ func (c *controller) aged(r *validationList) *model.CheckList {
 	var body *model.CheckList
 	for i := r.head; i < len(r.list); i++ {
 		s := &r.list[i]
-		if young := c.now.Sub(s.createdAt) <= c.p.ValidateAge; young && !r.unsorted {
+		young := c.now.Sub(s.createdAt) <= c.params.ValidateAge
+		if young && !r.unsorted {
 			break
-		} else if young || s.term == 0 {
+		}
+		if young || s.term == 0 {
 			continue
 		}
 		if body == nil {
-			body = &model.CheckList{Checks: make([]model.Check, 0, len(r.at))}
+			body = &model.CheckList{Checks: make([]model.Check, 0, len(r.position))}
 		}
 		body.Checks = append(body.Checks, model.Check{Term: s.term, Marker: s.marker})
 	}
 	return body
 }
 
-// blocked reports whether a validation is in progress. After the guard time, an unanswered one no longer counts.
-func (c *controller) blocked(r *validationList) bool {
-	if r.checking && c.now.Sub(r.sentAt) > c.p.ValidateGuard {
+// validationInProgress reports whether a validation is in progress. After the guard time, an unanswered one no longer counts.
+func (c *controller) validationInProgress(r *validationList) bool {
+	if r.checking && c.now.Sub(r.sentAt) > c.params.ValidateGuard {
 		r.checking = false
 	}
 	return r.checking
 }
 
-// ask queues the job that sends a validation.
-func (c *controller) ask(ch *channel, r *validationList, body *model.CheckList) {
+// queueValidationJob queues the job that sends a validation.
+func (c *controller) queueValidationJob(ch *channel, r *validationList, body *model.CheckList) {
 	r.checking, r.sentAt = true, c.now
-	c.loop.req++
+	c.validator.req++
 	c.out.Defer(lanePool, model.Msg{Kind: model.ValidateRequest, Flags: model.PostCreate, Router: ch.router,
-		Req: c.loop.req, Index: uint64(ch.conn), Body: body})
+		Req: c.validator.req, Index: uint64(ch.conn), Body: body})
 }
 
-// runJob runs a job of the loop's pool.
-func (c *controller) runJob(m model.Msg) {
+// runPoolJob runs a job of the validation loop's worker pool: it deletes a batch of terminators, or sends a
+// validation request.
+func (c *controller) runPoolJob(m model.Msg) {
 	if m.Kind == model.Task {
 		list, ok := m.Body.(*model.TermList)
 		sim.Assert(ok, "a batch of deletes without ids")
@@ -284,22 +293,22 @@ func (c *controller) runJob(m model.Msg) {
 		return
 	}
 	ch := c.channel(m.Router)
-	r := &c.loop.toValidate[c.places[m.Router]-1]
-	gone := ch.conn == 0 || uint64(ch.conn) != m.Index
-	if c.prof.queuesDeletes {
-		c.sendJob(ch, r, gone, m)
+	r := &c.validator.toValidate[c.nodeIndex[m.Router]-1]
+	connLost := ch.conn == 0 || uint64(ch.conn) != m.Index
+	if c.profile.queuesDeletes {
+		c.runValidationJob(ch, r, connLost, m)
 	} else {
-		c.sendOld(ch, gone, m)
+		c.runOldValidationJob(ch, connLost, m)
 	}
 }
 
-// jobRefused handles a job that did not fit into the queue of the pool.
-func (c *controller) jobRefused(m model.Msg) {
+// handlePoolOverflow handles a job that did not fit into the queue of the pool.
+func (c *controller) handlePoolOverflow(m model.Msg) {
 	if m.Kind == model.Task {
-		c.loop.deleting = false
+		c.validator.deleting = false
 		return
 	}
-	c.loop.toValidate[c.places[m.Router]-1].checking = false
+	c.validator.toValidate[c.nodeIndex[m.Router]-1].checking = false
 }
 
 // sendValidation sends the request. If the send queue stays full for a second, the request is lost. Then the loop waits

@@ -5,22 +5,23 @@ import (
 	"gyre/sim"
 )
 
-// operate runs a command of the operator.
-func (c *controller) operate(id sim.OpID, m model.Msg) {
+// handleOperatorCommand runs a command that the scenario gives to this controller: a write, a client's dial, a
+// lookup, or an action on the raft cluster. Writes and dials are answered when they finish, the others at once.
+func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 	switch m.Kind {
 	case model.OpEntry:
-		c.operateEntry(id, m)
+		c.submitOperatorWrite(id, m)
 		return
 	case model.OpCall:
-		c.call(call{op: id, service: m.Service}, 0)
+		c.selectTerminator(pendingCall{op: id, service: m.Service}, 0)
 		return
 	case model.OpLookup:
 		done := model.Msg{Kind: model.OpDone, Code: model.OK, Service: m.Service, Index: c.db.applied}
 		if int(m.Service) < len(c.db.counts) {
 			done.N = uint16(c.db.counts[m.Service])
 		}
-		done.N += uint16(len(c.gossiped(m.Service, 0)))
-		c.answer(id, done)
+		done.N += uint16(len(c.gossipOnlyTerminators(m.Service, 0)))
+		c.replyToOperator(id, done)
 		return
 	}
 	code := model.OK
@@ -32,7 +33,7 @@ func (c *controller) operate(id sim.OpID, m model.Msg) {
 	case model.OpLag:
 		c.log.SetLag(c.now, sim.Duration(m.Aux), c.out)
 	case model.OpReadOnly:
-		c.forced = m.Flags&model.On != 0
+		c.forcedReadOnly = m.Flags&model.On != 0
 	case model.OpMember:
 		code = c.log.Member(c.now, m.Peer, m.Flags&model.On != 0, m.Flags&model.NonVoter != 0, c.out)
 	case model.OpSnapshot:
@@ -40,12 +41,12 @@ func (c *controller) operate(id sim.OpID, m model.Msg) {
 	default:
 		sim.Assert(false, "controller %d has no command %v", c.self, m.Kind)
 	}
-	c.answer(id, model.Msg{Kind: model.OpDone, Code: code})
+	c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: code})
 }
 
-// operateEntry submits a write of the management API. A delete without ids deletes all rows of the given service or
-// router, or of both, that this controller has.
-func (c *controller) operateEntry(id sim.OpID, m model.Msg) {
+// submitOperatorWrite submits a write of the management API. A delete without ids stands for all terminators of
+// the given service or router, or of both, that this controller knows, in the database and in the gossip store.
+func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	from, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")
 	e := *from
@@ -54,32 +55,33 @@ func (c *controller) operateEntry(id sim.OpID, m model.Msg) {
 		e.Origin = model.ByOperator
 	}
 	if e.Verb == model.Drain {
-		c.drain(id, &e)
+		c.drainTerminators(id, &e)
 		return
 	}
 	if e.Verb == model.DeleteTerms && len(e.Terms) == 0 {
-		e.Terms = c.rowsOf(e.Service, e.Router, sim.Time(m.Index))
+		e.Terms = c.findRows(e.Service, e.Router, sim.Time(m.Index))
 		if c.gossip != nil && m.Index == 0 { // a restore does not touch the store
 			for _, shown := range c.gossip.Shown(e.Service, e.Router) {
 				c.gossip.Delete(shown, model.ByOperator)
 			}
 			if len(e.Terms) == 0 {
-				c.answer(id, model.Msg{Kind: model.OpDone, Code: model.OK})
+				c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
 				return
 			}
 		}
 	}
-	c.dispatch(&e, asker{purpose: forOperator, op: id})
+	c.dispatch(&e, requester{purpose: forOperator, op: id})
 }
 
-// rowsOf returns the rows of a service on a router that are not older than a time. 0 stands for any.
-func (c *controller) rowsOf(service model.ServiceID, router sim.NodeID, since sim.Time) []model.TermID {
+// findRows returns the ids of the terminators of a service on a router that were created at or after since. A
+// service or router of 0 matches all.
+func (c *controller) findRows(service model.ServiceID, router sim.NodeID, since sim.Time) []model.TermID {
 	var terms []model.TermID
 	for i := range c.cfg.Routers {
 		if router != 0 && c.cfg.Routers[i] != router {
 			continue
 		}
-		for k := c.db.byRoute[i].first; k != 0; k = c.db.rows[k].next {
+		for k := c.db.byRouter[i].first; k != 0; k = c.db.rows[k].next {
 			if r := &c.db.rows[k]; (service == 0 || r.service == service) && r.createdAt >= since {
 				terms = append(terms, r.term)
 			}
@@ -88,11 +90,11 @@ func (c *controller) rowsOf(service model.ServiceID, router sim.NodeID, since si
 	return terms
 }
 
-func (c *controller) operated(a asker, code model.Code, index uint64) {
-	c.answer(a.op, model.Msg{Kind: model.OpDone, Code: code, Index: index})
+func (c *controller) finishOperatorWrite(a requester, code model.Code, index uint64) {
+	c.replyToOperator(a.op, model.Msg{Kind: model.OpDone, Code: code, Index: index})
 }
 
-func (c *controller) answer(id sim.OpID, m model.Msg) {
+func (c *controller) replyToOperator(id sim.OpID, m model.Msg) {
 	if id != 0 {
 		c.out.Reply(id, m)
 	}

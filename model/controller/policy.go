@@ -10,13 +10,13 @@ import (
 // policy is what a router may do with a service. The service policy and the host configuration decide n. The
 // edge-router and service-edge-router policies decide allowed, which routers do not see.
 type policy struct {
-	service model.ServiceID
-	n       uint16 // terminators the router may host; 0 if it may not bind
-	last    uint16 // the last n that was not 0
-	content uint64 // index at which last got its value
-	bound   stamp  // index at which n last changed
-	allowed bool
-	ruled   stamp // index at which allowed last changed
+	service    model.ServiceID
+	n          uint16 // terminators the router may host; 0 if it may not bind
+	last       uint16 // the last n that was not 0
+	content    uint64 // index at which last got its value
+	bindStamp  stamp  // index at which n last changed
+	allowed    bool
+	allowStamp stamp // index at which allowed last changed
 }
 
 func (p *policy) bind(n uint16, index uint64) {
@@ -27,7 +27,7 @@ func (p *policy) bind(n uint16, index uint64) {
 	if n != 0 && n != p.last {
 		p.last, p.content = n, index
 	}
-	p.bound.move(index)
+	p.bindStamp.advance(index)
 }
 
 func (p *policy) allow(allowed bool, index uint64) {
@@ -35,27 +35,27 @@ func (p *policy) allow(allowed bool, index uint64) {
 		return
 	}
 	p.allowed = allowed
-	p.ruled.move(index)
+	p.allowStamp.advance(index)
 }
 
-func bySerial(p policy, s model.ServiceID) int { return int(p.service) - int(s) }
+func compareService(p policy, s model.ServiceID) int { return int(p.service) - int(s) }
 
-// policy returns the policy for a router and a service. It creates the policy if needed. The pointer is valid until the
+// ensurePolicy returns the policy for a router and a service. It creates the policy if needed. The pointer is valid until the
 // next call.
-func (d *db) policy(router sim.NodeID, service model.ServiceID) *policy {
-	d.service(service)
+func (d *db) ensurePolicy(router sim.NodeID, service model.ServiceID) *policy {
+	d.ensureService(service)
 	of := d.router(router)
-	i, found := slices.BinarySearchFunc(of.policies, service, bySerial)
+	i, found := slices.BinarySearchFunc(of.policies, service, compareService)
 	if !found {
 		of.policies = slices.Insert(of.policies, i, policy{service: service})
 	}
 	return &of.policies[i]
 }
 
-// access returns the policy for a router and a service, or an empty one.
-func (d *db) access(router sim.NodeID, service model.ServiceID) policy {
+// lookupPolicy returns the policy for a router and a service, or an empty one.
+func (d *db) lookupPolicy(router sim.NodeID, service model.ServiceID) policy {
 	of := d.router(router)
-	i, found := slices.BinarySearchFunc(of.policies, service, bySerial)
+	i, found := slices.BinarySearchFunc(of.policies, service, compareService)
 	if !found {
 		return policy{}
 	}
@@ -66,20 +66,21 @@ func (d *db) access(router sim.NodeID, service model.ServiceID) policy {
 func (d *db) version(p *policy) uint64 {
 	version := max(p.content, d.touched[p.service].index)
 	if d.ideal {
-		version = max(version, p.ruled.index)
+		version = max(version, p.allowStamp.index)
 	}
 	return version
 }
 
-// modelIndex returns the index of the last change of the data model, as a router sees it.
+// modelIndex returns the log index of the last change to the part of the data model that a router sees: its
+// identity, its bind policies, and the services that it may host.
 func (d *db) modelIndex(router sim.NodeID) uint64 {
 	of := d.router(router)
 	index := of.identity.index
 	for i := range of.policies {
 		p := &of.policies[i]
-		index = max(index, p.bound.index)
+		index = max(index, p.bindStamp.index)
 		if d.ideal {
-			index = max(index, p.ruled.index)
+			index = max(index, p.allowStamp.index)
 		}
 		if p.n > 0 {
 			index = max(index, d.touched[p.service].index)
@@ -88,14 +89,14 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 	return index
 }
 
-// wanted returns the services that a router may host. If stamp is not 0, it becomes the Index of every service (full
+// desiredServices returns the services that a router may host. If stamp is not 0, it becomes the Index of every service (full
 // states before ziti-1.4.0). Otherwise the Index is the version.
-func (d *db) wanted(router sim.NodeID, stamp uint64) *model.DesiredList {
+func (d *db) desiredServices(router sim.NodeID, stamp uint64) *model.DesiredList {
 	of := d.router(router)
 	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(of.policies))}
 	for i := range of.policies {
 		p := &of.policies[i]
-		n := d.told(p)
+		n := d.desiredCount(p)
 		if n == 0 {
 			continue
 		}

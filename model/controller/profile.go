@@ -39,7 +39,8 @@ const (
 	withLead                   // the same, and the leader says that it leads (ziti#3318, controller/settings.go)
 )
 
-// profileOf returns the row of a release. A release without a row of its own has that of the release before it.
+// profileOf returns how the controllers of a release behave. A release without a case of its own behaves like the
+// release before it.
 func profileOf(r model.Release) profile {
 	switch {
 	case r < model.Ziti118:
@@ -69,8 +70,8 @@ func profileOf(r model.Release) profile {
 	}
 }
 
-// with returns the row as the bugs that are on change it.
-func (f profile) with(bugs model.Bugs) profile {
+// withBugs returns the profile as modified by the bugs that are switched on.
+func (f profile) withBugs(bugs model.Bugs) profile {
 	if bugs.Has(model.B29) {
 		f.silentLeaderFails, f.parallelForwards = true, false
 	}
@@ -93,17 +94,18 @@ func (f profile) with(bugs model.Bugs) profile {
 //
 // OpenZiti v1.3 and later may push the data model to a router that does not subscribe. In the model it gets nothing.
 
-// spoken returns the release of the router that has sent a request.
-func (c *controller) spoken(m *model.Msg) model.Release {
-	if ch := c.channel(m.Router); ch != nil && ch.speaks != 0 {
-		return ch.speaks
+// senderRelease returns the release of the router that has sent a request.
+func (c *controller) senderRelease(m *model.Msg) model.Release {
+	if ch := c.channel(m.Router); ch != nil && ch.release != 0 {
+		return ch.release
 	}
 	return c.release
 }
 
-// handles reports whether this controller has a handler for a request.
-func (c *controller) handles(m *model.Msg) bool {
-	r := c.spoken(m)
+// hasHandler reports whether this controller's release has a handler for a request, given the release of the
+// router that sent it. See the table above.
+func (c *controller) hasHandler(m *model.Msg) bool {
+	r := c.senderRelease(m)
 	switch m.Kind {
 	case model.CreateRequest:
 		old := r < model.Ziti118
@@ -115,17 +117,19 @@ func (c *controller) handles(m *model.Msg) bool {
 	case model.ListServices, model.Authenticate:
 		return c.release < model.Ziti210
 	case model.Subscribe:
-		return c.release >= model.Ziti140Pre && r != model.Ziti118 || c.prof.pushesModel
+		return c.release >= model.Ziti140Pre && r != model.Ziti118 || c.profile.pushesModel
 	default:
 		return true
 	}
 }
 
 // wantsSession reports whether a router expects an edge session with each terminator.
-func (c *controller) wantsSession(m *model.Msg) bool { return c.spoken(m) < model.Ziti118 }
+func (c *controller) wantsSession(m *model.Msg) bool { return c.senderRelease(m) < model.Ziti118 }
 
-// single reports whether a router asks for removals one by one. For terminators of SDKs it never does.
-func (c *controller) single(m *model.Msg) bool { return c.spoken(m) < model.Ziti140Pre && !aboutSDK(m) }
+// isSingleRemove reports whether a router asks for removals one by one. For terminators of SDKs it never does.
+func (c *controller) isSingleRemove(m *model.Msg) bool {
+	return c.senderRelease(m) < model.Ziti140Pre && !aboutSDK(m)
+}
 
 // aboutSDK reports whether a remove is about terminators of SDKs.
 func aboutSDK(m *model.Msg) bool {

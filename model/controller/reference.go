@@ -27,9 +27,9 @@ type fenced struct {
 	fence
 }
 
-// pass reports whether an operation may be applied, because there was no newer one for its id. If so, it records the
+// advanceFence reports whether an operation may be applied, because there was no newer one for its id. If so, it records the
 // generation.
-func (d *db) pass(term model.TermID, gen, index uint64) bool {
+func (d *db) advanceFence(term model.TermID, gen, index uint64) bool {
 	if gen < d.fences[term].gen {
 		return false
 	}
@@ -40,10 +40,11 @@ func (d *db) pass(term model.TermID, gen, index uint64) bool {
 	return true
 }
 
-// upsert applies a create with a generation. done is false if the caller has to insert a row. If the create is too old,
-// nothing changes. An existing row gets the new generation. If that row has another service, it is replaced.
+// upsert applies a create that has a generation (a fencing token). done is false if the caller still has to insert
+// the row. A create that is older than the fence changes nothing. An identical row only gets the new generation,
+// and a different one with the same id is replaced.
 func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
-	if !d.pass(e.Term, e.Gen, index) {
+	if !d.advanceFence(e.Term, e.Gen, index) {
 		return true, model.Stale
 	}
 	r := d.find(e.Term)
@@ -54,15 +55,15 @@ func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 		return true, model.OK
 	}
 	d.remove(e.Term)
-	d.gone = d.gone[:0] // its record is overwritten, so do not erase it
+	d.justDeleted = d.justDeleted[:0] // its record is overwritten, so do not erase it
 	return false, model.OK
 }
 
-// removeGens applies a delete with generations. It returns Stale if it has kept rows because they are newer.
-func (d *db) removeGens(index uint64, e *model.Entry) model.Code {
+// removeFenced applies a delete with generations. It returns Stale if it has kept rows because they are newer.
+func (d *db) removeFenced(index uint64, e *model.Entry) model.Code {
 	code := model.OK
 	for i, term := range e.Terms {
-		if d.pass(term, e.Gens[i], index) {
+		if d.advanceFence(term, e.Gens[i], index) {
 			d.remove(term)
 		} else {
 			code = model.Stale
@@ -92,17 +93,17 @@ func (c *controller) saveFences(index uint64, e *model.Entry) {
 func (d *db) loadFences(disk *sim.Disk[model.Msg]) {
 	for _, slot := range disk.Slots(fileFences) {
 		if m, _ := disk.Get(fileFences, slot); m.Index <= d.applied {
-			d.pass(m.Term, m.Aux, m.Index)
+			d.advanceFence(m.Term, m.Aux, m.Index)
 		}
 	}
 }
 
-// unpackFences replaces the fences by those of a snapshot. It overwrites every old record, because a fence never
+// installFences replaces the fences by those of a snapshot. It overwrites every old record, because a fence never
 // disappears.
-func (c *controller) unpackFences(list []fenced) {
+func (c *controller) installFences(list []fenced) {
 	for i := range list {
 		f := &list[i]
-		c.db.pass(f.term, f.gen, f.index)
+		c.db.advanceFence(f.term, f.gen, f.index)
 		c.out.Save(fileFences, uint64(f.term), model.Msg{Kind: model.Record, Term: f.term, Index: f.index, Aux: f.gen})
 	}
 }
@@ -120,7 +121,8 @@ func (f fences) list() []fenced {
 	return all
 }
 
-// canon visits the fences. It gives each generation relative to the newest of its router.
+// canon writes the fences to the state fingerprint. Each generation is relative to the newest of its router, so
+// that growing generations alone do not make a new state.
 func (f fences) canon(v *sim.Canon) {
 	list := f.list()
 	for i := 0; i < len(list); {
@@ -136,16 +138,17 @@ func (f fences) canon(v *sim.Canon) {
 	}
 }
 
-// patient reports whether a router that is ahead of this controller must wait until the controller has caught up. This
+// waitsToCatchUp reports whether a router that is ahead of this controller must wait until the controller has caught up. This
 // may concern the leader too: it has the whole log, but may apply it late.
-func (c *controller) patient() bool {
+func (c *controller) waitsToCatchUp() bool {
 	return c.db.ideal || c.release == model.Reference && !c.cfg.Without.Has(model.Sync)
 }
 
-// createReference is the create handler. It checks access in its own database, even if that is outdated, because the
-// router repeats a refused request. Everything else is decided when the entry is applied.
+// createReference is the create handler of the reference algorithm. It checks access in its own database, even if
+// that is stale, because the router retries a refused request. Everything else is decided when the entry is
+// applied.
 func (c *controller) createReference(m model.Msg) {
-	access := c.db.access(m.Router, m.Service)
+	access := c.db.lookupPolicy(m.Router, m.Service)
 	switch {
 	case access.n == 0:
 		c.refuse(&m, model.InvalidService)
@@ -156,7 +159,8 @@ func (c *controller) createReference(m model.Msg) {
 	}
 }
 
-// removeReference is the remove handler. It drops ids that belong to another router, as far as this controller knows.
+// removeReference is the remove handler of the reference algorithm. It submits a delete with the request's
+// generations, leaving out ids that belong to another router as far as this controller knows.
 func (c *controller) removeReference(m model.Msg) {
 	list, ok := m.Body.(*model.TermList)
 	sim.Assert(ok, "a remove request of the reference without a list")
@@ -171,15 +175,16 @@ func (c *controller) removeReference(m model.Msg) {
 		}
 	}
 	if len(e.Terms) == 0 {
-		c.removeReply(&m, model.OK)
+		c.sendRemoveReply(&m, model.OK)
 		return
 	}
-	c.dispatch(e, asker{purpose: forRemove, msg: m})
+	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
-// settled answers a create or a remove with the result of its entry and the index. It answers Busy if the result is
-// unknown, or if this controller has not applied the entry yet. The router then repeats the request, which is harmless.
-func (c *controller) settled(a asker, code model.Code, index uint64) {
+// finishReferenceWrite answers a create or remove of the reference algorithm with the result of its entry and the
+// log index. It answers Busy if the result is unknown, or if this controller has not applied the entry yet. The
+// router then retries, which is safe because requests are idempotent.
+func (c *controller) finishReferenceWrite(a requester, code model.Code, index uint64) {
 	m := &a.msg
 	answer := model.Msg{Kind: model.CreateReply, Req: m.Req, Term: m.Term, Code: code, Aux: index}
 	if a.purpose == forRemove {
@@ -190,16 +195,16 @@ func (c *controller) settled(a asker, code model.Code, index uint64) {
 		answer.Code = model.OK
 	case model.Stale:
 		answer.Aux = c.db.fences[m.Term].gen
-		c.why(m, code)
+		c.traceRefusal(m, code)
 	default:
-		c.why(m, code)
+		c.traceRefusal(m, code)
 		answer.Code, answer.Aux = model.Busy, 0
 	}
 	c.reply(m, answer)
 }
 
-// answerAudit answers with the rows of the router and the applied index. If the router's sum is the same as the
-// controller's, it leaves out the rows.
+// answerAudit answers a router's audit (anti-entropy in the reference algorithm) with the applied index and the
+// router's rows. It omits the rows if their checksum equals the one in the request.
 func (c *controller) answerAudit(m model.Msg) {
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: m.Req, Index: c.db.applied,
 		Aux: c.db.modelIndex(m.Router)}

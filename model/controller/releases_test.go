@@ -79,10 +79,10 @@ func TestHandlersOfReleases(t *testing.T) {
 		{"nobody leads", "d838e209a (v2.1.0-pre2): busy",
 			create, since[model.Code]{100: silent, 139: model.Failed, 210: model.Busy}},
 		{"the window is full", "command.WasRateLimited: busy",
-			func(r *rig) model.Code { r.lead(); r.c.window.taken = r.c.window.window; return create(r) },
+			func(r *rig) model.Code { r.lead(); r.c.limiter.inFlight = r.c.limiter.window; return create(r) },
 			since[model.Code]{100: silent, 139: model.Busy}},
 		{"read-only", "raft.go, Dispatch: a plain error",
-			func(r *rig) model.Code { r.lead(); r.c.forced = true; return create(r) },
+			func(r *rig) model.Code { r.lead(); r.c.forcedReadOnly = true; return create(r) },
 			since[model.Code]{100: silent, 139: model.Failed}},
 		{"the leader does not answer", "ffe6e16b7 (v1.8.0-pre3): too many updates",
 			func(r *rig) model.Code {
@@ -135,9 +135,9 @@ func TestHandlersOfReleases(t *testing.T) {
 	}
 }
 
-// TestGreetings checks what a router learns about the leader when it connects (controller/settings.go; since
+// TestInitialAddressesDependOnRelease checks what a router learns about the leader when it connects (controller/settings.go; since
 // ffe6e16b7).
-func TestGreetings(t *testing.T) {
+func TestInitialAddressesDependOnRelease(t *testing.T) {
 	for _, release := range releases() {
 		r := newRig(t, release)
 		r.lead()

@@ -6,21 +6,21 @@ import (
 	"gyre/model"
 )
 
-// remove is the remove handler.
-func (c *controller) remove(m model.Msg) {
+// handleRemove handles a router's request to remove terminators, by the variant for the release or algorithm.
+func (c *controller) handleRemove(m model.Msg) {
 	switch {
-	case c.panics(&m):
-		c.out.Exit(c.p.RestartDown)
+	case c.removePanics(&m):
+		c.out.Exit(c.params.RestartDown)
 	case c.db.ideal:
 		c.submitRemove(m)
 	case c.release == model.Reference:
 		c.removeReference(m)
-	case c.single(&m):
+	case c.isSingleRemove(&m):
 		c.removeOne(m)
-	case c.prof.dropsUnapplied || c.prof.removesSingly:
+	case c.profile.dropsUnapplied || c.profile.removesSingly:
 		c.removePresent(m)
 	default:
-		c.removeToday(m)
+		c.removeAtHead(m)
 	}
 }
 
@@ -28,11 +28,11 @@ func (c *controller) remove(m model.Msg) {
 // there is no such terminator, and the router believes it.
 func (c *controller) removeOne(m model.Msg) {
 	if c.db.find(m.Term) == nil {
-		c.removeReply(&m, model.NotFound)
+		c.sendRemoveReply(&m, model.NotFound)
 		return
 	}
 	e := &model.Entry{Verb: model.DeleteTerm, Origin: model.ByRouter, Term: m.Term, Router: m.Router, Source: c.self}
-	c.dispatch(e, asker{purpose: forRemove, msg: m})
+	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
 // removePresent is RemoveTerminators from ziti-1.4.0-pre to ziti-1.8.0 (controller/handler_ctrl/remove_terminators.go,
@@ -45,16 +45,16 @@ func (c *controller) removePresent(m model.Msg) {
 	}
 	terms := make([]model.TermID, 0, len(ids))
 	for _, id := range ids {
-		if id != 0 && (!c.prof.dropsUnapplied || !c.log.IsLeader() || c.db.find(id) != nil) {
+		if id != 0 && (!c.profile.dropsUnapplied || !c.log.IsLeader() || c.db.find(id) != nil) {
 			terms = append(terms, id)
 		}
 	}
-	c.removeAll(m, terms)
+	c.submitDeletes(m, terms)
 }
 
-// removeToday is RemoveTerminators at HEAD. It drops ids that belong to another router, as far as this controller
-// knows. It keeps unknown ids: their create may be in the log, and then the delete comes after it.
-func (c *controller) removeToday(m model.Msg) {
+// removeAtHead models RemoveTerminators at OpenZiti's HEAD. It drops ids that belong to another router, as far as
+// this controller knows. It keeps unknown ids: their create may be in the log, and then the delete comes after it.
+func (c *controller) removeAtHead(m model.Msg) {
 	list := model.TermList{Terms: []model.TermID{m.Term}}
 	if several, ok := m.Body.(*model.TermList); ok {
 		list = *several
@@ -62,7 +62,7 @@ func (c *controller) removeToday(m model.Msg) {
 	terms := make([]model.TermID, 0, len(list.Terms))
 	for i, id := range list.Terms {
 		r := c.db.find(id)
-		made := m.Flags&model.On != 0 || c.prof.skipsGone && i < len(list.Made) && list.Made[i]
+		made := m.Flags&model.On != 0 || c.profile.skipsGone && i < len(list.Made) && list.Made[i]
 		if r == nil && c.log.IsLeader() && (c.cfg.Bugs.Has(model.B24) || made) {
 			continue // B24; or the router knows that there was a row (ziti#4156)
 		}
@@ -70,47 +70,48 @@ func (c *controller) removeToday(m model.Msg) {
 			terms = append(terms, id)
 		}
 	}
-	c.removeAll(m, terms)
+	c.submitDeletes(m, terms)
 }
 
-// removeAll submits a delete of the remaining ids of a request. If none remain, the request has succeeded.
-func (c *controller) removeAll(m model.Msg, terms []model.TermID) {
-	if c.translates(&m) {
+// submitDeletes submits a delete of the remaining ids of a request. If none remain, the request has succeeded.
+func (c *controller) submitDeletes(m model.Msg, terms []model.TermID) {
+	if c.translatesToGossip(&m) {
 		terms = c.translateRemove(&m, terms)
 	}
 	if len(terms) == 0 {
-		c.removeReply(&m, model.OK)
+		c.sendRemoveReply(&m, model.OK)
 		return
 	}
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByRouter, Terms: terms, Router: m.Router, Source: c.self}
-	c.dispatch(e, asker{purpose: forRemove, msg: m})
+	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
-// removed answers a remove.
-func (c *controller) removed(a asker, code model.Code) {
+// finishRemove answers a remove request once its write has an outcome. A single remove passes NotFound on, a batch
+// is answered Busy after a retryable error, and every other error is Failed.
+func (c *controller) finishRemove(a requester, code model.Code) {
 	switch {
 	case c.db.ideal:
-		code = done(code)
+		code = idealReplyCode(code)
 	case code == model.OK:
-	case c.single(&a.msg) && code == model.NotFound:
-	case !c.single(&a.msg) && c.busy(code):
-		c.why(&a.msg, code)
+	case c.isSingleRemove(&a.msg) && code == model.NotFound:
+	case !c.isSingleRemove(&a.msg) && c.isRetryable(code):
+		c.traceRefusal(&a.msg, code)
 		code = model.Busy
 	default:
-		c.why(&a.msg, code)
+		c.traceRefusal(&a.msg, code)
 		code = model.Failed
 	}
-	c.removeReply(&a.msg, code)
+	c.sendRemoveReply(&a.msg, code)
 }
 
-func (c *controller) removeReply(m *model.Msg, code model.Code) {
+func (c *controller) sendRemoveReply(m *model.Msg, code model.Code) {
 	c.reply(m, model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Code: code, Body: m.Body})
 }
 
-// panics reports whether a remove ends the process (B12, until f31f84934). The handler wanted to know who asks, and
-// assumed that a client with a session has an API session. Here an SDK host that may no longer bind has neither;
-// upstream only the API session was gone. For unknown ids the handler does not look.
-func (c *controller) panics(m *model.Msg) bool {
+// removePanics reports whether a remove request crashes the process (B12, until f31f84934). The handler looked up
+// who asks, and assumed that a client with a session has an API session. In the model an SDK host that may no
+// longer bind has neither; in OpenZiti only the API session was gone. The handler does not look up unknown ids.
+func (c *controller) removePanics(m *model.Msg) bool {
 	if !c.cfg.Bugs.Has(model.B12) {
 		return false
 	}
@@ -124,6 +125,6 @@ func (c *controller) panics(m *model.Msg) bool {
 			return false
 		}
 		host := c.cfg.SDKs[r.n-model.SDKIndex]
-		return c.db.access(host, r.service).n == 0
+		return c.db.lookupPolicy(host, r.service).n == 0
 	})
 }

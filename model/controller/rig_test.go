@@ -127,7 +127,7 @@ func (r *rig) call(f func()) []sim.Effect[model.Msg] {
 	r.out.Reset()
 	r.c.now, r.c.out = r.now, r.out
 	f()
-	r.c.pump()
+	r.c.drainCompletions()
 	r.c.armDeadline()
 	r.save(&r.disk, len(r.out.Effects()))
 	return r.out.Effects()
@@ -154,7 +154,7 @@ func (r *rig) request(from sim.NodeID, m model.Msg) []sim.Effect[model.Msg] {
 	effects := r.deliver(from, m)
 	for {
 		task := find(effects, func(e sim.Effect[model.Msg]) bool { return e.Kind == sim.Defer })
-		if task == nil || task.Lane == laneLoop || task.Lane == lanePool {
+		if task == nil || task.Lane == laneValidator || task.Lane == lanePool {
 			return effects
 		}
 		effects = r.work(task.Lane, task.Msg)

@@ -8,58 +8,58 @@ import (
 // channel is what a controller knows of the control channel of one router. A router has at most one current
 // connection.
 type channel struct {
-	router   sim.NodeID
-	conn     sim.ConnID // 0 is none
-	since    sim.Time
-	heard    sim.Time
-	late     []lateMsg     // messages that wait for room in the send queue
-	unlisted sim.ConnID    // a connection that is open but not in the table (B42)
-	speaks   model.Release // release of the router, in a run with several releases; 0 if it is that of this controller
+	router    sim.NodeID
+	conn      sim.ConnID // 0 is none
+	since     sim.Time
+	lastHeard sim.Time
+	backlog   []backlogMsg  // messages that wait for room in the send queue
+	unlisted  sim.ConnID    // a connection that is open but not in the table (B42)
+	release   model.Release // release of the router, in a run with several releases; 0 if it is that of this controller
 }
 
-// lateMsg is a message that waits for room in a full send queue.
-type lateMsg struct {
+// backlogMsg is a message that waits for room in a full send queue.
+type backlogMsg struct {
 	at  sim.Time
 	msg model.Msg
 }
 
-// lateRetry is the interval at which such messages are tried again.
-const lateRetry = 10 * sim.Millisecond
+// backlogRetry is the interval at which messages in a backlog are tried again.
+const backlogRetry = 10 * sim.Millisecond
 
 // routerUp handles a new connection of a router (controller/network, controller/handler_ctrl; HEAD). If the router
 // already has a connection that is younger than the churn limit, the new one is refused. An older connection is closed.
 // The new connection then takes its place. From ziti#4196 on it is refused even so.
 func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 	if ch.conn != 0 && c.cfg.Bugs.Has(model.B42) {
-		c.confuse(ch, conn)
+		c.mishandleSecondConnection(ch, conn)
 		return
 	}
 	if ch.conn != 0 {
-		young := c.now.Sub(ch.since) < c.p.ChurnLimit ||
-			c.cfg.Cured.Has(24) && c.now.Sub(ch.heard) < c.p.CloseSilent
+		young := c.now.Sub(ch.since) < c.params.ChurnLimit ||
+			c.cfg.Cured.Has(24) && c.now.Sub(ch.lastHeard) < c.params.CloseSilent
 		if !young {
 			c.out.Close(ch.conn)
-			c.disconnected(ch)
+			c.clearChannel(ch)
 		}
-		if !young && c.prof.refusesSecond { // after the handshake, so the router takes the connection for made
+		if !young && c.profile.refusesSecond { // refused after the handshake, so the router believes that it has connected
 			ch.conn = conn
-			c.greet(ch)
+			c.sendInitialAddresses(ch)
 			ch.conn = 0
 		}
-		if young || c.prof.refusesSecond {
+		if young || c.profile.refusesSecond {
 			c.out.Close(conn)
 			return
 		}
 	}
-	ch.conn, ch.since, ch.heard, ch.speaks = conn, c.now, c.now, 0
-	c.greet(ch)
-	if c.gossip == nil { // or else after its hello
+	ch.conn, ch.since, ch.lastHeard, ch.release = conn, c.now, c.now, 0
+	c.sendInitialAddresses(ch)
+	if c.gossip == nil { // with gossip, interceptGossip does it after the router's hello
 		c.validateRows(ch)
 	}
 	c.watchSilence(ch)
 }
 
-// validateRows has the rows of a router validated that has connected.
+// validateRows schedules the validation of the rows of a router that has connected.
 func (c *controller) validateRows(ch *channel) {
 	if c.validatesRows(ch) {
 		c.out.Defer(laneHandlers, model.Msg{Kind: model.Task, Router: ch.router, Index: uint64(ch.conn)})
@@ -71,43 +71,46 @@ func (c *controller) routerDown(ch *channel, conn sim.ConnID) {
 		ch.unlisted = 0
 	}
 	if ch.conn == conn {
-		c.disconnected(ch)
+		c.clearChannel(ch)
 	}
 }
 
-func (c *controller) disconnected(ch *channel) {
+// clearChannel forgets a router's connection, with its unsent messages and its subscription, and notifies the
+// gossip store and the validation loop.
+func (c *controller) clearChannel(ch *channel) {
 	ch.conn = 0
-	c.loop.due.hurry(c.places[ch.router] - 1)
-	c.late -= len(ch.late)
-	clear(ch.late)
-	ch.late = ch.late[:0]
+	c.validator.due.markDue(c.nodeIndex[ch.router] - 1)
+	c.backlogLen -= len(ch.backlog)
+	clear(ch.backlog)
+	ch.backlog = ch.backlog[:0]
 	c.unsubscribe(ch)
 	if c.gossip != nil {
 		c.gossip.RouterDown(ch.router)
 	}
-	c.wakeLoop() // routerChanged: the loop forgets a router that has gone, unless it is back by then
+	c.wakeValidator() // routerChanged: the loop forgets a router that has gone, unless it is back by then
 }
 
-// fromRouter starts a handler for a request. Until the handler runs, the Index of the message holds the connection, and
-// Aux holds the original Index.
-func (c *controller) fromRouter(ch *channel, conn sim.ConnID, m model.Msg) {
+// handleRouterMessage receives a message from a router. It answers heartbeats at once, and defers requests to the
+// handler lane, where they may overtake each other. In a deferred request Index holds the connection, and Aux the
+// original Index.
+func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.Msg) {
 	if ch.conn != conn {
-		c.fromUnlisted(ch, conn, &m)
+		c.handleUnlistedMessage(ch, conn, &m)
 		return
 	}
-	ch.heard = c.now
-	if c.gossip != nil && c.gossipFrom(ch, m) {
+	ch.lastHeard = c.now
+	if c.gossip != nil && c.interceptGossip(ch, m) {
 		return
 	}
 	switch m.Kind {
 	case model.PeerHello:
-		ch.speaks = model.Release(m.Aux)
+		ch.release = model.Release(m.Aux)
 	case model.Heartbeat:
 		c.out.Send(conn, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
 	case model.HeartbeatReply:
 	case model.ValidateReply:
-		if c.prof.queuesDeletes {
-			c.tellLoop(event{kind: eventReply, router: ch.router, body: m.Body})
+		if c.profile.queuesDeletes {
+			c.postValidatorEvent(validatorEvent{kind: eventReply, router: ch.router, body: m.Body})
 			return
 		}
 		m.Router = ch.router
@@ -131,43 +134,44 @@ func (c *controller) send(ch *channel, m model.Msg) {
 	if ch.conn == 0 {
 		return
 	}
-	if len(ch.late) == 0 && c.out.Send(ch.conn, m) {
+	if len(ch.backlog) == 0 && c.out.Send(ch.conn, m) {
 		return
 	}
-	ch.late = append(ch.late, lateMsg{at: c.now, msg: m})
-	c.late++
-	if c.late == 1 {
-		c.out.Arm(timerLate, lateRetry)
+	ch.backlog = append(ch.backlog, backlogMsg{at: c.now, msg: m})
+	c.backlogLen++
+	if c.backlogLen == 1 {
+		c.out.Arm(timerBacklog, backlogRetry)
 	}
 }
 
-// flushLate sends waiting messages as far as there is room, and drops those that have waited for the send timeout. The
-// algorithm ideal drops nothing, nor does ziti-gossip with the mend wait.
-func (c *controller) flushLate() {
-	patient := c.db.ideal || c.cfg.Mended(model.MendWait)
+// flushBacklogs sends the messages that wait for room in the routers' send queues, and drops those that have
+// waited longer than the request timeout. The algorithm "ideal" drops nothing, nor does ziti-gossip with the fix
+// MendWait.
+func (c *controller) flushBacklogs() {
+	neverDrop := c.db.ideal || c.cfg.Mended(model.MendWait)
 	for i := range c.channels {
 		ch := &c.channels[i]
 		n := 0
-		for n < len(ch.late) {
-			old := !patient && c.now.Sub(ch.late[n].at) > c.p.RequestTimeout
-			if !old && !c.out.Send(ch.conn, ch.late[n].msg) {
+		for n < len(ch.backlog) {
+			expired := !neverDrop && c.now.Sub(ch.backlog[n].at) > c.params.RequestTimeout
+			if !expired && !c.out.Send(ch.conn, ch.backlog[n].msg) {
 				break
 			}
 			n++
 		}
-		c.late -= n
-		ch.late = append(ch.late[:0], ch.late[n:]...)
+		c.backlogLen -= n
+		ch.backlog = append(ch.backlog[:0], ch.backlog[n:]...)
 	}
-	if c.late > 0 {
-		c.out.Arm(timerLate, lateRetry)
+	if c.backlogLen > 0 {
+		c.out.Arm(timerBacklog, backlogRetry)
 	}
 }
 
-// greet tells a newly connected router which controllers exist (controller/settings.go). Before ziti-1.4.0 the list has
+// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). Before ziti-1.4.0 the list has
 // the index of the newest command, and not that of the membership. Before ziti-1.8.0 a leader does not say that it
 // leads.
-func (c *controller) greet(ch *channel) {
-	switch c.prof.listIndex {
+func (c *controller) sendInitialAddresses(ch *channel) {
+	switch c.profile.listIndex {
 	case byCommand:
 		m := model.Msg{Kind: model.CtrlAddresses, Index: c.commands, Body: c.members}
 		if c.cfg.From != 0 && c.cfg.Has("ziti-2692") { // the database of before has no list (ziti#2692)
@@ -196,13 +200,13 @@ func (c *controller) sendAddresses(ch *channel) {
 // silentAt returns when a channel will be closed if it stays silent. That is never earlier than twice the timeout
 // after it has connected.
 func (c *controller) silentAt(ch *channel) sim.Time {
-	return max(ch.heard.Add(c.p.CloseSilent), ch.since.Add(2*c.p.CloseSilent)) + 1
+	return max(ch.lastHeard.Add(c.params.CloseSilent), ch.since.Add(2*c.params.CloseSilent)) + 1
 }
 
 // watchSilence arms one timer for all channels. A message that arrives does not move the timer. When it fires, it
 // checks which channels are silent.
 func (c *controller) watchSilence(ch *channel) {
-	if !c.prof.closesSilent {
+	if !c.profile.closesSilent {
 		return // ziti#4247
 	}
 	if at := c.silentAt(ch); at < c.silenceAt {
@@ -211,7 +215,9 @@ func (c *controller) watchSilence(ch *channel) {
 	}
 }
 
-func (c *controller) closeSilent() {
+// closeSilentChannels disconnects the routers that have sent nothing for too long, and re-arms the timer for the
+// others.
+func (c *controller) closeSilentChannels() {
 	for i := range c.channels {
 		ch := &c.channels[i]
 		if ch.conn == 0 {
@@ -219,27 +225,28 @@ func (c *controller) closeSilent() {
 		}
 		if c.silentAt(ch) <= c.now {
 			c.out.Close(ch.conn)
-			c.disconnected(ch)
+			c.clearChannel(ch)
 			continue
 		}
 		c.watchSilence(ch)
 	}
 }
 
-// confuse is B42. The controller takes a second connection of a router for the first, because both share one Router
-// object. When the first connection ends, its handler removes the router from the table, although the second is still
-// open. Upstream the first connection may end at any later time; here it ends at once.
-func (c *controller) confuse(ch *channel, conn sim.ConnID) {
+// mishandleSecondConnection models bug B42. The controller takes a second connection of a router for the first,
+// because both share one Router object. When the first connection ends, its handler removes the router from the
+// table, although the second is still open. In OpenZiti the first connection may end at any later time; here it
+// ends at once.
+func (c *controller) mishandleSecondConnection(ch *channel, conn sim.ConnID) {
 	c.out.Close(ch.conn)
-	ch.conn, ch.since, ch.heard = conn, c.now, c.now
-	c.greet(ch)
+	ch.conn, ch.since, ch.lastHeard = conn, c.now, c.now
+	c.sendInitialAddresses(ch)
 	ch.unlisted = conn
-	c.disconnected(ch)
+	c.clearChannel(ch)
 }
 
-// fromUnlisted answers a message on a connection that is not in the table (B42). Heartbeats are answered. Every
+// handleUnlistedMessage answers a message on a connection that is not in the table (B42). Heartbeats are answered. Every
 // request fails, because the controller does not find the router (loadRouter).
-func (c *controller) fromUnlisted(ch *channel, conn sim.ConnID, m *model.Msg) {
+func (c *controller) handleUnlistedMessage(ch *channel, conn sim.ConnID, m *model.Msg) {
 	if ch.unlisted != conn || conn == 0 {
 		return
 	}

@@ -89,7 +89,7 @@ func TestOldConnectTellsAddresses(t *testing.T) {
 	}
 }
 
-func TestLeaderIsTold(t *testing.T) {
+func TestNewLeaderTellsItsRouters(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.connect(rtr4)
 	r.log.leads, r.log.leader = true, ctl2
@@ -143,8 +143,8 @@ type narrow int
 
 func (n narrow) Room(sim.ConnID) int { return int(n) }
 
-// TestLateSends: if the send queue is full, messages wait and are not lost.
-func TestLateSends(t *testing.T) {
+// TestFullSendQueueDelaysMessages: if the send queue is full, messages wait and are not lost.
+func TestFullSendQueueDelaysMessages(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.connect(rtr4)
 	ch := &r.c.channels[0]
@@ -163,15 +163,15 @@ func TestLateSends(t *testing.T) {
 			r.c.send(ch, model.Msg{Kind: model.CreateReply, Req: uint64(i)})
 		}
 	})
-	if count(effects) != 2 || len(ch.late) != 3 {
-		t.Errorf("%d sent, %d late", count(effects), len(ch.late))
+	if count(effects) != 2 || len(ch.backlog) != 3 {
+		t.Errorf("%d sent, %d late", count(effects), len(ch.backlog))
 	}
-	effects = r.expire(timerLate, lateRetry)
-	if count(effects) != 2 || ch.late[0].msg.Req != 4 {
-		t.Errorf("%d sent, then %v", count(effects), ch.late)
+	effects = r.expire(timerBacklog, backlogRetry)
+	if count(effects) != 2 || ch.backlog[0].msg.Req != 4 {
+		t.Errorf("%d sent, then %v", count(effects), ch.backlog)
 	}
-	r.expire(timerLate, 6*sim.Second)
-	if r.c.late != 0 || len(ch.late) != 0 {
+	r.expire(timerBacklog, 6*sim.Second)
+	if r.c.backlogLen != 0 || len(ch.backlog) != 0 {
 		t.Error("a sender waits after the timeout")
 	}
 }

@@ -74,11 +74,11 @@ func TestSameStateSameSteps(t *testing.T) {
 // TestForgottenRowsAreSeen: the check notices a canonical state without the rows that wait for validation.
 func TestForgottenRowsAreSeen(t *testing.T) {
 	s := steps(t, model.Ziti210, func(c *controller) func() {
-		was := slices.Clone(c.loop.toValidate)
-		for i := range c.loop.toValidate {
-			c.loop.toValidate[i].list, c.loop.toValidate[i].at = nil, nil
+		was := slices.Clone(c.validator.toValidate)
+		for i := range c.validator.toValidate {
+			c.validator.toValidate[i].list, c.validator.toValidate[i].position = nil, nil
 		}
-		return func() { copy(c.loop.toValidate, was) }
+		return func() { copy(c.validator.toValidate, was) }
 	})
 	if len(s.Differed) == 0 {
 		t.Errorf("%d steps repeated, and none differed", s.Repeated)

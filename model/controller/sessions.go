@@ -63,13 +63,13 @@ func (s *sessions) put(n session) {
 	s.tokens[n.token] = true
 }
 
-// issue makes a session and saves it.
-func (c *controller) issue(router sim.NodeID, service model.ServiceID) model.Token {
+// issueSession makes a session and saves it.
+func (c *controller) issueSession(router sim.NodeID, service model.ServiceID) model.Token {
 	c.sessions.serial++
 	token := model.NewToken(c.self, c.life, c.sessions.serial)
 	c.sessions.put(session{router: router, service: service, token: token})
 	if service == 0 && c.cfg.Bugs.Has(model.B03) {
-		c.idleLater(router)
+		c.scheduleIdleExpiry(router)
 	}
 	c.out.Save(fileSessions, uint64(token), model.Msg{Kind: model.Record, Router: router, Service: service,
 		Token: token})
@@ -81,7 +81,7 @@ func (c *controller) ensureAPISession(router sim.NodeID) model.Token {
 	if token := c.sessions.find(router, 0); token != 0 {
 		return token
 	}
-	return c.issue(router, 0)
+	return c.issueSession(router, 0)
 }
 
 // ensureSession returns the edge session for a service: the one that the router names if this controller knows it,
@@ -93,7 +93,7 @@ func (c *controller) ensureSession(router sim.NodeID, service model.ServiceID, n
 	if token := c.sessions.find(router, service); token != 0 {
 		return token
 	}
-	return c.issue(router, service)
+	return c.issueSession(router, service)
 }
 
 func (c *controller) authenticate(m model.Msg) {
@@ -101,8 +101,8 @@ func (c *controller) authenticate(m model.Msg) {
 	c.reply(&m, model.Msg{Kind: model.AuthenticateReply, Req: m.Req, Token: token})
 }
 
-// validateSessions tells the router which of its sessions this controller does not know. The router treats them as
-// ended.
+// validateSessions tells a router of v1.0.0 which of its own sessions this controller does not know. The router
+// treats them as ended.
 func (c *controller) validateSessions(m model.Msg) {
 	list, ok := m.Body.(*model.TokenList)
 	sim.Assert(ok, "a validation of sessions without tokens")
@@ -126,14 +126,15 @@ type idleSession struct {
 	at     sim.Time // when it ends
 }
 
-func (c *controller) idleLater(router sim.NodeID) {
+func (c *controller) scheduleIdleExpiry(router sim.NodeID) {
 	c.sessions.idle = append(c.sessions.idle, idleSession{router, c.now.Add(idleTimeout)})
 	if len(c.sessions.idle) == 1 {
 		c.out.Arm(timerIdle, idleTimeout)
 	}
 }
 
-// expireSessions ends the API sessions whose time is over, with their edge sessions, and tells the routers.
+// expireSessions ends the API sessions whose idle timeout has passed (B03), with their edge sessions, and tells
+// their routers.
 func (c *controller) expireSessions() {
 	for len(c.sessions.idle) > 0 && c.sessions.idle[0].at <= c.now {
 		router := c.sessions.idle[0].router
@@ -152,14 +153,14 @@ func (c *controller) expireSessions() {
 // drop removes all sessions of a router and returns their tokens.
 func (s *sessions) drop(router sim.NodeID) []model.Token {
 	var gone []model.Token
-	out := func(n session) bool {
+	removeIfOwned := func(n session) bool {
 		if n.router == router {
 			gone = append(gone, n.token)
 			delete(s.tokens, n.token)
 		}
 		return n.router == router
 	}
-	s.api = slices.DeleteFunc(s.api, out)
-	s.edge = slices.DeleteFunc(s.edge, out)
+	s.api = slices.DeleteFunc(s.api, removeIfOwned)
+	s.edge = slices.DeleteFunc(s.edge, removeIfOwned)
 	return gone
 }

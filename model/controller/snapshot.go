@@ -16,10 +16,11 @@ type snapshot struct {
 	routers []routerRows
 	touched []stamp
 	fences  []fenced // ascending by id
-	drained drained
+	drained drainedSet
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the snapshot's rows and policies to a state fingerprint. A trace shows
+// only the index and the number of rows.
 func (s *snapshot) Canon(c *sim.Canon) {
 	c.Count("snapshot", s.applied, s.applied)
 	c.Int("rows", int64(len(s.rows)))
@@ -42,13 +43,14 @@ func (s *snapshot) Canon(c *sim.Canon) {
 	}
 }
 
-// Snapshot implements raftlog.Host.
+// Snapshot implements raftlog.Host. It returns a copy of the database that later entries do not change, with the
+// rows in the order of their creation.
 func (c *controller) Snapshot() raftlog.Snapshot {
 	d := &c.db
 	s := &snapshot{applied: d.applied, touched: slices.Clone(d.touched), fences: d.fences.list(), drained: d.drained}
-	s.rows = make([]row, 0, len(d.at))
-	for i := range d.byRoute {
-		of := d.byRoute[i]
+	s.rows = make([]row, 0, len(d.rowByTerm))
+	for i := range d.byRouter {
+		of := d.byRouter[i]
 		for k := of.first; k != 0; k = d.rows[k].next {
 			s.rows = append(s.rows, d.rows[k])
 		}
@@ -65,26 +67,27 @@ func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 	s, ok := from.(*snapshot)
 	sim.Assert(ok, "restore of a foreign snapshot")
 	sim.Assert(s.applied <= index, "snapshot at %d holds %d", index, s.applied)
-	rows, policies := c.slots()
+	rows, policies := c.diskSlots()
 	if s.applied != index {
 		later := *s
 		later.applied = index
 		s = &later
 	}
-	c.unpack(s, rows, policies)
-	c.loop.invalid.lost = append(c.loop.invalid.lost[:0], c.loop.invalid.first(math.MaxInt64)...)
+	c.installSnapshot(s, rows, policies)
+	c.validator.deletes.maybeGone = append(c.validator.deletes.maybeGone[:0], c.validator.deletes.peek(math.MaxInt64)...)
 	c.commands = index
-	c.forgetModels()
+	c.resetModels()
 	if c.gossip != nil {
 		c.gossip.Review(0)
 	}
-	if c.prof.restartsAfterRestore && c.booted {
-		c.out.Arm(timerRestart, c.p.RestartSelf)
+	if c.profile.restartsAfterRestore && c.booted {
+		c.out.Arm(timerRestart, c.params.RestartSelf)
 	}
 }
 
-// slots lists the slots that may have a record of a row or a policy.
-func (c *controller) slots() (rows, policies []uint64) {
+// diskSlots lists every disk slot that may hold a record of a row or a policy, so that installing a snapshot can
+// erase them. That includes deleted genesis rows, and both alternating records of each policy.
+func (c *controller) diskSlots() (rows, policies []uint64) {
 	d := &c.db
 	for i := 1; i < len(d.rows); i++ {
 		if d.rows[i].term != 0 {
@@ -92,15 +95,15 @@ func (c *controller) slots() (rows, policies []uint64) {
 		}
 	}
 	for i := range c.cfg.Genesis {
-		if e := &c.cfg.Genesis[i]; e.Verb == model.CreateTerm && d.at[e.Term] == 0 {
+		if e := &c.cfg.Genesis[i]; e.Verb == model.CreateTerm && d.rowByTerm[e.Term] == 0 {
 			rows = append(rows, uint64(e.Term))
 		}
 	}
 	for i, id := range c.cfg.Identities() {
 		for side := range uint8(2) {
 			policies = append(policies, slotOf(recordIdentity, id, 0, side))
-			for k := range d.byRoute[i].policies {
-				service := d.byRoute[i].policies[k].service
+			for k := range d.byRouter[i].policies {
+				service := d.byRouter[i].policies[k].service
 				policies = append(policies, slotOf(recordBind, id, service, side), slotOf(recordRule, id, service, side))
 			}
 		}
@@ -113,9 +116,10 @@ func (c *controller) slots() (rows, policies []uint64) {
 	return rows, policies
 }
 
-// unpack replaces the database and its records by a snapshot. A base record holds the snapshot until everything is
-// saved. If the process crashes before that, the next start unpacks it again.
-func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
+// installSnapshot replaces the database and its records on disk by a snapshot. rows and policies are the old slots
+// to erase. To be crash-safe it first saves the whole snapshot as one record, and erases that last. A start that
+// finds the record installs the snapshot again.
+func (c *controller) installSnapshot(s *snapshot, rows, policies []uint64) {
 	d := &c.db
 	c.out.Save(fileMeta, slotBase, model.Msg{Kind: model.Record, Index: s.applied, Body: s})
 	for _, slot := range rows {
@@ -124,7 +128,7 @@ func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
 	for _, slot := range policies {
 		c.out.Erase(filePolicies, slot)
 	}
-	d.init(c.cfg.Identities(), c.places)
+	d.init(c.cfg.Identities(), c.nodeIndex)
 	d.full = true
 	d.applied = s.applied
 	d.touched = slices.Clone(s.touched)
@@ -134,7 +138,7 @@ func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
 		c.saveRow(&s.rows[i], 0)
 	}
 	for i, id := range c.cfg.Identities() {
-		of := &d.byRoute[i]
+		of := &d.byRouter[i]
 		of.identity = s.routers[i].identity
 		c.saveStamp(recordIdentity, id, 0, of.identity)
 		of.policies = slices.Clone(s.routers[i].policies)
@@ -145,7 +149,7 @@ func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
 	for service, t := range d.touched {
 		c.saveStamp(recordTouch, 0, model.ServiceID(service), t)
 	}
-	c.unpackFences(s.fences)
+	c.installFences(s.fences)
 	d.drained = s.drained
 	c.saveDrained(d.drained)
 	c.saveApplied()
@@ -153,12 +157,12 @@ func (c *controller) unpack(s *snapshot, rows, policies []uint64) {
 	c.out.Erase(fileMeta, slotBase)
 }
 
-// contents returns the rows and policies, so that the checker can compare them with the log.
+// contents returns all rows and policies, so that the checker can compare a restored database with the log.
 func (d *db) contents(c *controller) *model.Rows {
-	list := &model.Rows{Rows: make([]model.Row, 0, len(d.at))}
+	list := &model.Rows{Rows: make([]model.Row, 0, len(d.rowByTerm))}
 	identities := c.cfg.Identities()
-	for i := range d.byRoute {
-		of := &d.byRoute[i]
+	for i := range d.byRouter {
+		of := &d.byRouter[i]
 		for k := of.first; k != 0; k = d.rows[k].next {
 			r := &d.rows[k]
 			list.Rows = append(list.Rows, model.Row{Term: r.term, Service: r.service, Router: r.router, N: r.n})

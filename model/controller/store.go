@@ -74,18 +74,19 @@ func readRow(m model.Msg) (r row, deleted uint64) {
 
 // saveBinding saves how many terminators a router may host.
 func (c *controller) saveBinding(router sim.NodeID, p *policy) {
-	c.out.Save(filePolicies, slotOf(recordBind, router, p.service, p.bound.side), model.Msg{
-		Kind: model.Record, Router: router, Service: p.service, N: p.n, Index: p.bound.index,
+	c.out.Save(filePolicies, slotOf(recordBind, router, p.service, p.bindStamp.side), model.Msg{
+		Kind: model.Record, Router: router, Service: p.service, N: p.n, Index: p.bindStamp.index,
 		Aux: uint64(p.last), Req: p.content,
 	})
 }
 
 // readBinding sets the fields of a policy that saveBinding has saved.
 func (p *policy) readBinding(m model.Msg, side uint8) {
-	p.n, p.last, p.content, p.bound = m.N, uint16(m.Aux), m.Req, stamp{index: m.Index, side: side}
+	p.n, p.last, p.content, p.bindStamp = m.N, uint16(m.Aux), m.Req, stamp{index: m.Index, side: side}
 }
 
-// persist saves the changes of an entry, and then the applied index. After that it erases the records of deleted rows.
+// persist saves the records that an applied entry has changed, and then the applied index, which commits them.
+// Deleted rows are first only marked, and are erased after the commit, so that a crash in between can be undone.
 func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	d := &c.db
 	if len(d.fences) > 0 {
@@ -96,15 +97,15 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 		case model.CreateTerm:
 			c.saveRow(d.find(e.Term), 0)
 		case model.DeleteTerms, model.DeleteTerm:
-			for i := range d.gone {
-				c.saveRow(&d.gone[i], index)
+			for i := range d.justDeleted {
+				c.saveRow(&d.justDeleted[i], index)
 			}
 		case model.Bind, model.Unbind, model.Allow, model.Deny:
-			p := d.access(e.Router, e.Service)
+			p := d.lookupPolicy(e.Router, e.Service)
 			c.savePolicy(e.Router, &p, index)
 			if e.Origin == model.ByCopy { // over both records
 				c.saveBinding(e.Router, &p)
-				p.bound.side ^= 1
+				p.bindStamp.side ^= 1
 				c.saveBinding(e.Router, &p)
 			}
 		case model.Drain:
@@ -116,28 +117,28 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 		}
 	}
 	c.saveApplied()
-	for i := range d.gone {
-		if !d.underlaid(d.gone[i].term) {
-			c.out.Erase(fileRows, uint64(d.gone[i].term))
+	for i := range d.justDeleted {
+		if !d.fromGenesis(d.justDeleted[i].term) {
+			c.out.Erase(fileRows, uint64(d.justDeleted[i].term))
 		}
 	}
 }
 
-// underlaid reports whether a row comes from the genesis. A restart creates such a row again unless a record says that
+// fromGenesis reports whether a row comes from the genesis. A restart creates such a row again unless a record says that
 // it was deleted, so that record must stay.
-func (d *db) underlaid(term model.TermID) bool { return !d.full && d.genesis[term] }
+func (d *db) fromGenesis(term model.TermID) bool { return !d.full && d.genesis[term] }
 
 // savePolicy saves the parts of a policy that index has changed. If index is 0, it saves all of it.
 func (c *controller) savePolicy(router sim.NodeID, p *policy, index uint64) {
-	if index == 0 || p.bound.index == index {
+	if index == 0 || p.bindStamp.index == index {
 		c.saveBinding(router, p)
 	}
-	if index == 0 || p.ruled.index == index {
-		m := model.Msg{Kind: model.Record, Router: router, Service: p.service, Index: p.ruled.index}
+	if index == 0 || p.allowStamp.index == index {
+		m := model.Msg{Kind: model.Record, Router: router, Service: p.service, Index: p.allowStamp.index}
 		if p.allowed {
 			m.Flags = model.On
 		}
-		c.out.Save(filePolicies, slotOf(recordRule, router, p.service, p.ruled.side), m)
+		c.out.Save(filePolicies, slotOf(recordRule, router, p.service, p.allowStamp.side), m)
 	}
 }
 
@@ -146,19 +147,20 @@ func (c *controller) saveStamp(kind uint64, router sim.NodeID, service model.Ser
 		Kind: model.Record, Router: router, Service: service, Index: s.index})
 }
 
-// load restores the database as of the last commit. If the disk is empty, it starts with the entries of cfg.Genesis.
-func (c *controller) load(disk *sim.Disk[model.Msg]) {
+// loadDB restores the database from disk as of the last commit, or finishes installing a snapshot that a crash
+// interrupted. The records on disk add to the entries of cfg.Genesis, unless a snapshot has replaced those.
+func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
 	d := &c.db
 	if base, ok := disk.Get(fileMeta, slotBase); ok {
 		s, ok := base.Body.(*snapshot)
 		sim.Assert(ok, "the base record holds no snapshot")
-		c.unpack(s, disk.Slots(fileRows), disk.Slots(filePolicies))
+		c.installSnapshot(s, disk.Slots(fileRows), disk.Slots(filePolicies))
 		return
 	}
 	applied, ok := disk.Get(fileMeta, slotApplied)
 	d.full, d.copied = applied.Flags&model.Full != 0, applied.Flags&model.On != 0
 	if !d.full {
-		d.begin(c.cfg.Genesis)
+		d.applyGenesis(c.cfg.Genesis)
 	}
 	if !ok {
 		return
@@ -171,8 +173,8 @@ func (c *controller) load(disk *sim.Disk[model.Msg]) {
 	d.drained.load(disk)
 }
 
-// begin applies the genesis entries as indexes 1, 2, ... at time 0.
-func (d *db) begin(genesis []model.Entry) {
+// applyGenesis applies the genesis entries as indexes 1, 2, ... at time 0.
+func (d *db) applyGenesis(genesis []model.Entry) {
 	d.genesis = map[model.TermID]bool{}
 	for i := range genesis {
 		d.apply(0, uint64(i)+1, &genesis[i])
@@ -180,9 +182,12 @@ func (d *db) begin(genesis []model.Entry) {
 			d.genesis[genesis[i].Term] = true
 		}
 	}
-	d.gone = d.gone[:0]
+	d.justDeleted = d.justDeleted[:0]
 }
 
+// loadRows merges the rows on disk with those from the genesis, ignoring creates and deletes that were not
+// committed before the crash. It reinserts all rows in the order of their creation, and erases leftover records of
+// deleted rows.
 func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	var live []row
 	for _, slot := range disk.Slots(fileRows) {
@@ -194,7 +199,7 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 		}
 		if deleted == 0 || deleted > d.applied {
 			live = append(live, r)
-		} else if !d.underlaid(r.term) {
+		} else if !d.fromGenesis(r.term) {
 			out.Erase(fileRows, slot)
 		}
 	}
@@ -210,9 +215,11 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	for i := range live {
 		d.insert(live[i])
 	}
-	d.gone = d.gone[:0]
+	d.justDeleted = d.justDeleted[:0]
 }
 
+// loadPolicies restores policies and edit stamps from disk. Each has two records that are written in turn. The
+// newer one wins, unless its index was not committed before the crash.
 func (d *db) loadPolicies(disk *sim.Disk[model.Msg]) {
 	for _, slot := range disk.Slots(filePolicies) {
 		m, _ := disk.Get(filePolicies, slot)
@@ -222,15 +229,15 @@ func (d *db) loadPolicies(disk *sim.Disk[model.Msg]) {
 		s := stamp{index: m.Index, side: uint8(slot & 1)}
 		switch slot >> 56 {
 		case recordBind:
-			if p := d.policy(m.Router, m.Service); m.Index >= p.bound.index {
+			if p := d.ensurePolicy(m.Router, m.Service); m.Index >= p.bindStamp.index {
 				p.readBinding(m, s.side)
 			}
 		case recordRule:
-			if p := d.policy(m.Router, m.Service); m.Index >= p.ruled.index {
-				p.allowed, p.ruled = m.Flags&model.On != 0, s
+			if p := d.ensurePolicy(m.Router, m.Service); m.Index >= p.allowStamp.index {
+				p.allowed, p.allowStamp = m.Flags&model.On != 0, s
 			}
 		case recordTouch:
-			d.service(m.Service)
+			d.ensureService(m.Service)
 			if t := &d.touched[m.Service]; m.Index >= t.index {
 				*t = s
 			}

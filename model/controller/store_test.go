@@ -18,15 +18,15 @@ func (d *db) content() string {
 			s += fmt.Sprintln("service", i, n)
 		}
 	}
-	for i := range d.byRoute {
-		of := &d.byRoute[i]
+	for i := range d.byRouter {
+		of := &d.byRouter[i]
 		s += fmt.Sprintln("router", i, of.count, of.identity.index)
 		for k := of.first; k != 0; k = d.rows[k].next {
 			r := d.rows[k]
 			s += fmt.Sprintln(r.term, r.service, r.n, r.router, r.source, r.index)
 		}
 		for _, p := range of.policies {
-			s += fmt.Sprintln("policy", p.service, p.n, p.last, p.allowed, p.content, p.bound.index, p.ruled.index)
+			s += fmt.Sprintln("policy", p.service, p.n, p.last, p.allowed, p.content, p.bindStamp.index, p.allowStamp.index)
 		}
 	}
 	for i := range d.touched {
@@ -103,7 +103,7 @@ func TestApplyCrashPrefixes(t *testing.T) {
 						code = x.Msg.Code
 					}
 				}
-				if want := r.c.result(index).code; code != model.None && code != want {
+				if want := r.c.resultSlot(index).code; code != model.None && code != want {
 					t.Fatalf("seed %d step %d prefix %d: applied again with %v, first %v", seed, step, n, code, want)
 				}
 				if got := b.c.db.content(); got != after {
@@ -190,7 +190,7 @@ func TestApplyOrderOfRows(t *testing.T) {
 	r.apply(createEntry(term(2), ctl1))
 	want := []model.TermID{term(5), term(3), term(1), term(2)}
 	for range 2 {
-		got := r.c.rowsOf(0, rtr4, 0)
+		got := r.c.findRows(0, rtr4, 0)
 		if fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("order %v, want %v", got, want)
 		}

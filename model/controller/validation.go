@@ -5,59 +5,62 @@ import (
 	"gyre/sim"
 )
 
-// validate is sendTerminatorValidationRequest at HEAD. It is used from ziti-1.4.0-pre on.
-func (c *controller) validate(ch *channel, r *validationList) {
+// validateAtHead asks a router to confirm its rows that are old enough, unless a validation is in progress. It
+// models sendTerminatorValidationRequest at HEAD, and is used from ziti-1.4.0-pre on.
+func (c *controller) validateAtHead(ch *channel, r *validationList) {
 	if ch.conn == 0 {
 		r.reset() // the rows are added again when the router connects
 		return
 	}
-	if c.blocked(r) || c.cfg.Bugs.Has(model.B18) {
+	if c.validationInProgress(r) || c.cfg.Bugs.Has(model.B18) {
 		return
 	}
-	c.rule(r)
-	if body := c.aged(r); body != nil {
-		c.ask(ch, r, body)
+	c.applySourceOrLeaderRule(r)
+	if body := c.agedRows(r); body != nil {
+		c.queueValidationJob(ch, r, body)
 	}
 }
 
-// rule drops the rows that another controller validates. Two controllers validate a row: the one that submitted its
-// create, and the leader. The rule is applied once to each row, and again to all rows after a change of leadership.
-func (c *controller) rule(r *validationList) {
+// applySourceOrLeaderRule drops the rows that this controller need not validate. Two controllers validate a row:
+// the one that submitted its create, and the leader. The rule is applied once to each row, and again to all rows
+// after a change of leadership.
+func (c *controller) applySourceOrLeaderRule(r *validationList) {
 	leads := c.log.IsLeader()
 	if leads != r.asLeader {
-		r.ruled, r.asLeader = 0, leads
+		r.filtered, r.asLeader = 0, leads
 	}
 	if !leads {
-		for i := r.ruled; i < len(r.list); i++ {
+		for i := r.filtered; i < len(r.list); i++ {
 			if s := &r.list[i]; s.term != 0 && (s.source != c.self || c.cfg.Bugs.Has(model.B23)) {
 				r.drop(s.term)
 			}
 		}
 	}
-	r.ruled = len(r.list)
-	if len(r.at) == 0 {
-		r.list, r.ruled, r.head, r.unsorted = r.list[:0], 0, 0, false
+	r.filtered = len(r.list)
+	if len(r.position) == 0 {
+		r.list, r.filtered, r.head, r.unsorted = r.list[:0], 0, 0, false
 	}
 }
 
-// sendJob is the pool job that sends a validation. If the connection has ended, the request is lost, and the loop waits
+// runValidationJob is the pool job that sends a validation. If the connection has ended, the request is lost, and the loop waits
 // until the guard time is over. So a router that reconnects quickly may not be asked for three minutes.
-func (c *controller) sendJob(ch *channel, r *validationList, gone bool, m model.Msg) {
+func (c *controller) runValidationJob(ch *channel, r *validationList, connLost bool, m model.Msg) {
 	switch {
 	case c.leaderless():
 		r.checking = false
-	case !gone && (c.log.IsLeader() || !c.cfg.Bugs.Has(model.B20)):
+	case !connLost && (c.log.IsLeader() || !c.cfg.Bugs.Has(model.B20)):
 		c.sendValidation(ch, m)
 	}
 }
 
-// answered handles a router's answers. An answer counts only if it has the marker of the row. Otherwise the row was
-// created again meanwhile, and the router is asked again.
-func (c *controller) answered(router sim.NodeID, r *validationList, body *model.CheckList) {
+// handleValidationReply settles the rows in a router's validation reply, and queues those that it denies for
+// deletion. An answer counts only if it has the row's current marker. Otherwise the row was created again
+// meanwhile, and the router is asked again.
+func (c *controller) handleValidationReply(router sim.NodeID, r *validationList, body *model.CheckList) {
 	r.checking = false
 	for i := range body.Checks {
 		k := &body.Checks[i]
-		at, ok := r.at[k.Term]
+		at, ok := r.position[k.Term]
 		stale := ok && k.Marker != 0 && k.Marker != r.list[at].marker && !c.cfg.Bugs.Has(model.B19)
 		if !ok || stale {
 			continue
@@ -67,39 +70,39 @@ func (c *controller) answered(router sim.NodeID, r *validationList, body *model.
 		}
 		r.drop(k.Term)
 	}
-	if len(r.at) == 0 {
+	if len(r.position) == 0 {
 		r.reset()
 	}
 }
 
 func (c *controller) queueDelete(router sim.NodeID, k *model.Check) {
-	x := &c.loop.invalid
+	x := &c.validator.deletes
 	if !x.add(k.Term) {
 		return
 	}
 	if c.db.find(k.Term) == nil {
-		x.lost = append(x.lost, k.Term)
+		x.maybeGone = append(x.maybeGone, k.Term)
 	}
 	c.out.Note(model.Msg{Kind: model.NoteValidation, Term: k.Term, Router: router, Aux: k.Marker})
 }
 
-// deleteQueued is processQueuedDeletes. It deletes one batch at a time. It does not check whether a row was created
-// again since the router answered.
-func (c *controller) deleteQueued() {
-	l := &c.loop
-	if l.deleting && c.now.Sub(l.since) < c.p.DeleteGuard {
+// processQueuedDeletes starts deleting the next batch of denied terminators, unless a batch is in progress. Like
+// OpenZiti's function of this name, it does not check whether a row was created again since the router answered.
+func (c *controller) processQueuedDeletes() {
+	l := &c.validator
+	if l.deleting && c.now.Sub(l.deletingSince) < c.params.DeleteGuard {
 		return
 	}
-	for _, term := range l.invalid.lost {
+	for _, term := range l.deletes.maybeGone {
 		if c.db.find(term) == nil {
-			l.invalid.drop(term)
+			l.deletes.drop(term)
 		}
 	}
-	l.invalid.lost = l.invalid.lost[:0]
-	terms := l.invalid.first(c.p.DeleteBatch)
+	l.deletes.maybeGone = l.deletes.maybeGone[:0]
+	terms := l.deletes.peek(c.params.DeleteBatch)
 	l.deleting = len(terms) > 0
 	if l.deleting {
-		l.since = c.now
+		l.deletingSince = c.now
 		c.out.Defer(lanePool, model.Msg{Kind: model.Task, Body: &model.TermList{Terms: terms}})
 	}
 }
@@ -107,65 +110,66 @@ func (c *controller) deleteQueued() {
 // deleteBatch is the pool job that deletes a batch.
 func (c *controller) deleteBatch(list *model.TermList) {
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: list.Terms, Source: c.self}
-	a := asker{purpose: forBatch}
+	a := requester{purpose: forBatch}
 	a.msg.Body = list
 	c.dispatch(e, a)
 }
 
-// batchEnded handles the outcome of a batch. After an error its ids stay queued for the next turn of the loop.
-func (c *controller) batchEnded(a asker, code model.Code) {
-	if !c.prof.queuesDeletes {
-		c.tellLoop(event{kind: eventReply, router: a.msg.Router, body: a.msg.Body, done: code == model.OK})
+// finishDeleteBatch reports the outcome of a batch of deletes to the validation loop. After an error the ids stay
+// queued for its next iteration.
+func (c *controller) finishDeleteBatch(a requester, code model.Code) {
+	if !c.profile.queuesDeletes {
+		c.postValidatorEvent(validatorEvent{kind: eventReply, router: a.msg.Router, body: a.msg.Body, done: code == model.OK})
 		return
 	}
 	if code == model.OK {
-		c.tellLoop(event{kind: eventDeleted, body: a.msg.Body})
+		c.postValidatorEvent(validatorEvent{kind: eventDeleted, body: a.msg.Body})
 		return
 	}
-	c.loop.deleting = false
+	c.validator.deleting = false
 }
 
-// batchDone removes a deleted batch from the queue.
-func (c *controller) batchDone(list *model.TermList) {
-	c.loop.deleting = false
+// dequeueDeleted removes a deleted batch from the queue.
+func (c *controller) dequeueDeleted(list *model.TermList) {
+	c.validator.deleting = false
 	for _, term := range list.Terms {
-		c.loop.invalid.drop(term)
+		c.validator.deletes.drop(term)
 	}
 }
 
-// validateOld does for one router what validate does, before v1.2. Every controller may ask; the job decides whether
-// it does.
+// validateOld asks a router to confirm its rows that are old enough, as controllers did before v1.2. Every
+// controller may queue the request; runOldValidationJob decides whether it is sent.
 func (c *controller) validateOld(ch *channel, r *validationList) {
 	if ch.conn == 0 {
 		r.reset()
 		return
 	}
-	if c.blocked(r) {
+	if c.validationInProgress(r) {
 		return
 	}
-	if body := c.aged(r); body != nil {
-		c.ask(ch, r, body)
+	if body := c.agedRows(r); body != nil {
+		c.queueValidationJob(ch, r, body)
 	}
 }
 
-// sendOld is the pool job that sends a validation, before v1.2. In v1.0.0 a follower sends nothing, but the guard time
+// runOldValidationJob is the pool job that sends a validation, before v1.2. In v1.0.0 a follower sends nothing, but the guard time
 // runs. If it becomes the leader meanwhile, it validates nothing for up to three minutes. In v1.1.8 (094542732) a
 // follower acts as if all terminators were valid, even those that were added meanwhile. Without a leader, every
 // controller asks. If the connection has ended, the request is lost, and the loop waits until the guard time is over.
-func (c *controller) sendOld(ch *channel, gone bool, m model.Msg) {
+func (c *controller) runOldValidationJob(ch *channel, connLost bool, m model.Msg) {
 	switch {
 	case c.log.IsLeader() || c.leaderless():
-		if !gone {
+		if !connLost {
 			c.sendValidation(ch, m)
 		}
-	case c.prof.inventsAnswers:
-		c.tellLoop(event{kind: eventAllValid, router: m.Router})
+	case c.profile.inventsAnswers:
+		c.postValidatorEvent(validatorEvent{kind: eventAllValid, router: m.Router})
 	}
 }
 
-// denied handles a router's answers before v1.2 (DeleteInvalid). Every row that the router denies is deleted at once,
+// deleteDeniedRows handles a router's answers before v1.2 (DeleteInvalid). Every row that the router denies is deleted at once,
 // whatever its marker, and whatever has happened since the router was asked. Only then does the loop get the answers.
-func (c *controller) denied(m model.Msg) {
+func (c *controller) deleteDeniedRows(m model.Msg) {
 	body, ok := m.Body.(*model.CheckList)
 	sim.Assert(ok, "a validation reply without a list")
 	var terms []model.TermID
@@ -177,26 +181,26 @@ func (c *controller) denied(m model.Msg) {
 		}
 	}
 	if len(terms) == 0 {
-		c.tellLoop(event{kind: eventReply, router: m.Router, body: body})
+		c.postValidatorEvent(validatorEvent{kind: eventReply, router: m.Router, body: body})
 		return
 	}
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: terms, Source: c.self}
-	c.dispatch(e, asker{purpose: forBatch, msg: m})
+	c.dispatch(e, requester{purpose: forBatch, msg: m})
 }
 
-// answeredOld ends a validation before v1.2. If invalid rows were deleted, every row of the answer is settled, even one
+// handleOldValidationReply ends a validation before v1.2. If invalid rows were deleted, every row of the answer is settled, even one
 // that was created again meanwhile. If the delete failed, the router is asked again about the invalid rows. If there
 // were no invalid rows, an answer counts only if it has the marker of the row.
-func (c *controller) answeredOld(r *validationList, body *model.CheckList, deleted bool) {
+func (c *controller) handleOldValidationReply(r *validationList, body *model.CheckList, deleted bool) {
 	r.checking = false
 	for i := range body.Checks {
 		k := &body.Checks[i]
-		at, ok := r.at[k.Term]
+		at, ok := r.position[k.Term]
 		if ok && (deleted || k.Valid && (k.Marker == 0 || k.Marker == r.list[at].marker)) {
 			r.drop(k.Term)
 		}
 	}
-	if len(r.at) == 0 {
+	if len(r.position) == 0 {
 		r.reset()
 	}
 }

@@ -10,7 +10,7 @@ import (
 // turn lets the loop take one turn, and runs the jobs that it starts.
 func (r *rig) turn() []sim.Effect[model.Msg] {
 	r.t.Helper()
-	effects := r.work(laneLoop, model.Msg{Kind: model.Task})
+	effects := r.work(laneValidator, model.Msg{Kind: model.Task})
 	if job := deferred(effects, lanePool); job != nil {
 		return r.work(lanePool, *job)
 	}
@@ -133,18 +133,18 @@ func TestValidationDeletes(t *testing.T) {
 		r.commit()
 		left -= len(batch.Terms)
 	}
-	if got := len(r.c.db.at); got != 10 {
+	if got := len(r.c.db.rowByTerm); got != 10 {
 		t.Errorf("%d rows left, want 10", got)
 	}
 	r.turn()
-	if len(r.c.loop.invalid.at) != 0 || r.c.loop.deleting {
-		t.Errorf("still queued: %v", r.c.loop.invalid.list)
+	if len(r.c.validator.deletes.position) != 0 || r.c.validator.deleting {
+		t.Errorf("still queued: %v", r.c.validator.deletes.list)
 	}
 }
 
-// TestMarkers: a row is created again while its validation is in progress. ziti-2.1.0 then asks again. Before v1.2 the
+// TestMarkersIdentifyStaleAnswers: a row is created again while its validation is in progress. ziti-2.1.0 then asks again. Before v1.2 the
 // old answer deletes the new row. If that delete fails, the router is asked again.
-func TestMarkers(t *testing.T) {
+func TestMarkersIdentifyStaleAnswers(t *testing.T) {
 	for _, test := range []struct {
 		release model.Release
 		outcome model.Code // of the delete
@@ -168,7 +168,7 @@ func TestMarkers(t *testing.T) {
 		if got := len(r.log.proposed); got != test.deletes {
 			t.Errorf("release %d: %d deletes of a row that was created again", test.release, got)
 		}
-		if got := r.c.loop.toValidate[0].checking; got != (test.deletes > 0) {
+		if got := r.c.validator.toValidate[0].checking; got != (test.deletes > 0) {
 			t.Errorf("release %d: the next validation waits: %v", test.release, got)
 		}
 		if test.outcome == model.OK {
@@ -194,9 +194,9 @@ func TestLostValidation(t *testing.T) {
 			r.connect(rtr4)
 			r.apply(createEntry(term(1), ctl2))
 			r.wait(6 * sim.Second)
-			job := deferred(r.work(laneLoop, model.Msg{Kind: model.Task}), lanePool)
+			job := deferred(r.work(laneValidator, model.Msg{Kind: model.Task}), lanePool)
 			woken := r.step(sim.Input[model.Msg]{Kind: sim.Down, From: rtr4, Conn: r.on[rtr4]})
-			if deferred(woken, laneLoop) == nil {
+			if deferred(woken, laneValidator) == nil {
 				t.Fatal("the loop is not told that a router has gone")
 			}
 			if seen {
@@ -225,7 +225,7 @@ func TestOldLeaderlessJob(t *testing.T) {
 		r.connect(rtr4)
 		r.apply(createEntry(term(1), ctl2))
 		r.wait(6 * sim.Second)
-		job := deferred(r.work(laneLoop, model.Msg{Kind: model.Task}), lanePool)
+		job := deferred(r.work(laneValidator, model.Msg{Kind: model.Task}), lanePool)
 		r.log.leads, r.log.leader = false, 0
 		if got := r.asked(r.work(lanePool, *job)); len(got) != 1 {
 			t.Errorf("release %d: asked for %v", release, got)
@@ -254,7 +254,7 @@ func TestValidationGuard(t *testing.T) {
 	}
 	r.step(sim.Input[model.Msg]{Kind: sim.Down, From: rtr4, Conn: r.on[rtr4]})
 	r.turn()
-	if n := len(r.c.loop.toValidate[0].at); n != 0 {
+	if n := len(r.c.validator.toValidate[0].position); n != 0 {
 		t.Errorf("a disconnected router kept %d unvalidated rows", n)
 	}
 }
@@ -280,9 +280,9 @@ func TestDeleteGuard(t *testing.T) {
 	}
 }
 
-// TestFailedBatch: a failed batch stays queued, and the next turn of the loop tries again. Ids without a row are
+// TestFailedDeleteBatchIsRetried: a failed batch stays queued, and the next turn of the loop tries again. Ids without a row are
 // dropped.
-func TestFailedBatch(t *testing.T) {
+func TestFailedDeleteBatchIsRetried(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.lead()
 	r.connect(rtr4)
@@ -291,10 +291,10 @@ func TestFailedBatch(t *testing.T) {
 	checks := r.asked(r.turn())
 	r.log.refuse = model.TransferInProgress
 	r.verdict(checks, false)
-	if effects := r.turn(); deferred(effects, laneLoop) != nil {
+	if effects := r.turn(); deferred(effects, laneValidator) != nil {
 		t.Error("a failed batch woke the loop")
 	}
-	if len(r.c.loop.invalid.at) != 1 {
+	if len(r.c.validator.deletes.position) != 1 {
 		t.Fatal("the id is no longer queued")
 	}
 	r.log.refuse = model.None
@@ -305,7 +305,7 @@ func TestFailedBatch(t *testing.T) {
 	r.apply(model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{term(1)}})
 	r.wait(31 * sim.Second)
 	r.turn()
-	if len(r.log.proposed) != 1 || len(r.c.loop.invalid.at) != 0 {
+	if len(r.log.proposed) != 1 || len(r.c.validator.deletes.position) != 0 {
 		t.Error("an absent id was deleted or kept")
 	}
 }
@@ -319,22 +319,22 @@ func TestLeaderlessLoopWaits(t *testing.T) {
 		t.Error("asked without a leader")
 	}
 	r.lead()
-	job := deferred(r.work(laneLoop, model.Msg{Kind: model.Task}), lanePool)
+	job := deferred(r.work(laneValidator, model.Msg{Kind: model.Task}), lanePool)
 	r.log.leads, r.log.leader = false, 0
 	r.work(lanePool, *job)
-	if r.c.loop.toValidate[0].checking {
+	if r.c.validator.toValidate[0].checking {
 		t.Error("a request that was not sent blocks the next")
 	}
 }
 
-func TestOldFollowers(t *testing.T) {
+func TestOldFollowersDoNotValidate(t *testing.T) {
 	// v1.0.0: a follower sends nothing, and the guard time blocks it even after it has become the leader.
 	r := newRig(t, model.Ziti100)
 	r.connect(rtr4)
 	r.follow(ctl3)
 	r.apply(createEntry(term(1), ctl2))
 	r.wait(6 * sim.Second)
-	if len(r.asked(r.turn())) != 0 || !r.c.loop.toValidate[0].checking {
+	if len(r.asked(r.turn())) != 0 || !r.c.validator.toValidate[0].checking {
 		t.Error("v1.0.0: a follower asked, or is not blocked")
 	}
 	r.lead()
@@ -358,12 +358,12 @@ func TestOldFollowers(t *testing.T) {
 	r.follow(ctl3)
 	r.apply(createEntry(term(1), ctl2))
 	r.wait(6 * sim.Second)
-	job := deferred(r.work(laneLoop, model.Msg{Kind: model.Task}), lanePool)
+	job := deferred(r.work(laneValidator, model.Msg{Kind: model.Task}), lanePool)
 	r.apply(createEntry(term(2), ctl2))
-	r.work(laneLoop, model.Msg{Kind: model.Task})
+	r.work(laneValidator, model.Msg{Kind: model.Task})
 	r.work(lanePool, *job)
 	r.turn()
-	if n := len(r.c.loop.toValidate[0].at); n != 0 {
+	if n := len(r.c.validator.toValidate[0].position); n != 0 {
 		t.Errorf("v1.1.8: %d unvalidated rows left at a follower", n)
 	}
 }

@@ -159,8 +159,8 @@ func run(t testing.TB, w *sim.World[model.Msg], until sim.Duration) {
 	}
 }
 
-// TestClusterCreates: creates through every controller reach all controllers, and no row is deleted.
-func TestClusterCreates(t *testing.T) {
+// TestCreatesReachAllControllers: creates through every controller reach all controllers, and no row is deleted.
+func TestCreatesReachAllControllers(t *testing.T) {
 	for _, release := range releases() {
 		w, stubs, node := cluster(release, 2, 60, func(serial uint32) sim.NodeID { return sim.NodeID(serial%3) + 1 })
 		run(t, w, 2*sim.Minute)
@@ -176,7 +176,7 @@ func TestClusterCreates(t *testing.T) {
 			if got, want := node(id).db.content(), node(1).db.content(); got != want {
 				t.Errorf("release %d: controllers %d and 1 differ", release, id)
 			}
-			if n := len(node(id).loop.events); n != 0 {
+			if n := len(node(id).validator.events); n != 0 {
 				t.Errorf("release %d: %d events left", release, n)
 			}
 			for i := range node(id).ops {
@@ -188,8 +188,8 @@ func TestClusterCreates(t *testing.T) {
 	}
 }
 
-// TestClusterValidates: the validations after a create and after a connect delete rows that the router does not host.
-func TestClusterValidates(t *testing.T) {
+// TestClusterDeletesUnhostedRows: the validations after a create and after a connect delete rows that the router does not host.
+func TestClusterDeletesUnhostedRows(t *testing.T) {
 	for _, release := range releases() {
 		w, stubs, node := cluster(release, 1, 20, nil)
 		run(t, w, 17*sim.Second)
@@ -208,8 +208,8 @@ func TestClusterValidates(t *testing.T) {
 	}
 }
 
-// TestClusterCrashes: each controller crashes in turn. No confirmed terminator is lost.
-func TestClusterCrashes(t *testing.T) {
+// TestClusterLosesNoTerminatorInCrashes: each controller crashes in turn. No confirmed terminator is lost.
+func TestClusterLosesNoTerminatorInCrashes(t *testing.T) {
 	w, stubs, node := cluster(model.Ziti210, 2, 200, func(serial uint32) sim.NodeID { return sim.NodeID(serial%3) + 1 })
 	for i, at := 0, 16*sim.Second; i < 9; i, at = i+1, at+20*sim.Second {
 		run(t, w, at)
@@ -235,7 +235,7 @@ func TestClusterCrashes(t *testing.T) {
 	}
 }
 
-func TestClusterRepeats(t *testing.T) {
+func TestClusterRunIsDeterministic(t *testing.T) {
 	digest := func() uint64 {
 		w, _, _ := cluster(model.Ziti210, 3, 100, nil)
 		run(t, w, 2*sim.Minute)
@@ -246,8 +246,8 @@ func TestClusterRepeats(t *testing.T) {
 	}
 }
 
-// TestClusterCost: an idle hour needs few events, and 15,000 creates take less than a second.
-func TestClusterCost(t *testing.T) {
+// TestClusterNeedsFewEvents: an idle hour needs few events, and 15,000 creates take less than a second.
+func TestClusterNeedsFewEvents(t *testing.T) {
 	longtest.Only(t, "it creates 15,000 rows")
 	w, stubs, _ := cluster(model.Ziti210, 6, 2500, nil)
 	start := time.Now()
@@ -263,9 +263,9 @@ func TestClusterCost(t *testing.T) {
 	t.Logf("a quiet hour: %d events, %v", w.Events()-before, time.Since(start))
 }
 
-// TestClusterRestores: a controller was away until the log no longer had the entries it lacks. It gets a snapshot,
+// TestLaggingControllerRestoresSnapshot: a controller was away until the log no longer had the entries it lacks. It gets a snapshot,
 // restarts itself (except in v1.0.0), and has the same rows as the others.
-func TestClusterRestores(t *testing.T) {
+func TestLaggingControllerRestoresSnapshot(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti210} {
 		w, _, node := cluster(release, 2, 800, nil)
 		run(t, w, 14*sim.Second)
@@ -319,9 +319,9 @@ func TestClusterLeaderChanges(t *testing.T) {
 				t.Errorf("controller %d: an operation waits in stage %d", id, o.stage)
 			}
 		}
-		if node(id).window.taken != 0 || len(node(id).tickets) != 0 || node(id).inbound.working != 0 {
-			t.Errorf("controller %d: %d slots, %d tickets, %d workers are taken", id, node(id).window.taken,
-				len(node(id).tickets), node(id).inbound.working)
+		if node(id).limiter.inFlight != 0 || len(node(id).tickets) != 0 || node(id).forwards.working != 0 {
+			t.Errorf("controller %d: %d slots, %d tickets, %d workers are taken", id, node(id).limiter.inFlight,
+				len(node(id).tickets), node(id).forwards.working)
 		}
 	}
 }

@@ -9,8 +9,9 @@ import (
 	"gyre/sim"
 )
 
-// enqueue queues committed entries. They are applied one by one, each after the cost of applying.
-func (l *replica) enqueue(entries []*raftpb.Entry) {
+// enqueueCommitted appends committed entries to the apply queue. They are applied one by one, each after
+// Params.ApplyCost.
+func (l *replica) enqueueCommitted(entries []*raftpb.Entry) {
 	if len(l.queue) == 0 {
 		l.applyAt = l.now
 		l.queue = append(l.queue[:0], entries...)
@@ -35,11 +36,12 @@ func (l *replica) setApplyTimer() {
 	}
 }
 
-// applyDueEntries applies what is due and reports whether it applied anything.
+// applyDueEntries applies the queued entries whose simulated apply time has come, and compacts the log if it has
+// grown too long. It reports whether it applied anything.
 func (l *replica) applyDueEntries() bool {
 	n := 0
 	for n < len(l.queue) && l.applyDue <= l.now {
-		l.apply(l.queue[n])
+		l.applyEntry(l.queue[n])
 		n++
 		l.applyAt = l.now
 		l.applyDue = l.now.Add(l.cfg.Params.ApplyCost + l.lag)
@@ -47,57 +49,58 @@ func (l *replica) applyDueEntries() bool {
 	if n == 0 {
 		return false
 	}
-	l.confirm(l.queue[:n])
+	l.ackApplied(l.queue[:n])
 	rest := copy(l.queue, l.queue[n:])
 	clear(l.queue[rest:])
 	l.queue = l.queue[:rest]
 	l.setApplyTimer()
-	if every := l.trail(); l.disk.applied > l.disk.base+2*every {
-		l.compact(l.disk.applied - every)
+	if keep := l.trailingLogs(); l.disk.applied > l.disk.base+2*keep {
+		l.compact(l.disk.applied - keep)
 	}
 	return true
 }
 
-// confirm tells the library that entries were applied.
-func (l *replica) confirm(entries []*raftpb.Entry) {
-	if l.confirmation == nil {
+// ackApplied tells the engine that entries have been applied to the state machine.
+func (l *replica) ackApplied(entries []*raftpb.Entry) {
+	if l.applyResp == nil {
 		to, from := uint64(l.self), raft.LocalApplyThread
-		l.confirmation = &raftpb.Message{Type: raftpb.MsgStorageApplyResp.Enum(), To: &to, From: &from}
+		l.applyResp = &raftpb.Message{Type: raftpb.MsgStorageApplyResp.Enum(), To: &to, From: &from}
 	}
-	l.confirmation.Entries = entries
-	_ = l.node.Step(l.confirmation)
-	l.confirmation.Entries = nil
+	l.applyResp.Entries = entries
+	_ = l.node.Step(l.applyResp)
+	l.applyResp.Entries = nil
 }
 
-// apply hands one entry to the host. If this member proposed it and still leads, it reports the outcome.
-func (l *replica) apply(e *raftpb.Entry) {
+// applyEntry applies one committed entry to the host's state machine. Entries must come in index order. If this
+// member proposed the entry since its last restart, it also reports the proposal as successful.
+func (l *replica) applyEntry(e *raftpb.Entry) {
 	index := e.GetIndex()
 	if index != l.disk.applied+1 {
 		sim.Fail("raft: entry %d applied after %d", index, l.disk.applied)
 	}
-	changed := e.GetType() != raftpb.EntryNormal && l.applyChange(e)
-	var by proposal
+	confChanged := e.GetType() != raftpb.EntryNormal && l.applyConfChange(e)
+	var proposer proposal
 	var command *model.Entry
 	if e.GetType() == raftpb.EntryNormal && len(e.GetData()) > 0 {
 		var ok bool
-		by, command, ok = decode(e.GetData())
+		proposer, command, ok = decodeCommand(e.GetData())
 		if !ok {
 			sim.Fail("raft: entry %d does not decode", index)
 		}
 	}
 	l.host.Apply(index, e.GetTerm(), command)
 	l.disk.applied = index
-	if changed {
-		l.tellMembers()
+	if confChanged {
+		l.notifyMembersChanged()
 	}
-	if by.node == l.self && by.life == l.life {
-		l.settle(by.ticket, index)
+	if proposer.node == l.self && proposer.life == l.life {
+		l.completeProposal(proposer.ticket, index)
 	}
 }
 
-// settle reports the outcome of a proposal that was applied here, unless the outcome was reported when leadership
+// completeProposal reports the outcome of a proposal that was applied here, unless the outcome was reported when leadership
 // ended.
-func (l *replica) settle(t Ticket, index uint64) {
+func (l *replica) completeProposal(t Ticket, index uint64) {
 	for i := range l.pending {
 		if l.pending[i] == t {
 			l.pending = append(l.pending[:i], l.pending[i+1:]...)
@@ -107,9 +110,9 @@ func (l *replica) settle(t Ticket, index uint64) {
 	}
 }
 
-// applyChange applies a membership change. It saves the membership before the host saves the applied index. If the
+// applyConfChange applies a membership change. It saves the membership before the host saves the applied index. If the
 // process crashes in between, the entry is applied again, without effect.
-func (l *replica) applyChange(e *raftpb.Entry) bool {
+func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 	if e.GetIndex() <= l.disk.conf.index {
 		return false
 	}
@@ -119,15 +122,16 @@ func (l *replica) applyChange(e *raftpb.Entry) bool {
 	state := l.node.ApplyConfChange(&cc)
 	l.disk.conf = membership{index: e.GetIndex(), voters: state.GetVoters(), learners: state.GetLearners()}
 	l.saveConf()
-	if l.led != 0 {
+	if l.leadTerm != 0 {
 		l.updatePeers()
 	}
 	return true
 }
 
-// trail is the number of applied entries that a compaction keeps. The log is compacted when it has twice as many.
-// hashicorp/raft's own values differ: it keeps 10,240, and compacts every 8,192.
-func (l *replica) trail() uint64 {
+// trailingLogs returns the number of applied entries that a compaction keeps (TrailingLogs in hashicorp/raft). The
+// log is compacted when it has twice as many. hashicorp/raft differs in the latter: it keeps 10,240, and compacts
+// every 8,192.
+func (l *replica) trailingLogs() uint64 {
 	if l.cfg.Params.SnapshotEvery == model.RaftSnapshots {
 		return 10_240
 	}

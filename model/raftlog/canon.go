@@ -7,12 +7,13 @@ import (
 	"gyre/sim"
 )
 
-// Canon implements Log. Canonical state has indexes relative to the end of the log, and terms relative to the current
-// term. It omits where the log begins. That decides only whether a slow member gets entries or a snapshot, and with it
-// a loop that writes would never return to the same state.
+// Canon implements Log: it writes the replica's state fingerprint, by which the simulator detects that a state
+// recurs. Indexes are relative to the end of the log, and terms to the current term. The start of the log is
+// omitted: it only decides whether a slow member gets entries or a snapshot, and with it a livelock that appends
+// entries would never return to the same state.
 func (l *replica) Canon(c *sim.Canon) {
 	last := l.disk.last()
-	c.Kind(uint64(l.role), roleWords[l.role])
+	c.Kind(uint64(l.role), roleNames[l.role])
 	c.Node("leader", l.leader)
 	c.Node("vote", sim.NodeID(l.disk.vote))
 	c.Count("term", l.term, l.term)
@@ -23,7 +24,7 @@ func (l *replica) Canon(c *sim.Canon) {
 	c.Same(func(c *sim.Canon) {
 		c.Count("base", l.disk.base, 0)
 		c.Count("chain", l.disk.chainAt(last), 0)
-		c.Count("drawn", l.draws.Drawn(), 0)
+		c.Count("drawn", l.rng.Drawn(), 0)
 	})
 	if !c.Rendering() {
 		l.disk.conf.Canon(c)
@@ -40,31 +41,32 @@ func (l *replica) Canon(c *sim.Canon) {
 	if l.armed != 0 {
 		c.When("armed", l.armed)
 	}
-	if l.led != 0 {
+	if l.leadTerm != 0 {
 		l.canonLeader(c)
 		return
 	}
-	c.Span("patience", l.patience)
+	c.Span("patience", l.jitter)
 	if l.noVoteUntil > 0 {
 		c.When("wary", l.noVoteUntil)
 	}
 	if l.deadline != sim.Never {
 		c.When("deadline", l.deadline)
 	}
-	c.When("caught-up", l.caughtUp)
+	c.When("caught-up", l.tickedUntil)
 }
 
-// canonLeader visits what only a leader has.
+// canonLeader adds the state that only a leader has to the fingerprint: pending proposals, membership changes, and
+// the replication progress of each member.
 func (l *replica) canonLeader(c *sim.Canon) {
-	l.wake()
+	l.leaveIdle()
 	last := l.disk.last()
 	c.Int("ticks", int64(l.ticks))
 	c.Int("pending", int64(len(l.pending)))
 	for _, t := range l.pending {
 		c.Count("", uint64(t), uint64(l.tickets))
 	}
-	// What was drawn counts: a loop in which chance had a part is no proof. Every write draws if followers learn of it
-	// late, so canonical state needs no peer.told.
+	// The number of random values used is part of the state: a cycle that involved randomness does not prove a livelock.
+	// Every write uses one if followers learn of it late, so the fingerprint does not need peer.lastSent.
 	c.Int("delays", int64(l.delays.Drawn()))
 	c.Int("changes", int64(len(l.changes)))
 	for _, ch := range l.changes {
@@ -72,7 +74,7 @@ func (l *replica) canonLeader(c *sim.Canon) {
 		c.Flag("join", ch.join)
 		c.Flag("learner", ch.learner)
 	}
-	c.Flag("changing", l.confOpen > l.disk.applied)
+	c.Flag("changing", l.pendingConfIndex > l.disk.applied)
 	transferee := raft.None
 	if l.transferring {
 		transferee = l.node.BasicStatus().LeadTransferee
@@ -81,11 +83,11 @@ func (l *replica) canonLeader(c *sim.Canon) {
 	for i := range l.peers {
 		p := &l.peers[i]
 		c.Node("peer", sim.NodeID(p.id))
-		c.When("heard", p.heard)
-		c.Int("waiting", int64(p.waiting))
-		if p.news != nil {
-			c.When("news", p.newsAt)
-			c.Count("commit", p.news.GetCommit(), last)
+		c.When("heard", p.lastContact)
+		c.Int("waiting", int64(p.snapshotTicks))
+		if p.commitNotice != nil {
+			c.When("news", p.commitNoticeAt)
+			c.Count("commit", p.commitNotice.GetCommit(), last)
 		}
 	}
 	l.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
@@ -101,7 +103,7 @@ func (l *replica) canonLeader(c *sim.Canon) {
 	})
 }
 
-var roleWords = [...]string{ //tidy:ok constant table
+var roleNames = [...]string{ //tidy:ok constant table
 	raft.StateFollower:     "follower",
 	raft.StateCandidate:    "candidate",
 	raft.StateLeader:       "leader",

@@ -68,9 +68,9 @@ func (c *cluster) state() uint64 {
 	return c.digest.Sum()
 }
 
-// TestDeterminism: a run depends only on its seed, whatever else runs in the process. It runs one seed 100 times, in
+// TestRunDependsOnlyOnSeed: a run depends only on its seed, whatever else runs in the process. It runs one seed 100 times, in
 // four clusters that take turns with a cluster of another seed.
-func TestDeterminism(t *testing.T) {
+func TestRunDependsOnlyOnSeed(t *testing.T) {
 	const steps = 60
 	rounds := longtest.Or(8, 50)
 	sums := map[uint64]int{}
@@ -95,8 +95,8 @@ func TestDeterminism(t *testing.T) {
 	}
 }
 
-// TestChaos: no schedule breaks raft's guarantees, and the cluster recovers when the faults end.
-func TestChaos(t *testing.T) {
+// TestRandomFaultsKeepRaftSafe: no schedule breaks raft's guarantees, and the cluster recovers when the faults end.
+func TestRandomFaultsKeepRaftSafe(t *testing.T) {
 	for seed := range longtest.Or[uint64](30, 150) {
 		c := chaos(t, seed)
 		for n := range 150 {

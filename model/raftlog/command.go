@@ -7,8 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// proposal identifies the proposal of a command: the node, its life and the ticket. When the command is applied, the
-// proposer finds its ticket by it.
+// proposal identifies who proposed a command: the node, its incarnation (life) and the ticket. The proposer uses
+// it to recognise its own command when the entry is applied.
 type proposal struct {
 	node   sim.NodeID
 	life   uint32
@@ -19,8 +19,9 @@ type proposal struct {
 // smaller.
 const withGens = 1 << 32
 
-// encode returns the bytes of a command as the log carries it.
-func encode(p proposal, e *model.Entry) []byte {
+// encodeCommand serializes a command and its proposer as the data of a log entry. Generations are optional, and
+// come first, after the marker withGens.
+func encodeCommand(p proposal, e *model.Entry) []byte {
 	b := make([]byte, 0, 32+8*len(e.Terms)+6*len(e.Gens))
 	if e.Gen != 0 || len(e.Gens) > 0 {
 		b = binary.AppendUvarint(b, withGens)
@@ -46,26 +47,26 @@ func encode(p proposal, e *model.Entry) []byte {
 	return b
 }
 
-// decode reads the bytes that encode has written. ok is false for other bytes.
-func decode(b []byte) (p proposal, e *model.Entry, ok bool) {
-	r := reader{b: b, ok: true}
+// decodeCommand is the inverse of encodeCommand. ok is false if b is malformed.
+func decodeCommand(b []byte) (p proposal, e *model.Entry, ok bool) {
+	r := decoder{b: b, ok: true}
 	e = &model.Entry{}
-	node := r.number(withGens)
+	node := r.readUvarint(withGens)
 	if node == withGens {
-		r.generations(e)
-		node = r.number(1<<32 - 1)
+		r.readGenerations(e)
+		node = r.readUvarint(1<<32 - 1)
 	}
 	p.node = sim.NodeID(node)
-	p.life = uint32(r.number(1<<32 - 1))
-	p.ticket = Ticket(r.number(1<<64 - 1))
-	e.Verb = model.Verb(r.octet())
-	e.Origin = model.Origin(r.octet())
-	e.N = uint16(r.number(1<<16 - 1))
-	e.Service = model.ServiceID(r.number(1<<16 - 1))
-	e.Router = sim.NodeID(r.number(1<<32 - 1))
-	e.Source = sim.NodeID(r.number(1<<32 - 1))
-	e.Term = model.TermID(r.number(1<<64 - 1))
-	n := r.number(uint64(len(r.b)) / 8)
+	p.life = uint32(r.readUvarint(1<<32 - 1))
+	p.ticket = Ticket(r.readUvarint(1<<64 - 1))
+	e.Verb = model.Verb(r.readByte())
+	e.Origin = model.Origin(r.readByte())
+	e.N = uint16(r.readUvarint(1<<16 - 1))
+	e.Service = model.ServiceID(r.readUvarint(1<<16 - 1))
+	e.Router = sim.NodeID(r.readUvarint(1<<32 - 1))
+	e.Source = sim.NodeID(r.readUvarint(1<<32 - 1))
+	e.Term = model.TermID(r.readUvarint(1<<64 - 1))
+	n := r.readUvarint(uint64(len(r.b)) / 8)
 	if !r.ok || uint64(len(r.b)) != 8*n {
 		return proposal{}, nil, false
 	}
@@ -78,28 +79,28 @@ func decode(b []byte) (p proposal, e *model.Entry, ok bool) {
 	return p, e, true
 }
 
-// generations reads the generations of a command that has withGens. There must be at least one.
-func (r *reader) generations(e *model.Entry) {
-	e.Gen = r.number(1<<64 - 1)
-	n := r.number(uint64(len(r.b)))
+// readGenerations reads the generations of a command that has withGens. There must be at least one.
+func (r *decoder) readGenerations(e *model.Entry) {
+	e.Gen = r.readUvarint(1<<64 - 1)
+	n := r.readUvarint(uint64(len(r.b)))
 	if n > 0 {
 		e.Gens = make([]uint64, n)
 	}
 	for i := range e.Gens {
-		e.Gens[i] = r.number(1<<64 - 1)
+		e.Gens[i] = r.readUvarint(1<<64 - 1)
 	}
 	r.ok = r.ok && (e.Gen != 0 || n > 0)
 }
 
-// reader reads numbers from the front of b. It stops at the first one that is invalid.
-type reader struct {
+// decoder consumes values from the front of b. After the first invalid value ok is false, and all reads return 0.
+type decoder struct {
 	b  []byte
 	ok bool
 }
 
-func (r *reader) number(most uint64) uint64 {
+func (r *decoder) readUvarint(limit uint64) uint64 {
 	v, n := binary.Uvarint(r.b)
-	if !r.ok || n <= 0 || v > most {
+	if !r.ok || n <= 0 || v > limit {
 		r.ok = false
 		return 0
 	}
@@ -107,7 +108,7 @@ func (r *reader) number(most uint64) uint64 {
 	return v
 }
 
-func (r *reader) octet() byte {
+func (r *decoder) readByte() byte {
 	if !r.ok || len(r.b) == 0 {
 		r.ok = false
 		return 0

@@ -42,8 +42,8 @@ func drawEntry(t *rapid.T) (proposal, model.Entry) {
 func TestCommandRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p, e := drawEntry(t)
-		b := encode(p, &e)
-		p2, e2, ok := decode(b)
+		b := encodeCommand(p, &e)
+		p2, e2, ok := decodeCommand(b)
 		if !ok || p2 != p {
 			t.Fatalf("ok=%v, %+v is not %+v", ok, p2, p)
 		}
@@ -51,7 +51,7 @@ func TestCommandRoundTrip(t *testing.T) {
 			t.Fatal(diff)
 		}
 		if n := rapid.IntRange(0, len(b)-1).Draw(t, "cut"); true {
-			if _, _, ok := decode(b[:n]); ok {
+			if _, _, ok := decodeCommand(b[:n]); ok {
 				t.Fatalf("%d of %d bytes decode", n, len(b))
 			}
 		}
@@ -59,10 +59,10 @@ func TestCommandRoundTrip(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	f.Add(encode(proposal{1, 1, 1}, &model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{1, 2}}))
+	f.Add(encodeCommand(proposal{1, 1, 1}, &model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{1, 2}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if p, e, ok := decode(b); ok {
-			if _, e2, ok := decode(encode(p, e)); !ok || !cmp.Equal(e, e2) {
+		if p, e, ok := decodeCommand(b); ok {
+			if _, e2, ok := decodeCommand(encodeCommand(p, e)); !ok || !cmp.Equal(e, e2) {
 				t.Errorf("%v is not %v", e2, e)
 			}
 		}

@@ -9,19 +9,20 @@ import (
 	"gyre/sim"
 )
 
-// Propose implements Log.
+// Propose implements Log. It appends the command to the leader's log, and returns a ticket under which
+// Host.Outcome later reports the result. It refuses if this member does not lead, or is transferring leadership.
 func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code) {
 	l.now, l.out = now, out
-	if code := l.mayLead(); code != model.OK {
+	if code := l.checkLeadership(); code != model.OK {
 		return 0, code
 	}
-	l.wake()
+	l.leaveIdle()
 	l.tickets++
 	t := l.tickets
-	err := l.node.Propose(encode(proposal{node: l.self, life: l.life, ticket: t}, e))
+	err := l.node.Propose(encodeCommand(proposal{node: l.self, life: l.life, ticket: t}, e))
 	sim.Assert(err == nil, "raft: proposal refused: %v", err)
 	l.pending = append(l.pending, t)
-	l.ready()
+	l.drainReady()
 	if l.applyDue <= now {
 		// A single voter commits at once. But the caller must know the ticket before it gets the outcome, so wait for a
 		// timer.
@@ -30,9 +31,9 @@ func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Ms
 	return t, model.OK
 }
 
-// mayLead returns OK if this member leads and is not handing over leadership.
-func (l *replica) mayLead() model.Code {
-	if l.led == 0 {
+// checkLeadership returns OK if this member leads and is not handing over leadership.
+func (l *replica) checkLeadership() model.Code {
+	if l.leadTerm == 0 {
 		return model.Leaderless
 	}
 	l.transferring = l.transferring && l.node.BasicStatus().LeadTransferee != raft.None
@@ -42,31 +43,33 @@ func (l *replica) mayLead() model.Code {
 	return model.OK
 }
 
-// Elect implements Log. The member stands for election like the target of a leadership transfer: without a pre-vote,
-// and with a request that members must not refuse because they hear a leader. Otherwise a healthy leader would win
-// every such election.
+// Elect implements Log. The member campaigns like the target of a leadership transfer: without a pre-vote, and
+// with a request that overrides the voters' leader lease. Otherwise a healthy leader would win every such
+// election.
 func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
-	if l.led == 0 {
-		l.catchUp()
+	if l.leadTerm == 0 {
+		l.replayTicks()
 		if l.role == raft.StateFollower {
 			from := uint64(l.self)
 			_ = l.node.Step(&raftpb.Message{Type: raftpb.MsgTimeoutNow.Enum(), From: &from})
 		} else {
 			_ = l.node.Campaign()
 		}
-		l.expectVotes()
+		l.resetElectionTimeout()
 	}
-	l.run()
+	l.processAll()
 }
 
-// Transfer implements Log. It returns Other if the target is this member or not a voter, or if there is no other voter.
+// Transfer implements Log. It starts a leadership transfer to the given voter or, if to is 0, to the voter with
+// the longest matching log. It returns Other if the target is this member or not a voter, or if there is no other
+// voter.
 func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
-	if code := l.mayLead(); code != model.OK {
+	if code := l.checkLeadership(); code != model.OK {
 		return code
 	}
-	l.wake()
+	l.leaveIdle()
 	target, match := uint64(0), uint64(0)
 	l.node.WithProgress(func(id uint64, typ raft.ProgressType, p tracker.Progress) {
 		if id == uint64(l.self) || typ == raft.ProgressTypeLearner || to != 0 && id != uint64(to) {
@@ -82,7 +85,7 @@ func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Ms
 	l.node.TransferLeader(target)
 	l.transferring = true
 	l.ticks = 0
-	l.run()
+	l.processAll()
 	return model.OK
 }
 
@@ -90,31 +93,32 @@ func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Ms
 // dropped if this member stops leading. It returns Other if no voter would be left.
 func (l *replica) Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
-	if code := l.mayLead(); code != model.OK {
+	if code := l.checkLeadership(); code != model.OK {
 		return code
 	}
-	c := change{node: node, join: join, learner: learner}
-	if l.emptying(c) {
+	c := confChange{node: node, join: join, learner: learner}
+	if l.removesLastVoter(c) {
 		return model.Other
 	}
-	l.wake()
+	l.leaveIdle()
 	l.changes = append(l.changes, c)
-	l.run()
+	l.processAll()
 	return model.OK
 }
 
-// emptying reports whether a change would leave no voter.
-func (l *replica) emptying(c change) bool {
+// removesLastVoter reports whether a change would leave no voter.
+func (l *replica) removesLastVoter(c confChange) bool {
 	voters := l.disk.conf.voters
 	return (!c.join || c.learner) && len(voters) == 1 && voters[0] == uint64(c.node)
 }
 
-// proposeChange proposes the next membership change if the one before it is applied. It reports whether it did.
-func (l *replica) proposeChange() bool {
-	for len(l.changes) > 0 && l.disk.applied >= l.confOpen && l.mayLead() == model.OK {
+// maybeProposeConfChange proposes the next queued membership change, and reports whether it did. Raft allows one
+// change at a time, so it waits until the previous one is applied. It drops changes that would leave no voter.
+func (l *replica) maybeProposeConfChange() bool {
+	for len(l.changes) > 0 && l.disk.applied >= l.pendingConfIndex && l.checkLeadership() == model.OK {
 		c := l.changes[0]
 		l.changes = append(l.changes[:0], l.changes[1:]...)
-		if l.emptying(c) {
+		if l.removesLastVoter(c) {
 			continue
 		}
 		kind := raftpb.ConfChangeRemoveNode
@@ -128,8 +132,8 @@ func (l *replica) proposeChange() bool {
 			Changes: []*raftpb.ConfChangeSingle{{Type: kind.Enum(), NodeId: &id}},
 		})
 		sim.Assert(err == nil, "raft: membership change refused: %v", err)
-		l.ready()
-		l.confOpen = l.disk.last()
+		l.drainReady()
+		l.pendingConfIndex = l.disk.last()
 		return true
 	}
 	return false
@@ -142,13 +146,13 @@ func (l *replica) SetLag(now sim.Time, d sim.Duration, out *sim.Outbox[model.Msg
 	if len(l.queue) > 0 {
 		l.setApplyTimer()
 	}
-	l.run()
+	l.processAll()
 }
 
 // Compact implements Log. The host saves its own state. A member that needs a snapshot gets the state of that moment.
 func (l *replica) Compact(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
-	if every := l.trail(); l.disk.applied > every {
-		l.compact(l.disk.applied - every)
+	if keep := l.trailingLogs(); l.disk.applied > keep {
+		l.compact(l.disk.applied - keep)
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"gyre/sim"
 )
 
-// TestCrashEverywhere: a committed entry survives a crash after any prefix of the effects of any step. The test runs
+// TestCrashAtAnyEffectLosesNoCommand: a committed entry survives a crash after any prefix of the effects of any step. The test runs
 // one schedule with every kind of step, once for each step and prefix. The crashed node restarts at once or at the end.
 // When the cluster has recovered, all confirmed commands must be there. With a short log the node that was left behind
 // gets a snapshot. With a long one it gets entries that overwrite its own.
-func TestCrashEverywhere(t *testing.T) {
+func TestCrashAtAnyEffectLosesNoCommand(t *testing.T) {
 	t.Run("snapshots", func(t *testing.T) { t.Parallel(); crashEverywhere(t, 6, false) })
 	t.Run("entries", func(t *testing.T) { t.Parallel(); crashEverywhere(t, 500, true) })
 }
@@ -130,8 +130,8 @@ func (c *cluster) recover(t *testing.T, at int) {
 	}
 }
 
-// TestLoad: after a crash during a restore, load repairs what is on disk.
-func TestLoad(t *testing.T) {
+// TestLoadRepairsInterruptedRestore: after a crash during a restore, load repairs what is on disk.
+func TestLoadRepairsInterruptedRestore(t *testing.T) {
 	for _, test := range []struct {
 		name             string
 		snapshot, term   uint64 // of the snapshot
@@ -152,14 +152,14 @@ func TestLoad(t *testing.T) {
 			disk.Put(fileSnapshot, 0, model.Msg{Index: test.snapshot, Aux: test.term, Req: 7, Body: &savedSnapshot{}})
 			for i := test.first; i != 0 && i <= test.last; i++ {
 				e := &raftpb.Entry{Index: &i, Term: &test.of}
-				chain = log.extend(chain, e)
+				chain = log.chainHash(chain, e)
 				disk.Put(fileEntries, i, model.Msg{Index: i, Aux: test.of, Req: chain, Body: savedEntry{e}})
 			}
 			l := &replica{disk: log, out: sim.NewOutbox[model.Msg](nil)}
-			l.load(&disk)
+			l.loadFromDisk(&disk)
 			s := l.disk
-			if s.base != test.base || s.baseT != test.baseT || s.last() != test.end {
-				t.Errorf("log %d..%d, term %d", s.base, s.last(), s.baseT)
+			if s.base != test.base || s.baseTerm != test.baseT || s.last() != test.end {
+				t.Errorf("log %d..%d, term %d", s.base, s.last(), s.baseTerm)
 			}
 			for _, e := range l.out.Effects() {
 				disk.Delete(e.File, e.Slot)

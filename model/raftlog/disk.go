@@ -100,9 +100,9 @@ func (l *replica) saveEntries(entries []*raftpb.Entry) {
 	}
 }
 
-// takeSnapshot replaces the log by a snapshot. It saves the snapshot before it erases entries, because this member has
+// installSnapshot replaces the log by a snapshot. It saves the snapshot before it erases entries, because this member has
 // confirmed to others that it has these entries.
-func (l *replica) takeSnapshot(s snapshot) {
+func (l *replica) installSnapshot(s snapshot) {
 	l.saveSnapshot(s)
 	for i := l.disk.last(); i >= l.disk.erased && i > 0; i-- {
 		l.out.Erase(fileEntries, i)
@@ -122,7 +122,7 @@ func (l *replica) compact(index uint64) {
 		l.out.Erase(fileEntries, i)
 	}
 	l.disk.erased = index
-	l.disk.drop(index)
+	l.disk.compactTo(index)
 }
 
 func (l *replica) noteAppended(index uint64) {
@@ -131,9 +131,10 @@ func (l *replica) noteAppended(index uint64) {
 	})
 }
 
-// load reads the saved log. It returns the snapshot with which the log begins, or false if there is no log. If a crash
-// interrupted the restore of a snapshot, old entries remain from before it. load erases them.
-func (l *replica) load(disk *sim.Disk[model.Msg]) (snapshot, bool) {
+// loadFromDisk rebuilds the in-memory log from the disk after a restart. It returns the snapshot with which the
+// log begins, or false if there is no log. If a crash interrupted the installation of a snapshot, stale entries
+// remain on disk, and are erased here.
+func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	s := l.disk
 	if m, ok := disk.Get(fileState, slotVote); ok {
 		s.term, s.vote = m.Index, uint64(m.Peer)
@@ -164,21 +165,23 @@ func (l *replica) load(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	return snap, true
 }
 
-// loadEntries fills the log from the records. The first record becomes the base, unless it follows the snapshot.
-func (l *replica) loadEntries(disk *sim.Disk[model.Msg], slots []uint64) {
+// loadEntries appends the saved entries at the given indexes to the in-memory log, and verifies their chain
+// hashes. A first entry that does not directly follow the snapshot was left by a compaction, and becomes the base
+// of the log.
+func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
 	s := l.disk
-	for n, slot := range slots {
+	for n, slot := range indexes {
 		m, _ := disk.Get(fileEntries, slot)
 		if n == 0 {
 			s.erased = slot
 			if slot != s.base+1 {
-				s.base, s.baseT, s.baseH = slot, m.Aux, m.Req
+				s.base, s.baseTerm, s.baseHash = slot, m.Aux, m.Req
 				continue
 			}
 		}
 		sim.Assert(slot == s.last()+1, "raft: entry %d on disk follows %d", slot, s.last())
 		e := m.Body.(savedEntry).e
-		sim.Assert(s.extend(s.chainAt(s.last()), e) == m.Req, "raft: entry %d on disk is of another log", slot)
+		sim.Assert(s.chainHash(s.chainAt(s.last()), e) == m.Req, "raft: entry %d on disk is of another log", slot)
 		s.entries = append(s.entries, e)
 		s.chains = append(s.chains, m.Req)
 	}

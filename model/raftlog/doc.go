@@ -1,21 +1,21 @@
 // Package raftlog is the replicated log of the controllers. It runs real raft (go.etcd.io/raft/v3) behind a small
 // interface, and reports the outcomes that OpenZiti knows from hashicorp/raft.
 //
-// Campaigns do without the library, which allocates a dozen objects for each message. The engine in lean*.go sends the
-// same messages in the same order, and the library is its judge: runs with either have the same digest.
+// Campaigns do not use that library, which allocates a dozen objects for each message. The engine in lean*.go sends the
+// same messages in the same order, and is tested against the library: runs with either have the same digest.
 //
 // # Determinism
 //
 // The library draws its election timeout from a global source of randomness. It uses the number in one place only: when
 // a follower or candidate ticks. So only leaders call Tick here. The others call TickQuiesced, which counts the time of
-// their lease, during which they refuse votes, but never starts an election. Instead they stand for election when a
+// their lease, during which they refuse votes, but never starts an election. Instead they start an election when a
 // timer of this package fires. Its duration is drawn from the run's seed. So no global state is used, any number of
 // logs can run in one process, and the same seed gives the same run.
 //
 // # Clocks
 //
 // A leader ticks once a second. It then sends heartbeats, and it steps down if no quorum has answered for RaftLease
-// (LeaderLeaseTimeout). A follower stands for election if it has not heard from a leader for RaftHeartbeat to twice
+// (LeaderLeaseTimeout). A follower starts an election if it has not heard from a leader for RaftHeartbeat to twice
 // that time (HeartbeatTimeout). A candidate tries again after RaftElection to twice that time (ElectionTimeout). Like
 // hashicorp/raft since 1.7, a candidate first asks for pre-votes, and a member refuses to vote while it hears from a
 // leader. With the defaults, a crashed leader is replaced within 3 s to 16 s, mostly in under 7 s.

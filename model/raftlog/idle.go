@@ -9,20 +9,22 @@ import (
 	"gyre/sim"
 )
 
-// idle is what a leader does without the library while nothing happens but heartbeats: most of the time of most runs.
-// The library would count a tick, make the same heartbeats again, and note who answers. The leader does that itself,
-// and lets the library catch up before its next call. Messages and verdicts are the same.
-type idle struct {
-	on      bool
-	beats   []*Packet // of the newest tick
-	from    int       // ticks, when the leader became idle
-	checked bool      // the lease has been checked since
+// idleLeader is the state of a fast path for a leader that only exchanges heartbeats, which is most of the time in
+// most runs. The engine would count a tick, build the same heartbeats again, and record who answers. The replica
+// does that itself, and replays it to the engine before the next call (see leaveIdle). Messages and verdicts are
+// the same.
+type idleLeader struct {
+	on            bool
+	heartbeats    []*Packet // of the newest tick
+	startTicks    int       // the tick count when the leader became idle
+	quorumChecked bool      // a quorum check has passed while the leader was idle
 }
 
-// rest makes a leader idle if every member has the whole log, and has applied it as far as this one knows.
-func (l *replica) rest() {
+// maybeEnterIdle puts the leader on the idle fast path if there is nothing to replicate: the whole log is
+// committed and applied, every member has it, and no membership change or transfer is pending.
+func (l *replica) maybeEnterIdle() {
 	last := l.disk.last()
-	l.idle.on = l.committed == last && l.disk.applied == last && len(l.changes) == 0 && l.mayLead() == model.OK
+	l.idle.on = l.committed == last && l.disk.applied == last && len(l.changes) == 0 && l.checkLeadership() == model.OK
 	if !l.idle.on {
 		return
 	}
@@ -34,11 +36,12 @@ func (l *replica) rest() {
 			to.active = p.RecentActive
 		}
 	})
-	l.idle.from, l.idle.checked = l.ticks, false
+	l.idle.startTicks, l.idle.quorumChecked = l.ticks, false
 }
 
-// idleTick does a tick of an idle leader. It reports false if the library has to do it, because the leader is not idle
-// or lacks a quorum.
+// idleTick performs a leader's tick on the idle fast path: it checks the quorum once per lease and resends the
+// cached heartbeats. It returns false if the engine has to do the tick, because the leader is not idle or lacks a
+// quorum.
 func (l *replica) idleTick() bool {
 	if !l.idle.on {
 		return false
@@ -47,13 +50,13 @@ func (l *replica) idleTick() bool {
 		if !l.quorumActive() {
 			return false
 		}
-		l.idle.checked = true
+		l.idle.quorumChecked = true
 		for i := range l.peers {
 			l.peers[i].active = false
 		}
 	}
 	l.ticks = (l.ticks + 1) % l.leaseTicks()
-	for _, p := range l.idle.beats {
+	for _, p := range l.idle.heartbeats {
 		l.host.SendPacket(sim.NodeID(p.m.GetTo()), p)
 	}
 	l.out.Arm(timerTick, Tick)
@@ -63,7 +66,7 @@ func (l *replica) idleTick() bool {
 // quorumActive reports whether a quorum has answered since the lease was last checked.
 func (l *replica) quorumActive() bool {
 	active := 0
-	if l.voter(uint64(l.self)) {
+	if l.isVoter(uint64(l.self)) {
 		active++
 	}
 	for i := range l.peers {
@@ -74,33 +77,34 @@ func (l *replica) quorumActive() bool {
 	return active > len(l.disk.conf.voters)/2
 }
 
-// wake lets the library catch up with a leader that was idle.
-func (l *replica) wake() {
+// leaveIdle takes the leader off the idle fast path. It replays the ticks and heartbeat responses that the engine
+// has missed, so it must precede any other use of the engine.
+func (l *replica) leaveIdle() {
 	if !l.idle.on {
 		return
 	}
 	l.idle.on = false
-	counted := l.idle.from
-	if l.idle.checked {
-		l.answered(func(*peer) bool { return true }) // or the check would end the leadership
+	counted := l.idle.startTicks
+	if l.idle.quorumChecked {
+		l.replayHeartbeatResponses(func(*peer) bool { return true }) // or the check would end the leadership
 		for ; counted < l.leaseTicks()-1; counted++ {
 			l.node.TickQuiesced()
 		}
 		l.node.Tick()
-		l.node.Ready() // heartbeats, which were sent
+		l.node.Ready() // discard the heartbeats: idleTick has sent them
 		counted = 0
 	}
 	for ; counted < l.ticks; counted++ {
 		l.node.TickQuiesced()
 	}
-	l.answered(func(p *peer) bool { return p.active })
+	l.replayHeartbeatResponses(func(p *peer) bool { return p.active })
 }
 
-// answered tells the library that some members have answered a heartbeat.
-func (l *replica) answered(by func(p *peer) bool) {
+// replayHeartbeatResponses steps the engine with a heartbeat response from each peer for which include is true.
+func (l *replica) replayHeartbeatResponses(include func(p *peer) bool) {
 	for i := range l.peers {
-		if p := &l.peers[i]; by(p) {
-			_ = l.node.Step(&raftpb.Message{Type: raftpb.MsgHeartbeatResp.Enum(), From: &p.id, Term: &l.led})
+		if p := &l.peers[i]; include(p) {
+			_ = l.node.Step(&raftpb.Message{Type: raftpb.MsgHeartbeatResp.Enum(), From: &p.id, Term: &l.leadTerm})
 		}
 	}
 }

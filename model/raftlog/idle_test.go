@@ -6,9 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// TestIdleLeader: an idle leader does the same as the library. To look at its state lets the library catch up, so the library
+// TestIdleFastPathMatchesEngine: an idle leader does the same as the library. To look at its state lets the library catch up, so the library
 // does every tick of the second run.
-func TestIdleLeader(t *testing.T) {
+func TestIdleFastPathMatchesEngine(t *testing.T) {
 	idle := 0
 	for seed := range uint64(20) {
 		var sums [2]uint64
@@ -21,7 +21,7 @@ func TestIdleLeader(t *testing.T) {
 					for _, m := range c.nodes[1:] {
 						if m.up && run == 1 {
 							m.log.Canon(sim.NewDigest())
-						} else if m.up && m.log.(*replica).idle.checked {
+						} else if m.up && m.log.(*replica).idle.quorumChecked {
 							idle++
 						}
 					}

@@ -10,57 +10,58 @@ import (
 	"gyre/sim"
 )
 
-// lean is an engine that does exactly what the library does for a replica, and nothing else. It has no reads, no joint
-// memberships and no election timer. It relies on the replica to save a Ready before it makes another call.
+// leanRaft is an engine that does exactly what etcd's raft does for a replica, with fewer allocations, and uses
+// the same names. It has no reads, no joint consensus and no election timer. It relies on the replica to save a
+// Ready before it makes another call.
 //
-// This file has the state, and what all roles do. See lean_vote.go for elections, lean_lead.go and lean_follow.go for
-// replication, and lean_ready.go for the output.
-type lean struct {
-	self    uint64
-	lease   int // in ticks
-	preVote bool
-	members []seat // ascending
+// This file has the state, and what all roles do. See lean_election.go for elections, lean_leader.go and
+// lean_follower.go for replication, and lean_ready.go for the output.
+type leanRaft struct {
+	self            uint64
+	electionTimeout int // in ticks
+	preVote         bool
+	members         []leanMember // ascending
 
 	role             raft.StateType
 	term, vote, lead uint64
-	ticks            int    // since the leader was heard; of a leader: since it checked its lease
-	successor        uint64 // to whom the leader is handing over
+	electionElapsed  int    // ticks since the last message from the leader; on a leader, since the last quorum check
+	leadTransferee   uint64 // to whom the leader is handing over
 
 	disk      *storage
-	fresh     []*raftpb.Entry // not saved yet; they replace what the disk has from their first index on
+	unstable  []*raftpb.Entry // not saved yet; they replace what the disk has from their first index on
 	committed uint64
-	handed    uint64 // entries up to here were given to the replica to be applied
+	applying  uint64 // highest index that was handed to the replica to be applied
 	applied   uint64
 
-	output
+	readyState
 }
 
-// seat is a member. Only a leader keeps its progress, but IsLearner is always right.
-type seat struct {
+// leanMember is a voter or learner. Only a leader maintains Progress, but IsLearner is valid in every role.
+type leanMember struct {
 	id uint64
 	tracker.Progress
-	ballot ballot
+	vote voteResult
 }
 
-func newLean(self uint64, disk *storage, lease int, preVote bool) *lean {
+func newLeanRaft(self uint64, disk *storage, lease int, preVote bool) *leanRaft {
 	at := max(disk.base, disk.applied)
-	n := &lean{self: self, lease: lease, preVote: preVote, disk: disk, term: disk.term, vote: disk.vote,
-		committed: at, handed: at, applied: at}
-	n.seat(disk.conf.voters, disk.conf.learners)
-	n.output.init(n)
+	n := &leanRaft{self: self, electionTimeout: lease, preVote: preVote, disk: disk, term: disk.term, vote: disk.vote,
+		committed: at, applying: at, applied: at}
+	n.setMembers(disk.conf.voters, disk.conf.learners)
+	n.readyState.init(n)
 	return n
 }
 
-// seat replaces the members.
-func (n *lean) seat(voters, learners []uint64) {
+// setMembers replaces the members.
+func (n *leanRaft) setMembers(voters, learners []uint64) {
 	n.members = n.members[:0]
 	for _, id := range slices.Sorted(slices.Values(slices.Concat(voters, learners))) {
-		n.members = append(n.members, seat{id: id, Progress: tracker.Progress{IsLearner: !slices.Contains(voters, id)}})
+		n.members = append(n.members, leanMember{id: id, Progress: tracker.Progress{IsLearner: !slices.Contains(voters, id)}})
 	}
 }
 
-// member returns the seat of a node, or nil if it has none.
-func (n *lean) member(id uint64) *seat {
+// findMember returns the member with the given id, or nil.
+func (n *leanRaft) findMember(id uint64) *leanMember {
 	for i := range n.members {
 		if n.members[i].id == id {
 			return &n.members[i]
@@ -69,58 +70,59 @@ func (n *lean) member(id uint64) *seat {
 	return nil
 }
 
-// votes reports whether a node is a voter.
-func (n *lean) votes(id uint64) bool {
-	s := n.member(id)
+// isVoter reports whether a node is a voter.
+func (n *leanRaft) isVoter(id uint64) bool {
+	s := n.findMember(id)
 	return s != nil && !s.IsLearner
 }
 
-// majority reports whether something is true of more than half of the voters.
-func (n *lean) majority(is func(s *seat) bool) bool {
-	lead := 0
+// hasQuorum reports whether pred holds for more than half of the voters. Learners do not count.
+func (n *leanRaft) hasQuorum(pred func(s *leanMember) bool) bool {
+	margin := 0
 	for i := range n.members {
 		switch s := &n.members[i]; {
 		case s.IsLearner:
-		case is(s):
-			lead++
+		case pred(s):
+			margin++
 		default:
-			lead--
+			margin--
 		}
 	}
-	return lead > 0
+	return margin > 0
 }
 
-// saved returns the index of the last entry that is on the disk and stays there.
-func (n *lean) saved() uint64 {
-	if len(n.fresh) > 0 {
-		return n.fresh[0].GetIndex() - 1
+// stableIndex returns the index of the last entry that is on the disk and stays there.
+func (n *leanRaft) stableIndex() uint64 {
+	if len(n.unstable) > 0 {
+		return n.unstable[0].GetIndex() - 1
 	}
 	return n.disk.last()
 }
 
-func (n *lean) last() uint64 { return n.saved() + uint64(len(n.fresh)) }
+func (n *leanRaft) lastIndex() uint64 { return n.stableIndex() + uint64(len(n.unstable)) }
 
 // termAt returns the term of an entry, or false if the log does not reach there.
-func (n *lean) termAt(i uint64) (uint64, bool) {
-	saved := n.saved()
+func (n *leanRaft) termAt(i uint64) (uint64, bool) {
+	saved := n.stableIndex()
 	switch {
-	case i < n.disk.base || i > saved+uint64(len(n.fresh)):
+	case i < n.disk.base || i > saved+uint64(len(n.unstable)):
 		return 0, false
 	case i > saved:
-		return n.fresh[i-saved-1].GetTerm(), true
+		return n.unstable[i-saved-1].GetTerm(), true
 	}
 	return n.disk.termAt(i), true
 }
 
-// has reports whether the log has an entry of this index and term.
-func (n *lean) has(index, term uint64) bool {
+// matchTerm reports whether the log has an entry of this index and term.
+func (n *leanRaft) matchTerm(index, term uint64) bool {
 	own, ok := n.termAt(index)
 	return ok && own == term
 }
 
-// before returns the newest entry up to index that is not of a later term than this one. Two logs cannot agree after
-// it. If the log does not reach that far, the term is 0.
-func (n *lean) before(index, term uint64) (uint64, uint64) {
+// findConflictByTerm returns the index and term of the last entry at or before index whose term is at most term.
+// This log cannot match another one, which has that term at index, beyond the result. The returned term is 0 if
+// the entry is not in the log.
+func (n *leanRaft) findConflictByTerm(index, term uint64) (uint64, uint64) {
 	for ; index > 0; index-- {
 		if own, ok := n.termAt(index); !ok || own <= term {
 			return index, own
@@ -129,53 +131,57 @@ func (n *lean) before(index, term uint64) (uint64, uint64) {
 	return 0, 0
 }
 
-// extend puts entries at the end of the log, or in the place of its end.
-func (n *lean) extend(entries []*raftpb.Entry) {
-	sim.Assert(len(n.fresh) == 0, "raft: new entries before the last ones were saved")
+// truncateAndAppend makes entries the unstable tail of the log, replacing any entries from their first index on.
+func (n *leanRaft) truncateAndAppend(entries []*raftpb.Entry) {
+	sim.Assert(len(n.unstable) == 0, "raft: new entries before the last ones were saved")
 	sim.Assert(entries[0].GetIndex() > n.committed, "raft: a committed entry would be replaced")
-	n.fresh, n.unsaved = entries, true
+	n.unstable, n.unsaved = entries, true
 }
 
-// commit moves the commit index forward.
-func (n *lean) commit(index uint64) {
+// commitTo raises the commit index. It never lowers it.
+func (n *leanRaft) commitTo(index uint64) {
 	if index > n.committed {
-		sim.Assert(index <= n.last(), "raft: an entry is committed that the log lacks")
+		sim.Assert(index <= n.lastIndex(), "raft: an entry is committed that the log lacks")
 		n.committed = index
 	}
 }
 
-// become changes the role, and forgets what belonged to the one before.
-func (n *lean) become(role raft.StateType, term, lead uint64) {
+// becomeRole sets the role, term and leader, and resets the timer and any leadership transfer. A new term clears
+// the vote.
+func (n *leanRaft) becomeRole(role raft.StateType, term, lead uint64) {
 	if term != n.term {
 		n.term, n.vote = term, raft.None
 	}
-	n.role, n.lead, n.ticks, n.successor = role, lead, 0, raft.None
+	n.role, n.lead, n.electionElapsed, n.leadTransferee = role, lead, 0, raft.None
 }
 
-// Step implements engine.
-func (n *lean) Step(m *raftpb.Message) error {
+// Step implements engine. It advances the state machine by one message, which comes from another member or from
+// the local storage. Responses from nodes that are not members are dropped.
+func (n *leanRaft) Step(m *raftpb.Message) error {
 	kind := m.GetType()
 	switch kind {
 	case raftpb.MsgStorageAppendResp:
-		n.fresh = nil
+		n.unstable = nil
 	case raftpb.MsgStorageApplyResp:
 		n.applied = max(n.applied, m.Entries[len(m.Entries)-1].GetIndex())
 	case raftpb.MsgCheckQuorum:
-		n.checkLease()
+		n.checkQuorum()
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp, raftpb.MsgVoteResp, raftpb.MsgPreVoteResp:
-		if s := n.member(m.GetFrom()); s != nil && n.current(m) {
-			n.answered(s, m)
+		if s := n.findMember(m.GetFrom()); s != nil && n.checkTerm(m) {
+			n.stepResponse(s, m)
 		}
 	default:
-		if n.current(m) {
-			n.asked(m)
+		if n.checkTerm(m) {
+			n.stepRequest(m)
 		}
 	}
 	return nil
 }
 
-// current compares the term of a message with this member's, and reports whether the message counts.
-func (n *lean) current(m *raftpb.Message) bool {
+// checkTerm applies raft's term rules to a message, and reports whether the message should be processed. A message
+// of an older term is dropped. One of a newer term makes this member a follower in that term, except for
+// pre-votes, and for vote requests that arrive during the current leader's lease.
+func (n *leanRaft) checkTerm(m *raftpb.Message) bool {
 	kind, term := m.GetType(), m.GetTerm()
 	switch {
 	case term == n.term || term == 0: // 0: from the replica itself
@@ -186,53 +192,56 @@ func (n *lean) current(m *raftpb.Message) bool {
 			n.send(raftpb.MsgPreVoteResp, m.GetFrom()).reject = true
 		}
 		return false
-	case (kind == raftpb.MsgVote || kind == raftpb.MsgPreVote) && n.loyal(m):
+	case (kind == raftpb.MsgVote || kind == raftpb.MsgPreVote) && n.inLease(m):
 		return false
 	case kind == raftpb.MsgPreVote, kind == raftpb.MsgPreVoteResp && !m.GetReject(): // about a term that may never come
 	default:
-		n.become(raft.StateFollower, term, raft.None)
+		n.becomeRole(raft.StateFollower, term, raft.None)
 	}
 	return true
 }
 
-// asked handles a request of a leader or a candidate.
-func (n *lean) asked(m *raftpb.Message) {
+// stepRequest handles a message from a leader or candidate that has passed checkTerm: a vote request, an order to
+// campaign at once (leadership transfer), or replication.
+func (n *leanRaft) stepRequest(m *raftpb.Message) {
 	switch m.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
-		n.castVote(m)
+		n.handleVoteRequest(m)
 	case raftpb.MsgTimeoutNow:
-		if n.role == raft.StateFollower && n.eligible() {
-			n.stand(forced)
+		if n.role == raft.StateFollower && n.promotable() {
+			n.campaign(campaignTransfer)
 		}
 	default:
 		if n.role != raft.StateLeader {
-			n.follow(m)
+			n.stepFollower(m)
 		}
 	}
 }
 
-// answered handles the answer of a member, unless it was for a role that this one no longer has.
-func (n *lean) answered(s *seat, m *raftpb.Message) {
+// stepResponse handles a member's response that has passed checkTerm. It ignores responses to requests that were
+// sent in an earlier role.
+func (n *leanRaft) stepResponse(s *leanMember, m *raftpb.Message) {
 	switch kind := m.GetType(); {
 	case n.role == raft.StateLeader && kind == raftpb.MsgAppResp:
-		n.acknowledged(s, m)
+		n.handleAppendResponse(s, m)
 	case n.role == raft.StateLeader && kind == raftpb.MsgHeartbeatResp:
-		n.alive(s)
+		n.handleHeartbeatResponse(s)
 	case n.role == raft.StateCandidate && kind == raftpb.MsgVoteResp,
 		n.role == raft.StatePreCandidate && kind == raftpb.MsgPreVoteResp:
-		n.count(s, !m.GetReject())
+		n.poll(s, !m.GetReject())
 	}
 }
 
-// ApplyConfChange implements engine, for a change of one member.
-func (n *lean) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
+// ApplyConfChange implements engine. It adds, removes, promotes or demotes a single member, keeping the members
+// sorted by id, and returns the new configuration.
+func (n *leanRaft) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	change := cc.AsV2().GetChanges()[0]
 	id, learner := change.GetNodeId(), change.GetType() == raftpb.ConfChangeAddLearnerNode
 	i := 0
 	for i < len(n.members) && n.members[i].id < id {
 		i++
 	}
-	switch s := n.member(id); {
+	switch s := n.findMember(id); {
 	case change.GetType() == raftpb.ConfChangeRemoveNode:
 		if s != nil {
 			n.members = slices.Delete(n.members, i, i+1)
@@ -240,8 +249,8 @@ func (n *lean) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	case s != nil:
 		s.IsLearner = learner
 	default: // it counts as active, or the next check of the lease could end the leadership
-		n.members = slices.Insert(n.members, i, seat{id: id, Progress: tracker.Progress{
-			Next: max(1, n.last()), IsLearner: learner, RecentActive: true, Inflights: tracker.NewInflights(inflightMax, 0),
+		n.members = slices.Insert(n.members, i, leanMember{id: id, Progress: tracker.Progress{
+			Next: max(1, n.lastIndex()), IsLearner: learner, RecentActive: true, Inflights: tracker.NewInflights(maxInflightMsgs, 0),
 		}})
 	}
 	state := &raftpb.ConfState{}
@@ -254,21 +263,21 @@ func (n *lean) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	}
 	sim.Assert(len(state.Voters) > 0, "raft: no voter is left")
 	if n.role == raft.StateLeader {
-		n.regroup()
+		n.switchToConfig()
 	}
 	return state
 }
 
 // TickQuiesced implements engine.
-func (n *lean) TickQuiesced() { n.ticks++ }
+func (n *leanRaft) TickQuiesced() { n.electionElapsed++ }
 
 // BasicStatus implements engine, as far as the role and a transfer are concerned.
-func (n *lean) BasicStatus() raft.BasicStatus {
-	return raft.BasicStatus{SoftState: raft.SoftState{Lead: n.lead, RaftState: n.role}, LeadTransferee: n.successor}
+func (n *leanRaft) BasicStatus() raft.BasicStatus {
+	return raft.BasicStatus{SoftState: raft.SoftState{Lead: n.lead, RaftState: n.role}, LeadTransferee: n.leadTransferee}
 }
 
 // WithProgress implements engine, for a leader.
-func (n *lean) WithProgress(visit func(id uint64, kind raft.ProgressType, p tracker.Progress)) {
+func (n *leanRaft) WithProgress(visit func(id uint64, kind raft.ProgressType, p tracker.Progress)) {
 	for i := range n.members {
 		s, kind := &n.members[i], raft.ProgressTypePeer
 		if s.IsLearner {

@@ -5,106 +5,112 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// output is what the lean engine has to tell its replica. A Ready is valid until the next one: only the messages to
-// other members are made anew.
-type output struct {
-	requests, answers []*raftpb.Message    // answers wait until the entries or the vote are saved
-	spare             [2][]*raftpb.Message // those of the last Ready
-	unsaved           bool                 // the fresh entries were not in a Ready yet
-	snapshot          *raftpb.Snapshot
+// readyState accumulates the next Ready of a leanRaft. Its buffers are reused, so a Ready is valid only until the
+// next one. Only the messages to other members are newly allocated.
+type readyState struct {
+	msgs, msgsAfterAppend []*raftpb.Message    // msgsAfterAppend wait until the entries or the vote are saved
+	spare                 [2][]*raftpb.Message // those of the last Ready
+	unsaved               bool                 // the unstable entries have not been in a Ready yet
+	snapshot              *raftpb.Snapshot
 
 	// As of the last Ready. hard points to the three numbers.
 	soft                           raft.SoftState
 	hard                           raftpb.HardState
-	toldTerm, toldVote, toldCommit uint64
+	prevTerm, prevVote, prevCommit uint64
 
-	save, onDisk, apply letter // the messages by which the library talks to the disk and to the host
-	own                 letter // a leader has saved its entry
-	letters             []letter
+	storageAppend, storageAppendResp, storageApply messageBuf // reused messages to and from local storage
+	selfAck                                        messageBuf // the leader's MsgAppResp to itself
+	freeMsgs                                       []messageBuf
 }
 
-// letter is a message together with the values that its fields point to.
-type letter struct {
+// messageBuf is a message together with the values that its pointer fields refer to, so that they need no
+// allocations.
+type messageBuf struct {
 	raftpb.Message
 	to, from, term, logTerm, index, commit, hint uint64
 	kind                                         raftpb.MessageType
 	reject                                       bool
 }
 
-// lettersAtOnce is how many letters are allocated together.
-const lettersAtOnce = 8
+// messageBatch is the number of messageBufs that are allocated together.
+const messageBatch = 8
 
-func (l *letter) address(kind raftpb.MessageType, from, to uint64) {
+func (l *messageBuf) setHeader(kind raftpb.MessageType, from, to uint64) {
 	l.kind, l.from, l.to = kind, from, to
 	l.Type, l.From, l.To, l.Term, l.Reject = &l.kind, &l.from, &l.to, &l.term, &l.reject
 	l.LogTerm, l.Index, l.Commit, l.RejectHint = &l.logTerm, &l.index, &l.commit, &l.hint
 }
 
-func (o *output) init(n *lean) {
-	o.toldTerm, o.toldVote, o.toldCommit = n.term, n.vote, n.committed
-	o.hard.Term, o.hard.Vote, o.hard.Commit = &o.toldTerm, &o.toldVote, &o.toldCommit
-	o.own.address(raftpb.MsgAppResp, n.self, n.self)
-	o.save.address(raftpb.MsgStorageAppend, n.self, raft.LocalAppendThread)
-	o.onDisk.address(raftpb.MsgStorageAppendResp, raft.LocalAppendThread, n.self)
-	o.apply.address(raftpb.MsgStorageApply, n.self, raft.LocalApplyThread)
+func (o *readyState) init(n *leanRaft) {
+	o.prevTerm, o.prevVote, o.prevCommit = n.term, n.vote, n.committed
+	o.hard.Term, o.hard.Vote, o.hard.Commit = &o.prevTerm, &o.prevVote, &o.prevCommit
+	o.selfAck.setHeader(raftpb.MsgAppResp, n.self, n.self)
+	o.storageAppend.setHeader(raftpb.MsgStorageAppend, n.self, raft.LocalAppendThread)
+	o.storageAppendResp.setHeader(raftpb.MsgStorageAppendResp, raft.LocalAppendThread, n.self)
+	o.storageApply.setHeader(raftpb.MsgStorageApply, n.self, raft.LocalApplyThread)
 }
 
-// send queues a message of this term, which the caller completes.
-func (n *lean) send(kind raftpb.MessageType, to uint64) *letter {
-	if len(n.letters) == 0 {
-		n.letters = make([]letter, lettersAtOnce)
+// send queues a message of the current term, and returns it so that the caller can fill in the other fields.
+// Responses to appends and votes are held back until the state they rely on is saved.
+func (n *leanRaft) send(kind raftpb.MessageType, to uint64) *messageBuf {
+	if len(n.freeMsgs) == 0 {
+		n.freeMsgs = make([]messageBuf, messageBatch)
 	}
-	l := &n.letters[0]
-	n.letters = n.letters[1:]
-	l.address(kind, n.self, to)
-	l.term = n.term
+	msg := &n.freeMsgs[0]
+	n.freeMsgs = n.freeMsgs[1:]
+	msg.setHeader(kind, n.self, to)
+	msg.term = n.term
 	if kind == raftpb.MsgAppResp || kind == raftpb.MsgVoteResp || kind == raftpb.MsgPreVoteResp {
-		n.answers = append(n.answers, &l.Message)
+		n.msgsAfterAppend = append(n.msgsAfterAppend, &msg.Message)
 	} else {
-		n.requests = append(n.requests, &l.Message)
+		n.msgs = append(n.msgs, &msg.Message)
 	}
-	return l
+	return msg
 }
 
-func (n *lean) roleChanged() bool { return n.soft.RaftState != n.role || n.soft.Lead != n.lead }
-
-func (n *lean) stateChanged() bool {
-	return n.toldCommit != n.committed || n.toldTerm != n.term || n.toldVote != n.vote
+func (n *leanRaft) softStateChanged() bool {
+	return n.soft.RaftState != n.role || n.soft.Lead != n.lead
 }
 
-// appliable returns the index of the last entry that is committed and saved.
-func (n *lean) appliable() uint64 { return min(n.committed, n.saved()) }
-
-// HasReady implements engine. Fresh entries and snapshots always come with an answer.
-func (n *lean) HasReady() bool {
-	return len(n.requests)+len(n.answers) > 0 || n.roleChanged() || n.stateChanged() || n.handed < n.appliable()
+func (n *leanRaft) hardStateChanged() bool {
+	return n.prevCommit != n.committed || n.prevTerm != n.term || n.prevVote != n.vote
 }
 
-// Ready implements engine.
-func (n *lean) Ready() (rd raft.Ready) {
-	if n.roleChanged() {
+// maxAppliableIndex returns the index of the last entry that is committed and saved.
+func (n *leanRaft) maxAppliableIndex() uint64 { return min(n.committed, n.stableIndex()) }
+
+// HasReady implements engine. It need not check for unstable entries or a snapshot: they always come with a
+// response.
+func (n *leanRaft) HasReady() bool {
+	return len(n.msgs)+len(n.msgsAfterAppend) > 0 || n.softStateChanged() || n.hardStateChanged() || n.applying < n.maxAppliableIndex()
+}
+
+// Ready implements engine. It returns what has changed since the previous Ready, in the form that etcd's raft uses
+// with AsyncStorageWrites: saving and applying are requested by messages to the local storage threads.
+func (n *leanRaft) Ready() (rd raft.Ready) {
+	if n.softStateChanged() {
 		n.soft = raft.SoftState{Lead: n.lead, RaftState: n.role}
 		rd.SoftState = &n.soft
 	}
-	if n.stateChanged() {
-		n.toldTerm, n.toldVote, n.toldCommit = n.term, n.vote, n.committed
+	if n.hardStateChanged() {
+		n.prevTerm, n.prevVote, n.prevCommit = n.term, n.vote, n.committed
 		rd.HardState = &n.hard
 	}
 	rd.Snapshot, n.snapshot = n.snapshot, nil
 	if n.unsaved {
-		rd.Entries, n.unsaved = n.fresh, false
-		n.answers = append(n.answers, &n.onDisk.Message)
+		rd.Entries, n.unsaved = n.unstable, false
+		n.msgsAfterAppend = append(n.msgsAfterAppend, &n.storageAppendResp.Message)
 	}
-	if len(n.answers) > 0 {
-		n.save.Responses = n.answers
-		n.requests = append(n.requests, &n.save.Message)
+	if len(n.msgsAfterAppend) > 0 {
+		n.storageAppend.Responses = n.msgsAfterAppend
+		n.msgs = append(n.msgs, &n.storageAppend.Message)
 	}
-	if upTo := n.appliable(); n.handed < upTo {
-		n.apply.Entries, n.handed = n.disk.slice(n.handed+1, upTo+1), upTo
-		n.requests = append(n.requests, &n.apply.Message)
+	if upTo := n.maxAppliableIndex(); n.applying < upTo {
+		n.storageApply.Entries, n.applying = n.disk.slice(n.applying+1, upTo+1), upTo
+		n.msgs = append(n.msgs, &n.storageApply.Message)
 	}
-	rd.Messages = n.requests
-	n.requests, n.spare[0] = n.spare[0][:0], n.requests
-	n.answers, n.spare[1] = n.spare[1][:0], n.answers
+	rd.Messages = n.msgs
+	n.msgs, n.spare[0] = n.spare[0][:0], n.msgs
+	n.msgsAfterAppend, n.spare[1] = n.spare[1][:0], n.msgsAfterAppend
 	return rd
 }

@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// TestLean: the lean engine does what the library does, effect by effect and state by state.
-func TestLean(t *testing.T) {
+// TestLeanRaftMatchesEtcd: the lean engine does what the library does, effect by effect and state by state.
+func TestLeanRaftMatchesEtcd(t *testing.T) {
 	for seed := range longtest.Or[uint64](20, 300) {
 		library, lean := rough(t, seed, false), rough(t, seed, true)
 		for n := range 60 {
@@ -43,7 +43,7 @@ func (c *cluster) shake(n int) {
 	a, b := sim.NodeID(c.noise.Below(uint64(len(c.nodes)-1))+1), sim.NodeID(c.noise.Below(uint64(len(c.nodes)-1))+1)
 	switch l := c.leader(); c.noise.Below(16) {
 	case 0: // so many that the last batch is just full, or not
-		for i := inflightMax + batchMax - 2 + int(c.noise.Below(5)); l != 0 && i > 0; i-- {
+		for i := maxInflightMsgs + maxAppendEntries - 2 + int(c.noise.Below(5)); l != 0 && i > 0; i-- {
 			c.propose(l, i)
 		}
 	case 1:

@@ -2,19 +2,20 @@ package raftlog
 
 import "gyre/sim"
 
-// mute is the library's logger. It prints nothing. When the library panics, that is a fault in Gyre.
-type mute struct{}
+// discardLogger is the logger for etcd's raft. It prints nothing, and reports a panic of the library as a bug in
+// Gyre.
+type discardLogger struct{}
 
-func (mute) Debug(...any)            {}
-func (mute) Debugf(string, ...any)   {}
-func (mute) Info(...any)             {}
-func (mute) Infof(string, ...any)    {}
-func (mute) Warning(...any)          {}
-func (mute) Warningf(string, ...any) {}
-func (mute) Error(...any)            {}
-func (mute) Errorf(string, ...any)   {}
+func (discardLogger) Debug(...any)            {}
+func (discardLogger) Debugf(string, ...any)   {}
+func (discardLogger) Info(...any)             {}
+func (discardLogger) Infof(string, ...any)    {}
+func (discardLogger) Warning(...any)          {}
+func (discardLogger) Warningf(string, ...any) {}
+func (discardLogger) Error(...any)            {}
+func (discardLogger) Errorf(string, ...any)   {}
 
-func (mute) Fatal(v ...any)                 { sim.Assert(false, "raft: %v", v) }
-func (mute) Fatalf(format string, v ...any) { sim.Assert(false, "raft: "+format, v...) }
-func (mute) Panic(v ...any)                 { sim.Assert(false, "raft: %v", v) }
-func (mute) Panicf(format string, v ...any) { sim.Assert(false, "raft: "+format, v...) }
+func (discardLogger) Fatal(v ...any)                 { sim.Assert(false, "raft: %v", v) }
+func (discardLogger) Fatalf(format string, v ...any) { sim.Assert(false, "raft: "+format, v...) }
+func (discardLogger) Panic(v ...any)                 { sim.Assert(false, "raft: %v", v) }
+func (discardLogger) Panicf(format string, v ...any) { sim.Assert(false, "raft: "+format, v...) }

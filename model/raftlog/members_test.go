@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// TestMembers: spares join as voter and learner by snapshot. Members leave, even the leader. The others continue.
-func TestMembers(t *testing.T) {
+// TestMembersJoinAndLeave: spares join as voter and learner by snapshot. Members leave, even the leader. The others continue.
+func TestMembersJoinAndLeave(t *testing.T) {
 	c := newCluster(t, config(5, 3, 2, 2))
 	member := func(id sim.NodeID, join, learner bool) (code model.Code) {
 		l := c.elect()
@@ -56,8 +56,8 @@ func TestMembers(t *testing.T) {
 	}
 }
 
-// TestLastVoter: the only voter can be neither removed nor demoted.
-func TestLastVoter(t *testing.T) {
+// TestLastVoterCannotLeave: the only voter can be neither removed nor demoted.
+func TestLastVoterCannotLeave(t *testing.T) {
 	c := newCluster(t, config(5, 2, 1, 0))
 	l := c.elect()
 	for _, join := range []bool{false, true} {
@@ -70,8 +70,8 @@ func TestLastVoter(t *testing.T) {
 	c.agree(c.commit(1), 1, 2)
 }
 
-// TestSnapshot: a member that was away while the log was compacted gets a snapshot, even if the first one is lost.
-func TestSnapshot(t *testing.T) {
+// TestLaggingMemberGetsSnapshot: a member that was away while the log was compacted gets a snapshot, even if the first one is lost.
+func TestLaggingMemberGetsSnapshot(t *testing.T) {
 	for _, lose := range []bool{false, true} {
 		cfg := config(9, 3, 3, 0)
 		cfg.Params.SnapshotEvery = 10
@@ -105,9 +105,9 @@ func TestSnapshot(t *testing.T) {
 	}
 }
 
-// TestWaitingChange: a leader that is cut off has two changes of membership waiting. When it leads again, the second one
+// TestQueuedConfChangeIsDroppedOnStepDown: a leader that is cut off has two changes of membership waiting. When it leads again, the second one
 // has been forgotten, as everything that it had not proposed.
-func TestWaitingChange(t *testing.T) {
+func TestQueuedConfChangeIsDroppedOnStepDown(t *testing.T) {
 	c := newCluster(t, config(5, 3, 2, 2))
 	c.commit(1)
 	old := c.elect()

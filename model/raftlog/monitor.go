@@ -5,39 +5,39 @@ import (
 	"gyre/sim"
 )
 
-// Monitor checks the guarantees of raft for the members of one cluster, by their notes. There is at most one leader per
-// term. If two logs have the same entry, they are equal up to it. All members apply the same entry at each index. The
-// leader of a later term has every committed entry. If a guarantee is broken, that is a fault in Gyre. Each note costs
-// constant time. The monitor remembers at least the last windowMin indexes.
+// Monitor checks raft's safety invariants for one cluster, from the notes that its members emit: election safety
+// (at most one leader per term), log matching, state machine safety (all members apply the same entry at an
+// index), and leader completeness. A violation is a bug in Gyre. Each note costs constant time. The monitor
+// remembers at least the last windowMin indexes.
 type Monitor struct {
-	digest  *sim.Canon
-	slots   window // by index
-	leaders map[uint64]sim.NodeID
-	newest  uint64 // highest term of any leader so far
-	commits uint64 // highest index that any member has applied
-	settled uint64 // value of newest at that time: no later term has committed this index
-	members []memberLog
-	lossy   bool
+	digest         *sim.Canon
+	slots          window // by index
+	leaders        map[uint64]sim.NodeID
+	maxTerm        uint64 // highest term of any leader so far
+	maxApplied     uint64 // highest index that any member has applied
+	maxTermAtApply uint64 // maxTerm when maxApplied was first applied: no later term has committed that index
+	members        []memberLog
+	diskLost       bool
 }
 
 // windowMin is the minimum number of indexes, and of terms, that the monitor remembers. It forgets as many at a time.
 const windowMin = 4096
 
-// slot is what the monitor knows of one index.
-type slot struct {
-	applied bool
-	term    uint64 // of the applied entry
-	command uint64 // digest of the applied entry and its result
-	marks   []mark // all entries that any member has had there, by term
+// indexRecord is what the monitor knows of one index.
+type indexRecord struct {
+	applied  bool
+	term     uint64    // of the applied entry
+	command  uint64    // digest of the applied entry and its result
+	versions []entryID // all entries that any member has had there, by term
 }
 
-// mark identifies an entry and all entries before it: its term, and the chain hash up to it.
-type mark struct{ term, chain uint64 }
+// entryID identifies an entry and all entries before it: its term, and the chain hash up to it.
+type entryID struct{ term, chain uint64 }
 
 // memberLog is the log of one member, according to its notes.
 type memberLog struct {
 	node sim.NodeID
-	log  entries
+	log  logTail
 }
 
 // NewMonitor returns a monitor for a new cluster.
@@ -47,34 +47,35 @@ func NewMonitor() *Monitor {
 
 // DiskLost is called when a member has lost its disk. Raft guarantees nothing after that, so the monitor checks nothing
 // more. OpenZiti would lose the same entries, and the checker's properties show the effects.
-func (v *Monitor) DiskLost(sim.NodeID) { v.lossy = true }
+func (v *Monitor) DiskLost(sim.NodeID) { v.diskLost = true }
 
 // Observe takes a note of a node. It ignores all notes except NoteAppended, NoteApplied and NoteLeader. It panics with
 // a sim.Fault if a guarantee is broken.
 func (v *Monitor) Observe(node sim.NodeID, m *model.Msg) {
-	if v.lossy {
+	if v.diskLost {
 		return
 	}
 	switch m.Kind {
 	case model.NoteAppended:
-		v.appended(node, m.Index, mark{term: m.Aux, chain: m.Req})
+		v.checkLogMatching(node, m.Index, entryID{term: m.Aux, chain: m.Req})
 	case model.NoteApplied:
-		v.applied(node, m)
+		v.checkAgreement(node, m)
 	case model.NoteLeader:
 		if m.Flags&model.On != 0 {
-			v.elected(node, m.Index)
+			v.checkElection(node, m.Index)
 		}
 	}
 }
 
-// appended checks log matching: if two logs have an entry with the same index and term, they are equal up to it.
-func (v *Monitor) appended(node sim.NodeID, index uint64, m mark) {
-	v.member(node).put(index, m)
-	s := v.slots.at(index)
+// checkLogMatching records that a node has appended an entry, and checks log matching: if two logs have an entry
+// with the same index and term, they are equal up to it.
+func (v *Monitor) checkLogMatching(node sim.NodeID, index uint64, m entryID) {
+	v.logOf(node).truncateAndAppend(index, m)
+	s := v.slots.recordAt(index)
 	if s == nil {
 		return // too old to be remembered
 	}
-	for _, other := range s.marks {
+	for _, other := range s.versions {
 		if other.term == m.term {
 			if other.chain != m.chain {
 				sim.Fail("raft: log matching: node %d has another log up to index %d term %d",
@@ -83,12 +84,13 @@ func (v *Monitor) appended(node sim.NodeID, index uint64, m mark) {
 			return
 		}
 	}
-	s.marks = append(s.marks, m)
+	s.versions = append(s.versions, m)
 }
 
-// applied checks agreement: all members apply the same entry at an index, with the same result.
-func (v *Monitor) applied(node sim.NodeID, m *model.Msg) {
-	s := v.slots.at(m.Index)
+// checkAgreement records that a node has applied an entry, and checks state machine safety: all members apply the
+// same entry at an index, with the same result.
+func (v *Monitor) checkAgreement(node sim.NodeID, m *model.Msg) {
+	s := v.slots.recordAt(m.Index)
 	if s == nil {
 		return
 	}
@@ -110,38 +112,39 @@ func (v *Monitor) applied(node sim.NodeID, m *model.Msg) {
 		return
 	}
 	s.applied, s.term, s.command = true, m.Aux, command
-	if m.Index > v.commits {
-		v.commits, v.settled = m.Index, v.newest
+	if m.Index > v.maxApplied {
+		v.maxApplied, v.maxTermAtApply = m.Index, v.maxTerm
 	}
 }
 
-// elected checks election safety and leader completeness. A node may learn late that it was elected, when a later term
-// has already committed entries without it. Raft guarantees nothing about the log of such a leader.
-func (v *Monitor) elected(node sim.NodeID, term uint64) {
+// checkElection records that a node leads a term, and checks election safety and leader completeness. A node may
+// learn late that it was elected, when a later term has already committed entries without it. Raft guarantees
+// nothing about the log of such a leader.
+func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 	other, ok := v.leaders[term]
 	sim.Assert(!ok || other == node, "raft: election safety: node %d leads term %d, so did node %d", node, term, other)
 	v.leaders[term] = node
-	v.newest = max(v.newest, term)
+	v.maxTerm = max(v.maxTerm, term)
 	if term > windowMin {
 		delete(v.leaders, term-windowMin)
 	}
-	if v.commits == 0 || term <= v.settled {
+	if v.maxApplied == 0 || term <= v.maxTermAtApply {
 		return
 	}
-	log := v.member(node)
-	sim.Assert(log.last() >= v.commits,
+	log := v.logOf(node)
+	sim.Assert(log.last() >= v.maxApplied,
 		"raft: leader completeness: node %d leads term %d with a log up to %d, %d is committed",
-		node, term, log.last(), v.commits)
-	s, have := v.slots.at(v.commits), log.at(v.commits)
+		node, term, log.last(), v.maxApplied)
+	s, have := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
 	if s == nil || have.term == 0 {
 		return // it was compacted: a snapshot covers it, which has only applied entries
 	}
 	sim.Assert(have.term == s.term,
 		"raft: leader completeness: node %d leads term %d with index %d of term %d, committed is term %d",
-		node, term, v.commits, have.term, s.term)
+		node, term, v.maxApplied, have.term, s.term)
 }
 
-func (v *Monitor) member(node sim.NodeID) *entries {
+func (v *Monitor) logOf(node sim.NodeID) *logTail {
 	for i := range v.members {
 		if v.members[i].node == node {
 			return &v.members[i].log
@@ -151,14 +154,15 @@ func (v *Monitor) member(node sim.NodeID) *entries {
 	return &v.members[len(v.members)-1].log
 }
 
-// window holds the slots of consecutive indexes. It drops the oldest.
+// window is a sliding window of the records of consecutive indexes.
 type window struct {
 	first uint64
-	slots []slot
+	slots []indexRecord
 }
 
-// at returns the slot of an index, or nil if it was dropped. It extends the window if needed.
-func (w *window) at(index uint64) *slot {
+// recordAt returns the record of a log index, or nil if the window has slid past it. It extends the window up to
+// index if needed, and drops the oldest records to bound its size.
+func (w *window) recordAt(index uint64) *indexRecord {
 	if len(w.slots) == 0 {
 		w.first = index
 	}
@@ -169,10 +173,10 @@ func (w *window) at(index uint64) *slot {
 		w.first, w.slots = index, nil // a snapshot skipped many indexes
 	}
 	for index >= w.first+uint64(len(w.slots)) {
-		w.slots = append(w.slots, slot{})
+		w.slots = append(w.slots, indexRecord{})
 	}
 	if n := len(w.slots); n >= 2*windowMin {
-		w.slots = append([]slot(nil), w.slots[n-windowMin:]...)
+		w.slots = append([]indexRecord(nil), w.slots[n-windowMin:]...)
 		w.first += uint64(n - windowMin)
 		if index < w.first {
 			return nil
@@ -181,38 +185,39 @@ func (w *window) at(index uint64) *slot {
 	return &w.slots[index-w.first]
 }
 
-// entries has the last entries of a member's log.
-type entries struct {
+// logTail holds the last entries of a member's log.
+type logTail struct {
 	first uint64
-	marks []mark
+	ids   []entryID
 }
 
-func (e *entries) last() uint64 {
-	if len(e.marks) == 0 {
+func (e *logTail) last() uint64 {
+	if len(e.ids) == 0 {
 		return 0
 	}
-	return e.first + uint64(len(e.marks)) - 1
+	return e.first + uint64(len(e.ids)) - 1
 }
 
-// put sets the entry at index. It becomes the last one.
-func (e *entries) put(index uint64, m mark) {
+// truncateAndAppend makes m the entry at index, and the last of the log. If index is not contiguous with the known
+// entries, as after a snapshot, they are forgotten. Old entries are dropped to bound memory.
+func (e *logTail) truncateAndAppend(index uint64, m entryID) {
 	switch {
-	case len(e.marks) == 0 || index < e.first || index > e.last()+1:
-		e.first, e.marks = index, e.marks[:0]
+	case len(e.ids) == 0 || index < e.first || index > e.last()+1:
+		e.first, e.ids = index, e.ids[:0]
 	default:
-		e.marks = e.marks[:index-e.first]
+		e.ids = e.ids[:index-e.first]
 	}
-	e.marks = append(e.marks, m)
-	if n := len(e.marks); n >= 2*windowMin {
+	e.ids = append(e.ids, m)
+	if n := len(e.ids); n >= 2*windowMin {
 		e.first += uint64(n - windowMin)
-		e.marks = append([]mark(nil), e.marks[n-windowMin:]...)
+		e.ids = append([]entryID(nil), e.ids[n-windowMin:]...)
 	}
 }
 
 // at returns the entry at index. It is zero if the log does not have it, or the monitor has forgotten it.
-func (e *entries) at(index uint64) mark {
-	if len(e.marks) == 0 || index < e.first || index > e.last() {
-		return mark{}
+func (e *logTail) at(index uint64) entryID {
+	if len(e.ids) == 0 || index < e.first || index > e.last() {
+		return entryID{}
 	}
-	return e.marks[index-e.first]
+	return e.ids[index-e.first]
 }

@@ -144,8 +144,8 @@ func TestMonitorAgreementByTerm(t *testing.T) {
 	breaks(t, "agreement", func() { v.Observe(2, &model.Msg{Kind: model.NoteApplied, Index: 9, Aux: 4}) })
 }
 
-// TestMonitorMemory: the monitor's memory does not grow with the length of the run.
-func TestMonitorMemory(t *testing.T) {
+// TestMonitorMemoryIsBounded: the monitor's memory does not grow with the length of the run.
+func TestMonitorMemoryIsBounded(t *testing.T) {
 	v := NewMonitor()
 	for i := uint64(1); i < 20*windowMin; i++ {
 		for node := sim.NodeID(1); node <= 3; node++ {
@@ -161,13 +161,13 @@ func TestMonitorMemory(t *testing.T) {
 		t.Errorf("%d leaders", n)
 	}
 	for _, m := range v.members {
-		if n := len(m.log.marks); n > 2*windowMin {
+		if n := len(m.log.ids); n > 2*windowMin {
 			t.Errorf("%d entries", n)
 		}
 	}
 }
 
-func TestMonitorDiskLost(t *testing.T) {
+func TestMonitorStopsCheckingAfterDiskLoss(t *testing.T) {
 	v := NewMonitor()
 	v.Observe(1, &model.Msg{Kind: model.NoteApplied, Index: 9, Aux: 3})
 	v.DiskLost(2)

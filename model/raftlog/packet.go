@@ -19,8 +19,8 @@ func (p *Packet) Heartbeat() bool {
 	return p.m.GetType() == raftpb.MsgHeartbeat || p.m.GetType() == raftpb.MsgHeartbeatResp
 }
 
-// packetWords are the names of the messages between members, by the library's number.
-var packetWords = [...]string{ //tidy:ok constant table
+// messageNames are the names of the message types in traces.
+var messageNames = [...]string{ //tidy:ok constant table
 	raftpb.MsgApp:           "app",
 	raftpb.MsgAppResp:       "app-reply",
 	raftpb.MsgVote:          "vote",
@@ -33,19 +33,20 @@ var packetWords = [...]string{ //tidy:ok constant table
 	raftpb.MsgPreVoteResp:   "pre-vote-reply",
 }
 
-func packetWord(t raftpb.MessageType) string {
-	if int(t) < len(packetWords) && packetWords[t] != "" {
-		return packetWords[t]
+func messageName(t raftpb.MessageType) string {
+	if int(t) < len(messageNames) && messageNames[t] != "" {
+		return messageNames[t]
 	}
 	return "?"
 }
 
-// Canon implements sim.Canonical. It visits all fields in a fixed order. In canonical state, indexes and terms are
-// relative to each other.
+// Canon implements sim.Canonical. It writes all fields of the message, in a fixed order, to a state fingerprint or
+// a trace. In a fingerprint, indexes and terms are relative to each other, so that the same exchange later in the
+// log looks the same.
 func (p *Packet) Canon(c *sim.Canon) {
 	m := p.m
 	t := m.GetType()
-	c.Kind(uint64(t), packetWord(t))
+	c.Kind(uint64(t), messageName(t))
 	if c.Rendering() {
 		p.render(c)
 		return
@@ -55,8 +56,8 @@ func (p *Packet) Canon(c *sim.Canon) {
 	c.Count("", m.GetTerm(), m.GetTerm())
 	c.Count("", m.GetLogTerm(), m.GetTerm())
 	c.Count("", m.GetIndex(), m.GetIndex())
-	relative(c, m.GetCommit(), m.GetIndex())
-	relative(c, m.GetRejectHint(), m.GetIndex())
+	canonRelativeIndex(c, m.GetCommit(), m.GetIndex())
+	canonRelativeIndex(c, m.GetRejectHint(), m.GetIndex())
 	c.Int("", int64(m.GetVote()))
 	c.Flag("", m.GetReject())
 	canonBytes(c, m.GetContext())
@@ -73,9 +74,9 @@ func (p *Packet) Canon(c *sim.Canon) {
 	}
 }
 
-// relative visits a log index relative to the index of its message. Some messages lack one of the two and leave it 0.
+// canonRelativeIndex visits a log index relative to the index of its message. Some messages lack one of the two and leave it 0.
 // Zero is not an index, so it is visited in a way of its own.
-func relative(c *sim.Canon, v, index uint64) {
+func canonRelativeIndex(c *sim.Canon, v, index uint64) {
 	if v == 0 || index == 0 {
 		index = v
 	}
@@ -83,6 +84,7 @@ func relative(c *sim.Canon, v, index uint64) {
 	c.Count("", v, index)
 }
 
+// render writes the fields of the message that a trace shows.
 func (p *Packet) render(c *sim.Canon) {
 	m := p.m
 	c.Int("term", int64(m.GetTerm()))
@@ -100,7 +102,8 @@ func (p *Packet) render(c *sim.Canon) {
 	c.Flag("forced", len(m.GetContext()) > 0)
 }
 
-// canonEntry visits an entry of the log. Canonical state has the command, but not who proposed it and when.
+// canonEntry writes a log entry to a state fingerprint, relative to the given index and term. It includes the
+// command but not who proposed it, unless the fingerprint has to be exact.
 func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	c.Count("", e.GetIndex(), index)
 	c.Count("", e.GetTerm(), term)
@@ -111,13 +114,14 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 		canonBytes(c, e.GetData())
 		return
 	}
-	_, command, ok := decode(e.GetData())
+	_, command, ok := decodeCommand(e.GetData())
 	c.Flag("", ok)
 	if ok {
 		command.Canon(c)
 	}
 }
 
+// canonSnapshot writes the metadata of the snapshot in message m to a state fingerprint.
 func canonSnapshot(c *sim.Canon, s *raftpb.Snapshot, m *raftpb.Message) {
 	meta := s.GetMetadata()
 	c.Count("", meta.GetIndex(), meta.GetIndex())

@@ -10,41 +10,45 @@ import (
 	"gyre/sim"
 )
 
-// run handles all consequences of a call to the library: it saves, sends, applies and reports.
-func (l *replica) run() {
+// processAll handles all consequences of a call to the engine: it saves, sends, applies and reports until nothing
+// is left.
+func (l *replica) processAll() {
 	for more := true; more; {
-		l.ready()
-		more = l.applyDueEntries() || l.proposeChange()
+		l.drainReady()
+		more = l.applyDueEntries() || l.maybeProposeConfChange()
 	}
-	l.rearm()
+	l.armElectionTimer()
 }
 
-// goOn is run after a step without a call to the library.
-func (l *replica) goOn() {
+// finishFastStep ends a step that did not call the engine. It is cheaper than processAll unless entries are due to
+// be applied.
+func (l *replica) finishFastStep() {
 	if l.applyDueEntries() {
-		l.run()
+		l.processAll()
 	}
-	l.rearm()
+	l.armElectionTimer()
 }
 
-// ready handles the library's output until there is none.
-func (l *replica) ready() {
+// drainReady handles the engine's output until there is none.
+func (l *replica) drainReady() {
 	for l.node.HasReady() {
 		rd := l.node.Ready()
-		l.take(&rd)
+		l.handleReady(&rd)
 	}
-	l.disk.made = l.disk.made[:0]
+	l.disk.outgoing = l.disk.outgoing[:0]
 }
 
-// take handles one Ready. It saves first, then sends, then calls the host, and then confirms to the library.
-func (l *replica) take(rd *raft.Ready) {
+// handleReady handles one Ready of the engine. The order keeps a crash safe: it saves the hard state, snapshot and
+// entries, then sends messages, then calls the host, then acknowledges the writes to the engine, and last queues
+// the committed entries.
+func (l *replica) handleReady(rd *raft.Ready) {
 	term, vote := l.disk.term, l.disk.vote
 	if !raft.IsEmptyHardState(rd.HardState) {
-		l.takeHardState(rd.HardState)
+		l.handleHardState(rd.HardState)
 	}
 	restored := !raft.IsEmptySnap(rd.Snapshot)
 	if restored {
-		l.takeSnapshot(l.arrived(rd.Snapshot))
+		l.installSnapshot(l.incomingSnapshot(rd.Snapshot))
 	}
 	if len(rd.Entries) > 0 {
 		l.saveEntries(rd.Entries)
@@ -66,15 +70,15 @@ func (l *replica) take(rd *raft.Ready) {
 		}
 	}
 	if restored {
-		l.restore()
+		l.restoreHost()
 	}
 	if rd.SoftState != nil {
-		l.takeRole(rd.SoftState)
+		l.handleSoftState(rd.SoftState)
 	}
 	if l.role == raft.StateFollower && (l.term != term || l.disk.vote != vote && l.disk.vote != raft.None) {
 		// A new term, or a vote for a candidate, restarts the wait like a message of the leader. So the candidate gets time.
-		l.drawPatience()
-		l.expectLeader()
+		l.randomizeJitter()
+		l.resetHeartbeatTimeout()
 	}
 	for _, m := range appended.GetResponses() {
 		if m.GetTo() == uint64(l.self) {
@@ -82,12 +86,12 @@ func (l *replica) take(rd *raft.Ready) {
 		}
 	}
 	if committed != nil {
-		l.enqueue(committed.GetEntries())
+		l.enqueueCommitted(committed.GetEntries())
 	}
 }
 
-// takeHardState saves the term and the vote.
-func (l *replica) takeHardState(h *raftpb.HardState) {
+// handleHardState records the commit index, and saves the term and the vote if they have changed.
+func (l *replica) handleHardState(h *raftpb.HardState) {
 	l.committed = h.GetCommit()
 	if h.GetTerm() == l.disk.term && h.GetVote() == l.disk.vote {
 		return
@@ -97,50 +101,52 @@ func (l *replica) takeHardState(h *raftpb.HardState) {
 	l.saveVote()
 }
 
-// takeRole handles a change of role or leader.
-func (l *replica) takeRole(s *raft.SoftState) {
-	was, led := l.role, l.led
+// handleSoftState handles a change of role or leader: it starts or stops leading, restarts the election timeout,
+// and tells the host of a new leader.
+func (l *replica) handleSoftState(s *raft.SoftState) {
+	prevRole, prevLeadTerm := l.role, l.leadTerm
 	leader := sim.NodeID(s.Lead)
-	heard := leader != l.leader
+	leaderChanged := leader != l.leader
 	l.role, l.leader = s.RaftState, leader
-	l.led = 0
+	l.leadTerm = 0
 	if s.RaftState == raft.StateLeader {
-		l.led = l.term
+		l.leadTerm = l.term
 	}
 	switch {
-	case led == 0 && l.led != 0:
-		l.ascend()
-	case led != 0 && l.led == 0:
-		l.stopLeading(led)
-	case was == raft.StateFollower && s.RaftState != raft.StateFollower:
-		l.expectVotes()
-	case leader != 0 && heard:
-		l.drawPatience()
-		l.expectLeader()
+	case prevLeadTerm == 0 && l.leadTerm != 0:
+		l.startLeading()
+	case prevLeadTerm != 0 && l.leadTerm == 0:
+		l.stopLeading(prevLeadTerm)
+	case prevRole == raft.StateFollower && s.RaftState != raft.StateFollower:
+		l.resetElectionTimeout()
+	case leader != 0 && leaderChanged:
+		l.randomizeJitter()
+		l.resetHeartbeatTimeout()
 	}
-	if heard {
+	if leaderChanged {
 		l.host.LeaderChanged(leader, l.term)
 	}
 }
 
-func (l *replica) ascend() {
+// startLeading resets the leader's state after an election was won, and starts the heartbeat timer.
+func (l *replica) startLeading() {
 	l.ticks, l.transferring = 0, false
-	l.confOpen = l.disk.last()
+	l.pendingConfIndex = l.disk.last()
 	sim.Assert(len(l.pending) == 0, "raft: %d proposals outlived their leader", len(l.pending))
 	l.peers = nil
 	l.updatePeers()
-	l.out.Note(model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: l.led})
+	l.out.Note(model.Msg{Kind: model.NoteLeader, Flags: model.On, Index: l.leadTerm})
 	l.out.Arm(timerTick, Tick)
 }
 
-// stopLeading ends the leadership. The outcome of this member's own proposals is unknown: the next leader may still
-// commit them.
-func (l *replica) stopLeading(led uint64) {
+// stopLeading ends this member's leadership of the given term. Its pending proposals fail with LeadershipLost,
+// which means that their outcome is unknown: the next leader may still commit them.
+func (l *replica) stopLeading(term uint64) {
 	l.out.Disarm(timerTick)
-	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: led})
-	l.caughtUp = l.now
-	l.drawPatience()
-	l.expectLeader()
+	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: term})
+	l.tickedUntil = l.now
+	l.randomizeJitter()
+	l.resetHeartbeatTimeout()
 	l.changes = l.changes[:0]
 	lost := l.pending
 	l.pending = nil
@@ -149,9 +155,10 @@ func (l *replica) stopLeading(led uint64) {
 	}
 }
 
-// send gives a message to the host. A snapshot gets the host's state.
+// send passes a message for another member to the host, unless it is a commit notice that has to wait. It attaches
+// the host's state to a snapshot, and caches heartbeats for the idle fast path.
 func (l *replica) send(m *raftpb.Message) {
-	if l.withhold(m) {
+	if l.deferCommitNotice(m) {
 		return
 	}
 	p := &Packet{m: m}
@@ -163,13 +170,14 @@ func (l *replica) send(m *raftpb.Message) {
 		}
 	}
 	if m.GetType() == raftpb.MsgHeartbeat {
-		l.idle.beats = append(l.idle.beats, p)
+		l.idle.heartbeats = append(l.idle.heartbeats, p)
 	}
 	l.host.SendPacket(sim.NodeID(m.GetTo()), p)
 }
 
-// arrived returns the complete snapshot from the packet that is being received.
-func (l *replica) arrived(s *raftpb.Snapshot) snapshot {
+// incomingSnapshot combines the snapshot metadata from the engine with the host state in the packet that is being
+// received.
+func (l *replica) incomingSnapshot(s *raftpb.Snapshot) snapshot {
 	meta := s.GetMetadata()
 	sim.Assert(l.incoming.state != nil, "raft: snapshot %d without a state", meta.GetIndex())
 	return snapshot{
@@ -183,15 +191,15 @@ func (l *replica) arrived(s *raftpb.Snapshot) snapshot {
 	}
 }
 
-// restore replaces the host's state by the snapshot that was just saved. The snapshot covers all entries that wait to
+// restoreHost replaces the host's state by the snapshot that was just saved. The snapshot covers all entries that wait to
 // be applied.
-func (l *replica) restore() {
+func (l *replica) restoreHost() {
 	dropped := l.queue
 	l.queue = nil
 	l.setApplyTimer()
 	l.host.Restore(l.disk.applied, l.incoming.state)
-	l.tellMembers()
+	l.notifyMembersChanged()
 	if len(dropped) > 0 {
-		l.confirm(dropped)
+		l.ackApplied(dropped)
 	}
 }

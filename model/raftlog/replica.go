@@ -30,49 +30,49 @@ type replica struct {
 	leader    sim.NodeID
 	term      uint64
 	committed uint64
-	led       uint64 // term in which this member leads; 0 if it does not
+	leadTerm  uint64 // term in which this member leads; 0 if it does not
 
 	noVoteUntil  sim.Time // it does not vote before this time, because it may have lost its disk
 	transferring bool     // whether leadership was being handed over at the last look
 
-	tickets  Ticket
-	pending  []Ticket // own proposals without an outcome, ascending
-	changes  []change // membership changes that wait for the one before them
-	confOpen uint64   // the next membership change is proposed only after this index is applied
-	incoming snapshot // the snapshot in the packet that is being received
+	tickets          Ticket
+	pending          []Ticket     // own proposals without an outcome, ascending
+	changes          []confChange // membership changes that wait for the one before them
+	pendingConfIndex uint64       // the next membership change is proposed only after this index is applied
+	incoming         snapshot     // the snapshot in the packet that is being received
 
 	queue    []*raftpb.Entry // committed entries that are not applied yet
 	applyDue sim.Time        // when the first of them is applied; Never if there is none
 	applyAt  sim.Time        // when it became the first
 	lag      sim.Duration
 
-	confirmation *raftpb.Message // reused message that tells the library what was applied
-	answer       *Packet         // reused answer to the heartbeats of one leader in one term
+	applyResp     *raftpb.Message // reused message that tells the library what was applied
+	heartbeatResp *Packet         // reused answer to the heartbeats of one leader in one term
 
-	clock
-	idle   idle
+	electionClock
+	idle   idleLeader
 	peers  []peer     // the other members; only a leader has them
-	delays sim.Stream // of news
+	delays sim.Stream // random delays of commit notices
 }
 
-// change is a membership change.
-type change struct {
+// confChange is a membership change.
+type confChange struct {
 	node          sim.NodeID
 	join, learner bool
 }
 
 // peer is what a leader remembers of another member, in addition to what the library knows.
 type peer struct {
-	id       uint64
-	voter    bool
-	heard    sim.Time // time of its last answer
-	active   bool     // of an idle leader: it has answered since the lease was last checked
-	snapshot bool     // a snapshot may be on its way to it
-	waiting  int      // ticks since the snapshot was sent
+	id            uint64
+	voter         bool
+	lastContact   sim.Time // time of its last answer
+	active        bool     // of an idle leader: it has answered since the lease was last checked
+	snapshot      bool     // a snapshot may be on its way to it
+	snapshotTicks int      // ticks since the snapshot was sent
 
-	told   sim.Time        // when it was last sent an entry or news
-	news   *raftpb.Message // waits until newsAt; nil if there is none
-	newsAt sim.Time
+	lastSent       sim.Time        // when it was last sent an entry or a commit notice
+	commitNotice   *raftpb.Message // deferred until commitNoticeAt; nil if there is none
+	commitNoticeAt sim.Time
 }
 
 // New returns the log of a controller. It does nothing before Boot. It calls host's methods during its own. It uses the
@@ -81,38 +81,39 @@ func New(self sim.NodeID, cfg *model.Config, host Host) Log {
 	return &replica{self: self, cfg: cfg, host: host}
 }
 
-// Boot implements Log. If the disk is empty, an initial member starts with a configuration entry after the genesis, in
-// term 1, as if the cluster had been bootstrapped. Any other node waits until a leader adds it.
+// Boot implements Log. It loads the log from disk, brings the host up to date and starts as a follower. If the
+// disk is empty, an initial member starts with a configuration entry after the genesis, in term 1, as if the
+// cluster had been bootstrapped. Any other node waits until a leader adds it.
 func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *sim.Outbox[model.Msg]) {
 	l.now, l.out, l.life = now, out, life
 	l.disk = &storage{host: l.host, digest: sim.NewDigest()}
 	l.applyDue = sim.Never
 	stream := "raft/" + l.cfg.Names.Name(sim.Nodes, uint64(l.self)) + "/" + strconv.FormatUint(uint64(life), 10)
-	l.clock.draws, l.delays = l.cfg.Seed.Stream(stream), l.cfg.Seed.Stream(stream+"/news")
-	snap, begun := l.load(disk)
-	if !begun && l.founder() {
-		snap, begun = l.bootstrap(), true
+	l.electionClock.rng, l.delays = l.cfg.Seed.Stream(stream), l.cfg.Seed.Stream(stream+"/news")
+	snap, hasLog := l.loadFromDisk(disk)
+	if !hasLog && l.isInitialMember() {
+		snap, hasLog = l.bootstrap(), true
 		if life > 1 {
 			l.noVoteUntil = now.Add(noVoteMax)
 		}
 	}
-	if begun {
-		l.resume(snap)
+	if hasLog {
+		l.syncHost(snap)
 		l.noteAppended(l.disk.last())
 	}
 	l.node = l.newEngine()
 	l.term, l.committed = l.disk.term, max(l.disk.base, l.disk.applied)
-	l.caughtUp = now
-	l.drawPatience()
-	l.expectLeader()
-	if begun {
-		l.tellMembers()
+	l.tickedUntil = now
+	l.randomizeJitter()
+	l.resetHeartbeatTimeout()
+	if hasLog {
+		l.notifyMembersChanged()
 	}
-	l.run()
+	l.processAll()
 }
 
-// founder reports whether this node is an initial member.
-func (l *replica) founder() bool {
+// isInitialMember reports whether this node is an initial member.
+func (l *replica) isInitialMember() bool {
 	for _, id := range l.cfg.Controllers {
 		if id == l.self {
 			return true
@@ -121,7 +122,8 @@ func (l *replica) founder() bool {
 	return false
 }
 
-// bootstrap starts the log of a new cluster. The entry after the genesis is the membership.
+// bootstrap creates and saves the initial snapshot of a new cluster. It covers the genesis entries and, after
+// them, one entry for the initial membership.
 func (l *replica) bootstrap() snapshot {
 	conf := membership{index: uint64(len(l.cfg.Genesis)) + 1}
 	for i, id := range l.cfg.Controllers {
@@ -138,9 +140,9 @@ func (l *replica) bootstrap() snapshot {
 	return snap
 }
 
-// resume makes log and host agree after a restart. If the host is behind the start of the log, it catches up. Otherwise
+// syncHost makes log and host agree after a restart. If the host is behind the start of the log, it catches up. Otherwise
 // the log continues where the host is.
-func (l *replica) resume(snap snapshot) {
+func (l *replica) syncHost(snap snapshot) {
 	if l.host.Applied() < snap.index {
 		if snap.state != nil {
 			l.host.Restore(snap.index, snap.state) // a crash interrupted the restore
@@ -159,12 +161,12 @@ func (l *replica) resume(snap snapshot) {
 		"raft: applied %d is outside of the log %d..%d", l.disk.applied, l.disk.base, l.disk.last())
 }
 
-func (l *replica) tellMembers() {
+func (l *replica) notifyMembersChanged() {
 	conf := &l.disk.conf
-	l.host.MembersChanged(conf.index, nodes(conf.voters), nodes(conf.learners))
+	l.host.MembersChanged(conf.index, toNodeIDs(conf.voters), toNodeIDs(conf.learners))
 }
 
-func nodes(ids []uint64) []sim.NodeID {
+func toNodeIDs(ids []uint64) []sim.NodeID {
 	list := make([]sim.NodeID, len(ids))
 	for i, id := range ids {
 		list[i] = sim.NodeID(id)
@@ -172,67 +174,70 @@ func nodes(ids []uint64) []sim.NodeID {
 	return list
 }
 
-// Receive implements Log.
+// Receive implements Log. It steps the engine with a peer's message, and restarts the election timeout if the
+// message is from a leader. Heartbeats and their responses bypass the engine if they would change nothing in it.
 func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	m := p.m
 	sim.Assert(sim.NodeID(m.GetFrom()) == from, "raft: packet of %d came from %d", m.GetFrom(), from)
-	if l.nothingNew(m) {
+	if l.isPlainHeartbeat(m) {
 		l.answerHeartbeat(m)
 		return
 	}
-	if l.idle.on && m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.led {
+	if l.idle.on && m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.leadTerm {
 		if p := l.peer(m.GetFrom()); p != nil {
-			p.heard, p.active = now, true
+			p.lastContact, p.active = now, true
 		}
 		return
 	}
-	l.wake()
-	l.catchUp()
+	l.leaveIdle()
+	l.replayTicks()
 	l.incoming = snapshot{state: p.state}
-	contact := false
+	fromLeader := false
 	switch m.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
-		contact = m.GetTerm() >= l.term
+		fromLeader = m.GetTerm() >= l.term
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
-		l.heard(m.GetFrom(), m.GetTerm())
+		l.recordContact(m.GetFrom(), m.GetTerm())
 	}
-	m = l.screen(m)
+	m = l.filterMessage(m)
 	if m != nil {
 		// Errors come from messages of nodes that are no longer members. Ignore them.
 		_ = l.node.Step(m)
 	}
-	if contact {
-		l.ready()
-		l.caughtUp, l.ticked = now, false // the lease during which it refuses votes starts now
-		l.expectLeader()
-		l.trusted(p.m)
+	if fromLeader {
+		l.drainReady()
+		l.tickedUntil, l.ticked = now, false // the lease during which it refuses votes starts now
+		l.resetHeartbeatTimeout()
+		l.maybeResumeVoting(p.m)
 	}
-	l.run()
+	l.processAll()
 }
 
-// nothingNew reports whether the library would do nothing but answer this message. That is so if a follower gets a
+// isPlainHeartbeat reports whether the library would do nothing but answer this message. That is so if a follower gets a
 // heartbeat from the leader it knows, without a newer commit index. Most events in a quiet cluster are such heartbeats.
-func (l *replica) nothingNew(m *raftpb.Message) bool {
+func (l *replica) isPlainHeartbeat(m *raftpb.Message) bool {
 	return m.GetType() == raftpb.MsgHeartbeat && l.role == raft.StateFollower && !l.ticked &&
 		l.leader == sim.NodeID(m.GetFrom()) && l.term == m.GetTerm() && l.committed >= m.GetCommit() &&
 		m.Context == nil
 }
 
-// answerHeartbeat answers a heartbeat without news, as the library would.
+// answerHeartbeat responds to a heartbeat for which isPlainHeartbeat holds, as the engine would. It reuses the
+// response packet while the leader and term stay the same.
 func (l *replica) answerHeartbeat(m *raftpb.Message) {
-	l.caughtUp = l.now
-	l.expectLeader()
-	if l.answer == nil || l.answer.m.GetTo() != m.GetFrom() || l.answer.m.GetTerm() != m.GetTerm() {
-		l.answer = &Packet{m: &raftpb.Message{
+	l.tickedUntil = l.now
+	l.resetHeartbeatTimeout()
+	if l.heartbeatResp == nil || l.heartbeatResp.m.GetTo() != m.GetFrom() || l.heartbeatResp.m.GetTerm() != m.GetTerm() {
+		l.heartbeatResp = &Packet{m: &raftpb.Message{
 			Type: raftpb.MsgHeartbeatResp.Enum(), To: m.From, From: m.To, Term: m.Term,
 		}}
 	}
-	l.host.SendPacket(l.leader, l.answer)
-	l.goOn()
+	l.host.SendPacket(l.leader, l.heartbeatResp)
+	l.finishFastStep()
 }
 
-// Expire implements Log.
+// Expire implements Log. It handles the heartbeat, election, commit notice and apply timers, and returns false for
+// a timer that belongs to the host.
 func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.Msg]) bool {
 	if timer < TimerBase || timer >= TimerEnd {
 		return false
@@ -240,29 +245,29 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 	l.now, l.out = now, out
 	switch timer {
 	case timerTick:
-		l.tick()
+		l.tickLeader()
 		if l.idle.on {
 			return true
 		}
-	case timerStand:
-		if !l.stand() {
-			l.goOn()
+	case timerElection:
+		if !l.maybeCampaign() {
+			l.finishFastStep()
 			return true
 		}
-	case timerNews:
-		l.tellNews()
+	case timerCommitNotice:
+		l.sendDueCommitNotices()
 	case timerApply:
 		// The timer has fired, so the first entry is due. Do not compare times: the clock may have been set back.
 		if len(l.queue) > 0 {
 			l.applyDue = now
 		}
 	}
-	l.run()
+	l.processAll()
 	return true
 }
 
 // IsLeader implements Log.
-func (l *replica) IsLeader() bool { return l.led != 0 }
+func (l *replica) IsLeader() bool { return l.leadTerm != 0 }
 
 // Leader implements Log.
 func (l *replica) Leader() sim.NodeID { return l.leader }

@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// TestCommit: a cluster elects one leader, commits commands, agrees on them, and reports all outcomes.
-func TestCommit(t *testing.T) {
+// TestClusterElectsLeaderAndCommits: a cluster elects one leader, commits commands, agrees on them, and reports all outcomes.
+func TestClusterElectsLeaderAndCommits(t *testing.T) {
 	c := newCluster(t, config(1, 3, 3, 0))
 	var last uint64
 	for n := range 20 {
@@ -25,8 +25,8 @@ func TestCommit(t *testing.T) {
 	}
 }
 
-// TestFailover: a crashed leader is replaced within 3 s to 16 s, as with hashicorp's timeouts.
-func TestFailover(t *testing.T) {
+// TestCrashedLeaderIsReplacedInTime: a crashed leader is replaced within 3 s to 16 s, as with hashicorp's timeouts.
+func TestCrashedLeaderIsReplacedInTime(t *testing.T) {
 	var all []sim.Duration
 	for seed := range uint64(60) {
 		c := newCluster(t, config(seed, 3, 3, 0))
@@ -51,9 +51,9 @@ func TestFailover(t *testing.T) {
 	}
 }
 
-// TestPartition: a leader that is cut off with a minority steps down after its lease, and reports unknown outcomes.
+// TestPartitionedLeaderStepsDown: a leader that is cut off with a minority steps down after its lease, and reports unknown outcomes.
 // Later it takes over the log of its successor.
-func TestPartition(t *testing.T) {
+func TestPartitionedLeaderStepsDown(t *testing.T) {
 	for seed := range uint64(20) {
 		c := newCluster(t, config(seed, 5, 5, 0))
 		l := c.elect()
@@ -102,9 +102,9 @@ func TestPartition(t *testing.T) {
 	}
 }
 
-// TestTransfer: a leadership transfer takes one or two round trips, and proposals are refused meanwhile. If the target
+// TestLeadershipTransferCompletesOrTimesOut: a leadership transfer takes one or two round trips, and proposals are refused meanwhile. If the target
 // does not answer, the transfer is cancelled after a lease.
-func TestTransfer(t *testing.T) {
+func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 	c := newCluster(t, config(3, 3, 3, 0))
 	l := c.elect()
 	c.commit(1)
@@ -155,8 +155,8 @@ func TestTransfer(t *testing.T) {
 	}
 }
 
-// TestElect: Elect takes leadership from a healthy leader, in spite of pre-vote and lease.
-func TestElect(t *testing.T) {
+// TestElectDeposesHealthyLeader: Elect takes leadership from a healthy leader, in spite of pre-vote and lease.
+func TestElectDeposesHealthyLeader(t *testing.T) {
 	for seed := range uint64(20) {
 		c := newCluster(t, config(seed, 3, 3, 0))
 		l := c.elect()
@@ -175,8 +175,8 @@ func TestElect(t *testing.T) {
 	}
 }
 
-// TestLag: SetLag delays each apply, and ends the delay at once when it is set to 0.
-func TestLag(t *testing.T) {
+// TestSetLagDelaysApply: SetLag delays each apply, and ends the delay at once when it is set to 0.
+func TestSetLagDelaysApply(t *testing.T) {
 	c := newCluster(t, config(2, 3, 3, 0))
 	l := c.elect()
 	c.commit(0)
@@ -218,8 +218,8 @@ func TestLag(t *testing.T) {
 	}
 }
 
-// TestIdle: an idle cluster has few events, and returns to the same canonical state.
-func TestIdle(t *testing.T) {
+// TestIdleClusterRepeatsItsState: an idle cluster has few events, and returns to the same canonical state.
+func TestIdleClusterRepeatsItsState(t *testing.T) {
 	c := newCluster(t, config(6, 3, 3, 0))
 	c.commit(1)
 	c.run(10 * sim.Second)
@@ -246,8 +246,8 @@ func TestIdle(t *testing.T) {
 	}
 }
 
-// TestSkew: changed clocks delay neither applies nor a failover beyond the usual time.
-func TestSkew(t *testing.T) {
+// TestClockSkewDelaysNothing: changed clocks delay neither applies nor a failover beyond the usual time.
+func TestClockSkewDelaysNothing(t *testing.T) {
 	for seed := range uint64(40) {
 		c := newCluster(t, config(seed, 3, 3, 0))
 		l := c.elect()
@@ -277,8 +277,8 @@ func TestSkew(t *testing.T) {
 	}
 }
 
-// TestAlone: a cluster of one works, and no outcome comes during Propose.
-func TestAlone(t *testing.T) {
+// TestSingleMemberClusterCommits: a cluster of one works, and no outcome comes during Propose.
+func TestSingleMemberClusterCommits(t *testing.T) {
 	cfg := config(6, 1, 1, 0)
 	cfg.Params.ApplyCost = 0
 	c := newCluster(t, cfg)

@@ -9,24 +9,24 @@ import (
 	"gyre/sim"
 )
 
-// batchMax is the maximum number of entries in one append (hashicorp/raft 1.7.3, MaxAppendEntries).
-const batchMax = 64
+// maxAppendEntries is the maximum number of entries in one append (hashicorp/raft 1.7.3, MaxAppendEntries).
+const maxAppendEntries = 64
 
 // storage is the log as the raft library reads it. It mirrors the disk, and changes only together with it.
 type storage struct {
-	host    Host
-	digest  *sim.Canon
-	term    uint64 // of the hard state
-	vote    uint64
-	base    uint64 // index of the entry before the first one in entries; its term and chain hash are known
-	baseT   uint64
-	baseH   uint64
-	entries []*raftpb.Entry // from index base+1 on
-	chains  []uint64        // by entry: chain hash of the log up to and including it
-	conf    membership      // as of the last membership change applied here
-	applied uint64          // index of the last entry that the host has applied
-	made    []snapshot      // for messages that the library is still sending
-	erased  uint64          // no entry below this index is on disk
+	host     Host
+	digest   *sim.Canon
+	term     uint64 // of the hard state
+	vote     uint64
+	base     uint64 // index of the entry before the first one in entries; its term and chain hash are known
+	baseTerm uint64
+	baseHash uint64
+	entries  []*raftpb.Entry // from index base+1 on
+	chains   []uint64        // by entry: chain hash of the log up to and including it
+	conf     membership      // as of the last membership change applied here
+	applied  uint64          // index of the last entry that the host has applied
+	outgoing []snapshot      // for messages that the library is still sending
+	erased   uint64          // no entry below this index is on disk
 }
 
 // snapshot is a state of the host, and the log index and term it belongs to.
@@ -41,7 +41,7 @@ func (s *storage) last() uint64 { return s.base + uint64(len(s.entries)) }
 // termAt returns the term of an entry in the log, or of the base. For other indexes it returns 0.
 func (s *storage) termAt(i uint64) uint64 {
 	if i == s.base {
-		return s.baseT
+		return s.baseTerm
 	}
 	if i < s.base || i > s.last() {
 		return 0
@@ -52,7 +52,7 @@ func (s *storage) termAt(i uint64) uint64 {
 // chainAt returns the chain hash up to an entry in the log, or up to the base.
 func (s *storage) chainAt(i uint64) uint64 {
 	if i == s.base {
-		return s.baseH
+		return s.baseHash
 	}
 	return s.chains[i-s.base-1]
 }
@@ -73,8 +73,8 @@ func (s *storage) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 	if hi > s.last()+1 {
 		return nil, raft.ErrUnavailable
 	}
-	if maxSize <= sizeMax && hi-lo > batchMax {
-		hi = lo + batchMax
+	if maxSize <= maxMsgSize && hi-lo > maxAppendEntries {
+		hi = lo + maxAppendEntries
 	}
 	return s.slice(lo, hi), nil
 }
@@ -107,8 +107,8 @@ func (s *storage) FirstIndex() (uint64, error) { return s.base + 1, nil }
 // it.
 func (s *storage) Snapshot() (*raftpb.Snapshot, error) {
 	index, term := s.applied, s.termAt(s.applied)
-	if n := len(s.made); n == 0 || s.made[n-1].index != index {
-		s.made = append(s.made, snapshot{index: index, state: s.host.Snapshot()})
+	if n := len(s.outgoing); n == 0 || s.outgoing[n-1].index != index {
+		s.outgoing = append(s.outgoing, snapshot{index: index, state: s.host.Snapshot()})
 	}
 	return &raftpb.Snapshot{
 		Data:     binary.BigEndian.AppendUint64(nil, s.chainAt(index)),
@@ -118,17 +118,17 @@ func (s *storage) Snapshot() (*raftpb.Snapshot, error) {
 
 // stateAt returns the state of a snapshot that was made for a message.
 func (s *storage) stateAt(index uint64) Snapshot {
-	for i := range s.made {
-		if s.made[i].index == index {
-			return s.made[i].state
+	for i := range s.outgoing {
+		if s.outgoing[i].index == index {
+			return s.outgoing[i].state
 		}
 	}
 	sim.Assert(false, "raft: snapshot %d is sent and was not made", index)
 	return nil
 }
 
-// extend returns the chain hash up to e, given the chain hash up to the entry before.
-func (s *storage) extend(chain uint64, e *raftpb.Entry) uint64 {
+// chainHash returns the chain hash up to e, given the chain hash up to the entry before.
+func (s *storage) chainHash(chain uint64, e *raftpb.Entry) uint64 {
 	s.digest.Reset(0)
 	s.digest.Count("", chain, 0)
 	s.digest.Count("", e.GetIndex(), 0)
@@ -138,7 +138,8 @@ func (s *storage) extend(chain uint64, e *raftpb.Entry) uint64 {
 	return s.digest.Sum()
 }
 
-// append adds entries. It first removes entries that conflict with them.
+// append appends entries to the in-memory log and computes their chain hashes. It first truncates the log at the
+// index of the first new entry.
 func (s *storage) append(entries []*raftpb.Entry) {
 	first := entries[0].GetIndex()
 	if first <= s.base || first > s.last()+1 {
@@ -151,24 +152,24 @@ func (s *storage) append(entries []*raftpb.Entry) {
 		s.chains = s.chains[:keep]
 	}
 	for _, e := range entries {
-		chain := s.extend(s.chainAt(s.last()), e)
+		chain := s.chainHash(s.chainAt(s.last()), e)
 		s.entries = append(s.entries, e)
 		s.chains = append(s.chains, chain)
 	}
 }
 
-// drop removes the entries up to index, which becomes the base.
-func (s *storage) drop(index uint64) {
+// compactTo removes the entries up to index, which becomes the base.
+func (s *storage) compactTo(index uint64) {
 	n := index - s.base
 	baseT, baseH := s.termAt(index), s.chainAt(index)
 	s.entries = append([]*raftpb.Entry(nil), s.entries[n:]...)
 	s.chains = append([]uint64(nil), s.chains[n:]...)
-	s.base, s.baseT, s.baseH = index, baseT, baseH
+	s.base, s.baseTerm, s.baseHash = index, baseT, baseH
 }
 
 // reset removes all entries. The log then begins after a snapshot.
 func (s *storage) reset(snap snapshot) {
 	s.entries, s.chains = nil, nil
-	s.base, s.baseT, s.baseH = snap.index, snap.term, snap.chain
+	s.base, s.baseTerm, s.baseHash = snap.index, snap.term, snap.chain
 	s.conf, s.applied = snap.conf, snap.index
 }

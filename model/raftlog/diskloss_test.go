@@ -7,8 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// TestDiskLoss: a member that lost its disk gets all entries again from the same leader, whatever the number of voters.
-func TestDiskLoss(t *testing.T) {
+// TestMemberCatchesUpAfterDiskLoss: a member that lost its disk gets all entries again from the same leader, whatever the number of voters.
+func TestMemberCatchesUpAfterDiskLoss(t *testing.T) {
 	for n := 2; n <= 5; n++ {
 		for _, busy := range []bool{false, true} {
 			cfg := config(uint64(n), n, n, 0)
@@ -44,8 +44,8 @@ func TestDiskLoss(t *testing.T) {
 	}
 }
 
-// TestDiskLossVote: a member that lost its disk does not help to elect a leader that lacks entries it had confirmed.
-func TestDiskLossVote(t *testing.T) {
+// TestMemberDoesNotVoteAfterDiskLoss: a member that lost its disk does not help to elect a leader that lacks entries it had confirmed.
+func TestMemberDoesNotVoteAfterDiskLoss(t *testing.T) {
 	c := newCluster(t, config(3, 3, 3, 0))
 	l := c.elect()
 	c.commit(1)

@@ -21,7 +21,7 @@ func crowdedRig(t *testing.T) *rig {
 	return r
 }
 
-func TestCrowdWaits(t *testing.T) {
+func TestParkedCreateWaitsForSlot(t *testing.T) {
 	r := crowdedRig(t)
 	if r.sent(r.request(rtr4, createRequest(2)), rtr4, model.CreateReply) != nil {
 		t.Error("a create in a crowd is refused at once")
@@ -37,12 +37,12 @@ func TestCrowdWaits(t *testing.T) {
 	}
 }
 
-func TestCrowdLosesPatience(t *testing.T) {
+func TestParkedCreateTimesOut(t *testing.T) {
 	r := crowdedRig(t)
 	r.request(rtr4, createRequest(2))
-	m := r.sent(r.expire(timerDeadline, patience), rtr4, model.CreateReply)
+	m := r.sent(r.expire(timerDeadline, maxPoolWait), rtr4, model.CreateReply)
 	if m == nil || m.Code != model.Busy || m.N != 1000 {
-		t.Errorf("answer %+v, want busy after %s", m, patience)
+		t.Errorf("answer %+v, want busy after %s", m, maxPoolWait)
 	}
 	r.commit()
 	if len(r.log.proposed) != 1 {
@@ -50,8 +50,8 @@ func TestCrowdLosesPatience(t *testing.T) {
 	}
 }
 
-// TestCrowdDissolves: whoever waits is refused as soon as its request could not succeed any more.
-func TestCrowdDissolves(t *testing.T) {
+// TestParkedCreateIsRefusedOnceHopeless: whoever waits is refused as soon as its request could not succeed any more.
+func TestParkedCreateIsRefusedOnceHopeless(t *testing.T) {
 	for name, change := range map[string]func(r *rig){
 		"another leader": func(r *rig) { r.follow(ctl3) },
 		"no policy": func(r *rig) {
@@ -62,29 +62,29 @@ func TestCrowdDissolves(t *testing.T) {
 		r := crowdedRig(t)
 		r.request(rtr4, createRequest(2))
 		change(r)
-		if len(r.c.window.crowd.ops) > 0 || len(r.log.proposed) > 1 {
-			t.Errorf("%s: %d wait, %d proposals", name, len(r.c.window.crowd.ops), len(r.log.proposed))
+		if len(r.c.limiter.pool.ops) > 0 || len(r.log.proposed) > 1 {
+			t.Errorf("%s: %d wait, %d proposals", name, len(r.c.limiter.pool.ops), len(r.log.proposed))
 		}
 	}
 }
 
-// TestCrowdBehindFollowers: a forwarded create waits at the leader, and leaves its worker to others.
-func TestCrowdBehindFollowers(t *testing.T) {
+// TestParkedForwardFreesItsWorker: a forwarded create waits at the leader, and leaves its worker to others.
+func TestParkedForwardFreesItsWorker(t *testing.T) {
 	r := crowdedRig(t)
 	r.connect(ctl1)
 	e := createEntry(term(2), ctl1)
 	r.deliver(ctl1, model.Msg{Kind: model.Forward, Req: 7, Body: &e})
-	if len(r.c.window.crowd.ops) != 1 || r.c.inbound.working != 0 {
-		t.Fatalf("%d wait, %d workers", len(r.c.window.crowd.ops), r.c.inbound.working)
+	if len(r.c.limiter.pool.ops) != 1 || r.c.forwards.working != 0 {
+		t.Fatalf("%d wait, %d workers", len(r.c.limiter.pool.ops), r.c.forwards.working)
 	}
-	m := r.sent(r.expire(timerDeadline, patience), ctl1, model.ForwardReply)
-	if m == nil || m.Code != model.RateLimited || m.N != 1000 || r.c.inbound.working != 0 {
-		t.Errorf("answer %+v with %d workers, want rate-limited", m, r.c.inbound.working)
+	m := r.sent(r.expire(timerDeadline, maxPoolWait), ctl1, model.ForwardReply)
+	if m == nil || m.Code != model.RateLimited || m.N != 1000 || r.c.forwards.working != 0 {
+		t.Errorf("answer %+v with %d workers, want rate-limited", m, r.c.forwards.working)
 	}
 }
 
-// TestNoCrowd: a request that is no create, and any request in a small cluster, is refused at once.
-func TestNoCrowd(t *testing.T) {
+// TestOnlyCreatesInLargeClustersAreParked: a request that is no create, and any request in a small cluster, is refused at once.
+func TestOnlyCreatesInLargeClustersAreParked(t *testing.T) {
 	r := crowdedRig(t)
 	if code := r.ask(); code != model.RateLimited {
 		t.Errorf("an operator's write: %v, want rate-limited", code)

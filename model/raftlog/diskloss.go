@@ -16,8 +16,9 @@ import (
 // majority that lost its disks could never elect a leader.
 const noVoteMax = sim.Minute
 
-// screen checks a message before the library gets it. It returns the message to process, or nil.
-func (l *replica) screen(m *raftpb.Message) *raftpb.Message {
+// filterMessage protects the engine from messages that it cannot handle after a member has lost its disk. It
+// returns the message to process, possibly corrected, or nil to drop it.
+func (l *replica) filterMessage(m *raftpb.Message) *raftpb.Message {
 	switch m.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
 		// This member may have confirmed entries that it has lost. It must not help to elect a leader without them.
@@ -32,33 +33,33 @@ func (l *replica) screen(m *raftpb.Message) *raftpb.Message {
 			}
 		}
 	case raftpb.MsgAppResp:
-		if m.GetReject() && l.led != 0 && m.GetTerm() == l.led && m.GetRejectHint() < l.progress(m.GetFrom()).Match {
-			l.startOver(m.GetFrom())
+		if m.GetReject() && l.leadTerm != 0 && m.GetTerm() == l.leadTerm && m.GetRejectHint() < l.progress(m.GetFrom()).Match {
+			l.resetProgress(m.GetFrom())
 			return nil
 		}
 	}
 	return m
 }
 
-// trusted lets a member vote again once it has everything that its leader knows to be committed.
-func (l *replica) trusted(m *raftpb.Message) {
+// maybeResumeVoting lets a member that may have lost its disk vote again, once a MsgApp shows that it has
+// everything its leader has committed.
+func (l *replica) maybeResumeVoting(m *raftpb.Message) {
 	if m.GetType() == raftpb.MsgApp && l.committed >= m.GetCommit() && m.GetTerm() == l.term {
 		l.noVoteUntil = 0
 	}
 }
 
-// startOver makes this leader forget how far a member's log reaches. The library does that only for a member that
-// joins. So the member leaves and joins again, in this leader's view only. While it is gone, quorums may be smaller,
-// and must not commit anything. So there must be nothing to commit, or the quorum must keep its size. Otherwise the
-// leader steps down instead.
-func (l *replica) startOver(id uint64) {
-	if voters := len(l.disk.conf.voters); l.committed < l.disk.last() && voters%2 == 0 && l.voter(id) {
+// resetProgress makes this leader forget the match index of a member that has lost its log. The engine resets it
+// only for a member that joins, so the member is removed and added again, in this leader's view only. In between
+// the quorum may be smaller, and must not commit anything. If it could, the leader steps down instead.
+func (l *replica) resetProgress(id uint64) {
+	if voters := len(l.disk.conf.voters); l.committed < l.disk.last() && voters%2 == 0 && l.isVoter(id) {
 		l.checkQuorum()
 		l.checkQuorum()
 		return // step down: the next leader knows nothing of any member's log
 	}
 	kind := raftpb.ConfChangeAddNode
-	if !l.voter(id) {
+	if !l.isVoter(id) {
 		kind = raftpb.ConfChangeAddLearnerNode
 	}
 	for _, k := range [...]raftpb.ConfChangeType{raftpb.ConfChangeRemoveNode, kind} {
@@ -68,5 +69,5 @@ func (l *replica) startOver(id uint64) {
 	}
 }
 
-// voter reports whether this member knows a node as a voter.
-func (l *replica) voter(id uint64) bool { return slices.Contains(l.disk.conf.voters, id) }
+// isVoter reports whether this member knows a node as a voter.
+func (l *replica) isVoter(id uint64) bool { return slices.Contains(l.disk.conf.voters, id) }

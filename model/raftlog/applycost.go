@@ -5,8 +5,8 @@ import (
 	"gyre/sim"
 )
 
-// Hurry takes the time that an entry takes to be applied out of the effects of a member's step. It is still applied in
-// a step of its own, and still lags if the member does.
+// Hurry removes Params.ApplyCost from the apply timers among the effects of a member's step. An entry is still
+// applied in a step of its own, and is still delayed by SetLag.
 func Hurry(effects []sim.Effect[model.Msg], p *model.Params) {
 	for i := range effects {
 		if e := &effects[i]; e.Kind == sim.Arm && e.Timer == timerApply {

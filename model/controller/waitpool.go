@@ -1,0 +1,83 @@
+package controller
+
+import (
+	"gyre/model"
+	"gyre/sim"
+)
+
+// waitPool holds the creates that the controller cannot write now, because the window of its limiter is full or
+// there is no leader. It is an optimization for large clusters only, see model.Config.Crowded.
+//
+// OpenZiti refuses such a create, and its router retries at once. All routers retry equally often, so it is random
+// which one is first when a slot becomes free. Here the create waits instead, and a free slot goes to a random
+// waiter. After maxPoolWait it is refused. The answer says how long the create has waited, and the router counts
+// the refusals that it would have got.
+type waitPool struct {
+	enabled bool
+	ops     []uint64 // ids of the parked operations; the index field of each is its position here
+	rng     sim.Stream
+}
+
+// maxPoolWait is short compared with the timeouts of OpenZiti, and long compared with a round trip.
+const maxPoolWait = sim.Second
+
+func (c *controller) newWaitPool() waitPool {
+	name := c.cfg.Names.Name(sim.Nodes, uint64(c.self))
+	return waitPool{enabled: c.cfg.Crowded(), rng: c.cfg.Seed.Stream("crowd/" + name)}
+}
+
+// refuseOrPark fails a write that cannot be submitted now. If the wait pool is enabled and the router would only
+// be told to retry, it parks the write in the pool instead.
+func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
+	e := o.entry
+	if !c.limiter.pool.enabled || e.Verb != model.CreateTerm || e.Term.SDK() || !c.profile.answersFailures || !c.isRetryable(why) {
+		c.complete(o, why, 0)
+		return
+	}
+	o.stage, o.index = stageParked, uint64(len(c.limiter.pool.ops))
+	c.limiter.pool.ops = append(c.limiter.pool.ops, o.id)
+	c.setDeadline(o, maxPoolWait)
+	if o.requester.purpose == forForward {
+		c.forwards.working-- // a refusal frees the worker
+	}
+}
+
+// unpark removes an operation from the wait pool, and records how long it has waited.
+func (c *controller) unpark(o *writeOp) {
+	list := c.limiter.pool.ops
+	last := list[len(list)-1]
+	list[o.index], c.findOp(last).index = last, o.index
+	c.limiter.pool.ops = list[:len(list)-1]
+	o.requester.waited = c.now.Sub(o.since)
+	o.stage, o.index = stageFree, 0
+	if o.requester.purpose == forForward {
+		c.forwards.working++
+	}
+}
+
+// canAdmitParked reports whether a parked create can proceed: a slot is free, or another controller has become the
+// leader.
+func (c *controller) canAdmitParked() bool {
+	return len(c.limiter.pool.ops) > 0 && !c.leaderless() && (!c.log.IsLeader() || c.limiter.inFlight < c.limiter.window)
+}
+
+// admitParked gives a slot of the limiter to a random parked create. If this controller cannot write, or the
+// router may no longer host the service, the create is refused as rate limited, and the router's retry finds out
+// the reason.
+func (c *controller) admitParked() {
+	o := c.findOp(c.limiter.pool.ops[c.limiter.pool.rng.Below(uint64(len(c.limiter.pool.ops)))])
+	c.unpark(o)
+	access := c.db.lookupPolicy(o.entry.Router, o.entry.Service)
+	if !c.log.IsLeader() || c.readOnly() || access.n == 0 || !access.allowed {
+		c.complete(o, model.RateLimited, 0)
+		return
+	}
+	c.propose(o)
+}
+
+func (x *waitPool) canon(v *sim.Canon) {
+	if x.enabled {
+		v.Int("crowd", int64(len(x.ops)))
+		v.Int("picked", int64(x.rng.Drawn()))
+	}
+}

@@ -1,0 +1,135 @@
+package raftlog
+
+import (
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+)
+
+// voteResult is a member's response in the current election.
+type voteResult uint8
+
+const (
+	votePending voteResult = iota
+	voteGranted
+	voteRejected
+)
+
+// campaignType is the kind of an election.
+type campaignType uint8
+
+const (
+	campaignPreElection campaignType = iota // asks who would vote, and leaves the term as it is
+	campaignElection                        // asks for votes in the next term
+	campaignTransfer                        // the same, and even a member that hears a leader must answer
+)
+
+// transferContext is the context by which etcd's raft marks the vote requests of a campaignTransfer.
+const transferContext = "CampaignTransfer"
+
+// Campaign implements engine.
+func (n *leanRaft) Campaign() error {
+	switch {
+	case n.role == raft.StateLeader || !n.promotable():
+	case n.preVote:
+		n.campaign(campaignPreElection)
+	default:
+		n.campaign(campaignElection)
+	}
+	return nil
+}
+
+// ForgetLeader implements engine.
+func (n *leanRaft) ForgetLeader() error {
+	if n.role == raft.StateFollower {
+		n.lead = raft.None
+	}
+	return nil
+}
+
+// promotable reports whether this member may campaign: it is a voter, and has applied every committed
+// configuration change.
+func (n *leanRaft) promotable() bool {
+	for _, e := range n.disk.slice(n.applied+1, n.committed+1) {
+		if e.GetType() != raftpb.EntryNormal {
+			return false
+		}
+	}
+	return n.isVoter(n.self)
+}
+
+// campaign starts an election or a pre-election, and sends a request to every other voter. The member's own vote
+// comes back to it as a message, once it is saved.
+func (n *leanRaft) campaign(kind campaignType) {
+	request, response, term := raftpb.MsgVote, raftpb.MsgVoteResp, n.term+1
+	if kind == campaignPreElection {
+		request, response = raftpb.MsgPreVote, raftpb.MsgPreVoteResp
+		n.role, n.lead = raft.StatePreCandidate, raft.None
+	} else {
+		n.becomeRole(raft.StateCandidate, term, raft.None)
+		n.vote = n.self
+	}
+	for i := range n.members {
+		s := &n.members[i]
+		s.vote = votePending
+		switch {
+		case s.IsLearner:
+		case s.id == n.self:
+			n.send(response, s.id).term = term
+		default:
+			msg := n.send(request, s.id)
+			msg.term, msg.index = term, n.lastIndex()
+			msg.logTerm, _ = n.termAt(msg.index)
+			if kind == campaignTransfer {
+				msg.Context = []byte(transferContext)
+			}
+		}
+	}
+}
+
+// inLease reports whether this member must ignore a vote request because it has heard from its leader within the
+// election timeout. A leadership transfer overrides the lease.
+func (n *leanRaft) inLease(m *raftpb.Message) bool {
+	return n.lead != raft.None && n.electionElapsed < n.electionTimeout && string(m.GetContext()) != transferContext
+}
+
+// handleVoteRequest responds to a MsgVote or MsgPreVote. It grants the vote if it has not committed itself to
+// anyone else in that term, and the candidate's log is at least as up to date as its own. A pre-vote is not
+// recorded.
+func (n *leanRaft) handleVoteRequest(m *raftpb.Message) {
+	from, realVote := m.GetFrom(), m.GetType() == raftpb.MsgVote
+	canVote := n.vote == from || n.vote == raft.None && n.lead == raft.None || !realVote && m.GetTerm() > n.term
+	lastTerm, _ := n.termAt(n.lastIndex())
+	upToDate := m.GetLogTerm() > lastTerm || m.GetLogTerm() == lastTerm && m.GetIndex() >= n.lastIndex()
+	kind := raftpb.MsgPreVoteResp
+	if realVote {
+		kind = raftpb.MsgVoteResp
+	}
+	resp := n.send(kind, from)
+	resp.reject = !canVote || !upToDate
+	if resp.reject {
+		return
+	}
+	resp.term = m.GetTerm()
+	if realVote {
+		n.vote, n.electionElapsed = from, 0
+	}
+}
+
+// poll records a member's vote, of which only the first counts, and tallies the election. Winning a pre-election
+// starts the real one, winning that makes this member the leader, and losing either makes it a follower.
+func (n *leanRaft) poll(s *leanMember, granted bool) {
+	if s.vote == votePending {
+		s.vote = voteRejected
+		if granted {
+			s.vote = voteGranted
+		}
+	}
+	switch won := n.hasQuorum(func(s *leanMember) bool { return s.vote == voteGranted }); {
+	case won && n.role == raft.StatePreCandidate:
+		n.campaign(campaignElection)
+	case won:
+		n.becomeLeader()
+	case !n.hasQuorum(func(s *leanMember) bool { return s.vote != voteRejected }):
+		n.becomeRole(raft.StateFollower, n.term, raft.None)
+	}
+}
