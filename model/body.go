@@ -63,7 +63,8 @@ type CheckList struct {
 	Checks []Check
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes each check's terminator and verdict to a state fingerprint or trace.
+// Markers only grow, so they are written only where the fingerprint has to be exact.
 func (l *CheckList) Canon(c *sim.Canon) {
 	c.Int("checks", int64(len(l.Checks)))
 	for i := range l.Checks {
@@ -133,7 +134,8 @@ type RowList struct {
 	Rows []Row
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the rows to a state fingerprint, with generations relative to the
+// newest. A trace shows only their ids.
 func (l *RowList) Canon(c *sim.Canon) {
 	c.Int("rows", int64(len(l.Rows)))
 	newest := uint64(0)
@@ -152,8 +154,9 @@ func (l *RowList) Canon(c *sim.Canon) {
 	}
 }
 
-// Mark returns the contribution of a row to a sum. A router and a controller compare the sums of their rows to find out
-// whether they have the same rows. Sums are taken modulo MarkSum, and do not depend on the order of the rows.
+// Mark returns the contribution of a row to an additive checksum. A router and a controller compare their
+// checksums to find out whether they have the same rows. Sums are taken modulo MarkSum, and do not depend on the
+// order of the rows.
 func Mark(term TermID, gen uint64) uint64 {
 	h := uint64(term)*0x9e3779b97f4a7c15 ^ gen*0xc2b2ae3d27d4eb4f
 	h ^= h >> 32

@@ -16,22 +16,22 @@ type Bug uint8
 const BugsMax = 63
 
 // String renders a bug as B24, or by its name if the catalogue gives it one.
-func (b Bug) String() string { return b.row().word() }
+func (b Bug) String() string { return b.baseInfo().label() }
 
-func (i BugInfo) word() string { return cmp.Or(i.Name, fmt.Sprintf("B%02d", uint8(i.Bug))) }
+func (i BugInfo) label() string { return cmp.Or(i.Name, fmt.Sprintf("B%02d", uint8(i.Bug))) }
 
-// is reports whether a word means the bug: B05, b5, or its name.
-func (i BugInfo) is(word string) bool {
-	return strings.EqualFold(word, i.word()) || i.Name == "" && strings.EqualFold(word, fmt.Sprintf("B%d", uint8(i.Bug)))
+// matchesName reports whether a word means the bug: B05, b5, or its name.
+func (i BugInfo) matchesName(word string) bool {
+	return strings.EqualFold(word, i.label()) || i.Name == "" && strings.EqualFold(word, fmt.Sprintf("B%d", uint8(i.Bug)))
 }
 
 // Info returns the row of a bug. A bug without a row gets one with nothing but the number.
-func (b Bug) Info() BugInfo { return infoIn(Catalogue(), b) }
+func (b Bug) Info() BugInfo { return findBugInfo(Catalogue(), b) }
 
-// row is Info without what follows from commits.
-func (b Bug) row() BugInfo { return infoIn(catalogue(), b) }
+// baseInfo is like Info, but without the issue and the commits, which come from package facts.
+func (b Bug) baseInfo() BugInfo { return findBugInfo(baseCatalogue(), b) }
 
-func infoIn(rows []BugInfo, b Bug) BugInfo {
+func findBugInfo(rows []BugInfo, b Bug) BugInfo {
 	for _, i := range rows {
 		if i.Bug == b {
 			return i
@@ -52,36 +52,38 @@ type BugInfo struct {
 	With     Bugs      // other bugs that Scenario needs to show it
 	Scenario string    // the built-in scenario that shows it
 	Property string    // the property that Scenario violates with the bug
-	Rung     string    // strength of the proof; score if nothing is violated, but the run is slower or does more
+	Rung     string    // kind of evidence; score if nothing is violated, but the run is slower or does more
 	Contrast string    // an algorithm in which Scenario holds; by default the release without the bug
-	Cure     bool      // this is not a bug but a part of a cure
+	Cure     bool      // this is not a bug but a part of a fix
 	Race     string    // what has to coincide upstream. The switch supposes that it always does
 	Reason   string    // if Scenario does not show all of it: why
 }
 
-// ShownIn returns the name of the algorithm in which Scenario shows the bug, or an empty name if nothing shows it.
+// ShownIn returns the name of the algorithm in which Scenario reproduces the bug, or "" if there is no scenario.
+// That is the first release with a switch for the bug, with the bug and those in With switched on, or else the
+// first release that always has it.
 func (i BugInfo) ShownIn() string {
 	switch {
 	case i.Scenario == "":
 		return ""
 	case len(i.Releases) > 0:
-		v, err := nameOf(i.Releases[0]).Variant(i.With.With(i.Bug), 0, 0)
+		v, err := algorithmOf(i.Releases[0]).Variant(i.With.With(i.Bug), 0, 0)
 		sim.Assert(err == nil, "catalogue: %v", err)
 		return v.Name
 	default:
-		return nameOf(i.Inherent[0]).Name
+		return algorithmOf(i.Inherent[0]).Name
 	}
 }
 
 // HoldsIn returns the name of the algorithm in which Scenario does not show the bug.
 func (i BugInfo) HoldsIn() string {
 	if i.Contrast == "" && i.Scenario != "" {
-		return nameOf(append(i.Releases, i.Inherent...)[0]).Name
+		return algorithmOf(append(i.Releases, i.Inherent...)[0]).Name
 	}
 	return i.Contrast
 }
 
-func nameOf(r Release) Algorithm {
+func algorithmOf(r Release) Algorithm {
 	for _, a := range Algorithms() {
 		if a.Release == r {
 			return a
@@ -94,12 +96,14 @@ func nameOf(r Release) Algorithm {
 func (i BugInfo) HasSwitch(r Release) bool { return slices.Contains(i.Releases, r) }
 
 // SwitchedIn lists the releases in which the bug can be switched on.
-func (i BugInfo) SwitchedIn() string { return namesOf(i.Releases, "no release") }
+func (i BugInfo) SwitchedIn() string { return joinReleaseNames(i.Releases, "no release") }
 
 // AlwaysIn lists the releases that always have the bug. The list may be empty.
-func (i BugInfo) AlwaysIn() string { return namesOf(i.Inherent, "") }
+func (i BugInfo) AlwaysIn() string { return joinReleaseNames(i.Inherent, "") }
 
-func namesOf(releases []Release, none string) string {
+// joinReleaseNames lists the names of releases, oldest first and separated by commas. It returns none if there are
+// none.
+func joinReleaseNames(releases []Release, none string) string {
 	var names []string
 	for _, a := range Algorithms() {
 		if slices.Contains(releases, a.Release) {
@@ -157,13 +161,13 @@ func ParseBugs(text string) (Bugs, error) {
 	if text == "" {
 		return s, nil
 	}
-	rows := slices.DeleteFunc(catalogue(), func(i BugInfo) bool { return i.Releases == nil })
+	rows := slices.DeleteFunc(baseCatalogue(), func(i BugInfo) bool { return i.Releases == nil })
 	for word := range strings.SplitSeq(text, ",") {
-		at := slices.IndexFunc(rows, func(i BugInfo) bool { return i.is(strings.TrimSpace(word)) })
+		at := slices.IndexFunc(rows, func(i BugInfo) bool { return i.matchesName(strings.TrimSpace(word)) })
 		if at < 0 {
 			var have []string
 			for _, i := range rows {
-				have = append(have, i.word())
+				have = append(have, i.label())
 			}
 			return 0, fmt.Errorf("unknown bug %q (have %s)", word, strings.Join(have, ", "))
 		}

@@ -2,12 +2,13 @@ package model
 
 import "gyre/model/facts"
 
-// Catalogue returns a row for each known bug of OpenZiti's terminators, in order. A bug without Releases has no switch.
-// The last rows have no number: the storm of ziti#4156 and the three parts of its cure.
+// Catalogue returns a row for each known bug of OpenZiti's terminators, in order, with its issue and commits from
+// package facts. A bug without Releases cannot be switched on. The last rows have no number: the retry storm of
+// ziti#4156 and the three parts of its fix.
 func Catalogue() []BugInfo {
-	all, rows := facts.All(), catalogue()
+	all, rows := facts.All(), baseCatalogue()
 	for i := range rows {
-		id := rows[i].word()
+		id := rows[i].label()
 		if rows[i].Name != "" {
 			id = "S11"
 		}
@@ -20,8 +21,8 @@ func Catalogue() []BugInfo {
 	return rows
 }
 
-// catalogue returns the rows without what follows from commits.
-func catalogue() []BugInfo {
+// baseCatalogue returns the table of known bugs, without the issues and commits that Catalogue adds.
+func baseCatalogue() []BugInfo {
 	var (
 		today    = []Release{Ziti210}
 		sessions = []Release{Ziti100, Ziti110, Ziti118}
@@ -407,7 +408,7 @@ const (
 )
 
 // Rows of the catalogue without a number: the storm of ziti#4156, which ziti-2.1.0 has, and the three parts of its
-// cure.
+// fix.
 const (
 	RemoveStorm Bug = 60 + iota // the storm itself
 	AsyncRemove                 // a remove is answered when it is accepted, and not when it is applied

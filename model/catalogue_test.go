@@ -2,8 +2,9 @@ package model
 
 import "testing"
 
-// TestCatalogueRows: every row can be found by its name, and the releases, bugs and algorithms that it names exist.
-func TestCatalogueRows(t *testing.T) {
+// TestCatalogueRowsAreConsistent: every row can be found by its name, and the releases, bugs and algorithms that it
+// names exist.
+func TestCatalogueRowsAreConsistent(t *testing.T) {
 	before := Bug(0)
 	for _, i := range Catalogue() {
 		if i.Bug <= before {

@@ -33,15 +33,15 @@ type Client struct {
 	Max              int    // at how many routers it hosts, unless the application says otherwise
 }
 
-// client is a name that a client can have.
-type client struct {
+// clientName is a name by which a scenario can choose a client.
+type clientName struct {
 	name     string
 	kind     ClientKind
 	tunneler bool
 }
 
-func clients() []client {
-	return []client{
+func clientNames() []clientName {
+	return []clientName{
 		{"go", GoClient, false}, {"c", CClient, false}, {"jvm", JVMClient, false},
 		{"sdk-golang", GoClient, false}, {"ziti-tunnel", GoClient, true}, {"zrok", GoClient, false},
 		{"ziti-sdk-c", CClient, false}, {"ziti-edge-tunnel", CClient, true}, {"ziti-sdk-py", CClient, false},
@@ -50,7 +50,7 @@ func clients() []client {
 }
 
 // program returns the full name.
-func (c client) program() string {
+func (c clientName) program() string {
 	if facts.Read(c.name).Newest != "" {
 		return c.name
 	}
@@ -61,9 +61,10 @@ func (c client) program() string {
 // sdk-golang, DEFAULT_MAX_BINDINGS in library/bind.c of ziti-sdk-c).
 const MaxTerminators = 3
 
-// routers returns at how many routers a version hosts. ziti-sdk-jvm binds on one channel (ZitiServerSocketChannel.kt).
-// zrok leaves the option out, which means one; it used to ask for 64 (endpoints/proxy/backend.go).
-func (c client) routers(version string) int {
+// defaultMaxRouters returns at how many routers a version hosts. ziti-sdk-jvm binds on one channel
+// (ZitiServerSocketChannel.kt). zrok leaves the option out, which means one; it used to ask for 64
+// (endpoints/proxy/backend.go).
+func (c clientName) defaultMaxRouters(version string) int {
 	switch many := facts.Of("zrok-many-routers"); {
 	case many.HasProgram(c.name, version):
 		return 64
@@ -73,11 +74,11 @@ func (c client) routers(version string) int {
 	return MaxTerminators
 }
 
-// ParseClient reads the name of a client, as in go, sdk-golang-1.2.7 or ziti-edge-tunnel-1.5.0. Without a version it is
-// the newest.
+// ParseClient parses the name of a client, as in go, sdk-golang-1.2.7 or ziti-edge-tunnel-1.5.0, and returns it
+// with the known bugs and defaults of that version. Without a version it is the newest stable one.
 func ParseClient(text string) (Client, error) {
 	var names []string
-	for _, c := range clients() {
+	for _, c := range clientNames() {
 		names = append(names, c.name)
 		rest, ok := strings.CutPrefix(text, c.name)
 		if !ok || rest != "" && rest[0] != '-' {
@@ -91,7 +92,7 @@ func ParseClient(text string) (Client, error) {
 		if rest != "" && facts.Numbers(version) == nil {
 			return found, fmt.Errorf("%s: %q is no version (write %s-1.2.7)", text, rest[1:], c.name)
 		}
-		found.Version, found.Faults, found.Max = version, faultsOf(found.Program, version), c.routers(version)
+		found.Version, found.Faults, found.Max = version, faultsOf(found.Program, version), c.defaultMaxRouters(version)
 		return found, nil
 	}
 	return Client{}, fmt.Errorf("unknown client %q (have %s, each with or without a version, as in sdk-golang-1.2.7)",
@@ -102,7 +103,7 @@ func ParseClient(text string) (Client, error) {
 func faultsOf(name, version string) ClientFaults {
 	var faults ClientFaults
 	all := facts.All()
-	for _, row := range clientFaults() {
+	for _, row := range baseClientCatalogue() {
 		for i := range all {
 			if all[i].ID == row.ID && all[i].HasProgram(name, version) {
 				faults |= 1 << row.Fault

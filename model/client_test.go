@@ -7,8 +7,9 @@ import (
 	"gyre/model"
 )
 
-// TestClients: a version of a client has the faults of its time, and a program has those of the SDK in it.
-func TestClients(t *testing.T) {
+// TestClientVersionsHaveTheirFaults: a version of a client has the faults of its time, and a program has those of the
+// SDK in it.
+func TestClientVersionsHaveTheirFaults(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		fault model.ClientFault

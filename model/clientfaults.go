@@ -44,7 +44,7 @@ const (
 	LegacyLoginHangs
 )
 
-// ClientVersions are versions of a client: from the first up to the one that mends the fault, or "" if none does.
+// ClientVersions are versions of a client: from the first up to the one that fixes the fault, or "" if none does.
 type ClientVersions struct{ Client, From, Fixed string }
 
 // ClientFaultInfo describes a fault of a client.
@@ -53,15 +53,16 @@ type ClientFaultInfo struct {
 	ID        string // binds-for-ever
 	Issue     string
 	In        []ClientVersions
-	Versions  string // that have it, and that mend it, in words
+	Versions  string // that have it, and that fix it, in words
 	What      string // what the client does, in one sentence
 	Predicted bool   // read in the code; nobody has reported it
-	Lacking   bool   // it is not played, or only supposed
+	Lacking   bool   // it is not simulated, or only supposed
 }
 
-// ClientCatalogue returns the known faults of clients. Their versions follow from commits: see package facts.
+// ClientCatalogue returns the known bugs of SDKs and tunnelers. It adds each bug's issue and affected versions,
+// which package facts derives from commits.
 func ClientCatalogue() []ClientFaultInfo {
-	rows, all := clientFaults(), facts.All()
+	rows, all := baseClientCatalogue(), facts.All()
 	for i := range rows {
 		r := &rows[i]
 		for _, f := range all {
@@ -81,8 +82,9 @@ func ClientCatalogue() []ClientFaultInfo {
 	return rows
 }
 
-// clientFaults returns the rows without what follows from commits.
-func clientFaults() []ClientFaultInfo {
+// baseClientCatalogue returns the table of known client bugs, without the issues and versions that ClientCatalogue
+// adds.
+func baseClientCatalogue() []ClientFaultInfo {
 	return []ClientFaultInfo{
 		{Fault: BindsOnce, ID: "binds-once", What: "binds when it starts, and never again after a router was lost"},
 		{Fault: NoLogin, ID: "no-login",

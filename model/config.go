@@ -11,7 +11,7 @@ import (
 type Config struct {
 	Release     Release
 	Others      []Release // other releases that nodes have at some time of the run, ascending
-	Version     uint64    // of OpenZiti, if a plan has named it for this node: see RunAs
+	Version     uint64    // of OpenZiti, if a scenario has named it for this node: see RunAs
 	From        Release   // the release that the node ran before an upgrade; 0: there was none
 	FromSigned  bool      // SignsSessions was true before that upgrade
 	Supposed    Bugs      // races that go wrong in every node whose version has them
@@ -52,12 +52,12 @@ func (c *Config) Identity(router sim.NodeID) sim.NodeID {
 // SDKHost is what an SDK host hosts: one listener of a service, which it binds at each of its routers.
 type SDKHost struct {
 	Service ServiceID
-	Index   uint16 // of the listener, from SDKIndex on; unique in the plan
+	Index   uint16 // of the listener, from SDKIndex on; unique in the scenario
 	Via     []sim.NodeID
 	Issuer  sim.NodeID // the only controller that knows the host's session; 0 if every controller can verify it
 	Client  Client     // its SDK
 	Max     int        // it binds at so many of the routers, and at others if these are away; 0: at all
-	Probes  bool       // its latency probes are played
+	Probes  bool       // its latency probes are simulated
 }
 
 // Identities returns the nodes that may host: routers, then SDK hosts.
@@ -67,10 +67,10 @@ func (c *Config) Identities() []sim.NodeID { return slices.Concat(c.Routers, c.S
 // brought B55.
 func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.Bugs.Has(B55) }
 
-// Crowded reports whether the cluster has more routers than the limiter of the leader has places. If all of them ask
-// for terminators at once, OpenZiti refuses most requests, and the routers repeat them at once: a thousand routers that
-// want ten terminators each ask two million times. In a crowd, the model counts these refusals and does not play each
-// of them.
+// Crowded reports whether the cluster has more routers than the leader's rate limiter has slots. If all of them
+// create terminators at once, OpenZiti refuses most requests, and the routers retry at once: a thousand routers
+// that want ten terminators each send two million requests. In such a cluster (a "crowd") the model counts the
+// refusals instead of simulating each.
 func (c *Config) Crowded() bool {
 	return c.Release < Reference && int64(len(c.Routers)) > c.Params.RaftWindowMax
 }

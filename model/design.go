@@ -26,7 +26,7 @@ func (c *Config) Gossips() bool {
 	return c.Release == ZitiGossip || slices.Contains(c.Others, ZitiGossip)
 }
 
-// Design has the settings of ziti-gossip: what its sketch leaves open, and our mends.
+// Design has the settings of ziti-gossip: the decisions that its sketch leaves open, and Gyre's fixes (Mends).
 type Design struct {
 	IDs, Told, Unknown, Delete, Allowed, Presence, Upgrade, OldRows, Canaries Choice
 	Precedence, Instances                                                     Choice
@@ -77,14 +77,14 @@ const (
 	InstancesNone   Choice = "none"   // programs claim no instance id
 	InstancesShared Choice = "shared" // those of a service all claim one, and a controller shows the first that it gets
 
-	CanariesNeeded Choice = "needed" // canaries are played for a while after each change
+	CanariesNeeded Choice = "needed" // canaries are simulated for a while after each change
 	CanariesAll    Choice = "all"    // always
 )
 
-// Mends is a set of changes to ziti-gossip. They are ours, and not part of OpenZiti.
+// Mends is a set of fixes to ziti-gossip. They are Gyre's proposals, and not part of OpenZiti.
 type Mends uint32
 
-// The mends, in the order of MendNames.
+// The fixes, in the order of MendNames.
 const (
 	MendReap    Mends = 1 << iota // a repair between controllers brings no tombstone for a key that is not there
 	MendMarks                     // a digest says which keys are tombstones
@@ -92,7 +92,7 @@ const (
 	MendRecount                   // a router that is told of a canary above its own counts on from there
 	MendSpare                     // controllers make no tombstones when a router restarts or disconnects
 
-	// These mend what the design inherits from ziti-2.1.0 and its SDKs.
+	// These fix what the design inherits from ziti-2.1.0 and its SDKs.
 	MendWait     // a controller drops no message for a router whose queue is full
 	MendOrder    // a controller ignores a subscription to the data model that a newer one has overtaken
 	MendBackoff  // a router waits a second before it repeats a remove that the log has refused
@@ -105,7 +105,7 @@ const (
 	MendSigned   // programs have signed sessions, and none that only one controller knows
 )
 
-// MendNames returns the names of the mends.
+// MendNames returns the names of the fixes, in the order of their bits.
 func MendNames() []string {
 	return []string{
 		"reap", "marks", "outbid", "recount", "spare",
@@ -113,11 +113,11 @@ func MendNames() []string {
 	}
 }
 
-// Mended reports whether a controller or router has a mend. One that runs a release has none.
+// Mended reports whether a controller or router has a fix. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
-// Program returns the i-th SDK host as the mends leave it, and the mends. Programs have no release, so they have the
-// mends in every run with ziti-gossip.
+// Program returns the i-th SDK host as modified by the fixes, and the fixes. Programs have no release, so they
+// have the fixes in every run with ziti-gossip.
 func (c *Config) Program(i int) (SDKHost, Mends) {
 	host, mends := c.Hosted[i], c.Params.Design.Mends
 	if !c.Gossips() {
@@ -132,10 +132,10 @@ func (c *Config) Program(i int) (SDKHost, Mends) {
 	return host, mends
 }
 
-// Has reports whether a mend is in the set.
+// Has reports whether a fix is in the set.
 func (s Mends) Has(m Mends) bool { return s&m != 0 }
 
-// String renders the set as reap+marks, or none.
+// String formats the set as the names of its fixes joined by plus signs, as in reap+marks, or as none.
 func (s Mends) String() string {
 	var names []string
 	for i, name := range MendNames() {
@@ -149,13 +149,13 @@ func (s Mends) String() string {
 	return strings.Join(names, "+")
 }
 
-// Set reads none, all, some as reap+marks, or all but some as all-reap-marks.
+// Set parses a set of fixes: none, all, a list as in reap+marks, or all except some as in all-reap-marks.
 func (s *Mends) Set(text string) error {
 	names := MendNames()
-	var from, named Mends
+	var base, named Mends
 	words := strings.Split(text, "+")
 	if rest := strings.Split(text, "-"); rest[0] == "all" {
-		from, words = 1<<len(names)-1, rest[1:]
+		base, words = 1<<len(names)-1, rest[1:]
 	} else if text == "none" {
 		words = nil
 	}
@@ -167,7 +167,7 @@ func (s *Mends) Set(text string) error {
 		}
 		named |= 1 << i
 	}
-	*s = from ^ named
+	*s = base ^ named
 	return nil
 }
 
@@ -199,13 +199,13 @@ func (q Question) String() string { return string(*q.answer) }
 // Set makes a choice.
 func (q Question) Set(text string) error {
 	if !slices.Contains(q.Choices, Choice(text)) {
-		return fmt.Errorf("unknown choice %q (have %s)", text, q.have())
+		return fmt.Errorf("unknown choice %q (have %s)", text, q.choiceList())
 	}
 	*q.answer = Choice(text)
 	return nil
 }
 
-func (q Question) have() string {
+func (q Question) choiceList() string {
 	var words []string
 	for _, c := range q.Choices {
 		words = append(words, string(c))
@@ -221,17 +221,20 @@ func defaultDesign() Design {
 	return d
 }
 
+// knobs returns the settings of ziti-gossip that can be changed by name. They point into d.
 func (d *Design) knobs() []Knob {
-	const of = "ziti-gossip: "
+	const prefix = "ziti-gossip: "
 	var list []Knob
-	played := Question{"canaries", "which canaries are played", []Choice{CanariesNeeded, CanariesAll}, &d.Canaries}
-	claims := Question{"instances", "instance ids of programs", []Choice{InstancesNone, InstancesShared}, &d.Instances}
-	for _, q := range append(d.Questions(), claims, played) {
-		list = append(list, Knob{Name: q.Name, What: of + q.What + " (" + q.have() + ")", words: q})
+	canaries := Question{"canaries", "which canaries are played", []Choice{CanariesNeeded, CanariesAll}, &d.Canaries}
+	instances := Question{"instances", "instance ids of programs", []Choice{InstancesNone, InstancesShared}, &d.Instances}
+	for _, q := range append(d.Questions(), instances, canaries) {
+		list = append(list, Knob{Name: q.Name, What: prefix + q.What + " (" + q.choiceList() + ")", words: q})
 	}
 	return append(list,
-		Knob{Name: "mends", What: of + "our changes (all, all-reap, or some of " + (^Mends(0)).String() + ")",
+		Knob{Name: "mends", What: prefix + "our changes (all, all-reap, or some of " + (^Mends(0)).String() + ")",
 			words: &d.Mends},
-		Knob{Name: "gossip-cost", What: of + "a controller's worker needs up to this long for a message", span: &d.Cost},
-		Knob{Name: "started-within", What: of + "the controllers were started up to this far apart", span: &d.Started})
+		Knob{Name: "gossip-cost", What: prefix + "a controller's worker needs up to this long for a message",
+			duration: &d.Cost},
+		Knob{Name: "started-within", What: prefix + "the controllers were started up to this far apart",
+			duration: &d.Started})
 }

@@ -30,7 +30,7 @@ func TestDesignSettings(t *testing.T) {
 	}
 }
 
-func TestDesignIsPlayedOnlyWhenNamed(t *testing.T) {
+func TestGossipRunsOnlyWhenNamed(t *testing.T) {
 	if a, ok := LookupAlgorithm("ziti-gossip"); !ok || slices.Contains(Algorithms(), a) {
 		t.Errorf("found: %v; it must be found, and not be listed", ok)
 	}

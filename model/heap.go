@@ -12,7 +12,7 @@ func (h *Heap[T]) Push(v T) {
 	*h = s
 }
 
-// Pop removes and returns the first value. The heap must not be empty.
+// Pop removes and returns the least value, and restores the heap by sifting down. The heap must not be empty.
 func (h *Heap[T]) Pop() T {
 	s := *h
 	first, n := s[0], len(s)-1
@@ -20,15 +20,15 @@ func (h *Heap[T]) Pop() T {
 	clear(s[n:])
 	s = s[:n]
 	for i := 0; ; {
-		k := 2*i + 1
-		if k+1 < n && s[k+1].Before(s[k]) {
-			k++
+		child := 2*i + 1
+		if child+1 < n && s[child+1].Before(s[child]) {
+			child++
 		}
-		if k >= n || !s[k].Before(s[i]) {
+		if child >= n || !s[child].Before(s[i]) {
 			break
 		}
-		s[i], s[k] = s[k], s[i]
-		i = k
+		s[i], s[child] = s[child], s[i]
+		i = child
 	}
 	*h = s
 	return first

@@ -14,7 +14,7 @@ const (
 	ClassToken
 )
 
-// ServiceID numbers the services of a plan from 1.
+// ServiceID numbers the services of a scenario from 1.
 type ServiceID uint16
 
 // TermID identifies a terminator. OpenZiti's ids are random UUIDs that the router chooses. Here an id has the router,
@@ -65,20 +65,22 @@ type Names struct {
 func (n *Names) Name(class sim.Class, id uint64) string {
 	switch class {
 	case sim.Nodes:
-		return lookup(n.Nodes, id, "node")
+		return nameOrNumber(n.Nodes, id, "node")
 	case ClassService:
-		return lookup(n.Services, id, "service")
+		return nameOrNumber(n.Services, id, "service")
 	case ClassTerm:
-		return n.serial(id, "#")
+		return n.formatSerial(id, "#")
 	case ClassToken:
-		return n.serial(id, "$")
+		return n.formatSerial(id, "$")
 	default:
 		return fmt.Sprintf("?%d", id)
 	}
 }
 
-func (n *Names) serial(id uint64, mark string) string {
-	name := lookup(n.Nodes, id>>48, "node")
+// formatSerial formats an id that consists of a node, a process number and a serial number, with mark before the
+// serial number.
+func (n *Names) formatSerial(id uint64, mark string) string {
+	name := nameOrNumber(n.Nodes, id>>48, "node")
 	if life := id >> 32 & 0xffff; life != 1 {
 		name += "." + strconv.FormatUint(life, 10)
 	}
@@ -88,7 +90,7 @@ func (n *Names) serial(id uint64, mark string) string {
 	return name + mark + strconv.FormatUint(id&(sdkSerial-1), 10)
 }
 
-func lookup(names []string, id uint64, what string) string {
+func nameOrNumber(names []string, id uint64, what string) string {
 	if id < uint64(len(names)) && names[id] != "" {
 		return names[id]
 	}

@@ -7,7 +7,7 @@ import (
 	"gyre/sim"
 )
 
-func TestNames(t *testing.T) {
+func TestNamesFormatIDs(t *testing.T) {
 	n := &Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web"}}
 	for _, c := range []struct {
 		class sim.Class
@@ -28,7 +28,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestTermIDsTellTheirRouter(t *testing.T) {
+func TestTermIDsNameTheirRouter(t *testing.T) {
 	if r := NewTermID(400, 70_000, 1).Router(); r != 400 {
 		t.Errorf("router %d", r)
 	}
@@ -37,8 +37,8 @@ func TestTermIDsTellTheirRouter(t *testing.T) {
 	}
 }
 
-// TestWordsAreComplete: every constant has a name in traces, and no two have the same.
-func TestWordsAreComplete(t *testing.T) {
+// TestEveryConstantHasUniqueTraceName: every constant has a name in traces, and no two have the same.
+func TestEveryConstantHasUniqueTraceName(t *testing.T) {
 	check := func(what string, n int, word func(int) string) {
 		seen := map[string]bool{}
 		for i := 1; i < n; i++ {
@@ -87,7 +87,7 @@ func TestDigestSeesEveryField(t *testing.T) {
 	}
 }
 
-func TestKnobs(t *testing.T) {
+func TestParamsAreSetByName(t *testing.T) {
 	p := DefaultParams()
 	for _, k := range p.Knobs() {
 		if err := p.Set(k.Name, k.Value()); err != nil {
@@ -125,16 +125,16 @@ func TestKnobBounds(t *testing.T) {
 			}
 			continue
 		}
-		if err := p.Set(k.Name, k.least().String()); err != nil {
+		if err := p.Set(k.Name, k.minDuration().String()); err != nil {
 			t.Errorf("%s: the least value is refused: %v", k.Name, err)
 		}
 		periodic := strings.HasSuffix(k.Name, "-every") || strings.HasSuffix(k.Name, "-tick") ||
 			strings.HasSuffix(k.Name, "-poll") || k.Name == "scan"
-		if periodic && k.least() < sim.Millisecond {
-			t.Errorf("%s comes round every %s", k.Name, k.least())
+		if periodic && k.minDuration() < sim.Millisecond {
+			t.Errorf("%s comes round every %s", k.Name, k.minDuration())
 		}
-		want := k.Name + ": 0s is too short (at least " + k.least().String() + ")"
-		if err := p.Set(k.Name, "0s"); k.least() > 0 && (err == nil || err.Error() != want) {
+		want := k.Name + ": 0s is too short (at least " + k.minDuration().String() + ")"
+		if err := p.Set(k.Name, "0s"); k.minDuration() > 0 && (err == nil || err.Error() != want) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}

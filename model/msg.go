@@ -152,7 +152,7 @@ const (
 	Digest        // C->R: the keys and versions that the controller has of this router
 	DigestRequest // R->C: send a digest if your hash differs [Aux=hash]
 	Canary        // R->C and C->C
-	CanaryReport  // C->R [Index=number of the newest canary; Flags&On: play canaries again]
+	CanaryReport  // C->R [Index=number of the newest canary; Flags&On: resume canaries]
 	NoteShown     // this controller shows a terminator to its clients [Term, Service, N, Router]
 	NoteHidden    // it no longer does [the same, Body=*Entry with the Origin and Source of the tombstone]
 	NoteStore     // its store has started or changed [Index=tombstones, Aux=entries just taken]
@@ -256,7 +256,8 @@ type Body interface {
 	sim.Canonical
 }
 
-// Canon implements sim.Canonical. Canonical state omits the value of Req, which only matches replies with requests.
+// Canon implements sim.Canonical. It writes the message to a state fingerprint, or renders it for a trace. Req and
+// Index are written as counters, whose growth alone does not make a new state.
 func (m Msg) Canon(c *sim.Canon) {
 	c.Kind(uint64(m.Kind), m.Kind.String())
 	if c.Rendering() {
@@ -277,8 +278,8 @@ func (m Msg) Canon(c *sim.Canon) {
 	}
 }
 
-// render writes the fields that are set, in the same order for all kinds. It omits the router if the id of the
-// terminator names it.
+// render writes the message for a trace: the fields that are set, in the same order for all kinds. It omits the
+// router if the id of the terminator names it.
 func (m Msg) render(c *sim.Canon) {
 	if m.Term != 0 {
 		c.Ref("", ClassTerm, uint64(m.Term))

@@ -12,7 +12,7 @@ import (
 // differs, its code in the model says so. Durations are in virtual time.
 type Params struct {
 	// Raft (controller/config/config.go, hashicorp/raft 1.7.3).
-	RaftHeartbeat  sim.Duration // HeartbeatTimeout: a follower without a leader stands for election after 1x to 2x this
+	RaftHeartbeat  sim.Duration // HeartbeatTimeout: a follower without a leader starts an election after 1x to 2x this
 	RaftElection   sim.Duration // ElectionTimeout: a candidate tries again after 1x to 2x this
 	RaftLease      sim.Duration // LeaderLeaseTimeout: a leader steps down after this without a quorum
 	RaftApply      sim.Duration // ApplyTimeout: how long a command may wait to be proposed
@@ -98,14 +98,15 @@ type Params struct {
 	Design Design // of ziti-gossip
 
 	// Network.
-	Latency sim.Duration // one way, between any two nodes, unless the plan has another value for a link
+	Latency sim.Duration // one way, between any two nodes, unless the scenario has another value for a link
 	Jitter  sim.Duration
 }
 
 // RaftSnapshots is after how many entries hashicorp/raft compacts its log if OpenZiti does not say.
 const RaftSnapshots = 8192
 
-// Params returns OpenZiti's own values in a release.
+// Params returns OpenZiti's default timeouts and limits in a release. Older releases differ from DefaultParams
+// only in their raft settings.
 func (r Release) Params() Params {
 	p := DefaultParams()
 	if r < Ziti140Pre { // those of the raft library; controllers have their own since 32eddd61c (v1.2.1)
@@ -120,7 +121,8 @@ func (r Release) Params() Params {
 	return p
 }
 
-// DefaultParams returns OpenZiti's own values in its newest release.
+// DefaultParams returns OpenZiti's default timeouts and limits in its newest release, and a network with 10 ms of
+// latency.
 func DefaultParams() Params {
 	const ms, s, m = sim.Millisecond, sim.Second, sim.Minute
 	return Params{
@@ -151,22 +153,23 @@ func DefaultParams() Params {
 
 // Knob is a parameter that can be changed by name.
 type Knob struct {
-	Name  string
-	What  string
-	span  *sim.Duration
-	count *int64
-	words interface {
+	Name     string
+	What     string
+	duration *sim.Duration
+	count    *int64
+	words    interface {
 		fmt.Stringer
 		Set(text string) error
 	}
 }
 
-// AllKnobs returns the parameters that a plan or --set may change, in a fixed order.
+// AllKnobs returns the parameters that a scenario or --set may change, in a fixed order.
 func (p *Params) AllKnobs() []Knob {
 	return append(p.Knobs(), p.Design.knobs()...)
 }
 
-// Knobs returns those of them that are not only for ziti-gossip.
+// Knobs returns the parameters that can be changed by name, except those of ziti-gossip, in a fixed order. They
+// point into p.
 func (p *Params) Knobs() []Knob {
 	rows := []struct {
 		name, what string
@@ -214,7 +217,7 @@ func (p *Params) Knobs() []Knob {
 	}
 	list := make([]Knob, len(rows))
 	for i, r := range rows {
-		list[i] = Knob{Name: r.name, What: r.what, span: r.span, count: r.count}
+		list[i] = Knob{Name: r.name, What: r.what, duration: r.span, count: r.count}
 	}
 	return list
 }
@@ -224,15 +227,15 @@ func (k Knob) Value() string {
 	if k.words != nil {
 		return k.words.String()
 	}
-	if k.span != nil {
-		return k.span.String()
+	if k.duration != nil {
+		return k.duration.String()
 	}
 	return strconv.FormatInt(*k.count, 10)
 }
 
-// least returns the minimum of a duration. It is 0 where 0 has a meaning, such as at once or for ever. Latencies need
-// at least a microsecond. Everything that repeats itself needs a millisecond, or a run would do little else.
-func (k Knob) least() sim.Duration {
+// minDuration returns the smallest value of a duration parameter. It is 0 where 0 has a meaning, such as at once
+// or forever. Latencies need at least a microsecond. Periods need a millisecond, or a run would do little else.
+func (k Knob) minDuration() sim.Duration {
 	switch k.Name {
 	case "jitter", "commit-timeout", "validate-age", "validate-guard", "handler-min", "handler-max", "apply-cost",
 		"recently-removed", "settle-time", "start-look", "retry-age", "retry-total", "reestablish-delay",
@@ -245,8 +248,8 @@ func (k Knob) least() sim.Duration {
 	}
 }
 
-// most returns the maximum of a count.
-func (k Knob) most() int64 {
+// maxCount returns the maximum of a count.
+func (k Knob) maxCount() int64 {
 	switch k.Name {
 	case "send-queue":
 		return sim.QueueMax
@@ -257,9 +260,9 @@ func (k Knob) most() int64 {
 	}
 }
 
-// fewest returns the minimum of a count.
-func (k Knob) fewest() int64 {
-	if k.most() == 1 {
+// minCount returns the minimum of a count.
+func (k Knob) minCount() int64 {
+	if k.maxCount() == 1 {
 		return 0
 	}
 	return 1
@@ -268,7 +271,8 @@ func (k Knob) fewest() int64 {
 // countMax is the maximum of most counts.
 const countMax = 1 << 20
 
-// Set changes a parameter by name. If the name is unknown, the error lists all names.
+// Set parses value and assigns it to the named parameter. It fails if the value is out of the parameter's range.
+// If the name is unknown, the error lists all names.
 func (p *Params) Set(name, value string) error {
 	names := []string{}
 	for _, k := range p.AllKnobs() {
@@ -282,23 +286,23 @@ func (p *Params) Set(name, value string) error {
 			}
 			return nil
 		}
-		if k.span != nil {
+		if k.duration != nil {
 			d, err := sim.ParseDuration(value)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			if d < k.least() {
-				return fmt.Errorf("%s: %s is too short (at least %s)", name, d, k.least())
+			if d < k.minDuration() {
+				return fmt.Errorf("%s: %s is too short (at least %s)", name, d, k.minDuration())
 			}
-			*k.span = d
+			*k.duration = d
 			return nil
 		}
 		n, err := strconv.ParseInt(value, 10, 32)
-		if err != nil || n < k.fewest() {
-			return fmt.Errorf("%s: bad count %q: write a whole number from %d", name, value, k.fewest())
+		if err != nil || n < k.minCount() {
+			return fmt.Errorf("%s: bad count %q: write a whole number from %d", name, value, k.minCount())
 		}
-		if n > k.most() {
-			return fmt.Errorf("%s: %d is too many (at most %d)", name, n, k.most())
+		if n > k.maxCount() {
+			return fmt.Errorf("%s: %d is too many (at most %d)", name, n, k.maxCount())
 		}
 		*k.count = n
 		return nil

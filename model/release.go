@@ -43,7 +43,8 @@ type Algorithm struct {
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.
 func (a Algorithm) Label() string { return cmp.Or(a.Version, a.Name) }
 
-// Algorithms returns OpenZiti's releases in the model, oldest first, and the reference.
+// Algorithms returns the releases of OpenZiti that are modelled, oldest first, and then Gyre's reference
+// algorithm.
 func Algorithms() []Algorithm {
 	return []Algorithm{
 		{
@@ -110,8 +111,9 @@ func Algorithms() []Algorithm {
 	}
 }
 
-// LookupAlgorithm finds an algorithm or a variant by name. The name of a variant begins with its release. Then it has
-// +B24 for each bug that is on, -sync for each cure that is off, and -S11 for each suspect that is cured.
+// LookupAlgorithm finds an algorithm or a variant by name. The name of a variant begins with its release, followed
+// by +B24 for each bug that is on, -sync for each safeguard (Cure) that is off, and -S11 for each suspected
+// weakness that is fixed. Only the canonical spelling and order are accepted.
 func LookupAlgorithm(name string) (Algorithm, bool) {
 	base, found := Algorithm{}, false
 	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm()) {
@@ -136,12 +138,13 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	return v, err == nil && v.Name == name
 }
 
-// Variant returns the algorithm with some bugs on, cures off and suspects cured, and with the name of that variant. The
-// error says which of them the algorithm does not have.
+// Variant returns the algorithm with some bugs switched on, safeguards of the reference switched off, and
+// suspected weaknesses fixed, under the name of that variant. The error says which of them the algorithm does not
+// have.
 func (a Algorithm) Variant(bugs Bugs, without Cures, cured Suspects) (Algorithm, error) {
 	for _, b := range bugs.List() {
-		if !b.row().HasSwitch(a.Release) {
-			return a, fmt.Errorf("%s: not a bug of %s (it belongs to %s)", b, a.Name, b.row().SwitchedIn())
+		if !b.baseInfo().HasSwitch(a.Release) {
+			return a, fmt.Errorf("%s: not a bug of %s (it belongs to %s)", b, a.Name, b.baseInfo().SwitchedIn())
 		}
 	}
 	if without != 0 && a.Release != Reference {

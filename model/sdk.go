@@ -102,7 +102,7 @@ const (
 const DialWait = 5 * sim.Second
 
 // SDKIndex is the first terminator index for SDK hosts. The index of such a terminator is the number of its listener,
-// which is unique in the plan.
+// which is unique in the scenario.
 const SDKIndex uint16 = 1 << 15
 
 // SDKName names the process with an SDK that has the terminators with an index, as scenarios do; false if their router

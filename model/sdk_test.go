@@ -2,8 +2,8 @@ package model
 
 import "testing"
 
-// TestSDKWords: every constant of SDK hosting has a name in traces.
-func TestSDKWords(t *testing.T) {
+// TestEverySDKConstantHasTraceName: every constant of SDK hosting has a name in traces.
+func TestEverySDKConstantHasTraceName(t *testing.T) {
 	for k := SDKBind; k < sdkKindEnd; k++ {
 		if k.String() == "?" {
 			t.Errorf("kind %d has no word", k)

@@ -23,15 +23,16 @@ type Versions struct {
 // commits: see package facts.
 func AllVersions() []Versions {
 	var list []Versions
-	rows := catalogue()
+	rows := baseCatalogue()
 	for _, r := range facts.Releases() {
-		list = append(list, represent(r, rows))
+		list = append(list, mapToRelease(r, rows))
 	}
 	return list
 }
 
-// represent finds the release that plays versions, and how they differ from it.
-func represent(r facts.Release, rows []BugInfo) Versions {
+// mapToRelease finds the release of the model that stands for a range of OpenZiti versions, and computes how those
+// versions differ from it: in the bugs that they have, and in their settings.
+func mapToRelease(r facts.Release, rows []BugInfo) Versions {
 	v := Versions{First: r.First, Last: r.Last, Release: Ziti100}
 	has := map[string]bool{}
 	for id := range strings.FieldsSeq(r.Facts) {
@@ -42,19 +43,19 @@ func represent(r facts.Release, rows []BugInfo) Versions {
 			v.Release = a.Release
 		}
 	}
-	always := v.Release.SDKBugs()
+	inherent := v.Release.SDKBugs()
 	for i := range rows {
 		b := rows[i].Bug
 		if rows[i].Name != "" {
 			continue // no version is told apart by it
 		}
 		if slices.Contains(rows[i].Inherent, v.Release) {
-			always = always.With(b)
+			inherent = inherent.With(b)
 		}
 		switch {
-		case has[b.String()] && !always.Has(b):
+		case has[b.String()] && !inherent.Has(b):
 			v.Extra = v.Extra.With(b)
-		case !has[b.String()] && always.Has(b):
+		case !has[b.String()] && inherent.Has(b):
 			v.Fixed = v.Fixed.With(b)
 		}
 	}
@@ -78,14 +79,14 @@ func represent(r facts.Release, rows []BugInfo) Versions {
 }
 
 // Algorithm returns the model's release that represents these versions.
-func (v Versions) Algorithm() Algorithm { return nameOf(v.Release) }
+func (v Versions) Algorithm() Algorithm { return algorithmOf(v.Release) }
 
-// switched returns the bugs of these versions that can be switched on in the model's release. A race is not,
+// switchableBugs returns the bugs of these versions that can be switched on in the model's release. A race is not,
 // because its switch makes it go wrong every time.
-func (v Versions) switched() Bugs {
+func (v Versions) switchableBugs() Bugs {
 	var on Bugs
 	for _, b := range v.Extra.List() {
-		if row := b.row(); row.HasSwitch(v.Release) && row.Race == "" {
+		if row := b.baseInfo(); row.HasSwitch(v.Release) && row.Race == "" {
 			on = on.With(b)
 		}
 	}
@@ -96,7 +97,7 @@ func (v Versions) switched() Bugs {
 // parameter set has the settings to name.
 func (v Versions) Differences(set []string) string {
 	var parts, flags []string
-	if on := v.switched(); on != 0 {
+	if on := v.switchableBugs(); on != 0 {
 		flags = append(flags, "--bug "+on.String())
 	}
 	for _, s := range set {
@@ -105,7 +106,7 @@ func (v Versions) Differences(set []string) string {
 	if flags != nil {
 		parts = append(parts, "with "+strings.Join(flags, " "))
 	}
-	if missing := v.Extra &^ v.switched(); missing != 0 {
+	if missing := v.Extra &^ v.switchableBugs(); missing != 0 {
 		parts = append(parts, "the model lacks "+missing.String())
 	}
 	if v.Fixed != 0 {
@@ -117,18 +118,19 @@ func (v Versions) Differences(set []string) string {
 	return strings.Join(parts, "; ")
 }
 
-// ForVersion finds the algorithm that plays an OpenZiti version, written v1.6.8, 1.6.8 or ziti-1.6.8: the release that
-// represents the version, with the version's further bugs switched on. SettingsOf has its settings. The note tells the
-// user all of that, and what the model cannot do. For a version that is not in the table, ForVersion returns the
-// algorithm of the version before it, and the note says so. Chosen are settings that the user has chosen himself.
+// ForVersion finds the algorithm that simulates an OpenZiti version, written v1.6.8, 1.6.8 or ziti-1.6.8: the
+// release that represents the version, with the version's further bugs switched on. SettingsOf returns its
+// settings. The note tells the user all of that, and what the model cannot do. For a version that is not in the
+// table, ForVersion returns the algorithm of the version before it, and the note says so. chosen lists the
+// settings, as name=value, that the user has made.
 func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok bool) {
 	name = "v" + strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
 	wanted := facts.Numbers(name)
 	if wanted == nil {
 		return Algorithm{}, "", false
 	}
-	row := rowOf(wanted)
-	row.HA = row.HA && !sets(chosen, "ha")
+	row := versionsContaining(wanted)
+	row.HA = row.HA && !hasSetting(chosen, "ha")
 	a = row.Algorithm()
 	as, known := facts.Known("ziti", name)
 	switch {
@@ -142,11 +144,11 @@ func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok boo
 	default:
 		note = fmt.Sprintf("%s is in no release. It is played as %s: %s", name, as, a.Name)
 	}
-	row.Extra = row.switched() // the answer says when what the model lacks matters
+	row.Extra = row.switchableBugs() // the answer says when what the model lacks matters
 	if d := row.Differences(SettingsOf(name, chosen...)); d != "" {
 		note += " (" + d + ")"
 	}
-	if on := row.switched(); on != 0 {
+	if on := row.switchableBugs(); on != 0 {
 		var err error
 		a, err = a.Variant(on, 0, 0)
 		sim.Assert(err == nil, "versions: %v", err)
@@ -161,19 +163,20 @@ func SettingsOf(version string, chosen ...string) []string {
 	if version == "" {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(rowOf(facts.Numbers(version)).Set), func(s string) bool {
+	return slices.DeleteFunc(slices.Clone(versionsContaining(facts.Numbers(version)).Set), func(s string) bool {
 		name, _, _ := strings.Cut(s, "=")
-		return sets(chosen, name)
+		return hasSetting(chosen, name)
 	})
 }
 
-// sets reports whether a setting is in a list of name=value.
-func sets(list []string, name string) bool {
+// hasSetting reports whether a setting is in a list of name=value.
+func hasSetting(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(s string) bool { return strings.HasPrefix(s, name+"=") })
 }
 
-// rowOf returns the row of a version, or of the one before it.
-func rowOf(version []uint64) Versions {
+// versionsContaining returns the range that contains a version, or else the range before it. For a version older
+// than all ranges it returns the oldest, with the bugs that package facts knows of that version.
+func versionsContaining(version []uint64) Versions {
 	all := facts.Releases()
 	row := all[0]
 	for _, r := range all {
@@ -189,14 +192,14 @@ func rowOf(version []uint64) Versions {
 			}
 		}
 	}
-	return represent(row, catalogue())
+	return mapToRelease(row, baseCatalogue())
 }
 
 // Older reports whether a version of OpenZiti is older than another, both written as in 1.6.8 or 2.0.0-pre4.
 func Older(a, b string) bool { return facts.Older(a, b) }
 
-// RunAs finds what a node runs that a plan gives a release: an algorithm by its name, or a version of OpenZiti. The
-// number of a version grows with it, and is 0 for an algorithm.
+// RunAs resolves the release that a scenario gives a node: an algorithm by its name, or a version of OpenZiti.
+// version is a number that orders OpenZiti's versions, and is 0 for an algorithm.
 func RunAs(name string) (a Algorithm, version uint64, ok bool) {
 	a, ok = LookupAlgorithm(name)
 	if ok {
@@ -206,11 +209,11 @@ func RunAs(name string) (a Algorithm, version uint64, ok bool) {
 	if !ok {
 		return a, 0, false
 	}
-	return a, rank(a.Version), true
+	return a, versionNumber(a.Version), true
 }
 
-// rank returns the number of a version, which grows with it.
-func rank(version string) (n uint64) {
+// versionNumber encodes a version as a number that grows with it.
+func versionNumber(version string) (n uint64) {
 	parts := facts.Numbers(version)
 	for i, part := range parts {
 		if i == len(parts)-1 {
@@ -221,12 +224,12 @@ func rank(version string) (n uint64) {
 	return n
 }
 
-// Runs reports whether the plan has named a version for this node that is in a range.
+// Runs reports whether the scenario has given this node a version from first to last.
 func (c *Config) Runs(first, last string) bool {
-	return c.Version != 0 && rank(first) <= c.Version && c.Version <= rank(last)
+	return c.Version != 0 && versionNumber(first) <= c.Version && c.Version <= versionNumber(last)
 }
 
-// Has reports whether the plan has named a version for this node that has a fact of package facts.
+// Has reports whether the scenario has given this node a version that has the fact of package facts with this id.
 func (c *Config) Has(id string) bool {
 	return c.Version != 0 && slices.ContainsFunc(facts.Of(id).Ranges, func(r facts.Range) bool {
 		return c.Runs(r.First, r.Last)
@@ -240,19 +243,19 @@ func (c *Config) Suppose(version string) {
 	}
 }
 
-// Lacking returns the bugs of a version that are not played with it.
+// Lacking returns the bugs that a version has but that its simulation lacks.
 func Lacking(version string) Bugs {
 	if facts.Numbers(version) == nil {
 		return 0
 	}
-	row := rowOf(facts.Numbers(version))
-	return row.Extra &^ row.switched()
+	row := versionsContaining(facts.Numbers(version))
+	return row.Extra &^ row.switchableBugs()
 }
 
-// Surplus returns the bugs that are played with a version although it has fixed them.
+// Surplus returns the bugs that the simulation of a version has although the version has fixed them.
 func Surplus(version string) Bugs {
 	if facts.Numbers(version) == nil {
 		return 0
 	}
-	return rowOf(facts.Numbers(version)).Fixed
+	return versionsContaining(facts.Numbers(version)).Fixed
 }

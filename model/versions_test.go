@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// TestVersions checks the table of versions. The ranges are in order and do not overlap, and each difference is one.
-func TestVersions(t *testing.T) {
+// TestVersionRangesAreOrderedAndDistinct checks the table of versions. The ranges are in order and do not overlap, and
+// each difference is one.
+func TestVersionRangesAreOrderedAndDistinct(t *testing.T) {
 	var last []uint64
 	for _, v := range AllVersions() {
 		from, to := facts.Numbers(v.First), facts.Numbers(v.Last)

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Cure is one of the four parts of the reference that prevent the create/delete spin. Each can be switched off.
+// Cure is one of the four safeguards of the reference algorithm that prevent the create/delete spin. Each can be
+// switched off.
 type Cure uint8
 
 // The four cures.
@@ -46,8 +47,8 @@ func (s Cures) List() []Cure {
 	return list
 }
 
-// ParseCures parses cures separated by commas, as in sync,order. An empty text is the empty set. The error names the
-// unknown word.
+// ParseCures parses names of the reference's safeguards separated by commas, as in sync,order. An empty text is
+// the empty set. The error names the unknown word.
 func ParseCures(text string) (Cures, error) {
 	var s Cures
 	if text == "" {
@@ -67,8 +68,8 @@ func ParseCures(text string) (Cures, error) {
 	return s, nil
 }
 
-// Suspect is the number of a known weakness of ziti-2.1.0: 11 is S11. Each has a small cure, which is ours and not part
-// of OpenZiti.
+// Suspect is the number of a suspected weakness of ziti-2.1.0: 11 is S11. Each has a small fix (its "cure"), which
+// is Gyre's and not part of OpenZiti.
 type Suspect uint8
 
 // String renders a suspect as S11.
@@ -80,7 +81,7 @@ type SuspectCure struct {
 	Cure    string // what the cure changes, in one line
 }
 
-// SuspectCures returns the suspects that have a cure, in order of their numbers.
+// SuspectCures returns the suspected weaknesses for which the model has a fix, in order of their numbers.
 func SuspectCures() []SuspectCure {
 	return []SuspectCure{
 		{1, "a leader that is not connected, or does not answer, is chosen like any other controller"},
@@ -120,8 +121,8 @@ func (s Suspects) List() []Suspect {
 	return list
 }
 
-// ParseWithout parses what an algorithm should do without, separated by commas: cures of the reference, as in
-// sync,order, or suspects of ziti-2.1.0, as in S11. The error names the unknown word.
+// ParseWithout parses the value of --without, a list separated by commas: safeguards of the reference to switch
+// off, as in sync,order, or weaknesses of ziti-2.1.0 to fix, as in S11. The error names the unknown word.
 func ParseWithout(text string) (Cures, Suspects, error) {
 	var cures Cures
 	var suspects Suspects
@@ -136,13 +137,14 @@ func ParseWithout(text string) (Cures, Suspects, error) {
 		}
 		c, err := ParseCures(word)
 		if err != nil || word == "" {
-			return 0, 0, fmt.Errorf("unknown cure or suspect %q (have %s)", word, haveWithout())
+			return 0, 0, fmt.Errorf("unknown cure or suspect %q (have %s)", word, withoutChoices())
 		}
 		cures |= c
 	}
 	return cures, suspects, nil
 }
 
+// parseSuspect parses a word such as S11 or s11. It fails unless the model has a fix for that suspect.
 func parseSuspect(word string) (Suspect, bool) {
 	digits, ok := strings.CutPrefix(strings.ToUpper(word), "S")
 	n, err := strconv.ParseUint(digits, 10, 6)
@@ -157,7 +159,7 @@ func parseSuspect(word string) (Suspect, bool) {
 	return 0, false
 }
 
-func haveWithout() string {
+func withoutChoices() string {
 	names := cureNames[:]
 	for _, c := range SuspectCures() {
 		names = append(names, c.Suspect.String())

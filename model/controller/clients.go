@@ -18,8 +18,8 @@ type clientSession struct {
 	token   model.Token
 }
 
-// maxListedRouters is how many routers an answer can name. Until ziti#2046 it was 10, and they were the first ones, whether
-// connected or not.
+// maxListedRouters is how many routers an answer can name. Until ziti#2046 it was 10, and they were the first ones,
+// whether connected or not.
 const (
 	maxListedRouters    = 25
 	maxListedRoutersOld = 10

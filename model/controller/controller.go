@@ -115,7 +115,8 @@ func (c *controller) setNodeIndex(id sim.NodeID, at int32) {
 
 // channel returns what the controller knows of a router, or nil if the node is no router.
 func (c *controller) channel(router sim.NodeID) *channel {
-	if int(router) >= len(c.nodeIndex) || router < 0 || c.nodeIndex[router] <= 0 || int(c.nodeIndex[router]) > len(c.channels) {
+	if int(router) >= len(c.nodeIndex) || router < 0 || c.nodeIndex[router] <= 0 ||
+		int(c.nodeIndex[router]) > len(c.channels) {
 		return nil
 	}
 	return &c.channels[c.nodeIndex[router]-1]

@@ -83,9 +83,9 @@ func (c *controller) createOrFind(m model.Msg) {
 	}
 }
 
-// createReportingFailures is CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744). A refusal by
-// policies is still only logged; every other failure is answered. Until 10f4ad046 (v1.6.6) any controller that has
-// the row answers success, although the delete of the row may be on its way (B26).
+// createReportingFailures is CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744). A
+// refusal by policies is still only logged; every other failure is answered. Until 10f4ad046 (v1.6.6) any controller
+// that has the row answers success, although the delete of the row may be on its way (B26).
 func (c *controller) createReportingFailures(m model.Msg) {
 	if !c.checkPoliciesSilently(&m) {
 		return

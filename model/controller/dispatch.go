@@ -95,9 +95,9 @@ func (c *controller) isRetryable(code model.Code) bool {
 	return code == model.RateLimited || code == model.Leaderless && c.profile.leaderlessIsBusy
 }
 
-// leaderUnreachableCode returns the outcome if the leader cannot be reached, or does not answer in time. Before ziti#3318 this is a
-// plain error. Before ziti-1.4.0-pre the difference matters for terminators of SDKs only, because nobody else gets an
-// answer.
+// leaderUnreachableCode returns the outcome if the leader cannot be reached, or does not answer in time. Before
+// ziti#3318 this is a plain error. Before ziti-1.4.0-pre the difference matters for terminators of SDKs only, because
+// nobody else gets an answer.
 func (c *controller) leaderUnreachableCode(a *requester) model.Code {
 	if c.profile.silentLeaderFails || c.release < model.Ziti140Pre && a.msg.Term.SDK() {
 		return model.Other

@@ -5,9 +5,9 @@ import (
 	"gyre/sim"
 )
 
-// forwardQueue is the queue of commands that followers have forwarded to this leader (controller/raft/mesh, NewLogEntry).
-// Before ffe6e16b7 (ziti#3318) one worker took a command only when the one before it was applied. Since then 64
-// workers submit in order and wait in parallel.
+// forwardQueue is the queue of commands that followers have forwarded to this leader (controller/raft/mesh,
+// NewLogEntry). Before ffe6e16b7 (ziti#3318) one worker took a command only when the one before it was applied. Since
+// then 64 workers submit in order and wait in parallel.
 type forwardQueue struct {
 	queue    []forwardedCommand
 	head     int

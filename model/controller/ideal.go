@@ -22,8 +22,8 @@ func (d *db) policyWants(router sim.NodeID, service model.ServiceID, index uint1
 	return p.allowed && index < p.n
 }
 
-// consistentWithPolicies reports whether the policies in the log so far call for a create or delete. The operator may delete anything.
-// If a policy calls for such a row, the leader creates it again.
+// consistentWithPolicies reports whether the policies in the log so far call for a create or delete. The operator may
+// delete anything. If a policy calls for such a row, the leader creates it again.
 func (d *db) consistentWithPolicies(e *model.Entry) bool {
 	switch {
 	case e.Verb == model.CreateTerm:
@@ -35,8 +35,8 @@ func (d *db) consistentWithPolicies(e *model.Entry) bool {
 	return true
 }
 
-// desiredCount returns how many terminators of a service a router is told to host. In the algorithm ideal it may create no
-// others.
+// desiredCount returns how many terminators of a service a router is told to host. In the algorithm ideal it may create
+// no others.
 func (d *db) desiredCount(p *policy) uint16 {
 	if d.ideal && !p.allowed {
 		return 0

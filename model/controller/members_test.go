@@ -84,8 +84,8 @@ func (m *memberWorld) agree(what string, ids ...sim.NodeID) {
 	}
 }
 
-// TestControllerJoinsAndLeavesMesh: a spare joins as a voter or non-voter, is restarted, leaves and joins again, whatever its id and
-// whoever leads. Before it joins, it has no connections.
+// TestControllerJoinsAndLeavesMesh: a spare joins as a voter or non-voter, is restarted, leaves and joins again,
+// whatever its id and whoever leads. Before it joins, it has no connections.
 func TestControllerJoinsAndLeavesMesh(t *testing.T) {
 	for _, release := range releases() {
 		for _, spare := range []sim.NodeID{ctl1, ctl2, ctl3} {
@@ -156,7 +156,8 @@ func TestMembersSurviveRestart(t *testing.T) {
 	}
 	m.after(30 * sim.Second)
 	m.agree("restarted without the first", ctl2, ctl3)
-	if m.node(ctl2).responsibleForDial(m.node(ctl2).peer(ctl1)) || m.node(ctl3).responsibleForDial(m.node(ctl3).peer(ctl1)) {
+	if m.node(ctl2).responsibleForDial(m.node(ctl2).peer(ctl1)) ||
+		m.node(ctl3).responsibleForDial(m.node(ctl3).peer(ctl1)) {
 		t.Error("who has left is dialled after a restart")
 	}
 }

@@ -75,8 +75,8 @@ func TestLeaderDialsEveryMember(t *testing.T) {
 	}
 }
 
-// TestSimultaneousDialsKeepOneConnection: if two controllers dial each other at once, both keep the connection that the lower id has dialled,
-// whichever comes first.
+// TestSimultaneousDialsKeepOneConnection: if two controllers dial each other at once, both keep the connection that the
+// lower id has dialled, whichever comes first.
 func TestSimultaneousDialsKeepOneConnection(t *testing.T) {
 	for _, accepted := range []bool{false, true} { // whether the other controller has dialled the first connection
 		for _, peer := range []sim.NodeID{ctl1, ctl3} {

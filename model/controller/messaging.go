@@ -45,8 +45,9 @@ const (
 	eventAllValid                       // v1.1.8: a follower answers in place of the router
 )
 
-// validationLoop is RouterMessaging (controller/network/router_messaging.go). One goroutine asks routers whether they host the
-// terminators in the database. Its state is only in memory, so a crash loses validations and deletes that are due.
+// validationLoop is RouterMessaging (controller/network/router_messaging.go). One goroutine asks routers whether they
+// host the terminators in the database. Its state is only in memory, so a crash loses validations and deletes that are
+// due.
 //
 // Upstream the queue of events has 16 places, and a sender waits while it is full. Here the queue has no limit, and one
 // task at a time handles all events in it.
@@ -267,7 +268,8 @@ func (c *controller) agedRows(r *validationList) *model.CheckList {
 	return body
 }
 
-// validationInProgress reports whether a validation is in progress. After the guard time, an unanswered one no longer counts.
+// validationInProgress reports whether a validation is in progress. After the guard time, an unanswered one no longer
+// counts.
 func (c *controller) validationInProgress(r *validationList) bool {
 	if r.checking && c.now.Sub(r.sentAt) > c.params.ValidateGuard {
 		r.checking = false

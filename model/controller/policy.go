@@ -40,8 +40,8 @@ func (p *policy) allow(allowed bool, index uint64) {
 
 func compareService(p policy, s model.ServiceID) int { return int(p.service) - int(s) }
 
-// ensurePolicy returns the policy for a router and a service. It creates the policy if needed. The pointer is valid until the
-// next call.
+// ensurePolicy returns the policy for a router and a service. It creates the policy if needed. The pointer is valid
+// until the next call.
 func (d *db) ensurePolicy(router sim.NodeID, service model.ServiceID) *policy {
 	d.ensureService(service)
 	of := d.router(router)
@@ -89,8 +89,8 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 	return index
 }
 
-// desiredServices returns the services that a router may host. If stamp is not 0, it becomes the Index of every service (full
-// states before ziti-1.4.0). Otherwise the Index is the version.
+// desiredServices returns the services that a router may host. If stamp is not 0, it becomes the Index of every service
+// (full states before ziti-1.4.0). Otherwise the Index is the version.
 func (d *db) desiredServices(router sim.NodeID, stamp uint64) *model.DesiredList {
 	of := d.router(router)
 	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(of.policies))}

@@ -132,9 +132,9 @@ func (c *controller) sendChange(ch *channel, id uint64, change *modelChange) {
 	c.send(ch, m)
 }
 
-// sendFullState sends the full data model. In v1.1.8 everything in it, including the identity, has the index of the newest
-// command. So a router that compares indexes believes that everything has changed (ziti#2288). Later the identity has
-// the index of its own last change.
+// sendFullState sends the full data model. In v1.1.8 everything in it, including the identity, has the index of the
+// newest command. So a router that compares indexes believes that everything has changed (ziti#2288). Later the
+// identity has the index of its own last change.
 func (c *controller) sendFullState(ch *channel) {
 	m := &c.models[c.nodeIndex[ch.router]-1]
 	s := model.Msg{Kind: model.DataState, Flags: model.Full, Req: m.sub.id, Index: m.index}
@@ -149,10 +149,10 @@ func (c *controller) sendFullState(ch *channel) {
 	c.send(ch, s)
 }
 
-// handleSubscribe starts or renews a lease (controller/handler_edge_ctrl, sync strategy; HEAD). The router gets the changes
-// that it lacks if the controller still has them. Otherwise it gets the full data model. It also gets the full data
-// model if it is ahead of the leader, but before v2.0.0 not if the leader's database is a copied file. A follower that
-// is behind the router sends nothing until it has caught up.
+// handleSubscribe starts or renews a lease (controller/handler_edge_ctrl, sync strategy; HEAD). The router gets the
+// changes that it lacks if the controller still has them. Otherwise it gets the full data model. It also gets the full
+// data model if it is ahead of the leader, but before v2.0.0 not if the leader's database is a copied file. A follower
+// that is behind the router sends nothing until it has caught up.
 func (c *controller) handleSubscribe(m model.Msg) {
 	ch := c.channel(m.Router)
 	if uint64(ch.conn) != m.Index {
@@ -186,8 +186,8 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	}
 }
 
-// syncPushedModel brings a router up to date that has connected (v1.1.8: controller/sync_strats/sync_instant.go). Only a
-// router without a data model gets it in full. Any other gets the changes after its index, without the newest one
+// syncPushedModel brings a router up to date that has connected (v1.1.8: controller/sync_strats/sync_instant.go). Only
+// a router without a data model gets it in full. Any other gets the changes after its index, without the newest one
 // (ReplayFrom in common/event_cache.go). If its index is not that of a change which this controller remembers, it gets
 // nothing.
 func (c *controller) syncPushedModel(ch *channel, r *routerModel, routerIndex uint64) {

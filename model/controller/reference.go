@@ -27,8 +27,8 @@ type fenced struct {
 	fence
 }
 
-// advanceFence reports whether an operation may be applied, because there was no newer one for its id. If so, it records the
-// generation.
+// advanceFence reports whether an operation may be applied, because there was no newer one for its id. If so, it
+// records the generation.
 func (d *db) advanceFence(term model.TermID, gen, index uint64) bool {
 	if gen < d.fences[term].gen {
 		return false
@@ -138,8 +138,8 @@ func (f fences) canon(v *sim.Canon) {
 	}
 }
 
-// waitsToCatchUp reports whether a router that is ahead of this controller must wait until the controller has caught up. This
-// may concern the leader too: it has the whole log, but may apply it late.
+// waitsToCatchUp reports whether a router that is ahead of this controller must wait until the controller has caught
+// up. This may concern the leader too: it has the whole log, but may apply it late.
 func (c *controller) waitsToCatchUp() bool {
 	return c.db.ideal || c.release == model.Reference && !c.cfg.Without.Has(model.Sync)
 }

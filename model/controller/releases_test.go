@@ -135,8 +135,8 @@ func TestHandlersOfReleases(t *testing.T) {
 	}
 }
 
-// TestInitialAddressesDependOnRelease checks what a router learns about the leader when it connects (controller/settings.go; since
-// ffe6e16b7).
+// TestInitialAddressesDependOnRelease checks what a router learns about the leader when it connects
+// (controller/settings.go; since ffe6e16b7).
 func TestInitialAddressesDependOnRelease(t *testing.T) {
 	for _, release := range releases() {
 		r := newRig(t, release)

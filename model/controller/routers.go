@@ -167,9 +167,9 @@ func (c *controller) flushBacklogs() {
 	}
 }
 
-// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). Before ziti-1.4.0 the list has
-// the index of the newest command, and not that of the membership. Before ziti-1.8.0 a leader does not say that it
-// leads.
+// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). Before
+// ziti-1.4.0 the list has the index of the newest command, and not that of the membership. Before ziti-1.8.0 a leader
+// does not say that it leads.
 func (c *controller) sendInitialAddresses(ch *channel) {
 	switch c.profile.listIndex {
 	case byCommand:
@@ -244,8 +244,8 @@ func (c *controller) mishandleSecondConnection(ch *channel, conn sim.ConnID) {
 	c.clearChannel(ch)
 }
 
-// handleUnlistedMessage answers a message on a connection that is not in the table (B42). Heartbeats are answered. Every
-// request fails, because the controller does not find the router (loadRouter).
+// handleUnlistedMessage answers a message on a connection that is not in the table (B42). Heartbeats are answered.
+// Every request fails, because the controller does not find the router (loadRouter).
 func (c *controller) handleUnlistedMessage(ch *channel, conn sim.ConnID, m *model.Msg) {
 	if ch.unlisted != conn || conn == 0 {
 		return

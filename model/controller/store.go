@@ -124,8 +124,8 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	}
 }
 
-// fromGenesis reports whether a row comes from the genesis. A restart creates such a row again unless a record says that
-// it was deleted, so that record must stay.
+// fromGenesis reports whether a row comes from the genesis. A restart creates such a row again unless a record says
+// that it was deleted, so that record must stay.
 func (d *db) fromGenesis(term model.TermID) bool { return !d.full && d.genesis[term] }
 
 // savePolicy saves the parts of a policy that index has changed. If index is 0, it saves all of it.

@@ -42,8 +42,8 @@ func (c *controller) applySourceOrLeaderRule(r *validationList) {
 	}
 }
 
-// runValidationJob is the pool job that sends a validation. If the connection has ended, the request is lost, and the loop waits
-// until the guard time is over. So a router that reconnects quickly may not be asked for three minutes.
+// runValidationJob is the pool job that sends a validation. If the connection has ended, the request is lost, and the
+// loop waits until the guard time is over. So a router that reconnects quickly may not be asked for three minutes.
 func (c *controller) runValidationJob(ch *channel, r *validationList, connLost bool, m model.Msg) {
 	switch {
 	case c.leaderless():
@@ -152,10 +152,11 @@ func (c *controller) validateOld(ch *channel, r *validationList) {
 	}
 }
 
-// runOldValidationJob is the pool job that sends a validation, before v1.2. In v1.0.0 a follower sends nothing, but the guard time
-// runs. If it becomes the leader meanwhile, it validates nothing for up to three minutes. In v1.1.8 (094542732) a
-// follower acts as if all terminators were valid, even those that were added meanwhile. Without a leader, every
-// controller asks. If the connection has ended, the request is lost, and the loop waits until the guard time is over.
+// runOldValidationJob is the pool job that sends a validation, before v1.2. In v1.0.0 a follower sends nothing, but the
+// guard time runs. If it becomes the leader meanwhile, it validates nothing for up to three minutes. In v1.1.8
+// (094542732) a follower acts as if all terminators were valid, even those that were added meanwhile. Without a leader,
+// every controller asks. If the connection has ended, the request is lost, and the loop waits until the guard time is
+// over.
 func (c *controller) runOldValidationJob(ch *channel, connLost bool, m model.Msg) {
 	switch {
 	case c.log.IsLeader() || c.leaderless():
@@ -167,8 +168,9 @@ func (c *controller) runOldValidationJob(ch *channel, connLost bool, m model.Msg
 	}
 }
 
-// deleteDeniedRows handles a router's answers before v1.2 (DeleteInvalid). Every row that the router denies is deleted at once,
-// whatever its marker, and whatever has happened since the router was asked. Only then does the loop get the answers.
+// deleteDeniedRows handles a router's answers before v1.2 (DeleteInvalid). Every row that the router denies is deleted
+// at once, whatever its marker, and whatever has happened since the router was asked. Only then does the loop get the
+// answers.
 func (c *controller) deleteDeniedRows(m model.Msg) {
 	body, ok := m.Body.(*model.CheckList)
 	sim.Assert(ok, "a validation reply without a list")
@@ -188,9 +190,9 @@ func (c *controller) deleteDeniedRows(m model.Msg) {
 	c.dispatch(e, requester{purpose: forBatch, msg: m})
 }
 
-// handleOldValidationReply ends a validation before v1.2. If invalid rows were deleted, every row of the answer is settled, even one
-// that was created again meanwhile. If the delete failed, the router is asked again about the invalid rows. If there
-// were no invalid rows, an answer counts only if it has the marker of the row.
+// handleOldValidationReply ends a validation before v1.2. If invalid rows were deleted, every row of the answer is
+// settled, even one that was created again meanwhile. If the delete failed, the router is asked again about the invalid
+// rows. If there were no invalid rows, an answer counts only if it has the marker of the row.
 func (c *controller) handleOldValidationReply(r *validationList, body *model.CheckList, deleted bool) {
 	r.checking = false
 	for i := range body.Checks {

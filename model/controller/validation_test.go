@@ -142,8 +142,8 @@ func TestValidationDeletes(t *testing.T) {
 	}
 }
 
-// TestMarkersIdentifyStaleAnswers: a row is created again while its validation is in progress. ziti-2.1.0 then asks again. Before v1.2 the
-// old answer deletes the new row. If that delete fails, the router is asked again.
+// TestMarkersIdentifyStaleAnswers: a row is created again while its validation is in progress. ziti-2.1.0 then asks
+// again. Before v1.2 the old answer deletes the new row. If that delete fails, the router is asked again.
 func TestMarkersIdentifyStaleAnswers(t *testing.T) {
 	for _, test := range []struct {
 		release model.Release
@@ -280,8 +280,8 @@ func TestDeleteGuard(t *testing.T) {
 	}
 }
 
-// TestFailedDeleteBatchIsRetried: a failed batch stays queued, and the next turn of the loop tries again. Ids without a row are
-// dropped.
+// TestFailedDeleteBatchIsRetried: a failed batch stays queued, and the next turn of the loop tries again. Ids without a
+// row are dropped.
 func TestFailedDeleteBatchIsRetried(t *testing.T) {
 	r := newRig(t, model.Ziti210)
 	r.lead()

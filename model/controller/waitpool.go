@@ -30,7 +30,8 @@ func (c *controller) newWaitPool() waitPool {
 // be told to retry, it parks the write in the pool instead.
 func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
 	e := o.entry
-	if !c.limiter.pool.enabled || e.Verb != model.CreateTerm || e.Term.SDK() || !c.profile.answersFailures || !c.isRetryable(why) {
+	routerRetries := e.Verb == model.CreateTerm && !e.Term.SDK() && c.profile.answersFailures && c.isRetryable(why)
+	if !c.limiter.pool.enabled || !routerRetries {
 		c.complete(o, why, 0)
 		return
 	}

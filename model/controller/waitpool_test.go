@@ -83,7 +83,8 @@ func TestParkedForwardFreesItsWorker(t *testing.T) {
 	}
 }
 
-// TestOnlyCreatesInLargeClustersAreParked: a request that is no create, and any request in a small cluster, is refused at once.
+// TestOnlyCreatesInLargeClustersAreParked: a request that is no create, and any request in a small cluster, is refused
+// at once.
 func TestOnlyCreatesInLargeClustersAreParked(t *testing.T) {
 	r := crowdedRig(t)
 	if code := r.ask(); code != model.RateLimited {

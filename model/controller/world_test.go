@@ -188,7 +188,8 @@ func TestCreatesReachAllControllers(t *testing.T) {
 	}
 }
 
-// TestClusterDeletesUnhostedRows: the validations after a create and after a connect delete rows that the router does not host.
+// TestClusterDeletesUnhostedRows: the validations after a create and after a connect delete rows that the router does
+// not host.
 func TestClusterDeletesUnhostedRows(t *testing.T) {
 	for _, release := range releases() {
 		w, stubs, node := cluster(release, 1, 20, nil)
@@ -263,8 +264,8 @@ func TestClusterNeedsFewEvents(t *testing.T) {
 	t.Logf("a quiet hour: %d events, %v", w.Events()-before, time.Since(start))
 }
 
-// TestLaggingControllerRestoresSnapshot: a controller was away until the log no longer had the entries it lacks. It gets a snapshot,
-// restarts itself (except in v1.0.0), and has the same rows as the others.
+// TestLaggingControllerRestoresSnapshot: a controller was away until the log no longer had the entries it lacks. It
+// gets a snapshot, restarts itself (except in v1.0.0), and has the same rows as the others.
 func TestLaggingControllerRestoresSnapshot(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti210} {
 		w, _, node := cluster(release, 2, 800, nil)

@@ -3,15 +3,17 @@
 //
 // A router is the Owner of its terminators. It sends each change to one controller, whose Store passes it on to the
 // others. Of two entries with one key the higher version wins, and a deleted entry stays for a while as a tombstone.
-// Nothing is confirmed. Three things repair what was lost: a snapshot for each new peer, rounds in which controllers
+// Nothing is confirmed. Three things repair what was lost: a snapshot for each new peer, anti-entropy rounds in which
+// controllers
 // compare hashes, and digests, in which a controller lists what it has of a router. A controller sends a digest when
 // the router connects, asks for it, or has sent canaries whose hash differs.
 //
 // Everything else is ziti-2.1.0: the log with its policies, the channels, and the two registries of a router. The Owner
 // publishes what the registries have, and answers their requests in place of a controller.
 //
-// Canaries that repeat the one before are played only for a minute after something has happened, unless the setting
-// canaries is all. Timers count ticks, because Go's do not follow the wall clock. Only the epoch does.
+// A canary is a router's heartbeat with a summary of its entries. Canaries that repeat the previous one are simulated
+// only for a minute after something has happened, unless the setting "canaries" is "all". Timers count ticks, because
+// Go's do not follow the wall clock. Only the epoch does.
 package gossip
 
 import "gyre/sim"

@@ -19,8 +19,9 @@ type Entry struct {
 	Maker   sim.NodeID   // and at which controller
 }
 
-// mark is what an entry adds to a hash.
-func (e *Entry) mark() uint64 {
+// hashValue returns the entry's contribution to an additive hash. A tombstone differs from a live entry of the
+// same version.
+func (e *Entry) hashValue() uint64 {
 	if e.Dead {
 		return model.Mark(e.Term, ^e.Version)
 	}
@@ -51,7 +52,7 @@ func (l *Entries) Canon(c *sim.Canon) {
 	}
 }
 
-func carry(kind model.Kind, list []Entry) model.Msg {
+func entriesMsg(kind model.Kind, list []Entry) model.Msg {
 	return model.Msg{Kind: kind, Body: &Entries{list}}
 }
 
@@ -67,10 +68,10 @@ func body[T model.Body](m *model.Msg) T {
 // summary describes the entries of one owner.
 type summary struct {
 	count, hash uint64 // of the live ones
-	top         uint64 // the highest version so far
+	maxVersion  uint64 // the highest version so far
 }
 
-// canary is what a router says of itself. The higher number wins.
+// canary is a router's periodic heartbeat with a summary of its entries. The higher number wins.
 type canary struct {
 	owner         sim.NodeID
 	number, epoch uint64
@@ -82,7 +83,7 @@ func (k *canary) canon(c *sim.Canon) {
 	c.Int("number", int64(k.number))
 	c.Int("live", int64(k.count))
 	if !c.Rendering() {
-		c.Int("", int64(k.hash+k.top+k.epoch))
+		c.Int("", int64(k.hash+k.maxVersion+k.epoch))
 	}
 }
 
@@ -96,11 +97,12 @@ func (l *canaries) Canon(c *sim.Canon) {
 	}
 }
 
-// hashes is the body of a round: for each router the hash of all its entries, tombstones included.
-type hashes struct{ list []uint64 }
+// roundHashes is the body of an anti-entropy round: for each router the hash of all its entries, tombstones
+// included.
+type roundHashes struct{ list []uint64 }
 
 // Canon implements sim.Canonical.
-func (l *hashes) Canon(c *sim.Canon) {
+func (l *roundHashes) Canon(c *sim.Canon) {
 	if c.Rendering() {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// Router is what an Owner may ask of its router.
+// Router is the interface through which an Owner uses the router that it runs in.
 type Router interface {
 	// Subscription returns the leader if it is usable, or else the fastest controller that is; 0 is none.
 	Subscription() sim.NodeID
@@ -23,41 +23,41 @@ type Router interface {
 	Answer(m model.Msg)
 }
 
-// Owner publishes the terminators of one life of a router (router/gossip.go).
+// Owner publishes the terminators of one router process (router/gossip.go).
 type Owner struct {
-	host   Router
-	self   sim.NodeID // the identity of the router
-	design *model.Design
-	draw   sim.Stream
-	epoch  uint64
-	clock  uint64  // the highest version made or seen
-	top    uint64  // the highest version sent
-	terms  []*term // ascending by id
-	ctrls  []ctrl
-	armed  [OwnerTimers]bool
-	late   []lateMsg
+	host    Router
+	self    sim.NodeID // the identity of the router
+	design  *model.Design
+	rng     sim.Stream
+	epoch   uint64
+	clock   uint64       // the highest version made or seen
+	maxSent uint64       // the highest version sent
+	terms   []*ownedTerm // ascending by id
+	ctrls   []ctrlState
+	armed   [OwnerTimers]bool
+	blocked []blockedMsg
 
 	replies  []model.Msg           // for the registries
-	refusals []model.Msg           // of the log, which they get later
+	refusals []model.Msg           // refusals from the raft log, which the registries get later
 	logged   map[model.TermID]bool // ids that may have a row in the log
 
-	number       uint64 // of the newest canary
-	awake        int    // canaries that are still played
-	refreshes    int    // modulo askEvery
-	asking       int    // refreshes for which the last change counts
-	subscription sim.NodeID
+	canaryNumber    uint64 // of the newest canary
+	canariesLeft    int    // canaries that are still to be simulated
+	refreshes       int    // modulo askEvery
+	digestRefreshes int    // refreshes for which the last change counts
+	subscription    sim.NodeID
 }
 
-// term is a terminator that a registry has, or whose tombstone is not sent yet. Entry is what the router remembers to
-// have sent; its version is 0 if nothing.
-type term struct {
+// ownedTerm is a terminator that a registry has, or whose tombstone is not sent yet. Entry is what the router remembers
+// to have sent; its version is 0 if nothing.
+type ownedTerm struct {
 	Entry
-	hosted bool
-	due    bool         // it has changed since it was sent
-	stamp  uint64       // the version with which it is about to be sent
-	req    uint64       // the create request that waits for an answer
-	heard  bool         // the program has heard that it hosts
-	stored []sim.NodeID // controllers that have confirmed it
+	hosted      bool
+	dirty       bool         // it has changed since it was sent
+	nextVersion uint64       // the version with which it is about to be sent
+	req         uint64       // the create request that waits for an answer
+	acked       bool         // the program has heard that it hosts
+	storedBy    []sim.NodeID // controllers that have confirmed it
 }
 
 // Timers of an Owner.
@@ -66,7 +66,7 @@ const (
 	sendTimer
 	replyTimer
 	refusalTimer
-	lateTimer
+	blockedTimer
 	canaryTimer
 	refreshTimer
 	OwnerTimers // how many
@@ -80,16 +80,18 @@ const (
 	epochBits  = 16                // of an epoch that are random; the others are milliseconds
 )
 
-// NewOwner starts the gossip of a router. now is what its wall clock says.
+// NewOwner starts the gossip of a router process. now is the time on its wall clock, from which the epoch and the
+// first canary number are derived.
 func NewOwner(cfg *model.Config, self sim.NodeID, now sim.Time, draw sim.Stream, host Router) *Owner {
-	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, draw: draw,
-		number: uint64(wallClock + now.Sub(0)/sim.Millisecond), logged: map[model.TermID]bool{}, awake: awakeFor}
-	o.epoch = o.number<<epochBits | o.draw.Below(1<<epochBits)
+	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, rng: draw,
+		canaryNumber: uint64(wallClock + now.Sub(0)/sim.Millisecond), logged: map[model.TermID]bool{},
+		canariesLeft: canariesAfterEvent}
+	o.epoch = o.canaryNumber<<epochBits | o.rng.Below(1<<epochBits)
 	for _, id := range slices.Concat(cfg.Controllers, cfg.Spares) {
-		o.ctrls = append(o.ctrls, ctrl{node: id})
+		o.ctrls = append(o.ctrls, ctrlState{node: id})
 	}
-	o.arm(canaryTimer, canaryEvery+o.draw.Between(0, sim.Second))
-	o.arm(refreshTimer, refreshEvery+o.draw.Between(0, sim.Second))
+	o.arm(canaryTimer, canaryEvery+o.rng.Between(0, sim.Second))
+	o.arm(refreshTimer, refreshEvery+o.rng.Between(0, sim.Second))
 	return o
 }
 
@@ -104,23 +106,23 @@ func (o *Owner) arm(timer uint32, after sim.Duration) {
 	}
 }
 
-// Expire takes a timer.
+// Expire handles a timer that the Owner has armed through Router.Arm.
 func (o *Owner) Expire(timer uint32) {
 	o.armed[timer] = false
 	switch timer {
 	case stampTimer:
-		o.stamp()
+		o.assignVersions()
 	case sendTimer:
-		o.flush()
+		o.sendChanges()
 	case replyTimer:
-		o.reply()
+		o.deliverReplies()
 	case refusalTimer:
 		o.replies, o.refusals = append(o.replies, o.refusals...), nil
-		o.reply()
-	case lateTimer:
-		o.sendLate()
+		o.deliverReplies()
+	case blockedTimer:
+		o.retryBlocked()
 	case canaryTimer:
-		o.sing()
+		o.sendCanary()
 	case refreshTimer:
 		o.arm(timer, refreshEvery)
 		o.refresh()
@@ -128,7 +130,7 @@ func (o *Owner) Expire(timer uint32) {
 }
 
 func (o *Owner) find(id model.TermID) (int, bool) {
-	return slices.BinarySearchFunc(o.terms, id, func(t *term, id model.TermID) int { return cmp.Compare(t.Term, id) })
+	return slices.BinarySearchFunc(o.terms, id, func(t *ownedTerm, id model.TermID) int { return cmp.Compare(t.Term, id) })
 }
 
 func (o *Owner) nextVersion() uint64 {
@@ -149,35 +151,40 @@ func (o *Owner) target() sim.NodeID {
 	return o.host.Subscription()
 }
 
-// stamp gives new entries their versions. Another goroutine sends them (router/link/link_registry.go).
-func (o *Owner) stamp() {
+// assignVersions gives each changed entry its next version, and schedules the send. In OpenZiti another goroutine
+// sends them (router/link/link_registry.go), so a digest can be answered in between.
+func (o *Owner) assignVersions() {
 	if o.target() == 0 {
 		return // until a controller connects, or the next refresh
 	}
 	for _, t := range o.terms {
-		if t.due && t.hosted {
-			t.stamp = o.nextVersion()
+		if t.dirty && t.hosted {
+			t.nextVersion = o.nextVersion()
 		}
-		if t.due && !o.armed[sendTimer] {
-			o.arm(sendTimer, o.draw.Between(0, handOver))
+		if t.dirty && !o.armed[sendTimer] {
+			o.arm(sendTimer, o.rng.Between(0, handOver))
 		}
 	}
 }
 
-// flush sends what has changed. A change is done when it has left the router (NotifyLinks, NotifyLinkFault).
-func (o *Owner) flush() {
+// sendChanges sends the entries that have a new version, and tombstones for those that are no longer hosted, to
+// the target controller and to stale ones. If the send fails, it retries later. A change counts as done once it
+// has left the router (NotifyLinks, NotifyLinkFault); there is no acknowledgement.
+func (o *Owner) sendChanges() {
 	var list []Entry
 	for _, t := range o.terms {
-		if e := t.Entry; !t.hosted {
-			list = append(list, o.tombstone(e))
-		} else if e.Version = t.stamp; t.stamp != 0 {
+		if !t.hosted {
+			list = append(list, o.tombstone(t.Entry))
+		} else if t.nextVersion != 0 {
+			e := t.Entry
+			e.Version = t.nextVersion
 			list = append(list, e)
 		}
 	}
 	if len(list) == 0 {
 		return
 	}
-	to, m := o.target(), carry(model.GossipChange, list)
+	to, m := o.target(), entriesMsg(model.GossipChange, list)
 	if to == 0 || o.host.Send(to, m) != model.OK {
 		o.arm(stampTimer, retryAfter)
 		return
@@ -187,42 +194,45 @@ func (o *Owner) flush() {
 			o.send(c.node, m)
 		}
 	}
-	o.terms = slices.DeleteFunc(o.terms, func(t *term) bool { return !t.hosted })
+	o.terms = slices.DeleteFunc(o.terms, func(t *ownedTerm) bool { return !t.hosted })
 	for _, t := range o.terms {
-		if t.stamp != 0 {
-			t.Version, t.stamp, t.due = t.stamp, 0, false
+		if t.nextVersion != 0 {
+			t.Version, t.nextVersion, t.dirty = t.nextVersion, 0, false
 		}
 	}
-	o.changed(list)
+	o.afterSend(list)
 }
 
-// changed follows a change or a digest, for which these entries were sent.
-func (o *Owner) changed(sent []Entry) {
+// afterSend runs after entries were sent as a change or in answer to a digest. It restarts the canaries and the
+// periodic digest requests, and acknowledges the creates that were waiting for the send.
+func (o *Owner) afterSend(sent []Entry) {
 	for i := range sent {
-		o.top = max(o.top, sent[i].Version)
+		o.maxSent = max(o.maxSent, sent[i].Version)
 	}
-	o.asking = askFor
-	o.wake()
-	o.tell()
+	o.digestRefreshes = askFor
+	o.resumeCanaries()
+	o.ackCreates()
 }
 
-// Take takes a message of a controller.
+// Take handles a gossip message from a controller.
 func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.Digest:
-		o.answer(from, body[*Entries](m).List)
+		o.answerDigest(from, body[*Entries](m).List)
 	case model.CanaryReport:
-		o.reported(from, m)
+		o.handleCanaryReport(from, m)
 	case model.GossipStored:
-		o.confirmed(from, body[*Entries](m).List)
+		o.handleStored(from, body[*Entries](m).List)
 	case model.GossipDrain:
 		o.drain(body[*Entries](m).List)
 	}
 }
 
-// answer answers a digest: with the entries that it lacks or has in an older version, and with a new tombstone for each
-// key that the router does not host (handleDigest).
-func (o *Owner) answer(to sim.NodeID, digest []Entry) {
+// answerDigest reconciles a controller's digest with what this router hosts (handleDigest). It sends the entries
+// that the digest lacks or has in an older version, and a new tombstone for each key that the router does not
+// host. Only with the fix MendOutbid does it re-version a hosted entry that a newer version or a tombstone has
+// superseded.
+func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	theirs := make(map[model.TermID]Entry, len(digest))
 	for _, e := range digest {
 		theirs[e.Term], o.clock = e, max(o.clock, e.Version)
@@ -233,8 +243,8 @@ func (o *Owner) answer(to sim.NodeID, digest []Entry) {
 			continue
 		}
 		e := theirs[t.Term]
-		beaten := e.Version > t.Version || e.Version == t.Version && e.Dead
-		if t.Version == 0 || beaten && o.design.Mends.Has(model.MendOutbid) {
+		superseded := e.Version > t.Version || e.Version == t.Version && e.Dead
+		if t.Version == 0 || superseded && o.design.Mends.Has(model.MendOutbid) {
 			t.Version = o.nextVersion()
 		}
 		if e.Version < t.Version {
@@ -252,29 +262,30 @@ func (o *Owner) answer(to sim.NodeID, digest []Entry) {
 		}
 	}
 	if len(list) > 0 {
-		o.send(to, carry(model.GossipChange, list))
+		o.send(to, entriesMsg(model.GossipChange, list))
 	}
-	o.changed(list)
+	o.afterSend(list)
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the Owner's counters, terminators and view of the controllers to the
+// state fingerprint.
 func (o *Owner) Canon(c *sim.Canon) {
-	for _, n := range [...]uint64{o.clock, o.top, o.number, o.draw.Drawn()} {
+	for _, n := range [...]uint64{o.clock, o.maxSent, o.canaryNumber, o.rng.Drawn()} {
 		c.Int("", int64(n))
 	}
-	for _, n := range [...]int{o.awake, o.refreshes, o.asking, len(o.late), len(o.replies), len(o.refusals),
-		len(o.logged)} {
+	for _, n := range [...]int{o.canariesLeft, o.refreshes, o.digestRefreshes, len(o.blocked), len(o.replies),
+		len(o.refusals), len(o.logged)} {
 		c.Int("", int64(n))
 	}
 	c.Node("subscription", o.subscription)
 	for _, t := range o.terms {
 		t.Canon(c)
 		c.Flag("hosted", t.hosted)
-		c.Flag("due", t.due)
-		c.Flag("heard", t.heard)
+		c.Flag("due", t.dirty)
+		c.Flag("heard", t.acked)
 		c.Flag("asked", t.req != 0)
-		c.Int("stamp", int64(t.stamp))
-		c.Int("stored", int64(len(t.stored)))
+		c.Int("stamp", int64(t.nextVersion))
+		c.Int("stored", int64(len(t.storedBy)))
 	}
 	for _, k := range o.ctrls {
 		c.Int("reported", int64(k.reported))

@@ -7,9 +7,10 @@ import (
 	"gyre/sim"
 )
 
-// How an Owner follows the registries of its router, and answers them. The branch has no code for this.
+// This file has how an Owner follows the registries of its router, and answers them. The branch has no code for this.
 
-// Noted takes a change of state in a registry. What a registry establishes or has established is published.
+// Noted tracks a terminator's change of state in a hosting registry. A terminator is published while it is
+// establishing or established, and gets a tombstone when it leaves these states.
 func (o *Owner) Noted(m *model.Msg) {
 	hosted := m.State == model.Establishing || m.State == model.Established
 	i, found := o.find(m.Term)
@@ -18,15 +19,16 @@ func (o *Owner) Noted(m *model.Msg) {
 	}
 	if !found {
 		e := Entry{Term: m.Term, Epoch: o.epoch, Owner: o.self, Service: m.Service, N: m.N}
-		o.terms = slices.Insert(o.terms, i, &term{Entry: e})
+		o.terms = slices.Insert(o.terms, i, &ownedTerm{Entry: e})
 	}
 	t := o.terms[i]
-	*t = term{Entry: t.Entry, hosted: hosted, due: true}
+	*t = ownedTerm{Entry: t.Entry, hosted: hosted, dirty: true}
 	o.arm(stampTimer, handOver)
 }
 
-// Request takes the request of a registry to create or remove. It returns false if that has to go to the log: while
-// some controller does not gossip, and to remove what was created then.
+// Request intercepts a registry's request to create or remove a terminator, and reports whether gossip handles it
+// alone. It returns false if the request has to go to the raft log: a create while some controller does not
+// gossip, and the remove of a terminator that was created then.
 func (o *Owner) Request(m *model.Msg) bool {
 	if m.Kind == model.RemoveRequest {
 		ids := []model.TermID{m.Term}
@@ -36,7 +38,7 @@ func (o *Owner) Request(m *model.Msg) bool {
 		if slices.ContainsFunc(ids, func(id model.TermID) bool { return o.logged[id] }) {
 			return false
 		}
-		o.queue(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
+		o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
 		return true
 	}
 	if o.host.Mixed() {
@@ -44,13 +46,14 @@ func (o *Owner) Request(m *model.Msg) bool {
 	}
 	if i, found := o.find(m.Term); found && (!o.host.Mixed() || o.target() != 0) {
 		o.terms[i].req = m.Req
-		o.tellOne(o.terms[i])
+		o.maybeAckCreate(o.terms[i])
 	}
 	return !o.host.Mixed()
 }
 
-// Withholds reports whether a registry gets a reply of the log only a second later. That is the mend backoff: both
-// registries repeat a refused remove at once (S11), and the log refuses everything during an upgrade.
+// Withholds reports whether the Owner delays a reply from the raft log, which the registry then gets a second
+// later. This is the fix MendBackoff: both registries retry a refused remove at once (S11), and the log refuses
+// everything during an upgrade.
 func (o *Owner) Withholds(m *model.Msg) bool {
 	if m.Kind != model.RemoveReply || m.Code != model.Failed || !o.design.Mends.Has(model.MendBackoff) {
 		return false
@@ -60,73 +63,75 @@ func (o *Owner) Withholds(m *model.Msg) bool {
 	return true
 }
 
-// drain takes an operator's change of precedence. The router has it in memory only, as all of its entries.
+// drain applies an operator's change of precedence and republishes the entries. Like all entries it is only in the
+// router's memory.
 func (o *Owner) drain(list []Entry) {
 	for _, e := range list {
 		if i, found := o.find(e.Term); found && o.terms[i].hosted {
-			o.terms[i].Drained, o.terms[i].due = true, true
+			o.terms[i].Drained, o.terms[i].dirty = true, true
 			o.arm(stampTimer, handOver)
 		}
 	}
 }
 
-// tell answers the create requests whose entries have come far enough.
-func (o *Owner) tell() {
+// ackCreates answers all pending create requests that may be acknowledged.
+func (o *Owner) ackCreates() {
 	for _, t := range o.terms {
-		o.tellOne(t)
+		o.maybeAckCreate(t)
 	}
 }
 
-func (o *Owner) tellOne(t *term) {
-	if t.req != 0 && (t.heard || o.told(t)) {
-		o.queue(model.Msg{Kind: model.CreateReply, Req: t.req, Term: t.Term})
-		t.req, t.heard = 0, true
+func (o *Owner) maybeAckCreate(t *ownedTerm) {
+	if t.req != 0 && (t.acked || o.mayAck(t)) {
+		o.queueReply(model.Msg{Kind: model.CreateReply, Req: t.req, Term: t.Term})
+		t.req, t.acked = 0, true
 	}
 }
 
-// told reports whether the program may hear that it hosts.
-func (o *Owner) told(t *term) bool {
+// mayAck reports whether a terminator has spread far enough to tell its program that it is hosted. Design.Told
+// sets the bar: known locally, sent, stored by one controller, or stored by all usable ones.
+func (o *Owner) mayAck(t *ownedTerm) bool {
 	switch o.design.Told {
 	case model.ToldLocal:
 		return true
 	case model.ToldSent:
-		return !t.due
+		return !t.dirty
 	case model.ToldStored:
-		return len(t.stored) > 0
+		return len(t.storedBy) > 0
 	default:
-		return len(t.stored) > 0 && !slices.ContainsFunc(o.ctrls, func(c ctrl) bool {
-			return o.host.Usable(c.node) && !slices.Contains(t.stored, c.node)
+		return len(t.storedBy) > 0 && !slices.ContainsFunc(o.ctrls, func(c ctrlState) bool {
+			return o.host.Usable(c.node) && !slices.Contains(t.storedBy, c.node)
 		})
 	}
 }
 
-// confirmed takes the word of a controller that it has these entries.
-func (o *Owner) confirmed(by sim.NodeID, list []Entry) {
+// handleStored records a controller's confirmation that it has stored these entries.
+func (o *Owner) handleStored(by sim.NodeID, list []Entry) {
 	for _, e := range list {
-		if i, found := o.find(e.Term); found && !slices.Contains(o.terms[i].stored, by) {
-			o.terms[i].stored = append(o.terms[i].stored, by)
-			o.tellOne(o.terms[i])
+		if i, found := o.find(e.Term); found && !slices.Contains(o.terms[i].storedBy, by) {
+			o.terms[i].storedBy = append(o.terms[i].storedBy, by)
+			o.maybeAckCreate(o.terms[i])
 		}
 	}
 }
 
-// repeat has the entries sent again that lack a confirmation: all of them, though the limiter may let their
-// registry ask for one at a time.
-func (o *Owner) repeat() {
+// resendUnconfirmed marks all entries that still lack a confirmation to be sent again, although the limiter may
+// let their registry ask for only one at a time.
+func (o *Owner) resendUnconfirmed() {
 	for _, t := range o.terms {
-		o.tellOne(t)
-		t.due = t.due || !t.heard && !o.told(t)
+		o.maybeAckCreate(t)
+		t.dirty = t.dirty || !t.acked && !o.mayAck(t)
 	}
 }
 
-// queue keeps a reply for a step of its own, because a registry must not be called while it calls.
-func (o *Owner) queue(m model.Msg) {
+// queueReply keeps a reply for a step of its own, because a registry must not be called while it calls.
+func (o *Owner) queueReply(m model.Msg) {
 	m.Code = model.OK
 	o.replies = append(o.replies, m)
 	o.arm(replyTimer, 0)
 }
 
-func (o *Owner) reply() {
+func (o *Owner) deliverReplies() {
 	replies := o.replies
 	o.replies = nil
 	for _, m := range replies {

@@ -7,77 +7,81 @@ import (
 	"gyre/sim"
 )
 
-// How an Owner keeps an eye on its controllers.
+// This file has how an Owner detects controllers that have fallen behind.
 
-// ctrl is what an Owner knows of a controller.
-type ctrl struct {
+// ctrlState is what an Owner knows of a controller.
+type ctrlState struct {
 	node     sim.NodeID
 	reported uint64 // the newest canary that it has; 0 is not known
 	stale    bool   // canaries do not reach it, so it gets changes directly
 }
 
-// awakeFor is how many canaries are played after something has happened: enough to find a stale controller.
-const awakeFor = 2 * staleAt
+// canariesAfterEvent is how many canaries are simulated after something has happened: enough to detect a stale
+// controller.
+const canariesAfterEvent = 2 * staleAt
 
-func (o *Owner) ctrl(node sim.NodeID) *ctrl {
-	return &o.ctrls[slices.IndexFunc(o.ctrls, func(c ctrl) bool { return c.node == node })]
+func (o *Owner) ctrl(node sim.NodeID) *ctrlState {
+	return &o.ctrls[slices.IndexFunc(o.ctrls, func(c ctrlState) bool { return c.node == node })]
 }
 
-// Connected takes a new connection to a controller.
+// Connected is called when a connection to a controller is established.
 func (o *Owner) Connected(node sim.NodeID) {
 	o.ctrl(node).reported = 0
 	o.arm(stampTimer, handOver)
-	o.wake()
+	o.resumeCanaries()
 }
 
-// wake has canaries played. Their ticker has gone on meanwhile, so the next one is due at any moment.
-func (o *Owner) wake() {
-	o.awake = awakeFor
+// resumeCanaries resumes simulating canaries. The real ticker has kept running meanwhile, so the next one is due
+// at a random point of its period.
+func (o *Owner) resumeCanaries() {
+	o.canariesLeft = canariesAfterEvent
 	if !o.armed[canaryTimer] {
-		o.arm(canaryTimer, o.draw.Between(0, canaryEvery))
+		o.arm(canaryTimer, o.rng.Between(0, canaryEvery))
 	}
 }
 
 func (o *Owner) summary() summary {
-	s := summary{top: o.top}
+	s := summary{maxVersion: o.maxSent}
 	for _, t := range o.terms {
 		if t.Version != 0 {
 			s.count++
-			s.hash += t.mark()
+			s.hash += t.hashValue()
 		}
 	}
 	return s
 }
 
-// sing sends a canary (router/canary.go).
-func (o *Owner) sing() {
+// sendCanary sends a canary to the subscription controller and schedules the next (router/canary.go).
+func (o *Owner) sendCanary() {
 	if to := o.host.Subscription(); to != 0 {
-		o.number++
-		o.awake = max(0, o.awake-1)
-		o.send(to, model.Msg{Kind: model.Canary, Body: &canaries{[]canary{{o.self, o.number, o.epoch, o.summary()}}}})
+		o.canaryNumber++
+		o.canariesLeft = max(0, o.canariesLeft-1)
+		o.send(to, model.Msg{Kind: model.Canary, Body: &canaries{[]canary{{o.self, o.canaryNumber, o.epoch, o.summary()}}}})
 	}
-	if o.awake > 0 || o.design.Canaries == model.CanariesAll {
+	if o.canariesLeft > 0 || o.design.Canaries == model.CanariesAll {
 		o.arm(canaryTimer, canaryEvery)
 	}
 }
 
-// reported takes the number of the newest canary that a controller has.
-func (o *Owner) reported(from sim.NodeID, m *model.Msg) {
+// handleCanaryReport records the number of the newest canary that a controller has. With the fix MendRecount, a
+// router whose clock was set back continues from that number.
+func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	o.ctrl(from).reported = m.Index
 	if m.Flags&model.On != 0 {
-		o.wake()
+		o.resumeCanaries()
 	}
-	if m.Index > o.number && o.design.Mends.Has(model.MendRecount) {
-		o.number = m.Index
-		o.wake()
+	if m.Index > o.canaryNumber && o.design.Mends.Has(model.MendRecount) {
+		o.canaryNumber = m.Index
+		o.resumeCanaries()
 	}
 }
 
-// refresh asks for digests: a new subscription controller, one that has become stale, and all of them for a while
-// after a change (gossipRefresher).
+// refresh runs periodically and requests digests (gossipRefresher): from a new subscription controller, from one
+// that has just become stale because canaries do not reach it, and for a while after a change from all of them. It
+// also retries the changes that were not sent or not confirmed.
 func (o *Owner) refresh() {
-	all := o.refreshes == 0 && o.asking > 0
-	o.refreshes, o.asking = (o.refreshes+1)%askEvery, max(0, o.asking-1)
+	askAll := o.refreshes == 0 && o.digestRefreshes > 0
+	o.refreshes, o.digestRefreshes = (o.refreshes+1)%askEvery, max(0, o.digestRefreshes-1)
 	sub := o.host.Subscription()
 	if sub == 0 {
 		return
@@ -85,25 +89,25 @@ func (o *Owner) refresh() {
 	moved := o.subscription != 0 && o.subscription != sub
 	o.subscription = sub
 	if moved {
-		o.wake()
+		o.resumeCanaries()
 	}
 	newest := o.ctrl(sub).reported
 	for i := range o.ctrls {
 		c := &o.ctrls[i]
-		usable, was := o.host.Usable(c.node), c.stale
+		usable, wasStale := o.host.Usable(c.node), c.stale
 		if newest != 0 {
 			c.stale = usable && c.reported != 0 && newest >= c.reported+staleAt
 		}
-		if usable && all || c.stale && !was || moved && c.node == sub {
+		if usable && askAll || c.stale && !wasStale || moved && c.node == sub {
 			o.send(c.node, model.Msg{Kind: model.DigestRequest, Aux: o.summary().hash})
 		}
 	}
-	o.repeat()
-	o.stamp()
+	o.resendUnconfirmed()
+	o.assignVersions()
 }
 
-// lateMsg is a message that waits for room in a send queue.
-type lateMsg struct {
+// blockedMsg is a message that waits for room in a send queue.
+type blockedMsg struct {
 	to    sim.NodeID
 	msg   model.Msg
 	tries int
@@ -111,24 +115,24 @@ type lateMsg struct {
 
 // A send waits five seconds for room.
 const (
-	latePoll  = 100 * sim.Millisecond
-	lateTries = 50
+	blockedPoll  = 100 * sim.Millisecond
+	blockedTries = 50
 )
 
-func (o *Owner) send(to sim.NodeID, m model.Msg) { o.try(lateMsg{to: to, msg: m}) }
+func (o *Owner) send(to sim.NodeID, m model.Msg) { o.trySend(blockedMsg{to: to, msg: m}) }
 
-func (o *Owner) try(l lateMsg) {
+func (o *Owner) trySend(l blockedMsg) {
 	l.tries++
-	if o.host.Send(l.to, l.msg) == model.TooBusy && l.tries <= lateTries {
-		o.late = append(o.late, l)
-		o.arm(lateTimer, latePoll)
+	if o.host.Send(l.to, l.msg) == model.TooBusy && l.tries <= blockedTries {
+		o.blocked = append(o.blocked, l)
+		o.arm(blockedTimer, blockedPoll)
 	}
 }
 
-func (o *Owner) sendLate() {
-	late := o.late
-	o.late = nil
+func (o *Owner) retryBlocked() {
+	late := o.blocked
+	o.blocked = nil
 	for _, l := range late {
-		o.try(l)
+		o.trySend(l)
 	}
 }

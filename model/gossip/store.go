@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// Controller is what a Store may ask of its controller.
+// Controller is the interface through which a Store uses the controller that it runs in.
 type Controller interface {
 	Peers() []sim.NodeID // that are connected and gossip; valid until the next call
 	Send(to sim.NodeID, m model.Msg)
@@ -22,34 +22,34 @@ type Controller interface {
 
 // Store has the entries of one controller. It is in memory only.
 type Store struct {
-	host   Controller
-	self   sim.NodeID
-	design *model.Design
-	single bool // the controller is not part of a cluster
-	draw   sim.Stream
-	clock  uint64  // the highest version seen, numbers of canaries included
-	owners []shelf // by router
-	hashes *hashes // of the owners; nil after a change
-	dead   uint64  // tombstones
+	host       Controller
+	self       sim.NodeID
+	design     *model.Design
+	single     bool // the controller is not part of a cluster
+	rng        sim.Stream
+	clock      uint64        // the highest version seen, numbers of canaries included
+	owners     []routerState // by router
+	hashes     *roundHashes  // of the owners; nil after a change
+	tombstones uint64        // tombstones
 }
 
-// shelf is what a Store has of one router.
-type shelf struct {
+// routerState is what a Store knows of one router.
+type routerState struct {
 	router  sim.NodeID
-	entries []held // ascending by id
+	entries []storedEntry // ascending by id
 	summary
-	full   uint64 // hash of all entries
-	canary canary // its number is 0 if there is none
-	watch  watch
+	fullHash  uint64 // hash of all entries
+	canary    canary // its number is 0 if there is none
+	staleness stalenessCheck
 }
 
-// held is an entry in a Store.
-type held struct {
+// storedEntry is an entry in a Store.
+type storedEntry struct {
 	Entry
-	old     bool // a tombstone that the reaper has seen
-	shown   bool // to clients
-	unknown bool // it came before its service
-	last    bool // it is shown with the precedence failed
+	reapable bool // a tombstone that the reaper has seen
+	shown    bool // to clients
+	unknown  bool // it came before its service
+	failed   bool // it is shown with the precedence failed
 }
 
 // Timers of a Store.
@@ -59,109 +59,112 @@ const (
 	reapTimer
 )
 
-// NewStore starts the store of a controller. All processes of a run boot at once and real ones do not, so in its first
-// life the tickers have been running for a while.
+// NewStore starts the empty store of a controller process, and arms its periodic timers. In a run all processes
+// boot at once, unlike real ones, so at the first start the tickers get a random phase.
 func NewStore(cfg *model.Config, self sim.NodeID, life uint32, draw sim.Stream, host Controller) *Store {
-	s := &Store{host: host, self: self, design: &cfg.Params.Design, draw: draw,
-		single: len(cfg.Controllers)+len(cfg.Spares) == 1, owners: make([]shelf, len(cfg.Routers))}
+	s := &Store{host: host, self: self, design: &cfg.Params.Design, rng: draw,
+		single: len(cfg.Controllers)+len(cfg.Spares) == 1, owners: make([]routerState, len(cfg.Routers))}
 	for i, id := range cfg.Routers {
 		s.owners[i].router = id
 	}
 	age := sim.Duration(0)
 	if life == 1 {
-		age = s.draw.Between(0, s.design.Started)
+		age = s.rng.Between(0, s.design.Started)
 	}
-	host.Arm(CheckTimer, s.draw.Between(0, CheckEvery))
+	host.Arm(CheckTimer, s.rng.Between(0, CheckEvery))
 	host.Arm(roundTimer, RoundEvery-age%RoundEvery)
 	host.Arm(reapTimer, ReapEvery-age%ReapEvery)
-	s.note(0)
+	s.noteSize(0)
 	return s
 }
 
-// Expire takes a timer.
+// Expire handles one of the Store's periodic timers, and re-arms it.
 func (s *Store) Expire(timer uint32) {
 	switch timer {
 	case CheckTimer:
 		s.host.Arm(timer, CheckEvery)
 		for i := range s.owners {
-			s.check(&s.owners[i])
+			s.checkStaleness(&s.owners[i])
 		}
 	case roundTimer:
 		s.host.Arm(timer, RoundEvery)
-		s.round()
+		s.antiEntropyRound()
 	case reapTimer:
 		s.host.Arm(timer, ReapEvery)
-		s.reap()
+		s.reapTombstones()
 	}
 }
 
-func (s *Store) of(router sim.NodeID) *shelf { return &s.owners[router-s.owners[0].router] }
+func (s *Store) stateOf(router sim.NodeID) *routerState { return &s.owners[router-s.owners[0].router] }
 
-func (o *shelf) find(id model.TermID) (int, bool) {
-	return slices.BinarySearchFunc(o.entries, id, func(h held, id model.TermID) int { return cmp.Compare(h.Term, id) })
+func (o *routerState) find(id model.TermID) (int, bool) {
+	return slices.BinarySearchFunc(o.entries, id, func(h storedEntry, id model.TermID) int {
+		return cmp.Compare(h.Term, id)
+	})
 }
 
 // appendTo appends all entries to a list.
-func (o *shelf) appendTo(list []Entry) []Entry {
+func (o *routerState) appendTo(list []Entry) []Entry {
 	for i := range o.entries {
 		list = append(list, o.entries[i].Entry)
 	}
 	return list
 }
 
-// apply takes the entries whose version is higher than what is there, and returns them (applyEntryLocked). A tombstone
-// is as young as its arrival.
-func (s *Store) apply(list []Entry, repair bool) (taken []Entry) {
+// merge merges entries into the store, where the higher version wins, and returns those that were new
+// (applyEntryLocked). A tombstone's age counts from its arrival. With the fix MendReap, a repair does not bring
+// back the tombstone of a key that is gone.
+func (s *Store) merge(list []Entry, repair bool) (accepted []Entry) {
 	for _, e := range list {
 		s.clock = max(s.clock, e.Version)
-		o := s.of(e.Owner)
+		o := s.stateOf(e.Owner)
 		i, found := o.find(e.Term)
 		switch {
 		case found && o.entries[i].Version >= e.Version:
 			continue
 		case found:
-			s.count(o, &o.entries[i].Entry, -1)
+			s.updateSummary(o, &o.entries[i].Entry, -1)
 		case e.Dead && repair && s.design.Mends.Has(model.MendReap):
 			continue
 		default:
-			o.entries = slices.Insert(o.entries, i, held{})
+			o.entries = slices.Insert(o.entries, i, storedEntry{})
 		}
 		h := &o.entries[i]
 		if e.Dead && found { // a tombstone has only the key
 			e.Service, e.N = h.Service, h.N
 		}
-		h.Entry, h.old, o.top = e, false, max(o.top, e.Version)
-		s.count(o, &e, 1)
-		s.show(h)
-		taken = append(taken, e)
+		h.Entry, h.reapable, o.maxVersion = e, false, max(o.maxVersion, e.Version)
+		s.updateSummary(o, &e, 1)
+		s.updateVisibility(h)
+		accepted = append(accepted, e)
 	}
-	if len(taken) > 0 {
-		s.note(len(taken))
+	if len(accepted) > 0 {
+		s.noteSize(len(accepted))
 	}
-	return taken
+	return accepted
 }
 
-// count adds an entry to the counts and hashes, or takes it out.
-func (s *Store) count(o *shelf, e *Entry, sign int) {
+// updateSummary adds an entry to the counts and hashes of its router (sign 1), or subtracts it (sign -1).
+func (s *Store) updateSummary(o *routerState, e *Entry, sign int) {
 	by := uint64(sign)
 	s.hashes = nil
-	o.full += by * e.mark()
+	o.fullHash += by * e.hashValue()
 	if e.Dead {
-		s.dead += by
+		s.tombstones += by
 		return
 	}
 	o.count += by
-	o.hash += by * e.mark()
+	o.hash += by * e.hashValue()
 }
 
-func (s *Store) note(taken int) {
-	s.host.Note(model.Msg{Kind: model.NoteStore, Index: s.dead, Aux: uint64(taken)})
+func (s *Store) noteSize(taken int) {
+	s.host.Note(model.Msg{Kind: model.NoteStore, Index: s.tombstones, Aux: uint64(taken)})
 }
 
-// publish applies entries, and passes on those that were news in one message (ApplyAndBroadcast).
+// publish merges entries, and broadcasts those that were new to the peers in one message (ApplyAndBroadcast).
 func (s *Store) publish(list []Entry) {
-	if taken := s.apply(list, false); len(taken) > 0 {
-		s.broadcast(carry(model.GossipChange, taken))
+	if taken := s.merge(list, false); len(taken) > 0 {
+		s.broadcast(entriesMsg(model.GossipChange, taken))
 	}
 }
 
@@ -171,14 +174,15 @@ func (s *Store) Write(e Entry) {
 	s.publish([]Entry{e})
 }
 
-// Bury makes a tombstone of a live entry (deleteIf).
+// Bury deletes an entry by publishing a tombstone for it (deleteIf).
 func (s *Store) Bury(e Entry, by model.Origin) {
 	e.Dead, e.By = true, by
 	s.Write(e)
 }
 
-// sweep buries the entries of a router from before an epoch, each in a message of its own (deleteByOwnerBefore).
-func (s *Store) sweep(o *shelf, epoch uint64) {
+// deleteBeforeEpoch publishes a tombstone for each live entry of a router from before an epoch, each in a message
+// of its own (deleteByOwnerBefore). The fix MendSpare turns this off.
+func (s *Store) deleteBeforeEpoch(o *routerState, epoch uint64) {
 	if s.design.Mends.Has(model.MendSpare) {
 		return
 	}
@@ -189,43 +193,45 @@ func (s *Store) sweep(o *shelf, epoch uint64) {
 	}
 }
 
-// reap forgets the tombstones that were there at its last run (reapTombstones).
-func (s *Store) reap() {
-	if s.dead == 0 {
+// reapTombstones removes the tombstones that already existed at its previous run, and marks the others for the
+// next one.
+func (s *Store) reapTombstones() {
+	if s.tombstones == 0 {
 		return
 	}
 	for i := range s.owners {
 		o := &s.owners[i]
 		kept := o.entries[:0]
 		for _, h := range o.entries {
-			if h.old {
-				s.count(o, &h.Entry, -1)
+			if h.reapable {
+				s.updateSummary(o, &h.Entry, -1)
 				continue
 			}
-			h.old = h.Dead
+			h.reapable = h.Dead
 			kept = append(kept, h)
 		}
 		o.entries = kept
 	}
-	s.note(0)
+	s.noteSize(0)
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the clock and each router's canary, staleness check and entries to the
+// state fingerprint.
 func (s *Store) Canon(c *sim.Canon) {
 	c.Int("clock", int64(s.clock))
-	c.Int("drawn", int64(s.draw.Drawn()))
+	c.Int("drawn", int64(s.rng.Drawn()))
 	for i := range s.owners {
 		o := &s.owners[i]
 		o.canary.canon(c)
-		o.watch.canon(c)
-		c.Int("top", int64(o.top))
+		o.staleness.canon(c)
+		c.Int("top", int64(o.maxVersion))
 		for k := range o.entries {
 			h := &o.entries[k]
 			h.Canon(c)
-			c.Flag("old", h.old)
+			c.Flag("old", h.reapable)
 			c.Flag("shown", h.shown)
 			c.Flag("unknown", h.unknown)
-			c.Flag("last", h.last)
+			c.Flag("last", h.failed)
 		}
 	}
 }

@@ -7,21 +7,24 @@ import (
 	"gyre/sim"
 )
 
-// What clients and operators get from a Store. The branch has no code for this: model.Design has the choices.
+// This file has what clients and operators get from a Store. The branch has no code for this: model.Design has the
+// choices.
 
-// show decides whether clients see an entry.
-func (s *Store) show(h *held) {
+// updateVisibility decides whether clients see an entry, and notes a change for the checker. An entry is visible
+// if it is live, its service is known, the policies allow it (unless the design trusts the router), and its
+// instance id is not taken.
+func (s *Store) updateVisibility(h *storedEntry) {
 	shown := false
 	if !h.Dead {
 		known, allowed := s.host.Policy(&h.Entry)
 		h.unknown = !known
-		shown = known && (allowed || s.design.Allowed == model.AllowedRouter) && !s.claimed(h)
+		shown = known && (allowed || s.design.Allowed == model.AllowedRouter) && !s.instanceTaken(h)
 	}
-	defer s.rank(h)
+	defer s.updatePrecedence(h)
 	if shown == h.shown {
 		return
 	}
-	h.shown, h.last = shown, false
+	h.shown, h.failed = shown, false
 	m := model.Msg{Kind: model.NoteShown, Term: h.Term, Service: h.Service, N: h.N, Router: h.Owner}
 	if !shown {
 		m.Kind, m.Body = model.NoteHidden, &model.Entry{Verb: model.DeleteTerms, Origin: h.By, Source: h.Maker}
@@ -29,25 +32,26 @@ func (s *Store) show(h *held) {
 	s.host.Note(m)
 }
 
-// claimed reports whether another program has the instance id of an entry. Today a controller checks that when it
+// instanceTaken reports whether another program has the instance id of an entry. Today a controller checks that when it
 // applies the create, so the log decides who was first (validateTerminatorIdentity in
 // controller/model/create_terminator_cmd.go). Here each controller checks when the entry arrives.
-func (s *Store) claimed(h *held) bool {
+func (s *Store) instanceTaken(h *storedEntry) bool {
 	if s.design.Instances != model.InstancesShared || h.N < model.SDKIndex {
 		return false
 	}
 	return slices.ContainsFunc(s.Shown(h.Service, 0), func(e Entry) bool { return e.N >= model.SDKIndex && e.N != h.N })
 }
 
-// rank decides with which precedence clients see an entry.
-func (s *Store) rank(h *held) {
-	last := h.shown && (h.Drained || s.host.Drained(h.Term))
-	if last == h.last {
+// updatePrecedence decides whether clients see an entry with the precedence "failed", and notes a change for the
+// checker.
+func (s *Store) updatePrecedence(h *storedEntry) {
+	failed := h.shown && (h.Drained || s.host.Drained(h.Term))
+	if failed == h.failed {
 		return
 	}
 	m := model.Msg{Kind: model.NoteDrained, Term: h.Term}
-	h.last = last
-	if last {
+	h.failed = failed
+	if failed {
 		m.Flags = model.On
 	}
 	s.host.Note(m)
@@ -55,35 +59,36 @@ func (s *Store) rank(h *held) {
 
 // AskToDrain passes an operator's change of precedence to the router of the entries, if that is connected.
 func (s *Store) AskToDrain(list []Entry) model.Code {
-	o := s.of(list[0].Owner)
-	if !o.watch.connected {
+	o := s.stateOf(list[0].Owner)
+	if !o.staleness.connected {
 		return model.NoChannel
 	}
-	s.host.Send(o.router, carry(model.GossipDrain, list))
+	s.host.Send(o.router, entriesMsg(model.GossipDrain, list))
 	return model.OK
 }
 
-// Review looks at the entries of a service again after the log has changed its policies or rows of precedence.
-// 0 is every service.
+// Review re-evaluates the entries of a service after the raft log has changed its policies or precedences. 0 is
+// every service. Whether visibility is re-evaluated too depends on Design.Unknown and Design.Allowed.
 func (s *Store) Review(service model.ServiceID) {
-	keeps, reads := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
+	retryUnknown, recheckPolicy := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
 	for i := range s.owners {
 		for k := range s.owners[i].entries {
 			h := &s.owners[i].entries[k]
 			switch {
 			case service != 0 && h.Service != service:
-			case h.unknown && keeps || !h.unknown && reads:
-				s.show(h)
+			case h.unknown && retryUnknown || !h.unknown && recheckPolicy:
+				s.updateVisibility(h)
 			default:
-				s.rank(h)
+				s.updatePrecedence(h)
 			}
 		}
 	}
 }
 
-// Shown returns what clients see of a service on a router, in the order of precedence. 0 stands for any.
+// Shown returns the entries of a service on a router that clients see, those with the precedence "failed" last. A
+// service or router of 0 matches all.
 func (s *Store) Shown(service model.ServiceID, router sim.NodeID) (list []Entry) {
-	var last []Entry
+	var failed []Entry
 	for i := range s.owners {
 		if router != 0 && s.owners[i].router != router {
 			continue
@@ -91,30 +96,31 @@ func (s *Store) Shown(service model.ServiceID, router sim.NodeID) (list []Entry)
 		for _, h := range s.owners[i].entries {
 			switch {
 			case !h.shown || service != 0 && h.Service != service:
-			case h.last:
-				last = append(last, h.Entry)
+			case h.failed:
+				failed = append(failed, h.Entry)
 			default:
 				list = append(list, h.Entry)
 			}
 		}
 	}
-	return append(list, last...)
+	return append(list, failed...)
 }
 
 // Knows reports whether a canary of a router has arrived, by whatever way.
-func (s *Store) Knows(router sim.NodeID) bool { return s.of(router).canary.number != 0 }
+func (s *Store) Knows(router sim.NodeID) bool { return s.stateOf(router).canary.number != 0 }
 
 // Present reports whether calls go to a router that is not connected to this controller.
 func (s *Store) Present(router sim.NodeID) bool {
 	return s.design.Presence == model.PresenceGossip && s.Knows(router)
 }
 
-// Delete is asked to delete a terminator: by an operator, or because its router did not know it in a call.
+// Delete handles a request to delete a terminator, by an operator or because its router did not know it in a dial.
+// Depending on Design.Delete it writes a tombstone, sends the router a digest, or does nothing.
 func (s *Store) Delete(e Entry, by model.Origin) {
-	switch o := s.of(e.Owner); {
+	switch o := s.stateOf(e.Owner); {
 	case s.design.Delete == model.DeleteTombstone:
 		s.Bury(e, by)
-	case s.design.Delete == model.DeleteAsk && o.watch.connected:
-		s.digest(o)
+	case s.design.Delete == model.DeleteAsk && o.staleness.connected:
+		s.sendDigest(o)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"gyre/sim"
 )
 
-// What the stores of controllers tell each other.
+// This file has the protocol between the stores of controllers.
 
 func (s *Store) broadcast(m model.Msg) {
 	for _, peer := range s.host.Peers() {
@@ -13,7 +13,8 @@ func (s *Store) broadcast(m model.Msg) {
 	}
 }
 
-// PeerUp sends a new peer everything: entries and canaries, in any order (controller/gossip/lifecycle.go).
+// PeerUp sends a newly connected controller a snapshot: all entries and all canaries, as two messages in random
+// order (controller/gossip/lifecycle.go).
 func (s *Store) PeerUp(peer sim.NodeID) {
 	var entries []Entry
 	var known []canary
@@ -26,59 +27,62 @@ func (s *Store) PeerUp(peer sim.NodeID) {
 	}
 	var snapshot []model.Msg
 	if len(entries) > 0 {
-		snapshot = append(snapshot, carry(model.GossipRepair, entries))
+		snapshot = append(snapshot, entriesMsg(model.GossipRepair, entries))
 	}
 	if len(known) > 0 {
 		snapshot = append(snapshot, model.Msg{Kind: model.Canary, Body: &canaries{known}})
 	}
-	first := int(s.draw.Below(2))
+	first := int(s.rng.Below(2))
 	for i := range snapshot {
 		s.host.Send(peer, snapshot[(first+i)%len(snapshot)])
 	}
 	s.PeersChanged()
 }
 
-// PeersChanged has the canaries of all routers played again, because they reach other controllers from now on.
+// PeersChanged makes all routers resume their canaries, which now reach a different set of controllers.
 func (s *Store) PeersChanged() {
 	for i := range s.owners {
-		s.owners[i].watch.wake = true
+		s.owners[i].staleness.wake = true
 	}
 }
 
-// round sends the hashes to one peer (controller/gossip/anti_entropy.go). The branch means to take its peers in turn,
-// but their list comes from a map each time (PeerIds in mesh.go).
-func (s *Store) round() {
+// antiEntropyRound sends the hash of each router's entries to a random peer, which answers with the entries where
+// they differ (controller/gossip/anti_entropy.go). The branch means to take its peers in turn, but their list
+// comes from a map each time (PeerIds in mesh.go).
+func (s *Store) antiEntropyRound() {
 	peers := s.host.Peers()
 	if len(peers) == 0 {
 		return
 	}
 	if s.hashes == nil {
-		s.hashes = &hashes{make([]uint64, len(s.owners))}
+		s.hashes = &roundHashes{make([]uint64, len(s.owners))}
 		for i := range s.owners {
-			s.hashes.list[i] = s.owners[i].full
+			s.hashes.list[i] = s.owners[i].fullHash
 		}
 	}
-	s.host.Send(peers[s.draw.Below(uint64(len(peers)))], model.Msg{Kind: model.GossipRound, Body: s.hashes})
+	s.host.Send(peers[s.rng.Below(uint64(len(peers)))], model.Msg{Kind: model.GossipRound, Body: s.hashes})
 }
 
-// FromPeer takes a message of another controller. Nothing of it is passed on (controller/gossip/handlers.go).
+// FromPeer handles a gossip message from another controller. It merges entries and canaries without forwarding
+// them, and answers an anti-entropy round with the entries of each router whose hash differs
+// (controller/gossip/handlers.go).
 func (s *Store) FromPeer(peer sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.GossipChange, model.GossipRepair:
-		s.apply(body[*Entries](m).List, m.Kind == model.GossipRepair)
+		s.merge(body[*Entries](m).List, m.Kind == model.GossipRepair)
 	case model.Canary:
 		for _, k := range body[*canaries](m).list {
-			s.hear(k)
+			s.mergeCanary(k)
 		}
 	case model.GossipRound:
 		var differ []Entry
-		for i, hash := range body[*hashes](m).list {
-			if o := &s.owners[i]; o.full != hash {
+		for i, hash := range body[*roundHashes](m).list {
+			if o := &s.owners[i]; o.fullHash != hash {
 				differ = o.appendTo(differ)
 			}
 		}
 		if len(differ) > 0 {
-			s.host.Send(peer, carry(model.GossipRepair, differ))
+			s.host.Send(peer, entriesMsg(model.GossipRepair, differ))
 		}
 	}
 }

@@ -7,12 +7,13 @@ import (
 	"gyre/sim"
 )
 
-// What a Store has to do with routers.
+// This file has the protocol between a Store and routers.
 
-// watch compares the canaries of a connected router with its entries (controller/handler_ctrl/canary.go).
-type watch struct {
+// stalenessCheck is the state of the periodic comparison of a connected router's canaries with its stored entries
+// (controller/handler_ctrl/canary.go). It lasts for one connection.
+type stalenessCheck struct {
 	connected bool
-	wake      bool      // the next report has canaries played again
+	wake      bool      // the next report makes the router resume its canaries
 	reported  uint64    // number of the canary
 	synced    uint64    // the highest version of the router that needs no digest
 	behind    int       // checks in a row at which the router had sent a higher version
@@ -21,7 +22,7 @@ type watch struct {
 	cooldown  int       // checks until the next digest may be sent
 }
 
-func (w *watch) canon(c *sim.Canon) {
+func (w *stalenessCheck) canon(c *sim.Canon) {
 	c.Flag("connected", w.connected)
 	c.Flag("wake", w.wake)
 	for _, n := range [...]uint64{w.reported, w.synced, w.hashes[0], w.hashes[1], uint64(w.behind), uint64(w.differs),
@@ -30,57 +31,61 @@ func (w *watch) canon(c *sim.Canon) {
 	}
 }
 
-// RouterUp takes the hello of a router. The digest is made on a goroutine of its own (controller/handler_ctrl/bind.go),
-// so before or after the sweep (accept.go).
+// RouterUp handles the hello of a router that has connected. It resets the staleness check, deletes the entries of
+// earlier processes if the epoch is new, and sends a digest. OpenZiti makes the digest on a goroutine of its own
+// (controller/handler_ctrl/bind.go), so it races with the deletes (accept.go).
 func (s *Store) RouterUp(router sim.NodeID, epoch uint64) {
-	o, early := s.of(router), s.draw.Chance(1, 2)
-	o.watch = (watch{connected: true})
-	if early {
-		s.digest(o)
+	o, digestFirst := s.stateOf(router), s.rng.Chance(1, 2)
+	o.staleness = stalenessCheck{connected: true}
+	if digestFirst {
+		s.sendDigest(o)
 	}
 	if epoch > o.canary.epoch {
-		s.sweep(o, epoch)
+		s.deleteBeforeEpoch(o, epoch)
 	}
-	if !early {
-		s.digest(o)
+	if !digestFirst {
+		s.sendDigest(o)
 	}
 }
 
-// RouterDown takes the end of a router's connection. A single controller buries its entries
-// (controller/network/network.go, DisconnectRouter).
+// RouterDown handles the end of a router's connection. A controller that is not part of a cluster deletes the
+// router's entries (controller/network/network.go, DisconnectRouter).
 func (s *Store) RouterDown(router sim.NodeID) {
-	o := s.of(router)
-	if s.single && o.watch.connected {
-		s.sweep(o, math.MaxUint64)
+	o := s.stateOf(router)
+	if s.single && o.staleness.connected {
+		s.deleteBeforeEpoch(o, math.MaxUint64)
 	}
-	o.watch = watch{}
+	o.staleness = stalenessCheck{}
 }
 
-// FromRouter takes a message of a router (controller/handler_ctrl/gossip.go).
+// FromRouter handles a gossip message from a router (controller/handler_ctrl/gossip.go). It forwards new entries
+// and canaries to the peers, and answers a digest request if the router's hash differs from its own.
 func (s *Store) FromRouter(router sim.NodeID, m *model.Msg) {
-	switch o := s.of(router); m.Kind {
+	switch o := s.stateOf(router); m.Kind {
 	case model.GossipChange:
 		list := body[*Entries](m).List
 		s.publish(list)
-		if confirms(s.design) {
+		if needsConfirmation(s.design) {
 			s.confirm(o, list)
 		}
 	case model.Canary:
-		if s.hear(body[*canaries](m).list[0]) {
+		if s.mergeCanary(body[*canaries](m).list[0]) {
 			s.broadcast(model.Msg{Kind: model.Canary, Body: m.Body})
 		}
 	case model.DigestRequest:
 		if m.Aux != o.hash {
-			s.digest(o)
+			s.sendDigest(o)
 		}
 	}
 }
 
-// confirms reports whether routers wait for the word of controllers.
-func confirms(d *model.Design) bool { return d.Told == model.ToldStored || d.Told == model.ToldAll }
+// needsConfirmation reports whether routers wait until controllers confirm their entries.
+func needsConfirmation(d *model.Design) bool {
+	return d.Told == model.ToldStored || d.Told == model.ToldAll
+}
 
 // confirm tells a router which of its entries are alive here.
-func (s *Store) confirm(o *shelf, list []Entry) {
+func (s *Store) confirm(o *routerState, list []Entry) {
 	var alive []Entry
 	for _, e := range list {
 		if i, found := o.find(e.Term); found && !e.Dead && !o.entries[i].Dead {
@@ -88,14 +93,15 @@ func (s *Store) confirm(o *shelf, list []Entry) {
 		}
 	}
 	if len(alive) > 0 {
-		s.host.Send(o.router, carry(model.GossipStored, alive))
+		s.host.Send(o.router, entriesMsg(model.GossipStored, alive))
 	}
 }
 
-// hear takes a canary, and reports whether it was news (controller/network/canary_gossip.go). Its number counts as a
-// version, so it lifts the clock far above the versions of routers.
-func (s *Store) hear(k canary) bool {
-	o := s.of(k.owner)
+// mergeCanary stores a canary if it is newer than the known one, and reports whether it was
+// (controller/network/canary_gossip.go). A new epoch deletes the entries of the router's earlier processes. A
+// canary's number counts as a version, so it lifts the clock far above the versions of routers.
+func (s *Store) mergeCanary(k canary) bool {
+	o := s.stateOf(k.owner)
 	was := o.canary
 	s.clock = max(s.clock, k.number)
 	if k.number <= was.number {
@@ -103,58 +109,62 @@ func (s *Store) hear(k canary) bool {
 	}
 	o.canary = k
 	if was.number != 0 && k.epoch > was.epoch {
-		s.sweep(o, k.epoch)
+		s.deleteBeforeEpoch(o, k.epoch)
 	}
 	return true
 }
 
-// digest sends a router the keys and versions of its entries. It does not say which are tombstones.
-func (s *Store) digest(o *shelf) {
+// sendDigest sends a router the keys and versions of its entries. It says which are tombstones only with the fix
+// MendMarks.
+func (s *Store) sendDigest(o *routerState) {
 	list := o.appendTo(nil)
 	for i := range list {
 		list[i].Dead = list[i].Dead && s.design.Mends.Has(model.MendMarks)
 	}
-	s.host.Send(o.router, carry(model.Digest, list))
+	s.host.Send(o.router, entriesMsg(model.Digest, list))
 }
 
-// check reports the newest canary to its router, and sends a digest if it has not fitted the entries for some time
-// (checkGossipStaleness).
-func (s *Store) check(o *shelf) {
-	w, k := &o.watch, &o.canary
+// checkStaleness runs periodically for each connected router (checkGossipStaleness). It reports the newest canary
+// back to the router, and compares it with the stored entries. It sends a digest if, for Suspicion checks in a
+// row, the router has sent a higher version than is stored, or the hashes have differed.
+func (s *Store) checkStaleness(o *routerState) {
+	w, canary := &o.staleness, &o.canary
 	if !w.connected {
 		return
 	}
-	s.report(o)
-	if k.number == 0 {
+	s.reportCanary(o)
+	if canary.number == 0 {
 		return
 	}
 	w.cooldown = max(0, w.cooldown-1)
 	w.behind++
-	if k.top <= max(w.synced, o.top) || s.suspect(o, w.behind) {
-		w.behind, w.synced = 0, max(w.synced, k.top)
+	if canary.maxVersion <= max(w.synced, o.maxVersion) || s.maybeSendDigest(o, w.behind) {
+		w.behind, w.synced = 0, max(w.synced, canary.maxVersion)
 	}
-	if pair := [2]uint64{k.hash, o.hash}; k.count == o.count && pair != w.hashes {
+	if pair := [2]uint64{canary.hash, o.hash}; canary.count == o.count && pair != w.hashes {
 		w.differs, w.hashes = 0, pair
 	}
 	w.differs++
-	if k.hash == o.hash || s.suspect(o, w.differs) {
+	if canary.hash == o.hash || s.maybeSendDigest(o, w.differs) {
 		w.differs, w.hashes = 0, [2]uint64{}
 	}
 }
 
-// suspect sends a digest if something was wrong at enough checks, and reports whether it did.
-func (s *Store) suspect(o *shelf, checks int) bool {
-	if checks < Suspicion || o.watch.cooldown > 0 {
+// maybeSendDigest sends a digest if a mismatch has lasted for enough checks and the cooldown is over. It reports
+// whether it did.
+func (s *Store) maybeSendDigest(o *routerState, checks int) bool {
+	if checks < Suspicion || o.staleness.cooldown > 0 {
 		return false
 	}
-	o.watch.cooldown = Cooldown
-	s.digest(o)
+	o.staleness.cooldown = Cooldown
+	s.sendDigest(o)
 	return true
 }
 
-// report tells a router the number of its newest canary here. It is not played while that says nothing new.
-func (s *Store) report(o *shelf) {
-	w, m := &o.watch, model.Msg{Kind: model.CanaryReport, Index: o.canary.number}
+// reportCanary tells a router the number of its newest canary in this store. A report that says nothing new is not
+// simulated.
+func (s *Store) reportCanary(o *routerState) {
+	w, m := &o.staleness, model.Msg{Kind: model.CanaryReport, Index: o.canary.number}
 	if w.wake {
 		m.Flags = model.On
 	}

@@ -98,8 +98,8 @@ func (l *replica) applyEntry(e *raftpb.Entry) {
 	}
 }
 
-// completeProposal reports the outcome of a proposal that was applied here, unless the outcome was reported when leadership
-// ended.
+// completeProposal reports the outcome of a proposal that was applied here, unless the outcome was reported when
+// leadership ended.
 func (l *replica) completeProposal(t Ticket, index uint64) {
 	for i := range l.pending {
 		if l.pending[i] == t {

@@ -68,8 +68,8 @@ func (c *cluster) state() uint64 {
 	return c.digest.Sum()
 }
 
-// TestRunDependsOnlyOnSeed: a run depends only on its seed, whatever else runs in the process. It runs one seed 100 times, in
-// four clusters that take turns with a cluster of another seed.
+// TestRunDependsOnlyOnSeed: a run depends only on its seed, whatever else runs in the process. It runs one seed 100
+// times, in four clusters that take turns with a cluster of another seed.
 func TestRunDependsOnlyOnSeed(t *testing.T) {
 	const steps = 60
 	rounds := longtest.Or(8, 50)

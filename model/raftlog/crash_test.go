@@ -11,10 +11,10 @@ import (
 	"gyre/sim"
 )
 
-// TestCrashAtAnyEffectLosesNoCommand: a committed entry survives a crash after any prefix of the effects of any step. The test runs
-// one schedule with every kind of step, once for each step and prefix. The crashed node restarts at once or at the end.
-// When the cluster has recovered, all confirmed commands must be there. With a short log the node that was left behind
-// gets a snapshot. With a long one it gets entries that overwrite its own.
+// TestCrashAtAnyEffectLosesNoCommand: a committed entry survives a crash after any prefix of the effects of any step.
+// The test runs one schedule with every kind of step, once for each step and prefix. The crashed node restarts at once
+// or at the end. When the cluster has recovered, all confirmed commands must be there. With a short log the node that
+// was left behind gets a snapshot. With a long one it gets entries that overwrite its own.
 func TestCrashAtAnyEffectLosesNoCommand(t *testing.T) {
 	t.Run("snapshots", func(t *testing.T) { t.Parallel(); crashEverywhere(t, 6, false) })
 	t.Run("entries", func(t *testing.T) { t.Parallel(); crashEverywhere(t, 500, true) })

@@ -100,8 +100,8 @@ func (l *replica) saveEntries(entries []*raftpb.Entry) {
 	}
 }
 
-// installSnapshot replaces the log by a snapshot. It saves the snapshot before it erases entries, because this member has
-// confirmed to others that it has these entries.
+// installSnapshot replaces the log by a snapshot. It saves the snapshot before it erases entries, because this member
+// has confirmed to others that it has these entries.
 func (l *replica) installSnapshot(s snapshot) {
 	l.saveSnapshot(s)
 	for i := l.disk.last(); i >= l.disk.erased && i > 0; i-- {

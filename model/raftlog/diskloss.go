@@ -33,7 +33,8 @@ func (l *replica) filterMessage(m *raftpb.Message) *raftpb.Message {
 			}
 		}
 	case raftpb.MsgAppResp:
-		if m.GetReject() && l.leadTerm != 0 && m.GetTerm() == l.leadTerm && m.GetRejectHint() < l.progress(m.GetFrom()).Match {
+		if m.GetReject() && l.leadTerm != 0 && m.GetTerm() == l.leadTerm &&
+			m.GetRejectHint() < l.progress(m.GetFrom()).Match {
 			l.resetProgress(m.GetFrom())
 			return nil
 		}

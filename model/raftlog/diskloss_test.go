@@ -7,7 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// TestMemberCatchesUpAfterDiskLoss: a member that lost its disk gets all entries again from the same leader, whatever the number of voters.
+// TestMemberCatchesUpAfterDiskLoss: a member that lost its disk gets all entries again from the same leader, whatever
+// the number of voters.
 func TestMemberCatchesUpAfterDiskLoss(t *testing.T) {
 	for n := 2; n <= 5; n++ {
 		for _, busy := range []bool{false, true} {
@@ -44,7 +45,8 @@ func TestMemberCatchesUpAfterDiskLoss(t *testing.T) {
 	}
 }
 
-// TestMemberDoesNotVoteAfterDiskLoss: a member that lost its disk does not help to elect a leader that lacks entries it had confirmed.
+// TestMemberDoesNotVoteAfterDiskLoss: a member that lost its disk does not help to elect a leader that lacks entries it
+// had confirmed.
 func TestMemberDoesNotVoteAfterDiskLoss(t *testing.T) {
 	c := newCluster(t, config(3, 3, 3, 0))
 	l := c.elect()

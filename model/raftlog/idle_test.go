@@ -6,8 +6,8 @@ import (
 	"gyre/sim"
 )
 
-// TestIdleFastPathMatchesEngine: an idle leader does the same as the library. To look at its state lets the library catch up, so the library
-// does every tick of the second run.
+// TestIdleFastPathMatchesEngine: an idle leader does the same as the library. To look at its state lets the library
+// catch up, so the library does every tick of the second run.
 func TestIdleFastPathMatchesEngine(t *testing.T) {
 	idle := 0
 	for seed := range uint64(20) {

@@ -250,7 +250,8 @@ func (n *leanRaft) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 		s.IsLearner = learner
 	default: // it counts as active, or the next check of the lease could end the leadership
 		n.members = slices.Insert(n.members, i, leanMember{id: id, Progress: tracker.Progress{
-			Next: max(1, n.lastIndex()), IsLearner: learner, RecentActive: true, Inflights: tracker.NewInflights(maxInflightMsgs, 0),
+			Next: max(1, n.lastIndex()), IsLearner: learner, RecentActive: true,
+			Inflights: tracker.NewInflights(maxInflightMsgs, 0),
 		}})
 	}
 	state := &raftpb.ConfState{}

@@ -82,7 +82,8 @@ func (n *leanRaft) maxAppliableIndex() uint64 { return min(n.committed, n.stable
 // HasReady implements engine. It need not check for unstable entries or a snapshot: they always come with a
 // response.
 func (n *leanRaft) HasReady() bool {
-	return len(n.msgs)+len(n.msgsAfterAppend) > 0 || n.softStateChanged() || n.hardStateChanged() || n.applying < n.maxAppliableIndex()
+	return len(n.msgs)+len(n.msgsAfterAppend) > 0 || n.softStateChanged() || n.hardStateChanged() ||
+		n.applying < n.maxAppliableIndex()
 }
 
 // Ready implements engine. It returns what has changed since the previous Ready, in the form that etcd's raft uses

@@ -8,7 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// TestMembersJoinAndLeave: spares join as voter and learner by snapshot. Members leave, even the leader. The others continue.
+// TestMembersJoinAndLeave: spares join as voter and learner by snapshot. Members leave, even the leader. The others
+// continue.
 func TestMembersJoinAndLeave(t *testing.T) {
 	c := newCluster(t, config(5, 3, 2, 2))
 	member := func(id sim.NodeID, join, learner bool) (code model.Code) {
@@ -70,7 +71,8 @@ func TestLastVoterCannotLeave(t *testing.T) {
 	c.agree(c.commit(1), 1, 2)
 }
 
-// TestLaggingMemberGetsSnapshot: a member that was away while the log was compacted gets a snapshot, even if the first one is lost.
+// TestLaggingMemberGetsSnapshot: a member that was away while the log was compacted gets a snapshot, even if the first
+// one is lost.
 func TestLaggingMemberGetsSnapshot(t *testing.T) {
 	for _, lose := range []bool{false, true} {
 		cfg := config(9, 3, 3, 0)
@@ -105,8 +107,8 @@ func TestLaggingMemberGetsSnapshot(t *testing.T) {
 	}
 }
 
-// TestQueuedConfChangeIsDroppedOnStepDown: a leader that is cut off has two changes of membership waiting. When it leads again, the second one
-// has been forgotten, as everything that it had not proposed.
+// TestQueuedConfChangeIsDroppedOnStepDown: a leader that is cut off has two changes of membership waiting. When it
+// leads again, the second one has been forgotten, as everything that it had not proposed.
 func TestQueuedConfChangeIsDroppedOnStepDown(t *testing.T) {
 	c := newCluster(t, config(5, 3, 2, 2))
 	c.commit(1)

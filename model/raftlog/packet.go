@@ -74,8 +74,8 @@ func (p *Packet) Canon(c *sim.Canon) {
 	}
 }
 
-// canonRelativeIndex visits a log index relative to the index of its message. Some messages lack one of the two and leave it 0.
-// Zero is not an index, so it is visited in a way of its own.
+// canonRelativeIndex visits a log index relative to the index of its message. Some messages lack one of the two and
+// leave it 0. Zero is not an index, so it is visited in a way of its own.
 func canonRelativeIndex(c *sim.Canon, v, index uint64) {
 	if v == 0 || index == 0 {
 		index = v

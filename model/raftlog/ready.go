@@ -191,8 +191,8 @@ func (l *replica) incomingSnapshot(s *raftpb.Snapshot) snapshot {
 	}
 }
 
-// restoreHost replaces the host's state by the snapshot that was just saved. The snapshot covers all entries that wait to
-// be applied.
+// restoreHost replaces the host's state by the snapshot that was just saved. The snapshot covers all entries that wait
+// to be applied.
 func (l *replica) restoreHost() {
 	dropped := l.queue
 	l.queue = nil

@@ -140,8 +140,8 @@ func (l *replica) bootstrap() snapshot {
 	return snap
 }
 
-// syncHost makes log and host agree after a restart. If the host is behind the start of the log, it catches up. Otherwise
-// the log continues where the host is.
+// syncHost makes log and host agree after a restart. If the host is behind the start of the log, it catches up.
+// Otherwise the log continues where the host is.
 func (l *replica) syncHost(snap snapshot) {
 	if l.host.Applied() < snap.index {
 		if snap.state != nil {
@@ -214,8 +214,9 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 	l.processAll()
 }
 
-// isPlainHeartbeat reports whether the library would do nothing but answer this message. That is so if a follower gets a
-// heartbeat from the leader it knows, without a newer commit index. Most events in a quiet cluster are such heartbeats.
+// isPlainHeartbeat reports whether the library would do nothing but answer this message. That is so if a follower gets
+// a heartbeat from the leader it knows, without a newer commit index. Most events in a quiet cluster are such
+// heartbeats.
 func (l *replica) isPlainHeartbeat(m *raftpb.Message) bool {
 	return m.GetType() == raftpb.MsgHeartbeat && l.role == raft.StateFollower && !l.ticked &&
 		l.leader == sim.NodeID(m.GetFrom()) && l.term == m.GetTerm() && l.committed >= m.GetCommit() &&

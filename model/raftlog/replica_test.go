@@ -9,7 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// TestClusterElectsLeaderAndCommits: a cluster elects one leader, commits commands, agrees on them, and reports all outcomes.
+// TestClusterElectsLeaderAndCommits: a cluster elects one leader, commits commands, agrees on them, and reports all
+// outcomes.
 func TestClusterElectsLeaderAndCommits(t *testing.T) {
 	c := newCluster(t, config(1, 3, 3, 0))
 	var last uint64
@@ -51,8 +52,8 @@ func TestCrashedLeaderIsReplacedInTime(t *testing.T) {
 	}
 }
 
-// TestPartitionedLeaderStepsDown: a leader that is cut off with a minority steps down after its lease, and reports unknown outcomes.
-// Later it takes over the log of its successor.
+// TestPartitionedLeaderStepsDown: a leader that is cut off with a minority steps down after its lease, and reports
+// unknown outcomes. Later it takes over the log of its successor.
 func TestPartitionedLeaderStepsDown(t *testing.T) {
 	for seed := range uint64(20) {
 		c := newCluster(t, config(seed, 5, 5, 0))
@@ -102,8 +103,8 @@ func TestPartitionedLeaderStepsDown(t *testing.T) {
 	}
 }
 
-// TestLeadershipTransferCompletesOrTimesOut: a leadership transfer takes one or two round trips, and proposals are refused meanwhile. If the target
-// does not answer, the transfer is cancelled after a lease.
+// TestLeadershipTransferCompletesOrTimesOut: a leadership transfer takes one or two round trips, and proposals are
+// refused meanwhile. If the target does not answer, the transfer is cancelled after a lease.
 func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 	c := newCluster(t, config(3, 3, 3, 0))
 	l := c.elect()

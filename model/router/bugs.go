@@ -7,109 +7,112 @@ import (
 	"gyre/sim"
 )
 
-// timerChores is the timer for everything that a bug of the catalogue delays, for start-look and for calls. Without
-// these it is never armed.
-const timerChores sim.TimerID = 0
+// timerDelayed is the timer for delayed actions: those of catalogued bugs, of Params.StartLook and of client
+// dials. Without these it is never armed.
+const timerDelayed sim.TimerID = 0
 
-type chore struct {
+type delayedAction struct {
 	at   sim.Time
-	what choreKind
+	kind actionKind
 	ctrl sim.NodeID
 }
 
-type choreKind uint8
+type actionKind uint8
 
 const (
-	startChore    choreKind = iota + 1 // B25, start-look: the tunneler comes up
-	readChore                          // B33: the channel's goroutine wakes up
-	startupChore                       // B46: the startup check
-	sessionsChore                      // before v2.0.0: a controller is asked about the sessions of SDKs
-	callChore                          // a program has not answered a call
+	actionStartTunneler    actionKind = iota + 1 // B25, start-look: the tunneler comes up
+	actionResumeReading                          // B33: the channel's goroutine wakes up
+	actionStartupCheck                           // B46: the startup check
+	actionValidateSessions                       // before v2.0.0: a controller is asked about the sessions of SDKs
+	actionDialTimeout                            // a program has not answered a call
 )
 
-// Spans of the bugs.
+// Durations that the bugs use.
 const (
-	tunnelerStart = 500 * sim.Millisecond // B25: from the first channel to a tunneler with options
-	startupCheck  = 30 * sim.Second       // B46: startup timeout (router/env/config.go)
-	supervisor    = 1 * sim.Second        // B46: until who watches over the process starts it again
+	tunnelerStart   = 500 * sim.Millisecond // B25: from the first channel to a tunneler with options
+	startupCheck    = 30 * sim.Second       // B46: startup timeout (router/env/config.go)
+	supervisorDelay = 1 * sim.Second        // B46: until the supervisor restarts the process
 )
 
-// later does something after a delay.
-func (r *Router) later(span sim.Duration, what choreKind, ctrl sim.NodeID) {
-	r.chores = append(r.chores, chore{r.now.Add(span), what, ctrl})
-	r.armChores()
+// schedule runs an action after a delay. ctrl is the controller that it concerns, if any.
+func (r *Router) schedule(span sim.Duration, kind actionKind, ctrl sim.NodeID) {
+	r.delayed = append(r.delayed, delayedAction{r.now.Add(span), kind, ctrl})
+	r.armDelayedTimer()
 }
 
-func (r *Router) armChores() {
-	if len(r.chores) == 0 {
+func (r *Router) armDelayedTimer() {
+	if len(r.delayed) == 0 {
 		return
 	}
-	first := r.chores[0].at
-	for _, c := range r.chores {
+	first := r.delayed[0].at
+	for _, c := range r.delayed {
 		first = min(first, c.at)
 	}
-	r.armAt(timerChores, first)
+	r.armAt(timerDelayed, first)
 }
 
-func (r *Router) doChores() {
-	due := slices.Clone(r.chores)
-	r.chores = slices.DeleteFunc(r.chores, func(c chore) bool { return c.at <= r.now })
+// runDelayedActions runs the delayed actions that are due, in the order in which they were scheduled, and re-arms
+// the timer for the rest.
+func (r *Router) runDelayedActions() {
+	due := slices.Clone(r.delayed)
+	r.delayed = slices.DeleteFunc(r.delayed, func(c delayedAction) bool { return c.at <= r.now })
 	for _, c := range due {
 		if c.at > r.now {
 			continue
 		}
-		switch c.what {
-		case startChore:
+		switch c.kind {
+		case actionStartTunneler:
 			r.startTunneler()
-		case readChore:
-			r.readOn(r.at(c.ctrl))
-		case sessionsChore:
-			r.edge.askSessions(r.at(c.ctrl))
-		case callChore:
-			r.edge.endCalls(model.Timeout, func(k call) bool { return k.until <= r.now })
-		case startupChore:
+		case actionResumeReading:
+			r.resumeReading(r.channelTo(c.ctrl))
+		case actionValidateSessions:
+			r.edge.validateSessions(r.channelTo(c.ctrl))
+		case actionDialTimeout:
+			r.edge.finishDials(model.Timeout, func(k pendingDial) bool { return k.until <= r.now })
+		case actionStartupCheck:
 			if r.connections() == 0 {
-				r.out.Exit(supervisor) // it looks at this instant, not at whether there ever was a channel
+				r.out.Exit(supervisorDelay) // only this instant counts, not whether there ever was a channel
 			}
 		}
 	}
-	r.armChores()
+	r.armDelayedTimer()
 }
 
-// firstChannel starts the tunneler. With B25 it takes a moment to start, and meanwhile the router denies every
-// terminator. With start-look it starts when it next looks whether there is a channel (startControlPlane in
-// router/router.go, 804f55abb).
-func (r *Router) firstChannel() {
+// maybeStartTunneler starts the tunneler when the first control channel has connected. With B25 the start takes a
+// moment, and meanwhile the router denies every terminator. With Params.StartLook it starts when the router next
+// polls for a channel (startControlPlane in router/router.go, 804f55abb).
+func (r *Router) maybeStartTunneler() {
 	switch {
 	case r.started || r.starting:
 	case r.cfg.Bugs.Has(model.B25):
 		r.starting = true
-		r.later(tunnelerStart, startChore, 0)
-	case r.p.StartLook > 0:
+		r.schedule(tunnelerStart, actionStartTunneler, 0)
+	case r.params.StartLook > 0:
 		r.starting = true
-		r.later(tickAfter(r.start, r.p.StartLook, r.now).Sub(r.now), startChore, 0)
+		r.schedule(tickAfter(r.start, r.params.StartLook, r.now).Sub(r.now), actionStartTunneler, 0)
 	default:
 		r.startTunneler()
 	}
 }
 
-// stopReading is B33: the goroutine that re-establishes terminators sleeps, and it is the one that reads from the
-// channel.
+// stopReading models bug B33: the goroutine that re-establishes terminators sleeps, and it is also the one that
+// reads from the leader's channel.
 func (r *Router) stopReading() {
-	if ch := r.registered(r.leader); ch != nil && r.cfg.Bugs.Has(model.B33) && !ch.unattended {
-		ch.unattended = true
-		r.later(r.p.ReestablishDelay, readChore, ch.ctrl)
+	if ch := r.registeredChannel(r.leader); ch != nil && r.cfg.Bugs.Has(model.B33) && !ch.readerAsleep {
+		ch.readerAsleep = true
+		r.schedule(r.params.ReestablishDelay, actionResumeReading, ch.ctrl)
 	}
 }
 
-// readOn reads the messages that have arrived while nobody read.
-func (r *Router) readOn(ch *channel) {
-	ch.unattended = false
-	unread := ch.pile
-	ch.pile = nil
+// resumeReading handles the messages that arrived while the reader of the channel slept (B33), unless their
+// connection has ended.
+func (r *Router) resumeReading(ch *channel) {
+	ch.readerAsleep = false
+	unread := ch.asleepBacklog
+	ch.asleepBacklog = nil
 	for i := range unread {
 		if unread[i].conn == ch.conn && ch.conn != 0 {
-			r.take(ch, &unread[i].msg)
+			r.dispatchMessage(ch, &unread[i].msg)
 		}
 	}
 }
@@ -120,24 +123,24 @@ type unread struct {
 	msg  model.Msg
 }
 
-// canonBugs visits what only bugs use.
+// canonBugs writes the delayed actions, and the state that only injected bugs use, to the state fingerprint.
 func (r *Router) canonBugs(c *sim.Canon) {
-	for _, w := range r.chores {
-		c.Int("chore", int64(w.what))
+	for _, w := range r.delayed {
+		c.Int("chore", int64(w.kind))
 		c.When("", w.at)
 		c.Node("", w.ctrl)
 	}
 	if r.starting {
 		c.Flag("starting", r.starting)
-		c.Int("waiting", int64(len(r.waiting)))
+		c.Int("waiting", int64(len(r.deferredValidations)))
 	}
 	for i := range r.channels {
-		if ch := &r.channels[i]; ch.refused || ch.unattended {
+		if ch := &r.channels[i]; ch.refused || ch.readerAsleep {
 			c.Node("refused", ch.ctrl)
-			c.Flag("unattended", ch.unattended)
+			c.Flag("unattended", ch.readerAsleep)
 		}
-		for k := range r.channels[i].pile {
-			r.channels[i].pile[k].msg.Canon(c)
+		for k := range r.channels[i].asleepBacklog {
+			r.channels[i].asleepBacklog[k].msg.Canon(c)
 		}
 	}
 }

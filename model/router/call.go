@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// call is a client's call that waits for the answer of a program.
-type call struct {
+// pendingDial is a client's dial that waits for the answer of the hosting program.
+type pendingDial struct {
 	number uint64
 	ctrl   sim.NodeID
 	answer model.Msg
@@ -21,39 +21,41 @@ type binder interface {
 	BindOf(id model.TermID) hosting.Bind
 }
 
-// route leads a call to a terminator. If a program hosts it, the answer is that of the program.
-func (r *Router) route(ch *channel, m *model.Msg) {
+// handleRoute answers a controller's request to route a client's dial to a terminator. It answers at once if the
+// terminator is unknown or hosted by the router itself. If an SDK hosts it, it dials the SDK, and passes on its
+// answer or a timeout.
+func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	answer := model.Msg{Kind: model.RouteReply, Req: m.Req, Term: m.Term, Code: model.NotFound}
-	see := func(id model.TermID, _ hosting.Key, state model.State) {
+	matchTerm := func(id model.TermID, _ hosting.Key, state model.State) {
 		if id == m.Term && state != model.Deleting {
 			answer.Code = model.OK
 		}
 	}
-	r.reg.Entries(see)
+	r.reg.Entries(matchTerm)
 	e := &r.edge
 	if e.reg != nil {
-		e.reg.Entries(see)
+		e.reg.Entries(matchTerm)
 	}
 	binds, ok := e.reg.(binder)
 	if !ok || !m.Term.SDK() || answer.Code != model.OK {
 		r.transmit(ch, answer)
 		return
 	}
-	e.called++
-	e.calls = append(e.calls, call{e.called, ch.ctrl, answer, r.now.Add(model.DialWait)})
-	r.later(model.DialWait, callChore, 0)
-	if b := binds.BindOf(m.Term); e.has(b.Conn) {
-		r.out.Send(b.Conn, model.Msg{Kind: model.SDKDial, Req: b.Serial, Aux: e.called})
+	e.dialSerial++
+	e.dials = append(e.dials, pendingDial{e.dialSerial, ch.ctrl, answer, r.now.Add(model.DialWait)})
+	r.schedule(model.DialWait, actionDialTimeout, 0)
+	if b := binds.BindOf(m.Term); e.isOpen(b.Conn) {
+		r.out.Send(b.Conn, model.Msg{Kind: model.SDKDial, Req: b.Serial, Aux: e.dialSerial})
 	}
 }
 
-// endCalls tells the controllers how the calls have ended for which over is true.
-func (e *edge) endCalls(code model.Code, over func(call) bool) {
-	for _, k := range e.calls {
-		if over(k) {
+// finishDials removes the pending dials that match, and reports code to their controllers.
+func (e *edge) finishDials(code model.Code, match func(pendingDial) bool) {
+	for _, k := range e.dials {
+		if match(k) {
 			k.answer.Code = code
 			e.r.send(k.ctrl, k.answer)
 		}
 	}
-	e.calls = slices.DeleteFunc(e.calls, over)
+	e.dials = slices.DeleteFunc(e.dials, match)
 }

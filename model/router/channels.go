@@ -10,15 +10,15 @@ import (
 type phase uint8
 
 const (
-	unwanted phase = iota // the controller is not known to this router, or no longer
-	pausing               // waiting before the next dial
-	dialing               // a dial is under way
-	greeting              // connected, but the controller has not said hello
-	ready                 // messages flow
+	phaseUnwanted  phase = iota // the controller is not known to this router, or no longer
+	phaseBackoff                // waiting before the next dial
+	phaseDialing                // a dial is under way
+	phaseHandshake              // connected, but the controller has not said hello
+	phaseReady                  // messages flow
 )
 
-// never is a time long before any run.
-const never sim.Time = -1 << 62
+// longAgo is a time long before any run.
+const longAgo sim.Time = -1 << 62
 
 // channel is what the router knows of one controller: how to dial it, whether it is registered, and its heartbeats.
 //
@@ -33,32 +33,32 @@ type channel struct {
 	conn  sim.ConnID // 0 unless greeting or ready
 	dials uint64     // number of the latest dial; answers to earlier ones are stale
 
-	registered bool
-	gossips    bool   // the controller runs ziti-gossip, and so does this router
-	shaken     bool   // and has got the epoch over this connection
-	epoch      uint64 // connections established so far
-	backlog    []held
-	lost       sim.Time // when the connection of a registered channel was lost
-	deaf       sim.Time // until then nobody reads from the connection; Never: somebody does
-	unread     []sim.Input[model.Msg]
-	beat       heartbeat
-	redial     redial
+	registered      bool
+	gossips         bool   // the controller runs ziti-gossip, and so does this router
+	gossipReady     bool   // the controller has received the epoch over this connection
+	epoch           uint64 // connections established so far
+	backlog         []queuedMsg
+	lostAt          sim.Time // when the connection of a registered channel was lost
+	readPausedUntil sim.Time // nothing is read from the connection until then; Never if not paused
+	unread          []sim.Input[model.Msg]
+	heartbeat       heartbeat
+	redial          redialPolicy
 
-	unattended bool // B33: nobody reads
-	pile       []unread
-	refused    bool // it is never dialled again: B43, or an empty endpoints file
+	readerAsleep  bool // B33: nobody reads
+	asleepBacklog []unread
+	refused       bool // it is never dialled again: B43, or an empty endpoints file
 }
 
-// held is a message that waits for a connection. Its sender gives up at until, or never.
-type held struct {
+// queuedMsg is a message that waits for a connection. Its sender gives up at until, or never.
+type queuedMsg struct {
 	m     model.Msg
 	until sim.Time
 }
 
-func (ch *channel) wanted() bool { return ch.phase != unwanted }
+func (ch *channel) wanted() bool { return ch.phase != phaseUnwanted }
 
-// at returns the channel to a controller, registered or not.
-func (r *Router) at(ctrl sim.NodeID) *channel {
+// channelTo returns the channel to a controller, registered or not.
+func (r *Router) channelTo(ctrl sim.NodeID) *channel {
 	for i := range r.channels {
 		if r.channels[i].ctrl == ctrl {
 			return &r.channels[i]
@@ -68,40 +68,42 @@ func (r *Router) at(ctrl sim.NodeID) *channel {
 	return nil
 }
 
-// want makes the router connect to a controller and stay connected.
-func (r *Router) want(ctrl sim.NodeID) {
-	if ch := r.at(ctrl); !ch.wanted() && !ch.refused {
-		ch.redial.reset(r.p)
+// connect makes the router connect to a controller and stay connected.
+func (r *Router) connect(ctrl sim.NodeID) {
+	if ch := r.channelTo(ctrl); !ch.wanted() && !ch.refused {
+		ch.redial.reset(r.params)
 		r.dial(ch)
 	}
 }
 
-// forget ends the channel to a controller for good. If the operator has asked for it, the registry is told. If a list
-// of controllers lacks it, the registry is not told, because that event (Removed) wakes only the subscription.
-func (r *Router) forget(ctrl sim.NodeID, tell bool) {
-	ch := r.at(ctrl)
+// removeController closes the channel to a controller and stops redialing it. notify says whether the registry is
+// told. It is if the operator has asked for the removal. It is not if a list of controllers lacks this one,
+// because that event (Removed) wakes only the subscription.
+func (r *Router) removeController(ctrl sim.NodeID, notify bool) {
+	ch := r.channelTo(ctrl)
 	if !ch.wanted() {
 		return
 	}
 	ch.dials++
 	r.out.Disarm(ch.dialTimer())
-	up := ch.phase == ready
-	ch.phase = unwanted
-	r.hangUp(ch)
-	r.drop(ch, up, tell)
+	wasConnected := ch.phase == phaseReady
+	ch.phase = phaseUnwanted
+	r.closeConn(ch)
+	r.dropChannel(ch, wasConnected, notify)
 }
 
-// hangUp closes the connection of a channel, if there is one.
-func (r *Router) hangUp(ch *channel) {
+// closeConn closes the connection of a channel, if there is one.
+func (r *Router) closeConn(ch *channel) {
 	if ch.conn != 0 {
 		r.out.Close(ch.conn)
 		ch.conn = 0
 	}
 }
 
-// drop ends the registration of a channel; up says whether it was connected until now.
-func (r *Router) drop(ch *channel, up, tell bool) {
-	if up {
+// dropChannel ends the registration of a channel: it discards the backlog, stops the heartbeats and releases those
+// who wait for a reply over it. With notify it also raises the event Disconnected.
+func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
+	if wasConnected {
 		r.noteChannel(ch, false)
 	}
 	if !ch.registered {
@@ -109,151 +111,155 @@ func (r *Router) drop(ch *channel, up, tell bool) {
 	}
 	r.unregister(ch)
 	ch.backlog = ch.backlog[:0]
-	r.out.Disarm(ch.beatTimer())
+	r.out.Disarm(ch.heartbeatTimer())
 	if w, ok := r.reg.(hosting.Waiter); ok {
 		w.ChannelClosed(ch.ctrl)
 	}
 	if w, ok := r.edge.reg.(hosting.Waiter); ok {
 		w.ChannelClosed(ch.ctrl)
 	}
-	if tell {
-		r.event(hosting.Disconnected, ch.ctrl)
-	} else if r.prof.subscribes && r.model.source == ch.ctrl {
+	if notify {
+		r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)
+	} else if r.profile.subscribes && r.model.source == ch.ctrl {
 		r.model.endpointChanged(ch.ctrl) // it hears of every event (endpointsChanged in router/state/manager.go, v1.4.0)
 	}
 }
 
-// hello takes the first message of a controller on a new connection. From now on the channel is connected.
-func (r *Router) hello(ch *channel) {
+// handleHello completes the handshake on a new connection to a controller. For a channel that is already
+// registered this is a reconnect, which flushes the backlog. Otherwise it registers the channel. In both cases it
+// starts heartbeats and notifies the registries.
+func (r *Router) handleHello(ch *channel) {
 	r.out.Disarm(ch.dialTimer())
-	ch.phase = ready
-	ch.redial.succeeded(r.p)
+	ch.phase = phaseReady
+	ch.redial.succeeded(r.params)
 	ch.epoch++
 	r.noteChannel(ch, true)
 	if ch.registered {
-		r.flush(ch)
-		r.planBeat(ch)
+		r.flushBacklog(ch)
+		r.scheduleHeartbeatCheck(ch)
 		if r.cfg.Bugs.Has(model.B44) {
-			r.model.planCheck() // nobody is told; the subscription looks by itself
+			r.model.scheduleSubscriptionCheck() // nobody is told; the subscription looks by itself
 		} else {
-			r.event(hosting.Reconnected, ch.ctrl)
+			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
-		r.deafen(ch)
+		r.pauseReading(ch)
 	} else {
 		r.register(ch)
-		ch.beat.begin(r.now)
-		r.planBeat(ch)
-		r.added(ch)
-		if r.prof.reportsFirstTwice {
-			r.event(hosting.Reconnected, ch.ctrl)
+		ch.heartbeat.begin(r.now)
+		r.scheduleHeartbeatCheck(ch)
+		r.notifyChannelAdded(ch)
+		if r.profile.reportsFirstTwice {
+			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
 	}
-	if r.prof.tellsIndex {
+	if r.profile.tellsIndex {
 		r.transmit(ch, model.Msg{Kind: model.Subscribe, Index: r.model.index})
 	}
-	r.edge.reconnected(ch)
-	r.firstChannel()
+	r.edge.notifyReconnect(ch)
+	r.maybeStartTunneler()
 }
 
-// added tells the registry of a new channel. OpenZiti starts the listener's goroutine while it sets up the channel, and
-// a moment later the channel counts as connected (Add in router/env/ctrls.go, UnderlayAdded in
+// notifyChannelAdded tells the registry of a new channel. OpenZiti starts the listener's goroutine while it sets up the
+// channel, and a moment later the channel counts as connected (Add in router/env/ctrls.go, UnderlayAdded in
 // common/ctrlchan/channel.go, 804f55abb). If the channel leads to the leader and the goroutine is faster, it finds no
 // leader and does nothing (S16). In recordings of a real cluster this happened in 4 of 14 cases.
-func (r *Router) added(ch *channel) {
-	if r.prof.backgroundEvents && ch.ctrl == r.leader && !r.cfg.Cured.Has(16) && r.race.Below(7) < 2 {
-		ch.phase = greeting
+func (r *Router) notifyChannelAdded(ch *channel) {
+	if r.profile.backgroundEvents && ch.ctrl == r.leader && !r.cfg.Cured.Has(16) && r.race.Below(7) < 2 {
+		ch.phase = phaseHandshake
 		r.reg.CtrlEvent(hosting.Added, ch.ctrl)
-		ch.phase = ready
-		r.flush(ch)
+		ch.phase = phaseReady
+		r.flushBacklog(ch)
 		r.model.endpointChanged(ch.ctrl)
 		return
 	}
-	r.event(hosting.Added, ch.ctrl)
+	r.notifyChannelEvent(hosting.Added, ch.ctrl)
 }
 
-// down handles the end of a connection.
-func (r *Router) down(conn sim.ConnID, from sim.NodeID) {
-	ch := r.at(from)
+// handleDisconnect handles the end of a connection to a controller. During the handshake it counts as a failed
+// dial. Afterwards the channel stays registered and redials, and the registry is notified.
+func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
+	ch := r.channelTo(from)
 	if ch.conn != conn {
 		return
 	}
 	ch.conn = 0
-	if ch.phase == greeting {
+	if ch.phase == phaseHandshake {
 		if r.cfg.Bugs.Has(model.B43) {
-			ch.phase, ch.refused = unwanted, true // stands for the race that the catalogue describes
+			ch.phase, ch.refused = phaseUnwanted, true // stands for the race that the catalogue describes
 			return
 		}
 		r.dialFailed(ch)
 		return
 	}
-	ch.lost = r.now
-	ch.redial.lost(r.p)
+	ch.lostAt = r.now
+	ch.redial.lost(r.params)
 	r.noteChannel(ch, false)
-	r.redialAfter(ch, ch.redial.next(r, ch))
-	r.planBeat(ch)
-	r.event(hosting.Disconnected, ch.ctrl)
+	r.redialAfter(ch, ch.redial.reconnectDelay(r, ch))
+	r.scheduleHeartbeatCheck(ch)
+	r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)
 }
 
 // closeSilent closes a channel whose controller has not answered heartbeats for too long, and ends its registration
 // (ziti#4247).
 func (r *Router) closeSilent(ch *channel) {
-	up := ch.phase == ready
+	up := ch.phase == phaseReady
 	ch.dials++
-	r.hangUp(ch)
-	r.drop(ch, up, true)
-	ch.redial.reset(r.p)
-	r.redialAfter(ch, r.p.RedialDelay)
+	r.closeConn(ch)
+	r.dropChannel(ch, up, true)
+	ch.redial.reset(r.params)
+	r.redialAfter(ch, r.params.RedialDelay)
 }
 
-// event tells the registry, and the subscription to the data model, of an event of a control channel.
-func (r *Router) event(ev hosting.Event, ctrl sim.NodeID) {
-	if r.prof.backgroundEvents {
+// notifyChannelEvent tells the registry, and the subscription to the data model, of an event of a control channel.
+func (r *Router) notifyChannelEvent(ev hosting.Event, ctrl sim.NodeID) {
+	if r.profile.backgroundEvents {
 		r.out.Defer(laneEvents, model.Msg{Kind: model.Task, Code: model.Code(ev), Peer: ctrl})
 	} else {
 		r.reg.CtrlEvent(ev, ctrl)
 	}
-	if r.prof.subscribes && ev != hosting.LeaderChanged {
+	if r.profile.subscribes && ev != hosting.LeaderChanged {
 		r.model.endpointChanged(ctrl)
 	}
 }
 
-// send sends a message to a controller.
+// send sends a message to a controller, or queues it if the channel is registered but disconnected. It returns
+// NoChannel if the controller is not registered, and TooBusy if the queue is full.
 func (r *Router) send(ctrl sim.NodeID, m model.Msg) model.Code {
 	if ctrl == 0 {
 		return model.NoChannel
 	}
-	ch := r.at(ctrl)
+	ch := r.channelTo(ctrl)
 	switch {
 	case !ch.registered:
 		return model.NoChannel
-	case ch.phase == ready:
+	case ch.phase == phaseReady:
 		if !r.transmit(ch, m) {
 			return model.TooBusy
 		}
 		return model.OK
-	case int64(len(ch.backlog))+r.staleBeats(ch) >= r.hold():
+	case int64(len(ch.backlog))+r.queuedHeartbeats(ch) >= r.backlogLimit():
 		return model.TooBusy
 	default:
-		ch.backlog = append(ch.backlog, held{m, r.patience(&m)})
+		ch.backlog = append(ch.backlog, queuedMsg{m, r.sendDeadline(&m)})
 		return model.OK
 	}
 }
 
-// patience returns until when the sender of a message waits. Removes are requests with a timeout, and so were creates
-// until ziti-1.1.8.
-func (r *Router) patience(m *model.Msg) sim.Time {
-	if m.Kind == model.RemoveRequest || m.Kind == model.CreateRequest && !r.prof.triesCreates {
-		return r.now.Add(r.p.RequestTimeout)
+// sendDeadline returns until when the sender of a message waits. Removes are requests with a timeout, and so were
+// creates until ziti-1.1.8.
+func (r *Router) sendDeadline(m *model.Msg) sim.Time {
+	if m.Kind == model.RemoveRequest || m.Kind == model.CreateRequest && !r.profile.triesCreates {
+		return r.now.Add(r.params.RequestTimeout)
 	}
 	return sim.Never
 }
 
-// hold returns how many messages may wait for a connection.
-func (r *Router) hold() int64 {
-	if r.prof.holdMax == 0 {
-		return r.p.SendQueue
+// backlogLimit returns how many messages may wait for a connection.
+func (r *Router) backlogLimit() int64 {
+	if r.profile.maxBacklog == 0 {
+		return r.params.SendQueue
 	}
-	return min(r.prof.holdMax, r.p.SendQueue)
+	return min(r.profile.maxBacklog, r.params.SendQueue)
 }
 
 // transmit sends a message at once. If a heartbeat is due, the message carries it.
@@ -261,15 +267,15 @@ func (r *Router) transmit(ch *channel, m model.Msg) bool {
 	if !r.out.Send(ch.conn, m) {
 		return false
 	}
-	if r.beatDue(ch, r.now) && r.sendBeat(ch) {
-		r.planBeat(ch)
+	if r.heartbeatDue(ch, r.now) && r.sendHeartbeat(ch) {
+		r.scheduleHeartbeatCheck(ch)
 	}
 	return true
 }
 
-// flush sends the messages that have waited for the connection. Those that do not fit are lost, and those whose sender
-// has given up are not sent: until now they have only taken up room (channel's impl.go, tx).
-func (r *Router) flush(ch *channel) {
+// flushBacklog sends the messages that have waited for the connection. Those that do not fit are lost, and those whose
+// sender has given up are not sent: until now they have only taken up room (channel's impl.go, tx).
+func (r *Router) flushBacklog(ch *channel) {
 	for _, h := range ch.backlog {
 		if r.now < h.until {
 			r.transmit(ch, h.m)
@@ -287,7 +293,8 @@ func (r *Router) noteChannel(ch *channel, on bool) {
 	r.out.Note(m)
 }
 
-// canon visits the channel.
+// canon writes the channel to the state fingerprint. Counters that only grow are written only where the
+// fingerprint has to be exact (Canon.Same).
 func (ch *channel) canon(c *sim.Canon, r *Router) {
 	c.Node("ctrl", ch.ctrl)
 	c.Int("phase", int64(ch.phase))
@@ -302,12 +309,12 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 	if !ch.registered {
 		return
 	}
-	ch.beat.Canon(c)
-	if ch.phase != ready {
-		c.When("lost", ch.lost)
+	ch.heartbeat.Canon(c)
+	if ch.phase != phaseReady {
+		c.When("lost", ch.lostAt)
 	}
-	if ch.deaf != sim.Never {
-		c.When("deaf", ch.deaf)
+	if ch.readPausedUntil != sim.Never {
+		c.When("deaf", ch.readPausedUntil)
 		c.Int("unread", int64(len(ch.unread)))
 		for i := range ch.unread {
 			ch.unread[i].Msg.Canon(c)
@@ -322,7 +329,7 @@ func (ch *channel) canon(c *sim.Canon, r *Router) {
 
 // Limits returns how many operations hold a slot of the control limiter, and its window. Calibration compares them
 // with recordings; nothing that steers a run reads them.
-func (r *Router) Limits() (taken, window int64) { return int64(len(r.lim.held)), r.lim.window }
+func (r *Router) Limits() (taken, window int64) { return int64(len(r.limiter.held)), r.limiter.window }
 
 // Control is the state of a control channel, for calibration.
 type Control struct {
@@ -333,13 +340,13 @@ type Control struct {
 // Control returns what this router holds of its channel to ctrl. A channel without registration has no connection and
 // counts as unresponsive.
 func (r *Router) Control(ctrl sim.NodeID) Control {
-	ch := r.at(ctrl)
+	ch := r.channelTo(ctrl)
 	c := Control{
-		Registered: ch.registered, Connected: ch.registered && ch.phase == ready, Unresponsive: true,
-		Latency: ch.beat.latency,
+		Registered: ch.registered, Connected: ch.registered && ch.phase == phaseReady, Unresponsive: true,
+		Latency: ch.heartbeat.latency,
 	}
 	if ch.registered {
-		c.Unresponsive = ch.beat.unresponsive
+		c.Unresponsive = ch.heartbeat.unresponsive
 	}
 	return c
 }

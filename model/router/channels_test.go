@@ -18,8 +18,8 @@ func disconnectFrom(ctrl sim.NodeID) sim.Input[model.Msg] {
 	return sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpDisconnect, Peer: ctrl}}
 }
 
-// TestFirstDials: 50 ms x1.5 up to 5 min, each half to one and a half of that, in every release.
-func TestFirstDials(t *testing.T) {
+// TestFirstDialsBackOffExponentially: 50 ms x1.5 up to 5 min, each half to one and a half of that, in every release.
+func TestFirstDialsBackOffExponentially(t *testing.T) {
 	for _, release := range allReleases() {
 		maker, _ := fakes()
 		b := newBench(t, config(release), maker)
@@ -44,16 +44,16 @@ func checkBackoff(t *testing.T, release model.Release, dials []sim.Time) {
 	}
 }
 
-// TestRedials: after a lost connection today's grouped channel dials at once and then after 3, 4, 8, ... 60 s; a
-// reconnecting dialer at once and then every 5 s.
-func TestRedials(t *testing.T) {
+// TestRedialIntervalsDependOnRelease: after a lost connection today's grouped channel dials at once and then after 3,
+// 4, 8, ... 60 s; a reconnecting dialer at once and then every 5 s.
+func TestRedialIntervalsDependOnRelease(t *testing.T) {
 	for _, release := range allReleases() {
 		maker, _ := fakes()
 		b := newBench(t, config(release), maker)
 		b.connect(1)
 		b.run(sim.Time(10 * sim.Second))
 		b.refuse[1] = true
-		b.r.p.CloseSilent = sim.Hour
+		b.r.params.CloseSilent = sim.Hour
 		b.lose(1)
 		b.run(sim.Time(10 * sim.Minute))
 		dials := b.dialed[1][1:]
@@ -85,8 +85,8 @@ func checkEveryFiveSeconds(t *testing.T, release model.Release, dials []sim.Time
 	}
 }
 
-// TestFlap: a grouped channel that flaps dials at most once a second.
-func TestFlap(t *testing.T) {
+// TestFlappingChannelDialsOncePerSecond: a grouped channel that flaps dials at most once a second.
+func TestFlappingChannelDialsOncePerSecond(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.connect(1)
@@ -112,9 +112,9 @@ func TestFlap(t *testing.T) {
 	}
 }
 
-// TestUnseenLeader is S16: the registry may be told of a new channel to the leader before the channel counts as
-// connected. Then it finds no leader, and nobody tells it again.
-func TestUnseenLeader(t *testing.T) {
+// TestListenerCanMissNewLeaderChannel is S16: the registry may be told of a new channel to the leader before the
+// channel counts as connected. Then it finds no leader, and nobody tells it again.
+func TestListenerCanMissNewLeaderChannel(t *testing.T) {
 	unseen := map[model.Suspects]int{}
 	const runs = 70
 	for _, cured := range []model.Suspects{0, model.Suspects(0).With(16)} {
@@ -178,8 +178,8 @@ func TestBindWithoutController(t *testing.T) {
 	}
 }
 
-// TestRefusedHello: a connection that ends before the hello is a failed dial; so is one without hello for 5 s.
-func TestRefusedHello(t *testing.T) {
+// TestMissingHelloFailsDial: a connection that ends before the hello is a failed dial; so is one without hello for 5 s.
+func TestMissingHelloFailsDial(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.step(connectTo(1))
@@ -201,9 +201,9 @@ func TestRefusedHello(t *testing.T) {
 	}
 }
 
-// TestHold: a channel without connection takes 16 messages, before ziti-2.1.0 4, and delivers them in order when
-// it is back; heartbeats that found no way out take up room, too.
-func TestHold(t *testing.T) {
+// TestDisconnectedChannelQueuesMessages: a channel without connection takes 16 messages, before ziti-2.1.0 4, and
+// delivers them in order when it is back; heartbeats that found no way out take up room, too.
+func TestDisconnectedChannelQueuesMessages(t *testing.T) {
 	for _, c := range []struct {
 		release model.Release
 		after   sim.Duration
@@ -253,9 +253,9 @@ func TestHold(t *testing.T) {
 	}
 }
 
-// TestExpired: a request whose sender has given up takes up room in the queue of a lost channel, and is not sent when the
-// channel is back. A create has no timeout from ziti-1.4.0-pre on.
-func TestExpired(t *testing.T) {
+// TestExpiredRequestIsNotSent: a request whose sender has given up takes up room in the queue of a lost channel, and is
+// not sent when the channel is back. A create has no timeout from ziti-1.4.0-pre on.
+func TestExpiredRequestIsNotSent(t *testing.T) {
 	for _, c := range []struct {
 		release model.Release
 		after   sim.Duration
@@ -276,7 +276,7 @@ func TestExpired(t *testing.T) {
 			f.env.Send(1, model.Msg{Kind: model.RemoveRequest})
 		})
 		b.run(b.now.Add(c.after))
-		if have := len(b.r.at(1).backlog); have != 2 {
+		if have := len(b.r.channelTo(1).backlog); have != 2 {
 			t.Errorf("release %d: %d messages take up room after %v, want 2", c.release, have, c.after)
 		}
 		b.answerDial(1, true)
@@ -288,8 +288,8 @@ func TestExpired(t *testing.T) {
 	}
 }
 
-// TestFullQueue: what the connection does not take is too-busy.
-func TestFullQueue(t *testing.T) {
+// TestFullSendQueueIsTooBusy: what the connection does not take is too-busy.
+func TestFullSendQueueIsTooBusy(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.connect(1)
@@ -305,8 +305,9 @@ func TestFullQueue(t *testing.T) {
 	}
 }
 
-// TestForget: the operator's word closes the channel, tells the registry, and holds against lists of members.
-func TestForget(t *testing.T) {
+// TestOperatorRemovesControllerForGood: the operator's word closes the channel, tells the registry, and holds against
+// lists of members.
+func TestOperatorRemovesControllerForGood(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.connect(1)
@@ -334,8 +335,8 @@ func TestForget(t *testing.T) {
 	}
 }
 
-// TestMembers: which lists count, that those add and remove, and whom they make leader.
-func TestMembers(t *testing.T) {
+// TestControllerListsUpdateChannelsAndLeader: which lists count, that those add and remove, and whom they make leader.
+func TestControllerListsUpdateChannelsAndLeader(t *testing.T) {
 	list := func(nodes ...sim.NodeID) *model.NodeList { return &model.NodeList{Nodes: nodes} }
 	for _, c := range []struct {
 		what   string
@@ -392,8 +393,8 @@ func TestMembers(t *testing.T) {
 	}
 }
 
-// TestAnnouncements count in the order they arrive, whoever sent them, and nobody steps down.
-func TestAnnouncements(t *testing.T) {
+// TestLastLeaderAnnouncementWins count in the order they arrive, whoever sent them, and nobody steps down.
+func TestLastLeaderAnnouncementWins(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.connect(1)
@@ -446,8 +447,8 @@ func TestOldReleases(t *testing.T) {
 	}
 }
 
-// TestValidation: one verdict per id, in the order asked, over the connection the question came on.
-func TestValidation(t *testing.T) {
+// TestValidationAnswersEachIDInOrder: one verdict per id, in the order asked, over the connection the question came on.
+func TestValidationAnswersEachIDInOrder(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.connect(1)
@@ -475,8 +476,8 @@ func TestValidation(t *testing.T) {
 	}
 }
 
-// TestDroppedBacklog: what waited for a channel goes with its registration. A new channel to the same controller does not
-// bring a request that everybody has forgotten.
+// TestDroppedBacklog: what waited for a channel goes with its registration. A new channel to the same controller does
+// not bring a request that everybody has forgotten.
 func TestDroppedBacklog(t *testing.T) {
 	for _, release := range allReleases() {
 		maker, f := fakes()
@@ -485,7 +486,7 @@ func TestDroppedBacklog(t *testing.T) {
 		b.run(sim.Time(resolverStart + 500*ms))
 		b.lose(1)
 		b.inside(func() { f.env.Send(1, model.Msg{Kind: model.CreateRequest}) })
-		if len(b.r.at(1).backlog) != 1 {
+		if len(b.r.channelTo(1).backlog) != 1 {
 			t.Fatalf("release %d: the request does not wait", release)
 		}
 		b.step(disconnectFrom(1))

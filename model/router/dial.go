@@ -8,7 +8,7 @@ import (
 // helloTimeout is how long the router waits for the controller's first message (channel's connect timeout).
 const helloTimeout = 5 * sim.Second
 
-// redial decides when a channel dials again.
+// redialPolicy decides when a channel dials again.
 //
 // The first connection: exponential backoff from DialFirst, times 1.5 up to DialMax, each wait with jitter of half of
 // it both ways (router/env/ctrls.go).
@@ -17,7 +17,7 @@ const helloTimeout = 5 * sim.Second
 //
 // A lost connection of a grouped channel: at least GroupRedialMin between dials, and after n failures in a row 2^n
 // times that, up to GroupRedialMax, without jitter (common/ctrlchan, channel's dial_policy.go).
-type redial struct {
+type redialPolicy struct {
 	jitter   sim.Stream
 	interval sim.Duration // the next wait before jitter
 	failures uint32       // in a row, of a grouped channel
@@ -25,46 +25,47 @@ type redial struct {
 }
 
 // reset starts again, for a new channel.
-func (d *redial) reset(p *model.Params) {
-	d.interval, d.failures, d.latest = p.DialFirst, 0, never
+func (d *redialPolicy) reset(p *model.Params) {
+	d.interval, d.failures, d.latest = p.DialFirst, 0, longAgo
 }
 
-func (d *redial) succeeded(p *model.Params) { d.interval, d.failures = p.DialFirst, 0 }
+func (d *redialPolicy) succeeded(p *model.Params) { d.interval, d.failures = p.DialFirst, 0 }
 
-func (d *redial) lost(p *model.Params) { d.interval, d.failures = p.DialFirst, 0 }
+func (d *redialPolicy) lost(p *model.Params) { d.interval, d.failures = p.DialFirst, 0 }
 
-// failed returns how long to wait after a failed dial.
-func (d *redial) failed(r *Router, ch *channel) sim.Duration {
-	if r.prof.groupsChannels && ch.registered {
+// delayAfterFailure records a failed dial and returns how long to wait before the next one. See redialPolicy for
+// the three rules.
+func (d *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
+	if r.profile.groupsChannels && ch.registered {
 		d.failures++
-		return d.next(r, ch)
+		return d.reconnectDelay(r, ch)
 	}
 	if ch.registered {
-		return r.p.ReconnectEvery
+		return r.params.ReconnectEvery
 	}
 	wait := d.jitter.Between(d.interval/2, d.interval*3/2)
-	d.interval = min(d.interval*3/2, r.p.DialMax)
+	d.interval = min(d.interval*3/2, r.params.DialMax)
 	return wait
 }
 
-// next returns how long a registered channel waits before it dials again.
-func (d *redial) next(r *Router, ch *channel) sim.Duration {
-	if !r.prof.groupsChannels {
+// reconnectDelay returns how long a registered channel waits before it dials again.
+func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
+	if !r.profile.groupsChannels {
 		return 0
 	}
-	wait := min(max(0, d.latest.Add(r.p.GroupRedialMin).Sub(r.now)), r.p.GroupRedialMin)
+	wait := min(max(0, d.latest.Add(r.params.GroupRedialMin).Sub(r.now)), r.params.GroupRedialMin)
 	d.latest = r.now.Add(wait)
 	if d.failures > 0 {
-		wait += min(r.p.GroupRedialMin<<min(d.failures, 20), r.p.GroupRedialMax)
+		wait += min(r.params.GroupRedialMin<<min(d.failures, 20), r.params.GroupRedialMax)
 	}
 	return wait
 }
 
 // canon visits the policy. The latest dial matters only while it holds up the next.
-func (d *redial) canon(c *sim.Canon, r *Router) {
+func (d *redialPolicy) canon(c *sim.Canon, r *Router) {
 	c.Span("interval", d.interval)
 	c.Int("failures", int64(d.failures))
-	if d.latest.Add(r.p.GroupRedialMin) > r.now {
+	if d.latest.Add(r.params.GroupRedialMin) > r.now {
 		c.When("latest", d.latest)
 	}
 	c.Int("drawn", int64(d.jitter.Drawn()))
@@ -72,7 +73,7 @@ func (d *redial) canon(c *sim.Canon, r *Router) {
 
 // dial dials a controller. Each dial has a number, so that the router can ignore the result of an earlier one.
 func (r *Router) dial(ch *channel) {
-	ch.phase = dialing
+	ch.phase = phaseDialing
 	ch.dials++
 	r.out.Dial(ch.ctrl, model.Msg{Kind: model.OpConnect, Peer: ch.ctrl, Req: ch.dials})
 }
@@ -83,49 +84,50 @@ func (r *Router) redialAfter(ch *channel, wait sim.Duration) {
 		r.dial(ch)
 		return
 	}
-	ch.phase = pausing
+	ch.phase = phaseBackoff
 	r.out.Arm(ch.dialTimer(), wait)
 }
 
-// up takes a new connection. Controllers do not dial routers, so it refuses theirs.
-func (r *Router) up(in *sim.Input[model.Msg]) {
+// handleConnect starts the handshake on the connection of a successful dial. It closes a connection from a dial
+// that has been superseded, and any incoming one, since controllers do not dial routers.
+func (r *Router) handleConnect(in *sim.Input[model.Msg]) {
 	if in.Accepted {
 		r.out.Close(in.Conn)
 		return
 	}
-	ch := r.at(in.From)
-	if ch.phase != dialing || in.Msg.Req != ch.dials {
+	ch := r.channelTo(in.From)
+	if ch.phase != phaseDialing || in.Msg.Req != ch.dials {
 		r.out.Close(in.Conn)
 		return
 	}
-	ch.phase, ch.conn = greeting, in.Conn
+	ch.phase, ch.conn = phaseHandshake, in.Conn
 	r.out.Arm(ch.dialTimer(), helloTimeout)
 	if r.gossip != nil {
 		r.out.Send(ch.conn, model.Msg{Kind: model.PeerHello, Aux: uint64(r.cfg.Release), Index: r.gossip.Epoch()})
-	} else if len(r.cfg.Others) > 0 { // who is of one release need not say which
+	} else if len(r.cfg.Others) > 0 { // the release matters only in a run with several
 		r.out.Send(ch.conn, model.Msg{Kind: model.PeerHello, Aux: uint64(r.cfg.Release)})
 	}
 }
 
-// refused handles a dial that has failed.
-func (r *Router) refused(in *sim.Input[model.Msg]) {
-	if ch := r.at(in.From); ch.phase == dialing && in.Msg.Req == ch.dials {
+// handleDialFailed handles a dial that has failed.
+func (r *Router) handleDialFailed(in *sim.Input[model.Msg]) {
+	if ch := r.channelTo(in.From); ch.phase == phaseDialing && in.Msg.Req == ch.dials {
 		r.dialFailed(ch)
 	}
 }
 
 // dialFailed plans the next dial. If a connection ends before the hello, the dial has failed as well.
 func (r *Router) dialFailed(ch *channel) {
-	r.redialAfter(ch, ch.redial.failed(r, ch))
+	r.redialAfter(ch, ch.redial.delayAfterFailure(r, ch))
 }
 
 // expireDial handles the dial timer: the wait is over, or the hello has not come in time.
 func (r *Router) expireDial(ch *channel) {
 	switch ch.phase {
-	case pausing:
+	case phaseBackoff:
 		r.dial(ch)
-	case greeting:
-		r.hangUp(ch)
+	case phaseHandshake:
+		r.closeConn(ch)
 		r.dialFailed(ch)
 	}
 }

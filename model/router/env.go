@@ -21,7 +21,7 @@ func (e env) Self() sim.NodeID { return e.r.self }
 func (e env) Life() uint32 { return e.r.life }
 
 // Params implements hosting.Env.
-func (e env) Params() *model.Params { return e.r.p }
+func (e env) Params() *model.Params { return e.r.params }
 
 func (e env) Bug(b model.Bug) bool { return e.r.cfg.Bugs.Has(b) }
 
@@ -36,10 +36,10 @@ func (e env) Desired() (index uint64, known bool) { return e.r.model.index, e.r.
 func (e env) Draw() *sim.Stream { return &e.r.hosting }
 
 // AnyController implements hosting.Env.
-func (e env) AnyController() sim.NodeID { return number(e.r.any()) }
+func (e env) AnyController() sim.NodeID { return controllerOf(e.r.anyChannel()) }
 
 // ModelController implements hosting.Env.
-func (e env) ModelController() sim.NodeID { return number(e.r.forModel()) }
+func (e env) ModelController() sim.NodeID { return controllerOf(e.r.modelUpdateChannel()) }
 
 // LeaderConnected implements hosting.Env.
 func (e env) LeaderConnected() bool { return e.r.leaderConnected() || e.r.onlyGossips() }
@@ -62,25 +62,25 @@ func (e env) Arm(timer uint32, after sim.Duration) {
 
 // WhenRoom implements core.Doorman.
 func (e env) WhenRoom(timer uint32, boot sim.Time, every sim.Duration) {
-	e.r.lim.waiting = append(e.r.lim.waiting, waiting{e.r.timerOf(timer, false), boot, every})
+	e.r.limiter.waiting = append(e.r.limiter.waiting, roomWaiter{e.r.timerOf(timer, false), boot, every})
 }
 
 // Disarm implements hosting.Env.
 func (e env) Disarm(timer uint32) { e.r.out.Disarm(e.r.timerOf(timer, false)) }
 
 // Queue implements hosting.Env. A job that finds a worker runs later in the same step.
-func (e env) Queue(job model.Msg) bool { return e.r.pool.put(job) }
+func (e env) Queue(job model.Msg) bool { return e.r.pool.submit(job) }
 
 // Done implements hosting.Env.
-func (e env) Done(model.Msg) bool { return e.r.pool.done() }
+func (e env) Done(model.Msg) bool { return e.r.pool.finishJob() }
 
 // Go implements hosting.Env.
 func (e env) Go(task model.Msg) { e.r.out.Defer(laneTasks, task) }
 
 // Limiter implements hosting.Env.
-func (e env) Limiter() hosting.Limiter { return &e.r.lim }
+func (e env) Limiter() hosting.Limiter { return &e.r.limiter }
 
-// Note implements hosting.Env.
+// Note implements hosting.Env. It also passes changes of state on to the gossip, and triggers B33.
 func (e env) Note(m model.Msg) {
 	e.r.out.Note(m)
 	if e.r.gossip != nil && m.Kind == model.NoteState {

@@ -9,19 +9,19 @@ import (
 	"gyre/sim"
 )
 
-// gossiper is what the gossip of ziti-gossip sees of its router. It implements gossip.Router.
-type gossiper struct{ r *Router }
+// gossipHost is what the gossip of ziti-gossip sees of its router. It implements gossip.Router.
+type gossipHost struct{ r *Router }
 
 func (r *Router) bootGossip() {
 	if r.cfg.Release == model.ZitiGossip {
-		r.gossip = gossip.NewOwner(r.cfg, r.self, r.now, r.stream("gossip"), gossiper{r})
+		r.gossip = gossip.NewOwner(r.cfg, r.self, r.now, r.stream("gossip"), gossipHost{r})
 	}
 }
 
 // gossipBase is the first timer of the gossip.
 func (r *Router) gossipBase() sim.TimerID { return timerChannels + 2*sim.TimerID(len(r.channels)) }
 
-// pingTimer is the timer of the mend ping.
+// pingTimer is the timer of the fix MendPing.
 func (r *Router) pingTimer() sim.TimerID { return r.gossipBase() + sim.TimerID(gossip.OwnerTimers) }
 
 // registryBase is the first timer of the hosting registry.
@@ -34,59 +34,63 @@ func (r *Router) registryBase() sim.TimerID {
 
 func (r *Router) expireGossip(timer sim.TimerID) {
 	if timer == r.pingTimer() {
-		r.edge.ping()
+		r.edge.pingSDKs()
 		return
 	}
 	r.gossip.Expire(uint32(timer - r.gossipBase()))
 }
 
-// With the mend ping a router closes the channel of a program that has not answered so many heartbeats.
+// With the fix MendPing a router closes the channel of a program that has not answered so many heartbeats.
 const (
 	pingEvery = sim.Minute
 	pingsMax  = 3
 )
 
-func (e *edge) ping() {
+// pingSDKs sends a heartbeat to each connected SDK, and closes the connections of those that have missed more than
+// pingsMax.
+func (e *edge) pingSDKs() {
 	e.r.out.Arm(e.r.pingTimer(), pingEvery)
 	for _, c := range slices.Clone(e.conns) {
 		e.pings[c.conn]++
 		if e.pings[c.conn] > pingsMax {
 			e.r.out.Close(c.conn)
-			e.closed(c.conn)
+			e.handleClose(c.conn)
 		} else {
 			e.r.out.Send(c.conn, model.Msg{Kind: model.Heartbeat})
 		}
 	}
 }
 
-func (r *Router) takeGossip(ch *channel, m *model.Msg) {
-	if !ch.shaken {
-		ch.shaken = true
+func (r *Router) handleGossip(ch *channel, m *model.Msg) {
+	if !ch.gossipReady {
+		ch.gossipReady = true
 		r.gossip.Connected(ch.ctrl)
 	}
 	r.gossip.Take(ch.ctrl, m)
 }
 
 // onlyGossips reports whether the registries need no log, and so never establish anything again.
-func (r *Router) onlyGossips() bool { return r.gossip != nil && !gossiper{r}.Mixed() }
+func (r *Router) onlyGossips() bool { return r.gossip != nil && !gossipHost{r}.Mixed() }
 
-func (ch *channel) usable() bool { return ch.shaken && ch.phase == ready && !ch.beat.unresponsive }
+func (ch *channel) usable() bool {
+	return ch.gossipReady && ch.phase == phaseReady && !ch.heartbeat.unresponsive
+}
 
 // Subscription implements gossip.Router (GetSubscriptionController in router/env/ctrls.go, 162150a4e).
-func (g gossiper) Subscription() sim.NodeID {
-	if leader := g.r.registered(g.r.leader); leader != nil && leader.usable() {
+func (g gossipHost) Subscription() sim.NodeID {
+	if leader := g.r.registeredChannel(g.r.leader); leader != nil && leader.usable() {
 		return leader.ctrl
 	}
-	return number(g.r.choose(func(ch, current *channel) bool {
-		return ch.usable() && (current == nil || g.r.better(ch, current))
+	return controllerOf(g.r.pickByMapOrder(func(ch, current *channel) bool {
+		return ch.usable() && (current == nil || g.r.isMoreResponsive(ch, current))
 	}))
 }
 
 // Usable implements gossip.Router.
-func (g gossiper) Usable(ctrl sim.NodeID) bool { return g.r.at(ctrl).usable() }
+func (g gossipHost) Usable(ctrl sim.NodeID) bool { return g.r.channelTo(ctrl).usable() }
 
 // Mixed implements gossip.Router (AllControllersHaveCapability).
-func (g gossiper) Mixed() bool {
+func (g gossipHost) Mixed() bool {
 	for i := range g.r.channels {
 		if ch := &g.r.channels[i]; ch.registered && !ch.gossips {
 			return true
@@ -96,36 +100,37 @@ func (g gossiper) Mixed() bool {
 }
 
 // Send implements gossip.Router.
-func (g gossiper) Send(ctrl sim.NodeID, m model.Msg) model.Code {
-	if ch := g.r.at(ctrl); !ch.shaken || ch.phase != ready {
+func (g gossipHost) Send(ctrl sim.NodeID, m model.Msg) model.Code {
+	if ch := g.r.channelTo(ctrl); !ch.gossipReady || ch.phase != phaseReady {
 		return model.NoChannel
 	}
 	return g.r.send(ctrl, m)
 }
 
 // Arm implements gossip.Router.
-func (g gossiper) Arm(timer uint32, after sim.Duration) {
+func (g gossipHost) Arm(timer uint32, after sim.Duration) {
 	g.r.out.Arm(g.r.gossipBase()+sim.TimerID(timer), after)
 }
 
 // Answer implements gossip.Router.
-func (g gossiper) Answer(m model.Msg) { g.r.replied(0, &m) }
+func (g gossipHost) Answer(m model.Msg) { g.r.dispatchReply(0, &m) }
 
 // StableID implements core.Namer.
 func (e env) StableID(key hosting.Key) model.TermID {
-	if e.r.gossip == nil || e.r.p.Design.IDs != model.IDsStable {
+	if e.r.gossip == nil || e.r.params.Design.IDs != model.IDsStable {
 		return 0
 	}
 	return model.StableID(e.r.cfg.Identity(e.r.self), key.Service, key.Index)
 }
 
+// canonGossip writes the gossip's state to the state fingerprint, if the release has gossip.
 func (r *Router) canonGossip(c *sim.Canon) {
 	if r.gossip == nil {
 		return
 	}
 	for i := range r.channels {
 		c.Flag("gossips", r.channels[i].gossips)
-		c.Flag("shaken", r.channels[i].shaken)
+		c.Flag("shaken", r.channels[i].gossipReady)
 	}
 	for _, conn := range r.edge.conns {
 		c.Int("pings", int64(r.edge.pings[conn.conn]))

@@ -7,111 +7,113 @@ import (
 
 // heartbeat is the heartbeat state of a registered channel (channel's heartbeater.go, router/env/ctrl.go).
 //
-// Upstream looks at the channel every HeartbeatCheck. At each look it sends a heartbeat if the last one was sent more
-// than HeartbeatEvery ago, and decides whether the controller is responsive. Any message carries a heartbeat that is
-// due. So without other messages there is one every 11 s. The model arms a timer only for the next look that can
-// change anything.
+// OpenZiti checks the channel every HeartbeatCheck. Each check sends a heartbeat if the last one was sent more
+// than HeartbeatEvery ago, and decides whether the controller is responsive. Any message carries a heartbeat that
+// is due. So without other messages there is one every 11 s. The model arms a timer only for the next check that
+// can change anything.
 //
-// A look decides before it sends its own heartbeat. That is why a silent controller counts as responsive again for
-// some seconds after each unanswered heartbeat.
+// A check decides before it sends its own heartbeat. That is why a silent controller counts as responsive again
+// for some seconds after each unanswered heartbeat.
 type heartbeat struct {
-	born         sim.Time // the looks are at whole multiples of HeartbeatCheck from here
-	sent         sim.Time // latest heartbeat sent, or never
-	answered     sim.Time // latest reply, or born
+	started      sim.Time // the checks are at whole multiples of HeartbeatCheck from here
+	sent         sim.Time // latest heartbeat sent, or longAgo
+	answered     sim.Time // latest reply, or started
 	latency      sim.Duration
 	unresponsive bool
-	planned      sim.Time // the look the timer is armed for, or never
+	nextCheck    sim.Time // the check that the timer is armed for, or longAgo
 }
 
 func (b *heartbeat) begin(now sim.Time) {
-	*b = heartbeat{born: now, sent: never, answered: now, planned: never}
+	*b = heartbeat{started: now, sent: longAgo, answered: now, nextCheck: longAgo}
 }
 
 // Heartbeats returns the timers that send heartbeats or wait for them, given the number of controllers with spares.
 func Heartbeats(controllers int) []sim.TimerID {
 	timers := make([]sim.TimerID, controllers)
 	for i := range timers {
-		timers[i] = (&channel{slot: sim.TimerID(i)}).beatTimer()
+		timers[i] = (&channel{slot: sim.TimerID(i)}).heartbeatTimer()
 	}
 	return timers
 }
 
-// beats reports whether the router sends heartbeats.
-func (r *Router) beats() bool { return r.p.HeartbeatEvery > 0 }
+// sendsHeartbeats reports whether the router sends heartbeats.
+func (r *Router) sendsHeartbeats() bool { return r.params.HeartbeatEvery > 0 }
 
-// look returns the first look after t.
-func (r *Router) look(ch *channel, t sim.Time) sim.Time {
-	return tickAfter(ch.beat.born, r.p.HeartbeatCheck, t)
+// checkAfter returns the time of the channel's first heartbeat check after t.
+func (r *Router) checkAfter(ch *channel, t sim.Time) sim.Time {
+	return tickAfter(ch.heartbeat.started, r.params.HeartbeatCheck, t)
 }
 
-// beatDue reports whether a message sent at t would carry a heartbeat.
-func (r *Router) beatDue(ch *channel, t sim.Time) bool {
-	return r.beats() && ch.phase == ready && t.Sub(ch.beat.sent) > r.p.HeartbeatEvery
+// heartbeatDue reports whether a message sent at t would carry a heartbeat.
+func (r *Router) heartbeatDue(ch *channel, t sim.Time) bool {
+	return r.sendsHeartbeats() && ch.phase == phaseReady && t.Sub(ch.heartbeat.sent) > r.params.HeartbeatEvery
 }
 
-// sendBeat sends a heartbeat. Its Req is the time, which comes back with the reply.
-func (r *Router) sendBeat(ch *channel) bool {
+// sendHeartbeat sends a heartbeat. Its Req is the time, which comes back with the reply.
+func (r *Router) sendHeartbeat(ch *channel) bool {
 	if !r.out.Send(ch.conn, model.Msg{Kind: model.Heartbeat, Req: uint64(r.now)}) {
 		return false
 	}
-	ch.beat.sent = r.now
+	ch.heartbeat.sent = r.now
 	return true
 }
 
-// judge reports whether a look at time t finds the controller unresponsive.
-func (r *Router) judge(ch *channel, t sim.Time) bool {
-	b := &ch.beat
-	if b.latency > r.p.Unresponsive {
+// unresponsiveAt reports whether a heartbeat check at time t would find the controller unresponsive.
+func (r *Router) unresponsiveAt(ch *channel, t sim.Time) bool {
+	b := &ch.heartbeat
+	if b.latency > r.params.Unresponsive {
 		return true
 	}
-	if b.awaits() && t.Sub(b.sent) > r.p.Unresponsive {
+	if b.awaitsReply() && t.Sub(b.sent) > r.params.Unresponsive {
 		return true
 	}
-	return ch.phase != ready && !r.prof.ignoresSilence
+	return ch.phase != phaseReady && !r.profile.ignoresSilence
 }
 
-// awaits reports whether the latest heartbeat is unanswered.
-func (b *heartbeat) awaits() bool { return b.sent != never && b.answered < b.sent }
+// awaitsReply reports whether the latest heartbeat is unanswered.
+func (b *heartbeat) awaitsReply() bool { return b.sent != longAgo && b.answered < b.sent }
 
-// planBeat arms the timer of a channel for the next look that can change anything.
-func (r *Router) planBeat(ch *channel) {
-	if !r.beats() || !ch.registered {
+// scheduleHeartbeatCheck arms a channel's timer for the next periodic check that can have an effect: change the
+// responsiveness, send a heartbeat, or close a silent channel. The checks in between are not simulated.
+func (r *Router) scheduleHeartbeatCheck(ch *channel) {
+	if !r.sendsHeartbeats() || !ch.registered {
 		return
 	}
-	b := &ch.beat
-	if b.planned == r.now {
-		return // that look is still to come, and plans the next
+	b := &ch.heartbeat
+	if b.nextCheck == r.now {
+		return // that check is still to come, and schedules the next
 	}
-	next := r.look(ch, r.now)
-	if r.judge(ch, next) == b.unresponsive {
+	next := r.checkAfter(ch, r.now)
+	if r.unresponsiveAt(ch, next) == b.unresponsive {
 		next = sim.Never
-		if ch.phase == ready {
-			next = r.look(ch, max(r.now, b.sent.Add(r.p.HeartbeatEvery)))
+		if ch.phase == phaseReady {
+			next = r.checkAfter(ch, max(r.now, b.sent.Add(r.params.HeartbeatEvery)))
 		}
-		if b.awaits() && !b.unresponsive {
-			next = min(next, r.look(ch, max(r.now, b.sent.Add(r.p.Unresponsive))))
+		if b.awaitsReply() && !b.unresponsive {
+			next = min(next, r.checkAfter(ch, max(r.now, b.sent.Add(r.params.Unresponsive))))
 		}
-		if r.prof.closesSilent {
-			next = min(next, r.look(ch, max(r.now, b.answered.Add(r.p.CloseSilent))))
+		if r.profile.closesSilent {
+			next = min(next, r.checkAfter(ch, max(r.now, b.answered.Add(r.params.CloseSilent))))
 		}
 	}
 	if next == sim.Never {
-		b.planned = never
-		r.out.Disarm(ch.beatTimer())
+		b.nextCheck = longAgo
+		r.out.Disarm(ch.heartbeatTimer())
 		return
 	}
-	b.planned = next
-	r.armAt(ch.beatTimer(), next)
+	b.nextCheck = next
+	r.armAt(ch.heartbeatTimer(), next)
 }
 
-// expireBeat looks at a channel.
-func (r *Router) expireBeat(ch *channel) {
+// runHeartbeatCheck performs a channel's periodic check. It updates whether the controller counts as responsive,
+// closes the channel if it has been silent too long, and sends a heartbeat if one is due.
+func (r *Router) runHeartbeatCheck(ch *channel) {
 	if !ch.registered {
 		return
 	}
-	b := &ch.beat
-	b.planned = never
-	if was := b.unresponsive; r.judge(ch, r.now) != was {
+	b := &ch.heartbeat
+	b.nextCheck = longAgo
+	if was := b.unresponsive; r.unresponsiveAt(ch, r.now) != was {
 		b.unresponsive = !was
 		m := model.Msg{Kind: model.NoteResponsive, Peer: ch.ctrl}
 		if was {
@@ -119,40 +121,40 @@ func (r *Router) expireBeat(ch *channel) {
 		}
 		r.out.Note(m)
 	}
-	if r.prof.closesSilent && r.now.Sub(b.answered) > r.p.CloseSilent {
+	if r.profile.closesSilent && r.now.Sub(b.answered) > r.params.CloseSilent {
 		r.closeSilent(ch)
 		return
 	}
-	if r.beatDue(ch, r.now) {
-		r.sendBeat(ch)
+	if r.heartbeatDue(ch, r.now) {
+		r.sendHeartbeat(ch)
 	}
-	r.planBeat(ch)
+	r.scheduleHeartbeatCheck(ch)
 }
 
-// answered handles the reply to a heartbeat.
-func (r *Router) answered(ch *channel, m *model.Msg) {
-	ch.beat.answered = r.now
-	ch.beat.latency = r.now.Sub(sim.Time(m.Req))
-	r.planBeat(ch)
+// handleHeartbeatReply handles the reply to a heartbeat.
+func (r *Router) handleHeartbeatReply(ch *channel, m *model.Msg) {
+	ch.heartbeat.answered = r.now
+	ch.heartbeat.latency = r.now.Sub(sim.Time(m.Req))
+	r.scheduleHeartbeatCheck(ch)
 }
 
-// staleBeats counts the heartbeats in the queue of a channel without connection. Each look at which one is due adds
-// one. After a second the sender gives up, but the heartbeat stays in the queue.
-func (r *Router) staleBeats(ch *channel) int64 {
-	if !r.beats() {
+// queuedHeartbeats counts the heartbeats in the send queue of a channel without a connection. Each check at which
+// one is due adds one. After a second the sender gives up, but the heartbeat stays in the queue.
+func (r *Router) queuedHeartbeats(ch *channel) int64 {
+	if !r.sendsHeartbeats() {
 		return 0
 	}
-	first := r.look(ch, max(ch.lost, ch.beat.sent.Add(r.p.HeartbeatEvery)))
+	first := r.checkAfter(ch, max(ch.lostAt, ch.heartbeat.sent.Add(r.params.HeartbeatEvery)))
 	if first > r.now {
 		return 0
 	}
-	return int64(r.now.Sub(first)/r.p.HeartbeatCheck) + 1
+	return int64(r.now.Sub(first)/r.params.HeartbeatCheck) + 1
 }
 
-// Canon visits the heartbeats. When the next look is shows in the timer.
+// Canon writes the heartbeat state to the state fingerprint. The time of the next check is covered by the timer.
 func (b *heartbeat) Canon(c *sim.Canon) {
-	c.Same(func(c *sim.Canon) { c.When("born", b.born) })
-	if b.sent != never {
+	c.Same(func(c *sim.Canon) { c.When("born", b.started) })
+	if b.sent != longAgo {
 		c.When("sent", b.sent)
 	}
 	c.When("answered", b.answered)

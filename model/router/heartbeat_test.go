@@ -9,9 +9,9 @@ import (
 	"gyre/sim"
 )
 
-// TestSilentController black-holes the only controller at 60 s and looks at what the router takes it for. The times are
-// those recorded from OpenZiti's own code (timeline S13 of internal/ziti/calibrate).
-func TestSilentController(t *testing.T) {
+// TestSilentControllerMatchesRecording black-holes the only controller at 60 s and looks at what the router takes it
+// for. The times are those recorded from OpenZiti's own code (timeline S13 of internal/ziti/calibrate).
+func TestSilentControllerMatchesRecording(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.onSend = func(to sim.NodeID, m model.Msg) {
@@ -24,9 +24,9 @@ func TestSilentController(t *testing.T) {
 	unresponsive := false
 	for at := sim.Time(0); at <= sim.Time(90*sim.Second); at = at.Add(500 * ms) {
 		b.run(at)
-		ch := b.r.at(1)
-		if ch.beat.unresponsive != unresponsive || !ch.registered {
-			unresponsive = ch.beat.unresponsive
+		ch := b.r.channelTo(1)
+		if ch.heartbeat.unresponsive != unresponsive || !ch.registered {
+			unresponsive = ch.heartbeat.unresponsive
 			have = append(have, fmt.Sprintf("%d unresponsive=%v registered=%v", at.Milliseconds(), unresponsive, ch.registered))
 		}
 		if !ch.registered {
@@ -46,9 +46,9 @@ func TestSilentController(t *testing.T) {
 	}
 }
 
-// TestQuietHour counts the router's own steps in an hour in which nothing happens: with a timer per look there
-// would be 3600 per controller.
-func TestQuietHour(t *testing.T) {
+// TestIdleRouterNeedsFewEvents counts the router's own steps in an hour in which nothing happens: with a timer per look
+// there would be 3600 per controller.
+func TestIdleRouterNeedsFewEvents(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.onSend = func(to sim.NodeID, m model.Msg) {
@@ -70,8 +70,8 @@ func TestQuietHour(t *testing.T) {
 	}
 }
 
-// TestHeartbeatTravels: a message sent when a heartbeat is due carries it, and shifts the phase.
-func TestHeartbeatTravels(t *testing.T) {
+// TestMessageCarriesDueHeartbeat: a message sent when a heartbeat is due carries it, and shifts the phase.
+func TestMessageCarriesDueHeartbeat(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.onSend = func(to sim.NodeID, m model.Msg) {
@@ -93,8 +93,9 @@ func TestHeartbeatTravels(t *testing.T) {
 	}
 }
 
-// TestLazyLooks compares the lazy timer with a look every second, over every reply delay around the thresholds.
-func TestLazyLooks(t *testing.T) {
+// TestLazyHeartbeatChecksMatchPeriodicOnes compares the lazy timer with a look every second, over every reply delay
+// around the thresholds.
+func TestLazyHeartbeatChecksMatchPeriodicOnes(t *testing.T) {
 	for delay := sim.Duration(0); delay <= 33*sim.Second; delay += 700 * ms {
 		maker, _ := fakes()
 		b := newBench(t, config(model.Ziti210), maker)
@@ -104,7 +105,7 @@ func TestLazyLooks(t *testing.T) {
 			}
 		}
 		b.connect(1)
-		ch := b.r.at(1)
+		ch := b.r.channelTo(1)
 		for at := sim.Time(0); at < sim.Time(2*sim.Minute); at = at.Add(sim.Second) {
 			// Everything before the look has happened, the look itself has not.
 			b.run(at - 1)
@@ -112,11 +113,11 @@ func TestLazyLooks(t *testing.T) {
 				break
 			}
 			b.now = at
-			want := b.r.judge(ch, at)
-			look := at > ch.beat.born
+			want := b.r.unresponsiveAt(ch, at)
+			look := at > ch.heartbeat.started
 			b.run(at)
-			if look && ch.registered && ch.beat.unresponsive != want {
-				t.Fatalf("delay %v, look at %v: unresponsive %v, want %v", delay, at, ch.beat.unresponsive, want)
+			if look && ch.registered && ch.heartbeat.unresponsive != want {
+				t.Fatalf("delay %v, look at %v: unresponsive %v, want %v", delay, at, ch.heartbeat.unresponsive, want)
 			}
 		}
 	}

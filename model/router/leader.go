@@ -1,54 +1,57 @@
 package router
 
 import (
+	"slices"
+
 	"gyre/model"
 	"gyre/model/hosting"
 	"gyre/sim"
 )
 
-// members takes a list of controllers (router/handler_ctrl, updateCtrlAddresses.go before ziti-1.4.0,
-// update_ctrl_addresses.go at HEAD). The router connects to new ones and drops those that are missing. At HEAD a list
-// from a follower is meant to add only. But upstream then filters the list itself, so controllers are dropped all the
-// same.
+// handleControllerList handles a controller's list of the cluster's members (router/handler_ctrl,
+// updateCtrlAddresses.go before ziti-1.4.0, update_ctrl_addresses.go at HEAD). The router connects to new ones and
+// drops those that are missing. At HEAD a list from a follower is meant to add only. But OpenZiti then filters the
+// list itself, so controllers are dropped all the same.
 //
-// At HEAD a list counts if it is newer than the last one that counted. The sender is the leader if it says so and its
-// list is not older. From ziti-1.4.0-pre to ziti-1.8.0 it must be newer. So the router ignores a leader whose list
-// comes after that of a follower with the same members (router/handler_ctrl/update_ctrl_addresses.go, ec57c80ff,
-// v1.8.0-pre3). Before that, the router does not know who leads, but takes every list of a leader, however old.
+// At HEAD a list counts if it is newer than the last one that counted. The sender is the leader if it says so and
+// its list is not older. From ziti-1.4.0-pre to ziti-1.8.0 it must be newer. So the router ignores a leader whose
+// list comes after that of a follower with the same members (router/handler_ctrl/update_ctrl_addresses.go,
+// ec57c80ff, v1.8.0-pre3). Before that, the router does not know who leads, but accepts every list of a leader,
+// however old.
 //
 // An empty list is ignored. Before v1.3.2 it removes every controller: controllers that were upgraded to v1.3.0 or
-// v1.3.1 send one (ziti#2692). Otherwise only a controller that is not a member has one, and it refuses routers. The
-// model leaves out that at HEAD a router also asks the leader for its list every 30 s, because a leader sends it to
+// v1.3.1 send one (ziti#2692). Otherwise only a controller that is not a member has one, and it refuses routers.
+// The model omits that at HEAD a router also asks the leader for its list every 30 s, because a leader sends it to
 // every connected router anyway.
-func (r *Router) members(from sim.NodeID, m *model.Msg) {
+func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	isLeader := m.Flags&model.IsLeader != 0
 	newer := r.listVersion == 0 || r.listVersion < m.Index
-	if newer || isLeader && !r.prof.tracksLeader {
+	if newer || isLeader && !r.profile.tracksLeader {
 		list, _ := m.Body.(*model.NodeList)
 		if list == nil || len(list.Nodes) == 0 {
-			if m.Flags&model.Full != 0 && r.takesEmptyList() {
+			if m.Flags&model.Full != 0 && r.acceptsEmptyList() {
 				r.out.Save(fileModel, slotNoEndpoints, model.Msg{Kind: model.Record})
-				r.forgetOthers(nil)
+				r.removeUnlisted(nil)
 			}
 			return
 		}
-		r.forgetOthers(list.Nodes)
+		r.removeUnlisted(list.Nodes)
 		for _, ctrl := range list.Nodes {
-			if !r.at(ctrl).barred {
-				r.want(ctrl)
+			if !r.channelTo(ctrl).barred {
+				r.connect(ctrl)
 			}
 		}
 		r.listVersion = m.Index
 	}
-	if isLeader && (newer || !r.prof.leaderByNewList) && (r.listVersion == 0 || r.listVersion <= m.Index) {
-		r.follow(from)
+	if isLeader && (newer || !r.profile.leaderByNewList) && (r.listVersion == 0 || r.listVersion <= m.Index) {
+		r.updateLeader(from)
 	}
 }
 
-// takesEmptyList reports whether the router believes an empty list of controllers. It writes that into its endpoints
+// acceptsEmptyList reports whether the router believes an empty list of controllers. It writes that into its endpoints
 // file, and does not start with such a file (getInitialCtrlEndpoints in router/router.go). In the model the process
 // stays, and connects to nobody.
-func (r *Router) takesEmptyList() bool {
+func (r *Router) acceptsEmptyList() bool {
 	return r.cfg.Release < model.Ziti140Pre && (r.cfg.Version == 0 || r.cfg.Has("empty-endpoints"))
 }
 
@@ -57,47 +60,43 @@ func (r *Router) loadEndpoints(disk *sim.Disk[model.Msg]) {
 	if disk == nil {
 		return
 	}
-	if _, empty := disk.Get(fileModel, slotNoEndpoints); empty && r.takesEmptyList() {
+	if _, empty := disk.Get(fileModel, slotNoEndpoints); empty && r.acceptsEmptyList() {
 		for i := range r.channels {
 			r.channels[i].refused = true
 		}
 	}
 }
 
-// forgetOthers drops every controller that is not in the list.
-func (r *Router) forgetOthers(list []sim.NodeID) {
+// removeUnlisted drops every controller that is not in the list.
+func (r *Router) removeUnlisted(list []sim.NodeID) {
 	for i := range r.channels {
 		ctrl := r.channels[i].ctrl
-		listed := false
-		for _, node := range list {
-			listed = listed || node == ctrl
-		}
-		if !listed {
-			r.forget(ctrl, false)
+		if !slices.Contains(list, ctrl) {
+			r.removeController(ctrl, false)
 		}
 	}
 }
 
-// announced handles the message of a controller that it leads (update_cluster_leader.go). These messages have no
-// index upstream, so the last one counts.
-func (r *Router) announced(from sim.NodeID, m *model.Msg) {
+// handleLeaderAnnouncement handles the message of a controller that it leads (update_cluster_leader.go). These messages
+// have no index upstream, so the last one counts.
+func (r *Router) handleLeaderAnnouncement(from sim.NodeID, m *model.Msg) {
 	if r.leaderVersion == 0 || r.leaderVersion < m.Index {
-		r.follow(from)
+		r.updateLeader(from)
 		r.leaderVersion = m.Index
 	}
 }
 
 // Lead makes the router follow a controller, connected or not. Only calibration does so: recordings call UpdateLeader,
 // which otherwise a message of the leader does.
-func (r *Router) Lead(ctrl sim.NodeID) { r.follow(ctrl) }
+func (r *Router) Lead(ctrl sim.NodeID) { r.updateLeader(ctrl) }
 
-// follow is UpdateLeader. No controller says that it no longer leads, so the router keeps the last one that said it
-// does.
-func (r *Router) follow(leader sim.NodeID) {
-	if !r.prof.tracksLeader || r.leader == leader {
+// updateLeader records a new leader and notifies the registry (UpdateLeader). No controller says that it no longer
+// leads, so the router keeps the last one that said it does.
+func (r *Router) updateLeader(leader sim.NodeID) {
+	if !r.profile.tracksLeader || r.leader == leader {
 		return
 	}
 	r.leader = leader
 	r.out.Note(model.Msg{Kind: model.NoteFollows, Peer: leader})
-	r.event(hosting.LeaderChanged, leader)
+	r.notifyChannelEvent(hosting.LeaderChanged, leader)
 }

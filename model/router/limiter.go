@@ -20,37 +20,37 @@ const windowCheck = 10
 // Before ziti#3636 (46cd641c7, v2.0.0-pre3) every tenth success grew it by 1, whatever else happened, and every backoff
 // set it to ten less than the position its slot had in the window when it was taken, if that was less (B49).
 type limiter struct {
-	r         *Router
-	min, max  int64
-	window    int64
-	held      []heldSlot // ascending by slot, hence by age
-	last      hosting.Slot
-	successes uint64
-	backoffs  uint64
-	recent    sample
-	sweeping  bool // the sweep timer is armed
-	waiting   []waiting
-	answer    *model.Msg   // to a create, while the registry takes it
-	turn      sim.Duration // in a crowd: after how long a refused create is repeated; 0 is unknown
+	r             *Router
+	min, max      int64
+	window        int64
+	held          []heldSlot // ascending by slot, hence by age
+	last          hosting.Slot
+	successes     uint64
+	backoffs      uint64
+	recent        reservoir
+	sweeping      bool // the sweep timer is armed
+	waiting       []roomWaiter
+	answer        *model.Msg   // to a create, while the registry takes it
+	retryInterval sim.Duration // in a large cluster, the time until a refused create is retried; 0 is unknown
 }
 
-// waiting is a ticker that has nothing to do until the limiter has room.
-type waiting struct {
+// roomWaiter is a ticker that has nothing to do until the limiter has room.
+type roomWaiter struct {
 	timer sim.TimerID
 	boot  sim.Time
 	every sim.Duration
 }
 
 type heldSlot struct {
-	slot hosting.Slot
-	at   sim.Time
-	nth  int64 // how many were held when it was taken, itself included
+	slot     hosting.Slot
+	at       sim.Time
+	position int64 // how many were held when it was taken, itself included
 }
 
 func newLimiter(r *Router) limiter {
-	high := r.p.WindowMax
-	low := min(max(r.p.WindowMin, r.prof.windowMin), high)
-	return limiter{r: r, min: low, max: high, window: high, recent: sample{chance: r.stream("limiter")}}
+	high := r.params.WindowMax
+	low := min(max(r.params.WindowMin, r.profile.windowMin), high)
+	return limiter{r: r, min: low, max: high, window: high, recent: reservoir{rng: r.stream("limiter")}}
 }
 
 // Full implements hosting.Limiter.
@@ -69,8 +69,8 @@ func (l *limiter) Acquire() hosting.Slot {
 	return l.last
 }
 
-// letIn arms the timers of those who wait for room, if there is some at the end of a step.
-func (l *limiter) letIn() {
+// wakeWaiters arms the timers of those who wait for room, if there is some at the end of a step.
+func (l *limiter) wakeWaiters() {
 	if l.Full() {
 		return
 	}
@@ -80,76 +80,80 @@ func (l *limiter) letIn() {
 	l.waiting = l.waiting[:0]
 }
 
-// Load tells how much the router has to do, for pictures of a run.
-func (r *Router) Load(tell func(what string, n int64)) {
-	tell("requests at once", r.lim.window)
-	tell("requests under way", int64(len(r.lim.held)))
-	tell("jobs in the queue", r.pool.waiting())
-	tell("policies as of log index", int64(r.model.index))
+// Load reports the router's load gauges by name, for the charts of a run.
+func (r *Router) Load(report func(what string, n int64)) {
+	report("requests at once", r.limiter.window)
+	report("requests under way", int64(len(r.limiter.held)))
+	report("jobs in the queue", r.pool.waiting())
+	report("policies as of log index", int64(r.model.index))
 }
 
-// Success implements hosting.Limiter.
+// Success implements hosting.Limiter. It frees the slot and records a success. Every tenth success may grow the
+// window, by the rule of the release.
 func (l *limiter) Success(s hosting.Slot) {
-	h, ok := l.end(s)
+	h, ok := l.release(s)
 	if !ok {
 		return
 	}
-	l.repeat(h, false)
-	l.learn(true)
+	l.replaySkippedRefusals(h, false)
+	l.recordOutcome(true)
 	if l.window >= l.max {
 		return
 	}
 	l.successes++
-	if l.r.prof.backsOffByPosition {
+	if l.r.profile.backsOffByPosition {
 		if l.successes%windowCheck == 0 {
 			l.resize(l.window + 1)
 		}
 		return
 	}
-	if l.successes%windowCheck == 0 && l.recent.compare() > 0 {
+	if l.successes%windowCheck == 0 && l.recent.compareToThreshold() > 0 {
 		l.resize(min(max(l.window*102/100, l.window+1), l.max))
 	}
 }
 
 // Backoff implements hosting.Limiter.
 func (l *limiter) Backoff(s hosting.Slot) {
-	h, ok := l.end(s)
+	h, ok := l.release(s)
 	if !ok {
 		return
 	}
-	l.repeat(h, true)
-	l.backOff(h.nth)
+	l.replaySkippedRefusals(h, true)
+	l.recordBackoff(h.position)
 }
 
-func (l *limiter) backOff(nth int64) {
-	l.learn(false)
+// recordBackoff records a refused or timed-out operation, and may shrink the window. The old limiter shrinks it to
+// ten below the position at which the slot was taken. The current one shrinks it by 10% at every tenth backoff, if
+// the success rate is below 90%.
+func (l *limiter) recordBackoff(position int64) {
+	l.recordOutcome(false)
 	if l.window <= l.min {
 		return
 	}
-	if l.r.prof.backsOffByPosition {
-		if to := max(nth-windowCheck, l.min); to < l.window {
+	if l.r.profile.backsOffByPosition {
+		if to := max(position-windowCheck, l.min); to < l.window {
 			l.resize(to)
 		}
 		return
 	}
 	l.backoffs++
-	if l.backoffs%windowCheck == 0 && l.recent.compare() < 0 {
+	if l.backoffs%windowCheck == 0 && l.recent.compareToThreshold() < 0 {
 		l.resize(max(min(l.window*9/10, l.window-1), l.min))
 	}
 }
 
-// learn remembers an outcome. Only today's limiter looks at more than the last.
-func (l *limiter) learn(good bool) {
-	if !l.r.prof.backsOffByPosition {
+// recordOutcome remembers an outcome. Only today's limiter looks at more than the last.
+func (l *limiter) recordOutcome(good bool) {
+	if !l.r.profile.backsOffByPosition {
 		l.recent.add(l.r.now, good)
 	}
 }
 
 // Failed implements hosting.Limiter: the slot is free again and nothing is learned.
-func (l *limiter) Failed(s hosting.Slot) { l.end(s) }
+func (l *limiter) Failed(s hosting.Slot) { l.release(s) }
 
-// end frees a slot. It returns false if the slot was free.
-func (l *limiter) end(s hosting.Slot) (was heldSlot, ok bool) {
+// release frees a slot. It returns false if the slot was free.
+func (l *limiter) release(s hosting.Slot) (was heldSlot, ok bool) {
 	i, ok := slices.BinarySearchFunc(l.held, s, func(h heldSlot, s hosting.Slot) int {
 		return int(int64(h.slot) - int64(s))
 	})
@@ -171,19 +175,20 @@ func (l *limiter) armSweep() {
 	l.sweeping = len(l.held) > 0
 	if l.sweeping {
 		r := l.r
-		r.armAt(timerSweep, tickAfter(r.start, r.p.SlotSweep, l.held[0].at.Add(r.p.SlotAge)))
+		r.armAt(timerSweep, tickAfter(r.start, r.params.SlotSweep, l.held[0].at.Add(r.params.SlotAge)))
 	}
 }
 
 // sweep frees every slot older than SlotAge, as by backoff.
 func (l *limiter) sweep() {
-	for len(l.held) > 0 && l.r.now.Sub(l.held[0].at) > l.r.p.SlotAge {
+	for len(l.held) > 0 && l.r.now.Sub(l.held[0].at) > l.r.params.SlotAge {
 		l.Backoff(l.held[0].slot)
 	}
 	l.armSweep()
 }
 
-// Canon visits the limiter. The counters matter only by how far they are from the next check.
+// Canon writes the limiter to the state fingerprint. The counters matter only by how far they are from the next
+// adjustment of the window.
 func (l *limiter) Canon(c *sim.Canon) {
 	c.Int("window", l.window)
 	c.Int("successes", int64(l.successes%windowCheck))
@@ -197,8 +202,8 @@ func (l *limiter) Canon(c *sim.Canon) {
 	for _, h := range l.held {
 		c.Count("", uint64(h.slot), uint64(l.last))
 		c.When("", h.at)
-		if l.r.prof.backsOffByPosition {
-			c.Int("", h.nth)
+		if l.r.profile.backsOffByPosition {
+			c.Int("", h.position)
 		}
 	}
 }
@@ -210,13 +215,13 @@ const (
 	sampleLife = 2 * sim.Second
 )
 
-// sample has some of the latest outcomes, as an exponentially decaying reservoir of go-metrics with alpha 0.5 does:
+// reservoir has some of the latest outcomes, as an exponentially decaying reservoir of go-metrics with alpha 0.5 does:
 // each has a life of random length, and a new one takes the place of the one whose life ends first.
-type sample struct {
-	chance   sim.Stream
-	outcomes model.Heap[outcome]
-	good     int64  // successes among them
-	chances  uint64 // how often the result of compare was chance
+type reservoir struct {
+	rng            sim.Stream
+	outcomes       model.Heap[outcome]
+	good           int64  // successes among them
+	randomCompares uint64 // how often compareToThreshold depended on the random lifetimes
 }
 
 type outcome struct {
@@ -230,9 +235,10 @@ func (o outcome) Before(p outcome) bool {
 	return o.until < p.until || o.until == p.until && o.place < p.place
 }
 
-// add takes an outcome.
-func (s *sample) add(now sim.Time, good bool) {
-	o := outcome{now.Add(exponential(&s.chance, sampleLife)), uint8(len(s.outcomes)), good}
+// add inserts an outcome with a random lifetime. In a full reservoir it evicts the outcome whose lifetime ends
+// first.
+func (s *reservoir) add(now sim.Time, good bool) {
+	o := outcome{now.Add(exponential(&s.rng, sampleLife)), uint8(len(s.outcomes)), good}
 	if good {
 		s.good++
 	}
@@ -246,33 +252,34 @@ func (s *sample) add(now sim.Time, good bool) {
 	s.outcomes.Push(o)
 }
 
-// compare returns a number with the sign of (mean - 9/10), where 9/10 is the threshold of success.
-func (s *sample) compare() int64 {
+// compareToThreshold returns a number with the sign of (mean - 9/10), where 9/10 is the threshold of success.
+func (s *reservoir) compareToThreshold() int64 {
 	size := int64(len(s.outcomes))
 	if size == sampleMax && s.good > 0 && s.good < size {
-		s.chances++
+		s.randomCompares++
 	}
 	return s.good*10 - size*9
 }
 
-// exponential draws a span from the exponential distribution. Its logarithm to base 2 is right to 1 %.
-func exponential(chance *sim.Stream, mean sim.Duration) sim.Duration {
+// exponential returns a random duration from the exponential distribution with the given mean. It computes -ln(u)
+// in fixed point, to within 1%, so that the result is the same on every platform.
+func exponential(rng *sim.Stream, mean sim.Duration) sim.Duration {
 	const (
 		one = 1 << 20
 		ln2 = one * 693147 / 1_000_000
 	)
-	n := chance.Next() | 1
+	n := rng.Next() | 1
 	zeros := bits.LeadingZeros64(n)
-	f := int64(n << zeros << 1 >> 44)    // of the number between 1 and 2 that is left, what follows the point
-	log := f + f*(one-f)/one*34/100      // of that number
-	halvings := int64(zeros+1)*one - log // that make the number out of 2^64
+	f := int64(n << zeros << 1 >> 44)    // the fraction of n's mantissa, in fixed point
+	log := f + f*(one-f)/one*34/100      // log2(1+f), by a quadratic approximation
+	halvings := int64(zeros+1)*one - log // -log2(n / 2^64)
 	return mean * sim.Duration(halvings*ln2/one) / one
 }
 
-// Canon visits what the next look at the sample depends on. The lives of the outcomes are chance, so that a loop in
-// which they mattered is no proof.
-func (s *sample) Canon(c *sim.Canon) {
+// Canon writes what the next comparison depends on to the state fingerprint. The lifetimes are random, so it
+// includes how often they mattered: a cycle that involved randomness does not prove a livelock.
+func (s *reservoir) Canon(c *sim.Canon) {
 	c.Int("sample", int64(len(s.outcomes)))
 	c.Int("", s.good)
-	c.Int("", int64(s.chances))
+	c.Int("", int64(s.randomCompares))
 }

@@ -51,8 +51,8 @@ func limiterProperty(t *testing.T, wrong string) func(*rapid.T) {
 		maker, _ := fakes()
 		m := &limitMachine{b: newBench(t, cfg, maker), window: cfg.Params.WindowMax, top: cfg.Params.WindowMax,
 			wrong: wrong}
-		m.low, m.chance = min(cfg.Params.WindowMin, m.top), m.b.r.lim.recent.chance
-		l := &m.b.r.lim
+		m.low, m.chance = min(cfg.Params.WindowMin, m.top), m.b.r.limiter.recent.rng
+		l := &m.b.r.limiter
 		ends := []struct {
 			name string
 			call func(hosting.Slot)
@@ -115,7 +115,7 @@ func limiterProperty(t *testing.T, wrong string) func(*rapid.T) {
 }
 
 func (m *limitMachine) acquire(rt *rapid.T) (slot hosting.Slot) {
-	m.b.inside(func() { slot = m.b.r.lim.Acquire() })
+	m.b.inside(func() { slot = m.b.r.limiter.Acquire() })
 	if full := int64(len(m.held)) >= m.window; full != (slot == 0) || slices.Contains(m.slots, slot) {
 		rt.Fatalf("slot %d with %d held in a window of %d", slot, len(m.held), m.window)
 	}

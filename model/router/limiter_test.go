@@ -9,8 +9,9 @@ import (
 	"gyre/sim"
 )
 
-// TestWindowArithmetic: upstream computes in floats, the model in integers; they agree over the configurable range.
-func TestWindowArithmetic(t *testing.T) {
+// TestIntegerWindowMatchesFloats: upstream computes in floats, the model in integers; they agree over the configurable
+// range.
+func TestIntegerWindowMatchesFloats(t *testing.T) {
 	for n := int64(1); n <= 1000; n++ {
 		if have, want := n*102/100, int64(int32(float64(n)*1.02)); have != want {
 			t.Errorf("growing %d: %d, want %d", n, have, want)
@@ -21,11 +22,12 @@ func TestWindowArithmetic(t *testing.T) {
 	}
 }
 
-// TestWindowSteps: from 250 to 1 in 36 shrink steps of 10 backoffs, and back in 154 growth steps of 10 successes.
-func TestWindowSteps(t *testing.T) {
+// TestWindowShrinksAndGrowsInSteps: from 250 to 1 in 36 shrink steps of 10 backoffs, and back in 154 growth steps of 10
+// successes.
+func TestWindowShrinksAndGrowsInSteps(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
-	l := &b.r.lim
+	l := &b.r.limiter
 	step := func(end func(hosting.Slot)) { b.inside(func() { end(l.Acquire()) }) }
 	for range 359 {
 		step(l.Backoff)
@@ -60,8 +62,8 @@ func TestWindowSteps(t *testing.T) {
 	}
 }
 
-// TestExponential: of many spans the right share is longer than some multiples of the mean.
-func TestExponential(t *testing.T) {
+// TestExponentialHasRightTail: of many spans the right share is longer than some multiples of the mean.
+func TestExponentialHasRightTail(t *testing.T) {
 	chance := sim.Seed(1).Stream("test")
 	const draws = 100_000
 	for _, c := range []struct {
@@ -80,30 +82,31 @@ func TestExponential(t *testing.T) {
 	}
 }
 
-// TestWindowThreshold: at exactly nine of ten nothing moves.
-func TestWindowThreshold(t *testing.T) {
-	var s sample
+// TestWindowStaysAtThreshold: at exactly nine of ten nothing moves.
+func TestWindowStaysAtThreshold(t *testing.T) {
+	var s reservoir
 	for i := range 10 {
 		s.add(0, i != 3)
 	}
-	if s.compare() != 0 {
-		t.Errorf("nine of ten compare %d, want 0", s.compare())
+	if s.compareToThreshold() != 0 {
+		t.Errorf("nine of ten compare %d, want 0", s.compareToThreshold())
 	}
 	s.add(0, true)
-	if s.compare() <= 0 {
-		t.Errorf("ten of eleven compare %d, want more than 0", s.compare())
+	if s.compareToThreshold() <= 0 {
+		t.Errorf("ten of eleven compare %d, want more than 0", s.compareToThreshold())
 	}
 	later := sim.Time(sim.Minute)
 	for range sampleMax {
 		s.add(later, false)
 	}
-	if s.compare() != -9*sampleMax {
-		t.Errorf("none of 128 compare %d", s.compare())
+	if s.compareToThreshold() != -9*sampleMax {
+		t.Errorf("none of 128 compare %d", s.compareToThreshold())
 	}
 }
 
-// TestSweep: a slot is given back as backoff at the first multiple of 30 s at which it is older than 30 s.
-func TestSweep(t *testing.T) {
+// TestSweepExpiresOldSlots: a slot is given back as backoff at the first multiple of 30 s at which it is older than 30
+// s.
+func TestSweepExpiresOldSlots(t *testing.T) {
 	for _, c := range []struct{ taken, swept sim.Duration }{
 		{0, 60 * sim.Second}, {1, 60 * sim.Second}, {12 * sim.Second, 60 * sim.Second},
 		{30*sim.Second - 1, 60 * sim.Second}, {30 * sim.Second, 90 * sim.Second}, {47 * sim.Second, 90 * sim.Second},
@@ -111,14 +114,14 @@ func TestSweep(t *testing.T) {
 		maker, _ := fakes()
 		b := newBench(t, config(model.Ziti210), maker)
 		b.run(sim.Time(c.taken))
-		b.inside(func() { b.r.lim.Acquire() })
+		b.inside(func() { b.r.limiter.Acquire() })
 		n := b.run(sim.Time(c.swept) - 1)
-		if len(b.r.lim.held) != 1 || n > 0 {
+		if len(b.r.limiter.held) != 1 || n > 0 {
 			t.Errorf("taken at %v: swept before %v, %d events", c.taken, c.swept, n)
 		}
 		b.run(sim.Time(c.swept))
-		if len(b.r.lim.held) != 0 || b.r.lim.backoffs != 1 {
-			t.Errorf("taken at %v: held %d, backoffs %d at %v", c.taken, len(b.r.lim.held), b.r.lim.backoffs, c.swept)
+		if len(b.r.limiter.held) != 0 || b.r.limiter.backoffs != 1 {
+			t.Errorf("taken at %v: held %d, backoffs %d at %v", c.taken, len(b.r.limiter.held), b.r.limiter.backoffs, c.swept)
 		}
 		if n := b.run(sim.Time(sim.Hour)); n > 1 {
 			t.Errorf("taken at %v: %d events after the sweep", c.taken, n)
@@ -126,14 +129,14 @@ func TestSweep(t *testing.T) {
 	}
 }
 
-// TestSlots: a slot ends once; a full window gives none.
-func TestSlots(t *testing.T) {
+// TestSlotIsReleasedOnlyOnce: a slot ends once; a full window gives none.
+func TestSlotIsReleasedOnlyOnce(t *testing.T) {
 	cfg := config(model.Ziti210)
 	cfg.Params.WindowMax = 2
 	maker, _ := fakes()
 	b := newBench(t, cfg, maker)
 	b.inside(func() {
-		l := &b.r.lim
+		l := &b.r.limiter
 		one, two := l.Acquire(), l.Acquire()
 		if one == 0 || two == 0 || !l.Full() || l.Acquire() != 0 {
 			t.Errorf("slots %d, %d, full %v", one, two, l.Full())
@@ -147,14 +150,14 @@ func TestSlots(t *testing.T) {
 	})
 }
 
-// TestLeastWindow: 5 before ziti-1.4.0-pre, 1 since.
-func TestLeastWindow(t *testing.T) {
+// TestMinimumWindowDependsOnRelease: 5 before ziti-1.4.0-pre, 1 since.
+func TestMinimumWindowDependsOnRelease(t *testing.T) {
 	for release, want := range map[model.Release]int64{
 		model.Ziti100: 5, model.Ziti110: 5, model.Ziti118: 5, model.Ziti140Pre: 1, model.Ziti140: 1, model.Ziti180: 1,
 		model.Ziti210: 1,
 	} {
 		maker, _ := fakes()
-		if have := newBench(t, config(release), maker).r.lim.min; have != want {
+		if have := newBench(t, config(release), maker).r.limiter.min; have != want {
 			t.Errorf("release %d: least window %d, want %d", release, have, want)
 		}
 	}

@@ -33,8 +33,8 @@ func (r *Router) authenticate() {
 	r.out.Arm(timerAuth, authTimeout)
 }
 
-func (r *Router) authenticated(m *model.Msg) {
-	if !r.prof.pollsServices || r.poll.polling || m.Code != model.OK && m.Code != model.None {
+func (r *Router) handleAuthReply(m *model.Msg) {
+	if !r.profile.pollsServices || r.poll.polling || m.Code != model.OK && m.Code != model.None {
 		return
 	}
 	r.poll.polling = true
@@ -45,42 +45,45 @@ func (r *Router) authenticated(m *model.Msg) {
 
 // pollServices asks for the services.
 func (r *Router) pollServices() {
-	r.out.Arm(timerPoll, r.p.ServicePoll)
-	ch := r.any()
+	r.out.Arm(timerPoll, r.params.ServicePoll)
+	ch := r.anyChannel()
 	if ch == nil {
 		return
 	}
 	r.send(ch.ctrl, model.Msg{Kind: model.ListServices, Req: r.nextReq(), Index: r.poll.tokens[ch.slot]})
 }
 
-// serviceList takes the list of services from a controller.
-func (r *Router) serviceList(ch *channel, m *model.Msg) {
+// handleServiceList applies a controller's answer to the service poll of ziti-1.0.0. It compares the list with the
+// previous one, from whichever controller: it closes the services that are gone, restarts those that have changed,
+// and hosts the new ones.
+func (r *Router) handleServiceList(ch *channel, m *model.Msg) {
 	list, ok := m.Body.(*model.DesiredList)
 	if !ok || !r.poll.polling {
 		return
 	}
 	r.poll.tokens[ch.slot] = m.Index
 	old := r.poll.services
-	r.poll.services = sorted(list.Wanted)
-	r.announce(r.poll.services)
+	r.poll.services = sortedServices(list.Wanted)
+	r.noteDesiredChanges(r.poll.services)
 	for _, was := range old {
-		if _, ok := find(r.poll.services, was.Service); !ok {
+		if _, ok := findService(r.poll.services, was.Service); !ok {
 			r.removeService(was.Service)
 		}
 	}
-	for _, is := range r.poll.services {
-		was, ok := find(old, is.Service)
-		if ok && (was.Version != is.Version || was.N != is.N) {
-			r.removeService(is.Service)
+	for _, svc := range r.poll.services {
+		was, ok := findService(old, svc.Service)
+		if ok && (was.Version != svc.Version || was.N != svc.N) {
+			r.removeService(svc.Service)
 			ok = false
 		}
 		if !ok {
-			r.addService(is)
+			r.addService(svc)
 		}
 	}
 }
 
-// Canon visits the poll. A token is only ever given back to its controller.
+// Canon writes the service poll to the state fingerprint, with versions and tokens relative to the newest. A token
+// is only ever given back to its controller.
 func (p *poll) Canon(c *sim.Canon) {
 	c.Flag("polling", p.polling)
 	newest := uint64(0)

@@ -13,23 +13,26 @@ const poolIdle = 30 * sim.Second
 // are more in the queue. The new worker does not do so with its first job. So 1, 2, 4, 8 and then 15 workers handle a
 // burst.
 type pool struct {
-	r       *Router
-	max     int64
-	room    int64
-	workers int64
-	idle    []sim.Time // since when each idle worker waits, longest first
-	queue   []model.Msg
-	head    int // queue[:head] is taken
-	busy    int64
+	r        *Router
+	max      int64
+	capacity int64
+	workers  int64
+	idle     []sim.Time // since when each idle worker waits, longest first
+	queue    []model.Msg
+	head     int // queue[:head] is taken
+	busy     int64
 }
 
-func newPool(r *Router) pool { return pool{r: r, max: r.p.PoolWorkers, room: r.p.PoolQueue} }
+func newPool(r *Router) pool {
+	return pool{r: r, max: r.params.PoolWorkers, capacity: r.params.PoolQueue}
+}
 
 func (p *pool) waiting() int64 { return int64(len(p.queue) - p.head) }
 
-// put gives a job to the pool. It returns false if the queue is full.
-func (p *pool) put(job model.Msg) bool {
-	p.retire()
+// submit gives a job to an idle worker, or to a new one if the pool has none, and otherwise queues it. It returns
+// false if the queue is full.
+func (p *pool) submit(job model.Msg) bool {
+	p.retireIdle()
 	if p.workers == 0 {
 		p.workers = 1
 		p.idle = append(p.idle, p.r.now)
@@ -39,36 +42,36 @@ func (p *pool) put(job model.Msg) bool {
 		p.start(job)
 		return true
 	}
-	if p.waiting() >= p.room {
+	if p.waiting() >= p.capacity {
 		return false
 	}
 	p.queue = append(p.queue, job)
 	return true
 }
 
-// done frees the worker of a job. The worker takes the next job, and starts another worker if there are more. done
-// reports whether there was a next job.
-func (p *pool) done() bool {
+// finishJob frees the worker of a finished job. The worker takes the next job, and starts another worker if more
+// are queued. It reports whether there was a next job.
+func (p *pool) finishJob() bool {
 	sim.Assert(p.busy > 0, "pool: a job is done, but none is being worked on")
 	p.busy--
 	if p.waiting() == 0 {
 		p.idle = append(p.idle, p.r.now)
 		return false
 	}
-	p.start(p.take())
+	p.start(p.dequeue())
 	if p.waiting() > 0 && p.workers < p.max {
 		p.workers++
-		p.start(p.take())
+		p.start(p.dequeue())
 	}
 	return true
 }
 
 func (p *pool) start(job model.Msg) {
 	p.busy++
-	p.r.ready = append(p.r.ready, job)
+	p.r.runnable = append(p.r.runnable, job)
 }
 
-func (p *pool) take() model.Msg {
+func (p *pool) dequeue() model.Msg {
 	job := p.queue[p.head]
 	p.queue[p.head] = model.Msg{}
 	p.head++
@@ -78,8 +81,8 @@ func (p *pool) take() model.Msg {
 	return job
 }
 
-// retire ends the workers that have been idle for poolIdle.
-func (p *pool) retire() {
+// retireIdle ends the workers that have been idle for poolIdle.
+func (p *pool) retireIdle() {
 	n := 0
 	for n < len(p.idle) && p.r.now.Sub(p.idle[n]) >= poolIdle {
 		n++
@@ -88,7 +91,8 @@ func (p *pool) retire() {
 	p.idle = append(p.idle[:0], p.idle[n:]...)
 }
 
-// Canon visits the pool. A worker that has been idle for long enough counts as gone.
+// Canon writes the pool's workers and queue to the state fingerprint. A worker that has been idle for long enough
+// counts as gone.
 func (p *pool) Canon(c *sim.Canon) {
 	c.Int("busy", p.busy)
 	n := int64(0)

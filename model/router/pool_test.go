@@ -8,8 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// TestPoolRamp: of a burst of jobs that take 50 ms each, 1, 2, 4, 8 and then 15 are worked on (timeline S8).
-func TestPoolRamp(t *testing.T) {
+// TestPoolDoublesWorkersInBurst: of a burst of jobs that take 50 ms each, 1, 2, 4, 8 and then 15 are worked on
+// (timeline S8).
+func TestPoolDoublesWorkersInBurst(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.inside(func() {
@@ -39,8 +40,8 @@ func TestPoolRamp(t *testing.T) {
 	}
 }
 
-// TestPoolIdle: workers stay for 30 s without work and then go; the ramp starts over.
-func TestPoolIdle(t *testing.T) {
+// TestPoolRetiresIdleWorkers: workers stay for 30 s without work and then go; the ramp starts over.
+func TestPoolRetiresIdleWorkers(t *testing.T) {
 	for _, c := range []struct {
 		pause sim.Duration
 		want  int
@@ -67,8 +68,8 @@ func TestPoolIdle(t *testing.T) {
 	}
 }
 
-// TestPoolFull: the queue is bounded.
-func TestPoolFull(t *testing.T) {
+// TestPoolQueueIsBounded: the queue is bounded.
+func TestPoolQueueIsBounded(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.inside(func() {

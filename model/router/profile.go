@@ -12,7 +12,7 @@ type profile struct {
 	reportsFirstTwice bool  // the first connection of a channel counts as a reconnect, too (router.go, reconnectHandler)
 	backgroundEvents  bool  // events of channels are handled on goroutines of their own (4567bdb03)
 	triesCreates      bool  // a create has no timeout, so it waits for a lost connection as long as that takes
-	holdMax           int64 // how many messages a channel without connection keeps; 0: Params.SendQueue
+	maxBacklog        int64 // how many messages a channel without connection keeps; 0: Params.SendQueue
 
 	// Who leads.
 	tracksLeader    bool // the router knows who leads; of two lists of controllers only the newer counts
@@ -31,17 +31,17 @@ type profile struct {
 	windowMin          int64 // the smallest window
 }
 
-// profileOf returns the row of a release. The default queue of openziti/channel holds 4 messages. It counts until
-// control channels have a queue of their own.
+// profileOf returns how the routers of a release behave. maxBacklog is 4, the default queue size of openziti/channel,
+// until control channels have a queue of their own.
 func profileOf(r model.Release) profile {
 	switch {
 	case r < model.Ziti118:
-		return profile{pollsServices: true, holdMax: 4, windowMin: 5}
+		return profile{pollsServices: true, maxBacklog: 4, windowMin: 5}
 	case r < model.Ziti140Pre:
-		return profile{comparesIndex: true, tellsIndex: true, holdMax: 4, windowMin: 5}
+		return profile{comparesIndex: true, tellsIndex: true, maxBacklog: 4, windowMin: 5}
 	case r < model.Ziti210:
 		return profile{
-			prefersConnected: true, reportsFirstTwice: true, triesCreates: true, holdMax: 4, tracksLeader: true,
+			prefersConnected: true, reportsFirstTwice: true, triesCreates: true, maxBacklog: 4, tracksLeader: true,
 			leaderByNewList: true, subscribes: true, backsOffByPosition: true, windowMin: 1,
 		}
 	default:
@@ -52,8 +52,8 @@ func profileOf(r model.Release) profile {
 	}
 }
 
-// with returns the row as the bugs that are on change it.
-func (f profile) with(bugs model.Bugs) profile {
+// withBugs returns the profile as modified by the bugs that are switched on.
+func (f profile) withBugs(bugs model.Bugs) profile {
 	if bugs.Has(model.B05) {
 		f.comparesIndex = true
 	}

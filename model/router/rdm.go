@@ -28,82 +28,84 @@ type dataModel struct {
 	untracked bool // B35
 }
 
-// full takes a full data model. It replaces the present one even if it is older.
-func (d *dataModel) full(from sim.NodeID, m *model.Msg) {
+// applyFullState replaces the data model by a full copy from a controller, even if that is older, and updates the
+// hosted services. It ignores a copy from outside the current subscription.
+func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	r := d.r
 	list, ok := m.Body.(*model.DesiredList)
-	if !ok || r.prof.pollsServices || d.stuck || !d.current(from, m) {
+	if !ok || r.profile.pollsServices || d.stuck || !d.accepts(from, m) {
 		return
 	}
 	identity := m.Aux
-	if r.prof.comparesIndex {
+	if r.profile.comparesIndex {
 		identity = max(identity, m.Index) // a full state gives every entity its own index
 	}
 	if d.known && r.cfg.Bugs.Has(model.B37) {
 		d.stuck = true // the swap and a reader of the model wait for each other
 		return
 	}
-	if m.Index < d.index && r.prof.tracksLeader {
+	if m.Index < d.index && r.profile.tracksLeader {
 		r.listVersion, r.leaderVersion = 0, 0 // the index watchers start over
 	}
-	old, first, touched := d.services, !d.known, identity > d.identity
-	d.known, d.index, d.identity, d.services = true, m.Index, identity, sorted(list.Wanted)
+	old, first, identityChanged := d.services, !d.known, identity > d.identity
+	d.known, d.index, d.identity, d.services = true, m.Index, identity, sortedServices(list.Wanted)
 	if d.untracked {
 		d.services = nil
 	}
-	d.tell(old, first, touched)
-	d.planSave()
+	d.syncTunneler(old, first, identityChanged)
+	d.scheduleSave()
 }
 
-// change takes one change, which must be newer than the data model. If the change names the one before it, the router
-// notices when a change was lost, and subscribes again.
-func (d *dataModel) change(from sim.NodeID, m *model.Msg) {
+// applyChange applies one incremental change from a controller, and updates the hosted services. It ignores a
+// change that is not newer than the model. If the change names its predecessor and that is missing, the router
+// subscribes again instead.
+func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	r := d.r
-	if r.prof.pollsServices || d.stuck || !d.current(from, m) || d.index > 0 && m.Index <= d.index {
+	if r.profile.pollsServices || d.stuck || !d.accepts(from, m) || d.index > 0 && m.Index <= d.index {
 		return
 	}
-	if r.prof.noticesGaps && m.Aux > 0 && d.index > 0 && m.Aux != d.index {
+	if r.profile.noticesGaps && m.Aux > 0 && d.index > 0 && m.Aux != d.index {
 		d.unsubscribe()
-		d.check()
+		d.checkSubscription()
 		return
 	}
 	d.index = m.Index
-	defer d.planSave()
+	defer d.scheduleSave()
 	switch {
 	case m.Flags&model.Identity != 0 && m.Code == model.NotFound:
-		d.lose(m.Index)
+		d.identityDeleted(m.Index)
 	case m.Flags&model.Identity != 0:
 		first := !d.known
 		d.known, d.identity = true, m.Index
-		d.tell(d.services, first, true)
+		d.syncTunneler(d.services, first, true)
 	}
 	if m.Service == 0 || d.untracked {
 		return
 	}
 	old := d.services
 	if m.N == 0 {
-		d.services = drop(slices.Clone(old), m.Service)
+		d.services = dropService(slices.Clone(old), m.Service)
 	} else {
-		d.services = put(slices.Clone(old), changed(m))
+		d.services = putService(slices.Clone(old), serviceOfChange(m))
 	}
 	first := !d.known
 	d.known = true
-	d.tell(old, first, false)
+	d.syncTunneler(old, first, false)
 }
 
-// lose handles the deletion of the identity of the router. The router hosts nothing until there is a new identity
-// with services. With B35 it does not notice the services of the new identity until the process restarts.
-func (d *dataModel) lose(index uint64) {
+// identityDeleted handles the deletion of the identity of the router. The router hosts nothing until there is a new
+// identity with services. With B35 it does not notice the services of the new identity until the process restarts.
+func (d *dataModel) identityDeleted(index uint64) {
 	d.known, d.identity, d.services = true, index, nil
 	d.untracked = d.r.cfg.Bugs.Has(model.B35)
 	if d.r.started {
-		d.r.announce(nil)
-		d.r.reset()
+		d.r.noteDesiredChanges(nil)
+		d.r.removeAllServices()
 	}
 }
 
-// changed returns the service of a change.
-func changed(m *model.Msg) model.Wanted {
+// serviceOfChange returns the service of a change.
+func serviceOfChange(m *model.Msg) model.Wanted {
 	w := model.Wanted{Version: m.Index, Index: m.Index}
 	if list, ok := m.Body.(*model.DesiredList); ok && len(list.Wanted) > 0 {
 		w = list.Wanted[0]
@@ -112,29 +114,30 @@ func changed(m *model.Msg) model.Wanted {
 	return w
 }
 
-// tell hands the difference to the tunneler. If the identity is newer, the tunneler first closes and adds everything
-// again.
-func (d *dataModel) tell(old []model.Wanted, first, touched bool) {
+// syncTunneler updates the tunneler from the old list of services to the current one: it closes, restarts and adds
+// services as needed. For the first model, or after a change of the router's identity, the tunneler first closes
+// and adds everything.
+func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool) {
 	r := d.r
 	if !r.started {
 		return
 	}
-	r.announce(d.services)
-	if first || touched {
-		r.reset()
-		r.addAll(d.services)
+	r.noteDesiredChanges(d.services)
+	if first || identityChanged {
+		r.removeAllServices()
+		r.addServices(d.services)
 	}
 	if first {
 		return
 	}
 	at := cursor{list: d.services}
 	for _, was := range old {
-		is, ok := at.find(was.Service)
+		svc, ok := at.find(was.Service)
 		if !ok {
 			r.removeService(was.Service)
-		} else if d.differs(was, is) {
+		} else if d.serviceChanged(was, svc) {
 			r.removeService(was.Service)
-			r.addService(is)
+			r.addService(svc)
 		}
 	}
 	at = cursor{list: old}
@@ -145,16 +148,17 @@ func (d *dataModel) tell(old []model.Wanted, first, touched bool) {
 	}
 }
 
-// differs reports whether a service has changed. Before ziti-1.4.0 its index decides, which changes with every full
-// data model; later its content.
-func (d *dataModel) differs(a, b model.Wanted) bool {
-	if d.r.prof.comparesIndex {
+// serviceChanged reports whether a service has changed. Before ziti-1.4.0 its index decides, which changes with every
+// full data model; later its content.
+func (d *dataModel) serviceChanged(a, b model.Wanted) bool {
+	if d.r.profile.comparesIndex {
 		return a.Index != b.Index || a.N != b.N
 	}
 	return a.Version != b.Version || a.N != b.N
 }
 
-// Canon visits the model. The index of what is saved matters only by whether it is this one.
+// Canon writes the data model and its subscription to the state fingerprint, with indexes relative to the model's.
+// Of the saved index it only matters whether it is current.
 func (d *dataModel) Canon(c *sim.Canon) {
 	c.Flag("known", d.known)
 	c.Count("index", d.index, d.index)
@@ -181,11 +185,11 @@ func (d *dataModel) Canon(c *sim.Canon) {
 	}
 }
 
-// current reports whether a message of the data model counts. Before subscriptions every message counts. Then only
+// accepts reports whether a message of the data model counts. Before subscriptions every message counts. Then only
 // those from the controller that the router has subscribed to count, and since c18a594b5 (v2.0.0) only those that
 // name the present subscription. A controller of ziti-1.1.8 names none, and its messages count.
-func (d *dataModel) current(from sim.NodeID, m *model.Msg) bool {
-	return !d.r.prof.subscribes || d.source == from && (d.lease == m.Req || m.Req == 0 || !d.r.prof.checksLease)
+func (d *dataModel) accepts(from sim.NodeID, m *model.Msg) bool {
+	return !d.r.profile.subscribes || d.source == from && (d.lease == m.Req || m.Req == 0 || !d.r.profile.checksLease)
 }
 
 // endpointChanged is told of every event of a control channel except a change of leader.
@@ -193,33 +197,34 @@ func (d *dataModel) endpointChanged(ctrl sim.NodeID) {
 	if d.source == ctrl {
 		d.unsubscribe()
 	}
-	d.check()
+	d.checkSubscription()
 }
 
 func (d *dataModel) unsubscribe() { d.source, d.lease = 0, 0 }
 
-// check renews the subscription or moves it (checkRouterDataModelSubscription). It subscribes again if there is no
-// subscription, if its controller is no longer registered, or if the lease has ended. It moves to another controller
-// if the present one is not connected or silent.
-func (d *dataModel) check() {
+// checkSubscription renews the subscription or moves it (checkRouterDataModelSubscription). It subscribes again if
+// there is no subscription, if its controller is no longer registered, or if the lease has ended. It moves to another
+// controller if the present one is not connected or silent.
+func (d *dataModel) checkSubscription() {
 	r := d.r
-	ch := r.registered(d.source)
+	ch := r.registeredChannel(d.source)
 	switch {
 	case ch == nil || r.now > d.expires:
-		d.subscribe(r.any())
-	case ch.phase != ready || r.now.Sub(ch.beat.contact()) > r.p.LeaseSilent:
-		if best := r.any(); best != ch {
+		d.subscribe(r.anyChannel())
+	case ch.phase != phaseReady || r.now.Sub(ch.heartbeat.lastContact()) > r.params.LeaseSilent:
+		if best := r.anyChannel(); best != ch {
 			d.subscribe(best)
 		}
 	}
-	d.planCheck()
+	d.scheduleSubscriptionCheck()
 }
 
-// contact returns when a heartbeat was last sent or answered; upstream counts both.
-func (b *heartbeat) contact() sim.Time { return max(b.sent, b.answered) }
+// lastContact returns when a heartbeat was last sent or answered; upstream counts both.
+func (b *heartbeat) lastContact() sim.Time { return max(b.sent, b.answered) }
 
-// subscribe asks a controller for the changes since the present index. Upstream waits until the request is sent.
-// Without a connection it gives up after a while, and the next event of the channel makes it try again.
+// subscribe asks a controller for the changes since the current index, and starts a new lease. OpenZiti waits
+// until the request is sent. Without a connection it gives up after a while, and the next event of the channel
+// makes it try again.
 func (d *dataModel) subscribe(ch *channel) {
 	if ch == nil {
 		return
@@ -229,37 +234,38 @@ func (d *dataModel) subscribe(ch *channel) {
 		d.source, d.lease = ch.ctrl, r.nextReq()
 	}
 	m := model.Msg{Kind: model.Subscribe, Req: d.lease, Index: d.index}
-	if ch.phase != ready || !r.out.Send(ch.conn, m) {
+	if ch.phase != phaseReady || !r.out.Send(ch.conn, m) {
 		d.unsubscribe()
 		return
 	}
-	d.expires = r.now.Add(r.p.LeaseTime)
+	d.expires = r.now.Add(r.params.LeaseTime)
 }
 
-// planCheck arms the timer for the first tick of LeaseCheck at which check can do anything.
-func (d *dataModel) planCheck() {
+// scheduleSubscriptionCheck arms the lease timer for the first tick of Params.LeaseCheck at which
+// checkSubscription can have an effect. The ticks before it are not simulated.
+func (d *dataModel) scheduleSubscriptionCheck() {
 	r := d.r
-	ch := r.registered(d.source)
+	ch := r.registeredChannel(d.source)
 	var since sim.Time
 	switch {
-	case ch != nil && ch.phase == ready && r.beats():
+	case ch != nil && ch.phase == phaseReady && r.sendsHeartbeats():
 		since = d.expires
-	case ch != nil && ch.phase == ready:
-		since = min(d.expires, ch.beat.contact().Add(r.p.LeaseSilent))
+	case ch != nil && ch.phase == phaseReady:
+		since = min(d.expires, ch.heartbeat.lastContact().Add(r.params.LeaseSilent))
 	case r.connections() > 0:
 		since = r.now
 	default:
 		r.out.Disarm(timerLease) // a channel that comes back is an event
 		return
 	}
-	r.armAt(timerLease, tickAfter(r.start, r.p.LeaseCheck, max(r.now, since)))
+	r.armAt(timerLease, tickAfter(r.start, r.params.LeaseCheck, max(r.now, since)))
 }
 
 // connections counts the channels that are connected.
 func (r *Router) connections() int {
 	n := 0
 	for i := range r.channels {
-		if r.channels[i].phase == ready {
+		if r.channels[i].phase == phaseReady {
 			n++
 		}
 	}

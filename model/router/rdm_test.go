@@ -87,8 +87,8 @@ func TestModelDiffs(t *testing.T) {
 	}
 }
 
-// TestDesiredNotes: a note for every change of the set, none for a reset that leaves it as it is.
-func TestDesiredNotes(t *testing.T) {
+// TestOnlyChangesOfDesiredSetAreNoted: a note for every change of the set, none for a reset that leaves it as it is.
+func TestOnlyChangesOfDesiredSetAreNoted(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti118), maker)
 	b.connect(1)
@@ -106,8 +106,8 @@ func TestDesiredNotes(t *testing.T) {
 	}
 }
 
-// TestSubscription follows the one subscription of today's router through its life.
-func TestSubscription(t *testing.T) {
+// TestSubscriptionIsRenewedAndMoved follows the one subscription of today's router through its life.
+func TestSubscriptionIsRenewedAndMoved(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	b.onSend = func(to sim.NodeID, m model.Msg) {
@@ -173,8 +173,8 @@ func TestSubscription(t *testing.T) {
 	}
 }
 
-// TestChangeFirst: a change may come first.
-func TestChangeFirst(t *testing.T) {
+// TestChangeMayPrecedeFullModel: a change may come first.
+func TestChangeMayPrecedeFullModel(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti118), maker)
 	b.connect(1)
@@ -185,11 +185,11 @@ func TestChangeFirst(t *testing.T) {
 	}
 }
 
-// TestPoll follows ziti-1.0.0 through authentication and polls.
-func TestPoll(t *testing.T) {
+// TestOldRouterAuthenticatesAndPolls follows ziti-1.0.0 through authentication and polls.
+func TestOldRouterAuthenticatesAndPolls(t *testing.T) {
 	maker, f := fakes()
 	b := newBench(t, config(model.Ziti100), maker)
-	b.r.p.HeartbeatEvery = 0
+	b.r.params.HeartbeatEvery = 0
 	b.connect(1)
 	b.run(sim.Time(resolverStart) - 1)
 	if b.count(model.Authenticate) != 0 {
@@ -231,8 +231,8 @@ func TestPoll(t *testing.T) {
 	}
 }
 
-// TestIdentityGone: the identity goes and is made anew. What is bound afterwards is hosted, unless B35.
-func TestIdentityGone(t *testing.T) {
+// TestRecreatedIdentityHostsAgain: the identity goes and is made anew. What is bound afterwards is hosted, unless B35.
+func TestRecreatedIdentityHostsAgain(t *testing.T) {
 	for bugs, want := range map[model.Bugs]string{
 		0: "-a0 -a1 -b0 +c0 -c0 +b0", model.BugsOf(model.B35): "-a0 -a1 -b0",
 	} {

@@ -32,7 +32,7 @@ func TestPositionWindow(t *testing.T) {
 	for _, release := range machines {
 		maker, _ := fakes()
 		b := newBench(t, config(release), maker)
-		l := &b.r.lim
+		l := &b.r.limiter
 		for _, c := range []struct{ taken, successes, want int64 }{
 			{250, 0, 240},  // 250-10
 			{30, 0, 20},    // 30-10
@@ -76,28 +76,28 @@ func TestPositionSweep(t *testing.T) {
 		maker, _ := fakes()
 		b := newBench(t, config(release), maker)
 		b.run(sim.Time(sim.Second))
-		b.inside(func() { b.r.lim.Acquire() })
+		b.inside(func() { b.r.limiter.Acquire() })
 		b.run(sim.Time(60*sim.Second) - 1)
-		if b.r.lim.window != 250 {
-			t.Errorf("release %d: window %d before the sweep", release, b.r.lim.window)
+		if b.r.limiter.window != 250 {
+			t.Errorf("release %d: window %d before the sweep", release, b.r.limiter.window)
 		}
 		b.run(sim.Time(60 * sim.Second))
-		if b.r.lim.window != want || len(b.r.lim.held) != 0 {
-			t.Errorf("release %d: window %d after the sweep, want %d", release, b.r.lim.window, want)
+		if b.r.limiter.window != want || len(b.r.limiter.held) != 0 {
+			t.Errorf("release %d: window %d after the sweep, want %d", release, b.r.limiter.window, want)
 		}
 	}
 }
 
-// TestToldTwice: the first connection of a channel is told as added and then as back (router/router.go, ec57c80ff: the
-// reconnect handler is called once by hand); a later one as back.
-func TestToldTwice(t *testing.T) {
+// TestFirstConnectionIsAlsoReportedAsReconnect: the first connection of a channel is told as added and then as back
+// (router/router.go, ec57c80ff: the reconnect handler is called once by hand); a later one as back.
+func TestFirstConnectionIsAlsoReportedAsReconnect(t *testing.T) {
 	for _, release := range allReleases() {
 		maker, f := fakes()
 		b := newBench(t, config(release), maker)
 		b.connect(1)
 		b.run(b.now)
 		want := fmt.Sprint([]ctrlEvent{{hosting.Added, 1}})
-		if b.r.prof.reportsFirstTwice {
+		if b.r.profile.reportsFirstTwice {
 			want = fmt.Sprint([]ctrlEvent{{hosting.Added, 1}, {hosting.Reconnected, 1}})
 		}
 		if have := fmt.Sprint(f.events); have != want {
@@ -111,9 +111,9 @@ func TestToldTwice(t *testing.T) {
 	}
 }
 
-// TestDeaf: a router that re-establishes within the call that told of a reconnect reads nothing of that channel for ten
-// seconds (B33), and all of it afterwards.
-func TestDeaf(t *testing.T) {
+// TestReconnectPausesReading: a router that re-establishes within the call that told of a reconnect reads nothing of
+// that channel for ten seconds (B33), and all of it afterwards.
+func TestReconnectPausesReading(t *testing.T) {
 	for _, release := range machines {
 		b := newBench(t, config(release), releases.New)
 		b.connect(1)
@@ -129,19 +129,19 @@ func TestDeaf(t *testing.T) {
 			t.Errorf("release %d: follows %d; the other channel is read", release, b.r.leader)
 		}
 		b.run(sim.Time(70*sim.Second) - 1)
-		if b.r.leader != 1 || len(b.r.at(2).unread) == 0 {
+		if b.r.leader != 1 || len(b.r.channelTo(2).unread) == 0 {
 			t.Errorf("release %d: follows %d before ten seconds are over", release, b.r.leader)
 		}
 		b.run(sim.Time(70 * sim.Second))
-		if b.r.leader != 2 || len(b.r.at(2).unread) != 0 {
-			t.Errorf("release %d: follows %d after ten seconds, %d unread", release, b.r.leader, len(b.r.at(2).unread))
+		if b.r.leader != 2 || len(b.r.channelTo(2).unread) != 0 {
+			t.Errorf("release %d: follows %d after ten seconds, %d unread", release, b.r.leader, len(b.r.channelTo(2).unread))
 		}
 	}
 }
 
-// TestNoGaps: before ziti#3599 a change is taken whatever it follows, and before c18a594b5 whatever subscription it
-// came under, if only from the controller subscribed to.
-func TestNoGaps(t *testing.T) {
+// TestOldRouterDoesNotNoticeGaps: before ziti#3599 a change is taken whatever it follows, and before c18a594b5 whatever
+// subscription it came under, if only from the controller subscribed to.
+func TestOldRouterDoesNotNoticeGaps(t *testing.T) {
 	for _, release := range machines {
 		maker, f := fakes()
 		b := newBench(t, config(release), maker)

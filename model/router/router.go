@@ -40,19 +40,20 @@ const (
 	timerChannels
 )
 
-func (ch *channel) beatTimer() sim.TimerID { return timerChannels + 2*ch.slot }
-func (ch *channel) dialTimer() sim.TimerID { return timerChannels + 2*ch.slot + 1 }
+func (ch *channel) heartbeatTimer() sim.TimerID { return timerChannels + 2*ch.slot }
+func (ch *channel) dialTimer() sim.TimerID      { return timerChannels + 2*ch.slot + 1 }
 
 // Maker makes the hosting registry of a router.
 type Maker func(release model.Release, env hosting.Env) hosting.Registry
 
-// Router is one life of an edge router that hosts services by itself. It implements sim.Node.
+// Router is one process of an edge router that hosts services by itself. A restart creates a new one. It
+// implements sim.Node.
 type Router struct {
-	cfg   *model.Config
-	p     *model.Params
-	prof  profile
-	self  sim.NodeID
-	maker Maker
+	cfg     *model.Config
+	params  *model.Params
+	profile profile
+	self    sim.NodeID
+	maker   Maker
 
 	sdkMaker SDKMaker
 
@@ -66,29 +67,29 @@ type Router struct {
 	race     sim.Stream // between the set-up of a channel and those who are told of it
 	hosting  sim.Stream
 
-	channels []channel // of every controller there is, ascending
-	places   []uint8   // the registered ones, in the order of OpenZiti's map of them
+	channels   []channel // of every controller there is, ascending
+	mapEntries []uint8   // the registered ones, in the order of OpenZiti's map of them
 
 	leader        sim.NodeID
 	listVersion   uint64
 	leaderVersion uint64
 
-	lim   limiter
-	pool  pool
-	ready []model.Msg // jobs that got a worker in this step
-	reg   hosting.Registry
-	edge  edge
+	limiter  limiter
+	pool     pool
+	runnable []model.Msg // jobs that got a worker in this step
+	reg      hosting.Registry
+	edge     edge
 
-	gossip *gossip.Owner // nil but in ziti-gossip
+	gossip *gossip.Owner // nil except in ziti-gossip
 
 	started bool // the tunneler runs
 	tunnel  tunnel
 	model   dataModel
 	poll    poll
 
-	chores   []chore     // of bugs
-	starting bool        // B25, start-look: the tunneler is on its way
-	waiting  []model.Msg // start-look: validations that wait for the tunneler
+	delayed             []delayedAction // of bugs
+	starting            bool            // B25, start-look: the tunneler is on its way
+	deferredValidations []model.Msg     // start-look: validations that wait for the tunneler
 }
 
 // New returns router self.
@@ -101,10 +102,11 @@ func NewWith(cfg *model.Config, self sim.NodeID, maker Maker) *Router {
 	return NewWithSDK(cfg, self, maker, releases.NewSDK)
 }
 
-// NewWithSDK is New with another hosting registry, and another one for terminators of SDKs.
+// NewWithSDK is like New, but takes the constructors of both hosting registries: that of the tunneler and that of
+// the SDKs' terminators.
 func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMaker) *Router {
 	r := &Router{
-		cfg: cfg, p: &cfg.Params, prof: profileOf(cfg.Release).with(cfg.Bugs), self: self,
+		cfg: cfg, params: &cfg.Params, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
 		maker: maker, sdkMaker: sdkMaker,
 	}
 	nodes := slices.Concat(cfg.Controllers, cfg.Spares)
@@ -112,52 +114,54 @@ func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMak
 	nodes = slices.Compact(nodes)
 	r.channels = make([]channel, len(nodes))
 	for i, node := range nodes {
-		r.channels[i] = channel{ctrl: node, slot: sim.TimerID(i), deaf: sim.Never}
+		r.channels[i] = channel{ctrl: node, slot: sim.TimerID(i), readPausedUntil: sim.Never}
 	}
 	return r
 }
 
-// Step implements sim.Node.
+// Step implements sim.Node. It handles one input from the simulator, then runs the pool jobs that got a worker,
+// and wakes those who wait for the limiter.
 func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	r.now, r.out = now, out
 	switch {
 	case in.Kind == sim.Boot:
 		r.boot(in)
-	case !r.edge.takes(in):
-		r.step(in)
+	case !r.edge.handleInput(in):
+		r.handleInput(in)
 	}
-	for i := 0; i < len(r.ready); i++ {
-		r.runJob(r.ready[i]) // may finish and so append the next
+	for i := 0; i < len(r.runnable); i++ {
+		r.runJob(r.runnable[i]) // may finish and so append the next
 	}
-	clear(r.ready)
-	r.ready = r.ready[:0]
-	if len(r.lim.waiting) > 0 {
-		r.lim.letIn()
+	clear(r.runnable)
+	r.runnable = r.runnable[:0]
+	if len(r.limiter.waiting) > 0 {
+		r.limiter.wakeWaiters()
 	}
 	r.out = nil
 }
 
-// step handles every input except the start of the process and those about SDKs.
-func (r *Router) step(in *sim.Input[model.Msg]) {
+// handleInput handles every input except the start of the process and those about SDKs.
+func (r *Router) handleInput(in *sim.Input[model.Msg]) {
 	switch in.Kind {
 	case sim.Up:
-		r.up(in)
+		r.handleConnect(in)
 	case sim.DialFailed:
-		r.refused(in)
+		r.handleDialFailed(in)
 	case sim.Down:
-		r.down(in.Conn, in.From)
+		r.handleDisconnect(in.Conn, in.From)
 	case sim.Deliver:
-		r.deliver(in)
+		r.handleMessage(in)
 	case sim.Expire:
-		r.expire(in.Timer)
+		r.handleTimer(in.Timer)
 	case sim.Work:
-		r.work(in)
+		r.runTask(in)
 	case sim.Command:
-		r.command(in)
+		r.handleOperatorCommand(in)
 	}
 }
 
-// boot starts the process. The registry is empty; the data model comes from disk.
+// boot starts the process: it creates the random streams and components, and loads the data model from disk. The
+// registries start empty.
 func (r *Router) boot(in *sim.Input[model.Msg]) {
 	sim.Assert(r.reg == nil, "router %d: booted twice", r.self)
 	r.start, r.life = r.now, in.Life
@@ -168,9 +172,9 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	for i := range r.channels {
 		ch := &r.channels[i]
 		ch.redial.jitter = r.stream("dial/" + r.cfg.Names.Name(sim.Nodes, uint64(ch.ctrl)))
-		ch.redial.reset(r.p)
+		ch.redial.reset(r.params)
 	}
-	r.lim = newLimiter(r)
+	r.limiter = newLimiter(r)
 	r.pool = newPool(r)
 	r.model.r = r
 	r.bootGossip()
@@ -179,7 +183,7 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	r.edge.boot(r)
 	r.loadEndpoints(in.Disk)
 	if r.cfg.Bugs.Has(model.B46) {
-		r.later(startupCheck, startupChore, 0)
+		r.schedule(startupCheck, actionStartupCheck, 0)
 	}
 }
 
@@ -189,38 +193,39 @@ func (r *Router) stream(what string) sim.Stream {
 	return r.cfg.Seed.Stream(name + "/" + what + "/" + strconv.FormatUint(uint64(r.life), 10))
 }
 
-// expire handles a timer.
-func (r *Router) expire(timer sim.TimerID) {
+// handleTimer dispatches an expired timer by its id. The router's own timers come first, then two for each
+// channel, then those of the gossip and of the registries.
+func (r *Router) handleTimer(timer sim.TimerID) {
 	switch {
 	case timer >= r.registryBase():
 		r.expireRegistry(timer)
-		r.listen()
+		r.resumePausedChannels()
 	case timer >= r.gossipBase():
 		r.expireGossip(timer)
 	case timer >= timerChannels:
 		ch := &r.channels[(timer-timerChannels)/2]
-		if timer == ch.beatTimer() {
-			r.expireBeat(ch)
+		if timer == ch.heartbeatTimer() {
+			r.runHeartbeatCheck(ch)
 		} else {
 			r.expireDial(ch)
 		}
 	case timer == timerSweep:
-		r.lim.sweep()
+		r.limiter.sweep()
 	case timer == timerSave:
 		r.model.save()
 	case timer == timerLease:
-		r.model.check()
+		r.model.checkSubscription()
 	case timer == timerPoll:
 		r.pollServices()
 	case timer == timerAuth:
 		r.authenticate()
-	case timer == timerChores:
-		r.doChores()
+	case timer == timerDelayed:
+		r.runDelayedActions()
 	}
 }
 
-// work runs a task whose turn has come.
-func (r *Router) work(in *sim.Input[model.Msg]) {
+// runTask runs a deferred task that a worker of its lane (a simulated goroutine pool) has picked up.
+func (r *Router) runTask(in *sim.Input[model.Msg]) {
 	switch in.Lane {
 	case laneEvents:
 		if in.Msg.Code == reconnectNotice {
@@ -233,50 +238,52 @@ func (r *Router) work(in *sim.Input[model.Msg]) {
 	case laneTasks:
 		r.reg.Task(in.Msg)
 	case laneValidation:
-		r.validate(&in.Msg)
+		r.handleValidation(&in.Msg)
 	}
 }
 
-// validate answers which terminators the router has. The answer uses the connection of the request, and is lost if
-// that has ended.
-func (r *Router) validate(task *model.Msg) {
+// handleValidation answers a controller's question which of some terminators this router hosts. While the tunneler
+// is starting the request waits, or with B25 every terminator is denied. The answer uses the connection of the
+// request, and is lost if that has ended.
+func (r *Router) handleValidation(task *model.Msg) {
 	asked, ok := task.Body.(*model.CheckList)
 	if !ok {
 		return
 	}
 	if r.edge.reg != nil && hasSDK(asked.Checks) {
-		r.edge.validate(task, asked.Checks)
+		r.edge.startValidation(task, asked.Checks)
 		return
 	}
 	if r.starting && !r.started && !r.cfg.Bugs.Has(model.B25) {
-		r.waiting = append(r.waiting, *task) // WaitForInitialized in router/xgress_edge_tunnel/tunneler.go
+		// See WaitForInitialized in router/xgress_edge_tunnel/tunneler.go.
+		r.deferredValidations = append(r.deferredValidations, *task)
 		return
 	}
 	answer := &model.CheckList{Checks: make([]model.Check, len(asked.Checks))}
 	for i, check := range asked.Checks {
 		check.Reason = model.None
-		check.Valid = !r.starting || r.started
-		check.Valid = check.Valid && r.reg.Valid(check.Term)
+		check.Valid = (!r.starting || r.started) && r.reg.Valid(check.Term)
 		if !check.Valid {
 			check.Reason = model.NotFound
 		}
 		answer.Checks[i] = check
 	}
-	if ch := r.at(task.Peer); ch.phase == ready && uint64(ch.conn) == task.Aux {
+	if ch := r.channelTo(task.Peer); ch.phase == phaseReady && uint64(ch.conn) == task.Aux {
 		r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: task.Req, Body: answer})
 	}
 }
 
-// command runs a command of the operator.
-func (r *Router) command(in *sim.Input[model.Msg]) {
+// handleOperatorCommand connects to a controller or disconnects from it, as the scenario commands. After a
+// disconnect, lists of controllers do not bring it back.
+func (r *Router) handleOperatorCommand(in *sim.Input[model.Msg]) {
 	code := model.OK
 	switch in.Msg.Kind {
 	case model.OpConnect:
-		r.at(in.Msg.Peer).barred = false
-		r.want(in.Msg.Peer)
+		r.channelTo(in.Msg.Peer).barred = false
+		r.connect(in.Msg.Peer)
 	case model.OpDisconnect:
-		r.at(in.Msg.Peer).barred = true
-		r.forget(in.Msg.Peer, true)
+		r.channelTo(in.Msg.Peer).barred = true
+		r.removeController(in.Msg.Peer, true)
 	default:
 		code = model.Other
 	}
@@ -297,7 +304,8 @@ func tickAfter(start sim.Time, period sim.Duration, t sim.Time) sim.Time {
 	return t.Add(period - past)
 }
 
-// TimerWord says what a timer of a router is for. It needs to know how many controllers there are, spares included.
+// TimerWord returns the name of a router's timer in traces. controllers is the number of controllers, spares
+// included.
 func TimerWord(timer sim.TimerID, controllers int) string {
 	switch {
 	case timer == timerSweep:
@@ -320,7 +328,8 @@ func TimerWord(timer sim.TimerID, controllers int) string {
 	return "redial"
 }
 
-// Canon implements sim.Node.
+// Canon implements sim.Node: it writes the router's state fingerprint, by which the simulator detects that a state
+// recurs.
 func (r *Router) Canon(c *sim.Canon) {
 	if r.reg == nil {
 		return // not booted
@@ -335,13 +344,13 @@ func (r *Router) Canon(c *sim.Canon) {
 	c.Count("version", r.listVersion, base)
 	c.Flag("announced", r.leaderVersion != 0)
 	c.Count("version", r.leaderVersion, base)
-	r.lim.Canon(c)
+	r.limiter.Canon(c)
 	r.pool.Canon(c)
 	c.Flag("started", r.started)
 	r.tunnel.Canon(c)
 	r.model.Canon(c)
 	r.poll.Canon(c)
-	// What was drawn counts in canonical state too: a loop in which chance had a part is no proof.
+	// The number of random values used is part of the state: a cycle that involved randomness does not prove a livelock.
 	c.Int("drawn", int64(r.mapOrder.Drawn()+r.race.Drawn()))
 	c.Int("drawn", int64(r.hosting.Drawn()))
 	c.Same(func(c *sim.Canon) { c.Int("req", int64(r.req)) })

@@ -18,22 +18,22 @@ const (
 	slotNoEndpoints uint64 = 2 // a record says that the endpoints file is empty
 )
 
-// saved is the body of the record.
-type saved struct {
+// savedModel is the body of the record.
+type savedModel struct {
 	services []model.Wanted
-	cache    []cached
+	cache    []cachedID
 	owner    sim.NodeID // whose identity wrote it; constant where no disk is cloned
 	untimed  bool       // written by a release whose model has no timeline; constant where all run one release
 }
 
-// cached is an entry of the registry's cache of terminator ids.
-type cached struct {
+// cachedID is an entry of the registry's cache of terminator ids.
+type cachedID struct {
 	key  hosting.Key
 	term model.TermID
 }
 
 // Canon implements sim.Canonical.
-func (s *saved) Canon(c *sim.Canon) {
+func (s *savedModel) Canon(c *sim.Canon) {
 	list := model.DesiredList{Wanted: s.services}
 	list.Canon(c)
 	c.Int("cached", int64(len(s.cache)))
@@ -44,23 +44,24 @@ func (s *saved) Canon(c *sim.Canon) {
 	}
 }
 
-// load reads the data model from disk. It returns the ids of terminators that were saved with it.
+// load reads the data model from disk after a start, and returns the terminator ids that were saved with it. From
+// a disk that was cloned from another router it uses only the ids.
 func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID {
-	if disk == nil || d.r.prof.pollsServices {
+	if disk == nil || d.r.profile.pollsServices {
 		return nil
 	}
 	m, ok := disk.Get(fileModel, slotModel)
 	if !ok {
 		return nil
 	}
-	s, ok := m.Body.(*saved)
+	s, ok := m.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
-	if s.owner == d.r.cfg.Identity(d.r.self) { // of another's clone only the ids are this router's as well
+	if s.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
 		d.known, d.index, d.identity, d.saved = true, m.Index, m.Aux, m.Index
 		d.services = slices.Clone(s.services)
 	}
-	if s.untimed && d.r.prof.subscribes {
-		d.index, d.saved = 0, 0 // of no timeline the controllers know: they send the full model
+	if s.untimed && d.r.profile.subscribes {
+		d.index, d.saved = 0, 0 // the controllers do not know its timeline, so they send the full model
 	}
 	if len(s.cache) == 0 {
 		return nil
@@ -72,13 +73,13 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	return cache
 }
 
-// planSave arms the timer if the data model has changed since it was saved. Upstream looks every ModelSaveEvery.
-func (d *dataModel) planSave() {
+// scheduleSave arms the timer if the data model has changed since it was saved. Upstream looks every ModelSaveEvery.
+func (d *dataModel) scheduleSave() {
 	if d.saving || d.index == d.saved {
 		return
 	}
 	d.saving = true
-	d.r.armAt(timerSave, tickAfter(d.r.start, d.r.p.ModelSaveEvery, d.r.now))
+	d.r.armAt(timerSave, tickAfter(d.r.start, d.r.params.ModelSaveEvery, d.r.now))
 }
 
 // save saves the data model, with the ids of terminators, if its index has changed. If only the ids have changed,
@@ -90,11 +91,11 @@ func (d *dataModel) save() {
 	}
 	d.saved = d.index
 	ids := d.r.reg.IDCache()
-	body := &saved{
-		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), untimed: d.r.prof.comparesIndex,
+	body := &savedModel{
+		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), untimed: d.r.profile.comparesIndex,
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(ids), compareKeys) {
-		body.cache = append(body.cache, cached{key, ids[key]})
+		body.cache = append(body.cache, cachedID{key, ids[key]})
 	}
 	d.r.out.Save(fileModel, slotModel, model.Msg{Kind: model.Record, Index: d.index, Aux: d.identity, Body: body})
 }

@@ -9,22 +9,22 @@ import (
 )
 
 // edge is what a router has for SDKs (router/xgress_edge): their channels, and the registry of their terminators.
-// Without SDKs in the plan it is empty. A release sends no heartbeats: a channel ends when one end closes it, or
+// Without SDKs in the scenario it is empty. A release sends no heartbeats: a channel ends when one end closes it, or
 // breaks.
 type edge struct {
-	r       *Router
-	reg     hosting.SDK // nil without SDKs
-	draw    sim.Stream
-	conns   []sdkConn           // in order of acceptance
-	live    map[sim.ConnID]bool // the same, to look them up
-	pings   map[sim.ConnID]int  // heartbeats without an answer; nil without the mend ping
-	open    []validation
-	tickets uint64
-	told    bool         // by a controller, who may bind
-	allowed []sim.NodeID // ascending
-	removed []removedSession
-	calls   []call
-	called  uint64 // calls so far
+	r           *Router
+	reg         hosting.SDK // nil without SDKs
+	rng         sim.Stream
+	conns       []sdkConn           // in order of acceptance
+	live        map[sim.ConnID]bool // the same, to look them up
+	pings       map[sim.ConnID]int  // heartbeats without an answer; nil without the fix MendPing
+	validations []validation
+	tickets     uint64
+	accessKnown bool         // a controller has sent the list of hosts that may bind
+	allowed     []sim.NodeID // ascending
+	removed     []removedSession
+	dials       []pendingDial
+	dialSerial  uint64 // calls so far
 }
 
 type sdkConn struct {
@@ -51,13 +51,14 @@ const (
 // SDKMaker makes the registry of SDKs of a router.
 type SDKMaker func(release model.Release, env hosting.SDKEnv) hosting.SDK
 
+// boot creates the registry for the terminators of SDKs, unless the scenario has no SDKs.
 func (e *edge) boot(r *Router) {
 	e.r = r
 	if len(r.cfg.SDKs) == 0 {
 		return
 	}
 	e.live = map[sim.ConnID]bool{}
-	e.draw = r.stream("sdk")
+	e.rng = r.stream("sdk")
 	e.reg = r.sdkMaker(r.cfg.Release, sdkEnv{env{r}})
 	e.reg.Boot()
 	if r.cfg.Mended(model.MendPing) {
@@ -66,18 +67,19 @@ func (e *edge) boot(r *Router) {
 	}
 }
 
-// bug reports whether the router has a bug of the hosting for SDKs.
-func (e *edge) bug(b model.Bug) bool { return (e.r.cfg.Bugs | e.r.cfg.Release.SDKBugs()).Has(b) }
+// hasBug reports whether the router has a bug of the hosting for SDKs.
+func (e *edge) hasBug(b model.Bug) bool { return (e.r.cfg.Bugs | e.r.cfg.Release.SDKBugs()).Has(b) }
 
-// is reports whether a node is an SDK host.
-func (e *edge) is(node sim.NodeID) bool {
+// isSDKHost reports whether a node is an SDK host.
+func (e *edge) isSDKHost(node sim.NodeID) bool {
 	_, found := slices.BinarySearch(e.r.cfg.SDKs, node)
 	return found
 }
 
-// takes handles an input that concerns an SDK. It returns false for every other input.
-func (e *edge) takes(in *sim.Input[model.Msg]) bool {
-	if e.reg == nil || in.From == 0 || !e.is(in.From) {
+// handleInput handles a connect, disconnect or message of an SDK, and returns true. It returns false for every
+// other input.
+func (e *edge) handleInput(in *sim.Input[model.Msg]) bool {
+	if e.reg == nil || in.From == 0 || !e.isSDKHost(in.From) {
 		return false
 	}
 	switch in.Kind {
@@ -85,25 +87,28 @@ func (e *edge) takes(in *sim.Input[model.Msg]) bool {
 		e.conns = append(e.conns, sdkConn{in.Conn, in.From})
 		e.live[in.Conn] = true
 	case sim.Down:
-		e.closed(in.Conn)
+		e.handleClose(in.Conn)
 	case sim.Deliver:
-		if e.has(in.Conn) {
-			e.deliver(in)
+		if e.isOpen(in.Conn) {
+			e.handleMessage(in)
 		}
 	}
 	return true
 }
 
-func (e *edge) closed(conn sim.ConnID) {
+func (e *edge) handleClose(conn sim.ConnID) {
 	e.conns = slices.DeleteFunc(e.conns, func(c sdkConn) bool { return c.conn == conn })
 	delete(e.live, conn)
 	delete(e.pings, conn)
 	e.reg.Closed(conn)
 }
 
-func (e *edge) has(conn sim.ConnID) bool { return e.live[conn] }
+func (e *edge) isOpen(conn sim.ConnID) bool { return e.live[conn] }
 
-func (e *edge) deliver(in *sim.Input[model.Msg]) {
+// handleMessage handles a message from an SDK. A bind goes to the registry only if its session is neither removed
+// nor expired, a suitable controller is registered, and the host has access. Otherwise it is refused with the
+// reason.
+func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	switch m.Kind {
 	case model.SDKBind:
@@ -115,7 +120,7 @@ func (e *edge) deliver(in *sim.Input[model.Msg]) {
 			e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: model.Unauthorized})
 			return
 		}
-		if !e.reaches(m.Token, in.From) {
+		if !e.hasControllerFor(m.Token, in.From) {
 			e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: model.NoChannel})
 			return
 		}
@@ -134,36 +139,37 @@ func (e *edge) deliver(in *sim.Input[model.Msg]) {
 	case model.HeartbeatReply:
 		delete(e.pings, in.Conn)
 	case model.SDKDialed:
-		e.endCalls(m.Code, func(k call) bool { return k.number == m.Aux })
+		e.finishDials(m.Code, func(k pendingDial) bool { return k.number == m.Aux })
 	case model.SDKInspected:
 		e.reg.Inspected(in.Conn, m.Req, m.Aux, m.Flags&model.On != 0)
 	}
 }
 
-// reaches reports whether a controller is registered that can create a terminator for this session: the one that
-// issued it, or else any (SelectCtrlCh in router/state/token.go). Otherwise the router refuses the bind, and the SDK
-// asks again a second later.
-func (e *edge) reaches(session model.Token, host sim.NodeID) bool {
-	if issuer := session.Issuer(); issuer != host && issuer != 0 && !e.bug(model.B22) {
-		return e.r.at(issuer).registered
+// hasControllerFor reports whether a controller is registered that can create a terminator for this session: the one
+// that issued it, or else any (SelectCtrlCh in router/state/token.go). Otherwise the router refuses the bind, and the
+// SDK asks again a second later.
+func (e *edge) hasControllerFor(session model.Token, host sim.NodeID) bool {
+	if issuer := session.Issuer(); issuer != host && issuer != 0 && !e.hasBug(model.B22) {
+		return e.r.channelTo(issuer).registered
 	}
-	return len(e.r.places) > 0
+	return len(e.r.mapEntries) > 0
 }
 
 // mayBind reports whether an SDK host may bind, as far as this router knows (checkAccessIfOidc).
 func (e *edge) mayBind(host sim.NodeID) bool {
 	_, found := slices.BinarySearch(e.allowed, host)
-	return !e.told || found
+	return !e.accessKnown || found
 }
 
-// access takes the list of SDK hosts that may bind (handleBindAccessLost). Before ziti#3908 routers relied on
-// sessions for this, but a session that is a signed token does not end with the access (B48).
-func (e *edge) access(m *model.Msg) {
+// updateAccess stores the list of SDK hosts that may bind, and closes the terminators of all others
+// (handleBindAccessLost). Before ziti#3908 routers relied on sessions for this, but a session that is a signed
+// token does not end with the access (B48).
+func (e *edge) updateAccess(m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
-	if !ok || e.reg == nil || e.bug(model.B48) {
+	if !ok || e.reg == nil || e.hasBug(model.B48) {
 		return
 	}
-	e.told, e.allowed = true, list.Nodes
+	e.accessKnown, e.allowed = true, list.Nodes
 	for _, host := range e.r.cfg.SDKs {
 		if !e.mayBind(host) {
 			e.reg.Denied(host)
@@ -171,29 +177,31 @@ func (e *edge) access(m *model.Msg) {
 	}
 }
 
-// validate handles a validation request that names terminators of SDKs.
-func (e *edge) validate(task *model.Msg, asked []model.Check) {
+// startValidation starts answering a validation request that names terminators of SDKs. The registry may have to
+// ask the SDKs, so each check gets a ticket, and recordVerdict collects the results.
+func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 	v := validation{ticket: e.tickets + 1, task: *task, answer: slices.Clone(asked), left: len(asked)}
 	v.decided = make([]bool, len(asked))
 	e.tickets += uint64(len(asked))
-	e.open = append(e.open, v)
+	e.validations = append(e.validations, v)
 	for i, check := range asked {
 		ticket := v.ticket + uint64(i)
 		if check.Term.SDK() {
 			e.reg.Validate(check.Term, task.Flags&model.PostCreate != 0, ticket)
 		} else {
-			e.decide(ticket, e.r.reg.Valid(check.Term), true)
+			e.recordVerdict(ticket, e.r.reg.Valid(check.Term), true)
 		}
 	}
 }
 
-// decide takes the result of one check. After the last one the answer is sent, without the undecided ones.
-func (e *edge) decide(ticket uint64, valid, decided bool) {
-	at := slices.IndexFunc(e.open, func(v validation) bool {
+// recordVerdict records the result of one check of a validation. After the last one it sends the reply, without
+// the checks that stayed undecided, if the request's connection still exists.
+func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
+	at := slices.IndexFunc(e.validations, func(v validation) bool {
 		return v.ticket <= ticket && ticket < v.ticket+uint64(len(v.answer))
 	})
 	sim.Assert(at >= 0, "router %d: no validation has ticket %d", e.r.self, ticket)
-	v := &e.open[at]
+	v := &e.validations[at]
 	i := ticket - v.ticket
 	v.answer[i].Valid, v.answer[i].Reason, v.decided[i] = valid, model.None, decided
 	if !valid {
@@ -209,13 +217,13 @@ func (e *edge) decide(ticket uint64, valid, decided bool) {
 			answer.Checks = append(answer.Checks, check)
 		}
 	}
-	if ch := e.r.at(v.task.Peer); ch.phase == ready && uint64(ch.conn) == v.task.Aux {
+	if ch := e.r.channelTo(v.task.Peer); ch.phase == phaseReady && uint64(ch.conn) == v.task.Aux {
 		e.r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: v.task.Req, Body: answer})
 	}
-	e.open = slices.Delete(e.open, at, at+1)
+	e.validations = slices.Delete(e.validations, at, at+1)
 }
 
-// Canon visits the edge.
+// Canon writes the SDK connections, access list, open validations and SDK registry to the state fingerprint.
 func (e *edge) Canon(c *sim.Canon) {
 	if e.reg == nil {
 		return
@@ -225,12 +233,12 @@ func (e *edge) Canon(c *sim.Canon) {
 		c.Node("", conn.host)
 		c.Same(func(c *sim.Canon) { c.Int("conn", int64(conn.conn)) })
 	}
-	c.Flag("told", e.told)
+	c.Flag("told", e.accessKnown)
 	for _, host := range e.allowed {
 		c.Node("", host)
 	}
-	c.Int("open", int64(len(e.open)))
-	for _, v := range e.open {
+	c.Int("open", int64(len(e.validations)))
+	for _, v := range e.validations {
 		v.task.Canon(c)
 		c.Int("left", int64(v.left))
 		for i, check := range v.answer {
@@ -238,14 +246,14 @@ func (e *edge) Canon(c *sim.Canon) {
 			c.Flag("decided", v.decided[i])
 		}
 	}
-	for _, k := range e.calls {
+	for _, k := range e.dials {
 		c.Ref("call", model.ClassTerm, uint64(k.answer.Term))
 	}
 	for _, s := range e.removed {
 		c.Ref("removed", model.ClassToken, uint64(s.token))
 		c.When("until", s.until)
 	}
-	c.Int("drawn", int64(e.draw.Drawn()))
+	c.Int("drawn", int64(e.rng.Drawn()))
 	e.reg.Canon(c)
 }
 
@@ -255,10 +263,10 @@ type sdkEnv struct {
 }
 
 // Bug implements hosting.Env. Some releases always have a bug here.
-func (e sdkEnv) Bug(b model.Bug) bool { return e.r.edge.bug(b) }
+func (e sdkEnv) Bug(b model.Bug) bool { return e.r.edge.hasBug(b) }
 
 // Draw implements hosting.Env.
-func (e sdkEnv) Draw() *sim.Stream { return &e.r.edge.draw }
+func (e sdkEnv) Draw() *sim.Stream { return &e.r.edge.rng }
 
 // Arm implements hosting.Env.
 func (e sdkEnv) Arm(timer uint32, after sim.Duration) { e.r.out.Arm(e.r.timerOf(timer, true), after) }
@@ -269,11 +277,11 @@ func (e sdkEnv) Disarm(timer uint32) { e.r.out.Disarm(e.r.timerOf(timer, true)) 
 // Queue implements hosting.Env.
 func (e sdkEnv) Queue(job model.Msg) bool {
 	job.Aux |= sdkTask
-	return e.r.pool.put(job)
+	return e.r.pool.submit(job)
 }
 
 // Open implements hosting.SDKEnv.
-func (e sdkEnv) Open(conn sim.ConnID) bool { return e.r.edge.has(conn) }
+func (e sdkEnv) Open(conn sim.ConnID) bool { return e.r.edge.isOpen(conn) }
 
 // Tell implements hosting.SDKEnv.
 func (e sdkEnv) Tell(conn sim.ConnID, m model.Msg) model.Code {
@@ -287,7 +295,9 @@ func (e sdkEnv) Tell(conn sim.ConnID, m model.Msg) model.Code {
 }
 
 // Decided implements hosting.SDKEnv.
-func (e sdkEnv) Decided(ticket uint64, valid, decided bool) { e.r.edge.decide(ticket, valid, decided) }
+func (e sdkEnv) Decided(ticket uint64, valid, decided bool) {
+	e.r.edge.recordVerdict(ticket, valid, decided)
+}
 
 // timerOf returns the timer of a registry. With SDKs, the two registries have every second number each.
 func (r *Router) timerOf(timer uint32, sdk bool) sim.TimerID {

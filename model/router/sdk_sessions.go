@@ -15,44 +15,44 @@ type removedSession struct {
 	until sim.Time
 }
 
-// reconnected tells the registry that a control channel is connected (NotifyOfReconnect), on a goroutine of its own.
-// With B47 the router also asks the controller which sessions still exist.
-func (e *edge) reconnected(ch *channel) {
+// notifyReconnect tells the registry that a control channel is connected (NotifyOfReconnect), on a goroutine of its
+// own. With B47 the router also asks the controller which sessions still exist.
+func (e *edge) notifyReconnect(ch *channel) {
 	if e.reg == nil {
 		return
 	}
 	e.r.out.Defer(laneEvents, model.Msg{Kind: model.Task, Code: reconnectNotice, Peer: ch.ctrl})
 	switch {
-	case e.bug(model.B47):
-		e.askSessions(ch)
+	case e.hasBug(model.B47):
+		e.validateSessions(ch)
 	case e.r.cfg.Release < model.Ziti210:
-		e.r.later(e.r.p.ReestablishDelay, sessionsChore, ch.ctrl)
+		e.r.schedule(e.r.params.ReestablishDelay, actionValidateSessions, ch.ctrl)
 	}
 }
 
-// askSessions asks a controller which sessions of SDKs it does not know. With B47 it asks about its own ones only.
+// validateSessions asks a controller which sessions of SDKs it does not know. With B47 it asks about its own ones only.
 // Before v2.0.0 it asks about all, except for signed ones since ziti#1936.
-func (e *edge) askSessions(ch *channel) {
+func (e *edge) validateSessions(ch *channel) {
 	tokens := e.reg.Sessions(func(host sim.NodeID, session model.Token) bool {
-		if e.bug(model.B47) {
+		if e.hasBug(model.B47) {
 			return session.Issuer() == ch.ctrl
 		}
 		return session.Issuer() != host || e.r.cfg.Release == model.Ziti100
 	})
-	if len(tokens) > 0 && ch.phase == ready {
+	if len(tokens) > 0 && ch.phase == phaseReady {
 		e.r.transmit(ch, model.Msg{Kind: model.ValidateSessions, Peer: ch.ctrl, Body: &model.TokenList{Tokens: tokens}})
 	}
 }
 
-// ended handles sessions that a controller has deleted, or does not know. Before v2.0.0 the router refuses them for
-// some minutes (router/state/manager.go, flushRecentlyRemoved).
-func (e *edge) ended(sessions []model.Token) {
+// sessionsEnded handles sessions that a controller has deleted, or does not know. Before v2.0.0 the router refuses them
+// for some minutes (router/state/manager.go, flushRecentlyRemoved).
+func (e *edge) sessionsEnded(sessions []model.Token) {
 	if e.reg == nil {
 		return
 	}
 	for _, session := range sessions {
 		if e.reg.Ended(session) && e.r.cfg.Release < model.Ziti210 {
-			e.removed = append(e.removed, removedSession{session, e.r.now.Add(e.r.p.RecentlyRemoved)})
+			e.removed = append(e.removed, removedSession{session, e.r.now.Add(e.r.params.RecentlyRemoved)})
 		}
 	}
 }

@@ -14,13 +14,13 @@ import (
 // connected.
 type tunnel struct {
 	hosted []model.Wanted // what was added and not removed, ascending by service
-	told   []model.Wanted // the desired set as noted last, ascending by service
+	noted  []model.Wanted // the desired set as noted last, ascending by service
 }
 
 func byService(w model.Wanted, s model.ServiceID) int { return cmp.Compare(w.Service, s) }
 
-// find returns a service from a sorted list.
-func find(list []model.Wanted, s model.ServiceID) (model.Wanted, bool) {
+// findService returns a service from a sorted list.
+func findService(list []model.Wanted, s model.ServiceID) (model.Wanted, bool) {
 	i, ok := slices.BinarySearchFunc(list, s, byService)
 	if !ok {
 		return model.Wanted{}, false
@@ -44,8 +44,8 @@ func (c *cursor) find(s model.ServiceID) (model.Wanted, bool) {
 	return c.list[c.i], true
 }
 
-// put inserts a service into a sorted list, or replaces it.
-func put(list []model.Wanted, w model.Wanted) []model.Wanted {
+// putService inserts a service into a sorted list, or replaces it.
+func putService(list []model.Wanted, w model.Wanted) []model.Wanted {
 	i, ok := slices.BinarySearchFunc(list, w.Service, byService)
 	if ok {
 		list[i] = w
@@ -54,41 +54,43 @@ func put(list []model.Wanted, w model.Wanted) []model.Wanted {
 	return slices.Insert(list, i, w)
 }
 
-// drop removes a service from a sorted list.
-func drop(list []model.Wanted, s model.ServiceID) []model.Wanted {
+// dropService removes a service from a sorted list.
+func dropService(list []model.Wanted, s model.ServiceID) []model.Wanted {
 	if i, ok := slices.BinarySearchFunc(list, s, byService); ok {
 		return slices.Delete(list, i, i+1)
 	}
 	return list
 }
 
-// sorted returns a sorted copy.
-func sorted(list []model.Wanted) []model.Wanted {
+// sortedServices returns a sorted copy.
+func sortedServices(list []model.Wanted) []model.Wanted {
 	own := slices.Clone(list)
 	slices.SortFunc(own, func(a, b model.Wanted) int { return cmp.Compare(a.Service, b.Service) })
 	return own
 }
 
-// startTunneler hosts the services that the router knows of. After a restart this list may be old.
+// startTunneler starts hosting the services that the router knows of, which after a restart may be stale, and
+// answers the validations that waited for it. In ziti-1.0.0 it starts to authenticate instead, and the service
+// poll follows.
 func (r *Router) startTunneler() {
 	r.started = true
 	switch {
-	case r.prof.pollsServices:
+	case r.profile.pollsServices:
 		r.out.Arm(timerAuth, resolverStart)
 	case r.model.known:
-		r.announce(r.model.services)
-		r.addAll(r.model.services)
+		r.noteDesiredChanges(r.model.services)
+		r.addServices(r.model.services)
 	}
-	for i := range r.waiting {
-		r.validate(&r.waiting[i])
+	for i := range r.deferredValidations {
+		r.handleValidation(&r.deferredValidations[i])
 	}
-	r.waiting = nil
+	r.deferredValidations = nil
 }
 
 // addService hosts every terminator of a service. If the service is there already, its terminators are hosted once
 // more, as upstream, and nobody closes the earlier ones.
 func (r *Router) addService(w model.Wanted) {
-	r.tunnel.hosted = put(r.tunnel.hosted, w)
+	r.tunnel.hosted = putService(r.tunnel.hosted, w)
 	for i := range w.N {
 		r.reg.Host(hosting.Key{Service: w.Service, Index: i})
 	}
@@ -96,60 +98,60 @@ func (r *Router) addService(w model.Wanted) {
 
 // removeService closes the terminators of a service.
 func (r *Router) removeService(s model.ServiceID) {
-	w, ok := find(r.tunnel.hosted, s)
+	w, ok := findService(r.tunnel.hosted, s)
 	if !ok {
 		return
 	}
 	for i := range w.N {
 		r.reg.Close(hosting.Key{Service: s, Index: i})
 	}
-	r.tunnel.hosted = drop(r.tunnel.hosted, s)
+	r.tunnel.hosted = dropService(r.tunnel.hosted, s)
 }
 
-func (r *Router) addAll(services []model.Wanted) {
+func (r *Router) addServices(services []model.Wanted) {
 	for _, w := range services {
 		r.addService(w)
 	}
 }
 
-// reset closes every hosted service.
-func (r *Router) reset() {
+// removeAllServices closes every hosted service.
+func (r *Router) removeAllServices() {
 	for len(r.tunnel.hosted) > 0 {
 		r.removeService(r.tunnel.hosted[0].Service)
 	}
 }
 
-// announce notes what has changed in the list of services to host.
-func (r *Router) announce(now []model.Wanted) {
-	was := r.tunnel.told
-	at := cursor{list: now}
+// noteDesiredChanges tells the checker how the set of services to host differs from the one noted last.
+func (r *Router) noteDesiredChanges(services []model.Wanted) {
+	was := r.tunnel.noted
+	at := cursor{list: services}
 	for _, w := range was {
 		if _, ok := at.find(w.Service); !ok {
 			r.noteDesired(w.Service, 0)
 		}
 	}
 	at = cursor{list: was}
-	for _, w := range now {
+	for _, w := range services {
 		if old, ok := at.find(w.Service); !ok || old.N != w.N {
 			r.noteDesired(w.Service, w.N)
 		}
 	}
-	r.tunnel.told = append(was[:0], now...)
+	r.tunnel.noted = append(was[:0], services...)
 }
 
 func (r *Router) noteDesired(s model.ServiceID, n uint16) {
 	r.out.Note(model.Msg{Kind: model.NoteDesired, Service: s, N: n})
 }
 
-// Canon visits the tunneler.
+// Canon writes the hosted services, and the desired ones as last noted, to the state fingerprint.
 func (t *tunnel) Canon(c *sim.Canon) {
 	c.Int("hosted", int64(len(t.hosted)))
 	for _, w := range t.hosted {
 		c.Ref("", model.ClassService, uint64(w.Service))
 		c.Int("", int64(w.N))
 	}
-	c.Int("told", int64(len(t.told)))
-	for _, w := range t.told {
+	c.Int("told", int64(len(t.noted)))
+	for _, w := range t.noted {
 		c.Ref("", model.ClassService, uint64(w.Service))
 		c.Int("", int64(w.N))
 	}

@@ -81,9 +81,9 @@ func (w *world) run(t *testing.T, until sim.Duration) {
 	}
 }
 
-// TestSaveAndLoad: the model is written every 30 s if it moved, with the registry's ids, and a restarted router
-// hosts from it once any channel exists, before that controller has said anything of the model.
-func TestSaveAndLoad(t *testing.T) {
+// TestRouterHostsFromSavedModel: the model is written every 30 s if it moved, with the registry's ids, and a restarted
+// router hosts from it once any channel exists, before that controller has said anything of the model.
+func TestRouterHostsFromSavedModel(t *testing.T) {
 	f := &fake{ids: map[hosting.Key]model.TermID{{Service: 1, Index: 1}: 12, {Service: 1}: 11}}
 	w := newWorld(model.Ziti210, f)
 	w.run(t, 30*sim.Second-1)
@@ -110,8 +110,8 @@ func TestSaveAndLoad(t *testing.T) {
 	}
 }
 
-// TestEstablish runs the real registry of every release that has a data model to its end.
-func TestEstablish(t *testing.T) {
+// TestEveryReleaseEstablishesTerminators runs the real registry of every release that has a data model to its end.
+func TestEveryReleaseEstablishesTerminators(t *testing.T) {
 	w := newWorld(model.Ziti210, nil)
 	w.run(t, 10*sim.Second)
 	var states []model.State
@@ -121,8 +121,9 @@ func TestEstablish(t *testing.T) {
 	}
 }
 
-// TestSameRun: two runs of one seed agree, through a cut long enough for the channel to be closed and a crash.
-func TestSameRun(t *testing.T) {
+// TestSameSeedGivesSameRun: two runs of one seed agree, through a cut long enough for the channel to be closed and a
+// crash.
+func TestSameSeedGivesSameRun(t *testing.T) {
 	for _, release := range allReleases() {
 		var digests []uint64
 		for range 2 {
@@ -149,9 +150,9 @@ func TestSameRun(t *testing.T) {
 	}
 }
 
-// TestChaos: cuts, pauses, crashes and skewed clocks at random trip no assertion, and once they are over the
-// router finds its controller again.
-func TestChaos(t *testing.T) {
+// TestRouterRecoversFromRandomFaults: cuts, pauses, crashes and skewed clocks at random trip no assertion, and once
+// they are over the router finds its controller again.
+func TestRouterRecoversFromRandomFaults(t *testing.T) {
 	for _, release := range allReleases() {
 		for seed := range sim.Seed(20) {
 			w := newWorld(release, nil)
@@ -203,9 +204,9 @@ func (w *world) recover(id sim.NodeID) {
 	}
 }
 
-// TestCanonRepeats: a router at rest is in the same canonical state one heartbeat period later, whatever its
-// counters and clocks show.
-func TestCanonRepeats(t *testing.T) {
+// TestIdleRouterRepeatsItsState: a router at rest is in the same canonical state one heartbeat period later, whatever
+// its counters and clocks show.
+func TestIdleRouterRepeatsItsState(t *testing.T) {
 	w := newWorld(model.Ziti210, &fake{})
 	hash := func(at sim.Duration) uint64 {
 		w.run(t, at)
@@ -235,9 +236,9 @@ func BenchmarkQuietHour(b *testing.B) {
 	}
 }
 
-// TestForeignDisk: of what another identity has saved a router takes the ids, and waits for a controller to tell it
-// what it may host. A twin has the same identity.
-func TestForeignDisk(t *testing.T) {
+// TestClonedDiskKeepsOnlyIDs: of what another identity has saved a router takes the ids, and waits for a controller to
+// tell it what it may host. A twin has the same identity.
+func TestClonedDiskKeepsOnlyIDs(t *testing.T) {
 	for _, c := range []struct {
 		owner sim.NodeID
 		twins []model.Twin
@@ -248,7 +249,8 @@ func TestForeignDisk(t *testing.T) {
 		w.cfg.Twins = c.twins
 		w.run(t, 10*sim.Second)
 		w.Crash(w.id)
-		body := &saved{services: []model.Wanted{wanted("a1@5", 5)}, owner: c.owner, cache: []cached{{hosting.Key{Service: 1}, 11}}}
+		body := &savedModel{services: []model.Wanted{wanted("a1@5", 5)}, owner: c.owner,
+			cache: []cachedID{{hosting.Key{Service: 1}, 11}}}
 		w.Disk(w.id).Put(fileModel, slotModel, model.Msg{Kind: model.Record, Index: 5, Aux: 1, Body: body})
 		f.log = nil
 		w.Start(w.id)

@@ -77,9 +77,9 @@ var kindWords = [...]string{ //tidy:ok constant table
 
 func (v Kind) String() string {
 	if v >= sdkKinds {
-		return word(sdkKindWords[:], int(v-sdkKinds))
+		return nameAt(sdkKindWords[:], int(v-sdkKinds))
 	}
-	return word(kindWords[:], int(v))
+	return nameAt(kindWords[:], int(v))
 }
 
 var codeWords = [...]string{ //tidy:ok constant table
@@ -116,9 +116,9 @@ var codeWords = [...]string{ //tidy:ok constant table
 
 func (v Code) String() string {
 	if v >= sdkCodes {
-		return word(sdkCodeWords[:], int(v-sdkCodes))
+		return nameAt(sdkCodeWords[:], int(v-sdkCodes))
 	}
-	return word(codeWords[:], int(v))
+	return nameAt(codeWords[:], int(v))
 }
 
 var stateWords = [...]string{ //tidy:ok constant table
@@ -128,7 +128,7 @@ var stateWords = [...]string{ //tidy:ok constant table
 	Deleting:     "deleting",
 }
 
-func (v State) String() string { return word(stateWords[:], int(v)) }
+func (v State) String() string { return nameAt(stateWords[:], int(v)) }
 
 var verbWords = [...]string{ //tidy:ok constant table
 	CreateTerm:    "create",
@@ -146,7 +146,7 @@ var verbWords = [...]string{ //tidy:ok constant table
 	Drain:         "drain",
 }
 
-func (v Verb) String() string { return word(verbWords[:], int(v)) }
+func (v Verb) String() string { return nameAt(verbWords[:], int(v)) }
 
 var originWords = [...]string{ //tidy:ok constant table
 	ByRouter:     "by-router",
@@ -156,7 +156,7 @@ var originWords = [...]string{ //tidy:ok constant table
 	ByCopy:       "by-copy",
 }
 
-func (v Origin) String() string { return word(originWords[:], int(v)) }
+func (v Origin) String() string { return nameAt(originWords[:], int(v)) }
 
 // sessionLabel marks an index that is the serial number of a session. It is printed as the session's token.
 const sessionLabel = "session"
@@ -186,7 +186,7 @@ var flagWords = [...]string{ //tidy:ok constant table
 	"leader", "on", "non-voter", "full", "identity", "post-create", "inspectable", "start-over",
 }
 
-func word(words []string, n int) string {
+func nameAt(words []string, n int) string {
 	if n < len(words) && words[n] != "" {
 		return words[n]
 	}

@@ -8,14 +8,15 @@ import (
 	"gyre/sim"
 )
 
-// TestFirstPlace: of three entries of a map the first comes first in 6 of 8 walks, and the others in one each.
-func TestFirstPlace(t *testing.T) {
+// TestMapIterationFavoursFirstEntry: of three entries of a map the first comes first in 6 of 8 walks, and the others in
+// one each.
+func TestMapIterationFavoursFirstEntry(t *testing.T) {
 	maker, _ := fakes()
 	b := newBench(t, config(model.Ziti210), maker)
 	first := map[int]int{}
-	b.r.places = []uint8{0, 1, 2}
+	b.r.mapEntries = []uint8{0, 1, 2}
 	for range 8000 {
-		first[b.r.firstPlace()]++
+		first[b.r.randomMapStart()]++
 	}
 	for place, want := range []int{6000, 1000, 1000} {
 		if have := first[place]; have < want-150 || have > want+150 {
@@ -24,9 +25,9 @@ func TestFirstPlace(t *testing.T) {
 	}
 }
 
-// TestPlaces: controllers have places in the order in which they were registered, unless a walk that copied the map
-// began elsewhere. A copy draws only if there is something to turn round.
-func TestPlaces(t *testing.T) {
+// TestMapCopyRotatesControllers: controllers have places in the order in which they were registered, unless a walk that
+// copied the map began elsewhere. A copy draws only if there is something to turn round.
+func TestMapCopyRotatesControllers(t *testing.T) {
 	turned := 0
 	for seed := range sim.Seed(800) {
 		cfg := config(model.Ziti210)
@@ -40,7 +41,7 @@ func TestPlaces(t *testing.T) {
 		}
 		b.connect(2)
 		b.step(disconnectFrom(2))
-		switch have := fmt.Sprint(b.r.places); have {
+		switch have := fmt.Sprint(b.r.mapEntries); have {
 		case "[2 0]":
 		case "[0 2]":
 			turned++
@@ -103,9 +104,9 @@ func moreResponsive(a, b seen, connected bool) bool {
 // orders are those in which a walk over a small map can go.
 var orders = [][]int{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}
 
-// TestChoosers tries every combination of three controllers and leader: the result must be one of those some
-// order gives, all of them must come up, and where there is only one nothing may be drawn.
-func TestChoosers(t *testing.T) {
+// TestChoiceOfControllerFollowsMapOrder tries every combination of three controllers and leader: the result must be one
+// of those some order gives, all of them must come up, and where there is only one nothing may be drawn.
+func TestChoiceOfControllerFollowsMapOrder(t *testing.T) {
 	var states []seen
 	for i := range 9 {
 		states = append(states, seen{
@@ -117,25 +118,25 @@ func TestChoosers(t *testing.T) {
 		b := newBench(t, config(release), maker)
 		for n := range 9 * 9 * 9 {
 			s := []seen{states[n%9], states[n/9%9], states[n/81]}
-			b.r.places = b.r.places[:0]
+			b.r.mapEntries = b.r.mapEntries[:0]
 			for i, s := range s {
 				if s.registered {
-					b.r.places = append(b.r.places, uint8(i))
+					b.r.mapEntries = append(b.r.mapEntries, uint8(i))
 				}
 				ch := &b.r.channels[i]
-				ch.registered, ch.phase = s.registered, pausing
+				ch.registered, ch.phase = s.registered, phaseBackoff
 				if s.connected {
-					ch.phase = ready
+					ch.phase = phaseReady
 				}
-				ch.beat.unresponsive, ch.beat.latency = s.unresponsive, s.latency
+				ch.heartbeat.unresponsive, ch.heartbeat.latency = s.unresponsive, s.latency
 			}
-			compareChooser(t, b, fmt.Sprint("any ", s), b.r.any, func(o []int) int {
-				return foldAny(o, s, b.r.prof.prefersConnected)
+			compareChooser(t, b, fmt.Sprint("any ", s), b.r.anyChannel, func(o []int) int {
+				return foldAny(o, s, b.r.profile.prefersConnected)
 			})
 			for leader := -1; leader < 3; leader++ {
 				b.r.leader = sim.NodeID(leader + 1)
-				compareChooser(t, b, fmt.Sprint("model ", s, leader), b.r.forModel, func(o []int) int {
-					return foldModel(o, s, b.r.prof.prefersConnected, leader)
+				compareChooser(t, b, fmt.Sprint("model ", s, leader), b.r.modelUpdateChannel, func(o []int) int {
+					return foldModel(o, s, b.r.profile.prefersConnected, leader)
 				})
 			}
 		}
@@ -151,7 +152,7 @@ func compareChooser(t *testing.T, b *bench, what string, choose func() *channel,
 	drawn := b.r.mapOrder.Drawn()
 	have := map[sim.NodeID]bool{}
 	for range 200 {
-		got := number(choose())
+		got := controllerOf(choose())
 		if !want[got] {
 			t.Fatalf("%s: chose %d, no order does (%v)", what, got, want)
 		}

@@ -1,0 +1,139 @@
+package router
+
+import (
+	"slices"
+
+	"gyre/sim"
+)
+
+// isMoreResponsive reports whether channel a is preferable to b (router/env/ctrl.go): connected before not
+// connected (ziti-2.1.0), then responsive before unresponsive, then the lower latency. A latency that was never
+// measured is 0, so it is the best.
+func (r *Router) isMoreResponsive(a, b *channel) bool {
+	if r.profile.prefersConnected && (a.phase == phaseReady) != (b.phase == phaseReady) {
+		return a.phase == phaseReady
+	}
+	if a.heartbeat.unresponsive != b.heartbeat.unresponsive {
+		return b.heartbeat.unresponsive
+	}
+	return a.heartbeat.latency < b.heartbeat.latency
+}
+
+// mapSlots is the number of slots in a small Go map. An iteration starts at any of them with equal probability,
+// and an empty slot leads to the first entry. So of three entries the first comes first in 6 of 8 iterations.
+const mapSlots = 8
+
+// register gives a registered channel the last place in the map of controllers, and unregister takes the place of a
+// channel away. OpenZiti copies the map for each change, and a copy has the order of the walk that made it.
+func (r *Router) register(ch *channel) {
+	ch.registered = true
+	r.copyMap()
+	r.mapEntries = append(r.mapEntries, uint8(ch.slot))
+}
+
+func (r *Router) unregister(ch *channel) {
+	ch.registered = false
+	r.copyMap()
+	r.mapEntries = slices.DeleteFunc(r.mapEntries, func(i uint8) bool { return i == uint8(ch.slot) })
+}
+
+func (r *Router) copyMap() {
+	if len(r.mapEntries) > 1 {
+		first := r.randomMapStart()
+		r.mapEntries = slices.Concat(r.mapEntries[first:], r.mapEntries[:first])
+	}
+}
+
+// randomMapStart returns the random position at which an iteration over the map of controllers starts.
+func (r *Router) randomMapStart() int {
+	first := int(r.mapOrder.Below(uint64(max(mapSlots, len(r.mapEntries)))))
+	if first >= len(r.mapEntries) {
+		return 0
+	}
+	return first
+}
+
+// pickByMapOrder selects a channel as OpenZiti does, by iterating over a Go map of controllers, so ties depend on
+// the map's random order. replaces reports whether ch beats the choice so far, which may be nil. A random number
+// is used only if the result depends on it.
+func (r *Router) pickByMapOrder(replaces func(ch, current *channel) bool) *channel {
+	iterateFrom := func(first int) (current *channel) {
+		for i := range r.mapEntries {
+			if ch := &r.channels[r.mapEntries[(first+i)%len(r.mapEntries)]]; replaces(ch, current) {
+				current = ch
+			}
+		}
+		return current
+	}
+	chosen := iterateFrom(0)
+	for first := 1; first < len(r.mapEntries); first++ {
+		if iterateFrom(first) != chosen {
+			return iterateFrom(r.randomMapStart())
+		}
+	}
+	return chosen
+}
+
+// anyChannel models AnyCtrlChannel: it returns the best registered channel, connected or not, or nil. Map order
+// breaks ties.
+func (r *Router) anyChannel() *channel {
+	if best, alone := r.bestChannel(); alone {
+		return best
+	}
+	return r.pickByMapOrder(func(ch, current *channel) bool { return current == nil || r.isMoreResponsive(ch, current) })
+}
+
+// bestChannel returns one of the most responsive registered channels, and whether it is strictly better than all
+// others, in which case map order does not matter.
+func (r *Router) bestChannel() (best *channel, unique bool) {
+	for _, i := range r.mapEntries {
+		switch ch := &r.channels[i]; {
+		case best == nil || r.isMoreResponsive(ch, best):
+			best, unique = ch, true
+		case !r.isMoreResponsive(best, ch):
+			unique = false
+		}
+	}
+	return best, unique
+}
+
+// modelUpdateChannel models GetModelUpdateCtrlChannel, which picks the controller that gets writes. A responsive
+// leader always wins. An unresponsive one wins if it comes first in map order, or is better than the choice so
+// far.
+func (r *Router) modelUpdateChannel() *channel {
+	leader := r.registeredChannel(r.leader)
+	if leader == nil || r.cfg.Cured.Has(1) && (leader.heartbeat.unresponsive || leader.phase != phaseReady) {
+		return r.anyChannel()
+	}
+	if !leader.heartbeat.unresponsive {
+		return leader
+	}
+	return r.pickByMapOrder(func(ch, current *channel) bool {
+		return current == nil || r.isMoreResponsive(ch, current) && current != leader ||
+			!ch.heartbeat.unresponsive && ch == leader
+	})
+}
+
+// registeredChannel returns the channel to a controller if it is registered, or nil.
+func (r *Router) registeredChannel(ctrl sim.NodeID) *channel {
+	if ctrl == 0 {
+		return nil
+	}
+	if ch := r.channelTo(ctrl); ch.registered {
+		return ch
+	}
+	return nil
+}
+
+// leaderConnected is IsLeaderConnected. The leader need not be responsive.
+func (r *Router) leaderConnected() bool {
+	ch := r.registeredChannel(r.leader)
+	return ch != nil && ch.phase == phaseReady
+}
+
+func controllerOf(ch *channel) sim.NodeID {
+	if ch == nil {
+		return 0
+	}
+	return ch.ctrl
+}
