@@ -91,3 +91,11 @@ func TestLeftUnsaid(t *testing.T) {
 		}
 	}
 }
+
+// Version 1.1.9 has one more bug than its release, but is still checked against that release's expectations.
+func TestVersionThatViolatesAsExpectedExitsWithZero(t *testing.T) {
+	stdout, stderr, code := gyreRun(t, "run", "leader-spin", "-a", "1.1.9")
+	if code != exitOK || !strings.Contains(stdout, "\nas expected\n") {
+		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
+	}
+}

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gyre/checker/verdict"
 	"gyre/internal/cli"
+	"gyre/model"
 	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 	"gyre/sim"
@@ -59,23 +61,49 @@ func (r *Report) Exit() error {
 	return nil
 }
 
-// checksExpectations reports whether the exit code depends on the scenario's expectations. For that the scenario must
-// be played as written, and must have expectations for a release that is played.
+// checksExpectations reports whether the outcome depends on the scenario's expectations instead of on the verdicts. For
+// that, the scenario must run as written and must have expectations for one of the releases that ran.
 func (r *Report) checksExpectations() bool {
 	if !r.AsWritten {
 		return false
 	}
-	return r.Plain && len(r.Plan.Expect) > 0 || slices.ContainsFunc(r.Runs, func(o Run) bool {
-		return slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool {
-			return slices.ContainsFunc(e.Lines, func(l plan.Line) bool { return l.Algorithm == o.Algorithm.Name })
-		})
+	if r.Plain && len(r.Plan.Expect) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(r.Runs, func(o Run) bool { return r.hasExpectationsFor(r.expectationName(o.Algorithm)) })
+}
+
+// hasExpectationsFor reports whether the scenario has an expectation for the algorithm with this name.
+func (r *Report) hasExpectationsFor(algorithm string) bool {
+	return slices.ContainsFunc(r.Plan.Expect, func(e plan.Expectation) bool {
+		return slices.ContainsFunc(e.Lines, func(l plan.Line) bool { return l.Algorithm == algorithm })
 	})
 }
 
+// bugsKeepingExpectations are bugs that a version may have in addition to those of its release, and still be held to
+// that release's expectations. Scripts rely on the exit code of gyre run -a VERSION. So if the table of versions adds a
+// bug to a version that had none beyond its release, the bug belongs here.
+var bugsKeepingExpectations = model.BugsOf(model.B22)
+
+// expectationName returns the name under which the scenario lists the expectations for an algorithm. That is its own
+// name, except for a version that differs from its release only by bugsKeepingExpectations and has no expectations of
+// its own.
+func (r *Report) expectationName(a model.Algorithm) string {
+	isVariant := a.Bugs&^bugsKeepingExpectations != 0 || a.Without != 0 || a.Cured != 0
+	if a.Version == "" || isVariant || r.hasExpectationsFor(a.Name) {
+		return a.Name
+	}
+	release, _, _ := strings.Cut(a.Name, "+")
+	return release
+}
+
+// mismatches returns the expectations that the runs do not meet, in the order of the scenario's lines.
 func (r *Report) mismatches() []play.Mismatch {
 	var all []play.Mismatch
 	for _, o := range r.Runs {
-		all = append(all, play.Mismatches(o.Outcome)...)
+		renamed := *o.Outcome
+		renamed.Algorithm.Name = r.expectationName(o.Algorithm)
+		all = append(all, play.Mismatches(&renamed)...)
 	}
 	slices.SortStableFunc(all, func(a, b play.Mismatch) int { return a.Line - b.Line })
 	return all

@@ -61,3 +61,25 @@ func TestExitCodes(t *testing.T) {
 		})
 	}
 }
+
+// Whether a version is held to its release's expectations decides the exit code of gyre run -a VERSION. It must not
+// change when the table of versions is corrected: see bugsKeepingExpectations.
+func TestVersionsKeepTheExpectationsOfTheirRelease(t *testing.T) {
+	r := &Report{Plan: &plan.Plan{}}
+	for version, want := range map[string]string{
+		"1.1.6": "ziti-1.1.0", "1.1.8": "ziti-1.1.8", "1.1.9": "ziti-1.1.8", "1.1.20": "ziti-1.1.8", "1.2.0": "ziti-1.1.8",
+		"1.4.0": "ziti-1.4.0", "1.6.15": "ziti-1.8.0", "1.6.20": "ziti-1.8.0", "2.1.0-pre2": "ziti-2.1.0",
+		"1.1.5": "ziti-1.1.0+B21+B53", "1.6.12": "ziti-1.8.0+B29",
+	} {
+		a, _, _ := model.ForVersion(version)
+		if got := r.expectationName(a); got != want {
+			t.Errorf("%s is held to the expectations of %s, want %s", version, got, want)
+		}
+	}
+	const own = "ziti-1.1.8+B22"
+	r.Plan.Expect = []plan.Expectation{{Lines: []plan.Line{{Algorithm: own}}}}
+	a, _, _ := model.ForVersion("1.1.9")
+	if got := r.expectationName(a); got != own {
+		t.Errorf("1.1.9 is held to the expectations of %s, although the scenario has some for %s", got, own)
+	}
+}
