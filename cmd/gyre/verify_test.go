@@ -114,3 +114,14 @@ func TestExplained(t *testing.T) {
 		}
 	}
 }
+
+// The certificate is for the first run with a livelock, even if runs without one come before it.
+func TestCertificateIsWrittenForALaterRun(t *testing.T) {
+	t.Parallel()
+	oneGoroutine(t, "it runs one release after the other")
+	path := filepath.Join(t.TempDir(), "spin.cert")
+	out, errs, _ := gyreRun(t, "run", shorter(t, "spin-lasso", "3m"), "-a", "ziti-2.1.0,ziti-1.0.0", "--certificate", path)
+	if _, err := os.Stat(path); err != nil || !strings.Contains(out, "certificate of ziti-1.0.0 written to ") {
+		t.Errorf("%v\n%s%s", err, out, errs)
+	}
+}

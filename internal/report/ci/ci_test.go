@@ -309,3 +309,19 @@ func TestClip(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+// The summary shows the command that reproduces a finding exactly if there is one, whatever else the finding has.
+func TestSummaryShowsTheCommandThatReproduces(t *testing.T) {
+	const command = "gyre replay a.trace"
+	everythingElse := Case{
+		Status: New, Detail: "detail", Runs: 1, Seed: "7", File: "a.trace", Size: 1, Drawn: 2, Text: "text",
+		More: []string{"more"}, Plan: "plan", Trace: []string{"trace"}, Diagram: "diagram",
+	}
+	if got := Summary(&Report{Cases: []Case{everythingElse}}); strings.Contains(got, "```sh") {
+		t.Errorf("a finding without a command has a shell block:\n%s", got)
+	}
+	got := Summary(&Report{Cases: []Case{{Status: New, Repeat: command}}})
+	if !strings.Contains(got, "```sh\n"+command+"\n```") {
+		t.Errorf("the command is missing:\n%s", got)
+	}
+}
