@@ -37,8 +37,13 @@ func (f *codeFlags) flags(cmd *cobra.Command) {
 	f.ci.files(cmd, "with --code: ")
 }
 
-// bothWorlds plays a story in the model and with real code, and prints what both did.
-func (f *runFlags) bothWorlds(cmd *cobra.Command, p *plan.Plan) error {
+// run runs the scenario both in the model and on OpenZiti's real code, and prints the verdicts side by side. It fails
+// if the real code violates a property, or ends with other terminators than the model.
+func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
+	if err := f.checkExhaustiveFlags(cmd); err != nil {
+		return err
+	}
+	p := s.plan
 	have := []string{"code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color",
 		"junit", "sarif", "sarif-at", "summary"}
 	if err := errors.Join(only(cmd, "cannot be combined with --code", have), f.code.ci.Check()); err != nil {

@@ -22,8 +22,9 @@ func (f *fuzzFlags) codeFlag(cmd *cobra.Command) {
 		"and the model does not, or which leave other terminators in the end")
 }
 
-// realCode looks for stories in which the real code and the model differ.
-func (f *fuzzFlags) realCode(cmd *cobra.Command) error {
+// fuzz searches for generated scenarios in which OpenZiti's real code and the model differ, and saves each new kind of
+// difference to the corpus.
+func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	s, err := f.codeSearch(cmd)
 	if err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/term"
 
 	"gyre/internal/cli"
-	"gyre/internal/gosim/program"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
 	"gyre/internal/ziti/report/runpage"
@@ -35,7 +34,15 @@ Keys: ` + debugger.Help + `.`,
 			if len(args) != 1 {
 				return cli.Usage("gyre debug needs one scenario: a file, or a name from: gyre list scenarios")
 			}
-			return stepThrough(cmd, &f, args[0])
+			terminal := term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
+			if !terminal && !sandbox.Inside() {
+				return cli.Usage("gyre debug needs a terminal (gyre trace prints the same events)")
+			}
+			s, err := openSubject(args[0], &f, false)
+			if err != nil {
+				return err
+			}
+			return s.debug(cmd, &f)
 		},
 	}
 	f.flags(cmd, "")
@@ -43,19 +50,8 @@ Keys: ` + debugger.Help + `.`,
 	return cmd
 }
 
-// stepThrough plays the run and shows it.
-func stepThrough(cmd *cobra.Command, f *overrides, file string) error {
-	terminal := term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
-	if !terminal && !sandbox.Inside() {
-		return cli.Usage("gyre debug needs a terminal (gyre trace prints the same events)")
-	}
-	s, err := f.open(file)
-	if err != nil {
-		return err
-	}
-	if s.programs != nil { // in the sandbox, for a debugger outside
-		return stepPrograms(s.programs)
-	}
+// debug runs the scenario in one release of the model and opens the recording in the terminal debugger.
+func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
 	p := s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
 	all, err := f.options(cmd)
@@ -74,11 +70,12 @@ func stepThrough(cmd *cobra.Command, f *overrides, file string) error {
 	return runpage.Record(out).Show()
 }
 
-// stepPrograms shows a run of real programs. In the sandbox, in which they are played, the terminal gives no input. So
-// another process plays them there, and hands the run over.
-func stepPrograms(p *program.Plan) error {
+// debug runs the real programs and opens the recording in the terminal debugger. The programs must run in the sandbox,
+// where the terminal gives no input. So debug starts the same command line again in the sandbox, and that child process
+// sends the recording back as JSON on its standard output.
+func (ps *programsSubject) debug(*cobra.Command, *overrides) error {
 	if sandbox.Inside() {
-		s, err := debugger.RecordPrograms(p, playPrograms)
+		s, err := debugger.RecordPrograms(ps.plan, playPrograms)
 		if err != nil {
 			return err
 		}

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
 	"strings"
 	"time"
@@ -65,7 +64,7 @@ number of workers. One run in twenty is played twice and compared. A finding is 
 New findings are saved at once to the folder --corpus. Findings that are in a folder of --known do not count as new;
 nothing is written there. With --known only the newest release and the reference are played, unless -a names others.
 Ctrl-C ends a campaign after the plans that are being played, a second Ctrl-C at once. --resume continues the campaign
-of the folder --corpus with the flags it had. Without any flag no folder is made.
+of the folder --corpus with the flags it had.
 
 Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 unknown, since real programs asked for what is not
 simulated, 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`,
@@ -80,10 +79,14 @@ simulated, 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`,
   gyre fuzz --resume --corpus found`,
 		Args: atMost(1, "one scenario of real programs"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 {
-				return f.programs(cmd, args[0])
+			if len(args) == 0 {
+				return zitiSubject(&modelSubject{}, f.code != nil).fuzz(cmd, &f)
 			}
-			return f.run(cmd)
+			s, err := openSubject(args[0], &overrides{}, false)
+			if err != nil {
+				return err
+			}
+			return s.fuzz(cmd, &f)
 		},
 	}
 	flags := cmd.Flags()
@@ -135,13 +138,14 @@ func strategyNames() string {
 	return strings.Join(names, ", ")
 }
 
-func (f *fuzzFlags) run(cmd *cobra.Command) error {
+// fuzz runs a campaign on the model: it generates scenarios from seeds, then shrinks each new kind of failure and saves
+// it to the corpus. A scenario of the model is refused as an argument, because --scenario is the way to vary one.
+func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
+	if s.plan != nil {
+		return cli.Usage("%s is no scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
+	}
 	if err := ownPrograms(cmd); err != nil {
 		return err
-	}
-	bare := cmd.Flags().NFlag() == 0
-	if f.code != nil {
-		return f.realCode(cmd)
 	}
 	if f.resume {
 		if err := f.recall(cmd); err != nil {
@@ -153,9 +157,6 @@ func (f *fuzzFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 	c.Flags = kept(cmd)
-	if _, err := os.Stat(c.Corpus); err != nil && bare { // somebody looks around
-		c.Corpus = ""
-	}
 	color, err := cli.Colorful(f.color)
 	if err != nil {
 		return err

@@ -3,16 +3,16 @@ package main
 import (
 	"bufio"
 	"errors"
-	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"gyre/internal/testkit/longtest"
 )
 
-// Whoever types gyre fuzz to see what it does is told so first, and finds the folder as it was.
-func TestFuzzWithoutAFlag(t *testing.T) {
+// A bare gyre fuzz says that it runs the model of OpenZiti, and saves what it finds to the default corpus.
+func TestFuzzWithoutAFlagSavesItsFindings(t *testing.T) {
 	t.Parallel()
 	longtest.Only(t, "it waits until a finding is shrunk")
 	cmd := exec.Command(binary, "fuzz")
@@ -27,12 +27,12 @@ func TestFuzzWithoutAFlag(t *testing.T) {
 	}
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
-	for _, want := range []string{"OpenZiti", "gyre fuzz SCENARIO", "nothing is saved", "\nnew "} {
+	for _, want := range []string{"OpenZiti", "gyre fuzz SCENARIO", "\nnew "} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)
 		}
 	}
-	if left, err := os.ReadDir(cmd.Dir); err != nil || len(left) > 0 {
-		t.Errorf("left: %v, %v", left, err)
+	if saved, err := filepath.Glob(filepath.Join(cmd.Dir, "corpus", "*.trace")); err != nil || len(saved) == 0 {
+		t.Errorf("no finding was saved: %v\n%s", err, said)
 	}
 }

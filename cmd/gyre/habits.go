@@ -42,12 +42,10 @@ func versionCommand() *cobra.Command {
 	}
 }
 
-// refuse returns an error if one of some flags is given that would mean nothing.
-func refuse(cmd *cobra.Command, why string, flags ...string) error {
-	for _, name := range flags {
-		if cmd.Flags().Changed(name) {
-			return cli.Usage("--%s %s: leave it out", name, why)
-		}
+// warnIgnored prints a warning if the flag was given although it has no effect on this command. That is no error, since
+// scripts pass the same flags for scenarios of different kinds.
+func warnIgnored(cmd *cobra.Command, flag, why string) {
+	if cmd.Flags().Changed(flag) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: warning: --%s is ignored: %s\n", flag, why)
 	}
-	return nil
 }

@@ -29,13 +29,12 @@ func TestVersion(t *testing.T) {
 	}
 }
 
-// A flag that would mean nothing is refused before anything is played.
-func TestIdleFlags(t *testing.T) {
+// A flag that has no effect on the model gives a warning, and the run goes ahead.
+func TestModelWarnsAboutFlagsWithoutEffect(t *testing.T) {
 	for _, flag := range []string{"--disk-states", "--keep"} {
-		var out, problems strings.Builder
-		code := gyre([]string{"run", flag, "3"}, &out, &problems)
-		if code != 2 || out.Len() > 0 || !strings.Contains(problems.String(), flag+" is for real programs") {
-			t.Errorf("%s: exit code %d: %s%s", flag, code, &out, &problems)
+		stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "-a", "ziti-2.1.0", flag, "3")
+		if code != exitOK || stdout == "" || !strings.HasPrefix(stderr, "gyre: warning: "+flag+" is ignored") {
+			t.Errorf("%s: exit code %d: %s%s", flag, code, stdout, stderr)
 		}
 	}
 }

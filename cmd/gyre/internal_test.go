@@ -1,6 +1,9 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -50,11 +53,62 @@ func TestLegend(t *testing.T) {
 	}
 }
 
-// A scenario about the design is traced, debugged and reported in the design. Any other is in the oldest release.
-func TestOpenKnowsTheDesign(t *testing.T) {
+// A scenario about the gossip design is traced, debugged and reported in that design, any other in the oldest release.
+func TestDefaultReleaseIsTheDesignOrTheOldest(t *testing.T) {
 	for name, want := range map[string]string{"../../docs/gossip/T2.txt": "ziti-gossip", "leader-spin": "ziti-1.0.0"} {
-		if s, err := new(overrides).open(name); err != nil || s.release != want {
+		s, err := openSubject(name, &overrides{}, false)
+		if m, ok := s.(*modelSubject); err != nil || !ok || m.release != want {
 			t.Errorf("%s: %+v, %v; want %s", name, s, err, want)
+		}
+	}
+}
+
+func TestOpenSubjectDecidesTheKind(t *testing.T) {
+	programs := filepath.Join(t.TempDir(), "kv.txt")
+	if err := os.WriteFile(programs, []byte("host n1 runs ./kv\nsettle 1m\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	saved := "../../corpus/" + spinFile
+	for _, c := range []struct {
+		name     string
+		withCode bool
+		want     subject
+	}{
+		{"leader-spin", false, &modelSubject{}},
+		{"leader-spin", true, realCodeSubject{}},
+		{programs, false, &programsSubject{}},
+		{programs, true, &programsSubject{}},
+		{saved, false, savedFailure("")},
+		{saved, true, realCodeSubject{}},
+	} {
+		s, err := openSubject(c.name, &overrides{}, c.withCode)
+		if err != nil || reflect.TypeOf(s) != reflect.TypeOf(c.want) {
+			t.Errorf("%s, with code %t: got %T, %v; want %T", c.name, c.withCode, s, err, c.want)
+		}
+	}
+}
+
+func TestProseIsToldFromAScenarioWithMistakes(t *testing.T) {
+	const head = "# a\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n"
+	for text, want := range map[string]bool{
+		"This is\nno scenario,\nbut a text.\n":                     true,
+		"Only two\nlines.\n":                                       false,
+		head + "1m crsh ctl1\n2m crsh ctl1\n3m crsh ctl1\n":        false,
+		head + "expect no-spin\n----\na holds\nb holds\nc holds\n": false,
+	} {
+		if got := isProse(text); got != want {
+			t.Errorf("isProse(%q) = %t, want %t", text, got, want)
+		}
+	}
+}
+
+func TestEachOutcomeHasItsDocumentedExitCode(t *testing.T) {
+	for outcome, want := range map[cli.Outcome]int{
+		cli.Holds: 0, cli.Violated: 1, cli.BadUsage: 2, cli.Unknown: 3, cli.Fault: 4, cli.Diverged: 5,
+		cli.Interrupted: 130, cli.ClosedPipe: 141,
+	} {
+		if got := exitCode(outcome); got != want {
+			t.Errorf("%s: exit code %d, want %d", outcome, got, want)
 		}
 	}
 }

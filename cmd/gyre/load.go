@@ -55,14 +55,38 @@ func parse(file scenarios.File) (*plan.Plan, error) {
 	}
 	plan, err := plan.Parse(file.Name, file.Text)
 	if err != nil {
-		// A text of another kind has many such lines, and the list of directives after each.
-		if strings.Count(err.Error(), ": unknown directive ") > 2 {
+		if isProse(file.Text) { // The parser would list all directives for each of its lines.
 			return nil, cli.Usage("scenario %s: most likely no scenario: line after line begins with no directive "+
 				"(have: gyre list faults)", file.Name)
 		}
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
 	return plan, nil
+}
+
+// isProse reports whether a text is most likely no scenario at all: at least three of its lines, and more than half of
+// them, begin with neither a directive nor a time and a directive. Comments and expectations do not count.
+func isProse(text string) bool {
+	verbs := map[string]bool{}
+	for _, d := range plan.Directives() {
+		verbs[d.Verb] = true
+	}
+	directives, others := 0, 0
+	for line := range strings.Lines(text) {
+		words := strings.Fields(strings.TrimLeft(line, "> \t"))
+		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
+			continue
+		}
+		if words[0] == "expect" {
+			break
+		}
+		if verbs[words[0]] || len(words) > 1 && verbs[words[1]] {
+			directives++
+		} else {
+			others++
+		}
+	}
+	return others >= 3 && others > directives
 }
 
 // read returns the text of a scenario file.

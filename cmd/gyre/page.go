@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,7 +49,14 @@ covered and how that grew. With a second folder it compares the two campaigns.`,
 			if len(args) > 1 {
 				return cli.Usage("gyre report %s %s: only the folders of two campaigns can be compared", args[0], args[1])
 			}
-			return f.run(cmd, args[0])
+			if sweep.IsMap(args[0]) {
+				return sweep.Report(args[0], f.output)
+			}
+			s, err := openSubject(args[0], &f.overrides, false)
+			if err != nil {
+				return err
+			}
+			return s.report(cmd, &f)
 		},
 	}
 	f.flags(cmd, "")
@@ -60,24 +66,8 @@ covered and how that grew. With a second folder it compares the two campaigns.`,
 	return cmd
 }
 
-func (f *pageFlags) run(cmd *cobra.Command, scenario string) error {
-	if strings.HasSuffix(scenario, corpus.Extension) {
-		return f.finding(scenario)
-	}
-	if sweep.IsMap(scenario) {
-		return sweep.Report(scenario, f.output)
-	}
-	s, err := f.open(scenario)
-	if err != nil {
-		return err
-	}
-	if p := s.programs; p != nil {
-		if err := seeded(cmd, p, "seed", "output"); err != nil {
-			return err
-		}
-		_, err = filmPrograms(p, f.output, "gyre run "+cli.Quote(scenario)+" --seed "+p.Seed.String())
-		return err
-	}
+// report runs the scenario in the chosen releases of the model and writes one HTML report about all those runs.
+func (s *modelSubject) report(cmd *cobra.Command, f *pageFlags) error {
 	f.algorithm = cmp.Or(f.algorithm, s.release)
 	all, err := f.options(cmd)
 	if err != nil {
@@ -93,7 +83,7 @@ func (f *pageFlags) run(cmd *cobra.Command, scenario string) error {
 		}
 		outcomes = append(outcomes, run)
 	}
-	repeat := f.command("run", scenario, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
+	repeat := f.command("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
 	if err := runpage.Save(f.output, runpage.Of(outcomes, repeat)); err != nil {
 		return err
 	}
@@ -120,8 +110,9 @@ func (f *pageFlags) corpus(cmd *cobra.Command, dirs []string) error {
 	return r.run(cmd, dirs[:1])
 }
 
-// finding writes the report on a corpus file.
-func (f *pageFlags) finding(path string) error {
+// report replays the corpus file in the release that it records, and writes the HTML report of that run.
+func (s savedFailure) report(_ *cobra.Command, f *pageFlags) error {
+	path := string(s)
 	e, err := corpus.Read(path)
 	if err != nil {
 		return cli.Usage("%w", err)

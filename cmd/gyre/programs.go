@@ -22,7 +22,6 @@ import (
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/trace"
 	"gyre/internal/safefile"
-	"gyre/scenarios"
 	"gyre/sim"
 )
 
@@ -78,18 +77,6 @@ func build(args []string) error {
 	return nil
 }
 
-// parsePrograms returns the plan of a scenario about real programs; nil if the scenario is about something else.
-func parsePrograms(file scenarios.File) (*program.Plan, error) {
-	if !program.Real(file.Text) {
-		return nil, nil
-	}
-	p, err := program.Parse(file.Name, file.Text)
-	if err != nil {
-		return nil, cli.Exit(cli.BadUsage, err)
-	}
-	return p, nil
-}
-
 // playPrograms plays a plan where nothing can leave the machine.
 func playPrograms(p *program.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
 	if err := sandbox.Enter(); err != nil {
@@ -114,11 +101,11 @@ func notPlayed(err error) error {
 	return cli.Exit(cli.BadUsage, err)
 }
 
-// programs plays a scenario about real programs and says whether all is as expected.
-func (f *runFlags) programs(cmd *cobra.Command, p *program.Plan, err error) error {
-	if err == nil {
-		err = seeded(cmd, p, "seed", "twice", "html", "disk-states")
-	}
+// run runs the real programs once and prints the verdict. With --twice it also checks that the run is deterministic.
+// With --disk-states it goes on to check recovery from every state that a power loss can leave on disk.
+func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
+	p := s.plan
+	err := seeded(cmd, p, "seed", "twice", "html", "disk-states")
 	if err != nil {
 		return err
 	}
@@ -126,7 +113,7 @@ func (f *runFlags) programs(cmd *cobra.Command, p *program.Plan, err error) erro
 	if f.html == "" {
 		o, err = playPrograms(p)
 	} else {
-		o, err = filmPrograms(p, f.html, "gyre run "+cli.Quote(cmd.Flags().Arg(0))+" --seed "+p.Seed.String())
+		o, err = filmPrograms(p, f.html, "gyre run "+cli.Quote(s.name)+" --seed "+p.Seed.String())
 	}
 	if err != nil {
 		return err
@@ -148,7 +135,7 @@ func (f *runFlags) programs(cmd *cobra.Command, p *program.Plan, err error) erro
 	if v := o.Violation; v != nil {
 		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
 		programreport.Because(w, v)
-		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, cmd.Flags().Arg(0), p.Seed)
+		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, cli.Quote(s.name), p.Seed)
 		if f.states > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state is played, since this one fails already")
 		}
@@ -188,12 +175,10 @@ func seeded(cmd *cobra.Command, p *program.Plan, flags ...string) error {
 	return wrong
 }
 
-// programs prints the trace of a scenario about real programs.
-func (f *traceFlags) programs(cmd *cobra.Command, p *program.Plan, err error) error {
-	if err == nil {
-		err = seeded(cmd, p, "seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full")
-	}
-	if err != nil {
+// trace runs the real programs and prints one line for each event that the flags select, followed by the verdict.
+func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
+	p := s.plan
+	if err := seeded(cmd, p, "seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full"); err != nil {
 		return err
 	}
 	names := p.Cast()
@@ -251,16 +236,10 @@ func (f *fuzzFlags) search(cmd *cobra.Command, p *program.Plan) (s program.Searc
 	return s, f.ci.Check()
 }
 
-// programs looks for faults under which a scenario of real programs fails.
-func (f *fuzzFlags) programs(cmd *cobra.Command, path string) error {
-	opened, err := (&overrides{}).open(path)
-	if err == nil && opened.plan != nil {
-		return cli.Usage("%s is no scenario of real programs (for the model: gyre fuzz --scenario %s)", path, path)
-	}
-	if err != nil {
-		return err
-	}
-	p := opened.programs
+// fuzz injects generated faults into the scenario until a run fails or the budget is used up. It shrinks the failing
+// scenario and saves it beside the original one.
+func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
+	path, p := ps.name, ps.plan
 	s, err := f.search(cmd, p)
 	if err != nil {
 		return err

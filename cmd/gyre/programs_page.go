@@ -3,7 +3,10 @@ package main
 import (
 	"slices"
 
+	"github.com/spf13/cobra"
+
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/gosim/program"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
@@ -41,4 +44,13 @@ func filmPrograms(p *program.Plan, path, repeat string) (*program.Outcome, error
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{judged},
 			Playback: r.Run(sim.Time(o.Virtual))}},
 	})
+}
+
+// report runs the real programs and writes the HTML report of that run.
+func (s *programsSubject) report(cmd *cobra.Command, f *pageFlags) error {
+	if err := seeded(cmd, s.plan, "seed", "output"); err != nil {
+		return err
+	}
+	_, err := filmPrograms(s.plan, f.output, "gyre run "+cli.Quote(s.name)+" --seed "+s.plan.Seed.String())
+	return err
 }

@@ -16,9 +16,10 @@ import (
 // foundFile is what the name of a scenario ends with that gyre fuzz has found.
 const foundFile = "-found.txt"
 
-// programs makes a failing scenario of real programs smaller. What gyre fuzz has written is replaced, and anything else
-// gets a file beside it, from which the same command goes on.
-func (f *shrinkFlags) programs(cmd *cobra.Command, path string, p *program.Plan) error {
+// shrink reduces a failing scenario of real programs to a minimal case. A file that gyre fuzz wrote is replaced. Any
+// other scenario gets a new file beside it, from which the same command resumes.
+func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+	path, p := ps.name, ps.plan
 	if err := seeded(cmd, p, "seed", "output", "budget"); err != nil {
 		return err
 	}

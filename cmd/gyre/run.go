@@ -77,7 +77,15 @@ If the scenario says what to expect, the exit code tells whether all is as expec
 		Args:              atMost(1, "one scenario"),
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return f.run(cmd, append(args, leaderSpin)[0])
+			name := leaderSpin
+			if len(args) > 0 {
+				name = args[0]
+			}
+			s, err := openSubject(name, &f.overrides, f.code.paths != nil)
+			if err != nil {
+				return err
+			}
+			return s.run(cmd, &f)
 		},
 	}
 	f.flags(cmd, "all")
@@ -105,32 +113,25 @@ If the scenario says what to expect, the exit code tells whether all is as expec
 	return cmd
 }
 
-// run loads the scenario, and plays it as its kind is played.
-func (f *runFlags) run(cmd *cobra.Command, scenario string) error {
-	s, err := f.open(scenario)
-	if err != nil {
-		return err
+// checkExhaustiveFlags refuses flags that conflict with --all, and --for without --all.
+func (f *runFlags) checkExhaustiveFlags(cmd *cobra.Command) error {
+	if f.all {
+		return only(cmd, "does not go with --all", strings.Fields(withAll))
 	}
-	if s.programs != nil {
-		return f.programs(cmd, s.programs, nil)
-	}
-	plan := s.plan
-	if err := only(cmd, "does not go with --all", strings.Fields(withAll)); f.all && err != nil {
-		return err
-	} else if !f.all && cmd.Flags().Changed("for") {
+	if cmd.Flags().Changed("for") {
 		return cli.Usage("--for needs --all")
 	}
-	if f.code.paths != nil {
-		return f.bothWorlds(cmd, plan)
-	}
-	if err := refuse(cmd, "is for real programs, and this is a model of OpenZiti", "disk-states", "keep"); err != nil {
-		return err
-	}
-	return f.model(cmd, scenario, plan)
+	return nil
 }
 
-// model plays a scenario in the model of OpenZiti.
-func (f *runFlags) model(cmd *cobra.Command, scenario string, plan *plan.Plan) error {
+// run runs the scenario in the model: once in each chosen release or, with --all, in every interleaving.
+func (s *modelSubject) run(cmd *cobra.Command, f *runFlags) error {
+	if err := f.checkExhaustiveFlags(cmd); err != nil {
+		return err
+	}
+	warnIgnored(cmd, "disk-states", "it applies only to real programs")
+	warnIgnored(cmd, "keep", "it applies only with --code")
+	scenario, plan := s.name, s.plan
 	if f.code.ci.Asked() {
 		return cli.Usage("--junit, --sarif and --summary need --code here (for scenarios without it: gyre replay, gyre fuzz)")
 	}
@@ -141,7 +142,8 @@ func (f *runFlags) model(cmd *cobra.Command, scenario string, plan *plan.Plan) e
 	if err != nil {
 		return err
 	}
-	if c := f.search; f.all {
+	if f.all {
+		c := f.search
 		c.Plan, c.JSON, c.Out, c.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
 		c.Repeat = func(o play.Options) string { return f.command("run", scenario, o.Seed, o.Algorithm) }
 		return c.Run(all)

@@ -13,7 +13,6 @@ import (
 	"gyre/internal/ziti/report/lists"
 	"gyre/internal/ziti/shrinkfile"
 	"gyre/model"
-	"gyre/scenarios/plan"
 	"gyre/scenarios/play"
 )
 
@@ -46,17 +45,11 @@ Exit codes: 0 shrunk, or as small as it goes; 2 bad usage or input, or nothing i
 			if len(args) != 1 {
 				return cli.Usage("gyre shrink needs one file: a scenario or a corpus file")
 			}
-			if strings.HasSuffix(args[0], corpus.Extension) {
-				return f.run(cmd, args[0], nil)
-			}
-			s, err := f.open(args[0])
+			s, err := openSubject(args[0], &f.overrides, false)
 			if err != nil {
 				return err
 			}
-			if s.programs != nil {
-				return f.programs(cmd, args[0], s.programs)
-			}
-			return f.run(cmd, args[0], s.plan)
+			return s.shrink(cmd, &f)
 		},
 		ValidArgsFunction: completeScenario,
 	}
@@ -81,13 +74,29 @@ func propertyNames() []string {
 	return names
 }
 
-// run shrinks a plan of the model. The plan of a saved failure is nil: it is read with what else the file has.
-func (f *shrinkFlags) run(cmd *cobra.Command, file string, p *plan.Plan) error {
+// shrink reduces a scenario of the model to a minimal case that violates the same property.
+func (s *modelSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+	return f.runJob(cmd, s.name, &shrinkfile.Job{Plan: s.plan})
+}
+
+// shrink reduces the scenario of a corpus file. The file supplies the defaults of --algorithm and --property.
+func (s savedFailure) shrink(cmd *cobra.Command, f *shrinkFlags) error {
+	entry, err := corpus.Read(string(s))
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	f.algorithm = cmp.Or(f.algorithm, entry.Algorithm)
+	f.property = cmp.Or(f.property, entry.Property)
+	return f.runJob(cmd, string(s), &shrinkfile.Job{Plan: entry.Plan, Entry: entry})
+}
+
+// runJob completes a shrink job from the flags and runs it. file is the input, beside which the result is saved unless
+// --output names another place.
+func (f *shrinkFlags) runJob(cmd *cobra.Command, file string, s *shrinkfile.Job) error {
 	if cmd.Flags().Changed("budget") && f.budget < 1 {
 		return cli.Usage("--budget %d: write a number from 1", f.budget)
 	}
-	s, err := f.subject(cmd, file, p)
-	if err != nil {
+	if err := f.findViolation(cmd, s); err != nil {
 		return err
 	}
 	holds, err := f.contrast(s.Options.Algorithm)
@@ -110,31 +119,18 @@ func (f *shrinkFlags) contrast(a model.Algorithm) (model.Algorithm, error) {
 	return lookup("--holds", name)
 }
 
-// subject finds out which property the plan violates.
-func (f *shrinkFlags) subject(cmd *cobra.Command, file string, p *plan.Plan) (*shrinkfile.Job, error) {
-	s := &shrinkfile.Job{Plan: p}
-	var err error
-	if p == nil {
-		if s.Entry, err = corpus.Read(file); err != nil {
-			return nil, cli.Exit(cli.BadUsage, err)
-		}
-		s.Plan = s.Entry.Plan
-		if f.algorithm == "" {
-			f.algorithm = s.Entry.Algorithm
-		}
-		if f.property == "" {
-			f.property = s.Entry.Property
-		}
-	}
+// findViolation runs the job's scenario in each chosen release until one violates the requested property, or any
+// property if none was requested. It stores that release and violation in the job as the target to preserve.
+func (f *shrinkFlags) findViolation(cmd *cobra.Command, s *shrinkfile.Job) error {
 	if names := append(propertyNames(), verdict.Fault); f.property != "" && !slices.Contains(names, f.property) {
-		return nil, cli.Usage("unknown property %q%s", f.property, cli.Hint(f.property, names))
+		return cli.Usage("unknown property %q%s", f.property, cli.Hint(f.property, names))
 	}
 	if f.algorithm == "" {
 		f.algorithm = about(s.Plan, "all")
 	}
 	all, err := f.options(cmd)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer watchRuns(cmd.ErrOrStderr(), s.Plan, all)()
 	for _, o := range all {
@@ -143,12 +139,12 @@ func (f *shrinkFlags) subject(cmd *cobra.Command, file string, p *plan.Plan) (*s
 		}
 		out, err := play.Run(s.Plan, o)
 		if err != nil {
-			return nil, cli.Exit(cli.BadUsage, err)
+			return cli.Exit(cli.BadUsage, err)
 		}
 		for _, property := range out.Violated() {
 			if f.property == "" || f.property == property {
 				s.Options, s.Bucket = o, out.Explain(property).Buckets[0]
-				return s, nil
+				return nil
 			}
 		}
 	}
@@ -159,5 +155,5 @@ func (f *shrinkFlags) subject(cmd *cobra.Command, file string, p *plan.Plan) (*s
 	if where == "all" {
 		where = "any release"
 	}
-	return nil, cli.Usage("%s does not violate %s in %s: there is nothing to shrink for", s.Plan.Name, what, where)
+	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink for", s.Plan.Name, what, where)
 }

@@ -52,7 +52,11 @@ Left out unless --all: ` + clustertrace.Noise + `.`,
 			if len(args) != 1 {
 				return cli.Usage("gyre trace needs one scenario: a file, - for standard input, or a name from: gyre list scenarios")
 			}
-			return f.run(cmd, args[0])
+			s, err := openSubject(args[0], &f.overrides, false)
+			if err != nil {
+				return err
+			}
+			return s.trace(cmd, &f)
 		},
 	}
 	f.flags(cmd, "")
@@ -73,16 +77,9 @@ Left out unless --all: ` + clustertrace.Noise + `.`,
 	return cmd
 }
 
-// run plays the scenario and prints the trace while it plays.
-func (f *traceFlags) run(cmd *cobra.Command, scenario string) error {
-	s, err := f.open(scenario)
-	if err != nil {
-		return err
-	}
-	if s.programs != nil {
-		return f.programs(cmd, s.programs, nil)
-	}
-	plan := s.plan
+// trace runs the scenario in one release of the model, without checkers, and prints the events while it runs.
+func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
+	scenario, plan := s.name, s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
 	all, err := f.options(cmd)
 	if err != nil {
