@@ -37,7 +37,7 @@ func benchPlan(b *testing.B, routers int, churn bool) *plan.Plan {
 	return p
 }
 
-func playHour(b *testing.B, p *plan.Plan, o play.Options) *play.Outcome {
+func runHour(b *testing.B, p *plan.Plan, o play.Options) *play.Outcome {
 	if o.Algorithm.Release == 0 {
 		o.Algorithm, _ = model.LookupAlgorithm("ziti-2.1.0")
 	}
@@ -58,7 +58,7 @@ func BenchmarkHour(b *testing.B) {
 			var events, virtual uint64
 			b.ReportAllocs()
 			for b.Loop() {
-				out := playHour(b, p, play.Options{})
+				out := runHour(b, p, play.Options{})
 				events += out.Events
 				virtual += uint64(out.Virtual / sim.Second)
 			}
@@ -80,8 +80,8 @@ func BenchmarkQuiet(b *testing.B) {
 	for b.Loop() {
 		for range 9 {
 			var few, many uint64
-			one = append(one, timed(func() uint64 { few = playHour(b, short, play.Options{}).Events; return 1 }))
-			ten = append(ten, timed(func() uint64 { many = playHour(b, &long, play.Options{}).Events; return 1 }))
+			one = append(one, nanosPerUnit(func() uint64 { few = runHour(b, short, play.Options{}).Events; return 1 }))
+			ten = append(ten, nanosPerUnit(func() uint64 { many = runHour(b, &long, play.Options{}).Events; return 1 }))
 			events = append(events, float64(many-few))
 		}
 	}
@@ -110,9 +110,9 @@ func BenchmarkLayers(b *testing.B) {
 	hold := newBareHeap(300)
 	for b.Loop() {
 		for range 9 {
-			times[0] = append(times[0], timed(func() uint64 { return hold.run(2_000_000) }))
+			times[0] = append(times[0], nanosPerUnit(func() uint64 { return hold.run(2_000_000) }))
 			for i, v := range variants {
-				times[i+1] = append(times[i+1], timed(func() uint64 { return playHour(b, p, v.o).Events }))
+				times[i+1] = append(times[i+1], nanosPerUnit(func() uint64 { return runHour(b, p, v.o).Events }))
 			}
 		}
 	}
@@ -141,8 +141,8 @@ func BenchmarkRouters(b *testing.B) {
 	for b.Loop() {
 		for range 5 {
 			for i := range sizes {
-				short[i] = append(short[i], timed(func() uint64 { playHour(b, plans[i], play.Options{}); return 1 }))
-				long[i] = append(long[i], timed(func() uint64 { playHour(b, &longer[i], play.Options{}); return 1 }))
+				short[i] = append(short[i], nanosPerUnit(func() uint64 { runHour(b, plans[i], play.Options{}); return 1 }))
+				long[i] = append(long[i], nanosPerUnit(func() uint64 { runHour(b, &longer[i], play.Options{}); return 1 }))
 			}
 		}
 	}
@@ -165,7 +165,7 @@ func BenchmarkRouters(b *testing.B) {
 func BenchmarkLimits(b *testing.B) {
 	p := largePlan(b, 9, 1000, plan.ServicesMax, 100, "45m")
 	for b.Loop() {
-		out := playHour(b, p, play.Options{})
+		out := runHour(b, p, play.Options{})
 		if out.Report.Creates != 100_000 || len(out.Violated()) > 0 {
 			b.Fatalf("%d creates, violated: %v", out.Report.Creates, out.Violated())
 		}
@@ -194,7 +194,7 @@ func BenchmarkWorkers(b *testing.B) {
 			wait.Go(func() {
 				for s := w; s < 8; s += workers {
 					seed := sim.Seed(s)
-					playHour(b, p, play.Options{Seed: &seed})
+					runHour(b, p, play.Options{Seed: &seed})
 				}
 			})
 		}
@@ -204,8 +204,8 @@ func BenchmarkWorkers(b *testing.B) {
 	var one, two []float64
 	for b.Loop() {
 		for range 5 {
-			one = append(one, timed(func() uint64 { return work(1) }))
-			two = append(two, timed(func() uint64 { return work(2) }))
+			one = append(one, nanosPerUnit(func() uint64 { return work(1) }))
+			two = append(two, nanosPerUnit(func() uint64 { return work(2) }))
 		}
 	}
 	b.ReportMetric(0, "ns/op")
@@ -228,8 +228,8 @@ func BenchmarkRestartStorm(b *testing.B) {
 	var with, without []float64
 	for b.Loop() {
 		for range 5 {
-			without = append(without, timed(func() uint64 { playHour(b, quiet, play.Options{}); return 1 }))
-			with = append(with, timed(func() uint64 { playHour(b, storm, play.Options{}); return 1 }))
+			without = append(without, nanosPerUnit(func() uint64 { runHour(b, quiet, play.Options{}); return 1 }))
+			with = append(with, nanosPerUnit(func() uint64 { runHour(b, storm, play.Options{}); return 1 }))
 		}
 	}
 	b.ReportMetric(0, "ns/op")
@@ -238,8 +238,8 @@ func BenchmarkRestartStorm(b *testing.B) {
 	b.ReportMetric((median(with)-median(without))/1e6, "re-establish-ms")
 }
 
-// timed returns the nanoseconds per unit of work. f returns how many units it did.
-func timed(f func() uint64) float64 {
+// nanosPerUnit returns the nanoseconds per unit of work. f returns how many units it did.
+func nanosPerUnit(f func() uint64) float64 {
 	runtime.GC()
 	start := time.Now()
 	n := f()

@@ -30,9 +30,9 @@ func BenchmarkChecks(b *testing.B) {
 			algorithm, _ := model.LookupAlgorithm(run.algorithm)
 			time := func(o play.Options) float64 {
 				o.Algorithm = algorithm
-				return timed(func() (events uint64) {
+				return nanosPerUnit(func() (events uint64) {
 					for range run.times {
-						events += playHour(b, run.plan, o).Events
+						events += runHour(b, run.plan, o).Events
 					}
 					return events
 				})
@@ -84,7 +84,7 @@ func BenchmarkChecked(b *testing.B) {
 		b.Run(run.name, func(b *testing.B) {
 			algorithm, _ := model.LookupAlgorithm(run.algorithm)
 			for b.Loop() {
-				playHour(b, run.plan, play.Options{Algorithm: algorithm})
+				runHour(b, run.plan, play.Options{Algorithm: algorithm})
 			}
 		})
 	}

@@ -15,8 +15,8 @@ import (
 	"gyre/sim"
 )
 
-// fewer drops directives of a plan, in chunks, as long as the plan still fails.
-func fewer(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
+// dropDirectives drops directives of a plan, in chunks, as long as the plan still fails.
+func dropDirectives(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 	best := p
 	for size := len(p.Steps); size >= 1; size /= 2 {
 		for to := len(best.Steps); to > 0; to = min(to, len(best.Steps)) {
@@ -32,14 +32,14 @@ func fewer(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 	return best
 }
 
-// shrunk returns the end of a message about a failing plan: the plan, made smaller, and two commands. again repeats
+// shrinkAndReport returns the end of a message about a failing plan: the plan, made smaller, and two commands. again repeats
 // the original failure and may be empty. The other command repeats the smaller plan.
-func shrunk(p *plan.Plan, o play.Options, again string, fails func(p *plan.Plan) bool) string {
-	small := fewer(p, fails)
-	return shown(p, small, o, again)
+func shrinkAndReport(p *plan.Plan, o play.Options, again string, fails func(p *plan.Plan) bool) string {
+	small := dropDirectives(p, fails)
+	return formatFailure(p, small, o, again)
 }
 
-func shown(p, small *plan.Plan, o play.Options, again string) string {
+func formatFailure(p, small *plan.Plan, o play.Options, again string) string {
 	var b strings.Builder
 	if again != "" {
 		fmt.Fprintf(&b, "repeat: %s\n", again)
@@ -49,9 +49,9 @@ func shown(p, small *plan.Plan, o play.Options, again string) string {
 	return b.String()
 }
 
-// sound plays a plan twice and reports what no plan may cause, whatever the algorithm does: a failed assertion, or two
+// checkDeterministicRun plays a plan twice and reports what no plan may cause, whatever the algorithm does: a failed assertion, or two
 // runs that differ.
-func sound(t *testing.T, p *plan.Plan, o play.Options, again string) {
+func checkDeterministicRun(t *testing.T, p *plan.Plan, o play.Options, again string) {
 	t.Helper()
 	one, err := play.Run(p, o)
 	if err != nil {
@@ -63,15 +63,15 @@ func sound(t *testing.T, p *plan.Plan, o play.Options, again string) {
 		if err != nil {
 			small = p
 		}
-		t.Fatalf("%s, step %d: %s\n%s", o.Algorithm.Name, one.Events, one.Fault.Text, shown(p, small, o, again))
+		t.Fatalf("%s, step %d: %s\n%s", o.Algorithm.Name, one.Events, one.Fault.Text, formatFailure(p, small, o, again))
 	}
 	if two, err := play.Run(p, o); err != nil || two.Digest != one.Digest {
 		t.Fatalf("%s: nondeterminism: digests %016x and %016x (%v)\n%s", o.Algorithm.Name, one.Digest, two.Digest, err,
-			shrunk(p, o, again, func(p *plan.Plan) bool { return differ(p, o) }))
+			shrinkAndReport(p, o, again, func(p *plan.Plan) bool { return runsDiffer(p, o) }))
 	}
 }
 
-func differ(p *plan.Plan, o play.Options) bool {
+func runsDiffer(p *plan.Plan, o play.Options) bool {
 	one, err := play.Run(p, o)
 	two, err2 := play.Run(p, o)
 	return err == nil && err2 == nil && one.Digest != two.Digest
@@ -95,7 +95,7 @@ func FuzzSeed(f *testing.F) {
 		can := p.Algorithms() // the reference cannot play a plan with several releases
 		o := play.Options{Algorithm: can[int(which)%len(can)], Events: 200_000}
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%d -gyre.seeds=1", seed)
-		sound(t, p, o, again)
+		checkDeterministicRun(t, p, o, again)
 	})
 }
 
@@ -109,7 +109,7 @@ func TestSeedSmall(t *testing.T) {
 		seed := first + sim.Seed(i)
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%s -gyre.seeds=1", seed)
 		for _, a := range generate.Plan(seed, smallPlans()).Algorithms() {
-			sound(t, generate.Plan(seed, smallPlans()), play.Options{Algorithm: a, Events: 200_000}, again)
+			checkDeterministicRun(t, generate.Plan(seed, smallPlans()), play.Options{Algorithm: a, Events: 200_000}, again)
 		}
 	}
 }
@@ -130,6 +130,6 @@ func FuzzPlan(f *testing.F) {
 			return // it would only be slow
 		}
 		algorithms := p.Algorithms()
-		sound(t, p, play.Options{Algorithm: algorithms[int(which)%len(algorithms)], Events: 20_000}, "")
+		checkDeterministicRun(t, p, play.Options{Algorithm: algorithms[int(which)%len(algorithms)], Events: 20_000}, "")
 	})
 }

@@ -29,7 +29,7 @@ func gossipPlan(t *testing.T, name string) *plan.Plan {
 	return plantest.Parse(t, string(text))
 }
 
-func playGossip(t *testing.T, p *plan.Plan, settings string) *play.Outcome {
+func runGossip(t *testing.T, p *plan.Plan, settings string) *play.Outcome {
 	t.Helper()
 	o := plantest.Play(t, p, "ziti-gossip",
 		play.Options{Set: strings.Fields(settings), Measure: true, NoDigest: true, UntilRest: true})
@@ -39,7 +39,7 @@ func playGossip(t *testing.T, p *plan.Plan, settings string) *play.Outcome {
 	return o
 }
 
-func broken(o *play.Outcome) (properties []string) {
+func violatedProperties(o *play.Outcome) (properties []string) {
 	for _, v := range o.Report.Verdicts {
 		if v.Status == verdict.Violated {
 			properties = append(properties, v.Property)
@@ -49,7 +49,7 @@ func broken(o *play.Outcome) (properties []string) {
 }
 
 // The mended protocol violates nothing, and each part of it is needed.
-func TestGossipNeedsEachMend(t *testing.T) {
+func TestGossipNeedsEachFix(t *testing.T) {
 	for _, c := range []struct{ scenario, without, property string }{
 		{"L1", "mends=all-reap", "store-rests"},
 		{"L7", "mends=all-marks", "reachable"},
@@ -75,10 +75,10 @@ func TestGossipNeedsEachMend(t *testing.T) {
 		{"N6", "old-rows=owner", "no-orphan"},
 	} {
 		p := gossipPlan(t, c.scenario)
-		if got := broken(playGossip(t, p, mended)); got != nil {
+		if got := violatedProperties(runGossip(t, p, mended)); got != nil {
 			t.Errorf("%s, mended: violates %v", c.scenario, got)
 		}
-		if got := broken(playGossip(t, p, mended+c.without)); !slices.Contains(got, c.property) {
+		if got := violatedProperties(runGossip(t, p, mended+c.without)); !slices.Contains(got, c.property) {
 			t.Errorf("%s, %s: violates %v, want %s", c.scenario, c.without, got, c.property)
 		}
 	}
@@ -88,12 +88,12 @@ func TestGossipNeedsEachMend(t *testing.T) {
 func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 	t.Helper()
 	p = plantest.Parse(t, strings.ReplaceAll(p.String(), "ziti-gossip", "ziti-next"))
-	return broken(plantest.Play(t, p, "ziti-2.1.0",
+	return violatedProperties(plantest.Play(t, p, "ziti-2.1.0",
 		play.Options{Set: strings.Fields(settings), NoDigest: true, UntilRest: true}))
 }
 
 // What the design inherits fails without it, too. The mends change nothing in a release.
-func TestGossipInherits(t *testing.T) {
+func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
 	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
 		p := gossipPlan(t, name)
 		if name == "I9" {
@@ -112,7 +112,7 @@ func TestGossipUpgradesAsToday(t *testing.T) {
 	for seed := sim.Seed(1); seed <= plans; seed++ {
 		other := generate.Plan(seed, generate.Config{OneRelease: true})
 		p := generate.Choose(generate.Mutate(upgrade, other, seed, "varied"), seed)
-		got := broken(playGossip(t, p, mended))
+		got := violatedProperties(runGossip(t, p, mended))
 		if got == nil {
 			continue
 		}
@@ -154,13 +154,13 @@ func TestGossipDrains(t *testing.T) {
 func TestGossipInstancesWithoutPartition(t *testing.T) {
 	p := plantest.Parse(t, "# in turn\n\ncluster controllers=3 routers=2\nsdk web via rtr1\nsdk web via rtr2\n"+
 		"set instances=shared mends=all\n30s unlisten sdks\n3m listen sdk1\n4m listen sdk2\nsettle 45m\n")
-	if got := broken(playGossip(t, p, "")); slices.Contains(got, "same-view") || !slices.Contains(got, "no-missing") {
+	if got := violatedProperties(runGossip(t, p, "")); slices.Contains(got, "same-view") || !slices.Contains(got, "no-missing") {
 		t.Errorf("violates %v; one program must be hidden, and at all controllers the same", got)
 	}
 }
 
 // Each claim is true with the setting, and false without it.
-func TestGossipChoices(t *testing.T) {
+func TestGossipDesignChoicesMatter(t *testing.T) {
 	holds := func(property string) func(*play.Outcome) bool {
 		return func(o *play.Outcome) bool { return o.Report.Verdict(property).Status == verdict.Holds }
 	}
@@ -183,18 +183,18 @@ func TestGossipChoices(t *testing.T) {
 		{"upgrade", "upgrade=leader", func(o *play.Outcome) bool { return o.Reading.Log < 110 }},
 	} {
 		p := gossipPlan(t, c.scenario)
-		if with, without := c.claim(playGossip(t, p, c.setting)), c.claim(playGossip(t, p, "")); !with || without {
+		if with, without := c.claim(runGossip(t, p, c.setting)), c.claim(runGossip(t, p, "")); !with || without {
 			t.Errorf("%s: the claim is %v with %s, and %v without", c.scenario, with, c.setting, without)
 		}
 	}
 }
 
 // A run that is too short for a verdict of gossip says so.
-func TestGossipDoesNotGuess(t *testing.T) {
+func TestGossipShortRunIsUnknown(t *testing.T) {
 	for scenario, property := range map[string]string{"L1": "store-rests", "T4": "same-view", "N3": "no-forbidden"} {
 		p := gossipPlan(t, scenario)
 		p.Settle = 4 * sim.Minute
-		if v := playGossip(t, p, "").Report.Verdict(property); v.Status != verdict.Unknown {
+		if v := runGossip(t, p, "").Report.Verdict(property); v.Status != verdict.Unknown {
 			t.Errorf("%s, %s: %v: %s", scenario, property, v.Status, v.Text)
 		}
 	}
@@ -215,7 +215,7 @@ seed 1
 15s  touch-identity rtr1
 settle 1s
 `)
-	if got := broken(playGossip(t, p, "ids=stable allowed=read")); got != nil {
+	if got := violatedProperties(runGossip(t, p, "ids=stable allowed=read")); got != nil {
 		t.Errorf("violates %v", got)
 	}
 }
@@ -227,7 +227,7 @@ func TestGossipComparesMembers(t *testing.T) {
 	} {
 		p := plantest.Parse(t, "# join\n\ncluster controllers=1 routers=1 spares=1\nservice web on rtr1\nseed 1\n"+steps+
 			"1m settle 15m\n")
-		if v := playGossip(t, p, "").Report.Verdict("same-view"); v.Status != want {
+		if v := runGossip(t, p, "").Report.Verdict("same-view"); v.Status != want {
 			t.Errorf("%q: %v, want %v: %s", steps, v.Status, want, v.Text)
 		}
 	}
@@ -237,16 +237,16 @@ func TestGossipComparesMembers(t *testing.T) {
 func TestGossipConfirmsAllAtOnce(t *testing.T) {
 	p := plantest.Parse(t, "# late\n\ncluster controllers=2 routers=1\nservices 100 on rtr1\n"+
 		"link ctl2<->routers latency=30ms\nsettle 1m\n")
-	if v := playGossip(t, p, mended+"told=all window-max=1").Report.Verdict("no-stuck"); v.Status != verdict.Holds {
+	if v := runGossip(t, p, mended+"told=all window-max=1").Report.Verdict("no-stuck"); v.Status != verdict.Holds {
 		t.Errorf("%v: %s", v.Status, v.Text)
 	}
 }
 
 // Every story can be played, and the canaries that are left out change no verdict.
-func TestGossipPlaysStories(t *testing.T) {
+func TestGossipRunsEveryScenario(t *testing.T) {
 	for _, f := range longtest.Every(12, scenarios.Builtin()) {
 		p := plantest.Parse(t, f.Text)
-		some, all := broken(playGossip(t, p, mended)), broken(playGossip(t, p, mended+"canaries=all"))
+		some, all := violatedProperties(runGossip(t, p, mended)), violatedProperties(runGossip(t, p, mended+"canaries=all"))
 		if !slices.Equal(some, all) {
 			t.Errorf("%s violates %v, but %v with all canaries", f.Name, some, all)
 		}

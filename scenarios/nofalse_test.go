@@ -21,13 +21,13 @@ var (
 	alarmKind  = flag.String("gyre.alarms.kind", "", "play one kind of plans only: fault-free or settled")
 )
 
-// peace describes one kind of plans for TestNoFalseAlarm. Nine in ten plans are small.
-type peace struct {
+// alarmFreeKind describes one kind of plans for TestNoFalseAlarm. Nine in ten plans are small.
+type alarmFreeKind struct {
 	name      string
 	faultFree bool
 }
 
-func (k peace) plan(seed sim.Seed) *plan.Plan {
+func (k alarmFreeKind) plan(seed sim.Seed) *plan.Plan {
 	c := generate.Config{Controllers: 3, Routers: 3, Services: 5}
 	if seed%10 == 0 {
 		c = generate.Config{}
@@ -48,7 +48,7 @@ func TestNoFalseAlarm(t *testing.T) {
 	if *alarmCount == 0 {
 		*alarmCount = longtest.Or[uint64](5, 300)
 	}
-	for _, kind := range []peace{{"fault-free", true}, {"settled", false}} {
+	for _, kind := range []alarmFreeKind{{"fault-free", true}, {"settled", false}} {
 		if *alarmKind != "" && *alarmKind != kind.name {
 			continue
 		}
@@ -58,7 +58,7 @@ func TestNoFalseAlarm(t *testing.T) {
 			for i := range *alarmCount {
 				p := kind.plan(first + sim.Seed(i))
 				d.Add(p)
-				o := silent(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
+				o := runExpectingNoAlarm(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
 				events += o.Events
 				for _, name := range o.Report.Judged() {
 					judged[name]++
@@ -78,8 +78,8 @@ func TestNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// silent plays a plan and reports an error if there is any alarm.
-func silent(t *testing.T, p *plan.Plan, options play.Options) *play.Outcome {
+// runExpectingNoAlarm plays a plan and reports an error if there is any alarm.
+func runExpectingNoAlarm(t *testing.T, p *plan.Plan, options play.Options) *play.Outcome {
 	t.Helper()
 	o, err := play.Run(p, options)
 	if err != nil {
@@ -108,14 +108,14 @@ func alarms(o *play.Outcome) []string {
 	return list
 }
 
-// TestNobodyConnects: a router that nobody tells of a controller hosts nothing, and no algorithm is to blame for that.
-func TestNobodyConnects(t *testing.T) {
+// TestUnconnectedRouterIsNoViolation: a router that nobody tells of a controller hosts nothing, and no algorithm is to blame for that.
+func TestUnconnectedRouterIsNoViolation(t *testing.T) {
 	p, err := plan.Parse("alone", "# alone: nobody connects the router.\n\ncluster controllers=1 routers=1\n"+
 		"service web on rtr1\nseed 1\nconnect manual\n\nsettle 30m\n")
 	if err != nil {
 		t.Fatal(err)
 	}
-	silent(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
+	runExpectingNoAlarm(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
 }
 
 // TestIdealCatchesUp plays the plans in which campaigns have found a mistake of the algorithm ideal, or a false alarm.
@@ -141,6 +141,6 @@ func TestIdealCatchesUp(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		silent(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
+		runExpectingNoAlarm(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
 	}
 }

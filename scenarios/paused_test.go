@@ -19,7 +19,7 @@ func TestPausedForGoodIsNoAlarm(t *testing.T) {
 			"1m pause "+node+"\n"+steps+"settle 45m without="+node+"\n")
 		for _, algorithm := range []string{"ziti-2.1.0", "ziti-gossip"} {
 			o := plantest.Play(t, p, algorithm, play.Options{Set: strings.Fields(mended), NoDigest: true})
-			if got := broken(o); got != nil {
+			if got := violatedProperties(o); got != nil {
 				t.Errorf("%s, %s paused: violates %v", algorithm, node, got)
 			}
 		}

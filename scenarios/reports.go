@@ -14,7 +14,7 @@ type Report struct {
 	Said     string // what the user saw
 	Fact     string // what causes it, in package facts, from which the versions follow
 	In       string // a version that has it: of OpenZiti, or of the client that the scenario names
-	Mended   string // a version that does not; empty: none yet
+	Mended   string // Mended is a version with the fix; it is empty if there is none yet.
 	Also     string // another cause that the version which mends it still has
 	Played   string // the version of OpenZiti that the scenario is played in, if its text names In
 	Property string // that is violated
@@ -25,7 +25,8 @@ type Report struct {
 // upgrade.
 func (r *Report) Client() bool { return r.Played != "" }
 
-// Reports returns the reports about hosting that Gyre knows. Those with a scenario come first.
+// Reports parses the embedded reports.table and returns the user reports about hosting that Gyre knows. A row of
+// six columns has a scenario, and those come first; a row of three says why there is none.
 func Reports() []Report {
 	text, err := files.ReadFile("reports.table")
 	sim.Assert(err == nil, "embedded reports: %v", err)
@@ -37,7 +38,7 @@ func Reports() []Report {
 		case len(f) == 6:
 			r := Report{Name: f[0], Issues: f[1], Said: f[2], Played: strings.Trim(f[4], "-"), Property: f[5]}
 			r.Fact, r.Also, _ = strings.Cut(f[3], " ")
-			r.versions()
+			r.resolveVersions()
 			list = append(list, r)
 		case len(f) == 3:
 			list = append(list, Report{Issues: f[0], Said: f[1], Left: f[2]})
@@ -46,8 +47,10 @@ func Reports() []Report {
 	return list
 }
 
-// versions finds the versions of a report.
-func (r *Report) versions() {
+// resolveVersions fills in In and Mended, a version with the reported bug and one with its fix, from the fact that
+// causes it. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of the SDK client that the
+// scenario names.
+func (r *Report) resolveVersions() {
 	text, err := files.ReadFile("reports/" + r.Name + ".txt")
 	sim.Assert(err == nil, "embedded report: %v", err)
 	fact := facts.Of(r.Fact)

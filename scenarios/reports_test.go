@@ -15,9 +15,9 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestReports: each report fails in a version that has its cause, and not in the one that mends it. If something else
+// TestReportedBugsFailUntilFixed: each report fails in a version that has its cause, and not in the one that mends it. If something else
 // makes it fail there, the table names that, and it holds where both are mended.
-func TestReports(t *testing.T) {
+func TestReportedBugsFailUntilFixed(t *testing.T) {
 	named := map[string]bool{}
 	for i, r := range scenarios.Reports() {
 		if r.Name == "" {

@@ -25,13 +25,14 @@ type File struct {
 }
 
 // Builtin returns the scenarios of stories/, by name.
-func Builtin() []File { return folder("stories") }
+func Builtin() []File { return readDir("stories") }
 
 // BugStories returns the scenarios of bugs/, by name. They have no expectations: model.Catalogue says what they
 // violate.
-func BugStories() []File { return folder("bugs") }
+func BugStories() []File { return readDir("bugs") }
 
-func folder(dir string) []File {
+// readDir returns the embedded scenarios of one directory, sorted by name.
+func readDir(dir string) []File {
 	entries, err := files.ReadDir(dir)
 	sim.Assert(err == nil, "embedded scenarios: %v", err)
 	list := make([]File, len(entries))
@@ -45,7 +46,7 @@ func folder(dir string) []File {
 
 // Load returns the scenario of that name.
 func Load(name string) (File, bool) {
-	for _, f := range slices.Concat(Builtin(), BugStories(), folder("reports")) {
+	for _, f := range slices.Concat(Builtin(), BugStories(), readDir("reports")) {
 		if f.Name == name {
 			return f, true
 		}

@@ -15,7 +15,7 @@ var update = flag.Bool("update", false, "rewrite the expectations of the scenari
 
 // Every scenario must get the verdicts that its file expects, with every algorithm. The sample uses one for each
 // scenario, in turn.
-func TestScenarios(t *testing.T) {
+func TestScenariosMeetExpectations(t *testing.T) {
 	for i, f := range scenarios.Builtin() {
 		t.Run(f.Name, func(t *testing.T) {
 			p, err := plan.Parse(f.Name, f.Text)

@@ -21,10 +21,10 @@ var (
 	seedCount = flag.Uint64("gyre.seeds", 1, "how many seeds TestSeeds plays")
 )
 
-// known lists the properties that generated plans violate in each release, as found by campaigns over thousands of
+// knownViolations lists the properties that generated plans violate in each release, as found by campaigns over thousands of
 // seeds. Any other violation is new. docs/suspects.md explains those of today's release, and the corpus has a plan for
 // each.
-func known() map[string][]string {
+func knownViolations() map[string][]string {
 	words := strings.Fields
 	first := words("no-spin stays-converged session-reads converges no-missing no-orphan no-duplicate agree linearizable " +
 		"never-gives-up no-storm no-stuck reachable")
@@ -40,10 +40,10 @@ func known() map[string][]string {
 	}
 }
 
-// TestSeeds plays generated plans with every release. No assertion may fail, no limit may be hit, no directive may be
+// TestGeneratedScenariosFindNothingNew plays generated plans with every release. No assertion may fail, no limit may be hit, no directive may be
 // skipped, every property must get a verdict, a second run must be the same, and there may be no new violations. Use
 // -gyre.seeds for more plans, and -gyre.seed to repeat one.
-func TestSeeds(t *testing.T) {
+func TestGeneratedScenariosFindNothingNew(t *testing.T) {
 	first, err := sim.ParseSeed(*firstSeed)
 	if err != nil {
 		t.Fatalf("-gyre.seed: %v", err)
@@ -54,13 +54,13 @@ func TestSeeds(t *testing.T) {
 		p := generate.Plan(seed, generate.Config{})
 		d.Add(p)
 		for _, a := range p.Algorithms() {
-			playSeed(t, p, a, i%4 == 0)
+			runSeed(t, p, a, i%4 == 0)
 		}
 	}
 	t.Logf("\n%s", d)
 }
 
-func playSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
+func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 	t.Helper()
 	options := play.Options{Algorithm: a}
 	o, err := play.Run(p, options)
@@ -72,7 +72,7 @@ func playSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 		if t.Failed() {
 			return "repeat: " + repeat // which shrinks the plan; here the first failure is enough
 		}
-		return shrunk(p, options, repeat, func(p *plan.Plan) bool {
+		return shrinkAndReport(p, options, repeat, func(p *plan.Plan) bool {
 			o, err := play.Run(p, options)
 			return err == nil && what(o)
 		})
@@ -82,7 +82,7 @@ func playSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 		t.Errorf("seed %s, %s: limit %v, skipped %v\n%s", p.Seed, a.Name, o.Limit, o.Skipped, while(limited))
 	}
 	for _, b := range play.Buckets(o) {
-		if slices.Contains(known()[a.Name], b.Property) {
+		if slices.Contains(knownViolations()[a.Name], b.Property) {
 			continue
 		}
 		if t.Failed() {
@@ -93,7 +93,7 @@ func playSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 		if err != nil {
 			small = p
 		}
-		t.Errorf("seed %s: %s\n%s\n%s", p.Seed, b, o.Why(b.Property), shown(p, small, options, repeat))
+		t.Errorf("seed %s: %s\n%s\n%s", p.Seed, b, o.Why(b.Property), formatFailure(p, small, options, repeat))
 	}
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.Unknown && !limited(o) {
@@ -106,6 +106,6 @@ func playSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 	}
 	if again, err := play.Run(p, options); err != nil || again.Digest != o.Digest || again.Events != o.Events {
 		t.Errorf("seed %s, %s: digest %x after %d events, then %x after %d (%v)\n%s", p.Seed, a.Name, o.Digest, o.Events,
-			again.Digest, again.Events, err, shrunk(p, options, repeat, func(p *plan.Plan) bool { return differ(p, options) }))
+			again.Digest, again.Events, err, shrinkAndReport(p, options, repeat, func(p *plan.Plan) bool { return runsDiffer(p, options) }))
 	}
 }

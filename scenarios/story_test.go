@@ -14,7 +14,7 @@ import (
 
 // Checks the claims of the stories: how often a line of the trace must match, at least and at most. The sample has the
 // first story only.
-func TestStories(t *testing.T) {
+func TestTracesMatchScenarioDescriptions(t *testing.T) {
 	const old, middle, new = "ziti-1.0.0", "ziti-1.1.8", "ziti-2.1.0"
 	const many = 1 << 30
 	texts := map[string]string{}
@@ -63,7 +63,7 @@ func TestStories(t *testing.T) {
 }
 
 // Checks the creates and deletes of the scenarios that count them.
-func TestStoriesCount(t *testing.T) {
+func TestScenariosCreateAndDeleteAsDescribed(t *testing.T) {
 	for _, c := range []struct {
 		scenario         string
 		algorithm        string
@@ -83,7 +83,7 @@ func TestStoriesCount(t *testing.T) {
 
 // In toggle-every-second removes overtake creates: ziti-1.1.8 is told that a terminator does not exist before it is
 // created, and then it is never removed. That does not happen in other releases, or before the toggle is fast.
-func TestOvertaking(t *testing.T) {
+func TestRemoveOvertakesCreateOnFastToggle(t *testing.T) {
 	f, _ := scenarios.Load("toggle-every-second")
 	gone := regexp.MustCompile(`> remove-reply (rtr1#\d+) not-found`)
 	made := regexp.MustCompile(`^ *(\S+)  ctl1  ~ applied ok .* create (rtr1#\d+) `)

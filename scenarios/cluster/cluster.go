@@ -18,7 +18,7 @@ type Cluster struct {
 
 	config   *model.Config
 	running  []*model.Config // by node: the configuration of its next process
-	watch    watch
+	watch    clusterObserver
 	operator operator
 	calls    map[sim.OpID]bool // of clients
 	policies policies
@@ -36,8 +36,8 @@ func New(config *model.Config) *Cluster {
 	nodes := len(config.Names.Nodes)
 	c := &Cluster{
 		config: config, running: make([]*model.Config, nodes),
-		watch:    watch{monitor: raftlog.NewMonitor(), listening: map[sim.NodeID]bool{}},
-		operator: operator{queues: map[subject][]order{}}, policies: newPolicies(config),
+		watch:    clusterObserver{monitor: raftlog.NewMonitor(), listening: map[sim.NodeID]bool{}},
+		operator: operator{queues: map[subject][]request{}}, policies: newPolicies(config),
 		joined: make([]bool, nodes), left: make([]bool, nodes), voter: make([]bool, nodes),
 		told: make([][]sim.NodeID, nodes), forgotten: make([][]sim.NodeID, nodes), wronglyTold: make([][]sim.NodeID, nodes),
 		noTunneler: make([]bool, nodes), calls: map[sim.OpID]bool{},
@@ -86,26 +86,27 @@ func (c *Cluster) Leader() sim.NodeID {
 	return 0
 }
 
-// Attend reacts to what has just happened: it tells processes that have started what they cannot know, and passes
-// answers to the operator.
+// Attend reacts to what the observer saw in the last event: it configures processes that have just started, and
+// passes replies on to the operator. It must be called after every event, because an observer may not change the
+// world itself.
 func (c *Cluster) Attend() {
-	if !c.watch.news {
+	if !c.watch.hasPending {
 		return
 	}
-	c.watch.news = false
+	c.watch.hasPending = false
 	booted, answered := c.watch.booted, c.watch.answered
 	c.watch.booted, c.watch.answered = nil, nil
 	for _, id := range booted {
-		c.remind(id)
+		c.configureBooted(id)
 	}
 	for _, op := range answered {
-		c.answer(op)
+		c.handleReply(op)
 	}
 }
 
-// remind tells a process that has started what it reads from files that are not on the simulated disk: a router its
-// endpoints (router/env, endpoints file), a controller the faults that are still in force.
-func (c *Cluster) remind(id sim.NodeID) {
+// configureBooted gives a process that has just started the state that is not on its simulated disk: a router's
+// endpoints file (router/env), and any faults that are still in force.
+func (c *Cluster) configureBooted(id sim.NodeID) {
 	for _, ctl := range c.forgotten[id] {
 		c.Command(id, model.Msg{Kind: model.OpDisconnect, Peer: ctl})
 	}
@@ -118,7 +119,9 @@ func (c *Cluster) remind(id sim.NodeID) {
 // Settle ends every fault, completes a half-done upgrade, and starts everything that is down.
 func (c *Cluster) Settle() { c.SettleWithout(nil) }
 
-// SettleWithout is Settle, but for the broken nodes and their links.
+// SettleWithout begins the settle phase like Settle, but leaves the faults of the broken nodes and their links in
+// force. It heals links first, then completes an upgrade, then repairs and starts each node, and finally ends
+// faults that have no host.
 func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 	c.Timeline.End(func(t harness.Target) bool {
 		return t.Peer != 0 && !slices.Contains(broken, t.Peer) && !slices.Contains(broken, t.Host)
@@ -132,24 +135,25 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 		if !c.isController(id) || c.isMember(id) {
 			c.Start(id)
 		}
-		c.correct(id)
+		c.dropNonMembers(id)
 	}
 	c.Timeline.End(func(t harness.Target) bool {
 		return !slices.Contains(broken, t.Peer) && !slices.Contains(broken, t.Host)
 	})
 }
 
-// correct lets a router forget controllers that it was told of although they are not members. A controller outside the
-// cluster gets no news, so a router that trusts it would keep to an old state. So it is with one that has left, if the
-// router was told to forget all members: nobody else could tell it.
-func (c *Cluster) correct(router sim.NodeID) {
+// dropNonMembers makes a router forget controllers outside the cluster, as an operator would. Such a controller
+// gets no updates, so a router that relies on it could never converge. This covers controllers that the router was
+// told of while they were not members and, if it was told to forget every member, those that have left, since
+// nobody else can tell it.
+func (c *Cluster) dropNonMembers(router sim.NodeID) {
 	alone := len(c.forgotten[router]) > 0
 	for ctl := sim.NodeID(1); c.isController(ctl); ctl++ {
 		alone = alone && (!c.isMember(ctl) || slices.Contains(c.forgotten[router], ctl))
 	}
 	for ctl := sim.NodeID(1); alone && c.isController(ctl); ctl++ {
 		if c.left[ctl] {
-			c.introduce(router, ctl, false)
+			c.setEndpoint(router, ctl, false)
 		}
 	}
 	for _, ctl := range c.wronglyTold[router] {
@@ -160,9 +164,9 @@ func (c *Cluster) correct(router sim.NodeID) {
 	}
 }
 
-// introduce tells a router of a controller, or to forget it. A forgotten controller is not learned from other
-// controllers either. It returns why that changes nothing, or an empty string.
-func (c *Cluster) introduce(router, ctl sim.NodeID, on bool) string {
+// setEndpoint adds a controller to a router's endpoints (on) or removes it. A removed controller is not learned
+// from other controllers either. It returns why that changes nothing, or an empty string.
+func (c *Cluster) setEndpoint(router, ctl sim.NodeID, on bool) string {
 	from, to := &c.told[router], &c.forgotten[router]
 	kind, why := model.OpDisconnect, "has forgotten "
 	if on {

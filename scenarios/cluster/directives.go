@@ -17,8 +17,8 @@ type (
 // Directives returns every directive of the timeline. Add a new one here, or in harness.Faults if any host or link can
 // have that fault.
 func Directives() []row {
-	return slices.Concat(channels(), orders(), edits(), lookups(), harness.Faults[*Cluster](), processes(), members(),
-		applications())
+	return slices.Concat(endpointDirectives(), policyDirectives(), editDirectives(), clientDirectives(), harness.Faults[*Cluster](), processDirectives(), raftDirectives(),
+		sdkDirectives())
 }
 
 // Forms returns the form of every directive.
@@ -30,109 +30,110 @@ func Forms() []harness.Form {
 	return forms
 }
 
-func about(t target) subject { return subject{model.ServiceID(t.Service), t.Host} }
+func subjectOf(t target) subject { return subject{model.ServiceID(t.Service), t.Host} }
 
-// count returns how many terminators a directive asks for.
-func count(d *directive) uint16 { return uint16(max(1, d.Count)) }
+// terminatorCount returns how many terminators a directive asks for.
+func terminatorCount(d *directive) uint16 { return uint16(max(1, d.Count)) }
 
-// write returns an action that lets the operator write an entry.
-func write(verb model.Verb) func(*Cluster, *directive, target) string {
+// writeAction returns the action of a directive that has the operator write one log entry with this verb.
+func writeAction(verb model.Verb) func(*Cluster, *directive, target) string {
 	return func(c *Cluster, d *directive, t target) string {
 		e := model.Entry{Verb: verb, Service: model.ServiceID(t.Service), Router: t.Host}
 		if verb == model.Bind {
-			e.N = count(d)
+			e.N = terminatorCount(d)
 		}
-		c.order(e)
+		c.writePolicy(e)
 		return ""
 	}
 }
 
-// channels are the directives about the controllers that a router is told of.
-func channels() []row {
+// endpointDirectives returns the directives that change which controllers a router knows.
+func endpointDirectives() []row {
 	return []row{
 		{
 			Usage: "TIME connect ROUTERS->CTLS",
 			Text:  "The routers are told of the controllers.",
 			On: func(c *Cluster, _ *directive, t target) string {
-				return c.introduce(t.Host, t.Peer, true)
+				return c.setEndpoint(t.Host, t.Peer, true)
 			},
 		},
 		{
 			Usage: "TIME disconnect ROUTERS->CTLS",
 			Text:  "The routers forget the controllers, until they are told again.",
 			On: func(c *Cluster, _ *directive, t target) string {
-				return c.introduce(t.Host, t.Peer, false)
+				return c.setEndpoint(t.Host, t.Peer, false)
 			},
 		},
 	}
 }
 
-// orders are the directives about policies that the operator writes.
-func orders() []row {
+// policyDirectives returns the directives with which the operator grants and revokes the policies for hosting a
+// service.
+func policyDirectives() []row {
 	return []row{
 		{
 			Usage:    "TIME host SERVICE on HOSTS [terminators=N]",
 			Text:     "The operator writes all policies: the routers host it.",
-			On:       func(c *Cluster, d *directive, t target) string { c.host(about(t), count(d)); return "" },
+			On:       func(c *Cluster, d *directive, t target) string { c.host(subjectOf(t), terminatorCount(d)); return "" },
 			Declares: true,
 		},
 		{
 			Usage: "TIME retire SERVICE on HOSTS",
 			Text:  "The operator takes the service away; services means the whole family.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.retire(about(t)) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.retire(subjectOf(t)) },
 		},
 		{
 			Usage:    "TIME bind SERVICE on HOSTS [terminators=N]",
 			Text:     "Only the service policy: routers see the service.",
-			On:       write(model.Bind),
+			On:       writeAction(model.Bind),
 			Declares: true,
 		},
 		{
 			Usage: "TIME unbind SERVICE on HOSTS",
 			Text:  "Takes the service policy away.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.retire(about(t)) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.retire(subjectOf(t)) },
 		},
 		{
 			Usage:    "TIME allow SERVICE on HOSTS",
 			Text:     "Only the edge-router policies: controllers let the routers create.",
-			On:       func(c *Cluster, _ *directive, t target) string { return c.allow(about(t), true) },
+			On:       func(c *Cluster, _ *directive, t target) string { return c.setAllowed(subjectOf(t), true) },
 			Declares: true,
 		},
 		{
 			Usage: "TIME deny SERVICE on HOSTS",
 			Text:  "Takes the edge-router policies away.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.allow(about(t), false) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.setAllowed(subjectOf(t), false) },
 		},
 	}
 }
 
-// edits are the operator's other directives.
-func edits() []row {
+// editDirectives returns the directives with which the operator edits services, identities and terminators.
+func editDirectives() []row {
 	return []row{
 		{
 			Usage: "TIME touch SERVICE",
 			Text:  "The operator edits the host configuration of the service.",
-			On:    write(model.Touch),
+			On:    writeAction(model.Touch),
 		},
 		{
 			Usage: "TIME touch-identity ROUTERS",
 			Text:  "The operator edits the routers' identities.",
-			On:    write(model.TouchIdentity),
+			On:    writeAction(model.TouchIdentity),
 		},
 		{
 			Usage: "TIME tunneler-off ROUTERS",
 			Text:  "The operator takes the tunneler flag off the routers: their identities go, and what the policies gave them.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.tunneler(t.Host, false) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.setTunnelerFlag(t.Host, false) },
 		},
 		{
 			Usage: "TIME tunneler-on ROUTERS",
 			Text:  "And gives it back: the identities are made anew, and what the policies say applies again.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.tunneler(t.Host, true) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.setTunnelerFlag(t.Host, true) },
 		},
 		{
 			Usage: "TIME delete SERVICE on ROUTERS",
 			Text:  "The operator deletes the terminators, which the routers still want.",
-			On:    write(model.DeleteTerms),
+			On:    writeAction(model.DeleteTerms),
 		},
 		{
 			Usage:  "TIME drain SERVICE on ROUTERS",
@@ -149,13 +150,13 @@ func edits() []row {
 		{
 			Usage: "TIME toggle SERVICE on ROUTERS every=SPAN until=TIME",
 			Text:  "The operator keeps removing and restoring a service, the last time at until=.",
-			On:    func(c *Cluster, _ *directive, t target) string { c.toggle(about(t)); return "" },
+			On:    func(c *Cluster, _ *directive, t target) string { c.toggle(subjectOf(t)); return "" },
 		},
 	}
 }
 
-// lookups are the directives for clients.
-func lookups() []row {
+// clientDirectives returns the directives with which clients look up or dial a service.
+func clientDirectives() []row {
 	ask := func(c *Cluster, id sim.NodeID, service uint64) string {
 		if !c.Up(id) {
 			return "is down"
@@ -194,8 +195,9 @@ func lookups() []row {
 	}
 }
 
-// processes are faults of processes and disks that only OpenZiti has.
-func processes() []row {
+// processDirectives returns the process and disk faults that are specific to OpenZiti, beyond those of
+// harness.Faults.
+func processDirectives() []row {
 	restart := func(c *Cluster, t target) string {
 		if c.isSpare(t.Host) {
 			return "is a spare (write join)"
@@ -264,8 +266,9 @@ func processes() []row {
 	}
 }
 
-// members are the directives about the membership of controllers and their log.
-func members() []row {
+// raftDirectives returns the directives that affect the controllers' raft cluster: membership, leadership and the
+// log.
+func raftDirectives() []row {
 	return []row{
 		{
 			Usage: "TIME lag CTLS by=SPAN [for=SPAN]",
@@ -295,7 +298,7 @@ func members() []row {
 		{
 			Usage: "TIME elect CTL",
 			Text:  "The controller stands for election now.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.elect(t.Host) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.startElection(t.Host) },
 		},
 		{
 			Usage: "TIME join CTL [non-voter]",
@@ -311,19 +314,20 @@ func members() []row {
 			Usage: "TIME snapshot CTLS",
 			Text:  "The controllers compact their logs.",
 			On: func(c *Cluster, _ *directive, t target) string {
-				return c.tell(t.Host, model.OpSnapshot)
+				return c.sendCommands(t.Host, model.OpSnapshot)
 			},
 		},
 	}
 }
 
-// applications are the directives for processes with an SDK. The faults of any process apply to them as well.
-func applications() []row {
+// sdkDirectives returns the directives for processes that host through an SDK. The faults of any process apply to
+// them as well.
+func sdkDirectives() []row {
 	return []row{
 		{
 			Usage: "TIME unlisten SDKS",
 			Text:  "The applications close their listeners, and tell the routers.",
-			On:    func(c *Cluster, _ *directive, t target) string { return c.tell(t.Host, model.OpUnbind) },
+			On:    func(c *Cluster, _ *directive, t target) string { return c.sendCommands(t.Host, model.OpUnbind) },
 		},
 		{
 			Usage: "TIME listen SDKS",
@@ -332,21 +336,22 @@ func applications() []row {
 				if c.Up(t.Host) && c.watch.listening[t.Host] {
 					return "listens"
 				}
-				return c.tell(t.Host, model.OpBind)
+				return c.sendCommands(t.Host, model.OpBind)
 			},
 		},
 		{
 			Usage: "TIME rebind SDKS",
 			Text:  "The applications close their listeners and open them again at once.",
 			On: func(c *Cluster, _ *directive, t target) string {
-				return c.tell(t.Host, model.OpUnbind, model.OpBind)
+				return c.sendCommands(t.Host, model.OpUnbind, model.OpBind)
 			},
 		},
 	}
 }
 
-// tell gives commands to a process if it runs.
-func (c *Cluster) tell(id sim.NodeID, kinds ...model.Kind) string {
+// sendCommands sends commands to a process. It returns "is down" if the process is not running, and otherwise an
+// empty string.
+func (c *Cluster) sendCommands(id sim.NodeID, kinds ...model.Kind) string {
 	if !c.Up(id) {
 		return "is down"
 	}

@@ -19,7 +19,8 @@ func (c *Cluster) isSpare(id sim.NodeID) bool {
 	return c.isController(id) && int(id) > len(c.config.Controllers) && !c.joined[id]
 }
 
-// join starts a controller if it is down and makes it a member.
+// join starts a controller if it is down and has the operator add it to the raft cluster. It returns why that
+// changes nothing, or an empty string.
 func (c *Cluster) join(id sim.NodeID, voter bool) string {
 	if c.isMember(id) && c.voter[id] == voter {
 		if voter {
@@ -47,7 +48,8 @@ func (c *Cluster) leave(id sim.NodeID) string {
 	return ""
 }
 
-// transfer lets the leader hand over to a controller, or to any if id is 0.
+// transfer asks the leader to hand leadership to controller id, or to any if id is 0. It returns why that changes
+// nothing, or an empty string. Without a leader the directive is recorded as skipped.
 func (c *Cluster) transfer(id sim.NodeID) string {
 	leader := c.Leader()
 	switch {
@@ -63,8 +65,9 @@ func (c *Cluster) transfer(id sim.NodeID) string {
 	return ""
 }
 
-// elect lets a controller stand for election.
-func (c *Cluster) elect(id sim.NodeID) string {
+// startElection makes a controller campaign for leadership. It returns why that changes nothing, or an empty
+// string.
+func (c *Cluster) startElection(id sim.NodeID) string {
 	switch {
 	case !c.Up(id):
 		return "is down"

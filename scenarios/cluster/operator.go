@@ -15,23 +15,23 @@ const (
 	OperatorPatience = 60 * sim.Second
 )
 
-// order is one request of the operator.
-type order struct {
-	what  string
-	since sim.Time
-	tries int
-	why   model.Code // the latest refusal
-	msg   model.Msg
+// request is one write that the operator wants to make, with the state of its retries.
+type request struct {
+	what        string
+	since       sim.Time
+	tries       int
+	lastRefusal model.Code // lastRefusal is the code of the most recent refusal, or 0.
+	msg         model.Msg
 }
 
 // operator has the orders that are not completed yet.
 type operator struct {
-	queues  map[subject][]order
-	pending []pending // in the order of their calls
+	queues  map[subject][]request
+	pending []inflightRequest // in the order of their calls
 }
 
-// pending is a request under way.
-type pending struct {
+// inflightRequest is an attempt that has been sent and not yet answered.
+type inflightRequest struct {
 	op   sim.OpID
 	key  subject
 	node sim.NodeID
@@ -42,39 +42,42 @@ type pending struct {
 // enqueue adds an order and sends it at once, unless an earlier one about the same subject is not completed.
 func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 	o := &c.operator
-	o.queues[key] = append(o.queues[key], order{what: what, since: c.Now(), msg: msg})
+	o.queues[key] = append(o.queues[key], request{what: what, since: c.Now(), msg: msg})
 	if len(o.queues[key]) == 1 {
-		c.attempt(key)
+		c.sendRequest(key)
 	}
 }
 
-// attempt sends the first order about a subject.
-func (c *Cluster) attempt(key subject) {
+// sendRequest sends the oldest queued request for key to a controller and schedules a timeout check. If no
+// controller is usable it retries later. After OperatorPatience it records the request as skipped and moves on to
+// the next.
+func (c *Cluster) sendRequest(key subject) {
 	first := &c.operator.queues[key][0]
 	if c.Now().Sub(first.since) > OperatorPatience {
 		c.policies.unsure[key] = true
 		why := "given up after " + OperatorPatience.String()
-		if first.why != 0 {
-			why += " (" + first.why.String() + ")"
+		if first.lastRefusal != 0 {
+			why += " (" + first.lastRefusal.String() + ")"
 		}
 		c.Timeline.Skip(first.what, why)
-		c.next(key)
+		c.finishRequest(key)
 		return
 	}
-	node := c.pick(first.tries)
+	node := c.pickController(first.tries)
 	first.tries++
 	if node == 0 {
-		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.attempt(key) })
+		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
 		return
 	}
-	p := pending{key: key, node: node, life: c.Life(node), call: c.Now()}
+	p := inflightRequest{key: key, node: node, life: c.Life(node), call: c.Now()}
 	p.op = c.Invoke(node, first.msg)
 	c.operator.pending = append(c.operator.pending, p)
-	c.Timeline.Add(p.call.Add(retryEvery), func() { c.overdue(p.op) })
+	c.Timeline.Add(p.call.Add(retryEvery), func() { c.checkTimeout(p.op) })
 }
 
-// pick returns the controller for the n-th attempt: the leader first, then all that are up in turn; 0 is none.
-func (c *Cluster) pick(n int) sim.NodeID {
+// pickController returns the controller for attempt n, or 0 if none is running. Even attempts go to the leader if
+// there is one; the others rotate through the running members.
+func (c *Cluster) pickController(n int) sim.NodeID {
 	usable := func(id sim.NodeID) bool { return c.Up(id) && !c.Paused(id) }
 	if id := c.Leader(); id != 0 && usable(id) && n%2 == 0 {
 		return id
@@ -91,8 +94,8 @@ func (c *Cluster) pick(n int) sim.NodeID {
 	return up[n%len(up)]
 }
 
-// take removes a request from those under way.
-func (c *Cluster) take(op sim.OpID) (pending, bool) {
+// takeInflight removes the in-flight request with this id and returns it, if it is still in flight.
+func (c *Cluster) takeInflight(op sim.OpID) (inflightRequest, bool) {
 	list := c.operator.pending
 	for i, p := range list {
 		if p.op == op {
@@ -100,61 +103,63 @@ func (c *Cluster) take(op sim.OpID) (pending, bool) {
 			return p, true
 		}
 	}
-	return pending{}, false
+	return inflightRequest{}, false
 }
 
-// overdue repeats a request if no answer can come any more.
-func (c *Cluster) overdue(op sim.OpID) {
-	p, ok := c.take(op)
+// checkTimeout resends an unanswered request if its controller has crashed or ReplyPatience has passed. Otherwise
+// it checks again after retryEvery.
+func (c *Cluster) checkTimeout(op sim.OpID) {
+	p, ok := c.takeInflight(op)
 	if !ok {
 		return
 	}
 	lost := !c.Up(p.node) || c.Life(p.node) != p.life || c.Now().Sub(p.call) >= ReplyPatience
 	if lost {
-		c.attempt(p.key)
+		c.sendRequest(p.key)
 		return
 	}
 	c.operator.pending = append(c.operator.pending, p)
-	c.Timeline.Add(c.Now().Add(retryEvery), func() { c.overdue(op) })
+	c.Timeline.Add(c.Now().Add(retryEvery), func() { c.checkTimeout(op) })
 }
 
-// answer handles the reply to a request: it succeeded, has to be repeated, or was refused for good.
-func (c *Cluster) answer(op sim.OpID) {
+// handleReply handles the reply to an operation. After success or a permanent refusal the operator moves on to its
+// next request; after any other error it retries, at most once per retryEvery.
+func (c *Cluster) handleReply(op sim.OpID) {
 	if c.calls[op] {
-		c.called(op)
+		c.reportFailedCall(op)
 		return
 	}
-	p, ok := c.take(op)
+	p, ok := c.takeInflight(op)
 	if !ok {
 		return
 	}
 	result := c.History()[op-1].Result
 	switch result.Code {
 	case model.OK, model.WaitIndexTimeout: // the latter was written, but the controller has not applied it yet
-		c.next(p.key)
+		c.finishRequest(p.key)
 	case model.NotFound, model.Duplicate, model.Mismatch, model.InvalidService, model.AccessDenied, model.Failed:
 		c.policies.unsure[p.key] = true
 		c.Timeline.Skip(c.operator.queues[p.key][0].what, result.Code.String())
-		c.next(p.key)
+		c.finishRequest(p.key)
 	default:
-		c.operator.queues[p.key][0].why = result.Code
-		c.Timeline.Add(p.call.Add(max(retryEvery, c.Now().Sub(p.call))), func() { c.attempt(p.key) })
+		c.operator.queues[p.key][0].lastRefusal = result.Code
+		c.Timeline.Add(p.call.Add(max(retryEvery, c.Now().Sub(p.call))), func() { c.sendRequest(p.key) })
 	}
 }
 
-// next removes the first order about a subject and sends the next one.
-func (c *Cluster) next(key subject) {
+// finishRequest removes the first order about a subject and sends the next one.
+func (c *Cluster) finishRequest(key subject) {
 	queue := c.operator.queues[key][1:]
 	c.operator.queues[key] = queue
 	if len(queue) == 0 {
 		delete(c.operator.queues, key)
 		return
 	}
-	c.attempt(key)
+	c.sendRequest(key)
 }
 
-// called reports a call that has reached nobody, in OpenZiti's words.
-func (c *Cluster) called(op sim.OpID) {
+// reportFailedCall records a client's call that reached no terminator as skipped, with OpenZiti's own error text.
+func (c *Cluster) reportFailedCall(op sim.OpID) {
 	why := "invalid terminator"
 	switch c.History()[op-1].Result.Code {
 	case model.OK:

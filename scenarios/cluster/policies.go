@@ -11,19 +11,20 @@ type policies struct {
 	last    map[subject]uint16 // terminators that were wanted most recently
 	allowed map[subject]bool   // whether controllers let the router create them
 	unsure  map[subject]bool   // an order about it was given up, so its state is not known
-	past    []past             // oldest first
+	history []policyChange     // oldest first
 }
 
 func newPolicies(config *model.Config) policies {
 	p := policies{hosted: map[subject]uint16{}, last: map[subject]uint16{}, allowed: map[subject]bool{},
 		unsure: map[subject]bool{}}
 	for i := range config.Genesis {
-		p.note(&config.Genesis[i])
+		p.apply(&config.Genesis[i])
 	}
 	return p
 }
 
-func (p *policies) note(e *model.Entry) {
+// apply updates the intended policies with one log entry.
+func (p *policies) apply(e *model.Entry) {
 	key := subject{e.Service, e.Router}
 	switch e.Verb {
 	case model.Allow, model.Deny:
@@ -35,11 +36,11 @@ func (p *policies) note(e *model.Entry) {
 	}
 }
 
-// order lets the operator write a policy.
-func (c *Cluster) order(e model.Entry) {
+// writePolicy has the operator write a policy, and remembers the previous one for restore.
+func (c *Cluster) writePolicy(e model.Entry) {
 	key, p := subject{e.Service, e.Router}, &c.policies
-	p.past = append(p.past, past{c.Now(), key, p.hosted[key], p.allowed[key]})
-	c.policies.note(&e)
+	p.history = append(p.history, policyChange{c.Now(), key, p.hosted[key], p.allowed[key]})
+	c.policies.apply(&e)
 	c.write(e)
 }
 
@@ -57,8 +58,8 @@ func (c *Cluster) write(e model.Entry) {
 
 // host first writes the policies that controllers check, then the one that the router sees.
 func (c *Cluster) host(key subject, count uint16) {
-	c.order(model.Entry{Verb: model.Allow, Service: key.service, Router: key.router})
-	c.order(model.Entry{Verb: model.Bind, Service: key.service, Router: key.router, N: count})
+	c.writePolicy(model.Entry{Verb: model.Allow, Service: key.service, Router: key.router})
+	c.writePolicy(model.Entry{Verb: model.Bind, Service: key.service, Router: key.router, N: count})
 }
 
 // retire removes the policy that the router sees. The other policies stay, because they do not matter for a service
@@ -67,12 +68,13 @@ func (c *Cluster) retire(key subject) string {
 	if c.policies.hosted[key] == 0 && !c.policies.unsure[key] {
 		return "does not host it"
 	}
-	c.order(model.Entry{Verb: model.Unbind, Service: key.service, Router: key.router})
+	c.writePolicy(model.Entry{Verb: model.Unbind, Service: key.service, Router: key.router})
 	return ""
 }
 
-// allow writes or removes the policies that controllers check.
-func (c *Cluster) allow(key subject, on bool) string {
+// setAllowed writes or removes the edge-router policies, which controllers check when a terminator is created. It
+// returns why that changes nothing, or an empty string.
+func (c *Cluster) setAllowed(key subject, on bool) string {
 	verb, why := model.Deny, "is not allowed to host it"
 	if on {
 		verb, why = model.Allow, "is allowed to host it"
@@ -80,7 +82,7 @@ func (c *Cluster) allow(key subject, on bool) string {
 	if c.policies.allowed[key] == on && !c.policies.unsure[key] {
 		return why
 	}
-	c.order(model.Entry{Verb: verb, Service: key.service, Router: key.router})
+	c.writePolicy(model.Entry{Verb: verb, Service: key.service, Router: key.router})
 	return ""
 }
 
@@ -93,11 +95,11 @@ func (c *Cluster) toggle(key subject) {
 	c.host(key, max(1, c.policies.last[key]))
 }
 
-// tunneler removes a router's tunneler flag or sets it again. OpenZiti deletes the router's identity with the flag and
+// setTunnelerFlag removes a router's tunneler flag or sets it again. OpenZiti deletes the router's identity with the flag and
 // makes a new one later (controller/db/edge_router_store.go, HEAD). The policies that concern all routers then apply
 // again. The services are removed and added one by one, as by any other directive. Directives about the router's
 // services in the meantime take effect when the flag is set again.
-func (c *Cluster) tunneler(router sim.NodeID, on bool) string {
+func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	switch plain := c.noTunneler[router]; {
 	case plain && !on:
 		return "has no tunneler flag"

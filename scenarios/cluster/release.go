@@ -19,7 +19,8 @@ func (c *Cluster) Running(id sim.NodeID) *model.Config {
 	return &old
 }
 
-// Run lets a node run a release from its next start on.
+// Run sets the release or OpenZiti version that a node runs from its next start on. The new configuration
+// remembers what the node ran before, because the process may find that release's data on its disk.
 func (c *Cluster) Run(id sim.NodeID, release string) {
 	a, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
@@ -41,12 +42,12 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 func (c *Cluster) finishUpgrade() {
 	newest := c.config
 	for id := sim.NodeID(1); c.isController(id); id++ {
-		if r := c.running[id]; c.isMember(id) && (newer(r, newest) || !c.someRun(newest)) {
+		if r := c.running[id]; c.isMember(id) && (newerVersion(r, newest) || !c.anyMemberRuns(newest)) {
 			newest = r
 		}
 	}
 	for id := sim.NodeID(1); c.isController(id); id++ {
-		if same(c.running[id], newest) {
+		if sameVersion(c.running[id], newest) {
 			continue
 		}
 		c.running[id] = newest
@@ -56,16 +57,16 @@ func (c *Cluster) finishUpgrade() {
 	}
 }
 
-func same(a, b *model.Config) bool { return a.Release == b.Release && a.Version == b.Version }
+func sameVersion(a, b *model.Config) bool { return a.Release == b.Release && a.Version == b.Version }
 
-func newer(a, b *model.Config) bool {
+func newerVersion(a, b *model.Config) bool {
 	return a.Release > b.Release || a.Release == b.Release && a.Version > b.Version
 }
 
-// someRun reports whether a member runs the same as a configuration.
-func (c *Cluster) someRun(as *model.Config) bool {
+// anyMemberRuns reports whether a member runs the same as a configuration.
+func (c *Cluster) anyMemberRuns(as *model.Config) bool {
 	for id := sim.NodeID(1); c.isController(id); id++ {
-		if c.isMember(id) && same(c.running[id], as) {
+		if c.isMember(id) && sameVersion(c.running[id], as) {
 			return true
 		}
 	}

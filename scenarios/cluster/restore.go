@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// past is what the policies about a subject were before a change.
-type past struct {
+// policyChange records the policies for a subject as they were just before a change at time at.
+type policyChange struct {
 	at      sim.Time
 	key     subject
 	hosted  uint16
@@ -38,14 +38,14 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 			e.Verb, e.N = model.Bind, p.hosted
 		}
 		if p.hosted != n {
-			c.order(e)
+			c.writePolicy(e)
 		}
 		e.Verb, e.N = model.Deny, 0
 		if p.allowed {
 			e.Verb = model.Allow
 		}
 		if p.allowed != allowed {
-			c.order(e)
+			c.writePolicy(e)
 		}
 	}
 	c.enqueue(subject{}, "restore", model.Msg{Kind: model.OpEntry, Index: uint64(at),
@@ -63,16 +63,17 @@ func (c *Cluster) restartControllers() {
 	}
 }
 
-// asOf returns what has changed since some time, as it was then, in a fixed order.
-func (p *policies) asOf(at sim.Time) []past {
-	then := map[subject]past{}
-	for _, x := range slices.Backward(p.past) {
+// asOf returns, for each subject whose policies changed after at, the policies that it had at that time, sorted by
+// service and router.
+func (p *policies) asOf(at sim.Time) []policyChange {
+	then := map[subject]policyChange{}
+	for _, x := range slices.Backward(p.history) {
 		if x.at <= at {
 			break
 		}
 		then[x.key] = x
 	}
-	return slices.SortedFunc(maps.Values(then), func(a, b past) int {
+	return slices.SortedFunc(maps.Values(then), func(a, b policyChange) int {
 		return cmp.Or(cmp.Compare(a.key.service, b.key.service), cmp.Compare(a.key.router, b.key.router))
 	})
 }

@@ -25,13 +25,15 @@ type Entry struct {
 	Bugs      string // bugs of the algorithm, separated by commas, for people; empty is none
 	Seed      string // as in the plan
 	Property  string // the violated property, or Fault
-	Rung      string // none if one event is the whole proof; empty for a fault
-	Class     string // causal class, empty if unknown
-	Digest    uint64
-	Found     string // how it was found, one sentence
-	Why       string // how the violation comes about
-	Plan      *plan.Plan
-	Trace     []string // the lines around the violation
+	// Rung is the kind of evidence for the violation: "none" if one event is the whole proof, and empty for a failed
+	// assertion.
+	Rung   string
+	Class  string // causal class, empty if unknown
+	Digest uint64
+	Found  string // how it was found, one sentence
+	Why    string // how the violation comes about
+	Plan   *plan.Plan
+	Trace  []string // the lines around the violation
 }
 
 // Lines of a corpus file that separate its sections. The last one shows that the file is complete.
@@ -42,8 +44,9 @@ const (
 	markEnd     = "-- end --"
 )
 
-// New makes an entry of a finding. o is the outcome of a plan that was played without Options.Set, and b is one of its
-// buckets. New explains the violation if that was not done yet. The caller adds the trace.
+// New builds the corpus entry for one failure. o must come from a run without Options.Set, b must be one of its
+// buckets, and how says how it was found. New computes the causal explanation if o lacks it, and checks that the
+// entry can be parsed back. The caller adds the trace.
 func New(o *play.Outcome, b verdict.Bucket, how string) (*Entry, error) {
 	found := o.Explain(b.Property)
 	if !slices.Contains(found.Buckets, b) {
@@ -92,7 +95,7 @@ func (e *Entry) FileName(what string, n int) string {
 	return strings.Join(words, "-") + ".trace"
 }
 
-// slug turns a text into a part of a file name.
+// slug reduces text to lower-case letters and digits joined by dashes, at most 48 bytes, for use in a file name.
 func slug(text string) string {
 	const longest = 48
 	plain := func(r rune) rune {
@@ -115,9 +118,9 @@ const keyWidth = 11
 func (e *Entry) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s%d\n", corpusMagic, e.Version)
-	for _, h := range e.header() {
-		lines := fold(*h.value, textMax-keyWidth)
-		if !h.prose {
+	for _, h := range e.headerFields() {
+		lines := wrapWords(*h.value, textMax-keyWidth)
+		if !h.multiline {
 			lines = []string{*h.value}
 		}
 		fmt.Fprintf(&b, "%s\n", strings.TrimRight(fmt.Sprintf("%-*s%s", keyWidth, h.key, lines[0]), " "))
@@ -140,14 +143,14 @@ const digestKey = "digest"
 
 // field is a key of the header with a text as its value.
 type field struct {
-	key   string
-	value *string
-	need  bool // it may not be empty
-	prose bool // it may take several lines
+	key       string
+	value     *string
+	required  bool // it may not be empty
+	multiline bool // it may take several lines
 }
 
-// header returns the text fields in the order of the file; the digest comes after class.
-func (e *Entry) header() []field {
+// headerFields returns the text fields in the order of the file; the digest comes after class.
+func (e *Entry) headerFields() []field {
 	return []field{
 		{"algorithm", &e.Algorithm, true, false},
 		{"bugs", &e.Bugs, false, false},
@@ -163,8 +166,9 @@ func (e *Entry) header() []field {
 // textMax is how long a line of prose may be.
 const textMax = 110
 
-// fold breaks a text into lines of at most so many bytes, at blanks. There is at least one line.
-func fold(text string, width int) []string {
+// wrapWords breaks text at spaces into lines of at most width bytes; a longer word gets a line of its own. It
+// returns at least one line.
+func wrapWords(text string, width int) []string {
 	lines := []string{""}
 	for _, word := range strings.Fields(text) {
 		last := &lines[len(lines)-1]
@@ -188,7 +192,8 @@ type Replayed struct {
 	Why      string         // the text of the verdict
 }
 
-// Replay plays the plan of an entry again. The error says why it cannot be played.
+// Replay runs the entry's scenario again, with the entry's algorithm unless o names another, and reports whether
+// the saved property is still violated. An error means that the scenario cannot be run.
 func (e *Entry) Replay(o play.Options) (*Replayed, error) {
 	if o.Algorithm.Release == 0 {
 		a, err := plan.Algorithm(e.Algorithm)
@@ -220,12 +225,12 @@ func (e *Entry) Replay(o play.Options) (*Replayed, error) {
 	return r, nil
 }
 
-// Drift lists the differences between a replay and the entry, a line each.
+// Drift lists how a replay differs from the saved entry in evidence, causal class and digest, one line each.
 func (e *Entry) Drift(r *Replayed) []string {
 	var list []string
 	add := func(key, was, is string) {
 		if was != is {
-			list = append(list, fmt.Sprintf("%s was %s, is %s", key, dash(was), dash(is)))
+			list = append(list, fmt.Sprintf("%s was %s, is %s", key, orNone(was), orNone(is)))
 		}
 	}
 	add("rung", e.Rung, r.Now.Rung)
@@ -234,28 +239,28 @@ func (e *Entry) Drift(r *Replayed) []string {
 	return list
 }
 
-func dash(text string) string {
+func orNone(text string) string {
 	if text == "" {
 		return "none"
 	}
 	return text
 }
 
-// Accept updates rung, class, digest and explanation from a replay. It refuses a weaker rung and a run without the
-// violation, because only people may decide to give up a known failure.
+// Accept updates the entry's evidence, class, digest and explanation from a replay. It refuses weaker evidence and
+// a run without the violation, because only a person may decide to give up a known failure.
 func (e *Entry) Accept(r *Replayed) error {
 	switch {
 	case !r.Violated:
 		return errors.New("it does not violate its property any more")
-	case rungOf(r.Now.Rung) < rungOf(e.Rung):
-		return fmt.Errorf("the proof is weaker: the rung is %s, it was %s", dash(r.Now.Rung), dash(e.Rung))
+	case parseRung(r.Now.Rung) < parseRung(e.Rung):
+		return fmt.Errorf("the proof is weaker: the rung is %s, it was %s", orNone(r.Now.Rung), orNone(e.Rung))
 	}
 	e.Rung, e.Class, e.Digest, e.Why = r.Now.Rung, r.Now.Class, r.Digest, r.Why
 	return nil
 }
 
-// rungOf returns the rung with a name, or None.
-func rungOf(word string) verdict.Rung {
+// parseRung returns the rung with a name, or None.
+func parseRung(word string) verdict.Rung {
 	for r := verdict.Score; r <= verdict.Witness; r++ {
 		if r.String() == word {
 			return r

@@ -44,7 +44,7 @@ settle 12s
 -- end --
 `
 
-func TestEntry(t *testing.T) {
+func TestEntryParsesAndPrints(t *testing.T) {
 	e, err := corpusfile.Parse("some/where/sample.trace", sampleEntry)
 	if err != nil {
 		t.Fatal(err)
@@ -64,8 +64,8 @@ func TestEntry(t *testing.T) {
 	}
 }
 
-// TestPassedOn: a corpus file says the same after an editor, a mail or a chat has passed it on.
-func TestPassedOn(t *testing.T) {
+// TestParseToleratesPastedText: a corpus file says the same after an editor, a mail or a chat has passed it on.
+func TestParseToleratesPastedText(t *testing.T) {
 	first, rest, _ := strings.Cut(sampleEntry, "\n")
 	want, err := corpusfile.Parse("sample", sampleEntry)
 	if err != nil {
@@ -95,7 +95,7 @@ func TestPassedOn(t *testing.T) {
 }
 
 // Every rung that a verdict can have is read back from a corpus file.
-func TestEntryRungs(t *testing.T) {
+func TestEveryKindOfEvidenceParses(t *testing.T) {
 	for r := verdict.None; r.String() != "?"; r++ {
 		if _, err := corpusfile.Parse("x", strings.Replace(sampleEntry, "closure", r.String(), 1)); err != nil {
 			t.Error(err)
@@ -104,7 +104,7 @@ func TestEntryRungs(t *testing.T) {
 }
 
 // Every mistake in a corpus file must be reported with its line.
-func TestEntryErrors(t *testing.T) {
+func TestParseErrorNamesTheLine(t *testing.T) {
 	swap := func(old, now string) string { return strings.Replace(sampleEntry, old, now, 1) }
 	cut := func(at string) string { return sampleEntry[:strings.Index(sampleEntry, at)] }
 	for _, c := range []struct{ name, text, want string }{
@@ -155,7 +155,7 @@ func algorithmNames() string {
 }
 
 // A plan with a directive that is no longer valid is stale. The part before it can be played.
-func TestStale(t *testing.T) {
+func TestStaleEntryKeepsValidPrefix(t *testing.T) {
 	text := strings.Replace(sampleEntry, "settle 12s", "31s      teleport rtr1\n32s      crash ctl1\nsettle 12s", 1)
 	_, err := corpusfile.Parse("x", text)
 	old, ok := corpusfile.Stale(err)
@@ -182,7 +182,7 @@ func TestStale(t *testing.T) {
 
 // An entry made of a finding, written and read back, must violate the same property. Accept takes over what has
 // changed, but neither a run without the violation nor a weaker proof.
-func TestReplay(t *testing.T) {
+func TestSavedEntryReproducesViolation(t *testing.T) {
 	p := plantest.Builtin(t, "leader-spin")
 	p.Settle = 12 * sim.Second
 	o := plantest.Play(t, p, "ziti-1.0.0", play.Options{})

@@ -45,8 +45,8 @@ func Parse(name, text string) (*Entry, error) {
 		return nil, fmt.Errorf("%s: it is no text: a corpus file is UTF-8 (delete it, or restore it from where it came)",
 			name)
 	}
-	r.split(strings.TrimPrefix(text, "\ufeff"))
-	for _, part := range []func() error{r.magic, r.whole, r.header, r.plan, r.trace, r.check} {
+	r.splitLines(strings.TrimPrefix(text, "\ufeff"))
+	for _, part := range []func() error{r.readMagic, r.checkEndMarker, r.readHeader, r.readScenario, r.readTrace, r.validateHeader} {
 		if err := part(); err != nil {
 			return nil, err
 		}
@@ -67,90 +67,92 @@ type entryReader struct {
 	entry *Entry
 }
 
-// split parts a text into lines. It leaves out what editors, mails and chats add: empty lines above and below, blanks
-// at the end of a line, and the same blanks or signs > in front of every line.
-func (r *entryReader) split(text string) {
-	const front = " \t>"
-	r.lines = strings.Split(strings.TrimRight(text, front+"\r\n"), "\n")
+// splitLines splits the file into lines and undoes what editors, mail and chat programs add: empty lines at both
+// ends, trailing white space, and a common prefix of spaces or > on every line.
+func (r *entryReader) splitLines(text string) {
+	const prefixChars = " \t>"
+	r.lines = strings.Split(strings.TrimRight(text, prefixChars+"\r\n"), "\n")
 	for strings.TrimSpace(r.lines[r.top]) == "" {
 		r.top++
 	}
-	r.lines[r.top] = strings.TrimLeft(r.lines[r.top], front)
-	added := ""
+	r.lines[r.top] = strings.TrimLeft(r.lines[r.top], prefixChars)
+	prefix := ""
 	if r.top+1 < len(r.lines) { // the first line may have been copied from its first letter on
 		second := r.lines[r.top+1]
-		added = second[:len(second)-len(strings.TrimLeft(second, front))]
+		prefix = second[:len(second)-len(strings.TrimLeft(second, prefixChars))]
 	}
 	for i, line := range r.lines {
 		line = strings.TrimRight(line, " \t\r")
-		if line == strings.TrimRight(added, " \t") {
+		if line == strings.TrimRight(prefix, " \t") {
 			line = ""
 		}
-		r.lines[i] = strings.TrimPrefix(line, added)
+		r.lines[i] = strings.TrimPrefix(line, prefix)
 	}
 }
 
-// fail returns an error at a line, counted from 0.
-func (r *entryReader) fail(line int, format string, args ...any) error {
+// errorf returns an error at a line, counted from 0.
+func (r *entryReader) errorf(line int, format string, args ...any) error {
 	return fmt.Errorf("%s:%d: %s", r.file, line+1, fmt.Sprintf(format, args...))
 }
 
-// magic reads the first line.
-func (r *entryReader) magic() error {
+// readMagic checks that the first line is "gyre corpus N" with a format version that this code can read.
+func (r *entryReader) readMagic() error {
 	rest, ok := strings.CutPrefix(r.lines[r.top], corpusMagic)
 	version, err := strconv.Atoi(rest)
 	switch {
 	case !ok || err != nil || version < 1:
-		return r.fail(r.top, "it is no corpus file: the first line of one is %s%d", corpusMagic, Version)
+		return r.errorf(r.top, "it is no corpus file: the first line of one is %s%d", corpusMagic, Version)
 	case version > Version:
-		return r.fail(r.top, "it has format %d, which is newer than this gyre, which reads up to %d: use a newer gyre",
+		return r.errorf(r.top, "it has format %d, which is newer than this gyre, which reads up to %d: use a newer gyre",
 			version, Version)
 	}
 	r.entry.Version, r.next = version, r.top+1
 	return nil
 }
 
-// whole checks that the file is complete.
-func (r *entryReader) whole() error {
+// checkEndMarker detects a truncated file by its missing last line, and removes that line otherwise.
+func (r *entryReader) checkEndMarker() error {
 	last := len(r.lines) - 1
 	if r.lines[last] != markEnd {
-		return r.fail(last, "it is cut short: the last line must be %s (delete it, or restore it from where it came)",
+		return r.errorf(last, "it is cut short: the last line must be %s (delete it, or restore it from where it came)",
 			markEnd)
 	}
 	r.lines = r.lines[:last]
 	return nil
 }
 
-// header reads the keys, which come in one order.
-func (r *entryReader) header() error {
+// readHeader reads the key-value lines, which must come in the order of headerFields with the digest after class,
+// and checks that no required value is empty.
+func (r *entryReader) readHeader() error {
 	e := r.entry
-	for _, h := range e.header() {
-		if err := r.field(h.key, h.value, h.prose); err != nil {
+	for _, h := range e.headerFields() {
+		if err := r.readField(h.key, h.value, h.multiline); err != nil {
 			return err
 		}
 		if h.key != "class" {
 			continue
 		}
 		digits := ""
-		if err := r.field(digestKey, &digits, false); err != nil {
+		if err := r.readField(digestKey, &digits, false); err != nil {
 			return err
 		}
 		digest, err := strconv.ParseUint(digits, 16, 64)
 		if err != nil || len(digits) != 16 {
-			return r.fail(r.next-1, "digest: bad digest %q: it has 16 hexadecimal digits", digits)
+			return r.errorf(r.next-1, "digest: bad digest %q: it has 16 hexadecimal digits", digits)
 		}
 		e.Digest = digest
 	}
-	for i, h := range e.header() {
-		if h.need && *h.value == "" {
-			return r.fail(min(r.top+i+1, len(r.lines)-1), "%s: it is empty", h.key)
+	for i, h := range e.headerFields() {
+		if h.required && *h.value == "" {
+			return r.errorf(min(r.top+i+1, len(r.lines)-1), "%s: it is empty", h.key)
 		}
 	}
 	return nil
 }
 
-// field reads one key and, if its value is prose, the indented lines that continue it.
-func (r *entryReader) field(key string, value *string, prose bool) error {
+// readField reads the next line, which must begin with key, into value. If prose is set, indented lines that
+// follow continue the value.
+func (r *entryReader) readField(key string, value *string, prose bool) error {
 	line := ""
 	if r.next < len(r.lines) {
 		line = r.lines[r.next]
@@ -160,7 +162,7 @@ func (r *entryReader) field(key string, value *string, prose bool) error {
 		have, rest = line[:blank], line[blank:]
 	}
 	if have != key {
-		return r.fail(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: algorithm, bugs, seed, "+
+		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: algorithm, bugs, seed, "+
 			"violates, rung, class, digest, found, why)", key, have)
 	}
 	r.next++
@@ -172,10 +174,11 @@ func (r *entryReader) field(key string, value *string, prose bool) error {
 	return nil
 }
 
-// plan reads the section of the plan.
-func (r *entryReader) plan() error {
+// readScenario parses the section between "-- plan --" and "-- trace --". If the scenario is invalid, the error is
+// a *StaleError.
+func (r *entryReader) readScenario() error {
 	if r.next >= len(r.lines) || r.lines[r.next] != markPlan {
-		return r.fail(min(r.next, len(r.lines)-1), "a line %s must come after the header", markPlan)
+		return r.errorf(min(r.next, len(r.lines)-1), "a line %s must come after the header", markPlan)
 	}
 	r.next++
 	end := r.next
@@ -183,20 +186,20 @@ func (r *entryReader) plan() error {
 		end++
 	}
 	if end == len(r.lines) {
-		return r.fail(end-1, "a line %s must come after the plan", markTrace)
+		return r.errorf(end-1, "a line %s must come after the plan", markTrace)
 	}
 	from := r.next
 	r.next = end + 1
-	plan, err := r.planOf(r.lines[from:end], from)
+	plan, err := r.parseScenarioAt(r.lines[from:end], from)
 	if err != nil {
-		return r.stale(r.lines[from:end], from, err)
+		return r.staleError(r.lines[from:end], from, err)
 	}
 	r.entry.Plan = plan
 	return nil
 }
 
-// planOf reads a plan that starts at a line index, so that errors have the file's line numbers.
-func (r *entryReader) planOf(lines []string, at int) (*plan.Plan, error) {
+// parseScenarioAt reads a plan that starts at a line index, so that errors have the file's line numbers.
+func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error) {
 	plan, err := plan.Parse(r.file, strings.Repeat("\n", at)+strings.Join(lines, "\n")+"\n")
 	if err != nil {
 		return nil, err
@@ -205,8 +208,9 @@ func (r *entryReader) planOf(lines []string, at int) (*plan.Plan, error) {
 	return plan, nil
 }
 
-// stale finds out how much of a plan is still valid.
-func (r *entryReader) stale(lines []string, at int, err error) error {
+// staleError wraps the parse error err in a *StaleError. It parses ever longer prefixes of the timeline, each
+// followed by the settle line, and stores the longest valid one in the entry so that it can still be replayed.
+func (r *entryReader) staleError(lines []string, at int, err error) error {
 	var steps []int // indexes of the timeline
 	settle := len(lines)
 	for i, line := range lines {
@@ -228,7 +232,7 @@ func (r *entryReader) stale(lines []string, at int, err error) error {
 		if n < len(steps) {
 			end = steps[n]
 		}
-		plan, err := r.planOf(append(append([]string{}, lines[:end]...), lines[settle:]...), at)
+		plan, err := r.parseScenarioAt(append(append([]string{}, lines[:end]...), lines[settle:]...), at)
 		if err != nil {
 			break
 		}
@@ -237,34 +241,36 @@ func (r *entryReader) stale(lines []string, at int, err error) error {
 	return stale
 }
 
-// trace reads the section of the trace, which is the rest.
-func (r *entryReader) trace() error {
+// readTrace reads the section of the trace, which is the rest.
+func (r *entryReader) readTrace() error {
 	if n := len(r.lines) - r.next; n > TraceMax {
-		return r.fail(r.next+TraceMax, "the trace has %d lines, which are too many (at most %d)", n, TraceMax)
+		return r.errorf(r.next+TraceMax, "the trace has %d lines, which are too many (at most %d)", n, TraceMax)
 	}
 	r.entry.Trace = append(r.entry.Trace, r.lines[r.next:]...)
 	return nil
 }
 
-// check compares the header with the plan.
-func (r *entryReader) check() error {
+// validateHeader checks that the header names a known algorithm, property and kind of evidence, and the same seed
+// as the scenario.
+func (r *entryReader) validateHeader() error {
 	e := r.entry
 	if _, err := plan.Algorithm(e.Algorithm); err != nil {
-		return r.fail(r.top+1, "algorithm: %v", err)
+		return r.errorf(r.top+1, "algorithm: %v", err)
 	}
 	if seed := e.Plan.Seed.String(); e.Seed != seed {
-		return r.fail(r.top+3, "seed: it says %s, and its plan %s", e.Seed, seed)
+		return r.errorf(r.top+3, "seed: it says %s, and its plan %s", e.Seed, seed)
 	}
-	if err := knownProperty(e.Property); err != nil {
-		return r.fail(r.top+4, "violates: %v", err)
+	if err := checkProperty(e.Property); err != nil {
+		return r.errorf(r.top+4, "violates: %v", err)
 	}
-	if e.Property != verdict.Fault && rungOf(e.Rung) == verdict.None && e.Rung != verdict.None.String() {
-		return r.fail(r.top+5, "rung: unknown rung %q", e.Rung)
+	if e.Property != verdict.Fault && parseRung(e.Rung) == verdict.None && e.Rung != verdict.None.String() {
+		return r.errorf(r.top+5, "rung: unknown rung %q", e.Rung)
 	}
 	return nil
 }
 
-func knownProperty(name string) error {
+// checkProperty returns an error unless name is a property of the checker or verdict.Fault.
+func checkProperty(name string) error {
 	names := []string{verdict.Fault}
 	for _, p := range checker.AllProperties() {
 		names = append(names, p.Name)

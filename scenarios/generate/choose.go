@@ -8,8 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// Choose returns a plan for ziti-gossip. It draws the choices that the plan has not made and, for one plan in
-// eight, a change of precedence. It leaves time for tombstones to go.
+// Choose adapts a scenario for ziti-gossip. It picks a random answer to each design question that the scenario
+// leaves open, adds a drain directive to one scenario in eight, and lengthens the settle phase so that tombstones
+// can expire.
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	q, s := *p, seed.Stream("design")
 	q.Settings = slices.Clone(p.Settings)
@@ -22,14 +23,15 @@ func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 		}
 	}
 	if s.Chance(1, 8) {
-		drain(&q, &s)
+		addDrain(&q, &s)
 	}
-	q.Settle = max(q.Settle, settleFor(&q, model.ZitiGossip)+5*sim.Minute)
+	q.Settle = max(q.Settle, settleDuration(&q, model.ZitiGossip)+5*sim.Minute)
 	return &q
 }
 
-// drain has the operator drain one of the services that are hosted from the start, at some time before the quiet phase.
-func drain(p *plan.Plan, s *sim.Stream) {
+// addDrain adds a directive that drains a random one of the initially hosted services, at a random time before the
+// settle phase.
+func addDrain(p *plan.Plan, s *sim.Stream) {
 	var all []plan.Directive
 	add := func(service string, router sim.NodeID, _ int) {
 		on := routerName(int(router) - 1 - p.Controllers - p.Spares)

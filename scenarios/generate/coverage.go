@@ -56,47 +56,48 @@ func (c *Coverage) Each(visit func(transition int)) {
 	}
 }
 
-// Scout watches a run and records the transitions it goes through.
+// Scout is an observer that measures coverage: it tracks the abstract state of every terminator in a run and
+// records the transitions in Seen.
 type Scout struct {
 	Seen Coverage
 
 	plan        *plan.Plan
 	controllers int // spares included
-	routers     []scouted
-	byTerm      map[model.TermID]*scoutedKey
+	routers     []routerState
+	byTerm      map[model.TermID]*terminatorState
 	log         *ledger.Ledger
 	leader      sim.NodeID
 	term        uint64
 }
 
-// scouted is the state of one router.
-type scouted struct {
+// routerState is what a Scout knows about one router.
+type routerState struct {
 	channels uint16 // controllers, a bit each
 	follows  sim.NodeID
 	bound    map[model.ServiceID]uint16
-	keys     map[uint64]*scoutedKey
-	order    []*scoutedKey
+	keys     map[uint64]*terminatorState
+	order    []*terminatorState
 }
 
-// scoutedKey is the state of one terminator.
-type scoutedKey struct {
-	router  sim.NodeID
-	service model.ServiceID
-	index   uint16
-	entry   model.TermID
-	state   model.State
-	rows    []model.TermID
-	wanted  bool
-	present int // its present abstract state
+// terminatorState is what a Scout knows about one terminator, identified by router, service and index.
+type terminatorState struct {
+	router   sim.NodeID
+	service  model.ServiceID
+	index    uint16
+	entry    model.TermID
+	state    model.State
+	rows     []model.TermID
+	wanted   bool
+	abstract int // abstract is the current result of abstractState.
 }
 
 // NewScout returns a scout for a run of the plan.
 func NewScout(p *plan.Plan) *Scout {
-	s := &Scout{plan: p, controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*scoutedKey{},
+	s := &Scout{plan: p, controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*terminatorState{},
 		log: ledger.New()}
-	s.routers = make([]scouted, p.Routers)
+	s.routers = make([]routerState, p.Routers)
 	for i := range s.routers {
-		s.routers[i].keys = map[uint64]*scoutedKey{}
+		s.routers[i].keys = map[uint64]*terminatorState{}
 		s.routers[i].bound = map[model.ServiceID]uint16{}
 	}
 	ids := map[string]model.ServiceID{}
@@ -125,21 +126,22 @@ func (s *Scout) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 	r := s.router(stamp.Node)
 	if r == nil {
 		if s.leader == stamp.Node {
-			s.lead(0, s.term)
+			s.setLeader(0, s.term)
 		}
 		return
 	}
 	r.channels, r.follows = 0, 0
 	for _, k := range r.order {
 		k.entry, k.state = 0, model.Absent
-		s.move(r, k)
+		s.recordTransition(r, k)
 	}
 }
 
 // Event implements sim.Observer.
 func (s *Scout) Event(sim.Time, sim.Outside) {}
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It follows the notes with which nodes report applied log entries, changes of
+// leader, and the state of a router.
 func (s *Scout) Effect(stamp sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Note {
 		return
@@ -147,36 +149,37 @@ func (s *Scout) Effect(stamp sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch m.Kind {
 	case model.NoteApplied:
-		s.apply(m)
+		s.handleApplied(m)
 	case model.NoteLeader:
 		if m.Flags&model.On != 0 && m.Index >= s.term {
-			s.lead(stamp.Node, m.Index)
+			s.setLeader(stamp.Node, m.Index)
 		} else if m.Flags&model.On == 0 && s.leader == stamp.Node {
-			s.lead(0, s.term)
+			s.setLeader(0, s.term)
 		}
 	case model.NoteState, model.NoteFollows, model.NoteChannel:
 		if r := s.router(stamp.Node); r != nil {
-			s.noted(r, stamp.Node, m)
+			s.handleRouterNote(r, stamp.Node, m)
 		}
 	}
 }
 
-func (s *Scout) router(id sim.NodeID) *scouted {
+func (s *Scout) router(id sim.NodeID) *routerState {
 	if i := int(id) - s.controllers - 1; i >= 0 && i < len(s.routers) {
 		return &s.routers[i]
 	}
 	return nil
 }
 
-// noted handles a note of a router.
-func (s *Scout) noted(r *scouted, id sim.NodeID, m *model.Msg) {
+// handleRouterNote updates a router's state from one of its notes and records the resulting transitions. A
+// registry change affects one terminator; a change of leader or channel affects all of the router's.
+func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
-		k := s.key(r, id, m.Service, m.N)
+		k := s.terminator(r, id, m.Service, m.N)
 		if m.State != model.Absent || k.entry == m.Term {
 			k.entry, k.state = m.Term, m.State
 		}
-		s.move(r, k)
+		s.recordTransition(r, k)
 		return
 	case model.NoteFollows:
 		r.follows = m.Peer
@@ -187,18 +190,19 @@ func (s *Scout) noted(r *scouted, id sim.NodeID, m *model.Msg) {
 			r.channels &^= 1 << m.Peer
 		}
 	}
-	s.moveAll(r)
+	s.recordTransitions(r)
 }
 
-func (s *Scout) lead(id sim.NodeID, term uint64) {
+func (s *Scout) setLeader(id sim.NodeID, term uint64) {
 	s.leader, s.term = id, term
 	for i := range s.routers {
-		s.moveAll(&s.routers[i])
+		s.recordTransitions(&s.routers[i])
 	}
 }
 
-// apply handles the changes of a log entry when the first controller applies it.
-func (s *Scout) apply(m *model.Msg) {
+// handleApplied updates the terminators' rows and policies from a log entry, the first time that any controller
+// applies it.
+func (s *Scout) handleApplied(m *model.Msg) {
 	if s.log.Apply(m) == nil {
 		return
 	}
@@ -209,30 +213,31 @@ func (s *Scout) apply(m *model.Msg) {
 		}
 		switch f.Kind {
 		case ledger.Created:
-			k := s.key(r, f.Row.Router, f.Row.Service, f.Row.Index)
+			k := s.terminator(r, f.Row.Router, f.Row.Service, f.Row.Index)
 			k.rows = append(k.rows, f.Row.Term)
 			s.byTerm[f.Row.Term] = k
-			s.move(r, k)
+			s.recordTransition(r, k)
 		case ledger.Deleted:
-			s.gone(f.Row.Term)
+			s.removeRow(f.Row.Term)
 		case ledger.Ruled:
-			s.rule(r, f.Row.Service, f.Now.Count)
+			s.setBound(r, f.Row.Service, f.Now.Count)
 		}
 	}
 }
 
-// rule handles a change in how many terminators of a service are bound to a router.
-func (s *Scout) rule(r *scouted, service model.ServiceID, count uint16) {
+// setBound handles a change in how many terminators of a service are bound to a router.
+func (s *Scout) setBound(r *routerState, service model.ServiceID, count uint16) {
 	r.bound[service] = count
 	for _, k := range r.order {
 		if k.service == service {
 			k.wanted = k.index < count
-			s.move(r, k)
+			s.recordTransition(r, k)
 		}
 	}
 }
 
-func (s *Scout) gone(term model.TermID) {
+// removeRow handles the deletion of a terminator's row from the database.
+func (s *Scout) removeRow(term model.TermID) {
 	k := s.byTerm[term]
 	if k == nil {
 		return
@@ -241,39 +246,42 @@ func (s *Scout) gone(term model.TermID) {
 	if i := slices.Index(k.rows, term); i >= 0 {
 		k.rows = slices.Delete(k.rows, i, i+1)
 	}
-	s.move(s.router(k.router), k)
+	s.recordTransition(s.router(k.router), k)
 }
 
-func (s *Scout) key(r *scouted, router sim.NodeID, service model.ServiceID, index uint16) *scoutedKey {
+// terminator returns the state of a router's terminator, creating it on first use.
+func (s *Scout) terminator(r *routerState, router sim.NodeID, service model.ServiceID, index uint16) *terminatorState {
 	code := uint64(service)<<16 | uint64(index)
 	k := r.keys[code]
 	if k == nil {
-		k = &scoutedKey{router: router, service: service, index: index, wanted: index < r.bound[service]}
-		k.present = s.state(r, k)
+		k = &terminatorState{router: router, service: service, index: index, wanted: index < r.bound[service]}
+		k.abstract = s.abstractState(r, k)
 		r.keys[code] = k
 		r.order = append(r.order, k)
 	}
 	return k
 }
 
-func (s *Scout) moveAll(r *scouted) {
+func (s *Scout) recordTransitions(r *routerState) {
 	for _, k := range r.order {
-		s.move(r, k)
+		s.recordTransition(r, k)
 	}
 }
 
-// move records a transition if the state of a terminator has changed.
-func (s *Scout) move(r *scouted, k *scoutedKey) {
-	now := s.state(r, k)
-	if now == k.present {
+// recordTransition records a transition if the state of a terminator has changed.
+func (s *Scout) recordTransition(r *routerState, k *terminatorState) {
+	now := s.abstractState(r, k)
+	if now == k.abstract {
 		return
 	}
-	s.Seen.Add(k.present*states + now)
-	k.present = now
+	s.Seen.Add(k.abstract*states + now)
+	k.abstract = now
 }
 
-// state returns the abstract state of a terminator.
-func (s *Scout) state(r *scouted, k *scoutedKey) int {
+// abstractState encodes a terminator's situation as a mixed-radix number below states. The digits are its registry
+// state, its rows, whether it is wanted, the router's channels, and the leader that the router follows; the
+// constants rowStates, channelStates and leaderStates list their values.
+func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
 	row := 0
 	switch {
 	case len(k.rows) > 1:

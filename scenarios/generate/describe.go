@@ -23,7 +23,7 @@ type Distribution struct {
 	Toggles     int            // plans that create and delete one terminator often
 }
 
-// Add counts one more plan.
+// Add counts the features of one scenario: its directives, its settings and the size of its cluster.
 func (d *Distribution) Add(p *plan.Plan) {
 	if d.Verbs == nil {
 		d.Verbs, d.Settings, d.Controllers = map[string]int{}, map[string]int{}, map[int]int{}
@@ -44,9 +44,9 @@ func (d *Distribution) Add(p *plan.Plan) {
 		services += max(1, p.Services[i].Count)
 	}
 	d.Controllers[p.Controllers+p.Spares]++
-	d.Routers[class3(p.Routers, 1, 5, 20)]++
-	d.Services[class3(services, 1, 10, 50)]++
-	d.Steps[class3(len(p.Steps), 0, 5, 15)]++
+	d.Routers[sizeClass(p.Routers, 1, 5, 20)]++
+	d.Services[sizeClass(services, 1, 10, 50)]++
+	d.Steps[sizeClass(len(p.Steps), 0, 5, 15)]++
 	if len(p.Links) > 0 || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return s.Name == "latency" }) {
 		d.Latency++
 	}
@@ -58,8 +58,8 @@ func (d *Distribution) Add(p *plan.Plan) {
 	}
 }
 
-// class3 returns 0 for n up to a, 1 up to b, 2 up to c, and 3 above that.
-func class3(n, a, b, c int) int {
+// sizeClass returns 0 for n up to a, 1 up to b, 2 up to c, and 3 above that.
+func sizeClass(n, a, b, c int) int {
 	switch {
 	case n <= a:
 		return 0
@@ -75,15 +75,15 @@ func class3(n, a, b, c int) int {
 func (d *Distribution) Missing() []string {
 	var missing []string
 	for _, h := range plan.Directives() {
-		if !h.Head && drawn(h.Verb) && d.Verbs[h.Verb] == 0 {
+		if !h.Head && isGenerated(h.Verb) && d.Verbs[h.Verb] == 0 {
 			missing = append(missing, h.Verb)
 		}
 	}
 	return missing
 }
 
-// drawn reports whether the generator draws a directive. It leaves a few to people.
-func drawn(verb string) bool {
+// isGenerated reports whether the generator can produce a directive. A few are for hand-written scenarios only.
+func isGenerated(verb string) bool {
 	switch verb {
 	case "watch": // generated plans look services up one by one
 		return false
@@ -95,37 +95,39 @@ func drawn(verb string) bool {
 	return true
 }
 
-// String renders the distribution, a few lines.
+// String renders the distribution as a table of percentages, followed by the directives that never occurred.
 func (d *Distribution) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "plans        %d: several controllers %s, high or mixed latency %s, frequent changes %s\n",
-		d.Plans, d.share(d.Several), d.share(d.Latency), d.share(d.Toggles))
+		d.Plans, d.percent(d.Several), d.percent(d.Latency), d.percent(d.Toggles))
 	b.WriteString("controllers ")
 	for _, n := range slices.Sorted(maps.Keys(d.Controllers)) {
-		fmt.Fprintf(&b, " %d: %s", n, d.share(d.Controllers[n]))
+		fmt.Fprintf(&b, " %d: %s", n, d.percent(d.Controllers[n]))
 	}
 	row := func(what string, counts [4]int, classes ...string) {
 		fmt.Fprintf(&b, "\n%-12s", what)
 		for i, n := range counts {
-			fmt.Fprintf(&b, " %s: %s", classes[i], d.share(n))
+			fmt.Fprintf(&b, " %s: %s", classes[i], d.percent(n))
 		}
 	}
 	row("routers", d.Routers, "1", "2-5", "6-20", "more")
 	row("services", d.Services, "1", "2-10", "11-50", "more")
 	row("directives", d.Steps, "0", "1-5", "6-15", "more")
-	d.words(&b, "faults", d.Verbs)
-	d.words(&b, "settings", d.Settings)
+	d.writeShares(&b, "faults", d.Verbs)
+	d.writeShares(&b, "settings", d.Settings)
 	if missing := d.Missing(); len(missing) > 0 {
 		b.WriteString("\nnever        " + strings.Join(missing, ", "))
 	}
 	return b.String() + "\n"
 }
 
-func (d *Distribution) words(b *strings.Builder, what string, counts map[string]int) {
+// writeShares writes a row labelled what with each name and its percentage of all scenarios, sorted by name and
+// wrapped at 118 columns.
+func (d *Distribution) writeShares(b *strings.Builder, what string, counts map[string]int) {
 	fmt.Fprintf(b, "\n%-12s", what)
 	width := 13
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		word := name + ": " + d.share(counts[name])
+		word := name + ": " + d.percent(counts[name])
 		if width+1+len(word) > 118 {
 			fmt.Fprintf(b, "\n%12s", "")
 			width = 12
@@ -135,7 +137,7 @@ func (d *Distribution) words(b *strings.Builder, what string, counts map[string]
 	}
 }
 
-// share renders a part of the plans in per cent.
-func (d *Distribution) share(n int) string {
+// percent renders a part of the plans in per cent.
+func (d *Distribution) percent(n int) string {
 	return fmt.Sprintf("%d%%", (n*100+d.Plans/2)/max(1, d.Plans))
 }

@@ -1,5 +1,6 @@
-// Package generate makes plans. Plan draws one from a seed, Mutate changes another plan, and Survey finds every place
-// at which a given run can be disturbed. Scout measures the coverage of a run.
+// Package generate generates scenarios for fault injection. Plan generates one from a seed, Mutate derives one
+// from others, and Survey finds every point at which a fault can be injected into a given run. Scout measures the
+// state coverage of a run.
 package generate
 
 import (
@@ -36,57 +37,58 @@ const (
 )
 
 func (c Config) withDefaults() Config {
-	c.Controllers = within(c.Controllers, plan.ControllersMax)
-	c.Routers = within(c.Routers, genRouters)
-	c.Services = within(c.Services, genServices)
-	c.Cards = within(c.Cards, genCards)
+	c.Controllers = clampLimit(c.Controllers, plan.ControllersMax)
+	c.Routers = clampLimit(c.Routers, genRouters)
+	c.Services = clampLimit(c.Services, genServices)
+	c.Cards = clampLimit(c.Cards, genCards)
 	return c
 }
 
-func within(n, most int) int {
+func clampLimit(n, most int) int {
 	if n <= 0 || n > most {
 		return most
 	}
 	return n
 }
 
-// Plan draws a plan from a seed. The timeline consists of cards, which are small episodes such as a crash and a
-// restart. Plan first draws which kinds of cards the plan can have (swarm testing: leaving some out finds more), then
-// it shuffles them and plays them one by one. Several controllers, slow links and frequent changes of one service are
-// more likely than the rest, because the spin was reported under them. The settle phase is long enough for every
-// release.
+// Plan generates a scenario from a seed. Its timeline consists of episodes (Config.Cards), such as a crash
+// followed by a restart. Plan first picks a random subset of the kinds of episodes (swarm testing: omitting
+// features finds more bugs), then shuffles them and adds them one by one. Several controllers, slow links and
+// frequent changes of one service are favored, because the spin was reported under them. The settle phase is long
+// enough for every release.
 func Plan(seed sim.Seed, c Config) *plan.Plan {
 	c = c.withDefaults()
-	g := &generator{config: c, swarm: seed.Stream("swarm"), draw: seed.Stream("plan"), tried: map[string]int{}}
+	g := &generator{config: c, swarm: seed.Stream("swarm"), rng: seed.Stream("plan"), tried: map[string]int{}}
 	g.plan = &plan.Plan{Name: "fuzz-" + seed.String(), Seed: seed}
-	g.topology(cmp.Or(c.Cluster, seed).Stream("topology"))
-	g.tune(seed.Stream("settings"))
-	g.prepare()
-	g.sdks(seed.Stream("sdk"))
-	deck := g.deck()
-	for _, card := range deck {
-		g.play(card)
+	g.generateTopology(cmp.Or(c.Cluster, seed).Stream("topology"))
+	g.generateSettings(seed.Stream("settings"))
+	g.chooseTimeRange()
+	g.addSDKs(seed.Stream("sdk"))
+	episodes := g.chooseEpisodes()
+	for _, e := range episodes {
+		g.addEpisode(e)
 	}
 	if !c.OneRelease && !c.FaultFree {
-		g.upgrade(seed.Stream("upgrade"))
+		g.maybeAddUpgrade(seed.Stream("upgrade"))
 	}
 	if c.Depth > 0 {
-		g.priorities(seed.Stream("priorities"))
+		g.addPrioritySchedule(seed.Stream("priorities"))
 	}
-	g.story()
+	g.writeDescription()
 	p := g.plan
 	p.Sort()
-	p.Settle = settleFor(p, c.Settle)
+	p.Settle = settleDuration(p, c.Settle)
 	text := p.String()
 	q, err := plan.Parse(p.Name, text)
 	sim.Assert(err == nil, "seed %s: what was generated is no plan: %v\n%s", seed, err, text)
 	return q
 }
 
-// topology draws the nodes, and the services that they host from the start. Most plans are small.
-func (g *generator) topology(s sim.Stream) {
+// generateTopology picks the numbers of controllers, voters, spares and routers, and the services that are hosted
+// from the start. Small clusters are the most likely, and routers times services stays within genRows.
+func (g *generator) generateTopology(s sim.Stream) {
 	p, c := g.plan, g.config
-	p.Controllers = min(c.Controllers, weighted(&s, 1, 2, 2, 4, 3, 9, 4, 1, 5, 4, 6, 1, 7, 2, 8, 1, 9, 1))
+	p.Controllers = min(c.Controllers, pickWeighted(&s, 1, 2, 2, 4, 3, 9, 4, 1, 5, 4, 6, 1, 7, 2, 8, 1, 9, 1))
 	p.Voters = p.Controllers
 	if p.Controllers > 2 && s.Chance(1, 8) {
 		p.Voters = p.Controllers - 1 - int(s.Below(uint64(p.Controllers-2)))
@@ -94,8 +96,8 @@ func (g *generator) topology(s sim.Stream) {
 	if room := c.Controllers - p.Controllers; room > 0 && s.Chance(1, 3) {
 		p.Spares = min(room, 1+int(s.Below(2)))
 	}
-	p.Routers = min(c.Routers, g.size(&s, 1, 1, 2, 2, 3, 3, 6, 15, genRouters))
-	services := min(c.Services, g.size(&s, 1, 1, 2, 3, 5, 10, 30, 80, genServices))
+	p.Routers = min(c.Routers, g.skewedSize(&s, 1, 1, 2, 2, 3, 3, 6, 15, genRouters))
+	services := min(c.Services, g.skewedSize(&s, 1, 1, 2, 3, 5, 10, 30, 80, genServices))
 	for p.Routers*services > genRows {
 		services /= 2
 	}
@@ -108,17 +110,18 @@ func (g *generator) topology(s sim.Stream) {
 		terminators = 2 + int(s.Below(2))
 	}
 	if services == 1 {
-		p.Services = []plan.Service{{Name: "web", On: g.someRouters(&s), Terminators: terminators}}
+		p.Services = []plan.Service{{Name: "web", On: g.pickRouters(&s), Terminators: terminators}}
 		return
 	}
 	p.Services = []plan.Service{{Count: services, On: []string{plan.GroupRouters}, Each: each, Terminators: terminators}}
 	if s.Chance(1, 3) {
-		p.Services = append(p.Services, plan.Service{Name: "web", On: g.someRouters(&s)})
+		p.Services = append(p.Services, plan.Service{Name: "web", On: g.pickRouters(&s)})
 	}
 }
 
-// size draws a number. It is usually below the first bound; each further bound is less likely.
-func (g *generator) size(s *sim.Stream, bounds ...int) int {
+// skewedSize returns a random size, biased towards small ones. It moves from one of the ascending bounds to the
+// next with probability 0.7, and picks uniformly between the bound at which it stops and the previous one (or 1).
+func (g *generator) skewedSize(s *sim.Stream, bounds ...int) int {
 	i := 0
 	for i+1 < len(bounds) && s.Chance(7, 10) {
 		i++
@@ -130,8 +133,8 @@ func (g *generator) size(s *sim.Stream, bounds ...int) int {
 	return low + int(s.Below(uint64(bounds[i]-low+1)))
 }
 
-// weighted draws a value from pairs of a value and its weight.
-func weighted(s *sim.Stream, pairs ...int) int {
+// pickWeighted picks a random value from pairs, which alternates values and their weights.
+func pickWeighted(s *sim.Stream, pairs ...int) int {
 	total := 0
 	for i := 1; i < len(pairs); i += 2 {
 		total += pairs[i]
@@ -145,8 +148,8 @@ func weighted(s *sim.Stream, pairs ...int) int {
 	}
 }
 
-// someRouters names one router, some, or all.
-func (g *generator) someRouters(s *sim.Stream) []string {
+// pickRouters returns one random router, the group of all routers, or a random subset of up to four.
+func (g *generator) pickRouters(s *sim.Stream) []string {
 	n := g.plan.Routers
 	switch {
 	case n == 1 || s.Chance(1, 2):
@@ -169,8 +172,8 @@ func (g *generator) someRouters(s *sim.Stream) []string {
 func routerName(i int) string     { return "rtr" + strconv.Itoa(i+1) }
 func controllerName(i int) string { return "ctl" + strconv.Itoa(i+1) }
 
-// knobs returns the parameters that a plan may change, with their possible values.
-func knobs() []struct {
+// tunableParams returns the parameters that a plan may change, with their possible values.
+func tunableParams() []struct {
 	name   string
 	values []string
 } {
@@ -195,8 +198,9 @@ func knobs() []struct {
 	}
 }
 
-// tune draws latencies and a few settings.
-func (g *generator) tune(s sim.Stream) {
+// generateSettings picks the network's latencies, up to three non-default model parameters, and the header flags
+// connect manual and shuffle. It sets maxDelay to match the latencies.
+func (g *generator) generateSettings(s sim.Stream) {
 	p := g.plan
 	set := func(name string, value string) {
 		p.Settings = append(p.Settings, plan.Setting{Name: name, Value: value})
@@ -212,7 +216,7 @@ func (g *generator) tune(s sim.Stream) {
 		set("jitter", "0s")
 	}
 	if s.Chance(1, 3) {
-		all := knobs()
+		all := tunableParams()
 		for range 1 + s.Below(3) {
 			i := s.Below(uint64(len(all)))
 			if k := all[i]; k.name != "" {
@@ -238,17 +242,17 @@ func (g *generator) tune(s sim.Stream) {
 	p.Shuffle = g.config.Depth > 0 || s.Chance(1, 6)
 }
 
-// priorities turns the plan into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every direction of every
+// addPrioritySchedule turns the plan into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every direction of every
 // link gets a latency of its own, which decides the order of messages that race. At each change point one link becomes
 // the slowest.
-func (g *generator) priorities(s sim.Stream) {
+func (g *generator) addPrioritySchedule(s sim.Stream) {
 	p := g.plan
 	if p.Controllers*p.Routers > 60 {
 		return
 	}
 	const rank = 7 * sim.Millisecond
 	p.Links = p.Links[:0]
-	p.Settings = append(without(p.Settings, "latency", "jitter"), plan.Setting{Name: "jitter", Value: "0s"})
+	p.Settings = append(removeSettings(p.Settings, "latency", "jitter"), plan.Setting{Name: "jitter", Value: "0s"})
 	var pairs []plan.Pair
 	for i := range p.Controllers {
 		for k := range p.Controllers {
@@ -278,7 +282,8 @@ func (g *generator) priorities(s sim.Stream) {
 	}
 }
 
-func without(list []plan.Setting, names ...string) []plan.Setting {
+// removeSettings returns a new list without the settings that have one of the names.
+func removeSettings(list []plan.Setting, names ...string) []plan.Setting {
 	kept := list[:0:0]
 	for _, x := range list {
 		keep := true
@@ -292,11 +297,12 @@ func without(list []plan.Setting, names ...string) []plan.Setting {
 	return kept
 }
 
-// story writes the first lines of the plan: its name, its seed and its cards.
-func (g *generator) story() {
+// writeDescription sets the scenario's leading comment: its name and seed, and the names of its episodes wrapped
+// at about 100 columns.
+func (g *generator) writeDescription() {
 	g.plan.Story = []string{fmt.Sprintf("%s: drawn from seed %s.", g.plan.Name, g.plan.Seed)}
 	names := ""
-	for i, name := range g.dealt {
+	for i, name := range g.episodeNames {
 		if i > 0 {
 			names += ", "
 		}

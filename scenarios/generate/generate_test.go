@@ -15,7 +15,7 @@ import (
 )
 
 // A generated plan reads back as itself, depends on the seed only, and has no directive that is skipped.
-func TestGenerate(t *testing.T) {
+func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 	seeds, played := longtest.Or(500, 5000), longtest.Or(10, 100)
 	skipped := 0
 	for i := range seeds {
@@ -70,7 +70,7 @@ func TestGenerateFaultFree(t *testing.T) {
 }
 
 // Every directive is drawn sooner or later, and the likely ones often.
-func TestDescribe(t *testing.T) {
+func TestEveryDirectiveIsGenerated(t *testing.T) {
 	d := &generate.Distribution{}
 	for i := range 2000 {
 		d.Add(generate.Plan(sim.Seed(i), generate.Config{SDKs: true}))
@@ -95,7 +95,7 @@ func TestDescribe(t *testing.T) {
 }
 
 // Mutate returns a valid plan.
-func TestMutate(t *testing.T) {
+func TestMutateReturnsValidScenario(t *testing.T) {
 	pool := []*plan.Plan{generate.Plan(1, generate.Config{}), generate.Plan(2, generate.Config{}), generate.Plan(3, generate.Config{})}
 	same, times := 0, longtest.Or(200, 2000)
 	for i := range times {
@@ -116,7 +116,7 @@ func TestMutate(t *testing.T) {
 }
 
 // The scout records transitions and does not change the run.
-func TestScout(t *testing.T) {
+func TestScoutDoesNotChangeRun(t *testing.T) {
 	f, _ := scenarios.Load("leader-crash")
 	p := plantest.Parse(t, f.Text)
 	p.Settle = 5 * sim.Minute

@@ -13,15 +13,15 @@ type generator struct {
 	config   Config
 	plan     *plan.Plan
 	swarm    sim.Stream
-	draw     sim.Stream
+	rng      sim.Stream
 	maxDelay sim.Duration // the longest time a message takes between two nodes
 
-	from, to    sim.Time // of the timeline
-	constraints constraints
-	dealt       []string // cards that were dealt
-	tried       map[string]int
-	fresh       int  // services declared by the timeline
-	members     bool // a controller leaves
+	from, to     sim.Time // of the timeline
+	constraints  constraints
+	episodeNames []string // episodeNames lists the episodes that were added, for the description.
+	tried        map[string]int
+	newServices  int  // services declared by the timeline
+	memberLeaves bool // a controller leaves
 }
 
 // span is a part of the timeline that concerns one node (0: the cluster).
@@ -30,8 +30,9 @@ type span struct {
 	from, to sim.Time
 }
 
-// order is one write of the operator, or a series of writes, and how long the last one takes.
-type order struct {
+// operatorWrite is one write of the operator (from == to) or a series of them. work is how long the last one may
+// take.
+type operatorWrite struct {
 	from, to sim.Time
 	work     sim.Duration
 }
@@ -39,20 +40,21 @@ type order struct {
 // writeMax is the longest time that a write takes, with repeated attempts.
 const writeMax = 8 * sim.Second
 
-func (a span) meets(b span) bool { return a.node == b.node && a.from <= b.to && b.from <= a.to }
+func (a span) overlaps(b span) bool { return a.node == b.node && a.from <= b.to && b.from <= a.to }
 
 // constraints are the conditions that the directives of a plan impose on each other.
 type constraints struct {
-	busy         []span     // the node changes its state
-	alive        []span     // the node must not change its state
-	unsureLeader []span     // the cluster may have no leader
-	needLeader   []sim.Time // there must be a leader
-	noWrites     []span     // nothing can be written
-	absent       []span     // controllers that are down or cut off
-	orders       []order    // there must be a leader that can write
+	busy         []span          // the node changes its state
+	alive        []span          // the node must not change its state
+	unsureLeader []span          // the cluster may have no leader
+	needLeader   []sim.Time      // there must be a leader
+	noWrites     []span          // nothing can be written
+	absent       []span          // controllers that are down or cut off
+	writes       []operatorWrite // there must be a leader that can write
 }
 
-// draft is what a card would add to the plan.
+// draft holds the directives of one episode and the constraints that they impose, before commit accepts or rejects
+// them.
 type draft struct {
 	constraints
 	steps []plan.Directive
@@ -65,7 +67,9 @@ const (
 	waitMax     = 35 * sim.Second
 )
 
-// commit adds a draft to the plan unless it contradicts what is there.
+// commit adds a draft to the scenario and reports true, unless that would make some directive impossible to
+// execute: two episodes change one node at once, a directive needs a leader when there may be none, or a write of
+// the operator could time out.
 func (g *generator) commit(d *draft) bool {
 	all := g.constraints
 	all.busy = append(slices.Clip(all.busy), d.busy...)
@@ -74,18 +78,18 @@ func (g *generator) commit(d *draft) bool {
 	all.needLeader = append(slices.Clip(all.needLeader), d.needLeader...)
 	all.noWrites = append(slices.Clip(all.noWrites), d.noWrites...)
 	all.absent = append(slices.Clip(all.absent), d.absent...)
-	all.orders = append(slices.Clip(all.orders), d.orders...)
-	if clash(g.constraints.busy, d.busy) || clash(all.alive, d.busy) || clash(g.constraints.busy, d.alive) {
+	all.writes = append(slices.Clip(all.writes), d.writes...)
+	if anyOverlap(g.constraints.busy, d.busy) || anyOverlap(all.alive, d.busy) || anyOverlap(g.constraints.busy, d.alive) {
 		return false
 	}
-	before := append(slices.Clip(g.constraints.noWrites), g.leaderless(g.constraints.absent)...)
-	noWrites := append(slices.Clip(all.noWrites), g.leaderless(all.absent)...)
+	before := append(slices.Clip(g.constraints.noWrites), g.leaderlessSpans(g.constraints.absent)...)
+	noWrites := append(slices.Clip(all.noWrites), g.leaderlessSpans(all.absent)...)
 	if !leaderPresent(g.constraints.needLeader, all.unsureLeader, noWrites) ||
 		!leaderPresent(d.needLeader, g.constraints.unsureLeader, before) {
 		return false
 	}
-	for _, a := range all.orders {
-		if !succeeds(a, noWrites) {
+	for _, a := range all.writes {
+		if !writeSucceeds(a, noWrites) {
 			return false
 		}
 	}
@@ -98,17 +102,18 @@ func (g *generator) commit(d *draft) bool {
 func leaderPresent(times []sim.Time, unsureLeader, noWrites []span) bool {
 	for _, at := range times {
 		point := []span{{from: at, to: at}}
-		if clash(unsureLeader, point) || clash(noWrites, point) {
+		if anyOverlap(unsureLeader, point) || anyOverlap(noWrites, point) {
 			return false
 		}
 	}
 	return true
 }
 
-func clash(have, want []span) bool {
+// anyOverlap reports whether a span in have overlaps one in want on the same node.
+func anyOverlap(have, want []span) bool {
 	for _, a := range have {
 		for _, b := range want {
-			if a.meets(b) {
+			if a.overlaps(b) {
 				return true
 			}
 		}
@@ -116,11 +121,11 @@ func clash(have, want []span) bool {
 	return false
 }
 
-// succeeds reports whether an order succeeds in time. A single write may wait for a leader; a series of writes may
-// not.
-func succeeds(a order, noWrites []span) bool {
+// writeSucceeds reports whether a write is sure to complete despite the spans in which nothing can be written. A
+// single write may be delayed past them by up to waitMax; a series of writes must not overlap any.
+func writeSucceeds(a operatorWrite, noWrites []span) bool {
 	if a.to > a.from {
-		return !clash(noWrites, []span{{from: a.from, to: a.to.Add(a.work)}})
+		return !anyOverlap(noWrites, []span{{from: a.from, to: a.to.Add(a.work)}})
 	}
 	at := a.from
 	for moved := true; moved; {
@@ -134,11 +139,11 @@ func succeeds(a order, noWrites []span) bool {
 	return at.Sub(a.from) <= waitMax
 }
 
-// leaderless returns when the cluster may have no leader: while too few voters are up, and for a while after any
+// leaderlessSpans returns when the cluster may have no leader: while too few voters are up, and for a while after any
 // controller went down or came back.
-func (g *generator) leaderless(absent []span) []span {
+func (g *generator) leaderlessSpans(absent []span) []span {
 	voters := g.plan.Voters
-	if g.members || g.plan.Spares > 0 {
+	if g.memberLeaves || g.plan.Spares > 0 {
 		voters = max(1, voters-1) // one voter may have left
 	}
 	var leaderless []span
@@ -159,31 +164,32 @@ func (g *generator) leaderless(absent []span) []span {
 	return leaderless
 }
 
-// prepare draws the length of the timeline and reserves the time that the cluster needs to start.
-func (g *generator) prepare() {
-	g.to = sim.Time([]sim.Duration{1, 2, 2, 3, 5, 10, 20}[g.draw.Below(7)] * sim.Minute)
+// chooseTimeRange draws the length of the timeline and reserves the time that the cluster needs to start.
+func (g *generator) chooseTimeRange() {
+	g.to = sim.Time([]sim.Duration{1, 2, 2, 3, 5, 10, 20}[g.rng.Below(7)] * sim.Minute)
 	g.from = sim.Time(30 * sim.Second)
-	if g.draw.Chance(1, 4) {
+	if g.rng.Chance(1, 4) {
 		g.from = 0 // faults from the start
 	}
 	g.constraints.noWrites = []span{{to: sim.Time(electionMax)}}
 	g.constraints.unsureLeader = g.constraints.noWrites
 	if g.plan.Manual {
-		g.introduce()
+		g.addInitialConnects()
 	}
 }
 
-// introduce tells every router of the controllers, one after the other.
-func (g *generator) introduce() {
+// addInitialConnects adds connect directives for a scenario with connect manual. Routers learn of the first
+// controller at time 0, and of each other one with probability 3/4, up to 20 seconds apart.
+func (g *generator) addInitialConnects() {
 	p := g.plan
 	at := sim.Time(0)
 	for i := range p.Controllers {
-		if i > 0 && g.draw.Chance(1, 4) {
+		if i > 0 && g.rng.Chance(1, 4) {
 			continue
 		}
 		pair := plan.Pair{From: plan.GroupRouters, To: controllerName(i)}
 		p.Steps = append(p.Steps, plan.Directive{At: at, Verb: "connect", Pairs: []plan.Pair{pair}})
-		at = at.Add(g.draw.Between(1, 20) * sim.Second)
+		at = at.Add(g.rng.Between(1, 20) * sim.Second)
 	}
 }
 
@@ -191,14 +197,14 @@ func (g *generator) introduce() {
 // because faults that come together find more.
 func (g *generator) pickTime(length sim.Duration) sim.Time {
 	last := max(g.from, g.to.Add(-length))
-	if n := len(g.plan.Steps); n > 0 && g.draw.Chance(1, 2) {
-		near := g.plan.Steps[g.draw.Below(uint64(n))].At
-		reach := []sim.Duration{10 * sim.Millisecond, sim.Second, 5 * sim.Second, 40 * sim.Second}[g.draw.Below(4)]
-		if at := near.Add(g.draw.Between(0, reach)); at >= g.from && at <= last {
+	if n := len(g.plan.Steps); n > 0 && g.rng.Chance(1, 2) {
+		near := g.plan.Steps[g.rng.Below(uint64(n))].At
+		reach := []sim.Duration{10 * sim.Millisecond, sim.Second, 5 * sim.Second, 40 * sim.Second}[g.rng.Below(4)]
+		if at := near.Add(g.rng.Between(0, reach)); at >= g.from && at <= last {
 			return at / sim.Time(sim.Millisecond) * sim.Time(sim.Millisecond)
 		}
 	}
-	return max(g.from, roundTime(&g.draw, g.from.Add(g.draw.Between(0, last.Sub(g.from)))))
+	return max(g.from, roundTime(&g.rng, g.from.Add(g.rng.Between(0, last.Sub(g.from)))))
 }
 
 // roundTime usually rounds a time as people would write it.
@@ -207,20 +213,20 @@ func roundTime(s *sim.Stream, at sim.Time) sim.Time {
 	return at / sim.Time(unit) * sim.Time(unit)
 }
 
-// oneOf draws one of the given spans, in milliseconds.
-func (g *generator) oneOf(ms ...sim.Duration) sim.Duration {
-	return ms[g.draw.Below(uint64(len(ms)))] * sim.Millisecond
+// pickMillis returns one of the given numbers of milliseconds at random, as a duration.
+func (g *generator) pickMillis(ms ...sim.Duration) sim.Duration {
+	return ms[g.rng.Below(uint64(len(ms)))] * sim.Millisecond
 }
 
-func (g *generator) chance(num, den uint64) bool { return g.draw.Chance(num, den) }
+func (g *generator) chance(num, den uint64) bool { return g.rng.Chance(num, den) }
 
-// controller draws one of the controllers that are members from the start.
-func (g *generator) controller() sim.NodeID {
-	return sim.NodeID(1 + g.draw.Below(uint64(g.plan.Controllers)))
+// pickController draws one of the controllers that are members from the start.
+func (g *generator) pickController() sim.NodeID {
+	return sim.NodeID(1 + g.rng.Below(uint64(g.plan.Controllers)))
 }
 
-func (g *generator) router() sim.NodeID {
-	return sim.NodeID(1 + g.plan.Controllers + g.plan.Spares + int(g.draw.Below(uint64(g.plan.Routers))))
+func (g *generator) pickRouter() sim.NodeID {
+	return sim.NodeID(1 + g.plan.Controllers + g.plan.Spares + int(g.rng.Below(uint64(g.plan.Routers))))
 }
 
 func (g *generator) name(id sim.NodeID) string {
@@ -234,19 +240,19 @@ func (g *generator) isController(id sim.NodeID) bool {
 	return int(id) <= g.plan.Controllers+g.plan.Spares
 }
 
-// anyNodes draws one node, or a few of the same kind.
-func (g *generator) anyNodes() []sim.NodeID {
-	one := g.router
+// pickNodes returns random routers or random controllers: usually one, and in a quarter of the cases up to four.
+func (g *generator) pickNodes() []sim.NodeID {
+	pick := g.pickRouter
 	most := 1
 	if g.chance(1, 2) {
-		one = g.controller
+		pick = g.pickController
 	}
 	if g.chance(1, 4) {
 		most = 4
 	}
 	var ids []sim.NodeID
 	for range most {
-		if id := one(); !slices.Contains(ids, id) {
+		if id := pick(); !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
 	}
@@ -261,25 +267,26 @@ func (g *generator) names(ids []sim.NodeID) []string {
 	return names
 }
 
-// service draws a service that is hosted from the start, and routers that host it.
-func (g *generator) service() (string, []string) {
-	s := &g.plan.Services[g.draw.Below(uint64(len(g.plan.Services)))]
+// pickService returns a random service that is hosted from the start, and all or one of the routers of its line.
+func (g *generator) pickService() (string, []string) {
+	s := &g.plan.Services[g.rng.Below(uint64(len(g.plan.Services)))]
 	names := s.Names()
-	name := names[g.draw.Below(uint64(min(len(names), 4)))] // few, so that the same service changes often
+	name := names[g.rng.Below(uint64(min(len(names), 4)))] // few, so that the same service changes often
 	on := s.On
 	if g.chance(1, 2) || len(on) == 1 && on[0] == plan.GroupRouters && g.plan.Routers > 8 {
 		ids := g.plan.Resolve(on, 0)
-		on = []string{g.name(ids[g.draw.Below(uint64(min(len(ids), 4)))])}
+		on = []string{g.name(ids[g.rng.Below(uint64(min(len(ids), 4)))])}
 	}
 	return name, slices.Clone(on)
 }
 
-// pair draws a link, usually between a router and a controller.
-func (g *generator) pair() (sim.NodeID, sim.NodeID) {
-	a, b := g.controller(), g.router()
+// pickLink returns the ends of a random link, usually between a router and a controller and otherwise between two
+// controllers.
+func (g *generator) pickLink() (sim.NodeID, sim.NodeID) {
+	a, b := g.pickController(), g.pickRouter()
 	if g.plan.Controllers > 1 && g.chance(1, 4) {
-		for b = g.controller(); a == b; {
-			b = g.controller()
+		for b = g.pickController(); a == b; {
+			b = g.pickController()
 		}
 	} else if g.chance(1, 2) {
 		a, b = b, a

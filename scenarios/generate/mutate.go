@@ -22,13 +22,13 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 			q.Seed = seed
 		}
 		for range 1 + s.Below(4) {
-			change(q, other, &s)
+			mutateOnce(q, other, &s)
 		}
 		q.Sort()
 		if q.SettleAt > 0 {
 			q.SettleAt = max(q.SettleAt, settleStart(q))
 		}
-		q.Settle = max(settleFor(q, 0), 1)
+		q.Settle = max(settleDuration(q, 0), 1)
 		if r, err := plan.Parse(what, q.String()); err == nil {
 			return r
 		}
@@ -38,11 +38,12 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 	return q
 }
 
-// change makes one random change.
-func change(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
+// mutateOnce makes one random change to the timeline: it copies directives from other, or deletes, repeats, moves,
+// rescales or retargets one of p's own.
+func mutateOnce(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 	n := uint64(len(p.Steps))
 	if n == 0 || n < 40 && s.Chance(1, 4) {
-		graft(p, other, s)
+		spliceFrom(p, other, s)
 		return
 	}
 	i := int(s.Below(n))
@@ -63,9 +64,9 @@ func change(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 		to := &p.Steps[s.Below(n)]
 		shift(p, d, to.At.Sub(d.At)+s.Between(0, 200*sim.Millisecond))
 	case 4:
-		alter(d, s)
+		mutateNumbers(d, s)
 	case 5:
-		redirect(p, d, s)
+		retarget(p, d, s)
 	}
 }
 
@@ -78,8 +79,9 @@ func shift(p *plan.Plan, d *plan.Directive, by sim.Duration) {
 	d.At = at
 }
 
-// alter changes the numbers of a directive.
-func alter(d *plan.Directive, s *sim.Stream) {
+// mutateNumbers randomly changes a directive's period, duration or count. One that has none of these is delayed by
+// up to a second.
+func mutateNumbers(d *plan.Directive, s *sim.Stream) {
 	scale := func(x sim.Duration) sim.Duration { return x * sim.Duration(1+s.Below(8)) / 4 }
 	switch usage := plan.Form(d.Verb).Usage; {
 	case d.Until > 0:
@@ -96,8 +98,8 @@ func alter(d *plan.Directive, s *sim.Stream) {
 	}
 }
 
-// redirect applies a directive to another node of the same kind.
-func redirect(p *plan.Plan, d *plan.Directive, s *sim.Stream) {
+// retarget replaces one node of a directive, and both ends of one of its links, by random nodes of the same kind.
+func retarget(p *plan.Plan, d *plan.Directive, s *sim.Stream) {
 	swap := func(name string) string {
 		switch {
 		case plan.IsRouter(name):
@@ -117,8 +119,10 @@ func redirect(p *plan.Plan, d *plan.Directive, s *sim.Stream) {
 	}
 }
 
-// graft copies a few directives from another plan. It replaces nodes and services that this plan does not have.
-func graft(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
+// spliceFrom is the crossover mutation: it copies up to four consecutive directives from other into p, shifted by
+// up to 20 seconds. Nodes that p lacks, and the services of directives that declare none, are replaced by random
+// ones of p.
+func spliceFrom(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 	if other == nil || len(other.Steps) == 0 {
 		return
 	}

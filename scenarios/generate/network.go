@@ -7,15 +7,16 @@ import (
 	"gyre/sim"
 )
 
-func networkCards() []card {
-	return []card{
-		{"cut", 2, cutCard},
-		{"partition", 2, partitionCard},
-		{"slow", 2, slowCard},
-		{"stall", 2, stallCard},
-		{"half-open", 2, func(g *generator) *draft { return g.breakCard("half-open") }},
-		{"break", 3, func(g *generator) *draft { return g.breakCard("break") }},
-		{"flap", 1, flapCard},
+// networkEpisodes returns the episodes that inject network faults.
+func networkEpisodes() []episode {
+	return []episode{
+		{"cut", 2, cutEpisode},
+		{"partition", 2, partitionEpisode},
+		{"slow", 2, slowEpisode},
+		{"stall", 2, stallEpisode},
+		{"half-open", 2, func(g *generator) *draft { return g.breakEpisode("half-open") }},
+		{"break", 3, func(g *generator) *draft { return g.breakEpisode("break") }},
+		{"flap", 1, flapEpisode},
 	}
 }
 
@@ -35,10 +36,10 @@ func (d *draft) betweenControllers(g *generator, a, b sim.NodeID, from, to sim.T
 	}
 }
 
-// cutCard cuts one direction of a link, or both.
-func cutCard(g *generator) *draft {
-	a, b := g.pair()
-	length := g.oneOf(500, 3000, 10_000, 45_000, 120_000)
+// cutEpisode partitions one link, in one direction or both, and heals it later.
+func cutEpisode(g *generator) *draft {
+	a, b := g.pickLink()
+	length := g.pickMillis(500, 3000, 10_000, 45_000, 120_000)
 	at := g.pickTime(length)
 	pairs := []plan.Pair{{From: g.name(a), To: g.name(b), Both: g.chance(1, 2)}}
 	d := &draft{}
@@ -48,29 +49,30 @@ func cutCard(g *generator) *draft {
 	return d
 }
 
-// partitionCard cuts the network in two. Some routers see both sides.
-func partitionCard(g *generator) *draft {
+// partitionEpisode splits the network into two sides and heals it later. A minority of the voters is on the first
+// side, and some routers reach both. It returns nil if a side would be empty.
+func partitionEpisode(g *generator) *draft {
 	p := g.plan
 	sides := [2][]string{}
-	var out []sim.NodeID
-	few := int(g.draw.Below(uint64(max(1, (p.Voters+1)/2)))) // controllers on the small side
+	var isolated []sim.NodeID
+	minority := int(g.rng.Below(uint64(max(1, (p.Voters+1)/2)))) // controllers on the small side
 	for i := range p.Controllers {
 		side := 1
-		if i < few {
+		if i < minority {
 			side = 0
-			out = append(out, sim.NodeID(i+1))
+			isolated = append(isolated, sim.NodeID(i+1))
 		}
 		sides[side] = append(sides[side], controllerName(i))
 	}
 	for i := range min(p.Routers, 12) {
-		if side := g.draw.Below(3); side < 2 { // some see both sides
+		if side := g.rng.Below(3); side < 2 { // some see both sides
 			sides[side] = append(sides[side], routerName(i))
 		}
 	}
 	if len(sides[0]) == 0 || len(sides[1]) == 0 {
 		return nil
 	}
-	length := g.oneOf(2000, 10_000, 45_000, 120_000)
+	length := g.pickMillis(2000, 10_000, 45_000, 120_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.add(at, "cut", func(s *plan.Directive) { s.Groups = [][]string{sides[0], sides[1]} })
@@ -79,24 +81,26 @@ func partitionCard(g *generator) *draft {
 			s.Groups = [][]string{slices.Clone(sides[0]), slices.Clone(sides[1])}
 		}
 	})
-	if len(out) > 0 {
+	if len(isolated) > 0 {
 		d.leaderMayChange(at, at)
 		d.leaderMayChange(at.Add(length), at.Add(length))
 		d.unsureLeader = append(d.unsureLeader, span{0, at, at.Add(length + electionMax)})
-		for _, id := range out {
+		for _, id := range isolated {
 			d.absent = append(d.absent, span{id, at, at.Add(length)})
 		}
 	}
 	return d
 }
 
-func slowCard(g *generator) *draft {
-	a, b := g.pair()
-	by := g.oneOf(20, 100, 500, 1000)
+// slowEpisode adds latency to one link for a while: up to a second between controllers, and up to six seconds
+// otherwise.
+func slowEpisode(g *generator) *draft {
+	a, b := g.pickLink()
+	by := g.pickMillis(20, 100, 500, 1000)
 	if !g.isController(a) || !g.isController(b) {
-		by = g.oneOf(20, 100, 500, 2000, 6000)
+		by = g.pickMillis(20, 100, 500, 2000, 6000)
 	}
-	length := g.oneOf(5000, 30_000, 120_000)
+	length := g.pickMillis(5000, 30_000, 120_000)
 	at := g.pickTime(length)
 	pairs := []plan.Pair{{From: g.name(a), To: g.name(b), Both: g.chance(1, 2)}}
 	d := &draft{}
@@ -110,9 +114,10 @@ func slowCard(g *generator) *draft {
 	return d
 }
 
-func stallCard(g *generator) *draft {
-	a, b := g.pair()
-	length := g.oneOf(1000, 8000, 20_000, 60_000)
+// stallEpisode silently stalls the connections of one link for a while.
+func stallEpisode(g *generator) *draft {
+	a, b := g.pickLink()
+	length := g.pickMillis(1000, 8000, 20_000, 60_000)
 	at := g.pickTime(length)
 	pairs := []plan.Pair{{From: g.name(a), To: g.name(b), Both: g.chance(1, 2)}}
 	d := &draft{}
@@ -122,14 +127,14 @@ func stallCard(g *generator) *draft {
 	return d
 }
 
-// breakCard breaks the connections of a link, or of many.
-func (g *generator) breakCard(verb string) *draft {
-	a, b := g.pair()
+// breakEpisode applies verb, break or half-open, to one link or to the links of all routers with one controller.
+func (g *generator) breakEpisode(verb string) *draft {
+	a, b := g.pickLink()
 	at := g.pickTime(0)
 	pair := plan.Pair{From: g.name(a), To: g.name(b), Both: verb == "break"}
 	wide := g.chance(1, 4)
 	if wide {
-		pair = plan.Pair{From: plan.GroupRouters, To: controllerName(int(g.controller()) - 1), Both: pair.Both}
+		pair = plan.Pair{From: plan.GroupRouters, To: controllerName(int(g.pickController()) - 1), Both: pair.Both}
 	}
 	d := &draft{}
 	d.add(at, verb, func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
@@ -139,11 +144,11 @@ func (g *generator) breakCard(verb string) *draft {
 	return d
 }
 
-// flapCard breaks the channel to one controller again and again.
-func flapCard(g *generator) *draft {
-	router, ctl := g.router(), g.controller()
-	gap := g.oneOf(500, 2000, 6000, 15_000)
-	count := 2 + int(g.draw.Below(6))
+// flapEpisode breaks the connection between a router and a controller two to seven times at a fixed interval.
+func flapEpisode(g *generator) *draft {
+	router, ctl := g.pickRouter(), g.pickController()
+	gap := g.pickMillis(500, 2000, 6000, 15_000)
+	count := 2 + int(g.rng.Below(6))
 	at := g.pickTime(sim.Duration(count) * gap)
 	d := &draft{}
 	for i := range count {

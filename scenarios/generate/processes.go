@@ -8,50 +8,54 @@ import (
 	"gyre/sim"
 )
 
-// card is an episode that a plan can have, such as a crash and a restart.
-type card struct {
+// episode is a kind of short sequence of directives that belong together, such as a crash and a restart.
+type episode struct {
 	name   string
-	copies int                       // in a deck that has the card
-	deal   func(g *generator) *draft // returns nil if the plan has nothing that the card could apply to
+	weight int // weight is how often the episode can occur in one scenario.
+	// generate returns a random instance, or nil if the episode does not apply to this cluster.
+	generate func(g *generator) *draft
 }
 
-// cards returns every kind of episode.
-func cards() []card {
-	return slices.Concat(processCards(), networkCards(), operatorCards(), recipes())
+// allEpisodes returns every kind of episode.
+func allEpisodes() []episode {
+	return slices.Concat(processEpisodes(), networkEpisodes(), operatorEpisodes(), recipes())
 }
 
-// deck draws which cards this plan can have, and shuffles them.
-func (g *generator) deck() []card {
-	var deck []card
+// chooseEpisodes returns the episodes to add to this scenario. For swarm testing it enables each kind with a
+// probability that is itself random (toggle is always enabled), shuffles their copies, and keeps at most
+// Config.Cards.
+func (g *generator) chooseEpisodes() []episode {
+	var chosen []episode
 	rare := 1 + g.swarm.Below(4) // from one in two to one in five
-	all := cards()
+	all := allEpisodes()
 	if g.config.FaultFree {
-		all = operatorCards()
+		all = operatorEpisodes()
 	}
 	for _, c := range all {
-		copies := c.copies
+		copies := c.weight
 		if c.name == "toggle" {
 			copies += 2
 		} else if !g.swarm.Chance(1, 1+rare) {
 			continue
 		}
 		for range copies {
-			deck = append(deck, c)
+			chosen = append(chosen, c)
 		}
 	}
-	for i := range deck {
-		k := i + int(g.draw.Below(uint64(len(deck)-i)))
-		deck[i], deck[k] = deck[k], deck[i]
+	for i := range chosen {
+		k := i + int(g.rng.Below(uint64(len(chosen)-i)))
+		chosen[i], chosen[k] = chosen[k], chosen[i]
 	}
 	most := 1 + int(g.swarm.Below(uint64(g.config.Cards)))
-	return deck[:min(len(deck), most)]
+	return chosen[:min(len(chosen), most)]
 }
 
-// play adds a card to the plan. If six attempts contradict the plan, the card is left out.
-func (g *generator) play(c card) {
+// addEpisode generates an instance of an episode and commits it. It tries up to six times to find one that fits
+// the constraints and avoids Config.Without, and otherwise skips the episode.
+func (g *generator) addEpisode(c episode) {
 	const attempts = 6
 	for range attempts {
-		d := c.deal(g)
+		d := c.generate(g)
 		if d == nil {
 			return
 		}
@@ -59,14 +63,15 @@ func (g *generator) play(c card) {
 			continue
 		}
 		if g.commit(d) {
-			g.dealt = append(g.dealt, c.name)
+			g.episodeNames = append(g.episodeNames, c.name)
 			return
 		}
 	}
 }
 
-// outage notes that nodes are down for a while.
-func (d *draft) outage(g *generator, ids []sim.NodeID, from, to sim.Time) {
+// markDown records that the nodes are down between from and to, and that the leader is uncertain if one is a
+// controller.
+func (d *draft) markDown(g *generator, ids []sim.NodeID, from, to sim.Time) {
 	for _, id := range ids {
 		d.busy = append(d.busy, span{id, from, to.Add(2 * sim.Second)})
 		if g.isController(id) {
@@ -88,58 +93,60 @@ func (d *draft) add(at sim.Time, verb string, fill func(s *plan.Directive)) {
 	d.steps = append(d.steps, s)
 }
 
-func (d *draft) nodes(at sim.Time, verb string, names ...string) {
+func (d *draft) addForNodes(at sim.Time, verb string, names ...string) {
 	d.add(at, verb, func(s *plan.Directive) { s.Nodes = names })
 }
 
-func processCards() []card {
-	return []card{
-		{"crash", 2, func(g *generator) *draft { return g.crashCard(0) }},
-		{"crash-within", 2, func(g *generator) *draft { return g.crashCard(1 + int(g.draw.Below(12))) }},
-		{"crash-leader", 2, crashLeader},
-		{"restart", 3, restartCard},
-		{"pause", 2, pauseCard},
-		{"wipe", 1, wipeCard},
-		{"skew", 1, skewCard},
-		{"overload", 1, overloadCard},
-		{"lag", 2, lagCard},
-		{"read-only", 1, readOnlyCard},
-		{"transfer", 1, transferCard},
-		{"elect", 1, electCard},
-		{"member", 3, memberCard},
-		{"snapshot", 1, snapshotCard},
+// processEpisodes returns the episodes that inject faults into processes or change the raft cluster.
+func processEpisodes() []episode {
+	return []episode{
+		{"crash", 2, func(g *generator) *draft { return g.crashEpisode(0) }},
+		{"crash-within", 2, func(g *generator) *draft { return g.crashEpisode(1 + int(g.rng.Below(12))) }},
+		{"crash-leader", 2, crashLeaderEpisode},
+		{"restart", 3, restartEpisode},
+		{"pause", 2, pauseEpisode},
+		{"wipe", 1, wipeEpisode},
+		{"skew", 1, skewEpisode},
+		{"overload", 1, overloadEpisode},
+		{"lag", 2, lagEpisode},
+		{"read-only", 1, readOnlyEpisode},
+		{"transfer", 1, transferEpisode},
+		{"elect", 1, electEpisode},
+		{"member", 3, membershipEpisode},
+		{"snapshot", 1, snapshotEpisode},
 	}
 }
 
-// crashCard kills some processes and starts them again later. If after is not 0, it kills them in the middle of a
+// crashEpisode kills some processes and starts them again later. If after is not 0, it kills them in the middle of a
 // step.
-func (g *generator) crashCard(after int) *draft {
-	ids := g.anyNodes()
-	down := g.oneOf(50, 1000, 5000, 20_000, 60_000, 180_000)
+func (g *generator) crashEpisode(after int) *draft {
+	ids := g.pickNodes()
+	down := g.pickMillis(50, 1000, 5000, 20_000, 60_000, 180_000)
 	at := g.pickTime(down)
 	d := &draft{}
 	d.add(at, "crash", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), after })
 	if after > 0 {
 		down = max(down, 15*sim.Second) // the next step may be a heartbeat away
 	}
-	d.outage(g, ids, at, at.Add(down))
-	d.nodes(at.Add(down), "start", g.names(ids)...)
+	d.markDown(g, ids, at, at.Add(down))
+	d.addForNodes(at.Add(down), "start", g.names(ids)...)
 	return d
 }
 
-// crashLeader kills the leader.
-func crashLeader(g *generator) *draft {
-	down := g.oneOf(1000, 10_000, 60_000)
+// crashLeaderEpisode kills whichever controller leads, half of the time in the middle of a step, and starts it
+// again later.
+func crashLeaderEpisode(g *generator) *draft {
+	down := g.pickMillis(1000, 10_000, 60_000)
 	at := g.pickTime(down)
 	d := &draft{}
 	d.needLeader = []sim.Time{at}
 	d.add(at, "crash", func(s *plan.Directive) {
 		s.Nodes = []string{plan.GroupLeader}
 		if g.chance(1, 2) {
-			s.Count = 1 + int(g.draw.Below(8))
+			s.Count = 1 + int(g.rng.Below(8))
 		}
 	})
-	d.nodes(at.Add(down), "start", plan.GroupControllers)
+	d.addForNodes(at.Add(down), "start", plan.GroupControllers)
 	d.anyControllersDown(g, at, at.Add(down), 1)
 	return d
 }
@@ -165,9 +172,9 @@ func (d *draft) anyControllersDown(g *generator, from, to sim.Time, n int) {
 	d.unsureLeader = append(d.unsureLeader, span{0, from, to.Add(electionMax)})
 }
 
-// restartCard restarts one process, some, or many, as OpenZiti's chaos tests do.
-func restartCard(g *generator) *draft {
-	ids := g.anyNodes()
+// restartEpisode restarts one process, some, or many, as OpenZiti's chaos tests do.
+func restartEpisode(g *generator) *draft {
+	ids := g.pickNodes()
 	if g.chance(1, 4) {
 		ids = nil
 		for i := range g.plan.Routers {
@@ -175,8 +182,8 @@ func restartCard(g *generator) *draft {
 				ids = append(ids, sim.NodeID(1+g.plan.Controllers+g.plan.Spares+i))
 			}
 		}
-		for range g.draw.Below(4) {
-			if id := g.controller(); !slices.Contains(ids, id) {
+		for range g.rng.Below(4) {
+			if id := g.pickController(); !slices.Contains(ids, id) {
 				ids = append(ids, id)
 			}
 		}
@@ -184,51 +191,53 @@ func restartCard(g *generator) *draft {
 	if len(ids) == 0 {
 		return nil
 	}
-	down := g.oneOf(0, 200, 1000, 5000, 30_000)
+	down := g.pickMillis(0, 200, 1000, 5000, 30_000)
 	at := g.pickTime(down)
 	d := &draft{}
 	d.add(at, "restart", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), down })
-	d.outage(g, ids, at, at.Add(max(down, harness.RestartDown)))
+	d.markDown(g, ids, at, at.Add(max(down, harness.RestartDown)))
 	return d
 }
 
-// pauseCard pauses processes and resumes them later.
-func pauseCard(g *generator) *draft {
-	ids := g.anyNodes()
-	length := g.oneOf(500, 2000, 6000, 15_000, 60_000)
+// pauseEpisode pauses random processes or the current leader, and resumes them later.
+func pauseEpisode(g *generator) *draft {
+	ids := g.pickNodes()
+	length := g.pickMillis(500, 2000, 6000, 15_000, 60_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	names := g.names(ids)
 	if g.plan.Controllers > 1 && g.chance(1, 3) {
 		names = []string{plan.GroupLeader}
 		d.needLeader = []sim.Time{at}
-		d.nodes(at, "pause", names...)
+		d.addForNodes(at, "pause", names...)
 		d.anyControllersDown(g, at, at.Add(length), 1)
-		d.nodes(at.Add(length), "resume", g.allControllers()...)
+		d.addForNodes(at.Add(length), "resume", g.allControllers()...)
 		return d
 	}
-	d.nodes(at, "pause", names...)
-	d.outage(g, ids, at, at.Add(length))
-	d.nodes(at.Add(length), "resume", names...)
+	d.addForNodes(at, "pause", names...)
+	d.markDown(g, ids, at, at.Add(length))
+	d.addForNodes(at.Add(length), "resume", names...)
 	return d
 }
 
-func wipeCard(g *generator) *draft {
-	id := g.router()
+func wipeEpisode(g *generator) *draft {
+	id := g.pickRouter()
 	at := g.pickTime(0)
 	d := &draft{}
-	d.nodes(at, "wipe", g.name(id))
-	d.outage(g, []sim.NodeID{id}, at, at)
+	d.addForNodes(at, "wipe", g.name(id))
+	d.markDown(g, []sim.NodeID{id}, at, at)
 	return d
 }
 
-func skewCard(g *generator) *draft {
-	ids := g.anyNodes()
-	by := g.oneOf(100, 500, 2000, 10_000, 60_000)
+// skewEpisode sets the clocks of some nodes ahead or back for a while. Either jump of a controller's clock may
+// cause an election.
+func skewEpisode(g *generator) *draft {
+	ids := g.pickNodes()
+	by := g.pickMillis(100, 500, 2000, 10_000, 60_000)
 	if g.chance(1, 2) {
 		by = -by
 	}
-	length := g.oneOf(5000, 60_000)
+	length := g.pickMillis(5000, 60_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.add(at, "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
@@ -240,10 +249,12 @@ func skewCard(g *generator) *draft {
 	return d
 }
 
-func overloadCard(g *generator) *draft {
-	ids := g.anyNodes()
-	x := []int{2, 5, 20, 100}[g.draw.Below(4)]
-	length := g.oneOf(5000, 30_000, 120_000)
+// overloadEpisode slows some nodes down by a factor of 2 to 100 for a while. Above 5, a controller may lose its
+// leadership.
+func overloadEpisode(g *generator) *draft {
+	ids := g.pickNodes()
+	x := []int{2, 5, 20, 100}[g.rng.Below(4)]
+	length := g.pickMillis(5000, 30_000, 120_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.add(at, "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), x })
@@ -254,15 +265,16 @@ func overloadCard(g *generator) *draft {
 	return d
 }
 
-// lagCard makes controllers apply the log late.
-func lagCard(g *generator) *draft {
-	ids := []sim.NodeID{g.controller()}
+// lagEpisode makes one or two controllers apply log entries late for a while. No write is scheduled until they
+// have caught up.
+func lagEpisode(g *generator) *draft {
+	ids := []sim.NodeID{g.pickController()}
 	if g.chance(1, 3) {
 		ids = append(ids, ids[0]%sim.NodeID(g.plan.Controllers)+1)
 		ids = slices.Compact(ids)
 	}
-	by := g.oneOf(20, 100, 500, 3000, 10_000, 30_000)
-	length := g.oneOf(5000, 20_000, 60_000, 180_000)
+	by := g.pickMillis(20, 100, 500, 3000, 10_000, 30_000)
+	length := g.pickMillis(5000, 20_000, 60_000, 180_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
@@ -274,8 +286,8 @@ func lagCard(g *generator) *draft {
 	return d
 }
 
-func readOnlyCard(g *generator) *draft {
-	length := g.oneOf(3000, 20_000, 120_000, 300_000)
+func readOnlyEpisode(g *generator) *draft {
+	length := g.pickMillis(3000, 20_000, 120_000, 300_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.add(at, "read-only", func(s *plan.Directive) { s.Word = "on" })
@@ -285,36 +297,38 @@ func readOnlyCard(g *generator) *draft {
 	return d
 }
 
-func transferCard(g *generator) *draft {
+// transferEpisode has the leader hand over, to a random voter or to any.
+func transferEpisode(g *generator) *draft {
 	at := g.pickTime(0)
 	d := &draft{}
 	d.needLeader = []sim.Time{at}
 	d.add(at, "transfer", func(s *plan.Directive) {
 		if g.chance(2, 3) {
-			s.Nodes = []string{controllerName(int(g.draw.Below(uint64(g.plan.Voters))))}
+			s.Nodes = []string{controllerName(int(g.rng.Below(uint64(g.plan.Voters))))}
 		}
 	})
 	d.leaderMayChange(at, at)
 	return d
 }
 
-func electCard(g *generator) *draft {
-	id := sim.NodeID(1 + g.draw.Below(uint64(g.plan.Voters)))
+func electEpisode(g *generator) *draft {
+	id := sim.NodeID(1 + g.rng.Below(uint64(g.plan.Voters)))
 	at := g.pickTime(0)
 	d := &draft{}
-	d.nodes(at, "elect", g.name(id))
+	d.addForNodes(at, "elect", g.name(id))
 	d.alive = []span{{id, at, at}}
 	d.leaderMayChange(at, at)
 	return d
 }
 
-// memberCard lets a controller join or leave. At most one leaves, so that a majority remains.
-func memberCard(g *generator) *draft {
+// membershipEpisode has a spare controller join or a voter leave. At most one leaves per scenario, and only out of
+// three or more voters, so that a majority remains. It returns nil if neither is possible.
+func membershipEpisode(g *generator) *draft {
 	p := g.plan
 	at := g.pickTime(0)
 	d := &draft{}
-	d.orders = []order{{at, at, 500 * sim.Millisecond}}
-	if g.tried["join"] < p.Spares && (g.chance(1, 2) || g.members || p.Voters < 3) {
+	d.writes = []operatorWrite{{at, at, 500 * sim.Millisecond}}
+	if g.tried["join"] < p.Spares && (g.chance(1, 2) || g.memberLeaves || p.Voters < 3) {
 		name := controllerName(p.Controllers + g.tried["join"])
 		g.tried["join"]++
 		d.add(at, "join", func(s *plan.Directive) {
@@ -324,21 +338,21 @@ func memberCard(g *generator) *draft {
 			}
 		})
 	} else {
-		if g.members || p.Voters < 3 {
+		if g.memberLeaves || p.Voters < 3 {
 			return nil
 		}
-		d.nodes(at, "leave", controllerName(int(g.draw.Below(uint64(p.Voters)))))
-		g.members = true
+		d.addForNodes(at, "leave", controllerName(int(g.rng.Below(uint64(p.Voters)))))
+		g.memberLeaves = true
 	}
 	d.leaderMayChange(at.Add(1*sim.Second), at.Add(40*sim.Second))
 	return d
 }
 
-func snapshotCard(g *generator) *draft {
-	id := g.controller()
+func snapshotEpisode(g *generator) *draft {
+	id := g.pickController()
 	at := g.pickTime(0)
 	d := &draft{}
-	d.nodes(at, "snapshot", g.name(id))
+	d.addForNodes(at, "snapshot", g.name(id))
 	d.alive = []span{{id, at, at}}
 	return d
 }

@@ -5,10 +5,10 @@ import (
 	"gyre/sim"
 )
 
-// Recipes are episodes whose parts belong together. Each is a situation that is likely to go wrong, judging by
-// OpenZiti's code.
-func recipes() []card {
-	return []card{
+// recipes returns the episodes that combine several faults into a situation that OpenZiti's code is likely to
+// mishandle.
+func recipes() []episode {
+	return []episode{
 		{"spin", 2, spinRecipe},
 		{"upgrade", 1, upgradeRecipe},
 		{"router-then-leader", 1, routerThenLeader},
@@ -20,9 +20,10 @@ func recipes() []card {
 	}
 }
 
-// spinRecipe: a controller connects again and is asked about sessions it never knew (ziti#1936).
+// spinRecipe breaks a control channel, so that the controller reconnects and is asked about sessions that it never
+// knew (ziti#1936).
 func spinRecipe(g *generator) *draft {
-	router, ctl := g.router(), g.controller()
+	router, ctl := g.pickRouter(), g.pickController()
 	at := g.pickTime(0)
 	d := &draft{}
 	pair := plan.Pair{From: g.name(router), To: g.name(ctl), Both: true}
@@ -33,73 +34,77 @@ func spinRecipe(g *generator) *draft {
 	return d
 }
 
-// upgradeRecipe: a service is removed just before the cluster becomes read-only.
+// upgradeRecipe retires a service just before the cluster becomes read-only for some minutes, as it does during an
+// upgrade.
 func upgradeRecipe(g *generator) *draft {
-	service, on := g.service()
-	length := g.oneOf(120_000, 300_000)
+	service, on := g.pickService()
+	length := g.pickMillis(120_000, 300_000)
 	at := g.pickTime(length)
-	on1 := at.Add(g.write() + g.oneOf(1, 20, 100))
+	on1 := at.Add(g.writeLatency() + g.pickMillis(1, 20, 100))
 	d := &draft{}
 	d.add(at, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	d.add(on1, "read-only", func(s *plan.Directive) { s.Word = "on" })
 	d.add(on1.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
-	d.orders = []order{{at, at, on1.Sub(at) - 1}}
+	d.writes = []operatorWrite{{at, at, on1.Sub(at) - 1}}
 	d.busy = []span{{0, on1, on1.Add(length)}}
 	d.noWrites = []span{{0, on1, on1.Add(length + sim.Second)}}
 	return d
 }
 
-// routerThenLeader: a router restarts, and the leader dies before it has validated what the router left behind.
+// routerThenLeader restarts or wipes a router and then crashes the leader, possibly before it has validated the
+// terminators that the router left behind. It needs three voters.
 func routerThenLeader(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
 	}
-	router := g.router()
-	after := g.oneOf(0, 500, 5000, 20_000, 40_000)
-	down := g.oneOf(2000, 30_000)
+	router := g.pickRouter()
+	after := g.pickMillis(0, 500, 5000, 20_000, 40_000)
+	down := g.pickMillis(2000, 30_000)
 	at := g.pickTime(after + down)
 	crash := at.Add(after)
 	d := &draft{}
 	d.needLeader = []sim.Time{crash}
-	verb := []string{"restart", "wipe"}[g.draw.Below(2)]
-	d.nodes(at, verb, g.name(router))
+	verb := []string{"restart", "wipe"}[g.rng.Below(2)]
+	d.addForNodes(at, verb, g.name(router))
 	d.busy = []span{{router, at, at.Add(3 * sim.Second)}}
-	d.nodes(crash, "crash", plan.GroupLeader)
-	d.nodes(crash.Add(down), "start", plan.GroupControllers)
+	d.addForNodes(crash, "crash", plan.GroupLeader)
+	d.addForNodes(crash.Add(down), "start", plan.GroupControllers)
 	d.anyControllersDown(g, crash, crash.Add(down), 1)
 	return d
 }
 
-// frozenLeader: the leader is paused while services change, and still believes that it leads when it resumes.
+// frozenLeader pauses the leader while a service is retired and hosted again, so that it resumes as a stale
+// leader. It needs three voters.
 func frozenLeader(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
 	}
-	service, on := g.service()
-	length := g.oneOf(5000, 15_000, 60_000)
+	service, on := g.pickService()
+	length := g.pickMillis(5000, 15_000, 60_000)
 	at := g.pickTime(length + 2*sim.Second)
-	freeze := at.Add(g.oneOf(0, 20, 500))
+	freeze := at.Add(g.pickMillis(0, 20, 500))
 	d := &draft{}
 	d.needLeader = []sim.Time{freeze}
-	d.order(at, "retire", service, on)
-	d.order(freeze.Add(g.oneOf(0, 100, 2000)), "host", service, on)
-	d.nodes(freeze, "pause", plan.GroupLeader)
-	d.nodes(freeze.Add(length), "resume", g.allControllers()...)
+	d.addWrite(at, "retire", service, on)
+	d.addWrite(freeze.Add(g.pickMillis(0, 100, 2000)), "host", service, on)
+	d.addForNodes(freeze, "pause", plan.GroupLeader)
+	d.addForNodes(freeze.Add(length), "resume", g.allControllers()...)
 	d.anyControllersDown(g, freeze, freeze.Add(length), 1)
 	return d
 }
 
-// coldStart: a controller connects, fails at once, and comes back.
+// coldStart crashes a controller, or partitions it from the routers, within the first three seconds, and brings it
+// back soon after.
 func coldStart(g *generator) *draft {
-	id := g.controller()
-	at := sim.Time(g.oneOf(20, 200, 1000, 3000))
-	back := at.Add(g.oneOf(1000, 4000, 10_000))
+	id := g.pickController()
+	at := sim.Time(g.pickMillis(20, 200, 1000, 3000))
+	back := at.Add(g.pickMillis(1000, 4000, 10_000))
 	d := &draft{}
 	name := g.name(id)
 	if g.chance(1, 2) {
-		d.nodes(at, "crash", name)
-		d.nodes(back, "start", name)
-		d.outage(g, []sim.NodeID{id}, at, back)
+		d.addForNodes(at, "crash", name)
+		d.addForNodes(back, "start", name)
+		d.markDown(g, []sim.NodeID{id}, at, back)
 		return d
 	}
 	pair := plan.Pair{From: name, To: plan.GroupRouters, Both: true}
@@ -109,43 +114,45 @@ func coldStart(g *generator) *draft {
 	return d
 }
 
-// laggingPolicy: a policy changes while a follower applies the log late.
+// laggingPolicy retires and hosts a service while a follower applies the log late, so that routers can read stale
+// policies from it. It first forces an election, in order to know a follower. It needs three voters.
 func laggingPolicy(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
 	}
-	service, on := g.service()
-	by := g.oneOf(3000, 10_000, 30_000)
-	leader := sim.NodeID(1 + g.draw.Below(uint64(g.plan.Voters)))
+	service, on := g.pickService()
+	by := g.pickMillis(3000, 10_000, 30_000)
+	leader := sim.NodeID(1 + g.rng.Below(uint64(g.plan.Voters)))
 	follower := leader%sim.NodeID(g.plan.Voters) + 1
 	start := g.pickTime(electionMax + by + 10*sim.Second)
 	at := start.Add(electionMax)
 	d := &draft{}
-	d.nodes(start, "elect", g.name(leader))
+	d.addForNodes(start, "elect", g.name(leader))
 	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = []string{g.name(follower)}, by })
-	order := at.Add(g.oneOf(0, 500, 2000))
-	d.add(order, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
-	d.add(order.Add(g.oneOf(100, 1000, 5000)), "host", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
+	writeAt := at.Add(g.pickMillis(0, 500, 2000))
+	d.add(writeAt, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
+	d.add(writeAt.Add(g.pickMillis(100, 1000, 5000)), "host", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	end := at.Add(by + 10*sim.Second)
 	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
 	d.alive = []span{{leader, start, end}, {follower, start, end}}
-	d.needLeader = []sim.Time{start, at, order, order.Add(5 * sim.Second)}
+	d.needLeader = []sim.Time{start, at, writeAt, writeAt.Add(5 * sim.Second)}
 	d.unsureLeader = []span{{0, start + 1, at - 1}}
 	d.noWrites = []span{{0, start + 1, at - 1}, {0, end.Add(-by), end.Add(by)}}
 	return d
 }
 
-// followersOnly: a router is connected to followers only, while the leader is alive.
+// followersOnly partitions a router from the leader, so that it reaches only followers. Half of the time a service
+// changes meanwhile.
 func followersOnly(g *generator) *draft {
-	router := g.name(g.router())
-	length := g.oneOf(10_000, 45_000, 180_000)
+	router := g.name(g.pickRouter())
+	length := g.pickMillis(10_000, 45_000, 180_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	d.needLeader = []sim.Time{at}
 	d.add(at, "cut", func(s *plan.Directive) { s.Pairs = []plan.Pair{{From: router, To: plan.GroupLeader, Both: true}} })
 	if g.chance(1, 2) {
-		service, on := g.service()
-		d.order(at.Add(g.oneOf(100, 3000)), []string{"delete", "retire"}[g.draw.Below(2)], service, on)
+		service, on := g.pickService()
+		d.addWrite(at.Add(g.pickMillis(100, 3000)), []string{"delete", "retire"}[g.rng.Below(2)], service, on)
 	}
 	d.add(at.Add(length), "heal", func(s *plan.Directive) {})
 	return d
@@ -153,14 +160,14 @@ func followersOnly(g *generator) *draft {
 
 // rollingRecipe restarts one controller after the other.
 func rollingRecipe(g *generator) *draft {
-	gap := g.oneOf(5000, 20_000, 60_000)
+	gap := g.pickMillis(5000, 20_000, 60_000)
 	n := min(g.plan.Controllers, 5)
 	at := g.pickTime(sim.Duration(n) * gap)
 	d := &draft{}
 	for i := range n {
 		id, from := sim.NodeID(i+1), at.Add(sim.Duration(i)*gap)
-		d.nodes(from, "restart", g.name(id))
-		d.outage(g, []sim.NodeID{id}, from, from.Add(sim.Second))
+		d.addForNodes(from, "restart", g.name(id))
+		d.markDown(g, []sim.NodeID{id}, from, from.Add(sim.Second))
 	}
 	return d
 }

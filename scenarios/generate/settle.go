@@ -9,10 +9,10 @@ import (
 	"gyre/sim"
 )
 
-// settleFor returns how long the settle phase must be for every property to get a verdict. It starts with the last
-// outside event, which may be the last attempt of the operator, and adds the checker's bound for convergence. release
-// is the one that will play the plan; 0 is any.
-func settleFor(p *plan.Plan, release model.Release) sim.Duration {
+// settleDuration returns how long the settle phase must be for every property to get a verdict. That is the time
+// for which the operator may still retry, plus the checker's bound for convergence, rounded down to minutes, plus
+// two minutes. release is the one that will run the scenario; 0 takes the maximum over all.
+func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	params := model.DefaultParams()
 	for _, s := range p.Settings {
 		if err := params.Set(s.Name, s.Value); err != nil {

@@ -17,8 +17,8 @@ func parse(t *testing.T, steps string) *plan.Plan {
 	return p
 }
 
-// TestSettleStart: the quiet phase begins when the last fault is over, not when it begins.
-func TestSettleStart(t *testing.T) {
+// TestSettleStartsAfterLastFaultEnds: the quiet phase begins when the last fault is over, not when it begins.
+func TestSettleStartsAfterLastFaultEnds(t *testing.T) {
 	for steps, want := range map[string]sim.Duration{
 		"10s crash ctl1\n": 10 * sim.Second,
 		"10s cut rtr1<->ctl1 for=20s\n15s crash ctl1\n": 30 * sim.Second,
@@ -31,8 +31,8 @@ func TestSettleStart(t *testing.T) {
 	}
 }
 
-// TestShift: what repeats until some time does so for as long when it is moved, and nothing moves before the start.
-func TestShift(t *testing.T) {
+// TestShiftKeepsLengthOfRepetition: what repeats until some time does so for as long when it is moved, and nothing moves before the start.
+func TestShiftKeepsLengthOfRepetition(t *testing.T) {
 	for by, want := range map[sim.Duration][2]sim.Duration{
 		5 * sim.Second: {15 * sim.Second, 95 * sim.Second}, -sim.Minute: {0, 80 * sim.Second},
 	} {

@@ -48,11 +48,11 @@ type Survey struct {
 	applied map[sim.NodeID]sim.Time // the last entry, by controller
 
 	// the present step
-	stamp   sim.Stamp
-	later   bool // the node has taken another step at the same time
-	matters bool
-	effects int
-	cuts    []int // numbers of effects after which something outlives the process
+	stamp           sim.Stamp
+	repeatedInstant bool // the node has taken another step at the same time
+	matters         bool
+	effects         int
+	crashPoints     []int // numbers of effects after which something outlives the process
 }
 
 // NewSurvey returns an observer for one run of a plan.
@@ -68,42 +68,45 @@ func (s *Survey) Enough() bool { return s.stamp.At > s.until || len(s.sites) > S
 
 // Sites returns the sites of the run that was watched, in order of time, at most SitesMax of them.
 func (s *Survey) Sites() []Site {
-	s.finish()
+	s.finishStep()
 	return s.sites[:min(len(s.sites), SitesMax)]
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It finishes the previous step and, if this one delivers a message that matters to
+// terminators, records a site for losing it. If the receiver answers from a recently changed database, it also
+// records one for a stale read.
 func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
-	s.finish()
-	s.stamp, s.later = stamp, s.steps[stamp.Node] == stamp.At
+	s.finishStep()
+	s.stamp, s.repeatedInstant = stamp, s.steps[stamp.Node] == stamp.At
 	s.steps[stamp.Node] = stamp.At
 	if in.Kind != sim.Deliver || stamp.At > s.until {
 		return
 	}
 	switch {
-	case reads(in.Msg.Kind):
+	case readsDatabase(in.Msg.Kind):
 		if since, ok := s.applied[stamp.Node]; ok && stamp.At.Sub(since) <= sweepStale {
 			s.add(Site{Kind: StaleRead, At: stamp.At, Node: stamp.Node, Since: since})
 		}
 		fallthrough
-	case news(in.Msg.Kind):
+	case triggersAction(in.Msg.Kind):
 		s.matters = true
 		s.add(Site{Kind: MissedEvent, At: stamp.At, Node: stamp.Node, Peer: in.From})
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It notes each effect that outlives the process, a relevant message or a disk
+// write, as a possible crash point, and when each controller last applied a log entry.
 func (s *Survey) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	s.effects++
 	switch e.Kind {
 	case sim.Send:
-		if reads(e.Msg.Kind) || news(e.Msg.Kind) {
+		if readsDatabase(e.Msg.Kind) || triggersAction(e.Msg.Kind) {
 			s.matters = true
-			s.cuts = append(s.cuts, s.effects)
+			s.crashPoints = append(s.crashPoints, s.effects)
 		}
 	case sim.Save, sim.Erase:
 		s.matters = true
-		s.cuts = append(s.cuts, s.effects)
+		s.crashPoints = append(s.crashPoints, s.effects)
 	case sim.Note:
 		if e.Msg.Kind == model.NoteApplied {
 			s.applied[s.stamp.Node] = s.stamp.At
@@ -114,17 +117,17 @@ func (s *Survey) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 // Event implements sim.Observer.
 func (s *Survey) Event(sim.Time, sim.Outside) {}
 
-// finish records the crash points of the last step: before it, and after each effect that outlives the process. Timers
+// finishStep records the crash points of the last step: before it, and after each effect that outlives the process. Timers
 // and notes die with the process, so a crash after one of them is the same as a crash before it. If a node takes
 // several steps at one time, a plan can only name the first.
-func (s *Survey) finish() {
-	if s.matters && !s.later && s.stamp.At > 0 && s.stamp.At <= s.until {
+func (s *Survey) finishStep() {
+	if s.matters && !s.repeatedInstant && s.stamp.At > 0 && s.stamp.At <= s.until {
 		s.add(Site{Kind: CrashPoint, At: s.stamp.At, Node: s.stamp.Node})
-		for _, n := range s.cuts {
+		for _, n := range s.crashPoints {
 			s.add(Site{Kind: CrashPoint, At: s.stamp.At, Node: s.stamp.Node, After: n})
 		}
 	}
-	s.matters, s.effects, s.cuts = false, 0, s.cuts[:0]
+	s.matters, s.effects, s.crashPoints = false, 0, s.crashPoints[:0]
 }
 
 // add records a site once. A plan cannot distinguish two steps of one node at one time.
@@ -140,8 +143,8 @@ func (s *Survey) add(site Site) {
 	s.sites = append(s.sites, site)
 }
 
-// reads reports whether a controller answers a message of this kind from its own database.
-func reads(k model.Kind) bool {
+// readsDatabase reports whether a controller answers a message of this kind from its own database.
+func readsDatabase(k model.Kind) bool {
 	switch k {
 	case model.CreateRequest, model.RemoveRequest, model.ValidateReply, model.ValidateSessions, model.ListServices,
 		model.Subscribe, model.Forward:
@@ -150,8 +153,8 @@ func reads(k model.Kind) bool {
 	return false
 }
 
-// news reports whether a message of this kind can make its receiver act.
-func news(k model.Kind) bool {
+// triggersAction reports whether a message of this kind can make its receiver act.
+func triggersAction(k model.Kind) bool {
 	switch k {
 	case model.CtrlAddresses, model.LeaderIs, model.CreateReply, model.RemoveReply, model.ValidateRequest,
 		model.SessionRemoved, model.ServiceList, model.DataState, model.ChangeSet, model.ForwardReply:
@@ -195,6 +198,6 @@ func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 	if q.SettleAt > 0 {
 		q.SettleAt = max(q.SettleAt, settleStart(q))
 	}
-	q.Settle = max(q.Settle, settleFor(q, 0))
+	q.Settle = max(q.Settle, settleDuration(q, 0))
 	return q
 }

@@ -85,7 +85,7 @@ func (d *disturbed) wrong() string {
 
 // Each disturbance of a sweep has the intended effect: the process dies at the right place, the read is stale, or the
 // message is lost. Each is a valid plan.
-func TestSweepTakesHold(t *testing.T) {
+func TestSweepInjectsIntendedFault(t *testing.T) {
 	p := plantest.Parse(t, little)
 	for _, a := range longtest.Or([]model.Algorithm{plantest.Algorithm(t, "ziti-2.1.0")}, model.Algorithms()) {
 		survey := generate.NewSurvey(p)

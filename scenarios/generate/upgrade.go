@@ -9,29 +9,29 @@ import (
 // upgradeTo is the release that generated plans upgrade to. Verdicts use the final release, so it is the strictest.
 const upgradeTo = "ziti-2.1.0"
 
-// upgrade adds an upgrade to one plan in twenty-four. It has a random stream of its own, so the other plans do not
+// maybeAddUpgrade adds an upgrade to one plan in twenty-four. It has a random stream of its own, so the other plans do not
 // change because of it.
-func (g *generator) upgrade(s sim.Stream) {
+func (g *generator) maybeAddUpgrade(s sim.Stream) {
 	if s.Chance(1, 24) {
-		g.draw = s
-		g.play(card{"upgrade", 1, upgradeCard})
+		g.rng = s
+		g.addEpisode(episode{"upgrade", 1, upgradeEpisode})
 	}
 }
 
-// upgradeCard upgrades the controllers one by one, then all routers: OpenZiti asks for that order. Nothing can be
+// upgradeEpisode upgrades the controllers one by one, then all routers: OpenZiti asks for that order. Nothing can be
 // written in between. A spare controller would join with the old release and stop all writes again, so plans with
 // spares are not upgraded.
-func upgradeCard(g *generator) *draft {
+func upgradeEpisode(g *generator) *draft {
 	if g.plan.Spares > 0 {
 		return nil
 	}
-	gap := g.oneOf(2000, 5000, 20_000, 60_000)
+	gap := g.pickMillis(2000, 5000, 20_000, 60_000)
 	length := gap * sim.Duration(g.plan.Controllers+1)
 	at := g.pickTime(length)
 	d := &draft{}
 	become := func(at sim.Time, names []string, ids []sim.NodeID) {
 		d.add(at, "upgrade", func(s *plan.Directive) { s.Nodes, s.Word = names, upgradeTo })
-		d.outage(g, ids, at, at.Add(harness.RestartDown))
+		d.markDown(g, ids, at, at.Add(harness.RestartDown))
 	}
 	for i := range g.plan.Controllers {
 		become(at.Add(gap*sim.Duration(i)), []string{controllerName(i)}, []sim.NodeID{sim.NodeID(i + 1)})

@@ -35,7 +35,7 @@ func (p *Plan) Clone() *Plan {
 // DropRouters removes the routers numbered from+1 to to. The routers after them get lower numbers.
 func (p *Plan) DropRouters(from, to int) {
 	p.Routers -= to - from
-	p.rename(func(name string) string { return renumber(name, "rtr", from, to) })
+	p.renameNodes(func(name string) string { return renumber(name, "rtr", from, to) })
 }
 
 // DropControllers removes controllers in the same way; members come before spares.
@@ -44,7 +44,7 @@ func (p *Plan) DropControllers(from, to int) {
 	p.Controllers -= members
 	p.Spares -= to - from - members
 	p.Voters = max(1, min(p.Voters, p.Controllers))
-	p.rename(func(name string) string { return renumber(name, "ctl", from, to) })
+	p.renameNodes(func(name string) string { return renumber(name, "ctl", from, to) })
 }
 
 // DropSDKs removes sdk lines, and whatever names their processes. The processes after them get lower numbers.
@@ -57,7 +57,7 @@ func (p *Plan) DropSDKs(from, to int) {
 		}
 	}
 	p.SDKs = slices.Delete(slices.Clone(p.SDKs), from, to)
-	p.rename(func(name string) string { return renumber(name, "sdk", first, last) })
+	p.renameNodes(func(name string) string { return renumber(name, "sdk", first, last) })
 }
 
 // renumber returns the new name of a node after the nodes from+1 to to were removed; empty if it is one of them.
@@ -72,42 +72,43 @@ func renumber(name, stem string, from, to int) string {
 	return stem + strconv.Itoa(n-(to-from))
 }
 
-// rename gives every node a new name. It drops whatever names only nodes whose new name is empty.
-func (p *Plan) rename(name func(string) string) {
-	p.Services = keep(p.Services, func(s *Service) bool {
-		s.On = names(s.On, name)
+// renameNodes applies name to every node that the scenario mentions. An empty result means that the node was
+// removed: lines that are left without nodes are deleted, and so is a partition with fewer than two sides.
+func (p *Plan) renameNodes(name func(string) string) {
+	p.Services = filterMap(p.Services, func(s *Service) bool {
+		s.On = renameAll(s.On, name)
 		return len(s.On) > 0
 	})
-	p.Versions = keep(p.Versions, func(v *Version) bool {
-		v.Nodes = names(v.Nodes, name)
+	p.Versions = filterMap(p.Versions, func(v *Version) bool {
+		v.Nodes = renameAll(v.Nodes, name)
 		return len(v.Nodes) > 0
 	})
-	p.Twins = keep(p.Twins, func(t *[2]string) bool {
+	p.Twins = filterMap(p.Twins, func(t *[2]string) bool {
 		t[0], t[1] = name(t[0]), name(t[1])
 		return t[0] != "" && t[1] != ""
 	})
 	p.renameVia(name)
-	p.Broken = names(p.Broken, name)
-	p.Links = keep(p.Links, func(l *LinkSetting) bool {
+	p.Broken = renameAll(p.Broken, name)
+	p.Links = filterMap(p.Links, func(l *LinkSetting) bool {
 		l.From, l.To = name(l.From), name(l.To)
 		return l.From != "" && l.To != ""
 	})
-	p.Steps = keep(p.Steps, func(d *Directive) bool {
-		had := len(d.Nodes) + len(d.Pairs) + len(d.Groups)
+	p.Steps = filterMap(p.Steps, func(d *Directive) bool {
+		operandsBefore := len(d.Nodes) + len(d.Pairs) + len(d.Groups)
 		sides := len(d.Groups)
-		d.Nodes = names(d.Nodes, name)
-		d.Pairs = keep(d.Pairs, func(a *Pair) bool {
+		d.Nodes = renameAll(d.Nodes, name)
+		d.Pairs = filterMap(d.Pairs, func(a *Pair) bool {
 			a.From, a.To = name(a.From), name(a.To)
 			return a.From != "" && a.To != ""
 		})
-		d.Groups = keep(d.Groups, func(side *[]string) bool {
-			*side = names(*side, name)
+		d.Groups = filterMap(d.Groups, func(side *[]string) bool {
+			*side = renameAll(*side, name)
 			return len(*side) > 0
 		})
 		if sides > 0 && len(d.Groups) < 2 {
 			return false
 		}
-		return had == 0 || len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
+		return operandsBefore == 0 || len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
 	})
 }
 
@@ -115,7 +116,7 @@ func (p *Plan) rename(name func(string) string) {
 func (p *Plan) renameVia(name func(string) string) {
 	p.SDKs = slices.Clone(p.SDKs)
 	for i := len(p.SDKs) - 1; i >= 0; i-- {
-		p.SDKs[i].Via = names(p.SDKs[i].Via, name)
+		p.SDKs[i].Via = renameAll(p.SDKs[i].Via, name)
 		p.SDKs[i].Legacy = name(p.SDKs[i].Legacy)
 		if len(p.SDKs[i].Via) == 0 {
 			p.DropSDKs(i, i+1)
@@ -123,8 +124,8 @@ func (p *Plan) renameVia(name func(string) string) {
 	}
 }
 
-// names renames a list of nodes, each once.
-func names(list []string, name func(string) string) []string {
+// renameAll maps a list of node names through name, and drops empty results and duplicates.
+func renameAll(list []string, name func(string) string) []string {
 	var out []string
 	for _, old := range list {
 		if n := name(old); n != "" && !slices.Contains(out, n) {
@@ -134,8 +135,8 @@ func names(list []string, name func(string) string) []string {
 	return out
 }
 
-// keep returns the items for which good returns true. good may change an item.
-func keep[T any](list []T, good func(*T) bool) []T {
+// filterMap returns copies of the items for which good returns true. good may modify the copy that it is given.
+func filterMap[T any](list []T, good func(*T) bool) []T {
 	var out []T
 	for i := range list {
 		if item := list[i]; good(&item) {

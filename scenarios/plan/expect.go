@@ -13,7 +13,8 @@ func (p *Plan) Expects(property string) bool {
 	return slices.ContainsFunc(p.Expect, func(e Expectation) bool { return e.Property == property })
 }
 
-// Want returns the expected verdict of an algorithm on a property.
+// Want returns the line that states the expected verdict of an algorithm on a property, and whether the scenario
+// has one.
 func (p *Plan) Want(property, algorithm string) (Line, bool) {
 	for i := range p.Expect {
 		if p.Expect[i].Property != property {
@@ -28,8 +29,8 @@ func (p *Plan) Want(property, algorithm string) (Line, bool) {
 	return Line{}, false
 }
 
-// expected returns the property of a line that begins a block of expectations.
-func expected(line string) (property string, ok bool) {
+// parseExpectLine returns the property that a line "expect PROPERTY" names. ok is false for any other line.
+func parseExpectLine(line string) (property string, ok bool) {
 	words := strings.Fields(line)
 	if len(words) < 2 || words[0] != "expect" {
 		return "", false
@@ -40,8 +41,9 @@ func expected(line string) (property string, ok bool) {
 // isFence reports whether a line is ----. Editors make longer dashes of some of the signs.
 func isFence(line string) bool { return line != "" && strings.Trim(line, "-–—―") == "" }
 
-// verdictOf parts a line of a block into the algorithm and what it comes to. A comment may follow.
-func verdictOf(line string) (algorithm, text string) {
+// splitVerdictLine splits a line of an expect block into the algorithm and its expected verdict, without a
+// trailing comment.
+func splitVerdictLine(line string) (algorithm, text string) {
 	line = strings.TrimSpace(line)
 	if blank := strings.IndexFunc(line, unicode.IsSpace); blank >= 0 {
 		line, text = line[:blank], line[blank:]
@@ -61,8 +63,9 @@ func Update(text string, got func(property string) []Line) string {
 	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	var out []string
 	for i := 0; i < len(lines); i++ {
+		// Copy every line. After an expect line, consume its block and emit the merged one.
 		out = append(out, lines[i])
-		property, ok := expected(lines[i])
+		property, ok := parseExpectLine(lines[i])
 		if !ok {
 			continue
 		}
@@ -72,7 +75,7 @@ func Update(text string, got func(property string) []Line) string {
 		}
 		old := []Line{}
 		for i++; i < len(lines) && strings.TrimSpace(lines[i]) != ""; i++ {
-			if _, next := expected(lines[i]); next {
+			if _, next := parseExpectLine(lines[i]); next {
 				lines = slices.Insert(lines, i, "")
 				break
 			}
@@ -80,20 +83,22 @@ func Update(text string, got func(property string) []Line) string {
 				out = append(out, lines[i])
 				continue
 			}
-			algorithm, rest := verdictOf(lines[i])
+			algorithm, rest := splitVerdictLine(lines[i])
 			old = append(old, Line{Algorithm: algorithm, Text: rest})
 		}
 		i--
-		block := table(merge(old, got(property)))
+		block := formatVerdictLines(mergeLines(old, got(property)))
 		out = append(out, strings.Split(strings.TrimSuffix(block, "\n"), "\n")...)
 	}
 	return strings.Join(out, end)
 }
 
-// merge replaces old lines by new ones. Known algorithms come first, in their order, then the others.
-func merge(old, now []Line) []Line {
+// mergeLines combines the lines of an expect block with new results; for an algorithm in both, the new line wins.
+// Known algorithms come first, in the order of model.Algorithms, followed by the others in their order of
+// appearance.
+func mergeLines(old, updated []Line) []Line {
 	texts := map[string]string{}
-	for _, l := range slices.Concat(old, now) {
+	for _, l := range slices.Concat(old, updated) {
 		texts[l.Algorithm] = l.Text
 	}
 	lines := []Line{}
@@ -106,7 +111,7 @@ func merge(old, now []Line) []Line {
 	for _, a := range model.Algorithms() {
 		add(a.Name)
 	}
-	for _, l := range slices.Concat(old, now) {
+	for _, l := range slices.Concat(old, updated) {
 		add(l.Algorithm)
 	}
 	return lines

@@ -19,7 +19,7 @@ type Help struct {
 // Directives describes every line that a plan can have, the head first.
 func Directives() []Help {
 	var list []Help
-	for _, h := range heads() {
+	for _, h := range headerLines() {
 		list = append(list, h.Help)
 	}
 	for _, f := range timeline.forms {
@@ -56,16 +56,16 @@ func Text(d *Directive) string {
 	return d.Verb
 }
 
-// headLine describes a line of the head.
-type headLine struct {
+// headerLine describes one kind of header line: its help text and the function that parses its arguments.
+type headerLine struct {
 	Help
 	read func(p *parser, args []string)
 }
 
-// heads returns the lines of the head, and also settle and expect, which come after the timeline and are read by the
-// parser itself.
-func heads() []headLine {
-	list := []headLine{
+// headerLines returns the grammar of a scenario's header. It also lists settle and expect for the help text; those
+// follow the timeline and have no read function, because the parser handles them itself.
+func headerLines() []headerLine {
+	list := []headerLine{
 		{Help{Usage: "cluster controllers=N routers=N [voters=N] [spares=N]",
 			Text: "The controllers ctl1, ctl2, ... and the routers rtr1, rtr2, ... Spares are more controllers, with " +
 				"the next numbers, which wait for join."},

@@ -4,7 +4,9 @@ import (
 	"gyre/sim"
 )
 
-// EachHosted visits the terminators that the head asks for: service, router and number, in the order of the text.
+// EachHosted calls visit for each service and router that the header pairs up, in the order of the text, with the
+// number of terminators that the router should create. With each=N, the services of a line are dealt round-robin
+// to its routers.
 func (p *Plan) EachHosted(visit func(service string, router sim.NodeID, count int)) {
 	for i := range p.Services {
 		s := &p.Services[i]
@@ -23,7 +25,9 @@ func (p *Plan) EachHosted(visit func(service string, router sim.NodeID, count in
 	}
 }
 
-// Resolve returns the ids of nodes and groups, each once, in the order of the names. leader is the present leader.
+// Resolve expands names of nodes and groups into node ids, without duplicates and in the order of the names. The
+// group "leader" stands for the given leader, or for nothing if that is 0. Ids are numbered from 1: controllers,
+// then routers, then SDK processes.
 func (p *Plan) Resolve(names []string, leader sim.NodeID) []sim.NodeID {
 	var ids []sim.NodeID
 	seen := map[sim.NodeID]bool{}

@@ -16,14 +16,14 @@ import (
 // has a line for each mistake, such as `leader-spin.txt:14: slow: unknown node "rtr9" (have ctl1, ctl2, rtr1)`.
 func Parse(name, text string) (*Plan, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // a byte order mark, which some editors write
-	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, heads: heads()}
+	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, headerLines: headerLines()}
 	switch {
 	case strings.TrimSpace(text) == "":
-		return nil, fmt.Errorf("%s: it is empty: a scenario starts with its story, in lines of #", name)
+		return nil, fmt.Errorf("%s: the file is empty: a scenario starts with a description in # comment lines", name)
 	case len(text) > TextMax:
 		return nil, fmt.Errorf("%s: %d bytes are too many (at most %d)", name, len(text), TextMax)
 	}
-	if line, why := illegible(text); why != "" {
+	if line, why := findIllegalChar(text); why != "" {
 		return nil, fmt.Errorf("%s:%d: %s", name, line, why)
 	}
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
@@ -32,21 +32,22 @@ func Parse(name, text string) (*Plan, error) {
 	}
 	for i, line := range lines {
 		p.line = i + 1
-		p.read(line)
-		if p.hopeless || len(p.errs) >= errorsMax {
+		p.parseLine(line)
+		if p.abort || len(p.errs) >= errorsMax {
 			break
 		}
 	}
-	p.finish()
+	p.checkComplete()
 	if len(p.errs) > 0 {
 		return nil, errors.Join(p.errs...)
 	}
 	return p.plan, nil
 }
 
-// illegible returns the line of the first character that is not allowed, and the reason. A control character could
-// make a terminal show another plan than the one that is played.
-func illegible(text string) (int, string) {
+// findIllegalChar returns the line of the first invalid UTF-8 sequence or control character, and an error text;
+// the text is empty if there is none. Control characters are refused because they could make a terminal show a
+// different scenario from the one that runs.
+func findIllegalChar(text string) (int, string) {
 	line := 1
 	for i, r := range text {
 		switch {
@@ -54,9 +55,9 @@ func illegible(text string) (int, string) {
 			line++
 		case r == '\t' || r == '\r' && strings.HasPrefix(text[i:], "\r\n"):
 		case r == utf8.RuneError && !strings.HasPrefix(text[i:], string(utf8.RuneError)):
-			return line, "it is not UTF-8 (save it as UTF-8)"
+			return line, "invalid UTF-8 (save the file as UTF-8)"
 		case unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r):
-			return line, fmt.Sprintf("it has the control character %U (take it out)", r)
+			return line, fmt.Sprintf("illegal control character %U (remove it)", r)
 		}
 	}
 	return 0, ""
@@ -89,63 +90,66 @@ const (
 )
 
 type parser struct {
-	heads    []headLine
-	file     string
-	line     int
-	plan     *Plan
-	section  section
-	cluster  bool
-	settled  bool
-	seen     map[string]int // lines and names that may come only once, with their line numbers
-	services int            // declared so far
-	writes   int            // writes of the operator so far
-	errs     []error
-	hopeless bool // stop, because the lines that follow cannot be understood
+	headerLines []headerLine
+	file        string
+	line        int
+	plan        *Plan
+	section     section
+	sawCluster  bool           // sawCluster is set once the cluster line has been read.
+	sawSettle   bool           // sawSettle is set once the settle line has been read.
+	seen        map[string]int // lines and names that may come only once, with their line numbers
+	services    int            // declared so far
+	writes      int            // writes of the operator so far
+	errs        []error
+	// abort stops parsing, because the remaining lines would only cause follow-up errors.
+	abort bool
 }
 
-// fail records an error at the present line.
-func (p *parser) fail(verb, format string, args ...any) {
+// errorf records an error at the present line.
+func (p *parser) errorf(verb, format string, args ...any) {
 	p.errs = append(p.errs, fmt.Errorf("%s:%d: %s: %s", p.file, p.line, verb, fmt.Sprintf(format, args...)))
 }
 
-// once records an error if key was seen before.
-func (p *parser) once(verb, key, what string) {
+// checkUnique records an error if key has occurred on an earlier line. what names the duplicate in the message.
+func (p *parser) checkUnique(verb, key, what string) {
 	if first := p.seen[key]; first > 0 {
-		p.fail(verb, "%s is on line %d already", what, first)
+		p.errorf(verb, "%s is on line %d already", what, first)
 		return
 	}
 	p.seen[key] = p.line
 }
 
-// read handles one line. Blanks around it do not matter, nor does the sign > of a quotation.
-func (p *parser) read(line string) {
+// parseLine dispatches one line according to the current section. It tolerates what pasting adds: surrounding
+// white space, the > of a quoted mail, and Markdown code fences.
+func (p *parser) parseLine(line string) {
 	line = strings.TrimSpace(strings.TrimLeft(strings.TrimSpace(line), "> "))
-	_, next := expected(line)
-	more := line != "" && !next // of a block of expectations
+	_, startsExpect := parseExpectLine(line)
+	continuesBlock := line != "" && !startsExpect // of a block of expectations
 	switch {
 	case strings.HasPrefix(line, "```"): // copied out of a page together with what is around the scenario
 	case isFence(line) && p.section != inFence:
-		p.fail("expect", "%s comes once, directly below expect", fence)
-	case p.section == inFence && more:
-		p.fence(line)
-	case p.section == inLines && more && line[0] != '#':
-		p.expectation(line)
+		p.errorf("expect", "%s comes once, directly below expect", fence)
+	case p.section == inFence && continuesBlock:
+		p.parseFence(line)
+	case p.section == inLines && continuesBlock && line[0] != '#':
+		p.parseExpectedVerdict(line)
 	case line == "":
-		p.blank()
+		p.parseBlankLine()
 	case line[0] == '#':
-		p.comment(line)
+		p.parseComment(line)
 	default:
 		if p.section < inHead {
 			if len(p.plan.Story) == 0 {
-				p.fail("story", "a scenario starts with its story, a paragraph of lines of #")
+				p.errorf("description", "a scenario starts with a description in # comment lines")
 			}
 			p.section = inHead
 		}
-		p.directive(p.lists(harness.Words(line)))
+		p.parseDirective(p.joinNodeLists(harness.Words(line)))
 	}
 }
 
-func (p *parser) blank() {
+// parseBlankLine handles an empty line, which ends the description or an expect block.
+func (p *parser) parseBlankLine() {
 	switch p.section {
 	case inStory:
 		p.section = inHead
@@ -154,7 +158,8 @@ func (p *parser) blank() {
 	}
 }
 
-func (p *parser) comment(line string) {
+// parseComment adds a comment line to the description. Comments after the first paragraph are ignored.
+func (p *parser) parseComment(line string) {
 	if p.section > inStory {
 		return
 	}
@@ -165,56 +170,58 @@ func (p *parser) comment(line string) {
 	}
 }
 
-// directive handles a line that is neither empty nor a comment.
-func (p *parser) directive(words []string) {
+// parseDirective parses a line that is neither empty nor a comment: an optional time, a verb and its arguments. It
+// enforces the order of sections (cluster line, rest of the header, timeline, settle, expect) and hands the
+// arguments to the parser for that verb.
+func (p *parser) parseDirective(words []string) {
 	timed := words[0][0] >= '0' && words[0][0] <= '9'
 	var at sim.Time
 	if timed {
 		d, err := sim.ParseDuration(words[0])
 		if err != nil {
-			p.fail("time", "%v", err)
+			p.errorf("time", "%v", err)
 			return
 		}
 		at, words = sim.Time(d), words[1:]
 		if len(words) == 0 {
-			p.fail("time", "a directive is missing after %s", d)
+			p.errorf("time", "a directive is missing after %s", d)
 			return
 		}
 	}
 	verb, args := harness.CanonicalVerb(words[0]), words[1:]
-	form, h := Form(verb), (*headLine)(nil)
+	form, header := Form(verb), (*headerLine)(nil)
 	if form == nil || verb == "connect" && !timed && p.section != inTimeline { // connect is in both
-		form, h = nil, p.headLine(verb)
+		form, header = nil, p.findHeaderLine(verb)
 	}
 	switch {
-	case form == nil && h == nil:
-		p.unknown(verb)
-	case !p.cluster && verb != "cluster":
-		p.fail(verb, "the head starts with the cluster (write cluster controllers=3 routers=2)")
-		p.hopeless = true
+	case form == nil && header == nil:
+		p.reportUnknownVerb(verb)
+	case !p.sawCluster && verb != "cluster":
+		p.errorf(verb, "the header must start with the cluster line (write cluster controllers=3 routers=2)")
+		p.abort = true
 	case verb == "settle":
-		p.settle(at, args)
+		p.parseSettle(at, args)
 	case verb == "expect":
-		p.expect(timed, args)
-	case p.settled:
-		p.fail(verb, "nothing but expect comes after settle")
-	case h != nil && timed:
-		p.fail(verb, "it belongs to the head and takes no time (write %s)", h.Usage)
-	case h != nil && p.section == inTimeline:
-		p.fail(verb, "it belongs to the head, above the first line with a time")
-	case h != nil:
-		h.read(p, args)
+		p.parseExpect(timed, args)
+	case p.sawSettle:
+		p.errorf(verb, "only expect may follow settle")
+	case header != nil && timed:
+		p.errorf(verb, "a header line has no time (write %s)", header.Usage)
+	case header != nil && p.section == inTimeline:
+		p.errorf(verb, "a header line must come before the first line with a time")
+	case header != nil:
+		header.read(p, args)
 	case !timed:
-		p.fail(verb, "it needs a time in front (write %s)", form.Usage)
+		p.errorf(verb, "missing time (write %s)", form.Usage)
 	default:
 		p.section = inTimeline
-		p.step(at, form, args)
+		p.parseStep(at, form, args)
 	}
 }
 
-// headLine returns the head line with a verb, or nil.
-func (p *parser) headLine(verb string) *headLine {
-	for _, h := range p.heads {
+// findHeaderLine returns the kind of header line that begins with verb, or nil.
+func (p *parser) findHeaderLine(verb string) *headerLine {
+	for _, h := range p.headerLines {
 		if h.Verb == verb {
 			return &h
 		}
@@ -222,88 +229,94 @@ func (p *parser) headLine(verb string) *headLine {
 	return nil
 }
 
-// finish checks that the plan is complete.
-func (p *parser) finish() {
+// checkComplete records an error if the description, the cluster line or the settle line is missing. It stays
+// silent after other errors, which may be the cause.
+func (p *parser) checkComplete() {
 	if len(p.errs) > 0 {
 		return
 	}
 	switch {
 	case len(p.plan.Story) == 0:
-		p.fail("story", "a scenario starts with its story, a paragraph of lines of #")
-	case !p.cluster:
-		p.fail("cluster", "it is missing (write cluster controllers=3 routers=2)")
-	case !p.settled:
-		p.fail("settle", "it is missing: a scenario ends with it (write settle 10m)")
+		p.errorf("description", "a scenario starts with a description in # comment lines")
+	case !p.sawCluster:
+		p.errorf("cluster", "missing line (write cluster controllers=3 routers=2)")
+	case !p.sawSettle:
+		p.errorf("settle", "missing line: it must end the timeline (write settle 10m)")
 	}
 }
 
-// settle handles the line that ends the timeline.
-func (p *parser) settle(at sim.Time, args []string) {
-	p.once("settle", "settle", "settle")
-	p.settled, p.section = true, afterSettle
+// parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline. at is 0 if the line has no
+// time.
+func (p *parser) parseSettle(at sim.Time, args []string) {
+	p.checkUnique("settle", "settle", "settle")
+	p.sawSettle, p.section = true, afterSettle
 	if len(args) == 2 {
 		nodes, ok := strings.CutPrefix(args[1], "without=")
 		if ok {
-			p.plan.Broken, args = p.nodes("settle", nodes, "NODES"), args[:1]
+			p.plan.Broken, args = p.parseNodes("settle", nodes, "NODES"), args[:1]
 		}
 	}
 	if len(args) != 1 {
-		p.fail("settle", "it takes one span (write settle 10m), and perhaps without=ctl3")
+		p.errorf("settle", "expected one duration (write settle 10m), optionally followed by without=ctl3")
 		return
 	}
 	d, err := sim.ParseDuration(args[0])
 	switch {
 	case err != nil:
-		p.fail("settle", "%v", err)
+		p.errorf("settle", "%v", err)
 	case d == 0:
-		p.fail("settle", "it must be longer than 0s")
+		p.errorf("settle", "the duration must be longer than 0s")
 	case d > settleMax:
-		p.fail("settle", "%s is too long (at most %s)", d, settleMax)
+		p.errorf("settle", "%s is too long (at most %s)", d, settleMax)
 	}
-	p.after("settle", at)
+	p.checkTime("settle", at)
 	p.plan.Settle, p.plan.SettleAt = d, at
 }
 
-// after records an error if a time is before that of the line above, or too late.
-func (p *parser) after(verb string, at sim.Time) {
+// checkTime records an error if at is earlier than the previous directive or beyond settleMax. A settle line
+// without a time is exempt from the first check.
+func (p *parser) checkTime(verb string, at sim.Time) {
 	if n := len(p.plan.Steps); n > 0 && at < p.plan.Steps[n-1].At && (at > 0 || verb != "settle") {
-		p.fail(verb, "%s lies before the line above (%s)", at, p.plan.Steps[n-1].At)
+		p.errorf(verb, "%s is earlier than the previous line (%s)", at, p.plan.Steps[n-1].At)
 	}
 	if at > sim.Time(settleMax) {
-		p.fail(verb, "%s is too late (at most %s)", at, settleMax)
+		p.errorf(verb, "%s is too late (at most %s)", at, settleMax)
 	}
 }
 
-// expect starts a block of expectations.
-func (p *parser) expect(timed bool, args []string) {
+// parseExpect parses "expect PROPERTY", which starts a block of expected verdicts. Each property may have one
+// block, after the settle line.
+func (p *parser) parseExpect(timed bool, args []string) {
 	switch {
 	case timed || len(args) == 0:
-		p.fail("expect", "it takes a property and no time (write expect no-spin)")
-	case !p.settled:
-		p.fail("expect", "it comes after settle")
+		p.errorf("expect", "expected a property and no time (write expect no-spin)")
+	case !p.sawSettle:
+		p.errorf("expect", "must come after settle")
 	default:
 		name := strings.Join(args, " ")
-		p.once("expect", "expect "+name, name)
-		p.knownProperty(name)
+		p.checkUnique("expect", "expect "+name, name)
+		p.checkProperty(name)
 		p.plan.Expect = append(p.plan.Expect, Expectation{Property: name, Line: p.line})
 		p.section = inFence
 	}
 }
 
-func (p *parser) fence(line string) {
+// parseFence checks that the line after "expect PROPERTY" is the ---- separator.
+func (p *parser) parseFence(line string) {
 	p.section = inLines
 	if !isFence(line) {
-		p.fail("expect", "the next line must be %s, and the verdicts come below it", fence)
+		p.errorf("expect", "the next line must be %s, and the verdicts come below it", fence)
 	}
 }
 
-// expectation handles one line of a block: an algorithm and its expected verdict.
-func (p *parser) expectation(line string) {
-	algorithm, text := verdictOf(line)
+// parseExpectedVerdict adds a line "ALGORITHM VERDICT" to the current expect block. The algorithm must be known
+// and may appear once per block.
+func (p *parser) parseExpectedVerdict(line string) {
+	algorithm, text := splitVerdictLine(line)
 	e := &p.plan.Expect[len(p.plan.Expect)-1]
 	for _, l := range e.Lines {
 		if l.Algorithm == algorithm {
-			p.fail("expect", "%s is on line %d already", algorithm, l.Line)
+			p.errorf("expect", "%s is on line %d already", algorithm, l.Line)
 			return
 		}
 	}
@@ -312,11 +325,11 @@ func (p *parser) expectation(line string) {
 		for _, a := range model.Algorithms() {
 			names = append(names, a.Name)
 		}
-		p.fail("expect", "unknown algorithm %q (%s)", algorithm, Have(names))
+		p.errorf("expect", "unknown algorithm %q (%s)", algorithm, Have(names))
 		return
 	}
 	if text == "" {
-		p.fail("expect", "%s: what it comes to is missing", algorithm)
+		p.errorf("expect", "%s: missing verdict", algorithm)
 		return
 	}
 	e.Lines = append(e.Lines, Line{Algorithm: algorithm, Text: text, Line: p.line})

@@ -7,38 +7,40 @@ import (
 	"gyre/sim"
 )
 
-// checkAmount limits the repetitions of a directive, its terminators, and the writes of all directives together.
-func (p *parser) checkAmount(d *Directive, usage harness.Usage) {
-	turns := int64(1)
+// checkWorkLimits bounds the work that a directive can cause, so that a short file cannot ask for an endless run.
+// It limits the directive's repetitions, the terminators that it creates, and the policy writes of the whole
+// timeline.
+func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
+	repetitions := int64(1)
 	if usage.Has("every=") {
-		turns += int64(d.Until.Sub(d.At) / d.Span)
+		repetitions += int64(d.Until.Sub(d.At) / d.Span)
 	}
-	if turns > TurnsMax {
-		p.fail(d.Verb, "%d turns are too many (at most %d): write a longer every= or an earlier until=", turns, TurnsMax)
+	if repetitions > TurnsMax {
+		p.errorf(d.Verb, "%d repetitions are too many (at most %d): write a longer every= or an earlier until=", repetitions, TurnsMax)
 		return
 	}
 	requests := max(1, len(p.plan.Resolve(d.Nodes, 0)))
 	switch {
 	case usage.Has("SERVICE"):
-		requests *= p.plan.size(d.Service)
+		requests *= p.plan.serviceCount(d.Service)
 	case strings.HasPrefix(d.Verb, "tunneler"): // it affects every service of the router
 		requests *= 1 + p.services
 	case !strings.HasPrefix(d.Verb, "touch"):
 		return
 	}
 	if n := requests * d.Count; n > HostedMax {
-		p.fail(d.Verb, "%d terminators are too many (at most %d)", n, HostedMax)
+		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, HostedMax)
 		return
 	}
 	before := p.writes
-	p.writes += requests * int(turns)
+	p.writes += requests * int(repetitions)
 	if before <= WritesMax && p.writes > WritesMax { // report it once
-		p.fail(d.Verb, "with it the timeline has %d changes of policy, which are too many (at most %d)", p.writes, WritesMax)
+		p.errorf(d.Verb, "the timeline now has %d policy changes, which is too many (at most %d)", p.writes, WritesMax)
 	}
 }
 
-// size returns how many services a directive is about.
-func (p *Plan) size(service string) int {
+// serviceCount returns how many services a name stands for: one, or the whole family for the group "services".
+func (p *Plan) serviceCount(service string) int {
 	if service != GroupServices {
 		return 1
 	}
@@ -52,25 +54,27 @@ func (p *Plan) size(service string) int {
 // checkLinks refuses a directive about links that do not exist, because it would do nothing.
 func (p *parser) checkLinks(d *Directive) {
 	for _, pair := range d.Pairs {
-		if !p.linked(d.Verb, pair) {
+		if !p.checkLinkExists(d.Verb, pair) {
 			return
 		}
 	}
 	if len(d.Groups) > 0 && !p.plan.anyLinkBetween(d.Groups) {
-		p.fail(d.Verb, "there is no link between these groups (a node is of the first that names it; "+
+		p.errorf(d.Verb, "there is no link between these groups (a node belongs to the first group that names it; "+
 			"routers do not talk to routers)")
 	}
 }
 
-// linked reports whether a pair in the text stands for an existing link, and records an error if it does not.
-func (p *parser) linked(verb string, pair Pair) bool {
+// checkLinkExists reports whether a pair names at least one link that exists, and records an error if it does not.
+// Since any controller may become the leader, a pair with "leader" is accepted if it is a link for some choice of
+// leader.
+func (p *parser) checkLinkExists(verb string, pair Pair) bool {
 	routers := func(name string) bool { return name == GroupRouters || IsRouter(name) }
 	if routers(pair.From) && routers(pair.To) {
-		p.fail(verb, "%s is no link: routers do not talk to routers", pair)
+		p.errorf(verb, "%s is not a link: routers do not talk to routers", pair)
 		return false
 	}
 	if isSDK(pair.From) && isSDK(pair.To) {
-		p.fail(verb, "%s is no link: programs with SDKs talk to routers and controllers", pair)
+		p.errorf(verb, "%s is not a link: programs with SDKs talk to routers and controllers", pair)
 		return false
 	}
 	if IsGroup(pair.From) && IsGroup(pair.To) { // a group may have no links at all
@@ -83,7 +87,7 @@ func (p *parser) linked(verb string, pair Pair) bool {
 			return true
 		}
 	}
-	p.fail(verb, "%s is no link: both ends are the same controller", pair)
+	p.errorf(verb, "%s is not a link: both ends are the same controller", pair)
 	return false
 }
 

@@ -7,26 +7,26 @@ import (
 	"gyre/sim"
 )
 
-// step reads a line of the timeline.
-func (p *parser) step(at sim.Time, form *harness.Form, args []string) {
+// parseStep parses and validates the arguments of a timed directive, and appends it to the timeline.
+func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	before := len(p.errs)
 	d := Directive{At: at, Verb: form.Usage.Verb(), Line: p.line}
-	p.after(d.Verb, at)
-	if err := form.Usage.Read(&d, args, nouns{p.plan}); err != nil {
+	p.checkTime(d.Verb, at)
+	if err := form.Usage.Read(&d, args, nameChecker{p.plan}); err != nil {
 		if d.Verb == "join" && d.Nodes == nil && p.plan.Spares == 0 {
 			err = fmt.Errorf("%w; spares=1 in the cluster line adds one that can join", err)
 		}
-		p.fail(d.Verb, "%v", err)
+		p.errorf(d.Verb, "%v", err)
 	}
 	if len(p.errs) > before {
 		return
 	}
 	if form.Usage.Has("until=") && d.Until < d.At {
-		p.fail(d.Verb, "until=%s lies before %s", d.Until, d.At)
+		p.errorf(d.Verb, "until=%s is earlier than %s", d.Until, d.At)
 		return
 	}
 	if d.Until > sim.Time(settleMax) || d.At.Add(d.For) > sim.Time(settleMax) {
-		p.fail(d.Verb, "it ends too late (at most %s)", settleMax)
+		p.errorf(d.Verb, "ends too late (at most %s)", settleMax)
 		return
 	}
 	if !form.Usage.Has("ROUTER->ROUTER") { // written like a link, but it is none
@@ -36,7 +36,7 @@ func (p *parser) step(at sim.Time, form *harness.Form, args []string) {
 		p.newOrUnknownService(&d, form.Declares)
 	}
 	if len(p.errs) == before {
-		p.checkAmount(&d, form.Usage)
+		p.checkWorkLimits(&d, form.Usage)
 	}
 	p.plan.Steps = append(p.plan.Steps, d)
 }
@@ -46,12 +46,12 @@ func (p *parser) newOrUnknownService(d *Directive, declares bool) {
 	switch {
 	case d.Service == GroupServices:
 		if p.seen[GroupServices] == 0 {
-			p.fail(d.Verb, "services stands for those of a services line, and there is none")
+			p.errorf(d.Verb, "the group services needs a services line in the header")
 		}
 	case declares:
-		p.newService(d.Verb, d.Service)
+		p.declareService(d.Verb, d.Service)
 	default:
 		names := p.plan.Names().Services[1:]
-		p.fail(d.Verb, "unknown service %q (%s; host, bind and allow declare new ones)", d.Service, Have(names))
+		p.errorf(d.Verb, "unknown service %q (%s; host, bind and allow declare new ones)", d.Service, Have(names))
 	}
 }

@@ -108,7 +108,8 @@ const (
 	GroupServices    = "services" // the services that a services line declares
 )
 
-// Names returns the names of the plan's nodes and services by number.
+// Names returns the tables from ids to names for the scenario's nodes and services; index 0 is unused. Services
+// are numbered in order of first mention: service lines, then sdk lines, then the timeline.
 func (p *Plan) Names() *model.Names {
 	n := &model.Names{Nodes: []string{""}, Services: []string{""}}
 	for i := range p.Controllers + p.Spares {

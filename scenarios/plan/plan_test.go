@@ -49,7 +49,7 @@ func FuzzParse(f *testing.F) {
 }
 
 // Every directive has usage, a sentence, and a built-in scenario that uses it, or a reason why none does.
-func TestDirectives(t *testing.T) {
+func TestEveryDirectiveIsDocumentedAndUsed(t *testing.T) {
 	used := map[string]bool{}
 	for _, file := range append(scenarios.Builtin(), scenarios.BugStories()...) {
 		for line := range strings.Lines(file.Text) {
@@ -73,7 +73,7 @@ func TestDirectives(t *testing.T) {
 }
 
 // Parse reads the text that String prints back to an equal plan.
-func TestRoundTrip(t *testing.T) {
+func TestPrintedScenarioParsesBackEqual(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := plantest.Plan(t)
 		text := want.String()
@@ -93,7 +93,7 @@ func TestRoundTrip(t *testing.T) {
 }
 
 // A range stands for its names, and four or more consecutive names are printed as a range.
-func TestRanges(t *testing.T) {
+func TestNodeRangesParseAndPrint(t *testing.T) {
 	p := plantest.Parse(t, "# x\n\ncluster controllers=1 routers=12\nservice web on rtr1..rtr3,rtr5..rtr9\nseed 1\n\n"+
 		"5s crash rtr2..rtr6,rtr8,rtr10..rtr12\nsettle 1m\n")
 	if n := len(p.Steps[0].Nodes); n != 9 || p.Steps[0].Nodes[8] != "rtr12" {
@@ -111,15 +111,15 @@ func TestRanges(t *testing.T) {
 }
 
 // A twin has one original, and an original is not a twin itself.
-func TestTwins(t *testing.T) {
+func TestTwinChainsAreRefused(t *testing.T) {
 	const head = "# x\n\ncluster controllers=1 routers=3\nservice web on rtr1\nseed 1\n"
 	p := plantest.Parse(t, head+"twin rtr2 of rtr1\nsettle 1m\n")
 	if again := plantest.Parse(t, p.String()); len(again.Twins) != 1 || again.Twins[0] != [2]string{"rtr2", "rtr1"} {
 		t.Errorf("%q", again.Twins)
 	}
 	for _, c := range [][2]string{
-		{"twin rtr2", "twin: it takes two routers (write twin rtr2 of rtr1)"},
-		{"twin rtr2 of ctl1", "twin: ctl1 is no router"},
+		{"twin rtr2", "twin: expected two routers (write twin rtr2 of rtr1)"},
+		{"twin rtr2 of ctl1", "twin: ctl1 is not a router"},
 		{"twin rtr2 of rtr9", `twin: unknown node "rtr9"`},
 		{"twin rtr1 of rtr1", "twin: rtr1 cannot be its own twin"},
 		{"twin rtr2 of routers", "twin: it takes one name, not routers"},
@@ -133,8 +133,8 @@ func TestTwins(t *testing.T) {
 	}
 }
 
-// TestDropSDKs: when the second of three sdk lines goes, so does what names its programs, and the third one's move up.
-func TestDropSDKs(t *testing.T) {
+// TestDropSDKsRenumbersLaterProcesses: when the second of three sdk lines goes, so does what names its programs, and the third one's move up.
+func TestDropSDKsRenumbersLaterProcesses(t *testing.T) {
 	parse := func(lines string) *plan.Plan {
 		p, err := plan.Parse("x", pair+lines+"settle 1m\n")
 		if err != nil {

@@ -15,7 +15,7 @@ func (p *Plan) String() string {
 		b.WriteString(strings.TrimRight("# "+line, " ") + "\n")
 	}
 	b.WriteByte('\n')
-	p.printHead(&b)
+	p.printHeader(&b)
 	b.WriteByte('\n')
 	for i := range p.Steps {
 		fmt.Fprintf(&b, "%-8s %s\n", sim.Duration(p.Steps[i].At), Text(&p.Steps[i]))
@@ -30,7 +30,7 @@ func (p *Plan) String() string {
 	b.WriteByte('\n')
 	for i := range p.Expect {
 		fmt.Fprintf(&b, "\nexpect %s\n%s\n", p.Expect[i].Property, fence)
-		b.WriteString(table(p.Expect[i].Lines))
+		b.WriteString(formatVerdictLines(p.Expect[i].Lines))
 	}
 	return b.String()
 }
@@ -38,7 +38,8 @@ func (p *Plan) String() string {
 // fence separates the property of an expectation from its lines.
 const fence = "----"
 
-func (p *Plan) printHead(b *strings.Builder) {
+// printHeader writes the header lines in their canonical order, omitting options that have their default value.
+func (p *Plan) printHeader(b *strings.Builder) {
 	fmt.Fprintf(b, "cluster controllers=%d routers=%d", p.Controllers, p.Routers)
 	if p.Voters != p.Controllers {
 		fmt.Fprintf(b, " voters=%d", p.Voters)
@@ -63,7 +64,7 @@ func (p *Plan) printHead(b *strings.Builder) {
 		b.WriteByte('\n')
 	}
 	for i := range p.SDKs {
-		b.WriteString(p.SDKs[i].text() + "\n")
+		b.WriteString(p.SDKs[i].format() + "\n")
 	}
 	fmt.Fprintf(b, "seed %s\n", p.Seed)
 	for _, s := range p.Settings {
@@ -90,8 +91,8 @@ func (p *Plan) printHead(b *strings.Builder) {
 	}
 }
 
-// table aligns the lines of an expectation in two columns.
-func table(lines []Line) string {
+// formatVerdictLines aligns the lines of an expectation in two columns.
+func formatVerdictLines(lines []Line) string {
 	width := 0
 	for _, l := range lines {
 		width = max(width, len(l.Algorithm))

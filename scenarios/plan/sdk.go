@@ -47,13 +47,13 @@ func (p *Plan) sdkNames() []string {
 	return names
 }
 
-// Plays returns the reason why an algorithm cannot play the plan, or nil.
+// Plays returns nil if the algorithm can run the scenario, and otherwise the reason why it cannot.
 func (p *Plan) Plays(a model.Algorithm) error {
 	if len(p.SDKs) > 0 && a.Release >= model.Reference {
-		return fmt.Errorf("%s: %s hosts nothing for programs with an SDK (play it with a release)", p.Name, a.Name)
+		return fmt.Errorf("%s: %s does not support hosting through an SDK (run it with a release)", p.Name, a.Name)
 	}
 	if a.Release >= model.Reference && len(p.OtherReleases(a.Release, &model.Params{})) > 0 {
-		return fmt.Errorf("%s: its nodes run several releases, and %s speaks to itself only (play it with a release)",
+		return fmt.Errorf("%s: its nodes run several releases, and %s works only with itself (run it with a release)",
 			p.Name, a.Name)
 	}
 	return nil
@@ -96,44 +96,46 @@ func (p *Plan) EachSDK(visit func(s *SDKs, host sim.NodeID)) {
 	}
 }
 
-// readSDK reads SERVICE via ROUTERS [x=N] [max=N] [legacy=CTL] [client=NAME].
+// readSDK parses the arguments of "sdk SERVICE via ROUTERS [x=N] [max=N] [legacy=CTL] [client=NAME]", which adds
+// processes that host the service through an SDK. It declares the service if it is new.
 func (p *parser) readSDK(args []string) {
 	if len(args) < 3 || args[1] != "via" {
-		p.fail("sdk", "it takes a service and routers (write sdk web via rtr1,rtr2)")
+		p.errorf("sdk", "expected a service and routers (write sdk web via rtr1,rtr2)")
 		return
 	}
-	s := SDKs{Service: args[0], Via: p.nodes("sdk", args[2], "ROUTERS")}
-	o, ok := p.keys("sdk", args[3:], "x", "legacy", "client", "max")
+	s := SDKs{Service: args[0], Via: p.parseNodes("sdk", args[2], "ROUTERS")}
+	o, ok := p.parseOptions("sdk", args[3:], "x", "legacy", "client", "max")
 	if !ok || s.Via == nil {
 		return
 	}
 	if p.seen["service "+s.Service] == 0 {
-		p.newService("sdk", s.Service)
+		p.declareService("sdk", s.Service)
 	}
-	s.Count = p.count("sdk", "x", o["x"], 1, SDKsMax, 0)
-	s.Max = p.count("sdk", "max", o["max"], 1, RoutersMax, 0)
+	s.Count = p.parseCount("sdk", "x", o["x"], 1, SDKsMax, 0)
+	s.Max = p.parseCount("sdk", "max", o["max"], 1, RoutersMax, 0)
 	s.Legacy = o["legacy"]
-	if s.Legacy != "" && p.nodes("sdk", s.Legacy, "CTL") == nil {
+	if s.Legacy != "" && p.parseNodes("sdk", s.Legacy, "CTL") == nil {
 		return
 	}
 	s.Client = o["client"]
 	if s.Client != "" {
 		if _, err := model.ParseClient(s.Client); err != nil {
-			p.fail("sdk", "client: %v", err)
+			p.errorf("sdk", "client: %v", err)
 			return
 		}
 	}
 	if s.Legacy == GroupLeader {
-		p.fail("sdk", "legacy: nobody leads before the start: name the controller")
+		p.errorf("sdk", "legacy: there is no leader at the start: name a controller")
 		return
 	}
 	p.plan.SDKs = append(p.plan.SDKs, s)
 	if n := p.plan.SDKCount(); n > SDKsMax {
-		p.fail("sdk", "%d processes are too many (at most %d)", n, SDKsMax)
+		p.errorf("sdk", "%d processes are too many (at most %d)", n, SDKsMax)
 	}
 }
 
-func (s *SDKs) text() string {
+// format returns the canonical sdk line, omitting options that have their default value.
+func (s *SDKs) format() string {
 	text := "sdk " + s.Service + " via " + strings.Join(s.Via, ",")
 	if s.Count > 0 {
 		text += " x=" + strconv.Itoa(s.Count)

@@ -10,7 +10,7 @@ import (
 // Options returns the names of the options that the plan's lines have, such as every or controllers.
 func (p *Plan) Options() []string {
 	var names []string
-	p.vary(func(name, value string) string {
+	p.rewriteOptions(func(name, value string) string {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -19,11 +19,12 @@ func (p *Plan) Options() []string {
 	return names
 }
 
-// With returns the plan with another value of a setting or of an option. An option gets it in every line that has it.
+// With returns a copy of the scenario in which a model parameter, or else an option of its lines (such as every=),
+// has another value. An option is changed in every line that has it, and the result is validated again.
 func (p *Plan) With(name, value string) (*Plan, error) {
 	params := model.DefaultParams()
 	if !slices.ContainsFunc(params.AllKnobs(), func(k model.Knob) bool { return k.Name == name }) {
-		return Parse(p.Name+".txt", p.vary(func(option, old string) string {
+		return Parse(p.Name+".txt", p.rewriteOptions(func(option, old string) string {
 			if option == name {
 				return value
 			}
@@ -39,8 +40,9 @@ func (p *Plan) With(name, value string) (*Plan, error) {
 	return &q, nil
 }
 
-// vary returns the text of the plan with other values of its options.
-func (p *Plan) vary(value func(name, old string) string) string {
+// rewriteOptions returns the scenario's text with each name=old option replaced by name=value(name, old). Comments
+// and set lines are left alone.
+func (p *Plan) rewriteOptions(value func(name, old string) string) string {
 	lines := strings.Split(p.String(), "\n")
 	for i, line := range lines {
 		words := strings.Fields(line)

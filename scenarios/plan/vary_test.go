@@ -7,7 +7,7 @@ import (
 	"gyre/scenarios/plan"
 )
 
-func TestWith(t *testing.T) {
+func TestWithChangesOptionOrSetting(t *testing.T) {
 	p, err := plan.Parse("story.txt", "# every=9s in a story stays.\n\ncluster controllers=3 routers=1\nservice web on rtr1\n"+
 		"set latency=5ms\n\n1s toggle web on rtr1 every=1s until=9s\n2s watch web every=1s until=9s\nsettle 1m\n")
 	if err != nil {

@@ -7,25 +7,26 @@ import (
 	"gyre/sim"
 )
 
-// readVersion reads NODES RELEASE.
+// readVersion parses the arguments of "version NODES RELEASE", which pins nodes to a release. Each node may be
+// pinned once.
 func (p *parser) readVersion(args []string) {
 	if len(args) != 2 {
-		p.fail("version", "it takes nodes and a release (write version ctl1,rtr1 ziti-1.8.0)")
+		p.errorf("version", "expected nodes and a release (write version ctl1,rtr1 ziti-1.8.0)")
 		return
 	}
-	v := Version{Nodes: p.nodes("version", args[0], "NODES"), Release: args[1]}
-	if why := (nouns{p.plan}).Wrong("RELEASE", v.Release); v.Nodes == nil || why != "" {
+	v := Version{Nodes: p.parseNodes("version", args[0], "NODES"), Release: args[1]}
+	if why := (nameChecker{p.plan}).Wrong("RELEASE", v.Release); v.Nodes == nil || why != "" {
 		if v.Nodes != nil {
-			p.fail("version", "%s", why)
+			p.errorf("version", "%s", why)
 		}
 		return
 	}
 	if slices.Contains(v.Nodes, GroupLeader) {
-		p.fail("version", "nobody leads before the start: name the controller")
+		p.errorf("version", "there is no leader at the start: name a controller")
 		return
 	}
 	for _, id := range p.plan.Members(v.Nodes) {
-		p.once("version", "version of "+p.plan.Names().Nodes[id], "the version of "+p.plan.Names().Nodes[id])
+		p.checkUnique("version", "version of "+p.plan.Names().Nodes[id], "the version of "+p.plan.Names().Nodes[id])
 	}
 	p.plan.Versions = append(p.plan.Versions, v)
 }

@@ -14,7 +14,8 @@ func (o *Outcome) Breaks(property string) bool {
 // classMax bounds the class of a fault.
 const classMax = 80
 
-// faultClass returns the first line of a fault without its numbers, which differ from run to run.
+// faultClass turns the text of a failed assertion into a key for deduplication: its first line, cut to classMax
+// bytes, with dashes for spaces and N for each number, since numbers differ from run to run.
 func faultClass(text string) string {
 	text, _, _ = strings.Cut(text, "\n")
 	var b strings.Builder

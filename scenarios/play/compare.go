@@ -36,16 +36,16 @@ func Mismatches(o *Outcome) []Mismatch {
 		if ok {
 			m.Want, m.Line = line.Text, line.Line
 		}
-		if ok && !meets(m.Got, m.Want) || len(e.Lines) == 0 {
+		if ok && !matchesExpectation(m.Got, m.Want) || len(e.Lines) == 0 {
 			list = append(list, m)
 		}
 	}
 	return list
 }
 
-// meets reports whether a summary meets an expectation. The expectation may leave out details at the end. The number
+// matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end. The number
 // of spaces does not matter.
-func meets(got, want string) bool {
+func matchesExpectation(got, want string) bool {
 	got, want = strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(want), " ")
 	rest, ok := strings.CutPrefix(got, want)
 	return ok && (rest == "" || rest[0] == ' ' || rest[0] == ',')

@@ -37,7 +37,7 @@ func handMade(t *testing.T, name string, v ...verdict.Verdict) *play.Outcome {
 }
 
 // Update fills empty blocks, replaces old lines, keeps those of other algorithms and everything around.
-func TestUpdate(t *testing.T) {
+func TestUpdateRewritesOnlyExpectations(t *testing.T) {
 	first := handMade(t, "ziti-1.0.0",
 		verdict.Verdict{Property: "no-spin", Status: verdict.Violated, Rung: verdict.Closure, Period: 40400,
 			Length: 300*sim.Second + 4000, Creates: 7105, Deletes: 7105},
@@ -84,7 +84,7 @@ func TestUpdate(t *testing.T) {
 }
 
 // An expectation may leave details out, but not change them.
-func TestExpectations(t *testing.T) {
+func TestExpectationMayOmitDetails(t *testing.T) {
 	o := handMade(t, "ziti-2.1.0", verdict.Verdict{Property: "no-spin", Status: verdict.Holds})
 	for want, ok := range map[string]bool{
 		"holds": true, "holds churn 2.0": true, "holds \t  churn": true, "holds churn 2": false, "hold": false,

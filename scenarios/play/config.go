@@ -10,8 +10,9 @@ import (
 	"gyre/sim"
 )
 
-// configure returns the model's configuration for a plan.
-func configure(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
+// buildConfig translates a scenario and the algorithm under test into the model's configuration: release, bugs,
+// initial policies and the role of each node.
+func buildConfig(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
 	names := p.Names()
 	services := map[string]model.ServiceID{}
 	for id, name := range names.Services {
@@ -20,7 +21,7 @@ func configure(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.Se
 	c := &model.Config{
 		Release: a.Release, Bugs: a.Bugs, Without: a.Without, Cured: a.Cured, Others: p.OtherReleases(a.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
-		Genesis: genesis(p, services), Hosted: hostsOf(p, services, a.Release),
+		Genesis: initialPolicies(p, services), Hosted: sdkHosts(p, services, a.Release),
 	}
 	if a.Version != "" && p.NamesVersions() {
 		_, c.Version, _ = model.RunAs(a.Version)
@@ -43,8 +44,9 @@ func configure(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.Se
 	return c
 }
 
-// genesis returns the policies that every controller has from the start.
-func genesis(p *plan.Plan, services map[string]model.ServiceID) []model.Entry {
+// initialPolicies returns the log entries that every controller has applied at time 0: an Allow and a Bind for
+// each service and each router or SDK process that hosts it.
+func initialPolicies(p *plan.Plan, services map[string]model.ServiceID) []model.Entry {
 	var entries []model.Entry
 	p.EachHosted(func(service string, router sim.NodeID, count int) {
 		e := model.Entry{Verb: model.Allow, Origin: model.ByOperator, Service: services[service], Router: router}
@@ -61,11 +63,12 @@ func genesis(p *plan.Plan, services map[string]model.ServiceID) []model.Entry {
 	return entries
 }
 
-// hostsOf returns the hosts with an SDK, in order. Until v2.0.0 a single controller keeps their sessions itself. In a
-// cluster they are signed, so that every controller can check them.
-func hostsOf(p *plan.Plan, services map[string]model.ServiceID, release model.Release) []model.SDKHost {
+// sdkHosts returns the configuration of each SDK process, in node order. Before ziti-2.1.0 a lone controller
+// stores their sessions itself and is thus their Issuer; in a cluster, sessions are signed and any controller can
+// verify them.
+func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.Release) []model.SDKHost {
 	var hosts []model.SDKHost
-	silenced, deserted := silences(p)
+	silentAWhile, silentForever := findSilentFaults(p)
 	single := sim.NodeID(0)
 	if p.Controllers+p.Spares == 1 && release < model.Ziti210 {
 		single = 1
@@ -75,18 +78,19 @@ func hostsOf(p *plan.Plan, services map[string]model.ServiceID, release model.Re
 		if s.Client != "" {
 			client, _ = model.ParseClient(s.Client) // it was read before
 		}
-		via, most := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
+		via, maxTerminators := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: via,
-			Issuer: max(p.Node(s.Legacy), single), Client: client, Max: most, Probes: deserted || silenced && most < len(via),
+			Issuer: max(p.Node(s.Legacy), single), Client: client, Max: maxTerminators, Probes: silentForever || silentAWhile && maxTerminators < len(via),
 		})
 	})
 	return hosts
 }
 
-// silences reports whether a channel of a program can fall silent for a while, and for good. Latency probes are
-// played only where they decide whether it hosts: if the silence lasts, or if it has another router to go to.
-func silences(p *plan.Plan) (awhile, forGood bool) {
+// findSilentFaults reports whether the timeline can silence an SDK's connection temporarily, and permanently
+// (half-open). Latency probes are costly to simulate, so they are enabled only where they can affect hosting: when
+// the silence is permanent, or when the process has another router to move to.
+func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 	sdk := func(name string) bool { return strings.HasPrefix(name, "sdk") || name == plan.GroupAll }
 	for i := range p.Steps {
 		switch d := &p.Steps[i]; d.Verb {
@@ -99,7 +103,8 @@ func silences(p *plan.Plan) (awhile, forGood bool) {
 	return awhile, forGood
 }
 
-// Supposed is what versions have and what may or may not strike: a run can suppose that it does.
+// Supposed lists bugs that a version has but that trigger only under conditions outside the model. A run can
+// assume that they do.
 type Supposed struct {
 	Version     string // of the nodes for which the plan names none
 	Bugs        model.Bugs
@@ -118,9 +123,9 @@ func (s Supposed) apply(c *model.Config) {
 	}
 }
 
-// Supposing plays a run again, and now what is supposed does strike.
+// Supposing reruns the outcome's scenario under the assumption that the bugs in s trigger.
 func (o *Outcome) Supposing(s Supposed) (*Outcome, error) {
 	return Run(o.Plan, Options{
-		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.played.Set, Events: o.played.Events, Supposed: s, NoDigest: true,
+		Algorithm: o.Algorithm, Seed: &o.Seed, Set: o.options.Set, Events: o.options.Events, Supposed: s, NoDigest: true,
 	})
 }

@@ -28,5 +28,5 @@ func (o *Outcome) Violates(b verdict.Bucket) bool { return Reproduces(o, b) }
 // Deprecated: set Options.Forks.
 func Forks(o *Outcome, options Options, n uint64) error {
 	options.Seed = &o.Seed
-	return fork(o, options, n)
+	return runForks(o, options, n)
 }

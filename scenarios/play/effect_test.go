@@ -105,7 +105,7 @@ const web = "cluster controllers=3 routers=2 spares=1\nservice web on rtr1\n"
 const hosts = web + "sdk api via rtr1 x=2\n"
 
 // Every directive has an effect that the trace shows. This finds directives that never reach the model.
-func TestEffects(t *testing.T) {
+func TestEveryDirectiveShowsInTrace(t *testing.T) {
 	shown := map[string]bool{}
 	for _, d := range effects {
 		shown[d.verb] = true
@@ -140,7 +140,7 @@ func TestEffects(t *testing.T) {
 		}
 	}
 	for _, d := range plan.Directives() {
-		if !shown[d.Verb] && d.Verb != "expect" { // expect has no effect on a run; see TestUpdate
+		if !shown[d.Verb] && d.Verb != "expect" { // expect has no effect on a run; see TestUpdateRewritesOnlyExpectations
 			t.Errorf("no effect of %s is shown", d.Verb)
 		}
 	}

@@ -18,28 +18,28 @@ type Explained struct {
 	Buckets []verdict.Bucket
 }
 
-// Explain finds the causes of violations. It plays the plan again, unless there is nothing to explain, and returns a
-// new outcome. If properties are named, it explains only those. Since it then needs no more of the run than what led to
-// them, it may take much less time.
+// Explain returns a copy of the outcome in which violations have their causal chains. Recording causes is
+// expensive, so Run does not; Explain replays the run for the violations that are not yet explained. If properties
+// are named it explains only those, and stops the replay as soon as it has seen what led to them.
 func (o *Outcome) Explain(properties ...string) Explained {
 	if o.Fault != nil {
 		b := verdict.Bucket{Property: verdict.Fault, Class: faultClass(o.Fault.Text), Algorithm: o.Algorithm.Name}
 		return Explained{o, []verdict.Bucket{b}}
 	}
 	var wanted []int
-	var open []verdict.Verdict
+	var unexplained []verdict.Verdict
 	for i, v := range o.Report.Verdicts {
 		if v.Status == verdict.Violated && (len(properties) == 0 || slices.Contains(properties, v.Property)) {
 			wanted = append(wanted, i)
 			if !slices.Contains(o.explained, v.Property) {
-				open = append(open, v)
+				unexplained = append(unexplained, v)
 			}
 		}
 	}
 	e := Explained{Outcome: o}
-	if len(open) > 0 {
-		digest := o.explain(open)
-		e.Outcome = o.with(open)
+	if len(unexplained) > 0 {
+		digest := o.replayAndExplain(unexplained)
+		e.Outcome = o.withExplained(unexplained)
 		e.Digest = cmp.Or(o.Digest, digest)
 	}
 	for _, i := range wanted {
@@ -50,51 +50,52 @@ func (o *Outcome) Explain(properties ...string) Explained {
 	return e
 }
 
-// explain adds their causes to some verdicts of an outcome. If Options.LateDigest is set and most of the run is needed
-// anyway, it plays the rest, too, and returns the digest; otherwise 0.
-func (o *Outcome) explain(verdicts []verdict.Verdict) (digest uint64) {
-	var r beginning
+// replayAndExplain replays the run up to the last step that the verdicts depend on and fills in their causes. If
+// Options.LateDigest is set and over three quarters of the run are needed anyway, it replays all of it and returns
+// the digest; otherwise it returns 0.
+func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
+	var r prefixRecording
 	r.through = max(1, explain.Through(verdicts))
-	late := o.played.LateDigest && o.Digest == 0 && !o.rested && r.through > o.Events/4*3
-	digest = o.again(func(cfg *model.Config) sim.Observer[model.Msg] {
+	wantDigest := o.options.LateDigest && o.Digest == 0 && !o.endedEarly && r.through > o.Events/4*3
+	digest = o.replay(func(cfg *model.Config) sim.Observer[model.Msg] {
 		r.Recording = explain.Record(cfg)
 		return &r
-	}, func() bool { return !late && r.over() }, late, nil)
+	}, func() bool { return !wantDigest && r.complete() }, wantDigest, nil)
 	r.Explain(verdicts)
 	return digest
 }
 
-// beginning is a recording of a run up to a step.
-type beginning struct {
+// prefixRecording records a run up to step through, and ignores the rest.
+type prefixRecording struct {
 	*explain.Recording
 	through uint64
 }
 
-func (r *beginning) over() bool { return r.Steps() >= r.through }
+func (r *prefixRecording) complete() bool { return r.Steps() >= r.through }
 
 // Input implements sim.Observer.
-func (r *beginning) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	if !r.over() {
+func (r *prefixRecording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if !r.complete() {
 		r.Recording.Input(s, in)
 	}
 }
 
 // Effect implements sim.Observer.
-func (r *beginning) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+func (r *prefixRecording) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if s.Step <= r.through {
 		r.Recording.Effect(s, e)
 	}
 }
 
 // Event implements sim.Observer.
-func (r *beginning) Event(at sim.Time, e sim.Outside) {
-	if !r.over() {
+func (r *prefixRecording) Event(at sim.Time, e sim.Outside) {
+	if !r.complete() {
 		r.Recording.Event(at, e)
 	}
 }
 
-// with returns a copy of an outcome with these verdicts, which are explained.
-func (o *Outcome) with(explained []verdict.Verdict) *Outcome {
+// withExplained returns a copy of the outcome in which the given explained verdicts replace the originals.
+func (o *Outcome) withExplained(explained []verdict.Verdict) *Outcome {
 	c := *o
 	c.Report.Verdicts, c.explained = slices.Clone(o.Report.Verdicts), slices.Clone(o.explained)
 	for _, v := range explained {
@@ -135,21 +136,23 @@ func Reproduces(o *Outcome, b verdict.Bucket) bool {
 // Watch plays the run of an outcome again, for an observer. The run ends early when enough returns true; nil plays all
 // of it.
 func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool) {
-	o.again(observer, enough, false, nil)
+	o.replay(observer, enough, false, nil)
 }
 
-// again is Watch, and returns the digest of the run if it is wanted. With a remedy the run goes on after the end of the
-// plan, where the remedy is carried out.
-func (o *Outcome) again(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
+// replay reproduces the outcome's run without the checker, for a new observer, and stops early once enough returns
+// true. If digest is set it returns the run's digest. A non-nil remedy is an extra directive, executed at the end
+// of the scenario, after which the run continues for remedyWatched. A replay that diverges is an assertion
+// failure.
+func (o *Outcome) replay(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
 	remedy *plan.Directive) uint64 {
-	again := o.played
-	again.Seed, again.NoChecks, again.NoDigest, again.After = &o.Seed, true, !digest, nil
-	again.Lean = again.Lean && !digest
-	again.Measure, again.Record, again.Reconfirm, again.Enough = false, false, false, enough
-	r := newPlayer(o.Plan, again, o.params)
+	options := o.options
+	options.Seed, options.NoChecks, options.NoDigest, options.After = &o.Seed, true, !digest, nil
+	options.Lean = options.Lean && !digest
+	options.Measure, options.Record, options.Reconfirm, options.Enough = false, false, false, enough
+	r := newRunner(o.Plan, options, o.params)
 	r.remedy = remedy
 	r.options.Observers = []sim.Observer[model.Msg]{observer(r.config)}
-	fault := r.guard(r.run)
+	fault := r.catchFault(r.run)
 	sim.Assert(fault == nil, "the run differed when it was played again: %v", fault)
 	sim.Assert(!digest || r.atEnd.events == o.Events, "the run had %d events, and %d when it was played again", o.Events,
 		r.atEnd.events)

@@ -32,8 +32,8 @@ func eachFailure(t *testing.T, check func(e *corpusfile.Entry, o *play.Outcome))
 	}
 }
 
-// TestLateDigest: a run that is explained gets the digest that it would have had, and the same causes.
-func TestLateDigest(t *testing.T) {
+// TestLateDigestEqualsFullDigest: a run that is explained gets the digest that it would have had, and the same causes.
+func TestLateDigestEqualsFullDigest(t *testing.T) {
 	late := 0
 	eachFailure(t, func(e *corpusfile.Entry, o *play.Outcome) {
 		first := o.Explain()
@@ -80,8 +80,8 @@ func TestExplainReturnsNew(t *testing.T) {
 	})
 }
 
-// TestOldExplain: the deprecated functions add to the outcome itself, as they did.
-func TestOldExplain(t *testing.T) {
+// TestDeprecatedExplainModifiesOutcome: the deprecated functions add to the outcome itself, as they did.
+func TestDeprecatedExplainModifiesOutcome(t *testing.T) {
 	p := plantest.Builtin(t, "spin-high-latency")
 	o := plantest.Play(t, p, "ziti-1.0.0", play.Options{})
 	found := play.Buckets(o)

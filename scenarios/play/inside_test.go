@@ -34,7 +34,7 @@ settle 1h
 		t.Fatal(err)
 	}
 	a, _ := model.LookupAlgorithm("ziti-2.1.0")
-	r := newPlayer(p, Options{Algorithm: a, Panic: true}, model.DefaultParams())
+	r := newRunner(p, Options{Algorithm: a, Panic: true}, model.DefaultParams())
 	r.run()
 	for id := sim.NodeID(1); id <= 6; id++ {
 		if spare := id == 4; r.cluster.Up(id) == spare || r.cluster.Paused(id) {
@@ -50,9 +50,9 @@ settle 1h
 }
 
 // A run ends after EventsMax events, unless its options set another limit.
-func TestEventsMax(t *testing.T) {
+func TestRunStopsAtEventLimit(t *testing.T) {
 	for o, want := range map[uint64]uint64{0: 50_000_000, 7: 7, 1 << 33: 1 << 33} {
-		if got := (&Options{Events: o}).events(); got != want {
+		if got := (&Options{Events: o}).eventLimit(); got != want {
 			t.Errorf("Events %d: at most %d events, want %d", o, got, want)
 		}
 	}

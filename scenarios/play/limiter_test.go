@@ -11,9 +11,9 @@ import (
 	"gyre/sim"
 )
 
-// TestFullLimiter: a router that waits for room in its limiter does the same, at the same instants, as one whose
+// TestWaitingForLimiterEqualsPolling: a router that waits for room in its limiter does the same, at the same instants, as one whose
 // registry looks every 10 ms.
-func TestFullLimiter(t *testing.T) {
+func TestWaitingForLimiterEqualsPolling(t *testing.T) {
 	p, err := plan.Parse("full", "# full: a limiter with little room.\n\ncluster controllers=3 routers=4\n"+
 		"services 20 on routers each=20\nseed 1\nset window-max=2 latency=100ms\n\n3s restart controllers\n"+
 		"9s restart controllers\n14s restart controllers\nsettle 5m\n")

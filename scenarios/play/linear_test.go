@@ -28,9 +28,9 @@ func played(t *testing.T, name, text string, a model.Algorithm) (*play.Outcome, 
 	return o, o.Recorder
 }
 
-// TestRunsAgree lets porcupine judge what the witness has judged in every scenario and release. Histories are cut
+// TestPorcupineAgreesWithWitness lets porcupine judge what the witness has judged in every scenario and release. Histories are cut
 // after a thousand operations, so a violation that comes later is the witness's alone.
-func TestRunsAgree(t *testing.T) {
+func TestPorcupineAgreesWithWitness(t *testing.T) {
 	longtest.Only(t, "it plays every scenario in every release")
 	keys, ops, illegal := 0, 0, 0
 	for _, f := range scenarios.Builtin() {
@@ -70,8 +70,8 @@ func TestRunsAgree(t *testing.T) {
 	}
 }
 
-// TestHTML draws the failing history of the spin.
-func TestHTML(t *testing.T) {
+// TestFailingHistoryRendersAsHTML draws the failing history of the spin.
+func TestFailingHistoryRendersAsHTML(t *testing.T) {
 	f, _ := scenarios.Load("leader-spin")
 	a, _ := model.LookupAlgorithm("ziti-1.0.0")
 	o, r := played(t, f.Name, strings.Replace(f.Text, "settle 45m", "settle 1m", 1), a)

@@ -6,8 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// Outages says why clients cannot reach some services at the end of a run. For that it plays the run again, unless they
-// reach all. Whatever is said to end an outage was played, and the text says what came of it.
+// Outages explains why clients cannot reach some services at the end of a run; it returns nil if they can reach
+// all. It replays the run to find the causes, and again for each suggested remedy, to report whether that really
+// helps.
 func Outages(o *Outcome) []outage.Service {
 	if len(o.Report.Dark) == 0 || o.Fault != nil || o.Limit != nil {
 		return nil

@@ -8,8 +8,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestOutages: what keeps clients from a service is named in OpenZiti's words, with what would end it.
-func TestOutages(t *testing.T) {
+// TestOutagesNameCauseAndRemedy: what keeps clients from a service is named in OpenZiti's words, with what would end it.
+func TestOutagesNameCauseAndRemedy(t *testing.T) {
 	for _, c := range []struct{ algorithm, lines, says, why, ends string }{
 		{"ziti-2.1.0", "5m bind db on rtr1", "has no terminators", "no edge-router policy", "allow db on rtr1"},
 		{"ziti-2.1.0", "service db on rtr1\n5m disconnect rtr1->controllers", "no online terminators",
@@ -43,8 +43,8 @@ func TestOutages(t *testing.T) {
 	}
 }
 
-// TestRemedies: what should end an outage is played, and the text says what came of it.
-func TestRemedies(t *testing.T) {
+// TestRemediesAreTestedByReplay: what should end an outage is played, and the text says what came of it.
+func TestRemediesAreTestedByReplay(t *testing.T) {
 	for _, c := range []struct{ algorithm, lines, want string }{
 		{"ziti-2.1.0+B38", "sdk db via rtr1 client=sdk-golang-1.5.3\n", "restart sdk1 (played: helps for 10m"},
 		{"ziti-2.1.0", "service db on rtr1\nseed 1\n\n5m deny db on rtr1\n6m restart rtr1", "allow db on rtr1 (played: helps)"},

@@ -52,11 +52,13 @@ type Options struct {
 	// continues the run.
 	UntilRest bool
 
-	// Lean and Hush are the short cuts of campaigns. With Lean, controllers do without etcd's raft library: the run is the
-	// same, and so is its digest. Hush is UntilRest, and also leaves out the heartbeats of a calm end, if every observer
-	// is a Restarter. It works with a digest, too, which then covers only what was played.
+	// Lean and Hush are optimizations for campaigns. With Lean, controllers use a lightweight raft instead of etcd's
+	// library; the run and its digest are the same. Hush (heartbeat skipping) implies UntilRest and also skips the
+	// heartbeats of an idle end, if every observer is a Restarter. It works with a digest, too, which then covers only
+	// the events that ran.
 	Lean, Hush bool
-	loud       bool // the hush was void, and this is the second try
+	// forceHeartbeats marks the second attempt, after skipping heartbeats proved unsound.
+	forceHeartbeats bool
 
 	Settle sim.Duration // least length of the settle phase, if the plan's is shorter
 	After  func(World)  // called after every event
@@ -84,8 +86,8 @@ func (o *Options) endsEarly() bool {
 	return (o.UntilRest && o.NoDigest || o.Hush) && !o.Reconfirm && !o.NoChecks
 }
 
-// events returns how many events a run may have.
-func (o *Options) events() uint64 {
+// eventLimit returns how many events a run may have.
+func (o *Options) eventLimit() uint64 {
 	if o.Events == 0 {
 		return plan.EventsMax
 	}
@@ -110,10 +112,11 @@ type Outcome struct {
 	Reading   *gauge.Reading   // nil unless asked for
 	Window    Window           // of Options.Order
 
-	played    Options // for Watch
-	rested    bool    // the run ended early, see Options.UntilRest
-	params    model.Params
-	explained []string // properties
+	options Options // options are those of the run, for replays.
+	// endedEarly is set if the idle end of the run was skipped; see Options.UntilRest.
+	endedEarly bool
+	params     model.Params
+	explained  []string // properties
 }
 
 // Why returns the text of the verdict on a property, or of the assertion that failed.

@@ -43,9 +43,9 @@ func entry(verb model.Verb, code model.Code, change func(m *model.Msg, e *model.
 	}
 }
 
-// TestPlanted plants mistakes into runs of the ideal algorithm. The plans of TestNoFalseAlarm (package scenarios) must
+// TestCheckerFindsPlantedBugs plants mistakes into runs of the ideal algorithm. The plans of TestNoFalseAlarm (package scenarios) must
 // find each of them. This shows that the checker can find mistakes at all.
-func TestPlanted(t *testing.T) {
+func TestCheckerFindsPlantedBugs(t *testing.T) {
 	unseen := map[model.TermID]bool{}
 	for _, mistake := range []struct {
 		name       string
@@ -143,11 +143,11 @@ func lied(t *testing.T, p *plan.Plan, tell func(s sim.Stamp, m *model.Msg)) []st
 			t.Fatal(err)
 		}
 	}
-	r := newPlayer(p, Options{Algorithm: model.IdealAlgorithm(), NoChecks: true, NoDigest: true,
+	r := newRunner(p, Options{Algorithm: model.IdealAlgorithm(), NoChecks: true, NoDigest: true,
 		Observers: []sim.Observer[model.Msg]{l}}, params)
 	l.Checker = checker.New(r.config)
 	r.checker = l.Checker
-	r.fault = r.guard(r.run)
+	r.fault = r.catchFault(r.run)
 	if r.fault != nil {
 		t.Fatalf("seed %s: %s", p.Seed, r.fault.Text)
 	}

@@ -1,5 +1,5 @@
-// Package play runs plans. It builds the cluster, carries out the timeline, ends every fault when the settle phase
-// begins, and lets the checker judge the run.
+// Package play runs scenarios as deterministic simulations. It builds the cluster, executes the timeline, ends
+// every fault when the settle phase begins, and has the checker check the run.
 package play
 
 import (
@@ -21,9 +21,9 @@ import (
 	"gyre/sim"
 )
 
-// Run runs a plan with one algorithm and lets the checker judge it. The outcome is finished: nothing changes it later,
-// and nothing that reads it plays the run again, except for what says so: Explain, Reproduces and Watch. A violated
-// property, a limit that was hit and a failed assertion are outcomes. An error means that the options are wrong.
+// Run simulates a scenario with one algorithm and checks its properties. The outcome is immutable, and only
+// Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
+// all outcomes; an error means that the options are invalid.
 func Run(p *plan.Plan, o Options) (*Outcome, error) {
 	params := o.Algorithm.Release.Params()
 	for _, s := range p.Settings {
@@ -46,22 +46,23 @@ func Run(p *plan.Plan, o Options) (*Outcome, error) {
 	if err := p.Plays(o.Algorithm); err != nil {
 		return nil, err
 	}
-	r := newPlayer(p, o, params)
-	r.fault = r.guard(r.run)
-	if r.void() {
-		return aloud(p, o)
+	r := newRunner(p, o, params)
+	r.fault = r.catchFault(r.run)
+	if r.skipWasUnsound() {
+		return rerunWithHeartbeats(p, o)
 	}
 	outcome := r.outcome()
 	if o.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
-		if err := fork(outcome, o, o.Forks); err != nil {
+		if err := runForks(outcome, o, o.Forks); err != nil {
 			return nil, err
 		}
 	}
-	return outcome, r.helm.misfit()
+	return outcome, r.scheduler.mismatchError()
 }
 
-// guard runs f and returns the fault that ended it, if any. Panics are caught nowhere else.
-func (r *player) guard(f func()) (fault *sim.Fault) {
+// catchFault calls f and converts a failed assertion or any other panic into a fault, unless Options.Panic is set.
+// Panics are recovered nowhere else.
+func (r *runner) catchFault(f func()) (fault *sim.Fault) {
 	if r.options.Panic {
 		f()
 		return nil
@@ -81,8 +82,8 @@ func (r *player) guard(f func()) (fault *sim.Fault) {
 	return nil
 }
 
-// player plays one plan once.
-type player struct {
+// runner holds the state of one run of one scenario.
+type runner struct {
 	plan     *plan.Plan
 	options  Options
 	config   *model.Config
@@ -93,29 +94,32 @@ type player struct {
 	gauge    *gauge.Gauge     // nil unless asked for
 	reading  *gauge.Reading
 
-	remedy *plan.Directive // carried out at the end of the plan; see remedy.go
-	helm   *helm           // nil without Options.Order
-	window Window
+	remedy    *plan.Directive // carried out at the end of the plan; see remedy.go
+	scheduler *scheduler      // nil without Options.Order
+	window    Window
 
-	hush     *hush // nil unless the heartbeats may be left out
-	hushable bool  // the options allow that, and the hush has not been made yet
-	settling bool
-	resting  bool // nothing but heartbeats can follow, so the rest of the run is left out
-	report   checker.Report
-	limit    *sim.Limit
-	atEnd    planEnd
-	fault    *sim.Fault
+	skip *heartbeatSkip // skip is nil unless heartbeats may be skipped.
+	// skipPending is set if the options allow skipping heartbeats and skip has not been created yet.
+	skipPending bool
+	settling    bool
+	// idle is set when nothing but heartbeats can follow, so that the rest of the run is skipped.
+	idle   bool
+	report checker.Report
+	limit  *sim.Limit
+	atEnd  planEnd
+	fault  *sim.Fault
 }
 
-// newPlayer prepares the cluster of a plan. The world is made later, by build.
-func newPlayer(p *plan.Plan, o Options, params model.Params) *player {
+// newRunner prepares the configuration and cluster for one run, including nodes pinned to other releases. The
+// simulated world is created later, by buildWorld.
+func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 	seed := p.Seed
 	if o.Seed != nil {
 		seed = *o.Seed
 	}
-	r := &player{plan: p, options: o, config: configure(p, o.Algorithm, params, seed)}
+	r := &runner{plan: p, options: o, config: buildConfig(p, o.Algorithm, params, seed)}
 	o.Supposed.apply(r.config)
-	r.config.LeanRaft, r.hushable = o.Lean, o.mayHush()
+	r.config.LeanRaft, r.skipPending = o.Lean, o.maySkipHeartbeats()
 	r.cluster = cluster.New(r.config)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
@@ -125,12 +129,13 @@ func newPlayer(p *plan.Plan, o Options, params model.Params) *player {
 	return r
 }
 
-// build makes the world: hosts, links, observers, and the timeline.
-func (r *player) build() {
+// buildWorld creates the simulated world with its timeline, a host for each controller, router and SDK process,
+// the links, and the observers that the options ask for.
+func (r *runner) buildWorld() {
 	params := &r.config.Params
 	link := sim.Link{Latency: params.Latency, Jitter: params.Jitter, Queue: int(params.SendQueue)}
 	w := sim.New[model.Msg](sim.Config{
-		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.events(), Heap: r.options.Heap, Link: link,
+		Seed: r.config.Seed, Names: r.config.Names, Events: r.options.eventLimit(), Heap: r.options.Heap, Link: link,
 		NoDigest: r.options.NoDigest, Shuffle: (r.plan.Shuffle || r.options.Shuffle) && r.options.Order == nil,
 	})
 	r.cluster.World = w
@@ -152,7 +157,7 @@ func (r *player) build() {
 				boot = func(uint32) sim.Node[model.Msg] { return router.NewWith(running(self), self, maker) }
 			}
 		}
-		added := w.AddHost(r.config.Names.Nodes[id], lanes, r.shown(self, boot))
+		added := w.AddHost(r.config.Names.Nodes[id], lanes, r.wrapBoot(self, boot))
 		sim.Assert(added == self, "host %d was added as %d", self, added)
 	}
 	r.setLinks(link)
@@ -182,8 +187,9 @@ type NodeObserver interface {
 	Booted(self sim.NodeID, process sim.Node[model.Msg])
 }
 
-// shown shows each process that boot starts to the observers that want to see it.
-func (r *player) shown(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) func(uint32) sim.Node[model.Msg] {
+// wrapBoot wraps a host's boot function so that each new process is shown to every NodeObserver. Under an explicit
+// schedule it also wraps controllers in instantApplier.
+func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) func(uint32) sim.Node[model.Msg] {
 	return func(life uint32) sim.Node[model.Msg] {
 		process := boot(life)
 		for _, o := range r.options.Observers {
@@ -191,8 +197,8 @@ func (r *player) shown(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) f
 				o.Booted(self, process)
 			}
 		}
-		if r.helm != nil && r.plan.IsController(self) {
-			return hurried{process, r.helm}
+		if r.scheduler != nil && r.plan.IsController(self) {
+			return instantApplier{process, r.scheduler}
 		}
 		return process
 	}
@@ -229,8 +235,9 @@ func (c resolver) Services(name string) []uint64 {
 // meshQueue is the send queue between controllers. TCP and raft's pipeline hold far more than a control channel.
 const meshQueue = sim.QueueMax
 
-// setLinks sets the queues between controllers and the latencies of the plan's links.
-func (r *player) setLinks(link sim.Link) {
+// setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines.
+// link has the defaults.
+func (r *runner) setLinks(link sim.Link) {
 	mesh := link
 	mesh.Queue = meshQueue
 	for a := range r.plan.Controllers + r.plan.Spares {
@@ -255,26 +262,27 @@ func (r *player) setLinks(link sim.Link) {
 	}
 }
 
-// run plays the plan from the start to the end of the settle phase.
-func (r *player) run() {
-	r.build()
+// run executes the scenario: it builds the world, schedules the directives and the settle phase, simulates to the
+// end, and collects the digest and the checker's verdicts.
+func (r *runner) run() {
+	r.buildWorld()
 	r.timeline.Add(0, func() { r.cluster.Open(r.plan.Manual) })
 	settle := r.plan.SettleAt
 	for i := range r.plan.Steps {
 		settle = max(settle, r.timeline.Direct(&r.plan.Steps[i]))
 	}
-	r.timeline.Add(settle, r.settle)
+	r.timeline.Add(settle, r.beginSettle)
 	if f := r.options.Fork; f != nil {
 		r.timeline.Add(f.At, func() { r.cluster.Reseed(f.Seed) })
 	}
-	end := settle.Add(max(r.plan.Settle, r.options.Settle) + r.steer(settle))
+	end := settle.Add(max(r.plan.Settle, r.options.Settle) + r.installScheduler(settle))
 	if r.remedy != nil {
 		r.timeline.Direct(r.remedy)
 		end = end.Add(remedyWatched)
 	}
-	r.playTo(end)
+	r.runUntil(end)
 	now := r.cluster.Now()
-	if r.resting {
+	if r.idle {
 		now = end
 	}
 	r.atEnd = planEnd{r.cluster.Digest(), r.cluster.Events(), now.Sub(0)}
@@ -294,8 +302,8 @@ func (r *player) run() {
 	}
 }
 
-// settle starts the settle phase: every fault ends, and every process is started.
-func (r *player) settle() {
+// beginSettle starts the settle phase: every fault ends, and every process is started.
+func (r *runner) beginSettle() {
 	r.cluster.SettleWithout(r.plan.Resolve(r.plan.Broken, r.cluster.Leader()))
 	r.settling = true
 	if r.checker != nil {
@@ -310,40 +318,42 @@ type planEnd struct {
 	virtual sim.Duration
 }
 
-// playTo runs the world and the timeline up to a time.
-func (r *player) playTo(end sim.Time) {
-	if _, err := r.timeline.Advance(end, r.after); err != nil {
+// runUntil runs the world and the timeline up to a time.
+func (r *runner) runUntil(end sim.Time) {
+	if _, err := r.timeline.Advance(end, r.afterEvent); err != nil {
 		limit, ok := errors.AsType[sim.Limit](err)
 		sim.Assert(ok, "the world failed: %v", err)
 		r.limit = &limit
 	}
 }
 
-// after runs after each event. It reports whether the run should go on.
-func (r *player) after() bool {
+// afterEvent lets the cluster, the livelock detector and the caller's callbacks react to an event. It reports
+// whether the run should continue.
+func (r *runner) afterEvent() bool {
 	r.cluster.Attend()
-	if r.settling && r.checker != nil && r.checker.WantsState() && !r.helm.steers() {
+	if r.settling && r.checker != nil && r.checker.WantsState() && !r.scheduler.active() {
 		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
 	}
 	if r.options.After != nil {
 		r.options.After(r.cluster.World)
 	}
 	if r.settling && r.options.endsEarly() && r.timeline.Over() {
-		r.attendHush()
-		r.resting = r.checker.AtRest() || r.hush != nil && r.hush.broken
+		r.maybeSkipHeartbeats()
+		r.idle = r.checker.AtRest() || r.skip != nil && r.skip.invalidated
 	}
-	return !r.resting && (r.options.Enough == nil || !r.options.Enough())
+	return !r.idle && (r.options.Enough == nil || !r.options.Enough())
 }
 
-// outcome collects the result of the run.
-func (r *player) outcome() *Outcome {
+// outcome collects the result of the finished run. After a failed assertion, digest, events and time are those at
+// the failure.
+func (r *runner) outcome() *Outcome {
 	o := &Outcome{
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.atEnd.digest, Events: r.atEnd.events, Virtual: r.atEnd.virtual,
-		played: r.options, rested: r.resting || r.hush != nil && r.hush.on, params: r.config.Params,
+		options: r.options, endedEarly: r.idle || r.skip != nil && r.skip.muted, params: r.config.Params,
 	}
-	o.played.Memory = nil // another run may have it from here on
+	o.options.Memory = nil // another run may have it from here on
 	if r.timeline != nil {
 		o.Skipped, o.Idle = r.timeline.Skipped, r.timeline.Idle
 	}

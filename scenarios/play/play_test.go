@@ -15,7 +15,7 @@ import (
 )
 
 // The same plan and seed give the same run with any observers and either event queue. Another seed gives another run.
-func TestPlayIsDeterministic(t *testing.T) {
+func TestRunIsDeterministic(t *testing.T) {
 	names, algorithms := []string{"leader-spin", "rolling-restart", "minority-leader"}, model.Algorithms()
 	if !longtest.On() {
 		names, algorithms = names[:2], algorithms[len(algorithms)-2:]
@@ -79,7 +79,7 @@ const quiet = "# story\n\ncluster controllers=2 routers=1\nservice web on rtr1\n
 
 // A limit that is hit and an assertion that fails are outcomes with the number of events. They are neither errors nor
 // verdicts.
-func TestBrokenRuns(t *testing.T) {
+func TestLimitsAndAssertionsAreOutcomes(t *testing.T) {
 	p := plantest.Parse(t, quiet+"settle 10m\n")
 	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Events: 500})
 	if o.Limit == nil || o.Limit.Name != "events" || o.Events != 500 || play.Summary(o, "converges")[:7] != "unknown" {
@@ -92,7 +92,7 @@ func TestBrokenRuns(t *testing.T) {
 	}
 }
 
-func TestPlayRefusesBadOptions(t *testing.T) {
+func TestRunRefusesBadOptions(t *testing.T) {
 	p := plantest.Parse(t, quiet+"settle 1m\n")
 	a := model.Algorithms()[0]
 	for want, o := range map[string]play.Options{
@@ -112,7 +112,7 @@ func TestPlayRefusesBadOptions(t *testing.T) {
 
 // A controller is paused before it reads the votes for it. When it resumes, it leads an old term and lacks what a
 // later term has committed. Raft allows that, and so must its monitor.
-func TestLateLeader(t *testing.T) {
+func TestMonitorAllowsLeaderOfOldTerm(t *testing.T) {
 	p := plantest.Parse(t, `# late: ctl4 stands still with the votes for it unread.
 
 cluster controllers=5 routers=1
@@ -131,7 +131,7 @@ seed 1055639
 
 // A crash may interrupt the restore of a snapshot at any point. The next process has the whole snapshot and reports
 // it.
-func TestRestoreCutShort(t *testing.T) {
+func TestCrashDuringRestoreKeepsSnapshot(t *testing.T) {
 	told := 0
 	for after := range 40 {
 		p := plantest.Parse(t, fmt.Sprintf(`# cut-short: ctl3 joins, gets a snapshot and crashes.
@@ -163,7 +163,7 @@ settle 5s
 }
 
 // Messages of a subscription that was replaced are not reads, whether they are new or old.
-func TestReplacedSubscription(t *testing.T) {
+func TestReplacedSubscriptionIsNotARead(t *testing.T) {
 	p := plantest.Parse(t, `# replaced: rtr9 wakes to changes that it no longer wants from where they come.
 
 cluster controllers=5 routers=9

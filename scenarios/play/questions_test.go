@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// TestQuestions asks what people ask about their version, where a model once gave the wrong answer.
-func TestQuestions(t *testing.T) {
+// TestVersionQuestionsGetRightAnswers asks what people ask about their version, where a model once gave the wrong answer.
+func TestVersionQuestionsGetRightAnswers(t *testing.T) {
 	const quiet, cluster = "sdk web via rtr1\nseed 1\n\nsettle 45m", "cluster controllers=3 routers=1\n"
 	for _, c := range []struct {
 		what, version, plan string

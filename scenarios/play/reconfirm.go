@@ -7,14 +7,14 @@ import (
 
 // reconfirm continues a run that missed a deadline, up to 4 and to 16 times the deadline, and asks the checker again.
 // If a limit ends the run first, the verdicts say that they are not reconfirmed.
-func (r *player) reconfirm() {
+func (r *runner) reconfirm() {
 	for _, factor := range [...]uint64{4, 16} {
 		if !r.report.Reconfirms() {
 			return
 		}
 		target := r.report.Quiet.Add(r.report.Bound.Length * sim.Duration(factor))
 		if target > r.cluster.Now() {
-			r.playTo(target)
+			r.runUntil(target)
 		}
 		if r.limit != nil {
 			r.report.Unconfirmed(factor, r.limit.Error())
@@ -26,9 +26,10 @@ func (r *player) reconfirm() {
 	}
 }
 
-// fork plays the plan of an outcome n more times, each time with other delays from the last outside event on. Nodes
-// keep their random streams. Every violated verdict then says in how many of these runs the property is violated too.
-func fork(o *Outcome, options Options, n uint64) error {
+// runForks measures how much a violation depends on timing. It reruns the scenario n times, reseeding the
+// network's delays after the last external event while nodes keep their random streams, and records in each
+// violated verdict how many reruns violate it too. Reruns that hit an assertion or a limit do not count.
+func runForks(o *Outcome, options Options, n uint64) error {
 	options.Reconfirm, options.Forks, options.Observers = false, 0, nil
 	options.NoDigest, options.UntilRest = true, true
 	violated := make([]uint64, len(o.Report.Verdicts))

@@ -23,7 +23,7 @@ func orphans(t *testing.T) *plan.Plan {
 }
 
 // Continuing a run shows whether a missed deadline was missed by far. The outcome of the plan stays the same.
-func TestReconfirm(t *testing.T) {
+func TestReconfirmKeepsOutcomeOfScenario(t *testing.T) {
 	p := orphans(t)
 	plain := plantest.Play(t, p, "ziti-1.1.8", play.Options{})
 	on := plantest.Play(t, p, "ziti-1.1.8", play.Options{Reconfirm: true})
@@ -42,7 +42,7 @@ func TestReconfirm(t *testing.T) {
 }
 
 // Forks differ from the run after its last outside event, not before, and from one another.
-func TestForks(t *testing.T) {
+func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 	p := orphans(t)
 	o := plantest.Play(t, p, "ziti-1.1.8", play.Options{})
 	quiet := o.Report.Quiet
@@ -68,7 +68,7 @@ func TestForks(t *testing.T) {
 }
 
 // A fork that ends with a fault or at a limit says nothing about the violation, so it does not count.
-func TestForksWithoutEnd(t *testing.T) {
+func TestBrokenForksDoNotCount(t *testing.T) {
 	runs, last := 0, uint64(0)
 	o := plantest.Play(t, orphans(t), "ziti-1.1.8", play.Options{Forks: 4, After: func(w play.World) {
 		if w.Events() < last {

@@ -17,23 +17,24 @@ const remedyWatched = 45 * sim.Minute
 // helps is said of a remedy that lasts.
 const helps = "(played: helps)"
 
-// tryAll plays the remedies for a service, which the text separates by or, and says what came of each. The mildest
-// comes first. A disk is not wiped if something else helps.
-func (o *Outcome) tryAll(s model.ServiceID, ends string) string {
+// tryRemedyList tests each remedy for service s in ends, a list joined by ", or " with the mildest first, and
+// returns the list with each result appended. It stops before wiping a disk if a milder remedy has helped.
+func (o *Outcome) tryRemedyList(s model.ServiceID, ends string) string {
 	var list []string
 	helped := false
 	for remedy := range strings.SplitSeq(ends, ", or ") {
 		if helped && strings.HasPrefix(remedy, "wipe ") {
 			break
 		}
-		came := o.try(s, remedy)
-		list, helped = append(list, remedy+" "+came), helped || came == helps
+		result := o.tryRemedy(s, remedy)
+		list, helped = append(list, remedy+" "+result), helped || result == helps
 	}
 	return strings.Join(list, ", or ")
 }
 
-// try plays the run again, with a remedy at its end.
-func (o *Outcome) try(s model.ServiceID, remedy string) string {
+// tryRemedy replays the run with the directive remedy added at its end, and returns a note on whether clients can
+// then reach service s. The remedy is parsed by inserting it into the scenario's text.
+func (o *Outcome) tryRemedy(s model.ServiceID, remedy string) string {
 	q, last := o.Plan.Clone(), sim.Time(0)
 	for i := range q.Steps {
 		last = max(last, q.Steps[i].At)
@@ -46,46 +47,48 @@ func (o *Outcome) try(s model.ServiceID, remedy string) string {
 	}
 	at, step := sim.Time(0).Add(o.Virtual), &p.Steps[len(q.Steps)]
 	step.At = at
-	var came *effect
-	o.again(func(cfg *model.Config) sim.Observer[model.Msg] {
-		came = watchEffect(cfg, s, at)
-		return came
+	var watcher *remedyWatcher
+	o.replay(func(cfg *model.Config) sim.Observer[model.Msg] {
+		watcher = newRemedyWatcher(cfg, s, at)
+		return watcher
 	}, nil, false, step)
-	return came.text(at.Add(remedyWatched))
+	return watcher.text(at.Add(remedyWatched))
 }
 
-// effect watches whether clients can reach a service after a remedy. It is a sim.Observer.
-type effect struct {
+// remedyWatcher is a sim.Observer that records when a service becomes reachable after a remedy, and whether it
+// stays so.
+type remedyWatcher struct {
 	*view.View
-	service  model.ServiceID
-	after    sim.Time
-	helped   sim.Time // since when they can; Never: they never could
-	relapsed sim.Time // since when they cannot again; Never: they still can
+	service     model.ServiceID
+	after       sim.Time
+	recoveredAt sim.Time // recoveredAt is when the service became reachable, or sim.Never.
+	relapsedAt  sim.Time // relapsedAt is when it became unreachable again, or sim.Never.
 }
 
-func watchEffect(cfg *model.Config, s model.ServiceID, after sim.Time) *effect {
-	x := &effect{View: view.New(cfg), service: s, after: after, helped: sim.Never, relapsed: sim.Never}
+// newRemedyWatcher returns an observer of the reachability of service s from time after on.
+func newRemedyWatcher(cfg *model.Config, s model.ServiceID, after sim.Time) *remedyWatcher {
+	x := &remedyWatcher{View: view.New(cfg), service: s, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
 	for i := range cfg.Genesis {
 		x.Begin(&cfg.Genesis[i])
 	}
 	x.Changed = func(int32) {
 		switch reached := len(x.Blind(s)) == 0; {
 		case x.Now < x.after:
-		case reached && x.helped == sim.Never:
-			x.helped = x.Now
-		case !reached && x.helped != sim.Never && x.relapsed == sim.Never:
-			x.relapsed = x.Now
+		case reached && x.recoveredAt == sim.Never:
+			x.recoveredAt = x.Now
+		case !reached && x.recoveredAt != sim.Never && x.relapsedAt == sim.Never:
+			x.relapsedAt = x.Now
 		}
 	}
 	return x
 }
 
-func (x *effect) text(end sim.Time) string {
+func (x *remedyWatcher) text(end sim.Time) string {
 	switch {
-	case x.helped == sim.Never:
+	case x.recoveredAt == sim.Never:
 		return "(played: does not help)"
-	case x.relapsed < end:
-		return fmt.Sprintf("(played: helps for %s)", x.relapsed.Sub(x.helped)/sim.Second*sim.Second)
+	case x.relapsedAt < end:
+		return fmt.Sprintf("(played: helps for %s)", x.relapsedAt.Sub(x.recoveredAt)/sim.Second*sim.Second)
 	}
 	return helps
 }
@@ -95,7 +98,7 @@ func tryRemedies(o *Outcome, list []outage.Service) {
 	for i := range list {
 		for k := range list[i].Hosts[:min(len(list[i].Hosts), remediesMax)] {
 			if h := &list[i].Hosts[k]; h.Ends != "" {
-				h.Played = o.tryAll(list[i].Service, h.Ends)
+				h.Played = o.tryRemedyList(list[i].Service, h.Ends)
 			}
 		}
 	}

@@ -13,12 +13,12 @@ import (
 	"gyre/sim"
 )
 
-// TestSDKsPlay: every release hosts for programs with an SDK, and Gyre's own algorithms say that they do not.
-func TestSDKsPlay(t *testing.T) {
+// TestEveryReleaseHostsForSDKs: every release hosts for programs with an SDK, and Gyre's own algorithms say that they do not.
+func TestEveryReleaseHostsForSDKs(t *testing.T) {
 	f, _ := scenarios.Load("sdk-restart")
 	p := plantest.Parse(t, f.Text)
 	a, _ := model.LookupAlgorithm("reference")
-	if _, err := play.Run(p, play.Options{Algorithm: a}); err == nil || !strings.Contains(err.Error(), "play it with a release") {
+	if _, err := play.Run(p, play.Options{Algorithm: a}); err == nil || !strings.Contains(err.Error(), "run it with a release") {
 		t.Errorf("reference: %v", err)
 	}
 	if have, want := len(p.Algorithms()), len(model.Algorithms())-1; have != want {
@@ -127,8 +127,8 @@ settle 45m
 	}
 }
 
-// TestSubject: people know a terminator of an SDK by its process, and not by a number.
-func TestSubject(t *testing.T) {
+// TestSubjectNamesSDKProcess: people know a terminator of an SDK by its process, and not by a number.
+func TestSubjectNamesSDKProcess(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "ctl1", "rtr1", "sdk1", "sdk2"}, Services: []string{"", "api"}}
 	for index, want := range map[uint16]string{0: "rtr1 api", 2: "rtr1 api/2", model.SDKIndex + 1: "rtr1 api of sdk2"} {
 		if have := play.Subject(names, verdict.Subject{Router: 2, Service: 1, Index: index}); have != want {

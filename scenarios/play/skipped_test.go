@@ -10,7 +10,7 @@ import (
 
 // The outcome lists directives that change nothing, with the reason. For a group it does so only if the group is empty
 // or nothing changes at all.
-func TestSkipped(t *testing.T) {
+func TestIneffectiveDirectivesAreListed(t *testing.T) {
 	const story = "# s\n\ncluster controllers=3 routers=2 spares=1 voters=2\nservice web on rtr1\nservices 2 on rtr2\n\n" +
 		"1s elect ctl1\n"
 	for _, c := range []struct{ text, want string }{

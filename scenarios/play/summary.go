@@ -13,37 +13,38 @@ import (
 // and the most useful detail. Equal runs have equal summaries.
 func Summary(o *Outcome, property string) string {
 	if o.Fault != nil {
-		return line("fault", fmt.Sprintf("step %d: %s", o.Events, o.Fault.Text))
+		return formatSummary("fault", fmt.Sprintf("step %d: %s", o.Events, o.Fault.Text))
 	}
 	v := o.Report.Verdict(property)
 	switch {
 	case v.Status == verdict.Violated && v.Rung == verdict.None:
-		return line(v.Status.String(), details(o, &v))
+		return formatSummary(v.Status.String(), violationDetails(o, &v))
 	case v.Status == verdict.Violated:
-		return line(v.Status.String(), v.Rung.String()+"  "+details(o, &v))
+		return formatSummary(v.Status.String(), v.Rung.String()+"  "+violationDetails(o, &v))
 	case o.Limit != nil:
-		return line(verdict.Unknown.String(), o.Limit.Error())
+		return formatSummary(verdict.Unknown.String(), o.Limit.Error())
 	case v.Status == 0:
-		return line(verdict.NotJudged.String(), "")
+		return formatSummary(verdict.NotJudged.String(), "")
 	case v.Status == verdict.Unknown:
-		return line(v.Status.String(), v.Text)
+		return formatSummary(v.Status.String(), v.Text)
 	case v.Status == verdict.Holds && property == "no-spin":
-		return line(v.Status.String(), "churn "+thousandths(o.Report.Churn))
+		return formatSummary(v.Status.String(), "churn "+thousandths(o.Report.Churn))
 	default:
-		return line(v.Status.String(), "")
+		return formatSummary(v.Status.String(), "")
 	}
 }
 
-// line pads the status so that the details are aligned.
-func line(status, rest string) string {
+// formatSummary pads the status so that the details are aligned.
+func formatSummary(status, rest string) string {
 	if rest == "" {
 		return status
 	}
 	return fmt.Sprintf("%-8s  %s", status, rest)
 }
 
-// details says how fast and how long a terminator spins, or which terminator is wrong and since when.
-func details(o *Outcome, v *verdict.Verdict) string {
+// violationDetails describes a violation in a few words: the period and length of a spin, or else which terminator
+// is wrong and since when.
+func violationDetails(o *Outcome, v *verdict.Verdict) string {
 	operations := strconv.FormatUint(v.Creates+v.Deletes, 10) + " lifecycle operations"
 	switch {
 	case v.Rung == verdict.Lasso:
@@ -53,12 +54,12 @@ func details(o *Outcome, v *verdict.Verdict) string {
 		if v.Going {
 			end = "still going after"
 		}
-		return fmt.Sprintf("period %s, %s %s, %s", round(v.Period), end, round(v.Length), operations)
+		return fmt.Sprintf("period %s, %s %s, %s", roundDuration(v.Period), end, roundDuration(v.Length), operations)
 	}
 	if o.Algorithm.Release == model.ZitiGossip && v.Subject.Service == 0 { // about a store, or all of a router
-		return fmt.Sprintf("since %s", round(v.At.Sub(0)))
+		return fmt.Sprintf("since %s", roundDuration(v.At.Sub(0)))
 	}
-	return fmt.Sprintf("%s since %s", Subject(o.Names, v.Subject), round(v.At.Sub(0)))
+	return fmt.Sprintf("%s since %s", Subject(o.Names, v.Subject), roundDuration(v.At.Sub(0)))
 }
 
 // Subject renders the terminator that a verdict is about: rtr1 web, rtr1 web/2 for one after the first, or
@@ -76,8 +77,8 @@ func Subject(names *model.Names, s verdict.Subject) string {
 	return text
 }
 
-// round rounds a span to about three digits. More would say nothing about a loop.
-func round(d sim.Duration) sim.Duration {
+// roundDuration rounds a span to about three digits. More would say nothing about a loop.
+func roundDuration(d sim.Duration) sim.Duration {
 	unit := sim.Millisecond
 	if d >= 10*sim.Second {
 		unit = sim.Second

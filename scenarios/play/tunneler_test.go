@@ -12,7 +12,7 @@ import (
 
 // Without its flag a router hosts nothing, in any release. Directives about its services take effect when the flag is
 // set again. Removing a flag that is not set changes nothing.
-func TestTunnelerFlag(t *testing.T) {
+func TestRouterWithoutTunnelerFlagHostsNothing(t *testing.T) {
 	const head = "# s\ncluster controllers=1 routers=2\nservice web on routers\nservice mail on rtr1 terminators=2\n"
 	p := plantest.Parse(t, head+"1m tunneler-off rtr1\n1m10s tunneler-off rtr1\n1m20s tunneler-on rtr2\n1m30s retire web on rtr1\n"+
 		"1m40s host db on rtr1\n2m tunneler-on rtr1\n2m10s retire mail on rtr1\nsettle 45m\n")
@@ -36,7 +36,7 @@ func TestTunnelerFlag(t *testing.T) {
 // Two routers use the same terminator ids. That does no harm to the router that owns the rows, even if it starts while
 // the other one is creating them. The only complaint is that a request to remove another router's row is answered with
 // success (ziti#4234).
-func TestClonedIDs(t *testing.T) {
+func TestClonedIDsDoNotHarmOwner(t *testing.T) {
 	f, _ := scenarios.Load("cloned-disk")
 	for _, more := range []string{"", "2m30s    restart rtr1\n"} {
 		p := plantest.Parse(t, strings.Replace(f.Text, "3m ", more+"3m ", 1))

@@ -18,15 +18,15 @@ import (
 	"gyre/sim"
 )
 
-// TestEdits edits a plan again and again, as people, campaigns and the shrinker do. After every edit the plan must
+// TestEditedScenarioRoundTrips edits a plan again and again, as people, campaigns and the shrinker do. After every edit the plan must
 // print and read back as itself, and an edit of a copy must not change the original.
-func TestEdits(t *testing.T) {
+func TestEditedScenarioRoundTrips(t *testing.T) {
 	plantest.Few(t, longtest.Or(15, 40))
 	rapid.Check(t, editProperty(editor{(*plan.Plan).Clone, (*plan.Plan).String, generate.Mutate}))
 }
 
-// TestEditsPlanted checks that TestEdits finds a mistake in each of these.
-func TestEditsPlanted(t *testing.T) {
+// TestEditCheckFindsPlantedBugs checks that TestEditedScenarioRoundTrips finds a mistake in each of these.
+func TestEditCheckFindsPlantedBugs(t *testing.T) {
 	plantest.Few(t, 40)
 	shallow := func(p *plan.Plan) *plan.Plan { q := *p; return &q }
 	for what, e := range map[string]editor{
@@ -151,9 +151,9 @@ func (e editor) editCopy(rt *rapid.T, p *plan.Plan, what string, change func(*ra
 	return read
 }
 
-// TestAnyPlan lets rapid draw whole plans and shrink those that fail. No assertion may fail, and a run must be the
+// TestRandomScenariosRunDeterministically lets rapid draw whole plans and shrink those that fail. No assertion may fail, and a run must be the
 // same with the wheel and with the heap, including the texts of the verdicts.
-func TestAnyPlan(t *testing.T) {
+func TestRandomScenariosRunDeterministically(t *testing.T) {
 	plantest.Few(t, longtest.Or(30, 60))
 	rapid.Check(t, func(rt *rapid.T) {
 		p := drawRun(rt)

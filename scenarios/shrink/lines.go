@@ -8,19 +8,20 @@ import (
 	"gyre/sim"
 )
 
-// operands removes nodes and links from directives.
-func (s *shrinker) operands() {
+// shrinkOperands removes nodes and links from directives.
+func (s *shrinker) shrinkOperands() {
 	for i := range s.Best.Steps {
-		s.fewer(func(p *plan.Plan) *[]string { return &p.Steps[i].Nodes })
-		s.pairs(i)
+		s.shrinkNodeList(func(p *plan.Plan) *[]string { return &p.Steps[i].Nodes })
+		s.shrinkPairs(i)
 		for k := range s.Best.Steps[i].Groups {
-			s.fewer(func(p *plan.Plan) *[]string { return &p.Steps[i].Groups[k] })
+			s.shrinkNodeList(func(p *plan.Plan) *[]string { return &p.Steps[i].Groups[k] })
 		}
 	}
 }
 
-// fewer removes names from a list, and replaces a group by one of its nodes.
-func (s *shrinker) fewer(list func(p *plan.Plan) *[]string) {
+// shrinkNodeList tries to remove each name from the list that list selects, keeping at least one. If a single
+// group remains, it tries to replace it by one member.
+func (s *shrinker) shrinkNodeList(list func(p *plan.Plan) *[]string) {
 	for k := len(*list(s.Best)) - 1; k >= 0 && len(*list(s.Best)) > 1; k-- {
 		s.Try(func(p *plan.Plan) { l := list(p); *l = slices.Delete(*l, k, k+1) })
 	}
@@ -42,8 +43,9 @@ func (s *shrinker) replaceGroup(name string, put func(p *plan.Plan, name string)
 	}
 }
 
-// pairs drops links from a directive, and replaces groups by single nodes.
-func (s *shrinker) pairs(i int) {
+// shrinkPairs tries to remove each link from directive i, keeping at least one, and to replace groups at the ends
+// of the others by single nodes.
+func (s *shrinker) shrinkPairs(i int) {
 	pairs := func() []plan.Pair { return s.Best.Steps[i].Pairs }
 	for k := len(pairs()) - 1; k >= 0 && len(pairs()) > 1; k-- {
 		s.Try(func(p *plan.Plan) { p.Steps[i].Pairs = slices.Delete(p.Steps[i].Pairs, k, k+1) })
@@ -54,8 +56,9 @@ func (s *shrinker) pairs(i int) {
 	}
 }
 
-// settings drops settings, links and the releases of single nodes, and rounds the rest.
-func (s *shrinker) settings() {
+// shrinkHeader tries to remove settings, link lines, pinned versions, shuffle and connect manual, and then to
+// round the durations that remain.
+func (s *shrinker) shrinkHeader() {
 	s.Drop(func(p *plan.Plan) int { return len(p.Settings) }, func(p *plan.Plan, from, to int) {
 		p.Settings = slices.Delete(p.Settings, from, to)
 	})
@@ -90,15 +93,16 @@ func (s *shrinker) settings() {
 // plainNames are simple names for services.
 var plainNames = [...]string{"web", "db", "api", "mail", "files"} //tidy:ok constant table
 
-// names gives simple names to services if the failure does not depend on their names.
-func (s *shrinker) names() {
-	for i, old := range single(s.Best) {
-		if i < len(plainNames) && old != plainNames[i] && !slices.Contains(single(s.Best), plainNames[i]) {
+// simplifyNames gives simple names to services if the failure does not depend on their names.
+func (s *shrinker) simplifyNames() {
+	for i, old := range namedServices(s.Best) {
+		if i < len(plainNames) && old != plainNames[i] && !slices.Contains(namedServices(s.Best), plainNames[i]) {
 			s.Try(func(p *plan.Plan) { renameService(p, old, plainNames[i]) })
 		}
 	}
 }
 
+// renameService renames a service in the header and the timeline.
 func renameService(p *plan.Plan, old, name string) {
 	for i := range p.Services {
 		if p.Services[i].Name == old {
@@ -112,8 +116,8 @@ func renameService(p *plan.Plan, old, name string) {
 	}
 }
 
-// seed tries a few small seeds. A finding that does not depend on one seed is stronger.
-func (s *shrinker) seed() {
+// shrinkSeed tries a few small seeds. A finding that does not depend on one seed is stronger.
+func (s *shrinker) shrinkSeed() {
 	const seeds = 5
 	for seed := sim.Seed(1); seed <= seeds && seed < s.Best.Seed; seed++ {
 		if s.Try(func(p *plan.Plan) { p.Seed = seed }) {

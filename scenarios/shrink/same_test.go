@@ -13,9 +13,9 @@ import (
 	"gyre/sim"
 )
 
-// TestSameFailure shrinks a plan that fails because of its crash. The pause could go, were it not that the failure is
+// TestShrinkKeepsTheSameFailure shrinks a plan that fails because of its crash. The pause could go, were it not that the failure is
 // another one without it.
-func TestSameFailure(t *testing.T) {
+func TestShrinkKeepsTheSameFailure(t *testing.T) {
 	other, _ := model.LookupAlgorithm("reference")
 	for _, c := range []struct {
 		name    string

@@ -8,8 +8,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// steps drops directives. If the last one only lets time pass, the settle phase can start at its time instead.
-func (s *shrinker) steps() {
+// shrinkSteps drops directives. If the last one only lets time pass, the settle phase can start at its time instead.
+func (s *shrinker) shrinkSteps() {
 	s.DropSteps()
 	for n := len(s.Best.Steps); n > 0; n = len(s.Best.Steps) {
 		last := s.Best.Steps[n-1].At
@@ -19,23 +19,24 @@ func (s *shrinker) steps() {
 	}
 }
 
-// routers drops routers, and directives that name no other node.
-func (s *shrinker) routers() {
+// shrinkRouters drops routers, and directives that name no other node.
+func (s *shrinker) shrinkRouters() {
 	s.Drop(func(p *plan.Plan) int { return p.Routers }, (*plan.Plan).DropRouters)
 }
 
-// controllers drops controllers, and directives that name no other node.
-func (s *shrinker) controllers() {
+// shrinkControllers drops controllers, and directives that name no other node.
+func (s *shrinker) shrinkControllers() {
 	s.Drop(func(p *plan.Plan) int { return p.Controllers + p.Spares }, (*plan.Plan).DropControllers)
 	if s.Best.Voters < s.Best.Controllers {
 		s.Try(func(p *plan.Plan) { p.Voters = p.Controllers })
 	}
 }
 
-// services drops services with their directives, and makes families and counts smaller.
-func (s *shrinker) services() {
-	s.Drop(func(p *plan.Plan) int { return len(single(p)) }, func(p *plan.Plan, from, to int) {
-		for _, name := range single(p)[from:to] {
+// shrinkServices tries to remove individually named services together with their directives, and then to shrink
+// each remaining service line.
+func (s *shrinker) shrinkServices() {
+	s.Drop(func(p *plan.Plan) int { return len(namedServices(p)) }, func(p *plan.Plan, from, to int) {
+		for _, name := range namedServices(p)[from:to] {
 			dropService(p, name)
 		}
 	})
@@ -46,20 +47,21 @@ func (s *shrinker) services() {
 	}
 }
 
-// shrinkService makes one line of services smaller.
+// shrinkService simplifies service line i. It tries to remove or shorten a family of services, to use fewer
+// routers and terminators, and to turn a family of one into a plain service.
 func (s *shrinker) shrinkService(i int) {
 	if s.Best.Services[i].Count > 0 {
 		if s.Try(func(p *plan.Plan) { dropFamily(p) }) {
 			return
 		}
 		for _, n := range harness.Below(s.Best.Services[i].Count)[1:] {
-			if s.Try(func(p *plan.Plan) { cutFamily(p, i, n) }) {
+			if s.Try(func(p *plan.Plan) { truncateFamily(p, i, n) }) {
 				break
 			}
 		}
 		s.Try(func(p *plan.Plan) { p.Services[i].Each = 0 })
 	}
-	s.fewer(func(p *plan.Plan) *[]string { return &p.Services[i].On })
+	s.shrinkNodeList(func(p *plan.Plan) *[]string { return &p.Services[i].On })
 	if n := s.Best.Services[i].Terminators; n > 0 {
 		for _, less := range harness.Below(n) {
 			if s.Try(func(p *plan.Plan) { p.Services[i].Terminators = less }) {
@@ -68,12 +70,13 @@ func (s *shrinker) shrinkService(i int) {
 		}
 	}
 	if i < len(s.Best.Services) && s.Best.Services[i].Count == 1 {
-		s.Try(func(p *plan.Plan) { singleFamily(p, i) })
+		s.Try(func(p *plan.Plan) { familyToService(p, i) })
 	}
 }
 
-// single returns the names of the services outside the family. Those that only the timeline names come last.
-func single(p *plan.Plan) []string {
+// namedServices returns the services that are not part of the family svc1, svc2, ... Those that only the timeline
+// mentions come last.
+func namedServices(p *plan.Plan) []string {
 	var list []string
 	add := func(name string) {
 		if name != "" && name != plan.GroupServices && plan.Serial(name, plan.Family) == 0 && !slices.Contains(list, name) {
@@ -103,8 +106,8 @@ func dropFamily(p *plan.Plan) {
 	})
 }
 
-// cutFamily keeps n services of a family. Directives about the others then apply to those n.
-func cutFamily(p *plan.Plan, i, n int) {
+// truncateFamily keeps n services of a family. Directives about the others then apply to those n.
+func truncateFamily(p *plan.Plan, i, n int) {
 	s := &p.Services[i]
 	s.Count, s.Each = n, min(s.Each, n)
 	for k := range p.Steps {
@@ -114,8 +117,8 @@ func cutFamily(p *plan.Plan, i, n int) {
 	}
 }
 
-// singleFamily turns a family of one into a single service.
-func singleFamily(p *plan.Plan, i int) {
+// familyToService turns a family of one into a single service.
+func familyToService(p *plan.Plan, i int) {
 	s := &p.Services[i]
 	s.Name, s.Count, s.Each = plan.Family+"1", 0, 0
 	for k := range p.Steps {
@@ -125,8 +128,8 @@ func singleFamily(p *plan.Plan, i int) {
 	}
 }
 
-// sdks drops processes with SDKs.
-func (s *shrinker) sdks() {
+// shrinkSDKs tries to remove sdk lines, and then to lower the number of processes in each.
+func (s *shrinker) shrinkSDKs() {
 	s.Drop(func(p *plan.Plan) int { return len(p.SDKs) }, (*plan.Plan).DropSDKs)
 	for i := range s.Best.SDKs {
 		for _, n := range harness.Below(s.Best.SDKs[i].Number())[1:] {

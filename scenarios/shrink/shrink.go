@@ -42,29 +42,30 @@ type Stats struct {
 	From, To    int    // directives before and after
 }
 
-// Plan makes a plan smaller: fewer directives, a smaller cluster, rounder and earlier times. The result violates the
-// same bucket and skips no more directives. It includes the seed, settings and settle time of the options, so play it
-// without them. Equal arguments give equal results. An error means that the plan does not violate the bucket or cannot
-// be played.
+// Plan shrinks a failing scenario to a minimal case: fewer directives, a smaller cluster, rounder and earlier
+// times. It repeats its passes until none makes progress or the budget is used up. The result fails in the same
+// bucket and skips no more directives than p. It has the seed, settings and settle time of the options built in,
+// so run it without them. Shrinking is deterministic. An error means that p does not fail in the bucket or cannot
+// be run.
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
-	s := &shrinker{o: o}
-	s.play = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap, NoDigest: true,
+	s := &shrinker{options: o}
+	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap, NoDigest: true,
 		UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
-	s.play.Registry = o.Options.Registry
+	s.runOptions.Registry = o.Options.Registry
 	s.stats.From, s.stats.To = len(p.Steps), len(p.Steps)
-	if s.o.Budget == 0 {
-		s.o.Budget = budgetDefault
+	if s.options.Budget == 0 {
+		s.options.Budget = budgetDefault
 	}
-	if s.o.run == nil {
-		s.o.run = play.Run
+	if s.options.run == nil {
+		s.options.run = play.Run
 	}
-	if s.play.Algorithm.Release == 0 {
-		s.play.Algorithm, _ = model.LookupAlgorithm(o.Bucket.Algorithm)
+	if s.runOptions.Algorithm.Release == 0 {
+		s.runOptions.Algorithm, _ = model.LookupAlgorithm(o.Bucket.Algorithm)
 	}
-	if s.o.Bucket.Algorithm == "" {
-		s.o.Bucket.Algorithm = s.play.Algorithm.Name
+	if s.options.Bucket.Algorithm == "" {
+		s.options.Bucket.Algorithm = s.runOptions.Algorithm.Name
 	}
-	if err := s.start(p); err != nil {
+	if err := s.initialize(p); err != nil {
 		return nil, s.stats, err
 	}
 	for before := -1; before != s.stats.Kept && !s.Over(); {
@@ -81,34 +82,36 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 // shrinkPasses returns the passes in the fastest order: first those that make a play cheaper.
 func shrinkPasses() []func(*shrinker) {
 	return []func(*shrinker){
-		(*shrinker).settle, (*shrinker).steps, (*shrinker).services, (*shrinker).sdks, (*shrinker).routers,
-		(*shrinker).controllers,
-		(*shrinker).steps, (*shrinker).settings, (*shrinker).operands, (*shrinker).times,
+		(*shrinker).shrinkSettle, (*shrinker).shrinkSteps, (*shrinker).shrinkServices, (*shrinker).shrinkSDKs, (*shrinker).shrinkRouters,
+		(*shrinker).shrinkControllers,
+		(*shrinker).shrinkSteps, (*shrinker).shrinkHeader, (*shrinker).shrinkOperands, (*shrinker).shrinkTimes,
 		func(s *shrinker) { s.Numbers(harness.Roundings) },
-		(*shrinker).settle, (*shrinker).names, (*shrinker).seed,
+		(*shrinker).shrinkSettle, (*shrinker).simplifyNames, (*shrinker).shrinkSeed,
 	}
 }
 
 // shrinker looks for smaller plans. It makes one change at a time, each to the best plan so far.
 type shrinker struct {
 	harness.Search[*plan.Plan]
-	o       Options
-	play    play.Options
-	events  uint64 // of the best plan
-	skipped int    // directives of the best plan that could not be carried out
-	limited bool   // the original plan already hit a limit
-	stats   Stats
-	stopped bool
+	options    Options
+	runOptions play.Options
+	events     uint64 // of the best plan
+	skipped    int    // directives of the best plan that could not be carried out
+	limited    bool   // the original plan already hit a limit
+	stats      Stats
+	stopped    bool
 }
 
-// start puts the seed and the settings of the options into the plan, removes its expectations, and plays it once.
-func (s *shrinker) start(p *plan.Plan) error {
+// initialize makes the first candidate, which is p with the options' seed, settings and settle time built in and
+// without expectations. It runs it once to confirm the failure and to get the baseline of events and skipped
+// directives.
+func (s *shrinker) initialize(p *plan.Plan) error {
 	first := p.Clone()
-	if o := s.o.Options; o.Seed != nil {
+	if o := s.options.Options; o.Seed != nil {
 		first.Seed = *o.Seed
 	}
-	first.Settle = max(first.Settle, s.o.Options.Settle)
-	for _, set := range s.o.Options.Set {
+	first.Settle = max(first.Settle, s.options.Options.Settle)
+	for _, set := range s.options.Options.Set {
 		name, value, _ := strings.Cut(set, "=")
 		first.Settings = slices.DeleteFunc(first.Settings, func(old plan.Setting) bool { return old.Name == name })
 		first.Settings = append(first.Settings, plan.Setting{Name: name, Value: value})
@@ -118,79 +121,81 @@ func (s *shrinker) start(p *plan.Plan) error {
 	if len(first.Story) == 0 {
 		first.Story = []string{first.Name + ": a finding."}
 	}
-	again, err := plan.Parse(first.Name, first.String())
+	parsed, err := plan.Parse(first.Name, first.String())
 	if err != nil {
 		return fmt.Errorf("the plan cannot be shrunk, for it cannot be read back: %w", err)
 	}
-	if !s.othersHold(again, s.play) {
-		s.o.Holds = model.Algorithm{}
+	if !s.passesWithBaseline(parsed, s.runOptions) {
+		s.options.Holds = model.Algorithm{}
 	}
-	o, err := s.o.run(again, s.play)
+	o, err := s.options.run(parsed, s.runOptions)
 	if err != nil {
 		return err
 	}
 	s.stats.Tried++
 	s.stats.Events += o.Events
-	if !play.Reproduces(o, s.o.Bucket) {
-		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.o.Bucket,
+	if !play.Reproduces(o, s.options.Bucket) {
+		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.options.Bucket,
 			verdict.ListBuckets(o.Explain().Buckets))
 	}
 	s.events, s.skipped, s.limited = o.Events, len(o.Skipped), o.Limit != nil
 	s.Search = harness.Search[*plan.Plan]{
-		Best: again, Clone: (*plan.Plan).Clone, Fails: s.fails, Over: s.over,
+		Best: parsed, Clone: (*plan.Plan).Clone, Fails: s.stillFails, Over: s.shouldStop,
 		Steps: func(p *plan.Plan) *[]plan.Directive { return &p.Steps },
 	}
 	return nil
 }
 
-// over reports whether shrinking must end.
-func (s *shrinker) over() bool {
-	s.stopped = s.stopped || s.o.Stop != nil && s.o.Stop()
-	return s.stopped || s.stats.Tried >= s.o.Budget
+// shouldStop reports whether shrinking must end.
+func (s *shrinker) shouldStop() bool {
+	s.stopped = s.stopped || s.options.Stop != nil && s.options.Stop()
+	return s.stopped || s.stats.Tried >= s.options.Budget
 }
 
 // eventsMore limits the events of a candidate to those of the best plan, plus a quarter, plus this many. A smaller
 // plan that runs much longer is not simpler.
 const eventsMore = 5_000
 
-// fails plays a candidate. It reports whether the candidate violates the bucket, and returns the candidate as parsed
-// from its text.
-func (s *shrinker) fails(p *plan.Plan) (*plan.Plan, bool) {
-	again, err := plan.Parse(p.Name, p.String())
+// stillFails runs a candidate and reports whether it is acceptable as the new best: it is valid, fails in the same
+// bucket, skips no more directives, does not run much longer, and still passes with Options.Holds. It returns the
+// candidate as parsed from its text, so that what is saved is what was run.
+func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
+	parsed, err := plan.Parse(p.Name, p.String())
 	if err != nil {
 		return nil, false
 	}
-	run := s.play
+	run := s.runOptions
 	if most := s.events + s.events/4 + eventsMore; !s.limited && (run.Events == 0 || most < run.Events) {
 		run.Events = most
 	}
-	o, err := s.o.run(again, run)
+	o, err := s.options.run(parsed, run)
 	if err != nil {
 		return nil, false
 	}
 	s.stats.Tried++
 	s.stats.Events += o.Events
-	if o.Limit != nil && !s.limited || len(o.Skipped) > s.skipped || !play.Reproduces(o, s.o.Bucket) {
+	if o.Limit != nil && !s.limited || len(o.Skipped) > s.skipped || !play.Reproduces(o, s.options.Bucket) {
 		return nil, false
 	}
-	if !s.othersHold(again, run) {
+	if !s.passesWithBaseline(parsed, run) {
 		return nil, false
 	}
 	s.events, s.skipped = o.Events, len(o.Skipped)
 	s.stats.Kept++
-	s.stats.To = len(again.Steps)
-	if s.o.Progress != nil {
-		s.o.Progress(s.stats.Tried, s.stats.Kept, again)
+	s.stats.To = len(parsed.Steps)
+	if s.options.Progress != nil {
+		s.options.Progress(s.stats.Tried, s.stats.Kept, parsed)
 	}
-	return again, true
+	return parsed, true
 }
 
-// othersHold reports whether the algorithm of Options.Holds does not violate the property.
-func (s *shrinker) othersHold(p *plan.Plan, run play.Options) bool {
-	if s.o.Holds.Name == "" {
+// passesWithBaseline reports whether the property holds in p with the algorithm Options.Holds, or there is no such
+// algorithm.
+func (s *shrinker) passesWithBaseline(p *plan.Plan, run play.Options) bool {
+	if s.options.Holds.Name == "" {
 		return true
 	}
-	run.Algorithm = s.o.Holds
-	o, err := s.o.run(p, run)
-	return err == nil && o.Fault == nil && !o.Breaks(s.o.Bucket.Property)
+	run.Algorithm = s.options.Holds
+	o, err := s.options.run(p, run)
+	return err == nil && o.Fault == nil && !o.Breaks(s.options.Bucket.Property)
 }

@@ -63,7 +63,7 @@ func lcg(seed uint64) func(below int) int {
 }
 
 // A finding with 30 directives shrinks to at most 6, which show how the spin begins. The sample has 10 directives.
-func TestShrink(t *testing.T) {
+func TestShrinkReachesFewDirectives(t *testing.T) {
 	for seed := range longtest.Or[uint64](1, 4) {
 		padded := pad(plantest.Builtin(t, longtest.Or("spin-high-latency", "leader-spin")), longtest.Or(9, 30), lcg(seed))
 		o := plantest.Play(t, padded, "ziti-1.0.0", play.Options{})
@@ -154,7 +154,7 @@ func TestShrinkFoldsOptions(t *testing.T) {
 	}
 }
 
-func TestShrinkRefuses(t *testing.T) {
+func TestShrinkRefusesPassingScenario(t *testing.T) {
 	p := plantest.Builtin(t, "spin-high-latency")
 	_, _, err := Plan(p, Options{Bucket: verdict.Bucket{Property: "no-orphan", Rung: "deadline", Algorithm: "ziti-2.1.0"}})
 	want := `spin-high-latency does not violate "ziti-2.1.0 no-orphan deadline": there is nothing to shrink for (it violates nothing)`
@@ -173,7 +173,7 @@ func TestShrinkRefuses(t *testing.T) {
 }
 
 // Faults of one kind have one class, whatever numbers they name.
-func TestFaultBucket(t *testing.T) {
+func TestFaultClassIgnoresNumbers(t *testing.T) {
 	one := play.Buckets(&play.Outcome{Fault: &sim.Fault{Text: "node 7: index 1203 after 1200\nstack"}})
 	two := play.Buckets(&play.Outcome{Fault: &sim.Fault{Text: "node 12: index 3 after 1"}})
 	if len(one) != 1 || one[0] != two[0] || one[0].Property != verdict.Fault || one[0].Class != "node-N:-index-N-after-N" {
@@ -193,7 +193,7 @@ func dense(text string) string {
 }
 
 // Checks each pass that changes the topology by itself.
-func TestShrinkShape(t *testing.T) {
+func TestEachPassShrinksTopology(t *testing.T) {
 	text := `# shape: all there is.
 
 cluster controllers=3 routers=3 voters=2 spares=1
@@ -226,7 +226,7 @@ settle 1m
 			"cluster controllers=2 routers=3", "service web on rtr2,rtr3", "services 4 on routers each=2", "seed 1",
 			"link ctl2<->rtr2 latency=5ms", "1s       cut ctl1,rtr1 | ctl2,rtr2", "2s       break rtr1->ctl1",
 			"3s       retire svc4 on rtr1", "4s       crash ctl2", "settle 1m"}},
-		{"family", func(p *plan.Plan) { cutFamily(p, 1, 1) }, []string{
+		{"family", func(p *plan.Plan) { truncateFamily(p, 1, 1) }, []string{
 			"cluster controllers=3 routers=3 voters=2 spares=1", "service web on rtr2,rtr3", "services 1 on routers each=1",
 			"seed 1", "link ctl2<->rtr2 latency=5ms", "1s       cut ctl1,rtr1 | ctl2,rtr2",
 			"2s       break rtr1->ctl1,rtr3->ctl3", "3s       retire svc1 on rtr1", "4s       crash ctl2", "5s       join ctl4",

@@ -6,9 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// settle lets the settle phase start right after the last directive, and makes it as short as possible.
-func (s *shrinker) settle() {
-	s.waits()
+// shrinkSettle lets the settle phase start right after the last directive, and makes it as short as possible.
+func (s *shrinker) shrinkSettle() {
+	s.shrinkSettleDelay()
 	for _, d := range harness.Spans() {
 		if d > 0 && d < s.Best.Settle && s.Try(func(p *plan.Plan) { p.Settle = d }) {
 			return
@@ -17,8 +17,9 @@ func (s *shrinker) settle() {
 	s.Round(func(p *plan.Plan) *sim.Duration { return &p.Settle }, harness.Roundings)
 }
 
-// waits makes the time between the last directive and the settle phase shorter and rounder.
-func (s *shrinker) waits() {
+// shrinkSettleDelay tries to start the settle phase right after the last directive, or else after a shorter and
+// rounder delay.
+func (s *shrinker) shrinkSettleDelay() {
 	if s.Best.SettleAt == 0 || s.Try(func(p *plan.Plan) { p.SettleAt = 0 }) {
 		return
 	}
@@ -34,8 +35,8 @@ func (s *shrinker) waits() {
 	}
 }
 
-// times makes the timeline shorter and rounder. The settle phase moves along.
-func (s *shrinker) times() {
+// shrinkTimes makes the timeline shorter and rounder. The settle phase moves along.
+func (s *shrinker) shrinkTimes() {
 	s.Times(func(p *plan.Plan, by sim.Duration) {
 		if p.SettleAt > 0 {
 			p.SettleAt = max(0, p.SettleAt.Add(-by))

@@ -7,8 +7,9 @@ import (
 	"gyre/checker"
 )
 
-// meant returns the directive that does what people call by another word.
-func meant(word string) string {
+// suggestVerb maps a word that users commonly try, such as kill, to the directive that they probably mean, for an
+// error message. Other words are returned unchanged.
+func suggestVerb(word string) string {
 	switch word {
 	case "kill", "shutdown", "stop":
 		return "crash"
@@ -42,20 +43,21 @@ func meant(word string) string {
 	return word
 }
 
-// unknown says what to write instead of a word that begins no line.
-func (p *parser) unknown(verb string) {
-	word := meant(strings.ToLower(verb))
+// reportUnknownVerb records an error for a line that begins with no known directive. The error suggests the likely
+// spelling if there is one, and otherwise lists all directives.
+func (p *parser) reportUnknownVerb(verb string) {
+	word := suggestVerb(strings.ToLower(verb))
 	if form := Form(word); form != nil {
-		p.fail(verb, "unknown directive (did you mean %s? write %s; gyre list faults has all)", word, form.Usage)
+		p.errorf(verb, "unknown directive (did you mean %s? write %s; see gyre list faults)", word, form.Usage)
 		return
 	}
-	if h := p.headLine(word); h != nil {
-		p.fail(verb, "unknown directive (write %s)", h.Usage)
-		p.hopeless = !p.cluster // the lines that follow need it
+	if h := p.findHeaderLine(word); h != nil {
+		p.errorf(verb, "unknown directive (write %s)", h.Usage)
+		p.abort = !p.sawCluster // the lines that follow need it
 		return
 	}
 	if slices.Contains([]string{"after", "at", "then", "wait"}, word) {
-		p.fail(verb, "unknown directive (a line begins with its time, counted from the start: write 10m crash ctl1)")
+		p.errorf(verb, "unknown directive (a line begins with its time, counted from the start: write 10m crash ctl1)")
 		return
 	}
 	var have []string
@@ -64,11 +66,12 @@ func (p *parser) unknown(verb string) {
 			have = append(have, d.Verb)
 		}
 	}
-	p.fail(verb, "unknown directive (have %s)", strings.Join(have, ", "))
+	p.errorf(verb, "unknown directive (have %s)", strings.Join(have, ", "))
 }
 
-// lists joins the names of nodes that follow each other, as in crash ctl1, ctl2 or crash ctl1 ctl2.
-func (p *parser) lists(words []string) []string {
+// joinNodeLists merges adjacent node names into one comma-separated word, so that "crash ctl1, ctl2" and "crash
+// ctl1 ctl2" both parse as "crash ctl1,ctl2".
+func (p *parser) joinNodeLists(words []string) []string {
 	node := func(word string) bool { return p.plan.Node(word) != 0 || IsGroup(word) }
 	for i := len(words) - 2; i > 0; i-- {
 		list, comma := strings.CutSuffix(words[i], ",")
@@ -81,17 +84,19 @@ func (p *parser) lists(words []string) []string {
 	return words
 }
 
-func (p *parser) knownProperty(name string) {
+// checkProperty records an error unless the checker has a property with this name. If the name is a prefix or an
+// extension of a real one, the error suggests that one.
+func (p *parser) checkProperty(name string) {
 	names, like := []string{}, strings.ReplaceAll(name, " ", "-")
 	for _, known := range checker.AllProperties() {
 		if known.Name == name {
 			return
 		}
 		if strings.HasPrefix(like, known.Name) || strings.HasPrefix(known.Name, like) {
-			p.fail("expect", "unknown property %q (write expect %s; gyre list properties has all)", name, known.Name)
+			p.errorf("expect", "unknown property %q (write expect %s; see gyre list properties)", name, known.Name)
 			return
 		}
 		names = append(names, known.Name)
 	}
-	p.fail("expect", "unknown property %q (%s)", name, Have(names))
+	p.errorf("expect", "unknown property %q (%s)", name, Have(names))
 }

@@ -9,10 +9,12 @@ import (
 	"gyre/model"
 )
 
-// nouns checks the names of a plan against the words of a usage.
-type nouns struct{ *Plan }
+// nameChecker implements harness.Nouns: it validates the operands of a directive against the nodes of a scenario.
+type nameChecker struct{ *Plan }
 
-func (n nouns) Wrong(noun, word string) string {
+// Wrong returns why word cannot stand for the placeholder noun of a usage (such as ROUTERS or RELEASE), or an
+// empty string if it can.
+func (n nameChecker) Wrong(noun, word string) string {
 	router, sdk := IsRouter(word) || word == GroupRouters, isSDK(word)
 	ok, what := true, ""
 	switch noun {
@@ -25,27 +27,27 @@ func (n nouns) Wrong(noun, word string) string {
 		}
 		return ""
 	case "ROUTERS", "ROUTER":
-		ok, what = router, "is no router"
+		ok, what = router, "is not a router"
 	case "HOSTS":
-		ok, what = router || sdk, "hosts nothing"
+		ok, what = router || sdk, "cannot host a service"
 	case "SDKS":
-		ok, what = sdk, "is no process with an SDK"
+		ok, what = sdk, "is not an SDK process"
 	case "CTLS", "CTL":
-		ok, what = !router && !sdk && word != GroupAll, "is no controller"
+		ok, what = !router && !sdk && word != GroupAll, "is not a controller"
 	}
 	switch {
 	case strings.ContainsAny(word, "<>"):
-		return "it takes nodes, not the link " + word
+		return "expected nodes, not the link " + word
 	case n.Node(word) == 0 && !IsGroup(word):
-		return fmt.Sprintf("unknown node %q (%s)", word, n.have(noun))
+		return fmt.Sprintf("unknown node %q (%s)", word, n.listCandidates(noun))
 	case !ok:
-		return fmt.Sprintf("%s %s (%s)", word, what, n.have(noun))
+		return fmt.Sprintf("%s %s (%s)", word, what, n.listCandidates(noun))
 	}
 	return ""
 }
 
-// have lists the nodes that a word of a usage allows.
-func (n nouns) have(noun string) string {
+// listCandidates lists, for an error message, the nodes that may stand for the placeholder noun.
+func (n nameChecker) listCandidates(noun string) string {
 	p := n.Plan
 	names, controllers := p.Names().Nodes[1:], p.Controllers+p.Spares
 	switch noun {
@@ -61,11 +63,12 @@ func (n nouns) have(noun string) string {
 	return Have(names)
 }
 
-// nodes reads a list of nodes for a line of the head. It returns nil if the list is wrong.
-func (p *parser) nodes(verb, list, noun string) []string {
-	names, err := harness.Names(noun, list, nouns{p.plan})
+// parseNodes parses a comma-separated list of nodes in a header line. If the list is invalid it records an error
+// and returns nil.
+func (p *parser) parseNodes(verb, list, noun string) []string {
+	names, err := harness.Names(noun, list, nameChecker{p.plan})
 	if err != nil {
-		p.fail(verb, "%v", err)
+		p.errorf(verb, "%v", err)
 		return nil
 	}
 	return names
@@ -89,7 +92,8 @@ func Have(names []string) string {
 	return "have " + strings.Join(names, ", ")
 }
 
-// Algorithm returns an algorithm by its name. The error lists the known names.
+// Algorithm looks up a hosting algorithm by name. If there is none, the error names the release that models the
+// given OpenZiti version, or else lists all known names.
 func Algorithm(name string) (model.Algorithm, error) {
 	a, ok := model.LookupAlgorithm(name)
 	if ok {

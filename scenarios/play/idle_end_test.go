@@ -14,8 +14,8 @@ import (
 	"gyre/sim"
 )
 
-// TestUntilRest: a run without its quiet end has the verdicts of the whole run, and most runs have a long one.
-func TestUntilRest(t *testing.T) {
+// TestSkippingIdleEndKeepsVerdicts: a run without its quiet end has the verdicts of the whole run, and most runs have a long one.
+func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 	releases := longtest.Or([]string{"ziti-2.1.0"}, []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-1.4.0", "ziti-1.1.8", "reference"})
 	whole, part := uint64(0), uint64(0)
 	for seed := sim.Seed(39); seed < longtest.Or[sim.Seed](54, 500); seed++ { // in 39, 47 and 53 something happens late

@@ -78,8 +78,8 @@ func (n *notes) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// TestHush: when heartbeats are left out, and when they are not.
-func TestHush(t *testing.T) {
+// TestHeartbeatsAreSkippedOnlyWhenIdle: when heartbeats are left out, and when they are not.
+func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 	for _, c := range []struct {
 		name, lines, gone string
 		hushed            bool

@@ -12,18 +12,18 @@ type subject struct {
 	router  sim.NodeID
 }
 
-// watch observes what the cluster must know of a run: who leads, which processes started, and which operations were
+// clusterObserver observes what the cluster must know of a run: who leads, which processes started, and which operations were
 // answered. It also feeds the raft monitor.
-type watch struct {
+type clusterObserver struct {
 	monitor *raftlog.Monitor
 	leader  sim.NodeID // the controller that says it leads; 0 is nobody
 	term    uint64
 
 	listening map[sim.NodeID]bool // programs with an open listener that their SDK has not given up
 
-	news     bool // booted or answered is not empty
-	booted   []sim.NodeID
-	answered []sim.OpID
+	hasPending bool // booted or answered is not empty
+	booted     []sim.NodeID
+	answered   []sim.OpID
 }
 
 // Interest returns what the observer of a cluster looks at.
@@ -32,23 +32,24 @@ func Interest() sim.Interest {
 }
 
 // Input implements sim.Observer.
-func (w *watch) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+func (w *clusterObserver) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {
-		w.booted, w.news = append(w.booted, s.Node), true
-		w.gone(s.Node)
+		w.booted, w.hasPending = append(w.booted, s.Node), true
+		w.clearLeader(s.Node)
 	}
 }
 
-// Effect implements sim.Observer.
-func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// Effect implements sim.Observer. It queues replies for Attend, feeds notes to the raft monitor, and tracks the
+// leader and which SDK processes listen.
+func (w *clusterObserver) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
 	case sim.Reply:
-		w.answered, w.news = append(w.answered, e.Op), true
+		w.answered, w.hasPending = append(w.answered, e.Op), true
 	case sim.Note:
 		w.monitor.Observe(s.Node, &e.Msg)
 		switch e.Msg.Kind {
 		case model.NoteLeader:
-			w.led(s.Node, &e.Msg)
+			w.noteLeadership(s.Node, &e.Msg)
 		case model.NoteListener:
 			w.listening[s.Node] = e.Msg.Flags&model.On != 0 && e.Msg.Code == 0
 		}
@@ -56,22 +57,25 @@ func (w *watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // Event implements sim.Observer.
-func (w *watch) Event(_ sim.Time, e sim.Outside) {
+func (w *clusterObserver) Event(_ sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Crashed {
-		w.gone(e.Node)
+		w.clearLeader(e.Node)
 	}
 }
 
-func (w *watch) gone(id sim.NodeID) {
+// clearLeader forgets the leader if it is id.
+func (w *clusterObserver) clearLeader(id sim.NodeID) {
 	if w.leader == id {
 		w.leader = 0
 	}
 }
 
-func (w *watch) led(id sim.NodeID, m *model.Msg) {
+// noteLeadership handles a controller's note that it has gained or lost leadership. A claim for an older term is
+// ignored.
+func (w *clusterObserver) noteLeadership(id sim.NodeID, m *model.Msg) {
 	switch {
 	case m.Flags&model.On == 0:
-		w.gone(id)
+		w.clearLeader(id)
 	case m.Index >= w.term:
 		w.leader, w.term = id, m.Index
 	}

@@ -1,0 +1,259 @@
+package plan
+
+import (
+	"strings"
+
+	"gyre/harness"
+	"gyre/model"
+	"gyre/sim"
+)
+
+// readManual reads connect manual.
+func (p *parser) readManual(args []string) {
+	if len(args) != 1 || args[0] != "manual" {
+		p.errorf("connect", "the header allows only connect manual; other forms need a time (write 5s connect rtr1->ctl1)")
+		return
+	}
+	p.checkUnique("connect", "connect", "connect manual")
+	p.plan.Manual = true
+}
+
+func (p *parser) readShuffle(args []string) {
+	if len(args) > 0 {
+		p.errorf("shuffle", "unexpected %q (write shuffle)", args[0])
+		return
+	}
+	p.checkUnique("shuffle", "shuffle", "shuffle")
+	p.plan.Shuffle = true
+}
+
+// parseOptions parses key=value words, of which have lists the allowed keys. It records an error and returns false
+// if a word is invalid.
+func (p *parser) parseOptions(verb string, words []string, have ...string) (map[string]string, bool) {
+	values, err := harness.Options(words, have...)
+	if err != nil {
+		p.errorf(verb, "%v", err)
+	}
+	return values, err == nil
+}
+
+// parseCount parses an integer from low to high, and records an error if it is invalid. It returns none if value
+// is empty.
+func (p *parser) parseCount(verb, key, value string, low, high, none int) int {
+	if value == "" {
+		return none
+	}
+	n, err := harness.Count(key, value, low, high)
+	if err != nil {
+		p.errorf(verb, "%v", err)
+	}
+	return n
+}
+
+// readCluster parses "cluster controllers=N routers=N [voters=N] [spares=N]". An error here aborts parsing,
+// because node names in later lines cannot be checked without the counts.
+func (p *parser) readCluster(args []string) {
+	p.checkUnique("cluster", "cluster", "cluster")
+	p.sawCluster = true
+	before := len(p.errs)
+	o, ok := p.parseOptions("cluster", args, "controllers", "routers", "voters", "spares")
+	if ok && (o["controllers"] == "" || o["routers"] == "") {
+		p.errorf("cluster", "both controllers= and routers= are required (write cluster controllers=3 routers=2)")
+	}
+	p.abort = len(p.errs) > before
+	if p.abort {
+		return
+	}
+	c := p.plan
+	c.Controllers = p.parseCount("cluster", "controllers", o["controllers"], 1, ControllersMax, 0)
+	c.Routers = p.parseCount("cluster", "routers", o["routers"], 1, RoutersMax, 0)
+	c.Spares = p.parseCount("cluster", "spares", o["spares"], 0, ControllersMax, 0)
+	if n := c.Controllers + c.Spares; n > ControllersMax && len(p.errs) == before {
+		p.errorf("cluster", "%d controllers are too many (at most %d, spares included)", n, ControllersMax)
+	}
+	c.Voters = p.parseCount("cluster", "voters", o["voters"], 1, c.Controllers, c.Controllers)
+	p.abort = len(p.errs) > before
+}
+
+// readService parses the arguments of "service NAME on ROUTERS [terminators=N]" and declares the service.
+func (p *parser) readService(args []string) {
+	if len(args) < 3 || args[1] != "on" {
+		p.errorf("service", "expected a name and routers (write service web on rtr1)")
+		return
+	}
+	s := Service{Name: args[0], On: p.parseNodes("service", args[2], "ROUTERS")}
+	p.declareService("service", s.Name)
+	o, ok := p.parseOptions("service", args[3:], "terminators")
+	if !ok || s.On == nil {
+		return
+	}
+	s.Terminators = p.parseCount("service", "terminators", o["terminators"], 1, harness.CountMax, 0)
+	p.plan.Services = append(p.plan.Services, s)
+	p.checkTerminatorLimit("service")
+}
+
+// readServices parses the arguments of "services N on ROUTERS [each=N] [terminators=N]" and declares the services
+// svc1 to svcN.
+func (p *parser) readServices(args []string) {
+	if len(args) < 3 || args[1] != "on" {
+		p.errorf("services", "expected a number and routers (write services 500 on rtr1)")
+		return
+	}
+	p.checkUnique("services", "services", "services")
+	before := len(p.errs)
+	s := Service{Count: p.parseCount("services", "number", args[0], 1, ServicesMax, 0)}
+	s.On = p.parseNodes("services", args[2], "ROUTERS")
+	o, ok := p.parseOptions("services", args[3:], "each", "terminators")
+	if !ok || len(p.errs) > before {
+		return
+	}
+	s.Each = p.parseCount("services", "each", o["each"], 1, s.Count, 0)
+	s.Terminators = p.parseCount("services", "terminators", o["terminators"], 1, harness.CountMax, 0)
+	p.plan.Services = append(p.plan.Services, s)
+	for _, name := range s.Names() {
+		p.declareService("services", name)
+	}
+	p.checkTerminatorLimit("services")
+}
+
+// declareService registers a new service name, and records an error if it is malformed, a duplicate, or one too
+// many.
+func (p *parser) declareService(verb, name string) {
+	if !validServiceName(name) || name == GroupServices {
+		p.errorf(verb, "bad service name %q: write letters, digits and dashes, a letter first", name)
+		return
+	}
+	p.checkUnique(verb, "service "+name, "service "+name)
+	p.services++
+	if p.services > ServicesMax {
+		p.errorf(verb, "%d services are too many (at most %d)", p.services, ServicesMax)
+	}
+}
+
+// checkTerminatorLimit records an error if the header so far asks for more than HostedMax terminators.
+func (p *parser) checkTerminatorLimit(verb string) {
+	n := 0
+	p.plan.EachHosted(func(_ string, _ sim.NodeID, count int) { n += count })
+	if n > HostedMax {
+		p.errorf(verb, "%d terminators are too many (at most %d)", n, HostedMax)
+	}
+}
+
+// validServiceName reports whether name is an ASCII letter followed by letters, digits and dashes, at most 64
+// bytes in all.
+func validServiceName(name string) bool {
+	for i := range len(name) {
+		c := name[i]
+		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+		if !letter && (i == 0 || c != '-' && (c < '0' || c > '9')) {
+			return false
+		}
+	}
+	return name != "" && len(name) <= 64
+}
+
+// readSeed parses the argument of "seed N", which may appear once.
+func (p *parser) readSeed(args []string) {
+	p.checkUnique("seed", "seed", "seed")
+	if len(args) != 1 {
+		p.errorf("seed", "expected one number (write seed 7)")
+		return
+	}
+	seed, err := sim.ParseSeed(args[0])
+	if err != nil {
+		p.errorf("seed", "%v", err)
+		return
+	}
+	p.plan.Seed = seed
+}
+
+// readSettings parses the arguments of "set NAME=VALUE ...". Each value is validated by applying it to the default
+// parameters, and each name may be set once.
+func (p *parser) readSettings(args []string) {
+	if len(args) == 0 {
+		p.errorf("set", "expected names and values (write set latency=40ms)")
+	}
+	for _, w := range args {
+		name, value, ok := strings.Cut(w, "=")
+		if !ok {
+			p.errorf("set", "unexpected %q (write set latency=40ms)", w)
+			continue
+		}
+		params := model.DefaultParams()
+		if err := params.Set(name, value); err != nil {
+			p.errorf("set", "%v", err)
+			continue
+		}
+		p.checkUnique("set", "set "+name, name)
+		p.plan.Settings = append(p.plan.Settings, Setting{name, value})
+	}
+}
+
+// readLink parses the arguments of "link A->B latency=SPAN [jitter=SPAN]", which overrides the delay of an
+// existing link.
+func (p *parser) readLink(args []string) {
+	if len(args) == 0 {
+		p.errorf("link", "expected a link and its latency (write link ctl1<->rtr1 latency=70ms jitter=5ms)")
+		return
+	}
+	pair, err := harness.ReadPair("A->B", args[0], nameChecker{p.plan})
+	if err != nil {
+		p.errorf("link", "%v", err)
+		return
+	}
+	o, ok := p.parseOptions("link", args[1:], "latency", "jitter")
+	if !ok {
+		return
+	}
+	if pair.From == GroupLeader || pair.To == GroupLeader {
+		p.errorf("link", "there is no leader at the start: name a controller")
+		return
+	}
+	if !p.checkLinkExists("link", pair) {
+		return
+	}
+	if o["latency"] == "" {
+		p.errorf("link", "latency= is missing (write link ctl1<->rtr1 latency=70ms jitter=5ms)")
+		return
+	}
+	l := LinkSetting{Pair: pair, Latency: p.parseDuration("link", "latency", o["latency"]), Jitter: -1}
+	if o["jitter"] != "" {
+		l.Jitter = p.parseDuration("link", "jitter", o["jitter"])
+	}
+	p.checkUnique("link", "link "+pair.String(), pair.String())
+	p.plan.Links = append(p.plan.Links, l)
+}
+
+// parseDuration reads the duration of an option.
+func (p *parser) parseDuration(verb, key, value string) sim.Duration {
+	d, err := harness.Span(key, value)
+	if err != nil {
+		p.errorf(verb, "%v", err)
+	}
+	return d
+}
+
+// readTwin parses the arguments of "twin ROUTER of ROUTER", which gives the first router the identity of the
+// second. Chains are refused: a twin has one original, and an original is not a twin.
+func (p *parser) readTwin(args []string) {
+	if len(args) != 3 || args[1] != "of" {
+		p.errorf("twin", "expected two routers (write twin rtr2 of rtr1)")
+		return
+	}
+	for _, name := range []string{args[0], args[2]} {
+		if p.parseNodes("twin", name, "ROUTER") == nil {
+			return
+		}
+		for _, t := range p.plan.Twins {
+			if t[0] == name || t[1] == args[0] {
+				p.errorf("twin", "%s is a twin already, or has one", name)
+				return
+			}
+		}
+	}
+	if args[0] == args[2] {
+		p.errorf("twin", "%s cannot be its own twin", args[0])
+		return
+	}
+	p.plan.Twins = append(p.plan.Twins, [2]string{args[0], args[2]})
+}

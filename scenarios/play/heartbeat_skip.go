@@ -1,0 +1,144 @@
+package play
+
+import (
+	"slices"
+
+	"gyre/checker/explain"
+	"gyre/model"
+	"gyre/model/controller"
+	"gyre/model/raftlog"
+	"gyre/model/router"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// heartbeatSkip is an optimization that stops simulating heartbeats at the end of a run, where they are nearly all
+// of the events. It observes the run from the last directive on.
+//
+// Heartbeats detect a lost connection or leader, let a member catch up, and tell a router which controller is
+// nearest. None of that matters once the terminators have converged and the cluster has been idle for longer than
+// every timeout, provided that the network is fast enough. The heartbeat timers are then muted. Scans, leases and
+// sessions still run.
+//
+// If one of those causes new activity, heartbeats might have mattered after all. The run is then discarded and
+// repeated without the optimization.
+type heartbeatSkip struct {
+	// idleNeeded is how long the cluster must be idle before heartbeats are muted.
+	idleNeeded   sim.Duration
+	lastActivity sim.Time // lastActivity is the time of the last event that was not routine.
+	muted        bool     // muted is set once the heartbeat timers are muted.
+	lastFullStep uint64   // lastFullStep is the last step that ran with heartbeats.
+	// invalidated is set if there was activity after the heartbeats were muted.
+	invalidated bool
+}
+
+// newHeartbeatSkip returns a heartbeatSkip, or nil if the network is so slow that a heartbeat could miss a
+// timeout, in which case heartbeats do matter. delay is the longest one-way delay of a message.
+func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartbeatSkip {
+	roundTrip := 2 * delay
+	if p.HeartbeatEvery == 0 || raftlog.Tick+roundTrip >= min(p.RaftHeartbeat, p.RaftLease) ||
+		roundTrip >= p.Unresponsive || p.HeartbeatEvery+p.HeartbeatCheck+roundTrip >= min(p.CloseSilent, p.LeaseSilent) {
+		return nil
+	}
+	// A controller gives a new channel twice the time, and a candidate asks again after twice its own.
+	return &heartbeatSkip{idleNeeded: 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck, lastActivity: now}
+}
+
+func (h *heartbeatSkip) noteActivity(at sim.Time) { h.lastActivity, h.invalidated = at, h.muted }
+
+// due reports whether it is time to mute the heartbeats.
+func (h *heartbeatSkip) due(now sim.Time) bool {
+	return !h.muted && now.Sub(h.lastActivity) > h.idleNeeded
+}
+
+// Input implements sim.Observer.
+func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+	if !h.muted {
+		h.lastFullStep = s.Step
+	}
+	switch in.Kind {
+	case sim.Expire, sim.Work, sim.Deliver: // what was sent is judged as an effect
+	default:
+		if in.Kind != sim.Up || !isRoutine(&in.Msg) {
+			h.noteActivity(s.At)
+		}
+	}
+}
+
+// Effect implements sim.Observer.
+func (h *heartbeatSkip) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	switch e.Kind {
+	case sim.Arm, sim.Disarm, sim.Defer:
+	default:
+		if e.Kind != sim.Send && e.Kind != sim.Dial || !isRoutine(&e.Msg) {
+			h.noteActivity(s.At)
+		}
+	}
+}
+
+// Event implements sim.Observer.
+func (h *heartbeatSkip) Event(at sim.Time, _ sim.Outside) { h.noteActivity(at) }
+
+// isRoutine reports whether m is background traffic that an idle cluster sends forever.
+func isRoutine(m *model.Msg) bool {
+	switch m.Kind {
+	case model.RaftPacket:
+		return m.Body.(*raftlog.Packet).Heartbeat()
+	case model.Heartbeat, model.HeartbeatReply, model.Subscribe, model.SDKAccess, model.ListServices, model.SDKAsk,
+		model.SDKAnswer, model.DataState:
+		return true
+	}
+	return false
+}
+
+// Restarter is an observer that can forget what it has seen, and observe the same run from its start again.
+type Restarter interface{ Restart() }
+
+// maySkipHeartbeats reports whether heartbeats may be skipped. That requires that the run can be discarded and
+// repeated unnoticed: no callbacks, no explicit schedule, and only observers that can restart.
+func (o *Options) maySkipHeartbeats() bool {
+	fixed := func(x sim.Observer[model.Msg]) bool { _, ok := x.(Restarter); return !ok }
+	return o.Hush && !o.forceHeartbeats && o.After == nil && o.Enough == nil && o.Order == nil &&
+		!slices.ContainsFunc(o.Observers, fixed)
+}
+
+// skipWasUnsound reports whether skipping heartbeats may have changed the result of the finished run: there was
+// activity afterwards, an assertion failed, or a violation depends on a later step.
+func (r *runner) skipWasUnsound() bool {
+	h := r.skip
+	return h != nil && h.muted && (h.invalidated || r.fault != nil || explain.Through(r.report.Verdicts) > h.lastFullStep)
+}
+
+// rerunWithHeartbeats resets the observers and runs the scenario again with all heartbeats.
+func rerunWithHeartbeats(p *plan.Plan, o Options) (*Outcome, error) {
+	for _, x := range o.Observers {
+		x.(Restarter).Restart()
+	}
+	o.forceHeartbeats = true
+	return Run(p, o)
+}
+
+// maybeSkipHeartbeats is called after each event once the timeline is over. The first call starts observing for
+// idleness. When the cluster has been idle long enough, has a leader and has converged, it mutes the heartbeat
+// timers of all controllers and routers.
+func (r *runner) maybeSkipHeartbeats() {
+	if r.skipPending {
+		r.skipPending = false
+		r.skip = newHeartbeatSkip(&r.config.Params, r.cluster.Now(), r.cluster.Slowest())
+		if r.skip != nil {
+			r.cluster.Observe(r.skip)
+		}
+	}
+	if r.skip == nil || !r.skip.due(r.cluster.Now()) || r.cluster.Leader() == 0 || !r.checker.Converged() {
+		return
+	}
+	r.skip.muted = true
+	for id := sim.NodeID(1); int(id) <= r.cluster.Hosts(); id++ {
+		switch {
+		case r.plan.IsController(id):
+			r.cluster.Mute(id, controller.Heartbeats()...)
+		case !r.plan.IsSDK(id):
+			r.cluster.Mute(id, router.Heartbeats(r.plan.Controllers+r.plan.Spares)...)
+		}
+	}
+}

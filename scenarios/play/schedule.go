@@ -1,0 +1,204 @@
+package play
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/harness"
+	"gyre/model"
+	"gyre/model/raftlog"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// An Order is an explicit schedule: it decides, instead of the seed, in which order messages arrive and tasks end
+// (see sim.Steering). At each scheduling point the first enabled move is taken, except where a Switch says
+// otherwise.
+type Order struct {
+	Switches []Switch    // in the order of their points
+	Visit    func(Point) // if not nil, it is called at each point
+}
+
+// A Switch is one deviation from the default schedule, comparable to a preemption.
+type Switch struct {
+	Point int // counted from 1
+	Kind  SwitchKind
+	N     int
+}
+
+// SwitchKind says what a switch does. It is its letter in the text of an order.
+type SwitchKind byte
+
+// Kinds of switches. A process that crashes starts again within a second.
+const (
+	OtherMove   SwitchKind = 'm' // move N is made, counted from 0
+	CrashHost   SwitchKind = 'c' // no move is made: host N crashes
+	CrashWithin SwitchKind = 'e' // the host that makes the move crashes after N of its effects
+)
+
+// A Point is a scheduling point: a moment at which the schedule chooses what happens next.
+type Point struct {
+	Window
+	Number  int
+	Moves   []sim.NodeID  // the host of each; see sim.World.Steer
+	Victims []sim.NodeID  // processes that may crash here
+	State   func() uint64 // see sim.Steering.State
+}
+
+// A Window is the part of a run that an order decides. It begins with the first line of the timeline.
+type Window struct {
+	From, Crashes, Until sim.Time // a process may crash until Crashes
+}
+
+// How far a window reaches beyond the last line of the timeline.
+const (
+	crashHorizon = 5 * sim.Second
+	orderHorizon = 15 * sim.Second
+)
+
+// orderSettle is added to the settle phase, since a crash puts off every deadline.
+const orderSettle = 2 * sim.Minute
+
+// switchesMax bounds the text of an order.
+const switchesMax = 1000
+
+// plainOrder is the text of the order without a switch.
+const plainOrder = "plain"
+
+// String returns a text such as 12m1,40c2.
+func (o *Order) String() string {
+	if len(o.Switches) == 0 {
+		return plainOrder
+	}
+	var words []string
+	for _, s := range o.Switches {
+		words = append(words, fmt.Sprintf("%d%c%d", s.Point, s.Kind, s.N))
+	}
+	return strings.Join(words, ",")
+}
+
+// ParseOrder parses a schedule as String prints it: "plain", or switches such as 12m1,40c2, each made of a point,
+// the letter of a SwitchKind and a number.
+func ParseOrder(text string) (*Order, error) {
+	o := &Order{}
+	if text == plainOrder {
+		return o, nil
+	}
+	if strings.Count(text, ",") >= switchesMax {
+		return nil, fmt.Errorf("an order has at most %d switches", switchesMax)
+	}
+	for word := range strings.SplitSeq(text, ",") {
+		i := max(0, strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin})))
+		point, pointErr := strconv.ParseUint(word[:i], 10, 30)
+		n, numberErr := strconv.ParseUint(word[min(i+1, len(word)):], 10, 30)
+		if pointErr != nil || numberErr != nil {
+			return nil, fmt.Errorf("bad switch %q: write what gyre run --all prints, as in 12m1,40c2", word)
+		}
+		o.Switches = append(o.Switches, Switch{int(point), SwitchKind(word[i]), int(n)})
+	}
+	return o, nil
+}
+
+// scheduler makes a run follow an explicit schedule (Options.Order) within a window of time.
+type scheduler struct {
+	*runner
+	Window
+	point     Point
+	remaining []Switch // remaining holds the switches that have not been applied yet.
+	crashHash uint64   // a hash of the victim and the time; 0 before the crash
+}
+
+// installScheduler hands the choice of events to Options.Order, if there is one, for a window that begins with the
+// first directive and reaches beyond last, the end of the timeline. It returns how much longer the settle phase
+// must then be.
+func (r *runner) installScheduler(last sim.Time) sim.Duration {
+	if r.options.Order == nil {
+		return 0
+	}
+	h := &scheduler{runner: r, remaining: r.options.Order.Switches, Window: scheduleWindow(r.plan, last)}
+	steering := r.cluster.Steer(h.chooseMove)
+	h.point = Point{Window: h.Window, State: func() uint64 { return steering.State() + h.crashHash }}
+	r.timeline.Add(h.Until, steering.Release)
+	r.scheduler, r.window = h, h.Window
+	return orderSettle
+}
+
+func scheduleWindow(p *plan.Plan, last sim.Time) Window {
+	w := Window{Crashes: last.Add(crashHorizon), Until: last.Add(orderHorizon)}
+	if len(p.Steps) > 0 {
+		w.From = p.Steps[0].At
+	}
+	return w
+}
+
+// active reports whether the explicit schedule is still in control. A recurring state proves no livelock while it
+// is, because timing changes once the window ends.
+func (h *scheduler) active() bool { return h != nil && h.cluster.Now() <= h.Until }
+
+// chooseMove is called at each scheduling point with the host of each enabled move. It returns the index of the
+// move to take, 0 by default, or -1 if it crashed a host instead. A schedule may crash one process. A switch that
+// is impossible at its point stays in remaining with all later ones, and mismatchError reports it.
+func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
+	c, p := h.cluster, &h.point
+	if c.Now() < h.From || c.Now() >= h.Until {
+		return 0
+	}
+	p.Number, p.Moves, p.Victims = p.Number+1, moves, p.Victims[:0]
+	for id := sim.NodeID(1); h.crashHash == 0 && c.Now() < h.Crashes && int(id) <= c.Hosts(); id++ {
+		if c.Up(id) {
+			p.Victims = append(p.Victims, id)
+		}
+	}
+	if visit := h.options.Order.Visit; visit != nil {
+		visit(*p)
+	}
+	for ; move >= 0 && len(h.remaining) > 0 && h.remaining[0].Point == p.Number; h.remaining = h.remaining[1:] {
+		switch s := h.remaining[0]; {
+		case s.Kind == OtherMove && s.N < len(moves):
+			move = s.N
+		case s.Kind == CrashHost && slices.Contains(p.Victims, sim.NodeID(s.N)):
+			c.Crash(h.scheduleRestart(sim.NodeID(s.N)))
+			move = -1
+		case s.Kind == CrashWithin && slices.Contains(p.Victims, moves[move]):
+			c.CrashAfter(h.scheduleRestart(moves[move]), s.N)
+		default:
+			return move
+		}
+	}
+	return move
+}
+
+// scheduleRestart records that host id is about to crash, schedules its restart, and returns id.
+func (h *scheduler) scheduleRestart(id sim.NodeID) sim.NodeID {
+	h.crashHash = sim.HashString(fmt.Sprint(id, h.cluster.Now())) | 1
+	h.timeline.Add(h.cluster.Now().Add(harness.RestartDown), func() { h.cluster.Start(id) })
+	return id
+}
+
+// instantApplier wraps a controller so that applying a log entry takes no time while an explicit schedule is
+// active. Otherwise every message would arrive before the entry is applied, and the other interleavings would not
+// be explored.
+type instantApplier struct {
+	sim.Node[model.Msg]
+	scheduler *scheduler
+}
+
+// Step implements sim.Node.
+func (h instantApplier) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
+	h.Node.Step(now, in, out)
+	if h.scheduler.active() {
+		raftlog.Hurry(out.Effects(), &h.scheduler.config.Params)
+	}
+}
+
+// mismatchError returns an error if the window has ended with a switch that could not be applied, which means that
+// the schedule belongs to another run.
+func (h *scheduler) mismatchError() error {
+	if h == nil || len(h.remaining) == 0 || h.active() {
+		return nil
+	}
+	return fmt.Errorf("switch %s does not fit this run of %s: an order belongs to one scenario, release and seed",
+		&Order{Switches: h.remaining[:1]}, h.options.Algorithm.Label())
+}
