@@ -11,9 +11,9 @@ import (
 // ziti/edge/network/listener.go forward): what is missing is asked for again every second; a bind that is not
 // established within a minute is given up at the next of four looks a second.
 const (
-	tick     = 1 * sim.Second
-	patience = 1 * sim.Minute
-	looks    = 250 * sim.Millisecond
+	tick           = 1 * sim.Second
+	bindTimeout    = 1 * sim.Minute
+	bindCheckEvery = 250 * sim.Millisecond
 )
 
 // router is what the SDK holds of an edge router.
@@ -23,7 +23,8 @@ type router struct {
 	dialing bool
 	probed  bool // nothing has come since the last probe
 	known   bool // a controller has told its address
-	given   bool // up: a client with a fault does not bind there again
+	// givenUp is set when a buggy client will never bind at this router again.
+	givenUp bool
 	chosen  bool // the program wants a terminator there
 
 	dialAt, bindAt   sim.Time // not before
@@ -42,14 +43,15 @@ type bind struct {
 	established bool
 }
 
-// makeMore asks for what is missing (makeMoreListeners).
-func (h *Host) makeMore() {
-	h.choose()
-	h.wantAny()
+// makeMoreListeners binds each listener at every chosen router that lacks it, dialing the router first if
+// necessary and respecting backoff. sdk-golang has a function of the same name.
+func (h *Host) makeMoreListeners() {
+	h.replaceUnreachableRouters()
+	h.updateNoUsableRouter()
 	h.eachMissing(func(l *listener, r *router) {
 		switch {
 		case r.conn != 0 && h.now >= r.bindAt:
-			h.bind(l, r)
+			h.sendBind(l, r)
 		case r.conn == 0 && h.now >= r.dialAt:
 			r.dialing = true
 			h.out.Dial(r.node, model.Msg{Kind: model.SDKBind})
@@ -57,8 +59,9 @@ func (h *Host) makeMore() {
 	})
 }
 
-// choose puts routers that can be reached in the place of those that cannot, if the program has a maximum.
-func (h *Host) choose() {
+// replaceUnreachableRouters swaps each chosen router that cannot be reached for one that can. It applies only to a
+// program that binds at a limited number of routers.
+func (h *Host) replaceUnreachableRouters() {
 	for i := range h.routers {
 		r := &h.routers[i]
 		if h.plan.Max == 0 || !r.chosen || r.known && r.losses == 0 {
@@ -70,22 +73,23 @@ func (h *Host) choose() {
 		}
 		r.chosen, h.routers[next].chosen = false, true
 		for k := range h.listeners {
-			h.note(&h.listeners[k])
+			h.noteWanted(&h.listeners[k])
 		}
 	}
 }
 
-// wantAny makes a program with a maximum want a terminator at every router for as long as it can use none. Otherwise
-// nothing would be missing if its chosen routers are down, and it does not find the others.
-func (h *Host) wantAny() {
+// updateNoUsableRouter tracks whether a program with a router limit can reach no router at all. In that case it
+// tells the checker that it wants a terminator at every router. Otherwise no terminator would count as missing
+// while its chosen routers are down and it fails to find the others.
+func (h *Host) updateNoUsableRouter() {
 	if h.plan.Max == 0 || h.plan.Max >= len(h.routers) || h.listeners[0].session == 0 {
 		return
 	}
 	none := !slices.ContainsFunc(h.routers, func(r router) bool { return r.conn != 0 || r.known && r.losses == 0 })
-	if none != h.homeless {
-		h.homeless = none
+	if none != h.noUsableRouter {
+		h.noUsableRouter = none
 		for k := range h.listeners {
-			h.note(&h.listeners[k])
+			h.noteWanted(&h.listeners[k])
 		}
 	}
 }
@@ -95,20 +99,20 @@ func (h *Host) wantAny() {
 func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 	for i := range h.listeners {
 		l := &h.listeners[i]
-		if !l.open || l.ended || l.session == 0 || l.at <= h.now && h.plan.Client.Kind == model.GoClient {
+		if !l.open || l.ended || l.session == 0 || l.refreshAt <= h.now && h.plan.Client.Kind == model.GoClient {
 			continue
 		}
 		for k := range h.routers {
-			if r := &h.routers[k]; r.known && !r.given && !r.dialing && r.chosen && !h.bound(l, r.node) {
+			if r := &h.routers[k]; r.known && !r.givenUp && !r.dialing && r.chosen && !h.isBound(l, r.node) {
 				visit(l, r)
 			}
 		}
 	}
 }
 
-// missingAt returns when makeMore can do something next; Never: nothing is missing, or something else has to come
-// first.
-func (h *Host) missingAt() sim.Time {
+// nextBindAttempt returns the earliest time at which makeMoreListeners can dial or bind, or Never if no bind is
+// missing or all wait for some other event.
+func (h *Host) nextBindAttempt() sim.Time {
 	next := sim.Never
 	h.eachMissing(func(_ *listener, r *router) {
 		at := r.dialAt
@@ -116,30 +120,32 @@ func (h *Host) missingAt() sim.Time {
 			at = r.bindAt
 		}
 		if at <= h.now {
-			at = after(h.start, tick, h.now)
+			at = nextTickAfter(h.start, tick, h.now)
 		}
 		next = min(next, at)
 	})
 	return next
 }
 
-func (h *Host) bound(l *listener, node sim.NodeID) bool {
+func (h *Host) isBound(l *listener, node sim.NodeID) bool {
 	return slices.ContainsFunc(h.binds, func(b bind) bool { return b.router == node && b.listener == l.id })
 }
 
-func (h *Host) bind(l *listener, r *router) {
+// sendBind sends a bind request for listener l to router r, with the flags of this kind of client, and records the
+// bind if it was sent.
+func (h *Host) sendBind(l *listener, r *router) {
 	h.serial++
 	m := model.Msg{
 		Kind: model.SDKBind, Req: h.serial, Service: l.service, N: l.index, Aux: l.id, Flags: model.Inspectable,
 		Token: l.session, Index: uint64(h.api.since),
 	}
 	switch {
-	case h.has(model.AnswersOldWay):
+	case h.hasBug(model.AnswersOldWay):
 		m.Flags |= model.Full
 	case h.plan.Client.Kind == model.JVMClient: // it does not say that it can be asked
 		m.Flags = 0
 	}
-	if h.has(model.KeepsFirstLogin) {
+	if h.hasBug(model.KeepsFirstLogin) {
 		m.Index = uint64(h.api.first)
 	}
 	if h.out.Send(r.conn, m) {
@@ -149,7 +155,7 @@ func (h *Host) bind(l *listener, r *router) {
 }
 
 func (h *Host) unbind(b bind) {
-	if r := h.at(b.router); r.conn != 0 {
+	if r := h.routerOf(b.router); r.conn != 0 {
 		h.out.Send(r.conn, model.Msg{Kind: model.SDKUnbind, Req: b.serial, N: b.index})
 	}
 }
@@ -158,7 +164,7 @@ func (h *Host) unbind(b bind) {
 // says that it listens.
 func (h *Host) unbindAll(listener uint64) {
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool {
-		gone := b.listener == listener && (b.connected || !h.has(model.LeavesLateBinds))
+		gone := b.listener == listener && (b.connected || !h.hasBug(model.LeavesLateBinds))
 		if gone {
 			h.unbind(b)
 		}
@@ -169,7 +175,7 @@ func (h *Host) unbindAll(listener uint64) {
 // giveUpUnconfirmed ends the binds that are not established in time.
 func (h *Host) giveUpUnconfirmed() {
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool {
-		late := !b.established && h.now > b.since.Add(patience)
+		late := !b.established && h.now > b.since.Add(bindTimeout)
 		if late {
 			h.unbind(b)
 		}
@@ -177,52 +183,54 @@ func (h *Host) giveUpUnconfirmed() {
 	})
 }
 
-func (h *Host) up(in *sim.Input[model.Msg]) {
-	r := h.at(in.From)
+func (h *Host) handleRouterUp(in *sim.Input[model.Msg]) {
+	r := h.routerOf(in.From)
 	r.dialing, r.conn, r.losses, r.bindAt = false, in.Conn, 0, h.now
 	if !r.known { // a controller has taken its address back meanwhile, and the client believes that
-		h.hangUp(r)
+		h.closeChannel(r)
 		return
 	}
-	h.makeMore()
+	h.makeMoreListeners()
 }
 
 func (h *Host) dialFailed(r *router) {
 	r.dialing = false
 	r.losses++
-	r.dialAt = h.now.Add(h.capped(h.redialWait(r)))
+	r.dialAt = h.now.Add(h.capBackoff(h.redialWait(r)))
 }
 
-// down takes the end of a channel: its binds are gone, the listeners stay.
-func (h *Host) down(in *sim.Input[model.Msg]) {
-	if r := h.at(in.From); r.conn == in.Conn {
-		h.lost(r)
-		h.makeMore()
+// handleRouterDown takes the end of a channel: its binds are gone, the listeners stay.
+func (h *Host) handleRouterDown(in *sim.Input[model.Msg]) {
+	if r := h.routerOf(in.From); r.conn == in.Conn {
+		h.forgetChannel(r)
+		h.makeMoreListeners()
 	}
 }
 
-// lost forgets a channel that has closed, and its binds.
-func (h *Host) lost(r *router) {
+// forgetChannel forgets a channel that has closed, and its binds.
+func (h *Host) forgetChannel(r *router) {
 	r.conn, r.refusals, r.probed = 0, 0, false
-	r.dialAt = h.now.Add(h.capped(h.redialWait(r)))
+	r.dialAt = h.now.Add(h.capBackoff(h.redialWait(r)))
 	before := len(h.binds)
 	h.binds = slices.DeleteFunc(h.binds, func(b bind) bool { return b.router == r.node })
 	if len(h.binds) < before {
-		r.given = h.has(model.BindsOnce) || h.has(model.KeepsOldChannel) || h.has(model.NeverReturns)
-		h.lookAgain()
+		r.givenUp = h.hasBug(model.BindsOnce) || h.hasBug(model.KeepsOldChannel) || h.hasBug(model.NeverReturns)
+		h.refreshSessionsSoon()
 	}
 }
 
-// hangUp closes the channel to a router.
-func (h *Host) hangUp(r *router) {
+// closeChannel closes the channel to a router.
+func (h *Host) closeChannel(r *router) {
 	if r.conn != 0 {
 		h.out.Close(r.conn)
-		h.lost(r)
+		h.forgetChannel(r)
 	}
 }
 
-func (h *Host) deliver(in *sim.Input[model.Msg]) {
-	r := h.at(in.From)
+// handleRouterMessage handles a message from a router: progress or the end of a bind, a heartbeat, a dial, or an
+// inspect. Dials and inspects succeed if the bind that they name still exists.
+func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
+	r := h.routerOf(in.From)
 	if r.conn != in.Conn {
 		return
 	}
@@ -242,8 +250,8 @@ func (h *Host) deliver(in *sim.Input[model.Msg]) {
 		if i >= 0 {
 			b := h.binds[i]
 			h.binds = slices.Delete(h.binds, i, i+1)
-			h.closed(r, &b, m)
-			h.makeMore()
+			h.handleBindClosed(r, &b, m)
+			h.makeMoreListeners()
 		}
 	case model.Heartbeat:
 		h.out.Send(r.conn, model.Msg{Kind: model.HeartbeatReply})
@@ -268,16 +276,17 @@ const startOverWait = 5 * sim.Second
 // startOver gives up the sessions. The process renews its API session, and asks for others.
 func (h *Host) startOver() {
 	for i := range h.listeners {
-		h.listeners[i].session, h.listeners[i].at = 0, h.now
+		h.listeners[i].session, h.listeners[i].refreshAt = 0, h.now
 	}
 }
 
+// canon writes the state fingerprint of the connection to a router, without past times and with capped counters.
 func (r *router) canon(c *sim.Canon, now sim.Time) {
 	c.Node("router", r.node)
 	c.Flag("up", r.conn != 0)
 	c.Flag("dialing", r.dialing)
 	c.Flag("known", r.known)
-	c.Flag("given up", r.given)
+	c.Flag("given up", r.givenUp)
 	if r.probed {
 		c.Flag("probed", true)
 	}

@@ -1,12 +1,12 @@
-// Package sdk is the model of a program that hosts a service with an OpenZiti SDK. It logs in at a controller, learns
-// from it through which routers it can host, and asks these to send it the dials of the service. The routers' side is
+// Package sdk models a program that hosts a service with an OpenZiti SDK. It logs in at a controller, learns from
+// it through which routers it can host, and asks these to send it the dials of the service. The routers' side is
 // gyre/model/hosting/binds, the controllers' side is in gyre/model/controller.
 //
-// Its rules are those of sdk-golang, ziti-sdk-c or ziti-sdk-jvm, and model.ClientCatalogue has what versions of them do
-// wrong. A program never asks whether its terminator exists: it reacts to channels and binds that close.
+// Its rules are those of sdk-golang, ziti-sdk-c or ziti-sdk-jvm, and model.ClientCatalogue has the bugs of their
+// versions. A program never asks whether its terminator exists: it reacts to channels and binds that close.
 //
-// Files: host.go the process and its listeners, ask.go what it asks controllers, bind.go channels and binds, manners.go
-// how the kinds of SDKs differ, probe.go silent channels.
+// Files: host.go has the process and its listeners, api.go its requests to controllers, bind.go its channels and
+// binds, kinds.go the differences between SDKs, and probe.go the detection of silent channels.
 package sdk
 
 import (
@@ -33,47 +33,47 @@ const (
 // controllers list its routers nevertheless: stored plans count on that.
 const firstLogin = 10 * sim.Second
 
-// asleep is how late a timer is if the machine has slept. The SDK then finds that nothing has come over its channels
+// suspendThreshold is how late a timer is if the machine has slept. The SDK then finds that nothing has come over its channels
 // for as long as that, and closes them (the latency probes of connectEdgeRouter).
-const asleep = 40 * sim.Second
+const suspendThreshold = 40 * sim.Second
 
 // Host is one life of a process that hosts with an SDK. It implements sim.Node.
 type Host struct {
-	self      sim.NodeID
-	plan      model.SDKHost
-	bugs      model.Bugs
-	mends     model.Mends // in a run with ziti-gossip
-	names     *model.Names
-	draw      sim.Stream
-	out       *sim.Outbox[model.Msg]
-	now       sim.Time
-	start     sim.Time
-	life      uint32
-	serial    uint64 // of the latest bind
-	opened    uint64 // listeners opened in this life
-	session   uint32 // number of the latest session that it wanted
-	listeners []listener
-	routers   []router
-	homeless  bool // see wantAny
-	binds     []bind
-	api       api
-	tickAt    sim.Time
-	lookAt    sim.Time
+	self           sim.NodeID
+	plan           model.SDKHost
+	bugs           model.Bugs
+	mends          model.Mends // in a run with ziti-gossip
+	names          *model.Names
+	draw           sim.Stream
+	out            *sim.Outbox[model.Msg]
+	now            sim.Time
+	start          sim.Time
+	life           uint32
+	serial         uint64 // of the latest bind
+	opened         uint64 // listeners opened in this life
+	session        uint32 // number of the latest session that it wanted
+	listeners      []listener
+	routers        []router
+	noUsableRouter bool // noUsableRouter is maintained by updateNoUsableRouter.
+	binds          []bind
+	api            api
+	tickAt         sim.Time
+	lookAt         sim.Time
 
 	startOverAt sim.Time // when it asks for another session; Never: the one it has is good, as far as it knows
 }
 
 // listener is what the application asked for.
 type listener struct {
-	service model.ServiceID
-	index   uint16
-	id      uint64
-	open    bool        // the application listens
-	ended   bool        // but the SDK hosts no more for it
-	session model.Token // 0: none yet
-	version uint64      // of the service, when it was hosted; 0: not known
-	since   sim.Time    // when it was opened
-	look                // at its session
+	service        model.ServiceID
+	index          uint16
+	id             uint64
+	open           bool        // the application listens
+	ended          bool        // but the SDK hosts no more for it
+	session        model.Token // 0: none yet
+	version        uint64      // of the service, when it was hosted; 0: not known
+	since          sim.Time    // when it was opened
+	sessionRefresh             // at its session
 }
 
 // New returns the process of an SDK host, to be booted once.
@@ -90,39 +90,40 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	return h
 }
 
-// Step implements sim.Node.
+// Step implements sim.Node. It dispatches one input to its handler, and then starts any request that is due and
+// arms the timers.
 func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	h.now, h.out = now, out
 	switch {
 	case in.Kind == sim.Boot:
 		h.start, h.life, h.session = now, in.Life, (in.Life-1)<<8
 		h.listeners = append(h.listeners, listener{service: h.plan.Service, index: h.plan.Index})
-		h.probe()
+		h.sendProbes()
 		if now == 0 && h.plan.Client.Name != "" {
 			h.out.Arm(timerStart, firstLogin)
 			break
 		}
 		h.listen()
 	case in.Kind == sim.Expire:
-		h.expire(in.Timer)
+		h.handleTimer(in.Timer)
 	case in.Kind == sim.Command:
-		h.command(in)
-	case h.api.is(in.From):
-		h.fromController(in)
+		h.handleCommand(in)
+	case h.api.isController(in.From):
+		h.handleControllerInput(in)
 	case in.Kind == sim.Up:
-		h.up(in)
+		h.handleRouterUp(in)
 	case in.Kind == sim.DialFailed:
-		h.dialFailed(h.at(in.From))
+		h.dialFailed(h.routerOf(in.From))
 	case in.Kind == sim.Down:
-		h.down(in)
+		h.handleRouterDown(in)
 	case in.Kind == sim.Deliver:
-		h.deliver(in)
+		h.handleRouterMessage(in)
 	}
-	h.arm()
+	h.armTimers()
 	h.out = nil
 }
 
-func (h *Host) at(node sim.NodeID) *router {
+func (h *Host) routerOf(node sim.NodeID) *router {
 	for i := range h.routers {
 		if h.routers[i].node == node {
 			return &h.routers[i]
@@ -132,8 +133,8 @@ func (h *Host) at(node sim.NodeID) *router {
 	return nil
 }
 
-// has reports whether the client has a fault.
-func (h *Host) has(f model.ClientFault) bool { return h.plan.Client.Faults.Has(f) }
+// hasBug reports whether this version of the client has the bug f.
+func (h *Host) hasBug(f model.ClientFault) bool { return h.plan.Client.Faults.Has(f) }
 
 // listen opens the listeners that are closed, and those that the SDK has given up, each under a new id.
 func (h *Host) listen() {
@@ -142,19 +143,19 @@ func (h *Host) listen() {
 			h.open(l)
 		}
 	}
-	h.makeMore()
+	h.makeMoreListeners()
 }
 
 // open opens a listener anew. It keeps the session, because a controller would give the same one again, unless it has
 // B54.
 func (h *Host) open(l *listener) {
 	if h.bugs.Has(model.B54) && l.session != 0 {
-		l.session, l.at = 0, h.now
+		l.session, l.refreshAt = 0, h.now
 	}
 	h.opened++
 	l.id = uint64(h.self)<<48 | uint64(h.life&0xffff)<<32 | h.opened
 	l.open, l.ended, l.since = true, false, h.now
-	h.note(l)
+	h.noteWanted(l)
 }
 
 // unlisten closes the listeners that are open: every router is told.
@@ -165,30 +166,31 @@ func (h *Host) unlisten() {
 			continue
 		}
 		l.open = false
-		h.note(l)
+		h.noteWanted(l)
 		h.unbindAll(l.id)
 	}
 	h.listeners = h.listeners[:1]
 }
 
-// end is what happens if the SDK hosts no more for a listener: the application is not told, or does not look.
-func (h *Host) end(l *listener, why model.Code) {
+// endListener makes the SDK stop hosting for a listener without the application noticing, and closes its binds.
+func (h *Host) endListener(l *listener, why model.Code) {
 	l.ended = true
 	if h.mends.Has(model.MendRelisten) {
-		l.at = h.now.Add(lookPoll)
+		l.refreshAt = h.now.Add(refreshTunnelC)
 	}
 	h.out.Note(model.Msg{Kind: model.NoteListener, Flags: model.On, Service: l.service, N: l.index, Code: why,
 		Peer: h.routers[0].node})
 	h.unbindAll(l.id)
 }
 
-// note tells what this host wants of each router from now on: first where it wants nothing.
-func (h *Host) note(l *listener) {
+// noteWanted tells observers at which routers the listener should have a terminator from now on, beginning with
+// those where it should not.
+func (h *Host) noteWanted(l *listener) {
 	m := model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index}
 	for _, on := range []bool{false, true} {
 		for _, r := range h.routers {
 			m.Peer = r.node
-			if (l.open && (r.chosen || h.homeless)) == on {
+			if (l.open && (r.chosen || h.noUsableRouter)) == on {
 				h.out.Note(m)
 			}
 		}
@@ -196,41 +198,43 @@ func (h *Host) note(l *listener) {
 	}
 }
 
-func (h *Host) expire(timer sim.TimerID) {
+// handleTimer dispatches a timer. A request timer that fires very late means that the machine was suspended, and
+// makes the SDK close its channels.
+func (h *Host) handleTimer(timer sim.TimerID) {
 	switch timer {
 	case timerTick:
 		h.tickAt = sim.Never
-		h.makeMore()
+		h.makeMoreListeners()
 	case timerStartOver:
 		h.startOverAt = sim.Never
 		h.startOver()
 	case timerAsk:
-		if h.now.Sub(h.api.askAt) > asleep {
-			h.wake()
+		if h.now.Sub(h.api.askAt) > suspendThreshold {
+			h.closeAllChannels()
 		}
 		h.api.askAt = sim.Never
 	case timerProbe:
-		h.probe()
+		h.sendProbes()
 	case timerSilent:
 		h.closeSilent()
 	case timerStart:
 		h.listen()
 	case timerAnswer:
-		h.askFailed()
+		h.failRequest()
 	case timerLook:
 		h.lookAt = sim.Never
 		h.giveUpUnconfirmed()
 	}
 }
 
-// wake closes the channels of a process that has slept.
-func (h *Host) wake() {
+// closeAllChannels closes the channels of a process that has slept.
+func (h *Host) closeAllChannels() {
 	for i := range h.routers {
-		h.hangUp(&h.routers[i])
+		h.closeChannel(&h.routers[i])
 	}
 }
 
-func (h *Host) command(in *sim.Input[model.Msg]) {
+func (h *Host) handleCommand(in *sim.Input[model.Msg]) {
 	switch in.Msg.Kind {
 	case model.OpBind:
 		h.listen()
@@ -242,27 +246,28 @@ func (h *Host) command(in *sim.Input[model.Msg]) {
 	}
 }
 
-// arm sends the next request, and arms the timers that can find something to do.
-func (h *Host) arm() {
-	h.ask()
-	if at := h.missingAt(); at < h.tickAt {
+// armTimers ends each step. It starts a due request to a controller, and arms the timers for retrying missing
+// binds and for giving up unconfirmed ones.
+func (h *Host) armTimers() {
+	h.maybeStartRequest()
+	if at := h.nextBindAttempt(); at < h.tickAt {
 		h.tickAt = at
 		h.out.Arm(timerTick, max(0, at.Sub(h.now)))
 	}
-	if h.lookAt != sim.Never || h.has(model.KeepsUnconfirmed) || h.plan.Client.Kind != model.GoClient {
+	if h.lookAt != sim.Never || h.hasBug(model.KeepsUnconfirmed) || h.plan.Client.Kind != model.GoClient {
 		return
 	}
 	for _, b := range h.binds {
 		if !b.established {
-			h.lookAt = after(b.since, looks, max(h.now, b.since.Add(patience)))
+			h.lookAt = nextTickAfter(b.since, bindCheckEvery, max(h.now, b.since.Add(bindTimeout)))
 			h.out.Arm(timerLook, h.lookAt.Sub(h.now))
 			return
 		}
 	}
 }
 
-// after returns the first tick after t of a ticker of the given period that was started at start.
-func after(start sim.Time, period sim.Duration, t sim.Time) sim.Time {
+// nextTickAfter returns the first tick after t of a ticker of the given period that was started at start.
+func nextTickAfter(start sim.Time, period sim.Duration, t sim.Time) sim.Time {
 	past := t.Sub(start) % period
 	if past < 0 { // a skewed clock
 		past += period
@@ -270,7 +275,8 @@ func after(start sim.Time, period sim.Duration, t sim.Time) sim.Time {
 	return t.Add(period - past)
 }
 
-// Canon implements sim.Node.
+// Canon implements sim.Node. It writes the process's state fingerprint: listeners, routers, the API session,
+// binds, timers and the position of its random stream.
 func (h *Host) Canon(c *sim.Canon) {
 	for i := range h.listeners {
 		l := &h.listeners[i]
@@ -297,7 +303,7 @@ func (h *Host) Canon(c *sim.Canon) {
 		}
 		c.Same(func(c *sim.Canon) { c.Int("serial", int64(b.serial)) })
 	}
-	c.When("tick", after(h.start, tick, h.now))
+	c.When("tick", nextTickAfter(h.start, tick, h.now))
 	c.Flag("ticking", h.tickAt != sim.Never)
 	c.Flag("looking", h.lookAt != sim.Never)
 	if h.lookAt != sim.Never {

@@ -130,9 +130,9 @@ func (r *rig) want(t *testing.T, want ...string) {
 	}
 }
 
-// TestMinute: a bind that is not established within a minute is given up at the next look and made again, under the
+// TestUnconfirmedBindIsRetriedAfterAMinute: a bind that is not established within a minute is given up at the next look and made again, under the
 // same listener id. A client with the fault of sdk-golang#884 waits for ever.
-func TestMinute(t *testing.T) {
+func TestUnconfirmedBindIsRetriedAfterAMinute(t *testing.T) {
 	r := newRig()
 	r.run(sim.Time(100 * sim.Millisecond))
 	r.up(5)
@@ -153,8 +153,8 @@ func TestMinute(t *testing.T) {
 	r.want(t, "0s listener on=true", "0s dial", "0s sdk-bind 1")
 }
 
-// TestChannel: a dial that fails is made again at the next tick; when a channel ends, it is dialled again.
-func TestChannel(t *testing.T) {
+// TestLostChannelIsRedialed: a dial that fails is made again at the next tick; when a channel ends, it is dialled again.
+func TestLostChannelIsRedialed(t *testing.T) {
 	r := newRig()
 	r.run(sim.Time(300 * sim.Millisecond))
 	r.step(sim.Input[model.Msg]{Kind: sim.DialFailed, From: 2})
@@ -167,8 +167,8 @@ func TestChannel(t *testing.T) {
 	r.want(t, "0s listener on=true", "0s dial", "1s dial", "1s200ms sdk-bind 1", "5s200ms dial", "5s200ms sdk-bind 2")
 }
 
-// TestUnlisted: a program dials only the routers that the controller lists, and asks again after half a minute or more.
-func TestUnlisted(t *testing.T) {
+// TestOnlyListedRoutersAreDialed: a program dials only the routers that the controller lists, and asks again after half a minute or more.
+func TestOnlyListedRoutersAreDialed(t *testing.T) {
 	r := newRig()
 	r.up(5)
 	r.lists = false
@@ -185,9 +185,9 @@ func TestUnlisted(t *testing.T) {
 	}
 }
 
-// TestListener: what is asked is answered by what is bound; a close by the router is followed by a new bind at once, a
+// TestListenerRebindsUnlessClosedByApplication: what is asked is answered by what is bound; a close by the router is followed by a new bind at once, a
 // close by the application by none, and a listener opened again has another id.
-func TestListener(t *testing.T) {
+func TestListenerRebindsUnlessClosedByApplication(t *testing.T) {
 	r := newRig()
 	r.up(5)
 	r.deliver(5, model.Msg{Kind: model.SDKInspect, Req: 1, Aux: 9})
@@ -207,9 +207,9 @@ func TestListener(t *testing.T) {
 	}
 }
 
-// TestSession: when a router says that the session has ended, the process binds again at once with the same session,
+// TestEndedSessionIsReplaced: when a router says that the session has ended, the process binds again at once with the same session,
 // and five seconds later it has another. With B52 it does not hear that.
-func TestSession(t *testing.T) {
+func TestEndedSessionIsReplaced(t *testing.T) {
 	for bugs, want := range map[model.Bugs]bool{0: true, model.BugsOf(model.B52): false} {
 		r := newRigOf(model.GoClient, bugs)
 		r.up(5)
@@ -225,8 +225,8 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// TestClosed: what each kind of SDK does when a router ends its bind.
-func TestClosed(t *testing.T) {
+// TestEachSDKReactsToClosedBind: what each kind of SDK does when a router ends its bind.
+func TestEachSDKReactsToClosedBind(t *testing.T) {
 	for _, c := range []struct {
 		what      string
 		kind      model.ClientKind
@@ -257,8 +257,8 @@ func TestClosed(t *testing.T) {
 	}
 }
 
-// TestLogin: a program whose API session has ended logs in again and closes its channels. One with a fault does not.
-func TestLogin(t *testing.T) {
+// TestExpiredAPISessionCausesLogin: a program whose API session has ended logs in again and closes its channels. One with a fault does not.
+func TestExpiredAPISessionCausesLogin(t *testing.T) {
 	for _, c := range []struct {
 		fault  []model.ClientFault
 		logins int
@@ -282,9 +282,9 @@ func TestLogin(t *testing.T) {
 	}
 }
 
-// TestListenAgain: ziti-sdk-jvm gives up a listener when its router closes the bind. The program hosts again when it
+// TestJVMHostsAgainAfterRelisten: ziti-sdk-jvm gives up a listener when its router closes the bind. The program hosts again when it
 // listens anew.
-func TestListenAgain(t *testing.T) {
+func TestJVMHostsAgainAfterRelisten(t *testing.T) {
 	r := newRigOf(model.JVMClient, 0)
 	r.up(5)
 	r.deliver(5, model.Msg{Kind: model.SDKConnected, Req: 1})

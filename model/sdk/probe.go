@@ -13,8 +13,9 @@ const (
 	probeWait    = 10 * sim.Second
 )
 
-// probe asks every router, and arms the timers.
-func (h *Host) probe() {
+// sendProbes sends a latency probe over every open channel, and arms the timers for its timeout and for the next
+// round. It does nothing for ziti-sdk-jvm or where the scenario needs no probes.
+func (h *Host) sendProbes() {
 	if !h.plan.Probes || h.plan.Client.Kind == model.JVMClient {
 		return
 	}
@@ -36,9 +37,9 @@ func (h *Host) probe() {
 func (h *Host) closeSilent() {
 	for i := range h.routers {
 		if r := &h.routers[i]; r.probed {
-			h.hangUp(r)
+			h.closeChannel(r)
 			r.losses++
 		}
 	}
-	h.makeMore()
+	h.makeMoreListeners()
 }

@@ -9,10 +9,10 @@ import (
 
 // Bugs of earlier registries of SDKs, as switches in this one: what each changes is here, and where it is asked for.
 
-// overlook is B10 (until bfdb275fd). A terminator got its id with the answer to its create. So when a channel closed
-// while a create was under way, there was no id to remove. When the answer came, nobody checked whether the channel
-// was still open. The registry forgets such terminators.
-func (r *registry) overlook(conn sim.ConnID) {
+// leakInflightCreates models B10 (until bfdb275fd). A terminator got its id with the reply to its create. So if
+// its channel closed while the create was in flight, there was no id to remove, and when the reply came nobody
+// checked the channel. The registry forgets such terminators, and their rows leak.
+func (r *registry) leakInflightCreates(conn sim.ConnID) {
 	for _, t := range slices.Clone(r.terms) {
 		if t.Conn == conn && t.state == model.Establishing && t.active && !t.answered {
 			r.env.Limiter().Failed(t.takeSlot())
@@ -21,14 +21,14 @@ func (r *registry) overlook(conn sim.ConnID) {
 	}
 }
 
-// again is B11 (until 30897e9df). When a channel closed, its terminators were removed twice: by the handler of the
-// channel and by each terminator's own close. This queues the second remove after the first. Controllers of that time
-// refused it, because the row was gone; those of ziti-2.1.0 submit it.
-func (r *registry) again(list []*bound) {
-	var second []*bound
+// queueSecondRemove models B11 (until 30897e9df). When a channel closed, its terminators were removed twice: by
+// the channel's handler and by each terminator's own close. This queues the second remove after the first.
+// Controllers of that time refused it, because the row was gone; those of ziti-2.1.0 submit it.
+func (r *registry) queueSecondRemove(list []*terminator) {
+	var second []*terminator
 	for _, t := range list {
-		if t.twice {
-			t.twice = false
+		if t.removeTwice {
+			t.removeTwice = false
 			second = append(second, t)
 		}
 	}
@@ -37,34 +37,35 @@ func (r *registry) again(list []*bound) {
 	}
 }
 
-// split is B16 (until 26c6263fa). To close a terminator cleared its id and sent the remove. But an attempt to create
-// it, queued before, went on: it set the state to establishing and read the id only then. So from here on there are
-// two objects: the one that is returned is removed, and the attempt has t; see idOf.
-func (r *registry) split(t *bound) *bound {
+// splitOnClose models B16 (until 26c6263fa), a race between closing and creating. Closing cleared a terminator's
+// id and sent the remove, but a create that was already queued went on and read the id only later. The model uses
+// two objects: the returned copy is removed, and the create keeps t; see idForCreate. Without the race it returns
+// t.
+func (r *registry) splitOnClose(t *terminator) *terminator {
 	if !r.env.Bug(model.B16) || r.current(t.id) != t || !slices.Contains(r.establishSet, t) {
 		return t
 	}
 	closed := *t
 	r.put(&closed)
-	t.blank, t.slot = true, 0
+	t.idCleared, t.slot = true, 0
 	return &closed
 }
 
-// idOf returns the id for a create. With B16 a terminator may have none. Then the controller made one up, and the
+// idForCreate returns the id for a create. With B16 a terminator may have none. Then the controller made one up, and the
 // router did not recognize it. Here the router makes it up and forgets it. Upstream the attempt went on for 15
 // minutes and made a row each time; here it makes one.
-func (r *registry) idOf(t *bound) model.TermID {
-	if !t.blank {
+func (r *registry) idForCreate(t *terminator) model.TermID {
+	if !t.idCleared {
 		return t.id
 	}
 	r.serial++
 	return model.NewSDKTermID(r.env.Self(), r.env.Life(), r.serial)
 }
 
-// letGo frees the slot of a create whose answer nobody will recognize (B16). The releases with this bug had no
+// releaseOrphanSlot frees the slot of a create whose answer nobody will recognize (B16). The releases with this bug had no
 // limiter.
-func (r *registry) letGo(t *bound) {
-	if t.blank {
+func (r *registry) releaseOrphanSlot(t *terminator) {
+	if t.idCleared {
 		r.env.Limiter().Failed(t.takeSlot())
 	}
 }

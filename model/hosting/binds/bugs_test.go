@@ -18,8 +18,8 @@ func (f *rig) hangUp(conn sim.ConnID) {
 	f.sdk.Closed(conn)
 }
 
-// TestSDKBugs: what each switch changes, and what it leaves alone. A create or remove is answered after 50 ms.
-func TestSDKBugs(t *testing.T) {
+// TestEachBugSwitchChangesOnlyItsCase: what each switch changes, and what it leaves alone. A create or remove is answered after 50 ms.
+func TestEachBugSwitchChangesOnlyItsCase(t *testing.T) {
 	for _, c := range []struct {
 		what    string
 		bug     model.Bug
@@ -78,9 +78,9 @@ func TestSDKBugs(t *testing.T) {
 	}
 }
 
-// TestSDKBlankID is B16: of a terminator that is closed while its create waits for a controller, the create goes out
+// TestB16CreatesUnderUnknownID is B16: of a terminator that is closed while its create waits for a controller, the create goes out
 // all the same, under an id that the registry never had.
-func TestSDKBlankID(t *testing.T) {
+func TestB16CreatesUnderUnknownID(t *testing.T) {
 	for bugs, creates := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
 		f := newRig()
 		f.Bugs = bugs
@@ -106,9 +106,9 @@ func TestSDKBlankID(t *testing.T) {
 	}
 }
 
-// TestSDKBlankHangUp: with B16, a create waits without an id once its terminator is closed. It is forgotten when the
+// TestB16CreateIsDroppedWhenChannelCloses: with B16, a create waits without an id once its terminator is closed. It is forgotten when the
 // channel closes, which removes what it finds once more, as it does without the bug.
-func TestSDKBlankHangUp(t *testing.T) {
+func TestB16CreateIsDroppedWhenChannelCloses(t *testing.T) {
 	for bugs, blank := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
 		f := newRig()
 		f.Bugs = bugs
@@ -116,7 +116,7 @@ func TestSDKBlankHangUp(t *testing.T) {
 		f.At(1000, func() { f.bind(1, 1, 9) })
 		f.At(2000, func() { f.sdk.Unbind(1, 1) })
 		f.At(2400, func() {
-			if n := len(f.sdk.establishSet); n != blank || n > 0 && !f.sdk.establishSet[0].blank {
+			if n := len(f.sdk.establishSet); n != blank || n > 0 && !f.sdk.establishSet[0].idCleared {
 				t.Errorf("bugs %q: %d creates wait, want %d without an id", bugs, n, blank)
 			}
 		})
@@ -130,7 +130,7 @@ func TestSDKBlankHangUp(t *testing.T) {
 }
 
 // B30: the first refusal ends a bind, whatever it says.
-func TestHardClose(t *testing.T) {
+func TestB30EndsBindAtFirstRefusal(t *testing.T) {
 	for want, f := range map[int]*rig{3: newRig(), 1: newRig(model.B30)} {
 		f.Replies = false
 		f.Answer = func(w hostingtest.Request) {
@@ -158,7 +158,7 @@ var bundle = []struct {
 		f.At(2010, func() { // no message brings this about: a bind takes over nothing that is being deleted
 			old := f.sdk.terms[0]
 			f.open[1] = true
-			f.sdk.put(&bound{Bind: core.Bind{Host: 7, Conn: 1, Serial: 2, Service: 1, Index: model.SDKIndex, Listener: 9},
+			f.sdk.put(&terminator{Bind: core.Bind{Host: 7, Conn: 1, Serial: 2, Service: 1, Index: model.SDKIndex, Listener: 9},
 				id: old.id, state: model.Established})
 		})
 	}, "1.2 established, 2 creates, 1 removes, told 1.2 success", "1.2 established, 1 creates, 1 removes, told 1.1 success"},
@@ -194,8 +194,8 @@ var bundle = []struct {
 	}, "nothing, 1 creates, 1 removes, told 1.1 success", "nothing, 1 creates, 0 removes, told 1.1 success"},
 }
 
-// TestBundle: each part of B31 makes a difference of its own.
-func TestBundle(t *testing.T) {
+// TestEachPartOfB31Matters: each part of B31 makes a difference of its own.
+func TestEachPartOfB31Matters(t *testing.T) {
 	for _, c := range bundle {
 		for want, f := range map[string]*rig{c.less: newRig(), c.with: newRig(model.B31)} {
 			c.script(f)
@@ -221,9 +221,9 @@ func (f *rig) came() string {
 	return fmt.Sprintf("%s, %d creates, %d removes, told %s", text, len(f.Creates), len(f.Removes), last)
 }
 
-// TestSessionEnds: the binds of a session that its controller has deleted end, and no others. With B47 a refusal that
+// TestEndedSessionClosesOnlyItsBinds: the binds of a session that its controller has deleted end, and no others. With B47 a refusal that
 // says to start over is of such a session.
-func TestSessionEnds(t *testing.T) {
+func TestEndedSessionClosesOnlyItsBinds(t *testing.T) {
 	mine, other := model.NewToken(2, 1, 7), model.NewToken(3, 1, 7)
 	for why, f := range map[string]*rig{"refused": newRig(), "session": newRig(model.B47)} {
 		for conn, session := range map[sim.ConnID]model.Token{1: mine, 2: mine, 3: other, 4: 0} {

@@ -5,18 +5,19 @@ import (
 	"gyre/model/hosting/core"
 )
 
-// evaluateDelete walks the delete set in the order of ids and queues delete jobs for all of it.
+// evaluateDelete empties the delete set into delete jobs of at most RemoveBatch terminators, in order of id.
+// Terminators that are backing off stay in the set, and so does the rest if a job cannot be queued.
 func (r *registry) evaluateDelete() {
 	set := r.deleteSet
 	r.deleteSet = nil
 	size := int(r.env.Params().RemoveBatch)
-	var list []*bound
+	var list []*terminator
 	for i, t := range set {
-		if r.pausing(t) {
-			r.deleteSet = setMember(r.deleteSet, t)
+		if r.inBackoff(t) {
+			r.deleteSet = insertByID(r.deleteSet, t)
 			continue
 		}
-		if !r.deletable(t) {
+		if !r.prepareDelete(t) {
 			continue
 		}
 		list = append(list, t)
@@ -25,7 +26,7 @@ func (r *registry) evaluateDelete() {
 		}
 		if !r.queueDelete(list) {
 			for _, rest := range set[i+1:] {
-				r.deleteSet = setMember(r.deleteSet, rest)
+				r.deleteSet = insertByID(r.deleteSet, rest)
 			}
 			return
 		}
@@ -36,19 +37,22 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
-func (r *registry) deletable(t *bound) bool {
+// prepareDelete reports whether t needs a remove request now: it is Deleting, has not been replaced, and has no
+// recent operation in flight. If so, it clears the active flag.
+func (r *registry) prepareDelete(t *terminator) bool {
 	if now := r.current(t.id); t.state != model.Deleting || now != nil && now != t {
 		return false
 	}
-	if t.active && !t.older(r.env.Now(), r.env.Params().OperationGuard) {
+	if t.active && !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().OperationGuard) {
 		return false
 	}
 	t.active = false
 	return true
 }
 
-// queueDelete is RemoveTerminatorsRateLimited. It returns false if the limiter or the pool's queue is full.
-func (r *registry) queueDelete(list []*bound) bool {
+// queueDelete starts removing the terminators (RemoveTerminatorsRateLimited). If the limiter or the pool's queue
+// is full, it puts them back into the delete set and returns false.
+func (r *registry) queueDelete(list []*terminator) bool {
 	if r.paced {
 		return r.sendRemove(list)
 	}
@@ -58,7 +62,7 @@ func (r *registry) queueDelete(list []*bound) bool {
 			t.active, ids[i] = true, t.id
 		}
 		if r.QueueDelete(list, ids, 0) {
-			r.again(list)
+			r.queueSecondRemove(list)
 			return true
 		}
 	}
@@ -67,31 +71,31 @@ func (r *registry) queueDelete(list []*bound) bool {
 }
 
 // putBack puts terminators back into the delete set (requeueForDeleteSync).
-func (r *registry) putBack(list []*bound) {
+func (r *registry) putBack(list []*terminator) {
 	for _, t := range list {
 		if now := r.current(t.id); now == nil || now == t {
-			r.set(t, model.Deleting, model.WhyClose)
+			r.setState(t, model.Deleting, model.WhyClose)
 			r.addToDeleteSet(t)
 		}
 	}
 }
 
 // RemoveReply implements SDK.
-func (r *registry) RemoveReply(m *model.Msg) bool { return r.answered(m) || r.Reply(m) }
+func (r *registry) RemoveReply(m *model.Msg) bool { return r.handleRemoveReply(m) || r.Reply(m) }
 
-// over takes the answer to a delete job. Every failure is sent again at once.
-func (r *registry) over(j *core.DeleteJob[*bound], code model.Code) {
+// onDeleteResult handles the result of a delete job. Every failure is retried at once, without backoff.
+func (r *registry) onDeleteResult(j *core.DeleteJob[*terminator], code model.Code) {
 	if code != model.OK {
 		r.Retry(j)
 		return
 	}
-	r.removed(j.Terms)
+	r.finishRemove(j.Terms)
 	r.End(j)
 }
 
-// removed takes deleted terminators out of the registry. If the registry has a new terminator under one of the ids,
+// finishRemove takes deleted terminators out of the registry. If the registry has a new terminator under one of the ids,
 // that one has just lost its row and is created again.
-func (r *registry) removed(list []*bound) {
+func (r *registry) finishRemove(list []*terminator) {
 	for _, t := range list {
 		t.active = false
 		if r.remove(t, model.WhyRemoved) || r.env.Bug(model.B31) {
@@ -99,7 +103,7 @@ func (r *registry) removed(list []*bound) {
 		}
 		if now := r.current(t.id); now != nil {
 			if now.state == model.Established {
-				r.set(now, model.Establishing, model.WhyRace)
+				r.setState(now, model.Establishing, model.WhyRace)
 			}
 			r.Post(core.QueueEstablish, now, 0)
 		}

@@ -21,26 +21,26 @@ const (
 
 // probe is a question to an SDK after a create, whether it listens (pendingPostCreateInspect).
 type probe struct {
-	t           *bound
+	t           *terminator
 	first, last sim.Time
 	asked       []uint64 // sequence numbers
 }
 
-// poll is a validation that waits for the answer of an SDK.
-type poll struct {
+// pendingValidation is a validation that waits for the answer of an SDK.
+type pendingValidation struct {
 	ticket   uint64
-	t        *bound
+	t        *terminator
 	sequence uint64
 	end      sim.Time
 }
 
-// probe asks the SDK of t from now on, in place of an earlier question about the id.
-func (r *registry) probe(t *bound) {
+// addProbe schedules asking t's SDK whether it still listens, replacing any earlier probe for the same id.
+func (r *registry) addProbe(t *terminator) {
 	i, found := slices.BinarySearchFunc(r.probes, t.id, func(p *probe, id model.TermID) int {
 		return int(int64(p.t.id) - int64(id))
 	})
 	p := &probe{t: t}
-	r.stirred = true
+	r.probesDirty = true
 	if found {
 		r.probes[i] = p
 		return
@@ -48,14 +48,16 @@ func (r *registry) probe(t *bound) {
 	r.probes = slices.Insert(r.probes, i, p)
 }
 
-// evaluateProbes is evaluatePostCreateInspects.
+// evaluateProbes advances the pending probes (evaluatePostCreateInspects). It sends or resends each question that
+// is due, and deletes a terminator whose channel has closed or whose SDK has not answered inspectsMin questions
+// within inspectMax. It returns early if nothing has changed and no probe is due.
 func (r *registry) evaluateProbes() {
 	now := r.env.Now()
-	if !r.stirred && !r.hungUp && now <= r.probeAt {
+	if !r.probesDirty && !r.channelClosed && now <= r.probeAt {
 		return
 	}
-	closed := r.hungUp
-	r.stirred, r.hungUp, r.probeAt = false, false, sim.Never
+	closed := r.channelClosed
+	r.probesDirty, r.channelClosed, r.probeAt = false, false, sim.Never
 	keep := r.probes[:0]
 	for _, p := range r.probes {
 		switch {
@@ -66,18 +68,18 @@ func (r *registry) evaluateProbes() {
 			r.queueRemove(p.t, model.WhyNoAnswer)
 		default:
 			if len(p.asked) == 0 || now.Sub(p.last) > inspectEvery {
-				r.ask(p)
+				r.sendProbe(p)
 			}
 			keep = append(keep, p)
-			r.probeAt = min(r.probeAt, p.rests())
+			r.probeAt = min(r.probeAt, p.idleUntil())
 		}
 	}
 	clear(r.probes[len(keep):])
 	r.probes = keep
 }
 
-// rests returns until when there is nothing to do about a question, unless something changes.
-func (p *probe) rests() sim.Time {
+// idleUntil returns the time until which the probe needs no attention.
+func (p *probe) idleUntil() sim.Time {
 	switch {
 	case len(p.asked) == 0:
 		return 0
@@ -87,8 +89,8 @@ func (p *probe) rests() sim.Time {
 	return min(p.last.Add(inspectEvery), p.first.Add(inspectMax))
 }
 
-func (r *registry) ask(p *probe) {
-	if sequence := r.inspect(p.t); sequence != 0 {
+func (r *registry) sendProbe(p *probe) {
+	if sequence := r.sendInspect(p.t); sequence != 0 {
 		if len(p.asked) == 0 {
 			p.first = r.env.Now()
 		}
@@ -96,16 +98,17 @@ func (r *registry) ask(p *probe) {
 	}
 }
 
-// inspect asks an SDK whether it listens. It returns the number of the question, or 0 if it could not be sent.
-func (r *registry) inspect(t *bound) uint64 {
-	r.asked++
-	if r.env.Tell(t.Conn, model.Msg{Kind: model.SDKInspect, Req: t.Serial, Aux: r.asked}) != model.OK {
+// sendInspect asks an SDK whether it listens. It returns the number of the question, or 0 if it could not be sent.
+func (r *registry) sendInspect(t *terminator) uint64 {
+	r.inspectSeq++
+	if r.env.Tell(t.Conn, model.Msg{Kind: model.SDKInspect, Req: t.Serial, Aux: r.inspectSeq}) != model.OK {
 		return 0
 	}
-	return r.asked
+	return r.inspectSeq
 }
 
-// Inspected implements SDK (inspectResponseEvent, and the replies that validations wait for).
+// Inspected implements SDK (inspectResponseEvent). It handles an SDK's answer to whether it listens, and completes
+// the probe or validation that asked. If a probe is answered with no, the terminator is deleted.
 func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) {
 	for i, p := range r.probes {
 		if p.t.Conn != conn || !slices.Contains(p.asked, sequence) {
@@ -120,10 +123,10 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 		}
 		break
 	}
-	for i, v := range r.polls {
+	for i, v := range r.validations {
 		if v.sequence == sequence && v.t.Conn == conn {
-			r.polls = slices.Delete(r.polls, i, i+1)
-			r.decide(v, listens)
+			r.validations = slices.Delete(r.validations, i, i+1)
+			r.finishValidation(v, listens)
 			break
 		}
 	}
@@ -140,28 +143,28 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	}
 	r.Post(core.MarkEstablished, t, model.WhyValidated)
 	r.Turn()
-	if postCreate && r.asks || !t.Inspect {
+	if postCreate && r.inspectsAfterCreate || !t.Inspect {
 		r.env.Decided(ticket, true, true)
 		return
 	}
-	v := poll{ticket: ticket, t: t, end: r.env.Now().Add(inspectWait)}
+	v := pendingValidation{ticket: ticket, t: t, end: r.env.Now().Add(inspectWait)}
 	switch {
 	case !r.env.Open(t.Conn):
-		r.decide(v, false)
+		r.finishValidation(v, false)
 	default:
-		v.sequence = r.inspect(t)
+		v.sequence = r.sendInspect(t)
 		if v.sequence == 0 {
 			r.env.Decided(ticket, true, false)
 			return
 		}
-		r.polls = append(r.polls, v)
-		r.armAsk()
+		r.validations = append(r.validations, v)
+		r.armValidationTimeout()
 	}
 }
 
-// decide ends a validation with the answer of the SDK. If the SDK does not listen, the terminator leaves the
+// finishValidation ends a validation with the answer of the SDK. If the SDK does not listen, the terminator leaves the
 // registry, and the controller deletes the row. If another bind has taken its place, the controller should ask again.
-func (r *registry) decide(v poll, listens bool) {
+func (r *registry) finishValidation(v pendingValidation, listens bool) {
 	switch now := r.current(v.t.id); {
 	case listens:
 		r.env.Decided(v.ticket, true, true)
@@ -173,32 +176,33 @@ func (r *registry) decide(v poll, listens bool) {
 	}
 }
 
-func (r *registry) armAsk() {
-	if len(r.polls) > 0 && r.askAt == sim.Never {
-		r.askAt = r.polls[0].end
-		r.env.Arm(askTimer, r.askAt.Sub(r.env.Now()))
+func (r *registry) armValidationTimeout() {
+	if len(r.validations) > 0 && r.validationAt == sim.Never {
+		r.validationAt = r.validations[0].end
+		r.env.Arm(validationTimer, r.validationAt.Sub(r.env.Now()))
 	}
 }
 
-// unanswered ends the validations that have waited long enough: without a decision, or before ziti#3609 as valid.
-func (r *registry) unanswered() {
-	for len(r.polls) > 0 && r.polls[0].end <= r.env.Now() {
-		v := r.polls[0]
-		r.polls = r.polls[1:]
-		r.env.Decided(v.ticket, true, !r.asks)
+// expireValidations ends the validations that have waited long enough: without a decision, or before ziti#3609 as valid.
+func (r *registry) expireValidations() {
+	for len(r.validations) > 0 && r.validations[0].end <= r.env.Now() {
+		v := r.validations[0]
+		r.validations = r.validations[1:]
+		r.env.Decided(v.ticket, true, !r.inspectsAfterCreate)
 	}
-	r.armAsk()
+	r.armValidationTimeout()
 }
 
-// Canon implements SDK.
+// Canon implements SDK. It writes the registry's state fingerprint: timers, terminators, sets, and pending
+// notices, probes, validations, passes and removes.
 func (r *registry) Canon(c *sim.Canon) {
 	now := r.env.Now()
 	c.When("minute", core.NextTick(r.boot, now, r.env.Params().Scan))
 	r.CanonFlush(c)
-	for _, at := range []sim.Time{r.tickAt, r.pollAt, r.passAt, r.askAt} {
+	for _, at := range []sim.Time{r.tickAt, r.pollAt, r.passAt, r.validationAt} {
 		core.CanonTime(c, "", at)
 	}
-	for _, list := range [][]*bound{r.terms, r.establishSet, r.deleteSet} {
+	for _, list := range [][]*terminator{r.terms, r.establishSet, r.deleteSet} {
 		c.Int("terms", int64(len(list)))
 		for _, t := range list {
 			t.canon(c, now, r.env.Params())
@@ -218,8 +222,8 @@ func (r *registry) Canon(c *sim.Canon) {
 			c.When("last", p.last)
 		}
 	}
-	c.Int("polls", int64(len(r.polls)))
-	for _, v := range r.polls {
+	c.Int("polls", int64(len(r.validations)))
+	for _, v := range r.validations {
 		v.t.canon(c, now, r.env.Params())
 		c.When("end", v.end)
 	}
@@ -230,13 +234,15 @@ func (r *registry) Canon(c *sim.Canon) {
 			t.canon(c, now, r.env.Params())
 		}
 	}
-	r.CanonJobs(c, func(t *bound) { t.canon(c, now, r.env.Params()) })
+	r.CanonJobs(c, func(t *terminator) { t.canon(c, now, r.env.Params()) })
 	for i := range r.sent {
 		r.sent[i].canon(c, now, r.env.Params())
 	}
 }
 
-func (t *bound) canon(c *sim.Canon, now sim.Time, p *model.Params) {
+// canon writes the terminator's state fingerprint. Times are included only while they can still affect behavior,
+// so that an idle state equals itself later.
+func (t *terminator) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.Service))
 	c.Node("", t.Host)
@@ -248,22 +254,22 @@ func (t *bound) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 	c.Flag("inspect", t.Inspect)
 	c.Flag("active", t.active)
 	c.Flag("gone", t.gone)
-	if t.answered || t.twice || t.blank {
+	if t.answered || t.removeTwice || t.idCleared {
 		c.Flag("answered", t.answered)
-		c.Flag("twice", t.twice)
-		c.Flag("blank", t.blank)
+		c.Flag("twice", t.removeTwice)
+		c.Flag("blank", t.idCleared)
 	}
 	c.Flag("slot", t.slot != 0)
 	c.Int("failures", int64(t.failures))
 	if slow := t.created.Add(slowBind); slow > now {
 		c.When("slow", slow)
 	}
-	if t.made || t.pause > 0 {
-		c.Flag("made", t.made)
-		c.Span("pause", t.pause)
-		c.When("resume", max(t.resume, now))
+	if t.confirmed || t.backoff > 0 {
+		c.Flag("made", t.confirmed)
+		c.Span("pause", t.backoff)
+		c.When("resume", max(t.retryAt, now))
 	}
-	if !t.older(now, max(p.RetryAge, p.OperationGuard)) {
-		c.When("last", t.last)
+	if !t.lastAttemptOlderThan(now, max(p.RetryAge, p.OperationGuard)) {
+		c.When("last", t.lastAttempt)
 	}
 }

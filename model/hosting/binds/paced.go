@@ -21,29 +21,31 @@ const (
 // forgetAfter is how long a removal without an answer is remembered.
 const forgetAfter = 1 * sim.Minute
 
-// pause makes a terminator wait before its next request (scheduleRetryBackoff).
-func (r *registry) pause(t *bound) {
+// startBackoff delays t's next request with exponential backoff and jitter (scheduleRetryBackoff). It does nothing
+// before ziti-next.
+func (r *registry) startBackoff(t *terminator) {
 	if !r.paced {
 		return
 	}
-	t.pause = min(max(2*t.pause, pauseMin), pauseMax)
-	t.resume = r.env.Now().Add(r.env.Draw().Between(t.pause/2, t.pause))
+	t.backoff = min(max(2*t.backoff, pauseMin), pauseMax)
+	t.retryAt = r.env.Now().Add(r.env.Draw().Between(t.backoff/2, t.backoff))
 }
 
-// pausing reports whether a terminator waits after a refusal.
-func (r *registry) pausing(t *bound) bool { return r.env.Now() < t.resume }
+// inBackoff reports whether a terminator waits after a refusal.
+func (r *registry) inBackoff(t *terminator) bool { return r.env.Now() < t.retryAt }
 
-// removal is a request to remove terminators that no worker waits for.
-type removal struct {
-	terms []*bound
+// pendingRemove is a request to remove terminators that no worker waits for.
+type pendingRemove struct {
+	terms []*terminator
 	slot  core.Slot
 	req   uint64
 	end   sim.Time // when it is forgotten
 }
 
-// sendRemove asks the leader to remove terminators and goes on (removeTerminatorsV2). It returns false if the request
-// could not be sent.
-func (r *registry) sendRemove(list []*bound) bool {
+// sendRemove asks the leader to remove the terminators without blocking a worker (removeTerminatorsV2 of
+// ziti-next). If there is no controller, no limiter slot or no room to send, it puts them back into the delete set
+// and returns false.
+func (r *registry) sendRemove(list []*terminator) bool {
 	ctrl := r.env.ModelController()
 	if ctrl == 0 || r.env.Limiter().Full() {
 		r.putBack(list)
@@ -51,16 +53,16 @@ func (r *registry) sendRemove(list []*bound) bool {
 	}
 	body := &model.TermList{}
 	for _, t := range list {
-		t.tried, t.last = true, r.env.Now()
-		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.made)
+		t.tried, t.lastAttempt = true, r.env.Now()
+		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.confirmed)
 	}
-	s := removal{list, r.env.Limiter().Acquire(), r.env.NextReq(), r.env.Now().Add(forgetAfter)}
+	s := pendingRemove{list, r.env.Limiter().Acquire(), r.env.NextReq(), r.env.Now().Add(forgetAfter)}
 	if r.env.Send(ctrl, model.Msg{
 		Kind: model.RemoveRequest, Req: s.req, Router: r.env.Self(), Body: body,
 	}) != model.OK {
 		r.env.Limiter().Failed(s.slot)
 		for _, t := range list {
-			r.pause(t)
+			r.startBackoff(t)
 		}
 		r.putBack(list)
 		return false
@@ -72,9 +74,10 @@ func (r *registry) sendRemove(list []*bound) bool {
 	return true
 }
 
-// answered takes the answer to a removal, and wakes the loop. It returns false if the answer is for none of them.
-func (r *registry) answered(m *model.Msg) bool {
-	i := slices.IndexFunc(r.sent, func(s removal) bool { return s.req == m.Req })
+// handleRemoveReply handles the reply to a request of sendRemove and wakes the loop. On failure the terminators
+// back off and return to the delete set. It returns false if the reply matches no pending request.
+func (r *registry) handleRemoveReply(m *model.Msg) bool {
+	i := slices.IndexFunc(r.sent, func(s pendingRemove) bool { return s.req == m.Req })
 	if i < 0 {
 		return false
 	}
@@ -82,7 +85,7 @@ func (r *registry) answered(m *model.Msg) bool {
 	r.sent = slices.Delete(r.sent, i, i+1)
 	if m.Code == model.OK {
 		r.env.Limiter().Success(s.slot)
-		r.removed(s.terms)
+		r.finishRemove(s.terms)
 	} else {
 		if m.Code == model.Busy {
 			r.env.Limiter().Backoff(s.slot)
@@ -90,7 +93,7 @@ func (r *registry) answered(m *model.Msg) bool {
 			r.env.Limiter().Failed(s.slot)
 		}
 		for _, t := range s.terms {
-			r.pause(t)
+			r.startBackoff(t)
 			r.requeueRemove(t)
 		}
 	}
@@ -98,12 +101,12 @@ func (r *registry) answered(m *model.Msg) bool {
 	return true
 }
 
-// forget drops the removals that nobody has answered. Their terminators wait for the scan.
-func (r *registry) forget() {
-	r.sent = slices.DeleteFunc(r.sent, func(s removal) bool { return r.env.Now() > s.end })
+// dropExpiredRemoves drops the removals that nobody has answered. Their terminators wait for the scan.
+func (r *registry) dropExpiredRemoves() {
+	r.sent = slices.DeleteFunc(r.sent, func(s pendingRemove) bool { return r.env.Now() > s.end })
 }
 
-func (s *removal) canon(c *sim.Canon, now sim.Time, p *model.Params) {
+func (s *pendingRemove) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 	c.Int("removal", int64(len(s.terms)))
 	for _, t := range s.terms {
 		t.canon(c, now, p)

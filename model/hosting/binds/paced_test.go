@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// TestPaced: ziti-next waits after each refused removal, twice as long as before, up to 30 s. ziti-2.1.0 does not. If a
+// TestZitiNextBacksOffRefusedRemoves: ziti-next waits after each refused removal, twice as long as before, up to 30 s. ziti-2.1.0 does not. If a
 // removal is not answered at all, ziti-next waits for the scan, and ziti-2.1.0 for the timeout.
-func TestPaced(t *testing.T) {
+func TestZitiNextBacksOffRefusedRemoves(t *testing.T) {
 	for _, c := range []struct {
 		release       model.Release
 		refused       bool

@@ -1,14 +1,14 @@
 // Package binds has the registry of the terminators that SDKs host on a router, as in ziti-2.1.0:
 // router/xgress_edge/hosted.go, fabric.go and listener.go at 804f55abb (2026-08-22).
 //
-// An SDK binds a service over its channel to the router, and the router asks a controller for a terminator that leads
-// to the SDK. One goroutine, the run loop, owns four sets: terminators to create, terminators to delete, SDKs to be
-// told that a bind has ended, and SDKs to be asked whether they still listen. The loop wakes for an event, for an
-// answer, every minute, and every 10 ms while the limiter is full. Each time it handles the events that have come and
-// then walks the sets: see core.RunLoop.
+// An SDK binds a service over its channel to the router, and the router asks a controller for a terminator that
+// leads to the SDK. One goroutine, the run loop, owns four sets: terminators to create, terminators to delete,
+// SDKs to be notified that a bind has ended, and SDKs to be asked whether they still listen. The loop wakes for an
+// event, for a reply, every minute, and every 10 ms while the limiter is full. Each time it handles the pending
+// events and then evaluates the sets: see core.RunLoop.
 //
-// Files: registry.go state and answers, bind.go how binds begin and end, run.go the run loop, delete.go the delete
-// jobs, inspect.go questions to SDKs, bugs.go what earlier releases did.
+// Names in parentheses in comments are those of the OpenZiti functions that the code models. B10 and the like are
+// bugs in model.Catalogue.
 package binds
 
 import (
@@ -22,58 +22,62 @@ import (
 
 // registry is the registry of one router.
 type registry struct {
-	core.RunLoop[*bound]
-	env    core.SDKEnv
-	paced  bool      // ziti-next; see paced.go
-	asks   bool      // it asks SDKs by itself whether they listen (ziti#3609); before, only controllers make it ask
-	sent   []removal // of ziti-next: requests without an answer
-	boot   sim.Time
-	serial uint32 // ids made in this life
-	asked  uint64 // inspects sent in this life
+	core.RunLoop[*terminator]
+	env   core.SDKEnv
+	paced bool // ziti-next; see paced.go
+	// inspectsAfterCreate is set if the router asks SDKs on its own whether they listen (ziti#3609). Earlier releases
+	// ask only for a controller's validation.
+	inspectsAfterCreate bool
+	sent                []pendingRemove // of ziti-next: requests without an answer
+	boot                sim.Time
+	serial              uint32 // ids made in this life
+	inspectSeq          uint64 // inspects sent in this life
 
-	terms        []*bound // the registry, ascending by id
-	establishSet []*bound // ascending by id
-	deleteSet    []*bound // ascending by id
-	closes       []notice // notifyCloseSet, in order
-	probes       []*probe // postCreateInspectSet, ascending by id
-	byHost       []int32  // how many of terms each host has
-	polls        []poll   // validations that wait for an SDK's word, in order
-	passes       []pass   // re-establish goroutines, in order
+	terms        []*terminator       // the registry, ascending by id
+	establishSet []*terminator       // ascending by id
+	deleteSet    []*terminator       // ascending by id
+	closes       []closeNotice       // notifyCloseSet, in order
+	probes       []*probe            // postCreateInspectSet, ascending by id
+	byHost       []int32             // how many of terms each host has
+	validations  []pendingValidation // validations that wait for an SDK's word, in order
+	passes       []reestablishPass   // re-establish goroutines, in order
 
 	// When evaluateProbes has something to do: at the first walk after probeAt, and at the next one if something changed.
-	probeAt sim.Time
-	stirred bool // there is a new question, or a terminator has left the registry
-	hungUp  bool // a channel was closed
+	probeAt       sim.Time
+	probesDirty   bool // there is a new question, or a terminator has left the registry
+	channelClosed bool // a channel was closed
 
-	tickAt, pollAt, passAt, askAt sim.Time // when the timers fire; Never: not armed
+	tickAt, pollAt, passAt, validationAt sim.Time // when the timers fire; Never: not armed
 }
 
-// bound is a terminator that an SDK has bound (edgeTerminator).
-type bound struct {
+// terminator is the router's record of one SDK bind (edgeTerminator).
+type terminator struct {
 	core.Bind
-	id       model.TermID
-	state    model.State
-	active   bool // operationActive
-	tried    bool // last is set
-	gone     bool // from the registry
-	answered bool // B10: a create of it was answered
-	twice    bool // B11: it is to be removed once more
-	blank    bool // B16: its id is no more
-	failures int
-	created  sim.Time
-	last     sim.Time // lastAttempt: of creates only, before ziti-next
-	slot     core.Slot
+	id          model.TermID
+	state       model.State
+	active      bool // operationActive
+	tried       bool // last is set
+	gone        bool // from the registry
+	answered    bool // B10: a create of it was answered
+	removeTwice bool // B11: it is to be removed once more
+	idCleared   bool // idCleared is set by B16, which clears the id of a closed terminator.
+	failures    int
+	created     sim.Time
+	// lastAttempt is the time of the last request. Before ziti-next only creates count.
+	lastAttempt sim.Time
+	slot        core.Slot
 
-	// Of ziti-next.
-	made   bool         // the answer to its create has come
-	pause  sim.Duration // how long it waits at most after the refusals so far
-	resume sim.Time     // when its next request may be sent
+	// confirmed is set once its create has been answered with success.
+	confirmed bool
+	backoff   sim.Duration // how long it waits at most after the refusals so far
+	retryAt   sim.Time     // when its next request may be sent
 }
 
-// pass is a run of HandleReconnect that waits.
-type pass struct {
+// reestablishPass is a call of HandleReconnect that is sleeping until at, and will then create the terminators of
+// list again.
+type reestablishPass struct {
 	at   sim.Time
-	list []*bound
+	list []*terminator
 }
 
 // Timers of the loop; those of the delete jobs follow.
@@ -81,7 +85,7 @@ const (
 	tickTimer = core.FlushTimer + 1 + iota
 	pollTimer
 	passTimer
-	askTimer
+	validationTimer
 	jobsTimer
 )
 
@@ -89,34 +93,36 @@ const (
 // releases did not do yet.
 func New(release model.Release, env core.SDKEnv) core.SDK {
 	r := &registry{
-		env: env, paced: release == model.ZitiNext, asks: release >= model.Ziti210,
-		tickAt: sim.Never, pollAt: sim.Never, passAt: sim.Never, askAt: sim.Never,
+		env: env, paced: release == model.ZitiNext, inspectsAfterCreate: release >= model.Ziti210,
+		tickAt: sim.Never, pollAt: sim.Never, passAt: sim.Never, validationAt: sim.Never,
 	}
-	r.RunLoop = core.NewRunLoop[*bound](env, jobsTimer, r.handle, r.walk, r.over)
+	r.RunLoop = core.NewRunLoop[*terminator](env, jobsTimer, r.handleEvent, r.evaluateSets, r.onDeleteResult)
 	return r
 }
 
 // Boot implements SDK.
 func (r *registry) Boot() { r.boot = r.env.Now() }
 
-// CreateReply implements SDK (HandleCreateTerminatorResponse). Every answer wakes the loop.
+// CreateReply implements SDK (HandleCreateTerminatorResponse). Success establishes the terminator and notifies its
+// SDK, Busy shrinks the limiter's window and queues it again, and any other code goes to handleRefusal. Every
+// reply wakes the loop.
 func (r *registry) CreateReply(m *model.Msg) {
 	if i, found := r.find(m.Term); found {
 		t := r.terms[i]
 		switch {
 		case m.Code == model.OK:
 			t.failures = 0
-			t.made, t.pause, t.resume = r.paced, 0, 0
+			t.confirmed, t.backoff, t.retryAt = r.paced, 0, 0
 			r.Post(core.MarkEstablished, t, model.WhyCreated)
-			r.tellEstablished(t)
+			r.notifyEstablished(t)
 		case m.Code == model.Busy:
 			r.env.Limiter().Backoff(t.takeSlot())
-			r.pause(t)
+			r.startBackoff(t)
 			r.Post(core.QueueEstablish, t, 0)
 		default:
 			r.env.Limiter().Success(t.takeSlot())
 			t.active = false
-			r.refused(t, m)
+			r.handleRefusal(t, m)
 		}
 	}
 	r.Turn()
@@ -125,10 +131,10 @@ func (r *registry) CreateReply(m *model.Msg) {
 // failuresMax is at how many refusals in a row without a retry hint a bind ends.
 const failuresMax = 3
 
-// refused handles a failed create. Without a retry hint the scan tries again; the third such failure in a row ends
+// handleRefusal handles a failed create. Without a retry hint the scan tries again; the third such failure in a row ends
 // the bind, and so does any failure with the hint to start over. If there is a row by now, the validation of the
 // controllers will find it.
-func (r *registry) refused(t *bound, m *model.Msg) {
+func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	if m.Flags&model.StartOver == 0 && !r.env.Bug(model.B30) {
 		t.failures++
 		if t.failures != failuresMax {
@@ -139,7 +145,7 @@ func (r *registry) refused(t *bound, m *model.Msg) {
 	if r.env.Bug(model.B47) && m.Flags&model.StartOver != 0 && t.Session.Issuer() != t.Host {
 		why = model.WhySession
 	}
-	r.tellRefused(t, why, m.Flags&model.StartOver)
+	r.notifyRefused(t, why, m.Flags&model.StartOver)
 	r.remove(t, why)
 }
 
@@ -147,10 +153,10 @@ func (r *registry) refused(t *bound, m *model.Msg) {
 // Establishing at once. After a wait, in which controllers can validate them, they are created again. Each call runs
 // on a goroutine of its own.
 func (r *registry) Reconnected() {
-	var list []*bound
+	var list []*terminator
 	for _, t := range r.terms {
 		if t.state == model.Established {
-			r.set(t, model.Establishing, model.WhyReconnect)
+			r.setState(t, model.Establishing, model.WhyReconnect)
 			list = append(list, t)
 		}
 	}
@@ -158,9 +164,9 @@ func (r *registry) Reconnected() {
 		return
 	}
 	r.env.Note(model.Msg{Kind: model.NoteReestablish, N: core.Capped(len(list))})
-	r.passes = append(r.passes, pass{r.env.Now().Add(r.env.Params().ReestablishDelay), list})
+	r.passes = append(r.passes, reestablishPass{r.env.Now().Add(r.env.Params().ReestablishDelay), list})
 	r.armPass()
-	r.arm()
+	r.armTimers()
 }
 
 func (r *registry) armPass() {
@@ -170,8 +176,9 @@ func (r *registry) armPass() {
 	}
 }
 
-// passOn continues the passes whose wait is over.
-func (r *registry) passOn() {
+// resumePasses finishes the reestablish passes whose delay is over: their terminators that no controller has
+// validated meanwhile are queued for creation.
+func (r *registry) resumePasses() {
 	for len(r.passes) > 0 && r.passes[0].at <= r.env.Now() {
 		for _, t := range r.passes[0].list {
 			if t.state == model.Establishing {
@@ -184,7 +191,8 @@ func (r *registry) passOn() {
 	r.Finish()
 }
 
-// Expire implements SDK.
+// Expire implements SDK. It dispatches a timer to its handler; the scan tick and the limiter poll also run the
+// loop.
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case core.FlushTimer:
@@ -197,11 +205,11 @@ func (r *registry) Expire(timer uint32) {
 		r.pollAt = sim.Never
 	case passTimer:
 		r.passAt = sim.Never
-		r.passOn()
+		r.resumePasses()
 		return
-	case askTimer:
-		r.askAt = sim.Never
-		r.unanswered()
+	case validationTimer:
+		r.validationAt = sim.Never
+		r.expireValidations()
 		return
 	default:
 		r.JobExpired(timer)
@@ -223,15 +231,15 @@ func (r *registry) BindOf(id model.TermID) core.Bind {
 	return r.terms[i].Bind
 }
 
-func (r *registry) find(id model.TermID) (int, bool) { return findBound(r.terms, id) }
+func (r *registry) find(id model.TermID) (int, bool) { return searchByID(r.terms, id) }
 
-func findBound(list []*bound, id model.TermID) (int, bool) {
-	return slices.BinarySearchFunc(list, id, func(t *bound, id model.TermID) int { return cmp.Compare(t.id, id) })
+func searchByID(list []*terminator, id model.TermID) (int, bool) {
+	return slices.BinarySearchFunc(list, id, func(t *terminator, id model.TermID) int { return cmp.Compare(t.id, id) })
 }
 
-// setMember puts t into a set with one member for each id.
-func setMember(list []*bound, t *bound) []*bound {
-	i, found := findBound(list, t.id)
+// insertByID inserts t into a list sorted by id, replacing a member with the same id.
+func insertByID(list []*terminator, t *terminator) []*terminator {
+	i, found := searchByID(list, t.id)
 	if found {
 		list[i] = t
 		return list
@@ -249,31 +257,32 @@ func (r *registry) Look(id model.TermID) (core.Looks, bool) {
 }
 
 // current returns the terminator that the registry has under an id, or nil.
-func (r *registry) current(id model.TermID) *bound {
+func (r *registry) current(id model.TermID) *terminator {
 	if i, found := r.find(id); found {
 		return r.terms[i]
 	}
 	return nil
 }
 
-// put puts t into the registry, under its id or a new one.
-func (r *registry) put(t *bound) {
+// put stores t in the registry, giving it a new id if it has none. A terminator that had the same id is marked as
+// gone.
+func (r *registry) put(t *terminator) {
 	if t.id == 0 {
 		r.serial++
 		t.id = model.NewSDKTermID(r.env.Self(), r.env.Life(), r.serial)
 	}
-	r.count(t.Host, 1)
+	r.addHostCount(t.Host, 1)
 	if old := r.current(t.id); old != nil {
-		old.gone, r.stirred = true, true
-		r.count(old.Host, -1)
-		r.terms = setMember(r.terms, t)
+		old.gone, r.probesDirty = true, true
+		r.addHostCount(old.Host, -1)
+		r.terms = insertByID(r.terms, t)
 		return
 	}
-	r.terms = setMember(r.terms, t)
-	r.note(t, model.Absent, t.state, model.WhyBind)
+	r.terms = insertByID(r.terms, t)
+	r.noteState(t, model.Absent, t.state, model.WhyBind)
 }
 
-func (r *registry) count(host sim.NodeID, by int32) {
+func (r *registry) addHostCount(host sim.NodeID, by int32) {
 	for int(host) >= len(r.byHost) {
 		r.byHost = append(r.byHost, 0)
 	}
@@ -281,48 +290,51 @@ func (r *registry) count(host sim.NodeID, by int32) {
 }
 
 // remove takes t out of the registry, unless another has taken its place there.
-func (r *registry) remove(t *bound, why model.Code) bool {
+func (r *registry) remove(t *terminator, why model.Code) bool {
 	i, found := r.find(t.id)
 	if !found || r.terms[i] != t {
 		return false
 	}
 	r.terms = slices.Delete(r.terms, i, i+1)
-	t.gone, r.stirred = true, true
-	r.count(t.Host, -1)
-	r.note(t, t.state, model.Absent, why)
+	t.gone, r.probesDirty = true, true
+	r.addHostCount(t.Host, -1)
+	r.noteState(t, t.state, model.Absent, why)
 	return true
 }
 
-// set changes the state of a terminator.
-func (r *registry) set(t *bound, state model.State, why model.Code) {
+// setState changes t's state and reports the change to observers, as a change of the registry if t is still in it,
+// and otherwise as one of a detached object.
+func (r *registry) setState(t *terminator, state model.State, why model.Code) {
 	if t.state == state {
 		return
 	}
 	from := t.state
 	t.state = state
 	if r.current(t.id) == t {
-		r.note(t, from, state, why)
+		r.noteState(t, from, state, why)
 	} else {
 		r.noteObject(t, from, why)
 	}
 }
 
-func (r *registry) note(t *bound, from, state model.State, why model.Code) {
+func (r *registry) noteState(t *terminator, from, state model.State, why model.Code) {
 	r.env.Note(model.Msg{
 		Kind: model.NoteState, Term: t.id, Service: t.Service, N: t.Index, From: from, State: state, Code: why,
 	})
 }
 
-func (r *registry) noteObject(t *bound, from model.State, why model.Code) {
+func (r *registry) noteObject(t *terminator, from model.State, why model.Code) {
 	r.env.Note(model.Msg{
 		Kind: model.NoteObject, Term: t.id, Service: t.Service, N: t.Index, From: from, State: t.state, Code: why,
 	})
 }
 
-// older reports whether the last attempt is longer ago than d, or never was.
-func (t *bound) older(now sim.Time, d sim.Duration) bool { return !t.tried || now.Sub(t.last) > d }
+// lastAttemptOlderThan reports whether the last attempt was more than d ago, or there was none.
+func (t *terminator) lastAttemptOlderThan(now sim.Time, d sim.Duration) bool {
+	return !t.tried || now.Sub(t.lastAttempt) > d
+}
 
-func (t *bound) takeSlot() core.Slot {
+func (t *terminator) takeSlot() core.Slot {
 	slot := t.slot
 	t.slot = 0
 	return slot

@@ -137,9 +137,9 @@ func TestSDKBinds(t *testing.T) {
 	}
 }
 
-// TestSDKRefused: what says nothing about retrying is borne twice, two to three minutes apart; the third time the bind
+// TestThirdRefusalEndsBind: what says nothing about retrying is borne twice, two to three minutes apart; the third time the bind
 // ends and its SDK is told. A refusal that says not to retry ends it at once. Neither sends a delete.
-func TestSDKRefused(t *testing.T) {
+func TestThirdRefusalEndsBind(t *testing.T) {
 	for _, c := range []struct {
 		flags   model.Flags
 		creates int
@@ -167,8 +167,8 @@ func TestSDKRefused(t *testing.T) {
 	}
 }
 
-// TestSDKInspects: an SDK that says no, or nothing for ten minutes, loses its terminator; one that says yes keeps it.
-func TestSDKInspects(t *testing.T) {
+// TestSDKThatDoesNotListenLosesTerminator: an SDK that says no, or nothing for ten minutes, loses its terminator; one that says yes keeps it.
+func TestSDKThatDoesNotListenLosesTerminator(t *testing.T) {
 	for _, c := range []struct {
 		what    string
 		answer  func(f *rig, m model.Msg)
@@ -197,8 +197,8 @@ func TestSDKInspects(t *testing.T) {
 	}
 }
 
-// TestSDKValidates: after a create the registry's word will do; else the SDK is asked and has 10 s.
-func TestSDKValidates(t *testing.T) {
+// TestValidationAsksSDKExceptAfterCreate: after a create the registry's word will do; else the SDK is asked and has 10 s.
+func TestValidationAsksSDKExceptAfterCreate(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() {
 		f.open[1] = true
@@ -229,8 +229,8 @@ func TestSDKValidates(t *testing.T) {
 	}
 }
 
-// TestSDKCloseIsTold: a bind's end that finds the SDK's channel full is told when there is room, at the next turn.
-func TestSDKCloseIsTold(t *testing.T) {
+// TestCloseNoticeIsRetriedWhenChannelIsFull: a bind's end that finds the SDK's channel full is told when there is room, at the next turn.
+func TestCloseNoticeIsRetriedWhenChannelIsFull(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() { f.bind(1, 1, 9) })
 	f.At(2000, func() { f.full = true; f.bind(2, 1, 9) })
@@ -241,9 +241,9 @@ func TestSDKCloseIsTold(t *testing.T) {
 	}
 }
 
-// TestFreedWorker: as in the registry of the router's own services, a worker whose remove has failed takes the next job
+// TestWorkerTakesNextJobBeforeRetryIsQueued: as in the registry of the router's own services, a worker whose remove has failed takes the next job
 // before the run loop queues the retry.
-func TestFreedWorker(t *testing.T) {
+func TestWorkerTakesNextJobBeforeRetryIsQueued(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() { f.bind(1, 1, 8); f.bind(1, 2, 9) })
 	f.At(2000, func() { f.Replies = false; f.sdk.Unbind(1, 1) })

@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// walk walks the sets.
-func (r *registry) walk() {
+// evaluateSets does the work of one turn of the run loop. Creates and deletes wait while the limiter is full.
+func (r *registry) evaluateSets() {
 	if !r.env.Limiter().Full() {
 		r.evaluateEstablish()
 	}
@@ -18,10 +18,12 @@ func (r *registry) walk() {
 	}
 	r.evaluateCloses()
 	r.evaluateProbes()
-	r.arm()
+	r.armTimers()
 }
 
-func (r *registry) handle(e core.LoopEvent[*bound]) {
+// handleEvent applies one event of the run loop to its terminator. MarkEstablished also releases the limiter slot
+// and, if the create was slow, schedules a check that the SDK still listens.
+func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 	t := e.Term
 	switch e.Kind {
 	case core.QueueEstablish:
@@ -32,12 +34,12 @@ func (r *registry) handle(e core.LoopEvent[*bound]) {
 		r.requeueRemove(t)
 	case core.QueueProbe:
 		if r.current(t.id) == t {
-			r.probe(t)
+			r.addProbe(t)
 		}
 	case core.MarkEstablished:
 		slow := r.env.Now().Sub(t.created) > slowBind
 		if r.paced {
-			slow = r.env.Now().Sub(t.last) > slowBind
+			slow = r.env.Now().Sub(t.lastAttempt) > slowBind
 		}
 		if r.paced && slow {
 			r.env.Limiter().Backoff(t.takeSlot())
@@ -45,44 +47,44 @@ func (r *registry) handle(e core.LoopEvent[*bound]) {
 			r.env.Limiter().Success(t.takeSlot())
 		}
 		if t.state == model.Establishing {
-			r.set(t, model.Established, e.Why)
-			if t.Inspect && slow && r.asks && !r.env.Bug(model.B31) {
-				r.probe(t)
+			r.setState(t, model.Established, e.Why)
+			if t.Inspect && slow && r.inspectsAfterCreate && !r.env.Bug(model.B31) {
+				r.addProbe(t)
 			}
 		}
 		t.active, t.answered = false, r.env.Bug(model.B10)
 	}
 }
 
-func (r *registry) queueEstablish(t *bound) {
+func (r *registry) queueEstablish(t *terminator) {
 	if t.state == model.Establishing {
 		t.active = false
-		r.establishSet = setMember(r.establishSet, t)
+		r.establishSet = insertByID(r.establishSet, t)
 	}
 }
 
-func (r *registry) queueRemove(t *bound, why model.Code) {
+func (r *registry) queueRemove(t *terminator, why model.Code) {
 	if now := r.current(t.id); now == nil || now == t {
-		r.deleteAs(r.split(t), why)
+		r.deleteAs(r.splitOnClose(t), why)
 	}
 }
 
 // deleteAs puts t into the delete set, even if the registry has another terminator under its id
 // (queueRemoveTerminatorUnchecked).
-func (r *registry) deleteAs(t *bound, why model.Code) {
-	r.set(t, model.Deleting, why)
+func (r *registry) deleteAs(t *terminator, why model.Code) {
+	r.setState(t, model.Deleting, why)
 	r.addToDeleteSet(t)
 }
 
-func (r *registry) requeueRemove(t *bound) {
+func (r *registry) requeueRemove(t *terminator) {
 	if now := r.current(t.id); now == nil || now == t && t.state == model.Deleting {
 		r.addToDeleteSet(t)
 	}
 }
 
-func (r *registry) addToDeleteSet(t *bound) {
+func (r *registry) addToDeleteSet(t *terminator) {
 	t.active = false
-	r.deleteSet = setMember(r.deleteSet, t)
+	r.deleteSet = insertByID(r.deleteSet, t)
 }
 
 // evaluateEstablish walks the establish set. OpenZiti walks a Go map, in any order. The order matters only if the
@@ -96,17 +98,19 @@ func (r *registry) evaluateEstablish() {
 			j := i + int(r.env.Draw().Below(uint64(n)))
 			order[i], order[j] = order[j], order[i]
 		}
-		if !r.establish(order[i]) {
+		if !r.sendCreate(order[i]) {
 			return
 		}
 	}
 }
 
-// establish asks for one terminator. It returns false if the walk should end.
-func (r *registry) establish(t *bound) bool {
+// sendCreate processes one member of the establish set. It sends the create request unless the SDK's channel has
+// closed, the state has changed, t is backing off, or a recent request is in flight. It returns false if the
+// evaluation should stop, because there is no limiter slot or the request could not be sent.
+func (r *registry) sendCreate(t *terminator) bool {
 	if !r.env.Open(t.Conn) {
 		switch {
-		case t.blank: // B16: it is nobody's
+		case t.idCleared: // B16: it is nobody's
 		case r.env.Bug(model.B31):
 			r.remove(t, model.WhyChannel)
 		default:
@@ -119,7 +123,7 @@ func (r *registry) establish(t *bound) bool {
 		r.dequeue(t)
 		return true
 	}
-	if r.pausing(t) {
+	if r.inBackoff(t) {
 		return true
 	}
 	slot := r.env.Limiter().Acquire()
@@ -127,21 +131,21 @@ func (r *registry) establish(t *bound) bool {
 		return false
 	}
 	now := r.env.Now()
-	if t.active && !t.older(now, r.env.Params().OperationGuard) {
+	if t.active && !t.lastAttemptOlderThan(now, r.env.Params().OperationGuard) {
 		r.env.Limiter().Failed(slot)
 		return true
 	}
 	r.dequeue(t)
-	t.active, t.tried, t.last = true, true, now
+	t.active, t.tried, t.lastAttempt = true, true, now
 	if r.paced {
 		r.env.Limiter().Backoff(t.slot)
 	}
-	t.slot, t.made = slot, false // an earlier slot, still open, is left to the limiter's sweep
-	if ctrl := r.controller(t); ctrl != 0 && r.env.Send(ctrl, model.Msg{
-		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idOf(t), Service: t.Service, N: t.Index,
+	t.slot, t.confirmed = slot, false // an earlier slot, still open, is left to the limiter's sweep
+	if ctrl := r.chooseController(t); ctrl != 0 && r.env.Send(ctrl, model.Msg{
+		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,
 		Router: r.env.Self(), Peer: t.Host, Token: t.Session,
 	}) == model.OK {
-		r.letGo(t)
+		r.releaseOrphanSlot(t)
 		return true
 	}
 	r.queueEstablish(t)
@@ -149,17 +153,17 @@ func (r *registry) establish(t *bound) bool {
 	return false
 }
 
-// controller chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the session,
+// chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the session,
 // or the one for every change of the data model.
-func (r *registry) controller(t *bound) sim.NodeID {
+func (r *registry) chooseController(t *terminator) sim.NodeID {
 	if issuer := t.Session.Issuer(); issuer != t.Host && issuer != 0 && !r.env.Bug(model.B22) {
 		return issuer
 	}
 	return r.env.ModelController()
 }
 
-func (r *registry) dequeue(t *bound) {
-	if i, found := findBound(r.establishSet, t.id); found && r.establishSet[i] == t {
+func (r *registry) dequeue(t *terminator) {
+	if i, found := searchByID(r.establishSet, t.id); found && r.establishSet[i] == t {
 		r.establishSet = slices.Delete(r.establishSet, i, i+1)
 	}
 }
@@ -167,7 +171,7 @@ func (r *registry) dequeue(t *bound) {
 // scanForRetries puts every terminator back into its set whose last attempt was too long ago.
 func (r *registry) scanForRetries() {
 	for _, t := range r.terms {
-		if !t.older(r.env.Now(), r.env.Params().RetryAge) {
+		if !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().RetryAge) {
 			continue
 		}
 		switch t.state {
@@ -177,23 +181,24 @@ func (r *registry) scanForRetries() {
 			r.requeueRemove(t)
 		}
 	}
-	r.forget()
+	r.dropExpiredRemoves()
 }
 
-// arm arms those tickers that can find something to do.
-func (r *registry) arm() {
+// armTimers arms the scan tick if any work is outstanding, and a poll if work is waiting for the limiter or for a
+// backoff. OpenZiti's tickers run forever; the model skips ticks that would find nothing to do.
+func (r *registry) armTimers() {
 	now := r.env.Now()
 	queued := len(r.establishSet) + len(r.deleteSet)
-	open := queued + len(r.closes) + len(r.probes)
+	outstanding := queued + len(r.closes) + len(r.probes)
 	for _, t := range r.terms {
-		if open > 0 {
+		if outstanding > 0 {
 			break
 		}
 		if core.Unsettled(t.state) {
-			open++
+			outstanding++
 		}
 	}
-	if r.tickAt == sim.Never && open > 0 {
+	if r.tickAt == sim.Never && outstanding > 0 {
 		r.tickAt = core.NextTick(r.boot, now, r.env.Params().Scan)
 		r.env.Arm(tickTimer, r.tickAt.Sub(now))
 	}

@@ -36,12 +36,12 @@ func (j *DeleteJob[T]) task() model.Msg {
 type phase uint8
 
 const (
-	queued   phase = iota // in the pool's queue
-	sleeping              // no controller
-	crowded               // no room in the channel's queue
-	waiting               // for the reply
-	resting               // before the next try, with the cure backoff
-	failed                // its terminators go back into the delete set
+	queued      phase = iota // in the pool's queue
+	sleeping                 // no controller
+	sendBlocked              // no room in the channel's queue
+	waiting                  // for the reply
+	backingOff               // before the next try, with the cure backoff
+	failed                   // its terminators go back into the delete set
 )
 
 // Sleeps of AnyValidCtrlChannel while no controller is registered (router/env/ctrls.go).
@@ -53,19 +53,20 @@ const (
 // RemoveJob in Msg.Aux is a delete job; Req is its serial.
 const RemoveJob uint64 = 1
 
-// QueueDelete is RemoveTerminatorsRateLimited. It returns false if the pool's queue is full. The flags go into the
-// request. The lists are copied.
+// QueueDelete submits a job that removes the terminators to the router's worker pool (OpenZiti's
+// RemoveTerminatorsRateLimited). It copies both lists, and flags go into the request. It returns false if the
+// pool's queue is full.
 func (l *RunLoop[T]) QueueDelete(terms []T, ids []model.TermID, flags model.Flags) bool {
-	l.newest++
+	l.lastSerial++
 	var j *DeleteJob[T]
-	if n := len(l.ended); n > 0 {
-		j, l.ended = l.ended[n-1], l.ended[:n-1]
+	if n := len(l.freeJobs); n > 0 {
+		j, l.freeJobs = l.freeJobs[n-1], l.freeJobs[:n-1]
 	} else {
 		j = new(DeleteJob[T])
 	}
 	terms, ids = append(j.Terms[:0], terms...), append(j.ids[:0], ids...)
 	*j = DeleteJob[T]{}
-	j.Terms, j.ids, j.serial, j.flags, j.at, j.end = terms, ids, l.newest, flags, sim.Never, sim.Never
+	j.Terms, j.ids, j.serial, j.flags, j.at, j.end = terms, ids, l.lastSerial, flags, sim.Never, sim.Never
 	if !l.env.Queue(j.task()) {
 		return false
 	}
@@ -78,27 +79,29 @@ func (l *RunLoop[T]) Run(job model.Msg) {
 	j := l.job(job)
 	j.slot = l.env.Limiter().Acquire()
 	if j.slot == 0 {
-		l.over(j, model.Busy)
+		l.onJobResult(j, model.Busy)
 		return
 	}
-	l.choose(j)
+	l.chooseController(j)
 }
 
-// choose looks for a controller. Each time there is none, the job sleeps twice as long as before (S30).
-func (l *RunLoop[T]) choose(j *DeleteJob[T]) {
+// chooseController picks a controller for the job and sends its request. If none is connected, the job sleeps and
+// tries again, twice as long each time up to sleepMax (S30).
+func (l *RunLoop[T]) chooseController(j *DeleteJob[T]) {
 	j.ctrl = l.env.AnyController()
 	if j.ctrl != 0 {
 		j.end = l.env.Now().Add(l.env.Params().RequestTimeout)
-		l.request(j)
+		l.sendRequest(j)
 		return
 	}
 	j.phase = sleeping
 	j.sleep = min(max(2*j.sleep, sleepFirst), sleepMax)
-	l.wait(j, j.sleep)
+	l.armJobTimer(j, j.sleep)
 }
 
-// request sends the delete and waits for the reply.
-func (l *RunLoop[T]) request(j *DeleteJob[T]) {
+// sendRequest sends the job's remove request and waits for the reply until the job's deadline. If the channel's
+// queue is full it polls for room; any other send error fails the job.
+func (l *RunLoop[T]) sendRequest(j *DeleteJob[T]) {
 	m := model.Msg{Kind: model.RemoveRequest, Req: l.env.NextReq(), Router: l.env.Self(), Flags: j.flags}
 	if len(j.ids) == 1 {
 		m.Term = j.ids[0]
@@ -110,42 +113,43 @@ func (l *RunLoop[T]) request(j *DeleteJob[T]) {
 	case model.OK:
 		j.phase, j.req = waiting, m.Req
 		if l.FreesWorkers {
-			l.free(j)
+			l.releaseWorker(j)
 			left = l.env.Params().OperationGuard
 		}
-		l.wait(j, left)
+		l.armJobTimer(j, left)
 	case model.TooBusy:
-		j.phase = crowded
-		l.wait(j, min(SendPoll, left))
+		j.phase = sendBlocked
+		l.armJobTimer(j, min(SendPoll, left))
 	default:
-		l.refused(j)
+		l.failJob(j)
 	}
 }
 
-func (l *RunLoop[T]) wait(j *DeleteJob[T], span sim.Duration) {
+func (l *RunLoop[T]) armJobTimer(j *DeleteJob[T], span sim.Duration) {
 	j.timer = l.timers.Of(j, j.timer)
 	j.at = l.env.Now().Add(span)
 	l.env.Arm(j.timer, span)
 }
 
-// JobExpired takes the timer of a delete job.
+// JobExpired handles the timer of a delete job. A job that was backing off, sleeping or waiting for room in the
+// channel tries again; one whose deadline has passed fails.
 func (l *RunLoop[T]) JobExpired(timer uint32) {
 	j := l.timers.Owner(timer)
 	j.at = sim.Never
 	switch {
-	case j.phase == resting:
+	case j.phase == backingOff:
 		l.Retry(j)
 	case j.phase == sleeping:
-		l.choose(j)
-	case j.phase == crowded && l.env.Now() < j.end:
-		l.request(j)
+		l.chooseController(j)
+	case j.phase == sendBlocked && l.env.Now() < j.end:
+		l.sendRequest(j)
 	default:
-		l.refused(j)
+		l.failJob(j)
 	}
 }
 
-// Reply takes the answer to a remove. It returns false if no job waits for it, because it comes after the timeout or is
-// for another registry.
+// Reply hands the reply to a remove request to the job that waits for it, and releases the job's limiter slot. It
+// returns false if no job waits, because the reply came after the timeout or is for another registry.
 func (l *RunLoop[T]) Reply(m *model.Msg) bool {
 	i := slices.IndexFunc(l.jobs, func(j *DeleteJob[T]) bool { return j.phase == waiting && j.req == m.Req })
 	if i < 0 {
@@ -156,46 +160,48 @@ func (l *RunLoop[T]) Reply(m *model.Msg) bool {
 	switch m.Code {
 	case model.OK:
 		l.env.Limiter().Success(j.slot)
-		l.over(j, model.OK)
+		l.onJobResult(j, model.OK)
 	case model.Busy:
 		l.env.Limiter().Backoff(j.slot)
-		l.over(j, model.Busy)
+		l.onJobResult(j, model.Busy)
 	default:
-		l.refused(j)
+		l.failJob(j)
 	}
 	return true
 }
 
-// refused ends a request that has failed for any other reason than that the controller was busy.
-func (l *RunLoop[T]) refused(j *DeleteJob[T]) {
+// failJob ends a request that has failed for any other reason than that the controller was busy.
+func (l *RunLoop[T]) failJob(j *DeleteJob[T]) {
 	l.env.Limiter().Failed(j.slot)
-	l.over(j, model.Failed)
+	l.onJobResult(j, model.Failed)
 }
 
-// ChannelClosed implements Waiter.
+// ChannelClosed implements Waiter. It fails every job that is sending to ctrl or waiting for its reply, without
+// waiting for the timeout.
 func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 	var lost []*DeleteJob[T]
 	for _, j := range l.jobs {
-		if (j.phase == waiting || j.phase == crowded) && j.ctrl == ctrl {
+		if (j.phase == waiting || j.phase == sendBlocked) && j.ctrl == ctrl {
 			l.env.Disarm(j.timer)
 			j.end = l.env.Now() // all fail at the same instant
 			lost = append(lost, j)
 		}
 	}
 	for _, j := range lost {
-		l.refused(j)
+		l.failJob(j)
 	}
 }
 
-// Retry ends a job whose terminators go back into the delete set at once. Each job is a goroutine, and several may fail
-// at the same instant.
+// Retry ends a failed job and puts its terminators back into the delete set. Jobs are goroutines, and those with
+// the same deadline may fail at the same instant. If that is possible, the requeue is deferred to the end of the
+// instant, so that the loop can take them as one batch.
 func (l *RunLoop[T]) Retry(j *DeleteJob[T]) {
 	j.phase = failed
 	l.failing = append(l.failing, j)
 	if len(l.failing) == 1 && !slices.ContainsFunc(l.jobs, func(other *DeleteJob[T]) bool {
 		return other.phase != failed && other.end == j.end
 	}) {
-		l.requeue()
+		l.requeueFailedJobs()
 		return
 	}
 	l.Hold() // those that were sent at the same instant may fail at the same instant
@@ -203,9 +209,9 @@ func (l *RunLoop[T]) Retry(j *DeleteJob[T]) {
 
 // Rest is Retry after a while. The worker of the job is free meanwhile.
 func (l *RunLoop[T]) Rest(j *DeleteJob[T], span sim.Duration) {
-	j.phase = resting
-	l.free(j)
-	l.wait(j, span)
+	j.phase = backingOff
+	l.releaseWorker(j)
+	l.armJobTimer(j, span)
 }
 
 // WakeJobs lets the jobs look for a controller that sleep because there was none.
@@ -213,7 +219,7 @@ func (l *RunLoop[T]) WakeJobs() {
 	for _, j := range slices.Clone(l.jobs) { // some may end
 		if j.phase == sleeping {
 			l.env.Disarm(j.timer)
-			l.choose(j)
+			l.chooseController(j)
 		}
 	}
 }
@@ -223,10 +229,11 @@ func (l *RunLoop[T]) End(j *DeleteJob[T]) bool {
 	i := slices.Index(l.jobs, j)
 	l.jobs = slices.Delete(l.jobs, i, i+1)
 	l.timers.Give(j.timer)
-	return l.free(j)
+	return l.releaseWorker(j)
 }
 
-func (l *RunLoop[T]) free(j *DeleteJob[T]) bool {
+// releaseWorker frees the job's worker, once, and reports whether the worker has taken another job.
+func (l *RunLoop[T]) releaseWorker(j *DeleteJob[T]) bool {
 	if j.freed {
 		return false
 	}

@@ -57,8 +57,9 @@ type Sleeper interface {
 	Asleep() sim.Time
 }
 
-// Doorman is a router that fires a timer of the registry at the first tick at which its limiter has room. A registry
-// that looks at every tick notices the same, and takes most of the steps of a large cluster.
+// Doorman is an optimization that a router may offer: it fires a registry's timer at the first polling tick at
+// which the limiter has room. That is equivalent to polling at every tick, which would take most of the steps of a
+// large cluster.
 type Doorman interface {
 	WhenRoom(timer uint32, boot sim.Time, every sim.Duration)
 }
@@ -85,15 +86,15 @@ type Auditor interface {
 	AuditReply(from sim.NodeID, m *model.Msg)
 }
 
-// Looker is a registry that shows what OpenZiti's own inspect tells of a terminator. Calibration compares it with
-// recordings; nothing that steers a run reads it.
+// Looker is implemented by registries that expose the state of a terminator as OpenZiti's inspect command shows
+// it. Calibration compares that with recordings; it never influences a run.
 type Looker interface {
 	// Look returns what can be seen of a terminator; false if the registry does not have it.
 	Look(id model.TermID) (Looks, bool)
 }
 
-// Recorded is a registry that does what nothing in a router makes it do, but recordings do, and that shows what
-// OpenZiti logs. Only calibration uses it.
+// Recorded is implemented by registries that support the extra operations of the recorded test timelines, which no
+// simulated router performs. Only calibration uses it.
 type Recorded interface {
 	EachCloser
 	// CloseRow closes terminators from one goroutine. How many of them the registry takes at a time is chance.

@@ -10,10 +10,10 @@ import (
 // RunLoop is the goroutine that owns a registry. It takes events, and walks the sets of the registry in between. The
 // ends of delete jobs are events, too. T is a terminator of the registry.
 type RunLoop[T any] struct {
-	env    Env
-	handle func(e LoopEvent[T])
-	walk   func()
-	over   func(j *DeleteJob[T], code model.Code)
+	env         Env
+	handle      func(e LoopEvent[T])
+	evaluate    func()
+	onJobResult func(j *DeleteJob[T], code model.Code)
 
 	// FreesWorkers: a worker is free as soon as the request of its job is sent, and not when the job is over. This is the
 	// cure asyncremove of ziti#4156.
@@ -21,15 +21,16 @@ type RunLoop[T any] struct {
 
 	events  []LoopEvent[T] // posted, not yet taken
 	intake  Intake         // of the events that are being posted
-	turning bool
+	inTurn  bool
 	flushAt sim.Time // when FlushTimer fires; Never: not armed
 
 	timers  Timers[DeleteJob[T]]
 	jobs    []*DeleteJob[T] // ascending by serial
 	failing []*DeleteJob[T] // that have failed at this instant
 	spare   []*DeleteJob[T] // memory for the next such list
-	ended   []*DeleteJob[T] // to be used again: a storm has a million jobs
-	newest  uint64          // serial of the newest job
+	// freeJobs holds finished jobs for reuse, because a retry storm has a million of them.
+	freeJobs   []*DeleteJob[T]
+	lastSerial uint64 // lastSerial is the serial of the newest job.
 }
 
 // LoopEvent is an event of a run loop.
@@ -59,7 +60,7 @@ const FlushTimer uint32 = 0
 // of the jobs are numbered from timers on.
 func NewRunLoop[T any](env Env, timers uint32, handle func(LoopEvent[T]), walk func(),
 	over func(*DeleteJob[T], model.Code)) RunLoop[T] {
-	return RunLoop[T]{env: env, handle: handle, walk: walk, over: over, flushAt: sim.Never,
+	return RunLoop[T]{env: env, handle: handle, evaluate: walk, onJobResult: over, flushAt: sim.Never,
 		timers: Timers[DeleteJob[T]]{Base: timers}}
 }
 
@@ -85,7 +86,8 @@ func (l *RunLoop[T]) postAs(intake Intake, post func()) {
 	l.intake = Intake{}
 }
 
-// Hold lets the run loop wait for other calls at the same instant, which may post more events.
+// Hold defers the handling of posted events to the end of the current instant, so that other calls at the same
+// virtual time can add theirs.
 func (l *RunLoop[T]) Hold() {
 	if len(l.events)+len(l.failing) > 0 && l.flushAt == sim.Never {
 		l.flushAt = l.env.Now()
@@ -97,7 +99,7 @@ func (l *RunLoop[T]) Hold() {
 func (l *RunLoop[T]) Flush() {
 	l.flushAt = sim.Never
 	if len(l.failing) > 0 {
-		l.requeue()
+		l.requeueFailedJobs()
 		return
 	}
 	l.Turn()
@@ -110,10 +112,11 @@ func (l *RunLoop[T]) Finish() {
 	}
 }
 
-// Turn is one turn of the run loop.
+// Turn runs one iteration of the run loop: it handles the posted events and then evaluates the registry's sets. It
+// must not be called from a handler.
 func (l *RunLoop[T]) Turn() {
-	sim.Assert(!l.turning, "the run loop was entered from within")
-	l.turning = true
+	sim.Assert(!l.inTurn, "the run loop was entered from within")
+	l.inTurn = true
 	for _, e := range l.events {
 		l.handle(e)
 	}
@@ -122,18 +125,18 @@ func (l *RunLoop[T]) Turn() {
 		l.flushAt = sim.Never
 		l.env.Disarm(FlushTimer)
 	}
-	l.walk()
-	l.turning = false
+	l.evaluate()
+	l.inTurn = false
 }
 
-// requeue posts the terminators of the jobs that have failed, with one event for each. When the loop has taken the last
+// requeueFailedJobs posts the terminators of the jobs that have failed, with one event for each. When the loop has taken the last
 // event of a job, its worker takes the next job from the pool's queue. Only then the loop queues a new job for the
 // terminators.
 //
 // If a worker has no next job, it blocks, and the loop runs at once. It finds only the terminators of that worker. If
 // it has a next job, it sends that request first. Meanwhile other workers post what has failed at the same instant, and
 // the loop takes all of it together.
-func (l *RunLoop[T]) requeue() {
+func (l *RunLoop[T]) requeueFailedJobs() {
 	jobs := l.failing
 	l.failing, l.spare = l.spare, nil
 	for _, j := range jobs {
@@ -149,7 +152,7 @@ func (l *RunLoop[T]) requeue() {
 		}
 	}
 	l.Finish()
-	l.ended, l.spare = append(l.ended, jobs...), jobs[:0]
+	l.freeJobs, l.spare = append(l.freeJobs, jobs...), jobs[:0]
 }
 
 // CanonFlush visits the time of the next flush.

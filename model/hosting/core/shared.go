@@ -31,7 +31,8 @@ type Timers[T any] struct {
 	free   []uint32
 }
 
-// Of returns the timer of owner, which keeps the number in have (0: it has none yet).
+// Of returns the timer number of owner. have is the number that the owner already holds; if it is 0, Of allocates
+// one, reusing a freed number if possible.
 func (t *Timers[T]) Of(owner *T, have uint32) uint32 {
 	if have != 0 {
 		return have
@@ -61,14 +62,14 @@ func (t *Timers[T]) Give(timer uint32) {
 	}
 }
 
-// Intake says how many events a run loop takes before it walks its sets.
+// Intake is the batching policy of a run loop: how many events it takes before it evaluates its sets.
 //
-// OpenZiti's channel of events is unbuffered, so a goroutine that posts many events waits for the loop to take each.
-// The loop therefore sees one or two at a time and walks its sets in between. Recordings show it: 120 closes in a row
-// make about 60 delete requests, not 3. Two at a time is most frequent, and this is the zero Intake.
+// OpenZiti's event channel is unbuffered, so a goroutine that posts many events waits for the loop to take each.
+// The loop therefore sees one or two at a time and evaluates its sets in between. Recordings show it: 120 closes
+// in a row make about 60 delete requests, not 3. Two at a time is most frequent, and is the zero Intake.
 //
-// If several goroutines post at the same instant, the loop takes anything from one event to all of them, as the
-// goroutines happen to be scheduled.
+// If several goroutines post at the same instant, the loop takes anything from one event to all of them, depending
+// on the interleaving.
 type Intake struct {
 	draw *sim.Stream
 	pace uint64 // tenths: how probable it is that the loop's next look finds another event
@@ -86,7 +87,8 @@ func Crowd(draw *sim.Stream, goroutines int) Intake {
 	return Intake{draw, draw.Below(11), false}
 }
 
-// Enough reports whether the loop walks its sets after so many events.
+// Enough reports whether the loop should evaluate its sets now that it has taken this many events. Except for the
+// zero Intake, the answer is random.
 func (in Intake) Enough(events int) bool {
 	if in.draw == nil {
 		return events == 2

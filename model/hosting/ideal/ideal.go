@@ -14,19 +14,19 @@ import (
 
 // registry is the hosting registry of one router.
 type registry struct {
-	env   core.Env
-	terms []*term  // ascending by id
-	at    sim.Time // when the timer fires; Never: not armed
+	env     core.Env
+	terms   []*term  // ascending by id
+	timerAt sim.Time // when the timer fires; Never: not armed
 }
 
 // term is a terminator that is hosted, or was.
 type term struct {
-	id     model.TermID
-	key    core.Key
-	state  model.State
-	closed bool
-	req    uint64   // request under way; 0 is none
-	again  sim.Time // not to be asked for before
+	id      model.TermID
+	key     core.Key
+	state   model.State
+	closed  bool
+	req     uint64   // request under way; 0 is none
+	retryAt sim.Time // retryAt is the earliest time for the next request.
 }
 
 const (
@@ -36,7 +36,7 @@ const (
 )
 
 // New returns the registry.
-func New(env core.Env) core.Registry { return &registry{env: env, at: sim.Never} }
+func New(env core.Env) core.Registry { return &registry{env: env, timerAt: sim.Never} }
 
 // Boot implements Registry. Ids need no cache.
 func (r *registry) Boot(map[core.Key]model.TermID) {}
@@ -49,42 +49,43 @@ func (r *registry) Host(key core.Key) {
 		r.terms = slices.Insert(r.terms, i, &term{id: id, key: key, closed: true})
 	}
 	r.terms[i].closed = false
-	r.wake(0)
+	r.wakeWithin(0)
 }
 
 // Close implements Registry.
 func (r *registry) Close(key core.Key) {
 	if i, found := r.find(model.IdealTerm(r.env.Self(), key.Service, key.Index)); found {
 		r.terms[i].closed = true
-		r.wake(0)
+		r.wakeWithin(0)
 	}
 }
 
 // CreateReply implements Registry.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
-	if t := r.asked(m); t != nil && m.Code == model.OK {
-		r.set(t, model.Established, model.WhyCreated)
+	if t := r.matchReply(m); t != nil && m.Code == model.OK {
+		r.setState(t, model.Established, model.WhyCreated)
 	}
-	r.ask()
+	r.sendDueRequests()
 }
 
 // RemoveReply implements Registry.
 func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
-	if t := r.asked(m); t != nil && m.Code == model.OK {
-		r.set(t, model.Absent, model.WhyRemoved)
-		r.drop()
+	if t := r.matchReply(m); t != nil && m.Code == model.OK {
+		r.setState(t, model.Absent, model.WhyRemoved)
+		r.dropDeleted()
 	}
-	r.ask()
+	r.sendDueRequests()
 }
 
-// asked returns the terminator whose newest request a reply answers, or nil if the reply is late.
-func (r *registry) asked(m *model.Msg) *term {
+// matchReply returns the terminator whose newest request m answers, or nil if the reply is out of date. It ends
+// that request and sets the earliest time for a retry.
+func (r *registry) matchReply(m *model.Msg) *term {
 	i, found := r.find(m.Term)
 	if !found || r.terms[i].req != m.Req {
 		return nil
 	}
 	t := r.terms[i]
-	t.req, t.again = 0, r.env.Now().Add(model.IdealRetry)
+	t.req, t.retryAt = 0, r.env.Now().Add(model.IdealRetry)
 	return t
 }
 
@@ -98,60 +99,62 @@ func (r *registry) Valid(id model.TermID) bool {
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
 // CtrlEvent implements Registry: a controller may have connected.
-func (r *registry) CtrlEvent(core.Event, sim.NodeID) { r.wake(0) }
+func (r *registry) CtrlEvent(core.Event, sim.NodeID) { r.wakeWithin(0) }
 
-// Expire implements Registry.
+// Expire implements Registry. It brings each terminator's state in line with whether it is wanted, and sends the
+// requests that are due. Host and Close defer to it, so that a close and a host in one step cancel out.
 func (r *registry) Expire(uint32) {
-	r.at = sim.Never
-	r.drop()
+	r.timerAt = sim.Never
+	r.dropDeleted()
 	for _, t := range r.terms {
 		switch {
 		case t.closed && t.state != model.Deleting:
-			r.set(t, model.Deleting, model.WhyClose)
-			t.req, t.again = 0, r.env.Now()
+			r.setState(t, model.Deleting, model.WhyClose)
+			t.req, t.retryAt = 0, r.env.Now()
 		case !t.closed && (t.state == model.Deleting || t.state == model.Absent):
-			r.set(t, model.Establishing, model.WhyHost)
-			t.req, t.again = 0, r.env.Now()
+			r.setState(t, model.Establishing, model.WhyHost)
+			t.req, t.retryAt = 0, r.env.Now()
 		}
 	}
-	r.ask()
+	r.sendDueRequests()
 }
 
-// drop forgets terminators that are closed and deleted.
-func (r *registry) drop() {
+// dropDeleted forgets terminators that are closed and deleted.
+func (r *registry) dropDeleted() {
 	r.terms = slices.DeleteFunc(r.terms, func(t *term) bool { return t.closed && t.state == model.Absent })
 }
 
-// ask sends the requests that are due, up to the window, and arms the timer for the next one.
-func (r *registry) ask() {
-	now, next, open := r.env.Now(), sim.Never, 0
+// sendDueRequests sends the requests that are due, up to the window, and arms the timer for the next one.
+func (r *registry) sendDueRequests() {
+	now, next, inflight := r.env.Now(), sim.Never, 0
 	for _, t := range r.terms {
-		if t.req != 0 && t.again > now {
-			open++
+		if t.req != 0 && t.retryAt > now {
+			inflight++
 		}
 	}
 	for _, t := range r.terms {
 		if t.state == model.Established || t.state == model.Absent {
 			continue
 		}
-		if t.again <= now && open < window {
-			if !r.send(t) {
+		if t.retryAt <= now && inflight < window {
+			if !r.sendRequest(t) {
 				next = min(next, now.Add(wait))
 				break
 			}
-			open++
+			inflight++
 		}
-		if t.again > now {
-			next = min(next, t.again)
+		if t.retryAt > now {
+			next = min(next, t.retryAt)
 		}
 	}
 	if next != sim.Never {
-		r.wake(next.Sub(now))
+		r.wakeWithin(next.Sub(now))
 	}
 }
 
-// send sends one request.
-func (r *registry) send(t *term) bool {
+// sendRequest sends a create for a terminator that is Establishing, or else a remove, and sets its retry time. It
+// reports whether the request was sent.
+func (r *registry) sendRequest(t *term) bool {
 	ctrl := r.env.ModelController()
 	if ctrl == 0 {
 		return false
@@ -163,14 +166,14 @@ func (r *registry) send(t *term) bool {
 	if r.env.Send(ctrl, m) != model.OK {
 		return false
 	}
-	t.req, t.again = m.Req, r.env.Now().Add(max(r.env.Params().RequestTimeout, model.IdealRetry))
+	t.req, t.retryAt = m.Req, r.env.Now().Add(max(r.env.Params().RequestTimeout, model.IdealRetry))
 	return true
 }
 
-// wake makes the timer fire no later than after a while.
-func (r *registry) wake(after sim.Duration) {
-	if at := r.env.Now().Add(after); at < r.at {
-		r.at = at
+// wakeWithin makes the timer fire no later than after a while.
+func (r *registry) wakeWithin(after sim.Duration) {
+	if at := r.env.Now().Add(after); at < r.timerAt {
+		r.timerAt = at
 		r.env.Arm(timer, after)
 	}
 }
@@ -195,8 +198,8 @@ func (r *registry) find(id model.TermID) (int, bool) {
 	return slices.BinarySearchFunc(r.terms, id, func(t *term, id model.TermID) int { return cmp.Compare(t.id, id) })
 }
 
-// set changes the state of a terminator.
-func (r *registry) set(t *term, state model.State, why model.Code) {
+// setState changes the state of a terminator.
+func (r *registry) setState(t *term, state model.State, why model.Code) {
 	r.env.Note(model.Msg{
 		Kind: model.NoteState, Term: t.id, Service: t.key.Service, N: t.key.Index,
 		From: t.state, State: state, Code: why,
@@ -204,17 +207,18 @@ func (r *registry) set(t *term, state model.State, why model.Code) {
 	t.state = state
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the state fingerprint, with a retry time only while that can still
+// matter.
 func (r *registry) Canon(c *sim.Canon) {
-	core.CanonTime(c, "", r.at)
+	core.CanonTime(c, "", r.timerAt)
 	c.Int("terms", int64(len(r.terms)))
 	for _, t := range r.terms {
 		c.Ref("", model.ClassTerm, uint64(t.id))
 		c.Kind(uint64(t.state), t.state.String())
 		c.Flag("closed", t.closed)
 		c.Flag("asked", t.req != 0)
-		if t.again > r.env.Now() && t.state != model.Established {
-			c.When("again", t.again)
+		if t.retryAt > r.env.Now() && t.state != model.Established {
+			c.When("again", t.retryAt)
 		}
 		c.Same(func(c *sim.Canon) { c.Count("req", t.req, t.req) })
 	}

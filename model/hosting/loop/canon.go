@@ -6,8 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// Canon implements sim.Canonical. It leaves out the time of the last attempt when that is too long ago to matter to the
-// guard and to the scan, and the time of hosting once the terminator has settled.
+// Canon implements sim.Canonical. It writes the registry's state fingerprint: timers, the reestablish goroutine,
+// terminators, sets, pending events and jobs, and cached ids. It omits what can no longer affect behavior, so that
+// a livelock shows as a recurring state.
 func (r *registry) Canon(c *sim.Canon) {
 	now, p := r.env.Now(), r.env.Params()
 	c.When("minute", core.NextTick(r.boot, now, p.Scan))
@@ -23,9 +24,9 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 	c.Flag("connected", r.connected)
 	if r.sleeps {
-		r.sleeper.canon(c)
+		r.blockingPasses.canon(c)
 	} else {
-		r.leader.canon(c)
+		r.reestablisher.canon(c)
 		r.canonClosing(c)
 	}
 	c.Int("terms", int64(len(r.terms)))
@@ -35,16 +36,16 @@ func (r *registry) Canon(c *sim.Canon) {
 	if r.sleeps && r.ids != newIDs { // a terminator that shares its id can be in the establish set and not in the registry
 		c.Int("establish-set", int64(len(r.establishSet)))
 		for _, t := range r.establishSet {
-			r.canonGone(c, t)
+			r.canonTermRef(c, t)
 		}
 	}
 	r.canonCures(c)
 	r.CanonEvents(c, func(t *term) { r.canonTerm(c, t) })
 	c.Int("in-delete-set", int64(len(r.deleteSet)))
 	for _, t := range r.deleteSet {
-		r.canonGone(c, t)
+		r.canonTermRef(c, t)
 	}
-	r.CanonJobs(c, func(t *term) { r.canonGone(c, t) })
+	r.CanonJobs(c, func(t *term) { r.canonTermRef(c, t) })
 	for _, key := range core.SortedKeys(r.cache) {
 		if r.hosted[key] == nil || r.sleeps || r.ids == idPerService {
 			c.Ref("cached", model.ClassTerm, uint64(r.cache[key]))
@@ -54,6 +55,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
+// canonTerm writes one terminator's state fingerprint. It omits the time of the last attempt once that is too old
+// to matter to the operation guard and the scan, and the time of hosting once the settle delay is over.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	now, p := r.env.Now(), r.env.Params()
 	c.Ref("", model.ClassTerm, uint64(t.id))
@@ -76,13 +79,14 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	if settled := t.created.Add(p.Settle); r.settles && settled > now {
 		c.When("settled", settled)
 	}
-	if !t.older(now, max(p.RetryAge, p.OperationGuard)) {
-		c.When("last", t.last)
+	if !t.lastAttemptOlderThan(now, max(p.RetryAge, p.OperationGuard)) {
+		c.When("last", t.lastAttempt)
 	}
 }
 
-// canonGone visits a terminator of some list. If it is in the registry, it has been visited there.
-func (r *registry) canonGone(c *sim.Canon, t *term) {
+// canonTermRef writes the fingerprint of a list member: only its id if it is in the registry, where it has been
+// written in full, and otherwise all of it.
+func (r *registry) canonTermRef(c *sim.Canon, t *term) {
 	c.Flag("gone", t.gone)
 	if t.gone {
 		r.canonTerm(c, t)
@@ -97,7 +101,7 @@ func (r *registry) canonClosing(c *sim.Canon) {
 	core.CanonTime(c, "", r.due[closeClock])
 	c.Int("closing", int64(len(r.closing)))
 	for _, t := range r.closing {
-		r.canonGone(c, t)
+		r.canonTermRef(c, t)
 		c.When("", t.closedAt)
 	}
 }

@@ -17,22 +17,22 @@ const auditEvery = 15 * sim.Minute
 // leaveToScan cures S11: terminators that could not be removed wait for the scan, as refused creates do.
 func (r *registry) leaveToScan(j *job) {
 	for _, t := range j.Terms {
-		t.active, t.tried, t.last = false, true, r.env.Now()
+		t.active, t.tried, t.lastAttempt = false, true, r.env.Now()
 	}
 	r.End(j)
-	r.arm()
+	r.armTimers()
 }
 
 // armAudit cures S03: now and then the router asks for every established terminator again, as after the loss of the
 // leader. The leader answers from its own database, so the log grows only if a terminator is missing.
 func (r *registry) armAudit() {
 	if r.env.Cured(3) {
-		r.start(auditClock, auditEvery)
+		r.armClock(auditClock, auditEvery)
 	}
 }
 
-// lost cures S15: when a channel is lost, the creates that were under way are sent again, for nobody will answer them.
-func (r *registry) lost() {
+// resendInflightCreates cures S15: when a channel is lost, the creates that were under way are sent again, for nobody will answer them.
+func (r *registry) resendInflightCreates() {
 	for _, t := range r.terms {
 		if t.state == model.Establishing && t.active {
 			r.env.Limiter().Backoff(t.takeSlot())
@@ -52,12 +52,12 @@ func (r *registry) closeLater(t *term) {
 
 func (r *registry) armClose() {
 	if len(r.closing) > 0 {
-		r.start(closeClock, r.closing[0].closedAt.Add(r.env.Params().Settle).Sub(r.env.Now()))
+		r.armClock(closeClock, r.closing[0].closedAt.Add(r.env.Params().Settle).Sub(r.env.Now()))
 	}
 }
 
-// closeOver removes the closed terminators that were not hosted again in time.
-func (r *registry) closeOver() {
+// removeExpiredCloses removes the closed terminators that were not hosted again in time.
+func (r *registry) removeExpiredCloses() {
 	due := r.env.Now().Add(-r.env.Params().Settle)
 	for len(r.closing) > 0 && r.closing[0].closedAt <= due {
 		t := r.closing[0]
@@ -88,7 +88,7 @@ func (r *registry) canonCures(c *sim.Canon) {
 		return
 	}
 	for _, t := range r.terms {
-		c.Flag("made", t.made)
+		c.Flag("made", t.everEstablished)
 		c.Int("fails", int64(t.fails))
 	}
 }
@@ -96,16 +96,16 @@ func (r *registry) canonCures(c *sim.Canon) {
 // Waits of the cure backoff of ziti#4156: each failure in a row doubles the wait, and jitter changes it by up to
 // half. The issue asks for exponential backoff with jitter and names no numbers; these are ours.
 const (
-	restFirst = 100 * sim.Millisecond
-	restMax   = 30 * sim.Second
+	backoffFirst = 100 * sim.Millisecond
+	backoffMax   = 30 * sim.Second
 )
 
-// rest makes a delete job wait before it is tried again.
-func (r *registry) rest(j *job) {
+// backOffJob makes a delete job wait before it is tried again.
+func (r *registry) backOffJob(j *job) {
 	for _, t := range j.Terms {
 		t.fails++
 		j.Fails = max(j.Fails, t.fails)
 	}
-	span := min(restFirst<<min(j.Fails-1, 16), restMax)
+	span := min(backoffFirst<<min(j.Fails-1, 16), backoffMax)
 	r.Rest(j, r.env.Draw().Between(span/2, span*3/2))
 }

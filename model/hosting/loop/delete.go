@@ -11,8 +11,8 @@ import (
 // job is a delete job.
 type job = core.DeleteJob[*term]
 
-// evaluateDelete walks the delete set in the order of ids and queues delete jobs for all of it. It stops early only
-// when the pool's queue is full, and that takes thousands of jobs.
+// evaluateDelete empties the delete set into delete jobs of at most RemoveBatch terminators, in order of id. It
+// stops early, leaving the rest in the set, only when the pool's queue is full, which takes thousands of jobs.
 func (r *registry) evaluateDelete() {
 	set := r.deleteSet
 	if len(set) == 0 {
@@ -23,7 +23,7 @@ func (r *registry) evaluateDelete() {
 	list := r.order[:0]
 	for i, t := range set {
 		t.inDeleteSet = false
-		if !r.deletable(t) {
+		if !r.prepareDelete(t) {
 			continue
 		}
 		list = append(list, t)
@@ -45,32 +45,34 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
-// deletable reports whether a terminator of the delete set needs a request now. If a request is still under way,
-// OpenZiti drops the terminator from the set, and only the scan puts it back (S20).
-func (r *registry) deletable(t *term) bool {
+// prepareDelete reports whether a member of the delete set needs a remove request now, and if so clears its active
+// flag. If an operation is still in flight, OpenZiti drops the terminator from the set, and only the scan puts it
+// back (S20).
+func (r *registry) prepareDelete(t *term) bool {
 	if t.state != model.Deleting {
 		return false
 	}
 	if current, free := r.current(t); !current && !free {
 		return false
 	}
-	if t.active && !t.older(r.env.Now(), r.env.Params().OperationGuard) {
+	if t.active && !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().OperationGuard) {
 		return false
 	}
 	t.active = false
 	return true
 }
 
-// queueDelete queues a delete job. It returns false if the pool's queue is full.
+// queueDelete marks the terminators as active and submits one delete job for them. If the pool's queue is full, it
+// puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*term) bool {
-	made := true
+	allWereEstablished := true
 	r.listed = r.listed[:0]
 	for _, t := range list {
 		t.active = true
-		r.listed, made = append(r.listed, t.id), made && t.made
+		r.listed, allWereEstablished = append(r.listed, t.id), allWereEstablished && t.everEstablished
 	}
 	flags := model.Flags(0)
-	if made && r.env.Bug(model.SkipAbsent) {
+	if allWereEstablished && r.env.Bug(model.SkipAbsent) {
 		flags = model.On
 	}
 	if r.QueueDelete(list, r.listed, flags) {
@@ -78,7 +80,7 @@ func (r *registry) queueDelete(list []*term) bool {
 	}
 	for _, t := range list {
 		if current, free := r.current(t); current || free {
-			r.set(t, model.Deleting, model.WhyClose)
+			r.setState(t, model.Deleting, model.WhyClose)
 			r.addToDeleteSet(t)
 		}
 	}
@@ -95,9 +97,9 @@ func (r *registry) putBackInDeleteSet(t *term) {
 // RemoveReply implements Registry. A success does not wake the loop.
 func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) { r.Reply(m) }
 
-// over takes the answer to a delete job. After a failure the request is sent again at once, without delay and without
-// limit (S11).
-func (r *registry) over(j *job, code model.Code) {
+// onDeleteResult handles the result of a delete job. On success its terminators leave the registry. A failure is
+// retried at once, without delay and without limit (S11), unless a fix for that is switched on.
+func (r *registry) onDeleteResult(j *job, code model.Code) {
 	switch {
 	case code == model.OK:
 		for _, t := range j.Terms {
@@ -108,7 +110,7 @@ func (r *registry) over(j *job, code model.Code) {
 	case code != model.Busy && r.env.Cured(11):
 		r.leaveToScan(j)
 	case r.env.Bug(model.Backoff):
-		r.rest(j)
+		r.backOffJob(j)
 	default:
 		r.Retry(j)
 	}
@@ -118,6 +120,6 @@ func (r *registry) over(j *job, code model.Code) {
 func (r *registry) remove(t *term) {
 	if i, found := r.find(t.id); found && r.terms[i] == t {
 		r.terms = slices.Delete(r.terms, i, i+1)
-		r.leave(t, model.WhyRemoved)
+		r.markGone(t, model.WhyRemoved)
 	}
 }

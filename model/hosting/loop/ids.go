@@ -21,11 +21,12 @@ func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 		r.cache[key] = idCache[key]
 	}
 	if len(r.cache) > 0 {
-		r.start(pruneClock, pruneEvery)
+		r.armClock(pruneClock, pruneEvery)
 	}
 }
 
-// idFor returns the cached id for a terminator, or makes one.
+// idFor returns the id for a new terminator: the router's stable id for key if it has one, else the cached id,
+// else a fresh one, which it caches if the release has a cache.
 func (r *registry) idFor(key core.Key) model.TermID {
 	if namer, ok := r.env.(core.Namer); ok && namer.StableID(key) != 0 {
 		return namer.StableID(key)

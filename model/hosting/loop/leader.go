@@ -6,23 +6,24 @@ import (
 	"gyre/sim"
 )
 
-// leader is the re-establish goroutine.
-type leader struct {
+// reestablisher is the state of the goroutine that recreates all terminators after the leader was lost
+// (ziti-2.1.0).
+type reestablisher struct {
 	storing  bool // connected is about to become true
 	required bool // reestablishRequired
 	running  bool // reestablishRunning
-	phase    pass
+	phase    passPhase
 	list     []*term // flipped by the pass in progress, ascending by id
 }
 
-// pass is where the re-establish goroutine is.
-type pass uint8
+// passPhase is where the re-establish goroutine is.
+type passPhase uint8
 
 const (
-	idle     pass = iota
-	pausing       // waits for further notifications
-	delaying      // waits for controllers to validate terminators
-	ending        // has decided to end, but running is still set
+	idle     passPhase = iota
+	pausing            // waits for further notifications
+	delaying           // waits for controllers to validate terminators
+	ending             // has decided to end, but running is still set
 )
 
 // CtrlEvent implements Registry (NotifyOfCtrlChange). Each call runs on a goroutine of its own and looks at the present
@@ -30,11 +31,11 @@ const (
 // stores in between that the leader is disconnected, that is overwritten (S16b).
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if r.sleeps {
-		r.notify(ev)
+		r.handleCtrlEventBlocking(ev)
 		return
 	}
 	if ev == core.Disconnected && r.env.Cured(15) {
-		r.lost()
+		r.resendInflightCreates()
 	}
 	if (ev == core.Added || ev == core.Reconnected) && r.env.Cured(30) {
 		r.WakeJobs()
@@ -62,43 +63,46 @@ func (r *registry) tryReestablish() {
 	r.required = true
 	if !r.running {
 		r.running = true
-		r.pass()
+		r.startPass()
 	}
 }
 
-// pass starts a pass of HandleReestablish if one is required.
-func (r *registry) pass() {
+// startPass starts a pass of HandleReestablish if one is required.
+func (r *registry) startPass() {
 	if !r.required {
 		r.endPass()
 		return
 	}
 	r.phase = pausing
-	r.start(leaderClock, r.env.Params().ReestablishWait)
+	r.armClock(leaderClock, r.env.Params().ReestablishWait)
 }
 
-// passOn goes on after a sleep.
-func (r *registry) passOn() {
+// resumePass continues the reestablish goroutine after one of its two sleeps. After the first it marks all
+// established terminators as Establishing and sleeps again, so that controllers can validate them. After the
+// second it recreates those that were not validated, and starts another pass if one was requested.
+func (r *registry) resumePass() {
 	if r.phase == pausing {
 		r.required = false
-		r.list = r.flip()
+		r.list = r.markAllEstablishing()
 		if len(r.list) == 0 {
 			r.endPass()
 			return
 		}
 		r.phase = delaying
-		r.start(leaderClock, r.env.Params().ReestablishDelay)
-		r.arm()
+		r.armClock(leaderClock, r.env.Params().ReestablishDelay)
+		r.armTimers()
 		return
 	}
 	list := r.list
 	r.list = nil
 	r.establishAgain(list)
-	r.pass()
+	r.startPass()
 }
 
-// flip makes every established terminator Establishing again, although the cluster may still have it, and returns them.
-// If the request or the answer of another terminator got lost with the connection, only the scan finds that (S15).
-func (r *registry) flip() []*term {
+// markAllEstablishing sets every established terminator back to Establishing, although the cluster may still have
+// it, and returns them. A terminator whose request or reply was lost with the connection is not included; only the
+// scan finds that (S15).
+func (r *registry) markAllEstablishing() []*term {
 	var list []*term
 	for _, t := range r.terms {
 		if t.state == model.Established {
@@ -110,7 +114,7 @@ func (r *registry) flip() []*term {
 		r.env.Note(model.Msg{Kind: model.NoteReestablish, N: core.Capped(len(list))})
 	}
 	for _, t := range list {
-		r.set(t, model.Establishing, model.WhyReestablish)
+		r.setState(t, model.Establishing, model.WhyReestablish)
 	}
 	return list
 }
@@ -135,7 +139,7 @@ func (r *registry) endPass() {
 // Passing reports whether a re-establish pass is in its first pause. Only calibration asks.
 func (r *registry) Passing() bool { return r.phase == pausing }
 
-func (l *leader) canon(c *sim.Canon) {
+func (l *reestablisher) canon(c *sim.Canon) {
 	c.Flag("storing", l.storing)
 	c.Flag("required", l.required)
 	c.Flag("running", l.running)

@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// sleeper has the runs of HandleReestablish before ziti-2.1.0.
-type sleeper struct {
+// blockingPasses holds the calls of HandleReestablish before ziti-2.1.0, which block their caller.
+type blockingPasses struct {
 	passes []sleepingPass // under way, the first to end first
 	asleep sim.Time       // when the latest call of CtrlEvent returns
 }
@@ -21,56 +21,59 @@ type sleepingPass struct {
 	list []*term  // the terminators it will create again
 }
 
-// notify is NotifyOfCtrlChange before ziti-2.1.0. It starts a pass only when a controller reconnects and no leader was
-// connected until then. A change of leader does not start one.
-func (r *registry) notify(ev core.Event) {
+// handleCtrlEventBlocking is NotifyOfCtrlChange before ziti-2.1.0. It starts a reestablish pass only when a
+// controller reconnects and no leader was connected until then. A change of leader does not start one.
+func (r *registry) handleCtrlEventBlocking(ev core.Event) {
 	r.asleep = sim.Never
 	switch {
 	case ev == core.Disconnected && !r.env.LeaderConnected():
 		r.connected = false
 	case ev == core.Reconnected && !r.connected:
-		r.reestablish()
-		return // wakeUp does the rest
+		r.beginBlockingPass()
+		return // finishBlockingPasses does the rest
 	}
-	r.look()
+	r.noteLeaderConnected()
 }
 
 // Asleep implements Sleeper.
 func (r *registry) Asleep() sim.Time { return r.asleep }
 
-// look is the end of notify.
-func (r *registry) look() {
+// noteLeaderConnected sets the connected flag if the leader is connected, as NotifyOfCtrlChange does before it
+// returns.
+func (r *registry) noteLeaderConnected() {
 	if r.env.LeaderConnected() {
 		r.connected = true
 	}
 }
 
-// reestablish is the first half of a pass.
-func (r *registry) reestablish() {
-	p := sleepingPass{r.env.Now().Add(r.env.Params().ReestablishDelay), r.flip()}
+// beginBlockingPass marks all established terminators as Establishing and starts the sleep in which controllers
+// can validate them.
+func (r *registry) beginBlockingPass() {
+	p := sleepingPass{r.env.Now().Add(r.env.Params().ReestablishDelay), r.markAllEstablishing()}
 	r.passes = append(r.passes, p)
 	r.asleep = p.at
 	if len(r.passes) == 1 {
-		r.start(leaderClock, r.env.Params().ReestablishDelay)
+		r.armClock(leaderClock, r.env.Params().ReestablishDelay)
 	}
-	r.arm()
+	r.armTimers()
 }
 
-// wakeUp is the second half of each pass whose ten seconds are over.
-func (r *registry) wakeUp() {
+// finishBlockingPasses completes each pass whose sleep is over by recreating the terminators that were not
+// validated, and arms the timer for the next.
+func (r *registry) finishBlockingPasses() {
 	now := r.env.Now()
 	for len(r.passes) > 0 && r.passes[0].at <= now {
 		p := r.passes[0]
 		r.passes = slices.Delete(r.passes, 0, 1)
 		r.establishAgain(p.list)
-		r.look()
+		r.noteLeaderConnected()
 	}
 	if len(r.passes) > 0 {
-		r.start(leaderClock, r.passes[0].at.Sub(now))
+		r.armClock(leaderClock, r.passes[0].at.Sub(now))
 	}
 }
 
-func (s *sleeper) canon(c *sim.Canon) {
+func (s *blockingPasses) canon(c *sim.Canon) {
 	c.Int("passes", int64(len(s.passes)))
 	for _, p := range s.passes {
 		c.When("at", p.at)

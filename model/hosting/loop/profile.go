@@ -1,14 +1,14 @@
 // Package loop has the hosting registries of ziti-1.4.0-pre to ziti-2.1.0.
 //
-// One goroutine, the run loop, owns two sets of terminators: those to create and those to delete. The loop wakes for an
-// event, for a controller's answer, when terminators have settled, every minute, and every 10 ms while the limiter is
-// full. Each time it handles the events that have come and then walks both sets: see core.RunLoop.
+// One goroutine, the run loop, owns two sets of terminators: those to create and those to delete. The loop wakes
+// for an event, for a controller's reply, when a terminator's settle delay is over, every minute, and every 10 ms
+// while the limiter is full. Each time it handles the pending events and then evaluates both sets: see
+// core.RunLoop.
 //
-// S01 to S32 are suspects: places where ziti-2.1.0 may go wrong (model.Suspect).
-//
-// Files: profile.go what differs between the releases, registry.go state and interface, run.go the run loop, delete.go
-// the delete set, ids.go the ids of terminators, passes.go and leader.go what happens when the leader is lost and back,
-// cures.go what would cure some suspects, canon.go the canonical state, recorded.go what only recordings do.
+// S01 to S32 are suspects: places where ziti-2.1.0 may go wrong (model.Suspect). A cure is our own minimal fix for
+// one. Names in parentheses in comments are those of the OpenZiti functions that the code models. profile.go has
+// what differs between the releases; passes.go and leader.go have what happens when the leader is lost and found
+// again.
 package loop
 
 import (
@@ -53,7 +53,8 @@ const (
 	idPerTerminator
 )
 
-// profileOf returns the row of a release. A release without a row of its own has that of the release before it.
+// profileOf returns how a release of this generation behaves. A release without a case of its own behaves like the
+// one before it.
 func profileOf(r model.Release) profile {
 	withCache := []clock{tickClock, pollClock, pruneClock, leaderClock}
 	switch {
@@ -87,8 +88,9 @@ const (
 // timer returns the number of a clock.
 func (p *profile) timer(c clock) uint32 { return 1 + uint32(slices.Index(p.clocks, c)) }
 
-// original is a router of a release before ziti-2.1.0. The bugs and cures that can be switched on belong to ziti-2.1.0.
-type original struct{ core.Env }
+// envWithoutSwitches is the environment of a release before ziti-2.1.0. It hides the bugs and fixes that can be
+// switched on, because they are variants of ziti-2.1.0.
+type envWithoutSwitches struct{ core.Env }
 
-func (original) Bug(model.Bug) bool       { return false }
-func (original) Cured(model.Suspect) bool { return false }
+func (envWithoutSwitches) Bug(model.Bug) bool       { return false }
+func (envWithoutSwitches) Cured(model.Suspect) bool { return false }

@@ -16,10 +16,10 @@ type registry struct {
 	boot   sim.Time
 	serial uint32 // ids made in this life
 
-	terms  []*term                   // the registry, ascending by id
-	hosted map[core.Key]*term        // the host control each key was given
-	cache  map[core.Key]model.TermID // terminator id cache
-	open   int                       // how many of terms are being established or deleted
+	terms     []*term                   // the registry, ascending by id
+	hosted    map[core.Key]*term        // the host control each key was given
+	cache     map[core.Key]model.TermID // terminator id cache
+	unsettled int                       // unsettled counts the terms that are Establishing or Deleting.
 
 	// The establish set has two parts. Its members that still settle are in fresh, among all terminators that were hosted
 	// less than the settle time ago, in the order of hosting. The others are in establishSet.
@@ -33,15 +33,15 @@ type registry struct {
 	due     [closeClock + 1]sim.Time // when the clocks strike; Never: not armed
 
 	connected bool // connectedToLeader
-	sleeper
-	leader
+	blockingPasses
+	reestablisher
 	closing []*term // S31 cured: closed terminators that are not removed yet, in the order of closing
 
-	order  []*term        // scratch of evaluateEstablish and evaluateDelete
-	walked []*term        // the delete set before its last walk, for its memory
-	listed []model.TermID // scratch of queueDelete
-	slots  []core.Slot    // that evaluateEstablish has taken ahead of time
-	spent  int            // how many of them it has used
+	order     []*term        // scratch of evaluateEstablish and evaluateDelete
+	walked    []*term        // the delete set before its last walk, for its memory
+	listed    []model.TermID // scratch of queueDelete
+	slots     []core.Slot    // that evaluateEstablish has taken ahead of time
+	slotsUsed int            // how many of them it has used
 }
 
 // term is a tunnelTerminator.
@@ -57,11 +57,12 @@ type term struct {
 	place       place
 	created     sim.Time // createTime
 	closedAt    sim.Time // S31 cured: when it was closed
-	last        sim.Time // lastAttempt, of creates only (S20)
-	slot        core.Slot
-	gone        bool // it is no longer in the registry; the state stays as it was
-	made        bool // it was established once
-	fails       uint // removes in a row that failed
+	// lastAttempt is the time of the last create; deletes do not set it (S20).
+	lastAttempt     sim.Time
+	slot            core.Slot
+	gone            bool // it is no longer in the registry; the state stays as it was
+	everEstablished bool // it was established once
+	fails           uint // removes in a row that failed
 }
 
 // place says where in the establish set a terminator is.
@@ -79,16 +80,17 @@ const (
 	passEnded                                       // reestablishRunning becomes false
 )
 
-// New returns the registry of a release.
+// New returns the registry of a release from ziti-1.4.0-pre on, configured by the release's profile and by the
+// bugs and fixes that env switches on.
 func New(release model.Release, env core.Env) core.Registry {
 	doorman, _ := env.(core.Doorman)
 	if release < model.Ziti210 {
-		env = original{env}
+		env = envWithoutSwitches{env}
 	}
 	r := &registry{
 		doorman: doorman,
 		profile: profileOf(release), env: env, hosted: map[core.Key]*term{}, cache: map[core.Key]model.TermID{},
-		sleeper: sleeper{asleep: sim.Never},
+		blockingPasses: blockingPasses{asleep: sim.Never},
 	}
 	for c := range r.due {
 		r.due[c] = sim.Never
@@ -96,21 +98,21 @@ func New(release model.Release, env core.Env) core.Registry {
 	if env.Bug(model.B27) {
 		r.ids = idPerService
 	}
-	r.RunLoop = core.NewRunLoop(env, 1+uint32(len(r.clocks)), r.handle, r.walk, r.over)
+	r.RunLoop = core.NewRunLoop(env, 1+uint32(len(r.clocks)), r.handleEvent, r.evaluateSets, r.onDeleteResult)
 	r.FreesWorkers = env.Bug(model.AsyncRemove)
 	return r
 }
 
-// start arms a clock, unless it is armed.
-func (r *registry) start(c clock, after sim.Duration) {
+// armClock arms a clock, unless it is armed.
+func (r *registry) armClock(c clock, after sim.Duration) {
 	if r.due[c] == sim.Never {
 		r.due[c] = r.env.Now().Add(after)
 		r.env.Arm(r.timer(c), after)
 	}
 }
 
-// poll arms the clock that looks for room in the limiter.
-func (r *registry) poll() {
+// armLimiterPoll arms the clock that looks for room in the limiter.
+func (r *registry) armLimiterPoll() {
 	switch every := r.env.Params().LimiterPoll; {
 	case r.due[pollClock] != sim.Never:
 	case r.doorman != nil:
@@ -118,15 +120,15 @@ func (r *registry) poll() {
 		r.doorman.WhenRoom(r.timer(pollClock), r.boot, every)
 	default:
 		now := r.env.Now()
-		r.start(pollClock, core.NextTick(r.boot, now, every).Sub(now))
+		r.armClock(pollClock, core.NextTick(r.boot, now, every).Sub(now))
 	}
 }
 
 // whenRoom is the time at which a clock strikes that waits for room in the limiter.
 const whenRoom = sim.Never - 1
 
-// Host implements Registry (fabricProvider.HostService). If the registry has a terminator with the same id, the new one
-// takes its place.
+// Host implements Registry (fabricProvider.HostService). It adds a terminator for key and queues its creation. If
+// the registry has a terminator with the same id, the new one replaces it.
 func (r *registry) Host(key core.Key) {
 	if r.reopen(key) {
 		return
@@ -135,15 +137,15 @@ func (r *registry) Host(key core.Key) {
 	i, exists := r.find(t.id)
 	if exists {
 		old := r.terms[i]
-		r.unqueue(old)
-		r.leave(old, model.WhyReplaced)
+		r.removeFromEstablishSet(old)
+		r.markGone(old, model.WhyReplaced)
 		r.terms[i] = t
 	} else {
 		r.terms = slices.Insert(r.terms, i, t)
 	}
 	r.hosted[key] = t
 	r.armAudit()
-	r.set(t, model.Establishing, model.WhyHost)
+	r.setState(t, model.Establishing, model.WhyHost)
 	if r.settles {
 		r.fresh = append(r.fresh, t)
 	}
@@ -151,7 +153,8 @@ func (r *registry) Host(key core.Key) {
 	r.Hold()
 }
 
-// Close implements Registry (tunnelTerminator.Close).
+// Close implements Registry (tunnelTerminator.Close). It drops the terminator's cached id and queues its removal,
+// at once or, with the fix for S31, after a delay.
 func (r *registry) Close(key core.Key) {
 	t := r.hosted[key]
 	if t == nil || t.closed {
@@ -168,7 +171,9 @@ func (r *registry) Close(key core.Key) {
 	r.Hold()
 }
 
-// CreateReply implements Registry (HandleCreateTerminatorResponse). Every answer wakes the loop.
+// CreateReply implements Registry (HandleCreateTerminatorResponse). Success establishes the terminator, Busy
+// shrinks the limiter's window and queues it again, and any other failure leaves it to the scan. Every reply wakes
+// the loop.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	i, found := r.find(m.Term)
 	if found {
@@ -204,7 +209,8 @@ func (r *registry) Valid(id model.TermID) bool {
 // SessionsRemoved implements Registry: there are no sessions.
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
-// Expire implements Registry.
+// Expire implements Registry. It dispatches a timer to the run loop, a delete job, or the handler of one of the
+// release's clocks. The settle, scan, poll and prune clocks then run the loop.
 func (r *registry) Expire(timer uint32) {
 	switch {
 	case timer == core.FlushTimer:
@@ -223,9 +229,9 @@ func (r *registry) Expire(timer uint32) {
 		r.prune()
 	case leaderClock:
 		if r.sleeps {
-			r.wakeUp()
+			r.finishBlockingPasses()
 		} else {
-			r.passOn()
+			r.resumePass()
 		}
 		return
 	case auditClock:
@@ -233,7 +239,7 @@ func (r *registry) Expire(timer uint32) {
 		r.armAudit()
 		return
 	case closeClock:
-		r.closeOver()
+		r.removeExpiredCloses()
 		return
 	}
 	r.Turn()
@@ -291,34 +297,35 @@ func (r *registry) current(t *term) (current, free bool) {
 	return false, !found
 }
 
-// set changes the state of a terminator.
-func (r *registry) set(t *term, state model.State, why model.Code) {
+// setState changes t's state, reports that to observers if t is still in the registry, and remembers to recheck
+// its membership of the establish set.
+func (r *registry) setState(t *term, state model.State, why model.Code) {
 	if t.state == state {
 		return
 	}
 	if !t.gone {
-		r.tell(t, t.state, state, why)
+		r.noteTransition(t, t.state, state, why)
 	}
 	if t.place != outside {
 		r.changed = append(r.changed, t)
 	}
 	t.state = state
-	t.made = t.made || state == model.Established
+	t.everEstablished = t.everEstablished || state == model.Established
 }
 
-// leave notes that t is no longer in the registry.
-func (r *registry) leave(t *term, why model.Code) {
-	r.tell(t, t.state, model.Absent, why)
+// markGone notes that t is no longer in the registry.
+func (r *registry) markGone(t *term, why model.Code) {
+	r.noteTransition(t, t.state, model.Absent, why)
 	t.gone = true
 }
 
-// tell notes a change of state, and keeps count of the terminators that are not settled.
-func (r *registry) tell(t *term, from, state model.State, why model.Code) {
+// noteTransition reports a change of state to observers, and updates the count of unsettled terminators.
+func (r *registry) noteTransition(t *term, from, state model.State, why model.Code) {
 	if core.Unsettled(from) {
-		r.open--
+		r.unsettled--
 	}
 	if core.Unsettled(state) {
-		r.open++
+		r.unsettled++
 	}
 	r.env.Note(model.Msg{
 		Kind: model.NoteState, Term: t.id, Service: t.key.Service, N: t.key.Index,
@@ -326,8 +333,10 @@ func (r *registry) tell(t *term, from, state model.State, why model.Code) {
 	})
 }
 
-// older reports whether the last attempt is longer ago than d, or never was.
-func (t *term) older(now sim.Time, d sim.Duration) bool { return !t.tried || now.Sub(t.last) > d }
+// lastAttemptOlderThan reports whether the last attempt was more than d ago, or there was none.
+func (t *term) lastAttemptOlderThan(now sim.Time, d sim.Duration) bool {
+	return !t.tried || now.Sub(t.lastAttempt) > d
+}
 
 // takeSlot is GetAndClearRateLimitCallback. It may return 0, which the limiter ignores.
 func (t *term) takeSlot() core.Slot {

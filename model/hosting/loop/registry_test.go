@@ -43,9 +43,9 @@ func TestQuietCostsNothing(t *testing.T) {
 	}
 }
 
-// TestLazyTicks: the model arms the minute tick only if the tick can find something to do. A router that takes it every
+// TestSkippedTicksChangeNothing: the model arms the minute tick only if the tick can find something to do. A router that takes it every
 // minute does the same at the same times.
-func TestLazyTicks(t *testing.T) {
+func TestSkippedTicksChangeNothing(t *testing.T) {
 	for seed := sim.Seed(1); seed <= 20; seed++ {
 		lazy := hostingtest.New(latest, seed, model.DefaultParams())
 		lazy.Soak(seed, nil)
@@ -61,8 +61,8 @@ func TestLazyTicks(t *testing.T) {
 	}
 }
 
-// TestLostWakeUp is S16c: a request for a pass gets lost if the re-establish goroutine has just decided to end.
-func TestLostWakeUp(t *testing.T) {
+// TestS16cLosesRequestForPass is S16c: a request for a pass gets lost if the re-establish goroutine has just decided to end.
+func TestS16cLosesRequestForPass(t *testing.T) {
 	f := hosted(1)
 	r := f.Reg.(*registry)
 	f.At(70000, func() { r.tryReestablish() })
@@ -81,9 +81,9 @@ func TestLostWakeUp(t *testing.T) {
 	}
 }
 
-// TestStoredTooLate is S16b: the leader is lost after a pass was asked for, and before it is stored that the leader is
+// TestS16bOverwritesLostLeader is S16b: the leader is lost after a pass was asked for, and before it is stored that the leader is
 // connected. When the leader is back, nobody asks for a pass.
-func TestStoredTooLate(t *testing.T) {
+func TestS16bOverwritesLostLeader(t *testing.T) {
 	f := hosted(1)
 	f.At(70000, func() {
 		f.Lose(1)
@@ -103,8 +103,8 @@ func TestStoredTooLate(t *testing.T) {
 	}
 }
 
-// TestDeleteHotLoop is S11: a delete that fails is sent again at once, for as long as it fails.
-func TestDeleteHotLoop(t *testing.T) {
+// TestS11RetriesDeleteWithoutDelay is S11: a delete that fails is sent again at once, for as long as it fails.
+func TestS11RetriesDeleteWithoutDelay(t *testing.T) {
 	f := hosted(2)
 	f.Replies = false
 	f.Answer = func(w hostingtest.Request) {
@@ -120,8 +120,8 @@ func TestDeleteHotLoop(t *testing.T) {
 	}
 }
 
-// TestDeleteScan is S20: OpenZiti does not keep the time of a delete, so a scan sends another while one is under way.
-func TestDeleteScan(t *testing.T) {
+// TestS20ScanRepeatsInflightDelete is S20: OpenZiti does not keep the time of a delete, so a scan sends another while one is under way.
+func TestS20ScanRepeatsInflightDelete(t *testing.T) {
 	f := hosted(1)
 	f.Run(sim.Time(5*sim.Minute - sim.Second))
 	f.Replies = false
@@ -133,8 +133,8 @@ func TestDeleteScan(t *testing.T) {
 	}
 }
 
-// TestSleepWithoutController is S30: a worker that finds no controller sleeps up to a minute, even if one connects.
-func TestSleepWithoutController(t *testing.T) {
+// TestS30WorkerSleepsThroughConnect is S30: a worker that finds no controller sleeps up to a minute, even if one connects.
+func TestS30WorkerSleepsThroughConnect(t *testing.T) {
 	f := hosted(1)
 	f.At(70000, func() {
 		f.Shut(1)
@@ -148,8 +148,8 @@ func TestSleepWithoutController(t *testing.T) {
 	}
 }
 
-// TestSlotLeak is S27: a retry overwrites the limiter slot of the attempt before, which only the sweep frees.
-func TestSlotLeak(t *testing.T) {
+// TestS27RetryLeaksLimiterSlot is S27: a retry overwrites the limiter slot of the attempt before, which only the sweep frees.
+func TestS27RetryLeaksLimiterSlot(t *testing.T) {
 	f := hostingtest.New(latest, 5, model.DefaultParams())
 	f.Leader = 1
 	f.Join(1)
@@ -166,8 +166,8 @@ func TestSlotLeak(t *testing.T) {
 	}
 }
 
-// TestBlockedSend: a delete waits for room in the channel's queue until the request times out.
-func TestBlockedSend(t *testing.T) {
+// TestBlockedDeleteTimesOut: a delete waits for room in the channel's queue until the request times out.
+func TestBlockedDeleteTimesOut(t *testing.T) {
 	f := hosted(1)
 	f.At(70000, func() {
 		f.Lose(1)
@@ -184,9 +184,9 @@ func TestBlockedSend(t *testing.T) {
 	}
 }
 
-// TestPrune: a terminator gets the id that it had before the restart. Ids that nobody uses leave the cache after four
+// TestUnusedCachedIDsArePruned: a terminator gets the id that it had before the restart. Ids that nobody uses leave the cache after four
 // hours.
-func TestPrune(t *testing.T) {
+func TestUnusedCachedIDsArePruned(t *testing.T) {
 	f := hostingtest.New(latest, 5, model.DefaultParams())
 	r := f.Reg.(*registry)
 	kept, lost := model.NewTermID(9, 7, 1), model.NewTermID(9, 7, 2)

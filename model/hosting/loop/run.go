@@ -8,25 +8,27 @@ import (
 	"gyre/sim"
 )
 
-// walk walks both sets.
-func (r *registry) walk() {
+// evaluateSets does the work of one turn of the run loop. Creates and deletes wait while the limiter is full.
+func (r *registry) evaluateSets() {
 	if !r.env.Limiter().Full() {
 		r.evaluateEstablish()
 	}
 	if !r.env.Limiter().Full() {
 		r.evaluateDelete()
 	}
-	r.arm()
+	r.armTimers()
 }
 
-func (r *registry) handle(e core.LoopEvent[*term]) {
+// handleEvent applies one event of the run loop to its terminator. A removal is ignored if another terminator has
+// taken over the id.
+func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 	t := e.Term
 	switch e.Kind {
 	case core.QueueEstablish:
 		r.queueEstablish(t)
 	case core.QueueRemove:
 		if current, free := r.current(t); current || free {
-			r.set(t, model.Deleting, e.Why)
+			r.setState(t, model.Deleting, e.Why)
 			r.addToDeleteSet(t)
 		}
 	case core.RequeueRemove:
@@ -34,14 +36,15 @@ func (r *registry) handle(e core.LoopEvent[*term]) {
 	case core.MarkEstablished:
 		r.env.Limiter().Success(t.takeSlot())
 		if t.state == model.Establishing {
-			r.set(t, model.Established, e.Why)
+			r.setState(t, model.Established, e.Why)
 		}
 		t.active = false
 	}
 }
 
-// queueEstablish puts a terminator into the establish set. Before ziti-2.1.0 it does so even if the registry has
-// another under its id by now.
+// queueEstablish puts a terminator that is Establishing into the establish set: into its settling part while the
+// settle delay lasts, and otherwise into the part sorted by id. Before ziti-2.1.0 it does so even if another
+// terminator has replaced t in the registry.
 func (r *registry) queueEstablish(t *term) {
 	if t.state != model.Establishing || t.gone && !r.sleeps {
 		return
@@ -71,7 +74,8 @@ func (r *registry) requeueRemove(t *term) {
 	}
 }
 
-// addToDeleteSet puts a terminator into the delete set.
+// addToDeleteSet clears t's active flag and inserts it into the delete set, replacing a member with the same id,
+// as OpenZiti's map does.
 func (r *registry) addToDeleteSet(t *term) {
 	t.active = false
 	if t.inDeleteSet {
@@ -87,8 +91,8 @@ func (r *registry) addToDeleteSet(t *term) {
 	r.deleteSet = slices.Insert(r.deleteSet, i, t)
 }
 
-// unqueue takes a terminator out of the establish set.
-func (r *registry) unqueue(t *term) {
+// removeFromEstablishSet takes t out of whichever part of the establish set it is in, if any.
+func (r *registry) removeFromEstablishSet(t *term) {
 	switch t.place {
 	case settling:
 		r.settling--
@@ -108,12 +112,12 @@ func (r *registry) inSettleWindow(t *term) bool {
 	return r.settles && !r.env.Bug(model.B40) && t.created.Add(r.env.Params().Settle) > r.env.Now()
 }
 
-// sortOut drops the terminators from the establish set that are not Establishing any more, and moves those that have
+// refreshEstablishSet drops the terminators from the establish set that are not Establishing any more, and moves those that have
 // settled from fresh to establishSet.
-func (r *registry) sortOut() {
+func (r *registry) refreshEstablishSet() {
 	for _, t := range r.changed {
 		if t.state != model.Establishing {
-			r.unqueue(t)
+			r.removeFromEstablishSet(t)
 		}
 	}
 	r.changed = r.changed[:0]
@@ -121,7 +125,7 @@ func (r *registry) sortOut() {
 		t := r.fresh[0]
 		r.fresh = r.fresh[1:]
 		if t.place == settling {
-			r.unqueue(t)
+			r.removeFromEstablishSet(t)
 			r.queueEstablish(t)
 		}
 	}
@@ -134,9 +138,9 @@ func (r *registry) sortOut() {
 // If an attempt finds no controller, or no room, the walk ends and no timer is armed. The rest waits until something
 // else wakes the loop, which may take until the minute tick (S14).
 func (r *registry) evaluateEstablish() {
-	r.sortOut()
+	r.refreshEstablishSet()
 	r.order = append(r.order[:0], r.establishSet...)
-	shuffle := !r.takeSlots()
+	shuffle := !r.reserveSlots()
 	for i := range r.order {
 		if n := len(r.order) - i; shuffle && n > 1 {
 			j := i + int(r.env.Draw().Below(uint64(n)))
@@ -144,26 +148,27 @@ func (r *registry) evaluateEstablish() {
 		}
 		slot := r.nextSlot()
 		if slot == 0 {
-			r.settleLater(i + 1)
+			r.maybeArmSettleClock(i + 1)
 			return
 		}
-		if !r.establish(r.order[i], slot) {
+		if !r.sendCreate(r.order[i], slot) {
 			r.env.Limiter().Failed(slot)
 			r.returnSlots()
-			r.settleLater(i + 1)
+			r.maybeArmSettleClock(i + 1)
 			if r.env.Cured(14) {
-				r.start(settleClock, r.env.Params().SettleCheck)
+				r.armClock(settleClock, r.env.Params().SettleCheck)
 			}
 			return
 		}
 	}
-	r.settleLater(0)
+	r.maybeArmSettleClock(0)
 }
 
-// takeSlots takes a limiter slot for each terminator of the walk. It returns false if there may be too few slots or too
-// little room for all. To take the slots ahead of time changes nothing, because the whole walk is one step.
-func (r *registry) takeSlots() bool {
-	r.slots, r.spent = r.slots[:0], 0
+// reserveSlots acquires a limiter slot for each terminator in r.order, and reports whether there are slots and
+// room in the send queue for all. If so, the order of the requests cannot matter. Acquiring early changes nothing,
+// because the whole evaluation is one step.
+func (r *registry) reserveSlots() bool {
+	r.slots, r.slotsUsed = r.slots[:0], 0
 	if int64(len(r.order)) > r.env.Params().SendQueue {
 		return false
 	}
@@ -178,28 +183,29 @@ func (r *registry) takeSlots() bool {
 }
 
 func (r *registry) nextSlot() core.Slot {
-	if r.spent == len(r.slots) {
+	if r.slotsUsed == len(r.slots) {
 		return r.env.Limiter().Acquire()
 	}
-	r.spent++
-	return r.slots[r.spent-1]
+	r.slotsUsed++
+	return r.slots[r.slotsUsed-1]
 }
 
 func (r *registry) returnSlots() {
-	for _, slot := range r.slots[r.spent:] {
+	for _, slot := range r.slots[r.slotsUsed:] {
 		r.env.Limiter().Failed(slot)
 	}
 }
 
-// establish asks for one terminator. It returns false if the walk should end.
-func (r *registry) establish(t *term, slot core.Slot) bool {
+// sendCreate sends the create request for t with the given limiter slot, unless a recent one is in flight. If it
+// cannot be sent, t returns to the establish set and the result is false, which stops the evaluation.
+func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	now := r.env.Now()
-	if t.active && !t.older(now, r.env.Params().OperationGuard) {
+	if t.active && !t.lastAttemptOlderThan(now, r.env.Params().OperationGuard) {
 		r.env.Limiter().Failed(slot)
 		return true
 	}
-	r.unqueue(t)
-	t.active, t.tried, t.last = true, true, now
+	r.removeFromEstablishSet(t)
+	t.active, t.tried, t.lastAttempt = true, true, now
 	t.slot = slot // an earlier slot, still open, is left to the limiter's sweep (S27)
 	ctrl := r.env.ModelController()
 	if ctrl != 0 && r.env.Send(ctrl, model.Msg{
@@ -212,10 +218,10 @@ func (r *registry) establish(t *term, slot core.Slot) bool {
 	return false
 }
 
-// settleLater arms the settle timer if the walk has come across a terminator that still settles. OpenZiti walks a map
-// with both kinds in it. If the walk ended early, after the last-th settled one, chance decides whether it came
-// across another kind before; last is 0 if the walk did not end early.
-func (r *registry) settleLater(last int) {
+// maybeArmSettleClock arms the settle timer if the evaluation came across a terminator whose settle delay is not
+// over. OpenZiti iterates over one map with both kinds in it. If the iteration stopped early, after last ready
+// terminators, chance decides whether it had passed a settling one; last is 0 if it did not stop early.
+func (r *registry) maybeArmSettleClock(last int) {
 	if r.settling == 0 || r.due[settleClock] != sim.Never {
 		return
 	}
@@ -225,7 +231,7 @@ func (r *registry) settleLater(last int) {
 		passed = r.env.Draw().Chance(uint64(r.settling), uint64(rest))
 	}
 	if passed {
-		r.start(settleClock, r.env.Params().SettleCheck)
+		r.armClock(settleClock, r.env.Params().SettleCheck)
 	}
 }
 
@@ -234,7 +240,7 @@ func (r *registry) settleLater(last int) {
 // while its delete is under way (S20).
 func (r *registry) scanForRetries() {
 	for _, t := range r.terms {
-		if !t.older(r.env.Now(), r.env.Params().RetryAge) {
+		if !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().RetryAge) {
 			continue
 		}
 		switch t.state {
@@ -246,16 +252,16 @@ func (r *registry) scanForRetries() {
 	}
 }
 
-// arm arms those tickers that can find something to do. In OpenZiti both tick for ever, at the same instants as here:
+// armTimers arms those tickers that can find something to do. In OpenZiti both tick for ever, at the same instants as here:
 // one every minute, the other every 10 ms. The loop looks at the second one only while the limiter is full, and then
 // does nothing but look at the limiter.
-func (r *registry) arm() {
+func (r *registry) armTimers() {
 	now := r.env.Now()
 	queued := len(r.establishSet) + r.settling + len(r.deleteSet)
-	if r.open+queued > 0 {
-		r.start(tickClock, core.NextTick(r.boot, now, r.env.Params().Scan).Sub(now))
+	if r.unsettled+queued > 0 {
+		r.armClock(tickClock, core.NextTick(r.boot, now, r.env.Params().Scan).Sub(now))
 	}
 	if queued > 0 && r.env.Limiter().Full() {
-		r.poll()
+		r.armLimiterPoll()
 	}
 }

@@ -56,7 +56,7 @@
 //	idempotency  Ids are a function of router, service and index, and to create an existing row is a success. So to ask
 //	             or to host again changes nothing. Without this cure each attempt makes a new id.
 //
-// Files: registry.go state and interface, ask.go requests, answer.go their answers, audit.go audits.
+// Files: registry.go state and interface, requests.go requests, replies.go their replies, audit.go audits.
 //
 // # Why it cannot spin
 //

@@ -16,47 +16,48 @@ type registry struct {
 
 	sync, order, reliable, idempotent bool // the cures that are on
 
-	serial uint32 // of ids, in this life, without idempotency
-	gens   uint32 // generations given in this life
-	floor  uint64 // added to each generation, to be larger than one that was seen in the log
-	seen   uint64 // newest log index in any answer
+	serial    uint32 // of ids, in this life, without idempotency
+	gens      uint32 // generations given in this life
+	floor     uint64 // added to each generation, to be larger than one that was seen in the log
+	seenIndex uint64 // newest log index in any answer
 
-	terms  []*claim            // the registry, ascending by id
-	hosted map[core.Key]*claim // the terminators that should exist
+	terms  []*entry            // the registry, ascending by id
+	hosted map[core.Key]*entry // the terminators that should exist
 
-	decided []*claim           // entries with a decision of this instant
-	creates fifo               // entries whose create waits for a slot
-	removes fifo               // entries whose remove waits for a slot
-	pauses  model.Heap[paused] // entries that failed, by the time to ask again; some are out of date
-	ops     []*asking          // requests under way
+	decided  []*entry          // entries with a decision of this instant
+	creates  fifo              // entries whose create waits for a slot
+	removes  fifo              // entries whose remove waits for a slot
+	retries  model.Heap[retry] // entries that failed, by the time to ask again; some are out of date
+	inflight []*request        // requests under way
 
-	flushAt, dueAt, askAt sim.Time // when the timers fire; Never: not armed
-	audit                 uint64   // request under way, or 0
-	misses                int      // audits in a row without a usable answer
+	flushAt, dueAt, auditAt sim.Time // when the timers fire; Never: not armed
+	audit                   uint64   // request under way, or 0
+	misses                  int      // audits in a row without a usable answer
 }
 
-// claim is an entry of the registry.
-type claim struct {
-	id     model.TermID
-	key    core.Key
-	state  model.State
-	gen    uint64   // generation of the newest decision
-	first  uint64   // first request about that decision; 0: none was sent
-	req    uint64   // newest request; 0: none is under way
-	at     sim.Time // when the pause ends; Never: it does not pause
-	tries  int      // how many in a row have failed
-	asked  bool     // a create with this id may have been sent
-	closed bool     // the newest decision is to delete it
-	fresh  bool     // it is in decided
-	queued bool     // it is in creates or removes
-	gone   bool     // it left the registry
+// entry is the registry's record of one terminator.
+type entry struct {
+	id         model.TermID
+	key        core.Key
+	state      model.State
+	gen        uint64   // generation of the newest decision
+	firstReq   uint64   // first request about that decision; 0: none was sent
+	req        uint64   // newest request; 0: none is under way
+	retryAt    sim.Time // retryAt is when the backoff ends, or Never.
+	tries      int      // how many in a row have failed
+	createSent bool     // a create with this id may have been sent
+	closed     bool     // the newest decision is to delete it
+	// undecided is set while the entry is in registry.decided, waiting for flushDecisions.
+	undecided bool
+	queued    bool // it is in creates or removes
+	gone      bool // it left the registry
 }
 
-// asking is a request under way.
-type asking struct {
+// request is a create or remove that is in flight.
+type request struct {
 	req   uint64
 	kind  model.Kind
-	terms []*claim
+	terms []*entry
 	slot  core.Slot
 	end   sim.Time
 }
@@ -65,7 +66,7 @@ type asking struct {
 const (
 	flushTimer uint32 = iota
 	dueTimer
-	askTimer
+	auditTimer
 )
 
 // New returns the registry.
@@ -74,10 +75,10 @@ func New(env core.Env) core.Registry {
 	sim.Assert(ok, "the reference needs to know how new its desired set is")
 	off := env.Without()
 	return &registry{
-		env: env, desired: desired, hosted: map[core.Key]*claim{},
+		env: env, desired: desired, hosted: map[core.Key]*entry{},
 		sync: !off.Has(model.Sync), order: !off.Has(model.Order), reliable: !off.Has(model.Reliability),
 		idempotent: !off.Has(model.Idempotency),
-		flushAt:    sim.Never, dueAt: sim.Never, askAt: sim.Never,
+		flushAt:    sim.Never, dueAt: sim.Never, auditAt: sim.Never,
 	}
 }
 
@@ -93,11 +94,11 @@ func (r *registry) Host(key core.Key) {
 		}
 	}
 	if t == nil {
-		t = r.enter(r.newID(key), key)
+		t = r.addEntry(r.newID(key), key)
 	}
 	r.hosted[key] = t
 	t.closed = false
-	r.decide(t)
+	r.markDecided(t)
 }
 
 // Close implements Registry. What becomes of it is seen at the end of the instant: an edit closes and hosts again.
@@ -108,7 +109,7 @@ func (r *registry) Close(key core.Key) {
 	}
 	delete(r.hosted, key)
 	t.closed = true
-	r.decide(t)
+	r.markDecided(t)
 }
 
 // newID returns the id for a key.
@@ -120,34 +121,35 @@ func (r *registry) newID(key core.Key) model.TermID {
 	return model.NewTermID(r.env.Self(), r.env.Life(), r.serial)
 }
 
-// enter makes an entry.
-func (r *registry) enter(id model.TermID, key core.Key) *claim {
-	t := &claim{id: id, key: key, at: sim.Never}
+// addEntry makes an entry.
+func (r *registry) addEntry(id model.TermID, key core.Key) *entry {
+	t := &entry{id: id, key: key, retryAt: sim.Never}
 	i, found := r.find(id)
 	sim.Assert(!found, "terminator %d is entered twice", id)
 	r.terms = slices.Insert(r.terms, i, t)
 	return t
 }
 
-// decide gives an entry a new generation, which overrules whatever is under way.
-func (r *registry) decide(t *claim) {
-	if !t.fresh {
-		t.fresh = true
+// markDecided notes that t was hosted or closed. The decision takes effect at the end of the instant, so that a
+// close followed by a host is one decision.
+func (r *registry) markDecided(t *entry) {
+	if !t.undecided {
+		t.undecided = true
 		r.decided = append(r.decided, t)
 	}
-	r.wake()
+	r.scheduleFlush()
 }
 
-// wake has what was decided carried out at the end of the instant.
-func (r *registry) wake() {
+// scheduleFlush has what was decided carried out at the end of the instant.
+func (r *registry) scheduleFlush() {
 	if r.flushAt == sim.Never {
 		r.flushAt = r.env.Now()
 		r.env.Arm(flushTimer, 0)
 	}
 }
 
-// generation returns the next generation, or none without order.
-func (r *registry) generation() uint64 {
+// nextGeneration returns the next generation, or none without order.
+func (r *registry) nextGeneration() uint64 {
 	if !r.order {
 		return 0
 	}
@@ -155,25 +157,27 @@ func (r *registry) generation() uint64 {
 	return r.floor + model.NewGeneration(r.env.Life(), r.gens)
 }
 
-// overrule begins a new decision about an entry: what is under way about it counts no more.
-func (r *registry) overrule(t *claim) {
-	t.gen, t.first, t.req, t.tries, t.at = r.generation(), 0, 0, 0, sim.Never
+// startGeneration gives t a new generation and forgets its requests and backoff, so that replies to earlier
+// decisions are ignored.
+func (r *registry) startGeneration(t *entry) {
+	t.gen, t.firstReq, t.req, t.tries, t.retryAt = r.nextGeneration(), 0, 0, 0, sim.Never
 }
 
-// flush carries out the decisions of the instant.
-func (r *registry) flush() {
+// flushDecisions gives each entry that was hosted or closed in this instant a new generation and state, and queues
+// its request.
+func (r *registry) flushDecisions() {
 	list := r.decided
 	r.decided = nil
 	for _, t := range list {
-		t.fresh = false
+		t.undecided = false
 		if t.gone {
 			continue
 		}
-		r.overrule(t)
+		r.startGeneration(t)
 		if t.closed {
-			r.set(t, model.Deleting, model.WhyClose)
+			r.setState(t, model.Deleting, model.WhyClose)
 		} else {
-			r.set(t, model.Establishing, model.WhyHost)
+			r.setState(t, model.Establishing, model.WhyHost)
 		}
 		r.enqueue(t)
 	}
@@ -188,39 +192,41 @@ func (r *registry) Valid(id model.TermID) bool {
 // SessionsRemoved implements Registry: there are no sessions.
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
-// CtrlEvent implements Registry. A controller that comes, comes back or leads is news: what waits need wait no longer,
-// and what was established is looked at, with a jitter that keeps a thousand routers apart.
+// CtrlEvent implements Registry. When a controller connects, reconnects or becomes the leader, auditing starts.
+// With the reliability cure, pending retries and the next audit also move forward, with jitter so that a thousand
+// routers do not act at once.
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if ev == core.Disconnected {
 		return
 	}
-	if r.askAt == sim.Never {
-		r.askIn(r.env.Params().SettleCheck)
+	if r.auditAt == sim.Never {
+		r.scheduleAudit(r.env.Params().SettleCheck)
 	}
 	if !r.reliable {
 		return
 	}
 	r.misses = 0
-	if in := r.jitter(r.env.Params().ReestablishWait); r.env.Now().Add(in) < r.askAt {
-		r.askIn(in)
+	if in := r.jitter(r.env.Params().ReestablishWait); r.env.Now().Add(in) < r.auditAt {
+		r.scheduleAudit(in)
 	}
-	r.hasten()
+	r.shortenBackoffs()
 }
 
-// Expire implements Registry.
+// Expire implements Registry. It handles the timer for decisions, timeouts or the audit, and then sends whatever
+// is queued.
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case flushTimer:
 		r.flushAt = sim.Never
-		r.flush()
+		r.flushDecisions()
 	case dueTimer:
 		r.dueAt = sim.Never
-		r.overdue()
-	case askTimer:
-		r.askAt = sim.Never
-		r.ask()
+		r.handleDue()
+	case auditTimer:
+		r.auditAt = sim.Never
+		r.startAudit()
 	}
-	r.pump()
+	r.sendQueued()
 }
 
 // Run implements Registry: it uses no pool.
@@ -240,11 +246,11 @@ func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model
 }
 
 func (r *registry) find(id model.TermID) (int, bool) {
-	return slices.BinarySearchFunc(r.terms, id, func(t *claim, id model.TermID) int { return cmp.Compare(t.id, id) })
+	return slices.BinarySearchFunc(r.terms, id, func(t *entry, id model.TermID) int { return cmp.Compare(t.id, id) })
 }
 
-// set changes the state of an entry.
-func (r *registry) set(t *claim, state model.State, why model.Code) {
+// setState changes the state of an entry.
+func (r *registry) setState(t *entry, state model.State, why model.Code) {
 	if t.state == state {
 		return
 	}
@@ -254,11 +260,11 @@ func (r *registry) set(t *claim, state model.State, why model.Code) {
 	t.state = state
 }
 
-// leave takes an entry out of the registry.
-func (r *registry) leave(t *claim, why model.Code) {
+// removeEntry takes an entry out of the registry.
+func (r *registry) removeEntry(t *entry, why model.Code) {
 	i, found := r.find(t.id)
 	sim.Assert(found && r.terms[i] == t, "terminator %d is not in the registry", t.id)
 	r.terms = slices.Delete(r.terms, i, i+1)
-	r.set(t, model.Absent, why)
+	r.setState(t, model.Absent, why)
 	t.gone = true
 }

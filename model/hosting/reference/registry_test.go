@@ -119,22 +119,22 @@ func (s *shared) list() *model.RowList {
 // and the timer that ends that must be armed.
 func (r *registry) awake() error {
 	for _, t := range r.terms {
-		under := t.fresh || t.queued
-		for _, o := range r.ops {
+		under := t.undecided || t.queued
+		for _, o := range r.inflight {
 			under = under || o.req == t.req
 		}
 		switch {
 		case t.state != model.Establishing && t.state != model.Deleting:
-		case !under && t.at == sim.Never:
+		case !under && t.retryAt == sim.Never:
 			return fmt.Errorf("terminator %d is %s and nothing will wake it", t.id, t.state)
-		case t.at != sim.Never && (r.dueAt == sim.Never || r.dueAt > t.at):
-			return fmt.Errorf("terminator %d waits until %s and the timer is at %s", t.id, t.at, r.dueAt)
+		case t.retryAt != sim.Never && (r.dueAt == sim.Never || r.dueAt > t.retryAt):
+			return fmt.Errorf("terminator %d waits until %s and the timer is at %s", t.id, t.retryAt, r.dueAt)
 		}
 	}
 	switch {
-	case len(r.ops) > 0 && (r.dueAt == sim.Never || r.dueAt > r.ops[0].end):
-		return fmt.Errorf("a request ends at %s and the timer is at %s", r.ops[0].end, r.dueAt)
-	case len(r.ops) == 0 && r.creates.len()+r.removes.len()+len(r.decided) > 0 && r.flushAt == sim.Never:
+	case len(r.inflight) > 0 && (r.dueAt == sim.Never || r.dueAt > r.inflight[0].end):
+		return fmt.Errorf("a request ends at %s and the timer is at %s", r.inflight[0].end, r.dueAt)
+	case len(r.inflight) == 0 && r.creates.len()+r.removes.len()+len(r.decided) > 0 && r.flushAt == sim.Never:
 		return fmt.Errorf("%d decisions, %d creates and %d removes wait for nothing", len(r.decided), r.creates.len(),
 			r.removes.len())
 	}
@@ -207,9 +207,9 @@ func ordeal(without model.Cures, seed sim.Seed) error {
 	return nil
 }
 
-// TestReferenceOrdeal: whatever is late, lost or overtaken, the reference comes to what it should, and at every moment
+// TestReferenceConvergesUnderLossAndReordering: whatever is late, lost or overtaken, the reference comes to what it should, and at every moment
 // something is armed that will wake what is not settled.
-func TestReferenceOrdeal(t *testing.T) {
+func TestReferenceConvergesUnderLossAndReordering(t *testing.T) {
 	for seed := range sim.Seed(50) {
 		if err := ordeal(0, seed+1); err != nil {
 			t.Fatalf("seed %d: %v", seed+1, err)
@@ -217,8 +217,8 @@ func TestReferenceOrdeal(t *testing.T) {
 	}
 }
 
-// TestNaiveOrdeal: all corners audit, so all heal once every answer comes in time. They differ in how they get there.
-func TestNaiveOrdeal(t *testing.T) {
+// TestEveryVariantConvergesOnceRepliesArrive: all corners audit, so all heal once every answer comes in time. They differ in how they get there.
+func TestEveryVariantConvergesOnceRepliesArrive(t *testing.T) {
 	for without := model.Cures(1); without <= model.AllCures; without++ {
 		for seed := range sim.Seed(2) {
 			if err := ordeal(without, seed+1); err != nil {
@@ -228,8 +228,8 @@ func TestNaiveOrdeal(t *testing.T) {
 	}
 }
 
-// TestReferenceEdit: to close and host in one instant is one create, and the terminator is never on its way out.
-func TestReferenceEdit(t *testing.T) {
+// TestCloseAndHostInOneInstantIsOneCreate: to close and host in one instant is one create, and the terminator is never on its way out.
+func TestCloseAndHostInOneInstantIsOneCreate(t *testing.T) {
 	s := newShared(0, 1)
 	f, key := s.f, core.Key{Service: 1}
 	f.Leader = 1
@@ -248,8 +248,8 @@ func TestReferenceEdit(t *testing.T) {
 	}
 }
 
-// TestReferenceOldNews: an audit answered from before what the router has seen is not acted on; one that is as new is.
-func TestReferenceOldNews(t *testing.T) {
+// TestStaleAuditReplyIsIgnored: an audit answered from before what the router has seen is not acted on; one that is as new is.
+func TestStaleAuditReplyIsIgnored(t *testing.T) {
 	for _, c := range []struct {
 		without model.Cures
 		index   uint64 // of an answer that knows no rows; the row was created at 1
@@ -262,7 +262,7 @@ func TestReferenceOldNews(t *testing.T) {
 		f.At(1000, func() { f.Reg.Host(core.Key{Service: 1}) })
 		f.At(4000, func() {
 			r := f.Reg.(*registry)
-			r.ask()
+			r.startAudit()
 			r.AuditReply(1, &model.Msg{Kind: model.AuditReply, Req: r.audit, Index: c.index, Body: &model.RowList{}})
 		})
 		f.Run(sim.Time(4500 * sim.Millisecond))
@@ -273,9 +273,9 @@ func TestReferenceOldNews(t *testing.T) {
 	}
 }
 
-// TestReferenceLateAnswer: an answer to a decision that was overruled changes nothing; one to the newest decision
+// TestOnlyRepliesToNewestDecisionCount: an answer to a decision that was overruled changes nothing; one to the newest decision
 // counts even after its request was given up.
-func TestReferenceLateAnswer(t *testing.T) {
+func TestOnlyRepliesToNewestDecisionCount(t *testing.T) {
 	s := newShared(0, 1)
 	f, key := s.f, core.Key{Service: 1}
 	f.Answer = nil

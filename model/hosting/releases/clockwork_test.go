@@ -285,8 +285,8 @@ func caches() []clock {
 	}
 }
 
-// TestClockwork: releases and cases without a recording do what their constants say.
-func TestClockwork(t *testing.T) {
+// TestTimingMatchesConstants: releases and cases without a recording do what their constants say.
+func TestTimingMatchesConstants(t *testing.T) {
 	for _, c := range clocks() {
 		for _, release := range c.releases {
 			t.Run(fmt.Sprintf("%s/%d", c.name, release), func(t *testing.T) {
@@ -328,7 +328,7 @@ func lines(f *hostingtest.Router, like string) string {
 }
 
 // A router that starts again with the cache it saved asks for the rows it has; ziti-1.8.0 saves none (B28).
-func TestIDCache(t *testing.T) {
+func TestRestartReusesCachedIDs(t *testing.T) {
 	for release, want := range map[model.Release]int{
 		model.Ziti100: 0, model.Ziti110: 0, model.Ziti118: 0, model.Ziti140Pre: 0, model.Ziti140: 1, model.Ziti180: 0,
 		model.Ziti210: 0,
@@ -359,7 +359,7 @@ func TestIDCache(t *testing.T) {
 }
 
 // The wait after the first failure is 5 s, half up or down (cenkalti/backoff, RandomizationFactor 0.5).
-func TestJitter(t *testing.T) {
+func TestFirstBackoffHasJitter(t *testing.T) {
 	for _, release := range blocking {
 		low, high := sim.Never, sim.Time(0)
 		for seed := sim.Seed(1); seed <= 400; seed++ {

@@ -29,9 +29,9 @@ func established(release model.Release, seed sim.Seed, n int) *hostingtest.Route
 	return f
 }
 
-// TestFreedWorker: a worker whose remove has failed takes the next job before the run loop queues the retry. So there is
+// TestWorkerTakesNextJobBeforeRetryIsQueued: a worker whose remove has failed takes the next job before the run loop queues the retry. So there is
 // one job in the queue, never two, and no second worker starts.
-func TestFreedWorker(t *testing.T) {
+func TestWorkerTakesNextJobBeforeRetryIsQueued(t *testing.T) {
 	for _, release := range loops {
 		f := established(release, 1, 2)
 		f.At(20_000, func() { f.Reg.Close(core.Key{Service: 1}) })
@@ -44,9 +44,9 @@ func TestFreedWorker(t *testing.T) {
 	}
 }
 
-// TestFailTogether: two removes fail at the same instant. If the first worker has no other job, it blocks, and the run
+// TestSimultaneousFailuresAreBatched: two removes fail at the same instant. If the first worker has no other job, it blocks, and the run
 // loop queues each terminator by itself. If it has one, the loop comes later, and finds both.
-func TestFailTogether(t *testing.T) {
+func TestSimultaneousFailuresAreBatched(t *testing.T) {
 	for _, release := range loops {
 		for _, c := range []struct {
 			queued bool
@@ -83,9 +83,9 @@ func TestFailTogether(t *testing.T) {
 	}
 }
 
-// TestChannelClosed: when a channel is closed for good, the removes that wait for a reply over it fail at once. After a
+// TestClosedChannelFailsWaitingRemoves: when a channel is closed for good, the removes that wait for a reply over it fail at once. After a
 // mere loss of the connection they wait for their timeout.
-func TestChannelClosed(t *testing.T) {
+func TestClosedChannelFailsWaitingRemoves(t *testing.T) {
 	for _, release := range loops {
 		f := established(release, 1, 1)
 		f.At(20_000, func() { f.Reg.Close(core.Key{Service: 1}) })

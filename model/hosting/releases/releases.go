@@ -11,7 +11,7 @@ import (
 	"gyre/model/hosting/sessions"
 )
 
-// New returns the registry of a release. Boot must be the first call to it.
+// New returns the hosting registry of the generation that a release belongs to. Boot must be the first call to it.
 func New(release model.Release, env core.Env) core.Registry {
 	switch {
 	case release == model.Ideal:

@@ -17,9 +17,9 @@ func all() []model.Release {
 	return list
 }
 
-// TestSoak: no assertion fails, every job ends, the same seed does the same, and from ziti-1.4.0-pre on a registry
+// TestRandomEventsConvergeDeterministically: no assertion fails, every job ends, the same seed does the same, and from ziti-1.4.0-pre on a registry
 // comes to rest with what it should host established and nothing else left.
-func TestSoak(t *testing.T) {
+func TestRandomEventsConvergeDeterministically(t *testing.T) {
 	params := model.DefaultParams()
 	params.RecentlyRemoved = 10 * sim.Second // as in playMachine
 	for _, release := range all() {

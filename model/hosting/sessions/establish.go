@@ -11,31 +11,32 @@ import (
 // establishWithRetry holds its goroutine until the terminator is created, closed or given up.
 func (r *registry) establishWithRetry(f *fiber) {
 	if f.t.closed {
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
 	f.start = r.env.Now()
 	f.interval = r.env.Params().RetryFirst
-	r.attempt(f)
+	r.attemptCreate(f)
 }
 
-// attempt makes one attempt to create the terminator. OpenZiti checks whether it was closed only after an attempt has
+// attemptCreate makes one attempt to create the terminator. OpenZiti checks whether it was closed only after an attempt has
 // failed, so it may ask for a closed terminator once more (B09).
-func (r *registry) attempt(f *fiber) {
+func (r *registry) attemptCreate(f *fiber) {
 	if f.t.created {
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
 	f.ctrl = r.env.AnyController()
 	if f.ctrl == 0 {
-		r.failed(f)
+		r.retryOrGiveUp(f)
 		return
 	}
-	f.end = r.env.Now().Add(r.env.Params().RequestTimeout)
+	f.deadline = r.env.Now().Add(r.env.Params().RequestTimeout)
 	r.sendCreate(f)
 }
 
-// sendCreate sends the request, once there is room in the channel's queue.
+// sendCreate sends the fiber's create request and then waits for the created signal. If the channel's queue is
+// full it polls for room; any other send error fails the attempt.
 func (r *registry) sendCreate(f *fiber) {
 	t := f.t
 	switch r.env.Send(f.ctrl, model.Msg{
@@ -45,9 +46,9 @@ func (r *registry) sendCreate(f *fiber) {
 	case model.OK:
 		r.waitForCreated(f)
 	case model.TooBusy:
-		r.wait(f, sending, min(core.SendPoll, f.end.Sub(r.env.Now())))
+		r.block(f, sending, min(core.SendPoll, f.deadline.Sub(r.env.Now())))
 	default:
-		r.failed(f)
+		r.retryOrGiveUp(f)
 	}
 }
 
@@ -55,16 +56,16 @@ func (r *registry) sendCreate(f *fiber) {
 func (r *registry) waitForCreated(f *fiber) {
 	t := f.t
 	if t.created {
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
 	if t.signal {
 		t.signal = false
-		r.failed(f)
+		r.retryOrGiveUp(f)
 		return
 	}
 	t.waiting = append(t.waiting, f)
-	r.wait(f, awaiting, r.env.Params().CreatedWait)
+	r.block(f, awaiting, r.env.Params().CreatedWait)
 }
 
 // notifyCreated signals one receiver, or leaves the signal for the next.
@@ -75,26 +76,27 @@ func (r *registry) notifyCreated(t *term) {
 	}
 	f := t.waiting[0]
 	r.disarm(f)
-	r.awaited(f)
+	r.endCreatedWait(f)
 }
 
-// awaited ends the wait for the created signal, which came or timed out. In both cases the flag decides.
-func (r *registry) awaited(f *fiber) {
+// endCreatedWait ends the wait for the created signal, which came or timed out. In both cases the flag decides.
+func (r *registry) endCreatedWait(f *fiber) {
 	t := f.t
 	i := slices.Index(t.waiting, f)
 	t.waiting = slices.Delete(t.waiting, i, i+1)
 	if t.created {
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
-	r.failed(f)
+	r.retryOrGiveUp(f)
 }
 
-// failed waits before the next attempt: exponential backoff with jitter. When all attempts together would take longer
-// than 15 minutes, the router gives the terminator up. Then only a reconnect of some controller starts over (B08).
-func (r *registry) failed(f *fiber) {
+// retryOrGiveUp handles a failed create attempt with exponential backoff and jitter, unless the terminator was
+// closed. When all attempts together would take longer than 15 minutes, the router gives the terminator up, and
+// only a reconnect of some controller starts over (B08).
+func (r *registry) retryOrGiveUp(f *fiber) {
 	if f.t.closed {
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
 	p := r.env.Params()
@@ -104,10 +106,10 @@ func (r *registry) failed(f *fiber) {
 		r.env.Note(model.Msg{
 			Kind: model.NoteGaveUp, Term: f.t.id, Service: f.t.key.Service, N: f.t.key.Index,
 		})
-		r.end(f)
+		r.endFiber(f)
 		return
 	}
-	r.wait(f, backingOff, span)
+	r.block(f, backingOff, span)
 }
 
 // jittered draws a span around the given one.
@@ -116,8 +118,9 @@ func (r *registry) jittered(span sim.Duration) sim.Duration {
 	return r.env.Draw().Between(span-delta, span+delta)
 }
 
-// unlimited is B14: a create starts at once instead of waiting for a worker of the pool.
-func (r *registry) unlimited(f *fiber) bool {
+// maybeBypassPool models B14: it starts a create at once, without waiting for a worker of the pool. It reports
+// whether the bug is on.
+func (r *registry) maybeBypassPool(f *fiber) bool {
 	if !r.env.Bug(model.B14) {
 		return false
 	}

@@ -8,29 +8,29 @@ import (
 	"gyre/sim"
 )
 
-// fiber is a goroutine of OpenZiti: what it does, and where it is blocked.
+// A fiber models one of OpenZiti's goroutines as a state machine: what it does, and where it is blocked.
 type fiber struct {
 	serial   uint64
-	what     what
+	kind     fiberKind
 	t        *term
 	job      model.Msg // of the pool; Kind 0: a goroutine of its own
 	stage    stage
 	timer    uint32
 	at       sim.Time     // when timer fires; Never: not armed
-	end      sim.Time     // when a send or a request times out
+	deadline sim.Time     // when a send or a request times out
 	start    sim.Time     // of the backoff
 	interval sim.Duration // of the backoff, before jitter
 	ctrl     sim.NodeID
 	req      uint64
 }
 
-// what is what a fiber does.
-type what uint8
+// fiberKind says which OpenZiti function a fiber runs.
+type fiberKind uint8
 
 const (
-	establish what = iota // establishTerminatorWithRetry
-	callback              // remove, then go on: see removed
-	remove                // Close: its removal
+	establish fiberKind = iota // establishTerminatorWithRetry
+	callback                   // remove, then go on: see removed
+	remove                     // Close: its removal
 )
 
 // stage is where a fiber is blocked.
@@ -44,10 +44,10 @@ const (
 	backingOff              // the next attempt
 )
 
-// fiber makes a goroutine.
-func (r *registry) fiber(what what, t *term) *fiber {
-	r.begun++
-	f := &fiber{serial: r.begun, what: what, t: t, at: sim.Never}
+// newFiber makes a goroutine.
+func (r *registry) newFiber(kind fiberKind, t *term) *fiber {
+	r.lastFiber++
+	f := &fiber{serial: r.lastFiber, kind: kind, t: t, at: sim.Never}
 	r.fibers = append(r.fibers, f)
 	return f
 }
@@ -57,14 +57,14 @@ func (r *registry) spawn(f *fiber) {
 	r.env.Go(model.Msg{Kind: model.Task, Aux: fiberTask, Req: f.serial, Term: f.t.id})
 }
 
-// pool makes a fiber a job of the worker pool.
-func (r *registry) pool(f *fiber) {
+// makePoolJob makes a fiber a job of the worker pool.
+func (r *registry) makePoolJob(f *fiber) {
 	f.job = model.Msg{Kind: model.Task, Aux: fiberTask, Req: f.serial, Term: f.t.id}
 }
 
-// end ends a goroutine, and frees its worker.
-func (r *registry) end(f *fiber) {
-	i, _ := r.position(f.serial)
+// endFiber ends a goroutine, and frees its worker.
+func (r *registry) endFiber(f *fiber) {
+	i, _ := r.findFiber(f.serial)
 	r.fibers = slices.Delete(r.fibers, i, i+1)
 	r.timers.Give(f.timer)
 	if f.job.Kind != 0 {
@@ -72,7 +72,8 @@ func (r *registry) end(f *fiber) {
 	}
 }
 
-func (r *registry) wait(f *fiber, stage stage, span sim.Duration) {
+// block blocks a fiber in a stage for at most span.
+func (r *registry) block(f *fiber, stage stage, span sim.Duration) {
 	f.stage = stage
 	f.timer = r.timers.Of(f, f.timer)
 	f.at = r.env.Now().Add(span)
@@ -86,28 +87,29 @@ func (r *registry) disarm(f *fiber) {
 	}
 }
 
-// fiberExpired takes the timer of a fiber.
+// fiberExpired resumes the fiber whose timer has fired. Depending on where it was blocked, it makes the next
+// attempt, tries again to send, or treats its request as timed out.
 func (r *registry) fiberExpired(timer uint32) {
 	f := r.timers.Owner(timer)
 	f.at = sim.Never
 	switch {
 	case f.stage == backingOff:
-		r.attempt(f)
+		r.attemptCreate(f)
 	case f.stage == awaiting:
-		r.awaited(f)
-	case f.what == establish && r.env.Now() < f.end:
+		r.endCreatedWait(f)
+	case f.kind == establish && r.env.Now() < f.deadline:
 		r.sendCreate(f)
-	case f.what == establish:
-		r.failed(f)
-	case f.stage == sending && r.env.Now() < f.end:
+	case f.kind == establish:
+		r.retryOrGiveUp(f)
+	case f.stage == sending && r.env.Now() < f.deadline:
 		r.sendRemove(f)
 	default:
-		r.removed(f)
+		r.finishRemove(f)
 	}
 }
 
-// position finds a fiber by its serial.
-func (r *registry) position(serial uint64) (int, bool) {
+// findFiber finds a fiber by its serial.
+func (r *registry) findFiber(serial uint64) (int, bool) {
 	return slices.BinarySearchFunc(r.fibers, serial, func(f *fiber, serial uint64) int {
 		return cmp.Compare(f.serial, serial)
 	})

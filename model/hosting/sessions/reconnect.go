@@ -8,11 +8,11 @@ import (
 	"gyre/sim"
 )
 
-// runner is the goroutine that re-establishes after a reconnect (ReestablishmentRunner).
-type runner struct {
+// reestablishRunner is the goroutine that recreates terminators after a reconnect (ReestablishmentRunner).
+type reestablishRunner struct {
 	notified bool     // notifyReconnect, a channel of one, is full
 	busy     bool     // a round is in progress
-	at       sim.Time // when it goes on; Never: it waits for notice
+	resumeAt sim.Time // when it goes on; Never: it waits for notice
 	list     []*term  // what it has still to look at
 	next     *fiber   // made, and waiting for room in the pool's queue
 }
@@ -33,15 +33,15 @@ func (r *registry) CtrlEvent(ev core.Event, ctrl sim.NodeID) {
 func (r *registry) handleReconnect() {
 	for _, t := range r.terms {
 		t.created = false
-		r.show(t, model.WhyReconnect)
+		r.noteState(t, model.WhyReconnect)
 	}
 	r.notified = true
-	r.round()
+	r.maybeStartRound()
 }
 
-// round starts a round of the runner with the terminators of now. It waits first, so that controllers can validate
-// them.
-func (r *registry) round() {
+// maybeStartRound starts a round of the runner over the current terminators, if one was requested and none is in
+// progress. The round begins with a delay, so that controllers can validate them.
+func (r *registry) maybeStartRound() {
 	if r.busy || !r.notified {
 		return
 	}
@@ -52,13 +52,15 @@ func (r *registry) round() {
 }
 
 func (r *registry) runnerWait(span sim.Duration) {
-	r.at = r.env.Now().Add(span)
+	r.resumeAt = r.env.Now().Add(span)
 	r.env.Arm(runnerTimer, span)
 }
 
-// runnerExpired queues a create for each terminator that is neither created nor closed.
+// runnerExpired continues a round after its delay: it queues a create for each terminator that is neither created
+// nor closed. If the pool's queue is full it keeps the fiber in next and polls for room. At the end it starts
+// another round if one was requested.
 func (r *registry) runnerExpired() {
-	r.at = sim.Never
+	r.resumeAt = sim.Never
 	if r.next == nil {
 		r.list = slices.DeleteFunc(r.list, func(t *term) bool { return t.created || t.closed })
 		r.shuffle()
@@ -70,12 +72,12 @@ func (r *registry) runnerExpired() {
 			if t.created || t.closed {
 				continue
 			}
-			r.next = r.fiber(establish, t)
-			if r.unlimited(r.next) {
+			r.next = r.newFiber(establish, t)
+			if r.maybeBypassPool(r.next) {
 				r.next = nil
 				continue
 			}
-			r.pool(r.next)
+			r.makePoolJob(r.next)
 		}
 		if !r.env.Queue(r.next.job) {
 			r.runnerWait(core.SendPoll)
@@ -84,7 +86,7 @@ func (r *registry) runnerExpired() {
 		r.next = nil
 	}
 	r.busy = false
-	r.round()
+	r.maybeStartRound()
 }
 
 // shuffle draws the order of the round. OpenZiti takes its list from a map, in any order. The order matters only if
@@ -106,7 +108,7 @@ func (r *registry) Valid(id model.TermID) bool {
 		return false
 	}
 	t.created = true
-	r.show(t, model.WhyValidated)
+	r.noteState(t, model.WhyValidated)
 	return true
 }
 
@@ -125,16 +127,17 @@ func (r *registry) sweep() {
 	r.terms = slices.DeleteFunc(r.terms, func(t *term) bool {
 		if t.closed {
 			t.gone = true
-			r.show(t, model.WhyClose)
+			r.noteState(t, model.WhyClose)
 		}
 		return t.closed
 	})
 }
 
-// Canon implements sim.Canonical.
+// Canon implements sim.Canonical. It writes the registry's state fingerprint: timers, queued calls, terminators,
+// fibers, sessions and the runner.
 func (r *registry) Canon(c *sim.Canon) {
 	c.When("minute", core.NextTick(r.boot, r.env.Now(), r.env.Params().StaleSweep))
-	for _, at := range []sim.Time{r.callAt, r.at, r.sweepAt} {
+	for _, at := range []sim.Time{r.callAt, r.resumeAt, r.sweepAt} {
 		core.CanonTime(c, "", at)
 	}
 	c.Int("calls", int64(len(r.calls)))
@@ -165,11 +168,12 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
+// canonTerm writes the state fingerprint of one terminator.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.key.Service))
 	c.Int("", int64(t.key.Index))
-	c.Kind(uint64(t.shown), t.shown.String())
+	c.Kind(uint64(t.notedState), t.notedState.String())
 	c.Flag("created", t.created)
 	c.Flag("closed", t.closed)
 	if r.tracksSessions {
@@ -183,18 +187,19 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Int("removing", int64(t.removing))
 }
 
+// canonFiber writes the state fingerprint of one fiber, with only the times that its stage uses.
 func (r *registry) canonFiber(c *sim.Canon, f *fiber) {
 	r.canonTerm(c, f.t)
-	c.Int("what", int64(f.what))
+	c.Int("what", int64(f.kind))
 	c.Int("stage", int64(f.stage))
 	c.Flag("pool", f.job.Kind != 0)
 	c.Int("turn", int64(slices.Index(f.t.waiting, f)))
 	core.CanonTime(c, "at", f.at)
 	if f.stage == sending {
-		core.CanonTime(c, "end", f.end)
+		core.CanonTime(c, "end", f.deadline)
 		c.Node("ctrl", f.ctrl)
 	}
-	if f.what == establish && f.stage != ready {
+	if f.kind == establish && f.stage != ready {
 		core.CanonTime(c, "start", f.start)
 		c.Span("interval", f.interval)
 	}

@@ -22,28 +22,28 @@ type registry struct {
 	caller *fiber             // the call in progress blocks the listener
 	callAt sim.Time           // when it looks for room in the pool's queue again; Never: it does not
 
-	timers  core.Timers[fiber]
-	fibers  []*fiber          // ascending by serial
-	replies map[uint64]*fiber // by request, who waits for the reply to a removal
-	begun   uint64            // serial of the newest
+	timers    core.Timers[fiber]
+	fibers    []*fiber          // ascending by serial
+	replies   map[uint64]*fiber // by request, who waits for the reply to a removal
+	lastFiber uint64            // serial of the newest
 
 	sessionState
-	runner
+	reestablishRunner
 	sweepAt sim.Time // when closed entries leave the map; Never: there are none
 }
 
 // term is a tunnelTerminator.
 type term struct {
-	id       model.TermID
-	key      core.Key
-	created  bool
-	closed   bool
-	onClose  onClose     // closeCallback
-	signal   bool        // notifyCreated, a channel of one, is full
-	waiting  []*fiber    // receivers of it, in order of arrival
-	removing int         // how many removals are under way
-	shown    model.State // as last noted
-	gone     bool        // from the map
+	id         model.TermID
+	key        core.Key
+	created    bool
+	closed     bool
+	onClose    onClose     // closeCallback
+	signal     bool        // notifyCreated, a channel of one, is full
+	waiting    []*fiber    // receivers of it, in order of arrival
+	removing   int         // how many removals are under way
+	notedState model.State // as last noted
+	gone       bool        // from the map
 }
 
 // call is a call of the service listener.
@@ -57,7 +57,7 @@ const (
 	callTimer uint32 = iota
 	runnerTimer
 	sweepTimer
-	askTimer
+	validationTimer
 	fiberTimers
 )
 
@@ -69,7 +69,7 @@ func New(release model.Release, env core.Env) core.Registry {
 	return &registry{
 		profile: profileOf(release), env: env, hosted: map[core.Key]*term{}, replies: map[uint64]*fiber{},
 		timers: core.Timers[fiber]{Base: fiberTimers}, callAt: sim.Never,
-		sessionState: sessionState{bound: map[model.ServiceID]uint64{}}, runner: runner{at: sim.Never},
+		sessionState: sessionState{bound: map[model.ServiceID]uint64{}}, reestablishRunner: reestablishRunner{resumeAt: sim.Never},
 		sweepAt: sim.Never,
 	}
 }
@@ -78,18 +78,19 @@ func New(release model.Release, env core.Env) core.Registry {
 func (r *registry) Boot(map[core.Key]model.TermID) { r.boot = r.env.Now() }
 
 // Host implements Registry.
-func (r *registry) Host(key core.Key) { r.call(call{key: key}) }
+func (r *registry) Host(key core.Key) { r.enqueueCall(call{key: key}) }
 
 // Close implements Registry.
-func (r *registry) Close(key core.Key) { r.call(call{close: true, key: key}) }
+func (r *registry) Close(key core.Key) { r.enqueueCall(call{close: true, key: key}) }
 
-// call makes a call when those before it have returned: the service listener is one goroutine.
-func (r *registry) call(c call) {
+// enqueueCall runs a call once those before it have returned, because the service listener is one goroutine.
+func (r *registry) enqueueCall(c call) {
 	r.calls = append(r.calls, c)
-	r.callOn()
+	r.runQueuedCalls()
 }
 
-func (r *registry) callOn() {
+// runQueuedCalls runs queued calls in order until one blocks.
+func (r *registry) runQueuedCalls() {
 	for r.caller == nil && len(r.calls) > 0 {
 		c := r.calls[0]
 		r.calls = r.calls[1:]
@@ -101,18 +102,19 @@ func (r *registry) callOn() {
 	}
 }
 
-// host is HostService: every call makes a terminator with an id of its own.
+// host models HostService. Every call adds a terminator with a new id and queues its creation in the worker pool;
+// while the pool's queue is full, the service listener blocks.
 func (r *registry) host(key core.Key) {
 	r.serial++
 	t := &term{id: model.NewTermID(r.env.Self(), r.env.Life(), r.serial), key: key}
 	r.terms = append(r.terms, t)
 	r.hosted[key] = t
-	r.show(t, model.WhyHost)
-	f := r.fiber(establish, t)
-	if r.unlimited(f) {
+	r.noteState(t, model.WhyHost)
+	f := r.newFiber(establish, t)
+	if r.maybeBypassPool(f) {
 		return
 	}
-	r.pool(f)
+	r.makePoolJob(f)
 	if !r.env.Queue(f.job) {
 		r.caller = f
 		r.callLater()
@@ -132,11 +134,12 @@ func (r *registry) callExpired() {
 		return
 	}
 	r.caller = nil
-	r.callOn()
+	r.runQueuedCalls()
 }
 
-// CreateReply implements Registry (HandleTunnelResponse). Controllers of these releases answer only when a create
-// succeeded.
+// CreateReply implements Registry (HandleTunnelResponse). It marks the terminator as created, ties it to the
+// session that the reply names, and wakes a waiting fiber. Controllers of these releases reply only to a
+// successful create.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	t := r.find(m.Term)
 	if t == nil || m.Code != model.OK {
@@ -147,8 +150,8 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	}
 	if !t.created {
 		t.created = true
-		r.show(t, model.WhyCreated)
-		t.onClose = r.listen(m.Token, t)
+		r.noteState(t, model.WhyCreated)
+		t.onClose = r.addSessionListener(m.Token, t)
 	}
 	r.notifyCreated(t)
 }
@@ -156,11 +159,11 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 // RemoveReply implements Registry. A failure is only logged. A reply after the timeout is dropped.
 func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 	if f := r.replies[m.Req]; f != nil {
-		r.removed(f)
+		r.finishRemove(f)
 	}
 }
 
-// Expire implements Registry.
+// Expire implements Registry. It dispatches one of the registry's own timers, or else that of a fiber.
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case callTimer:
@@ -169,24 +172,24 @@ func (r *registry) Expire(timer uint32) {
 		r.runnerExpired()
 	case sweepTimer:
 		r.sweep()
-	case askTimer:
-		r.askExpired()
+	case validationTimer:
+		r.runDueValidations()
 	default:
 		r.fiberExpired(timer)
 	}
 }
 
 // Run implements Registry: a worker of the pool has the job.
-func (r *registry) Run(job model.Msg) { r.begin(job.Req) }
+func (r *registry) Run(job model.Msg) { r.startFiber(job.Req) }
 
 // Task implements Registry: a goroutine of its own starts.
-func (r *registry) Task(task model.Msg) { r.begin(task.Req) }
+func (r *registry) Task(task model.Msg) { r.startFiber(task.Req) }
 
-func (r *registry) begin(serial uint64) {
-	i, found := r.position(serial)
+func (r *registry) startFiber(serial uint64) {
+	i, found := r.findFiber(serial)
 	sim.Assert(found && r.fibers[i].stage == ready, "fiber %d cannot start", serial)
-	if f := r.fibers[i]; f.what == callback {
-		r.remove(f, model.WhySession)
+	if f := r.fibers[i]; f.kind == callback {
+		r.startRemove(f, model.WhySession)
 	} else {
 		r.establishWithRetry(f)
 	}
@@ -198,7 +201,7 @@ func (r *registry) IDCache() map[core.Key]model.TermID { return nil }
 // Entries implements Registry.
 func (r *registry) Entries(visit func(id model.TermID, key core.Key, state model.State)) {
 	for _, t := range r.terms {
-		visit(t.id, t.key, t.shown)
+		visit(t.id, t.key, t.notedState)
 	}
 }
 
@@ -208,7 +211,7 @@ func (r *registry) Look(id model.TermID) (core.Looks, bool) {
 	if t == nil {
 		return core.Looks{}, false
 	}
-	return core.Looks{State: t.shown, Created: t.created, Closed: t.closed}, true
+	return core.Looks{State: t.notedState, Created: t.created, Closed: t.closed}, true
 }
 
 func (r *registry) find(id model.TermID) *term {
@@ -221,17 +224,17 @@ func (r *registry) find(id model.TermID) *term {
 	return r.terms[i]
 }
 
-// show notes the state of a terminator if it has changed.
-func (r *registry) show(t *term, why model.Code) {
+// noteState reports t's state to observers if it has changed since the last report.
+func (r *registry) noteState(t *term, why model.Code) {
 	state := t.state()
-	if state == t.shown {
+	if state == t.notedState {
 		return
 	}
 	r.env.Note(model.Msg{
 		Kind: model.NoteState, Term: t.id, Service: t.key.Service, N: t.key.Index,
-		From: t.shown, State: state, Code: why,
+		From: t.notedState, State: state, Code: why,
 	})
-	t.shown = state
+	t.notedState = state
 }
 
 // state derives the state of a terminator from its flags. A closed terminator is being deleted, whatever its created

@@ -47,10 +47,10 @@ func withSessionsOf(release model.Release, params model.Params) *hostingtest.Rou
 	return f
 }
 
-// TestSpin is B01: a second controller does not know the session of the first. So the router removes the terminator and
+// TestUnknownSessionCausesSpin is B01: a second controller does not know the session of the first. So the router removes the terminator and
 // creates it anew. The answer names the same session, which the router remembers as ended, and so on until it forgets.
 // It asks ten seconds after the second controller has connected, and forgets at a whole minute.
-func TestSpin(t *testing.T) {
+func TestUnknownSessionCausesSpin(t *testing.T) {
 	for _, memory := range []sim.Duration{sim.Minute, 0} {
 		params := model.DefaultParams()
 		params.RecentlyRemoved = memory
@@ -74,9 +74,9 @@ func TestSpin(t *testing.T) {
 	}
 }
 
-// TestProfiles: what the fields of a profile row change. A second controller does not know the session, and then the
+// TestProfileFieldsChangeSessionHandling: what the fields of a profile row change. A second controller does not know the session, and then the
 // terminator is closed.
-func TestProfiles(t *testing.T) {
+func TestProfileFieldsChangeSessionHandling(t *testing.T) {
 	for _, c := range []struct {
 		release model.Release
 		bearers int64
@@ -107,8 +107,8 @@ func TestProfiles(t *testing.T) {
 	}
 }
 
-// TestBoundSession: a create names the session that the answer to the last one named.
-func TestBoundSession(t *testing.T) {
+// TestCreateReusesLastSession: a create names the session that the answer to the last one named.
+func TestCreateReusesLastSession(t *testing.T) {
 	f := withSessions(model.DefaultParams())
 	f.At(0, func() { f.Join(1) })
 	f.At(1000, func() { f.Reg.Host(core.Key{Service: 1}) })
@@ -129,7 +129,7 @@ func TestDuplicateListeners(t *testing.T) {
 	f.Run(sim.Time(25 * sim.Second)) // the runner's first round ends at 10 s, its second at 20 s
 	token := model.NewToken(1, 1, 1)
 	r := f.Reg.(*registry)
-	if i, found := r.session(token); !found || len(r.sessions[i].listeners) != 2 || r.sessions[i].uses != 2 {
+	if i, found := r.findSession(token); !found || len(r.sessions[i].listeners) != 2 || r.sessions[i].uses != 2 {
 		t.Fatalf("sessions %+v", r.sessions)
 	}
 	f.Reg.SessionsRemoved(2, []model.Token{token})
@@ -152,16 +152,16 @@ func TestSessionNeverDropped(t *testing.T) {
 		t.Fatalf("sessions %+v", r.sessions)
 	}
 	by := onClose{kind: forgetSession, token: 77}
-	r.forget(&by)
-	r.forget(&by)
+	r.removeSessionListener(&by)
+	r.removeSessionListener(&by)
 	if len(r.sessions) != 1 || !r.recentlyRemoved(77) || len(r.ended) != 1 {
 		t.Errorf("sessions %+v, removed %+v", r.sessions, r.ended)
 	}
 }
 
-// TestUnlimited is B14: all creates are sent at once. Without the bug they wait for a worker, and there is only one
+// TestB14SendsAllCreatesAtOnce is B14: all creates are sent at once. Without the bug they wait for a worker, and there is only one
 // until the first job has ended.
-func TestUnlimited(t *testing.T) {
+func TestB14SendsAllCreatesAtOnce(t *testing.T) {
 	for bugs, want := range map[model.Bugs]int{0: 1, model.BugsOf(model.B14): 40} {
 		f := newRouter(model.Ziti100, 3, model.DefaultParams())
 		f.Bugs = bugs // nobody answers

@@ -20,9 +20,9 @@ func (r *registry) close(key core.Key) {
 	if t.onClose.kind == removeToo {
 		first = callback
 	}
-	r.forget(&t.onClose)
-	r.caller = r.fiber(first, t)
-	r.remove(r.caller, model.WhyClose)
+	r.removeSessionListener(&t.onClose)
+	r.caller = r.newFiber(first, t)
+	r.startRemove(r.caller, model.WhyClose)
 }
 
 // CloseEach implements core.EachCloser: nobody waits for the removals of another.
@@ -32,54 +32,57 @@ func (r *registry) CloseEach(keys []core.Key) {
 	}
 }
 
-// remove is removeTerminator: one request to any controller.
-func (r *registry) remove(f *fiber, why model.Code) {
+// startRemove is removeTerminator: one request to any controller.
+func (r *registry) startRemove(f *fiber, why model.Code) {
 	f.t.removing++
-	r.show(f.t, why)
+	r.noteState(f.t, why)
 	f.ctrl = r.env.AnyController()
 	if f.ctrl == 0 {
-		r.removed(f)
+		r.finishRemove(f)
 		return
 	}
-	f.end = r.env.Now().Add(r.env.Params().RequestTimeout)
+	f.deadline = r.env.Now().Add(r.env.Params().RequestTimeout)
 	r.sendRemove(f)
 }
 
+// sendRemove sends the fiber's remove request and waits for the reply until its deadline. If the channel's queue
+// is full it polls for room; any other send error ends the removal without a retry.
 func (r *registry) sendRemove(f *fiber) {
-	left := f.end.Sub(r.env.Now())
+	left := f.deadline.Sub(r.env.Now())
 	m := model.Msg{Kind: model.RemoveRequest, Req: r.env.NextReq(), Term: f.t.id, Router: r.env.Self()}
 	switch r.env.Send(f.ctrl, m) {
 	case model.OK:
 		f.req = m.Req
 		r.replies[f.req] = f
-		r.wait(f, replying, left)
+		r.block(f, replying, left)
 	case model.TooBusy:
-		r.wait(f, sending, min(core.SendPoll, left))
+		r.block(f, sending, min(core.SendPoll, left))
 	default:
-		r.removed(f)
+		r.finishRemove(f)
 	}
 }
 
-// removed ends a removal, successful or not. The callback of a session that has ended then creates the terminator anew,
-// outside the worker pool. Without sessions it is the callback of a close, which the removal proper follows.
-func (r *registry) removed(f *fiber) {
+// finishRemove continues a fiber after its removal has succeeded or failed. The callback of an ended session
+// recreates the terminator, outside the worker pool. In releases without sessions the callback belongs to a close,
+// and is followed by a second removal. A finished close unblocks the service listener.
+func (r *registry) finishRemove(f *fiber) {
 	r.disarm(f)
 	delete(r.replies, f.req)
 	f.t.removing--
-	if f.what == callback {
+	if f.kind == callback {
 		f.t.created = false
 		if !r.tracksSessions {
-			f.what = remove
-			r.remove(f, model.WhyClose)
+			f.kind = remove
+			r.startRemove(f, model.WhyClose)
 			return
 		}
-		r.show(f.t, model.WhySession)
-		r.end(f)
-		r.spawn(r.fiber(establish, f.t))
+		r.noteState(f.t, model.WhySession)
+		r.endFiber(f)
+		r.spawn(r.newFiber(establish, f.t))
 		return
 	}
-	r.show(f.t, model.WhyClose)
-	r.end(f)
+	r.noteState(f.t, model.WhyClose)
+	r.endFiber(f)
 	r.caller = nil
-	r.callOn()
+	r.runQueuedCalls()
 }

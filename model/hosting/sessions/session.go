@@ -13,15 +13,15 @@ import (
 // sessionState is what the registry and the router's state manager know of edge sessions. The api session that the
 // router has with each controller is left out, because nothing here depends on it.
 type sessionState struct {
-	bound    map[model.ServiceID]uint64 // bindSessions: serial of the session each service was last created with
-	sessions []session                  // ascending by token
-	ended    []endedSession             // recentlyRemovedSessions, ascending by token
-	heard    uint64                     // serial of the newest listener
-	asks     []ask                      // validations to come, ascending by time
+	bound        map[model.ServiceID]uint64 // bindSessions: serial of the session each service was last created with
+	sessions     []session                  // ascending by token
+	ended        []endedSession             // recentlyRemovedSessions, ascending by token
+	lastListener uint64                     // serial of the newest listener
+	validations  []scheduledValidation      // validations to come, ascending by time
 }
 
-// ask is a validation of all sessions by one controller.
-type ask struct {
+// scheduledValidation is a validation of all sessions by one controller.
+type scheduledValidation struct {
 	ctrl sim.NodeID
 	at   sim.Time
 }
@@ -67,10 +67,10 @@ const (
 	removeToo                      // remove the terminator, which is then removed once more
 )
 
-// listen is AddEdgeSessionRemovedListener: from now on t is created anew when its session ends. It returns the close
+// addSessionListener is AddEdgeSessionRemovedListener: from now on t is created anew when its session ends. It returns the close
 // callback of t. If the session is remembered as ended, t is removed and created anew at once. The answer to that
 // create may name the same session, and so on: this is the spin of ziti#1936 (B01).
-func (r *registry) listen(token model.Token, t *term) onClose {
+func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	if !r.tracksSessions {
 		return onClose{kind: removeToo}
 	}
@@ -79,30 +79,30 @@ func (r *registry) listen(token model.Token, t *term) onClose {
 	}
 	if r.recentlyRemoved(token) {
 		r.env.Note(model.Msg{Kind: model.NoteSession, Token: token, Term: t.id, Code: model.WhySession})
-		r.spawn(r.fiber(callback, t))
+		r.spawn(r.newFiber(callback, t))
 		return onClose{kind: nothing}
 	}
-	i, found := r.session(token)
+	i, found := r.findSession(token)
 	if !found {
 		r.sessions = slices.Insert(r.sessions, i, session{token: token})
 	}
-	r.heard++
+	r.lastListener++
 	s := &r.sessions[i]
 	s.uses++
-	s.listeners = append(s.listeners, listener{r.heard, t})
-	return onClose{kind: forgetSession, token: token, serial: r.heard}
+	s.listeners = append(s.listeners, listener{r.lastListener, t})
+	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
-// forget removes the listener that a close callback names, once. If the session is unknown by now, OpenZiti remembers
+// removeSessionListener removes the listener that a close callback names, once. If the session is unknown by now, OpenZiti remembers
 // it as ended just now.
-func (r *registry) forget(by *onClose) {
+func (r *registry) removeSessionListener(by *onClose) {
 	if by.kind != forgetSession {
 		return
 	}
 	by.kind = nothing
-	i, found := r.session(by.token)
+	i, found := r.findSession(by.token)
 	if !found {
-		r.remember(by.token)
+		r.markEnded(by.token)
 		return
 	}
 	s := &r.sessions[i]
@@ -110,20 +110,21 @@ func (r *registry) forget(by *onClose) {
 	s.listeners = slices.DeleteFunc(s.listeners, func(l listener) bool { return l.serial == by.serial })
 }
 
-// SessionsRemoved implements Registry (RemoveEdgeSession). The router believes any controller, not only the one that
-// created the session.
+// SessionsRemoved implements Registry (RemoveEdgeSession). It marks each known session as ended and starts its
+// listeners, which remove and recreate their terminators. The router believes any controller, not only the one
+// that created the session.
 func (r *registry) SessionsRemoved(from sim.NodeID, tokens []model.Token) {
 	for _, token := range tokens {
-		i, found := r.session(token)
+		i, found := r.findSession(token)
 		if !found {
 			continue
 		}
 		listeners := r.sessions[i].listeners
 		r.sessions = slices.Delete(r.sessions, i, i+1)
-		r.remember(token)
+		r.markEnded(token)
 		r.env.Note(model.Msg{Kind: model.NoteSession, Token: token, Peer: from, Code: model.WhySession})
 		for _, l := range listeners {
-			r.spawn(r.fiber(callback, l.t))
+			r.spawn(r.newFiber(callback, l.t))
 		}
 	}
 }
@@ -133,21 +134,21 @@ func (r *registry) SessionsRemoved(from sim.NodeID, tokens []model.Token) {
 // has just started exist by then.
 func (r *registry) validateLater(ctrl sim.NodeID) {
 	span := r.env.Params().ReestablishDelay
-	r.asks = append(r.asks, ask{ctrl, r.env.Now().Add(span)})
-	if len(r.asks) == 1 {
-		r.env.Arm(askTimer, span)
+	r.validations = append(r.validations, scheduledValidation{ctrl, r.env.Now().Add(span)})
+	if len(r.validations) == 1 {
+		r.env.Arm(validationTimer, span)
 	}
 }
 
-// askExpired starts the validations that are due.
-func (r *registry) askExpired() {
+// runDueValidations starts the validations that are due.
+func (r *registry) runDueValidations() {
 	now := r.env.Now()
-	for len(r.asks) > 0 && r.asks[0].at <= now {
-		r.validateSessions(r.asks[0].ctrl)
-		r.asks = r.asks[1:]
+	for len(r.validations) > 0 && r.validations[0].at <= now {
+		r.validateSessions(r.validations[0].ctrl)
+		r.validations = r.validations[1:]
 	}
-	if len(r.asks) > 0 {
-		r.env.Arm(askTimer, r.asks[0].at.Sub(now))
+	if len(r.validations) > 0 {
+		r.env.Arm(validationTimer, r.validations[0].at.Sub(now))
 	}
 }
 
@@ -163,15 +164,15 @@ func (r *registry) validateSessions(ctrl sim.NodeID) {
 	r.env.Send(ctrl, model.Msg{Kind: model.ValidateSessions, Body: &model.TokenList{Tokens: tokens}})
 }
 
-// session finds a session in use.
-func (r *registry) session(token model.Token) (int, bool) {
+// findSession finds a session in use.
+func (r *registry) findSession(token model.Token) (int, bool) {
 	return slices.BinarySearchFunc(r.sessions, token, func(s session, token model.Token) int {
 		return cmp.Compare(s.token, token)
 	})
 }
 
-// remember marks a session as ended now.
-func (r *registry) remember(token model.Token) {
+// markEnded marks a session as ended now.
+func (r *registry) markEnded(token model.Token) {
 	r.ended = slices.DeleteFunc(r.ended, func(s endedSession) bool { return s.token == token || r.forgotten(s) })
 	i, _ := slices.BinarySearchFunc(r.ended, token, func(s endedSession, token model.Token) int {
 		return cmp.Compare(s.token, token)
@@ -192,6 +193,8 @@ func (r *registry) forgotten(s endedSession) bool {
 	return span > 0 && r.env.Now() >= core.NextTick(r.boot, s.at.Add(span-1), heartbeatEvery)
 }
 
+// canonSessions writes the fingerprint of the session state. Ended sessions that the router has forgotten are
+// omitted.
 func (r *registry) canonSessions(c *sim.Canon) {
 	s := &r.sessionState
 	for _, service := range slices.Sorted(maps.Keys(s.bound)) {
@@ -217,7 +220,7 @@ func (r *registry) canonSessions(c *sim.Canon) {
 			c.When("at", out.at)
 		}
 	}
-	for _, ask := range s.asks {
+	for _, ask := range s.validations {
 		c.Node("ask", ask.ctrl)
 		c.When("at", ask.at)
 	}

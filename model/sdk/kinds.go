@@ -7,12 +7,12 @@ import (
 
 // The kinds of SDKs differ in what they do when something closes, and in how long they wait.
 
-// closed handles a bind that a router has ended.
+// handleBindClosed handles a bind that a router has ended.
 //
 // sdk-golang binds again at once, with the session that it has. It looks at the session if it has not done so for half
 // a minute, and takes another one after five seconds if the router says that it must. ziti-sdk-c waits a little, and
 // takes a new session. For ziti-sdk-jvm this is the end of the listener.
-func (h *Host) closed(r *router, b *bind, m *model.Msg) {
+func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	l := h.listenerOf(b.listener)
 	if l == nil {
 		return
@@ -20,46 +20,46 @@ func (h *Host) closed(r *router, b *bind, m *model.Msg) {
 	r.refusals++
 	switch h.plan.Client.Kind {
 	case model.JVMClient:
-		h.end(l, m.Code)
+		h.endListener(l, m.Code)
 	case model.CClient:
-		if !b.connected && h.has(model.ForgetsRefused) {
-			r.given = true
+		if !b.connected && h.hasBug(model.ForgetsRefused) {
+			r.givenUp = true
 			return
 		}
-		r.bindAt = h.now.Add(h.capped(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second))))
-		if b.session == l.session && (b.connected || !h.has(model.KeepsToken)) {
-			l.session, l.at = 0, h.now
+		r.bindAt = h.now.Add(h.capBackoff(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second))))
+		if b.session == l.session && (b.connected || !h.hasBug(model.KeepsToken)) {
+			l.session, l.refreshAt = 0, h.now
 		}
 	default:
 		if h.mends.Has(model.MendPause) {
 			r.bindAt = h.now.Add(tick)
 		}
 		over := m.Code == model.WhySession || m.Flags&model.StartOver != 0
-		if over && b.session == l.session && h.startOverAt == sim.Never && !h.has(model.IgnoresHints) &&
+		if over && b.session == l.session && h.startOverAt == sim.Never && !h.hasBug(model.IgnoresHints) &&
 			!h.bugs.Has(model.B52) {
 			h.startOverAt = h.now.Add(startOverWait)
 			h.out.Arm(timerStartOver, startOverWait)
 		}
-		h.lookAgain()
+		h.refreshSessionsSoon()
 	}
 }
 
-// lookAgain makes an SDK ask about its sessions after it has lost a bind: sdk-golang unless it has done so within half
+// refreshSessionsSoon makes an SDK ask about its sessions after it has lost a bind: sdk-golang unless it has done so within half
 // a minute, ziti-sdk-c always.
-func (h *Host) lookAgain() {
-	if h.has(model.KeepsDeadSession) {
+func (h *Host) refreshSessionsSoon() {
+	if h.hasBug(model.KeepsDeadSession) {
 		return
 	}
 	for i := range h.listeners {
 		l := &h.listeners[i]
-		if l.session != 0 && (h.plan.Client.Kind == model.CClient || h.now.Sub(l.last) > lookPause) {
-			l.at = h.now
+		if l.session != 0 && (h.plan.Client.Kind == model.CClient || h.now.Sub(l.lastRefresh) > refreshMinGap) {
+			l.refreshAt = h.now
 		}
 	}
 }
 
-// capped returns a wait before another attempt, as the mend cap leaves it.
-func (h *Host) capped(wait sim.Duration) sim.Duration {
+// capBackoff limits a wait to 10 seconds if the proposed fix MendCap is on.
+func (h *Host) capBackoff(wait sim.Duration) sim.Duration {
 	if h.mends.Has(model.MendCap) {
 		return min(wait, 10*sim.Second)
 	}
@@ -77,15 +77,17 @@ func (h *Host) redialWait(r *router) sim.Duration {
 	return 0
 }
 
-// askWait returns how long the SDK waits after a request to a controller has failed, and so many before it.
-func (h *Host) askWait(what model.Code, failures uint32) sim.Duration {
+// requestBackoff returns how long the SDK waits after a failed request to a controller, given the number of
+// earlier failures in a row. The wait grows exponentially, with the factor and limits of this kind of SDK and
+// request.
+func (h *Host) requestBackoff(what model.Code, failures uint32) sim.Duration {
 	if h.plan.Client.Kind == model.CClient {
 		return min(5*sim.Second<<min(failures, 5), 160*sim.Second)
 	}
 	first, most := sim.Second, 10*sim.Second
 	if what != model.AskSession {
 		first, most = 5*sim.Second, sim.Minute
-		if h.has(model.WaitsLong) {
+		if h.hasBug(model.WaitsLong) {
 			most = 5 * sim.Minute
 		}
 	}
@@ -97,38 +99,38 @@ func (h *Host) askWait(what model.Code, failures uint32) sim.Duration {
 
 // Looks of an SDK at its session.
 const (
-	lookPause  = 30 * sim.Second // sdk-golang looks no more often
-	lookSeldom = 30 * sim.Minute // when it has all that it wants
-	lookPoll   = 15 * sim.Second // ziti-edge-tunnel, at its services
-	lookGoPoll = 5 * sim.Minute  // ziti tunnel
+	refreshMinGap   = 30 * sim.Second // sdk-golang looks no more often
+	refreshIdle     = 30 * sim.Minute // when it has all that it wants
+	refreshTunnelC  = 15 * sim.Second // ziti-edge-tunnel, at its services
+	refreshTunnelGo = 5 * sim.Minute  // ziti tunnel
 )
 
-// nextLook returns when the SDK asks about a session again, if nothing happens: soon if it knows of no router, later if
+// nextRefreshDelay returns when the SDK asks about a session again, if nothing happens: soon if it knows of no router, later if
 // it wants more routers, and seldom if it has all. Since v1.5.0 sdk-golang looks seldom as soon as it knows two, and
 // finds no other than before (sessionRefreshed in ziti/ziti.go, f02693a). So it finds a returned router late.
-func (h *Host) nextLook(l *listener) sim.Duration {
+func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	known := 0
 	for i := range h.routers {
 		if h.routers[i].known {
 			known++
 		}
 	}
-	c, before := h.plan.Client, l.known
-	l.known = known
+	c, before := h.plan.Client, l.knownRouters
+	l.knownRouters = known
 	few := known < len(h.routers) && (h.plan.Max == 0 || known < h.plan.Max)
 	switch {
-	case c.Kind == model.CClient && (c.Tunneler || h.has(model.DropsUnlisted) || few):
-		return lookPoll
+	case c.Kind == model.CClient && (c.Tunneler || h.hasBug(model.DropsUnlisted) || few):
+		return refreshTunnelC
 	case c.Kind != model.GoClient:
-		return lookGoPoll
+		return refreshTunnelGo
 	case known == 0:
 		return h.draw.Between(32*sim.Second, 56*sim.Second)
-	case few && (known < 2 || known != before || h.has(model.CountsChannels)):
-		l.few = min(l.few+1, 10)
-		return h.draw.Between(15*sim.Second*sim.Duration(l.few), 45*sim.Second*sim.Duration(l.few))
+	case few && (known < 2 || known != before || h.hasBug(model.CountsChannels)):
+		l.shortRefreshes = min(l.shortRefreshes+1, 10)
+		return h.draw.Between(15*sim.Second*sim.Duration(l.shortRefreshes), 45*sim.Second*sim.Duration(l.shortRefreshes))
 	case c.Tunneler:
-		return lookGoPoll
+		return refreshTunnelGo
 	}
-	l.few = 0
-	return lookSeldom
+	l.shortRefreshes = 0
+	return refreshIdle
 }

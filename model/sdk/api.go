@@ -1,0 +1,358 @@
+package sdk
+
+import (
+	"slices"
+
+	"gyre/model"
+	"gyre/sim"
+)
+
+// What a program asks of controllers. It has one request under way at a time, and keeps to one controller until that
+// does not answer. A controller names only the routers that are connected to it at that moment.
+
+// An API session ends half an hour after it was last used (DefaultEdgeSessionTimeout). An SDK renews it ten seconds
+// before (runRefreshes). A request without an answer fails after answerWait.
+const (
+	renewEvery = model.APISessionTimeout - 10*sim.Second
+	answerWait = 15 * sim.Second
+	silence    = 3 * sim.Second // a request that fails sooner was refused, and not lost
+	daylong    = 24 * sim.Hour
+)
+
+// api is the API session, and the request under way.
+type api struct {
+	ctrls     []sim.NodeID
+	ctrlIndex int // ctrlIndex is the index in ctrls of the controller in use.
+	conn      sim.ConnID
+	loggedIn  bool
+	first     sim.Time // when the program logged in first
+	since     sim.Time // when the API session was made or renewed
+	renewAt   sim.Time
+	refused   sim.Time // WaitsADay: since when it is refused; Never: it is not
+
+	inflight bool
+	askedAt  sim.Time
+	request  model.Code
+	listener uint64
+	req      uint64
+	failures uint32
+	retryAt  sim.Time
+	hung     bool     // LoginHangs
+	askAt    sim.Time // when timerAsk fires
+}
+
+// sessionRefresh schedules the refreshes of a listener's session, from which the SDK learns the usable routers.
+type sessionRefresh struct {
+	refreshAt, lastRefresh sim.Time
+	// shortRefreshes counts consecutive refreshes that found too few routers.
+	shortRefreshes uint32
+	knownRouters   int // knownRouters is how many routers the last refresh found.
+}
+
+func (l *sessionRefresh) canon(c *sim.Canon) {
+	c.When("look", l.refreshAt)
+	c.Int("few", int64(l.shortRefreshes))
+}
+
+// init makes the programs of a plan begin with different controllers: sdk1 with ctl1, sdk2 with ctl2, and so on.
+func (a *api) init(cfg *model.Config, program int, issuer sim.NodeID) {
+	a.ctrls, a.askAt, a.refused = cfg.Controllers, sim.Never, sim.Never
+	a.ctrlIndex = program % len(a.ctrls)
+	if issuer != 0 {
+		a.ctrls, a.ctrlIndex = []sim.NodeID{issuer}, 0
+	}
+}
+
+func (a *api) isController(node sim.NodeID) bool { return node != 0 && slices.Contains(a.ctrls, node) }
+
+// nextRequest returns the next request to a controller and when it is due: a login, or else the earliest of the
+// API session's renewal and the session refreshes of the listeners. l is the listener of a refresh. at is Never if
+// there is nothing to ask.
+func (h *Host) nextRequest() (what model.Code, l *listener, at sim.Time) {
+	a := &h.api
+	if a.hung {
+		return 0, nil, sim.Never
+	}
+	if !a.loggedIn {
+		if h.opened == 0 {
+			return 0, nil, sim.Never
+		}
+		return model.AskLogin, nil, a.retryAt
+	}
+	what, at = model.AskRenewal, a.renewAt
+	for i := range h.listeners {
+		if x := &h.listeners[i]; x.open && (!x.ended || h.relistens()) && x.refreshAt < at {
+			what, l, at = model.AskSession, x, x.refreshAt
+		}
+	}
+	return what, l, max(at, a.retryAt)
+}
+
+// maybeStartRequest starts the next request to a controller if it is due, dialing first if necessary, or else arms
+// the timer for it. Only one request is in flight at a time.
+func (h *Host) maybeStartRequest() {
+	a := &h.api
+	if a.inflight {
+		return
+	}
+	what, l, at := h.nextRequest()
+	if at > h.now {
+		if at < a.askAt {
+			a.askAt = at
+			h.out.Arm(timerAsk, at.Sub(h.now))
+		}
+		return
+	}
+	a.inflight, a.request, a.listener, a.askedAt = true, what, 0, h.now
+	if l != nil {
+		a.listener = l.id
+	}
+	h.out.Arm(timerAnswer, answerWait)
+	if a.conn == 0 {
+		h.out.Dial(a.ctrls[a.ctrlIndex], model.Msg{Kind: model.SDKAsk})
+		return
+	}
+	h.sendRequest()
+}
+
+// sendRequest sends the current request over the connection to the controller. For a listener without a session it
+// asks for a new one.
+func (h *Host) sendRequest() {
+	a := &h.api
+	a.req++
+	m := model.Msg{Kind: model.SDKAsk, Req: a.req, Code: a.request, Index: uint64(a.since)}
+	if l := h.listenerOf(a.listener); l != nil {
+		m.Service, m.Token = l.service, l.session
+		if l.session == 0 {
+			h.session++
+			m.Flags, m.Token = model.On, h.newSessionToken()
+		}
+	}
+	h.out.Send(a.conn, m)
+}
+
+// newSessionToken returns a new session. If every controller can check it, it is the program's own.
+func (h *Host) newSessionToken() model.Token {
+	if h.plan.Issuer != 0 {
+		return model.NewToken(h.plan.Issuer, h.session, uint32(h.self))
+	}
+	return model.NewToken(h.self, h.life, h.session&0xff)
+}
+
+func (h *Host) listenerOf(id uint64) *listener {
+	for i := range h.listeners {
+		if h.listeners[i].id == id {
+			return &h.listeners[i]
+		}
+	}
+	return nil
+}
+
+// handleControllerInput handles an event on the connection to a controller. A new connection sends the waiting
+// request, a failed dial or lost connection fails it, and a matching reply completes it. Stale events are ignored.
+func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
+	a := &h.api
+	switch in.Kind {
+	case sim.Up:
+		if !a.inflight || a.conn != 0 || in.From != a.ctrls[a.ctrlIndex] {
+			h.out.Close(in.Conn)
+			return
+		}
+		a.conn = in.Conn
+		h.sendRequest()
+	case sim.DialFailed:
+		if a.inflight && a.conn == 0 && in.From == a.ctrls[a.ctrlIndex] {
+			h.failRequest()
+		}
+	case sim.Down:
+		if a.conn == in.Conn {
+			a.conn = 0
+			if a.inflight {
+				h.failRequest()
+			}
+		}
+	case sim.Deliver:
+		if a.conn == in.Conn && a.inflight && in.Msg.Req == a.req {
+			h.handleReply(&in.Msg)
+		}
+	}
+}
+
+// failRequest handles a request that got no reply. It drops the connection and schedules a retry with backoff at
+// the next controller. Buggy clients instead hang, stop asking, give up listeners or log out.
+func (h *Host) failRequest() {
+	a := &h.api
+	if !a.inflight {
+		return
+	}
+	a.inflight = false
+	h.out.Disarm(timerAnswer)
+	if a.conn != 0 {
+		h.out.Close(a.conn)
+		a.conn = 0
+	}
+	a.ctrlIndex = (a.ctrlIndex + 1) % len(a.ctrls)
+	a.retryAt = h.now.Add(h.capBackoff(h.requestBackoff(a.request, a.failures)))
+	a.failures++
+	l := h.listenerOf(a.listener)
+	if l != nil {
+		l.refreshAt = a.retryAt
+	}
+	switch {
+	case a.request != model.AskSession:
+		a.hung = h.hasBug(model.LoginHangs) && a.request == model.AskRenewal && h.now.Sub(a.askedAt) >= silence
+	case l != nil && h.hasBug(model.AsksOnce):
+		l.refreshAt, l.session = sim.Never, 0
+	}
+	for i := range h.listeners {
+		if l := &h.listeners[i]; h.hasBug(model.GivesUpEarly) && l.open && !l.ended && l.session == 0 &&
+			h.now.Sub(l.since) > bindTimeout {
+			h.endListener(l, model.Timeout)
+		}
+	}
+	if a.loggedIn && h.hasBug(model.LogsInAfterErrors) {
+		h.logOut()
+	}
+}
+
+// logOut gives the API session up. With the next one, all channels to routers are made anew.
+func (h *Host) logOut() {
+	h.api.loggedIn = false
+	for i := range h.routers {
+		h.closeChannel(&h.routers[i])
+	}
+	for i := range h.listeners {
+		h.listeners[i].session = 0
+	}
+}
+
+// handleReply handles a controller's reply to the current request: a login or renewal extends the API session, and
+// a session refresh updates or ends its listener.
+func (h *Host) handleReply(m *model.Msg) {
+	a := &h.api
+	a.inflight, a.failures = false, 0
+	h.out.Disarm(timerAnswer)
+	l := h.listenerOf(a.listener)
+	if m.Code == model.Unauthorized {
+		h.handleUnauthorized(l)
+		return
+	}
+	a.refused = sim.Never
+	switch {
+	case a.request != model.AskSession:
+		if a.since == 0 {
+			a.first = h.now
+		}
+		a.loggedIn, a.since, a.renewAt = true, h.now, h.now.Add(renewEvery)
+	case l == nil: // it was closed meanwhile
+	case m.Code == model.NotFound:
+		l.session, l.refreshAt = 0, h.now
+	case m.Code == model.InvalidService:
+		h.handleServiceGone(l)
+	default:
+		h.applyRouterList(l, m)
+	}
+}
+
+// handleUnauthorized reacts to an expired API session by logging in again at once. Buggy clients keep retrying
+// with the old session, forever or for a day.
+func (h *Host) handleUnauthorized(l *listener) {
+	a := &h.api
+	if a.refused == sim.Never {
+		a.refused = h.now
+	}
+	switch {
+	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(a.refused) < daylong:
+		a.retryAt = h.now.Add(refreshTunnelGo)
+		if l != nil {
+			l.refreshAt = a.retryAt
+		}
+	default:
+		h.logOut()
+		a.retryAt = h.now
+	}
+}
+
+// handleServiceGone ends a listener whose service does not exist or may not be hosted, and schedules the next
+// refresh, in case the service comes back. Buggy clients never refresh, or keep binding.
+func (h *Host) handleServiceGone(l *listener) {
+	l.lastRefresh, l.refreshAt = h.now, h.now.Add(h.nextRefreshDelay(l))
+	if h.mends.Has(model.MendRelisten) {
+		l.refreshAt = h.now.Add(refreshTunnelC)
+	}
+	if h.hasBug(model.MissesServices) {
+		l.refreshAt = sim.Never
+	}
+	if h.hasBug(model.BindsForEver) && l.session != 0 {
+		return
+	}
+	if !l.ended {
+		h.endListener(l, model.InvalidService)
+	}
+}
+
+// applyRouterList handles a successful session refresh. It stores the session, updates which routers are usable,
+// schedules the next refresh, and creates the binds that are missing. Only sdk-golang and clients with
+// DropsUnlisted forget a router that is no longer listed.
+func (h *Host) applyRouterList(l *listener, m *model.Msg) {
+	list, ok := m.Body.(*model.NodeList)
+	sim.Assert(ok, "a session without routers")
+	isRefresh := l.session != 0 && h.plan.Issuer == 0 // LosesRouters is in GetSessionFromJwt (ziti/client.go)
+	l.session, l.lastRefresh = m.Token, h.now
+	for i := range h.routers {
+		r := &h.routers[i]
+		switch listed := slices.Contains(list.Nodes, r.node); {
+		case listed && !(isRefresh && h.hasBug(model.LosesRouters)):
+			r.known = true
+		case h.plan.Client.Kind == model.GoClient:
+			r.known = false
+		case h.hasBug(model.DropsUnlisted):
+			r.known = false
+			h.closeChannel(r)
+		}
+	}
+	l.refreshAt = h.now.Add(h.nextRefreshDelay(l))
+	h.maybeReopenListener(l, m.Index)
+	h.makeMoreListeners()
+}
+
+// relistens reports whether the program listens again after the SDK has ended a listener.
+func (h *Host) relistens() bool { return h.plan.Client.Tunneler || h.mends.Has(model.MendRelisten) }
+
+// maybeReopenListener reopens the main listener if a tunneler sees a new version of its service, or if it had
+// ended and the program listens again. The old binds are closed, except by a client with the bug HostsTwice.
+func (h *Host) maybeReopenListener(l *listener, version uint64) {
+	changed := h.plan.Client.Tunneler && l.version != 0 && l.version != version
+	l.version = version
+	if l != &h.listeners[0] || !changed && !(l.ended && h.relistens()) {
+		return
+	}
+	old := *l
+	h.open(l)
+	if h.hasBug(model.HostsTwice) && !old.ended {
+		h.listeners = append(h.listeners, old)
+	} else {
+		h.unbindAll(old.id)
+	}
+}
+
+// canon writes the state fingerprint of the API session. Past times are omitted and the failure count is capped,
+// so that an endless retry loop shows as a recurring state.
+func (a *api) canon(c *sim.Canon, now sim.Time) {
+	c.Int("asks", int64(a.ctrlIndex))
+	c.Flag("logged in", a.loggedIn)
+	c.Flag("connected", a.conn != 0)
+	c.Flag("asking", a.inflight)
+	c.Flag("hung", a.hung)
+	c.Int("what", int64(a.request))
+	c.Int("failures", int64(min(a.failures, 20)))
+	for _, at := range []sim.Time{a.renewAt, a.retryAt} {
+		if at > now {
+			c.When("at", at)
+		}
+	}
+	if a.refused != sim.Never {
+		c.When("refused", a.refused)
+	}
+	c.Same(func(c *sim.Canon) { c.Int("req", int64(a.req)); c.Int("since", int64(a.since)) })
+}
