@@ -10,58 +10,71 @@ import (
 	"gyre/sim"
 )
 
-// act does what an action says. It returns why it cannot, or nothing.
-func (p *player) act(e *Event) string {
+// performAction performs one action of the script, after applying any rule about replies or dials that it carries.
+// It returns why the action cannot be replayed, or an empty string.
+func (p *replayer) performAction(e *Event) string {
 	if e.Dials != "" {
-		p.refuses = e.Dials == dialsRefused
+		p.refusesDials = e.Dials == dialsRefused
 	}
 	if e.Answer != nil {
 		p.answers = append(p.answers, *e.Answer)
 	}
 	ctrl := sim.NodeID(max(e.Controller, 1))
-	p.why = ""
-	switch {
-	case e.odd != "":
-		return e.odd
-	case p.suite.sdk && p.sdk.act(e), p.control(e.What, ctrl, e), p.hosting(e), e.Answer != nil, e.Dials != "":
-		return p.why
+	p.failure = ""
+	if e.notUnderstood != "" {
+		return e.notUnderstood
+	}
+	known := p.suite.sdk && p.sdk.performAction(e)
+	if !known {
+		known = p.performControlAction(e.What, ctrl, e)
+	}
+	if !known {
+		known = p.performHostingAction(e)
+	}
+	if known || e.Answer != nil || e.Dials != "" {
+		return p.failure
 	}
 	return fmt.Sprintf("unknown action %q", e.What)
 }
 
-// control does what happens to controllers and their channels; false if the action is another.
-func (p *player) control(what string, ctrl sim.NodeID, e *Event) bool {
+// performControlAction performs an action that concerns a controller or its channel. It returns false if what is
+// not such an action.
+func (p *replayer) performControlAction(what string, ctrl sim.NodeID, e *Event) bool {
 	switch what {
 	case "connect":
-		p.black[ctrl] = false
+		p.silent[ctrl] = false
 		p.establish(ctrl)
 	case "lead":
-		p.inside(func() { p.r.Lead(ctrl) })
+		p.callInRouter(func() { p.r.Lead(ctrl) })
 	case "lose":
 		p.lose(ctrl)
 	case "regain", "answer-again":
-		p.black[ctrl], p.mute[ctrl] = false, p.mute[ctrl] && what == "regain"
+		p.silent[ctrl] = false
+		if what == "answer-again" {
+			p.ignoresHeartbeats[ctrl] = false
+		}
 		p.regain(ctrl)
 	case "disconnect":
 		p.unregister(ctrl)
 	case "silence":
-		p.black[ctrl], p.reach[ctrl] = true, false
+		p.silent[ctrl], p.acceptsDials[ctrl] = true, false
 	case "ignore-heartbeats":
-		p.mute[ctrl] = true
+		p.ignoresHeartbeats[ctrl] = true
 	case "latency":
 		p.latency[ctrl] = sim.Duration(e.Apart * 1000)
 	case "notify":
-		p.inside(func() { p.reg.Registry.CtrlEvent(hosting.Reconnected, ctrl) })
+		p.callInRouter(func() { p.reg.Registry.CtrlEvent(hosting.Reconnected, ctrl) })
 	case "work":
-		p.inside(func() { p.reg.env.Env.Queue(model.Msg{Kind: model.Task, Aux: scriptTask}) })
+		p.callInRouter(func() { p.reg.env.Env.Queue(model.Msg{Kind: model.Task, Aux: scriptTask}) })
 	default:
 		return false
 	}
 	return true
 }
 
-// hosting does what the tunneler does; false if the action is another.
-func (p *player) hosting(e *Event) bool {
+// performHostingAction performs an action of the tunneler: hosting or closing services, or ending a session. It
+// returns false if e is not such an action.
+func (p *replayer) performHostingAction(e *Event) bool {
 	switch e.What {
 	case "host":
 		if e.Service != "" {
@@ -70,7 +83,7 @@ func (p *player) hosting(e *Event) bool {
 			p.hostMany(e.Count, sim.Duration(e.Apart*1000))
 		}
 	case "close", "close-each":
-		p.closing(e)
+		p.performClose(e)
 	case "end-session", "forget-session":
 		p.endSession(e.Service, e.What == "end-session")
 	default:
@@ -90,7 +103,7 @@ type handle struct {
 
 // host hosts a service. A service that is hosted already gets a second handle. In today's release the second has the
 // terminator id of the first and takes its place; before, each had an id of its own.
-func (p *player) host(service string) {
+func (p *replayer) host(service string) {
 	h := &handle{service: service, key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 	for _, old := range p.handles {
 		if old.service == service {
@@ -102,7 +115,7 @@ func (p *player) host(service string) {
 		}
 	}
 	p.handles = append(p.handles, h)
-	p.inside(func() { p.reg.Host(h.key) })
+	p.callInRouter(func() { p.reg.Host(h.key) })
 	p.reg.Entries(func(id model.TermID, key hosting.Key, _ model.State) {
 		if key == h.key {
 			h.term = id
@@ -110,15 +123,15 @@ func (p *player) host(service string) {
 	})
 }
 
-// hostMany hosts many services, at once or one after the other.
-func (p *player) hostMany(n int, apart sim.Duration) {
+// hostMany hosts n services named 0, 1, ...: all in one step if apart is 0, and otherwise at that interval.
+func (p *replayer) hostMany(n int, apart sim.Duration) {
 	if apart > 0 {
 		for i := range n {
-			p.at(p.now.Add(apart*sim.Duration(i)), func() { p.host(strconv.Itoa(i)) })
+			p.runAt(p.now.Add(apart*sim.Duration(i)), func() { p.host(strconv.Itoa(i)) })
 		}
 		return
 	}
-	p.inside(func() {
+	p.callInRouter(func() {
 		for i := range n {
 			h := &handle{service: strconv.Itoa(i), key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 			p.handles = append(p.handles, h)
@@ -127,10 +140,12 @@ func (p *player) hostMany(n int, apart sim.Duration) {
 	})
 }
 
-// closing closes one service, or many from one goroutine or from one each.
-func (p *player) closing(e *Event) {
+// performClose closes the service that e names, or the first e.Count open ones. Several are closed as in the
+// recording: at intervals, from one goroutine each, or in a row from one goroutine, because that affects how the
+// run loop batches them.
+func (p *replayer) performClose(e *Event) {
 	if e.Count == 0 {
-		p.close(p.handle(e))
+		p.closeHandle(p.findHandle(e))
 		return
 	}
 	var keys []hosting.Key
@@ -144,14 +159,14 @@ func (p *player) closing(e *Event) {
 	switch {
 	case e.Apart > 0:
 		for i, key := range keys {
-			p.at(p.now.Add(sim.Duration(e.Apart*1000)*sim.Duration(i)), func() { p.inside(func() { p.reg.Close(key) }) })
+			p.runAt(p.now.Add(sim.Duration(e.Apart*1000)*sim.Duration(i)), func() { p.callInRouter(func() { p.reg.Close(key) }) })
 		}
 	case ok && e.What == "close-each":
-		p.inside(func() { r.CloseEach(keys) })
+		p.callInRouter(func() { r.CloseEach(keys) })
 	case ok && p.t.Determinism == varies:
-		p.inside(func() { r.CloseRow(keys) })
+		p.callInRouter(func() { r.CloseRow(keys) })
 	default:
-		p.inside(func() {
+		p.callInRouter(func() {
 			for _, key := range keys {
 				p.reg.Close(key)
 			}
@@ -159,9 +174,9 @@ func (p *player) closing(e *Event) {
 	}
 }
 
-// handle finds the handle that an action is about: the n-th if it has a number, otherwise the newest open one of its
-// service, and of its terminator if there is one.
-func (p *player) handle(e *Event) (found *handle) {
+// findHandle returns the handle that an action refers to, or nil. An action with a number means the n-th handle.
+// Otherwise it is the newest open handle of the service, preferring one with the terminator that the action names.
+func (p *replayer) findHandle(e *Event) (found *handle) {
 	if e.Request > 0 && e.Request <= len(p.handles) {
 		return p.handles[e.Request-1]
 	}
@@ -174,12 +189,13 @@ func (p *player) handle(e *Event) (found *handle) {
 	return found
 }
 
-func (p *player) close(h *handle) {
+// closeHandle closes a hosted service in the registry, unless h is nil or closed already.
+func (p *replayer) closeHandle(h *handle) {
 	if h == nil || h.closed {
 		return
 	}
 	h.closed = true
-	p.inside(func() {
+	p.callInRouter(func() {
 		if r, ok := p.reg.Registry.(hosting.Recorded); ok && h.replaced {
 			r.CloseReplaced(h.key)
 			return
@@ -192,7 +208,7 @@ func (p *player) close(h *handle) {
 
 // endSession tells the router that the edge session of a service has ended. Either the controllers have a new one from
 // then on, or only one of them did not know it, and the others still name it.
-func (p *player) endSession(name string, over bool) {
+func (p *replayer) endSession(name string, over bool) {
 	i := slices.IndexFunc(p.handles, func(h *handle) bool { return h.service == name })
 	if i < 0 {
 		return
@@ -200,7 +216,7 @@ func (p *player) endSession(name string, over bool) {
 	service := p.handles[i].key.Service
 	old := p.session(service)
 	if over {
-		p.ended[service]++
+		p.endedSessions[service]++
 	}
-	p.inside(func() { p.reg.SessionsRemoved(1, []model.Token{old}) })
+	p.callInRouter(func() { p.reg.SessionsRemoved(1, []model.Token{old}) })
 }

@@ -46,8 +46,8 @@ const (
 // roundTrip is how long an answer takes if nothing else is said.
 const roundTrip = 50
 
-// wrong says what is wrong with a rule, or nothing.
-func (a *Answer) wrong() string {
+// validate says what is wrong with a rule, or nothing.
+func (a *Answer) validate() string {
 	switch {
 	case !slices.Contains([]string{"", toCreate, toRemove, toInspect}, a.To):
 		return fmt.Sprintf("answer: to is %q, want create, remove or inspect", a.To)
@@ -59,23 +59,24 @@ func (a *Answer) wrong() string {
 	return ""
 }
 
-// fits reports whether a rule is for the k-th request of a kind, sent at ms when so many were waiting.
-func (a *Answer) fits(kind string, k int, ms float64, waiting int) bool {
+// appliesTo reports whether a rule is for the k-th request of a kind, sent at ms when so many were waiting.
+func (a *Answer) appliesTo(kind string, k int, ms float64, waiting int) bool {
 	return (a.To == kind || a.To == "" && kind != toInspect) && ms >= a.From && (a.Until == 0 || ms < a.Until) &&
 		(a.First == 0 || k <= a.First) && (a.Every == 0 || k%a.Every == 0) && (a.Over == 0 || waiting >= a.Over)
 }
 
-// answer replies to a request as the rules say. OpenZiti may send the requests of one instant in another order than the
-// model, so chance decides which of them is the first.
-func (p *player) answer(kind string, reply func(with string)) {
-	if p.overtaken() {
-		p.at(p.now, func() { p.answer(kind, reply) })
+// answerByRules schedules reply for a request according to the newest rule that applies to it; without one the
+// request stays unanswered. OpenZiti may order the requests and replies of one instant differently from the model,
+// so in nondeterministic timelines their order is randomized.
+func (p *replayer) answerByRules(kind string, reply func(with string)) {
+	if p.deferRequest() {
+		p.runAt(p.now, func() { p.answerByRules(kind, reply) })
 		return
 	}
-	p.asked[kind]++
+	p.requestCount[kind]++
 	var a *Answer
 	for i := range p.answers {
-		if p.answers[i].fits(kind, p.asked[kind], float64(p.now)/1000, p.waiting) {
+		if p.answers[i].appliesTo(kind, p.requestCount[kind], float64(p.now)/1000, p.waiting) {
 			a = &p.answers[i]
 		}
 	}
@@ -84,22 +85,22 @@ func (p *player) answer(kind string, reply func(with string)) {
 	}
 	when := p.now.Add(sim.Duration(a.RoundTrip * 1000))
 	if a.Queue {
-		when = max(p.now, p.free).Add(sim.Duration(a.RoundTrip * 1000))
-		p.free = when
+		when = max(p.now, p.controllerFreeAt).Add(sim.Duration(a.RoundTrip * 1000))
+		p.controllerFreeAt = when
 		p.waiting++
-		p.at(when, func() { p.waiting-- })
+		p.runAt(when, func() { p.waiting-- })
 	}
-	p.at(when, func() {
+	p.runAt(when, func() {
 		if p.writer != nil && p.writer.chance.Chance(1, 2) { // the order of answers within an instant is chance, too
-			p.at(p.now, func() { reply(a.With) })
+			p.runAt(p.now, func() { reply(a.With) })
 			return
 		}
 		reply(a.With)
 	})
 }
 
-// codeOf returns what the model's controllers answer.
-func codeOf(with string) (model.Code, model.Flags) {
+// replyCode converts the recorded word for a reply into the code and flags that the model's controllers send.
+func replyCode(with string) (model.Code, model.Flags) {
 	switch with {
 	case withOK:
 		return model.OK, 0

@@ -2,8 +2,8 @@ package calibrate
 
 import "testing"
 
-// TestFits chooses requests: each rule has one that is just in, and one that is just out.
-func TestFits(t *testing.T) {
+// TestRuleAppliesUpToItsBoundaries chooses requests: each rule has one that is just in, and one that is just out.
+func TestRuleAppliesUpToItsBoundaries(t *testing.T) {
 	type request struct {
 		kind    string
 		k       int
@@ -22,16 +22,16 @@ func TestFits(t *testing.T) {
 		{Answer{Every: 3}, request{toCreate, 6, 0, 0}, request{toCreate, 5, 0, 0}},
 		{Answer{Over: 5}, request{toCreate, 1, 0, 5}, request{toCreate, 1, 0, 4}},
 	} {
-		fits := func(r request) bool { return c.rule.fits(r.kind, r.k, r.ms, r.waiting) }
+		fits := func(r request) bool { return c.rule.appliesTo(r.kind, r.k, r.ms, r.waiting) }
 		if !fits(c.in) || fits(c.out) {
 			t.Errorf("%+v: %+v %v, %+v %v", c.rule, c.in, fits(c.in), c.out, fits(c.out))
 		}
 	}
 }
 
-// TestSpan leaves room on either side, and no more.
-func TestSpan(t *testing.T) {
-	s := span{100, 140}
+// TestRangeAllowsOnlyItsMargin leaves room on either side, and no more.
+func TestRangeAllowsOnlyItsMargin(t *testing.T) {
+	s := valueRange{100, 140}
 	for x, want := range map[float64]bool{89: false, 90: true, 150: true, 151: false} {
 		if s.allows(x, 0) != want {
 			t.Errorf("%v: %v", x, !want)
@@ -42,8 +42,8 @@ func TestSpan(t *testing.T) {
 	}
 }
 
-// TestStartOver finds out that a refusal told the SDK to start over: the bind ended with the first one.
-func TestStartOver(t *testing.T) {
+// TestStartOverIsInferredFromClosedBind finds out that a refusal told the SDK to start over: the bind ended with the first one.
+func TestStartOverIsInferredFromClosedBind(t *testing.T) {
 	refused := func(ms float64) Event { return Event{Ms: ms, Event: "create-reply", Detail: "T1 #1 FailedOther"} }
 	closed := Event{Ms: 5, Event: "to-sdk", Detail: "StateClosed"}
 	for _, c := range []struct {
@@ -55,7 +55,7 @@ func TestStartOver(t *testing.T) {
 		{withFailed, []Event{refused(1), refused(2), refused(5), closed}}, // three in a row end it anyway
 	} {
 		tl := Timeline{Suite: "sdk-hosted-HEAD", Events: c.events}
-		tl.understand(0)
+		tl.normalize(0)
 		last := tl.Events[len(tl.Events)-2]
 		if last.What != c.want {
 			t.Errorf("%d events: %s, want %s", len(c.events), last.What, c.want)

@@ -15,31 +15,32 @@ const (
 	self    sim.NodeID = ctrlMax + 1
 )
 
-// bench runs one router of the model by hand: messages take no time, and every instant goes in the order in which
-// things were asked for. It does what a world would do, for one node, and the script is everything else.
+// bench is a minimal event loop that drives one router of the model, in place of a sim.World. Messages take no
+// time, the events of one instant run in the order in which they were scheduled, and the script stands in for all
+// other nodes.
 type bench struct {
-	r      *router.Router
-	reg    *registry
-	out    *sim.Outbox[model.Msg]
-	now    sim.Time
-	queue  events
-	seq    int
-	timers map[sim.TimerID]int // the live setting of each timer
-	room   int                 // of every send queue
-	writer *writer             // how fast send queues empty; nil is at once
-	tasks  sim.LaneID          // the lane of the registry's goroutines
-	todo   func()              // what the script does inside the router
+	r             *router.Router
+	reg           *registrySpy
+	out           *sim.Outbox[model.Msg]
+	now           sim.Time
+	queue         events
+	seq           int
+	timers        map[sim.TimerID]int // the live setting of each timer
+	queueCapacity int                 // queueCapacity is the capacity of every send queue.
+	writer        *writer             // how fast send queues empty; nil is at once
+	tasks         sim.LaneID          // the lane of the registry's goroutines
+	todo          func()              // what the script does inside the router
 
-	conns           map[sim.ConnID]sim.NodeID
-	last            sim.ConnID
-	reach           map[sim.NodeID]bool      // dials are let in
-	refuses         bool                     // other dials fail at once; otherwise they stay unanswered
-	shut            map[sim.NodeID]bool      // the script closed the channel, and the router has not said so yet
-	dials           map[sim.NodeID]model.Msg // dials that await their answer
-	onSend          func(to sim.NodeID, m model.Msg)
-	onNote          func(m model.Msg)
-	onRefusal       func(ctrl sim.NodeID)
-	starting, after func() // before and after each step
+	conns                 map[sim.ConnID]sim.NodeID
+	lastConn              sim.ConnID
+	acceptsDials          map[sim.NodeID]bool      // acceptsDials holds the controllers that accept a dial.
+	refusesDials          bool                     // other dials fail at once; otherwise they stay unanswered
+	closedByScript        map[sim.NodeID]bool      // the script closed the channel, and the router has not said so yet
+	dials                 map[sim.NodeID]model.Msg // dials that await their answer
+	onSend                func(to sim.NodeID, m model.Msg)
+	onNote                func(m model.Msg)
+	onRefusal             func(ctrl sim.NodeID)
+	beforeStep, afterStep func() // before and after each step
 }
 
 type event struct {
@@ -62,8 +63,9 @@ func (e *events) Pop() any {
 	return last
 }
 
-// config is what a router of a replay is built from.
-func config(s suite, params model.Params, seed sim.Seed) *model.Config {
+// routerConfig returns the model's configuration for a replay: nine controllers, one router with the suite's
+// release, and one SDK host if the suite has one.
+func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 	cfg := &model.Config{Release: s.release, Params: params, Seed: seed, Routers: []sim.NodeID{self}, Voters: ctrlMax}
 	if s.sdk {
 		cfg.SDKs = []sim.NodeID{host}
@@ -78,11 +80,13 @@ func config(s suite, params model.Params, seed sim.Seed) *model.Config {
 	return cfg
 }
 
+// newBench creates the router under test, with its hosting registry wrapped so that the script can observe and
+// call it. The caller sets the hooks and then calls boot.
 func newBench(cfg *model.Config, sdk router.SDKMaker) *bench {
 	b := &bench{
-		timers: map[sim.TimerID]int{}, room: int(cfg.Params.SendQueue) + 1, // the writer takes one at once
-		conns: map[sim.ConnID]sim.NodeID{}, reach: map[sim.NodeID]bool{}, dials: map[sim.NodeID]model.Msg{},
-		shut: map[sim.NodeID]bool{},
+		timers: map[sim.TimerID]int{}, queueCapacity: int(cfg.Params.SendQueue) + 1, // the writer takes one at once
+		conns: map[sim.ConnID]sim.NodeID{}, acceptsDials: map[sim.NodeID]bool{}, dials: map[sim.NodeID]model.Msg{},
+		closedByScript: map[sim.NodeID]bool{},
 	}
 	for i, l := range router.Lanes(&cfg.Params) {
 		if l.Name == "tasks" {
@@ -107,43 +111,44 @@ func (b *bench) Room(conn sim.ConnID) int {
 		return 0
 	}
 	if b.writer != nil {
-		return b.writer.room(b.room)
+		return b.writer.room(b.queueCapacity)
 	}
-	return b.room
+	return b.queueCapacity
 }
 
 // writer stands for the goroutine that moves messages from a send queue to the wire. How fast it was in a recording
 // depended on Go's scheduler. Here chance decides: it may remove a message between two sends, and a few between two
 // steps of the router.
 type writer struct {
-	chance sim.Stream
-	pace   uint64 // between two sends it takes a message in so many of ten cases
-	rests  uint64 // between two steps it takes so many at most
-	at     sim.Time
-	queue  int // messages waiting
-	sent   int // in this step
+	chance          sim.Stream
+	pace            uint64 // between two sends it takes a message in so many of ten cases
+	maxBetweenSteps uint64 // between two steps it takes so many at most
+	at              sim.Time
+	queue           int // messages waiting
+	sent            int // in this step
 }
 
 func newWriter(chance sim.Stream) *writer {
 	w := &writer{chance: chance}
-	w.hurry()
+	w.randomizeSpeed()
 	return w
 }
 
-func (w *writer) hurry() { w.pace, w.rests = w.chance.Below(11), w.chance.Below(17) }
+func (w *writer) randomizeSpeed() { w.pace, w.maxBetweenSteps = w.chance.Below(11), w.chance.Below(17) }
 
 // step begins a step of the router. By the next instant the queue is empty.
 func (w *writer) step(now sim.Time) {
 	w.sent = 0
 	if now == w.at {
-		w.queue = max(0, w.queue-int(w.chance.Below(w.rests+1)))
+		w.queue = max(0, w.queue-int(w.chance.Below(w.maxBetweenSteps+1)))
 		return
 	}
 	w.at, w.queue = now, 0
-	w.hurry()
+	w.randomizeSpeed()
 }
 
-// room is asked once for each send of a step: what it returns lets the send through or not.
+// room decides whether one more send of this step fits into a queue of capacity room. It returns 0 if not, and
+// otherwise the number of sends in this step so far, which is the room that the outbox needs to accept this one.
 func (w *writer) room(room int) int {
 	if w.queue > 0 && w.chance.Chance(w.pace, 10) {
 		w.queue--
@@ -156,43 +161,50 @@ func (w *writer) room(room int) int {
 	return w.sent
 }
 
-func (b *bench) at(t sim.Time, do func()) {
+// runAt schedules do for time t, or for now if t has passed.
+func (b *bench) runAt(t sim.Time, do func()) {
 	b.seq++
 	heap.Push(&b.queue, event{max(t, b.now), b.seq, do})
 }
 
-// atLast lets something come after all that is due at this instant, and after what follows from that.
-func (b *bench) atLast(do func()) {
+// runAtEndOfInstant schedules do after everything that is due at this instant and, by yielding eight times, after
+// the events that those cause.
+func (b *bench) runAtEndOfInstant(do func()) {
 	for range 8 {
 		next := do
-		do = func() { b.at(b.now, next) }
+		do = func() { b.runAt(b.now, next) }
 	}
 	do()
 }
 
+// step feeds one input to the router and applies its effects, calling the hooks before and after.
 func (b *bench) step(in sim.Input[model.Msg]) {
 	b.out.Reset()
 	if b.writer != nil {
 		b.writer.step(b.now)
 	}
 	b.reg.stepping()
-	if b.starting != nil {
-		b.starting()
+	if b.beforeStep != nil {
+		b.beforeStep()
 	}
 	b.r.Step(b.now, &in, b.out)
-	b.apply()
-	if b.after != nil {
-		b.after()
+	b.applyEffects()
+	if b.afterStep != nil {
+		b.afterStep()
 	}
 }
 
-// inside lets the script call the registry, as a goroutine of the router does.
-func (b *bench) inside(do func()) {
+// callInRouter runs do within a step of the router, so that it may call the registry as one of the router's
+// goroutines would.
+func (b *bench) callInRouter(do func()) {
 	b.todo = do
 	b.step(sim.Input[model.Msg]{Kind: sim.Work, Lane: b.tasks, Msg: model.Msg{Kind: model.Task, Aux: scriptTask}})
 }
 
-func (b *bench) apply() {
+// applyEffects carries out the effects of the router's last step: it passes sends and notes to the hooks, answers
+// dials, and schedules timers and deferred work. It iterates over a copy, because a hook may step the router
+// again.
+func (b *bench) applyEffects() {
 	effects := append([]sim.Effect[model.Msg](nil), b.out.Effects()...)
 	for _, e := range effects {
 		switch e.Kind {
@@ -203,30 +215,31 @@ func (b *bench) apply() {
 		case sim.Dial:
 			b.dials[e.Peer] = e.Msg
 			switch {
-			case b.reach[e.Peer]:
-				b.at(b.now, func() { b.answerDial(e.Peer) })
-			case b.refuses && b.r.Control(e.Peer).Registered:
-				b.at(b.now, func() { b.refuseDial(e.Peer) })
+			case b.acceptsDials[e.Peer]:
+				b.runAt(b.now, func() { b.answerDial(e.Peer) })
+			case b.refusesDials && b.r.Control(e.Peer).Registered:
+				b.runAt(b.now, func() { b.refuseDial(e.Peer) })
 			}
 		case sim.Close:
 			delete(b.conns, e.Conn)
 		case sim.Arm:
-			b.arm(e.Timer, e.After)
+			b.armTimer(e.Timer, e.After)
 		case sim.Disarm:
 			delete(b.timers, e.Timer)
 		case sim.Defer:
-			b.at(b.now, func() { b.step(sim.Input[model.Msg]{Kind: sim.Work, Lane: e.Lane, Msg: e.Msg}) })
+			b.runAt(b.now, func() { b.step(sim.Input[model.Msg]{Kind: sim.Work, Lane: e.Lane, Msg: e.Msg}) })
 		case sim.Note:
 			b.onNote(e.Msg)
 		}
 	}
 }
 
-func (b *bench) arm(timer sim.TimerID, after sim.Duration) {
+// armTimer sets one of the router's timers. An earlier setting of the same timer no longer fires.
+func (b *bench) armTimer(timer sim.TimerID, after sim.Duration) {
 	b.seq++
 	mine := b.seq
 	b.timers[timer] = mine
-	b.at(b.now.Add(max(after, 0)), func() {
+	b.runAt(b.now.Add(max(after, 0)), func() {
 		if b.timers[timer] == mine {
 			delete(b.timers, timer)
 			b.step(sim.Input[model.Msg]{Kind: sim.Expire, Timer: timer})
@@ -234,8 +247,8 @@ func (b *bench) arm(timer sim.TimerID, after sim.Duration) {
 	})
 }
 
-// run goes on until the given time, inclusive.
-func (b *bench) run(until sim.Time) {
+// runUntil executes the scheduled events up to and including the given time.
+func (b *bench) runUntil(until sim.Time) {
 	for len(b.queue) > 0 && b.queue[0].at <= until {
 		e := heap.Pop(&b.queue).(event)
 		b.now = e.at
@@ -246,7 +259,7 @@ func (b *bench) run(until sim.Time) {
 
 // establish makes the router want ctrl and lets it in; the dial's answer and the hello are immediate.
 func (b *bench) establish(ctrl sim.NodeID) {
-	b.reach[ctrl] = true
+	b.acceptsDials[ctrl] = true
 	b.step(sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpConnect, Peer: ctrl}})
 	b.answerDial(ctrl)
 }
@@ -258,9 +271,9 @@ func (b *bench) answerDial(ctrl sim.NodeID) {
 		return
 	}
 	delete(b.dials, ctrl)
-	b.last++
-	b.conns[b.last] = ctrl
-	b.step(sim.Input[model.Msg]{Kind: sim.Up, Conn: b.last, From: ctrl, Msg: tag})
+	b.lastConn++
+	b.conns[b.lastConn] = ctrl
+	b.step(sim.Input[model.Msg]{Kind: sim.Up, Conn: b.lastConn, From: ctrl, Msg: tag})
 	b.deliver(ctrl, model.Msg{Kind: model.CtrlAddresses})
 }
 
@@ -279,21 +292,21 @@ func (b *bench) regain(ctrl sim.NodeID) {
 	if !b.r.Control(ctrl).Registered {
 		return
 	}
-	b.reach[ctrl] = true
+	b.acceptsDials[ctrl] = true
 	b.answerDial(ctrl)
 }
 
 // unregister takes the registration away.
 func (b *bench) unregister(ctrl sim.NodeID) {
-	b.reach[ctrl] = false
+	b.acceptsDials[ctrl] = false
 	delete(b.dials, ctrl)
-	b.shut[ctrl] = b.r.Control(ctrl).Registered
+	b.closedByScript[ctrl] = b.r.Control(ctrl).Registered
 	b.step(sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpDisconnect, Peer: ctrl}})
 }
 
 // conn returns the connection to ctrl, 0 if there is none.
 func (b *bench) conn(ctrl sim.NodeID) sim.ConnID {
-	for id := b.last; id > 0; id-- {
+	for id := b.lastConn; id > 0; id-- {
 		if to, ok := b.conns[id]; ok && to == ctrl {
 			return id
 		}
@@ -312,7 +325,7 @@ func (b *bench) deliver(ctrl sim.NodeID, m model.Msg) bool {
 
 // lose breaks the connection to ctrl.
 func (b *bench) lose(ctrl sim.NodeID) {
-	b.reach[ctrl] = false
+	b.acceptsDials[ctrl] = false
 	if conn := b.conn(ctrl); conn != 0 {
 		delete(b.conns, conn)
 		b.step(sim.Input[model.Msg]{Kind: sim.Down, From: ctrl, Conn: conn})

@@ -43,26 +43,28 @@ type Fate struct {
 // storySeeds is how many seeds the story of a cluster is played with.
 const storySeeds = 20
 
-// Compare plays a scenario that tells what happened to a real cluster, with several seeds. Then it looks for each
-// recorded service whether the same happened to a service in the model, with any seed.
+// Compare checks the model against a recording of a real cluster. It runs story, a scenario that describes the
+// incident, with storySeeds seeds. It groups the recorded services of each router by their Counts, and pairs each
+// group with the closest Counts of the corresponding router in any run. They agree if they are within the
+// tolerance of Counts.distance.
 func Compare(recorded []Life, story *plan.Plan, a model.Algorithm) ([]Fate, error) {
-	var played []Life
+	var simulated []Life
 	for n := range storySeeds {
-		lives, err := livesOf(story, a, sim.Seed(n+1))
+		lives, err := simulateLives(story, a, sim.Seed(n+1))
 		if err != nil {
 			return nil, err
 		}
-		played = append(played, lives...)
+		simulated = append(simulated, lives...)
 	}
-	real, ours := count(recorded), count(played)
+	recordedCounts, modelCounts := countByRouter(recorded), countByRouter(simulated)
 	var fates []Fate
-	for i, name := range slices.Sorted(maps.Keys(real)) {
+	for i, name := range slices.Sorted(maps.Keys(recordedCounts)) {
 		router := counterpart(name, i)
-		for _, have := range slices.SortedFunc(maps.Keys(real[name]), compareCounts) {
-			f := Fate{Router: name, Services: real[name][have], Recorded: have, Verdict: Differed}
+		for _, have := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
+			f := Fate{Router: name, Services: recordedCounts[name][have], Recorded: have, Verdict: Differed}
 			least := -1
-			for _, model := range slices.SortedFunc(maps.Keys(ours[router]), compareCounts) {
-				if off := have.off(model); least < 0 || off < least {
+			for _, model := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
+				if off := have.distance(model); least < 0 || off < least {
 					f.Model, least = model, off
 				}
 			}
@@ -89,16 +91,18 @@ func compareCounts(a, b Counts) int {
 		cmp.Compare(a.ByController, b.ByController), cmp.Compare(a.Absent, b.Absent))
 }
 
-// off says by how much two counts differ, beyond a quarter and, for times, a second. That much is chance: the services
-// of one recording differ by a quarter, and so do two spins of one terminator.
-func (c Counts) off(model Counts) int {
+// distance returns by how much two counts differ beyond a tolerance of a quarter and, for times, at least a
+// second. That much is noise: the services of one recording differ by a quarter, and so do two spins of one
+// terminator.
+func (c Counts) distance(model Counts) int {
 	far := func(a, b, slack int) int { return max(0, max(a-b, b-a)-max(slack, a/4)) }
 	return far(c.Created, model.Created, 0) + far(c.ByRouter, model.ByRouter, 0) +
 		far(c.ByController, model.ByController, 0) + far(c.Absent, model.Absent, 1)
 }
 
-// count returns for each router how many of its services have which counts.
-func count(lives []Life) map[string]map[Counts]int {
+// countByRouter summarizes each service at each router as Counts, and returns for each router how many services
+// have each value.
+func countByRouter(lives []Life) map[string]map[Counts]int {
 	services := map[[2]string][]Life{}
 	for _, l := range lives {
 		at := [2]string{l.Router, l.Service}
@@ -109,13 +113,14 @@ func count(lives []Life) map[string]map[Counts]int {
 		if all[at[0]] == nil {
 			all[at[0]] = map[Counts]int{}
 		}
-		all[at[0]][tally(lives)]++
+		all[at[0]][summarizeService(lives)]++
 	}
 	return all
 }
 
-// tally counts what happened to one service at one router.
-func tally(lives []Life) Counts {
+// summarizeService counts the creations and deletions of the terminators of one service at one router, and finds
+// the longest gap without any. It sorts lives, which must not be empty.
+func summarizeService(lives []Life) Counts {
 	slices.SortStableFunc(lives, func(a, b Life) int { return cmp.Compare(a.Created, b.Created) })
 	c := Counts{Created: len(lives)}
 	until := lives[0].Deleted // up to when there was a terminator
@@ -135,9 +140,9 @@ func tally(lives []Life) Counts {
 	return c
 }
 
-// livesOf plays the story once, and reads what the model's controllers write into their event logs. The seed becomes a
-// part of the names of the services, so every run counts on its own.
-func livesOf(story *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error) {
+// simulateLives runs the scenario once and reads the terminators' lifetimes from the event log that the model's
+// controllers write. The seed is appended to service names, so that the services of each run count separately.
+func simulateLives(story *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error) {
 	var log bytes.Buffer
 	write := func(_ sim.NodeID, line []byte) { log.Write(line) }
 	out, err := play.Run(story, play.Options{
@@ -152,7 +157,7 @@ func livesOf(story *plan.Plan, a model.Algorithm, seed sim.Seed) ([]Life, error)
 	case out.Limit != nil:
 		return nil, out.Limit
 	}
-	lives, err := readLog(eventlog.Open([]string{"-"}, &log))
+	lives, err := livesFromLog(eventlog.Open([]string{"-"}, &log))
 	for i := range lives {
 		lives[i].Service += " with seed " + seed.String()
 	}

@@ -13,9 +13,9 @@ import (
 	"gyre/sim"
 )
 
-// TestCompare compares the event logs of a real cluster with its story, and with one that leaves out the edits of a
+// TestClusterAgreesOnlyWithFullScenario compares the event logs of a real cluster with its story, and with one that leaves out the edits of a
 // config.
-func TestCompare(t *testing.T) {
+func TestClusterAgreesOnlyWithFullScenario(t *testing.T) {
 	recorded, err := ReadLives("../clusterlog/oscillation/testdata/edits")
 	if err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestParseTruth(t *testing.T) {
 	if err != nil || len(lives) != 3 || lives[0].Deleted.Sub(lives[0].Created) != 1500*sim.Millisecond {
 		t.Fatalf("%v, %v", lives, err)
 	}
-	if have := tally(slices.Clone(lives[:2])); have != (Counts{2, 1, 1, 2}) {
+	if have := summarizeService(slices.Clone(lives[:2])); have != (Counts{2, 1, 1, 2}) {
 		t.Errorf("counted %+v", have)
 	}
 	for text, want := range map[string]string{

@@ -17,13 +17,13 @@ type outcome struct {
 var agreed = outcome{verdict: Agreed}
 
 func differed(have string) outcome { return outcome{verdict: Differed, have: have} }
-func unjudged(why string) outcome  { return outcome{verdict: NotJudged, why: why} }
+func unchecked(why string) outcome { return outcome{verdict: NotJudged, why: why} }
 
 // kinds lists the kinds of the recorded events in order of their names.
 func (t *Timeline) kinds() []string {
 	var kinds []string
 	for i := range t.Events {
-		if !t.Events[i].added {
+		if !t.Events[i].inferred {
 			kinds = append(kinds, t.Events[i].Event)
 		}
 	}
@@ -33,29 +33,30 @@ func (t *Timeline) kinds() []string {
 
 func (t *Timeline) count(kind string) (n int) {
 	for i := range t.Events {
-		if t.Events[i].Event == kind && !t.Events[i].added {
+		if t.Events[i].Event == kind && !t.Events[i].inferred {
 			n++
 		}
 	}
 	return n
 }
 
-// crowd reports whether a script hosts many services at once.
-func (t *Timeline) crowd() bool {
+// hostsMany reports whether a script hosts many services at once.
+func (t *Timeline) hostsMany() bool {
 	return slices.ContainsFunc(t.Events, func(e Event) bool {
 		return (e.What == "host" || e.What == "bind") && e.Count > 1
 	})
 }
 
-// leavesOut reports whether events of a kind happened, and none was recorded. Of many terminators only what the script
-// was about was recorded, and a recording without any request shows only a choice of what happened.
-func (t *Timeline) leavesOut(kind string) bool {
+// omitsKind reports whether the recording may have omitted events of a kind, although they happened. If so, such
+// events of the model are not a difference. Recordings of many terminators, and those without any request, show
+// only selected events; otherwise other events must imply the missing ones.
+func (t *Timeline) omitsKind(kind string) bool {
 	does := func(kind string, what ...string) bool {
 		return slices.ContainsFunc(t.Events, func(e Event) bool {
 			return e.Event == kind && (slices.Contains(what, e.What) || slices.Contains(what, e.succeeded()))
 		})
 	}
-	if t.crowd() || !(t.has(createSent) || t.has(removeSent) || t.has("create-reply") || t.has("remove-reply")) {
+	if t.hostsMany() || !(t.has(createSent) || t.has(removeSent) || t.has("create-reply") || t.has("remove-reply")) {
 		return true
 	}
 	switch kind {
@@ -78,80 +79,85 @@ func (t *Timeline) leavesOut(kind string) bool {
 	return false
 }
 
-// judgeAll compares all kinds: those that were recorded, and those of which the recording would have shown every event
-// and the model has some.
-func (p *player) judgeAll(runs *spreads) (all []Kind) {
+// compareAllKinds compares the model with the recording for each kind of event that was recorded, and for each
+// that only the model produced although the recording would have shown it.
+func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
 	recorded := p.t.kinds()
 	kinds := slices.Clone(recorded)
-	for i := range p.seen {
-		kind := p.seen[i].Event
-		if slices.Contains(p.suite.always, kind) && !slices.Contains(kinds, kind) && !p.t.leavesOut(kind) {
+	for i := range p.modelEvents {
+		kind := p.modelEvents[i].Event
+		if slices.Contains(p.suite.always, kind) && !slices.Contains(kinds, kind) && !p.t.omitsKind(kind) {
 			kinds = append(kinds, kind)
 		}
 	}
 	slices.Sort(kinds)
 	for _, kind := range kinds {
 		k := Kind{Event: kind, Recorded: p.t.count(kind)}
-		p.judge(&k, runs)
+		p.compareKind(&k, runs)
 		all = append(all, k)
 	}
 	return all
 }
 
-func (p *player) judge(k *Kind, runs *spreads) {
+// compareKind compares the events of one kind, by the method that suits the kind and the timeline's determinism,
+// and stores the result in k.
+func (p *replayer) compareKind(k *Kind, runs *modelRanges) {
 	switch {
 	case slices.Contains([]string{action, "create-reply", "remove-reply", "validate-sent", "validate-reply", "inspect",
 		"sample", "summary", "note"}, k.Event):
-		p.judgeEach(k, runs)
-	case plain[k.Event] == "":
-		k.pass(k.Recorded, fmt.Sprintf("unknown event kind %q", k.Event))
+		p.collectOutcomes(k, runs)
+	case eventPhrases[k.Event] == "":
+		k.addUnchecked(k.Recorded, fmt.Sprintf("unknown event kind %q", k.Event))
 	case p.t.Determinism == exact:
-		p.judgeExact(k)
-	case p.stuck >= 0:
-		k.pass(k.Recorded, p.afterwards())
+		p.compareExact(k)
+	case p.failedAction >= 0:
+		k.addUnchecked(k.Recorded, p.afterFailureReason())
 	case p.t.Determinism == aggregate:
-		p.judgeAggregate(k)
+		p.compareCountsPerMs(k)
 	default:
-		p.judgeSpread(k, runs)
+		p.compareWithRanges(k, runs)
 	}
 }
 
-func (p *player) afterwards() string {
-	return fmt.Sprintf("after an action that cannot be replayed (%s)", p.why)
+func (p *replayer) afterFailureReason() string {
+	return fmt.Sprintf("after an action that cannot be replayed (%s)", p.failure)
 }
 
-// judgeEach takes the outcomes of events that were judged when they were played.
-func (p *player) judgeEach(k *Kind, runs *spreads) {
+// collectOutcomes adds up the outcomes of events that were checked one by one during the replay. In a
+// nondeterministic timeline an internal value that differed is checked again against all seeds. Events from a
+// failed action on count as unchecked.
+func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 	for i := range p.t.Events {
 		e := &p.t.Events[i]
-		if e.Event != k.Event || e.added {
+		if e.Event != k.Event || e.inferred {
 			continue
 		}
 		o, reached := p.outcomes[i]
 		if o.verdict == Differed && p.t.Determinism == varies && e.Inside != nil {
-			o = runs.judge(i, e)
+			o = runs.compareInternals(i, e)
 		}
 		switch {
-		case i == p.stuck:
-			k.pass(1, p.why)
-		case p.stuck >= 0 && (i > p.stuck || !reached):
-			k.pass(1, p.afterwards())
-		case e.odd != "":
-			k.pass(1, e.odd)
+		case i == p.failedAction:
+			k.addUnchecked(1, p.failure)
+		case p.failedAction >= 0 && (i > p.failedAction || !reached):
+			k.addUnchecked(1, p.afterFailureReason())
+		case e.notUnderstood != "":
+			k.addUnchecked(1, e.notUnderstood)
 		case !reached:
-			k.pass(1, "the times of requests are chance: all are answered by the rules that explain the recorded replies")
+			k.addUnchecked(1, "the times of requests are chance: all are answered by the rules that explain the recorded replies")
 		case o.verdict == Agreed:
 			k.Agreed++
 		case o.verdict == NotJudged:
-			k.pass(1, o.why)
+			k.addUnchecked(1, o.why)
 		default:
-			k.differ(Difference{e.Ms, e.remark(), o.have, e.Line})
+			k.addDifference(Difference{e.Ms, e.describeObservation(), o.have, e.Line})
 		}
 	}
 }
 
-// remark is what a recorded event says that is no event of the router.
-func (e *Event) remark() string {
+// describeObservation renders a recorded event that is not an act of the router, such as an inspected value, for
+// the report of a difference.
+func (e *Event) describeObservation() string {
 	parts := []string{e.Term, e.What}
 	for _, name := range slices.Sorted(maps.Keys(e.Inside)) {
 		parts = append(parts, fmt.Sprintf("%s=%v", name, e.Inside[name]))
@@ -166,30 +172,32 @@ func (e *Event) remark() string {
 func matches(want, have *Event) bool {
 	text := func(a, b string) bool { return a == "" || b == "" || a == b }
 	number := func(a, b int) bool { return a == 0 || b == 0 || a == b }
-	return text(want.Term, have.Term) && text(want.What, have.What) && text(reason(want.Why, 0), have.Why) &&
+	return text(want.Term, have.Term) && text(want.What, have.What) && text(canonicalReason(want.Why, 0), have.Why) &&
 		number(want.Controller, have.Controller) && number(want.Count, have.Count)
 }
 
-// judgeExact compares one by one: the same events in the same millisecond, in any order.
-func (p *player) judgeExact(k *Kind) {
+// compareExact pairs each recorded event of kind k with an equal event of the model in the same millisecond, in
+// any order. What is left on either side is a difference, except for events of the model in the last millisecond,
+// which the recording may have cut off. Events from a failed action on are unchecked.
+func (p *replayer) compareExact(k *Kind) {
 	limit := int64(1) << 62
-	if p.stuck >= 0 {
-		limit = int64(p.t.Events[p.stuck].Ms)
+	if p.failedAction >= 0 {
+		limit = int64(p.t.Events[p.failedAction].Ms)
 	}
 	var want, have []*Event
 	for i := range p.t.Events {
 		switch e := &p.t.Events[i]; {
 		case e.Event != k.Event:
 		case int64(e.Ms) >= limit:
-			k.pass(1, p.afterwards())
-		case e.odd != "":
-			k.pass(1, e.odd)
+			k.addUnchecked(1, p.afterFailureReason())
+		case e.notUnderstood != "":
+			k.addUnchecked(1, e.notUnderstood)
 		default:
 			want = append(want, e)
 		}
 	}
-	for i := range p.seen {
-		if e := &p.seen[i]; e.Event == k.Event && int64(e.Ms) < limit {
+	for i := range p.modelEvents {
+		if e := &p.modelEvents[i]; e.Event == k.Event && int64(e.Ms) < limit {
 			have = append(have, e)
 		}
 	}
@@ -210,17 +218,18 @@ func (p *player) judgeExact(k *Kind) {
 		if i < len(want) {
 			d.Ms, d.Recorded, d.Line = want[i].Ms, want[i].String(), want[i].Line
 		}
-		k.differ(d)
+		k.addDifference(d)
 	}
 }
 
-// judgeAggregate wants the same number of events in every millisecond.
-func (p *player) judgeAggregate(k *Kind) {
+// compareCountsPerMs checks that the model has as many events of kind k as the recording in every millisecond,
+// whatever their fields. Extra events of the model in the last millisecond are ignored.
+func (p *replayer) compareCountsPerMs(k *Kind) {
 	k.How = "as many in every millisecond"
 	counts := map[int64]int{}
-	for i := range p.seen {
-		if p.seen[i].Event == k.Event {
-			counts[int64(p.seen[i].Ms)]++
+	for i := range p.modelEvents {
+		if p.modelEvents[i].Event == k.Event {
+			counts[int64(p.modelEvents[i].Ms)]++
 		}
 	}
 	for i := range p.t.Events {
@@ -228,7 +237,7 @@ func (p *player) judgeAggregate(k *Kind) {
 		switch ms := int64(e.Ms); {
 		case e.Event != k.Event:
 		case counts[ms] == 0:
-			k.differ(Difference{e.Ms, e.String(), "fewer in this millisecond", e.Line})
+			k.addDifference(Difference{e.Ms, e.String(), "fewer in this millisecond", e.Line})
 		default:
 			counts[ms]--
 			k.Agreed++
@@ -237,7 +246,7 @@ func (p *player) judgeAggregate(k *Kind) {
 	delete(counts, p.t.end())
 	for ms, n := range counts {
 		for range n {
-			k.differ(Difference{float64(ms), "fewer in this millisecond", "more", 0})
+			k.addDifference(Difference{float64(ms), "fewer in this millisecond", "more", 0})
 		}
 	}
 }

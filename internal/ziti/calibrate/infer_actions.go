@@ -11,33 +11,34 @@ import (
 // This file adds to a script what it leaves out and the events show: a state that changed because a service was hosted
 // shows that it was hosted.
 
-// understand makes a timeline ready for a replay.
-func (t *Timeline) understand(version int) {
+// normalize prepares a parsed timeline for replay. It parses the free text of version 0 into fields, and inserts
+// the actions that the script omits but its events imply.
+func (t *Timeline) normalize(version int) {
 	for i := range t.Events {
 		if version == 0 {
-			t.Events[i].words()
+			t.Events[i].parseDetail()
 		}
 	}
-	u := unsaid{t: t, hosted: t.has(action, "host"), ended: t.has(action, "close", "close-each"),
+	u := actionInferrer{t: t, hosted: t.has(action, "host"), ended: t.has(action, "close", "close-each"),
 		done: map[string]int{}, known: map[string]bool{}, away: map[int]bool{}, closed: map[int]bool{},
 		beats: map[int]float64{}}
 	for i := range t.Events {
 		e := &t.Events[i]
 		if e.Event == action {
-			u.done[key(e.Ms, e.What, e.Controller)] += max(1, e.Count)
+			u.done[actionKey(e.Ms, e.What, e.Controller)] += max(1, e.Count)
 		}
 	}
 	for i := range t.Events {
-		u.look(&t.Events[i])
+		u.inferFromEvent(&t.Events[i])
 	}
-	u.fellSilent()
-	u.fromStart()
+	u.inferSilence()
+	u.inferInitialState()
 	t.Events = append(u.added, t.Events...)
 	slices.SortStableFunc(t.Events, func(a, b Event) int { return cmp.Compare(a.Ms, b.Ms) })
 }
 
-// unsaid collects the actions that are missing.
-type unsaid struct {
+// actionInferrer walks a timeline and collects the actions that its events imply but its script lacks.
+type actionInferrer struct {
 	t       *Timeline
 	done    map[string]int  // actions of an instant, less those that events have shown
 	away    map[int]bool    // controllers that were lost or silent
@@ -51,14 +52,15 @@ type unsaid struct {
 	added   []Event
 }
 
-func key(ms float64, what string, controller int) string {
+func actionKey(ms float64, what string, controller int) string {
 	return fmt.Sprint(ms, " ", what, " ", controller)
 }
 
-// need wants one of some actions at the instant of an event; the first is added if there is none.
-func (u *unsaid) need(e Event, actions ...string) {
+// requireAction accounts for event e with one of the given actions at the same instant. If the script has none
+// left, it adds the first.
+func (u *actionInferrer) requireAction(e Event, actions ...string) {
 	for _, what := range actions {
-		if k := key(e.Ms, what, e.Controller); u.done[k] > 0 {
+		if k := actionKey(e.Ms, what, e.Controller); u.done[k] > 0 {
 			u.done[k]--
 			return
 		}
@@ -67,13 +69,15 @@ func (u *unsaid) need(e Event, actions ...string) {
 	u.add(e)
 }
 
-func (u *unsaid) add(e Event) {
-	e.Event, e.added = action, true
+func (u *actionInferrer) add(e Event) {
+	e.Event, e.inferred = action, true
 	u.added = append(u.added, e)
 }
 
-// look finds the action behind an event.
-func (u *unsaid) look(e *Event) {
+// inferFromEvent updates what is known of controllers and terminators from the next event, and adds the action
+// that must have caused it if the script lacks that. For example, a disconnect event implies that the connection
+// was lost.
+func (u *actionInferrer) inferFromEvent(e *Event) {
 	c := e.Controller
 	switch e.Event {
 	case action:
@@ -87,7 +91,7 @@ func (u *unsaid) look(e *Event) {
 		}
 	case "create-reply":
 		// Two refusals in a row end no bind, unless the controller has said that the SDK is to start over.
-		if e.What == withFailed && u.refused < 2 && u.t.at(e.Ms, "to-sdk", "StateClosed") {
+		if e.What == withFailed && u.refused < 2 && u.t.hasAt(e.Ms, "to-sdk", "StateClosed") {
 			e.What = withStartOver
 		}
 		u.refused++
@@ -98,22 +102,22 @@ func (u *unsaid) look(e *Event) {
 		if s, _ := suiteOf(u.t.Suite); s.created && !u.known[e.Term] { // it is created as soon as it is hosted
 			u.known[e.Term] = true
 			if !u.hosted {
-				u.need(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
+				u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
 			}
 		}
-		u.t.hears = u.t.hears || e.Event == createSent && u.away[c]
+		u.t.logsSendsToSilent = u.t.logsSendsToSilent || e.Event == createSent && u.away[c]
 	case removeSent:
 		if s, _ := suiteOf(u.t.Suite); s.created && !u.ended && u.known[e.Term] {
 			u.known[e.Term] = false
-			u.need(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
+			u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
 		}
-		u.t.hears = u.t.hears || u.away[c]
+		u.t.logsSendsToSilent = u.t.logsSendsToSilent || u.away[c]
 	case "heartbeat":
 		u.beats[c] = e.Ms
 	case state:
-		u.because(e)
+		u.inferFromStateChange(e)
 	case "reestablish-begin":
-		u.led(e)
+		u.inferLeaderChange(e)
 	case "heartbeat-close":
 		if !u.away[c] && e.Apart > 0 {
 			u.add(Event{Ms: max(0, e.Ms-e.Apart+1), What: "silence", Controller: c})
@@ -129,23 +133,24 @@ func (u *unsaid) look(e *Event) {
 			u.add(Event{Ms: e.Ms, What: "regain", Controller: c})
 			u.away[c] = false
 		case e.What == "closed" && !u.away[c]:
-			u.need(Event{Ms: e.Ms, Controller: c}, "disconnect")
+			u.requireAction(Event{Ms: e.Ms, Controller: c}, "disconnect")
 		}
 	}
 	for name, value := range e.Inside {
 		if of, ok := strings.CutSuffix(name, ".latency"); ok {
-			c, wrong := strconv.Atoi(strings.TrimPrefix(of, "c"))
-			ms, bad := strconv.ParseFloat(strings.TrimSuffix(fmt.Sprint(value), "ms"), 64)
-			if wrong == nil && bad == nil {
+			c, idErr := strconv.Atoi(strings.TrimPrefix(of, "c"))
+			ms, msErr := strconv.ParseFloat(strings.TrimSuffix(fmt.Sprint(value), "ms"), 64)
+			if idErr == nil && msErr == nil {
 				u.add(Event{What: "latency", Controller: c, Apart: ms})
 			}
 		}
 	}
 }
 
-// led finds who leads since the router begins to re-establish, if nothing else of that instant says why it does: the
-// controller that gets the next request. If its channel was closed, it has connected again.
-func (u *unsaid) led(e *Event) {
+// inferLeaderChange explains the start of a reestablish pass for which no other event of that instant accounts.
+// The controller that gets the next create must have become the leader or, if its channel was closed, have
+// connected again.
+func (u *actionInferrer) inferLeaderChange(e *Event) {
 	for i := range u.t.Events {
 		o := &u.t.Events[i]
 		switch {
@@ -169,8 +174,8 @@ func (u *unsaid) led(e *Event) {
 // beatEvery is how far apart two heartbeats to a controller are, in milliseconds.
 const beatEvery = 11_000
 
-// fellSilent finds controllers that no longer received heartbeats when others did.
-func (u *unsaid) fellSilent() {
+// inferSilence adds a silence action for each controller whose heartbeats stopped while others still got theirs.
+func (u *actionInferrer) inferSilence() {
 	latest := 0.0
 	for _, ms := range u.beats {
 		latest = max(latest, ms)
@@ -182,30 +187,31 @@ func (u *unsaid) fellSilent() {
 	}
 }
 
-// because finds the action behind a change of state.
-func (u *unsaid) because(e *Event) {
+// inferFromStateChange requires the action that the reason of a state change names, such as host for "host
+// called".
+func (u *actionInferrer) inferFromStateChange(e *Event) {
 	a := Event{Ms: e.Ms, Term: e.Term}
 	switch e.Why {
 	case "host called":
 		a.Service = e.Term
-		u.need(a, "host")
+		u.requireAction(a, "host")
 	case "bind":
 		a.Service, a.Listener = e.Term, e.Term
-		u.need(a, "bind")
+		u.requireAction(a, "bind")
 	case "replacing existing terminator":
 		if !slices.ContainsFunc(u.t.Events, func(o Event) bool { return o.Ms == e.Ms && o.Why == "bind" }) {
 			a.Service, a.Listener, a.Replaces = e.Term, e.Term, true
-			u.need(a, "bind")
+			u.requireAction(a, "bind")
 		}
 	case "close called":
-		u.need(a, "close", "close-each")
+		u.requireAction(a, "close", "close-each")
 	case "unbind successful":
 		a.Service = e.Term
-		u.need(a, "unbind")
+		u.requireAction(a, "unbind")
 	case "channel closed":
-		if u.done[key(e.Ms, "close-sdk", 0)] == 0 {
-			u.need(a, "close-sdk")
-			u.done[key(e.Ms, "close-sdk", 0)]++
+		if u.done[actionKey(e.Ms, "close-sdk", 0)] == 0 {
+			u.requireAction(a, "close-sdk")
+			u.done[actionKey(e.Ms, "close-sdk", 0)]++
 		}
 	}
 }
@@ -213,9 +219,10 @@ func (u *unsaid) because(e *Event) {
 // hostedAt is when services were hosted if nothing says it, in milliseconds.
 const hostedAt = 10_000
 
-// fromStart adds what was so before the first event. A controller that the script does not connect was connected, c1 if
-// none is named. The first leads, unless the script says who does. Services that are only closed were hosted before.
-func (u *unsaid) fromStart() {
+// inferInitialState adds the actions that set up the state before the first event. A controller that is mentioned
+// before it is connected was connected from the start, c1 if none is named. The first of them leads, unless the
+// script says who does. Services that are only closed were hosted before.
+func (u *actionInferrer) inferInitialState() {
 	t := u.t
 	var connected []int
 	known := map[int]bool{}
@@ -238,13 +245,13 @@ func (u *unsaid) fromStart() {
 	}
 	var start []Event
 	for _, c := range connected {
-		start = append(start, Event{Event: action, What: "connect", Controller: c, added: true})
+		start = append(start, Event{Event: action, What: "connect", Controller: c, inferred: true})
 	}
 	if s, _ := suiteOf(t.Suite); len(connected) > 0 && !s.created && !t.has(action, "lead") { // earlier routers know none
-		start = append(start, Event{Event: action, What: "lead", Controller: connected[0], added: true})
+		start = append(start, Event{Event: action, What: "lead", Controller: connected[0], inferred: true})
 	}
 	if !hosted && closed > 0 {
-		start = append(start, Event{Ms: hostedAt, Event: action, What: "host", Count: closed, added: true})
+		start = append(start, Event{Ms: hostedAt, Event: action, What: "host", Count: closed, inferred: true})
 	}
 	u.added = append(start, u.added...)
 }

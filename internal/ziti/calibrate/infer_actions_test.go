@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestLeftOut records scripts, takes out some kinds of events and actions, and wants the rest to be understood.
-func TestLeftOut(t *testing.T) {
+// TestOmittedEventsAreTolerated records scripts, takes out some kinds of events and actions, and wants the rest to be understood.
+func TestOmittedEventsAreTolerated(t *testing.T) {
 	act := func(ms float64, what, service string, controller int) Event {
 		e := Event{Ms: ms, Event: action, What: what, Service: service, Controller: controller}
 		if what == "bind" {
@@ -58,30 +58,30 @@ func TestLeftOut(t *testing.T) {
 	}
 }
 
-// TestInTurn: the order within a millisecond is free, also that in which controllers connect, which matters to a router.
-func TestInTurn(t *testing.T) {
+// TestConnectOrderWithinMillisecondIsFree: the order within a millisecond is free, also that in which controllers connect, which matters to a router.
+func TestConnectOrderWithinMillisecondIsFree(t *testing.T) {
 	connect := func(ms float64, c int) Event { return Event{Ms: ms, Event: action, What: "connect", Controller: c} }
 	tl := Timeline{Events: []Event{connect(0, 3), {Event: action, What: "lead", Controller: 1}, connect(0, 1), connect(5, 2)}}
-	if have := tl.order(true); !slices.Equal(have, []int{2, 0, 1, 3}) || !slices.Equal(tl.order(false), []int{0, 1, 2, 3}) {
+	if have := tl.eventOrder(true); !slices.Equal(have, []int{2, 0, 1, 3}) || !slices.Equal(tl.eventOrder(false), []int{0, 1, 2, 3}) {
 		t.Errorf("%v", have)
 	}
 	s, _ := suiteOf("tunnel-HEAD")
-	if list := tl.readings(s); !list[len(list)-1].inTurn || list[0].inTurn {
+	if list := tl.interpretations(s); !list[len(list)-1].inTurn || list[0].inTurn {
 		t.Error("only one order is tried")
 	}
 }
 
-// TestUnnamed: a recording may name T2, and not T1.
-func TestUnnamed(t *testing.T) {
+// TestRecordingMaySkipTerminatorNames: a recording may name T2, and not T1.
+func TestRecordingMaySkipTerminatorNames(t *testing.T) {
 	tl := Timeline{Events: []Event{{Term: "T2,T4"}, {Term: "unknown-1"}}}
-	if named, all := tl.terms(false), tl.terms(true); !slices.Equal(named, []string{"T2", "T4"}) ||
+	if named, all := tl.terminatorNames(false), tl.terminatorNames(true); !slices.Equal(named, []string{"T2", "T4"}) ||
 		!slices.Equal(all, []string{"T1", "T2", "T3", "T4"}) {
 		t.Errorf("%q, %q", named, all)
 	}
 }
 
-// TestExchanges: without replies, a state shows that a request succeeded, and the next request that one was refused.
-func TestExchanges(t *testing.T) {
+// TestRepliesAreInferredFromStates: without replies, a state shows that a request succeeded, and the next request that one was refused.
+func TestRepliesAreInferredFromStates(t *testing.T) {
 	success := func(ms float64, term string) Event {
 		return Event{Ms: ms, Event: state, Term: term, Why: "create notification received"}
 	}
@@ -92,7 +92,7 @@ func TestExchanges(t *testing.T) {
 		t.Errorf("have %+v\nwant %+v", have, want)
 	}
 	tl.Events[5] = Event{Ms: 60, Event: "create-reply", Request: 3, What: withOK}
-	if have := tl.exchanges(toCreate); have[0].with != withNothing {
+	if have := tl.exchanges(toCreate); have[0].reply != withNothing {
 		t.Errorf("a request without a reply got none where others have one: %+v", have)
 	}
 }

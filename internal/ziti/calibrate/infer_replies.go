@@ -12,21 +12,22 @@ import (
 // This file finds out how requests were answered if a recording has no replies to them, but shows their effects. It
 // takes nothing for true that does not explain every recorded event to the millisecond.
 
-// supposed tries the likely answers to the requests of a kind. It goes on from those under which the model stays with
-// the recording for the longest.
-func supposed(t *Timeline, play func(r reading) (Result, *player, error), best reading) (Result, error) {
-	base, p, err := play(best)
-	if err != nil || p.stuck >= 0 {
+// searchReplies searches greedily for replies that explain a recording which lacks them. For each kind of request
+// it tries the candidates, and goes on from the one whose first difference comes latest. It returns the first
+// result that agrees, or else that of the initial interpretation.
+func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error), best interpretation) (Result, error) {
+	base, p, err := run(best)
+	if err != nil || p.failedAction >= 0 {
 		return base, err
 	}
 	result := base
 	for _, kind := range []string{toInspect, toCreate, toRemove, toCreate} { // a remove may have come before the creates
-		if t.has(kind+"-reply") || t.rules(kind) || kind != toInspect && len(p.requests[kind]) == 0 {
+		if t.has(kind+"-reply") || t.hasRules(kind) || kind != toInspect && len(p.requests[kind]) == 0 {
 			continue
 		}
-		from, candidates := best, t.inspections()
+		from, candidates := best, t.inspectCandidates()
 		if kind != toInspect {
-			candidates = t.candidates(kind, p.requests[kind][0].at)
+			candidates = t.replyCandidates(kind, p.requests[kind][0].at)
 			if t.Determinism == varies { // each is played under many seeds
 				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
 				candidates = candidates[:min(len(candidates), chanceMax)]
@@ -34,12 +35,12 @@ func supposed(t *Timeline, play func(r reading) (Result, *player, error), best r
 		}
 		for _, with := range candidates {
 			how := from
-			with.change(&how, kind)
-			r, _, err := play(how)
+			with.applyTo(&how, kind)
+			r, _, err := run(how)
 			if err != nil || r.Verdict == Agreed {
 				return r, err
 			}
-			if r.differsAt() > result.differsAt() {
+			if r.firstDifferenceMs() > result.firstDifferenceMs() {
 				result, best = r, how
 			}
 		}
@@ -50,8 +51,8 @@ func supposed(t *Timeline, play func(r reading) (Result, *player, error), best r
 // chanceMax is how many answers are tried if a recording depends on chance.
 const chanceMax = 4
 
-// differsAt is when model and recording part.
-func (r *Result) differsAt() float64 {
+// firstDifferenceMs is when model and recording part.
+func (r *Result) firstDifferenceMs() float64 {
 	if first, _ := r.First(); first != nil {
 		return first.Ms
 	}
@@ -61,7 +62,10 @@ func (r *Result) differsAt() float64 {
 // candidate is one way in which all requests of a kind may have been answered.
 type candidate []Answer
 
-func (c candidate) change(r *reading, kind string) {
+// applyTo makes r answer requests of a kind as the candidate says. If successes are implied by recorded states, a
+// single rule applies only to the other requests. It copies what it changes, because interpretations share their
+// maps and slices.
+func (c candidate) applyTo(r *interpretation, kind string) {
 	if r.implied[kind] && len(c) == 1 {
 		r.others = maps.Clone(r.others)
 		r.others[kind] = c[0]
@@ -76,9 +80,9 @@ func (c candidate) change(r *reading, kind string) {
 	r.answers, r.assumed = append(r.answers, c...), nil
 }
 
-// inspections lists the likely answers to the question whether an SDK listens: none, or a late one, after which the
+// inspectCandidates lists the likely answers to the question whether an SDK listens: none, or a late one, after which the
 // router did something.
-func (t *Timeline) inspections() (list []candidate) {
+func (t *Timeline) inspectCandidates() (list []candidate) {
 	asked := math.Inf(1)
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -96,11 +100,12 @@ func (t *Timeline) inspections() (list []candidate) {
 // longestQueue is how many requests a controller lets wait at most before it refuses others.
 const longestQueue = 32
 
-// candidates lists the likely answers to requests that began at some time: none, or all alike after the same round
-// trip, or one at a time, with or without a bound.
-func (t *Timeline) candidates(kind string, from sim.Time) []candidate {
+// replyCandidates lists plausible ways in which requests of a kind, the first sent at from, were answered: not at
+// all, all alike, failing at first and then succeeding, or one at a time from a queue with or without a bound.
+// Each is tried with the round trips of guessRoundTrips.
+func (t *Timeline) replyCandidates(kind string, from sim.Time) []candidate {
 	list := []candidate{{{To: kind, With: withNothing}}}
-	trips := t.trips(kind, from)
+	trips := t.guessRoundTrips(kind, from)
 	for i, took := range trips {
 		for _, with := range []string{withBusy, withFailed, withOK, withStartOver} {
 			if with != withStartOver || t.has("to-sdk", "StateClosed") {
@@ -112,7 +117,7 @@ func (t *Timeline) candidates(kind string, from sim.Time) []candidate {
 		if i > 2 {
 			continue
 		}
-		for _, first := range t.refused(kind, took) {
+		for _, first := range t.initialFailureRules(kind, took) {
 			list = append(list, candidate{{To: kind, With: withOK, RoundTrip: took}, first})
 		}
 		queue := Answer{To: kind, With: withOK, RoundTrip: took, Queue: true}
@@ -143,9 +148,9 @@ const windowStep = 10
 // removesMax is how many failed removes are tried one by one.
 const removesMax = 16
 
-// again returns how soon a request about the same terminators was sent again, in milliseconds; 0 if none was. Some
+// shortestResend returns how soon a request about the same terminators was sent again, in milliseconds; 0 if none was. Some
 // routers do that as soon as it is refused.
-func (t *Timeline) again(kind string) (soonest float64) {
+func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	sent := map[string]float64{}
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -160,9 +165,9 @@ func (t *Timeline) again(kind string) (soonest float64) {
 	return soonest
 }
 
-// refused lists how the first requests may have failed, if the recording shows how many did: each failed remove was
+// initialFailureRules lists how the first requests may have failed, if the recording shows how many did: each failed remove was
 // recorded, an unanswered create holds a slot of the limiter until it expires, and some refusals shrink the window.
-func (t *Timeline) refused(kind string, took float64) (list []Answer) {
+func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer) {
 	add := func(n int, answers ...string) {
 		for _, with := range answers {
 			if n > 0 {
@@ -187,29 +192,29 @@ func (t *Timeline) refused(kind string, took float64) (list []Answer) {
 	return list
 }
 
-// trips returns the round trips that answers may have had, counted from the first request: the greatest number of
-// milliseconds of which all effects are multiples, how long the first effect took, and parts of the former, since not
-// every refusal has an effect.
-func (t *Timeline) trips(kind string, from sim.Time) (trips []float64) {
-	all, first := int64(0), int64(0)
+// guessRoundTrips returns plausible round trips, in milliseconds, for requests that began at from: the greatest
+// common divisor of the times of all their effects, the time of the first effect, the shortest resend, and
+// fractions of the divisor, since not every refusal has a visible effect.
+func (t *Timeline) guessRoundTrips(kind string, from sim.Time) (trips []float64) {
+	gcd, first := int64(0), int64(0)
 	for i := range t.Events {
 		e := &t.Events[i]
 		effect := e.succeeded() == kind || strings.HasPrefix(e.Event, kind) ||
 			kind == toCreate && e.Event == "to-sdk" && e.What != "ConnInspectRequest" ||
-			e.Event == "limiter-window" && !t.at(e.Ms, "limiter-expired", "")
+			e.Event == "limiter-window" && !t.hasAt(e.Ms, "limiter-expired", "")
 		if ms := int64(e.Ms) - from.Milliseconds(); effect && ms > 0 {
 			if first == 0 {
 				first = ms
 			}
-			for all, ms = ms, all; ms > 0; {
-				all, ms = ms, all%ms
+			for ms > 0 { // Euclid's algorithm
+				gcd, ms = ms, gcd%ms
 			}
 		}
 	}
-	trips = []float64{float64(all), float64(first), t.again(kind)}
+	trips = []float64{float64(gcd), float64(first), t.shortestResend(kind)}
 	for n := int64(2); n <= windowStep; n++ {
-		if all%n == 0 {
-			trips = append(trips, float64(all/n))
+		if gcd%n == 0 {
+			trips = append(trips, float64(gcd/n))
 		}
 	}
 	trips = slices.DeleteFunc(trips, func(ms float64) bool { return ms < tripMin })

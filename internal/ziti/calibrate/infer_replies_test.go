@@ -14,25 +14,25 @@ func record(t *testing.T, suite string, script []Event, without ...string) Timel
 	t.Helper()
 	s, _ := suiteOf(suite)
 	made := Timeline{Suite: suite, Name: "made", Determinism: exact, Events: script}
-	p := newPlayer(&made, s, model.DefaultParams(), 0, reading{answers: []Answer{{To: toInspect, With: withOK}}})
-	p.play()
-	if p.stuck >= 0 {
-		t.Fatal(p.why)
+	p := newReplayer(&made, s, model.DefaultParams(), 0, interpretation{answers: []Answer{{To: toInspect, With: withOK}}})
+	p.replayToEnd()
+	if p.failedAction >= 0 {
+		t.Fatal(p.failure)
 	}
-	made.Events = slices.DeleteFunc(append(slices.Clone(script), p.seen...), func(e Event) bool {
+	made.Events = slices.DeleteFunc(append(slices.Clone(script), p.modelEvents...), func(e Event) bool {
 		return e.Answer != nil || slices.Contains(without, cmp.Or(map[bool]string{true: e.What}[e.Event == action], e.Event))
 	})
 	for i := range made.Events { // the script names no terminators, so the model has called them others
 		made.Events[i].Term = strings.ReplaceAll(made.Events[i].Term, "another", "T")
 	}
 	slices.SortStableFunc(made.Events, func(a, b Event) int { return cmp.Compare(a.Ms, b.Ms) })
-	made.understand(Version)
+	made.normalize(Version)
 	return made
 }
 
-// TestSupposed records scripts, takes out what was said of their answers and actions, and wants the rest to be
+// TestOmittedRepliesAreInferred records scripts, takes out what was said of their answers and actions, and wants the rest to be
 // understood.
-func TestSupposed(t *testing.T) {
+func TestOmittedRepliesAreInferred(t *testing.T) {
 	act := func(ms float64, e Event) Event { e.Ms, e.Event = ms, action; return e }
 	start := []Event{act(0, Event{What: "connect", Controller: 1}), act(0, Event{What: "lead", Controller: 1})}
 	answer := func(a Answer) Event { return act(0, Event{Answer: &a}) }
@@ -77,8 +77,8 @@ func TestSupposed(t *testing.T) {
 	}
 }
 
-// TestNotSupposed wants a difference to remain one if no answers explain it.
-func TestNotSupposed(t *testing.T) {
+// TestUnexplainedDifferenceRemains wants a difference to remain one if no answers explain it.
+func TestUnexplainedDifferenceRemains(t *testing.T) {
 	made := record(t, "tunnel-HEAD", []Event{{Event: action, What: "connect", Controller: 1},
 		{Event: action, What: "lead", Controller: 1}, {Ms: 10000, Event: action, What: "host", Service: "A"},
 		{Ms: 70000, Event: "note"}}, "create-reply")
@@ -88,8 +88,8 @@ func TestNotSupposed(t *testing.T) {
 	}
 }
 
-// TestSupposition: a timeline that agrees only because something is supposed says so, and is counted apart.
-func TestSupposition(t *testing.T) {
+// TestAssumptionsAreReported: a timeline that agrees only because something is supposed says so, and is counted apart.
+func TestAssumptionsAreReported(t *testing.T) {
 	var results []Result
 	for _, tl := range file(t, "timelines.json").Timelines {
 		if tl.Name != "S1" && tl.Name != "S9" {
@@ -108,7 +108,7 @@ func TestSupposition(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	var r Result
-	r.suppose(reading{lateActions: true}, reading{}, 1)
+	r.noteAssumptions(interpretation{lateActions: true}, interpretation{}, 1)
 	if len(r.Supposed) != 2 {
 		t.Errorf("another reading and another seed: %q", r.Supposed)
 	}

@@ -15,8 +15,9 @@ import (
 
 // This file looks inside the model's router: at what it notes, and at what it holds.
 
-// noted takes a note of the router.
-func (p *player) noted(m model.Msg) {
+// handleNote translates a note of the model's router into the event that OpenZiti would have logged, and tracks
+// the state of each terminator.
+func (p *replayer) handleNote(m model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
 		if m.Code == model.WhyReplaced { // OpenZiti logs nothing: the new terminator takes the place in its map
@@ -27,56 +28,58 @@ func (p *player) noted(m model.Msg) {
 			delete(p.states, m.Term)
 		}
 		if !p.suite.created {
-			p.see(m.Term, changed(m))
+			p.logEvent(m.Term, stateEvent(m))
 		}
 	case model.NoteObject:
-		p.sdk.took = p.sdk.took || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
+		p.sdk.tookOver = p.sdk.tookOver || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
 		term := m.Term
 		if m.Code == model.WhyStaleBind { // OpenZiti logs the id that it has made for the new bind
 			term = model.TermID(1 + len(p.names)) // made by nobody
 		}
-		p.see(term, changed(m))
+		p.logEvent(term, stateEvent(m))
 	case model.NoteGaveUp:
-		p.see(m.Term, Event{Event: "give-up"})
+		p.logEvent(m.Term, Event{Event: "give-up"})
 	case model.NoteWindow:
-		p.see(0, Event{Event: "limiter-window", Count: int(m.N)})
+		p.logEvent(0, Event{Event: "limiter-window", Count: int(m.N)})
 	}
 }
 
-func changed(m model.Msg) Event {
-	e := Event{Event: state, What: "removed", Why: reason("", m.Code)}
+func stateEvent(m model.Msg) Event {
+	e := Event{Event: state, What: "removed", Why: canonicalReason("", m.Code)}
 	if m.State != model.Absent {
 		e.What = stateNames[m.From] + "->" + stateNames[m.State]
 	}
 	return e
 }
 
-// starts comes before each step.
-func (p *player) starts() {
+// prepareStep comes before each step.
+func (p *replayer) prepareStep() {
 	if p.sdk.env != nil {
 		p.sdk.env.g, p.sdk.env.used = p.reg, false
 	}
 }
 
-// stepped looks at what no message or note tells.
-func (p *player) stepped() {
+// observeStep logs the events that no message or note reports, by comparing the router with its state before the
+// step: the start of a reestablish pass, and limiter slots that expired.
+func (p *replayer) observeStep() {
 	r, ok := p.reg.Registry.(interface{ Passing() bool })
 	passing := ok && r.Passing()
 	if passing && !p.passing {
-		p.see(0, Event{Event: "reestablish-begin"})
+		p.logEvent(0, Event{Event: "reestablish-begin"})
 	}
 	p.passing = passing
 	taken, _ := p.r.Limits()
 	if !p.reg.env.used && (p.sdk.env == nil || !p.sdk.env.used) {
-		for range p.taken - taken {
-			p.see(0, Event{Event: "limiter-expired"})
+		for range p.slotsBefore - taken {
+			p.logEvent(0, Event{Event: "limiter-expired"})
 		}
 	}
-	p.taken = taken
+	p.slotsBefore = taken
 }
 
-// holds is what is inside the router, by the names that recordings have for it.
-func (p *player) holds() map[string]any {
+// snapshot returns the router's counters and the state of its control channels, under the names that recordings
+// use.
+func (p *replayer) snapshot() map[string]any {
 	taken, window := p.r.Limits()
 	seen := map[string]any{
 		"entries": len(p.states), "establishing": 0, "established": 0, "in-flight": taken, "window": window,
@@ -97,42 +100,43 @@ func (p *player) holds() map[string]any {
 	return seen
 }
 
-// terminator adds what the router holds of a terminator.
-func (p *player) terminator(name string, seen map[string]any) {
-	if l, found := p.seenOf(p.term(name)); found {
+// addTerminatorState adds what the router holds of a terminator.
+func (p *replayer) addTerminatorState(name string, seen map[string]any) {
+	if l, found := p.inspectTerminator(p.terminatorID(name)); found {
 		seen[name+".state"], seen[name+".operationActive"] = stateNames[l.State], l.Active
 		seen[name+".created"], seen[name+".closed"] = l.Created, l.Closed
 	}
 }
 
-// look compares what was seen inside the real code with the inside of the model.
-func (p *player) look(i int) outcome {
-	seen := p.t.Events[i].Inside
-	if len(seen) == 0 {
-		return unjudged("a log line that has no counterpart in the model")
+// compareInternals compares the internal values that event i recorded of the real router with those of the model,
+// and remembers the model's for a comparison across seeds. A name that the model lacks leaves the event unchecked.
+func (p *replayer) compareInternals(i int) outcome {
+	recorded := p.t.Events[i].Inside
+	if len(recorded) == 0 {
+		return unchecked("a log line that has no counterpart in the model")
 	}
-	holds := p.holds()
+	values := p.snapshot()
 	var differs []string
-	for _, name := range slices.Sorted(maps.Keys(seen)) {
-		term, of, _ := strings.Cut(name, ".")
+	for _, name := range slices.Sorted(maps.Keys(recorded)) {
+		term, field, _ := strings.Cut(name, ".")
 		if strings.HasPrefix(term, "T") {
-			p.terminator(term, holds)
+			p.addTerminatorState(term, values)
 		}
-		have, known := holds[name]
+		have, known := values[name]
 		switch {
 		case known:
-		case of == "created" || of == "closed":
-			if fmt.Sprint(seen[term+".closed"]) == "true" {
-				return unjudged("the model keeps nothing of a terminator that was closed and swept")
+		case field == "created" || field == "closed":
+			if fmt.Sprint(recorded[term+".closed"]) == "true" {
+				return unchecked("the model keeps nothing of a terminator that was closed and swept")
 			}
 			have = false
-		case of == "state" || of == "operationActive":
+		case field == "state" || field == "operationActive":
 			have = "none: " + term + " is not there"
 		default:
-			return unjudged(fmt.Sprintf("unknown name %q", name))
+			return unchecked(fmt.Sprintf("unknown name %q", name))
 		}
-		p.looks[i] = append(p.looks[i], look{name, have})
-		if !equal(have, seen[name]) {
+		p.observations[i] = append(p.observations[i], observation{name, have})
+		if !equal(have, recorded[name]) {
 			differs = append(differs, fmt.Sprintf("%s=%v", name, have))
 		}
 	}
@@ -142,8 +146,8 @@ func (p *player) look(i int) outcome {
 	return agreed
 }
 
-// look is something that was seen inside the model's router.
-type look struct {
+// observation is one named value inside the model's router.
+type observation struct {
 	name  string
 	value any
 }
@@ -159,8 +163,8 @@ func number(value any) float64 {
 
 func equal(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) || number(a) == number(b) }
 
-// seenOf looks at one terminator of either registry.
-func (p *player) seenOf(id model.TermID) (hosting.Looks, bool) {
+// inspectTerminator looks at one terminator of either registry.
+func (p *replayer) inspectTerminator(id model.TermID) (hosting.Looks, bool) {
 	if p.sdk.SDK != nil && id.SDK() {
 		return looksOf(p.sdk.SDK, id)
 	}

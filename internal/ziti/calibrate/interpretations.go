@@ -6,8 +6,8 @@ import (
 	"gyre/model"
 )
 
-// reading is how a timeline is understood where it leaves something open.
-type reading struct {
+// interpretation is one way to fill in what a timeline leaves open.
+type interpretation struct {
 	answers []Answer          // of the controllers, until the script says otherwise
 	implied map[string]bool   // kinds of requests that succeed when a state shows it
 	others  map[string]Answer // how those requests are answered that no state shows
@@ -29,17 +29,18 @@ type reading struct {
 	inTurn bool
 }
 
-// readings lists how a timeline may be understood, the most likely first.
-func (t *Timeline) readings(s suite) []reading {
-	first := reading{implied: map[string]bool{}, others: map[string]Answer{}, assumed: map[string]bool{},
+// interpretations lists the ways in which the timeline can be understood, the most likely first. It starts with
+// the replies that the recording implies, and doubles the list for each open question that applies.
+func (t *Timeline) interpretations(s suite) []interpretation {
+	first := interpretation{implied: map[string]bool{}, others: map[string]Answer{}, assumed: map[string]bool{},
 		refuses: t.has("dial-failed")}
 	for _, kind := range []string{toCreate, toRemove} {
-		t.answered(kind, s, &first)
+		t.inferReplyPolicy(kind, s, &first)
 	}
-	first.answers = append(first.answers, t.inspected()...)
-	list := []reading{first}
-	also := func(if_ bool, change func(r *reading)) {
-		if !if_ {
+	first.answers = append(first.answers, t.inferInspectReplies()...)
+	list := []interpretation{first}
+	also := func(applies bool, change func(r *interpretation)) {
+		if !applies {
 			return
 		}
 		for _, r := range slices.Clone(list) {
@@ -47,42 +48,43 @@ func (t *Timeline) readings(s suite) []reading {
 			list = append(list, r)
 		}
 	}
-	also(!first.refuses && t.has(action, "regain", "answer-again"), func(r *reading) { r.refuses = true })
-	also(s.created || t.Determinism == varies && t.has(removeSent), func(r *reading) { r.lateWorker = true })
-	also(true, func(r *reading) { r.lateActions = true })
-	also(!slices.Equal(t.order(false), t.order(true)), func(r *reading) { r.inTurn = true })
-	also(len(t.terms(true)) > len(t.terms(false)), func(r *reading) { r.unnamed = true })
+	also(!first.refuses && t.has(action, "regain", "answer-again"), func(r *interpretation) { r.refuses = true })
+	also(s.created || t.Determinism == varies && t.has(removeSent), func(r *interpretation) { r.lateWorker = true })
+	also(true, func(r *interpretation) { r.lateActions = true })
+	also(!slices.Equal(t.eventOrder(false), t.eventOrder(true)), func(r *interpretation) { r.inTurn = true })
+	also(len(t.terminatorNames(true)) > len(t.terminatorNames(false)), func(r *interpretation) { r.unnamed = true })
 	return list
 }
 
-// answered finds out how requests of a kind were answered. If a recording has some, or shows that they succeeded, those
-// without a reply got none. Otherwise all succeed.
-func (t *Timeline) answered(kind string, s suite, r *reading) {
+// inferReplyPolicy decides how r answers requests of a kind. Rules in the script take precedence. In a
+// deterministic recording a request succeeds when a change of state shows it; in another one with requests, rules
+// are learned from them. If nothing is known, all requests are assumed to succeed.
+func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeeded() == kind })
 	told := t.has(kind+"-sent") || t.has(kind+"-reply")
 	switch {
-	case t.rules(kind):
+	case t.hasRules(kind):
 	case s.created && kind == toRemove && t.Determinism == exact && !t.replies(): // no state shows how it went
 	case t.Determinism == exact && (told || succeeded), t.Determinism == aggregate && succeeded && !t.has(kind+"-reply"):
 		r.implied[kind] = true
 		return
 	case told:
-		r.answers = append(r.answers, t.learned(kind)...)
+		r.answers = append(r.answers, t.learnRules(kind)...)
 		return
 	}
 	r.answers, r.assumed[kind] = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: roundTrip}), true
 }
 
-// rules reports whether the script says how requests of a kind are answered.
-func (t *Timeline) rules(kind string) bool {
+// hasRules reports whether the script says how requests of a kind are answered.
+func (t *Timeline) hasRules(kind string) bool {
 	return slices.ContainsFunc(t.Events, func(e Event) bool {
 		return e.Answer != nil && (e.Answer.To == kind || e.Answer.To == "" && kind != toInspect)
 	})
 }
 
-// inspected returns how the SDK answers the question whether it listens, as far as the recording shows it: the router
-// has noted an answer that it does not, or has asked again.
-func (t *Timeline) inspected() []Answer {
+// inferInspectReplies returns the rule by which the SDK answered the question whether it listens. The answer is an
+// immediate yes, unless the router deleted a terminator because the SDK said no, or said nothing.
+func (t *Timeline) inferInspectReplies() []Answer {
 	answer := Answer{To: toInspect, With: withOK}
 	asked := -1.0 // when the newest bind was asked about first
 	for i := range t.Events {
@@ -92,10 +94,10 @@ func (t *Timeline) inspected() []Answer {
 			asked = -1
 		case e.Event == "to-sdk" && e.What == "ConnInspectRequest" && asked < 0:
 			asked = e.Ms
-		case reason(e.Why, 0) == reason("", model.WhyNotListening) && asked >= 0:
+		case canonicalReason(e.Why, 0) == canonicalReason("", model.WhyNotListening) && asked >= 0:
 			answer.With, answer.RoundTrip = withFailed, e.Ms-asked
 			return []Answer{answer}
-		case reason(e.Why, 0) == reason("", model.WhyNoAnswer):
+		case canonicalReason(e.Why, 0) == canonicalReason("", model.WhyNoAnswer):
 			answer.With = withNothing
 			return []Answer{answer}
 		}
@@ -103,12 +105,12 @@ func (t *Timeline) inspected() []Answer {
 	return []Answer{answer}
 }
 
-// beats reports whether the router sent heartbeats. They were off in most scripts. A channel that was closed although
+// usesHeartbeats reports whether the router sent heartbeats. They were off in most scripts. A channel that was closed although
 // no action closed it was closed for its silence.
-func (t *Timeline) beats() bool {
+func (t *Timeline) usesHeartbeats() bool {
 	for i := range t.Events {
 		e := &t.Events[i]
-		if e.Event == "ctrl-event" && e.What == "closed" && !t.at(e.Ms, action, "disconnect") {
+		if e.Event == "ctrl-event" && e.What == "closed" && !t.hasAt(e.Ms, action, "disconnect") {
 			return true
 		}
 	}

@@ -12,11 +12,12 @@ import (
 type exchange struct {
 	term       string
 	sent, took float64 // ms
-	with       string
+	reply      string
 }
 
-// exchanges returns the recorded requests of a kind in order. The last ones have no answer if the recording ended
-// before it came; they are left out.
+// exchanges pairs the recorded requests of a kind with their replies, in order. If replies were not recorded, a
+// change of state implies success and a repeated request implies that the earlier one was refused as busy.
+// Requests at the end whose reply may have come after the recording are dropped.
 func (t *Timeline) exchanges(kind string) []exchange {
 	var list []exchange
 	number, took, replies := map[int]int{}, 0.0, t.replies()
@@ -26,45 +27,45 @@ func (t *Timeline) exchanges(kind string) []exchange {
 		switch {
 		case e.Event == kind+"-sent" && !known:
 			if !replies { // it was sent again as soon as it was refused
-				took = max(took, answered(list, e, withBusy))
+				took = max(took, inferReply(list, e, withBusy))
 			}
 			number[e.Request] = len(list)
-			list = append(list, exchange{term: e.Term, sent: e.Ms, with: withNothing})
-		case e.Event == kind+"-reply" && known && e.odd == "":
-			list[at].took, list[at].with = e.Ms-list[at].sent, e.What
+			list = append(list, exchange{term: e.Term, sent: e.Ms, reply: withNothing})
+		case e.Event == kind+"-reply" && known && e.notUnderstood == "":
+			list[at].took, list[at].reply = e.Ms-list[at].sent, e.What
 			took = max(took, list[at].took)
 		case !replies && e.succeeded() == kind:
-			took = max(took, answered(list, e, withOK))
+			took = max(took, inferReply(list, e, withOK))
 		}
 	}
 	end := t.Events[len(t.Events)-1].Ms
-	for len(list) > 0 && list[len(list)-1].with == withNothing && list[len(list)-1].sent+took >= end {
+	for len(list) > 0 && list[len(list)-1].reply == withNothing && list[len(list)-1].sent+took >= end {
 		list = list[:len(list)-1]
 	}
 	return list
 }
 
-// answered notes what the newest request about a terminator was answered with, as an event shows. It returns how long
-// that took; 0 if no request waits.
-func answered(list []exchange, e *Event, with string) float64 {
+// inferReply sets the reply of the newest request about e's terminator to with, as event e implies. It returns the
+// round trip in milliseconds, or 0 if no such request is unanswered.
+func inferReply(list []exchange, e *Event, with string) float64 {
 	for i := range slices.Backward(list) {
 		if x := &list[i]; e.Term != "" && strings.Contains(x.term+",", e.Term+",") {
-			if x.with != withNothing {
+			if x.reply != withNothing {
 				return 0
 			}
-			x.took, x.with = e.Ms-x.sent, with
+			x.took, x.reply = e.Ms-x.sent, with
 			return x.took
 		}
 	}
 	return 0
 }
 
-// learned finds the rules by which requests of a kind were answered: like the recorded ones, in order, and all that
-// come later like the last.
-func (t *Timeline) learned(kind string) (rules []Answer) {
+// learnRules derives reply rules from the recorded exchanges of a kind: the n-th request is answered like the n-th
+// recorded one, and all later ones like the last.
+func (t *Timeline) learnRules(kind string) (rules []Answer) {
 	list := t.exchanges(kind)
 	for i := range slices.Backward(list) {
-		a := Answer{To: kind, With: list[i].with, RoundTrip: list[i].took}
+		a := Answer{To: kind, With: list[i].reply, RoundTrip: list[i].took}
 		if i < len(list)-1 {
 			a.First = i + 1
 		}

@@ -19,11 +19,12 @@ const tableMax = 64 << 20
 // columns are those that a table of terminators must have.
 var columns = []string{"service", "router", "created", "deleted"}
 
-// ReadLives reads the lives of the terminators of a cluster: from the event logs of its controllers, which may be a
-// folder, or from a table. What the file begins with tells which it is.
+// ReadLives reads the lifetimes of a cluster's terminators from its controllers' event logs (a file, a directory
+// or standard input) or from a table. A file is a table if it begins with the table's header or is named .tsv or
+// .csv.
 func ReadLives(path string) ([]Life, error) {
 	if path == textfile.StandardInput {
-		return readLog(eventlog.Open([]string{path}, os.Stdin))
+		return livesFromLog(eventlog.Open([]string{path}, os.Stdin))
 	}
 	begin, _ := textfile.Begin(path) // the log says what is wrong with the path
 	name := strings.TrimSuffix(strings.ToLower(path), ".gz")
@@ -35,11 +36,12 @@ func ReadLives(path string) ([]Life, error) {
 		}
 		return ParseTruth(path, text)
 	}
-	return readLog(eventlog.Open([]string{path}, os.Stdin))
+	return livesFromLog(eventlog.Open([]string{path}, os.Stdin))
 }
 
-// readLog reads the lives of terminators from event logs.
-func readLog(log *eventlog.Log) ([]Life, error) {
+// livesFromLog pairs the create and delete events of terminators in an event log. Terminators created before the
+// log begins are ignored. Router ids are replaced by names where the log has them.
+func livesFromLog(log *eventlog.Log) ([]Life, error) {
 	var lives []Life
 	open, names := map[string]int{}, map[string]string{}
 	for e := range log.Events() {
@@ -93,9 +95,9 @@ func ParseTruth(name, text string) ([]Life, error) {
 			continue
 		}
 		l := Life{Router: row.Cells[router], Service: row.Cells[service], Deleted: sim.Never}
-		l.Created, err = instant(row.Cells[created])
+		l.Created, err = parseTime(row.Cells[created])
 		if end := row.Cells[deleted]; err == nil && end != "" {
-			l.Deleted, err = instant(end)
+			l.Deleted, err = parseTime(end)
 			l.ByController = by > deleted && !strings.HasPrefix(row.Cells[by], "router")
 		}
 		if err != nil {
@@ -106,8 +108,8 @@ func ParseTruth(name, text string) ([]Life, error) {
 	return lives, nil
 }
 
-// instant reads a time of day, with or without its date. Spreadsheets leave out the letters T and Z.
-func instant(text string) (sim.Time, error) {
+// parseTime reads a time of day, with or without its date. Spreadsheets leave out the letters T and Z.
+func parseTime(text string) (sim.Time, error) {
 	at, err := time.Time{}, error(nil)
 	for _, form := range []string{time.RFC3339Nano, "15:04:05Z", "15:04:05", "2006-01-02T15:04:05", "2006-01-02 15:04:05",
 		"2006-01-02T15:04:05Z0700", "2006-01-02 15:04:05Z07:00"} {

@@ -31,32 +31,32 @@ func Parse(name string, text []byte) (*File, error) {
 	if err := json.Unmarshal(text, &whole); err != nil {
 		var bad *json.SyntaxError
 		errors.As(err, &bad)
-		return nil, p.fail(int(bad.Offset), "not JSON: %v (a file of timelines is one JSON object)", err)
+		return nil, p.errorf(int(bad.Offset), "not JSON: %v (a file of timelines is one JSON object)", err)
 	}
 	f := &File{Name: name}
 	scripts := false
 	p.d.DisallowUnknownFields()
-	err := p.object("the file", func(key string) error {
+	err := p.readObject("the file", func(key string) error {
 		switch key {
 		case "version":
-			if err := p.value(&f.Version, "version"); err != nil {
+			if err := p.readValue(&f.Version, "version"); err != nil {
 				return err
 			}
 			if f.Version < 0 || f.Version > Version {
-				return p.fail(p.at(), "version %d: this Gyre reads timelines up to version %d; get a newer one", f.Version, Version)
+				return p.errorf(p.offset(), "version %d: this Gyre reads timelines up to version %d; get a newer one", f.Version, Version)
 			}
 		case "meta":
-			_, err := p.lenient(&f.Meta, "meta")
+			_, err := p.readLenient(&f.Meta, "meta")
 			return err
 		case "scripts":
 			scripts = true
-			return p.list("scripts", func() error {
-				t, err := p.timeline()
+			return p.readList("scripts", func() error {
+				t, err := p.readTimeline()
 				f.Timelines = append(f.Timelines, t)
 				return err
 			})
 		default:
-			return p.value(&whole, key)
+			return p.readValue(&whole, key)
 		}
 		return nil
 	})
@@ -64,25 +64,25 @@ func Parse(name string, text []byte) (*File, error) {
 	case err != nil:
 		return nil, err
 	case !scripts:
-		return nil, p.fail(0, `no "scripts": write %s`, shape)
+		return nil, p.errorf(0, `no "scripts": write %s`, shape)
 	case len(f.Timelines) == 0:
-		return nil, p.fail(0, `"scripts" is empty: there is nothing to compare`)
+		return nil, p.errorf(0, `"scripts" is empty: there is nothing to compare`)
 	}
 	for i := range f.Timelines {
-		f.Timelines[i].understand(f.Version)
+		f.Timelines[i].normalize(f.Version)
 	}
 	return f, nil
 }
 
 const shape = `{"version": 1, "scripts": [timelines]}`
 
-// at is where the next value starts, or the last one has ended.
-func (p *parser) at() int {
+// offset is where the next value starts, or the last one has ended.
+func (p *parser) offset() int {
 	at := int(p.d.InputOffset())
 	return at + len(p.text[at:]) - len(bytes.TrimLeft(p.text[at:], " \t\r\n:,"))
 }
 
-func (p *parser) fail(at int, format string, args ...any) error {
+func (p *parser) errorf(at int, format string, args ...any) error {
 	return fmt.Errorf("%s:%d: %s", p.name, p.line(at), fmt.Sprintf(format, args...))
 }
 
@@ -97,11 +97,12 @@ func (p *parser) line(at int) int {
 	return 1 + p.lines
 }
 
-// object visits the members of an object. The visitor takes the value.
-func (p *parser) object(what string, visit func(key string) error) error {
-	at := p.at()
+// readObject reads a JSON object and calls visit for each key; visit must consume the value. what names the object
+// in errors.
+func (p *parser) readObject(what string, visit func(key string) error) error {
+	at := p.offset()
 	if t, _ := p.d.Token(); t != json.Delim('{') {
-		return p.fail(at, "%s: want an object, have %v", what, t)
+		return p.errorf(at, "%s: want an object, have %v", what, t)
 	}
 	for p.d.More() {
 		key, err := p.d.Token()
@@ -116,10 +117,12 @@ func (p *parser) object(what string, visit func(key string) error) error {
 	return err
 }
 
-func (p *parser) list(what string, visit func() error) error {
-	at := p.at()
+// readList reads a JSON array and calls visit for each element; visit must consume it. what names the array in
+// errors.
+func (p *parser) readList(what string, visit func() error) error {
+	at := p.offset()
 	if t, _ := p.d.Token(); t != json.Delim('[') {
-		return p.fail(at, "%s: want a list, have %v", what, t)
+		return p.errorf(at, "%s: want a list, have %v", what, t)
 	}
 	for p.d.More() {
 		if err := visit(); err != nil {
@@ -130,24 +133,25 @@ func (p *parser) list(what string, visit func() error) error {
 	return err
 }
 
-func (p *parser) value(into any, what string) error {
-	at := p.at()
+// readValue decodes the next JSON value into into. An error has the line at which the value starts.
+func (p *parser) readValue(into any, what string) error {
+	at := p.offset()
 	err := p.d.Decode(into)
 	var wrong *json.UnmarshalTypeError
 	if errors.As(err, &wrong) {
-		return p.fail(at, "%s: %q is a %s, want %s", what, wrong.Field, wrong.Value, wrong.Type)
+		return p.errorf(at, "%s: %q is a %s, want %s", what, wrong.Field, wrong.Value, wrong.Type)
 	}
 	if err != nil {
-		return p.fail(at, "%s: %v", what, err)
+		return p.errorf(at, "%s: %v", what, err)
 	}
 	return nil
 }
 
 const unknownField = "unknown field "
 
-// lenient reads a value that may have fields that are not known, and returns the first of those.
-func (p *parser) lenient(into any, what string) (unknown string, err error) {
-	if err = p.value(into, what); err == nil {
+// readLenient reads a value that may have fields that are not known, and returns the first of those.
+func (p *parser) readLenient(into any, what string) (unknown string, err error) {
+	if err = p.readValue(into, what); err == nil {
 		return "", nil
 	}
 	if _, field, ok := strings.Cut(err.Error(), "json: unknown field "); ok {
@@ -156,17 +160,18 @@ func (p *parser) lenient(into any, what string) (unknown string, err error) {
 	return "", err
 }
 
-// timeline reads one timeline with its events.
-func (p *parser) timeline() (Timeline, error) {
+// readTimeline reads one timeline with its events, and checks that the required fields are present. Unknown keys
+// are skipped and listed in the timeline, for the report.
+func (p *parser) readTimeline() (Timeline, error) {
 	var t Timeline
-	at := p.at()
+	at := p.offset()
 	members := map[string]any{
 		"suite": &t.Suite, "name": &t.Name, "title": &t.Title, "determinism": &t.Determinism, "notes": &t.Notes,
 	}
-	err := p.object("timeline", func(key string) error {
+	err := p.readObject("timeline", func(key string) error {
 		if key == "events" {
-			return p.list("events", func() error {
-				e, err := p.event(&t)
+			return p.readList("events", func() error {
+				e, err := p.readEvent(&t)
 				t.Events = append(t.Events, e)
 				return err
 			})
@@ -176,7 +181,7 @@ func (p *parser) timeline() (Timeline, error) {
 			into = &json.RawMessage{}
 			t.unknown = append(t.unknown, key)
 		}
-		return p.value(into, key)
+		return p.readValue(into, key)
 	})
 	if err != nil {
 		return t, err
@@ -184,24 +189,26 @@ func (p *parser) timeline() (Timeline, error) {
 	for _, need := range []struct{ name, value string }{{"name", t.Name}, {"suite", t.Suite},
 		{"determinism", t.Determinism}} {
 		if need.value == "" {
-			return t, p.fail(at, "timeline %q has no %s: write it", t.Name, need.name)
+			return t, p.errorf(at, "timeline %q has no %s: write it", t.Name, need.name)
 		}
 	}
 	if len(t.Events) == 0 {
-		return t, p.fail(at, "timeline %q has no events: write at least one", t.Name)
+		return t, p.errorf(at, "timeline %q has no events: write at least one", t.Name)
 	}
 	return t, nil
 }
 
-func (p *parser) event(t *Timeline) (Event, error) {
-	at := p.at()
+// readEvent reads and validates the next event of t, which must not be earlier than the previous one. An unknown
+// field makes an action impossible to replay; in any other event it is only listed as ignored.
+func (p *parser) readEvent(t *Timeline) (Event, error) {
+	at := p.offset()
 	e := Event{Ms: math.NaN(), Line: p.line(at)}
 	var err error
-	if e.odd, err = p.lenient(&e, "event of "+t.Name); err != nil {
+	if e.notUnderstood, err = p.readLenient(&e, "event of "+t.Name); err != nil {
 		return e, err
 	}
-	if field, unknown := strings.CutPrefix(e.odd, unknownField); unknown && e.Event != action {
-		e.odd = ""
+	if field, unknown := strings.CutPrefix(e.notUnderstood, unknownField); unknown && e.Event != action {
+		e.notUnderstood = ""
 		field = strings.Trim(field, `"`)
 		if !slices.Contains(t.unknown, field) {
 			t.unknown = append(t.unknown, field)
@@ -209,20 +216,20 @@ func (p *parser) event(t *Timeline) (Event, error) {
 	}
 	p.events++
 	if p.events > EventsMax {
-		return e, p.fail(at, "more than %d events: split the file", EventsMax)
+		return e, p.errorf(at, "more than %d events: split the file", EventsMax)
 	}
-	wrong := e.wrong()
+	wrong := e.validate()
 	if n := len(t.Events); wrong == "" && n > 0 && e.Ms < t.Events[n-1].Ms {
 		wrong = fmt.Sprintf("%v ms comes after %v ms: put the events in order of time", e.Ms, t.Events[n-1].Ms)
 	}
 	if wrong != "" {
-		return e, p.fail(at, "event of %s: %s", t.Name, wrong)
+		return e, p.errorf(at, "event of %s: %s", t.Name, wrong)
 	}
 	return e, nil
 }
 
-// wrong says what is wrong with an event, or nothing.
-func (e *Event) wrong() string {
+// validate returns what is wrong with the event's fields, or an empty string.
+func (e *Event) validate() string {
 	switch {
 	case math.IsNaN(e.Ms):
 		return `no "ms": write the milliseconds since the registry started`
@@ -237,7 +244,7 @@ func (e *Event) wrong() string {
 	case e.Dials != "" && e.Dials != dialsRefused && e.Dials != dialsUnanswered:
 		return fmt.Sprintf("dials are %q, want refused or unanswered", e.Dials)
 	case e.Answer != nil:
-		return e.Answer.wrong()
+		return e.Answer.validate()
 	}
 	return ""
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestParse wants bad input to be refused with its line and what to do.
-func TestParse(t *testing.T) {
+// TestParseErrorsSayWhereAndHowToFix wants bad input to be refused with its line and what to do.
+func TestParseErrorsSayWhereAndHowToFix(t *testing.T) {
 	whole, err := os.ReadFile("testdata/timelines.json")
 	if err != nil {
 		t.Fatal(err)
@@ -49,8 +49,8 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// TestParseForms wants the same from a file with a byte order mark and the line ends of Windows.
-func TestParseForms(t *testing.T) {
+// TestParseAcceptsBOMAndCRLF wants the same from a file with a byte order mark and the line ends of Windows.
+func TestParseAcceptsBOMAndCRLF(t *testing.T) {
 	want := file(t, "recorded.json")
 	text, err := os.ReadFile("testdata/recorded.json")
 	if err != nil {
@@ -68,8 +68,8 @@ func TestParseForms(t *testing.T) {
 	}
 }
 
-// TestUnknownFields names fields that are not known, and does not go on as if they were not there.
-func TestUnknownFields(t *testing.T) {
+// TestUnknownFieldsAreReported names fields that are not known, and does not go on as if they were not there.
+func TestUnknownFieldsAreReported(t *testing.T) {
 	f, err := Parse("f", []byte(`{"version": 1, "scripts": [{"suite": "tunnel-HEAD", "name": "n", "determinism": "exact",
 "mood": "fine", "events": [{"ms": 0, "event": "action", "what": "connect", "controller": 1},
 {"ms": 5, "event": "action", "answer": {"with": "ok", "unless": 3}}, {"ms": 9, "event": "state", "term": "T1"}]}]}`))

@@ -35,14 +35,15 @@ func ReplayAll(file *File) ([]Result, error) {
 func (c *Printer) Timelines(w io.Writer, file *File, results []Result) (same bool, err error) {
 	sum := Sum(results)
 	if c.JSON {
-		err = c.encode(w, file, results, sum)
+		err = c.writeJSON(w, file, results, sum)
 	} else {
-		_, err = io.WriteString(w, c.text(file, results, sum))
+		_, err = io.WriteString(w, c.formatText(file, results, sum))
 	}
 	return sum.Differed == 0, err
 }
 
-func (c *Printer) encode(w io.Writer, file *File, results []Result,
+// writeJSON writes one line of JSON for each timeline, unless Brief is set, and one for the summary.
+func (c *Printer) writeJSON(w io.Writer, file *File, results []Result,
 	sum Summary) error {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
@@ -63,7 +64,8 @@ func (c *Printer) encode(w io.Writer, file *File, results []Result,
 	}{"gyre.calibrate.sum/1", file.Name, file.Meta.Head, sum}))...)
 }
 
-func (c *Printer) text(file *File, results []Result, sum Summary) string {
+// formatText renders a table of timelines (unless Brief is set), a table of event kinds, and the totals.
+func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %d timelines", file.Name, sum.Timelines)
 	if file.Meta.Head != "" {
@@ -73,7 +75,7 @@ func (c *Printer) text(file *File, results []Result, sum Summary) string {
 	if !c.Brief {
 		rows := [][]string{{"timeline", "verdict", "script"}}
 		for _, r := range results {
-			rows = append(rows, c.rows(&r)...)
+			rows = append(rows, c.timelineRows(&r)...)
 		}
 		b.WriteString(cli.LayOut(rows, cli.Width(cli.Unlimited), nil) + "\n")
 	}
@@ -90,8 +92,9 @@ func (c *Printer) text(file *File, results []Result, sum Summary) string {
 	return b.String()
 }
 
-// rows are the lines of one timeline.
-func (c *Printer) rows(r *Result) [][]string {
+// timelineRows returns the table rows for one timeline: its verdict, any assumptions, the counts by kind if
+// Verbose is set, and its first difference.
+func (c *Printer) timelineRows(r *Result) [][]string {
 	rows := [][]string{{r.Name, string(r.Verdict), r.Script}}
 	add := func(format string, args ...any) { rows = append(rows, []string{"", "", fmt.Sprintf(format, args...)}) }
 	if r.Why != "" {
@@ -124,8 +127,8 @@ func (c *Printer) rows(r *Result) [][]string {
 	return rows
 }
 
-// Fates prints a line for the services of a router to which the same happened. It reports whether all is the same in
-// the model.
+// Fates prints the result of Compare, with a row for each group of services that fared alike at a router, and the
+// model's closest counts where they differ. It reports whether all groups agree with the model.
 func (c *Printer) Fates(w io.Writer, fates []Fate) (same bool, err error) {
 	rows := [][]string{{"router", "services", "verdict", "", "created", "by router", "by controller", "absent"}}
 	services, agreed := 0, 0

@@ -17,19 +17,20 @@ const (
 	spreadWork  = 2_000_000
 )
 
-// span is where a figure lies in the model's runs.
-type span struct{ low, high float64 }
+// valueRange is the range of a statistic over the model's runs.
+type valueRange struct{ low, high float64 }
 
-func (s *span) take(x float64) { s.low, s.high = min(s.low, x), max(s.high, x) }
+func (s *valueRange) include(x float64) { s.low, s.high = min(s.low, x), max(s.high, x) }
 
-// allows leaves some room on either side for what the seeds do not show.
-func (s *span) allows(x, room float64) bool {
+// allows reports whether x is in the range, widened on both sides by room, a quarter of its width, or 1, whichever
+// is most. The margin covers values that the sampled seeds missed.
+func (s *valueRange) allows(x, room float64) bool {
 	room = max(1, room, (s.high-s.low)/4)
 	return x >= s.low-room && x <= s.high+room
 }
 
-// figures are what is compared of the events of a kind whose times are chance. Times are in milliseconds.
-type figures map[string]float64
+// eventStats are what is compared of the events of a kind whose times are chance. Times are in milliseconds.
+type eventStats map[string]float64
 
 const (
 	howMany = "events"
@@ -41,9 +42,10 @@ const (
 // pausesMax is how many pauses between events are compared one by one. More events than that are a crowd.
 const pausesMax = 32
 
-// figuresOf measures the events of a kind that came before some millisecond.
-func figuresOf(events []Event, kind string, before int64) figures {
-	f, same, earlier := figures{howMany: 0, peak: 0}, 0.0, math.NaN()
+// measureEvents computes the statistics of the events of a kind before a given millisecond: their number, the most
+// in one millisecond, the first and last time, and the first pausesMax gaps between them.
+func measureEvents(events []Event, kind string, before int64) eventStats {
+	f, same, earlier := eventStats{howMany: 0, peak: 0}, 0.0, math.NaN()
 	for i := range events {
 		ms := events[i].Ms
 		if events[i].Event != kind || int64(ms) >= before {
@@ -65,32 +67,34 @@ func figuresOf(events []Event, kind string, before int64) figures {
 	return f
 }
 
-// spreads is what the model's runs have shown.
-type spreads struct {
-	seeds int
-	kinds map[string]map[string]*span
-	looks map[int]map[string][]any // what was seen inside, by index of the event and name
+// modelRanges holds the range of each statistic and internal value over many runs of the model.
+type modelRanges struct {
+	seeds        int
+	kinds        map[string]map[string]*valueRange
+	observations map[int]map[string][]any // what was seen inside, by index of the event and name
 }
 
-// spread replays a timeline under many seeds.
-func spread(t *Timeline, again func(seed sim.Seed) *player) *spreads {
-	runs := &spreads{kinds: map[string]map[string]*span{}, looks: map[int]map[string][]any{}}
+// sampleSeeds replays a nondeterministic timeline with many seeds and collects the ranges of the results. Since
+// the end of a recording is imprecise, each run is measured without and with the last millisecond and, if the
+// timeline is open-ended, again a minute later.
+func sampleSeeds(t *Timeline, again func(seed sim.Seed) *replayer) *modelRanges {
+	runs := &modelRanges{kinds: map[string]map[string]*valueRange{}, observations: map[int]map[string][]any{}}
 	for work := 0; runs.seeds < spreadMin || runs.seeds < spreadSeeds && work < spreadWork; runs.seeds++ {
 		p := again(sim.Seed(runs.seeds))
-		p.play()
-		runs.take(p, t.end())
-		runs.take(p, math.MaxInt64)
+		p.replayToEnd()
+		runs.addRun(p, t.end())
+		runs.addRun(p, math.MaxInt64)
 		if t.openEnded() {
-			p.run(p.now.Add(openEnd))
-			runs.take(p, math.MaxInt64)
+			p.runUntil(p.now.Add(openEnd))
+			runs.addRun(p, math.MaxInt64)
 		}
 		work += p.seq
-		for i, looks := range p.looks {
-			if runs.looks[i] == nil {
-				runs.looks[i] = map[string][]any{}
+		for i, looks := range p.observations {
+			if runs.observations[i] == nil {
+				runs.observations[i] = map[string][]any{}
 			}
 			for _, l := range looks {
-				runs.looks[i][l.name] = append(runs.looks[i][l.name], l.value)
+				runs.observations[i][l.name] = append(runs.observations[i][l.name], l.value)
 			}
 		}
 	}
@@ -102,30 +106,31 @@ const openEnd = sim.Minute
 
 // openEnded reports whether the last event of a timeline is one that was seen. The recording ended some time after it,
 // and what came by chance a little later in a run of the model belongs to it, too.
-func (t *Timeline) openEnded() bool { return plain[t.Events[len(t.Events)-1].Event] != "" }
+func (t *Timeline) openEnded() bool { return eventPhrases[t.Events[len(t.Events)-1].Event] != "" }
 
-// take measures what a run has done before a millisecond.
-func (runs *spreads) take(p *player, before int64) {
+// addRun widens the ranges by the statistics of one run's events before a given millisecond.
+func (runs *modelRanges) addRun(p *replayer, before int64) {
 	for _, kind := range slices.Concat(p.t.kinds(), p.suite.always) {
 		if runs.kinds[kind] == nil {
-			runs.kinds[kind] = map[string]*span{}
+			runs.kinds[kind] = map[string]*valueRange{}
 		}
-		for name, x := range figuresOf(p.seen, kind, before) {
+		for name, x := range measureEvents(p.modelEvents, kind, before) {
 			if s := runs.kinds[kind][name]; s != nil {
-				s.take(x)
+				s.include(x)
 			} else {
-				runs.kinds[kind][name] = &span{x, x}
+				runs.kinds[kind][name] = &valueRange{x, x}
 			}
 		}
 	}
 }
 
-// judgeSpread compares counts, bounds and phases with those of the model's runs: a recording is one draw of what is
-// chance, and it agrees if the model draws the like.
-func (p *player) judgeSpread(k *Kind, runs *spreads) {
-	have, spans := figuresOf(p.t.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
-	crowd := p.t.crowd()
-	room := func(name string, s *span) float64 {
+// compareWithRanges checks the events of kind k in a nondeterministic timeline. The recording is one sample, and
+// it agrees if each of its statistics lies within the model's range over many seeds, plus a margin. All events of
+// the kind agree or differ together.
+func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
+	have, spans := measureEvents(p.t.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
+	crowd := p.t.hostsMany()
+	room := func(name string, s *valueRange) float64 {
 		switch {
 		case name == howMany || name == peak:
 			return s.high / 10
@@ -167,21 +172,22 @@ func (p *player) judgeSpread(k *Kind, runs *spreads) {
 		Model: strings.Join(off, ", ") + fmt.Sprintf(" in %d runs", runs.seeds)}
 }
 
-// judge compares what was seen inside the router with the range of the model's runs.
-func (runs *spreads) judge(i int, e *Event) outcome {
+// compareInternals checks the internal values that event i recorded. Each must equal the model's value in some run
+// or, if it is a number, lie near the model's range.
+func (runs *modelRanges) compareInternals(i int, e *Event) outcome {
 	var off []string
 	for name, want := range e.Inside {
-		s, same := span{math.Inf(1), math.Inf(-1)}, false
-		for _, value := range runs.looks[i][name] {
+		s, same := valueRange{math.Inf(1), math.Inf(-1)}, false
+		for _, value := range runs.observations[i][name] {
 			same = same || equal(value, want)
 			if n := number(value); !math.IsNaN(n) {
-				s.take(n)
+				s.include(n)
 			}
 		}
 		switch {
 		case same || s.allows(number(want), s.high/10):
 		case s.low > s.high:
-			off = append(off, fmt.Sprintf("%s=%v", name, runs.looks[i][name][0]))
+			off = append(off, fmt.Sprintf("%s=%v", name, runs.observations[i][name][0]))
 		case s.low == s.high:
 			off = append(off, fmt.Sprintf("%s=%v", name, s.low))
 		default:

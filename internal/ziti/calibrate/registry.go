@@ -10,12 +10,13 @@ import (
 // scriptTask marks the task by which a script gets inside the router.
 const scriptTask = 1 << 63
 
-// registry stands between the router and its hosting registry, sees what goes through, and lets the script in.
-type registry struct {
+// registrySpy wraps the router's hosting registry, to observe its calls and to let the script run inside the
+// router.
+type registrySpy struct {
 	hosting.Registry
 	b       *bench
 	release model.Release
-	env     *environment
+	env     *envSpy
 	see     func(term model.TermID, e Event)
 	event   func(ev hosting.Event, ctrl sim.NodeID)
 	tried   map[uint64]bool // jobs that looked for a controller, by Req
@@ -26,23 +27,23 @@ type registry struct {
 	queued      []func()            // each queues a job at the end of the instant
 }
 
-func newRegistry(b *bench, release model.Release, env hosting.Env) *registry {
-	g := &registry{b: b, release: release, tried: map[uint64]bool{}}
-	g.env = &environment{Env: env, g: g, jobs: map[hosting.Slot][]model.TermID{}}
+func newRegistry(b *bench, release model.Release, env hosting.Env) *registrySpy {
+	g := &registrySpy{b: b, release: release, tried: map[uint64]bool{}}
+	g.env = &envSpy{Env: env, g: g, jobs: map[hosting.Slot][]model.TermID{}}
 	g.Registry = releases.New(release, g.env)
 	g.env.lists, _ = g.Registry.(hosting.JobLister)
 	return g
 }
 
 // stepping starts a step of the router.
-func (g *registry) stepping() {
+func (g *registrySpy) stepping() {
 	if g != nil {
 		g.env.used = false
 	}
 }
 
 // Task implements hosting.Registry.
-func (g *registry) Task(task model.Msg) {
+func (g *registrySpy) Task(task model.Msg) {
 	if task.Aux == scriptTask {
 		do := g.b.todo
 		g.b.todo = nil
@@ -53,7 +54,7 @@ func (g *registry) Task(task model.Msg) {
 }
 
 // Run implements hosting.Registry.
-func (g *registry) Run(job model.Msg) {
+func (g *registrySpy) Run(job model.Msg) {
 	if job.Aux == scriptTask {
 		g.env.Done(job)
 		return
@@ -62,7 +63,7 @@ func (g *registry) Run(job model.Msg) {
 }
 
 // CtrlEvent implements hosting.Registry.
-func (g *registry) CtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
+func (g *registrySpy) CtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 	if g.event != nil {
 		g.event(ev, ctrl)
 	}
@@ -72,7 +73,7 @@ func (g *registry) CtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 }
 
 // ChannelClosed implements hosting.Waiter.
-func (g *registry) ChannelClosed(ctrl sim.NodeID) {
+func (g *registrySpy) ChannelClosed(ctrl sim.NodeID) {
 	if w, ok := g.Registry.(hosting.Waiter); ok {
 		w.ChannelClosed(ctrl)
 	}
@@ -80,7 +81,7 @@ func (g *registry) ChannelClosed(ctrl sim.NodeID) {
 
 // CreateReply implements hosting.Registry. Of ziti-1.1.8 the setting of the created flag was recorded, also of a
 // closed terminator, whose state the model tells as deleting.
-func (g *registry) CreateReply(from sim.NodeID, m *model.Msg) {
+func (g *registrySpy) CreateReply(from sim.NodeID, m *model.Msg) {
 	before, found := looksOf(g.Registry, m.Term)
 	g.Registry.CreateReply(from, m)
 	if after, _ := looksOf(g.Registry, m.Term); found && after.Created && !before.Created {
@@ -88,10 +89,11 @@ func (g *registry) CreateReply(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// environment stands between the registry and the router.
-type environment struct {
+// envSpy wraps the environment that the router gives its registry, to observe sends, jobs and the use of the
+// limiter.
+type envSpy struct {
 	hosting.Env
-	g     *registry
+	g     *registrySpy
 	lists hosting.JobLister // of the terminators of delete jobs; nil if the release has none, or no limiter
 	job   model.Msg         // the job of the pool that starts; Kind 0 is none
 	tries bool              // it looked for a controller
@@ -100,7 +102,7 @@ type environment struct {
 }
 
 // run lets a job of the pool start.
-func (e *environment) run(job model.Msg, start func(job model.Msg)) {
+func (e *envSpy) run(job model.Msg, start func(job model.Msg)) {
 	e.job, e.tries = job, false
 	start(job)
 	if e.tries {
@@ -110,7 +112,7 @@ func (e *environment) run(job model.Msg, start func(job model.Msg)) {
 }
 
 // AnyController implements hosting.Env.
-func (e *environment) AnyController() sim.NodeID {
+func (e *envSpy) AnyController() sim.NodeID {
 	ctrl := e.Env.AnyController()
 	e.tries = true
 	if ctrl == 0 && e.g.unreachable != nil {
@@ -119,22 +121,23 @@ func (e *environment) AnyController() sim.NodeID {
 	return ctrl
 }
 
-// Queue implements hosting.Env.
-func (e *environment) Queue(job model.Msg) bool {
+// Queue implements hosting.Env. Under the interpretation lateWorker it holds jobs back until the end of the
+// instant.
+func (e *envSpy) Queue(job model.Msg) bool {
 	g := e.g
 	if len(g.queued) == 0 && !g.lateWorker() {
 		return e.Env.Queue(job)
 	}
 	g.queued = append(g.queued, func() { e.Env.Queue(job) })
 	if len(g.queued) == 1 {
-		g.b.atLast(func() { g.b.inside(g.queueAll) })
+		g.b.runAtEndOfInstant(func() { g.b.callInRouter(g.queueAll) })
 	}
 	return true
 }
 
 // queueAll hands the jobs of an instant to the pool. A job without work comes first: its worker is free again when all
 // are in the queue.
-func (g *registry) queueAll() {
+func (g *registrySpy) queueAll() {
 	g.env.Env.Queue(model.Msg{Kind: model.Task, Aux: scriptTask})
 	for _, queue := range g.queued {
 		queue()
@@ -143,7 +146,7 @@ func (g *registry) queueAll() {
 }
 
 // Done implements hosting.Env.
-func (e *environment) Done(job model.Msg) bool {
+func (e *envSpy) Done(job model.Msg) bool {
 	if e.g.ended != nil {
 		e.g.ended(job)
 	}
@@ -151,7 +154,7 @@ func (e *environment) Done(job model.Msg) bool {
 }
 
 // ModelController implements hosting.Env.
-func (e *environment) ModelController() sim.NodeID {
+func (e *envSpy) ModelController() sim.NodeID {
 	ctrl := e.Env.ModelController()
 	if ctrl == 0 {
 		e.g.see(0, Event{Event: "create-not-sent", What: "no controller"})
@@ -160,7 +163,7 @@ func (e *environment) ModelController() sim.NodeID {
 }
 
 // Send implements hosting.Env.
-func (e *environment) Send(ctrl sim.NodeID, m model.Msg) model.Code {
+func (e *envSpy) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	code := e.Env.Send(ctrl, m)
 	switch {
 	case m.Kind == model.CreateRequest && code == model.OK:
@@ -172,16 +175,17 @@ func (e *environment) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 }
 
 // Limiter implements hosting.Env.
-func (e *environment) Limiter() hosting.Limiter { return limiter{e.Env.Limiter(), e} }
+func (e *envSpy) Limiter() hosting.Limiter { return limiterSpy{e.Env.Limiter(), e} }
 
-// limiter sees which slots belong to removes, and how those end.
-type limiter struct {
+// limiterSpy sees which slots belong to removes, and how those end.
+type limiterSpy struct {
 	hosting.Limiter
-	e *environment
+	e *envSpy
 }
 
-// Acquire implements hosting.Limiter.
-func (l limiter) Acquire() hosting.Slot {
+// Acquire implements hosting.Limiter. It remembers which terminators a delete job's slot is for, and logs their
+// removal as failed if there is no slot.
+func (l limiterSpy) Acquire() hosting.Slot {
 	l.e.used = true
 	slot := l.Limiter.Acquire()
 	if l.e.lists != nil && l.e.job.Kind != 0 {
@@ -194,26 +198,26 @@ func (l limiter) Acquire() hosting.Slot {
 }
 
 // Success implements hosting.Limiter.
-func (l limiter) Success(s hosting.Slot) {
+func (l limiterSpy) Success(s hosting.Slot) {
 	l.e.used = true
 	delete(l.e.jobs, s)
 	l.Limiter.Success(s)
 }
 
 // Backoff implements hosting.Limiter.
-func (l limiter) Backoff(s hosting.Slot) {
+func (l limiterSpy) Backoff(s hosting.Slot) {
 	l.failed(s)
 	l.Limiter.Backoff(s)
 }
 
 // Failed implements hosting.Limiter.
-func (l limiter) Failed(s hosting.Slot) {
+func (l limiterSpy) Failed(s hosting.Slot) {
 	l.failed(s)
 	l.Limiter.Failed(s)
 }
 
 // failed notes the removes that had a slot, or got none.
-func (l limiter) failed(s hosting.Slot) {
+func (l limiterSpy) failed(s hosting.Slot) {
 	l.e.used = true
 	for _, term := range l.e.jobs[s] {
 		l.e.g.see(term, Event{Event: "remove-failed"})

@@ -9,7 +9,7 @@ import (
 )
 
 // Replay plays one timeline and compares. The error is a failed assertion of Gyre's own, a sim.Fault.
-func Replay(t *Timeline) (Result, error) { return replay(t, model.DefaultParams()) }
+func Replay(t *Timeline) (Result, error) { return replayWithParams(t, model.DefaultParams()) }
 
 // exactSeeds is under how many seeds an exact timeline is replayed at most, if the model does not do exactWork things
 // before. Five recorded runs may be equal although one of several equal controllers was chosen by chance in each.
@@ -18,26 +18,28 @@ const (
 	exactWork  = 200_000
 )
 
-// replay plays a timeline, and plays it again if it differs and something was left open: by chance, or in its text.
-func replay(t *Timeline, params model.Params) (Result, error) {
+// replayWithParams replays a timeline until some attempt does not differ from it, and notes what that attempt
+// assumed. It tries every interpretation with seed 0, then searches for unrecorded replies, then tries further
+// seeds within a budget of work. If all differ, it returns the result of the first.
+func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	first := Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	s, known := suiteOf(t.Suite)
 	switch {
 	case !known:
-		return first.unjudged(t, fmt.Sprintf("unknown suite %q", t.Suite)), nil
+		return first.markUnchecked(t, fmt.Sprintf("unknown suite %q", t.Suite)), nil
 	case !slices.Contains([]string{exact, aggregate, varies}, t.Determinism):
-		return first.unjudged(t, fmt.Sprintf("unknown determinism %q", t.Determinism)), nil
+		return first.markUnchecked(t, fmt.Sprintf("unknown determinism %q", t.Determinism)), nil
 	}
-	readings := t.readings(s)
+	readings := t.interpretations(s)
 	seeds, work := sim.Seed(exactSeeds), 0
 	if t.Determinism == varies {
 		seeds = 1 // each play tries many
 	}
 	for seed := sim.Seed(0); seed < seeds && work < exactWork; seed++ {
 		for n, reading := range readings {
-			r, p, err := replayAs(t, s, params, seed, reading)
+			r, p, err := replayOnce(t, s, params, seed, reading)
 			if err != nil || r.Verdict != Differed {
-				r.suppose(reading, readings[0], seed)
+				r.noteAssumptions(reading, readings[0], seed)
 				return r, err
 			}
 			if n == 0 && seed == 0 {
@@ -48,8 +50,8 @@ func replay(t *Timeline, params model.Params) (Result, error) {
 		if seed > 0 {
 			continue
 		}
-		again := func(how reading) (Result, *player, error) { return replayAs(t, s, params, 0, how) }
-		r, err := supposed(t, again, readings[0])
+		again := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, 0, how) }
+		r, err := searchReplies(t, again, readings[0])
 		if err != nil || r.Verdict == Agreed {
 			r.Supposed = append(r.Supposed, "how requests without a recorded reply were answered")
 			return r, err
@@ -58,9 +60,9 @@ func replay(t *Timeline, params model.Params) (Result, error) {
 	return first, nil
 }
 
-// suppose notes what was supposed so that a reading agrees with the recording: all in which it differs from the
-// likeliest one, and what chance has to do for it.
-func (r *Result) suppose(how, likeliest reading, seed sim.Seed) {
+// noteAssumptions lists in r.Supposed each way in which the interpretation how differs from the likeliest one, and
+// whether another seed was needed.
+func (r *Result) noteAssumptions(how, likeliest interpretation, seed sim.Seed) {
 	for _, s := range []struct {
 		differs bool
 		what    string
@@ -78,7 +80,10 @@ func (r *Result) suppose(how, likeliest reading, seed sim.Seed) {
 	}
 }
 
-func replayAs(t *Timeline, s suite, params model.Params, seed sim.Seed, how reading) (r Result, p *player, err error) {
+// replayOnce replays a timeline under one interpretation and seed, and compares the events. A nondeterministic
+// timeline is also run with many seeds, to find the model's range. A failed assertion of the model is returned as
+// an error.
+func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed, how interpretation) (r Result, p *replayer, err error) {
 	r = Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	defer func() {
 		fault := recover()
@@ -88,22 +93,22 @@ func replayAs(t *Timeline, s suite, params model.Params, seed sim.Seed, how read
 			panic(fault)
 		}
 	}()
-	again := func(seed sim.Seed) *player { return newPlayer(t, s, params, seed, how) }
+	again := func(seed sim.Seed) *replayer { return newReplayer(t, s, params, seed, how) }
 	p = again(seed)
-	p.play()
-	runs := &spreads{}
+	p.replayToEnd()
+	runs := &modelRanges{}
 	if t.Determinism == varies {
-		runs = spread(t, again)
+		runs = sampleSeeds(t, again)
 	}
-	r.Kinds, r.Script = p.judgeAll(runs), p.script()
+	r.Kinds, r.Script = p.compareAllKinds(runs), p.describeScript()
 	for _, kind := range []string{toCreate, toRemove} {
 		if how.assumed[kind] && len(p.requests[kind]) > 0 && r.Supposed == nil {
 			r.Supposed = []string{"that requests succeed, for nothing says how they were answered"}
 		}
 	}
-	r.sum()
-	if p.stuck >= 0 {
-		r.Why = fmt.Sprintf("only up to %v ms: %s", t.Events[p.stuck].Ms, p.why)
+	r.setVerdict()
+	if p.failedAction >= 0 {
+		r.Why = fmt.Sprintf("only up to %v ms: %s", t.Events[p.failedAction].Ms, p.failure)
 		if r.Verdict == Agreed {
 			r.Verdict = NotJudged
 		}

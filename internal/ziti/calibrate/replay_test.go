@@ -26,9 +26,9 @@ func file(t testing.TB, name string) *File {
 	return f
 }
 
-// TestAgree wants every timeline to agree: those that come with Gyre, later recordings, recordings of random scripts,
+// TestModelAgreesWithAllTimelines wants every timeline to agree: those that come with Gyre, later recordings, recordings of random scripts,
 // and scripts with mechanisms that the recordings lack, for which the source was read.
-func TestAgree(t *testing.T) {
+func TestModelAgreesWithAllTimelines(t *testing.T) {
 	for _, name := range []string{"timelines.json", "recorded.json", "random.json", "reasoned.json"} {
 		for _, tl := range longtest.Every(8, file(t, name).Timelines) {
 			r, err := Replay(&tl)
@@ -48,8 +48,8 @@ func TestAgree(t *testing.T) {
 	}
 }
 
-// TestCatch changes one constant at a time and wants some timeline to differ: what they pin.
-func TestCatch(t *testing.T) {
+// TestChangedConstantMakesATimelineDiffer changes one constant at a time and wants some timeline to differ: what they pin.
+func TestChangedConstantMakesATimelineDiffer(t *testing.T) {
 	f := file(t, "timelines.json")
 	slices.SortStableFunc(f.Timelines, func(a, b Timeline) int { return cmp.Compare(len(a.Events), len(b.Events)) })
 	type change struct {
@@ -77,7 +77,7 @@ func TestCatch(t *testing.T) {
 		params := model.DefaultParams()
 		change.do(&params)
 		caught := slices.ContainsFunc(f.Timelines, func(t Timeline) bool {
-			r, err := replay(&t, params)
+			r, err := replayWithParams(&t, params)
 			return err != nil || r.Verdict == Differed
 		})
 		if !caught {
@@ -116,8 +116,8 @@ func (t *Timeline) event(kind string) *Event {
 	return &t.Events[slices.IndexFunc(t.Events, func(e Event) bool { return e.Event == kind })]
 }
 
-// TestDiffers edits recordings and wants each edit to be seen, where it is, with both sides.
-func TestDiffers(t *testing.T) {
+// TestEditedRecordingDiffers edits recordings and wants each edit to be seen, where it is, with both sides.
+func TestEditedRecordingDiffers(t *testing.T) {
 	for _, c := range []struct {
 		what, name, event, recorded, model string
 		edit                               func(t *Timeline)
@@ -155,8 +155,8 @@ func TestDiffers(t *testing.T) {
 	}
 }
 
-// TestUnknown wants what is not known to be said and counted, and nothing else to be lost for it.
-func TestUnknown(t *testing.T) {
+// TestUnknownEventsAreCounted wants what is not known to be said and counted, and nothing else to be lost for it.
+func TestUnknownEventsAreCounted(t *testing.T) {
 	r := edited(t, "S5a", func(t *Timeline) { t.event("inspect").Event = "telepathy" })
 	if k := kind(r, "telepathy"); k.Unjudged != 1 || k.Why[0] != `unknown event kind "telepathy"` || r.Verdict != Agreed {
 		t.Errorf("an unknown kind: %s %+v", r.Verdict, k)
@@ -194,8 +194,8 @@ func TestUnknown(t *testing.T) {
 	}
 }
 
-// TestAggregate wants as many in every millisecond, whatever they are called.
-func TestAggregate(t *testing.T) {
+// TestAggregateComparesCountsPerMillisecond wants as many in every millisecond, whatever they are called.
+func TestAggregateComparesCountsPerMillisecond(t *testing.T) {
 	r := edited(t, "S1", func(t *Timeline) { t.Determinism, t.event(createSent).Controller = aggregate, 2 })
 	if r.Verdict != Agreed {
 		t.Errorf("another controller: %s %+v", r.Verdict, r.Kinds)
@@ -206,15 +206,15 @@ func TestAggregate(t *testing.T) {
 	}
 }
 
-// TestValidated misses what the model did not answer.
-func TestValidated(t *testing.T) {
+// TestMissingValidationReplyDiffers misses what the model did not answer.
+func TestMissingValidationReplyDiffers(t *testing.T) {
 	tl := Timeline{Events: []Event{{Event: "validate-sent"}, {Event: "validate-reply", Count: 2, What: "invalid"}}}
-	p := &player{t: &tl, checked: map[uint64]*model.CheckList{0: {Checks: make([]model.Check, 1)}}}
-	if o := p.validated(1); o != differed("1 states fewer") {
+	p := &replayer{t: &tl, checked: map[uint64]*model.CheckList{0: {Checks: make([]model.Check, 1)}}}
+	if o := p.compareValidationReply(1); o != differed("1 states fewer") {
 		t.Errorf("one of two: %+v", o)
 	}
 	p.checked[0].Checks = make([]model.Check, 2)
-	if o := p.validated(1); o != agreed {
+	if o := p.compareValidationReply(1); o != agreed {
 		t.Errorf("both: %+v", o)
 	}
 }

@@ -11,77 +11,83 @@ import (
 	"gyre/sim"
 )
 
-// player plays one timeline on a bench: the actions at their times, the controllers as scripted.
-type player struct {
+// replayer replays one timeline on a bench. It performs the recorded actions at their times, acts as the scripted
+// controllers, and logs what the model's router does.
+type replayer struct {
 	*bench
-	t       *Timeline
-	suite   suite
-	how     reading
-	sdk     sdkSide
-	black   map[sim.NodeID]bool // it is silent
-	mute    map[sim.NodeID]bool // it does not answer heartbeats
-	latency map[sim.NodeID]sim.Duration
-	handles []*handle // in order of hosting
-	closes  *handle   // it is being closed
+	t      *Timeline
+	suite  suite
+	interp interpretation
+	sdk    sdkSide
+	silent map[sim.NodeID]bool // silent holds the controllers whose link drops everything.
+	// ignoresHeartbeats holds the controllers that answer everything but heartbeats.
+	ignoresHeartbeats map[sim.NodeID]bool
+	latency           map[sim.NodeID]sim.Duration
+	handles           []*handle // in order of hosting
+	closes            *handle   // closing is the handle that is being closed, if any.
 
-	isLate    func() bool
-	overtaken func() bool // a request, by the next of the same instant
-	answers   []Answer    // the newest last
-	asked     map[string]int
-	waiting   int      // requests that wait for their turn
-	free      sim.Time // when controllers that answer one at a time take the next request
-	requests  map[string][]*request
-	numbers   map[string]map[int]bool    // of recorded requests that were found
-	replied   map[string]map[int]bool    // requests whose replies come when the file says
-	ended     map[model.ServiceID]uint32 // so many edge sessions
+	isLate func() bool
+	// deferRequest decides at random whether a request is handled after the next one of the same instant.
+	deferRequest     func() bool
+	answers          []Answer // the newest last
+	requestCount     map[string]int
+	waiting          int      // requests that wait for their turn
+	controllerFreeAt sim.Time // when controllers that answer one at a time take the next request
+	requests         map[string][]*request
+	numbers          map[string]map[int]bool    // of recorded requests that were found
+	replied          map[string]map[int]bool    // requests whose replies come when the file says
+	endedSessions    map[model.ServiceID]uint32 // endedSessions counts the edge sessions that have ended, by service.
 
-	states   map[model.TermID]model.State
-	names    map[model.TermID]string // T1, T2 as they were recorded
-	left     []string                // names not given yet
-	seen     []Event                 // what the model did
-	looks    map[int][]look          // what was seen inside the router, by index of the event
-	outcomes map[int]outcome         // of what is judged event by event, by index
-	stuck    int                     // index of the first action that could not be replayed, or -1
-	why      string                  // it could not
-	checked  map[uint64]*model.CheckList
-	passing  bool
-	taken    int64 // slots held before the step
+	states map[model.TermID]model.State
+	names  map[model.TermID]string // T1, T2 as they were recorded
+	// unusedNames holds the recorded terminator names that are not assigned yet.
+	unusedNames  []string
+	modelEvents  []Event               // modelEvents logs what the model did.
+	observations map[int][]observation // what was seen inside the router, by index of the event
+	outcomes     map[int]outcome       // of what is judged event by event, by index
+	failedAction int                   // index of the first action that could not be replayed, or -1
+	failure      string                // failure says why that action could not be replayed.
+	checked      map[uint64]*model.CheckList
+	passing      bool
+	slotsBefore  int64 // slots held before the step
 }
 
 // controllerLatency is the round trip of heartbeats unless the script says another.
 const controllerLatency = 2 * sim.Millisecond
 
-func newPlayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how reading) *player {
-	if !t.beats() {
+// newReplayer boots a router for replaying t under one interpretation and seed. It matches the router's parameters
+// to the recording (heartbeats, limiter window, send queue) and installs the hooks that observe it.
+func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how interpretation) *replayer {
+	if !t.usesHeartbeats() {
 		params.HeartbeatEvery = 0
 	}
 	if t.leastWindow() == limiterLeast { // made without a router's configuration
 		params.WindowMin = limiterLeast
 	}
-	p := &player{
-		t: t, suite: s, how: how, black: map[sim.NodeID]bool{}, mute: map[sim.NodeID]bool{},
+	p := &replayer{
+		t: t, suite: s, interp: how, silent: map[sim.NodeID]bool{}, ignoresHeartbeats: map[sim.NodeID]bool{},
 		latency: map[sim.NodeID]sim.Duration{}, states: map[model.TermID]model.State{}, names: map[model.TermID]string{},
-		outcomes: map[int]outcome{}, looks: map[int][]look{}, asked: map[string]int{}, requests: map[string][]*request{},
-		checked: map[uint64]*model.CheckList{}, stuck: -1, ended: map[model.ServiceID]uint32{}, left: t.terms(how.unnamed),
+		outcomes: map[int]outcome{}, observations: map[int][]observation{}, requestCount: map[string]int{}, requests: map[string][]*request{},
+		checked: map[uint64]*model.CheckList{}, failedAction: -1, endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(how.unnamed),
 		answers: slices.Clone(how.answers), replied: map[string]map[int]bool{}, numbers: map[string]map[int]bool{},
 	}
 	order := seed.Stream("order")
-	p.overtaken = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
+	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
 	p.isLate = func() bool { return how.lateActions && (seed == 0 || order.Chance(1, 2)) }
-	p.bench = newBench(config(s, params, seed), p.sdkMaker())
-	p.onSend, p.onNote, p.starting, p.after = p.sent, p.noted, p.starts, p.stepped
-	p.onRefusal = func(ctrl sim.NodeID) { p.see(0, Event{Event: "dial-failed", Controller: int(ctrl)}) }
+	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
+	p.onSend, p.onNote, p.beforeStep, p.afterStep = p.handleSend, p.handleNote, p.prepareStep, p.observeStep
+	p.onRefusal = func(ctrl sim.NodeID) { p.logEvent(0, Event{Event: "dial-failed", Controller: int(ctrl)}) }
 	if t.Determinism == varies {
 		p.writer = newWriter(seed.Stream("writer"))
 	}
 	// When a queue is full depends on how its goroutine is scheduled. If all runs were the same, it was never full, or the
 	// goroutine never ran in between.
 	if t.Determinism != varies && !t.has("create-not-sent") {
-		p.room = 1 << 30
+		p.queueCapacity = 1 << 30
 	}
-	p.refuses = how.refuses
+	p.refusesDials = how.refuses
 	p.boot()
-	p.reg.see, p.reg.event = p.see, p.ctrlEvent
+	p.reg.see, p.reg.event = p.logEvent, p.logCtrlEvent
 	p.reg.lateWorker = func() bool { return how.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
 	if s.created {
 		p.reg.ended, p.reg.unreachable = p.attemptsEnded, p.unreachable
@@ -89,22 +95,22 @@ func newPlayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how rea
 	return p
 }
 
-// play runs the timeline to its end.
-func (p *player) play() {
-	for _, i := range p.t.order(p.how.inTurn) {
-		p.schedule(i, &p.t.Events[i])
+// replayToEnd schedules all events of the timeline and runs to the end of the last one's millisecond.
+func (p *replayer) replayToEnd() {
+	for _, i := range p.t.eventOrder(p.interp.inTurn) {
+		p.scheduleEvent(i, &p.t.Events[i])
 	}
-	p.run(at(p.t.Events[len(p.t.Events)-1].Ms).Add(sim.Millisecond - 1))
+	p.runUntil(msToTime(p.t.Events[len(p.t.Events)-1].Ms).Add(sim.Millisecond - 1))
 }
 
-// at converts recorded milliseconds.
-func at(ms float64) sim.Time { return sim.Time(ms * 1000) }
+// msToTime converts recorded milliseconds.
+func msToTime(ms float64) sim.Time { return sim.Time(ms * 1000) }
 
-// late lets an action come after all that is due at the same instant, and after what follows from that, if the timeline
+// maybeDelay lets an action come after all that is due at the same instant, and after what follows from that, if the timeline
 // is understood so.
-func (p *player) late(do func()) func() {
+func (p *replayer) maybeDelay(do func()) func() {
 	if p.isLate() {
-		return func() { p.atLast(do) }
+		return func() { p.runAtEndOfInstant(do) }
 	}
 	return do
 }
@@ -114,61 +120,64 @@ func (p *player) late(do func()) func() {
 // taken is not known, so it agrees if it is true at either.
 const lookLate = sim.Millisecond - 1
 
-func (p *player) schedule(i int, e *Event) {
-	when := at(e.Ms)
-	judge := func(look func() outcome) func() {
+// scheduleEvent schedules what the replay must do for recorded event i: perform an action, deliver a recorded or
+// implied reply, send a validation, or compare internal values. The outcome is stored in p.outcomes; nothing is
+// checked after a failed action.
+func (p *replayer) scheduleEvent(i int, e *Event) {
+	when := msToTime(e.Ms)
+	recordOutcome := func(look func() outcome) func() {
 		return func() {
-			if p.stuck < 0 && p.outcomes[i].verdict != Agreed {
+			if p.failedAction < 0 && p.outcomes[i].verdict != Agreed {
 				p.outcomes[i] = look()
 			}
 		}
 	}
 	switch e.Event {
 	case action:
-		p.at(when, p.late(judge(func() outcome {
-			p.why = p.act(e)
-			if p.why != "" {
-				p.stuck = i
+		p.runAt(when, p.maybeDelay(recordOutcome(func() outcome {
+			p.failure = p.performAction(e)
+			if p.failure != "" {
+				p.failedAction = i
 			}
 			return agreed
 		})))
 	case "create-reply", "remove-reply":
 		kind, _, _ := strings.Cut(e.Event, "-")
-		if e.odd == "" && p.t.Determinism == exact {
+		if e.notUnderstood == "" && p.t.Determinism == exact {
 			if p.replied[kind] == nil {
 				p.replied[kind] = map[int]bool{}
 			}
 			p.replied[kind][e.Request] = true
-			p.at(when, judge(func() outcome { return p.recordedReply(kind, e) }))
+			p.runAt(when, recordOutcome(func() outcome { return p.recordedReply(kind, e) }))
 		}
 	case state:
-		if kind := p.how.implied[e.succeeded()]; kind {
-			p.at(when, func() { p.atLast(func() { p.succeeded(e.succeeded(), e.Term) }) })
+		if kind := p.interp.implied[e.succeeded()]; kind {
+			p.runAt(when, func() { p.runAtEndOfInstant(func() { p.deliverImpliedSuccess(e.succeeded(), e.Term) }) })
 		}
 	case "validate-sent":
-		p.at(when, judge(func() outcome { return p.validate(i) }))
+		p.runAt(when, recordOutcome(func() outcome { return p.sendValidation(i) }))
 	case "validate-reply":
-		p.at(when.Add(lookLate), judge(func() outcome { return p.validated(i) }))
+		p.runAt(when.Add(lookLate), recordOutcome(func() outcome { return p.compareValidationReply(i) }))
 	case "inspect", "sample", "summary", "note":
-		p.at(when, judge(func() outcome { return p.look(i) }))
-		p.at(when.Add(lookLate), judge(func() outcome { return p.look(i) }))
+		p.runAt(when, recordOutcome(func() outcome { return p.compareInternals(i) }))
+		p.runAt(when.Add(lookLate), recordOutcome(func() outcome { return p.compareInternals(i) }))
 	}
 }
 
-// see writes down what the model does, in the fields of the timelines.
-func (p *player) see(term model.TermID, e Event) {
+// logEvent writes down what the model does, in the fields of the timelines.
+func (p *replayer) logEvent(term model.TermID, e Event) {
 	e.Ms = float64(p.now) / 1000
 	if term != 0 {
-		e.Term = p.name(term)
+		e.Term = p.recordedName(term)
 	}
-	p.seen = append(p.seen, e)
+	p.modelEvents = append(p.modelEvents, e)
 }
 
-// terms returns the names of all terminators, in order: those that the recording names or, with unnamed, also T1 if it
-// names only T2.
-func (t *Timeline) terms(unnamed bool) (names []string) {
+// terminatorNames returns the terminator names of the recording in numerical order. With unnamed it also fills the
+// gaps, adding T1 if only T2 is named.
+func (t *Timeline) terminatorNames(unnamed bool) (names []string) {
 	for i := range t.Events {
-		names = append(names, terms(t.Events[i].Term)...)
+		names = append(names, splitNames(t.Events[i].Term)...)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, "T") })
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
@@ -181,11 +190,11 @@ func (t *Timeline) terms(unnamed bool) (names []string) {
 	return names
 }
 
-// name returns what the recording calls a terminator. The k-th that the model makes is the k-th recorded.
-func (p *player) name(term model.TermID) string {
+// recordedName returns what the recording calls a terminator. The k-th that the model makes is the k-th recorded.
+func (p *replayer) recordedName(term model.TermID) string {
 	if p.names[term] == "" {
-		if len(p.left) > 0 {
-			p.names[term], p.left = p.left[0], p.left[1:]
+		if len(p.unusedNames) > 0 {
+			p.names[term], p.unusedNames = p.unusedNames[0], p.unusedNames[1:]
 		} else {
 			p.names[term] = fmt.Sprintf("another%d", len(p.names)+1)
 		}
@@ -193,8 +202,8 @@ func (p *player) name(term model.TermID) string {
 	return p.names[term]
 }
 
-// term returns the terminator of a recorded name, 0 if the model has made none of it.
-func (p *player) term(name string) (found model.TermID) {
+// terminatorID returns the terminator of a recorded name, 0 if the model has made none of it.
+func (p *replayer) terminatorID(name string) (found model.TermID) {
 	for id, have := range p.names {
 		if _, there := p.states[id]; have == name && (found == 0 || there) {
 			found = id
@@ -203,27 +212,29 @@ func (p *player) term(name string) (found model.TermID) {
 	return found
 }
 
-// sent takes what the router sends: it does what the scripted controllers do by themselves.
-func (p *player) sent(to sim.NodeID, m model.Msg) {
-	if p.black[to] && (!p.t.hears || m.Kind == model.Heartbeat) {
+// handleSend acts as the scripted controllers for a message that the router sends: it answers heartbeats, passes
+// on creates and removes, and stores replies to validations. A silent controller drops the message, unless the
+// recording logged such requests.
+func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
+	if p.silent[to] && (!p.t.logsSendsToSilent || m.Kind == model.Heartbeat) {
 		return
 	}
 	switch m.Kind {
 	case model.Heartbeat:
-		p.see(0, Event{Event: "heartbeat", Controller: int(to)})
+		p.logEvent(0, Event{Event: "heartbeat", Controller: int(to)})
 		wait, ok := p.latency[to]
 		if !ok {
 			wait = controllerLatency
 		}
-		p.at(p.now.Add(wait), func() {
-			if !p.black[to] && !p.mute[to] {
+		p.runAt(p.now.Add(wait), func() {
+			if !p.silent[to] && !p.ignoresHeartbeats[to] {
 				p.deliver(to, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
 			}
 		})
 	case model.CreateRequest:
-		p.request(toCreate, to, m)
+		p.handleRequest(toCreate, to, m)
 	case model.RemoveRequest:
-		p.request(toRemove, to, m)
+		p.handleRequest(toRemove, to, m)
 	case model.ValidateReply:
 		if list, ok := m.Body.(*model.CheckList); ok {
 			p.checked[m.Req] = list
@@ -231,36 +242,37 @@ func (p *player) sent(to sim.NodeID, m model.Msg) {
 	}
 }
 
-// ctrlEvent takes what the registry is told of a control channel.
-func (p *player) ctrlEvent(ev hosting.Event, ctrl sim.NodeID) {
+// logCtrlEvent logs a change of a control channel in the recording's words. A channel that closed without the
+// script closing it was closed for missing heartbeats.
+func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 	what := "reconnected"
 	switch {
 	case ev == hosting.Disconnected && p.r.Control(ctrl).Registered:
 		what = "disconnected"
 	case ev == hosting.Disconnected:
 		what = "closed"
-		if !p.shut[ctrl] {
-			p.see(0, Event{Event: "heartbeat-close", Controller: int(ctrl)})
-			p.reach[ctrl] = false
+		if !p.closedByScript[ctrl] {
+			p.logEvent(0, Event{Event: "heartbeat-close", Controller: int(ctrl)})
+			p.acceptsDials[ctrl] = false
 		}
-		p.shut[ctrl] = false
+		p.closedByScript[ctrl] = false
 	case ev != hosting.Reconnected:
 		return
 	}
-	p.see(0, Event{Event: "ctrl-event", Controller: int(ctrl), What: what})
+	p.logEvent(0, Event{Event: "ctrl-event", Controller: int(ctrl), What: what})
 }
 
 // attemptsEnded notes that ziti-1.1.8 stops its attempts to create a terminator that was closed meanwhile. It logs that
 // in the words with which it gives up.
-func (p *player) attemptsEnded(job model.Msg) {
-	if l, found := p.seenOf(job.Term); found && l.Closed && !l.Created && p.reg.tried[job.Req] {
-		p.see(job.Term, Event{Event: "give-up"})
+func (p *replayer) attemptsEnded(job model.Msg) {
+	if l, found := p.inspectTerminator(job.Term); found && l.Closed && !l.Created && p.reg.tried[job.Req] {
+		p.logEvent(job.Term, Event{Event: "give-up"})
 	}
 }
 
 // unreachable notes that ziti-1.1.8 could not remove a terminator because there was no controller.
-func (p *player) unreachable() {
+func (p *replayer) unreachable() {
 	if p.closes != nil {
-		p.see(p.closes.term, Event{Event: "remove-failed"})
+		p.logEvent(p.closes.term, Event{Event: "remove-failed"})
 	}
 }

@@ -25,58 +25,61 @@ func (r *request) stale() bool {
 	return stale
 }
 
-// request takes a create or a remove of the router. If its reply was recorded, it comes at its time.
-func (p *player) request(kind string, to sim.NodeID, m model.Msg) {
+// handleRequest logs a create or remove that the router has sent, and arranges its reply: a recorded reply is
+// already scheduled, and otherwise the interpretation or the script's rules decide.
+func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	r := &request{at: p.now, ctrl: to, conn: p.conn(to), m: m}
 	e := Event{Event: kind + "-sent", Controller: int(to)}
 	var names []string
 	for _, term := range termsOf(&m) {
-		names = append(names, p.name(term))
+		names = append(names, p.recordedName(term))
 	}
 	slices.Sort(names)
 	e.Term = strings.Join(names, ",")
 	if kind == toRemove {
 		e.Count = len(names)
 	}
-	r.number = p.numberOf(kind, &e)
+	r.number = p.matchRequestNumber(kind, &e)
 	e.Request = r.number
-	p.see(0, e)
+	p.logEvent(0, e)
 	p.requests[kind] = append(p.requests[kind], r)
 	if kind == toRemove && p.suite.created && !r.stale() {
 		p.logFailure(r)
 	}
-	other, supposed := p.how.others[kind]
+	other, supposed := p.interp.others[kind]
 	switch {
 	case p.replied[kind][r.number]:
 	case supposed:
-		p.suppose(kind, r, e.Term, other)
+		p.replyUnlessSuccessRecorded(kind, r, e.Term, other)
 	default:
-		p.answer(kind, func(with string) { p.reply(kind, r, with) })
+		p.answerByRules(kind, func(with string) { p.deliverReply(kind, r, with) })
 	}
 }
 
-// suppose answers a request that did not succeed, as far as the recorded states show it: the success comes too late, or
-// after another request, if those were recorded.
-func (p *player) suppose(kind string, r *request, terms string, a Answer) {
+// replyUnlessSuccessRecorded answers a request with the assumed reply a, unless the recorded states show that this
+// request succeeded. A recorded success does not count if the request was repeated before it or, where requests
+// were not recorded, if it comes after a's round trip.
+func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms string, a Answer) {
 	reply, sent := p.now.Add(sim.Duration(a.RoundTrip*1000)), p.t.has(kind+"-sent")
 	for i := range p.t.Events {
 		e := &p.t.Events[i]
-		mine := e.Term != "" && at(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
-		if mine && e.succeeded() == kind && (sent || at(e.Ms) <= reply) {
+		mine := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
+		if mine && e.succeeded() == kind && (sent || msToTime(e.Ms) <= reply) {
 			return
 		}
-		if mine && e.Event == kind+"-sent" && at(e.Ms) > p.now {
+		if mine && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
 			break
 		}
 	}
 	if a.With != withNothing {
-		p.at(reply, func() { p.reply(kind, r, a.With) })
+		p.runAt(reply, func() { p.deliverReply(kind, r, a.With) })
 	}
 }
 
-// numberOf finds the recorded request of the same content in the same millisecond: the order of requests within one is
-// free. If there is none, the number is that of the next.
-func (p *player) numberOf(kind string, e *Event) int {
+// matchRequestNumber returns the number that the recording gives to the model's request e. In an exact timeline
+// that is an unused recorded request with the same content in the same millisecond, where order is arbitrary.
+// Otherwise it is the next free number.
+func (p *replayer) matchRequestNumber(kind string, e *Event) int {
 	n := len(p.requests[kind]) + 1
 	if p.t.Determinism != exact {
 		return n
@@ -101,34 +104,36 @@ func (p *player) numberOf(kind string, e *Event) int {
 }
 
 // recordedReply gives a reply that was recorded.
-func (p *player) recordedReply(kind string, e *Event) outcome {
+func (p *replayer) recordedReply(kind string, e *Event) outcome {
 	for _, r := range p.requests[kind] {
 		if r.number == e.Request {
-			p.reply(kind, r, e.What)
+			p.deliverReply(kind, r, e.What)
 			return agreed
 		}
 	}
 	return differed("nothing to answer: that request was not sent")
 }
 
-// succeeded gives a reply that was not recorded, but whose effect was: the request of a terminator succeeded.
-func (p *player) succeeded(kind, term string) {
+// deliverImpliedSuccess gives a reply that was not recorded, but whose effect was: the request of a terminator succeeded.
+func (p *replayer) deliverImpliedSuccess(kind, term string) {
 	for _, r := range p.requests[kind] {
 		if !r.answered && slices.ContainsFunc(termsOf(&r.m), func(id model.TermID) bool { return p.names[id] == term }) {
-			p.reply(kind, r, withOK)
+			p.deliverReply(kind, r, withOK)
 			return
 		}
 	}
 }
 
-func (p *player) reply(kind string, r *request, with string) {
+// deliverReply logs a reply to request r and delivers it to the router, unless the connection has changed or the
+// controller is silent.
+func (p *replayer) deliverReply(kind string, r *request, with string) {
 	late := r.answered
 	r.answered = true
-	p.see(0, Event{Event: kind + "-reply", Request: r.number, What: with})
-	if p.conn(r.ctrl) != r.conn || p.black[r.ctrl] {
+	p.logEvent(0, Event{Event: kind + "-reply", Request: r.number, What: with})
+	if p.conn(r.ctrl) != r.conn || p.silent[r.ctrl] {
 		return
 	}
-	code, flags := codeOf(with)
+	code, flags := replyCode(with)
 	if kind == toCreate {
 		p.deliver(r.ctrl, model.Msg{
 			Kind: model.CreateReply, Req: r.m.Req, Term: r.m.Term, Code: code, Flags: flags, Token: p.session(r.m.Service),
@@ -136,7 +141,7 @@ func (p *player) reply(kind string, r *request, with string) {
 		return
 	}
 	if p.suite.created && code != model.OK && !late && !r.stale() {
-		p.see(r.m.Term, Event{Event: "remove-failed"})
+		p.logEvent(r.m.Term, Event{Event: "remove-failed"})
 	}
 	p.deliver(r.ctrl, model.Msg{Kind: model.RemoveReply, Req: r.m.Req, Term: r.m.Term, Body: r.m.Body, Code: code})
 	if r.then != nil {
@@ -145,19 +150,19 @@ func (p *player) reply(kind string, r *request, with string) {
 }
 
 // logFailure notes a remove of ziti-1.1.8 that is not answered in time. That release logs it, and no more.
-func (p *player) logFailure(r *request) {
-	p.at(p.now.Add(p.reg.env.Params().RequestTimeout), func() {
+func (p *replayer) logFailure(r *request) {
+	p.runAt(p.now.Add(p.reg.env.Params().RequestTimeout), func() {
 		if !r.answered {
 			r.answered = true
-			p.see(r.m.Term, Event{Event: "remove-failed"})
+			p.logEvent(r.m.Term, Event{Event: "remove-failed"})
 		}
 	})
 }
 
 // session returns the edge session that the controllers have for a service. Until ziti-1.1.0 every terminator belonged
 // to one.
-func (p *player) session(service model.ServiceID) model.Token {
-	return model.NewToken(1, p.ended[service]+1, uint32(service))
+func (p *replayer) session(service model.ServiceID) model.Token {
+	return model.NewToken(1, p.endedSessions[service]+1, uint32(service))
 }
 
 // termsOf returns the terminators of a request.

@@ -43,8 +43,8 @@ type Kind struct {
 	How      string      `json:"how,omitempty"`     // they were compared, if not one by one
 }
 
-// pass leaves events unjudged.
-func (k *Kind) pass(n int, why string) {
+// addUnchecked counts n events as not checked, for the reason why.
+func (k *Kind) addUnchecked(n int, why string) {
 	if n == 0 {
 		return
 	}
@@ -54,7 +54,7 @@ func (k *Kind) pass(n int, why string) {
 	}
 }
 
-func (k *Kind) differ(d Difference) {
+func (k *Kind) addDifference(d Difference) {
 	k.Differed++
 	if k.First == nil || d.Ms < k.First.Ms {
 		k.First = &d
@@ -75,8 +75,9 @@ type Result struct {
 	Supposed []string `json:"supposed,omitempty"` // what the recording leaves open, and was chosen so that it agrees
 }
 
-// sum is the verdict on the whole of a timeline.
-func (r *Result) sum() {
+// setVerdict derives the timeline's verdict from its kinds: it differs if any event differs, and agrees if at
+// least one event other than an action agrees.
+func (r *Result) setVerdict() {
 	r.Verdict = NotJudged
 	for _, k := range r.Kinds {
 		switch {
@@ -102,12 +103,13 @@ func (r *Result) First() (first *Difference, event string) {
 	return first, event
 }
 
-// unjudged is the result of a timeline that cannot be replayed.
-func (r Result) unjudged(t *Timeline, why string) Result {
+// markUnchecked returns r as the result of a timeline that cannot be replayed, with all of its events counted as
+// unchecked.
+func (r Result) markUnchecked(t *Timeline, why string) Result {
 	r.Verdict, r.Why = NotJudged, why
 	for _, kind := range t.kinds() {
 		k := Kind{Event: kind, Recorded: t.count(kind)}
-		k.pass(k.Recorded, why)
+		k.addUnchecked(k.Recorded, why)
 		r.Kinds = append(r.Kinds, k)
 	}
 	return r
@@ -124,7 +126,7 @@ type Summary struct {
 	Kinds     []Kind `json:"kinds"` // over all timelines
 }
 
-// Sum counts the results of a file.
+// Sum counts the timelines by verdict, and adds up their events by kind.
 func Sum(results []Result) Summary {
 	s := Summary{Timelines: len(results), Kinds: []Kind{}}
 	for _, r := range results {
@@ -149,6 +151,7 @@ func Sum(results []Result) Summary {
 	return s
 }
 
+// add adds the counts and reasons of k to the total for its kind of event. Kinds stay sorted by name.
 func (s *Summary) add(k Kind) {
 	byEvent := func(k Kind, event string) int { return strings.Compare(k.Event, event) }
 	i, found := slices.BinarySearchFunc(s.Kinds, k.Event, byEvent)
@@ -160,14 +163,14 @@ func (s *Summary) add(k Kind) {
 	t.Agreed += k.Agreed
 	t.Differed += k.Differed
 	for _, why := range k.Why {
-		t.pass(1, why)
+		t.addUnchecked(1, why)
 		t.Unjudged--
 	}
 	t.Unjudged += k.Unjudged
 }
 
-// plain says in English what the router does in an event of a kind. %s is what the event names.
-var plain = map[string]string{
+// eventPhrases says in English what the router does in an event of a kind. %s is what the event names.
+var eventPhrases = map[string]string{
 	createSent:          "sends create %s",
 	removeSent:          "sends remove %s",
 	state:               "changes %s",
@@ -185,7 +188,7 @@ var plain = map[string]string{
 	"to-sdk":            "tells the SDK %s",
 }
 
-// String says what the router did, and when.
+// String describes in English what the router did in the event and when, for the report of a difference.
 func (e *Event) String() string {
 	var parts []string
 	add := func(some bool, format string, arg any) {
@@ -204,5 +207,5 @@ func (e *Event) String() string {
 	add(both, "to %s", to)
 	add(!both && e.What != "", "%s", from)
 	add(e.Why != "", "(%s)", e.Why)
-	return fmt.Sprintf(plain[e.Event], strings.Join(parts, " ")) + fmt.Sprintf(" at %v ms", e.Ms)
+	return fmt.Sprintf(eventPhrases[e.Event], strings.Join(parts, " ")) + fmt.Sprintf(" at %v ms", e.Ms)
 }

@@ -8,30 +8,31 @@ import (
 	"strings"
 )
 
-// doingsMax is how many actions a summary names.
-const doingsMax = 3
+// actionsShown is how many actions a summary names.
+const actionsShown = 3
 
-// script says briefly how a timeline was understood: what was done, and how requests were answered.
-func (p *player) script() string {
+// describeScript summarizes in one line how the timeline was understood: its first actions, how requests were
+// answered, and which fields were ignored.
+func (p *replayer) describeScript() string {
 	var done, parts []string
 	for i := range p.t.Events {
 		e := &p.t.Events[i]
 		if e.Event != action || e.Ms == 0 || e.What == "" {
 			continue
 		}
-		text := fmt.Sprintf("%s at %v ms", e.doing(), e.Ms)
-		if e.added {
+		text := fmt.Sprintf("%s at %v ms", e.describeAction(), e.Ms)
+		if e.inferred {
 			text += " (not in the file)"
 		}
 		done = append(done, text)
 	}
-	if n := len(done) - doingsMax; n > 0 {
-		done = append(done[:doingsMax], fmt.Sprintf("%d more", n))
+	if n := len(done) - actionsShown; n > 0 {
+		done = append(done[:actionsShown], fmt.Sprintf("%d more", n))
 	}
 	if done != nil {
 		parts = append(parts, strings.Join(done, ", "))
 	}
-	create, remove := p.answering(toCreate), p.answering(toRemove)
+	create, remove := p.describeReplies(toCreate), p.describeReplies(toRemove)
 	switch {
 	case create == remove && create != "":
 		parts = append(parts, "creates and removes "+create)
@@ -48,9 +49,9 @@ func (p *player) script() string {
 	return strings.Join(parts, "; ")
 }
 
-// answering says how the requests of a kind were answered; nothing if there are none.
-func (p *player) answering(kind string) string {
-	other, supposed := p.how.others[kind]
+// describeReplies says how requests of a kind were answered in this replay; it is empty if there were none.
+func (p *replayer) describeReplies(kind string) string {
+	other, supposed := p.interp.others[kind]
 	switch {
 	case len(p.requests[kind]) == 0:
 		return ""
@@ -58,13 +59,13 @@ func (p *player) answering(kind string) string {
 		return "answered as recorded"
 	case supposed:
 		return other.String() + " until a state shows success"
-	case p.how.implied[kind]:
+	case p.interp.implied[kind]:
 		if slices.ContainsFunc(p.t.Events, func(e Event) bool { return e.succeeded() == kind }) {
 			return "ok when a state shows success"
 		}
 		return "unanswered"
 	}
-	if p.how.assumed[kind] {
+	if p.interp.assumed[kind] {
 		return "ok (assumed: the file has no replies)"
 	}
 	var rules []string
@@ -103,8 +104,8 @@ func (a *Answer) String() string {
 	return text
 }
 
-// doing says what an action does.
-func (e *Event) doing() string {
+// describeAction says what an action does.
+func (e *Event) describeAction() string {
 	who := cmp.Or(e.Service, e.Term)
 	switch {
 	case e.Controller > 0:

@@ -19,14 +19,14 @@ const host sim.NodeID = self + 1
 // as registry does.
 type sdkSide struct {
 	hosting.SDK
-	p      *player
-	env    *environment
-	conn   sim.ConnID // of the newest bind; 0 is closed
-	conns  sim.ConnID // used so far
-	open   map[sim.ConnID]bool
-	binds  []bindOf
-	serial uint64
-	took   bool // the last bind took an entry over
+	p        *replayer
+	env      *envSpy
+	conn     sim.ConnID // of the newest bind; 0 is closed
+	conns    sim.ConnID // used so far
+	open     map[sim.ConnID]bool
+	binds    []bindOf
+	serial   uint64
+	tookOver bool // the last bind took an entry over
 }
 
 type bindOf struct {
@@ -37,11 +37,11 @@ type bindOf struct {
 }
 
 // sdkMaker makes the registry of SDKs for a replay.
-func (p *player) sdkMaker() router.SDKMaker {
+func (p *replayer) sdkMaker() router.SDKMaker {
 	return func(release model.Release, env hosting.SDKEnv) hosting.SDK {
 		s := &p.sdk
 		s.open = map[sim.ConnID]bool{}
-		s.p, s.env = p, &environment{Env: env, g: p.reg, jobs: map[hosting.Slot][]model.TermID{}}
+		s.p, s.env = p, &envSpy{Env: env, g: p.reg, jobs: map[hosting.Slot][]model.TermID{}}
 		s.SDK = releases.NewSDK(release, sdkEnvironment{s.env, s, env})
 		s.env.lists, _ = s.SDK.(hosting.JobLister)
 		return s
@@ -63,7 +63,7 @@ func (s *sdkSide) Reconnected() {}
 
 // sdkEnvironment stands between the registry of SDKs and the router.
 type sdkEnvironment struct {
-	*environment
+	*envSpy
 	s      *sdkSide
 	router hosting.SDKEnv
 }
@@ -76,12 +76,13 @@ func (e sdkEnvironment) Decided(ticket uint64, valid, decided bool) {
 	e.router.Decided(ticket, valid, decided)
 }
 
-// Tell implements hosting.SDKEnv: the SDK has at once what it is told, and answers what it is asked as the script says.
+// Tell implements hosting.SDKEnv. The scripted SDK receives the message at once: it is logged, a close ends the
+// bind, and an inspect is answered by the script's rules.
 func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	p := e.s.p
-	told := func(what string) { p.see(0, Event{Event: "to-sdk", What: what}) }
+	told := func(what string) { p.logEvent(0, Event{Event: "to-sdk", What: what}) }
 	if !e.Open(conn) {
-		if m.Kind == model.SDKBindSuccess && p.t.at(float64(p.now)/1000, "to-sdk", "BindSuccess") {
+		if m.Kind == model.SDKBindSuccess && p.t.hasAt(float64(p.now)/1000, "to-sdk", "BindSuccess") {
 			told("BindSuccess") // a scripted channel may note what was sent after it was closed
 		}
 		return model.NoChannel
@@ -97,51 +98,54 @@ func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	case model.SDKInspect:
 		told("ConnInspectRequest")
 		listens := slices.ContainsFunc(e.s.binds, func(b bindOf) bool { return b.open && b.serial == m.Req })
-		p.answer(toInspect, func(with string) {
-			p.inside(func() { e.s.Inspected(conn, m.Req, m.Aux, listens && with == withOK) })
+		p.answerByRules(toInspect, func(with string) {
+			p.callInRouter(func() { e.s.Inspected(conn, m.Req, m.Aux, listens && with == withOK) })
 		})
 	}
 	return model.OK
 }
 
-// act does what an SDK does; false if the action is another's.
-func (s *sdkSide) act(e *Event) bool {
+// performAction performs an action of the scripted SDK: bind, unbind, closing its channel, or a reconnect notice.
+// It returns false if e is not such an action. A bind that replaces another in only one of model and recording
+// fails the replay.
+func (s *sdkSide) performAction(e *Event) bool {
 	switch e.What {
 	case "bind":
 		if e.Service == "" {
 			for i := range e.Count { // over one channel, each with a listener of its own
 				name := strconv.Itoa(i)
-				s.p.at(s.p.now.Add(sim.Duration(e.Apart*1000)*sim.Duration(i)), func() { s.bind(name, "L"+name, false) })
+				s.p.runAt(s.p.now.Add(sim.Duration(e.Apart*1000)*sim.Duration(i)), func() { s.bind(name, "L"+name, false) })
 			}
 			break
 		}
 		s.bind(e.Service, e.Listener, slices.ContainsFunc(s.p.t.Events, func(o Event) bool {
-			return o.Ms == e.Ms && reason(o.Why, 0) == reason("", model.WhyStaleBind)
+			return o.Ms == e.Ms && canonicalReason(o.Why, 0) == canonicalReason("", model.WhyStaleBind)
 		}))
-		if s.took != e.Replaces {
-			s.p.why = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared", s.took)
+		if s.tookOver != e.Replaces {
+			s.p.failure = fmt.Sprintf("the model's bind replaces another: %v; what follows cannot be compared", s.tookOver)
 		}
 	case "unbind":
 		for i := len(s.binds) - 1; i >= 0; i-- {
 			if b := &s.binds[i]; b.open && (b.service == e.Service || e.Service == "") {
 				b.open = false
-				s.p.inside(func() { s.Unbind(b.conn, b.serial) })
+				s.p.callInRouter(func() { s.Unbind(b.conn, b.serial) })
 				break
 			}
 		}
 	case "close-sdk":
 		closed := s.conn
 		s.open[closed], s.conn = false, 0
-		s.p.inside(func() { s.Closed(closed) })
+		s.p.callInRouter(func() { s.Closed(closed) })
 	case "notify":
-		s.p.inside(func() { s.SDK.Reconnected() })
+		s.p.callInRouter(func() { s.SDK.Reconnected() })
 	default:
 		return false
 	}
 	return true
 }
 
-// bind binds a service. A stale bind comes late: the id of its connection is lower than that of the bind before.
+// bind sends a bind for a service and listener to the registry, opening a channel if there is none. A stale bind
+// gets a lower serial than the previous one, as if it had been overtaken.
 func (s *sdkSide) bind(service, listener string, stale bool) {
 	if s.conn == 0 {
 		s.conns++
@@ -154,13 +158,13 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 		serial -= 3
 	}
 	s.binds = append(s.binds, bindOf{s.conn, service, serial, true})
-	s.took = false
+	s.tookOver = false
 	id := uint64(0)
 	for _, c := range listener { // any number will do that is the same for the same name
 		id = id*31 + uint64(c)
 	}
 	number := slices.IndexFunc(s.binds, func(b bindOf) bool { return b.service == service }) + 1
-	s.p.inside(func() {
+	s.p.callInRouter(func() {
 		s.Bind(hosting.Bind{
 			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(number), Index: model.SDKIndex,
 			Session: 1, Listener: id,

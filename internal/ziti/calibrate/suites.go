@@ -11,7 +11,7 @@ type suite struct {
 	always  []string // kinds of which every event was recorded, whether there is one in the file or not
 }
 
-// suites are those whose code the model has.
+// suites lists the recorded versions of OpenZiti's code for which the model has a counterpart.
 func suites() []suite {
 	head := []string{
 		createSent, removeSent, state, "limiter-expired", "create-not-sent", "remove-failed", "ctrl-event", "give-up",
@@ -62,8 +62,9 @@ var reasons = []struct {
 	{"query to sdk indicated terminator is invalid", model.WhyNotListening},
 }
 
-// reason returns the first words for what some words, or a code, say; nothing if they are not known.
-func reason(words string, code model.Code) string {
+// canonicalReason returns our standard wording for why a state changed, given either OpenZiti's words or the
+// model's code. It is empty if the reason is unknown.
+func canonicalReason(words string, code model.Code) string {
 	for _, r := range reasons {
 		if r.words == words {
 			code = r.code

@@ -6,7 +6,7 @@ import (
 )
 
 // Version is the newest version of the format that this package reads. Version 0, without a number, tells events in
-// words (words.go). Since version 1 they have fields.
+// words (version0.go). Since version 1 they have fields.
 const Version = 1
 
 // Bounds of a file.
@@ -25,8 +25,8 @@ type Timeline struct {
 	Notes       []string `json:"notes,omitempty"`
 	Events      []Event  `json:"events"`
 
-	unknown []string // fields that this package does not know
-	hears   bool     // what was sent to a silent controller was recorded
+	unknown           []string // fields that this package does not know
+	logsSendsToSilent bool     // what was sent to a silent controller was recorded
 }
 
 // Event is something that was done to the code or seen of it. A field without a value was not recorded, and is not
@@ -51,9 +51,10 @@ type Event struct {
 
 	Detail string `json:"detail,omitempty"` // version 0: everything above, in words; since then a remark
 
-	Line  int    `json:"-"`
-	odd   string // why this event was not understood
-	added bool   // it is not in the file, but what is in the file shows it
+	Line          int    `json:"-"`
+	notUnderstood string // why this event was not understood
+	// inferred marks an action that is not in the file but follows from its events.
+	inferred bool
 }
 
 // Meta is where the timelines of a file come from.
@@ -88,17 +89,17 @@ func (t *Timeline) has(kind string, what ...string) bool {
 	})
 }
 
-// at reports whether something happened in a millisecond.
-func (t *Timeline) at(ms float64, kind, what string) bool {
+// hasAt reports whether something happened in a millisecond.
+func (t *Timeline) hasAt(ms float64, kind, what string) bool {
 	return slices.ContainsFunc(t.Events, func(e Event) bool { return e.Ms == ms && e.Event == kind && e.What == what })
 }
 
 // replies reports whether replies were recorded. A request without one then got none.
 func (t *Timeline) replies() bool { return t.has("create-reply") || t.has("remove-reply") }
 
-// order returns the positions of the events in their order or, with inTurn, with the controllers that connect in the
-// same millisecond before the rest of it, and in order of their numbers.
-func (t *Timeline) order(inTurn bool) []int {
+// eventOrder returns the indexes of the events in the order in which to schedule them. That is the file's order,
+// except that with inTurn the connects of a millisecond come first, sorted by controller.
+func (t *Timeline) eventOrder(inTurn bool) []int {
 	order := make([]int, len(t.Events))
 	for i := range order {
 		order[i] = i

@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// validate asks what a validation asked for: the ids that its replies name. Routers do not answer the validations of
-// controllers from before 2024, so if there is no reply, it is one of those.
-func (p *player) validate(i int) outcome {
+// sendValidation replays the validation request of event i, asking about the ids that its recorded replies name.
+// Routers do not reply to validations of controllers from before 2024, so one without replies is replayed as such.
+func (p *replayer) sendValidation(i int) outcome {
 	asked := &p.t.Events[i]
 	var list model.CheckList
 	for k := i + 1; k < len(p.t.Events) && p.t.Events[k].Event != asked.Event; k++ {
@@ -19,7 +19,7 @@ func (p *player) validate(i int) outcome {
 			continue
 		}
 		for range max(1, min(e.Count, crowdMax)) {
-			term := p.term(e.Term)
+			term := p.terminatorID(e.Term)
 			if term == 0 {
 				term = model.TermID(1 + len(list.Checks)) // made by nobody
 			}
@@ -27,7 +27,7 @@ func (p *player) validate(i int) outcome {
 		}
 	}
 	if len(list.Checks) == 0 {
-		return p.validateOld(asked)
+		return p.replayLegacyValidation(asked)
 	}
 	m := model.Msg{Kind: model.ValidateRequest, Req: uint64(i), Body: &list}
 	if !p.deliver(sim.NodeID(max(asked.Controller, 1)), m) {
@@ -36,16 +36,17 @@ func (p *player) validate(i int) outcome {
 	return agreed
 }
 
-// validated compares a recorded reply to a validation with the model's.
-func (p *player) validated(i int) outcome {
+// compareValidationReply checks that the model's reply to the preceding validation has the same answer as recorded
+// event i, for as many terminators.
+func (p *replayer) compareValidationReply(i int) outcome {
 	e, asked := &p.t.Events[i], i
 	for asked > 0 && p.t.Events[asked].Event != "validate-sent" {
 		asked--
 	}
 	list := p.checked[uint64(asked)]
 	switch {
-	case e.odd != "":
-		return unjudged(e.odd)
+	case e.notUnderstood != "":
+		return unchecked(e.notUnderstood)
 	case list == nil:
 		return differed("no reply")
 	}
@@ -65,9 +66,10 @@ func (p *player) validated(i int) outcome {
 	return agreed
 }
 
-// validateOld is the router's side of an old validation (router/handler_ctrl/validate_terminators.go): it removes the
-// ids that it does not know.
-func (p *player) validateOld(e *Event) outcome {
+// replayLegacyValidation acts as the router's handler for a validation from before 2024
+// (router/handler_ctrl/validate_terminators.go), which the model lacks: it removes the ids that the registry does
+// not know.
+func (p *replayer) replayLegacyValidation(e *Event) outcome {
 	var unknown []model.TermID
 	for i := range min(e.Count, crowdMax) {
 		id := model.TermID(1 + i) // made by nobody
@@ -75,11 +77,11 @@ func (p *player) validateOld(e *Event) outcome {
 		unknown = append(unknown, id)
 	}
 	if e.Count == 0 && e.Term == "" {
-		return unjudged("it does not say which ids it is about")
+		return unchecked("it does not say which ids it is about")
 	}
-	for _, name := range terms(e.Term) {
-		id, valid := p.term(name), false
-		p.inside(func() { valid = p.reg.Valid(id) })
+	for _, name := range splitNames(e.Term) {
+		id, valid := p.terminatorID(name), false
+		p.callInRouter(func() { valid = p.reg.Valid(id) })
 		if !valid {
 			unknown = append(unknown, id)
 		}
@@ -95,20 +97,22 @@ const (
 	sleepFirst = 10 * sim.Millisecond
 )
 
-// removeUnknown removes ids by one request after another, without a look at the limiter.
-func (p *player) removeUnknown(ids []model.TermID, sleep sim.Duration) {
+// removeUnknown removes ids in batches of oldBatch, bypassing the limiter. Each batch is sent when the previous
+// one is answered or has timed out. If a request cannot be sent, it is retried after sleep, which doubles up to a
+// minute.
+func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 	if len(ids) == 0 {
 		return
 	}
 	n, before := min(oldBatch, len(ids)), len(p.requests[toRemove])
-	p.inside(func() {
+	p.callInRouter(func() {
 		env := p.reg.env.Env
 		env.Send(env.AnyController(), model.Msg{
 			Kind: model.RemoveRequest, Req: env.NextReq(), Router: env.Self(), Body: &model.TermList{Terms: ids[:n]},
 		})
 	})
 	if len(p.requests[toRemove]) == before {
-		p.at(p.now.Add(sleep), func() { p.removeUnknown(ids, min(2*sleep, sim.Minute)) })
+		p.runAt(p.now.Add(sleep), func() { p.removeUnknown(ids, min(2*sleep, sim.Minute)) })
 		return
 	}
 	next := false
@@ -119,5 +123,5 @@ func (p *player) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 		}
 	}
 	p.requests[toRemove][before].then = then
-	p.at(p.now.Add(p.reg.env.Params().RequestTimeout), then)
+	p.runAt(p.now.Add(p.reg.env.Params().RequestTimeout), then)
 }

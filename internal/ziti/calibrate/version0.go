@@ -57,23 +57,25 @@ var happened = map[string]map[string]string{
 		"TN: no controller available, cannot create terminator": "no controller"},
 }
 
-// read takes the arguments out of a text and returns the phrase that is left.
-func (e *Event) read(text string) (phrase string) {
+// extractArguments stores the arguments in text, such as c2 or T1, in e's fields, and returns the text with
+// placeholders (cN, TN) in their place, for lookup in the phrase tables.
+func (e *Event) extractArguments(text string) (phrase string) {
 	words := strings.Fields(text)
 	for i, word := range words {
 		bare := strings.Trim(word, "():,;")
 		if at := strings.Index(bare, ":c"); at >= 0 { // an address, as in tls:c1:6262
 			bare, _, _ = strings.Cut(bare[at+1:], ":")
 		}
-		if name := e.argument(bare); name != "" {
+		if name := e.parseArgument(bare); name != "" {
 			words[i] = strings.Replace(word, bare, name, 1)
 		}
 	}
 	return strings.Join(words, " ")
 }
 
-// argument keeps a word that is an argument, and returns what stands for it in phrases.
-func (e *Event) argument(word string) string {
+// parseArgument stores word in the matching field of e if it is an argument, and returns its placeholder. It
+// returns an empty string if the word should stay as it is.
+func (e *Event) parseArgument(word string) string {
 	key, value, _ := strings.Cut(word, "=")
 	switch n, err := strconv.Atoi(strings.TrimLeft(word, "cT#")); {
 	case key == "count":
@@ -110,66 +112,68 @@ func (e *Event) argument(word string) string {
 	return ""
 }
 
-// words fills in the fields of an event of version 0 from its detail, unless it has some.
-func (e *Event) words() {
+// parseDetail fills in the fields of a version 0 event from its free-text Detail, unless it has fields already.
+// Text outside the known phrases marks the event as not understood.
+func (e *Event) parseDetail() {
 	if e.What != "" || e.Term != "" || e.Inside != nil { // it has fields already, and the detail is a remark
 		return
 	}
 	e.Detail = strings.Join(strings.Fields(e.Detail), " ")
-	said := Event{}
-	phrase := said.read(e.Detail)
+	args := Event{}
+	phrase := args.extractArguments(e.Detail)
 	switch e.Event {
 	case action:
-		e.command(phrase, &said)
+		e.parseAction(phrase, &args)
 	case createSent, removeSent, "create-attempt", "remove-failed":
-		e.Term, e.Request, e.Controller = said.Term, said.Request, said.Controller
+		e.Term, e.Request, e.Controller = args.Term, args.Request, args.Controller
 		if e.Event == removeSent {
-			e.Count = max(said.Count, len(terms(said.Term)))
+			e.Count = max(args.Count, len(splitNames(args.Term)))
 		}
-		e.expect(e.Term != "" || e.Request > 0 || e.Event == "remove-failed")
+		e.requireUnderstood(e.Term != "" || e.Request > 0 || e.Event == "remove-failed")
 	case "heartbeat", "heartbeat-close", "dial-failed":
-		e.Controller, e.Apart = said.Controller, said.Apart
-		e.expect(e.Controller > 0)
+		e.Controller, e.Apart = args.Controller, args.Apart
+		e.requireUnderstood(e.Controller > 0)
 	case "limiter-window":
-		e.Count = said.Count
-		e.expect(e.Count > 0)
+		e.Count = args.Count
+		e.requireUnderstood(e.Count > 0)
 	case "to-sdk":
 		e.What = e.Detail
 	case "ctrl-event", "create-not-sent":
-		e.What, e.Controller = happened[e.Event][phrase], said.Controller
-		e.expect(e.What != "")
+		e.What, e.Controller = happened[e.Event][phrase], args.Controller
+		e.requireUnderstood(e.What != "")
 	case state:
 		term, change, _ := strings.Cut(e.Detail, " ")
 		e.Term = term
 		e.What, e.Why, _ = strings.Cut(strings.TrimSuffix(strings.TrimSpace(change), ")"), " ")
 		e.Why = strings.TrimPrefix(e.Why, "(")
-		e.expect(strings.Contains(e.What, "->") || e.What == "created" || e.What == "removed")
+		e.requireUnderstood(strings.Contains(e.What, "->") || e.What == "created" || e.What == "removed")
 	case "create-reply", "remove-reply":
 		_, with, _ := strings.Cut(e.Detail, "#")
 		_, with, _ = strings.Cut(with, " ")
-		e.Request, e.What = said.Request, replied(with)
-		e.expect(e.Request > 0 && e.What != "")
+		e.Request, e.What = args.Request, parseReply(with)
+		e.requireUnderstood(e.Request > 0 && e.What != "")
 	case "validate-sent", "validate-reply":
-		e.validation(phrase, &said)
+		e.parseValidation(phrase, &args)
 	case "inspect", "sample", "summary":
-		e.Inside = inside(e.Detail)
+		e.Inside = parseInternals(e.Detail)
 	case "note": // a line of a log; only those about terminators tell what the model has, too
-		if seen := inside(e.Detail); seen["err"] == nil {
+		if seen := parseInternals(e.Detail); seen["err"] == nil {
 			e.Inside = seen
 		}
 	}
 }
 
-func (e *Event) expect(known bool) {
-	if !known && e.odd == "" {
-		e.odd = fmt.Sprintf("unknown words %q", e.Detail)
+func (e *Event) requireUnderstood(known bool) {
+	if !known && e.notUnderstood == "" {
+		e.notUnderstood = fmt.Sprintf("unknown words %q", e.Detail)
 	}
 }
 
-// command reads an action. One that only changes how requests are answered may say anything.
-func (e *Event) command(phrase string, said *Event) {
+// parseAction fills in an action from its phrase and arguments. An action that only changes how requests or dials
+// are answered may have any text.
+func (e *Event) parseAction(phrase string, said *Event) {
 	e.What = actions[phrase]
-	e.expect(e.What != "" || e.Answer != nil || e.Dials != "")
+	e.requireUnderstood(e.What != "" || e.Answer != nil || e.Dials != "")
 	e.Controller, e.Service, e.Term = said.Controller, said.Service, said.Term
 	e.Listener, e.Replaces = said.Listener, said.Replaces
 	if e.Count == 0 && e.What != "" {
@@ -183,8 +187,9 @@ func (e *Event) command(phrase string, said *Event) {
 	}
 }
 
-// replied reads what a request was answered with. A router takes all failures alike but two.
-func replied(with string) string {
+// parseReply maps the recorded text of a reply to one of the with constants, or to an empty string. A router
+// treats all failures alike except busy and start over.
+func parseReply(with string) string {
 	switch first, _, _ := strings.Cut(with, " "); {
 	case slices.Contains([]string{"Success", "ok"}, first), with == "(create notification)":
 		return withOK
@@ -198,8 +203,9 @@ func replied(with string) string {
 	return ""
 }
 
-// validation reads which ids were asked for, and what the router said of them.
-func (e *Event) validation(phrase string, said *Event) {
+// parseValidation fills in a validate-sent event with the ids that were asked about, or a validate-reply event
+// with the router's answer.
+func (e *Event) parseValidation(phrase string, said *Event) {
 	e.Term, e.Count, e.Controller = said.Term, said.Count, said.Controller
 	if e.Event == "validate-sent" {
 		if !slices.Contains([]string{"N unknown ids", "validate known id TN"}, phrase) {
@@ -216,19 +222,20 @@ func (e *Event) validation(phrase string, said *Event) {
 	case strings.HasPrefix(answer, "valid=false"):
 		e.Term, e.What, e.Count = name, "invalid", 0
 	default:
-		e.expect(false)
+		e.requireUnderstood(false)
 	}
 }
 
-// inside reads what was seen inside the router: pairs such as established=3, also after the name of a terminator or
-// controller, as in T1 state=established.
-func inside(text string) map[string]any {
+// parseInternals parses recorded internal values of the router: pairs such as established=3, which belong to a
+// terminator or controller if they follow its name, as in "T1 state=established". It also knows a few fixed
+// phrases. It returns nil if there are none.
+func parseInternals(text string) map[string]any {
 	seen := map[string]any{}
 	of := ""
 	for _, word := range strings.Fields(text) {
 		word = strings.Trim(word, ":,;")
 		key, value, pair := strings.Cut(word, "=")
-		kind := new(Event).argument(key)
+		kind := new(Event).parseArgument(key)
 		switch {
 		case pair && kind == "cN":
 			seen[key+".latency"] = value
@@ -254,7 +261,7 @@ func inside(text string) map[string]any {
 	return seen
 }
 
-func terms(list string) []string {
+func splitNames(list string) []string {
 	if list == "" {
 		return nil
 	}

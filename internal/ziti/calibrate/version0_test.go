@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestWords reads events in the words of version 0.
-func TestWords(t *testing.T) {
+// TestVersion0TextIsParsed reads events in the words of version 0.
+func TestVersion0TextIsParsed(t *testing.T) {
 	for _, c := range []struct {
 		event, detail string
 		want          Event
@@ -24,18 +24,18 @@ func TestWords(t *testing.T) {
 		{action, "close all 9 (one goroutine each)", Event{What: "close-each", Count: 9}},
 		{action, `bind svcA listenerId="L1" -> T2 replaceExisting=true`,
 			Event{What: "bind", Service: "A", Listener: "L1", Term: "T2", Replaces: true}},
-		{action, "c12 reachable again", Event{odd: `unknown words "c12 reachable again"`}},
-		{action, "host all services", Event{odd: `unknown words "host all services"`}},
+		{action, "c12 reachable again", Event{notUnderstood: `unknown words "c12 reachable again"`}},
+		{action, "host all services", Event{notUnderstood: `unknown words "host all services"`}},
 		{createSent, "T1 #3 to c2", Event{Term: "T1", Request: 3, Controller: 2}},
 		{removeSent, "#2 to c1 count=2 T1,T2", Event{Term: "T1,T2", Request: 2, Controller: 1, Count: 2}},
 		{removeSent, "#2 count=50", Event{Request: 2, Count: 50}},
-		{removeSent, "nothing", Event{odd: `unknown words "nothing"`}},
+		{removeSent, "nothing", Event{notUnderstood: `unknown words "nothing"`}},
 		{"create-reply", "T1 #3 Success", Event{Request: 3, What: withOK}},
 		{"create-reply", "T1 #3 (create notification)", Event{Request: 3, What: withOK}},
 		{"create-reply", "T1 #3 FailedOther hint=StartOver", Event{Request: 3, What: withStartOver}},
 		{"remove-reply", "#1 failed: not found", Event{Request: 1, What: withFailed}},
 		{"remove-reply", "#1 busy", Event{Request: 1, What: withBusy}},
-		{"remove-reply", "#1 perhaps", Event{Request: 1, odd: `unknown words "#1 perhaps"`}},
+		{"remove-reply", "#1 perhaps", Event{Request: 1, notUnderstood: `unknown words "#1 perhaps"`}},
 		{state, "T1 new->establishing (host called)", Event{Term: "T1", What: "new->establishing", Why: "host called"}},
 		{state, "T1 removed ()", Event{Term: "T1", What: "removed"}},
 		{state, "T1 created", Event{Term: "T1", What: "created"}},
@@ -54,7 +54,7 @@ func TestWords(t *testing.T) {
 		{"note", "Close() returned err=<nil>", Event{}},
 	} {
 		e := Event{Event: c.event, Detail: c.detail}
-		e.words()
+		e.parseDetail()
 		c.want.Event, c.want.Detail = c.event, c.detail
 		if !reflect.DeepEqual(e, c.want) {
 			t.Errorf("%s %s:\nhave %+v\nwant %+v", c.event, c.detail, e, c.want)
@@ -62,8 +62,8 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// TestVocabulary wants the documentation to list every phrase, and what it is since version 1.
-func TestVocabulary(t *testing.T) {
+// TestFormatDocListsEveryPhrase wants the documentation to list every phrase, and what it is since version 1.
+func TestFormatDocListsEveryPhrase(t *testing.T) {
 	text, err := os.ReadFile("FORMAT.md")
 	if err != nil {
 		t.Fatal(err)
@@ -79,8 +79,8 @@ func TestVocabulary(t *testing.T) {
 	}
 }
 
-// TestUnsaid finds the actions that a script leaves out.
-func TestUnsaid(t *testing.T) {
+// TestOmittedActionsAreInferred finds the actions that a script leaves out.
+func TestOmittedActionsAreInferred(t *testing.T) {
 	for _, c := range []struct{ events, want string }{
 		{`[0,"action","host svcA"]`, "connect c1 at 0, lead c1 at 0"},
 		{`[0,"action","control channel to c1 established"],[5,"create-sent","T1 #1 to c2"]`, "connect c2 at 0, lead c2 at 0"},
@@ -106,11 +106,11 @@ func TestUnsaid(t *testing.T) {
 		for _, r := range rows {
 			tl.Events = append(tl.Events, Event{Ms: r[0].(float64), Event: r[1].(string), Detail: r[2].(string)})
 		}
-		tl.understand(0)
+		tl.normalize(0)
 		var added []string
 		for i := range tl.Events {
-			if e := &tl.Events[i]; e.added {
-				added = append(added, e.doing()+" at "+json.Number(jsonOf(e.Ms)).String())
+			if e := &tl.Events[i]; e.inferred {
+				added = append(added, e.describeAction()+" at "+json.Number(jsonOf(e.Ms)).String())
 			}
 		}
 		if have := strings.Join(added, ", "); have != c.want {

@@ -16,7 +16,9 @@ type Pool struct {
 	r *Router
 }
 
-func (p *Pool) put(job model.Msg) bool {
+// submit queues a job and hands it to an idle worker, or starts the first worker. It returns false if the queue is
+// full.
+func (p *Pool) submit(job model.Msg) bool {
 	if int64(len(p.Waiting)) >= p.r.params.PoolQueue {
 		return false
 	}
@@ -24,34 +26,36 @@ func (p *Pool) put(job model.Msg) bool {
 	switch {
 	case p.Idle > 0:
 		p.Idle--
-		p.take()
+		p.takeJob()
 	case p.Total == 0:
 		p.Total++
-		p.start()
+		p.startNextJob()
 	}
 	return true
 }
 
-func (p *Pool) start() {
+func (p *Pool) startNextJob() {
 	job := p.Waiting[0]
 	p.Waiting = p.Waiting[1:]
 	p.Running[job.Req] = true
 	p.r.When(p.r.now, func() { p.r.Reg.Run(job) })
 }
 
-func (p *Pool) take() {
-	p.start()
+// takeJob lets a worker take the next job, and starts another worker if more are waiting and the pool may grow.
+func (p *Pool) takeJob() {
+	p.startNextJob()
 	if len(p.Waiting) > 0 && int64(p.Total) < p.r.params.PoolWorkers {
 		p.Total++
-		p.start()
+		p.startNextJob()
 	}
 }
 
-func (p *Pool) done(job model.Msg) bool {
+// finish ends a job and reports whether its worker has taken another.
+func (p *Pool) finish(job model.Msg) bool {
 	sim.Assert(p.Running[job.Req], "job %d is done, but does not run", job.Req)
 	delete(p.Running, job.Req)
 	if len(p.Waiting) > 0 {
-		p.take()
+		p.takeJob()
 		return true
 	}
 	p.Idle++
@@ -73,6 +77,7 @@ func (l *Limiter) Full() bool          { return len(l.Taken) >= l.Window }
 func (l *Limiter) Success(s core.Slot) { delete(l.Taken, s) }
 func (l *Limiter) Failed(s core.Slot)  { delete(l.Taken, s) }
 
+// Acquire takes a slot, or returns 0 if the window is full.
 func (l *Limiter) Acquire() core.Slot {
 	if l.Full() {
 		return 0

@@ -71,8 +71,8 @@ func (r *Router) ID(name string) model.TermID {
 	return 0
 }
 
-// list names the terminators of a remove.
-func (r *Router) list(m model.Msg) string {
+// removeNames returns the log's names for the terminators of a remove request, sorted and joined by commas.
+func (r *Router) removeNames(m model.Msg) string {
 	ids := []model.TermID{m.Term}
 	if l, ok := m.Body.(*model.TermList); ok {
 		ids = l.Terms

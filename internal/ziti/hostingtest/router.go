@@ -108,7 +108,7 @@ func (r *Router) Run(until sim.Time) {
 		e := heap.Pop(&r.events).(event)
 		r.now = e.at
 		e.do()
-		r.drain()
+		r.flushSendQueues()
 	}
 	r.now = until
 }
@@ -125,13 +125,14 @@ func (r *Router) Draw() *sim.Stream         { return &r.draw }
 func (r *Router) NextReq() uint64           { r.req++; return r.req }
 func (r *Router) Limiter() core.Limiter     { return &r.Limit }
 func (r *Router) Desired() (uint64, bool)   { return 1, true }
-func (r *Router) AnyController() sim.NodeID { return r.best() }
+func (r *Router) AnyController() sim.NodeID { return r.bestController() }
 func (r *Router) LeaderConnected() bool     { return r.Leader != 0 && r.Ctrls[r.Leader].Connected }
-func (r *Router) Queue(job model.Msg) bool  { return r.Workers.put(job) }
-func (r *Router) Done(job model.Msg) bool   { return r.Workers.done(job) }
+func (r *Router) Queue(job model.Msg) bool  { return r.Workers.submit(job) }
+func (r *Router) Done(job model.Msg) bool   { return r.Workers.finish(job) }
 func (r *Router) Go(task model.Msg)         { r.When(r.now, func() { r.Reg.Task(task) }) }
 func (r *Router) Disarm(timer uint32)       { delete(r.Armed, timer) }
 
+// Arm implements core.Env. An earlier setting of the same timer no longer fires.
 func (r *Router) Arm(timer uint32, after sim.Duration) {
 	r.seq++
 	mark := r.seq
@@ -148,12 +149,14 @@ func (r *Router) ModelController() sim.NodeID {
 	if r.Leader != 0 && r.Ctrls[r.Leader].Registered {
 		return r.Leader
 	}
-	if r.best() == 0 {
+	if r.bestController() == 0 {
 		r.Say("create-not-sent", "no controller")
 	}
-	return r.best()
+	return r.bestController()
 }
 
+// Send implements core.Env. It puts m into the controller's send queue, which is flushed after the current event
+// if the controller is connected, and logs the attempt if m is a create.
 func (r *Router) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	c := r.Ctrls[ctrl]
 	if !c.Registered {
@@ -172,6 +175,7 @@ func (r *Router) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	return model.OK
 }
 
+// Note implements core.Env. It logs state changes, give-ups, ended sessions and reestablish passes.
 func (r *Router) Note(m model.Msg) {
 	name := r.name(m.Term)
 	switch m.Kind {
@@ -186,8 +190,8 @@ func (r *Router) Note(m model.Msg) {
 	}
 }
 
-// best returns the most responsive registered controller, connected ones first.
-func (r *Router) best() sim.NodeID {
+// bestController returns the registered controller with the lowest latency, preferring connected ones, or 0.
+func (r *Router) bestController() sim.NodeID {
 	var found sim.NodeID
 	for id := sim.NodeID(1); id <= 3; id++ {
 		c := r.Ctrls[id]
@@ -202,20 +206,22 @@ func (r *Router) best() sim.NodeID {
 	return found
 }
 
-// drain sends the queued messages of the connected controllers, without delay.
-func (r *Router) drain() {
+// flushSendQueues sends the queued messages of the connected controllers, without delay.
+func (r *Router) flushSendQueues() {
 	for id := sim.NodeID(1); id <= 3; id++ {
 		if c := r.Ctrls[id]; c.Connected {
 			queue := c.queue
 			c.queue = nil
 			for _, m := range queue {
-				r.sent(Request{r.now, id, m, c.epoch})
+				r.recordRequest(Request{r.now, id, m, c.epoch})
 			}
 		}
 	}
 }
 
-func (r *Router) sent(w Request) {
+// recordRequest logs a request that has left the send queue, schedules its success if Replies is set, and calls
+// Answer.
+func (r *Router) recordRequest(w Request) {
 	soon := r.now.Add(50 * sim.Millisecond)
 	switch w.Msg.Kind {
 	case model.CreateRequest:
@@ -228,7 +234,7 @@ func (r *Router) sent(w Request) {
 	case model.RemoveRequest:
 		r.Removes = append(r.Removes, w)
 		k := len(r.Removes)
-		r.Say("remove-sent", "#%d c%d %s", k, w.Ctrl, r.list(w.Msg))
+		r.Say("remove-sent", "#%d c%d %s", k, w.Ctrl, r.removeNames(w.Msg))
 		if r.Replies {
 			r.When(soon, func() { r.RemoveReply(k, model.OK) })
 		}
@@ -242,20 +248,20 @@ func (r *Router) sent(w Request) {
 
 // CreateReply answers the k-th create, from 1. The answer is lost if the connection has ended since.
 func (r *Router) CreateReply(k int, code model.Code) {
-	if w, ok := r.answers("create", r.Creates, k); ok {
+	if w, ok := r.findRequest("create", r.Creates, k); ok {
 		r.Reg.CreateReply(w.Ctrl, &model.Msg{Kind: model.CreateReply, Req: w.Msg.Req, Term: w.Msg.Term, Code: code})
 	}
 }
 
 // RemoveReply answers the k-th remove, from 1. The answer is lost if the connection has ended since.
 func (r *Router) RemoveReply(k int, code model.Code) {
-	if w, ok := r.answers("remove", r.Removes, k); ok {
+	if w, ok := r.findRequest("remove", r.Removes, k); ok {
 		r.Reg.RemoveReply(w.Ctrl, &model.Msg{Kind: model.RemoveReply, Req: w.Msg.Req, Code: code, Body: w.Msg.Body})
 	}
 }
 
-// answers returns the k-th request, and whether an answer to it would arrive.
-func (r *Router) answers(what string, list []Request, k int) (w Request, ok bool) {
+// findRequest returns the k-th request, and whether an answer to it would arrive.
+func (r *Router) findRequest(what string, list []Request, k int) (w Request, ok bool) {
 	if k > len(list) {
 		r.Errors = append(r.Errors, fmt.Sprintf("%s: reply to %s #%d, which was not sent", r.now, what, k))
 		return w, false
@@ -291,7 +297,7 @@ func (r *Router) Lose(id sim.NodeID) {
 // Regain connects a lost controller again. Then its queued messages are sent.
 func (r *Router) Regain(id sim.NodeID) {
 	r.Ctrls[id].Connected = true
-	r.drain()
+	r.flushSendQueues()
 }
 
 // Shut ends the connection and the registration of a controller.

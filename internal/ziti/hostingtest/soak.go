@@ -6,16 +6,17 @@ import (
 	"gyre/sim"
 )
 
-// Soak drives the registry with random actions and random answers for half an hour. Then everything works for another
-// half hour. Soak calls minute every minute; it may be nil.
+// Soak is a randomized stress test of the registry. For half an hour of virtual time it performs random actions
+// and gives random replies, or none. For another half hour there is a leader and every request succeeds, so that
+// the registry can converge. Soak calls minute every minute, unless it is nil.
 func (r *Router) Soak(seed sim.Seed, minute func()) {
 	draw := seed.Stream("soak")
 	r.Limit.Window = 1 + int(draw.Below(8))
-	well := false
+	healthy := false
 	r.Answer = func(w Request) {
 		after := draw.Between(sim.Millisecond, sim.Second)
 		code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, 0}[draw.Below(6)]
-		if well {
+		if healthy {
 			code = model.OK
 		}
 		creates, removes := len(r.Creates), len(r.Removes)
@@ -33,10 +34,10 @@ func (r *Router) Soak(seed sim.Seed, minute func()) {
 	hosted := map[core.Key]bool{}
 	const actions = 120
 	for i := range actions {
-		r.At(float64(i)*15000+float64(draw.Below(15000)), func() { r.act(&draw, hosted) })
+		r.At(float64(i)*15000+float64(draw.Below(15000)), func() { r.randomAction(&draw, hosted) })
 	}
 	r.At(actions*15000, func() {
-		well = true
+		healthy = true
 		r.Leader = 1
 		r.Join(1)
 	})
@@ -48,8 +49,9 @@ func (r *Router) Soak(seed sim.Seed, minute func()) {
 	r.Run(sim.Time(sim.Hour))
 }
 
-// act performs a random action.
-func (r *Router) act(draw *sim.Stream, hosted map[core.Key]bool) {
+// randomAction hosts or closes a random service, changes the leader, connects or disconnects a controller, or
+// validates all terminators. hosted tracks what is hosted.
+func (r *Router) randomAction(draw *sim.Stream, hosted map[core.Key]bool) {
 	key := core.Key{Service: model.ServiceID(1 + draw.Below(6)), Index: uint16(draw.Below(2))}
 	ctrl := sim.NodeID(1 + draw.Below(3))
 	switch draw.Below(9) {

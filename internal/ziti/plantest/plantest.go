@@ -73,7 +73,7 @@ func Parse(t testing.TB, text string) *plan.Plan {
 func Builtin(t testing.TB, name string) *plan.Plan {
 	t.Helper()
 	for _, folder := range []string{"stories", "bugs"} {
-		if text, err := os.ReadFile(filepath.Join(root(t), "scenarios", folder, name+".txt")); err == nil {
+		if text, err := os.ReadFile(filepath.Join(moduleRoot(t), "scenarios", folder, name+".txt")); err == nil {
 			p, err := plan.Parse(name, string(text))
 			if err != nil {
 				t.Fatal(err)
@@ -88,7 +88,7 @@ func Builtin(t testing.TB, name string) *plan.Plan {
 // Corpus returns the texts of the files in the corpus.
 func Corpus(t testing.TB) []string {
 	t.Helper()
-	return read(t, "corpus", "*.trace")
+	return readFiles(t, "corpus", "*.trace")
 }
 
 // Texts returns the texts of all plans, those in the corpus first, then the built-in ones.
@@ -101,11 +101,11 @@ func Texts(t testing.TB) []string {
 			plans = append(plans, text)
 		}
 	}
-	return append(plans, read(t, "scenarios", "stories", "*.txt")...)
+	return append(plans, readFiles(t, "scenarios", "stories", "*.txt")...)
 }
 
-// root returns the folder of the module. Tests run in the folder of their package.
-func root(t testing.TB) string {
+// moduleRoot returns the module's root directory, relative to the package directory in which a test runs.
+func moduleRoot(t testing.TB) string {
 	t.Helper()
 	dir := "."
 	for range 4 {
@@ -118,10 +118,10 @@ func root(t testing.TB) string {
 	return ""
 }
 
-// read returns the texts of the files that a pattern matches. The pattern is relative to the root.
-func read(t testing.TB, pattern ...string) []string {
+// readFiles returns the texts of the files that a pattern matches. The pattern is relative to the root.
+func readFiles(t testing.TB, pattern ...string) []string {
 	t.Helper()
-	paths, err := filepath.Glob(filepath.Join(root(t), filepath.Join(pattern...)))
+	paths, err := filepath.Glob(filepath.Join(moduleRoot(t), filepath.Join(pattern...)))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no files match %v (%v)", pattern, err)
 	}
@@ -136,7 +136,8 @@ func read(t testing.TB, pattern ...string) []string {
 	return texts
 }
 
-// Plan draws a random valid plan. It can draw every feature of the language.
+// Plan generates a random valid scenario for a rapid property test, with a header, up to 12 directives and
+// expectations.
 func Plan(t *rapid.T) *plan.Plan {
 	n := func(low, high int, label string) int { return rapid.IntRange(low, high).Draw(t, label) }
 	span := func(label string) sim.Duration { return sim.Duration(n(1, int(sim.Hour), label)) }
@@ -195,7 +196,8 @@ func Plan(t *rapid.T) *plan.Plan {
 	return p
 }
 
-// drawNodes draws some of the nodes whose names begin with stem.
+// drawNodes generates a subset of the nodes whose names begin with stem, or a fitting group if the subset is
+// empty.
 func drawNodes(t *rapid.T, p *plan.Plan, stem string) []string {
 	names := []string{}
 	for _, name := range p.Names().Nodes[1:] {
@@ -209,7 +211,8 @@ func drawNodes(t *rapid.T, p *plan.Plan, stem string) []string {
 	return map[string][]string{"rtr": {"routers"}, "ctl": {"leader"}, "sdk": {"sdks"}, "": {"all"}}[stem]
 }
 
-// Step draws a random directive of any kind. It follows the usage of the directive, so that the usage is tested too.
+// Step generates a random directive at time at that is valid in p. It fills in the placeholders of a directive's
+// usage text and parses the result, so that the usage is tested too.
 func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 	var usages []string
 	for _, d := range plan.Directives() {
