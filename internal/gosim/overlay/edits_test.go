@@ -15,13 +15,15 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
 	"gyre/internal/testkit/longtest"
 )
 
-// TestWithoutEach switches off one edit at a time. The run of the toy programs must change. To check a few, name their
-// numbers or functions: -run 'TestWithoutEach/(55|Mutex)'.
+// TestWithoutEach is a mutation test for the table of edits. It switches off one edit at a time, and the run of
+// the toy programs must change. To check a few, name their numbers or functions: -run
+// 'TestWithoutEach/(55|Mutex)'.
 func TestWithoutEach(t *testing.T) {
-	longtest.Only(t, "it plays everything once for each edit")
+	longtest.Only(t, "it runs everything once for each edit")
 	list, rows := overlay.Switchable(t)
 	dir := filepath.Dir(list)
 	functions, with := overlay.Functions(list, "./testdata/toy")
@@ -37,20 +39,23 @@ func TestWithoutEach(t *testing.T) {
 		}
 	}
 	const none = 999
-	plays := []func(*testing.T, string, int) string{programs, tests("Test([CL]|P[io][pl])", 0), tests("TestThreads", 0),
-		tests("TestPoints", overlay.Finely|overlay.Plainly)}
+	workloads := []func(*testing.T, string, int) string{
+		runToyPrograms, toyTestRunner("Test([CL]|P[io][pl])", 0),
+		toyTestRunner("TestThreads", 0),
+		toyTestRunner("TestPoints", overlay.Finely|overlay.Plainly),
+	}
 	var want []string
-	for _, play := range plays {
-		want = append(want, play(t, dir, none))
-		if first := difference(want[len(want)-1], play(t, dir, none)); first != "" {
+	for _, workload := range workloads {
+		want = append(want, workload(t, dir, none))
+		if first := firstDifference(want[len(want)-1], workload(t, dir, none)); first != "" {
 			t.Fatalf("two runs with all edits differ: %s", first)
 		}
 	}
 	for _, n := range slices.Sorted(maps.Keys(rows)) {
 		t.Run(fmt.Sprint(n, " ", rows[n]), func(t *testing.T) {
 			for range 10 {
-				for i, play := range plays {
-					if first := difference(want[i], play(t, dir, n)); first != "" {
+				for i, workload := range workloads {
+					if first := firstDifference(want[i], workload(t, dir, n)); first != "" {
 						t.Log(first)
 						return
 					}
@@ -61,8 +66,8 @@ func TestWithoutEach(t *testing.T) {
 	}
 }
 
-// difference returns the first lines that differ.
-func difference(a, b string) string {
+// firstDifference returns the first pair of lines that differ, or "" if a and b are equal.
+func firstDifference(a, b string) string {
 	as, bs := strings.Split(a, "\n"), strings.Split(b, "\n")
 	for i := range min(len(as), len(bs)) {
 		if as[i] != bs[i] {
@@ -75,8 +80,9 @@ func difference(a, b string) string {
 	return ""
 }
 
-// programs plays the toy without an edit and returns the trace.
-func programs(t *testing.T, dir string, without int) string {
+// runToyPrograms runs the scenario testdata/everything.txt with the edit numbered without switched off, and
+// returns the trace.
+func runToyPrograms(t *testing.T, dir string, without int) string {
 	text, err := os.ReadFile("testdata/everything.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -86,32 +92,34 @@ func programs(t *testing.T, dir string, without int) string {
 	if err := os.WriteFile(scenario, bytes.ReplaceAll(text, []byte("./toy"), []byte(off+" ./toy")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), runTimeout)
 	defer cancel()
 	out, _ := exec.CommandContext(ctx, filepath.Join(dir, "gyre"), "trace", scenario).CombinedOutput()
 	return strings.ReplaceAll(string(out), off, "")
 }
 
-// patience is for runs that never end without an edit. With all edits, a run takes a second.
-const patience = 20 * time.Second
+// runTimeout ends runs that hang without an edit. With all edits a run takes a second.
+const runTimeout = 20 * time.Second
 
-// seconds are how long a test took.
-var seconds = regexp.MustCompile(`\d+\.\d+s`)
+// durationPattern are how long a test took.
+var durationPattern = regexp.MustCompile(`\d+\.\d+s`)
 
-// tests returns a function that plays tests of the toy without an edit, and returns what came of it.
-func tests(names string, modes overlay.Modes) func(*testing.T, string, int) string {
+// toyTestRunner returns a function that runs the named tests of the toy with one edit switched off, and returns
+// their output and schedule hash.
+func toyTestRunner(names string, modes overlay.Modes) func(*testing.T, string, int) string {
 	return func(t *testing.T, dir string, without int) string {
 		b, err := overlay.NewBoard()
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		c := exec.Command(filepath.Join(dir, "toy.test"), "-test.run", names, "-test.v", "-test.timeout", patience.String())
-		c.Env = append(os.Environ(), fmt.Sprintf("GYRE_OFF=%03d", without))
+		c := sandbox.Command(filepath.Join(dir, "toy.test"), "-test.run", names, "-test.v",
+			"-test.timeout", runTimeout.String())
+		c.Env = append(c.Env, fmt.Sprintf("GYRE_OFF=%03d", without))
 		o := overlay.Seeded(1)
 		o.Modes = modes
 		b.Give(c, o)
 		out, _ := c.CombinedOutput()
-		return fmt.Sprintf("%s%x", seconds.ReplaceAll(out, nil), b.Record().Hash)
+		return fmt.Sprintf("%s%x", durationPattern.ReplaceAll(out, nil), b.Record().Hash)
 	}
 }

@@ -12,8 +12,9 @@ import (
 
 var shadow = regexp.MustCompile(`^(\w+) := (.*);$`)
 
-// Switchable writes an overlay in which GYRE_OFF=N switches edit N off, and returns the functions of those that it can
-// switch off, by number. The others are vital, or for another architecture.
+// Switchable writes an overlay in which GYRE_OFF=N switches off edit N at run time. It returns the overlay file
+// and, by number, the functions of the edits that can be switched off. The others are vital or for another
+// architecture.
 func Switchable(t *testing.T) (list string, rows map[int]string) {
 	saved := edits
 	defer func() { edits = saved }()
@@ -31,7 +32,7 @@ func Switchable(t *testing.T) (list string, rows map[int]string) {
 		}
 		edits = append(edits, e)
 	}
-	list, err := Write(folder(t))
+	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,16 +68,17 @@ func gyreOn(n int32) bool {
 }
 `
 
-// vital are the insertions that cannot be switched off while a program runs: fields, a variable that the next row needs,
-// and what happens before a program knows its environment. Without gyreEnded, only three runs of a hundred differ.
+// vital are the insertions that cannot be switched off at run time: fields, a variable that the next row needs,
+// and code that runs before the environment is read. Without gyreAwaitExitingThreads only three runs in a hundred
+// differ.
 var vital = map[string]bool{
-	"gyre gyreSched;":               true,
-	"gyre *gyreSocket;":             true,
-	"gyreWhy := gp.waitreason;":     true,
-	"startupRand = gyreStartup[:];": true,
-	"sysHugePageOS(v, n);":          true, // it only saves time
-	"gyreSpins();":                  true, // see TestOrdinary of package gotest
-	"gyreEnters();":                 true, // the stack must not grow there; see TestAsOnLinux of package program
-	"gyreEnded();":                  true,
-	"if b { return 1 }; return 0;":  true, // see TestReplaced
+	"gyre gyreSched;":                   true,
+	"gyre *gyreSocket;":                 true,
+	"gyreReason := gp.waitreason;":      true,
+	"startupRand = gyreStartupRand[:];": true,
+	"sysHugePageOS(v, n);":              true, // it only saves time
+	"gyreCountSpin();":                  true, // package gotest tests it
+	"gyreEnters();":                     true, // the stack must not grow there; package program tests it
+	"gyreAwaitExitingThreads();":        true,
+	"if b { return 1 }; return 0;":      true, // see TestIntrinsicsHaveWorkingBodies
 }

@@ -8,91 +8,93 @@ import (
 	"time"
 )
 
-// A Door is where programs join that a played program has started. They are played, too.
+// A JoinListener is the socket at which the child processes of simulated programs join the simulation.
 type Door struct {
-	door  gate
-	ready map[int]gate // of processes that wait to be let in, by their numbers
-	fresh []int        // those that nobody has taken
+	listener  handoffSocket
+	waiting   map[int]handoffSocket // the connections of the processes that wait to be admitted, by PID
+	unclaimed []int                 // the PIDs of those that have not been claimed yet
 }
 
-// NewDoor opens a door at a path, which is the value of GYRE_JOIN.
+// NewJoinListener listens at path, which child processes get as GYRE_JOIN.
 func NewDoor(path string) (*Door, error) {
 	door, err := listen(path)
-	return &Door{door: door, ready: map[int]gate{}}, err
+	return &Door{listener: door, waiting: map[int]handoffSocket{}}, err
 }
 
-// Close closes the door. Programs that still wait end.
+// Close closes the socket. Processes that are still waiting to be admitted exit.
 func (d *Door) Close() {
-	for _, g := range d.ready {
+	for _, g := range d.waiting {
 		g.close()
 	}
-	d.door.close()
+	d.listener.close()
 }
 
-// Knocks returns the processes that wait, for as long as Take does not take them, in the order in which they were
-// started.
+// Pending accepts all new connections, without blocking, and returns the PIDs of the waiting processes that have
+// not been claimed. They are sorted, which is the order in which the processes were started.
 func (d *Door) Knocks() []int {
 	for {
-		g, pid, err := d.door.accept()
+		g, pid, err := d.listener.accept()
 		if err != nil {
-			return slices.Sorted(slices.Values(d.fresh))
+			return slices.Sorted(slices.Values(d.unclaimed))
 		}
-		d.ready[pid] = g
-		d.fresh = append(d.fresh, pid)
+		d.waiting[pid] = g
+		d.unclaimed = append(d.unclaimed, pid)
 	}
 }
 
-// Waits reports whether a process waits to be let in.
+// IsWaiting reports whether a process has connected and waits to be admitted.
 func (d *Door) Waits(pid int) bool {
 	d.Knocks()
-	_, ok := d.ready[pid]
+	_, ok := d.waiting[pid]
 	return ok
 }
 
-// Take says that a process will be let in.
+// Claim removes a process from the pending ones, because the caller is going to admit it.
 func (d *Door) Take(pid int) {
-	d.fresh = slices.DeleteFunc(d.fresh, func(other int) bool { return other == pid })
+	d.unclaimed = slices.DeleteFunc(d.unclaimed, func(other int) bool { return other == pid })
 }
 
-// Admit lets a process in that has knocked. It runs under an order, from a given time on.
-func (d *Door) Admit(pid int, b *Board, o Order, now time.Time, ahead time.Duration) (*Wire, error) {
-	file, mem, err := share("gyre-wire", wireSize)
+// Admit creates the Wire for a waiting process and configures its run, starting at the virtual time now with a
+// wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths of the two shared
+// memory files.
+func (d *Door) Admit(pid int, b *Board, config Order, now time.Time, skew time.Duration) (*Wire, error) {
+	file, mem, err := newSharedFile("gyre-wire", wireSize)
 	if err != nil {
 		return nil, err
 	}
-	w := &Wire{file: file, mem: mem, near: d.ready[pid], pid: pid}
-	delete(d.ready, pid)
-	b.order(o)
+	w := &Wire{file: file, mem: mem, handoff: d.waiting[pid], pid: pid}
+	delete(d.waiting, pid)
+	b.configure(config)
 	w.set(wireNow, uint64(now.UnixNano()))
-	w.set(wireAhead, uint64(ahead))
+	w.set(wireSkew, uint64(skew))
 	for _, f := range []*os.File{b.file, file} {
 		var path [64]byte
 		copy(path[:], fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), f.Fd()))
-		w.enter = append(w.enter, path[:]...)
+		w.admission = append(w.admission, path[:]...)
 	}
 	return w, nil
 }
 
-// Enter lets a process begin that was admitted.
+// Enter lets an admitted process start.
 func (w *Wire) Enter() error {
-	if !w.near.send(w.enter) {
+	if !w.handoff.send(w.admission) {
 		return errors.New("the program has ended already")
 	}
 	return nil
 }
 
-// Family says that the program's host runs several, which number this one has, and which the one that has started it:
-// from 1, and 0 if there is none.
+// SetProcessIndex tells the program that its host runs several processes, and which index it has among them.
+// parent is 1 plus the index of the process that started it, or 0.
 func (w *Wire) Family(number, parent int) {
-	w.set(wireFamily, 1)
-	w.set(wireNumber, uint64(number))
+	w.set(wireHasSiblings, 1)
+	w.set(wireIndex, uint64(number))
 	w.set(wireParent, uint64(parent))
 }
 
-// Answer answers a Child or Signals.
-func (w *Wire) Answer(n int) { w.set(wireChild, uint64(n)) }
+// Answer sets the reply to a record that the program waits on, such as Child.
+func (w *Wire) Answer(n int) { w.set(wireReply, uint64(n)) }
 
-// Piped reports whether the program did something that others of its host may wait for, since the last call.
+// Piped reports whether, since the last call, the program did I/O that may unblock another process of its host.
 func (w *Wire) Piped() bool {
 	piped := w.word(wirePiped) != 0
 	w.set(wirePiped, 0)

@@ -1,8 +1,11 @@
-// Package overlay makes ordinary Go programs repeatable. It changes some files of the user's own standard library while
-// a program is built (go build -overlay): goroutines take turns that a seed decides, and random numbers and timers
-// come from that seed, too. Nothing of Go's installation is written to, and nothing of it is stored with Gyre.
+// Package overlay makes ordinary Go programs deterministic. It patches the runtime and parts of the standard
+// library of the user's own toolchain at build time, with go build -overlay. In the patched runtime a seed decides
+// the interleaving of goroutines and all random numbers, and time and the network are simulated. The Go
+// installation is not modified, and Gyre contains no copy of its files.
 //
-// The changes are the table edits and the new files under _std. What they do at run time is told by a Board.
+// The patch consists of the insertions in edits.go and the new files under _std. The rest of this package is the
+// driver's side of the patched runtime: the shared memory that configures a run and records its schedule, and the
+// Wire to a simulator. See docs/design/runtime.md.
 package overlay
 
 import (
@@ -28,7 +31,7 @@ import (
 )
 
 //go:embed all:_std
-var added embed.FS
+var stdFiles embed.FS
 
 // Cached writes the overlay to the user's cache, as Write does.
 func Cached() (string, error) {
@@ -39,20 +42,21 @@ func Cached() (string, error) {
 	return Write(filepath.Join(cache, "gyre"))
 }
 
-// cgo is the variable that says whether the go command may use a C compiler.
+// cgo is the environment variable that allows the go command to use a C compiler.
 const cgo = "CGO_ENABLED"
 
-// Go runs a go command that builds something to be played. It ends when this process does, even if that is killed.
+// Go runs a go command that builds with the overlay. The command is killed when this process ends, however that
+// happens.
 func Go(c *exec.Cmd) error {
-	runtime.LockOSThread() // whose end is that of the command
+	runtime.LockOSThread() // the parent-death signal is tied to this thread
 	defer runtime.UnlockOSThread()
-	c.Env, c.SysProcAttr = environ(c.Args), mortal()
+	c.Env, c.SysProcAttr = buildEnv(c.Args), dieWithParent()
 	return c.Run()
 }
 
-// environ returns the environment of such a command. It has no cgo, whose functions the overlay does not change, unless
-// the user asks for it, or the flags for the race detector, which needs it.
-func environ(flags []string) []string {
+// buildEnv returns the environment for a go command with the given flags. It turns cgo off, because the overlay
+// cannot make C code deterministic, unless the user has set CGO_ENABLED or the race detector needs it.
+func buildEnv(flags []string) []string {
 	race := slices.ContainsFunc(flags, func(f string) bool { return strings.TrimLeft(f, "-") == "race" })
 	switch {
 	case race:
@@ -63,7 +67,8 @@ func environ(flags []string) []string {
 	return os.Environ()
 }
 
-// Cgo returns a hint for the user if a build may have failed because it had no cgo.
+// CgoHint returns advice for the user if the compiler's output suggests that a build failed for lack of cgo or of
+// a build tag, and "" otherwise.
 func Cgo(problems string) string {
 	if os.Getenv(cgo) != "" || !strings.Contains(problems, "undefined: ") &&
 		!strings.Contains(problems, "build constraints exclude all Go files") {
@@ -73,28 +78,30 @@ func Cgo(problems string) string {
 		"\nGyre builds without cgo. If this code needs it, set " + cgo + "=1"
 }
 
-// tried are the versions of Go with which programs are known to be played well.
-var tried = []string{"go1.26", "go1.27"}
+// supportedVersions are the Go releases with which the overlay has been tested, oldest first.
+var supportedVersions = []string{"go1.26", "go1.27"}
 
-// untried is the environment variable with which newer ones can be tried.
-const untried = "GYRE_ANY_GO"
+// anyVersionEnv is the environment variable that allows newer releases too.
+const anyVersionEnv = "GYRE_ANY_GO"
 
-// known returns an error if a version of Go is not among those that were tried.
-func known(goVersion string) error {
+// checkGoVersion returns an error unless goVersion is supported, or is newer and the user has opted in with
+// GYRE_ANY_GO.
+func checkGoVersion(goVersion string) error {
 	name, _, _ := strings.Cut(goVersion, " ") // experiments follow
-	if version.IsValid(name) && version.Compare(version.Lang(name), tried[0]) < 0 {
-		return fmt.Errorf("Gyre supports %s, but your Go is %s: set GOTOOLCHAIN=%s.0", strings.Join(tried, " or "), name,
-			tried[0])
+	if version.IsValid(name) && version.Compare(version.Lang(name), supportedVersions[0]) < 0 {
+		return fmt.Errorf("Gyre supports %s, but your Go is %s: set GOTOOLCHAIN=%s.0",
+			strings.Join(supportedVersions, " or "), name, supportedVersions[0])
 	}
-	if slices.Contains(tried, version.Lang(name)) || os.Getenv(untried) != "" {
+	if slices.Contains(supportedVersions, version.Lang(name)) || os.Getenv(anyVersionEnv) != "" {
 		return nil
 	}
 	return fmt.Errorf("Gyre supports %s, but your Go is %s: set GOTOOLCHAIN=%s.0 to use a supported version, or %s=1 to "+
-		"try yours", strings.Join(tried, " or "), name, tried[0], untried)
+		"try yours", strings.Join(supportedVersions, " or "), name, supportedVersions[0], anyVersionEnv)
 }
 
-// Write puts the changed files into a new folder below dir, unless they are there, and returns the file for the flag
-// -overlay of go build and go test.
+// Write patches the standard library of the go command in the PATH and returns the file to pass to its -overlay
+// flag. The patched files go into a directory below dir that is named by their hash, so an existing one is reused.
+// It fails if the Go version or platform is unsupported, or if an edit does not apply.
 func Write(dir string) (string, error) {
 	out, err := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE").Output()
 	if err != nil {
@@ -102,23 +109,23 @@ func Write(dir string) (string, error) {
 	}
 	env := strings.Split(strings.TrimSpace(string(out)), "\n")
 	goroot, version := env[0], env[1]
-	if err := known(version); err != nil {
+	if err := checkGoVersion(version); err != nil {
 		return "", err
 	}
 	if env[2] != "linux" || env[3] != "amd64" && env[3] != "arm64" {
-		return "", fmt.Errorf("real programs can be played on linux/amd64 and linux/arm64, not on %s/%s", env[2], env[3])
+		return "", fmt.Errorf("real programs can be simulated on linux/amd64 and linux/arm64, not on %s/%s", env[2], env[3])
 	}
 	if strings.HasPrefix(goroot, env[4]+string(filepath.Separator)) {
-		if goroot, err = besides(dir, goroot); err != nil {
+		if goroot, err = linkToolchain(dir, goroot); err != nil {
 			return "", err
 		}
 	}
-	files, err := changed(goroot)
+	files, err := patchedFiles(goroot)
 	if err != nil {
 		return "", fmt.Errorf("the standard library of %s is not as expected: %w", version, err)
 	}
 	sum := sha256.New()
-	fmt.Fprintln(sum, goroot, atomics) // the lists name their files
+	fmt.Fprintln(sum, goroot, atomicFiles) // the overlay files depend on both
 	for _, f := range files {
 		fmt.Fprintf(sum, "%s %d %s", f.name, len(f.text), f.text)
 	}
@@ -127,12 +134,13 @@ func Write(dir string) (string, error) {
 	if _, err := os.Stat(list); err == nil {
 		return list, nil
 	}
-	return list, write(dir, goroot, files)
+	return list, writeOverlay(dir, goroot, files)
 }
 
-// besides makes a link to a Go installation that the go command has downloaded, and returns it: -overlay cannot replace
-// files in the module cache, where these are. All later go commands of this process use the link.
-func besides(dir, goroot string) (string, error) {
+// linkToolchain creates a symbolic link in dir to a toolchain in the module cache and returns it, because -overlay
+// refuses to replace files in that cache. It changes this process's environment so that all later go commands use
+// the link.
+func linkToolchain(dir, goroot string) (string, error) {
 	link := filepath.Join(dir, filepath.Base(goroot))
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err
@@ -147,50 +155,53 @@ func besides(dir, goroot string) (string, error) {
 // A file is a changed or new file of the standard library. Its name is relative to GOROOT/src.
 type file struct{ name, text string }
 
-// changed applies the edits and adds the new files.
-func changed(goroot string) ([]file, error) {
+// patchedFiles returns the files of goroot with the edits applied, followed by the new files from _std with the
+// revision filled in. The error lists every edit that does not apply.
+func patchedFiles(goroot string) ([]file, error) {
 	var files []file
-	var wrong []error
-	for _, name := range edited() {
+	var errs []error
+	for _, name := range editedFiles() {
 		text, err := os.ReadFile(filepath.Join(goroot, "src", name))
 		if err != nil {
 			return nil, err
 		}
-		with, err := apply(name, string(text))
-		wrong = append(wrong, err)
-		files = append(files, file{name, with})
+		patched, err := applyEdits(name, string(text))
+		errs = append(errs, err)
+		files = append(files, file{name, patched})
 	}
-	err := fs.WalkDir(added, "_std", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		text, err := added.ReadFile(name)
-		with := strings.Replace(string(text), "GYRE-VERSION", revision(), 1)
-		files = append(files, file{strings.TrimPrefix(name, "_std/"), with})
+		text, err := stdFiles.ReadFile(name)
+		patched := strings.Replace(string(text), "GYRE-VERSION", revision(), 1)
+		files = append(files, file{strings.TrimPrefix(name, "_std/"), patched})
 		return err
 	})
-	return files, errors.Join(append(wrong, err)...)
+	return files, errors.Join(append(errs, err)...)
 }
 
-// revision is a hash of all new files. Programs contain it, since they understand only a Gyre with the same files.
+// revision returns a hash of all files under _std. It is compiled into simulated programs, because their shared
+// memory protocol works only with a Gyre that has the same files.
 var revision = sync.OnceValue(func() string {
 	sum := sha256.New()
-	_ = fs.WalkDir(added, "_std", func(name string, d fs.DirEntry, err error) error {
-		text, _ := added.ReadFile(name)
+	_ = fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
+		text, _ := stdFiles.ReadFile(name)
 		sum.Write(text)
 		return err
 	})
 	return fmt.Sprintf("%x", sum.Sum(nil)[:8])
 })
 
-// Built checks that a program was built by this version of Gyre.
+// CheckBinary returns an error unless program was built with this revision of the overlay. It searches the binary
+// for an error message of the patched runtime that contains the revision.
 func Built(program string) error {
 	const mark = "gyre: cannot map the wire of version "
-	ours, err := contains(program, mark+revision())
+	ours, err := fileContains(program, mark+revision())
 	if ours {
 		return nil
 	}
-	other, _ := contains(program, mark)
+	other, _ := fileContains(program, mark)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w (build it with: gyre build)", err)
@@ -201,35 +212,35 @@ func Built(program string) error {
 	}
 }
 
-// contains reports whether some words are in a file. It reads a part at a time: programs are large, and each run looks
-// at them.
-func contains(file, words string) (bool, error) {
+// fileContains reports whether needle occurs in a file. It reads overlapping chunks, because binaries are large
+// and are checked before each run.
+func fileContains(file, needle string) (bool, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return false, err
 	}
 	defer f.Close()
-	part := make([]byte, 1<<18)
+	chunk := make([]byte, 1<<18)
 	for kept := 0; ; {
-		read, err := f.Read(part[kept:])
-		text := part[:kept+read]
+		read, err := f.Read(chunk[kept:])
+		text := chunk[:kept+read]
 		switch {
-		case bytes.Contains(text, []byte(words)):
+		case bytes.Contains(text, []byte(needle)):
 			return true, nil
 		case err == io.EOF:
 			return false, nil
 		case err != nil:
 			return false, err
 		}
-		kept = copy(part, text[max(0, len(text)-len(words)):])
+		kept = copy(chunk, text[max(0, len(text)-len(needle)):])
 	}
 }
 
-// edited lists the files of the table, each once.
-func edited() []string {
+// editedFiles returns the names of the files that have edits, without duplicates.
+func editedFiles() []string {
 	var names []string
 	seen := map[string]bool{}
-	for _, e := range slices.Concat(edits, touches) {
+	for _, e := range slices.Concat(edits, dporEdits) {
 		if !seen[e.file] {
 			seen[e.file] = true
 			names = append(names, e.file)
@@ -238,41 +249,43 @@ func edited() []string {
 	return names
 }
 
-// apply makes all edits of one file.
-func apply(name, text string) (string, error) {
+// applyEdits returns text, the source of the named standard library file, with its edits inserted. Edits at the
+// same position keep the order of the table. An edit that does not match exactly once is an error.
+func applyEdits(name, text string) (string, error) {
 	set := token.NewFileSet()
 	tree, err := parser.ParseFile(set, path.Base(name), text, parser.SkipObjectResolution)
 	if err != nil {
 		return "", err
 	}
-	at := map[int]string{} // insertions by offset
-	var wrong []error
-	for _, e := range slices.Concat(edits, touches) {
+	insertions := map[int]string{} // insertions by offset
+	var errs []error
+	for _, e := range slices.Concat(edits, dporEdits) {
 		if e.file != name {
 			continue
 		}
-		if offsets := e.places(set, tree, text); len(offsets) == 1 {
-			at[offsets[0]] += e.insert + " "
+		if offsets := e.findOffsets(set, tree, text); len(offsets) == 1 {
+			insertions[offsets[0]] += e.insert + " "
 		} else {
-			wrong = append(wrong, fmt.Errorf("%s: %s has %d places that begin with %q, not one",
+			errs = append(errs, fmt.Errorf("%s: %s has %d places that begin with %q, not one",
 				name, e.within, len(offsets), e.before))
 		}
 	}
 	var b strings.Builder
 	for i := 0; i <= len(text); i++ {
-		b.WriteString(at[i])
+		b.WriteString(insertions[i])
 		if i < len(text) {
 			b.WriteByte(text[i])
 		}
 	}
-	return b.String(), errors.Join(wrong...)
+	return b.String(), errors.Join(errs...)
 }
 
-// places returns the offsets at which the edit's statement or field begins.
-func (e edit) places(set *token.FileSet, tree *ast.File, text string) []int {
+// findOffsets returns the byte offsets in text at which e could be inserted: those of the statements and fields in
+// e.within whose first line begins with the words of e.before. An empty e.before matches the start of the body.
+func (e edit) findOffsets(set *token.FileSet, tree *ast.File, text string) []int {
 	var found []int
 	for _, d := range tree.Decls {
-		body := declared(d, e.within)
+		body := declaredBody(d, e.within)
 		if body == nil {
 			continue
 		}
@@ -298,8 +311,9 @@ func (e edit) places(set *token.FileSet, tree *ast.File, text string) []int {
 	return found
 }
 
-// declared returns the body of a function, method or type, if d declares the one that is named.
-func declared(d ast.Decl, name string) ast.Node {
+// declaredBody returns the body of the function, method ("Type.Method") or type with the given name if d declares
+// it, and nil otherwise.
+func declaredBody(d ast.Decl, name string) ast.Node {
 	switch d := d.(type) {
 	case *ast.FuncDecl:
 		own := d.Name.Name

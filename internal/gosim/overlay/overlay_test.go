@@ -8,14 +8,15 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
-	"gyre/internal/testkit/longtest"
+	"gyre/internal/gosim/sandbox"
 )
 
-// folder returns a new folder for Write. What Write does to the environment is undone after the test.
-func folder(t *testing.T) string {
+// overlayDir returns a new directory for Write, and undoes Write's changes to the environment after the test.
+func overlayDir(t *testing.T) string {
 	for _, name := range []string{"GOROOT", "GOTOOLCHAIN", "PATH"} {
 		t.Setenv(name, os.Getenv(name))
 	}
@@ -23,8 +24,8 @@ func folder(t *testing.T) string {
 }
 
 // The edits fit the standard library of the Go that runs this test.
-func TestWrite(t *testing.T) {
-	dir := folder(t)
+func TestEditsApplyToInstalledGo(t *testing.T) {
+	dir := overlayDir(t)
 	list, err := Write(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +44,7 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-func TestApply(t *testing.T) {
+func TestEditIsInsertedAtItsAnchor(t *testing.T) {
 	const file = "package p\n\ntype t struct {\n\ta int // one\n\tb  int\n}\n\nfunc (x *t) f() {\n\tif x.a > 0 {\n\t\treturn\n\t}\n\tx.b++\n}\n"
 	for _, c := range []struct{ within, before, want string }{
 		{"t.f", "", "func (x *t) f() {HERE \n\tif"},
@@ -55,7 +56,7 @@ func TestApply(t *testing.T) {
 	} {
 		saved := edits
 		edits = []edit{{"p.go", c.within, c.before, "HERE"}}
-		got, err := apply("p.go", file)
+		got, err := applyEdits("p.go", file)
 		edits = saved
 		if err != nil {
 			got = err.Error()
@@ -66,10 +67,16 @@ func TestApply(t *testing.T) {
 	}
 }
 
-// built builds the test binary of the package in testdata/toy with the overlay.
-func built(t *testing.T) string {
-	longtest.Only(t, "it compiles the standard library")
-	list, err := Write(folder(t))
+// buildToy builds the test binary of the package in testdata/toy with the overlay. It skips the test where
+// there is no sandbox: the toy dials an outside address, and a broken overlay would let that packet leave.
+func buildToy(t *testing.T) string {
+	if testing.Short() || runtime.GOOS != "linux" {
+		t.Skip("it builds and runs a test binary with the overlay, on Linux")
+	}
+	if err := sandbox.Command("go", "version").Run(); err != nil {
+		t.Skip(sandbox.Refused(err))
+	}
+	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,9 +89,10 @@ func built(t *testing.T) string {
 	return bin
 }
 
-// play runs a test of the toy and returns what it printed.
-func play(t *testing.T, b *Board, bin, test string, o Order) (string, Record) {
-	c := exec.Command(bin, "-test.run", "^"+test+"$", "-test.v", "-test.timeout", "1m")
+// runToy runs one test of the toy binary under a configuration, and returns its output without durations and its
+// record. The test must open exactly one bubble.
+func runToy(t *testing.T, b *Board, bin, test string, o Order) (string, Record) {
+	c := sandbox.Command(bin, "-test.run", "^"+test+"$", "-test.v", "-test.timeout", "1m")
 	b.Give(c, o)
 	out, _ := c.CombinedOutput()
 	r := b.Record()
@@ -97,8 +105,8 @@ func play(t *testing.T, b *Board, bin, test string, o Order) (string, Record) {
 // elapsed is how long a test took on the wall clock.
 var elapsed = regexp.MustCompile(` \(\d+\.\d+s\)`)
 
-func TestPlay(t *testing.T) {
-	bin := built(t)
+func TestSameSeedGivesSameRun(t *testing.T) {
+	bin := buildToy(t)
 	b, err := NewBoard()
 	if err != nil {
 		t.Fatal(err)
@@ -109,9 +117,9 @@ func TestPlay(t *testing.T) {
 	seen := map[string]uint64{}
 	for seed := range uint64(10) {
 		o := Order{Seed: seed, Chance: 0.1}
-		first, r := play(t, b, bin, "TestChance", o)
+		first, r := runToy(t, b, bin, "TestChance", o)
 		for range 5 {
-			if again, r2 := play(t, b, bin, "TestChance", o); again != first || r2.Hash != r.Hash {
+			if again, r2 := runToy(t, b, bin, "TestChance", o); again != first || r2.Hash != r.Hash {
 				t.Fatalf("seed %d, twice:\n%s\n%s", seed, first, again)
 			}
 		}
@@ -121,15 +129,15 @@ func TestPlay(t *testing.T) {
 		seen[first] = seed
 
 		// The recorded switches alone give the same schedule.
-		if _, r2 := play(t, b, bin, "TestChance", Order{Seed: seed, Given: true, Switches: r.Made}); r2.Hash != r.Hash {
+		if _, r2 := runToy(t, b, bin, "TestChance", Order{Seed: seed, Given: true, Switches: r.Made}); r2.Hash != r.Hash {
 			t.Errorf("seed %d: its %d switches give another schedule", seed, len(r.Made))
 		}
 	}
 }
 
-// Goroutines may wait for what is outside the bubble, and without blocking.
-func TestWaits(t *testing.T) {
-	bin := built(t)
+// Goroutines may wait for something outside the bubble, or busy-wait, and the schedule stays the same.
+func TestExternalWaitsAreDeterministic(t *testing.T) {
+	bin := buildToy(t)
 	b, err := NewBoard()
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +146,7 @@ func TestWaits(t *testing.T) {
 	for _, test := range []string{"TestPipe", "TestChild", "TestPoll", "TestLock"} {
 		hashes := map[uint64]bool{}
 		for range 10 {
-			out, r := play(t, b, bin, test, Order{Seed: 1, Chance: 0.1})
+			out, r := runToy(t, b, bin, test, Order{Seed: 1, Chance: 0.1})
 			if !strings.Contains(out, "--- PASS") {
 				t.Fatal(out)
 			}
@@ -150,20 +158,20 @@ func TestWaits(t *testing.T) {
 	}
 }
 
-// The scheduler finds a race that needs an interruption at one place, and says where it was.
-func TestFind(t *testing.T) {
-	bin := built(t)
+// Some seed finds a race condition that needs a preemption at one place, and its replay names that place.
+func TestFindsAndReplaysRaceCondition(t *testing.T) {
+	bin := buildToy(t)
 	b, err := NewBoard()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer b.Close()
 	for seed := range uint64(1000) {
-		out, r := play(t, b, bin, "TestOnce", Order{Seed: seed, Chance: 0.1})
+		out, r := runToy(t, b, bin, "TestOnce", Order{Seed: seed, Chance: 0.1})
 		if !strings.Contains(out, "loaded") {
 			continue
 		}
-		again, r := play(t, b, bin, "TestOnce", Order{Seed: seed, Given: true, Switches: r.Made})
+		again, r := runToy(t, b, bin, "TestOnce", Order{Seed: seed, Given: true, Switches: r.Made})
 		if again != out {
 			t.Errorf("seed %d, its switches alone:\n%s", seed, again)
 		}
@@ -175,14 +183,14 @@ func TestFind(t *testing.T) {
 	t.Error("1000 seeds do not show the race")
 }
 
-// A go command stops when the process is killed that runs it. Here cat takes its place, which ends by a signal only.
-func TestGoStops(t *testing.T) {
+// A go command ends when the process that runs it is killed. Here cat stands in for it, which only a signal ends.
+func TestGoCommandDiesWithParent(t *testing.T) {
 	if os.Getenv("KILLED") != "" {
 		c := exec.Command("cat")
 		c.Stdin, c.Stdout = os.Stdin, os.Stdout
 		t.Fatal(Go(c))
 	}
-	c := exec.Command(os.Args[0], "-test.run", "^TestGoStops$")
+	c := exec.Command(os.Args[0], "-test.run", "^TestGoCommandDiesWithParent$")
 	c.Env = append(os.Environ(), "KILLED=1")
 	in, err := c.StdinPipe()
 	if err != nil {
@@ -208,11 +216,11 @@ func TestGoStops(t *testing.T) {
 	_ = c.Wait()
 }
 
-func TestKnown(t *testing.T) {
+func TestOnlySupportedGoVersionsAreAccepted(t *testing.T) {
 	for version, want := range map[string]bool{
 		"go1.26.8": true, "go1.27rc1": true, "go1.26.8 X:nodwarf5": true, "go1.25.5": false, "devel go1.28-f00": false,
 	} {
-		if err := known(version); (err == nil) != want {
+		if err := checkGoVersion(version); (err == nil) != want {
 			t.Errorf("%s: %v", version, err)
 		}
 	}

@@ -16,28 +16,28 @@ func BenchmarkOverhead(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	played, plain := filepath.Join(b.TempDir(), "played"), filepath.Join(b.TempDir(), "plain")
-	for _, args := range [][]string{{"-overlay", list, "-o", played}, {"-o", plain}} {
+	simulated, plain := filepath.Join(b.TempDir(), "played"), filepath.Join(b.TempDir(), "plain")
+	for _, args := range [][]string{{"-overlay", list, "-o", simulated}, {"-o", plain}} {
 		c := exec.Command("go", append(append([]string{"test", "-c"}, args...), "./testdata/toy")...)
 		c.Stdout, c.Stderr = os.Stdout, os.Stderr
 		if err := Go(c); err != nil {
 			b.Fatal(err)
 		}
 	}
-	board, err := NewBoard()
+	shared, err := NewBoard()
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer board.Close()
+	defer shared.Close()
 	for _, work := range []string{"channels", "sleeps", "locks"} {
 		b.Run(work, func(b *testing.B) {
 			var used [2]time.Duration
 			for b.Loop() {
-				for i, bin := range []string{played, plain} {
+				for i, bin := range []string{simulated, plain} {
 					c := exec.Command(bin, "-test.run", "TestWork")
 					c.Env = append(os.Environ(), "WORK="+work, "GOMAXPROCS=1")
 					if i == 0 {
-						board.Give(c, Seeded(1))
+						shared.Give(c, Seeded(1))
 					}
 					if out, err := c.CombinedOutput(); err != nil {
 						b.Fatalf("%v\n%s", err, out)

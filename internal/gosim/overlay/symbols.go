@@ -6,7 +6,7 @@ import (
 	"errors"
 )
 
-// Symbols reads which line of which file each instruction of a Go program comes from.
+// Symbols reads the table that maps program counters to source lines from a Go executable.
 func Symbols(program string) (*gosym.Table, error) {
 	f, err := elf.Open(program)
 	if err != nil {

@@ -10,48 +10,64 @@ import (
 	"time"
 )
 
-// Only Linux plays real programs and tests. These let Gyre compile elsewhere, for its model.
+// Real programs and tests can be simulated only on Linux. These stubs let the rest of Gyre compile elsewhere.
 
-var errSystem = errors.New("real programs are played on Linux only")
+var errSystem = errors.New("real programs are simulated on Linux only")
 
-// Stacks is a signal that every system has.
+// StackDumpSignal makes a simulated program print the stacks of its goroutines. Off Linux it is only a
+// placeholder.
 const Stacks = syscall.SIGABRT
 
 func mapShared(*os.File, int) ([]byte, error) { return nil, errSystem }
 
 func unmap([]byte) {}
 
-func mortal() *syscall.SysProcAttr { return nil }
+// dieWithParent returns the attributes with which Linux kills a process when the thread that started it ends.
+func dieWithParent() *syscall.SysProcAttr { return nil }
 
-type gate int
+// A handoffSocket is one end of a socket on which two processes hand control back and forth, one byte at a time.
+type handoffSocket int
 
-func newGate() (gate, *os.File, error) { return 0, nil, errSystem }
+// newHandoffPair returns this process's end of a new handoff socket, and the other end as a file for a child to
+// inherit.
+func newHandoffPair() (handoffSocket, *os.File, error) { return 0, nil, errSystem }
 
-// ProcessorTime returns how long the threads of a process have run.
+// CPUTime returns the CPU time that all threads of a process have used, or 0 if that is unknown.
 func ProcessorTime(int) time.Duration { return 0 }
 
-// Typed returns an error.
+// StdinPipe returns a pipe for the standard input of a simulated program. It is non-blocking, so a read parks only
+// one goroutine. It needs Linux.
 func Typed() (input, keyboard *os.File, err error) { return nil, nil, errSystem }
 
-func (g gate) limit(time.Duration) error { return errSystem }
+// setTimeout makes wait return after d at the latest.
+func (g handoffSocket) setTimeout(time.Duration) error { return errSystem }
 
-func (g gate) wait() (ours, again bool) { return false, false }
+// wait blocks until the other process hands over control, and then returns true for ours. again is true after a
+// timeout or an interruption. If both are false, the other process is gone.
+func (g handoffSocket) wait() (ours, again bool) { return false, false }
 
-func (g gate) pass() {}
+// handOff hands control to the other process.
+func (g handoffSocket) handOff() {}
 
-func (g gate) close() {}
+func (g handoffSocket) close() {}
 
-// AwaitEnd does nothing.
+// AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
+// /proc shows the exit slightly before wait4 does. Off Linux it does nothing.
 func AwaitEnd(int, time.Duration) {}
 
-func listen(string) (gate, error) { return 0, errSystem }
+// listen creates a non-blocking Unix socket at path, on which other processes establish handoff sockets.
+func listen(string) (handoffSocket, error) { return 0, errSystem }
 
-func (g gate) accept() (gate, int, error) { return 0, 0, errSystem }
+// accept returns the next pending connection and the PID of the process that made it. It does not block.
+func (g handoffSocket) accept() (handoffSocket, int, error) { return 0, 0, errSystem }
 
-func (g gate) send([]byte) bool { return false }
+// send writes a message and reports whether that succeeded.
+func (g handoffSocket) send([]byte) bool { return false }
 
 // Inode returns 0.
 func Inode(fs.FileInfo) uint64 { return 0 }
 
-// Pin does nothing.
+// Pin binds the calling goroutine's thread, and the processes that it starts, to one CPU until unpin is called.
+// Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs. Off Linux it
+// does nothing.
 func Pin() (unpin func()) { return func() {} }

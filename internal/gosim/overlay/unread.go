@@ -8,8 +8,8 @@ func (w *Wire) Unread() (conns []uint64) {
 	return conns
 }
 
-// SkipPorts says how many ports the program's system skips before it chooses the first.
-func (w *Wire) SkipPorts(n uint32) { w.set(wirePort, uint64(n)) }
+// SkipPorts sets the offset into the ephemeral port range at which the program starts.
+func (w *Wire) SkipPorts(n uint32) { w.set(wirePortOffset, uint64(n)) }
 
-// Closing is the size of a file in a record of the kind Sized that only says that the file was closed.
+// Closing is the size in a record about a file's size that only means that the file was closed.
 const Closing = -1

@@ -1,5 +1,5 @@
-// Package sandbox runs the current command again in Linux namespaces of its own. Their network has loopback only, so no
-// packet leaves the machine, and all processes in them end with the command.
+// Package sandbox re-executes the current command in its own Linux network, PID and mount namespaces. The network
+// has only loopback, so no packet leaves the machine, and all processes in the sandbox end with the command.
 package sandbox
 
 import (
@@ -17,11 +17,11 @@ import (
 	"unsafe"
 )
 
-// marker is the environment variable that tells a process that it was started inside.
+// marker is the environment variable that tells a process that it was started in the sandbox.
 const marker = "GYRE_SANDBOX"
 
-const advice = `Gyre plays real programs in Linux namespaces, and this system refuses them.
-In a container of Docker, add --cap-add SYS_ADMIN --security-opt apparmor=unconfined.
+const advice = `Gyre runs real programs in Linux namespaces, and this system refuses them.
+In a Docker container, add --cap-add SYS_ADMIN --security-opt apparmor=unconfined.
 For ordinary users, the system needs the settings
 user.max_user_namespaces above 0, kernel.unprivileged_userns_clone=1 and kernel.apparmor_restrict_unprivileged_userns=0,
 as far as it has them`
@@ -29,37 +29,40 @@ as far as it has them`
 // Refused explains why a Command did not start.
 func Refused(err error) error { return fmt.Errorf("%s: %w", advice, err) }
 
-// Enter returns nil inside the sandbox: the only network is loopback, and all processes end when this one ends, even
-// if it is killed. So do the files in /dev/shm, which is empty at first, and all temporary files. Outside, Enter runs
-// the same command again inside, passes signals on to it, and exits with its exit code. An error says why there is no
-// sandbox; then nothing may be played.
+// Enter makes sure that the caller runs in the sandbox. Outside, it re-executes the command inside, forwards
+// signals to it and exits with its exit code. Inside, it sets up the namespaces and returns nil. An error says why
+// there is no sandbox, as on systems other than Linux; nothing may be simulated then.
 //
-// User, files and terminal output stay the same. The terminal gives no input.
+// In the sandbox the only network is loopback and /dev/shm starts empty. When the command ends, even by a kill,
+// all its processes end and its temporary files are removed. The user, other files and terminal output are
+// unchanged, but the terminal gives no input.
 func Enter() error {
 	if os.Getenv(marker) == "" {
-		return rerun()
+		return reexecInside()
 	}
-	if os.Getenv(marker) == "1" { // and not in a sandbox in which somebody is already
-		if err := check(); err != nil { // before anything is mounted: somebody may have set the marker by hand
+	if os.Getenv(marker) == "1" { // the first process in the sandbox sets it up
+		if err := checkIsolated(); err != nil { // before anything is mounted: somebody may have set the marker by hand
 			return err
 		}
-		if err := errors.Join(raiseLoopback(), ownProcesses(), ownFiles()); err != nil {
+		if err := errors.Join(raiseLoopback(), mountPrivateProc(), mountPrivateTemp()); err != nil {
 			return Refused(err)
 		}
 		if err := os.Setenv(marker, "entered"); err != nil {
 			return err
 		}
 	}
-	return check()
+	return checkIsolated()
 }
 
-// Supported returns nil: Linux can play real programs.
+// Supported returns nil on Linux. Elsewhere it returns an error that says what to do instead.
 func Supported() error { return nil }
 
 // Inside reports whether the command runs in the sandbox already.
 func Inside() bool { return os.Getenv(marker) != "" }
 
-// Command returns a command that runs inside, if it calls Enter. It ends with the thread that starts it.
+// Command returns a command that starts in new namespaces and must call Enter. It is killed when the thread that
+// starts it ends. For users other than root it adds a user namespace that keeps their IDs and grants the
+// capabilities that Enter needs. Off Linux it returns an ordinary command, in which Enter fails.
 func Command(name string, args ...string) *exec.Cmd {
 	attr := &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWPID | syscall.CLONE_NEWNS,
@@ -78,23 +81,24 @@ func Command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// rerun runs the present command inside. It returns only if that cannot start.
-func rerun() error {
+// reexecInside runs the current command again in the sandbox, forwards signals to it, and exits with its exit
+// code, or with 128 plus the signal that killed it. It returns only on an error.
+func reexecInside() error {
 	cmd := Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Args[0] = os.Args[0]
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-	dir, err := scratchFolder()
+	dir, err := makeScratchDir()
 	if err != nil {
-		return fmt.Errorf("cannot create a folder for temporary files: %w", err)
+		return fmt.Errorf("cannot create a directory for temporary files: %w", err)
 	}
-	cmd.Env = append(cmd.Env, scratch+"="+dir)
+	cmd.Env = append(cmd.Env, scratchEnv+"="+dir)
 
 	signals := make(chan os.Signal, 16)
 	signal.Reset()
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGUSR1,
 		syscall.SIGUSR2)
 	runtime.LockOSThread()
-	if err := cmd.Start(); err != nil { // the folder goes when this process ends
+	if err := cmd.Start(); err != nil { // the directory is removed when this process ends
 		return Refused(err)
 	}
 	go func() {
@@ -115,20 +119,21 @@ func rerun() error {
 	return nil
 }
 
-// scratch is the environment variable that names a folder for temporary files.
-const scratch = "GYRE_SCRATCH"
+// scratchEnv is the environment variable that names the sandbox's directory for temporary files.
+const scratchEnv = "GYRE_SCRATCH"
 
-// Temporary returns the folder for temporary files that the user has outside.
+// Temporary returns the user's directory for temporary files outside the sandbox.
 func Temporary() string {
-	if dir := os.Getenv(scratch); dir != "" {
+	if dir := os.Getenv(scratchEnv); dir != "" {
 		return filepath.Dir(dir)
 	}
 	return os.TempDir()
 }
 
-// scratchFolder makes a folder that is removed even if this process is killed: a shell waits for that.
-func scratchFolder() (string, error) {
-	var pipe [2]int // its second end closes when this process ends, and not before
+// makeScratchDir creates a temporary directory that is removed even if this process is killed. A detached shell
+// does that when it reads EOF from a pipe that only this process holds open.
+func makeScratchDir() (string, error) {
+	var pipe [2]int // the write end stays open until this process ends
 	if err := syscall.Pipe2(pipe[:], syscall.O_CLOEXEC); err != nil {
 		return "", os.NewSyscallError("pipe", err)
 	}
@@ -150,11 +155,12 @@ const (
 	capSysAdmin = 21
 )
 
-// ownFiles mounts an empty file system in memory over /dev/shm, unless this command works there. In it, it mounts a
-// folder of the disk for temporary files, so that their path is the same in each run.
-func ownFiles() error {
+// mountPrivateTemp mounts an empty tmpfs over /dev/shm and binds the scratch directory to /dev/shm/tmp, which
+// becomes TMPDIR, so that temporary paths are the same in each run. If /dev/shm is missing, or the mount would
+// hide the working or scratch directory, it only sets TMPDIR.
+func mountPrivateTemp() error {
 	const memory, temporary = "/dev/shm", "/dev/shm/tmp"
-	dir := cmp.Or(os.Getenv(scratch), os.TempDir())
+	dir := cmp.Or(os.Getenv(scratchEnv), os.TempDir())
 	here, _ := os.Getwd()
 	_, err := os.Stat(memory)
 	if err != nil || strings.HasPrefix(here, memory) || strings.HasPrefix(dir, memory) {
@@ -169,9 +175,9 @@ func ownFiles() error {
 	return os.NewSyscallError("mount", syscall.Mount(dir, temporary, "", syscall.MS_BIND, ""))
 }
 
-// ownProcesses keeps what is mounted from now on inside, and lets /proc show the processes inside, as far as the system
-// allows it: some containers do not. Then programs can start no others.
-func ownProcesses() error {
+// mountPrivateProc keeps later mounts from propagating out of the sandbox and mounts a /proc for the new PID
+// namespace. Some containers forbid the latter; simulated programs then cannot start child processes.
+func mountPrivateProc() error {
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		return os.NewSyscallError("mount", err)
 	}
@@ -179,7 +185,7 @@ func ownProcesses() error {
 	return nil
 }
 
-// raiseLoopback switches the loopback interface on, which is off in a new namespace.
+// raiseLoopback brings up the loopback interface, which is down in a new network namespace.
 func raiseLoopback() error {
 	lo, err := net.InterfaceByName("lo")
 	if err != nil || lo.Flags&net.FlagUp != 0 {
@@ -202,8 +208,8 @@ func raiseLoopback() error {
 	return nil
 }
 
-// check returns an error if a packet could leave.
-func check() error {
+// checkIsolated returns an error if any network interface other than loopback is up, so that a packet could leave.
+func checkIsolated() error {
 	all, err := net.Interfaces()
 	if err != nil {
 		return err

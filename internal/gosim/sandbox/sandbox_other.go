@@ -8,20 +8,28 @@ import (
 	"runtime"
 )
 
-// Command returns an ordinary command. Enter will refuse it.
+// Command returns a command that starts in new namespaces and must call Enter. It is killed when the thread that
+// starts it ends. For users other than root it adds a user namespace that keeps their IDs and grants the
+// capabilities that Enter needs. Off Linux it returns an ordinary command, in which Enter fails.
 func Command(name string, args ...string) *exec.Cmd { return exec.Command(name, args...) }
 
 // Refused returns the error that Enter returns.
 func Refused(error) error { return Enter() }
 
-// Enter returns an error: only Linux has the namespaces that keep packets on the machine.
+// Enter makes sure that the caller runs in the sandbox. Outside, it re-executes the command inside, forwards
+// signals to it and exits with its exit code. Inside, it sets up the namespaces and returns nil. An error says why
+// there is no sandbox, as on systems other than Linux; nothing may be simulated then.
+//
+// In the sandbox the only network is loopback and /dev/shm starts empty. When the command ends, even by a kill,
+// all its processes end and its temporary files are removed. The user, other files and terminal output are
+// unchanged, but the terminal gives no input.
 func Enter() error { return Supported() }
 
-// Supported returns an error that says what to do instead.
-func Supported() error { return elsewhere(runtime.GOOS, os.Args[1:]) }
+// Supported returns nil on Linux. Elsewhere it returns an error that says what to do instead.
+func Supported() error { return unsupportedOSError(runtime.GOOS, os.Args[1:]) }
 
 // Inside reports false: there is no sandbox.
 func Inside() bool { return false }
 
-// Temporary returns the folder for temporary files.
+// Temporary returns the user's directory for temporary files outside the sandbox.
 func Temporary() string { return os.TempDir() }

@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// The test's binary is the command under test, too: TEST_PART says which part it plays.
+// The test binary is also the command under test: TEST_PART selects what it does.
 func TestMain(m *testing.M) {
 	part := os.Getenv("TEST_PART")
 	if part == "" {
@@ -81,7 +81,7 @@ func users() []uint32 {
 	return []uint32{uint32(os.Getuid())}
 }
 
-func TestNothingLeaves(t *testing.T) {
+func TestNoPacketLeavesSandbox(t *testing.T) {
 	for _, user := range users() {
 		out, err := command("look", user, "one", "two words").Output()
 		exit := (*exec.ExitError)(nil)
@@ -115,7 +115,7 @@ func TestSignalsArePassedOn(t *testing.T) {
 }
 
 // The output ends when the last process that could write to it is gone.
-func TestNothingStaysBehind(t *testing.T) {
+func TestKillRemovesProcessesAndFiles(t *testing.T) {
 	for _, user := range users() {
 		temporary, err := os.MkdirTemp("", "sandbox") // other users cannot reach t.TempDir
 		if err := errors.Join(err, os.Chmod(temporary, 0o777)); err != nil {

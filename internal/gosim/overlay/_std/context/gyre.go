@@ -2,5 +2,5 @@ package context
 
 import _ "unsafe" // for go:linkname
 
-//go:linkname gyreSpins runtime.gyreSpins
-func gyreSpins()
+//go:linkname gyreCountSpin runtime.gyreCountSpin
+func gyreCountSpin()

@@ -11,39 +11,40 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// The network of a played program.
+// This file and the other gyre files of this package implement the simulated network.
 //
-// A simulated socket is an ordinary netFD whose descriptor is never bound or connected: it only takes options. The rest
-// is a gyreSocket. Hosts have the addresses 10.0.0.1, 10.0.0.2 and so on, and names. Everything else is refused.
+// A simulated socket is an ordinary netFD whose descriptor is never bound or connected and only stores socket options.
+// All other state is in a gyreSocket. Hosts have names and the addresses 10.0.0.1, 10.0.0.2 and so on. Any other
+// destination is refused.
 //
-// There are no locks: the scheduler interrupts nobody between gyreEnter and the end, see gyreInserted.
+// There are no locks: each entry point calls gyreEnter, which turns preemption off until it returns.
 
-//go:linkname gyreHosted runtime.gyreHosted
-func gyreHosted() bool
+//go:linkname gyreWholeProgram runtime.gyreWholeProgram
+func gyreWholeProgram() bool
 
 //go:linkname gyreSimulated runtime.gyreSimulated
 func gyreSimulated() bool
 
-//go:linkname gyreNano runtime.gyreNano
-func gyreNano() int64
+//go:linkname gyreNanotime runtime.gyreNanotime
+func gyreNanotime() int64
 
 //go:linkname gyreSend runtime.gyreSend
 func gyreSend(kind uint32, conn uint64, body []byte)
 
-//go:linkname gyreFine runtime.gyreFine
-func gyreFine()
+//go:linkname gyreFinePoint runtime.gyreFinePoint
+func gyreFinePoint()
 
-//go:linkname gyreAlone runtime.gyreAlone
-func gyreAlone() bool
+//go:linkname gyreStandalone runtime.gyreStandalone
+func gyreStandalone() bool
 
-//go:linkname gyreOrdinal runtime.gyreOrdinal
-func gyreOrdinal() uint64
+//go:linkname gyreProcIndex runtime.gyreProcIndex
+func gyreProcIndex() uint64
 
-//go:linkname gyreFamily runtime.gyreFamily
-func gyreFamily() bool
+//go:linkname gyreHasSiblings runtime.gyreHasSiblings
+func gyreHasSiblings() bool
 
-//go:linkname gyreAsks runtime.gyreAsks
-func gyreAsks(kind uint32, conn uint64, body []byte) uint64
+//go:linkname gyreQuery runtime.gyreQuery
+func gyreQuery(kind uint32, conn uint64, body []byte) uint64
 
 //go:linkname gyreRefuse syscall.gyreRefuse
 func gyreRefuse(what string) error
@@ -51,39 +52,42 @@ func gyreRefuse(what string) error
 //go:linkname gyreReceive runtime.gyreReceive
 var gyreReceive func(records []byte)
 
-// The kinds of records. Package overlay has the same list.
+// The kinds of records that are exchanged with the simulator. They must match overlay.Kind.
 const (
-	gyreDial       = iota + 1 // to the simulator: a gyreTag
-	gyreHangUp                // to the simulator: this end of the connection is gone
-	gyreUnknown               // to the simulator: the name of something that is not simulated
-	gyreOpen                  // over the connection: the port is open
-	gyreData                  // over the connection
-	gyreFin                   // over the connection: no more data follows
-	gyreCredit                // over the connection: so many bytes were read
-	gyreReset                 // over the connection: the other end is gone, and data may be lost
-	gyreUp                    // from the simulator: the dial with this gyreTag is through
-	gyreAccepted              // from the simulator: another host dialled, and this is its gyreTag
-	gyreClosed                // from the simulator: the dial was refused
-	gyreSilence               // from the simulator: nobody answered the dial
-	gyreDown                  // from the simulator: the program at the other end is gone
-	gyreBroken                // from the simulator: the network broke the connection
-	gyreDatagram              // in both directions: a gyreTag, and the data
-	_                         // to the simulator: a file was synced
-	gyreListens               // to the simulator: somebody listens on a port, which takes the place of the connection
-	gyreListensNot            // to the simulator: not any more
+	gyreDial        = iota + 1 // to the simulator: a gyreTag
+	gyreHangUp                 // to the simulator: this end of the connection is gone
+	gyreUnsupported            // to the simulator: the name of something that is not simulated
+	gyreOpen                   // over the connection: the port is open
+	gyreData                   // over the connection
+	gyreFin                    // over the connection: no more data follows
+	gyreCredit                 // over the connection: so many bytes were read
+	gyreReset                  // over the connection: the other end is gone, and data may be lost
+	gyreUp                     // from the simulator: the dial with this gyreTag is through
+	gyreAccepted               // from the simulator: another host dialled, and this is its gyreTag
+	gyreRefused                // from the simulator: the dial was refused
+	gyreNoAnswer               // from the simulator: nobody answered the dial
+	gyreDown                   // from the simulator: the program at the other end is gone
+	gyreBroken                 // from the simulator: the network broke the connection
+	gyreDatagram               // in both directions: a gyreTag, and the data
+	_                          // to the simulator: a file was synced
+	gyreListen                 // to the simulator: a port, in place of the connection, is listened on
+	gyreUnlisten               // to the simulator: the port is no longer listened on
 )
 
-// gyreTag says where a dial or a datagram goes. The simulator gives it back with its answer to a dial. The other host
-// gets it, too, with the number of the host it comes from.
+// gyreTag is the addressing header of a dial or a datagram. The simulator returns it with its answer to a dial.
+// The destination receives it with host changed to the sender's number.
 type gyreTag struct {
-	host         uint32 // at the other end; 0 is whoever listens on the port
+	host         uint32 // the peer; 0 is whichever host listens on the port
 	port, source uint16
-	number       uint32 // of the dial
-	localhost    bool   // was dialled, where nobody listens on that port; of a datagram: nobody reads there
+	number       uint32 // identifies the dial
+	// localhost is set in a dial that went to a loopback port on which this process does not listen. In a datagram it
+	// means "port unreachable".
+	localhost bool
 }
 
 const gyreTagSize = 12
 
+// bytes encodes the tag. The top bit of number carries localhost.
 func (t gyreTag) bytes() []byte {
 	b := make([]byte, gyreTagSize)
 	byteorder.LEPutUint32(b, t.host)
@@ -96,7 +100,7 @@ func (t gyreTag) bytes() []byte {
 	return b
 }
 
-func gyreReadTag(b []byte) gyreTag {
+func gyreParseTag(b []byte) gyreTag {
 	number := byteorder.LEUint32(b[8:])
 	return gyreTag{
 		host: byteorder.LEUint32(b), port: byteorder.LEUint16(b[4:]), source: byteorder.LEUint16(b[6:]),
@@ -104,29 +108,31 @@ func gyreReadTag(b []byte) gyreTag {
 	}
 }
 
-// gyreNet is all that is open.
+// gyreNet is the state of this process's simulated network stack.
 var gyreNet = struct {
-	hosts     []string  // names; the first has the address 10.0.0.1
-	self      uint32    // number of this host, from 1
-	listeners gyrePorts // of streams
-	packets   gyrePorts // of datagrams
-	heard     []int     // ports on which the program has ever listened; a map would draw a number from the seed
-	conns     map[uint64]*gyreSocket
-	dials     map[uint32]*gyreSocket
-	dialled   uint32
-	port      int           // the last one that was chosen for the program
-	files     []*gyreSocket // that have a name
-	numbers   uint16        // of these, so far
+	hosts      []string  // host names; the first has the address 10.0.0.1
+	self       uint32    // the number of this host, from 1
+	listeners  gyrePorts // bound TCP listeners
+	packets    gyrePorts // bound UDP sockets
+	listened   []int     // every port ever listened on; creating a map would consume a random number
+	conns      map[uint64]*gyreSocket
+	dials      map[uint32]*gyreSocket
+	dialled    uint32        // the number of the last dial
+	port       int           // the last ephemeral port assigned
+	files      []*gyreSocket // bound Unix sockets
+	lastFileID uint16        // the last gyreSocket.fileID assigned
 }{
 	listeners: gyrePorts{}, packets: gyrePorts{}, conns: map[uint64]*gyreSocket{},
 	dials: map[uint32]*gyreSocket{}, port: gyrePortFirst - 1,
 }
 
+// init registers the receiver of the simulator's records and reads the list of hosts and this host's name from the
+// environment. It does nothing unless the process is a whole program.
 func init() {
-	if !gyreHosted() {
+	if !gyreWholeProgram() {
 		return
 	}
-	gyreReceive = gyreHear
+	gyreReceive = gyreDispatch
 	defer gyreEnter().Unlock()
 	name := os.Getenv("GYRE_HOST")
 	for names := os.Getenv("GYRE_HOSTS"); names != ""; {
@@ -141,13 +147,14 @@ func init() {
 	gyreNet.port = gyrePortStart()
 }
 
-func gyreAddress(host uint32) IP { return IPv4(10, byte(host>>16), byte(host>>8), byte(host)) }
+func gyreHostIP(host uint32) IP { return IPv4(10, byte(host>>16), byte(host>>8), byte(host)) }
 
-// gyreResolves reports whether names are those of hosts. A program may also ask a DNS server of its own choice, which
-// is a program of another host.
+// gyreResolves reports whether r resolves names from the list of simulated hosts. A resolver with its own Dial
+// function instead queries a DNS server, which may be a program on another host.
 func gyreResolves(r *Resolver) bool { return gyreSimulated() && (r == nil || r.Dial == nil) }
 
-// gyreLookupIP resolves a name.
+// gyreLookupIP resolves localhost and the names of simulated hosts. Any other name does not exist, and is reported
+// to the simulator as not simulated.
 func gyreLookupIP(name string) ([]IPAddr, error) {
 	if len(name) > 1 && name[len(name)-1] == '.' {
 		name = name[:len(name)-1]
@@ -157,23 +164,23 @@ func gyreLookupIP(name string) ([]IPAddr, error) {
 		return []IPAddr{{IP: IPv4(127, 0, 0, 1)}}, nil
 	}
 	if i := slices.Index(gyreNet.hosts, name); i >= 0 {
-		return []IPAddr{{IP: gyreAddress(uint32(i + 1))}}, nil
+		return []IPAddr{{IP: gyreHostIP(uint32(i + 1))}}, nil
 	}
 	gyreRefuse("the host " + name)
 	return nil, newDNSError(errNoSuchHost, name, "")
 }
 
-// gyreLower returns a name in small letters: capitals make no difference.
+// gyreLower returns name with its ASCII letters in lower case. It allocates only if something changes.
 func gyreLower(name string) string {
 	for i := range len(name) {
 		if name[i] >= 'A' && name[i] <= 'Z' {
-			small := []byte(name)
-			for ; i < len(small); i++ {
-				if small[i] >= 'A' && small[i] <= 'Z' {
-					small[i] += 'a' - 'A'
+			lower := []byte(name)
+			for ; i < len(lower); i++ {
+				if lower[i] >= 'A' && lower[i] <= 'Z' {
+					lower[i] += 'a' - 'A'
 				}
 			}
-			return string(small)
+			return string(lower)
 		}
 	}
 	return name
@@ -187,21 +194,24 @@ func gyreLookupHost(name string) ([]string, error) {
 	return []string{all[0].String()}, nil
 }
 
-// gyreLookupAddr returns the name of an address.
+// gyreLookupAddr is the reverse lookup: it returns the name of a loopback address or of a simulated host's
+// address.
 func gyreLookupAddr(address string) ([]string, error) {
 	ip := ParseIP(address)
 	if ip.IsLoopback() {
 		return []string{"localhost"}, nil
 	}
 	for i, name := range gyreNet.hosts {
-		if ip.Equal(gyreAddress(uint32(i + 1))) {
+		if ip.Equal(gyreHostIP(uint32(i + 1))) {
 			return []string{name}, nil
 		}
 	}
 	return nil, newDNSError(errNoSuchHost, address, "")
 }
 
-// gyreOpenSocket does what remains to be done in socket.
+// gyreOpenSocket replaces the second half of the function socket. It calls the user's control function and then
+// binds, listens or dials on the simulated network, depending on the socket type and on which addresses are given.
+// On failure it closes fd.
 func gyreOpenSocket(ctx context.Context, fd *netFD, laddr, raddr sockaddr,
 	control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
 	defer gyreEnter().Unlock()
@@ -213,23 +223,23 @@ func gyreOpenSocket(ctx context.Context, fd *netFD, laddr, raddr sockaddr,
 	if control != nil && err == nil {
 		err = control(ctx, fd.ctrlNetwork(), to.String(), newRawConn(fd))
 	}
-	s := gyreNew()
+	s := gyreNewSocket()
 	switch {
 	case err != nil:
 	case fd.sotype == syscall.SOCK_DGRAM:
-		err = s.bind(fd, laddr, raddr)
+		err = s.bindDatagram(fd, laddr, raddr)
 	case fd.sotype != syscall.SOCK_STREAM:
 		err = gyreRefuse(fd.net + " (" + to.String() + ")")
 	case raddr == nil:
 		err = s.listen(fd, laddr)
 	case fd.family == syscall.AF_UNIX:
 		from, _ := laddr.(*UnixAddr)
-		err = s.dialFile(ctx, fd, from, raddr.(*UnixAddr))
+		err = s.dialUnix(ctx, fd, from, raddr.(*UnixAddr))
 	default:
-		err = s.dial(ctx, fd, laddr, raddr)
+		err = s.dialTCP(ctx, fd, laddr, raddr)
 	}
 	if err != nil {
-		s.leave()
+		s.releasePort()
 		fd.Close()
 		return nil, err
 	}
@@ -237,9 +247,10 @@ func gyreOpenSocket(ctx context.Context, fd *netFD, laddr, raddr sockaddr,
 	return fd, nil
 }
 
-func gyreNew() *gyreSocket { return &gyreSocket{change: sync.Cond{L: gyreTurn{}}} }
+func gyreNewSocket() *gyreSocket { return &gyreSocket{change: sync.Cond{L: gyreNetLock{}}} }
 
-// gyreAccept returns the next connection of a listener.
+// gyreAccept waits for the next connection of a listener and wraps it in a netFD with a real, unconnected
+// descriptor. If no descriptor is available the connection stays in the backlog, as on Linux.
 func gyreAccept(fd *netFD) (*netFD, error) {
 	defer gyreEnter().Unlock()
 	s, err := fd.gyre.accept()
@@ -258,7 +269,8 @@ func gyreAccept(fd *netFD) (*netFD, error) {
 	return nfd, nfd.pfd.Init(nfd.net, false)
 }
 
-// gyreWriteBuffers writes several buffers.
+// gyreWriteBuffers implements writev on a simulated socket: it writes the buffers in turn and consumes from v what
+// was written.
 func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 	done := int64(0)
 	for _, b := range *v {
@@ -273,8 +285,9 @@ func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 	return done, nil
 }
 
-// gyreHear takes records from the simulator. No goroutine of the program runs meanwhile.
-func gyreHear(b []byte) {
+// gyreDispatch decodes the records that the simulator has delivered and passes each to its listener, pending dial
+// or connection. The bubble's root calls it while no other goroutine runs.
+func gyreDispatch(b []byte) {
 	defer gyreEnter().Unlock()
 	for len(b) > 0 {
 		kind, conn := byteorder.LEUint32(b), byteorder.LEUint64(b[8:])
@@ -283,11 +296,11 @@ func gyreHear(b []byte) {
 		b = b[end:]
 		switch kind {
 		case gyreAccepted:
-			gyreKnock(conn, gyreReadTag(body))
+			gyreHandleIncoming(conn, gyreParseTag(body))
 		case gyreDatagram:
-			gyreArrived(body)
-		case gyreUp, gyreClosed, gyreSilence:
-			tag := gyreReadTag(body)
+			gyreHandleDatagram(body)
+		case gyreUp, gyreRefused, gyreNoAnswer:
+			tag := gyreParseTag(body)
 			s := gyreNet.dials[tag.number]
 			delete(gyreNet.dials, tag.number)
 			if s == nil { // the program gave up meanwhile
@@ -301,44 +314,46 @@ func gyreHear(b []byte) {
 				gyreNet.conns[conn] = s
 				continue // gyreOpen or gyreDown follows
 			}
-			s.hear(kind, nil)
+			s.handleRecord(kind, nil)
 		default:
 			if s := gyreNet.conns[conn]; s != nil {
-				s.hear(kind, body)
+				s.handleRecord(kind, body)
 			}
 		}
 	}
 }
 
-// gyreKnock hands a connection from another host to whoever listens.
-func gyreKnock(conn uint64, tag gyreTag) {
-	near, far := gyreAddress(gyreNet.self), gyreAddress(tag.host)
+// gyreHandleIncoming puts a connection from another process into the backlog of the matching listener and confirms
+// it to the dialler. It hangs up if there is no listener or its backlog is full. Source port 0 marks a Unix
+// socket.
+func gyreHandleIncoming(conn uint64, tag gyreTag) {
+	localIP, remoteIP := gyreHostIP(gyreNet.self), gyreHostIP(tag.host)
 	if tag.localhost {
-		near, far = IPv4(127, 0, 0, 1), IPv4(127, 0, 0, 1)
+		localIP, remoteIP = IPv4(127, 0, 0, 1), IPv4(127, 0, 0, 1)
 	}
-	l := gyreNet.listeners.find(near, int(tag.port), int(tag.source))
+	l := gyreNet.listeners.find(localIP, int(tag.port), int(tag.source))
 	if l == nil && tag.localhost {
 		l = gyreNet.listeners.find(IPv6loopback, int(tag.port), int(tag.source))
 	}
 	if tag.source == 0 {
-		l = gyreNumbered(tag.port)
+		l = gyreUnixByID(tag.port)
 	}
-	if l == nil || l.full() {
+	if l == nil || l.backlogFull() {
 		if l != nil {
 			gyreSend(gyreBroken, conn, []byte("full"))
 		}
 		gyreSend(gyreHangUp, conn, nil)
 		return
 	}
-	s := gyreNew()
+	s := gyreNewSocket()
 	s.conn, s.open = conn, true
-	s.local = &TCPAddr{IP: near, Port: int(tag.port)}
-	s.remote = &TCPAddr{IP: far, Port: int(tag.source)}
+	s.local = &TCPAddr{IP: localIP, Port: int(tag.port)}
+	s.remote = &TCPAddr{IP: remoteIP, Port: int(tag.source)}
 	if tag.source == 0 {
 		s.local, s.remote = l.local, &UnixAddr{Net: "unix", Name: "@"}
 	}
 	gyreNet.conns[conn] = s
-	s.tell(gyreOpen, nil)
+	s.sendToPeer(gyreOpen, nil)
 	l.backlog = append(l.backlog, s)
 	l.change.Broadcast()
 }

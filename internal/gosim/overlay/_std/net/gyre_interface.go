@@ -1,6 +1,7 @@
 package net
 
-// gyreInterfaces returns the network interfaces of a host, or the one with an index.
+// gyreInterfaces returns a simulated host's network interfaces, lo and eth0, or only the one with the given index
+// if that is not 0.
 func gyreInterfaces(index int) ([]Interface, error) {
 	all := []Interface{
 		{Index: 1, MTU: 65536, Name: "lo", Flags: FlagUp | FlagLoopback | FlagRunning},
@@ -20,7 +21,7 @@ func gyreInterfaces(index int) ([]Interface, error) {
 func gyreInterfaceAddrs(of *Interface) ([]Addr, error) {
 	all := []Addr{
 		&IPNet{IP: IPv4(127, 0, 0, 1), Mask: CIDRMask(8, 32)},
-		&IPNet{IP: gyreAddress(gyreNet.self), Mask: CIDRMask(8, 32)},
+		&IPNet{IP: gyreHostIP(gyreNet.self), Mask: CIDRMask(8, 32)},
 	}
 	if of == nil {
 		return all, nil

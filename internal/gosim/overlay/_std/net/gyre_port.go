@@ -7,34 +7,36 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-//go:linkname gyrePortsSkipped runtime.gyrePortsSkipped
-func gyrePortsSkipped() int
+//go:linkname gyrePortOffset runtime.gyrePortOffset
+func gyrePortOffset() int
 
-//go:linkname gyreStored runtime.gyreStored
-func gyreStored() bool
+//go:linkname gyreLegacyHost runtime.gyreLegacyHost
+func gyreLegacyHost() bool
 
-// gyrePorts has the sockets that are bound, by address. Several share one if all of them allow it.
+// gyrePorts maps local addresses to the sockets bound there. Several sockets share an address if all of them allow
+// it.
 type gyrePorts map[string][]*gyreSocket
 
-func gyreKey(ip IP, port int) string { return (&TCPAddr{IP: ip, Port: port}).String() }
+func gyreAddrKey(ip IP, port int) string { return (&TCPAddr{IP: ip, Port: port}).String() }
 
-// The ports that the system chooses for a program, as Linux does.
+// Linux's default range of ephemeral ports.
 const gyrePortFirst, gyrePortLast = 32768, 60999
 
-// gyreTaken counts the sockets that have a port: those of datagrams, and the others. A map would draw a number from the
-// seed.
-var gyreTaken [2][1 << 16]uint16
+// gyrePortUsers counts the sockets that use each port, by protocol. It is an array because creating a map would
+// consume a random number.
+var gyrePortUsers [2][1 << 16]uint16
 
-// way returns which of the two lists of ports the socket uses.
-func (s *gyreSocket) way() int {
+// protocol returns s's index into gyrePortUsers: 1 for datagrams and 0 for streams.
+func (s *gyreSocket) protocol() int {
 	if s.datagrams {
 		return 1
 	}
 	return 0
 }
 
-// take gives the socket a port, or a free one instead of 0. It returns 0 if there is none.
-func (s *gyreSocket) take(port int) int {
+// reservePort marks port as used by s and returns it. For port 0 it takes the next free ephemeral port, and
+// returns 0 if there is none.
+func (s *gyreSocket) reservePort(port int) int {
 	for range gyrePortLast - gyrePortFirst + 1 {
 		if port != 0 {
 			break
@@ -43,68 +45,69 @@ func (s *gyreSocket) take(port int) int {
 		if gyreNet.port > gyrePortLast {
 			gyreNet.port = gyrePortFirst
 		}
-		if gyreTaken[s.way()][gyreNet.port] == 0 {
+		if gyrePortUsers[s.protocol()][gyreNet.port] == 0 {
 			port = gyreNet.port
 		}
 	}
 	s.port = port
 	if port != 0 {
-		gyreTaken[s.way()][port]++
+		gyrePortUsers[s.protocol()][port]++
 	}
 	return port
 }
 
-// leave gives the port back.
-func (s *gyreSocket) leave() {
+// releasePort undoes reservePort.
+func (s *gyreSocket) releasePort() {
 	if s.port != 0 {
-		gyreTaken[s.way()][s.port]--
+		gyrePortUsers[s.protocol()][s.port]--
 		s.port = 0
 	}
 }
 
-// gyrePortStart returns the port before the first that the system chooses. After a restart it is another one, so that a
-// server does not take the program for what it was before.
+// gyrePortStart returns the port before this process's first ephemeral one. It differs after a restart, so that a
+// server does not mistake new connections for old ones.
 func gyrePortStart() int {
-	start := gyrePortsSkipped() + 1000*int(gyreOrdinal()%30) // so that programs of one host choose others
+	start := gyrePortOffset() + 1000*int(gyreProcIndex()%30) // so that programs of one host choose others
 	return gyrePortFirst - 1 + start%(gyrePortLast-gyrePortFirst+1)
 }
 
-// find returns the socket to which an address of this host belongs, or nil. If several share it, the port that the
-// other end has decides.
+// find returns the socket that receives traffic for a local address, or nil. An exact match is preferred to a
+// wildcard. If several sockets share the address, the peer's source port selects one.
 func (p gyrePorts) find(ip IP, port, source int) *gyreSocket {
-	four := ip.To4() != nil
+	isIPv4 := ip.To4() != nil
 	for _, at := range []IP{ip, IPv4zero, IPv6unspecified} {
-		all := p[gyreKey(at, port)]
-		if len(all) == 0 || !four && at.To4() != nil {
+		all := p[gyreAddrKey(at, port)]
+		if len(all) == 0 || !isIPv4 && at.To4() != nil {
 			continue
 		}
-		if s := all[source%len(all)]; !four || !s.only6 {
+		if s := all[source%len(all)]; !isIPv4 || !s.only6 {
 			return s
 		}
 	}
 	return nil
 }
 
-// bind gives s an address and a port, unless another socket has it.
+// bind binds s to a local address, with an ephemeral port if port is 0. It fails as Linux does if the address is
+// not this host's or overlaps with another socket's, unless both allow reuse.
 func (p gyrePorts) bind(s *gyreSocket, fd *netFD, ip IP, port int) error {
 	s.only6 = ip.To4() == nil && fd.net[len(fd.net)-1] == '6'
 	share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort)
 	if s.datagrams && share == 0 {
 		share, _ = syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR)
 	}
-	s.shares = share != 0
-	if !gyreOurs(ip) {
+	s.reusePort = share != 0
+	if !gyreIsLocalIP(ip) {
 		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
 	}
 	for _, all := range p {
 		for _, other := range all {
-			if at, taken := other.address(); port != 0 && taken == port && !(s.shares && other.shares) &&
+			if at, taken := other.address(); port != 0 && taken == port && !(s.reusePort && other.reusePort) &&
 				s.overlaps(ip, other, at) {
 				return os.NewSyscallError("bind", syscall.EADDRINUSE)
 			}
 		}
 	}
-	port = s.take(port)
+	port = s.reservePort(port)
 	if port == 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
 	}
@@ -116,24 +119,25 @@ func (p gyrePorts) bind(s *gyreSocket, fd *netFD, ip IP, port int) error {
 	return nil
 }
 
-// gyreOurs reports whether an address is one of this host.
-func gyreOurs(ip IP) bool {
-	return ip.IsUnspecified() || ip.IsLoopback() || ip.Equal(gyreAddress(gyreNet.self))
+// gyreIsLocalIP reports whether this host can bind to ip.
+func gyreIsLocalIP(ip IP) bool {
+	return ip.IsUnspecified() || ip.IsLoopback() || ip.Equal(gyreHostIP(gyreNet.self))
 }
 
 const gyreReusePort = 15 // SO_REUSEPORT
 
-// overlaps reports whether some packet could be for both sockets.
-func (s *gyreSocket) overlaps(ip IP, other *gyreSocket, at IP) bool {
-	four, otherFour := ip.To4() != nil, at.To4() != nil
+// overlaps reports whether s, bound to ip, and other, bound to otherIP, could both match the same packet if their
+// ports were equal.
+func (s *gyreSocket) overlaps(ip IP, other *gyreSocket, otherIP IP) bool {
+	four, otherFour := ip.To4() != nil, otherIP.To4() != nil
 	switch {
 	case four && other.only6, otherFour && s.only6:
 		return false
-	case !ip.IsUnspecified() && !at.IsUnspecified():
-		return ip.Equal(at)
+	case !ip.IsUnspecified() && !otherIP.IsUnspecified():
+		return ip.Equal(otherIP)
 	}
 	// An address of IPv4 does not cover one of IPv6.
-	return four == otherFour || !four && ip.IsUnspecified() || !otherFour && at.IsUnspecified()
+	return four == otherFour || !four && ip.IsUnspecified() || !otherFour && otherIP.IsUnspecified()
 }
 
 // has reports whether a socket has a port, at any address.
@@ -146,7 +150,7 @@ func (p gyrePorts) has(port int) bool {
 	return false
 }
 
-// address returns where s is bound, if that is a port.
+// address returns the IP address and port that s is bound to, or nil and 0 for a Unix socket.
 func (s *gyreSocket) address() (IP, int) {
 	switch a := s.local.(type) {
 	case *TCPAddr:
@@ -167,10 +171,10 @@ func (p gyrePorts) remove(s *gyreSocket) {
 	}
 }
 
-// gyreNumbered returns the socket in the file system that has a number, or nil.
-func gyreNumbered(number uint16) *gyreSocket {
+// gyreUnixByID returns this process's Unix socket with the given fileID, or nil.
+func gyreUnixByID(number uint16) *gyreSocket {
 	for _, s := range gyreNet.files {
-		if s.file == number {
+		if s.fileID == number {
 			return s
 		}
 	}

@@ -6,29 +6,30 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-//go:linkname gyreLends syscall.gyreLends
+//go:linkname gyreBufferRaw syscall.gyreBufferRaw
 //go:noescape
-func gyreLends(pair [2]int, b []byte) bool
+func gyreBufferRaw(pair [2]int, b []byte) bool
 
-// gyreRaw serves programs that read or write the descriptor of a connection themselves. It lends them one end of a
-// socket pair: what has arrived is there, and what they write is sent.
-func gyreRaw(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
+// gyreRawIO implements RawConn.Read and RawConn.Write, with which programs make their own system calls on a
+// socket. It calls f with a substitute descriptor, again after each change of the socket's state, until f returns
+// true, the deadline passes or the socket fails.
+func gyreRawIO(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
 	defer gyreEnter().Unlock()
 	for {
 		if s.closed {
 			return errClosed
 		}
-		if (write && s.late(1) || !write && s.late(0)) && !gyreStored() {
+		if (write && s.expired(1) || !write && s.expired(0)) && !gyreLegacyHost() {
 			return os.ErrDeadlineExceeded
 		}
-		if !write && s.err != nil && !s.ended && len(s.in) == 0 {
-			return s.failure()
+		if !write && s.err != nil && !s.peerClosed && len(s.in) == 0 {
+			return s.takeError()
 		}
-		lend := s.lend
+		attempt := s.rawStreamIO
 		if s.datagrams {
-			lend = s.lendNowhere
+			attempt = s.rawDatagramIO
 		}
-		done, err := lend(write, f)
+		done, err := attempt(write, f)
 		if done || err != nil {
 			return err
 		}
@@ -36,71 +37,73 @@ func gyreRaw(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
 	}
 }
 
-// A gyreLoan is a socket pair, and room for what is left in it.
-type gyreLoan struct {
+// gyreRawPair is a real socket pair that stands in for a connection during raw I/O, with a buffer for draining it.
+type gyreRawPair struct {
 	pair   [2]int
 	buffer []byte
 }
 
-// gyreSpare is an empty loan for the next read, or nil: gRPC needs one for each. Tests keep none, since they may count
-// their descriptors.
-var gyreSpare *gyreLoan
+// gyreSparePair is an empty pair kept for the next raw read, or nil; gRPC needs one for each read. Tests keep
+// none, because they may count their descriptors.
+var gyreSparePair *gyreRawPair
 
-// gyreBorrow returns an empty loan.
-func gyreBorrow(again bool) (*gyreLoan, error) {
-	if l := gyreSpare; l != nil && again {
-		gyreSpare = nil
+// gyreGetPair returns an empty socket pair: the spare one if reuse is allowed, or else a new one.
+func gyreGetPair(reuse bool) (*gyreRawPair, error) {
+	if l := gyreSparePair; l != nil && reuse {
+		gyreSparePair = nil
 		return l, nil
 	}
 	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
-	return &gyreLoan{pair, make([]byte, 64<<10)}, err
+	return &gyreRawPair{pair, make([]byte, 64<<10)}, err
 }
 
-// back ends a loan, or keeps it if it can be used again.
-func (l *gyreLoan) back(again bool) {
-	if again && gyreSpare == nil {
-		gyreSpare = l
+// release keeps the pair as the spare one if reuse is allowed, and otherwise closes it.
+func (l *gyreRawPair) release(reuse bool) {
+	if reuse && gyreSparePair == nil {
+		gyreSparePair = l
 		return
 	}
 	syscall.Close(l.pair[1])
 	syscall.Close(l.pair[0])
 }
 
-// lend calls f once.
-func (s *gyreSocket) lend(write bool, f func(fd uintptr) bool) (done bool, err error) {
-	again := !write && !s.eof && gyreHosted() && !gyreAlone() && !gyreStored()
-	loan, err := gyreBorrow(again)
+// rawStreamIO calls f, the callback of a RawConn's Read or Write, once with one end of a real socket pair. For a
+// read it first fills the pair with the received data, and afterwards drains it to learn how much f consumed. For
+// a write it sends what f wrote.
+func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
+	reuse := !write && !s.eof && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
+	raw, err := gyreGetPair(reuse)
 	if err != nil {
 		return false, err
 	}
 	empty := false // f may panic
-	defer func() { loan.back(again && empty) }()
-	pair, buffer := loan.pair, loan.buffer
-	given := 0
-	if again && gyreLends(pair, s.in) {
-		given = len(s.in)
+	defer func() { raw.release(reuse && empty) }()
+	pair, buffer := raw.pair, raw.buffer
+	offered := 0
+	if reuse && gyreBufferRaw(pair, s.in) {
+		offered = len(s.in)
 	}
 	if !write {
-		for given < len(s.in) {
-			n, err := syscall.Write(pair[1], s.in[given:])
+		for offered < len(s.in) {
+			n, err := syscall.Write(pair[1], s.in[offered:])
 			if err != nil {
 				break // it has room for no more
 			}
-			given += n
+			offered += n
 		}
-		if s.eof && given == len(s.in) {
+		if s.eof && offered == len(s.in) {
 			syscall.Shutdown(pair[1], syscall.SHUT_WR)
 		}
 	}
 	done = f(uintptr(pair[0]))
 	if !write {
 		left := 0
-		for n := 1; n > 0 && (!again || left < given); left += max(n, 0) {
+		for n := 1; n > 0 && (!reuse || left < offered); left += max(n, 0) {
 			n, _ = syscall.Read(pair[0], buffer)
 		}
 		empty = true
-		s.holds(s.in[given-left:])
-		s.credit(given - left)
+		s.setBuffer(s.in[offered-left:])
+		s.credit(offered - left)
 		return done, nil
 	}
 	for {

@@ -11,60 +11,61 @@ import (
 	"time"
 )
 
-// gyreSocket is a listener, one end of a connection, or a socket for datagrams.
+// gyreSocket is a simulated socket: a listener, one end of a connection, or a datagram socket.
 type gyreSocket struct {
-	alive         gyreKeeps
-	inode         uint64 // of its name in the file system, see gyreFile
-	file          uint16 // the number of that name in this program, from 1
+	keepAlive     gyreKeepAlive
+	inode         uint64 // identifies a Unix socket's name on the host, see gyreUnixInode
+	fileID        uint16 // identifies it in this process, from 1
 	local, remote Addr
-	port          int            // that it has for itself, or 0
-	change        sync.Cond      // broadcast whenever something changes
-	due           [2]int64       // deadlines for reading and for writing, in gyreNano's time, or 0
-	alarms        [2]*time.Timer // wake who waits when these are over
-	closed        bool           // by the program
+	port          int            // the port that it has reserved, or 0
+	change        sync.Cond      // broadcast whenever the state changes
+	deadlines     [2]int64       // the read and write deadlines on gyreNanotime's clock, or 0
+	alarms        [2]*time.Timer // wake blocked goroutines at these deadlines
+	closed        bool           // the program has closed it
 
-	backlog []*gyreSocket // of a listener: connections that nobody has accepted yet
-	only6   bool          // it takes nothing over IPv4
-	shares  bool          // others may have the same port
+	backlog   []*gyreSocket // a listener's connections that have not been accepted yet
+	only6     bool          // it does not accept IPv4
+	reusePort bool          // other sockets may bind the same port
 
-	datagrams bool
-	six       bool         // addresses are those of IPv6, of IPv4 within it too
-	packets   []gyrePacket // that nobody has read yet
-	held      int          // how much room these take
+	datagrams   bool
+	ipv6        bool         // it is an IPv6 socket, which reports IPv4 addresses in mapped form
+	packets     []gyrePacket // received and not yet read
+	queuedBytes int          // how much of the receive buffer the packets occupy
 
-	conn  uint64      // the connection's number
-	other *gyreSocket // the other end, if it belongs to the same program; then there is no number
-	open  bool
-	in    []byte // received and not read
-	place int    // in gyreWaiting, from 1; 0 is none
-	owed  int    // credit for the other end
-	used  int    // sent, without credit for it yet
-	shut  bool   // nothing more is sent
-	eof   bool   // nothing more comes
-	ended bool   // the other end said so; a failure that follows does not change it
-	gone  bool   // there is no connection any more
-	deaf  bool   // the other end is gone, and this one learns of it when it writes
-	err   error  // a failure that the next call returns
+	conn          uint64      // the simulator's number for the connection
+	peer          *gyreSocket // the peer if it is in this process; conn is then 0
+	open          bool        // the connection was established
+	in            []byte      // received and not yet read
+	unreadSlot    int         // 1 plus the index in gyreUnreadSockets, or 0
+	owed          int         // flow-control credit that has not been returned to the peer yet
+	inFlight      int         // how much of the send window is in use
+	finSent       bool        // the sending side is shut down
+	eof           bool        // no more data will arrive
+	peerClosed    bool        // the peer closed in order, so reads return EOF even after a later error
+	gone          bool        // the connection no longer exists
+	dropNextWrite bool        // the peer is gone but, as with TCP, one more write succeeds
+	err           error       // the pending error, which the next call returns
 }
 
 const (
-	gyreWindow = 256 << 10 // data that may be on its way in one direction
-	gyreWeight = 512       // what a record counts beyond its length
+	gyreWindow     = 256 << 10 // the flow-control window of each direction, in bytes
+	gyreRecordCost = 512       // what a record takes of the window beyond its length
 )
 
-// tell sends a record to the other end.
-func (s *gyreSocket) tell(kind uint32, body []byte) {
+// sendToPeer sends a record to the other end, directly if that is in this process.
+func (s *gyreSocket) sendToPeer(kind uint32, body []byte) {
 	switch {
 	case s.gone:
-	case s.other != nil:
-		s.other.hear(kind, body)
+	case s.peer != nil:
+		s.peer.handleRecord(kind, body)
 	default:
 		gyreSend(kind, s.conn, body)
 	}
 }
 
-// hear takes a record from the other end or about the connection.
-func (s *gyreSocket) hear(kind uint32, body []byte) {
+// handleRecord is the connection's state machine. It applies a record from the peer or the simulator and wakes the
+// goroutines that are blocked on s. As with TCP, data for a closed socket is answered with a reset.
+func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 	switch kind {
 	case gyreOpen:
 		s.open = true
@@ -73,136 +74,141 @@ func (s *gyreSocket) hear(kind uint32, body []byte) {
 			s.reset()
 			return
 		}
-		s.holds(append(s.in, body...))
-		s.credit(gyreWeight)
+		s.setBuffer(append(s.in, body...))
+		s.credit(gyreRecordCost)
 	case gyreFin:
-		s.eof, s.ended = true, true
+		s.eof, s.peerClosed = true, true
 		if s.closed {
 			s.hangUp()
 		}
 	case gyreCredit:
-		s.used -= int(byteorder.LEUint32(body))
+		s.inFlight -= int(byteorder.LEUint32(body))
 	case gyreReset:
-		s.wasReset()
+		s.handleReset()
 	case gyreBroken:
 		if len(body) == 0 {
-			s.wasReset()
-		} else { // nobody answered for too long
-			s.lost(syscall.ETIMEDOUT)
+			s.handleReset()
+		} else { // the peer did not answer in time
+			s.markGone(syscall.ETIMEDOUT)
 		}
-	case gyreClosed:
-		s.lost(syscall.ECONNREFUSED)
-	case gyreSilence:
-		s.lost(syscall.ETIMEDOUT)
+	case gyreRefused:
+		s.markGone(syscall.ECONNREFUSED)
+	case gyreNoAnswer:
+		s.markGone(syscall.ETIMEDOUT)
 	case gyreDown:
-		if !s.gone && s.used >= gyreWindow { // it has not read all
-			s.wasReset()
+		if !s.gone && s.inFlight >= gyreWindow { // the peer left data unread
+			s.handleReset()
 		}
 		if !s.gone {
-			s.ended, s.deaf = true, s.streams()
+			s.peerClosed, s.dropNextWrite = true, s.isTCP()
 		}
-		s.lost(nil)
+		s.markGone(nil)
 	}
 	s.change.Broadcast()
 }
 
-// streams reports whether s belongs to a connection over TCP, not to one over a socket in the file system.
-func (s *gyreSocket) streams() bool {
+// isTCP reports whether s is a TCP socket rather than a Unix one.
+func (s *gyreSocket) isTCP() bool {
 	_, ok := s.local.(*TCPAddr)
 	return ok
 }
 
-// wasReset notes that the other end wants no more data.
-func (s *gyreSocket) wasReset() {
-	if s.ended {
-		s.lost(syscall.EPIPE)
+// handleReset ends the connection after a reset, with the error that Linux would report.
+func (s *gyreSocket) handleReset() {
+	if s.peerClosed {
+		s.markGone(syscall.EPIPE)
 	} else {
-		s.lost(syscall.ECONNRESET)
+		s.markGone(syscall.ECONNRESET)
 	}
 }
 
-// failure returns what went wrong since the last call, once.
-func (s *gyreSocket) failure() error {
+// takeError returns the pending error and clears it.
+func (s *gyreSocket) takeError() error {
 	err := s.err
 	s.err = nil
 	return err
 }
 
-// lost notes that there is no connection any more.
-func (s *gyreSocket) lost(err error) {
+// markGone notes that the connection no longer exists, with err as the pending error. Only the first call counts.
+func (s *gyreSocket) markGone(err error) {
 	if !s.gone {
 		s.eof, s.gone, s.err = true, true, err
-		s.list(false)
+		s.markUnread(false)
 		delete(gyreNet.conns, s.conn)
 	}
 }
 
-// hangUp ends the connection at once.
+// hangUp ends the connection immediately and tells the peer or the simulator that this end is gone.
 func (s *gyreSocket) hangUp() {
 	if s.gone {
 		return
 	}
-	if s.other != nil {
-		s.other.hear(gyreDown, nil)
+	if s.peer != nil {
+		s.peer.handleRecord(gyreDown, nil)
 	} else {
 		gyreSend(gyreHangUp, s.conn, nil)
 	}
-	s.lost(nil)
+	s.markGone(nil)
 }
 
 func (s *gyreSocket) reset() {
-	s.tell(gyreReset, nil)
+	s.sendToPeer(gyreReset, nil)
 	s.hangUp()
 }
 
-// credit lets the other end send more. It collects small amounts.
+// credit returns n bytes of the flow-control window to the peer. Credit is batched until it reaches half the
+// window.
 func (s *gyreSocket) credit(n int) {
 	s.owed += n
 	if s.owed >= gyreWindow/2 {
 		body := make([]byte, 4)
 		byteorder.LEPutUint32(body, uint32(s.owed))
 		s.owed = 0
-		s.tell(gyreCredit, body)
+		s.sendToPeer(gyreCredit, body)
 	}
 }
 
-// late reports whether a deadline is over: 0 for reading, 1 for writing.
-func (s *gyreSocket) late(way int) bool {
-	return s.due[way] != 0 && gyreNano() >= s.due[way]
+// expired reports whether a deadline has passed: dir is 0 for reading and 1 for writing.
+func (s *gyreSocket) expired(dir int) bool {
+	return s.deadlines[dir] != 0 && gyreNanotime() >= s.deadlines[dir]
 }
 
-func (s *gyreSocket) deadline(t time.Time, ways ...int) error {
-	after := time.Until(t) // others may run here
+// setDeadline sets the deadline of each direction in dirs (0 for reading, 1 for writing), or clears it if t is
+// zero. A timer wakes blocked goroutines when it passes.
+func (s *gyreSocket) setDeadline(t time.Time, dirs ...int) error {
+	after := time.Until(t) // before the critical section, because it may yield
 	defer gyreEnter().Unlock()
 	if s.closed {
 		return errClosed
 	}
-	for _, way := range ways {
-		s.due[way] = 0
+	for _, dir := range dirs {
+		s.deadlines[dir] = 0
 		if !t.IsZero() {
-			s.due[way] = gyreNano() + int64(after)
-			if after > 0 && s.due[way] < 0 { // so late that it does not count
-				s.due[way] = 0
+			s.deadlines[dir] = gyreNanotime() + int64(after)
+			if after > 0 && s.deadlines[dir] < 0 { // overflow: treat it as no deadline
+				s.deadlines[dir] = 0
 			}
 		}
 		switch {
-		case s.alarms[way] != nil && (t.IsZero() || after <= 0):
-			s.alarms[way].Stop()
+		case s.alarms[dir] != nil && (t.IsZero() || after <= 0):
+			s.alarms[dir].Stop()
 		case t.IsZero() || after <= 0:
-		case s.alarms[way] == nil:
-			s.alarms[way] = time.AfterFunc(after, s.change.Broadcast)
+		case s.alarms[dir] == nil:
+			s.alarms[dir] = time.AfterFunc(after, s.change.Broadcast)
 		default:
-			s.alarms[way].Reset(after)
+			s.alarms[dir].Reset(after)
 		}
 	}
 	s.change.Broadcast()
 	return nil
 }
 
+// read implements netFD.Read. It blocks until there is data, an error or EOF, or the deadline passes. Buffered
+// data is returned before a pending error, and what is read goes back to the peer as flow-control credit.
 func (s *gyreSocket) read(p []byte) (int, error) {
 	defer gyreEnter().Unlock()
 	if s.datagrams && (len(p) > 0 || s.closed) {
-		n, _, err := s.next(p)
+		n, _, err := s.readPacket(p)
 		return n, err
 	}
 	for {
@@ -211,15 +217,15 @@ func (s *gyreSocket) read(p []byte) (int, error) {
 			return 0, errClosed
 		case len(p) == 0:
 			return 0, nil
-		case s.late(0):
+		case s.expired(0):
 			return 0, os.ErrDeadlineExceeded
 		case len(s.in) > 0:
 			n := copy(p, s.in)
-			s.holds(s.in[n:])
+			s.setBuffer(s.in[n:])
 			s.credit(n)
 			return n, nil
-		case s.err != nil && !s.ended:
-			return 0, s.failure()
+		case s.err != nil && !s.peerClosed:
+			return 0, s.takeError()
 		case s.eof:
 			return 0, io.EOF
 		}
@@ -227,33 +233,35 @@ func (s *gyreSocket) read(p []byte) (int, error) {
 	}
 }
 
+// write implements netFD.Write. It sends p in pieces that fit the flow-control window, and blocks while that is
+// full. As with TCP, the first write after the peer has gone succeeds and the next fails with EPIPE.
 func (s *gyreSocket) write(p []byte) (int, error) {
 	defer gyreEnter().Unlock()
 	if s.datagrams {
-		return s.post(p, netip.AddrPort{})
+		return s.sendTo(p, netip.AddrPort{})
 	}
 	done := 0
 	for {
 		switch {
 		case s.closed:
 			return done, errClosed
-		case done == len(p) && done > 0: // whatever became of it
+		case done == len(p) && done > 0: // all was sent, even if the connection has failed since
 			return done, nil
-		case s.err != nil && s.streams():
-			return done, s.failure()
-		case s.deaf && !s.shut:
-			s.deaf = false
+		case s.err != nil && s.isTCP():
+			return done, s.takeError()
+		case s.dropNextWrite && !s.finSent:
+			s.dropNextWrite = false
 			return len(p), nil
-		case s.gone, s.shut:
+		case s.gone, s.finSent:
 			return done, syscall.EPIPE
-		case s.late(1):
+		case s.expired(1):
 			return done, os.ErrDeadlineExceeded
 		case done == len(p):
 			return done, nil
-		case s.used < gyreWindow:
-			n := min(gyreWindow-s.used, len(p)-done)
-			s.used += n + gyreWeight
-			s.tell(gyreData, p[done:done+n])
+		case s.inFlight < gyreWindow:
+			n := min(gyreWindow-s.inFlight, len(p)-done)
+			s.inFlight += n + gyreRecordCost
+			s.sendToPeer(gyreData, p[done:done+n])
 			done += n
 			continue
 		}
@@ -261,6 +269,7 @@ func (s *gyreSocket) write(p []byte) (int, error) {
 	}
 }
 
+// shutdown implements shutdown(2) for the directions that how names.
 func (s *gyreSocket) shutdown(how int) error {
 	defer gyreEnter().Unlock()
 	if how != syscall.SHUT_WR {
@@ -268,27 +277,29 @@ func (s *gyreSocket) shutdown(how int) error {
 		s.change.Broadcast()
 	}
 	if how != syscall.SHUT_RD {
-		s.finish()
+		s.sendFin()
 	}
 	return nil
 }
 
-// finish says that nothing more follows.
-func (s *gyreSocket) finish() {
-	if !s.shut {
-		s.shut = true
-		s.tell(gyreFin, nil)
+// sendFin tells the peer, once, that no more data follows.
+func (s *gyreSocket) sendFin() {
+	if !s.finSent {
+		s.finSent = true
+		s.sendToPeer(gyreFin, nil)
 	}
 }
 
-// close does what closing a descriptor does. The connection lives on until the other end is done, too.
+// close implements close(2). A listener resets the connections in its backlog. A connection is reset if it has
+// unread data or a zero linger time; otherwise a TCP connection sends FIN and lives on until the peer has closed
+// too.
 func (s *gyreSocket) close(fd *netFD) {
 	defer gyreEnter().Unlock()
 	if s.closed {
 		return
 	}
 	s.closed = true
-	s.leave()
+	s.releasePort()
 	for _, alarm := range s.alarms {
 		if alarm != nil {
 			alarm.Stop()
@@ -296,18 +307,18 @@ func (s *gyreSocket) close(fd *netFD) {
 	}
 	switch {
 	case s.datagrams:
-		s.forget(gyreNet.packets)
+		s.unbind(gyreNet.packets)
 	case s.remote == nil:
-		s.forget(gyreNet.listeners)
+		s.unbind(gyreNet.listeners)
 		for _, waiting := range s.backlog {
 			waiting.reset()
 		}
-	case len(s.in) > 0 || s.streams() && aborts(fd):
+	case len(s.in) > 0 || s.isTCP() && lingersZero(fd):
 		s.reset()
-	case !s.streams():
+	case !s.isTCP():
 		s.hangUp()
 	default:
-		s.finish()
+		s.sendFin()
 		if s.eof {
 			s.hangUp()
 		}
@@ -315,28 +326,30 @@ func (s *gyreSocket) close(fd *netFD) {
 	s.change.Broadcast()
 }
 
-// forget notes that nothing arrives for s any more.
-func (s *gyreSocket) forget(ports gyrePorts) {
+// unbind removes a listener or datagram socket from its table, so that nothing more arrives for it.
+func (s *gyreSocket) unbind(ports gyrePorts) {
 	if _, ok := s.local.(*UnixAddr); ok {
 		gyreNet.files = slices.DeleteFunc(gyreNet.files, func(o *gyreSocket) bool { return o == s })
 		return
 	}
 	ports.remove(s)
-	s.announce(gyreListensNot)
+	s.announce(gyreUnlisten)
 }
 
-// aborts reports whether a connection ends at once when it is closed: SetLinger(0).
-func aborts(fd *netFD) bool {
-	linger, err := syscall.GetsockoptIPMreq(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_LINGER) // has the same size
+// lingersZero reports whether SetLinger(0) was called, which makes close reset the connection.
+func lingersZero(fd *netFD) bool {
+	linger, err := syscall.GetsockoptIPMreq(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_LINGER) // of the same size
 	return err == nil && linger.Multiaddr != [4]byte{} && linger.Interface == [4]byte{}
 }
 
+// accept dequeues the oldest connection from the backlog. It blocks until there is one, the listener is closed or
+// the deadline passes.
 func (s *gyreSocket) accept() (*gyreSocket, error) {
 	for {
 		switch {
 		case s.closed:
 			return nil, errClosed
-		case s.late(0):
+		case s.expired(0):
 			return nil, os.ErrDeadlineExceeded
 		case len(s.backlog) > 0:
 			c := s.backlog[0]

@@ -6,21 +6,22 @@ import (
 	"syscall"
 )
 
-// bindUnix makes s a socket for datagrams in the file system. They stay within the host. Above all, whoever asks for a
-// service of the machine, such as the journal of systemd, learns that there is none.
-func (s *gyreSocket) bindUnix(fd *netFD, local, remote sockaddr) error {
+// bindUnixgram makes s a Unix datagram socket, bound to local and connected to remote if these are given. Only
+// sockets of the simulated host can be reached, so a program that looks for a real service, such as systemd's
+// journal, finds none.
+func (s *gyreSocket) bindUnixgram(fd *netFD, local, remote sockaddr) error {
 	s.datagrams, s.local = true, &UnixAddr{Net: fd.net}
 	if at, ok := local.(*UnixAddr); ok && at != nil {
 		if at.Name == "" { // Linux chooses a name, which is that of no file
-			at = &UnixAddr{Name: "@" + strconv.Itoa(s.take(0)), Net: fd.net}
+			at = &UnixAddr{Name: "@" + strconv.Itoa(s.reservePort(0)), Net: fd.net}
 		}
-		if err := s.bindFile(fd, at); err != nil {
+		if err := s.bindUnixName(fd, at); err != nil {
 			return err
 		}
-		s.hearFile()
+		s.registerUnix()
 	}
 	if to, ok := remote.(*UnixAddr); ok && to != nil {
-		if _, _, err := gyreSought(to.Name, true); err != nil {
+		if _, _, err := gyreResolveUnix(to.Name, true); err != nil {
 			return os.NewSyscallError("connect", err)
 		}
 		s.remote = to
@@ -28,8 +29,9 @@ func (s *gyreSocket) bindUnix(fd *netFD, local, remote sockaddr) error {
 	return nil
 }
 
-// postUnix sends a datagram to a file, or to where the socket is connected.
-func (s *gyreSocket) postUnix(call string, b []byte, to *UnixAddr) (int, error) {
+// sendToUnix sends a Unix datagram to the given address or, if that is nil, to the connected peer. It blocks while
+// the queue of a receiver in this process is full. call names the system call in errors.
+func (s *gyreSocket) sendToUnix(call string, b []byte, to *UnixAddr) (int, error) {
 	defer gyreEnter().Unlock()
 	if to == nil {
 		to, _ = s.remote.(*UnixAddr)
@@ -40,10 +42,10 @@ func (s *gyreSocket) postUnix(call string, b []byte, to *UnixAddr) (int, error) 
 			return 0, errClosed
 		case to == nil:
 			return 0, os.NewSyscallError(call, syscall.ENOTCONN)
-		case s.late(1):
+		case s.expired(1):
 			return 0, os.ErrDeadlineExceeded
 		}
-		other, file, err := gyreSought(to.Name, true)
+		other, file, err := gyreResolveUnix(to.Name, true)
 		switch {
 		case err != nil:
 			return 0, os.NewSyscallError(call, err)
@@ -51,25 +53,26 @@ func (s *gyreSocket) postUnix(call string, b []byte, to *UnixAddr) (int, error) 
 			tag := gyreTag{host: gyreNet.self, port: uint16(file)}
 			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
 			return len(b), nil
-		case len(other.packets) < gyreUnread:
-			other.put(gyrePacket{name: s.local.String(), data: append([]byte(nil), b...)})
+		case len(other.packets) < gyreUnixQueueMax:
+			other.enqueue(gyrePacket{name: s.local.String(), data: append([]byte(nil), b...)})
 			return len(b), nil
 		}
 		other.change.Wait()
 	}
 }
 
-// gyreUnread is how many datagrams wait in a socket of the file system before whoever sends has to wait.
-const gyreUnread = 512
+// gyreUnixQueueMax is the number of datagrams that a Unix socket queues before senders block.
+const gyreUnixQueueMax = 512
 
-// receiveUnix returns what was sent to a socket of the file system, and by whom.
+// receiveUnix reads from a Unix socket. For a datagram it also returns the sender's address, if that is known, and
+// wakes senders that wait for room in the queue.
 func (s *gyreSocket) receiveUnix(b []byte) (n int, from *UnixAddr, err error) {
 	if !s.datagrams {
 		n, err = s.read(b)
 		return n, nil, err
 	}
 	defer gyreEnter().Unlock()
-	p, err := s.packet()
+	p, err := s.awaitPacket()
 	if err != nil {
 		return 0, nil, wrapSyscallError("recvfrom", err)
 	}
@@ -80,13 +83,14 @@ func (s *gyreSocket) receiveUnix(b []byte) (n int, from *UnixAddr, err error) {
 	return copy(b, p.data), from, nil
 }
 
-// messageUnix sends what has no files with it.
-func (s *gyreSocket) messageUnix(b, control []byte, to *UnixAddr) (n, controls int, err error) {
+// sendMsgUnix implements WriteMsgUnix. Control messages, which pass descriptors, are not simulated and are
+// refused.
+func (s *gyreSocket) sendMsgUnix(b, control []byte, to *UnixAddr) (n, controls int, err error) {
 	switch {
 	case len(control) > 0:
 		return 0, 0, gyreRefuse("files sent over a socket")
 	case s.datagrams:
-		n, err = s.postUnix("sendmsg", b, to)
+		n, err = s.sendToUnix("sendmsg", b, to)
 	default:
 		n, err = s.write(b)
 	}

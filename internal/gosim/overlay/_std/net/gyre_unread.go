@@ -5,29 +5,30 @@ import _ "unsafe" // for go:linkname
 // When a process ends, Linux resets its connections that have unread data. A process can end at any moment, so the list
 // of these connections is in memory that the simulator can read afterwards.
 
-//go:linkname gyreLeftover runtime.gyreLeftover
-func gyreLeftover(place int, conn uint64)
+//go:linkname gyreSetUnread runtime.gyreSetUnread
+func gyreSetUnread(place int, conn uint64)
 
-// gyreWaiting has the sockets of that list, in its order.
-var gyreWaiting []*gyreSocket
+// gyreUnreadSockets has the sockets of that list, in the same order.
+var gyreUnreadSockets []*gyreSocket
 
-// holds sets what was received and not read.
-func (s *gyreSocket) holds(data []byte) {
+// setBuffer replaces the receive buffer and updates the list of connections with unread data.
+func (s *gyreSocket) setBuffer(data []byte) {
 	s.in = data
-	s.list(len(data) > 0 && s.conn != 0 && !s.gone)
+	s.markUnread(len(data) > 0 && s.conn != 0 && !s.gone)
 }
 
-// list puts the socket on the list, or takes it off.
-func (s *gyreSocket) list(on bool) {
-	switch n := len(gyreWaiting); {
-	case on && s.place == 0:
-		gyreWaiting, s.place = append(gyreWaiting, s), n+1
-		gyreLeftover(n, s.conn)
-	case !on && s.place != 0:
-		last := gyreWaiting[n-1]
-		gyreWaiting[s.place-1], last.place = last, s.place
-		gyreLeftover(s.place-1, last.conn)
-		gyreLeftover(n-1, 0)
-		gyreWaiting, s.place = gyreWaiting[:n-1], 0
+// markUnread adds s to the shared list of connections with unread data, or removes it by moving the last entry
+// into its slot.
+func (s *gyreSocket) markUnread(on bool) {
+	switch n := len(gyreUnreadSockets); {
+	case on && s.unreadSlot == 0:
+		gyreUnreadSockets, s.unreadSlot = append(gyreUnreadSockets, s), n+1
+		gyreSetUnread(n, s.conn)
+	case !on && s.unreadSlot != 0:
+		last := gyreUnreadSockets[n-1]
+		gyreUnreadSockets[s.unreadSlot-1], last.unreadSlot = last, s.unreadSlot
+		gyreSetUnread(s.unreadSlot-1, last.conn)
+		gyreSetUnread(n-1, 0)
+		gyreUnreadSockets, s.unreadSlot = gyreUnreadSockets[:n-1], 0
 	}
 }

@@ -8,20 +8,21 @@ import (
 	"unsafe"
 )
 
-//go:linkname gyreHosted runtime.gyreHosted
-func gyreHosted() bool
+//go:linkname gyreWholeProgram runtime.gyreWholeProgram
+func gyreWholeProgram() bool
 
 //go:linkname gyreSimulated runtime.gyreSimulated
 func gyreSimulated() bool
 
-//go:linkname gyreAlone runtime.gyreAlone
-func gyreAlone() bool
+//go:linkname gyreStandalone runtime.gyreStandalone
+func gyreStandalone() bool
 
-//go:linkname gyreTold syscall.gyreTold
-func gyreTold(pid int, signal syscall.Signal) bool
+//go:linkname gyreSignalSibling syscall.gyreSignalSibling
+func gyreSignalSibling(pid int, signal syscall.Signal) bool
 
-// gyreAwait waits for the end of a child process as for a pipe, so that other goroutines of a bubble may run.
-func gyreAwait(handle uintptr) {
+// gyreAwaitChild waits through the network poller until the child process with the given pidfd has exited. Unlike
+// waitid this blocks only the goroutine, so the others in its bubble can run.
+func gyreAwaitChild(handle uintptr) {
 	if !gyreSimulated() {
 		return
 	}
@@ -37,119 +38,122 @@ func gyreAwait(handle uintptr) {
 		})
 	}
 	_ = fd.Close()
-	gyreOffspring(-1)
+	gyreCountChildren(-1)
 }
 
-//go:linkname gyreOffspring runtime.gyreOffspring
-func gyreOffspring(more int)
+//go:linkname gyreCountChildren runtime.gyreCountChildren
+func gyreCountChildren(more int)
 
-//go:linkname gyreDate runtime.gyreDate
-func gyreDate() int64
+//go:linkname gyreRunStart runtime.gyreRunStart
+func gyreRunStart() int64
 
-//go:linkname gyreLooksAtFile runtime.gyreLooksAtFile
-func gyreLooksAtFile()
+//go:linkname gyreLegacyStat runtime.gyreLegacyStat
+func gyreLegacyStat()
 
-//go:linkname gyreStamps runtime.gyreStamps
-func gyreStamps() bool
+//go:linkname gyreVirtualMtimes runtime.gyreVirtualMtimes
+func gyreVirtualMtimes() bool
 
-// gyreFiles says when the program first saw a file as it is, by its number and its real time.
+// gyreMtimes maps an inode and its real modification time to the virtual time that the program sees for it.
 //
-// Goroutines may use it at the same time: none is interrupted in here, since nothing that it calls is a place for that.
-// It is no map, and not instrumented, because the race detector does not know this.
-var gyreFiles struct {
-	began int64      // in real time
-	seen  []gyreFile // by hash; those without an inode are free
+// It needs no lock, because the code that uses it has no scheduling points. The race detector does not know that,
+// so it is not a Go map and the functions are not instrumented.
+var gyreMtimes struct {
+	began int64       // the real time at which the program started
+	seen  []gyreMtime // an open-addressing hash table; inode 0 marks a free slot
 	n     int
 }
 
-type gyreFile struct {
-	inode uint64
-	at    int64
-	since int64 // nanoseconds since the program began
+type gyreMtime struct {
+	inode  uint64
+	real   int64
+	offset int64 // the virtual time, in nanoseconds since the run began
 }
 
-// gyreFind returns the place of a file in a table, or where it belongs.
+// gyreMtimeSlot returns the slot of the hash table that has the given key, or else the free slot where it belongs.
 //
 //go:norace
-func gyreFind(seen []gyreFile, inode uint64, at int64) *gyreFile {
-	hash := (inode ^ uint64(at)*0x9e3779b97f4a7c15) * 0x9e3779b97f4a7c15 >> 32
+func gyreMtimeSlot(seen []gyreMtime, inode uint64, mtime int64) *gyreMtime {
+	hash := (inode ^ uint64(mtime)*0x9e3779b97f4a7c15) * 0x9e3779b97f4a7c15 >> 32
 	for i := int(hash) % len(seen); ; i = (i + 1) % len(seen) {
-		if f := &seen[i]; f.inode == 0 || f.inode == inode && f.at == at {
+		if f := &seen[i]; f.inode == 0 || f.inode == inode && f.real == mtime {
 			return f
 		}
 	}
 }
 
-// gyreSee notes when the program saw a file.
+// gyreStoreMtime records that a file with the real modification time mtime appears modified offset nanoseconds
+// into the run. It doubles the table when that is half full.
 //
 //go:norace
-func gyreSee(inode uint64, at, since int64) {
-	t := &gyreFiles
+func gyreStoreMtime(inode uint64, mtime, offset int64) {
+	t := &gyreMtimes
 	if 2*t.n >= len(t.seen) {
-		more := make([]gyreFile, max(64, 2*len(t.seen)))
+		grown := make([]gyreMtime, max(64, 2*len(t.seen)))
 		for i := range t.seen {
 			if f := &t.seen[i]; f.inode != 0 {
-				*gyreFind(more, f.inode, f.at) = *f
+				*gyreMtimeSlot(grown, f.inode, f.real) = *f
 			}
 		}
-		t.seen = more
+		t.seen = grown
 	}
-	f := gyreFind(t.seen, inode, at)
+	f := gyreMtimeSlot(t.seen, inode, mtime)
 	if f.inode == 0 {
 		t.n++
 	}
-	*f = gyreFile{inode, at, since}
+	*f = gyreMtime{inode, mtime, offset}
 }
 
-// gyreRealTime returns the real time.
+// gyreRealTime returns the real time, bypassing the virtual clock. The first call also notes the program's start.
 //
 //go:norace
 func gyreRealTime() int64 {
 	var now syscall.Timespec
 	_, _, _ = syscall.RawSyscall6(syscall.SYS_CLOCK_GETTIME, 0, uintptr(unsafe.Pointer(&now)), 0, 0, 0, 0)
-	if gyreFiles.began == 0 {
-		gyreFiles.began = now.Nano()
+	if gyreMtimes.began == 0 {
+		gyreMtimes.began = now.Nano()
 	}
 	return now.Nano()
 }
 
 func init() {
-	if gyreHosted() {
+	if gyreWholeProgram() {
 		gyreRealTime()
 	}
 }
 
-// gyreModified returns the time at which a file was modified, for a program whose time is not that of the disk. A file
-// that another program writes meanwhile is as old as the moment in which this one sees it.
+// gyreVirtualMtime translates a file's real modification time to virtual time in a whole program. A file that was
+// written during the run without getting a virtual timestamp, for example by a child process, appears modified at
+// the moment when the program first sees that version.
 //
 //go:norace
-func gyreModified(at time.Time, inode uint64) time.Time {
-	if !gyreHosted() {
-		return at
+func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
+	if !gyreWholeProgram() {
+		return mtime
 	}
-	gyreLooksAtFile()
+	gyreLegacyStat()
 	if inode == 0 {
-		return at
+		return mtime
 	}
-	now, on, t := gyreRealTime(), at.UnixNano(), &gyreFiles
-	if gyreStamps() && (on < t.began-1e9 || on > now) {
-		return at // it was there before, or has the program's time
+	now, nanos, t := gyreRealTime(), mtime.UnixNano(), &gyreMtimes
+	if gyreVirtualMtimes() && (nanos < t.began-1e9 || nanos > now) {
+		return mtime // it predates the program, or already has a virtual timestamp
 	}
-	if len(t.seen) == 0 || gyreFind(t.seen, inode, on).inode == 0 {
-		since := time.Now().UnixNano() - gyreDate()
-		if old := t.began - on; old > 1e9 {
-			since = -old
+	if len(t.seen) == 0 || gyreMtimeSlot(t.seen, inode, nanos).inode == 0 {
+		offset := time.Now().UnixNano() - gyreRunStart()
+		if age := t.began - nanos; age > 1e9 {
+			offset = -age
 		}
-		gyreSee(inode, on, since)
+		gyreStoreMtime(inode, nanos, offset)
 	}
-	return time.Unix(0, gyreDate()+gyreFind(t.seen, inode, on).since)
+	return time.Unix(0, gyreRunStart()+gyreMtimeSlot(t.seen, inode, nanos).offset)
 }
 
-// gyreChanged notes that the program has set the time of a file.
-func gyreChanged(name string, at time.Time) {
+// gyreNoteChtimes records a modification time that a standalone program has set, so that it reads the same time
+// back.
+func gyreNoteChtimes(name string, at time.Time) {
 	var s syscall.Stat_t
-	if gyreAlone() && !at.IsZero() && syscall.Stat(name, &s) == nil {
-		gyreLooksAtFile()
-		gyreSee(s.Ino, s.Mtim.Nano(), at.UnixNano()-gyreDate())
+	if gyreStandalone() && !at.IsZero() && syscall.Stat(name, &s) == nil {
+		gyreLegacyStat()
+		gyreStoreMtime(s.Ino, s.Mtim.Nano(), at.UnixNano()-gyreRunStart())
 	}
 }

@@ -5,146 +5,153 @@ import (
 	"unsafe"
 )
 
-// A seeded scheduler for the goroutines of a synctest bubble.
+// This file implements a deterministic scheduler for the goroutines of a synctest bubble. docs/design/runtime.md in
+// Gyre's repository gives an overview.
 //
-// One goroutine of the bubble holds the turn. The others that could run wait in the bubble's own queue instead of the
-// scheduler's. When the holder blocks, yields or ends, the turn goes on to one of them. Which one, and where the holder
-// is interrupted, are choices: drawn from a seed, or listed by whoever repeats a run.
+// At most one goroutine of a bubble runs at a time: the one that holds the run token, gyreSched.running. The other
+// runnable goroutines wait in the bubble's own run queue, where Go's scheduler cannot see them. When the holder blocks,
+// yields, exits or is preempted, the token passes to one of them. Which one is next, and at which scheduling points the
+// holder is preempted, is either derived from a seed or read from a recorded schedule (replay).
 //
-// The collector and other work of the runtime may stop the holder. It keeps the turn meanwhile, so that this shows
-// nowhere.
+// The garbage collector and other runtime work may stop the holder. It keeps the token meanwhile, so such stops do not
+// affect the interleaving.
 
-// gyreBoard is the memory that a played process shares with the program that started it. The words before "bubbles" are
-// input, the others are output. What is written here survives the end of the process, however it ends.
+// gyreSharedMem is the memory that a simulated process shares with the driver that started it. It configures the
+// run and records the schedule, which therefore survives a crash or a kill.
 //
-// Package overlay reads and writes the same words.
-type gyreBoard struct {
-	_        sys.NotInHeap
-	seed     uint64
-	chance   uint64 // of an interruption at an operation that synchronises, of 1<<32
-	given    uint64 // 1: make the listed switches and no other
-	listed   uint64 // how many switches are listed
-	bubbles  uint64 // how many were opened
-	schedule uint64 // hash of everything that ran, in its order
-	made     uint64 // how many switches there were
-	text     uint64 // length of the descriptions
-	alone    int64  // input: the time on the clock when the program begins, if it is played without a simulator; else 0
-	turns    uint64 // grows while the program gets on
-	missing  uint64 // length of what it asked for that is not simulated, which is at the end of words
-	modes    uint64 // input: what else the seed decides, see gyreFinely and those after it
-	runs     uint64 // input: how often the test is run in this process, each time with another seed; 0 is once
-	over     uint64 // how many of these runs are over
-	ended    uint64 // the schedule when the test ended; the process goes on a little
-	told     uint64 // length of the story; input: 0 if nobody wants it, else 1
-	asks     uint64 // input: a socket over which the process asks for the order of each run; 0 is none
-	failed   uint64 // output, with asks: 1 if the run has failed, 2 if the process cannot be used again
-	logs     uint64 // output: 1 while records are kept, 2 if there was no room for all, 3 if the run is over
-	uses     uint64 // output: see gyreUsedChild
+// The layout must match the offsets in sharedmem.go of package overlay.
+type gyreSharedMem struct {
+	_           sys.NotInHeap
+	seed        uint64
+	preemptProb uint64 // in: the probability of a preemption at a scheduling point, scaled to 1<<32
+	replay      uint64 // in: 1 to make the switches in list and no others
+	listLen     uint64 // in: the number of switches in list
+	bubbles     uint64 // out: the number of bubbles opened
+	hash        uint64 // out: a running hash of the interleaving
+	recordLen   uint64 // out: the number of switches made, which may exceed len(record)
+	logLen      uint64 // out: the number of bytes used at the start of words
+	startTime   int64  // in: the virtual start time of a standalone program, or 0 if the process is none
+	progress    uint64 // out: a counter that grows while the program makes progress
+	notesLen    uint64 // out: the length of the notes at the end of words, see gyreNote
+	modes       uint64 // in: the mode bits, gyreModeAllSync and following
+	runs        uint64 // in: how often to run the test in this process; 0 means once
+	runsDone    uint64 // out: how many of these runs have finished
+	finalHash   uint64 // out: the hash when the test ended; the process runs a little longer
+	traceLen    uint64 // in: 1 to enable the trace; out: 1 plus its length
+	driverFD    uint64 // in: the socket on which to wait for each schedule of an exhaustive search, or 0
+	failed      uint64 // out, with that socket: 1 if the run failed, 2 if the process cannot be reused either
+	logState    uint64 // out: the state of the event log: 1 recording, 2 overflowed, 3 finished
+	uses        uint64 // out: the real resources that were used, see gyreUsedChild
 
-	list   [gyreListMax]gyreSwitch // input, in the order of its numbers; or the runs
-	record [gyreListMax]gyreSwitch // output, in the order of time
-	words  [1 << 20]byte           // a line for each listed switch: who stopped where, and who ran instead
-	story  [gyreStoryMax]byte      // see gyreStep
+	list   [gyreListMax]gyreSwitch // in: sorted by goroutine and operation; a batch has gyreRun values here
+	record [gyreListMax]gyreSwitch // out: the switches made, in chronological order
+	log    [1 << 20]byte           // out: a line per replayed switch (gyreDescribeSwitch), or the event log of DPOR
+	trace  [gyreTraceMax]byte      // out: see gyreTraceStep
 }
 
-// gyreSwitch says that a goroutine ran next that would not have run by itself. By itself, a goroutine runs until it
-// blocks, and the one that has waited longest is next.
+// gyreSwitch is a deviation from the default schedule, in which a goroutine runs until it blocks and the run queue
+// is FIFO. A schedule is stored as the list of its switches.
 type gyreSwitch struct {
-	goroutine uint32 // that stopped
-	operation uint32 // at which of its operations it did
-	next      uint32 // the goroutine that ran
-	instead   uint32 // of this one
+	goroutine uint32 // the ID of the goroutine that stopped
+	operation uint32 // its operation count at that point
+	next      uint32 // the goroutine that ran next, or a delay or a select case
+	instead   uint32 // the goroutine that would have run by default
 }
 
 const gyreListMax = 1 << 16
 
-// Bits of gyreBoard.modes.
+// Bits of gyreSharedMem.modes.
 const (
-	gyreFinely  = 1 << iota // goroutines are interrupted at more operations: gyreFine is called there
-	gyreHeld                // some are held up
-	gyreSlow                // the machine stands still for a moment, and timers fire while goroutines can run
-	gyreLeaks               // a test fails if it leaves a goroutine behind that nobody can wake
-	gyreClock               // the clock is as in this release, see gyreFormer
-	gyrePlainly             // goroutines are also interrupted between plain reads and writes
-	gyreWorkers             // with gyreLeaks: only who waits for a lock counts
-	gyreActive              // with gyreLeaks: who still works counts, too
-	gyreRarely              // who has waited longest is next, but for a chance
-	gyreOrders              // the run is one of all orders, see gyre_orders.go
+	gyreModeAllSync     = 1 << iota // preempt at the secondary scheduling points too, see gyreFinePoint
+	gyreModeDelay                   // delay single goroutines
+	gyreModePause                   // pause the whole process briefly, so that timers fire while goroutines are runnable
+	gyreModeLeaks                   // fail a test that leaves behind a goroutine that nothing can wake
+	gyreModeClock                   // use the current clock model, see gyreLegacy
+	gyreModeMemory                  // preempt between plain memory accesses too
+	gyreModeLockLeaks               // in the leak check, count only goroutines that wait for a lock
+	gyreModeActiveLeaks             // in the leak check, also count goroutines that are still active
+	gyreModeFIFO                    // schedule in FIFO order, except with the probability of a preemption
+	gyreModeExhaustive              // the run is part of an exhaustive search, see gyre_dpor.go
 )
 
-// gyre is the state of a played process.
+// gyre is the global state of a simulated process.
 var gyre struct {
-	board  *gyreBoard               // nil: this process is not played
-	ready  bool                     // package initialisation is over
-	active int                      // bubbles that are open
-	born   uint32                   // goroutines of bubbles so far
-	frames [gyreFramesMax]gyreFrame // what gyreWhere returns
+	shared *gyreSharedMem           // nil if this process is not simulated
+	ready  bool                     // package initialisation has finished
+	active int                      // the number of open bubbles
+	lastID uint32                   // the number of goroutines created in bubbles, and so the last ID assigned
+	frames [gyreFramesMax]gyreFrame // the result of gyreUserFrames
 
-	telling bool // gyreWrite writes into the story
+	tracing bool // gyreWrite appends to the trace and not to the log
 
-	processors int // that a program which is alone believes it uses; 0 if it has not said
+	processors int // the GOMAXPROCS that a standalone program has set, or 0
 }
 
 // gyreSched is the scheduler of one bubble.
 type gyreSched struct {
-	on        bool
-	mu        mutex
-	turn      guintptr
-	gyreQueue // runnable goroutines without the turn, oldest first
-	stops     gyreStops
-	next      int        // place in the queue of the goroutine that interrupts the running one, counted from 1
-	random    gyreStream // decides which goroutine runs, and when it is interrupted
-	outside   [3]int     // goroutines that wait, by what for: gyreInside, gyreReal, gyreLock
-	woken     bool       // something outside has woken the first in the queue
-	idle      uint64     // how often no goroutine could run
-	delays    int        // that the seed has drawn
-	lost      int64      // the time that gyreLag has taken since the test began,
-	begun     int64      // which was then
-	looked    int64      // when gyreStuck last looked for locks that nobody releases
-	shut      bool       // whoever stands before a lock tries to take it, see gyre_orders.go
+	on            bool // the bubble is scheduled deterministically
+	mu            mutex
+	running       guintptr // the holder of the run token; 0 if the bubble is idle
+	gyreQueue              // the runnable goroutines without the token, oldest first
+	preempted     gyrePreempted
+	preemptTo     int        // 1 plus the queue index of the target of a pending preemption, or 0
+	random        gyreStream // decides which goroutine runs next and when it is preempted
+	blocked       [3]int     // the number of blocked goroutines, indexed by gyreWaitBubble, gyreWaitIO and gyreWaitLock
+	externalWake  bool       // an external event woke the head of the queue
+	idleCount     uint64     // how often no goroutine was runnable
+	delays        int        // the number of delays that gyrePickDelay injected in this run
+	totalLag      int64      // the total delay that gyrePickLag injected in this run
+	testStart     int64      // the virtual time at which the test began
+	lastLockCheck int64      // the virtual time at which gyreCheckStuck last looked for a deadlock
+	enableAll     bool       // treat all pending operations as enabled, so that they block, see gyreExhaustiveIdle
 }
 
-// gyreStart maps the board. It runs before any package is initialised.
-func gyreStart() {
-	gyreWires.join = gyreTakeEnv("GYRE_JOIN") // none of these is for programs that this one starts
-	fd := gyreToNumber(gyreTakeEnv("GYRE_BOARD"))
-	gyreWires.wire, gyreWires.turns = gyreToNumber(gyreTakeEnv("GYRE_WIRE")), gyreToNumber(gyreTakeEnv("GYRE_TURNS"))
-	if fd < 0 && gyreWires.join != "" {
+// gyreInit maps the shared memory that the environment names and seeds the main goroutine's random stream. It runs
+// before any package is initialised. Without shared memory the process is not simulated, although it may still get
+// real-time delays.
+func gyreInit() {
+	gyreEnv.join = gyreTakeEnv("GYRE_JOIN") // child processes must not inherit these variables
+	fd := gyreAtoi(gyreTakeEnv("GYRE_BOARD"))
+	gyreEnv.wire, gyreEnv.handoff = gyreAtoi(gyreTakeEnv("GYRE_WIRE")), gyreAtoi(gyreTakeEnv("GYRE_TURNS"))
+	if fd < 0 && gyreEnv.join != "" {
 		fd = gyreJoin()
 	}
 	if fd < 0 {
-		gyreJostleFrom(gyreToNumber(gyreTakeEnv("GYRE_JOSTLE")))
+		gyreInitRealDelays(gyreAtoi(gyreTakeEnv("GYRE_JOSTLE")))
 		return
 	}
 	const mapShared = 1
-	p, err := mmap(nil, unsafe.Sizeof(gyreBoard{}), _PROT_READ|_PROT_WRITE, mapShared, fd, 0)
+	mem, err := mmap(nil, unsafe.Sizeof(gyreSharedMem{}), _PROT_READ|_PROT_WRITE, mapShared, fd, 0)
 	if err != 0 {
-		throw("gyre: cannot map the board")
+		throw("gyre: cannot map the shared memory")
 	}
 	closefd(fd)
-	gyre.board = (*gyreBoard)(p)
+	gyre.shared = (*gyreSharedMem)(mem)
 	gyreHost.sleep = timeSleep
-	// Mixed: otherwise the next seed would draw the same numbers, one earlier.
-	getg().gyreRandom = gyreStream(gyreMix(gyre.board.seed))
+	// Without mixing, related seeds could yield the same stream, shifted by one position.
+	getg().gyreRandom = gyreStream(gyreMix(gyre.shared.seed))
 }
 
-// gyreOpen gives a new bubble its scheduler. The caller, who becomes the bubble's root, holds the turn.
-func gyreOpen(b *synctestBubble) {
-	if gyre.board == nil {
+// gyreOpenBubble turns on the deterministic scheduler for a new bubble and gives the run token to the caller.
+// While any bubble is open the collector stops the world, because concurrent marking and sweeping depend on
+// timing.
+func gyreOpenBubble(b *synctestBubble) {
+	if gyre.shared == nil {
 		return
 	}
-	gyre.board.bubbles++
+	gyre.shared.bubbles++
 	gyre.active++
 	d := &b.gyre
-	d.random = gyreStream(getg().gyreRandom.draw())
-	d.turn.set(getg())
-	d.begun = b.now
+	d.random = gyreStream(getg().gyreRandom.next())
+	d.running.set(getg())
+	d.testStart = b.now
 	debug.gcstoptheworld = 2
 	d.on = true
 }
 
-// gyreClose ends the scheduler of a bubble in which nothing runs any more but its root.
-func gyreClose(b *synctestBubble) {
+// gyreCloseBubble turns off the scheduler of a bubble in which only the root still runs. After the last bubble the
+// collector is concurrent again.
+func gyreCloseBubble(b *synctestBubble) {
 	if b.gyre.on {
 		b.gyre.on = false
 		gyre.active--
@@ -154,48 +161,52 @@ func gyreClose(b *synctestBubble) {
 	}
 }
 
-// gyreBorn gives a new goroutine its random numbers and, in a bubble, its number.
-func gyreBorn(gp, creator *g) {
+// gyreInitGoroutine initialises the scheduler's fields of the new goroutine gp. Its random stream is seeded from
+// its creator's, so it does not depend on the interleaving. In a bubble it also gets the ID by which schedules
+// refer to it.
+func gyreInitGoroutine(gp, creator *g) {
 	b := gp.bubble
-	if b != nil && creator == creator.m.g0 { // a timer starts it, on whatever thread is there
+	if b != nil && creator == creator.m.g0 { // started by a timer, on an arbitrary thread
 		creator = b.root
 	}
-	gp.gyreRandom = gyreStream(creator.gyreRandom.draw())
-	gp.gyreID, gp.gyreOperation, gp.gyreAccesses = 0, 0, 0 // of an earlier goroutine, perhaps
-	gp.gyreAsked, gp.gyreOurs = 0, 0
+	gp.gyreRandom = gyreStream(creator.gyreRandom.next())
+	gp.gyreID, gp.gyreOps, gp.gyreAccesses = 0, 0, 0 // the g may be recycled
+	gp.gyrePoints, gp.gyreCritical = 0, 0
 	if b != nil && b.gyre.on {
-		gyre.born++
-		gp.gyreID = gyre.born
-		gyreNextStop(gp)
-		if gyreEach() {
-			gyreCalled(gyreToStart, gp)
+		gyre.lastID++
+		gp.gyreID = gyre.lastID
+		gyrePickMemoryPoint(gp)
+		if gyreExhaustive() {
+			gyreLogWake(gyreOpStart, gp)
 		}
-		if gyre.board.given != 0 {
-			gp.gyreFrom = gyreFrame{}
-			if gyreWhere(creator, 1) > 0 {
-				gp.gyreFrom = gyre.frames[0]
+		if gyre.shared.replay != 0 {
+			gp.gyreCreatedAt = gyreFrame{}
+			if gyreUserFrames(creator, 1) > 0 {
+				gp.gyreCreatedAt = gyre.frames[0]
 			}
 		}
-		gyreStep("starts", creator, uint64(gp.gyreID), 0, "")
+		gyreTraceStep("starts", creator, uint64(gp.gyreID), 0, "")
 	}
 }
 
-// gyreQueued reports whether gp, which has just become runnable, has to wait for the turn. If not, it has it now.
-func gyreQueued(gp *g) bool {
+// gyreEnqueue intercepts runqput for gp, which has just become runnable. If another goroutine holds the run token,
+// it appends gp to the bubble's run queue and returns true. Otherwise gp takes the token, and the caller must put
+// it on Go's own run queue. It returns false for goroutines outside simulated bubbles.
+func gyreEnqueue(gp *g) bool {
 	b := gp.bubble
 	if b == nil || !b.gyre.on {
 		return false
 	}
 	d := &b.gyre
 	lock(&d.mu)
-	d.outside[gp.gyreWaits]--
-	gp.gyreWaits = gyreInside
-	if gyreEach() && gp != b.root && d.turn.ptr() != gp {
-		gyreCalled(gyreToWake, gp)
+	d.blocked[gp.gyreWaitKind]--
+	gp.gyreWaitKind = gyreWaitBubble
+	if gyreExhaustive() && gp != b.root && d.running.ptr() != gp {
+		gyreLogWake(gyreOpWake, gp)
 	}
-	free := d.turn == 0 || d.turn.ptr() == gp
+	free := d.running == 0 || d.running.ptr() == gp
 	if free {
-		d.turn.set(gp)
+		d.running.set(gp)
 	} else {
 		d.push(gp)
 	}
@@ -203,7 +214,8 @@ func gyreQueued(gp *g) bool {
 	return !free
 }
 
-// gyreYield lets another goroutine run, if gp is scheduled by a seed. gp stays runnable.
+// gyreYield moves gp, which stays runnable, to the end of its bubble's run queue and passes the run token on. It
+// serves both Gosched and preemption. It returns false, and does nothing, if gp is not in a simulated bubble.
 func gyreYield(gp *g) bool {
 	b := gp.bubble
 	if b == nil || !b.gyre.on {
@@ -211,72 +223,74 @@ func gyreYield(gp *g) bool {
 	}
 	d := &b.gyre
 	lock(&d.mu)
-	if d.turn.ptr() != gp {
+	if d.running.ptr() != gp {
 		throw("gyre: a goroutine without the turn yields")
 	}
 	d.push(gp)
-	d.stops.yields = d.next == 0
+	d.preempted.voluntary = d.preemptTo == 0
 	unlock(&d.mu)
-	b.gyrePass(gp)
+	b.gyrePassToken(gp)
 	return true
 }
 
-// gyreGone takes the turn from gp, which has blocked or ended. What it waits for matters: while it waits for the
-// runtime, it keeps the turn.
-func gyreGone(b *synctestBubble, gp *g, why waitReason) {
-	if b == nil || !b.gyre.on || b.gyre.turn.ptr() != gp {
+// gyreReleaseToken passes the run token on after its holder gp has blocked, or has exited (waitReasonZero). A
+// goroutine that waits for the runtime itself, such as for the collector, keeps the token: those waits depend on
+// timing and must not affect the interleaving.
+func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
+	if b == nil || !b.gyre.on || b.gyre.running.ptr() != gp {
 		return
 	}
-	waits := gyreInside
+	waits := gyreWaitBubble
 	switch {
 	case why == waitReasonIOWait:
-		waits = gyreReal
+		waits = gyreWaitIO
 	case why.isMutexWait():
-		waits = gyreLock
+		waits = gyreWaitLock
 	case why == waitReasonZero, why.isIdleInSynctest(), why.isChanWait(), why.isSyncWait(), why == waitReasonSemacquire:
 	default:
 		return
 	}
-	if gyreTells() {
-		gyreStep("waits", gp, 0, 0, why.String())
+	if gyreTracing() {
+		gyreTraceStep("waits", gp, 0, 0, why.String())
 	}
-	gp.gyrePolls, gp.gyreWaits, gp.gyreSince = 0, waits, b.now
-	b.gyre.outside[waits]++
-	b.gyrePass(gp)
+	gp.gyrePolls, gp.gyreWaitKind, gp.gyreBlockedAt = 0, waits, b.now
+	b.gyre.blocked[waits]++
+	b.gyrePassToken(gp)
 }
 
-// gyrePass hands the turn on. If no goroutine can run, the bubble is idle: then whoever waits for that is woken, or its
-// root, which lets time pass.
-func (b *synctestBubble) gyrePass(gp *g) {
+// gyrePassToken passes the run token from gp to the next goroutine, adds the choice to the schedule's hash, and
+// records it if it is not the default. If no goroutine is runnable, the bubble is idle: it then wakes the caller
+// of synctest.Wait or else the root, which advances virtual time.
+func (b *synctestBubble) gyrePassToken(gp *g) {
 	d := &b.gyre
-	gyre.board.turns++
-	if b.gyreWorked(gp) {
+	gyre.shared.progress++
+	if b.gyreChargeSwitch(gp) {
 		return
 	}
 	lock(&d.mu)
 	var next *g
-	if d.woken { // no decision of the schedule: how often a pipe wakes its reader depends on the real system
+	if d.externalWake { // not part of the schedule: how often a pipe wakes its reader depends on the kernel
 		next = d.take(0)
-	} else if gyreEach() {
-		next = d.pass(gp)
+	} else if gyreExhaustive() {
+		next = d.takeNextEnabled(gp)
 	} else if d.n > 0 {
-		i := d.next - 1
+		i := d.preemptTo - 1
 		if i < 0 {
-			gp.gyreOperation++
-			i = d.choose(gp, 0)
+			gp.gyreOps++
+			i = d.pickNext(gp, 0)
 		}
-		instead := gp // it would have gone on
-		if d.next == 0 {
+		instead := gp // without the preemption, gp would have continued
+		if d.preemptTo == 0 {
 			instead = d.at(0)
 		}
 		next = d.take(i)
-		gyre.board.schedule = gyreMix(gyre.board.schedule ^ uint64(next.gyreID))
-		if i > 0 || d.next > 0 {
-			gyreRecord(gp, next, instead)
+		gyre.shared.hash = gyreMix(gyre.shared.hash ^ uint64(next.gyreID))
+		if i > 0 || d.preemptTo > 0 {
+			gyreRecordSwitch(gp, next, instead)
 		}
 	}
-	d.next, d.woken, d.stops.yields = 0, false, false
-	d.turn.set(next)
+	d.preemptTo, d.externalWake, d.preempted.voluntary = 0, false, false
+	d.running.set(next)
 	unlock(&d.mu)
 	if next != nil {
 		runqput(getg().m.p.ptr(), next, false)
@@ -292,37 +306,40 @@ func (b *synctestBubble) gyrePass(gp *g) {
 	goready(wake, 0)
 }
 
-// choose returns the place in the queue of the goroutine that runs after gp. If none is listed, it returns otherwise.
-func (d *gyreSched) choose(gp *g, otherwise int) int {
-	board := gyre.board
-	if board.given == 0 {
-		if i := d.owner(); i >= 0 {
+// pickNext returns the queue index of the goroutine that runs after gp. With a seed the choice is random. In a
+// replay it is the goroutine listed for gp's current operation, or fallback if none is listed or that one is not
+// runnable.
+func (d *gyreSched) pickNext(gp *g, fallback int) int {
+	shared := gyre.shared
+	if shared.replay == 0 {
+		if i := d.likelyLockHolder(); i >= 0 {
 			return i
 		}
-		if otherwise == 0 && board.modes&gyreRarely != 0 && d.random.draw()>>32 >= board.chance {
+		if fallback == 0 && shared.modes&gyreModeFIFO != 0 && d.random.next()>>32 >= shared.preemptProb {
 			return 0
 		}
 		return d.random.below(d.n)
 	}
-	next := gyreListed(board, gp)
+	next := gyreLookupSwitch(shared, gp)
 	for i := 0; next > 0 && i < d.n; i++ {
 		if d.at(i).gyreID == next {
 			return i
 		}
 	}
-	return otherwise
+	return fallback
 }
 
-// gyreListed returns the goroutine that is listed to run after the present operation of gp, or 0.
-func gyreListed(board *gyreBoard, gp *g) uint32 {
-	from, to := uint64(0), board.listed
+// gyreLookupSwitch returns the next field of the switch that the replayed schedule lists for gp's current
+// operation, or 0 if there is none. The list is sorted, so this is a binary search.
+func gyreLookupSwitch(shared *gyreSharedMem, gp *g) uint32 {
+	from, to := uint64(0), shared.listLen
 	for from < to {
 		i := (from + to) / 2
-		s := &board.list[i]
+		s := &shared.list[i]
 		switch {
-		case s.goroutine == gp.gyreID && s.operation == gp.gyreOperation:
+		case s.goroutine == gp.gyreID && s.operation == gp.gyreOps:
 			return s.next
-		case s.goroutine < gp.gyreID || s.goroutine == gp.gyreID && s.operation < gp.gyreOperation:
+		case s.goroutine < gp.gyreID || s.goroutine == gp.gyreID && s.operation < gp.gyreOps:
 			from = i + 1
 		default:
 			to = i
@@ -331,14 +348,15 @@ func gyreListed(board *gyreBoard, gp *g) uint32 {
 	return 0
 }
 
-// gyreRecord records a switch.
-func gyreRecord(gp, next, instead *g) {
-	board := gyre.board
-	if board.made < gyreListMax {
-		board.record[board.made] = gyreSwitch{gp.gyreID, gp.gyreOperation, next.gyreID, instead.gyreID}
+// gyreRecordSwitch records that next runs after gp, where the default schedule would have run instead. A replay
+// also describes both goroutines for the failure report.
+func gyreRecordSwitch(gp, next, instead *g) {
+	shared := gyre.shared
+	if shared.recordLen < gyreListMax {
+		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, next.gyreID, instead.gyreID}
 	}
-	board.made++
-	if board.given != 0 && board.asks == 0 {
-		gyreDescribe(gp, next)
+	shared.recordLen++
+	if shared.replay != 0 && shared.driverFD == 0 {
+		gyreDescribeSwitch(gp, next)
 	}
 }

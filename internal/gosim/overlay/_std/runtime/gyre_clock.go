@@ -2,116 +2,120 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// The clock of a played program. Time passes when no goroutine can run, until the next timer is due. But on no machine
-// does it stand still meanwhile: it takes some nanoseconds to look at the clock, or to ask the system for something.
-// The bubbles of synctest have an exact clock, which tests rely on.
+// This file implements virtual time for whole programs. Time jumps to the next timer when no goroutine is runnable. But
+// programs assume that it never stands still, so reading the clock and making a system call also take a little time.
+// Bubbles that a test opens itself keep the exact clock of synctest, which tests rely on.
 
-// gyreFormer reports whether the process repeats what an earlier release has stored. Time stood still then while the
-// programs of simulated hosts ran.
-func gyreFormer() bool { return gyre.board.modes&gyreClock == 0 }
+// gyreLegacy reports whether the process replays a failure that an earlier release of Gyre saved. The behaviour of
+// that release must then be kept, above all its clock, which stood still while a simulated host's program ran.
+func gyreLegacy() bool { return gyre.shared.modes&gyreModeClock == 0 }
 
-// gyreFrozen reports whether time passes only when no goroutine can run.
-func gyreFrozen() bool { return gyreFormer() && !gyreAlone() }
+// gyreClockFrozen reports whether virtual time advances only when no goroutine is runnable.
+func gyreClockFrozen() bool { return gyreLegacy() && !gyreStandalone() }
 
-// gyreJitter returns a small number, which the seed decides for each moment of the run.
+// gyreJitter returns a number in [0, span) that depends only on the seed and the virtual time. It consumes no
+// random stream.
 func gyreJitter(span uint64) int64 {
 	moment := gyreClockNow()
-	if !gyreFormer() {
-		moment -= gyreDate() // the same on every day
+	if !gyreLegacy() {
+		moment -= gyreRunStart() // make it independent of the start date
 	}
-	return int64(gyreMix(gyre.board.seed^uint64(moment)) % span)
+	return int64(gyreMix(gyre.shared.seed^uint64(moment)) % span)
 }
 
-// gyreTick lets a little time pass whenever the program looks at the clock. The simulator does not hear of it. So what
-// the program of a simulated host is ahead never shrinks, or a second would seem shorter to it, and hardly grows, or
-// the clocks of the hosts would drift apart.
+// gyreTick advances virtual time by some nanoseconds whenever a whole program reads the clock. The simulator is
+// not told, so a simulated host's program gets ahead of it by gyreHost.lead. That lead never shrinks, or a second
+// would seem short to the program, and it grows ever more slowly, or the hosts' clocks would drift apart.
 func gyreTick() {
 	b := getg().bubble
 	switch {
-	case b == nil || b != gyreHost.bubble || gyreFrozen():
-	case gyreEach(): // as little as possible, since other orders have other times then
+	case b == nil || b != gyreHost.bubble || gyreClockFrozen():
+	case gyreExhaustive(): // as little as possible, because it makes the time depend on the interleaving
 		b.now++
-	case gyreAlone():
+	case gyreStandalone():
 		b.now += 20 + gyreJitter(200)
 	default:
 		const part = 16
-		most := 1000 + int64(gyre.board.seed>>32%1000) // nanoseconds; programs draw lots with the last digits
+		most := 1000 + int64(gyre.shared.seed>>32%1000) // nanoseconds; programs use the last digits as random numbers
 		tick := 1 + gyreJitter(2) + max(0, most-gyreHost.lead)/part
 		gyreHost.lead += tick
 		b.now += tick
 	}
 }
 
-// gyreDue returns when the simulator wakes the program for a timer; 0 is none. No machine wakes up at once. Otherwise
-// others could see that a second is shorter here, by what the program got ahead meanwhile.
-func gyreDue(timer int64) int64 {
+// gyreWakeTime converts a timer's deadline to the simulator's time at which the program must be woken; 0 stays 0.
+// It adds a small latency. Without it other hosts could observe a sleep that is too short by the lead gained
+// meanwhile.
+func gyreWakeTime(timer int64) int64 {
 	const late = 5000 // nanoseconds
-	if timer == 0 || gyreFormer() {
+	if timer == 0 || gyreLegacy() {
 		return timer
 	}
 	return timer - gyreHost.lead + late
 }
 
-// gyreStamps reports whether the files that the program changes get its own time.
+// gyreVirtualMtimes reports whether files that the program modifies get virtual timestamps.
 //
-//go:linkname gyreStamps
+//go:linkname gyreVirtualMtimes
 //go:nosplit
-func gyreStamps() bool {
-	return gyreHost.wire != nil && (gyre.board.alone == 0 || gyre.board.modes&gyreClock != 0)
+func gyreVirtualMtimes() bool {
+	return gyreHost.wire != nil && (gyre.shared.startTime == 0 || gyre.shared.modes&gyreModeClock != 0)
 }
 
-// gyreServed lets the time pass that a system call took.
+// gyreChargeSyscall charges the duration of a system call to virtual time, except in a legacy replay.
 //
-//go:linkname gyreServed
-func gyreServed(ns int64) {
-	if !gyreFormer() {
-		gyreTook(ns)
+//go:linkname gyreChargeSyscall
+func gyreChargeSyscall(ns int64) {
+	if !gyreLegacy() {
+		gyreChargeTime(ns)
 	}
 }
 
-// gyreTook lets the time pass that something took for which the program does not wait otherwise. The program of a
-// simulated host sleeps now and then instead.
+// gyreChargeTime charges ns of virtual time for work during which the program does not block. A standalone program
+// advances its clock at once. A simulated host's program must stay in step with the simulator, so it accumulates
+// the time and sleeps when enough is owed.
 //
-//go:linkname gyreTook
-func gyreTook(ns int64) {
-	const nap = 100_000 // nanoseconds
+//go:linkname gyreChargeTime
+func gyreChargeTime(ns int64) {
+	const minSleep = 100_000 // nanoseconds
 	switch h, gp := &gyreHost, getg(); {
-	case !gyreHosted() || gyreFrozen():
-	case gyreAlone():
+	case !gyreWholeProgram() || gyreClockFrozen():
+	case gyreStandalone():
 		h.bubble.now += ns
 	default:
-		h.owes += ns
-		if h.owes >= nap && gyreHolds(gp) && gp.gyreOurs == 0 {
-			ns, h.owes = h.owes, 0
+		h.owed += ns
+		if h.owed >= minSleep && gyreCanPreempt(gp) && gp.gyreCritical == 0 {
+			ns, h.owed = h.owed, 0
 			timeSleep(ns)
 		}
 	}
 }
 
-// gyreLate returns how late a timer fires if the machine was idle. No machine wakes up at once, and tests rely on it:
-// what another goroutine does when a sleep begins is older than the sleep when that ends.
-func gyreLate() int64 {
+// gyreWakeLatency returns how late a timer fires in an idle process. No real machine wakes instantly, and tests
+// rely on that: when a sleep ends, what another goroutine did at its start is older than the sleep's duration.
+func gyreWakeLatency() int64 {
 	const least, span = 20_000, 60_000 // nanoseconds
-	if gyreEach() {
+	if gyreExhaustive() {
 		return least
 	}
 	return least + gyreJitter(span)
 }
 
-// gyreWorked lets a little time pass at each turn, and gives the turn to the root if a timer is due. Some tests work
-// until a time is over: then nobody is ever idle.
-func (b *synctestBubble) gyreWorked(gp *g) bool {
-	const turn = 1000 // nanoseconds
+// gyreChargeSwitch advances a standalone program's virtual time by a microsecond at each context switch. If a
+// timer is then due while goroutines are runnable, it hands the run token to the root, which fires the timer, and
+// returns true. Otherwise a test that keeps working until a deadline would never end, since it is never idle.
+func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
+	const switchCost = 1000 // nanoseconds
 	d := &b.gyre
-	if !gyreAlone() || b != gyreHost.bubble || gp == b.root || gyreEach() {
+	if !gyreStandalone() || b != gyreHost.bubble || gp == b.root || gyreExhaustive() {
 		return false
 	}
-	b.now += turn
+	b.now += switchCost
 	if due := b.timers.wakeTime(); d.n == 0 || due == 0 || due > b.now {
 		return false
 	}
 	lock(&d.mu)
-	d.next, d.woken, d.turn = 0, false, 0
+	d.preemptTo, d.externalWake, d.running = 0, false, 0
 	unlock(&d.mu)
 	lock(&b.mu)
 	b.active++
@@ -120,10 +124,11 @@ func (b *synctestBubble) gyreWorked(gp *g) bool {
 	return true
 }
 
-// gyreWall returns the time for time.Now. The clock on the wall may be wrong; the monotonic one is not.
-func gyreWall() (sec int64, nsec int32, mono int64) {
+// gyreWallClock implements time.Now for a whole program. Clock skew affects only the wall clock, not the monotonic
+// one.
+func gyreWallClock() (sec int64, nsec int32, mono int64) {
 	gyreTick()
 	now := gyreHost.bubble.now
-	wall := now + gyreHost.wire.ahead
+	wall := now + gyreHost.wire.skew
 	return wall / 1e9, int32(wall % 1e9), now
 }

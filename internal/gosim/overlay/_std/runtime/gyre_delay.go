@@ -1,92 +1,96 @@
 package runtime
 
-// A busy machine holds goroutines up, and may stand still for a moment. Some seeds play that. In a list of switches,
-// such a delay has the place of the goroutine that runs next: one of these bits, and how long it takes.
+// Some seeds inject the scheduling delays of a busy machine. A schedule stores a delay in gyreSwitch.next, as these
+// bits and a duration.
 const (
-	gyreHold  = 1 << 31 // the goroutine is held up, while others go on
-	gyreStall = 1 << 30 // with gyreHold: all are
-	gyreDelay = 1<<30 - 1
+	gyreDelayBit  = 1 << 31   // the goroutine is delayed while the others keep running
+	gyrePauseBit  = 1 << 30   // in addition to the previous bit: the whole process is paused
+	gyreDelayMask = 1<<30 - 1 // the duration, in microseconds
 )
 
-// gyreDelayed delays a goroutine if the list or the seed says so.
-func gyreDelayed(gp *g) bool {
-	board := gyre.board
-	what := uint32(0)
-	if board.given != 0 {
-		what = gyreListed(board, gp)
-	} else if board.modes&(gyreHeld|gyreSlow) != 0 {
-		what = gyreMishap(gp)
+// gyreMaybeDelay injects a scheduling delay at gp's current operation if the replayed schedule or the seed calls
+// for one, and reports whether it did. The delay is recorded and hashed like a switch. Either gp sleeps, or
+// virtual time jumps as if the whole process had been paused.
+func gyreMaybeDelay(gp *g) bool {
+	shared := gyre.shared
+	delay := uint32(0)
+	if shared.replay != 0 {
+		delay = gyreLookupSwitch(shared, gp)
+	} else if shared.modes&(gyreModeDelay|gyreModePause) != 0 {
+		delay = gyrePickDelay(gp)
 	}
-	if what&gyreHold == 0 {
+	if delay&gyreDelayBit == 0 {
 		return false
 	}
-	if board.made < gyreListMax {
-		board.record[board.made] = gyreSwitch{gp.gyreID, gp.gyreOperation, what, 0}
+	if shared.recordLen < gyreListMax {
+		shared.record[shared.recordLen] = gyreSwitch{gp.gyreID, gp.gyreOps, delay, 0}
 	}
-	board.made++
-	if board.given != 0 {
-		systemstack(func() { gyreDescribe(gp, gp) })
+	shared.recordLen++
+	if shared.replay != 0 {
+		systemstack(func() { gyreDescribeSwitch(gp, gp) })
 	}
-	board.schedule = gyreMix(board.schedule ^ uint64(what))
-	if took := int64(what&gyreDelay) * 1000; what&gyreStall == 0 {
-		gyreHost.sleep(took)
+	shared.hash = gyreMix(shared.hash ^ uint64(delay))
+	if ns := int64(delay&gyreDelayMask) * 1000; delay&gyrePauseBit == 0 {
+		gyreHost.sleep(ns)
 	} else {
-		gp.bubble.now += took
-		mcall(gosched_m) // timers that are due come first
+		gp.bubble.now += ns
+		mcall(gosched_m) // let the timers that are now due fire first
 	}
 	return true
 }
 
-// gyreMishap draws a delay, or 0. It depends on the operation, not on the order. Whoever starts the test is not
+// gyrePickDelay returns the encoded delay for gp's current operation, or 0 for none. It hashes the seed, the
+// goroutine and the operation, so it consumes no random stream. Goroutine 1, which starts the test, is never
 // delayed.
-func gyreMishap(gp *g) uint32 {
+func gyrePickDelay(gp *g) uint32 {
 	const (
-		most    = 3  // in a run: tests have timeouts
-		longest = 14 // up to 16 ms
+		maxDelays = 3  // per run, because tests have timeouts
+		longest   = 14 // up to 16 ms
 	)
-	board, d := gyre.board, &gp.bubble.gyre
-	rare := [...]uint64{4, 32, 512}[board.seed/5%3]
-	if gp.gyreOperation == 1 { // many tests expect that a new goroutine has begun
-		rare = 4
+	shared, d := gyre.shared, &gp.bubble.gyre
+	oneIn := [...]uint64{4, 32, 512}[shared.seed/5%3]
+	if gp.gyreOps == 1 { // many tests assume that a new goroutine has already started
+		oneIn = 4
 	}
-	z := gyreMix(board.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOperation))
-	if board.modes&gyreHeld != 0 && board.seed%3 != 2 {
-		return gyreLag(gp, z)
+	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
+	if shared.modes&gyreModeDelay != 0 && shared.seed%3 != 2 {
+		return gyrePickLag(gp, hash)
 	}
-	if z%rare != 0 || d.delays == most || gp.gyreID == 1 {
+	if hash%oneIn != 0 || d.delays == maxDelays || gp.gyreID == 1 {
 		return 0
 	}
 	d.delays++
-	span := uint32(1) << (z >> 32 % longest)
-	what := gyreHold | span + uint32(z>>48)%span
-	if board.modes&gyreHeld == 0 || board.modes&gyreSlow != 0 && z>>16&1 == 0 {
-		what |= gyreStall
+	span := uint32(1) << (hash >> 32 % longest)
+	delay := gyreDelayBit | span + uint32(hash>>48)%span
+	if shared.modes&gyreModeDelay == 0 || shared.modes&gyreModePause != 0 && hash>>16&1 == 0 {
+		delay |= gyrePauseBit
 	}
-	return what
+	return delay
 }
 
-// gyreLag draws a delay for a goroutine that gets little of the processor: it is held up again and again. Many tests
-// are flaky because the goroutine that checks comes too late, or because another one does.
-func gyreLag(gp *g, z uint64) uint32 {
+// gyrePickLag returns an encoded delay, or 0, for seeds that starve some goroutines of CPU time by delaying them
+// repeatedly. Even seeds starve the goroutines that package testing started, odd seeds about half of the others:
+// many tests are flaky because either the checking goroutine or a worker is late.
+func gyrePickLag(gp *g, hash uint64) uint32 {
 	const (
-		free  = 32_000_000 // nanoseconds that all of them may lose,
-		share = 4          // and a part of the time of the test
-		least = 4          // from 16 microseconds
-		spans = 9          // up to 8 ms
+		budget = 32_000_000 // the total lag may reach this many nanoseconds
+		share  = 4          // plus this fraction of the test's virtual time
+		least  = 4          // from 16 microseconds
+		spans  = 9          // up to 8 ms
 	)
-	seed, b := gyre.board.seed, gp.bubble
-	d, rare := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
-	if gp.gyreID == 1 || z%rare != 0 || d.lost > free+(b.now-d.begun)/share {
+	seed, b := gyre.shared.seed, gp.bubble
+	d, oneIn := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
+	if gp.gyreID == 1 || hash%oneIn != 0 || d.totalLag > budget+(b.now-d.testStart)/share {
 		return 0
 	}
-	const by = "testing."
-	test := funcname(findfunc(gp.startpc))
-	if tests := len(test) > len(by) && test[:len(by)] == by; tests != (seed%2 == 0) ||
-		!tests && gyreMix(seed^uint64(gp.gyreID))&1 != 0 {
+	const prefix = "testing."
+	entry := funcname(findfunc(gp.startpc))
+	if isTest := len(entry) > len(prefix) && entry[:len(prefix)] == prefix; isTest != (seed%2 == 0) ||
+		!isTest && gyreMix(seed^uint64(gp.gyreID))&1 != 0 {
 		return 0
 	}
-	span := uint32(1) << (least + z>>32%spans)
-	took := span + uint32(z>>48)%span
-	d.lost += int64(took) * 1000
-	return gyreHold | took
+	span := uint32(1) << (least + hash>>32%spans)
+	micros := span + uint32(hash>>48)%span
+	d.totalLag += int64(micros) * 1000
+	return gyreDelayBit | micros
 }

@@ -2,84 +2,89 @@ package runtime
 
 import "unsafe"
 
-// gyreDescribe writes a line about a switch: the goroutine that stopped, and the one that runs next. Five columns
-// describe each: its number in the schedule, its number in stacks, the place that started it, and the functions it is
-// in with the places there, the innermost first. The last two are empty if the goroutine has ended or not begun.
-func gyreDescribe(stopped, next *g) {
-	gyreGoroutine(stopped)
+// gyreDescribeSwitch appends a line to the log about the goroutine that stopped and the one that runs next.
+// Failure reports are built from these lines.
+func gyreDescribeSwitch(stopped, next *g) {
+	gyreDescribeGoroutine(stopped)
 	gyreWrite("\t")
-	gyreGoroutine(next)
+	gyreDescribeGoroutine(next)
 	gyreWrite("\n")
 }
 
-func gyreGoroutine(gp *g) {
+// gyreDescribeGoroutine writes five tab-separated columns about gp: its ID in the schedule, its ID in stack
+// traces, the position of its go statement, the functions on its stack and the positions in them, innermost first.
+// The last two are empty if gp has exited or not yet started.
+func gyreDescribeGoroutine(gp *g) {
 	n, frames := 0, &gyre.frames
-	if readgstatus(gp)&^_Gscan != _Gdead && gp.sched.pc != gp.startpc { // it has begun, and not ended
-		n = gyreWhere(gp, gyreFramesMax)
+	if readgstatus(gp)&^_Gscan != _Gdead && gp.sched.pc != gp.startpc { // started and not yet exited
+		n = gyreUserFrames(gp, gyreFramesMax)
 	}
-	gyreNumber(uint64(gp.gyreID))
+	gyreWriteUint(uint64(gp.gyreID))
 	gyreWrite("\t")
-	gyreNumber(gp.goid)
+	gyreWriteUint(gp.goid)
 	gyreWrite("\t")
-	gyrePlace(gp.gyreFrom)
+	gyreWritePos(gp.gyreCreatedAt)
 	gyreWrite("\t")
 	for i := range n {
-		gyreWrite(gyreComma[:min(i, 1)])
+		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWrite(frames[i].function.text())
 	}
 	gyreWrite("\t")
 	for i := range n {
-		gyreWrite(gyreComma[:min(i, 1)])
-		gyrePlace(frames[i])
+		gyreWrite(gyreFrameSep[:min(i, 1)])
+		gyreWritePos(frames[i])
 	}
 }
 
 const (
-	gyreFramesMax = 16   // of a stack that are described
-	gyreComma     = "\v" // between them
+	gyreFramesMax = 16   // the number of stack frames that are described
+	gyreFrameSep  = "\v" // separates them
 )
 
-func gyrePlace(f gyreFrame) {
+// gyreWritePos writes the frame's position as file:line, if it is known.
+func gyreWritePos(f gyreFrame) {
 	if f.line > 0 {
 		gyreWrite(f.file.text())
 		gyreWrite(":")
-		gyreNumber(uint64(f.line))
+		gyreWriteUint(uint64(f.line))
 	}
 }
 
-// gyreFrame is a place in the source code of the program.
+// gyreFrame is a position in the program's source code.
 type gyreFrame struct {
-	function, file gyreName
+	function, file gyreStaticString
 	line           int
 }
 
-// gyreName is a string of the program's symbol table. The scheduler may not write strings, which could be on the heap.
-type gyreName struct {
+// gyreStaticString refers to a string in the program's symbol table without a pointer. The scheduler runs where
+// write barriers are forbidden, so it cannot store ordinary strings.
+type gyreStaticString struct {
 	data uintptr
 	size int
 }
 
-func gyreConstant(s string) gyreName {
-	return gyreName{uintptr(unsafe.Pointer(unsafe.StringData(s))), len(s)}
+func gyreStatic(s string) gyreStaticString {
+	return gyreStaticString{uintptr(unsafe.Pointer(unsafe.StringData(s))), len(s)}
 }
 
-func (n gyreName) text() string {
+func (n gyreStaticString) text() string {
 	s := stringStruct{unsafe.Pointer(n.data), n.size} // unsafe.String may panic, which is not allowed here
 	return *(*string)(unsafe.Pointer(&s))
 }
 
-// gyreWhere tells where a goroutine is: gyre.frames are the functions that do not belong to the packages it waits in,
-// the innermost first. It returns how many there are, up to most.
-func gyreWhere(gp *g, most int) (n int) {
+// gyreUserFrames unwinds gp's stack into gyre.frames, innermost first, and returns the number of frames, at most
+// limit. It skips frames of the runtime and of the synchronisation packages, so that reports point at the user's
+// code.
+func gyreUserFrames(gp *g, limit int) (n int) {
 	var u unwinder
 	for u.init(gp, unwindSilentErrors); u.valid(); u.next() {
 		iu, frame := newInlineUnwinder(u.frame.fn, u.symPC())
 		for ; frame.valid(); frame = iu.next(frame) {
-			if name := iu.srcFunc(frame).name(); !gyreLibrary(name) {
+			if name := iu.srcFunc(frame).name(); !gyreIsInternalFunc(name) {
 				file, line := iu.fileLine(frame)
-				gyre.frames[n] = gyreFrame{gyreConstant(name), gyreConstant(file), line}
+				gyre.frames[n] = gyreFrame{gyreStatic(name), gyreStatic(file), line}
 				n++
-				if n == most {
+				if n == limit {
 					return n
 				}
 			}
@@ -88,8 +93,8 @@ func gyreWhere(gp *g, most int) (n int) {
 	return n
 }
 
-// gyreLibrary reports whether a function belongs to the packages that a program waits in.
-func gyreLibrary(name string) bool {
+// gyreIsInternalFunc reports whether the named function belongs to a package whose frames are left out of reports.
+func gyreIsInternalFunc(name string) bool {
 	for _, p := range [...]string{"runtime.", "internal/", "sync.", "sync/", "time.", "context.", "testing.", "testing/"} {
 		if len(name) > len(p) && name[:len(p)] == p {
 			return true
@@ -98,19 +103,22 @@ func gyreLibrary(name string) bool {
 	return false
 }
 
-func gyreNumber(n uint64) {
+// gyreWriteUint writes n in decimal, without allocating.
+func gyreWriteUint(n uint64) {
 	if n > 9 {
-		gyreNumber(n / 10)
+		gyreWriteUint(n / 10)
 	}
 	gyreWrite("0123456789"[n%10:][:1])
 }
 
+// gyreWrite appends s to the log, or to the trace while a trace line is being written. What does not fit is
+// dropped.
 func gyreWrite(s string) {
-	b := gyre.board
-	if gyre.telling {
-		b.told += uint64(copy(b.story[b.told:], s))
+	b := gyre.shared
+	if gyre.tracing {
+		b.traceLen += uint64(copy(b.trace[b.traceLen:], s))
 		return
 	}
-	n := copy(b.words[b.text:len(b.words)-gyreNotes], s)
-	b.text += uint64(n)
+	n := copy(b.log[b.logLen:len(b.log)-gyreNotesMax], s)
+	b.logLen += uint64(n)
 }

@@ -5,97 +5,102 @@ import (
 	"unsafe"
 )
 
-// The disk of a played program. Its system calls reach real files; the simulator says what is wrong with the disk, and
-// keeps a journal of what was done to it, if the host may lose its power.
+// This file is the runtime's part of the simulated disk; package syscall has the rest. System calls reach real files.
+// The simulator injects disk faults and, if the host may lose power, keeps a journal of all modifications.
 
-// gyreFaults returns what is wrong with the disk: see overlay.DiskFault.
+// gyreDiskFaults returns the disk faults that are currently injected, see overlay.DiskFault.
 //
-//go:linkname gyreFaults
+//go:linkname gyreDiskFaults
 //go:nosplit
-func gyreFaults() uint64 {
+func gyreDiskFaults() uint64 {
 	if gyreHost.wire == nil {
 		return 0
 	}
 	return gyreHost.wire.faults
 }
 
-// gyreWatched reports whether the simulator keeps a journal of the disk.
+// gyreJournaling reports whether the simulator keeps a journal of the disk.
 //
-//go:linkname gyreWatched
+//go:linkname gyreJournaling
 //go:nosplit
-func gyreWatched() bool { return gyreHost.wire != nil && gyreHost.wire.syncs != 0 }
+func gyreJournaling() bool { return gyreHost.wire != nil && gyreHost.wire.journal != 0 }
 
-// gyreWrote tells the simulator that n bytes were written to a file. They may be on the stack, which must not move.
+// gyreJournalWrite tells the simulator that the n bytes at p were written to a file at the given offset, in
+// records of at most 1 MB. p may point into the goroutine's stack, so the copy runs on the system stack, where
+// that cannot move.
 //
-//go:linkname gyreWrote
+//go:linkname gyreJournalWrite
 //go:nosplit
-func gyreWrote(inode uint64, at int64, p, n uintptr) {
-	const wrote, most = 20, 1 << 20 // overlay.Wrote
+func gyreJournalWrite(inode uint64, offset int64, p, n uintptr) {
+	const wrote, maxChunk = 20, 1 << 20 // overlay.Wrote
 	systemstack(func() {
 		for n > 0 {
-			part := min(n, most)
-			body := gyreRoom(wrote, inode, 8+uint64(part))
-			byteorder.LEPutUint64(body, uint64(at))
-			memmove(unsafe.Pointer(&body[8]), unsafe.Pointer(p), part)
-			gyreHost.wire.sent += gyreHeader + 8 + uint64(part)
-			p, n, at = p+part, n-part, at+int64(part)
+			chunk := min(n, maxChunk)
+			body := gyreReserveRecord(wrote, inode, 8+uint64(chunk))
+			byteorder.LEPutUint64(body, uint64(offset))
+			memmove(unsafe.Pointer(&body[8]), unsafe.Pointer(p), chunk)
+			gyreHost.wire.outLen += gyreHeaderSize + 8 + uint64(chunk)
+			p, n, offset = p+chunk, n-chunk, offset+int64(chunk)
 		}
-		gyreOperated()
+		gyreCountDiskOp()
 	})
 }
 
-// gyreOperated counts the operations on the disk. The power may fail in the middle of one.
+// gyreCountDiskOp counts a disk operation towards a pending power loss. If the power is to fail during this
+// operation, it tells the simulator and never returns.
 //
-//go:linkname gyreOperated
-func gyreOperated() {
-	const dark = 2 // in full
+//go:linkname gyreCountDiskOp
+func gyreCountDiskOp() {
+	const powerLost = 2 // a value of gyreWire.full
 	w := gyreHost.wire
-	if w.fuse == 0 {
+	if w.powerLossIn == 0 {
 		return
 	}
-	w.fuse--
-	if w.fuse == 0 {
-		w.full = dark
-		gyreWait() // for ever
+	w.powerLossIn--
+	if w.powerLossIn == 0 {
+		w.full = powerLost
+		gyreHandOff() // never returns: the simulator kills the process
 	}
 }
 
-// gyreSynced tells the simulator that what was done to a file or folder, or to all if inode is 0, is on the disk.
+// gyreJournalSync waits for the injected sync latency and then tells the simulator that a file or directory is
+// durable. Inode 0 stands for all files.
 //
-//go:linkname gyreSynced
-func gyreSynced(inode uint64) {
+//go:linkname gyreJournalSync
+func gyreJournalSync(inode uint64) {
 	const synced = 16 // overlay.Synced
-	if slow := gyreHost.wire.slow; slow > 0 {
+	if slow := gyreHost.wire.syncLatency; slow > 0 {
 		timeSleep(slow)
 	}
-	if gyreWatched() {
-		gyreOperated()
+	if gyreJournaling() {
+		gyreCountDiskOp()
 		gyreSend(synced, inode, nil)
 	}
 }
 
-// gyreChanged lets the simulator look at a file that was changed in a way that it does not know.
+// gyreJournalRescan has the simulator reread a file that was modified in a way that the journal cannot describe,
+// such as through mmap. It returns when the simulator has done so.
 //
-//go:linkname gyreChanged
-func gyreChanged(inode uint64) {
+//go:linkname gyreJournalRescan
+func gyreJournalRescan(inode uint64) {
 	const changed = 23 // overlay.Changed
 	gyreSend(changed, inode, nil)
 	gyreFlush()
 }
 
-// gyreClockNow returns the time on the host's clock, in nanoseconds since 1970.
+// gyreClockNow returns the host's virtual wall-clock time, in nanoseconds since 1970.
 //
 //go:linkname gyreClockNow
 //go:nosplit
-func gyreClockNow() int64 { return gyreHost.bubble.now + gyreHost.wire.ahead }
+func gyreClockNow() int64 { return gyreHost.bubble.now + gyreHost.wire.skew }
 
-// gyreScatter fills n bytes with numbers from the seed.
+// gyreFillRandom fills the n bytes at p from the running goroutine's random stream.
 //
-//go:linkname gyreScatter
+//go:linkname gyreFillRandom
 //go:nosplit
-func gyreScatter(p, n uintptr) {
+func gyreFillRandom(p, n uintptr) {
 	stream := &getg().gyreRandom
 	for i := range n {
-		*(*byte)(unsafe.Pointer(p + i)) = byte(stream.draw() >> 32)
+		*(*byte)(unsafe.Pointer(p + i)) = byte(stream.next() >> 32)
 	}
 }

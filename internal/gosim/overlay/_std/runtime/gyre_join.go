@@ -6,14 +6,14 @@ import (
 	"unsafe"
 )
 
-// A played program may start others. Each of them asks the simulator for a board and a wire of its own: it dials the
-// socket that the environment names. The connection is then the socket over which they take turns.
+// A simulated program may start others. Each child joins the simulation by connecting to the socket that GYRE_JOIN
+// names and receives its own gyreSharedMem and gyreWire. The connection then serves as its handoff socket.
 
-// gyreWires has the descriptors that a played program gets, or -1, and where the programs ask that it starts.
-var gyreWires struct {
-	wire, turns int32
-	join        string
-	joined      bool // it was started by another played program
+// gyreEnv holds what the environment says about the connection to the simulator.
+var gyreEnv struct {
+	wire, handoff int32  // the descriptors of the gyreWire and of the handoff socket, or -1
+	join          string // the path of the socket at which child processes join
+	joined        bool   // this process was started by another simulated program
 }
 
 const (
@@ -38,12 +38,14 @@ func gyreTakeEnv(name string) string {
 	return ""
 }
 
-// gyreJoin joins the simulator, and returns the descriptor of the board. Without a simulator the program must not run.
+// gyreJoin connects a child process to the simulator, waits to be admitted, and opens the two shared memory files
+// whose paths it receives. It returns the descriptor of the gyreSharedMem. If the simulator is gone it exits, because
+// the program must not run unsimulated.
 func gyreJoin() int32 {
 	const unix, packets, fdcwd, readWrite = 1, 5, -100, 2
-	for fd := range uintptr(3) { // what it gets from its parent: it must wait for that as for the network
+	for fd := range uintptr(3) { // inherited pipes must block only a goroutine, not the process
 		flags, _, err := linux.Syscall6(gyreCallFcntl, fd, gyreGetStatus, 0, 0, 0, 0)
-		if err == 0 && !gyreRegular(int32(fd)) {
+		if err == 0 && !gyreIsSeekable(int32(fd)) {
 			linux.Syscall6(gyreCallFcntl, fd, gyreSetStatus, flags|gyreNonblock, 0, 0, 0)
 		}
 	}
@@ -52,12 +54,12 @@ func gyreJoin() int32 {
 		path   [108]byte
 	}
 	address.family = unix
-	copy(address.path[:len(address.path)-1], gyreWires.join)
+	copy(address.path[:len(address.path)-1], gyreEnv.join)
 	s, _, err := linux.Syscall6(gyreCallSocket, unix, packets, 0, 0, 0, 0)
 	if err == 0 {
 		_, _, err = linux.Syscall6(gyreCallConnect, s, uintptr(unsafe.Pointer(&address)), unsafe.Sizeof(address), 0, 0, 0)
 	}
-	var paths [2][64]byte // of the board and the wire
+	var paths [2][64]byte // of the gyreSharedMem and the gyreWire
 	const size = int32(unsafe.Sizeof(paths))
 	if err != 0 || read(int32(s), noescape(unsafe.Pointer(&paths)), size) != size {
 		exit(3) // the simulator is gone
@@ -70,87 +72,92 @@ func gyreJoin() int32 {
 			exit(3)
 		}
 	}
-	gyreWires.turns, gyreWires.wire, gyreWires.joined = int32(s), int32(fds[1]), true
+	gyreEnv.handoff, gyreEnv.wire, gyreEnv.joined = int32(s), int32(fds[1]), true
 	return int32(fds[0])
 }
 
-// gyreRegular reports whether a descriptor is a regular file, which is always ready.
-func gyreRegular(fd int32) bool {
+// gyreIsSeekable reports whether fd can seek, as a regular file can. Such a descriptor is always ready.
+func gyreIsSeekable(fd int32) bool {
 	const seek, current = 8*goarch.IsAmd64 + 62*goarch.IsArm64, 1
 	_, _, err := linux.Syscall6(seek, uintptr(fd), 0, current, 0, 0, 0)
 	return err == 0
 }
 
-// gyreAsks sends a question to the simulator, and returns the answer.
+// gyreQuery sends a message to the simulator and waits for its reply.
 //
-//go:linkname gyreAsks
-func gyreAsks(kind uint32, conn uint64, body []byte) uint64 {
-	gyreHost.wire.child = 0
+//go:linkname gyreQuery
+func gyreQuery(kind uint32, conn uint64, body []byte) uint64 {
+	gyreHost.wire.reply = 0
 	gyreSend(kind, conn, body)
 	gyreFlush()
-	return gyreHost.wire.child
+	return gyreHost.wire.reply
 }
 
-// gyreJoinAt returns where programs join the simulator.
+// gyreJoinPath returns the path of the socket at which child processes join the simulation.
 //
-//go:linkname gyreJoinAt
-func gyreJoinAt() string { return gyreWires.join }
+//go:linkname gyreJoinPath
+func gyreJoinPath() string { return gyreEnv.join }
 
-// gyreOrdinal returns the number of the program on its host.
+// gyreProcIndex returns the index of this process among those of its simulated host.
 //
-//go:linkname gyreOrdinal
-func gyreOrdinal() uint64 {
+//go:linkname gyreProcIndex
+func gyreProcIndex() uint64 {
 	if gyreHost.wire == nil {
 		return 0
 	}
-	return gyreHost.wire.number
+	return gyreHost.wire.index
 }
 
-// gyreElder returns the number of the program that has started this one, or -1.
+// gyreParentIndex returns the index of the process that started this one, or -1.
 //
-//go:linkname gyreElder
-func gyreElder() int {
+//go:linkname gyreParentIndex
+func gyreParentIndex() int {
 	return int(gyreHost.wire.parent) - 1
 }
 
-// gyreFamily reports whether other programs run on the same host.
+// gyreHasSiblings reports whether other simulated processes run on the same host.
 //
-//go:linkname gyreFamily
-func gyreFamily() bool { return gyreHost.wire != nil && gyreHost.wire.family != 0 }
+//go:linkname gyreHasSiblings
+func gyreHasSiblings() bool { return gyreHost.wire != nil && gyreHost.wire.hasSiblings != 0 }
 
-// gyrePiped notes that the program did something that another one of its host may wait for.
+// gyreNotePipeIO notes I/O that may unblock another process of the same host, which the simulator then has to
+// wake.
 //
-//go:linkname gyrePiped
-func gyrePiped() {
-	if gyreHost.wire.family != 0 {
+//go:linkname gyreNotePipeIO
+func gyreNotePipeIO() {
+	if gyreHost.wire.hasSiblings != 0 {
 		gyreHost.wire.piped = 1
 	}
 }
 
-//go:linkname gyrePause
-func gyrePause(ns int64) { timeSleep(ns) }
+// gyreSleep is time.Sleep for packages that cannot import time.
+//
+//go:linkname gyreSleep
+func gyreSleep(ns int64) { timeSleep(ns) }
 
-// gyreTool is called when a program begins. Shells find it under the name sleep, which must keep the simulator's time.
-func gyreTool() {
-	if !gyreWires.joined || len(argslice) < 2 || argslice[0] != "sleep" {
+// gyreMaybeActAsSleep turns a child process that was started under the name "sleep" into sleep(1) on virtual time,
+// and then exits. Shell scripts find such a link first in their PATH; the real command would sleep in real time.
+// In any other process it does nothing.
+func gyreMaybeActAsSleep() {
+	if !gyreEnv.joined || len(argslice) < 2 || argslice[0] != "sleep" {
 		return
 	}
-	whole, part, scale, dot := int64(0), int64(0), int64(1_000_000_000), false
+	seconds, nanos, scale, dot := int64(0), int64(0), int64(1_000_000_000), false
 	for _, c := range []byte(argslice[1]) {
 		switch {
 		case c == '.':
 			dot = true
 		case c >= '0' && c <= '9' && dot:
 			scale /= 10
-			part += int64(c-'0') * scale
+			nanos += int64(c-'0') * scale
 		case c >= '0' && c <= '9':
-			whole = 10*whole + int64(c-'0')
+			seconds = 10*seconds + int64(c-'0')
 		case c == 'm':
-			whole, part = 60*whole, 60*part
+			seconds, nanos = 60*seconds, 60*nanos
 		case c == 'h':
-			whole, part = 3600*whole, 3600*part
+			seconds, nanos = 3600*seconds, 3600*nanos
 		}
 	}
-	timeSleep(whole*1_000_000_000 + part)
+	timeSleep(seconds*1_000_000_000 + nanos)
 	exit(0)
 }

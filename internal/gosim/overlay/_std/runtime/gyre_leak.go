@@ -1,47 +1,51 @@
 package runtime
 
-// gyreLeaked looks for goroutines that wait for ever: nothing that still runs can reach what they wait for. It prints
-// their stacks, and reports whether there are some.
-func gyreLeaked() bool {
-	const settle = 10_000_000_000 // nanoseconds: whoever only needs time goes on
-	waits, runs := gyreBlocked(_Gwaiting), gyreBlocked(_Grunnable)
-	if gyreWorking() {
-		waits = gyreHost.bubble.gyre.outside[gyreLock] > 0
+// gyreCheckLeaks prints the stacks of the goroutines that a finished test has leaked and reports whether there are
+// any. It first lets virtual time pass so that they can finish. A goroutine is leaked if the collector finds that
+// nothing runnable can reach what it waits for, or if it has waited very long for a lock.
+func gyreCheckLeaks() bool {
+	const settle = 10_000_000_000 // nanoseconds, for goroutines that only need time to finish
+	waits, runs := gyreAnyLeftBehind(_Gwaiting), gyreAnyLeftBehind(_Grunnable)
+	if gyreOnlyLockLeaks() {
+		waits = gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0
 	}
 	if !waits && !runs {
 		return false
 	}
 	ended := gyreHost.bubble.now
 	timeSleep(settle)
-	if !gyreBlocked(_Gwaiting) {
+	if !gyreAnyLeftBehind(_Gwaiting) {
 		return false
 	}
-	works := func(gp *g) bool { return gyreLeft(gp, _Gwaiting) && gp.gyreSince > ended+settle/2 }
-	if gyre.board.modes&gyreActive != 0 && gyreSome(works) {
-		gyreTell("these goroutines still work", works)
+	isActive := func(gp *g) bool { return gyreLeftBehind(gp, _Gwaiting) && gp.gyreBlockedAt > ended+settle/2 }
+	if gyre.shared.modes&gyreModeActiveLeaks != 0 && gyreAnyGoroutine(isActive) {
+		gyrePrintLeaks("these goroutines still work", isActive)
 		return true
 	}
-	if gyreHost.bubble.gyre.outside[gyreLock] > 0 { // it may only be held for long
+	if gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0 { // the lock may merely be held for a long time
 		timeSleep(5 * settle)
 	}
-	gyreOrdinary(true)
+	gyreSwapWaitReasons(true)
 	goroutineLeakGC()
-	lost := func(gp *g) bool { return gyreLeft(gp, _Gleaked) || gyreLeft(gp, _Gwaiting) && gyreShut(gp) }
-	leaks := gyreSome(lost)
-	if leaks {
-		gyreTell("nothing can wake these goroutines any more", lost)
+	isLeaked := func(gp *g) bool {
+		return gyreLeftBehind(gp, _Gleaked) || gyreLeftBehind(gp, _Gwaiting) && gyreStuckOnLock(gp)
 	}
-	gyreOrdinary(false)
+	leaks := gyreAnyGoroutine(isLeaked)
+	if leaks {
+		gyrePrintLeaks("nothing can wake these goroutines any more", isLeaked)
+	}
+	gyreSwapWaitReasons(false)
 	return leaks
 }
 
-// gyreTell prints the stacks of some goroutines that are left behind.
-func gyreTell(why string, which func(*g) bool) {
+// gyrePrintLeaks prints the stacks of the goroutines that match and marks them, so that later runs in this process
+// do not report them again.
+func gyrePrintLeaks(why string, match func(*g) bool) {
 	print("goroutine leak: the test has ended, but ", why, "\n")
 	systemstack(func() {
 		forEachG(func(gp *g) {
-			if which(gp) {
-				gp.gyreSince = gyreTold
+			if match(gp) {
+				gp.gyreBlockedAt = gyreLeakReported
 				print("\n")
 				goroutineheader(gp)
 				traceback(^uintptr(0), ^uintptr(0), 0, gp)
@@ -50,9 +54,10 @@ func gyreTell(why string, which func(*g) bool) {
 	})
 }
 
-// gyreOrdinary gives goroutines that wait for a channel of a bubble the reason of an ordinary one, or the other way
-// round: the collector looks for leaks among ordinary ones only.
-func gyreOrdinary(ordinary bool) {
+// gyreSwapWaitReasons replaces the synctest wait reasons of goroutines that are blocked on a bubble's channels
+// with the ordinary ones, or restores them if ordinary is false. The collector's leak detection considers only
+// ordinary reasons.
+func gyreSwapWaitReasons(ordinary bool) {
 	reasons := [...][2]waitReason{
 		{waitReasonSynctestChanReceive, waitReasonChanReceive}, {waitReasonSynctestChanSend, waitReasonChanSend},
 		{waitReasonSynctestSelect, waitReasonSelect},
@@ -76,32 +81,36 @@ func gyreOrdinary(ordinary bool) {
 	})
 }
 
-// gyreWorking reports whether the test always leaves workers behind. Then only who waits for a lock is a leak.
-func gyreWorking() bool { return gyre.board.modes&gyreWorkers != 0 }
+// gyreOnlyLockLeaks reports whether only goroutines that wait for a lock count as leaks. It is for tests that
+// always leave workers behind.
+func gyreOnlyLockLeaks() bool { return gyre.shared.modes&gyreModeLockLeaks != 0 }
 
-// gyreShut reports whether a goroutine has waited for a lock for long. If a variable of a package leads to the lock,
-// the collector believes that somebody may still release it.
-func gyreShut(gp *g) bool {
+// gyreStuckOnLock reports whether gp has waited very long for a lock. The collector misses this leak if the lock
+// is reachable from a package-level variable.
+func gyreStuckOnLock(gp *g) bool {
 	const long = 50_000_000_000 // nanoseconds
-	return gp.gyreWaits == gyreLock && gp.bubble.now-gp.gyreSince >= long
+	return gp.gyreWaitKind == gyreWaitLock && gp.bubble.now-gp.gyreBlockedAt >= long
 }
 
-const gyreTold = -1 // the gyreSince of a goroutine that an earlier run has left behind
+// gyreLeakReported is the gyreBlockedAt of a goroutine that has already been reported as leaked.
+const gyreLeakReported = -1
 
-// gyreBlocked reports whether the test has left a goroutine behind that is in a state.
-func gyreBlocked(status uint32) bool {
-	return gyreSome(func(gp *g) bool { return gyreLeft(gp, status) })
+// gyreAnyLeftBehind reports whether the test left behind a goroutine with the given status.
+func gyreAnyLeftBehind(status uint32) bool {
+	return gyreAnyGoroutine(func(gp *g) bool { return gyreLeftBehind(gp, status) })
 }
 
-func gyreSome(which func(*g) bool) (some bool) {
-	forEachG(func(gp *g) { some = some || which(gp) })
+func gyreAnyGoroutine(match func(*g) bool) (some bool) {
+	forEachG(func(gp *g) { some = some || match(gp) })
 	return some
 }
 
-func gyreLeft(gp *g, status uint32) bool {
-	if status == _Gleaked && gyreWorking() && gp.gyreWaits != gyreLock {
+// gyreLeftBehind reports whether gp has the given status, was started by the current run of the test and has not
+// been reported yet.
+func gyreLeftBehind(gp *g, status uint32) bool {
+	if status == _Gleaked && gyreOnlyLockLeaks() && gp.gyreWaitKind != gyreWaitLock {
 		return false
 	}
 	return gp.bubble != nil && gp.bubble == gyreHost.bubble && gp != gp.bubble.root && gp != gyreHost.signals.ptr() &&
-		gp.gyreID > gyreBegan.born && gp.gyreSince != gyreTold && readgstatus(gp)&^_Gscan == status
+		gp.gyreID > gyreBaseline.born && gp.gyreBlockedAt != gyreLeakReported && readgstatus(gp)&^_Gscan == status
 }

@@ -2,18 +2,18 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// What package net shares with the simulator, besides records.
+// This file gives package net access to the fields of the gyreWire that it needs besides messages.
 
-// gyreLeftover writes to the list of connections with data that nobody has read.
+// gyreSetUnread sets an entry in the shared list of connections that have unread data.
 //
-//go:linkname gyreLeftover
-func gyreLeftover(place int, conn uint64) {
+//go:linkname gyreSetUnread
+func gyreSetUnread(place int, conn uint64) {
 	if list := &gyreHost.wire.unread; place < len(list) {
 		list[place] = conn
 	}
 }
 
-// gyrePortsSkipped returns how many ports the system skips before it chooses the first.
+// gyrePortOffset returns the offset into the ephemeral port range at which this process starts.
 //
-//go:linkname gyrePortsSkipped
-func gyrePortsSkipped() int { return int(gyreHost.wire.port) }
+//go:linkname gyrePortOffset
+func gyrePortOffset() int { return int(gyreHost.wire.portOffset) }

@@ -7,43 +7,44 @@ import (
 	"unsafe"
 )
 
-// A whole program as one synctest bubble.
+// This file runs a whole program as one synctest bubble.
 //
-// The bubble opens before the first package is initialised. When none of its goroutines can run, the process tells the
-// simulator what it sends and when its next timer is due, and waits for the answer: what time it is, and what arrived.
+// The bubble opens before the first package is initialised. The program and the simulator run in lockstep: when no
+// goroutine is runnable, the process hands over its outgoing messages and its next timer's deadline, and blocks until
+// the simulator resumes it with the new virtual time and the messages that have arrived.
 
-// gyreWire is the memory that a played program shares with the simulator. What it sends is written here at once, so it
-// counts even if the program is killed before it waits again.
+// gyreWire is the memory that a simulated host's program shares with the simulator. Outgoing messages are written
+// here immediately, so they count even if the program is killed before its next handoff.
 //
-// Package overlay reads and writes the same words.
+// The layout must match the offsets in wire.go of package overlay.
 type gyreWire struct {
-	_      sys.NotInHeap
-	now    int64  // input: the time, in nanoseconds since 1970
-	ahead  int64  // input: how much later it is on the host's clock
-	signal uint64 // input: a signal, or 0
-	got    uint64 // input: the length of in
-	syncs  uint64 // input: 1 if the simulator keeps a journal of the disk
-	due    int64  // output: when the next timer is due, or 0
-	sent   uint64 // output: the length of out
-	full   uint64 // output: 1 if the program only waits for room in out, 2 if the power has failed
-	faults uint64 // input: what is wrong with the disk, see gyreFaults
-	slow   int64  // input: how long it takes to sync a file, in nanoseconds
-	until  int64  // input: only its own timers and what is in soon wake the program before then, unless it sends something
-	answer int64  // input: how long an answer takes, at least
-	coming uint64 // input: the length of soon
-	fuse   uint64 // input: the power fails in the middle of this operation on the disk from now on; 0 is none
-	family uint64 // input: 1 if the host runs several programs
-	piped  uint64 // output: 1 if the program may have done something that another one of its host waits for
-	number uint64 // input: of this program on its host, from 0
-	child  uint64 // input: the number of the program that it has just started, or 1 if a signal has found its program
-	parent uint64 // input: the number of the program that has started it, from 1; 0 is none
-	port   uint64 // input: the system begins so far behind its first port when it chooses one
-	silent uint64 // output: 1 if the program cannot have printed anything since it went on
-	_      [3]uint64
-	in     [gyreWireIn]byte
-	out    [gyreWireOut]byte
-	soon   [gyreWireSoon]byte // records of the kind Alone: what arrives at a later time is the body
-	unread [1 << 16]uint64    // output: connections with data that nobody has read, up to the first 0
+	_            sys.NotInHeap
+	now          int64  // in: the virtual time, in nanoseconds since 1970
+	skew         int64  // in: the offset of the host's wall clock from it
+	signal       uint64 // in: a signal to deliver, or 0
+	inLen        uint64 // in: the number of bytes in the array in
+	journal      uint64 // in: 1 if the simulator keeps a journal of the disk
+	due          int64  // out: when the next timer is due, or 0
+	outLen       uint64 // out: the number of bytes in the array out
+	full         uint64 // out: 1 if the program only waits for out to be drained, 2 if the power has failed
+	faults       uint64 // in: the injected disk faults, see gyreDiskFaults
+	syncLatency  int64  // in: how long it takes to sync a file, in nanoseconds
+	horizon      int64  // in: the program may run ahead until this time, see gyreRunAhead
+	minRoundTrip int64  // in: the minimum time until a message can be answered
+	soonLen      uint64 // in: the number of bytes in the array soon
+	powerLossIn  uint64 // in: the number of disk operations until the power fails, or 0 for never
+	hasSiblings  uint64 // in: 1 if the host runs several processes
+	piped        uint64 // out: 1 if the program may have unblocked another process of its host
+	index        uint64 // in: the index of this process on its host, from 0
+	reply        uint64 // in: the reply to gyreQuery
+	parent       uint64 // in: 1 plus the index of the parent process, or 0
+	portOffset   uint64 // in: the offset of the first ephemeral port
+	silent       uint64 // out: 1 if the program cannot have printed anything since it was resumed
+	_            [3]uint64
+	in           [gyreWireIn]byte
+	out          [gyreWireOut]byte
+	soon         [gyreWireSoon]byte // in: future messages, each wrapped in a record with its arrival time
+	unread       [1 << 16]uint64    // out: the connections that have unread data, terminated by 0
 }
 
 const (
@@ -51,39 +52,40 @@ const (
 	gyreWireOut  = 1 << 22
 	gyreWireSoon = 1 << 12
 
-	gyreHeader = 16 // length of a record without its body
+	gyreHeaderSize = 16 // length of a record without its body
 )
 
-// gyreHost is the state of a played program.
+// gyreHost is the state of a process that runs as one bubble.
 var gyreHost struct {
-	wire    *gyreWire // nil: the program is not played
-	bubble  *synctestBubble
-	told    uint64         // how much of out was sent before the present time
-	heard   uint64         // how much of soon has arrived
-	lead    int64          // how far the program is ahead of the simulator, see gyreTick
-	owes    int64          // the time that its system calls took, and that has not passed yet
-	turns   int32          // a socket: one byte says that the other side may go on
-	signals guintptr       // the goroutine that waits for signals
-	sleep   func(ns int64) // timeSleep, which the compiler does not let Gosched call: it may allocate memory
+	wire       *gyreWire // nil unless the process is a whole program
+	bubble     *synctestBubble
+	sentBefore uint64         // how much of wire.out was sent before the current virtual time
+	soonRead   uint64         // how much of wire.soon has been delivered
+	lead       int64          // how far the program's clock is ahead of the simulator's, see gyreTick
+	owed       int64          // time charged by gyreChargeTime that has not been slept yet
+	handoff    int32          // the socket on which one byte lets the other side run
+	signals    guintptr       // the goroutine that waits for signals
+	sleep      func(ns int64) // timeSleep, which may allocate, so the compiler does not let Gosched call it directly
 }
 
-// gyreReceive takes what arrived. Package net sets it.
+// gyreReceive delivers the records that have arrived from the simulator. Package net sets it.
 //
 //go:linkname gyreReceive
 var gyreReceive func(records []byte)
 
-// gyreYields is called before time passes. Package syscall sets it.
+// gyreIdleHook is called before virtual time jumps. Package syscall sets it.
 //
-//go:linkname gyreYields
-var gyreYields func()
+//go:linkname gyreIdleHook
+var gyreIdleHook func()
 
-// gyreHosted reports whether the process is a played program.
+// gyreWholeProgram reports whether the whole process is one bubble: a simulated host's program, or a standalone
+// one.
 //
-//go:linkname gyreHosted
-func gyreHosted() bool { return gyreHost.wire != nil }
+//go:linkname gyreWholeProgram
+func gyreWholeProgram() bool { return gyreHost.wire != nil }
 
-// gyreSimulated reports whether the sockets of the running goroutine are simulated: in a played program, and in the
-// bubbles of a played test.
+// gyreSimulated reports whether the running goroutine is in a deterministically scheduled bubble, where sockets
+// are simulated.
 //
 //go:linkname gyreSimulated
 func gyreSimulated() bool {
@@ -91,13 +93,15 @@ func gyreSimulated() bool {
 	return b != nil && b.gyre.on
 }
 
-// gyreProcess makes a played program one bubble. The caller is the main goroutine.
-func gyreProcess() {
+// gyreOpenProgramBubble puts the main goroutine into a new bubble and starts that bubble's root, if the process is
+// a simulated host's program or a standalone one. It runs before user packages are initialised, so all their
+// goroutines are in the bubble.
+func gyreOpenProgramBubble() {
 	var w *gyreWire
-	if fd := gyreWires.wire; fd >= 0 {
-		w = gyreShared(fd)
-	} else if gyreAlone() {
-		w = gyrePrivate()
+	if fd := gyreEnv.wire; fd >= 0 {
+		w = gyreMapWire(fd)
+	} else if gyreStandalone() {
+		w = gyrePrivateWire()
 	} else {
 		return
 	}
@@ -110,32 +114,34 @@ func gyreProcess() {
 		Gosched()
 	}
 	getg().bubble = b
-	gyreOpen(b)
-	if gyreAlone() { // so that a schedule can name the main goroutine
-		gyre.born++
-		getg().gyreID = gyre.born
+	gyreOpenBubble(b)
+	if gyreStandalone() { // so that a schedule can name the main goroutine
+		gyre.lastID++
+		getg().gyreID = gyre.lastID
 	}
 	gyreHost.wire, gyreHost.bubble = w, b
-	gyreMeasured()
-	gyreTool()
+	gyreResetMetrics()
+	gyreMaybeActAsSleep()
 }
 
-// gyreShared maps the memory that the program shares with its simulator.
-func gyreShared(fd int32) *gyreWire {
+// gyreMapWire maps the memory shared with the simulator and keeps child processes from inheriting the handoff
+// socket. overlay.Built searches binaries for the error message here, so that text must stay.
+func gyreMapWire(fd int32) *gyreWire {
 	const mapShared = 1
 	p, err := mmap(nil, unsafe.Sizeof(gyreWire{}), _PROT_READ|_PROT_WRITE, mapShared, fd, 0)
 	if err != 0 {
-		throw("gyre: cannot map the wire of version GYRE-VERSION") // package overlay puts it there
+		throw("gyre: cannot map the wire of version GYRE-VERSION") // package overlay substitutes the version
 	}
 	closefd(fd)
-	gyreHost.turns = gyreWires.turns
-	linux.Syscall6(gyreCallFcntl, uintptr(gyreHost.turns), gyreSetFlags, gyreCloseOnExec, 0, 0, 0)
+	gyreHost.handoff = gyreEnv.handoff
+	linux.Syscall6(gyreCallFcntl, uintptr(gyreHost.handoff), gyreSetFlags, gyreCloseOnExec, 0, 0, 0)
 	return (*gyreWire)(p)
 }
 
-// gyreThread lets the thread of a locked goroutine go on instead of this one. This one is idle before that, not soon
-// after: otherwise the next thread that is needed would be this one in some runs, and another or a new one in others.
-func gyreThread(next *m) {
+// gyreHandOffThread wakes next, the thread of a locked goroutine, and parks the current one. Unlike startlockedm
+// it marks the current thread idle first. Otherwise the two would race, and which thread is reused or created next
+// would differ between runs.
+func gyreHandOffThread(next *m) {
 	mp := getg().m
 	lock(&sched.lock)
 	mput(mp)
@@ -146,9 +152,10 @@ func gyreThread(next *m) {
 	mp.nextp = 0
 }
 
-// gyreEnded waits for threads that are about to end. The caller takes their memory for a new one.
-func gyreEnded() {
-	for busy := gyre.board != nil; busy; osyield() {
+// gyreAwaitExitingThreads waits until all exiting threads have left their stacks. The caller, allocm, then always
+// reuses that memory, so addresses do not depend on a race between threads.
+func gyreAwaitExitingThreads() {
+	for busy := gyre.shared != nil; busy; osyield() {
 		busy = false
 		lock(&sched.lock)
 		for mp := sched.freem; mp != nil; mp = mp.freelink {
@@ -159,9 +166,10 @@ func gyreEnded() {
 }
 
 // gyreEnvNumber reads a number from the environment; -1 if it is not set.
-func gyreEnvNumber(name string) int32 { return gyreToNumber(gogetenv(name)) }
+func gyreEnvNumber(name string) int32 { return gyreAtoi(gogetenv(name)) }
 
-func gyreToNumber(text string) int32 {
+// gyreAtoi parses a decimal number without checking it. It returns -1 for the empty string.
+func gyreAtoi(text string) int32 {
 	if text == "" {
 		return -1
 	}
@@ -172,7 +180,9 @@ func gyreToNumber(text string) int32 {
 	return n
 }
 
-// gyreRoot is the goroutine that runs when no other can.
+// gyreRoot is the root goroutine of a whole program's bubble, and is woken whenever no other goroutine is
+// runnable. It delivers real I/O if any is ready. Otherwise it advances virtual time, by itself or through the
+// simulator, and fires the timers that are due.
 func gyreRoot(b *synctestBubble) {
 	gp := getg()
 	gp.bubble = b
@@ -182,16 +192,16 @@ func gyreRoot(b *synctestBubble) {
 		lock(&b.mu)
 		b.active--
 		unlock(&b.mu)
-		if gyrePoll() {
+		if gyreWakeOneIO() {
 			continue
 		}
-		if gyreYields != nil {
-			gyreYields()
+		if gyreIdleHook != nil {
+			gyreIdleHook()
 		}
-		if gyreAlone() {
-			gyreIdle(b)
-		} else if due := b.timers.wakeTime(); (due == 0 || due > b.now) && !gyreAhead(due) {
-			gyreTurn(b, due)
+		if gyreStandalone() {
+			gyreAdvanceTime(b)
+		} else if due := b.timers.wakeTime(); (due == 0 || due > b.now) && !gyreRunAhead(due) {
+			gyreSyncWithSimulator(b, due)
 		}
 		systemstack(func() {
 			curg := gp.m.curg
@@ -202,139 +212,143 @@ func gyreRoot(b *synctestBubble) {
 	}
 }
 
-// gyreTurn tells the simulator when the next timer is due, and takes what it answers.
-func gyreTurn(b *synctestBubble, due int64) {
+// gyreSyncWithSimulator tells the simulator when the next timer is due and blocks until it is resumed. It then
+// adopts the new virtual time and delivers the signal and messages that have arrived.
+func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 	w := gyreHost.wire
-	w.due = gyreDue(due)
-	if !gyreCalls && gyreSeesAll() {
+	w.due = gyreWakeTime(due)
+	if !gyreMadeSyscall && gyreSeesAllSyscalls() {
 		w.silent = 1
 	}
-	gyreWait()
-	w.sent, b.now, gyreHost.heard, gyreCalls = 0, max(b.now, w.now+gyreHost.lead), 0, false
+	gyreHandOff()
+	w.outLen, b.now, gyreHost.soonRead, gyreMadeSyscall = 0, max(b.now, w.now+gyreHost.lead), 0, false
 	if w.signal != 0 {
-		gyreSignalled(uint32(w.signal))
+		gyreDeliverSignal(uint32(w.signal))
 	}
-	gyreShelled()
-	if w.got > 0 && gyreReceive != nil {
-		gyreReceive(w.in[:w.got])
+	gyreWakeForRealSignal()
+	if w.inLen > 0 && gyreReceive != nil {
+		gyreReceive(w.in[:w.inLen])
 	}
 }
 
-// gyreAhead lets time pass until the next timer is due or the next message arrives, if it is known that nothing else
-// wakes the program before. Otherwise it returns false. The simulator hears of it later: a record separates what is
-// sent before from what is sent after.
-func gyreAhead(due int64) bool {
-	const alone = 19     // overlay.Alone
-	const room = 1 << 11 // of out; if a program stayed away for longer, the simulator would take it for stuck
+// gyreRunAhead advances virtual time to the next timer or announced message without a handoff to the simulator,
+// and reports whether it could. That is safe before wire.horizon, up to which the simulator guarantees that
+// nothing else wakes the program; sending a message lowers the horizon to its earliest answer. A record marks the
+// jump, so that the simulator can later tell when each message was sent.
+func gyreRunAhead(due int64) bool {
+	const ranAhead = 19     // overlay.RanAhead
+	const maxSent = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
 	w, b := gyreHost.wire, gyreHost.bubble
-	if w.sent > gyreHost.told {
-		w.until = min(w.until, b.now-gyreHost.lead+w.answer)
+	if w.outLen > gyreHost.sentBefore {
+		w.horizon = min(w.horizon, b.now-gyreHost.lead+w.minRoundTrip)
 	}
-	due = gyreDue(due)
+	due = gyreWakeTime(due)
 	at := (due + 999) / 1000 * 1000 // the simulator counts microseconds
 	var message []byte
-	if gyreHost.heard < w.coming {
-		next := w.soon[gyreHost.heard:w.coming]
+	if gyreHost.soonRead < w.soonLen {
+		next := w.soon[gyreHost.soonRead:w.soonLen]
 		switch arrives := int64(byteorder.LEUint64(next[8:])); {
 		case due == 0 || arrives < at:
-			at, message = arrives, next[gyreHeader:][:byteorder.LEUint32(next[4:])]
+			at, message = arrives, next[gyreHeaderSize:][:byteorder.LEUint32(next[4:])]
 		case arrives == at: // the simulator decides which is first
 			at = 0
 		}
 	}
-	if at == 0 || at >= w.until || w.sent > room {
-		gyreHost.told = 0
+	if at == 0 || at >= w.horizon || w.outLen > maxSent {
+		gyreHost.sentBefore = 0
 		return false
 	}
 	var schedule [8]byte
-	byteorder.LEPutUint64(schedule[:], gyre.board.schedule)
-	gyreSend(alone, uint64(due), schedule[:])
-	gyreHost.told, b.now = w.sent, max(b.now, at+gyreHost.lead)
+	byteorder.LEPutUint64(schedule[:], gyre.shared.hash)
+	gyreSend(ranAhead, uint64(due), schedule[:])
+	gyreHost.sentBefore, b.now = w.outLen, max(b.now, at+gyreHost.lead)
 	if message != nil {
-		gyreHost.heard += gyreHeader + uint64(len(message))
+		gyreHost.soonRead += gyreHeaderSize + uint64(len(message))
 		gyreReceive(message)
 	}
 	return true
 }
 
-// gyreShow is called when the program prints something. For the simulator, a line is printed when it gets the turn. So
-// the program gives it the turn before time passes.
+// gyreNoteOutput is called when the program prints. The simulator timestamps output at the next handoff, so the
+// program must not run ahead before then.
 //
-//go:linkname gyreShow
+//go:linkname gyreNoteOutput
 //go:nosplit
-func gyreShow() {
+func gyreNoteOutput() {
 	if gyreHost.wire != nil {
-		gyreHost.wire.until, gyreCalls = 0, true
+		gyreHost.wire.horizon, gyreMadeSyscall = 0, true
 	}
 }
 
-// gyreWait lets the simulator go on, until it is the program's turn again. The scheduler does not hear of it, since
-// nothing else could run meanwhile.
-func gyreWait() {
+// gyreHandOff lets the simulator run and blocks until it resumes this process. It uses raw system calls that Go's
+// scheduler does not see, because no other goroutine may run meanwhile. It exits if the simulator is gone.
+func gyreHandOff() {
 	var turn byte
 	p := noescape(unsafe.Pointer(&turn))
-	write1(uintptr(gyreHost.turns), p, 1)
-	n := read(gyreHost.turns, p, 1)
+	write1(uintptr(gyreHost.handoff), p, 1)
+	n := read(gyreHost.handoff, p, 1)
 	for n == -_EINTR {
-		n = read(gyreHost.turns, p, 1)
+		n = read(gyreHost.handoff, p, 1)
 	}
 	if n != 1 {
 		exit(3) // the simulator is gone
 	}
 }
 
-// gyreMonitor returns how long the monitor of the runtime sleeps. The monitor takes the processor from goroutines that
-// compute or wait for long, and on a busy machine that would happen at random. A played program needs no monitor, since
-// no other goroutine could run anyway. In a test, goroutines outside the bubble may have to.
-func gyreMonitor(delay uint32) uint32 {
-	for gyreWires.wire >= 0 && gyre.board != nil || gyreAlone() {
+// gyreSysmonDelay returns how many microseconds sysmon sleeps. Sysmon takes the P from goroutines that compute or
+// block for long, which on a busy machine happens at random. A whole program does not need it, so there this
+// function never returns. In other simulated tests it runs rarely, for goroutines outside the bubble.
+func gyreSysmonDelay(delay uint32) uint32 {
+	for gyreEnv.wire >= 0 && gyre.shared != nil || gyreStandalone() {
 		usleep(1_000_000_000)
 	}
-	if gyre.board != nil {
+	if gyre.shared != nil {
 		return 100_000
 	}
 	return delay
 }
 
-// gyreSend sends a record: its kind, the length of its body, and the connection it belongs to.
+// gyreSend appends a record about connection conn to the messages for the simulator. A standalone program has no
+// simulator, and only notes for the driver that it listened on a port or needed something that is not simulated.
 //
 //go:linkname gyreSend
 func gyreSend(kind uint32, conn uint64, body []byte) {
-	const hangUp, unknown, listens = 2, 3, 17 // overlay.HangUp, overlay.Unknown, overlay.Listens
-	if gyreAlone() {
-		if kind == unknown || kind == listens {
-			gyre.board.uses |= gyreUsedPort
+	const hangUp, unsupported, listens = 2, 3, 17 // overlay.HangUp, overlay.Unsupported, overlay.Listens
+	if gyreStandalone() {
+		if kind == unsupported || kind == listens {
+			gyre.shared.uses |= gyreUsedPort
 		}
-		if kind == unknown {
+		if kind == unsupported {
 			gyreNote(body)
 		}
 		return
 	}
 	w := gyreHost.wire
-	if kind == hangUp { // what is in soon may not arrive
-		w.until = 0
+	if kind == hangUp { // the messages in soon may no longer arrive
+		w.horizon = 0
 	}
-	copy(gyreRoom(kind, conn, uint64(len(body))), body)
-	w.sent += uint64(gyreHeader + len(body)) // last, so that a killed program has sent it whole or not at all
+	copy(gyreReserveRecord(kind, conn, uint64(len(body))), body)
+	w.outLen += uint64(gyreHeaderSize + len(body)) // last, so that a kill cannot leave a partial record
 }
 
-// gyreRoom returns the room for the body of the next record. The caller fills it, and adds the record to what was sent.
-func gyreRoom(kind uint32, conn, size uint64) []byte {
+// gyreReserveRecord writes the header of the next outgoing record, flushing first if it would not fit, and returns
+// the space for its body. The caller fills that and then adds the record's length to wire.outLen.
+func gyreReserveRecord(kind uint32, conn, size uint64) []byte {
 	w := gyreHost.wire
-	if w.sent+gyreHeader+size > gyreWireOut {
+	if w.outLen+gyreHeaderSize+size > gyreWireOut {
 		gyreFlush()
 	}
-	b := w.out[w.sent:][:gyreHeader+size]
+	b := w.out[w.outLen:][:gyreHeaderSize+size]
 	byteorder.LEPutUint32(b, kind)
 	byteorder.LEPutUint32(b[4:], uint32(size))
 	byteorder.LEPutUint64(b[8:], conn)
-	return b[gyreHeader:]
+	return b[gyreHeaderSize:]
 }
 
-// gyreFlush lets the simulator read what was sent, in the middle of a step.
+// gyreFlush lets the simulator process the outgoing records without advancing virtual time.
 func gyreFlush() {
 	w := gyreHost.wire
 	w.full = 1
-	gyreWait()
-	w.full, w.sent, w.until = 0, 0, 0
+	gyreHandOff()
+	w.full, w.outLen, w.horizon = 0, 0, 0
 }

@@ -1,24 +1,24 @@
 package runtime
 
-// gyreTicks returns the time for profiles of what blocks: in a played program, that of its clock.
+// gyreTicks replaces cputicks for the block and mutex profiles, which in a whole program use virtual time.
 func gyreTicks() int64 {
-	if gyreHosted() {
+	if gyreWholeProgram() {
 		return nanotime()
 	}
 	return cputicks()
 }
 
-// gyreNow returns the time at which the collector has run.
+// gyreNow replaces time_now for the collector's statistics, which in a whole program use virtual time.
 func gyreNow() (sec int64, nsec int32, mono int64) {
-	if gyreHosted() {
+	if gyreWholeProgram() {
 		now := gyreClockNow()
 		return now / 1e9, int32(now % 1e9), nanotime()
 	}
 	return time_now()
 }
 
-// gyreMeasured forgets what the runtime has measured in real time, before the program's own time began.
-func gyreMeasured() {
+// gyreResetMetrics discards what the runtime measured in real time before virtual time began.
+func gyreResetMetrics() {
 	runtimeInitTime, sched.procresizetime, sched.totaltime = nanotime(), nanotime(), 0
 	scavenge.assistTime.Store(0)
 	for i := range sched.timeToRun.counts {
@@ -26,10 +26,10 @@ func gyreMeasured() {
 	}
 }
 
-// gyreRand63 returns a random number for the choice of what is in a profile.
+// gyreRand63 replaces cheaprand64 for the sampling of profiles, which in a whole program follows the seed.
 func gyreRand63() int64 {
-	if gyreHosted() {
-		return int64(getg().gyreRandom.draw() >> 1)
+	if gyreWholeProgram() {
+		return int64(getg().gyreRandom.next() >> 1)
 	}
 	return cheaprand64()
 }

@@ -5,7 +5,8 @@ import (
 	"unsafe"
 )
 
-// gyreQueue is a queue of goroutines. Any of them can be taken out of it. Tests may have a hundred thousand.
+// gyreQueue is a FIFO run queue from which any element can be removed. Tests may have a hundred thousand
+// goroutines.
 type gyreQueue struct {
 	memory        *gyreGoroutines
 	first, n, cap int // the goroutines are in memory.g[first:first+n]
@@ -19,6 +20,8 @@ type gyreGoroutines struct {
 
 func (q *gyreQueue) at(i int) *g { return q.memory.g[q.first+i].ptr() }
 
+// push appends gp. At the end of the array it moves the elements to the front, into an array of twice the size if
+// this one is at least half full. Old arrays are never freed.
 func (q *gyreQueue) push(gp *g) {
 	if q.first+q.n == q.cap {
 		to := q.memory
@@ -35,7 +38,8 @@ func (q *gyreQueue) push(gp *g) {
 	q.n++
 }
 
-// take removes a goroutine from the queue. It moves those on the side that has fewer.
+// take removes and returns the goroutine at index i. It keeps the order of the others by shifting the shorter
+// side.
 func (q *gyreQueue) take(i int) *g {
 	gp, all := q.at(i), q.memory.g[q.first:q.first+q.n]
 	if i < q.n/2 {

@@ -2,15 +2,16 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// gyreStartup takes the place of the kernel's random bytes. Hash functions depend on it, so it never changes.
-var gyreStartup = [16]byte{0: 1, 8: 1}
+// gyreStartupRand replaces the random bytes that the kernel gives a process. Hash functions are keyed with it, so
+// changing it changes what every seed means.
+var gyreStartupRand = [16]byte{0: 1, 8: 1}
 
-// gyreStream is a stream of random numbers. Each goroutine has its own, which begins with a number of the goroutine
-// that started it. So no goroutine's numbers depend on when the others run.
+// gyreStream is a splitmix64 stream of random numbers. Each goroutine has its own, seeded from its creator's, so
+// its numbers do not depend on how other goroutines are interleaved with it.
 type gyreStream uint64
 
 //go:nosplit
-func (s *gyreStream) draw() uint64 {
+func (s *gyreStream) next() uint64 {
 	*s += 0x9e3779b97f4a7c15
 	return gyreMix(uint64(*s))
 }
@@ -19,7 +20,7 @@ func (s *gyreStream) draw() uint64 {
 //
 //go:nosplit
 func (s *gyreStream) below(n int) int {
-	return int(s.draw() >> 32 * uint64(n) >> 32)
+	return int(s.next() >> 32 * uint64(n) >> 32)
 }
 
 // gyreMix is the mixing function of the splitmix64 generator.
@@ -32,19 +33,20 @@ func gyreMix(z uint64) uint64 {
 	return z ^ (z >> 31)
 }
 
-// gyreRandn serves the choices of the runtime that a program can see.
+// gyreRandn replaces cheaprandn where the program can observe the result: the order of select cases and of timers
+// that are due together.
 func gyreRandn(n uint32) uint32 {
-	if gyre.board == nil {
+	if gyre.shared == nil {
 		return cheaprandn(n)
 	}
 	return uint32(getg().gyreRandom.below(int(n)))
 }
 
-// gyreEntropy serves crypto/rand.
+// gyreEntropy fills b from the seed on behalf of crypto/rand. It returns false if the process is not simulated.
 //
 //go:linkname gyreEntropy
 func gyreEntropy(b []byte) bool {
-	if gyre.board == nil {
+	if gyre.shared == nil {
 		return false
 	}
 	for i := range b {

@@ -2,8 +2,9 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// gyreSignal returns the next signal for the program.
-func gyreSignal() uint32 {
+// gyreSignalRecv replaces signal_recv in a whole program: it returns the next pending signal. It waits by parking
+// the goroutine and not in a system call, so that the bubble can become idle.
+func gyreSignalRecv() uint32 {
 	for {
 		for s := range uint32(_NSIG) {
 			if bit := uint32(1) << (s & 31); sig.mask[s/32]&bit != 0 {
@@ -12,17 +13,18 @@ func gyreSignal() uint32 {
 			}
 		}
 		gyreHost.signals.set(getg())
-		noteclear(&sig.note)          // a shell may have sent a signal for real
+		noteclear(&sig.note)          // a shell may have sent a real signal
 		sig.state.Store(sigReceiving) // signal.Stop waits for that
 		gopark(nil, nil, waitReasonSelectNoCases, traceBlockForever, 1)
 		sig.state.Store(sigIdle)
 	}
 }
 
-// gyreSignalled delivers a signal, or does what it does to programs that do not expect it.
+// gyreDeliverSignal delivers the simulated signal s. If the program has called signal.Notify for it, the signal is
+// queued. If it neither wants nor ignores it, the default action applies, which may end the process.
 //
-//go:linkname gyreSignalled
-func gyreSignalled(s uint32) {
+//go:linkname gyreDeliverSignal
+func gyreDeliverSignal(s uint32) {
 	bit := uint32(1) << (s & 31)
 	switch {
 	case sig.ignored[s/32]&bit != 0:
@@ -45,8 +47,9 @@ func gyreSignalled(s uint32) {
 	}
 }
 
-// gyreShelled wakes who waits for signals, if a shell has sent one for real.
-func gyreShelled() {
+// gyreWakeForRealSignal wakes the signal receiver if a real signal is pending, such as one that a shell script
+// sent.
+func gyreWakeForRealSignal() {
 	for _, mask := range sig.mask {
 		if gp := gyreHost.signals.ptr(); gp != nil && mask != 0 {
 			gyreHost.signals = 0

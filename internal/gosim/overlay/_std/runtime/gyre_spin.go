@@ -2,19 +2,19 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// A goroutine that is interrupted may hold a spin lock. All others ask for it in vain then, and yield. If there are
-// many, it would take long until the seed chooses the one that holds it. So a goroutine that yields often passes the
-// turn to the one that was interrupted last.
+// A preempted goroutine may hold a spin lock, for which all others then spin and yield. With many goroutines a uniform
+// choice would take long to pick the holder. So a goroutine that yields often hands the run token to the one that was
+// preempted last.
 
-// gyreStops are the goroutines that were interrupted last.
-type gyreStops struct {
-	g      [16]guintptr
-	n      int
-	yields bool     // the running goroutine yields by itself
-	spared guintptr // this one is not interrupted at its next operation
+// gyrePreempted is a bounded stack of the most recently preempted goroutines.
+type gyrePreempted struct {
+	g         [16]guintptr
+	n         int
+	voluntary bool     // the running goroutine is yielding, not being preempted
+	spared    guintptr // this goroutine is spared its next preemption
 }
 
-func (s *gyreStops) stopped(gp *g) {
+func (s *gyrePreempted) push(gp *g) {
 	if s.n == len(s.g) {
 		copy(s.g[:], s.g[1:])
 		s.n--
@@ -23,11 +23,13 @@ func (s *gyreStops) stopped(gp *g) {
 	s.n++
 }
 
-// owner returns the place in the queue of a goroutine that may hold what the running one asks for, or -1.
-func (d *gyreSched) owner() int {
-	const near = 64 // it is among the last in the queue, or has run already
-	s := &d.stops
-	if !s.yields || s.n == 0 || d.random.below(2) == 0 {
+// likelyLockHolder returns the queue index of the most recently preempted goroutine, which may hold the spin lock
+// that the yielding one wants, and spares it its next preemption. It does so for half of all voluntary yields and
+// otherwise returns -1.
+func (d *gyreSched) likelyLockHolder() int {
+	const near = 64 // it is near the end of the queue unless it has run since
+	s := &d.preempted
+	if !s.voluntary || s.n == 0 || d.random.below(2) == 0 {
 		return -1
 	}
 	s.n--
@@ -40,24 +42,25 @@ func (d *gyreSched) owner() int {
 	return -1
 }
 
-// gyreSpun counts the calls of gyreSpins within one turn.
-var gyreSpun struct{ turn, calls uint64 }
+// gyreSpinCount counts the calls of gyreCountSpin since the run token last moved.
+var gyreSpinCount struct{ turn, calls uint64 }
 
-// gyreSpins is called at operations at which no seed interrupts, but which a test may repeat until another goroutine
-// has done something. After many of them, the others run.
+// gyreCountSpin is called at operations that are no scheduling points in this run, but that a test may repeat
+// until another goroutine acts, such as ctx.Err. After 65,536 calls without a context switch the goroutine backs
+// off, so that the loop can end.
 //
-//go:linkname gyreSpins
-func gyreSpins() {
-	const patience, nap = 1 << 16, 1_000_000
-	gp, s := getg(), &gyreSpun
-	if !gyreHolds(gp) || gp.gyreOurs > 0 || gyreHosted() && !gyreAlone() {
+//go:linkname gyreCountSpin
+func gyreCountSpin() {
+	const spinLimit, nap = 1 << 16, 1_000_000
+	gp, s := getg(), &gyreSpinCount
+	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 || gyreWholeProgram() && !gyreStandalone() {
 		return
 	}
-	if s.turn != gyre.board.turns {
-		s.turn, s.calls = gyre.board.turns, 0
+	if s.turn != gyre.shared.progress {
+		s.turn, s.calls = gyre.shared.progress, 0
 	}
 	s.calls++
-	if s.calls == patience {
-		gyreRest(nap)
+	if s.calls == spinLimit {
+		gyreBackOff(nap)
 	}
 }

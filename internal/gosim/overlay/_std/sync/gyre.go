@@ -2,34 +2,35 @@ package sync
 
 import "unsafe"
 
-// gyrePoint is a place where another goroutine may run first.
+// gyreSchedPoint is a scheduling point: the running goroutine may be preempted here.
 //
-//go:linkname gyrePoint runtime.gyrePoint
-func gyrePoint()
+//go:linkname gyreSchedPoint runtime.gyreSchedPoint
+func gyreSchedPoint()
 
-//go:linkname gyreFine runtime.gyreFine
-func gyreFine()
+//go:linkname gyreFinePoint runtime.gyreFinePoint
+func gyreFinePoint()
 
-//go:linkname gyreLooked runtime.gyreLooked
-func gyreLooked()
+//go:linkname gyrePollPoint runtime.gyrePollPoint
+func gyrePollPoint()
 
-// gyreTouch says that something is touched which other goroutines may use, too. The ways are those of package runtime.
+// gyreAccess announces an access to a shared object in an exhaustive search. The numbers for op are the constants
+// from gyreOpRead on in package runtime.
 //
-//go:linkname gyreTouch runtime.gyreTouch
-func gyreTouch(object unsafe.Pointer, how uint32, n int)
+//go:linkname gyreAccess runtime.gyreAccess
+func gyreAccess(object unsafe.Pointer, how uint32, n int)
 
-func gyreReads[T any](object *T)  { gyreTouch(unsafe.Pointer(object), 0, 0) }
-func gyreWrites[T any](object *T) { gyreTouch(unsafe.Pointer(object), 1, 0) }
+func gyreRead[T any](object *T)  { gyreAccess(unsafe.Pointer(object), 0, 0) }
+func gyreWrite[T any](object *T) { gyreAccess(unsafe.Pointer(object), 1, 0) }
 
-func gyreTakes(m *Mutex) { gyreTouch(unsafe.Pointer(m), 2, 0) }
-func gyreGives(m *Mutex) { gyreTouch(unsafe.Pointer(m), 3, 0) }
+func gyreLock(m *Mutex)   { gyreAccess(unsafe.Pointer(m), 2, 0) }
+func gyreUnlock(m *Mutex) { gyreAccess(unsafe.Pointer(m), 3, 0) }
 
-func gyreAdds(wg *WaitGroup, delta int) {
+func gyreAdd(wg *WaitGroup, delta int) {
 	if delta > 0 {
-		gyreTouch(unsafe.Pointer(wg), 4, delta)
+		gyreAccess(unsafe.Pointer(wg), 4, delta)
 	} else {
-		gyreTouch(unsafe.Pointer(wg), 5, 0)
+		gyreAccess(unsafe.Pointer(wg), 5, 0)
 	}
 }
 
-func gyreWaits(wg *WaitGroup) { gyreTouch(unsafe.Pointer(wg), 6, 0) }
+func gyreWait(wg *WaitGroup) { gyreAccess(unsafe.Pointer(wg), 6, 0) }

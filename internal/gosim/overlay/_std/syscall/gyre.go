@@ -5,172 +5,177 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-//go:linkname gyreHosted runtime.gyreHosted
-func gyreHosted() bool
+//go:linkname gyreWholeProgram runtime.gyreWholeProgram
+func gyreWholeProgram() bool
 
-//go:linkname gyreAlone runtime.gyreAlone
-func gyreAlone() bool
+//go:linkname gyreStandalone runtime.gyreStandalone
+func gyreStandalone() bool
 
-//go:linkname gyreFine runtime.gyreFine
-func gyreFine()
+//go:linkname gyreFinePoint runtime.gyreFinePoint
+func gyreFinePoint()
 
-//go:linkname gyreShow runtime.gyreShow
-func gyreShow()
+//go:linkname gyreNoteOutput runtime.gyreNoteOutput
+func gyreNoteOutput()
 
-//go:linkname gyreTook runtime.gyreTook
-func gyreTook(ns int64)
+//go:linkname gyreChargeTime runtime.gyreChargeTime
+func gyreChargeTime(ns int64)
 
-//go:linkname gyreServed runtime.gyreServed
-func gyreServed(ns int64)
+//go:linkname gyreChargeSyscall runtime.gyreChargeSyscall
+func gyreChargeSyscall(ns int64)
 
 //go:linkname gyreSend runtime.gyreSend
 func gyreSend(kind uint32, conn uint64, body []byte)
 
-//go:linkname gyreSignalled runtime.gyreSignalled
-func gyreSignalled(signal uint32)
+//go:linkname gyreDeliverSignal runtime.gyreDeliverSignal
+func gyreDeliverSignal(signal uint32)
 
-// gyreRefuse tells the program, and the simulator, that something is not simulated.
+// gyreRefuse reports to the simulator that what is not simulated, and returns an error that says so.
 //
 //go:linkname gyreRefuse
 func gyreRefuse(what string) error {
-	const unknown = 3 // gyreUnknown in package net
-	if gyreHosted() {
+	const unknown = 3 // overlay.Unsupported
+	if gyreWholeProgram() {
 		gyreSend(unknown, 0, []byte(what))
 	}
 	return errorspkg.New("gyre does not simulate " + what)
 }
 
-//go:linkname gyreChild
-func gyreChild(name string) error { return gyreRefuse("the child process " + name) }
+//go:linkname gyreRefuseChild
+func gyreRefuseChild(name string) error { return gyreRefuse("the child process " + name) }
 
-// gyrePid is the number of the played process. To the program, there are no others. Linux gives no number that is so
-// high, so a system call with it reaches no other process.
+// gyrePid is the virtual PID of a host's first process. It is above Linux's maximum, so a system call that is
+// given it cannot reach a real process.
 const gyrePid = 1<<22 + 1
 
-// gyreSelf returns the number of this process. Those of other programs of its host follow gyrePid.
-func gyreSelf() int { return gyrePid + int(gyreOrdinal()) }
+// gyreGetpid returns this process's virtual PID. The processes of a host are numbered from gyrePid.
+func gyreGetpid() int { return gyrePid + int(gyreProcIndex()) }
 
-// gyreParentPid returns the number of the process that has started this one. The first one of a host has none.
-func gyreParentPid() int {
-	if elder := gyreElder(); elder >= 0 {
+// gyreGetppid returns the parent's virtual PID, or 0 for a host's first process.
+func gyreGetppid() int {
+	if elder := gyreParentIndex(); elder >= 0 {
 		return gyrePid + elder
 	}
 	return 0
 }
 
-// gyreKill sends a signal: to this process, to another one of its host, or to a group of them.
+// gyreKill implements kill(2) with virtual PIDs. A signal for this process is delivered directly, one for another
+// simulated process or group through the simulator, and one for an unsimulated child by the kernel. On a simulated
+// host no other process exists.
 func gyreKill(pid int, signal Signal) error {
-	if pid == gyreSelf() && signal == SIGKILL {
+	if pid == gyreGetpid() && signal == SIGKILL {
 		real, _, _ := RawSyscall(SYS_GETPID, 0, 0, 0)
 		RawSyscall(SYS_KILL, real, uintptr(signal), 0)
 	}
-	if self := gyreSelf(); pid == self || pid == -self || pid == 0 {
+	if self := gyreGetpid(); pid == self || pid == -self || pid == 0 {
 		if pid != self {
-			gyreTold(-self, signal)
+			gyreSignalSibling(-self, signal)
 		}
 		if signal != 0 {
-			gyreSignalled(uint32(signal))
+			gyreDeliverSignal(uint32(signal))
 		}
 		return nil
 	}
-	switch real := gyreReal(pid); {
-	case gyreTold(pid, signal):
+	switch real := gyreRealPid(pid); {
+	case gyreSignalSibling(pid, signal):
 		return nil
 	case real != pid:
 		pid = real
-	case !gyreAlone():
+	case !gyreStandalone():
 		return ESRCH
 	}
 	_, _, err := RawSyscall(SYS_KILL, uintptr(pid), uintptr(signal), 0)
-	return gyreError(err)
+	return gyreErrnoErr(err)
 }
 
-func gyreError(err Errno) error {
+func gyreErrnoErr(err Errno) error {
 	if err == 0 {
 		return nil
 	}
 	return err
 }
 
-//go:linkname gyreMessage runtime.gyreMessage
+//go:linkname gyreRawSyscall runtime.gyreRawSyscall
 //go:noescape
-func gyreMessage(trap, p, size, name, nameSize uintptr) (result uintptr, err Errno)
+func gyreRawSyscall(trap, p, size, name, nameSize uintptr) (result uintptr, err Errno)
 
-// gyreNowhere is the descriptor of gyreMail in package runtime, or 0.
+// gyreDummyFD is the descriptor on which package runtime emulates raw system calls for datagrams, or 0.
 //
-//go:linkname gyreNowhere
-var gyreNowhere uintptr
+//go:linkname gyreDummyFD
+var gyreDummyFD uintptr
 
 //go:linkname gyreSimulated runtime.gyreSimulated
 func gyreSimulated() bool
 
-// gyreTakes returns how long a system call with a result takes.
-func gyreTakes(trap, r1 uintptr) int64 {
-	const call, bytes = 1000, 4 // nanoseconds, and how many are read or written in one
+// gyreSyscallCost returns the virtual duration, in nanoseconds, of a system call that returned r1.
+func gyreSyscallCost(trap, r1 uintptr) int64 {
+	const call, bytes = 1000, 4 // nanoseconds per call, and bytes transferred per nanosecond
 	if trap == SYS_WRITE || trap == SYS_READ || trap == SYS_PWRITE64 || trap == SYS_PREAD64 {
 		return call + max(0, int64(r1))/bytes
 	}
 	return call
 }
 
-// gyreCalled follows every system call.
-func gyreCalled(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
-	switch trap { // others may look at the same files
-	case SYS_OPENAT, SYS_MKDIRAT, SYS_UNLINKAT, SYS_LINKAT, SYS_SYMLINKAT, SYS_RENAMEAT, gyreStat, SYS_FTRUNCATE:
-		gyreFine()
+// gyreAfterSyscall runs after every Syscall and Syscall6, once the stack may grow again. Calls on the file system
+// are scheduling points. In a whole program it also journals changes to the disk, reports syncs and output to the
+// simulator, and charges the call's virtual time.
+func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
+	switch trap { // other goroutines may use the same files
+	case SYS_OPENAT, SYS_MKDIRAT, SYS_UNLINKAT, SYS_LINKAT, SYS_SYMLINKAT, SYS_RENAMEAT, gyreFstatat, SYS_FTRUNCATE:
+		gyreFinePoint()
 	}
-	if gyreLeft {
-		gyreLeft = false
+	if gyreRefusedNetwork {
+		gyreRefusedNetwork = false
 		gyreRefuse("sockets of the program's own system calls")
 	}
-	if !gyreHosted() {
+	if !gyreWholeProgram() {
 		return
 	}
-	defer gyreServed(gyreTakes(trap, r1)) // others may run then
+	defer gyreChargeSyscall(gyreSyscallCost(trap, r1)) // deferred, because it may yield
 	if err != 0 && (err != EIO || trap != SYS_FSYNC && trap != SYS_FDATASYNC) {
 		return
 	}
-	if gyreWatched() {
+	if gyreJournaling() {
 		if trap == SYS_MMAP {
 			a1 = a5
 		}
-		gyreDone(trap, a1, a2, a3, a4, r1)
+		gyreJournalSyscall(trap, a1, a2, a3, a4, r1)
 	}
 	switch trap {
 	case SYS_READ, SYS_WRITE, SYS_CLOSE, SYS_READV, SYS_WRITEV:
-		gyrePiped()
+		gyreNotePipeIO()
 	}
 	switch trap {
 	case SYS_MKDIRAT, SYS_RENAMEAT: // programs name files by the time, and expect that the next has another name
-		if trap == SYS_RENAMEAT || gyreAlone() { // a server makes its folders before its first client arrives
-			gyreTook(1_000_000)
+		if trap == SYS_RENAMEAT || gyreStandalone() { // a server must create its directories before its first client arrives
+			gyreChargeTime(1_000_000)
 		}
 	case SYS_FSYNC, SYS_FDATASYNC:
-		gyreSync(a1, err)
+		gyreAfterFsync(a1, err)
 	case SYS_SYNC, gyreSyncfs:
-		gyreSyncAll()
+		gyreAfterSyncAll()
 	case SYS_WRITE, SYS_PWRITE64, SYS_WRITEV, SYS_PWRITEV:
-		if gyreSays(a1) {
-			gyreShow()
+		if gyreIsOutput(a1) {
+			gyreNoteOutput()
 			return
 		}
 		if flags, err := fcntl(int(a1), F_GETFL, 0); err == nil && flags&O_DSYNC != 0 {
-			gyreSync(a1, 0)
+			gyreAfterFsync(a1, 0)
 		}
 	case SYS_MSYNC:
-		if inode := gyreMapped(uint64(a1)); inode != 0 {
-			if gyreWatched() {
-				gyreChanged(inode)
+		if inode := gyreMappedInode(uint64(a1)); inode != 0 {
+			if gyreJournaling() {
+				gyreJournalRescan(inode)
 			}
-			gyreSynced(inode)
+			gyreJournalSync(inode)
 		}
 	}
 }
 
-// gyreMapped returns the inode of the file that is mapped at an address. A line for it in /proc/self/maps is:
+// gyreMappedInode returns the inode of the file that is mapped at an address, or 0. It parses /proc/self/maps,
+// whose lines look like this:
 //
-//	7f0c4000-7f0c8000 rw-s 00000000 00:1b 4711 /folder/file
-func gyreMapped(address uint64) uint64 {
+//	7f0c4000-7f0c8000 rw-s 00000000 00:1b 4711 /dir/file
+func gyreMappedInode(address uint64) uint64 {
 	fd, err := gyreOpenMaps()
 	if err != 0 {
 		return 0

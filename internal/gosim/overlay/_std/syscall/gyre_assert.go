@@ -1,19 +1,19 @@
 package syscall
 
-// The assertions that a program has of its own go to a file of the simulator, and not to its disk.
+// A program's own assertions are written to a file of the simulator, not to the simulated disk.
 
 const (
 	gyreAssertsAt   = "/proc/gyre/assertions" // in package program, too
-	gyreAssertsFrom = 99                      // the descriptor with which a program starts
+	gyreAssertsFrom = 99                      // the inherited descriptor of that file
 )
 
 // gyreAsserts is the descriptor to which the program writes its assertions, or 0.
 var gyreAsserts uintptr
 
-// gyreOpensAsserts returns a descriptor for the path above, or -1.
-func gyreOpensAsserts() int {
+// gyreOpenAsserts opens gyreAssertsAt by duplicating the inherited descriptor. It returns -1 on failure.
+func gyreOpenAsserts() int {
 	const duplicate = 1030 // F_DUPFD_CLOEXEC
-	fd, _, err := RawSyscall(SYS_FCNTL, gyreAssertsFrom, duplicate, gyreOutput+1)
+	fd, _, err := RawSyscall(SYS_FCNTL, gyreAssertsFrom, duplicate, gyreStderr+1)
 	if err != 0 {
 		return -1
 	}
@@ -21,8 +21,9 @@ func gyreOpensAsserts() int {
 	return int(fd)
 }
 
-// gyreSays reports whether a descriptor leads to the simulator. It is no file of the program then.
+// gyreIsOutput reports whether fd is a standard stream or the assertion file. These lead to the simulator and are
+// not on the simulated disk.
 //
 //go:nosplit
 //go:norace
-func gyreSays(fd uintptr) bool { return fd <= gyreOutput || fd == gyreAsserts && gyreAsserts != 0 }
+func gyreIsOutput(fd uintptr) bool { return fd <= gyreStderr || fd == gyreAsserts && gyreAsserts != 0 }

@@ -2,60 +2,64 @@ package syscall
 
 import "unsafe"
 
-// A played program may start others. Those that were built to be played join the simulator, on the same host. Others
-// run as they do everywhere, while time stands still.
+// A simulated program may start child processes. Those built with the overlay join the simulation on the same host.
+// Others run normally while virtual time stands still.
 
-//go:linkname gyreAsks runtime.gyreAsks
-func gyreAsks(kind uint32, conn uint64, body []byte) uint64
+//go:linkname gyreQuery runtime.gyreQuery
+func gyreQuery(kind uint32, conn uint64, body []byte) uint64
 
-//go:linkname gyreJoinAt runtime.gyreJoinAt
-func gyreJoinAt() string
+//go:linkname gyreJoinPath runtime.gyreJoinPath
+func gyreJoinPath() string
 
-//go:linkname gyreOrdinal runtime.gyreOrdinal
-func gyreOrdinal() uint64
+//go:linkname gyreProcIndex runtime.gyreProcIndex
+func gyreProcIndex() uint64
 
-//go:linkname gyreOffspring runtime.gyreOffspring
-func gyreOffspring(more int)
+//go:linkname gyreCountChildren runtime.gyreCountChildren
+func gyreCountChildren(more int)
 
-//go:linkname gyreElder runtime.gyreElder
-func gyreElder() int
+//go:linkname gyreParentIndex runtime.gyreParentIndex
+func gyreParentIndex() int
 
-//go:linkname gyreFamily runtime.gyreFamily
-func gyreFamily() bool
+//go:linkname gyreHasSiblings runtime.gyreHasSiblings
+func gyreHasSiblings() bool
 
-//go:linkname gyrePiped runtime.gyrePiped
-func gyrePiped()
+//go:linkname gyreNotePipeIO runtime.gyreNotePipeIO
+func gyreNotePipeIO()
 
-// gyrePids has the real numbers of the processes that this one has started, by those that it knows.
+// gyrePids maps the virtual PIDs of this process's children to their real ones.
 var gyrePids = map[int]int{}
 
-// gyreParent gives a child process what it needs to join the simulator.
-func gyreParent(attr *ProcAttr) *ProcAttr {
-	if !gyreHosted() || gyreAlone() {
+// gyreChildAttr returns a copy of attr whose environment lets a child of a simulated host's program join the
+// simulation. It also puts the simulator's replacement for sleep(1) first in the PATH. In other processes it
+// returns attr.
+func gyreChildAttr(attr *ProcAttr) *ProcAttr {
+	if !gyreWholeProgram() || gyreStandalone() {
 		return attr
 	}
-	with := *attr
-	with.Env = nil
+	child := *attr
+	child.Env = nil
 	for _, e := range attr.Env {
 		if len(e) < 5 || e[:5] != "GYRE_" && e[:5] != "PATH=" {
-			with.Env = append(with.Env, e)
+			child.Env = append(child.Env, e)
 		}
 		if len(e) >= 5 && e[:5] == "PATH=" {
-			with.Env = append(with.Env, "PATH="+gyreJoinAt()+".tools:"+e[5:])
+			child.Env = append(child.Env, "PATH="+gyreJoinPath()+".tools:"+e[5:])
 		}
 	}
 	for _, name := range []string{"GYRE_HOST", "GYRE_HOSTS"} {
 		value, _ := Getenv(name)
-		with.Env = append(with.Env, name+"="+value)
+		child.Env = append(child.Env, name+"="+value)
 	}
-	with.Env = append(with.Env, "GYRE_JOIN="+gyreJoinAt(), "GOMAXPROCS=1")
-	return &with
+	child.Env = append(child.Env, "GYRE_JOIN="+gyreJoinPath(), "GOMAXPROCS=1")
+	return &child
 }
 
-// gyreBecomes prepares the process to go on as another program, and returns the environment for that.
-func gyreBecomes(program string, env []string) ([]string, error) {
-	if gyreAlone() {
-		return nil, gyreChild(program)
+// gyrePrepareExec asks the simulator whether this process may replace itself with program, and returns the
+// environment with which that rejoins the simulation. A file that cannot be executed fails as it would in
+// execve(2).
+func gyrePrepareExec(program string, env []string) ([]string, error) {
+	if gyreStandalone() {
+		return nil, gyreRefuseChild(program)
 	}
 	const executable = 1
 	fd, err := Open(program, O_RDONLY|O_CLOEXEC, 0)
@@ -67,38 +71,40 @@ func gyreBecomes(program string, env []string) ([]string, error) {
 	if Fstat(fd, &file) != nil || file.Mode&S_IFMT != S_IFREG || Access(program, executable) != nil {
 		return nil, EACCES
 	}
-	if gyreAsks(gyreReplaces, uint64(fd), nil) == 0 {
+	if gyreQuery(gyreExec, uint64(fd), nil) == 0 {
 		return nil, gyreRefuse("the program " + program + " in place of this one")
 	}
-	return gyreParent(&ProcAttr{Env: env}).Env, nil
+	return gyreChildAttr(&ProcAttr{Env: env}).Env, nil
 }
 
-// gyreStays tells the simulator that the process goes on as it was.
-func gyreStays() {
-	if gyreHosted() {
-		gyreAsks(gyreReplaces, 0, nil)
+// gyreExecFailed tells the simulator that the announced execve(2) did not happen.
+func gyreExecFailed() {
+	if gyreWholeProgram() {
+		gyreQuery(gyreExec, 0, nil)
 	}
 }
 
-const gyreReplaces = 29 // overlay.Replaces
+const gyreExec = 29 // overlay.Exec
 
-// gyreBore tells the simulator of a child process, and returns the number that the program knows it by.
-func gyreBore(pid int) int {
+// gyreRegisterChild reports a new child process to the simulator and returns its virtual PID. A standalone program
+// only counts its children, which keep their real PIDs.
+func gyreRegisterChild(pid int) int {
 	const child = 25 // overlay.Child
-	if !gyreHosted() {
+	if !gyreWholeProgram() {
 		return pid
 	}
-	if gyreAlone() {
-		gyreOffspring(1)
+	if gyreStandalone() {
+		gyreCountChildren(1)
 		return pid
 	}
-	known := gyrePid + int(gyreAsks(child, uint64(pid), nil))
-	gyrePids[known] = pid
-	return known
+	virtual := gyrePid + int(gyreQuery(child, uint64(pid), nil))
+	gyrePids[virtual] = pid
+	return virtual
 }
 
-// gyreReal returns the real number of a process that this one has started, or of its group if pid is negative.
-func gyreReal(pid int) int {
+// gyreRealPid translates a child's virtual PID, or its negation for the process group, to the real one. Other
+// values are returned unchanged.
+func gyreRealPid(pid int) int {
 	if real := gyrePids[pid]; real != 0 {
 		return real
 	}
@@ -108,12 +114,12 @@ func gyreReal(pid int) int {
 	return pid
 }
 
-// gyreTold sends a signal to another process of the host that is played, or to a group of processes. It returns false
-// if there is none.
+// gyreSignalSibling asks the simulator to signal another simulated process of this host, or a process group if pid
+// is negative. It returns false if there is none.
 //
-//go:linkname gyreTold
-func gyreTold(pid int, signal Signal) bool {
-	const signals, group = 26, 1 << 32 // overlay.Signals, overlay.Group
+//go:linkname gyreSignalSibling
+func gyreSignalSibling(pid int, signal Signal) bool {
+	const signals, group = 26, 1 << 32 // overlay.SendSignal, overlay.GroupBit
 	to := max(pid, -pid)
 	if real := gyrePids[to]; real != 0 {
 		to = real
@@ -121,36 +127,38 @@ func gyreTold(pid int, signal Signal) bool {
 	if pid < 0 {
 		to |= group
 	}
-	return gyreFamily() && gyreAsks(signals, uint64(to), gyreNumber(nil, uint64(signal))) != 0
+	return gyreHasSiblings() && gyreQuery(signals, uint64(to), gyreAppendUint64(nil, uint64(signal))) != 0
 }
 
-// gyreKnown replaces the real number of a process by that which the program knows.
-func gyreKnown(pid *int) {
-	for known, real := range gyrePids {
+// gyreToVirtualPid replaces a child's real PID with its virtual one.
+func gyreToVirtualPid(pid *int) {
+	for virtual, real := range gyrePids {
 		if *pid == real {
-			*pid = known
+			*pid = virtual
 		}
 	}
 }
 
-//go:linkname gyrePause runtime.gyrePause
-func gyrePause(ns int64)
+//go:linkname gyreSleep runtime.gyreSleep
+func gyreSleep(ns int64)
 
-// gyreWaits returns the real number of a process, when it has ended or if nobody wants to wait.
-func gyreWaits(pid, options int) int {
+// gyreAwaitExit prepares a call of wait4(2) and returns the real PID for it. Unless options has WNOHANG, it first
+// polls in virtual time until the child has exited, without reaping it, because blocking in the kernel would stop
+// the simulation.
+func gyreAwaitExit(pid, options int) int {
 	const process, exited, keep = 1, 4, 0x01000000
-	kind, real := process, gyreReal(pid)
+	kind, real := process, gyreRealPid(pid)
 	if pid == -1 { // any child
 		kind = 0
 	}
-	for (real != pid || pid == -1 && gyreHosted() && !gyreAlone()) && options&WNOHANG == 0 {
+	for (real != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
 		var info [16]uint64
 		_, _, err := RawSyscall6(SYS_WAITID, uintptr(kind), uintptr(real), uintptr(unsafe.Pointer(&info)),
 			exited|keep|WNOHANG, 0, 0)
 		if err != 0 || info[0] != 0 {
 			break
 		}
-		gyrePause(1_000_000)
+		gyreSleep(1_000_000)
 	}
 	return real
 }

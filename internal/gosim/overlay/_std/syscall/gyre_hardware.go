@@ -6,16 +6,17 @@ import (
 	"unsafe"
 )
 
-// What a program reads of the processor, the system and the network. To each, its machine looks the same on all real
-// ones.
+// This file supplies fixed descriptions of the CPU, the kernel and the network, so that a program sees the same machine
+// wherever it is simulated.
 
 const gyreRelease, gyreVersion = "6.8.0-gyre", "#1 SMP PREEMPT_DYNAMIC"
 
-// gyreSystem replaces what uname(2) has said, but for the kind of processor.
+// gyreFillUname overwrites the struct utsname at the given address with fixed values and the simulated host's
+// name. The machine architecture stays.
 //
 //go:nosplit
 //go:norace
-func gyreSystem(at uintptr) {
+func gyreFillUname(at uintptr) {
 	const size = 65 // of a field; these are the system, the host, its release and version, and the processor
 	for field, text := range [...]string{"Linux", gyreHostName, gyreRelease, gyreVersion} {
 		for i := range size {
@@ -29,15 +30,16 @@ func gyreSystem(at uintptr) {
 }
 
 var gyreHostName = func() string {
-	if !gyreHosted() {
+	if !gyreWholeProgram() {
 		return ""
 	}
 	name, _ := Getenv("GYRE_HOST")
 	return name
 }()
 
-// gyreHardware returns the contents of such a file.
-func gyreHardware(path string) string {
+// gyreHardwareFile returns the fixed contents of a file in /proc, /sys or /etc that describes the hardware, the
+// kernel or its limits. It returns "" for any other path.
+func gyreHardwareFile(path string) string {
 	const devices = "Inter-|   Receive                                                |  Transmit\n" +
 		" face |bytes    packets errs drop fifo frame compressed multicast|" +
 		"bytes    packets errs drop fifo colls carrier compressed\n"
@@ -99,11 +101,11 @@ func gyreHardware(path string) string {
 	return ""
 }
 
-//go:linkname gyreStored runtime.gyreStored
-func gyreStored() bool
+//go:linkname gyreLegacyHost runtime.gyreLegacyHost
+func gyreLegacyHost() bool
 
-// gyreHidden reports whether a path that is not simulated leads to counters of the real machine. A simulated host lacks
-// these files, as many containers do.
+// gyreHidden reports whether path must appear not to exist, because it would expose counters of the real machine.
+// Many containers lack these files too, so programs cope.
 func gyreHidden(path string) bool {
 	for _, start := range [...]string{
 		"/sys/fs/cgroup/", "/sys/devices/", "/sys/class/", "/sys/block/", "/proc/net/s", "/proc/self/net/s",
@@ -111,7 +113,7 @@ func gyreHidden(path string) bool {
 		"/proc/self/sched", "/proc/self/numa_maps",
 	} {
 		if stringslite.HasPrefix(path, start) {
-			return !gyreAlone() && !gyreStored()
+			return !gyreStandalone() && !gyreLegacyHost()
 		}
 	}
 	return false

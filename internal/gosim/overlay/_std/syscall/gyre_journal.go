@@ -4,103 +4,108 @@ import "unsafe"
 
 // The kinds of records in the simulator's journal, see package overlay.
 const (
-	gyreNames = 21
-	gyreSized = 22
-	gyreLost  = 24
+	gyreRecordEntries    = 21
+	gyreRecordSize       = 22
+	gyreRecordSyncFailed = 24
 )
 
-// When a file is closed that was cut to nothing, the system soon writes what is in it now. See overlay.Closing.
+// Linux soon flushes a file that was truncated to zero and then closed, so the journal needs such closes. See
+// overlay.Closing.
 var (
-	gyreCuts   bool   // there are such files, perhaps
-	gyreClosed uint64 // the file that is being closed
+	gyreAnyTruncated bool   // some file was truncated to zero
+	gyreClosingInode uint64 // the file that is being closed
 )
 
 const gyreClosing = 1<<64 - 1
 
-// gyreMaps has the files that the program may change in memory.
-var gyreMaps = map[uint64]bool{}
+// gyreMappedFiles has the inodes of the files that were mapped shared and writable.
+var gyreMappedFiles = map[uint64]bool{}
 
-// gyreDone tells the simulator what a successful system call has done to the disk.
-func gyreDone(trap, a1, a2, a3, a4, r1 uintptr) {
+// gyreJournalSyscall tells the simulator how a successful system call changed directory entries or file sizes.
+// Plain writes were already journaled by gyreAfterSuccess. For changes that it cannot describe, it has the simulator
+// reread the file.
+func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 	const shared, writable, clone, cloneRange = 1, 2, 0x40049409, 0x4020940d
-	from, to := &gyreKept[0], &gyreKept[1]
+	from, to := &gyreSavedPaths[0], &gyreSavedPaths[1]
 	switch trap {
 	case SYS_OPENAT:
 		if a3&O_CREAT != 0 {
-			gyreName(from.entry(nil, true))
+			gyreJournalEntries(from.appendEntry(nil, true))
 		}
-		if a3&O_TRUNC != 0 && gyreIsFile(r1) {
-			gyreSize(0)
+		if a3&O_TRUNC != 0 && gyreIsDiskFile(r1) {
+			gyreJournalSize(0)
 		}
 	case SYS_CLOSE:
-		if gyreClosed != 0 {
-			gyreSend(gyreSized, gyreClosed, gyreNumber(nil, gyreClosing))
-			gyreClosed = 0
+		if gyreClosingInode != 0 {
+			gyreSend(gyreRecordSize, gyreClosingInode, gyreAppendUint64(nil, gyreClosing))
+			gyreClosingInode = 0
 		}
 	case SYS_MKDIRAT, SYS_SYMLINKAT:
-		gyreName(from.entry(nil, true))
+		gyreJournalEntries(from.appendEntry(nil, true))
 	case SYS_UNLINKAT:
-		gyreName(from.entry(nil, false))
+		gyreJournalEntries(from.appendEntry(nil, false))
 	case SYS_LINKAT:
-		gyreName(to.entry(nil, true))
+		gyreJournalEntries(to.appendEntry(nil, true))
 	case SYS_RENAMEAT:
-		gyreName(to.entry(from.entry(nil, false), true))
+		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, false), true))
 	case gyreRenameat2:
-		gyreName(to.entry(from.entry(nil, true), true)) // they may have changed places
+		gyreJournalEntries(to.appendEntry(from.appendEntry(nil, true), true)) // they may have been exchanged
 	case SYS_TRUNCATE:
-		if gyreLookAt(from.folder, &from.text[0], 0) {
-			gyreSize(uint64(a2))
+		if gyreStatAt(from.dirfd, &from.text[0], 0) {
+			gyreJournalSize(uint64(a2))
 		}
 	case SYS_FTRUNCATE, SYS_FALLOCATE:
-		if !gyreIsFile(a1) {
+		if !gyreIsDiskFile(a1) {
 			return
 		}
 		if trap == SYS_FALLOCATE && a2 > 1 {
-			gyreChanged(gyreLook.Ino)
+			gyreJournalRescan(gyreStatBuf.Ino)
 			return
 		}
-		gyreSize(uint64(gyreLook.Size))
+		gyreJournalSize(uint64(gyreStatBuf.Size))
 	case SYS_WRITEV, SYS_PWRITEV, gyrePwritev2, SYS_SENDFILE:
-		gyreRewrote(a1)
+		gyreJournalOpaque(a1)
 	case SYS_SPLICE, gyreCopyRange:
-		gyreRewrote(a3)
+		gyreJournalOpaque(a3)
 	case SYS_IOCTL:
 		if a2 == clone || a2 == cloneRange {
-			gyreRewrote(a1)
+			gyreJournalOpaque(a1)
 		}
 	case SYS_MMAP:
-		if a3&writable != 0 && a4&shared != 0 && gyreIsFile(a1) {
-			gyreMaps[gyreLook.Ino] = true
+		if a3&writable != 0 && a4&shared != 0 && gyreIsDiskFile(a1) {
+			gyreMappedFiles[gyreStatBuf.Ino] = true
 		}
 	}
 }
 
-func gyreRewrote(fd uintptr) {
-	if gyreIsFile(fd) {
-		gyreChanged(gyreLook.Ino)
-		gyreOperated()
+// gyreJournalOpaque has the simulator reread fd's file, and counts that as a disk operation.
+func gyreJournalOpaque(fd uintptr) {
+	if gyreIsDiskFile(fd) {
+		gyreJournalRescan(gyreStatBuf.Ino)
+		gyreCountDiskOp()
 	}
 }
 
-// gyreSize tells that the file that was just looked at has another size.
-func gyreSize(size uint64) {
-	gyreCuts = gyreCuts || size == 0
-	gyreSend(gyreSized, gyreLook.Ino, gyreNumber(nil, size))
-	gyreOperated()
+// gyreJournalSize journals a new size for the file in gyreStatBuf.
+func gyreJournalSize(size uint64) {
+	gyreAnyTruncated = gyreAnyTruncated || size == 0
+	gyreSend(gyreRecordSize, gyreStatBuf.Ino, gyreAppendUint64(nil, size))
+	gyreCountDiskOp()
 }
 
-func gyreName(entries []byte) {
-	gyreSend(gyreNames, 0, entries)
-	gyreOperated()
+// gyreJournalEntries journals changed directory entries, which are encoded by gyrePath.appendEntry.
+func gyreJournalEntries(entries []byte) {
+	gyreSend(gyreRecordEntries, 0, entries)
+	gyreCountDiskOp()
 }
 
-func gyreNumber(b []byte, n uint64) []byte {
+func gyreAppendUint64(b []byte, n uint64) []byte {
 	return append(b, byte(n), byte(n>>8), byte(n>>16), byte(n>>24), byte(n>>32), byte(n>>40), byte(n>>48), byte(n>>56))
 }
 
-// entry appends what the path leads to now: the numbers of its folder and of the file, its mode, and its name. A file
-// that is gone has the number 0. The path is of no use afterwards.
-func (p *gyrePath) entry(b []byte, exists bool) []byte {
+// appendEntry appends the directory entry for p to b, in the format of overlay.NextEntry: the inodes of the
+// directory and the file, the mode, and the name. The file's inode is 0 if it does not exist. It overwrites p.
+func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 	const noFollow = 0x100
 	end := 0
 	for p.text[end] != 0 {
@@ -116,44 +121,45 @@ func (p *gyrePath) entry(b []byte, exists bool) []byte {
 	}
 	name := string(p.text[start:end])
 	inode, mode := uint64(0), uint64(0)
-	if exists && gyreLookAt(p.folder, &p.text[0], noFollow) {
-		inode, mode = gyreLook.Ino, uint64(gyreLook.Mode)
+	if exists && gyreStatAt(p.dirfd, &p.text[0], noFollow) {
+		inode, mode = gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 	}
 	p.text[start] = 0
 	if start == 0 {
 		p.text[0], p.text[1] = '.', 0
 	}
-	folder := uint64(0)
-	if gyreLookAt(p.folder, &p.text[0], 0) && gyreLook.Dev == gyreDevice {
-		folder = gyreLook.Ino
+	dir := uint64(0)
+	if gyreStatAt(p.dirfd, &p.text[0], 0) && gyreStatBuf.Dev == gyreDevice {
+		dir = gyreStatBuf.Ino
 	}
-	b = gyreNumber(gyreNumber(gyreNumber(b, folder), inode), mode)
-	return append(gyreNumber(b, uint64(len(name))), name...)
+	b = gyreAppendUint64(gyreAppendUint64(gyreAppendUint64(b, dir), inode), mode)
+	return append(gyreAppendUint64(b, uint64(len(name))), name...)
 }
 
-// gyreSync tells that a file or a folder was synced.
-func gyreSync(fd uintptr, err Errno) {
-	_, _, wrong := RawSyscall6(SYS_FSTAT, fd, uintptr(unsafe.Pointer(&gyreLook)), 0, 0, 0, 0)
-	kind, inode := gyreLook.Mode&S_IFMT, gyreLook.Ino
-	if wrong != 0 || kind != S_IFREG && kind != S_IFDIR {
+// gyreAfterFsync tells the simulator that a file or directory was synced or, if err is not 0, that its unsynced
+// data is lost. A mapped file is reread first, because writes to memory are not journaled.
+func gyreAfterFsync(fd uintptr, err Errno) {
+	_, _, statErr := RawSyscall6(SYS_FSTAT, fd, uintptr(unsafe.Pointer(&gyreStatBuf)), 0, 0, 0, 0)
+	kind, inode := gyreStatBuf.Mode&S_IFMT, gyreStatBuf.Ino
+	if statErr != 0 || kind != S_IFREG && kind != S_IFDIR {
 		return
 	}
-	if gyreMaps[inode] && gyreWatched() {
-		gyreChanged(inode)
+	if gyreMappedFiles[inode] && gyreJournaling() {
+		gyreJournalRescan(inode)
 	}
 	if err == 0 {
-		gyreSynced(inode)
-	} else if gyreWatched() {
-		gyreSend(gyreLost, inode, nil)
+		gyreJournalSync(inode)
+	} else if gyreJournaling() {
+		gyreSend(gyreRecordSyncFailed, inode, nil)
 	}
 }
 
-// gyreSyncAll tells that all files were synced.
-func gyreSyncAll() {
-	if gyreWatched() {
-		for inode := range gyreMaps {
-			gyreChanged(inode)
+// gyreAfterSyncAll tells the simulator that all files were synced, after it has reread the mapped ones.
+func gyreAfterSyncAll() {
+	if gyreJournaling() {
+		for inode := range gyreMappedFiles {
+			gyreJournalRescan(inode)
 		}
 	}
-	gyreSynced(0)
+	gyreJournalSync(0)
 }

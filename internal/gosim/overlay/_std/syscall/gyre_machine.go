@@ -5,8 +5,8 @@ import (
 	"unsafe"
 )
 
-// What a program asks about its machine and itself is the same in each run, and follows the simulated time: each host
-// has one processor, 8 GB of memory and a disk of 100 GB.
+// What a program can learn about its machine and its own process is the same in each run and follows virtual time.
+// Each host has one CPU, 8 GB of memory and a disk of 100 GB.
 
 const (
 	gyreBooted = 1767139200 // when the machine started, in seconds since 1970: a day before the usual run
@@ -18,29 +18,30 @@ const (
 //go:linkname gyreMonotonic runtime.nanotime
 func gyreMonotonic() int64
 
-var gyreBegan = func() int64 {
-	if !gyreHosted() {
+var gyreProcessStart = func() int64 {
+	if !gyreWholeProgram() {
 		return 0
 	}
 	return gyreClockNow()
 }()
 
-// gyreFigures replaces what a successful system call has said about the machine or the program. It returns the result
-// of the call.
+// gyreFakeResult overwrites what a successful system call reported about the time, resource usage, the kernel or
+// free disk space with deterministic values, and returns the call's result. It also notes whether the program uses
+// inotify(7).
 //
 //go:nosplit
 //go:norace
-func gyreFigures(trap, a1, a2, r1 uintptr) uintptr {
+func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 	switch trap {
 	case SYS_INOTIFY_INIT1:
-		gyreWatches = true
+		gyreUsesInotify = true
 		return r1
 	case SYS_CLOCK_GETTIME, SYS_GETRUSAGE, SYS_SYSINFO, SYS_TIMES, SYS_STATFS, SYS_FSTATFS, SYS_GETTIMEOFDAY,
 		SYS_UNAME:
 	default:
 		return r1
 	}
-	if !gyreHosted() {
+	if !gyreWholeProgram() {
 		return r1
 	}
 	switch now := gyreClockNow(); trap {
@@ -63,7 +64,7 @@ func gyreFigures(trap, a1, a2, r1 uintptr) uintptr {
 			Uptime: now/1e9 - gyreBooted, Totalram: gyreMemory << 10, Freeram: gyreMemory << 9, Procs: 1, Unit: 1,
 		}
 	case SYS_UNAME:
-		gyreSystem(a1)
+		gyreFillUname(a1)
 	case SYS_TIMES:
 		if a1 != 0 {
 			*(*Tms)(unsafe.Pointer(a1)) = Tms{}
@@ -72,7 +73,7 @@ func gyreFigures(trap, a1, a2, r1 uintptr) uintptr {
 	case SYS_STATFS, SYS_FSTATFS:
 		s := (*Statfs_t)(unsafe.Pointer(a2))
 		s.Bsize, s.Frsize, s.Blocks, s.Bfree, s.Files, s.Ffree = 4096, 4096, gyreDisk, gyreDisk/2, gyreDisk, gyreDisk/2
-		if gyreFaults()&gyreIsFull != 0 {
+		if gyreDiskFaults()&gyreDiskFull != 0 {
 			s.Bfree = 0
 		}
 		s.Bavail = s.Bfree
@@ -80,23 +81,27 @@ func gyreFigures(trap, a1, a2, r1 uintptr) uintptr {
 	return r1
 }
 
-func gyreDay(tv *Timeval) { gyreFigures(SYS_GETTIMEOFDAY, uintptr(unsafe.Pointer(tv)), 0, 0) }
+func gyreGettimeofday(tv *Timeval) {
+	gyreFakeResult(SYS_GETTIMEOFDAY, uintptr(unsafe.Pointer(tv)), 0, 0)
+}
 
-// gyreSought is the path of a file that describes the machine or the program, perhaps. It ends with 0.
-var gyreSought struct {
+// gyreSystemPath is a NUL-terminated copy of the current system call's path, if that may name a simulated file.
+// size is 0 otherwise.
+var gyreSystemPath struct {
 	text [128]byte
 	size int
 }
 
-// gyreFound returns the path that a system call really needs: to the program, its folder below /proc has the number of
-// its process.
+// gyreRewritePath returns the path that an openat, fstatat or readlinkat call must use. A path that may be in
+// /proc, /sys or /etc is copied to gyreSystemPath for gyreOpenSimulated, with /proc/PID replaced by /proc/self if PID
+// is this process's virtual one.
 //
 //go:nosplit
 //go:norace
-func gyreFound(trap, path uintptr) uintptr {
-	s := &gyreSought
+func gyreRewritePath(trap, path uintptr) uintptr {
+	s := &gyreSystemPath
 	s.size = 0
-	if trap != SYS_OPENAT && trap != gyreStat && trap != SYS_READLINKAT || path == 0 || !gyreHosted() {
+	if trap != SYS_OPENAT && trap != gyreFstatat && trap != SYS_READLINKAT || path == 0 || !gyreWholeProgram() {
 		return path
 	}
 	at := func(i int) byte { return *(*byte)(unsafe.Pointer(path + uintptr(i))) }
@@ -104,15 +109,15 @@ func gyreFound(trap, path uintptr) uintptr {
 		return path
 	}
 	const proc = "/proc/"
-	from, number := 0, 0
+	from, pid := 0, 0
 	for from < len(proc) && at(from) == proc[from] {
 		from++
 	}
 	for start := from; start == len(proc) && at(from) >= '0' && at(from) <= '9' && from < start+8; from++ {
-		number = 10*number + int(at(from)-'0')
+		pid = 10*pid + int(at(from)-'0')
 	}
 	to := copy(s.text[:], "/proc/self")
-	if number != gyreSelf() || at(from) != '/' && at(from) != 0 {
+	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
 		from, to = 0, 0
 	}
 	for ; to < len(s.text); from, to = from+1, to+1 {
@@ -122,24 +127,25 @@ func gyreFound(trap, path uintptr) uintptr {
 			return uintptr(unsafe.Pointer(&s.text))
 		}
 	}
-	return path // it is longer than all that matter
+	return path // longer than any simulated path
 }
 
-// gyreOpened returns a file with what the program is to find at the path, or -1 if it is to find the real one.
-func gyreOpened() int {
+// gyreOpenSimulated returns a descriptor of an in-memory file with the simulated contents of the path in
+// gyreSystemPath. It returns -1 if the real openat must go ahead, after emptying the path if the file is to be hidden.
+func gyreOpenSimulated() int {
 	const closeOnExec = 1
-	s := &gyreSought
+	s := &gyreSystemPath
 	if s.size == 0 {
 		return -1
 	}
 	path := string(s.text[:s.size])
 	if path == gyreAssertsAt {
-		return gyreOpensAsserts()
+		return gyreOpenAsserts()
 	}
-	text := gyreText(path)
+	text := gyreSimulatedFile(path)
 	if text == "" {
 		if gyreHidden(path) {
-			s.text[0] = 0 // no file has an empty name
+			s.text[0] = 0 // the real call then fails with ENOENT
 		}
 		return -1
 	}
@@ -152,14 +158,15 @@ func gyreOpened() int {
 	return int(fd)
 }
 
-// gyreText returns the contents of a file that describes the machine or the program.
-func gyreText(path string) string {
+// gyreSimulatedFile returns the deterministic contents of a file in /proc, /sys or /etc that describes the machine
+// or this process, or "" if path is not simulated.
+func gyreSimulatedFile(path string) string {
 	number := func(n int) string { return strconv.Itoa(n) }
 	kB := func(name string, n int) string { return name + ": " + number(n) + " kB\n" }
-	pid, up := number(gyreSelf()), int(gyreClockNow()/1e9-gyreBooted)
+	pid, up := number(gyreGetpid()), int(gyreClockNow()/1e9-gyreBooted)
 	host, _ := Getenv("GYRE_HOST")
 	const idle = " 0 0 0 0 0 0 0 0 0 0\n"
-	if text := gyreHardware(path); text != "" {
+	if text := gyreHardwareFile(path); text != "" {
 		return text
 	}
 	switch path {
@@ -176,7 +183,7 @@ func gyreText(path string) string {
 			kB("Inactive", gyreMemory/4) + kB("SwapTotal", 0) + kB("SwapFree", 0) + kB("Dirty", 0) + kB("Shmem", 0) +
 			kB("Slab", 0) + kB("SReclaimable", 0) + kB("SUnreclaim", 0) + kB("CommitLimit", gyreMemory) + kB("Committed_AS", 0)
 	case "/proc/self/stat":
-		born := number(int(gyreBegan/1e7 - gyreBooted*100))
+		born := number(int(gyreProcessStart/1e7 - gyreBooted*100))
 		return pid + " (" + gyreCommand() + ") S " + number(Getppid()) + " " + pid + " " + pid +
 			" 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 8 0 " + born + " " + number(4*gyreUsed<<10) + " " + number(gyreUsed/4) +
 			" 18446744073709551615 1 1 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
@@ -199,7 +206,7 @@ func gyreText(path string) string {
 	case "/proc/self/schedstat":
 		return "0 0 0\n"
 	case "/proc/self/maps":
-		return gyreCode()
+		return gyreExecutableMaps()
 	case "/proc/pressure/cpu", "/proc/pressure/io", "/proc/pressure/memory":
 		const none = " avg10=0.00 avg60=0.00 avg300=0.00 total=0\n"
 		return "some" + none + "full" + none
@@ -210,22 +217,23 @@ func gyreText(path string) string {
 	case "/proc/sys/kernel/hostname", "/etc/hostname":
 		return host + "\n"
 	case "/etc/machine-id":
-		return gyreID(host, "")
+		return gyreHashUUID(host, "")
 	case "/proc/sys/kernel/random/boot_id", "/sys/class/dmi/id/product_uuid":
-		return gyreID(host+path, "-")
+		return gyreHashUUID(host+path, "-")
 	case "/proc/sys/kernel/random/uuid":
-		var luck [16]byte
-		gyreScatter(uintptr(unsafe.Pointer(&luck)), uintptr(len(luck)))
-		return gyreID(string(luck[:]), "-")
+		var random [16]byte
+		gyreFillRandom(uintptr(unsafe.Pointer(&random)), uintptr(len(random)))
+		return gyreHashUUID(string(random[:]), "-")
 	}
 	return ""
 }
 
-// gyreID returns a number of 128 bits in hexadecimal, as in a UUID.
-func gyreID(of, dash string) string {
+// gyreHashUUID returns a line with a version 4 UUID that is derived from key. Its groups are separated by dash,
+// which may be empty.
+func gyreHashUUID(key, dash string) string {
 	const digits = "0123456789abcdef"
 	id, state := "", uint64(0xcbf29ce484222325)
-	for _, c := range []byte(of) {
+	for _, c := range []byte(key) {
 		state = (state ^ uint64(c)) * 0x100000001b3
 	}
 	for i := range 32 {
@@ -236,7 +244,7 @@ func gyreID(of, dash string) string {
 		digit := state >> 60
 		switch i {
 		case 12:
-			digit = 4 // it is random
+			digit = 4 // UUID version 4
 		case 16:
 			digit = 8 | digit&3
 		}
@@ -245,7 +253,7 @@ func gyreID(of, dash string) string {
 	return id + "\n"
 }
 
-// gyreCommand returns the name of the program, as the system knows it.
+// gyreCommand returns the process's name as the kernel knows it.
 func gyreCommand() string {
 	const getName = 16
 	var name [16]byte
@@ -257,15 +265,16 @@ func gyreCommand() string {
 	return string(name[:end])
 }
 
-// gyreOpenMaps opens the real list of what is in the memory of the program.
+// gyreOpenMaps opens the real /proc/self/maps, bypassing the simulated one.
 func gyreOpenMaps() (fd int, err Errno) {
 	path := [...]byte{'/', 'p', 'r', 'o', 'c', '/', 's', 'e', 'l', 'f', '/', 'm', 'a', 'p', 's', 0}
-	r, _, err := RawSyscall6(SYS_OPENAT, gyreFolder, uintptr(unsafe.Pointer(&path)), O_RDONLY|O_CLOEXEC, 0, 0, 0)
+	r, _, err := RawSyscall6(SYS_OPENAT, gyreCwd, uintptr(unsafe.Pointer(&path)), O_RDONLY|O_CLOEXEC, 0, 0, 0)
 	return int(r), err
 }
 
-// gyreCode returns the part of that list that profiles need. The rest is at other addresses in each run.
-func gyreCode() string {
+// gyreExecutableMaps returns the lines of /proc/self/maps for executable files, which profiles need. The other
+// mappings have different addresses in each run.
+func gyreExecutableMaps() string {
 	fd, err := gyreOpenMaps()
 	if err != 0 {
 		return ""
@@ -275,14 +284,14 @@ func gyreCode() string {
 	for n, _ := Read(fd, part); n > 0; n, _ = Read(fd, part) {
 		all = append(all, part[:n]...)
 	}
-	code, start, file, runs := "", 0, false, false // a line has an x before its path only if it can run
+	code, start, file, executable := "", 0, false, false // only executable mappings have an x before the path
 	for i, c := range all {
-		file, runs = file || c == '/', runs || c == 'x' && !file
+		file, executable = file || c == '/', executable || c == 'x' && !file
 		if c == '\n' {
-			if file && runs {
+			if file && executable {
 				code += string(all[start : i+1])
 			}
-			start, file, runs = i+1, false, false
+			start, file, executable = i+1, false, false
 		}
 	}
 	return code

@@ -2,37 +2,39 @@ package syscall
 
 import "unsafe"
 
-// A file has the simulated time at which the program last changed it.
+// This file gives modified files virtual timestamps, and makes waits for file locks pass in virtual time.
 
 //go:linkname gyreClockNow runtime.gyreClockNow
 func gyreClockNow() int64
 
-//go:linkname gyreYields runtime.gyreYields
-var gyreYields func()
+//go:linkname gyreIdleHook runtime.gyreIdleHook
+var gyreIdleHook func()
 
-//go:linkname gyreStamps runtime.gyreStamps
-func gyreStamps() bool
+//go:linkname gyreVirtualMtimes runtime.gyreVirtualMtimes
+func gyreVirtualMtimes() bool
 
 func init() {
-	if gyreStamps() {
-		gyreYields = gyreStamp
+	if gyreVirtualMtimes() {
+		gyreIdleHook = gyreStampFiles
 	}
 }
 
-// gyreTouched has the descriptors of files that were changed at the present moment.
-var gyreTouched struct {
+// gyreUnstamped has the descriptors of the files that were modified at the current virtual time and still need
+// their timestamps.
+var gyreUnstamped struct {
 	n     int
 	fds   [16]uintptr
-	wrote [16]bool // not only made
+	wrote [16]bool // the file was written, not only created
 }
 
-// gyreTouch notes that a file is changed, or made.
+// gyreMarkModified notes that fd's file was created or written. To save system calls its timestamp is set later by
+// gyreStampFiles, unless inotify(7) or another process could observe the file before then.
 //
 //go:nosplit
 //go:norace
-func gyreTouch(fd uintptr, wrote bool) {
-	t := &gyreTouched
-	if gyreSays(fd) || !gyreStamps() {
+func gyreMarkModified(fd uintptr, wrote bool) {
+	t := &gyreUnstamped
+	if gyreIsOutput(fd) || !gyreVirtualMtimes() {
 		return
 	}
 	i := 0
@@ -40,30 +42,31 @@ func gyreTouch(fd uintptr, wrote bool) {
 		i++
 	}
 	if i == len(t.fds) {
-		gyreStamp()
+		gyreStampFiles()
 		i = 0
 	}
 	if i == t.n {
 		t.n, t.fds[i], t.wrote[i] = i+1, fd, false
 	}
 	t.wrote[i] = t.wrote[i] || wrote
-	if wrote && (gyreWatches || gyreFamily()) { // at once, so that who watches hears of one write
-		gyreStamp()
+	if wrote && (gyreUsesInotify || gyreHasSiblings()) { // at once, so that a watcher sees a single write
+		gyreStampFiles()
 	}
 }
 
-// gyreWatches says that the program watches files with inotify(7).
-var gyreWatches bool
+// gyreUsesInotify is set once the program uses inotify(7).
+var gyreUsesInotify bool
 
 var gyreTimes [2]Timespec
 
-// gyreStamp gives the changed files their time, before somebody looks, or time passes. Who watches the files with
-// inotify(7) hears of it: as of another write if only one of the times is set, which makes no difference after a write.
+// gyreStampFiles sets the timestamps of the files in gyreUnstamped to the virtual time. It runs before a file is
+// examined or closed and before time jumps. For a written file it sets only the modification time, which
+// inotify(7) reports as one more write and not as a change of attributes.
 //
 //go:nosplit
 //go:norace
-func gyreStamp() {
-	t := &gyreTouched
+func gyreStampFiles() {
+	t := &gyreUnstamped
 	if t.n == 0 {
 		return
 	}
@@ -80,18 +83,19 @@ func gyreStamp() {
 	t.n = 0
 }
 
-// gyreAges replaces the times of a file on the program's disk that are real.
+// gyreHideRealTimes overwrites the access and change times in the Stat_t at the given address, which are real,
+// with the modification time, if the file is on a simulated host's disk.
 //
 //go:nosplit
 //go:norace
-func gyreAges(file uintptr) {
-	if s := (*Stat_t)(unsafe.Pointer(file)); gyreHosted() && !gyreAlone() && s.Dev == gyreDevice {
+func gyreHideRealTimes(file uintptr) {
+	if s := (*Stat_t)(unsafe.Pointer(file)); gyreWholeProgram() && !gyreStandalone() && s.Dev == gyreDevice {
 		s.Atim, s.Ctim = s.Mtim, s.Mtim
 	}
 }
 
-//go:linkname gyreScatter runtime.gyreScatter
-func gyreScatter(p, n uintptr)
+//go:linkname gyreFillRandom runtime.gyreFillRandom
+func gyreFillRandom(p, n uintptr)
 
 // gyreIsRandom reports whether a descriptor is /dev/random or /dev/urandom.
 //
@@ -99,43 +103,46 @@ func gyreScatter(p, n uintptr)
 //go:norace
 func gyreIsRandom(fd uintptr) bool {
 	const random, urandom = 1<<8 | 8, 1<<8 | 9 // their device numbers
-	_, _, err := RawSyscall6(SYS_FSTAT, fd, uintptr(unsafe.Pointer(&gyreLook)), 0, 0, 0, 0)
-	return err == 0 && gyreLook.Mode&S_IFMT == S_IFCHR && (gyreLook.Rdev == random || gyreLook.Rdev == urandom)
+	_, _, err := RawSyscall6(SYS_FSTAT, fd, uintptr(unsafe.Pointer(&gyreStatBuf)), 0, 0, 0, 0)
+	return err == 0 && gyreStatBuf.Mode&S_IFMT == S_IFCHR && (gyreStatBuf.Rdev == random || gyreStatBuf.Rdev == urandom)
 }
 
-// gyreLock waits for a lock of flock(2) as for other goroutines, one of which may have it.
-func gyreLock(fd, how uintptr) {
-	for gyreHosted() && how&LOCK_NB == 0 {
+// gyreAwaitFlock acquires a lock of flock(2) by polling in virtual time. Blocking in the kernel would stop the
+// whole program, including a goroutine that may hold the lock.
+func gyreAwaitFlock(fd, how uintptr) {
+	for gyreWholeProgram() && how&LOCK_NB == 0 {
 		if _, _, err := RawSyscall(SYS_FLOCK, fd, how|LOCK_NB, 0); err != EWOULDBLOCK {
 			return
 		}
-		gyrePause(1_000_000)
+		gyreSleep(1_000_000)
 	}
 }
 
-// gyrePart is the lock that a program waits for with fcntl(2).
-var gyrePart Flock_t
+// gyreWantedLock is a copy of the record lock that the current fcntl(2) waits for.
+var gyreWantedLock Flock_t
 
-// gyreWaitsForPart reports whether a command of fcntl(2) waits for a lock, and keeps that.
+// gyreIsLockWait reports whether an fcntl(2) command waits for a record lock in a whole program, and if so copies
+// the lock to gyreWantedLock.
 //
 //go:nosplit
 //go:norace
-func gyreWaitsForPart(cmd, lock uintptr) bool {
+func gyreIsLockWait(cmd, lock uintptr) bool {
 	const openWait = 38 // F_OFD_SETLKW
-	if !gyreHosted() || cmd != F_SETLKW && cmd != openWait {
+	if !gyreWholeProgram() || cmd != F_SETLKW && cmd != openWait {
 		return false
 	}
-	gyrePart = *(*Flock_t)(unsafe.Pointer(lock))
+	gyreWantedLock = *(*Flock_t)(unsafe.Pointer(lock))
 	return true
 }
 
-// gyreLockPart waits for the lock as gyreLock does.
-func gyreLockPart(fd, cmd uintptr) Errno {
-	for part := gyrePart; ; {
+// gyreAwaitRecordLock acquires the lock in gyreWantedLock by polling in virtual time. cmd-1 is the non-blocking variant
+// of the command.
+func gyreAwaitRecordLock(fd, cmd uintptr) Errno {
+	for part := gyreWantedLock; ; {
 		_, _, err := RawSyscall(SYS_FCNTL, fd, cmd-1, uintptr(unsafe.Pointer(&part)))
 		if err != EAGAIN && err != EACCES {
 			return err
 		}
-		gyrePause(1_000_000)
+		gyreSleep(1_000_000)
 	}
 }

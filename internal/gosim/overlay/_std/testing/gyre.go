@@ -2,37 +2,37 @@ package testing
 
 import _ "unsafe" // for go:linkname
 
-//go:linkname gyreTook runtime.gyreTook
-func gyreTook(ns int64)
+//go:linkname gyreChargeTime runtime.gyreChargeTime
+func gyreChargeTime(ns int64)
 
-// gyreRounds lets the time pass that a benchmark has worked: computing takes none here.
-func gyreRounds(b *B) {
-	const round = 100 // nanoseconds
-	gyreTook(round * int64(max(b.N, int(b.loop.n))))
+// gyreChargeBenchmark charges virtual time for a benchmark's iterations, because computing takes none.
+func gyreChargeBenchmark(b *B) {
+	const perIteration = 100 // nanoseconds
+	gyreChargeTime(perIteration * int64(max(b.N, int(b.loop.n))))
 }
 
-//go:linkname gyreFinalizes runtime.gyreFinalizes
-var gyreFinalizes func(func())
+//go:linkname gyreGoFinalizers runtime.gyreGoFinalizers
+var gyreGoFinalizers func(func())
 
 func init() {
-	gyreFinalizes = func(all func()) { go func() { all() }() }
+	gyreGoFinalizers = func(all func()) { go func() { all() }() }
 }
 
-// gyreNext begins a run of the tests, and gyreOver ends it.
+// gyreBeginRun begins a run of the tests, and gyreEndRun ends it.
 //
-//go:linkname gyreNext runtime.gyreNext
-func gyreNext()
+//go:linkname gyreBeginRun runtime.gyreBeginRun
+func gyreBeginRun()
 
-//go:linkname gyreOver runtime.gyreOver
-func gyreOver(failed uint32) (leaks bool)
+//go:linkname gyreEndRun runtime.gyreEndRun
+func gyreEndRun(failed uint32) (leaks bool)
 
-// gyreBegins begins a test.
+// gyreBeginTest resets the random streams and the clock for a top-level test.
 //
-//go:linkname gyreBegins runtime.gyreBegins
-func gyreBegins()
+//go:linkname gyreBeginTest runtime.gyreBeginTest
+func gyreBeginTest()
 
-//go:linkname gyreEnds runtime.gyreEnds
-func gyreEnds() int64
+//go:linkname gyreTestDeadline runtime.gyreTestDeadline
+func gyreTestDeadline() int64
 
-//go:linkname gyreRecords runtime.gyreRecords
-func gyreRecords()
+//go:linkname gyreStartLog runtime.gyreStartLog
+func gyreStartLog()

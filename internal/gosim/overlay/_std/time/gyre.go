@@ -2,13 +2,13 @@ package time
 
 import _ "unsafe" // for go:linkname
 
-// gyrePolled notes that a goroutine asks for something without blocking.
+// gyreCountPoll counts a non-blocking check, to detect busy-waiting.
 //
-//go:linkname gyrePolled runtime.gyrePolled
-func gyrePolled()
+//go:linkname gyreCountPoll runtime.gyreCountPoll
+func gyreCountPoll()
 
-//go:linkname gyreFine runtime.gyreFine
-func gyreFine()
+//go:linkname gyreFinePoint runtime.gyreFinePoint
+func gyreFinePoint()
 
-//go:linkname gyreSpan runtime.gyreSpan
-func gyreSpan(ns int64)
+//go:linkname gyreTraceDuration runtime.gyreTraceDuration
+func gyreTraceDuration(ns int64)

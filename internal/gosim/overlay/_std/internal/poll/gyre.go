@@ -5,30 +5,30 @@ import (
 	"unsafe"
 )
 
-//go:linkname gyreHosted runtime.gyreHosted
-func gyreHosted() bool
+//go:linkname gyreWholeProgram runtime.gyreWholeProgram
+func gyreWholeProgram() bool
 
-//go:linkname gyreAlone runtime.gyreAlone
-func gyreAlone() bool
+//go:linkname gyreStandalone runtime.gyreStandalone
+func gyreStandalone() bool
 
-//go:linkname gyrePause runtime.gyrePause
-func gyrePause(ns int64)
+//go:linkname gyreSleep runtime.gyreSleep
+func gyreSleep(ns int64)
 
-// gyreReady waits until a read or write would not stop the whole program: a pipe waits for real once the program has
-// asked for its descriptor.
-func (fd *FD) gyreReady(events int16) {
-	question := struct {
+// gyreAwaitReady sleeps in virtual time until fd is ready for the given poll events. A pipe becomes blocking once the
+// program has asked for its descriptor, and a blocking read or write would stop a simulated host's whole program.
+func (fd *FD) gyreAwaitReady(events int16) {
+	pollfd := struct {
 		fd            int32
 		events, found int16
 	}{fd: int32(fd.Sysfd), events: events}
-	for fd.isBlocking != 0 && fd.pd.pollable() && gyreHosted() && !gyreAlone() {
+	for fd.isBlocking != 0 && fd.pd.pollable() && gyreWholeProgram() && !gyreStandalone() {
 		var now syscall.Timespec
-		n, _, err := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&question)), 1,
+		n, _, err := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&pollfd)), 1,
 			uintptr(unsafe.Pointer(&now)), 0, 0, 0)
 		if n != 0 || err != 0 {
 			return
 		}
-		gyrePause(1_000_000)
+		gyreSleep(1_000_000)
 	}
 }
 

@@ -2,5 +2,5 @@ package pprof
 
 import _ "unsafe" // for go:linkname
 
-//go:linkname gyreHosted runtime.gyreHosted
-func gyreHosted() bool
+//go:linkname gyreWholeProgram runtime.gyreWholeProgram
+func gyreWholeProgram() bool

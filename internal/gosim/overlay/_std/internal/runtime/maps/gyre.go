@@ -2,7 +2,7 @@ package maps
 
 import _ "unsafe" // for go:linkname
 
-// gyreChanging is called in the middle of a change.
+// gyreMapWritePoint is a scheduling point in the middle of a map write.
 //
-//go:linkname gyreChanging runtime.gyreChanging
-func gyreChanging()
+//go:linkname gyreMapWritePoint runtime.gyreMapWritePoint
+func gyreMapWritePoint()

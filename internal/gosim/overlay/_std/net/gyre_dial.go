@@ -1,0 +1,200 @@
+package net
+
+import (
+	"context"
+	"os"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// listen binds s to a TCP or Unix address and announces the listener to the simulator.
+func (s *gyreSocket) listen(fd *netFD, at sockaddr) error {
+	if a, ok := at.(*TCPAddr); ok {
+		err := gyreNet.listeners.bind(s, fd, gyreBindIP(a.IP, fd.family), a.Port)
+		if err == nil {
+			gyreNet.listened = append(gyreNet.listened, s.local.(*TCPAddr).Port)
+			s.announce(gyreListen)
+		}
+		return err
+	}
+	err := s.bindUnixName(fd, at.(*UnixAddr))
+	if err == nil {
+		s.registerUnix()
+	}
+	return err
+}
+
+// announce tells the simulator that the process has started or, with gyreUnlisten, stopped listening on s's
+// port. The latter is not sent while another socket still has that port.
+func (s *gyreSocket) announce(kind uint32) {
+	ports, port := gyreNet.listeners, uint64(0)
+	switch a := s.local.(type) {
+	case *TCPAddr:
+		port = uint64(a.Port)
+	case *UDPAddr:
+		ports, port = gyreNet.packets, gyreUDPBit|uint64(a.Port)
+	}
+	if !gyreWholeProgram() || port == 0 || kind == gyreUnlisten && ports.has(int(port&(1<<16-1))) {
+		return
+	}
+	gyreSend(kind, port, nil)
+}
+
+// gyreUDPBit distinguishes UDP ports from TCP ports in records for the simulator.
+const gyreUDPBit = 1 << 17
+
+// gyreDialTries is how often an unanswered dial is attempted, which takes two minutes in all.
+const gyreDialTries = 25
+
+// dialTCP assigns s a local address and connects it to a TCP address. A listener in this process is connected
+// directly, and one in another process through the simulator. A loopback port on which this process does not
+// listen is looked for in the other processes. Addresses outside the simulation are refused.
+func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) error {
+	a := to.(*TCPAddr)
+	ip := a.IP
+	if len(ip) == 0 || ip.IsUnspecified() {
+		ip = IPv4(127, 0, 0, 1)
+	}
+	self := gyreHostIP(gyreNet.self)
+	local := &TCPAddr{IP: gyreSourceIP(ip)}
+	if f, ok := from.(*TCPAddr); ok && f != nil {
+		local.Port = f.Port
+		if len(f.IP) > 0 && !f.IP.IsUnspecified() {
+			local.IP = f.IP
+		}
+	}
+	if !gyreIsLocalIP(local.IP) {
+		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
+	}
+	if share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort); share == 0 &&
+		local.Port != 0 && gyrePortUsers[s.protocol()][local.Port] != 0 {
+		return os.NewSyscallError("bind", syscall.EADDRINUSE)
+	}
+	local.Port = s.reservePort(local.Port)
+	if local.Port == 0 {
+		return os.NewSyscallError("connect", syscall.EADDRNOTAVAIL)
+	}
+	s.local, s.remote = local, &TCPAddr{IP: ip, Port: a.Port}
+	if ip.IsLoopback() || ip.Equal(self) {
+		l := gyreNet.listeners.find(ip, a.Port, local.Port)
+		if l == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
+			return s.connectRemote(ctx, gyreTag{port: uint16(a.Port), source: uint16(local.Port), localhost: true})
+		}
+		if l == nil && gyreHasSiblings() { // another program on this host may listen
+			return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(a.Port), source: uint16(local.Port)})
+		}
+		if l == nil && gyreStandalone() && !slices.Contains(gyreNet.listened, a.Port) { // the test needs an external service
+			gyreSend(gyreUnsupported, 0, []byte("the service "+to.String()))
+		}
+		return s.connectLocal(ctx, l)
+	}
+	for host := range gyreNet.hosts {
+		if n := uint32(host + 1); ip.Equal(gyreHostIP(n)) {
+			return s.connectRemote(ctx, gyreTag{host: n, port: uint16(a.Port), source: uint16(local.Port)})
+		}
+	}
+	return gyreRefuse("the address " + to.String())
+}
+
+// connectLocal connects s to the listener l in the same process, without the simulator. It retries while the
+// backlog is full, and fails with ECONNREFUSED if l is nil or closed.
+func (s *gyreSocket) connectLocal(ctx context.Context, l *gyreSocket) error {
+	for try := 0; l != nil && l.backlogFull(); try++ {
+		if err := s.awaitRetry(ctx, try); err != nil {
+			return err
+		}
+	}
+	if l == nil || l.closed {
+		return os.NewSyscallError("connect", syscall.ECONNREFUSED)
+	}
+	s.peer, s.open = gyreNewSocket(), true
+	s.peer.peer, s.peer.open, s.peer.local, s.peer.remote = s, true, s.remote, s.local
+	l.backlog = append(l.backlog, s.peer)
+	l.change.Broadcast()
+	return nil
+}
+
+// gyreBindIP returns ip or, if that is unspecified, the wildcard address of the family.
+func gyreBindIP(ip IP, family int) IP {
+	switch {
+	case len(ip) > 0 && !ip.IsUnspecified():
+		return ip
+	case family == syscall.AF_INET:
+		return IPv4zero
+	}
+	return IPv6unspecified
+}
+
+// gyreSourceIP returns the local address from which this host reaches the address to.
+func gyreSourceIP(to IP) IP {
+	switch {
+	case !to.IsLoopback():
+		return gyreHostIP(gyreNet.self)
+	case to.To4() == nil:
+		return IPv6loopback
+	}
+	return IPv4(127, 0, 0, 1)
+}
+
+// backlogFull reports whether too many connections wait for a listener.
+func (s *gyreSocket) backlogFull() bool {
+	const most = 4096 // somaxconn, the usual; Linux takes one more
+	return len(s.backlog) > most
+}
+
+// awaitRetry waits with exponential backoff, as Linux does before it retransmits a SYN that met a full backlog. It
+// fails with ETIMEDOUT after seven tries, or when ctx is done.
+func (s *gyreSocket) awaitRetry(ctx context.Context, try int) error {
+	const tries = 7 // in two minutes
+	if try == tries {
+		return os.NewSyscallError("connect", syscall.ETIMEDOUT)
+	}
+	defer context.AfterFunc(ctx, s.change.Broadcast)()
+	pause := time.Second << try
+	defer time.AfterFunc(pause, s.change.Broadcast).Stop()
+	for due := gyreNanotime() + int64(pause); gyreNanotime() < due && ctx.Err() == nil; {
+		s.change.Wait()
+	}
+	return mapErr(ctx.Err())
+}
+
+// connectRemote dials another process through the simulator and waits until the connection is open or refused, or
+// ctx is done. It retries dials that time out, as happens during a partition or when the listener's backlog is
+// full.
+func (s *gyreSocket) connectRemote(ctx context.Context, tag gyreTag) error {
+	stop := context.AfterFunc(ctx, s.change.Broadcast)
+	defer stop()
+	for try := range gyreDialTries {
+		gyreNet.dialled++
+		s.conn = 0
+		tag.number = gyreNet.dialled
+		gyreNet.dials[tag.number] = s
+		s.gone, s.eof, s.peerClosed, s.dropNextWrite, s.err = false, false, false, false, nil
+		gyreSend(gyreDial, 0, tag.bytes())
+		for !s.open && !s.gone && ctx.Err() == nil {
+			s.change.Wait()
+		}
+		if s.err != syscall.ETIMEDOUT || ctx.Err() != nil {
+			break
+		}
+		if s.conn != 0 { // the host is there, but the queue of the listener is full
+			if err := s.awaitRetry(ctx, try); err != nil {
+				return err
+			}
+		}
+	}
+	switch {
+	case s.open && !s.gone:
+		return nil
+	case ctx.Err() != nil:
+		delete(gyreNet.dials, tag.number)
+		if s.conn != 0 {
+			s.hangUp()
+		}
+		return mapErr(ctx.Err())
+	case s.err == nil || s.err == syscall.ECONNRESET: // the host is there, but nobody listens
+		s.err = syscall.ECONNREFUSED
+	}
+	return os.NewSyscallError("connect", s.err)
+}

@@ -1,0 +1,40 @@
+package net
+
+import (
+	"internal/byteorder"
+	"syscall"
+)
+
+// gyreKeepAlive holds a connection's SO_KEEPALIVE, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT and TCP_USER_TIMEOUT.
+type gyreKeepAlive [5]uint32
+
+// gyreDefaultKeepAlive is what package net sets by default, and what the simulator assumes.
+var gyreDefaultKeepAlive = gyreKeepAlive{1, 15, 15, 9, 0}
+
+// syncKeepAlive reads the keep-alive options from the real descriptor and tells the simulator, which simulates the
+// probes, if they have changed. established is true for the call that completes the connection's setup; earlier
+// calls are ignored.
+func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
+	if s.conn == 0 || !established && s.keepAlive == (gyreKeepAlive{}) {
+		return
+	}
+	var current gyreKeepAlive
+	const userTimeout = 18
+	for i, option := range [...][2]int{
+		{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}, {syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE},
+		{syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL}, {syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT},
+		{syscall.IPPROTO_TCP, userTimeout},
+	} {
+		value, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, option[0], option[1])
+		current[i] = uint32(value)
+	}
+	if current != s.keepAlive && (!established || current != gyreDefaultKeepAlive) && gyreWholeProgram() {
+		const keeps = 27 // overlay.SetKeepAlive
+		b := make([]byte, 4*len(current))
+		for i, value := range current {
+			byteorder.LEPutUint32(b[4*i:], value)
+		}
+		gyreSend(keeps, s.conn, b)
+	}
+	s.keepAlive = current
+}

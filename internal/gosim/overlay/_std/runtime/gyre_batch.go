@@ -1,0 +1,131 @@
+package runtime
+
+import "unsafe"
+
+// One process may run a test many times, each time with another seed. Before each run the random streams and counters
+// are reset to the values that they would have in a new process, so that any run can be reproduced on its own.
+
+// gyreRun is one run of a batch. The first four words are input, the others output. The layout must match batch.go
+// of package overlay.
+type gyreRun struct {
+	seed, preemptProb, modes uint64
+	startTime                int64 // as in gyreSharedMem
+	hash                     uint64
+	failed                   uint64
+}
+
+// gyreBaseline is the state of the process when its first run began, and the number of failures so far.
+var gyreBaseline struct {
+	random, scheduler gyreStream // how far the streams had advanced from their seeds
+	born, operation   uint32
+	schedule, bubbles uint64
+	passed            int64
+	failed            uint32
+}
+
+// gyreRunStart returns the virtual wall-clock time at which the current run began.
+//
+//go:linkname gyreRunStart
+func gyreRunStart() int64 {
+	if shared := gyre.shared; shared.driverFD == 0 && shared.runs > 0 && shared.runsDone < shared.runs {
+		return shared.run(shared.runsDone).startTime
+	}
+	return gyre.shared.startTime
+}
+
+func (b *gyreSharedMem) run(i uint64) *gyreRun {
+	return &(*[1 << 14]gyreRun)(unsafe.Pointer(&b.list))[i]
+}
+
+// gyreBeginRun is called by package testing before each iteration of -test.count. In a batch or an exhaustive
+// search it loads the next run's seed and modes, and resets the random streams, goroutine IDs, hash and wall clock
+// to the baseline that it saved before the first run.
+//
+//go:linkname gyreBeginRun
+func gyreBeginRun() {
+	shared, gp := gyre.shared, getg()
+	if shared == nil {
+		return
+	}
+	defer gyreResetCounters(gp)
+	if b := gyreHost.bubble; b != nil {
+		b.gyre.totalLag, b.gyre.testStart = 0, b.now
+	}
+	if shared.runs == 0 || shared.runsDone == shared.runs {
+		return
+	}
+	if shared.driverFD != 0 {
+		gyreAwaitSchedule()
+	}
+	base, b := &gyreBaseline, gyreHost.bubble
+	if shared.runsDone == 0 {
+		base.random = gp.gyreRandom - gyreStream(gyreMix(shared.seed))
+		if b != nil {
+			base.scheduler = b.gyre.random - gyreSchedStream(shared.seed)
+			base.passed = b.now - shared.startTime
+		}
+		base.born, base.operation, base.schedule, base.bubbles = gyre.lastID, gp.gyreOps, shared.hash, shared.bubbles
+	}
+	r := &gyreRun{seed: shared.seed, preemptProb: shared.preemptProb, modes: shared.modes, startTime: shared.startTime}
+	if shared.driverFD == 0 { // in an exhaustive search the list holds switches
+		r = shared.run(shared.runsDone)
+	}
+	shared.seed, shared.preemptProb, shared.modes, shared.recordLen = r.seed, r.preemptProb, r.modes, 0
+	gyre.lastID, gp.gyreOps, shared.hash, shared.bubbles = base.born, base.operation, base.schedule, base.bubbles
+	gp.gyreRandom = gyreStream(gyreMix(shared.seed)) + base.random
+	if b != nil {
+		b.gyre.random, b.gyre.delays, b.gyre.preempted = gyreSchedStream(shared.seed)+base.scheduler, 0, gyrePreempted{}
+		gyreHost.wire.skew = r.startTime + base.passed - b.now
+		b.gyre.enableAll, b.root.gyreOps = false, 0
+	}
+}
+
+// gyreSchedStream returns the initial state of the scheduler's random stream in a whole program with the given
+// seed.
+func gyreSchedStream(seed uint64) gyreStream {
+	first := gyreStream(gyreMix(seed))
+	return gyreStream(first.next())
+}
+
+// gyreEndRun is called by package testing after each iteration of -test.count, with the number of tests that have
+// failed in this process. It checks for goroutine leaks, publishes the run's hash and verdict, and reports whether
+// the test must fail because of a leak.
+//
+//go:linkname gyreEndRun
+func gyreEndRun(failed uint32) bool {
+	shared := gyre.shared
+	if shared == nil {
+		return false
+	}
+	hash := shared.hash
+	shared.finalHash = hash
+	// Let the remaining goroutines finish: no process exit ends them, and all runs of a search must end alike.
+	if b := gyreHost.bubble; b != nil && (shared.runs > 0 && b.gyre.n > 0 || gyreExhaustive()) {
+		timeSleep(1_000_000)
+	}
+	if gyreExhaustive() {
+		gyreStopLog()
+	}
+	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failed == gyreBaseline.failed && gyreCheckLeaks()
+	if failed > gyreBaseline.failed {
+		shared.failed = 1
+	}
+	if leaks {
+		shared.failed = 2
+	}
+	if shared.driverFD == 0 && shared.runs > 0 && shared.runsDone < shared.runs {
+		r := shared.run(shared.runsDone)
+		r.hash = hash
+		if leaks || failed > gyreBaseline.failed {
+			r.failed = 1
+		}
+		shared.runsDone++
+	} else if shared.driverFD != 0 {
+		shared.runsDone++
+	}
+	gyreBaseline.failed = failed
+	if leaks {
+		gyreBaseline.failed++
+	}
+	return leaks
+}

@@ -1,0 +1,161 @@
+package runtime
+
+import (
+	"internal/goarch"
+	"unsafe"
+)
+
+// Some programs send and receive datagrams with raw system calls. Package net hands them a dummy descriptor, and
+// gyreRawSyscall emulates the calls on it by copying from or to gyreMailbox.
+
+// gyreRawDatagram is the datagram that a raw system call receives or has sent. Package net declares a type with
+// the same layout.
+type gyreRawDatagram struct {
+	ready   bool    // there is a datagram to receive
+	done    bool    // one was received or sent
+	named   bool    // it was sent to an explicit address, not to the connected peer
+	address [4]byte // the peer's IPv4 address
+	port    uint16
+	size    int
+	data    [1 << 16]byte
+	control [64]byte // the control message of a sent datagram
+}
+
+//go:linkname gyreMailbox
+var gyreMailbox gyreRawDatagram
+
+// The system calls, on amd64 and on arm64.
+const (
+	gyreCallRead     = 63 * goarch.IsArm64
+	gyreCallWrite    = 1*goarch.IsAmd64 + 64*goarch.IsArm64
+	gyreCallSendto   = 44*goarch.IsAmd64 + 206*goarch.IsArm64
+	gyreCallRecvfrom = 45*goarch.IsAmd64 + 207*goarch.IsArm64
+	gyreCallSendmsg  = 46*goarch.IsAmd64 + 211*goarch.IsArm64
+	gyreCallRecvmsg  = 47*goarch.IsAmd64 + 212*goarch.IsArm64
+	gyreCallRecvmmsg = 299*goarch.IsAmd64 + 243*goarch.IsArm64
+	gyreCallSendmmsg = 307*goarch.IsAmd64 + 269*goarch.IsArm64
+)
+
+// gyreMsghdr is struct msghdr.
+type gyreMsghdr struct {
+	name        *gyreSockaddr
+	nameSize    uint32
+	parts       *gyreIovec
+	count       uint64
+	control     unsafe.Pointer
+	controlSize uint64
+	flags       int32
+	_           int32
+	size        uint32 // the field after struct msghdr in struct mmsghdr
+}
+
+// gyreIovec is struct iovec.
+type gyreIovec struct {
+	data unsafe.Pointer
+	size uint64
+}
+
+// gyreSockaddr is struct sockaddr_in, or struct sockaddr_in6 with an IPv4 address.
+type gyreSockaddr struct {
+	family uint16
+	port   [2]byte // the high byte first
+	v4     [4]byte
+	_      [12]byte
+	v6     [4]byte
+}
+
+// gyreRawSyscall emulates a system call that sends or receives a datagram on the dummy descriptor. It must not
+// move the stack, because p may point into it.
+//
+//go:linkname gyreRawSyscall
+//go:nosplit
+func gyreRawSyscall(trap, p, size, name, nameSize uintptr) (result, errno uintptr) {
+	systemstack(func() { result, errno = gyreMailbox.emulate(trap, p, size, name, nameSize) })
+	return result, errno
+}
+
+// emulate performs one of the read, write, recv and send system calls on m, after converting the arguments to a
+// msghdr. Only one datagram is transferred per use of the mailbox; further calls fail with EAGAIN.
+func (m *gyreRawDatagram) emulate(trap, p, size, name, nameSize uintptr) (result, errno uintptr) {
+	const eagain, einval = 11, 22
+	part := gyreIovec{unsafe.Pointer(p), uint64(size)}
+	h := &gyreMsghdr{parts: &part, count: 1, name: (*gyreSockaddr)(unsafe.Pointer(name))}
+	switch trap {
+	case gyreCallRecvmsg, gyreCallSendmsg, gyreCallRecvmmsg, gyreCallSendmmsg:
+		h = (*gyreMsghdr)(unsafe.Pointer(p))
+	case gyreCallRecvfrom:
+		if name != 0 {
+			h.nameSize = *(*uint32)(unsafe.Pointer(nameSize))
+		}
+	case gyreCallSendto:
+		h.nameSize = uint32(nameSize)
+	case gyreCallRead, gyreCallWrite:
+		h.name = nil
+	default:
+		return ^uintptr(0), einval
+	}
+	switch trap {
+	case gyreCallRecvmsg, gyreCallRecvmmsg, gyreCallRecvfrom, gyreCallRead:
+		if !m.ready || m.done {
+			return ^uintptr(0), eagain
+		}
+		result = m.receive(h)
+		if trap == gyreCallRecvfrom && name != 0 {
+			*(*uint32)(unsafe.Pointer(nameSize)) = h.nameSize
+		}
+	default:
+		if m.done {
+			return ^uintptr(0), eagain
+		}
+		result = m.send(h)
+	}
+	m.done = true
+	if trap == gyreCallRecvmmsg || trap == gyreCallSendmmsg {
+		h.size = uint32(result)
+		return 1, 0
+	}
+	return result, 0
+}
+
+// receive copies the datagram and its sender's address to the buffers that h describes and returns the number of
+// bytes copied.
+func (m *gyreRawDatagram) receive(h *gyreMsghdr) (size uintptr) {
+	const inet, length = 2, 16
+	for _, part := range unsafe.Slice(h.parts, h.count) {
+		n := min(uintptr(part.size), uintptr(m.size)-size)
+		memmove(part.data, add(unsafe.Pointer(&m.data), size), n)
+		size += n
+	}
+	if h.name != nil && h.nameSize >= length {
+		*(*[length]byte)(unsafe.Pointer(h.name)) = [length]byte{}
+		h.name.family, h.name.port, h.name.v4 = inet, [2]byte{byte(m.port >> 8), byte(m.port)}, m.address
+		h.nameSize = length
+	}
+	h.controlSize, h.flags = 0, 0
+	return size
+}
+
+// send copies the data, destination and control message that h describes into m and returns the number of data
+// bytes.
+func (m *gyreRawDatagram) send(h *gyreMsghdr) (size uintptr) {
+	const inet = 2
+	for _, part := range unsafe.Slice(h.parts, h.count) {
+		n := min(uintptr(part.size), uintptr(len(m.data))-size)
+		memmove(add(unsafe.Pointer(&m.data), size), part.data, n)
+		size += n
+	}
+	m.size = int(size)
+	m.named = h.name != nil && h.nameSize > 0
+	if m.named {
+		m.port = uint16(h.name.port[0])<<8 | uint16(h.name.port[1])
+		m.address = h.name.v6
+		if h.name.family == inet {
+			m.address = h.name.v4
+		}
+	}
+	m.control = [len(m.control)]byte{}
+	if h.controlSize > 0 {
+		memmove(unsafe.Pointer(&m.control), h.control, min(uintptr(h.controlSize), uintptr(len(m.control))))
+	}
+	return size
+}

@@ -1,0 +1,43 @@
+package runtime
+
+// A deadlocked test may never become idle for good: a ticker in the background keeps virtual time advancing while a
+// goroutine waits for a lock that is never released. This file detects that.
+
+// gyreCheckStuck is called by the root whenever the bubble is idle. It aborts a standalone test after an hour of
+// virtual time, or after ten minutes if it was idle very often. In any bubble it also checks periodically for a
+// goroutine that has been waiting for a lock since the previous check.
+func gyreCheckStuck(b *synctestBubble) {
+	const often, minute = 1 << 20, 60_000_000_000
+	d := &b.gyre
+	d.idleCount++
+	switch elapsed := b.now - max(gyre.shared.startTime, d.testStart); {
+	case b == gyreHost.bubble && (elapsed > 60*minute || elapsed > 10*minute && d.idleCount > often):
+		gyreCheckLockWaits(b, b.now-minute)
+		fatal("the test has not ended after " + gyreMinutes(elapsed) + " of its time")
+	case d.idleCount%often == 0:
+		gyreCheckLockWaits(b, d.lastLockCheck)
+		d.lastLockCheck = b.now
+	}
+}
+
+// gyreCheckLockWaits aborts the process with a deadlock report if a goroutine of b began to wait for a lock before
+// the virtual time since and is still waiting.
+func gyreCheckLockWaits(b *synctestBubble, since int64) {
+	if b.gyre.blocked[gyreWaitLock] == 0 {
+		return
+	}
+	earliest := b.now
+	forEachG(func(gp *g) {
+		if gp.bubble == b && gp.gyreWaitKind == gyreWaitLock {
+			earliest = min(earliest, gp.gyreBlockedAt)
+		}
+	})
+	if earliest < since {
+		fatal("deadlock: a goroutine has waited for a lock for " + gyreMinutes(b.now-earliest) + ", and nobody releases it")
+	}
+}
+
+func gyreMinutes(ns int64) string {
+	var digits [20]byte
+	return string(itoa(digits[:], uint64(ns/60_000_000_000))) + " minutes"
+}

@@ -1,0 +1,55 @@
+package runtime
+
+import "unsafe"
+
+// In an exhaustive search one process runs the test repeatedly, and gets the schedule of each run from the driver.
+
+// gyreStartLog starts the event log of an exhaustive search when the test function is called. The goroutines of
+// package testing that ran earlier are left out, because they would only multiply the interleavings.
+//
+//go:linkname gyreStartLog
+func gyreStartLog() {
+	if !gyreLogging {
+		gyreDPOR = gyreDPORState{epoch: gyreDPOR.epoch + 1}
+	}
+	if shared := gyre.shared; gyreExhaustive() && shared.driverFD != 0 && shared.logState == 0 {
+		shared.logLen, shared.logState, gyreLogging = 0, 1, true
+		id := getg().gyreID
+		if id == 0 { // it is in no bubble, and will open one
+			id = 1 << 28
+		}
+		gyreLogForced(id)
+	}
+}
+
+// gyreAwaitSchedule tells the driver that the process is ready for a run and blocks until the next schedule is in
+// the shared memory. It exits when the driver closes the socket.
+func gyreAwaitSchedule() {
+	var one [1]byte
+	shared := gyre.shared
+	fd := shared.driverFD
+	write1(uintptr(fd), noescape(unsafe.Pointer(&one)), 1)
+	if read(int32(fd), noescape(unsafe.Pointer(&one)), 1) != 1 {
+		exit(0)
+	}
+	shared.logLen, shared.failed, shared.logState = 0, 0, 0
+}
+
+// gyreStopLog ends the event log of a run, after giving goroutines that are still enabled a few chances to run.
+// Disabled goroutines then attempt their operations and block, so that the leak check sees them.
+func gyreStopLog() {
+	const maxRounds = 8
+	for i, b := 0, gyreHost.bubble; i < maxRounds && b != nil && b.gyre.anyOtherEnabled(getg()); i++ {
+		timeSleep(1) // let goroutines run that have just woken
+	}
+	gyreLogging = false
+	if b := gyreHost.bubble; b != nil {
+		if gyre.shared.logState == 1 {
+			gyre.shared.logState = 3
+		}
+		b.gyre.enableAll = true
+		if b.gyre.n > 0 {
+			timeSleep(1)
+		}
+	}
+}

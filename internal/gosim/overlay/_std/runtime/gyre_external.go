@@ -1,0 +1,150 @@
+package runtime
+
+import _ "unsafe" // for go:linkname
+
+// This file deals with events from outside a bubble: pipes, child processes, and goroutines that belong to no bubble.
+//
+// They are polled only when no goroutine of the bubble is runnable. Otherwise a goroutine that waits for one would wake
+// at a different point of the interleaving in each run.
+
+// The values of g.gyreWaitKind, which say what a blocked goroutine waits for.
+const (
+	gyreWaitBubble uint8 = iota // another goroutine of the bubble, or virtual time
+	gyreWaitIO                  // real I/O, such as a pipe
+	gyreWaitLock                // a lock, which a goroutine outside the bubble may hold
+)
+
+// gyreExternal is the state of polling for external events.
+var gyreExternal struct {
+	children int      // child processes that have not been waited for
+	polling  muintptr // the only thread that may call netpoll, while it does
+	rest     note     // never signalled; sleeping on it lets real time pass
+	ready    gList    // goroutines of bubbles whose I/O is ready, but that have not been woken yet
+}
+
+// gyreMadeSyscall is set if the program has made a system call since the simulator last resumed it.
+//
+//go:linkname gyreMadeSyscall
+var gyreMadeSyscall = true
+
+// gyreSeesAllSyscalls reports whether all system calls on the host go through this runtime or its package syscall.
+//
+//go:linkname gyreSeesAllSyscalls
+func gyreSeesAllSyscalls() bool { return !iscgo && !raceenabled && !gyreHasSiblings() }
+
+// gyreAwaitExternal waits in real time while goroutines of a test's idle bubble are blocked on real I/O, or on a
+// lock that a goroutine outside may release. It reports whether one became runnable; if not, the caller advances
+// virtual time. The caller is the bubble's root and holds b.mu.
+func gyreAwaitExternal(b *synctestBubble) bool {
+	const pause, maxPauses = 50_000, 40_000 // nanoseconds; the limit is for locks, whose owner may be in the bubble
+	d := &b.gyre
+	if d.on && gyreExhaustive() && b.gyreExhaustiveIdle(b.timers.wakeTime()) {
+		return true
+	}
+	if !d.on || d.blocked[gyreWaitIO]+d.blocked[gyreWaitLock] == 0 {
+		return false
+	}
+	unlock(&b.mu)
+	gyreCheckStuck(b)
+	for i := 0; d.n == 0 && (d.blocked[gyreWaitIO] > 0 || i < maxPauses && gyreOutsidersActive()); i++ {
+		if !gyreWakeOneIO() {
+			notetsleepg(&gyreExternal.rest, pause)
+		}
+	}
+	lock(&b.mu)
+	d.externalWake = d.n > 0
+	return d.externalWake
+}
+
+// gyreOutsidersActive reports whether any user goroutine outside all bubbles is runnable, running or in a system
+// call, and so might still release a lock.
+func gyreOutsidersActive() bool {
+	n := 0
+	forEachG(func(gp *g) {
+		switch readgstatus(gp) &^ _Gscan {
+		case _Grunnable, _Grunning, _Gsyscall:
+			if gp.bubble == nil && !isSystemGoroutine(gp, false) {
+				n++
+			}
+		}
+	})
+	if sig.state.Load() == sigReceiving { // the signal receiver is always in a system call
+		n--
+	}
+	return n > 0
+}
+
+// gyreWakeOneIO wakes one goroutine whose real I/O is ready and reports whether there was one. Waking them one at
+// a time, in the order in which they became ready, makes it irrelevant whether two became ready at once, as when a
+// child process exits and its output ends.
+func gyreWakeOneIO() bool {
+	o := &gyreExternal
+	if o.ready.empty() && netpollinited() && netpollWaiters.Load() > 0 {
+		o.polling.set(getg().m)
+		list, delta := netpoll(0) // in reverse order of readiness
+		o.polling = 0
+		netpollAdjustWaiters(delta)
+		for !list.empty() {
+			if gp := list.pop(); gp.bubble != nil {
+				o.ready.push(gp)
+			} else {
+				goready(gp, 0)
+			}
+		}
+	}
+	if o.ready.empty() {
+		return false
+	}
+	goready(o.ready.pop(), 0)
+	return true
+}
+
+// gyreSuppressNetpoll reports whether netpoll must return without polling: while a bubble is open only gyreWakeOneIO
+// may poll. If the call would have blocked, it sleeps briefly so that the caller does not spin.
+func gyreSuppressNetpoll(delay int64) bool {
+	if gyre.active == 0 || gyreExternal.polling.ptr() == getg().m {
+		return false
+	}
+	if delay != 0 {
+		usleep(10_000)
+	}
+	return true
+}
+
+// gyreCountPoll is called at non-blocking checks, such as a select with a default case or time.Now. A goroutine
+// that makes many without blocking is busy-waiting, and would keep the run token forever. So every 10,000 checks
+// it yields or, in a whole program, sleeps for a growing span of virtual time.
+//
+//go:linkname gyreCountPoll
+func gyreCountPoll() {
+	const spinLimit = 10_000
+	gp := getg()
+	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 {
+		return
+	}
+	gp.gyrePolls++
+	polls := gp.gyrePolls
+	if polls%spinLimit != 0 {
+		return
+	}
+	gyreNoteSpin()
+	if gyreWholeProgram() {
+		gyreHost.sleep(int64(polls) * 10)
+		gp.gyrePolls = polls
+	} else {
+		Gosched()
+	}
+}
+
+// gyreFileNanotime is the clock for the deadlines of files: virtual in a whole program, real otherwise.
+func gyreFileNanotime() int64 {
+	if gyreWholeProgram() {
+		return gyreHost.bubble.now
+	}
+	return nanotime()
+}
+
+// gyreNanotime is the clock for the deadlines of simulated sockets.
+//
+//go:linkname gyreNanotime
+func gyreNanotime() int64 { return time_runtimeNano() }

@@ -1,0 +1,105 @@
+package runtime
+
+import _ "unsafe" // for go:linkname
+
+// This file implements preemption between plain memory accesses. It exposes race conditions that have no lock, channel
+// or atomic operation near them. The compiler's -msan instrumentation supplies the calls.
+
+// gyreYieldAccesses is the number of plain accesses after which a goroutine yields. They take about as many
+// nanoseconds.
+const gyreYieldAccesses = 1 << 22
+
+// gyreCountAccess counts a plain access to memory that may be shared and reports whether it is a scheduling point.
+// It is called so often that it must stay inlinable.
+func gyreCountAccess(gp *g) bool {
+	gp.gyreAccesses++
+	return gp.gyreAccesses == gp.gyreNextPoint
+}
+
+// gyrePlainBit marks a gyreSwitch.operation that counts plain accesses. They are counted separately, so that
+// instrumentation does not renumber the other operations.
+const gyrePlainBit = 1 << 31
+
+// gyreMemoryPoint is the scheduling point at a plain access that gyrePickMemoryPoint selected: it preempts gp if
+// another goroutine is runnable. After very many accesses gp yields instead, because it may be spinning on a plain
+// variable.
+func gyreMemoryPoint(gp *g) {
+	if gyre.shared == nil {
+		return
+	}
+	gyrePickMemoryPoint(gp)
+	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 {
+		return
+	}
+	if gp.gyreAccesses%gyreYieldAccesses == 0 {
+		gyreBackOff(gyreYieldAccesses)
+		return
+	}
+	d, savedOp := &gp.bubble.gyre, gp.gyreOps
+	if d.n == 0 {
+		return
+	}
+	gp.gyreOps = gyrePlainBit | gp.gyreAccesses
+	if i := d.pickNext(gp, -1); i >= 0 {
+		d.preemptTo = i + 1
+		mcall(gosched_m)
+	}
+	gp.gyreOps = savedOp
+}
+
+// gyrePickMemoryPoint sets gp.gyreNextPoint to the next plain access at which gp is preempted or yields. A replay takes
+// it from the schedule. Otherwise the distance is random on a logarithmic scale, because some bugs need two
+// preemptions close together and others one late in a long loop.
+func gyrePickMemoryPoint(gp *g) {
+	shared, n := gyre.shared, gp.gyreAccesses
+	stop := uint32(0)
+	if shared.replay != 0 {
+		stop = gyreListedMemoryPoint(shared, gp)
+	} else if shared.modes&gyreModeMemory != 0 {
+		hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(n))
+		longest := [...]uint64{3, 6, 12}[shared.seed/4%3] // up to 8, 64 or 4096 accesses
+		span := uint32(1) << (hash >> 32 % longest)
+		stop = n + span + uint32(hash>>48)%span
+	}
+	nextYield := (n/gyreYieldAccesses + 1) * gyreYieldAccesses
+	if stop == 0 || stop > nextYield {
+		stop = nextYield
+	}
+	gp.gyreNextPoint = stop
+}
+
+// gyreListedMemoryPoint returns the number of gp's next plain access at which the replayed schedule lists a
+// switch, or 0 if there is none.
+func gyreListedMemoryPoint(shared *gyreSharedMem, gp *g) uint32 {
+	from, to := uint64(0), shared.listLen
+	for from < to {
+		i := (from + to) / 2
+		s := &shared.list[i]
+		if s.goroutine < gp.gyreID || s.goroutine == gp.gyreID && s.operation <= gyrePlainBit|gp.gyreAccesses {
+			from = i + 1
+		} else {
+			to = i
+		}
+	}
+	if from == shared.listLen || shared.list[from].goroutine != gp.gyreID {
+		return 0
+	}
+	return shared.list[from].operation &^ gyrePlainBit
+}
+
+// gyreResetCounters restarts gp's counts of plain accesses and scheduling points, so that a run does not depend on
+// what ran earlier in this process.
+func gyreResetCounters(gp *g) {
+	gp.gyreAccesses, gp.gyrePoints = 0, 0
+	gyrePickMemoryPoint(gp)
+}
+
+// gyreMapWritePoint is a scheduling point in the middle of a map write, where Go detects concurrent use of the
+// map. Such points are rare, so a preemption at each is made likely.
+//
+//go:linkname gyreMapWritePoint
+func gyreMapWritePoint() {
+	if gyre.shared != nil && gyre.shared.modes&gyreModeMemory != 0 {
+		gyreMaybePreempt([...]uint64{1 << 31, 1 << 29, 1 << 26}[gyre.shared.seed/4%3])
+	}
+}

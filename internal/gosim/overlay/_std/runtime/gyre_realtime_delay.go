@@ -1,0 +1,52 @@
+package runtime
+
+import "internal/runtime/atomic"
+
+// Some tests need the real clock, sockets and scheduler. Their process has no shared memory and nothing in it is
+// simulated. A seed only injects real-time delays at scheduling points, as a busy machine would.
+
+// gyreRealDelays is the state of real-time delay injection.
+var gyreRealDelays struct {
+	oneIn uint64 // one in this many scheduling points is delayed; 0 disables delays
+	start int64
+	total atomic.Int64 // the sum of all delays, in nanoseconds
+}
+
+// gyreInitRealDelays enables real-time delays if seed is positive.
+func gyreInitRealDelays(seed int32) {
+	if seed > 0 {
+		getg().gyreRandom = gyreStream(gyreMix(uint64(seed)))
+		gyreRealDelays.oneIn, gyreRealDelays.start = [...]uint64{2, 8, 64}[seed%3], nanotime()
+	}
+}
+
+// gyreMaybeRealDelay randomly delays the running goroutine by up to a millisecond of real time and then yields.
+// The total is capped so that tests do not hit their timeouts. It never delays the main goroutine, system
+// goroutines, or code that cannot be preempted.
+func gyreMaybeRealDelay() {
+	const (
+		budget = 32_000_000 // the delays may add up to this many nanoseconds
+		share  = 4          // plus this fraction of the elapsed time
+		spans  = 11         // up to a millisecond
+	)
+	state, gp := &gyreRealDelays, getg()
+	if state.oneIn == 0 || gp.goid == 1 || gp != gp.m.curg || gp.m.p == 0 || !canPreemptM(gp.m) {
+		return
+	}
+	z := gp.gyreRandom.next()
+	if z%state.oneIn != 0 {
+		return
+	}
+	if now := nanotime(); state.total.Load() < budget+(now-state.start)/share && !isSystemGoroutine(gp, false) {
+		usleep(1 << (z >> 32 % spans))
+		mcall(gosched_m)
+		state.total.Add(nanotime() - now)
+	}
+}
+
+// Bits of gyreSharedMem.uses. They tell the driver that a failing test may need the real machine.
+const (
+	gyreUsedChild = 1 << iota
+	gyreUsesChild
+	gyreUsedPort
+)

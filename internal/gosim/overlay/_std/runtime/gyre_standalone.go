@@ -1,0 +1,110 @@
+package runtime
+
+import "unsafe"
+
+// A test that opens no bubble runs as a standalone program: the whole process is one bubble, and there are no other
+// hosts and no simulator. When no goroutine is runnable, the process itself advances virtual time to the next timer.
+
+// gyreStandalone reports whether this process is a standalone program: one bubble, without a simulator.
+//
+//go:linkname gyreStandalone
+func gyreStandalone() bool { return gyre.shared != nil && gyre.shared.startTime != 0 }
+
+// gyrePrivateWire allocates a gyreWire for a standalone program, which has no simulator to share one with.
+func gyrePrivateWire() *gyreWire {
+	p, err := mmap(nil, unsafe.Sizeof(gyreWire{}), _PROT_READ|_PROT_WRITE, _MAP_ANON|_MAP_PRIVATE, -1, 0)
+	if err != 0 {
+		throw("gyre: no memory")
+	}
+	w := (*gyreWire)(p)
+	w.now = gyre.shared.startTime
+	return w
+}
+
+// gyreAdvanceTime advances a standalone program's virtual time to its next timer. The root calls it when no
+// goroutine is runnable. Without a timer it waits briefly for real I/O, or reports a deadlock if no goroutine
+// waits for any.
+func gyreAdvanceTime(b *synctestBubble) {
+	const pause = 50_000 // nanoseconds
+	gyre.shared.progress++
+	gyreCheckStuck(b)
+	switch due := b.timers.wakeTime(); {
+	case gyreExhaustive() && b.gyreExhaustiveIdle(due):
+	case due > b.now:
+		if !gyreAwaitChildren(b, due-b.now) {
+			b.now = due + gyreWakeLatency()
+		}
+	case due > 0:
+	case b.gyre.blocked[gyreWaitIO] > 0:
+		notetsleepg(&gyreExternal.rest, pause)
+	default:
+		fatal("all goroutines are asleep - deadlock!")
+	}
+}
+
+// gyreCountChildren adds delta to the number of child processes that have not been waited for.
+//
+//go:linkname gyreCountChildren
+func gyreCountChildren(delta int) {
+	gyre.shared.uses |= gyreUsedChild | gyreUsesChild
+	gyreExternal.children += delta
+	if gyreExternal.children <= 0 {
+		gyre.shared.uses &^= gyreUsesChild
+	}
+}
+
+// gyreAwaitChildren waits in real time, for at most timeout nanoseconds, while child processes exist. They run on
+// the real clock, so jumping to the next timer would make the test time out on them. It reports whether a child's
+// exit or output made a goroutine runnable, and then advances virtual time by about the time waited.
+func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
+	const pause, step = 50_000, 50_000_000 // nanoseconds
+	if gyreExternal.children <= 0 || gyreLegacy() && b.gyre.blocked[gyreWaitIO] == 0 {
+		return false
+	}
+	began := nanotime1()
+	for took := int64(0); took < timeout; took = nanotime1() - began {
+		if gyreWakeOneIO() {
+			if !gyreLegacy() { // round to whole steps, so that most runs see the same time
+				b.now += min(timeout, (took+step/2)/step*step)
+			}
+			return true
+		}
+		notetsleepg(&gyreExternal.rest, pause)
+		gyre.shared.progress++
+	}
+	return false
+}
+
+// gyreGOMAXPROCS implements GOMAXPROCS in a simulated process, which really uses one P. A standalone program is
+// told that it has several and reads back the value it set, because tests expect both.
+func gyreGOMAXPROCS(n int) int {
+	if !gyreStandalone() {
+		return 1
+	}
+	before := gyre.processors
+	if before == 0 {
+		before = gyreCPUs
+	}
+	if n > 0 {
+		gyre.processors = n
+	}
+	return before
+}
+
+// gyreCPUs is the number of CPUs that a standalone program sees.
+const gyreCPUs = 4
+
+// gyreNotesMax is the number of bytes reserved for gyreNote at the end of the log.
+const gyreNotesMax = 1 << 12
+
+// gyreNote tells the driver that the program needs something that is not simulated. Notes that do not fit are
+// dropped.
+func gyreNote(what []byte) {
+	shared := gyre.shared
+	if n := uint64(len(what) + 1); shared.notesLen+n <= gyreNotesMax {
+		end := shared.log[len(shared.log)-gyreNotesMax:]
+		copy(end[shared.notesLen:], what)
+		end[shared.notesLen+n-1] = '\n'
+		shared.notesLen += n
+	}
+}

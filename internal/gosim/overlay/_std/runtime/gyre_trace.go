@@ -1,0 +1,136 @@
+package runtime
+
+import "unsafe"
+
+// The trace lists what the goroutines of a run do, one line per step. The columns are the event, the goroutine's IDs in
+// the schedule and in stack traces, the lock, timer or goroutine concerned, a detail, and the goroutine's positions in
+// user code, innermost first. Package overlay parses it.
+
+const (
+	gyreTraceMax     = 1 << 23
+	gyreTraceLineMax = 1 << 11 // more than the length of any line
+	gyreTraceFrames  = 5       // the number of positions in a line
+)
+
+// gyreTracing reports whether the trace is enabled and has room for another line.
+func gyreTracing() bool {
+	return gyre.shared != nil && gyre.shared.traceLen != 0 && gyre.shared.traceLen < gyreTraceMax-gyreTraceLineMax
+}
+
+// gyreTraceSelf traces a step of the running goroutine.
+func gyreTraceSelf(what string, object uint64, detail int64) {
+	if gp := getg(); gyreCanPreempt(gp) {
+		systemstack(func() { gyreTraceStep(what, gp, object, detail, "") })
+	}
+}
+
+// gyreTraceStep appends a line to the trace, if that is enabled. It unwinds gp's stack, so gp must be stopped or
+// the caller on the system stack; gp is nil for a timer. The detail column shows the wait reason why, if there is
+// one.
+func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string) {
+	if !gyreTracing() {
+		return
+	}
+	gyre.tracing = true
+	gyreWrite(event)
+	gyreWrite("\t")
+	n := 0
+	if gp != nil {
+		gyreWriteUint(uint64(gp.gyreID))
+		gyreWrite("\t")
+		gyreWriteUint(gp.goid)
+		if readgstatus(gp)&^_Gscan != _Gdead {
+			n = gyreUserFrames(gp, gyreTraceFrames)
+		}
+	} else {
+		gyreWrite("0\t0")
+	}
+	gyreWrite("\t")
+	gyreWriteUint(object)
+	gyreWrite("\t")
+	if why != "" {
+		gyreWrite(why)
+	} else {
+		gyreWriteUint(uint64(max(detail, 0)))
+	}
+	gyreWrite("\t")
+	for i := range n {
+		gyreWrite(gyreFrameSep[:min(i, 1)])
+		gyreWritePos(gyre.frames[i])
+	}
+	gyreWrite("\n")
+	gyre.tracing = false
+}
+
+// gyreTraceLock traces that the running goroutine requests or releases a lock.
+//
+//go:linkname gyreTraceLock
+func gyreTraceLock(what string, lock uintptr) {
+	// A lock on the stack is not shared, and another lock may have its address later.
+	if gp := getg(); gyreTracing() && (lock < gp.stack.lo || lock >= gp.stack.hi) {
+		gyreTraceSelf(what, uint64(lock), 0)
+	}
+}
+
+// gyreTraceDuration traces the duration of the next timer that the running goroutine sets.
+//
+//go:linkname gyreTraceDuration
+func gyreTraceDuration(ns int64) {
+	if gyreTracing() {
+		gyreTraceSelf("spans", 0, ns)
+	}
+}
+
+// gyreTraceTimerSet traces that the running goroutine sets a timer.
+func gyreTraceTimerSet(t *timer, when int64) {
+	if gp := getg(); gyreTracing() && gp.bubble != nil {
+		gyreTraceSelf("sets", uint64(uintptr(unsafe.Pointer(t))), when-gp.bubble.now)
+	}
+}
+
+// gyreTraceTimerFire traces that a timer fires.
+func gyreTraceTimerFire(t *timer, b *synctestBubble) {
+	if b != nil && b.gyre.on && gyreTracing() {
+		gyreTraceStep("fires", nil, uint64(uintptr(unsafe.Pointer(t))), 0, "")
+	}
+}
+
+// gyreBeginTest is called when a top-level test starts. It reseeds the random streams, clears the hash and rounds
+// virtual time up, so that the test behaves the same whatever ran before it in this process. A legacy replay skips
+// this.
+//
+//go:linkname gyreBeginTest
+func gyreBeginTest() {
+	const granule = 100_000_000 // nanoseconds: more than the seed can delay what comes before
+	shared, gp := gyre.shared, getg()
+	if shared == nil || shared.modes&gyreModeClock == 0 {
+		return
+	}
+	first := gyreStream(gyreMix(shared.seed))
+	gp.gyreRandom, shared.hash = gyreStream(first.next()), 0
+	gyreResetCounters(gp)
+	if b := gyreHost.bubble; b != nil {
+		passed := b.now + gyreHost.wire.skew - gyreRunStart()
+		b.now += (passed+granule-1)/granule*granule - passed
+		d := &b.gyre
+		d.random, d.delays, d.preempted, d.totalLag, d.testStart = gyreStream(first.next()), 0, gyrePreempted{}, 0, b.now
+		d.idleCount = 0
+	}
+}
+
+// gyrePinsLazyInit reports whether preemption must be off during lazy initialisation that happens once per
+// process. Otherwise the first run of a test would be scheduled differently from later ones.
+//
+//go:linkname gyrePinsLazyInit
+func gyrePinsLazyInit() bool { return gyre.shared != nil && gyre.shared.modes&gyreModeClock != 0 }
+
+// gyreTestDeadline returns the virtual time that T.Deadline reports in a standalone program: ten minutes after the
+// run began, as with go test. It returns 0 in other processes.
+//
+//go:linkname gyreTestDeadline
+func gyreTestDeadline() int64 {
+	if !gyreStandalone() {
+		return 0
+	}
+	return gyreRunStart() + 600_000_000_000
+}

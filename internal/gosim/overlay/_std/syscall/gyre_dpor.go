@@ -1,0 +1,49 @@
+package syscall
+
+import "unsafe"
+
+//go:linkname gyreAccess runtime.gyreAccess
+func gyreAccess(object unsafe.Pointer, how uint32, n int)
+
+// gyreFiles is the one object that stands for all files in an exhaustive search, so any two calls conflict unless
+// both only read.
+var gyreFiles byte
+
+//go:linkname gyreExhaustive runtime.gyreExhaustive
+func gyreExhaustive() bool
+
+//go:linkname gyreStackBounds runtime.gyreStackBounds
+func gyreStackBounds() (low, high uintptr)
+
+// gyreSyscallPoint is the scheduling point before a system call in an exhaustive search. The stack may move
+// meanwhile, so it adjusts the arguments that look like pointers into it.
+//
+//go:nosplit
+//go:norace
+func gyreSyscallPoint(trap uintptr, a1, a2, a3, a4, a5, a6 *uintptr) {
+	low, high := gyreStackBounds()
+	gyreAccessFiles(trap, *a1)
+	_, newHigh := gyreStackBounds()
+	for _, arg := range [...]*uintptr{a1, a2, a3, a4, a5, a6} {
+		if arg != nil && *arg >= low && *arg < high {
+			*arg = newHigh - (high - *arg)
+		}
+	}
+}
+
+// gyreAccessFiles announces a system call to the exhaustive search as a read or a write of gyreFiles. Writes to
+// the standard streams are ignored.
+func gyreAccessFiles(trap, a1 uintptr) {
+	const stderr, reads, writes, files = 2, 0, 1, 2
+	switch trap {
+	case SYS_PREAD64, SYS_FSTAT, gyreFstatat:
+		gyreAccess(unsafe.Pointer(&gyreFiles), reads, files)
+	case SYS_WRITE:
+		if a1 <= stderr {
+			return
+		}
+		fallthrough
+	default:
+		gyreAccess(unsafe.Pointer(&gyreFiles), writes, files)
+	}
+}

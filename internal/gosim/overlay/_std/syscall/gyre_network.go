@@ -1,0 +1,35 @@
+package syscall
+
+import "unsafe"
+
+// gyreRefusedNetwork is set when the current system call was refused because of gyreUsesRealNetwork.
+var gyreRefusedNetwork bool
+
+// gyreUsesRealNetwork reports whether a socket system call would use the real IP network. Binding to port 0 is
+// allowed, because package net probes for IPv6 support that way; it makes none of the other calls.
+//
+//go:nosplit
+//go:norace
+func gyreUsesRealNetwork(trap, fd, a2, a5 uintptr) bool {
+	const domain = 39 // SO_DOMAIN
+	if fd == gyreDummyFD && fd != 0 {
+		return false
+	}
+	address := a2
+	switch trap {
+	case SYS_LISTEN:
+		family, size := int32(0), uint32(4)
+		to, length := uintptr(unsafe.Pointer(&family)), uintptr(unsafe.Pointer(&size))
+		RawSyscall6(SYS_GETSOCKOPT, fd, SOL_SOCKET, domain, to, length, 0)
+		return family == AF_INET || family == AF_INET6
+	case SYS_SENDTO:
+		address = a5
+	case SYS_SENDMSG, gyreSendmmsg:
+		address = *(*uintptr)(unsafe.Pointer(a2)) // the first field is the name
+	}
+	if address == 0 {
+		return false
+	}
+	at := (*RawSockaddrInet4)(unsafe.Pointer(address)) // RawSockaddrInet6 begins with the same fields
+	return (at.Family == AF_INET || at.Family == AF_INET6) && (trap != SYS_BIND || at.Port != 0)
+}

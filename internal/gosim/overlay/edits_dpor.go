@@ -1,0 +1,71 @@
+package overlay
+
+// dporEdits matter only in an exhaustive search. They announce accesses to shared objects, from which package dpor
+// computes happens-before. Their tests are in ../gotest/testdata/every.
+var dporEdits = []edit{
+	{"runtime/chan.go", "chanlen", "", "gyreAccess(unsafe.Pointer(c), gyreOpRead, 0);"},
+	{"runtime/chan.go", "reflect_chansend", "", "gyreAccess(unsafe.Pointer(c), gyreOpWrite, 0);"},
+	{"runtime/chan.go", "reflect_chanrecv", "", "gyreAccess(unsafe.Pointer(c), gyreOpWrite, 0);"},
+	{"sync/map.go", "Map.Store", "", "gyreWrite(m);"},
+	{"sync/map.go", "Map.Delete", "", "gyreWrite(m);"},
+	{"sync/map.go", "Map.Clear", "", "gyreWrite(m);"},
+	{"sync/map.go", "Map.Range", "m.m.Range(f)",
+		"if gyreExhaustive() { m.m.Range(func(k, v any) bool { defer gyreRead(m); return f(k, v) }); return };"},
+	{"sync/once.go", "Once.doSlow", "f()", "defer gyreWrite(o);"},
+	{"sync/cond.go", "Cond.Wait", "c.L.Lock()", "gyreRead(c);"},
+	{"sync/pool.go", "Pool.Get", "", "gyreAccessPool(unsafe.Pointer(p));"},
+	{"sync/pool.go", "Pool.Put", "", "gyreAccessPool(unsafe.Pointer(p));"},
+
+	// Atomic operations in the standard library are intrinsics and so invisible. Programs share values through these.
+	{"expvar/expvar.go", "Int.Value", "", "gyreRead(v);"},
+	{"expvar/expvar.go", "Int.Add", "", "gyreWrite(v);"},
+	{"expvar/expvar.go", "Int.Set", "", "gyreWrite(v);"},
+	{"expvar/expvar.go", "Float.Value", "", "gyreRead(v);"},
+	{"expvar/expvar.go", "Float.Add", "", "gyreWrite(v);"},
+	{"expvar/expvar.go", "Float.Set", "", "gyreWrite(v);"},
+	{"log/slog/level.go", "LevelVar.Level", "", "gyreRead(v);"},
+	{"log/slog/level.go", "LevelVar.Set", "", "gyreWrite(v);"},
+
+	// Goroutines.
+	{"runtime/proc.go", "newproc", "", "if gyreExhaustive() { defer gyreAfterGo() };"},
+	{"runtime/proc.go", "Gosched", "", "if gyreExhaustive() && gyreGoschedAsPoint(sys.GetCallerPC()) { return };"},
+	{"runtime/debug.go", "NumGoroutine", "", `gyreNoteIncomplete("it counts goroutines");`},
+	{"runtime/coro.go", "coroswitch_m", "setGNoWB(&mp.curg, gnext)", "if gyreLogging { gyreLogHandoff(gnext, 0) };"},
+
+	// The order of these accesses makes no difference, such as whether a test waits for a subtest before that has ended.
+	{"testing/testing.go", "T.Run", "if !<-t.signal {", "gyreSkipAccess();"},
+	{"testing/testing.go", "T.Parallel", "<-t.parent.barrier", "gyreSkipAccess();"},
+	{"sync/pool.go", "Pool.pinSlow", "allPoolsMu.Lock()", "gyreSkipAccess();"},
+	{"sync/pool.go", "Pool.pinSlow", "pid := runtime_procPin()", "defer gyreSkipAccess();"},
+
+	// Timers.
+	{"runtime/time.go", "timeSleep", "",
+		"if gyreLogging && gyreClassifyPC(sys.GetCallerPC()) == gyreCodeUser { gyreNoteShortWait(ns) };"},
+	{"runtime/time.go", "stopTimer", "", "if gyreExhaustive() { t.gyreAccess() };"},
+	{"runtime/time.go", "resetTimer", "", "if gyreExhaustive() { t.gyreAccess(); defer t.gyreBeginSet().gyreEndSet() };"},
+	{"runtime/time.go", "newTimer", "t.modify(when, period, f, arg, 0)",
+		"if gyreExhaustive() { defer t.gyreBeginSet().gyreEndSet() };"},
+	{"runtime/time.go", "timer.modify", "if add && t.isFake {", "add = add && !t.gyreSkipsHeap();"},
+
+	// Plain memory accesses that the runtime makes on behalf of user code, for data race detection.
+	{"runtime/slice.go", "slicecopy", "",
+		"if gyreLogging { gyreLogCopy(toPtr, fromPtr, uintptr(min(toLen, fromLen))*width) };"},
+	{"runtime/mbarrier.go", "typedslicecopy", "",
+		"if gyreLogging { gyreLogCopy(dstPtr, srcPtr, uintptr(min(dstLen, srcLen))*typ.Size_) };"},
+	{"runtime/slice.go", "growslice", "", "if gyreLogging { gyreLogCopy(nil, oldPtr, uintptr(newLen-num)*et.Size_) };"},
+	{"runtime/string.go", "slicebytetostring", "",
+		"if gyreLogging { gyreLogCopy(nil, unsafe.Pointer(ptr), uintptr(n)) };"},
+	{"runtime/iface.go", "convT", "", "if gyreLogging { gyreLogCopy(nil, v, t.Size_) };"},
+	{"runtime/iface.go", "convTnoptr", "", "if gyreLogging { gyreLogCopy(nil, v, t.Size_) };"},
+	{"internal/runtime/maps/map.go", "Map.Used", "", "if gyreLogging { gyreLogMap(m, false) };"},
+	{"internal/runtime/maps/table.go", "Iter.Init", "", "if gyreLogging { gyreLogMap(m, false) };"},
+	{"internal/runtime/maps/map.go", "Map.Clear", "", logMapWrite},
+	{"internal/runtime/maps/map.go", "Map.Delete", "", logMapWrite},
+	{"internal/runtime/maps/runtime.go", "runtime_mapassign", "", logMapWrite},
+	{"internal/runtime/maps/runtime_fast32.go", "runtime_mapassign_fast32", "", logMapWrite},
+	{"internal/runtime/maps/runtime_fast64.go", "runtime_mapassign_fast64", "", logMapWrite},
+	{"internal/runtime/maps/runtime_fast64.go", "runtime_mapassign_fast64ptr", "", logMapWrite},
+	{"internal/runtime/maps/runtime_faststr.go", "runtime_mapassign_faststr", "", logMapWrite},
+}
+
+const logMapWrite = "if gyreLogging { gyreLogMap(m, true) };"

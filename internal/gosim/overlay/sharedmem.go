@@ -1,0 +1,283 @@
+package overlay
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+)
+
+// SharedMem is memory shared with a simulated process. It carries the run's configuration in and the recorded
+// schedule out, which therefore survives a crash. Its layout must match gyreSharedMem in _std/runtime/gyre.go.
+type Board struct {
+	file *os.File
+	mem  []byte
+}
+
+// The byte offsets of the fields of gyreSharedMem.
+const (
+	offSeed = 8 * iota
+	offPreemptProb
+	offReplay
+	offListLen
+	offBubbles
+	offHash
+	offRecordLen
+	offLogLen
+	offStartTime
+	offProgress
+	offNotesLen
+	offModes
+	offRuns
+	offRunsDone
+	offFinalHash
+	offTraceLen
+	offDriverFD
+	offFailed
+	offLogState
+	offUses
+
+	offList       = 8 * 20
+	offRecord     = offList + switchSize*listMax
+	offLog        = offRecord + switchSize*listMax
+	offTrace      = offLog + 1<<20
+	sharedMemSize = offTrace + 1<<23
+
+	listMax    = 1 << 16
+	switchSize = 16
+	notesMax   = 1 << 12
+)
+
+// A Switch is a deviation from the default schedule, in which a goroutine runs until it blocks and the run queue
+// is FIFO. A schedule is the list of its switches.
+type Switch struct {
+	Goroutine uint32 // the goroutine that stopped; IDs count from 1 in each process
+	Operation uint32 // its count of scheduling points at that moment
+	Next      uint32 // the goroutine that ran next, or an encoded delay or select case
+	Instead   uint32 // the goroutine that would have run by default; a replay ignores it
+}
+
+// RunConfig configures one run of a simulated process: a seed or a schedule to replay, and the modes.
+type Order struct {
+	Seed     uint64
+	Chance   float64  // the probability of a preemption at each scheduling point
+	Given    bool     // replay: make the switches listed below and no others
+	Switches []Switch // the schedule to replay
+
+	// If this is not zero, the whole process runs as one bubble, without a simulator, and virtual time starts here.
+	// Otherwise a test process simulates only the synctest bubbles that it opens.
+	Alone time.Time
+
+	Modes Modes
+	Story bool // record a trace of what the goroutines do
+}
+
+// Modes select what else a seed controls. They change how operations are counted, so a schedule can be replayed
+// only with the modes that it was recorded with.
+type Modes uint64
+
+// The modes. Their values are stored in schedule files, and must match those in _std/runtime/gyre.go.
+const (
+	Finely  Modes = 1 << iota // also preempt at atomic operations, close, go, Unlock and the like
+	Held                      // delay single goroutines by up to some milliseconds
+	Slow                      // pause the whole process briefly, so that timers fire while goroutines are runnable
+	Leaks                     // fail a whole program that leaves behind a goroutine that nothing can wake
+	Clock                     // use the current clock model; without it, time stands still while a host's program runs
+	Plainly                   // also preempt between plain memory accesses, in packages built for that
+	Workers                   // in the leak check, count only goroutines that wait for a lock
+	Active                    // in the leak check, also count goroutines that are still active
+	Rarely                    // make few switches: schedule in FIFO order, except with the probability of a preemption
+	Orders                    // the run is part of an exhaustive search, which preempts only before shared accesses
+)
+
+// WithDay returns the modes with the current clock model and the day on which virtual time starts. The day is
+// encoded in the high bits, so that schedule files store it.
+func (m Modes) On(day time.Time) Modes {
+	return m&(1<<dayShift-1) | Clock | Modes(day.Sub(firstDay)/dayLength)<<dayShift
+}
+
+// Day returns the day on which virtual time starts.
+func (m Modes) Day() time.Time { return firstDay.Add(time.Duration(m>>dayShift) * dayLength) }
+
+const (
+	dayShift  = 16 // the number of mode bits below the day
+	dayLength = 24 * time.Hour
+)
+
+var firstDay = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// Delay returns the duration of the scheduling delay that s encodes, or 0 if it is no delay. all reports whether
+// the whole process is paused, rather than one goroutine.
+func (s Switch) Delay() (d time.Duration, all bool) {
+	const delayBit, pauseBit = 1 << 31, 1 << 30
+	if s.Next&delayBit == 0 {
+		return 0, false
+	}
+	return time.Duration(s.Next&(pauseBit-1)) * time.Microsecond, s.Next&pauseBit != 0
+}
+
+// Seeded returns the configuration for a seed. Some race conditions need many preemptions and others a single one,
+// so the probability of a preemption varies with the seed.
+func Seeded(seed uint64) Order {
+	return Order{Seed: seed, Chance: [...]float64{0.02, 0.1, 0.5}[seed%3]}
+}
+
+// A Record is the outcome of a simulated process: its schedule and what it used.
+type Record struct {
+	Bubbles  uint64   // the number of synctest bubbles opened
+	Hash     uint64   // a hash of the interleaving
+	Made     []Switch // the switches made, in chronological order
+	Describe []Stop   // in a replay, where the goroutines were at each switch
+	Missing  []string // what a standalone program needed that is not simulated
+	Uses     Uses
+}
+
+// A Stop describes a switch: a goroutine stopped, and another one ran next.
+type Stop struct{ Stopped, Next Goroutine }
+
+// Goroutine describes where a goroutine was at a switch.
+type Goroutine struct {
+	Number  string  // its ID in the schedule
+	ID      string  // its ID in stack traces
+	Started string  // the position of its go statement
+	Frames  []Frame // its stack, innermost first; empty if it had exited or not yet started
+}
+
+// A Frame is a function and a file:line position in it.
+type Frame struct{ Function, At string }
+
+// parseGoroutine parses the five columns that gyreDescribeGoroutine writes.
+func parseGoroutine(columns []string) Goroutine {
+	g := Goroutine{Number: columns[0], ID: columns[1], Started: columns[2]}
+	positions := strings.Split(columns[4], "\v")
+	for i, f := range strings.Split(columns[3], "\v") {
+		if f != "" && i < len(positions) {
+			g.Frames = append(g.Frames, Frame{f, positions[i]})
+		}
+	}
+	return g
+}
+
+// NewSharedMem allocates the shared memory. It serves one process at a time and can be reused.
+func NewBoard() (*Board, error) {
+	file, mem, err := newSharedFile("gyre-board", sharedMemSize)
+	return &Board{file: file, mem: mem}, err
+}
+
+// AnonymousFile creates a file that is already unlinked, in memory if /dev/shm is available.
+func Memory(name string) (*os.File, error) {
+	f, err := os.CreateTemp("/dev/shm", name)
+	if err != nil {
+		if f, err = os.CreateTemp("", name); err != nil {
+			return nil, err
+		}
+	}
+	return f, os.Remove(f.Name())
+}
+
+// newSharedFile creates an unlinked file of the given size and maps it. Another process can share the memory by
+// mapping the same file.
+func newSharedFile(name string, size int) (*os.File, []byte, error) {
+	f, err := Memory(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := f.Truncate(int64(size)); err != nil {
+		f.Close()
+		return nil, nil, err
+	}
+	mem, err := mapShared(f, size)
+	if err != nil {
+		f.Close()
+		return nil, nil, fmt.Errorf("mapping memory for a simulated process: %w", err)
+	}
+	return f, mem, nil
+}
+
+// Close releases the memory.
+func (b *Board) Close() {
+	unmap(b.mem)
+	b.file.Close()
+}
+
+// Attach writes the configuration and sets up c to inherit the shared memory. c's program must have been built
+// with the overlay.
+func (b *Board) Give(c *exec.Cmd, o Order) {
+	b.configure(o)
+	if !o.Alone.IsZero() {
+		c.Env = append(c.Environ(), "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
+	}
+	c.ExtraFiles = append(c.ExtraFiles, b.file)
+	c.Env = append(c.Environ(), fmt.Sprintf("GYRE_BOARD=%d", 2+len(c.ExtraFiles)), "GOMAXPROCS=1")
+}
+
+// configure clears what an earlier process left in the header and writes the configuration for a new one.
+func (b *Board) configure(config Order) {
+	clear(b.mem[:offList])
+	b.set(offSeed, config.Seed)
+	b.set(offPreemptProb, uint64(config.Chance*(1<<32)))
+	b.set(offModes, uint64(config.Modes))
+	if config.Given {
+		b.set(offReplay, 1)
+	}
+	if config.Story {
+		b.set(offTraceLen, 1)
+	}
+	if !config.Alone.IsZero() {
+		b.set(offStartTime, uint64(config.Alone.UnixNano()))
+	}
+	b.writeSchedule(config.Switches)
+}
+
+// writeSchedule writes the switches to replay, sorted by goroutine and operation, because the runtime looks them
+// up by binary search. Switches beyond listMax are dropped.
+func (b *Board) writeSchedule(switches []Switch) {
+	list := slices.SortedFunc(slices.Values(switches), func(a, b Switch) int {
+		return cmp.Or(cmp.Compare(a.Goroutine, b.Goroutine), cmp.Compare(a.Operation, b.Operation))
+	})
+	list = list[:min(len(list), listMax)]
+	b.set(offListLen, uint64(len(list)))
+	for i, s := range list {
+		at := offList + switchSize*i
+		binary.NativeEndian.PutUint32(b.mem[at:], s.Goroutine)
+		binary.NativeEndian.PutUint32(b.mem[at+4:], s.Operation)
+		binary.NativeEndian.PutUint32(b.mem[at+8:], s.Next)
+	}
+}
+
+// Progress returns a counter that grows while the process makes progress.
+func (b *Board) Turns() uint64 { return b.word(offProgress) }
+
+// Hash returns a hash of the interleaving so far.
+func (b *Board) Schedule() uint64 { return b.word(offHash) }
+
+// Record decodes what the last process recorded: its switches, their descriptions, and its notes without
+// duplicates. It is valid however the process ended.
+func (b *Board) Record() Record {
+	made := b.word(offRecordLen)
+	r := Record{
+		Bubbles: b.word(offBubbles), Hash: cmp.Or(b.word(offFinalHash), b.word(offHash)), Uses: b.Uses(),
+	}
+	for i := range int(min(made, listMax)) {
+		word := func(k int) uint32 { return binary.NativeEndian.Uint32(b.mem[offRecord+switchSize*i+4*k:]) }
+		r.Made = append(r.Made, Switch{word(0), word(1), word(2), word(3)})
+	}
+	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)])) {
+		if f := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(f) == 10 {
+			r.Describe = append(r.Describe, Stop{parseGoroutine(f[:5]), parseGoroutine(f[5:])})
+		}
+	}
+	for line := range strings.Lines(string(b.mem[offTrace-notesMax:][:b.word(offNotesLen)])) {
+		if what := strings.TrimSuffix(line, "\n"); !slices.Contains(r.Missing, what) {
+			r.Missing = append(r.Missing, what)
+		}
+	}
+	return r
+}
+
+func (b *Board) word(at int) uint64   { return binary.NativeEndian.Uint64(b.mem[at:]) }
+func (b *Board) set(at int, w uint64) { binary.NativeEndian.PutUint64(b.mem[at:], w) }

@@ -1,0 +1,108 @@
+package overlay
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os/exec"
+	"path"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The go command ignores _std, so only a build with the overlay shows a mistake there or in an inserted line. This test
+// compiles every patched package, and the files that only instrumented builds or the other architecture use.
+func TestPatchedLibraryCompiles(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the overlay needs Linux")
+	}
+	list, err := Write(overlayDir(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := patchedFiles(goroot(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	packages := map[string]bool{}
+	for _, f := range files {
+		packages[path.Dir(f.name)] = true
+	}
+	instrumented, flags := Functions(list)
+	otherArch := map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]
+	for _, build := range []struct {
+		name, arch, overlay string
+		args                []string
+	}{
+		{"basic", runtime.GOARCH, list, slices.Sorted(maps.Keys(packages))},
+		{"instrumented", runtime.GOARCH, instrumented, append(flags, "runtime", "sync/atomic")},
+		{"other architecture", otherArch, list, []string{"syscall"}},
+	} {
+		c := exec.Command("go", append([]string{"build", "-overlay", build.overlay}, build.args...)...)
+		c.Env = append(c.Environ(), "CGO_ENABLED=0", "GOARCH="+build.arch)
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Errorf("%s: %v\n%s", build.name, err, out)
+		}
+	}
+}
+
+// linkname matches a directive that refers to one of Gyre's symbols in another package.
+var linkname = regexp.MustCompile(`(?m)^//go:linkname \w+ (\S+\.gyre\w*)$`)
+
+// The compiler does not check the target of a linkname. For a misspelled function the linker complains only if it is
+// called, and a misspelled variable silently becomes a second one.
+func TestLinknamesHaveTargets(t *testing.T) {
+	files, err := patchedFiles(goroot(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	declared, references := map[string]bool{}, map[string]string{}
+	for _, f := range files {
+		if !strings.HasPrefix(path.Base(f.name), "gyre") {
+			continue
+		}
+		for _, name := range topLevelNames(t, f) {
+			declared[path.Dir(f.name)+"."+name] = true
+		}
+		for _, m := range linkname.FindAllStringSubmatch(f.text, -1) {
+			references[m[1]] = f.name
+		}
+	}
+	if len(references) == 0 {
+		t.Error("found no linknames")
+	}
+	for target, name := range references {
+		if !declared[target] {
+			t.Errorf("%s: a linkname refers to %s, which is not declared", name, target)
+		}
+	}
+}
+
+// topLevelNames returns the names of the functions and variables that a file declares, without methods.
+func topLevelNames(t *testing.T, f file) (names []string) {
+	tree, err := parser.ParseFile(token.NewFileSet(), f.name, f.text, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, d := range tree.Decls {
+		switch d := d.(type) {
+		case *ast.FuncDecl:
+			if d.Recv == nil {
+				names = append(names, d.Name.Name)
+			}
+		case *ast.GenDecl:
+			for _, spec := range d.Specs {
+				if v, ok := spec.(*ast.ValueSpec); ok {
+					for _, id := range v.Names {
+						names = append(names, id.Name)
+					}
+				}
+			}
+		}
+	}
+	return names
+}

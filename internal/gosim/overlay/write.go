@@ -1,0 +1,65 @@
+package overlay
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// atomicFiles turn the operations of sync/atomic into function calls. They work only with the compiler flags for
+// instrumented builds, so the basic overlay leaves them out.
+var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
+
+// Instrumented returns the overlay file and the go build flags for a build in which atomic operations are
+// scheduling points. The flags turn off the compiler's intrinsics outside the standard library, so that user code
+// calls the functions in gyre_atomic.go. list is the result of Write.
+//
+// In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
+// are compiled with -msan, which inserts a call before each access.
+func Functions(list string, memoryDirs ...string) (functions string, flags []string) {
+	const off = "=-d=ssa/intrinsics/off"
+	flags = []string{"-gcflags=all" + off, "-gcflags=std=", "-gcflags=sync/atomic" + off}
+	for _, dir := range memoryDirs {
+		flags = append(flags, "-gcflags="+dir+"/..."+off+" -msan")
+	}
+	return filepath.Join(filepath.Dir(list), "functions.json"), flags
+}
+
+// writeOverlay stores the patched files in dir together with two overlay files: functions.json with all of them,
+// and overlay.json without atomicFiles. The latter is written last, so its existence shows that dir is complete.
+func writeOverlay(dir, goroot string, files []file) error {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return err
+	}
+	replace := map[string]string{}
+	for _, f := range files {
+		to := filepath.Join(dir, strings.ReplaceAll(f.name, "/", "_"))
+		if err := os.WriteFile(to, []byte(f.text), 0o666); err != nil {
+			return err
+		}
+		replace[filepath.Join(goroot, "src", f.name)] = to
+	}
+	list := filepath.Join(dir, "overlay.json")
+	functions, _ := Functions(list)
+	if err := writeList(functions, replace); err != nil {
+		return err
+	}
+	for _, name := range atomicFiles {
+		delete(replace, filepath.Join(goroot, "src", name))
+	}
+	return writeList(list, replace)
+}
+
+// writeList writes an overlay file for go build. It renames a temporary file, so concurrent builds never read a
+// partial one.
+func writeList(name string, replace map[string]string) error {
+	text, err := json.MarshalIndent(map[string]any{"Replace": replace}, "", "\t")
+	if err != nil {
+		return err
+	}
+	temp := fmt.Sprintf("%s.%d", name, os.Getpid())
+	return errors.Join(os.WriteFile(temp, text, 0o666), os.Rename(temp, name))
+}

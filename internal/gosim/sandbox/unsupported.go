@@ -1,0 +1,23 @@
+package sandbox
+
+import (
+	"fmt"
+	"strings"
+)
+
+// unsupportedOSError returns the error for an operating system that cannot simulate real programs. It shows how to
+// run the same command, with its arguments quoted for a shell, in a Linux container.
+func unsupportedOSError(system string, args []string) error {
+	quoted := make([]string, len(args))
+	for i, arg := range args {
+		quoted[i] = arg
+		if strings.ContainsAny(arg, " \t\n\"'$`\\&|;<>()*?[]#~!{}") {
+			quoted[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		}
+	}
+	const docker = `docker run --rm -it --cap-add SYS_ADMIN --security-opt apparmor=unconfined -v "$PWD:/src" -w /src`
+	return fmt.Errorf(`Gyre simulates real programs and tests only on Linux, and this is %s.
+To use a container, run this in the directory of your go.mod:
+%s golang:1.26 go tool gyre %s`,
+		system, docker, strings.Join(quoted, " "))
+}

@@ -1,0 +1,14 @@
+package sandbox
+
+import (
+	"strings"
+	"testing"
+)
+
+// Other systems get the command for a container, with the arguments quoted as they were typed.
+func TestOtherSystemsGetContainerCommand(t *testing.T) {
+	err := unsupportedOSError("darwin", []string{"test", "-run", "^TestA$", "./..."})
+	if !strings.HasSuffix(err.Error(), " go tool gyre test -run '^TestA$' ./...") || !strings.Contains(err.Error(), "darwin") {
+		t.Error(err)
+	}
+}
