@@ -12,7 +12,7 @@ race: ## the parts that use goroutines
 	go test -race ./cmd/gyre ./internal/ziti/campaign ./internal/ziti/corpus
 
 update: ## rewrite golden files and expectations, then look at git diff
-	go test ./scenarios ./internal/report/trace ./cmd/gyre -update
+	go test ./scenarios ./internal/ziti/report/clustertrace ./cmd/gyre -update
 
 lint: ## what tidy_test.go does not see
 	golangci-lint run

@@ -110,6 +110,11 @@ func (p *printer) typeParams(list *types.TypeParamList) (head, args string) {
 // printType prints the uses of a type: its underlying type, its fields and its methods.
 func (p *printer) printType(name string, o *types.TypeName) {
 	named, ok := types.Unalias(o.Type()).(*types.Named)
+	if alias, isAlias := o.Type().(*types.Alias); isAlias && alias.TypeParams() != nil {
+		head, args := p.typeParams(alias.TypeParams())
+		fmt.Fprintf(&p.body, "\nfunc _%s(x %s) %s { return x }\n", head, name+args, p.typeString(types.Unalias(alias)))
+		return
+	}
 	if !ok || o.IsAlias() {
 		fmt.Fprintf(&p.body, "\nfunc _(x %s) %s { return x }\n", name, p.typeString(types.Unalias(o.Type())))
 		return

@@ -20,6 +20,7 @@ type Kind uint8
 const Small Kind = 1
 type List[T any] struct{ Items []T }
 func (l *List[T]) Add(item T) {}
+type Queue[T any] = List[T]
 func Sort[T any](list List[T], less func(a, b T) bool) {}
 func Make(size int) (Thing, error) { return Thing{}, nil }
 `
@@ -31,6 +32,7 @@ func TestNamesWhatBroke(t *testing.T) {
 		{"", "", ""},
 		{"Size int", "Size int; Weight int", ""},
 		{"type Kind uint8", "type Kind = Sort2; type Sort2 uint8", ""},
+		{"Queue[T any] = List[T]", "Queue[T any] List[T]", "cannot use x"},
 		{"Size int", "Length int", "x.Size undefined"},
 		{"Size int", "Size int64", "&x.Size"},
 		{"Measure() int", "Measure() int; Weigh() int", "missing method Weigh"},
