@@ -7,24 +7,28 @@ import (
 	"strings"
 )
 
-// closing matches what backports have in another form: the issue that a commit closes, and its pull request.
-var closing = regexp.MustCompile(`(?i)[.,]?\s*((fix(es)?|for)\s+\S*#\d+|\(#\d+\)|\[?backport\S*)`)
+// issueSuffix matches the parts of a commit subject that differ in a backport: the issue it closes, its pull
+// request, and the word backport.
+var issueSuffix = regexp.MustCompile(`(?i)[.,]?\s*((fix(es)?|for)\s+\S*#\d+|\(#\d+\)|\[?backport\S*)`)
 
-// title returns the subject of a commit without that.
-func title(subject string) string { return strings.TrimSpace(closing.ReplaceAllString(subject, "")) }
+// normalizeSubject strips issueSuffix from a commit subject, so that a backport and its original compare equal.
+func normalizeSubject(subject string) string {
+	return strings.TrimSpace(issueSuffix.ReplaceAllString(subject, ""))
+}
 
-// backports names commits that have the subject of one which mended something, and are in versions that still have it
-// by facts.table.
-func (c Clone) backports(rows []Row, r *Repository) (notes []string, err error) {
+// findBackports looks for backports that facts.table is missing: released commits with the same subject as a known
+// fix. It returns a note about each for the maintainer. Subjects of up to 20 characters are too generic to
+// compare.
+func (c Clone) findBackports(rows []Row, r *Repository) (notes []string, err error) {
 	out, err := c.git("log", "--tags", "--no-merges", "--format=%h %s")
 	if err != nil {
 		return nil, err
 	}
-	same := map[string][]string{} // title to commits
+	byTitle := map[string][]string{} // title to commits
 	for line := range strings.Lines(out) {
 		commit, subject, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if t := title(subject); len(t) > 20 {
-			same[t] = append(same[t], commit)
+		if t := normalizeSubject(subject); len(t) > 20 {
+			byTitle[t] = append(byTitle[t], commit)
 		}
 	}
 	for i := range rows {
@@ -32,23 +36,23 @@ func (c Clone) backports(rows []Row, r *Repository) (notes []string, err error) 
 		if repositoryOf(row.In) != c.Name {
 			continue
 		}
-		for _, mended := range row.Mended {
-			subject, err := c.git("log", "-1", "--format=%s", mended)
+		for _, fix := range row.Fixed {
+			subject, err := c.git("log", "-1", "--format=%s", fix)
 			if err != nil {
 				return nil, err
 			}
-			for _, commit := range same[title(subject)] {
+			for _, commit := range byTitle[normalizeSubject(subject)] {
 				known := func(k string) bool { return strings.HasPrefix(commit, k) || strings.HasPrefix(k, commit) }
-				if slices.ContainsFunc(row.Mended, known) {
+				if slices.ContainsFunc(row.Fixed, known) {
 					continue
 				}
-				set, err := c.containing(r, commit)
+				set, err := c.tagsContaining(r, commit)
 				if err != nil {
 					return nil, err
 				}
 				if slices.Contains(set, true) {
 					notes = append(notes, fmt.Sprintf("%s: %s (%s) may be a backport of %s: add it to facts.table", row.ID, commit,
-						first(r, set), mended))
+						firstTag(r, set), fix))
 				}
 			}
 		}

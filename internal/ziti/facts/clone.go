@@ -32,7 +32,8 @@ func (c Clone) git(args ...string) (string, error) {
 // version matches the tags of releases, preliminary ones among them. Others are builds for a test.
 var version = regexp.MustCompile(`^v?\d+\.\d+\.\d+(-(pre|rc)\d+)?$`)
 
-// Read reads the tags of a clone, and in which of them the commits are.
+// Read reads the release tags of a clone, sorted by version, and finds which of them contain each of the given
+// commits.
 func (c Clone) Read(commits []string) (*Repository, error) {
 	out, err := c.git("for-each-ref", "refs/tags", "--format=%(refname:strip=2) %(creatordate:short)")
 	if err != nil {
@@ -56,20 +57,20 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 	slices.SortFunc(r.Tags, func(a, b string) int {
 		return cmp.Or(slices.Compare(facts.Numbers(a), facts.Numbers(b)), cmp.Compare(a, b))
 	})
-	if r.Lines, err = r.lines(days); err != nil {
+	if r.Lines, err = r.activeLines(days); err != nil {
 		return nil, err
 	}
 	for _, commit := range commits {
-		if r.Commits[commit], err = c.containing(r, commit); err != nil {
+		if r.Commits[commit], err = c.tagsContaining(r, commit); err != nil {
 			return nil, err
 		}
 	}
 	return r, nil
 }
 
-// lines returns the lines of versions, such as v1.6, that got one in the half year before the repository was read. The
-// days are those of the tags.
-func (r *Repository) lines(days map[string]string) (list []string, err error) {
+// activeLines returns the release lines, such as v1.6, that had a release in the six months before the repository
+// was read. days maps each tag to its date.
+func (r *Repository) activeLines(days map[string]string) (list []string, err error) {
 	read, err := time.Parse(time.DateOnly, r.Day)
 	if err != nil {
 		return nil, err
@@ -84,7 +85,8 @@ func (r *Repository) lines(days map[string]string) (list []string, err error) {
 	return list, nil
 }
 
-func (c Clone) containing(r *Repository, commit string) (Tags, error) {
+// tagsContaining returns the set of r's release tags whose history includes a commit.
+func (c Clone) tagsContaining(r *Repository, commit string) (Tags, error) {
 	out, err := c.git("tag", "--contains", commit)
 	if err != nil {
 		return nil, err
@@ -98,8 +100,8 @@ func (c Clone) containing(r *Repository, commit string) (Tags, error) {
 	return set, nil
 }
 
-// recipes say in which file of a program the version of its SDK stands, and how.
-var recipes = []struct {
+// sdkPins say in which file of a program the version of its SDK stands, and how.
+var sdkPins = []struct {
 	program, sdk, file string
 	line               *regexp.Regexp
 }{
@@ -113,32 +115,34 @@ var recipes = []struct {
 
 var goSDK = regexp.MustCompile(`github.com/openziti/sdk-golang(?:/v\d+)? (v[\w.-]+)`)
 
-// Builds reads with which SDK each version of the programs in a clone is built. It names only those that change it.
+// Builds finds the SDK version that each release of the clone's programs is built with, by searching its build
+// file at every tag. It returns only the releases in which that version changes.
 func (c Clone) Builds(tags []string) ([]facts.Build, error) {
 	var list []facts.Build
-	for _, recipe := range recipes {
+	for _, recipe := range sdkPins {
 		if repositoryOf(recipe.program) != c.Name {
 			continue
 		}
-		texts, err := c.files(tags, recipe.file)
+		texts, err := c.fileAtTags(tags, recipe.file)
 		if err != nil {
 			return nil, err
 		}
 		last := ""
 		for i, tag := range tags {
 			m := recipe.line.FindStringSubmatch(texts[i])
-			if m == nil || facts.Numbers(release(m[1])) == nil || release(m[1]) == last {
+			if m == nil || facts.Numbers(baseRelease(m[1])) == nil || baseRelease(m[1]) == last {
 				continue
 			}
-			last = release(m[1])
+			last = baseRelease(m[1])
 			list = append(list, facts.Build{Program: recipe.program, Since: tag, SDK: recipe.sdk, Version: last})
 		}
 	}
 	return list, nil
 }
 
-// files returns a file as it is in each of the tags; an empty text where it is missing.
-func (c Clone) files(tags []string, name string) ([]string, error) {
+// fileAtTags returns the content of a file at each of the tags, or an empty string where it does not exist. It
+// reads them all with one git cat-file --batch.
+func (c Clone) fileAtTags(tags []string, name string) ([]string, error) {
 	cmd := exec.Command("git", "-C", c.Dir, "cat-file", "--batch")
 	cmd.Stdin = strings.NewReader(strings.Join(tags, ":"+name+"\n") + ":" + name + "\n")
 	out, err := cmd.Output()
@@ -164,8 +168,9 @@ func (c Clone) files(tags []string, name string) ([]string, error) {
 	return texts, nil
 }
 
-// release returns the release before a build that is none, as Go names it: v0.16.97 for v0.16.98-0.20220822121212-abc.
-func release(version string) string {
+// baseRelease returns the release that a Go pseudo-version is based on: v0.16.97 for
+// v0.16.98-0.20220822121212-abc. Other versions are returned unchanged.
+func baseRelease(version string) string {
 	core, rest, _ := strings.Cut(version, "-")
 	if n := facts.Numbers(core); n != nil && strings.HasPrefix(rest, "0.") && n[2] > 0 {
 		return fmt.Sprintf("v%d.%d.%d", n[0], n[1], n[2]-1)

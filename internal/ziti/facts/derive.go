@@ -24,7 +24,7 @@ type deriver struct {
 	up   *Upstream
 }
 
-// Derive reads the tables and derives the versions.
+// Derive parses the embedded facts.table and upstream.table and computes which versions have which bugs.
 func Derive() (*Derived, error) {
 	rows, err := Rows()
 	if err != nil {
@@ -34,16 +34,18 @@ func Derive() (*Derived, error) {
 	if err != nil {
 		return nil, err
 	}
-	return derive(rows, up)
+	return deriveFrom(rows, up)
 }
 
-func derive(rows []Row, up *Upstream) (*Derived, error) {
+// deriveFrom combines the rows of facts.table with the upstream tags into the facts, releases and SDK builds that
+// the model uses. References of the form @ID in notes are replaced by the affected versions of that fact.
+func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
 	programsOnly := func(b facts.Build) bool { return b.Program == "ziti" }
 	all := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), programsOnly), Read: map[string]facts.Reading{},
 		Tags: map[string][]string{}}
 	for i := range rows {
-		f, err := d.fact(&rows[i])
+		f, err := d.buildFact(&rows[i])
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +67,7 @@ func derive(rows []Row, up *Upstream) (*Derived, error) {
 	if err != nil {
 		return nil, err
 	}
-	all.Facts = append(all.Facts, d.named(names)...)
+	all.Facts = append(all.Facts, d.nameFacts(names)...)
 	all.Releases = d.releases()
 	for _, program := range programs {
 		r := up.Repositories[repositoryOf(program)]
@@ -91,8 +93,10 @@ var programs = []string{
 	"ziti", "ziti-tunnel", "sdk-golang", "zrok", "ziti-sdk-c", "ziti-edge-tunnel", "ziti-sdk-jvm", "ziti-sdk-py",
 }
 
-// in returns the versions of a program that have a commit. Code of edge came to ziti as a module first.
-func (d *deriver) in(program, commit string) (Tags, error) {
+// versionsWith returns the versions of a program that contain a commit. edge was a module of ziti before it was
+// merged into it, so for edge these are the versions of ziti that contain the commit directly or depend on an edge
+// that does.
+func (d *deriver) versionsWith(program, commit string) (Tags, error) {
 	r := d.up.Repositories[repositoryOf(program)]
 	if r == nil || r.Commits[commit] == nil {
 		return nil, fmt.Errorf("%s is in no clone of %s that was read: go run ./internal/ziti/facts/update %[2]s=DIR", commit,
@@ -104,15 +108,15 @@ func (d *deriver) in(program, commit string) (Tags, error) {
 	ziti := d.up.Repositories["ziti"]
 	set := slices.Clone(ziti.Commits[commit])
 	for i, tag := range ziti.Tags {
-		if at := slices.Index(r.Tags, d.built("ziti", "edge", tag)); at >= 0 {
+		if at := slices.Index(r.Tags, d.sdkVersion("ziti", "edge", tag)); at >= 0 {
 			set[i] = set[i] || r.Commits[commit][at]
 		}
 	}
 	return set, nil
 }
 
-// built returns the version of the SDK in a version of a program.
-func (d *deriver) built(program, sdk, version string) (found string) {
+// sdkVersion returns the version of the SDK in a version of a program.
+func (d *deriver) sdkVersion(program, sdk, version string) (found string) {
 	for _, b := range d.up.Builds {
 		if b.Program == program && b.SDK == sdk && !facts.Older(version, b.Since) {
 			found = b.Version
@@ -129,19 +133,21 @@ func (d *deriver) repository(r *Row) *Repository {
 	return d.up.Repositories[repositoryOf(r.In)]
 }
 
-// has returns the versions that have what a row is about.
-func (d *deriver) has(r *Row) (has, mended Tags, err error) {
+// affectedVersions returns the versions that have the bug of a row, and those that contain a fix for it. A version
+// is affected if it contains a commit that introduced the bug and none that fixed it. If the bug was there from
+// the start, the introducing commits are regressions and override the fixes.
+func (d *deriver) affectedVersions(r *Row) (affected, fixed Tags, err error) {
 	repository := d.repository(r)
 	if repository == nil {
 		return nil, nil, fmt.Errorf("%s: no clone of %s was read", r.ID, repositoryOf(r.In))
 	}
-	has, mended = make(Tags, len(repository.Tags)), make(Tags, len(repository.Tags))
+	affected, fixed = make(Tags, len(repository.Tags)), make(Tags, len(repository.Tags))
 	if r.Unknown {
-		return has, mended, nil
+		return affected, fixed, nil
 	}
 	add := func(to Tags, commits []string) error {
 		for _, commit := range commits {
-			set, err := d.in(r.In, commit)
+			set, err := d.versionsWith(r.In, commit)
 			if err != nil {
 				return fmt.Errorf("%s: %w", r.ID, err)
 			}
@@ -151,26 +157,27 @@ func (d *deriver) has(r *Row) (has, mended Tags, err error) {
 		}
 		return nil
 	}
-	if err := add(has, r.Brought); err != nil {
+	if err := add(affected, r.Introduced); err != nil {
 		return nil, nil, err
 	}
-	if err := add(mended, r.Mended); err != nil {
+	if err := add(fixed, r.Fixed); err != nil {
 		return nil, nil, err
 	}
-	for i := range has {
+	for i := range affected {
 		if r.Always { // the commits in brought bring it back
-			has[i] = has[i] || !mended[i]
+			affected[i] = affected[i] || !fixed[i]
 		} else {
-			has[i] = has[i] && !mended[i]
+			affected[i] = affected[i] && !fixed[i]
 		}
 	}
-	return has, mended, nil
+	return affected, fixed, nil
 }
 
-// fact derives one row.
-func (d *deriver) fact(r *Row) (facts.Fact, error) {
+// buildFact converts one row of facts.table from commits to versions: the affected ranges, the releases that fix
+// the bug, and any partial fixes.
+func (d *deriver) buildFact(r *Row) (facts.Fact, error) {
 	f := facts.Fact{ID: r.ID, In: r.In, Issue: r.Issue, Evidence: r.Evidence, Unknown: r.Unknown}
-	has, mended, err := d.has(r)
+	affected, fixed, err := d.affectedVersions(r)
 	if err != nil {
 		return f, err
 	}
@@ -178,67 +185,68 @@ func (d *deriver) fact(r *Row) (facts.Fact, error) {
 		f.In = "ziti"
 	}
 	repository := d.repository(r)
-	f.Ranges = repository.ranges(has)
-	if len(f.Ranges) > 0 && has[0] {
+	f.Ranges = repository.ranges(affected)
+	if len(f.Ranges) > 0 && affected[0] {
 		f.Ranges[0].First = ""
 	}
-	f.Open = has[len(has)-1]
-	for i := 1; i < len(has); i++ {
-		if has[i-1] && !has[i] && mended[i] {
+	f.Open = affected[len(affected)-1]
+	for i := 1; i < len(affected); i++ {
+		if affected[i-1] && !affected[i] && fixed[i] {
 			f.Fixed = append(f.Fixed, repository.Tags[i])
 		}
 	}
 	var parts []string
 	for _, p := range r.Partly {
-		set, err := d.in(r.In, p.Commit)
+		set, err := d.versionsWith(r.In, p.Commit)
 		if err != nil {
 			return f, fmt.Errorf("%s: %w", r.ID, err)
 		}
-		parts = append(parts, "for "+p.What+" in "+first(repository, set))
+		parts = append(parts, "for "+p.What+" in "+firstTag(repository, set))
 	}
 	if parts != nil {
 		f.Partly = "Fixed earlier " + strings.Join(parts, ", ")
 	}
-	f.Source, err = d.source(r)
+	f.Source, err = d.describeSource(r)
 	return f, err
 }
 
-func first(r *Repository, set Tags) string {
+func firstTag(r *Repository, set Tags) string {
 	if i := slices.Index(set, true); i >= 0 {
 		return r.Tags[i]
 	}
 	return "no release yet"
 }
 
-// source names the commits and the first version with each.
-func (d *deriver) source(r *Row) (string, error) {
+// describeSource describes the commits that introduced and fixed the bug of a row, each with the first version
+// that contains it, followed by the row's notes.
+func (d *deriver) describeSource(r *Row) (string, error) {
 	named := func(commits []string) (string, error) {
 		var parts []string
 		for _, commit := range commits {
-			set, err := d.in(r.In, commit)
+			set, err := d.versionsWith(r.In, commit)
 			if err != nil {
 				return "", fmt.Errorf("%s: %w", r.ID, err)
 			}
-			parts = append(parts, commit+" ("+first(d.repository(r), set)+")")
+			parts = append(parts, commit+" ("+firstTag(d.repository(r), set)+")")
 		}
 		return strings.Join(parts, ", "), nil
 	}
-	brought, err := named(r.Brought)
+	introduced, err := named(r.Introduced)
 	if err != nil {
 		return "", err
 	}
-	mended, err := named(r.Mended)
+	fixed, err := named(r.Fixed)
 	if err != nil {
 		return "", err
 	}
 	text := "in every version that was read"
 	switch {
-	case brought != "" && mended != "":
-		text = "from " + brought + " to " + mended
-	case brought != "":
-		text = "since " + brought
-	case mended != "":
-		text = "until " + mended
+	case introduced != "" && fixed != "":
+		text = "from " + introduced + " to " + fixed
+	case introduced != "":
+		text = "since " + introduced
+	case fixed != "":
+		text = "until " + fixed
 	case r.Unknown:
 		text = "not known"
 	}
@@ -254,37 +262,38 @@ var bug = regexp.MustCompile(`^B\d\d$`)
 // oldest is the first version that the model represents.
 const oldest = "v0.34.0"
 
-// releases returns OpenZiti's versions, with neighbours that have the same bugs in one row.
+// releases returns the versions of OpenZiti that the model covers, merging consecutive versions with the same set
+// of bugs into one range. A partly fixed bug counts as fixed.
 func (d *deriver) releases() []facts.Release {
 	repository := d.up.Repositories["ziti"]
 	if repository == nil {
 		return nil
 	}
-	of := make([][]string, len(repository.Tags))
+	bugsByTag := make([][]string, len(repository.Tags))
 	for i := range d.rows {
 		r := &d.rows[i]
 		if repositoryOf(r.In) != "ziti" && r.In != "edge" || r.In != "model" && !bug.MatchString(r.ID) {
 			continue
 		}
-		has, _, err := d.has(r)
+		has, _, err := d.affectedVersions(r)
 		if err != nil {
 			continue // fact has reported it
 		}
 		for _, p := range r.Partly { // the model has a release that differs, or a setting
-			set, _ := d.in(r.In, p.Commit)
+			set, _ := d.versionsWith(r.In, p.Commit)
 			for k := range has {
 				has[k] = has[k] && !set[k]
 			}
 		}
 		for k := range has {
 			if has[k] {
-				of[k] = append(of[k], r.ID)
+				bugsByTag[k] = append(bugsByTag[k], r.ID)
 			}
 		}
 	}
 	var list []facts.Release
 	for i, tag := range repository.Tags {
-		ids := strings.Join(of[i], " ")
+		ids := strings.Join(bugsByTag[i], " ")
 		switch {
 		case facts.Older(tag, oldest):
 		case list != nil && list[len(list)-1].Facts == ids:

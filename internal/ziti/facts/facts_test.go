@@ -10,8 +10,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite what follows from the tables")
 
-// TestWritten: the versions in the code and in the pages are what the two tables say.
-func TestWritten(t *testing.T) {
+// TestGeneratedFilesAreUpToDate: the versions in the code and in the pages are what the two tables say.
+func TestGeneratedFilesAreUpToDate(t *testing.T) {
 	d, err := Derive()
 	if err != nil {
 		t.Fatal(err)
@@ -25,8 +25,9 @@ func TestWritten(t *testing.T) {
 	}
 }
 
-// TestByHand: nobody has written a version into these pages. Commands name versions to play, and may.
-func TestByHand(t *testing.T) {
+// TestPagesHaveNoHandwrittenVersions: nobody has written a version into these pages. Commands name versions to play,
+// and may.
+func TestPagesHaveNoHandwrittenVersions(t *testing.T) {
 	version := regexp.MustCompile(`v\d+\.\d+(\.\d+)?(-pre\d+)?`)
 	code := regexp.MustCompile("(?s)```.*?```|`[^`]*`")
 	for _, name := range Pages {

@@ -25,7 +25,9 @@ type Name struct {
 // key is how upstream.table knows it.
 func (n Name) key() string { return strings.ReplaceAll(n.Name, " ", "_") }
 
-// Names returns those of names.table, and the messages of gyre check.
+// Names returns the OpenZiti commands, settings and log messages that Gyre mentions: the entries of names.table
+// and the messages that gyre check recognizes. A two-column entry gives the text that a message has in the
+// sources, or, in parentheses, exempts it from the search.
 func Names() ([]Name, error) {
 	var list []Name
 	instead := map[string]string{}
@@ -61,8 +63,9 @@ func inCode(source, text string) bool {
 	return false
 }
 
-// Find returns the versions in which the names are. Of a message it is the newest only, among the last versions of
-// each line.
+// Find returns the versions whose source code contains each name. Commands and settings are looked up in their
+// files at every tag. Log messages need a search of the whole tree, so only the last version of each release line
+// is searched, newest first, until the message is found.
 func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	found := map[string]Tags{}
 	look := func(n Name, tag int, source string) {
@@ -81,7 +84,7 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 			continue
 		}
 		for _, file := range n.Files {
-			sources, err := c.files(tags, file)
+			sources, err := c.fileAtTags(tags, file)
 			if err != nil {
 				return nil, err
 			}
@@ -111,7 +114,8 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	return found, nil
 }
 
-// grep returns the lines of the sources of a version that have the text of one of the names.
+// grep returns the lines of non-test source files at a tag that contain the text of any of the names. Finding
+// nothing is not an error.
 func (c Clone) grep(names []Name, tag string) (string, error) {
 	args := []string{"grep", "-hIF"}
 	for _, n := range names {
@@ -124,7 +128,8 @@ func (c Clone) grep(names []Name, tag string) (string, error) {
 	return lines, err
 }
 
-// Unfound returns an error for each name that no clone had.
+// Unfound returns an error for each name that was found in no version of any repository, which usually means that
+// it is misspelled.
 func (u *Upstream) Unfound(names []Name) error {
 	var all []error
 	for _, n := range names {
@@ -138,8 +143,9 @@ func (u *Upstream) Unfound(names []Name) error {
 	return errors.Join(all...)
 }
 
-// named returns a fact for each command and setting that some version in the model lacks.
-func (d *deriver) named(names []Name) (list []facts.Fact) {
+// nameFacts returns a fact for each command and setting that is missing from at least one version that the model
+// covers, with the versions that have it.
+func (d *deriver) nameFacts(names []Name) (list []facts.Fact) {
 	r := d.up.Repositories["ziti"]
 	from := slices.Index(r.Tags, oldest)
 	for _, n := range names {

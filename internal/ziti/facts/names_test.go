@@ -65,8 +65,9 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestFind reads a repository in which a command is commented out later, and a message is only in a test.
-func TestFind(t *testing.T) {
+// TestFindIgnoresCommentsAndTests reads a repository in which a command is commented out later, and a message is only
+// in a test.
+func TestFindIgnoresCommentsAndTests(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("it needs git")
 	}
@@ -111,7 +112,7 @@ func TestOf(t *testing.T) {
 	asked := regexp.MustCompile(`\b(?:facts\.Of|cfg\.Has|has|versions|span|command)\("([^"]+)"`)
 	for file, text := range shown(t) {
 		for _, m := range asked.FindAllStringSubmatch(text, -1) {
-			if d.of(m[1]) == nil {
+			if d.factByID(m[1]) == nil {
 				t.Errorf("%s: there is no fact %s", file, m[1])
 			}
 		}

@@ -20,12 +20,13 @@ var Pages = []string{"docs/symptoms.md", "docs/suspects.md"}
 var derived = regexp.MustCompile(
 	`(?m)(Versions: |\*\*Versions\*\*: |^Gyre knows OpenZiti )([^<\n]*)<!-- ([\w, .=-]+) -->`)
 
-// Page writes the versions into a page.
+// Page returns the text of a documentation page with every generated version statement brought up to date. See
+// derived for their syntax.
 func (d *Derived) Page(text string) (string, error) {
 	var wrong error
 	text = derived.ReplaceAllStringFunc(text, func(found string) string {
 		m := derived.FindStringSubmatch(found)
-		said, err := d.say(m[1], m[3])
+		said, err := d.versionStatement(m[1], m[3])
 		if err != nil {
 			wrong = err
 		}
@@ -34,7 +35,9 @@ func (d *Derived) Page(text string) (string, error) {
 	return text, wrong
 }
 
-func (d *Derived) say(head, what string) (string, error) {
+// versionStatement generates the text for one marker in a page. head is the label before the text, and what is the
+// content of the marker: "read" for the newest known version, or a list of fact ids.
+func (d *Derived) versionStatement(head, what string) (string, error) {
 	if what == "read" {
 		r := d.Read["ziti"]
 		newest := "up to " + r.Stable
@@ -50,7 +53,7 @@ func (d *Derived) say(head, what string) (string, error) {
 		if !labelled {
 			id = label
 		}
-		f := d.of(id)
+		f := d.factByID(id)
 		if f == nil {
 			return "", fmt.Errorf("facts.table has no %s", id)
 		}
@@ -69,7 +72,7 @@ func (d *Derived) say(head, what string) (string, error) {
 	return strings.Join(parts, " "), nil
 }
 
-func (d *Derived) of(id string) *facts.Fact {
+func (d *Derived) factByID(id string) *facts.Fact {
 	for i := range d.Facts {
 		if d.Facts[i].ID == id {
 			return &d.Facts[i]

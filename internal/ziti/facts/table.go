@@ -1,8 +1,10 @@
-// Package facts has the table of what Gyre knows of bugs and faults in other people's versions, as commits, and makes
-// from it what the rest of Gyre uses: gyre/model/facts, the versions in the pages, and the list of releases.
+// Package facts records which commits introduced and fixed the known bugs of OpenZiti and its clients, and
+// generates what the rest of Gyre uses from that: gyre/model/facts, the versions named in the docs, and the list
+// of releases.
 //
-// facts.table is written by people. upstream.table says in which versions the commits are: the program in update reads
-// that from clones of the upstream repositories. Tests prove that everything else is what the two tables say.
+// facts.table is maintained by hand. upstream.table says which versions contain the commits; the update command
+// reads that from clones of the upstream repositories. Tests check that everything generated matches the two
+// tables.
 package facts
 
 import (
@@ -17,15 +19,15 @@ var factsTable string
 
 // Row is a line of facts.table.
 type Row struct {
-	ID, In, Issue   string
-	Brought, Mended []string // commits; nil: none
-	Partly          []Part
-	Evidence, Notes string
-	Always          bool // the first version that was read has it
-	Unknown         bool // nobody has looked who brought or mended it
+	ID, In, Issue     string
+	Introduced, Fixed []string // commits; nil: none
+	Partly            []Part
+	Evidence, Notes   string
+	Always            bool // the first version that was read has it
+	Unknown           bool // nobody has looked who brought or mended it
 }
 
-// Part is a commit that mended a part of it.
+// Part is a commit that fixed a part of a bug.
 type Part struct{ What, Commit string }
 
 // evidence are the kinds of evidence, the best first.
@@ -34,6 +36,8 @@ var evidence = []string{"commit", "text", "said", "model", "reported"}
 // Rows returns the table.
 func Rows() ([]Row, error) { return parseRows(factsTable) }
 
+// parseRows parses facts.table: one bug per line, in eight columns separated by |. It rejects duplicate ids,
+// unknown programs and unknown kinds of evidence.
 func parseRows(text string) ([]Row, error) {
 	const columns = 8
 	var rows []Row
@@ -53,7 +57,7 @@ func parseRows(text string) ([]Row, error) {
 			return nil, fmt.Errorf("facts.table, line %d: %d columns, want %d", number, len(f), columns)
 		}
 		r := Row{ID: f[0], In: f[1], Issue: f[2], Evidence: f[6], Notes: f[7]}
-		r.Brought, r.Mended = commits(f[3]), commits(f[4])
+		r.Introduced, r.Fixed = commits(f[3]), commits(f[4])
 		r.Unknown = f[3] == "?" || f[4] == "?"
 		r.Always = strings.HasPrefix(f[3], "-")
 		for _, part := range commits(f[5]) {
@@ -84,7 +88,7 @@ func commits(cell string) []string {
 
 // Commits returns the commits of the row.
 func (r *Row) Commits() []string {
-	list := slices.Concat(r.Brought, r.Mended)
+	list := slices.Concat(r.Introduced, r.Fixed)
 	for _, p := range r.Partly {
 		list = append(list, p.Commit)
 	}
@@ -96,7 +100,8 @@ func Repositories() []string {
 	return []string{"ziti", "edge", "sdk-golang", "ziti-sdk-c", "ziti-tunnel-sdk-c", "ziti-sdk-jvm", "ziti-sdk-py", "zrok"}
 }
 
-// repositoryOf returns the repository of a program.
+// repositoryOf returns the name of the repository that a program is developed in, or an empty string for an
+// unknown program.
 func repositoryOf(program string) string {
 	switch program {
 	case "ziti-tunnel", "model":

@@ -12,8 +12,9 @@ import (
 	"gyre/model/facts"
 )
 
-// Update reads the clones and writes upstream.table and Table, from the root of the tree. The notes say what a person
-// should look at, such as backports that facts.table lacks.
+// Update rereads the given clones and regenerates upstream.table, Table and the pages. Repositories without a
+// clone keep their data. It must run in the root of the tree. The notes list what a maintainer should review, such
+// as backports that facts.table lacks.
 func Update(clones []Clone) (notes []string, err error) {
 	rows, err := Rows()
 	if err != nil {
@@ -49,12 +50,12 @@ func Update(clones []Clone) (notes []string, err error) {
 		up.Builds = append(up.Builds, builds...)
 	}
 	slices.SortStableFunc(up.Builds, func(a, b facts.Build) int { return strings.Compare(a.Program, b.Program) })
-	d, err := derive(rows, up)
+	d, err := deriveFrom(rows, up)
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range clones {
-		found, err := c.backports(rows, up.Repositories[c.Name])
+		found, err := c.findBackports(rows, up.Repositories[c.Name])
 		if err != nil {
 			return nil, err
 		}
@@ -70,8 +71,7 @@ func Update(clones []Clone) (notes []string, err error) {
 	return notes, errors.Join(err, up.Unfound(names))
 }
 
-// Write compares the files that follow from the tables with what they should be, and returns those that differ. If it
-// shall, it writes them. The root is that of the tree.
+// Write returns the generated files under root that are out of date. If write is set, it also rewrites them.
 func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 	for _, name := range append(Pages, Table) {
 		file := filepath.Join(root, filepath.FromSlash(name))
@@ -101,7 +101,8 @@ func (d *Derived) Write(root string, write bool) (stale []string, err error) {
 	return stale, nil
 }
 
-// commitsOf returns the commits that are looked for in a repository.
+// commitsOf returns the sorted commits to look up in a repository. Commits of edge are looked up in ziti too, into
+// which it was merged.
 func commitsOf(rows []Row, repository string) []string {
 	var list []string
 	for i := range rows {

@@ -33,6 +33,8 @@ type Tags []bool
 // Read returns upstream.table.
 func Read() (*Upstream, error) { return parseUpstream(upstreamTable) }
 
+// parseUpstream parses upstream.table, as written by Upstream.String. The first word of a line gives its kind, and
+// the second names a repository or program.
 func parseUpstream(text string) (*Upstream, error) {
 	u := &Upstream{Repositories: map[string]*Repository{}}
 	number := 0
@@ -66,7 +68,7 @@ func parseUpstream(text string) (*Upstream, error) {
 		case f[0] == "lines":
 			r.Lines = f[2:]
 		case r.sets()[f[0]] != nil:
-			set, err := r.parse(f[3:])
+			set, err := r.parseRanges(f[3:])
 			if err != nil {
 				return nil, fmt.Errorf("upstream.table, line %d: %w", number, err)
 			}
@@ -83,8 +85,8 @@ func (r *Repository) sets() map[string]map[string]Tags {
 	return map[string]map[string]Tags{"commit": r.Commits, "named": r.Names}
 }
 
-// parse reads a set written as ranges: v1.6.10..v1.6.20 v2.0.0.
-func (r *Repository) parse(ranges []string) (Tags, error) {
+// parseRanges parses a set of versions written as single tags and inclusive ranges: v1.6.10..v1.6.20 v2.0.0.
+func (r *Repository) parseRanges(ranges []string) (Tags, error) {
 	set := make(Tags, len(r.Tags))
 	for _, text := range ranges {
 		first, last, ok := strings.Cut(text, "..")
@@ -102,7 +104,7 @@ func (r *Repository) parse(ranges []string) (Tags, error) {
 	return set, nil
 }
 
-// ranges returns a set as ranges.
+// ranges converts a set of versions into its maximal ranges of consecutive tags.
 func (r *Repository) ranges(set Tags) []facts.Range {
 	var list []facts.Range
 	for i, in := range set {
@@ -117,7 +119,7 @@ func (r *Repository) ranges(set Tags) []facts.Range {
 	return list
 }
 
-// String renders what parseUpstream reads.
+// String formats the data as the text of upstream.table, in a stable order so that diffs stay small.
 func (u *Upstream) String() string {
 	var b strings.Builder
 	b.WriteString("# Written by go run ./internal/ziti/facts/update, from clones: do not edit.\n")

@@ -23,6 +23,8 @@ func main() {
 	}
 }
 
+// run parses arguments of the form NAME=DIR, updates the tables from those clones, and prints the notes for the
+// maintainer.
 func run(args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("name clones, as in ziti=../ziti (repositories: %s)", strings.Join(facts.Repositories(), ", "))

@@ -33,8 +33,9 @@ func playEventful(t *testing.T) *recording.Run {
 	return recorded(plantest.Play(t, plantest.Parse(t, eventful), "ziti-2.1.0", play.Options{}))
 }
 
-// TestCauses: raft ships the creates in batches, but each has its own request as its cause, and each answer its create.
-func TestCauses(t *testing.T) {
+// TestBatchedCreatesKeepTheirOwnCauses: raft ships the creates in batches, but each has its own request as its cause,
+// and each answer its create.
+func TestBatchedCreatesKeepTheirOwnCauses(t *testing.T) {
 	run := playEventful(t)
 	for _, c := range []struct {
 		effect, cause string // ID is a terminator, the same in both
@@ -63,8 +64,8 @@ func TestCauses(t *testing.T) {
 	}
 }
 
-// TestTracks: what the tracks say of the same run.
-func TestTracks(t *testing.T) {
+// TestTracksFollowTheRun: what the tracks say of the same run.
+func TestTracksFollowTheRun(t *testing.T) {
 	run := playEventful(t)
 	at := func(kind recording.Kind, host, about string, second int) string {
 		t.Helper()
@@ -111,8 +112,8 @@ func TestTracks(t *testing.T) {
 	}
 }
 
-// TestRestore: a controller that restores a snapshot believes what is in it, and nothing else.
-func TestRestore(t *testing.T) {
+// TestRestoreReplacesRows: a controller that restores a snapshot believes what is in it, and nothing else.
+func TestRestoreReplacesRows(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web", "db"}}
 	r := clusterrecording.RecordCluster(&model.Config{Names: names, Controllers: []sim.NodeID{1}, Routers: []sim.NodeID{2}}, recording.Detail{})
 	step := sim.Stamp{Step: 1, At: 1, Node: 1}

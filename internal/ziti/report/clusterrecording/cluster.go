@@ -16,34 +16,35 @@ import (
 	"gyre/sim"
 )
 
-// Cluster makes the playback of an OpenZiti cluster. It is a sim.Observer of a run from its start.
+// Cluster records a simulated OpenZiti cluster for playback: its events, and tracks of each host's state over
+// time. It is a sim.Observer and must observe the run from its start.
 type Cluster struct {
 	*recording.Events[model.Msg]
-	names   *model.Names
-	logs    map[sim.NodeID]*ledger.Ledger // what each controller has applied
-	shown   map[belief]bool               // by the stores of ziti-gossip
-	places  map[belief]*holding
-	beliefs map[topic]*recording.Track
-	words   map[string]string // one copy of each value
-	leader  recording.Track
-	asked   map[request]int // the event that asked last for a change of a terminator
-	applied map[belief]int  // the event with which a controller applied the last one
-	wrong   *wrong
-	rate    rate
-	lookup  uint64 // the newest step in which a client asked what a controller knows
+	names    *model.Names
+	logs     map[sim.NodeID]*ledger.Ledger // what each controller has applied
+	shown    map[termKey]bool              // by the stores of ziti-gossip
+	places   map[termKey]*holding
+	beliefs  map[topic]*recording.Track
+	interned map[string]string // one copy of each value
+	leader   recording.Track
+	asked    map[request]int // the event that asked last for a change of a terminator
+	applied  map[termKey]int // the event with which a controller applied the last one
+	wrong    *wrongCounter
+	rate     rate
+	lookup   uint64 // the newest step in which a client asked what a controller knows
 
-	processes map[sim.NodeID]loaded
+	processes map[sim.NodeID]loadReporter
 	last      sim.Stamp // of the newest step
 }
 
-// belief is what a host believes about the terminators of one place, or about a single one.
-type belief struct {
+// termKey identifies a place or a single terminator in the state of one host.
+type termKey struct {
 	host  sim.NodeID
 	place ledger.Place
 	term  model.TermID
 }
 
-// topic is anything else that a host believes something about.
+// topic identifies any other part of a host's state, such as its log index.
 type topic struct {
 	host  sim.NodeID
 	about string
@@ -70,17 +71,19 @@ type entry struct {
 func RecordCluster(cfg *model.Config, detail recording.Detail) *Cluster {
 	names := cfg.Names
 	return &Cluster{Events: recording.Record(names.Nodes, names, clustertrace.OpenZiti, detail), names: names,
-		logs: map[sim.NodeID]*ledger.Ledger{}, places: map[belief]*holding{}, beliefs: map[topic]*recording.Track{},
-		words: map[string]string{}, leader: recording.Track{Kind: recording.Leader}, asked: map[request]int{}, applied: map[belief]int{},
-		wrong: newWrong(cfg), processes: map[sim.NodeID]loaded{}}
+		logs: map[sim.NodeID]*ledger.Ledger{}, places: map[termKey]*holding{}, beliefs: map[topic]*recording.Track{},
+		interned: map[string]string{}, leader: recording.Track{Kind: recording.Leader}, asked: map[request]int{},
+		applied: map[termKey]int{},
+		wrong:   newWrong(cfg), processes: map[sim.NodeID]loadReporter{}}
 }
 
-// see changes the view of the whole cluster, and notes what is new in it.
-func (r *Cluster) see(change func(v *view.View)) {
+// updateView applies a change to the view of the whole cluster, and updates the tracks for the leader and for the
+// number of wrong terminators.
+func (r *Cluster) updateView(change func(v *view.View)) {
 	v := r.wrong.view
 	led := v.Leader
 	change(v)
-	r.wrong.note()
+	r.wrong.sample()
 	switch {
 	case v.Leader.Node == 0:
 		r.leader.Set(v.Now, "")
@@ -89,26 +92,27 @@ func (r *Cluster) see(change func(v *view.View)) {
 	}
 }
 
-// Input implements sim.Observer. It leaves out the lookups of clients: there may be thousands, and they change nothing.
+// Input implements sim.Observer. It records the input and remembers create and remove requests as causes of later
+// events. It skips clients' lookups: there may be thousands, and they change nothing.
 func (r *Cluster) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
-	r.loads()
+	r.sampleLoad()
 	r.last = s
 	if in.Kind == sim.Command && in.Msg.Kind == model.OpLookup {
 		r.lookup = s.Step
 		return
 	}
 	r.Events.Input(s, in)
-	r.see(func(v *view.View) { v.Input(s, in) })
+	r.updateView(func(v *view.View) { v.Input(s, in) })
 	if m := &in.Msg; in.Kind == sim.Deliver && (m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest) {
 		r.rate.count(s.At)
-		for _, id := range terms(m) {
+		for _, id := range termIDs(m) {
 			r.asked[request{m.Kind == model.CreateRequest, id}] = r.CauseOfStep[s.Step]
 		}
 	}
 }
 
-// terms returns the terminators that a message or an entry names.
-func terms(m *model.Msg) []model.TermID {
+// termIDs returns the ids of the terminators that a message, or the log entry in it, refers to.
+func termIDs(m *model.Msg) []model.TermID {
 	switch b := m.Body.(type) {
 	case *model.TermList:
 		return b.Terms
@@ -121,7 +125,8 @@ func terms(m *model.Msg) []model.TermID {
 	return []model.TermID{m.Term}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It records the effect with its logical cause, which may differ from the input of
+// the step, and updates the tracks of the host.
 func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if s.Step == r.lookup {
 		return
@@ -129,25 +134,25 @@ func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	usual := r.CauseOfStep[s.Step]
 	if e.Kind == sim.Note || e.Kind == sim.Send {
-		r.CauseOfStep[s.Step] = r.cause(s, m)
+		r.CauseOfStep[s.Step] = r.logicalCause(s, m)
 	}
 	r.Events.Effect(s, e)
 	r.CauseOfStep[s.Step] = usual
-	r.see(func(v *view.View) { v.Effect(s, e) })
+	r.updateView(func(v *view.View) { v.Effect(s, e) })
 	switch {
 	case e.Kind == sim.Exit:
-		r.died(s.At, s.Node)
+		r.recordExit(s.At, s.Node)
 	case e.Kind == sim.Note:
-		r.note(s, m)
+		r.recordNote(s, m)
 	}
 }
 
-// cause returns the event that led to a note or a message. Usually that is the input of the step. But raft ships
-// entries in batches, so the packet that made a controller apply an entry may be there because of another one. Then the
-// cause is the request for the entry. The cause of the answer to a request is that the entry was applied.
-func (r *Cluster) cause(s sim.Stamp, m *model.Msg) int {
+// logicalCause returns the event that led to a note or a message, which is usually the input of the step. But raft
+// ships entries in batches, so the packet that made a controller apply an entry may have been sent for another
+// one. The cause of an apply is therefore the request for the entry, and the cause of a reply is the apply.
+func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	cause := r.CauseOfStep[s.Step]
-	ids := terms(m)
+	ids := termIDs(m)
 	if len(ids) == 0 {
 		return cause
 	}
@@ -160,39 +165,49 @@ func (r *Cluster) cause(s sim.Stamp, m *model.Msg) int {
 		if asked, ok := r.asked[request{e.Verb == model.CreateTerm, ids[0]}]; ok {
 			cause = asked
 		}
-		r.applied[belief{host: s.Node, term: ids[0]}] = len(r.Recorded.Events)
+		r.applied[termKey{host: s.Node, term: ids[0]}] = len(r.Recorded.Events)
 	case model.CreateReply, model.RemoveReply:
 		if asked, ok := r.asked[request{m.Kind == model.CreateReply, ids[0]}]; ok {
-			cause = max(asked, r.applied[belief{host: s.Node, term: ids[0]}])
+			cause = max(asked, r.applied[termKey{host: s.Node, term: ids[0]}])
 		}
 	}
 	return cause
 }
 
-// note follows what the hosts believe.
-func (r *Cluster) note(s sim.Stamp, m *model.Msg) {
+// recordNote updates the tracks of a host from one of its notes: its terminators, its leader, its control channels
+// and the services that it should host.
+func (r *Cluster) recordNote(s sim.Stamp, m *model.Msg) {
 	peer := r.names.Nodes[m.Peer]
 	switch m.Kind {
 	case model.NoteState:
 		host := cmp.Or(m.Router, s.Node)
-		r.hold(s.At, host, ledger.Place{Router: host, Service: m.Service, Index: m.N}, m.Term, m.State.String())
+		r.setTerminator(s.At, host, ledger.Place{Router: host, Service: m.Service, Index: m.N}, m.Term, m.State.String())
 	case model.NoteApplied:
-		r.apply(s, m)
+		r.recordApply(s, m)
 	case model.NoteShown, model.NoteHidden, model.NoteStore:
-		r.show(s, m)
+		r.recordGossipNote(s, m)
 	case model.NoteRestore:
-		r.restore(s, m)
+		r.recordRestore(s, m)
 	case model.NoteFollows:
-		r.believe(s.At, s.Node, "leader", peer)
+		r.setState(s.At, s.Node, "leader", peer)
 	case model.NoteChannel:
-		r.believe(s.At, s.Node, "channel to "+peer, map[bool]string{true: "up"}[m.Flags&model.On != 0])
+		r.setState(s.At, s.Node, "channel to "+peer, textIf(m.Flags&model.On != 0, "up"))
 	case model.NoteDesired:
-		r.believe(s.At, s.Node, "wants "+r.names.Services[m.Service], map[bool]string{true: strconv.Itoa(int(m.N))}[m.N > 0])
+		r.setState(s.At, s.Node, "wants "+r.names.Services[m.Service], textIf(m.N > 0, strconv.Itoa(int(m.N))))
 	}
 }
 
-// believe notes what a host now believes about something.
-func (r *Cluster) believe(at sim.Time, host sim.NodeID, about, value string) {
+// textIf returns text if on is true, and otherwise the empty string, which clears a track.
+func textIf(on bool, text string) string {
+	if on {
+		return text
+	}
+	return ""
+}
+
+// setState records the current value of one part of a host's state, creating its track on first use. An empty
+// value clears it.
+func (r *Cluster) setState(at sim.Time, host sim.NodeID, about, value string) {
 	t := r.beliefs[topic{host, about}]
 	if t == nil {
 		t = &recording.Track{Kind: recording.Belief, Host: r.names.Nodes[host], About: about}
@@ -201,21 +216,22 @@ func (r *Cluster) believe(at sim.Time, host sim.NodeID, about, value string) {
 		}
 		r.beliefs[topic{host, about}] = t
 	}
-	r.Follow(t, at, r.word(value))
+	r.Follow(t, at, r.intern(value))
 }
 
 // Event implements sim.Observer.
 func (r *Cluster) Event(at sim.Time, e sim.Outside) {
-	r.loads()
+	r.sampleLoad()
 	r.Events.Event(at, e)
-	r.see(func(v *view.View) { v.Event(at, e) })
+	r.updateView(func(v *view.View) { v.Event(at, e) })
 	if e.Kind() == sim.Crashed {
-		r.died(at, e.Node)
+		r.recordExit(at, e.Node)
 	}
 }
 
-// apply notes what an entry of the log changed in the database of one controller.
-func (r *Cluster) apply(s sim.Stamp, m *model.Msg) {
+// recordApply applies a log entry to one controller's copy of the registry, and records its new log index and the
+// rows that it created or deleted. A row that the controller's gossip store still lists stays.
+func (r *Cluster) recordApply(s sim.Stamp, m *model.Msg) {
 	log := r.logs[s.Node]
 	if log == nil {
 		log = ledger.New()
@@ -224,14 +240,14 @@ func (r *Cluster) apply(s sim.Stamp, m *model.Msg) {
 	if log.Apply(m) == nil {
 		return
 	}
-	r.believe(s.At, s.Node, "log index", strconv.FormatUint(m.Index, 10))
+	r.setState(s.At, s.Node, "log index", strconv.FormatUint(m.Index, 10))
 	for _, f := range log.Facts() {
 		switch f.Kind {
 		case ledger.Created:
-			r.hold(s.At, s.Node, f.Row.Place, f.Row.Term, row)
+			r.setTerminator(s.At, s.Node, f.Row.Place, f.Row.Term, row)
 		case ledger.Deleted:
-			if !r.shown[belief{host: s.Node, place: f.Row.Place, term: f.Row.Term}] {
-				r.hold(s.At, s.Node, f.Row.Place, f.Row.Term, "")
+			if !r.shown[termKey{host: s.Node, place: f.Row.Place, term: f.Row.Term}] {
+				r.setTerminator(s.At, s.Node, f.Row.Place, f.Row.Term, "")
 			}
 		}
 	}
@@ -240,30 +256,32 @@ func (r *Cluster) apply(s sim.Stamp, m *model.Msg) {
 // row is the state of a terminator that a controller has in its database.
 const row = "row"
 
-// restore notes that a controller replaced its database by a snapshot.
-func (r *Cluster) restore(s sim.Stamp, m *model.Msg) {
+// recordRestore records that a controller replaced its database with a snapshot. It gains the snapshot's rows and
+// loses all others, except those in its gossip store.
+func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 	rows, ok := m.Body.(*model.Rows)
 	if !ok {
 		return
 	}
 	r.logs[s.Node] = ledger.Restore(m.Index, rows)
-	r.believe(s.At, s.Node, "log index", strconv.FormatUint(m.Index, 10))
+	r.setState(s.At, s.Node, "log index", strconv.FormatUint(m.Index, 10))
 	has := map[model.TermID]bool{}
 	for _, x := range rows.Rows {
 		has[x.Term] = true
-		r.hold(s.At, s.Node, ledger.Place{Router: x.Router, Service: x.Service, Index: x.N}, x.Term, row)
+		r.setTerminator(s.At, s.Node, ledger.Place{Router: x.Router, Service: x.Service, Index: x.N}, x.Term, row)
 	}
 	for at, h := range r.places {
 		for _, e := range slices.Clone(h.terms) {
-			if at.host == s.Node && !has[e.term] && !r.shown[belief{host: at.host, place: at.place, term: e.term}] {
-				r.hold(s.At, s.Node, at.place, e.term, "")
+			if at.host == s.Node && !has[e.term] && !r.shown[termKey{host: at.host, place: at.place, term: e.term}] {
+				r.setTerminator(s.At, s.Node, at.place, e.term, "")
 			}
 		}
 	}
 }
 
-// died notes that a process has ended. What it had on its disk comes back: the database of a controller.
-func (r *Cluster) died(at sim.Time, node sim.NodeID) {
+// recordExit clears the tracks of everything that a process kept in memory. A controller's database and log index
+// are on disk and stay.
+func (r *Cluster) recordExit(at sim.Time, node sim.NodeID) {
 	delete(r.processes, node)
 	if r.last.Node == node {
 		r.last = sim.Stamp{}
@@ -282,9 +300,10 @@ func (r *Cluster) died(at sim.Time, node sim.NodeID) {
 	}
 }
 
-// hold notes what a host now believes about a terminator. An empty state or "absent" means that it knows of none.
-func (r *Cluster) hold(at sim.Time, host sim.NodeID, place ledger.Place, term model.TermID, state string) {
-	b := belief{host: host, place: place}
+// setTerminator records the state of a terminator at one host, in the track of its place. An empty state or
+// "absent" removes the terminator from the track.
+func (r *Cluster) setTerminator(at sim.Time, host sim.NodeID, place ledger.Place, term model.TermID, state string) {
+	b := termKey{host: host, place: place}
 	h := r.places[b]
 	if h == nil {
 		h = &holding{track: recording.Track{Kind: recording.Terminator, Host: r.names.Nodes[host], About: Place(r.names, place)}}
@@ -298,15 +317,15 @@ func (r *Cluster) hold(at sim.Time, host sim.NodeID, place ledger.Place, term mo
 	for _, e := range h.terms {
 		parts = append(parts, e.state+" "+r.names.Name(model.ClassTerm, uint64(e.term)))
 	}
-	h.track.Set(at, r.word(strings.Join(parts, ", ")))
+	h.track.Set(at, r.intern(strings.Join(parts, ", ")))
 }
 
-// word returns the one copy of a text.
-func (r *Cluster) word(text string) string {
-	if known, ok := r.words[text]; ok {
+// intern returns a shared copy of text, to save memory in long recordings.
+func (r *Cluster) intern(text string) string {
+	if known, ok := r.interned[text]; ok {
 		return known
 	}
-	r.words[text] = text
+	r.interned[text] = text
 	return text
 }
 
@@ -321,19 +340,19 @@ func Place(names *model.Names, p ledger.Place) string {
 	return service + " on " + names.Nodes[p.Router]
 }
 
-// Run returns what was recorded. The terminators are in order of place, each as its router believes it, then as the
-// controllers do.
+// Run returns the recording up to end. The cluster-wide tracks come first. Then come the terminators by place,
+// each as its router sees it and then as the controllers do, and last the other state of each host.
 func (r *Cluster) Run(end sim.Time) *recording.Run {
 	run := r.Events.Run(end)
 	r.rate.end()
 	r.rate.track.Kind, r.rate.track.About = recording.Curve, "requests a second"
 	run.Tracks = append(run.Tracks, &r.leader, &r.wrong.track, &r.rate.track)
-	var places []belief
+	var places []termKey
 	for b := range r.places {
 		places = append(places, b)
 	}
-	slices.SortFunc(places, func(a, b belief) int {
-		own := func(x belief) int { return min(1, int(x.host^x.place.Router)) }
+	slices.SortFunc(places, func(a, b termKey) int {
+		own := func(x termKey) int { return min(1, int(x.host^x.place.Router)) }
 		return cmp.Or(cmp.Compare(a.place.Router, b.place.Router), cmp.Compare(a.place.Service, b.place.Service),
 			cmp.Compare(a.place.Index, b.place.Index), cmp.Compare(own(a), own(b)), cmp.Compare(a.host, b.host))
 	})

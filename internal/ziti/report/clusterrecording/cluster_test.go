@@ -37,9 +37,10 @@ func recorded(o *play.Outcome) *recording.Run {
 	return record.Run(sim.Time(o.Virtual))
 }
 
-// TestEnd: when a run has settled, each controller believes what the log says, and each router that its terminator is
-// established. The scenarios have crashes, snapshots and terminators that are created thousands of times.
-func TestEnd(t *testing.T) {
+// TestTracksMatchFinalState: when a run has settled, each controller believes what the log says, and each router that
+// its terminator is established. The scenarios have crashes, snapshots and terminators that are created thousands of
+// times.
+func TestTracksMatchFinalState(t *testing.T) {
 	for _, name := range longtest.Every(4, []string{"rolling-restart", "leader-spin", "leader-crash", "several-terminators"}) {
 		p := plantest.Builtin(t, name)
 		for _, release := range []string{"ziti-1.1.8", "ziti-2.1.0"} {
@@ -73,8 +74,9 @@ func TestEnd(t *testing.T) {
 	}
 }
 
-// TestSDK: a terminator that an SDK hosts is missing until it is created, and while nobody listens it is not wanted.
-func TestSDK(t *testing.T) {
+// TestSDKTerminatorIsMissingUntilCreated: a terminator that an SDK hosts is missing until it is created, and while
+// nobody listens it is not wanted.
+func TestSDKTerminatorIsMissingUntilCreated(t *testing.T) {
 	p := plantest.Parse(t, "# one SDK\ncluster controllers=1 routers=1\nsdk api via rtr1\nseed 1\n\n1m crash sdk1\nsettle 1m\n")
 	o, err := play.Run(p, play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0")})
 	if err != nil {
@@ -94,8 +96,9 @@ func TestSDK(t *testing.T) {
 	}
 }
 
-// TestLoad: while the controllers are of two versions, they refuse writes, and rtr1 repeats its request all the time.
-func TestLoad(t *testing.T) {
+// TestReadOnlyClusterShowsRetryLoad: while the controllers are of two versions, they refuse writes, and rtr1 repeats
+// its request all the time.
+func TestReadOnlyClusterShowsRetryLoad(t *testing.T) {
 	o, err := play.Run(plantest.Builtin(t, "upgrade-read-only"), play.Options{Algorithm: plantest.Algorithm(t, "ziti-2.1.0")})
 	if err != nil {
 		t.Fatal(err)

@@ -10,43 +10,45 @@ import (
 	"gyre/sim"
 )
 
-// show takes a note on the store of a controller of ziti-gossip. A terminator that it shows is drawn like a row.
-func (r *Cluster) show(s sim.Stamp, m *model.Msg) {
+// recordGossipNote records a note on a controller's gossip store: its number of tombstones, or a terminator that
+// it now lists or hides. A listed terminator is drawn like a row.
+func (r *Cluster) recordGossipNote(s sim.Stamp, m *model.Msg) {
 	if m.Kind == model.NoteStore {
-		r.believe(s.At, s.Node, "tombstones", strconv.FormatUint(m.Index, 10))
+		r.setState(s.At, s.Node, "tombstones", strconv.FormatUint(m.Index, 10))
 		return
 	}
-	b := belief{host: s.Node, place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}, term: m.Term}
+	b := termKey{host: s.Node, place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}, term: m.Term}
 	if m.Kind == model.NoteHidden {
 		r.hide(s.At, b)
 		return
 	}
 	if r.shown == nil {
-		r.shown = map[belief]bool{}
+		r.shown = map[termKey]bool{}
 	}
 	r.shown[b] = true
-	r.hold(s.At, b.host, b.place, b.term, row)
+	r.setTerminator(s.At, b.host, b.place, b.term, row)
 }
 
-func (r *Cluster) hide(at sim.Time, b belief) {
+func (r *Cluster) hide(at sim.Time, b termKey) {
 	delete(r.shown, b)
 	if log := r.logs[b.host]; log != nil {
 		if _, stays := log.Row(b.term); stays {
 			return
 		}
 	}
-	r.hold(at, b.host, b.place, b.term, "")
+	r.setTerminator(at, b.host, b.place, b.term, "")
 }
 
-// loseStore notes that the store of a controller has ended with its process.
+// loseStore hides every terminator in the gossip store of a controller whose process has ended, in order of id so
+// that the recording is deterministic.
 func (r *Cluster) loseStore(at sim.Time, node sim.NodeID) {
-	var lost []belief
+	var lost []termKey
 	for b := range r.shown {
 		if b.host == node {
 			lost = append(lost, b)
 		}
 	}
-	slices.SortFunc(lost, func(a, b belief) int { return cmp.Compare(a.term, b.term) })
+	slices.SortFunc(lost, func(a, b termKey) int { return cmp.Compare(a.term, b.term) })
 	for _, b := range lost {
 		r.hide(at, b)
 	}

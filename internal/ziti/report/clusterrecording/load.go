@@ -7,8 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// loaded is a process that tells how much it has to do: its queues, and the windows that limit its requests.
-type loaded interface {
+// loadReporter is a process that reports the length of its queues and the windows that limit its requests.
+type loadReporter interface {
 	Load(tell func(what string, n int64))
 }
 
@@ -17,13 +17,14 @@ const readOnly = "read-only"
 
 // Booted implements play.NodeObserver.
 func (r *Cluster) Booted(self sim.NodeID, process sim.Node[model.Msg]) {
-	if p, ok := process.(loaded); ok {
+	if p, ok := process.(loadReporter); ok {
 		r.processes[self] = p
 	}
 }
 
-// loads notes how much the host that took the last step has to do since then.
-func (r *Cluster) loads() {
+// sampleLoad records the queue lengths and window sizes of the host that took the previous step. It runs before
+// the next event, when that step is complete.
+func (r *Cluster) sampleLoad() {
 	p := r.processes[r.last.Node]
 	if p == nil {
 		return
@@ -31,8 +32,8 @@ func (r *Cluster) loads() {
 	p.Load(func(what string, n int64) {
 		value := strconv.FormatInt(n, 10)
 		if what == readOnly {
-			value = map[bool]string{true: readOnly}[n > 0]
+			value = textIf(n > 0, readOnly)
 		}
-		r.believe(r.last.At, r.last.Node, what, value)
+		r.setState(r.last.At, r.last.Node, what, value)
 	})
 }

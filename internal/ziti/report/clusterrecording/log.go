@@ -41,7 +41,8 @@ func RecordLog(j *oscillation.Judge, places map[oscillation.Place]oscillation.Pl
 	}
 }
 
-// Add takes the next event of the log.
+// Add records the next event of a real cluster's log: changes of terminators and other entities, router
+// connections, and leadership and read-only state. Other events are ignored.
 func (l *Log) Add(e *eventlog.Event) {
 	at := max(0, sim.Time(e.Time.Sub(l.start).Microseconds()))
 	writer := cmp.Or(e.Controller, strings.TrimSuffix(filepath.Base(e.File), ".log"))
@@ -49,19 +50,19 @@ func (l *Log) Add(e *eventlog.Event) {
 	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
 		if e.Entity != eventlog.Terminators {
 			what := strings.TrimSpace(e.Kind.String()[len("entityChange "):] + " " + e.Entity + " " + cmp.Or(e.Name, e.ID))
-			l.event(at, cmp.Or(e.Author.Name, "operator"), "", what)
+			l.addEvent(at, cmp.Or(e.Author.Name, "operator"), "", what)
 			return
 		}
-		l.terminator(at, e)
+		l.recordTerminator(at, e)
 	case eventlog.TerminatorCreated, eventlog.TerminatorDeleted, eventlog.TerminatorOnline:
-		l.terminator(at, e)
+		l.recordTerminator(at, e)
 	case eventlog.RouterOnline:
-		l.event(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "connected")
+		l.addEvent(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "connected")
 	case eventlog.RouterOffline:
-		l.event(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "disconnected")
+		l.addEvent(at, cmp.Or(l.names[e.ID], e.Name, e.ID), writer, "disconnected")
 	case eventlog.LeadershipGained:
 		l.leader.Set(at, writer)
-		l.event(at, writer, "", "leads")
+		l.addEvent(at, writer, "", "leads")
 	case eventlog.ReadOnly:
 		l.controller(writer).Set(at, readOnly)
 	case eventlog.Leaderless:
@@ -79,8 +80,9 @@ func (l *Log) controller(name string) *recording.Track {
 	return l.state[name]
 }
 
-// terminator takes what the log says of a terminator. Each controller says so, and only the first one counts.
-func (l *Log) terminator(at sim.Time, e *eventlog.Event) {
+// recordTerminator records an event about a terminator of one of the selected places. Every controller logs the
+// same create or delete, so only the first one counts.
+func (l *Log) recordTerminator(at sim.Time, e *eventlog.Event) {
 	place := oscillation.Place{Service: e.Terminator.Service, Router: e.Terminator.Router,
 		Host: cmp.Or(e.Terminator.Host, e.Terminator.Router)}
 	names, wanted := l.places[place]
@@ -103,10 +105,10 @@ func (l *Log) terminator(at sim.Time, e *eventlog.Event) {
 	switch {
 	case created && !exists:
 		l.rows[e.ID] = place
-		l.event(at, cmp.Or(e.Author.Name, names.Router), "", "created "+names.Service+" "+e.ID)
+		l.addEvent(at, cmp.Or(e.Author.Name, names.Router), "", "created "+names.Service+" "+e.ID)
 	case deleted && exists:
 		delete(l.rows, e.ID)
-		l.event(at, cmp.Or(e.Author.Name, names.Router), "", "deleted "+names.Service+" "+e.ID)
+		l.addEvent(at, cmp.Or(e.Author.Name, names.Router), "", "deleted "+names.Service+" "+e.ID)
 	}
 	t.Set(at, l.value(place))
 }
@@ -123,7 +125,9 @@ func (l *Log) value(place oscillation.Place) string {
 	return strings.Join(ids, ", ")
 }
 
-func (l *Log) event(at sim.Time, host, to, text string) {
+// addEvent appends an event of host, addressed to another host unless to is empty. Beyond logEvents, events are
+// only counted.
+func (l *Log) addEvent(at sim.Time, host, to, text string) {
 	e := recording.Event{At: at, Node: l.host(host), Cause: -1, Mark: '~', Text: text}
 	if to != "" {
 		e.To = l.host(to)
@@ -147,7 +151,8 @@ func (l *Log) host(name string) sim.NodeID {
 	return id
 }
 
-// Run returns what was recorded.
+// Run completes and returns the recording. Its events are sorted by time, and its tracks are the leader, the state
+// of each controller, and the terminators by name.
 func (l *Log) Run() *recording.Run {
 	l.run.Busy[0] = make([]uint32, recording.Slots)
 	l.run.Tracks = append(l.run.Tracks, &l.leader)

@@ -10,9 +10,10 @@ import (
 	"gyre/internal/ziti/report/clusterrecording"
 )
 
-// TestLog: the playback of a recorded cluster has each create and delete once, although three controllers wrote it down.
-func TestLog(t *testing.T) {
-	files := []string{"../../ziti/clusterlog/oscillation/testdata/twins"}
+// TestLogRecordsEachChangeOnce: the playback of a recorded cluster has each create and delete once, although three
+// controllers wrote it down.
+func TestLogRecordsEachChangeOnce(t *testing.T) {
+	files := []string{"../../clusterlog/oscillation/testdata/twins"}
 	judge, places := oscillation.New(), map[oscillation.Place]oscillation.Place{}
 	for e := range eventlog.Open(files, nil).Events() {
 		judge.Add(e)

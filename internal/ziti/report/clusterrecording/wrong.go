@@ -9,26 +9,28 @@ import (
 	"gyre/model"
 )
 
-// wrong counts the terminators that are missing or too many, compared with what the policies want.
-type wrong struct {
+// wrongCounter counts the terminators that are missing or too many, compared with what the policies want.
+type wrongCounter struct {
 	track  recording.Track
 	view   *view.View
 	places []int // by place
 	count  int
 }
 
-func newWrong(cfg *model.Config) *wrong {
-	w := &wrong{track: recording.Track{Kind: recording.Curve, About: "terminators missing or too many"}, view: view.New(cfg)}
+func newWrong(cfg *model.Config) *wrongCounter {
+	w := &wrongCounter{track: recording.Track{Kind: recording.Curve, About: "terminators missing or too many"},
+		view: view.New(cfg)}
 	w.view.Changed = w.recount
 	for i := range cfg.Genesis {
 		w.view.Begin(&cfg.Genesis[i])
-		w.note()
+		w.sample()
 	}
 	return w
 }
 
-// recount compares what a place has with what is wanted.
-func (w *wrong) recount(place int32) {
+// recount updates the total after a change of one place. A wanted place without a row counts as one, and so does
+// each row beyond what the policies allow.
+func (w *wrongCounter) recount(place int32) {
 	for int(place) >= len(w.places) {
 		w.places = append(w.places, 0)
 	}
@@ -44,5 +46,5 @@ func (w *wrong) recount(place int32) {
 	w.places[place] = n
 }
 
-// note notes the count after an event.
-func (w *wrong) note() { w.track.Set(w.view.Now, strconv.Itoa(w.count)) }
+// sample notes the count after an event.
+func (w *wrongCounter) sample() { w.track.Set(w.view.Now, strconv.Itoa(w.count)) }

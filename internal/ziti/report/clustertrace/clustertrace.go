@@ -25,7 +25,7 @@ func New(w io.Writer, o trace.Options) *Text {
 }
 
 // OpenZiti says how the messages of a cluster are shown.
-var OpenZiti = trace.Words[model.Msg]{Noise: noisy, Plain: plain, Asker: "the operator"}
+var OpenZiti = trace.Words[model.Msg]{Noise: noisy, Plain: shortenRequestID, Asker: "the operator"}
 
 func noisy(m *model.Msg) bool {
 	switch m.Kind {
@@ -35,8 +35,9 @@ func noisy(m *model.Msg) bool {
 	return false
 }
 
-// plain renders request numbers like the names of terminators: they count from 1 in each life of a process.
-func plain(m *model.Msg, text string) string {
+// shortenRequestID rewrites the request number in the text of a message as a serial number that counts from 1 in
+// each incarnation of a process. After a restart the incarnation comes first, as in req=2.5.
+func shortenRequestID(m *model.Msg, text string) string {
 	life, serial := m.Req>>32, m.Req&0xffffffff
 	switch {
 	case life == 0:

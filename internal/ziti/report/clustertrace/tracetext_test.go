@@ -35,8 +35,8 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// TestOptions filters the same play.
-func TestOptions(t *testing.T) {
+// TestOptionsFilterTrace filters the same play.
+func TestOptionsFilterTrace(t *testing.T) {
 	all := strings.Count(show(t, trace.Options{All: true}), "\n")
 	quiet := show(t, trace.Options{})
 	if n := strings.Count(quiet, "\n"); n == 0 || n >= all {
@@ -73,8 +73,9 @@ func TestOptions(t *testing.T) {
 	}
 }
 
-// TestClosed: what a node sends over a connection that it or the other end has closed goes nowhere.
-func TestClosed(t *testing.T) {
+// TestSendOnClosedConnectionGoesNowhere: what a node sends over a connection that it or the other end has closed goes
+// nowhere.
+func TestSendOnClosedConnectionGoesNowhere(t *testing.T) {
 	var b strings.Builder
 	text := clustertrace.New(&b, trace.Options{Names: &model.Names{Nodes: []string{"", "ctl1", "rtr1"}}})
 	s := sim.Stamp{Node: 2}
@@ -103,8 +104,8 @@ func TestClosed(t *testing.T) {
 	}
 }
 
-// TestPast: Past is called when the run has passed the end of the trace.
-func TestPast(t *testing.T) {
+// TestPastIsCalledAfterTraceEnds: Past is called when the run has passed the end of the trace.
+func TestPastIsCalledAfterTraceEnds(t *testing.T) {
 	calls := 0
 	show(t, trace.Options{To: sim.Time(sim.Second), Past: func() { calls++ }})
 	if calls == 0 {

@@ -29,7 +29,7 @@ func hidden(v *verdict.Verdict, findings []oscillation.Finding) bool {
 		slices.ContainsFunc(findings, func(f oscillation.Finding) bool { return f.Turns-f.Causes[oscillation.Nothing] >= 3 })
 }
 
-// TestOneTruth compares the verdicts on simulated runs with those on their event logs.
+// TestLogCheckAgreesWithSimulation compares the verdicts on simulated runs with those on their event logs.
 //
 // Both judge no-spin. The log must never show an oscillation that the simulator does not see, and it may miss one only
 // if it cannot show it. It must not speak of two processes with one identity if there are none.
@@ -38,7 +38,7 @@ func hidden(v *verdict.Verdict, findings []oscillation.Finding) bool {
 //
 // The simulator judges no-missing and no-orphan at the end of the run. So what the log says is still wrong at its end
 // must be wrong in the run. The log does not show what is wanted, so it cannot find everything that is missing.
-func TestOneTruth(t *testing.T) {
+func TestLogCheckAgreesWithSimulation(t *testing.T) {
 	both, missed, n := 0, 0, 0
 	compare := func(p *plan.Plan, a model.Algorithm) {
 		if p.Plays(a) != nil {

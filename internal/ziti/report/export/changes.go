@@ -12,25 +12,25 @@ import (
 )
 
 // boot starts the log of a process. A controller that was just started knows of no leader and has no connections.
-func (x *events) boot(s sim.Stamp) {
+func (x *eventLogger) boot(s sim.Stamp) {
 	c := &controller{
 		node: s.Node, release: x.release, peers: map[sim.ConnID]sim.NodeID{}, versions: map[sim.NodeID]model.Release{},
 		arriving: map[sim.ConnID]sim.NodeID{}, routers: map[sim.ConnID]sim.NodeID{},
 	}
 	x.controllers[s.Node] = c
-	x.follows(s.At, c, 0)
+	x.logLeader(s.At, c, 0)
 }
 
-// login writes that a process with an SDK has logged in. The model leaves that out. Here it logs in when it starts, at
-// the first controller that is up.
-func (x *events) login(s sim.Stamp) {
+// login logs that a process with an SDK has logged in. The model has no such step, so it is logged when the
+// process starts, at the first controller that is up.
+func (x *eventLogger) login(s sim.Stamp) {
 	ids := slices.Sorted(maps.Keys(x.controllers))
 	if len(ids) == 0 {
 		return
 	}
 	c := x.controllers[ids[0]]
-	x.line(s.At, c, eventlog.Event{Kind: eventlog.LoggedIn, Entity: "identities", ID: x.name(s.Node)})
-	x.connect(s.At, c, "identity", s.Node, s.Node)
+	x.logEvent(s.At, c, eventlog.Event{Kind: eventlog.LoggedIn, Entity: "identities", ID: x.name(s.Node)})
+	x.logConnect(s.At, c, "identity", s.Node, s.Node)
 }
 
 // connected reports whether one of the connections is to a node.
@@ -39,16 +39,17 @@ func connected(conns map[sim.ConnID]sim.NodeID, node sim.NodeID) bool {
 }
 
 // peerUp handles a new connection to another controller. Two controllers may have two for a moment.
-func (x *events) peerUp(s sim.Stamp, c *controller, conn sim.ConnID, peer sim.NodeID) {
+func (x *eventLogger) peerUp(s sim.Stamp, c *controller, conn sim.ConnID, peer sim.NodeID) {
 	known := connected(c.peers, peer)
 	c.peers[conn] = peer
 	if !known {
-		x.peer(s.At, c, peer, true)
+		x.logPeerState(s.At, c, peer, true)
 	}
 }
 
-// accept handles a router's connection that the controller keeps.
-func (x *events) accept(s sim.Stamp, c *controller, conn sim.ConnID) {
+// accept logs that a router is online, once the controller has accepted its connection. A process that runs with
+// another router's identity is logged as that router.
+func (x *eventLogger) accept(s sim.Stamp, c *controller, conn sim.ConnID) {
 	process, ok := c.arriving[conn]
 	if !ok {
 		return
@@ -56,16 +57,17 @@ func (x *events) accept(s sim.Stamp, c *controller, conn sim.ConnID) {
 	delete(c.arriving, conn)
 	router := x.identities[process]
 	c.routers[conn] = router
-	x.connect(s.At, c, "router", router, process)
-	x.online(s.At, c, router, true)
+	x.logConnect(s.At, c, "router", router, process)
+	x.logRouterState(s.At, c, router, true)
 }
 
-// closed handles the end of a connection.
-func (x *events) closed(s sim.Stamp, c *controller, conn sim.ConnID) {
+// connectionClosed logs that a router went offline or a peer disconnected. A peer counts as gone only when its
+// last connection closes, which may end read-only mode.
+func (x *eventLogger) connectionClosed(s sim.Stamp, c *controller, conn sim.ConnID) {
 	delete(c.arriving, conn)
 	if router, ok := c.routers[conn]; ok {
 		delete(c.routers, conn)
-		x.online(s.At, c, router, false)
+		x.logRouterState(s.At, c, router, false)
 	}
 	peer, ok := c.peers[conn]
 	if !ok {
@@ -74,13 +76,14 @@ func (x *events) closed(s sim.Stamp, c *controller, conn sim.ConnID) {
 	delete(c.peers, conn)
 	if !connected(c.peers, peer) {
 		delete(c.versions, peer)
-		x.peer(s.At, c, peer, false)
-		x.compareVersions(s, c)
+		x.logPeerState(s.At, c, peer, false)
+		x.updateReadOnly(s, c)
 	}
 }
 
-// compareVersions handles news about the versions of the other controllers. If they differ, nothing can be written.
-func (x *events) compareVersions(s sim.Stamp, c *controller) {
+// updateReadOnly logs a change between read-only and read-write mode. A controller is read-only while a peer has
+// another version or the operator forces it.
+func (x *eventLogger) updateReadOnly(s sim.Stamp, c *controller) {
 	readOnly := c.forced
 	for _, v := range c.versions {
 		readOnly = readOnly || v != c.release
@@ -93,11 +96,11 @@ func (x *events) compareVersions(s sim.Stamp, c *controller) {
 		kind = eventlog.ReadOnly
 	}
 	c.readOnly = readOnly
-	x.line(s.At, c, eventlog.Event{Kind: kind})
+	x.logEvent(s.At, c, eventlog.Event{Kind: kind})
 }
 
 // rowsOf returns the rows of a router, ordered by id.
-func (x *events) rowsOf(router sim.NodeID) []ledger.Row {
+func (x *eventLogger) rowsOf(router sim.NodeID) []ledger.Row {
 	var list []ledger.Row
 	for _, r := range x.rows {
 		if r.Router == router {
@@ -109,18 +112,19 @@ func (x *events) rowsOf(router sim.NodeID) []ledger.Row {
 }
 
 // applied handles an entry of the replicated log that a controller has applied.
-func (x *events) applied(s sim.Stamp, c *controller, m *model.Msg) {
+func (x *eventLogger) applied(s sim.Stamp, c *controller, m *model.Msg) {
 	slot := &x.changes[m.Index%changesKept]
 	if e := x.ledger.Apply(m); e != nil {
-		x.follow(slot, m.Index)
+		x.recordChange(slot, m.Index)
 	}
 	if e, ok := m.Body.(*model.Entry); ok && c.leads && slot.index == m.Index {
-		x.entry(s.At, c, e, slot)
+		x.logEntry(s.At, c, e, slot)
 	}
 }
 
-// follow notes what the newest entry changed.
-func (x *events) follow(slot *change, index uint64) {
+// recordChange stores in slot the rows that the latest log entry created and deleted, for the leader to log when
+// it applies that entry.
+func (x *eventLogger) recordChange(slot *change, index uint64) {
 	*slot = change{index: index, created: slot.created[:0], deleted: slot.deleted[:0]}
 	for _, f := range x.ledger.Facts() {
 		switch f.Kind {
@@ -134,22 +138,22 @@ func (x *events) follow(slot *change, index uint64) {
 	}
 }
 
-// leads handles the start and the end of a controller's leadership.
-func (x *events) leads(at sim.Time, c *controller, on bool) {
+// logLeadership handles the start and the end of a controller's leadership.
+func (x *eventLogger) logLeadership(at sim.Time, c *controller, on bool) {
 	c.leads = on
 	if !on {
-		x.line(at, c, eventlog.Event{Kind: eventlog.LeadershipLost})
+		x.logEvent(at, c, eventlog.Event{Kind: eventlog.LeadershipLost})
 		return
 	}
-	x.line(at, c, eventlog.Event{Kind: eventlog.LeadershipGained})
+	x.logEvent(at, c, eventlog.Event{Kind: eventlog.LeadershipGained})
 	x.updateController(at, c, c.node, "raft.leadership.gained")
 }
 
-// follows handles whom a controller takes for the leader; 0 is nobody.
-func (x *events) follows(at sim.Time, c *controller, leader sim.NodeID) {
+// logLeader logs which controller c considers the leader; 0 is none.
+func (x *eventLogger) logLeader(at sim.Time, c *controller, leader sim.NodeID) {
 	if leader == 0 {
-		x.line(at, c, eventlog.Event{Kind: eventlog.Leaderless})
+		x.logEvent(at, c, eventlog.Event{Kind: eventlog.Leaderless})
 		return
 	}
-	x.line(at, c, eventlog.Event{Kind: eventlog.HasLeader, Entity: "controllers", ID: x.name(leader)})
+	x.logEvent(at, c, eventlog.Event{Kind: eventlog.HasLeader, Entity: "controllers", ID: x.name(leader)})
 }

@@ -7,10 +7,10 @@ import (
 	"gyre/sim"
 )
 
-// events is an observer that writes the event log of each controller, as OpenZiti's controllers do with their default
-// settings: the leader writes the changes of the model, and every controller writes what happens to its own
+// eventLogger is an observer that writes the event log of each controller, as OpenZiti's controllers do with their
+// default settings: the leader writes the changes of the model, and every controller writes what happens to its own
 // connections.
-type events struct {
+type eventLogger struct {
 	plan        *plan.Plan
 	names       *model.Names
 	identities  []sim.NodeID  // by node: the router that a process says it is
@@ -50,9 +50,10 @@ type controller struct {
 // Write adds a line to the log of a controller. It must not keep the line.
 type Write func(controller sim.NodeID, line []byte)
 
-// Events returns an observer that writes the event logs of a run of a plan.
+// Events returns an observer that writes the event log of each controller in a run of a scenario, in the format
+// that gyre check reads.
 func Events(p *plan.Plan, release model.Release, write Write) sim.Observer[model.Msg] {
-	x := &events{
+	x := &eventLogger{
 		plan: p, names: p.Names(), release: release, write: write, ledger: ledger.New(),
 		rows: map[model.TermID]ledger.Row{}, controllers: map[sim.NodeID]*controller{},
 	}
@@ -67,8 +68,9 @@ func Events(p *plan.Plan, release model.Release, write Write) sim.Observer[model
 	return x
 }
 
-// Input implements sim.Observer.
-func (x *events) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+// Input implements sim.Observer. It tracks the start of processes, each controller's connections, and the versions
+// of its peers.
+func (x *eventLogger) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {
 		switch {
 		case x.plan.IsController(s.Node):
@@ -90,29 +92,30 @@ func (x *events) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 			c.arriving[in.Conn] = in.From
 		}
 	case sim.Down:
-		x.closed(s, c, in.Conn)
+		x.connectionClosed(s, c, in.Conn)
 	case sim.Deliver:
 		if in.Msg.Kind == model.PeerHello && x.plan.IsController(in.From) {
 			c.versions[in.From] = model.Release(in.Msg.Aux)
-			x.compareVersions(s, c)
+			x.updateReadOnly(s, c)
 		}
 	case sim.Command:
 		if in.Msg.Kind == model.OpReadOnly {
 			c.forced = in.Msg.Flags&model.On != 0
-			x.compareVersions(s, c)
+			x.updateReadOnly(s, c)
 		}
 	}
 }
 
-// Effect implements sim.Observer.
-func (x *events) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// Effect implements sim.Observer. It logs what a controller does: accepting and closing connections, changes of
+// leadership, and applied entries.
+func (x *eventLogger) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	c := x.controllers[s.Node]
 	if c == nil {
 		return
 	}
 	switch e.Kind {
 	case sim.Close:
-		x.closed(s, c, e.Conn)
+		x.connectionClosed(s, c, e.Conn)
 	case sim.Send:
 		switch e.Msg.Kind {
 		case model.PeerHello:
@@ -123,9 +126,9 @@ func (x *events) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Note:
 		switch e.Msg.Kind {
 		case model.NoteLeader:
-			x.leads(s.At, c, e.Msg.Flags&model.On != 0)
+			x.logLeadership(s.At, c, e.Msg.Flags&model.On != 0)
 		case model.NoteFollows:
-			x.follows(s.At, c, e.Msg.Peer)
+			x.logLeader(s.At, c, e.Msg.Peer)
 		case model.NoteApplied:
 			x.applied(s, c, &e.Msg)
 		}
@@ -133,7 +136,7 @@ func (x *events) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // Event implements sim.Observer.
-func (x *events) Event(_ sim.Time, e sim.Outside) {
+func (x *eventLogger) Event(_ sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Crashed {
 		delete(x.controllers, e.Node)
 	}

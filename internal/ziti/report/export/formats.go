@@ -13,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-// Lines writes each event of a run as a line of JSON.
+// Lines writes each event of a run as a line of JSON. An event refers to its cause by number.
 func Lines(w io.Writer, run *recording.Run) error {
 	type event struct {
 		Number  int       `json:"number"`
@@ -58,8 +58,8 @@ type slice struct {
 	Args    map[string]string `json:"args,omitempty"`
 }
 
-// Perfetto writes a run for ui.perfetto.dev: a process for each host, with its events, and below them what it believed.
-// Arrows are messages.
+// Perfetto writes a run in the Trace Event Format for ui.perfetto.dev. Each host is a process, with its events on
+// the first thread and one thread for each track of its state. Messages are drawn as arrows.
 func Perfetto(w io.Writer, run *recording.Run) error {
 	var all []slice
 	hosts := map[string]int{}
@@ -110,11 +110,12 @@ type span struct {
 	End    string `json:"endTimeUnixNano"`
 }
 
-// Spans writes a run as OpenTelemetry traces: one for each cause from outside, with everything that it led to. The run
-// began at start, from which its traces have their ids, too, so that a viewer keeps two runs apart.
+// Spans writes a run as OpenTelemetry traces in OTLP JSON: one trace for each outside cause, with a span for every
+// event that it led to. start is the wall time of the run's beginning. It also goes into the trace ids, so that a
+// viewer keeps two runs apart.
 func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 	type object = map[string]any
-	number := func(bytes, n int) string {
+	hexID := func(bytes, n int) string {
 		id := make([]byte, bytes)
 		for i, n := bytes-1, uint64(n)+1; n > 0; i, n = i-1, n>>8 {
 			id[i] = byte(n)
@@ -122,19 +123,19 @@ func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 		return hex.EncodeToString(id)
 	}
 	nano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
-	own := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
+	runID := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
 	spans, roots := make([][]span, len(run.Hosts)), make([]int, len(run.Events))
 	for i := range run.Events {
 		e := &run.Events[i]
-		s := span{ID: number(8, i), Name: e.Text, Start: nano(e.At), End: nano(e.At)}
+		s := span{ID: hexID(8, i), Name: e.Text, Start: nano(e.At), End: nano(e.At)}
 		if e.Arrived() {
 			s.End = nano(e.Until)
 		}
 		roots[i] = i
 		if e.Cause >= 0 {
-			roots[i], s.Parent = roots[e.Cause], number(8, e.Cause)
+			roots[i], s.Parent = roots[e.Cause], hexID(8, e.Cause)
 		}
-		s.Trace = hex.EncodeToString(own[:8]) + number(8, roots[i])
+		s.Trace = hex.EncodeToString(runID[:8]) + hexID(8, roots[i])
 		spans[e.Node] = append(spans[e.Node], s)
 	}
 	var resources []object

@@ -20,8 +20,9 @@ var lateKinds = []eventlog.Kind{
 	eventlog.Connected, eventlog.HasLeader, eventlog.Leaderless, eventlog.ReadOnly, eventlog.ReadWrite,
 }
 
-// line writes an event to the log of a controller, if its release writes such events.
-func (x *events) line(at sim.Time, c *controller, e eventlog.Event) {
+// logEvent writes an event to the log of a controller in the format of its release. It omits kinds of events that
+// the release does not have.
+func (x *eventLogger) logEvent(at sim.Time, c *controller, e eventlog.Event) {
 	if c.release < model.Ziti140Pre && slices.Contains(lateKinds, e.Kind) {
 		return
 	}
@@ -34,46 +35,48 @@ func (x *events) line(at sim.Time, c *controller, e eventlog.Event) {
 	x.write(c.node, x.buffer)
 }
 
-func (x *events) name(node sim.NodeID) string { return x.names.Name(sim.Nodes, uint64(node)) }
+func (x *eventLogger) name(node sim.NodeID) string { return x.names.Name(sim.Nodes, uint64(node)) }
 
-// connect writes that a process has connected, and from where. Each process has a machine of its own.
-func (x *events) connect(at sim.Time, c *controller, what string, who, process sim.NodeID) {
-	x.line(at, c, eventlog.Event{Kind: eventlog.Connected, Entity: what, ID: x.name(who),
+// logConnect writes that a process has connected, and from where. Each process has a machine of its own.
+func (x *eventLogger) logConnect(at sim.Time, c *controller, what string, who, process sim.NodeID) {
+	x.logEvent(at, c, eventlog.Event{Kind: eventlog.Connected, Entity: what, ID: x.name(who),
 		Address: fmt.Sprintf("10.0.%d.%d:6262", process>>8, process&0xff)})
 }
 
-// online writes that a router has connected to a controller, or is gone, and the same of each of its terminators.
-func (x *events) online(at sim.Time, c *controller, router sim.NodeID, on bool) {
+// logRouterState logs that a router has connected to or disconnected from a controller, followed by an online or
+// offline event for each of its terminators.
+func (x *eventLogger) logRouterState(at sim.Time, c *controller, router sim.NodeID, on bool) {
 	kind, each := eventlog.RouterOffline, eventlog.TerminatorOffline
 	if on {
 		kind, each = eventlog.RouterOnline, eventlog.TerminatorOnline
 	}
-	x.line(at, c, eventlog.Event{Kind: kind, ID: x.name(router)})
+	x.logEvent(at, c, eventlog.Event{Kind: kind, ID: x.name(router)})
 	for _, r := range x.rowsOf(router) {
-		x.line(at, c, x.about(each, r))
+		x.logEvent(at, c, x.terminatorEvent(each, r))
 	}
 }
 
-// peer writes that another controller has connected or is gone. The leader keeps that in the model, too.
-func (x *events) peer(at sim.Time, c *controller, peer sim.NodeID, on bool) {
+// logPeerState writes that another controller has connected or is gone. The leader keeps that in the model, too.
+func (x *eventLogger) logPeerState(at sim.Time, c *controller, peer sim.NodeID, on bool) {
 	kind, why := eventlog.PeerDisconnected, "raft.peers.disconnected"
 	if on {
 		kind, why = eventlog.PeerConnected, "raft.peers.connected"
 	}
-	x.line(at, c, eventlog.Event{Kind: kind, Entity: "controllers", ID: x.name(peer)})
+	x.logEvent(at, c, eventlog.Event{Kind: kind, Entity: "controllers", ID: x.name(peer)})
 	if c.leads {
 		x.updateController(at, c, peer, why)
 	}
 }
 
 // updateController writes that the leader updates the state of a controller in the model.
-func (x *events) updateController(at sim.Time, leader *controller, id sim.NodeID, why string) {
-	x.commit(at, leader, 0, []eventlog.Event{{Kind: eventlog.Updated, Entity: "controllers", ID: x.name(id),
+func (x *eventLogger) updateController(at sim.Time, leader *controller, id sim.NodeID, why string) {
+	x.logTransaction(at, leader, 0, []eventlog.Event{{Kind: eventlog.Updated, Entity: "controllers", ID: x.name(id),
 		Name: x.name(id), Author: eventlog.Author{Type: "controller"}, Source: why}})
 }
 
-// about returns an event about a terminator.
-func (x *events) about(kind eventlog.Kind, r ledger.Row) eventlog.Event {
+// terminatorEvent returns an event of the given kind about a row. Its host is the router, or the SDK program if
+// one hosts it.
+func (x *eventLogger) terminatorEvent(kind eventlog.Kind, r ledger.Row) eventlog.Event {
 	t := eventlog.Terminator{
 		Service: x.names.Services[r.Service], Router: x.name(r.Router), Host: x.name(r.Router), Binding: "tunnel",
 		Precedence: "default",
@@ -86,26 +89,28 @@ func (x *events) about(kind eventlog.Kind, r ledger.Row) eventlog.Event {
 	}
 }
 
-// entry writes what an entry of the replicated log changed.
-func (x *events) entry(at sim.Time, c *controller, e *model.Entry, did *change) {
+// logEntry logs what an entry of the replicated log changed as one transaction: the rows that it created and
+// deleted, and an operator's edit.
+func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, did *change) {
 	var list []eventlog.Event
 	for _, r := range did.created {
-		list = append(list, x.about(eventlog.Created, r))
+		list = append(list, x.terminatorEvent(eventlog.Created, r))
 	}
 	for _, r := range did.deleted {
-		list = append(list, x.about(eventlog.Deleted, r))
+		list = append(list, x.terminatorEvent(eventlog.Deleted, r))
 	}
-	if edit, ok := x.edit(e); ok {
+	if edit, ok := x.editEvent(e); ok {
 		list = append(list, edit)
 	}
 	for i := range list {
-		x.attribute(c, e, &list[i])
+		x.setAuthor(c, e, &list[i])
 	}
-	x.commit(at, c, did.index, list)
+	x.logTransaction(at, c, did.index, list)
 }
 
-// commit writes the changes of one transaction, and then for each that it is committed.
-func (x *events) commit(at sim.Time, c *controller, index uint64, list []eventlog.Event) {
+// logTransaction logs the changes of one transaction and then a commit event for each. Releases before 2.1.0 also
+// log a separate terminator event.
+func (x *eventLogger) logTransaction(at sim.Time, c *controller, index uint64, list []eventlog.Event) {
 	for i := range list {
 		e := &list[i]
 		x.serial++
@@ -113,19 +118,20 @@ func (x *events) commit(at sim.Time, c *controller, index uint64, list []eventlo
 		if c.release >= model.Ziti140Pre {
 			e.Index = index
 		}
-		x.line(at, c, *e)
+		x.logEvent(at, c, *e)
 	}
 	for _, e := range list {
-		x.line(at, c, eventlog.Event{Kind: eventlog.Committed, Change: e.Change})
+		x.logEvent(at, c, eventlog.Event{Kind: eventlog.Committed, Change: e.Change})
 		if e.Entity == eventlog.Terminators && c.release < model.Ziti210 { // ziti 2 no longer says it twice
 			e.Kind += eventlog.TerminatorCreated - eventlog.Created
-			x.line(at, c, e)
+			x.logEvent(at, c, e)
 		}
 	}
 }
 
-// edit returns what an operator's entry does, other than to terminators.
-func (x *events) edit(e *model.Entry) (eventlog.Event, bool) {
+// editEvent returns the entity change for an operator's edit of a policy, service or identity. It returns false
+// for entries about terminators.
+func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 	service, router := x.names.Services[e.Service], x.name(e.Router)
 	policy := eventlog.Event{Name: service + " on " + router}
 	policy.ID = policy.Name
@@ -150,8 +156,9 @@ func (x *events) edit(e *model.Entry) (eventlog.Event, bool) {
 	return policy, true
 }
 
-// attribute fills in who caused an entry, and by which call.
-func (x *events) attribute(c *controller, e *model.Entry, to *eventlog.Event) {
+// setAuthor fills in the author, source and method of an event as OpenZiti would, depending on whether the
+// operator, an SDK program, a router or a controller submitted the entry.
+func (x *eventLogger) setAuthor(c *controller, e *model.Entry, to *eventlog.Event) {
 	to.Source = "ctrl.channel"
 	switch {
 	case e.Origin == model.ByOperator:
@@ -171,7 +178,7 @@ func (x *events) attribute(c *controller, e *model.Entry, to *eventlog.Event) {
 	}
 }
 
-// methodOf returns the call by which a router creates or deletes its terminators.
+// methodOf returns the method name that a release logs for a router's create or delete of terminators.
 func methodOf(verb model.Verb, release model.Release) string {
 	switch {
 	case verb == model.CreateTerm && release < model.Ziti118:

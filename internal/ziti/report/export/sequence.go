@@ -9,7 +9,8 @@ import (
 	"gyre/checker/verdict"
 )
 
-// Sequence draws a dispute as a sequence diagram in SVG: a column for each party, what it did, and arrows to the next.
+// Sequence draws one cycle of a spin as an SVG sequence diagram, with a column for each node and an arrow for each
+// message. A first pass over the dispute measures the texts, and a second one draws them.
 func Sequence(d *verdict.Dispute) string {
 	const letter, line = 6.6, 18 // width of a letter, and height of a line
 	var parties []string
@@ -63,7 +64,7 @@ func Sequence(d *verdict.Dispute) string {
 <style>text { font: 12px system-ui, sans-serif } .party { font-weight: 600 } path { fill: none; stroke: #0969da }
 .lane { stroke: #818b98 }</style>
 <rect width="100%%" height="100%%" fill="#fff"/>
-<text x="20" y="18">%s, and so on from the first</text>
+<text x="20" y="18">%s; the cycle repeats</text>
 %s%s</svg>
 `, 20+len(parties)*column, y+10, html.EscapeString(d.Class), &lanes, &b)
 }

@@ -12,8 +12,9 @@ import (
 	"gyre/sim"
 )
 
-// ShiViz writes a run for ShiViz, which draws it as a space-time diagram: each event with a vector clock, that is, the
-// number of events of each host that led to it. The first line tells ShiViz how to read the others.
+// ShiViz writes a run for ShiViz, which draws it as a space-time diagram. Each send and receive gets a vector
+// clock, computed here from the order of events and messages. The first line is the regular expression with which
+// ShiViz parses the rest.
 func ShiViz(w io.Writer, run *recording.Run) error {
 	type moment struct {
 		at    sim.Time
@@ -51,28 +52,29 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 		clock := map[string]int{}
 		for i, n := range clocks[host] {
 			if n > 0 {
-				clock[word(run, i)] = n
+				clock[hostLabel(run, i)] = n
 			}
 		}
 		known, err := json.Marshal(clock)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s %s\n%s %s\n", word(run, int(host)), known, m.at.Clock(), strings.ReplaceAll(text, "\n", " "))
+		fmt.Fprintf(out, "%s %s\n%s %s\n", hostLabel(run, int(host)), known, m.at.Clock(),
+			strings.ReplaceAll(text, "\n", " "))
 	}
 	return out.Flush()
 }
 
-// word returns the name of a host in one word.
-func word(run *recording.Run, host int) string {
+// hostLabel returns the name of a host in one word.
+func hostLabel(run *recording.Run, host int) string {
 	if host == 0 {
 		return "outside"
 	}
 	return strings.Join(strings.Fields(run.Hosts[host]), "_")
 }
 
-// States writes a run in the Informal Trace Format of model checkers: a state for each time at which a terminator, a
-// process, a link or the leader changed, with what every host then believed of them.
+// States writes a run in the Informal Trace Format (ITF) of model checkers. It has a state for each time at which
+// a terminator, a process, a link or the leader changed, with every host's view of them.
 func States(w io.Writer, run *recording.Run) error {
 	type object = map[string]any
 	type list = []any

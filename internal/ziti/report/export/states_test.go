@@ -27,8 +27,9 @@ var small = &recording.Run{
 	End: 9,
 }
 
-// TestShiViz: the clock of a host counts its own events, and takes what the sender of a message knew when it sent it.
-func TestShiViz(t *testing.T) {
+// TestShiVizVectorClocks: the clock of a host counts its own events, and takes what the sender of a message knew when
+// it sent it.
+func TestShiVizVectorClocks(t *testing.T) {
 	var b strings.Builder
 	if err := export.ShiViz(&b, small); err != nil {
 		t.Fatal(err)
@@ -52,8 +53,9 @@ rtr1 {"ctl1":3,"rtr1":3}`
 	}
 }
 
-// TestStates: there is a state for each change of a terminator or of the leader, with what is believed from then on.
-func TestStates(t *testing.T) {
+// TestStatesHasOneStatePerChange: there is a state for each change of a terminator or of the leader, with what is
+// believed from then on.
+func TestStatesHasOneStatePerChange(t *testing.T) {
 	var b strings.Builder
 	if err := export.States(&b, small); err != nil {
 		t.Fatal(err)

@@ -29,22 +29,22 @@ type format struct {
 	to   string // DIR or FILE
 	what string
 	// watch adds an observer to each run. It returns a function that completes the files.
-	watch func(path string, p *plan.Plan, all []play.Options) (finish exported, err error)
+	watch func(path string, p *plan.Plan, all []play.Options) (finish finishFunc, err error)
 }
 
-// exported completes the files when all runs are over.
-type exported func(runs []runreport.Run) error
+// finishFunc completes the files when all runs are over.
+type finishFunc func(runs []runreport.Run) error
 
 func formats() []format {
 	return []format{
-		{"events", "DIR", "the event log of each controller, for gyre check", toFolder},
+		{"events", "DIR", "the event log of each controller, for gyre check", toDirectory},
 		{"perfetto", "FILE", "hosts, messages and states over time, for ui.perfetto.dev", toFile(Perfetto)},
 		{"otlp", "FILE", "what led to what, as OpenTelemetry traces, for Jaeger and others", toFile(spans)},
 		{"ndjson", "FILE", "each event as a line of JSON, for jq", toFile(Lines)},
 		{"shiviz", "FILE", "each event with its vector clock, for ShiViz", toFile(ShiViz)},
 		{"itf", "FILE", "the terminators, state by state, as model checkers write a run", toFile(States)},
-		{"mermaid", "FILE", "one turn of a spin as a sequence diagram", ofSpin((*verdict.Dispute).Mermaid)},
-		{"sequence", "FILE", "the same diagram as a picture, in SVG", ofSpin(Sequence)},
+		{"mermaid", "FILE", "one cycle of a spin as a sequence diagram", spinDiagram((*verdict.Dispute).Mermaid)},
+		{"sequence", "FILE", "the same diagram as a picture, in SVG", spinDiagram(Sequence)},
 	}
 }
 
@@ -57,9 +57,10 @@ func Usage() string {
 	return text
 }
 
-// Watch carries out --export. It adds the observers, and returns a function that completes the files.
-func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish exported, err error) {
-	var last []exported
+// Watch implements --export. For each FORMAT=PATH in wanted it adds observers to the runs in all. It returns a
+// function that completes the files after the runs.
+func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish finishFunc, err error) {
+	var last []finishFunc
 	for _, w := range wanted {
 		name, path, _ := strings.Cut(w, "=")
 		have := formats()
@@ -86,8 +87,9 @@ func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish exported, 
 	}, nil
 }
 
-// toFolder writes the event logs of each run into a folder. If there are several runs, each has a folder in it.
-func toFolder(dir string, p *plan.Plan, all []play.Options) (exported, error) {
+// toDirectory writes the event log of each controller to a file in dir. If there are several runs, each gets a
+// subdirectory.
+func toDirectory(dir string, p *plan.Plan, all []play.Options) (finishFunc, error) {
 	var files []*os.File
 	var buffers []*bufio.Writer
 	for i := range all {
@@ -126,9 +128,10 @@ func spans(w io.Writer, run *recording.Run) error {
 	return Spans(w, run, time.Now().Add(-time.Duration(run.End)*time.Microsecond))
 }
 
-// toFile writes each run into a file. If there are several runs, the names of the files have that of the release.
-func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan, []play.Options) (exported, error) {
-	return func(path string, p *plan.Plan, all []play.Options) (exported, error) {
+// toFile turns a writer for recordings into an export format that records each run and then writes it to a file.
+// If there are several runs, the release is added to each file name.
+func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
+	return func(path string, p *plan.Plan, all []play.Options) (finishFunc, error) {
 		if err := safefile.Writable(path); err != nil {
 			return nil, err
 		}
@@ -155,9 +158,10 @@ func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan
 	}
 }
 
-// ofSpin draws the first spin whose turns are known.
-func ofSpin(draw func(*verdict.Dispute) string) func(string, *plan.Plan, []play.Options) (exported, error) {
-	return func(path string, _ *plan.Plan, _ []play.Options) (exported, error) {
+// spinDiagram turns a drawing function into an export format that draws the first spin of any run whose cycle is
+// known. It is an error if there is none.
+func spinDiagram(draw func(*verdict.Dispute) string) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
+	return func(path string, _ *plan.Plan, _ []play.Options) (finishFunc, error) {
 		return func(runs []runreport.Run) error {
 			for _, r := range runs {
 				for i := range r.Report.Verdicts {

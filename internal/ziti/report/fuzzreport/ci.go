@@ -10,8 +10,8 @@ import (
 	"gyre/internal/ziti/campaign"
 )
 
-// CI adds the result of a campaign to a CI report. It has a case for each bucket, and one for each property
-// that no run of an algorithm violated.
+// CI adds the result of a campaign to a CI report and returns it. There is a case for each new or known bucket of
+// failures, and a passing case for each property that no run of an algorithm violated.
 func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	violated := map[[2]string]bool{}
 	for _, f := range r.Findings {
@@ -41,22 +41,24 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	}
 	report.Facts = [][2]string{
 		{"first seed", c.First.String()}, {"seeds", fmt.Sprint(r.Seeds)}, {"shard", shard}, {"strategy", c.Strategy},
-		{"plans", fmt.Sprint(r.Plays)}, {"events", fmt.Sprint(r.Events)}, {"virtual time", hours(r.Virtual)},
-		{"wall time", cli.Wall(r.Wall)}, {"played twice and compared", fmt.Sprint(r.Twice)},
-		{"without a verdict on something", fmt.Sprint(r.Unknown)},
+		{"runs", fmt.Sprint(r.Plays)}, {"events", fmt.Sprint(r.Events)}, {"virtual time", hours(r.Virtual)},
+		{"wall time", cli.Wall(r.Wall)}, {"replayed to check determinism", fmt.Sprint(r.Twice)},
+		{"with an undecided property", fmt.Sprint(r.Unknown)},
 	}
 	for i, a := range c.Algorithms {
 		report.Facts = append(report.Facts, [2]string{"transitions of " + a.Name, fmt.Sprint(r.Coverage[i])})
 	}
 	if r.Interrupted {
-		report.Notices = append(report.Notices, ci.Notice{Text: "interrupted: what was found until then is here"})
+		report.Notices = append(report.Notices, ci.Notice{Text: "interrupted: these results are partial"})
 	}
 	if r.Seeds == 0 {
-		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: "no plan was played: this says nothing"})
+		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: "no scenario was run, so nothing was checked"})
 	}
 	return report
 }
 
+// findingCase converts a new finding into a CI case, with the command that reproduces it: a replay of its corpus
+// file if it was saved, else a campaign of its one seed.
 func findingCase(f *campaign.Finding) ci.Case {
 	c := ci.Case{
 		Status: ci.New, Runs: f.Count, File: f.File, Drawn: f.Drawn,

@@ -47,6 +47,7 @@ type Campaign struct {
 	WallMS      int64         `json:"wall_ms"`
 }
 
+// findingOf converts a new finding to its JSON form. The scenario is included only if it was not saved to a file.
 func findingOf(f *campaign.Finding) findingJSON {
 	b := f.Bucket
 	j := findingJSON{
@@ -60,7 +61,7 @@ func findingOf(f *campaign.Finding) findingJSON {
 	return j
 }
 
-// Encode prints the result as JSON.
+// Encode prints the totals and known findings of a campaign as one line of JSON.
 func (p *Printer) Encode(r *campaign.Result) error {
 	j := Campaign{
 		Schema: Schema, Kind: "campaign", Seeds: r.Seeds, Plays: r.Plays, Events: r.Events,

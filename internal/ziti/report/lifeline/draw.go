@@ -10,7 +10,7 @@ import (
 	"gyre/sim"
 )
 
-// Run is a scenario as one algorithm played it.
+// Run is one algorithm's run of a scenario.
 type Run struct {
 	Name  string // of the algorithm
 	Lives *Recorder
@@ -46,10 +46,11 @@ type picture struct {
 	from, until sim.Time // the time range that is shown
 }
 
-// Draw returns an SVG with the runs of one scenario below each other, on a common time axis.
+// Draw returns an SVG with the runs of one scenario below each other on a common time axis. It shows the busiest
+// places of each run and the faults of the first run.
 func Draw(title string, names *model.Names, runs []Run) string {
 	p := &picture{}
-	p.from, p.until = window(runs)
+	p.from, p.until = visibleRange(runs)
 	y := top
 	for _, r := range runs {
 		for i, place := range r.Lives.busiest(rowsMost) {
@@ -57,15 +58,15 @@ func Draw(title string, names *model.Names, runs []Run) string {
 				p.text(16, y+12, "name", r.Name)
 			}
 			p.text(16, y+27, "small", clusterrecording.Place(names, place))
-			p.lives(y, r.Lives.lives[place])
+			p.drawLifetimes(y, r.Lives.lives[place])
 			y += row
 		}
 	}
 	if len(runs) > 0 {
-		p.events(y-row+bar, names, runs[0].Lives.events)
+		p.drawFaults(y-row+bar, names, runs[0].Lives.events)
 	}
-	p.axis(y - row + bar + 8)
-	p.legend(y + 24)
+	p.drawAxis(y - row + bar + 8)
+	p.drawLegend(y + 24)
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" role="img">
 %s<title>%s</title>
 <rect class="page" x="0.5" y="0.5" width="%d" height="%d" rx="6"/>
@@ -74,8 +75,9 @@ func Draw(title string, names *model.Names, runs []Run) string {
 `, width, y+42, style, html.EscapeString(title), width-1, y+41, html.EscapeString(title), p)
 }
 
-// lives draws the bar of one place, and the number of times its terminator was created.
-func (p *picture) lives(y int, lives []*Life) {
+// drawLifetimes draws the bar of one place at height y, with a box for each lifetime of its terminator, and labels
+// it with the number of creates.
+func (p *picture) drawLifetimes(y int, lives []*Life) {
 	p.rect("gap", y, lives[0].From, p.until)
 	for _, l := range lives {
 		p.rect("life", y, l.From, l.Until)
@@ -89,19 +91,20 @@ func (p *picture) lives(y int, lives []*Life) {
 	p.text(right+10, y+27, "small", fmt.Sprintf("the last at %s", last-last%sim.Time(sim.Second)))
 }
 
-// events marks the events from outside, each with a line down to y.
-func (p *picture) events(y int, names *model.Names, events []Event) {
-	free := 0.0
+// drawFaults marks each outside event in the visible range with a dashed line down to y. It omits labels that
+// would overlap the previous one.
+func (p *picture) drawFaults(y int, names *model.Names, events []Event) {
+	nextLabelX := 0.0
 	for _, e := range events {
 		if e.At < p.from || e.At > p.until {
 			continue
 		}
 		x := p.x(e.At)
 		fmt.Fprintf(p, `<line class="line" x1="%g" x2="%g" y1="%d" y2="%d" stroke-dasharray="3 3"/>`+"\n", x, x, top-12, y)
-		if x < free {
+		if x < nextLabelX {
 			continue
 		}
-		free = x + between
+		nextLabelX = x + between
 		who := names.Nodes[e.What.Node]
 		if e.What.Peer != 0 {
 			who = "connection " + who + "–" + names.Nodes[e.What.Peer]
@@ -110,8 +113,8 @@ func (p *picture) events(y int, names *model.Names, events []Event) {
 	}
 }
 
-// axis draws the time below the bars.
-func (p *picture) axis(y int) {
+// drawAxis draws the time axis at height y, with the largest tick spacing that gives at least four intervals.
+func (p *picture) drawAxis(y int) {
 	span := p.until.Sub(p.from)
 	step := steps[len(steps)-1]
 	for i := len(steps) - 1; i >= 0 && span/steps[i] < 4; i-- {
@@ -130,8 +133,8 @@ var steps = []sim.Duration{
 	10 * sim.Second, 30 * sim.Second, sim.Minute, 5 * sim.Minute, 10 * sim.Minute, 30 * sim.Minute, 60 * sim.Minute,
 }
 
-// legend says what the colours mean.
-func (p *picture) legend(y int) {
+// drawLegend says what the colours mean.
+func (p *picture) drawLegend(y int) {
 	fmt.Fprintf(p, `<rect class="life" x="%d" y="%d" width="14" height="12"/>`+"\n", left, y-10)
 	p.text(left+20, y, "small", "the terminator exists: clients can reach the service")
 	fmt.Fprintf(p, `<rect class="gap" x="%d" y="%d" width="14" height="12"/>`+"\n", left+350, y-10)
@@ -159,11 +162,11 @@ func (p *picture) x(t sim.Time) float64 {
 
 func tenths(x float64) float64 { return float64(int64(x*10+0.5)) / 10 }
 
-// window returns the time range to show: from the start to the last change. If a spin would then look like a solid
-// block, it is the first range in which the bars of the busiest place are nearly as dense as they ever get, and can
-// still be told apart.
-func window(runs []Run) (from, until sim.Time) {
-	const teeth = 24
+// visibleRange returns the time range to draw, which normally runs from the start to a little after the last
+// change. A long spin would look like a solid block at that scale. It then zooms in on the first 24 lifetimes of
+// the busiest place that are at least half as dense as they ever get.
+func visibleRange(runs []Run) (from, until sim.Time) {
+	const shownLifetimes = 24
 	var busiest []*Life
 	for _, r := range runs {
 		for _, place := range r.Lives.busiest(1) {
@@ -181,12 +184,12 @@ func window(runs []Run) (from, until sim.Time) {
 		}
 	}
 	until += until/4 + 1
-	if len(busiest) <= 2*teeth {
+	if len(busiest) <= 2*shownLifetimes {
 		return 0, until
 	}
-	span := func(i int) sim.Duration { return busiest[i+teeth].Until.Sub(busiest[i].Until) }
+	span := func(i int) sim.Duration { return busiest[i+shownLifetimes].Until.Sub(busiest[i].Until) }
 	least := span(0)
-	for i := range len(busiest) - teeth - 1 {
+	for i := range len(busiest) - shownLifetimes - 1 {
 		least = min(least, span(i))
 	}
 	first := 0

@@ -1,7 +1,7 @@
-// Package lifeline draws when each terminator of a run existed: a bar from its creation to its deletion. A terminator
-// that lives undisturbed is one long bar. One that is created and deleted over and over looks like a comb.
+// Package lifeline draws when each terminator of a run existed: a bar from its creation to its deletion. A stable
+// terminator is one long bar. One that is created and deleted over and over looks like a comb.
 //
-// A Recorder watches a run and records the lives. Draw turns the recorders of several runs into one SVG.
+// A Recorder observes a run and records the lifetimes. Draw turns the recorders of several runs into one SVG.
 package lifeline
 
 import (
@@ -38,7 +38,8 @@ func NewRecorder() *Recorder {
 // Input implements sim.Observer.
 func (r *Recorder) Input(sim.Stamp, *sim.Input[model.Msg]) {}
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. A terminator's lifetime begins when the log or the first gossip store has it,
+// and ends when none of them has it any more.
 func (r *Recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; {
 	case e.Kind == sim.Exit:

@@ -32,24 +32,24 @@ func spinning() *Recorder {
 	return r
 }
 
-// TestRecorder counts each life once, however many controllers apply the entry.
-func TestRecorder(t *testing.T) {
+// TestRecorderCountsEachLifetimeOnce counts each life once, however many controllers apply the entry.
+func TestRecorderCountsEachLifetimeOnce(t *testing.T) {
 	lives := spinning().lives[ledger.Place{Router: 1}]
 	if len(lives) != 100 || lives[1].Until.Sub(lives[1].From) != 25*sim.Millisecond {
 		t.Errorf("%d lives, want 100; the second is %+v", len(lives), lives[1])
 	}
 }
 
-// TestWindow: the picture shows the time before the spin, and the bars of the spin can be told apart.
-func TestWindow(t *testing.T) {
-	from, until := window([]Run{{"spins", spinning()}})
+// TestVisibleRangeResolvesSpin: the picture shows the time before the spin, and the bars of the spin can be told apart.
+func TestVisibleRangeResolvesSpin(t *testing.T) {
+	from, until := visibleRange([]Run{{"spins", spinning()}})
 	if first := sim.Time(1025 * sim.Millisecond); from >= first || until < first.Add(sim.Second) || until.Sub(from) > 2*sim.Second {
 		t.Errorf("shows %s to %s", from, until)
 	}
 }
 
-// TestSlowStart: a terminator that first came back every ten seconds and then spun shows the spin.
-func TestSlowStart(t *testing.T) {
+// TestSlowStartDoesNotHideSpin: a terminator that first came back every ten seconds and then spun shows the spin.
+func TestSlowStartDoesNotHideSpin(t *testing.T) {
 	r, index, at := NewRecorder(), uint64(0), sim.Time(0)
 	for n := range 200 {
 		note(r, at, index+1, &model.Entry{Verb: model.CreateTerm, Router: 1, Term: 7})
@@ -61,13 +61,13 @@ func TestSlowStart(t *testing.T) {
 			at = at.Add(10 * sim.Second)
 		}
 	}
-	if from, until := window([]Run{{"spins", r}}); from < sim.Time(9*sim.Minute) || until.Sub(from) > 5*sim.Second {
+	if from, until := visibleRange([]Run{{"spins", r}}); from < sim.Time(9*sim.Minute) || until.Sub(from) > 5*sim.Second {
 		t.Errorf("shows %s to %s, and the spin begins at 10m3s", from, until)
 	}
 }
 
-// TestDraw: names are escaped, and a run without terminators is drawn too.
-func TestDraw(t *testing.T) {
+// TestDrawEscapesNames: names are escaped, and a run without terminators is drawn too.
+func TestDrawEscapesNames(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "rtr1"}, Services: []string{"a<b"}}
 	picture := Draw("x & y", names, []Run{{"spins", spinning()}, {"empty", NewRecorder()}})
 	for _, want := range []string{"x &amp; y", "a&lt;b on rtr1", "created 100 times", "the last at 5s"} {
@@ -77,8 +77,9 @@ func TestDraw(t *testing.T) {
 	}
 }
 
-// TestBusiest: the picture has room for a few places, and shows those whose terminators came back most often.
-func TestBusiest(t *testing.T) {
+// TestBusiestPlacesAreShown: the picture has room for a few places, and shows those whose terminators came back most
+// often.
+func TestBusiestPlacesAreShown(t *testing.T) {
 	r := spinning()
 	for n := range sim.NodeID(3) {
 		note(r, 9, 1000+uint64(n), &model.Entry{Verb: model.CreateTerm, Router: n, Service: 5, Term: model.TermID(100 + n)})

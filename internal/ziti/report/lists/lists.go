@@ -1,4 +1,4 @@
-// Package lists has what gyre list knows.
+// Package lists provides the tables that gyre list prints.
 package lists
 
 import (
@@ -28,7 +28,8 @@ type Item struct {
 	*bugItem
 }
 
-// All are what gyre list knows.
+// All returns the lists that gyre list can print, each with its name, a description, and a function that returns
+// its items.
 func All() []struct {
 	Name, Text string
 	Items      func() []Item
@@ -37,19 +38,21 @@ func All() []struct {
 		Name, Text string
 		Items      func() []Item
 	}{
-		{"scenarios", "scenarios that are built in, and their story in a line", Scenarios},
+		{"scenarios", "built-in scenarios, with a one-line summary", Scenarios},
 		{"algorithms", "releases of OpenZiti, oldest first, and what each assumes", Algorithms},
-		{"versions", "versions of OpenZiti, and the algorithm that stands for each", versions},
+		{"versions", "versions of OpenZiti, and the algorithm that stands for each", listVersions},
 		{"properties", "properties that are checked", Properties},
-		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", bugs},
-		{"clients", "faults of SDKs and tunnelers, and the versions that have and mend them", clients},
-		{"reports", "reported faults of OpenZiti and its SDKs: what people saw, and what plays it", reports},
-		{"faults", "every line that a scenario can have: what there is, what happens to it, what is expected", faults},
+		{"bugs", "bugs of the catalogue: which releases can have each, and what shows it", listBugs},
+		{"clients", "faults of SDKs and tunnelers, and the versions that have and fix them", listClientBugs},
+		{"reports", "reported faults of OpenZiti and its SDKs: what people saw, and the scenario for it", listReports},
+		{"faults", "every line that a scenario can have: what there is, what happens to it, what is expected",
+			listDirectives},
 		{"settings", "parameters for --set and a scenario's set, with their defaults", Settings},
 	}
 }
 
-// Print prints a list as a table, or as JSON.
+// Print writes items as a table, or as one JSON object per line. The table omits the name of an item if its usage
+// already contains it.
 func Print(w io.Writer, items []Item, asJSON bool) error {
 	if asJSON {
 		encoder := json.NewEncoder(w)
@@ -102,7 +105,9 @@ func Algorithms() []Item {
 		Text: "a design, not a release, played only when named: assumes that " + a.Belief + "; known for: " + a.Known})
 }
 
-func versions() []Item {
+// listVersions lists the ranges of OpenZiti's versions, each with the algorithm that models it and how the two
+// differ.
+func listVersions() []Item {
 	var items []Item
 	for _, v := range model.AllVersions() {
 		name := v.First
@@ -114,8 +119,8 @@ func versions() []Item {
 	return items
 }
 
-// clients lists the faults of clients.
-func clients() []Item {
+// listClientBugs lists the known bugs of SDKs and tunnelers, with their issues and the affected versions.
+func listClientBugs() []Item {
 	var items []Item
 	for _, f := range model.ClientCatalogue() {
 		text := f.What + " (" + f.Issue + "), " + f.Versions
@@ -127,8 +132,9 @@ func clients() []Item {
 	return items
 }
 
-// reports lists what people have reported. If nothing plays a report, its text says what Gyre leaves out.
-func reports() []Item {
+// listReports lists the failures that OpenZiti's users have reported, and whether they are fixed. For a report
+// without a scenario, the text says what Gyre does not model.
+func listReports() []Item {
 	var items []Item
 	for _, r := range scenarios.Reports() {
 		i := Item{Name: r.Name, Form: r.Issues, Text: r.Said + ". In " + r.In + ", not mended"}
@@ -152,7 +158,9 @@ func Properties() []Item {
 	return items
 }
 
-func faults() []Item {
+// listDirectives lists the directives of scenarios: those for the model, and then those that only real programs
+// have.
+func listDirectives() []Item {
 	var items []Item
 	for _, d := range plan.Directives() {
 		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: d.Text})
@@ -189,8 +197,9 @@ type bugItem struct {
 	Reason   string   `json:"reason,omitempty"`
 }
 
-// bugs lists the catalogue.
-func bugs() []Item {
+// listBugs lists the bug catalogue: each bug's wrong assumption, the affected versions, the releases of the model
+// that have it or can switch it on, and the scenario that shows it.
+func listBugs() []Item {
 	var items []Item
 	for _, i := range model.Catalogue() {
 		form := i.ShownIn()

@@ -13,7 +13,9 @@ import (
 var issue = regexp.MustCompile(
 	`^(?:https?://github\.com/)?(?:openziti/)?(ziti(?:-[a-z-]+?)?|zrok|edge|fabric|sdk-golang)(?:/issues/|#|-)(\d+)$`)
 
-// Reported says what Gyre knows of an issue that has no scenario of its own name. It returns nothing for other names.
+// Reported explains what Gyre knows about an upstream issue, given by name or URL, that has no scenario of the
+// same name: another scenario reproduces it, it is not modelled, or it is unknown. It returns an empty string if
+// name is not an issue.
 func Reported(name string) string {
 	m := issue.FindStringSubmatch(name)
 	if m == nil {
@@ -24,9 +26,9 @@ func Reported(name string) string {
 		switch {
 		case !slices.Contains(strings.Split(r.Issues, ", "), about):
 		case r.Name != "":
-			return fmt.Sprintf("%s is played by %s (write gyre run %[2]s)", about, r.Name)
+			return fmt.Sprintf("%s is reproduced by %s (write gyre run %[2]s)", about, r.Name)
 		default:
-			return fmt.Sprintf("%s has no scenario. What people saw: %s. What Gyre leaves out: %s", about, r.Said,
+			return fmt.Sprintf("%s has no scenario. What people saw: %s. What Gyre does not model: %s", about, r.Said,
 				r.Left)
 		}
 	}

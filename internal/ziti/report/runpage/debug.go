@@ -12,7 +12,7 @@ import (
 	"gyre/sim"
 )
 
-// Record plays a run again and records it.
+// Record replays a run and returns a debugger screen with its recording and its violations in order of time.
 func Record(o *play.Outcome) *debugger.Screen {
 	var r *clusterrecording.Cluster
 	play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {

@@ -30,7 +30,9 @@ func Save(path string, p *page.Report) error {
 	return nil
 }
 
-// Of returns the report on the runs of a plan. It plays each once more.
+// Of builds the HTML report for the runs of one scenario, replaying each to record it. If one run violates a
+// property, the runs that pass show their verdict on that property for comparison. repeat is the command that
+// reproduces the runs.
 func Of(outcomes []runreport.Run, repeat string) *page.Report {
 	plan := outcomes[0].Plan
 	p := &page.Report{Title: plan.Name, Command: repeat}
@@ -39,17 +41,17 @@ func Of(outcomes []runreport.Run, repeat string) *page.Report {
 	}
 	violated := "" // what one run violates and another keeps is worth saying of both
 	for _, o := range outcomes {
-		if v := verdictsOf(o.Outcome, "")[0]; v.Status == verdict.Violated.String() && violated == "" {
+		if v := selectVerdicts(o.Outcome, "")[0]; v.Status == verdict.Violated.String() && violated == "" {
 			violated = v.Property
 		}
 	}
 	for _, o := range outcomes {
 		var r *clusterrecording.Cluster
 		play.Watch(o.Outcome, func(cfg *model.Config) sim.Observer[model.Msg] {
-			r = clusterrecording.RecordCluster(cfg, detail(o.Outcome, eventsKept/len(outcomes)))
+			r = clusterrecording.RecordCluster(cfg, chooseDetail(o.Outcome, eventsKept/len(outcomes)))
 			return r
 		}, nil)
-		p.Runs = append(p.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: verdictsOf(o.Outcome, violated),
+		p.Runs = append(p.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: selectVerdicts(o.Outcome, violated),
 			Playback: r.Run(sim.Time(o.Virtual))})
 	}
 	return p
@@ -58,9 +60,9 @@ func Of(outcomes []runreport.Run, repeat string) *page.Report {
 // eventsKept is how many events of a long run a page has about. More would make it larger than 2 MiB.
 const eventsKept = 80_000
 
-// detail keeps all events of a run if there are few. Otherwise it keeps those that follow what matters: the steps to
-// each violation, and the faults.
-func detail(o *play.Outcome, most int) recording.Detail {
+// chooseDetail decides which events of a run to record so that about most are kept. A short run keeps all. A long
+// one keeps those that follow its start, each directive, and each step that leads to a violation.
+func chooseDetail(o *play.Outcome, most int) recording.Detail {
 	if o.Events < 2*uint64(most) { // about every second one is shown
 		return recording.Detail{}
 	}
@@ -81,13 +83,14 @@ func detail(o *play.Outcome, most int) recording.Detail {
 	return recording.Detail{After: points, Each: max(1, most/len(points)), End: sim.Time(o.Virtual)}
 }
 
-// verdictsOf returns the verdicts of a run: the violations, or else the named property, or else the first one that it
-// was judged by.
-func verdictsOf(o *play.Outcome, property string) []page.Verdict {
+// selectVerdicts returns the verdicts to show for a run: all that are violated or unknown, or else the passing
+// verdict on the named property, or else the first one. An internal error or a limit is shown as a verdict of its
+// own.
+func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	var list []page.Verdict
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status != verdict.NotJudged && !v.Advisory {
-			list = append(list, verdictOf(o, v))
+			list = append(list, pageVerdict(o, v))
 		}
 	}
 	rank := func(v page.Verdict) int {
@@ -111,7 +114,9 @@ func verdictsOf(o *play.Outcome, property string) []page.Verdict {
 	return list
 }
 
-func verdictOf(o *play.Outcome, v *verdict.Verdict) page.Verdict {
+// pageVerdict converts a verdict for the HTML report. A violation includes its evidence and the steps that led to
+// it, oldest first; for a spin these are one cycle.
+func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(), At: v.At, Period: v.Period,
 		Length: v.Length}
 	if v.Period > 0 && v.Creates > 0 { // the period of a lasso may have many creates

@@ -12,15 +12,16 @@ import (
 	"gyre/scenarios/play"
 )
 
-// printClientFault names the faults of clients that the newest failing run shows.
+// printClientFault prints the client bugs that explain the failure of the last run that violates a property, if
+// there are any.
 func (r *Report) printClientFault() {
 	runs := slices.Clone(r.Runs)
 	for _, v := range r.Versions {
 		runs = append(runs, r.all()[v.Off])
 	}
 	for _, o := range slices.Backward(runs) {
-		if Of(o.Outcome, r.about()).Main.Status == verdict.Violated {
-			for _, text := range r.clientFaults(o) {
+		if Summarize(o.Outcome, r.mainProperty()).Main.Status == verdict.Violated {
+			for _, text := range r.diagnoseClients(o) {
 				fmt.Fprintf(r.W, "client   %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
 			}
 			return
@@ -28,10 +29,11 @@ func (r *Report) printClientFault() {
 	}
 }
 
-// clientFaults names the faults of clients that a run shows, and the versions that mend them. It plays the run again
-// with newer versions of each client until the property holds, and else without each fault that no version mends.
-func (r *Report) clientFaults(o Run) []string {
-	main := Of(o.Outcome, r.about()).Main
+// diagnoseClients finds the client bugs that cause a run's violation. For each client it reruns the scenario with
+// newer versions until the property holds. If no version helps, it reruns without each bug that is still unfixed
+// upstream. It returns a sentence for each cause found.
+func (r *Report) diagnoseClients(o Run) []string {
+	main := Summarize(o.Outcome, r.mainProperty()).Main
 	if main.Status != verdict.Violated {
 		return nil
 	}
@@ -50,7 +52,10 @@ func (r *Report) clientFaults(o Run) []string {
 	for _, c := range clientsIn(r.Plan) {
 		newer := newerClients(c)
 		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holds(c.Name, n.name, 0) }); i >= 0 {
-			what := culprits(newer[i].faults, func(f model.ClientFaultInfo) bool { return holds(c.Name, c.Name, 1<<f.Fault) })
+			what := describeCulprits(newer[i].faults, func(f model.ClientFaultInfo) bool {
+				return holds(c.Name, c.Name,
+					1<<f.Fault)
+			})
 			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
 			continue
 		}
@@ -66,8 +71,9 @@ func (r *Report) clientFaults(o Run) []string {
 	return list
 }
 
-// culprits describes the faults that one version mends: only one, if it is enough to mend that.
-func culprits(faults []model.ClientFaultInfo, enough func(model.ClientFaultInfo) bool) string {
+// describeCulprits describes the bugs that one version of a client fixes. If fixing a single one of them is
+// enough, it names only that one.
+func describeCulprits(faults []model.ClientFaultInfo, enough func(model.ClientFaultInfo) bool) string {
 	var all []string
 	for _, f := range faults {
 		what := fmt.Sprintf("%s (%s)", f.What, f.Issue)
@@ -85,7 +91,8 @@ type newerClient struct {
 	faults []model.ClientFaultInfo
 }
 
-// newerClients returns the versions that mend a fault of a client, oldest first.
+// newerClients returns the later versions of a client that fix at least one of its bugs, oldest first, each with
+// the bugs that it fixes.
 func newerClients(client model.Client) []newerClient {
 	at := len(client.Program)
 	var list []newerClient
@@ -94,11 +101,11 @@ func newerClients(client model.Client) []newerClient {
 		if !client.Faults.Has(f.Fault) {
 			continue
 		}
-		mended := fact.MendedFor(client.Program, client.Version)
-		if mended == "" {
+		fixedIn := fact.MendedFor(client.Program, client.Version)
+		if fixedIn == "" {
 			continue
 		}
-		next := client.Program + "-" + strings.TrimPrefix(mended, "v")
+		next := client.Program + "-" + strings.TrimPrefix(fixedIn, "v")
 		i := slices.IndexFunc(list, func(n newerClient) bool { return n.name == next })
 		if i < 0 {
 			i = len(list)

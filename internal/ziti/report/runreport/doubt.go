@@ -12,16 +12,17 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// Doubt is why a run says less than it seems to: something in it is beyond Gyre's knowledge, or has a bug that was not
-// played. A run that holds then proves nothing.
+// Doubt is a reason why a passing run proves less than it seems to: it involves a version that Gyre does not know,
+// or a bug that was not simulated.
 type Doubt struct {
 	Played string   // what was played instead: as OpenZiti v2.0.3
 	Why    string   // v2.0.8 is newer than what Gyre knows, of 22 August 2026
 	Breaks []string // the properties that it is about; none: all
 }
 
-// status returns that of a verdict. What holds is not known if a doubt is about it.
-func status(v *verdict.Verdict, doubts []Doubt) verdict.Status {
+// statusWithDoubts returns the status of a verdict, downgraded from holds to unknown if a doubt concerns its
+// property.
+func statusWithDoubts(v *verdict.Verdict, doubts []Doubt) verdict.Status {
 	about := func(d Doubt) bool { return d.Breaks == nil || slices.Contains(d.Breaks, v.Property) }
 	if v.Status == verdict.Holds && slices.ContainsFunc(doubts, about) {
 		return verdict.Unknown
@@ -29,9 +30,10 @@ func status(v *verdict.Verdict, doubts []Doubt) verdict.Status {
 	return v.Status
 }
 
-// versionsIn returns the versions of OpenZiti that nodes run when a plan is played in one, which may be empty.
-func versionsIn(p *plan.Plan, played string) []string {
-	names := []string{cmp.Or(p.OwnVersion(), played)}
+// versionsIn returns the distinct versions of OpenZiti that any node runs in a scenario: the version under test,
+// which may be empty, those pinned to nodes, and the targets of upgrades.
+func versionsIn(p *plan.Plan, tested string) []string {
+	names := []string{cmp.Or(p.OwnVersion(), tested)}
 	for i := range p.Versions {
 		names = append(names, p.Versions[i].Release)
 	}
@@ -60,8 +62,9 @@ func clientsIn(p *plan.Plan) []model.Client {
 	return list
 }
 
-// unread returns a doubt for each version of OpenZiti or of a client that the model does not stand for.
-func unread(p *plan.Plan, played string) []Doubt {
+// unread returns a doubt for each version of OpenZiti or of a client in the scenario that the model does not
+// represent, because it is too new, too old, or was never released.
+func unread(p *plan.Plan, tested string) []Doubt {
 	var list []Doubt
 	add := func(program, as, name, version string) {
 		switch nearest, is := facts.Known(program, version); is {
@@ -75,7 +78,7 @@ func unread(p *plan.Plan, played string) []Doubt {
 		}
 	}
 	oldest := facts.Releases()[0].First
-	for _, version := range versionsIn(p, played) {
+	for _, version := range versionsIn(p, tested) {
 		if facts.Older(version, oldest) {
 			list = append(list, Doubt{Played: "in the model of " + oldest, Why: version + " is older, and hosts in another way"})
 			continue

@@ -21,20 +21,21 @@ func (r *Report) version(run int) string {
 	return r.all()[run].Algorithm.Version
 }
 
-// doubts returns what is doubtful in a run. Among all versions, one that fails anyway is not played again.
+// doubts returns the reasons to distrust a run, and caches them because finding them may take reruns. When all
+// versions are compared, a run that fails anyway is not rerun.
 func (r *Report) doubts(run int) []Doubt {
 	list, ok := r.doubted[run]
 	if ok {
 		return list
 	}
-	o, version, about := r.all()[run].Outcome, r.version(run), r.about()
-	fails := Of(o, about).Fails
+	o, version, about := r.all()[run].Outcome, r.version(run), r.mainProperty()
+	fails := Summarize(o, about).Fails
 	list = unread(r.Plan, version)
 	if !fails {
-		list = append(list, unexplained(r.Plan, version)...)
+		list = append(list, unexplainedReports(r.Plan, version)...)
 	}
 	if r.Versions == nil || !fails {
-		list = append(list, supposed(r.Plan, o, version)...)
+		list = append(list, latentBugDoubts(r.Plan, o, version)...)
 	}
 	if r.doubted == nil {
 		r.doubted = map[int][]Doubt{}
@@ -53,10 +54,10 @@ func (r *Report) doubtful() bool {
 	return false
 }
 
-// printDoubts says what was played instead, what that did, and why it is not the answer. Among all versions, it says so
-// of the newest in each group.
-func (r *Report) printDoubts(groups []*sameRuns) {
-	about, said := r.about(), map[string]bool{}
+// printDoubts prints each distinct doubt once: what was simulated instead, its result, and why that may not apply.
+// When all versions are compared, it considers only the newest run of each group.
+func (r *Report) printDoubts(groups []*runGroup) {
+	about, said := r.mainProperty(), map[string]bool{}
 	for _, g := range groups {
 		runs := g.runs
 		if r.Versions != nil {
@@ -64,7 +65,7 @@ func (r *Report) printDoubts(groups []*sameRuns) {
 		}
 		for _, run := range runs {
 			for _, d := range r.doubts(run) {
-				text := fmt.Sprintf("Played %s, it %s. But %s.", d.Played, Of(r.all()[run].Outcome, about).Words, d.Why)
+				text := fmt.Sprintf("Run %s, it %s. But %s.", d.Played, Summarize(r.all()[run].Outcome, about).Words, d.Why)
 				if !said[text] {
 					said[text] = true
 					io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))

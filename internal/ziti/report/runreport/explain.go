@@ -37,6 +37,8 @@ func (r *Report) printChains() {
 	}
 }
 
+// printChain prints one violation with the definition of its property, followed by a table of the steps that
+// caused it, newest first.
 func (r *Report) printChain(o Run, v *verdict.Verdict) {
 	about := ""
 	if v.Subject.Router != 0 {
@@ -72,6 +74,8 @@ func (r *Report) printDisputes() {
 	}
 }
 
+// printDispute prints one cycle of a spin: its class, and what each node read and wrote. With --verbose it adds a
+// Mermaid diagram.
 func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	about := play.Subject(o.Names, v.Subject)
 	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), about, cli.Paint(r.Color, "1", d.Class), d.Why)
@@ -82,9 +86,9 @@ func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 		}
 	}
 	if d.Closed {
-		fmt.Fprintln(r.W, "  and so on from the first")
+		fmt.Fprintln(r.W, "  the cycle then repeats")
 	} else {
-		fmt.Fprintln(r.W, "  and so on, by a way that was not followed")
+		fmt.Fprintln(r.W, "  the rest of the cycle could not be traced")
 	}
 	if r.Verbose {
 		fmt.Fprintf(r.W, "\n%s", d.Mermaid())
@@ -92,7 +96,8 @@ func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	fmt.Fprintln(r.W)
 }
 
-// wrapText breaks a line between words.
+// wrapText breaks a line between words so that it fits into room columns. Continuation lines get less room,
+// because the caller indents them.
 func wrapText(line string, room int) []string {
 	var lines []string
 	for len([]rune(line)) > room {

@@ -15,15 +15,16 @@ import (
 	"gyre/sim"
 )
 
-// sameRuns are runs that did the same: one line of the answer.
-type sameRuns struct {
+// runGroup holds the runs with the same outcome, which make one line of the summary.
+type runGroup struct {
 	Result        // of the newest run
 	run    int    // the newest
 	name   string // what it stands for
 	runs   []int
 }
 
-// WithVersions returns the runs that are still to be played to know what the released versions do.
+// WithVersions sets r.Versions and returns the runs that are needed, in addition to all, to cover every released
+// version.
 func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 	options := func(a model.Algorithm) play.Options {
 		o := all[0]
@@ -34,15 +35,16 @@ func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 	return more
 }
 
-// printAnswer says which versions fail and how, then what happened in them.
-func (r *Report) printAnswer() {
-	groups := r.groups()
-	subject, wide := "", 0
+// printSummary prints one line for each outcome with the versions that have it. Unless the report is verbose, it
+// then describes the failures, or the passing runs if nothing fails, and one cycle of the first spin.
+func (r *Report) printSummary() {
+	groups := r.groupByOutcome()
+	subject, width := "", 0
 	if r.Versions != nil {
 		subject = "OpenZiti "
 	}
 	for _, g := range groups {
-		wide = max(wide, len(g.Words))
+		width = max(width, len(g.Words))
 	}
 	for i, g := range groups {
 		code := "32"
@@ -54,8 +56,8 @@ func (r *Report) printAnswer() {
 		if i > 0 {
 			subject = strings.Repeat(" ", len(subject))
 		}
-		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, code, g.Words), strings.Repeat(" ", wide-len(g.Words)),
-			cli.Hang(r.withOwn(r.where(g)), cli.Width(cli.PageWidth), len(subject)+wide+2))
+		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, code, g.Words), strings.Repeat(" ", width-len(g.Words)),
+			cli.Hang(r.withPinned(r.describeVersions(g)), cli.Width(cli.PageWidth), len(subject)+width+2))
 	}
 	io.WriteString(r.W, "\n")
 	r.printDoubts(groups)
@@ -67,17 +69,18 @@ func (r *Report) printAnswer() {
 			r.printGroup(g)
 		}
 	}
-	if i := slices.IndexFunc(groups, func(g *sameRuns) bool { return g.Main.Dispute != nil }); i >= 0 {
-		r.printRound(groups[i])
+	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 {
+		r.printCycle(groups[i])
 	}
 }
 
-// groups returns the runs in groups that did the same, those that fail first.
-func (r *Report) groups() []*sameRuns {
-	about := r.about()
-	var fail, hold []*sameRuns
+// groupByOutcome groups the runs by their outcome in words, failures first. A passing run with a doubt counts as
+// not known. Each group is represented by its newest run.
+func (r *Report) groupByOutcome() []*runGroup {
+	about := r.mainProperty()
+	var fail, hold []*runGroup
 	add := func(run int, name string) {
-		sum := Of(r.all()[run].Outcome, about)
+		sum := Summarize(r.all()[run].Outcome, about)
 		if !sum.Fails && r.doubts(run) != nil {
 			sum.Words = notKnown
 		}
@@ -85,16 +88,16 @@ func (r *Report) groups() []*sameRuns {
 		if sum.Fails {
 			groups = &fail
 		}
-		i := slices.IndexFunc(*groups, func(g *sameRuns) bool { return g.Words == sum.Words })
+		i := slices.IndexFunc(*groups, func(g *runGroup) bool { return g.Words == sum.Words })
 		if i < 0 {
 			i = len(*groups)
-			*groups = append(*groups, &sameRuns{})
+			*groups = append(*groups, &runGroup{})
 		}
 		g := (*groups)[i]
 		g.Result, g.run, g.name, g.runs = sum, run, name, append(g.runs, run)
 	}
 	for i, o := range r.Runs {
-		if r.Versions == nil || r.unreleased(i) && Of(o.Outcome, about).Fails {
+		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, about).Fails {
 			add(i, o.Algorithm.Label())
 		}
 	}
@@ -107,8 +110,9 @@ func (r *Report) groups() []*sameRuns {
 	return append(fail, hold...)
 }
 
-// about returns the property that the scenario is about, if it or the list of reports says so.
-func (r *Report) about() string {
+// mainProperty returns the property that the scenario is meant to test, according to its first expectation or to
+// the list of reported failures. It returns an empty string if neither says.
+func (r *Report) mainProperty() string {
 	if len(r.Plan.Expect) > 0 {
 		return r.Plan.Expect[0].Property
 	}
@@ -130,8 +134,9 @@ func (r *Report) unreleased(run int) bool {
 	})
 }
 
-// where names the versions and algorithms of a group.
-func (r *Report) where(g *sameRuns) string {
+// describeVersions names the ranges of versions in a group, followed by its algorithms that correspond to no
+// released version.
+func (r *Report) describeVersions(g *runGroup) string {
 	var names []string
 	is := func(run int) bool { return slices.Contains(g.runs, run) }
 	if where := Where(r.Versions, is, g.Fails || g.Words == notKnown); where != "" {
@@ -145,8 +150,9 @@ func (r *Report) where(g *sameRuns) string {
 	return strings.Join(names, ", ")
 }
 
-// printGroup says what happened in one run of a group. If it is the only run, that is every violation.
-func (r *Report) printGroup(g *sameRuns) {
+// printGroup describes the newest run of a group: an internal error, a limit that it hit, or its main verdict. If
+// the report has only one run, every violation is described.
+func (r *Report) printGroup(g *runGroup) {
 	o, room := r.all()[g.run], cli.Width(cli.PageWidth)
 	say := func(text string) { io.WriteString(r.W, cli.Hang(text, room, 2)) }
 	broken := append([]verdict.Verdict{g.Main}, g.Also...)
@@ -189,14 +195,14 @@ func (r *Report) printGroup(g *sameRuns) {
 	}
 }
 
-// printFixed names the versions that may be better than the run which stands for them, because they have fixed a bug
-// that the model still has there.
+// printFixed warns about versions that may do better than the run that represents them, because they have fixed a
+// bug that the model still has and that breaks a property violated in the run.
 func (r *Report) printFixed() {
-	groups, spans, order := r.groups(), map[string][]string{}, []string{}
+	groups, spans, order := r.groupByOutcome(), map[string][]string{}, []string{}
 	for _, v := range r.Versions {
 		var bugs []string
 		for _, b := range v.Fixed.List() {
-			if slices.ContainsFunc(groups, func(g *sameRuns) bool {
+			if slices.ContainsFunc(groups, func(g *runGroup) bool {
 				return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property)
 			}) {
 				bugs = append(bugs, b.String())
@@ -215,17 +221,18 @@ func (r *Report) printFixed() {
 	}
 }
 
-func (g *sameRuns) violates(property string) bool {
+func (g *runGroup) violates(property string) bool {
 	return slices.ContainsFunc(append([]verdict.Verdict{g.Main}, g.Also...), func(v verdict.Verdict) bool {
 		return v.Status == verdict.Violated && v.Property == property
 	})
 }
 
-// roundMax bounds the lines about one cycle of a spin.
-const roundMax = 8
+// maxCycleLines bounds the lines about one cycle of a spin.
+const maxCycleLines = 8
 
-// printRound shows one cycle of a spin: what each node did.
-func (r *Report) printRound(g *sameRuns) {
+// printCycle prints what each node did in one cycle of a group's spin, in at most maxCycleLines lines. If only one
+// terminator is involved, its id is omitted.
+func (r *Report) printCycle(g *runGroup) {
 	turns, terms := g.Main.Dispute.Turns, map[string]bool{}
 	for i := range turns {
 		for _, d := range turns[i].Did {
@@ -247,7 +254,7 @@ func (r *Report) printRound(g *sameRuns) {
 				did = append(did, d.Brief(term))
 			}
 		}
-		if len(did) > 0 && shown < roundMax {
+		if len(did) > 0 && shown < maxCycleLines {
 			text := turns[i].Party + " " + strings.Join(did, ", ")
 			fmt.Fprintf(r.W, "  %-10s  %s", trace.Clock(turns[i].At), cli.Hang(text, cli.Width(cli.PageWidth), 14))
 			shown++

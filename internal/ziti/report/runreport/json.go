@@ -59,6 +59,8 @@ type obstacleJSON struct {
 	Played  string `json:"played,omitempty"` // the same, with what came of it when it was played
 }
 
+// outagesOf returns the JSON form of the services that clients cannot reach at the end of a run, with the obstacle
+// at each host.
 func outagesOf(o Run) []outageJSON {
 	var list []outageJSON
 	for _, s := range play.Outages(o.Outcome) {
@@ -129,25 +131,27 @@ type subjectJSON struct {
 	Term    string `json:"term,omitempty"`
 }
 
+// printJSON writes one run as a line of JSON. Its overall status is the first that applies of fault,
+// nondeterminism, violated, unknown and holds. A doubt or a limit turns holds into unknown.
 func (r *Report) printJSON(o Run, doubts []Doubt) error {
 	j := RunJSON{
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
 		Set:     append(append([]string{}, model.SettingsOf(o.Algorithm.Version, r.Set...)...), r.Set...),
-		Bugs:    words(o.Algorithm.Bugs.List()),
-		Without: append(words(o.Algorithm.Without.List()), words(o.Algorithm.Cured.List())...),
+		Bugs:    toStrings(o.Algorithm.Bugs.List()),
+		Without: append(toStrings(o.Algorithm.Without.List()), toStrings(o.Algorithm.Cured.List())...),
 		Judged:  o.Report.Judged(), Verdicts: []verdictJSON{}, Diverged: o.Diverged,
 		Skipped: append([]string{}, o.Skipped...),
 		Creates: o.Report.Creates, Deletes: o.Report.Deletes, Causes: o.Report.Causes,
 		Churn:  json.Number(fmt.Sprintf("%d.%03d", o.Report.Churn/1000, o.Report.Churn%1000)),
 		Events: o.Events, VirtualMS: o.Virtual.Milliseconds(), Digest: fmt.Sprintf("%016x", o.Digest),
-		Measure: measureOf(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.clientFaults(o),
+		Measure: toMeasureJSON(o.Reading, o.Names), Outages: outagesOf(o), Notes: r.notes(o), Clients: r.diagnoseClients(o),
 		Replay: r.Command(&o.Seed, o.Algorithm),
 	}
 	j.Status = "holds"
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		j.Verdicts = append(j.Verdicts, verdictOf(v, o.Names))
-		j.Verdicts[i].Status = status(v, doubts).String()
+		j.Verdicts = append(j.Verdicts, toVerdictJSON(v, o.Names))
+		j.Verdicts[i].Status = statusWithDoubts(v, doubts).String()
 		if !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown && j.Status == "holds") {
 			j.Status = v.Status.String()
 		}
@@ -175,7 +179,9 @@ func (r *Report) printJSON(o Run, doubts []Doubt) error {
 	return encoder.Encode(j)
 }
 
-func verdictOf(v *verdict.Verdict, names *model.Names) verdictJSON {
+// toVerdictJSON converts a verdict to its JSON form. Evidence, times and the causal chain are included only for a
+// violation.
+func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	j := verdictJSON{
 		Property: v.Property, Why: Why(v.Property), Status: v.Status.String(), Creates: v.Creates,
 		Deletes: v.Deletes, Text: v.Text,
@@ -215,12 +221,13 @@ func verdictOf(v *verdict.Verdict, names *model.Names) verdictJSON {
 		})
 	}
 	if v.Dispute != nil {
-		j.Dispute = disputeOf(v.Dispute, names)
+		j.Dispute = toDisputeJSON(v.Dispute, names)
 	}
 	return j
 }
 
-func disputeOf(d *verdict.Dispute, names *model.Names) *disputeJSON {
+// toDisputeJSON converts one cycle of a spin to its JSON form, with node names instead of ids.
+func toDisputeJSON(d *verdict.Dispute, names *model.Names) *disputeJSON {
 	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(), Turns: []turnJSON{}}
 	for i := range d.Turns {
 		t := &d.Turns[i]
@@ -234,8 +241,8 @@ func disputeOf(d *verdict.Dispute, names *model.Names) *disputeJSON {
 	return j
 }
 
-// words renders values. An empty list stays a list and does not become null.
-func words[T fmt.Stringer](values []T) []string {
+// toStrings renders values. An empty list stays a list and does not become null.
+func toStrings[T fmt.Stringer](values []T) []string {
 	list := []string{}
 	for _, v := range values {
 		list = append(list, v.String())

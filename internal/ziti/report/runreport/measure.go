@@ -33,7 +33,8 @@ type spanJSON struct {
 	Service  string `json:"service,omitempty"`
 }
 
-func measureOf(r *gauge.Reading, names *model.Names) *measureJSON {
+// toMeasureJSON converts the metrics of a run to their JSON form. It returns nil if the run was not measured.
+func toMeasureJSON(r *gauge.Reading, names *model.Names) *measureJSON {
 	if r == nil {
 		return nil
 	}
@@ -65,7 +66,8 @@ func measureLegend() [][]string {
 	}
 }
 
-// printMeasures prints the measurements of each run, and a legend.
+// printMeasures prints the table of metrics for --measure, one row for each run, and a legend. It prints nothing
+// if the runs were not measured.
 func (r *Report) printMeasures() {
 	rows := [][]string{{"", "creates", "removes", "busy", "refused", "peak", "checked", "log", "idle", "missing",
 		"dark", "orphan"}}
@@ -77,7 +79,7 @@ func (r *Report) printMeasures() {
 		rows = append(rows, []string{
 			o.Algorithm.Label(), fmt.Sprint(m.Creates), fmt.Sprint(m.Removes), fmt.Sprint(m.Busy), fmt.Sprint(m.Refused),
 			fmt.Sprintf("%d/s", m.Peak), fmt.Sprint(m.Checked), fmt.Sprint(m.Log), fmt.Sprint(m.Idle),
-			brief(m.Missing), brief(m.Dark), brief(m.Orphan),
+			formatSpan(m.Missing), formatSpan(m.Dark), formatSpan(m.Orphan),
 		})
 	}
 	fmt.Fprintf(r.W, "%s\n%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), r.paintHead),
@@ -85,8 +87,8 @@ func (r *Report) printMeasures() {
 	r.printGossip()
 }
 
-// brief renders a duration to a tenth of a second.
-func brief(s gauge.Span) string {
+// formatSpan renders a duration to a tenth of a second.
+func formatSpan(s gauge.Span) string {
 	const tenth = 100 * sim.Millisecond
 	if s.Length < tenth {
 		return s.Length.String()

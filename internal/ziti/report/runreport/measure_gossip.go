@@ -29,7 +29,7 @@ func (r *Report) printGossip() {
 	for _, o := range r.Runs {
 		if g := o.Reading.Gossip; g != nil {
 			rows = append(rows, []string{o.Algorithm.Label(), fmt.Sprint(g.Changes), fmt.Sprint(g.Dropped),
-				fmt.Sprint(g.Digests), fmt.Sprint(g.Tombstones), brief(gauge.Span{Length: g.Apart})})
+				fmt.Sprint(g.Digests), fmt.Sprint(g.Tombstones), formatSpan(gauge.Span{Length: g.Apart})})
 		}
 	}
 	if len(rows) == 1 {

@@ -12,7 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// notes returns what else should be known about the run of a version that the user has named.
+// notes returns caveats about a run of a specific version: bugs that the model has but the version does not, and a
+// failure that was reported with the C SDK but is not modelled.
 func (r *Report) notes(o Run) []string {
 	var list []string
 	versions := versionsIn(r.Plan, o.Algorithm.Version)
@@ -28,7 +29,7 @@ func (r *Report) notes(o Run) []string {
 		}
 	}
 	inspects := facts.Of("B38")
-	if !Of(o.Outcome, r.about()).Fails && slices.ContainsFunc(versions, inspects.Has) &&
+	if !Summarize(o.Outcome, r.mainProperty()).Fails && slices.ContainsFunc(versions, inspects.Has) &&
 		slices.ContainsFunc(clientsIn(r.Plan), func(c model.Client) bool { return c.Kind == model.CClient }) {
 		list = append(list, "the C SDK does not have the fault of "+inspects.Issue+", but somebody saw the same with it "+
 			"(openziti.discourse.group/t/5711). The cause is unknown")
@@ -36,10 +37,10 @@ func (r *Report) notes(o Run) []string {
 	return list
 }
 
-// unexplained returns a doubt for each failure that people have seen when they did what the plan does, and that no
-// source explains.
-func unexplained(p *plan.Plan, played string) (doubts []Doubt) {
-	if versionsIn(p, played) == nil {
+// unexplainedReports returns a doubt for each failure that users have reported in circumstances like the
+// scenario's and whose cause is unknown, so that the model cannot reproduce it.
+func unexplainedReports(p *plan.Plan, tested string) (doubts []Doubt) {
+	if versionsIn(p, tested) == nil {
 		return nil
 	}
 	var list []string
@@ -77,8 +78,9 @@ func unexplained(p *plan.Plan, played string) (doubts []Doubt) {
 	return doubts
 }
 
-// ownVersions names the versions that the scenario itself gives to nodes, which -a does not change.
-func (r *Report) ownVersions() string {
+// pinnedVersions describes the versions that the scenario itself assigns to nodes or upgrades them to, which -a
+// does not change.
+func (r *Report) pinnedVersions() string {
 	var own []string
 	for _, v := range r.Plan.Versions {
 		own = append(own, strings.Join(v.Nodes, ",")+" at "+v.Release)
@@ -91,9 +93,10 @@ func (r *Report) ownVersions() string {
 	return strings.Join(slices.Compact(own), " and ")
 }
 
-// withOwn adds them to the versions under test, so that these are not blamed alone.
-func (r *Report) withOwn(tested string) string {
-	switch own := r.ownVersions(); {
+// withPinned adds the pinned versions to the description of the versions under test, so that a failure is not
+// blamed on the latter alone.
+func (r *Report) withPinned(tested string) string {
+	switch own := r.pinnedVersions(); {
 	case own == "":
 		return tested
 	case r.Plan.OwnVersion() != "":

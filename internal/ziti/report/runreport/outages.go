@@ -13,7 +13,8 @@ import (
 // hostsShown is how many hosts of an unreachable service are named.
 const hostsShown = 3
 
-// printOutages says why clients cannot reach a service at the end of a run. Releases with the same reasons share them.
+// printOutages explains why clients cannot reach a service at the end of a run. Runs with the same causes share
+// one explanation.
 func (r *Report) printOutages() {
 	var texts, reasons []string
 	of := map[string][]string{}
@@ -38,6 +39,8 @@ func (r *Report) printOutages() {
 	}
 }
 
+// outageText formats the error that clients of a service get, and for the first few hosts the obstacle and its
+// remedy.
 func outageText(name string, s *outage.Service) string {
 	text := "clients cannot reach " + name + ": service " + name + " " + s.Says + "\n"
 	for i, h := range s.Hosts {

@@ -18,7 +18,9 @@ import (
 // runMemory is what one run may take before the collector works more often.
 const runMemory = 800 << 20
 
-// PlayAll plays a plan in several ways in parallel and yields the results in order.
+// PlayAll runs a scenario with each of the options in parallel and yields the explained results in order. If twice
+// is set, it replays each run to check that it is deterministic. Unless GOMEMLIMIT is set, it also sets the
+// process's soft memory limit.
 func PlayAll(plan *plan.Plan, all []play.Options, twice bool) iter.Seq[Run] {
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(runMemory * int64(min(len(all), runtime.GOMAXPROCS(0))))

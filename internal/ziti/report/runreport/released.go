@@ -12,8 +12,8 @@ func Released() []string {
 	return strings.Fields(strings.ReplaceAll(" "+facts.Tags("ziti"), " v", " "))
 }
 
-// Around returns the released versions before and after one that does not exist. It returns nothing for a version that
-// exists, and for one that may have come since Gyre's knowledge ends.
+// Around returns the released versions just before and after a version that does not exist, as suggestions. It
+// returns nil for a version that exists or may be newer than Gyre's data.
 func Around(version string, less func(a, b string) bool) []string {
 	if _, known := facts.Known("ziti", version); known != facts.Missing {
 		return nil

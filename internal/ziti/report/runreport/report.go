@@ -25,7 +25,7 @@ type Run struct {
 	Err      error
 }
 
-// Report is what gyre run says.
+// Report is the output of gyre run.
 type Report struct {
 	Plan      *plan.Plan
 	Scenario  string // as the user typed it
@@ -48,14 +48,15 @@ type Report struct {
 	Settings func(model.Algorithm) []string
 	Command  func(seed *sim.Seed, all ...model.Algorithm) string
 
-	leftOut string          // algorithms that cannot play the scenario, and why
-	doubted map[int][]Doubt // by run
+	// skippedRuns names the algorithms that cannot run the scenario, and says why.
+	skippedRuns string
+	doubted     map[int][]Doubt // by run
 }
 
 // Headline is the first line of a scenario's story without its name.
 func Headline(p *plan.Plan) string { return strings.TrimPrefix(p.Story[0], p.Name+": ") }
 
-// Print writes the whole report, as text or, with --json, as JSON.
+// Print writes the report as text followed by the notes or, with --json, as one line of JSON for each run.
 func (r *Report) Print(notes []string) error {
 	if !r.JSON {
 		r.printText()
@@ -72,13 +73,14 @@ func (r *Report) Print(notes []string) error {
 	return nil
 }
 
-// printText writes the verdicts, the runs, and the command that repeats them.
+// printText writes the report for people: the summary, outages, metrics and caveats, the command that reproduces
+// the runs, and the comparison with the scenario's expectations. --verbose adds all verdicts and their causes.
 func (r *Report) printText() {
 	if len(r.Plan.Story) > 0 {
 		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
 		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, "1", r.Plan.Name), 1))
 	}
-	r.printAnswer()
+	r.printSummary()
 	io.WriteString(r.W, "\n")
 	if r.Verbose {
 		r.printTable()
@@ -89,25 +91,26 @@ func (r *Report) printText() {
 		r.printDisputes()
 		r.printChains()
 	}
-	r.printLeftOut()
-	fmt.Fprintf(r.W, "seed     %s\nrepeat   %s\n", r.Runs[0].Seed, r.Repeat())
+	r.printCaveats()
+	fmt.Fprintf(r.W, "seed     %s\nreplay   %s\n", r.Runs[0].Seed, r.Repeat())
 	if !r.Verbose {
-		fmt.Fprintln(r.W, "more     -v shows every release and property, gyre report draws a page")
+		fmt.Fprintln(r.W, "more     -v shows every release and property, gyre report writes HTML")
 	}
 	if r.checksExpectations() {
 		r.printExpected()
 	}
 }
 
-// printTable prints every verdict of every algorithm, then the runs.
+// printTable prints a table with the verdicts of every algorithm, and one with the duration, size and digest of
+// each run.
 func (r *Report) printTable() {
-	rows := [][]string{{"algorithm", "property", "verdict", "rung", "when", "churn", "what happened"}}
+	rows := [][]string{{"algorithm", "property", "verdict", "evidence", "when", "churn", "what happened"}}
 	for run, o := range r.Runs {
 		doubts := r.doubts(run)
 		if r.Versions != nil { // the table is about the releases of the model
 			doubts = unread(r.Plan, "")
 		}
-		rows = append(rows, r.rows(o, doubts)...)
+		rows = append(rows, r.verdictRows(o, doubts)...)
 	}
 	io.WriteString(r.W, cli.LayOut(rows, cli.Width(cli.PageWidth), r.paintVerdict))
 	runs := [][]string{{"", "virtual", "wall", "events", "digest"}}
@@ -118,24 +121,25 @@ func (r *Report) printTable() {
 	fmt.Fprintf(r.W, "\n%s\n", cli.Align(runs, r.paintHead))
 }
 
-// printLeftOut says what was not played or not judged.
-func (r *Report) printLeftOut() {
-	r.printOnce("skipped", func(o Run) []string { return o.Skipped })
-	r.printOnce("idle", func(o Run) []string { return o.Idle })
-	r.printOnce("unjudged", r.unjudged)
+// printCaveats prints what limits the results: skipped or ineffective directives, unchecked properties,
+// differences between a version and its model, client bugs, and algorithms that could not run.
+func (r *Report) printCaveats() {
+	r.printPerRun("skipped", func(o Run) []string { return o.Skipped })
+	r.printPerRun("idle", func(o Run) []string { return o.Idle })
+	r.printPerRun("unjudged", r.uncheckedWarning)
 	r.printFixed()
 	r.printClientFault()
-	r.printOnce("note", r.notes)
+	r.printPerRun("note", r.notes)
 	if own := r.Plan.OwnVersion(); own != "" && r.Chosen != "all" && r.Chosen != own {
 		fmt.Fprintln(r.W, "note     the scenario names the version of every node, so -a changes nothing")
 	}
-	if r.leftOut != "" {
-		fmt.Fprintf(r.W, "left out %s", cli.Hang(r.leftOut, cli.Width(cli.PageWidth), 9))
+	if r.skippedRuns != "" {
+		fmt.Fprintf(r.W, "skipped  %s", cli.Hang(r.skippedRuns, cli.Width(cli.PageWidth), 9))
 	}
 }
 
-// Playable returns the runs that the scenario can be played in, and notes why others are left out. A single one reports
-// that error itself.
+// Playable removes the algorithms that cannot run the scenario from all, and remembers why for the report. A
+// single algorithm is kept, so that running it reports the error.
 func (r *Report) Playable(all []play.Options) []play.Options {
 	if len(all) == 1 {
 		return all
@@ -150,13 +154,14 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 		return err != nil
 	})
 	if why != nil {
-		r.leftOut = strings.Join(names, ", ") + ": " + strings.TrimPrefix(why.Error(), r.Plan.Name+": ")
+		r.skippedRuns = strings.Join(names, ", ") + ": " + strings.TrimPrefix(why.Error(), r.Plan.Name+": ")
 	}
 	return all
 }
 
-// printOnce prints what there is to say about runs, each text once, with the runs that it is about.
-func (r *Report) printOnce(head string, texts func(o Run) []string) {
+// printPerRun prints each distinct text that texts returns for any run once, under the label head and with the
+// runs that it applies to.
+func (r *Report) printPerRun(head string, texts func(o Run) []string) {
 	var order []string
 	of := map[string][]string{}
 	for _, o := range r.Runs {
@@ -172,8 +177,9 @@ func (r *Report) printOnce(head string, texts func(o Run) []string) {
 	}
 }
 
-// unjudged says whether a run ended with no terminators to judge. It would look healthy, though nothing was checked.
-func (r *Report) unjudged(o Run) []string {
+// uncheckedWarning returns a warning if a run ended with no terminators to check. Such a run would look healthy
+// although most properties were not checked.
+func (r *Report) uncheckedWarning(o Run) []string {
 	rest := o.Report.Verdict("converges")
 	if r.Verbose || o.Fault != nil || rest.Status != verdict.NotJudged {
 		return nil
@@ -187,7 +193,7 @@ func (r *Report) unjudged(o Run) []string {
 	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", n, len(o.Report.Verdicts), rest.Text)}
 }
 
-// Repeat returns the command that repeats the whole run.
+// Repeat returns the command that reproduces all runs of the report.
 func (r *Report) Repeat() string {
 	if r.Plain {
 		return r.Command(nil)
@@ -207,7 +213,8 @@ func AlgorithmsOf(runs []Run) (all []model.Algorithm) {
 	return all
 }
 
-// printExpected compares the verdicts with the scenario's expectations.
+// printExpected prints where the verdicts differ from the scenario's expectations, and which properties have no
+// expectation yet, with a hint at --update.
 func (r *Report) printExpected() {
 	mismatches := r.mismatches()
 	if len(mismatches) == 0 {
@@ -215,7 +222,7 @@ func (r *Report) printExpected() {
 		return
 	}
 	var blank []string // properties without an expectation so far
-	said := false
+	mismatched := false
 	for _, m := range mismatches {
 		if m.Want == "" {
 			if !slices.Contains(blank, m.Property) {
@@ -223,15 +230,15 @@ func (r *Report) printExpected() {
 			}
 			continue
 		}
-		if !said {
+		if !mismatched {
 			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, "31", "not as expected:"))
-			said = true
+			mismatched = true
 		}
 		fmt.Fprintf(r.W, "  %s, %s, line %d\n    want  %s\n    have  %s\n", m.Property, m.Algorithm, m.Line, m.Want, m.Got)
 	}
-	if said && !r.Update {
-		fmt.Fprintln(r.W, "\nIf nobody has edited the scenario, the model was corrected since it was written.\n"+
-			"Look at what is new; this accepts it: gyre run FILE --update")
+	if mismatched && !r.Update {
+		fmt.Fprintln(r.W, "\nIf the scenario is unchanged, the model has been corrected since it was written.\n"+
+			"Review the differences, then accept them with: gyre run FILE --update")
 	}
 	if len(blank) > 0 && !r.Update {
 		fmt.Fprintf(r.W, "\n%s for %s: gyre run FILE --update writes it\n",
@@ -239,9 +246,10 @@ func (r *Report) printExpected() {
 	}
 }
 
-// rows returns the lines of one algorithm: its violations or, if there are none, the property that the scenario is
-// about.
-func (r *Report) rows(o Run, doubts []Doubt) [][]string {
+// verdictRows returns the table rows for one run: every verdict if the report is verbose, and otherwise the
+// violated and unknown ones, or the scenario's main property if all hold. A limit or an internal error gets a row
+// of its own.
+func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 	name := o.Algorithm.Label()
 	if o.Fault != nil {
 		return [][]string{{name, "", "fault", "", "", "", o.Fault.Text}}
@@ -250,7 +258,7 @@ func (r *Report) rows(o Run, doubts []Doubt) [][]string {
 	var headline []string
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		row := []string{name, v.Property, status(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
+		row := []string{name, v.Property, statusWithDoubts(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
 		if v.Status == verdict.Violated {
 			row[4] = trace.Clock(v.At)
 			if v.Rung != verdict.None {

@@ -1,4 +1,4 @@
-// Package runreport says in which versions of OpenZiti a scenario fails, and how.
+// Package runreport prints the results of gyre run: in which versions of OpenZiti a scenario fails, and how.
 package runreport
 
 import (
@@ -16,9 +16,9 @@ type Version struct {
 	Off, On int // the runs without and with ha.enabled; the same run where the setting makes no difference
 }
 
-// Versions returns the released versions that a plan can be played in, oldest first, and the development version at the
-// end. Several ranges may share a run. The runs that all does not have yet are returned too: they come after all. Set
-// has the settings that the user has chosen, and options makes a run of a version.
+// Versions returns the ranges of released versions that can run a scenario, oldest first, followed by the
+// development version. Ranges that behave alike share a run. more has the runs that all lacks; their indexes
+// continue those of all. set has the user's settings, and options builds the options for one algorithm.
 func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
 	versions []Version, more []play.Options,
 ) {
@@ -81,9 +81,8 @@ func (v Version) first() string {
 
 func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
 
-// Where says in words in which versions something is so: up to 1.2.2 (from 1.1.8 on only without ha.enabled). The
-// function is tells whether it is so in a run. Without partly, the versions in which it depends on ha.enabled are left
-// out.
+// Where describes the versions whose runs satisfy is, such as "up to 1.2.2 (from 1.1.8 on only without
+// ha.enabled)". Versions in which the result depends on ha.enabled are included only if partly is set.
 func Where(versions []Version, is func(run int) bool, partly bool) string {
 	var parts []string
 	in := func(v Version) bool {
@@ -95,15 +94,15 @@ func Where(versions []Version, is func(run int) bool, partly bool) string {
 			end++
 		}
 		if end > i {
-			parts = append(parts, span(versions, i, end)+condition(versions[i:end], is))
+			parts = append(parts, describeRange(versions, i, end)+describeHADependence(versions[i:end], is))
 			i = end
 		}
 	}
 	return strings.Join(parts, ", ")
 }
 
-// span names the versions from i up to, but not including, end.
-func span(versions []Version, i, end int) string {
+// describeRange names versions[i:end], as an open range if it includes the oldest or newest version.
+func describeRange(versions []Version, i, end int) string {
 	first, last := versions[i].first(), versions[end-1].last()
 	switch {
 	case i == 0 && end == len(versions):
@@ -118,8 +117,9 @@ func span(versions []Version, i, end int) string {
 	return first + " to " + last
 }
 
-// condition names those of the versions in which it depends on ha.enabled.
-func condition(versions []Version, is func(run int) bool) string {
+// describeHADependence returns a suffix that names the versions in which the result of is depends on ha.enabled,
+// or an empty string if there are none.
+func describeHADependence(versions []Version, is func(run int) bool) string {
 	var parts []string
 	for i := 0; i < len(versions); i++ {
 		off, on := is(versions[i].Off), is(versions[i].On)

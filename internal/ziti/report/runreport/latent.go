@@ -12,27 +12,28 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Some bugs strike only by chance, or depend on what a scenario does not say. A version is played without them. Then
-// the run is played again with them, and what fails only then is not known.
+// Some bugs strike only by chance, or depend on what a scenario does not say. A version first runs without them and
+// then with them. A property that fails only in the second run is reported as not known.
 
-// supposition is one such bug.
-type supposition struct {
+// latentBug is a bug that strikes only by chance, or in circumstances that a scenario does not specify.
+type latentBug struct {
 	play.Supposed
 	says string
 }
 
-// suppositions returns those that the versions and clients in a plan have.
-func suppositions(p *plan.Plan, played string) []supposition {
-	var list []supposition
+// latentBugs returns the races and other latent bugs of the OpenZiti versions and clients in a scenario. It
+// returns nil if no specific version is tested.
+func latentBugs(p *plan.Plan, tested string) []latentBug {
+	var list []latentBug
 	var seen model.Bugs
 	race := func(who string, b model.Bug) {
 		if i := b.Info(); i.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
-			list = append(list, supposition{play.Supposed{Bugs: model.BugsOf(b)},
+			list = append(list, latentBug{play.Supposed{Bugs: model.BugsOf(b)},
 				fmt.Sprintf("%s has a race (%s): %s", who, strings.TrimSuffix(b.String()+", "+i.Issue, ", none"), i.Race)})
 		}
 	}
-	versions := versionsIn(p, played)
+	versions := versionsIn(p, tested)
 	if versions == nil { // a release of the model is what it is
 		return nil
 	}
@@ -48,7 +49,7 @@ func suppositions(p *plan.Plan, played string) []supposition {
 		}
 		for _, f := range model.ClientCatalogue() {
 			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
-				list = append(list, supposition{play.Supposed{LegacyLogin: true},
+				list = append(list, latentBug{play.Supposed{LegacyLogin: true},
 					fmt.Sprintf("%s %s (%s)", c.Name, f.What, f.Issue)})
 			}
 		}
@@ -56,9 +57,11 @@ func suppositions(p *plan.Plan, played string) []supposition {
 	return list
 }
 
-// supposed returns the doubt about the first bug with which a property fails that holds in the run.
-func supposed(p *plan.Plan, o *play.Outcome, version string) []Doubt {
-	list := suppositions(p, version)
+// latentBugDoubts reruns a scenario with its latent bugs switched on, and returns a doubt about the first one that
+// breaks a property that the run did not violate. It tries all of them together first, so that the usual case
+// takes one rerun.
+func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
+	list := latentBugs(p, version)
 	if list == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
 		return nil // each of them takes something that happens
 	}

@@ -1,4 +1,4 @@
-// Package fuzzreport says what has come of a campaign: as text, as JSON, and for CI.
+// Package fuzzreport reports the results of a fuzzing campaign as text, as JSON, and for CI.
 package fuzzreport
 
 import (
@@ -25,20 +25,22 @@ type Printer struct {
 	Color   bool
 	JSON    bool
 	Verbose bool
-	Newest  bool // only what may still change is played, and nobody has asked for so few
+	Newest  bool // only the newest release and the reference run, by default
 	Variant bool // the algorithms have bugs or cures of their own
 	Out     io.Writer
 	Live    *cli.Live
 
-	events uint64 // and plays, of earlier runs of the campaign: the rates leave them out
-	plays  uint64
-	base   bool
+	// events and plays are the totals from before the campaign was resumed, which the rates exclude.
+	events      uint64
+	plays       uint64
+	baselineSet bool
 }
 
-// Head prints what the campaign plays and how long it lasts.
+// Head prints the header of a campaign: which scenarios and releases it runs, when it ends, and where it saves
+// findings.
 func (p *Printer) Head() {
 	c := p.Config
-	what := "generated plans"
+	what := "generated scenarios"
 	if c.Scenario != nil {
 		what = "variations of " + c.Scenario.Name
 	}
@@ -58,34 +60,34 @@ func (p *Printer) Head() {
 	if c.For > 0 && c.Shrink >= 0 {
 		end += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
 	}
-	p.say("fuzz", "%s from seed %s, %s, strategy %s, %d workers", what, c.First, end, c.Strategy, c.Workers)
+	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %d workers", what, c.First, end, c.Strategy, c.Workers)
 	if p.Newest {
-		p.say("plays", "%s and %s (-a all plays the older releases, too)", c.Algorithms[0].Name, c.Algorithms[1].Name)
+		p.printField("runs", "%s and %s (-a all runs the older releases, too)", c.Algorithms[0].Name, c.Algorithms[1].Name)
 	}
-	p.say("model", "OpenZiti (gyre fuzz SCENARIO plays your own program: see gyre build --help)")
-	p.say("corpus", "%s", cmp.Or(c.Corpus, nothingSaved))
+	p.printField("model", "OpenZiti (gyre fuzz SCENARIO runs your own program: see gyre build --help)")
+	p.printField("corpus", "%s", cmp.Or(c.Corpus, nothingSaved))
 }
 
 // nothingSaved is said of a campaign without a corpus.
-const nothingSaved = "nothing is saved (gyre fuzz --corpus FOLDER keeps the findings)"
+const nothingSaved = "nothing is saved (gyre fuzz --corpus DIR saves the findings)"
 
-// Saved says what is left of a campaign that ends at once.
+// Saved says whether the findings of an aborted campaign are saved, and how to resume it.
 func Saved(dir string) string {
 	if dir == "" {
 		return nothingSaved
 	}
-	return "what was found is saved, " + Resume(dir) + " goes on"
+	return "the findings are saved; resume with " + Resume(dir)
 }
 
 // goneText says why a finding of an earlier run is gone.
-const goneText = "the model was corrected since, and does not violate it any more"
+const goneText = "the model has since been corrected and no longer violates it"
 
-// say prints a sentence under a keyword, wrapped on a terminal.
-func (p *Printer) say(keyword, format string, args ...any) {
+// printField prints a label and its text, which is wrapped on a terminal.
+func (p *Printer) printField(keyword, format string, args ...any) {
 	fmt.Fprintf(p.Out, "%-8s %s", keyword, cli.Hang(fmt.Sprintf(format, args...), cli.Width(cli.Unlimited), 9))
 }
 
-// Found prints a new finding.
+// Found prints a finding as soon as it is made, as JSON or as one line with its bucket, seed, size and file.
 func (p *Printer) Found(f *campaign.Finding) {
 	p.Live.Clear()
 	if p.JSON {
@@ -104,16 +106,18 @@ func (p *Printer) Found(f *campaign.Finding) {
 
 // Progress updates the progress line.
 func (p *Printer) Progress(r *campaign.Result) {
-	if !p.base { // the rates leave out what earlier runs did
-		p.base = true
+	if !p.baselineSet { // the rates leave out what earlier runs did
+		p.baselineSet = true
 		if r.Resumed > 0 {
 			p.events, p.plays = r.Events, r.Plays
 		}
 	}
-	p.Live.Show(func() string { return p.line(r) })
+	p.Live.Show(func() string { return p.progressLine(r) })
 }
 
-func (p *Printer) line(r *campaign.Result) string {
+// progressLine formats the progress bar with the campaign's rates and totals. Progress is measured in seeds if
+// their number is known, and otherwise in time.
+func (p *Printer) progressLine(r *campaign.Result) string {
 	done, all := r.Seeds, r.Total
 	share := 0.0
 	switch {
@@ -131,13 +135,13 @@ func (p *Printer) line(r *campaign.Result) string {
 		states += n
 	}
 	seconds := max(r.Wall.Seconds(), 0.001)
-	return fmt.Sprintf("%s  %s seeds  %.1f plans/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
-		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, short(float64(r.Events-p.events)/seconds),
+	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
+		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
 		hours(r.Virtual), states, len(r.Findings), len(r.Known))
 }
 
-// short renders a large number in few digits.
-func short(x float64) string {
+// abbreviate renders a large number in few digits.
+func abbreviate(x float64) string {
 	switch {
 	case x >= 1e6:
 		return fmt.Sprintf("%.2fM", x/1e6)
@@ -149,7 +153,8 @@ func short(x float64) string {
 
 func hours(d sim.Duration) string { return strconv.FormatInt(int64(d/sim.Hour), 10) + "h" }
 
-// Summary prints the totals and the findings.
+// Summary prints the totals of a campaign and the table of its findings, and says how to resume it if it was
+// interrupted.
 func (p *Printer) Summary(r *campaign.Result) {
 	seconds := max(r.Wall.Seconds(), 0.001)
 	fmt.Fprintln(p.Out)
@@ -157,36 +162,37 @@ func (p *Printer) Summary(r *campaign.Result) {
 	if r.Resumed > 0 {
 		before = fmt.Sprintf(", %d of them done before", r.Resumed)
 	}
-	p.say("seeds", "%d%s", r.Seeds, before)
-	p.say("plans", "%d, %.1f/s, %s events/s, %s virtual in %s", r.Plays, float64(r.Plays-p.plays)/seconds,
-		short(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
-	p.say("twice", "%d played again and compared", r.Twice)
-	p.say("unknown", "%d without a verdict on something, %d with a directive that could not be carried out", r.Unknown,
+	p.printField("seeds", "%d%s", r.Seeds, before)
+	p.printField("runs", "%d, %.1f/s, %s events/s, %s virtual in %s", r.Plays, float64(r.Plays-p.plays)/seconds,
+		abbreviate(float64(r.Events-p.events)/seconds), hours(r.Virtual), cli.Wall(r.Wall))
+	p.printField("replayed", "%d to check determinism", r.Twice)
+	p.printField("unknown", "%d with an undecided property, %d with a skipped directive", r.Unknown,
 		r.Skipped)
 	if p.Config.Holds.Name != "" {
-		p.say("shared", "%d violations that cannot be told from those of %s", r.Shared, p.Config.Holds.Name)
+		p.printField("shared", "%d violations that cannot be told from those of %s", r.Shared, p.Config.Holds.Name)
 	}
 	for i, a := range p.Config.Algorithms {
-		p.say("states", "%d transitions of %s", r.Coverage[i], a.Name)
+		p.printField("states", "%d transitions of %s", r.Coverage[i], a.Name)
 	}
 	if p.Verbose {
 		fmt.Fprintf(p.Out, "\n%s", &r.Drawn)
 	}
-	p.table(r)
+	p.printFindings(r)
 	if p.Config.Corpus == "" {
 		fmt.Fprintf(p.Out, "\n%s\n", nothingSaved)
 		return
 	}
-	p.unsaved(r)
+	p.printUnsaved(r)
 	if r.Interrupted {
-		fmt.Fprintf(p.Out, "\ninterrupted: go on with %s\n", Resume(p.Config.Corpus))
+		fmt.Fprintf(p.Out, "\ninterrupted: resume with %s\n", Resume(p.Config.Corpus))
 	}
 }
 
-// table lists the findings, new ones first, and says which are not shrunk.
-func (p *Printer) table(r *campaign.Result) {
-	rows := [][]string{{"", "runs", "algorithm", "property", "rung", "size", "seed", "class", "file"}}
-	large, gone := 0, 0
+// printFindings prints the table of findings, new ones before known ones, followed by the commands to run the
+// first and to shrink those that are not shrunk yet.
+func (p *Printer) printFindings(r *campaign.Result) {
+	rows := [][]string{{"", "runs", "algorithm", "property", "evidence", "size", "seed", "class", "file"}}
+	unshrunk, gone := 0, 0
 	for _, f := range r.Findings {
 		b, size := f.Bucket, fmt.Sprint(len(f.Plan.Steps))
 		kind := "new"
@@ -195,7 +201,7 @@ func (p *Printer) table(r *campaign.Result) {
 			gone++
 		} else if !f.Shrunk && f.File != "" && p.Config.Shrink >= 0 {
 			size += " not shrunk"
-			large++
+			unshrunk++
 		}
 		rows = append(rows, []string{kind, fmt.Sprint(f.Count), b.Algorithm, b.Property, b.Rung, size, f.Seed.String(),
 			b.Class, f.File})
@@ -209,27 +215,31 @@ func (p *Printer) table(r *campaign.Result) {
 		return
 	}
 	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), func(row, column int, cell string) string {
-		return cli.Paint(p.Color && (row == 0 || column == 0), map[bool]string{true: "2", false: "1"}[row == 0], cell)
+		code := "1" // bold
+		if row == 0 {
+			code = "2" // faint
+		}
+		return cli.Paint(p.Color && (row == 0 || column == 0), code, cell)
 	}))
 	if gone > 0 {
 		fmt.Fprintf(p.Out, "\n%s gone: %s\n", cli.Plural(gone, "finding"), goneText)
 	}
-	there := slices.IndexFunc(r.Findings, func(f *campaign.Finding) bool { return !f.Gone && f.File != "" })
-	if !p.Variant && there >= 0 {
-		fmt.Fprintf(p.Out, "\nto see the first in every version, type: gyre run %s\n", cli.Quote(r.Findings[there].File))
+	firstSaved := slices.IndexFunc(r.Findings, func(f *campaign.Finding) bool { return !f.Gone && f.File != "" })
+	if !p.Variant && firstSaved >= 0 {
+		fmt.Fprintf(p.Out, "\nto run the first against every version: gyre run %s\n", cli.Quote(r.Findings[firstSaved].File))
 	}
-	if large > 0 && p.Config.Corpus != "" {
-		why := "the time was over"
+	if unshrunk > 0 && p.Config.Corpus != "" {
+		why := "time ran out"
 		if r.Interrupted {
 			why = "it was interrupted"
 		}
-		fmt.Fprintf(p.Out, "\n%s not shrunk: %s\nto shrink all, type: %s\n"+
-			"to shrink one, type: gyre shrink FILE\n", cli.Plural(large, "finding"), why, Resume(p.Config.Corpus))
+		fmt.Fprintf(p.Out, "\n%s not shrunk: %s\nto shrink all: %s\n"+
+			"to shrink one: gyre shrink FILE\n", cli.Plural(unshrunk, "finding"), why, Resume(p.Config.Corpus))
 	}
 }
 
-// unsaved prints the plans of findings that could not be saved, so that they are not lost.
-func (p *Printer) unsaved(r *campaign.Result) {
+// printUnsaved prints the plans of findings that could not be saved, so that they are not lost.
+func (p *Printer) printUnsaved(r *campaign.Result) {
 	for _, f := range r.Findings {
 		if f.File == "" {
 			fmt.Fprintf(p.Out, "\nnot saved: %s, seed %s: %s\n%s", f.Bucket, f.Seed, f.Text, f.Plan)
@@ -251,11 +261,12 @@ func Resume(dir string) string {
 	return "gyre fuzz --resume --corpus " + cli.Quote(dir)
 }
 
-// Exit returns the exit code of a campaign. Faults of Gyre and nondeterminism count more than findings.
+// Exit returns the error that sets the exit code of a campaign, or nil if it found nothing new. Nondeterminism and
+// internal errors take precedence over an interruption, and that over findings.
 func Exit(r *campaign.Result) error {
 	for _, f := range r.Findings {
 		if f.Bucket.Property == verdict.Fault && r.Diverged == "" && !f.Gone {
-			return cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
+			return cli.Exit(cli.Fault, fmt.Errorf("internal error, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
 		}
 	}
 	switch {

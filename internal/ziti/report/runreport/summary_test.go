@@ -11,8 +11,9 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestWhere names versions. A run is a letter: lower case for routers without ha.enabled, upper case for those with it.
-func TestWhere(t *testing.T) {
+// TestWhereNamesVersionRanges names versions. A run is a letter: lower case for routers without ha.enabled, upper case
+// for those with it.
+func TestWhereNamesVersionRanges(t *testing.T) {
 	versions := []runreport.Version{
 		{model.Versions{First: "v0.34.0", Last: "v1.0.0"}, 'a', 'a'},
 		{model.Versions{First: "v1.1.0", Last: "v1.1.7"}, 'b', 'b'},
@@ -47,18 +48,19 @@ func TestWhere(t *testing.T) {
 	}
 }
 
-// TestWords: each property has words of its own for its violation.
-func TestWords(t *testing.T) {
+// TestEachPropertyHasItsOwnSummary: each property has words of its own for its violation.
+func TestEachPropertyHasItsOwnSummary(t *testing.T) {
 	for _, p := range checker.Properties() {
 		o := &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{{Property: p.Name, Status: verdict.Violated}}}}
-		if runreport.Of(o, "").Words == "fails" {
+		if runreport.Summarize(o, "").Words == "fails" {
 			t.Errorf("%s: say in failures what the system does then", p.Name)
 		}
 	}
 }
 
-// TestAround refuses versions that never existed. A line may have gone on since Gyre's knowledge ends.
-func TestAround(t *testing.T) {
+// TestAroundSuggestsNeighbours refuses versions that never existed. A line may have gone on since Gyre's knowledge
+// ends.
+func TestAroundSuggestsNeighbours(t *testing.T) {
 	for version, want := range map[string][]string{
 		"1.6.4": {"1.6.3", "1.6.5"}, "2.0.0-pre99": {"2.0.0-pre15", "2.0.0"},
 		"1.1.20": nil, "2.0.0": nil, "2.0.0-pre12": nil, "0.28.4": nil, "2.1.0": nil, "3.0.0": nil, "2.0.8": nil, "1.6.21": nil,

@@ -1,4 +1,4 @@
-// Package codereport says what the model and real code have done in the same story.
+// Package codereport compares what the model and OpenZiti's real code did in the same scenario.
 package codereport
 
 import (
@@ -16,7 +16,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// CI turns a run into a report for CI systems. What the model does as well is known, all else is new.
+// CI converts a run of real code into a report for CI systems. A violation that the model shows too is reported as
+// known, and any other failure as new.
 func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Time) *ci.Report {
 	r := reportfile.New("gyre run --code", start)
 	r.Facts = [][2]string{
@@ -45,7 +46,8 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 	return r
 }
 
-// Judged returns rows with the verdicts of one world.
+// Judged returns the table rows for the model's or the real code's side of a run, labelled name: one for each
+// problem, or a single row with the number of creates and deletes if there is none.
 func Judged(name string, w *realcode.World) (rows [][]string) {
 	for _, s := range w.Wrong() {
 		rows = append(rows, []string{name, s.Property, s.Status.String(), s.String()})
@@ -59,7 +61,8 @@ func Judged(name string, w *realcode.World) (rows [][]string) {
 	return rows
 }
 
-// Notes prints where the two worlds part, and what real code did not do as the story has it.
+// Notes prints a table of where the real code differed from the model, any failure of it, and the parts of the
+// scenario that it skipped or could not simulate.
 func Notes(out io.Writer, differences []realcode.Story, real *realcode.Outcome) {
 	var rows [][]string
 	add := func(what string, lines ...string) {

@@ -16,10 +16,11 @@ type Result struct {
 	Also  []verdict.Verdict // the other violations
 }
 
-// Of sums up a run. The parameter about is the property that the scenario is about, if it says so.
-func Of(o *play.Outcome, about string) Result {
+// Summarize sums up a run in a few words, based on the violation that describes it best. about is the property
+// that the scenario is meant to test, or empty; a violation of it comes first, even if it is advisory.
+func Summarize(o *play.Outcome, about string) Result {
 	if o.Fault != nil {
-		return Result{Words: "hits a fault in Gyre itself", Fails: true}
+		return Result{Words: "hits an internal error", Fails: true}
 	}
 	var broken []verdict.Verdict
 	for i := range o.Report.Verdicts {
@@ -31,7 +32,7 @@ func Of(o *play.Outcome, about string) Result {
 		slices.SortStableFunc(broken, func(a, b verdict.Verdict) int { return rank(a, about) - rank(b, about) })
 		words := verdict.About(broken[0].Property).Fails
 		if broken[0].Problem == late {
-			words = "comes to rest too late"
+			words = "converges too late"
 		}
 		return Result{words, true, broken[0], broken[1:]}
 	}
@@ -41,9 +42,9 @@ func Of(o *play.Outcome, about string) Result {
 	case o.Limit != nil:
 		return Result{Words: "is undecided", Fails: true, Main: main}
 	case rest == verdict.Holds:
-		return Result{Words: "comes to rest", Main: main}
+		return Result{Words: "converges", Main: main}
 	case rest == verdict.NotJudged:
-		return Result{Words: "has nothing to judge", Main: main}
+		return Result{Words: "has nothing to check", Main: main}
 	}
 	return Result{Words: "shows no failure", Main: main}
 }
