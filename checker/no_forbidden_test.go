@@ -48,6 +48,7 @@ func TestNoForbiddenRechecksTerminatorsThatReappear(t *testing.T) {
 		cfg.Release = model.ZitiGossip
 		b := begin(&tale{c: checker.New(cfg)})
 		b.note(ctl1, model.Msg{Kind: model.NoteStore})
+		b.bind(rtr2, db, 1) // Another router, so that the run has something to check without rtr1.
 		policy(model.Bind)(b)
 		for _, step := range c.steps {
 			step(b)

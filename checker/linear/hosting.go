@@ -17,8 +17,8 @@ type hosting struct {
 	tooOld   uint64 // reads from an index older than what is remembered
 	stale    uint64 // reads that are wrong if judged strictly: older than what a client had read before
 	early    uint64 // or different from what had been written
-	strict   offence
-	relaxed  offence
+	strict   violation
+	relaxed  violation
 }
 
 // callsMax is how many operations of clients can be under way at once. Older ones are not judged strictly.
@@ -87,14 +87,15 @@ func (h *hosting) service(s model.ServiceID) *register {
 	return r
 }
 
-// change begins a new position, unless the entry has already begun it.
-func (h *hosting) change(j *Judge, s model.ServiceID, index uint64) *change {
+// currentPosition returns the position of a service for the log entry at index, appending it unless the entry has
+// done so already. When the window is full, its older half is checked and dropped.
+func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *change {
 	r := h.service(s)
 	c := &r.window[len(r.window)-1]
 	if c.index != index {
 		if len(r.window) >= 2*windowMax {
 			for i := range windowMax {
-				h.judge(j, s, r, &r.window[i])
+				h.checkPosition(j, s, r, &r.window[i])
 			}
 			n := copy(r.window, r.window[windowMax:])
 			r.window, r.first = r.window[:n], r.first+windowMax
@@ -106,9 +107,9 @@ func (h *hosting) change(j *Judge, s model.ServiceID, index uint64) *change {
 	return c
 }
 
-// row handles a row that was created (by is 1) or deleted (by is -1). If the operator deletes a row, that allows one
-// down, and one up because the row may be wanted still.
-func (h *hosting) row(j *Judge, e *model.Entry, x *key, by int64) {
+// countRow handles a row that was created (by is 1) or deleted (by is -1). If the operator deletes a row, that
+// allows one down, and one up because the row may still be wanted.
+func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, by int64) {
 	r := h.service(x.service)
 	r.count += by
 	if by < 0 && e.Origin == model.ByOperator {
@@ -118,30 +119,31 @@ func (h *hosting) row(j *Judge, e *model.Entry, x *key, by int64) {
 			j.record.write(j, x.service, j.index, credit{1, 1})
 		}
 	}
-	c := h.change(j, x.service, j.index)
+	c := h.currentPosition(j, x.service, j.index)
 	c.term, c.came = x.id, by > 0
 }
 
-// policy handles a change of what a router may host.
-func (h *hosting) policy(j *Judge, f *ledger.Fact) {
+// applyPolicy grants the ups and downs that a change of policy allows. If there are any, the change is a new
+// position of the register.
+func (h *hosting) applyPolicy(j *Judge, f *ledger.Fact) {
 	service := f.Row.Service
 	r := h.service(service)
 	credited := r.credit
 	for n := range max(f.Was.Count, f.Now.Count) {
-		r.rewant(f.Was.Want(n), f.Now.Want(n))
+		r.changeWant(f.Was.Want(n), f.Now.Want(n))
 	}
 	if r.credit == credited {
 		return
 	}
-	h.change(j, service, j.index)
+	h.currentPosition(j, service, j.index)
 	if j.record != nil {
 		j.record.write(j, service, j.index, credit{r.credit.ups - credited.ups, r.credit.downs - credited.downs})
 	}
 }
 
-// rewant handles a change of what is wanted of one terminator. If it is only tolerated, nobody creates it, and it may
-// stay or go.
-func (r *register) rewant(from, to ledger.Want) {
+// changeWant updates the counts and credit for one terminator whose policy changed. If it is only tolerated,
+// nobody creates it, and it may stay or go.
+func (r *register) changeWant(from, to ledger.Want) {
 	if from == to {
 		return
 	}
@@ -170,8 +172,9 @@ func (h *hosting) call(at sim.Time, seq int64) {
 	h.calls[h.invoked%callsMax] = call{op: h.invoked, at: at, seq: seq}
 }
 
-// taken notes that a controller handles an operation.
-func (j *Judge) taken(at sim.Time, in *sim.Input[model.Msg]) {
+// startClientOp records that a controller begins to handle a client's lookup or write, with the newest position
+// that any client had seen by then.
+func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 	h := &j.hosting
 	c := &h.calls[in.Op%callsMax]
 	if c.op != in.Op {
@@ -188,8 +191,8 @@ func (j *Judge) taken(at sim.Time, in *sim.Input[model.Msg]) {
 	}
 }
 
-// replied handles the answer to an operation.
-func (j *Judge) replied(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// finishClientOp ends a client's operation when the controller replies, and checks the answer if it was a lookup.
+func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	h := &j.hosting
 	c := &h.calls[e.Op%callsMax]
 	if c.op != e.Op {
@@ -199,13 +202,15 @@ func (j *Judge) replied(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.OpEntry:
 		h.service(c.service).writes--
 	case model.OpLookup:
-		h.read(j, c, s.Node, &e.Msg)
+		h.checkLookup(j, c, s.Node, &e.Msg)
 	}
 	*c = call{}
 }
 
-// read handles the answer of a controller to a lookup.
-func (h *hosting) read(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
+// checkLookup checks that a controller's answer to a lookup equals the number of rows in the log at that
+// controller's index, and records the read at that position for checkPosition. A read from before the window is
+// only counted.
+func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	r := h.service(c.service)
 	n := len(r.window) - 1
 	for n >= 0 && r.window[n].index > m.Index {
@@ -230,7 +235,7 @@ func (h *hosting) read(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	}
 	x.reads++
 	x.last = max(x.last, c.at)
-	h.strictly(j, c, r, x, by, r.first+uint64(n))
+	h.checkStrict(j, c, r, x, by, r.first+uint64(n))
 	if j.record != nil {
 		from := c.seq
 		if n+1 < len(r.window) {
@@ -240,19 +245,20 @@ func (h *hosting) read(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	}
 }
 
-// strictly judges a read strictly: it must show everything that was written or read before.
-func (h *hosting) strictly(j *Judge, c *call, r *register, x *change, by sim.NodeID, at uint64) {
-	late := c.prompt && at < c.floor
-	other := !late && r.writes == 0 && r.tolerated == 0 && x.count != r.wanted
-	if late {
+// checkStrict checks a read against strict linearizability: it must reflect everything that was written or read
+// before it began. Failures are reported but are no violation.
+func (h *hosting) checkStrict(j *Judge, c *call, r *register, x *change, by sim.NodeID, at uint64) {
+	stale := c.prompt && at < c.floor
+	unlikeWrite := !stale && r.writes == 0 && r.tolerated == 0 && x.count != r.wanted
+	if stale {
 		h.stale++
 	}
-	if other {
+	if unlikeWrite {
 		h.early++
 	}
-	if late || other {
+	if stale || unlikeWrite {
 		h.strict.add(j.step, x.logStep, j.at, About{Service: c.service}, func() string {
-			if late {
+			if stale {
 				return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
 					j.node(by), x.count, point(j.at), x.index)
 			}

@@ -75,7 +75,8 @@ func (k *keys) find(id model.TermID) *key {
 	return nil
 }
 
-func (k *keys) need(id model.TermID) int32 {
+// findOrAdd returns the index of a terminator id, adding it in a free slot if it is new.
+func (k *keys) findOrAdd(id model.TermID) int32 {
 	if i, ok := k.at[id]; ok {
 		return i
 	}
@@ -103,7 +104,8 @@ func (k *keys) retire(i int32) {
 	k.retired = append(k.retired, retired{x.id, x.index})
 }
 
-// forgetRetired removes the ids that every controller knows to be gone.
+// forgetRetired removes the retired ids whose last change every controller has applied; least is the lowest
+// applied index. Ids that came back into use are kept. If too many are waiting, the oldest are removed regardless.
 func (k *keys) forgetRetired(least uint64) {
 	for k.head < len(k.retired) {
 		f := k.retired[k.head]

@@ -12,24 +12,24 @@ import (
 // cost a switch, the others constant work. In steady state it allocates nothing, and its memory grows with the objects
 // of the run, not with its length.
 type Judge struct {
-	names    *model.Names
-	index    uint64   // newest log index applied anywhere
-	applied  []uint64 // apply index of each controller, by node
-	booted   []bool
-	role     []role // by node
-	place    []int32
-	at       sim.Time
-	step     uint64 // the present step
-	seq      int64  // calls and returns so far: a clock without ties
-	wires    wires
-	keys     keys
-	routers  []client
-	hosting  hosting
-	session  session
-	fault    offence // of the registry
-	outcomes outcomes
-	record   *Recorder // nil unless asked for
-	ordered  bool      // routers ignore answers about decisions that they have replaced
+	names             *model.Names
+	index             uint64   // newest log index applied anywhere
+	applied           []uint64 // apply index of each controller, by node
+	booted            []bool
+	role              []role // by node
+	routerIndex       []int32
+	at                sim.Time
+	step              uint64 // the present step
+	seq               int64  // calls and returns so far: a clock without ties
+	wires             wires
+	keys              keys
+	routers           []client
+	hosting           hosting
+	session           session
+	registryViolation violation // of the registry
+	outcomes          outcomes
+	record            *Recorder // nil unless asked for
+	ordered           bool      // routers ignore answers about decisions that they have replaced
 }
 
 type role uint8
@@ -40,8 +40,8 @@ const (
 	router
 )
 
-// offence is the first violation of a kind, and how many there were. Its text is made when it is found.
-type offence struct {
+// violation holds the first violation of a kind and counts the others. Its text is built only for the first.
+type violation struct {
 	count   uint64
 	at      sim.Time
 	last    sim.Time
@@ -51,7 +51,7 @@ type offence struct {
 	logStep uint64 // step in which the log changed to what the answer says, or should have; 0: not known
 }
 
-func (o *offence) add(step, turn uint64, at sim.Time, about About, text func() string) {
+func (o *violation) add(step, turn uint64, at sim.Time, about About, text func() string) {
 	if o.count == 0 {
 		o.at, o.about, o.text, o.step, o.logStep = at, about, text(), step, turn
 	}
@@ -59,12 +59,12 @@ func (o *offence) add(step, turn uint64, at sim.Time, about About, text func() s
 	o.last = at
 }
 
-// first returns the first violation of linearizability.
-func (j *Judge) first() *offence {
-	if h := &j.hosting; j.fault.count == 0 || h.relaxed.count > 0 && h.relaxed.at < j.fault.at {
+// firstViolation returns the first violation of linearizability.
+func (j *Judge) firstViolation() *violation {
+	if h := &j.hosting; j.registryViolation.count == 0 || h.relaxed.count > 0 && h.relaxed.at < j.registryViolation.at {
 		return &h.relaxed
 	}
-	return &j.fault
+	return &j.registryViolation
 }
 
 // outcomes counts answers, and what became of operations whose answer was lost.
@@ -100,7 +100,7 @@ type Finding struct {
 // Violated reports whether the guarantee is broken.
 func (f *Finding) Violated() bool { return f.Count > 0 }
 
-// New returns a judge for one run of cfg. Entries of cfg.Genesis count as applied everywhere before the run.
+// New returns a checker for one run of cfg. Entries of cfg.Genesis count as applied everywhere before the run.
 func New(cfg *model.Config) *Judge {
 	j := &Judge{names: cfg.Names, ordered: cfg.Release == model.Reference && !cfg.Without.Has(model.Order)}
 	if j.names == nil {
@@ -109,15 +109,15 @@ func New(cfg *model.Config) *Judge {
 	j.keys.init()
 	for _, ids := range [...][]sim.NodeID{cfg.Controllers, cfg.Spares} {
 		for _, id := range ids {
-			j.place = grow(j.place, int(id))
+			j.routerIndex = grow(j.routerIndex, int(id))
 			j.role = grow(j.role, int(id))
 			j.role[id] = controller
 		}
 	}
 	for i, id := range cfg.Routers {
-		j.place = grow(j.place, int(id))
+		j.routerIndex = grow(j.routerIndex, int(id))
 		j.role = grow(j.role, int(id))
-		j.role[id], j.place[id] = router, int32(i)
+		j.role[id], j.routerIndex[id] = router, int32(i)
 		j.routers = append(j.routers, client{node: id})
 	}
 	j.applied = make([]uint64, len(j.role))
@@ -127,7 +127,7 @@ func New(cfg *model.Config) *Judge {
 	for i := range cfg.Genesis {
 		log.Begin(&cfg.Genesis[i])
 		j.index++
-		j.entry(&cfg.Genesis[i], model.OK, log.Facts())
+		j.applyEntry(&cfg.Genesis[i], model.OK, log.Facts())
 	}
 	for i := range j.applied {
 		j.applied[i] = j.index
@@ -149,26 +149,27 @@ func (j *Judge) is(node sim.NodeID, r role) bool {
 	return node > 0 && int(node) < len(j.role) && j.role[node] == r
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It handles answers that reach routers, connections that open or close, process
+// starts, and clients' operations that reach a controller.
 func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	j.Pass(s)
 	switch in.Kind {
 	case sim.Deliver:
 		if relevant(in.Msg.Kind) && j.is(s.Node, router) {
-			j.delivered(s, in)
+			j.handleAnswer(s, in)
 		}
 	case sim.Up:
 		j.wires.up(in.Conn, s.Node, in.From)
 	case sim.Down:
-		j.hungUp(s.Node, in.Conn)
+		j.connectionLost(s.Node, in.Conn)
 	case sim.Boot:
 		if j.is(s.Node, controller) {
 			j.booted[s.Node] = true
 		}
-		j.gone(s.Node)
+		j.processEnded(s.Node)
 	case sim.Command:
 		if in.Op != 0 && (in.Msg.Kind == model.OpEntry || in.Msg.Kind == model.OpLookup) {
-			j.taken(s.At, in)
+			j.startClientOp(s.At, in)
 		}
 	}
 }
@@ -186,24 +187,26 @@ func relevant(kind model.Kind) bool {
 	return false
 }
 
-// delivered handles an answer that arrived at a router.
-func (j *Judge) delivered(s sim.Stamp, in *sim.Input[model.Msg]) {
+// handleAnswer checks an answer that arrived at a router, together with the log index that its sender had applied
+// when it sent it.
+func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	a := answer{by: in.From, at: s.At, index: noIndex, m: &in.Msg}
 	if index, ok := j.wires.arrive(in.Conn); ok {
 		a.index = index
 	}
-	r := &j.routers[j.place[s.Node]]
+	r := &j.routers[j.routerIndex[s.Node]]
 	switch in.Msg.Kind {
 	case model.CreateReply, model.RemoveReply:
-		j.answered(r, &a)
+		j.handleReply(r, &a)
 	case model.SessionRemoved:
-		j.sessionsGone(r, &a)
+		j.checkSessionsGone(r, &a)
 	default:
-		j.modelTold(r, &a)
+		j.checkPolicyRead(r, &a)
 	}
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It opens an operation for each request that a router sends, stamps each
+// controller's answer with its applied index, and checks replies to clients.
 func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch e.Kind {
@@ -211,10 +214,10 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		switch {
 		case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
 			if j.is(s.Node, router) {
-				j.asked(&j.routers[j.place[s.Node]], e)
+				j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
 			}
 		case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.is(s.Node, router):
-			t := &j.session.routers[j.place[s.Node]]
+			t := &j.session.routers[j.routerIndex[s.Node]]
 			t.askedPolicies(m.Req)
 			if m.Kind == model.Subscribe {
 				t.lease = m.Req
@@ -223,11 +226,11 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			j.wires.depart(e.Conn, j.applied[s.Node])
 		}
 	case sim.Close:
-		j.hungUp(s.Node, e.Conn)
+		j.connectionLost(s.Node, e.Conn)
 	case sim.Reply:
-		j.replied(s, e)
+		j.finishClientOp(s, e)
 	case sim.Exit:
-		j.gone(s.Node)
+		j.processEnded(s.Node)
 	case sim.Note:
 		switch m.Kind {
 		case model.NoteRestore:
@@ -243,7 +246,8 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// Event implements sim.Observer.
+// Event implements sim.Observer. It starts the operation of a client, handles crashes, and records faults in the
+// history if one is kept.
 func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	j.at = at
 	switch e.Kind() {
@@ -255,7 +259,7 @@ func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	case sim.Restarted:
 		return
 	case sim.Crashed:
-		j.gone(e.Node)
+		j.processEnded(e.Node)
 	}
 	if j.record != nil {
 		j.seq++
@@ -269,14 +273,15 @@ func (j *Judge) tick() int64 {
 	return j.seq
 }
 
-// gone handles the end of a process. Nobody receives the answers to what a router had asked.
-func (j *Judge) gone(node sim.NodeID) {
+// processEnded handles the end of a process. A router's open operations get an unknown outcome, and its session
+// ends.
+func (j *Judge) processEnded(node sim.NodeID) {
 	if j.is(node, router) {
-		r := &j.routers[j.place[node]]
+		r := &j.routers[j.routerIndex[node]]
 		for len(r.open) > 0 {
 			j.lose(r, 0)
 		}
-		j.forgotten(r)
+		j.endSession(r)
 	}
 }
 
@@ -291,18 +296,18 @@ func (j *Judge) Applied(s sim.Stamp, m *model.Msg, facts []ledger.Fact) {
 	if m.Index > j.index {
 		j.index = m.Index
 		j.tick()
-		j.entry(e, m.Code, facts)
+		j.applyEntry(e, m.Code, facts)
 	}
 	if e.Source == s.Node && e.Origin != model.ByRouter {
 		j.ownDelete(m.Index, e)
 	}
 	if j.record == nil { // a history needs the same positions from beginning to end
-		j.keys.forgetRetired(j.least())
+		j.keys.forgetRetired(j.minApplied())
 	}
 }
 
-// least returns the lowest apply index of the controllers that have started.
-func (j *Judge) least() uint64 {
+// minApplied returns the lowest apply index of the controllers that have started.
+func (j *Judge) minApplied() uint64 {
 	low := j.index
 	for i, b := range j.booted {
 		if b {
@@ -312,17 +317,18 @@ func (j *Judge) least() uint64 {
 	return low
 }
 
-// entry handles the changes that the next entry of the log made.
-func (j *Judge) entry(e *model.Entry, code model.Code, facts []ledger.Fact) {
+// applyEntry advances the registers for each change that a new log entry made, and notes a change of policy for
+// the session guarantees.
+func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact) {
 	for i := range facts {
 		f := &facts[i]
 		switch f.Kind {
 		case ledger.Created:
-			j.rowCame(e, f)
+			j.rowCreated(e, f)
 		case ledger.Deleted:
-			j.rowWent(e, f)
+			j.rowDeleted(e, f)
 		case ledger.Ruled:
-			j.hosting.policy(j, f)
+			j.hosting.applyPolicy(j, f)
 		}
 	}
 	if e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain && code != model.AccessDenied {

@@ -62,7 +62,8 @@ func hashState(s any) uint64 {
 	return (x.version+1)*0x9e3779b97f4a7c15 ^ uint64(x.count)*0xff51afd7ed558ccd
 }
 
-// spec is the sequential specification of a register.
+// spec returns the sequential specification of a register as a porcupine model. Every step is charged to the
+// budget, and fails once that is used up.
 func spec(register Register, reading Reading, names *model.Names, b *budget) porcupine.Model {
 	step := map[Register]func(state, *Op, Reading) (bool, state){Registry: registryStep, Hosting: hostingStep}[register]
 	return porcupine.Model{
@@ -132,7 +133,7 @@ func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 	return true, s
 }
 
-// describe renders an operation for people.
+// describe formats an operation and its outcome for porcupine's visualization.
 func (o *Op) describe() string {
 	what := [...]string{Create: "create", Remove: "remove", Get: "get", Up: "host one more", Down: "host one less",
 		Lookup: "lookup"}[o.Act]

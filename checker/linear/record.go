@@ -95,7 +95,7 @@ func (j *Judge) Record() *Recorder {
 	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{}}
 	for i := range j.keys.list {
 		if x := &j.keys.list[i]; x.now > 0 {
-			j.record.internal(j, x, &model.Entry{}, create)
+			j.record.addInternalWrite(j, x, &model.Entry{}, create)
 		}
 	}
 	for s := range j.hosting.services {
@@ -159,8 +159,9 @@ func (r *Recorder) history(i int) *History {
 	return h
 }
 
-// router records an operation of a router that has ended. A lost one that is not in the log never took effect.
-func (r *Recorder) router(j *Judge, node sim.NodeID, o *operation, known bool, code model.Code) {
+// addRouterOp records an operation of a router that has ended. One with an unknown outcome never returns; if it is
+// not in the log, it never took effect.
+func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bool, code model.Code) {
 	x := &j.keys.list[o.key]
 	h := r.term(x.id)
 	if h == nil {
@@ -177,9 +178,10 @@ func (r *Recorder) router(j *Judge, node sim.NodeID, o *operation, known bool, c
 	h.Ops = append(h.Ops, op)
 }
 
-// internal records a write that belongs to no operation under way: a controller's, the operator's, or one of a router
-// whose request was given up as lost. It returns when the controller that submitted it has applied it, if ever.
-func (r *Recorder) internal(j *Judge, x *key, e *model.Entry, v verb) {
+// addInternalWrite records a write that belongs to no open operation: a controller's, the operator's, or one of a
+// router whose request was given up as lost. It returns when the controller that submitted it has applied it, if
+// ever.
+func (r *Recorder) addInternalWrite(j *Judge, x *key, e *model.Entry, v verb) {
 	h := r.term(x.id)
 	if h == nil {
 		return
@@ -193,7 +195,8 @@ func (r *Recorder) internal(j *Judge, x *key, e *model.Entry, v verb) {
 	h.Ops = append(h.Ops, op)
 }
 
-// returned records the return of the newest internal write.
+// returned completes the internal write that produced the current position of an id. Older pending writes never
+// return.
 func (r *Recorder) returned(j *Judge, x *key) {
 	i, ok := r.terms[x.id]
 	if !ok {

@@ -67,11 +67,11 @@ const (
 	openAge = 30 * sim.Second
 )
 
-// asked handles a router's request.
-func (j *Judge) asked(r *client, e *sim.Effect[model.Msg]) {
+// handleRequest opens an operation for each terminator id in a router's create or remove request.
+func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if m.Kind == model.CreateRequest {
-		j.open(r, e, create, m.Term, m.Index)
+		j.openOperation(r, e, create, m.Term, m.Index)
 		return
 	}
 	if list, ok := m.Body.(*model.TermList); ok {
@@ -80,19 +80,21 @@ func (j *Judge) asked(r *client, e *sim.Effect[model.Msg]) {
 			if i < len(list.Gens) {
 				gen = list.Gens[i]
 			}
-			j.open(r, e, remove, id, gen)
+			j.openOperation(r, e, remove, id, gen)
 		}
 		return
 	}
-	j.open(r, e, remove, m.Term, 0)
+	j.openOperation(r, e, remove, m.Term, 0)
 }
 
-func (j *Judge) open(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
+// openOperation starts an operation on one terminator id, with what was known of the id at that moment, and links
+// it to the id and the router. Operations that are too old or too many are first given up as lost.
+func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
 	k := &j.keys
 	for len(r.open) > 0 && (len(r.open) >= openMax || j.at.Sub(k.ops[r.open[0]].call) > openAge) {
 		j.lose(r, 0)
 	}
-	at := k.need(id)
+	at := k.findOrAdd(id)
 	var slot int32
 	if n := len(k.spare); n > 0 {
 		slot, k.spare = k.spare[n-1], k.spare[:n-1]
@@ -116,8 +118,9 @@ func (j *Judge) open(r *client, e *sim.Effect[model.Msg], v verb, id model.TermI
 	r.open = append(r.open, slot)
 }
 
-// close ends the n-th open operation of a router.
-func (j *Judge) close(r *client, n int) {
+// closeOperation removes the n-th open operation of a router from the router's and the id's lists, frees its slot,
+// and retires the id if nothing else needs it.
+func (j *Judge) closeOperation(r *client, n int) {
 	k := &j.keys
 	slot := r.open[n]
 	r.open = append(r.open[:n], r.open[n+1:]...)
@@ -143,12 +146,13 @@ func (j *Judge) close(r *client, n int) {
 	k.retire(o.key)
 }
 
-// hungUp ends the operations whose connection is gone.
-func (j *Judge) hungUp(node sim.NodeID, conn sim.ConnID) {
+// connectionLost gives up the operations that a router sent over a connection that is gone. Their outcome is
+// unknown.
+func (j *Judge) connectionLost(node sim.NodeID, conn sim.ConnID) {
 	if !j.is(node, router) {
 		return
 	}
-	r := &j.routers[j.place[node]]
+	r := &j.routers[j.routerIndex[node]]
 	for n := 0; n < len(r.open); n++ {
 		if j.keys.ops[r.open[n]].conn == conn {
 			j.lose(r, n)
@@ -159,23 +163,24 @@ func (j *Judge) hungUp(node sim.NodeID, conn sim.ConnID) {
 
 // lose ends an operation without a known outcome. It may still take effect later, which the log will show.
 func (j *Judge) lose(r *client, n int) {
-	j.unsettled(r.node, &j.keys.ops[r.open[n]])
-	j.close(r, n)
+	j.countUnknown(r.node, &j.keys.ops[r.open[n]])
+	j.closeOperation(r, n)
 }
 
-// unsettled counts an operation without a known outcome.
-func (j *Judge) unsettled(node sim.NodeID, o *operation) {
+// countUnknown counts an operation without a known outcome.
+func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
 	j.outcomes.lost++
 	if o.own != 0 {
 		j.outcomes.took++
 	}
 	if j.record != nil {
-		j.record.router(j, node, o, false, model.None)
+		j.record.addRouterOp(j, node, o, false, model.None)
 	}
 }
 
-// answered handles a reply, which ends every operation of its request.
-func (j *Judge) answered(r *client, a *answer) {
+// handleReply ends every operation of the request that a reply answers. A definite answer is checked for
+// linearizability and the session guarantees; any other leaves the outcome unknown.
+func (j *Judge) handleReply(r *client, a *answer) {
 	v := create
 	if a.m.Kind == model.RemoveReply {
 		v = remove
@@ -196,19 +201,20 @@ func (j *Judge) answered(r *client, a *answer) {
 		j.outcomes.judged++
 		if !x.admit(o.verb, o.own, o.floor) {
 			about := About{x.router, x.service, x.n, x.id}
-			j.fault.add(j.step, 0, a.at, about, func() string { return j.explain(r, o, x, a) })
+			j.registryViolation.add(j.step, 0, a.at, about, func() string { return j.describeNonlinearizable(r, o, x, a) })
 		}
 		if j.record != nil {
-			j.record.router(j, r.node, o, true, code)
+			j.record.addRouterOp(j, r.node, o, true, code)
 		}
-		j.readRow(r, o, x, a)
-		j.close(r, n)
+		j.checkRowRead(r, o, x, a)
+		j.closeOperation(r, n)
 		n--
 	}
 }
 
-// explain says why an answer is not linearizable.
-func (j *Judge) explain(r *client, o *operation, x *key, a *answer) string {
+// describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,
+// and when the router asked.
+func (j *Judge) describeNonlinearizable(r *client, o *operation, x *key, a *answer) string {
 	claim, truth := "exists", "has no row"
 	if o.verb == remove {
 		claim, truth = "is gone", "has a row"
@@ -228,26 +234,26 @@ func (j *Judge) explain(r *client, o *operation, x *key, a *answer) string {
 	return text
 }
 
-// rowCame handles a row that was created.
-func (j *Judge) rowCame(e *model.Entry, f *ledger.Fact) {
-	i := j.keys.need(f.Row.Term)
+// rowCreated handles a row that was created.
+func (j *Judge) rowCreated(e *model.Entry, f *ledger.Fact) {
+	i := j.keys.findOrAdd(f.Row.Term)
 	x := &j.keys.list[i]
 	x.service, x.n, x.router = f.Row.Service, f.Row.Index, f.Row.Router
-	j.moved(i, e, create)
-	j.hosting.row(j, e, x, 1)
+	j.advancePosition(i, e, create)
+	j.hosting.countRow(j, e, x, 1)
 }
 
-// rowWent handles a row that was deleted.
-func (j *Judge) rowWent(e *model.Entry, f *ledger.Fact) {
-	i := j.keys.need(f.Row.Term)
-	j.moved(i, e, remove)
-	j.hosting.row(j, e, &j.keys.list[i], -1)
+// rowDeleted handles a row that was deleted.
+func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
+	i := j.keys.findOrAdd(f.Row.Term)
+	j.advancePosition(i, e, remove)
+	j.hosting.countRow(j, e, &j.keys.list[i], -1)
 }
 
-// moved begins the next position of an id and finds the operation that wrote it: the one of the same kind that waits
-// at the controller which submitted the entry. If several wait there, the write is assigned to none. Their answers are
-// then judged as reads, which is never stricter.
-func (j *Judge) moved(i int32, e *model.Entry, v verb) {
+// advancePosition begins the next position of an id and finds the operation that wrote it: the one of the same
+// kind that waits at the controller which submitted the entry. If several wait there, the write is assigned to
+// none. Their answers are then checked as reads, which is never stricter.
+func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	k := &j.keys
 	x := &k.list[i]
 	x.now++
@@ -269,7 +275,7 @@ func (j *Judge) moved(i int32, e *model.Entry, v verb) {
 		}
 	}
 	if j.record != nil && owner == 0 {
-		j.record.internal(j, x, e, v)
+		j.record.addInternalWrite(j, x, e, v)
 	}
 	if e.Origin != model.ByRouter {
 		return

@@ -16,20 +16,21 @@ func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
 	defer func() { j.outcomes, j.hosting.relaxed = settled, kept }()
 	for i := range j.routers {
 		for _, slot := range j.routers[i].open {
-			j.unsettled(j.routers[i].node, &j.keys.ops[slot])
+			j.countUnknown(j.routers[i].node, &j.keys.ops[slot])
 		}
 	}
 	j.record = nil
 	h := &j.hosting
 	h.finish(j, due)
 	l := Finding{
-		Judged: j.outcomes.judged + h.reads, Registry: j.fault.count, Hosting: h.relaxed.count, Stale: h.stale + h.early,
+		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
+		Stale: h.stale + h.early,
 	}
 	l.Count = l.Registry + l.Hosting
-	first := j.first()
+	first := j.firstViolation()
 	l.At, l.About, l.Step, l.LogStep = first.at, first.about, first.step, first.logStep
-	l.Parts = j.text(&l, first)
-	o := &j.session.offences
+	l.Parts = j.summarize(&l, first)
+	o := &j.session.violations
 	s := Finding{Judged: j.session.reads, Count: o.count, At: o.at, About: o.about, Step: o.step, LogStep: o.logStep}
 	switch {
 	case s.Count > 0:
@@ -43,8 +44,9 @@ func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
 	return l, s
 }
 
-// text sums up both registers.
-func (j *Judge) text(l *Finding, first *offence) verdict.Sentence {
+// summarize describes the result for both registers: the first violation, or how many answers were checked and
+// which could not be.
+func (j *Judge) summarize(l *Finding, first *violation) verdict.Sentence {
 	h := &j.hosting
 	if l.Judged == 0 {
 		return verdict.Sentence{What: "no router and no client was answered"}

@@ -26,10 +26,10 @@ type lastTold struct {
 
 // session has what each router knows.
 type session struct {
-	reads    uint64
-	routers  []routerSession
-	touched  changes // edits of services, which concern every router
-	offences offence
+	reads      uint64
+	routers    []routerSession
+	touched    changes // edits of services, which concern every router
+	violations violation
 }
 
 // routerSession has what one router knows.
@@ -105,10 +105,10 @@ const grantsMax = 1 << 14
 
 func (s *session) init(routers int) { s.routers = make([]routerSession, routers) }
 
-// forgotten ends the session of a router when its process ends. The next process knows nothing, so it cannot notice
-// that a controller is behind.
-func (j *Judge) forgotten(r *client) {
-	t := &j.session.routers[j.place[r.node]]
+// endSession ends the session of a router when its process ends. The next process knows nothing, so it cannot
+// notice that a controller is behind.
+func (j *Judge) endSession(r *client) {
+	t := &j.session.routers[j.routerIndex[r.node]]
 	t.seen, t.lease, t.asks, t.tokens = lastTold{}, 0, t.asks[:0], t.tokens[:0]
 	for i := range j.keys.list {
 		if x := &j.keys.list[i]; x.router == r.node {
@@ -124,16 +124,17 @@ func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 	case e.Router == 0:
 		s.touched.add(index)
 	case j.is(e.Router, router):
-		s.routers[j.place[e.Router]].policies.add(index)
+		s.routers[j.routerIndex[e.Router]].policies.add(index)
 	}
 }
 
-// readRow handles an answer about a row: success and not-found are reads of it. The answer is compared with what the
-// router knew when it asked. What it is told in the meantime does not make the answer old.
-func (j *Judge) readRow(r *client, o *operation, x *key, a *answer) {
+// checkRowRead checks the session guarantees for an answer about a row; success and not-found are reads of it. The
+// answer is compared with what the router knew when it asked, so what it is told in the meantime does not make the
+// answer stale.
+func (j *Judge) checkRowRead(r *client, o *operation, x *key, a *answer) {
 	s := &j.session
 	if a.m.Token != 0 && o.verb == create && a.index != noIndex {
-		s.granted(&s.routers[j.place[r.node]], a, x)
+		s.granted(&s.routers[j.routerIndex[r.node]], a, x)
 	}
 	if a.index == noIndex || j.ordered && o.gen < x.asked {
 		return
@@ -141,7 +142,7 @@ func (j *Judge) readRow(r *client, o *operation, x *key, a *answer) {
 	s.reads++
 	if a.index < o.seen.index {
 		about := About{x.router, x.service, x.n, x.id}
-		s.offences.add(j.step, 0, a.at, about, func() string { return j.oldRow(r, o, a) })
+		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, o, a) })
 		return
 	}
 	index := x.index
@@ -154,8 +155,8 @@ func (j *Judge) readRow(r *client, o *operation, x *key, a *answer) {
 	}
 }
 
-// oldRow describes the violation: what the router knew, and the older answer.
-func (j *Judge) oldRow(r *client, o *operation, a *answer) string {
+// describeStaleRead describes the violation: what the router knew, and the older answer.
+func (j *Judge) describeStaleRead(r *client, o *operation, a *answer) string {
 	g, id := &o.seen, j.keys.list[o.key].id
 	did := "was told by " + j.node(g.by) + " of " + j.id(id)
 	if g.mine {
@@ -185,15 +186,15 @@ func (s *session) granted(t *routerSession, a *answer, x *key) {
 	}
 }
 
-// sessionsGone handles a controller's answer that it does not know some session tokens. One controller makes a token,
-// and nothing ever ends it. Another controller that denies the token answers from state that it never had.
-func (j *Judge) sessionsGone(r *client, a *answer) {
+// checkSessionsGone checks a controller's claim that some session tokens do not exist. One controller makes a
+// token, and nothing ever ends it. Another controller that denies the token answers from state that it never had.
+func (j *Judge) checkSessionsGone(r *client, a *answer) {
 	list, ok := a.m.Body.(*model.TokenList)
 	if !ok {
 		return
 	}
 	s := &j.session
-	t := &s.routers[j.place[r.node]]
+	t := &s.routers[j.routerIndex[r.node]]
 	for _, token := range list.Tokens {
 		s.reads++
 		for i := range t.tokens {
@@ -205,12 +206,13 @@ func (j *Judge) sessionsGone(r *client, a *answer) {
 			if x := j.keys.find(g.term); x != nil {
 				about.Service, about.Index = x.service, x.n
 			}
-			s.offences.add(j.step, 0, a.at, about, func() string { return j.unshared(r, g, a) })
+			s.violations.add(j.step, 0, a.at, about, func() string { return j.describeUnsharedToken(r, g, a) })
 		}
 	}
 }
 
-func (j *Judge) unshared(r *client, g *grant, a *answer) string {
+// describeUnsharedToken describes a controller's denial of a session token that another controller had granted.
+func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
 	token := j.names.Name(model.ClassToken, uint64(g.token))
 	text := fmt.Sprintf("%s created %s through %s at index %d and got session %s with it; at %s %s answered",
 		j.node(r.node), j.id(g.term), j.node(g.by), g.index, token, point(a.at), j.node(a.by))
@@ -224,11 +226,11 @@ func (j *Judge) unshared(r *client, g *grant, a *answer) string {
 	return text
 }
 
-// modelTold handles a message about what the router may host. A complete list is a read. A change only adds to what
-// the router knows.
-func (j *Judge) modelTold(r *client, a *answer) {
+// checkPolicyRead handles a message about what a router may host. A complete list is a read, and must not be older
+// than what the router knew when it asked. An incremental change only adds to what the router knows.
+func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	s := &j.session
-	t := &s.routers[j.place[r.node]]
+	t := &s.routers[j.routerIndex[r.node]]
 	if a.m.Kind != model.ServiceList && t.lease != 0 && a.m.Req != t.lease {
 		return // of a subscription that was replaced, which the router ignores (except with B34; no-missing finds that)
 	}
@@ -242,7 +244,7 @@ func (j *Judge) modelTold(r *client, a *answer) {
 	if a.m.Kind != model.ChangeSet {
 		s.reads++
 		if seen := t.floor(a.m.Req); index < seen.index {
-			s.offences.add(j.step, 0, a.at, About{Router: r.node}, func() string {
+			s.violations.add(j.step, 0, a.at, About{Router: r.node}, func() string {
 				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
 					"went back", j.node(r.node), j.node(seen.by), seen.index, point(a.at), j.node(a.by), index)
 			})

@@ -31,8 +31,9 @@ func (w *sweep) admit(count int64, limit credit) bool {
 	return false
 }
 
-// judge judges the reads of one position.
-func (h *hosting) judge(j *Judge, s model.ServiceID, r *register, x *change) {
+// checkPosition checks that the ups and downs allowed so far explain the count that lookups saw at position x.
+// Positions that nobody read are skipped.
+func (h *hosting) checkPosition(j *Judge, s model.ServiceID, r *register, x *change) {
 	if x.reads == 0 {
 		return
 	}
@@ -43,13 +44,13 @@ func (h *hosting) judge(j *Judge, s model.ServiceID, r *register, x *change) {
 		} else {
 			about.Router = x.term.Router()
 		}
-		h.relaxed.add(x.step, x.logStep, x.when, about, func() string { return j.flip(s, &r.sweep, x) })
+		h.relaxed.add(x.step, x.logStep, x.when, about, func() string { return j.describeContradiction(s, &r.sweep, x) })
 	}
 	r.sweep.before, r.sweep.any = *x, true
 }
 
-// flip describes two answers that contradict each other.
-func (j *Judge) flip(s model.ServiceID, w *sweep, x *change) string {
+// describeContradiction describes two answers to lookups whose difference no change by the operator explains.
+func (j *Judge) describeContradiction(s model.ServiceID, w *sweep, x *change) string {
 	text := j.service(s) + ": "
 	if w.any {
 		text += fmt.Sprintf("%s answered %d at %s, from index %d; ", j.node(w.before.by), w.before.count,
@@ -74,7 +75,7 @@ func (h *hosting) finish(j *Judge, due sim.Time) {
 		r := &h.services[s]
 		kept := r.sweep
 		for i := range r.window {
-			h.judge(j, model.ServiceID(s), r, &r.window[i])
+			h.checkPosition(j, model.ServiceID(s), r, &r.window[i])
 		}
 		r.sweep = kept
 		if len(r.window) == 0 {

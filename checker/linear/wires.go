@@ -37,7 +37,7 @@ func (w *wires) find(id sim.ConnID) *wire {
 	return &w.list[at]
 }
 
-// peer returns the node at the other end, 0 if it is not known.
+// peer returns the node at the other end of a connection from node, or 0 if the connection is not known.
 func (w *wires) peer(id sim.ConnID, node sim.NodeID) sim.NodeID {
 	x := w.find(id)
 	switch {
@@ -50,6 +50,7 @@ func (w *wires) peer(id sim.ConnID, node sim.NodeID) sim.NodeID {
 	}
 }
 
+// depart queues the sender's applied index for an answer that is sent over a connection.
 func (w *wires) depart(id sim.ConnID, index uint64) {
 	x := w.find(id)
 	if x == nil {
@@ -62,6 +63,7 @@ func (w *wires) depart(id sim.ConnID, index uint64) {
 	x.behind = append(x.behind, index)
 }
 
+// arrive returns the index that depart queued for the next answer on a connection, or false if there is none.
 func (w *wires) arrive(id sim.ConnID) (uint64, bool) {
 	x := w.find(id)
 	if x == nil || x.head == len(x.behind) {
