@@ -25,19 +25,18 @@ func calibrateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "calibrate [FILE]",
 		Short: "Compare the model with recordings of the real code",
-		Long: `Calibrate replays timelines that were recorded from OpenZiti's own router code: the model's router alone,
-against controllers that do what the recording says. For each timeline it prints how the script was understood, and
-whether the two agree, where they first differ, or why that cannot be judged. Exact timelines agree to the millisecond.
-Those that depend on scheduling, map order or jitter agree if their figures are in the range of the model's runs under
-100 seeds.
+		Long: `Calibrate replays timelines that were recorded from OpenZiti's own router code. The model's router runs alone,
+against controllers that do what the recording says. For each timeline it prints how the script was interpreted, and
+whether the two agree, where they first differ, or why they cannot be compared. Exact timelines must agree to the
+millisecond. Timelines that depend on scheduling, map order or jitter agree if their figures lie in the range of the
+model's runs with 100 seeds.
 
 With --story, FILE is a recording of a whole cluster: the event logs of its controllers, or a table of its terminators.
-Calibrate plays the scenario that tells the same story with 20 seeds, and compares how often terminators came and went.
+Calibrate runs the given scenario with 20 seeds, and compares how often terminators were created and deleted.
 
-Without FILE it takes the timelines that come with Gyre. docs/calibration.md says what both kinds of files look like and
-how to make them.
+Without FILE it uses the built-in timelines. docs/calibration.md describes both kinds of files and how to record them.
 
-Exit codes: 0 all that is judged agrees, 1 something differs, 2 bad usage or input, 4 fault in Gyre itself,
+Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad usage or input, 4 internal error,
 130 interrupted.`,
 		Example: `  gyre calibrate
   gyre calibrate --brief
@@ -56,9 +55,9 @@ Exit codes: 0 all that is judged agrees, 1 something differs, 2 bad usage or inp
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&c.JSON, "json", false, "one JSON object per timeline, then one with the sums")
-	f.BoolVar(&c.Brief, "brief", false, "only the sums")
-	f.StringVar(&c.story, "story", "", "the scenario that tells what happened to the cluster of FILE")
+	f.BoolVar(&c.JSON, "json", false, "print one JSON object per timeline, then one with the totals")
+	f.BoolVar(&c.Brief, "brief", false, "print only the totals")
+	f.StringVar(&c.story, "story", "", "the scenario that describes what happened to the cluster of FILE")
 	f.StringVarP(&c.algorithm, "algorithm", "a", "ziti-2.1.0", "what the cluster ran, for --story")
 	f.BoolVarP(&c.Verbose, "verbose", "v", false, "a line for each kind of event of each timeline")
 	return cmd
@@ -87,7 +86,7 @@ func timelines(args []string) (*calibrate.File, error) {
 func (c *calibration) run(w io.Writer, file *calibrate.File) error {
 	results, err := calibrate.ReplayAll(file)
 	if err != nil {
-		return cli.Exit(cli.Fault, fmt.Errorf("%s: fault in Gyre itself: %w", file.Name, err))
+		return cli.Exit(cli.Fault, fmt.Errorf("%s: internal error: %w", file.Name, err))
 	}
 	same, err := c.Timelines(w, file, results)
 	if err == nil && !same {

@@ -15,20 +15,20 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check PATH...",
 		Short: "Find terminators that flap or are missing in a cluster's logs",
-		Long: `Check reads the event log that OpenZiti's controllers write, and says which terminators are created and deleted
-over and over although nobody changes anything, which are missing and which are left over. It wants the files of all
-controllers: name them, or the folders that they are in, or - for standard input. Files may be compressed, may overlap,
-and may have whatever docker, Kubernetes, journald or a log store puts around the events. Times are in UTC.
+		Long: `Check reads the event log of OpenZiti's controllers. It reports terminators that are created and deleted over
+and over although nothing changes, terminators that are missing, and terminators that are left over. Give it the logs of
+all controllers: as files, as directories, or as - for standard input. Files may be compressed, may overlap, and may
+contain whatever docker, Kubernetes, journald or a log store wraps around the events. Times are in UTC.
 
-A log has the names of services only if they were edited meanwhile. --names takes the others from a list that ziti
-prints. If the controllers do not write an event log yet, --print-config shows what their configuration needs. Ordinary
-logs do, too, but never prove that all is well.
+A log has the name of a service only if the service was edited while the log was written. --names reads the other names
+from a list that ziti prints. If the controllers do not write an event log yet, --print-config shows the configuration
+that they need. Ordinary logs also work, but they can never prove that nothing is wrong.
 
-With --follow the command reads the log and then waits for more. It prints a line when a terminator begins to oscillate
-and when it is at rest again. It ends on SIGTERM or Ctrl-C, with exit code 0.
+With --follow, check reads the log and then waits for more. It prints a line when a terminator starts to oscillate and
+when it converges again. It ends on SIGTERM or Ctrl-C, with exit code 0.
 
 Exit codes: 0 nothing is wrong, 1 a terminator oscillates, is missing or is left over, 2 bad usage or nothing could be
-read, 3 the log does not say enough.`,
+read, 3 inconclusive (the log does not say enough).`,
 		Example: `  gyre check /var/lib/ziti-controller/events*.log
   gyre check events-*.log --names <(ziti edge list services 'limit none' -j)
   ssh ctrl1 cat /var/lib/ziti-controller/events.log | gyre check -
@@ -41,7 +41,7 @@ read, 3 the log does not say enough.`,
 				return err
 			}
 			if len(args) == 0 {
-				return cli.Usage("gyre check needs logs: files, folders or - (see gyre check --help)")
+				return cli.Usage("gyre check needs logs: files, directories or - (see gyre check --help)")
 			}
 			if out, ok := w.(output); ok && o.Follow {
 				w = out.file // a full disk does not end the program
@@ -50,16 +50,16 @@ read, 3 the log does not say enough.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.JSON, "json", false, "one JSON object per finding, then one with the sums")
+	f.BoolVar(&o.JSON, "json", false, "print one JSON object per finding, then one with the totals")
 	f.BoolVar(&o.All, "all", false, "all findings, not only the first ten")
 	f.StringVar(&o.Names, "names", "", "a `FILE` with ids and names, as ziti edge list services -j prints them")
-	f.BoolVarP(&o.Follow, "follow", "f", false, "go on when the log ends, and wait for more")
+	f.BoolVarP(&o.Follow, "follow", "f", false, "wait for more lines at the end of the log")
 	f.StringVar(&o.Listen, "listen", "", "with --follow: serve /metrics for Prometheus and /healthz at this `ADDRESS`, "+
 		"as in :9469; without a host, only this machine reaches it")
-	f.StringVar(&o.State, "state", "", "with --follow: a `FILE` to go on from after a restart")
+	f.StringVar(&o.State, "state", "", "with --follow: a `FILE` to resume from after a restart")
 	f.StringVar(&o.Reproduce, "reproduce", "", "a `FILE` for a scenario in which the model does the same, for gyre run")
-	f.StringVar(&o.HTML, "html", "", "a `FILE` for a page with pictures of what was found")
-	f.BoolVar(&o.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, so that others may see it")
+	f.StringVar(&o.HTML, "html", "", "a `FILE` for an HTML report of the findings")
+	f.BoolVar(&o.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, so that the output can be shared")
 	f.BoolVar(&config, "print-config", false, "print what a controller's configuration needs, and read nothing")
 	return cmd
 }
@@ -85,7 +85,7 @@ events:
     handler:
       type: file
       format: json
-      # In the folder that the controller runs in, /var/lib/ziti-controller with the official packages.
+      # In the controller's working directory, /var/lib/ziti-controller with the official packages.
       path: events.log
       maxsizemb: 100
       maxbackups: 20

@@ -18,7 +18,7 @@ type ciFlags struct{ reportfile.Files }
 
 func (c *ciFlags) flags(cmd *cobra.Command) {
 	c.files(cmd, "")
-	cmd.Flags().StringVar(&c.HTML, "html", "", "write a page for people to this file")
+	cmd.Flags().StringVar(&c.HTML, "html", "", "write an HTML report to this file")
 }
 
 // files adds the flags of the files that CI systems read. when says with which other flag they have a meaning.
@@ -26,7 +26,7 @@ func (c *ciFlags) files(cmd *cobra.Command, when string) {
 	f := cmd.Flags()
 	f.StringVar(&c.JUnit, "junit", "", when+"write JUnit XML to this file, for any CI system")
 	f.StringVar(&c.SARIF, "sarif", "", when+"write SARIF 2.1.0 to this file, for code scanning")
-	f.StringVar(&c.Cause, "sarif-at", "", when+"where new alerts point, as `FILE:LINE` (default: the plan that fails). "+
+	f.StringVar(&c.Cause, "sarif-at", "", when+"where new alerts point, as `FILE:LINE` (default: the failing scenario). "+
 		"Pull requests show only alerts on lines that they change")
 	f.StringVar(&c.Summary, "summary", "", when+"write Markdown with Mermaid to this file, for the summary of a job")
 }
@@ -47,6 +47,6 @@ func (c *ciFlags) Finish(report *ci.Report, end error) error {
 
 // allRules returns the SARIF rules of Go tests and of the model.
 func allRules() []ci.Rule {
-	anyOrder := ci.Rule{ID: testreport.AnyOrder, Text: "A test passes in every order of its goroutines."}
+	anyOrder := ci.Rule{ID: testreport.AnyOrder, Text: "A test passes under every schedule of its goroutines."}
 	return append([]ci.Rule{anyOrder}, fuzzreport.Rules()...)
 }

@@ -30,10 +30,10 @@ type codeFlags struct {
 }
 
 func (f *codeFlags) flags(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also play it with real controllers and routers, built from this\n"+
+	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also run it on real controllers and routers, built from this\n"+
 		"`CHECKOUT` of OpenZiti; a second one is for some of them,\nas in rtr1=../old (docs/openziti-code.md)")
-	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `FOLDER` for the files of all hosts, and for the\n"+
-		"scenario of real programs, which gyre trace plays")
+	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the\n"+
+		"scenario of real programs, which gyre trace accepts")
 	f.ci.files(cmd, "with --code: ")
 }
 
@@ -84,7 +84,7 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	rows = append(rows, codereport.Judged("code, "+ziti.Version, real.World)...)
 	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
 	codereport.Notes(out, realcode.Differences(both.Model, real.World), real)
-	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
+	fmt.Fprintf(out, "\n%s of simulated time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
 		both.Seed, real.Digest)
 	var end error
 	if real.Violation != nil || real.Judge.Status() == verdict.Violated || both.Fails().Kind != "" {
@@ -135,14 +135,14 @@ func (f *runFlags) playCode(cmd *cobra.Command, p *plan.Plan, o play.Options, zi
 	if err != nil || where == "" {
 		return both, err
 	}
-	return nil, cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of the code part here:\n%s", where))
+	return nil, cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
 }
 
 // onTheWay is an observer that shows how far a run of real programs is.
 type onTheWay struct{ live *cli.Live }
 
 func (o *onTheWay) Input(s sim.Stamp, _ *sim.Input[program.Message]) {
-	o.live.Show(func() string { return "playing the code: " + s.At.String() })
+	o.live.Show(func() string { return "running the real code: " + s.At.String() })
 }
 func (o *onTheWay) Effect(sim.Stamp, *sim.Effect[program.Message]) {}
 func (o *onTheWay) Event(sim.Time, sim.Outside)                    {}

@@ -18,7 +18,7 @@ import (
 const shrinkCode = 10 * time.Minute
 
 func (f *fuzzFlags) codeFlag(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.code, "code", nil, "look for plans in which the real code of this `CHECKOUT` fails\n"+
+	cmd.Flags().StringArrayVar(&f.code, "code", nil, "search for scenarios in which the real code of this `CHECKOUT` fails\n"+
 		"and the model does not, or which leave other terminators in the end")
 }
 
@@ -29,7 +29,7 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the stories in hand are finished", "what was found is saved")
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "what was found is saved")
 	defer stop()
 	out, l, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
 	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", s.Ziti.Version, s.First, lasting(s),
@@ -37,8 +37,8 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	var last realcode.Tally
 	fresh := 0
 	sum := func(t realcode.Tally) string {
-		return fmt.Sprintf("%s  %d new, %d known  %s virtual in %s  %s for shrinking", cli.Plural(t.Stories, "plan"), fresh,
-			t.Again, t.Virtual/sim.Second*sim.Second, cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "play"))
+		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking", cli.Plural(t.Stories, "scenario"), fresh,
+			t.Again, t.Virtual/sim.Second*sim.Second, cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "run"))
 	}
 	s.Played = func(t realcode.Tally) {
 		last = t
@@ -78,7 +78,7 @@ func (f *fuzzFlags) saveCode(out io.Writer, found *realcode.Finding) error {
 		return err
 	}
 	size := fmt.Sprintf("shrunk from %s to %d in %s", cli.Plural(found.From, "directive"), len(found.Story.Steps),
-		cli.Plural(found.Plays, "play"))
+		cli.Plural(found.Plays, "run"))
 	_, err = fmt.Fprintf(out, "new  %s     %s\n     gyre run %s --code %s\n",
 		cli.Hang(found.Fails.Text, cli.Width(cli.PageWidth), 5), size, cli.Quote(path), cli.Quote(f.code[0]))
 	return err

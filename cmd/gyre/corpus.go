@@ -14,7 +14,7 @@ import (
 func corpusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "corpus",
-		Short: "Keep the corpus small and meaningful: stats, minimise, merge",
+		Short: "Maintain the corpus of saved failures: stats, minimise, merge",
 		Example: `  gyre corpus stats
   gyre corpus minimise --dry-run
   gyre corpus merge shard-1 shard-2`,
@@ -60,7 +60,7 @@ func statsCommand() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use:   "stats [PATH...]",
-		Short: "Count the corpus files of each bucket: algorithm, property, rung and causal class",
+		Short: "Count the corpus files in each bucket: algorithm, property, evidence and causal class",
 		Example: `  gyre corpus stats
   gyre corpus stats shard-1 shard-2 --json`,
 		Args: cobra.ArbitraryArgs,
@@ -75,7 +75,7 @@ func statsCommand() *cobra.Command {
 			return unreadableExit(bad)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "one JSON object per bucket and line, schema "+corpus.StatsSchema)
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per bucket and line, schema "+corpus.StatsSchema)
 	return cmd
 }
 
@@ -83,9 +83,9 @@ func minimiseCommand() *cobra.Command {
 	dry := false
 	cmd := &cobra.Command{
 		Use:   "minimise [PATH...]",
-		Short: "Drop corpus files that add nothing: a smaller one of the same bucket is there",
-		Long: `Minimise keeps the smallest file of each bucket and deletes the others. The one that stays is played first: if
-it does not violate its property any more it stays all the same, for people to look at, and so does the next.`,
+		Short: "Delete corpus files whose bucket has a smaller file",
+		Long: `Minimise keeps the smallest file of each bucket and deletes the others. It first replays the file that it keeps.
+If that file no longer violates its property, it stays for you to inspect, and the next smallest file stays as well.`,
 		Example: `  gyre corpus minimise --dry-run
   gyre corpus minimise corpus`,
 		Args: cobra.ArbitraryArgs,
@@ -100,7 +100,7 @@ it does not violate its property any more it stays all the same, for people to l
 			return unreadableExit(bad)
 		},
 	}
-	cmd.Flags().BoolVarP(&dry, "dry-run", "n", false, "only say what would be deleted")
+	cmd.Flags().BoolVarP(&dry, "dry-run", "n", false, "only print what would be deleted")
 	return cmd
 }
 
@@ -108,15 +108,16 @@ func mergeCommand() *cobra.Command {
 	into := ""
 	cmd := &cobra.Command{
 		Use:   "merge PATH...",
-		Short: "Copy the files of other corpora into one; nothing is overwritten",
-		Long: `Merge copies corpus files into --into, by default ` + corpus.Dir + `/. A finding that is there already is
-passed by; to a name that is taken a hash of the finding is added. To drop what adds nothing, minimise afterwards.`,
+		Short: "Copy the files of other corpora into one, without overwriting any",
+		Long: `Merge copies corpus files to the directory --into, by default ` + corpus.Dir + `/. It skips findings that are
+already there. If a file name is taken, it adds a hash of the finding. Run minimise afterwards to drop redundant
+files.`,
 		Example: `  gyre corpus merge shard-1 shard-2
   gyre corpus merge --into nightly artifacts/*/corpus`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return cli.Usage("gyre corpus merge needs folders or files to merge (see gyre corpus merge --help)")
+				return cli.Usage("gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)")
 			}
 			files, bad, err := readCorpus(args, cmd.ErrOrStderr())
 			if err != nil {
@@ -128,6 +129,6 @@ passed by; to a name that is taken a hash of the finding is added. To drop what 
 			return unreadableExit(bad)
 		},
 	}
-	cmd.Flags().StringVar(&into, "into", corpus.Dir, "folder to merge into; it is made if need be")
+	cmd.Flags().StringVar(&into, "into", corpus.Dir, "directory to merge into; it is created if necessary")
 	return cmd
 }

@@ -183,12 +183,12 @@ func TestReplay(t *testing.T) {
 		{"rung", change(t, dir, "rung.trace", "closure", "lasso"), []string{"rung was lasso, is closure"}, exitViolated},
 		{"lost", change(t, dir, "lost.trace", lostSpin...), []string{"holds now",
 			"no-spin was violated (closure learned>dropped>deleted), now: ",
-			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the plan was edited"}, exitViolated},
+			"the run has changed since the file was saved: the model of ziti-1.0.0 was corrected, or the scenario was edited"}, exitViolated},
 		{"lost in the same run", change(t, dir, "blind.trace", "violates   no-spin", "violates   no-stuck"), []string{"holds now",
 			"the run is the same as when the file was saved, so Gyre has lost a known failure"}, exitViolated},
 		{"stale", change(t, dir, "stale.trace", "settle", "31s      teleport rtr1\nsettle"), []string{"stale",
 			"stale.trace:21: teleport: unknown directive", "1 of 2 directives still apply, those before it",
-			"they violate no-spin all the same (closure): rtr1 web.0"}, exitViolated},
+			"they violate no-spin anyway (closure): rtr1 web.0"}, exitViolated},
 		{"newer", change(t, dir, "newer.trace", "corpus 1", "corpus 2"), []string{"not readable",
 			"newer.trace:1: it has format 2, which is newer than this gyre, which reads up to 1: use a newer gyre"}, exitBadUsage},
 		{"half", change(t, dir, "half.trace", "-- end --\n", ""), []string{"not readable", "it is cut short"}, exitBadUsage},
@@ -260,17 +260,17 @@ func TestCorpusBadInput(t *testing.T) {
 			`--json, --junit, --known, --sarif, --sarif-at, --summary, --update, --verbose)`},
 		{"corpus stat", `unknown command "stat" for gyre corpus (did you mean stats? have: merge, minimise, stats)`},
 		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a folder with some)"},
-		{"corpus merge", "gyre corpus merge needs folders or files to merge (see gyre corpus merge --help)"},
+		{"corpus merge", "gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)"},
 		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot make the folder: not a directory"},
 		{"shrink", "gyre shrink needs one file: a scenario or a corpus file"},
 		{"shrink " + half, half + ":62: it is cut short: the last line must be -- end -- (delete it, or restore it from where " +
 			"it came)"},
-		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink for"},
-		{"shrink policy-by-policy -p no-orphan", "policy-by-policy does not violate no-orphan in any release: there is nothing to shrink for"},
-		{"shrink spin-high-latency -o " + filepath.Join(dir, "none", "x.txt"), "cannot save in " + filepath.Join(dir, "none", "x.txt") +
+		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink"},
+		{"shrink policy-by-policy -p no-orphan", "policy-by-policy does not violate no-orphan in any release: there is nothing to shrink"},
+		{"shrink spin-high-latency -o " + filepath.Join(dir, "none", "x.txt"), "cannot save to " + filepath.Join(dir, "none", "x.txt") +
 			": there is no folder " + filepath.Join(dir, "none")},
-		{"shrink spin-high-latency -o " + empty, "cannot save in " + empty + ": it is a folder (name a file in it)"},
-		{"shrink spin-high-latency -o " + taken, taken + " exists and is not a plan to continue from " +
+		{"shrink spin-high-latency -o " + empty, "cannot save to " + empty + ": it is a directory (name a file in it)"},
+		{"shrink spin-high-latency -o " + taken, taken + " exists and is not a scenario to resume from " +
 			"(remove it, or save elsewhere with -o)"},
 		{"shrink " + fine + " -o /dev/full", "cannot write /dev/full: no space left on device (make room, or name another place)"},
 	} {
@@ -298,11 +298,11 @@ func TestShrinkCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	stdout, stderr, code := gyreRun(t, "shrink", file, "--budget", "12")
-	if code != exitOK || stderr != "" || !strings.Contains(stdout, "the budget is used up: the same command goes on") {
+	if code != exitOK || stderr != "" || !strings.Contains(stdout, "the budget is used up: the same command resumes") {
 		t.Fatalf("exit code %d: %s\n%s", code, stderr, stdout)
 	}
 	stdout, _, code = gyreRun(t, "shrink", file)
-	if code != exitOK || !strings.Contains(stdout, "going on from ") || !strings.Contains(stdout, "nothing is left to try") {
+	if code != exitOK || !strings.Contains(stdout, "resuming from ") || !strings.Contains(stdout, "nothing is left to try") {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
 	small, err := load(filepath.Join(dir, "mine.shrunk.txt"))

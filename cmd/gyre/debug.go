@@ -21,9 +21,9 @@ func debugCommand() *cobra.Command {
 	var f overrides
 	cmd := &cobra.Command{
 		Use:   "debug SCENARIO",
-		Short: "Step through a run on the terminal, forwards and back",
-		Long: `Debug plays a scenario, or a corpus file, and shows it event by event: a lane for each host, messages as
-arrows, and what a host believes at the cursor. Real programs believe what they have printed as "state TEXT".
+		Short: "Step forwards and backwards through a run in the terminal",
+		Long: `Debug runs a scenario or a corpus file and shows the run event by event: a lane for each host, messages as
+arrows, and the state of a host at the cursor. The state of a real program is the last "state TEXT" that it printed.
 
 Keys: ` + debugger.Help + `.`,
 		Example: `  gyre debug leader-spin
@@ -46,7 +46,7 @@ Keys: ` + debugger.Help + `.`,
 		},
 	}
 	f.flags(cmd, "")
-	cmd.Flags().Lookup("algorithm").Usage = "release to play (default: the oldest, or that of the corpus file)"
+	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
 }
 

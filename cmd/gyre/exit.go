@@ -18,6 +18,17 @@ const (
 	exitClosedPipe       = 141 // 128 + SIGPIPE
 )
 
+// exitText is the table of exit codes in the help.
+const exitText = `Exit codes:
+  0    every property holds, or everything is as expected
+  1    a property is violated, a test fails, or something is not as expected
+  2    bad usage or input
+  3    inconclusive: for example, a limit was reached before a verdict
+  4    internal error in Gyre
+  5    nondeterminism: two runs with the same seed differ
+  130  interrupted
+  141  the reader of the output closed the pipe`
+
 // exitCode maps the outcome of a command to the exit code of the process. No other code chooses an exit code. An
 // outcome that is missing here is a bug in Gyre, and so counts as an internal error.
 func exitCode(outcome cli.Outcome) int {

@@ -51,23 +51,24 @@ func fuzzCommand() *cobra.Command {
 	var f fuzzFlags
 	cmd := &cobra.Command{
 		Use:   "fuzz [SCENARIO OF REAL PROGRAMS]",
-		Short: "Search for the faults that make something fail, and shrink them",
-		Long: `Fuzz draws faults for a scenario of real programs (see gyre build --help), and stops at the first plan that
-fails. It shrinks that plan and writes it beside the scenario. The flags for that are --for, --seeds, --seed, --workers,
---junit, --sarif and --summary.
+		Short: "Inject faults until something fails, and shrink the failure",
+		Long: `Fuzz injects generated faults into a scenario of real programs (see gyre build --help) and stops at the first
+failure. It shrinks the failing scenario to a minimal case and saves it beside the original. In this mode the flags are
+--for, --seeds, --seed, --workers, --junit, --sarif and --summary.
 
-Without a scenario it plays the model of OpenZiti: it draws plans from seeds, and shrinks and saves those that violate a
-property. Such a failure is a finding. If the corpus already has one of the same kind (same algorithm, property, rung
-and kind of cause), it is counted and not saved. What a campaign finds depends on its seeds and flags only, not on the
-number of workers. One run in twenty is played twice and compared. A finding is played in full before it is stored.
+Without a scenario, fuzz runs a campaign on the model of OpenZiti. It generates scenarios from seeds, and shrinks and
+saves those that violate a property. Such a failure is a finding. A finding that the corpus already has (same algorithm,
+property, evidence and causal class) is counted but not saved. The findings depend only on the seeds and flags, not on
+the number of workers. One run in twenty is executed twice to check determinism, and each finding is run in full before
+it is saved.
 
-New findings are saved at once to the folder --corpus. Findings that are in a folder of --known do not count as new;
-nothing is written there. With --known only the newest release and the reference are played, unless -a names others.
-Ctrl-C ends a campaign after the plans that are being played, a second Ctrl-C at once. --resume continues the campaign
-of the folder --corpus with the flags it had.
+New findings are saved immediately to the directory --corpus. Findings that are in a --known directory do not count as
+new, and nothing is written there. With --known, only the newest release and the reference run, unless -a names others.
+Ctrl-C ends a campaign once the current runs finish, and a second Ctrl-C ends it immediately. --resume continues the
+campaign in --corpus with its original flags.
 
-Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 unknown, since real programs asked for what is not
-simulated, 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`,
+Exit codes: 0 nothing new, 1 new findings, 2 bad usage or input, 3 inconclusive (a program used something that is not
+simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
 		Example: `  gyre fuzz SCENARIO --for 10m
   gyre fuzz --algorithm all --for 10m
   gyre fuzz --seeds 1..1000 --algorithm ziti-2.1.0 --strategy coverage
@@ -90,28 +91,28 @@ simulated, 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.DurationVar(&f.wall, "for", 0, "end after this time, as in 10m (default 1m, "+
+	flags.DurationVar(&f.wall, "for", 0, "stop after this time, as in 10m (default 1m, "+
 		"unless --seeds is given or a scenario is swept)")
-	flags.StringVar(&f.seeds, "seeds", "", "seeds to play, A..B, both included")
+	flags.StringVar(&f.seeds, "seeds", "", "seeds to run, A..B inclusive")
 	flags.StringVar(&f.seed, "seed", "", "first seed: decimal, 0x hex or a commit hash (default 1)")
-	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "plans played at a time")
+	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "number of parallel runs")
 	f.variant.flags(cmd, "all")
-	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every plan, as in latency=40ms")
+	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every scenario, as in latency=40ms")
 	complete(cmd, "set", completeSettings)
 	flags.StringVar(&f.holds, "holds", "",
-		"algorithm to compare with: what it violates in the same plan, too, does not count")
+		"algorithm to compare with: ignore violations that it shares in the same scenario")
 	complete(cmd, "holds", completeAlgorithms)
-	flags.StringVar(&f.scenario, "scenario", "", "play variations of this scenario instead of generated plans")
-	flags.StringVar(&f.strategy, "strategy", campaign.Strategies()[0][0], "how plans are drawn: "+strategyNames())
-	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "folder of known findings, to which new ones are saved")
-	flags.BoolVar(&f.first, "stop-at-first", false, "end at the first new finding")
-	flags.StringVar(&f.shard, "shard", "", "play the i-th of n parts of the seeds: i/n, i from 1")
-	flags.BoolVar(&f.resume, "resume", false, "go on with the campaign begun in the corpus folder, with its flags")
+	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
+	flags.StringVar(&f.strategy, "strategy", campaign.Strategies()[0][0], "how scenarios are generated: "+strategyNames())
+	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved")
+	flags.BoolVar(&f.first, "stop-at-first", false, "stop at the first new finding")
+	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
+	flags.BoolVar(&f.resume, "resume", false, "continue the campaign in --corpus with its original flags")
 	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+fuzzreport.Schema)
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also say what was drawn")
-	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings as they are")
-	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never drawn, as in delete,deny")
-	flags.BoolVar(&f.calm, "fault-free", false, "draw no faults, only changes by the operator")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also print statistics of the generated scenarios")
+	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
+	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
+	flags.BoolVar(&f.calm, "fault-free", false, "inject no faults, only changes by the operator")
 	flags.StringSliceVar(&f.known, "known", nil, "more corpora of known findings, which are only read")
 	f.codeFlag(cmd)
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
@@ -142,7 +143,7 @@ func strategyNames() string {
 // it to the corpus. A scenario of the model is refused as an argument, because --scenario is the way to vary one.
 func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if s.plan != nil {
-		return cli.Usage("%s is no scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
+		return cli.Usage("%s is not a scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
 	}
 	if err := ownPrograms(cmd); err != nil {
 		return err
@@ -164,7 +165,7 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the plans in hand are finished", fuzzreport.Saved(c.Corpus))
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(c.Corpus))
 	defer stop()
 	start := time.Now()
 	p := &fuzzreport.Printer{
@@ -189,7 +190,7 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if errors.As(err, new(sim.Fault)) {
 		end = cli.Exit(cli.Fault, err)
 	} else if err != nil { // findings until then are still printed
-		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: go on with %s", err,
+		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
 			fuzzreport.Resume(f.corpus)))
 	}
 	if !f.json {

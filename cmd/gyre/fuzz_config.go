@@ -56,11 +56,11 @@ func (f *fuzzFlags) config(cmd *cobra.Command) (campaign.Config, error) {
 	case f.workers < 1 || f.workers > workersMax:
 		return c, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.wall < 0 || cmd.Flags().Changed("for") && f.wall == 0:
-		return c, cli.Usage("--for %s: write a time longer than nothing, as in 10m", f.wall)
+		return c, cli.Usage("--for %s: write a positive duration, as in 10m", f.wall)
 	case f.calm && f.scenario != "":
-		return c, cli.Usage("--fault-free is about generated plans: leave out --scenario")
+		return c, cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
 	case f.corpus == "":
-		return c, cli.Usage("--corpus is empty: name a folder")
+		return c, cli.Usage("--corpus is empty: name a directory")
 	case f.seeds != "" && f.seed != "":
 		return c, cli.Usage("--seed and --seeds: give one of them")
 	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.wall == 0: // each disturbance once
@@ -130,7 +130,7 @@ func (f *fuzzFlags) contrast(c *campaign.Config) (err error) {
 		return err
 	}
 	if slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Name == c.Holds.Name }) {
-		return cli.Usage("--holds %s: the algorithm cannot be compared with itself (play others, with --algorithm)", f.holds)
+		return cli.Usage("--holds %s: the algorithm cannot be compared with itself (choose others with --algorithm)", f.holds)
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func seedRange(text string) (first sim.Seed, count uint64, err error) {
 		return 0, 0, cli.Usage("--seeds %q: %w", text, err)
 	}
 	if last < first {
-		return 0, 0, cli.Usage("--seeds %q: the last lies before the first (write %s..%s)", text, b, a)
+		return 0, 0, cli.Usage("--seeds %q: the last seed is less than the first (write %s..%s)", text, b, a)
 	}
 	return first, max(1, uint64(last-first)+1), nil
 }

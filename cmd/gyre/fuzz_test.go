@@ -33,12 +33,12 @@ func TestFuzzBadInput(t *testing.T) {
 	}
 	for _, c := range []struct{ args, want string }{
 		{"--seeds 1", `--seeds "1": write the first and the last, as in 1..1000`},
-		{"--seeds 9..1", `--seeds "9..1": the last lies before the first (write 1..9)`},
+		{"--seeds 9..1", `--seeds "9..1": the last seed is less than the first (write 1..9)`},
 		{"--seeds 1..x", `--seeds "1..x": bad seed "x"`},
 		{"--seed -1", `--seed: bad seed "-1"`},
 		{"--seed 1 --seeds 1..2", "--seed and --seeds: give one of them"},
-		{"--for -1s", "--for -1s: write a time longer than nothing, as in 10m"},
-		{"--for 0s", "--for 0s: write a time longer than nothing, as in 10m"},
+		{"--for -1s", "--for -1s: write a positive duration, as in 10m"},
+		{"--for 0s", "--for 0s: write a positive duration, as in 10m"},
 		{"--workers 0", "--workers 0: write a number from 1 to 1024"},
 		{"--workers 2000", "--workers 2000: write a number from 1 to 1024"},
 		{"--shard 3", `--shard "3": write i/n with i from 1 to n, as in 2/8`},
@@ -47,18 +47,18 @@ func TestFuzzBadInput(t *testing.T) {
 		{"--strategy unifrom", `unknown --strategy "unifrom" (did you mean uniform? have: portfolio, uniform, coverage, priority, stories, sweep)`},
 		{"--algorithm zitti", `unknown algorithm "zitti"`},
 		{"--holds zitti-1.1.8", `--holds: unknown algorithm "zitti-1.1.8" (did you mean ziti-1.1.8?`},
-		{"--holds ziti-1.1.8", "--holds ziti-1.1.8: the algorithm cannot be compared with itself (play others, with --algorithm)"},
+		{"--holds ziti-1.1.8", "--holds ziti-1.1.8: the algorithm cannot be compared with itself (choose others with --algorithm)"},
 		{"--scenario nothing", `unknown scenario "nothing"`},
 		{"--leave-out craash", `--leave-out: unknown directive "craash" (did you mean crash?`},
-		{"--fault-free --scenario leader-crash", "--fault-free is about generated plans: leave out --scenario"},
-		{"--corpus= --seeds 1..2", "--corpus is empty: name a folder"},
+		{"--fault-free --scenario leader-crash", "--fault-free applies only to generated scenarios: omit --scenario"},
+		{"--corpus= --seeds 1..2", "--corpus is empty: name a directory"},
 		{"--seeds 1..2 --corpus " + file, "is not a folder (name one)"},
 		{"--seeds 1..2 --corpus " + dir + "/a/b", "/a/b: there is no folder " + dir + "/a to make it in (make that first, or name another place)"},
 		{"--seeds 1..2 --corpus " + half, "a.trace"},
 		{"--seeds 1..2 --resume --corpus " + blank, "there is no campaign to go on with (leave out --resume)"},
 		{"--resume --corpus " + dir + "/no", "there is no campaign to go on with"},
 		{"more", `unknown scenario "more"`},
-		{"leader-spin", "leader-spin is no scenario of real programs"},
+		{"leader-spin", "leader-spin is not a scenario of real programs"},
 	} {
 		stdout, stderr, code := gyreRun(t, append([]string{"fuzz"}, strings.Fields(c.args)...)...)
 		lines := strings.Split(strings.TrimSpace(stderr), "\n")
@@ -205,7 +205,7 @@ func TestFuzzInterruptTwice(t *testing.T) {
 			break
 		}
 	}
-	if said != "\ngyre: interrupted: the plans in hand are finished (again to stop at once)\n"+
+	if said != "\ngyre: interrupted: finishing the current runs (again to stop at once)\n"+
 		"gyre: stopped: what was found is saved, gyre fuzz --resume --corpus "+dir+" goes on\n" {
 		t.Error(said)
 	}

@@ -96,7 +96,7 @@ func TestBadInput(t *testing.T) {
 		{"swapped", "tset", `unknown command "tset" for gyre (did you mean test? have: build, calibrate, check, completion, corpus, debug, fuzz, ` +
 			`help, list, matrix, replay, report, run, shrink, sweep, test, trace, verify, version)`},
 		{"version", "run -a 1.9.9", "--algorithm: there is no OpenZiti 1.9.9 (the nearest are 1.8.0-pre5 and 2.0.0-pre1)"},
-		{"another text", "run " + notes, "scenario " + notes + ": most likely no scenario: line after line begins with no directive " +
+		{"another text", "run " + notes, "scenario " + notes + ": probably not a scenario: most lines begin with no directive " +
 			"(have: gyre list faults)"},
 		{"saved failure", "run ../../corpus/" + spinFile + " --update", "--update: ../../corpus/" + spinFile + " is a saved failure " +
 			"(gyre replay --update accepts what has changed)"},
@@ -146,7 +146,7 @@ func TestBadInput(t *testing.T) {
 		{"trace time", "trace " + mute + " --from 5", `--from: bad duration "5": it lacks a unit (h, m, s, ms, us)`},
 		{"trace window", "trace " + mute + " --from 5s --to 1s", `--to 1s is before --from 5s`},
 		{"trace windows", "trace " + mute + " --at 5s --to 9s", `--at cannot be combined with --from and --to ` +
-			`(leave them out, or use --near)`},
+			`(omit them, or use --near)`},
 		{"help", "help me", `unknown help topic "me" (see gyre --help)`},
 		{"completion", "completion tcsh", `unknown command "tcsh" for gyre completion (have: bash, fish, powershell, zsh)`},
 		{"trace grep", "trace " + mute + " --grep (", "--grep: error parsing regexp: missing closing ): `(`"},

@@ -29,7 +29,7 @@ func listCommand() *cobra.Command {
 				return lists.Print(cmd.OutOrStdout(), l.Items(), asJSON)
 			},
 		}
-		c.Flags().BoolVar(&asJSON, "json", false, "one JSON object per line")
+		c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per line")
 		list.AddCommand(c)
 	}
 	return list

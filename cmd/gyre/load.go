@@ -44,7 +44,7 @@ func load(name string) (*plan.Plan, error) {
 
 func parse(file scenarios.File) (*plan.Plan, error) {
 	if strings.HasPrefix(file.Text, "gyre.schedule/") {
-		return nil, cli.Usage("%s is a kept order of a test: gyre test -v in its package shows it step by step", file.Name)
+		return nil, cli.Usage("%s is a saved schedule of a test: gyre test -v in its package shows it step by step", file.Name)
 	}
 	if corpusfile.Is(file.Text) {
 		e, err := corpusfile.Parse(file.Name, file.Text)
@@ -56,7 +56,7 @@ func parse(file scenarios.File) (*plan.Plan, error) {
 	plan, err := plan.Parse(file.Name, file.Text)
 	if err != nil {
 		if isProse(file.Text) { // The parser would list all directives for each of its lines.
-			return nil, cli.Usage("scenario %s: most likely no scenario: line after line begins with no directive "+
+			return nil, cli.Usage("scenario %s: probably not a scenario: most lines begin with no directive "+
 				"(have: gyre list faults)", file.Name)
 		}
 		return nil, cli.Exit(cli.BadUsage, err)

@@ -1,5 +1,5 @@
-// Gyre finds the bugs of distributed Go systems and control loops, and repeats each of them from a seed. It plays a
-// model of OpenZiti, real Go programs and tests in virtual time. The command gyre help lists its commands.
+// Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs and a model of OpenZiti in
+// simulated time, injects faults, and reproduces each failure from its seed. Run gyre help for the list of commands.
 package main
 
 import (
@@ -19,9 +19,6 @@ import (
 
 	"gyre/internal/cli"
 )
-
-const exitText = `Exit codes: 0 holds (or as expected), 1 violated (or not as expected), 2 bad usage or input,
-3 unknown (a limit was reached), 4 fault in Gyre itself, 5 nondeterminism, 130 interrupted.`
 
 func main() {
 	if os.Getenv("GOGC") == "" {
@@ -79,7 +76,7 @@ func closedPipe(err error) bool {
 func groups(root *cobra.Command) {
 	for _, g := range [][2]string{
 		{"Your Go code:", "test build"}, {"Scenarios, of your programs or of OpenZiti:", "run fuzz shrink"},
-		{"Look at a run:", "trace debug report"}, {"OpenZiti:", "check calibrate matrix sweep replay corpus verify"},
+		{"Inspect a run:", "trace debug report"}, {"OpenZiti:", "check calibrate matrix sweep replay corpus verify"},
 	} {
 		root.AddGroup(&cobra.Group{ID: g[0], Title: g[0]})
 		for name := range strings.FieldsSeq(g[1]) {
@@ -93,15 +90,16 @@ func groups(root *cobra.Command) {
 func rootCommand(stdout io.Writer) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "gyre",
-		Short: "Finds the bugs of distributed Go systems, and repeats each of them from a seed",
-		Long: `Gyre finds the bugs of distributed Go systems and control loops, and repeats each of them from a seed. It plays
-Go tests, Go programs and a model of OpenZiti in simulated time, under faults that it draws or that you write down.
+		Short: "Deterministic simulation testing for Go",
+		Long: `Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs and a model of OpenZiti
+in simulated time, controls the schedule of goroutines, and injects faults that it generates or that you write down.
+Every failure can be reproduced from its seed.
 
 ` + exitText,
-		Example: `  gyre test ./...      the order of goroutines in which a test fails
-  gyre fuzz SCENARIO   the faults under which a service fails (see gyre build)
-  gyre run             a bug of OpenZiti, in every version
-  gyre check LOGS      terminators that flap in a real cluster`,
+		Example: `  gyre test ./...      find a goroutine schedule that fails a test
+  gyre fuzz SCENARIO   find faults that break a service (see gyre build)
+  gyre run             run a known OpenZiti bug in every version
+  gyre check LOGS      find terminators that flap in a real cluster`,
 		Version:       cli.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -177,7 +175,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	switch {
 	case errors.As(err, &invalid):
 		form := map[string]string{
-			"int": "a whole number", "uint64": "a whole number from 0", "duration": "a time, as in 10m", "bool": "true or false",
+			"int": "a whole number", "uint64": "a whole number from 0", "duration": "a duration, as in 10m", "bool": "true or false",
 		}[invalid.GetFlag().Value.Type()]
 		return cli.Usage("--%s %s: write %s (see %s --help)", invalid.GetFlag().Name, invalid.GetValue(),
 			cmp.Or(form, "another value"), cmd.CommandPath())

@@ -30,16 +30,15 @@ func matrixCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "matrix [SCENARIO...]",
 		Short: "Compare releases over all built-in scenarios and several seeds",
-		Long: `Matrix plays scenarios, by default all that are built in, in every release and with several seeds. A row is
-about one property in one scenario, and a cell says with how many of the seeds the release violates it. Only the
-property that a release violates most often has a row. --long names all properties that are violated, and how surely
-each violation is proven.
+		Long: `Matrix runs scenarios, by default all built-in ones, in every release and with several seeds. Each row is one
+property in one scenario, and each cell says with how many seeds the release violates it. Only the property that a
+release violates most often gets a row. --long lists all violated properties, with the evidence for each violation.
 
-With --bugs it plays each bug of the catalogue in the scenario that shows it, and prints the properties that are
-violated with the number of the event at which they are; without the bug the first one holds in the same scenario. A
-bug that violates nothing is measured: by how long it takes until all is as desired, or by creates and deletes.
+With --bugs it runs each bug of the catalogue in the scenario that triggers it, and prints the violated properties with
+the number of the event that violates them. Without the bug, the first of these properties holds in the same scenario. A
+bug that violates nothing is measured instead: by the time to converge, or by the number of creates and deletes.
 
-Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 fault in Gyre itself; 130 interrupted.`,
+Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre matrix
   gyre matrix leader-spin late-policy --seeds 100
   gyre matrix --long
@@ -62,7 +61,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 fault in Gy
 			m.Out, m.Live = cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false)
 			switch {
 			case bugs && len(args) > 0:
-				return cli.Usage("--bugs plays the scenarios that show the bugs: leave out %s", args[0])
+				return cli.Usage("--bugs runs the scenarios that trigger the bugs: omit %s", args[0])
 			case bugs:
 				return matrix.Bugs(m.Out, m.Color)
 			case m.Seeds < 1 || m.Seeds > samplesMax:
@@ -75,9 +74,9 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 fault in Gy
 			return m.Print(plans)
 		},
 	}
-	cmd.Flags().IntVar(&m.Seeds, "seeds", matrixSeeds, "seeds to play, from 1 on")
-	cmd.Flags().StringVarP(&named, "algorithm", "a", "all", "algorithms to play: NAME[,NAME] or all")
-	cmd.Flags().StringArrayVar(&m.Set, "set", nil, "change a setting, as in mends=all; may be given again")
+	cmd.Flags().IntVar(&m.Seeds, "seeds", matrixSeeds, "number of seeds to run, starting at 1")
+	cmd.Flags().StringVarP(&named, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
+	cmd.Flags().StringArrayVar(&m.Set, "set", nil, "change a setting, as in mends=all; may be repeated")
 	cmd.Flags().BoolVar(&m.Long, "long", false, "name every violated property, a line per release")
 	cmd.Flags().StringVar(&color, "color", "auto", "auto, always or never")
 	cmd.Flags().BoolVar(&bugs, "bugs", false, "bugs by properties instead of scenarios by releases")
@@ -108,13 +107,12 @@ func costCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "cost",
 		Short: "Compare what hosting costs in ziti-2.1.0 and in the reference, in every built-in scenario",
-		Long: `Cost plays every built-in scenario in ziti-2.1.0 and in the reference and counts, for each: the create and
-remove requests that routers sent; the checks, which are validation requests of controllers or audits of routers; how
-many terminators all these and their answers name, which is what their size grows with; the entries that creates and
-deletes of terminators made in the log, the operator's left out and a batch counted once; and the rows that came or
-went.
+		Long: `Cost runs every built-in scenario in ziti-2.1.0 and in the reference. For each it counts: the create and remove
+requests that routers sent; the checks, which are validation requests of controllers or audits of routers; the
+terminators that these messages and their replies name, which determines their size; the log entries for creates and
+deletes of terminators, without the operator's and with a batch counted once; and the rows that were added or removed.
 
-Exit codes: 0 the table was made, whatever it shows; 4 fault in Gyre itself; 130 interrupted.`,
+Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 interrupted.`,
 		Example: "  gyre matrix cost",
 		Args:    atMost(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -127,20 +125,20 @@ func curesCommand() *cobra.Command {
 	var seeds int
 	cmd := &cobra.Command{
 		Use:   "cures",
-		Short: "Play the reference without each combination of its cures, under each combination of conditions",
-		Long: `Cures plays the 16 corners of the reference: each of its four cures on or off, under the eight combinations of
-the conditions under which the spin was reported. A cell is the same samples for every corner: plans drawn from seeds 1
-to the number given. It says in how many of them the corner spins (no-spin is violated), and after a plus in how many
-more it violates something else.
+		Short: "Run the reference with each combination of its cures, under each combination of conditions",
+		Long: `Cures runs 16 variants of the reference, with each of its four cures on or off, under the eight combinations of
+the conditions in which the spin was reported. Every variant gets the same samples: scenarios generated from the seeds 1
+to --seeds. A cell says in how many samples the variant spins (no-spin is violated) and, after a plus sign, in how many
+more it violates another property.
 
   c  several controllers: 5, not 1, and one applies the log 0.5 to 3 s late
   f  frequent changes: one service goes and comes every 0.2 to 2 s for a minute
   l  high latency: 400 to 500 ms one way, instead of 10 to 12 ms
 
-In every sample the router loses a controller for a moment, another router restarts, and the operator deletes a row.
+In every sample the router briefly loses a controller, another router restarts, and the operator deletes a row.
 
-Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 3 a limit was reached; 4 fault in Gyre itself;
-130 interrupted.`,
+Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 3 inconclusive (a limit was reached); 4 internal
+error; 130 interrupted.`,
 		Example: "  gyre matrix cures --seeds 20",
 		Args:    atMost(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -159,14 +157,14 @@ func measureCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "measure SCENARIO...",
 		Short: "Measure scenarios with many seeds: the median, the worst, and how often it took minutes",
-		Long: `Measure plays scenarios with many seeds and says what gyre run --measure says of one seed: how many deletes
-routers asked for, and how long terminators were missing, clients could not reach a service, or terminators led nowhere.
-Each figure is the median of all seeds and the worst of them. A folder stands for the scenarios in it.
+		Long: `Measure runs scenarios with many seeds and reports what gyre run --measure reports for one seed: how many
+deletes routers requested, and for how long terminators were missing, clients could not reach a service, or terminators
+led nowhere. It prints the median and the worst value of each figure. A directory stands for the scenarios in it.
 
-A scenario is played in the releases that its expectations name, if some of them are variants such as ziti-2.1.0-S11,
-and otherwise in ziti-2.1.0.
+A scenario runs in the releases that its expectations name if some of them are variants, such as ziti-2.1.0-S11, and
+otherwise in ziti-2.1.0.
 
-Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 fault in Gyre itself; 130 interrupted.`,
+Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre matrix measure docs/suspects
   gyre matrix measure docs/suspects/S15-lost-on-the-way.txt --seeds 200`,
 		Args: cobra.MinimumNArgs(1),
@@ -181,7 +179,7 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 fault in Gyr
 			return matrix.Measure(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false), rows, seeds)
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", 30, "seeds to play, from 1 on")
+	cmd.Flags().IntVar(&seeds, "seeds", 30, "number of seeds to run, starting at 1")
 	return cmd
 }
 
@@ -192,7 +190,7 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 		files := []string{name}
 		if info, err := os.Stat(name); err == nil && info.IsDir() {
 			if files, err = filepath.Glob(filepath.Join(name, "*.txt")); err != nil || len(files) == 0 {
-				return nil, cli.Usage("%s: there is no scenario in this folder (their names end with .txt)", name)
+				return nil, cli.Usage("%s: there is no scenario in this directory (their names end with .txt)", name)
 			}
 		}
 		for _, file := range files {
@@ -227,9 +225,9 @@ func worldsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "worlds CHECKOUT...",
 		Short: "Compare the model with real controllers and routers, scenario by scenario",
-		Long: `Worlds plays scenarios in the model and with the real code of OpenZiti, as gyre run --code does. It prints a
-table in Markdown for each checkout. A line is about one seed. It says how many terminators spin, and how often and how
-fast the worst one does. The last column has the first difference.
+		Long: `Worlds runs scenarios in the model and on OpenZiti's real code, as gyre run --code does, and prints a Markdown
+table for each checkout. Each row is one seed. It says how many terminators spin, and how often and how fast the worst
+one does. The last column shows the first difference.
 
 Known differences:
 
@@ -244,9 +242,9 @@ Known differences:
 		Args:    cobra.MinimumNArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return w.run(cmd, args) },
 	}
-	cmd.Flags().IntVar(&w.seeds, "seeds", 2, "seeds to play, from 1 on")
-	cmd.Flags().StringSliceVar(&w.names, "scenarios", nil, "these, and not all that can be played")
-	cmd.Flags().StringArrayVar(&w.set, "set", nil, "change a setting, as in ha=1; may be given again")
+	cmd.Flags().IntVar(&w.seeds, "seeds", 2, "number of seeds to run, starting at 1")
+	cmd.Flags().StringSliceVar(&w.names, "scenarios", nil, "only these, not all that the real code can run")
+	cmd.Flags().StringArrayVar(&w.set, "set", nil, "change a setting, as in ha=1; may be repeated")
 	return cmd
 }
 

@@ -17,7 +17,7 @@ func TestMeasure(t *testing.T) {
 		t.Errorf("want a minute in all of 3 seeds, and never with the cure:\n%s", stdout)
 	}
 	for _, c := range []struct{ args, want string }{
-		{t.TempDir(), "there is no scenario in this folder"},
+		{t.TempDir(), "there is no scenario in this directory"},
 		{"leader-spin --seeds 0", "write a number from 1 to"},
 	} {
 		args := append([]string{"matrix", "measure"}, strings.Fields(c.args)...)

@@ -27,10 +27,10 @@ type variant struct {
 
 func (v *variant) flags(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
-	f.StringVarP(&v.algorithm, "algorithm", "a", algorithms, "algorithms to play: NAME[,NAME] or all;\n"+
+	f.StringVarP(&v.algorithm, "algorithm", "a", algorithms, "algorithms to run: NAME[,NAME] or all;\n"+
 		"a version of OpenZiti, as in 1.6.8, stands for an algorithm\nwith --bug and --set")
-	f.StringSliceVar(&v.bugs, "bug", nil, "switch on bugs, as in B24,B26, in each release that can have them")
-	f.StringSliceVar(&v.without, "without", nil, "leave out cures of the reference (sync, order, reliability,\n"+
+	f.StringSliceVar(&v.bugs, "bug", nil, "enable bugs, as in B24,B26, in each release that can have them")
+	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability,\n"+
 		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
 	complete(cmd, "algorithm", completeAlgorithms)
 	complete(cmd, "bug", completeBugs)
@@ -70,7 +70,7 @@ func (v *variant) algorithms(cmd *cobra.Command) ([]model.Algorithm, error) {
 	return variants, nil
 }
 
-// about returns the algorithms to play by default. If the scenario has expectations for exactly one algorithm, or for
+// about returns the algorithms to run by default. If the scenario has expectations for exactly one algorithm, or for
 // variants, these are the named ones, otherwise all. A scenario that gyre check has made is about the release of its
 // cluster.
 func about(plan *plan.Plan, all string) string {
@@ -166,14 +166,14 @@ func (o *overrides) flags(cmd *cobra.Command, algorithms string) {
 	o.variant.flags(cmd, algorithms)
 	f.StringVar(&o.seed, "seed", "", "seed instead of the scenario's: decimal, 0x hex or a commit hash")
 	f.StringArrayVar(&o.set, "set", nil, "change a setting, as in latency=40ms, or an option that the\n"+
-		"scenario has, as in controllers=5 or every=2s; may be given again")
+		"scenario has, as in controllers=5 or every=2s; may be repeated")
 	f.Uint64Var(&o.events, "events", 0, fmt.Sprintf(
 		"stop after this many events (0: %d); the verdict is then unknown", plan.EventsMax))
 	complete(cmd, "set", completeSettings)
 }
 
 func (o *overrides) orderFlag(cmd *cobra.Command) {
-	cmd.Flags().Func("order", "the `SWITCHES` of an order that gyre run --all has printed", func(text string) (err error) {
+	cmd.Flags().Func("order", "reproduce a `SCHEDULE` that gyre run --all has printed", func(text string) (err error) {
 		o.order, err = play.ParseOrder(text)
 		return err
 	})
@@ -234,7 +234,7 @@ func (v *variant) common(all []model.Algorithm) ([]string, error) {
 	set := model.SettingsOf(all[0].Version, v.set...)
 	for _, a := range all {
 		if other := model.SettingsOf(a.Version, v.set...); !slices.Equal(set, other) {
-			return nil, cli.Usage("--algorithm: %s and %s need different settings: play one after the other", all[0].Label(),
+			return nil, cli.Usage("--algorithm: %s and %s need different settings: run them separately", all[0].Label(),
 				a.Label())
 		}
 	}

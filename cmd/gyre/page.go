@@ -26,13 +26,12 @@ func reportCommand() *cobra.Command {
 	var f pageFlags
 	cmd := &cobra.Command{
 		Use:   "report SCENARIO|FILE|DIR [EARLIER DIR]",
-		Short: "Write a run as a page that any browser opens",
-		Long: `Report plays a scenario and writes one HTML file: the verdict in a sentence, the command that repeats the run,
-and pictures of what happened. The file needs no network and no other file. It does the same with a file of a corpus,
-and draws the map that gyre sweep has written.
+		Short: "Write an HTML report of a run",
+		Long: `Report runs a scenario and writes a self-contained HTML file with the verdict, the command that reproduces the
+run, and charts of what happened. It also takes a corpus file, or a map that gyre sweep has saved.
 
-Of a folder it plays all findings. If a campaign has left its journal there, the page also shows what the campaign
-covered and how that grew. With a second folder it compares the two campaigns.`,
+Given a directory, it replays all findings in it. If the directory has the journal of a campaign, the report also shows
+how the campaign's coverage grew. Given a second directory, it compares the two campaigns.`,
 		Example: `  gyre report leader-spin -o spin.html
   gyre report FINDING.trace
   gyre report leader-spin -a ziti-1.0.0,ziti-2.1.0
@@ -47,7 +46,7 @@ covered and how that grew. With a second folder it compares the two campaigns.`,
 				return f.corpus(cmd, args)
 			}
 			if len(args) > 1 {
-				return cli.Usage("gyre report %s %s: only the folders of two campaigns can be compared", args[0], args[1])
+				return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", args[0], args[1])
 			}
 			if sweep.IsMap(args[0]) {
 				return sweep.Report(args[0], f.output)
@@ -61,7 +60,7 @@ covered and how that grew. With a second folder it compares the two campaigns.`,
 	}
 	f.flags(cmd, "")
 	flags := cmd.Flags()
-	flags.Lookup("algorithm").Usage = "releases to play, NAME[,NAME] (default: the oldest)"
+	flags.Lookup("algorithm").Usage = "releases to run, NAME[,NAME] (default: the oldest)"
 	flags.StringVarP(&f.output, "output", "o", "report.html", "file to write")
 	return cmd
 }

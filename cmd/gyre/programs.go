@@ -28,13 +28,14 @@ import (
 func buildCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "build [FLAGS OF GO BUILD] [PACKAGE]",
-		Short: "Build a Go program so that scenarios can play it",
-		Long: `Build does what go build does, with the same flags. The program needs no change, and runs as ever when it is
-started by hand. Only in a scenario are its time, its network and the order of its goroutines simulated.
+		Short: "Build a Go program so that scenarios can run it",
+		Long: `Build works like go build and takes the same flags. The program needs no changes, and behaves normally when you
+start it by hand. Its clock, its network and the schedule of its goroutines are simulated only inside a scenario.
 
-The first build compiles the standard library, which takes some minutes. Programs are built without cgo.
+The first build compiles the standard library, which takes a few minutes. Programs are built without cgo.
 
-A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/programs.md has all lines:
+A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/programs.md lists all
+directives. For example:
 
   host n1,n2,n3 runs ./kv serve --name {host}
   client c1 runs ./kv put a 1
@@ -96,7 +97,7 @@ func notPlayed(err error) error {
 	case errors.As(err, &limit):
 		return cli.Exit(cli.Unknown, err)
 	case errors.As(err, &fault):
-		return cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %s", fault.Text))
+		return cli.Exit(cli.Fault, fmt.Errorf("internal error: %s", fault.Text))
 	}
 	return cli.Exit(cli.BadUsage, err)
 }
@@ -124,7 +125,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 			return err
 		}
 		if where != "" {
-			return cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of %s, seed %s, part here:\n%s", p.Name,
+			return cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
 				p.Seed, where))
 		}
 	}
@@ -137,7 +138,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		programreport.Because(w, v)
 		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, cli.Quote(s.name), p.Seed)
 		if f.states > 0 {
-			fmt.Fprintln(w, "  --disk-states: no other state is played, since this one fails already")
+			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
 		}
 		return cli.Exit(cli.Violated, nil)
 	}
@@ -164,7 +165,7 @@ func only(cmd *cobra.Command, why string, have []string) (wrong error) {
 
 // seeded applies --seed, and refuses all flags but those that mean something to real programs.
 func seeded(cmd *cobra.Command, p *program.Plan, flags ...string) error {
-	wrong := only(cmd, "is for the model of OpenZiti, and "+p.Name+" plays real programs", flags)
+	wrong := only(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
 	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && wrong == nil {
 		seed, err := sim.ParseSeed(text)
 		if err != nil {
@@ -247,12 +248,12 @@ func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the plans in hand are finished", "nothing was found")
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "nothing was found")
 	defer stop()
 	l := cli.NewLive(cmd.ErrOrStderr(), true)
 	plans, start := "", time.Now()
 	s.Played = func(n int, virtual sim.Duration) {
-		plans = fmt.Sprintf("%s  %s of virtual time  %s", cli.Plural(n, "plan"), virtual, cli.Wall(time.Since(start)))
+		plans = fmt.Sprintf("%s  %s of simulated time  %s", cli.Plural(n, "run"), virtual, cli.Wall(time.Since(start)))
 		l.Show(func() string { return plans })
 	}
 	var unsaved error

@@ -18,7 +18,7 @@ func recovers(cmd *cobra.Command, p *program.Plan, most int) error {
 	runs := 0
 	all, err := p.Recover(most, func() {
 		runs++
-		l.Show(func() string { return cli.Plural(runs, "state") + " played" })
+		l.Show(func() string { return cli.Plural(runs, "state") + " checked" })
 	})
 	l.Clear()
 	if err != nil {

@@ -29,13 +29,13 @@ func ownPrograms(cmd *cobra.Command) error {
 	files, _ := filepath.Glob("*.txt")
 	for _, file := range files {
 		if text, err := os.ReadFile(file); err == nil && hasHosts(file, string(text)) {
-			return cli.Usage("%s is a scenario of real programs. To look for faults under which it fails: gyre fuzz %s\nFor %s",
+			return cli.Usage("%s is a scenario of real programs. To search for faults that make it fail: gyre fuzz %s\nFor %s",
 				file, cli.Quote(file), model)
 		}
 	}
 	text, err := os.ReadFile("go.mod")
 	if err == nil && !strings.Contains(string(text), "openziti") && !strings.HasPrefix(string(text), "module gyre") {
-		fmt.Fprintf(cmd.ErrOrStderr(), "note: this plays the model of OpenZiti, and not the programs in this folder. "+
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory. "+
 			"These need a\nscenario: gyre fuzz SCENARIO\n")
 	}
 	return nil

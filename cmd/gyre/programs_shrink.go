@@ -37,7 +37,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	if text, err := os.ReadFile(to); err == nil && to != path {
 		earlier, err := program.Parse(to, string(text))
 		if err != nil || !earlier.Like(p) {
-			return cli.Usage("%s exists, and is no shrunk %s (remove it, or save elsewhere with -o)", to, path)
+			return cli.Usage("%s exists, and is not a shrunk form of %s (remove it, or save elsewhere with -o)", to, path)
 		}
 		p = earlier
 	}
@@ -46,7 +46,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		return err
 	}
 	if o.Violation == nil {
-		return cli.Usage("%s violates nothing with seed %s: there is nothing to shrink for", p.Name, p.Seed)
+		return cli.Usage("%s violates nothing with seed %s: there is nothing to shrink", p.Name, p.Seed)
 	}
 	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, o.Violation.Proven())
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")

@@ -21,13 +21,13 @@ const certificateMax = 64 << 20
 func verifyCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "verify CERT",
-		Short: "Check the certificate of a spin that never ends",
-		Long: `Verify checks what gyre run --certificate wrote: it plays the run again, without the checker that found the
-loop, and sees whether the state of the whole world comes back after one period with creates and deletes in it, with no
-random draw and nothing from outside in between, and whether three more periods do the same.
+		Short: "Verify the certificate of an endless spin",
+		Long: `Verify checks a certificate that gyre run --certificate has written. It reproduces the run without the checker
+that found the livelock. It then checks that the state of the whole system recurs after one period that contains creates
+and deletes but no randomness or external input, and that it recurs for three more periods.
 
-Exit codes: 0 it is as certified, 1 it is not, 2 bad usage or input, 3 unknown (a limit was reached),
-4 fault in Gyre itself, 130 interrupted.`,
+Exit codes: 0 the certificate is valid, 1 it is not, 2 bad usage or input, 3 inconclusive (a limit was reached),
+4 internal error, 130 interrupted.`,
 		Example: `  gyre run spin-lasso --certificate spin.cert
   gyre verify spin.cert`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -55,14 +55,14 @@ func verify(w io.Writer, path string) error {
 	var broken *certificate.FaultError
 	switch {
 	case errors.As(err, &broken):
-		return cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %w", err))
+		return cli.Exit(cli.Fault, fmt.Errorf("internal error: %w", err))
 	case errors.Is(err, certificate.ErrLimit):
 		return cli.Exit(cli.Unknown, fmt.Errorf("%s: unknown: %w", path, err))
 	case err != nil:
 		return cli.Exit(cli.Violated, fmt.Errorf("%s: not as certified: %w", path, err))
 	}
 	fmt.Fprintf(w, "%s: as certified: from %s on, %s, seed %s, repeats every %s: %d creates and %d deletes in %d events; "+
-		"state %016x came back %d times, with no random draw and nothing from outside in between\n", c.Name, c.At,
+		"state %016x recurred %d times, with no randomness or external input in between\n", c.Name, c.At,
 		c.Algorithm, c.Seed, c.Period, r.Creates, r.Deletes, c.Events, c.State, r.Periods+1)
 	return nil
 }
@@ -81,7 +81,7 @@ func (f *runFlags) certify(r *runreport.Report) (string, error) {
 				Plan: o.Plan.WithoutExpectations(),
 			}
 			if err := certificate.Make(c); err != nil {
-				return "", cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: the certificate: %w", err))
+				return "", cli.Exit(cli.Fault, fmt.Errorf("internal error: the certificate: %w", err))
 			}
 			if err := safefile.Replace(f.certificate, c.String()); err != nil {
 				return "", cli.Usage("--certificate: %w", err)
@@ -114,10 +114,10 @@ func (f *runFlags) drawHistory(outcomes []runreport.Run) (string, error) {
 		if err != nil {
 			return "", cli.Usage("--linear-html: %w", err)
 		}
-		return fmt.Sprintf("%s has %d operations on %s in %s that no order explains", f.linear, len(bad.Ops),
+		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linear, len(bad.Ops),
 			bad.Name(o.Names), o.Algorithm.Name), nil
 	}
-	text := "--linear-html: every history recorded has an order that explains it; nothing was written"
+	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {
 		text += fmt.Sprintf(" (%d are undecided)", undecided)
 	}

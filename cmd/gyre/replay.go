@@ -28,22 +28,20 @@ func replayCommand() *cobra.Command {
 	var f replayFlags
 	cmd := &cobra.Command{
 		Use:   "replay [PATH...]",
-		Short: "Play corpus files again and compare",
-		Long: `Replay plays corpus files again, by default all in ` + corpus.Dir + `/, and compares. The path - is
-standard input. That the plan violates
-its property is a contract. The rung of the proof and the digest of the run are tripwires: when they drift the first
-trace line that differs is shown, and --update accepts them. It never accepts that a property holds now, nor a
-weaker proof.
+		Short: "Replay corpus files and compare with the recorded results",
+		Long: `Replay runs corpus files again, by default all in ` + corpus.Dir + `/, and compares each result with the
+recorded one. The path - is standard input. Each scenario must still violate its property. Replay also reports a changed
+trace or changed evidence, and shows the first trace line that differs. --update accepts such changes, but never weaker
+evidence or a property that now holds.
 
-With --known the files are taken for findings: what a file violates is known if a file of those corpora has its bucket
-(algorithm, property, rung, causal class), and new otherwise. That is how findings of several machines are judged
-together.
+With --known, the files are treated as findings. A finding is known if a file in those corpora has the same bucket
+(algorithm, property, evidence and causal class), and new otherwise. Use this to combine findings from several machines.
 
-A plan is authoritative. When the language has changed and a directive no longer applies, replay says which one and
-plays what comes before it.
+If the scenario language has changed and a directive is no longer valid, replay names it and runs the directives that
+come before it.
 
-Exit codes: 0 all as recorded; 1 something is not; 2 bad usage, or a file that cannot be read; 3 unknown (a bound was
-hit); 4 fault in Gyre itself; 130 interrupted.`,
+Exit codes: 0 all as recorded; 1 something is not; 2 bad usage, or an unreadable file; 3 inconclusive (a limit was
+reached); 4 internal error; 130 interrupted.`,
 		Example: `  gyre replay
   gyre replay FINDING.trace
   gyre replay --json | jq -r 'select(.status != "as recorded") | .file'
@@ -54,10 +52,10 @@ hit); 4 fault in Gyre itself; 130 interrupted.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&f.json, "json", false, "one JSON object per file and line, schema "+replay.Schema)
-	flags.BoolVar(&f.update, "update", false, "rewrite digest, trace and a surer rung where they drifted")
+	flags.BoolVar(&f.json, "json", false, "print one JSON object per file and line, schema "+replay.Schema)
+	flags.BoolVar(&f.update, "update", false, "accept a changed digest or trace, and stronger evidence")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a line for every file, however many there are")
-	flags.StringSliceVar(&f.known, "known", nil, "take the files for findings, new unless one of these corpora has them")
+	flags.StringSliceVar(&f.known, "known", nil, "treat the files as findings, new unless one of these corpora has them")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
 	f.ci.flags(cmd)
 	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))

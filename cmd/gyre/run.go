@@ -56,15 +56,15 @@ func runCommand() *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
 		Use:   "run [SCENARIO]",
-		Short: "Play a scenario and judge it",
-		Long: `Run plays a scenario and prints the verdicts. For one of your own programs see gyre build --help.
+		Short: "Run a scenario and check its properties",
+		Long: `Run runs a scenario and prints the verdicts. For scenarios of your own programs, see gyre build --help.
 
-A scenario of OpenZiti, by default ` + leaderSpin + `, is played in a model of every release. If it
-has expectations for one release only, it plays that one. SCENARIO is the name of one that is built in (gyre list
-scenarios), a file, a failure that gyre fuzz has saved, or - for standard input.
+A scenario of OpenZiti, by default ` + leaderSpin + `, runs in the model of every release. If it has expectations for
+only one release, it runs in that one. SCENARIO is a built-in name (see gyre list scenarios), a file, a failure that
+gyre fuzz has saved, or - for standard input.
 
-If the scenario says what to expect, the exit code tells whether all is as expected. If it does not, or if --seed,
---set, --events or --forks change the run, the exit code tells whether a property was violated.
+If the scenario has expectations, the exit code says whether they are met. If it has none, or if --seed, --set, --events
+or --forks change the run, the exit code says whether a property was violated.
 
 ` + exitText,
 		Example: `  gyre run
@@ -90,19 +90,19 @@ If the scenario says what to expect, the exit code tells whether all is as expec
 	}
 	f.flags(cmd, "all")
 	flags := cmd.Flags()
-	flags.BoolVar(&f.json, "json", false, "one JSON object per algorithm and line, schema "+runreport.Schema)
+	flags.BoolVar(&f.json, "json", false, "print one line of JSON per algorithm, schema "+runreport.Schema)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
-	flags.BoolVar(&f.twice, "twice", false, "play everything twice and compare")
-	flags.IntVar(&f.states, "disk-states", 0, "real programs: play again for each state in which\n"+
-		"a loss of power can leave the disk, at most so many")
-	flags.BoolVar(&f.update, "update", false, "write what each release does into the scenario's file")
+	flags.BoolVar(&f.twice, "twice", false, "run everything twice to check determinism")
+	flags.IntVar(&f.states, "disk-states", 0, "real programs: run again for up to this many\n"+
+		"states in which a power loss can leave the disk")
+	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
-	flags.Uint64Var(&f.forks, "forks", 0, "after a violation play so many more runs that differ by chance alone,\n"+
+	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness,\n"+
 		"and count those that recover")
-	flags.StringVar(&f.linear, "linear-html", "", "draw the first answers that violate linearizable into this file")
-	flags.StringVar(&f.svg, "svg", "", "draw when each terminator existed into this file")
-	flags.StringVar(&f.html, "html", "", "write a report with pictures of the runs into this file (see gyre report)")
+	flags.StringVar(&f.linear, "linear-html", "", "write the first non-linearizable history to this file")
+	flags.StringVar(&f.svg, "svg", "", "write a chart of the terminators' lifetimes to this file")
+	flags.StringVar(&f.html, "html", "", "write an HTML report of the runs to this file (see gyre report)")
 	flags.StringArrayVar(&f.export, "export", nil, export.Usage())
 	f.code.flags(cmd)
 	flags.BoolVar(&f.all, "all", false, exhaust.Usage)
@@ -116,7 +116,7 @@ If the scenario says what to expect, the exit code tells whether all is as expec
 // checkExhaustiveFlags refuses flags that conflict with --all, and --for without --all.
 func (f *runFlags) checkExhaustiveFlags(cmd *cobra.Command) error {
 	if f.all {
-		return only(cmd, "does not go with --all", strings.Fields(withAll))
+		return only(cmd, "cannot be combined with --all", strings.Fields(withAll))
 	}
 	if cmd.Flags().Changed("for") {
 		return cli.Usage("--for needs --all")
@@ -262,8 +262,8 @@ func (f *runFlags) updatable(cmd *cobra.Command, scenario string, plan *plan.Pla
 	case strings.HasSuffix(scenario, corpus.Extension):
 		return cli.Usage("--update: %s is a saved failure (gyre replay --update accepts what has changed)", scenario)
 	case f.any(cmd):
-		return cli.Usage("--update: the expectations are those of the plain run " +
-			"(leave out --algorithm, --seed, --set, --events)")
+		return cli.Usage("--update: the expectations describe the run without flags " +
+			"(omit --algorithm, --seed, --set, --events)")
 	case len(plan.Expect) == 0:
 		return cli.Usage("--update: %s has no expectations (add a line: expect no-spin)", scenario)
 	}

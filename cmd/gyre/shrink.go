@@ -28,15 +28,16 @@ func shrinkCommand() *cobra.Command {
 	var f shrinkFlags
 	cmd := &cobra.Command{
 		Use:   "shrink FILE",
-		Short: "Make a failing plan as small as it goes",
-		Long: `Shrink drops directives, nodes, services and settings of a failing plan and makes its times early and round, as
-long as it violates the same property, as surely and by the same causal class. FILE is a scenario, by name or file,
-or a corpus file; - is a scenario from standard input. It may be about real programs.
+		Short: "Shrink a failing scenario to a minimal case",
+		Long: `Shrink removes directives, nodes, services and settings from a failing scenario, and makes its times earlier and
+rounder. It keeps a change only if the scenario still violates the same property, with evidence as strong and the same
+causal class. FILE is a built-in scenario, a scenario file (also of real programs), a corpus file, or - for standard
+input.
 
-The best so far is saved after every step, beside FILE or where -o says, so Ctrl-C loses nothing, and the same command
-goes on from there. If the name ends in .trace a corpus file is written, else a scenario.
+The smallest scenario so far is saved after every step, beside FILE or to the path of -o. So Ctrl-C loses nothing, and
+the same command resumes from there. A path that ends in .trace is written as a corpus file, any other as a scenario.
 
-Exit codes: 0 shrunk, or as small as it goes; 2 bad usage or input, or nothing is violated; 130 interrupted.`,
+Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is violated; 130 interrupted.`,
 		Example: `  gyre shrink minority-leader --algorithm ziti-1.1.8 --property no-orphan
   gyre shrink mine.txt --algorithm ziti-1.0.0 -o corpus/ziti-1.0.0-no-spin-mine.trace
   gyre shrink FINDING.trace`,
@@ -56,12 +57,12 @@ Exit codes: 0 shrunk, or as small as it goes; 2 bad usage or input, or nothing i
 	f.flags(cmd, "")
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to shrink for (default: the oldest that violates something, or the file's)"
-	flags.StringVarP(&f.property, "property", "p", "", "property to go on violating (default: the first, or the file's)")
+	flags.StringVarP(&f.property, "property", "p", "", "property that must stay violated (default: the first, or the file's)")
 	flags.StringVarP(&f.out, "output", "o", "", "where to save (default: beside the file, as in NAME.shrunk.txt)")
 	flags.StringVar(&f.holds, "holds", "",
-		"algorithm in which the property is to hold (default: the release without the bug)")
+		"algorithm in which the property must hold (default: the release without the bug)")
 	complete(cmd, "holds", completeAlgorithms)
-	flags.IntVar(&f.budget, "budget", 0, "plays at most (default 2000)")
+	flags.IntVar(&f.budget, "budget", 0, "maximum number of runs (default 2000)")
 	complete(cmd, "property", cobra.FixedCompletions(propertyNames(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
@@ -155,5 +156,5 @@ func (f *shrinkFlags) findViolation(cmd *cobra.Command, s *shrinkfile.Job) error
 	if where == "all" {
 		where = "any release"
 	}
-	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink for", s.Plan.Name, what, where)
+	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink", s.Plan.Name, what, where)
 }

@@ -31,15 +31,15 @@ func sweepCommand() *cobra.Command {
 	var f sweepFlags
 	cmd := &cobra.Command{
 		Use:   "sweep SCENARIO --x NAME=FROM..TO [--y NAME=FROM..TO]",
-		Short: "Draw a map of two parameters: where does which release spin",
-		Long: `Sweep plays a scenario over and over with other values of one or two parameters, with several seeds each, and
-draws a map for every release. A parameter is a setting (gyre list settings) or an option that the lines of the scenario
-have, such as every= or controllers=. Where neighbours differ, the points between them are played, too.
+		Short: "Map where each release spins as one or two parameters vary",
+		Long: `Sweep runs a scenario with many values of one or two parameters, with several seeds each, and prints a map for
+every release. A parameter is a setting (see gyre list settings) or an option in the scenario's directives, such as
+every= or controllers=. Where neighbouring points differ, it also runs the points between them.
 
-With --output the map is a file as well, schema ` + sweep.Schema + `: lines of JSON, the head and then each point as
-soon as it is played. If the file is there, the sweep goes on with it.
+With --output the map is also saved as JSON lines, schema ` + sweep.Schema + `: a header, and then each point as soon as
+it has run. If the file exists, the sweep resumes from it.
 
-Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 fault in Gyre itself; 130 interrupted.`,
+Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error; 130 interrupted.`,
 		Example: `  gyre sweep leader-spin --x controllers=3..9 --y recently-removed=10s..10m
   gyre sweep toggle-every-second --x latency=1ms..500ms --y every=100ms..10s -a ziti-1.1.8
   gyre sweep mine.txt --x latency=5ms,50ms,500ms --seeds 20 --output map.json --csv map.csv`,
@@ -57,12 +57,12 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 fault in Gyre 
 	flags.Lookup("seed").Usage = "first seed: decimal, 0x hex or a commit hash (default 1)"
 	flags.StringVar(&f.x, "x", "", "parameter from left to right: NAME=FROM..TO or NAME=A,B,C")
 	flags.StringVar(&f.y, "y", "", "parameter from bottom to top")
-	flags.IntVar(&f.columns, "columns", 33, "most values of --x")
-	flags.IntVar(&f.rows, "rows", 9, "most values of --y")
-	flags.IntVar(&f.seeds, "seeds", 5, "seeds to play at each point")
-	flags.StringVarP(&f.output, "output", "o", "", "file to keep the map in, and to go on with")
-	flags.StringVar(&f.csv, "csv", "", "also write a table of all points into this file")
-	flags.StringVar(&f.html, "html", "", "also write the map as a page into this file")
+	flags.IntVar(&f.columns, "columns", 33, "maximum number of values of --x")
+	flags.IntVar(&f.rows, "rows", 9, "maximum number of values of --y")
+	flags.IntVar(&f.seeds, "seeds", 5, "number of seeds to run at each point")
+	flags.StringVarP(&f.output, "output", "o", "", "file to save the map to, and to resume from")
+	flags.StringVar(&f.csv, "csv", "", "also write a table of all points to this file")
+	flags.StringVar(&f.html, "html", "", "also write the map as HTML to this file")
 	flags.BoolVar(&f.json, "json", false, "print what --output writes instead of the map")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
 	complete(cmd, "x", completeSettings)
@@ -90,8 +90,8 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	if err := s.Resume(f.output); err != nil {
 		return err
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the points in hand are finished, and the map is saved",
-		"what was played is in the file, if --output names one")
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current points and saving the map",
+		"the finished points are in the file, if --output names one")
 	defer stop()
 	marks, err := s.Play(ctx, cli.NewLive(cmd.ErrOrStderr(), false))
 	s.Close()
@@ -116,7 +116,7 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 		s.Print(cmd.OutOrStdout(), marks, cli.Width(cli.PageWidth), color)
 	}
 	if ctx.Err() != nil {
-		return cli.Exit(cli.Interrupted, fmt.Errorf("interrupted: the same command with --output %s goes on",
+		return cli.Exit(cli.Interrupted, fmt.Errorf("interrupted: the same command with --output %s resumes",
 			cli.Quote(f.output)))
 	}
 	return nil

@@ -44,7 +44,7 @@ const useGoTest = "use go test for that"
 // notHere are flags of go test that make no sense with schedules, and what to do instead.
 var notHere = map[string]string{
 	"bench": useGoTest, "benchtime": useGoTest, "benchmem": useGoTest, "cover": useGoTest, "coverprofile": useGoTest,
-	"fuzz": useGoTest, "list": useGoTest, "cpu": "tests always run on one processor here", "parallel": "use -j N",
+	"fuzz": useGoTest, "list": useGoTest, "cpu": "tests always run on one CPU here", "parallel": "use -j N",
 	"p": "use -j N", "json": "use --junit FILE", "shuffle": "each test runs in a process of its own", "vet": "use go vet",
 }
 
@@ -55,14 +55,15 @@ func testCommand() *cobra.Command {
 	f := testFlags{build: map[string]*string{}}
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...]",
-		Short: "Play your Go tests in many orders of their goroutines",
-		Long: `Test plays Go tests as go test does, but in simulated time, and each seed makes their goroutines run in another
-order. The tests need no change. If one fails, Gyre looks for the fewest switches between goroutines with which it still
-fails, prints them, and keeps them below testdata/gyre of the package. Later runs play what is kept there first.
+		Short: "Run your Go tests under many goroutine schedules",
+		Long: `Test runs Go tests as go test does, but in simulated time and with a different goroutine schedule for each seed.
+The tests need no changes. If one fails, Gyre shrinks the schedule to the fewest preemptions that still trigger the
+failure, prints them, and saves the schedule under testdata/gyre in the package. Later runs replay it first.
 
-Packages are named as for go test, and most of its flags work, too. What follows -args goes to the test itself.
+Packages are named as for go test. The flags of go test that are listed below work with one dash, too. Everything after
+-args is passed to the test binary.
 
-Exit codes: 0 no test failed, 1 a test failed, 2 bad usage, or a package does not build, 130 interrupted.`,
+Exit codes: 0 no test failed, 1 a test failed, 2 bad usage or a package does not build, 130 interrupted.`,
 		Example: `  gyre test ./...
   gyre test -run TestCache --seeds 1..10000 ./cache
   gyre test --for 10m ./...`,
@@ -70,22 +71,22 @@ Exit codes: 0 no test failed, 1 a test failed, 2 bad usage, or a package does no
 		RunE: func(cmd *cobra.Command, args []string) error { return f.play(cmd, args) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to play, A..B, both included (default 1..%d)", testSeeds))
-	flags.DurationVar(&f.wall, "for", 0, "play seeds for this time, as in 10m; the build of the tests does not count")
-	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "tests played at a time")
-	flags.StringVar(&f.run, "run", "", "play only tests that match this regular expression")
-	flags.StringVar(&f.skip, "skip", "", "leave out tests that match this regular expression")
-	flags.BoolVar(&f.short, "short", false, "tell the tests to be short")
-	flags.BoolVar(&f.race, "race", false, "look for data races; needs a C compiler")
+	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default 1..%d)", testSeeds))
+	flags.DurationVar(&f.wall, "for", 0, "try seeds for this long, as in 10m, not counting the build")
+	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
+	flags.StringVar(&f.run, "run", "", "run only tests that match this regular expression")
+	flags.StringVar(&f.skip, "skip", "", "skip tests that match this regular expression")
+	flags.BoolVar(&f.short, "short", false, "pass -test.short to the tests")
+	flags.BoolVar(&f.race, "race", false, "enable the race detector; needs a C compiler")
 	flags.DurationVar(&f.timeout, "timeout", time.Minute,
-		"end a single run after this time; while it computes, only its processor time counts")
-	flags.BoolVar(&f.fast, "failfast", false, "end at the first failure")
+		"stop a single run after this time; while it computes, only its CPU time counts")
+	flags.BoolVar(&f.fast, "failfast", false, "stop at the first failure")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false,
 		"print the trace of each failing test, step by step, and list the tests that pass")
 	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed")
-	flags.BoolVar(&f.leaks, "leaks", false, "let a test fail that always leaves goroutines behind which nothing can wake")
-	flags.BoolVar(&f.all, "all", false, "first play every order in which locks, channels, select, atomic\n"+
-		"operations and timers can follow each other, with one seed's\nrandom numbers, on a machine that is never late")
+	flags.BoolVar(&f.leaks, "leaks", false, "fail a test that always leaks goroutines that are blocked forever")
+	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic\n"+
+		"operations and timers (model checking), with one seed's\nrandom values and without scheduling delays")
 	for _, name := range buildFlags {
 		f.build[name] = flags.String(name, "", "as for go build")
 	}
@@ -125,9 +126,9 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	case f.workers < 1 || f.workers > workersMax:
 		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.wall < 0 || cmd.Flags().Changed("for") && f.wall == 0:
-		return nil, cli.Usage("--for %s: write a time longer than nothing, as in 10m", f.wall)
+		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.wall)
 	case f.timeout <= 0:
-		return nil, cli.Usage("--timeout %s: write a time longer than nothing, as in 1m", f.timeout)
+		return nil, cli.Usage("--timeout %s: write a positive duration, as in 1m", f.timeout)
 	case f.seeds != "":
 		first, count, err := seedRange(f.seeds)
 		if err != nil {
@@ -183,7 +184,7 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the tests in hand are finished", "what was found is kept")
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
 	defer stop()
 	var failures []*gotest.Failure
 	c.Found = func(x *gotest.Failure) {
@@ -212,7 +213,7 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 		end = cli.Exit(cli.Violated, nil)
 	case r.Tests() > 0:
 	case len(r.Aside) > 0:
-		end = cli.Exit(cli.BadUsage, errors.New("no test was played"))
+		end = cli.Exit(cli.BadUsage, errors.New("no test was run"))
 	case f.run != "":
 		end = cli.Exit(cli.BadUsage, fmt.Errorf("no test in these packages matches -run %s", cli.Quote(f.run)))
 	case f.skip != "":

@@ -35,13 +35,13 @@ func traceCommand() *cobra.Command {
 	var f traceFlags
 	cmd := &cobra.Command{
 		Use:   "trace SCENARIO",
-		Short: "Show a run as text, a line for each thing that happens",
-		Long: `Trace plays a scenario once more and writes a line for each thing that happens: the virtual time, the node, a
-mark, the message or change in its one canonical form, and the other end.
+		Short: "Print a run as text, one line per event",
+		Long: `Trace runs a scenario and prints one line per event: the simulated time, the node, a mark for the kind of event,
+the message or state change in its canonical form, and the peer.
 
 Marks: ` + trace.Legend + `
 
-Left out unless --all: ` + clustertrace.Noise + `.`,
+Hidden without --all: ` + clustertrace.Noise + `.`,
 		Example: `  gyre trace leader-spin | less
   gyre trace leader-spin --node rtr1 --from 5s --to 6s
   gyre trace leader-spin --at 5.2s --near 20ms --all
@@ -62,14 +62,14 @@ Left out unless --all: ` + clustertrace.Noise + `.`,
 	f.flags(cmd, "")
 	f.orderFlag(cmd)
 	flags := cmd.Flags()
-	flags.Lookup("algorithm").Usage = "release to play (default: the oldest)"
+	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"
 	flags.BoolVar(&f.all, "all", false, "show everything")
-	flags.BoolVar(&f.full, "full", false, "of real programs: show whole messages, however long")
+	flags.BoolVar(&f.full, "full", false, "real programs: show whole messages, however long")
 	flags.StringSliceVarP(&f.nodes, "node", "n", nil, "only these nodes: NAME[,NAME]")
-	flags.StringVar(&f.from, "from", "", "from this virtual time on, as in 5s or 1m30s")
-	flags.StringVar(&f.to, "to", "", "up to this virtual time")
-	flags.StringVar(&f.at, "at", "", "around this virtual time (see --near)")
-	flags.StringVar(&f.near, "near", "100ms", "how far --at looks, both ways")
+	flags.StringVar(&f.from, "from", "", "from this simulated time on, as in 5s or 1m30s")
+	flags.StringVar(&f.to, "to", "", "up to this simulated time")
+	flags.StringVar(&f.at, "at", "", "around this simulated time (see --near)")
+	flags.StringVar(&f.near, "near", "100ms", "how much time --at shows before and after")
 	flags.StringVarP(&f.grep, "grep", "g", "", "only lines that match this regular expression")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
 	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
@@ -170,7 +170,7 @@ func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (
 		return o, cli.Usage("--near: give --at too")
 	}
 	if f.at != "" && f.from+f.to != "" {
-		return o, cli.Usage("--at cannot be combined with --from and --to (leave them out, or use --near)")
+		return o, cli.Usage("--at cannot be combined with --from and --to (omit them, or use --near)")
 	}
 	if f.at != "" {
 		from, to = max(at-near, 0), at+near

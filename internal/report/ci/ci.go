@@ -31,7 +31,7 @@ const (
 
 // String returns the word that reports show.
 func (s Status) String() string {
-	return [...]string{"holds", "left out", "as recorded", "known", "changed", "new", "error"}[s]
+	return [...]string{"holds", "skipped", "as recorded", "known", "changed", "new", "error"}[s]
 }
 
 // Failed reports whether the status should fail a CI job.

@@ -198,7 +198,7 @@ func TestSARIFMany(t *testing.T) {
 		t.Errorf("%d results, %s, %s", len(run.Results), *run.Results[4].BaselineState, *run.Results[5].BaselineState)
 	}
 	said := run.Invocations[0].ToolExecutionNotifications
-	if len(said) != 1 || !strings.Contains(*said[0].Message.Text, "5 more results are left out") {
+	if len(said) != 1 || !strings.Contains(*said[0].Message.Text, "5 more results are omitted") {
 		t.Errorf("%+v", said)
 	}
 }

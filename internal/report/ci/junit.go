@@ -181,13 +181,13 @@ func (c *Case) body() string {
 	var b strings.Builder
 	line := func(key, value string) {
 		if value != "" {
-			fmt.Fprintf(&b, "%-8s %s\n", key, value)
+			fmt.Fprintf(&b, "%-9s %s\n", key, value)
 		}
 	}
 	line("bucket", c.Bucket.String())
 	line("seed", c.Seed)
 	line("file", c.File)
-	line("repeat", c.Repeat)
+	line("reproduce", c.Repeat)
 	for _, m := range c.More {
 		fmt.Fprintf(&b, "%s\n", m)
 	}

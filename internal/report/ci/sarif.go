@@ -135,7 +135,7 @@ func SARIF(r *Report, properties []Rule) string {
 	if left := len(cases) - resultsMax; left > 0 {
 		cases = cases[:resultsMax]
 		inv.Notices = append(inv.Notices, sarifNotice{"warning",
-			sarifText{Text: fmt.Sprintf("%d more results are left out: code scanning takes %d", left, resultsMax)}})
+			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", left, resultsMax)}})
 	}
 	for _, c := range cases {
 		result := sarifOf(c, run.Tool.Driver.Rules)
@@ -160,15 +160,15 @@ func SARIF(r *Report, properties []Rule) string {
 func sarifRules(properties []Rule) []sarifRule {
 	all := append(slices.Clone(properties),
 		Rule{ruleFault, "An assertion of Gyre's own failed: no verdict of that run counts."},
-		Rule{ruleCorpus, "A corpus file does not say what happens when its plan is played."})
+		Rule{ruleCorpus, "Replaying a corpus file does not give the recorded result."})
 	var rules []sarifRule
 	for _, p := range all {
 		text := strings.ToUpper(p.Text[:1]) + p.Text[1:]
 		if !strings.HasSuffix(text, ".") {
 			text += "."
 		}
-		const how = "The file of the result has the plan that violates it, as small as it goes, and the lines of the " +
-			"trace around the violation. Play it again with `gyre replay FILE`."
+		const how = "The file of the result has a minimal scenario that violates it, and the lines of the " +
+			"trace around the violation. Reproduce it with `gyre replay FILE`."
 		rules = append(rules, sarifRule{
 			ID: p.ID, Name: pascal(p.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
 			Help: sarifText{
@@ -257,10 +257,10 @@ func sarifMessage(c *Case) sarifText {
 	}
 	parts = append(parts, c.More...)
 	if proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class); proof != "" && c.Detail == "" {
-		parts = append(parts, "Proof: "+proof+".")
+		parts = append(parts, "Evidence: "+proof+".")
 	}
 	if c.Repeat != "" {
-		parts = append(parts, "Repeat: "+c.Repeat)
+		parts = append(parts, "Reproduce: "+c.Repeat)
 	}
 	return sarifText{Text: clip(valid(strings.Join(parts, "\n")), textMax)}
 }

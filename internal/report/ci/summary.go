@@ -57,7 +57,7 @@ func Summary(r *Report) string {
 		}
 	}
 	if left > 0 {
-		fmt.Fprintf(&p.b, "\n%d findings are left out here, for a summary takes 1 MiB: the corpus has them.\n\n", left)
+		fmt.Fprintf(&p.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", left)
 	}
 	known := r.sorted(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
 	if len(known) > 0 {
@@ -96,7 +96,7 @@ func table(p *page, r *Report, cases []*Case) {
 	p.add("\n")
 }
 
-const findingsHead = "| | algorithm | violates | proof | class | runs | directives | file |\n" +
+const findingsHead = "| | algorithm | violates | evidence | class | runs | directives | file |\n" +
 	"|---|---|---|---|---|--:|--:|---|\n"
 
 func (c *Case) findingsRow() string {

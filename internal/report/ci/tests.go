@@ -7,7 +7,7 @@ import (
 
 // Go tests have no algorithm, proof or directives. Their reports say which test failed, where, and in how many orders.
 
-const testsHead = "| | test | package | orders | kept in |\n|---|---|---|--:|---|\n"
+const testsHead = "| | test | package | schedules | saved to |\n|---|---|---|--:|---|\n"
 
 func (c *Case) testsRow() string {
 	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", cell(testWord(c)), cell(c.Bucket.Class), cell(c.Bucket.Algorithm),
@@ -27,13 +27,13 @@ func testsOutcome(n map[Status]int) string {
 	for _, of := range []struct {
 		status Status
 		text   string
-	}{{New, "failed"}, {Bad, "without a verdict"}, {Holds, "passed"}, {LeftOut, "left out"}} {
+	}{{New, "failed"}, {Bad, "without a verdict"}, {Holds, "passed"}, {LeftOut, "skipped"}} {
 		if n[of.status] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n[of.status], of.text))
 		}
 	}
 	if len(parts) == 0 {
-		return "no test was played"
+		return "no test was run"
 	}
 	return strings.Join(parts, ", ")
 }

@@ -42,10 +42,10 @@ func (r *File) judge(e *corpusfile.Entry, now *corpusfile.Replayed) {
 func gone(e *corpusfile.Entry, now *corpusfile.Replayed) string {
 	if now.Digest == e.Digest {
 		return "the run is the same as when the file was saved, so Gyre has lost a known failure: find out why before " +
-			"the file goes"
+			"you delete the file"
 	}
-	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the plan " +
-		"was edited (if you did neither, find out why before the file goes)"
+	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the scenario " +
+		"was edited (if you did neither, find out why before you delete the file)"
 }
 
 // firstDifference prints the first line that differs from the recorded trace.
@@ -99,17 +99,17 @@ func (r *File) replayStale(old *corpusfile.StaleError) {
 	r.Status = Stale
 	r.say("%v", old.Err)
 	if e.Plan == nil {
-		r.say("nothing of the plan can be played")
+		r.say("no part of the scenario can be run")
 		return
 	}
 	r.say("%d of %s still apply, those before it", old.Applied, cli.Plural(old.Of, "directive"))
 	now, err := e.Replay(play.Options{})
 	switch {
 	case err != nil:
-		r.say("they cannot be played: %v", err)
+		r.say("they cannot be run: %v", err)
 	case now.Violated:
-		r.say("they violate %s all the same (%s): %s", e.Property, now.Now.Rung, now.Why)
+		r.say("they violate %s anyway (%s): %s", e.Property, now.Now.Rung, now.Why)
 	default:
-		r.say("they come to: %s %s", e.Property, now.Why)
+		r.say("their result is: %s %s", e.Property, now.Why)
 	}
 }

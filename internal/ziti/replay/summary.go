@@ -22,7 +22,7 @@ const TableMax = 200
 func (s *Summary) Add(r File, all bool) {
 	if s.counts == nil {
 		s.counts = map[string]int{}
-		s.rows = [][]string{{"result", "algorithm", "violates", "rung", "digest", "file"}}
+		s.rows = [][]string{{"result", "algorithm", "violates", "evidence", "digest", "file"}}
 	}
 	s.counts[r.Status]++
 	if fine := r.Status == AsRecorded || r.Status == Known; !fine || all {

@@ -66,8 +66,8 @@ func (s *Job) Run(w, errs io.Writer) error {
 		return err
 	}
 	start, live := time.Now(), cli.NewLive(errs, false)
-	ctx, stop := cli.Interruptible(errs, "the play in hand is finished, the best so far is saved",
-		"the best so far is saved, the same command goes on")
+	ctx, stop := cli.Interruptible(errs, "finishing the current run; the best so far is saved",
+		"the best so far is saved, the same command resumes")
 	defer stop()
 	var failed error
 	best, stats, err := shrink.Plan(s.Plan, shrink.Options{
@@ -75,7 +75,7 @@ func (s *Job) Run(w, errs io.Writer) error {
 		Stop: func() bool { return failed != nil || ctx.Err() != nil },
 		Progress: func(tried, kept int, p *plan.Plan) {
 			live.Show(func() string {
-				return fmt.Sprintf("%d plays  %d steps  %s left", tried, kept, cli.Plural(len(p.Steps), "directive"))
+				return fmt.Sprintf("%d runs  %d steps  %s left", tried, kept, cli.Plural(len(p.Steps), "directive"))
 			})
 			failed = s.save(p)
 		},
@@ -93,11 +93,11 @@ func (s *Job) Run(w, errs io.Writer) error {
 	end := "nothing is left to try"
 	switch {
 	case ctx.Err() != nil:
-		end = "interrupted: the same command goes on"
+		end = "interrupted: the same command resumes"
 	case !stats.Complete:
-		end = "the budget is used up: the same command goes on"
+		end = "the budget is used up: the same command resumes"
 	}
-	fmt.Fprintf(w, "%s became %d, %d plays, %d events, %s; %s\nsaved in %s\n\n%s", cli.Plural(stats.From, "directive"),
+	fmt.Fprintf(w, "%s became %d, %d runs, %d events, %s; %s\nsaved to %s\n\n%s", cli.Plural(stats.From, "directive"),
 		stats.To, stats.Tried, stats.Events, cli.Wall(time.Since(start)), end, s.To, best)
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
@@ -109,10 +109,10 @@ func (s *Job) Run(w, errs io.Writer) error {
 func (s *Job) writable() error {
 	info, err := os.Stat(filepath.Dir(s.To))
 	if err != nil || !info.IsDir() {
-		return cli.Usage("cannot save in %s: there is no folder %s", s.To, filepath.Dir(s.To))
+		return cli.Usage("cannot save to %s: there is no directory %s", s.To, filepath.Dir(s.To))
 	}
 	if info, err := os.Stat(s.To); err == nil && info.IsDir() {
-		return cli.Usage("cannot save in %s: it is a folder (name a file in it)", s.To)
+		return cli.Usage("cannot save to %s: it is a directory (name a file in it)", s.To)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (s *Job) resume(w io.Writer) error {
 		p, err = plan.Parse(s.To, text)
 	}
 	if err != nil {
-		return cli.Usage("%s exists and is not a plan to continue from (remove it, or save elsewhere with -o)", s.To)
+		return cli.Usage("%s exists and is not a scenario to resume from (remove it, or save elsewhere with -o)", s.To)
 	}
 	if !slices.Contains(p.Story, s.origin) {
 		return cli.Usage("%s exists, and was shrunk before the scenario changed or for another algorithm (remove it, or "+
@@ -149,7 +149,7 @@ func (s *Job) resume(w io.Writer) error {
 		return cli.Usage("%w", err)
 	}
 	if play.Reproduces(out, s.Bucket) {
-		fmt.Fprintf(w, "going on from %s\n", s.To)
+		fmt.Fprintf(w, "resuming from %s\n", s.To)
 		p.Name = s.Plan.Name
 		s.Plan, s.Options = p, o
 		return nil

@@ -111,6 +111,6 @@ func (r *Report) mismatches() []play.Mismatch {
 
 // FaultError describes a fault of Gyre, with the command that repeats it.
 func FaultError(o *play.Outcome, repeat string) error {
-	return cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %s, seed %s, event %d, at %s: %s\nrepeat it with: %s",
+	return cli.Exit(cli.Fault, fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
 		o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, repeat))
 }
