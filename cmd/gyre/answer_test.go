@@ -23,8 +23,8 @@ var firstScreen = sync.OnceValue(func() printed {
 	return printed{out.String(), errs.String(), code}
 })
 
-// TestFirstScreen: gyre run says first which released versions spin. All of it fits a small terminal.
-func TestFirstScreen(t *testing.T) {
+// TestDefaultRunFitsASmallTerminal: gyre run says first which released versions spin. All of it fits a small terminal.
+func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 	run := firstScreen()
 	stdout := run.stdout
 	if run.code != exitOK || run.stderr != "" || !strings.Contains(stdout, `
@@ -48,8 +48,8 @@ OpenZiti spins          up to 1.2.2 (from 1.1.8 on only without ha.enabled)
 	}
 }
 
-// TestVersionsOfScenario plays scenarios that some released versions fail which no algorithm alone stands for.
-func TestVersionsOfScenario(t *testing.T) {
+// TestRunNamesTheVersionsThatFail plays scenarios that some released versions fail which no algorithm alone stands for.
+func TestRunNamesTheVersionsThatFail(t *testing.T) {
 	const (
 		alone = "# alone: one of each.\n\ncluster controllers=1 routers=1\nset ha=1\n"
 		dead  = alone + "service web on rtr1\n\n20s half-open rtr1->ctl1\nsettle 32m\n"

@@ -9,8 +9,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestAnswers asks about versions and clients as their users do. A scenario is a name, or lines with semicolons between.
-func TestAnswers(t *testing.T) {
+// TestRunAnswersForVersionsAndClients asks about versions and clients as their users do. A scenario is a name, or lines with semicolons between.
+func TestRunAnswersForVersionsAndClients(t *testing.T) {
 	const (
 		one  = "cluster controllers=1 routers=1;"
 		five = "cluster controllers=1 routers=5;sdk web via routers"

@@ -14,14 +14,15 @@ import (
 // timelinesMax bounds a file of timelines.
 const timelinesMax = 64 << 20
 
-// calibration has the flags of gyre calibrate.
-type calibration struct {
+// calibrateFlags has the flags of gyre calibrate.
+type calibrateFlags struct {
 	calibrate.Printer
 	story, algorithm string
 }
 
+// calibrateCommand returns the command gyre calibrate, which compares the model with recordings of the real code.
 func calibrateCommand() *cobra.Command {
-	c := &calibration{}
+	c := &calibrateFlags{}
 	cmd := &cobra.Command{
 		Use:   "calibrate [FILE]",
 		Short: "Compare the model with recordings of the real code",
@@ -42,16 +43,16 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
   gyre calibrate --brief
   gyre calibrate recorded.json --json
   gyre calibrate events/ --story upgrade.txt -a ziti-2.1.0`,
-		Args: atMost(1, "one file"),
+		Args: atMostArgs(1, "one file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if c.story != "" {
-				return c.cluster(cmd.OutOrStdout(), args)
+				return c.compareCluster(cmd.OutOrStdout(), args)
 			}
-			file, err := timelines(args)
+			file, err := loadTimelines(args)
 			if err != nil {
 				return err
 			}
-			return c.run(cmd.OutOrStdout(), file)
+			return c.compareTimelines(cmd.OutOrStdout(), file)
 		},
 	}
 	f := cmd.Flags()
@@ -63,8 +64,9 @@ Exit codes: 0 everything that can be compared agrees, 1 something differs, 2 bad
 	return cmd
 }
 
-// timelines reads the file, or takes those that come with Gyre.
-func timelines(args []string) (*calibrate.File, error) {
+// loadTimelines parses the file of recorded timelines that args names, or returns the built-in timelines if args
+// is empty.
+func loadTimelines(args []string) (*calibrate.File, error) {
 	if len(args) == 0 {
 		return calibrate.LoadBuiltin()
 	}
@@ -83,7 +85,9 @@ func timelines(args []string) (*calibrate.File, error) {
 	return file, nil
 }
 
-func (c *calibration) run(w io.Writer, file *calibrate.File) error {
+// compareTimelines replays the timelines in the model and prints the comparison. The outcome is a violation if any
+// of them differs.
+func (c *calibrateFlags) compareTimelines(w io.Writer, file *calibrate.File) error {
 	results, err := calibrate.ReplayAll(file)
 	if err != nil {
 		return cli.Exit(cli.Fault, fmt.Errorf("%s: internal error: %w", file.Name, err))
@@ -95,8 +99,9 @@ func (c *calibration) run(w io.Writer, file *calibrate.File) error {
 	return err
 }
 
-// cluster compares the recording of a cluster with the scenario that --story names.
-func (c *calibration) cluster(w io.Writer, args []string) error {
+// compareCluster compares the terminator lifetimes in the recording of a real cluster with those in the model's
+// runs of the --story scenario. The outcome is a violation if they differ.
+func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if len(args) == 0 {
 		return cli.Usage("--story: name the recording, too (gyre calibrate events.log --story %s)", c.story)
 	}
@@ -107,11 +112,11 @@ func (c *calibration) cluster(w io.Writer, args []string) error {
 	if len(lives) == 0 {
 		return cli.Usage("%s has no terminators: give the event logs of the controllers, or a table of terminators", args[0])
 	}
-	story, err := load(c.story)
+	story, err := loadScenario(c.story)
 	if err != nil {
 		return err
 	}
-	algorithm, err := lookup("--algorithm", c.algorithm)
+	algorithm, err := lookupAlgorithm("--algorithm", c.algorithm)
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestCalibrate compares the table of agreement with recorded timelines with its golden file.
-func TestCalibrate(t *testing.T) {
+// TestCalibrateMatchesGoldenFile compares the table of agreement with recorded timelines with its golden file.
+func TestCalibrateMatchesGoldenFile(t *testing.T) {
 	longtest.Only(t, "internal/ziti/calibrate plays a sample")
 	t.Parallel()
 	oneGoroutine(t, "it plays one timeline after the other")

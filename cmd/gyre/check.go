@@ -9,6 +9,7 @@ import (
 	"gyre/internal/ziti/clusterlog/check"
 )
 
+// checkCommand returns the command gyre check, which looks for faulty terminators in the logs of a real cluster.
 func checkCommand() *cobra.Command {
 	o := check.Options{}
 	config := false
@@ -64,9 +65,9 @@ read, 3 inconclusive (the log does not say enough).`,
 	return cmd
 }
 
-// eventsConfig is what a controller's configuration needs so that gyre check can judge everything. It is the same for
-// all releases from 1.0 to 2.1: a controller warns of a type that it does not know, and goes on. A handler that cannot
-// write stops the controller, so the path is one that exists: the folder that the controller runs in.
+// eventsConfig is the configuration that a controller needs so that gyre check can check everything. It is the
+// same for all releases from 1.0 to 2.1, because a controller only warns about event types that it does not know.
+// A handler that cannot write stops the controller, so the path is in the working directory, which always exists.
 const eventsConfig = `# For the configuration of every controller. Restart one after the other.
 events:
   gyre:

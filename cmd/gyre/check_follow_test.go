@@ -30,9 +30,9 @@ func follower(t *testing.T, stdout io.Writer, args ...string) (cmd *exec.Cmd, st
 	return cmd, bufio.NewReader(errs)
 }
 
-// TestFollowKilled: the monitor is killed again and again, also when it has told only a part of what it found. It tells
+// TestFollowResumesAfterKill: the monitor is killed again and again, also when it has told only a part of what it found. It tells
 // everything once.
-func TestFollowKilled(t *testing.T) {
+func TestFollowResumesAfterKill(t *testing.T) {
 	longtest.Only(t, "it waits a lot, and TestFollowStopped stops the monitor after each line")
 	t.Parallel()
 	dir := t.TempDir()
@@ -93,9 +93,9 @@ func (s *stopping) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestFollowStopped: the monitor is stopped after each line, and the log grows meanwhile. The next monitor tells the next
+// TestFollowResumesAfterStop: the monitor is stopped after each line, and the log grows meanwhile. The next monitor tells the next
 // line, and the last one nothing else.
-func TestFollowStopped(t *testing.T) {
+func TestFollowResumesAfterStop(t *testing.T) {
 	dir := t.TempDir()
 	file, state := filepath.Join(dir, "events.log"), filepath.Join(dir, "state")
 	text := savedLog(t, "twins/events-ctrl1")

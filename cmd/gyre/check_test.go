@@ -90,8 +90,8 @@ func TestCheckBadInput(t *testing.T) {
 	}
 }
 
-// TestCheckLost: nothing is at rest if events could not be read. The answer says which and why. Other files change nothing.
-func TestCheckLost(t *testing.T) {
+// TestCheckIsInconclusiveIfEventsAreLost: nothing is at rest if events could not be read. The answer says which and why. Other files change nothing.
+func TestCheckIsInconclusiveIfEventsAreLost(t *testing.T) {
 	t.Parallel()
 	const part = `{"namespace":"entityChange","timestamp":"2026-12-17T06:52:00Z","eventType":"deleted",` + "\n"
 	const refused = `{"level":"error","error":"invalid session","msg":"responded with error","file":"ziti/x.go","time":`
@@ -130,8 +130,8 @@ func TestCheckLost(t *testing.T) {
 	}
 }
 
-// TestCheckSources: what is read twice, compressed, rotated or piped gives the same answer.
-func TestCheckSources(t *testing.T) {
+// TestCheckGivesSameAnswerForAllSources: what is read twice, compressed, rotated or piped gives the same answer.
+func TestCheckGivesSameAnswerForAllSources(t *testing.T) {
 	log := savedLog(t, "twins/events-ctrl1")
 	dir := t.TempDir()
 	write := func(name, text string) {
@@ -194,8 +194,8 @@ func TestCheckSources(t *testing.T) {
 	}
 }
 
-// TestCheckEscapes: a name that would control the terminal does not reach it.
-func TestCheckEscapes(t *testing.T) {
+// TestCheckEscapesTerminalControls: a name that would control the terminal does not reach it.
+func TestCheckEscapesTerminalControls(t *testing.T) {
 	log := strings.ReplaceAll(savedLog(t, "twins/events-ctrl1"), `"name":"er1"`, `"name":"er1\u001b[2J\u0007"`)
 	stdout, _, code := pipedRun(t, log, "check", "-")
 	if code != exitViolated || strings.ContainsAny(stdout, "\x1b\x07") || !strings.Contains(stdout, "er1\ufffd[2J") {
@@ -222,8 +222,8 @@ func TestCheckJSON(t *testing.T) {
 	}
 }
 
-// TestCheckTooLittle: a log without the events that matter gives no verdict, and the configuration names them all.
-func TestCheckTooLittle(t *testing.T) {
+// TestCheckIsInconclusiveWithoutRelevantEvents: a log without the events that matter gives no verdict, and the configuration names them all.
+func TestCheckIsInconclusiveWithoutRelevantEvents(t *testing.T) {
 	const line = `{"namespace":"router","event_type":"router-online","timestamp":"2026-12-17T06:32:29Z","router_id":"r"}`
 	stdout, _, code := pipedRun(t, line, "check", "-")
 	if code != exitInconclusive || !strings.Contains(stdout, "--print-config") {
@@ -246,9 +246,9 @@ func TestCheckTooLittle(t *testing.T) {
 	}
 }
 
-// TestCheckMissing: 700 terminators of a program go at once and do not come back. The answer names the cause, the versions
+// TestCheckReportsMissingTerminators: 700 terminators of a program go at once and do not come back. The answer names the cause, the versions
 // and the program's SDK.
-func TestCheckMissing(t *testing.T) {
+func TestCheckReportsMissingTerminators(t *testing.T) {
 	start := time.Date(2026, 6, 1, 10, 0, 0, 0, time.UTC)
 	var log []byte
 	add := func(after time.Duration, e eventlog.Event) {

@@ -16,13 +16,15 @@ import (
 // ciFlags name the report files for CI systems.
 type ciFlags struct{ reportfile.Files }
 
-func (c *ciFlags) flags(cmd *cobra.Command) {
-	c.files(cmd, "")
+// register adds the flags of all report files, including --html.
+func (c *ciFlags) register(cmd *cobra.Command) {
+	c.registerCIFiles(cmd, "")
 	cmd.Flags().StringVar(&c.HTML, "html", "", "write an HTML report to this file")
 }
 
-// files adds the flags of the files that CI systems read. when says with which other flag they have a meaning.
-func (c *ciFlags) files(cmd *cobra.Command, when string) {
+// registerCIFiles adds the flags of the files that CI systems read. when is a prefix for their descriptions, such
+// as "with --code: ".
+func (c *ciFlags) registerCIFiles(cmd *cobra.Command, when string) {
 	f := cmd.Flags()
 	f.StringVar(&c.JUnit, "junit", "", when+"write JUnit XML to this file, for any CI system")
 	f.StringVar(&c.SARIF, "sarif", "", when+"write SARIF 2.1.0 to this file, for code scanning")
@@ -38,7 +40,8 @@ func replayReport(start time.Time, files int) *ci.Report {
 	return report
 }
 
-// Finish writes the report files, with the rules of all subjects.
+// Finish writes the requested report files at the end of a command whose result is end, and returns the command's
+// final error.
 func (c *ciFlags) Finish(report *ci.Report, end error) error {
 	c.Rules = allRules()
 	outcome, _ := cli.OutcomeOf(end)

@@ -9,14 +9,15 @@ import (
 	"gyre/model"
 )
 
-// complete registers a completion; it fails only for flags that do not exist.
-func complete(cmd *cobra.Command, flag string, f cobra.CompletionFunc) {
+// registerCompletion registers the shell completion of a flag. It panics if the flag does not exist.
+func registerCompletion(cmd *cobra.Command, flag string, f cobra.CompletionFunc) {
 	if err := cmd.RegisterFlagCompletionFunc(flag, f); err != nil {
 		panic(err)
 	}
 }
 
-// completeAlgorithms completes the last name of a list.
+// completeAlgorithms completes the last name in a comma-separated list of algorithms. It offers "all" only as the
+// first name.
 func completeAlgorithms(_ *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	done := typed[:strings.LastIndexByte(typed, ',')+1]
 	names := algorithmNames()

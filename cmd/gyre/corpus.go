@@ -11,6 +11,7 @@ import (
 	"gyre/internal/ziti/corpus"
 )
 
+// corpusCommand returns the command gyre corpus, which only groups its subcommands.
 func corpusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "corpus",
@@ -19,7 +20,7 @@ func corpusCommand() *cobra.Command {
   gyre corpus minimise --dry-run
   gyre corpus merge shard-1 shard-2`,
 		Args: cobra.ArbitraryArgs,
-		RunE: group,
+		RunE: runCommandGroup,
 
 		DisableFlagsInUseLine: true,
 	}
@@ -27,9 +28,9 @@ func corpusCommand() *cobra.Command {
 	return cmd
 }
 
-// readCorpus reads all files that the arguments name. It prints an error for each file that it cannot read, and counts
-// them.
-func readCorpus(args []string, errs io.Writer) (files []corpus.File, bad int, err error) {
+// readCorpus reads the corpus files that args names. It prints an error to errs for each unreadable file and goes
+// on, and returns the number of such files.
+func readCorpus(args []string, errs io.Writer) (files []corpus.File, unreadable int, err error) {
 	paths, err := findCorpus(args)
 	if err != nil {
 		return nil, 0, err
@@ -37,7 +38,7 @@ func readCorpus(args []string, errs io.Writer) (files []corpus.File, bad int, er
 	for _, path := range paths {
 		e, err := corpus.Read(path)
 		if err != nil {
-			bad++
+			unreadable++
 			for line := range strings.Lines(err.Error()) {
 				fmt.Fprintf(errs, "gyre: %s\n", strings.TrimSpace(line))
 			}
@@ -45,17 +46,18 @@ func readCorpus(args []string, errs io.Writer) (files []corpus.File, bad int, er
 		}
 		files = append(files, corpus.File{Path: path, Entry: e})
 	}
-	return files, bad, nil
+	return files, unreadable, nil
 }
 
-// unreadableExit returns the error of a command that left out unreadable files.
-func unreadableExit(bad int) error {
+// unreadableError returns the final error of a command that skipped unreadable files, or nil if it skipped none.
+func unreadableError(bad int) error {
 	if bad > 0 {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("%s could not be read", cli.Plural(bad, "file")))
 	}
 	return nil
 }
 
+// statsCommand returns the command gyre corpus stats, which counts the files in each bucket.
 func statsCommand() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
@@ -72,13 +74,14 @@ func statsCommand() *cobra.Command {
 			if err := corpus.Stats(cmd.OutOrStdout(), files, asJSON); err != nil {
 				return err
 			}
-			return unreadableExit(bad)
+			return unreadableError(bad)
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per bucket and line, schema "+corpus.StatsSchema)
 	return cmd
 }
 
+// minimiseCommand returns the command gyre corpus minimise, which keeps only the smallest file of each bucket.
 func minimiseCommand() *cobra.Command {
 	dry := false
 	cmd := &cobra.Command{
@@ -97,13 +100,14 @@ If that file no longer violates its property, it stays for you to inspect, and t
 			if err := corpus.Minimise(cmd.OutOrStdout(), files, dry); err != nil {
 				return err
 			}
-			return unreadableExit(bad)
+			return unreadableError(bad)
 		},
 	}
 	cmd.Flags().BoolVarP(&dry, "dry-run", "n", false, "only print what would be deleted")
 	return cmd
 }
 
+// mergeCommand returns the command gyre corpus merge, which copies findings from other corpora.
 func mergeCommand() *cobra.Command {
 	into := ""
 	cmd := &cobra.Command{
@@ -126,7 +130,7 @@ files.`,
 			if err := corpus.Merge(cmd.OutOrStdout(), into, files); err != nil {
 				return err
 			}
-			return unreadableExit(bad)
+			return unreadableError(bad)
 		},
 	}
 	cmd.Flags().StringVar(&into, "into", corpus.Dir, "directory to merge into; it is created if necessary")

@@ -36,7 +36,7 @@ func TestCorpus(t *testing.T) {
 	if !*update {
 		files = longtest.Every(6, files)
 	}
-	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Play(files[i], *update) }) {
+	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Run(files[i], *update) }) {
 		if r.Status != replay.AsRecorded && r.Status != replay.Updated || r.Status == replay.AsRecorded && len(r.Text) > 0 {
 			t.Errorf("%s: %s\n  %s", r.File, r.Status, strings.Join(r.Text, "\n  "))
 		}
@@ -149,8 +149,8 @@ func change(t *testing.T, dir, name string, pairs ...string) string {
 // lostSpin are the changes with which the file holds: the run ends before the router asks about its sessions.
 var lostSpin = []string{"10s      break", "1s       break", "settle 15s", "settle 5s"}
 
-// TestSavedFailure: what a campaign has saved is a scenario, too, and a trace shows the version in which it fails.
-func TestSavedFailure(t *testing.T) {
+// TestSavedFailureWorksAsScenario: what a campaign has saved is a scenario, too, and a trace shows the version in which it fails.
+func TestSavedFailureWorksAsScenario(t *testing.T) {
 	const file = "ziti-1.8.0-converges-dropped-delete.trace"
 	path := filepath.Join(corpusDir, file)
 	stdout, stderr, code := gyreRun(t, "run", path, "-a", "ziti-1.8.0,ziti-2.1.0")
@@ -163,8 +163,8 @@ func TestSavedFailure(t *testing.T) {
 	}
 }
 
-// TestReplay checks the text and exit code of each result of a replay.
-func TestReplay(t *testing.T) {
+// TestReplayReportsEachResult checks the text and exit code of each result of a replay.
+func TestReplayReportsEachResult(t *testing.T) {
 	dir := t.TempDir()
 	e := entries(t)[spinFile]
 	digest := fmt.Sprintf("%016x", e.Digest)
@@ -305,7 +305,7 @@ func TestShrinkCommand(t *testing.T) {
 	if code != exitOK || !strings.Contains(stdout, "resuming from ") || !strings.Contains(stdout, "nothing is left to try") {
 		t.Fatalf("exit code %d\n%s", code, stdout)
 	}
-	small, err := load(filepath.Join(dir, "mine.shrunk.txt"))
+	small, err := loadScenario(filepath.Join(dir, "mine.shrunk.txt"))
 	if err != nil || len(small.Steps) > 1 {
 		t.Fatalf("%v\n%s", err, stdout)
 	}
@@ -378,7 +378,7 @@ func TestMergeAndMinimise(t *testing.T) {
 	if len(left) != 1 {
 		t.Fatalf("left: %q", left)
 	}
-	if r := replay.Play(left[0], false); r.Status != replay.AsRecorded {
+	if r := replay.Run(left[0], false); r.Status != replay.AsRecorded {
 		t.Errorf("the wrong one stayed: %+v", r)
 	}
 }
@@ -407,8 +407,8 @@ func TestMinimiseOnce(t *testing.T) {
 	}
 }
 
-// TestLeftBehind: merge and shrink delete the temporary files of killed ones.
-func TestLeftBehind(t *testing.T) {
+// TestStaleTemporaryFilesAreDeleted: merge and shrink delete the temporary files of killed ones.
+func TestStaleTemporaryFilesAreDeleted(t *testing.T) {
 	oneGoroutine(t, "it is one command after the other")
 	dir := t.TempDir()
 	file := change(t, t.TempDir(), "a.trace")

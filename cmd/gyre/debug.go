@@ -17,6 +17,7 @@ import (
 	"gyre/scenarios/play"
 )
 
+// debugCommand returns the command gyre debug, which steps through a recorded run in the terminal.
 func debugCommand() *cobra.Command {
 	var f overrides
 	cmd := &cobra.Command{
@@ -45,7 +46,7 @@ Keys: ` + debugger.Help + `.`,
 			return s.debug(cmd, &f)
 		},
 	}
-	f.flags(cmd, "")
+	f.register(cmd, "")
 	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
 }
@@ -54,14 +55,14 @@ Keys: ` + debugger.Help + `.`,
 func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
 	p := s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
 	if len(all) != 1 {
 		return cli.Usage("--algorithm %s: the debugger shows one release", f.algorithm)
 	}
-	stop := watchRuns(cmd.ErrOrStderr(), p, all)
+	stop := showProgress(cmd.ErrOrStderr(), p, all)
 	out, err := play.Run(p, all[0])
 	stop()
 	if err != nil {
@@ -75,26 +76,26 @@ func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
 // sends the recording back as JSON on its standard output.
 func (ps *programsSubject) debug(*cobra.Command, *overrides) error {
 	if sandbox.Inside() {
-		s, err := debugger.RecordPrograms(ps.plan, playPrograms)
+		screen, err := debugger.RecordPrograms(ps.plan, runPrograms)
 		if err != nil {
 			return err
 		}
-		return json.NewEncoder(os.Stdout).Encode(s)
+		return json.NewEncoder(os.Stdout).Encode(screen)
 	}
-	runtime.LockOSThread() // whose end is that of the command
+	runtime.LockOSThread() // The child process is killed when the thread that started it ends.
 	defer runtime.UnlockOSThread()
-	c := sandbox.Command("/proc/self/exe", os.Args[1:]...)
-	var played bytes.Buffer
-	c.Stdout, c.Stderr = &played, os.Stderr
-	if err := c.Run(); err != nil {
-		if c.ProcessState == nil {
+	child := sandbox.Command("/proc/self/exe", os.Args[1:]...)
+	var recorded bytes.Buffer
+	child.Stdout, child.Stderr = &recorded, os.Stderr
+	if err := child.Run(); err != nil {
+		if child.ProcessState == nil {
 			err = sandbox.Refused(err)
 		}
 		return cli.Exit(cli.BadUsage, err)
 	}
-	s := &debugger.Screen{}
-	if err := json.Unmarshal(played.Bytes(), s); err != nil {
+	screen := &debugger.Screen{}
+	if err := json.Unmarshal(recorded.Bytes(), screen); err != nil {
 		return err
 	}
-	return s.Show()
+	return screen.Show()
 }

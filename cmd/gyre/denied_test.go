@@ -54,9 +54,9 @@ var openBinary = func() func(t *testing.T) string {
 	}
 }()
 
-// TestDenied runs each command where it may not read or write. It must say what is wrong, where, and what to do, and
+// TestPermissionErrorsChangeNothing runs each command where it may not read or write. It must say what is wrong, where, and what to do, and
 // change nothing.
-func TestDenied(t *testing.T) {
+func TestPermissionErrorsChangeNothing(t *testing.T) {
 	t.Parallel()
 	oneGoroutine(t, "what is refused is refused before anything runs at a time")
 	top, err := os.MkdirTemp("", "denied") // the folder of t.TempDir is closed to other users

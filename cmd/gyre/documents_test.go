@@ -120,9 +120,9 @@ var (
 	link    = regexp.MustCompile(`\]\(([^):#]+)[^):]*\)`)
 )
 
-// TestMentions checks the links in all documents, and plays each command that they mention for one event. Words in
+// TestCommandsInDocsAreValid checks the links in all documents, and plays each command that they mention for one event. Words in
 // capitals are placeholders. What needs a checkout of OpenZiti is left out.
-func TestMentions(t *testing.T) {
+func TestCommandsInDocsAreValid(t *testing.T) {
 	oneGoroutine(t, "it plays one command after the other")
 	tried := map[string]bool{}
 	for _, file := range append(documents(t), "CONTRIBUTING.md", "corpus/README.md") {
@@ -154,8 +154,8 @@ func TestMentions(t *testing.T) {
 	}
 }
 
-// TestPicture compares the picture in the README with a newly drawn one.
-func TestPicture(t *testing.T) {
+// TestReadmePictureIsCurrent compares the picture in the README with a newly drawn one.
+func TestReadmePictureIsCurrent(t *testing.T) {
 	longtest.Only(t, "it is a document, and TestDocuments plays a sample of those")
 	t.Parallel()
 	const golden = "../../docs/spin.svg"
@@ -188,7 +188,7 @@ func TestScripts(t *testing.T) {
 		t.Fatalf("%d scripts, %v", len(files), err)
 	}
 	for _, file := range longtest.Every(12, files) {
-		plan, err := load(file)
+		plan, err := loadScenario(file)
 		if err != nil {
 			t.Error(err)
 			continue
@@ -196,7 +196,7 @@ func TestScripts(t *testing.T) {
 		if !longtest.On() && (plan.Routers > 100 || len(plan.SDKs) > 0) {
 			continue
 		}
-		names := about(plan, "ziti-2.1.0")
+		names := defaultAlgorithms(plan, "ziti-2.1.0")
 		for name := range strings.SplitSeq(names, ",") {
 			a, ok := model.LookupAlgorithm(name)
 			if !ok {
@@ -229,7 +229,7 @@ func TestScenes(t *testing.T) {
 	}
 	today, _ := model.LookupAlgorithm("ziti-2.1.0")
 	for _, file := range longtest.Every(4, files) {
-		plan, err := load(file)
+		plan, err := loadScenario(file)
 		if err != nil {
 			t.Error(err)
 			continue

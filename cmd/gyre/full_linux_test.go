@@ -12,17 +12,17 @@ import (
 	"gyre/internal/ziti/corpus"
 )
 
-// TestNoFolder: nobody can make a folder in /proc, although it exists.
-func TestNoFolder(t *testing.T) {
+// TestUncreatableCorpusDirectoryIsReported: nobody can make a folder in /proc, although it exists.
+func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 	_, stderr, code := gyreRun(t, "fuzz", "--seeds", "1..1", "--corpus", "/proc/gyre")
 	if code != exitBadUsage || stderr != "gyre: corpus /proc/gyre: no folder can be made in /proc (name another place)\n" {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 }
 
-// TestFullCorpus fills the disk during a campaign. No file may be half-written, and findings that cannot be saved are
+// TestCampaignResumesAfterFullDisk fills the disk during a campaign. No file may be half-written, and findings that cannot be saved are
 // printed with their plans. Once there is room again, the resumed campaign has the same findings.
-func TestFullCorpus(t *testing.T) {
+func TestCampaignResumesAfterFullDisk(t *testing.T) {
 	longtest.Only(t, "it fills a disk three times")
 	oneGoroutine(t, "TestFuzz has the same workers")
 	disk, wide := t.TempDir(), filepath.Join(t.TempDir(), "corpus")

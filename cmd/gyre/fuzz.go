@@ -18,35 +18,36 @@ import (
 )
 
 type fuzzFlags struct {
-	wall    time.Duration
-	seeds   string
-	seed    string
-	workers int
-	variant
-	holds    string
-	scenario string
-	strategy string
-	corpus   string
-	first    bool
-	shard    string
-	resume   bool
-	json     bool
-	verbose  bool
-	noShrink bool
-	leaveOut []string
-	calm     bool
-	known    []string
-	color    string
-	code     []string
-	ci       ciFlags
-	current  bool              // -a is left out, and --known wants what is new
-	earlier  *campaign.Journal // of the campaign to resume
-	asked    map[string]bool   // flags of the command line, without those of that journal
+	duration time.Duration
+	seeds    string
+	seed     string
+	workers  int
+	algorithmFlags
+	holds       string
+	scenario    string
+	strategy    string
+	corpus      string
+	stopAtFirst bool
+	shard       string
+	resume      bool
+	json        bool
+	verbose     bool
+	noShrink    bool
+	leaveOut    []string
+	faultFree   bool
+	known       []string
+	color       string
+	code        []string
+	ci          ciFlags
+	current     bool              // current is set if --known limits the campaign to the newest release and the reference.
+	earlier     *campaign.Journal // earlier is the journal of the campaign that --resume continues.
+	asked       map[string]bool   // asked has the flags on the command line, as opposed to those from the journal.
 }
 
-// forUsual is the default duration of a campaign.
-const forUsual = time.Minute
+// defaultFuzzTime is the default duration of a campaign.
+const defaultFuzzTime = time.Minute
 
+// fuzzCommand returns the command gyre fuzz, which searches for faults that make the subject fail.
 func fuzzCommand() *cobra.Command {
 	var f fuzzFlags
 	cmd := &cobra.Command{
@@ -78,7 +79,7 @@ simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
   gyre fuzz --algorithm ziti-2.1.0 --bug B24 --holds ziti-2.1.0
   gyre fuzz --known corpus --corpus found --junit junit.xml
   gyre fuzz --resume --corpus found`,
-		Args: atMost(1, "one scenario of real programs"),
+		Args: atMostArgs(1, "one scenario of real programs"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return zitiSubject(&modelSubject{}, f.code != nil).fuzz(cmd, &f)
@@ -91,35 +92,35 @@ simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.DurationVar(&f.wall, "for", 0, "stop after this time, as in 10m (default 1m, "+
+	flags.DurationVar(&f.duration, "for", 0, "stop after this time, as in 10m (default 1m, "+
 		"unless --seeds is given or a scenario is swept)")
 	flags.StringVar(&f.seeds, "seeds", "", "seeds to run, A..B inclusive")
 	flags.StringVar(&f.seed, "seed", "", "first seed: decimal, 0x hex or a commit hash (default 1)")
 	flags.IntVarP(&f.workers, "workers", "j", runtime.GOMAXPROCS(0), "number of parallel runs")
-	f.variant.flags(cmd, "all")
+	f.algorithmFlags.register(cmd, "all")
 	flags.StringSliceVar(&f.set, "set", nil, "change a setting in every scenario, as in latency=40ms")
-	complete(cmd, "set", completeSettings)
+	registerCompletion(cmd, "set", completeSettings)
 	flags.StringVar(&f.holds, "holds", "",
 		"algorithm to compare with: ignore violations that it shares in the same scenario")
-	complete(cmd, "holds", completeAlgorithms)
+	registerCompletion(cmd, "holds", completeAlgorithms)
 	flags.StringVar(&f.scenario, "scenario", "", "run variations of this scenario, not generated scenarios")
 	flags.StringVar(&f.strategy, "strategy", campaign.Strategies()[0][0], "how scenarios are generated: "+strategyNames())
 	flags.StringVar(&f.corpus, "corpus", corpus.Dir, "directory of known findings, to which new ones are saved")
-	flags.BoolVar(&f.first, "stop-at-first", false, "stop at the first new finding")
+	flags.BoolVar(&f.stopAtFirst, "stop-at-first", false, "stop at the first new finding")
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.BoolVar(&f.resume, "resume", false, "continue the campaign in --corpus with its original flags")
 	flags.BoolVar(&f.json, "json", false, "JSON lines: each finding, then the campaign, schema "+fuzzreport.Schema)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also print statistics of the generated scenarios")
 	flags.BoolVar(&f.noShrink, "no-shrink", false, "save findings without shrinking them")
 	flags.StringSliceVar(&f.leaveOut, "leave-out", nil, "directives that are never generated, as in delete,deny")
-	flags.BoolVar(&f.calm, "fault-free", false, "inject no faults, only changes by the operator")
+	flags.BoolVar(&f.faultFree, "fault-free", false, "inject no faults, only changes by the operator")
 	flags.StringSliceVar(&f.known, "known", nil, "more corpora of known findings, which are only read")
-	f.codeFlag(cmd)
+	f.registerCode(cmd)
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	f.ci.flags(cmd)
-	complete(cmd, "strategy", completeStrategies)
-	complete(cmd, "scenario", completeScenario)
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	f.ci.register(cmd)
+	registerCompletion(cmd, "strategy", completeStrategies)
+	registerCompletion(cmd, "scenario", completeScenario)
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
@@ -145,19 +146,19 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if s.plan != nil {
 		return cli.Usage("%s is not a scenario of real programs (for the model: gyre fuzz --scenario %s)", s.name, s.name)
 	}
-	if err := ownPrograms(cmd); err != nil {
+	if err := checkModelIsIntended(cmd); err != nil {
 		return err
 	}
 	if f.resume {
-		if err := f.recall(cmd); err != nil {
+		if err := f.restoreFlags(cmd); err != nil {
 			return err
 		}
 	}
-	c, err := f.config(cmd)
+	c, err := f.campaignConfig(cmd)
 	if err != nil {
 		return err
 	}
-	c.Flags = kept(cmd)
+	c.Flags = journaledFlags(cmd)
 	color, err := cli.Colorful(f.color)
 	if err != nil {
 		return err

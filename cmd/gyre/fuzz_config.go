@@ -19,29 +19,29 @@ import (
 // workersMax bounds --workers.
 const workersMax = 1024
 
-// config checks the flags.
-func (f *fuzzFlags) config(cmd *cobra.Command) (campaign.Config, error) {
+// campaignConfig validates the flags and returns the configuration of a campaign on the model.
+func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) {
 	c := campaign.Config{
-		First: 1, For: f.wall, Workers: f.workers, Strategy: f.strategy, Corpus: f.corpus, Resume: f.resume,
-		StopFirst: f.first, Known: f.known, Twice: true,
+		First: 1, For: f.duration, Workers: f.workers, Strategy: f.strategy, Corpus: f.corpus, Resume: f.resume,
+		StopFirst: f.stopAtFirst, Known: f.known, Twice: true,
 	}
 	if f.noShrink {
 		c.Shrink = -1
 	}
 	var err error
 	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
-		f.algorithm, f.current = current(), f.earlier == nil
+		f.algorithm, f.current = maintainedAlgorithms(), f.earlier == nil
 	}
 	if c.Algorithms, err = f.algorithms(cmd); err != nil {
 		return c, err
 	}
-	if err := f.settings(cmd, &c); err != nil {
+	if err := f.resolveSettings(cmd, &c); err != nil {
 		return c, err
 	}
-	if err := f.contrast(&c); err != nil {
+	if err := f.parseHolds(&c); err != nil {
 		return c, err
 	}
-	if err := f.subject(&c); err != nil {
+	if err := f.loadScenarioAndAlgorithms(&c); err != nil {
 		return c, err
 	}
 	var names []string
@@ -55,31 +55,32 @@ func (f *fuzzFlags) config(cmd *cobra.Command) (campaign.Config, error) {
 		return c, cli.Usage("unknown --strategy %q%s", f.strategy, cli.Hint(f.strategy, names))
 	case f.workers < 1 || f.workers > workersMax:
 		return c, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.wall < 0 || cmd.Flags().Changed("for") && f.wall == 0:
-		return c, cli.Usage("--for %s: write a positive duration, as in 10m", f.wall)
-	case f.calm && f.scenario != "":
+	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
+		return c, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
+	case f.faultFree && f.scenario != "":
 		return c, cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
 	case f.corpus == "":
 		return c, cli.Usage("--corpus is empty: name a directory")
 	case f.seeds != "" && f.seed != "":
 		return c, cli.Usage("--seed and --seeds: give one of them")
-	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.wall == 0: // each disturbance once
-	case f.seeds == "" && f.wall == 0:
-		c.For = forUsual
+	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.duration == 0: // Try each fault once, with no time limit.
+	case f.seeds == "" && f.duration == 0:
+		c.For = defaultFuzzTime
 	}
-	if err := f.directives(); err != nil {
+	if err := f.checkLeaveOut(); err != nil {
 		return c, err
 	}
-	c.Generate.Without, c.Generate.FaultFree = f.leaveOut, f.calm
+	c.Generate.Without, c.Generate.FaultFree = f.leaveOut, f.faultFree
 	if len(c.Algorithms) == 1 && c.Algorithms[0].Release == model.Ideal {
 		c.Generate.Settle = model.Ideal
 	}
-	return c, f.part(&c)
+	return c, f.parseSeedFlags(&c)
 }
 
-// subject loads the scenario. A campaign that is resumed goes on with the one it had, and with the algorithms it had:
-// built-in scenarios and what is played by default change between versions of Gyre.
-func (f *fuzzFlags) subject(c *campaign.Config) (err error) {
+// loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and
+// algorithms from the journal instead, unless the command line overrides them, because built-in scenarios and
+// default algorithms change between versions of Gyre.
+func (f *fuzzFlags) loadScenarioAndAlgorithms(c *campaign.Config) (err error) {
 	if f.earlier != nil && !f.asked["algorithm"] && !f.asked["bug"] && !f.asked["without"] {
 		if c.Algorithms, err = f.earlier.Algorithms(); err != nil {
 			return cli.Usage("--resume: %w", err)
@@ -91,18 +92,19 @@ func (f *fuzzFlags) subject(c *campaign.Config) (err error) {
 		}
 	}
 	if f.scenario != "" {
-		c.Scenario, err = load(f.scenario)
+		c.Scenario, err = loadScenario(f.scenario)
 	}
 	return err
 }
 
-// settings reads --set. If -a names versions, it replaces them by their algorithms and settings: the journal keeps the
-// flags, and --resume must play the same with another table of versions.
-func (f *fuzzFlags) settings(cmd *cobra.Command, c *campaign.Config) (err error) {
+// resolveSettings stores the settings in c. If --algorithm names OpenZiti versions, it rewrites the flags to the
+// algorithms and settings that they stand for. The journal saves the flags, and --resume must continue the same
+// campaign even if the table of versions has changed.
+func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *campaign.Config) (err error) {
 	if err := checkSettings(f.set); err != nil {
 		return err
 	}
-	if c.Set, err = f.common(c.Algorithms); err != nil {
+	if c.Set, err = f.commonSettings(c.Algorithms); err != nil {
 		return err
 	}
 	var names []string
@@ -121,12 +123,13 @@ func (f *fuzzFlags) settings(cmd *cobra.Command, c *campaign.Config) (err error)
 	return err
 }
 
-// contrast reads --holds, the algorithm to compare with.
-func (f *fuzzFlags) contrast(c *campaign.Config) (err error) {
+// parseHolds stores in c the baseline algorithm that --holds names. The baseline must not be one of the algorithms
+// under test.
+func (f *fuzzFlags) parseHolds(c *campaign.Config) (err error) {
 	if f.holds == "" {
 		return nil
 	}
-	if c.Holds, err = lookup("--holds", f.holds); err != nil {
+	if c.Holds, err = lookupAlgorithm("--holds", f.holds); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Name == c.Holds.Name }) {
@@ -135,26 +138,27 @@ func (f *fuzzFlags) contrast(c *campaign.Config) (err error) {
 	return nil
 }
 
-// part reads --seed, --seeds and --shard.
-func (f *fuzzFlags) part(c *campaign.Config) (err error) {
+// parseSeedFlags stores in c which seeds the campaign runs, according to --seed, --seeds and --shard.
+func (f *fuzzFlags) parseSeedFlags(c *campaign.Config) (err error) {
 	if f.seed != "" {
 		if c.First, err = sim.ParseSeed(f.seed); err != nil {
 			return cli.Usage("--seed: %w", err)
 		}
 	}
 	if f.seeds != "" {
-		if c.First, c.Count, err = seedRange(f.seeds); err != nil {
+		if c.First, c.Count, err = parseSeedRange(f.seeds); err != nil {
 			return err
 		}
 	}
 	if f.shard != "" {
-		c.Shard, c.Shards, err = shard(f.shard)
+		c.Shard, c.Shards, err = parseShard(f.shard)
 	}
 	return err
 }
 
-// directives checks --leave-out.
-func (f *fuzzFlags) directives() error {
+// checkLeaveOut checks that --leave-out names only directives of the timeline, which are those that can be
+// generated.
+func (f *fuzzFlags) checkLeaveOut() error {
 	var have []string
 	for _, h := range plan.Directives() {
 		if !h.Head {
@@ -169,8 +173,8 @@ func (f *fuzzFlags) directives() error {
 	return nil
 }
 
-// seedRange reads A..B.
-func seedRange(text string) (first sim.Seed, count uint64, err error) {
+// parseSeedRange parses the inclusive range A..B of --seeds into the first seed and the number of seeds.
+func parseSeedRange(text string) (first sim.Seed, count uint64, err error) {
 	a, b, ok := strings.Cut(text, "..")
 	if !ok {
 		return 0, 0, cli.Usage("--seeds %q: write the first and the last, as in 1..1000", text)
@@ -189,8 +193,8 @@ func seedRange(text string) (first sim.Seed, count uint64, err error) {
 	return first, max(1, uint64(last-first)+1), nil
 }
 
-// shard reads i/n.
-func shard(text string) (i, n int, err error) {
+// parseShard parses the value i/n of --shard, where i counts from 1.
+func parseShard(text string) (i, n int, err error) {
 	a, b, _ := strings.Cut(text, "/")
 	i, errI := strconv.Atoi(a)
 	n, errN := strconv.Atoi(b)
@@ -201,15 +205,16 @@ func shard(text string) (i, n int, err error) {
 	return i, n, nil
 }
 
-// notKept are the flags that the journal does not keep: they do not change which plans a campaign plays.
-var notKept = []string{"resume", "corpus", "json", "verbose", "color", "workers", "junit", "sarif", "sarif-at",
+// unjournaledFlags lists the flags that the journal omits, because they do not affect which scenarios a campaign
+// runs.
+var unjournaledFlags = []string{"resume", "corpus", "json", "verbose", "color", "workers", "junit", "sarif", "sarif-at",
 	"summary"}
 
-// kept returns the flags that the journal keeps for --resume.
-func kept(cmd *cobra.Command) []string {
+// journaledFlags returns the given flags in command-line form, so that the journal can save them for --resume.
+func journaledFlags(cmd *cobra.Command) []string {
 	flags := []string{}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if slices.Contains(notKept, f.Name) {
+		if slices.Contains(unjournaledFlags, f.Name) {
 			return
 		}
 		if f.Value.Type() == "bool" && f.Value.String() == "true" {
@@ -225,8 +230,9 @@ func kept(cmd *cobra.Command) []string {
 	return flags
 }
 
-// recall sets the flags from the journal of the campaign to resume. Flags on the command line take precedence.
-func (f *fuzzFlags) recall(cmd *cobra.Command) error {
+// restoreFlags sets the flags that the journal of the resumed campaign has saved. Flags on the command line take
+// precedence, and --seed and --seeds override each other.
+func (f *fuzzFlags) restoreFlags(cmd *cobra.Command) error {
 	j, err := campaign.FindJournal(f.corpus, f.shard)
 	if err != nil {
 		return cli.Usage("--resume: %w", err)
@@ -249,9 +255,9 @@ func (f *fuzzFlags) recall(cmd *cobra.Command) error {
 	return nil
 }
 
-// current returns what may still change: the newest release and the reference. The failures of older releases are
-// history, and news to nobody.
-func current() string {
+// maintainedAlgorithms returns the newest release and the reference, as a value for --algorithm. Only these can
+// still change, so failures of older releases are not worth reporting as new.
+func maintainedAlgorithms() string {
 	all := model.Algorithms()
 	newest := slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Name == "reference" }) - 1
 	return all[newest].Name + "," + all[newest+1].Name

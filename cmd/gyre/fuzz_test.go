@@ -77,8 +77,8 @@ func spinScenario(t *testing.T) string {
 	return path
 }
 
-// TestFuzz runs a campaign that finds the spin, one that knows it already, and one with --json.
-func TestFuzz(t *testing.T) {
+// TestFuzzFindsTheSpinAndThenKnowsIt runs a campaign that finds the spin, one that knows it already, and one with --json.
+func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "corpus")
 	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink"}
 	stdout, stderr, code := gyreRun(t, args...)
@@ -98,7 +98,7 @@ func TestFuzz(t *testing.T) {
 }
 
 // With --known a campaign asks for news, and the failures of releases that have shipped are none.
-func TestFuzzKnown(t *testing.T) {
+func TestFuzzKnownSkipsOldReleases(t *testing.T) {
 	run := func(args ...string) string {
 		args = append([]string{"fuzz", "--seeds", "1..1", "--no-shrink", "--json", "--corpus", t.TempDir()}, args...)
 		out, errs, code := gyreRun(t, args...)
@@ -119,8 +119,8 @@ func TestFuzzKnown(t *testing.T) {
 	}
 }
 
-// TestFuzzHolds: violations that another release shares in the same plan are counted but not reported.
-func TestFuzzHolds(t *testing.T) {
+// TestFuzzHoldsIgnoresSharedViolations: violations that another release shares in the same plan are counted but not reported.
+func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
 	t.Parallel()
 	stdout, stderr, code := gyreRun(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..4", "--no-shrink",
 		"--strategy", "uniform", "--corpus", t.TempDir())
@@ -218,8 +218,8 @@ func TestFuzzInterruptTwice(t *testing.T) {
 	}
 }
 
-// TestFuzzIdeal: the algorithm ideal violates nothing. It is played only if it is named.
-func TestFuzzIdeal(t *testing.T) {
+// TestIdealAlgorithmViolatesNothing: the algorithm ideal violates nothing. It is played only if it is named.
+func TestIdealAlgorithmViolatesNothing(t *testing.T) {
 	t.Parallel()
 	oneGoroutine(t, "TestFuzz has the same workers")
 	for _, args := range [][]string{{"--fault-free"}, {}} {

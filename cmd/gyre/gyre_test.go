@@ -84,7 +84,7 @@ func TestBadInput(t *testing.T) {
 		return path
 	}
 	empty, binary := file("empty.txt", ""), file("binary.txt", "# a\x00b\n")
-	huge, wrong := file("huge.txt", "# "+strings.Repeat("x", fileMax)), file("wrong.txt", "# wrong: a story.\n\nclutser\n")
+	huge, wrong := file("huge.txt", "# "+strings.Repeat("x", maxScenarioSize)), file("wrong.txt", "# wrong: a story.\n\nclutser\n")
 	mute := file("mute.txt", "# mute: asks for nothing.\n\ncluster controllers=1 routers=1\n\nsettle 1s\n")
 	releases := strings.Join(algorithmNames(), ", ")
 	notes := file("notes.md", "# Notes\n\nThis is\nno scenario,\nbut a text.\n")
@@ -177,8 +177,8 @@ func TestBadInput(t *testing.T) {
 	})
 }
 
-// TestRun plays a small scenario with each flag.
-func TestRun(t *testing.T) {
+// TestRunAcceptsEachFlag plays a small scenario with each flag.
+func TestRunAcceptsEachFlag(t *testing.T) {
 	const quiet = "testdata/quiet.txt"
 	stdout, stderr, code := gyreRun(t, "run", quiet)
 	if code != exitOK || stderr != "" || !strings.Contains(stdout, "\nas expected\n") {
@@ -215,8 +215,8 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestJSON checks the output of --json.
-func TestJSON(t *testing.T) {
+// TestRunPrintsJSON checks the output of --json.
+func TestRunPrintsJSON(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "--json")
 	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
@@ -252,8 +252,8 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-// TestUpdate corrects wrong expectations and changes nothing else in the file.
-func TestUpdate(t *testing.T) {
+// TestUpdateRewritesOnlyExpectations corrects wrong expectations and changes nothing else in the file.
+func TestUpdateRewritesOnlyExpectations(t *testing.T) {
 	right, err := os.ReadFile("testdata/quiet.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -287,8 +287,8 @@ func TestUpdate(t *testing.T) {
 	}
 }
 
-// TestInterrupt interrupts a run that would take very long.
-func TestInterrupt(t *testing.T) {
+// TestInterruptEndsALongRun interrupts a run that would take very long.
+func TestInterruptEndsALongRun(t *testing.T) {
 	for i, args := range [][]string{{"run", "testdata/endless.txt"}, {"trace", "testdata/endless.txt"}} {
 		cmd := exec.Command(binary, args...)
 		var stderr bytes.Buffer
@@ -385,8 +385,8 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestTrace shows a part of a run.
-func TestTrace(t *testing.T) {
+// TestTraceShowsPartOfARun shows a part of a run.
+func TestTraceShowsPartOfARun(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "trace", "testdata/quiet.txt", "--node", "rtr1", "--to", "1s")
 	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d: %s", code, stderr)
@@ -429,8 +429,8 @@ func TestTraceGolden(t *testing.T) {
 	}
 }
 
-// TestLists checks each list and its completion.
-func TestLists(t *testing.T) {
+// TestListsAndTheirCompletions checks each list and its completion.
+func TestListsAndTheirCompletions(t *testing.T) {
 	for _, l := range lists.All() {
 		stdout, stderr, code := gyreRun(t, "list", l.Name)
 		rows := strings.Count(stdout, "\n")
@@ -463,8 +463,8 @@ func TestLists(t *testing.T) {
 	}
 }
 
-// TestHelp checks that every command has examples, and that the examples are valid commands.
-func TestHelp(t *testing.T) {
+// TestHelpHasExamplesAndFits checks that every command has examples, and that the examples are valid commands.
+func TestHelpHasExamplesAndFits(t *testing.T) {
 	for _, args := range []string{"", "run", "trace", "list", "list scenarios"} {
 		stdout, stderr, code := gyreRun(t, append(strings.Fields(args), "--help")...)
 		if code != exitOK || stderr != "" || !strings.Contains(stdout, "Examples:\n  gyre ") {

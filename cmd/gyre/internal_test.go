@@ -15,7 +15,7 @@ import (
 // TestAlgorithmOfVersion passes an OpenZiti version to -a. A note says which algorithm stands for it.
 func TestAlgorithmOfVersion(t *testing.T) {
 	var notes strings.Builder
-	chosen, err := algorithms("reference, 1.6.8", nil, &notes)
+	chosen, err := parseAlgorithms("reference, 1.6.8", nil, &notes)
 	if err != nil || len(chosen) != 2 || chosen[1].Name != "ziti-1.4.0" {
 		t.Errorf("%v, %v", chosen, err)
 	}
@@ -24,8 +24,8 @@ func TestAlgorithmOfVersion(t *testing.T) {
 	}
 }
 
-// TestAbout: a scenario with expectations for one release is about that release, as those that gyre check makes.
-func TestAbout(t *testing.T) {
+// TestDefaultAlgorithmsFollowExpectations: a scenario with expectations for one release is about that release, as those that gyre check makes.
+func TestDefaultAlgorithmsFollowExpectations(t *testing.T) {
 	const head = "# a\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\nsettle 1m\n\nexpect no-spin\n----\n"
 	for lines, want := range map[string]string{
 		"":                       "all",
@@ -37,14 +37,14 @@ func TestAbout(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if have := about(p, "all"); have != want {
+		if have := defaultAlgorithms(p, "all"); have != want {
 			t.Errorf("%q: %s, want %s", lines, have, want)
 		}
 	}
 }
 
-// TestLegend: on a narrow terminal the legend of a trace breaks between its marks.
-func TestLegend(t *testing.T) {
+// TestLegendWrapsBetweenMarks: on a narrow terminal the legend of a trace breaks between its marks.
+func TestLegendWrapsBetweenMarks(t *testing.T) {
 	if have := trace.Marks(cli.Unlimited); have != "# "+trace.Legend {
 		t.Errorf("have %s", have)
 	}

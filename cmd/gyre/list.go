@@ -6,6 +6,7 @@ import (
 	"gyre/internal/ziti/report/lists"
 )
 
+// listCommand returns the command gyre list, with one subcommand for each list in package lists.
 func listCommand() *cobra.Command {
 	list := &cobra.Command{
 		Use:   "list",
@@ -14,7 +15,7 @@ func listCommand() *cobra.Command {
   gyre list settings
   gyre list algorithms --json`,
 		Args: cobra.ArbitraryArgs,
-		RunE: group,
+		RunE: runCommandGroup,
 
 		DisableFlagsInUseLine: true,
 	}
@@ -24,7 +25,7 @@ func listCommand() *cobra.Command {
 			Use:     l.Name,
 			Short:   "List " + l.Text,
 			Example: "  gyre list " + l.Name + "\n  gyre list " + l.Name + " --json",
-			Args:    atMost(0, "no argument"),
+			Args:    atMostArgs(0, "no argument"),
 			RunE: func(cmd *cobra.Command, _ []string) error {
 				return lists.Print(cmd.OutOrStdout(), l.Items(), asJSON)
 			},

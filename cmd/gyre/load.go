@@ -14,35 +14,38 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// fileMax bounds a scenario file.
-const fileMax = 1 << 20
+// maxScenarioSize is the size limit of a scenario file, in bytes.
+const maxScenarioSize = 1 << 20
 
 // standardInput is the file name that stands for standard input.
 const standardInput = textfile.StandardInput
 
-// find returns the text of a scenario. It looks for a built-in one of that name, then for a file; - is standard input.
-func find(name string) (scenarios.File, error) {
+// findScenario returns the built-in scenario with this name or, if there is none, the file with this path. The
+// name - stands for standard input.
+func findScenario(name string) (scenarios.File, error) {
 	if file, ok := scenarios.Load(name); ok {
 		file.Name += ".txt"
 		return file, nil
 	}
-	text, err := read(name)
+	text, err := readScenarioFile(name)
 	if name == standardInput {
 		name = "stdin.txt"
 	}
 	return scenarios.File{Name: name, Text: text}, err
 }
 
-// load returns the plan of a scenario or of a saved failure.
-func load(name string) (*plan.Plan, error) {
-	file, err := find(name)
+// loadScenario finds and parses a scenario of the model, which may be a saved failure.
+func loadScenario(name string) (*plan.Plan, error) {
+	file, err := findScenario(name)
 	if err != nil {
 		return nil, err
 	}
-	return parse(file)
+	return parseScenario(file)
 }
 
-func parse(file scenarios.File) (*plan.Plan, error) {
+// parseScenario parses a scenario of the model, or extracts it from a corpus file. If the file is of another kind,
+// the error says so instead of listing syntax errors.
+func parseScenario(file scenarios.File) (*plan.Plan, error) {
 	if strings.HasPrefix(file.Text, "gyre.schedule/") {
 		return nil, cli.Usage("%s is a saved schedule of a test: gyre test -v in its package shows it step by step", file.Name)
 	}
@@ -89,43 +92,45 @@ func isProse(text string) bool {
 	return others >= 3 && others > directives
 }
 
-// read returns the text of a scenario file.
-func read(path string) (string, error) {
+// readScenarioFile returns the text of a scenario file or of standard input. If no such file exists and path looks
+// like a name, the error suggests the closest built-in scenario.
+func readScenarioFile(path string) (string, error) {
 	if path == standardInput {
-		return readFile("scenario", path, fileMax, "give one that is shorter")
+		return readFile("scenario", path, maxScenarioSize, "give one that is shorter")
 	}
 	_, err := os.Stat(path)
 	if text := lists.Reported(path); text != "" && errors.Is(err, fs.ErrNotExist) {
 		return "", cli.Usage("%s", text)
 	}
 	if errors.Is(err, fs.ErrNotExist) && !strings.ContainsAny(path, "/.") {
-		return "", cli.Usage("unknown scenario %q%s", path, cli.Near(path, builtin(), "all: gyre list scenarios"))
+		return "", cli.Usage("unknown scenario %q%s", path, cli.Near(path, builtinNames(), "all: gyre list scenarios"))
 	}
-	return readFile("scenario", path, fileMax, "give a readable file, or a name from: gyre list scenarios")
+	return readFile("scenario", path, maxScenarioSize, "give a readable file, or a name from: gyre list scenarios")
 }
 
-// readFile returns the text of a file, or of standard input. Its errors say what is wrong with the path and what to do.
-func readFile(what, path string, most int64, help string) (string, error) {
-	text, err := textfile.Read(path, most)
-	if errors.Is(err, textfile.LongError{Most: most}) {
+// readFile returns the text of a file or of standard input, which may have at most maxBytes. In errors, what names
+// the kind of file and help says what to do.
+func readFile(what, path string, maxBytes int64, help string) (string, error) {
+	text, err := textfile.Read(path, maxBytes)
+	if errors.Is(err, textfile.LongError{Most: maxBytes}) {
 		help = "make it shorter"
 	}
 	if err != nil {
-		return "", cli.Usage("%s %s: %w (%s)", what, path, reason(err), help)
+		return "", cli.Usage("%s %s: %w (%s)", what, path, withoutPath(err), help)
 	}
 	return text, nil
 }
 
-// reason strips the operation and path from a file error, which the message has already.
-func reason(err error) error {
+// withoutPath strips the operation and path from a file error, which the message has already.
+func withoutPath(err error) error {
 	if p := (*fs.PathError)(nil); errors.As(err, &p) {
 		return p.Err
 	}
 	return err
 }
 
-// builtin lists the names of the built-in scenarios.
-func builtin() []string {
+// builtinNames lists the names of the built-in scenarios.
+func builtinNames() []string {
 	var names []string
 	for _, f := range append(scenarios.Builtin(), scenarios.BugStories()...) {
 		names = append(names, f.Name)

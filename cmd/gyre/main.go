@@ -22,21 +22,21 @@ import (
 
 func main() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400) // runs are small and the raft library allocates: memory for speed
+		debug.SetGCPercent(400) // Trade memory for speed: heaps are small, and the raft library allocates much.
 	}
 	signal.Ignore(syscall.SIGPIPE) // a closed pipe shows as an error of the write
 	cli.Terminate = terminate
 	cli.HandleSignals()
-	os.Exit(gyre(os.Args[1:], output{os.Stdout}, os.Stderr))
+	os.Exit(gyre(os.Args[1:], checkedStdout{os.Stdout}, os.Stderr))
 }
 
-// gyre runs one command line and returns the exit code.
+// gyre runs one command line, prints its error, if any, and returns the exit code.
 func gyre(args []string, stdout, stderr io.Writer) int {
 	cmd := rootCommand(stdout)
 	if len(args) > 0 && args[0] == "test" {
-		args = goFlags(args)
+		args = translateGoTestFlags(args)
 	} else {
-		args = oneDash(cmd, args)
+		args = expandSingleDashFlags(cmd, args)
 	}
 	cmd.SetArgs(args)
 	cmd.SetErr(stderr)
@@ -49,13 +49,14 @@ func gyre(args []string, stdout, stderr io.Writer) int {
 	return exitCode(outcome)
 }
 
-// output is standard output. If its reader closes the pipe, the program ends silently and without a verdict. Any other
-// write error is reported once.
-type output struct{ file *os.File }
+// checkedStdout is standard output with error handling. If the reader closes the pipe, the process ends silently
+// and without a verdict. Any other write error is reported and also ends the process.
+type checkedStdout struct{ file *os.File }
 
-func (o output) Write(b []byte) (int, error) {
+// Write writes to the file and ends the process if that fails, so that callers need not check each write.
+func (o checkedStdout) Write(b []byte) (int, error) {
 	n, err := o.file.Write(b)
-	if closedPipe(err) {
+	if isClosedPipe(err) {
 		terminate(cli.ClosedPipe)
 	}
 	if err != nil {
@@ -65,15 +66,16 @@ func (o output) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-// closedPipe reports whether nobody reads any more. Windows has two errors of its own for that.
-func closedPipe(err error) bool {
+// isClosedPipe reports whether a write failed because the reader has closed the pipe. Windows has two error codes
+// of its own for that.
+func isClosedPipe(err error) bool {
 	const brokenPipe, noData = syscall.Errno(109), syscall.Errno(232)
 	return errors.Is(err, syscall.EPIPE) ||
 		runtime.GOOS == "windows" && (errors.Is(err, brokenPipe) || errors.Is(err, noData))
 }
 
-// groups sorts the commands by what they are for. Help lists the others at the end.
-func groups(root *cobra.Command) {
+// groupCommands puts the commands under headings in the root help. Commands without a group are listed last.
+func groupCommands(root *cobra.Command) {
 	for _, g := range [][2]string{
 		{"Your Go code:", "test build"}, {"Scenarios, of your programs or of OpenZiti:", "run fuzz shrink"},
 		{"Inspect a run:", "trace debug report"}, {"OpenZiti:", "check calibrate matrix sweep replay corpus verify"},
@@ -87,6 +89,8 @@ func groups(root *cobra.Command) {
 	}
 }
 
+// rootCommand builds the tree of commands, with help wrapped to the width of the terminal. It replaces cobra's
+// handling of unknown commands, flags and help topics, so that all of them are usage errors with a suggestion.
 func rootCommand(stdout io.Writer) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "gyre",
@@ -104,49 +108,49 @@ Every failure can be reproduced from its seed.
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.ArbitraryArgs,
-		RunE:          group,
+		RunE:          runCommandGroup,
 
 		DisableFlagsInUseLine: true,
 	}
 	root.AddCommand(runCommand(), traceCommand(), verifyCommand(), matrixCommand(), calibrateCommand(), listCommand())
 	root.AddCommand(fuzzCommand(), replayCommand(), shrinkCommand(), corpusCommand(), checkCommand())
 	root.AddCommand(buildCommand(), testCommand(), reportCommand(), sweepCommand(), debugCommand(), versionCommand())
-	groups(root)
-	wide := cli.Width(cli.PageWidth)
-	fitHelp(root, wide)
-	flags := fmt.Sprintf(".FlagUsagesWrapped %d ", wide)
+	groupCommands(root)
+	width := cli.Width(cli.PageWidth)
+	wrapHelp(root, width)
+	flags := fmt.Sprintf(".FlagUsagesWrapped %d ", width)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", flags))
-	root.SetFlagErrorFunc(flagError)
-	root.SetOut(stdout) // completion keeps the writer of this moment
+	root.SetFlagErrorFunc(explainFlagError)
+	root.SetOut(stdout) // Set this first, because the completion command captures the writer.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {
 		switch c.Name() {
 		case "help":
-			c.Run, c.RunE = nil, help
+			c.Run, c.RunE = nil, runHelp
 		case "completion":
-			c.Args, c.RunE = cobra.ArbitraryArgs, group
+			c.Args, c.RunE = cobra.ArbitraryArgs, runCommandGroup
 		}
 	}
 	return root
 }
 
-// fitHelp wraps the help texts of all commands.
-func fitHelp(cmd *cobra.Command, width int) {
+// wrapHelp wraps the long help text of cmd and of all its subcommands to width. It leaves tables alone.
+func wrapHelp(cmd *cobra.Command, width int) {
 	paragraphs := strings.Split(cmd.Long, "\n\n")
 	for i, p := range paragraphs {
-		if !strings.Contains("\n"+p, "\n ") { // what is indented is a table
+		if !strings.Contains("\n"+p, "\n ") { // A paragraph with indented lines is a table.
 			paragraphs[i] = strings.Join(cli.Wrap(p, width), "\n")
 		}
 	}
 	cmd.Long = strings.Join(paragraphs, "\n\n")
 	for _, c := range cmd.Commands() {
-		fitHelp(c, width)
+		wrapHelp(c, width)
 	}
 }
 
-// help is cobra's help command, except that an unknown topic is an error.
-func help(cmd *cobra.Command, args []string) error {
+// runHelp is cobra's help command, except that an unknown topic is an error.
+func runHelp(cmd *cobra.Command, args []string) error {
 	topic, rest, err := cmd.Root().Find(args)
 	if err != nil || len(rest) > 0 {
 		return cli.Usage("unknown help topic %q (see gyre --help)", strings.Join(args, " "))
@@ -154,8 +158,9 @@ func help(cmd *cobra.Command, args []string) error {
 	return topic.Help()
 }
 
-// group runs a command that has only subcommands: it prints help, or an error about an unknown subcommand.
-func group(cmd *cobra.Command, args []string) error {
+// runCommandGroup is the action of a command that has only subcommands. Without arguments it prints the help. An
+// argument is an unknown subcommand, so it returns an error that suggests the closest one.
+func runCommandGroup(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return cmd.Help()
 	}
@@ -168,8 +173,9 @@ func group(cmd *cobra.Command, args []string) error {
 	return cli.Usage("unknown command %q for %s%s", args[0], cmd.CommandPath(), cli.Hint(args[0], names))
 }
 
-// flagError rewords cobra's errors about flags and adds a suggestion.
-func flagError(cmd *cobra.Command, err error) error {
+// explainFlagError turns an error from parsing flags into a usage error that says what to do: the expected form of
+// an invalid value, the replacement for an unsupported flag of go test, or the closest known flag.
+func explainFlagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
 	switch {
@@ -181,8 +187,8 @@ func flagError(cmd *cobra.Command, err error) error {
 			cmp.Or(form, "another value"), cmd.CommandPath())
 	case !errors.As(err, &unknown):
 		return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
-	case cmd.Name() == "test" && notHere[unknown.GetSpecifiedName()] != "":
-		return cli.Usage("gyre test has no -%s: %s", unknown.GetSpecifiedName(), notHere[unknown.GetSpecifiedName()])
+	case cmd.Name() == "test" && unsupportedTestFlags[unknown.GetSpecifiedName()] != "":
+		return cli.Usage("gyre test has no -%s: %s", unknown.GetSpecifiedName(), unsupportedTestFlags[unknown.GetSpecifiedName()])
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
@@ -190,8 +196,8 @@ func flagError(cmd *cobra.Command, err error) error {
 		cli.Hint("--"+unknown.GetSpecifiedName(), names))
 }
 
-// atMost is cobra.MaximumNArgs with a clearer message.
-func atMost(max int, what string) cobra.PositionalArgs {
+// atMostArgs is cobra.MaximumNArgs with a clearer message.
+func atMostArgs(max int, what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) > max {
 			return cli.Usage("%s takes %s, not %d arguments (see %s --help)", cmd.CommandPath(), what, len(args),

@@ -23,6 +23,7 @@ const matrixSeeds = 10
 // samplesMax bounds --seeds of gyre matrix and gyre matrix cures.
 const samplesMax = 10_000
 
+// matrixCommand returns the command gyre matrix, which compares releases across scenarios, with its subcommands.
 func matrixCommand() *cobra.Command {
 	m := &matrix.Releases{}
 	var color, named string
@@ -53,7 +54,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 				return err
 			}
 			if named != "all" {
-				m.Algorithms, err = algorithms(named, m.Set, cmd.ErrOrStderr())
+				m.Algorithms, err = parseAlgorithms(named, m.Set, cmd.ErrOrStderr())
 			}
 			if err = cmp.Or(err, checkSettings(m.Set)); err != nil {
 				return err
@@ -67,7 +68,7 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 			case m.Seeds < 1 || m.Seeds > samplesMax:
 				return cli.Usage("--seeds %d: write a number from 1 to %d", m.Seeds, samplesMax)
 			}
-			plans, err := loadAll(args)
+			plans, err := loadScenarios(args)
 			if err != nil {
 				return err
 			}
@@ -80,13 +81,13 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 	cmd.Flags().BoolVar(&m.Long, "long", false, "name every violated property, a line per release")
 	cmd.Flags().StringVar(&color, "color", "auto", "auto, always or never")
 	cmd.Flags().BoolVar(&bugs, "bugs", false, "bugs by properties instead of scenarios by releases")
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	cmd.AddCommand(curesCommand(), costCommand(), measureCommand(), worldsCommand())
 	return cmd
 }
 
-// loadAll loads scenarios; without names, all that are built in.
-func loadAll(names []string) ([]*plan.Plan, error) {
+// loadScenarios loads the named scenarios, or all built-in ones if names is empty.
+func loadScenarios(names []string) ([]*plan.Plan, error) {
 	if len(names) == 0 {
 		for _, f := range scenarios.Builtin() {
 			names = append(names, f.Name)
@@ -94,7 +95,7 @@ func loadAll(names []string) ([]*plan.Plan, error) {
 	}
 	var plans []*plan.Plan
 	for _, name := range names {
-		p, err := load(name)
+		p, err := loadScenario(name)
 		if err != nil {
 			return nil, err
 		}
@@ -103,6 +104,7 @@ func loadAll(names []string) ([]*plan.Plan, error) {
 	return plans, nil
 }
 
+// costCommand returns the command gyre matrix cost, which counts requests and log entries in two algorithms.
 func costCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "cost",
@@ -114,13 +116,14 @@ deletes of terminators, without the operator's and with a batch counted once; an
 
 Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 interrupted.`,
 		Example: "  gyre matrix cost",
-		Args:    atMost(0, "no argument"),
+		Args:    atMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return matrix.Cost(cmd.OutOrStdout())
 		},
 	}
 }
 
+// curesCommand returns the command gyre matrix cures, which shows the effect of each cure of the reference.
 func curesCommand() *cobra.Command {
 	var seeds int
 	cmd := &cobra.Command{
@@ -140,7 +143,7 @@ In every sample the router briefly loses a controller, another router restarts, 
 Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 3 inconclusive (a limit was reached); 4 internal
 error; 130 interrupted.`,
 		Example: "  gyre matrix cures --seeds 20",
-		Args:    atMost(0, "no argument"),
+		Args:    atMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if seeds < 1 || seeds > samplesMax {
 				return cli.Usage("--seeds %d: write a number from 1 to %d", seeds, samplesMax)
@@ -152,6 +155,7 @@ error; 130 interrupted.`,
 	return cmd
 }
 
+// measureCommand returns the command gyre matrix measure, which reports outages over many seeds.
 func measureCommand() *cobra.Command {
 	var seeds int
 	cmd := &cobra.Command{
@@ -183,7 +187,8 @@ Exit codes: 0 the table was made, whatever it shows; 2 bad usage; 4 internal err
 	return cmd
 }
 
-// measuredRows loads the scenarios, and all of each folder.
+// measuredRows returns the rows of gyre matrix measure: one for each scenario and each of its default algorithms.
+// A directory in names stands for all its .txt files.
 func measuredRows(names []string) ([]matrix.Row, error) {
 	var rows []matrix.Row
 	for _, name := range names {
@@ -194,11 +199,11 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 			}
 		}
 		for _, file := range files {
-			p, err := load(file)
+			p, err := loadScenario(file)
 			if err != nil {
 				return nil, err
 			}
-			all, err := algorithms(about(p, "ziti-2.1.0"), nil, io.Discard)
+			all, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
 			if err != nil {
 				return nil, err
 			}
@@ -213,15 +218,16 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 	return rows, nil
 }
 
-// worlds has the flags of gyre matrix worlds.
-type worlds struct {
+// worldsFlags has the flags of gyre matrix worlds.
+type worldsFlags struct {
 	seeds int
 	names []string
 	set   []string
 }
 
+// worldsCommand returns the command gyre matrix worlds, which compares the model with OpenZiti's real code.
 func worldsCommand() *cobra.Command {
-	w := &worlds{}
+	w := &worldsFlags{}
 	cmd := &cobra.Command{
 		Use:   "worlds CHECKOUT...",
 		Short: "Compare the model with real controllers and routers, scenario by scenario",
@@ -248,7 +254,9 @@ Known differences:
 	return cmd
 }
 
-func (w *worlds) run(cmd *cobra.Command, checkouts []string) error {
+// run builds each checkout of OpenZiti, enters the sandbox, and prints a table that compares the checkout with the
+// model. Scenarios that the real code cannot run are skipped.
+func (w *worldsFlags) run(cmd *cobra.Command, checkouts []string) error {
 	if err := checkSettings(w.set); err != nil {
 		return err
 	}
@@ -263,7 +271,7 @@ func (w *worlds) run(cmd *cobra.Command, checkouts []string) error {
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	plans, err := loadAll(w.names)
+	plans, err := loadScenarios(w.names)
 	if err != nil {
 		return err
 	}

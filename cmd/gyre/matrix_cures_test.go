@@ -10,9 +10,9 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestCures plays the ablation with two samples in each cell. It fails if a combination of cures starts or stops to
+// TestMatrixCuresShowsWhichVariantsSpin plays the ablation with two samples in each cell. It fails if a combination of cures starts or stops to
 // spin.
-func TestCures(t *testing.T) {
+func TestMatrixCuresShowsWhichVariantsSpin(t *testing.T) {
 	longtest.Only(t, "it plays 256 runs")
 	stdout, stderr, code := gyreRun(t, "matrix", "cures", "--seeds", "2")
 	if code != 0 || stderr != "" {

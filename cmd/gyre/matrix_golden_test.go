@@ -6,9 +6,9 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestMatrix plays every built-in scenario in every release, every known bug, and the weaknesses that docs/suspects.md
+// TestMatrixMatchesGoldenFiles plays every built-in scenario in every release, every known bug, and the weaknesses that docs/suspects.md
 // explains, and compares what the reference costs. It fails if a cell of one of these tables changes.
-func TestMatrix(t *testing.T) {
+func TestMatrixMatchesGoldenFiles(t *testing.T) {
 	longtest.Only(t, "it plays every scenario with ten seeds in every release")
 	for file, args := range map[string][]string{
 		"matrix": {"matrix"}, "bugs": {"matrix", "--bugs"}, "cost": {"matrix", "cost"},

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestMeasure measures a scenario in which the router waits for a minute, unless it has the cure.
-func TestMeasure(t *testing.T) {
+// TestMeasureShowsEffectOfACure measures a scenario in which the router waits for a minute, unless it has the cure.
+func TestMeasureShowsEffectOfACure(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "matrix", "measure", "../../docs/suspects/S14-no-wake-up.txt", "--seeds", "3")
 	if code != exitOK || stderr != "" {
 		t.Fatalf("exit code %d\n%s", code, stderr)

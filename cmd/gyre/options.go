@@ -17,29 +17,32 @@ import (
 	"gyre/sim"
 )
 
-// variant are the flags that choose algorithms: releases, bugs switched on, cures switched off.
-type variant struct {
+// algorithmFlags holds the flags that choose algorithms: the releases, the bugs to enable and the cures to
+// disable.
+type algorithmFlags struct {
 	algorithm string
 	bugs      []string
 	without   []string
 	set       []string // name=value
 }
 
-func (v *variant) flags(cmd *cobra.Command, algorithms string) {
+// register adds the flags to cmd. algorithms is the default of --algorithm.
+func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
 	f.StringVarP(&v.algorithm, "algorithm", "a", algorithms, "algorithms to run: NAME[,NAME] or all;\n"+
 		"a version of OpenZiti, as in 1.6.8, stands for an algorithm\nwith --bug and --set")
 	f.StringSliceVar(&v.bugs, "bug", nil, "enable bugs, as in B24,B26, in each release that can have them")
 	f.StringSliceVar(&v.without, "without", nil, "disable cures of the reference (sync, order, reliability,\n"+
 		"idempotency), or weaknesses of ziti-2.1.0, as in S11")
-	complete(cmd, "algorithm", completeAlgorithms)
-	complete(cmd, "bug", completeBugs)
-	complete(cmd, "without", completeCures)
+	registerCompletion(cmd, "algorithm", completeAlgorithms)
+	registerCompletion(cmd, "bug", completeBugs)
+	registerCompletion(cmd, "without", completeCures)
 }
 
-// algorithms checks the flags and returns the algorithms they choose, in order.
-func (v *variant) algorithms(cmd *cobra.Command) ([]model.Algorithm, error) {
-	chosen, err := algorithms(v.algorithm, v.set, cmd.ErrOrStderr())
+// algorithms returns the algorithms that --algorithm names, with --bug and --without applied. A release to which
+// those flags do not apply is skipped. That is an error if the user named the release, or if no release is left.
+func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, error) {
+	chosen, err := parseAlgorithms(v.algorithm, v.set, cmd.ErrOrStderr())
 	if err != nil {
 		return nil, err
 	}
@@ -70,10 +73,10 @@ func (v *variant) algorithms(cmd *cobra.Command) ([]model.Algorithm, error) {
 	return variants, nil
 }
 
-// about returns the algorithms to run by default. If the scenario has expectations for exactly one algorithm, or for
-// variants, these are the named ones, otherwise all. A scenario that gyre check has made is about the release of its
-// cluster.
-func about(plan *plan.Plan, all string) string {
+// defaultAlgorithms returns the default of --algorithm for a scenario. If the expectations name exactly one
+// algorithm, or any variant, it returns the names that they use. If there are none and the scenario fixes its own
+// version, as those from gyre check do, it returns that version. Otherwise it returns fallback.
+func defaultAlgorithms(plan *plan.Plan, fallback string) string {
 	var names []string
 	variants := false
 	for i := range plan.Expect {
@@ -88,14 +91,15 @@ func about(plan *plan.Plan, all string) string {
 		return own
 	}
 	if !variants && len(names) != 1 {
-		return all
+		return fallback
 	}
 	return strings.Join(names, ",")
 }
 
-// algorithms reads a list of names separated by commas, or all. A name may also be an OpenZiti version such as 1.6.8.
-// Then notes gets a line about how it is played. set has the settings that the user has chosen, as name=value.
-func algorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, error) {
+// parseAlgorithms parses a comma-separated list of algorithms, or "all", and drops duplicates. An element may also
+// be an OpenZiti version such as 1.6.8, in which case a line about how the model represents it is written to
+// notes. set holds the values of --set.
+func parseAlgorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, error) {
 	var chosen []model.Algorithm
 	for name := range strings.SplitSeq(list, ",") {
 		if strings.TrimSpace(name) == "all" {
@@ -116,8 +120,8 @@ func algorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, 
 			}
 		}
 		if !ok {
-			return nil, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, append(listed(), "all", "ziti-gossip"),
-				"have: "+strings.Join(listed(), ", ")+", all, and versions as in 1.6.8"))
+			return nil, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, append(listedAlgorithmNames(), "all", "ziti-gossip"),
+				"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
 		}
 		if !slices.ContainsFunc(chosen, func(c model.Algorithm) bool { return c.Label() == a.Label() }) {
 			chosen = append(chosen, a)
@@ -126,8 +130,8 @@ func algorithms(list string, set []string, notes io.Writer) ([]model.Algorithm, 
 	return chosen, nil
 }
 
-// lookup reads a flag that names one algorithm.
-func lookup(flag, name string) (model.Algorithm, error) {
+// lookupAlgorithm returns the algorithm with this name, or a usage error about the flag.
+func lookupAlgorithm(flag, name string) (model.Algorithm, error) {
 	a, ok := model.LookupAlgorithm(name)
 	if !ok {
 		return a, cli.Usage("%s: unknown algorithm %q%s", flag, name, cli.Hint(name, algorithmNames()))
@@ -135,8 +139,8 @@ func lookup(flag, name string) (model.Algorithm, error) {
 	return a, nil
 }
 
-// listed returns the names that gyre list algorithms has, but for the design.
-func listed() []string {
+// listedAlgorithmNames returns the names that gyre list algorithms prints, except for the gossip design.
+func listedAlgorithmNames() []string {
 	var names []string
 	for _, i := range append(model.Algorithms(), model.NextAlgorithm()) {
 		names = append(names, i.Name)
@@ -154,54 +158,56 @@ func algorithmNames() []string {
 
 // overrides are the flags that replace settings of the scenario.
 type overrides struct {
-	variant
-	seed   string
-	events uint64
-	order  *play.Order
-	varied []string // what of set the loaded scenario has already
+	algorithmFlags
+	seed           string
+	events         uint64
+	order          *play.Order
+	appliedOptions []string // These values of --set were options of the scenario, and are already applied to it.
 }
 
-func (o *overrides) flags(cmd *cobra.Command, algorithms string) {
+// register adds the flags to cmd. algorithms is the default of --algorithm.
+func (o *overrides) register(cmd *cobra.Command, algorithms string) {
 	f := cmd.Flags()
-	o.variant.flags(cmd, algorithms)
+	o.algorithmFlags.register(cmd, algorithms)
 	f.StringVar(&o.seed, "seed", "", "seed instead of the scenario's: decimal, 0x hex or a commit hash")
 	f.StringArrayVar(&o.set, "set", nil, "change a setting, as in latency=40ms, or an option that the\n"+
 		"scenario has, as in controllers=5 or every=2s; may be repeated")
 	f.Uint64Var(&o.events, "events", 0, fmt.Sprintf(
 		"stop after this many events (0: %d); the verdict is then unknown", plan.EventsMax))
-	complete(cmd, "set", completeSettings)
+	registerCompletion(cmd, "set", completeSettings)
 }
 
-func (o *overrides) orderFlag(cmd *cobra.Command) {
+func (o *overrides) registerOrder(cmd *cobra.Command) {
 	cmd.Flags().Func("order", "reproduce a `SCHEDULE` that gyre run --all has printed", func(text string) (err error) {
 		o.order, err = play.ParseOrder(text)
 		return err
 	})
 }
 
-// any reports whether any of these flags was given.
-func (o *overrides) any(cmd *cobra.Command) bool {
-	return slices.ContainsFunc([]string{"algorithm", "bug", "without"}, cmd.Flags().Changed) || o.changes(cmd, nil)
+// anyGiven reports whether any of these flags was given.
+func (o *overrides) anyGiven(cmd *cobra.Command) bool {
+	return slices.ContainsFunc([]string{"algorithm", "bug", "without"}, cmd.Flags().Changed) || o.changesRun(cmd, nil)
 }
 
-// changes reports whether a flag changes the runs themselves, and not only the choice of releases.
-func (o *overrides) changes(cmd *cobra.Command, all []play.Options) bool {
+// changesRun reports whether a flag changes the runs themselves, and not only the choice of releases.
+func (o *overrides) changesRun(cmd *cobra.Command, all []play.Options) bool {
 	return slices.ContainsFunc([]string{"seed", "set", "events", "order"}, cmd.Flags().Changed) ||
-		slices.ContainsFunc(all, func(o play.Options) bool { return len(o.Set) > 0 }) // of a version
+		slices.ContainsFunc(all, func(o play.Options) bool { return len(o.Set) > 0 }) // A version implies settings.
 }
 
-// load loads a scenario and gives its options the values of --set. The settings among them are left to options.
+// load finds a scenario of the model and parses it with parse.
 func (o *overrides) load(scenario string) (*plan.Plan, error) {
-	file, err := find(scenario)
+	file, err := findScenario(scenario)
 	if err != nil {
 		return nil, err
 	}
 	return o.parse(file)
 }
 
-// parse is load for a scenario that was read.
+// parse parses a scenario of the model and applies those values of --set that name an option of its directives,
+// such as controllers=5. The other values are settings, which runOptions passes to the run.
 func (o *overrides) parse(file scenarios.File) (*plan.Plan, error) {
-	p, err := parse(file)
+	p, err := parseScenario(file)
 	if err != nil {
 		return nil, err
 	}
@@ -214,14 +220,14 @@ func (o *overrides) parse(file scenarios.File) (*plan.Plan, error) {
 		if p, err = p.With(name, value); err != nil {
 			return nil, cli.Usage("--set %s: %w", s, err)
 		}
-		o.varied = append(o.varied, s)
+		o.appliedOptions = append(o.appliedOptions, s)
 	}
 	return p, nil
 }
 
-// settings returns what of --set is about settings.
+// settings returns the values of --set that are settings, as opposed to options of the scenario.
 func (o *overrides) settings() []string {
-	return slices.DeleteFunc(slices.Clone(o.set), func(s string) bool { return slices.Contains(o.varied, s) })
+	return slices.DeleteFunc(slices.Clone(o.set), func(s string) bool { return slices.Contains(o.appliedOptions, s) })
 }
 
 // settingsOf returns the settings for one algorithm: those of the version that it stands for, and those of --set.
@@ -229,8 +235,9 @@ func (o *overrides) settingsOf(a model.Algorithm) []string {
 	return slices.Concat(model.SettingsOf(a.Version, o.set...), o.settings())
 }
 
-// common returns the settings of --set and of the versions that -a names, for what plays one plan with all algorithms.
-func (v *variant) common(all []model.Algorithm) ([]string, error) {
+// commonSettings returns the settings for commands that apply one set of settings to all algorithms: those that
+// the versions imply, followed by those of --set. It fails if the versions need different settings.
+func (v *algorithmFlags) commonSettings(all []model.Algorithm) ([]string, error) {
 	set := model.SettingsOf(all[0].Version, v.set...)
 	for _, a := range all {
 		if other := model.SettingsOf(a.Version, v.set...); !slices.Equal(set, other) {
@@ -241,8 +248,8 @@ func (v *variant) common(all []model.Algorithm) ([]string, error) {
 	return slices.Concat(set, v.set), nil
 }
 
-// options checks the flags and returns the runs to play, in order.
-func (o *overrides) options(cmd *cobra.Command) ([]play.Options, error) {
+// runOptions validates the flags and returns the options of one run for each chosen algorithm, in order.
+func (o *overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	algorithms, err := o.algorithms(cmd)
 	if err != nil {
 		return nil, err
@@ -277,7 +284,8 @@ func settingNames() []string {
 	return names
 }
 
-// checkSettings checks --set before anything is played.
+// checkSettings checks that each value of --set has the form name=value, names a setting of the model and is valid
+// for it.
 func checkSettings(set []string) error {
 	params := model.DefaultParams()
 	for _, s := range set {

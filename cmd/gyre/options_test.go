@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestVersionIsPlayed plays versions with the bugs and settings that they need. The command that repeats the run names
+// TestVersionRunsWithItsBugsAndSettings plays versions with the bugs and settings that they need. The command that repeats the run names
 // these, and no version.
-func TestVersionIsPlayed(t *testing.T) {
+func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 	digest := regexp.MustCompile(`[0-9a-f]{16}\n`)
 	for _, c := range []struct {
 		args string
@@ -71,8 +71,8 @@ func TestCampaignOfVersion(t *testing.T) {
 	}
 }
 
-// TestLeftUnsaid plays scenarios in which little can be judged, or which only some releases can play.
-func TestLeftUnsaid(t *testing.T) {
+// TestRunReportsWhatWasNotChecked plays scenarios in which little can be judged, or which only some releases can play.
+func TestRunReportsWhatWasNotChecked(t *testing.T) {
 	const head = "# s: a test.\n\ncluster controllers=1 routers=1\n"
 	for text, want := range map[string]string{
 		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties, because every " +

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestPipe: a scenario is read once, so it may come from a pipe, as in gyre run <(command).
-func TestPipe(t *testing.T) {
+// TestScenarioCanComeFromAPipe: a scenario is read once, so it may come from a pipe, as in gyre run <(command).
+func TestScenarioCanComeFromAPipe(t *testing.T) {
 	pipe := filepath.Join(t.TempDir(), "spin.txt")
 	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
 		t.Skip("no pipe: ", err)

@@ -25,6 +25,7 @@ import (
 	"gyre/sim"
 )
 
+// buildCommand returns the command gyre build. It parses no flags itself, since all of them belong to go build.
 func buildCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "build [FLAGS OF GO BUILD] [PACKAGE]",
@@ -53,45 +54,48 @@ directives. For example:
 			if err := sandbox.Supported(); err != nil {
 				return cli.Exit(cli.BadUsage, err)
 			}
-			return build(args)
+			return goBuild(args)
 		},
 	}
 }
 
-func build(args []string) error {
-	list, err := overlay.Cached()
+// goBuild runs go build with the given arguments and with the overlay that patches the standard library for
+// simulation.
+func goBuild(args []string) error {
+	overlayFile, err := overlay.Cached()
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	folder := 0 // -C must come first
+	chdirArgs := 0 // The go command wants -C and its directory before all other flags.
 	if len(args) > 1 && strings.TrimLeft(args[0], "-") == "C" {
-		folder = 2
+		chdirArgs = 2
 	} else if len(args) > 0 && strings.HasPrefix(strings.TrimLeft(args[0], "-"), "C=") {
-		folder = 1
+		chdirArgs = 1
 	}
-	c := exec.Command("go", slices.Concat([]string{"build"}, args[:folder], []string{"-overlay", list}, args[folder:])...)
-	var problems bytes.Buffer
-	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &problems)
+	c := exec.Command("go", slices.Concat([]string{"build"}, args[:chdirArgs], []string{"-overlay", overlayFile}, args[chdirArgs:])...)
+	var stderr bytes.Buffer
+	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)
 	if err := overlay.Go(c); err != nil {
-		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.Cgo(problems.String())))
+		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.Cgo(stderr.String())))
 	}
 	return nil
 }
 
-// playPrograms plays a plan where nothing can leave the machine.
-func playPrograms(p *program.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
+// runPrograms runs a scenario of real programs in the sandbox, from which no traffic can leave the machine.
+func runPrograms(p *program.Plan, observers ...sim.Observer[program.Message]) (*program.Outcome, error) {
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
 	o, err := program.Run(p, observers...)
 	if err != nil {
-		return nil, notPlayed(err)
+		return nil, classifyRunError(err)
 	}
 	return o, nil
 }
 
-// notPlayed chooses the exit code for a run that has no verdict.
-func notPlayed(err error) error {
+// classifyRunError gives the outcome to an error that prevented a verdict: inconclusive if a limit was reached,
+// internal error if an assertion failed, and bad usage otherwise.
+func classifyRunError(err error) error {
 	limit, fault := sim.Limit{}, sim.Fault{}
 	switch {
 	case errors.As(err, &limit):
@@ -106,15 +110,15 @@ func notPlayed(err error) error {
 // With --disk-states it goes on to check recovery from every state that a power loss can leave on disk.
 func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	p := s.plan
-	err := seeded(cmd, p, "seed", "twice", "html", "disk-states")
+	err := applyProgramFlags(cmd, p, "seed", "twice", "html", "disk-states")
 	if err != nil {
 		return err
 	}
 	var o *program.Outcome
 	if f.html == "" {
-		o, err = playPrograms(p)
+		o, err = runPrograms(p)
 	} else {
-		o, err = filmPrograms(p, f.html, "gyre run "+cli.Quote(s.name)+" --seed "+p.Seed.String())
+		o, err = runProgramsWithReport(p, f.html, "gyre run "+cli.Quote(s.name)+" --seed "+p.Seed.String())
 	}
 	if err != nil {
 		return err
@@ -137,7 +141,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
 		programreport.Because(w, v)
 		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, cli.Quote(s.name), p.Seed)
-		if f.states > 0 {
+		if f.diskStates > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
 		}
 		return cli.Exit(cli.Violated, nil)
@@ -148,42 +152,44 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	}
 	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n", p.Name, o.Virtual, o.Events, p.Seed, o.Digest)
 	if cmd.Flags().Changed("disk-states") {
-		return recovers(cmd, p, f.states)
+		return checkCrashRecovery(cmd, p, f.diskStates)
 	}
 	return nil
 }
 
-// only refuses all flags but some, and says why.
-func only(cmd *cobra.Command, why string, have []string) (wrong error) {
+// allowOnlyFlags returns a usage error if a flag was given that is not in allowed. why completes the sentence that
+// begins with that flag.
+func allowOnlyFlags(cmd *cobra.Command, why string, allowed []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains(have, f.Name) {
-			wrong = cli.Usage("--%s %s (have --%s)", f.Name, why, strings.Join(have, ", --"))
+		if !slices.Contains(allowed, f.Name) {
+			err = cli.Usage("--%s %s (have --%s)", f.Name, why, strings.Join(allowed, ", --"))
 		}
 	})
-	return wrong
+	return err
 }
 
-// seeded applies --seed, and refuses all flags but those that mean something to real programs.
-func seeded(cmd *cobra.Command, p *program.Plan, flags ...string) error {
-	wrong := only(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
-	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && wrong == nil {
+// applyProgramFlags refuses all flags except the listed ones, since the others apply only to the model, and
+// applies --seed to the scenario.
+func applyProgramFlags(cmd *cobra.Command, p *program.Plan, flags ...string) error {
+	refused := allowOnlyFlags(cmd, "is for the model of OpenZiti, and "+p.Name+" runs real programs", flags)
+	if text := cmd.Flags().Lookup("seed").Value.String(); text != "" && refused == nil {
 		seed, err := sim.ParseSeed(text)
 		if err != nil {
 			return cli.Usage("--seed: %w", err)
 		}
 		p.Seed = seed
 	}
-	return wrong
+	return refused
 }
 
 // trace runs the real programs and prints one line for each event that the flags select, followed by the verdict.
 func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	p := s.plan
-	if err := seeded(cmd, p, "seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full"); err != nil {
+	if err := applyProgramFlags(cmd, p, "seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full"); err != nil {
 		return err
 	}
 	names := p.Cast()
-	show, err := f.show(cmd, names, names)
+	show, err := f.traceOptions(cmd, names, names)
 	if err != nil {
 		return err
 	}
@@ -198,7 +204,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	fmt.Fprintf(w, "# %s  seed %s\n%s\n", p.Name, p.Seed, trace.Marks(cli.Width(cli.Unlimited)))
-	o, err := playPrograms(p, text)
+	o, err := runPrograms(p, text)
 	if err != nil {
 		return err
 	}
@@ -215,24 +221,25 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	return nil
 }
 
-// search returns what the flags ask for.
-func (f *fuzzFlags) search(cmd *cobra.Command, p *program.Plan) (s program.Search, err error) {
-	s = program.Search{Base: p, First: 1, Workers: f.workers, Reseed: true, For: f.wall}
-	if err := seeded(cmd, p, "seed", "seeds", "for", "workers", "junit", "sarif", "summary"); err != nil {
+// programSearch validates the flags and returns the search for faults in the real programs of p. Without --for and
+// --seeds, the search lasts for defaultFuzzTime.
+func (f *fuzzFlags) programSearch(cmd *cobra.Command, p *program.Plan) (s program.Search, err error) {
+	s = program.Search{Base: p, First: 1, Workers: f.workers, Reseed: true, For: f.duration}
+	if err := applyProgramFlags(cmd, p, "seed", "seeds", "for", "workers", "junit", "sarif", "summary"); err != nil {
 		return s, err
 	}
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
 		return s, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.seeds != "":
-		if s.First, s.Count, err = seedRange(f.seeds); err != nil {
+		if s.First, s.Count, err = parseSeedRange(f.seeds); err != nil {
 			return s, err
 		}
 	case f.seed != "":
 		s.First = p.Seed
 	}
 	if s.For == 0 && s.Count == 0 {
-		s.For = forUsual
+		s.For = defaultFuzzTime
 	}
 	return s, f.ci.Check()
 }
@@ -241,7 +248,7 @@ func (f *fuzzFlags) search(cmd *cobra.Command, p *program.Plan) (s program.Searc
 // scenario and saves it beside the original one.
 func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	path, p := ps.name, ps.plan
-	s, err := f.search(cmd, p)
+	search, err := f.programSearch(cmd, p)
 	if err != nil {
 		return err
 	}
@@ -250,43 +257,43 @@ func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "nothing was found")
 	defer stop()
-	l := cli.NewLive(cmd.ErrOrStderr(), true)
-	plans, start := "", time.Now()
-	s.Played = func(n int, virtual sim.Duration) {
-		plans = fmt.Sprintf("%s  %s of simulated time  %s", cli.Plural(n, "run"), virtual, cli.Wall(time.Since(start)))
-		l.Show(func() string { return plans })
+	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	totals, start := "", time.Now()
+	search.Played = func(n int, virtual sim.Duration) {
+		totals = fmt.Sprintf("%s  %s of simulated time  %s", cli.Plural(n, "run"), virtual, cli.Wall(time.Since(start)))
+		progress.Show(func() string { return totals })
 	}
-	var unsaved error
-	to := strings.TrimSuffix(path, ".txt") + foundFile
-	s.Smaller = programreport.Shrinking(l, to, &unsaved)
-	found, err := s.Run(ctx)
-	l.Clear()
+	var saveErr error
+	foundPath := strings.TrimSuffix(path, ".txt") + foundSuffix
+	search.Smaller = programreport.Shrinking(progress, foundPath, &saveErr)
+	found, err := search.Run(ctx)
+	progress.Clear()
 	w := cmd.OutOrStdout()
 	finish := func(end error) error {
-		return f.ci.Finish(programreport.CI(reportfile.New("gyre fuzz", start), p, found, to, plans), end)
+		return f.ci.Finish(programreport.CI(reportfile.New("gyre fuzz", start), p, found, foundPath, totals), end)
 	}
 	switch {
 	case err != nil:
-		return finish(notPlayed(err))
+		return finish(classifyRunError(err))
 	case found == nil && ctx.Err() != nil:
-		fmt.Fprintf(w, "%s  interrupted  %s\n", p.Name, plans)
+		fmt.Fprintf(w, "%s  interrupted  %s\n", p.Name, totals)
 		return finish(cli.Exit(cli.Interrupted, nil))
-	case found == nil && len(s.Missing) > 0:
-		for _, line := range s.Missing {
+	case found == nil && len(search.Missing) > 0:
+		for _, line := range search.Missing {
 			fmt.Fprintln(w, "note:", line)
 		}
-		fmt.Fprintf(w, "%s  unknown  %s  %s\n", p.Name, (&program.Outcome{Missing: s.Missing}).Unknown(), plans)
-		programreport.Unmet(w, &s)
+		fmt.Fprintf(w, "%s  unknown  %s  %s\n", p.Name, (&program.Outcome{Missing: search.Missing}).Unknown(), totals)
+		programreport.Unmet(w, &search)
 		return finish(cli.Exit(cli.Unknown, nil))
 	case found == nil:
-		fmt.Fprintf(w, "%s  holds  %s\n", p.Name, plans)
-		programreport.Unmet(w, &s)
+		fmt.Fprintf(w, "%s  holds  %s\n", p.Name, totals)
+		programreport.Unmet(w, &search)
 		return finish(nil)
 	}
-	if err := safefile.Replace(to, found.Text()); err != nil {
+	if err := safefile.Replace(foundPath, found.Text()); err != nil {
 		return finish(cli.Exit(cli.BadUsage, err))
 	}
-	fmt.Fprintf(w, "%s  violated  %s  %s\n  %s\n", p.Name, found.Violation.Proven(), plans, found.Violation)
-	programreport.Shrunk(w, found, to)
+	fmt.Fprintf(w, "%s  violated  %s  %s\n  %s\n", p.Name, found.Violation.Proven(), totals, found.Violation)
+	programreport.Shrunk(w, found, foundPath)
 	return finish(cli.Exit(cli.Violated, nil))
 }

@@ -36,7 +36,7 @@ func TestProgramsReport(t *testing.T) {
 }
 
 // In the folder of a service, gyre fuzz does not play OpenZiti without a word.
-func TestFuzzWithoutAFile(t *testing.T) {
+func TestFuzzPointsToProgramScenarioInDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("kv.txt", []byte("host n1 runs ./kv\nsettle 1m\n"), 0o666); err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestFuzzWithoutAFile(t *testing.T) {
 		if err := cmd.ParseFlags(flags); err != nil {
 			t.Fatal(err)
 		}
-		return ownPrograms(cmd)
+		return checkModelIsIntended(cmd)
 	}
 	if err := try("--for", "1m"); err == nil || !strings.Contains(err.Error(), "gyre fuzz kv.txt") {
 		t.Errorf("have %v", err)

@@ -8,11 +8,11 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestWatchRuns: without a terminal, only the run of a large cluster is watched.
-func TestWatchRuns(t *testing.T) {
+// TestProgressWithoutTerminalOnlyForLargeClusters: without a terminal, only the run of a large cluster is watched.
+func TestProgressWithoutTerminalOnlyForLargeClusters(t *testing.T) {
 	for routers, want := range map[int]int{largeCluster - 1: 0, largeCluster: 1} {
 		all := make([]play.Options, 1)
-		watchRuns(io.Discard, &plan.Plan{Routers: routers}, all)()
+		showProgress(io.Discard, &plan.Plan{Routers: routers}, all)()
 		if got := len(all[0].Observers); got != want {
 			t.Errorf("%d routers: %d observers", routers, got)
 		}

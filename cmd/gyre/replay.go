@@ -24,6 +24,7 @@ type replayFlags struct {
 	ci      ciFlags
 }
 
+// replayCommand returns the command gyre replay, which checks that corpus files still reproduce their failures.
 func replayCommand() *cobra.Command {
 	var f replayFlags
 	cmd := &cobra.Command{
@@ -57,13 +58,13 @@ reached); 4 internal error; 130 interrupted.`,
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a line for every file, however many there are")
 	flags.StringSliceVar(&f.known, "known", nil, "treat the files as findings, new unless one of these corpora has them")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	f.ci.flags(cmd)
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	f.ci.register(cmd)
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
-// findCorpus returns the corpus files that the arguments name, by default those in the corpus folder. It is an error if
-// there are none: a check of nothing must not pass.
+// findCorpus returns the paths of the corpus files that args names, by default those in the corpus directory.
+// Finding none is an error, so that a check of nothing cannot pass.
 func findCorpus(args []string) ([]string, error) {
 	if len(args) == 0 {
 		args = []string{corpus.Dir}
@@ -78,6 +79,7 @@ func findCorpus(args []string) ([]string, error) {
 	return files, nil
 }
 
+// run replays the corpus files in parallel, prints the results in order, and writes the report files.
 func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 	files, err := findCorpus(args)
 	if err != nil {
@@ -101,7 +103,7 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 	var sum replay.Summary
 	var cases []ci.Case
 	done := 0
-	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Play(files[i], f.update) }) {
+	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Run(files[i], f.update) }) {
 		if len(f.known) > 0 {
 			r.AsFinding(known)
 		}

@@ -24,34 +24,35 @@ import (
 
 type runFlags struct {
 	overrides
-	json    bool
-	verbose bool
-	measure bool
-	twice   bool
-	states  int
-	update  bool
-	color   string
+	json       bool
+	verbose    bool
+	measure    bool
+	twice      bool
+	diskStates int
+	update     bool
+	color      string
 
 	certificate string
 	forks       uint64
-	linear      string
+	linearHTML  string
 	svg         string
 	html        string
 	export      []string
 	code        codeFlags
-	all         bool
+	exhaustive  bool
 	search      exhaust.Command
 }
 
-// withAll are the flags that go with --all.
-const withAll = "all for algorithm bug without seed set events json color"
+// exhaustiveFlags lists the flags that can be combined with --all.
+const exhaustiveFlags = "all for algorithm bug without seed set events json color"
 
 // forksMax bounds --forks.
 const forksMax = 10_000
 
-// leaderSpin is the scenario that gyre run plays by default.
+// leaderSpin is the default scenario of gyre run.
 const leaderSpin = "leader-spin"
 
+// runCommand returns the command gyre run, which runs one scenario and checks its properties.
 func runCommand() *cobra.Command {
 	var f runFlags
 	cmd := &cobra.Command{
@@ -74,7 +75,7 @@ or --forks change the run, the exit code says whether a property was violated.
   gyre run ./mine.txt --update
   gyre run leader-spin --twice
   gyre run hosting-register --linear-html spin.html`,
-		Args:              atMost(1, "one scenario"),
+		Args:              atMostArgs(1, "one scenario"),
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := leaderSpin
@@ -88,35 +89,35 @@ or --forks change the run, the exit code says whether a property was violated.
 			return s.run(cmd, &f)
 		},
 	}
-	f.flags(cmd, "all")
+	f.register(cmd, "all")
 	flags := cmd.Flags()
 	flags.BoolVar(&f.json, "json", false, "print one line of JSON per algorithm, schema "+runreport.Schema)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every property, and what led to each violation")
 	flags.BoolVar(&f.measure, "measure", false, "also count requests, log entries, and how long clients had no service")
 	flags.BoolVar(&f.twice, "twice", false, "run everything twice to check determinism")
-	flags.IntVar(&f.states, "disk-states", 0, "real programs: run again for up to this many\n"+
+	flags.IntVar(&f.diskStates, "disk-states", 0, "real programs: run again for up to this many\n"+
 		"states in which a power loss can leave the disk")
 	flags.BoolVar(&f.update, "update", false, "write the results to the scenario file as its expectations")
 	flags.StringVar(&f.certificate, "certificate", "", "write the proof of an endless spin to this file (see gyre verify)")
 	flags.Uint64Var(&f.forks, "forks", 0, "after a violation, run this many more runs with other randomness,\n"+
 		"and count those that recover")
-	flags.StringVar(&f.linear, "linear-html", "", "write the first non-linearizable history to this file")
+	flags.StringVar(&f.linearHTML, "linear-html", "", "write the first non-linearizable history to this file")
 	flags.StringVar(&f.svg, "svg", "", "write a chart of the terminators' lifetimes to this file")
 	flags.StringVar(&f.html, "html", "", "write an HTML report of the runs to this file (see gyre report)")
 	flags.StringArrayVar(&f.export, "export", nil, export.Usage())
-	f.code.flags(cmd)
-	flags.BoolVar(&f.all, "all", false, exhaust.Usage)
+	f.code.register(cmd)
+	flags.BoolVar(&f.exhaustive, "all", false, exhaust.Usage)
 	flags.DurationVar(&f.search.For, "for", exhaust.Patience, "with --all: give up after this time, in each release")
-	f.orderFlag(cmd)
+	f.registerOrder(cmd)
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
 // checkExhaustiveFlags refuses flags that conflict with --all, and --for without --all.
 func (f *runFlags) checkExhaustiveFlags(cmd *cobra.Command) error {
-	if f.all {
-		return only(cmd, "cannot be combined with --all", strings.Fields(withAll))
+	if f.exhaustive {
+		return allowOnlyFlags(cmd, "cannot be combined with --all", strings.Fields(exhaustiveFlags))
 	}
 	if cmd.Flags().Changed("for") {
 		return cli.Usage("--for needs --all")
@@ -136,75 +137,80 @@ func (s *modelSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return cli.Usage("--junit, --sarif and --summary need --code here (for scenarios without it: gyre replay, gyre fuzz)")
 	}
 	if !cmd.Flags().Changed("algorithm") && len(f.bugs)+len(f.without) == 0 {
-		f.algorithm = about(plan, f.algorithm)
+		f.algorithm = defaultAlgorithms(plan, f.algorithm)
 	}
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	if f.all {
+	if f.exhaustive {
 		c := f.search
 		c.Plan, c.JSON, c.Out, c.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
-		c.Repeat = func(o play.Options) string { return f.command("run", scenario, o.Seed, o.Algorithm) }
+		c.Repeat = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
 		return c.Run(all)
 	}
-	return f.judge(cmd, scenario, plan, all)
+	return f.runAndCheck(cmd, scenario, plan, all)
 }
 
-// judge plays the scenario once in each release.
-func (f *runFlags) judge(cmd *cobra.Command, scenario string, plan *plan.Plan, all []play.Options) error {
+// runAndCheck runs the scenario once for each element of all, writes the requested files and prints the verdicts.
+// The returned error carries the outcome of the command.
+func (f *runFlags) runAndCheck(cmd *cobra.Command, scenario string, plan *plan.Plan, all []play.Options) error {
 	color, err := cli.Colorful(f.color)
 	if err != nil {
 		return err
 	}
 	if f.update {
-		if err := f.updatable(cmd, scenario, plan); err != nil {
+		if err := f.checkUpdatable(cmd, scenario, plan); err != nil {
 			return err
 		}
 	}
-	if err := f.writable(); err != nil {
+	if err := f.checkOutputFlags(); err != nil {
 		return err
 	}
 	r := &runreport.Report{
 		Plan: plan, Scenario: scenario, Set: f.set, Settings: f.settingsOf, Forks: f.forks > 0, Update: f.update,
-		Plain: !f.any(cmd) && f.forks == 0, AsWritten: !f.changes(cmd, all) && f.forks == 0,
+		Plain: !f.anyGiven(cmd) && f.forks == 0, AsWritten: !f.changesRun(cmd, all) && f.forks == 0,
 		W: cmd.OutOrStdout(), Chosen: f.algorithm, Color: color, Verbose: f.verbose, JSON: f.json,
-		Command: func(seed *sim.Seed, all ...model.Algorithm) string { return f.command("run", scenario, seed, all...) },
+		Command: func(seed *sim.Seed, all ...model.Algorithm) string {
+			return f.reproduceCommand("run", scenario, seed, all...)
+		},
 	}
 	all = r.Playable(all)
 	for i := range all {
-		all[i].Reconfirm, all[i].Record, all[i].Measure, all[i].Forks = true, f.linear != "", f.measure, f.forks
+		all[i].Reconfirm, all[i].Record, all[i].Measure, all[i].Forks = true, f.linearHTML != "", f.measure, f.forks
 	}
 	var recorders []*lifeline.Recorder
 	if f.svg != "" {
-		recorders = record(all)
+		recorders = addLifelineRecorders(all)
 	}
 	finish, err := export.Watch(f.export, plan, all)
 	if err != nil {
 		return err
 	}
-	if err := f.play(cmd, r, all); err != nil {
+	if err := f.executeRuns(cmd, r, all); err != nil {
 		return err
 	}
 	// Write the files before printing: the program ends when the reader of its output closes the pipe.
-	notes, err := f.files(scenario, r, recorders)
+	notes, err := f.writeFiles(scenario, r, recorders)
 	err = errors.Join(err, finish(r.Runs))
 	if err := errors.Join(r.Print(notes), err); err != nil {
 		return err
 	}
-	if f.update && r.Sound() {
+	if f.update && r.Sound() { // The expectations have just been rewritten to match the results.
 		return nil
 	}
 	return r.Exit()
 }
 
-// play plays the scenario in all algorithms, and in the released versions that none of them stands for.
-func (f *runFlags) play(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
+// executeRuns runs the scenario with each element of all and stores the results in r.Runs. If the user asked for
+// all releases as text, it also runs the OpenZiti versions that differ from those releases, and stores their
+// results in r.Others.
+func (f *runFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
 	algorithms := len(all)
 	if !f.json && f.algorithm == "all" && len(f.bugs)+len(f.without) == 0 && len(all) > 1 {
 		all = append(all, r.WithVersions(all)...)
 	}
-	stop := watchRuns(cmd.ErrOrStderr(), r.Plan, all)
+	stop := showProgress(cmd.ErrOrStderr(), r.Plan, all)
 	defer stop()
 	for run := range runreport.PlayAll(r.Plan, all, f.twice) {
 		if run.Err != nil {
@@ -216,42 +222,46 @@ func (f *runFlags) play(cmd *cobra.Command, r *runreport.Report, all []play.Opti
 	return nil
 }
 
-// writable checks the flags that name files, and the number of forks, before anything is played.
-func (f *runFlags) writable() error {
+// checkOutputFlags checks that the output files can be written and that --forks is within its limit, so that a
+// mistake shows before the runs.
+func (f *runFlags) checkOutputFlags() error {
 	if f.forks > forksMax {
 		return cli.Usage("--forks %d: is over the limit of %d", f.forks, forksMax)
 	}
-	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linear}, {"--svg", f.svg},
+	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML}, {"--svg", f.svg},
 		{"--html", f.html}})
 }
 
-// files writes the files that the flags ask for, and returns a note about each.
-func (f *runFlags) files(scenario string, r *runreport.Report, recorders []*lifeline.Recorder) (
+// writeFiles writes the files that the flags request, and returns notes for the user about them. It stops at the
+// first error.
+func (f *runFlags) writeFiles(scenario string, r *runreport.Report, recorders []*lifeline.Recorder) (
 	notes []string, err error) {
+	// note records the text that a step returned and passes its error on.
 	note := func(text string, err error) error {
 		notes = append(notes, text)
 		return err
 	}
 	if f.certificate != "" {
-		err = note(f.certify(r))
+		err = note(f.writeCertificate(r))
 	}
-	if f.linear != "" && err == nil {
-		err = note(f.drawHistory(r.Runs))
+	if f.linearHTML != "" && err == nil {
+		err = note(f.writeLinearHTML(r.Runs))
 	}
 	if f.svg != "" && err == nil {
-		err = draw(r, f.svg, recorders)
+		err = writeSVG(r, f.svg, recorders)
 	}
 	if f.html != "" && err == nil {
 		err = runpage.Save(f.html, runpage.Of(r.Runs, r.Repeat()))
 	}
 	if f.update && err == nil && r.Sound() {
-		err = note(f.rewrite(scenario, r))
+		err = note(f.updateExpectations(scenario, r))
 	}
 	return notes, err
 }
 
-// updatable refuses --update where it makes no sense. It is called before anything is played.
-func (f *runFlags) updatable(cmd *cobra.Command, scenario string, plan *plan.Plan) error {
+// checkUpdatable returns a usage error unless --update can rewrite the scenario. That needs a writable scenario
+// file with expectations, and no flag that changes the run.
+func (f *runFlags) checkUpdatable(cmd *cobra.Command, scenario string, plan *plan.Plan) error {
 	_, builtin := scenarios.Load(scenario)
 	switch {
 	case builtin:
@@ -261,7 +271,7 @@ func (f *runFlags) updatable(cmd *cobra.Command, scenario string, plan *plan.Pla
 		return cli.Usage("--update: standard input cannot be rewritten (give the path of a file)")
 	case strings.HasSuffix(scenario, corpus.Extension):
 		return cli.Usage("--update: %s is a saved failure (gyre replay --update accepts what has changed)", scenario)
-	case f.any(cmd):
+	case f.anyGiven(cmd):
 		return cli.Usage("--update: the expectations describe the run without flags " +
 			"(omit --algorithm, --seed, --set, --events)")
 	case len(plan.Expect) == 0:
@@ -273,9 +283,10 @@ func (f *runFlags) updatable(cmd *cobra.Command, scenario string, plan *plan.Pla
 	return nil
 }
 
-// rewrite updates the expectations in the scenario file.
-func (f *runFlags) rewrite(path string, r *runreport.Report) (string, error) {
-	text, err := read(path)
+// updateExpectations replaces the expectations in the scenario file with the results of the runs, and returns a
+// note for the user.
+func (f *runFlags) updateExpectations(path string, r *runreport.Report) (string, error) {
+	text, err := readScenarioFile(path)
 	if err != nil {
 		return "", err
 	}

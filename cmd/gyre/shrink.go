@@ -24,6 +24,7 @@ type shrinkFlags struct {
 	budget   int
 }
 
+// shrinkCommand returns the command gyre shrink, which reduces a failing scenario to a minimal case.
 func shrinkCommand() *cobra.Command {
 	var f shrinkFlags
 	cmd := &cobra.Command{
@@ -54,16 +55,16 @@ Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is vi
 		},
 		ValidArgsFunction: completeScenario,
 	}
-	f.flags(cmd, "")
+	f.register(cmd, "")
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to shrink for (default: the oldest that violates something, or the file's)"
 	flags.StringVarP(&f.property, "property", "p", "", "property that must stay violated (default: the first, or the file's)")
 	flags.StringVarP(&f.out, "output", "o", "", "where to save (default: beside the file, as in NAME.shrunk.txt)")
 	flags.StringVar(&f.holds, "holds", "",
 		"algorithm in which the property must hold (default: the release without the bug)")
-	complete(cmd, "holds", completeAlgorithms)
+	registerCompletion(cmd, "holds", completeAlgorithms)
 	flags.IntVar(&f.budget, "budget", 0, "maximum number of runs (default 2000)")
-	complete(cmd, "property", cobra.FixedCompletions(propertyNames(), cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "property", cobra.FixedCompletions(propertyNames(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
@@ -93,23 +94,25 @@ func (s savedFailure) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 
 // runJob completes a shrink job from the flags and runs it. file is the input, beside which the result is saved unless
 // --output names another place.
-func (f *shrinkFlags) runJob(cmd *cobra.Command, file string, s *shrinkfile.Job) error {
+func (f *shrinkFlags) runJob(cmd *cobra.Command, file string, job *shrinkfile.Job) error {
 	if cmd.Flags().Changed("budget") && f.budget < 1 {
 		return cli.Usage("--budget %d: write a number from 1", f.budget)
 	}
-	if err := f.findViolation(cmd, s); err != nil {
+	if err := f.findViolation(cmd, job); err != nil {
 		return err
 	}
-	holds, err := f.contrast(s.Options.Algorithm)
+	holds, err := f.baseline(job.Options.Algorithm)
 	if err != nil {
 		return err
 	}
-	s.Budget, s.Holds, s.To = f.budget, holds, cmp.Or(f.out, shrinkfile.Beside(file))
-	return s.Run(cmd.OutOrStdout(), cmd.ErrOrStderr())
+	job.Budget, job.Holds, job.To = f.budget, holds, cmp.Or(f.out, shrinkfile.Beside(file))
+	return job.Run(cmd.OutOrStdout(), cmd.ErrOrStderr())
 }
 
-// contrast returns the algorithm in which the property must hold, if any.
-func (f *shrinkFlags) contrast(a model.Algorithm) (model.Algorithm, error) {
+// baseline returns the algorithm in which the property must keep holding while the scenario shrinks: the one that
+// --holds names or, if a has bugs enabled, the same release without them. It returns the zero value if there is
+// none.
+func (f *shrinkFlags) baseline(a model.Algorithm) (model.Algorithm, error) {
 	name := f.holds
 	if name == "" && a.Bugs != 0 {
 		name, _, _ = strings.Cut(a.Name, "+")
@@ -117,34 +120,34 @@ func (f *shrinkFlags) contrast(a model.Algorithm) (model.Algorithm, error) {
 	if name == "" {
 		return model.Algorithm{}, nil
 	}
-	return lookup("--holds", name)
+	return lookupAlgorithm("--holds", name)
 }
 
 // findViolation runs the job's scenario in each chosen release until one violates the requested property, or any
 // property if none was requested. It stores that release and violation in the job as the target to preserve.
-func (f *shrinkFlags) findViolation(cmd *cobra.Command, s *shrinkfile.Job) error {
+func (f *shrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) error {
 	if names := append(propertyNames(), verdict.Fault); f.property != "" && !slices.Contains(names, f.property) {
 		return cli.Usage("unknown property %q%s", f.property, cli.Hint(f.property, names))
 	}
 	if f.algorithm == "" {
-		f.algorithm = about(s.Plan, "all")
+		f.algorithm = defaultAlgorithms(job.Plan, "all")
 	}
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	defer watchRuns(cmd.ErrOrStderr(), s.Plan, all)()
+	defer showProgress(cmd.ErrOrStderr(), job.Plan, all)()
 	for _, o := range all {
-		if len(all) > 1 && s.Plan.Plays(o.Algorithm) != nil {
+		if len(all) > 1 && job.Plan.Plays(o.Algorithm) != nil {
 			continue
 		}
-		out, err := play.Run(s.Plan, o)
+		out, err := play.Run(job.Plan, o)
 		if err != nil {
 			return cli.Exit(cli.BadUsage, err)
 		}
 		for _, property := range out.Violated() {
 			if f.property == "" || f.property == property {
-				s.Options, s.Bucket = o, out.Explain(property).Buckets[0]
+				job.Options, job.Bucket = o, out.Explain(property).Buckets[0]
 				return nil
 			}
 		}
@@ -156,5 +159,5 @@ func (f *shrinkFlags) findViolation(cmd *cobra.Command, s *shrinkfile.Job) error
 	if where == "all" {
 		where = "any release"
 	}
-	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink", s.Plan.Name, what, where)
+	return cli.Usage("%s does not violate %s in %s: there is nothing to shrink", job.Plan.Name, what, where)
 }

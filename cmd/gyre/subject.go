@@ -22,7 +22,7 @@ type subject interface {
 	shrink(cmd *cobra.Command, f *shrinkFlags) error
 	trace(cmd *cobra.Command, f *traceFlags) error
 	debug(cmd *cobra.Command, f *overrides) error
-	report(cmd *cobra.Command, f *pageFlags) error
+	report(cmd *cobra.Command, f *reportFlags) error
 }
 
 // programsSubject is a set of real Go programs that were built with gyre build.
@@ -57,7 +57,7 @@ func openSubject(name string, o *overrides, withCode bool) (subject, error) {
 // loadSubject reads a scenario and decides from its text whether it describes real programs or OpenZiti. It applies
 // the values of --set that are options of the scenario.
 func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
-	file, err := find(name)
+	file, err := findScenario(name)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func zitiSubject(m *modelSubject, withCode bool) subject {
 // defaultRelease returns the gossip design if the scenario's expectations are about that design, and otherwise the
 // oldest release that can run the scenario.
 func defaultRelease(p *plan.Plan) string {
-	if design := model.GossipAlgorithm().Name; about(p, "") == design {
+	if design := model.GossipAlgorithm().Name; defaultAlgorithms(p, "") == design {
 		return design
 	}
 	return p.Algorithms()[0].Name

@@ -12,8 +12,9 @@ import (
 	"gyre/sim"
 )
 
-// record adds a recorder to each run, for --svg, and returns the recorders.
-func record(all []play.Options) []*lifeline.Recorder {
+// addLifelineRecorders attaches a recorder of terminator lifetimes to each run, for --svg, and returns the
+// recorders.
+func addLifelineRecorders(all []play.Options) []*lifeline.Recorder {
 	var recorders []*lifeline.Recorder
 	for i := range all {
 		r := lifeline.NewRecorder()
@@ -23,8 +24,9 @@ func record(all []play.Options) []*lifeline.Recorder {
 	return recorders
 }
 
-// draw writes the picture that --svg asks for.
-func draw(r *runreport.Report, path string, recorders []*lifeline.Recorder) error {
+// writeSVG writes the chart of terminator lifetimes that --svg requests. recorders has one element for each of
+// r.Runs.
+func writeSVG(r *runreport.Report, path string, recorders []*lifeline.Recorder) error {
 	var runs []lifeline.Run
 	for i, o := range r.Runs {
 		runs = append(runs, lifeline.Run{Name: o.Algorithm.Label(), Lives: recorders[i]})

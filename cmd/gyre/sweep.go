@@ -27,6 +27,7 @@ type sweepFlags struct {
 	color         string
 }
 
+// sweepCommand returns the command gyre sweep, which maps the verdicts over one or two parameters.
 func sweepCommand() *cobra.Command {
 	var f sweepFlags
 	cmd := &cobra.Command{
@@ -52,7 +53,7 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 			return f.run(cmd, args[0])
 		},
 	}
-	f.flags(cmd, "all")
+	f.register(cmd, "all")
 	flags := cmd.Flags()
 	flags.Lookup("seed").Usage = "first seed: decimal, 0x hex or a commit hash (default 1)"
 	flags.StringVar(&f.x, "x", "", "parameter from left to right: NAME=FROM..TO or NAME=A,B,C")
@@ -65,18 +66,20 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 	flags.StringVar(&f.html, "html", "", "also write the map as HTML to this file")
 	flags.BoolVar(&f.json, "json", false, "print what --output writes instead of the map")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	complete(cmd, "x", completeSettings)
-	complete(cmd, "y", completeSettings)
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "x", completeSettings)
+	registerCompletion(cmd, "y", completeSettings)
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
+// run runs the sweep, resuming from --output if that file exists, and then saves and prints the map. An
+// interrupted sweep is always saved, to a new file if necessary, so that it can be resumed.
 func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	p, err := f.load(scenario)
 	if err != nil {
 		return err
 	}
-	s, err := f.prepare(cmd, p)
+	s, err := f.newMap(cmd, p)
 	if err != nil {
 		return err
 	}
@@ -122,17 +125,18 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	return nil
 }
 
-// prepare reads the flags, and checks all values before anything is played.
-func (f *sweepFlags) prepare(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error) {
+// newMap validates the flags and returns the map to fill: the scenario with --set applied, the axes and the
+// algorithms.
+func (f *sweepFlags) newMap(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error) {
 	switch {
 	case f.x == "":
 		return nil, cli.Usage("--x is missing: write a parameter and a range, as in --x latency=1ms..500ms")
 	case f.seeds < 1 || f.seeds > samplesMax:
 		return nil, cli.Usage("--seeds %d: write a number from 1 to %d", f.seeds, samplesMax)
-	case min(f.columns, f.rows) < 1 || max(f.columns, f.rows) > sideMax:
-		return nil, cli.Usage("--columns %d --rows %d: write numbers from 1 to %d", f.columns, f.rows, sideMax)
+	case min(f.columns, f.rows) < 1 || max(f.columns, f.rows) > maxAxisValues:
+		return nil, cli.Usage("--columns %d --rows %d: write numbers from 1 to %d", f.columns, f.rows, maxAxisValues)
 	}
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -140,11 +144,11 @@ func (f *sweepFlags) prepare(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, erro
 	for _, o := range all {
 		algorithms = append(algorithms, o.Algorithm)
 	}
-	set, err := f.common(algorithms)
+	set, err := f.commonSettings(algorithms)
 	if err != nil {
 		return nil, err
 	}
-	for _, s := range set { // now, so that the axes count more
+	for _, s := range set { // Apply these first, so that the axes override them.
 		name, value, _ := strings.Cut(s, "=")
 		if p, err = p.With(name, value); err != nil {
 			return nil, cli.Usage("--set %s: %w", s, err)
@@ -162,5 +166,5 @@ func (f *sweepFlags) prepare(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, erro
 	return sweep.New(p, head, all, settingNames())
 }
 
-// sideMax bounds the values of an axis.
-const sideMax = 200
+// maxAxisValues limits the number of values on one axis of a sweep.
+const maxAxisValues = 200

@@ -18,22 +18,22 @@ import (
 )
 
 type testFlags struct {
-	seeds   string
-	wall    time.Duration
-	workers int
-	run     string
-	skip    string
-	short   bool
-	race    bool
-	fast    bool
-	verbose bool
-	count   int
-	leaks   bool
-	all     bool
-	timeout time.Duration
-	args    []string // for the test binaries
-	build   map[string]*string
-	ci      ciFlags
+	seeds    string
+	duration time.Duration
+	workers  int
+	run      string
+	skip     string
+	short    bool
+	race     bool
+	failFast bool
+	verbose  bool
+	count    int
+	leaks    bool
+	all      bool
+	timeout  time.Duration
+	args     []string // for the test binaries
+	build    map[string]*string
+	ci       ciFlags
 }
 
 // buildFlags are the flags with values that go to go build.
@@ -41,16 +41,17 @@ var buildFlags = []string{"asmflags", "gcflags", "ldflags", "mod", "modfile", "p
 
 const useGoTest = "use go test for that"
 
-// notHere are flags of go test that make no sense with schedules, and what to do instead.
-var notHere = map[string]string{
+// unsupportedTestFlags maps the flags of go test that gyre test lacks to advice on what to do instead.
+var unsupportedTestFlags = map[string]string{
 	"bench": useGoTest, "benchtime": useGoTest, "benchmem": useGoTest, "cover": useGoTest, "coverprofile": useGoTest,
 	"fuzz": useGoTest, "list": useGoTest, "cpu": "tests always run on one CPU here", "parallel": "use -j N",
 	"p": "use -j N", "json": "use --junit FILE", "shuffle": "each test runs in a process of its own", "vet": "use go vet",
 }
 
-// testSeeds are the seeds that are played if neither --seeds nor --for is given.
-const testSeeds = 100
+// defaultTestSeeds is the number of seeds to run if neither --seeds nor --for is given.
+const defaultTestSeeds = 100
 
+// testCommand returns the command gyre test, which runs Go tests under many schedules.
 func testCommand() *cobra.Command {
 	f := testFlags{build: map[string]*string{}}
 	cmd := &cobra.Command{
@@ -68,11 +69,11 @@ Exit codes: 0 no test failed, 1 a test failed, 2 bad usage or a package does not
   gyre test -run TestCache --seeds 1..10000 ./cache
   gyre test --for 10m ./...`,
 		Args: cobra.ArbitraryArgs,
-		RunE: func(cmd *cobra.Command, args []string) error { return f.play(cmd, args) },
+		RunE: func(cmd *cobra.Command, args []string) error { return f.runTests(cmd, args) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default 1..%d)", testSeeds))
-	flags.DurationVar(&f.wall, "for", 0, "try seeds for this long, as in 10m, not counting the build")
+	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default 1..%d)", defaultTestSeeds))
+	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
 	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
 	flags.StringVar(&f.run, "run", "", "run only tests that match this regular expression")
 	flags.StringVar(&f.skip, "skip", "", "skip tests that match this regular expression")
@@ -80,7 +81,7 @@ Exit codes: 0 no test failed, 1 a test failed, 2 bad usage or a package does not
 	flags.BoolVar(&f.race, "race", false, "enable the race detector; needs a C compiler")
 	flags.DurationVar(&f.timeout, "timeout", time.Minute,
 		"stop a single run after this time; while it computes, only its CPU time counts")
-	flags.BoolVar(&f.fast, "failfast", false, "stop at the first failure")
+	flags.BoolVar(&f.failFast, "failfast", false, "stop at the first failure")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false,
 		"print the trace of each failing test, step by step, and list the tests that pass")
 	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed")
@@ -90,19 +91,20 @@ Exit codes: 0 no test failed, 1 a test failed, 2 bad usage or a package does not
 	for _, name := range buildFlags {
 		f.build[name] = flags.String(name, "", "as for go build")
 	}
-	f.ci.flags(cmd)
+	f.ci.register(cmd)
 	return cmd
 }
 
-// goFlags rewrites flags with one dash, which go test and its users write, into flags with two.
-func goFlags(args []string) []string {
+// translateGoTestFlags rewrites arguments in the style of go test for cobra: long flags get a second dash, and
+// -args becomes --.
+func translateGoTestFlags(args []string) []string {
 	out := make([]string, 0, len(args))
 	for i, a := range args {
 		name, _, _ := strings.Cut(strings.TrimPrefix(a, "-"), "=")
 		switch {
 		case a == "-args" || a == "--args":
 			return append(append(out, "--"), args[i+1:]...)
-		case len(name) > 1 && a[0] == '-' && a[1] != '-' && name[1] > '9': // not -j4
+		case len(name) > 1 && a[0] == '-' && a[1] != '-' && name[1] > '9': // A digit begins a value, as in -j4.
 			a = "-" + a
 		}
 		out = append(out, a)
@@ -110,10 +112,12 @@ func goFlags(args []string) []string {
 	return out
 }
 
+// config validates the flags and converts them to the configuration of the test runner. args holds the package
+// patterns and, after --, the arguments for the test binaries.
 func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, error) {
 	c := &gotest.Config{
-		Patterns: args, Run: f.run, For: f.wall, Workers: f.workers, Timeout: f.timeout, First: 1, Shrink: 30 * time.Second,
-		FailFast: f.fast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
+		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: f.timeout, First: 1, Shrink: 30 * time.Second,
+		FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
 	}
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		c.Patterns, f.args = args[:dash], args[dash:]
@@ -125,18 +129,18 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
 		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
-	case f.wall < 0 || cmd.Flags().Changed("for") && f.wall == 0:
-		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.wall)
+	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
+		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
 	case f.timeout <= 0:
 		return nil, cli.Usage("--timeout %s: write a positive duration, as in 1m", f.timeout)
 	case f.seeds != "":
-		first, count, err := seedRange(f.seeds)
+		first, count, err := parseSeedRange(f.seeds)
 		if err != nil {
 			return nil, err
 		}
 		c.First, c.Count = uint64(first), count
-	case f.wall == 0:
-		c.Count, c.RealFor = testSeeds, 10*time.Second
+	case f.duration == 0:
+		c.Count, c.RealFor = defaultTestSeeds, 10*time.Second
 	}
 	for flag, text := range map[string]string{"run": f.run, "skip": f.skip} {
 		if _, err := regexp.Compile(text); err != nil {
@@ -163,7 +167,9 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 	return c, nil
 }
 
-func (f *testFlags) play(cmd *cobra.Command, args []string) error {
+// runTests builds and runs the tests, prints each failure as soon as it is found, and writes the report files. It
+// downloads dependencies before it enters the sandbox, which has no network. Running no test at all is an error.
+func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	c, err := f.config(cmd, args)
 	if err != nil {
 		return err
@@ -174,10 +180,10 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 	if err := sandbox.Supported(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	l, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
-	c.Show = func(p gotest.Progress) { l.Show(func() string { return testreport.Progress(p) }) }
+	progress, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
+	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
 	err = gotest.Fetch(c)
-	l.Clear()
+	progress.Clear()
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
@@ -187,20 +193,20 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
 	defer stop()
 	var failures []*gotest.Failure
-	c.Found = func(x *gotest.Failure) {
-		l.Clear()
-		f.command().Failure(cmd.OutOrStdout(), x)
-		failures = append(failures, x)
+	c.Found = func(failure *gotest.Failure) {
+		progress.Clear()
+		f.reporter().Failure(cmd.OutOrStdout(), failure)
+		failures = append(failures, failure)
 	}
 	r, err := gotest.Run(ctx, c)
-	l.Clear()
+	progress.Clear()
 	if r == nil {
 		if ctx.Err() != nil {
 			return cli.Exit(cli.Interrupted, nil)
 		}
 		return cli.Exit(cli.BadUsage, err)
 	}
-	f.command().Rest(cmd.OutOrStdout(), r)
+	f.reporter().Rest(cmd.OutOrStdout(), r)
 	var end error
 	switch {
 	case ctx.Err() != nil:
@@ -211,7 +217,7 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 		end = cli.Exit(cli.BadUsage, nil)
 	case r.Failed+r.Left(gotest.Native)+r.Left(gotest.Damaged) > 0:
 		end = cli.Exit(cli.Violated, nil)
-	case r.Tests() > 0:
+	case r.Tests() > 0: // All tests passed. The remaining cases explain why none ran.
 	case len(r.Aside) > 0:
 		end = cli.Exit(cli.BadUsage, errors.New("no test was run"))
 	case f.run != "":
@@ -222,10 +228,10 @@ func (f *testFlags) play(cmd *cobra.Command, args []string) error {
 		end = cli.Exit(cli.BadUsage, errors.New("these packages have no tests"))
 	}
 	report := reportfile.New("gyre test", start)
-	f.command().Fill(report, r, failures)
+	f.reporter().Fill(report, r, failures)
 	return f.ci.Finish(report, end)
 }
 
-func (f *testFlags) command() *testreport.Command {
+func (f *testFlags) reporter() *testreport.Command {
 	return &testreport.Command{Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args}
 }

@@ -31,6 +31,7 @@ type traceFlags struct {
 	color    string
 }
 
+// traceCommand returns the command gyre trace, which prints the events of a run.
 func traceCommand() *cobra.Command {
 	var f traceFlags
 	cmd := &cobra.Command{
@@ -59,8 +60,8 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 			return s.trace(cmd, &f)
 		},
 	}
-	f.flags(cmd, "")
-	f.orderFlag(cmd)
+	f.register(cmd, "")
+	f.registerOrder(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to run (default: the oldest)"
 	flags.BoolVar(&f.all, "all", false, "show everything")
@@ -72,8 +73,8 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 	flags.StringVar(&f.near, "near", "100ms", "how much time --at shows before and after")
 	flags.StringVarP(&f.grep, "grep", "g", "", "only lines that match this regular expression")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")
-	complete(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
-	complete(cmd, "node", completeNodes)
+	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "node", completeNodes)
 	return cmd
 }
 
@@ -81,7 +82,7 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	scenario, plan := s.name, s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	}
 	options := all[0]
 	names := plan.Names()
-	show, err := f.show(cmd, names, names.Nodes[1:])
+	show, err := f.traceOptions(cmd, names, names.Nodes[1:])
 	if err != nil {
 		return err
 	}
@@ -104,7 +105,7 @@ func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 		trace.Marks(cli.Width(cli.Unlimited)))
 	options.Observers = []sim.Observer[model.Msg]{text}
 	options.NoChecks = true
-	out, err := untilPast(plan, options)
+	out, err := runUntilTraceEnds(plan, options)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
@@ -113,14 +114,14 @@ func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "# %s\n", f.summary(text, out))
 	if out != nil && out.Fault != nil {
-		return runreport.FaultError(out, f.command("trace", scenario, &seed, options.Algorithm))
+		return runreport.FaultError(out, f.reproduceCommand("trace", scenario, &seed, options.Algorithm))
 	}
 	return nil
 }
 
-// untilPast plays until the trace is past its end, --to. It then ends the goroutine in the middle of the run, and the
-// outcome is nil.
-func untilPast(plan *plan.Plan, options play.Options) (*play.Outcome, error) {
+// runUntilTraceEnds runs the scenario on a goroutine of its own. When the run passes --to, the tracer stops it by
+// calling runtime.Goexit, and both results are nil.
+func runUntilTraceEnds(plan *plan.Plan, options play.Options) (*play.Outcome, error) {
 	type result struct {
 		out *play.Outcome
 		err error
@@ -135,8 +136,9 @@ func untilPast(plan *plan.Plan, options play.Options) (*play.Outcome, error) {
 	return r.out, r.err
 }
 
-// show turns the flags into the options of the trace. nodes are the names of the nodes, in order.
-func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (trace.Options, error) {
+// traceOptions validates the filter flags and converts them to options for the tracer. nodes holds the node names
+// in the order of their IDs, which start at 1.
+func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []string) (trace.Options, error) {
 	o := trace.Options{Names: names, All: f.all, Past: runtime.Goexit}
 	var err error
 	if o.Color, err = cli.Colorful(f.color); err != nil {
@@ -182,7 +184,8 @@ func (f *traceFlags) show(cmd *cobra.Command, names sim.Namer, nodes []string) (
 	return o, nil
 }
 
-// summary is the last line of a trace.
+// summary returns the last line of a trace: the totals of the run, and how many lines were shown and hidden. out
+// is nil if --to stopped the run early.
 func (f *traceFlags) summary(text *clustertrace.Text, out *play.Outcome) string {
 	var parts []string
 	if out != nil {
@@ -203,7 +206,7 @@ func completeNodes(_ *cobra.Command, args []string, _ string) ([]cobra.Completio
 	if len(args) == 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	plan, err := load(args[0])
+	plan, err := loadScenario(args[0])
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

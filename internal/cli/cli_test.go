@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-func TestNearest(t *testing.T) {
+func TestClosestNameToleratesTypos(t *testing.T) {
 	have := []string{"leader-spin", "leader-crash", "late-policy"}
 	for name, want := range map[string]string{
 		"leder-spin": "leader-spin", "leader": "leader-spin", "LATE-POLICY": "late-policy", "zebra": "", "": "",
 	} {
-		if got := nearest(name, have); got != want {
+		if got := closestName(name, have); got != want {
 			t.Errorf("nearest(%q) = %q, want %q", name, got, want)
 		}
 	}
 }
 
-func TestQuote(t *testing.T) {
+func TestQuoteProtectsWordsFromTheShell(t *testing.T) {
 	for word, want := range map[string]string{
 		"leader-spin": "leader-spin", "./a b.txt": "'./a b.txt'", "it's": `'it'\''s'`, "": "''", "x=1s": "x=1s",
 	} {
@@ -29,15 +29,15 @@ func TestQuote(t *testing.T) {
 	}
 }
 
-func TestAlign(t *testing.T) {
+func TestAlignPadsColumns(t *testing.T) {
 	got := Align([][]string{{"a", "bb", "c"}, {"", "b", ""}, {"ööö", "", "c"}}, nil)
 	if want := "a    bb  c\n     b\nööö      c\n"; got != want {
 		t.Errorf("have\n%swant\n%s", got, want)
 	}
 }
 
-// TestLayOut: a column of sentences is wrapped beside the other columns if there is room, and below them if not.
-func TestLayOut(t *testing.T) {
+// TestLayOutWrapsBesideOrBelow: a column of sentences is wrapped beside the other columns if there is room, and below them if not.
+func TestLayOutWrapsBesideOrBelow(t *testing.T) {
 	long := strings.TrimSpace(strings.Repeat("word ", 20)) // 99 characters
 	rows := [][]string{{"name", "text"}, {"a", long}, {"b", "short"}, {"c", ""}}
 	for width, want := range map[int]string{
@@ -50,10 +50,10 @@ func TestLayOut(t *testing.T) {
 	}
 }
 
-// TestFitting: a progress line loses the parts that do not fit on the terminal.
-func TestFitting(t *testing.T) {
+// TestProgressLineDropsPartsToFit: a progress line loses the parts that do not fit on the terminal.
+func TestProgressLineDropsPartsToFit(t *testing.T) {
 	for width, want := range map[int]string{80: "half  12 seeds  3 new", 20: "half  12 seeds", 14: "half  12 seeds", 13: "half", 2: "ha"} {
-		if got := fitting("half  12 seeds  3 new", width); got != want {
+		if got := dropPartsToFit("half  12 seeds  3 new", width); got != want {
 			t.Errorf("%d wide: %q, want %q", width, got, want)
 		}
 	}
@@ -73,7 +73,7 @@ func TestWatchInALog(t *testing.T) {
 	}
 }
 
-func TestRemaining(t *testing.T) {
+func TestRemainingEstimatesTimeLeft(t *testing.T) {
 	for share, want := range map[float64]string{0.01: "the cluster starts, which is the slowest part", 0.25: "about 30s left", 1: "about 0s left"} {
 		if got := Remaining(share, 10*time.Second); got != want {
 			t.Errorf("after %v: %q, want %q", share, got, want)

@@ -7,9 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// Align lays out rows in columns that are two spaces apart. The last column is not padded. color may paint a cell.
+// Align formats rows as columns that are two spaces apart, without trailing spaces. If color is not nil, it may
+// wrap each cell in escape codes, which do not count towards the width.
 func Align(rows [][]string, color func(row, column int, cell string) string) string {
-	wide := widths(rows)
+	colWidths := columnWidths(rows)
 	var b strings.Builder
 	for r, row := range rows {
 		pad := 0
@@ -22,15 +23,15 @@ func Align(rows [][]string, color func(row, column int, cell string) string) str
 				b.WriteString(strings.Repeat(" ", pad) + shown)
 				pad = 0
 			}
-			pad += wide[i] - utf8.RuneCountInString(cell) + 2
+			pad += colWidths[i] - utf8.RuneCountInString(cell) + 2
 		}
 		b.WriteByte('\n')
 	}
 	return b.String()
 }
 
-// widths returns the width of each column: that of its longest cell.
-func widths(rows [][]string) []int {
+// columnWidths returns the length in runes of the longest cell of each column.
+func columnWidths(rows [][]string) []int {
 	var wide []int
 	for _, row := range rows {
 		for i, cell := range row {
@@ -43,28 +44,28 @@ func widths(rows [][]string) []int {
 	return wide
 }
 
-// textMin is the minimum width of a column of sentences. If there is less room, the sentences go below the row.
-const textMin = 48
+// minTextWidth is the minimum width of a column of sentences. If there is less room, the sentences go below the row.
+const minTextWidth = 48
 
-// LayOut lays out a table that may be wider than the terminal. If only the last column is too wide and has room for
-// sentences, its text is wrapped there. Otherwise the columns that do not fit go below their row, indented.
+// LayOut formats a table to fit into width. If only the last column is too wide, and enough room is left for it,
+// its text is wrapped within the column. Otherwise the columns that do not fit go below their row, indented.
 func LayOut(rows [][]string, width int, color func(row, column int, cell string) string) string {
 	if len(rows) == 0 {
 		return ""
 	}
-	wide := widths(rows)
-	last := len(wide) - 1
+	colWidths := columnWidths(rows)
+	last := len(colWidths) - 1
 	fit, used := 0, -2
-	for fit < last && used+2+wide[fit] <= width {
-		used += 2 + wide[fit]
+	for fit < last && used+2+colWidths[fit] <= width {
+		used += 2 + colWidths[fit]
 		fit++
 	}
 	room := width - used - 2
 	switch {
-	case fit == last && wide[last] <= room:
+	case fit == last && colWidths[last] <= room:
 		return Align(rows, color)
-	case fit == last && room >= max(textMin, longestWord(rows, last)):
-		return Align(beside(rows, room), color)
+	case fit == last && room >= max(minTextWidth, longestWord(rows, last)):
+		return Align(wrapLastColumn(rows, room), color)
 	}
 	fit = max(fit, 1)
 	short := make([][]string, len(rows))
@@ -101,16 +102,17 @@ func TableRow(widths []int, room int, cells ...string) string {
 		fmt.Fprintf(&b, "%-*s  ", wide, cells[i])
 	}
 	indent := utf8.RuneCountInString(b.String())
-	if room-indent >= textMin {
+	if room-indent >= minTextWidth {
 		return b.String() + Hang(cells[len(widths)], room, indent)
 	}
 	return strings.TrimRight(b.String(), " ") + "\n    " + Hang(cells[len(widths)], room, 4)
 }
 
-// beside wraps the last column of a table to width, over several rows.
-func beside(rows [][]string, width int) [][]string {
+// wrapLastColumn wraps the last cell of each row to width. The continuation lines become rows whose other cells
+// are empty.
+func wrapLastColumn(rows [][]string, width int) [][]string {
 	last := len(rows[0]) - 1
-	var broken [][]string
+	var wrapped [][]string
 	for _, row := range rows {
 		row := slices.Clone(row)
 		for i, text := range Wrap(row[last], width) {
@@ -118,13 +120,14 @@ func beside(rows [][]string, width int) [][]string {
 				row = make([]string, last+1)
 			}
 			row[last] = text
-			broken = append(broken, row)
+			wrapped = append(wrapped, row)
 		}
 	}
-	return broken
+	return wrapped
 }
 
-// Wrap breaks a sentence into lines of at most width, except for longer words. An empty text is one empty line.
+// Wrap breaks text at spaces into lines of at most width runes. A longer word gets a line of its own. An empty
+// text gives one empty line.
 func Wrap(text string, width int) []string {
 	lines := []string{""}
 	for _, word := range strings.Fields(text) {

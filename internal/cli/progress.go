@@ -19,7 +19,8 @@ type Live struct {
 	last  time.Time
 }
 
-// NewLive returns a line for a terminal. Elsewhere it is printed every ten seconds, if it is for a log, or not at all.
+// NewLive returns a progress line that writes to w. If w is not a terminal, progress is printed every ten seconds
+// if log is set, and otherwise not at all.
 func NewLive(w io.Writer, log bool) *Live {
 	l := &Live{w: w, last: time.Now()}
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" {
@@ -30,7 +31,9 @@ func NewLive(w io.Writer, log bool) *Live {
 	return l
 }
 
-// Show shows a line whose parts are two spaces apart. It leaves out the last parts if they do not fit on the terminal.
+// Show displays the text that line returns, unless the last update was too recent, in which case line is not
+// called. The text consists of parts that are two spaces apart. Parts that do not fit on the terminal are dropped
+// from the end.
 func (l *Live) Show(line func() string) {
 	if l.every == 0 || time.Since(l.last) < l.every {
 		return
@@ -42,13 +45,14 @@ func (l *Live) Show(line func() string) {
 	}
 	text := line()
 	if wide, _, err := term.GetSize(int(l.w.(*os.File).Fd())); err == nil {
-		text = fitting(text, wide-1)
+		text = dropPartsToFit(text, wide-1)
 	}
 	fmt.Fprint(l.w, "\r\x1b[2K"+text)
 }
 
-// fitting cuts a line between two parts so that it fits.
-func fitting(line string, width int) string {
+// dropPartsToFit shortens a progress line to width by dropping parts from its end. It truncates the first part if
+// even that is too long.
+func dropPartsToFit(line string, width int) string {
 	for len(line) > width {
 		cut := strings.LastIndex(line, "  ")
 		if cut < 0 {
@@ -73,24 +77,25 @@ func Bar(share float64) string {
 	return fmt.Sprintf("[%s%s] %3.0f%%", strings.Repeat("#", full), strings.Repeat(".", wide-full), 100*min(share, 1))
 }
 
-// Remaining estimates the remaining time from the share that is done.
-func Remaining(share float64, so time.Duration) string {
+// Remaining estimates the remaining time from the share of the work that is done and the time that it took.
+func Remaining(share float64, elapsed time.Duration) string {
 	if share < 0.05 { // a cluster starts far slower than it runs, so an early estimate would be too long
 		return "the cluster starts, which is the slowest part"
 	}
-	left := time.Duration(float64(so) * (1 - min(share, 1)) / share)
+	left := time.Duration(float64(elapsed) * (1 - min(share, 1)) / share)
 	return fmt.Sprintf("about %s left", left.Round(time.Second))
 }
 
 // Terminal reports whether the progress is shown on a terminal.
 func (l *Live) Terminal() bool { return l.tty }
 
-// Watch shows how far a run is, with the remaining time. It returns a function that ends that.
+// Watch shows a progress bar with the remaining time until stop is called. It polls share, the fraction of the
+// work that is done, from another goroutine. stop waits until the bar is cleared.
 func (l *Live) Watch(share func() float64) (stop func()) {
 	l.last = time.Now().Add(time.Second) // most runs end before anybody waits
-	start, done, gone := time.Now(), make(chan struct{}), make(chan struct{})
+	start, done, stopped := time.Now(), make(chan struct{}), make(chan struct{})
 	go func() {
-		defer close(gone)
+		defer close(stopped)
 		for {
 			select {
 			case <-done:
@@ -101,5 +106,5 @@ func (l *Live) Watch(share func() float64) (stop func()) {
 			}
 		}
 	}()
-	return func() { close(done); <-gone }
+	return func() { close(done); <-stopped }
 }

@@ -12,7 +12,8 @@ import (
 	"gyre/internal/safefile"
 )
 
-// HandleSignals ends the program when somebody interrupts it.
+// HandleSignals installs the handler for Ctrl-C and SIGTERM. By default it finishes pending file writes and ends
+// the process.
 func HandleSignals() {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt, syscall.SIGTERM)
@@ -23,11 +24,11 @@ func HandleSignals() {
 	}()
 }
 
-// Signal does what a signal to end does.
+// Signal acts as if the process had received Ctrl-C or SIGTERM.
 func Signal() { (*onSignal.Swap(&interrupt))() }
 
-// AtSignal replaces what the next signal to end does, for a command that has something to do first. A second signal
-// always interrupts.
+// AtSignal makes the next Ctrl-C or SIGTERM call end instead of ending the process, so that a command can shut
+// down cleanly. A second signal always ends the process.
 func AtSignal(end func()) { onSignal.Store(&end) }
 
 var onSignal = func() *atomic.Pointer[func()] {
@@ -43,8 +44,9 @@ var interrupt = func() {
 	Terminate(Interrupted)
 }
 
-// Interruptible returns a context that the first Ctrl-C cancels. The second Ctrl-C ends the program. first and second
-// say what that means; they are printed at that moment.
+// Interruptible returns a context that the first Ctrl-C or SIGTERM cancels, and a function that stops listening
+// for signals. A second signal ends the process. first and second are printed to w at the respective signal, to
+// say what happens to the work in progress.
 func Interruptible(w io.Writer, first, second string) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // HandleSignals would otherwise end the program at the first Ctrl-C

@@ -7,7 +7,8 @@ import (
 	"golang.org/x/term"
 )
 
-// Colorful decides whether to use colour. By default that is so only on a terminal that supports it.
+// Colorful interprets the value of --color. With "auto", colour is used only on a terminal, and only if neither
+// NO_COLOR nor TERM=dumb is set.
 func Colorful(when string) (bool, error) {
 	switch when {
 	case "always":

@@ -2,7 +2,8 @@ package cli
 
 import "runtime/debug"
 
-// Version is the commit the program was built from, as far as the build knows.
+// Version returns the abbreviated commit that the binary was built from, marked if the tree was modified. Without
+// version control information it returns the module's version.
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -20,13 +20,13 @@ type Status int
 
 // Results of a case, best first.
 const (
-	Holds    Status = iota // no run violated the property
-	LeftOut                // nothing was checked, and the detail says why
-	Recorded               // the violation in a corpus file still happens as recorded
-	Known                  // violated, and a corpus file has the bucket
-	Changed                // a corpus file was replayed with another result
-	New                    // violated, and no corpus file had the bucket
-	Bad                    // no verdict: a fault in Gyre itself, an unreadable file, or a limit that was reached
+	Holds    Status = iota // No run violated the property.
+	LeftOut                // The check was skipped, and Detail says why.
+	Recorded               // The violation in a corpus file still reproduces as recorded.
+	Known                  // The property is violated, and a corpus file has the same bucket.
+	Changed                // Replaying a corpus file gave another result than the recorded one.
+	New                    // The property is violated, and no corpus file has the same bucket.
+	Bad                    // There is no verdict, because of an internal error, an unreadable file or a limit.
 )
 
 // String returns the word that reports show.
@@ -37,7 +37,7 @@ func (s Status) String() string {
 // Failed reports whether the status should fail a CI job.
 func (s Status) Failed() bool { return s >= Changed }
 
-// Case is a bucket, or a property that nothing violates.
+// Case is one entry of a report: a bucket of equivalent violations, or a property that no run violated.
 type Case struct {
 	Bucket evidence.Bucket // rung and class are empty if the property holds
 	Status Status
@@ -45,21 +45,21 @@ type Case struct {
 	Runs   uint64 // runs with this result; 0 if the number has no meaning
 	Seed   string
 	File   string // corpus file; empty if there is none
-	First  int    // line of the file at which the plan begins, from 1; 0 if unknown
-	Last   int    // line at which it ends
-	Size   int    // directives of the plan
-	Drawn  int    // directives before shrinking; 0 if unknown
+	First  int    // line of File at which the scenario begins, from 1; 0 if unknown
+	Last   int    // line of File at which the scenario ends
+	Size   int    // number of directives in the scenario
+	Drawn  int    // number of directives before shrinking; 0 if unknown
 
 	Text    string   // what happened, in one sentence
-	More    []string // further lines about it
-	Plan    string   // as text
-	Trace   []string // around the violation
+	More    []string // further lines of explanation
+	Plan    string   // text of the scenario
+	Trace   []string // trace lines around the violation
 	Diagram string   // Mermaid diagram of the dispute or the trace
-	Repeat  string   // the command that repeats it
+	Repeat  string   // command that reproduces the result
 	Wall    time.Duration
 }
 
-// Name returns the name of a case, which never changes: property, rung and causal class.
+// Name returns the stable name of a case, which consists of the property, the evidence and the causal class.
 func (c *Case) Name() string {
 	b := c.Bucket
 	b.Algorithm = ""
@@ -115,8 +115,8 @@ func (r *Report) failed() bool {
 		slices.ContainsFunc(r.Notices, func(n Notice) bool { return n.Error })
 }
 
-// sorted returns the cases for which pick is true, the worst first.
-func (r *Report) sorted(pick func(*Case) bool) []*Case {
+// casesWhere returns the cases that pick selects, the worst status first.
+func (r *Report) casesWhere(pick func(*Case) bool) []*Case {
 	var list []*Case
 	for i := range r.Cases {
 		if pick(&r.Cases[i]) {
@@ -128,9 +128,9 @@ func (r *Report) sorted(pick func(*Case) bool) []*Case {
 }
 
 // Sorted returns all cases, the worst first.
-func (r *Report) Sorted() []*Case { return r.sorted(func(*Case) bool { return true }) }
+func (r *Report) Sorted() []*Case { return r.casesWhere(func(*Case) bool { return true }) }
 
-// Outcome returns the result in one line.
+// Outcome summarizes the report in one line by counting the cases of each status, as in "2 new, 1 known".
 func (r *Report) Outcome() string {
 	n := r.counts()
 	if r.Tests {
@@ -139,7 +139,7 @@ func (r *Report) Outcome() string {
 	var parts []string
 	for _, s := range []Status{New, Changed, Bad, Known, Recorded, LeftOut} {
 		if n[s] > 0 {
-			parts = append(parts, plural(n[s], s))
+			parts = append(parts, describeCount(n[s], s))
 		}
 	}
 	if len(parts) == 0 {

@@ -41,8 +41,8 @@ func sample() *Report {
 	}
 }
 
-// TestFailed: a job fails for what is new, changed or unreadable, and not for what is known.
-func TestFailed(t *testing.T) {
+// TestOnlyNewChangedOrBadCasesFailTheJob: a job fails for what is new, changed or unreadable, and not for what is known.
+func TestOnlyNewChangedOrBadCasesFailTheJob(t *testing.T) {
 	for s := Holds; s <= Bad; s++ {
 		r := Report{Cases: []Case{{Status: Holds}, {Status: s}}}
 		if want := s == New || s == Changed || s == Bad; r.failed() != want {
@@ -127,8 +127,8 @@ func missing(path string, a, b any) []string {
 	return list
 }
 
-// TestSARIF: a result has a rule with help, a location in a file, and a level. Only new findings have the level error.
-func TestSARIF(t *testing.T) {
+// TestSARIFResultsHaveRuleLocationAndLevel: a result has a rule with help, a location in a file, and a level. Only new findings have the level error.
+func TestSARIFResultsHaveRuleLocationAndLevel(t *testing.T) {
 	log, err := sarif.FromString(SARIF(sample(), properties))
 	if err != nil {
 		t.Fatal(err)
@@ -167,8 +167,8 @@ func TestSARIF(t *testing.T) {
 	}
 }
 
-// TestFingerprint: the fingerprint depends on the bucket only, not on the seed, the file or the text.
-func TestFingerprint(t *testing.T) {
+// TestFingerprintDependsOnlyOnTheBucket: the fingerprint depends on the bucket only, not on the seed, the file or the text.
+func TestFingerprintDependsOnlyOnTheBucket(t *testing.T) {
 	c := sample().Cases[1]
 	other := c
 	other.Seed, other.File, other.Text, other.Status = "8", "elsewhere.trace", "other words", Known
@@ -181,9 +181,9 @@ func TestFingerprint(t *testing.T) {
 	}
 }
 
-// TestSARIFMany: if there are more results than code scanning accepts, known findings are left out before new ones, and
+// TestSARIFOmitsResultsOverTheLimit: if there are more results than code scanning accepts, known findings are left out before new ones, and
 // the log says so.
-func TestSARIFMany(t *testing.T) {
+func TestSARIFOmitsResultsOverTheLimit(t *testing.T) {
 	r := &Report{Tool: "gyre fuzz"}
 	for i := range resultsMax + 5 {
 		b := evidence.Bucket{Algorithm: fmt.Sprint(i), Property: "no-spin"}
@@ -203,8 +203,8 @@ func TestSARIFMany(t *testing.T) {
 	}
 }
 
-// TestJUnit reads the XML back: cases that passed, failed, were skipped, or have no verdict.
-func TestJUnit(t *testing.T) {
+// TestJUnitMapsEachStatus reads the XML back: cases that passed, failed, were skipped, or have no verdict.
+func TestJUnitMapsEachStatus(t *testing.T) {
 	suites, err := junit.Ingest([]byte(JUnit(sample())))
 	if err != nil {
 		t.Fatal(err)
@@ -237,8 +237,8 @@ gyre fuzz | the command itself | error`
 	}
 }
 
-// TestSummaryMax: a long summary stays below 1 MiB and says what it left out.
-func TestSummaryMax(t *testing.T) {
+// TestSummaryStaysWithinItsLimit: a long summary stays below 1 MiB and says what it left out.
+func TestSummaryStaysWithinItsLimit(t *testing.T) {
 	const limit = 1 << 20
 	for _, size := range []int{100, 30_000} {
 		r, plan, diagram := sample(), strings.Repeat("p", size), strings.Repeat("d", size)
@@ -259,8 +259,8 @@ func TestSummaryMax(t *testing.T) {
 	}
 }
 
-// TestSummary: special characters in texts are escaped in Markdown.
-func TestSummary(t *testing.T) {
+// TestSummaryEscapesMarkdown: special characters in texts are escaped in Markdown.
+func TestSummaryEscapesMarkdown(t *testing.T) {
 	text := Summary(sample())
 	for _, want := range []string{
 		"## ❌ gyre fuzz: 2 new, 1 not as recorded, 1 without a verdict, 1 known, 1 as recorded\n",
@@ -278,8 +278,8 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-// TestSequence: a trace becomes a diagram of its messages and changes.
-func TestSequence(t *testing.T) {
+// TestSequenceDiagramShowsMessagesAndChanges: a trace becomes a diagram of its messages and changes.
+func TestSequenceDiagramShowsMessagesAndChanges(t *testing.T) {
 	text := Sequence([]string{
 		"   30.030s  rtr1  < connected                                         to ctl2",
 		"   30.048s  rtr1  ~ state rtr1#1 web establishing->deleting session",
@@ -301,11 +301,11 @@ func TestSequence(t *testing.T) {
 	}
 }
 
-func TestClip(t *testing.T) {
-	if got := clip("grün und blau", 6); got != "gr…" {
+func TestTruncateKeepsWholeCharacters(t *testing.T) {
+	if got := truncate("grün und blau", 6); got != "gr…" {
 		t.Errorf("%q", got)
 	}
-	if got := clip("blau", 4); got != "blau" {
+	if got := truncate("blau", 4); got != "blau" {
 		t.Errorf("%q", got)
 	}
 }

@@ -2,7 +2,7 @@ package ci
 
 import "gyre/harness/evidence"
 
-// History says how a campaign went, as its journals tell. A campaign with several shards has a journal for each.
+// History describes the progress of a campaign, as read from its journals. Each shard has a journal of its own.
 type History struct {
 	Reached    []int // transitions that were known after each seed
 	Found      []First
@@ -16,7 +16,7 @@ type First struct {
 	Runs   int // that violated it in the whole campaign
 }
 
-// Share is what the plans of one strategy gave.
+// Share is what one generation strategy contributed to a campaign.
 type Share struct {
 	Name    string
 	Seeds   int

@@ -53,23 +53,23 @@ type (
 	}
 )
 
-// JUnit renders a report as JUnit XML. Each algorithm is a suite. Each bucket, and each property that holds, is a case
-// of it. New and changed violations fail, known ones and what was left out are skipped, and a case without a verdict is
-// an error.
+// JUnit renders a report as JUnit XML, with a suite for each algorithm and a test case for each case. New and
+// changed violations are failures, known violations and skipped checks are skipped, and a case without a verdict
+// is an error.
 func JUnit(r *Report) string {
 	all := junitSuites{Name: r.Tool, Time: seconds(r.Wall)}
-	for _, name := range suites(r) {
-		s := junitSuite{Name: name, Timestamp: stamp(r.Start)}
-		s.Properties = append(s.Properties, junitProperty{"version", r.Version}, junitProperty{"command", valid(r.Command)})
+	for _, name := range suiteNames(r) {
+		s := junitSuite{Name: name, Timestamp: junitTimestamp(r.Start)}
+		s.Properties = append(s.Properties, junitProperty{"version", r.Version}, junitProperty{"command", sanitize(r.Command)})
 		for _, f := range r.Facts {
-			s.Properties = append(s.Properties, junitProperty{valid(f[0]), valid(f[1])})
+			s.Properties = append(s.Properties, junitProperty{sanitize(f[0]), sanitize(f[1])})
 		}
 		var wall time.Duration
 		for i := range r.Cases {
 			if c := &r.Cases[i]; suiteOf(c) == name {
-				j := junitOf(c)
+				j := toJUnitCase(c)
 				if r.Tests {
-					j.Name, j.Class = valid(c.Bucket.Class), valid(name)
+					j.Name, j.Class = sanitize(c.Bucket.Class), sanitize(name)
 				}
 				s.add(j)
 				wall += c.Wall
@@ -78,7 +78,7 @@ func JUnit(r *Report) string {
 		s.Time = seconds(wall)
 		all.add(s)
 	}
-	if s := commandSuite(r); len(s.Cases) > 0 {
+	if s := noticeSuite(r); len(s.Cases) > 0 {
 		all.add(s)
 	}
 	text, err := xml.MarshalIndent(all, "", "  ")
@@ -88,15 +88,16 @@ func JUnit(r *Report) string {
 	return xml.Header + string(text) + "\n"
 }
 
-// commandSuite has a case for each problem of the command itself.
-func commandSuite(r *Report) junitSuite {
-	s := junitSuite{Name: r.Tool, Timestamp: stamp(r.Start), Time: seconds(0)}
+// noticeSuite returns a suite with one test case for each notice of the report, so that CI systems also show
+// problems of the command itself.
+func noticeSuite(r *Report) junitSuite {
+	s := junitSuite{Name: r.Tool, Timestamp: junitTimestamp(r.Start), Time: seconds(0)}
 	for _, n := range r.Notices {
 		c := junitCase{Name: "the command itself", Class: className(r.Tool), Time: seconds(0)}
 		if n.Error {
-			c.Error = &junitResult{Message: valid(n.Text), Type: "gyre"}
+			c.Error = &junitResult{Message: sanitize(n.Text), Type: "gyre"}
 		} else {
-			c.Out = valid(n.Text)
+			c.Out = sanitize(n.Text)
 		}
 		s.add(c)
 	}
@@ -111,6 +112,7 @@ func (s *junitSuites) add(suite junitSuite) {
 	s.Suites = append(s.Suites, suite)
 }
 
+// add appends a test case to the suite and updates the suite's counts.
 func (s *junitSuite) add(c junitCase) {
 	s.Tests++
 	switch {
@@ -124,8 +126,8 @@ func (s *junitSuite) add(c junitCase) {
 	s.Cases = append(s.Cases, c)
 }
 
-// suites returns the names of the suites in the order of their first cases.
-func suites(r *Report) []string {
+// suiteNames returns the names of the suites in the order of their first cases.
+func suiteNames(r *Report) []string {
 	var names []string
 	for i := range r.Cases {
 		if name := suiteOf(&r.Cases[i]); !slices.Contains(names, name) {
@@ -147,12 +149,14 @@ func className(suite string) string {
 	return "gyre." + strings.NewReplacer(".", "_", " ", "_").Replace(suite)
 }
 
-func junitOf(c *Case) junitCase {
+// toJUnitCase converts a case to a JUnit test case, whose result element depends on the status. A replayed file
+// has its path in the name, since several files can share a bucket.
+func toJUnitCase(c *Case) junitCase {
 	j := junitCase{
-		Name: valid(c.Name()), Class: className(suiteOf(c)), File: valid(c.File), Line: c.First, Time: seconds(c.Wall),
+		Name: sanitize(c.Name()), Class: className(suiteOf(c)), File: sanitize(c.File), Line: c.First, Time: seconds(c.Wall),
 	}
 	if c.Status == Recorded || c.Status == Changed || c.Bucket.Property == "" { // in a replay each file is a case
-		j.Name = valid(strings.TrimSpace(j.Name + " " + c.File))
+		j.Name = sanitize(strings.TrimSpace(j.Name + " " + c.File))
 	}
 	message := c.Status.String()
 	if c.Detail != "" {
@@ -161,7 +165,7 @@ func junitOf(c *Case) junitCase {
 	if c.Text != "" {
 		message += ": " + c.Text
 	}
-	result := &junitResult{Message: valid(message), Type: valid(c.Bucket.Property), Text: valid(c.body())}
+	result := &junitResult{Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: sanitize(c.plainText())}
 	switch c.Status {
 	case Changed, New:
 		j.Failure = result
@@ -171,13 +175,14 @@ func junitOf(c *Case) junitCase {
 		result.Text, result.Type = "", ""
 		j.Skipped = result
 	case Recorded:
-		j.Out = valid(c.Text)
+		j.Out = sanitize(c.Text)
 	}
 	return j
 }
 
-// body returns everything there is to say about a case, as plain text.
-func (c *Case) body() string {
+// plainText returns the full description of a case as plain text: its identity, the command that reproduces it,
+// the scenario and the trace.
+func (c *Case) plainText() string {
 	var b strings.Builder
 	line := func(key, value string) {
 		if value != "" {
@@ -202,8 +207,8 @@ func (c *Case) body() string {
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
 
-// stamp renders a time as JUnit expects it: ISO 8601 without a zone, in UTC.
-func stamp(t time.Time) string {
+// junitTimestamp renders a time as JUnit expects it: ISO 8601 without a zone, in UTC.
+func junitTimestamp(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}

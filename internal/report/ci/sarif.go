@@ -108,10 +108,10 @@ type (
 	}
 )
 
-// SARIF renders a report as a SARIF 2.1.0 log with one run. Each property is a rule. Each bucket is a result, located
-// at the plan in its corpus file. The fingerprint depends on the bucket only, so code scanning shows one alert however
-// often the violation is found. New findings are errors, known ones are notes. The log has no automationDetails, so
-// that whoever uploads it can name its category.
+// SARIF renders a report as a SARIF 2.1.0 log with one run. Each property is a rule, and each bucket is a result
+// that is located at the scenario in its corpus file. The fingerprint depends only on the bucket, so code scanning
+// shows one alert however often the violation is found. New findings are errors and known ones are notes. The log
+// has no automationDetails, so that the uploader can choose the category.
 func SARIF(r *Report, properties []Rule) string {
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
@@ -119,7 +119,7 @@ func SARIF(r *Report, properties []Rule) string {
 		}},
 		Language: language, Newlines: []string{"\r\n", "\n"}, Columns: "unicodeCodePoints", Results: []sarifResult{},
 	}
-	inv := sarifInvocation{Successful: true, Exit: r.Exit, Command: valid(r.Command)}
+	inv := sarifInvocation{Successful: true, Exit: r.Exit, Command: sanitize(r.Command)}
 	if !r.Start.IsZero() {
 		inv.Start = r.Start.UTC().Format(time.RFC3339)
 		inv.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
@@ -129,16 +129,16 @@ func SARIF(r *Report, properties []Rule) string {
 		if n.Error {
 			level, inv.Successful = "error", false
 		}
-		inv.Notices = append(inv.Notices, sarifNotice{level, sarifText{Text: valid(n.Text)}})
+		inv.Notices = append(inv.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
 	}
-	cases := r.sorted(func(c *Case) bool { return c.Status > LeftOut })
+	cases := r.casesWhere(func(c *Case) bool { return c.Status > LeftOut })
 	if left := len(cases) - resultsMax; left > 0 {
 		cases = cases[:resultsMax]
 		inv.Notices = append(inv.Notices, sarifNotice{"warning",
 			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", left, resultsMax)}})
 	}
 	for _, c := range cases {
-		result := sarifOf(c, run.Tool.Driver.Rules)
+		result := toSARIFResult(c, run.Tool.Driver.Rules)
 		if r.Cause != nil && c.Status == New {
 			result.Related, result.Locations = result.Locations, []sarifLocation{sarifAt(r.Cause.File, r.Cause.Line, 0)}
 		}
@@ -156,7 +156,8 @@ func SARIF(r *Report, properties []Rule) string {
 	return string(text) + "\n"
 }
 
-// sarifRules returns a rule for each property, and the two that are not properties.
+// sarifRules returns a SARIF rule for each property, followed by the rules for internal errors and for outdated
+// corpus files. toSARIFResult relies on the latter being last.
 func sarifRules(properties []Rule) []sarifRule {
 	all := append(slices.Clone(properties),
 		Rule{ruleFault, "An assertion of Gyre's own failed: no verdict of that run counts."},
@@ -170,7 +171,7 @@ func sarifRules(properties []Rule) []sarifRule {
 		const how = "The file of the result has a minimal scenario that violates it, and the lines of the " +
 			"trace around the violation. Reproduce it with `gyre replay FILE`."
 		rules = append(rules, sarifRule{
-			ID: p.ID, Name: pascal(p.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
+			ID: p.ID, Name: pascalCase(p.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
 			Help: sarifText{
 				Text:     p.ID + ": " + text + "\n\n" + strings.ReplaceAll(how, "`", ""),
 				Markdown: "**" + p.ID + "**: " + text + "\n\n" + how,
@@ -184,8 +185,8 @@ func sarifRules(properties []Rule) []sarifRule {
 	return rules
 }
 
-// pascal turns a name into the style that code scanning recommends for rules: NoSpin.
-func pascal(id string) string {
+// pascalCase converts an ID such as no-spin to NoSpin, the style that code scanning recommends for rule names.
+func pascalCase(id string) string {
 	var b strings.Builder
 	for word := range strings.SplitSeq(id, "-") {
 		b.WriteString(strings.ToUpper(word[:1]) + word[1:])
@@ -203,7 +204,9 @@ func Fingerprint(c *Case) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-func sarifOf(c *Case, rules []sarifRule) sarifResult {
+// toSARIFResult converts a case to a SARIF result. Its rule is the violated property, or the corpus rule if a
+// replay has changed or no rule matches. Known and recorded violations are only notes.
+func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
 	rule := c.Bucket.Property
 	if c.Status == Changed || rule == "" {
 		rule = ruleCorpus
@@ -212,11 +215,11 @@ func sarifOf(c *Case, rules []sarifRule) sarifResult {
 	if index < 0 {
 		rule, index = ruleCorpus, len(rules)-1
 	}
-	print := Fingerprint(c)
+	fingerprint := Fingerprint(c)
 	s := sarifResult{
 		Rule: rule, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(c),
-		Occurrences: c.Runs, Fingerprints: map[string]string{"gyreBucket/v1": print},
-		Partial: map[string]string{"primaryLocationLineHash": print + ":1"},
+		Occurrences: c.Runs, Fingerprints: map[string]string{"gyreBucket/v1": fingerprint},
+		Partial: map[string]string{"primaryLocationLineHash": fingerprint + ":1"},
 		Bag:     map[string]any{"algorithm": c.Bucket.Algorithm, "rung": c.Bucket.Rung, "class": c.Bucket.Class},
 	}
 	if c.Status == Known || c.Status == Recorded {
@@ -226,7 +229,7 @@ func sarifOf(c *Case, rules []sarifRule) sarifResult {
 		s.Bag["seed"] = c.Seed
 	}
 	if c.Repeat != "" {
-		s.Bag["repeat"] = valid(c.Repeat)
+		s.Bag["repeat"] = sanitize(c.Repeat)
 	}
 	if c.File != "" {
 		s.Locations = []sarifLocation{sarifAt(c.File, c.First, c.Last)}
@@ -237,7 +240,7 @@ func sarifOf(c *Case, rules []sarifRule) sarifResult {
 // sarifAt returns the location of some lines of a file; last may be 0.
 func sarifAt(file string, first, last int) sarifLocation {
 	p := sarifPhysical{
-		Artifact: sarifArtifact{URI: uri(file), Base: "%SRCROOT%"}, Region: &sarifRegion{First: max(1, first), Last: last},
+		Artifact: sarifArtifact{URI: fileURI(file), Base: "%SRCROOT%"}, Region: &sarifRegion{First: max(1, first), Last: last},
 	}
 	if strings.HasPrefix(p.Artifact.URI, "file:") {
 		p.Artifact.Base = ""
@@ -245,7 +248,8 @@ func sarifAt(file string, first, last int) sarifLocation {
 	return sarifLocation{p}
 }
 
-// sarifMessage describes what happened. The first sentence is a summary.
+// sarifMessage returns the message of a result. Its first sentence stands alone as a summary, and the explanation,
+// the evidence and the command to reproduce follow.
 func sarifMessage(c *Case) sarifText {
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
 	if c.Detail != "" {
@@ -262,5 +266,5 @@ func sarifMessage(c *Case) sarifText {
 	if c.Repeat != "" {
 		parts = append(parts, "Reproduce: "+c.Repeat)
 	}
-	return sarifText{Text: clip(valid(strings.Join(parts, "\n")), textMax)}
+	return sarifText{Text: truncate(sanitize(strings.Join(parts, "\n")), textMax)}
 }

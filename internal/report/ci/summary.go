@@ -18,14 +18,14 @@ const (
 	triesMax   = 50 // after this many findings that did not fit, the others are not tried
 )
 
-// page is a summary that stays within its limit.
-type page struct {
+// boundedWriter collects a summary without exceeding its size limit.
+type boundedWriter struct {
 	b    strings.Builder
 	room int // bytes left
 }
 
 // add writes a block completely or not at all.
-func (p *page) add(block string) bool {
+func (p *boundedWriter) add(block string) bool {
 	if len(block) > p.room {
 		return false
 	}
@@ -34,38 +34,38 @@ func (p *page) add(block string) bool {
 	return true
 }
 
-// Summary renders a report as Markdown for GitHub, with at most SummaryMax bytes: the result, a table of the findings,
-// the plan and a diagram for each, and the figures. It says how much did not fit.
+// Summary renders a report as GitHub Markdown of at most SummaryMax bytes: the outcome, a table of the findings,
+// the scenario and a diagram for each, and the totals. It says how many findings did not fit.
 func Summary(r *Report) string {
-	p := &page{room: SummaryMax - 1000} // room for the line that says what was left out
+	p := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was left out
 	mark := "✅"
 	if r.failed() {
 		mark = "❌"
 	}
 	p.add(fmt.Sprintf("## %s %s: %s\n\n", mark, r.Tool, r.Outcome()))
 	for i, n := range r.Notices {
-		if i == rowsMax || !p.add(fmt.Sprintf("> %s\n\n", text(clip(n.Text, textMax)))) {
+		if i == rowsMax || !p.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(truncate(n.Text, textMax)))) {
 			break
 		}
 	}
-	bad := r.sorted(func(c *Case) bool { return c.Status.Failed() })
-	table(p, r, bad)
-	left := 0
-	for _, c := range bad {
-		if left > triesMax || !p.add(r.details(c)) {
-			left++
+	failed := r.casesWhere(func(c *Case) bool { return c.Status.Failed() })
+	writeTable(p, r, failed)
+	omitted := 0
+	for _, c := range failed {
+		if omitted > triesMax || !p.add(r.renderDetails(c)) {
+			omitted++
 		}
 	}
-	if left > 0 {
-		fmt.Fprintf(&p.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", left)
+	if omitted > 0 {
+		fmt.Fprintf(&p.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", omitted)
 	}
-	known := r.sorted(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
+	known := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
 	if len(known) > 0 {
 		p.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(known)))
-		table(p, r, known)
+		writeTable(p, r, known)
 		p.add("</details>\n\n")
 	}
-	figures(p, r)
+	writeFacts(p, r)
 	return p.b.String()
 }
 
@@ -77,8 +77,9 @@ func (r *Report) outcomeOf(cases []*Case) string {
 	return some.Outcome()
 }
 
-// table renders cases as a table.
-func table(p *page, r *Report, cases []*Case) {
+// writeTable writes a Markdown table with one row for each case. After rowsMax rows, or when the summary is full,
+// a last row counts the remaining cases.
+func writeTable(p *boundedWriter, r *Report, cases []*Case) {
 	if len(cases) == 0 {
 		return
 	}
@@ -101,26 +102,27 @@ const findingsHead = "| | algorithm | violates | evidence | class | runs | direc
 
 func (c *Case) findingsRow() string {
 	b := c.Bucket
-	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s | %s |\n", cell(word(c)), cell(b.Algorithm), cell(b.Property),
-		cell(b.Rung), cell(b.Class), number(c.Runs), number(uint64(c.Size)), cell(c.File))
+	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s | %s |\n", tableCell(statusText(c)), tableCell(b.Algorithm), tableCell(b.Property),
+		tableCell(b.Rung), tableCell(b.Class), countOrBlank(c.Runs), countOrBlank(uint64(c.Size)), tableCell(c.File))
 }
 
-func word(c *Case) string {
+func statusText(c *Case) string {
 	if c.Detail != "" {
 		return c.Detail
 	}
 	return c.Status.String()
 }
 
-func number(n uint64) string {
+func countOrBlank(n uint64) string {
 	if n == 0 {
 		return ""
 	}
 	return fmt.Sprint(n)
 }
 
-// details returns everything there is to say about a finding.
-func (r *Report) details(c *Case) string {
+// renderDetails returns a collapsible Markdown section for one finding, with its explanation, the command that
+// reproduces it, the scenario and a diagram. Long parts are truncated, and an oversized diagram is omitted.
+func (r *Report) renderDetails(c *Case) string {
 	var b strings.Builder
 	name := strings.TrimSpace(c.Bucket.String())
 	if r.Tests {
@@ -129,24 +131,24 @@ func (r *Report) details(c *Case) string {
 	if name == "" {
 		name = c.File
 	}
-	fmt.Fprintf(&b, "<details><summary><b>%s</b> %s</summary>\n\n", text(word(c)), text(name))
+	fmt.Fprintf(&b, "<details><summary><b>%s</b> %s</summary>\n\n", escapeMarkdown(statusText(c)), escapeMarkdown(name))
 	if c.Text != "" {
-		fmt.Fprintf(&b, "%s\n\n", text(clip(c.Text, textMax)))
+		fmt.Fprintf(&b, "%s\n\n", escapeMarkdown(truncate(c.Text, textMax)))
 	}
 	if len(c.More) > 0 {
-		fence(&b, "text", clip(strings.Join(c.More, "\n"), planMax))
+		writeCodeBlock(&b, "text", truncate(strings.Join(c.More, "\n"), planMax))
 	}
 	if c.Repeat != "" {
-		fence(&b, "sh", clip(c.Repeat, textMax))
+		writeCodeBlock(&b, "sh", truncate(c.Repeat, textMax))
 	}
 	if c.Plan != "" {
-		fence(&b, "text", clip(c.Plan, planMax))
+		writeCodeBlock(&b, "text", truncate(c.Plan, planMax))
 	}
 	if c.Diagram != "" && len(c.Diagram) <= diagramMax {
-		fence(&b, "mermaid", c.Diagram)
+		writeCodeBlock(&b, "mermaid", c.Diagram)
 	}
 	if c.Seed != "" {
-		fmt.Fprintf(&b, "seed %s", text(c.Seed))
+		fmt.Fprintf(&b, "seed %s", escapeMarkdown(c.Seed))
 		if c.Drawn > 0 {
 			fmt.Fprintf(&b, ", shrunk from %d to %d directives", c.Drawn, c.Size)
 		}
@@ -156,23 +158,23 @@ func (r *Report) details(c *Case) string {
 	return b.String()
 }
 
-// fence writes a code block. Its fence is longer than any in the code.
-func fence(b *strings.Builder, language, code string) {
+// writeCodeBlock writes a fenced code block. The fence has more backticks than any run of them in code.
+func writeCodeBlock(b *strings.Builder, language, code string) {
 	ticks := "```"
 	for strings.Contains(code, ticks) {
 		ticks += "`"
 	}
-	fmt.Fprintf(b, "%s%s\n%s\n%s\n\n", ticks, language, strings.TrimRight(valid(code), "\n"), ticks)
+	fmt.Fprintf(b, "%s%s\n%s\n%s\n\n", ticks, language, strings.TrimRight(sanitize(code), "\n"), ticks)
 }
 
-// figures writes the totals of the command.
-func figures(p *page, r *Report) {
+// writeFacts writes the totals of the command as a table.
+func writeFacts(p *boundedWriter, r *Report) {
 	if len(r.Facts) == 0 {
 		return
 	}
 	p.add("| figure | value |\n|---|---|\n")
 	for _, f := range r.Facts {
-		p.add(fmt.Sprintf("| %s | %s |\n", cell(f[0]), cell(f[1])))
+		p.add(fmt.Sprintf("| %s | %s |\n", tableCell(f[0]), tableCell(f[1])))
 	}
 	p.add("\n")
 }
@@ -181,9 +183,9 @@ func figures(p *page, r *Report) {
 var markdown = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "|", `\|`, "`", "\\`", "*", `\*`, "_", `\_`,
 	"[", `\[`, "]", `\]`, "~", `\~`, "#", `\#`, `\`, `\\`)
 
-// text escapes a text and puts it on one line.
-func text(s string) string {
-	return markdown.Replace(strings.Join(strings.Fields(valid(s)), " "))
+// escapeMarkdown escapes s for Markdown and joins its lines.
+func escapeMarkdown(s string) string {
+	return markdown.Replace(strings.Join(strings.Fields(sanitize(s)), " "))
 }
 
-func cell(s string) string { return text(clip(s, cellMax)) }
+func tableCell(s string) string { return escapeMarkdown(truncate(s, cellMax)) }

@@ -5,23 +5,24 @@ import (
 	"strings"
 )
 
-// Go tests have no algorithm, proof or directives. Their reports say which test failed, where, and in how many orders.
+// Go tests have no algorithm, evidence or directives, so their summary has other columns: the test, its package, the
+// number of failing schedules, and the file of the saved schedule.
 
 const testsHead = "| | test | package | schedules | saved to |\n|---|---|---|--:|---|\n"
 
 func (c *Case) testsRow() string {
-	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", cell(testWord(c)), cell(c.Bucket.Class), cell(c.Bucket.Algorithm),
-		number(c.Runs), cell(c.File))
+	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", tableCell(testStatusText(c)), tableCell(c.Bucket.Class), tableCell(c.Bucket.Algorithm),
+		countOrBlank(c.Runs), tableCell(c.File))
 }
 
-func testWord(c *Case) string {
+func testStatusText(c *Case) string {
 	if c.Status == New && c.Detail == "" {
 		return "failed"
 	}
-	return word(c)
+	return statusText(c)
 }
 
-// testsOutcome returns the result of tests in one line.
+// testsOutcome summarizes a run of Go tests in one line, given the number of cases with each status.
 func testsOutcome(n map[Status]int) string {
 	var parts []string
 	for _, of := range []struct {

@@ -1,5 +1,5 @@
-// Package debugger shows a run on a terminal, one event after the other: a lane for each host, and what a host believes
-// at the cursor. It has the whole run, so it moves back as easily as on.
+// Package debugger steps through a recorded run in the terminal. It shows a lane for each host, and the state of
+// one host at the cursor. Since the whole run is recorded, stepping backwards is as cheap as stepping forwards.
 package debugger
 
 import (
@@ -25,66 +25,66 @@ type Screen struct {
 	Width, Height int
 	Done          bool
 
-	at     int        // the event at the cursor
-	host   sim.NodeID // whose beliefs are shown; 0: that of the event at the cursor
+	cursor int        // index of the selected event
+	host   sim.NodeID // host whose state is shown; 0 means the host of the selected event
 	search string
-	typing bool   // the search is being typed
-	note   string // about the last key
+	typing bool   // whether the user is typing a search
+	note   string // feedback on the last key
 }
 
 // Help says what the keys do.
 const Help = "j k step  b space page  v V violation  c cause  / n N search  tab host  q quit"
 
-// Key handles a key.
+// Key updates the screen for one key press. Keys are named as in bubbletea, such as "j" or "ctrl+c".
 func (s *Screen) Key(key string) {
 	s.note = ""
 	if s.typing {
-		s.typed(key)
+		s.editSearch(key)
 		return
 	}
-	page := max(1, s.lanes()-1)
+	page := max(1, s.eventRows()-1)
 	switch key {
 	case "q", "esc", "ctrl+c":
 		s.Done = true
 	case "down", "j":
-		s.move(s.at + 1)
+		s.moveTo(s.cursor + 1)
 	case "up", "k":
-		s.move(s.at - 1)
+		s.moveTo(s.cursor - 1)
 	case "pgdown", "space":
-		s.move(s.at + page)
+		s.moveTo(s.cursor + page)
 	case "pgup", "b":
-		s.move(s.at - page)
+		s.moveTo(s.cursor - page)
 	case "home", "g":
-		s.move(0)
+		s.moveTo(0)
 	case "end", "G":
-		s.move(len(s.Run.Events) - 1)
+		s.moveTo(len(s.Run.Events) - 1)
 	case "tab":
 		s.host = (s.host + 1) % sim.NodeID(len(s.Run.Hosts))
 	case "c":
-		if cause := s.Run.Events[s.at].Cause; cause >= 0 {
-			s.move(cause)
+		if cause := s.Run.Events[s.cursor].Cause; cause >= 0 {
+			s.moveTo(cause)
 		} else {
 			s.note = "nothing before it led to this"
 		}
 	case "/":
 		s.typing, s.search = true, ""
 	case "n":
-		s.find(1)
+		s.findMatch(1)
 	case "N":
-		s.find(-1)
+		s.findMatch(-1)
 	case "v":
-		s.violation(1)
+		s.jumpToViolation(1)
 	case "V":
-		s.violation(-1)
+		s.jumpToViolation(-1)
 	}
 }
 
-// typed handles a key while the search is being typed.
-func (s *Screen) typed(key string) {
+// editSearch handles a key press while the user types a search. Enter starts the search, and escape cancels it.
+func (s *Screen) editSearch(key string) {
 	switch key {
 	case "enter":
 		s.typing = false
-		s.find(1)
+		s.findMatch(1)
 	case "esc", "ctrl+c":
 		s.typing = false
 	case "backspace":
@@ -100,23 +100,25 @@ func (s *Screen) typed(key string) {
 	}
 }
 
-func (s *Screen) move(to int) { s.at = min(max(to, 0), len(s.Run.Events)-1) }
+func (s *Screen) moveTo(to int) { s.cursor = min(max(to, 0), len(s.Run.Events)-1) }
 
-// find goes to the next event that has the searched text, or a host of that name.
-func (s *Screen) find(step int) {
-	for i := s.at + step; s.search != "" && i >= 0 && i < len(s.Run.Events); i += step {
+// findMatch moves the cursor to the next event (step 1) or the previous one (step -1) that contains the search
+// text or belongs to a host of that name.
+func (s *Screen) findMatch(step int) {
+	for i := s.cursor + step; s.search != "" && i >= 0 && i < len(s.Run.Events); i += step {
 		e := &s.Run.Events[i]
 		if strings.Contains(e.Text, s.search) || s.Run.Hosts[e.Node] == s.search {
-			s.at = i
+			s.cursor = i
 			return
 		}
 	}
 	s.note = fmt.Sprintf("no further %q", s.search)
 }
 
-// violation goes to the first event of the next time at which a property was violated, or back to the previous one.
-func (s *Screen) violation(step int) {
-	now := s.Run.Events[s.at].At
+// jumpToViolation moves the cursor to the next violation (step 1) or the previous one (step -1), and shows its
+// text. The cursor lands on the first event at or after the time of the violation.
+func (s *Screen) jumpToViolation(step int) {
+	now := s.Run.Events[s.cursor].At
 	all := slices.Clone(s.Violations)
 	if step < 0 {
 		slices.Reverse(all)
@@ -127,8 +129,8 @@ func (s *Screen) violation(step int) {
 			if next < 0 {
 				next = len(s.Run.Events) - 1
 			}
-			if next != s.at {
-				s.at, s.note = next, v.Text
+			if next != s.cursor {
+				s.cursor, s.note = next, v.Text
 				return
 			}
 		}

@@ -34,8 +34,8 @@ func screen(width, height int) *debugger.Screen {
 	}
 }
 
-// TestKeys presses keys and looks for what the screen then shows.
-func TestKeys(t *testing.T) {
+// TestKeysChangeTheScreen presses keys and looks for what the screen then shows.
+func TestKeysChangeTheScreen(t *testing.T) {
 	s := screen(80, 24)
 	for _, c := range []struct{ keys, want string }{
 		{"", "event 1 of 4"},
@@ -66,8 +66,8 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-// TestViolations: v and V go to the next and to the previous violation, not to the first or last one.
-func TestViolations(t *testing.T) {
+// TestJumpGoesToAdjacentViolation: v and V go to the next and to the previous violation, not to the first or last one.
+func TestJumpGoesToAdjacentViolation(t *testing.T) {
 	s := screen(80, 24)
 	s.Violations = nil
 	for i, text := range []string{"one", "two", "three"} {
@@ -81,8 +81,8 @@ func TestViolations(t *testing.T) {
 	}
 }
 
-// TestSizes draws the screen in many sizes. It always has as many lines as the terminal, and none is too wide.
-func TestSizes(t *testing.T) {
+// TestScreenFitsEveryTerminalSize draws the screen in many sizes. It always has as many lines as the terminal, and none is too wide.
+func TestScreenFitsEveryTerminalSize(t *testing.T) {
 	for width := 10; width < 200; width += 30 {
 		for height := 8; height < 60; height += 4 {
 			lines := strings.Split(screen(width, height).String(), "\n")
@@ -99,8 +99,8 @@ func TestSizes(t *testing.T) {
 	}
 }
 
-// TestLongNote: the text of a violation is shown whole, on a screen that stays as high as it was.
-func TestLongNote(t *testing.T) {
+// TestLongNoteWrapsWithoutGrowingTheScreen: the text of a violation is shown whole, on a screen that stays as high as it was.
+func TestLongNoteWrapsWithoutGrowingTheScreen(t *testing.T) {
 	s := screen(40, 24)
 	before := strings.Count(s.String(), "\n")
 	s.Violations = []debugger.Violation{{At: 2 * sim.Time(sim.Second), Text: strings.Repeat("word ", 20) + "end"}}

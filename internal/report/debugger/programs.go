@@ -9,23 +9,24 @@ import (
 	"gyre/sim"
 )
 
-// PlayPrograms plays real programs, with observers.
+// PlayPrograms is a function that runs a scenario of real programs with observers.
 type PlayPrograms func(*program.Plan, ...sim.Observer[program.Message]) (*program.Outcome, error)
 
-// RecordPrograms plays real programs and records the run.
-func RecordPrograms(p *program.Plan, play PlayPrograms) (*Screen, error) {
+// RecordPrograms runs a scenario of real programs with runPrograms, and returns a screen with the recording. The
+// state of a host is the last line "state TEXT" that its program has printed.
+func RecordPrograms(p *program.Plan, runPrograms PlayPrograms) (*Screen, error) {
 	names := p.Cast()
 	r := recording.Record(slices.Concat([]string{""}, names), names, program.Words(), recording.Detail{})
-	b := &beliefs{tracks: make([]*recording.Track, len(names))}
+	b := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {
 		b.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}
 	}
-	o, err := play(p, r, b)
+	o, err := runPrograms(p, r, b)
 	if err != nil {
 		return nil, err
 	}
-	run := r.Run(sim.Time(o.Virtual))
-	s := &Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: run, Width: 80, Height: 24}
+	recorded := r.Run(sim.Time(o.Virtual))
+	s := &Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
 	s.Run.Tracks = append(s.Run.Tracks, b.tracks...)
 	if v := o.Violation; v != nil {
 		s.Violations = []Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
@@ -33,22 +34,23 @@ func RecordPrograms(p *program.Plan, play PlayPrograms) (*Screen, error) {
 	return s, nil
 }
 
-// beliefs keeps the states that programs print.
-type beliefs struct{ tracks []*recording.Track }
+// stateObserver records the states that programs print, in one track for each host.
+type stateObserver struct{ tracks []*recording.Track }
 
 // Input implements sim.Observer.
-func (b *beliefs) Input(sim.Stamp, *sim.Input[program.Message]) {}
+func (b *stateObserver) Input(sim.Stamp, *sim.Input[program.Message]) {}
 
 // Event implements sim.Observer.
-func (b *beliefs) Event(sim.Time, sim.Outside) {}
+func (b *stateObserver) Event(sim.Time, sim.Outside) {}
 
-// Effect implements sim.Observer.
-func (b *beliefs) Effect(s sim.Stamp, e *sim.Effect[program.Message]) {
+// Effect implements sim.Observer. A line of output that begins with "state " sets the host's state, and the
+// program's exit clears it.
+func (b *stateObserver) Effect(s sim.Stamp, e *sim.Effect[program.Message]) {
 	if e.Kind != sim.Note {
 		return
 	}
-	state, told := strings.CutPrefix(e.Msg.Text, "state ")
-	if t := b.tracks[s.Node-1]; told && e.Msg.Kind == program.Output {
+	state, isState := strings.CutPrefix(e.Msg.Text, "state ")
+	if t := b.tracks[s.Node-1]; isState && e.Msg.Kind == program.Output {
 		t.Changes = append(t.Changes, recording.Change{At: s.At, Value: state})
 	} else if e.Msg.Kind == program.Exit {
 		t.Changes = append(t.Changes, recording.Change{At: s.At})

@@ -9,8 +9,8 @@ import (
 )
 
 // The debugger shows the state that a program has told last, until the program ends.
-func TestBeliefs(t *testing.T) {
-	b := &beliefs{tracks: []*recording.Track{{}, {}}}
+func TestPrintedStateIsShownUntilExit(t *testing.T) {
+	b := &stateObserver{tracks: []*recording.Track{{}, {}}}
 	for at, m := range []program.Message{
 		{Kind: program.Output, Text: "state follower"}, {Kind: program.Output, Text: "hello"},
 		{Kind: program.Output, Text: "state leader"}, {Kind: program.Exit, Text: "exit status 0"},

@@ -16,7 +16,8 @@ type terminal struct{ *Screen }
 // Init implements tea.Model.
 func (m terminal) Init() tea.Cmd { return nil }
 
-// Update implements tea.Model.
+// Update implements tea.Model. It passes window sizes and key presses to the screen, and quits when the screen is
+// done.
 func (m terminal) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:

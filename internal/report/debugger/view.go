@@ -8,44 +8,45 @@ import (
 	"gyre/internal/report/recording"
 )
 
-// lanes returns the number of events that fit on the screen: what the title, the heads, the beliefs and the last line
-// leave.
-func (s *Screen) lanes() int { return max(1, s.Height-4-s.beliefs()) }
+// eventRows returns how many events fit on the screen beside the title, the headings, the state and the footer.
+func (s *Screen) eventRows() int { return max(1, s.Height-4-s.stateRows()) }
 
-// beliefs returns the number of lines for what a host believes.
-func (s *Screen) beliefs() int { return min(max(s.Height/3, 1), 16) }
+// stateRows returns the number of lines that are reserved for the state of a host.
+func (s *Screen) stateRows() int { return min(max(s.Height/3, 1), 16) }
 
-// String draws the screen: lines of at most Width characters.
+// String renders the whole screen: the title, the lane headings, the events around the cursor, the state and the
+// footer. No line is longer than Width.
 func (s *Screen) String() string {
-	e := &s.Run.Events[s.at]
-	lines := []string{fmt.Sprintf("%s  %s  event %d of %d", s.Title, e.At.Clock(), s.at+1, len(s.Run.Events))}
+	e := &s.Run.Events[s.cursor]
+	lines := []string{fmt.Sprintf("%s  %s  event %d of %d", s.Title, e.At.Clock(), s.cursor+1, len(s.Run.Events))}
 	lane := s.laneWidth()
 	head := strings.Repeat(" ", clockWidth)
 	for _, name := range s.Run.Hosts[1:] {
 		head += fmt.Sprintf("%-*.*s", lane, lane-1, name)
 	}
 	lines = append(lines, head)
-	foot := s.foot()
-	rows := max(1, s.lanes()+1-len(foot))
-	first := max(0, min(s.at-rows/2, len(s.Run.Events)-rows))
+	foot := s.footerLines()
+	rows := max(1, s.eventRows()+1-len(foot))
+	first := max(0, min(s.cursor-rows/2, len(s.Run.Events)-rows))
 	for i := first; i < first+rows; i++ {
 		line := ""
 		if i < len(s.Run.Events) {
-			line = s.event(i, lane)
+			line = s.renderEvent(i, lane)
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, s.state()...)
+	lines = append(lines, s.renderState()...)
 	lines = append(lines, foot...)
 	for i := range lines {
-		lines[i] = cut(lines[i], s.Width)
+		lines[i] = truncate(lines[i], s.Width)
 	}
-	lines[2+s.at-first] = "\x1b[7m" + lines[2+s.at-first] + "\x1b[0m" // the cursor
+	lines[2+s.cursor-first] = "\x1b[7m" + lines[2+s.cursor-first] + "\x1b[0m" // the cursor
 	return strings.Join(lines, "\n")
 }
 
-// foot returns the last line, or several if it has a note that is longer than the screen is wide.
-func (s *Screen) foot() []string {
+// footerLines returns the bottom of the screen: the search prompt, the key help, or the note. A long note wraps
+// onto several lines, but never takes more than the rows for events.
+func (s *Screen) footerLines() []string {
 	switch {
 	case s.typing:
 		return []string{"search: " + s.search + "_"}
@@ -55,7 +56,7 @@ func (s *Screen) foot() []string {
 	lines := []string{""}
 	for _, word := range strings.Fields(s.note) {
 		last := &lines[len(lines)-1]
-		if *last != "" && len(*last)+1+len(word) > s.Width && len(lines) < s.lanes() {
+		if *last != "" && len(*last)+1+len(word) > s.Width && len(lines) < s.eventRows() {
 			lines = append(lines, word)
 		} else {
 			*last = strings.TrimPrefix(*last+" "+word, " ")
@@ -75,14 +76,15 @@ func (s *Screen) laneWidth() int {
 	return min(max((s.Width/2-clockWidth)/max(1, len(s.Run.Hosts)-1), 2), laneMax)
 }
 
-// event draws an event: a mark in the lane of its host, and an arrow to the lane of the receiver.
-func (s *Screen) event(i, lane int) string {
+// renderEvent returns the line for event i: its time, an "o" in the lane of its host, and its text. A message also
+// gets an arrow to the receiver's lane, which ends in "x" if the message was lost.
+func (s *Screen) renderEvent(i, laneWidth int) string {
 	e := &s.Run.Events[i]
-	row := []rune(strings.Repeat("|"+strings.Repeat(" ", lane-1), len(s.Run.Hosts)-1))
+	row := []rune(strings.Repeat("|"+strings.Repeat(" ", laneWidth-1), len(s.Run.Hosts)-1))
 	if e.Node > 0 {
-		from := int(e.Node-1) * lane
+		from := int(e.Node-1) * laneWidth
 		if e.To > 0 && e.Until > 0 {
-			to := int(e.To-1) * lane
+			to := int(e.To-1) * laneWidth
 			for x := min(from, to); x <= max(from, to); x++ {
 				row[x] = '-'
 			}
@@ -97,15 +99,17 @@ func (s *Screen) event(i, lane int) string {
 		row[from] = 'o'
 	}
 	text := e.Text
-	if lane < laneMax && e.Node > 0 && e.Until == 0 { // the heads are cut
+	if laneWidth < laneMax && e.Node > 0 && e.Until == 0 { // The column headings are truncated, so name the host.
 		text = s.Run.Hosts[e.Node] + " " + text
 	}
 	return fmt.Sprintf("%*s  %s %s", clockWidth-2, e.At.Clock(), string(row), text)
 }
 
-// state says what a host believes at the cursor, and first what is true of the whole cluster.
-func (s *Screen) state() []string {
-	e := &s.Run.Events[s.at]
+// renderState returns the state panel for the time at the cursor. Its first line has the leader and the active
+// faults of the cluster, and the others have the state of the selected host. The panel is padded or cut to a fixed
+// height.
+func (s *Screen) renderState() []string {
+	e := &s.Run.Events[s.cursor]
 	host := s.host
 	if host == 0 {
 		host = max(e.Node, 1)
@@ -126,7 +130,7 @@ func (s *Screen) state() []string {
 		}
 	}
 	lines := []string{strings.Repeat("-", 4) + " " + strings.Join(append([]string{"at " + e.At.Clock()}, faults...), ", ")}
-	room := s.beliefs()
+	room := s.stateRows()
 	name := s.Run.Hosts[host] + "  "
 	for i, b := range beliefs {
 		if i == room-1 && len(beliefs) > room {
@@ -147,8 +151,8 @@ func (s *Screen) state() []string {
 	return lines
 }
 
-// cut shortens a line to a width.
-func cut(line string, width int) string {
+// truncate shortens a line to a width.
+func truncate(line string, width int) string {
 	if runes := []rune(line); len(runes) > width {
 		return string(runes[:max(width, 0)])
 	}

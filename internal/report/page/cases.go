@@ -18,16 +18,16 @@ type Cases struct {
 	Earlier *ci.History // another campaign to compare with, or nil
 }
 
-// group has the violations of one property.
-type group struct {
+// propertyGroup has the violations of one property.
+type propertyGroup struct {
 	ci.Rule
 	Cases []*ci.Case
 }
 
-// openMost is how many violations are shown at full length from the start.
-const openMost = 3
+// maxExpanded is the largest number of failures for which the page starts with all of them expanded.
+const maxExpanded = 3
 
-// Open reports whether a case is shown at full length from the start.
+// Open reports whether a case is expanded when the page opens. Failures are, unless there are too many.
 func (c *Cases) Open(x *ci.Case) bool {
 	failed := 0
 	for i := range c.Report.Cases {
@@ -35,35 +35,36 @@ func (c *Cases) Open(x *ci.Case) bool {
 			failed++
 		}
 	}
-	return x.Status.Failed() && failed <= openMost
+	return x.Status.Failed() && failed <= maxExpanded
 }
 
-// Short returns the first part of what happened.
+// Short returns the part of a description before the first semicolon.
 func (*Cases) Short(text string) string { return strings.SplitN(text, "; ", 2)[0] }
 
-// Rest returns the other parts.
+// Rest returns the part of a description after the first semicolon.
 func (*Cases) Rest(text string) string {
 	_, rest, _ := strings.Cut(text, "; ")
 	return rest
 }
 
-// Violated returns the violations by property, the worst first.
-func (c *Cases) Violated() []*group {
-	var groups []*group
-	for _, x := range c.Sorted() {
-		if x.Status == ci.Holds {
+// Violated groups the cases that do not hold by property. The groups, and the cases in each, are ordered worst
+// status first. Among equals, the case with more runs comes first.
+func (c *Cases) Violated() []*propertyGroup {
+	var groups []*propertyGroup
+	for _, result := range c.Sorted() {
+		if result.Status == ci.Holds {
 			continue
 		}
-		at := slices.IndexFunc(groups, func(g *group) bool { return g.ID == x.Bucket.Property })
+		at := slices.IndexFunc(groups, func(g *propertyGroup) bool { return g.ID == result.Bucket.Property })
 		if at < 0 {
-			rule := ci.Rule{ID: x.Bucket.Property}
+			rule := ci.Rule{ID: result.Bucket.Property}
 			if i := slices.IndexFunc(c.Rules, func(r ci.Rule) bool { return r.ID == rule.ID }); i >= 0 {
 				rule = c.Rules[i]
 			}
 			at = len(groups)
-			groups = append(groups, &group{Rule: rule})
+			groups = append(groups, &propertyGroup{Rule: rule})
 		}
-		groups[at].Cases = append(groups[at].Cases, x)
+		groups[at].Cases = append(groups[at].Cases, result)
 	}
 	for _, g := range groups {
 		slices.SortStableFunc(g.Cases, func(a, b *ci.Case) int {
@@ -73,16 +74,18 @@ func (c *Cases) Violated() []*group {
 	return groups
 }
 
-// Held returns the properties that nothing violated, by algorithm.
+// Held returns a pair for each algorithm: its name, and a comma-separated list of the properties that no run
+// violated.
 func (c *Cases) Held() [][2]string {
 	var all [][2]string
-	for _, x := range c.Report.Cases {
-		if x.Status != ci.Holds {
+	for _, result := range c.Report.Cases {
+		if result.Status != ci.Holds {
 			continue
 		}
-		at, what := slices.IndexFunc(all, func(h [2]string) bool { return h[0] == x.Bucket.Algorithm }), x.Name()
+		what := result.Name()
+		at := slices.IndexFunc(all, func(h [2]string) bool { return h[0] == result.Bucket.Algorithm })
 		if at < 0 {
-			all = append(all, [2]string{x.Bucket.Algorithm, what})
+			all = append(all, [2]string{result.Bucket.Algorithm, what})
 		} else {
 			all[at][1] += ", " + what
 		}
@@ -90,14 +93,14 @@ func (c *Cases) Held() [][2]string {
 	return all
 }
 
-// WriteCases writes the result of a campaign, a replay or a search in tests: the violations by property, the worst
-// first, how the campaign went, and what nothing violated.
+// WriteCases writes the HTML report of a campaign, a replay or a run of Go tests: the violations by property, the
+// campaign's progress, and the properties that hold.
 func WriteCases(w io.Writer, c *Cases) error {
-	style, code := file("style.css"), file("copy.js")
+	style, code := readAsset("style.css"), readAsset("copy.js")
 	return layout.ExecuteTemplate(w, "cases.html", struct {
 		*Cases
 		Title, Policy string
 		Style         template.CSS
 		Code          template.JS
-	}{c, c.Tool, policy(style, code), template.CSS(style), template.JS(code)})
+	}{c, c.Tool, contentSecurityPolicy(style, code), template.CSS(style), template.JS(code)})
 }

@@ -13,8 +13,8 @@ import (
 	"gyre/sim"
 )
 
-// The data of the pictures, as the scripts read them. Times are in microseconds, and lists of times have the distance
-// of each to the one before. A text that comes often stands once, in the list of words, and is named by its number.
+// The types below are the chart data in the form that the scripts read. Times are in microseconds, and lists of times
+// are delta-encoded. Strings are interned: each is stored once in Words and referred to by its index.
 
 type runData struct {
 	Name     string        `json:"name"`
@@ -39,15 +39,15 @@ type verdictData struct {
 
 type trackData struct {
 	Kind  string         `json:"kind"`
-	Host  int            `json:"host"`  // a word, as are About and Value
-	About int            `json:"about"` //
+	Host  int            `json:"host"` // index into Words, as are About and the elements of Value
+	About int            `json:"about"`
 	At    []sim.Duration `json:"at"`
 	Value []int          `json:"value"`
 
-	Number bool `json:"number,omitempty"` // Value has how much greater each number is than the one before; -1 is no value
+	Number bool `json:"number,omitempty"` // Value holds delta-encoded numbers instead; the number -1 is no value
 }
 
-// eventData has a list for each field of an event, since equal things compress best side by side.
+// eventData stores the events column by column, since similar values compress better next to each other.
 type eventData struct {
 	At    []sim.Duration `json:"at"`
 	Took  []sim.Duration `json:"took"` // of a message; -1: it did not arrive; 0: this is no message
@@ -58,20 +58,21 @@ type eventData struct {
 	Text  []int          `json:"text"` // words
 }
 
-// pack returns the data of all runs as compressed JSON in base64, which cannot be mistaken for markup.
-func pack(p *Report) (string, error) {
+// encodeRuns encodes the chart data of all runs as gzipped JSON in base64. Base64 is safe to embed, since it
+// cannot be mistaken for markup.
+func encodeRuns(p *Report) (string, error) {
 	data := struct {
 		Start int64      `json:"start"` // microseconds since 1970; 0: the times are those of a simulation
 		Show  []sim.Time `json:"show"`  // the time to show first: its begin and its end
 		Runs  []runData  `json:"runs"`
 	}{}
-	from, to := focus(p.Runs)
+	from, to := initialWindow(p.Runs)
 	data.Show = []sim.Time{from, to}
 	if !p.Start.IsZero() {
 		data.Start = p.Start.UnixMicro()
 	}
 	for i := range p.Runs {
-		data.Runs = append(data.Runs, dataOf(&p.Runs[i]))
+		data.Runs = append(data.Runs, encodeRun(&p.Runs[i]))
 	}
 	var text strings.Builder
 	encoded := base64.NewEncoder(base64.StdEncoding, &text)
@@ -88,26 +89,30 @@ func pack(p *Report) (string, error) {
 	return text.String(), nil
 }
 
-// focus returns the time to show first: one cycle of a spin, or else what led to the first violation, or else all
-// of the time in which terminators changed.
-func focus(runs []Run) (from, to sim.Time) {
-	var wrong *Verdict
+// initialWindow returns the time range that the charts show when the page opens. In order of preference, that is
+// one cycle of a spin, the steps that led to the first violation, the period in which terminators changed, or the
+// whole run.
+func initialWindow(runs []Run) (from, to sim.Time) {
+	var firstViolation *Verdict
 	for i := range runs {
 		to = max(to, runs[i].Playback.End)
 		for k := range runs[i].Verdicts {
-			switch v := &runs[i].Verdicts[k]; {
-			case v.Status != evidence.Violated.String():
-			case v.Period > 0:
-				return v.cycle()
-			case wrong == nil:
-				wrong = v
+			v := &runs[i].Verdicts[k]
+			if v.Status != evidence.Violated.String() {
+				continue
+			}
+			if v.Period > 0 {
+				return v.cycleWindow()
+			}
+			if firstViolation == nil {
+				firstViolation = v
 			}
 		}
 	}
-	if wrong != nil && len(wrong.Steps) > 0 {
-		from = min(wrong.Steps[0].At, wrong.At)
-		room := max(sim.Second, wrong.At.Sub(from)/10)
-		return from.Add(-room), wrong.At.Add(room)
+	if firstViolation != nil && len(firstViolation.Steps) > 0 {
+		from = min(firstViolation.Steps[0].At, firstViolation.At)
+		margin := max(sim.Second, firstViolation.At.Sub(from)/10)
+		return from.Add(-margin), firstViolation.At.Add(margin)
 	}
 	last := sim.Time(0)
 	for i := range runs {
@@ -123,8 +128,8 @@ func focus(runs []Run) (from, to sim.Time) {
 	return 0, to
 }
 
-// cycle returns the time of the cycle of a spin that the page tells in words, with a little room on both sides.
-func (v *Verdict) cycle() (from, to sim.Time) {
+// cycleWindow returns the time range of the cycle of a spin that the page describes, with a margin on both sides.
+func (v *Verdict) cycleWindow() (from, to sim.Time) {
 	from, length := v.At, v.Period
 	if n := len(v.Steps); n > 0 && v.Repeats {
 		from, length = v.Steps[0].At, max(length, v.Steps[n-1].At.Sub(v.Steps[0].At))
@@ -132,10 +137,13 @@ func (v *Verdict) cycle() (from, to sim.Time) {
 	return from.Add(-length / 5), from.Add(length + length*2/5)
 }
 
-// plain says in plain words what a line of gyre trace says in short ones.
-func plain(text string) string {
+// expandTraceText spells out the terse trace lines for process starts and refusals. Other lines are unchanged.
+func expandTraceText(text string) string {
 	if life, ok := strings.CutPrefix(text, "boot life "); ok {
-		return map[bool]string{true: "starts", false: "starts again, life " + life}[life == "1"]
+		if life == "1" {
+			return "starts"
+		}
+		return "starts again, life " + life
 	}
 	if what, ok := strings.CutPrefix(text, "why "); ok {
 		return "refuses " + what
@@ -143,26 +151,29 @@ func plain(text string) string {
 	return text
 }
 
-func dataOf(r *Run) runData {
+// encodeRun converts one run to the compact form that the scripts read, with its strings interned.
+func encodeRun(r *Run) runData {
 	d := runData{Name: r.Name, End: r.Playback.End, Verdicts: []verdictData{}, Tracks: []trackData{},
 		LeftOut: r.Playback.LeftOut, Busy: r.Playback.Busy}
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		d.Verdicts = append(d.Verdicts, verdictData{v.Property, v.Status, v.Subject, v.At, v.Period, v.Length})
 	}
-	w := words{known: map[string]int{}}
+	w := stringTable{known: map[string]int{}}
 	for _, t := range r.Playback.Tracks {
-		d.Tracks = append(d.Tracks, w.track(t))
+		d.Tracks = append(d.Tracks, w.encodeTrack(t))
 	}
 	for _, h := range r.Playback.Hosts {
-		d.Hosts = append(d.Hosts, w.number(h))
+		d.Hosts = append(d.Hosts, w.intern(h))
 	}
-	d.Events = w.events(r.Playback.Events)
+	d.Events = w.encodeEvents(r.Playback.Events)
 	d.Words = w.list
 	return d
 }
 
-func (w *words) events(events []recording.Event) eventData {
+// encodeEvents converts events to columns. Times become deltas, a cause becomes the distance to the causing event,
+// and texts are interned.
+func (w *stringTable) encodeEvents(events []recording.Event) eventData {
 	var d eventData
 	last := sim.Time(0)
 	var marks []byte
@@ -180,7 +191,7 @@ func (w *words) events(events []recording.Event) eventData {
 		}
 		d.At, d.Took = append(d.At, e.At.Sub(last)), append(d.Took, took)
 		d.Node, d.To = append(d.Node, e.Node), append(d.To, e.To)
-		d.Cause, d.Text = append(d.Cause, cause), append(d.Text, w.number(plain(e.Text)))
+		d.Cause, d.Text = append(d.Cause, cause), append(d.Text, w.intern(expandTraceText(e.Text)))
 		marks = append(marks, e.Mark)
 		last = e.At
 	}
@@ -188,13 +199,14 @@ func (w *words) events(events []recording.Event) eventData {
 	return d
 }
 
-// words numbers texts.
-type words struct {
+// stringTable interns strings, so that the data can refer to them by index.
+type stringTable struct {
 	list  []string
 	known map[string]int
 }
 
-func (w *words) number(text string) int {
+// intern returns the index of text, adding it to the table if it is new.
+func (w *stringTable) intern(text string) int {
 	n, ok := w.known[text]
 	if !ok {
 		n = len(w.list)
@@ -204,11 +216,13 @@ func (w *words) number(text string) int {
 	return n
 }
 
-func (w *words) track(t *recording.Track) trackData {
-	d := trackData{Kind: string(t.Kind), Host: w.number(t.Host), About: w.number(t.About), At: []sim.Duration{},
+// encodeTrack converts a track to its compact form. Times become deltas. So do the values if all of them are
+// numbers, and otherwise they are interned.
+func (w *stringTable) encodeTrack(t *recording.Track) trackData {
+	d := trackData{Kind: string(t.Kind), Host: w.intern(t.Host), About: w.intern(t.About), At: []sim.Duration{},
 		Value: []int{}}
 	last, before := sim.Time(0), 0
-	numbers, ok := numbersOf(t.Changes)
+	numbers, ok := numericValues(t.Changes)
 	d.Number = ok
 	for i, c := range t.Changes {
 		d.At = append(d.At, c.At.Sub(last))
@@ -217,14 +231,15 @@ func (w *words) track(t *recording.Track) trackData {
 			d.Value = append(d.Value, numbers[i]-before)
 			before = numbers[i]
 		} else {
-			d.Value = append(d.Value, w.number(c.Value))
+			d.Value = append(d.Value, w.intern(c.Value))
 		}
 	}
 	return d
 }
 
-// numbersOf returns the values of a track if all are numbers, and -1 for those that are empty.
-func numbersOf(changes []recording.Change) ([]int, bool) {
+// numericValues parses the values of a track as integers, with -1 for an empty value. It reports false if one of
+// them is no integer, or if there are none.
+func numericValues(changes []recording.Change) ([]int, bool) {
 	var all []int
 	for _, c := range changes {
 		n, err := strconv.Atoi(cmp.Or(c.Value, "-1"))

@@ -7,8 +7,8 @@ import (
 	"gyre/sim"
 )
 
-// TestFocus: the pictures begin with what matters.
-func TestFocus(t *testing.T) {
+// TestInitialWindowShowsWhatMatters: the pictures begin with what matters.
+func TestInitialWindowShowsWhatMatters(t *testing.T) {
 	minute := func(n int) sim.Time { return sim.Time(sim.Duration(n) * sim.Minute) }
 	run := &recording.Run{End: minute(60), Tracks: []*recording.Track{
 		{Kind: recording.Terminator, Changes: []recording.Change{{At: minute(4), Value: "row"}}}}}
@@ -23,19 +23,19 @@ func TestFocus(t *testing.T) {
 		{"what led to a violation", Verdict{Status: "violated", At: minute(47), Steps: []Step{{At: minute(17)}}}, minute(14), minute(50)},
 		{"nothing is wrong", Verdict{Status: "holds"}, 0, minute(5).Add(sim.Second)},
 	} {
-		if from, to := focus([]Run{{Verdicts: []Verdict{c.verdict}, Playback: run}}); from != c.from || to != c.to {
+		if from, to := initialWindow([]Run{{Verdicts: []Verdict{c.verdict}, Playback: run}}); from != c.from || to != c.to {
 			t.Errorf("%s: from %s to %s, want %s to %s", c.name, from.Clock(), to.Clock(), c.from.Clock(), c.to.Clock())
 		}
 	}
 }
 
-// TestPlain: the page has no words that only gyre trace needs.
-func TestPlain(t *testing.T) {
+// TestTraceShorthandIsSpelledOut: the page has no words that only gyre trace needs.
+func TestTraceShorthandIsSpelledOut(t *testing.T) {
 	for text, want := range map[string]string{
 		"boot life 1": "starts", "boot life 2": "starts again, life 2",
 		"why rtr1#1 db access-denied": "refuses rtr1#1 db access-denied", "leads": "leads",
 	} {
-		if have := plain(text); have != want {
+		if have := expandTraceText(text); have != want {
 			t.Errorf("%s: %s, want %s", text, have, want)
 		}
 	}

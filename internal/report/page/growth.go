@@ -14,7 +14,7 @@ const (
 	growthHeight = 160
 )
 
-// Curve returns the points of an SVG line: how many transitions were known after each seed.
+// Curve returns the points of the SVG polyline that plots coverage, in transitions, against the number of seeds.
 func (c *Cases) Curve(h *ci.History) string {
 	var b strings.Builder
 	step := max(1, len(h.Reached)/growthWidth)
@@ -31,15 +31,15 @@ func (c *Cases) Dot(h *ci.History, f ci.First) [2]int {
 }
 
 func (c *Cases) x(seeds int) int {
-	return 4 + seeds*(growthWidth-8)/c.most(func(h *ci.History) int { return len(h.Reached) })
+	return 4 + seeds*(growthWidth-8)/c.axisMax(func(h *ci.History) int { return len(h.Reached) })
 }
 
 func (c *Cases) y(reached int) int {
-	return growthHeight - 4 - reached*(growthHeight-8)/c.most(c.Reached)
+	return growthHeight - 4 - reached*(growthHeight-8)/c.axisMax(c.Reached)
 }
 
-// most returns the greater number of the two campaigns.
-func (c *Cases) most(of func(*ci.History) int) int {
+// axisMax returns the larger value of a measure in the two campaigns, and at least 1.
+func (c *Cases) axisMax(of func(*ci.History) int) int {
 	n := max(1, of(c.History))
 	if c.Earlier != nil {
 		n = max(n, of(c.Earlier))
@@ -63,7 +63,8 @@ type Trend struct {
 	New, Gone   []ci.First
 }
 
-// Trend compares the campaign with the earlier one.
+// Trend compares the campaign with the earlier one: their coverage after the same number of seeds, and the buckets
+// that only one of them found.
 func (c *Cases) Trend() Trend {
 	n := min(len(c.History.Reached), len(c.Earlier.Reached))
 	lacks := func(h *ci.History) func(ci.First) bool {

@@ -44,13 +44,13 @@ func (m *Map) Height() int { return max(m.Side(), 14) }
 // Width is the width of the map of one release.
 func (m *Map) Width() int { return m.Side() * len(m.Columns) }
 
-// Depth is its height.
+// Depth is the height of the map of one release.
 func (m *Map) Depth() int { return m.Height() * len(m.Rows) }
 
 // Left is the position of a cell from the left.
 func (m *Map) Left(c Cell) int { return c.X * m.Side() }
 
-// Top is its position from the top. The lowest row is at the bottom.
+// Top is the position of a cell from the top. The first row is at the bottom.
 func (m *Map) Top(c Cell) int { return (len(m.Rows) - 1 - c.Y) * m.Height() }
 
 // Last returns the last of some values.
@@ -58,11 +58,11 @@ func (*Map) Last(values []string) string { return values[len(values)-1] }
 
 // WriteMap writes a stability map.
 func WriteMap(w io.Writer, m *Map) error {
-	style, code := file("style.css"), file("copy.js")
+	style, code := readAsset("style.css"), readAsset("copy.js")
 	return layout.ExecuteTemplate(w, "map.html", struct {
 		*Map
 		Policy string
 		Style  template.CSS
 		Code   template.JS
-	}{m, policy(style, code), template.CSS(style), template.JS(code)})
+	}{m, contentSecurityPolicy(style, code), template.CSS(style), template.JS(code)})
 }

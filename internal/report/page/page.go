@@ -1,7 +1,7 @@
-// Package page writes a run as one HTML file that needs nothing else: no network, no other file.
+// Package page renders reports as self-contained HTML files, which need neither the network nor other files.
 //
-// The verdict stands in the HTML itself, so it can be read without scripts. The pictures are drawn by the scripts in
-// the folder assets, from the data of the run, which is compressed. The folder libraries rebuilds what is not ours.
+// The verdict is in the HTML itself, so it can be read without JavaScript. The scripts in the directory assets
+// draw the charts from the compressed data of the run. The directory libraries rebuilds the third-party code.
 package page
 
 import (
@@ -20,9 +20,9 @@ import (
 
 // Report is the content of a report.
 type Report struct {
-	Title   string // names the scenario
-	Story   string // what happens in it, in a sentence
-	Command string // repeats the runs
+	Title   string // name of the scenario
+	Story   string // one-sentence description of the scenario
+	Command string // command that reproduces the runs
 	Runs    []Run
 	Start   time.Time // when the run began, if it is a real one
 }
@@ -37,18 +37,18 @@ type Run struct {
 // Verdict is the verdict on one property.
 type Verdict struct {
 	Property string
-	Why      string // it matters
+	Why      string // why the property matters
 	Status   string // holds, violated, unknown or fault
-	Rung     string // name of the proof; empty without a violation
-	Proof    string // what it proves
-	Subject  string // the terminator that it is about: web on rtr1
-	Text     string // what happened, in a sentence
-	More     string // the same in detail
+	Rung     string // kind of evidence; empty without a violation
+	Proof    string // what that evidence proves
+	Subject  string // affected terminator, as in "web on rtr1"
+	Text     string // what happened, in one sentence
+	More     string // what happened, in detail
 	At       sim.Time
-	Period   sim.Duration // of a spin
-	Length   sim.Duration // of a spin, as far as it went
-	Steps    []Step       // that led to it, oldest first
-	Repeats  bool         // the last step leads to the first
+	Period   sim.Duration // length of one cycle, if the violation is a spin
+	Length   sim.Duration // how long the spin was observed
+	Steps    []Step       // causal chain that led to the violation, oldest first
+	Repeats  bool         // whether the last step leads back to the first
 }
 
 // Step is one step on the way to a violation.
@@ -65,16 +65,16 @@ var scripts = []string{
 	"copy.js", "libraries.js", "data.js", "timeline.js", "lives.js", "hosts.js", "curves.js", "moment.js", "main.js",
 }
 
-// Write writes the report.
+// Write writes the report as one HTML file, with its styles, scripts and data inlined.
 func Write(w io.Writer, p *Report) error {
-	data, err := pack(p)
+	data, err := encodeRuns(p)
 	if err != nil {
 		return err
 	}
-	style := file("libraries.css") + file("style.css")
+	style := readAsset("libraries.css") + readAsset("style.css")
 	var code strings.Builder
 	for _, name := range scripts {
-		code.WriteString(file(name) + "\n")
+		code.WriteString(readAsset(name) + "\n")
 	}
 	return layout.Execute(w, struct {
 		*Report
@@ -82,12 +82,12 @@ func Write(w io.Writer, p *Report) error {
 		Style  template.CSS
 		Data   template.HTML
 		Code   template.JS
-	}{p, policy(style, code.String()), template.CSS(style), template.HTML(data), template.JS(code.String())})
+	}{p, contentSecurityPolicy(style, code.String()), template.CSS(style), template.HTML(data), template.JS(code.String())})
 }
 
-// policy forbids the page all but its own style and script. A name that would be markup could do nothing even if it
-// slipped through.
-func policy(style, code string) string {
+// contentSecurityPolicy returns a policy that allows only the page's own style and script. Even if a name with
+// markup escaped the templates, it could not run or load anything.
+func contentSecurityPolicy(style, code string) string {
 	hash := func(text string) string {
 		sum := sha256.Sum256([]byte(text))
 		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
@@ -95,7 +95,7 @@ func policy(style, code string) string {
 	return fmt.Sprintf("default-src 'none'; img-src data:; style-src %s; script-src %s", hash(style), hash(code))
 }
 
-func file(name string) string {
+func readAsset(name string) string {
 	text, err := files.ReadFile("assets/" + name)
 	if err != nil {
 		panic(err) // it is embedded
@@ -103,12 +103,12 @@ func file(name string) string {
 	return string(text)
 }
 
-// way has the steps to a violation of one of the runs.
-type way struct {
+// causalChain passes a verdict and the index of its run to the template that lists the steps to a violation.
+type causalChain struct {
 	Verdict
 	Run int
 }
 
 var layout = template.Must(template.New("page.html").Funcs(template.FuncMap{
-	"way": func(run int, v Verdict) way { return way{v, run} },
+	"way": func(run int, v Verdict) causalChain { return causalChain{v, run} },
 }).ParseFS(files, "assets/*.html"))

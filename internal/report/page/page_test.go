@@ -56,8 +56,8 @@ func write(t *testing.T, r *page.Report) (file, text string) {
 	return file, b.String()
 }
 
-// TestWrite: the verdict and the command are in the HTML itself, and no name can add markup.
-func TestWrite(t *testing.T) {
+// TestPageHasVerdictAndEscapesNames: the verdict and the command are in the HTML itself, and no name can add markup.
+func TestPageHasVerdictAndEscapesNames(t *testing.T) {
 	_, plain := write(t, report(""))
 	for _, want := range []string{"created and deleted 100 times", "no-spin", "closure", "gyre run spin"} {
 		if !strings.Contains(plain, want) {
@@ -70,8 +70,8 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-// TestWriteCases: the page of a campaign has each finding with its command, and no name can add markup.
-func TestWriteCases(t *testing.T) {
+// TestCasesPageHasFindingsAndEscapesNames: the page of a campaign has each finding with its command, and no name can add markup.
+func TestCasesPageHasFindingsAndEscapesNames(t *testing.T) {
 	count := func(name string) int {
 		var b bytes.Buffer
 		bucket := evidence.Bucket{Algorithm: "ziti-1.0.0" + name, Property: "no-spin", Rung: "closure"}
@@ -99,8 +99,8 @@ func TestWriteCases(t *testing.T) {
 	}
 }
 
-// TestWriteMap: each point has a field of its colour and says what it is, and no name can add markup.
-func TestWriteMap(t *testing.T) {
+// TestMapPageHasEachPointAndEscapesNames: each point has a field of its colour and says what it is, and no name can add markup.
+func TestMapPageHasEachPointAndEscapesNames(t *testing.T) {
 	count := func(name string) int {
 		var b bytes.Buffer
 		cells := []page.Cell{{Text: "x=1" + name}, {X: 1, Kind: "spin", Some: true, Text: "no-spin violated" + name}}
@@ -121,8 +121,8 @@ func TestWriteMap(t *testing.T) {
 	}
 }
 
-// TestBrowser drives the page as people do.
-func TestBrowser(t *testing.T) {
+// TestPageWorksInABrowser drives the page as people do.
+func TestPageWorksInABrowser(t *testing.T) {
 	c := start(t)
 	for _, name := range []string{"", bad} {
 		file, _ := write(t, report(name))

@@ -14,41 +14,43 @@ import (
 type Events[M sim.Canonical] struct {
 	// Recorded is the recording so far. A subject's own recorder adds its tracks to it.
 	Recorded *Run
-	text     *trace.Tracer[M]
-	line     *trace.Line // that the trace has for what happens now, if it has one
+	tracer   *trace.Tracer[M]
+	line     *trace.Line // trace line of the current callback; nil if the trace hides it
 	// CauseOfStep holds, for each step, the index of the event that caused it, or -1.
 	CauseOfStep []int
-	roots       []int          // by number of the event from outside: its event, or -1
-	wires       map[wire][]int // messages under way, in order; -1 is one that is not shown
-	faults      map[fault]*Track
+	roots       []int             // index in Events of each external event, or -1
+	inFlight    map[sendKey][]int // indexes of the messages in flight, oldest first; -1 if not recorded
+	faults      map[faultTarget]*Track
 	detail      Detail
-	left        int      // events to keep until the next point of Detail
-	since       sim.Time // when the last of them was kept
+	budget      int      // how many more events may be kept before the next time in detail.After
+	lastKept    sim.Time // time of the last event that was kept
 }
 
-// wire has the messages that one step sent over one connection.
-type wire struct {
+// sendKey identifies the messages that one step sent over one connection.
+type sendKey struct {
 	step uint64
 	conn sim.ConnID
 	to   sim.NodeID
 }
 
-// fault is a process, or a link in one direction.
-type fault struct{ node, peer sim.NodeID }
+// faultTarget identifies a process if peer is 0, and otherwise one direction of a link.
+type faultTarget struct{ node, peer sim.NodeID }
 
-// Record returns a recorder of one run. hosts are the names by sim.NodeID, names are those of everything.
+// Record returns a recorder for one run. hosts holds the host names, indexed by sim.NodeID, and names resolves the
+// IDs in messages.
 func Record[M sim.Canonical](hosts []string, names sim.Namer, words trace.Words[M], detail Detail) *Events[M] {
-	r := &Events[M]{Recorded: &Run{Hosts: hosts}, CauseOfStep: []int{-1}, roots: []int{-1}, wires: map[wire][]int{},
-		faults: map[fault]*Track{}, detail: detail}
+	r := &Events[M]{Recorded: &Run{Hosts: hosts}, CauseOfStep: []int{-1}, roots: []int{-1}, inFlight: map[sendKey][]int{},
+		faults: map[faultTarget]*Track{}, detail: detail}
 	for range hosts {
 		r.Recorded.Busy = append(r.Recorded.Busy, make([]uint32, Slots))
 	}
 	o := trace.Options{Names: names, Lines: func(l trace.Line) { r.line = &l }}
-	r.text = trace.Trace(io.Discard, o, words)
+	r.tracer = trace.Trace(io.Discard, o, words)
 	return r
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It records the input that starts a step, and remembers it as the cause of that
+// step's effects. A delivery adds no event: it completes the event of the matching send.
 func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	for uint64(len(r.CauseOfStep)) <= s.Step {
 		r.CauseOfStep = append(r.CauseOfStep, -1)
@@ -58,76 +60,78 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 		cause = r.roots[s.Root]
 	}
 	r.line = nil
-	r.text.Input(s, in)
+	r.tracer.Input(s, in)
 	switch {
 	case in.Kind == sim.Boot:
-		r.fault(s.At, fault{s.Node, 0}, "")
-		cause = r.add(s.Node, in.From, cause)
+		r.setFaultState(s.At, faultTarget{s.Node, 0}, "")
+		cause = r.addEvent(s.Node, in.From, cause)
 	case in.Kind == sim.Deliver:
-		w := wire{s.Cause, in.Conn, s.Node}
-		if sent := r.wires[w]; len(sent) > 0 {
+		w := sendKey{s.Cause, in.Conn, s.Node}
+		if sent := r.inFlight[w]; len(sent) > 0 {
 			if sent[0] >= 0 {
 				r.Recorded.Events[sent[0]].Until = s.At
 				cause = sent[0]
 			}
-			r.wires[w] = sent[1:]
+			r.inFlight[w] = sent[1:]
 			if len(sent) == 1 {
-				delete(r.wires, w)
+				delete(r.inFlight, w)
 			}
 		}
 	case r.line != nil:
-		cause = r.add(s.Node, in.From, cause)
+		cause = r.addEvent(s.Node, in.From, cause)
 	}
 	r.CauseOfStep[s.Step] = cause
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It records the effect as an event that the current step caused. A sent message
+// counts as lost until Input sees its delivery.
 func (r *Events[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
-	to := cmp.Or(e.Peer, r.text.Peer(s.Node, e.Conn))
+	to := cmp.Or(e.Peer, r.tracer.Peer(s.Node, e.Conn))
 	r.line = nil
-	r.text.Effect(s, e)
-	before, n := len(r.Recorded.Events), -1
-	r.add(s.Node, to, r.CauseOfStep[s.Step])
+	r.tracer.Effect(s, e)
+	before, index := len(r.Recorded.Events), -1
+	r.addEvent(s.Node, to, r.CauseOfStep[s.Step])
 	if len(r.Recorded.Events) > before {
-		n = before
+		index = before
 	}
 	switch e.Kind {
 	case sim.Send, sim.Datagram:
-		if n >= 0 {
-			r.Recorded.Events[n].Until = sim.Never
+		if index >= 0 {
+			r.Recorded.Events[index].Until = sim.Never
 		}
-		w := wire{s.Step, e.Conn, to}
-		r.wires[w] = append(r.wires[w], n)
+		w := sendKey{s.Step, e.Conn, to}
+		r.inFlight[w] = append(r.inFlight[w], index)
 	case sim.Exit:
-		r.fault(s.At, fault{s.Node, 0}, "down")
+		r.setFaultState(s.At, faultTarget{s.Node, 0}, "down")
 	}
 }
 
-// faultValues are the states that events from outside lead to.
+// faultValues maps each kind of external event to the value that it gives the track of its process or link.
 var faultValues = map[sim.OutsideKind]string{
 	sim.Crashed: "down", sim.Paused: "paused", sim.Resumed: "",
 	sim.LinkCut: "cut", sim.LinkMended: "", sim.LinkStalled: "stalled", sim.LinkUnstalled: "",
 }
 
-// Event implements sim.Observer.
+// Event implements sim.Observer. It records an external event, such as an injected fault, and updates the track of
+// the affected process or link.
 func (r *Events[M]) Event(at sim.Time, e sim.Outside) {
 	r.line = nil
-	r.text.Event(at, e)
+	r.tracer.Event(at, e)
 	for len(r.roots) <= int(e.Root) {
 		r.roots = append(r.roots, -1)
 	}
 	if r.line != nil {
-		r.roots[e.Root] = r.add(e.Node, e.Peer, -1)
+		r.roots[e.Root] = r.addEvent(e.Node, e.Peer, -1)
 	}
 	if value, ok := faultValues[e.Kind()]; ok {
-		r.fault(at, fault{e.Node, e.Peer}, value)
+		r.setFaultState(at, faultTarget{e.Node, e.Peer}, value)
 	}
 }
 
-// add adds the event that the trace has a line for, and returns its number. If there is no line, or the event is not
-// kept, it returns the cause.
-func (r *Events[M]) add(node, to sim.NodeID, cause int) int {
-	if r.line == nil || !r.keep(r.line.At, node) {
+// addEvent appends an event for the current trace line and returns its index. If there is no line or the event is
+// dropped, it returns cause, so that causal chains skip the gap.
+func (r *Events[M]) addEvent(node, to sim.NodeID, cause int) int {
+	if r.line == nil || !r.shouldKeep(r.line.At, node) {
 		return cause
 	}
 	r.Recorded.Events = append(r.Recorded.Events,
@@ -135,33 +139,34 @@ func (r *Events[M]) add(node, to sim.NodeID, cause int) int {
 	return len(r.Recorded.Events) - 1
 }
 
-// Slot returns the part of a run that a time is in.
+// Slot returns the index of the time slot that contains at, in a run that lasts until end.
 func Slot(at, end sim.Time) int64 { return min(int64(at)*Slots/int64(end+1), Slots-1) }
 
-// keep counts an event, and reports whether it is one of those to keep.
-func (r *Events[M]) keep(at sim.Time, node sim.NodeID) bool {
+// shouldKeep reports whether an event is to be recorded. In a sampled run, each time in detail.After adds
+// detail.Each events to the budget, and events beyond the budget are only counted.
+func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	d := &r.detail
 	if d.Each == 0 {
 		return true
 	}
 	r.Recorded.Busy[node][Slot(at, d.End)]++
 	for len(d.After) > 0 && d.After[0] <= at {
-		d.After, r.left = d.After[1:], r.left+d.Each
+		d.After, r.budget = d.After[1:], r.budget+d.Each
 	}
-	if r.left == 0 {
+	if r.budget == 0 {
 		r.Recorded.LeftOut++
 		return false
 	}
-	r.left--
-	r.since = at
+	r.budget--
+	r.lastKept = at
 	return true
 }
 
-// Follow sets a value that may change as often as events happen. Where events are left out, the track has only the last
-// value of each slot.
+// Follow sets the value of a track that may change with every event. While events are being dropped, it keeps only
+// the last value in each time slot, so that the track stays small.
 func (r *Events[M]) Follow(t *Track, at sim.Time, value string) {
-	if n, end := len(t.Changes), r.detail.End; r.detail.Each > 0 && r.left == 0 && n > 0 {
-		if last := &t.Changes[n-1]; last.At > r.since && Slot(last.At, end) == Slot(at, end) {
+	if n, end := len(t.Changes), r.detail.End; r.detail.Each > 0 && r.budget == 0 && n > 0 {
+		if last := &t.Changes[n-1]; last.At > r.lastKept && Slot(last.At, end) == Slot(at, end) {
 			last.Value = value
 			return
 		}
@@ -169,8 +174,8 @@ func (r *Events[M]) Follow(t *Track, at sim.Time, value string) {
 	t.Set(at, value)
 }
 
-// fault notes the new state of a process or link.
-func (r *Events[M]) fault(at sim.Time, f fault, value string) {
+// setFaultState records the new state of a process or link, and creates its track on first use.
+func (r *Events[M]) setFaultState(at sim.Time, f faultTarget, value string) {
 	t := r.faults[f]
 	if t == nil {
 		t = &Track{Kind: Process, Host: r.Recorded.Hosts[f.node]}
@@ -182,7 +187,8 @@ func (r *Events[M]) fault(at sim.Time, f fault, value string) {
 	t.Set(at, value)
 }
 
-// Run returns what was recorded of a run that lasted until end.
+// Run finishes the recording of a run that lasted until end, and returns it. It appends the tracks of faults in a
+// deterministic order, so it must be called only once.
 func (r *Events[M]) Run(end sim.Time) *Run {
 	r.Recorded.End = end
 	if r.detail.Each == 0 {
@@ -191,13 +197,13 @@ func (r *Events[M]) Run(end sim.Time) *Run {
 			r.Recorded.Busy[e.Node][Slot(e.At, end)]++
 		}
 	}
-	var all []fault
+	var all []faultTarget
 	for f, t := range r.faults {
 		if len(t.Changes) > 0 {
 			all = append(all, f)
 		}
 	}
-	slices.SortFunc(all, func(a, b fault) int { return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.peer, b.peer)) })
+	slices.SortFunc(all, func(a, b faultTarget) int { return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.peer, b.peer)) })
 	for _, f := range all {
 		r.Recorded.Tracks = append(r.Recorded.Tracks, r.faults[f])
 	}

@@ -11,23 +11,26 @@ import (
 // textWidth is the width of the text column. A longer text moves the last column to the right.
 const textWidth = 48
 
-func (t *Tracer[M]) show(at sim.Time, node sim.NodeID, mark byte, text, far string) {
-	if !t.wanted(at, node) {
+// writeLine formats and writes one line of the trace, unless the filters exclude it. It first writes the pending
+// line of the timer that started the step, if any. far describes the peer and may be empty. If Options.Lines is
+// set, the line goes there unformatted.
+func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, far string) {
+	if !t.selected(at, node) {
 		return
 	}
-	if timer := t.expire; timer != nil {
-		t.expire = nil
+	if timer := t.pendingTimer; timer != nil {
+		t.pendingTimer = nil
 		timer()
 	}
-	if t.o.Lines != nil {
-		t.o.Lines(Line{at, node, mark, text, far})
+	if t.opts.Lines != nil {
+		t.opts.Lines(Line{at, node, mark, text, far})
 		return
 	}
 	name := t.name(node)
 	if node == 0 {
 		name = ""
 	}
-	b := fmt.Appendf(t.line[:0], "%10s  %-*s  ", Clock(at), t.wide, name)
+	b := fmt.Appendf(t.line[:0], "%10s  %-*s  ", Clock(at), t.nameWidth, name)
 	head := len(b)
 	b = append(b, mark, ' ')
 	b = append(b, text...)
@@ -39,11 +42,11 @@ func (t *Tracer[M]) show(at sim.Time, node sim.NodeID, mark byte, text, far stri
 		b = append(b, far...)
 	}
 	t.line = b
-	if t.o.Match != nil && !t.o.Match.Match(b) {
+	if t.opts.Match != nil && !t.opts.Match.Match(b) {
 		return
 	}
 	t.Shown++
-	if t.o.Color {
+	if t.opts.Color {
 		t.write(colored(b[:head], mark, b[head:]))
 	} else {
 		t.write(b)
@@ -65,7 +68,7 @@ func colored(head []byte, mark byte, rest []byte) []byte {
 	return fmt.Appendf(nil, "\x1b[2m%s\x1b[0m\x1b[%sm%s\x1b[0m", head, color, rest)
 }
 
-// Marks explains the marks, in comments of at most this width.
+// Marks returns Legend as comment lines of at most width characters, broken only between marks.
 func Marks(width int) string {
 	lines := []string{"#"}
 	for i, mark := range strings.Split(Legend, "  ") {

@@ -10,7 +10,7 @@ import (
 	"gyre/internal/ziti/report/fuzzreport"
 )
 
-// Buckets returns the buckets of all files in the corpora, each with a file that has it.
+// Buckets reads the corpora of --known and maps each bucket in them to the path of one file that has it.
 func Buckets(dirs []string) (map[verdict.Bucket]string, error) {
 	paths, err := corpus.Find(dirs)
 	if err != nil {
@@ -27,7 +27,8 @@ func Buckets(dirs []string) (map[verdict.Bucket]string, error) {
 	return known, nil
 }
 
-// AsFinding judges a replayed file as a finding: known if a known corpus has its bucket, otherwise new.
+// AsFinding reclassifies a file that still violates its property: as Known if known has its bucket, and as New
+// otherwise.
 func (r *File) AsFinding(known map[verdict.Bucket]string) {
 	if r.Status != AsRecorded && r.Status != Drifted {
 		return
@@ -35,7 +36,7 @@ func (r *File) AsFinding(known map[verdict.Bucket]string) {
 	r.Status = New
 	if file, ok := known[r.bucket()]; ok {
 		r.Status = Known
-		r.say("%s has it", file)
+		r.addText("%s has it", file)
 	}
 }
 
@@ -43,7 +44,7 @@ func (r *File) bucket() verdict.Bucket {
 	return verdict.Bucket{Property: r.Property, Rung: r.Rung, Class: r.Class, Algorithm: r.Algorithm}
 }
 
-// Case turns the replay of a file into a case of the report.
+// Case converts the result to a case for the CI reports.
 func (r *File) Case() ci.Case {
 	c := ci.Case{File: r.File, First: 1, More: r.Text, Repeat: r.Replay, Wall: r.wall}
 	if r.entry != nil && r.entry.Plan != nil {

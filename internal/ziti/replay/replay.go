@@ -1,4 +1,4 @@
-// Package replay plays corpus files again and judges what has become of them.
+// Package replay runs corpus files again and compares each result with the recorded one.
 package replay
 
 import (
@@ -19,16 +19,16 @@ import (
 const (
 	AsRecorded = "as recorded"
 	Updated    = "updated"
-	Drifted    = "drifted"       // still violated, but the rung, class or digest is another
+	Drifted    = "drifted"       // still violated, but the evidence, class or digest has changed
 	Lost       = "holds now"     // the violation is gone
-	Stale      = "stale"         // a directive no longer fits the plan
+	Stale      = "stale"         // a directive of the scenario is no longer valid
 	Unknown    = "unknown"       // a limit was reached
 	Faulty     = "fault"         // an assertion in Gyre itself failed
 	Unreadable = "not readable"  // not a corpus file, or incomplete
 	Unwritten  = "not updatable" // the file cannot be written
 
 	New   = "new"   // violated, and no known corpus has the bucket
-	Known = "known" // violated, and one has it
+	Known = "known" // violated, and a known corpus has the bucket
 )
 
 var statuses = []string{AsRecorded, Updated, Known, New, Drifted, Lost, Stale, Unknown, Faulty,
@@ -37,7 +37,7 @@ var statuses = []string{AsRecorded, Updated, Known, New, Drifted, Lost, Stale, U
 // Schema is the version of the format of gyre replay --json. Fields may be added, but never change their meaning.
 const Schema = "gyre.replay/1"
 
-// File is one file's replay.
+// File is the result of replaying one corpus file.
 type File struct {
 	Schema    string   `json:"schema"`
 	File      string   `json:"file"`
@@ -58,7 +58,8 @@ type File struct {
 	wall    time.Duration
 }
 
-func (r *File) say(format string, args ...any) {
+// addText appends formatted lines to the explanation.
+func (r *File) addText(format string, args ...any) {
 	r.Text = append(r.Text, strings.Split(fmt.Sprintf(format, args...), "\n")...)
 }
 
@@ -69,8 +70,10 @@ func (r *File) JSON(w io.Writer) error {
 	return encoder.Encode(r)
 }
 
-// Play replays one file. With update it accepts a new digest, trace and a surer rung.
-func Play(path string, update bool) (r File) {
+// Run replays the corpus file at path and compares the result with the recorded one. With update, it rewrites a
+// file whose digest or trace has changed, or whose evidence is now stronger. Errors are reported through the
+// status.
+func Run(path string, update bool) (r File) {
 	defer func(start time.Time) { r.wall = time.Since(start) }(time.Now())
 	r = File{Schema: Schema, File: path, Text: []string{}, Replay: "gyre replay " + cli.Quote(path)}
 	e, err := corpus.Read(path)
@@ -80,30 +83,30 @@ func Play(path string, update bool) (r File) {
 	}
 	if err != nil {
 		r.Status = Unreadable
-		r.say("%v", err)
+		r.addText("%v", err)
 		return r
 	}
-	r.about(e)
+	r.copyHeader(e)
 	now, err := e.Replay(play.Options{})
 	if err != nil {
 		r.Status = Unreadable
-		r.say("%v", err)
+		r.addText("%v", err)
 		return r
 	}
 	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", now.Digest), now.Events, now.Virtual.Milliseconds()
 	for _, s := range now.Skipped {
-		r.say("not carried out: %s", s)
+		r.addText("not carried out: %s", s)
 	}
-	r.judge(e, now)
+	r.compareWithRecording(e, now)
 	r.diagram = campaign.Diagram(now.Outcome, e.Property)
 	if r.Status == Drifted && update {
-		r.accept(e, now)
+		r.updateFile(e, now)
 	}
 	return r
 }
 
-// about copies the header of an entry.
-func (r *File) about(e *corpusfile.Entry) {
+// copyHeader copies the identifying fields of a corpus entry into the result.
+func (r *File) copyHeader(e *corpusfile.Entry) {
 	r.entry = e
 	r.Algorithm, r.Property, r.Rung, r.Class, r.Seed = e.Algorithm, e.Property, e.Rung, e.Class, e.Seed
 	r.Digest = fmt.Sprintf("%016x", e.Digest)

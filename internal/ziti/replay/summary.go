@@ -8,17 +8,17 @@ import (
 	"gyre/internal/cli"
 )
 
-// Summary is what has become of many files.
+// Summary collects the results of many replays.
 type Summary struct {
-	rows   [][]string
-	told   []File
-	counts map[string]int
+	rows      [][]string
+	explained []File
+	counts    map[string]int
 }
 
 // TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
 const TableMax = 200
 
-// Add takes the replay of a file. If there are many, only those that changed are listed, unless all is set.
+// Add counts one result. It adds a row to the table if the result needs attention, or if all is set.
 func (s *Summary) Add(r File, all bool) {
 	if s.counts == nil {
 		s.counts = map[string]int{}
@@ -29,11 +29,12 @@ func (s *Summary) Add(r File, all bool) {
 		s.rows = append(s.rows, []string{r.Status, r.Algorithm, r.Property, r.Rung, r.Digest, r.File})
 	}
 	if len(r.Text) > 0 {
-		s.told = append(s.told, r)
+		s.explained = append(s.explained, r)
 	}
 }
 
-// Print writes the table, the details of each file, and the counts.
+// Print writes the table of results, the explanation of each file that has one, and the number of files with each
+// status.
 func (s *Summary) Print(w io.Writer, color bool) {
 	paintCell := func(row, column int, cell string) string {
 		switch {
@@ -49,7 +50,7 @@ func (s *Summary) Print(w io.Writer, color bool) {
 	if len(s.rows) > 1 {
 		fmt.Fprintf(w, "%s\n", cli.LayOut(s.rows, cli.Width(cli.Unlimited), paintCell))
 	}
-	for _, r := range s.told {
+	for _, r := range s.explained {
 		fmt.Fprintf(w, "%s: %s\n", r.File, r.Status)
 		for _, line := range r.Text {
 			fmt.Fprintf(w, "  %s\n", line)
@@ -66,7 +67,8 @@ func (s *Summary) Print(w io.Writer, color bool) {
 	fmt.Fprintf(w, "%s: %s\n", cli.Plural(total, "file"), strings.Join(parts, ", "))
 }
 
-// Exit returns the error that has the exit code.
+// Exit returns an error with the outcome of the worst result, or nil if all is as recorded. Internal errors come
+// first, then unusable files, changed or new results, and inconclusive ones.
 func (s *Summary) Exit() error {
 	switch {
 	case s.counts[Faulty] > 0:

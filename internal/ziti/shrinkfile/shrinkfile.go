@@ -1,5 +1,5 @@
-// Package shrinkfile shrinks a plan of the model into a file: it saves the best plan after every step, and goes on from
-// what an earlier run has saved.
+// Package shrinkfile shrinks a failing scenario of the model into a file. It saves the smallest scenario so far
+// after every step, and resumes from what an earlier invocation has saved.
 package shrinkfile
 
 import (
@@ -26,21 +26,21 @@ import (
 	"gyre/sim"
 )
 
-// Job is a plan to shrink.
+// Job describes a scenario to shrink and where to save the result.
 type Job struct {
 	Plan    *plan.Plan
-	Entry   *corpusfile.Entry // nil if the plan does not come from a corpus file
+	Entry   *corpusfile.Entry // Entry is nil unless the scenario comes from a corpus file.
 	Options play.Options
-	Bucket  verdict.Bucket  // what it has to go on violating
-	Holds   model.Algorithm // in which the property has to hold, if any
-	Budget  int             // plays at most; 0 is the shrinker's own limit
-	To      string          // the file
+	Bucket  verdict.Bucket  // Bucket is the violation to preserve.
+	Holds   model.Algorithm // Holds, if set, is an algorithm in which the property must keep holding.
+	Budget  int             // Budget limits the number of runs; 0 is the shrinker's default.
+	To      string          // To is the path of the output file.
 
-	from   int    // directives before shrinking
-	origin string // tells which scenario and algorithm a saved plan was shrunk for
+	from   int    // from is the number of directives before shrinking.
+	origin string // origin is a line in the output file that identifies the input and the algorithm.
 }
 
-// Beside returns the usual name of the shrunk form of a scenario.
+// Beside returns the default output path for a scenario: NAME.shrunk.txt for NAME.txt.
 func Beside(file string) string {
 	if file == textfile.StandardInput {
 		file = "stdin.txt"
@@ -52,9 +52,10 @@ func Beside(file string) string {
 	return strings.TrimSuffix(file, extension) + ".shrunk" + cmp.Or(extension, ".txt")
 }
 
-// Run shrinks the plan and prints it. Its progress goes to errs.
+// Run shrinks the scenario, saves it after every step, and prints the result to w. Progress goes to errs. After
+// Ctrl-C, the smallest scenario so far is still saved and printed.
 func (s *Job) Run(w, errs io.Writer) error {
-	if err := s.writable(); err != nil {
+	if err := s.checkOutputPath(); err != nil {
 		return err
 	}
 	safefile.SweepFile(s.To)
@@ -69,20 +70,20 @@ func (s *Job) Run(w, errs io.Writer) error {
 	ctx, stop := cli.Interruptible(errs, "finishing the current run; the best so far is saved",
 		"the best so far is saved, the same command resumes")
 	defer stop()
-	var failed error
+	var saveErr error
 	best, stats, err := shrink.Plan(s.Plan, shrink.Options{
 		Options: s.Options, Bucket: s.Bucket, Budget: s.Budget, Holds: s.Holds,
-		Stop: func() bool { return failed != nil || ctx.Err() != nil },
+		Stop: func() bool { return saveErr != nil || ctx.Err() != nil },
 		Progress: func(tried, kept int, p *plan.Plan) {
 			live.Show(func() string {
 				return fmt.Sprintf("%d runs  %d steps  %s left", tried, kept, cli.Plural(len(p.Steps), "directive"))
 			})
-			failed = s.save(p)
+			saveErr = s.save(p)
 		},
 	})
 	live.Clear()
 	if err == nil {
-		err = failed
+		err = saveErr
 	}
 	if err == nil {
 		err = s.save(best)
@@ -105,8 +106,8 @@ func (s *Job) Run(w, errs io.Writer) error {
 	return nil
 }
 
-// writable checks the place of the file.
-func (s *Job) writable() error {
+// checkOutputPath checks that the directory of the output file exists and that the path is not itself a directory.
+func (s *Job) checkOutputPath() error {
 	info, err := os.Stat(filepath.Dir(s.To))
 	if err != nil || !info.IsDir() {
 		return cli.Usage("cannot save to %s: there is no directory %s", s.To, filepath.Dir(s.To))
@@ -117,7 +118,8 @@ func (s *Job) writable() error {
 	return nil
 }
 
-// resume continues from the plan that an earlier run has saved. It does not overwrite a file with other content.
+// resume continues from the output file if an earlier invocation saved it for the same scenario and algorithm, and
+// it still reproduces the violation. Any other existing file is an error, so that it is never overwritten.
 func (s *Job) resume(w io.Writer) error {
 	info, err := os.Stat(s.To)
 	if err != nil || !info.Mode().IsRegular() {
@@ -157,7 +159,8 @@ func (s *Job) resume(w io.Writer) error {
 	return cli.Usage("%s exists and does not violate %q (remove it, or save elsewhere with -o)", s.To, s.Bucket)
 }
 
-// save writes a plan as a corpus file or as a scenario, depending on the file's name.
+// save writes p to the output file, with the origin line that resume looks for. For a path that ends in .trace it
+// runs p once more and writes a corpus file, and otherwise it writes a scenario.
 func (s *Job) save(p *plan.Plan) error {
 	p = p.Clone()
 	p.Story = append(p.Story[:min(1, len(p.Story))], s.origin)

@@ -14,20 +14,22 @@ import (
 	"gyre/sim"
 )
 
-// Sound reports whether the verdicts can be relied on.
+// Sound reports whether the verdicts are reliable, that is, no run hit an internal error or was nondeterministic.
 func (r *Report) Sound() bool {
 	return !slices.ContainsFunc(r.Runs, func(o Run) bool { return o.Fault != nil || o.Diverged != "" })
 }
 
-// Exit chooses the exit code. Faults of Gyre and nondeterminism count more than the verdicts.
+// Exit returns an error with the outcome of gyre run, or nil for success. Internal errors and nondeterminism take
+// precedence. Next, if the scenario's expectations apply, they decide, so an expected violation is a success.
+// Otherwise the verdicts decide, except for advisory ones.
 func (r *Report) Exit() error {
 	var faults, diverged []error
 	violated, unknown := false, r.doubtful()
 	for _, o := range r.all() {
-		repeat := r.Command(&o.Seed, o.Algorithm)
+		reproduce := r.Command(&o.Seed, o.Algorithm)
 		switch {
 		case o.Fault != nil:
-			faults = append(faults, FaultError(o.Outcome, repeat))
+			faults = append(faults, FaultError(o.Outcome, reproduce))
 		case o.Diverged != "":
 			diverged = append(diverged, fmt.Errorf("nondeterminism: %s, seed %s: %s", o.Algorithm.Name, o.Seed, o.Diverged))
 		}
@@ -49,7 +51,8 @@ func (r *Report) Exit() error {
 		if len(r.mismatches()) > 0 {
 			return cli.Exit(cli.Violated, nil)
 		}
-		if r.Versions == nil && r.doubtful() || unread(r.Plan, "") != nil { // expectations are about releases of the model
+		// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
+		if r.Versions == nil && r.doubtful() || unread(r.Plan, "") != nil {
 			return cli.Exit(cli.Unknown, nil)
 		}
 		return nil
@@ -109,8 +112,9 @@ func (r *Report) mismatches() []play.Mismatch {
 	return all
 }
 
-// FaultError describes a fault of Gyre, with the command that repeats it.
-func FaultError(o *play.Outcome, repeat string) error {
+// FaultError returns the error for a run in which an assertion in Gyre failed. reproduce is the command that
+// reproduces the run.
+func FaultError(o *play.Outcome, reproduce string) error {
 	return cli.Exit(cli.Fault, fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
-		o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, repeat))
+		o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, reproduce))
 }

@@ -15,8 +15,8 @@ import (
 	"gyre/sim"
 )
 
-// TestExitCodes checks the exit codes of results that no correct run has.
-func TestExitCodes(t *testing.T) {
+// TestOutcomeOfCraftedResults checks the outcomes of results that no correct run produces.
+func TestOutcomeOfCraftedResults(t *testing.T) {
 	with := func(status verdict.Status) checker.Report {
 		return checker.Report{Verdicts: []verdict.Verdict{{Property: "no-spin", Status: status, Text: "as crafted"}}}
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestOneDash(t *testing.T) {
+func TestLongFlagsWorkWithOneDash(t *testing.T) {
 	root := rootCommand(&strings.Builder{})
 	for _, c := range [][2]string{
 		{"run leader-spin -seed 3", "run leader-spin --seed 3"},
@@ -16,13 +16,13 @@ func TestOneDash(t *testing.T) {
 		{"run -- -seed", "run -- -seed"},
 		{"unknown -seed", "unknown -seed"},
 	} {
-		if got := oneDash(root, strings.Fields(c[0])); !slices.Equal(got, strings.Fields(c[1])) {
+		if got := expandSingleDashFlags(root, strings.Fields(c[0])); !slices.Equal(got, strings.Fields(c[1])) {
 			t.Errorf("%s: %q", c[0], got)
 		}
 	}
 }
 
-func TestVersion(t *testing.T) {
+func TestVersionCommandPrintsVersion(t *testing.T) {
 	var out, problems strings.Builder
 	if code := gyre([]string{"version"}, &out, &problems); code != 0 || !strings.HasPrefix(out.String(), "gyre ") {
 		t.Errorf("exit code %d: %s%s", code, &out, &problems)
@@ -40,7 +40,7 @@ func TestModelWarnsAboutFlagsWithoutEffect(t *testing.T) {
 }
 
 // A wrong file of somebody's own program is not taken for a scenario of OpenZiti.
-func TestWrongFiles(t *testing.T) {
+func TestBrokenProgramScenarioIsNotTakenForOpenZiti(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ command, text, want string }{
 		{"fuzz missing.txt", "", "missing.txt: no such file"},

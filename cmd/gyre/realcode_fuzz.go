@@ -14,10 +14,10 @@ import (
 	"gyre/sim"
 )
 
-// shrinkCode is how long fuzz looks for a smaller story. A play takes half a minute.
-const shrinkCode = 10 * time.Minute
+// codeShrinkTime limits how long gyre fuzz --code shrinks a finding. One run takes about half a minute.
+const codeShrinkTime = 10 * time.Minute
 
-func (f *fuzzFlags) codeFlag(cmd *cobra.Command) {
+func (f *fuzzFlags) registerCode(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.code, "code", nil, "search for scenarios in which the real code of this `CHECKOUT` fails\n"+
 		"and the model does not, or which leave other terminators in the end")
 }
@@ -31,48 +31,49 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "what was found is saved")
 	defer stop()
-	out, l, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
-	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", s.Ziti.Version, s.First, lasting(s),
+	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
+	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", s.Ziti.Version, s.First, describeBudget(s),
 		cli.Plural(len(s.Known), "failure"), f.corpus)
 	var last realcode.Tally
-	fresh := 0
-	sum := func(t realcode.Tally) string {
-		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking", cli.Plural(t.Stories, "scenario"), fresh,
+	newFindings := 0
+	totals := func(t realcode.Tally) string {
+		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking", cli.Plural(t.Stories, "scenario"), newFindings,
 			t.Again, t.Virtual/sim.Second*sim.Second, cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "run"))
 	}
 	s.Played = func(t realcode.Tally) {
 		last = t
-		l.Show(func() string { return sum(t) })
+		progress.Show(func() string { return totals(t) })
 	}
 	s.Found = func(found *realcode.Finding) (bool, error) {
-		fresh++
-		l.Clear()
-		return !f.first, f.saveCode(out, found)
+		newFindings++
+		progress.Clear()
+		return !f.stopAtFirst, f.saveCodeFinding(out, found)
 	}
 	err = s.Run(ctx)
-	l.Clear()
-	fmt.Fprintln(out, sum(last))
+	progress.Clear()
+	fmt.Fprintln(out, totals(last))
 	switch {
 	case err != nil:
-		return notPlayed(err)
+		return classifyRunError(err)
 	case ctx.Err() != nil:
 		return cli.Exit(cli.Interrupted, nil)
-	case fresh > 0:
+	case newFindings > 0:
 		return cli.Exit(cli.Violated, nil)
 	}
 	return nil
 }
 
-// lasting says when a search ends.
-func lasting(s *realcode.Search) string {
+// describeBudget describes when a search ends: after a duration or after a number of seeds.
+func describeBudget(s *realcode.Search) string {
 	if s.For > 0 {
 		return "for " + s.For.String()
 	}
 	return cli.Plural(int(s.Count), "seed")
 }
 
-// saveCode saves a finding and prints it.
-func (f *fuzzFlags) saveCode(out io.Writer, found *realcode.Finding) error {
+// saveCodeFinding saves a difference between the real code and the model to the corpus, and prints it with the
+// command that reproduces it.
+func (f *fuzzFlags) saveCodeFinding(out io.Writer, found *realcode.Finding) error {
 	path, err := found.Save(f.corpus)
 	if err != nil {
 		return err
@@ -84,19 +85,20 @@ func (f *fuzzFlags) saveCode(out io.Writer, found *realcode.Finding) error {
 	return err
 }
 
-// codeSearch returns the search that the flags ask for.
+// codeSearch validates the flags of gyre fuzz --code, builds the checkouts, enters the sandbox and returns the
+// configured search. The build comes first because it may need the network.
 func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
-	have := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "stop-at-first", "no-shrink"}
-	if err := only(cmd, "cannot be combined with --code", have); err != nil {
+	allowed := []string{"code", "algorithm", "for", "seed", "seeds", "workers", "corpus", "stop-at-first", "no-shrink"}
+	if err := allowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
 		return nil, err
 	}
-	s := &realcode.Search{First: 1, For: f.wall, Shrink: shrinkCode, Workers: f.workers}
+	s := &realcode.Search{First: 1, For: f.duration, Shrink: codeShrinkTime, Workers: f.workers}
 	var err error
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
 		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.seeds != "":
-		s.First, s.Count, err = seedRange(f.seeds)
+		s.First, s.Count, err = parseSeedRange(f.seeds)
 	case f.seed != "":
 		s.First, err = sim.ParseSeed(f.seed)
 	}
@@ -104,7 +106,7 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 		return nil, cli.Usage("%w", err)
 	}
 	if s.For == 0 && s.Count == 0 {
-		s.For = forUsual
+		s.For = defaultFuzzTime
 	}
 	if f.noShrink {
 		s.Shrink = 0
@@ -118,7 +120,7 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
-	if err := f.variant.like(cmd, s.Ziti); err != nil {
+	if err := f.algorithmFlags.defaultToReleaseOf(cmd, s.Ziti); err != nil {
 		return nil, err
 	}
 	algorithms, err := f.algorithms(cmd)

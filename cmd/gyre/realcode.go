@@ -22,19 +22,19 @@ import (
 	"gyre/sim"
 )
 
-// codeFlags are the flags that play a story with real code.
+// codeFlags holds the flags that run a scenario on OpenZiti's real code.
 type codeFlags struct {
 	paths []string
 	keep  string
 	ci    ciFlags
 }
 
-func (f *codeFlags) flags(cmd *cobra.Command) {
+func (f *codeFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.paths, "code", nil, "also run it on real controllers and routers, built from this\n"+
 		"`CHECKOUT` of OpenZiti; a second one is for some of them,\nas in rtr1=../old (docs/openziti-code.md)")
 	cmd.Flags().StringVar(&f.keep, "keep", "", "with --code: a `DIR` for the files of all hosts, and for the\n"+
 		"scenario of real programs, which gyre trace accepts")
-	f.ci.files(cmd, "with --code: ")
+	f.ci.registerCIFiles(cmd, "with --code: ")
 }
 
 // run runs the scenario both in the model and on OpenZiti's real code, and prints the verdicts side by side. It fails
@@ -44,9 +44,9 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	p := s.plan
-	have := []string{"code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color",
+	allowed := []string{"code", "keep", "algorithm", "bug", "without", "seed", "set", "twice", "color",
 		"junit", "sarif", "sarif-at", "summary"}
-	if err := errors.Join(only(cmd, "cannot be combined with --code", have), f.code.ci.Check()); err != nil {
+	if err := errors.Join(allowOnlyFlags(cmd, "cannot be combined with --code", allowed), f.code.ci.Check()); err != nil {
 		return err
 	}
 	ziti, err := realcode.BuildAll(f.code.paths)
@@ -56,24 +56,24 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if err := f.like(cmd, ziti); err != nil {
+	if err := f.defaultToReleaseOf(cmd, ziti); err != nil {
 		return err
 	}
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
 	if len(all) != 1 {
 		return cli.Usage("--code: the code is compared with one release of the model, as in -a ziti-2.1.0")
 	}
-	all[0].Set = f.settings() // the others are those of the code
-	dir, remove, err := f.code.folder()
+	all[0].Set = f.settings() // Only --set applies: the real code has its own version's settings.
+	dir, remove, err := f.code.workDir()
 	if err != nil {
 		return cli.Usage("--keep: %w", err)
 	}
 	defer remove()
 	start := time.Now()
-	both, err := f.playCode(cmd, p, all[0], ziti, dir)
+	both, err := f.runModelAndCode(cmd, p, all[0], ziti, dir)
 	if err != nil {
 		return err
 	}
@@ -87,14 +87,16 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	fmt.Fprintf(out, "\n%s of simulated time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
 		both.Seed, real.Digest)
 	var end error
-	if real.Violation != nil || real.Judge.Status() == verdict.Violated || both.Fails().Kind != "" {
+	violated := real.Violation != nil || real.Judge.Status() == verdict.Violated
+	if violated || both.Fails().Kind != "" {
 		end = cli.Exit(cli.Violated, nil)
 	}
 	return f.code.ci.Finish(codereport.CI(p, both, ziti, start), end)
 }
 
-// like chooses the release of the model that stands for a program, unless a flag has chosen one.
-func (v *variant) like(cmd *cobra.Command, ziti realcode.Program) error {
+// defaultToReleaseOf sets the algorithm to the release of the model that represents the version of the real code,
+// unless --algorithm was given. It fails if the checkout has no tags to derive the version from.
+func (v *algorithmFlags) defaultToReleaseOf(cmd *cobra.Command, ziti realcode.Program) error {
 	if cmd.Flags().Changed("algorithm") {
 		return nil
 	}
@@ -107,8 +109,9 @@ func (v *variant) like(cmd *cobra.Command, ziti realcode.Program) error {
 	return nil
 }
 
-// folder returns the folder for the files of a run, and a function that removes it if nobody wants to keep it.
-func (f *codeFlags) folder() (dir string, remove func(), err error) {
+// workDir returns the directory for the files of a run and a function that cleans it up. The directory of --keep
+// must be empty and is never removed.
+func (f *codeFlags) workDir() (dir string, remove func(), err error) {
 	if f.keep != "" {
 		if list, _ := os.ReadDir(f.keep); len(list) > 0 {
 			return "", nil, fmt.Errorf("%s is not empty", f.keep)
@@ -119,30 +122,31 @@ func (f *codeFlags) folder() (dir string, remove func(), err error) {
 	return dir, func() { os.RemoveAll(dir) }, err
 }
 
-// playCode plays a story in both worlds, and with --twice the code two times.
-func (f *runFlags) playCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program, dir string) (
+// runModelAndCode runs the scenario in the model and on the real code. With --twice it runs the real code again,
+// and reports nondeterminism if the two runs differ.
+func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program, dir string) (
 	*realcode.Pair, error) {
 	l := cli.NewLive(cmd.ErrOrStderr(), false)
 	defer l.Clear()
-	both, err := realcode.Play(p, o, ziti, dir, &onTheWay{live: l})
+	both, err := realcode.Play(p, o, ziti, dir, &programProgress{live: l})
 	if err != nil {
-		return nil, notPlayed(err)
+		return nil, classifyRunError(err)
 	}
 	if !f.twice {
 		return both, nil
 	}
-	where, err := program.Again(both.Stage.Plan, both.Code.Outcome, &onTheWay{live: l})
+	where, err := program.Again(both.Stage.Plan, both.Code.Outcome, &programProgress{live: l})
 	if err != nil || where == "" {
 		return both, err
 	}
 	return nil, cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
 }
 
-// onTheWay is an observer that shows how far a run of real programs is.
-type onTheWay struct{ live *cli.Live }
+// programProgress is an observer that shows how much simulated time a run of real programs has covered.
+type programProgress struct{ live *cli.Live }
 
-func (o *onTheWay) Input(s sim.Stamp, _ *sim.Input[program.Message]) {
+func (o *programProgress) Input(s sim.Stamp, _ *sim.Input[program.Message]) {
 	o.live.Show(func() string { return "running the real code: " + s.At.String() })
 }
-func (o *onTheWay) Effect(sim.Stamp, *sim.Effect[program.Message]) {}
-func (o *onTheWay) Event(sim.Time, sim.Outside)                    {}
+func (o *programProgress) Effect(sim.Stamp, *sim.Effect[program.Message]) {}
+func (o *programProgress) Event(sim.Time, sim.Outside)                    {}

@@ -17,13 +17,14 @@ import (
 	"gyre/scenarios/play"
 )
 
-type pageFlags struct {
+type reportFlags struct {
 	overrides
 	output string
 }
 
+// reportCommand returns the command gyre report, which writes an HTML report of a run, a sweep or a campaign.
 func reportCommand() *cobra.Command {
-	var f pageFlags
+	var f reportFlags
 	cmd := &cobra.Command{
 		Use:   "report SCENARIO|FILE|DIR [EARLIER DIR]",
 		Short: "Write an HTML report of a run",
@@ -43,7 +44,7 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 				return cli.Usage("gyre report needs one scenario: a file, a corpus, or a name from: gyre list scenarios")
 			}
 			if info, err := os.Stat(args[0]); err == nil && info.IsDir() {
-				return f.corpus(cmd, args)
+				return f.reportCampaign(cmd, args)
 			}
 			if len(args) > 1 {
 				return cli.Usage("gyre report %s %s: only the directories of two campaigns can be compared", args[0], args[1])
@@ -58,7 +59,7 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 			return s.report(cmd, &f)
 		},
 	}
-	f.flags(cmd, "")
+	f.register(cmd, "")
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "releases to run, NAME[,NAME] (default: the oldest)"
 	flags.StringVarP(&f.output, "output", "o", "report.html", "file to write")
@@ -66,9 +67,9 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 }
 
 // report runs the scenario in the chosen releases of the model and writes one HTML report about all those runs.
-func (s *modelSubject) report(cmd *cobra.Command, f *pageFlags) error {
+func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.options(cmd)
+	all, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
@@ -82,7 +83,7 @@ func (s *modelSubject) report(cmd *cobra.Command, f *pageFlags) error {
 		}
 		outcomes = append(outcomes, run)
 	}
-	repeat := f.command("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
+	repeat := f.reproduceCommand("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
 	if err := runpage.Save(f.output, runpage.Of(outcomes, repeat)); err != nil {
 		return err
 	}
@@ -90,8 +91,9 @@ func (s *modelSubject) report(cmd *cobra.Command, f *pageFlags) error {
 	return nil
 }
 
-// corpus writes the report on the findings in a folder, and on the campaigns that the folders are of.
-func (f *pageFlags) corpus(cmd *cobra.Command, dirs []string) error {
+// reportCampaign replays the findings in dirs[0] and writes a report on them, including the campaign's history if
+// the directory has a journal. A second directory is an earlier campaign to compare with.
+func (f *reportFlags) reportCampaign(cmd *cobra.Command, dirs []string) error {
 	r := replayFlags{color: "auto", ci: ciFlags{reportfile.Files{HTML: f.output}}}
 	var err error
 	if r.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
@@ -110,7 +112,7 @@ func (f *pageFlags) corpus(cmd *cobra.Command, dirs []string) error {
 }
 
 // report replays the corpus file in the release that it records, and writes the HTML report of that run.
-func (s savedFailure) report(_ *cobra.Command, f *pageFlags) error {
+func (s savedFailure) report(_ *cobra.Command, f *reportFlags) error {
 	path := string(s)
 	e, err := corpus.Read(path)
 	if err != nil {

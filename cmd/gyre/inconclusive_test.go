@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestNotKnown: what holds in a version or client that Gyre does not know is not known to hold.
-func TestNotKnown(t *testing.T) {
+// TestUnknownVersionOrClientIsInconclusive: what holds in a version or client that Gyre does not know is not known to hold.
+func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 	scenario := func(client string) string {
 		file := filepath.Join(t.TempDir(), "client.txt")
 		text := "# client\n\ncluster controllers=1 routers=1\nsdk web via rtr1 client=" + client +

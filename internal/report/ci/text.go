@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// plural renders a number of cases of a status.
-func plural(n int, s Status) string {
+// describeCount describes n cases with status s, as in "2 new".
+func describeCount(n int, s Status) string {
 	switch s {
 	case Bad:
 		return fmt.Sprintf("%d without a verdict", n)
@@ -20,21 +20,21 @@ func plural(n int, s Status) string {
 	return fmt.Sprintf("%d %s", n, s)
 }
 
-// clip shortens a text to at most so many bytes, without cutting a character in half.
-func clip(text string, most int) string {
-	if len(text) <= most {
+// truncate shortens text to at most maxBytes bytes, including an ellipsis. It does not split a UTF-8 sequence.
+func truncate(text string, maxBytes int) string {
+	if len(text) <= maxBytes {
 		return text
 	}
 	const dots = "…"
-	cut := max(0, most-len(dots))
+	cut := max(0, maxBytes-len(dots))
 	for cut > 0 && !utf8.RuneStart(text[cut]) {
 		cut--
 	}
 	return text[:cut] + dots
 }
 
-// valid replaces invalid UTF-8, and control characters that XML cannot have.
-func valid(text string) string {
+// sanitize replaces invalid UTF-8, and the control characters that XML forbids, with U+FFFD.
+func sanitize(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' && r != '\n' && r != '\t' || r == 0xfffe || r == 0xffff {
 			return '\uFFFD'
@@ -43,9 +43,9 @@ func valid(text string) string {
 	}, strings.ToValidUTF8(text, "\uFFFD"))
 }
 
-// uri returns a reference to a file. It is relative for files below the working directory, so that it means the same on
-// every machine, and absolute otherwise.
-func uri(file string) string {
+// fileURI returns the URI reference of a file for SARIF. A relative path stays relative, so that it means the same
+// on every machine. An absolute path, or one that climbs out of the tree, becomes a file: URI.
+func fileURI(file string) string {
 	path := filepath.ToSlash(filepath.Clean(file))
 	if filepath.IsAbs(file) || path == ".." || strings.HasPrefix(path, "../../") {
 		if abs, err := filepath.Abs(file); err == nil {
@@ -66,8 +66,8 @@ var traceLine = regexp.MustCompile(
 // arrowsMax is the maximum number of arrows in a diagram.
 const arrowsMax = 24
 
-// Sequence draws the last messages and changes of a trace as a Mermaid sequence diagram. It returns an empty text if
-// there are no messages.
+// Sequence converts the last arrowsMax sends, state changes and faults of a trace to a Mermaid sequence diagram.
+// It returns "" if the trace has no message to another node.
 func Sequence(trace []string) string {
 	var lines []string
 	arrows := 0
@@ -76,13 +76,14 @@ func Sequence(trace []string) string {
 		if m == nil {
 			continue
 		}
-		text := mermaid(m[1] + " " + strings.TrimSpace(m[4]))
+		at, node, mark, direction, peer := m[1], m[2], m[3], m[5], m[6]
+		text := escapeMermaid(at + " " + strings.TrimSpace(m[4]))
 		switch {
-		case m[3] == ">" && m[5] == "to" && m[6] != "the":
-			lines = append(lines, fmt.Sprintf("  %s->>%s: %s\n", m[2], m[6], text))
+		case mark == ">" && direction == "to" && peer != "the":
+			lines = append(lines, fmt.Sprintf("  %s->>%s: %s\n", node, peer, text))
 			arrows++
-		case m[3] == "~" || m[3] == "!":
-			lines = append(lines, fmt.Sprintf("  Note over %s: %s\n", m[2], text))
+		case mark == "~" || mark == "!":
+			lines = append(lines, fmt.Sprintf("  Note over %s: %s\n", node, text))
 		}
 	}
 	if arrows == 0 {
@@ -94,8 +95,8 @@ func Sequence(trace []string) string {
 // endWord matches the word end, which Mermaid treats as a keyword anywhere.
 var endWord = regexp.MustCompile(`\bend\b`)
 
-// mermaid escapes characters that have a meaning in Mermaid.
-func mermaid(text string) string {
+// escapeMermaid escapes characters that have a meaning in Mermaid.
+func escapeMermaid(text string) string {
 	text = strings.NewReplacer("#", "#35;", ";", "#59;", "<", "#lt;", ">", "#gt;").Replace(text)
 	return endWord.ReplaceAllString(text, "(end)")
 }

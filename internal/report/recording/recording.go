@@ -1,10 +1,10 @@
-// Package recording keeps a run so that people can look at it: what happened, what led to it, and what each host
-// believed at each moment.
+// Package recording stores a run for inspection: what happened, what caused it, and the state of each host over
+// time.
 //
-// A page, a terminal and the formats of other programs all show the same Run. It has events
-// and tracks. An event is what a line of gyre trace shows. A message is one event, from when it was sent to when it
-// arrived. A track is a value that changes over time, such as the state of a process, or what a controller knows of a
-// terminator.
+// The HTML report, the terminal debugger and the exports all show the same Run, which consists of events and
+// tracks. An event corresponds to a line of gyre trace, except that a message is a single event from its send to
+// its delivery. A track is a value that changes over time, such as the state of a process or a controller's view
+// of a terminator.
 package recording
 
 import (
@@ -29,7 +29,7 @@ type Run struct {
 // Slots is the number of parts in Run.Busy.
 const Slots = 2000
 
-// Detail says which events of a long run are kept: so many after each of some points of time.
+// Detail limits the recording of a long run to Each events after each of the times in After.
 type Detail struct {
 	After []sim.Time // ascending
 	Each  int        // 0: all events are kept

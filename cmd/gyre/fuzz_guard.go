@@ -14,21 +14,23 @@ import (
 	"gyre/internal/gosim/program"
 )
 
-// ownPrograms looks whether gyre fuzz was meant for programs in this folder: without a scenario it would play the model
-// of OpenZiti, and fill the folder. A flag that only the model has, or a corpus that is there, says that this is meant.
-func ownPrograms(cmd *cobra.Command) error {
-	meant := false
+// checkModelIsIntended guards against a forgotten argument: without one, gyre fuzz runs the model of OpenZiti and
+// writes a corpus to the current directory. It returns an error if that directory has a scenario of real programs,
+// and prints a note if it is an unrelated Go module. A flag that only the model has, or an existing corpus, shows
+// that the model is intended.
+func checkModelIsIntended(cmd *cobra.Command) error {
+	intended := false
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		shared := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary"}
-		meant = meant || !slices.Contains(shared, f.Name)
+		intended = intended || !slices.Contains(shared, f.Name)
 	})
-	if _, err := os.Stat("corpus"); meant || err == nil {
+	if _, err := os.Stat("corpus"); intended || err == nil {
 		return nil
 	}
 	const model = "the model of OpenZiti: gyre fuzz --algorithm all"
 	files, _ := filepath.Glob("*.txt")
 	for _, file := range files {
-		if text, err := os.ReadFile(file); err == nil && hasHosts(file, string(text)) {
+		if text, err := os.ReadFile(file); err == nil && declaresHosts(file, string(text)) {
 			return cli.Usage("%s is a scenario of real programs. To search for faults that make it fail: gyre fuzz %s\nFor %s",
 				file, cli.Quote(file), model)
 		}
@@ -41,8 +43,9 @@ func ownPrograms(cmd *cobra.Command) error {
 	return nil
 }
 
-// hasHosts reports whether a text says what a host runs. Other texts may have a line that begins with the same word.
-func hasHosts(file, text string) bool {
+// declaresHosts reports whether a text parses as a scenario with at least one host. It is stricter than
+// program.Real, since any text file may have a line that begins with "host".
+func declaresHosts(file, text string) bool {
 	p, _ := program.Parse(file, text)
 	return p != nil && len(p.Groups) > 0
 }

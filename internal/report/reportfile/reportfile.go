@@ -17,13 +17,13 @@ import (
 	"gyre/internal/safefile"
 )
 
-// Files are the report files of a command. An empty path asks for none.
+// Files names the report files of a command. An empty path means that the file is not wanted.
 type Files struct {
 	JUnit, SARIF, Summary, HTML string
 
-	Rules            []ci.Rule   // the properties that a report may refer to, besides its own rules
-	Cause            string      // where SARIF alerts point, as FILE:LINE; empty: to the plan that fails
-	History, Earlier *ci.History // for the page, if there was a campaign
+	Rules            []ci.Rule   // Rules are the properties that a report may refer to, besides its own rules.
+	Cause            string      // Cause is the FILE:LINE that SARIF alerts point to; by default, the failing scenario.
+	History, Earlier *ci.History // These describe a campaign and an earlier one for the HTML report, or are nil.
 }
 
 // Asked reports whether any report file is asked for.
@@ -31,17 +31,17 @@ func (c *Files) Asked() bool {
 	return c.JUnit != "" || c.SARIF != "" || c.Summary != "" || c.HTML != ""
 }
 
-// Check refuses flags that cannot be carried out, before anything is played.
+// Check validates the flags before any run starts: --sarif-at must be well formed and every file writable.
 func (c *Files) Check() error {
-	if _, err := c.place(); err != nil {
+	if _, err := c.parseCause(); err != nil {
 		return err
 	}
 	return Writable([][2]string{{"--junit", c.JUnit}, {"--sarif", c.SARIF}, {"--summary", c.Summary},
 		{"--html", c.HTML}})
 }
 
-// place returns the line that --sarif-at names, or nil.
-func (c *Files) place() (*ci.Place, error) {
+// parseCause parses the FILE:LINE of --sarif-at. It returns nil if the flag was not given.
+func (c *Files) parseCause() (*ci.Place, error) {
 	if c.Cause == "" {
 		return nil, nil
 	}
@@ -53,7 +53,8 @@ func (c *Files) place() (*ci.Place, error) {
 	return &ci.Place{File: c.Cause[:colon], Line: line}, nil
 }
 
-// Writable refuses files that cannot be written, before hours are spent on a run. Each element is a flag and its path.
+// Writable checks that output files can be written and that no two are the same, so that a long run does not fail
+// at its end. Each element is a flag and its path. Empty paths are skipped.
 func Writable(files [][2]string) error {
 	names := map[string]string{}
 	for _, f := range files {
@@ -73,8 +74,9 @@ func Writable(files [][2]string) error {
 	return nil
 }
 
-// write writes the report files. If one fails, the others are still written.
-func (c *Files) write(r *ci.Report) error {
+// writeAll renders and writes each requested report file. A failure does not stop the other files, and all errors
+// are returned together.
+func (c *Files) writeAll(r *ci.Report) error {
 	var failed []error
 	put := func(flag, path string, text func() string) {
 		if path == "" {
@@ -105,10 +107,10 @@ func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
 		r.Notices = append(r.Notices, ci.Notice{Error: true, Text: cause.Error()})
 	}
 	r.Exit = exitCode
-	if place, err := c.place(); err == nil {
+	if place, err := c.parseCause(); err == nil {
 		r.Cause = place
 	}
-	err := c.write(r)
+	err := c.writeAll(r)
 	if err == nil {
 		return end
 	}
@@ -118,7 +120,8 @@ func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
 	return cli.Exit(outcome, errors.Join(cause, err))
 }
 
-// New starts a report: which tool, which command, when.
+// New returns a report with the tool's name, Gyre's version, the command line of this process, and the time since
+// start.
 func New(tool string, start time.Time) *ci.Report {
 	words := []string{"gyre"}
 	for _, a := range os.Args[1:] {

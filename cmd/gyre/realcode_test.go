@@ -9,8 +9,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestCode plays the spin with real controllers and routers. It needs a checkout of OpenZiti.
-func TestCode(t *testing.T) {
+// TestRunWithRealCodeFindsTheSpin plays the spin with real controllers and routers. It needs a checkout of OpenZiti.
+func TestRunWithRealCodeFindsTheSpin(t *testing.T) {
 	checkout := os.Getenv("GYRE_ZITI")
 	if checkout == "" {
 		t.Skip("it needs a checkout of OpenZiti: GYRE_ZITI=../ziti go test ./cmd/gyre -run TestCode")
@@ -23,7 +23,7 @@ func TestCode(t *testing.T) {
 	}
 }
 
-func TestNoCode(t *testing.T) {
+func TestCodeFlagRejectsBadInput(t *testing.T) {
 	full := t.TempDir()
 	if err := os.WriteFile(full+"/file", nil, 0o666); err != nil {
 		t.Fatal(err)
@@ -59,9 +59,9 @@ func standIn(t *testing.T, from, to string) string {
 	return dir
 }
 
-// TestRegression plays a story with a program that hosts as the model does, and with one that does not any more. CI must
+// TestRealCodeRegressionIsDetected plays a story with a program that hosts as the model does, and with one that does not any more. CI must
 // see the second one.
-func TestRegression(t *testing.T) {
+func TestRealCodeRegressionIsDetected(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	story := filepath.Join(t.TempDir(), "start.txt")
 	err := os.WriteFile(story, []byte("# a router starts\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n\n"+
@@ -94,7 +94,7 @@ func TestRegression(t *testing.T) {
 }
 
 // A checkout that cannot be built or compared says why.
-func TestOddCheckout(t *testing.T) {
+func TestUnusableCheckoutIsExplained(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	_, errs, code := pipedRun(t, "", "run", "leader-spin", "--code", standIn(t, "hosts = true", "hosts = true"))
 	if code != exitBadUsage || !strings.Contains(errs, "git fetch --tags") {

@@ -10,9 +10,9 @@ import (
 	"gyre/sim"
 )
 
-// command returns the command line that repeats runs, with everything that was overridden. If some of the algorithms
-// stand for versions with other settings, these have a command of their own.
-func (o *overrides) command(verb, scenario string, seed *sim.Seed, all ...model.Algorithm) string {
+// reproduceCommand returns the command line that reproduces the runs of these algorithms, including all overrides.
+// Algorithms whose versions imply different settings get separate commands, joined by semicolons.
+func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, all ...model.Algorithm) string {
 	var names, sets [][]string
 	for _, a := range all {
 		set := model.SettingsOf(a.Version, o.set...)
@@ -26,17 +26,18 @@ func (o *overrides) command(verb, scenario string, seed *sim.Seed, all ...model.
 		}
 	}
 	if len(all) == 0 {
-		return o.line(verb, scenario, seed, nil, nil)
+		return o.commandLine(verb, scenario, seed, nil, nil)
 	}
 	var lines []string
 	for i := range names {
-		lines = append(lines, o.line(verb, scenario, seed, names[i], sets[i]))
+		lines = append(lines, o.commandLine(verb, scenario, seed, names[i], sets[i]))
 	}
 	return strings.Join(lines, "; ")
 }
 
-// line returns one command line. set are settings in addition to those of --set.
-func (o *overrides) line(verb, scenario string, seed *sim.Seed, algorithms, set []string) string {
+// commandLine formats one gyre command with the overrides as flags. set holds settings in addition to those of
+// --set.
+func (o *overrides) commandLine(verb, scenario string, seed *sim.Seed, algorithms, set []string) string {
 	words := []string{"gyre", verb, cli.Quote(scenario)}
 	if len(algorithms) > 0 {
 		words = append(words, "--algorithm", strings.Join(algorithms, ","))

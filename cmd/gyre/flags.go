@@ -9,9 +9,9 @@ import (
 	"gyre/internal/cli"
 )
 
-// oneDash rewrites flags with one dash, as Go's commands have them, into flags with two: -seed 3 is --seed 3. What is
-// no flag of the command stays, since -a1.6.8 is -a 1.6.8.
-func oneDash(root *cobra.Command, args []string) []string {
+// expandSingleDashFlags rewrites long flags with one dash, as Go's tools accept them, to two dashes: -seed 3
+// becomes --seed 3. It rewrites only names that the command has, because -a1.6.8 means -a 1.6.8.
+func expandSingleDashFlags(root *cobra.Command, args []string) []string {
 	cmd, _, err := root.Find(args)
 	if err != nil {
 		return args
@@ -34,7 +34,7 @@ func versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version and the revision of Gyre",
-		Args:  atMost(0, "no argument"),
+		Args:  atMostArgs(0, "no argument"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			fmt.Fprintf(cmd.OutOrStdout(), "gyre %s\n", cli.Version())
 			return nil

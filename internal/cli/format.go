@@ -18,7 +18,7 @@ func Plural(n int, what string) string {
 // fewNames is how many names a list has before the rest is only counted.
 const fewNames = 3
 
-// Few joins names, up to a few of them.
+// Few joins names with commas. A long list is cut off with a count of the remaining names.
 func Few(names []string) string {
 	if len(names) > fewNames+1 {
 		names = append(slices.Clone(names[:fewNames]), fmt.Sprintf("%d more", len(names)-fewNames))
@@ -26,7 +26,7 @@ func Few(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// Wall renders a duration of the real clock.
+// Wall formats a wall-clock duration, rounded for display.
 func Wall(d time.Duration) string {
 	if d < time.Second {
 		return d.Round(time.Millisecond).String()
@@ -37,7 +37,8 @@ func Wall(d time.Duration) string {
 // Quote makes a word safe for the shell.
 func Quote(word string) string {
 	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./=,:@+%", r)
+		alphanumeric := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
+		return alphanumeric || strings.ContainsRune("-_./=,:@+%", r)
 	}
 	if word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0 {
 		return word

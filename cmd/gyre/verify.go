@@ -18,6 +18,7 @@ import (
 // certificateMax bounds a certificate's file.
 const certificateMax = 64 << 20
 
+// verifyCommand returns the command gyre verify, which checks the certificate of a livelock.
 func verifyCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "verify CERT",
@@ -37,12 +38,14 @@ Exit codes: 0 the certificate is valid, 1 it is not, 2 bad usage or input, 3 inc
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return verify(cmd.OutOrStdout(), args[0])
+			return verifyCertificate(cmd.OutOrStdout(), args[0])
 		},
 	}
 }
 
-func verify(w io.Writer, path string) error {
+// verifyCertificate reads the certificate at path, reproduces its run and checks that the certified livelock
+// occurs. It prints a summary to w if it does.
+func verifyCertificate(w io.Writer, path string) error {
 	text, err := readFile("certificate", path, certificateMax, "gyre run --certificate FILE writes one")
 	if err != nil {
 		return err
@@ -52,9 +55,9 @@ func verify(w io.Writer, path string) error {
 		return cli.Usage("certificate %s: %w", path, err)
 	}
 	r, err := certificate.Verify(c)
-	var broken *certificate.FaultError
+	var internal *certificate.FaultError
 	switch {
-	case errors.As(err, &broken):
+	case errors.As(err, &internal):
 		return cli.Exit(cli.Fault, fmt.Errorf("internal error: %w", err))
 	case errors.Is(err, certificate.ErrLimit):
 		return cli.Exit(cli.Unknown, fmt.Errorf("%s: unknown: %w", path, err))
@@ -67,8 +70,9 @@ func verify(w io.Writer, path string) error {
 	return nil
 }
 
-// certify writes the certificate of the first spin that was proven endless. It returns a note for the user.
-func (f *runFlags) certify(r *runreport.Report) (string, error) {
+// writeCertificate writes a certificate for the first livelock that one of the runs has proven, so that gyre
+// verify can check it independently. It returns a note for the user, also if there is no livelock.
+func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
 	for _, o := range r.Runs {
 		for i := range o.Report.Verdicts {
 			loop := o.Report.Verdicts[i].Loop
@@ -93,29 +97,30 @@ func (f *runFlags) certify(r *runreport.Report) (string, error) {
 	return "no spin was proven endless, so no certificate was written", nil
 }
 
-// drawHistory writes porcupine's picture of the first history that is not linearizable. It returns a note for the user.
-func (f *runFlags) drawHistory(outcomes []runreport.Run) (string, error) {
+// writeLinearHTML writes porcupine's visualization of the first history in the runs that is not linearizable. It
+// returns a note for the user, also if there is no such history.
+func (f *runFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
 	undecided, unrecorded := 0, ""
 	for _, o := range outcomes {
 		if o.Recorder == nil {
 			unrecorded = "; runs with gossip are not recorded"
 			continue
 		}
-		bad, open := o.Recorder.Check(linear.Ordered, linear.Steps)
-		undecided += open
-		if bad == nil {
+		counterexample, unknown := o.Recorder.Check(linear.Ordered, linear.Steps)
+		undecided += unknown
+		if counterexample == nil {
 			continue
 		}
 		var page strings.Builder
-		err := o.Recorder.WriteHTML(&page, bad, o.Names)
+		err := o.Recorder.WriteHTML(&page, counterexample, o.Names)
 		if err == nil {
-			err = safefile.Replace(f.linear, page.String())
+			err = safefile.Replace(f.linearHTML, page.String())
 		}
 		if err != nil {
 			return "", cli.Usage("--linear-html: %w", err)
 		}
-		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linear, len(bad.Ops),
-			bad.Name(o.Names), o.Algorithm.Name), nil
+		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linearHTML, len(counterexample.Ops),
+			counterexample.Name(o.Names), o.Algorithm.Name), nil
 	}
 	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/gosim/program"
+	"gyre/internal/report/page"
+	"gyre/internal/report/recording"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/ziti/report/runpage"
+	"gyre/sim"
+)
+
+// runProgramsWithReport runs a scenario of real programs, records its events and writes an HTML report to path.
+// reproduce is the command that the report shows.
+func runProgramsWithReport(p *program.Plan, path, reproduce string) (*program.Outcome, error) {
+	if err := reportfile.Writable([][2]string{{"the page", path}}); err != nil {
+		return nil, err
+	}
+	names := p.Cast()
+	r := recording.Record(slices.Concat([]string{""}, names), names, program.Words(), recording.Detail{})
+	o, err := runPrograms(p, r)
+	if err != nil {
+		return nil, err
+	}
+	result := page.Verdict{Status: "holds", Text: "all is as expected"}
+	switch v := o.Violation; {
+	case v != nil:
+		result = page.Verdict{Status: "violated", Property: v.Property, Subject: v.Host, Text: v.Text, At: v.At,
+			Rung: v.Rung}
+		for rung := verdict.None; rung <= verdict.Witness; rung++ {
+			if rung.String() == v.Rung {
+				result.Proof = rung.Proof()
+			}
+		}
+	case o.Unknown() != "":
+		result = page.Verdict{Status: verdict.Unknown.String(), Text: o.Unknown()}
+	}
+	return o, runpage.Save(path, &page.Report{
+		Title: p.Name, Story: "real programs in simulated time", Command: reproduce,
+		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},
+			Playback: r.Run(sim.Time(o.Virtual))}},
+	})
+}
+
+// report runs the real programs and writes the HTML report of that run.
+func (s *programsSubject) report(cmd *cobra.Command, f *reportFlags) error {
+	if err := applyProgramFlags(cmd, s.plan, "seed", "output"); err != nil {
+		return err
+	}
+	_, err := runProgramsWithReport(s.plan, f.output, "gyre run "+cli.Quote(s.name)+" --seed "+s.plan.Seed.String())
+	return err
+}

@@ -1,0 +1,306 @@
+// Package trace renders a run as text, with an observer that writes one line per event.
+//
+//	5.214s  rtr1  < create-reply rtr1#1 web ok            from ctl1
+//	5.214s  rtr1  ~ state rtr1#1 web establishing->established created
+//
+// The columns are the simulated time, the node, a mark for the kind of event (see Legend), the canonical text of
+// the value, and the peer. Formatting costs much more than simulating, so a run is traced by reproducing it.
+package trace
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"gyre/sim"
+)
+
+// Marks, one for each kind of line.
+const (
+	received = '<' // an input from another node, or a start
+	changed  = '~' // a note: the node's state changed
+	saved    = '=' // a record was written or erased
+	sent     = '>' // a message, a dial, a hang-up, a reply
+	refused  = 'x' // a message was not sent or a dial came to nothing
+	outside  = '!' // a fault or a command from outside
+	inner    = '.' // a timer or a task inside the node
+)
+
+// Legend explains the marks in one line.
+const Legend = "< received  > sent  ~ changed  = saved  x refused  ! from outside  . timers and tasks"
+
+// Options select what is shown.
+type Options struct {
+	Names sim.Namer
+	Hosts int          // number of hosts
+	All   bool         // also show noise
+	Inner bool         // also show saves, tasks, and timers that have an effect
+	Nodes []sim.NodeID // only these nodes; empty is all
+	From  sim.Time     // only from this time on
+	To    sim.Time     // only up to this time; 0 is the end
+	Match *regexp.Regexp
+	Color bool
+	Past  func() // is called when the run has passed To, so that it can be stopped
+
+	// Lines gets each line instead of the writer, before it is laid out.
+	Lines func(Line)
+}
+
+// Line is a line of the trace.
+type Line struct {
+	At   sim.Time
+	Node sim.NodeID // 0: the world outside
+	Mark byte       // one of Legend
+	Text string
+	Far  string // the other end
+}
+
+// Tracer is an observer of a run that writes it as lines. Call Flush at the end.
+type Tracer[M sim.Canonical] struct {
+	opts         Options
+	words        Words[M]
+	w            *bufio.Writer
+	err          error
+	canon        *sim.Canon
+	nameWidth    int // length of the longest node name
+	peers        map[connEnd]sim.NodeID
+	line         []byte
+	pendingTimer func() // shows the timer that began the step, if the step has an effect
+
+	Shown  uint64 // lines written
+	Hidden uint64 // lines of noise left out between From and To
+}
+
+// Words says how the messages of a subject are shown. The zero value shows all messages in their canonical form.
+type Words[M sim.Canonical] struct {
+	Noise func(m *M) bool                // reports messages that are left out unless Options.All is set
+	Plain func(m *M, text string) string // rewrites the canonical line of a message for people
+	Asker string                         // what the trace calls the receiver of a reply; empty is its name
+}
+
+// connEnd is one end of a connection.
+type connEnd struct {
+	node sim.NodeID
+	conn sim.ConnID
+}
+
+// Trace returns an observer that writes the trace of a run to w. The caller must call Flush when the run has
+// ended.
+func Trace[M sim.Canonical](w io.Writer, o Options, words Words[M]) *Tracer[M] {
+	t := &Tracer[M]{opts: o, words: words, w: bufio.NewWriterSize(w, 1<<16), canon: sim.NewText(o.Names),
+		peers: map[connEnd]sim.NodeID{}}
+	if t.opts.To == 0 {
+		t.opts.To = sim.Never
+	}
+	for id := range o.Hosts {
+		t.nameWidth = max(t.nameWidth, utf8.RuneCountInString(t.name(sim.NodeID(id+1))))
+	}
+	if t.words.Asker == "" {
+		t.words.Asker = "whoever asked"
+	}
+	return t
+}
+
+// Flush writes buffered lines and returns the first error of writing.
+func (t *Tracer[M]) Flush() error {
+	if err := t.w.Flush(); t.err == nil {
+		t.err = err
+	}
+	return t.err
+}
+
+// Input implements sim.Observer. It writes the line for the input that starts a step. It tracks the peers of
+// connections even outside the selected window, since later lines name them.
+func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
+	t.pendingTimer = nil
+	switch in.Kind {
+	case sim.Up:
+		t.peers[connEnd{s.Node, in.Conn}] = in.From
+	case sim.Down:
+		delete(t.peers, connEnd{s.Node, in.Conn})
+	}
+	if !t.selected(s.At, s.Node) { // text costs more than the run
+		return
+	}
+	peer := t.name(in.From)
+	switch in.Kind {
+	case sim.Boot:
+		t.writeLine(s.At, s.Node, received, "boot life "+strconv.FormatUint(uint64(in.Life), 10), "")
+	case sim.Deliver:
+		t.writeMessage(s, received, in.Msg, "from "+peer)
+	case sim.Command:
+		t.writeLine(s.At, s.Node, outside, t.format(in.Msg), "")
+	case sim.Up:
+		if in.Accepted {
+			t.writeLine(s.At, s.Node, received, "accepted", "from "+peer)
+		} else {
+			t.writeLine(s.At, s.Node, received, "connected", "to "+peer)
+		}
+	case sim.Down:
+		t.writeLine(s.At, s.Node, received, "disconnected", "by "+peer)
+	case sim.DialFailed:
+		t.writeLine(s.At, s.Node, refused, "dial failed", "to "+peer)
+	case sim.Overflow:
+		t.writeLine(s.At, s.Node, refused, "lane full: "+t.format(in.Msg), "")
+	case sim.Expire:
+		text := "timer " + strconv.FormatUint(uint64(in.Timer), 10)
+		if t.opts.Inner && !t.opts.All {
+			t.pendingTimer = func() { t.writeLine(s.At, s.Node, inner, text, "") }
+			return
+		}
+		t.writeNoise(s, inner, false, func() string { return text }, "")
+	case sim.Work:
+		t.writeNoise(s, inner, true, func() string { return "done " + t.format(in.Msg) }, "")
+	}
+}
+
+// Effect implements sim.Observer. It writes the line for one effect of a step. Storage, timers and tasks are
+// noise, which is hidden by default.
+func (t *Tracer[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
+	if e.Kind == sim.Close {
+		defer delete(t.peers, connEnd{s.Node, e.Conn})
+	}
+	if !t.selected(s.At, s.Node) {
+		return
+	}
+	switch e.Kind {
+	case sim.Send, sim.Refused:
+		t.writeSend(s, e)
+	case sim.Datagram:
+		t.writeMessage(s, sent, e.Msg, "to "+t.name(e.Peer))
+	case sim.Dial:
+		t.writeLine(s.At, s.Node, sent, "dial", "to "+t.name(e.Peer))
+	case sim.Close:
+		if far, open := t.peerName(s.Node, e.Conn); open {
+			t.writeLine(s.At, s.Node, sent, "hang up", "to "+far)
+		}
+	case sim.Reply:
+		t.writeLine(s.At, s.Node, sent, t.format(e.Msg), "to "+t.words.Asker)
+	case sim.Note:
+		t.writeMessage(s, changed, e.Msg, "")
+	case sim.Exit:
+		text := "exit"
+		if e.After >= 0 {
+			text += ", back in " + e.After.String()
+		}
+		t.writeLine(s.At, s.Node, outside, text, "")
+	case sim.Save:
+		t.writeNoise(s, saved, true, func() string { return fmt.Sprintf("save %d/%d %s", e.File, e.Slot, t.format(e.Msg)) }, "")
+	case sim.Erase:
+		t.writeNoise(s, saved, true, func() string { return fmt.Sprintf("erase %d/%d", e.File, e.Slot) }, "")
+	case sim.Arm:
+		t.writeNoise(s, inner, false, func() string { return fmt.Sprintf("arm %d in %s", e.Timer, e.After) }, "")
+	case sim.Disarm:
+		t.writeNoise(s, inner, false, func() string { return fmt.Sprintf("disarm %d", e.Timer) }, "")
+	case sim.Defer:
+		t.writeNoise(s, inner, true, func() string { return "do " + t.format(e.Msg) }, "")
+	}
+}
+
+// writeSend writes the line for a message on a connection. It marks the message as refused if the connection is
+// closed or its queue is full.
+func (t *Tracer[M]) writeSend(s sim.Stamp, e *sim.Effect[M]) {
+	far, open := t.peerName(s.Node, e.Conn)
+	switch {
+	case !open: // perhaps hung up earlier in the same step
+		t.writeMessage(s, refused, e.Msg, "connection closed")
+	case e.Kind == sim.Refused:
+		t.writeMessage(s, refused, e.Msg, "to "+far+", queue full")
+	default:
+		t.writeMessage(s, sent, e.Msg, "to "+far)
+	}
+}
+
+// Event implements sim.Observer. It writes the line for an external event, such as an injected fault. It skips
+// starts and commands, because the input that follows them is more informative.
+func (t *Tracer[M]) Event(at sim.Time, e sim.Outside) {
+	t.pendingTimer = nil
+	switch e.Kind() {
+	case sim.Started, sim.Restarted, sim.Commanded, sim.Invoked:
+		return
+	}
+	far := ""
+	if e.Peer != 0 {
+		far = "to " + t.name(e.Peer)
+	}
+	t.writeLine(at, e.Node, outside, e.Name+faultArgument(e), far)
+}
+
+// faultArgument formats the parameter of a fault, such as " by=2s". It returns "" for faults that have none.
+func faultArgument(e sim.Outside) string {
+	switch {
+	case e.Kind() == sim.CrashArmed:
+		return fmt.Sprintf(" effects=%d", e.Count)
+	case e.Kind() == sim.Overloaded:
+		return fmt.Sprintf(" x=%d", e.Count)
+	case e.Kind() != sim.LinkSlowed && e.Kind() != sim.Skewed:
+		return ""
+	case e.Span == 0:
+		return " off"
+	default:
+		return " by=" + e.Span.String()
+	}
+}
+
+// writeMessage writes the line for a message or note, and treats it as noise if Words.Noise says so.
+func (t *Tracer[M]) writeMessage(s sim.Stamp, mark byte, m M, far string) {
+	if t.words.Noise != nil && t.words.Noise(&m) {
+		t.writeNoise(s, mark, false, func() string { return t.format(m) }, far)
+		return
+	}
+	t.writeLine(s.At, s.Node, mark, t.format(m), far)
+}
+
+// writeNoise handles a line that is hidden by default. It is written with Options.All, or with Options.Inner if it
+// is the node's internal work, and otherwise only counted. text is called only if the line is written.
+func (t *Tracer[M]) writeNoise(s sim.Stamp, mark byte, internal bool, text func() string, far string) {
+	switch {
+	case t.opts.All || internal && t.opts.Inner:
+		t.writeLine(s.At, s.Node, mark, text(), far)
+	case t.selected(s.At, s.Node):
+		t.Hidden++
+	}
+}
+
+// selected reports whether the time window and the node filter include a line. It calls Options.Past once the run
+// is beyond the window.
+func (t *Tracer[M]) selected(at sim.Time, node sim.NodeID) bool {
+	if at > t.opts.To && t.opts.Past != nil {
+		t.opts.Past()
+	}
+	return at >= t.opts.From && at <= t.opts.To && (len(t.opts.Nodes) == 0 || slices.Contains(t.opts.Nodes, node))
+}
+
+// format returns the text of a message for the trace.
+func (t *Tracer[M]) format(m M) string {
+	t.canon.Reset(0)
+	m.Canon(t.canon)
+	text := strings.TrimSpace(t.canon.Text())
+	if t.words.Plain != nil {
+		text = t.words.Plain(&m, text)
+	}
+	return text
+}
+
+func (t *Tracer[M]) name(id sim.NodeID) string {
+	return t.opts.Names.Name(sim.Nodes, uint64(uint32(id)))
+}
+
+// Peer returns the other end of an open connection, or 0.
+func (t *Tracer[M]) Peer(node sim.NodeID, conn sim.ConnID) sim.NodeID {
+	return t.peers[connEnd{node, conn}]
+}
+
+// peerName names the other end of a connection, if this end is open.
+func (t *Tracer[M]) peerName(node sim.NodeID, conn sim.ConnID) (string, bool) {
+	far, open := t.peers[connEnd{node, conn}]
+	return t.name(far), open
+}
+
+// Clock renders a time for a column: to the millisecond, with minutes and hours only where there are any.
+func Clock(at sim.Time) string { return at.Clock() }

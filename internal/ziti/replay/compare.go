@@ -1,0 +1,119 @@
+package replay
+
+import (
+	"strings"
+
+	"gyre/checker/verdict"
+	"gyre/internal/cli"
+	"gyre/internal/safefile"
+	"gyre/internal/ziti/corpus"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/play"
+)
+
+// compareWithRecording sets the status by comparing the replay, now, with the recorded entry, and adds lines that
+// explain any difference. For a drifted file, the last line is the hint to use --update.
+func (r *File) compareWithRecording(e *corpusfile.Entry, now *corpusfile.Replayed) {
+	drift := e.Drift(now)
+	switch {
+	case now.Fault != nil && e.Property != verdict.Fault:
+		r.Status = Faulty
+		r.addText("event %d: %s", now.Events, now.Fault.Text)
+	case !now.Violated && now.Limit != nil:
+		r.Status = Unknown
+		r.addText("%s", now.Limit.Error())
+	case !now.Violated:
+		r.Status = Lost
+		r.addText("%s was violated (%s), now: %s", e.Property, strings.TrimSpace(e.Rung+" "+e.Class), now.Why)
+		r.addText("%s", explainLostViolation(e, now))
+		r.reportFirstDifference(e, now)
+	case len(drift) > 0:
+		r.Status = Drifted
+		for _, d := range drift {
+			r.addText("%s", d)
+		}
+		r.reportFirstDifference(e, now)
+		r.addText("accept it with: gyre replay --update %s", cli.Quote(r.File))
+	default:
+		r.Status = AsRecorded
+	}
+}
+
+// explainLostViolation says why a recorded violation may no longer occur. If the digest is unchanged, the checker
+// has regressed. Otherwise the model or the scenario has changed.
+func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string {
+	if now.Digest == e.Digest {
+		return "the run is the same as when the file was saved, so Gyre has lost a known failure: find out why before " +
+			"you delete the file"
+	}
+	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the scenario " +
+		"was edited (if you did neither, find out why before you delete the file)"
+}
+
+// reportFirstDifference traces the replay and reports the first line that differs from the recorded trace.
+func (r *File) reportFirstDifference(e *corpusfile.Entry, now *corpusfile.Replayed) {
+	lines, _, err := corpus.Trace(now.Outcome, e.Property, play.Options{})
+	if err != nil {
+		r.addText("%v", err)
+		return
+	}
+	for i := range max(len(lines), len(e.Trace)) {
+		was, is := "(no line)", "(no line)"
+		if i < len(e.Trace) {
+			was = e.Trace[i]
+		}
+		if i < len(lines) {
+			is = lines[i]
+		}
+		if was != is {
+			r.addText("first line of the trace that differs, number %d:\n  was %s\n  is  %s", i+1, was, is)
+			return
+		}
+	}
+	if len(lines) > 0 {
+		r.addText("the recorded lines of the trace are the same; the runs differ elsewhere")
+	}
+}
+
+// updateFile rewrites a drifted corpus file with the result of the replay. It leaves the file alone if the entry
+// does not accept that result, as with weaker evidence.
+func (r *File) updateFile(e *corpusfile.Entry, now *corpusfile.Replayed) {
+	if err := e.Accept(now); err != nil {
+		r.addText("not accepted: %v", err)
+		return
+	}
+	r.Text = r.Text[:max(0, len(r.Text)-1)] // the last line is the hint to update
+	var err error
+	if e.Trace, _, err = corpus.Trace(now.Outcome, e.Property, play.Options{}); err == nil {
+		err = safefile.Replace(r.File, e.String())
+	}
+	if err != nil {
+		r.Status = Unwritten
+		r.addText("--update: %v", err)
+		return
+	}
+	r.Status = Updated
+}
+
+// replayStale handles a corpus file whose scenario has a directive that is no longer valid. It runs the directives
+// before that one, and reports whether they still violate the property.
+func (r *File) replayStale(old *corpusfile.StaleError) {
+	e := old.Entry
+	r.copyHeader(e)
+	r.Status = Stale
+	r.addText("%v", old.Err)
+	if e.Plan == nil {
+		r.addText("no part of the scenario can be run")
+		return
+	}
+	r.addText("%d of %s still apply, those before it", old.Applied, cli.Plural(old.Of, "directive"))
+	now, err := e.Replay(play.Options{})
+	switch {
+	case err != nil:
+		r.addText("they cannot be run: %v", err)
+	case now.Violated:
+		r.addText("they violate %s anyway (%s): %s", e.Property, now.Now.Rung, now.Why)
+	default:
+		r.addText("their result is: %s %s", e.Property, now.Why)
+	}
+}
