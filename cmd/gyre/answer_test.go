@@ -16,7 +16,7 @@ type printed struct {
 	code           int
 }
 
-// firstScreen plays gyre run, once for all tests that look at it.
+// firstScreen runs gyre run, once for all tests that look at it.
 var firstScreen = sync.OnceValue(func() printed {
 	var out, errs bytes.Buffer
 	code := gyre([]string{"run"}, &out, &errs)
@@ -48,7 +48,7 @@ OpenZiti spins          up to 1.2.2 (from 1.1.8 on only without ha.enabled)
 	}
 }
 
-// TestRunNamesTheVersionsThatFail plays scenarios that some released versions fail which no algorithm alone stands for.
+// TestRunNamesTheVersionsThatFail runs scenarios that some released versions fail which no algorithm alone stands for.
 func TestRunNamesTheVersionsThatFail(t *testing.T) {
 	const (
 		alone = "# alone: one of each.\n\ncluster controllers=1 routers=1\nset ha=1\n"

@@ -9,7 +9,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestRunAnswersForVersionsAndClients asks about versions and clients as their users do. A scenario is a name, or lines with semicolons between.
+// TestRunAnswersForVersionsAndClients asks about versions and clients as their users do. A scenario is a name, or lines
+// with semicolons between.
 func TestRunAnswersForVersionsAndClients(t *testing.T) {
 	const (
 		one  = "cluster controllers=1 routers=1;"

@@ -12,7 +12,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestBlamedBugIsNeededForTheViolation checks the corpus files that blame a bug: without the bug, the plan does not violate the property.
+// TestBlamedBugIsNeededForTheViolation checks the corpus files that blame a bug: without the bug, the scenario does not
+// violate the property.
 func TestBlamedBugIsNeededForTheViolation(t *testing.T) {
 	longtest.Only(t, "it plays the whole corpus")
 	oneGoroutine(t, "it plays one plan after the other")

@@ -34,7 +34,7 @@ func TestCalibrateMatchesGoldenFile(t *testing.T) {
 	}
 }
 
-// TestCalibrateFile plays files of timelines that are good, that differ and that are bad.
+// TestCalibrateFile runs files of timelines that are good, that differ and that are bad.
 func TestCalibrateFile(t *testing.T) {
 	oneGoroutine(t, "it plays one timeline after the other")
 	write := func(events string) string {

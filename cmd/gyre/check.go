@@ -44,7 +44,7 @@ read, 3 inconclusive (the log does not say enough).`,
 			if len(args) == 0 {
 				return cli.Usage("gyre check needs logs: files, directories or - (see gyre check --help)")
 			}
-			if out, ok := w.(output); ok && o.Follow {
+			if out, ok := w.(checkedStdout); ok && o.Follow {
 				w = out.file // a full disk does not end the program
 			}
 			return check.Run(o, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
@@ -60,7 +60,7 @@ read, 3 inconclusive (the log does not say enough).`,
 	f.StringVar(&o.State, "state", "", "with --follow: a `FILE` to resume from after a restart")
 	f.StringVar(&o.Reproduce, "reproduce", "", "a `FILE` for a scenario in which the model does the same, for gyre run")
 	f.StringVar(&o.HTML, "html", "", "a `FILE` for an HTML report of the findings")
-	f.BoolVar(&o.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, so that the output can be shared")
+	f.BoolVar(&o.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, to share the output")
 	f.BoolVar(&config, "print-config", false, "print what a controller's configuration needs, and read nothing")
 	return cmd
 }

@@ -28,8 +28,8 @@ func secrets(t *testing.T, recording string) map[string]bool {
 	return all
 }
 
-// TestCheckAnonymous: whatever --anonymous prints or writes has no name, id, address or file of the log. The same service
-// has the same word everywhere, and the verdict stays.
+// TestCheckAnonymous: whatever --anonymous prints or writes has no name, id, address or file of the log. The same
+// service has the same word everywhere, and the verdict stays.
 func TestCheckAnonymous(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -30,8 +30,8 @@ func follower(t *testing.T, stdout io.Writer, args ...string) (cmd *exec.Cmd, st
 	return cmd, bufio.NewReader(errs)
 }
 
-// TestFollowResumesAfterKill: the monitor is killed again and again, also when it has told only a part of what it found. It tells
-// everything once.
+// TestFollowResumesAfterKill: the monitor is killed again and again, also when it has reported only a part of what it
+// found. It reports everything once.
 func TestFollowResumesAfterKill(t *testing.T) {
 	longtest.Only(t, "it waits a lot, and TestFollowStopped stops the monitor after each line")
 	t.Parallel()
@@ -93,8 +93,8 @@ func (s *stopping) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestFollowResumesAfterStop: the monitor is stopped after each line, and the log grows meanwhile. The next monitor tells the next
-// line, and the last one nothing else.
+// TestFollowResumesAfterStop: the monitor is stopped after each line, and the log grows meanwhile. The next monitor
+// reports the next line, and the last one nothing else.
 func TestFollowResumesAfterStop(t *testing.T) {
 	dir := t.TempDir()
 	file, state := filepath.Join(dir, "events.log"), filepath.Join(dir, "state")
@@ -134,8 +134,8 @@ func TestFollowResumesAfterStop(t *testing.T) {
 	}
 }
 
-// TestFollowFullDisk: the monitor can write neither its findings nor its state. It warns and goes on. When there is room
-// again, it tells what it has found meanwhile.
+// TestFollowFullDisk: the monitor can write neither its findings nor its state. It warns and goes on. When there is
+// room again, it reports what it has found meanwhile.
 func TestFollowFullDisk(t *testing.T) {
 	t.Parallel()
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)

@@ -41,7 +41,8 @@ func savedLog(t *testing.T, name string) string {
 	return string(text)
 }
 
-// TestCheckBadInput damages a log in many ways. Each damage must be told, with file and line, and the verdict must stay.
+// TestCheckBadInput damages a log in many ways. Each damage must be reported, with file and line, and the verdict must
+// stay.
 func TestCheckBadInput(t *testing.T) {
 	t.Parallel()
 	log := savedLog(t, "twins/events-ctrl1")
@@ -90,7 +91,8 @@ func TestCheckBadInput(t *testing.T) {
 	}
 }
 
-// TestCheckIsInconclusiveIfEventsAreLost: nothing is at rest if events could not be read. The answer says which and why. Other files change nothing.
+// TestCheckIsInconclusiveIfEventsAreLost: nothing is at rest if events could not be read. The answer says which and
+// why. Other files change nothing.
 func TestCheckIsInconclusiveIfEventsAreLost(t *testing.T) {
 	t.Parallel()
 	const part = `{"namespace":"entityChange","timestamp":"2026-12-17T06:52:00Z","eventType":"deleted",` + "\n"
@@ -222,7 +224,8 @@ func TestCheckJSON(t *testing.T) {
 	}
 }
 
-// TestCheckIsInconclusiveWithoutRelevantEvents: a log without the events that matter gives no verdict, and the configuration names them all.
+// TestCheckIsInconclusiveWithoutRelevantEvents: a log without the events that matter gives no verdict, and the
+// configuration names them all.
 func TestCheckIsInconclusiveWithoutRelevantEvents(t *testing.T) {
 	const line = `{"namespace":"router","event_type":"router-online","timestamp":"2026-12-17T06:32:29Z","router_id":"r"}`
 	stdout, _, code := pipedRun(t, line, "check", "-")
@@ -246,8 +249,8 @@ func TestCheckIsInconclusiveWithoutRelevantEvents(t *testing.T) {
 	}
 }
 
-// TestCheckReportsMissingTerminators: 700 terminators of a program go at once and do not come back. The answer names the cause, the versions
-// and the program's SDK.
+// TestCheckReportsMissingTerminators: 700 terminators of a program go at once and do not come back. The answer names
+// the cause, the versions and the program's SDK.
 func TestCheckReportsMissingTerminators(t *testing.T) {
 	start := time.Date(2026, 6, 1, 10, 0, 0, 0, time.UTC)
 	var log []byte
@@ -280,7 +283,7 @@ func TestCheckReportsMissingTerminators(t *testing.T) {
 	}
 }
 
-// TestCheckFollow: the state that one process has saved lets another go on. Nothing is told twice.
+// TestCheckFollow: the state that one process has saved lets another go on. Nothing is reported twice.
 func TestCheckFollow(t *testing.T) {
 	lines := strings.SplitAfter(savedLog(t, "twins/events-ctrl1"), "\n")
 	half := len(lines) / 2

@@ -58,7 +58,7 @@ func (f ciFiles) read(t *testing.T) (totals junit.Totals, levels map[string]stri
 }
 
 // TestFuzzCI checks the reports of a campaign. Only new findings fail, known ones do not, and code scanning gets the
-// line of the plan.
+// line of the scenario.
 func TestFuzzCI(t *testing.T) {
 	found := filepath.Join(t.TempDir(), "found")
 	files, args := newCIFiles(t)
@@ -146,12 +146,12 @@ func TestReplayCI(t *testing.T) {
 	}
 }
 
-// TestCIBadInput: paths that cannot be written are refused before anything is played. If a write fails later, the error
+// TestCIBadInput: paths that cannot be written are refused before anything is run. If a write fails later, the error
 // is reported and the other files are still written.
 func TestCIBadInput(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct{ args, want string }{
-		{"--junit " + dir, "--junit: cannot write " + dir + ": it is a directory (name a file in it)"},
+		{"--junit " + dir, "--junit: cannot write " + dir + ": it is a folder (name a file in it)"},
 		{"--sarif " + dir + "/no/s.sarif", "--sarif: cannot write " + dir + "/no/s.sarif: no such file or directory"},
 		{"--sarif-at router.go", `--sarif-at is "router.go": write FILE:LINE, as in model/router/router.go:12`},
 		{"--sarif-at router.go:0", `--sarif-at is "router.go:0": write FILE:LINE, as in model/router/router.go:12`},
@@ -197,7 +197,7 @@ func running(t *testing.T, path string, ready func([]byte) bool, args ...string)
 	return nil, nil
 }
 
-// TestFuzzKill: a killed campaign loses only the plans being played. Resumed, it ends with the same files as one that
+// TestFuzzKill: a killed campaign loses only the scenarios being run. Resumed, it ends with the same files as one that
 // was not killed.
 func TestFuzzKill(t *testing.T) {
 	t.Parallel()
@@ -236,7 +236,7 @@ func TestFuzzKill(t *testing.T) {
 	}
 }
 
-// contents returns the files of a folder, including hidden ones.
+// contents returns the files of a directory, including hidden ones.
 func contents(t *testing.T, dir string) map[string]string {
 	list, err := os.ReadDir(dir)
 	if err != nil {
@@ -253,8 +253,8 @@ func contents(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// TestShrinkInterrupt: Ctrl-C ends a shrink. The best plan so far is saved completely and still fails, no other file is
-// left, and the same command continues.
+// TestShrinkInterrupt: Ctrl-C ends a shrink. The best scenario so far is saved completely and still fails, no other
+// file is left, and the same command continues.
 func TestShrinkInterrupt(t *testing.T) {
 	longtest.Only(t, "it plays one plan for minutes")
 	t.Parallel()
@@ -280,7 +280,7 @@ func TestShrinkInterrupt(t *testing.T) {
 	}
 }
 
-// TestCampaignScript runs the script of the CI workflows. It plays two shards, numbered as Kubernetes and as Slurm do
+// TestCampaignScript runs the script of the CI workflows. It runs two shards, numbered as Kubernetes and as Slurm do
 // it, and merges them. The canary must fail if a campaign finds nothing.
 func TestCampaignScript(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil || !longtest.On() {

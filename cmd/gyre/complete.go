@@ -31,6 +31,7 @@ func completeAlgorithms(_ *cobra.Command, _ []string, typed string) ([]cobra.Com
 	return offers, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
+// completeBugs offers the IDs of the bugs that some release has, each with the wrong assumption behind it.
 func completeBugs(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var offers []cobra.Completion
 	for _, i := range model.Catalogue() {
@@ -42,6 +43,7 @@ func completeBugs(*cobra.Command, []string, string) ([]cobra.Completion, cobra.S
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }
 
+// completeCures offers the values of --without: the cures of the reference, and the suspected weaknesses of ziti-2.1.0.
 func completeCures(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var offers []cobra.Completion
 	for _, c := range model.AllCures.List() {

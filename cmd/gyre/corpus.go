@@ -87,7 +87,7 @@ func minimiseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "minimise [PATH...]",
 		Short: "Delete corpus files whose bucket has a smaller file",
-		Long: `Minimise keeps the smallest file of each bucket and deletes the others. It first replays the file that it keeps.
+		Long: `Minimise keeps the smallest file of each bucket and deletes the others. It first replays the one to keep.
 If that file no longer violates its property, it stays for you to inspect, and the next smallest file stays as well.`,
 		Example: `  gyre corpus minimise --dry-run
   gyre corpus minimise corpus`,

@@ -26,8 +26,8 @@ const (
 	spinFile  = "ziti-1.0.0-no-spin-reconnect.trace"
 )
 
-// TestCorpus replays the files of the corpus. Each must violate the recorded property, with the same rung and digest. The
-// sample is every third file. With -update, drifted files are updated and no others.
+// TestCorpus replays the files of the corpus. Each must violate the recorded property, with the same evidence and
+// digest. The sample is every third file. With -update, drifted files are updated and no others.
 func TestCorpus(t *testing.T) {
 	files, err := corpus.Find([]string{corpusDir})
 	if err != nil || len(files) == 0 {
@@ -149,7 +149,8 @@ func change(t *testing.T, dir, name string, pairs ...string) string {
 // lostSpin are the changes with which the file holds: the run ends before the router asks about its sessions.
 var lostSpin = []string{"10s      break", "1s       break", "settle 15s", "settle 5s"}
 
-// TestSavedFailureWorksAsScenario: what a campaign has saved is a scenario, too, and a trace shows the version in which it fails.
+// TestSavedFailureWorksAsScenario: what a campaign has saved is a scenario, too, and a trace shows the version in which
+// it fails.
 func TestSavedFailureWorksAsScenario(t *testing.T) {
 	const file = "ziti-1.8.0-converges-dropped-delete.trace"
 	path := filepath.Join(corpusDir, file)
@@ -268,7 +269,7 @@ func TestCorpusBadInput(t *testing.T) {
 		{"shrink spin-high-latency -a ziti-2.1.0", "spin-high-latency does not violate anything in ziti-2.1.0: there is nothing to shrink"},
 		{"shrink policy-by-policy -p no-orphan", "policy-by-policy does not violate no-orphan in any release: there is nothing to shrink"},
 		{"shrink spin-high-latency -o " + filepath.Join(dir, "none", "x.txt"), "cannot save to " + filepath.Join(dir, "none", "x.txt") +
-			": there is no folder " + filepath.Join(dir, "none")},
+			": there is no directory " + filepath.Join(dir, "none")},
 		{"shrink spin-high-latency -o " + empty, "cannot save to " + empty + ": it is a directory (name a file in it)"},
 		{"shrink spin-high-latency -o " + taken, taken + " exists and is not a scenario to resume from " +
 			"(remove it, or save elsewhere with -o)"},
@@ -330,8 +331,8 @@ func TestShrinkCommand(t *testing.T) {
 	}
 }
 
-// TestMergeAndMinimise: merge joins folders, skips findings that are there, renames a file if its name is taken, and
-// overwrites nothing, even when two merges run at once. Minimise keeps the smallest file of each bucket.
+// TestMergeAndMinimise: merge joins directories, skips findings that are there, renames a file if its name is taken,
+// and overwrites nothing, even when two merges run at once. Minimise keeps the smallest file of each bucket.
 func TestMergeAndMinimise(t *testing.T) {
 	dir := t.TempDir()
 	folder := func(name string) string {

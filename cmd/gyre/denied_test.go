@@ -33,7 +33,7 @@ func plainRun(t *testing.T, args ...string) (stdout, stderr string, code int) {
 	return out.String(), errs.String(), cmd.ProcessState.ExitCode()
 }
 
-// openBinary returns a copy of the program that every user may run. The folder it was built in is closed to others.
+// openBinary returns a copy of the program that every user may run. The directory it was built in is closed to others.
 var openBinary = func() func(t *testing.T) string {
 	path := ""
 	return func(t *testing.T) string {
@@ -54,12 +54,12 @@ var openBinary = func() func(t *testing.T) string {
 	}
 }()
 
-// TestPermissionErrorsChangeNothing runs each command where it may not read or write. It must say what is wrong, where, and what to do, and
-// change nothing.
+// TestPermissionErrorsChangeNothing runs each command where it may not read or write. It must say what is wrong, where,
+// and what to do, and change nothing.
 func TestPermissionErrorsChangeNothing(t *testing.T) {
 	t.Parallel()
 	oneGoroutine(t, "what is refused is refused before anything runs at a time")
-	top, err := os.MkdirTemp("", "denied") // the folder of t.TempDir is closed to other users
+	top, err := os.MkdirTemp("", "denied") // the directory of t.TempDir is closed to other users
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,22 +46,22 @@ func documents(t *testing.T) []string {
 	return files
 }
 
-// TestDocuments plays every example of the README and of docs, so that they stay correct. With -update it writes the
+// TestDocuments runs every example of the README and of docs, so that they stay correct. With -update it writes the
 // new output into them. The sample is the README and every eighth example of docs. A matrix or a sweep takes a
-// minute, so only -gyre.long plays it.
+// minute, so only -gyre.long runs it.
 func TestDocuments(t *testing.T) {
 	oneGoroutine(t, "TestRun, TestFuzz and others run the same commands")
 	played := 0
 	for _, file := range documents(t) {
-		played += playExamples(t, file)
+		played += runExamples(t, file)
 	}
 	if played < 6 {
 		t.Errorf("the documents show %d examples, want at least 6: has their form changed?", played)
 	}
 }
 
-// playExamples plays the examples of one document and returns how many there are.
-func playExamples(t *testing.T, file string) (played int) {
+// runExamples runs the examples of one document and returns how many there are.
+func runExamples(t *testing.T, file string) (played int) {
 	before, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -120,8 +120,8 @@ var (
 	link    = regexp.MustCompile(`\]\(([^):#]+)[^):]*\)`)
 )
 
-// TestCommandsInDocsAreValid checks the links in all documents, and plays each command that they mention for one event. Words in
-// capitals are placeholders. What needs a checkout of OpenZiti is left out.
+// TestCommandsInDocsAreValid checks the links in all documents, and runs each command that they mention for one event.
+// Words in capitals are placeholders. What needs a checkout of OpenZiti is omitted.
 func TestCommandsInDocsAreValid(t *testing.T) {
 	oneGoroutine(t, "it plays one command after the other")
 	tried := map[string]bool{}
@@ -178,7 +178,7 @@ func TestReadmePictureIsCurrent(t *testing.T) {
 	}
 }
 
-// TestScripts plays the scripts in docs with the algorithms they are about: those for the suspects, and those for
+// TestScripts runs the scripts in docs with the algorithms they are about: those for the suspects, and those for
 // OpenZiti's own tests.
 func TestScripts(t *testing.T) {
 	t.Parallel()
@@ -218,7 +218,7 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-// TestScenes plays the scenarios of the suspects that could not be reproduced. All directives must be carried out, and
+// TestScenes runs the scenarios of the suspects that could not be reproduced. All directives must be carried out, and
 // nothing may be violated. The documents describe variations of these scenarios.
 func TestScenes(t *testing.T) {
 	t.Parallel()

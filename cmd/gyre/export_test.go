@@ -18,7 +18,7 @@ import (
 )
 
 // TestExport: gyre check says of an exported run what gyre run says, and --reproduce leads back to a scenario. Each
-// release has a folder of its own.
+// release has a directory of its own.
 func TestExport(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -30,6 +30,7 @@ func expandSingleDashFlags(root *cobra.Command, args []string) []string {
 	return out
 }
 
+// versionCommand returns the command gyre version.
 func versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",

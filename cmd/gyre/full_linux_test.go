@@ -12,7 +12,7 @@ import (
 	"gyre/internal/ziti/corpus"
 )
 
-// TestUncreatableCorpusDirectoryIsReported: nobody can make a folder in /proc, although it exists.
+// TestUncreatableCorpusDirectoryIsReported: nobody can make a directory in /proc, although it exists.
 func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 	_, stderr, code := gyreRun(t, "fuzz", "--seeds", "1..1", "--corpus", "/proc/gyre")
 	if code != exitBadUsage || stderr != "gyre: corpus /proc/gyre: no folder can be made in /proc (name another place)\n" {
@@ -20,8 +20,9 @@ func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 	}
 }
 
-// TestCampaignResumesAfterFullDisk fills the disk during a campaign. No file may be half-written, and findings that cannot be saved are
-// printed with their plans. Once there is room again, the resumed campaign has the same findings.
+// TestCampaignResumesAfterFullDisk fills the disk during a campaign. No file may be half-written, and findings that
+// cannot be saved are printed with their scenarios. Once there is room again, the resumed campaign has the same
+// findings.
 func TestCampaignResumesAfterFullDisk(t *testing.T) {
 	longtest.Only(t, "it fills a disk three times")
 	oneGoroutine(t, "TestFuzz has the same workers")

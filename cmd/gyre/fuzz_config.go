@@ -63,7 +63,8 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 		return c, cli.Usage("--corpus is empty: name a directory")
 	case f.seeds != "" && f.seed != "":
 		return c, cli.Usage("--seed and --seeds: give one of them")
-	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.duration == 0: // Try each fault once, with no time limit.
+	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.duration == 0:
+		// Try each fault once, with no time limit.
 	case f.seeds == "" && f.duration == 0:
 		c.For = defaultFuzzTime
 	}

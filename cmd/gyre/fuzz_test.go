@@ -77,7 +77,8 @@ func spinScenario(t *testing.T) string {
 	return path
 }
 
-// TestFuzzFindsTheSpinAndThenKnowsIt runs a campaign that finds the spin, one that knows it already, and one with --json.
+// TestFuzzFindsTheSpinAndThenKnowsIt runs a campaign that finds the spin, one that knows it already, and one with
+// --json.
 func TestFuzzFindsTheSpinAndThenKnowsIt(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "corpus")
 	args := []string{"fuzz", "--scenario", spinScenario(t), "-a", "ziti-1.0.0", "--seeds", "1..3", "--corpus", dir, "--no-shrink"}
@@ -119,7 +120,8 @@ func TestFuzzKnownSkipsOldReleases(t *testing.T) {
 	}
 }
 
-// TestFuzzHoldsIgnoresSharedViolations: violations that another release shares in the same plan are counted but not reported.
+// TestFuzzHoldsIgnoresSharedViolations: violations that another release shares in the same scenario are counted but not
+// reported.
 func TestFuzzHoldsIgnoresSharedViolations(t *testing.T) {
 	t.Parallel()
 	stdout, stderr, code := gyreRun(t, "fuzz", "-a", "ziti-1.0.0", "--holds", "ziti-1.1.8", "--seeds", "1..4", "--no-shrink",
@@ -172,7 +174,8 @@ func TestFuzzInterrupt(t *testing.T) {
 	}
 }
 
-// interruptUntilEnd starts a campaign whose plans take long, presses Ctrl-C until it ends, and returns what it said.
+// interruptUntilEnd starts a campaign whose scenarios take long, presses Ctrl-C until it ends, and returns what it
+// said.
 func interruptUntilEnd(t *testing.T, dir string) string {
 	head := func(text []byte) bool { return bytes.Count(text, []byte("\n")) > 0 }
 	cmd, stderr := running(t, filepath.Join(dir, "campaign.journal"), head, "fuzz", "--scenario", "testdata/endless.txt",
@@ -198,7 +201,7 @@ func TestFuzzInterruptTwice(t *testing.T) {
 	longtest.Only(t, "TestFuzzInterrupt is the sample")
 	t.Parallel()
 	var dir, said string
-	for range 20 { // a signal that comes before the first plan ends the campaign at once: then once more
+	for range 20 { // a signal that comes before the first scenario ends the campaign at once: then once more
 		dir = filepath.Join(t.TempDir(), "corpus")
 		said = interruptUntilEnd(t, dir)
 		if strings.Contains(said, "stopped") {
@@ -218,7 +221,7 @@ func TestFuzzInterruptTwice(t *testing.T) {
 	}
 }
 
-// TestIdealAlgorithmViolatesNothing: the algorithm ideal violates nothing. It is played only if it is named.
+// TestIdealAlgorithmViolatesNothing: the algorithm ideal violates nothing. It is run only if it is named.
 func TestIdealAlgorithmViolatesNothing(t *testing.T) {
 	t.Parallel()
 	oneGoroutine(t, "TestFuzz has the same workers")

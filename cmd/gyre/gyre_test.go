@@ -177,7 +177,7 @@ func TestBadInput(t *testing.T) {
 	})
 }
 
-// TestRunAcceptsEachFlag plays a small scenario with each flag.
+// TestRunAcceptsEachFlag runs a small scenario with each flag.
 func TestRunAcceptsEachFlag(t *testing.T) {
 	const quiet = "testdata/quiet.txt"
 	stdout, stderr, code := gyreRun(t, "run", quiet)

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestUnknownVersionOrClientIsInconclusive: what holds in a version or client that Gyre does not know is not known to hold.
+// TestUnknownVersionOrClientIsInconclusive: what holds in a version or client that Gyre does not know is not known to
+// hold.
 func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 	scenario := func(client string) string {
 		file := filepath.Join(t.TempDir(), "client.txt")

@@ -24,7 +24,8 @@ func TestAlgorithmOfVersion(t *testing.T) {
 	}
 }
 
-// TestDefaultAlgorithmsFollowExpectations: a scenario with expectations for one release is about that release, as those that gyre check makes.
+// TestDefaultAlgorithmsFollowExpectations: a scenario with expectations for one release is about that release, as those
+// that gyre check makes.
 func TestDefaultAlgorithmsFollowExpectations(t *testing.T) {
 	const head = "# a\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\nsettle 1m\n\nexpect no-spin\n----\n"
 	for lines, want := range map[string]string{

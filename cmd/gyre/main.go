@@ -181,14 +181,16 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 	switch {
 	case errors.As(err, &invalid):
 		form := map[string]string{
-			"int": "a whole number", "uint64": "a whole number from 0", "duration": "a duration, as in 10m", "bool": "true or false",
+			"int": "a whole number", "uint64": "a whole number from 0", "duration": "a duration, as in 10m",
+			"bool": "true or false",
 		}[invalid.GetFlag().Value.Type()]
 		return cli.Usage("--%s %s: write %s (see %s --help)", invalid.GetFlag().Name, invalid.GetValue(),
 			cmp.Or(form, "another value"), cmd.CommandPath())
 	case !errors.As(err, &unknown):
 		return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
 	case cmd.Name() == "test" && unsupportedTestFlags[unknown.GetSpecifiedName()] != "":
-		return cli.Usage("gyre test has no -%s: %s", unknown.GetSpecifiedName(), unsupportedTestFlags[unknown.GetSpecifiedName()])
+		name := unknown.GetSpecifiedName()
+		return cli.Usage("gyre test has no -%s: %s", name, unsupportedTestFlags[name])
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })

@@ -10,8 +10,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestMatrixCuresShowsWhichVariantsSpin plays the ablation with two samples in each cell. It fails if a combination of cures starts or stops to
-// spin.
+// TestMatrixCuresShowsWhichVariantsSpin runs the ablation with two samples in each cell. It fails if a combination of
+// cures starts or stops to spin.
 func TestMatrixCuresShowsWhichVariantsSpin(t *testing.T) {
 	longtest.Only(t, "it plays 256 runs")
 	stdout, stderr, code := gyreRun(t, "matrix", "cures", "--seeds", "2")

@@ -6,8 +6,8 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestMatrixMatchesGoldenFiles plays every built-in scenario in every release, every known bug, and the weaknesses that docs/suspects.md
-// explains, and compares what the reference costs. It fails if a cell of one of these tables changes.
+// TestMatrixMatchesGoldenFiles runs every built-in scenario in every release, every known bug, and the weaknesses that
+// docs/suspects.md explains, and compares what the reference costs. It fails if a cell of one of these tables changes.
 func TestMatrixMatchesGoldenFiles(t *testing.T) {
 	longtest.Only(t, "it plays every scenario with ten seeds in every release")
 	for file, args := range map[string][]string{

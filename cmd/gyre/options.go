@@ -120,7 +120,8 @@ func parseAlgorithms(list string, set []string, notes io.Writer) ([]model.Algori
 			}
 		}
 		if !ok {
-			return nil, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, append(listedAlgorithmNames(), "all", "ziti-gossip"),
+			candidates := append(listedAlgorithmNames(), "all", "ziti-gossip")
+			return nil, cli.Usage("unknown algorithm %q%s", name, cli.Near(name, candidates,
 				"have: "+strings.Join(listedAlgorithmNames(), ", ")+", all, and versions as in 1.6.8"))
 		}
 		if !slices.ContainsFunc(chosen, func(c model.Algorithm) bool { return c.Label() == a.Label() }) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestVersionRunsWithItsBugsAndSettings plays versions with the bugs and settings that they need. The command that repeats the run names
-// these, and no version.
+// TestVersionRunsWithItsBugsAndSettings runs versions with the bugs and settings that they need. The command that
+// reproduces the run names these, and no version.
 func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 	digest := regexp.MustCompile(`[0-9a-f]{16}\n`)
 	for _, c := range []struct {
@@ -35,7 +35,7 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 	}
 }
 
-// TestVersionsDiffer plays two versions that one algorithm stands for, with different settings.
+// TestVersionsDiffer runs two versions that one algorithm stands for, with different settings.
 func TestVersionsDiffer(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "-a", "1.1.9,1.3.3", "--seed", "3")
 	for _, want := range []string{"\ncomes to rest  v1.1.9, v1.3.3\n", "--algorithm ziti-1.1.8+B22 --seed 3; gyre run testdata/quiet.txt " +
@@ -50,8 +50,8 @@ func TestVersionsDiffer(t *testing.T) {
 	}
 }
 
-// TestCampaignOfVersion fuzzes a version. Its findings are plans with the settings of the version, and its journal names
-// the algorithm.
+// TestCampaignOfVersion fuzzes a version. Its findings are scenarios with the settings of the version, and its journal
+// names the algorithm.
 func TestCampaignOfVersion(t *testing.T) {
 	dir := t.TempDir()
 	stdout, stderr, code := gyreRun(t, "fuzz", "--scenario", "../../docs/bug-report/after-lunch.txt", "--seeds", "2..2",
@@ -71,7 +71,7 @@ func TestCampaignOfVersion(t *testing.T) {
 	}
 }
 
-// TestRunReportsWhatWasNotChecked plays scenarios in which little can be judged, or which only some releases can play.
+// TestRunReportsWhatWasNotChecked runs scenarios in which little can be checked, or which only some releases can play.
 func TestRunReportsWhatWasNotChecked(t *testing.T) {
 	const head = "# s: a test.\n\ncluster controllers=1 routers=1\n"
 	for text, want := range map[string]string{

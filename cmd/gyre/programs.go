@@ -72,7 +72,8 @@ func goBuild(args []string) error {
 	} else if len(args) > 0 && strings.HasPrefix(strings.TrimLeft(args[0], "-"), "C=") {
 		chdirArgs = 1
 	}
-	c := exec.Command("go", slices.Concat([]string{"build"}, args[:chdirArgs], []string{"-overlay", overlayFile}, args[chdirArgs:])...)
+	goArgs := slices.Concat([]string{"build"}, args[:chdirArgs], []string{"-overlay", overlayFile}, args[chdirArgs:])
+	c := exec.Command("go", goArgs...)
 	var stderr bytes.Buffer
 	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)
 	if err := overlay.Go(c); err != nil {
@@ -185,7 +186,8 @@ func applyProgramFlags(cmd *cobra.Command, p *program.Plan, flags ...string) err
 // trace runs the real programs and prints one line for each event that the flags select, followed by the verdict.
 func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	p := s.plan
-	if err := applyProgramFlags(cmd, p, "seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full"); err != nil {
+	allowed := []string{"seed", "all", "node", "from", "to", "at", "near", "grep", "color", "full"}
+	if err := applyProgramFlags(cmd, p, allowed...); err != nil {
 		return err
 	}
 	names := p.Cast()

@@ -52,7 +52,8 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var saveErr error
-	search := program.Search{Base: p, Budget: f.budget, Reseed: true, Smaller: programreport.Shrinking(progress, outPath, &saveErr)}
+	search := program.Search{Base: p, Budget: f.budget, Reseed: true}
+	search.Smaller = programreport.Shrinking(progress, outPath, &saveErr)
 	found := &program.Finding{Outcome: o, Plan: p, From: originalSteps}
 	search.Reduce(ctx, found)
 	progress.Clear()

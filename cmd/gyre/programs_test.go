@@ -35,7 +35,7 @@ func TestProgramsReport(t *testing.T) {
 	}
 }
 
-// In the folder of a service, gyre fuzz does not play OpenZiti without a word.
+// In the directory of a service, gyre fuzz does not run OpenZiti without a word.
 func TestFuzzPointsToProgramScenarioInDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("kv.txt", []byte("host n1 runs ./kv\nsettle 1m\n"), 0o666); err != nil {

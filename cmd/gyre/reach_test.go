@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestOutOfReach plays a scenario in which clients cannot reach a service for ten minutes. Every command that judges it
+// TestOutOfReach runs a scenario in which clients cannot reach a service for ten minutes. Every command that checks it
 // must say so.
 func TestOutOfReach(t *testing.T) {
 	const file = "testdata/reach.txt"

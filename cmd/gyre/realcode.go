@@ -124,8 +124,8 @@ func (f *codeFlags) workDir() (dir string, remove func(), err error) {
 
 // runModelAndCode runs the scenario in the model and on the real code. With --twice it runs the real code again,
 // and reports nondeterminism if the two runs differ.
-func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program, dir string) (
-	*realcode.Pair, error) {
+func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program,
+	dir string) (*realcode.Pair, error) {
 	l := cli.NewLive(cmd.ErrOrStderr(), false)
 	defer l.Clear()
 	both, err := realcode.Play(p, o, ziti, dir, &programProgress{live: l})

@@ -18,8 +18,8 @@ import (
 const codeShrinkTime = 10 * time.Minute
 
 func (f *fuzzFlags) registerCode(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&f.code, "code", nil, "search for scenarios in which the real code of this `CHECKOUT` fails\n"+
-		"and the model does not, or which leave other terminators in the end")
+	cmd.Flags().StringArrayVar(&f.code, "code", nil, "find scenarios in which the real code of this `CHECKOUT` fails\n"+
+		"and the model does not, or the two end with different terminators")
 }
 
 // fuzz searches for generated scenarios in which OpenZiti's real code and the model differ, and saves each new kind of
@@ -37,8 +37,9 @@ func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	var last realcode.Tally
 	newFindings := 0
 	totals := func(t realcode.Tally) string {
-		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking", cli.Plural(t.Stories, "scenario"), newFindings,
-			t.Again, t.Virtual/sim.Second*sim.Second, cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "run"))
+		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking",
+			cli.Plural(t.Stories, "scenario"), newFindings, t.Again, t.Virtual/sim.Second*sim.Second,
+			cli.Wall(time.Since(start)), cli.Plural(t.Shrinks, "run"))
 	}
 	s.Played = func(t realcode.Tally) {
 		last = t

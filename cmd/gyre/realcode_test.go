@@ -9,7 +9,7 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestRunWithRealCodeFindsTheSpin plays the spin with real controllers and routers. It needs a checkout of OpenZiti.
+// TestRunWithRealCodeFindsTheSpin runs the spin with real controllers and routers. It needs a checkout of OpenZiti.
 func TestRunWithRealCodeFindsTheSpin(t *testing.T) {
 	checkout := os.Getenv("GYRE_ZITI")
 	if checkout == "" {
@@ -59,8 +59,8 @@ func standIn(t *testing.T, from, to string) string {
 	return dir
 }
 
-// TestRealCodeRegressionIsDetected plays a story with a program that hosts as the model does, and with one that does not any more. CI must
-// see the second one.
+// TestRealCodeRegressionIsDetected runs a story with a program that hosts as the model does, and with one that does not
+// any more. CI must see the second one.
 func TestRealCodeRegressionIsDetected(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	story := filepath.Join(t.TempDir(), "start.txt")

@@ -122,5 +122,6 @@ func (s savedFailure) report(_ *cobra.Command, f *reportFlags) error {
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	return runpage.Save(f.output, runpage.Of([]runreport.Run{{Outcome: now.Explain().Outcome}}, "gyre replay "+cli.Quote(path)))
+	runs := []runreport.Run{{Outcome: now.Explain().Outcome}}
+	return runpage.Save(f.output, runpage.Of(runs, "gyre replay "+cli.Quote(path)))
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestReport: on top is the verdict on each run, also if there is nothing to judge. If only one of two runs violates a
+// TestReport: on top is the verdict on each run, also if there is nothing to check. If only one of two runs violates a
 // property, the other is said to keep it.
 func TestReport(t *testing.T) {
 	empty := filepath.Join(t.TempDir(), "empty.txt")

@@ -228,8 +228,8 @@ func (f *runFlags) checkOutputFlags() error {
 	if f.forks > forksMax {
 		return cli.Usage("--forks %d: is over the limit of %d", f.forks, forksMax)
 	}
-	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML}, {"--svg", f.svg},
-		{"--html", f.html}})
+	return reportfile.Writable([][2]string{{"--certificate", f.certificate}, {"--linear-html", f.linearHTML},
+		{"--svg", f.svg}, {"--html", f.html}})
 }
 
 // writeFiles writes the files that the flags request, and returns notes for the user about them. It stops at the

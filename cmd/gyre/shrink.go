@@ -30,10 +30,10 @@ func shrinkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shrink FILE",
 		Short: "Shrink a failing scenario to a minimal case",
-		Long: `Shrink removes directives, nodes, services and settings from a failing scenario, and makes its times earlier and
-rounder. It keeps a change only if the scenario still violates the same property, with evidence as strong and the same
-causal class. FILE is a built-in scenario, a scenario file (also of real programs), a corpus file, or - for standard
-input.
+		Long: `Shrink removes directives, nodes, services and settings from a failing scenario, and makes its times earlier
+and rounder. It keeps a change only if the scenario still violates the same property, with evidence as strong and the
+same causal class. FILE is a built-in scenario, a scenario file (also of real programs), a corpus file, or - for
+standard input.
 
 The smallest scenario so far is saved after every step, beside FILE or to the path of -o. So Ctrl-C loses nothing, and
 the same command resumes from there. A path that ends in .trace is written as a corpus file, any other as a scenario.
@@ -58,7 +58,8 @@ Exit codes: 0 shrunk, or already minimal; 2 bad usage or input, or nothing is vi
 	f.register(cmd, "")
 	flags := cmd.Flags()
 	flags.Lookup("algorithm").Usage = "release to shrink for (default: the oldest that violates something, or the file's)"
-	flags.StringVarP(&f.property, "property", "p", "", "property that must stay violated (default: the first, or the file's)")
+	flags.StringVarP(&f.property, "property", "p", "",
+		"property that must stay violated (default: the first, or the file's)")
 	flags.StringVarP(&f.out, "output", "o", "", "where to save (default: beside the file, as in NAME.shrunk.txt)")
 	flags.StringVar(&f.holds, "holds", "",
 		"algorithm in which the property must hold (default: the release without the bug)")

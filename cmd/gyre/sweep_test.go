@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestSweep makes a map of two points, in a file, as a table and as a page. A second sweep with the same file plays
+// TestSweep makes a map of two points, in a file, as a table and as a page. A second sweep with the same file runs
 // nothing, although the file ends as that of a killed sweep does.
 func TestSweep(t *testing.T) {
 	file, table := filepath.Join(t.TempDir(), "map.json"), filepath.Join(t.TempDir(), "map.csv")

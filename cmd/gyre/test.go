@@ -57,7 +57,7 @@ func testCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...]",
 		Short: "Run your Go tests under many goroutine schedules",
-		Long: `Test runs Go tests as go test does, but in simulated time and with a different goroutine schedule for each seed.
+		Long: `Test runs Go tests as go test does, but in simulated time and with another goroutine schedule for each seed.
 The tests need no changes. If one fails, Gyre shrinks the schedule to the fewest preemptions that still trigger the
 failure, prints them, and saves the schedule under testdata/gyre in the package. Later runs replay it first.
 
@@ -116,8 +116,8 @@ func translateGoTestFlags(args []string) []string {
 // patterns and, after --, the arguments for the test binaries.
 func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, error) {
 	c := &gotest.Config{
-		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: f.timeout, First: 1, Shrink: 30 * time.Second,
-		FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
+		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: f.timeout, First: 1,
+		Shrink: 30 * time.Second, FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
 	}
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		c.Patterns, f.args = args[:dash], args[dash:]

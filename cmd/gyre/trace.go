@@ -37,7 +37,7 @@ func traceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace SCENARIO",
 		Short: "Print a run as text, one line per event",
-		Long: `Trace runs a scenario and prints one line per event: the simulated time, the node, a mark for the kind of event,
+		Long: `Trace runs a scenario and prints one line per event: the simulated time, the node, a mark for its kind,
 the message or state change in its canonical form, and the peer.
 
 Marks: ` + trace.Legend + `

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestFirstUpdateDoesNotSuggestUpdate: whoever writes the first expectations with --update is not told to use --update.
+// TestFirstUpdateDoesNotSuggestUpdate: whoever writes the first expectations with --update is not reported to use
+// --update.
 func TestFirstUpdateDoesNotSuggestUpdate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "new.txt")
 	text := "# new\n\ncluster controllers=1 routers=1\nservice web on rtr1\n\nsettle 1m\n\nexpect no-spin\n"

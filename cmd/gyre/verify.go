@@ -119,8 +119,8 @@ func (f *runFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
 		if err != nil {
 			return "", cli.Usage("--linear-html: %w", err)
 		}
-		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linearHTML, len(counterexample.Ops),
-			counterexample.Name(o.Names), o.Algorithm.Name), nil
+		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linearHTML,
+			len(counterexample.Ops), counterexample.Name(o.Names), o.Algorithm.Name), nil
 	}
 	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {

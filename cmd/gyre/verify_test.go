@@ -25,7 +25,8 @@ func shorter(t *testing.T, name, settle string) string {
 	return path
 }
 
-// TestVerifyAcceptsOnlyUntamperedCertificates writes a certificate and verifies it, then verifies copies that were tampered with.
+// TestVerifyAcceptsOnlyUntamperedCertificates writes a certificate and verifies it, then verifies copies that were
+// tampered with.
 func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	t.Parallel()
 	oneGoroutine(t, "it plays one run after the other")
@@ -84,7 +85,8 @@ func TestNoCertificate(t *testing.T) {
 	}
 }
 
-// TestViolationIsExplainedInJSON checks the explanation of a violation. The JSON has all of it; the diagram is printed only on request.
+// TestViolationIsExplainedInJSON checks the explanation of a violation. The JSON has all of it; the diagram is printed
+// only on request.
 func TestViolationIsExplainedInJSON(t *testing.T) {
 	oneGoroutine(t, "it plays one run after the other")
 	out, _, _ := gyreRun(t, "run", "spin-high-latency", "-a", "ziti-1.0.0", "--forks", "3", "--json")

@@ -36,7 +36,8 @@ func TestAlignPadsColumns(t *testing.T) {
 	}
 }
 
-// TestLayOutWrapsBesideOrBelow: a column of sentences is wrapped beside the other columns if there is room, and below them if not.
+// TestLayOutWrapsBesideOrBelow: a column of sentences is wrapped beside the other columns if there is room, and below
+// them if not.
 func TestLayOutWrapsBesideOrBelow(t *testing.T) {
 	long := strings.TrimSpace(strings.Repeat("word ", 20)) // 99 characters
 	rows := [][]string{{"name", "text"}, {"a", long}, {"b", "short"}, {"c", ""}}

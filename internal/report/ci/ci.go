@@ -39,7 +39,7 @@ func (s Status) Failed() bool { return s >= Changed }
 
 // Case is one entry of a report: a bucket of equivalent violations, or a property that no run violated.
 type Case struct {
-	Bucket evidence.Bucket // rung and class are empty if the property holds
+	Bucket evidence.Bucket // evidence and class are empty if the property holds
 	Status Status
 	Detail string // a few words if the status does not say everything, such as: holds now, not readable
 	Runs   uint64 // runs with this result; 0 if the number has no meaning

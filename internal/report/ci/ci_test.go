@@ -41,7 +41,8 @@ func sample() *Report {
 	}
 }
 
-// TestOnlyNewChangedOrBadCasesFailTheJob: a job fails for what is new, changed or unreadable, and not for what is known.
+// TestOnlyNewChangedOrBadCasesFailTheJob: a job fails for what is new, changed or unreadable, and not for what is
+// known.
 func TestOnlyNewChangedOrBadCasesFailTheJob(t *testing.T) {
 	for s := Holds; s <= Bad; s++ {
 		r := Report{Cases: []Case{{Status: Holds}, {Status: s}}}
@@ -127,7 +128,8 @@ func missing(path string, a, b any) []string {
 	return list
 }
 
-// TestSARIFResultsHaveRuleLocationAndLevel: a result has a rule with help, a location in a file, and a level. Only new findings have the level error.
+// TestSARIFResultsHaveRuleLocationAndLevel: a result has a rule with help, a location in a file, and a level. Only new
+// findings have the level error.
 func TestSARIFResultsHaveRuleLocationAndLevel(t *testing.T) {
 	log, err := sarif.FromString(SARIF(sample(), properties))
 	if err != nil {
@@ -167,7 +169,8 @@ func TestSARIFResultsHaveRuleLocationAndLevel(t *testing.T) {
 	}
 }
 
-// TestFingerprintDependsOnlyOnTheBucket: the fingerprint depends on the bucket only, not on the seed, the file or the text.
+// TestFingerprintDependsOnlyOnTheBucket: the fingerprint depends on the bucket only, not on the seed, the file or the
+// text.
 func TestFingerprintDependsOnlyOnTheBucket(t *testing.T) {
 	c := sample().Cases[1]
 	other := c
@@ -181,8 +184,8 @@ func TestFingerprintDependsOnlyOnTheBucket(t *testing.T) {
 	}
 }
 
-// TestSARIFOmitsResultsOverTheLimit: if there are more results than code scanning accepts, known findings are left out before new ones, and
-// the log says so.
+// TestSARIFOmitsResultsOverTheLimit: if there are more results than code scanning accepts, known findings are omitted
+// before new ones, and the log says so.
 func TestSARIFOmitsResultsOverTheLimit(t *testing.T) {
 	r := &Report{Tool: "gyre fuzz"}
 	for i := range resultsMax + 5 {
@@ -237,7 +240,7 @@ gyre fuzz | the command itself | error`
 	}
 }
 
-// TestSummaryStaysWithinItsLimit: a long summary stays below 1 MiB and says what it left out.
+// TestSummaryStaysWithinItsLimit: a long summary stays below 1 MiB and says what it omits.
 func TestSummaryStaysWithinItsLimit(t *testing.T) {
 	const limit = 1 << 20
 	for _, size := range []int{100, 30_000} {
@@ -249,7 +252,7 @@ func TestSummaryStaysWithinItsLimit(t *testing.T) {
 			r.Cases = append(r.Cases, c)
 		}
 		text := Summary(r)
-		if len(text) > limit || len(text) < limit/2 || !strings.Contains(text, "findings are left out here") ||
+		if len(text) > limit || len(text) < limit/2 || !strings.Contains(text, "findings are omitted") ||
 			!strings.Contains(text, "more |") {
 			t.Errorf("%d bytes", len(text))
 		}

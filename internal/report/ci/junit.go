@@ -60,7 +60,8 @@ func JUnit(r *Report) string {
 	all := junitSuites{Name: r.Tool, Time: seconds(r.Wall)}
 	for _, name := range suiteNames(r) {
 		s := junitSuite{Name: name, Timestamp: junitTimestamp(r.Start)}
-		s.Properties = append(s.Properties, junitProperty{"version", r.Version}, junitProperty{"command", sanitize(r.Command)})
+		s.Properties = append(s.Properties, junitProperty{"version", r.Version},
+			junitProperty{"command", sanitize(r.Command)})
 		for _, f := range r.Facts {
 			s.Properties = append(s.Properties, junitProperty{sanitize(f[0]), sanitize(f[1])})
 		}

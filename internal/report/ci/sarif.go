@@ -240,7 +240,8 @@ func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
 // sarifAt returns the location of some lines of a file; last may be 0.
 func sarifAt(file string, first, last int) sarifLocation {
 	p := sarifPhysical{
-		Artifact: sarifArtifact{URI: fileURI(file), Base: "%SRCROOT%"}, Region: &sarifRegion{First: max(1, first), Last: last},
+		Artifact: sarifArtifact{URI: fileURI(file), Base: "%SRCROOT%"},
+		Region:   &sarifRegion{First: max(1, first), Last: last},
 	}
 	if strings.HasPrefix(p.Artifact.URI, "file:") {
 		p.Artifact.Base = ""

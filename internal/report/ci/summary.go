@@ -37,7 +37,7 @@ func (p *boundedWriter) add(block string) bool {
 // Summary renders a report as GitHub Markdown of at most SummaryMax bytes: the outcome, a table of the findings,
 // the scenario and a diagram for each, and the totals. It says how many findings did not fit.
 func Summary(r *Report) string {
-	p := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was left out
+	p := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was omitted
 	mark := "✅"
 	if r.failed() {
 		mark = "❌"
@@ -102,8 +102,17 @@ const findingsHead = "| | algorithm | violates | evidence | class | runs | direc
 
 func (c *Case) findingsRow() string {
 	b := c.Bucket
-	return fmt.Sprintf("| %s | %s | %s | %s | %s | %s | %s | %s |\n", tableCell(statusText(c)), tableCell(b.Algorithm), tableCell(b.Property),
-		tableCell(b.Rung), tableCell(b.Class), countOrBlank(c.Runs), countOrBlank(uint64(c.Size)), tableCell(c.File))
+	return tableRow(statusText(c), b.Algorithm, b.Property, b.Rung, b.Class, countOrBlank(c.Runs),
+		countOrBlank(uint64(c.Size)), c.File)
+}
+
+// tableRow returns one row of a Markdown table, with its cells escaped.
+func tableRow(cells ...string) string {
+	row := "|"
+	for _, cell := range cells {
+		row += " " + tableCell(cell) + " |"
+	}
+	return row + "\n"
 }
 
 func statusText(c *Case) string {

@@ -11,8 +11,7 @@ import (
 const testsHead = "| | test | package | schedules | saved to |\n|---|---|---|--:|---|\n"
 
 func (c *Case) testsRow() string {
-	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", tableCell(testStatusText(c)), tableCell(c.Bucket.Class), tableCell(c.Bucket.Algorithm),
-		countOrBlank(c.Runs), tableCell(c.File))
+	return tableRow(testStatusText(c), c.Bucket.Class, c.Bucket.Algorithm, countOrBlank(c.Runs), c.File)
 }
 
 func testStatusText(c *Case) string {

@@ -81,7 +81,8 @@ func TestJumpGoesToAdjacentViolation(t *testing.T) {
 	}
 }
 
-// TestScreenFitsEveryTerminalSize draws the screen in many sizes. It always has as many lines as the terminal, and none is too wide.
+// TestScreenFitsEveryTerminalSize draws the screen in many sizes. It always has as many lines as the terminal, and none
+// is too wide.
 func TestScreenFitsEveryTerminalSize(t *testing.T) {
 	for width := 10; width < 200; width += 30 {
 		for height := 8; height < 60; height += 4 {
@@ -99,7 +100,8 @@ func TestScreenFitsEveryTerminalSize(t *testing.T) {
 	}
 }
 
-// TestLongNoteWrapsWithoutGrowingTheScreen: the text of a violation is shown whole, on a screen that stays as high as it was.
+// TestLongNoteWrapsWithoutGrowingTheScreen: the text of a violation is shown whole, on a screen that stays as high as
+// it was.
 func TestLongNoteWrapsWithoutGrowingTheScreen(t *testing.T) {
 	s := screen(40, 24)
 	before := strings.Count(s.String(), "\n")

@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// The debugger shows the state that a program has told last, until the program ends.
+// The debugger shows the state that a program has reported last, until the program ends.
 func TestPrintedStateIsShownUntilExit(t *testing.T) {
 	b := &stateObserver{tracks: []*recording.Track{{}, {}}}
 	for at, m := range []program.Message{

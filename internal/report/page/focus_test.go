@@ -7,7 +7,7 @@ import (
 	"gyre/sim"
 )
 
-// TestInitialWindowShowsWhatMatters: the pictures begin with what matters.
+// TestInitialWindowShowsWhatMatters: the charts begin with what matters.
 func TestInitialWindowShowsWhatMatters(t *testing.T) {
 	minute := func(n int) sim.Time { return sim.Time(sim.Duration(n) * sim.Minute) }
 	run := &recording.Run{End: minute(60), Tracks: []*recording.Track{

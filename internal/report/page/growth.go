@@ -58,7 +58,7 @@ func (*Cases) Last(h *ci.History) int {
 
 // Trend is the difference between two campaigns.
 type Trend struct {
-	Seeds       int // that both have played
+	Seeds       int // that both have run
 	Now, Before int // transitions that each knew after so many seeds
 	New, Gone   []ci.First
 }

@@ -9,7 +9,7 @@ import (
 type Map struct {
 	Title    string // in a sentence: which release violates something somewhere
 	Scenario string
-	Command  string // repeats it
+	Command  string // command that reproduces the map
 	X, Y     string // names of the parameters; Y may be empty
 	Columns  []string
 	Rows     []string // the lowest first

@@ -82,7 +82,8 @@ func Write(w io.Writer, p *Report) error {
 		Style  template.CSS
 		Data   template.HTML
 		Code   template.JS
-	}{p, contentSecurityPolicy(style, code.String()), template.CSS(style), template.HTML(data), template.JS(code.String())})
+	}{p, contentSecurityPolicy(style, code.String()), template.CSS(style), template.HTML(data),
+		template.JS(code.String())})
 }
 
 // contentSecurityPolicy returns a policy that allows only the page's own style and script. Even if a name with

@@ -18,8 +18,8 @@ import (
 // bad is a name that would do harm where it is taken for markup, for right-to-left text or for commands of a terminal.
 const bad = `</script><script>throw 1</script><img src=x onerror="throw 2">` + "\u202eweb\x1b[2J"
 
-// report returns a report in which a terminator is created and deleted every 100 ms, from second 10 on. The router asks,
-// and the controller answers.
+// report returns a report in which a terminator is created and deleted every 100 ms, from second 10 on. The router
+// asks, and the controller answers.
 func report(name string) *page.Report {
 	track := &recording.Track{Kind: recording.Terminator, Host: "ctl1" + name, About: "web on rtr1" + name}
 	leads := &recording.Track{Kind: recording.Leader, Changes: []recording.Change{{Value: "ctl1" + name}}}
@@ -70,7 +70,8 @@ func TestPageHasVerdictAndEscapesNames(t *testing.T) {
 	}
 }
 
-// TestCasesPageHasFindingsAndEscapesNames: the page of a campaign has each finding with its command, and no name can add markup.
+// TestCasesPageHasFindingsAndEscapesNames: the page of a campaign has each finding with its command, and no name can
+// add markup.
 func TestCasesPageHasFindingsAndEscapesNames(t *testing.T) {
 	count := func(name string) int {
 		var b bytes.Buffer
@@ -99,7 +100,8 @@ func TestCasesPageHasFindingsAndEscapesNames(t *testing.T) {
 	}
 }
 
-// TestMapPageHasEachPointAndEscapesNames: each point has a field of its colour and says what it is, and no name can add markup.
+// TestMapPageHasEachPointAndEscapesNames: each point has a field of its colour and says what it is, and no name can add
+// markup.
 func TestMapPageHasEachPointAndEscapesNames(t *testing.T) {
 	count := func(name string) int {
 		var b bytes.Buffer

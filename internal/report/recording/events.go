@@ -203,7 +203,9 @@ func (r *Events[M]) Run(end sim.Time) *Run {
 			all = append(all, f)
 		}
 	}
-	slices.SortFunc(all, func(a, b faultTarget) int { return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.peer, b.peer)) })
+	slices.SortFunc(all, func(a, b faultTarget) int {
+		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.peer, b.peer))
+	})
 	for _, f := range all {
 		r.Recorded.Tracks = append(r.Recorded.Tracks, r.faults[f])
 	}

@@ -73,12 +73,12 @@ type Tracer[M sim.Canonical] struct {
 	pendingTimer func() // shows the timer that began the step, if the step has an effect
 
 	Shown  uint64 // lines written
-	Hidden uint64 // lines of noise left out between From and To
+	Hidden uint64 // lines of noise omitted between From and To
 }
 
 // Words says how the messages of a subject are shown. The zero value shows all messages in their canonical form.
 type Words[M sim.Canonical] struct {
-	Noise func(m *M) bool                // reports messages that are left out unless Options.All is set
+	Noise func(m *M) bool                // reports messages that are omitted unless Options.All is set
 	Plain func(m *M, text string) string // rewrites the canonical line of a message for people
 	Asker string                         // what the trace calls the receiver of a reply; empty is its name
 }
@@ -190,7 +190,8 @@ func (t *Tracer[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
 		}
 		t.writeLine(s.At, s.Node, outside, text, "")
 	case sim.Save:
-		t.writeNoise(s, saved, true, func() string { return fmt.Sprintf("save %d/%d %s", e.File, e.Slot, t.format(e.Msg)) }, "")
+		text := func() string { return fmt.Sprintf("save %d/%d %s", e.File, e.Slot, t.format(e.Msg)) }
+		t.writeNoise(s, saved, true, text, "")
 	case sim.Erase:
 		t.writeNoise(s, saved, true, func() string { return fmt.Sprintf("erase %d/%d", e.File, e.Slot) }, "")
 	case sim.Arm:

@@ -46,8 +46,8 @@ func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string 
 		return "the run is the same as when the file was saved, so Gyre has lost a known failure: find out why before " +
 			"you delete the file"
 	}
-	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the scenario " +
-		"was edited (if you did neither, find out why before you delete the file)"
+	return "the run has changed since the file was saved: the model of " + e.Algorithm + " was corrected, or the " +
+		"scenario was edited (if you did neither, find out why before you delete the file)"
 }
 
 // reportFirstDifference traces the replay and reports the first line that differs from the recorded trace.

@@ -37,7 +37,7 @@ func TestOutcomeOfCraftedResults(t *testing.T) {
 			Report: with(verdict.Violated), Limit: &sim.Limit{Name: "events", Max: 3}}}, cli.Violated, "", "violated"},
 		{"fault", Run{Outcome: &play.Outcome{
 			Report: with(verdict.Violated), Fault: &sim.Fault{Text: "two leaders"}, Events: 12, Virtual: sim.Second}}, cli.Fault,
-			"fault in Gyre itself: ziti-1.0.0, seed 7, event 12, at 1s: two leaders\n" +
+			"internal error: ziti-1.0.0, seed 7, event 12, at 1s: two leaders\n" +
 				"reproduce it with: gyre run 'my plan.txt' -a ziti-1.0.0 --seed 7", "fault"},
 		{"nondeterminism", Run{Outcome: &play.Outcome{Report: with(verdict.Holds)}, Diverged: "somewhere"}, cli.Diverged,
 			"nondeterminism: ziti-1.0.0, seed 7: somewhere", "nondeterminism"},
