@@ -15,8 +15,8 @@ import (
 // TestBlamedBugIsNeededForTheViolation checks the corpus files that blame a bug: without the bug, the scenario does not
 // violate the property.
 func TestBlamedBugIsNeededForTheViolation(t *testing.T) {
-	longtest.Only(t, "it plays the whole corpus")
-	oneGoroutine(t, "it plays one plan after the other")
+	longtest.Only(t, "it runs the whole corpus")
+	oneGoroutine(t, "it runs one scenario after the other")
 	for name, e := range entries(t) {
 		if e.Bugs == "" {
 			continue

@@ -12,9 +12,9 @@ import (
 
 // TestCalibrateMatchesGoldenFile compares the table of agreement with recorded timelines with its golden file.
 func TestCalibrateMatchesGoldenFile(t *testing.T) {
-	longtest.Only(t, "internal/ziti/calibrate plays a sample")
+	longtest.Only(t, "internal/ziti/calibrate runs a sample")
 	t.Parallel()
-	oneGoroutine(t, "it plays one timeline after the other")
+	oneGoroutine(t, "it runs one timeline after the other")
 	const path = "testdata/calibrate.golden"
 	stdout, stderr, code := gyreRun(t, "calibrate")
 	if code != exitOK || stderr != "" {
@@ -36,7 +36,7 @@ func TestCalibrateMatchesGoldenFile(t *testing.T) {
 
 // TestCalibrateFile runs files of timelines that are good, that differ and that are bad.
 func TestCalibrateFile(t *testing.T) {
-	oneGoroutine(t, "it plays one timeline after the other")
+	oneGoroutine(t, "it runs one timeline after the other")
 	write := func(events string) string {
 		path := filepath.Join(t.TempDir(), "t.json")
 		text := `{"scripts": [{"suite": "tunnel-HEAD", "name": "mine", "title": "t", "determinism": "exact", "events": [` +

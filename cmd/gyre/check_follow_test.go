@@ -33,7 +33,7 @@ func follower(t *testing.T, stdout io.Writer, args ...string) (cmd *exec.Cmd, st
 // TestFollowResumesAfterKill: the monitor is killed again and again, also when it has reported only a part of what it
 // found. It reports everything once.
 func TestFollowResumesAfterKill(t *testing.T) {
-	longtest.Only(t, "it waits a lot, and TestFollowStopped stops the monitor after each line")
+	longtest.Only(t, "it waits a lot, and TestFollowResumesAfterStop stops the monitor after each line")
 	t.Parallel()
 	dir := t.TempDir()
 	file, state := filepath.Join(dir, "events.log"), filepath.Join(dir, "state")

@@ -201,7 +201,7 @@ func running(t *testing.T, path string, ready func([]byte) bool, args ...string)
 // was not killed.
 func TestFuzzKill(t *testing.T) {
 	t.Parallel()
-	longtest.Only(t, "it plays the same seeds several times")
+	longtest.Only(t, "it runs the same seeds several times")
 	dir := t.TempDir()
 	whole, killed := filepath.Join(dir, "whole"), filepath.Join(dir, "killed")
 	args := []string{"fuzz", "-a", "ziti-1.0.0", "--seeds", "1..4", "--no-shrink", "-j", "1", "--corpus"}
@@ -256,7 +256,7 @@ func contents(t *testing.T, dir string) map[string]string {
 // TestShrinkInterrupt: Ctrl-C ends a shrink. The best scenario so far is saved completely and still fails, no other
 // file is left, and the same command continues.
 func TestShrinkInterrupt(t *testing.T) {
-	longtest.Only(t, "it plays one plan for minutes")
+	longtest.Only(t, "it runs one scenario for minutes")
 	t.Parallel()
 	dir := t.TempDir()
 	out := filepath.Join(dir, "out.trace")
@@ -275,7 +275,7 @@ func TestShrinkInterrupt(t *testing.T) {
 	if r := replay.Run(out, false); r.Status != replay.AsRecorded {
 		t.Errorf("%+v", r)
 	}
-	if stdout, stderr, code := gyreRun(t, append(args, "--budget", "3")...); code != exitOK || !strings.Contains(stdout, "going on from") {
+	if stdout, stderr, code := gyreRun(t, append(args, "--budget", "3")...); code != exitOK || !strings.Contains(stdout, "resuming from") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 }

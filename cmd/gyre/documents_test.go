@@ -123,7 +123,7 @@ var (
 // TestCommandsInDocsAreValid checks the links in all documents, and runs each command that they mention for one event.
 // Words in capitals are placeholders. What needs a checkout of OpenZiti is omitted.
 func TestCommandsInDocsAreValid(t *testing.T) {
-	oneGoroutine(t, "it plays one command after the other")
+	oneGoroutine(t, "it runs one command after the other")
 	tried := map[string]bool{}
 	for _, file := range append(documents(t), "CONTRIBUTING.md", "corpus/README.md") {
 		text, err := os.ReadFile(file)
@@ -156,7 +156,7 @@ func TestCommandsInDocsAreValid(t *testing.T) {
 
 // TestReadmePictureIsCurrent compares the picture in the README with a newly drawn one.
 func TestReadmePictureIsCurrent(t *testing.T) {
-	longtest.Only(t, "it is a document, and TestDocuments plays a sample of those")
+	longtest.Only(t, "it is a document, and TestDocuments runs a sample of those")
 	t.Parallel()
 	const golden = "../../docs/spin.svg"
 	drawn := filepath.Join(t.TempDir(), "spin.svg")
@@ -182,7 +182,7 @@ func TestReadmePictureIsCurrent(t *testing.T) {
 // OpenZiti's own tests.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	oneGoroutine(t, "it plays one script after the other")
+	oneGoroutine(t, "it runs one script after the other")
 	files, err := filepath.Glob("../../docs/*/*.txt")
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d scripts, %v", len(files), err)
@@ -222,7 +222,7 @@ func TestScripts(t *testing.T) {
 // nothing may be violated. The documents describe variations of these scenarios.
 func TestScenes(t *testing.T) {
 	t.Parallel()
-	oneGoroutine(t, "it plays one scene after the other")
+	oneGoroutine(t, "it runs one scene after the other")
 	files, err := filepath.Glob("../../docs/suspects/scenes/*.txt")
 	if err != nil || len(files) < 10 {
 		t.Fatalf("%d scenes, %v", len(files), err)

@@ -29,7 +29,7 @@ func shorter(t *testing.T, name, settle string) string {
 // tampered with.
 func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 	t.Parallel()
-	oneGoroutine(t, "it plays one run after the other")
+	oneGoroutine(t, "it runs one run after the other")
 	dir := t.TempDir()
 	path := filepath.Join(dir, "spin.cert")
 	lasso := shorter(t, "spin-lasso", "3m") // by then the loop has closed
@@ -88,7 +88,7 @@ func TestNoCertificate(t *testing.T) {
 // TestViolationIsExplainedInJSON checks the explanation of a violation. The JSON has all of it; the diagram is printed
 // only on request.
 func TestViolationIsExplainedInJSON(t *testing.T) {
-	oneGoroutine(t, "it plays one run after the other")
+	oneGoroutine(t, "it runs one run after the other")
 	out, _, _ := gyreRun(t, "run", "spin-high-latency", "-a", "ziti-1.0.0", "--forks", "3", "--json")
 	var run runreport.RunJSON
 	if err := json.Unmarshal([]byte(out), &run); err != nil {
