@@ -62,7 +62,7 @@ func TestCampaignResumesAfterFullDisk(t *testing.T) {
 
 	fill(4) // for a journal and a finding
 	stdout, stderr, code := gyreRun(t, append(fuzz, disk)...)
-	if code != exitBadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "go on with gyre fuzz --resume --corpus "+disk) ||
+	if code != exitBadUsage || strings.Count(stderr, full) != lost || !strings.Contains(stderr, "resume it with gyre fuzz --resume --corpus "+disk) ||
 		strings.Count(stdout, "\nnot saved: ") != lost || strings.Count(stdout, "\nsettle ") != lost {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
