@@ -67,7 +67,7 @@ func hunt(t testing.TB, q target, strategy string, first sim.Seed, budget uint64
 		Algorithms: []model.Algorithm{q.hunted}, First: first, Workers: 1, Strategy: strategy, Generate: small, Shrink: -1,
 		excluded: q.story,
 	}
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		o.NoDigest = true
 		out, err := play.Run(p, o)
 		if err != nil || found || spent >= budget {
@@ -161,8 +161,8 @@ func median(n int, budget uint64, hunt func(i int, budget uint64) uint64) string
 	return fmt.Sprintf("%d", found[need-1]/1000)
 }
 
-// TestMedian: stopping hunts early does not change the median.
-func TestMedian(t *testing.T) {
+// TestEarlyStopKeepsMedian: stopping hunts early does not change the median.
+func TestEarlyStopKeepsMedian(t *testing.T) {
 	s, told := sim.Seed(7).Stream("medians"), 0
 	for range 1000 {
 		n, budget := int(1+s.Below(20)), uint64(50_000)

@@ -58,14 +58,14 @@ func quick(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	return play.Run(p, o)
 }
 
-// TestWorkers: the result of a campaign does not depend on the number of workers.
-func TestWorkers(t *testing.T) {
+// TestResultIsIndependentOfWorkerCount: the result of a campaign does not depend on the number of workers.
+func TestResultIsIndependentOfWorkerCount(t *testing.T) {
 	strategies := []string{"coverage", "portfolio"} // the first uses the pool, the second is the default
 	for _, strategy := range longtest.Or(strategies[:1], strategies) {
 		var first string
 		for _, workers := range []int{1, 4} {
 			c := config(t, "ziti-2.1.0", longtest.Or[uint64](harness.Epoch+7, 2*harness.Epoch+7))
-			c.Strategy, c.Workers, c.play = strategy, workers, quick
+			c.Strategy, c.Workers, c.runPlan = strategy, workers, quick
 			if got := digest(run(t, c)); first == "" {
 				first = got
 			} else if got != first {
@@ -101,9 +101,9 @@ func TestCanary(t *testing.T) {
 	}
 }
 
-// TestKnown: violations that the corpus has are counted but not reported. So are those in the folders of Config.Known,
+// TestKnownViolationsAreCountedNotReported: violations that the corpus has are counted but not reported. So are those in the folders of Config.Known,
 // and nothing is written there.
-func TestKnown(t *testing.T) {
+func TestKnownViolationsAreCountedNotReported(t *testing.T) {
 	longtest.Only(t, "it plays the same seeds three times")
 	c := config(t, "ziti-1.1.8", longtest.Or[uint64](3, 20))
 	c.Corpus = t.TempDir()
@@ -155,11 +155,11 @@ func checkHistory(t *testing.T, dir string, r *Result) {
 	}
 }
 
-// TestResume: a campaign that was killed at any moment can be resumed, and gives the same result.
-func TestResume(t *testing.T) {
+// TestResumeAfterKillGivesSameResult: a campaign that was killed at any moment can be resumed, and gives the same result.
+func TestResumeAfterKillGivesSameResult(t *testing.T) {
 	c := config(t, "ziti-1.4.0", longtest.Or[uint64](harness.Epoch+16, 2*harness.Epoch))
 	c.Corpus, c.Strategy = t.TempDir(), "coverage"
-	c.play = quick
+	c.runPlan = quick
 	whole := run(t, c)
 	path := c.journalPath()
 	text, err := os.ReadFile(path)
@@ -189,10 +189,10 @@ func TestResume(t *testing.T) {
 	}
 }
 
-// TestInterrupt: an interrupted campaign returns its results so far, and can be resumed.
-func TestInterrupt(t *testing.T) {
+// TestInterruptReturnsPartialResult: an interrupted campaign returns its results so far, and can be resumed.
+func TestInterruptReturnsPartialResult(t *testing.T) {
 	c := config(t, "ziti-2.1.0", longtest.Or[uint64](40, 2*harness.Epoch))
-	c.Corpus, c.play, c.Workers = t.TempDir(), quick, 1 // of two, one can be far ahead
+	c.Corpus, c.runPlan, c.Workers = t.TempDir(), quick, 1 // of two, one can be far ahead
 	ctx, cancel := context.WithCancel(context.Background())
 	c.Progress = func(r *Result) {
 		if r.Seeds == 20 {
@@ -210,15 +210,15 @@ func TestInterrupt(t *testing.T) {
 	}
 }
 
-// TestShards: shards do not overlap, and together have all seeds.
-func TestShards(t *testing.T) {
+// TestShardsPartitionSeeds: shards do not overlap, and together have all seeds.
+func TestShardsPartitionSeeds(t *testing.T) {
 	seeds := map[sim.Seed]int{}
 	for i := range 3 {
 		c := Config{Algorithms: model.Algorithms(), First: 5, Count: 20, Shard: i + 1, Shards: 3}
-		if err := c.check(); err != nil {
+		if err := c.validate(); err != nil {
 			t.Fatal(err)
 		}
-		for n := range c.total() {
+		for n := range c.seedsInShard() {
 			seeds[c.seed(n)]++
 		}
 	}
@@ -232,12 +232,12 @@ func TestShards(t *testing.T) {
 	}
 }
 
-// TestDiverged: a campaign stops when a repeated run differs.
-func TestDiverged(t *testing.T) {
+// TestDivergenceStopsCampaign: a campaign stops when a repeated run differs.
+func TestDivergenceStopsCampaign(t *testing.T) {
 	c := config(t, "ziti-2.1.0", 200)
 	c.Twice = true
 	var plays atomic.Uint64
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out, err := quick(p, o)
 		out.Digest += plays.Add(1)
 		return out, err
@@ -248,8 +248,8 @@ func TestDiverged(t *testing.T) {
 	}
 }
 
-// TestShrunk: a finding is shrunk, still violates the same property, and replaces its own file.
-func TestShrunk(t *testing.T) {
+// TestShrunkFindingReplacesItsFile: a finding is shrunk, still violates the same property, and replaces its own file.
+func TestShrunkFindingReplacesItsFile(t *testing.T) {
 	longtest.Only(t, "TestCanary finds, and scenarios/shrink shrinks")
 	c := config(t, "ziti-1.0.0", 200)
 	c.Corpus, c.Shrink, c.StopFirst = t.TempDir(), longtest.Or(10, 200), true
@@ -272,8 +272,8 @@ func TestShrunk(t *testing.T) {
 	}
 }
 
-// TestBadCorpus: problems with the corpus folder are reported, and nothing in it is changed.
-func TestBadCorpus(t *testing.T) {
+// TestBadCorpusIsReportedAndUnchanged: problems with the corpus folder are reported, and nothing in it is changed.
+func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 	for _, b := range []struct {
 		name   string
 		spoil  func(t *testing.T, dir string)
@@ -330,9 +330,9 @@ func write(t *testing.T, dir, name, text string) {
 	}
 }
 
-// TestHolds: violations that another algorithm shares in the same plan are ignored. Each remaining plan, shrunk or not,
+// TestBaselineViolationsAreIgnored: violations that another algorithm shares in the same plan are ignored. Each remaining plan, shrunk or not,
 // violates the property in one algorithm only.
-func TestHolds(t *testing.T) {
+func TestBaselineViolationsAreIgnored(t *testing.T) {
 	longtest.Only(t, "it plays each seed twice")
 	c, budgets := config(t, "ziti-1.0.0", 20), []int{-1, 60}
 	if !longtest.On() {

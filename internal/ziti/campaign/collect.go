@@ -15,58 +15,60 @@ import (
 	"gyre/scenarios/play"
 )
 
-// take adds the result of the next seed.
-func (r *runner) take(ctx context.Context, n uint64, w work) error {
+// collect merges the result of the n-th seed into the campaign: it updates coverage and totals, records new
+// findings and appends the seed to the journal. It is called in seed order, which keeps the result independent of
+// the number of workers.
+func (r *runner) collect(ctx context.Context, n uint64, w seedResult) error {
 	if w.err != nil {
 		return w.err
 	}
 	res := r.result
-	line := entry{Seed: w.seed, Plays: len(w.plays)}
-	fresh := false
-	var unsaved error
-	for i, q := range w.plays {
-		o := q.outcome
+	line := seedRecord{Seed: w.seed, Plays: len(w.runs)}
+	newCoverage := false
+	var saveErr error
+	for i, run := range w.runs {
+		o := run.outcome
 		line.Events += o.Events
 		line.Virtual += o.Virtual
-		if q.again {
+		if run.repeated {
 			line.Twice++
 		}
-		if unknown(o) {
+		if inconclusive(o) {
 			line.Unknown++
 		}
 		if len(o.Skipped) > 0 {
 			line.Skipped++
 		}
-		q.seen.Each(func(t int) {
+		run.seen.Each(func(t int) {
 			if r.seen[i].Add(t) {
 				line.New = append(line.New, i*generate.Transitions+t)
-				fresh = true
+				newCoverage = true
 			}
 		})
-		if q.diverged != "" && res.Diverged == "" {
-			res.Diverged = fmt.Sprintf("seed %s, %s: %s", w.seed, o.Algorithm.Name, q.diverged)
+		if run.diverged != "" && res.Diverged == "" {
+			res.Diverged = fmt.Sprintf("seed %s, %s: %s", w.seed, o.Algorithm.Name, run.diverged)
 			r.closed = true
 		}
-		line.Shared += q.shared
-		found := corpus.NewWitness(o)
-		for _, b := range q.buckets {
+		line.Shared += run.shared
+		witness := corpus.NewWitness(o)
+		for _, b := range run.buckets {
 			line.Buckets = append(line.Buckets, b)
-			unsaved = errors.Join(unsaved, r.handle(ctx, w, found, b))
+			saveErr = errors.Join(saveErr, r.handleViolation(ctx, w, witness, b))
 		}
 	}
-	if fresh {
+	if newCoverage {
 		r.pool = append(r.pool, w.plan)
 	}
-	r.count(&line, w.plan)
-	if unsaved != nil { // do not write the seed to the journal, so that a resumed campaign plays it again
-		return unsaved
+	r.addTotals(&line, w.plan)
+	if saveErr != nil { // do not write the seed to the journal, so that a resumed campaign plays it again
+		return saveErr
 	}
 	if r.corpus != nil {
 		if err := r.corpus.record(&line); err != nil {
 			return err
 		}
 	}
-	r.advance(n)
+	r.updateCoverage(n)
 	if r.config.Progress != nil {
 		res.Wall = time.Since(r.start)
 		r.config.Progress(res)
@@ -74,15 +76,16 @@ func (r *runner) take(ctx context.Context, n uint64, w work) error {
 	return nil
 }
 
-// unknown reports whether a run lacks a verdict for some property.
-func unknown(o *play.Outcome) bool {
+// inconclusive reports whether a run hit a limit or has no verdict for some property.
+func inconclusive(o *play.Outcome) bool {
 	return o.Limit != nil || slices.ContainsFunc(o.Report.Verdicts, func(v verdict.Verdict) bool {
 		return v.Status == verdict.Unknown
 	})
 }
 
-// count adds the totals of a seed, which has just been played or comes from the journal.
-func (r *runner) count(e *entry, p *plan.Plan) {
+// addTotals adds the counters of one seed to the result. The seed has either just run or was restored from the
+// journal.
+func (r *runner) addTotals(e *seedRecord, p *plan.Plan) {
 	res := r.result
 	res.Seeds++
 	res.Plays += uint64(e.Plays)
@@ -94,7 +97,7 @@ func (r *runner) count(e *entry, p *plan.Plan) {
 	res.Shared += uint64(e.Shared)
 	res.Drawn.Add(p)
 	for _, b := range e.Buckets {
-		if f := r.mine[b]; f != nil {
+		if f := r.findings[b]; f != nil {
 			f.Count++
 		} else {
 			res.Known[b]++
@@ -102,8 +105,9 @@ func (r *runner) count(e *entry, p *plan.Plan) {
 	}
 }
 
-// advance updates the coverage. After the last seed of an epoch it publishes the pool for the epoch after the next.
-func (r *runner) advance(n uint64) {
+// updateCoverage refreshes the coverage counts after the n-th seed. After the last seed of epoch e it also
+// publishes a snapshot of the pool for epoch e+2 and drops the snapshot of epoch e.
+func (r *runner) updateCoverage(n uint64) {
 	total := 0
 	for i := range r.seen {
 		r.result.Coverage[i] = r.seen[i].Count()

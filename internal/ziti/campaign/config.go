@@ -16,40 +16,46 @@ import (
 	"gyre/sim"
 )
 
-// Config says what a campaign does.
+// Config configures a campaign.
 type Config struct {
 	Algorithms []model.Algorithm
-	Holds      model.Algorithm // if it has a name: violations that it shares in the same plan are ignored
-	First      sim.Seed
-	Count      uint64        // seeds, of all shards together; 0 is no limit
-	For        time.Duration // wall time; 0 is no limit
-	Shard      int           // from 1 to Shards; 0 is all
-	Shards     int
-	Workers    int
-	Strategy   string
-	Scenario   *plan.Plan // if set, plans are mutations of this scenario
-	Generate   generate.Config
-	Set        []string // settings of every plan, as name=value
-	Corpus     string   // folder for findings; if empty, nothing is saved
-	Known      []string // more files and folders with known findings; they are not written to
-	Resume     bool
-	Flags      []string // flags of the command, which the journal keeps for Resume
-	StopFirst  bool     // stop at the first new finding
-	Shrink     int      // most plays to shrink a finding; 0 is the shrinker's own limit, negative does not shrink
-	Events     uint64
-	Twice      bool // play one run in twenty another time, and end the campaign if they differ
+	// Holds is an optional baseline, set if it has a name. A violation that it also shows in the same scenario is
+	// ignored.
+	Holds    model.Algorithm
+	First    sim.Seed
+	Count    uint64        // Count is the number of seeds over all shards; 0 means no limit.
+	For      time.Duration // wall time; 0 is no limit
+	Shard    int           // from 1 to Shards; 0 is all
+	Shards   int
+	Workers  int
+	Strategy string
+	Scenario *plan.Plan // if set, plans are mutations of this scenario
+	Generate generate.Config
+	Set      []string // settings of every plan, as name=value
+	// Corpus is the directory for findings. If it is empty, nothing is saved.
+	Corpus string
+	// Known lists more files and directories with known findings. They are only read.
+	Known     []string
+	Resume    bool
+	Flags     []string // flags of the command, which the journal keeps for Resume
+	StopFirst bool     // stop at the first new finding
+	// Shrink limits the runs spent on shrinking one finding. 0 means the shrinker's default; negative disables
+	// shrinking.
+	Shrink int
+	Events uint64
+	// Twice repeats one run in twenty and ends the campaign if the two differ.
+	Twice bool
 
-	// Found is called for each new finding, Progress after each seed, and Note with what is wrong but ends nothing. Each
-	// may be nil.
+	// Found is called for each new finding, Progress after each seed, and Note with each warning. All may be nil.
 	Found    func(f *Finding)
 	Progress func(r *Result)
 	Note     func(text string)
 
-	sites    []generate.Site // of Scenario, for a sweep
-	stories  []*plan.Plan    // scenarios to mutate
-	excluded string          // name of a built-in scenario that is not used
+	sites         []generate.Site // of Scenario, for a sweep
+	baseScenarios []*plan.Plan    // the built-in scenarios that the strategy "stories" mutates
+	excluded      string          // name of a built-in scenario that is not used
 
-	play func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
+	runPlan func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
 }
 
 // Strategies returns the names of the strategies, with a description of each.
@@ -65,11 +71,11 @@ func Strategies() [][2]string {
 	}
 }
 
-// sample is how many runs there are for one that is played twice.
-const sample = 20
+// One run in recheckEvery is repeated to check determinism.
+const recheckEvery = 20
 
-// check validates the configuration and fills in defaults.
-func (c *Config) check() error {
+// validate checks the configuration, fills in defaults and loads the strategy's inputs.
+func (c *Config) validate() error {
 	if len(c.Algorithms) == 0 {
 		return fmt.Errorf("a campaign needs an algorithm")
 	}
@@ -93,21 +99,21 @@ func (c *Config) check() error {
 	if c.Holds.Name != "" && slices.ContainsFunc(c.Algorithms, itself) {
 		return fmt.Errorf("%s cannot hold where it fails: compare it with another algorithm", c.Holds.Name)
 	}
-	if c.play == nil {
-		c.play = reusing(new(sync.Pool))
+	if c.runPlan == nil {
+		c.runPlan = pooledRun(new(sync.Pool))
 	}
 	if c.Scenario != nil {
-		c.Scenario = c.with(c.Scenario)
+		c.Scenario = c.applySettings(c.Scenario)
 	}
-	if err := c.prepare(); err != nil {
+	if err := c.prepareStrategy(); err != nil {
 		return err
 	}
 	c.Workers = max(1, c.Workers)
 	return nil
 }
 
-// reusing returns play.Run with the memory of runs that have ended.
-func reusing(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+// pooledRun returns a version of play.Run that recycles the checker's memory between runs.
+func pooledRun(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 	pool.New = func() any { return new(checker.Memory) }
 	return func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		o.Memory = pool.Get().(*checker.Memory)
@@ -116,13 +122,14 @@ func reusing(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcome,
 	}
 }
 
-// prepare loads what the strategy starts from.
-func (c *Config) prepare() error {
+// prepareStrategy loads the inputs of the strategy: the built-in scenarios to mutate, or the fault injection sites
+// to sweep. Unless the user set a limit, a sweep gets one seed per site.
+func (c *Config) prepareStrategy() error {
 	switch {
 	case c.Strategy == "stories" || c.Strategy == "portfolio":
-		return c.loadStories()
+		return c.loadBaseScenarios()
 	case c.Strategy == "sweep" && c.Scenario != nil:
-		if err := c.survey(); err != nil {
+		if err := c.collectSites(); err != nil {
 			return err
 		}
 		if c.Count == 0 && c.For == 0 {
@@ -132,16 +139,17 @@ func (c *Config) prepare() error {
 	return nil
 }
 
-// total returns the number of seeds in this shard.
-func (c *Config) total() uint64 {
+// seedsInShard returns the number of seeds in this shard, or MaxUint64 if there is no limit. Seeds are dealt to
+// the shards round-robin.
+func (c *Config) seedsInShard() uint64 {
 	if c.Count == 0 {
 		return math.MaxUint64
 	}
-	mine := uint64(c.Shard - 1)
-	if c.Count <= mine {
+	offset := uint64(c.Shard - 1)
+	if c.Count <= offset {
 		return 0
 	}
-	return (c.Count-mine-1)/uint64(c.Shards) + 1
+	return (c.Count-offset-1)/uint64(c.Shards) + 1
 }
 
 // seed returns the n-th seed of this shard.

@@ -16,14 +16,14 @@ import (
 	"gyre/sim"
 )
 
-// store is the corpus folder of a campaign. It has the known findings and gets the new ones.
+// A store is the corpus directory of a campaign, with its open journal.
 type store struct {
 	dir     string
 	journal *os.File
 }
 
-// entry is a line of the journal: the result of one seed.
-type entry struct {
+// A seedRecord is the journal line with the result of one seed.
+type seedRecord struct {
 	Seed    sim.Seed         `json:"seed"`
 	Plays   int              `json:"plays"`
 	Events  uint64           `json:"events"`
@@ -36,16 +36,17 @@ type entry struct {
 	Buckets []verdict.Bucket `json:"buckets,omitempty"`
 }
 
-// open reads the corpus folder and, to resume, the journal of the campaign.
-func (r *runner) open() error {
-	if _, err := r.read(r.config.Known); err != nil {
+// openCorpus loads the known findings, creates the corpus directory if necessary and opens the journal. It also
+// removes temporary files that a killed campaign left behind.
+func (r *runner) openCorpus() error {
+	if _, err := r.loadKnown(r.config.Known); err != nil {
 		return err
 	}
 	dir := r.config.Corpus
 	info, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !r.config.Resume:
-		if err := makeFolder(dir); err != nil {
+		if err := makeDir(dir); err != nil {
 			return fmt.Errorf("corpus %s: %w", dir, err)
 		}
 	case err != nil:
@@ -54,20 +55,22 @@ func (r *runner) open() error {
 		return fmt.Errorf("corpus %s: is not a folder (name one)", dir)
 	}
 	r.corpus = &store{dir: dir}
-	there, err := r.read([]string{dir})
+	existing, err := r.loadKnown([]string{dir})
 	if err != nil {
 		return err
 	}
-	if err := r.openJournal(there); err != nil {
+	if err := r.openJournal(existing); err != nil {
 		return err
 	}
 	safefile.Sweep(dir, corpus.Extension)
 	return nil
 }
 
-// makeFolder makes a folder. It does not trust the error fs.ErrNotExist: /proc gives it although it exists.
-func makeFolder(dir string) error {
-	err, parent := os.Mkdir(dir, 0o777), filepath.Dir(dir)
+// makeDir creates dir and explains a failure. fs.ErrNotExist does not prove that the parent is missing: /proc
+// returns it too.
+func makeDir(dir string) error {
+	parent := filepath.Dir(dir)
+	err := os.Mkdir(dir, 0o777)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Stat(parent); err != nil {
 			return fmt.Errorf("there is no folder %s to make it in (make that first, or name another place)", parent)
@@ -80,34 +83,35 @@ func makeFolder(dir string) error {
 	return nil
 }
 
-// read parses corpus files. The error lists every file that cannot be read, and says what to do. A campaign that is
-// resumed does without those. Of a file whose plan is no longer valid the bucket is known all the same.
-func (r *runner) read(dirs []string) (whole []corpus.File, err error) {
+// loadKnown parses the corpus files under dirs, marks their buckets as known and returns the valid files. A file
+// whose scenario is no longer valid still marks its bucket. The error lists every unreadable file; a resumed
+// campaign only warns about them.
+func (r *runner) loadKnown(dirs []string) (valid []corpus.File, err error) {
 	paths, err := corpus.Find(dirs)
 	if err != nil {
 		return nil, err
 	}
-	var wrong []error
+	var errs []error
 	for _, path := range paths {
 		e, err := corpus.Read(path)
 		old, stale := corpusfile.Stale(err)
 		switch {
 		case stale:
-			r.know(old.Entry.Bucket(), path)
+			r.markKnown(old.Entry.Bucket(), path)
 		case err != nil && r.config.Resume:
-			r.note("%v", err)
+			r.warnf("%v", err)
 		case err != nil:
-			wrong = append(wrong, err)
+			errs = append(errs, err)
 		default:
-			r.know(e.Bucket(), path)
-			whole = append(whole, corpus.File{Path: path, Entry: e})
+			r.markKnown(e.Bucket(), path)
+			valid = append(valid, corpus.File{Path: path, Entry: e})
 		}
 	}
-	return whole, errors.Join(wrong...)
+	return valid, errors.Join(errs...)
 }
 
-// know adds a known bucket. The first file that has it counts.
-func (r *runner) know(b verdict.Bucket, path string) {
+// markKnown marks a bucket as known and remembers the first file that has it.
+func (r *runner) markKnown(b verdict.Bucket, path string) {
 	if !r.known[b] {
 		r.known[b], r.result.Files[b] = true, path
 	}
@@ -119,17 +123,17 @@ func (s *store) record(line any) error {
 	if err == nil {
 		_, err = s.journal.Write(append(text, '\n'))
 	}
-	return s.unwritten(err)
+	return s.writeError(err)
 }
 
-// tell writes into the journal what is known of a finding.
-func (s *store) tell(f *Finding) error {
-	return s.record(savedLine{&saved{Bucket: f.Bucket, Seed: f.Seed, File: filepath.Base(f.File), Drawn: f.Drawn,
+// recordFinding appends the current state of a finding to the journal.
+func (s *store) recordFinding(f *Finding) error {
+	return s.record(findingLine{&findingRecord{Bucket: f.Bucket, Seed: f.Seed, File: filepath.Base(f.File), Drawn: f.Drawn,
 		Shrunk: f.Shrunk, Gone: f.Gone}})
 }
 
-// keep drops what follows so many bytes of the journal, and appends there.
-func (s *store) keep(bytes int) error {
+// truncate cuts the journal to the given size and moves the write position to its end.
+func (s *store) truncate(bytes int) error {
 	err := s.journal.Truncate(int64(bytes)) // first, so that a crash never leaves a new head above old lines
 	if err == nil {
 		_, err = s.journal.Seek(int64(bytes), io.SeekStart)
@@ -137,15 +141,16 @@ func (s *store) keep(bytes int) error {
 	return err
 }
 
-// rewrite replaces a journal of an earlier version. Until the new one is complete, the old one stays.
-func (s *store) rewrite(h head, j *Journal) error {
-	text, err := h.text()
+// rewrite replaces a journal of an earlier version with one in the current format, then reopens and locks it. The
+// replacement is atomic, so a crash leaves one of the two intact.
+func (s *store) rewrite(h header, j *Journal) error {
+	text, err := h.encode()
 	if err != nil {
 		return err
 	}
 	path := s.journal.Name()
 	s.close()
-	if err := safefile.Replace(path, text+j.lines()); err != nil {
+	if err := safefile.Replace(path, text+j.encodeRecords()); err != nil {
 		return err
 	}
 	if s.journal, err = os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0); err == nil {
@@ -157,14 +162,14 @@ func (s *store) rewrite(h head, j *Journal) error {
 	return nil
 }
 
-// end marks the campaign in the journal as finished.
-func (s *store) end() error {
-	_, err := s.journal.WriteString(ended)
-	return s.unwritten(err)
+// markEnded marks the campaign in the journal as finished.
+func (s *store) markEnded() error {
+	_, err := s.journal.WriteString(endedLine)
+	return s.writeError(err)
 }
 
-// unwritten describes an error of the journal.
-func (s *store) unwritten(err error) error {
+// writeError adds the journal's path to a write error. It returns nil for nil.
+func (s *store) writeError(err error) error {
 	if err == nil {
 		return nil
 	}

@@ -23,7 +23,7 @@ import (
 func faulty(t *testing.T, seeds uint64) Config {
 	c := config(t, "ziti-2.1.0", seeds)
 	c.Strategy = "uniform"
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out := &play.Outcome{Plan: p, Algorithm: o.Algorithm, Seed: p.Seed, Events: 10}
 		if text := map[sim.Seed]string{3: "three", 7: "seven"}[p.Seed%10]; text != "" {
 			out.Fault = &sim.Fault{Text: text}
@@ -34,7 +34,7 @@ func faulty(t *testing.T, seeds uint64) Config {
 }
 
 // Each kind of failure is one finding, of the first seed that has it. The others are counted.
-func TestFindings(t *testing.T) {
+func TestOneFindingPerBucket(t *testing.T) {
 	c := faulty(t, 40)
 	told := ""
 	c.Found = func(f *Finding) { told += fmt.Sprint(f.Bucket.Class, " ", f.Seed, " ") }
@@ -58,11 +58,11 @@ func TestFindings(t *testing.T) {
 }
 
 // What the corpus has is no finding.
-func TestKnownFindings(t *testing.T) {
+func TestBucketInCorpusIsNoFinding(t *testing.T) {
 	c := faulty(t, 40)
 	c.Corpus, c.Known = t.TempDir(), []string{t.TempDir()}
 	for i, dir := range []string{c.Corpus, c.Known[0]} {
-		o, _ := c.play(c.draw(sim.Seed(3+4*i), nil), play.Options{Algorithm: c.Algorithms[0]})
+		o, _ := c.runPlan(c.generatePlan(sim.Seed(3+4*i), nil), play.Options{Algorithm: c.Algorithms[0]})
 		e, err := corpusfile.New(o, o.Explain().Buckets[0], "a test")
 		if err != nil {
 			t.Fatal(err)
@@ -81,14 +81,14 @@ func TestKnownFindings(t *testing.T) {
 }
 
 // A property counts only if the other algorithm certainly holds it.
-func TestShared(t *testing.T) {
+func TestViolationCountsOnlyIfBaselineHolds(t *testing.T) {
 	violated := []string{"no-spin", "no-orphan", "agree", "no-stuck"}
 	c := Config{Holds: model.Algorithm{Name: "other"}}
 	base := &play.Outcome{Report: checker.Report{Verdicts: []verdict.Verdict{
 		{Property: "no-spin", Status: verdict.Violated}, {Property: "no-orphan", Status: verdict.Unknown},
 		{Property: "agree", Status: verdict.Holds}, {Property: "no-stuck", Status: verdict.Holds},
 	}}}
-	c.play = func(*plan.Plan, play.Options) (*play.Outcome, error) { return base, nil }
+	c.runPlan = func(*plan.Plan, play.Options) (*play.Outcome, error) { return base, nil }
 	own, err := c.dropShared(&plan.Plan{}, &play.Outcome{}, violated)
 	if err != nil || !slices.Equal(own, violated[2:]) {
 		t.Errorf("%q count, %v", own, err)
@@ -105,15 +105,15 @@ func TestShared(t *testing.T) {
 }
 
 // A sweep has another disturbance for each seed, and the settings of a campaign are in all its plans.
-func TestPlans(t *testing.T) {
+func TestSweepVariesFaultAndKeepsSettings(t *testing.T) {
 	c := config(t, "ziti-2.1.0", 0)
 	c.Strategy, c.Scenario, c.Set = "sweep", plantest.Builtin(t, "quiet-start"), []string{"latency=77ms"}
-	if err := c.check(); err != nil {
+	if err := c.validate(); err != nil {
 		t.Fatal(err)
 	}
 	seen := map[string]bool{}
 	for seed := range sim.Seed(10) {
-		p := c.plan(seed+1, nil)
+		p := c.planFor(seed+1, nil)
 		if text := p.String(); !strings.Contains(text, "latency=77ms") {
 			t.Errorf("the setting is lost:\n%s", text)
 		}
@@ -125,16 +125,16 @@ func TestPlans(t *testing.T) {
 }
 
 // Plans that reached new states are there for the epoch after the next, and no others.
-func TestPool(t *testing.T) {
+func TestPoolIsPublishedTwoEpochsLater(t *testing.T) {
 	c := faulty(t, 0)
 	c.Shard, c.Shards = 1, 1
 	r := &runner{config: &c, result: &Result{Known: map[verdict.Bucket]uint64{}, Coverage: make([]int, 1)},
 		seen: make([]generate.Coverage, 1), pools: map[uint64]pool{}}
 	for n := range uint64(harness.Epoch) {
-		q := &played{outcome: &play.Outcome{}}
+		q := &algorithmRun{outcome: &play.Outcome{}}
 		q.seen.Add(int(n) / 16)
-		w := work{seed: c.seed(n), plan: &plan.Plan{Seed: c.seed(n)}, plays: []*played{q}}
-		if err := r.take(t.Context(), n, w); err != nil {
+		w := seedResult{seed: c.seed(n), plan: &plan.Plan{Seed: c.seed(n)}, runs: []*algorithmRun{q}}
+		if err := r.collect(t.Context(), n, w); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -147,12 +147,12 @@ func TestPool(t *testing.T) {
 	}
 }
 
-// TestResumePool: a campaign that learns from its plans draws the same ones after it was resumed, in the third epoch and
+// TestResumeRestoresCoveragePool: a campaign that learns from its plans draws the same ones after it was resumed, in the third epoch and
 // later: those are the first to see what others have reached.
-func TestResumePool(t *testing.T) {
+func TestResumeRestoresCoveragePool(t *testing.T) {
 	c := config(t, "ziti-2.1.0", 3*harness.Epoch+9)
 	c.Corpus, c.Strategy = t.TempDir(), "coverage"
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) { // each seed reaches something of its own
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) { // each seed reaches something of its own
 		o.Observers[0].(*generate.Scout).Seen.Add(int(p.Seed))
 		return &play.Outcome{Plan: p, Algorithm: o.Algorithm, Seed: p.Seed, Events: 10}, nil
 	}

@@ -1,10 +1,10 @@
-// Package campaign plays generated plans in parallel and saves the violations that it finds.
+// Package campaign runs generated scenarios in parallel and saves the violations that it finds.
 //
-// A campaign is a sequence of seeds. Its result depends only on its configuration, not on the number of workers.
-// Workers play seeds in any order, but the results are taken in the order of the seeds. Some strategies start from
-// earlier plans that reached new states. These plans are published once per epoch, a fixed number of seeds: a seed of
-// epoch e sees the plans of epochs up to e-2. So workers hardly ever wait for each other.
+// A campaign is a sequence of seeds. Its result depends only on its configuration, not on the number of workers:
+// workers run seeds in any order, but results are collected in seed order. The coverage-guided strategy mutates
+// earlier scenarios that reached new states. That pool is published once per epoch, a fixed number of seeds, and a
+// seed of epoch e sees the scenarios of epochs up to e-2, so workers rarely wait for each other.
 //
-// A finding is saved as soon as it is found, before it is shrunk. A journal has a line for each finished seed. If a
-// campaign is killed, only the plans being played are lost, and it can be resumed.
+// A finding is saved as soon as it is found, before it is shrunk. A journal has a line for each finished seed. A
+// killed campaign loses only the runs in progress and can be resumed.
 package campaign

@@ -14,16 +14,16 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestUnsaved: if findings cannot be saved, the campaign ends with an error. It reports every finding of the seed with
+// TestFailedSaveRerunsSeedOnResume: if findings cannot be saved, the campaign ends with an error. It reports every finding of the seed with
 // its plan, and plays the seed again when it is resumed.
-func TestUnsaved(t *testing.T) {
+func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 	longtest.Only(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
 	c := config(t, "ziti-1.1.8", 60)
 	c.Corpus = filepath.Join(t.TempDir(), "corpus")
 	aside := c.Corpus + "-aside"
 	c.Workers = 1
 	gone := false
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out, err := play.Run(p, o)
 		if err == nil && len(play.Buckets(out)) > 1 && !gone { // move the folder away in the middle of the campaign
 			gone = true

@@ -14,60 +14,62 @@ import (
 	"gyre/scenarios/shrink"
 )
 
-// handle takes one bucket that a run violates. If the bucket is new, the plan is saved and shrunk.
-func (r *runner) handle(ctx context.Context, w work, run *corpus.Witness, b verdict.Bucket) error {
+// handleViolation processes one violation of a run. If its bucket is new, it creates a finding, saves it and
+// queues it for shrinking.
+func (r *runner) handleViolation(ctx context.Context, w seedResult, run *corpus.Witness, b verdict.Bucket) error {
 	o := run.Outcome
-	if r.known[b] && r.mine[b] == nil && r.config.Resume {
-		if err := r.savedBefore(w, b); err != nil {
+	if r.known[b] && r.findings[b] == nil && r.config.Resume {
+		if err := r.reclaimFinding(w, b); err != nil {
 			return err
 		}
 	}
-	if r.known[b] || r.mine[b] != nil {
+	if r.known[b] || r.findings[b] != nil {
 		return nil
 	}
-	f := &Finding{Bucket: b, Seed: w.seed, Plan: w.plan, Drawn: len(w.plan.Steps), Text: text(o, b)}
-	r.mine[b] = f
+	f := &Finding{Bucket: b, Seed: w.seed, Plan: w.plan, Drawn: len(w.plan.Steps), Text: violationText(o, b)}
+	r.findings[b] = f
 	r.result.Findings = append(r.result.Findings, f)
 	if r.config.StopFirst {
 		r.closed = true
 	}
 	f.Diagram = Diagram(o, b.Property)
-	var unsaved error
+	var saveErr error
 	if r.corpus != nil {
-		unsaved = r.save(f, run)
+		saveErr = r.save(f, run)
 	}
-	r.finish(ctx, f, o.Algorithm, r.config.Shrink >= 0 && unsaved == nil) // what could not be saved is reported as it is
-	return unsaved
+	r.queueShrink(ctx, f, o.Algorithm, r.config.Shrink >= 0 && saveErr == nil) // what could not be saved is reported as it is
+	return saveErr
 }
 
-// finish shrinks a finding as soon as a worker is free, and reports it.
-func (r *runner) finish(ctx context.Context, f *Finding, a model.Algorithm, smaller bool) {
+// queueShrink shrinks a finding on the next free worker if doShrink is set, and then reports it.
+func (r *runner) queueShrink(ctx context.Context, f *Finding, a model.Algorithm, doShrink bool) {
 	var err error
 	r.hunt.After(func() {
-		if smaller {
+		if doShrink {
 			err = r.shrink(ctx, f, a)
 		}
 	}, func() {
-		r.wrong = errors.Join(r.wrong, err)
+		r.shrinkErr = errors.Join(r.shrinkErr, err)
 		r.report(f)
 	})
 }
 
-// report tells of a finding that is as small as it gets, or gone.
+// report journals the final state of a finding, fully shrunk or gone, and passes it to Config.Found.
 func (r *runner) report(f *Finding) {
 	if r.corpus != nil && f.File != "" && (f.Shrunk || f.Gone) {
-		r.wrong = errors.Join(r.wrong, r.corpus.tell(f))
+		r.shrinkErr = errors.Join(r.shrinkErr, r.corpus.recordFinding(f))
 	}
 	if r.config.Found != nil {
 		r.config.Found(f)
 	}
 }
 
-// notShrunk ends the field Found of an entry until its plan is fully shrunk. It is for people: the journal has a field.
+// notShrunk ends the Found field of a corpus entry until its scenario is fully shrunk. It is meant for readers;
+// the journal has its own field.
 const notShrunk = "not shrunk"
 
-// text returns what the checker says about a bucket.
-func text(o *play.Outcome, b verdict.Bucket) string {
+// violationText returns the checker's description of the violation b, or the text of the run's internal fault.
+func violationText(o *play.Outcome, b verdict.Bucket) string {
 	if o.Fault != nil {
 		return fmt.Sprintf("at step %d: %s", o.Events, o.Fault.Text)
 	}
@@ -77,7 +79,7 @@ func text(o *play.Outcome, b verdict.Bucket) string {
 
 // save writes a finding to a new file.
 func (r *runner) save(f *Finding, run *corpus.Witness) error {
-	e, err := run.Finding(f.Bucket, r.found(f, notShrunk))
+	e, err := run.Finding(f.Bucket, r.provenance(f, notShrunk))
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
@@ -85,7 +87,7 @@ func (r *runner) save(f *Finding, run *corpus.Witness) error {
 		return err
 	}
 	f.Entry = e
-	return r.corpus.tell(f)
+	return r.corpus.recordFinding(f)
 }
 
 // Diagram draws the dispute of a spin in Mermaid. It returns an empty text for other violations, and if the dispute is
@@ -103,12 +105,14 @@ func Diagram(o *play.Outcome, property string) string {
 // foundBy begins the field Found of entries that campaigns have saved.
 const foundBy = "gyre fuzz"
 
-// found returns the text of the field Found: by what, when and how the finding was found.
-func (r *runner) found(f *Finding, how string) string {
+// provenance returns the Found field of a corpus entry: the command, strategy and seed, and the state of
+// shrinking.
+func (r *runner) provenance(f *Finding, how string) string {
 	return fmt.Sprintf("%s, %s, seed %s, %s", foundBy, r.config.Strategy, f.Seed, how)
 }
 
-// shrink shrinks the plan of a finding and replaces its file.
+// shrink minimizes the scenario of a finding and atomically replaces its corpus file. If ctx ends first, the
+// progress so far is saved and f.Shrunk stays false, so that a resumed campaign continues the work.
 func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) error {
 	if ctx.Err() != nil {
 		return nil
@@ -120,8 +124,8 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		Options: quick, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
 		Stop: func() bool { return ctx.Err() != nil },
 	})
-	if err != nil { // this plan stays as it is, and the others are shrunk all the same
-		r.note("seed %s: it is not shrunk: %v", f.Seed, err)
+	if err != nil { // keep this scenario as it is; the other findings are still shrunk
+		r.warnf("seed %s: it is not shrunk: %v", f.Seed, err)
 		f.Shrunk = true
 		return nil
 	}
@@ -133,7 +137,7 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 	if r.corpus == nil {
 		return nil
 	}
-	out, err := r.config.play(small, options)
+	out, err := r.config.runPlan(small, options)
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}
@@ -141,7 +145,7 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 	if !f.Shrunk {
 		how = fmt.Sprintf("%d of %d directives left, %s", len(small.Steps), f.Drawn, notShrunk)
 	}
-	e, err := corpus.Finding(out, f.Bucket, r.found(f, how))
+	e, err := corpus.Finding(out, f.Bucket, r.provenance(f, how))
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
 	}

@@ -13,13 +13,14 @@ import (
 	"gyre/sim"
 )
 
-// ReadHistory reads the journals in a corpus folder. It returns nothing if there are none.
+// ReadHistory merges the journals of all shards in a corpus directory into one history, in seed order. It returns
+// nil if no seed has finished.
 func ReadHistory(dir string) (*ci.History, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
 	if err != nil || len(paths) == 0 {
 		return nil, err
 	}
-	var all []entry
+	var all []seedRecord
 	strategy := ""
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
@@ -30,17 +31,19 @@ func ReadHistory(dir string) (*ci.History, error) {
 		if err != nil {
 			return nil, err
 		}
-		strategy = j.head.Strategy
+		strategy = j.header.Strategy
 		all = append(all, j.seeds...)
 	}
-	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Compare(a.Seed, b.Seed) })
+	slices.SortStableFunc(all, func(a, b seedRecord) int { return cmp.Compare(a.Seed, b.Seed) })
 	if len(all) == 0 {
 		return nil, nil
 	}
-	return history(strategy, all), nil
+	return buildHistory(strategy, all), nil
 }
 
-func history(strategy string, seeds []entry) *ci.History {
+// buildHistory computes, from journal records in seed order, the coverage curve, the first seed of each bucket,
+// and each strategy's share of seeds, new transitions and findings.
+func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	h := &ci.History{}
 	for _, s := range Strategies()[1:] {
 		h.Strategies = append(h.Strategies, ci.Share{Name: s[0]})
@@ -76,7 +79,8 @@ func history(strategy string, seeds []entry) *ci.History {
 	return h
 }
 
-// strategyOf returns the strategy that draws the plan of a seed, and the stream that goes on drawing.
+// strategyOf returns the strategy that generates the scenario of a seed, and the random stream for that strategy's
+// further choices.
 func strategyOf(strategy string, seed sim.Seed) (string, sim.Stream) {
 	s := seed.Stream("strategy")
 	if strategy == "portfolio" {

@@ -23,28 +23,28 @@ import (
 const (
 	journalMagic   = "gyre campaign "
 	journalVersion = 3
-	ended          = `"ended"` + "\n"
+	endedLine      = `"ended"` + "\n"
 )
 
 var errVersion = errors.New("it is of another version")
 
-// Journal is what a journal tells.
+// A Journal is the parsed progress log of a campaign.
 type Journal struct {
 	Path  string
 	Flags []string // of the command
 	Seeds int      // finished
 	Ended bool
 
-	version  int
-	head     head
-	seeds    []entry
-	findings map[verdict.Bucket]saved // that the campaign has made, as they were last
-	whole    int                      // bytes up to the end of the last line that can be read
-	damaged  int                      // number of the first line that cannot; 0 if there is none
+	version     int
+	header      header
+	seeds       []seedRecord
+	findings    map[verdict.Bucket]findingRecord // the latest record of each finding
+	validBytes  int                              // offset of the end of the last valid line
+	damagedLine int                              // number of the first invalid line, or 0
 }
 
-// head says what a campaign plays. Two campaigns with equal heads give the same result.
-type head struct {
+// A header identifies what a campaign runs. Two campaigns with equal headers give the same result.
+type header struct {
 	Flags      []string `json:"flags"`
 	Algorithms []string `json:"algorithms"`
 	Holds      string   `json:"holds,omitempty"`
@@ -60,24 +60,25 @@ type head struct {
 	Events     uint64   `json:"events,omitempty"`
 }
 
-// saved is what a journal knows of a finding.
-type saved struct {
+// A findingRecord is the journal's record of a finding.
+type findingRecord struct {
 	Bucket verdict.Bucket `json:"bucket"`
 	Seed   sim.Seed       `json:"seed"`
-	File   string         `json:"file"`             // in the folder of the journal
+	File   string         `json:"file"`             // relative to the journal's directory
 	Drawn  int            `json:"drawn"`            // directives before it was shrunk
-	Shrunk bool           `json:"shrunk,omitempty"` // as far as it goes
+	Shrunk bool           `json:"shrunk,omitempty"` // shrinking is complete
 	Gone   bool           `json:"gone,omitempty"`   // the model was corrected, and does not violate it any more
 }
 
-// savedLine is a line about a finding.
-type savedLine struct {
-	Finding *saved `json:"finding"`
+// A findingLine is a journal line that holds a findingRecord.
+type findingLine struct {
+	Finding *findingRecord `json:"finding"`
 }
 
-// head returns the head of the campaign's journal.
-func (c *Config) head() head {
-	h := head{
+// header returns the journal header for this configuration. It includes the scenario's text, so that a resumed
+// campaign does not depend on a file that may have changed.
+func (c *Config) header() header {
+	h := header{
 		Flags: c.Flags, Holds: c.Holds.Name, First: c.First, Shard: c.Shard, Shards: c.Shards, Strategy: c.Strategy,
 		Without: c.Generate.Without, FaultFree: c.Generate.FaultFree, Set: c.Set, Events: c.Events,
 	}
@@ -90,8 +91,9 @@ func (c *Config) head() head {
 	return h
 }
 
-// same reports whether two campaigns play the same, apart from the text of a scenario that one of them does not know.
-func (h head) same(other head) bool {
+// equivalent reports whether two headers describe the same campaign. It ignores the command-line flags, and the
+// scenario's text if either header lacks it.
+func (h header) equivalent(other header) bool {
 	if h.Text == "" || other.Text == "" {
 		h.Text, other.Text = "", ""
 	}
@@ -101,10 +103,11 @@ func (h head) same(other head) bool {
 	return errA == nil && errB == nil && bytes.Equal(a, b)
 }
 
-// Algorithms returns the algorithms that the campaign plays. Which ones it plays by default may have changed since.
+// Algorithms returns the algorithms recorded in the journal. The default set may have changed since it was
+// written.
 func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 	var all []model.Algorithm
-	for _, name := range j.head.Algorithms {
+	for _, name := range j.header.Algorithms {
 		a, err := plan.Algorithm(name)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", j.Path, err)
@@ -114,17 +117,17 @@ func (j *Journal) Algorithms() ([]model.Algorithm, error) {
 	return all, nil
 }
 
-// Scenario returns the scenario that the campaign varies, as it was when the campaign began. It is nil if the journal
-// has none.
+// Scenario returns the scenario that the campaign mutates, as it was when the campaign began, or nil if there is
+// none.
 func (j *Journal) Scenario() (*plan.Plan, error) {
-	if j.head.Text == "" {
+	if j.header.Text == "" {
 		return nil, nil
 	}
-	return plan.Parse(j.head.Scenario, j.head.Text)
+	return plan.Parse(j.header.Scenario, j.header.Text)
 }
 
-// FindJournal reads the journal in a corpus folder. Each shard has its own journal; shard selects one, as in 2/8. It
-// may be empty if there is only one journal.
+// FindJournal reads the journal in a corpus directory. Each shard has its own journal, which shard selects, as in
+// "2/8". shard may be empty if there is only one.
 func FindJournal(dir, shard string) (*Journal, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
 	if part, of, ok := strings.Cut(shard, "/"); ok && of != "1" {
@@ -146,17 +149,17 @@ func FindJournal(dir, shard string) (*Journal, error) {
 	return parseJournal(paths[0], text)
 }
 
-// parseJournal reads a journal of this version or an earlier one. It stops at the first line that cannot be read. The
-// last line may be incomplete.
+// parseJournal parses a journal of the current or an earlier version. It ignores an incomplete last line, which a
+// killed campaign may leave, and stops at the first invalid line, whose number it records.
 func parseJournal(path string, text []byte) (*Journal, error) {
-	j := &Journal{Path: path, findings: map[verdict.Bucket]saved{}}
+	j := &Journal{Path: path, findings: map[verdict.Bucket]findingRecord{}}
 	number := 0
-	next := func() (line []byte, ok bool) {
-		line, _, ok = bytes.Cut(text[j.whole:], []byte("\n"))
+	peekLine := func() (line []byte, ok bool) {
+		line, _, ok = bytes.Cut(text[j.validBytes:], []byte("\n"))
 		number++
 		return line, ok
 	}
-	first, ok := next()
+	first, ok := peekLine()
 	if !ok {
 		return nil, fmt.Errorf("%s:1: it is cut short: no seed of that campaign was done (leave out --resume)", path)
 	}
@@ -166,41 +169,45 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 		return nil, fmt.Errorf("%s:1: %w, and this gyre reads journals up to %d (use the gyre that wrote it, or another "+
 			"--corpus)", path, errVersion, journalVersion)
 	}
-	j.whole = len(first) + 1
-	if j.version < 3 && !j.head.read(identity) {
+	j.validBytes = len(first) + 1
+	if j.version < 3 && !j.header.parseLegacy(identity) {
 		return nil, fmt.Errorf("%s:1: it does not say what the campaign plays (leave out --resume)", path)
 	}
 	if j.version > 1 {
-		line, ok := next()
-		into := map[bool]any{true: &j.head.Flags, false: &j.head}[j.version == 2]
+		line, ok := peekLine()
+		var into any = &j.header
+		if j.version == 2 { // in version 2 this line has only the flags
+			into = &j.header.Flags
+		}
 		if !ok || json.Unmarshal(line, into) != nil {
 			return nil, fmt.Errorf("%s:2: it is cut short: no seed of that campaign was done (leave out --resume)", path)
 		}
-		j.whole += len(line) + 1
+		j.validBytes += len(line) + 1
 	}
-	j.Flags = j.head.Flags
+	j.Flags = j.header.Flags
 	for {
-		line, ok := next()
+		line, ok := peekLine()
 		if !ok {
 			return j, nil
 		}
-		j.Ended = string(line)+"\n" == ended
+		j.Ended = string(line)+"\n" == endedLine
 		if j.Ended {
 			return j, nil
 		}
-		if !j.add(line) {
-			j.damaged = number
+		if !j.addLine(line) {
+			j.damagedLine = number
 			return j, nil
 		}
-		j.whole += len(line) + 1
+		j.validBytes += len(line) + 1
 	}
 }
 
-// add reads a line about a seed or a finding.
-func (j *Journal) add(line []byte) bool {
+// addLine parses a seed or finding record and adds it to j. It returns false if the line is malformed or its seed
+// is not the next one of this shard.
+func (j *Journal) addLine(line []byte) bool {
 	var read struct {
-		entry
-		savedLine
+		seedRecord
+		findingLine
 	}
 	if err := json.Unmarshal(line, &read); err != nil {
 		return false
@@ -209,37 +216,38 @@ func (j *Journal) add(line []byte) bool {
 		j.findings[f.Bucket] = *f
 		return true
 	}
-	if read.Seed != j.head.First+sim.Seed(j.Seeds*j.head.Shards+j.head.Shard-1) {
+	if read.Seed != j.header.First+sim.Seed(j.Seeds*j.header.Shards+j.header.Shard-1) {
 		return false
 	}
-	j.seeds = append(j.seeds, read.entry)
+	j.seeds = append(j.seeds, read.seedRecord)
 	j.Seeds++
 	return true
 }
 
-// text writes the beginning of a journal.
-func (h head) text() (string, error) {
+// encode returns the first two lines of a journal: the version and the header.
+func (h header) encode() (string, error) {
 	line, err := json.Marshal(h)
 	return fmt.Sprintf("%s%d\n%s\n", journalMagic, journalVersion, line), err
 }
 
-// lines returns the seeds and the findings as lines.
-func (j *Journal) lines() string {
+// encodeRecords returns the seed records as JSON lines, each followed by the findings that the seed made.
+func (j *Journal) encodeRecords() string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	for i := range j.seeds {
 		_ = e.Encode(&j.seeds[i]) // what was read from JSON can be written
 		for _, bucket := range j.seeds[i].Buckets {
 			if f := j.findings[bucket]; f.File != "" && f.Seed == j.seeds[i].Seed {
-				_ = e.Encode(savedLine{&f})
+				_ = e.Encode(findingLine{&f})
 			}
 		}
 	}
 	return b.String()
 }
 
-// unfinished returns an error if the journal belongs to an unfinished campaign. Such a journal must not be overwritten.
-func unfinished(path string, text []byte) error {
+// checkOverwritable returns an error if the journal must not be overwritten, because it belongs to an unfinished
+// campaign or has an unknown version.
+func checkOverwritable(path string, text []byte) error {
 	j, err := parseJournal(path, text)
 	if errors.Is(err, errVersion) && bytes.HasPrefix(text, []byte(journalMagic)) {
 		return err

@@ -9,13 +9,14 @@ import (
 	"gyre/sim"
 )
 
-// identity is how journals before version 3 say what a campaign plays.
-var identity = regexp.MustCompile(`^(.*) from (\S+) shard (\d+)/(\d+) (\S+) scenario (.*) limits \S+` +
+// legacyHeader matches the one-line header of journals before version 3.
+var legacyHeader = regexp.MustCompile(`^(.*) from (\S+) shard (\d+)/(\d+) (\S+) scenario (.*) limits \S+` +
 	`(?: without (.*))? events (\d+)$`)
 
-// read takes the head from such a sentence.
-func (h *head) read(text string) bool {
-	part := identity.FindStringSubmatch(text)
+// parseLegacy fills h from the one-line header of a journal before version 3 and reports whether the line is
+// valid.
+func (h *header) parseLegacy(text string) bool {
+	part := legacyHeader.FindStringSubmatch(text)
 	if part == nil {
 		return false
 	}
@@ -46,8 +47,9 @@ func (h *head) read(text string) bool {
 	return err == nil && h.Shard > 0 && h.Shards > 0
 }
 
-// adopt takes the findings of a journal before version 3 from the corpus files, which say by whom they were found.
-func (j *Journal) adopt(files []corpus.File) {
+// recoverLegacyFindings rebuilds the finding records, which journals before version 3 lack, from the Found field
+// of the corpus files.
+func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 	for _, f := range files {
 		parts := strings.Split(f.Entry.Found, ", ")
 		if j.version >= 3 || len(parts) < 3 || parts[0] != foundBy {
@@ -57,7 +59,7 @@ func (j *Journal) adopt(files []corpus.File) {
 		if _, known := j.findings[f.Entry.Bucket()]; err != nil || known {
 			continue
 		}
-		s := savedAs(f, seed)
+		s := recordFromFile(f, seed)
 		s.Shrunk = !strings.HasSuffix(f.Entry.Found, notShrunk)
 		j.findings[s.Bucket] = s
 	}

@@ -10,9 +10,9 @@ import (
 	"gyre/sim"
 )
 
-// TestEarlierJournal goes on with a campaign that an earlier release has begun, and was killed while it shrank what it
+// TestResumeFromLegacyJournal goes on with a campaign that an earlier release has begun, and was killed while it shrank what it
 // had found. The model has been corrected since: one finding is gone, and that ends nothing.
-func TestEarlierJournal(t *testing.T) {
+func TestResumeFromLegacyJournal(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/journal-2")); err != nil {
 		t.Fatal(err)
@@ -45,9 +45,9 @@ func TestEarlierJournal(t *testing.T) {
 	}
 }
 
-// TestIdentity reads how journals before version 3 say what a campaign plays.
-func TestIdentity(t *testing.T) {
-	for text, want := range map[string]head{
+// TestParseLegacyHeader reads how journals before version 3 say what a campaign plays.
+func TestParseLegacyHeader(t *testing.T) {
+	for text, want := range map[string]header{
 		"a,not b from 0x10 shard 2/8 sweep scenario leader crash:0cfdb208a193b26a limits 0,0,0,0 without cut,slow fault-free " +
 			"set ha=1,latency=40ms events 7": {Algorithms: []string{"a"}, Holds: "b", First: 16, Shard: 2, Shards: 8,
 			Strategy: "sweep", Scenario: "leader crash", Without: []string{"cut", "slow"}, FaultFree: true,
@@ -57,12 +57,12 @@ func TestIdentity(t *testing.T) {
 		"a from 1 shard 1/1 portfolio scenario - limits 0,0,0,0 events 0": {Algorithms: []string{"a"}, // version 1
 			First: sim.Seed(1), Shard: 1, Shards: 1, Strategy: "portfolio"},
 	} {
-		var have head
-		if !have.read(text) || !reflect.DeepEqual(have, want) {
+		var have header
+		if !have.parseLegacy(text) || !reflect.DeepEqual(have, want) {
 			t.Errorf("%s:\n%+v, want\n%+v", text, have, want)
 		}
 	}
-	if new(head).read("something else") {
+	if new(header).parseLegacy("something else") {
 		t.Error("a sentence that says nothing of a campaign")
 	}
 }

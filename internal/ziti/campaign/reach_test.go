@@ -41,7 +41,7 @@ func TestReach(t *testing.T) {
 		seen := map[uint64]int{}
 		c := Config{Algorithms: []model.Algorithm{a}, First: 1, Count: *reach, Workers: 1, Strategy: strategy,
 			Scenario: p, Shrink: -1}
-		c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+		c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			watch := newOutline(seen)
 			o.Observers, o.After = append(slices.Clone(o.Observers), watch), func(play.World) { watch.Reached() }
 			defer func() { watch.seen = map[uint64]int{} }() // a finding is played again

@@ -48,8 +48,9 @@ func (r *runner) openJournal(files []corpus.File) error {
 	return nil
 }
 
-// startJournal prepares the journal for appending. It keeps the finished seeds if the campaign is resumed, and writes a
-// new head otherwise.
+// startJournal prepares the locked journal for appending. For a new campaign it writes a fresh header. For a
+// resumed one it checks that the configuration matches, restores the finished seeds and drops whatever follows the
+// last valid line.
 func (r *runner) startJournal(files []corpus.File) error {
 	f := r.corpus.journal
 	text, err := io.ReadAll(f)
@@ -57,53 +58,54 @@ func (r *runner) startJournal(files []corpus.File) error {
 		return fmt.Errorf("corpus %s: %w", f.Name(), safefile.Reason(err))
 	}
 	if !r.config.Resume {
-		if err := unfinished(f.Name(), text); err != nil {
+		if err := checkOverwritable(f.Name(), text); err != nil {
 			return err
 		}
-		head, err := r.config.head().text()
+		head, err := r.config.header().encode()
 		if err != nil {
 			return err
 		}
-		if err = r.corpus.keep(0); err == nil {
+		if err = r.corpus.truncate(0); err == nil {
 			_, err = f.WriteString(head)
 		}
-		return r.corpus.unwritten(err)
+		return r.corpus.writeError(err)
 	}
 	j, err := parseJournal(f.Name(), text)
 	if err != nil {
 		return fmt.Errorf("--resume: %w", err)
 	}
-	if !r.config.head().same(j.head) {
+	if !r.config.header().equivalent(j.header) {
 		return fmt.Errorf("--resume: %s is of a campaign with other flags: gyre fuzz %s\n"+
 			"to go on with it, leave out all flags but --resume and --corpus", f.Name(), strings.Join(j.Flags, " "))
 	}
-	if j.damaged > 0 {
-		r.note("%s:%d: it is damaged: the seeds from there on are played again", f.Name(), j.damaged)
+	if j.damagedLine > 0 {
+		r.warnf("%s:%d: it is damaged: the seeds from there on are played again", f.Name(), j.damagedLine)
 	}
-	j.adopt(files)
+	j.recoverLegacyFindings(files)
 	r.restore(j, files)
 	if j.version < journalVersion {
-		return r.corpus.rewrite(r.config.head(), j)
+		return r.corpus.rewrite(r.config.header(), j)
 	}
-	return r.corpus.unwritten(r.corpus.keep(j.whole))
+	return r.corpus.writeError(r.corpus.truncate(j.validBytes))
 }
 
-// note tells of something that is wrong, and that the campaign goes on in spite of.
-func (r *runner) note(format string, args ...any) {
+// warnf reports a problem that does not stop the campaign.
+func (r *runner) warnf(format string, args ...any) {
 	if r.config.Note != nil {
 		r.config.Note(fmt.Sprintf(format, args...))
 	}
 }
 
-// restore adds the seeds of a journal to the result, as if they had just been played.
+// restore replays the journal's records into the runner as if the seeds had just run. It regenerates each seed's
+// scenario, so that the coverage pool is the same as in an uninterrupted campaign.
 func (r *runner) restore(j *Journal, files []corpus.File) {
-	r.earlier = j.findings
+	r.journaled = j.findings
 	for _, f := range files {
 		r.files[filepath.Base(f.Path)] = f
 	}
 	for i := range j.seeds {
 		e := &j.seeds[i]
-		p := r.config.plan(e.Seed, r.pools[r.hunt.Taken/harness.Epoch])
+		p := r.config.planFor(e.Seed, r.pools[r.hunt.Taken/harness.Epoch])
 		for _, t := range e.New {
 			if a := t / generate.Transitions; a < len(r.seen) {
 				r.seen[a].Add(t % generate.Transitions)
@@ -113,79 +115,81 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 			r.pool = append(r.pool, p)
 		}
 		for _, b := range e.Buckets {
-			if s, ok := r.earlier[b]; ok && s.Seed == e.Seed {
+			if s, ok := r.journaled[b]; ok && s.Seed == e.Seed {
 				r.restoreFinding(s)
 			}
 		}
-		r.count(e, p)
-		r.advance(r.hunt.Taken)
+		r.addTotals(e, p)
+		r.updateCoverage(r.hunt.Taken)
 		r.hunt.Taken++
 		r.result.Resumed++
 	}
 }
 
 // restoreFinding turns a file that this campaign has saved back into a finding.
-func (r *runner) restoreFinding(s saved) {
+func (r *runner) restoreFinding(s findingRecord) {
 	file, ok := r.files[s.File]
-	if !ok || r.mine[s.Bucket] != nil {
+	if !ok || r.findings[s.Bucket] != nil {
 		return
 	}
 	e := file.Entry
 	f := &Finding{Bucket: s.Bucket, Seed: s.Seed, Plan: e.Plan, Drawn: s.Drawn, Text: e.Why, File: file.Path,
 		Shrunk: s.Shrunk, Gone: s.Gone, Entry: e}
-	r.mine[s.Bucket] = f
+	r.findings[s.Bucket] = f
 	r.result.Findings = append(r.result.Findings, f)
 }
 
-// savedBefore turns a known bucket back into a finding if this campaign saved it, and was killed before the seed was in
-// the journal, or even the finding. Then the plan still has the seed that it was drawn with.
-func (r *runner) savedBefore(w work, b verdict.Bucket) error {
-	s, told := r.earlier[b]
-	if !told {
+// reclaimFinding turns the known bucket b back into a finding if this seed saved it and the campaign was killed
+// before the seed reached the journal. If the finding's record is missing too, the corpus file is recognized by
+// its seed, which is unchanged because shrinking had not begun.
+func (r *runner) reclaimFinding(w seedResult, b verdict.Bucket) error {
+	s, journaled := r.journaled[b]
+	if !journaled {
 		file, ok := r.files[filepath.Base(r.result.Files[b])]
 		if !ok || file.Entry.Bucket() != b || file.Entry.Seed != w.plan.Seed.String() {
 			return nil
 		}
-		s = savedAs(file, w.seed)
+		s = recordFromFile(file, w.seed)
 		s.Drawn = len(w.plan.Steps)
 	}
 	if s.Seed != w.seed {
 		return nil
 	}
 	r.restoreFinding(s)
-	if f := r.mine[b]; f != nil && !told {
-		return r.corpus.tell(f)
+	if f := r.findings[b]; f != nil && !journaled {
+		return r.corpus.recordFinding(f)
 	}
 	return nil
 }
 
-func savedAs(f corpus.File, seed sim.Seed) saved {
-	return saved{Bucket: f.Entry.Bucket(), Seed: seed, File: filepath.Base(f.Path), Drawn: len(f.Entry.Plan.Steps)}
+func recordFromFile(f corpus.File, seed sim.Seed) findingRecord {
+	return findingRecord{Bucket: f.Entry.Bucket(), Seed: seed, File: filepath.Base(f.Path), Drawn: len(f.Entry.Plan.Steps)}
 }
 
-// catchUp looks after the findings of an earlier run of the campaign. The model may have been corrected since, and not
-// violate some of them any more. Others were saved but not shrunk when the campaign was killed.
-func (r *runner) catchUp(ctx context.Context) {
+// recheckFindings queues a rerun of each finding restored from the journal. A finding that no longer reproduces,
+// because the model was corrected, is marked as gone. One whose shrinking was interrupted is shrunk further.
+func (r *runner) recheckFindings(ctx context.Context) {
 	for _, f := range r.result.Findings {
 		i := slices.IndexFunc(r.config.Algorithms, func(a model.Algorithm) bool { return a.Name == f.Bucket.Algorithm })
 		if i < 0 || f.Gone {
 			continue
 		}
-		a, err, was := r.config.Algorithms[i], error(nil), f.Shrunk
+		a, wasShrunk := r.config.Algorithms[i], f.Shrunk
+		var err error
 		r.hunt.After(func() {
 			if ctx.Err() != nil {
 				return
 			}
-			out, failed := r.config.play(f.Plan, play.Options{Algorithm: a, Events: r.config.Events})
+			out, runErr := r.config.runPlan(f.Plan, play.Options{Algorithm: a, Events: r.config.Events})
 			switch {
-			case failed != nil || !play.Reproduces(out, f.Bucket):
+			case runErr != nil || !play.Reproduces(out, f.Bucket):
 				f.Gone = true
 			case !f.Shrunk && r.config.Shrink >= 0:
 				err = r.shrink(ctx, f, a)
 			}
 		}, func() {
-			r.wrong = errors.Join(r.wrong, err)
-			if f.Gone || f.Shrunk != was {
+			r.shrinkErr = errors.Join(r.shrinkErr, err)
+			if f.Gone || f.Shrunk != wasShrunk {
 				r.report(f)
 			}
 		})

@@ -26,9 +26,9 @@ type Result struct {
 	Plays    uint64
 	Events   uint64
 	Virtual  sim.Duration
-	Twice    uint64 // plays that were repeated to check determinism
-	Unknown  uint64 // plays without a verdict for some property
-	Skipped  uint64 // plays in which a directive could not be carried out
+	Twice    uint64 // runs that were repeated to check determinism
+	Unknown  uint64 // runs without a verdict for some property
+	Skipped  uint64 // runs in which a directive could not be carried out
 	Shared   uint64 // violations that were ignored because Config.Holds shares them
 	Drawn    generate.Distribution
 	Coverage []int // abstract transitions reached, by algorithm
@@ -41,10 +41,10 @@ type Result struct {
 
 	Wall        time.Duration // of this run
 	Interrupted bool
-	Diverged    string // how a repeated play differed; empty if none did
+	Diverged    string // how a repeated run differed; empty if none did
 }
 
-// News returns the number of findings that the model still has.
+// News returns the number of new findings that still reproduce.
 func (r *Result) News() int {
 	n := 0
 	for _, f := range r.Findings {
@@ -71,40 +71,41 @@ type Finding struct {
 	Entry   *corpusfile.Entry // as it was last saved; nil if it was not
 }
 
-// played is the run of a seed's plan with one algorithm.
-type played struct {
+// An algorithmRun is the run of one seed's scenario with one algorithm.
+type algorithmRun struct {
 	outcome  *play.Outcome
 	buckets  []verdict.Bucket // violations
 	seen     generate.Coverage
 	shared   int // violations that were ignored, see Config.Holds
-	again    bool
+	repeated bool
 	diverged string
 }
 
-// work is a seed, its plan and the runs of the plan.
-type work struct {
-	seed  sim.Seed
-	plan  *plan.Plan
-	plays []*played
-	err   error
+// A seedResult holds the scenario of a seed and its run with each algorithm.
+type seedResult struct {
+	seed sim.Seed
+	plan *plan.Plan
+	runs []*algorithmRun
+	err  error
 }
 
-// runner is a running campaign. Its fields belong to whoever takes a result or reports a finding: one at a time. See
-// harness.Hunt. Only the configuration and the pools are shared with those who play.
+// A runner is the state of a running campaign. harness.Hunt serializes the callbacks that collect results and
+// report findings, and only they access the fields. Workers share just config, which is read-only, and pools,
+// which mutex guards.
 type runner struct {
-	config  *Config
-	hunt    harness.Hunt[work]
-	result  *Result
-	known   map[verdict.Bucket]bool
-	mine    map[verdict.Bucket]*Finding
-	files   map[string]corpus.File   // in the corpus folder when the campaign was resumed, by name
-	earlier map[verdict.Bucket]saved // what an earlier run has found
-	seen    []generate.Coverage
-	pool    pool
-	corpus  *store
-	start   time.Time
-	closed  bool  // further results are ignored
-	wrong   error // of shrinking
+	config    *Config
+	hunt      harness.Hunt[seedResult]
+	result    *Result
+	known     map[verdict.Bucket]bool
+	findings  map[verdict.Bucket]*Finding
+	files     map[string]corpus.File           // the corpus files when the campaign was resumed, by name
+	journaled map[verdict.Bucket]findingRecord // the findings restored from the journal
+	seen      []generate.Coverage
+	pool      pool
+	corpus    *store
+	start     time.Time
+	closed    bool  // further results are ignored
+	shrinkErr error // errors from shrinking and saving findings
 
 	mutex sync.Mutex
 	pools map[uint64]pool // the pool that the seeds of an epoch see
@@ -113,11 +114,11 @@ type runner struct {
 // Run runs a campaign. It returns an error if something is wrong with the configuration or the corpus. Interruptions,
 // findings and nondeterminism are in the result.
 func Run(ctx context.Context, c Config) (*Result, error) {
-	if err := c.check(); err != nil {
+	if err := c.validate(); err != nil {
 		return nil, err
 	}
 	r := &runner{
-		config: &c, known: map[verdict.Bucket]bool{}, mine: map[verdict.Bucket]*Finding{},
+		config: &c, known: map[verdict.Bucket]bool{}, findings: map[verdict.Bucket]*Finding{},
 		files: map[string]corpus.File{},
 		seen:  make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{},
 		start: time.Now(),
@@ -126,89 +127,93 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		},
 	}
 	if c.Count > 0 {
-		r.result.Total = c.total()
+		r.result.Total = c.seedsInShard()
 	}
 	if c.Corpus != "" {
-		if err := r.open(); err != nil {
+		if err := r.openCorpus(); err != nil {
 			return nil, err
 		}
 		defer r.corpus.close()
 	}
 	err := r.run(ctx)
 	if r.corpus != nil && err == nil && !r.result.Interrupted {
-		err = r.corpus.end()
+		err = r.corpus.markEnded()
 	}
 	r.result.Wall = time.Since(r.start)
 	return r.result, err
 }
 
-// run plays the seeds that are left.
+// run runs the remaining seeds on the workers until they are done, the time limit passes or ctx is canceled.
+// Shrinking may outlast the time limit by Config.Grace.
 func (r *runner) run(ctx context.Context) error {
-	shrink := ctx // shrinking may continue a little longer than the campaign
+	shrinkCtx := ctx // shrinking may continue a little longer than the campaign
 	if r.config.For > 0 {
-		timed, cancel := context.WithTimeoutCause(ctx, r.config.For, errEnough)
+		timed, cancel := context.WithTimeoutCause(ctx, r.config.For, errTimeLimit)
 		defer cancel()
 		ctx = timed
-		timed, cancel = context.WithTimeoutCause(shrink, r.config.For+r.config.Grace(), errEnough)
+		timed, cancel = context.WithTimeoutCause(shrinkCtx, r.config.For+r.config.Grace(), errTimeLimit)
 		defer cancel()
-		shrink = timed
+		shrinkCtx = timed
 	}
-	var failed error
-	r.hunt.Play = r.playSeed
-	r.hunt.Take = func(n uint64, w work) (more bool) {
-		failed = r.take(shrink, n, w)
-		return failed == nil && !r.closed
+	var collectErr error
+	r.hunt.Play = r.runSeed
+	r.hunt.Take = func(n uint64, w seedResult) (more bool) {
+		collectErr = r.collect(shrinkCtx, n, w)
+		return collectErr == nil && !r.closed
 	}
-	r.hunt.Count = r.config.total()
+	r.hunt.Count = r.config.seedsInShard()
 	if r.hunt.Count == 0 { // there are more shards than seeds
 		r.hunt.Stop()
 	}
-	r.catchUp(shrink)
+	r.recheckFindings(shrinkCtx)
 	parallel.Run(ctx, &r.hunt, r.config.Workers)
-	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), errEnough) {
+	if ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTimeLimit) {
 		r.result.Interrupted = true
 	}
-	return errors.Join(failed, r.wrong)
+	return errors.Join(collectErr, r.shrinkErr)
 }
 
-var errEnough = errors.New("the time is over")
+var errTimeLimit = errors.New("the time is over")
 
 // Grace returns how long a campaign may continue after For, to shrink its last findings.
 func (c *Config) Grace() time.Duration { return min(c.For/5, 20*time.Second) }
 
-// playSeed draws the plan of a seed and plays it with each algorithm.
-func (r *runner) playSeed(n uint64) work {
+// runSeed generates the scenario of the shard's n-th seed and runs it with each algorithm. Workers call it
+// concurrently.
+func (r *runner) runSeed(n uint64) seedResult {
 	r.mutex.Lock()
 	p := r.pools[n/harness.Epoch]
 	r.mutex.Unlock()
-	w := work{seed: r.config.seed(n)}
-	w.plan = r.config.plan(w.seed, p)
+	w := seedResult{seed: r.config.seed(n)}
+	w.plan = r.config.planFor(w.seed, p)
 	for _, a := range r.config.Algorithms {
-		q, err := r.config.playOne(w.plan, a, w.seed)
+		run, err := r.config.runAlgorithm(w.plan, a, w.seed)
 		if err != nil {
 			w.err = err
 			return w
 		}
-		w.plays = append(w.plays, q)
+		w.runs = append(w.runs, run)
 	}
 	return w
 }
 
-// playOne plays a plan with the short cuts of campaigns, and explains what it violates.
-func (c *Config) playOne(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*played, error) {
-	lot := seed.Stream("twice/" + a.Name)
-	q := &played{again: c.Twice && lot.Chance(1, sample)}
-	o := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !q.again}
+// runAlgorithm runs p with one algorithm in the fast mode of campaigns (lean raft, heartbeats skipped) and returns
+// its coverage and the buckets of its violations. With Config.Twice, a sample of runs chosen by the seed is
+// repeated to check determinism.
+func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
+	rng := seed.Stream("twice/" + a.Name)
+	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
+	o := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}
 	o.LateDigest = c.Corpus != "" // what is stored needs a digest
 	scout := generate.NewScout(p)
 	watched := o
 	watched.Observers = []sim.Observer[model.Msg]{scout}
-	out, err := c.play(p, watched)
+	out, err := c.runPlan(p, watched)
 	if err != nil {
 		return nil, err
 	}
-	if q.again {
-		q.diverged = c.again(out, o)
+	if run.repeated {
+		run.diverged = c.repeatRun(out, o)
 		out.Digest = 0 // it is not that of the whole run
 	}
 	violated := out.Violated()
@@ -216,33 +221,34 @@ func (c *Config) playOne(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*playe
 	if err != nil {
 		return nil, err
 	}
-	q.outcome, q.seen, q.shared = out, scout.Seen, len(violated)-len(own)
+	run.outcome, run.seen, run.shared = out, scout.Seen, len(violated)-len(own)
 	if len(own) > 0 {
 		found := out.Explain(own...)
-		q.outcome, q.buckets = found.Outcome, found.Buckets
+		run.outcome, run.buckets = found.Outcome, found.Buckets
 	}
-	return q, nil
+	return run, nil
 }
 
-// again plays a run another time, with etcd's raft. So the sample shows whether runs repeat, and whether the lean raft
-// is right. If further plays are needed, the two take turns.
-func (c *Config) again(first *play.Outcome, o play.Options) string {
+// repeatRun repeats a run with etcd's raft in place of the lean one, which checks both determinism and that the
+// two implementations agree. If more runs are needed to locate a difference, they alternate. It returns "" if the
+// runs match.
+func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
 	return Again(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 		o.Lean, o.Observers = !o.Lean, nil
 		if watch != nil {
 			o.Observers = []sim.Observer[model.Msg]{watch}
 		}
-		return c.play(first.Plan, o)
+		return c.runPlan(first.Plan, o)
 	})
 }
 
-// dropShared returns the violated properties without those that the comparison algorithm, Config.Holds, also violates
-// with the same plan, or for which it has no verdict. Faults stay.
+// dropShared removes from violated the properties that the baseline Config.Holds also violates in the same
+// scenario, or has no verdict for. Internal faults are never removed.
 func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([]string, error) {
 	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
 		return violated, nil
 	}
-	base, err := c.play(p, play.Options{Algorithm: c.Holds, Events: c.Events, NoDigest: true, Lean: true, Hush: true})
+	base, err := c.runPlan(p, play.Options{Algorithm: c.Holds, Events: c.Events, NoDigest: true, Lean: true, Hush: true})
 	if err != nil {
 		return nil, err
 	}

@@ -13,44 +13,45 @@ import (
 	"gyre/sim"
 )
 
-// pool has the plans that reached new states, oldest first. It does not change once workers can see it.
+// A pool holds the scenarios that reached new states, oldest first. It is immutable once workers can see it.
 type pool []*plan.Plan
 
 // poolMax is the maximum size of the pool. The newest plans stay.
 const poolMax = 256
 
-// depth is the number of times at which a priority schedule changes latencies.
-const depth = 3
+// priorityDepth is the number of points at which the priority strategy changes latencies (the depth in PCT).
+const priorityDepth = 3
 
-// portfolio lists the strategies that the strategy portfolio draws from. One that is listed twice is drawn twice as
-// often. A sweep is drawn least because it plays a plan twice.
+// portfolio lists the strategies that the portfolio strategy chooses from, weighted by repetition. Sweep has the
+// lowest weight because it runs each scenario twice.
 //
-// Each has found what no other has found. In a thousand plans of ziti-2.1.0 they found 29 kinds of failures
-// together, and 13 to 18 each. Of the known bugs, uniform finds the common ones as fast as any. Only stories finds
-// B07, B08, B12, B22, B24 and B48. Stories misses B16 and B25, which need a mixture that only drawn plans have, and
-// priority finds B16 most reliably. Thirteen bugs were found by none in five campaigns each; two of them need
-// directives that are never drawn (clone and tunneler-off). Coverage learns from 64 plans at a time, so it is
-// uniform in a short campaign. TestAblation with -gyre.ablation 20 measures it.
+// Each strategy has found something that no other has. In a thousand scenarios on ziti-2.1.0 they found 29 kinds
+// of failure together, and 13 to 18 each. Of the known bugs, uniform finds the common ones as fast as any. Only
+// stories finds B07, B08, B12, B22, B24 and B48. It misses B16 and B25, which need a mix of faults that only
+// generated scenarios have; priority finds B16 most reliably. No strategy found thirteen of the bugs in five
+// campaigns; two of those need directives that are never generated (clone and tunneler-off). Coverage learns from
+// 64 scenarios at a time, so in a short campaign it equals uniform. TestAblation with -gyre.ablation 20 measures
+// this.
 var portfolio = []string{
 	"uniform", "uniform", "coverage", "coverage", "priority", "priority", "stories", "stories", "sweep",
 }
 
-// plan returns the plan of a seed. It depends only on the configuration, the seed and the pool.
-func (c *Config) plan(seed sim.Seed, p pool) *plan.Plan {
-	drawn := c.draw(seed, p)
-	if c.gossips() {
+// planFor returns the scenario of a seed. It depends only on the configuration, the seed and the pool.
+func (c *Config) planFor(seed sim.Seed, p pool) *plan.Plan {
+	drawn := c.generatePlan(seed, p)
+	if c.testsGossip() {
 		drawn = generate.Choose(drawn, seed)
 	}
-	return c.with(drawn)
+	return c.applySettings(drawn)
 }
 
-// gossips reports whether the campaign is about ziti-gossip.
-func (c *Config) gossips() bool {
+// testsGossip reports whether the campaign is about ziti-gossip.
+func (c *Config) testsGossip() bool {
 	return slices.ContainsFunc(c.Algorithms, func(a model.Algorithm) bool { return a.Release == model.ZitiGossip })
 }
 
-// with returns the plan with the settings of the campaign.
-func (c *Config) with(p *plan.Plan) *plan.Plan {
+// applySettings returns p with the campaign's settings applied.
+func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 	for _, s := range c.Set {
 		name, value, _ := strings.Cut(s, "=")
 		changed, err := p.With(name, value)
@@ -60,25 +61,27 @@ func (c *Config) with(p *plan.Plan) *plan.Plan {
 	return p
 }
 
-func (c *Config) draw(seed sim.Seed, p pool) *plan.Plan {
+// generatePlan applies the seed's strategy. It injects one fault for a sweep; mutates the user's scenario, a
+// built-in one or a member of the pool; or else generates a scenario from scratch.
+func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
 	strategy, s := strategyOf(c.Strategy, seed)
 	if strategy == "sweep" && (c.Scenario == nil || len(c.sites) > 0) { // the portfolio mutates its scenario instead
-		return c.sweep(seed, &s)
+		return c.sweepPlan(seed, &s)
 	}
 	g := c.Generate
-	g.SDKs, g.OneRelease = c.playable(withSDKs), !c.playable(upgraded)
+	g.SDKs, g.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
 	if strategy == "priority" {
-		g.Depth = depth
+		g.Depth = priorityDepth
 	}
 	name := "fuzz-" + seed.String()
 	switch {
 	case c.Scenario != nil && (strategy != "coverage" || len(p) == 0):
 		if s.Chance(1, 4) { // the same plan with another seed
-			return again(c.Scenario, seed)
+			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, generate.Plan(seed, g), seed, name)
 	case strategy == "stories":
-		story := c.stories[s.Below(uint64(len(c.stories)))]
+		story := c.baseScenarios[s.Below(uint64(len(c.baseScenarios)))]
 		return generate.Mutate(story, generate.Plan(seed, g), seed, name)
 	case strategy == "coverage" && len(p) > 0:
 		// prefer the newer half of the pool
@@ -89,32 +92,32 @@ func (c *Config) draw(seed sim.Seed, p pool) *plan.Plan {
 	return generate.Plan(seed, g)
 }
 
-// playable reports whether every algorithm of the campaign can play a plan. For ziti-gossip a plan with releases
-// in it would be a way back, and would find their failures.
-func (c *Config) playable(p *plan.Plan) bool {
-	if c.gossips() && len(p.OtherReleases(model.ZitiGossip, &model.Params{})) > 0 {
+// supports reports whether every algorithm of the campaign can run p. A campaign on ziti-gossip also rejects
+// scenarios that name other releases: they would downgrade nodes and find those releases' bugs.
+func (c *Config) supports(p *plan.Plan) bool {
+	if c.testsGossip() && len(p.OtherReleases(model.ZitiGossip, &model.Params{})) > 0 {
 		return false
 	}
 	cannot := func(a model.Algorithm) bool { return p.Plays(a) != nil }
 	return !slices.ContainsFunc(c.Algorithms, cannot) && (c.Holds.Name == "" || !cannot(c.Holds))
 }
 
-// Plans that not every algorithm can play: one with SDKs, and one with nodes of another release.
+// These scenarios probe whether an algorithm supports SDKs, and clusters of mixed releases.
 var (
 	withSDKs = &plan.Plan{SDKs: []plan.SDKs{{}}}
 	upgraded = &plan.Plan{Versions: []plan.Version{{Release: "ziti-2.1.0"}, {Release: "ziti-1.8.0"}}}
 )
 
-// again returns the scenario with another seed.
-func again(p *plan.Plan, seed sim.Seed) *plan.Plan {
+// reseed returns a copy of p with another seed and without expectations.
+func reseed(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	q := *p
 	q.Seed, q.Expect = seed, nil
 	return &q
 }
 
-// sweep returns the scenario with one disturbance. Seed 1 has the first disturbance, seed 2 the second, and so on.
-// Without a scenario it draws a plan and any of its disturbances.
-func (c *Config) sweep(seed sim.Seed, s *sim.Stream) *plan.Plan {
+// sweepPlan returns the user's scenario with one injected fault: seed 1 uses the first site, seed 2 the second,
+// and so on. Without a user's scenario it generates one and picks a random site.
+func (c *Config) sweepPlan(seed sim.Seed, s *sim.Stream) *plan.Plan {
 	name := "sweep-" + seed.String()
 	if c.Scenario != nil {
 		turn := uint64(seed - 1)
@@ -125,7 +128,7 @@ func (c *Config) sweep(seed sim.Seed, s *sim.Stream) *plan.Plan {
 		return site.Disturb(c.Scenario, seed, name) // all disturbances were tried: start again, with another seed
 	}
 	g := c.Generate
-	g.SDKs, g.OneRelease = c.playable(withSDKs), !c.playable(upgraded)
+	g.SDKs, g.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
 	p := generate.Plan(seed, g)
 	a := c.Algorithms[s.Below(uint64(len(c.Algorithms)))]
 	sites, err := c.sitesOf(p, a)
@@ -135,19 +138,19 @@ func (c *Config) sweep(seed sim.Seed, s *sim.Stream) *plan.Plan {
 	return sites[s.Below(uint64(len(sites)))].Disturb(p, seed, name)
 }
 
-// sitesOf plays a plan to find its sites, the places where it can be disturbed. It stops when no more can come.
+// sitesOf runs p to list its fault injection sites. The run stops as soon as no more sites can follow.
 func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]generate.Site, error) {
 	survey := generate.NewSurvey(p)
-	_, err := c.play(p, play.Options{
+	_, err := c.runPlan(p, play.Options{
 		Algorithm: a, Events: c.Events, NoChecks: true, NoDigest: true, Enough: survey.Enough, Lean: true,
 		Observers: []sim.Observer[model.Msg]{survey},
 	})
 	return survey.Sites(), err
 }
 
-// survey finds the sites of the scenario in all algorithms of the campaign. A site that several algorithms have counts
-// once.
-func (c *Config) survey() error {
+// collectSites sets c.sites to the union of the scenario's fault injection sites over all algorithms of the
+// campaign, in order of discovery.
+func (c *Config) collectSites() error {
 	seen := map[generate.Site]bool{}
 	for _, a := range c.Algorithms {
 		sites, err := c.sitesOf(c.Scenario, a)
@@ -167,25 +170,25 @@ func (c *Config) survey() error {
 	return nil
 }
 
-// loadStories loads the built-in scenarios, including those of single bugs. It leaves out large ones, and those that
-// some algorithm of the campaign cannot play.
-func (c *Config) loadStories() error {
+// loadBaseScenarios loads the built-in scenarios, including those of single bugs, for mutation. It skips large
+// ones and those that some algorithm of the campaign cannot run.
+func (c *Config) loadBaseScenarios() error {
 	for _, f := range slices.Concat(scenarios.Builtin(), scenarios.BugStories()) {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
 			return err
 		}
-		if f.Name != c.excluded && c.playable(p) && !large(p) {
-			c.stories = append(c.stories, p)
+		if f.Name != c.excluded && c.supports(p) && !isLarge(p) {
+			c.baseScenarios = append(c.baseScenarios, p)
 		}
 	}
-	if len(c.stories) == 0 {
+	if len(c.baseScenarios) == 0 {
 		return fmt.Errorf("there is no built-in scenario that all of these algorithms can play")
 	}
 	return nil
 }
 
-// large reports whether a plan has so many services that it takes long to play.
-func large(p *plan.Plan) bool {
+// isLarge reports whether a scenario has so many services that it runs slowly.
+func isLarge(p *plan.Plan) bool {
 	return slices.ContainsFunc(p.Services, func(s plan.Service) bool { return s.Count > 50 })
 }

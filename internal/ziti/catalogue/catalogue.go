@@ -1,5 +1,5 @@
-// Package catalogue plays the bugs in model.Catalogue. It plays the scenario of each bug twice: in an algorithm with
-// the bug, and in one without it.
+// Package catalogue demonstrates the bugs in model.Catalogue. It runs the scenario of each bug twice: with an
+// algorithm that has the bug, and with one that does not.
 package catalogue
 
 import (
@@ -13,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-// Shown is the result of playing a row of the catalogue.
+// Shown holds the two runs that demonstrate a bug.
 type Shown struct {
 	Bug        model.BugInfo
 	With       *play.Outcome
@@ -37,8 +37,8 @@ const scoreFactor = 3
 // and their number is compared.
 const NoOps = "no-ops"
 
-// Show plays a row of the catalogue. It returns an error if the scenario cannot be played, or does not show the bug as
-// the row says.
+// Show runs the scenario of a bug with and without the bug. It returns an error if the scenario cannot run, or if
+// the results contradict the catalogue entry.
 func Show(i model.BugInfo) (*Shown, error) {
 	file, ok := scenarios.Load(i.Scenario)
 	if !ok {
@@ -49,19 +49,20 @@ func Show(i model.BugInfo) (*Shown, error) {
 		return nil, err
 	}
 	s := &Shown{Bug: i}
-	if s.With, err = playFor(plan, i.ShownIn()); err != nil {
+	if s.With, err = runWith(plan, i.ShownIn()); err != nil {
 		return nil, err
 	}
-	if s.Without, err = playFor(plan, i.HoldsIn()); err != nil {
+	if s.Without, err = runWith(plan, i.HoldsIn()); err != nil {
 		return nil, err
 	}
-	if s.Violations, err = failures(s.With); err != nil {
+	if s.Violations, err = locateViolations(s.With); err != nil {
 		return nil, err
 	}
 	return s, s.check()
 }
 
-func playFor(p *plan.Plan, algorithm string) (*play.Outcome, error) {
+// runWith runs p with the named algorithm. An internal fault or an exceeded limit is returned as an error.
+func runWith(p *plan.Plan, algorithm string) (*play.Outcome, error) {
 	a, err := plan.Algorithm(algorithm)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Name, err)
@@ -78,8 +79,9 @@ func playFor(p *plan.Plan, algorithm string) (*play.Outcome, error) {
 	return o, nil
 }
 
-// failures returns the violations of an outcome. It plays the run again to find the event of each.
-func failures(o *play.Outcome) ([]Failed, error) {
+// locateViolations returns the violations of an outcome, including advisory ones that the scenario expects.
+// Verdicts carry only a time, so it repeats the run to find each one's event number.
+func locateViolations(o *play.Outcome) ([]Failed, error) {
 	var list []Failed
 	var times []sim.Time
 	for i := range o.Report.Verdicts {
@@ -103,7 +105,8 @@ func failures(o *play.Outcome) ([]Failed, error) {
 	return list, err
 }
 
-// check compares the result with the row of the catalogue.
+// check verifies the catalogue entry: the run with the bug must violate the property with the stated evidence, and
+// the run without it must not.
 func (s *Shown) check() error {
 	i := &s.Bug
 	if i.Rung == Score {

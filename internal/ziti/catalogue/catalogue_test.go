@@ -10,9 +10,9 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestCatalogue: the scenario of each row violates the property with the bug, as the row says, and holds without it. A
+// TestEveryBugIsDemonstratedOrExplained: the scenario of each row violates the property with the bug, as the row says, and holds without it. A
 // row without a scenario must give a reason.
-func TestCatalogue(t *testing.T) {
+func TestEveryBugIsDemonstratedOrExplained(t *testing.T) {
 	told := map[string]bool{}
 	for n, i := range model.Catalogue() {
 		if i.Issue == "" || i.Source == "" || i.Belief == "" {

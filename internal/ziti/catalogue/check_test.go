@@ -16,8 +16,8 @@ func outcome(status verdict.Status, rung verdict.Rung, creates uint64) *play.Out
 	}}
 }
 
-// TestCheck: a row of the catalogue must be right about both runs, the one with the bug and the one without it.
-func TestCheck(t *testing.T) {
+// TestCheckVerifiesBothRuns: a row of the catalogue must be right about both runs, the one with the bug and the one without it.
+func TestCheckVerifiesBothRuns(t *testing.T) {
 	spins, holds := outcome(verdict.Violated, verdict.Closure, 90), outcome(verdict.Holds, 0, 30)
 	for _, c := range []struct {
 		name          string

@@ -1,7 +1,7 @@
-// Package certificate records a proof that a run never ends. Anyone can check the proof by replaying the run: from some
-// event on, the canonical state of the whole world returns after one period. Terminators are created and deleted within
-// the period, and nothing in it is random or comes from outside. The package uses the simulator and the player, but not
-// the checker that has found the loop.
+// Package certificate records a proof that a run is in a livelock. Anyone can check the proof by replaying the
+// run: from some event on, the canonical state of the whole system recurs after each period. Terminators are
+// created and deleted within the period, with no randomness or external input. The package uses the simulator and
+// package play, but not the checker that found the loop.
 package certificate
 
 import (
@@ -55,12 +55,13 @@ func (c *Certificate) String() string {
 	return b.String()
 }
 
-// Parse reads a certificate. Errors say in which line what is wrong.
+// Parse parses the format that String writes: a version line, "key value" lines, and the scenario after the line
+// "plan". Errors include the line number.
 func Parse(text string) (*Certificate, error) {
 	if len(text) > textMax {
 		return nil, fmt.Errorf("the certificate is over the limit of %d MiB", textMax>>20)
 	}
-	r := reader{rest: text, seen: map[string]bool{}}
+	r := lineReader{rest: text, seen: map[string]bool{}}
 	if first := r.line(); first != magic {
 		return nil, fmt.Errorf("line 1: %q is no certificate of ours (want %q)", clip(first), magic)
 	}
@@ -75,7 +76,7 @@ func Parse(text string) (*Certificate, error) {
 			c.Plan = r.rest
 			break
 		}
-		c.field(&r, word, value)
+		c.parseField(&r, word, value)
 	}
 	for _, word := range []string{"name", "algorithm", "seed", "event", "events", "at", "period", "state", "actions"} {
 		if r.err == nil && !r.seen[word] {
@@ -91,8 +92,9 @@ func Parse(text string) (*Certificate, error) {
 	return c, nil
 }
 
-// field parses one line of the head.
-func (c *Certificate) field(r *reader, word, value string) {
+// parseField parses one "word value" line into c; for "actions" it also consumes the lines that follow. Errors are
+// recorded in r.
+func (c *Certificate) parseField(r *lineReader, word, value string) {
 	if r.seen[word] && word != "set" {
 		r.fail("%s is given twice", word)
 		return
@@ -139,28 +141,28 @@ func (c *Certificate) field(r *reader, word, value string) {
 	}
 }
 
-// reader reads a text line by line.
-type reader struct {
-	rest string
-	at   int
-	err  error
-	seen map[string]bool
+// A lineReader reads a text line by line and keeps the first error.
+type lineReader struct {
+	rest       string
+	lineNumber int
+	err        error
+	seen       map[string]bool
 }
 
-func (r *reader) line() string {
+func (r *lineReader) line() string {
 	line, rest, _ := strings.Cut(r.rest, "\n")
 	r.rest = rest
-	r.at++
+	r.lineNumber++
 	return line
 }
 
-func (r *reader) fail(format string, args ...any) {
+func (r *lineReader) fail(format string, args ...any) {
 	if r.err == nil {
-		r.err = fmt.Errorf("line %d: %s", r.at, fmt.Sprintf(format, args...))
+		r.err = fmt.Errorf("line %d: %s", r.lineNumber, fmt.Sprintf(format, args...))
 	}
 }
 
-func (r *reader) number(s string, base int) uint64 {
+func (r *lineReader) number(s string, base int) uint64 {
 	n, err := strconv.ParseUint(s, base, 63)
 	if base == 16 {
 		n, err = strconv.ParseUint(s, base, 64)
@@ -173,8 +175,8 @@ func (r *reader) number(s string, base int) uint64 {
 
 func clip(s string) string { return s[:min(len(s), 40)] }
 
-// plan returns the plan and the options to play it with.
-func (c *Certificate) plan() (*plan.Plan, play.Options, error) {
+// parsePlan returns the certificate's scenario and the options to replay it with.
+func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
 	plan, err := plan.Parse(c.Name, c.Plan)
 	if err != nil {
 		return nil, play.Options{}, fmt.Errorf("the plan in the certificate: %w", err)

@@ -41,7 +41,7 @@ func lasso(t *testing.T) *Certificate {
 	return c
 }
 
-func TestCertificate(t *testing.T) {
+func TestOnlyUnalteredCertificateVerifies(t *testing.T) {
 	c := lasso(t)
 	r, err := Verify(c)
 	if err != nil || r.Periods != furtherPeriods || r.Creates != 600 || r.Deletes != 600 {
@@ -86,9 +86,9 @@ func TestCertificate(t *testing.T) {
 	}
 }
 
-// TestAtRest certifies a world in which nothing is created or deleted. That it repeats itself is not a spin, so the
+// TestIdleSystemIsNoLivelock certifies a world in which nothing is created or deleted. That it repeats itself is not a spin, so the
 // verification must fail.
-func TestAtRest(t *testing.T) {
+func TestIdleSystemIsNoLivelock(t *testing.T) {
 	c := lasso(t)
 	c.Algorithm, c.Actions, c.Event, c.Events = "ziti-2.1.0", nil, 10000, 500
 	w, err := c.replay(1)
@@ -101,7 +101,7 @@ func TestAtRest(t *testing.T) {
 	}
 }
 
-func TestParse(t *testing.T) {
+func TestParseRejectsMalformedCertificates(t *testing.T) {
 	good := "gyre certificate 1\nname x\nalgorithm a\nseed 1\nevent 1\nevents 2\nat 3us\nperiod 4us\nstate ff\nactions 1\nb\nplan\nc\n"
 	if c, err := Parse(good); err != nil || c.Actions[0] != "b" || c.Plan != "c\n" || c.State != 255 {
 		t.Fatalf("%+v %v", c, err)
@@ -241,9 +241,9 @@ func (w *futures) compare(n int) (pairs int, different []string) {
 	return pairs, different
 }
 
-// TestForgetfulCanon checks the test above with a node whose canonical state omits the exponent of its backoff. The
+// TestIncompleteCanonicalStateIsDetected checks the test above with a node whose canonical state omits the exponent of its backoff. The
 // omission must be found. With a complete state there must be no finding, and the backoff must not count as a loop.
-func TestForgetfulCanon(t *testing.T) {
+func TestIncompleteCanonicalStateIsDetected(t *testing.T) {
 	for _, x := range []struct {
 		name      string
 		forgets   bool

@@ -11,16 +11,16 @@ import (
 	"gyre/sim"
 )
 
-// pair compares the witness, which applies the log itself, with the ledger.
+// pair compares the recorder, which applies the log itself, with the ledger.
 type pair struct {
-	*witness
+	*recorder
 	t      *testing.T
 	log    *ledger.Ledger
 	denied int // deletes that the controllers refused
 }
 
 func (p *pair) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
-	p.witness.Effect(s, e)
+	p.recorder.Effect(s, e)
 	if e.Kind != sim.Note || e.Msg.Kind != model.NoteApplied || p.log.Apply(&e.Msg) == nil {
 		return
 	}
@@ -46,8 +46,8 @@ func TestAgreesWithLedger(t *testing.T) {
 			a, _ := model.LookupAlgorithm(name)
 			p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true,
 				Settle: a.Release})
-			w := &witness{names: p.Names(), rows: map[model.TermID]string{}, gens: map[model.TermID]uint64{}}
-			both := &pair{witness: w, t: t, log: ledger.New()}
+			w := &recorder{names: p.Names(), rows: map[model.TermID]string{}, gens: map[model.TermID]uint64{}}
+			both := &pair{recorder: w, t: t, log: ledger.New()}
 			if _, err := play.Run(p, play.Options{Algorithm: a, NoChecks: true, NoDigest: true,
 				Observers: []sim.Observer[model.Msg]{both}}); err != nil {
 				t.Fatal(err)

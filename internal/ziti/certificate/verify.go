@@ -13,10 +13,10 @@ import (
 // furtherPeriods is how many periods must repeat the first one.
 const furtherPeriods = 3
 
-// ErrLimit says that the run hit a limit before the certificate could be judged.
+// ErrLimit means that the run hit a limit before the certificate could be verified.
 var ErrLimit = errors.New("the run hit a limit before the last period was over")
 
-// Make fills in the actions of a certificate that is complete otherwise. It plays the run, but does not verify the
+// Make fills in the Actions of an otherwise complete certificate by replaying one period. It does not verify the
 // certificate.
 func Make(c *Certificate) error {
 	w, err := c.replay(1)
@@ -30,7 +30,7 @@ func Make(c *Certificate) error {
 	return nil
 }
 
-// FaultError says that an assertion of the simulator failed while the run was played.
+// A FaultError reports that an assertion of the simulator failed during the replay.
 type FaultError struct {
 	Event uint64
 	Text  string
@@ -55,8 +55,9 @@ func Verify(c *Certificate) (Result, error) {
 	return c.check(w)
 }
 
-// check compares what a replay has shown with the claim.
-func (c *Certificate) check(w *witness) (Result, error) {
+// check verifies the claim against a replay. The loop must start at the stated time and state, every period must
+// match, and a period must both create and delete a terminator, since an idle system is periodic too.
+func (c *Certificate) check(w *recorder) (Result, error) {
 	if w.start.at != c.At {
 		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, w.start.at, c.At)
 	}
@@ -67,7 +68,7 @@ func (c *Certificate) check(w *witness) (Result, error) {
 	before := w.start
 	for i := range w.periods {
 		p := &w.periods[i]
-		if err := c.judge(before, p); err != nil {
+		if err := c.checkPeriod(before, p); err != nil {
 			return r, fmt.Errorf("period %d: %w", i+1, err)
 		}
 		before = p.end
@@ -88,8 +89,9 @@ func (c *Certificate) check(w *witness) (Result, error) {
 	return r, nil
 }
 
-// judge checks one period, which began in the given state.
-func (c *Certificate) judge(from moment, p *period) error {
+// checkPeriod verifies that the period p, which began at from, has the claimed length, end state and actions, and
+// used no randomness or external input.
+func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	switch {
 	case p.end.at.Sub(from.at) != c.Period:
 		return fmt.Errorf("%d events take %v, not %v", c.Events, p.end.at.Sub(from.at), c.Period)
@@ -111,8 +113,9 @@ func (c *Certificate) judge(from moment, p *period) error {
 	return fmt.Errorf("there are %d actions, not %d", len(p.actions), len(c.Actions))
 }
 
-// moment is the state of the world after an event.
-type moment struct {
+// A boundaryState describes the system at a period boundary: its state hash, and the counts of random draws and
+// external events (roots) so far.
+type boundaryState struct {
 	at    sim.Time
 	state uint64
 	draws uint64
@@ -121,39 +124,39 @@ type moment struct {
 
 // period is what happened in one period.
 type period struct {
-	end     moment
+	end     boundaryState
 	actions []string
 	kinds   []model.Verb
 }
 
-// witness watches a replay. It applies the log itself instead of using package ledger, so that a certificate does not
-// depend on the checker's code.
-type witness struct {
+// A recorder observes a replay and splits it into periods. It applies the log itself instead of using package
+// ledger, so that a certificate does not depend on the checker's code.
+type recorder struct {
 	c       *Certificate
 	names   *model.Names
 	index   uint64 // newest log index that any controller has applied
 	rows    map[model.TermID]string
 	gens    map[model.TermID]uint64 // only for the reference: generation of the newest create
 	started bool
-	start   moment
+	start   boundaryState
 	want    int // number of periods to watch
-	present period
+	current period
 	periods []period
 }
 
-// replay plays the run until the given number of periods is over.
-func (c *Certificate) replay(periods int) (*witness, error) {
-	plan, options, err := c.plan()
+// replay runs the certificate's scenario up to the end of the given number of periods and returns the recording.
+func (c *Certificate) replay(periods int) (*recorder, error) {
+	plan, options, err := c.parsePlan()
 	if err != nil {
 		return nil, err
 	}
-	w := &witness{c: c, names: plan.Names(), rows: map[model.TermID]string{},
+	w := &recorder{c: c, names: plan.Names(), rows: map[model.TermID]string{},
 		gens: map[model.TermID]uint64{}, want: periods}
-	if err := c.bounded(periods); err != nil {
+	if err := c.checkLimits(periods); err != nil {
 		return nil, err
 	}
 	options.Observers = []sim.Observer[model.Msg]{w}
-	options.After = w.after
+	options.After = w.afterEvent
 	options.Settle = sim.Duration(c.At) + c.Period*sim.Duration(periods) // more than needed: it counts from the settle
 	options.Events = c.Event + c.Events*uint64(periods)
 	o, err := play.Run(plan, options)
@@ -169,46 +172,49 @@ func (c *Certificate) replay(periods int) (*witness, error) {
 	return w, nil
 }
 
-// longest limits the start of a period, and its length.
-const longest = 1000 * 24 * sim.Hour
+// timeMax limits the start of a period, and its length.
+const timeMax = 1000 * 24 * sim.Hour
 
-// bounded refuses invalid times, and runs that would take too long.
-func (c *Certificate) bounded(periods int) error {
+// checkLimits rejects an empty period, and a certificate whose replay would need too many events or too much
+// simulated time.
+func (c *Certificate) checkLimits(periods int) error {
 	switch {
 	case c.Events == 0 || c.Period <= 0:
 		return errors.New("the period is empty")
 	case c.Event > sim.EventsMax || c.Events > sim.EventsMax || c.Event+c.Events*uint64(periods) > sim.EventsMax:
 		return fmt.Errorf("the certificate needs more events than the limit of %d", uint64(sim.EventsMax))
-	case sim.Duration(c.At) > longest || c.Period > longest:
-		return fmt.Errorf("the certificate needs more time than the limit of %v", longest)
+	case sim.Duration(c.At) > timeMax || c.Period > timeMax:
+		return fmt.Errorf("the certificate needs more time than the limit of %v", timeMax)
 	}
 	return nil
 }
 
-// after looks at the world where a period begins or ends.
-func (w *witness) after(world play.World) {
+// afterEvent is called after each event. At a period boundary it takes a snapshot, which ends the current period
+// and starts the next.
+func (w *recorder) afterEvent(world play.World) {
 	n := world.Events()
 	if n < w.c.Event || (n-w.c.Event)%w.c.Events != 0 || len(w.periods) == w.want {
 		return
 	}
-	m := moment{world.Now(), world.State(), world.Draws(), world.Roots()}
+	m := boundaryState{world.Now(), world.State(), world.Draws(), world.Roots()}
 	if !w.started {
-		w.started, w.start, w.present = true, m, period{}
+		w.started, w.start, w.current = true, m, period{}
 		return
 	}
-	w.present.end = m
-	w.periods = append(w.periods, w.present)
-	w.present = period{}
+	w.current.end = m
+	w.periods = append(w.periods, w.current)
+	w.current = period{}
 }
 
 // Input implements sim.Observer.
-func (w *witness) Input(sim.Stamp, *sim.Input[model.Msg]) {}
+func (w *recorder) Input(sim.Stamp, *sim.Input[model.Msg]) {}
 
 // Event implements sim.Observer.
-func (w *witness) Event(sim.Time, sim.Outside) {}
+func (w *recorder) Event(sim.Time, sim.Outside) {}
 
-// Effect implements sim.Observer. An entry takes effect when the first controller applies it.
-func (w *witness) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+// Effect implements sim.Observer. It mirrors the terminator table and records each create or delete that changes
+// it. A log entry takes effect when the first controller applies it.
+func (w *recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Note || e.Msg.Kind != model.NoteApplied || e.Msg.Index <= w.index {
 		return
 	}
@@ -228,27 +234,27 @@ func (w *witness) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		key := fmt.Sprintf("%s %s.%d", w.names.Name(sim.Nodes, uint64(entry.Router)),
 			w.names.Name(model.ClassService, uint64(entry.Service)), entry.N)
 		w.rows[entry.Term] = key
-		w.act(s.At, model.CreateTerm, "create "+key)
+		w.recordAction(s.At, model.CreateTerm, "create "+key)
 	case model.DeleteTerm:
-		w.gone(s.At, entry.Term)
+		w.deleteRow(s.At, entry.Term)
 	case model.DeleteTerms:
 		for i, id := range entry.Terms {
 			if !entry.Keeps(i, w.gens[id]) {
-				w.gone(s.At, id)
+				w.deleteRow(s.At, id)
 			}
 		}
 	}
 }
 
-func (w *witness) gone(at sim.Time, id model.TermID) {
+func (w *recorder) deleteRow(at sim.Time, id model.TermID) {
 	if key, ok := w.rows[id]; ok {
 		delete(w.rows, id)
-		w.act(at, model.DeleteTerm, "delete "+key)
+		w.recordAction(at, model.DeleteTerm, "delete "+key)
 	}
 }
 
-// act records an action with its time since the start of the period.
-func (w *witness) act(at sim.Time, verb model.Verb, what string) {
+// recordAction records an action with its time since the start of the period.
+func (w *recorder) recordAction(at sim.Time, verb model.Verb, what string) {
 	if !w.started || len(w.periods) == w.want {
 		return
 	}
@@ -256,6 +262,6 @@ func (w *witness) act(at sim.Time, verb model.Verb, what string) {
 	if n := len(w.periods); n > 0 {
 		from = w.periods[n-1].end.at
 	}
-	w.present.actions = append(w.present.actions, fmt.Sprintf("+%dus %s", int64(at.Sub(from)), what))
-	w.present.kinds = append(w.present.kinds, verb)
+	w.current.actions = append(w.current.actions, fmt.Sprintf("+%dus %s", int64(at.Sub(from)), what))
+	w.current.kinds = append(w.current.kinds, verb)
 }

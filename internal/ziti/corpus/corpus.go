@@ -1,5 +1,5 @@
-// Package corpus stores failures as files. It finds, reads and writes them. Several campaigns may write into one folder
-// at the same time, and a process that is killed leaves no incomplete corpus file.
+// Package corpus finds, reads and writes the files in which failures are saved. Several campaigns may write to one
+// directory at the same time, and a killed process leaves no incomplete corpus file.
 //
 // Package corpusfile defines the format. The files end in .trace.
 package corpus
@@ -26,11 +26,11 @@ import (
 // Extension ends the name of a corpus file.
 const Extension = ".trace"
 
-// Dir is the default corpus folder of all commands.
+// Dir is the default corpus directory of all commands.
 const Dir = "corpus"
 
-// Find returns the corpus files in paths. A path is a file, or a folder with files that end in .trace, at any depth. A
-// file that is reached by several paths comes once.
+// Find returns the corpus files in paths. A path is a file, or a directory that is searched recursively for files
+// ending in .trace. A file that several paths lead to is returned once.
 func Find(paths []string) ([]string, error) {
 	var found []string
 	for _, path := range paths {
@@ -59,21 +59,21 @@ func Find(paths []string) ([]string, error) {
 			return nil, err
 		}
 	}
-	var once []string
+	var unique []string
 	seen := map[string]bool{}
-	places := map[string]string{}
+	resolvedDirs := map[string]string{}
 	for _, f := range found {
-		if place := place(f, places); !seen[place] {
-			seen[place] = true
-			once = append(once, f)
+		if resolved := realPath(f, resolvedDirs); !seen[resolved] {
+			seen[resolved] = true
+			unique = append(unique, f)
 		}
 	}
-	return once, nil
+	return unique, nil
 }
 
-// place returns the real path of a file, so that two paths to one file are equal. Otherwise a command that deletes
-// duplicates would delete the file itself. dirs caches the folders that were resolved.
-func place(path string, dirs map[string]string) string {
+// realPath returns the absolute path of a file with symbolic links resolved, so that two paths to one file compare
+// equal. Otherwise a command that deletes duplicates would delete the only copy. dirs caches resolved directories.
+func realPath(path string, dirs map[string]string) string {
 	dir := filepath.Dir(path)
 	if _, ok := dirs[dir]; !ok {
 		real, err := filepath.EvalSymlinks(dir)
@@ -94,8 +94,8 @@ func place(path string, dirs map[string]string) string {
 	return path
 }
 
-// isFile reports whether an entry of a folder is a file, or a link to one. A broken link counts as a file, so that the
-// error of reading it is reported.
+// isFile reports whether a directory entry is a regular file or a link to one. A broken link counts as a file, so
+// that reading it reports the error.
 func isFile(name string, d fs.DirEntry) bool {
 	if d.Type()&fs.ModeSymlink == 0 {
 		return d.Type().IsRegular()
@@ -116,7 +116,7 @@ func Read(path string) (*corpusfile.Entry, error) {
 	return corpusfile.Parse(path, text)
 }
 
-// Text returns the text of a file. It refuses a file that is longer than a plan may be.
+// Text returns the contents of a file. It rejects a file that exceeds the size limit of a scenario.
 func Text(path string) (string, error) {
 	text, err := textfile.Read(path, plan.TextMax)
 	switch {
@@ -130,48 +130,50 @@ func Text(path string) (string, error) {
 	return text, nil
 }
 
-// Save writes an entry into a folder, which it creates if needed. The file name is made of the algorithm, the property,
-// and what, a word about the finding. If a file of that name has the same finding already, Save writes nothing and
-// fresh is false. Several processes may save into one folder.
+// Save writes an entry to dir, which it creates if needed. The file name consists of the algorithm, the property
+// and what, a word that describes the finding. If that file already holds the same finding, Save writes nothing
+// and fresh is false. Several processes may save to one directory.
 func Save(dir string, e *corpusfile.Entry, what string) (path string, fresh bool, err error) {
 	return Add(dir, strings.TrimSuffix(e.FileName(what, 1), Extension), e)
 }
 
-// Add is Save with a name that the caller gives. If another finding has the name, Add appends a hash of this finding to
-// it. So it tries only a few names, however many findings there are.
+// Add is like Save, but the caller chooses the name. If another finding has that name, Add appends a hash of this
+// finding, so it tries only a few names however large the corpus is.
 func Add(dir, name string, e *corpusfile.Entry) (path string, fresh bool, err error) {
-	return add(dir, name, e, Read)
+	return addWithReader(dir, name, e, Read)
 }
 
-func add(dir, name string, e *corpusfile.Entry, read func(string) (*corpusfile.Entry, error)) (string, bool, error) {
+// addWithReader implements Add; tests replace read to count calls. It tries name, then name-HASH, then name-HASH-2
+// and so on, until it either creates a file exclusively or finds the same finding already saved.
+func addWithReader(dir, name string, e *corpusfile.Entry, read func(string) (*corpusfile.Entry, error)) (string, bool, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", false, fmt.Errorf("corpus %s: cannot make the folder: %w", dir, safefile.Reason(err))
 	}
 	text := e.String()
-	own := fmt.Sprintf("%s-%016x", name, sim.HashString(Key(e)))
-	same := func(name string) bool {
+	hashedName := fmt.Sprintf("%s-%016x", name, sim.HashString(Key(e)))
+	holdsEntry := func(name string) bool {
 		there, err := read(filepath.Join(dir, name+Extension))
 		return err == nil && Key(there) == Key(e)
 	}
-	if same(own) { // an earlier save may have found the plain name taken, and it may be free by now
-		return filepath.Join(dir, own+Extension), false, nil
+	if holdsEntry(hashedName) { // an earlier save may have found the plain name taken, and it may be free by now
+		return filepath.Join(dir, hashedName+Extension), false, nil
 	}
 	for n := 1; ; n++ {
-		try := name
+		candidate := name
 		switch {
 		case n == 2:
-			try = own
+			candidate = hashedName
 		case n > 2: // what was there has been changed by hand, or hashes are equal
-			try = fmt.Sprintf("%s-%d", own, n-1)
+			candidate = fmt.Sprintf("%s-%d", hashedName, n-1)
 		}
-		path := filepath.Join(dir, try+Extension)
+		path := filepath.Join(dir, candidate+Extension)
 		err := safefile.Create(path, text)
 		switch {
 		case err == nil:
 			return path, true, nil
 		case !errors.Is(err, fs.ErrExist):
 			return "", false, fmt.Errorf("corpus %s: cannot write %s: %w", dir, filepath.Base(path), safefile.Reason(err))
-		case same(try):
+		case holdsEntry(candidate):
 			return path, false, nil
 		}
 	}

@@ -26,9 +26,9 @@ func spin(t testing.TB) *corpusfile.Entry {
 	return e
 }
 
-// TestSaveTogether: several campaigns save into one folder. Every finding gets its own file, none is lost or
+// TestConcurrentSavesOverwriteNothing: several campaigns save into one folder. Every finding gets its own file, none is lost or
 // overwritten, the same finding is saved once, and no other file is left.
-func TestSaveTogether(t *testing.T) {
+func TestConcurrentSavesOverwriteNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "made", "for", "it")
 	const campaigns, findings = 8, 25
 	var wait sync.WaitGroup
@@ -68,14 +68,14 @@ func TestSaveTogether(t *testing.T) {
 	}
 }
 
-// TestAddMany: a finding with a name that thousands share costs as little as the first: it reads one or two files. All
+// TestAddKeepsFindingsWithOneName: a finding with a name that thousands share costs as little as the first: it reads one or two files. All
 // are kept, and are recognized when they are added again.
-func TestAddMany(t *testing.T) {
+func TestAddKeepsFindingsWithOneName(t *testing.T) {
 	dir, e := t.TempDir(), *spin(t)
 	reads := 0
 	save := func(digest uint64) (fresh bool) {
 		e.Digest = digest
-		_, fresh, err := add(dir, "spin", &e, func(path string) (*corpusfile.Entry, error) { reads++; return Read(path) })
+		_, fresh, err := addWithReader(dir, "spin", &e, func(path string) (*corpusfile.Entry, error) { reads++; return Read(path) })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,8 +114,8 @@ func TestAddMany(t *testing.T) {
 	}
 }
 
-// TestFind: the files of a large folder come in order, without those that are not corpus files.
-func TestFind(t *testing.T) {
+// TestFindListsCorpusFilesInOrder: the files of a large folder come in order, without those that are not corpus files.
+func TestFindListsCorpusFilesInOrder(t *testing.T) {
 	dir := t.TempDir()
 	text := spin(t).String()
 	put := func(name string) {
@@ -179,8 +179,8 @@ func BenchmarkAdd(b *testing.B) {
 	}
 }
 
-// TestRefused: an error of the file system gives one line that names the path, and leaves no incomplete file.
-func TestRefused(t *testing.T) {
+// TestFileSystemErrorLeavesNoPartialFile: an error of the file system gives one line that names the path, and leaves no incomplete file.
+func TestFileSystemErrorLeavesNoPartialFile(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
@@ -222,8 +222,8 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// TestTrace: the trace has the lines around the violation, and is the same each time.
-func TestTrace(t *testing.T) {
+// TestTraceSurroundsViolation: the trace has the lines around the violation, and is the same each time.
+func TestTraceSurroundsViolation(t *testing.T) {
 	for _, name := range []string{"ziti-1.0.0-no-spin-reconnect", "ziti-1.1.8-no-orphan-read-only"} {
 		e, err := Read("../../../corpus/" + name + Extension)
 		if err != nil {
@@ -246,8 +246,8 @@ func TestTrace(t *testing.T) {
 	}
 }
 
-// TestGroup: the files of a bucket come smallest first.
-func TestGroup(t *testing.T) {
+// TestGroupSortsSmallestFirst: the files of a bucket come smallest first.
+func TestGroupSortsSmallestFirst(t *testing.T) {
 	var files []File
 	for i, settle := range []int{10, 1, 1} {
 		e := *spin(t)
@@ -267,8 +267,8 @@ func TestGroup(t *testing.T) {
 	}
 }
 
-// TestSmaller: of two findings of one bucket, the one with fewer directives is the smaller, then the shorter one.
-func TestSmaller(t *testing.T) {
+// TestSmallerComparesDirectivesThenLength: of two findings of one bucket, the one with fewer directives is the smaller, then the shorter one.
+func TestSmallerComparesDirectivesThenLength(t *testing.T) {
 	file := func(name string, directives, story int) File {
 		e := *spin(t)
 		e.Plan = e.Plan.Clone()
@@ -286,8 +286,8 @@ func TestSmaller(t *testing.T) {
 	}
 }
 
-// TestTextLimit: a file may be as long as a plan. One byte more, and it is refused, not cut.
-func TestTextLimit(t *testing.T) {
+// TestTextRejectsOversizedFile: a file may be as long as a plan. One byte more, and it is refused, not cut.
+func TestTextRejectsOversizedFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.trace")
 	for size, want := range map[int]string{plan.TextMax: "", plan.TextMax + 1: "is over the limit of 4 MiB"} {
 		if err := os.WriteFile(path, bytes.Repeat([]byte("x"), size), 0o666); err != nil {

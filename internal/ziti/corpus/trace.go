@@ -20,47 +20,50 @@ const (
 	linesAfter  = 14
 )
 
-// Trace plays the plan of an outcome again and returns the trace around the violation of a property. If the property is
-// judged at the end of the run, it returns the lines around the last event from outside. The options must be those of
-// the outcome. The digest is that of the run, also if the outcome has none.
+// Trace reruns the scenario of o and returns the trace lines around the violation of property. For a property that
+// is checked at the end of the run, it returns the lines around the last external event. options must be those
+// that produced o. The digest is that of the full run, even if o has none.
 func Trace(o *play.Outcome, property string, options play.Options) (lines []string, digest uint64, err error) {
-	known, m := *o, momentOf(o, property)
+	known, m := *o, anchorFor(o, property)
 	lead := o.Virtual * leadEvents / sim.Duration(max(1, o.Events))
 	for {
 		from := max(0, m.at.Add(-lead))
-		lines, known.Digest, err = around(&known, m, from, options)
+		lines, known.Digest, err = traceAround(&known, m, from, options)
 		if err != nil || from == 0 || len(lines) == linesBefore+linesAfter {
 			return lines, known.Digest, err
 		}
-		lead *= 16 // hardly anything happened for so long; with the digest known, the run need not be played to the end
+		lead *= 16 // too few lines: start earlier; now that the digest is known, the run can stop early
 	}
 }
 
-// moment is what a trace shows: a time, and so many lines up to it.
-type moment struct {
+// A traceAnchor positions a trace excerpt: it gives a time and the number of lines to show up to that time.
+type traceAnchor struct {
 	at     sim.Time
 	before int
 }
 
-func momentOf(o *play.Outcome, property string) moment {
+// anchorFor returns where to show the trace for a property: at the end of the run after an internal fault, at the
+// last external event for a missed deadline, and otherwise at the violation.
+func anchorFor(o *play.Outcome, property string) traceAnchor {
 	switch v := o.Report.Verdict(property); {
 	case o.Fault != nil || v.Status != verdict.Violated:
-		return moment{sim.Time(o.Virtual), linesBefore + linesAfter}
+		return traceAnchor{sim.Time(o.Virtual), linesBefore + linesAfter}
 	case v.Rung == verdict.Deadline:
-		return moment{o.Report.Quiet, linesBefore}
+		return traceAnchor{o.Report.Quiet, linesBefore}
 	default:
-		return moment{v.At, linesBefore}
+		return traceAnchor{v.At, linesBefore}
 	}
 }
 
-// leadEvents is about how many events before a violation the lines of its trace begin, unless there are too few of
-// them. To render more takes longer than to play the run.
+// leadEvents is roughly how many events before a violation tracing starts. Rendering more would take longer than
+// the run itself.
 const leadEvents = 3000
 
-// around plays the plan and returns the last lines from a time up to a moment, and the first ones after that. An
-// outcome without a digest may have taken short cuts: its plan is played in full, and must violate the same.
-func around(o *play.Outcome, m moment, from sim.Time, options play.Options) ([]string, uint64, error) {
-	r := &reader{at: max(1, m.at), past: window{most: m.before}, next: window{most: linesBefore + linesAfter - m.before}}
+// traceAround reruns the scenario with tracing from the time from, and returns the lines around the anchor and the
+// run's digest. An outcome without a digest may come from the fast mode of a search, so it is rerun in full and
+// must violate the same properties.
+func traceAround(o *play.Outcome, m traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
+	r := &excerpt{at: max(1, m.at), past: window{limit: m.before}, next: window{limit: linesBefore + linesAfter - m.before}}
 	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
@@ -70,30 +73,30 @@ func around(o *play.Outcome, m moment, from sim.Time, options play.Options) ([]s
 	if options.NoDigest {
 		options.Enough = r.full
 	}
-	again, err := play.Run(o.Plan, options)
+	rerun, err := play.Run(o.Plan, options)
 	if err != nil {
 		return nil, 0, err
 	}
-	if o.Digest == 0 && o.Limit == nil && again.Limit == nil && !slices.Equal(o.Violated(), again.Violated()) {
+	if o.Digest == 0 && o.Limit == nil && rerun.Limit == nil && !slices.Equal(o.Violated(), rerun.Violated()) {
 		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v with the short cuts of a search, and %v in full",
-			o.Plan.Name, o.Violated(), again.Violated())}
+			o.Plan.Name, o.Violated(), rerun.Violated())}
 	}
-	return append(r.past.lines, r.next.lines...), max(o.Digest, again.Digest), nil
+	return append(r.past.lines, r.next.lines...), max(o.Digest, rerun.Digest), nil
 }
 
-// reader reads the trace of a run: the last lines up to a time, and the first ones after that.
-type reader struct {
+// An excerpt is an observer that keeps the last trace lines up to a given time and the first ones after it.
+type excerpt struct {
 	*clustertrace.Text
 	at         sim.Time
 	past, next window
 	now        sim.Time
 }
 
-// full reports whether the reader has all that it wants.
-func (r *reader) full() bool { return r.now > r.at && len(r.next.lines) >= r.next.most }
+// full reports whether the excerpt is complete.
+func (r *excerpt) full() bool { return r.now > r.at && len(r.next.lines) >= r.next.limit }
 
 // Input implements sim.Observer.
-func (r *reader) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
+func (r *excerpt) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	r.now = s.At
 	if !r.full() {
 		r.Text.Input(s, in)
@@ -102,7 +105,7 @@ func (r *reader) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 }
 
 // Effect implements sim.Observer.
-func (r *reader) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+func (r *excerpt) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if !r.full() {
 		r.Text.Effect(s, e)
 		_ = r.Flush()
@@ -110,7 +113,7 @@ func (r *reader) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 // Event implements sim.Observer.
-func (r *reader) Event(at sim.Time, e sim.Outside) {
+func (r *excerpt) Event(at sim.Time, e sim.Outside) {
 	r.now = at
 	if !r.full() {
 		r.Text.Event(at, e)
@@ -119,12 +122,12 @@ func (r *reader) Event(at sim.Time, e sim.Outside) {
 }
 
 // Write implements io.Writer.
-func (r *reader) Write(b []byte) (int, error) {
+func (r *excerpt) Write(b []byte) (int, error) {
 	for line := range bytes.Lines(b) {
 		text := strings.TrimRight(string(line), " \n")
 		if r.now <= r.at {
-			r.past.roll(text)
-		} else if len(r.next.lines) < r.next.most {
+			r.past.push(text)
+		} else if len(r.next.lines) < r.next.limit {
 			r.next.lines = append(r.next.lines, text)
 		}
 	}
@@ -133,14 +136,14 @@ func (r *reader) Write(b []byte) (int, error) {
 
 // window keeps a number of lines.
 type window struct {
-	most  int
+	limit int
 	lines []string
 }
 
-// roll adds a line and drops the oldest one too many.
-func (w *window) roll(line string) {
+// push appends a line and drops the oldest one if the window is full.
+func (w *window) push(line string) {
 	w.lines = append(w.lines, line)
-	if len(w.lines) > w.most {
+	if len(w.lines) > w.limit {
 		w.lines = append(w.lines[:0], w.lines[1:]...)
 	}
 }

@@ -6,23 +6,24 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Witness makes the entries for the violations of one run, which was played without Options.Set. It plays the run in
-// full once at most, and traces each moment once.
+// A Witness builds the corpus entries for the violations of one run, which must not have used Options.Set. It
+// repeats the full run at most once and caches trace excerpts.
 type Witness struct {
 	*play.Outcome
-	traces map[moment][]string
+	traces map[traceAnchor][]string
 }
 
 // NewWitness returns the witness of an outcome.
-func NewWitness(o *play.Outcome) *Witness { return &Witness{new(*o), map[moment][]string{}} }
+func NewWitness(o *play.Outcome) *Witness { return &Witness{new(*o), map[traceAnchor][]string{}} }
 
-// Finding returns a complete entry, with its trace.
+// Finding returns the corpus entry for the violation b, with its trace excerpt and the digest of the full run.
+// found says how the violation was found.
 func (w *Witness) Finding(b verdict.Bucket, found string) (*corpusfile.Entry, error) {
 	e, err := corpusfile.New(w.Outcome, b, found)
 	if err != nil {
 		return nil, err
 	}
-	m := momentOf(w.Outcome, b.Property)
+	m := anchorFor(w.Outcome, b.Property)
 	if w.traces[m] == nil {
 		if w.traces[m], w.Digest, err = Trace(w.Outcome, b.Property, play.Options{}); err != nil {
 			return nil, err

@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// TestWitness: what was found with short cuts is stored with the digest of the whole run, and only if that agrees.
-func TestWitness(t *testing.T) {
+// TestWitnessStoresDigestOfFullRun: what was found with short cuts is stored with the digest of the whole run, and only if that agrees.
+func TestWitnessStoresDigestOfFullRun(t *testing.T) {
 	p := plantest.Parse(t, "# gone: an operator deletes a terminator.\n\ncluster controllers=1 routers=1\n"+
 		"service web on rtr1\nseed 1\n\n1m delete web on rtr1\nsettle 32m\n")
 	whole := plantest.Play(t, p, "ziti-2.1.0", play.Options{})

@@ -1,8 +1,10 @@
-// Package exhaust plays a scenario of the model in every order of its messages, and with one crash at every point.
+// Package exhaust model-checks a scenario of the OpenZiti model: it explores every order of message delivery, and
+// one crash at every point.
 //
-// A node cannot be copied, so each run starts at the beginning, and makes one switch more than an earlier run. It ends
-// when it reaches a state that was seen. That is right only if equal states go on equally. So a state has the whole
-// memory of each process, and some of these runs are played to their end all the same, and compared.
+// Nodes cannot be copied, so each run starts from the beginning and makes one more switch (a deviation from the
+// default schedule) than an earlier run. It stops when it reaches a visited state. That is sound only if equal
+// states have equal futures. The state hash therefore covers the whole memory of each process, and a sample of
+// such runs continues to the end to check it.
 package exhaust
 
 import (
@@ -19,51 +21,53 @@ import (
 
 // Limits of a search. They keep its memory below a gigabyte.
 const (
-	StatesMax  = 5_000_000
-	waitingMax = 5_000_000 // orders that are known and not played yet
-	HostsMax   = 16
+	StatesMax = 5_000_000
+	queueMax  = 5_000_000 // schedules that are queued but have not run
+	HostsMax  = 16
 )
 
-// Of the runs that reach a known state, the first ones are compared, and then a sample.
+// Of the runs that reach a visited state, the first compareFirst and then one in compareEvery validate state hashing.
 const (
 	compareFirst = 200
 	compareEvery = 50
 )
 
-// Config says what is searched.
+// Config configures a search.
 type Config struct {
 	Plan    *plan.Plan
 	Options play.Options
 	Over    func(*Result) bool // reports whether to give up; nil never does
 	Watch   func() Watcher     // returns one for each run; may be nil
 
-	// For tests.
-	shallow bool // the canonical state of a node stands for its memory
-	calm    bool // nobody crashes
+	// hash only the canonical state of a node, not its memory
+	canonOnly bool
+	noCrashes bool // inject no crashes
 }
 
-// A Watcher observes one run, and is told when that has reached a new state.
+// A Watcher observes one run and is notified whenever the run reaches a new state.
 type Watcher interface {
 	sim.Observer[model.Msg]
 	Reached()
 }
 
-// Result is what is known of the orders of a scenario.
+// Result summarizes a search.
 type Result struct {
 	play.Window
 	States, Runs int
-	Compared     int  // runs that went on from a known state, and did the same as the first run from there
-	All          bool // no order is left
-	Switches     int  // every order with so many switches was played, or with fewer; -1 if none was
-	Part         int  // and so many percent of the runs with one more
+	// runs that continued from a visited state and matched the first run from there
+	Compared int
+	All      bool // the search was exhaustive
+	Switches int  // all schedules with at most this many switches have run; -1 if none has
+	Part     int  // percentage of the schedules with one more switch that have run
 
-	Order    *play.Order   // that ended the search, if one did; nil is also that of the seed
-	Failure  *play.Outcome // of Order, if it violates a property
-	Unknown  string        // else why it has no verdict
-	Diverged bool          // or it has reached a known state, and gone on in another way
+	// the schedule that ended the search, if any; nil also means the seed's own schedule
+	Order    *play.Order
+	Failure  *play.Outcome // the outcome of Order, if it violates a property
+	Unknown  string        // why Order has no verdict, if it has none
+	Diverged bool          // Order reached a visited state but continued differently
 }
 
-// branch is an order: that of its parent, and one more switch. nil is the plain order.
+// A branch is a schedule, stored as its parent's schedule plus one switch. nil is the default schedule.
 type branch struct {
 	parent *branch
 	play.Switch
@@ -81,14 +85,16 @@ func (b *branch) order() *play.Order {
 type search struct {
 	*Config
 	Result
-	futures map[uint64]uint64 // of each state: the sum of what happens from there on without a switch; see run.sum
-	next    []*branch         // orders with one switch more than those being played
-	met     int               // how often a run has reached a known state
-	memory  checker.Memory
-	reader  reader
+	// for each visited state, the checksum of what follows it without further switches; see run.sum
+	futures  map[uint64]uint64
+	next     []*branch // the queue of schedules with one more switch than the current level
+	revisits int       // how often a run has reached a visited state
+	memory   checker.Memory
+	hasher   memoryHasher
 }
 
-// Search plays orders until one fails, none is left, or it is over. Those with fewer switches come first.
+// Search explores schedules breadth-first by their number of switches, until one fails, all have run or the budget
+// is used up.
 func Search(c *Config) (*Result, error) {
 	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
 		return nil, fmt.Errorf("%s has %d hosts: every order can be played of at most %d", c.Plan.Name, hosts, HostsMax)
@@ -99,32 +105,34 @@ func Search(c *Config) (*Result, error) {
 		s.next = nil
 		for i, b := range level {
 			s.Part = 100 * i / len(level)
-			if more, err := s.play(b); !more || err != nil {
+			if more, err := s.runSchedule(b); !more || err != nil {
 				return new(s.Result), err
 			}
 		}
 	}
-	err := s.judge(nil) // what fails only if messages take their time shall not seem to be in order
+	err := s.confirm(nil) // also run with the seed's delays, which may cause a failure that reordering cannot
 	s.All, s.Part = s.Failure == nil && s.Unknown == "", 0
 	return new(s.Result), err
 }
 
-func (s *search) over() bool {
-	return s.States >= StatesMax || len(s.next) >= waitingMax || s.Over != nil && s.Over(&s.Result)
+func (s *search) outOfBudget() bool {
+	return s.States >= StatesMax || len(s.next) >= queueMax || s.Over != nil && s.Over(&s.Result)
 }
 
-// compares reports whether the run that has just reached a known state is played to its end.
-func (s *search) compares() bool {
-	s.met++
-	return s.met <= compareFirst || s.met%compareEvery == 0
+// sampleRevisit counts a revisit and reports whether this run should continue to its end, to check that equal
+// states have equal futures.
+func (s *search) sampleRevisit() bool {
+	s.revisits++
+	return s.revisits <= compareFirst || s.revisits%compareEvery == 0
 }
 
-// play plays one order, and reports whether the search goes on.
-func (s *search) play(b *branch) (bool, error) {
+// runSchedule runs one schedule, which queues its successors, and reports whether the search should continue. A
+// run that fails or has no verdict is confirmed by a full run before it ends the search.
+func (s *search) runSchedule(b *branch) (bool, error) {
 	r := &run{search: s, branch: b}
 	o := s.Options
-	o.Order, o.Enough, o.Observers = b.order(), r.enough, []sim.Observer[model.Msg]{r}
-	o.Order.Visit = r.visit
+	o.Order, o.Enough, o.Observers = b.order(), r.shouldStop, []sim.Observer[model.Msg]{r}
+	o.Order.Visit = r.atChoicePoint
 	o.NoDigest, o.UntilRest, o.Heap, o.Memory = true, true, true, &s.memory
 	if s.Watch != nil {
 		r.watcher = s.Watch()
@@ -135,45 +143,45 @@ func (s *search) play(b *branch) (bool, error) {
 		return false, err
 	}
 	s.Window = out.Window
-	if r.late {
+	if r.aborted {
 		return false, nil
 	}
 	s.Runs++
-	if len(failed(out)) > 0 || !r.cut && unknown(out) != "" {
-		if err := s.judge(b.order()); err != nil || s.Order != nil {
+	if len(failedProperties(out)) > 0 || !r.pruned && unknownReason(out) != "" {
+		if err := s.confirm(b.order()); err != nil || s.Order != nil {
 			return false, err
 		}
 	}
-	s.Diverged = !r.end()
+	s.Diverged = !r.recordFutures()
 	if s.Diverged {
 		s.Order = b.order()
 	}
 	return !s.Diverged, nil
 }
 
-// judge plays an order as gyre run does, and ends the search unless all properties hold.
-func (s *search) judge(order *play.Order) error {
+// confirm runs a schedule in full, as gyre run does, and records it in the result if it fails or has no verdict.
+func (s *search) confirm(order *play.Order) error {
 	o := s.Options
 	o.Order, o.Reconfirm = order, true
 	out, err := play.Run(s.Plan, o)
 	switch {
 	case err != nil:
 		return err
-	case len(failed(out)) > 0:
+	case len(failedProperties(out)) > 0:
 		s.Order, s.Failure = order, out
-	case unknown(out) != "":
-		s.Order, s.Unknown = order, unknown(out)
+	case unknownReason(out) != "":
+		s.Order, s.Unknown = order, unknownReason(out)
 	}
 	return nil
 }
 
-// failed returns the properties that make a run fail.
-func failed(o *play.Outcome) []string {
+// failedProperties returns the violated properties, except advisory ones.
+func failedProperties(o *play.Outcome) []string {
 	return slices.DeleteFunc(o.Violated(), func(property string) bool { return o.Report.Verdict(property).Advisory })
 }
 
-// unknown says why a run has no verdict. It is empty if there is one.
-func unknown(o *play.Outcome) string {
+// unknownReason explains why a run has no verdict, or returns "" if it has one.
+func unknownReason(o *play.Outcome) string {
 	if o.Limit != nil {
 		return o.Limit.Error()
 	}

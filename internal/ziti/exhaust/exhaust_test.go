@@ -41,14 +41,14 @@ func searched(t *testing.T, c *Config) *Result {
 	return r
 }
 
-// TestEqualStates plays every run to its end that reaches a known state.
-func TestEqualStates(t *testing.T) {
+// TestEqualStatesHaveEqualFutures plays every run to its end that reaches a known state.
+func TestEqualStatesHaveEqualFutures(t *testing.T) {
 	longtest.Only(t, "it plays a thousand runs")
 	for _, release := range []string{"ziti-1.0.0", "ziti-2.1.0", "reference"} {
 		for calm, timeline := range map[bool]string{true: "20s host web on routers\n",
 			false: hosting + "20s pause rtr1 for=3s\n21s restart rtr2 down=2s\n22s cut rtr1<->ctl1 for=2s\n"} {
 			c := config(t, release, timeline, compareFirst)
-			c.calm = calm
+			c.noCrashes = calm
 			if r := searched(t, c); r.Diverged || r.Compared < 10 {
 				t.Errorf("%s: %s, order %v, %d compared", release, r, r.Order, r.Compared)
 			}
@@ -56,21 +56,21 @@ func TestEqualStates(t *testing.T) {
 	}
 }
 
-// TestUnequalStates: the comparison notices states that only seem equal. A router that starts subscribes twice, and the
+// TestCanonicalStateAloneDiverges: the comparison notices states that only seem equal. A router that starts subscribes twice, and the
 // canonical state of the controller does not say which request it has handled last.
-func TestUnequalStates(t *testing.T) {
+func TestCanonicalStateAloneDiverges(t *testing.T) {
 	c := config(t, "ziti-1.4.0", "service web on rtr1\n20s restart rtr1\n25s host db on rtr1\n", 30)
-	c.calm = true
+	c.noCrashes = true
 	if searched(t, c).Diverged {
 		t.Error("equal memory went on differently")
 	}
-	c.shallow = true
+	c.canonOnly = true
 	if r := searched(t, c); !r.Diverged || !strings.HasPrefix(r.String(), "not known") {
 		t.Error(r)
 	}
 }
 
-func TestAnswers(t *testing.T) {
+func TestResultTextAndStatus(t *testing.T) {
 	for _, c := range []struct {
 		timeline string
 		runs     int
@@ -82,20 +82,20 @@ func TestAnswers(t *testing.T) {
 		{hosting + "30h settle 45m\n", 1000, "not known: "}, // it has too many events
 	} {
 		config := config(t, "ziti-2.1.0", c.timeline, c.runs)
-		config.calm, config.Options.Events = true, 10_000
+		config.noCrashes, config.Options.Events = true, 10_000
 		if r := searched(t, config); !strings.HasPrefix(r.String(), c.want) {
 			t.Errorf("got  %s\nwant %s", r, c.want)
 		}
 	}
 }
 
-// TestFailure finds the crash that loses a request, and repeats it from what is printed.
-func TestFailure(t *testing.T) {
+// TestFailingCrashIsFoundAndReproduced finds the crash that loses a request, and repeats it from what is printed.
+func TestFailingCrashIsFoundAndReproduced(t *testing.T) {
 	c := config(t, "ziti-2.1.0", hosting, 0)
 	var out bytes.Buffer
 	code, _ := cli.OutcomeOf(Command{Plan: c.Plan, For: time.Hour, JSON: true, Out: &out, Err: io.Discard,
 		Repeat: func(play.Options) string { return "" }}.Run([]play.Options{c.Options}))
-	var a answer
+	var a releaseReport
 	if err := json.Unmarshal(out.Bytes(), &a); err != nil || code != cli.Violated {
 		t.Fatal(code, err, out.String())
 	}
@@ -106,7 +106,7 @@ func TestFailure(t *testing.T) {
 		return play.Run(c.Plan, c.Options)
 	}
 	for text, want := range map[string][]string{strings.TrimPrefix(a.Replay, " --order "): a.Violated, "plain": nil} {
-		if o, err := repeat(text); err != nil || !slices.Equal(failed(o), want) {
+		if o, err := repeat(text); err != nil || !slices.Equal(failedProperties(o), want) {
 			t.Errorf("order %s does not violate just %v: %v", text, want, err)
 		}
 	}
@@ -117,12 +117,12 @@ func TestFailure(t *testing.T) {
 	}
 }
 
-func TestMemory(t *testing.T) {
+func TestMemoryHashDistinguishesValues(t *testing.T) {
 	type node struct {
 		self *node
 		any  any
 	}
-	var r reader
+	var r memoryHasher
 	hash := func(v any) uint64 {
 		n := &node{any: v}
 		n.self = n

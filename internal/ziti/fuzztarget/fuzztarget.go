@@ -1,5 +1,5 @@
-// Package fuzztarget has the project's fuzz targets as functions of bytes, so that fuzzers other than go test -fuzz can
-// run them. The folder libfuzzer makes a libFuzzer binary of each, for ClusterFuzzLite.
+// Package fuzztarget exposes the project's fuzz targets as functions of bytes, so that fuzzers other than go test
+// -fuzz can run them. The libfuzzer directory builds a libFuzzer binary of each, for ClusterFuzzLite.
 package fuzztarget
 
 import (
@@ -24,8 +24,8 @@ type Target struct {
 // Targets returns all targets.
 func Targets() []Target {
 	return []Target{
-		{"parse", parse}, {"corpus_file", corpusFile}, {"certificate", readCertificate}, {"plan", playPlan},
-		{"event_log", eventLog},
+		{"parse", fuzzParse}, {"corpus_file", fuzzCorpusFile}, {"certificate", fuzzCertificate}, {"plan", fuzzRun},
+		{"event_log", fuzzEventLog},
 	}
 }
 
@@ -39,8 +39,9 @@ func Lookup(name string) (Target, bool) {
 	return Target{}, false
 }
 
-// stable checks that a text that can be parsed prints as a text that parses and prints the same again.
-func stable[T fmt.Stringer](text string, read func(string) (T, error)) error {
+// checkRoundTrip checks that printing a parsed text gives a text that parses and prints identically. Input that
+// does not parse is accepted.
+func checkRoundTrip[T fmt.Stringer](text string, read func(string) (T, error)) error {
 	first, err := read(text)
 	if err != nil {
 		return nil
@@ -55,19 +56,19 @@ func stable[T fmt.Stringer](text string, read func(string) (T, error)) error {
 	return nil
 }
 
-func parse(data []byte) error {
-	return stable(string(data), func(text string) (*plan.Plan, error) { return plan.Parse("fuzz", text) })
+func fuzzParse(data []byte) error {
+	return checkRoundTrip(string(data), func(text string) (*plan.Plan, error) { return plan.Parse("fuzz", text) })
 }
 
-func corpusFile(data []byte) error {
-	return stable(string(data), func(text string) (*corpusfile.Entry, error) { return corpusfile.Parse("fuzz", text) })
+func fuzzCorpusFile(data []byte) error {
+	return checkRoundTrip(string(data), func(text string) (*corpusfile.Entry, error) { return corpusfile.Parse("fuzz", text) })
 }
 
-func readCertificate(data []byte) error { return stable(string(data), certificate.Parse) }
+func fuzzCertificate(data []byte) error { return checkRoundTrip(string(data), certificate.Parse) }
 
-// eventLog reads a log and judges it. Every event must be the same after it was written and read again. Writing
-// replaces what is no UTF-8, so an event may change the first time.
-func eventLog(data []byte) error {
+// fuzzEventLog feeds data to the log reader and the oscillation checker, and checks that every event survives
+// encoding and decoding. Encoding replaces invalid UTF-8, so it compares the second round trip with the first.
+func fuzzEventLog(data []byte) error {
 	log, judge, events := eventlog.Open([]string{"-"}, bytes.NewReader(data)), oscillation.New(), uint64(0)
 	for e := range log.Events() {
 		judge.Add(e)
@@ -103,9 +104,9 @@ const (
 	topologyMax = 20
 )
 
-// playPlan plays a plan twice. The first byte of data selects the algorithm, the rest is the plan. No assertion of Gyre
-// may fail, and both runs must be the same.
-func playPlan(data []byte) error {
+// fuzzRun runs a scenario twice and checks that no internal assertion fails and that the digests match. The first
+// byte of data selects the algorithm, and the rest is the scenario.
+func fuzzRun(data []byte) error {
 	if len(data) == 0 {
 		return nil
 	}

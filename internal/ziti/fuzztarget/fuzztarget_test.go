@@ -33,8 +33,8 @@ func seeds(t testing.TB) []string {
 	return append(list, "", "\x00", "\xff\xfe")
 }
 
-// TestTargets: every target accepts the seeds, and is built for ClusterFuzzLite.
-func TestTargets(t *testing.T) {
+// TestTargetsAcceptSeedsAndAreBuilt: every target accepts the seeds, and is built for ClusterFuzzLite.
+func TestTargetsAcceptSeedsAndAreBuilt(t *testing.T) {
 	script, err := os.ReadFile("../../../.clusterfuzzlite/build.sh")
 	if err != nil {
 		t.Fatal(err)
@@ -52,12 +52,12 @@ func TestTargets(t *testing.T) {
 	}
 }
 
-// TestStable: stable reports a text that prints differently when it is read again.
-func TestStable(t *testing.T) {
-	if err := stable("x", func(s string) (word, error) { return word(s + "y"), nil }); err == nil {
+// TestRoundTripDetectsUnstablePrinting: stable reports a text that prints differently when it is read again.
+func TestRoundTripDetectsUnstablePrinting(t *testing.T) {
+	if err := checkRoundTrip("x", func(s string) (word, error) { return word(s + "y"), nil }); err == nil {
 		t.Error("a text that grows passes")
 	}
-	if err := stable("x", func(s string) (word, error) {
+	if err := checkRoundTrip("x", func(s string) (word, error) {
 		if s == "x" {
 			return "z", nil
 		}
@@ -92,7 +92,7 @@ func FuzzEventLog(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if err := eventLog(data); err != nil {
+		if err := fuzzEventLog(data); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -11,45 +11,47 @@ import (
 	"gyre/model"
 )
 
-// Bugs prints a table of bugs and the properties they violate.
-func Bugs(w io.Writer, painted bool) error {
+// Bugs runs the scenario of every bug in the catalogue and prints a table of the properties that each violates.
+func Bugs(w io.Writer, color bool) error {
 	widths := []int{len("bug"), len("algorithm"), len("scenario")}
 	for _, i := range model.Catalogue() {
 		for n, cell := range []string{i.Bug.String(), i.ShownIn(), i.Scenario} {
 			widths[n] = max(widths[n], len(cell))
 		}
 	}
-	room := cli.Width(cli.PageWidth)
-	head := cli.TableRow(widths, room, "bug", "algorithm", "scenario", "property@event at which it fails")
-	io.WriteString(w, cli.Paint(painted, "2", head))
-	for r := range parallel.Each(len(model.Catalogue()), showBug) {
+	pageWidth := cli.Width(cli.PageWidth)
+	head := cli.TableRow(widths, pageWidth, "bug", "algorithm", "scenario", "property@event at which it fails")
+	io.WriteString(w, cli.Paint(color, "2", head))
+	for r := range parallel.Each(len(model.Catalogue()), runBug) {
 		if r.err != nil {
 			return cli.Exit(cli.Fault, r.err)
 		}
-		io.WriteString(w, cli.TableRow(widths, room, append(r.head, r.text)...))
+		io.WriteString(w, cli.TableRow(widths, pageWidth, append(r.head, r.text)...))
 	}
 	return nil
 }
 
-// shownBug is a row of the matrix.
-type shownBug struct {
+// A bugRow is a row of the table that Bugs prints.
+type bugRow struct {
 	head []string
 	text string
 	err  error
 }
 
-func showBug(n int) shownBug {
+// runBug runs the n-th bug of the catalogue and returns its row: the violated properties, the cost with and
+// without the bug, or the reason why it has no scenario.
+func runBug(n int) bugRow {
 	i := model.Catalogue()[n]
 	if i.Scenario == "" {
 		why := "not shown: " + i.Reason
 		if i.Cure {
 			why = "a cure: " + i.Reason
 		}
-		return shownBug{head: []string{i.Bug.String(), "-", "-"}, text: why}
+		return bugRow{head: []string{i.Bug.String(), "-", "-"}, text: why}
 	}
 	s, err := catalogue.Show(i)
 	if err != nil {
-		return shownBug{err: err}
+		return bugRow{err: err}
 	}
 	parts := []string{}
 	if i.Rung == catalogue.Score {
@@ -63,5 +65,5 @@ func showBug(n int) shownBug {
 	for _, f := range s.Violations {
 		parts = append(parts, fmt.Sprintf("%s@%d", f.Property, f.Event))
 	}
-	return shownBug{head: []string{i.Bug.String(), i.ShownIn(), i.Scenario}, text: strings.Join(parts, ", ")}
+	return bugRow{head: []string{i.Bug.String(), i.ShownIn(), i.Scenario}, text: strings.Join(parts, ", ")}
 }

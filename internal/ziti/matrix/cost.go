@@ -24,7 +24,8 @@ type cost struct {
 func (c *cost) Input(sim.Stamp, *sim.Input[model.Msg]) {}
 func (c *cost) Event(sim.Time, sim.Outside)            {}
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It counts hosting messages as they are sent, and each log entry when the first
+// controller applies it.
 func (c *cost) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch {
@@ -37,18 +38,18 @@ func (c *cost) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	case e.Kind != sim.Send:
 	case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
 		c.requests++
-		c.named += named(m)
+		c.named += countTerminators(m)
 	case m.Kind == model.ValidateRequest || m.Kind == model.Audit:
 		c.checks++
-		c.named += named(m)
+		c.named += countTerminators(m)
 	case m.Kind == model.CreateReply || m.Kind == model.RemoveReply || m.Kind == model.ValidateReply ||
 		m.Kind == model.AuditReply:
-		c.named += named(m)
+		c.named += countTerminators(m)
 	}
 }
 
-// named counts the terminators that a message names.
-func named(m *model.Msg) uint64 {
+// countTerminators returns the number of terminators that a message refers to.
+func countTerminators(m *model.Msg) uint64 {
 	switch list := m.Body.(type) {
 	case *model.TermList:
 		return uint64(len(list.Terms))
@@ -63,7 +64,8 @@ func named(m *model.Msg) uint64 {
 	return 0
 }
 
-// Cost plays everything and prints a row for each scenario and algorithm.
+// Cost runs the built-in scenarios with ziti-2.1.0 and the reference algorithm, and prints the messages and log
+// entries that each needs.
 func Cost(w io.Writer) error {
 	const form = "%-21s  %-10s  %8s  %6s  %6s  %7s  %10s\n"
 	fmt.Fprintf(w, form, "scenario", "algorithm", "requests", "checks", "named", "entries", "rows moved")

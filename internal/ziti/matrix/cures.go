@@ -21,26 +21,29 @@ const (
 	severalControllers = 1 << iota
 	frequentChanges
 	highLatency
-	cells
+	// The bits are the conditions under which users reported the spin. numConditions is the number of their
+	// combinations.
+	numConditions
 )
 
-// corners is the number of combinations of cures.
-const corners = int(model.AllCures) + 1
+// numVariants is the number of subsets of cures. A variant is the reference algorithm without one such subset.
+const numVariants = int(model.AllCures) + 1
 
-// ablation is the result of gyre matrix cures. For each combination of cures and each cell it counts the samples that
-// spin, and those that violate any property.
+// An ablation is the result of gyre matrix cures. For each variant and each combination of conditions it counts
+// the samples that spin, and those that violate only other properties.
 type ablation struct {
-	samples int
-	spins   [corners][cells]int
-	fails   [corners][cells]int
-	moved   [corners]uint64         // rows created or deleted
-	entries [corners]uint64         // creates and deletes in the log, with or without effect
-	what    [corners]map[string]int // samples by violated property
+	samples  int
+	spins    [numVariants][numConditions]int
+	fails    [numVariants][numConditions]int
+	moved    [numVariants]uint64         // rows created or deleted
+	entries  [numVariants]uint64         // creates and deletes in the log, with or without effect
+	violated [numVariants]map[string]int // samples by violated property
 }
 
-// Cures plays the reference without each combination of its cures, and prints what it does then.
+// Cures runs an ablation study: it removes each subset of cures from the reference algorithm and prints what
+// fails.
 func Cures(w io.Writer, live *cli.Live, samples int) error {
-	a, err := newAblation(samples, live)
+	a, err := runAblation(samples, live)
 	if err != nil {
 		return err
 	}
@@ -48,25 +51,26 @@ func Cures(w io.Writer, live *cli.Live, samples int) error {
 	return nil
 }
 
-// newAblation plays everything.
-func newAblation(samples int, live *cli.Live) (*ablation, error) {
+// runAblation runs every variant on the given number of generated scenarios for each combination of conditions. An
+// internal fault or a run that hits a limit is an error.
+func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	a := &ablation{samples: samples}
 	var all []play.Options
-	for i := range corners {
+	for i := range numVariants {
 		reference, _ := model.LookupAlgorithm("reference")
 		corner, err := reference.Variant(0, model.Cures(i), 0)
 		if err != nil {
 			return nil, cli.Exit(cli.Fault, err)
 		}
-		a.what[i] = map[string]int{}
+		a.violated[i] = map[string]int{}
 		all = append(all, play.Options{Algorithm: corner})
 	}
-	for cell := range cells {
+	for conditions := range numConditions {
 		for n := range samples {
 			live.Show(func() string {
-				return fmt.Sprintf("%s  conditions %s", cli.Bar(float64(cell*samples+n)/float64(cells*samples)), cellName(cell))
+				return fmt.Sprintf("%s  conditions %s", cli.Bar(float64(conditions*samples+n)/float64(numConditions*samples)), conditionsName(conditions))
 			})
-			plan, err := sampleOf(cell, sim.Seed(n+1))
+			plan, err := generateScenario(conditions, sim.Seed(n+1))
 			if err != nil {
 				return nil, cli.Exit(cli.Fault, err)
 			}
@@ -84,7 +88,7 @@ func newAblation(samples int, live *cli.Live) (*ablation, error) {
 				if s.outcome.Limit != nil {
 					return nil, cli.Exit(cli.Unknown, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
 				}
-				a.count(corner, cell, s.outcome)
+				a.addOutcome(corner, conditions, s.outcome)
 				corner++
 			}
 		}
@@ -93,53 +97,55 @@ func newAblation(samples int, live *cli.Live) (*ablation, error) {
 	return a, nil
 }
 
-// count adds the result of one run.
-func (a *ablation) count(corner, cell int, o *play.Outcome) {
+// addOutcome records one run of a variant. A run that spins counts only as a spin, even if it violates other
+// properties too.
+func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 	spins, fails := false, false
-	a.moved[corner] += o.Report.Creates + o.Report.Deletes
-	a.entries[corner] += o.Report.Creates + o.Report.Deletes + o.Report.NoOps
+	a.moved[variant] += o.Report.Creates + o.Report.Deletes
+	a.entries[variant] += o.Report.Creates + o.Report.Deletes + o.Report.NoOps
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
 		if v.Status != verdict.Violated || v.Advisory {
 			continue
 		}
-		a.what[corner][v.Property]++
+		a.violated[variant][v.Property]++
 		spins = spins || v.Property == "no-spin"
 		fails = true
 	}
 	switch {
 	case spins:
-		a.spins[corner][cell]++
+		a.spins[variant][conditions]++
 	case fails:
-		a.fails[corner][cell]++
+		a.fails[variant][conditions]++
 	}
 }
 
-// sampleOf generates the plan of a cell from a seed.
-func sampleOf(cell int, seed sim.Seed) (*plan.Plan, error) {
-	name := "cures-" + cellName(cell) + "-" + seed.String()
+// generateScenario generates a scenario with the given conditions. Every scenario breaks a connection, deletes a
+// terminator and restarts a router, at times that the seed chooses.
+func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
+	name := "cures-" + conditionsName(conditions) + "-" + seed.String()
 	s := seed.Stream("cures")
-	draw := func(low, high int) int { return low + int(s.Below(uint64(high-low+1))) }
+	between := func(low, high int) int { return low + int(s.Below(uint64(high-low+1))) }
 	controllers, latency, jitter := 1, 10, 2
-	if cell&severalControllers != 0 {
+	if conditions&severalControllers != 0 {
 		controllers = 5
 	}
-	if cell&highLatency != 0 {
+	if conditions&highLatency != 0 {
 		latency, jitter = 400, 100
 	}
-	slow, by := draw(1, controllers), draw(5, 30)*100
-	every, lost := []int{200, 500, 1000, 2000}[draw(0, 3)], draw(1, controllers)
-	at := [...]int{draw(60000, 120000), draw(120000, 150000), draw(150000, 180000)}
+	slow, by := between(1, controllers), between(5, 30)*100
+	every, lost := []int{200, 500, 1000, 2000}[between(0, 3)], between(1, controllers)
+	at := [...]int{between(60000, 120000), between(120000, 150000), between(150000, 180000)}
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	line("# %s: sample %s of the ablation.\n", name, seed)
 	line("cluster controllers=%d routers=2", controllers)
 	line("service web on routers\nservice db on rtr1 terminators=2\nseed %s", seed)
 	line("set latency=%dms\nset jitter=%dms\n", latency, jitter)
-	if cell&severalControllers != 0 {
+	if conditions&severalControllers != 0 {
 		line("30s lag ctl%d by=%dms", slow, by)
 	}
-	if cell&frequentChanges != 0 {
+	if conditions&frequentChanges != 0 {
 		line("1m toggle web on rtr1 every=%dms until=%dms", every, 60000+60000/(2*every)*(2*every)-every)
 	}
 	line("%dms break rtr1<->ctl%d", at[0], lost)
@@ -149,10 +155,12 @@ func sampleOf(cell int, seed sim.Seed) (*plan.Plan, error) {
 	return plan.Parse(name, b.String())
 }
 
-func cellName(cell int) string {
+// conditionsName abbreviates a set of conditions: c for several controllers, f for frequent changes and l for high
+// latency.
+func conditionsName(conditions int) string {
 	name := ""
 	for i, letter := range []string{"c", "f", "l"} {
-		if cell>>i&1 == 1 {
+		if conditions>>i&1 == 1 {
 			name += letter
 		}
 	}
@@ -162,46 +170,47 @@ func cellName(cell int) string {
 	return name
 }
 
-// print writes the table, most cures first, and the conclusions.
+// print writes a table with a row per variant, then the properties that each variant violates, then which cures
+// are necessary and sufficient.
 func (a *ablation) print(w io.Writer) {
 	fmt.Fprintf(w, "%d samples in each cell: spins, + violates something else only; rows moved (came or went) and\n"+
 		"writes (creates and deletes of terminators in the log) are means of all %d samples of a row\n\n", a.samples,
-		cells*a.samples)
+		numConditions*a.samples)
 	rows := [][]string{{"with", "without"}}
-	for cell := range cells {
-		rows[0] = append(rows[0], cellName(cell))
+	for cell := range numConditions {
+		rows[0] = append(rows[0], conditionsName(cell))
 	}
 	rows[0] = append(rows[0], "rows moved", "writes")
-	for _, corner := range a.order() {
+	for _, corner := range a.sortedVariants() {
 		row := []string{cureNames(^corner), cureNames(corner)}
-		for cell := range cells {
-			row = append(row, tally(a.spins[corner][cell], a.fails[corner][cell]))
+		for cell := range numConditions {
+			row = append(row, formatCounts(a.spins[corner][cell], a.fails[corner][cell]))
 		}
 		row = append(row, a.mean(a.moved[corner]), a.mean(a.entries[corner]))
 		rows = append(rows, row)
 	}
 	io.WriteString(w, cli.Align(rows, func(_, _ int, cell string) string { return cell }))
-	fmt.Fprintf(w, "\nviolated, over all %d samples of a row:\n", cells*a.samples)
+	fmt.Fprintf(w, "\nviolated, over all %d samples of a row:\n", numConditions*a.samples)
 	rows = nil
-	for _, corner := range a.order() {
+	for _, corner := range a.sortedVariants() {
 		rows = append(rows, []string{"without " + cureNames(corner), a.properties(corner)})
 	}
 	io.WriteString(w, cli.Align(rows, func(_, _ int, cell string) string { return cell }))
 	fmt.Fprintln(w)
-	a.conclude(w, "spin", func(corner model.Cures) bool { return sum(a.spins[corner]) > 0 })
-	a.conclude(w, "violate anything", func(corner model.Cures) bool {
+	a.printConclusion(w, "spin", func(corner model.Cures) bool { return sum(a.spins[corner]) > 0 })
+	a.printConclusion(w, "violate anything", func(corner model.Cures) bool {
 		return sum(a.spins[corner])+sum(a.fails[corner]) > 0
 	})
 }
 
 // mean renders a total over all samples as a mean with one decimal.
 func (a *ablation) mean(total uint64) string {
-	n := uint64(cells * a.samples)
+	n := uint64(numConditions * a.samples)
 	tenths := (10*total + n/2) / n
 	return fmt.Sprintf("%d.%d", tenths/10, tenths%10)
 }
 
-func tally(spins, fails int) string {
+func formatCounts(spins, fails int) string {
 	text := "-"
 	if spins > 0 {
 		text = fmt.Sprint(spins)
@@ -212,7 +221,7 @@ func tally(spins, fails int) string {
 	return text
 }
 
-func sum(list [cells]int) int {
+func sum(list [numConditions]int) int {
 	n := 0
 	for _, x := range list {
 		n += x
@@ -220,10 +229,10 @@ func sum(list [cells]int) int {
 	return n
 }
 
-// order returns all corners, sorted by the number of missing cures.
-func (a *ablation) order() []model.Cures {
+// sortedVariants returns all variants, sorted by the number of missing cures.
+func (a *ablation) sortedVariants() []model.Cures {
 	var all []model.Cures
-	for i := range corners {
+	for i := range numVariants {
 		all = append(all, model.Cures(i))
 	}
 	slices.SortStableFunc(all, func(x, y model.Cures) int { return len(x.List()) - len(y.List()) })
@@ -234,7 +243,7 @@ func (a *ablation) order() []model.Cures {
 func (a *ablation) properties(corner model.Cures) string {
 	var list []string
 	for _, p := range checker.Properties() {
-		if n := a.what[corner][p.Name]; n > 0 {
+		if n := a.violated[corner][p.Name]; n > 0 {
 			list = append(list, fmt.Sprintf("%s %d", p.Name, n))
 		}
 	}
@@ -256,27 +265,28 @@ func cureNames(set model.Cures) string {
 	return strings.Join(names, "+")
 }
 
-// conclude prints which cures are necessary to avoid something, and the smallest sets of cures that are sufficient.
-func (a *ablation) conclude(w io.Writer, what string, bad func(without model.Cures) bool) {
+// printConclusion prints the cures that are necessary to avoid an outcome, and the minimal sets that are
+// sufficient. bad reports whether the outcome occurred without the given cures.
+func (a *ablation) printConclusion(w io.Writer, what string, bad func(without model.Cures) bool) {
 	needed := model.AllCures
-	var enough []model.Cures
+	var sufficient []model.Cures
 	for with := range model.AllCures + 1 {
 		if bad(^with & model.AllCures) {
 			continue
 		}
 		needed &= with
-		enough = append(enough, with)
+		sufficient = append(sufficient, with)
 	}
-	if len(enough) == 0 {
+	if len(sufficient) == 0 {
 		fmt.Fprintf(w, "Not to %s: no corner managed that.\n", what)
 		return
 	}
-	var least []string
-	for _, set := range enough {
-		if !slices.ContainsFunc(enough, func(s model.Cures) bool { return s != set && s&set == s }) {
-			least = append(least, cureNames(set))
+	var minimal []string
+	for _, set := range sufficient {
+		if !slices.ContainsFunc(sufficient, func(s model.Cures) bool { return s != set && s&set == s }) {
+			minimal = append(minimal, cureNames(set))
 		}
 	}
 	fmt.Fprintf(w, "Not to %s in any of these samples: necessary %s, sufficient %s.\n", what, cureNames(needed),
-		strings.Join(least, " or "))
+		strings.Join(minimal, " or "))
 }

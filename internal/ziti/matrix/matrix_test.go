@@ -6,9 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// TestMost: a row of the matrix shows the property that most seeds violate.
-func TestMost(t *testing.T) {
-	v := Votes{played: 4, Violated: map[string]int{"no-spin": 1, "no-orphan": 3, "converges": 3}}
+// TestMostReturnsMostViolatedProperty: a row of the matrix shows the property that most seeds violate.
+func TestMostReturnsMostViolatedProperty(t *testing.T) {
+	v := Votes{runs: 4, Violated: map[string]int{"no-spin": 1, "no-orphan": 3, "converges": 3}}
 	if got := v.Most(); got != "no-orphan" {
 		t.Errorf("most is %q", got)
 	}
@@ -19,10 +19,10 @@ func TestMost(t *testing.T) {
 	}
 }
 
-// TestSpread takes the median and the worst.
-func TestSpread(t *testing.T) {
+// TestMedianAndWorst takes the median and the worst.
+func TestMedianAndWorst(t *testing.T) {
 	list := []sim.Duration{3 * sim.Minute, 1500 * sim.Millisecond, 0}
-	if have := spread(list, rounded); have != "1.5s / 3m" {
+	if have := medianAndWorst(list, rounded); have != "1.5s / 3m" {
 		t.Errorf("have %s, want 1.5s / 3m", have)
 	}
 }

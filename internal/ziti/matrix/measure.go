@@ -14,7 +14,7 @@ import (
 	"gyre/sim"
 )
 
-// Row is a row of the table: a scenario in one release.
+// A Row holds the measurements of one scenario in one release.
 type Row struct {
 	Plan      *plan.Plan
 	Algorithm model.Algorithm
@@ -23,12 +23,12 @@ type Row struct {
 	readings []*gauge.Reading
 }
 
-// Measure plays everything and prints the table.
+// Measure runs each row with the seeds 1 to seeds and prints a table of the median and worst measurements.
 func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 	done := 0
 	for s := range parallel.Each(len(rows)*seeds, func(i int) sample {
 		row, seed := &rows[i/seeds], sim.Seed(i%seeds+1)
-		return playSample(row.Plan, play.Options{Algorithm: row.Algorithm, Seed: &seed, NoDigest: true, Measure: true})
+		return runSample(row.Plan, play.Options{Algorithm: row.Algorithm, Seed: &seed, NoDigest: true, Measure: true})
 	}) {
 		if s.err != nil {
 			live.Clear()
@@ -54,14 +54,15 @@ func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 	return nil
 }
 
-// cells are the texts of a row.
-func (m *Row) cells(again bool) []string {
+// cells formats the row's columns. If sameScenario is set, the scenario's name is omitted because the row above
+// shows it.
+func (m *Row) cells(sameScenario bool) []string {
 	name, violated := m.Plan.Name, "."
-	if again {
+	if sameScenario {
 		name = ""
 	}
 	if p := m.votes.Most(); p != "" {
-		violated = fmt.Sprintf("%s %d/%d", p, m.votes.Violated[p], m.votes.played)
+		violated = fmt.Sprintf("%s %d/%d", p, m.votes.Violated[p], m.votes.runs)
 	}
 	span := func(of func(r *gauge.Reading) gauge.Span) string {
 		var list []sim.Duration
@@ -72,7 +73,7 @@ func (m *Row) cells(again bool) []string {
 				minutes++
 			}
 		}
-		text := spread(list, rounded)
+		text := medianAndWorst(list, rounded)
 		if minutes > 0 {
 			text += fmt.Sprintf(" (%d)", minutes)
 		}
@@ -83,15 +84,15 @@ func (m *Row) cells(again bool) []string {
 		removes = append(removes, r.Removes)
 	}
 	return []string{
-		name, m.Algorithm.Name, violated, spread(removes, func(n uint64) string { return fmt.Sprint(n) }),
+		name, m.Algorithm.Name, violated, medianAndWorst(removes, func(n uint64) string { return fmt.Sprint(n) }),
 		span(func(r *gauge.Reading) gauge.Span { return r.Missing }),
 		span(func(r *gauge.Reading) gauge.Span { return r.Dark }),
 		span(func(r *gauge.Reading) gauge.Span { return r.Orphan }),
 	}
 }
 
-// spread is the median and the worst of a list.
-func spread[T uint64 | sim.Duration](list []T, text func(T) string) string {
+// medianAndWorst sorts list and formats its median and maximum, or one value if they print alike.
+func medianAndWorst[T uint64 | sim.Duration](list []T, text func(T) string) string {
 	slices.Sort(list)
 	median, worst := text(list[len(list)/2]), text(list[len(list)-1])
 	if median == worst {

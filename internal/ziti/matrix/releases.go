@@ -28,19 +28,20 @@ type Releases struct {
 	Live  *cli.Live
 }
 
-// Print plays everything. It prints the rows of each scenario as soon as its runs are done.
+// Print runs every scenario with every release and seed, and prints the rows of each scenario as soon as its runs
+// are done.
 func (m *Releases) Print(plans []*plan.Plan) error {
 	algorithms := slices.Insert(model.Algorithms(), len(model.Algorithms())-1, model.NextAlgorithm())
 	if m.Algorithms != nil {
 		algorithms = m.Algorithms
 	}
 	runs := len(algorithms) * m.Seeds
-	m.head(algorithms)
+	m.printHeader(algorithms)
 	row, done := make([]Votes, len(algorithms)), 0
 	for s := range parallel.Each(len(plans)*runs, func(i int) sample {
 		a, seed := algorithms[i%runs/m.Seeds], sim.Seed(i%m.Seeds+1)
 		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
-		return playSample(plans[i/runs], play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
+		return runSample(plans[i/runs], play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
 	}) {
 		if s.err != nil {
 			m.Live.Clear()
@@ -54,7 +55,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 		})
 		if done%runs == 0 {
 			m.Live.Clear()
-			m.rows(plans[done/runs-1].Name, algorithms, row)
+			m.printRows(plans[done/runs-1].Name, algorithms, row)
 			clear(row)
 		}
 	}
@@ -76,7 +77,7 @@ func releaseHead(a model.Algorithm) string {
 	return strings.NewReplacer("ziti-", "", ".0-pre", "pre", "reference", "ref").Replace(a.Label())
 }
 
-func (m *Releases) head(algorithms []model.Algorithm) {
+func (m *Releases) printHeader(algorithms []model.Algorithm) {
 	if m.Long {
 		return
 	}
@@ -87,10 +88,11 @@ func (m *Releases) head(algorithms []model.Algorithm) {
 	fmt.Fprintln(m.Out, cli.Paint(m.Color, "2", line))
 }
 
-// rows prints the rows of a scenario.
-func (m *Releases) rows(name string, algorithms []model.Algorithm, row []Votes) {
+// printRows prints the results of one scenario, with a column per release. There is one row for each property that
+// is some release's most frequent violation.
+func (m *Releases) printRows(name string, algorithms []model.Algorithm, row []Votes) {
 	if m.Long {
-		m.longRows(name, algorithms, row)
+		m.printLongRows(name, algorithms, row)
 		return
 	}
 	properties := []string{}
@@ -120,34 +122,35 @@ func (m *Releases) rows(name string, algorithms []model.Algorithm, row []Votes) 
 // cell returns the text of a cell and its colour.
 func (t *Votes) cell(property string) (text, code string) {
 	switch {
-	case t.played == 0:
+	case t.runs == 0:
 		return "-", "2"
 	case t.Violated[property] > 0:
-		return fmt.Sprintf("%d/%d", t.Violated[property], t.played), "1;31"
+		return fmt.Sprintf("%d/%d", t.Violated[property], t.runs), "1;31"
 	case t.Unknown > 0:
 		return "?", "33"
 	}
 	return ".", "32"
 }
 
-// longRows prints a line for each release, with everything that it violates.
-func (m *Releases) longRows(name string, algorithms []model.Algorithm, all []Votes) {
+// printLongRows prints the results of one scenario with a line per release, listing every violated property and
+// its evidence.
+func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, all []Votes) {
 	fmt.Fprintln(m.Out, cli.Paint(m.Color, "1", name))
 	for i, a := range algorithms {
 		t, parts := &all[i], []string{}
 		for _, p := range checker.AllProperties() {
-			for _, r := range slices.Sorted(maps.Keys(t.rungs)) {
+			for _, r := range slices.Sorted(maps.Keys(t.byEvidence)) {
 				if r == p.Name || strings.HasPrefix(r, p.Name+" (") {
-					parts = append(parts, fmt.Sprintf("%s %d/%d", r, t.rungs[r], t.played))
+					parts = append(parts, fmt.Sprintf("%s %d/%d", r, t.byEvidence[r], t.runs))
 				}
 			}
 		}
 		text := strings.Join(parts, ", ")
 		switch {
-		case t.played == 0:
+		case t.runs == 0:
 			text = "not played: no SDKs"
 		case text == "" && t.Unknown > 0:
-			text = fmt.Sprintf("unknown %d/%d", t.Unknown, t.played)
+			text = fmt.Sprintf("unknown %d/%d", t.Unknown, t.runs)
 		case text == "":
 			text = "holds"
 		}

@@ -12,21 +12,22 @@ import (
 	"gyre/scenarios/play"
 )
 
-// Votes count what one release violates in one scenario, over all seeds.
+// Votes counts, over all seeds, the properties that one release violates in one scenario.
 type Votes struct {
-	played   int // 0: the release cannot play the scenario
-	Violated map[string]int
-	rungs    map[string]int // by property and rung
-	Unknown  int
+	runs       int // 0 if the release does not support the scenario
+	Violated   map[string]int
+	byEvidence map[string]int // violations by property and kind of evidence
+	Unknown    int
 }
 
-// sample is one run of the matrix. Its outcome is nil if the release cannot play the scenario.
+// A sample is one run of the matrix. Its outcome is nil if the release does not support the scenario.
 type sample struct {
 	outcome *play.Outcome
 	err     error
 }
 
-func playSample(plan *plan.Plan, options play.Options) sample {
+// runSample runs a scenario if the algorithm supports it, and turns an internal fault into an error.
+func runSample(plan *plan.Plan, options play.Options) sample {
 	if plan.Plays(options.Algorithm) != nil {
 		return sample{}
 	}
@@ -38,15 +39,16 @@ func playSample(plan *plan.Plan, options play.Options) sample {
 	return sample{o, err}
 }
 
-// Add takes the result of one run. It is nil if the release cannot play the scenario.
+// Add counts the violations of one run, except advisory ones. o is nil if the release does not support the
+// scenario.
 func (t *Votes) Add(o *play.Outcome) {
 	if o == nil {
 		return
 	}
-	if t.played == 0 {
-		t.Violated, t.rungs = map[string]int{}, map[string]int{}
+	if t.runs == 0 {
+		t.Violated, t.byEvidence = map[string]int{}, map[string]int{}
 	}
-	t.played++
+	t.runs++
 	unknown := o.Limit != nil
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
@@ -60,7 +62,7 @@ func (t *Votes) Add(o *play.Outcome) {
 			if v.Rung != verdict.None {
 				name += " (" + v.Rung.String() + ")"
 			}
-			t.rungs[name]++
+			t.byEvidence[name]++
 		}
 	}
 	if unknown {
@@ -68,7 +70,8 @@ func (t *Votes) Add(o *play.Outcome) {
 	}
 }
 
-// Most returns the property that most seeds violate, or nothing.
+// Most returns the property that the most seeds violate, or "" if there is none. Ties go to the more severe
+// property.
 func (t *Votes) Most() string {
 	best := ""
 	for _, p := range slices.Sorted(maps.Keys(t.Violated)) {

@@ -17,25 +17,26 @@ import (
 	"gyre/internal/gosim/sandbox"
 )
 
-// Program is a ziti program that can be played.
+// A Program is a ziti binary that was built for simulation.
 type Program struct {
 	File     string
 	Version  string // such as v1.1.8
-	operator string // the program that takes the operator's orders
+	operator string // the binary that sends the operator's requests
 
-	// Others are for some hosts, and for directives that name a release of the model: rtr1, ziti-2.1.0.
+	// Others holds the binaries for single hosts or releases, by name: rtr1, ziti-2.1.0.
 	Others map[string]Program
 }
 
-// BuildAll returns the program of the first checkout. Others are written NAME=CHECKOUT.
+// BuildAll builds several checkouts. Exactly one is a plain path and gives the default program. The rest have the
+// form NAME=CHECKOUT, where NAME is a host or a release, and go into Others.
 func BuildAll(checkouts []string) (Program, error) {
 	base, others := Program{}, map[string]Program{}
 	for _, path := range checkouts {
-		name, other, named := strings.Cut(path, "=")
+		name, checkout, named := strings.Cut(path, "=")
 		if !named {
-			other = path
+			checkout = path
 		}
-		built, err := Build(other)
+		built, err := Build(checkout)
 		switch {
 		case err != nil:
 			return base, err
@@ -54,8 +55,8 @@ func BuildAll(checkouts []string) (Program, error) {
 	return base, nil
 }
 
-// Build returns the program of a checkout of OpenZiti. It builds it unless it is up to date, which go build knows.
-// Instead of a checkout, path may be a program that gyre build has built.
+// Build builds a checkout of OpenZiti and the operator, relying on go build's cache. path may also name a binary
+// that gyre build produced.
 func Build(path string) (Program, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -82,8 +83,8 @@ func Build(path string) (Program, error) {
 	return Program{File: file, Version: version, operator: operator}, err
 }
 
-// cache returns a folder of the user's cache.
-func cache(names ...string) (string, error) {
+// cacheDir creates and returns a directory in the user's cache.
+func cacheDir(names ...string) (string, error) {
 	root, err := os.UserCacheDir()
 	if err != nil {
 		return "", err
@@ -92,42 +93,45 @@ func cache(names ...string) (string, error) {
 	return dir, os.MkdirAll(dir, 0o777)
 }
 
+// buildCheckout builds the ziti binary of a checkout into the cache, stamped with the checkout's newest git tag,
+// and returns its path.
 func buildCheckout(path string) (string, error) {
 	if _, err := os.Stat(filepath.Join(path, "ziti", "main.go")); err != nil {
 		return "", fmt.Errorf("%s is no checkout of OpenZiti: it has no ziti/main.go", path)
 	}
-	dir, err := cache("bin", fmt.Sprintf("%x", sha256.Sum256([]byte(path)))[:16])
+	dir, err := cacheDir("bin", fmt.Sprintf("%x", sha256.Sum256([]byte(path)))[:16])
 	if err != nil {
 		return "", err
 	}
 	file := filepath.Join(dir, "ziti")
-	if sandbox.Inside() { // it was built before the command began again in there
+	if sandbox.Inside() { // it was built before the command re-executed itself in the sandbox
 		return file, nil
 	}
 	c := exec.Command("go", "list", "./common/version")
 	c.Dir = path
 	name, err := c.Output()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) { // such as: go.mod requires go >= 1.28
+	var exit *exec.ExitError
+	if errors.As(err, &exit) { // such as: go.mod requires go >= 1.28
 		err = errors.New(strings.TrimSpace(string(exit.Stderr)))
 	}
 	if err != nil {
 		return "", fmt.Errorf("%s: go list ./common/version: %w", path, err)
 	}
-	version := fmt.Sprintf("-X %s.Version=%s", strings.TrimSpace(string(name)), described(path))
+	version := fmt.Sprintf("-X %s.Version=%s", strings.TrimSpace(string(name)), latestTag(path))
 	return file, program.Go(path, "build", "-ldflags", version, "-o", file, "./ziti")
 }
 
-// unknown is the version of a program that does not say it.
-const unknown = "v0.0.0"
+// unknownVersion is the version of a binary that has no version stamp.
+const unknownVersion = "v0.0.0"
 
-// Dated reports whether the program says its version.
-func (p *Program) Dated() bool { return p.Version != unknown }
+// Dated reports whether the program's version is known.
+func (p *Program) Dated() bool { return p.Version != unknownVersion }
 
-// described returns the newest tag in the history of a checkout.
-func described(path string) string {
+// latestTag returns the newest git tag in a checkout's history, without a pre-release suffix.
+func latestTag(path string) string {
 	out, err := exec.Command("git", "-C", path, "describe", "--tags", "--abbrev=0").Output()
 	if err != nil {
-		return unknown
+		return unknownVersion
 	}
 	version, _, _ := strings.Cut(strings.TrimSpace(string(out)), "-") // v2.1.0-pre2 and what follows will be v2.1.0
 	return version
@@ -135,7 +139,7 @@ func described(path string) string {
 
 var versionFlag = regexp.MustCompile(`\.Version=([^\s"']+)`)
 
-// versionOf returns the version that a program was built with.
+// versionOf returns the version that the binary's -ldflags stamped into it, or unknownVersion.
 func versionOf(file string) (string, error) {
 	info, err := buildinfo.ReadFile(file)
 	if err != nil {
@@ -146,13 +150,13 @@ func versionOf(file string) (string, error) {
 			return found[1], nil
 		}
 	}
-	return unknown, nil
+	return unknownVersion, nil
 }
 
 //go:embed operator/main.go
 var operatorSource []byte
 
-// buildOperator returns the program that takes the operator's orders. Each version of Gyre has its own.
+// buildOperator builds the embedded operator program and returns its path. Each version of Gyre caches its own.
 func buildOperator() (string, error) {
 	list, err := overlay.Cached()
 	if err != nil {

@@ -12,12 +12,12 @@ const (
 	portAgent   = 10001 // of every process, for the program's own commands
 )
 
-// controllerConfig returns the configuration of a controller. The first one begins a cluster of its own, which the
-// others wait to join.
+// controllerConfig returns the YAML configuration of a controller. The first controller bootstraps a cluster, and
+// the others wait to be added to it.
 func controllerConfig(name string, first bool) string {
-	wait := 2
+	minClusterSize := 2
 	if first {
-		wait = 1
+		minClusterSize = 1
 	}
 	return fmt.Sprintf(`v: 3
 raft: &cluster
@@ -68,20 +68,21 @@ web:
       - binding: edge-management
       - binding: edge-client
       - binding: edge-oidc
-`, name, wait, portControl, portWeb, eventsFile)
+`, name, minClusterSize, portControl, portWeb, eventsFile)
 }
 
-// compacting makes a controller compact its log. Otherwise a cluster that starts tells its routers of every list of
-// members that it had while it grew, and routers leave the controllers that joined late and connect to them again.
-func compacting(config string) string {
+// withLogCompaction changes a controller's configuration to compact the raft log early. Otherwise a restarted
+// cluster sends routers every membership list from the time when it grew, and they disconnect from the controllers
+// that joined late and reconnect.
+func withLogCompaction(config string) string {
 	return strings.Replace(config, "  dataDir: data\n",
 		"  dataDir: data\n  snapshotInterval: 5s\n  snapshotThreshold: 1\n  trailingLogs: 4\n", 1)
 }
 
-// eventsFile is the event log of a controller, in its folder.
+// eventsFile is the name of a controller's event log within its directory.
 const eventsFile = "events.log"
 
-// routerConfig returns the configuration of a router that hosts services itself.
+// routerConfig returns the YAML configuration of a router that hosts services with its built-in tunneler.
 func routerConfig(name string, controllers []string, ha bool) string {
 	var endpoints strings.Builder
 	for _, c := range controllers {

@@ -1,9 +1,9 @@
-// Package realcode plays a story of OpenZiti with its real code: controllers and routers that were built from a
-// checkout, each a process of its own in simulated time.
+// Package realcode runs a scenario of the OpenZiti model on OpenZiti's real code: controllers and routers built
+// from a checkout, each a separate process in simulated time.
 //
-// The package turns the story into a scenario of real programs (stage.go), makes a cluster with the program's own
-// commands (prepare.go), and lets package program play it. Verdicts come from what the controllers write into their
-// event logs, as with gyre check.
+// The package translates the model's scenario into a scenario of real programs (translate.go), provisions a
+// cluster with ziti's own commands (provision.go), and runs it with package program. Verdicts come from the
+// controllers' event logs, as with gyre check.
 package realcode
 
 import (
@@ -21,53 +21,55 @@ import (
 	"gyre/sim"
 )
 
-// Outcome is what the real code did in a story.
+// Outcome is the result of running a scenario on real code.
 type Outcome struct {
 	*program.Outcome
 	*World
-	Left []string // what could not be done, and why
+	Left []string // the skipped directives and settings, with reasons
 }
 
-// Stage is a story that can be played with real code.
+// A Stage is a scenario of real programs that is ready to run.
 type Stage struct {
-	Plan *program.Plan
-	Dir  string // has the scenario, and the files with which the hosts begin
-	left []string
+	Plan    *program.Plan
+	Dir     string // has the scenario, and the files with which the hosts begin
+	skipped []string
 }
 
-// settleMax is how long the cluster has to come to rest. Real code is slower than a model, and logs that end an hour
-// later say the same.
+// settleMax limits the time that the cluster gets to converge. Real code is slower to simulate than the model, and
+// another hour of logs would not change the verdict.
 const settleMax = 10 * sim.Minute
 
-// furnish makes everything that is needed to play a story, in a folder.
-func furnish(p *plan.Plan, seed sim.Seed, ziti Program, dir string) (*Stage, error) {
+// setUpStage translates a scenario, provisions its cluster and writes all that the run needs to dir: the hosts'
+// files, the operator's requests and the program scenario.
+func setUpStage(p *plan.Plan, seed sim.Seed, ziti Program, dir string) (*Stage, error) {
 	if err := Plays(p); err != nil {
 		return nil, err
 	}
-	s := newStage(p, ziti)
-	prep := s.preparation()
-	from, err := prep.prepared()
+	s := translatePlan(p, ziti)
+	prep := s.newProvisioner()
+	cluster, err := prep.provision()
 	if err != nil {
 		return nil, err
 	}
-	scenario := s.scenario(seed, prep)
+	scenario := s.programPlan(seed, prep)
 	scenario.Dir, scenario.Keep = dir, filepath.Join(dir, "end")
 	files := filepath.Join(dir, scenario.Files)
-	return &Stage{scenario, dir, s.left}, errors.Join(
-		os.CopyFS(files, os.DirFS(from)),
-		os.WriteFile(filepath.Join(files, "operator", "orders"), []byte(orders(s.orders)), 0o666),
+	return &Stage{scenario, dir, s.skipped}, errors.Join(
+		os.CopyFS(files, os.DirFS(cluster)),
+		os.WriteFile(filepath.Join(files, "operator", "orders"), []byte(encodeRequests(s.requests)), 0o666),
 		os.WriteFile(filepath.Join(dir, p.Name+".txt"), []byte(scenario.String()), 0o666),
 	)
 }
 
-// preparation returns what makes the cluster of the story.
-func (s *stage) preparation() *preparation {
-	p := &preparation{ziti: s.ziti.File, operator: s.ziti.operator}
+// newProvisioner returns the provisioner for the scenario's cluster. It sorts the hosts into controllers, spares
+// and routers, and lists the requests that create the initial services and policies.
+func (s *translator) newProvisioner() *provisioner {
+	p := &provisioner{ziti: s.ziti.File, operator: s.ziti.operator}
 	for id := 1; id < len(s.names); id++ {
 		switch {
-		case id <= s.story.Controllers:
+		case id <= s.source.Controllers:
 			p.controllers = append(p.controllers, s.names[id])
-		case s.story.IsController(sim.NodeID(id)):
+		case s.source.IsController(sim.NodeID(id)):
 			p.spares = append(p.spares, s.names[id])
 		default:
 			p.routers = append(p.routers, s.names[id])
@@ -75,70 +77,72 @@ func (s *stage) preparation() *preparation {
 	}
 	params, _ := s.params()
 	p.ha = params.HA != 0
-	p.rows = append(firstRows(p.routers, s.story.Names().Services[1:], s.servers), s.configs...)
-	if !s.strict() {
-		p.rows = append(p.rows, allowAll())
+	p.setup = append(setupRequests(p.routers, s.source.Names().Services[1:], s.servers), s.configs...)
+	if !s.usesAccessPolicies() {
+		p.setup = append(p.setup, allowAll())
 	}
-	s.story.EachHosted(func(service string, router sim.NodeID, _ int) {
-		if s.strict() {
-			p.rows = append(p.rows, allow(0, service, s.names[router], true))
+	s.source.EachHosted(func(service string, router sim.NodeID, _ int) {
+		if s.usesAccessPolicies() {
+			p.setup = append(p.setup, allowRequest(0, service, s.names[router], true))
 		}
-		p.rows = append(p.rows, bind(0, service, s.names[router]))
+		p.setup = append(p.setup, bindRequest(0, service, s.names[router]))
 	})
 	return p
 }
 
-// leader is the controller that leads, as its log says: up to v2.0 in the words of the raft library, whose log v2.1.0
-// loses, and since v2.1.0 in its own.
-var leader = program.Role{Name: plan.GroupLeader, Says: regexp.MustCompile("entering leader state|gained leadership")}
+// leaderRole recognizes the leading controller by its log. Up to v2.0 the message comes from the raft library,
+// whose output v2.1.0 drops; since v2.1.0 it is ziti's own.
+var leaderRole = program.Role{Name: plan.GroupLeader, Says: regexp.MustCompile("entering leader state|gained leadership")}
 
-// scenario returns the story as a scenario of real programs.
-func (s *stage) scenario(seed sim.Seed, p *preparation) *program.Plan {
-	groups := append(s.group(p.all(), runController), s.group(p.routers, runRouter)...)
-	if len(s.orders) > 0 {
+// programPlan assembles the scenario of real programs: controllers, routers, the operator if it has requests, and
+// the agent commands.
+func (s *translator) programPlan(seed sim.Seed, p *provisioner) *program.Plan {
+	groups := append(s.processGroups(p.allControllers(), runController), s.processGroups(p.routers, runRouter)...)
+	if len(s.requests) > 0 {
 		groups = append(groups, program.Group{
-			Names: []string{"operator"}, Client: true, Command: p.command(p.controllers),
+			Names: []string{"operator"}, Client: true, Command: p.operatorCommand(p.controllers),
 		})
 	}
 	groups = append(groups, s.groups...)
 	return &program.Plan{
-		Name: s.story.Name, Story: s.story.Story, Files: "files", Groups: groups, Roles: []program.Role{leader},
-		Links: s.links(), Seed: seed, Date: zero, Steps: s.steps, Settle: s.settle(),
+		Name: s.source.Name, Story: s.source.Story, Files: "files", Groups: groups, Roles: []program.Role{leaderRole},
+		Links: s.links(), Seed: seed, Date: startTime, Steps: s.steps, Settle: s.settleTime(),
 	}
 }
 
-// links returns the links between all nodes, as the model has them.
-func (s *stage) links() (list []program.Link) {
+// links returns a link for every pair of hosts, with the latency and jitter that the model uses. An asymmetric
+// pair gets one link per direction.
+func (s *translator) links() (list []program.Link) {
 	params, _ := s.params()
 	type pair [2]string
-	special := map[pair]program.Link{}
-	for _, l := range s.story.Links {
+	overrides := map[pair]program.Link{}
+	for _, l := range s.source.Links {
 		for _, a := range s.resolve([]string{l.From}) {
 			for _, b := range s.resolve([]string{l.To}) {
 				own := program.Link{Latency: l.Latency, Jitter: l.Jitter}
 				if own.Jitter < 0 {
 					own.Jitter = params.Jitter
 				}
-				special[pair{a, b}] = own
+				overrides[pair{a, b}] = own
 				if l.Both {
-					special[pair{b, a}] = own
+					overrides[pair{b, a}] = own
 				}
 			}
 		}
 	}
 	for i, a := range s.names[1:] {
 		for _, b := range s.names[2+i:] {
-			there, known := special[pair{a, b}]
+			forward, known := overrides[pair{a, b}]
 			if !known {
-				there = program.Link{Latency: params.Latency, Jitter: params.Jitter}
+				forward = program.Link{Latency: params.Latency, Jitter: params.Jitter}
 			}
-			back, known := special[pair{b, a}]
+			back, known := overrides[pair{b, a}]
 			if !known {
 				back = program.Link{Latency: params.Latency, Jitter: params.Jitter}
 			}
-			there.Pair, back.Pair = plan.Pair{From: a, To: b, Both: there == back}, plan.Pair{From: b, To: a}
-			list = append(list, there)
-			if !there.Pair.Both {
+			forward.Pair, back.Pair = plan.Pair{From: a, To: b, Both: forward == back}, plan.Pair{From: b, To: a}
+			list = append(list, forward)
+			if !forward.Pair.Both {
 				list = append(list, back)
 			}
 		}
@@ -146,9 +150,9 @@ func (s *stage) links() (list []program.Link) {
 	return list
 }
 
-// play plays the story and reads the event logs.
-func (s *Stage) play(observers []sim.Observer[program.Message]) (*Outcome, error) {
-	played, err := program.Run(s.Plan, observers...)
+// run runs the real programs and then checks the event logs that the controllers wrote.
+func (s *Stage) run(observers []sim.Observer[program.Message]) (*Outcome, error) {
+	result, err := program.Run(s.Plan, observers...)
 	if err != nil {
 		return nil, err
 	}
@@ -162,11 +166,11 @@ func (s *Stage) play(observers []sim.Observer[program.Message]) (*Outcome, error
 	if err != nil {
 		return nil, err
 	}
-	w, err := read(logs, played.Virtual, names)
-	return &Outcome{played, w, s.left}, err
+	w, err := readWorld(logs, result.Virtual, names)
+	return &Outcome{result, w, s.skipped}, err
 }
 
-// Pair is a story that was played in the model and with real code.
+// A Pair holds the results of one scenario in the model and on real code.
 type Pair struct {
 	Model *World
 	Code  *Outcome
@@ -174,7 +178,8 @@ type Pair struct {
 	Seed  sim.Seed
 }
 
-// Play plays a story in both worlds. Their files go to a folder.
+// Play runs a scenario both in the model and on real code, with their files in dir. The model runs without those
+// of the scenario's settings that real programs lack, so that the results are comparable.
 func Play(
 	p *plan.Plan, o play.Options, ziti Program, dir string, watch ...sim.Observer[program.Message],
 ) (*Pair, error) {
@@ -182,21 +187,21 @@ func Play(
 	if o.Seed != nil {
 		pair.Seed = *o.Seed
 	}
-	story := *p
+	codePlan := *p
 	for _, set := range o.Set {
 		name, value, _ := strings.Cut(set, "=")
-		story.Settings = append(story.Settings[:len(p.Settings):len(p.Settings)], plan.Setting{Name: name, Value: value})
+		codePlan.Settings = append(codePlan.Settings[:len(p.Settings):len(p.Settings)], plan.Setting{Name: name, Value: value})
 	}
 	var err error
-	if pair.Stage, err = furnish(&story, pair.Seed, ziti, dir); err != nil {
+	if pair.Stage, err = setUpStage(&codePlan, pair.Seed, ziti, dir); err != nil {
 		return nil, err
 	}
 	o.Set = slices.Concat(model.SettingsOf(ziti.Version), o.Set)
-	alike := *p
-	alike.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool { return !shared(s) })
-	if pair.Model, err = Model(&alike, o, dir); err != nil {
+	modelPlan := *p
+	modelPlan.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool { return !appliesToRealCode(s) })
+	if pair.Model, err = Model(&modelPlan, o, dir); err != nil {
 		return nil, err
 	}
-	pair.Code, err = pair.Stage.play(watch)
+	pair.Code, err = pair.Stage.run(watch)
 	return pair, err
 }

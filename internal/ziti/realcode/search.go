@@ -26,36 +26,36 @@ import (
 	"gyre/sim"
 )
 
-// Search looks for stories in which the real code fails and the model does not, or in which one of the two lacks a
-// terminator in the end. It draws stories from seeds.
+// A Search is a differential test of the model against real code. It generates scenarios from seeds and looks for
+// those in which only the real code fails, or only one side ends up with a terminator.
 type Search struct {
 	Ziti    Program
 	Model   play.Options
 	First   sim.Seed
 	Count   uint64        // of seeds; 0 is no limit
-	For     time.Duration // how long to play stories; 0 is no limit
-	Shrink  time.Duration // how long to make one smaller
+	For     time.Duration // time limit of the search; 0 is no limit
+	Shrink  time.Duration // time limit for shrinking one finding
 	Workers int
 	Known   []string // kinds of failures that are only counted
 
 	Played func(Tally)
 	Found  func(*Finding) (more bool, err error) // may end the search
 
-	play func(p *plan.Plan) (*Pair, error) // tests have another one
+	runPlan func(p *plan.Plan) (*Pair, error) // replaced in tests
 
 	mutex sync.Mutex // guards the tally and the callbacks
 	tally Tally
 }
 
-// Tally says how far a search is.
+// Tally counts the progress of a search.
 type Tally struct {
 	Stories int
 	Virtual sim.Duration
-	Again   int // stories that fail in a way that is known
-	Shrinks int // plays to make stories smaller
+	Again   int // scenarios that fail in a known way
+	Shrinks int // runs spent on shrinking
 }
 
-// Finding is a story in which the two worlds differ.
+// A Finding is a scenario in which the model and the real code differ.
 type Finding struct {
 	Story *plan.Plan // shrunk
 	Fails Failure
@@ -70,48 +70,49 @@ type Failure struct {
 	Text     string
 }
 
-// A kind leaves out numbers. Of a log line it keeps only the message, and of the functions in which a program was stuck
-// only the first.
+// These expressions normalize a failure's text into its kind. They remove numbers, reduce a log line to its message,
+// and keep only one of the functions in which a program was stuck.
 var (
 	numbers = regexp.MustCompile(`0x[0-9a-f]+|[0-9]+`)
 	message = regexp.MustCompile(`\{.*"msg":"([^"]*)".*`)
 	inner   = regexp.MustCompile(`, in .*` + program.CalledFrom)
 )
 
-// Fails returns the worst failure of the code that the model does not show, or else a terminator that only one of the
-// two has in the end. The kind is empty if there is none.
+// Fails returns the worst failure that the real code shows and the model does not, or else a terminator that only
+// one side has at the end. The result's Kind is empty if there is neither.
 func (p *Pair) Fails() Failure {
 	if v := p.Code.Violation; v != nil {
 		kind := inner.ReplaceAllString(message.ReplaceAllString(v.Text, "$1"), ", in ")
 		kind = numbers.ReplaceAllString(kind, "N")
 		return Failure{v.Property + ": " + kind, v.Property, v.String()}
 	}
-	shown := func(property string) bool {
+	modelViolates := func(property string) bool {
 		return slices.ContainsFunc(p.Model.Found, func(f oscillation.Finding) bool {
 			return f.Verdict.Property == property && f.Verdict.Status == verdict.Violated
 		})
 	}
 	for _, s := range p.Code.Wrong() {
-		if s.Status == verdict.Violated && !shown(s.Property) {
+		if s.Status == verdict.Violated && !modelViolates(s.Property) {
 			return Failure{s.Property, s.Property, s.String()}
 		}
 	}
-	if s := p.left(); s != nil {
+	if s := p.finalMismatch(); s != nil {
 		return Failure{s.Property, "same-terminators", s.String()}
 	}
 	return Failure{}
 }
 
-// atRest is how long nothing may have happened to a terminator before it is compared.
-const atRest = sim.Minute
+// stableFor is how long a terminator must have been unchanged before the two sides are compared.
+const stableFor = sim.Minute
 
-// left returns the first terminator that only one of the two worlds has when the run of the code ends.
-func (p *Pair) left() *Story {
-	end := zero.Add(time.Duration(p.Code.Virtual) * time.Microsecond)
+// finalMismatch returns the first terminator that exists on only one side when the real code's run ends, or nil.
+// It ignores terminators that changed recently on either side.
+func (p *Pair) finalMismatch() *Story {
+	end := startTime.Add(time.Duration(p.Code.Virtual) * time.Microsecond)
 	for _, s := range Differences(p.Model, p.Code.World) {
-		model, still := rows(p.Model.changes[s.Place], end)
-		code, quiet := rows(p.Code.changes[s.Place], end)
-		if still && quiet && (model > 0) != (code > 0) {
+		model, modelStable := countAt(p.Model.changes[s.Place], end)
+		code, codeStable := countAt(p.Code.changes[s.Place], end)
+		if modelStable && codeStable && (model > 0) != (code > 0) {
 			s.Property = "only the model has the terminator"
 			if code > 0 {
 				s.Property = "only the code has the terminator"
@@ -122,13 +123,14 @@ func (p *Pair) left() *Story {
 	return nil
 }
 
-// rows returns how many terminators are left, and whether the last change is long ago.
-func rows(changes []change, end time.Time) (n int, still bool) {
+// countAt returns how many terminators exist at end. stable is false, and the count incomplete, if one changed
+// within stableFor before end.
+func countAt(changes []change, end time.Time) (n int, stable bool) {
 	for _, c := range changes {
 		switch {
-		case c.at.After(end): // real code is not played so long
+		case c.at.After(end): // the real code did not run this long
 			return n, true
-		case end.Sub(c.at) < time.Duration(atRest)*time.Microsecond:
+		case end.Sub(c.at) < time.Duration(stableFor)*time.Microsecond:
 			return n, false
 		case c.kind == eventlog.Created:
 			n++
@@ -139,34 +141,36 @@ func rows(changes []change, end time.Time) (n int, still bool) {
 	return n, true
 }
 
-// drawn are the stories of a search: small ones, because each process takes its share of a real computer.
-var drawn = generate.Config{Controllers: 3, Routers: 2, Services: 4, OneRelease: true}
+// generatorConfig keeps generated scenarios small, because every node is a real process.
+var generatorConfig = generate.Config{Controllers: 3, Routers: 2, Services: 4, OneRelease: true}
 
-// alike is how many successive seeds share a cluster, because making one takes longer than playing a story.
-const alike = 20
+// seedsPerCluster is how many successive seeds share a cluster. Provisioning one takes longer than running a
+// scenario.
+const seedsPerCluster = 20
 
-// draw returns the story of a seed, without what only the model has.
-func (s *Search) draw(seed sim.Seed) *plan.Plan {
-	config := drawn
-	for verb, act := range acts() {
-		if act.why != "" {
+// generatePlan generates the scenario of a seed, without the directives and settings that only the model supports.
+func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
+	config := generatorConfig
+	for verb, act := range directiveHandlers() {
+		if act.unsupported != "" {
 			config.Without = append(config.Without, verb)
 		}
 	}
 	slices.Sort(config.Without)
-	config.Cluster = max(1, seed-seed%alike)
+	config.Cluster = max(1, seed-seed%seedsPerCluster)
 	p := generate.Plan(seed, config)
-	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return !shared(s) })
+	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return !appliesToRealCode(s) })
 	return p
 }
 
-// Run plays stories, and shrinks those that fail in a new way.
+// Run runs generated scenarios until the seeds or the time run out, or Found ends the search. The first scenario
+// with each new kind of failure is shrunk and reported; later ones are only counted.
 func (s *Search) Run(ctx context.Context) error {
-	if s.play == nil {
-		s.play = s.playReal
+	if s.runPlan == nil {
+		s.runPlan = s.runInTempDir
 	}
-	ctx, end := context.WithCancelCause(ctx)
-	defer end(nil)
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	timed, cancel := ctx, context.CancelFunc(func() {})
 	if s.For > 0 {
 		timed, cancel = context.WithTimeout(ctx, s.For)
@@ -174,27 +178,28 @@ func (s *Search) Run(ctx context.Context) error {
 	defer cancel()
 	known := slices.Clone(s.Known)
 	s.tally = Tally{}
-	h := harness.Hunt[told]{Count: s.Count, Play: s.tell}
-	h.Take = func(_ uint64, r told) (more bool) {
-		switch limit := (sim.Limit{}); {
+	h := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
+	h.Take = func(_ uint64, r seedResult) (more bool) {
+		var limit sim.Limit
+		switch {
 		case r.Pair == nil && r.err == nil || errors.As(r.err, &limit): // no verdict
 			return true
 		case r.err != nil:
-			end(fmt.Errorf("seed %s: %w", r.story.Seed, r.err))
+			stop(fmt.Errorf("seed %s: %w", r.scenario.Seed, r.err))
 			return false
 		}
 		fails := r.Fails()
-		again := slices.Contains(known, fails.Kind)
-		s.count(func(t *Tally) {
+		seenBefore := slices.Contains(known, fails.Kind)
+		s.updateTally(func(t *Tally) {
 			t.Stories++
 			t.Virtual += r.Code.Virtual
-			if again {
+			if seenBefore {
 				t.Again++
 			}
 		})
-		if fails.Kind != "" && !again {
+		if fails.Kind != "" && !seenBefore {
 			known = append(known, fails.Kind)
-			h.After(func() { s.found(ctx, end, r.story, fails) }, func() {
+			h.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, fails) }, func() {
 				if ctx.Err() != nil {
 					h.Stop()
 				}
@@ -209,33 +214,33 @@ func (s *Search) Run(ctx context.Context) error {
 	return nil
 }
 
-// told is a story that was played. It has no pair if the code cannot play such a story.
-type told struct {
+// A seedResult is the result of one seed. Pair is nil if real code cannot run its scenario.
+type seedResult struct {
 	*Pair
-	story *plan.Plan
-	err   error
+	scenario *plan.Plan
+	err      error
 }
 
-// tell plays the story of a seed.
-func (s *Search) tell(n uint64) told {
-	p := s.draw(s.First + sim.Seed(n))
+// runSeed generates and runs the scenario of the n-th seed.
+func (s *Search) runSeed(n uint64) seedResult {
+	p := s.generatePlan(s.First + sim.Seed(n))
 	if Plays(p) != nil {
-		return told{story: p}
+		return seedResult{scenario: p}
 	}
-	both, err := s.play(p)
-	return told{both, p, err}
+	both, err := s.runPlan(p)
+	return seedResult{both, p, err}
 }
 
-// count changes the tally, and shows it.
-func (s *Search) count(change func(t *Tally)) {
+// updateTally applies change to the tally and reports the progress.
+func (s *Search) updateTally(change func(t *Tally)) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	change(&s.tally)
 	s.Played(s.tally)
 }
 
-// found makes a story smaller that fails in a new way, and reports it.
-func (s *Search) found(ctx context.Context, end context.CancelCauseFunc, p *plan.Plan, fails Failure) {
+// shrinkAndReport shrinks a scenario that fails in a new way and passes it to Found, which may end the search.
+func (s *Search) shrinkAndReport(ctx context.Context, end context.CancelCauseFunc, p *plan.Plan, fails Failure) {
 	f := s.shrink(ctx, p, fails)
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -244,7 +249,7 @@ func (s *Search) found(ctx context.Context, end context.CancelCauseFunc, p *plan
 	}
 }
 
-func (s *Search) playReal(p *plan.Plan) (*Pair, error) {
+func (s *Search) runInTempDir(p *plan.Plan) (*Pair, error) {
 	dir, err := os.MkdirTemp("", "gyre-code")
 	if err != nil {
 		return nil, err
@@ -253,16 +258,17 @@ func (s *Search) playReal(p *plan.Plan) (*Pair, error) {
 	return Play(p, s.Model, s.Ziti, dir)
 }
 
-// shrink looks for a smaller story that fails in the same way.
+// shrink minimizes a scenario while it keeps failing with the same Kind, until the Shrink time limit. It drops
+// directives, links and services, then rounds numbers.
 func (s *Search) shrink(ctx context.Context, p *plan.Plan, fails Failure) *Finding {
-	found, end := &Finding{Fails: fails, From: len(p.Steps)}, time.Now().Add(s.Shrink)
+	found, deadline := &Finding{Fails: fails, From: len(p.Steps)}, time.Now().Add(s.Shrink)
 	search := harness.Search[*plan.Plan]{
 		Best: p, Clone: (*plan.Plan).Clone, Steps: func(p *plan.Plan) *[]harness.Directive { return &p.Steps },
-		Over: func() bool { return time.Now().After(end) || ctx.Err() != nil },
+		Over: func() bool { return time.Now().After(deadline) || ctx.Err() != nil },
 		Fails: func(p *plan.Plan) (*plan.Plan, bool) {
-			s.count(func(t *Tally) { t.Shrinks++ })
+			s.updateTally(func(t *Tally) { t.Shrinks++ })
 			found.Plays++
-			both, err := s.play(p)
+			both, err := s.runPlan(p)
 			if err != nil || both.Fails().Kind != fails.Kind {
 				return nil, false
 			}
@@ -279,27 +285,27 @@ func (s *Search) shrink(ctx context.Context, p *plan.Plan, fails Failure) *Findi
 	})
 	search.Numbers(harness.Roundings)
 	found.Story = search.Best
-	found.Story.Story = []string{cmp.Or(found.Story.Name, "found") + ": " + found.Fails.Text, kindIs + fails.Kind}
+	found.Story.Story = []string{cmp.Or(found.Story.Name, "found") + ": " + found.Fails.Text, kindPrefix + fails.Kind}
 	return found
 }
 
-// kindIs begins the line of a saved story that says how it fails.
-const kindIs = "Kind: "
+// kindPrefix begins the comment line in which a saved scenario records its kind of failure.
+const kindPrefix = "Kind: "
 
-// Save writes the story of a finding to a folder, and returns the path.
+// Save writes the finding's scenario to dir and returns the path.
 func (f *Finding) Save(dir string) (string, error) {
 	path := filepath.Join(dir, "code-"+f.Story.Seed.String()+".txt")
 	return path, errors.Join(os.MkdirAll(dir, 0o777), safefile.Replace(path, f.Story.String()))
 }
 
-// Kinds returns the kinds of the findings that are in a folder.
+// Kinds returns the failure kinds of the findings saved in dir, for Search.Known.
 func Kinds(dir string) (kinds []string, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "code-*.txt"))
 	for _, file := range files {
-		text, wrong := os.ReadFile(file)
-		err = errors.Join(err, wrong)
+		text, readErr := os.ReadFile(file)
+		err = errors.Join(err, readErr)
 		for line := range strings.Lines(string(text)) {
-			if kind, ok := strings.CutPrefix(line, "# "+kindIs); ok {
+			if kind, ok := strings.CutPrefix(line, "# "+kindPrefix); ok {
 				kinds = append(kinds, strings.TrimSpace(kind))
 			}
 		}

@@ -16,17 +16,17 @@ import (
 	"gyre/sim"
 )
 
-// TestSearch looks for the stories in which a stand-in for the code fails: it cannot bear a cut link. One is found, and
+// TestSearchShrinksFirstFailureOfEachKind looks for the stories in which a stand-in for the code fails: it cannot bear a cut link. One is found, and
 // has nothing else. The others are counted, and so is that one in the next search.
-func TestSearch(t *testing.T) {
+func TestSearchShrinksFirstFailureOfEachKind(t *testing.T) {
 	var found []*Finding
 	var sum Tally
 	s := Search{
 		First: 1, Count: 100, Shrink: time.Minute, Played: func(t Tally) { sum = t },
 		Found: func(f *Finding) (bool, error) { found = append(found, f); return true, nil },
 	}
-	s.play = func(p *plan.Plan) (*Pair, error) {
-		if err := Plays(p); err != nil || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return !shared(s) }) {
+	s.runPlan = func(p *plan.Plan) (*Pair, error) {
+		if err := Plays(p); err != nil || slices.ContainsFunc(p.Settings, func(s plan.Setting) bool { return !appliesToRealCode(s) }) {
 			t.Errorf("the code cannot play this: %v\n%s", err, p)
 		}
 		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
@@ -59,7 +59,7 @@ func TestSearch(t *testing.T) {
 }
 
 // Where in a loop a program was stuck does not matter.
-func TestKind(t *testing.T) {
+func TestKindIgnoresPositionInLoop(t *testing.T) {
 	kind := func(text string) string {
 		v := &program.Violation{Property: program.Failed, Text: text}
 		return (&Pair{Code: &Outcome{Outcome: &program.Outcome{Violation: v}}}).Fails().Kind
@@ -70,15 +70,15 @@ func TestKind(t *testing.T) {
 	}
 }
 
-// TestLeft compares what the two worlds have in the end. What has just changed does not count, nor what the model does
+// TestFinalMismatchIgnoresRecentChanges compares what the two worlds have in the end. What has just changed does not count, nor what the model does
 // after the code has ended.
-func TestLeft(t *testing.T) {
+func TestFinalMismatchIgnoresRecentChanges(t *testing.T) {
 	at := oscillation.Place{Service: "web", Router: "rtr1", Host: "rtr1"}
 	world := func(minutes ...int) *World { // a create, a delete, a create, and so on
 		w := &World{Judge: oscillation.New(), changes: map[oscillation.Place][]change{}}
 		for i, m := range minutes {
 			kind := []eventlog.Kind{eventlog.Created, eventlog.Deleted}[i%2]
-			w.changes[at] = append(w.changes[at], change{at: zero.Add(time.Duration(m) * time.Minute), kind: kind})
+			w.changes[at] = append(w.changes[at], change{at: startTime.Add(time.Duration(m) * time.Minute), kind: kind})
 		}
 		return w
 	}
@@ -100,8 +100,8 @@ func TestLeft(t *testing.T) {
 	}
 }
 
-// TestShown: a failure that the model shows too is no finding. One of another property is.
-func TestShown(t *testing.T) {
+// TestFailureSharedWithModelIsNoFinding: a failure that the model shows too is no finding. One of another property is.
+func TestFailureSharedWithModelIsNoFinding(t *testing.T) {
 	world := func(property string) *World {
 		w := &World{Judge: oscillation.New()}
 		if property != "" {
@@ -124,7 +124,7 @@ func TestShown(t *testing.T) {
 }
 
 // What ends a search: an error of a run, the caller, or one of its own.
-func TestSearchEnds(t *testing.T) {
+func TestSearchEndsOnErrorOrRequest(t *testing.T) {
 	wrong := errors.New("no such program")
 	fails := func(p *plan.Plan) (*Pair, error) {
 		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
@@ -146,7 +146,7 @@ func TestSearchEnds(t *testing.T) {
 		{"the caller cannot save it", fails, true, wrong, 1, wrong},
 	} {
 		found := 0
-		s := Search{First: 1, Count: 20, Workers: 1, Played: func(Tally) {}, play: c.play}
+		s := Search{First: 1, Count: 20, Workers: 1, Played: func(Tally) {}, runPlan: c.play}
 		s.Found = func(*Finding) (bool, error) { found++; return c.more, c.err }
 		if err := s.Run(t.Context()); !errors.Is(err, c.want) || found != c.found {
 			t.Errorf("%s: found %d, want %d; %v, want %v", c.name, found, c.found, err, c.want)
@@ -155,9 +155,9 @@ func TestSearchEnds(t *testing.T) {
 }
 
 // A smaller story fails in the same way. What fails in another way, or in none, is no smaller story.
-func TestSmallerStory(t *testing.T) {
+func TestShrinkPreservesFailureKind(t *testing.T) {
 	s := Search{Shrink: time.Minute, Played: func(Tally) {}}
-	s.play = func(p *plan.Plan) (*Pair, error) {
+	s.runPlan = func(p *plan.Plan) (*Pair, error) {
 		real := &Outcome{Outcome: &program.Outcome{}, World: &World{Judge: oscillation.New()}}
 		has := func(verb string) bool {
 			return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == verb })
@@ -174,7 +174,7 @@ func TestSmallerStory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	both, _ := s.play(p)
+	both, _ := s.runPlan(p)
 	f := s.shrink(t.Context(), p, both.Fails())
 	if len(f.Story.Steps) != 2 || f.Story.Steps[0].Verb != "cut" || !strings.Contains(f.Fails.Text, "split") || f.From != 3 {
 		t.Errorf("%+v\n%s", f, f.Story)

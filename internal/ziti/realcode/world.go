@@ -19,7 +19,8 @@ import (
 	"gyre/sim"
 )
 
-// World is what the controllers of a cluster have written into their event logs.
+// A World holds the terminator changes and the findings in a cluster's event logs, from either the model or real
+// code.
 type World struct {
 	Judge   *oscillation.Judge
 	Found   []oscillation.Finding
@@ -34,8 +35,9 @@ type change struct {
 	method string
 }
 
-// read reads the event logs of a run that lasted so long. names has the ids and names of services and routers, as JSON.
-func read(logs []string, length sim.Duration, names []byte) (*World, error) {
+// readWorld reads and checks the event logs of a run of the given length. names, if not nil, is JSON with the ids
+// and names of services and routers.
+func readWorld(logs []string, length sim.Duration, names []byte) (*World, error) {
 	w := &World{Judge: oscillation.New(), changes: map[oscillation.Place][]change{}}
 	if names != nil {
 		if err := w.Judge.Name(names); err != nil {
@@ -52,12 +54,13 @@ func read(logs []string, length sim.Duration, names []byte) (*World, error) {
 		at.Host = cmp.Or(name(e.Terminator.Host), at.Router)
 		w.changes[at] = append(w.changes[at], change{e.Time, e.Kind, e.Author.Type, e.Method})
 	}
-	w.Judge.Add(&eventlog.Event{Time: zero.Add(time.Duration(length) * time.Microsecond)}) // by then it may have stopped
+	w.Judge.Add(&eventlog.Event{Time: startTime.Add(time.Duration(length) * time.Microsecond)}) // marks the log's end
 	w.Found = w.Judge.Findings()
 	return w, nil
 }
 
-// Model plays a story in the model. Its controllers write event logs, too, which go to a folder.
+// Model runs a scenario in the model, exports its controllers' event logs to dir and reads them back, so that both
+// sides are checked in the same way.
 func Model(p *plan.Plan, o play.Options, dir string) (*World, error) {
 	logs, files := map[sim.NodeID]*strings.Builder{}, []string{}
 	write := func(controller sim.NodeID, line []byte) {
@@ -81,10 +84,11 @@ func Model(p *plan.Plan, o play.Options, dir string) (*World, error) {
 		}
 		files = append(files, file)
 	}
-	return read(files, outcome.Virtual, nil)
+	return readWorld(files, outcome.Virtual, nil)
 }
 
-// Story is what happened to a terminator, and in the same way to those of other services at the router.
+// A Story describes what happened to one terminator. Others counts further services on the same router to which
+// the same happened.
 type Story struct {
 	oscillation.Place // by names
 	Others            int
@@ -101,10 +105,10 @@ func (s *Story) String() string {
 	return at.String() + ": " + s.Text
 }
 
-// tell adds a story, unless one about another service at the same router is like it.
-func tell(stories []Story, alike func(*Story) bool, s Story) []Story {
+// addOrMerge appends s, unless a similar story about the same router exists, in which case it counts s there.
+func addOrMerge(stories []Story, similar func(*Story) bool, s Story) []Story {
 	for i := range stories {
-		if t := &stories[i]; t.Router == s.Router && alike(t) {
+		if t := &stories[i]; t.Router == s.Router && similar(t) {
 			t.Others++
 			return stories
 		}
@@ -112,19 +116,20 @@ func tell(stories []Story, alike func(*Story) bool, s Story) []Story {
 	return append(stories, s)
 }
 
-// Wrong returns what is wrong, worst first.
+// Wrong returns the findings that do not hold, worst first, with similar ones on one router merged.
 func (w *World) Wrong() (stories []Story) {
 	for i := range w.Found {
 		f := &w.Found[i]
 		s := Story{Place: f.Names, Property: f.Verdict.Property, Status: f.Verdict.Status, Text: f.Text()}
 		if s.Status != verdict.Holds {
-			stories = tell(stories, func(t *Story) bool { return t.Property == s.Property && t.Status == s.Status }, s)
+			stories = addOrMerge(stories, func(t *Story) bool { return t.Property == s.Property && t.Status == s.Status }, s)
 		}
 	}
 	return stories
 }
 
-// Sum describes all terminators in a few words.
+// Sum summarizes the run in a few words: how many terminators spin and the worst of them, or else the numbers of
+// creates and deletes.
 func (w *World) Sum() string {
 	spins, worst := 0, oscillation.Finding{}
 	for i := range w.Found {
@@ -141,7 +146,8 @@ func (w *World) Sum() string {
 	return fmt.Sprintf("at rest: %d created, %d deleted", w.Judge.Seen.Creates, w.Judge.Seen.Deletes)
 }
 
-// Differences says where the model and the code part.
+// Differences returns, for each terminator, the first change in which the model and the code differ. Similar
+// differences on one router are merged, and terminators that oscillate on both sides are ignored.
 func Differences(model, code *World) (stories []Story) {
 	places := slices.Collect(maps.Keys(model.changes))
 	for at := range code.changes {
@@ -150,15 +156,15 @@ func Differences(model, code *World) (stories []Story) {
 		}
 	}
 	slices.SortFunc(places, func(a, b oscillation.Place) int { return cmp.Compare(a.String(), b.String()) })
-	kinds := map[oscillation.Place]parting{}
+	kinds := map[oscillation.Place]divergence{}
 	for _, at := range places {
-		p, some := part(model.changes[at], code.changes[at])
-		if !some || model.oscillates(at) && code.oscillates(at) {
+		p, differs := firstDivergence(model.changes[at], code.changes[at])
+		if !differs || model.oscillates(at) && code.oscillates(at) {
 			continue
 		}
 		kinds[at] = p.kind()
 		alike := func(t *Story) bool { return kinds[t.Place] == kinds[at] }
-		stories = tell(stories, alike, Story{Place: at, Text: p.String()})
+		stories = addOrMerge(stories, alike, Story{Place: at, Text: p.String()})
 	}
 	return stories
 }
@@ -167,13 +173,15 @@ func (w *World) oscillates(at oscillation.Place) bool {
 	return slices.ContainsFunc(w.Found, func(f oscillation.Finding) bool { return f.Names == at && f.Oscillates() })
 }
 
-// parting is the first change of a terminator that is not the same in both worlds. One of the two may be missing.
-type parting struct{ model, code change }
+// A divergence is the first change of a terminator that differs between model and code. One side may be the zero
+// value.
+type divergence struct{ model, code change }
 
-// part compares what happened to a terminator. When it happened does not matter.
-func part(model, code []change) (p parting, some bool) {
+// firstDivergence compares two histories of a terminator by the kind and author of each change, ignoring times,
+// and returns the first difference.
+func firstDivergence(model, code []change) (p divergence, found bool) {
 	for i := range max(len(model), len(code)) {
-		p = parting{}
+		p = divergence{}
 		if i < len(model) {
 			p.model = model[i]
 		}
@@ -187,12 +195,12 @@ func part(model, code []change) (p parting, some bool) {
 	return p, false
 }
 
-// kind leaves out everything but what was done, and by whom.
-func (p parting) kind() parting {
-	return parting{change{kind: p.model.kind, author: p.model.author}, change{kind: p.code.kind, author: p.code.author}}
+// kind strips p down to what was done and by whom, for comparison.
+func (p divergence) kind() divergence {
+	return divergence{change{kind: p.model.kind, author: p.model.author}, change{kind: p.code.kind, author: p.code.author}}
 }
 
-func (p parting) String() string {
+func (p divergence) String() string {
 	switch {
 	case p.model.kind == eventlog.Ignored:
 		return fmt.Sprintf("%s in the code, and not in the model", &p.code)
@@ -205,7 +213,7 @@ func (p parting) String() string {
 func (c *change) String() string {
 	words := map[eventlog.Kind]string{eventlog.Created: "created", eventlog.Deleted: "deleted"}
 	by := map[string]string{"router": "its router", "identity": "an operator"}[c.author]
-	at := sim.Time(c.at.Sub(zero) / time.Millisecond * 1000)
+	at := sim.Time(c.at.Sub(startTime) / time.Millisecond * 1000)
 	text := fmt.Sprintf("%s at %s by %s", words[c.kind], at, cmp.Or(by, "a controller"))
 	if c.method != "" {
 		text += " (" + c.method + ")"

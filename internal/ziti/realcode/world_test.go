@@ -24,7 +24,7 @@ func logged(t *testing.T, words string) *World {
 		what, who, _ := strings.Cut(word, "-")
 		log = (&eventlog.Event{
 			Kind: map[string]eventlog.Kind{"created": eventlog.Created, "deleted": eventlog.Deleted}[what],
-			Time: zero.Add(time.Duration(i) * 100 * time.Millisecond), Change: word + string(rune('a'+i)),
+			Time: startTime.Add(time.Duration(i) * 100 * time.Millisecond), Change: word + string(rune('a'+i)),
 			Author: eventlog.Author{Type: who}, Entity: eventlog.Terminators, ID: "t1",
 			Terminator: eventlog.Terminator{Service: "s1", Router: "r1", Host: "r1"},
 		}).Append(log, true)
@@ -33,14 +33,14 @@ func logged(t *testing.T, words string) *World {
 	if err := os.WriteFile(file, log, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	w, err := read([]string{file}, sim.Minute, []byte(`[{"id":"s1","name":"web"},{"id":"r1","name":"rtr1"}]`))
+	w, err := readWorld([]string{file}, sim.Minute, []byte(`[{"id":"s1","name":"web"},{"id":"r1","name":"rtr1"}]`))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return w
 }
 
-func TestDifferences(t *testing.T) {
+func TestDifferencesFindFirstDivergence(t *testing.T) {
 	spin := strings.Repeat("created-router deleted-router ", 9)
 	for _, c := range []struct{ name, model, code, want string }{
 		{"nothing", "", "", ""},
@@ -66,7 +66,7 @@ func TestDifferences(t *testing.T) {
 }
 
 // The judge of event logs finds the spin in the logs of the model, too.
-func TestModel(t *testing.T) {
+func TestSpinIsFoundInModelLogs(t *testing.T) {
 	p := plantest.Builtin(t, "leader-spin")
 	p.Settle = sim.Minute
 	w, err := Model(p, play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.0.0")}, t.TempDir())

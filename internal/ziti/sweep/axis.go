@@ -1,5 +1,5 @@
-// Package sweep decides which points of a map over two parameters are played: a coarse grid first, then every point
-// next to one that is different.
+// Package sweep maps where a scenario fails as a function of two parameters. It samples adaptively: a coarse grid
+// first, then every point whose neighbour has a different result.
 package sweep
 
 import (
@@ -18,9 +18,9 @@ type Axis struct {
 	Values []string `json:"values"`
 }
 
-// ParseAxis reads NAME=FROM..TO, as in latency=1ms..500ms or controllers=1..5. Neighbours differ by the same factor,
-// and there are at most so many values. NAME=A,B,C lists the values instead.
-func ParseAxis(text string, most int) (Axis, error) {
+// ParseAxis parses NAME=FROM..TO, as in latency=1ms..500ms or controllers=1..5, into at most maxValues values on a
+// logarithmic scale. NAME=A,B,C lists the values instead.
+func ParseAxis(text string, maxValues int) (Axis, error) {
 	name, span, ok := strings.Cut(text, "=")
 	if !ok || name == "" || span == "" {
 		return Axis{}, fmt.Errorf("%q: write a name and a range, as in latency=1ms..500ms", text)
@@ -33,7 +33,7 @@ func ParseAxis(text string, most int) (Axis, error) {
 	}
 	from, err1 := strconv.Atoi(first)
 	to, err2 := strconv.Atoi(last)
-	print := strconv.Itoa
+	format := strconv.Itoa
 	if err1 != nil || err2 != nil {
 		d1, err1 := sim.ParseDuration(first)
 		d2, err2 := sim.ParseDuration(last)
@@ -41,13 +41,13 @@ func ParseAxis(text string, most int) (Axis, error) {
 			return a, fmt.Errorf("%s: %w", name, err)
 		}
 		from, to = int(d1), int(d2)
-		print = func(n int) string { return sim.Duration(n).String() }
+		format = func(n int) string { return sim.Duration(n).String() }
 	}
 	if from < 1 || to < from {
 		return a, fmt.Errorf("%s=%s: the range starts above zero and goes upwards", name, span)
 	}
-	for i := range most {
-		value := print(between(from, to, float64(i)/float64(max(1, most-1))))
+	for i := range maxValues {
+		value := format(logInterpolate(from, to, float64(i)/float64(max(1, maxValues-1))))
 		if n := len(a.Values); n == 0 || a.Values[n-1] != value {
 			a.Values = append(a.Values, value)
 		}
@@ -55,9 +55,9 @@ func ParseAxis(text string, most int) (Axis, error) {
 	return a, nil
 }
 
-// between returns the value that is so far on the way from one to another on a logarithmic scale, with two digits
-// unless it is an end.
-func between(from, to int, share float64) int {
+// logInterpolate interpolates between from and to on a logarithmic scale, with share between 0 and 1. The result
+// is rounded to two significant digits, except at the ends.
+func logInterpolate(from, to int, share float64) int {
 	if share == 0 || share == 1 {
 		return int(math.Round(float64(from)*(1-share) + float64(to)*share))
 	}

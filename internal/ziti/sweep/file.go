@@ -17,7 +17,7 @@ import (
 	"gyre/model"
 )
 
-// IsMap reports whether a file has a map.
+// IsMap reports whether the file at path begins like the output of a sweep.
 func IsMap(path string) bool {
 	f, err := os.Open(path)
 	if err != nil {
@@ -29,7 +29,8 @@ func IsMap(path string) bool {
 	return err == nil && string(head) == `{"schema":"`+Schema
 }
 
-// readMap reads the file of a map. It returns nothing if there is none yet.
+// readMap reads a sweep file: a header line, then a JSON line per point. It ignores an incomplete last line, and
+// returns nil if the file is missing or empty.
 func readMap(path string) (*Map, error) {
 	text, err := os.ReadFile(path)
 	if path == "" || errors.Is(err, fs.ErrNotExist) || err == nil && len(text) == 0 {
@@ -37,14 +38,14 @@ func readMap(path string) (*Map, error) {
 	}
 	var s Map
 	for line := range strings.Lines(string(text)) {
-		whole := strings.HasSuffix(line, "\n") // the last one is not, if the sweep was killed while it wrote
+		complete := strings.HasSuffix(line, "\n") // the last one is not, if the sweep was killed while it wrote
 		switch {
 		case s.Schema == "":
 			if json.Unmarshal([]byte(line), &s.Head) != nil || s.Schema != Schema {
 				return nil, cli.Usage("%s has no map that this gyre reads", path)
 			}
-		case whole:
-			var p Played
+		case complete:
+			var p PointResult
 			if err := json.Unmarshal([]byte(line), &p); err != nil {
 				return nil, cli.Usage("%s, line %d: %w", path, len(s.Points)+2, err)
 			}
@@ -54,7 +55,8 @@ func readMap(path string) (*Map, error) {
 	return &s, err
 }
 
-// Resume takes the points of an earlier sweep from the file, if it is there, and opens the file for those that follow.
+// Resume loads the points that an earlier sweep with the same header saved to path, if any, and opens the file to
+// append further points. An empty path disables saving.
 func (s *Map) Resume(path string) error {
 	old, err := readMap(path)
 	if err != nil {
@@ -79,8 +81,8 @@ func (s *Map) Resume(path string) error {
 	return err
 }
 
-// line renders the head or a point as the file has it.
-func (s *Map) line(part any) string {
+// jsonLine renders the head or a point as the file has it.
+func (s *Map) jsonLine(part any) string {
 	text, _ := json.Marshal(part)
 	return string(text) + "\n"
 }
@@ -88,9 +90,9 @@ func (s *Map) line(part any) string {
 // Document renders the map as the file has it: a line for the head and one for each point.
 func (s *Map) Document() string {
 	var b strings.Builder
-	b.WriteString(s.line(s.Head))
+	b.WriteString(s.jsonLine(s.Head))
 	for i := range s.Points {
-		b.WriteString(s.line(&s.Points[i]))
+		b.WriteString(s.jsonLine(&s.Points[i]))
 	}
 	return b.String()
 }
@@ -106,7 +108,8 @@ func (s *Map) Save(path string) error {
 	return nil
 }
 
-// Table writes all points as CSV, if a file is given.
+// Table writes the points to path as CSV, with a column per property that counts the violating seeds. It does
+// nothing if path is empty.
 func (s *Map) Table(path string) error {
 	if path == "" {
 		return nil

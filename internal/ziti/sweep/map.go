@@ -3,8 +3,9 @@ package sweep
 // Point is a point of one of several maps that have the same axes.
 type Point struct{ Map, X, Y int }
 
-// step returns the distance of the points that are played first, on an axis of n values. It includes both ends.
-func step(n int) int {
+// gridStep returns the spacing of the coarse grid on an axis of n values: 4, 2 or 1, such that the grid includes
+// both ends.
+func gridStep(n int) int {
 	for s := 4; s > 1; s /= 2 {
 		if (n-1)%s == 0 && n > s {
 			return s
@@ -13,13 +14,13 @@ func step(n int) int {
 	return 1
 }
 
-// Explore plays the points of a coarse grid, and then every point next to one with another result, until each border
-// has been played from both sides. play plays several points; it returns false to end the search. Explore returns the
-// result of each point. For one that was not played it is that of the nearest point of the grid.
-func Explore[R comparable](maps, columns, rows int, play func(points []Point, got func(Point, R)) bool) map[Point]R {
-	sx, sy := step(columns), step(rows)
+// Explore evaluates a coarse grid and then, repeatedly, every point whose neighbour has a different result, until
+// each boundary has been evaluated from both sides. evaluate processes a batch of points and returns false to end
+// the search. A point that was never evaluated gets the result of the nearest grid point.
+func Explore[R comparable](maps, columns, rows int, evaluate func(points []Point, got func(Point, R)) bool) map[Point]R {
+	sx, sy := gridStep(columns), gridStep(rows)
 	results := map[Point]R{}
-	at := func(p Point) (R, bool) {
+	resultAt := func(p Point) (R, bool) {
 		if r, ok := results[p]; ok {
 			return r, true
 		}
@@ -35,13 +36,13 @@ func Explore[R comparable](maps, columns, rows int, play func(points []Point, go
 					if _, played := results[p]; played {
 						continue
 					}
-					if first && x%sx == 0 && y%sy == 0 || !first && border(p, at) {
+					if first && x%sx == 0 && y%sy == 0 || !first && onBoundary(p, resultAt) {
 						next = append(next, p)
 					}
 				}
 			}
 		}
-		if len(next) == 0 || !play(next, func(p Point, r R) { results[p] = r }) {
+		if len(next) == 0 || !evaluate(next, func(p Point, r R) { results[p] = r }) {
 			break
 		}
 	}
@@ -49,7 +50,7 @@ func Explore[R comparable](maps, columns, rows int, play func(points []Point, go
 	for m := range maps {
 		for y := range rows {
 			for x := range columns {
-				if r, ok := at(Point{m, x, y}); ok {
+				if r, ok := resultAt(Point{m, x, y}); ok {
 					all[Point{m, x, y}] = r
 				}
 			}
@@ -58,8 +59,8 @@ func Explore[R comparable](maps, columns, rows int, play func(points []Point, go
 	return all
 }
 
-// border reports whether a neighbour has another result.
-func border[R comparable](p Point, at func(Point) (R, bool)) bool {
+// onBoundary reports whether one of the four neighbours of p has a different result.
+func onBoundary[R comparable](p Point, at func(Point) (R, bool)) bool {
 	own, _ := at(p)
 	for _, d := range []Point{{0, 1, 0}, {0, -1, 0}, {0, 0, 1}, {0, 0, -1}} {
 		if r, ok := at(Point{p.Map, p.X + d.X, p.Y + d.Y}); ok && r != own {

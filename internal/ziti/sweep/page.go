@@ -13,35 +13,36 @@ import (
 	"gyre/internal/safefile"
 )
 
-// Report writes a page about the map that gyre sweep has left in a file.
+// Report renders the map that gyre sweep saved to path as an HTML page, without running anything.
 func Report(path, output string) error {
 	s, err := readMap(path)
 	if err != nil {
 		return err
 	}
-	done, stop := context.WithCancel(context.Background())
-	stop() // play nothing
-	marks, err := s.Play(done, cli.NewLive(nil, false))
+	canceled, stop := context.WithCancel(context.Background())
+	stop() // with a canceled context, Play uses only the saved points
+	marks, err := s.Play(canceled, cli.NewLive(nil, false))
 	if err != nil {
 		return err
 	}
 	return s.Page(output, marks, "gyre report "+cli.Quote(path))
 }
 
-// Page writes the map as a page, if a file is given.
+// Page writes the map to path as an HTML page, with a grid per release and a title that names the failing
+// releases. It does nothing if path is empty.
 func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 	if path == "" {
 		return nil
 	}
 	m := page.Map{Scenario: s.Scenario, Command: command, X: s.X.Name, Y: s.Y.Name, Columns: s.X.Values, Rows: s.Y.Values,
 		Seeds: s.Seeds}
-	known := map[[3]string]*Played{}
+	known := map[[3]string]*PointResult{}
 	for i := range s.Points {
 		p := &s.Points[i]
 		known[[3]string{p.Algorithm, p.X, p.Y}] = p
 	}
 	used := map[string]bool{}
-	var wrong []string
+	var failing []string
 	for i, name := range s.Algorithms {
 		release := page.MapRelease{Name: name}
 		for y, row := range s.Y.Values {
@@ -50,32 +51,32 @@ func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 				if !ok {
 					continue
 				}
-				cell := page.Cell{X: x, Y: y, Kind: kindOf(mark).class, Some: mark >= 'a', Text: s.X.Name + "=" + column}
+				cell := page.Cell{X: x, Y: y, Kind: legendEntryFor(mark).class, Some: mark >= 'a', Text: s.X.Name + "=" + column}
 				if s.Y.Name != "" {
 					cell.Text += " " + s.Y.Name + "=" + row
 				}
-				cell.Text += ": " + known[[3]string{name, column, row}].text(s.Seeds)
+				cell.Text += ": " + known[[3]string{name, column, row}].describe(s.Seeds)
 				used[cell.Kind] = true
-				if cell.Kind != "" && !slices.Contains(wrong, name) {
-					wrong = append(wrong, name)
+				if cell.Kind != "" && !slices.Contains(failing, name) {
+					failing = append(failing, name)
 				}
 				release.Cells = append(release.Cells, cell)
 			}
 		}
 		m.Releases = append(m.Releases, release)
 	}
-	for _, k := range kinds() {
+	for _, k := range legendEntries() {
 		if used[k.class] {
 			m.Kinds = append(m.Kinds, [2]string{k.class, k.text})
 		}
 	}
-	switch len(wrong) {
+	switch len(failing) {
 	case 0:
 		m.Title = "All is right everywhere on this map"
 	case len(s.Algorithms):
-		m.Title = "Something goes wrong in " + strings.Join(wrong, ", ")
+		m.Title = "Something goes wrong in " + strings.Join(failing, ", ")
 	default:
-		m.Title = "Something goes wrong in " + strings.Join(wrong, ", ") + ". The others are right everywhere on this map"
+		m.Title = "Something goes wrong in " + strings.Join(failing, ", ") + ". The others are right everywhere on this map"
 	}
 	var b bytes.Buffer
 	if err := page.WriteMap(&b, &m); err != nil {
@@ -84,8 +85,9 @@ func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 	return safefile.Replace(path, b.String())
 }
 
-// text says what is violated at a point, and with how many seeds.
-func (p *Played) text(seeds int) string {
+// describe lists the properties violated at a point and the number of seeds for each. p is nil for a point that
+// was not run.
+func (p *PointResult) describe(seeds int) string {
 	switch {
 	case p == nil:
 		return "not played, as the points around it are the same"

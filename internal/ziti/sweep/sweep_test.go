@@ -24,8 +24,8 @@ func TestParseAxis(t *testing.T) {
 	}
 }
 
-// TestExplore: where two regions meet, the result is right at every point, and far from the border few are played.
-func TestExplore(t *testing.T) {
+// TestExploreRefinesOnlyBoundaries: where two regions meet, the result is right at every point, and far from the border few are played.
+func TestExploreRefinesOnlyBoundaries(t *testing.T) {
 	truth := func(p sweep.Point) bool { return p.Y*p.Y > p.X*(p.Map+3) }
 	played := 0
 	results := sweep.Explore(2, 33, 17, func(points []sweep.Point, got func(sweep.Point, bool)) bool {

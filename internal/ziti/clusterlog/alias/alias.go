@@ -1,5 +1,5 @@
-// Package alias replaces the names in an event log, so that people can send others what gyre check found. The same name
-// always gets the same word. Times, versions and causes stay.
+// Package alias anonymizes an event log, so that people can share what gyre check found. A name always gets the
+// same alias. Times, versions and causes are unchanged.
 package alias
 
 import (
@@ -10,30 +10,31 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// Names has the words that stand for names, ids, addresses and files.
+// Names maps names, ids, addresses and file names to aliases such as router-2. A nil *Names changes nothing.
 type Names struct {
-	words map[string]string
-	last  map[string]int // number of the newest word, by kind
+	aliases map[string]string
+	last    map[string]int // number of the newest word, by kind
 }
 
-// New returns Names without words.
+// New returns an empty mapping.
 func New() *Names { return &Names{map[string]string{}, map[string]int{}} }
 
-// Word returns the word for a name. kind matters only when the name comes for the first time.
+// Word returns the alias of name. The first time it sees a name, it assigns the next number of the given kind.
 func (n *Names) Word(kind, name string) string {
 	if n == nil || name == "" {
 		return name
 	}
-	word, known := n.words[name]
+	word, known := n.aliases[name]
 	if !known {
 		n.last[kind]++
 		word = fmt.Sprintf("%s-%d", kind, n.last[kind])
-		n.words[name] = word
+		n.aliases[name] = word
 	}
 	return word
 }
 
-// Hide replaces all names in an event. An id and the name of the same thing get the same word.
+// Hide replaces every name in an event with its alias. An entity's id and name get the same alias, and ports are
+// kept.
 func (n *Names) Hide(e *eventlog.Event) {
 	if n == nil {
 		return
@@ -49,8 +50,8 @@ func (n *Names) Hide(e *eventlog.Event) {
 	if t.Host != eventlog.AnyProgram {
 		t.Host = n.Word("identity", t.Host)
 	}
-	e.ID, e.Name = n.both(kindOf(e.Entity), e.ID, e.Name)
-	e.Author.ID, e.Author.Name = n.both(kindOf(e.Author.Type), e.Author.ID, e.Author.Name)
+	e.ID, e.Name = n.aliasPair(aliasKind(e.Entity), e.ID, e.Name)
+	e.Author.ID, e.Author.Name = n.aliasPair(aliasKind(e.Author.Type), e.Author.ID, e.Author.Name)
 	if machine, port, err := net.SplitHostPort(e.Address); err == nil {
 		e.Address = net.JoinHostPort(n.Word("machine", machine), port)
 	} else {
@@ -58,8 +59,8 @@ func (n *Names) Hide(e *eventlog.Event) {
 	}
 }
 
-// both returns the words for an id and the name that belongs to it. Each may be empty.
-func (n *Names) both(kind, id, name string) (string, string) {
+// aliasPair returns the aliases of an entity's id and name. An empty one stays empty.
+func (n *Names) aliasPair(kind, id, name string) (string, string) {
 	switch {
 	case id == "":
 		return "", n.Word(kind, name)
@@ -71,8 +72,8 @@ func (n *Names) both(kind, id, name string) (string, string) {
 	}
 }
 
-// kindOf returns the singular of a type of entity.
-func kindOf(entity string) string {
+// aliasKind returns the alias prefix for an entity type, usually its singular.
+func aliasKind(entity string) string {
 	switch {
 	case entity == "":
 		return "identity"

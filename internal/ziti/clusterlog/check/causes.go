@@ -12,10 +12,10 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// looksLike says which known bugs the findings look like, and what to do about each.
-func looksLike(findings []oscillation.Finding) string {
+// knownBugsText names the most similar known bug for the oscillations, with advice. Each bug is mentioned once.
+func knownBugsText(findings []oscillation.Finding) string {
 	var b strings.Builder
-	told := map[string]bool{}
+	mentioned := map[string]bool{}
 	for i := range findings {
 		if !findings[i].Oscillates() {
 			continue
@@ -24,32 +24,33 @@ func looksLike(findings []oscillation.Finding) string {
 		if bug == nil {
 			bug = &known.Bug{}
 		}
-		if told[bug.Name] {
+		if mentioned[bug.Name] {
 			continue
 		}
-		told[bug.Name] = true
+		mentioned[bug.Name] = true
 		if bug.Name == "" {
 			fmt.Fprintf(&b, "\n%s looks like no known bug.\n", findings[i].Names)
 			continue
 		}
 		names := strings.Join(append([]string{bug.Name}, bug.Like...), " or ")
 		text := fmt.Sprintf("%s looks like %s (%d%%): %s", findings[i].Names, names, near, bug.Why)
-		advise(&b, text, bug, 0)
+		writeAdvice(&b, text, bug, 0)
 	}
 	return b.String()
 }
 
-// causes says why terminators may be missing or left over, and what helps.
-func causes(findings []oscillation.Finding) string {
+// likelyCausesText gives the likely cause of each missing or orphaned terminator, with advice. Each cause is
+// mentioned once.
+func likelyCausesText(findings []oscillation.Finding) string {
 	var b strings.Builder
-	told := map[*known.Bug]bool{}
+	mentioned := map[*known.Bug]bool{}
 	for i := range findings {
 		f := &findings[i]
 		bug := known.Explain(f)
-		if bug == nil || told[bug] {
+		if bug == nil || mentioned[bug] {
 			continue
 		}
-		told[bug] = true
+		mentioned[bug] = true
 		text := fmt.Sprintf("%s, likely cause: %s", f.Names, bug.Why)
 		if bug.Name != "" {
 			text = fmt.Sprintf("%s looks like %s: %s", f.Names, bug.Name, bug.Why)
@@ -57,43 +58,44 @@ func causes(findings []oscillation.Finding) string {
 		if f.SDK != "" {
 			text += fmt.Sprintf(" The program uses %s.", f.SDK)
 		}
-		advise(&b, text, bug, 0)
+		writeAdvice(&b, text, bug, 0)
 	}
 	return b.String()
 }
 
-// clues says what the messages of ordinary logs mean.
-func clues(j *oscillation.Judge) string {
+// cluesText explains the diagnostic messages found in text logs. A message with one possible cause states it; one
+// with several lists them. No cause is repeated.
+func cluesText(j *oscillation.Judge) string {
 	var b strings.Builder
-	told := map[string]bool{}
+	mentioned := map[string]bool{}
 	for _, c := range j.Clues() {
-		causes := slices.DeleteFunc(slices.Clone(c.Causes), func(c message.Cause) bool { return told[c.Why] })
+		causes := slices.DeleteFunc(slices.Clone(c.Causes), func(c message.Cause) bool { return mentioned[c.Why] })
 		if len(causes) == 0 {
 			continue
 		}
 		for _, cause := range causes {
-			told[cause.Why] = true
+			mentioned[cause.Why] = true
 		}
-		says := fmt.Sprintf("The log says %q, %s.", cmp.Or(c.Quote, c.Text), often(&c, j.Layout()))
+		says := fmt.Sprintf("The log says %q, %s.", cmp.Or(c.Quote, c.Text), occurrencesText(&c, j.Layout()))
 		if c.Sure != "" {
 			says = c.Sure + " " + says
 		}
 		if len(c.Causes) == 1 {
 			causes[0].If = "" // there is nothing to tell it from
-			advise(&b, causes[0].Why+" "+says, bugOf(&causes[0]), 0)
+			writeAdvice(&b, causes[0].Why+" "+says, causeAsBug(&causes[0]), 0)
 			continue
 		}
 		says += " It does not tell the cause. These are known, the likely one first:"
 		b.WriteString("\n" + cli.Hang(says, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		for _, cause := range causes {
-			advise(&b, "- "+cause.Why, bugOf(&cause), 2)
+			writeAdvice(&b, "- "+cause.Why, causeAsBug(&cause), 2)
 		}
 	}
 	return b.String()
 }
 
-// often says how many times the log has a message, and until when.
-func often(c *oscillation.Clue, layout string) string {
+// occurrencesText says how often a message occurred and when it last did, as in "3 times until 12:00:05".
+func occurrencesText(c *oscillation.Clue, layout string) string {
 	times, when := "once", " at "
 	if c.Times > 1 {
 		times, when = cli.Plural(int(c.Times), "time"), " until "
@@ -104,13 +106,14 @@ func often(c *oscillation.Clue, layout string) string {
 	return times + when + c.To.Format(layout)
 }
 
-// bugOf returns what is known of a cause as of a bug.
-func bugOf(c *message.Cause) *known.Bug {
+// causeAsBug converts a message's cause to the form that writeAdvice takes.
+func causeAsBug(c *message.Cause) *known.Bug {
 	return &known.Bug{Scenario: c.Scenario, Why: c.Why, Versions: c.Versions(), Until: c.Until, If: c.If}
 }
 
-// advise prints what is known about a bug.
-func advise(b *strings.Builder, text string, bug *known.Bug, indent int) {
+// writeAdvice writes text, followed by a labelled line for each known fact about the bug: how to recognize it, the
+// affected versions, the workaround, and the command that simulates it.
+func writeAdvice(b *strings.Builder, text string, bug *known.Bug, indent int) {
 	b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), indent))
 	compare := ""
 	if bug.Scenario != "" {

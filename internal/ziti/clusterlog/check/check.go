@@ -1,5 +1,5 @@
-// Package check reads the logs of a cluster and says what is wrong: as text, as JSON, as a page, and as a scenario in
-// which the model does the same. It also follows logs that still grow.
+// Package check implements gyre check. It reads the logs of a cluster and reports problems as text, JSON, an HTML
+// page, or a scenario that reproduces them in the model. It can also follow growing logs.
 package check
 
 import (
@@ -19,34 +19,35 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// Options are what gyre check can be asked for.
+// Options holds the flags of gyre check.
 type Options struct {
 	JSON, All bool
 	Names     string // file with ids and names
 	Follow    bool
 	Listen    string // address for metrics
-	State     string // file to go on from
+	State     string // file to resume from
 	Reproduce string // file for a scenario
 	HTML      string // file for a page
 	Anonymous bool
 }
 
-// checking is one run.
-type checking struct {
+// A command is one invocation of gyre check.
+type command struct {
 	Options
-	words *alias.Names // nil if names stay
+	aliases *alias.Names // nil unless names are anonymized
 }
 
-// Run reads the logs that paths stand for, and prints what is wrong. Its error has the exit code.
+// Run validates the options, then checks or follows the logs in paths and prints the findings. The returned error
+// carries the exit code.
 func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(100) // a log may be large, and this runs beside a controller
 	}
-	c := &checking{Options: o}
+	c := &command{Options: o}
 	if c.Anonymous {
-		c.words = alias.New()
+		c.aliases = alias.New()
 	}
-	judge, err := c.judge()
+	detector, err := c.newDetector()
 	switch {
 	case err != nil:
 		return err
@@ -55,63 +56,66 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	case c.Anonymous && c.Follow:
 		return cli.Usage("--anonymous is for a log that has ended, not for --follow")
 	case c.Follow:
-		return c.watch(w, errs, stdin, paths, judge)
+		return c.follow(w, errs, stdin, paths, detector)
 	case c.Listen != "" || c.State != "":
 		return cli.Usage("--listen and --state need --follow (see gyre check --help)")
 	}
-	return c.run(w, errs, stdin, paths, judge)
+	return c.checkOnce(w, errs, stdin, paths, detector)
 }
 
-// judge returns a judge that knows the names.
-func (c *checking) judge() (*oscillation.Judge, error) {
-	judge := oscillation.New()
+// newDetector returns a detector that is preloaded with the names from the --names file, unless output is
+// anonymous.
+func (c *command) newDetector() (*oscillation.Judge, error) {
+	detector := oscillation.New()
 	if c.Names == "" || c.Anonymous {
-		return judge, nil
+		return detector, nil
 	}
 	list, err := os.ReadFile(c.Names)
 	if err == nil {
-		err = judge.Name(list)
+		err = detector.Name(list)
 	}
 	if err != nil {
 		return nil, cli.Usage("cannot read names from %s: %w", c.Names, err)
 	}
-	return judge, nil
+	return detector, nil
 }
 
-func (c *checking) run(w, errs io.Writer, stdin io.Reader, args []string, judge *oscillation.Judge) error {
+// checkOnce analyses complete logs, a second time with sorting if their lines prove to be out of order. It writes
+// the requested reports and returns the verdict as an exit code.
+func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Judge) error {
 	log := eventlog.Open(args, stdin)
-	err := c.read(log, judge)
+	err := c.analyse(log, detector)
 	if err == nil && log.Jumbled() {
 		log = log.Again()
-		if judge, err = c.judge(); err == nil {
-			err = c.read(log, judge)
+		if detector, err = c.newDetector(); err == nil {
+			err = c.analyse(log, detector)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	events := complain(errs, log)
+	events := printWarnings(errs, log)
 	if events == 0 {
 		return cli.Usage("there is no event of a controller in %s (gyre check --print-config shows how to get some)",
 			strings.Join(args, " "))
 	}
-	findings := judge.Findings()
+	findings := detector.Findings()
 	if c.Reproduce != "" {
 		if err = c.makeScenario(errs, log.Again(), findings); err != nil {
 			return err
 		}
 	}
 	if c.HTML != "" {
-		if err := c.page(args, judge, findings, log); err != nil {
+		if err := c.writePage(args, detector, findings, log); err != nil {
 			return err
 		}
 	}
 	if c.JSON {
-		err = printFindings(w, judge, findings, log)
+		err = printJSON(w, detector, findings, log)
 	} else {
-		_, err = io.WriteString(w, eventlog.Clean(c.text(judge, findings, log)))
+		_, err = io.WriteString(w, eventlog.Clean(c.textReport(detector, findings, log)))
 	}
-	switch status := statusOf(judge, log); {
+	switch status := overallStatus(detector, log); {
 	case err != nil:
 		return err
 	case status == verdict.Violated:
@@ -122,15 +126,16 @@ func (c *checking) run(w, errs io.Writer, stdin io.Reader, args []string, judge 
 	return nil
 }
 
-// read lets the judge read the whole log.
-func (c *checking) read(log *eventlog.Log, judge *oscillation.Judge) error {
-	usual := debug.SetGCPercent(100) // to read a log is no slower with less memory
+// analyse feeds all events of the log to the detector, anonymized if requested. It fails if a file is out of order
+// and cannot be sorted.
+func (c *command) analyse(log *eventlog.Log, detector *oscillation.Judge) error {
+	usual := debug.SetGCPercent(100) // a smaller heap does not slow down reading
 	defer debug.SetGCPercent(usual)
 	for e := range log.Events() {
-		c.words.Hide(e)
-		judge.Add(e)
+		c.aliases.Hide(e)
+		detector.Add(e)
 	}
-	log.Show(c.file)
+	log.Show(c.displayName)
 	for _, f := range log.Files {
 		if c.Anonymous {
 			f.Errors = nil // they may have names
@@ -143,23 +148,24 @@ func (c *checking) read(log *eventlog.Log, judge *oscillation.Judge) error {
 	return nil
 }
 
-// file returns the name of a file as others may see it.
-func (c *checking) file(name string) string { return c.words.Word("file", name) }
+// displayName returns a file's name, or its alias if output is anonymous.
+func (c *command) displayName(name string) string { return c.aliases.Word("file", name) }
 
-// statusOf is the verdict on the whole log. Nothing is at rest as long as events are missing.
-func statusOf(judge *oscillation.Judge, log *eventlog.Log) verdict.Status {
-	status := judge.Status()
+// overallStatus returns the verdict on the whole log. It cannot be Holds if events were lost.
+func overallStatus(detector *oscillation.Judge, log *eventlog.Log) verdict.Status {
+	status := detector.Status()
 	if status == verdict.Holds && log.Lost() {
 		return verdict.Unknown
 	}
 	return status
 }
 
-// complain prints what could not be read, and returns the number of events that could.
-func complain(errs io.Writer, log *eventlog.Log) (events uint64) {
+// printWarnings warns about unreadable lines, files without events and changes out of order. It returns the number
+// of events that were read.
+func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 	for _, f := range log.Files {
 		events += f.Events
-		complainOf(errs, f)
+		printFileWarnings(errs, f)
 		switch {
 		case f.Err != nil || f.Events > 0 || f.Lost():
 		case f.Ordinary:
@@ -176,7 +182,7 @@ func complain(errs io.Writer, log *eventlog.Log) (events uint64) {
 	return events
 }
 
-// firstErrors quotes the first errors of an ordinary log that are not about terminators, or returns nothing.
+// firstErrors quotes the first errors of a text log that are not about terminators, or returns "".
 func firstErrors(f *eventlog.File) string {
 	if f.Errors == nil {
 		return ""
@@ -184,8 +190,8 @@ func firstErrors(f *eventlog.File) string {
 	return "Its first errors:\n  " + strings.Join(f.Errors, "\n  ") + "\n"
 }
 
-// complainOf prints what could not be read of one file.
-func complainOf(errs io.Writer, f *eventlog.File) {
+// printFileWarnings prints a file's read error and one line for each kind of bad line in it.
+func printFileWarnings(errs io.Writer, f *eventlog.File) {
 	if f.Err != nil {
 		fmt.Fprintf(errs, "gyre: %s: %s\n", eventlog.Clean(f.Title()), eventlog.Clean(safefile.Reason(f.Err).Error()))
 	}

@@ -17,11 +17,12 @@ import (
 // readEvery is how often a log that grows is read.
 const readEvery = time.Second
 
-// watch follows the log until a signal ends it.
-func (c *checking) watch(w, errs io.Writer, stdin io.Reader, args []string, judge *oscillation.Judge) error {
-	teller := monitor.NewTeller(w, errs, c.State)
-	m := monitor.New(judge, func(n monitor.Notice) { teller.Add(c.notice(n)) })
-	read, err := teller.Load(m)
+// follow implements --follow. It restores the saved state, starts the metrics server if requested, and monitors
+// the logs until a signal arrives or stdin ends.
+func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Judge) error {
+	outbox := monitor.NewOutbox(w, errs, c.State)
+	m := monitor.New(detector, func(n monitor.Notice) { outbox.Add(c.formatNotice(n)) })
+	read, err := outbox.Load(m)
 	if err != nil {
 		return cli.Usage("cannot read %s: %w (delete it to begin anew)", c.State, err)
 	}
@@ -33,21 +34,22 @@ func (c *checking) watch(w, errs io.Writer, stdin io.Reader, args []string, judg
 	stop := make(chan struct{})
 	cli.AtSignal(func() { close(stop) })
 	if len(args) == 1 && args[0] == "-" {
-		watchInput(errs, stdin, m, teller, stop)
+		followStdin(errs, stdin, m, outbox, stop)
 	} else {
-		watchFiles(errs, eventlog.Follow(args, read), m, teller, stop)
+		followFiles(errs, eventlog.Follow(args, read), m, outbox, stop)
 	}
 	return nil
 }
 
-// watchFiles reads what is new in the files, again and again.
-func watchFiles(errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t *monitor.Teller, stop <-chan struct{}) {
-	told := map[string]bool{}
+// followFiles polls the files for new events and feeds them to the monitor until stop is closed. It saves the
+// state before it returns.
+func followFiles(errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{}) {
+	warned := map[string]bool{}
 	defer func() { t.Save(m, files.Read) }()
 	for first := true; ; first = false {
 		log := files.More()
 		for e := range log.Events() {
-			t.Tell(m, files.Read) // of the events before this one, which has not been read as far as the state goes
+			t.FlushIfDue(m, files.Read) // before Add: the saved offsets do not include e yet
 			m.Add(e)
 			select {
 			case <-stop:
@@ -58,16 +60,16 @@ func watchFiles(errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t 
 		for _, f := range log.Files {
 			switch {
 			case f.Err == nil:
-			case told[f.Err.Error()], !first && errors.Is(f.Err, fs.ErrNotExist): // it is being rotated
+			case warned[f.Err.Error()], !first && errors.Is(f.Err, fs.ErrNotExist): // it is being rotated
 				continue
 			default:
-				told[f.Err.Error()] = true // not every second
+				warned[f.Err.Error()] = true // report each error only once
 			}
-			complainOf(errs, f)
+			printFileWarnings(errs, f)
 		}
 		m.Count(log)
 		m.Tick()
-		t.Tell(m, files.Read)
+		t.FlushIfDue(m, files.Read)
 		select {
 		case <-stop:
 			return
@@ -76,8 +78,9 @@ func watchFiles(errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t 
 	}
 }
 
-// watchInput reads standard input until it ends.
-func watchInput(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor.Teller, stop <-chan struct{}) {
+// followStdin feeds the events on stdin to the monitor until stdin ends or stop is closed. Reading blocks, so it
+// runs in a goroutine while this one keeps evaluating alarms.
+func followStdin(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{}) {
 	ended := make(chan *eventlog.Log)
 	defer func() { t.Save(m, nil) }()
 	go func() {
@@ -92,12 +95,12 @@ func watchInput(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor.
 		case <-stop:
 			return
 		case log := <-ended:
-			complain(errs, log)
+			printWarnings(errs, log)
 			m.Tick()
 			return
 		case <-time.After(readEvery):
 			m.Tick()
-			t.Tell(m, nil)
+			t.FlushIfDue(m, nil)
 		}
 	}
 }
@@ -106,23 +109,30 @@ func watchInput(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor.
 type noticeJSON struct {
 	At   time.Time `json:"at"`
 	Rest bool      `json:"rest"` // it has ended
-	lifeJSON
+	findingJSON
 }
 
-// notice returns a line about a change.
-func (c *checking) notice(n monitor.Notice) string {
+// formatNotice formats a raised or cleared alarm as one line of text or JSON.
+func (c *command) formatNotice(n monitor.Notice) string {
 	if c.JSON {
-		life := lifeOf(&n.Finding)
-		life.Schema = "gyre.check.notice/1"
-		line, err := json.Marshal(noticeJSON{n.At, n.Rest, life})
+		finding := toFindingJSON(&n.Finding)
+		finding.Schema = "gyre.check.notice/1"
+		line, err := json.Marshal(noticeJSON{n.At, n.Rest, finding})
 		if err != nil {
 			panic(err) // all fields are strings, numbers and times
 		}
 		return string(line) + "\n"
 	}
-	what := map[bool]string{false: "wrong", true: "right again"}[n.Rest]
-	if n.Finding.Oscillates() {
-		what = map[bool]string{false: "oscillates", true: "at rest again"}[n.Rest]
+	var what string
+	switch spins := n.Finding.Oscillates(); {
+	case spins && n.Rest:
+		what = "at rest again"
+	case spins:
+		what = "oscillates"
+	case n.Rest:
+		what = "right again"
+	default:
+		what = "wrong"
 	}
 	text := fmt.Sprintf("%s %s %s: %s", n.At.Format(time.DateTime), n.Finding.Names, what, n.Finding.Text())
 	return eventlog.Clean(text) + "\n"

@@ -15,15 +15,15 @@ import (
 // checkSchema is the version of the format of check --json. Fields may be added, but never change their meaning.
 const checkSchema = "gyre.check/1"
 
-// lifeJSON is a finding as JSON.
-type lifeJSON struct {
+// A findingJSON is the JSON form of a finding.
+type findingJSON struct {
 	Schema   string            `json:"schema"`
 	Property string            `json:"property"`
 	Status   string            `json:"status"`
 	Rung     string            `json:"rung,omitempty"`
-	Service  thingJSON         `json:"service"`
-	Router   thingJSON         `json:"router"`
-	Host     thingJSON         `json:"host"`
+	Service  entityJSON        `json:"service"`
+	Router   entityJSON        `json:"router"`
+	Host     entityJSON        `json:"host"`
 	From     time.Time         `json:"from"`
 	To       time.Time         `json:"to"`
 	Going    bool              `json:"going"` // it had not stopped when the log ended
@@ -46,13 +46,13 @@ type lifeJSON struct {
 	Text     string            `json:"text"`
 }
 
-type thingJSON struct {
+type entityJSON struct {
 	ID   string `json:"id"`
 	Name string `json:"name"` // the id if the name is not known
 }
 
-// logJSON is the last object.
-type logJSON struct {
+// A summaryJSON is the last object of the output and describes the whole log.
+type summaryJSON struct {
 	Schema  string    `json:"schema"`
 	Status  string    `json:"status"` // of the whole log
 	From    time.Time `json:"from"`
@@ -92,7 +92,7 @@ type causeJSON struct {
 	Scenario string `json:"scenario,omitempty"`
 }
 
-func clueOf(c *oscillation.Clue) clueJSON {
+func toClueJSON(c *oscillation.Clue) clueJSON {
 	o := clueJSON{Text: c.Text, Times: c.Times, From: c.From, To: c.To, Quote: c.Quote, Sure: c.Sure, Why: c.Causes[0].Why,
 		Until: c.Causes[0].Until}
 	for _, cause := range c.Causes {
@@ -115,11 +115,12 @@ type missingJSON struct {
 	To         time.Time `json:"to"`
 }
 
-func lifeOf(f *oscillation.Finding) lifeJSON {
-	o := lifeJSON{
+// toFindingJSON converts a finding to its JSON form and adds the matching known bug, if any.
+func toFindingJSON(f *oscillation.Finding) findingJSON {
+	o := findingJSON{
 		Schema: checkSchema, Property: f.Verdict.Property, Status: f.Verdict.Status.String(),
-		Service: thingJSON{f.Service, f.Names.Service}, Router: thingJSON{f.Router, f.Names.Router},
-		Host: thingJSON{f.Host, f.Names.Host}, From: f.From, To: f.To, Going: f.Going, Creates: f.Creates,
+		Service: entityJSON{f.Service, f.Names.Service}, Router: entityJSON{f.Router, f.Names.Router},
+		Host: entityJSON{f.Host, f.Names.Host}, From: f.From, To: f.To, Going: f.Going, Creates: f.Creates,
 		PeriodMS: f.Period.Milliseconds(), DarkMS: f.Dark.Milliseconds(), IDs: f.IDs, Twins: f.Twins,
 		Machines: f.Machines, Hidden: f.Hidden, Refused: f.Refused, Failure: f.Failure, Offline: f.Away, SDK: f.SDK,
 		Deletes: map[string]uint64{}, Causes: map[string]uint64{}, Before: f.Before.String(), Text: f.Text(),
@@ -142,15 +143,16 @@ func lifeOf(f *oscillation.Finding) lifeJSON {
 	return o
 }
 
-func printFindings(w io.Writer, j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) error {
+// printJSON writes a JSON line for each finding, then one with the summary of the log.
+func printJSON(w io.Writer, j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	for i := range findings {
-		if err := encoder.Encode(lifeOf(&findings[i])); err != nil {
+		if err := encoder.Encode(toFindingJSON(&findings[i])); err != nil {
 			return err
 		}
 	}
-	s := logJSON{Schema: "gyre.check.sums/1", Status: statusOf(j, log).String(), From: j.From, To: j.To,
+	s := summaryJSON{Schema: "gyre.check.sums/1", Status: overallStatus(j, log).String(), From: j.From, To: j.To,
 		Creates: j.Seen.Creates, Deletes: j.Seen.Deletes}
 	for _, f := range log.Files {
 		s.Lines += f.Lines
@@ -168,7 +170,7 @@ func printFindings(w io.Writer, j *oscillation.Judge, findings []oscillation.Fin
 		s.Missing = append(s.Missing, missingJSON{m.Leader, m.From, m.To})
 	}
 	for _, c := range j.Clues() {
-		s.Clues = append(s.Clues, clueOf(&c))
+		s.Clues = append(s.Clues, toClueJSON(&c))
 	}
 	return encoder.Encode(s)
 }

@@ -20,9 +20,9 @@ import (
 // placesShown is how many places a page about a log has pictures of.
 const placesShown = 100
 
-// page writes the page that --html asks for. It reads the log once more, because only now it is known which terminators
-// matter.
-func (c *checking) page(
+// writePage writes the HTML report for --html. It shows the places with findings and then the busiest others, up
+// to placesShown. Only now is it known which those are, so it reads the log a second time to record their history.
+func (c *command) writePage(
 	args []string, j *oscillation.Judge, findings []oscillation.Finding, read *eventlog.Log,
 ) error {
 	places := map[oscillation.Place]oscillation.Place{}
@@ -34,7 +34,7 @@ func (c *checking) page(
 		}
 		places[f.Place] = f.Names
 		v := page.Verdict{
-			Property: f.Verdict.Property, Why: why(f.Verdict.Property), Status: f.Verdict.Status.String(),
+			Property: f.Verdict.Property, Why: propertyRationale(f.Verdict.Property), Status: f.Verdict.Status.String(),
 			Subject: f.Names.String(), Text: eventlog.Clean(f.Text()), At: f.Verdict.At, Period: f.Verdict.Period,
 			Length: f.Verdict.Length,
 		}
@@ -44,7 +44,7 @@ func (c *checking) page(
 		run.Verdicts = append(run.Verdicts, v)
 	}
 	if len(run.Verdicts) == 0 {
-		run.Verdicts = []page.Verdict{{Status: statusOf(j, read).String(), Text: strings.TrimSuffix(atRest(j, read), ".")}}
+		run.Verdicts = []page.Verdict{{Status: overallStatus(j, read).String(), Text: strings.TrimSuffix(noOscillationText(j, read), ".")}}
 	}
 	others := slices.SortedFunc(maps.Keys(j.Places), func(a, b oscillation.Place) int {
 		return cmp.Or(cmp.Compare(j.Places[b].Creates, j.Places[a].Creates), cmp.Compare(a.String(), b.String()))
@@ -56,13 +56,13 @@ func (c *checking) page(
 	}
 	log := clusterrecording.RecordLog(j, places)
 	for e := range read.Again().Events() {
-		c.words.Hide(e)
+		c.aliases.Hide(e)
 		log.Add(e)
 	}
 	run.Playback = log.Run()
 	var files []string
 	for _, name := range args {
-		files = append(files, c.file(name))
+		files = append(files, c.displayName(name))
 	}
 	var b bytes.Buffer
 	err := page.Write(&b, &page.Report{
@@ -78,8 +78,8 @@ func (c *checking) page(
 	return nil
 }
 
-// why returns the sentence about why a property matters.
-func why(property string) string {
+// propertyRationale returns the sentence about why a property matters.
+func propertyRationale(property string) string {
 	for _, p := range checker.Properties() {
 		if p.Name == property {
 			return p.Why

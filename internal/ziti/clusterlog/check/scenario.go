@@ -13,9 +13,9 @@ import (
 	"gyre/internal/ziti/clusterlog/reproduce"
 )
 
-// reproduce writes the scenario that --reproduce asks for. It reads the log once more, because only now it is known
-// which part of it matters.
-func (c *checking) makeScenario(w io.Writer, log *eventlog.Log, findings []oscillation.Finding) error {
+// makeScenario writes the scenario for --reproduce, based on the worst violation that has a router. It reads the
+// log a second time, because only now is it known which part matters.
+func (c *command) makeScenario(w io.Writer, log *eventlog.Log, findings []oscillation.Finding) error {
 	i := slices.IndexFunc(findings, func(f oscillation.Finding) bool {
 		return f.Verdict.Status == verdict.Violated && f.Router != ""
 	})
@@ -25,7 +25,7 @@ func (c *checking) makeScenario(w io.Writer, log *eventlog.Log, findings []oscil
 	}
 	l := reproduce.NewLog(&findings[i])
 	for e := range log.Events() {
-		c.words.Hide(e)
+		c.aliases.Hide(e)
 		l.Add(e)
 	}
 	r, err := l.Scenario()

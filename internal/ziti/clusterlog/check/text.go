@@ -13,7 +13,7 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// What is printed without --all.
+// These limit the output unless --all is given.
 const (
 	findingsShown = 10      // lines
 	servicesShown = 5       // names in a line
@@ -21,67 +21,68 @@ const (
 	endless       = 1 << 20 // width of a line that does not go to a terminal, so that programs can search it
 )
 
-// text renders the answer: what oscillates, a picture of it, what was replaced for a reason, and what was read.
-func (c *checking) text(j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) string {
+// textReport renders the report for people: oscillations with a timeline and similar bugs, missing or orphaned
+// terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
+func (c *command) textReport(j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
-	var proven, wrong, explained []oscillation.Finding
+	var spins, nonSpins, explained []oscillation.Finding
 	for _, f := range findings {
 		switch {
 		case f.Verdict.Property != oscillation.NoSpin:
-			wrong = append(wrong, f)
+			nonSpins = append(nonSpins, f)
 		case f.Verdict.Status == verdict.Holds:
 			explained = append(explained, f)
 		default:
-			proven = append(proven, f)
+			spins = append(spins, f)
 		}
 	}
-	lacks := slices.ContainsFunc(wrong, func(f oscillation.Finding) bool { return f.Lacks() })
-	explanations := clues(j)
+	lacks := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.Lacks() })
+	explanations := cluesText(j)
 	switch {
-	case len(proven) > 0 || lacks:
+	case len(spins) > 0 || lacks:
 	case explanations != "" && len(findings) == 0 && j.Seen.Creates+j.Seen.Deletes == 0 && !log.Lost():
 		b.WriteString(strings.TrimPrefix(explanations, "\n"))
 		explanations = ""
 	default:
-		b.WriteString(atRest(j, log) + "\n")
+		b.WriteString(noOscillationText(j, log) + "\n")
 		for _, f := range log.Files {
 			if explanations == "" && !j.Shows() {
 				b.WriteString(firstErrors(f))
 			}
 		}
 	}
-	c.lines(&b, proven)
-	if len(proven) > 0 {
-		b.WriteString("\n" + comb(j, proven[:min(len(proven), findingsShown)], min(cli.Width(cli.PageWidth), cli.PageWidth)))
+	c.writeFindings(&b, spins)
+	if len(spins) > 0 {
+		b.WriteString("\n" + drawTimelines(j, spins[:min(len(spins), findingsShown)], min(cli.Width(cli.PageWidth), cli.PageWidth)))
 	}
-	b.WriteString(looksLike(proven))
-	if len(wrong) > 0 {
+	b.WriteString(knownBugsText(spins))
+	if len(nonSpins) > 0 {
 		if b.Len() > 0 {
 			b.WriteString("\nMissing or left over:\n")
 		}
-		c.lines(&b, wrong)
-		b.WriteString(causes(wrong))
+		c.writeFindings(&b, nonSpins)
+		b.WriteString(likelyCausesText(nonSpins))
 	}
 	if len(explained) > 0 {
 		b.WriteString("\nReplaced for a reason, or only a few times:\n")
-		c.lines(&b, explained)
+		c.writeFindings(&b, explained)
 	}
-	if text := unread(log); text != "" {
+	if text := unreadText(log); text != "" {
 		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
 	}
 	b.WriteString(explanations)
-	b.WriteString(flapping(j))
-	for _, text := range []string{missing(j), hidden(j)} {
+	b.WriteString(flappingText(j))
+	for _, text := range []string{missingLogsText(j), omissionsText(j)} {
 		if text != "" && (!lacks || j.Shows()) {
 			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		}
 	}
-	b.WriteString("\n" + cli.Hang(sums(j, log), cli.Width(endless), 0))
+	b.WriteString("\n" + cli.Hang(totalsText(j, log), cli.Width(endless), 0))
 	return b.String()
 }
 
-// flapping names the routers whose terminators come and go for clients only, or returns nothing.
-func flapping(j *oscillation.Judge) string {
+// flappingText names the routers that disconnected repeatedly, or returns "".
+func flappingText(j *oscillation.Judge) string {
 	lines := j.Flapping()
 	if lines == nil {
 		return ""
@@ -91,8 +92,9 @@ func flapping(j *oscillation.Judge) string {
 	return "\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0)
 }
 
-// atRest is the answer if nothing was found.
-func atRest(j *oscillation.Judge, log *eventlog.Log) string {
+// noOscillationText returns the headline for a log without an oscillation. If the log cannot rule one out, the
+// headline says why.
+func noOscillationText(j *oscillation.Judge, log *eventlog.Log) string {
 	switch {
 	case log.Lost():
 		return "It is not known whether a terminator oscillates: events could not be read."
@@ -113,8 +115,8 @@ func atRest(j *oscillation.Judge, log *eventlog.Log) string {
 	}
 }
 
-// unread says where events could not be read and why, or returns nothing.
-func unread(log *eventlog.Log) string {
+// unreadText lists the places where events could not be read and why, or returns "".
+func unreadText(log *eventlog.Log) string {
 	var places []string
 	for _, f := range log.Files {
 		if f.Err != nil {
@@ -133,8 +135,8 @@ func unread(log *eventlog.Log) string {
 	return "Not read: " + strings.Join(places, "; ") + "."
 }
 
-// missing names the controllers whose logs are missing, or returns nothing.
-func missing(j *oscillation.Judge) string {
+// missingLogsText tells the user which further logs are needed for a verdict, or returns "".
+func missingLogsText(j *oscillation.Judge) string {
 	if j.Ordinary() {
 		return "Each program's ordinary log has only what it did itself. The event logs of the controllers say more, also " +
 			"who changes what: gyre check --print-config."
@@ -162,8 +164,8 @@ func missing(j *oscillation.Judge) string {
 	}
 }
 
-// hidden says what the log leaves out, or returns nothing.
-func hidden(j *oscillation.Judge) string {
+// omissionsText says which kinds of events the controllers are not configured to log, or returns "".
+func omissionsText(j *oscillation.Judge) string {
 	hidden := j.Hidden()
 	if hidden == nil || j.Ordinary() {
 		return ""
@@ -172,22 +174,23 @@ func hidden(j *oscillation.Judge) string {
 		"controllers' configuration needs for that."
 }
 
-// lines prints a line for each finding, or for the first few. Services of one router with the same story share a line.
-func (c *checking) lines(b *strings.Builder, findings []oscillation.Finding) {
-	type story struct{ router, host, text string }
-	var stories []story
-	services := map[story][]string{}
+// writeFindings writes a line per finding, up to findingsShown without --all. Services with the same router, host
+// and text share a line.
+func (c *command) writeFindings(b *strings.Builder, findings []oscillation.Finding) {
+	type groupKey struct{ router, host, text string }
+	var groups []groupKey
+	services := map[groupKey][]string{}
 	for i := range findings {
 		f := &findings[i]
-		s := story{f.Names.Router, f.Names.Host, f.Text()}
+		s := groupKey{f.Names.Router, f.Names.Host, f.Text()}
 		if services[s] == nil {
-			stories = append(stories, s)
+			groups = append(groups, s)
 		}
 		services[s] = append(services[s], f.Names.Service)
 	}
-	for i, s := range stories {
+	for i, s := range groups {
 		if i == findingsShown && !c.All {
-			fmt.Fprintf(b, "and %d more (--all shows them)\n", len(stories)-i)
+			fmt.Fprintf(b, "and %d more (--all shows them)\n", len(groups)-i)
 			return
 		}
 		names := services[s]
@@ -199,8 +202,8 @@ func (c *checking) lines(b *strings.Builder, findings []oscillation.Finding) {
 	}
 }
 
-// sums says what was read.
-func sums(j *oscillation.Judge, log *eventlog.Log) string {
+// totalsText summarizes what was read: lines, files, time span, creates and deletes, and the files without events.
+func totalsText(j *oscillation.Judge, log *eventlog.Log) string {
 	lines := uint64(0)
 	for _, f := range log.Files {
 		lines += f.Lines
@@ -224,42 +227,44 @@ func sums(j *oscillation.Judge, log *eventlog.Log) string {
 	return text
 }
 
-// comb draws for each place when it had a terminator, from the begin of the log to its end.
-func comb(j *oscillation.Judge, findings []oscillation.Finding, width int) string {
+// drawTimelines draws a row of shaded blocks for each place that shows when it had a terminator, from the start of
+// the log to its end.
+func drawTimelines(j *oscillation.Judge, findings []oscillation.Finding, width int) string {
 	var places []oscillation.Place
 	combs := map[oscillation.Place][]oscillation.Comb{}
-	names := 0
+	nameWidth := 0
 	for _, f := range findings {
 		if combs[f.Names] == nil {
 			places = append(places, f.Names)
-			names = max(names, len([]rune(f.Names.String())))
+			nameWidth = max(nameWidth, len([]rune(f.Names.String())))
 		}
 		combs[f.Names] = append(combs[f.Names], f.Comb)
 	}
-	columns := max(width-names-2, 20)
+	columns := max(width-nameWidth-2, 20)
 	from, to := j.From.Format(j.Layout()), j.To.Format(j.Layout())
 	var b strings.Builder
-	fmt.Fprintf(&b, "%-*s  %s%*s\n", names, "", from, columns-len(from), to)
+	fmt.Fprintf(&b, "%-*s  %s%*s\n", nameWidth, "", from, columns-len(from), to)
 	step := j.To.Sub(j.From) / time.Duration(columns)
 	for _, p := range places {
-		fmt.Fprintf(&b, "%-*s  ", names, p)
+		fmt.Fprintf(&b, "%-*s  ", nameWidth, p)
 		for i := range columns {
 			at, dark := j.From.Add(time.Duration(i)*step), time.Duration(0)
 			for _, c := range combs[p] {
 				dark += c.DarkBetween(at, at.Add(step))
 			}
-			b.WriteRune(tooth(dark, step))
+			b.WriteRune(shade(dark, step))
 		}
 		b.WriteByte('\n')
 	}
 	return b.String()
 }
 
-// tooth returns a block that is the darker the longer there was a terminator.
-func tooth(without, of time.Duration) rune {
+// shade returns the block for a time slot of length total with the given outage. The shorter the outage, the more
+// solid the block.
+func shade(outage, total time.Duration) rune {
 	blocks := []rune("█▓▒░ ")
-	if without <= 0 || of <= 0 {
+	if outage <= 0 || total <= 0 {
 		return blocks[0]
 	}
-	return blocks[min(1+int(without*4/of), len(blocks)-1)]
+	return blocks[min(1+int(outage*4/total), len(blocks)-1)]
 }

@@ -8,107 +8,112 @@ import (
 	"time"
 )
 
-// How a line of an ordinary log says when it was written.
+// These expressions match the timestamps of text logs.
 var (
-	stamped  = regexp.MustCompile(`"(?:time|timestamp|ts|__REALTIME_TIMESTAMP)":"([^"]+)"|\btime="([^"]+)"`)
-	dated    = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[Tt ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?`)
-	counting = regexp.MustCompile(`^\d{10}\.\d+\b`) // journalctl -o short-unix
-	yearless = regexp.MustCompile(`\b[A-Z][a-z][a-z] [ \d]\d \d\d:\d\d:\d\d\b`)
-	seconds  = regexp.MustCompile(`\[ *(\d+\.\d{3})\]|^[A-Z]{4}\[(\d+)\]`)
-	started  = regexp.MustCompile(`starting at \(([^)]+)\)`) // the first line of the SDK in C
-	level    = regexp.MustCompile(`\{|\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|PANIC)\b`)
+	timeField    = regexp.MustCompile(`"(?:time|timestamp|ts|__REALTIME_TIMESTAMP)":"([^"]+)"|\btime="([^"]+)"`)
+	dateTime     = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[Tt ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?`)
+	unixPrefix   = regexp.MustCompile(`^\d{10}\.\d+\b`) // journalctl -o short-unix
+	yearless     = regexp.MustCompile(`\b[A-Z][a-z][a-z] [ \d]\d \d\d:\d\d:\d\d\b`)
+	uptime       = regexp.MustCompile(`\[ *(\d+\.\d{3})\]|^[A-Z]{4}\[(\d+)\]`)
+	startedAt    = regexp.MustCompile(`starting at \(([^)]+)\)`) // the first line of the SDK in C
+	messageStart = regexp.MustCompile(`\{|\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|PANIC)\b`)
 )
 
-// clock finds out when the lines of an ordinary log were written.
-type clock struct {
-	date     time.Time // the newest one
-	now      time.Time // the same for lines without dates
-	programs map[string]*program
+// A timeParser determines when each line of a text log was written.
+type timeParser struct {
+	lastDate    time.Time // the time of the last line that had a date
+	lastUndated time.Time // the time of the last line that had none
+	programs    map[string]*processClock
 }
 
-// program is one whose lines count from its start. Several are told apart by what docker compose puts before a line.
-type program struct {
+// A processClock converts one process's uptime stamps to times. Processes are told apart by the line prefix that
+// docker compose adds.
+type processClock struct {
 	start time.Time
 	last  time.Duration
 }
 
 const programsMax = 100
 
-// program returns the one that a prefix belongs to.
-func (c *clock) program(prefix string) *program {
+// clockFor returns the clock of the process with this line prefix. To bound memory, it forgets all clocks when
+// there are programsMax.
+func (c *timeParser) clockFor(prefix string) *processClock {
 	p := c.programs[prefix]
 	if p == nil {
 		if len(c.programs)%programsMax == 0 {
-			c.programs = map[string]*program{}
+			c.programs = map[string]*processClock{}
 		}
-		p = &program{last: math.MaxInt64}
+		p = &processClock{last: math.MaxInt64}
 		c.programs[prefix] = p
 	}
 	return p
 }
 
-// Undated reports whether a time counts from the start of a program, because its log has no dates.
+// Undated reports whether a time comes from a log without dates, and so counts from the start of a program.
 func Undated(at time.Time) bool { return at.Year() == 1 }
 
-// read returns the time of a line, or the zero time if it has none. Where several logs were joined, a line without a
-// date has that of the line before it.
-func (c *clock) read(line []byte) time.Time {
-	at := c.when(line)
-	if Undated(at) && !c.date.IsZero() {
-		return c.date
+// lineTime returns the time of a line, or the zero time if it has none. In concatenated logs, a line without a
+// date inherits that of the last dated line.
+func (c *timeParser) lineTime(line []byte) time.Time {
+	at := c.parseLine(line)
+	if Undated(at) && !c.lastDate.IsZero() {
+		return c.lastDate
 	}
 	if !Undated(at) {
-		c.date = at
+		c.lastDate = at
 	}
 	return at
 }
 
-func (c *clock) when(line []byte) time.Time {
-	if m := stamped.FindSubmatch(line); m != nil {
+// parseLine returns the time in a line's time field or prefix. Some programs log only seconds since their start.
+// For those it estimates the start from the dates nearby, and takes a falling uptime as a restart.
+func (c *timeParser) parseLine(line []byte) time.Time {
+	if m := timeField.FindSubmatch(line); m != nil {
 		if at, err := parseTime(string(append(m[1], m[2]...))); err == nil {
 			return at.UTC()
 		}
 	}
 	head := line
-	if i := level.FindIndex(line); i != nil {
+	if i := messageStart.FindIndex(line); i != nil {
 		head = line[:i[0]]
 	}
-	at := moment(head)
-	m := seconds.FindSubmatch(head)
+	at := parsePrefixTime(head)
+	m := uptime.FindSubmatch(head)
 	if m == nil {
 		return at
 	}
-	p := c.program("")
+	p := c.clockFor("")
 	if at.IsZero() {
-		p = c.program(string(head[:bytes.Index(head, m[0])]))
+		p = c.clockFor(string(head[:bytes.Index(head, m[0])]))
 	}
 	s, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64)
 	since := time.Duration(s * float64(time.Second))
-	if m := started.FindSubmatch(line); m != nil && at.IsZero() {
-		at = moment(m[1])
+	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
+		at = parsePrefixTime(m[1])
 	}
 	switch start := at.Add(-since); {
-	case at.IsZero() && since < p.last-time.Second && !c.now.IsZero(): // it is new here, or has started again
-		p.start = c.now.Add(-since)
-	case !at.IsZero() && start.Sub(p.start).Abs() > 2*time.Second: // the prefix of journald has no parts of a second
+	case at.IsZero() && since < p.last-time.Second && !c.lastUndated.IsZero(): // a new or restarted program
+		p.start = c.lastUndated.Add(-since)
+	case !at.IsZero() && start.Sub(p.start).Abs() > 2*time.Second: // journald's prefix has only whole seconds
 		p.start = start
 	}
 	p.last = since
 	at = p.start.Add(since)
 	if Undated(at) {
-		c.now = at
+		c.lastUndated = at
 	}
 	return at
 }
 
-// moment returns the date before a message. Without a year it is the newest one that has been.
-func moment(head []byte) time.Time {
-	if text := dated.Find(head); text != nil {
+// parsePrefixTime returns the date in the prefix of a line, or the zero time. A date without a year is taken to be
+// its most recent occurrence.
+func parsePrefixTime(head []byte) time.Time {
+	if text := dateTime.Find(head); text != nil {
 		if at, err := parseTime(string(bytes.ReplaceAll(text, []byte(","), []byte(".")))); err == nil {
 			return at.UTC()
 		}
 	}
-	if text := counting.Find(head); text != nil {
+	if text := unixPrefix.Find(head); text != nil {
 		at, _ := parseTime(string(text))
 		return at.UTC()
 	}

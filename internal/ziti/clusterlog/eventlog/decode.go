@@ -17,15 +17,15 @@ var (
 	ErrInvalid = errors.New("not a valid event")          // a field is missing or has the wrong type
 )
 
-// Decode reads one line. An event that says nothing about terminators has the kind Ignored, a time and a
-// controller, and Decode does not read all of its line.
+// Decode parses one line. An event that is irrelevant to terminators has the kind Ignored and only a time and a
+// controller; the rest of its line is not parsed.
 func Decode(line []byte) (Event, error) {
 	e, _, err := decode(line)
 	return e, err
 }
 
-// decode also reports whether the event has a namespace of OpenZiti.
-func decode(line []byte) (e Event, ours bool, err error) {
+// decode implements Decode, and also reports whether the event's namespace is one of OpenZiti's.
+func decode(line []byte) (e Event, isZiti bool, err error) {
 	line = bytes.TrimSpace(line)
 	switch {
 	case len(line) == 0 || line[0] != '{':
@@ -34,7 +34,7 @@ func decode(line []byte) (e Event, ours bool, err error) {
 		return Event{}, false, ErrBroken
 	}
 	d := decoder{Lexer: jlexer.Lexer{Data: line}}
-	d.object(d.field)
+	d.readObject(d.readField)
 	if !d.skip {
 		d.Consumed()
 	}
@@ -45,23 +45,24 @@ func decode(line []byte) (e Event, ours bool, err error) {
 		return Event{}, false, ErrForeign
 	}
 	e, err = d.finish()
-	return e, !d.other || others[d.namespace], err
+	return e, !d.other || ignoredNamespaces[d.namespace], err
 }
 
-// decoder reads a line field by field. No name of a field has two meanings, so it need not know the namespace first.
+// A decoder parses a line field by field. No field name has two meanings, so it need not know the namespace first.
 type decoder struct {
 	jlexer.Lexer
 	Event
 	namespace, event string
-	at               string
+	timestamp        string
 	final            bool // finalState has been read
 	other            bool // it is an event of another namespace
 	dial             bool // it is about a session that does not host
 	skip             bool // the rest of the line does not matter
 }
 
-// object calls field for each field of a JSON object. field must consume the value.
-func (d *decoder) object(field func(name string)) {
+// readObject calls field for each field of a JSON object, which may be null. field must consume the value. It
+// stops early once d.skip is set.
+func (d *decoder) readObject(field func(name string)) {
 	if d.IsNull() {
 		d.Skip()
 		return
@@ -78,8 +79,8 @@ func (d *decoder) object(field func(name string)) {
 	}
 }
 
-// text returns a string. It skips a value of another type and returns nothing.
-func (d *decoder) text() string {
+// readString reads a string. It skips a value of another type and returns "".
+func (d *decoder) readString() string {
 	if d.IsNull() || d.CurrentToken() != jlexer.TokenString {
 		d.SkipRecursive()
 		return ""
@@ -87,8 +88,8 @@ func (d *decoder) text() string {
 	return d.String()
 }
 
-// number returns a whole number. It skips a value of another type and returns 0.
-func (d *decoder) number() uint64 {
+// readUint reads a non-negative integer. It skips any other value and returns 0.
+func (d *decoder) readUint() uint64 {
 	if d.IsNull() || d.CurrentToken() != jlexer.TokenNumber {
 		d.SkipRecursive()
 		return 0
@@ -100,92 +101,94 @@ func (d *decoder) number() uint64 {
 	return uint64(n)
 }
 
-// moment returns a time. An exported log may have it as a number.
-func (d *decoder) moment() string {
+// readTimestamp reads a timestamp as text. An exported log may have it as a number.
+func (d *decoder) readTimestamp() string {
 	if d.CurrentToken() == jlexer.TokenNumber {
 		return d.JsonNumber().String()
 	}
-	return d.text()
+	return d.readString()
 }
 
-func (d *decoder) field(name string) {
+// readField reads the value of a top-level field. For speed, it sets d.skip as soon as the timestamp is known and
+// the event has proved irrelevant.
+func (d *decoder) readField(name string) {
 	switch name {
 	case "namespace":
-		d.namespace = d.text()
-		d.other = !matters(d.namespace)
-		d.skip = d.other && d.at != ""
+		d.namespace = d.readString()
+		d.other = !isRelevantNamespace(d.namespace)
+		d.skip = d.other && d.timestamp != ""
 	case "timestamp":
-		d.at = d.moment()
+		d.timestamp = d.readTimestamp()
 		d.skip = d.other
 	case "event_src_id":
-		d.Controller = d.text()
+		d.Controller = d.readString()
 	case "eventType", "event_type":
-		d.event = d.text()
-		d.skip = d.at != "" && d.namespace != "" && d.namespace != "entityChange" && kind(d.namespace, d.event) == Ignored
+		d.event = d.readString()
+		d.skip = d.timestamp != "" && d.namespace != "" && d.namespace != "entityChange" && kindOf(d.namespace, d.event) == Ignored
 	case "eventId":
-		d.Change = d.text()
+		d.Change = d.readString()
 	case "metadata":
-		d.object(d.metadata)
+		d.readObject(d.readMetadataField)
 	case "entityType":
-		d.Entity = d.text()
-		d.skip = (d.Entity == "apiSessions" || d.Entity == "sessions") && d.at != "" && d.namespace != ""
+		d.Entity = d.readString()
+		d.skip = (d.Entity == "apiSessions" || d.Entity == "sessions") && d.timestamp != "" && d.namespace != ""
 	case "initialState":
 		if d.final {
 			d.SkipRecursive()
 			return
 		}
-		d.object(d.state)
+		d.readObject(d.readStateField)
 	case "finalState":
 		d.final = !d.IsNull()
-		d.object(d.state)
+		d.readObject(d.readStateField)
 	default:
-		d.plain(name)
+		d.readEventField(name)
 	}
 }
 
-// plain reads the fields of the events that are no changes of entities.
-func (d *decoder) plain(name string) {
+// readEventField reads a top-level field of an event other than an entity change, and skips unknown fields.
+func (d *decoder) readEventField(name string) {
 	switch name {
 	case "peers":
-		d.peers()
+		d.readPeers()
 	case "terminator_id", "src_id", "identity_id", "leaderId", "client_id":
-		d.ID = d.text()
+		d.ID = d.readString()
 	case "session_type":
-		d.dial = d.text() != bind
+		d.dial = d.readString() != bindSession
 	case "failure_cause":
-		d.Cause = d.text()
+		d.Cause = d.readString()
 	case "src_type":
-		d.Entity = d.text()
+		d.Entity = d.readString()
 	case "src_addr":
-		d.Address = d.text()
+		d.Address = d.readString()
 	case "service_id":
-		d.Terminator.Service = d.text()
+		d.Terminator.Service = d.readString()
 	case "router_id":
-		d.Terminator.Router = d.text()
+		d.Terminator.Router = d.readString()
 	case "host_id":
-		d.Terminator.Host = d.text()
+		d.Terminator.Host = d.readString()
 	case "instance_id":
-		d.Terminator.Instance = d.text()
+		d.Terminator.Instance = d.readString()
 	case "precedence":
-		d.Terminator.Precedence = d.text()
+		d.Terminator.Precedence = d.readString()
 	case "static_cost":
-		d.Terminator.Cost = d.number()
+		d.Terminator.Cost = d.readUint()
 	default:
 		d.SkipRecursive()
 	}
 }
 
-// peers reads the id of the first peer.
-func (d *decoder) peers() {
+// readPeers reads the peers array of a cluster event and keeps the id of the first peer.
+func (d *decoder) readPeers() {
 	if d.IsNull() {
 		d.Skip()
 		return
 	}
 	d.Delim('[')
 	for !d.IsDelim(']') {
-		d.object(func(name string) {
+		d.readObject(func(name string) {
 			if name == "id" && d.ID == "" {
-				d.ID = d.text()
+				d.ID = d.readString()
 				return
 			}
 			d.SkipRecursive()
@@ -195,78 +198,81 @@ func (d *decoder) peers() {
 	d.Delim(']')
 }
 
-func (d *decoder) metadata(name string) {
+// readMetadataField reads one field of an entity change's metadata object.
+func (d *decoder) readMetadataField(name string) {
 	switch name {
 	case "author":
-		d.object(d.author)
+		d.readObject(d.readAuthorField)
 	case "source":
-		d.object(d.source)
+		d.readObject(d.readSourceField)
 	case "raft_index":
-		d.Index = d.number()
+		d.Index = d.readUint()
 	case "version":
-		d.Version = d.text()
+		d.Version = d.readString()
 	default:
 		d.SkipRecursive()
 	}
 }
 
-func (d *decoder) author(name string) {
+// readAuthorField reads one field of metadata.author.
+func (d *decoder) readAuthorField(name string) {
 	switch name {
 	case "type":
-		d.Author.Type = d.text()
+		d.Author.Type = d.readString()
 	case "id":
-		d.Author.ID = d.text()
+		d.Author.ID = d.readString()
 	case "name":
-		d.Author.Name = d.text()
+		d.Author.Name = d.readString()
 	default:
 		d.SkipRecursive()
 	}
 }
 
-func (d *decoder) source(name string) {
+func (d *decoder) readSourceField(name string) {
 	switch name {
 	case "type":
-		d.Source = d.text()
+		d.Source = d.readString()
 	case "method":
-		d.Method = d.text()
+		d.Method = d.readString()
 	default:
 		d.SkipRecursive()
 	}
 }
 
-// state reads the state of an entity.
-func (d *decoder) state(name string) {
+// readStateField reads one field of an entity's initialState or finalState object.
+func (d *decoder) readStateField(name string) {
 	switch name {
 	case "id":
-		d.ID = d.text()
+		d.ID = d.readString()
 	case "name":
-		d.Name = d.text()
+		d.Name = d.readString()
 	case "policyType":
-		d.Type = d.text()
+		d.Type = d.readString()
 	case "sdkInfo":
 		d.SDK = ""
-		d.object(d.sdk)
+		d.readObject(d.readSDKField)
 	case "service":
-		d.Terminator.Service = d.text()
+		d.Terminator.Service = d.readString()
 	case "router":
-		d.Terminator.Router = d.text()
+		d.Terminator.Router = d.readString()
 	case "hostId":
-		d.Terminator.Host = d.text()
+		d.Terminator.Host = d.readString()
 	case "instanceId":
-		d.Terminator.Instance = d.text()
+		d.Terminator.Instance = d.readString()
 	case "binding":
-		d.Terminator.Binding = d.text()
+		d.Terminator.Binding = d.readString()
 	case "precedence":
-		d.Terminator.Precedence = d.text()
+		d.Terminator.Precedence = d.readString()
 	case "cost":
-		d.Terminator.Cost = d.number()
+		d.Terminator.Cost = d.readUint()
 	default:
 		d.SkipRecursive()
 	}
 }
 
-func (d *decoder) sdk(name string) {
-	switch text := d.text(); name {
+// readSDKField reads one field of sdkInfo, and builds "TYPE VERSION" whichever comes first.
+func (d *decoder) readSDKField(name string) {
+	switch text := d.readString(); name {
 	case "type":
 		d.SDK = strings.TrimSpace(text + " " + d.SDK)
 	case "version":
@@ -274,11 +280,12 @@ func (d *decoder) sdk(name string) {
 	}
 }
 
-// finish checks that the event has what an event of its kind needs.
+// finish builds the Event from the fields that were read. It normalizes Entity and ID by kind, and returns
+// ErrInvalid if the timestamp or a field that the kind needs is missing.
 func (d *decoder) finish() (Event, error) {
 	e := &d.Event
-	e.Kind = kind(d.namespace, d.event)
-	at, err := parseTime(d.at)
+	e.Kind = kindOf(d.namespace, d.event)
+	at, err := parseTime(d.timestamp)
 	e.Time = at.UTC()
 	if e.Time.Year() < 2000 || e.Time.Year() >= 2100 { // a clock that is not set
 		e.Time, err = time.Time{}, ErrInvalid
@@ -289,7 +296,7 @@ func (d *decoder) finish() (Event, error) {
 	case e.Kind == Ignored || d.dial:
 		return Event{Time: e.Time, Controller: e.Controller}, nil
 	case err != nil:
-		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.at)
+		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.timestamp)
 	case d.skip:
 		return Event{Kind: e.Kind, Time: e.Time, Controller: e.Controller, Entity: e.Entity}, nil
 	}
@@ -318,14 +325,14 @@ func (d *decoder) finish() (Event, error) {
 	return *e, nil
 }
 
-// others has the namespaces whose events do not matter here, with their names before ziti 1.4.
-var others = map[string]bool{
+// ignoredNamespaces holds OpenZiti's irrelevant namespaces, including their names before ziti 1.4.
+var ignoredNamespaces = map[string]bool{
 	"alert": true, "authentication": true, "entityCount": true, "link": true, "metrics": true, "service": true,
 	"usage": true, "fabric.links": true, "fabric.usage": true, "services": true, "edge.entityCounts": true,
 }
 
-// bind is the type of a session that allows to host a service.
-const bind = "Bind"
+// bindSession is the type of a session that permits hosting a service.
+const bindSession = "Bind"
 
 // namespaces has the namespaces of all kinds, under both names.
 var namespaces = func() map[string]bool {
@@ -336,11 +343,11 @@ var namespaces = func() map[string]bool {
 	return all
 }()
 
-// matters reports whether a namespace has events that matter.
-func matters(namespace string) bool { return namespaces[namespace] }
+// isRelevantNamespace reports whether a namespace has events that concern terminators.
+func isRelevantNamespace(namespace string) bool { return namespaces[namespace] }
 
-// kind finds the kind of an event.
-func kind(namespace, event string) Kind {
+// kindOf returns the Kind for a namespace and event type, or Ignored.
+func kindOf(namespace, event string) Kind {
 	for i := range forms {
 		f := &forms[i]
 		if i > 0 && f.event == event && (f.namespace == namespace || f.before == namespace) {

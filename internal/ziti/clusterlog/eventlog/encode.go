@@ -6,21 +6,21 @@ import (
 	"time"
 )
 
-// Append adds the event to b as a line of a log, in the words of today's OpenZiti or, if before is set, in those of
-// ziti 1.0 to 1.3. It adds nothing for an event that is Ignored.
-func (e *Event) Append(b []byte, before bool) []byte {
+// Append appends the event to b as a JSON line. It uses the namespaces of current OpenZiti or, if legacy is set,
+// those of ziti 1.0 to 1.3. It appends nothing for an Ignored event.
+func (e *Event) Append(b []byte, legacy bool) []byte {
 	if e.Kind == Ignored || int(e.Kind) >= len(forms) {
 		return b
 	}
 	f := forms[e.Kind]
-	if before {
+	if legacy {
 		f.namespace = f.before
 	}
 	head := head{f.namespace, e.Controller, e.Time.Format(time.RFC3339Nano)}
 	var line any
 	switch e.Kind {
 	case Created, Updated, Deleted:
-		line = e.change(head, f.event)
+		line = e.toChangeLine(head, f.event)
 	case Committed:
 		line = commitLine{head, e.Change, f.event}
 	case RouterOnline, RouterOffline:
@@ -32,7 +32,7 @@ func (e *Event) Append(b []byte, before bool) []byte {
 	case CircuitCreated, CircuitFailed:
 		line = circuitLine{head, f.event, e.ID, e.Terminator.Service, e.Terminator.Instance, e.Cause}
 	case BindAsked:
-		line = sessionLine{head, f.event, bind, e.ID, e.Terminator.Service}
+		line = sessionLine{head, f.event, bindSession, e.ID, e.Terminator.Service}
 	case TerminatorCreated, TerminatorUpdated, TerminatorDeleted, TerminatorOnline, TerminatorOffline:
 		t := &e.Terminator
 		line = terminatorLine{head, f.event, t.Service, e.ID, t.Router, t.Host, t.Instance,
@@ -49,8 +49,9 @@ func (e *Event) Append(b []byte, before bool) []byte {
 	return append(append(b, text...), '\n')
 }
 
-// change returns the line of a change of an entity.
-func (e *Event) change(head head, event string) changeLine {
+// toChangeLine returns the JSON form of an entity change. A create has no initial state, and a delete no final
+// state.
+func (e *Event) toChangeLine(head head, event string) changeLine {
 	t := &e.Terminator
 	s := &state{ID: e.ID, Name: e.Name, PolicyType: e.Type, Service: t.Service, Router: t.Router, Binding: t.Binding,
 		Instance: t.Instance, Cost: t.Cost, Precedence: t.Precedence, Host: t.Host}

@@ -1,7 +1,8 @@
-// Package eventlog reads and writes the event log of OpenZiti controllers. Each line is a JSON object.
+// Package eventlog reads and writes the event log of OpenZiti controllers, in which each line is a JSON object. It
+// also extracts events from the programs' text logs.
 //
-// Decode turns a line into an Event, and Event.Append turns it back. Both know the names of ziti 2 and those of ziti
-// 1.0 to 1.3. Package eventlog keeps only what tells why terminators are created and deleted.
+// Decode turns a line into an Event, and Event.Append does the reverse. Both know the names of ziti 2 and those of
+// ziti 1.0 to 1.3. The package keeps only the fields that explain why terminators are created and deleted.
 package eventlog
 
 import "time"
@@ -31,7 +32,7 @@ type Event struct {
 	Quote      string     // of a clue: the line, if it has a reason
 	SDK        string     // of an identity: the SDK that it uses, with its version
 	Address    string     // of Connected: where the connection comes from
-	Spoken     bool       // it is from an ordinary log, which leaves most things out
+	Spoken     bool       // it comes from a text log, which omits most fields
 }
 
 // Author is who made a change.

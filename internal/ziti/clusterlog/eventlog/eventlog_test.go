@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestRoundTrip: an event that is written is read back as it was, with today's names and with the earlier ones.
-func TestRoundTrip(t *testing.T) {
+// TestEncodeDecodeRoundTrip: an event that is written is read back as it was, with today's names and with the earlier ones.
+func TestEncodeDecodeRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := draw(t)
 		before := rapid.Bool().Draw(t, "before")
@@ -23,8 +23,8 @@ func TestRoundTrip(t *testing.T) {
 	})
 }
 
-// TestAnyOrder: the fields of an event may stand in any order, for some tools sort them by name.
-func TestAnyOrder(t *testing.T) {
+// TestDecodeAcceptsAnyFieldOrder: the fields of an event may stand in any order, for some tools sort them by name.
+func TestDecodeAcceptsAnyFieldOrder(t *testing.T) {
 	fields := []string{`"namespace":"entityChange"`, `"timestamp":"2026-12-17T07:14:00Z"`, `"event_src_id":"ctrl1"`,
 		`"eventType":"created"`, `"entityType":"apiSessions"`, `"finalState":{"id":"s"}`}
 	rapid.Check(t, func(t *rapid.T) {
@@ -83,8 +83,8 @@ func draw(t *rapid.T) Event {
 	return e
 }
 
-// TestBadLines: each bad line gives the error that says what is wrong with it.
-func TestBadLines(t *testing.T) {
+// TestBadLinesGiveSpecificErrors: each bad line gives the error that says what is wrong with it.
+func TestBadLinesGiveSpecificErrors(t *testing.T) {
 	const good = `{"namespace":"entityChange","timestamp":"2026-12-17T06:32:29Z","eventId":"e","eventType":"deleted",` +
 		`"entityType":"terminators","initialState":{"id":"t","service":"s","router":"r"},"finalState":null}`
 	if e, err := Decode([]byte(good)); err != nil || e.Kind != Deleted || e.Terminator.Router != "r" {
@@ -116,8 +116,8 @@ func TestBadLines(t *testing.T) {
 	}
 }
 
-// TestTimes: databases and scripts write a time in other ways than OpenZiti.
-func TestTimes(t *testing.T) {
+// TestDecodeExportedTimeFormats: databases and scripts write a time in other ways than OpenZiti.
+func TestDecodeExportedTimeFormats(t *testing.T) {
 	want := time.Date(2026, 12, 17, 7, 14, 0, 5e7, time.UTC)
 	for _, text := range []string{
 		"2026-12-17T07:14:00.05Z", "2026-12-17T08:14:00.050+01:00", "2026-12-17T07:14:00.050+0000", "2026-12-17 07:14:00.05",
@@ -132,8 +132,8 @@ func TestTimes(t *testing.T) {
 	}
 }
 
-// TestTolerance: other lines of the log, unknown fields and another order of the fields are no errors.
-func TestTolerance(t *testing.T) {
+// TestDecodeToleratesUnknownEventsAndFields: other lines of the log, unknown fields and another order of the fields are no errors.
+func TestDecodeToleratesUnknownEventsAndFields(t *testing.T) {
 	for _, line := range []string{
 		`{"namespace":"usage.v3","timestamp":5}`,
 		`{"namespace":"something new","event_type":["x"]}`,

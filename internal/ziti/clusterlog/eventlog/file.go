@@ -16,44 +16,44 @@ import (
 	"gyre/internal/textfile"
 )
 
-// File is one file of a log. It counts what it could not read.
+// A File is one file of a log. It counts the lines that it could not read.
 type File struct {
 	Name   string // "-" is standard input
-	Shown  string // the name that others may see; empty if that is Name
+	Shown  string // the name to print; empty means Name
 	Lines  uint64
 	Events uint64 // lines that are events, of any kind
 	Bad    []Bad  // lines that are not, by reason
 	Err    error  // why the file could not be read to its end
 
-	Ordinary bool     // it has lines of an ordinary log of OpenZiti's programs
-	Errors   []string // the first ones of such a log that are not about terminators
+	Ordinary bool     // it has lines from the text log of an OpenZiti program
+	Errors   []string // the first errors in such a log that are not about terminators
 
 	lines *bufio.Reader
 	close func()
 	next  Event // the newest event that has been read
-	order order
+	order orderStats
 
 	sorted   []Event // that are still to come, if the file had to be sorted
 	isSorted bool
 
-	table  *table  // nil if the file is none
-	finder *finder // of events in lines that are more than an event; nil if there was no such line
-	speech speech  // what ordinary lines say
-	heard  []Event // that such a line has told and nobody has taken yet
-	line   part    // the newest one
+	table   *csvFormat // nil unless the file is CSV
+	scanner *scanner   // finds embedded events; nil until a line needs it
+	text    textParser // parses the lines of text logs
+	pending []Event    // events from a text line that have not been returned yet
+	line    lineInfo   // describes the last line read
 
-	follow *Follower // nil if the file has ended
-	first  uint64    // hash of the first line
-	offset int64     // up to which the file has been read
-	whole  int64     // the same, without an event that has not ended
+	follow       *Follower // nil if the file has ended
+	first        uint64    // hash of the first line
+	offset       int64     // up to which the file has been read
+	resumeOffset int64     // like offset, but before any incomplete event
 }
 
-// part is what is known of a line, or of a part of a long one.
-type part struct {
-	rest   bool // this part does not begin it
-	long   bool // the rest follows
-	useful bool // the finder has found an event in it
-	halted bool // it has no end: the file was copied while it was written
+// A lineInfo describes a line, or one chunk of a line that exceeds the buffer.
+type lineInfo struct {
+	continuation bool // this is not the line's first chunk
+	hasMore      bool // more chunks follow
+	hadEvent     bool // the scanner found an event in the line
+	unterminated bool // it lacks a newline: the file was copied while being written
 }
 
 // Bad counts the lines of a file that have the same error.
@@ -81,8 +81,8 @@ const (
 	backMax = time.Minute // lines of different namespaces may change places
 )
 
-// open opens the file, or stdin if its name is "-". It finds out by itself how the file is compressed. If the file is
-// followed, it skips what has been read before.
+// open opens the file, or stdin if its name is "-". It detects compression and UTF-16, and undoes line wrapping
+// unless the file is followed. A followed file is positioned after what was read before.
 func (f *File) open(stdin io.Reader) error {
 	raw := stdin
 	f.close = func() {}
@@ -114,8 +114,8 @@ func (f *File) open(stdin io.Reader) error {
 		if err != nil {
 			return err
 		}
-		rest := f.close
-		f.close = func() { z.Close(); rest() }
+		closeFile := f.close
+		f.close = func() { z.Close(); closeFile() }
 		f.lines, file = bufio.NewReaderSize(z, lineMax), nil
 	}
 	first, _ := f.lines.Peek(4)
@@ -123,11 +123,11 @@ func (f *File) open(stdin io.Reader) error {
 		f.lines, file = bufio.NewReaderSize(decoder.Reader(f.lines), lineMax), nil
 	}
 	if f.follow == nil {
-		if text := unwrapped(f.lines); text != nil {
+		if text := newUnwrapper(f.lines); text != nil {
 			f.lines = bufio.NewReaderSize(text, lineMax)
 		}
 	}
-	return f.skip(file)
+	return f.seekToResume(file)
 }
 
 // read reads the next event into f.next. It returns false at the end of the file.
@@ -136,24 +136,26 @@ func (f *File) read() bool {
 		return f.nextSorted()
 	}
 	for {
-		if event, more := f.step(); event || !more {
+		if event, more := f.readLine(); event || !more {
 			return event
 		}
 	}
 }
 
-// step reads one line and reports whether it is an event and whether more may follow.
-func (f *File) step() (event, more bool) {
-	if f.finder != nil && len(f.finder.found) > 0 { // the newest line had several
-		f.take(&f.finder.found[0])
-		f.finder.found = f.finder.found[1:]
-		f.settle()
+// readLine makes one step of progress: it takes a queued event if there is one, and otherwise reads a line. A
+// plain JSON event is decoded directly; any other line goes to scanLine, which may queue events. It reports
+// whether f.next is a new event and whether more may follow.
+func (f *File) readLine() (event, more bool) {
+	if f.scanner != nil && len(f.scanner.found) > 0 { // the last line had several events
+		f.setNext(&f.scanner.found[0])
+		f.scanner.found = f.scanner.found[1:]
+		f.updateResumeOffset()
 		return true, true
 	}
-	if len(f.heard) > 0 {
-		f.take(&f.heard[0])
-		f.heard = f.heard[1:]
-		f.settle()
+	if len(f.pending) > 0 {
+		f.setNext(&f.pending[0])
+		f.pending = f.pending[1:]
+		f.updateResumeOffset()
 		return true, true
 	}
 	line, err := f.lines.ReadSlice('\n')
@@ -161,93 +163,96 @@ func (f *File) step() (event, more bool) {
 		if !errors.Is(err, io.EOF) {
 			f.Err = err
 		}
-		f.end()
+		f.finish()
 		return false, false
 	}
-	f.line = part{
-		rest: f.line.long, long: errors.Is(err, bufio.ErrBufferFull), useful: f.line.long && f.line.useful,
-		halted: errors.Is(err, io.EOF),
+	f.line = lineInfo{
+		continuation: f.line.hasMore, hasMore: errors.Is(err, bufio.ErrBufferFull), hadEvent: f.line.hasMore && f.line.hadEvent,
+		unterminated: errors.Is(err, io.EOF),
 	}
-	if !f.line.rest {
+	if !f.line.continuation {
 		f.Lines++
 	}
 	f.offset += int64(len(line))
-	if !f.line.rest && !f.line.long {
+	if !f.line.continuation && !f.line.hasMore {
 		if len(bytes.TrimSpace(line)) == 0 {
 			return false, true
 		}
-		next, ours, err := decode(line)
-		if err == nil && (ours || bytes.Count(line, namespace) == 1) {
-			f.cut()
-			f.take(&next)
-			f.settle()
+		next, isZiti, err := decode(line)
+		if err == nil && (isZiti || bytes.Count(line, namespace) == 1) {
+			f.abandonPartial()
+			f.setNext(&next)
+			f.updateResumeOffset()
 			return true, true
 		}
 	}
-	f.find(line)
-	f.settle()
+	f.scanLine(line)
+	f.updateResumeOffset()
 	return false, true
 }
 
-// settle notes how far the file has been read if no event has begun there.
-func (f *File) settle() {
-	if len(f.heard) == 0 && (f.finder == nil || len(f.finder.found) == 0 && !f.finder.waits()) {
-		f.whole = f.offset
+// updateResumeOffset marks the current offset as a safe place to resume, unless an event is queued or only partly
+// read.
+func (f *File) updateResumeOffset() {
+	if len(f.pending) == 0 && (f.scanner == nil || len(f.scanner.found) == 0 && !f.scanner.inEvent()) {
+		f.resumeOffset = f.offset
 	}
 }
 
-// find looks for events in a line that is none.
-func (f *File) find(line []byte) {
+// scanLine handles a line that is not a plain JSON event. It tries the line as CSV, as text with embedded events
+// and as a text log, and queues the events that it finds. A line without any is counted as bad.
+func (f *File) scanLine(line []byte) {
 	switch {
 	case f.table == nil:
-		f.table = header(line)
+		f.table = parseCSVHeader(line)
 		if f.table != nil {
 			return
 		}
-	case !f.line.rest:
-		if text := f.table.event(line); text != nil {
+	case !f.line.continuation:
+		if text := f.table.rowToJSON(line); text != nil {
 			line = text
 		}
 	}
-	suspect := suspicious(line)
-	if suspect || f.finder.busy() {
-		if f.finder == nil {
-			f.finder = &finder{}
+	suspect := mayHoldEvent(line)
+	if suspect || f.scanner.inProgress() {
+		if f.scanner == nil {
+			f.scanner = &scanner{}
 		}
-		f.finder.line = f.Lines
-		f.finder.read(line, !f.line.rest, !f.line.long)
-		f.line.useful = f.line.useful || len(f.finder.found)+len(f.finder.lost) > 0
-		f.tell()
+		f.scanner.line = f.Lines
+		f.scanner.feed(line, !f.line.continuation, !f.line.hasMore)
+		f.line.hadEvent = f.line.hadEvent || len(f.scanner.found)+len(f.scanner.lost) > 0
+		f.countLost()
 	}
-	ours := false
-	if !f.line.rest && !f.line.useful && !f.line.long {
-		f.heard, ours = f.speech.read(line)
-		f.Ordinary = f.Ordinary || ours
-		f.Errors = f.speech.errors
+	isZiti := false
+	if !f.line.continuation && !f.line.hadEvent && !f.line.hasMore {
+		f.pending, isZiti = f.text.parseLine(line)
+		f.Ordinary = f.Ordinary || isZiti
+		f.Errors = f.text.errors
 	}
-	if f.line.useful || f.line.long || len(f.heard) > 0 {
+	if f.line.hadEvent || f.line.hasMore || len(f.pending) > 0 {
 		return
 	}
-	if reason, lost := f.line.reason(line, suspect, ours, f.finder); reason != nil {
-		f.bad(reason, f.Lines, lost)
+	if reason, lost := f.line.classify(line, suspect, isZiti, f.scanner); reason != nil {
+		f.countBad(reason, f.Lines, lost)
 	}
 }
 
-// reason says why a line that has told nothing is no event, and whether one may be lost with it. It returns nil if that
-// is not known yet, or if there is nothing to say. ours means that a program of OpenZiti has written the line.
-func (p *part) reason(line []byte, suspect, ours bool, finder *finder) (reason error, lost bool) {
+// classify explains why a line yielded no event, and reports whether one may have been lost. It returns nil if the
+// line is harmless or an event may still be completed. suspect is the result of mayHoldEvent, and isZiti means
+// that an OpenZiti program wrote the line.
+func (p *lineInfo) classify(line []byte, suspect, isZiti bool, finder *scanner) (reason error, lost bool) {
 	switch {
-	case p.halted && bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")): // the rest had not been written yet
+	case p.unterminated && bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")): // the rest had not been written yet
 		return nil, false
-	case suspect && !finder.waits() && hinted.Match(line):
+	case suspect && !finder.inEvent() && eventRemnant.Match(line):
 		return ErrForm, true
-	case finder.busy():
+	case finder.inProgress():
 		return nil, false
-	case p.rest:
+	case p.continuation:
 		return ErrLong, false
-	case suspect && hushed.Match(line):
+	case suspect && journalOmitted.Match(line):
 		return ErrHushed, true
-	case ours:
+	case isZiti:
 		return ErrSilent, false
 	case bytes.Contains(line, []byte("BINDING")) && bytes.Contains(line, []byte("ROUTER")):
 		return ErrList, false
@@ -257,42 +262,43 @@ func (p *part) reason(line []byte, suspect, ours bool, finder *finder) (reason e
 	return nil, false
 }
 
-// cut ends what the lines before have left open.
-func (f *File) cut() {
-	if f.finder.busy() {
-		f.finder.cut()
-		f.tell()
+// abandonPartial discards whatever earlier lines left open, and counts an event in it as lost.
+func (f *File) abandonPartial() {
+	if f.scanner.inProgress() {
+		f.scanner.reset()
+		f.countLost()
 	}
 }
 
-// tell counts the events that the finder has lost.
-func (f *File) tell() {
-	for _, l := range f.finder.lost {
-		f.bad(l.reason, l.line, true)
+// countLost moves the scanner's lost events to the file's count of bad lines.
+func (f *File) countLost() {
+	for _, l := range f.scanner.lost {
+		f.countBad(l.reason, l.line, true)
 	}
-	f.finder.lost = f.finder.lost[:0]
+	f.scanner.lost = f.scanner.lost[:0]
 }
 
-// end closes the file. A log may have many files, and each has a large buffer. An event that the last line begins and
-// does not end was still being written: it is not lost.
-func (f *File) end() {
-	if f.line.halted && f.finder.busy() {
-		f.finder.cut()
-		f.finder.lost = f.finder.lost[:0]
+// finish closes the file and frees its buffer, since a log may have many files. An incomplete event in an
+// unterminated last line was still being written and does not count as lost.
+func (f *File) finish() {
+	if f.line.unterminated && f.scanner.inProgress() {
+		f.scanner.reset()
+		f.scanner.lost = f.scanner.lost[:0]
 	}
-	f.cut()
+	f.abandonPartial()
 	f.close()
-	f.lines, f.finder = nil, nil
+	f.lines, f.scanner = nil, nil
 }
 
-// take makes an event the newest one.
-func (f *File) take(next *Event) {
+// setNext makes next the file's current event. An event without a time inherits the previous one's, and a large
+// jump backwards is counted.
+func (f *File) setNext(next *Event) {
 	last := f.next.Time
 	if next.Time.IsZero() {
 		next.Time = last
 	}
 	if last.Sub(next.Time) > backMax {
-		f.bad(ErrBackwards, f.Lines, f.Name == "-") // other files are sorted, see Jumbled
+		f.countBad(ErrBackwards, f.Lines, f.Name == "-") // only stdin cannot be sorted; see Jumbled
 	}
 	f.order.add(next)
 	next.File = f.Name
@@ -300,8 +306,9 @@ func (f *File) take(next *Event) {
 	f.Events++
 }
 
-// bad counts a line that is no event. lost means that it may have been one that matters.
-func (f *File) bad(err error, line uint64, lost bool) {
+// countBad counts a bad line under the sentinel error that err wraps. lost means that it may have held a relevant
+// event.
+func (f *File) countBad(err error, line uint64, lost bool) {
 	i := slices.IndexFunc(f.Bad, func(b Bad) bool { return errors.Is(err, b.Reason) && b.Lost == lost })
 	if i >= 0 {
 		f.Bad[i].Lines++

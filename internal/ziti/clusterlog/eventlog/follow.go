@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// Follower reads a log that still grows, a piece at a time. It knows each file by its first line. So it goes on at the
-// right place when a file is rotated, renamed, compressed or truncated, and also after a restart.
+// A Follower reads a growing log incrementally. It identifies each file by its first line, so it continues at the
+// right place after a file is rotated, renamed, compressed or truncated, and after a restart.
 type Follower struct {
 	Read map[uint64]int64 // how much of each file has been read, by the hash of its first line
 
 	names  []string
-	recent *recent
+	recent *dedupSet
 	states map[string]fileState // of the files when they were last read
 }
 
@@ -26,27 +26,28 @@ type fileState struct {
 	time time.Time
 }
 
-// Follow returns a follower of the files that names stand for. read is what a follower has read before, or nil.
+// Follow returns a Follower of the named files and directories. read is the Read field of an earlier Follower, or
+// nil.
 func Follow(names []string, read map[uint64]int64) *Follower {
 	if read == nil {
 		read = map[uint64]int64{}
 	}
-	return &Follower{Read: read, names: names, recent: newRecent(), states: map[string]fileState{}}
+	return &Follower{Read: read, names: names, recent: newDedupSet(), states: map[string]fileState{}}
 }
 
 // More returns what has been added to the log since the last call. Read all its events before the next call.
 func (f *Follower) More() *Log {
 	l := &Log{recent: f.recent, follow: f}
-	l.find(f.names)
+	l.addPaths(f.names)
 	for _, name := range f.names {
-		l.rotated(name)
+		l.addRotated(name)
 	}
 	return l
 }
 
-// rotated looks for the file that used to have this name, to read its last lines. It has another name now, but the same
-// first line. In a folder all files are read anyway.
-func (l *Log) rotated(name string) {
+// addRotated finds the file that had this name before a rotation, so that its last lines are read. That file has a
+// similar name and a known first line. Directories need no such search, since all their files are read.
+func (l *Log) addRotated(name string) {
 	info, err := os.Stat(name)
 	if err != nil || info.IsDir() {
 		return
@@ -64,12 +65,13 @@ func (l *Log) rotated(name string) {
 		f.close()
 		if _, known := l.follow.Read[f.first]; known {
 			delete(l.follow.states, other)
-			l.add(other, true)
+			l.addFile(other, true)
 		}
 	}
 }
 
-// unchanged reports whether a file is as it was when it was last read, and notes how it is now.
+// unchanged reports whether a file has the same size and modification time as at the last call, and records the
+// current ones. It returns false if f is nil.
 func (f *Follower) unchanged(name string) bool {
 	if f == nil {
 		return false
@@ -84,18 +86,19 @@ func (f *Follower) unchanged(name string) bool {
 	return same
 }
 
-// done notes how far the file has been read.
-func (f *File) done() {
+// saveOffset tells the Follower, if there is one, how far the file has been read.
+func (f *File) saveOffset() {
 	if f.follow != nil && f.first != 0 {
-		f.follow.Read[f.first] = f.whole
+		f.follow.Read[f.first] = f.resumeOffset
 	}
 }
 
-// firstMax is how much of the first line tells files apart. It has a time and often an id.
+// firstMax is how many bytes of the first line identify a file. They include a time and often an id.
 const firstMax = 512
 
-// skip moves to the place up to which a followed file has been read. plain is the file if it is not compressed.
-func (f *File) skip(plain *os.File) error {
+// seekToResume identifies a followed file by its first line and skips what was read before. plain is the file if
+// it can seek, and nil if it is compressed. A file that has shrunk is read from the start.
+func (f *File) seekToResume(plain *os.File) error {
 	if f.follow == nil {
 		return nil
 	}
@@ -109,7 +112,7 @@ func (f *File) skip(plain *os.File) error {
 	hash.Write(first)
 	f.first = hash.Sum64()
 	f.offset = f.follow.Read[f.first]
-	defer func() { f.whole = f.offset }()
+	defer func() { f.resumeOffset = f.offset }()
 	if plain == nil {
 		_, err := io.CopyN(io.Discard, f.lines, f.offset)
 		return err

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// TestFollow: a follower reads each line once, whatever happens to the file, and goes on after a restart.
-func TestFollow(t *testing.T) {
+// TestFollowerReadsEachLineOnce: a follower reads each line once, whatever happens to the file, and goes on after a restart.
+func TestFollowerReadsEachLineOnce(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "events.log")
 	n := 0
@@ -81,8 +81,8 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// TestManyFiles: the buffers of files that have been read are not kept.
-func TestManyFiles(t *testing.T) {
+// TestFinishedFilesReleaseBuffers: the buffers of files that have been read are not kept.
+func TestFinishedFilesReleaseBuffers(t *testing.T) {
 	dir := t.TempDir()
 	for i := range 20 {
 		e := Event{Kind: RouterOnline, Time: time.Unix(int64(1e9+i), 0), ID: "r"}

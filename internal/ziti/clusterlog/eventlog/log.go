@@ -16,32 +16,32 @@ import (
 // Log is the event log of a cluster: all files of all its controllers, in any number of pieces.
 type Log struct {
 	Files   []*File
-	Passed  []string // files of folders that are no event logs
+	Passed  []string // files in directories that are not logs
 	Doubles uint64   // changes that were in the log more than once
 
-	names  []string
-	jumble map[string]bool // files that must be sorted
-	stdin  io.Reader
-	heads  heads
-	recent *recent
-	follow *Follower // nil if the log has ended
+	names     []string
+	needsSort map[string]bool // files that must be sorted
+	stdin     io.Reader
+	heads     fileHeap
+	recent    *dedupSet
+	follow    *Follower // nil if the log has ended
 }
 
-// Open finds the files that names stand for. A name is a file, a folder, or "-" for stdin.
+// Open opens a log. Each name is a file, a directory, or "-" for stdin.
 func Open(names []string, stdin io.Reader) *Log {
-	l := &Log{names: names, stdin: stdin, recent: newRecent()}
-	l.find(names)
+	l := &Log{names: names, stdin: stdin, recent: newDedupSet()}
+	l.addPaths(names)
 	return l
 }
 
-// Again opens the same files once more, after all events have been read. It sorts those that it has found in another
-// order than that of time.
+// Again reopens the same files after all events have been read. Files that proved to be out of time order are
+// sorted this time.
 func (l *Log) Again() *Log {
-	again := &Log{names: l.names, jumble: map[string]bool{}, recent: newRecent()}
+	again := &Log{names: l.names, needsSort: map[string]bool{}, recent: newDedupSet()}
 	for _, f := range l.Files {
-		again.jumble[f.Name] = f.Jumbled()
+		again.needsSort[f.Name] = f.Jumbled()
 	}
-	again.find(l.names)
+	again.addPaths(l.names)
 	return again
 }
 
@@ -58,41 +58,43 @@ func (l *Log) Show(names func(string) string) {
 // Title returns the name to print.
 func (f *File) Title() string { return cmp.Or(f.Shown, f.Name) }
 
-// Jumbled reports whether a file is to be sorted.
+// Jumbled reports whether any file needs sorting; see Again.
 func (l *Log) Jumbled() bool { return slices.ContainsFunc(l.Files, (*File).Jumbled) }
 
-func (l *Log) find(names []string) {
+// addPaths adds the named files and directories. If any file has dates, those without are dropped, because they
+// cannot be merged by time.
+func (l *Log) addPaths(names []string) {
 	for _, name := range names {
 		info, err := os.Stat(name)
 		switch {
 		case name == "-":
-			l.add(name, false)
+			l.addFile(name, false)
 		case err != nil:
 			l.Files = append(l.Files, &File{Name: name, Err: err})
 		case info.IsDir():
-			l.folder(name)
+			l.addDir(name)
 		default:
-			l.add(name, false)
+			l.addFile(name, false)
 		}
 	}
 	if slices.ContainsFunc(l.heads, func(f *File) bool { return !Undated(f.next.Time) }) {
 		l.heads = slices.DeleteFunc(l.heads, func(f *File) bool {
 			if Undated(f.next.Time) {
-				f.bad(ErrUndated, 1, false)
+				f.countBad(ErrUndated, 1, false)
 			}
 			return Undated(f.next.Time)
 		})
 	}
 }
 
-// folder adds the files below a folder. Links are left out, because they mostly lead to a file of the same folder. The
-// folder itself may be a link, which only a slash at its end resolves.
-func (l *Log) folder(root string) {
+// addDir adds the regular files below root. It skips symbolic links, which usually point to a file in the same
+// directory. root itself may be a link, which the trailing slash resolves.
+func (l *Log) addDir(root string) {
 	err := filepath.WalkDir(strings.TrimSuffix(root, "/")+"/", func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			l.Files = append(l.Files, &File{Name: path, Err: err})
 		} else if d.Type().IsRegular() {
-			l.add(path, true)
+			l.addFile(path, true)
 		}
 		return nil
 	})
@@ -101,9 +103,9 @@ func (l *Log) folder(root string) {
 	}
 }
 
-// add reads the first event of a file, so that the file can take its place among the others. It closes the file again
-// until its turn comes, because a log may have hundreds of them.
-func (l *Log) add(name string, fromFolder bool) {
+// addFile reads a file's first event to find its place in the merge. It then closes the file until its turn comes,
+// because a log may have hundreds. A file without events that was found in a directory goes to Passed.
+func (l *Log) addFile(name string, fromDir bool) {
 	if l.follow.unchanged(name) {
 		return
 	}
@@ -113,21 +115,21 @@ func (l *Log) add(name string, fromFolder bool) {
 		l.Files = append(l.Files, f)
 		return
 	}
-	event := f.read()
-	if event && l.jumble[name] {
+	hasEvent := f.read()
+	if hasEvent && l.needsSort[name] {
 		f.sort()
 		l.Files, l.heads = append(l.Files, f), append(l.heads, f)
 		return
 	}
-	if !event {
-		f.done()
+	if !hasEvent {
+		f.saveOffset()
 	}
-	if !event && fromFolder && !f.Lost() {
+	if !hasEvent && fromDir && !f.Lost() {
 		l.Passed = append(l.Passed, name)
 		return
 	}
 	l.Files = append(l.Files, f)
-	if !event {
+	if !hasEvent {
 		return
 	}
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() { // a pipe cannot be read twice
@@ -140,72 +142,75 @@ func (l *Log) add(name string, fromFolder bool) {
 // Lost reports whether events that may matter could not be read.
 func (l *Log) Lost() bool { return slices.ContainsFunc(l.Files, (*File).Lost) }
 
-// Lost is the same for one file.
+// Lost reports whether events of this file that may matter could not be read.
 func (f *File) Lost() bool {
 	return f.Err != nil || slices.ContainsFunc(f.Bad, func(b Bad) bool { return b.Lost })
 }
 
-// Events returns all events of all files, ordered by time. An event is valid until the next one.
+// Events merges the events of all files by time and drops duplicate changes. Each event is valid only until the
+// next one is yielded.
 func (l *Log) Events() iter.Seq[*Event] {
 	return func(yield func(*Event) bool) {
 		heap.Init(&l.heads)
 		for len(l.heads) > 0 {
 			f := l.heads[0]
 			switch {
-			case f.lines == nil && !f.isSorted: // its turn has come
+			case f.lines == nil && !f.isSorted: // add closed the file; reopen it now that it is next
 				f.Err = f.open(nil)
-			case l.recent.has(&f.next):
+			case l.recent.isDuplicate(&f.next):
 				l.Doubles++
 			case !yield(&f.next):
-				f.done()
+				f.saveOffset()
 				return
 			}
-			f.done()
+			f.saveOffset()
 			if f.Err == nil && f.read() {
 				heap.Fix(&l.heads, 0)
 			} else {
-				f.done()
+				f.saveOffset()
 				heap.Pop(&l.heads)
 			}
 		}
 	}
 }
 
-// Late counts the changes that came after later ones. They were merged by time, and the clocks of their controllers
-// differ, or the files are of different clusters.
+// Late counts the changes that were yielded after one with a higher raft index. That happens if the controllers'
+// clocks differ or the files are from different clusters.
 func (l *Log) Late() uint64 { return l.recent.late }
 
-// heads is a heap of files, ordered by the time of their next events.
-type heads []*File
+// A fileHeap is a heap of files, ordered by the time of their next events.
+type fileHeap []*File
 
-func (h heads) Len() int           { return len(h) }
-func (h heads) Less(i, j int) bool { return h[i].next.Time.Before(h[j].next.Time) }
-func (h heads) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *heads) Push(f any)        { *h = append(*h, f.(*File)) }
-func (h *heads) Pop() any {
+func (h fileHeap) Len() int           { return len(h) }
+func (h fileHeap) Less(i, j int) bool { return h[i].next.Time.Before(h[j].next.Time) }
+func (h fileHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *fileHeap) Push(f any)        { *h = append(*h, f.(*File)) }
+func (h *fileHeap) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]
 	return last
 }
 
-// recent knows the newest changes, to find those that are in the log more than once: several controllers may write the
-// same change, a file may be there twice, and a controller that was killed may write its last change again.
-type recent struct {
-	seed     maphash.Seed
-	now, old map[uint64]struct{} // hashes of changes
+// A dedupSet remembers recent changes to detect duplicates. Several controllers may log the same change, a file
+// may be given twice, and a killed controller may log its last change again.
+type dedupSet struct {
+	seed         maphash.Seed
+	current, old map[uint64]struct{} // two generations of change hashes
 
 	index uint64 // the highest so far
 	late  uint64 // changes that came after one with a higher index
 }
 
-func newRecent() *recent { return &recent{seed: maphash.MakeSeed()} }
+func newDedupSet() *dedupSet { return &dedupSet{seed: maphash.MakeSeed()} }
 
-// recentMax is how many changes are known at least. The busiest known log has 130 a second.
+// recentMax is the size of a generation, and so the least number of changes remembered. The busiest known log has
+// 130 per second.
 const recentMax = 1 << 16
 
-// has notes an event and reports whether it is a change that is known already. Controllers agree on the index of a
-// change. Without an index, only the copies of one file agree, on the id of the change.
-func (r *recent) has(e *Event) bool {
+// isDuplicate records a change and reports whether it was seen before. Changes are identified by their raft index,
+// on which all controllers agree. Without an index it uses the change's id, which matches only between copies of
+// one file.
+func (r *dedupSet) isDuplicate(e *Event) bool {
 	if !e.Replicated() {
 		return false
 	}
@@ -214,16 +219,16 @@ func (r *recent) has(e *Event) bool {
 		id = e.Change
 	}
 	change := maphash.String(r.seed, id) + maphash.Comparable(r.seed, e.Index<<2|uint64(e.Kind))
-	if _, known := r.now[change]; known {
+	if _, known := r.current[change]; known {
 		return true
 	}
 	if _, known := r.old[change]; known {
 		return true
 	}
-	if r.now == nil || len(r.now) == recentMax {
-		r.now, r.old = make(map[uint64]struct{}, recentMax), r.now
+	if r.current == nil || len(r.current) == recentMax {
+		r.current, r.old = make(map[uint64]struct{}, recentMax), r.current
 	}
-	r.now[change] = struct{}{}
+	r.current[change] = struct{}{}
 	if e.Index > 0 && e.Index < r.index {
 		r.late++
 	}

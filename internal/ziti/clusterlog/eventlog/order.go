@@ -6,45 +6,49 @@ import (
 	"time"
 )
 
-// order counts the changes in a file and those that are older than the change before them.
-type order struct {
-	changes, back uint64
-	index         uint64 // of the newest change
-	time          time.Time
+// An orderStats counts the changes in a file, and those that are older than their predecessor.
+type orderStats struct {
+	changes, backwards uint64
+	index              uint64 // of the newest change
+	time               time.Time
 }
 
-func (o *order) add(e *Event) {
+// add counts a change. It compares raft indexes if both changes have one, and times otherwise.
+func (o *orderStats) add(e *Event) {
 	if !e.Replicated() {
 		return
 	}
 	o.changes++
 	if e.Index > 0 && o.index > 0 && e.Index < o.index || (e.Index == 0 || o.index == 0) && e.Time.Before(o.time) {
-		o.back++
+		o.backwards++
 	}
 	o.index, o.time = e.Index, e.Time
 }
 
-// Disordered reports whether the lines are not in the order in which the controller wrote them. A log goes back now and
-// then, when a clock is set or several files were joined. Here it goes back all the time.
-func (f *File) Disordered() bool { return f.order.back > 1 && 4*f.order.back > f.order.changes }
+// Disordered reports whether more than a quarter of the changes go backwards, so that the file is not in the order
+// in which it was written. A few backward steps are normal after a clock adjustment or concatenation.
+func (f *File) Disordered() bool {
+	return f.order.backwards > 1 && 4*f.order.backwards > f.order.changes
+}
 
 // sortMax is how many events of a file can be sorted. They need about half a gigabyte.
 const sortMax = 1_000_000
 
-// Jumbled reports whether a file is to be sorted: log stores export the newest lines first, and people join the logs of
-// several controllers. It returns false if that is impossible.
+// Jumbled reports whether the file needs sorting and can be sorted. Log stores export the newest lines first, and
+// people concatenate the logs of several controllers.
 func (f *File) Jumbled() bool {
 	back := f.Disordered() || slices.ContainsFunc(f.Bad, func(b Bad) bool { return errors.Is(b.Reason, ErrBackwards) })
 	return back && f.Name != "-" && f.Events <= sortMax
 }
 
-// sort reads the rest of the file, whose first event has been read, and goes on with the earliest one.
+// sort reads the rest of the file, whose first event is in f.next, sorts all events by time, and makes the
+// earliest one current.
 func (f *File) sort() {
 	f.sorted = []Event{f.next}
 	for f.read() {
 		f.sorted = append(f.sorted, f.next)
 	}
-	if f.Disordered() { // events of the same moment, too
+	if f.Disordered() { // newest first: reverse, so that events with equal times end up in order too
 		slices.Reverse(f.sorted)
 	}
 	slices.SortStableFunc(f.sorted, func(a, b Event) int { return a.Time.Compare(b.Time) })

@@ -16,8 +16,8 @@ var pieces = []string{
 	"service s7 has no terminators", "detected router with id r1 connecting", "invalid session", "starting ziti-controller", "é\xff",
 }
 
-// TestPieces: whatever a log is put together from, it is read to its end.
-func TestPieces(t *testing.T) {
+// TestArbitraryFragmentsAreReadToEnd: whatever a log is put together from, it is read to its end.
+func TestArbitraryFragmentsAreReadToEnd(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := strings.Join(rapid.SliceOfN(rapid.SampledFrom(pieces), 1, 80).Draw(t, "pieces"), "") + "\n"
 		if _, lines := heard(text); int(lines) > strings.Count(text, "\n") {

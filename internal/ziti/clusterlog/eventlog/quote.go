@@ -13,11 +13,12 @@ import (
 	"unicode"
 )
 
-// colours matches what colours a text in a terminal.
-var colours = regexp.MustCompile(`\x1b\[[0-9;:?]*[ -/]*[@-~]`)
+// ansiEscape matches the escape sequences that colour text in a terminal.
+var ansiEscape = regexp.MustCompile(`\x1b\[[0-9;:?]*[ -/]*[@-~]`)
 
-// fromWeb returns a line as a browser shows it, if it was copied from the source of a page or from an address.
-func fromWeb(line []byte) []byte {
+// undoWebEscapes decodes HTML entities or URL escapes in an event that was copied from a page's source or from a
+// URL.
+func undoWebEscapes(line []byte) []byte {
 	for _, quote := range []string{"&quot;", "&#34;", "&#x22;"} {
 		if bytes.Contains(line, []byte(quote+"namespace")) {
 			return []byte(html.UnescapeString(string(line)))
@@ -32,23 +33,24 @@ func fromWeb(line []byte) []byte {
 }
 
 var (
-	escaped = regexp.MustCompile(`\\+"`)
-	painted = regexp.MustCompile(`\\u001[bB]\[[0-9;]*m`)
+	escaped        = regexp.MustCompile(`\\+"`)
+	jsonANSIEscape = regexp.MustCompile(`\\u001[bB]\[[0-9;]*m`)
 )
 
-// asWritten returns a line of an ordinary log as the program wrote it.
-func asWritten(line []byte) []byte {
+// normalizeLine restores a text log line to what the program wrote. It undoes HTML, JSON and CSV escaping,
+// terminal colours and jq's spacing.
+func normalizeLine(line []byte) []byte {
 	if bytes.Contains(line, []byte("&quot;")) {
 		line = []byte(html.UnescapeString(string(line)))
 	}
 	if bytes.Contains(line, []byte(`\"`)) { // a text in JSON
-		line = escaped.ReplaceAll(painted.ReplaceAll(line, nil), []byte(`"`))
+		line = escaped.ReplaceAll(jsonANSIEscape.ReplaceAll(line, nil), []byte(`"`))
 	}
 	if bytes.Contains(line, []byte(`""msg""`)) { // in CSV
 		line = bytes.ReplaceAll(line, []byte(`""`), []byte(`"`))
 	}
 	if bytes.IndexByte(line, '\x1b') >= 0 {
-		line = colours.ReplaceAll(line, nil)
+		line = ansiEscape.ReplaceAll(line, nil)
 	}
 	if bytes.HasPrefix(bytes.TrimSpace(line), []byte(`"`)) || bytes.Contains(line, []byte(`"msg": `)) { // by jq
 		line = bytes.ReplaceAll(line, []byte(`": `), []byte(`":`))
@@ -56,7 +58,7 @@ func asWritten(line []byte) []byte {
 	return line
 }
 
-// Clean replaces what could control a terminal. Names in a log are chosen by other people.
+// Clean replaces unprintable characters, which could control a terminal. Names in a log are untrusted.
 func Clean(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\u200d' || unicode.IsPrint(r) {
@@ -66,7 +68,8 @@ func Clean(text string) string {
 	}, text)
 }
 
-// unescape returns a quoted text as it was before.
+// unescape decodes the contents of a CSV or backslash-quoted string. If they are not valid in JSON, it decodes
+// only escaped quotes and backslashes.
 func unescape(text []byte, quote quoting) []byte {
 	if quote == doubled {
 		return bytes.ReplaceAll(text, []byte(`""`), []byte(`"`))
@@ -86,9 +89,9 @@ func unescape(text []byte, quote quoting) []byte {
 	return b
 }
 
-// fromNumbers returns a text that is written as a list of its bytes, as journalctl does it. It returns nil if the list
-// is another one.
-func fromNumbers(list []byte) []byte {
+// decodeByteArray decodes text that is written as a list of byte values, as journalctl does. It returns nil for
+// any other list, and for one that is too short to be an event.
+func decodeByteArray(list []byte) []byte {
 	const shortest = 60 // of an event
 	if len(list) < shortest || list[0] < '0' && list[0] != ' ' || list[0] > '9' {
 		return nil
@@ -114,14 +117,16 @@ func fromBase64(text []byte) []byte {
 	return decoded[:n]
 }
 
-// continued returns what a line adds to the one before it, in which an event began. Each line may have the same prefix.
-func (f *finder) continued(line []byte) []byte {
-	before := bytes.Fields(f.prefix)
-	if len(before) == 0 || !bytes.HasSuffix(f.prefix, []byte(" ")) && !bytes.HasSuffix(f.prefix, []byte("\t")) {
+// stripLinePrefix removes a log collector's prefix from the continuation line of a multi-line event. The line is
+// taken to have a prefix if its first words share a word, or their total length, with the prefix of the event's
+// first line.
+func (f *scanner) stripLinePrefix(line []byte) []byte {
+	prefixWords := bytes.Fields(f.prefix)
+	if len(prefixWords) == 0 || !bytes.HasSuffix(f.prefix, []byte(" ")) && !bytes.HasSuffix(f.prefix, []byte("\t")) {
 		return line
 	}
 	rest, same := line, false
-	for _, word := range before {
+	for _, word := range prefixWords {
 		rest = bytes.TrimLeft(rest, " \t")
 		end := bytes.IndexAny(rest, " \t")
 		if end < 0 {
@@ -136,30 +141,30 @@ func (f *finder) continued(line []byte) []byte {
 	return rest[1:]
 }
 
-// named matches the name of a namespace in the text of an event.
-var named = regexp.MustCompile(`"namespace"\s*:\s*"([^"]*)"`)
+// namespaceField matches the name of a namespace in the text of an event.
+var namespaceField = regexp.MustCompile(`"namespace"\s*:\s*"([^"]*)"`)
 
-// matter reports whether an event that cannot be read may be about terminators.
-func matter(text []byte) bool {
-	name := named.FindSubmatch(text)
-	return name == nil || matters(string(name[1]))
+// mayBeRelevant reports whether an undecodable event may concern terminators.
+func mayBeRelevant(text []byte) bool {
+	name := namespaceField.FindSubmatch(text)
+	return name == nil || isRelevantNamespace(string(name[1]))
 }
 
-// signs are in each line that has an event or a part of one, however it is written.
-var signs = [][]byte{
+// One of eventMarkers occurs in every line that has an event or part of one, in any encoding.
+var eventMarkers = [][]byte{
 	namespace, []byte(`,97,109,101,115,112,97,99,101,`), []byte(`, 97, 109, 101, 115, 112, 97, 99, 101,`), base64Event,
 	[]byte("blob data]"), []byte(`"MESSAGE"`),
 }
 
-// suspicious reports whether a line is worth a closer look. Most lines of other logs are not.
-func suspicious(line []byte) bool {
-	return slices.ContainsFunc(signs, func(sign []byte) bool { return bytes.Contains(line, sign) }) ||
+// mayHoldEvent is a fast filter for lines that are worth scanning. Most lines of other logs fail it.
+func mayHoldEvent(line []byte) bool {
+	return slices.ContainsFunc(eventMarkers, func(sign []byte) bool { return bytes.Contains(line, sign) }) ||
 		bytes.Count(line, []byte("{")) != bytes.Count(line, []byte("}"))
 }
 
-// hinted matches what is left of an event in a form that no finder reads.
-var hinted = regexp.MustCompile(
+// eventRemnant matches the remains of an event in a form that the scanner cannot read.
+var eventRemnant = regexp.MustCompile(
 	`namespace[^a-zG-Z]{1,24}(entityChange|(fabric\.)?(terminator|router|cluster)s?|connect|(edge\.)?apiSessions?)\b`)
 
-// hushed matches the lines in which journalctl leaves out what a controller wrote.
-var hushed = regexp.MustCompile(`(?i)ziti.*(\[[0-9.]+[KM]?B? blob data\]|"MESSAGE" ?: ?null)|"MESSAGE" ?: ?null.*ziti`)
+// journalOmitted matches the lines in which journalctl omits a controller's message.
+var journalOmitted = regexp.MustCompile(`(?i)ziti.*(\[[0-9.]+[KM]?B? blob data\]|"MESSAGE" ?: ?null)|"MESSAGE" ?: ?null.*ziti`)

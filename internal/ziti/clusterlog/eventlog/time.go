@@ -7,27 +7,28 @@ import (
 	"time"
 )
 
-// spelled matches the ways in which databases and scripts write a time. Without a zone it is in UTC.
-var spelled = regexp.MustCompile(
+// looseTime matches the ways in which databases and scripts write a time. Without a zone it is in UTC.
+var looseTime = regexp.MustCompile(
 	`^(\d{4})[-/](\d\d)[-/](\d\d)[Tt_ ]+(\d\d:\d\d:\d\d)(?:[.,](\d+))? *(?:([Zz]|UTC|GMT)|([+-]\d\d):?(\d\d)?)?$`)
 
-// counted matches a time as a number since 1970, as PowerShell writes it, too.
-var counted = regexp.MustCompile(`^(?:\\?/Date\()?(\d{10,19})(?:\.\d+)?(?:[+-]\d{4})?(?:\)\\?/)?$`)
+// unixTime matches a time as a number since 1970, as PowerShell writes it, too.
+var unixTime = regexp.MustCompile(`^(?:\\?/Date\()?(\d{10,19})(?:\.\d+)?(?:[+-]\d{4})?(?:\)\\?/)?$`)
 
-// parseTime reads a time as a controller writes it, and in the spellings that it has after a log was exported.
+// parseTime parses RFC 3339, as controllers write it, and the formats of exported logs: looser dates, Unix time in
+// any unit from seconds to nanoseconds, and Kibana's format.
 func parseTime(text string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	if err == nil {
 		return at, nil
 	}
-	if m := spelled.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
+	if m := looseTime.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
 		zone := "Z"
 		if m[7] != "" {
 			zone = m[7] + ":" + (m[8] + "00")[:2]
 		}
 		return time.Parse(time.RFC3339, m[1]+"-"+m[2]+"-"+m[3]+"T"+m[4]+"."+(m[5]+"0")+zone)
 	}
-	if m := counted.FindStringSubmatch(text); m != nil {
+	if m := unixTime.FindStringSubmatch(text); m != nil {
 		n, _ := strconv.ParseInt(m[1], 10, 64)
 		for unit := len(m[1]); unit < 19; unit++ {
 			n *= 10

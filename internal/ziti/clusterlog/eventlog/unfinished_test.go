@@ -7,9 +7,9 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// TestUnfinished: a log that was copied while it was written ends anywhere in its last line. It is read up to its last
+// TestUnfinishedLastLineIsNotLost: a log that was copied while it was written ends anywhere in its last line. It is read up to its last
 // whole line, and nothing counts as lost.
-func TestUnfinished(t *testing.T) {
+func TestUnfinishedLastLineIsNotLost(t *testing.T) {
 	const first = `{"namespace":"entityChange","event_src_id":"ctl1","timestamp":"2026-01-01T00:00:01Z",` +
 		`"eventType":"created","entityType":"terminators","isParentEvent":false,"finalState":{"id":"t1","service":"s1",` +
 		`"router":"r1"},"metadata":{"author":{"type":"router","id":"r1","name":"er1"}}}`

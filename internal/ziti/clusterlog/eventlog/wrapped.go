@@ -12,8 +12,8 @@ import (
 
 // Text that was copied from a terminal or a mail often has its long lines wrapped.
 
-// starts match how the first part of a wrapped line may begin. A log has one of these forms.
-var starts = []*regexp.Regexp{
+// entryStarts match the beginning of a log entry. One log uses one of these forms.
+var entryStarts = []*regexp.Regexp{
 	regexp.MustCompile(`^(?:\S+ +\| )?(?:\(\d+\))?\[ *\d+\.\d{3}\]`),
 	regexp.MustCompile(`^[\["]?\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d`),
 	regexp.MustCompile(`^[A-Z][a-z][a-z] [ \d]\d \d\d:\d\d:\d\d `),
@@ -21,26 +21,28 @@ var starts = []*regexp.Regexp{
 	regexp.MustCompile(`^time="|^[A-Z]{4}\[\d+\]`),
 }
 
-// marks match what a mail puts before each line that it quotes, or the frame of a window in a terminal.
-var marks = regexp.MustCompile(`^(?:[>│] ?)+`)
+// quoteMarks matches the quote prefix of an email, or the border of a terminal pane.
+var quoteMarks = regexp.MustCompile(`^(?:[>│] ?)+`)
 
-// Text is wrapped if it looks so at its beginning.
+// Wrapping is detected in the first sampleMax bytes, for widths from widthMin to widthMax.
 const (
 	sampleMax = 1 << 16
 	widthMin  = 40
 	widthMax  = 300
 )
 
-// wrapping is how a text is wrapped.
+// A wrapping describes how the lines of a text were wrapped.
 type wrapping struct {
-	head  *regexp.Regexp
-	mark  []byte // before each line
-	width int    // of the longest line
-	hard  bool   // within words
+	entryStart *regexp.Regexp
+	mark       []byte // before each line
+	width      int    // of the longest line
+	hard       bool   // within words
 }
 
-// wrappingOf returns how an ordinary log is wrapped, or nil if it is not. Events are put together by a finder.
-func wrappingOf(text []byte) *wrapping {
+// detectWrapping infers from the beginning of a text log how its lines were wrapped. It returns nil unless
+// continuation lines outnumber unexplained lines by more than ten to one. It also returns nil for event logs,
+// which the scanner reassembles.
+func detectWrapping(text []byte) *wrapping {
 	text = text[:min(len(text), sampleMax)]
 	if bytes.Contains(text, namespace) {
 		return nil
@@ -48,27 +50,27 @@ func wrappingOf(text []byte) *wrapping {
 	lines := slices.Collect(bytes.Lines(text))
 	w := &wrapping{}
 	if len(lines) > 0 {
-		w.mark = marks.Find(lines[0])
+		w.mark = quoteMarks.Find(lines[0])
 	}
 	if slices.ContainsFunc(lines, func(line []byte) bool { return !bytes.HasPrefix(line, w.mark) }) {
 		w.mark = nil
 	}
 	for i, line := range lines {
-		lines[i] = w.plain(line)
+		lines[i] = w.stripMarks(line)
 		w.width = max(w.width, utf8.RuneCount(lines[i]))
 		if w.width > widthMax {
 			return nil
 		}
-		for _, head := range starts {
-			if w.head == nil && head.Match(lines[i]) {
-				w.head = head
+		for _, head := range entryStarts {
+			if w.entryStart == nil && head.Match(lines[i]) {
+				w.entryStart = head
 			}
 		}
 	}
-	if w.head == nil || w.width < widthMin {
+	if w.entryStart == nil || w.width < widthMin {
 		return nil
 	}
-	wrapped, full, others := w.count(lines)
+	wrapped, full, others := w.classifyLines(lines)
 	w.hard = full*2 > wrapped
 	if wrapped <= others*10 {
 		return nil
@@ -76,18 +78,18 @@ func wrappingOf(text []byte) *wrapping {
 	return w
 }
 
-// count returns how many lines are the rest of others, how many of those are as long as can be, and how many lines are
-// neither that nor begin an entry.
-func (w *wrapping) count(lines [][]byte) (wrapped, full, others int) {
+// classifyLines counts the continuation lines, those of them whose predecessor fills the whole width, and the
+// lines that neither continue nor begin an entry.
+func (w *wrapping) classifyLines(lines [][]byte) (wrapped, full, others int) {
 	begun := false
 	for i, line := range lines {
 		switch {
-		case w.head.Match(line):
+		case w.entryStart.Match(line):
 			begun = true
 		case bytes.HasPrefix(line, []byte("```")): // the end of the log
 			begun = false
 		case !begun || len(line) == 0 || len(lines[i-1]) == 0:
-		case w.goesOn(lines[i-1], line):
+		case w.isContinuation(lines[i-1], line):
 			wrapped++
 			if utf8.RuneCount(lines[i-1]) == w.width {
 				full++
@@ -99,25 +101,26 @@ func (w *wrapping) count(lines [][]byte) (wrapped, full, others int) {
 	return wrapped, full, others
 }
 
-// plain returns a line without what a mail or a terminal has put around it.
-func (w *wrapping) plain(line []byte) []byte {
+// stripMarks returns a line without what a mail or a terminal has put around it.
+func (w *wrapping) stripMarks(line []byte) []byte {
 	return bytes.TrimRight(bytes.TrimPrefix(line, w.mark), "\r\n │")
 }
 
-// goesOn reports whether a line is the rest of the one before it, which had no place for another word.
-func (w *wrapping) goesOn(before, line []byte) bool {
+// isContinuation reports whether line continues the line before it: it begins no entry, and its first word would
+// not have fitted there.
+func (w *wrapping) isContinuation(before, line []byte) bool {
 	word, _, _ := bytes.Cut(line, []byte(" "))
-	return len(line) > 0 && !w.head.Match(line) && utf8.RuneCount(before)+1+utf8.RuneCount(word) > w.width
+	return len(line) > 0 && !w.entryStart.Match(line) && utf8.RuneCount(before)+1+utf8.RuneCount(word) > w.width
 }
 
-// unwrapper reads a text as it was before it was wrapped.
+// An unwrapper is a reader that rejoins wrapped lines.
 type unwrapper struct {
 	*wrapping
-	from   *bufio.Reader
-	whole  []byte // the line that may go on
-	before []byte // its newest part
-	ready  []byte
-	err    error
+	from     *bufio.Reader
+	joined   []byte // the logical line so far
+	previous []byte // its last physical line
+	ready    []byte
+	err      error
 }
 
 func (u *unwrapper) Read(p []byte) (n int, err error) {
@@ -125,40 +128,41 @@ func (u *unwrapper) Read(p []byte) (n int, err error) {
 		if u.err != nil {
 			return 0, u.err
 		}
-		u.next()
+		u.readLine()
 	}
 	n = copy(p, u.ready)
 	u.ready = u.ready[n:]
 	return n, nil
 }
 
-// next reads another part. If it begins a line, the one before is ready.
-func (u *unwrapper) next() {
+// readLine reads one physical line. A continuation is appended to the current logical line, with a space unless a
+// word was split. Any other line moves the logical line to u.ready and starts a new one.
+func (u *unwrapper) readLine() {
 	part, err := u.from.ReadSlice('\n')
 	if !errors.Is(err, bufio.ErrBufferFull) {
 		u.err = err
 	}
-	line := u.plain(part)
-	if u.before != nil && u.goesOn(u.before, line) && len(u.whole) < lineMax {
-		if !u.hard || utf8.RuneCount(u.before) < u.width {
-			u.whole = append(u.whole, ' ')
+	line := u.stripMarks(part)
+	if u.previous != nil && u.isContinuation(u.previous, line) && len(u.joined) < lineMax {
+		if !u.hard || utf8.RuneCount(u.previous) < u.width {
+			u.joined = append(u.joined, ' ')
 		}
-	} else if u.before != nil {
-		u.ready = append(u.whole, '\n')
-		u.whole = nil
+	} else if u.previous != nil {
+		u.ready = append(u.joined, '\n')
+		u.joined = nil
 	}
-	u.whole = append(u.whole, line...)
-	u.before = append(u.before[:0], line...)
+	u.joined = append(u.joined, line...)
+	u.previous = append(u.previous[:0], line...)
 	if u.err != nil {
-		u.ready = append(u.ready, u.whole...)
+		u.ready = append(u.ready, u.joined...)
 	}
 }
 
-// unwrapped returns a reader of the text as it was before it was wrapped, or nil if it is not.
-func unwrapped(text *bufio.Reader) io.Reader {
+// newUnwrapper returns a reader that rejoins the wrapped lines of text, or nil if text is not wrapped.
+func newUnwrapper(text *bufio.Reader) io.Reader {
 	_, _ = text.Peek(1) // fills the buffer
 	sample, _ := text.Peek(text.Buffered())
-	if w := wrappingOf(sample); w != nil {
+	if w := detectWrapping(sample); w != nil {
 		return &unwrapper{wrapping: w, from: text}
 	}
 	return nil

@@ -30,8 +30,8 @@ func cut(line string, width int, words bool) (parts []string) {
 	return append(parts, line)
 }
 
-// TestWrapped: a log says the same after a terminal or a mail has wrapped its lines.
-func TestWrapped(t *testing.T) {
+// TestWrappedLinesAreRejoined: a log says the same after a terminal or a mail has wrapped its lines.
+func TestWrappedLinesAreRejoined(t *testing.T) {
 	for form, line := range map[string]string{
 		"text": "[%4d.020]    INFO ziti/router/xgress_edge_tunnel.(*terminators).established: {lifetime=[20ms] serviceId=[s1] " +
 			"terminatorId=[t%[1]da8Fh2kLmQz9] routerId=[r1]} terminator established",
@@ -71,8 +71,8 @@ func TestWrapped(t *testing.T) {
 	}
 }
 
-// TestNotWrapped: lines that only look as if they go on stay as they are.
-func TestNotWrapped(t *testing.T) {
+// TestUnwrappedLinesStaySeparate: lines that only look as if they go on stay as they are.
+func TestUnwrappedLinesStaySeparate(t *testing.T) {
 	const entry = "[   1.020]    INFO ziti/router.x: accepted a link, and this is said in a rather long line\n"
 	for _, text := range []string{
 		strings.Repeat(entry, 5),

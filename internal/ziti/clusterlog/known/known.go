@@ -1,8 +1,8 @@
-// Package known names the known bug that looks most like an oscillation of a real cluster.
+// Package known identifies the known bug that best matches an oscillation in a real cluster.
 //
-// It compares patterns: how fast a terminator comes and goes, for how long, who deletes it, and which ids it has. The
-// patterns of the bugs are in bugs.json. TestBugs makes that file: it plays each bug, exports the event logs of the run
-// and lets the judge of real clusters read them.
+// It compares patterns: how fast a terminator is created and deleted, for how long, who deletes it, and whether
+// its id changes. The bugs' patterns are in bugs.json. TestBugs generates that file by running each bug, exporting
+// the event logs and analysing them with package oscillation.
 package known
 
 import (
@@ -23,10 +23,10 @@ type Bug struct {
 	Like     []string `json:",omitempty"` // bugs that look the same in an event log
 	Scenario string   // shows the bug: a name or a file
 	Release  string   // of the model
-	Why      string   // it happens
+	Why      string   // the cause
 	Versions string   `json:",omitempty"` // of OpenZiti that have it
-	Until    string   `json:",omitempty"` // it is mended: what to do
-	If       string   `json:",omitempty"` // what tells it from others that look the same
+	Until    string   `json:",omitempty"` // the workaround until it is fixed
+	If       string   `json:",omitempty"` // what distinguishes it from bugs that look the same
 	Pattern  Pattern
 }
 
@@ -53,7 +53,7 @@ func (s *Span) UnmarshalText(text []byte) error {
 	return err
 }
 
-// PatternOf returns the pattern of a finding.
+// PatternOf extracts the pattern of a finding. Deleter is whoever deleted the terminator most often.
 func PatternOf(f *oscillation.Finding) Pattern {
 	p := Pattern{
 		Period: Span(f.Period), Length: Span(f.To.Sub(f.From)), Going: f.Going, IDs: "new", Before: f.Before.String(),
@@ -82,28 +82,30 @@ const (
 	weightBefore  = 10
 )
 
-// Near returns how near two patterns are, in percent.
+// Near returns the similarity of two patterns in percent, as a weighted sum over their fields. If both are still
+// going on, their lengths count as equal.
 func (p Pattern) Near(q Pattern) int {
-	near := weightPeriod * alike(p.Period, q.Period)
+	score := weightPeriod * durationSimilarity(p.Period, q.Period)
 	if p.Deleter == q.Deleter {
-		near += weightDeleter
+		score += weightDeleter
 	}
 	if p.IDs == q.IDs {
-		near += weightIDs
+		score += weightIDs
 	}
 	if p.Before == q.Before {
-		near += weightBefore
+		score += weightBefore
 	}
 	if p.Going && q.Going {
-		near += weightLength
+		score += weightLength
 	} else {
-		near += weightLength * alike(p.Length, q.Length)
+		score += weightLength * durationSimilarity(p.Length, q.Length)
 	}
-	return int(near)
+	return int(score)
 }
 
-// alike returns 1 for durations that differ by less than half, and 0 if one is a hundred times the other.
-func alike(a, b Span) float64 {
+// durationSimilarity returns 1 for durations within a factor of 1.5, and falls logarithmically to 0 at a factor of
+// 100.
+func durationSimilarity(a, b Span) float64 {
 	if a <= 0 || b <= 0 {
 		return 0
 	}
@@ -112,29 +114,28 @@ func alike(a, b Span) float64 {
 	return min(max(1-(ratio-math.Log(same))/math.Log(foreign/same), 0), 1)
 }
 
-// nearMin is how near the nearest bug must be to be named. Patterns that have only the deleter and the ids in common
-// are farther apart.
-const nearMin = 85
+// similarityMin is the similarity from which a bug is named. A match of only the deleter and the ids scores less.
+const similarityMin = 85
 
-// Nearest returns the bug that a finding looks most like, and how near it is in percent. It returns nil if no bug is
-// near enough.
+// Nearest returns the bug most similar to a finding, and the similarity in percent. It skips bugs that the
+// cluster's version does not have, and returns nil if none is similar enough.
 func Nearest(f *oscillation.Finding) (*Bug, int) {
 	p := PatternOf(f)
 	var best *Bug
-	most := nearMin - 1
+	bestScore := similarityMin - 1
 	for _, b := range Bugs() {
-		if near := b.Pattern.Near(p); near > most && !b.mended(f.Version) {
-			best, most = &b, near
+		if near := b.Pattern.Near(p); near > bestScore && !b.absentIn(f.Version) {
+			best, bestScore = &b, near
 		}
 	}
 	if best == nil {
 		return nil, 0
 	}
-	return best, most
+	return best, bestScore
 }
 
-// mended reports whether a version of OpenZiti is known not to have the bug.
-func (b *Bug) mended(version string) bool { return !has(b.Name, version) }
+// absentIn reports whether a version of OpenZiti is known not to have the bug.
+func (b *Bug) absentIn(version string) bool { return !mayHave(b.Name, version) }
 
 //go:embed bugs.json
 var file []byte

@@ -131,8 +131,8 @@ func advice(symptoms string, b *known.Bug) {
 	}
 }
 
-// TestNearest: oscillations of real clusters and of other runs are recognised.
-func TestNearest(t *testing.T) {
+// TestNearestRecognizesOscillations: oscillations of real clusters and of other runs are recognised.
+func TestNearestRecognizesOscillations(t *testing.T) {
 	for recording, want := range map[string]string{"twins": "S24", "spin": "B01", "edits": ""} {
 		j := oscillation.New()
 		for e := range eventlog.Open([]string{"../oscillation/testdata/" + recording}, nil).Events() {
@@ -182,8 +182,8 @@ func TestPatternOf(t *testing.T) {
 	}
 }
 
-// TestNear: of two oscillations that have ended, the length counts. If neither has, it says nothing.
-func TestNear(t *testing.T) {
+// TestSimilarityUsesLengthOnlyIfEnded: of two oscillations that have ended, the length counts. If neither has, it says nothing.
+func TestSimilarityUsesLengthOnlyIfEnded(t *testing.T) {
 	short, long := known.Pattern{Period: 1e9, Length: 10e9}, known.Pattern{Period: 1e9, Length: 1e14}
 	ended := short.Near(long)
 	short.Going, long.Going = true, true

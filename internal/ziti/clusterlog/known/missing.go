@@ -16,25 +16,25 @@ var inspection = Bug{
 	Until:    "update the SDK of the program, or the routers.",
 }
 
-// hostAgain makes a router create a terminator that it believes to have. It compares what the service needs for
-// hosting, not its tags.
-const hostAgain = "change the host configuration of the service, or take its service policy of type Bind from the " +
+// rehostAdvice tells how to make a router recreate a terminator that it believes to exist. The router compares a
+// service's hosting configuration, not its tags.
+const rehostAdvice = "change the host configuration of the service, or take its service policy of type Bind from the " +
 	"router and give it back."
 
-// causes has the likely causes of terminators that are missing or left over, the surest first. What is quoted is what
-// OpenZiti writes into its own logs.
+// causes lists the likely causes of missing or orphaned terminators, the most certain first. Quotations are from
+// OpenZiti's logs.
 var causes = []struct {
 	fits func(f *oscillation.Finding) bool
 	bug  Bug
 }{
-	{inspected, inspection},
+	{deletedByInspection, inspection},
 	{func(f *oscillation.Finding) bool { return f.Failure == oscillation.BindRefused }, Bug{
 		Why: "The program may host the service, and no router takes it: the edge router policy of its identity or the " +
 			`service edge router policy is missing ("invalid edge router for session").`,
 		Until: "ziti edge policy-advisor identities IDENTITY SERVICE says which policy is missing.",
 	}},
 	{func(f *oscillation.Finding) bool {
-		return missing(f) && f.Host != f.Router && f.Before == oscillation.Leadership
+		return stillMissing(f) && f.Host != f.Router && f.Before == oscillation.Leadership
 	}, Bug{
 		Name: "B52", Scenario: "dead-session", Release: "ziti-2.1.0+B47+B52",
 		Why: "The session of the program ended with its controller, and the SDK does not learn of it. It binds with the " +
@@ -43,42 +43,42 @@ var causes = []struct {
 		Until:    "restart the program.",
 	}},
 	{func(f *oscillation.Finding) bool {
-		operator := missing(f) && f.Router != "" && f.Deletes == nil
-		return operator && f.Host == f.Router && has("S03", f.Version)
+		operator := stillMissing(f) && f.Router != "" && f.Deletes == nil
+		return operator && f.Host == f.Router && mayHave("S03", f.Version)
 	}, Bug{
 		Name: "S03", Scenario: "docs/suspects/S03-deleted-for-ever.txt", Release: "ziti-2.1.0",
 		Why:      "The router does not learn that an operator deleted its terminator.",
 		Versions: versions("S03"),
-		Until:    hostAgain,
+		Until:    rehostAdvice,
 	}},
 	{func(f *oscillation.Finding) bool {
-		return missing(f) && f.Host == f.Router && f.Deletes != nil && has("B26", f.Version)
+		return stillMissing(f) && f.Host == f.Router && f.Deletes != nil && mayHave("B26", f.Version)
 	}, Bug{
 		Name: "B26", Scenario: "stale-yes", Release: "ziti-1.4.0",
 		Why:      "A controller with old data told the router that the terminator exists.",
 		Versions: versions("B26"),
-		Until:    hostAgain,
+		Until:    rehostAdvice,
 	}},
 	{func(f *oscillation.Finding) bool {
-		return f.Verdict.Property == oscillation.NoOrphan && f.Host == f.Router && has("B28", f.Version)
+		return f.Verdict.Property == oscillation.NoOrphan && f.Host == f.Router && mayHave("B28", f.Version)
 	}, Bug{
 		Name: "B28", Scenario: "new-ids", Release: "ziti-2.1.0",
 		Why:      "The router has forgotten the ids of its terminators when it started, and made new ones.",
 		Versions: versions("B28"),
 		Until:    "restart the router once more, when all controllers are up.",
 	}},
-	{func(f *oscillation.Finding) bool { return missing(f) && f.Offline() && f.Asked != "" }, Bug{
+	{func(f *oscillation.Finding) bool { return stillMissing(f) && f.Offline() && f.Asked != "" }, Bug{
 		Why: "The routers of its terminators are connected to other controllers, but not to the one that the client's " +
 			"router " +
 			"asks.",
 		Until: "see why they do not reach that controller: their logs say it. Restart them if they do not try.",
 	}},
-	{func(f *oscillation.Finding) bool { return missing(f) && f.Offline() }, Bug{
+	{func(f *oscillation.Finding) bool { return stillMissing(f) && f.Offline() }, Bug{
 		Why: "The routers of its terminators do not run, or do not reach the controllers. The programs behind them may " +
 			"be fine.",
 		Until: "start the routers. If they run, their logs say why they do not connect.",
 	}},
-	{func(f *oscillation.Finding) bool { return missing(f) && f.Router == "" }, Bug{
+	{func(f *oscillation.Finding) bool { return stillMissing(f) && f.Router == "" }, Bug{
 		Why: "No router and no program hosts the service, or none that is allowed to.",
 		Until: "ziti edge policy-advisor services SERVICE says who may host it and what is missing. If nothing is, restart " +
 			"the program that should host it.",
@@ -95,19 +95,20 @@ func Explain(f *oscillation.Finding) *Bug {
 	return nil
 }
 
-func missing(f *oscillation.Finding) bool {
+func stillMissing(f *oscillation.Finding) bool {
 	return f.Going && f.Verdict.Property == oscillation.NoMissing
 }
 
-// inspected reports whether a router may have deleted the terminator because of an inspection.
-func inspected(f *oscillation.Finding) bool {
+// deletedByInspection reports whether the router may have deleted the terminator after a failed post-create
+// inspection (B38).
+func deletedByInspection(f *oscillation.Finding) bool {
 	sdk, version, _ := strings.Cut(f.SDK, " ")
-	return missing(f) && f.Inspected() && has("B38", f.Version) &&
-		(f.SDK == "" || strings.Contains(sdk, "golang") && has("answers-old-way", version))
+	return stillMissing(f) && f.Inspected() && mayHave("B38", f.Version) &&
+		(f.SDK == "" || strings.Contains(sdk, "golang") && mayHave("answers-old-way", version))
 }
 
-// has reports whether a version may have what a fact is about. It is true if the version is not known.
-func has(id, version string) bool {
+// mayHave reports whether a version may have the fact with this id. An unknown version may.
+func mayHave(id, version string) bool {
 	f := facts.Of(id)
 	return facts.Numbers(version) == nil || f.Has(version)
 }

@@ -19,8 +19,8 @@ func TestExplainUnserved(t *testing.T) {
 	}
 }
 
-// TestMended: a bug is not named for a version in which it is fixed.
-func TestMended(t *testing.T) {
+// TestFixedBugIsNotNamed: a bug is not named for a version in which it is fixed.
+func TestFixedBugIsNotNamed(t *testing.T) {
 	for version, want := range map[string]string{"": "B01", "v0.0.0": "B01", "v1.1.7": "B01", "v1.3.0": "", "v2.1.0": ""} {
 		for _, bug := range Bugs() {
 			if bug.Scenario != "leader-spin" {

@@ -1,5 +1,5 @@
-// Package message knows the messages in ordinary logs that tell why terminators go or do not come, and what each can
-// mean. The texts are those of OpenZiti's sources.
+// Package message is a knowledge base of the messages in text logs that explain why terminators disappear or are
+// never created, with the possible causes of each. The texts are quoted from OpenZiti's sources.
 package message
 
 import (
@@ -12,12 +12,12 @@ import (
 	"gyre/model/facts"
 )
 
-// Message is a part of a line.
+// A Message is a substring to look for in log lines, with its interpretation.
 type Message struct {
 	Text   string
-	With   []string // the line must have one of these, too; none: it need not
+	With   []string // if not empty, the line must also contain one of these
 	By     Writer
-	Quote  bool    // what stands behind it in the line is the reason
+	Quote  bool    // the rest of the line gives the reason and is quoted in the report
 	Sure   string  // what it means in any case
 	Causes []Cause // the likely one first
 }
@@ -36,17 +36,17 @@ const (
 type Cause struct {
 	Why      string
 	Facts    []string // in gyre/model/facts: they say which versions have it
-	Until    string   // it is mended: what to do
+	Until    string   // the workaround until it is fixed
 	Scenario string   // shows it
-	If       string   // tells it from the other causes
-	Shown    []string // texts of other messages that show it
-	Again    bool     // it shows in that the message comes again and again
-	Leads    bool     // only controllers of these versions bring it about
+	If       string   // what distinguishes it from the other causes
+	Shown    []string // texts of other messages that confirm it
+	Again    bool     // frequent repetition of the message confirms it
+	Leads    bool     // only controllers of the versions in Facts can cause it
 	Calls    bool     // it concerns calls only: no service lacks a terminator because of it
 }
 
-// unit matches the name of a unit of systemd, or that of a process as the kernel writes it.
-var unit = regexp.MustCompile(`\b(?:open)?(?:ziti|zrok)[\w@.\\-]*\.service\b|\((?:open)?(?:ziti|zrok)[\w-]*\)`)
+// zitiUnit matches the name of a unit of systemd, or that of a process as the kernel writes it.
+var zitiUnit = regexp.MustCompile(`\b(?:open)?(?:ziti|zrok)[\w@.\\-]*\.service\b|\((?:open)?(?:ziti|zrok)[\w-]*\)`)
 
 // texts has the text of each message once, in the order of the table. The first one in a line counts.
 var texts, rows = func() (texts []string, rows [][]*Message) {
@@ -73,22 +73,23 @@ func Texts() []string {
 	return list
 }
 
-// span names the versions that have a fact.
-func span(id string) string {
+// versionSpan names the versions that have a fact.
+func versionSpan(id string) string {
 	f := facts.Of(id)
 	return f.Span()
 }
 
-// command names a command that only some versions have, with these.
-func command(name, args string) string { return name + args + " (" + span(name) + ")" }
+// command formats a command followed by the versions that have it.
+func command(name, args string) string { return name + args + " (" + versionSpan(name) + ")" }
 
-var all = NewSearch(texts)
+var allTexts = NewSearch(texts)
 
-// Find returns the first message in a line and its key, or nil. ours says whether the log speaks of OpenZiti.
-func Find(line []byte, ours bool) (m *Message, key string) {
-	for i := all.In(line, 0); i >= 0; i = all.In(line, i+1) {
+// Find returns the highest-priority message that a line matches and its key, or nil. isZiti says whether the log
+// is known to come from OpenZiti.
+func Find(line []byte, isZiti bool) (m *Message, key string) {
+	for i := allTexts.In(line, 0); i >= 0; i = allTexts.In(line, i+1) {
 		for _, m := range rows[i] {
-			if m.By == Anybody && !ours || m.By == System && !unit.Match(line) {
+			if m.By == Anybody && !isZiti || m.By == System && !zitiUnit.Match(line) {
 				continue
 			}
 			if len(m.With) == 0 {
@@ -104,7 +105,7 @@ func Find(line []byte, ours bool) (m *Message, key string) {
 	return nil, ""
 }
 
-// key is how a message is known in what was saved and printed.
+// key identifies a message in saved state and in reports.
 func (m *Message) key(with string) string { return m.Text + " ... " + with }
 
 var keys = func() map[string]*Message {
@@ -124,7 +125,7 @@ var keys = func() map[string]*Message {
 // Of returns the message with a key, or nil if there is none any more.
 func Of(key string) *Message { return keys[key] }
 
-// Said is how often a log has a message, and from its first time to its last one.
+// Said records how often a message occurs in a log, and the time from its first to its last occurrence.
 type Said struct {
 	Times uint64
 	For   time.Duration
@@ -132,11 +133,12 @@ type Said struct {
 
 // When a message comes again and again.
 const (
-	againMin = 3
-	againFor = time.Minute
+	repeatMin  = 3
+	repeatSpan = time.Minute
 )
 
-// Versions says which versions have it and which mend it. It returns nothing if that is no matter of versions.
+// Versions describes which versions are affected and which have the fix. It returns "" if the cause does not
+// depend on the version.
 func (c *Cause) Versions() string {
 	var all []string
 	for _, id := range c.Facts {
@@ -153,8 +155,8 @@ func (c *Cause) Versions() string {
 	return strings.Join(all, " ")
 }
 
-// impossible reports whether controllers of this version are known not to bring it about.
-func (c *Cause) impossible(version string) bool {
+// ruledOut reports whether controllers of this released version are known not to cause c.
+func (c *Cause) ruledOut(version string) bool {
 	_, is := facts.Known("ziti", version)
 	return c.Leads && is == facts.Released && !slices.ContainsFunc(c.Facts, func(id string) bool {
 		f := facts.Of(id)
@@ -162,24 +164,24 @@ func (c *Cause) impossible(version string) bool {
 	})
 }
 
-// Left returns the causes that the rest of the log leaves: those that it shows, or else all that controllers of this
-// version can have. said tells how often the log has the message with a text.
-func (m *Message) Left(version string, said func(text string) Said) []Cause {
-	var shown []Cause
+// Left narrows down the message's causes. It returns those that the rest of the log confirms, or else those that
+// are possible in this controller version, or else all. occurrences looks up a message by its text.
+func (m *Message) Left(version string, occurrences func(text string) Said) []Cause {
+	var remaining []Cause
 	for _, c := range m.Causes {
-		s := said(m.Text)
-		again := c.Again && s.Times >= againMin && s.For >= againFor
-		if again || slices.ContainsFunc(c.Shown, func(text string) bool { return said(text).Times > 0 }) {
-			shown = append(shown, c)
+		s := occurrences(m.Text)
+		repeats := c.Again && s.Times >= repeatMin && s.For >= repeatSpan
+		if repeats || slices.ContainsFunc(c.Shown, func(text string) bool { return occurrences(text).Times > 0 }) {
+			remaining = append(remaining, c)
 		}
 	}
-	if shown == nil {
-		shown = slices.DeleteFunc(slices.Clone(m.Causes), func(c Cause) bool { return c.impossible(version) })
+	if remaining == nil {
+		remaining = slices.DeleteFunc(slices.Clone(m.Causes), func(c Cause) bool { return c.ruledOut(version) })
 	}
-	if len(shown) == 0 {
+	if len(remaining) == 0 {
 		return m.Causes
 	}
-	return shown
+	return remaining
 }
 
 // Calls reports whether the message can only be about calls. Then it says nothing of terminators.

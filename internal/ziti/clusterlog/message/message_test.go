@@ -10,8 +10,8 @@ import (
 	"gyre/model/facts"
 )
 
-// TestTable: every message has causes with advice, several causes say what tells them apart, and scenarios exist.
-func TestTable(t *testing.T) {
+// TestEveryMessageHasCausesAndAdvice: every message has causes with advice, several causes say what tells them apart, and scenarios exist.
+func TestEveryMessageHasCausesAndAdvice(t *testing.T) {
 	for _, m := range table {
 		if len(m.Causes) == 0 {
 			t.Errorf("%q has no meaning", m.Text)
@@ -35,8 +35,8 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// TestOrder: no row hides another one that is more telling.
-func TestOrder(t *testing.T) {
+// TestNoMessageShadowsMoreSpecificOne: no row hides another one that is more telling.
+func TestNoMessageShadowsMoreSpecificOne(t *testing.T) {
 	for key, m := range keys {
 		line := []byte("ziti-router.service: " + key)
 		if found, _ := Find(line, true); found != m {
@@ -45,8 +45,8 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-// TestLeft: the rest of the log decides which cause it is, where it can.
-func TestLeft(t *testing.T) {
+// TestLogNarrowsDownCauses: the rest of the log decides which cause it is, where it can.
+func TestLogNarrowsDownCauses(t *testing.T) {
 	for _, c := range []struct {
 		text, version string
 		log           map[string]Said

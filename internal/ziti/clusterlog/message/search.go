@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 )
 
-// Search looks for many texts at once. Most lines have none of them, so it looks at the first four letters of each.
+// A Search finds any of many substrings in one pass, using a hash table of their first four bytes.
 type Search struct {
 	texts []string
 	first [1 << searchBits]uint8 // the number of the first text with this hash of its first letters; 0 if there is none
@@ -28,8 +28,7 @@ func NewSearch(texts []string) *Search {
 	return s
 }
 
-// In returns which text a line has, the first of the list if there are several, or -1. It looks only for the text with
-// the number from and those behind it.
+// In returns the lowest index, not below from, of a text that line contains, or -1.
 func (s *Search) In(line []byte, from int) int {
 	found := len(s.texts)
 	for i := range len(line) - 3 {

@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestSearch: many texts at once are found as each alone.
-func TestSearch(t *testing.T) {
+// TestSearchMatchesNaiveSearch: many texts at once are found as each alone.
+func TestSearchMatchesNaiveSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		texts := rapid.SliceOfN(rapid.StringMatching(`[ab]{4,7}`), 1, 20).Draw(t, "texts")
 		line := rapid.StringMatching(`[ab]{0,40}`).Draw(t, "line")

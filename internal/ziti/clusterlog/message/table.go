@@ -161,7 +161,7 @@ var routers = []Message{
 	{Text: "no controller endpoints found in", Causes: []Cause{{
 		Scenario: "ziti-2692",
 		Why: "The router does not start, because its endpoints file is empty. Controllers that were upgraded to " +
-			span("ziti-2692") + " send routers an empty list (ziti#2692).",
+			versionSpan("ziti-2692") + " send routers an empty list (ziti#2692).",
 		Facts: []string{"empty-endpoints"},
 		Until: "update the controllers. Then delete the file that the message names, or update the router.",
 	}}},
@@ -249,7 +249,7 @@ var (
 		Why: "With the same routers it was reported of tunnelers, whose SDK answers rightly. The cause of that is unknown " +
 			"(openziti.discourse.group/t/5711).",
 		Until: "update the routers; whether that helps is not known.",
-		If:    "the router has " + span("B38") + ", and the program is built on the C SDK",
+		If:    "the router has " + versionSpan("B38") + ", and the program is built on the C SDK",
 	}, {
 		Why: "The program was asked three times in ten minutes whether it still listens, and has not answered. It hangs, " +
 			"or " +

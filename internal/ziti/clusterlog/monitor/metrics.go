@@ -37,7 +37,8 @@ func (m *Monitor) Describe(descriptions chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector.
+// Collect implements prometheus.Collector. It exports the active alarms by property, the creates of each
+// oscillating terminator, and the running totals.
 func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
@@ -47,13 +48,13 @@ func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 	counter := func(d *prometheus.Desc, value uint64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(d, prometheus.CounterValue, float64(value), labels...)
 	}
-	now := map[string]int{}
+	active := map[string]int{}
 	for a := range m.alarms {
-		now[a.Property]++
+		active[a.Property]++
 	}
-	gauge(oscillating, float64(now[oscillation.NoSpin]))
-	gauge(missing, float64(now[oscillation.NoMissing]))
-	gauge(leftOver, float64(now[oscillation.NoOrphan]))
+	gauge(oscillating, float64(active[oscillation.NoSpin]))
+	gauge(missing, float64(active[oscillation.NoMissing]))
+	gauge(leftOver, float64(active[oscillation.NoOrphan]))
 	perName := map[oscillation.Place]uint64{} // a service may have been deleted and created again with the same name
 	for _, f := range m.alarms {
 		if f.Oscillates() {
@@ -64,9 +65,9 @@ func (m *Monitor) Collect(metrics chan<- prometheus.Metric) {
 		gauge(turns, float64(n), p.Service, p.Router, p.Host)
 	}
 	counter(alarms, m.counts.alarms)
-	counter(creates, m.judge.Seen.Creates)
-	counter(deletes, m.judge.Seen.Deletes)
-	gauge(existing, float64(m.judge.Existing()))
+	counter(creates, m.detector.Seen.Creates)
+	counter(deletes, m.detector.Seen.Deletes)
+	gauge(existing, float64(m.detector.Existing()))
 	counter(lines, m.counts.lines)
 	for reason, n := range m.counts.bad {
 		counter(badLines, n, reason)

@@ -1,5 +1,5 @@
-// Package monitor watches a cluster through an event log that still grows. It tells when a terminator begins to
-// oscillate or is missing, and when that is over, and counts both for Prometheus.
+// Package monitor watches a cluster through its growing event log. It raises an alarm when a terminator starts to
+// oscillate or goes missing, clears it when that ends, and exports metrics for Prometheus.
 package monitor
 
 import (
@@ -13,24 +13,24 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// Notice says that something has changed.
+// A Notice reports that an alarm was raised or cleared.
 type Notice struct {
 	At      time.Time // time of the log
-	Rest    bool      // the oscillation is over
+	Rest    bool      // the alarm has cleared
 	Finding oscillation.Finding
 }
 
 // Monitor follows the terminators. Its methods may be called from several goroutines.
 type Monitor struct {
-	tell func(Notice)
+	notify func(Notice)
 
-	lock   sync.Mutex
-	judge  *oscillation.Judge
-	alarms map[alarm]oscillation.Finding
-	newest time.Time // of the event that was read last
-	read   time.Time // when that was
-	looked time.Time // when the monitor looked for changes, in the time of the log
-	counts counts
+	lock         sync.Mutex
+	detector     *oscillation.Judge
+	alarms       map[alarm]oscillation.Finding
+	newest       time.Time // of the event that was read last
+	newestReadAt time.Time // the wall-clock time at which it was read
+	evaluatedAt  time.Time // the log time of the last evaluation
+	counts       counts
 }
 
 // alarm is a property that a place violates.
@@ -46,74 +46,75 @@ type counts struct {
 	bad    map[string]uint64 // lines by reason
 }
 
-// New returns a monitor that calls tell for each change. tell must not call the monitor.
-func New(judge *oscillation.Judge, tell func(Notice)) *Monitor {
+// New returns a monitor that calls notify for each change. notify must not call the monitor.
+func New(detector *oscillation.Judge, notify func(Notice)) *Monitor {
 	return &Monitor{
-		tell: tell, judge: judge, alarms: map[alarm]oscillation.Finding{}, counts: counts{bad: map[string]uint64{}},
+		notify: notify, detector: detector, alarms: map[alarm]oscillation.Finding{}, counts: counts{bad: map[string]uint64{}},
 	}
 }
 
-// An alarm is over when its terminator has rested for restTurns times its period, and for restMin at least. So a
-// terminator that oscillates with pauses gives one alarm.
+// An alarm clears when its terminator has been stable for clearPeriods periods, and at least for clearMin. An
+// oscillation with pauses therefore raises only one alarm.
 const (
-	restTurns = 10
-	restMin   = time.Minute
+	clearPeriods = 10
+	clearMin     = time.Minute
 )
 
-// lookEvery is how often the monitor looks for changes while events come, in the time of the log.
-const lookEvery = 5 * time.Second
+// evaluateEvery is the interval, in log time, at which alarms are evaluated while events arrive.
+const evaluateEvery = 5 * time.Second
 
-// If time goes back by wrongClock, the clock was wrong before.
-const wrongClock = time.Hour
+// A backward jump of more than clockResetMin means that the clock was wrong before.
+const clockResetMin = time.Hour
 
-// Add takes the next event.
+// Add processes the next event, and evaluates the alarms if that is due.
 func (m *Monitor) Add(e *eventlog.Event) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	m.judge.Add(e)
-	m.newest, m.read = e.Time, time.Now()
-	if passed := e.Time.Sub(m.looked); passed >= lookEvery || passed < -wrongClock {
-		m.look(e.Time)
+	m.detector.Add(e)
+	m.newest, m.newestReadAt = e.Time, time.Now()
+	if passed := e.Time.Sub(m.evaluatedAt); passed >= evaluateEvery || passed < -clockResetMin {
+		m.evaluate(e.Time)
 	}
 }
 
-// Tick looks for changes while no event comes. The clocks of the log and of this machine may differ, so the time of the
-// log is that of its newest event and what has passed since then.
+// Tick evaluates the alarms while no events arrive. The log's clock may differ from this machine's, so it
+// extrapolates from the newest event.
 func (m *Monitor) Tick() {
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	if !m.newest.IsZero() {
-		m.look(m.newest.Add(time.Since(m.read)))
+		m.evaluate(m.newest.Add(time.Since(m.newestReadAt)))
 	}
 }
 
-// look compares the alarms with what is wrong now.
-func (m *Monitor) look(now time.Time) {
-	since := m.looked.Add(-lookEvery) // clocks differ, so events may come late
-	if now.Before(m.looked) {
+// evaluate raises alarms for new findings and clears those that have ended, as of the log time now. It sends the
+// notices sorted by name. m.lock must be held.
+func (m *Monitor) evaluate(now time.Time) {
+	since := m.evaluatedAt.Add(-evaluateEvery) // clocks differ, so events may come late
+	if now.Before(m.evaluatedAt) {
 		since = time.Time{}
 	}
-	m.looked = now
+	m.evaluatedAt = now
 	var notices []Notice
-	begin := func(f oscillation.Finding) {
+	raise := func(f oscillation.Finding) {
 		a := alarm{f.Place, f.Verdict.Property}
 		if _, known := m.alarms[a]; !known {
 			notices = append(notices, Notice{At: now, Finding: f})
 		}
 		m.alarms[a] = f
 	}
-	for f := range m.judge.Oscillating(since) {
-		if !rests(&f, now) {
-			begin(f)
+	for f := range m.detector.Oscillating(since) {
+		if !hasEnded(&f, now) {
+			raise(f)
 		}
 	}
-	for f := range m.judge.Wrong(now) {
-		if f.Verdict.Status == verdict.Violated { // a question wakes nobody
-			begin(f)
+	for f := range m.detector.Wrong(now) {
+		if f.Verdict.Status == verdict.Violated { // an unknown verdict raises no alarm
+			raise(f)
 		}
 	}
 	for a, f := range m.alarms {
-		if rests(&f, now) {
+		if hasEnded(&f, now) {
 			delete(m.alarms, a)
 			f.Going = false
 			notices = append(notices, Notice{At: now, Rest: true, Finding: f})
@@ -126,14 +127,15 @@ func (m *Monitor) look(now time.Time) {
 		if !n.Rest && n.Finding.Oscillates() {
 			m.counts.alarms++
 		}
-		m.tell(n)
+		m.notify(n)
 	}
 }
 
-// rests reports whether a finding is over. One that is no oscillation ends now as long as it goes on.
-func rests(f *oscillation.Finding, now time.Time) bool {
+// hasEnded reports whether a finding is over. While a terminator is missing or orphaned, the To of its finding
+// equals now.
+func hasEnded(f *oscillation.Finding, now time.Time) bool {
 	if !f.Oscillates() {
 		return f.To.Before(now)
 	}
-	return now.Sub(f.To) > max(restTurns*f.Period, restMin)
+	return now.Sub(f.To) > max(clearPeriods*f.Period, clearMin)
 }

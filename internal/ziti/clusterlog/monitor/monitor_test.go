@@ -15,9 +15,9 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestMonitor: each terminator of a recording gives one notice when it begins to oscillate and one when it is at rest, also
+// TestAlarmIsRaisedAndClearedOnce: each terminator of a recording gives one notice when it begins to oscillate and one when it is at rest, also
 // if the monitor is restarted in between.
-func TestMonitor(t *testing.T) {
+func TestAlarmIsRaisedAndClearedOnce(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		var notices []string
 		tell := func(n Notice) { notices = append(notices, fmt.Sprint(n.Rest, " ", n.Finding.Names.Service)) }
@@ -31,7 +31,7 @@ func TestMonitor(t *testing.T) {
 					t.Fatal(err)
 				}
 				m = New(oscillation.New(), tell)
-				if read, untold, err := m.Load([]byte(text + Told)); err != nil || read[7] != int64(n) || !slices.Equal(untold, []string{"b"}) {
+				if read, untold, err := m.Load([]byte(text + printedMark)); err != nil || read[7] != int64(n) || !slices.Equal(untold, []string{"b"}) {
 					t.Fatal(read, untold, err)
 				}
 				m.Tick()
@@ -42,7 +42,7 @@ func TestMonitor(t *testing.T) {
 		if metric(t, m, "gyre_terminators_oscillating") != 5 || metric(t, m, "gyre_terminators") != 10 {
 			t.Error("the metrics do not say that 5 of 10 terminators oscillate")
 		}
-		m.look(m.judge.To.Add(time.Hour))
+		m.evaluate(m.detector.To.Add(time.Hour))
 		if metric(t, m, "gyre_terminators_oscillating") != 0 {
 			t.Error("an hour later the metrics still say that something oscillates")
 		}
@@ -53,9 +53,9 @@ func TestMonitor(t *testing.T) {
 	}
 }
 
-// TestMissing: a terminator that an operator has deleted gives a notice when the router does not create it again, and
+// TestMissingTerminatorRaisesAlarm: a terminator that an operator has deleted gives a notice when the router does not create it again, and
 // another when it does.
-func TestMissing(t *testing.T) {
+func TestMissingTerminatorRaisesAlarm(t *testing.T) {
 	var notices []string
 	m := New(oscillation.New(), func(n Notice) { notices = append(notices, fmt.Sprint(n.Rest, " ", n.Finding.Text())) })
 	at := time.Date(2026, 12, 17, 6, 0, 0, 0, time.UTC)
@@ -66,12 +66,12 @@ func TestMissing(t *testing.T) {
 	}
 	change(0, eventlog.Created, "router", "ctrl.channel")
 	change(10, eventlog.Deleted, "identity", "rest")
-	m.look(at.Add(10*time.Minute + 30*time.Second))
+	m.evaluate(at.Add(10*time.Minute + 30*time.Second))
 	if len(notices) > 0 {
 		t.Errorf("after half a minute: %q", notices)
 	}
-	m.look(at.Add(12 * time.Minute))
-	m.look(at.Add(13 * time.Minute))
+	m.evaluate(at.Add(12 * time.Minute))
+	m.evaluate(at.Add(13 * time.Minute))
 	if len(notices) != 1 || metric(t, m, "gyre_terminators_missing") != 1 {
 		t.Errorf("after three minutes: %q", notices)
 	}
@@ -81,9 +81,9 @@ func TestMissing(t *testing.T) {
 	}
 }
 
-// TestQuestion: a terminator that a router has deleted is missing, or an edit explains it that this log does not show.
+// TestUnknownVerdictRaisesNoAlarm: a terminator that a router has deleted is missing, or an edit explains it that this log does not show.
 // Such a question wakes nobody.
-func TestQuestion(t *testing.T) {
+func TestUnknownVerdictRaisesNoAlarm(t *testing.T) {
 	m := New(oscillation.New(), func(n Notice) { t.Errorf("%s: %s", n.Finding.Verdict.Status, n.Finding.Text()) })
 	at := time.Date(2026, 12, 17, 6, 0, 0, 0, time.UTC)
 	for i, kind := range []eventlog.Kind{eventlog.Created, eventlog.Deleted} {
@@ -92,10 +92,10 @@ func TestQuestion(t *testing.T) {
 	}
 	now := at.Add(time.Hour)
 	questions := 0
-	for range m.judge.Wrong(now) {
+	for range m.detector.Wrong(now) {
 		questions++
 	}
-	m.look(now)
+	m.evaluate(now)
 	if questions != 1 {
 		t.Errorf("%d questions, want 1", questions)
 	}
@@ -145,8 +145,8 @@ func TestMetricNames(t *testing.T) {
 	}
 }
 
-// TestOldState: the monitor goes on from a state of an earlier program, and repeats nothing of what that has told.
-func TestOldState(t *testing.T) {
+// TestResumeFromOlderState: the monitor goes on from a state of an earlier program, and repeats nothing of what that has told.
+func TestResumeFromOlderState(t *testing.T) {
 	text, err := os.ReadFile("testdata/state-2") // saved at 06:40
 	if err != nil {
 		t.Fatal(err)
@@ -162,7 +162,7 @@ func TestOldState(t *testing.T) {
 		t.Errorf("%d alarms in the state, told again: %q", known, notices)
 	}
 	for e := range eventlog.Open([]string{"../oscillation/testdata/twins/events-ctrl1.log.gz"}, nil).Events() {
-		if e.Time.After(m.judge.To) {
+		if e.Time.After(m.detector.To) {
 			m.Add(e)
 		}
 	}
@@ -171,9 +171,9 @@ func TestOldState(t *testing.T) {
 	}
 }
 
-// TestScrape: whoever scrapes the metrics while events come waits for the event that is being taken. Without the lock,
+// TestScrapeIsSafeDuringUpdates: whoever scrapes the metrics while events come waits for the event that is being taken. Without the lock,
 // go test -race says so, and so does a map that is read while it is written.
-func TestScrape(t *testing.T) {
+func TestScrapeIsSafeDuringUpdates(t *testing.T) {
 	m := New(oscillation.New(), func(Notice) {})
 	done := make(chan struct{})
 	go func() {

@@ -11,31 +11,33 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// saved is what a monitor needs to go on after a restart. Fields may be added: gob ignores those that it does not know.
-type saved struct {
+// A savedState is what a monitor needs to resume after a restart. Fields may be added, because gob ignores unknown
+// ones, but not renamed.
+type savedState struct {
 	Version  int
 	Read     map[uint64]int64 // as in eventlog.Follower
 	Judge    []byte
 	Alarms   []alarm
 	Findings []oscillation.Finding // of the alarms
-	Untold   []string              // lines about changes that nobody may have got yet
+	Untold   []string              // notice lines that may not have been printed yet
 }
 
 const version = 2
 
-// Told is a byte behind the state for each line of Untold that somebody has got. To add it is so fast that a process
-// hardly ever dies before.
-const Told = "."
+// One printedMark is appended to the state file for each line of Untold that has been printed. Appending is so
+// fast that a crash between printing and marking is very unlikely.
+const printedMark = "."
 
-// Save returns the state of the monitor as text, with how far the log has been read and the lines that untold returns.
-func (m *Monitor) Save(read map[uint64]int64, untold func() []string) (string, error) {
+// Save encodes the monitor's state, with the read offsets and the unprinted lines that pending returns. pending is
+// called under the monitor's lock, so its lines are consistent with the alarms.
+func (m *Monitor) Save(read map[uint64]int64, pending func() []string) (string, error) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
 	var judge, all bytes.Buffer
-	if err := m.judge.Save(&judge); err != nil {
+	if err := m.detector.Save(&judge); err != nil {
 		return "", err
 	}
-	s := saved{Version: version, Read: read, Judge: judge.Bytes(), Untold: untold()}
+	s := savedState{Version: version, Read: read, Judge: judge.Bytes(), Untold: pending()}
 	for a, f := range m.alarms {
 		s.Alarms, s.Findings = append(s.Alarms, a), append(s.Findings, f)
 	}
@@ -43,12 +45,12 @@ func (m *Monitor) Save(read map[uint64]int64, untold func() []string) (string, e
 	return all.String(), err
 }
 
-// Load goes on where a monitor was that has saved its state. It returns how far that had read the log, and the lines
-// that nobody has got yet.
-func (m *Monitor) Load(text []byte) (read map[uint64]int64, untold []string, err error) {
+// Load restores a state that Save encoded, followed by any printedMarks. It returns the read offsets and the lines
+// that have not been printed. Active alarms are restored without new notices.
+func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, err error) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	var s saved
+	var s savedState
 	state := bytes.NewReader(text)
 	if err := gob.NewDecoder(state).Decode(&s); err != nil {
 		return nil, nil, fmt.Errorf("no state of gyre check --follow: %w", err)
@@ -56,14 +58,14 @@ func (m *Monitor) Load(text []byte) (read map[uint64]int64, untold []string, err
 	if s.Version != version {
 		return nil, nil, fmt.Errorf("the state has version %d, this program wants %d", s.Version, version)
 	}
-	if err := m.judge.Load(bytes.NewReader(s.Judge)); err != nil {
+	if err := m.detector.Load(bytes.NewReader(s.Judge)); err != nil {
 		return nil, nil, err
 	}
-	m.newest, m.read = m.judge.To, time.Now()
+	m.newest, m.newestReadAt = m.detector.To, time.Now()
 	for i := range s.Findings {
-		m.alarms[s.Alarms[i]] = m.judge.Dated(s.Findings[i])
+		m.alarms[s.Alarms[i]] = m.detector.Dated(s.Findings[i])
 	}
-	for _, findings := range []iter.Seq[oscillation.Finding]{m.judge.Oscillating(time.Time{}), m.judge.Wrong(m.judge.To)} {
+	for _, findings := range []iter.Seq[oscillation.Finding]{m.detector.Oscillating(time.Time{}), m.detector.Wrong(m.detector.To)} {
 		for f := range findings {
 			if a := (alarm{f.Place, f.Verdict.Property}); slices.Contains(s.Alarms, a) {
 				m.alarms[a] = f

@@ -12,7 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// Serve answers Prometheus, and those who want to know whether the program runs.
+// Serve starts an HTTP server for /metrics and /healthz in the background. An address without a host listens on
+// loopback only.
 func Serve(errs io.Writer, address string, m *Monitor) error {
 	if !strings.Contains(address, ":") {
 		address = ":" + address

@@ -11,8 +11,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestServe: the metrics and the health are served, and nothing else. Without a host, only this machine reaches them.
-func TestServe(t *testing.T) {
+// TestServeExposesOnlyMetricsAndHealth: the metrics and the health are served, and nothing else. Without a host, only this machine reaches them.
+func TestServeExposesOnlyMetricsAndHealth(t *testing.T) {
 	var errs bytes.Buffer
 	if err := Serve(&errs, ":0", New(oscillation.New(), nil)); err != nil {
 		t.Fatal(err)

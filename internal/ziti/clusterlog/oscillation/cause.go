@@ -8,7 +8,7 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// Deleter says on whose word a terminator was deleted.
+// A Deleter says who caused the deletion of a terminator.
 type Deleter uint8
 
 // Deleters.
@@ -21,7 +21,9 @@ const (
 	ByUnknown            // the log does not say
 )
 
-func deleter(e *eventlog.Event) Deleter {
+// deleterOf infers from a delete event's author and source who caused it. An identity that acts through the
+// control channel is an SDK host; any other identity is an operator.
+func deleterOf(e *eventlog.Event) Deleter {
 	switch {
 	case e.Kind != eventlog.Deleted && e.Author.Type == "":
 		return ByUnknown
@@ -36,7 +38,7 @@ func deleter(e *eventlog.Event) Deleter {
 	}
 }
 
-// Cause is something from outside that explains why a terminator was replaced.
+// A Cause is an external event that explains why a terminator was replaced.
 type Cause struct {
 	Kind CauseKind
 	At   time.Time
@@ -60,27 +62,28 @@ const (
 	Leadership              // the cluster lost or got a leader, or refused writes for a while
 )
 
-// outside keeps the newest event of each kind that can be a cause.
-type outside struct {
-	About   map[string]*about // the services, routers and hosts that have terminators, by id
+// externalEvents keeps the latest event of each kind that can explain a cycle.
+type externalEvents struct {
+	About   map[string]*entityEvents // the services, routers and hosts that have terminators, by id
 	Policy  Cause
 	Config  Cause
 	Cluster Cause
 }
 
-// about has the newest events about one service, router or host.
-type about struct {
+// entityEvents keeps the latest events about one service, router or host.
+type entityEvents struct {
 	Edit, Connect Cause
-	Machines      []string        // addresses that the router has connected from, newest last
-	Lost          attempts        // connections to controllers, in the newest series
-	Links         map[string]link // of a router to the controllers
+	Machines      []string              // addresses that the router has connected from, newest last
+	Lost          attempts              // the latest series of disconnects
+	Links         map[string]connection // of a router to the controllers
 }
 
 // machinesMax is how many addresses of a router are kept.
 const machinesMax = 4
 
-// from notes where a router connects from.
-func (a *about) from(address string) {
+// addMachine remembers the host part of the address that a router connected from, up to the last machinesMax
+// distinct ones.
+func (a *entityEvents) addMachine(address string) {
 	machine, _, err := net.SplitHostPort(address)
 	if err != nil || slices.Contains(a.Machines, machine) {
 		return
@@ -91,19 +94,20 @@ func (a *about) from(address string) {
 	}
 }
 
-func newOutside() outside { return outside{About: map[string]*about{}} }
+func newExternalEvents() externalEvents { return externalEvents{About: map[string]*entityEvents{}} }
 
-// watch begins to keep the events about a place.
-func (o *outside) watch(p Place) {
+// watch starts keeping events about the service, router and host of p.
+func (o *externalEvents) watch(p Place) {
 	for _, id := range []string{p.Service, p.Router, p.Host} {
 		if o.About[id] == nil {
-			o.About[id] = &about{}
+			o.About[id] = &entityEvents{}
 		}
 	}
 }
 
-// edit notes a change of something other than a terminator.
-func (o *outside) edit(e *eventlog.Event) {
+// recordEdit records a change of an entity other than a terminator as a possible cause. Configs and policies,
+// except Dial policies, may affect any place. Other edits count only for the watched entity.
+func (o *externalEvents) recordEdit(e *eventlog.Event) {
 	c := Cause{At: e.Time, What: e.Name, Who: e.Author.Name}
 	switch e.Entity {
 	case "services":
@@ -126,8 +130,9 @@ func (o *outside) edit(e *eventlog.Event) {
 	}
 }
 
-// note takes an event that is no change of an entity.
-func (o *outside) note(e *eventlog.Event) {
+// recordEvent records a host's login or connection, or a change of the cluster's leadership or writability, as a
+// possible cause.
+func (o *externalEvents) recordEvent(e *eventlog.Event) {
 	switch e.Kind {
 	case eventlog.Connected, eventlog.LoggedIn:
 		if a := o.About[e.ID]; a != nil {
@@ -138,18 +143,19 @@ func (o *outside) note(e *eventlog.Event) {
 	}
 }
 
-// cause returns the newest event from outside that explains why a terminator was deleted and came back. It must have
-// happened since the predecessor of the deleted terminator went.
-func (o *outside) cause(p *place, g *gap) Cause {
+// causeOf explains why a terminator was deleted and re-created: an operator deleted it, or an external event
+// occurred after its predecessor was deleted. The result's Kind is Nothing if neither applies.
+func (o *externalEvents) causeOf(p *placeState, g *gap) Cause {
 	if g.By == ByOperator {
 		return Cause{Kind: Removal, At: g.At, Who: g.Who}
 	}
-	return o.newest(p, g.Row.Since)
+	return o.latestAfter(p, g.Row.Since)
 }
 
-// newest returns the newest event from outside that concerns a place, if it is later than a moment.
-func (o *outside) newest(p *place, than time.Time) Cause {
-	newest := Cause{At: than}
+// latestAfter returns the latest external event that concerns p and is later than t. The result's Kind is Nothing
+// if there is none.
+func (o *externalEvents) latestAfter(p *placeState, t time.Time) Cause {
+	newest := Cause{At: t}
 	service, router, host := o.About[p.Service], o.About[p.Router], o.About[p.Host]
 	for _, c := range [...]*Cause{
 		&service.Edit, &router.Edit, &router.Connect, &host.Edit, &host.Connect, &o.Policy, &o.Config, &o.Cluster,

@@ -9,7 +9,7 @@ import (
 	"gyre/internal/ziti/clusterlog/message"
 )
 
-// Clue is a message that tells why something went wrong.
+// A Clue is a known diagnostic message in a text log, with its possible causes.
 type Clue struct {
 	Text     string
 	Quote    string // the newest line, if it has a reason
@@ -23,7 +23,7 @@ type Clue struct {
 func (j *Judge) Clues() (all []Clue) {
 	for text, a := range j.Hosts.Clues {
 		if m := message.Of(text); m != nil {
-			near := func(text string) message.Said { return j.said(text, a.From.Add(-hostMax), a.To.Add(hostMax)) }
+			near := func(text string) message.Said { return j.occurrences(text, a.From.Add(-hostMax), a.To.Add(hostMax)) }
 			all = append(all, Clue{text, a.Quote, a.Times, a.From, a.To, m.Sure, m.Left(j.Hosts.Version, near)})
 		}
 	}
@@ -31,8 +31,9 @@ func (j *Judge) Clues() (all []Clue) {
 	return all
 }
 
-// said tells how often the log has the message with a text, if it comes in that time.
-func (j *Judge) said(text string, from, to time.Time) (s message.Said) {
+// occurrences returns how often the message with this text occurs, counting only series that overlap the interval
+// from..to.
+func (j *Judge) occurrences(text string, from, to time.Time) (s message.Said) {
 	for key, a := range j.Hosts.Clues {
 		if strings.HasPrefix(key, text) && !a.To.Before(from) && !a.From.After(to) {
 			s.Times += a.Times
@@ -42,8 +43,8 @@ func (j *Judge) said(text string, from, to time.Time) (s message.Said) {
 	return s
 }
 
-// Doubted reports whether the log ends with a message of an ordinary log after which some service may lack a
-// terminator. Event logs do not show a terminator that never came.
+// Doubted reports whether a text log ends with a message which suggests that some service lacks a terminator.
+// Event logs cannot show a terminator that was never created.
 func (j *Judge) Doubted() bool {
 	for text, a := range j.Hosts.Clues {
 		if m := message.Of(text); m != nil && !m.Calls() && j.To.Sub(a.To) <= hostMax {

@@ -2,8 +2,8 @@ package oscillation
 
 import "time"
 
-// Comb says how long a place had no terminator, for each part of a stretch of time. The parts get longer as the stretch
-// does, so a comb never needs more memory.
+// A Comb is a histogram over time of how long a place had no terminator. Its buckets, each of length Part, double
+// in length as time passes, so its size is bounded.
 type Comb struct {
 	Start time.Time
 	Part  time.Duration
@@ -12,7 +12,7 @@ type Comb struct {
 
 const combParts = 128
 
-// add notes that there was no terminator from one moment to another.
+// add records an outage between from and to, spread over the buckets that it overlaps.
 func (c *Comb) add(from, to time.Time) {
 	if c.Part == 0 {
 		c.Start, c.Part = from, time.Millisecond
@@ -34,7 +34,7 @@ func (c *Comb) add(from, to time.Time) {
 	}
 }
 
-// widen joins each two parts.
+// widen doubles the bucket length by merging adjacent buckets.
 func (c *Comb) widen() {
 	n := (len(c.Dark) + 1) / 2
 	for i := range n {
@@ -48,8 +48,8 @@ func (c *Comb) widen() {
 	c.Part *= 2
 }
 
-// DarkBetween returns how long there was no terminator between two moments. It assumes that the time without one is
-// spread evenly over each part.
+// DarkBetween returns how long there was no terminator between from and to. It assumes that outages are spread
+// evenly within each bucket.
 func (c *Comb) DarkBetween(from, to time.Time) time.Duration {
 	sum := time.Duration(0)
 	for i, dark := range c.Dark {

@@ -21,9 +21,9 @@ func follow(t *testing.T, text string) *oscillation.Judge {
 	return j
 }
 
-// TestEpisodes: an oscillation that stops and begins again three hours later is two findings. What follows after three
+// TestPausesSplitEpisodes: an oscillation that stops and begins again three hours later is two findings. What follows after three
 // more hours is too short for a third one.
-func TestEpisodes(t *testing.T) {
+func TestPausesSplitEpisodes(t *testing.T) {
 	spin := repeat(20, 0.1, "10 delete a\n10.05 create a\n")
 	short := repeat(2, 0.1, "10 delete a\n10.05 create a\n")
 	j := follow(t, "1 create a\n"+spin+later(spin, 3*time.Hour)+later(short, 6*time.Hour))
@@ -42,9 +42,9 @@ func TestEpisodes(t *testing.T) {
 	}
 }
 
-// TestSlowThenFast: a terminator that came back twice in twenty minutes, and then ten times a second, has one fast
+// TestSlowCycleIsNotPartOfFastOscillation: a terminator that came back twice in twenty minutes, and then ten times a second, has one fast
 // oscillation. The slow cycle before it neither begins the oscillation nor counts in its period.
-func TestSlowThenFast(t *testing.T) {
+func TestSlowCycleIsNotPartOfFastOscillation(t *testing.T) {
 	f := follow(t, "1 create a\n600 delete a\n600.05 create a\n"+repeat(20, 0.1, "1200 delete a\n1200.05 create a\n")).Findings()
 	if len(f) != 1 || f[0].Turns != 20 || f[0].To.Sub(f[0].From) > 10*time.Second || f[0].Period != 100*time.Millisecond {
 		t.Errorf("%+v, want 20 turns in two seconds", f)
@@ -56,8 +56,8 @@ func later(text string, by time.Duration) string {
 	return repeat(2, by.Seconds(), text)[len(repeat(1, 0, text)):]
 }
 
-// TestOwnGap: a terminator that comes back fills the gap that it left, and not that of another one of the same service.
-func TestOwnGap(t *testing.T) {
+// TestTerminatorFillsItsOwnGap: a terminator that comes back fills the gap that it left, and not that of another one of the same service.
+func TestTerminatorFillsItsOwnGap(t *testing.T) {
 	j := follow(t, "1 create a\n1 create b\n5 remove b\n"+repeat(20, 0.1, "10 delete a\n10.05 create a\n"))
 	want := map[oscillation.Deleter]uint64{oscillation.ByRouter: 20}
 	if f := j.Findings(); len(f) != 1 || !maps.Equal(f[0].Deletes, want) {
@@ -65,8 +65,8 @@ func TestOwnGap(t *testing.T) {
 	}
 }
 
-// TestRest: what looks wrong at rest and is not.
-func TestRest(t *testing.T) {
+// TestBenignStatesAreNotReported: what looks wrong at rest and is not.
+func TestBenignStatesAreNotReported(t *testing.T) {
 	for _, c := range []struct{ name, history string }{
 		{"another terminator of the service is left", "1 create a\n1 create b\n10 remove a\n900 later x\n"},
 		{"two processes with one identity", "1 create a\n10 deny a\n12 create a\n20 connect r\n22 create b\n900 later x\n"},
@@ -77,9 +77,9 @@ func TestRest(t *testing.T) {
 	}
 }
 
-// TestRepeated: controllers write each change twice, as an event about the terminator and as a change of an entity.
+// TestEntityChangeOverridesTerminatorEvent: controllers write each change twice, as an event about the terminator and as a change of an entity.
 // Only the second one says who deleted it, and so it counts, even if the first one comes earlier.
-func TestRepeated(t *testing.T) {
+func TestEntityChangeOverridesTerminatorEvent(t *testing.T) {
 	j := oscillation.New()
 	for _, e := range history(t, repeat(5, 120, "0 connect r\n1 create a\n30 deny a\n40 create b\n90 connect r\n100 deny b\n")) {
 		if e.Kind == eventlog.Deleted {
@@ -94,8 +94,8 @@ func TestRepeated(t *testing.T) {
 	}
 }
 
-// TestForget: a cluster with many services does not make the judge forget a terminator that is gone for a moment.
-func TestForget(t *testing.T) {
+// TestEvictionKeepsRecentGaps: a cluster with many services does not make the judge forget a terminator that is gone for a moment.
+func TestEvictionKeepsRecentGaps(t *testing.T) {
 	j := oscillation.New()
 	others := 0
 	for _, e := range history(t, "1 create a\n"+repeat(6, 1, "10 delete a\n10.5 create a\n")) {
@@ -116,8 +116,8 @@ func TestForget(t *testing.T) {
 	}
 }
 
-// TestShows: a log without anything about terminators gives no verdict.
-func TestShows(t *testing.T) {
+// TestLogWithoutTerminatorsGivesNoVerdict: a log without anything about terminators gives no verdict.
+func TestLogWithoutTerminatorsGivesNoVerdict(t *testing.T) {
 	for history, want := range map[string]verdict.Status{
 		"0 connect r\n900 later x\n": verdict.Unknown, "0 connect r\n1 create a\n900 later x\n": verdict.Holds,
 	} {

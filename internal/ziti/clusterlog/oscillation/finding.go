@@ -11,14 +11,14 @@ import (
 	"gyre/sim"
 )
 
-// Finding is a place whose terminator was deleted and came back several times, or where something else is wrong. In the
-// second case it has no more than times, names and a verdict.
+// A Finding is a place whose terminator was deleted and re-created several times, or one with another problem,
+// such as a missing terminator. The cycle statistics are set only in the first case.
 type Finding struct {
 	Place          // ids
 	Names    Place // the same in names, where the log has them
 	From, To time.Time
-	Turns    uint64        // how often a terminator was deleted and came back
-	Creates  uint64        // at least as many as turns
+	Turns    uint64        // the number of cycles
+	Creates  uint64        // at least Turns
 	Period   time.Duration // typical time between two creates
 	Dark     time.Duration // how long the place had no terminator, in all
 	Going    bool          // it had not stopped when the log ended
@@ -30,7 +30,7 @@ type Finding struct {
 	Before   CauseKind // what happened within a minute before it began, or Nothing
 	Who      string    // made the newest edit that was a cause, or deleted what is missing
 	Hidden   []string  // what the log would have to show for a verdict
-	Comb     Comb
+	Comb     Comb      // when the place had no terminator
 
 	// Of what is missing:
 	Age     time.Duration // of the terminator when it was deleted, if the log shows its begin
@@ -63,51 +63,54 @@ func (f *Finding) Lacks() bool {
 	return f.Going && (f.Verdict.Property == NoMissing || f.Verdict.Property == NoOrphan)
 }
 
-// Offline reports whether the service has terminators, and clients do not get them because their routers are away.
+// Offline reports whether the service has terminators that clients cannot use because their routers are
+// disconnected.
 func (f *Finding) Offline() bool { return f.Failure == noneOnline && f.Router == "" }
 
-// turnsShown is how many turns with a cause make a finding.
-const turnsShown = 3
+// cyclesShown is the number of cycles from which a series is reported even if it is no oscillation.
+const cyclesShown = 3
 
 // findingsMax limits the findings that are kept. The least important ones are dropped.
 const findingsMax = 10_000
 
-// report keeps a run that is over, if it says anything.
-func (j *Judge) report(p *place, r *run) {
-	if r == nil || !r.Proven && r.Turns < turnsShown {
+// reportSeries turns a finished series into a finding, unless it is too short to matter. r may be nil.
+func (j *Judge) reportSeries(p *placeState, r *series) {
+	if r == nil || !r.Proven && r.Turns < cyclesShown {
 		return
 	}
-	j.keep(j.finding(p, r))
+	j.addFinding(j.findingFor(p, r))
 }
 
-func (j *Judge) keep(f Finding) {
+// addFinding stores a finding. Beyond findingsMax it drops the less severe half.
+func (j *Judge) addFinding(f Finding) {
 	j.findings = append(j.findings, f)
 	if len(j.findings) > findingsMax {
-		slices.SortFunc(j.findings, worse)
+		slices.SortFunc(j.findings, bySeverity)
 		j.findings = j.findings[:findingsMax/2]
 	}
 }
 
-// Oscillating returns the places that oscillate and whose terminator has come back since then.
+// Oscillating yields the oscillations in progress whose latest create is not before since.
 func (j *Judge) Oscillating(since time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		for _, p := range j.Places {
 			if p.Spin == nil || !p.Spin.Proven || p.Spin.To.Before(since) {
 				continue
 			}
-			if f := j.finding(p, p.Spin); f.Oscillates() && !yield(f) {
+			if f := j.findingFor(p, p.Spin); f.Oscillates() && !yield(f) {
 				return
 			}
 		}
 	}
 }
 
-// finding describes a run.
-func (j *Judge) finding(p *place, r *run) Finding {
+// findingFor summarizes a series of cycles as a no-spin finding. Its verdict holds unless the series has enough
+// unexplained cycles to count as an oscillation.
+func (j *Judge) findingFor(p *placeState, r *series) Finding {
 	f := Finding{
 		layout: j.Layout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
 		Period: cmp.Or(r.Periods.median(), r.mean()), Dark: r.Dark, // a log may have whole seconds
-		Going: j.To.Sub(r.To) <= 2*r.mean(), IDs: len(r.IDs), Twins: r.contradicted(),
+		Going: j.To.Sub(r.To) <= 2*r.mean(), IDs: len(r.IDs), Twins: r.showsTwins(),
 		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: r.Before, Who: r.Who, Comb: r.Comb,
 		Version: j.Hosts.Version,
 	}
@@ -124,15 +127,16 @@ func (j *Judge) finding(p *place, r *run) Finding {
 	if machines := j.Outside.About[p.Router].Machines; f.Twins && len(machines) > 1 {
 		f.Machines = slices.Sorted(slices.Values(machines))
 	}
-	f.Verdict = j.verdict(NoSpin, &f)
+	f.Verdict = j.baseVerdict(NoSpin, &f)
 	if r.Proven {
-		f.Verdict.Status, f.Verdict.Rung = j.status(&f, r.Last.Gap.Spoken)
+		f.Verdict.Status, f.Verdict.Rung = j.classifySpin(&f, r.Last.Gap.Spoken)
 	}
 	return f
 }
 
-// verdict returns the verdict on a finding as the checker writes it. Its status is still that nothing is wrong.
-func (j *Judge) verdict(property string, f *Finding) verdict.Verdict {
+// baseVerdict returns a verdict with the times and counts of f, in the checker's format. Its status is Holds until
+// the caller changes it.
+func (j *Judge) baseVerdict(property string, f *Finding) verdict.Verdict {
 	return verdict.Verdict{
 		Property: property, Status: verdict.Holds, At: sim.Time(f.From.Sub(j.From).Microseconds()),
 		Period: sim.Duration(f.Period.Microseconds()), Length: sim.Duration(f.To.Sub(f.From).Microseconds()),
@@ -140,31 +144,32 @@ func (j *Judge) verdict(property string, f *Finding) verdict.Verdict {
 	}
 }
 
-// byHand is the least time in which people or scripts can make a terminator go and come back. A router waits for two
-// seconds before it hosts a service.
-const byHand = 2 * time.Second
+// manualCycleMin is the shortest cycle that a person or script could cause. A router waits two seconds before it
+// hosts a service.
+const manualCycleMin = 2 * time.Second
 
-// status says whether the log proves an oscillation. A slow series of deletes and creates may have a cause that the log
-// leaves out. An ordinary log always leaves out who edits what.
-func (j *Judge) status(f *Finding, spoken bool) (verdict.Status, verdict.Rung) {
-	f.Hidden = hidden(j.Seen.Edits && !spoken, j.Seen.Routers)
-	if by := f.deleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
+// classifySpin decides whether unexplained cycles prove an oscillation, and sets f.Hidden to the possible causes
+// that the log omits. If it omits any, the verdict is unknown, unless the cycles are too fast for an external
+// cause or come from duplicate routers. Text logs always omit edits.
+func (j *Judge) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
+	f.Hidden = omittedKinds(j.Seen.Edits && !fromTextLog, j.Seen.Routers)
+	if by := f.mainDeleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
 	}
 	if f.Host == eventlog.AnyProgram && !f.Twins { // several may have started again, one after the other
 		f.Hidden = append(f.Hidden, "which programs host it")
-		return unknown()
+		return unknownVerdict()
 	}
-	if f.Hidden == nil || f.Twins || f.Period < byHand {
+	if f.Hidden == nil || f.Twins || f.Period < manualCycleMin {
 		return verdict.Violated, verdict.Closure
 	}
 	return verdict.Unknown, verdict.None
 }
 
 // Hidden says what the log does not show, although the controllers could write it.
-func (j *Judge) Hidden() []string { return hidden(j.Seen.Edits, j.Seen.Routers) }
+func (j *Judge) Hidden() []string { return omittedKinds(j.Seen.Edits, j.Seen.Routers) }
 
-func hidden(edits, routers bool) (hidden []string) {
+func omittedKinds(edits, routers bool) (hidden []string) {
 	if !edits {
 		hidden = append(hidden, "who edits services and policies")
 	}
@@ -174,28 +179,28 @@ func hidden(edits, routers bool) (hidden []string) {
 	return hidden
 }
 
-// contradicted reports whether two processes with one identity are at work.
-func (r *run) contradicted() bool {
-	return r.Denied >= denials
+// showsTwins reports whether the series proves that two processes run with one identity.
+func (r *series) showsTwins() bool {
+	return r.Denied >= denialsToProve
 }
 
-// Findings ends the log and returns what was found, worst first.
+// Findings marks the end of the log, closes all open series and returns the findings, worst first.
 func (j *Judge) Findings() []Finding {
 	for _, p := range j.Places {
-		j.end(p)
+		j.closeSeries(p)
 	}
 	j.ended = true
 	for f := range j.Wrong(j.To) {
-		j.keep(f)
+		j.addFinding(f)
 	}
-	slices.SortFunc(j.findings, worse)
+	slices.SortFunc(j.findings, bySeverity)
 	for i := range j.findings {
 		j.findings[i].layout = j.Layout()
 	}
 	return j.findings
 }
 
-// Layout is how times are written: with a date if the log is longer than a day.
+// Layout returns the time layout for reports. It includes the date if the log spans more than a day.
 func (j *Judge) Layout() string {
 	if eventlog.Undated(j.To) && j.To.YearDay() > 1 {
 		return "day 2, 15:04:05"
@@ -206,7 +211,7 @@ func (j *Judge) Layout() string {
 	return time.TimeOnly
 }
 
-// Dated returns a finding that was saved, with times as this judge writes them.
+// Dated returns a restored finding with this detector's time layout.
 func (j *Judge) Dated(f Finding) Finding {
 	f.layout = j.Layout()
 	return f
@@ -221,10 +226,12 @@ func (j *Judge) Shows() bool {
 // Short reports whether the log is too short to say that all is well.
 func (j *Judge) Short() bool { return j.To.Sub(j.From) < 10*time.Second }
 
-// Ordinary reports whether there are only ordinary logs. They can prove that something is wrong, not that all is well.
+// Ordinary reports whether there are only text logs. They can prove a problem, but not its absence.
 func (j *Judge) Ordinary() bool { return j.Seen.Spoken && !j.Seen.Changes }
 
-// Status is the verdict on the whole log: whether something oscillates.
+// Status returns the verdict on the whole log, after Findings. It is Violated if a terminator oscillates or is
+// certainly still missing or orphaned. It is Holds only if no finding is in doubt and the log is long and complete
+// enough to show a problem.
 func (j *Judge) Status() verdict.Status {
 	status := verdict.Holds
 	if !j.Shows() || len(j.Missing()) > 0 || j.Ordinary() || j.Short() {
@@ -244,8 +251,9 @@ func (j *Judge) Status() verdict.Status {
 	return status
 }
 
-// worse orders findings: first what oscillates, first what still does, first what is created most often.
-func worse(a, b Finding) int {
+// bySeverity orders findings worst first: by strength of evidence, by status, ongoing before ended, then by number
+// of cycles. Names and start times break ties.
+func bySeverity(a, b Finding) int {
 	going := func(f *Finding) int {
 		if f.Going {
 			return 1

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// A router without a connection keeps its terminators, but clients do not get them. People say then, too, that its
-// terminators flap.
+// A disconnected router keeps its terminators, but clients cannot use them. Users describe repeated disconnects as
+// flapping terminators too, so the report mentions them.
 
 const (
 	flapsMin  = 5
-	flapPause = 10 * time.Minute // that ends a series
-	flapEcho  = 5 * time.Second  // in which all controllers notice the same loss
+	flapPause = 10 * time.Minute // a longer gap ends a series of disconnects
+	flapEcho  = 5 * time.Second  // disconnects this close together are one, seen by several controllers
 )
 
-// lose notes that the router has lost its connection.
-func (a *about) lose(at time.Time) {
+// recordDisconnect adds a disconnect to the router's current series, or starts a new series.
+func (a *entityEvents) recordDisconnect(at time.Time) {
 	switch since := at.Sub(a.Lost.To); {
 	case a.Lost.Times == 0 || since > flapPause:
 		a.Lost = attempts{From: at}
@@ -28,7 +28,8 @@ func (a *about) lose(at time.Time) {
 	a.Lost.Times++
 }
 
-// Flapping says which routers lost their connection to controllers again and again.
+// Flapping returns a sentence for each router that disconnected at least flapsMin times in its latest series, most
+// frequent first.
 func (j *Judge) Flapping() (lines []string) {
 	type router struct {
 		name string

@@ -6,11 +6,11 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// hosts is what the log says of the programs that host services with an SDK, and of the clients that look for them.
-type hosts struct {
+// hostState is what the log says about SDK hosts and about the clients that dial their services.
+type hostState struct {
 	Seen    bool                 // the log says when identities are online
-	Offline map[string]time.Time // identities that are not
-	Back    map[string]time.Time // when those came back that were not
+	Offline map[string]time.Time // since when each offline identity has been offline
+	Back    map[string]time.Time // when each identity last came back online
 	SDK     map[string]string    // of identities
 	Version string               // of the controllers
 	Refused map[string]*attempts // of clients that found no terminator, by service
@@ -18,7 +18,7 @@ type hosts struct {
 	Clues   map[string]*attempts // messages that tell why something went wrong
 }
 
-// attempts are the newest in a row that had no success.
+// attempts counts a series of consecutive failures, or the occurrences of a message.
 type attempts struct {
 	From, To   time.Time
 	Times      uint64
@@ -31,15 +31,16 @@ type attempts struct {
 // hostsMax limits each map of hosts.
 const hostsMax = 100_000
 
-func newHosts() hosts {
-	return hosts{
+func newHostState() hostState {
+	return hostState{
 		Offline: map[string]time.Time{}, Back: map[string]time.Time{}, SDK: map[string]string{},
 		Refused: map[string]*attempts{}, Asked: map[Place]*attempts{}, Clues: map[string]*attempts{},
 	}
 }
 
-// note takes every event.
-func (h *hosts) note(e *eventlog.Event) {
+// observe updates the state from any event: the controller's version, hosts going online or offline, failed dials,
+// bind requests, diagnostic messages and SDK versions.
+func (h *hostState) observe(e *eventlog.Event) {
 	if e.Version != "" && e.Version != h.Version {
 		h.Version = e.Version
 	}
@@ -48,35 +49,36 @@ func (h *hosts) note(e *eventlog.Event) {
 	case eventlog.HostOnline:
 		h.Seen = true
 		if _, was := h.Offline[e.ID]; was {
-			set(h.Back, e.ID, e.Time)
+			setBounded(h.Back, e.ID, e.Time)
 		}
 		delete(h.Offline, e.ID)
 	case eventlog.HostOffline:
 		h.Seen = true
-		set(h.Offline, e.ID, e.Time)
+		setBounded(h.Offline, e.ID, e.Time)
 	case eventlog.CircuitCreated:
 		delete(h.Refused, service)
 	case eventlog.TerminatorOnline:
-		h.online(service, e.Controller)
+		h.clearRefusals(service, e.Controller)
 	case eventlog.CircuitFailed:
 		if e.Cause == noTerminators || e.Cause == noneOnline {
-			again(h.Refused, service, e)
+			countAttempt(h.Refused, service, e)
 		}
 	case eventlog.Clue:
-		again(h.Clues, e.Cause, e)
+		countAttempt(h.Clues, e.Cause, e)
 	case eventlog.BindAsked:
-		again(h.Asked, Place{Service: service, Host: e.ID}, e)
+		countAttempt(h.Asked, Place{Service: service, Host: e.ID}, e)
 	case eventlog.Created, eventlog.Updated:
 		if e.SDK != "" {
-			set(h.SDK, e.ID, e.SDK)
+			setBounded(h.SDK, e.ID, e.SDK)
 		}
 	case eventlog.Deleted:
 		delete(h.Refused, e.ID)
 	}
 }
 
-// answered notes that a service has got a terminator or lost it. Older attempts do not matter then.
-func (h *hosts) answered(p Place, created bool) {
+// clearAttempts is called when a terminator is created or deleted at p. It forgets the host's pending bind
+// requests and, on a create, the failed dials of the service.
+func (h *hostState) clearAttempts(p Place, created bool) {
 	if len(h.Asked) > 0 {
 		delete(h.Asked, Place{Service: p.Service, Host: p.Host})
 	}
@@ -85,21 +87,22 @@ func (h *hosts) answered(p Place, created bool) {
 	}
 }
 
-func set[K comparable, V any](m map[K]V, key K, value V) {
+// setBounded sets m[key] unless m has reached hostsMax entries.
+func setBounded[K comparable, V any](m map[K]V, key K, value V) {
 	if len(m) < hostsMax {
 		m[key] = value
 	}
 }
 
-// echoMax is how long after another program a program may write the same.
+// Messages within echoMax of each other are one failure that several programs logged.
 const echoMax = 100 * time.Millisecond
 
-// again counts one more attempt.
-func again[K comparable](m map[K]*attempts, key K, e *eventlog.Event) {
+// countAttempt adds e to the series under key. It ignores a text log line that echoes the previous one.
+func countAttempt[K comparable](m map[K]*attempts, key K, e *eventlog.Event) {
 	a := m[key]
 	if a == nil {
 		a = &attempts{From: e.Time}
-		set(m, key, a)
+		setBounded(m, key, a)
 	} else if e.Spoken && e.Time.Sub(a.To) < echoMax {
 		return // controller, router and client write the same
 	}
@@ -113,78 +116,82 @@ const (
 	noneOnline    = "NO_ONLINE_TERMINATORS" // there are some, and their routers are away
 )
 
-// online notes that a router with a terminator of the service has connected to a controller. Clients that have asked
-// another one are still refused.
-func (h *hosts) online(service, controller string) {
+// clearRefusals forgets a service's failed dials after a router with its terminator connected to controller. They
+// stay if clients found no online terminator at a different controller.
+func (h *hostState) clearRefusals(service, controller string) {
 	if a := h.Refused[service]; a != nil && (a.Cause != noneOnline || a.Controller == controller || a.Controller == "") {
 		delete(h.Refused, service)
 	}
 }
 
-// A program that hosts a service may need some minutes to find another router. Where several terminators go at the same
-// moment, nobody has stopped their programs one by one.
+// An SDK host may need up to hostMax to find another router. If burstMin terminators of a router are deleted within
+// about burstWindow, their programs were not stopped one by one.
 const (
-	hostMax  = 5 * time.Minute
-	crowdMin = 5
-	crowdMax = 30 * time.Second
+	hostMax     = 5 * time.Minute
+	burstMin    = 5
+	burstWindow = 30 * time.Second
 )
 
-// An inspection is how some routers delete a terminator that works: twelve minutes after it was created.
+// Some routers delete a working terminator after a failed inspection, twelve minutes after it was created.
 const (
 	inspectionMin = 11 * time.Minute
 	inspectionMax = 14 * time.Minute
 )
 
-// Inspected reports whether a terminator was deleted as such a router does it.
+// Inspected reports whether an SDK terminator was deleted at the age that is typical of a failed inspection.
 func (f *Finding) Inspected() bool {
-	return f.Host != f.Router && f.deleter() != ByOperator && f.Age > inspectionMin && f.Age < inspectionMax
+	return f.Host != f.Router && f.mainDeleter() != ByOperator && f.Age > inspectionMin && f.Age < inspectionMax
 }
 
-// scene is what the judge must know of all places to say what is missing.
-type scene struct {
-	now    time.Time
-	hosted map[Place]int // terminators by service and host
-	crowds map[crowd]int // deletes
+// A clusterView holds the counts over all places that are needed to decide whether a terminator is missing.
+type clusterView struct {
+	now     time.Time
+	hosted  map[Place]int      // terminators by service and host
+	deletes map[deleteSlot]int // places that lost their last terminator, by router and time slot
 }
 
-// crowd is a moment at a router.
-type crowd struct {
+// A deleteSlot is a time slot of length burstWindow at one router.
+type deleteSlot struct {
 	router string
-	moment int64
+	slot   int64
 }
 
-func crowdOf(p *place, g *gap) crowd {
-	return crowd{p.Router, g.At.Unix() / int64(crowdMax/time.Second)}
+func slotOf(p *placeState, g *gap) deleteSlot {
+	return deleteSlot{p.Router, g.At.Unix() / int64(burstWindow/time.Second)}
 }
 
-func (j *Judge) scene(now time.Time) *scene {
-	s := &scene{now, map[Place]int{}, map[crowd]int{}}
+// viewAt counts the existing terminators by service and host, and the unreplaced deletes by router and time slot.
+func (j *Judge) viewAt(now time.Time) *clusterView {
+	s := &clusterView{now, map[Place]int{}, map[deleteSlot]int{}}
 	for _, r := range j.Rows {
 		s.hosted[Place{Service: r.Place.Service, Host: r.Place.Host}]++
 	}
 	for _, p := range j.Places {
 		if n := len(p.Gaps); n > 0 && p.Rows == 0 {
-			s.crowds[crowdOf(p, &p.Gaps[n-1])]++
+			s.deletes[slotOf(p, &p.Gaps[n-1])]++
 		}
 	}
 	return s
 }
 
-// vanished returns a finding if a terminator was deleted and has not come back, though no operator wanted that.
-func (j *Judge) vanished(p *place, g *gap, s *scene) (f Finding, found bool) {
+// checkVanished returns a no-missing finding if the terminator of g was deleted and not re-created, and no edit,
+// stopped host or move to another router explains it. The violation is certain if clients failed to dial since or,
+// given a log with edits, if the router hosts the service itself, the age fits a failed inspection or many
+// terminators went at once. Otherwise the verdict is unknown, and Hidden says what the log lacks.
+func (j *Judge) checkVanished(p *placeState, g *gap, s *clusterView) (f Finding, found bool) {
 	sdk := p.Host != p.Router
 	since := g.At.Add(-missingMax)
 	if !sdk { // a router may learn late of an edit
 		since = latest(g.Row.Created, j.From)
 	}
-	_, gone := j.Hosts.Offline[p.Host]
-	early := s.now.Sub(g.At) <= hostMax
-	if p.Rows > 0 || early && !(j.ended && sdk) || g.By == ByOperator && g.Tunnel ||
-		s.hosted[Place{Service: p.Service, Host: p.Host}] > 0 || sdk && gone || j.Outside.edited(p, since) {
+	_, hostOffline := j.Hosts.Offline[p.Host]
+	recent := s.now.Sub(g.At) <= hostMax
+	if p.Rows > 0 || recent && !(j.ended && sdk) || g.By == ByOperator && g.Tunnel ||
+		s.hosted[Place{Service: p.Service, Host: p.Host}] > 0 || sdk && hostOffline || j.Outside.editedSince(p, since) {
 		return f, false
 	}
-	f = j.wrong(p, NoMissing, g.At, s.now, true, g.Who)
-	f.Deletes, f.Before = map[Deleter]uint64{g.By: 1}, j.Outside.newest(p, g.At.Add(-beforeMax)).Kind
+	f = j.newViolation(p, NoMissing, g.At, s.now, true, g.Who)
+	f.Deletes, f.Before = map[Deleter]uint64{g.By: 1}, j.Outside.latestAfter(p, g.At.Add(-beforeMax)).Kind
 	if !g.Row.Created.IsZero() {
 		f.Age = g.At.Sub(g.Row.Created)
 	}
@@ -194,43 +201,44 @@ func (j *Judge) vanished(p *place, g *gap, s *scene) (f Finding, found bool) {
 	if g.Spoken && f.Refused == 0 && !f.Inspected() {
 		return f, false
 	}
-	c := crowdOf(p, g)
-	next, last := c, c
-	next.moment++
-	last.moment--
+	c := slotOf(p, g)
+	next, prev := c, c
+	next.slot++
+	prev.slot--
 	switch {
 	case f.Refused > 0:
 		return f, true
-	case early && !f.Inspected():
+	case recent && !f.Inspected():
 		f.Hidden = []string{"what happened afterwards"}
 	case !j.Seen.Edits:
 		f.Hidden = []string{"who edits services and policies"}
-	case !sdk && j.Outside.edited(p, j.From): // it may have gone for an edit that is older than the terminator
+	case !sdk && j.Outside.editedSince(p, j.From): // it may have gone for an edit that is older than the terminator
 		f.Hidden = []string{"whether the router shall host the service"}
-	case !sdk || f.Inspected() || s.crowds[c]+s.crowds[next]+s.crowds[last] >= crowdMin:
+	case !sdk || f.Inspected() || s.deletes[c]+s.deletes[next]+s.deletes[prev] >= burstMin:
 		return f, true
 	case j.Hosts.Seen:
 		f.Hidden = []string{"whether the program has stopped to listen"}
 	default:
 		f.Hidden = []string{"whether the program still runs"}
 	}
-	f.doubt()
+	f.markUnknown()
 	return f, true
 }
 
-// unserved calls yield for the services that clients ask for in vain, and for the programs that may not host theirs.
-func (j *Judge) unserved(s *scene, told map[string]bool, yield func(Finding) bool) bool {
-	at := func(p Place, a *attempts, cause string) Finding {
-		known := &place{Place: p}
-		j.rename(known)
-		f := j.wrong(known, NoMissing, a.From, s.now, true, "")
+// yieldUnserved yields a no-missing finding for each service that clients failed to dial, except those in
+// reported, and for each host whose bind request has gone unanswered for hostMax. It returns false if yield did.
+func (j *Judge) yieldUnserved(s *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
+	newFinding := func(p Place, a *attempts, cause string) Finding {
+		known := &placeState{Place: p}
+		j.refreshNames(known)
+		f := j.newViolation(known, NoMissing, a.From, s.now, true, "")
 		f.Refused, f.Failure = a.Times, cause
 		if cause == noneOnline {
-			j.offline(&f, a.Controller)
+			j.addOfflineRouters(&f, a.Controller)
 		}
 		if a.Spoken && s.now.Sub(a.To) > hostMax {
 			f.Hidden = []string{"whether it has got one since then"}
-			f.doubt()
+			f.markUnknown()
 		}
 		return f
 	}
@@ -239,15 +247,15 @@ func (j *Judge) unserved(s *scene, told map[string]bool, yield func(Finding) boo
 		served[p.Service] = true
 	}
 	for service, a := range j.Hosts.Refused {
-		// The client asked for that of another instance, or an ordinary log has times of another zone.
+		// If the service has a terminator, the client asked for another instance, or a text log is in another time zone.
 		known := served[service] && (a.Cause == noTerminators || a.Spoken && j.Seen.Events)
-		if !told[service] && !known && !yield(at(Place{Service: service}, a, a.Cause)) {
+		if !reported[service] && !known && !yield(newFinding(Place{Service: service}, a, a.Cause)) {
 			return false
 		}
 	}
 	for p, a := range j.Hosts.Asked {
-		_, gone := j.Hosts.Offline[p.Host]
-		if s.hosted[p] == 0 && !gone && s.now.Sub(a.From) > hostMax && !yield(at(p, a, BindRefused)) {
+		_, hostOffline := j.Hosts.Offline[p.Host]
+		if s.hosted[p] == 0 && !hostOffline && s.now.Sub(a.From) > hostMax && !yield(newFinding(p, a, BindRefused)) {
 			return false
 		}
 	}
@@ -257,5 +265,5 @@ func (j *Judge) unserved(s *scene, told map[string]bool, yield func(Finding) boo
 // BindRefused is the failure of a program that asked to host a service and got no terminator.
 const BindRefused = "Bind"
 
-// doubt turns a finding into a question.
-func (f *Finding) doubt() { f.Verdict.Status, f.Verdict.Rung = unknown() }
+// markUnknown downgrades the finding's verdict to unknown.
+func (f *Finding) markUnknown() { f.Verdict.Status, f.Verdict.Rung = unknownVerdict() }

@@ -8,9 +8,9 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// leaders knows which controller leads the cluster, and whether its log is there. Only the leader writes changes, so
-// without its log nobody can say that all is well.
-type leaders struct {
+// A leaderTracker tracks which controller leads and whether its log is present. Only the leader writes changes, so
+// without its log no verdict can be Holds.
+type leaderTracker struct {
 	Now    string               // the newest leader, or empty
 	Since  time.Time            // when it began to lead
 	Silent time.Time            // since when it has led without a line in the log; zero if it has written one
@@ -20,7 +20,7 @@ type leaders struct {
 	Quiet  Blind                // the longest time in which the leader wrote nothing, though others did
 }
 
-// Blind is a time in which a controller led, and its log has nothing.
+// A Blind is an interval in which a controller led but its log has no lines.
 type Blind struct {
 	Leader   string
 	From, To time.Time
@@ -32,8 +32,9 @@ const quietMin = 10 * time.Minute
 // clocksMax is the largest difference between the clocks of two controllers.
 const clocksMax = time.Minute
 
-// note takes every event.
-func (l *leaders) note(e *eventlog.Event) {
+// observe processes any event. It detects leader changes, records when each controller last wrote, and tracks the
+// intervals in which the leader's log is absent or quiet.
+func (l *leaderTracker) observe(e *eventlog.Event) {
 	leader := l.Now
 	switch e.Kind {
 	case eventlog.HasLeader:
@@ -42,15 +43,15 @@ func (l *leaders) note(e *eventlog.Event) {
 		leader = cmp.Or(e.Controller, l.Now)
 	}
 	if leader != l.Now {
-		l.pause(e.Time)
-		l.heard(e.Time)
+		l.updateQuiet(e.Time)
+		l.endSilence(e.Time)
 		l.Now, l.Since = leader, e.Time
 		if e.Time.Sub(l.Heard[leader]) > clocksMax {
 			l.Silent = e.Time
 		}
 	}
 	if e.Controller == l.Now {
-		l.pause(e.Time)
+		l.updateQuiet(e.Time)
 	} else {
 		l.Others = e.Time
 	}
@@ -60,14 +61,15 @@ func (l *leaders) note(e *eventlog.Event) {
 	switch {
 	case l.Silent.IsZero():
 	case e.Controller == l.Now:
-		l.heard(e.Time)
+		l.endSilence(e.Time)
 	case e.Replicated() && (e.Controller == "" || e.Time.Sub(l.Silent) > clocksMax):
 		l.Silent = time.Time{} // lines do not say who wrote them, or every controller writes all changes
 	}
 }
 
-// pause notes that the leader has written nothing until now. It may be that nothing happened.
-func (l *leaders) pause(now time.Time) {
+// updateQuiet records the leader's silence up to now if it is the longest so far, exceeds quietMin, and other
+// controllers wrote meanwhile. Such a silence may be harmless.
+func (l *leaderTracker) updateQuiet(now time.Time) {
 	since, known := l.Heard[l.Now]
 	if since.Before(l.Since) {
 		since = l.Since
@@ -77,9 +79,10 @@ func (l *leaders) pause(now time.Time) {
 	}
 }
 
-// heard ends the time in which the leader has written nothing.
-func (l *leaders) heard(now time.Time) {
-	if b, blind := l.blind(now); blind {
+// endSilence closes the interval in which the leader's log was absent, and records it unless clock skew explains
+// it.
+func (l *leaderTracker) endSilence(now time.Time) {
+	if b, blind := l.blindInterval(now); blind {
 		if before, known := l.Blind[b.Leader]; known {
 			b.From = before.From
 		}
@@ -88,28 +91,29 @@ func (l *leaders) heard(now time.Time) {
 	l.Silent = time.Time{}
 }
 
-// blind returns the time until now in which the leader has written nothing, if that is not a matter of clocks.
-func (l *leaders) blind(now time.Time) (Blind, bool) {
+// blindInterval returns the interval up to now in which the leader's log was absent, and reports whether that is
+// more than clock skew.
+func (l *leaderTracker) blindInterval(now time.Time) (Blind, bool) {
 	_, known := l.Heard[l.Now]
 	return Blind{l.Now, l.Silent, now}, !l.Silent.IsZero() && (!known || now.Sub(l.Silent) > clocksMax)
 }
 
-// Quiet returns the longest time in which the controller that led wrote nothing, though others did. If there is none,
-// no leader is named.
+// Quiet returns the longest interval in which the leader wrote nothing although other controllers did. Its Leader
+// is empty if there is none.
 func (j *Judge) Quiet() Blind {
 	last := j.Leaders
-	last.pause(j.To)
+	last.updateQuiet(j.To)
 	return last.Quiet
 }
 
-// Missing returns when the cluster had a leader whose log is missing, for each such controller, oldest first.
+// Missing returns an interval for each controller that led while its log is missing, oldest first.
 func (j *Judge) Missing() []Blind {
 	last := j.Leaders
 	last.Blind = map[string]Blind{}
 	for id, b := range j.Leaders.Blind {
 		last.Blind[id] = b
 	}
-	last.heard(j.To)
+	last.endSilence(j.To)
 	var all []Blind
 	for _, b := range last.Blind {
 		all = append(all, b)

@@ -12,8 +12,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestLeader: without the log of the controller that led, nobody can say that all is well.
-func TestLeader(t *testing.T) {
+// TestMissingLeaderLogGivesUnknown: without the log of the controller that led, nobody can say that all is well.
+func TestMissingLeaderLogGivesUnknown(t *testing.T) {
 	for _, c := range []struct{ name, history, missing string }{
 		// A line: seconds, the controller that writes it, and a new leader, a change (edit) or something else.
 		{"the leader wrote no change", "0 ctl2 ctl1\n1 ctl1 ctl1\n900 ctl2 x\n", ""},
@@ -41,8 +41,8 @@ func TestLeader(t *testing.T) {
 	}
 }
 
-// TestQuiet: a long gap in the log of the leader, while others write, is worth a word.
-func TestQuiet(t *testing.T) {
+// TestQuietLeaderIsReported: a long gap in the log of the leader, while others write, is worth a word.
+func TestQuietLeaderIsReported(t *testing.T) {
 	for _, c := range []struct{ name, history, quiet string }{
 		{"it ends early", "0 ctl1 ctl1\n100 ctl1 edit\n900 ctl2 x\n", "ctl1 100-900"},
 		{"its middle is missing", "0 ctl1 ctl1\n500 ctl2 x\n800 ctl1 edit\n900 ctl2 x\n", "ctl1 0-800"},
@@ -68,7 +68,7 @@ func during(m oscillation.Blind) string {
 	return fmt.Sprintf("%s %.0f-%.0f", m.Leader, m.From.Sub(start).Seconds(), m.To.Sub(start).Seconds())
 }
 
-// told returns a judge that has read a history, as in TestLeader.
+// told returns a judge that has read a history, as in TestMissingLeaderLogGivesUnknown.
 func told(t *testing.T, history string) *oscillation.Judge {
 	t.Helper()
 	j := oscillation.New()
@@ -90,8 +90,8 @@ func told(t *testing.T, history string) *oscillation.Judge {
 	return j
 }
 
-// TestFollowers: the logs of controllers that did not lead give no verdict on a recording. All logs together do.
-func TestFollowers(t *testing.T) {
+// TestFollowerLogsAloneGiveNoVerdict: the logs of controllers that did not lead give no verdict on a recording. All logs together do.
+func TestFollowerLogsAloneGiveNoVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {
 		if j := judge(t, "testdata/"+recording); len(j.Missing()) > 0 {
 			t.Errorf("%s: %v", recording, j.Missing())

@@ -13,14 +13,14 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// Name takes names of services and routers from the output of commands such as ziti edge list services. It reads their
-// tables and any JSON that has objects with an id and a name. A log has only the names of what was edited.
+// Name loads names of services and routers from the output of commands such as "ziti edge list services", as a
+// table or any JSON with id and name fields. The log itself names only what was edited.
 func (j *Judge) Name(list []byte) error {
 	list = []byte(textfile.Decode(list))
 	if !utf8.Valid(list) {
 		return errors.New("it is not UTF-8")
 	}
-	if j.nameRows(string(list)) {
+	if j.loadTableNames(string(list)) {
 		return nil
 	}
 	lists := json.NewDecoder(bytes.NewReader(list))
@@ -32,12 +32,13 @@ func (j *Judge) Name(list []byte) error {
 		case err != nil:
 			return fmt.Errorf("it is neither what ziti edge list services prints nor JSON: %w", err)
 		}
-		j.nameAll(all)
+		j.loadJSONNames(all)
 	}
 }
 
-// nameRows takes names from tables whose first columns are ID and NAME. It returns false if there is none.
-func (j *Judge) nameRows(list string) (found bool) {
+// loadTableNames loads names from tables whose first columns are ID and NAME, and reports whether it found such a
+// table.
+func (j *Judge) loadTableNames(list string) (found bool) {
 	for line := range strings.Lines(list) {
 		cells := strings.FieldsFunc(line, func(r rune) bool { return r == '│' || r == '|' })
 		if len(cells) < 2 || !strings.ContainsAny(line[:min(len(line), 4)], "│|") {
@@ -52,11 +53,12 @@ func (j *Judge) nameRows(list string) (found bool) {
 	return found
 }
 
-func (j *Judge) nameAll(value any) {
+// loadJSONNames walks a decoded JSON value and records the name of every object that has an id and a name.
+func (j *Judge) loadJSONNames(value any) {
 	switch v := value.(type) {
 	case []any:
 		for _, item := range v {
-			j.nameAll(item)
+			j.loadJSONNames(item)
 		}
 	case map[string]any:
 		id, _ := v["id"].(string)
@@ -64,13 +66,13 @@ func (j *Judge) nameAll(value any) {
 			j.Names[id] = name
 		}
 		for _, item := range v {
-			j.nameAll(item)
+			j.loadJSONNames(item)
 		}
 	}
 }
 
-// learn notes the names of the things that exist.
-func (j *Judge) learn(e *eventlog.Event) {
+// updateNames records the name of an event's router or entity, and forgets the name of a deleted entity.
+func (j *Judge) updateNames(e *eventlog.Event) {
 	switch {
 	case e.Author.Name != "" && e.Author.Type == "router":
 		j.Names[e.Author.ID] = e.Author.Name
@@ -81,8 +83,9 @@ func (j *Judge) learn(e *eventlog.Event) {
 	}
 }
 
-// rename looks the names up. They are kept, because the log may delete the service before there is a finding.
-func (j *Judge) rename(p *place) {
+// refreshNames copies the current names into p, falling back to ids. p keeps them because the service may be
+// deleted before there is a finding.
+func (j *Judge) refreshNames(p *placeState) {
 	at := p.Place
 	for _, n := range []struct {
 		name *string

@@ -9,8 +9,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestNames: names are read from all that the commands of OpenZiti print, also as Windows saves it.
-func TestNames(t *testing.T) {
+// TestNamesLoadFromTablesAndJSON: names are read from all that the commands of OpenZiti print, also as Windows saves it.
+func TestNamesLoadFromTablesAndJSON(t *testing.T) {
 	const object = `{"data":[{"id":"s7","name":"wéb"}]}`
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(object)
 	if err != nil {

@@ -7,24 +7,25 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// place is what the judge knows about a place.
-type place struct {
+// A placeState is the detector's state for one Place.
+type placeState struct {
 	Place
-	Names    Place // the same in names, as far as they are known
-	Rows     int   // how many terminators exist
-	Creates  uint64
-	Gaps     []gap // terminators that were deleted and have not come back, oldest first
-	Used     []used
-	Spin     *run      // turns that nothing explains
-	Forced   *run      // turns that something explains
-	Emptied  time.Time // when the last terminator went
-	Denied   bool      // a terminator came back that its router had denied; see turn
+	Names   Place // the same in names, as far as they are known
+	Rows    int   // how many terminators exist
+	Creates uint64
+	Gaps    []gap // terminators that were deleted and have not come back, oldest first
+	Used    []usedID
+	Spin    *series   // the current series of unexplained cycles
+	Forced  *series   // the current series of explained cycles
+	Emptied time.Time // when the last terminator went
+	// a terminator was re-created after its router had denied knowing it; see cycle
+	Denied   bool
 	LastSeen time.Time
 }
 
-// gap is a terminator that was deleted.
+// A gap is a deleted terminator that has not been replaced yet.
 type gap struct {
-	Row row
+	Row terminator
 	ID  string
 	At  time.Time
 	By  Deleter
@@ -34,8 +35,8 @@ type gap struct {
 	Spoken bool // the log does not say who changes what, so the service may have gone, too
 }
 
-// used is a terminator id that has been used at a place.
-type used struct {
+// A usedID is a terminator id that was recently used at a place.
+type usedID struct {
 	ID    string
 	By    Deleter // of its newest delete; 0 while it exists
 	Index uint64  // of its newest change in the raft log
@@ -48,11 +49,12 @@ const (
 	usedMax = 8
 )
 
-// forgetAfter is how long the judge remembers a place without terminators.
+// forgetAfter is how long a place without terminators is remembered.
 const forgetAfter = 6 * time.Hour
 
-// fill takes the gap that a new terminator fills: the one that the same id has left, or else the oldest.
-func (p *place) fill(id string) (gap, bool) {
+// takeGap removes and returns the gap that a new terminator fills: the one left by the same id, or else the
+// oldest.
+func (p *placeState) takeGap(id string) (gap, bool) {
 	if len(p.Gaps) == 0 {
 		return gap{}, false
 	}
@@ -62,27 +64,27 @@ func (p *place) fill(id string) (gap, bool) {
 	return g, true
 }
 
-// use notes the newest change of an id, and who deleted it.
-func (p *place) use(e *eventlog.Event, by Deleter) {
-	if i := p.find(e.ID); i >= 0 {
+// recordUse records the latest change of a terminator id. by is 0 unless the change is a delete.
+func (p *placeState) recordUse(e *eventlog.Event, by Deleter) {
+	if i := p.indexOfID(e.ID); i >= 0 {
 		p.Used = slices.Delete(p.Used, i, i+1)
 	}
 	if len(p.Used) == usedMax {
 		p.Used = slices.Delete(p.Used, 0, 1)
 	}
-	p.Used = append(p.Used, used{e.ID, by, e.Index, e.Time})
+	p.Used = append(p.Used, usedID{e.ID, by, e.Index, e.Time})
 }
 
 // skewMax is how much the clocks of controllers may differ. If indexes go back later than that, the raft log is new.
 const skewMax = time.Hour
 
-// late reports whether a later change of the same terminator is known already. The log is merged by time, and the
-// clocks of controllers may differ.
-func (p *place) late(e *eventlog.Event) bool {
-	i := p.find(e.ID)
+// isStale reports whether a newer change of the same terminator, by raft index, has been seen. That happens
+// because logs are merged by time and controllers' clocks differ.
+func (p *placeState) isStale(e *eventlog.Event) bool {
+	i := p.indexOfID(e.ID)
 	return i >= 0 && e.Index > 0 && e.Index < p.Used[i].Index && e.Time.Sub(p.Used[i].At) < skewMax
 }
 
-func (p *place) find(id string) int {
-	return slices.IndexFunc(p.Used, func(u used) bool { return u.ID == id })
+func (p *placeState) indexOfID(id string) int {
+	return slices.IndexFunc(p.Used, func(u usedID) bool { return u.ID == id })
 }

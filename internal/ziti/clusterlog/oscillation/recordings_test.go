@@ -117,7 +117,7 @@ func creates(lives []life, f *oscillation.Finding) (n uint64) {
 }
 
 // Two processes with one identity are recognised after a few minutes.
-func TestTwinsEarly(t *testing.T) {
+func TestDuplicateRoutersAreDetectedEarly(t *testing.T) {
 	j := oscillation.New()
 	for e := range eventlog.Open([]string{"testdata/twins"}, nil).Events() {
 		if e.Time.Before(time.Date(2026, 12, 17, 6, 39, 0, 0, time.UTC)) {

@@ -5,10 +5,10 @@ import (
 	"io"
 )
 
-// Save writes what the judge knows, except for findings that are over, so that another judge can go on.
+// Save writes the detector's state, without finished findings, so that Load can resume from it.
 func (j *Judge) Save(w io.Writer) error { return gob.NewEncoder(w).Encode(&j.memory) }
 
-// Load reads what another judge has saved.
+// Load restores the state that Save wrote.
 func (j *Judge) Load(r io.Reader) error {
 	saved := New().memory
 	if err := gob.NewDecoder(r).Decode(&saved); err != nil {

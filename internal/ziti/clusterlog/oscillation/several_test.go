@@ -9,9 +9,9 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestSeveral: a router replaces the six terminators of a service, all at the same time. That is no oscillation, unless
+// TestCyclesAreCountedPerTerminator: a router replaces the six terminators of a service, all at the same time. That is no oscillation, unless
 // it does so again and again.
-func TestSeveral(t *testing.T) {
+func TestCyclesAreCountedPerTerminator(t *testing.T) {
 	for rounds, want := range []bool{false, false, false, false, false, true} {
 		j, at := oscillation.New(), time.Date(2026, 12, 17, 6, 0, 0, 0, time.UTC)
 		change := func(kind eventlog.Kind, id int) {

@@ -9,9 +9,9 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// TestLate: two controllers wrote the create and the delete of a terminator, and the clock of the second one is slow. So
+// TestRaftIndexOverridesTimeOrder: two controllers wrote the create and the delete of a terminator, and the clock of the second one is slow. So
 // the delete comes first. The raft index tells that the terminator does not exist.
-func TestLate(t *testing.T) {
+func TestRaftIndexOverridesTimeOrder(t *testing.T) {
 	j, at := oscillation.New(), time.Date(2026, 12, 17, 6, 0, 0, 0, time.UTC)
 	change := eventlog.Event{Entity: eventlog.Terminators, ID: "a", Author: eventlog.Author{Type: "router"},
 		Terminator: eventlog.Terminator{Service: "web", Router: "er1"}}
@@ -25,9 +25,9 @@ func TestLate(t *testing.T) {
 	}
 }
 
-// TestSkew: the clock of one controller is wrong. The judge still knows which terminators exist at the end, and says the
+// TestClockSkewDoesNotChangeVerdict: the clock of one controller is wrong. The judge still knows which terminators exist at the end, and says the
 // same of the recording.
-func TestSkew(t *testing.T) {
+func TestClockSkewDoesNotChangeVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {
 		events := slices.Collect(func(yield func(eventlog.Event) bool) {
 			for e := range eventlog.Open([]string{"testdata/" + recording}, nil).Events() {

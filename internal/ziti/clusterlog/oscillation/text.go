@@ -10,7 +10,7 @@ import (
 	"gyre/checker/verdict"
 )
 
-// String names the place: svc1 at er1, or web of host7 at er1 if an SDK hosts the service.
+// String names the place: "svc1 at er1", or "web of host7 at er1" if an SDK hosts the service.
 func (p Place) String() string {
 	switch {
 	case p.Router == "" && p.Host == "":
@@ -27,15 +27,15 @@ func (p Place) String() string {
 // Text says what happened, how often, since when and why. Times are in UTC.
 func (f *Finding) Text() string {
 	if f.Verdict.Property != NoSpin {
-		return f.wrong()
+		return f.nonSpinText()
 	}
 	when := "until " + f.To.Format(f.layout)
 	if f.Going {
 		when = "since " + f.From.Format(f.layout)
 	}
-	text := fmt.Sprintf("created and deleted %d times in %s %s", f.Creates, span(f.To.Sub(f.From)), when)
-	if f.Verdict.Status != verdict.Holds { // what has a reason has no pace of its own
-		text += ", " + pace(f.Period)
+	text := fmt.Sprintf("created and deleted %d times in %s %s", f.Creates, formatDuration(f.To.Sub(f.From)), when)
+	if f.Verdict.Status != verdict.Holds { // explained cycles have no period of their own
+		text += ", " + formatPeriod(f.Period)
 	}
 	switch {
 	case f.Twins && len(f.Machines) > 0:
@@ -43,26 +43,26 @@ func (f *Finding) Text() string {
 	case f.Twins:
 		return text + ", by two processes with one identity"
 	case f.Oscillates() && f.Hidden != nil:
-		return text + ", " + f.by() + ", faster than anybody could"
+		return text + ", " + f.deleterText() + ", faster than anybody could"
 	case f.Oscillates():
-		return text + ", " + f.by() + ", and nobody changed anything"
+		return text + ", " + f.deleterText() + ", and nobody changed anything"
 	case f.Verdict.Status == verdict.Holds && f.Causes[Nothing] > 0:
-		return text + ", " + f.by() + ", and the log has no reason; too few times to call it an oscillation"
+		return text + ", " + f.deleterText() + ", and the log has no reason; too few times to call it an oscillation"
 	case f.Causes[Nothing] > 0:
-		return text + ", " + f.by() + "; the log does not show " + and(f.Hidden)
+		return text + ", " + f.deleterText() + "; the log does not show " + joinAnd(f.Hidden)
 	default:
-		return text + ", " + f.causes()
+		return text + ", " + f.causesText()
 	}
 }
 
-// and lists what is not shown.
-func and(hidden []string) string {
-	last := len(hidden) - 1
-	return strings.TrimPrefix(strings.Join(hidden[:last], ", ")+" and "+hidden[last], " and ")
+// joinAnd joins a non-empty list as in "a, b and c".
+func joinAnd(items []string) string {
+	last := len(items) - 1
+	return strings.TrimPrefix(strings.Join(items[:last], ", ")+" and "+items[last], " and ")
 }
 
-// deleter returns who deleted the terminator most often.
-func (f *Finding) deleter() Deleter {
+// mainDeleter returns who deleted the terminator most often.
+func (f *Finding) mainDeleter() Deleter {
 	by, most := ByUnknown, uint64(0)
 	for d := ByRouter; d <= ByUnknown; d++ {
 		if f.Deletes[d] > most {
@@ -72,11 +72,11 @@ func (f *Finding) deleter() Deleter {
 	return by
 }
 
-func (f *Finding) by() string {
+func (f *Finding) deleterText() string {
 	return [...]string{
 		ByRouter: "by its router", ByHost: "by the identity that hosts it", ByOperator: "by an operator",
 		ByController: "by controllers, because the router did not know it", ByUnknown: "by whom the log does not say",
-	}[f.deleter()]
+	}[f.mainDeleter()]
 }
 
 // causeWords names one cause of each kind, and several.
@@ -92,8 +92,8 @@ var causeWords = [...][2]string{
 	Leadership:    {"change of the leader", "changes of the leader"},
 }
 
-// causes lists what the terminator was replaced for, the most frequent cause first.
-func (f *Finding) causes() string {
+// causesText lists the causes of the cycles with their counts, most frequent first.
+func (f *Finding) causesText() string {
 	var kinds []CauseKind
 	for kind := range f.Causes {
 		kinds = append(kinds, kind)
@@ -113,8 +113,8 @@ func (f *Finding) causes() string {
 	return text
 }
 
-// span renders a duration in the unit that suits it: 320 ms, 40 s, 22 minutes.
-func span(d time.Duration) string {
+// formatDuration formats d in a suitable unit: 320 ms, 40 s, 22 minutes.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", d.Milliseconds())
@@ -127,10 +127,10 @@ func span(d time.Duration) string {
 	}
 }
 
-// pace renders how fast something repeats.
-func pace(period time.Duration) string {
+// formatPeriod renders how fast something repeats.
+func formatPeriod(period time.Duration) string {
 	if period > 45*time.Second && period < 75*time.Second {
 		return "about once a minute"
 	}
-	return "about every " + span(period)
+	return "about every " + formatDuration(period)
 }

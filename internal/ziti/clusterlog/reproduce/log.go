@@ -1,8 +1,8 @@
-// Package reproduce makes a scenario from what gyre check finds in the event log of a real cluster.
+// Package reproduce builds a scenario from a finding of gyre check in the event log of a real cluster.
 //
-// The scenario has the controllers, routers and services of the log, and what happened to them around the beginning of
-// the finding: connections that broke, controllers that were down, edits, new leaders. The package plays it in the
-// release that the cluster ran. If the model does not do the same, it adds a fault that the log does not show.
+// The scenario has the log's controllers, routers and services, and what happened to them around the start of the
+// finding: broken connections, controller outages, edits and elections. The package runs it in the release that
+// the cluster ran. If the model does not fail in the same way, it adds a fault that the log does not show.
 package reproduce
 
 import (
@@ -20,7 +20,7 @@ type Log struct {
 	finding  *oscillation.Finding
 	from, to time.Time // only this part of the log makes it into the timeline
 
-	first       time.Time // event of the log
+	first       time.Time // time of the log's first event
 	version     string
 	controllers []string
 	files       []string // of controllers whose lines do not name them
@@ -28,16 +28,18 @@ type Log struct {
 	services    []string
 	hosts       []place
 	leader      string // at the beginning of the timeline
-	happened    []happening
-	open        map[happening]int // positions in happened of what has not ended; their times are zero
+	incidents   []incident
+	// indexes of the incidents that have not ended, keyed by the incident without its times
+	open map[incident]int
 }
 
 // place is where a terminator lives. host is the router, or a process with an SDK.
 type place struct{ service, router, host string }
 
-// happening is something in the log that a directive can repeat.
-type happening struct {
-	verb string // lost: the connection of what and at; gone: the controller what; touch, touch-identity, delete, elect
+// An incident is something in the log that a directive can reproduce.
+type incident struct {
+	// lost (what's connection to at), gone (controller what), touch, touch-identity, delete or elect
+	verb string
 	what string
 	at   string
 	when time.Time
@@ -46,31 +48,32 @@ type happening struct {
 
 // Which part of the log is taken, and how much.
 const (
-	before       = 5 * time.Minute
-	after        = 2 * time.Minute
-	happeningMax = 500
+	windowBefore = 5 * time.Minute
+	windowAfter  = 2 * time.Minute
+	incidentsMax = 500
 	placesMax    = 200
 )
 
 // NewLog returns a collector for a finding. Add must get all events of the log.
 func NewLog(f *oscillation.Finding) *Log {
-	return &Log{finding: f, from: f.From.Add(-before), to: f.From.Add(after), open: map[happening]int{}}
+	return &Log{finding: f, from: f.From.Add(-windowBefore), to: f.From.Add(windowAfter), open: map[incident]int{}}
 }
 
-// Add takes the next event.
+// Add processes the next event. It learns the cluster's members and terminators, and records the outages,
+// elections and edits that fall into the window around the finding.
 func (l *Log) Add(e *eventlog.Event) {
 	writer := cmp.Or(e.Controller, e.File)
 	if e.Controller != "" {
-		know(&l.controllers, writer)
+		addUnique(&l.controllers, writer)
 	} else {
-		know(&l.files, writer)
+		addUnique(&l.files, writer)
 	}
 	if l.first.IsZero() {
 		l.first = e.Time
 	}
 	l.version = cmp.Or(l.version, e.Version)
 	if e.Entity == "controllers" && e.ID != "" {
-		know(&l.controllers, e.ID)
+		addUnique(&l.controllers, e.ID)
 	}
 	if e.Time.After(l.to) {
 		return
@@ -78,49 +81,50 @@ func (l *Log) Add(e *eventlog.Event) {
 	switch e.Kind {
 	case eventlog.Created, eventlog.TerminatorCreated, eventlog.TerminatorOnline:
 		if e.Entity == eventlog.Terminators {
-			l.host(place{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
+			l.addHost(place{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
 		}
 	case eventlog.RouterOffline:
-		l.begin(happening{verb: "lost", what: e.ID, at: writer}, e.Time)
+		l.beginOutage(incident{verb: "lost", what: e.ID, at: writer}, e.Time)
 	case eventlog.RouterOnline:
-		l.end(happening{verb: "lost", what: e.ID, at: writer}, e.Time)
+		l.endOutage(incident{verb: "lost", what: e.ID, at: writer}, e.Time)
 	case eventlog.PeerDisconnected:
-		l.begin(happening{verb: "gone", what: e.ID}, e.Time)
+		l.beginOutage(incident{verb: "gone", what: e.ID}, e.Time)
 	case eventlog.PeerConnected:
-		l.end(happening{verb: "gone", what: e.ID}, e.Time)
+		l.endOutage(incident{verb: "gone", what: e.ID}, e.Time)
 	case eventlog.LeadershipGained:
 		if e.Time.Before(l.from) {
 			l.leader = writer
 		}
-		l.note(happening{verb: "elect", what: writer, when: e.Time})
+		l.record(incident{verb: "elect", what: writer, when: e.Time})
 	case eventlog.Updated:
 		switch e.Entity {
 		case "services":
-			l.note(happening{verb: "touch", what: e.ID, when: e.Time})
+			l.record(incident{verb: "touch", what: e.ID, when: e.Time})
 		case "identities":
-			l.note(happening{verb: "touch-identity", what: e.ID, when: e.Time})
+			l.record(incident{verb: "touch-identity", what: e.ID, when: e.Time})
 		}
 	case eventlog.Deleted:
 		if e.Entity == eventlog.Terminators && e.Source == "rest" {
-			l.note(happening{verb: "delete", what: e.Terminator.Service, at: e.Terminator.Router, when: e.Time})
+			l.record(incident{verb: "delete", what: e.Terminator.Service, at: e.Terminator.Router, when: e.Time})
 		}
 	}
 }
 
-// firstLeader takes the first leader of the timeline for the one at its beginning.
-func (l *Log) firstLeader() {
+// inferInitialLeader handles a log that shows no leader before the window. It takes the winner of the first
+// election and drops that election, or else takes the first controller.
+func (l *Log) inferInitialLeader() {
 	l.leader = l.controllers[0]
-	if i := slices.IndexFunc(l.happened, func(h happening) bool { return h.verb == "elect" }); i >= 0 {
-		l.leader = l.happened[i].what
-		l.happened = slices.Delete(l.happened, i, i+1)
+	if i := slices.IndexFunc(l.incidents, func(h incident) bool { return h.verb == "elect" }); i >= 0 {
+		l.leader = l.incidents[i].what
+		l.incidents = slices.Delete(l.incidents, i, i+1)
 	}
 }
 
-// nearest returns the controller that led when the oscillation began. Routers ask the nearest controller, and a fast
-// oscillation needs one that writes by itself.
-func (l *Log) nearest() string {
+// leaderAtOnset returns the controller that led when the oscillation began. Routers ask the nearest controller,
+// and a fast oscillation needs that one to be the leader.
+func (l *Log) leaderAtOnset() string {
 	leader := l.leader
-	for _, h := range l.happened {
+	for _, h := range l.incidents {
 		if h.verb == "elect" && h.when.Before(l.finding.From) {
 			leader = h.what
 		}
@@ -128,53 +132,56 @@ func (l *Log) nearest() string {
 	return leader
 }
 
-func know(list *[]string, name string) {
+func addUnique(list *[]string, name string) {
 	if !slices.Contains(*list, name) {
 		*list = append(*list, name)
 	}
 }
 
-// host notes a terminator. Every scenario has the places of the finding's router, and others as long as there is room.
-// Services of SDKs are in it only if the finding is about one, because not every release of the model can play them.
-func (l *Log) host(p place) {
+// addHost records where a terminator lives. All of those on the finding's router are kept, and others up to
+// placesMax. Services hosted by an SDK are kept only if the finding concerns one, because not every release of the
+// model supports them.
+func (l *Log) addHost(p place) {
 	sdk, wanted := p.host != p.router, l.finding.Host != l.finding.Router
 	if sdk && !wanted || p.router != l.finding.Router && len(l.hosts) >= placesMax || slices.Contains(l.hosts, p) {
 		return
 	}
 	l.hosts = append(l.hosts, p)
-	know(&l.services, p.service)
-	know(&l.routers, p.router)
+	addUnique(&l.services, p.service)
+	addUnique(&l.routers, p.router)
 }
 
-func (l *Log) note(h happening) bool {
-	if h.when.Before(l.from) || len(l.happened) >= happeningMax {
+// record appends an incident and reports whether it did. It drops those before the window or beyond incidentsMax.
+func (l *Log) record(h incident) bool {
+	if h.when.Before(l.from) || len(l.incidents) >= incidentsMax {
 		return false
 	}
-	l.happened = append(l.happened, h)
+	l.incidents = append(l.incidents, h)
 	return true
 }
 
-func (l *Log) begin(h happening, at time.Time) {
+// beginOutage records the start of an outage, unless the same one is in progress.
+func (l *Log) beginOutage(h incident, at time.Time) {
 	if _, known := l.open[h]; known {
 		return
 	}
 	key := h
 	h.when = at
-	if l.note(h) {
-		l.open[key] = len(l.happened) - 1
+	if l.record(h) {
+		l.open[key] = len(l.incidents) - 1
 	}
 }
 
-func (l *Log) end(h happening, at time.Time) {
+func (l *Log) endOutage(h incident, at time.Time) {
 	if i, known := l.open[h]; known {
-		l.happened[i].till = at
+		l.incidents[i].till = at
 		delete(l.open, h)
 	}
 }
 
-// names replaces the names of files by those of controllers. Lines before ziti 1.4 do not say who wrote them, but the
-// name of the file may.
-func (l *Log) names() {
+// resolveNames replaces file names with controller names, sorts the nodes and determines the initial leader. Lines
+// before ziti 1.4 do not name their controller, but the file's name may contain it.
+func (l *Log) resolveNames() {
 	known := slices.Clone(l.controllers)
 	for _, file := range l.files {
 		name := file
@@ -183,12 +190,12 @@ func (l *Log) names() {
 				name = c
 			}
 		}
-		know(&l.controllers, name)
+		addUnique(&l.controllers, name)
 		if l.leader == file {
 			l.leader = name
 		}
-		for i := range l.happened {
-			h := &l.happened[i]
+		for i := range l.incidents {
+			h := &l.incidents[i]
 			if h.at == file {
 				h.at = name
 			}
@@ -201,6 +208,6 @@ func (l *Log) names() {
 	slices.Sort(l.controllers)
 	slices.Sort(l.routers)
 	if l.leader == "" {
-		l.firstLeader()
+		l.inferInitialLeader()
 	}
 }

@@ -24,12 +24,11 @@ func (r *Result) Violated() bool { return r.verdict().Status == verdict.Violated
 
 func (r *Result) verdict() verdict.Verdict { return r.Outcome.Report.Verdict(r.Property) }
 
-// Scenario makes the scenario. It tries first what the log shows. If the model does not do the same, it tries a broken
-// connection to each controller, and then a restart of the router. Last it tries the release of the known bug that the
-// finding looks like. If the log is that of one controller only, there may have been others, so it tries the same with
-// three.
+// Scenario builds a scenario that reproduces the finding in the model, or else the best attempt. If the log has
+// only one controller and nothing reproduces, it tries again with three, because the other logs may just be
+// missing.
 func (l *Log) Scenario() (*Result, error) {
-	l.names()
+	l.resolveNames()
 	r, err := l.search()
 	if err == nil && !r.Violated() && len(l.controllers) == 1 {
 		l.controllers = append(l.controllers, "without a log", "without a log, too")
@@ -38,16 +37,19 @@ func (l *Log) Scenario() (*Result, error) {
 	return r, err
 }
 
+// search tries candidate scenarios until one violates the finding's property: first only what the log shows, then
+// with a broken connection to each controller, then with a restart of the router. It repeats these with the
+// release of the most similar known bug. If none violates the property, it returns the first.
 func (l *Log) search() (*Result, error) {
 	d := &draft{log: l}
-	router := d.node(l.finding.Router)
+	router := d.nodeName(l.finding.Router)
 	triggers := []string{""}
 	for i := range l.controllers {
 		triggers = append(triggers, fmt.Sprintf("break %s<->ctl%d", router, i+1))
 	}
 	triggers = append(triggers, "restart "+router)
 	if d.spins() && l.finding.Period < time.Second {
-		d.near = latencyFar / timesFarther
+		d.leaderLatency = latencyFar / timesFarther
 	}
 	var first *Result
 	for _, a := range l.releases() {
@@ -56,12 +58,12 @@ func (l *Log) search() (*Result, error) {
 			d.bug = bug.Name
 		}
 		for _, d.trigger = range triggers {
-			r, err := d.play(a)
+			r, err := d.run(a)
 			if err != nil {
 				return nil, err
 			}
 			if r.Violated() {
-				return d.tune(a, r)
+				return d.tuneLatency(a, r)
 			}
 			if first == nil {
 				first = r
@@ -71,7 +73,8 @@ func (l *Log) search() (*Result, error) {
 	return first, nil
 }
 
-// releases returns the release of the cluster, and that of the nearest known bug if it is another one.
+// releases returns the releases to try: the cluster's own, then that of the most similar known bug. ziti-2.1.0
+// stands in for an unknown version, and for one whose model lacks the SDKs that the finding needs.
 func (l *Log) releases() []model.Algorithm {
 	a, _, ok := model.ForVersion(l.version)
 	if !ok || l.finding.Host != l.finding.Router && a.Release < model.Ziti210 {
@@ -86,7 +89,8 @@ func (l *Log) releases() []model.Algorithm {
 	return list
 }
 
-func (d *draft) play(a model.Algorithm) (*Result, error) {
+// run runs the draft with one algorithm, and returns its text with the expected result filled in.
+func (d *draft) run(a model.Algorithm) (*Result, error) {
 	text := d.text()
 	p, err := plan.Parse("reproduced", text)
 	if err != nil {
@@ -99,23 +103,23 @@ func (d *draft) play(a model.Algorithm) (*Result, error) {
 	return &Result{play.Update(text, o), d.log.finding.Verdict.Property, o}, nil
 }
 
-// tune changes the latency to the leader until the model is as fast as the cluster was. A turn takes two requests, so a
-// difference in its period is that of four ways.
-func (d *draft) tune(a model.Algorithm, best *Result) (*Result, error) {
-	const tries, ways = 3, 4
-	off := func(r *Result) sim.Duration {
+// tuneLatency adjusts the latency to the leader, in up to three steps, to bring the model's period close to the
+// cluster's. One cycle takes two round trips, so each step corrects the latency by a quarter of the error.
+func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
+	const tries, trips = 3, 4
+	periodError := func(r *Result) sim.Duration {
 		return sim.Duration(d.log.finding.Period.Microseconds()) - r.verdict().Period
 	}
 	for range tries {
-		if d.near == 0 {
+		if d.leaderLatency == 0 {
 			break
 		}
-		d.near = max(d.near+off(best)/ways, sim.Millisecond) / 100 * 100
-		r, err := d.play(a)
+		d.leaderLatency = max(d.leaderLatency+periodError(best)/trips, sim.Millisecond) / 100 * 100
+		r, err := d.run(a)
 		if err != nil {
 			return nil, err
 		}
-		if !r.Violated() || max(off(r), -off(r)) >= max(off(best), -off(best)) {
+		if !r.Violated() || max(periodError(r), -periodError(r)) >= max(periodError(best), -periodError(best)) {
 			break
 		}
 		best = r

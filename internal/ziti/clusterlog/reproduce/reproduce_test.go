@@ -40,8 +40,8 @@ func reproduced(t *testing.T, dir string) *reproduce.Result {
 	return r
 }
 
-// TestRecordings: the model oscillates in the scenarios of real clusters, in the release that they ran.
-func TestRecordings(t *testing.T) {
+// TestRecordedOscillationsReproduce: the model oscillates in the scenarios of real clusters, in the release that they ran.
+func TestRecordedOscillationsReproduce(t *testing.T) {
 	longtest.Only(t, "it searches for scenarios")
 	for _, c := range [][2]string{{"spin", "ziti-1.0.0+B03+B21+B53"}, {"twins", "ziti-2.1.0"}} {
 		r := reproduced(t, "../oscillation/testdata/"+c[0])
@@ -51,16 +51,16 @@ func TestRecordings(t *testing.T) {
 	}
 }
 
-// TestBug: a cluster has a bug that the model has only on request.
-func TestBug(t *testing.T) {
+// TestReproducesWithKnownBugEnabled: a cluster has a bug that the model has only on request.
+func TestReproducesWithKnownBugEnabled(t *testing.T) {
 	r := reproduced(t, exported(t, plantest.Builtin(t, "renewals"), "ziti-2.1.0+B05+B06"))
 	if !r.Violated() || r.Outcome.Algorithm.Name != "ziti-2.1.0+B05+B06" {
 		t.Errorf("%s does not do the same in\n%s", r.Outcome.Algorithm.Name, r.Text)
 	}
 }
 
-// TestMissing: an operator deletes a terminator, and the router does not create it again.
-func TestMissing(t *testing.T) {
+// TestReproducesMissingTerminator: an operator deletes a terminator, and the router does not create it again.
+func TestReproducesMissingTerminator(t *testing.T) {
 	text, err := os.ReadFile("../../../../docs/suspects/S03-deleted-for-ever.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -87,8 +87,8 @@ func exported(t *testing.T, p *plan.Plan, algorithm string) string {
 	return dir
 }
 
-// TestFaults: what the log shows comes back in the scenario, at the same distance in time.
-func TestFaults(t *testing.T) {
+// TestLoggedFaultsKeepTheirTiming: what the log shows comes back in the scenario, at the same distance in time.
+func TestLoggedFaultsKeepTheirTiming(t *testing.T) {
 	longtest.Only(t, "it plays a long spin twice")
 	p := plantest.Parse(t, `# a spin with everything that the scenario can repeat
 cluster controllers=3 routers=2

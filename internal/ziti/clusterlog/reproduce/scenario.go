@@ -12,12 +12,12 @@ import (
 	"gyre/sim"
 )
 
-// draft is a scenario in the making.
+// A draft is a candidate scenario.
 type draft struct {
-	log     *Log
-	near    sim.Duration // latency between the leader and the routers; 0 is the usual one
-	trigger string       // a directive that is not in the log; empty is none
-	bug     string       // that the release of the cluster does not have; empty is none
+	log           *Log
+	leaderLatency sim.Duration // between the leader and the routers; 0 means the default
+	trigger       string       // a directive that is not in the log; empty is none
+	bug           string       // the known bug whose release is used instead of the cluster's, if any
 }
 
 // The latencies of a draft. The other controllers are farther than the leader.
@@ -29,7 +29,7 @@ const (
 // warmUp is how long the cluster runs before the timeline begins, if the log does not show its start.
 const warmUp = 30 * time.Second
 
-// text writes the scenario.
+// text renders the scenario: the cluster, its services and links, the timeline and the expectation.
 func (d *draft) text() string {
 	l := d.log
 	routers := len(l.routers)
@@ -37,21 +37,21 @@ func (d *draft) text() string {
 		routers++
 	}
 	var b strings.Builder
-	d.story(&b)
+	d.writeComment(&b)
 	fmt.Fprintf(&b, "cluster controllers=%d routers=%d\n", max(1, len(l.controllers)), routers)
 	for _, service := range l.services {
-		b.WriteString(d.hosting(service))
+		b.WriteString(d.serviceLines(service))
 	}
 	b.WriteString("seed 1\n")
-	if d.near > 0 && len(l.controllers) > 1 {
-		fmt.Fprintf(&b, "link controllers<->routers latency=%s\n", max(timesFarther*d.near, latencyFar))
-		fmt.Fprintf(&b, "link %s<->routers latency=%s\n", d.node(l.nearest()), d.near)
+	if d.leaderLatency > 0 && len(l.controllers) > 1 {
+		fmt.Fprintf(&b, "link controllers<->routers latency=%s\n", max(timesFarther*d.leaderLatency, latencyFar))
+		fmt.Fprintf(&b, "link %s<->routers latency=%s\n", d.nodeName(l.leaderAtOnset()), d.leaderLatency)
 	}
 	if l.finding.Twins {
-		fmt.Fprintf(&b, "twin rtr%d of %s\n", routers, d.node(l.finding.Router))
+		fmt.Fprintf(&b, "twin rtr%d of %s\n", routers, d.nodeName(l.finding.Router))
 	}
 	b.WriteByte('\n')
-	for _, s := range d.steps() {
+	for _, s := range d.timeline() {
 		fmt.Fprintf(&b, "%-8s %s\n", s.at, s.text)
 	}
 	settle := 2 * sim.Hour
@@ -64,31 +64,32 @@ func (d *draft) text() string {
 
 func (d *draft) spins() bool { return d.log.finding.Verdict.Property == oscillation.NoSpin }
 
-// hosting writes who hosts a service: routers, processes with an SDK, or both.
-func (d *draft) hosting(service string) string {
+// serviceLines returns the scenario lines that declare who hosts a service: routers, SDK processes, or both.
+func (d *draft) serviceLines(service string) string {
 	var on, via, hosts []string
 	for _, h := range d.log.hosts {
 		switch {
 		case h.service != service:
 		case h.host == h.router:
-			know(&on, d.node(h.router))
+			addUnique(&on, d.nodeName(h.router))
 		default:
-			know(&via, d.node(h.router))
-			know(&hosts, h.host)
+			addUnique(&via, d.nodeName(h.router))
+			addUnique(&hosts, h.host)
 		}
 	}
 	text := ""
 	if len(on) > 0 {
-		text = fmt.Sprintf("service %s on %s\n", d.service(service), strings.Join(on, ","))
+		text = fmt.Sprintf("service %s on %s\n", d.serviceName(service), strings.Join(on, ","))
 	}
 	if len(via) > 0 {
-		text += fmt.Sprintf("sdk %s via %s x=%d\n", d.service(service), strings.Join(via, ","), len(hosts))
+		text += fmt.Sprintf("sdk %s via %s x=%d\n", d.serviceName(service), strings.Join(via, ","), len(hosts))
 	}
 	return text
 }
 
-// story writes the comment at the top: what the log says, and what the names stand for.
-func (d *draft) story(b *strings.Builder) {
+// writeComment writes the scenario's leading comment: the finding, the real names behind the scenario's, and what
+// had to be assumed.
+func (d *draft) writeComment(b *strings.Builder) {
 	line := func(format string, args ...any) {
 		text := strings.Fields(eventlog.Clean(fmt.Sprintf(format, args...))) // a name in the log may have line breaks
 		b.WriteString("# " + strings.Join(text, " ") + "\n")
@@ -97,7 +98,7 @@ func (d *draft) story(b *strings.Builder) {
 	line("reproduced: %s, as in the event log of a cluster.", f.Names)
 	b.WriteString("#\n")
 	line("The log: %s.", f.Text())
-	line("%s is %s, and %s is %s.", d.node(f.Router), f.Names.Router, d.service(f.Service), f.Names.Service)
+	line("%s is %s, and %s is %s.", d.nodeName(f.Router), f.Names.Router, d.serviceName(f.Service), f.Names.Service)
 	if d.bug != "" {
 		line("The model does not do it in the release of the cluster, %s, but in one with %s.", d.log.version, d.bug)
 	}
@@ -112,8 +113,9 @@ type step struct {
 	text string
 }
 
-// steps returns the timeline, in order.
-func (d *draft) steps() []step {
+// timeline returns the scenario's directives in time order: the initial election, the incidents of the log, and
+// the added trigger, if any.
+func (d *draft) timeline() []step {
 	l := d.log
 	begin := l.from.Add(-warmUp)
 	if l.first.After(begin) {
@@ -122,10 +124,10 @@ func (d *draft) steps() []step {
 	since := func(t time.Time) sim.Duration {
 		return max(sim.Duration(t.Sub(begin).Milliseconds())*sim.Millisecond, 2*sim.Second)
 	}
-	steps := []step{{sim.Second, "elect " + d.node(l.leader)}}
-	for i := range l.happened {
-		if text := d.directive(&l.happened[i]); text != "" {
-			steps = append(steps, step{since(l.happened[i].when), text})
+	steps := []step{{sim.Second, "elect " + d.nodeName(l.leader)}}
+	for i := range l.incidents {
+		if text := d.directiveFor(&l.incidents[i]); text != "" {
+			steps = append(steps, step{since(l.incidents[i].when), text})
 		}
 	}
 	if d.trigger != "" {
@@ -135,26 +137,27 @@ func (d *draft) steps() []step {
 	return steps
 }
 
-// blink is how long a connection or a process is away at least, so that it counts as more than a break.
-const blink = time.Second
+// outageMin is the shortest absence that counts as an outage rather than as a broken connection.
+const outageMin = time.Second
 
-// directive repeats what happened; it is empty if the scenario brings it about by itself.
-func (d *draft) directive(h *happening) string {
-	away := h.till.Sub(h.when)
-	span := sim.Duration(max(away, blink).Milliseconds()) * sim.Millisecond
-	what, at := d.node(h.what), d.node(h.at)
+// directiveFor returns the directive that reproduces an incident. It returns "" if the incident is outside the
+// scenario, never ended, or arises in the scenario by itself.
+func (d *draft) directiveFor(h *incident) string {
+	downtime := h.till.Sub(h.when)
+	span := sim.Duration(max(downtime, outageMin).Milliseconds()) * sim.Millisecond
+	what, at := d.nodeName(h.what), d.nodeName(h.at)
 	switch h.verb {
 	case "lost":
 		switch {
 		case d.log.finding.Twins && h.what == d.log.finding.Router || what == "" || at == "" || h.till.IsZero():
 			return ""
-		case away < blink:
+		case downtime < outageMin:
 			return "break " + what + "<->" + at
 		default:
 			return fmt.Sprintf("cut %s<->%s for=%s", what, at, span)
 		}
 	case "gone":
-		if what == "" || h.till.IsZero() || away < blink {
+		if what == "" || h.till.IsZero() || downtime < outageMin {
 			return ""
 		}
 		return fmt.Sprintf("crash %s for=%s", what, span)
@@ -162,9 +165,9 @@ func (d *draft) directive(h *happening) string {
 		if !slices.Contains(d.log.services, h.what) {
 			return ""
 		}
-		return "touch " + d.service(h.what)
+		return "touch " + d.serviceName(h.what)
 	case "delete":
-		return "delete " + d.service(h.what) + " on " + at
+		return "delete " + d.serviceName(h.what) + " on " + at
 	default: // elect, touch-identity
 		if what == "" {
 			return ""
@@ -173,8 +176,8 @@ func (d *draft) directive(h *happening) string {
 	}
 }
 
-// node returns the name of a controller or a router in the scenario, or nothing if it has none.
-func (d *draft) node(id string) string {
+// nodeName returns the scenario's name for a controller or router, or "" if it has none.
+func (d *draft) nodeName(id string) string {
 	if i := slices.Index(d.log.controllers, id); i >= 0 {
 		return fmt.Sprintf("ctl%d", i+1)
 	}
@@ -184,7 +187,7 @@ func (d *draft) node(id string) string {
 	return ""
 }
 
-// service returns the name of a service in the scenario.
-func (d *draft) service(id string) string {
+// serviceName returns the name of a service in the scenario.
+func (d *draft) serviceName(id string) string {
 	return fmt.Sprintf("s%d", slices.Index(d.log.services, id)+1)
 }

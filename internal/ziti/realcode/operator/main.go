@@ -1,8 +1,8 @@
-// Operator stands for the people who run an OpenZiti cluster. It is a host of a played scenario, and sends requests to
-// the management interface of the controllers at given times. Package code builds it, so it needs nothing but the
-// standard library.
+// Operator simulates the administrator of an OpenZiti cluster. It runs as a host of a scenario and sends requests to
+// the controllers' management API at given times. Package realcode builds it from this one file, so it may import only
+// the standard library.
 //
-// The arguments are the addresses of the controllers. The file orders has an order in each line, in order of time.
+// The arguments are the controllers' addresses. The file "orders" has one JSON request per line, sorted by time.
 package main
 
 import (
@@ -21,25 +21,28 @@ import (
 	"time"
 )
 
-// Order is a request. Things are named TYPE/NAME, as in services/web.
+// An Order is a timed request. Entities are named TYPE/NAME, as in services/web.
 type Order struct {
-	At     time.Duration   // since the start
-	Text   string          // the order in words
-	Method string          // POST, PATCH, DELETE
-	Path   string          // TYPE, TYPE/NAME, TYPE?FILTER for all that match, or its names from the root on, newest first
-	Body   json.RawMessage // {TYPE/NAME} in it stands for an id
-	Fine   string          // an answer with this text means that all is well already
-	Save   string          // a field of the thing that is written to a file with its name, instead of a request
+	At     time.Duration // since the start
+	Text   string        // the order in words
+	Method string        // POST, PATCH, DELETE
+	// TYPE, TYPE/NAME, TYPE?FILTER, or absolute paths to try in turn, newest first
+	Path string
+	Body json.RawMessage // {TYPE/NAME} in it stands for an id
+	Fine string          // an error response that contains this text counts as success
+	// if set, write this field of the entity to a file named after it, and send nothing
+	Save string
 }
 
-// An order is repeated, each time at another controller, until it succeeds or there is no hope.
+// A failed request is retried every retryDelay until retryTimeout has passed.
 const (
-	again    = 500 * time.Millisecond
-	patience = time.Minute
+	retryDelay   = 500 * time.Millisecond
+	retryTimeout = time.Minute
 )
 
 const api = "/edge/management/v1/"
 
+// main sends each request of the file "orders" at its time, and exits with status 1 if any of them failed.
 func main() {
 	file, err := os.Open("orders")
 	if err != nil {
@@ -61,7 +64,7 @@ func main() {
 			os.Exit(1)
 		}
 		time.Sleep(time.Until(start.Add(order.At)))
-		if err := o.carryOut(&order); err != nil {
+		if err := o.sendWithRetry(&order); err != nil {
 			failed = true
 			fmt.Printf("given up: %s: %s\n", order.Text, err)
 			continue
@@ -80,52 +83,58 @@ type operator struct {
 	tries       int
 }
 
-// refused is an answer that will be the same next time.
-type refused struct{ error }
+// A rejectedError is a 400 response, which a retry would not change.
+type rejectedError struct{ error }
 
-func (o *operator) carryOut(order *Order) error {
-	for start := time.Now(); ; time.Sleep(again) {
-		at := o.controllers[o.tries%len(o.controllers)]
-		err := o.try(at, order)
+// A notFoundError is a 404 response. The path may have another name in this release.
+type notFoundError struct{ error }
+
+// sendWithRetry executes an order. After a failure it tries the next controller, until the order succeeds, is
+// rejected or times out.
+func (o *operator) sendWithRetry(order *Order) error {
+	for start := time.Now(); ; time.Sleep(retryDelay) {
+		controller := o.controllers[o.tries%len(o.controllers)]
+		err := o.execute(controller, order)
 		if err != nil && order.Fine != "" && strings.Contains(err.Error(), order.Fine) {
 			return nil
 		}
-		if err == nil || errors.As(err, &refused{}) || time.Since(start) > patience {
+		if err == nil || errors.As(err, &rejectedError{}) || time.Since(start) > retryTimeout {
 			return err
 		}
-		delete(o.tokens, at)
+		delete(o.tokens, controller)
 		o.tries++
 	}
 }
 
-// try carries an order out at one controller.
-func (o *operator) try(at string, order *Order) error {
-	body, err := o.resolve(at, order.Body)
+// execute executes an order at one controller. A POST or an absolute path is sent directly, falling back to the
+// next alternative path on 404. Any other order applies to each entity that its path selects.
+func (o *operator) execute(controller string, order *Order) error {
+	body, err := o.resolve(controller, order.Body)
 	if err != nil {
 		return err
 	}
 	if order.Path[0] == '/' || order.Method == http.MethodPost {
-		paths, err := o.resolve(at, []byte(order.Path))
+		paths, err := o.resolve(controller, []byte(order.Path))
 		if err != nil {
 			return err
 		}
 		for _, path := range strings.Fields(string(paths)) {
-			if _, err = o.ask(at, order.Method, path, body); err == nil || !strings.HasPrefix(err.Error(), "404") {
+			if _, err = o.sendAuthenticated(controller, order.Method, path, body); !errors.As(err, &notFoundError{}) {
 				break
 			}
 		}
 		return err
 	}
-	all, err := o.find(at, order.Path)
+	all, err := o.find(controller, order.Path)
 	if err != nil {
 		return err
 	}
 	kind, _, _ := strings.Cut(strings.Replace(order.Path, "?", "/", 1), "/")
-	for _, thing := range all {
+	for _, entity := range all {
 		if order.Save != "" {
-			err = save(thing, order.Save)
+			err = saveField(entity, order.Save)
 		} else {
-			_, err = o.ask(at, order.Method, kind+"/"+thing["id"].(string), body)
+			_, err = o.sendAuthenticated(controller, order.Method, kind+"/"+entity["id"].(string), body)
 		}
 		if err != nil {
 			return err
@@ -134,37 +143,37 @@ func (o *operator) try(at string, order *Order) error {
 	return nil
 }
 
-func save(thing map[string]any, field string) error {
-	text, ok := thing[field].(string)
+func saveField(entity map[string]any, field string) error {
+	text, ok := entity[field].(string)
 	if !ok {
-		return fmt.Errorf("%s has no %s", thing["name"], field)
+		return fmt.Errorf("%s has no %s", entity["name"], field)
 	}
-	return os.WriteFile(fmt.Sprint(thing["name"]), []byte(text), 0o666)
+	return os.WriteFile(fmt.Sprint(entity["name"]), []byte(text), 0o666)
 }
 
 var reference = regexp.MustCompile(`\{([a-z-]+/[^{}"]+)\}`)
 
-// resolve replaces references by ids.
-func (o *operator) resolve(at string, body []byte) (with []byte, err error) {
-	with = reference.ReplaceAllFunc(body, func(name []byte) []byte {
-		all, wrong := o.find(at, string(name[1:len(name)-1]))
-		if wrong != nil {
-			err = wrong
+// resolve replaces each {TYPE/NAME} in body with that entity's id.
+func (o *operator) resolve(controller string, body []byte) (resolved []byte, err error) {
+	resolved = reference.ReplaceAllFunc(body, func(name []byte) []byte {
+		all, findErr := o.find(controller, string(name[1:len(name)-1]))
+		if findErr != nil {
+			err = findErr
 			return name
 		}
 		return []byte(all[0]["id"].(string))
 	})
-	return with, err
+	return resolved, err
 }
 
-// find returns what a path names.
-func (o *operator) find(at, path string) ([]map[string]any, error) {
-	kind, filter, several := strings.Cut(path, "?")
-	if !several {
+// find returns the entities that path selects. TYPE/NAME must match one, whereas TYPE?FILTER may match none.
+func (o *operator) find(controller, path string) ([]map[string]any, error) {
+	kind, filter, isFilter := strings.Cut(path, "?")
+	if !isFilter {
 		kind, filter, _ = strings.Cut(path, "/")
 		filter = fmt.Sprintf("name=%q", filter)
 	}
-	data, err := o.ask(at, http.MethodGet, kind+"?filter="+url.QueryEscape(filter+" limit none"), nil)
+	data, err := o.sendAuthenticated(controller, http.MethodGet, kind+"?filter="+url.QueryEscape(filter+" limit none"), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -172,17 +181,17 @@ func (o *operator) find(at, path string) ([]map[string]any, error) {
 	if err := json.Unmarshal(data, &all); err != nil {
 		return nil, err
 	}
-	if len(all) == 0 && !several {
-		return nil, fmt.Errorf("%s does not know %s", at, path)
+	if len(all) == 0 && !isFilter {
+		return nil, fmt.Errorf("%s does not know %s", controller, path)
 	}
 	return all, nil
 }
 
-// ask sends a request to a controller and returns the data of the answer.
-func (o *operator) ask(at, method, path string, body []byte) (json.RawMessage, error) {
-	if o.tokens[at] == "" {
+// sendAuthenticated is like send, but first logs in as admin if there is no session with the controller.
+func (o *operator) sendAuthenticated(controller, method, path string, body []byte) (json.RawMessage, error) {
+	if o.tokens[controller] == "" {
 		who := `{"username":"admin","password":"admin"}`
-		data, err := o.send(at, http.MethodPost, "authenticate?method=password", []byte(who))
+		data, err := o.send(controller, http.MethodPost, "authenticate?method=password", []byte(who))
 		if err != nil {
 			return nil, err
 		}
@@ -190,21 +199,23 @@ func (o *operator) ask(at, method, path string, body []byte) (json.RawMessage, e
 		if err := json.Unmarshal(data, &session); err != nil {
 			return nil, err
 		}
-		o.tokens[at] = session.Token
+		o.tokens[controller] = session.Token
 	}
-	return o.send(at, method, path, body)
+	return o.send(controller, method, path, body)
 }
 
-func (o *operator) send(at, method, path string, body []byte) (json.RawMessage, error) {
+// send makes one HTTP request to a controller and returns the data field of the response. A relative path is taken
+// from the management API's root.
+func (o *operator) send(controller, method, path string, body []byte) (json.RawMessage, error) {
 	if path[0] != '/' {
 		path = api + path
 	}
-	request, err := http.NewRequest(method, "https://"+at+path, bytes.NewReader(body))
+	request, err := http.NewRequest(method, "https://"+controller+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("zt-session", o.tokens[at])
+	request.Header.Set("zt-session", o.tokens[controller])
 	response, err := o.client.Do(request)
 	if err != nil {
 		return nil, err
@@ -217,7 +228,9 @@ func (o *operator) send(at, method, path string, body []byte) (json.RawMessage, 
 	var answer struct{ Data json.RawMessage }
 	switch status := response.StatusCode; {
 	case status == http.StatusBadRequest:
-		return nil, refused{fmt.Errorf("%s: %s", response.Status, text)}
+		return nil, rejectedError{fmt.Errorf("%s: %s", response.Status, text)}
+	case status == http.StatusNotFound:
+		return nil, notFoundError{fmt.Errorf("%s: %s", response.Status, text)}
 	case status >= http.StatusMultipleChoices:
 		return nil, fmt.Errorf("%s: %s", response.Status, text)
 	}

@@ -47,7 +47,7 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, `{"data":%s}`, data)
 }
 
-func TestOrders(t *testing.T) {
+func TestOrdersAreResolvedAndRetried(t *testing.T) {
 	t.Chdir(t.TempDir())
 	first, second := &standIn{refuse: 1}, &standIn{}
 	o := operator{tokens: map[string]string{}}
@@ -63,7 +63,7 @@ func TestOrders(t *testing.T) {
 		{Method: "DELETE", Path: `terminators?router="r"`},
 		{Path: "services/web", Save: "key"},
 	} {
-		if err := o.carryOut(&order); err != nil {
+		if err := o.sendWithRetry(&order); err != nil {
 			t.Errorf("%+v: %v", order, err)
 		}
 	}
@@ -77,8 +77,8 @@ func TestOrders(t *testing.T) {
 	if saved, err := os.ReadFile("web"); string(saved) != "value" {
 		t.Errorf("saved %q, %v", saved, err)
 	}
-	err := o.carryOut(&Order{Method: "POST", Path: "services", Body: json.RawMessage(`{"wrong":1}`)})
-	if !errors.As(err, &refused{}) {
+	err := o.sendWithRetry(&Order{Method: "POST", Path: "services", Body: json.RawMessage(`{"wrong":1}`)})
+	if !errors.As(err, &rejectedError{}) {
 		t.Errorf("a bad request is repeated: %v", err)
 	}
 }

@@ -22,7 +22,7 @@ const Schema = "gyre.all/1"
 const Usage = "play every order of messages, and one crash at every point, with one\n" +
 	"seed's random numbers, on a network that is never late"
 
-// Patience is how long a search goes on by default.
+// Patience is the default time limit of a search.
 const Patience = 30 * time.Second
 
 // Command is a search in several releases, as gyre run --all makes and prints it.
@@ -31,11 +31,11 @@ type Command struct {
 	For      time.Duration // for each release
 	JSON     bool
 	Out, Err io.Writer
-	Repeat   func(play.Options) string // returns the command line that plays the scenario so
+	Repeat   func(play.Options) string // returns the command line that runs the scenario with these options
 }
 
-// answer is what is printed of one release.
-type answer struct {
+// A releaseReport is the result for one release, in the form printed as JSON.
+type releaseReport struct {
 	Schema    string   `json:"schema"`
 	Scenario  string   `json:"scenario"`
 	Algorithm string   `json:"algorithm"`
@@ -49,7 +49,8 @@ type answer struct {
 	Replay    string   `json:"replay,omitempty"`
 }
 
-// Run searches in each release that can play the scenario. The error has the exit code.
+// Run searches each release that supports the scenario and prints the results. The returned error carries the exit
+// code of the worst result.
 func (c Command) Run(all []play.Options) error {
 	if c.For <= 0 {
 		return cli.Usage("--for %s: write a time above 0, as in 1m", c.For)
@@ -66,7 +67,7 @@ func (c Command) Run(all []play.Options) error {
 		if err != nil {
 			return cli.Usage("--all: %w", err)
 		}
-		if err := c.print(o, r); err != nil {
+		if err := c.printResult(o, r); err != nil {
 			return err
 		}
 		_, _, code := r.status()
@@ -97,13 +98,15 @@ func (c Command) search(o play.Options) (*Result, error) {
 	}})
 }
 
-func (c Command) print(o play.Options, r *Result) error {
+// printResult prints the result for one release as text or JSON. If a schedule ended the search, it adds the
+// command that reproduces it.
+func (c Command) printResult(o play.Options, r *Result) error {
 	const indent = 6
 	mark, status, _ := r.status()
-	a := answer{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status, States: r.States,
+	a := releaseReport{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status, States: r.States,
 		Runs: r.Runs, Compared: r.Compared, Switches: r.Switches, Text: r.String()}
 	if r.Failure != nil {
-		a.Violated = failed(r.Failure)
+		a.Violated = failedProperties(r.Failure)
 	}
 	text := fmt.Sprintf("%-*s%s", indent, mark, cli.Hang(a.Algorithm+": "+a.Text, cli.Width(cli.PageWidth), indent))
 	if r.Failure != nil || r.Diverged || r.Unknown != "" {
@@ -135,17 +138,17 @@ func (r *Result) status() (mark, word string, code cli.Outcome) {
 	return "ok?", "unknown", cli.Unknown
 }
 
-// String says what is known.
+// String describes in one sentence what failed, or how much of the state space passed.
 func (r *Result) String() string {
 	counts := fmt.Sprintf("(%s, %s)", cli.Plural(r.States, "state"), cli.Plural(r.Runs, "run"))
 	switch {
 	case r.All:
 		return "no order fails " + counts
 	case r.Failure != nil:
-		property := slices.MinFunc(failed(r.Failure), func(a, b string) int {
+		property := slices.MinFunc(failedProperties(r.Failure), func(a, b string) int {
 			return cmp.Compare(verdict.About(a).Rank, verdict.About(b).Rank)
 		})
-		return fmt.Sprintf("%s is violated with %s: %s", property, describe(r.Order), r.Failure.Why(property))
+		return fmt.Sprintf("%s is violated with %s: %s", property, describeSchedule(r.Order), r.Failure.Why(property))
 	case r.Diverged:
 		return "not known: two states that seemed equal went on differently, so none may be left out"
 	case r.Unknown != "":
@@ -155,7 +158,7 @@ func (r *Result) String() string {
 	}
 	text := "without a switch"
 	if r.Switches > 0 {
-		text = "with up to " + switches(r.Switches)
+		text = "with up to " + countSwitches(r.Switches)
 	}
 	if r.Part > 0 {
 		text += fmt.Sprintf(", nor in %d %% of the runs with %d", r.Part, r.Switches+1)
@@ -163,8 +166,9 @@ func (r *Result) String() string {
 	return "too many orders; none fails " + text + " " + counts
 }
 
-// describe counts the switches of an order.
-func describe(o *play.Order) string {
+// describeSchedule summarizes a schedule for messages, as in "a crash and 2 switches". A schedule has at most one
+// crash.
+func describeSchedule(o *play.Order) string {
 	if o == nil {
 		return "the delays of the seed"
 	}
@@ -174,13 +178,13 @@ func describe(o *play.Order) string {
 		case len(o.Switches) == 1:
 			return "a crash"
 		default:
-			return "a crash and " + switches(len(o.Switches)-1)
+			return "a crash and " + countSwitches(len(o.Switches)-1)
 		}
 	}
-	return switches(len(o.Switches))
+	return countSwitches(len(o.Switches))
 }
 
-func switches(n int) string {
+func countSwitches(n int) string {
 	switch n {
 	case 0:
 		return "no switch"

@@ -9,26 +9,29 @@ import (
 	"strings"
 )
 
-// Log stores take events apart. An export then has a field or a column for each part, as in metadata.author.type.
+// Log stores flatten events. An export then has a field or column for each leaf, as in metadata.author.type.
 
-// assemble puts an object together again whose fields have dots in their names, or lists of one value. It returns nil
-// if the object has no namespace of OpenZiti.
-func assemble(object []byte) []byte {
+// unflattenJSON rebuilds an event from a JSON object whose keys are dotted paths or whose values are one-element
+// lists. It returns nil if the object has no namespace of OpenZiti.
+func unflattenJSON(object []byte) []byte {
 	var parts map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(object))
 	decoder.UseNumber()
 	if decoder.Decode(&parts) != nil {
 		return nil
 	}
-	return join(parts)
+	return unflatten(parts)
 }
 
-func join(parts map[string]any) []byte {
+// unflatten builds nested JSON from values keyed by dotted paths. The key of the namespace field reveals any
+// prefix that the log store added; keys without that prefix are dropped. It returns nil if there is no namespace
+// of OpenZiti.
+func unflatten(parts map[string]any) []byte {
 	prefix, found := "", false
 	for name, value := range parts {
-		before, is := strings.CutSuffix(name, "namespace")
+		before, isNamespace := strings.CutSuffix(name, "namespace")
 		text := strings.Trim(fmt.Sprint(value), "[]")
-		if is && (before == "" || strings.HasSuffix(before, ".")) && (matters(text) || others[text]) {
+		if isNamespace && (before == "" || strings.HasSuffix(before, ".")) && (isRelevantNamespace(text) || ignoredNamespaces[text]) {
 			prefix, found = before, true
 		}
 	}
@@ -42,7 +45,7 @@ func join(parts map[string]any) []byte {
 			value = list[0]
 		}
 		if ok && value != nil {
-			put(whole, strings.Split(name, "."), value)
+			setPath(whole, strings.Split(name, "."), value)
 		}
 	}
 	text, err := json.Marshal(whole)
@@ -52,8 +55,8 @@ func join(parts map[string]any) []byte {
 	return text
 }
 
-// put sets a field of an object in an object.
-func put(object map[string]any, path []string, value any) {
+// setPath sets the field at path in a nested object, creating intermediate objects.
+func setPath(object map[string]any, path []string, value any) {
 	for _, name := range path[:len(path)-1] {
 		inner, ok := object[name].(map[string]any)
 		if !ok {
@@ -65,19 +68,20 @@ func put(object map[string]any, path []string, value any) {
 	object[path[len(path)-1]] = value
 }
 
-// table reads a CSV file with a column for each part of an event.
-type table struct {
+// A csvFormat describes a CSV export with a column for each field of an event.
+type csvFormat struct {
 	comma   rune
 	columns []string
 }
 
-// header returns a table if a line has the names of such columns, and nil otherwise.
-func header(line []byte) *table {
+// parseCSVHeader returns the format of a CSV export if line is its header, and nil otherwise. It tries the common
+// separators.
+func parseCSVHeader(line []byte) *csvFormat {
 	if !bytes.Contains(line, namespace) || !bytes.Contains(line, []byte("timestamp")) || bytes.IndexByte(line, '{') >= 0 {
 		return nil
 	}
 	for _, comma := range ",;\t|" {
-		t := &table{comma: comma}
+		t := &csvFormat{comma: comma}
 		t.columns = t.split(line)
 		if slices.ContainsFunc(t.columns, func(name string) bool {
 			return name == "namespace" || strings.HasSuffix(name, ".namespace")
@@ -88,15 +92,16 @@ func header(line []byte) *table {
 	return nil
 }
 
-func (t *table) split(line []byte) []string {
+func (t *csvFormat) split(line []byte) []string {
 	r := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(line, []byte("\ufeff"))))
 	r.Comma, r.LazyQuotes = t.comma, true
 	row, _ := r.Read()
 	return row
 }
 
-// event returns the event in a row as JSON, or nil.
-func (t *table) event(line []byte) []byte {
+// rowToJSON converts a CSV row to a JSON event. It returns nil if the row has the wrong number of columns or holds
+// no event.
+func (t *csvFormat) rowToJSON(line []byte) []byte {
 	row := t.split(line)
 	if len(row) != len(t.columns) {
 		return nil
@@ -113,5 +118,5 @@ func (t *table) event(line []byte) []byte {
 			parts[name] = value
 		}
 	}
-	return join(parts)
+	return unflatten(parts)
 }

@@ -233,8 +233,8 @@ func readAll(text string) (events []Event, log *Log) {
 	return events, log
 }
 
-// TestForms: a log gives the same events in every form, and none is lost.
-func TestForms(t *testing.T) {
+// TestEveryExportFormatGivesSameEvents: a log gives the same events in every form, and none is lost.
+func TestEveryExportFormatGivesSameEvents(t *testing.T) {
 	want, _ := readAll(each("%s", asIs))
 	if len(want) != 7 {
 		t.Fatalf("%d events", len(want))
@@ -247,8 +247,8 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// TestNoise: whatever stands between the lines of a log, its events are found, or the log says that some are lost.
-func TestNoise(t *testing.T) {
+// TestNoiseNeverLosesEventsSilently: whatever stands between the lines of a log, its events are found, or the log says that some are lost.
+func TestNoiseNeverLosesEventsSilently(t *testing.T) {
 	want, _ := readAll(each("%s", asIs))
 	saved := saved()
 	rapid.Check(t, func(t *rapid.T) {

@@ -16,14 +16,14 @@ import (
 )
 
 // staged returns a story as a scenario of real programs and as the operator's orders, as text.
-func staged(p *plan.Plan) (s *stage, scenario string) {
-	s = newStage(p, Program{File: "ziti", operator: "operator", Others: map[string]Program{
+func staged(p *plan.Plan) (s *translator, scenario string) {
+	s = translatePlan(p, Program{File: "ziti", operator: "operator", Others: map[string]Program{
 		"ziti-2.1.0": {File: "newer"}, "rtr2": {File: "own"},
 	}})
-	return s, s.scenario(p.Seed, s.preparation()).String()
+	return s, s.programPlan(p.Seed, s.newProvisioner()).String()
 }
 
-func TestStage(t *testing.T) {
+func TestTranslateDirectives(t *testing.T) {
 	s, have := staged(plantest.Parse(t, `# a story
 cluster controllers=2 routers=2
 service web on routers
@@ -66,19 +66,19 @@ settle 10m1s
 		t.Error(diff)
 	}
 	var texts []string
-	for _, o := range s.orders {
+	for _, o := range s.requests {
 		texts = append(texts, o.Text)
 	}
 	if diff := cmp.Diff([]string{"elect ctl1", "retire web on rtr1", "host web on rtr1"}, texts); diff != "" {
 		t.Error(diff)
 	}
-	if len(s.left) != 2 || !strings.Contains(s.left[0], "lag") || !strings.Contains(s.left[1], "ziti-1.8.0=") {
-		t.Errorf("left out: %q", s.left)
+	if len(s.skipped) != 2 || !strings.Contains(s.skipped[0], "lag") || !strings.Contains(s.skipped[1], "ziti-1.8.0=") {
+		t.Errorf("left out: %q", s.skipped)
 	}
 }
 
 // Other directives may come between the turns of one that repeats.
-func TestTurns(t *testing.T) {
+func TestDirectivesInterleaveWithToggles(t *testing.T) {
 	s, _ := staged(plantest.Parse(t, `# a story
 cluster controllers=1 routers=1
 service web on rtr1
@@ -90,7 +90,7 @@ seed 1
 settle 45m
 `))
 	var have []string
-	for _, o := range s.orders {
+	for _, o := range s.requests {
 		have = append(have, fmt.Sprint(o.At/1e9, " ", o.Text))
 	}
 	want := []string{
@@ -102,7 +102,7 @@ settle 45m
 }
 
 // Spares run from the start, and wait until another controller is told to take them in.
-func TestMembers(t *testing.T) {
+func TestSparesWaitUntilAdded(t *testing.T) {
 	_, have := staged(plantest.Parse(t, `# a story
 cluster controllers=1 routers=1 spares=1
 service web on rtr1
@@ -124,7 +124,7 @@ settle 45m
 }
 
 // Routers that have different numbers of terminators have a config each.
-func TestConfigs(t *testing.T) {
+func TestRoutersWithDifferentCountsGetOwnConfigs(t *testing.T) {
 	s, _ := staged(plantest.Parse(t, `# a story
 cluster controllers=1 routers=2
 service web on rtr1 terminators=3
@@ -137,7 +137,7 @@ seed 1
 4s     touch api
 settle 45m
 `))
-	servers := func(list []Order) (all []string) {
+	servers := func(list []Request) (all []string) {
 		for _, o := range list {
 			if n := strings.Count(string(o.Body), `"port"`); n > 0 {
 				all = append(all, fmt.Sprintf("%s: %s %s with %d", o.Text, o.Method, o.Path, n))
@@ -149,7 +149,7 @@ settle 45m
 		"config of web: POST configs with 3", "config of api: POST configs with 2",
 		"config of web on rtr1: POST configs with 3", "config of web on rtr2: POST configs with 1",
 	}
-	if diff := cmp.Diff(want, servers(s.preparation().rows)); diff != "" {
+	if diff := cmp.Diff(want, servers(s.newProvisioner().setup)); diff != "" {
 		t.Error(diff)
 	}
 	want = []string{
@@ -157,13 +157,13 @@ settle 45m
 		"touch web: PATCH configs/web on rtr1 with 1", "touch web: PATCH configs/web on rtr2 with 1",
 		"touch api: PATCH configs/api with 2",
 	}
-	if diff := cmp.Diff(want, servers(s.orders)); diff != "" {
+	if diff := cmp.Diff(want, servers(s.requests)); diff != "" {
 		t.Error(diff)
 	}
 }
 
 // Every built-in story gives a scenario that can be read.
-func TestStories(t *testing.T) {
+func TestBuiltinScenariosTranslate(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "files"), 0o777); err != nil {
 		t.Fatal(err)

@@ -11,10 +11,11 @@ import (
 	"gyre/sim"
 )
 
-// Again plays a run another time. It returns an empty text if the digests are equal, and otherwise where two runs part.
-// play may get an observer, or nil.
-func Again(first *play.Outcome, play func(watch sim.Observer[model.Msg]) (*play.Outcome, error)) string {
-	second, err := play(nil)
+// CheckDeterminism repeats the run that produced first and returns "" if the digest and the event count match.
+// Otherwise it repeats the run with tracing and describes the first line at which two traces diverge. The observer
+// passed to rerun may be nil.
+func Again(first *play.Outcome, rerun func(watch sim.Observer[model.Msg]) (*play.Outcome, error)) string {
+	second, err := rerun(nil)
 	if err != nil {
 		return err.Error()
 	}
@@ -24,7 +25,7 @@ func Again(first *play.Outcome, play func(watch sim.Observer[model.Msg]) (*play.
 	where := "further runs agreed in every line of their traces"
 	d, err := harness.Differ(func(transcript *harness.Transcript) error {
 		text := clustertrace.New(transcript, trace.Options{Names: first.Names, All: true})
-		if _, err := play(text); err != nil {
+		if _, err := rerun(text); err != nil {
 			return err
 		}
 		return text.Flush()

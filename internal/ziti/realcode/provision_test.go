@@ -9,7 +9,7 @@ import (
 )
 
 // Clusters that nobody has used for long are deleted when there are too many.
-func TestPrune(t *testing.T) {
+func TestPruneKeepsRecentlyUsedClusters(t *testing.T) {
 	dir := t.TempDir()
 	path := func(i int) string { return filepath.Join(dir, fmt.Sprint(i)) }
 	for i := range clustersMax + 5 {
@@ -21,7 +21,7 @@ func TestPrune(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	prune(dir)
+	pruneClusters(dir)
 	left, err := os.ReadDir(dir)
 	if _, last := os.Stat(path(clustersMax - 1)); err != nil || last != nil || len(left) != clustersMax {
 		t.Errorf("%d clusters are left: %v, %v", len(left), err, last)

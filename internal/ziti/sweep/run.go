@@ -22,15 +22,15 @@ const Schema = "gyre.sweep/1"
 // Map has the maps of all releases, as the file has them. Two sweeps with the same head give the same points.
 type Map struct {
 	Head
-	Points []Played
+	Points []PointResult
 
 	plans   map[[2]string]*plan.Plan
 	options []play.Options
 	first   sim.Seed
-	file    *os.File // gets each point at once; nil without --output
+	file    *os.File // receives each point as it finishes; nil without --output
 }
 
-// Head says what is played.
+// Head is the first line of a sweep file and identifies the sweep.
 type Head struct {
 	Schema     string   `json:"schema"`
 	Gyre       string   `json:"gyre"` // the version that made it
@@ -43,8 +43,8 @@ type Head struct {
 	Y          Axis     `json:"y"`
 }
 
-// Played says with how many seeds a release violates what, at one point of the map.
-type Played struct {
+// A PointResult counts, by property, the seeds with which one release fails at one point of the map.
+type PointResult struct {
 	Algorithm string         `json:"algorithm"`
 	X         string         `json:"x"`
 	Y         string         `json:"y"`
@@ -54,7 +54,8 @@ type Played struct {
 	err error
 }
 
-// New returns the map of a plan before anything is played. settings are the names of all settings that there are.
+// New prepares a sweep of p over the releases in all that support it, without running anything. settings lists the
+// names of all settings, to validate the axes.
 func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, error) {
 	s := &Map{Head: head, plans: map[[2]string]*plan.Plan{}, first: 1}
 	s.Schema, s.Gyre, s.Scenario = Schema, cli.Version(), p.Name
@@ -71,14 +72,15 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 	if len(s.options) == 0 {
 		return nil, cli.Usage("%w", p.Plays(all[0].Algorithm))
 	}
-	return s, s.vary(p, settings)
+	return s, s.buildPlans(p, settings)
 }
 
-// Close ends the file that gets each point.
+// Close closes the output file.
 func (s *Map) Close() { _ = s.file.Close() } // each point was written at once
 
-// vary makes the plan of each point.
-func (s *Map) vary(p *plan.Plan, settings []string) error {
+// buildPlans checks that each axis names a setting or an option of the scenario, and builds the scenario for every
+// point.
+func (s *Map) buildPlans(p *plan.Plan, settings []string) error {
 	known := append(settings, p.Options()...)
 	for _, a := range []Axis{s.X, s.Y} {
 		if a.Name != "" && !slices.Contains(known, a.Name) {
@@ -102,16 +104,18 @@ func (s *Map) vary(p *plan.Plan, settings []string) error {
 	return nil
 }
 
-// Play plays the points. It returns the mark of each, or of the nearest one that was played.
+// Play runs the sweep, reusing saved points and appending new ones to the output file. It returns each point's
+// letter, which for a skipped point is that of the nearest grid point. If ctx is canceled, it returns the results
+// so far.
 func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
-	known := map[[3]string]Played{}
+	known := map[[3]string]PointResult{}
 	for _, p := range s.Points {
 		known[[3]string{p.Algorithm, p.X, p.Y}] = p
 	}
 	var failed error
 	round := func(points []Point, got func(Point, byte)) bool {
 		done := 0
-		for p := range parallel.Each(len(points), func(i int) *Played {
+		for p := range parallel.Each(len(points), func(i int) *PointResult {
 			at := points[i]
 			p, ok := known[[3]string{s.Algorithms[at.Map], s.X.Values[at.X], s.Y.Values[at.Y]}]
 			switch {
@@ -120,9 +124,9 @@ func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
 			case ctx.Err() != nil:
 				return nil
 			}
-			found := s.point(at)
+			found := s.runPoint(at)
 			if s.file != nil && found.err == nil {
-				_, found.err = s.file.WriteString(s.line(found))
+				_, found.err = s.file.WriteString(s.jsonLine(found))
 			}
 			return found
 		}) {
@@ -150,10 +154,11 @@ func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
 	return marks, failed
 }
 
-// point plays one point of the map with all seeds.
-func (s *Map) point(at Point) *Played {
+// runPoint runs one point of the map with every seed and counts the violations. An error is returned in the
+// result.
+func (s *Map) runPoint(at Point) *PointResult {
 	o := s.options[at.Map]
-	p := &Played{Algorithm: o.Algorithm.Name, X: s.X.Values[at.X], Y: s.Y.Values[at.Y]}
+	p := &PointResult{Algorithm: o.Algorithm.Name, X: s.X.Values[at.X], Y: s.Y.Values[at.Y]}
 	var all matrix.Votes
 	for i := range s.Seeds {
 		seed := s.first + sim.Seed(i)
@@ -174,16 +179,16 @@ func (s *Map) point(at Point) *Played {
 	return p
 }
 
-// kind says what a mark of the map stands for.
-type kind struct {
+// A legendEntry describes one letter of the map.
+type legendEntry struct {
 	mark  verdict.Mark
 	color string
 	class string // of the fields on the page
 	text  string
 }
 
-func kinds() []kind {
-	return []kind{
+func legendEntries() []legendEntry {
+	return []legendEntry{
 		{verdict.Spins, "1;31", "spin", "spins: creates and deletes without end"},
 		{verdict.Storms, "1;35", "storm", "storms: repeats refused requests"},
 		{verdict.Behind, "33", "behind", "stays behind: terminators are missing, left over or wrong"},
@@ -192,8 +197,9 @@ func kinds() []kind {
 	}
 }
 
-// mark returns the letter of a point: a capital if all seeds violate the property, a small one if some do.
-func (p *Played) mark(seeds int) byte {
+// mark returns the letter for a point's most frequent violation: upper case if all seeds violate the property,
+// lower case if only some do. It is '.' if everything holds and '?' if a verdict is unknown.
+func (p *PointResult) mark(seeds int) byte {
 	worst := (&matrix.Votes{Violated: p.Violated}).Most()
 	switch mark := byte(verdict.About(worst).Mark); {
 	case worst == "" && p.Unknown > 0:
@@ -201,7 +207,7 @@ func (p *Played) mark(seeds int) byte {
 	case worst == "":
 		return '.'
 	case p.Violated[worst] < seeds:
-		return mark | 0x20 // small
+		return mark | 0x20 // lower case
 	default:
 		return mark
 	}

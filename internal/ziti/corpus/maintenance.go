@@ -19,7 +19,7 @@ import (
 // StatsSchema is the version of the format of gyre corpus stats --json.
 const StatsSchema = "gyre.corpus/1"
 
-// Stats prints how many files each bucket has.
+// Stats prints one row or JSON object per bucket, with the number of files and the smallest file.
 func Stats(w io.Writer, files []File, asJSON bool) error {
 	rows := [][]string{{"files", "size", "algorithm", "violates", "rung", "class", "smallest file"}}
 	groups := Group(files)
@@ -47,31 +47,32 @@ func Stats(w io.Writer, files []File, asJSON bool) error {
 	return err
 }
 
-// Minimise deletes the files that add nothing; if dry, it only says which.
+// Minimise deletes redundant files, keeping the smallest file of each bucket that still reproduces. If dry is set,
+// it only lists them.
 func Minimise(w io.Writer, files []File, dry bool) error {
 	groups := Group(files)
-	gone, verb := 0, "deleted"
+	deleted, verb := 0, "deleted"
 	if dry {
 		verb = "would delete"
 	}
-	for surplus := range parallel.Each(len(groups), func(i int) []File { return surplus(groups[i]) }) {
+	for surplus := range parallel.Each(len(groups), func(i int) []File { return redundantFiles(groups[i]) }) {
 		for _, f := range surplus {
 			if !dry {
 				if err := os.Remove(f.Path); err != nil && !errors.Is(err, os.ErrNotExist) { // another process was faster
 					return cli.Usage("cannot delete %s: %w", f.Path, safefile.Reason(err))
 				}
 			}
-			gone++
+			deleted++
 			fmt.Fprintf(w, "%s %s (%s)\n", verb, f.Path, f.Entry.Bucket())
 		}
 	}
-	fmt.Fprintf(w, "%s, %s %d, %d left\n", cli.Plural(len(files), "file"), verb, gone, len(files)-gone)
+	fmt.Fprintf(w, "%s, %s %d, %d left\n", cli.Plural(len(files), "file"), verb, deleted, len(files)-deleted)
 	return nil
 }
 
-// surplus returns the files that can be deleted from a bucket: all after the smallest one that still violates its
-// property.
-func surplus(group []File) []File {
+// redundantFiles returns the files that can be deleted from a bucket, which is sorted by size: all after the
+// smallest one that still reproduces.
+func redundantFiles(group []File) []File {
 	for i, f := range group[:len(group)-1] {
 		r, err := f.Entry.Replay(play.Options{})
 		if err == nil && r.Violated && r.Now == f.Entry.Bucket() {
@@ -81,9 +82,9 @@ func surplus(group []File) []File {
 	return nil
 }
 
-// findings returns the keys of the findings in a folder. A missing folder has none, and files that cannot be read are
+// findingKeys returns the Key of each finding in dir. A missing directory has none, and unreadable files are
 // skipped.
-func findings(dir string) (map[string]bool, error) {
+func findingKeys(dir string) (map[string]bool, error) {
 	keys := map[string]bool{}
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		return keys, nil
@@ -100,16 +101,17 @@ func findings(dir string) (map[string]bool, error) {
 	return keys, nil
 }
 
-// Merge copies findings into a folder that does not have them, and prints the path of each.
+// Merge copies to the directory into the findings that it does not have yet, and prints each new path and a
+// summary.
 func Merge(w io.Writer, into string, files []File) error {
-	there, err := findings(into)
+	present, err := findingKeys(into)
 	if err != nil {
 		return err
 	}
 	safefile.Sweep(into, Extension)
 	added, known := 0, 0
 	for _, f := range files {
-		if there[Key(f.Entry)] {
+		if present[Key(f.Entry)] {
 			known++
 			continue
 		}
@@ -117,7 +119,7 @@ func Merge(w io.Writer, into string, files []File) error {
 		if err != nil {
 			return cli.Usage("%w", err)
 		}
-		there[Key(f.Entry)] = true
+		present[Key(f.Entry)] = true
 		if !fresh {
 			known++
 			continue

@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// TestAgain plays runs that differ the second time, because of a counter that they share.
-func TestAgain(t *testing.T) {
+// TestCheckDeterminismLocatesDivergence plays runs that differ the second time, because of a counter that they share.
+func TestCheckDeterminismLocatesDivergence(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "rtr1"}}
 	played := 0
 	run := func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
@@ -38,11 +38,11 @@ func TestAgain(t *testing.T) {
 	}
 }
 
-// TestAgainJudgesLeanRaft: the sample that is played twice shows it if the two engines of raft part.
-func TestAgainJudgesLeanRaft(t *testing.T) {
-	c := config(t, "ziti-2.1.0", 3*sample)
+// TestRepeatedRunsCompareRaftImplementations: the sample that is played twice shows it if the two engines of raft part.
+func TestRepeatedRunsCompareRaftImplementations(t *testing.T) {
+	c := config(t, "ziti-2.1.0", 3*recheckEvery)
 	c.Strategy, c.Twice = "uniform", true
-	c.play = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
+	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out := &play.Outcome{Plan: p, Algorithm: o.Algorithm, Names: p.Names(), Digest: 1}
 		if o.Lean {
 			out.Digest = 2

@@ -86,9 +86,9 @@ func TestOrdinaryLogs(t *testing.T) {
 	}
 }
 
-// TestBesideEvents: an ordinary log changes nothing if the event logs of the cluster are there, not even if its times are
+// TestTextLogsBesideEventLogs: an ordinary log changes nothing if the event logs of the cluster are there, not even if its times are
 // those of another zone.
-func TestBesideEvents(t *testing.T) {
+func TestTextLogsBesideEventLogs(t *testing.T) {
 	for _, recording := range []string{"base", "twins"} {
 		for _, hours := range []time.Duration{-5, 0, 2} {
 			tell := func(e *entry) string {

@@ -92,9 +92,9 @@ func repeat(times int, period float64, text string) (all string) {
 	return all
 }
 
-// TestJudge: what the judge says of short histories. For each kind of oscillation there is a history that looks like it
+// TestOscillationsAndLookalikes: what the judge says of short histories. For each kind of oscillation there is a history that looks like it
 // and is none.
-func TestJudge(t *testing.T) {
+func TestOscillationsAndLookalikes(t *testing.T) {
 	for _, c := range []struct{ name, history, want string }{
 		{"spin", "1 create a\n" + repeat(20, 0.1, "10 delete a\n10.05 create a\n"), "no-spin violated: by its router"},
 		{"slow spin with new ids", "0 edit apiSessions\n0 connect r\n1 create a\n" + repeat(1, 1, "700 delete a\n702 create b\n1400 delete b\n1402 create c\n"+
@@ -199,8 +199,8 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// TestCentury: a log may have any time that eventlog accepts. The judge ends all the same.
-func TestCentury(t *testing.T) {
+// TestExtremeTimesTerminate: a log may have any time that eventlog accepts. The judge ends all the same.
+func TestExtremeTimesTerminate(t *testing.T) {
 	j := oscillation.New()
 	for i, kind := range []eventlog.Kind{eventlog.Created, eventlog.Deleted, eventlog.Created, eventlog.Deleted, eventlog.Created} {
 		e := history(t, "0 create a\n")[0]

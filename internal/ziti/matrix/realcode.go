@@ -15,7 +15,8 @@ import (
 	"gyre/sim"
 )
 
-// Worlds compares the model with real controllers and routers, and prints a table in Markdown.
+// Worlds runs each scenario and seed both in the model and on real controllers and routers, and prints a Markdown
+// table of the results.
 func Worlds(out io.Writer, plans []*plan.Plan, ziti realcode.Program, seeds int, set []string) error {
 	a, _, ok := model.ForVersion(ziti.Version)
 	if !ok {
@@ -25,15 +26,16 @@ func Worlds(out io.Writer, plans []*plan.Plan, ziti realcode.Program, seeds int,
 		strings.TrimSpace(ziti.Version+" "+strings.Join(set, " ")), a.Name)
 	for line := range parallel.Each(len(plans)*seeds, func(i int) string {
 		seed := sim.Seed(i%seeds + 1)
-		return inBoth(plans[i/seeds], play.Options{Algorithm: a, Seed: &seed, Set: set}, ziti)
+		return comparisonRow(plans[i/seeds], play.Options{Algorithm: a, Seed: &seed, Set: set}, ziti)
 	}) {
 		fmt.Fprintln(out, line)
 	}
 	return nil
 }
 
-// inBoth plays a scenario with one seed.
-func inBoth(p *plan.Plan, o play.Options, ziti realcode.Program) string {
+// comparisonRow runs one scenario and seed in the model and on real code. It returns a Markdown table row with
+// both summaries and the first difference, or with the error.
+func comparisonRow(p *plan.Plan, o play.Options, ziti realcode.Program) string {
 	cells := []string{fmt.Sprintf("%s, %s", p.Name, *o.Seed)}
 	dir, err := os.MkdirTemp("", "gyre-code")
 	if err == nil {

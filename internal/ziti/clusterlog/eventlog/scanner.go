@@ -1,0 +1,319 @@
+package eventlog
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+)
+
+// A scanner finds events embedded in other text: after a log collector's prefix, in a JSON string, in an array, or
+// spread over several lines.
+//
+// It tracks nested JSON objects and tries to decode those that have a "namespace" field. Outside objects, only an
+// opening brace matters. A string may hold events itself, so its contents go to an inner scanner.
+type scanner struct {
+	found []Event     // events that the caller has not taken yet
+	lost  []lostEvent // events that could not be read
+	line  uint64      // number of the line that is being read
+	depth int         // the number of strings that enclose this scanner's input
+
+	buf        []byte   // the input since the start of the outermost open object
+	pos        int      // the read position in buf
+	open       []object // innermost last
+	openEvents int      // how many open objects have a namespace
+	quote      quoting  // the quoting at pos
+	begin      int      // where the quoted text begins
+	arrayStart int      // where the latest array begins
+	lastString string   // the latest short string, which may be a key
+	key        string   // the field that is being read
+	prefix     []byte   // what stood before the outermost object
+	midLine    bool     // inner has been given the first part of a long string
+
+	inner    *scanner // scans the contents of strings
+	innerKey string   // the field that they are in
+}
+
+// object is a JSON object that has begun.
+type object struct {
+	begin int
+	line  uint64 // that it begins in
+	event bool   // it has a namespace
+}
+
+// A lostEvent is an event that could not be decoded.
+type lostEvent struct {
+	reason error
+	line   uint64
+}
+
+// quoting says how a text is quoted.
+type quoting uint8
+
+const (
+	unquoted   quoting = iota
+	jsonString         // a string in an object
+	backslash          // a text outside of objects in which each quote has a backslash
+	doubled            // the same with doubled quotes, as in CSV
+)
+
+// depthMax limits nested quoting, and prefixMax the length of a prefix that repeats on each line of an event.
+const (
+	depthMax  = 8
+	prefixMax = 1000
+)
+
+var namespace = []byte("namespace")
+
+// feed scans a line or a chunk of one; begins and ends say whether the chunk starts and ends the line. Objects may
+// span lines, but a string that is still open when a line brings a new event is abandoned as truncated.
+func (f *scanner) feed(line []byte, begins, ends bool) {
+	line = bytes.TrimRight(line, "\r\n")
+	if bytes.IndexByte(line, '\x1b') >= 0 {
+		line = ansiEscape.ReplaceAll(line, nil)
+	}
+	line = undoWebEscapes(line)
+	if begins && f.quote == backslash { // such a string never spans lines
+		f.endString(len(f.buf))
+	}
+	if begins && f.inProgress() {
+		line = f.stripLinePrefix(line)
+		quoted := f.quote == doubled && !bytes.Contains(f.buf, namespace)
+		if f.quote != unquoted && !quoted && bytes.Contains(line, namespace) {
+			f.reset() // the line before this one was cut off
+		}
+	}
+	f.buf = append(f.buf, line...)
+	for f.pos < len(f.buf) {
+		switch {
+		case f.quote != unquoted:
+			if !f.scanString() {
+				f.compact()
+				return
+			}
+		case len(f.open) == 0:
+			f.scanOutside()
+		default:
+			f.scanObject()
+		}
+	}
+	if f.quote == backslash && ends {
+		f.endString(len(f.buf))
+	}
+	f.compact()
+}
+
+// inProgress reports whether an object or a string is still open. f may be nil.
+func (f *scanner) inProgress() bool {
+	return f != nil && (len(f.open) > 0 || f.quote != unquoted || f.inner.inProgress())
+}
+
+// inEvent reports whether an event, or a string that may hold one, is still open. f may be nil.
+func (f *scanner) inEvent() bool {
+	return f != nil && (f.quote != unquoted || f.openEvents > 0 || f.inner.inEvent())
+}
+
+// scanOutside advances to the next opening brace. What follows the brace shows whether it starts a plain object or
+// a quoted one, as in msg="{\"namespace\":...".
+func (f *scanner) scanOutside() {
+	i := bytes.IndexByte(f.buf[f.pos:], '{')
+	if i < 0 {
+		f.pos = len(f.buf)
+		return
+	}
+	f.begin = f.pos + i
+	f.pos = f.begin + 1
+	next := bytes.TrimLeft(f.buf[f.pos:], " \t")
+	switch {
+	case bytes.HasPrefix(next, []byte(`\`)):
+		f.quote = backslash
+	case bytes.HasPrefix(next, []byte(`""`)), len(next) == 0 && f.begin > 0 && f.buf[f.begin-1] == '"':
+		f.quote = doubled
+	default:
+		f.prefix = f.prefix[:0]
+		if f.begin < prefixMax {
+			f.prefix = append(f.prefix, f.buf[:f.begin]...)
+		}
+		f.open = append(f.open, object{begin: f.begin, line: f.line})
+	}
+}
+
+// scanObject advances to the next structural character of an object and handles it. When an object with a
+// namespace closes, it is decoded as an event.
+func (f *scanner) scanObject() {
+	i := bytes.IndexAny(f.buf[f.pos:], `"{}[]:,`)
+	if i < 0 {
+		f.pos = len(f.buf)
+		return
+	}
+	f.pos += i + 1
+	switch f.buf[f.pos-1] {
+	case '"':
+		f.quote, f.begin = jsonString, f.pos
+	case '{':
+		f.open = append(f.open, object{begin: f.pos - 1, line: f.line})
+	case '}':
+		o := f.open[len(f.open)-1]
+		f.open = f.open[:len(f.open)-1]
+		if o.event {
+			f.openEvents--
+			f.decodeObject(o, f.buf[o.begin:f.pos])
+		}
+	case '[':
+		f.arrayStart = f.pos
+	case ']':
+		if text := decodeByteArray(f.buf[f.arrayStart : f.pos-1]); text != nil {
+			f.scanNested(text)
+		}
+	case ':':
+		f.key = f.lastString
+	case ',':
+		f.key = ""
+	}
+}
+
+// scanString advances past the next escape sequence or the end of the current string. It returns false if the
+// input ends within an escape sequence.
+func (f *scanner) scanString() bool {
+	i := bytes.IndexAny(f.buf[f.pos:], `"\`)
+	if i < 0 {
+		f.pos = len(f.buf)
+		return true
+	}
+	f.pos += i + 1
+	quote, more := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
+	switch {
+	case quote && f.quote == doubled && more && f.buf[f.pos] == '"', !quote && f.quote != doubled && more:
+		f.pos++
+	case quote:
+		f.endString(f.pos - 1)
+	case f.quote != doubled:
+		f.pos--
+		return false
+	}
+	return true
+}
+
+// endString handles a string that ends at end. A "namespace" key marks the enclosing object as an event. A string
+// that may hold events, or continues one from an earlier record, is unescaped and scanned.
+func (f *scanner) endString(end int) {
+	text, quote := f.buf[f.begin:end], f.quote
+	f.quote = unquoted
+	if quote != jsonString {
+		f.key = ""
+		f.scanNested(unescape(text, quote))
+		f.inner.reset()
+		f.collectInner()
+		return
+	}
+	if len(text) < 64 {
+		f.lastString = string(text)
+	}
+	switch {
+	case bytes.HasSuffix(text, namespace) && len(text) < 64 && len(f.open) > 0:
+		if o := &f.open[len(f.open)-1]; !o.event {
+			o.event = true
+			f.openEvents++
+		}
+	case bytes.Contains(text, namespace), f.key != "" && f.inner.inProgress() && f.innerKey == f.key:
+		f.scanNested(unescape(text, quote))
+	case bytes.HasPrefix(text, base64Event):
+		f.scanNested(fromBase64(text))
+	}
+}
+
+// scanNested feeds the decoded contents of a string to the inner scanner and collects its results. Nesting is
+// limited to depthMax.
+func (f *scanner) scanNested(text []byte) {
+	if f.depth == depthMax {
+		return
+	}
+	if f.inner == nil {
+		f.inner = &scanner{depth: f.depth + 1}
+	}
+	f.innerKey, f.inner.line = f.key, f.line
+	for line := range bytes.Lines(text) {
+		f.inner.feed(line, !f.midLine, true)
+		f.midLine = false
+	}
+	f.collectInner()
+}
+
+// collectInner moves the inner scanner's found and lost events to f.
+func (f *scanner) collectInner() {
+	if f.inner != nil {
+		f.found, f.inner.found = append(f.found, f.inner.found...), nil
+		f.lost, f.inner.lost = append(f.lost, f.inner.lost...), nil
+	}
+}
+
+// decodeObject decodes an object that has a namespace, unflattening it if necessary. It ignores objects of other
+// programs, and records a relevant event that cannot be decoded as lost.
+func (f *scanner) decodeObject(o object, text []byte) {
+	e, isZiti, err := decode(text)
+	if err != nil {
+		if whole := unflattenJSON(text); whole != nil {
+			text = whole
+			e, isZiti, err = decode(whole)
+		}
+	}
+	switch {
+	case err != nil && !errors.Is(err, ErrForeign) && mayBeRelevant(text):
+		f.lost = append(f.lost, lostEvent{err, o.line})
+	case err == nil && isZiti:
+		f.found = append(f.found, e)
+	}
+}
+
+// reset abandons all open objects and strings, and records the relevant events among them as lost. f may be nil.
+func (f *scanner) reset() {
+	if f == nil {
+		return
+	}
+	f.inner.reset()
+	f.collectInner()
+	before := len(f.lost)
+	for _, o := range f.open {
+		if o.event && mayBeRelevant(f.buf[o.begin:]) {
+			f.lost = append(f.lost, lostEvent{ErrBroken, o.line})
+		}
+	}
+	if len(f.lost) == before && eventRemnant.Match(f.buf) {
+		f.lost = append(f.lost, lostEvent{ErrBroken, f.line})
+	}
+	f.open, f.openEvents, f.quote = f.open[:0], 0, unquoted
+	f.buf, f.pos, f.begin, f.arrayStart = f.buf[:0], 0, 0, 0
+}
+
+// compact drops the input that is no longer needed. To bound memory, it stops tracking objects longer than
+// lineMax, which can only be containers of events, and passes an overlong string to the inner scanner in pieces.
+func (f *scanner) compact() {
+	long := len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax
+	for long && len(f.open) > 0 && len(f.buf)-f.open[0].begin > lineMax/2 { // halve it, to amortize the copying
+		if o := f.open[0]; o.event && mayBeRelevant(f.buf[o.begin:]) {
+			f.lost = append(f.lost, lostEvent{ErrLong, o.line})
+		}
+		if f.open[0].event {
+			f.openEvents--
+		}
+		f.open = f.open[1:]
+	}
+	keep := f.pos
+	if f.quote != unquoted {
+		keep = f.begin
+	}
+	if len(f.open) > 0 {
+		keep = f.open[0].begin
+	}
+	if f.quote != unquoted && f.pos-f.begin > lineMax { // a long text, perhaps a whole log
+		f.scanNested(unescape(f.buf[f.begin:f.pos], f.quote))
+		f.midLine, keep = true, f.pos
+	}
+	if keep == 0 {
+		return
+	}
+	f.buf = slices.Delete(f.buf, 0, keep)
+	f.pos, f.begin, f.arrayStart = f.pos-keep, max(f.begin-keep, 0), max(f.arrayStart-keep, 0)
+	for i := range f.open {
+		f.open[i].begin -= keep
+	}
+}

@@ -1,0 +1,216 @@
+package eventlog
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"gyre/internal/ziti/clusterlog/message"
+)
+
+// A text log is the ordinary diagnostic output of an OpenZiti program, as opposed to a controller's event log. It
+// mentions creates and deletes of terminators, but omits who edited what, and covers only that program's own actions.
+
+// AnyProgram is the host of a terminator when a text log says that a program hosts the service, but not which one.
+const AnyProgram = "a program"
+
+// messageEvents maps log messages to the events that they stand for. The last two come from routers.
+var messageEvents = map[string]Event{
+	"created terminator":                              {Kind: TerminatorCreated},
+	"removed terminator":                              {Kind: TerminatorDeleted, Author: Author{Type: "router"}},
+	"removed terminators":                             {Kind: TerminatorDeleted, Author: Author{Type: "router"}},
+	"terminator not valid, queuing terminator delete": {Kind: TerminatorDeleted, Author: Author{Type: "controller"}},
+	"terminator established":                          {Kind: TerminatorCreated},
+	"remove terminator succeeded":                     {Kind: TerminatorDeleted, Author: Author{Type: "router"}},
+}
+
+var (
+	noTerminators    = regexp.MustCompile(`service ([\w.-]+) has no (online )?terminators`)
+	routerConnection = regexp.MustCompile(`detected (?:edge )?router with id ([\w.-]+) (dis)?connecting`)
+	terminatorIDs    = regexp.MustCompile(`\bterminatorIds(?:=\[|":|=")\[([^\]]*)`)
+)
+
+// fieldSyntaxes lists the separators between a field's name and value, each with the characters that end the
+// value.
+var fieldSyntaxes = [...][2]string{{"=[", "]"}, {`":"`, `"`}, {`="`, `"`}, {"=", " \t\"["}}
+
+// tunnelerMarkers occur in the messages about terminators that a router hosts itself.
+var tunnelerMarkers = [][]byte{[]byte("unnelTerminator"), []byte("tunnel_terminator"), []byte("edge_tunnel")}
+
+// A textParser extracts events from a text log.
+type textParser struct {
+	isZiti   bool // some line has mentioned OpenZiti
+	clock    timeParser
+	services map[string]string // that a router hosts, by terminator
+	object   []byte            // the lines so far of a pretty-printed JSON object
+	errors   []string          // the first ones that are not about terminators
+	sawPanic bool              // a program that is not yet known to be part of OpenZiti has panicked
+}
+
+// These limit the memory of a textParser.
+const (
+	servicesMax = 100_000
+	objectMax   = 1 << 16
+)
+
+// parseLine returns the timestamped events in a line of a text log, and reports whether the line comes from
+// OpenZiti. A line without events may still be noted as an error.
+func (s *textParser) parseLine(line []byte) (events []Event, isZiti bool) {
+	line = s.joinPretty(normalizeLine(line))
+	isZiti = bytes.Contains(line, []byte("ziti")) || bytes.Contains(line, []byte("zrok"))
+	s.isZiti = s.isZiti || isZiti
+	events = s.extractEvents(line)
+	if len(events) == 0 {
+		if bytes.Contains(line, []byte("starting at (")) {
+			s.clock.lineTime(line)
+		}
+		s.noteError(line)
+		return nil, isZiti
+	}
+	at := s.clock.lineTime(line)
+	for i := range events {
+		events[i].Time, events[i].Spoken = at, true
+	}
+	return events, true
+}
+
+// joinPretty joins the lines of a pretty-printed JSON object, as jq writes it. It returns nil until the object is
+// complete. Other lines pass through unchanged.
+func (s *textParser) joinPretty(line []byte) []byte {
+	part := bytes.TrimSpace(line)
+	begins := len(part) == 1 && part[0] == '{'
+	if len(s.object) == 0 && !begins || len(s.object) > objectMax {
+		s.object = s.object[:0]
+		return line
+	}
+	if begins {
+		s.object = s.object[:0]
+	}
+	s.object = append(s.object, part...)
+	if !bytes.HasPrefix(part, []byte("}")) {
+		return nil
+	}
+	line, s.object = s.object, nil
+	return line
+}
+
+// extractEvents returns the events in a line, without times. It looks for a known diagnostic message, a crash, the
+// controller's version, a failed dial, a router connection, and finally terminator changes.
+func (s *textParser) extractEvents(line []byte) []Event {
+	if m, key := message.Find(line, s.isZiti); m != nil {
+		clue := Event{Kind: Clue, Cause: key}
+		if m.Quote {
+			clue.Quote = excerpt(line)
+		}
+		return []Event{clue}
+	}
+	if s.confirmsCrash(line) {
+		return []Event{{Kind: Clue, Cause: panicPrefix}}
+	}
+	if bytes.Contains(line, []byte("starting ziti-controller")) {
+		return []Event{{Version: fieldValue(line, "version")}}
+	}
+	if m := matchIfContains(line, "terminators", noTerminators); m != nil {
+		cause := "NO_TERMINATORS"
+		if len(m[2]) > 0 {
+			cause = "NO_ONLINE_TERMINATORS"
+		}
+		return []Event{{Kind: CircuitFailed, Cause: cause, Terminator: Terminator{Service: string(m[1])}}}
+	}
+	if m := matchIfContains(line, "detected ", routerConnection); m != nil {
+		kind := RouterOnline
+		if len(m[2]) > 0 {
+			kind = RouterOffline
+		}
+		return []Event{{Kind: kind, Entity: "routers", ID: string(m[1])}}
+	}
+	return s.terminatorEvents(line)
+}
+
+// matchIfContains matches re against line, but only if the line contains word. That test is much faster and
+// rejects most lines.
+func matchIfContains(line []byte, word string, re *regexp.Regexp) [][]byte {
+	if !bytes.Contains(line, []byte(word)) {
+		return nil
+	}
+	return re.FindSubmatch(line)
+}
+
+// terminatorEvents returns an event for each terminator that the line reports as created or deleted. Some messages
+// omit the service, so it remembers each terminator's service from earlier lines.
+func (s *textParser) terminatorEvents(line []byte) (events []Event) {
+	if !bytes.Contains(line, []byte("erminator")) {
+		return nil
+	}
+	id := fieldValue(line, "terminatorId", "terminator")
+	t := Terminator{Service: fieldValue(line, "serviceId", "service"), Router: fieldValue(line, "routerId")}
+	t.Called = fieldValue(line, "service")
+	e, known := messageEvents[messageText(line)]
+	switch {
+	case id != "" && t.Service == "":
+		t.Service = s.services[id]
+	case id != "" && !known && len(s.services) < servicesMax:
+		if s.services == nil {
+			s.services = map[string]string{}
+		}
+		s.services[id] = t.Service
+	}
+	if !known {
+		return nil
+	}
+	e.Entity = Terminators
+	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
+	if e.Kind == TerminatorCreated && !slices.ContainsFunc(tunnelerMarkers, inLine) {
+		t.Host = AnyProgram
+	}
+	ids := []string{id}
+	if m := matchIfContains(line, "terminatorIds", terminatorIDs); m != nil {
+		ids = strings.FieldsFunc(string(m[1]), func(r rune) bool { return strings.ContainsRune(`", `, r) })
+	}
+	for _, id := range ids {
+		e.ID, e.Terminator = id, t
+		if id != "" {
+			events = append(events, e)
+		}
+	}
+	return events
+}
+
+// fieldValue returns the value of the first of the named fields that the line has, or "". It avoids regular
+// expressions, which take ten times as long.
+func fieldValue(line []byte, names ...string) string {
+	for _, name := range names {
+		for rest := line; ; {
+			at := bytes.Index(rest, []byte(name))
+			if at < 0 {
+				break
+			}
+			inWord := at > 0 && (rest[at-1] == '_' || unicode.IsLetter(rune(rest[at-1])) || unicode.IsDigit(rune(rest[at-1])))
+			rest = rest[at+len(name):]
+			for _, f := range fieldSyntaxes {
+				if text, ok := bytes.CutPrefix(rest, []byte(f[0])); ok && !inWord {
+					if end := bytes.IndexAny(text, f[1]); end >= 0 {
+						text = text[:end]
+					}
+					return string(text)
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// messageText returns a log line's message without its fields, for JSON, logfmt and OpenZiti's console format.
+func messageText(line []byte) string {
+	for _, begin := range []string{`"msg":"`, `msg="`} {
+		if _, text, found := bytes.Cut(line, []byte(begin)); found {
+			text, _, _ = bytes.Cut(text, []byte(`"`))
+			return string(text)
+		}
+	}
+	text := line[bytes.LastIndex(line, []byte("]} "))+1:]
+	text, _, _ = bytes.Cut(text, []byte(`"`))
+	return strings.TrimSpace(strings.TrimSuffix(strings.TrimPrefix(string(text), "} "), `\n`))
+}

@@ -1,0 +1,311 @@
+// Package oscillation tracks the terminators of a real cluster through its event log. It finds those that are
+// created and deleted over and over although nobody changes anything, and those that are missing or orphaned.
+//
+// It mirrors the property no-spin of simulated runs. A delete followed by a re-create is a cycle. The detector
+// looks for an external event that explains each cycle, such as an edit, a restart or a new leader (cause.go). A
+// series of unexplained cycles is an oscillation (series.go).
+package oscillation
+
+import (
+	"time"
+
+	"gyre/internal/ziti/clusterlog/eventlog"
+)
+
+// Place is where terminators live: a service at a router, and the identity that hosts the service there. A router that
+// hosts it itself is also the host.
+type Place struct{ Service, Router, Host string }
+
+// A Detector analyses the events of a log in order. Its memory grows with the existing terminators and the
+// findings, not with the length of the log.
+type Judge struct {
+	memory
+	evictAt  int // the number of places at which idle ones are evicted
+	findings []Finding
+	ended    bool // no event will come
+}
+
+// memory is the state that Save writes. It is encoded with gob, so the names of the exported fields in it and in
+// the types that it contains are a stored format.
+type memory struct {
+	Seen     Seen
+	From, To time.Time              // first and newest event
+	Names    map[string]string      // of services, routers and identities that exist, by id
+	Rows     map[string]*terminator // terminators that exist, by id
+	Places   map[Place]*placeState
+	Outside  externalEvents
+	Leaders  leaderTracker
+	Hosts    hostState
+}
+
+// Seen records which kinds of information the log contains. No verdict may rest on the absence of a kind that it
+// omits.
+type Seen struct {
+	Terminators      bool // changes of terminators, in the namespace entityChange
+	Edits            bool // changes of anything else
+	Routers          bool // connections of routers
+	Changes          bool // changes that only the leader writes
+	Events           bool // terminators in event logs
+	Spoken           bool // lines of text logs
+	Creates, Deletes uint64
+}
+
+// A terminator is the state of one existing terminator.
+type terminator struct {
+	Place    Place
+	Created  time.Time // zero if before the log
+	Since    time.Time // when its predecessor was deleted or, without one, when it was created
+	Instance string
+	Orphaned time.Time // when its router connected and created another one, or a program did
+	Doubtful bool      // nothing says that the old one should have gone
+
+	// Unasked counts the unexplained cycles that led to this terminator, minus the explained ones. It is kept per
+	// terminator because a service may have several at one router.
+	Unasked int
+}
+
+// New returns a detector with no state.
+func New() *Judge {
+	return &Judge{evictAt: 1024, memory: memory{
+		Names: map[string]string{}, Rows: map[string]*terminator{}, Places: map[Place]*placeState{}, Outside: newExternalEvents(),
+		Leaders: leaderTracker{Heard: map[string]time.Time{}, Blind: map[string]Blind{}}, Hosts: newHostState(),
+	}}
+}
+
+// Add processes the next event, which must not be much older than the previous one. Terminator changes update
+// their place; other events are kept as possible causes.
+func (j *Judge) Add(e *eventlog.Event) {
+	if e.Entity == eventlog.Terminators && !e.Spoken && !j.Seen.Events {
+		j.Seen.Events = true
+		j.dropTextLogState()
+	}
+	if j.From.IsZero() || eventlog.Undated(j.From) && !eventlog.Undated(e.Time) {
+		j.From = e.Time
+	}
+	if e.Time.After(j.To) {
+		j.To = e.Time
+	}
+	j.Leaders.observe(e)
+	j.Hosts.observe(e)
+	j.Seen.Changes = j.Seen.Changes || e.Replicated()
+	j.Seen.Spoken = j.Seen.Spoken || e.Spoken
+	switch e.Kind {
+	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
+		j.updateNames(e)
+		if e.Entity != eventlog.Terminators {
+			j.Seen.Edits = true
+			j.Outside.recordEdit(e)
+			return
+		}
+		j.Seen.Terminators = true
+		j.applyChange(e, e.Kind)
+	case eventlog.TerminatorCreated:
+		j.applySecondary(e, eventlog.Created)
+	case eventlog.TerminatorDeleted:
+		j.applySecondary(e, eventlog.Deleted)
+	case eventlog.TerminatorOnline, eventlog.TerminatorOffline:
+		p := j.placeOf(e)
+		j.addPreexisting(p, e)
+		j.routerEvent(p.Router, e)
+	case eventlog.RouterOnline, eventlog.RouterOffline:
+		j.routerEvent(e.ID, e)
+	case eventlog.Connected:
+		if e.Entity == "router" {
+			j.routerEvent(e.ID, e)
+			return
+		}
+		j.Outside.recordEvent(e)
+	default:
+		j.Outside.recordEvent(e)
+	}
+}
+
+// dropTextLogState closes all series and forgets the terminators learned from text logs. It is called when an
+// event log takes over, because the two may use different time zones.
+func (j *Judge) dropTextLogState() {
+	if !j.Seen.Spoken {
+		return
+	}
+	for _, p := range j.Places {
+		j.closeSeries(p)
+	}
+	clear(j.Rows)
+	clear(j.Places)
+	clear(j.Hosts.Refused)
+}
+
+// applySecondary applies a create or delete from the terminator namespace or a text log. These duplicate entity
+// changes, so they count only if the log has no better source.
+func (j *Judge) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
+	if j.Seen.Terminators || e.Spoken && j.Seen.Events {
+		return
+	}
+	if r := j.Rows[e.ID]; r != nil && e.Spoken { // other programs use the service's name, or omit it
+		t := &e.Terminator
+		t.Service, t.Router, t.Host = r.Place.Service, r.Place.Router, r.Place.Host
+	}
+	if t := &e.Terminator; t.Service != "" && t.Router != "" {
+		if t.Called != "" {
+			j.Names[t.Service] = t.Called
+		}
+		j.applyChange(e, kind)
+	}
+}
+
+// routerEvent records that a router connected to a controller or disconnected. Either can explain a later cycle.
+func (j *Judge) routerEvent(router string, e *eventlog.Event) {
+	j.Seen.Routers = true
+	a := j.Outside.About[router]
+	if a == nil { // it has no terminators yet
+		a = &entityEvents{}
+		j.Outside.About[router] = a
+	}
+	if e.Kind == eventlog.RouterOffline {
+		a.recordDisconnect(e.Time)
+	}
+	j.updateConnection(router, a, e)
+	a.Connect = Cause{Kind: RouterConnect, At: e.Time}
+	a.addMachine(e.Address)
+}
+
+// applyChange applies a create, update or delete of a terminator. A change that arrives after a newer one is only
+// counted, and a create that another controller already reported is ignored.
+func (j *Judge) applyChange(e *eventlog.Event, kind eventlog.Kind) {
+	p := j.placeOf(e)
+	stale := p.isStale(e)
+	switch {
+	case stale && kind == eventlog.Created:
+		j.Seen.Creates++
+	case stale && kind == eventlog.Deleted:
+		j.Seen.Deletes++
+	case kind == eventlog.Created:
+		r := j.Rows[e.ID]
+		if r != nil && !r.Created.IsZero() {
+			return // another controller said so already
+		}
+		if r != nil { // a controller with another clock spoke of it first
+			p.Rows--
+		}
+		j.onCreate(p, e)
+	case kind == eventlog.Updated:
+		j.addPreexisting(p, e)
+	case kind == eventlog.Deleted:
+		j.onDelete(p, e)
+	}
+}
+
+// placeOf returns the state of the place of e's terminator, and creates it if necessary.
+func (j *Judge) placeOf(e *eventlog.Event) *placeState {
+	t := &e.Terminator
+	at := Place{t.Service, t.Router, t.Host}
+	if at.Host == "" {
+		at.Host = at.Router
+	}
+	p := j.Places[at]
+	if p == nil {
+		if len(j.Places) >= j.evictAt {
+			j.evictIdlePlaces()
+		}
+		p = &placeState{Place: at}
+		j.Places[at] = p
+		j.Outside.watch(at)
+		j.refreshNames(p)
+	}
+	p.LastSeen = e.Time
+	return p
+}
+
+// evictIdlePlaces bounds memory by dropping the places that have had no terminator for forgetAfter, along with the
+// events that only they needed. The next eviction happens when the number of places has doubled.
+func (j *Judge) evictIdlePlaces() {
+	before := j.Outside.About
+	j.Outside.About = map[string]*entityEvents{}
+	for at, p := range j.Places {
+		if p.Rows == 0 && j.To.Sub(p.LastSeen) > forgetAfter {
+			j.closeSeries(p)
+			delete(j.Places, at)
+			continue
+		}
+		for _, id := range []string{at.Service, at.Router, at.Host} {
+			j.Outside.About[id] = before[id]
+		}
+	}
+	j.evictAt = max(1024, 2*len(j.Places))
+}
+
+// addPreexisting records a terminator that was created before the log began. It ignores an id that this place has
+// seen: that terminator was deleted, and a lagging controller still mentions it.
+func (j *Judge) addPreexisting(p *placeState, e *eventlog.Event) {
+	if j.Rows[e.ID] == nil && p.indexOfID(e.ID) < 0 {
+		j.Rows[e.ID] = &terminator{Place: p.Place, Instance: e.Terminator.Instance}
+		p.Rows++
+		p.recordUse(e, 0)
+	}
+}
+
+// onCreate records a new terminator. If it replaces a deleted one, that completes a cycle: onCreate looks for its
+// cause, updates the count of unexplained cycles, and adds the cycle to the place's series.
+func (j *Judge) onCreate(p *placeState, e *eventlog.Event) {
+	j.Seen.Creates++
+	p.Creates++
+	j.refreshNames(p)
+	j.markSuperseded(p, e)
+	j.Hosts.clearAttempts(p.Place, true)
+	r := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
+	if g, ok := p.takeGap(e.ID); ok {
+		j.addFindingIf(j.checkOperatorDelete(p, &g, e.Time, false))
+		r.Since = g.At
+		t := cycle{Gap: g, Back: e.Time, ID: e.ID, Nth: p.Creates}
+		if i := p.indexOfID(e.ID); i >= 0 && p.Used[i].By == ByController && g.At.Sub(g.Row.Created) < twinMax {
+			t.Denied, p.Denied = true, true
+		} else {
+			t.Why = j.Outside.causeOf(p, &g)
+		}
+		if p.Spin == nil || !p.Spin.Proven {
+			t.Before = j.Outside.latestAfter(p, g.At.Add(-beforeMax)).Kind
+		}
+		r.Unasked = g.Row.Unasked + 1
+		if t.Why.Kind != Nothing {
+			r.Unasked = max(0, g.Row.Unasked-1)
+		}
+		t.Unasked = r.Unasked
+		if p.Rows == 0 {
+			t.Dark = e.Time.Sub(p.Emptied)
+		}
+		j.addCycle(p, t)
+	}
+	j.Rows[e.ID] = r
+	p.Rows++
+	p.recordUse(e, 0)
+}
+
+// onDelete removes a terminator and opens a gap that a later create may fill. It also reports the terminator if it
+// had been orphaned or another router deleted it.
+func (j *Judge) onDelete(p *placeState, e *eventlog.Event) {
+	r := j.Rows[e.ID]
+	if r == nil {
+		if i := p.indexOfID(e.ID); i >= 0 { // another controller said so already
+			return
+		}
+		r = &terminator{Place: p.Place}
+		p.Rows++
+	}
+	j.addFindingIf(j.checkOrphan(p, r, e.Time, false))
+	j.addFindingIf(j.checkForeignDelete(p, e))
+	j.Seen.Deletes++
+	j.Hosts.clearAttempts(p.Place, false)
+	delete(j.Rows, e.ID)
+	by := deleterOf(e)
+	p.Rows--
+	p.Emptied = e.Time
+	p.recordUse(e, by)
+	p.Gaps = append(p.Gaps, gap{
+		Row: *r, ID: e.ID, At: e.Time, By: by, Who: e.Author.Name, Tunnel: e.Terminator.Binding == tunnel, Spoken: e.Spoken,
+	})
+	if len(p.Gaps) > gapsMax {
+		p.Gaps = p.Gaps[1:]
+	}
+}
+
+// Existing returns how many terminators exist, as far as the log has shown them.
+func (j *Judge) Existing() int { return len(j.Rows) }

@@ -1,0 +1,142 @@
+package oscillation
+
+import (
+	"cmp"
+	"iter"
+	"time"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/clusterlog/eventlog"
+)
+
+// A cluster that does not oscillate can still have converged to a wrong state:
+//
+//   - A terminator is deleted and does not come back, or clients and programs ask for one in vain (no-missing).
+//   - A router or a program creates a new terminator, and the old one stays (no-orphan).
+
+// These are the deadlines for repair. Routers create a missing terminator after two seconds, and controllers
+// ask a router about its terminators within a minute after it has connected.
+const (
+	missingMax = time.Minute
+	orphanMax  = 5 * time.Minute
+)
+
+// tunnel is the binding of terminators that a router hosts itself.
+const tunnel = "tunnel"
+
+// markSuperseded is called for a new terminator, and marks the older ones that it should replace as orphaned:
+// those of the same instance from before the router reconnected, or any of an SDK host. It does nothing if the id
+// is reused or an edit may explain an additional terminator.
+func (j *Judge) markSuperseded(p *placeState, e *eventlog.Event) {
+	connected, sdk := j.Outside.About[p.Router].Connect.At, p.Host != p.Router
+	since := connected
+	if sdk {
+		since = e.Time.Add(-missingMax)
+	}
+	if e.Terminator.Binding != tunnel && !sdk || e.Spoken || p.indexOfID(e.ID) >= 0 || j.Outside.editedSince(p, since) {
+		return
+	}
+	for _, u := range p.Used {
+		r := j.Rows[u.ID]
+		if r == nil || !r.Orphaned.IsZero() || r.Instance != e.Terminator.Instance {
+			continue
+		}
+		if connected.After(r.Created) || sdk {
+			r.Orphaned, r.Doubtful = e.Time, sdk && !j.Hosts.Back[p.Host].After(r.Created)
+		}
+	}
+}
+
+// editedSince reports whether an edit that may concern p happened at or after since.
+func (o *externalEvents) editedSince(p *placeState, since time.Time) bool {
+	service, router, host := o.About[p.Service], o.About[p.Router], o.About[p.Host]
+	for _, c := range []*Cause{&service.Edit, &router.Edit, &host.Edit, &o.Policy, &o.Config} {
+		if !c.At.Before(since) {
+			return true
+		}
+	}
+	return false
+}
+
+// checkOperatorDelete returns a no-missing finding if an operator deleted a router-hosted terminator and it was
+// not re-created within missingMax.
+func (j *Judge) checkOperatorDelete(p *placeState, g *gap, until time.Time, going bool) (f Finding, found bool) {
+	if g.By != ByOperator || !g.Tunnel || p.Rows > 0 || until.Sub(g.At) <= missingMax {
+		return f, false
+	}
+	return j.newViolation(p, NoMissing, g.At, until, going, g.Who), true
+}
+
+// checkOrphan returns a no-orphan finding if a superseded terminator has remained for more than orphanMax. It does
+// not apply if two processes share an identity, since neither terminator is then the old one.
+func (j *Judge) checkOrphan(p *placeState, r *terminator, until time.Time, going bool) (f Finding, found bool) {
+	if r.Orphaned.IsZero() || p.Denied || until.Sub(r.Orphaned) <= orphanMax {
+		return f, false
+	}
+	f = j.newViolation(p, NoOrphan, r.Orphaned, until, going, "")
+	if r.Doubtful {
+		f.Hidden = []string{"whether two programs host it with this identity"}
+		f.markUnknown()
+	}
+	return f, true
+}
+
+// checkForeignDelete returns an own-delete finding if a router deleted another router's terminator.
+func (j *Judge) checkForeignDelete(p *placeState, e *eventlog.Event) (Finding, bool) {
+	if e.Author.Type != "router" || e.Author.ID == "" || e.Author.ID == p.Router {
+		return Finding{}, false
+	}
+	f := j.newViolation(p, OwnDelete, e.Time, e.Time, false, cmp.Or(e.Author.Name, e.Author.ID))
+	f.Verdict.Rung = verdict.Witness
+	return f, true
+}
+
+// newViolation returns a finding that property was violated at p between from and until, with a missed deadline as
+// evidence.
+func (j *Judge) newViolation(p *placeState, property string, from, until time.Time, going bool, who string) Finding {
+	f := Finding{layout: j.Layout(), Place: p.Place, Names: p.Names, From: from, To: until, Going: going, Who: who,
+		SDK: j.Hosts.SDK[p.Host], Version: j.Hosts.Version}
+	f.Verdict = j.baseVerdict(property, &f)
+	f.Verdict.Status, f.Verdict.Rung = verdict.Violated, verdict.Deadline
+	return f
+}
+
+func unknownVerdict() (verdict.Status, verdict.Rung) { return verdict.Unknown, verdict.None }
+
+// addFindingIf stores f if found is set.
+func (j *Judge) addFindingIf(f Finding, found bool) {
+	if found {
+		j.addFinding(f)
+	}
+}
+
+// Wrong yields a finding for each terminator that is missing or orphaned at the time now, and for each service
+// that clients or hosts asked for in vain.
+func (j *Judge) Wrong(now time.Time) iter.Seq[Finding] {
+	return func(yield func(Finding) bool) {
+		s, reported := j.viewAt(now), map[string]bool{}
+		for _, p := range j.Places {
+			for i := range p.Gaps {
+				g := &p.Gaps[i]
+				// After an edit the router may no longer host the service, and the operator deleted what was left.
+				f, found := j.checkOperatorDelete(p, g, now, true)
+				found = found && !j.Outside.editedSince(p, g.At.Add(-missingMax))
+				if !found && i == len(p.Gaps)-1 {
+					f, found = j.checkVanished(p, g, s)
+				}
+				if found && !yield(f) {
+					return
+				}
+				reported[p.Service] = reported[p.Service] || found
+			}
+		}
+		if !j.yieldUnserved(s, reported, yield) {
+			return
+		}
+		for _, r := range j.Rows {
+			if f, found := j.checkOrphan(j.Places[r.Place], r, now, true); found && !yield(f) {
+				return
+			}
+		}
+	}
+}

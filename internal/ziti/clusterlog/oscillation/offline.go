@@ -1,0 +1,82 @@
+package oscillation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"gyre/internal/ziti/clusterlog/eventlog"
+)
+
+// A terminator whose router is disconnected still exists, but clients cannot use it: a controller offers only the
+// terminators of routers that are connected to that controller.
+
+// A connection is the state of a router's connection to one controller.
+type connection struct {
+	Up    bool
+	Since time.Time
+}
+
+// updateConnection records that a router connected to a controller or disconnected. On a connect, clients' earlier
+// failures to reach the router's services no longer count.
+func (j *Judge) updateConnection(router string, a *entityEvents, e *eventlog.Event) {
+	up := e.Kind != eventlog.RouterOffline && e.Kind != eventlog.TerminatorOffline
+	if l, known := a.Links[e.Controller]; !known || l.Up != up {
+		if a.Links == nil {
+			a.Links = map[string]connection{}
+		}
+		a.Links[e.Controller] = connection{up, e.Time}
+	}
+	if !up || len(j.Hosts.Refused) == 0 {
+		return
+	}
+	for _, p := range j.Places {
+		if p.Router == router && p.Rows > 0 {
+			j.Hosts.clearRefusals(p.Service, e.Controller)
+		}
+	}
+}
+
+// disconnectedFrom reports whether the router is disconnected from controller, since when, and whether it has a
+// connection to any other. If nothing is known about that controller, the router counts as disconnected only if it
+// has no connection at all.
+func (a *entityEvents) disconnectedFrom(controller string) (since time.Time, down, elsewhere bool) {
+	for _, l := range a.Links {
+		elsewhere = elsewhere || l.Up
+		if !l.Up && l.Since.After(since) {
+			since = l.Since
+		}
+	}
+	if l, known := a.Links[controller]; known {
+		return l.Since, !l.Up, elsewhere
+	}
+	return since, !elsewhere && !since.IsZero(), false
+}
+
+// addOfflineRouters lists in f the routers that have terminators of its service but no connection to the
+// controller that clients asked. It moves the start of f to the latest disconnect.
+func (j *Judge) addOfflineRouters(f *Finding, asked string) {
+	var last time.Time
+	for _, p := range j.Places {
+		name := cmp.Or(j.Names[p.Router], p.Router)
+		a := j.Outside.About[p.Router]
+		if p.Service != f.Service || p.Rows == 0 || a == nil || slices.Contains(f.Away, name) {
+			continue
+		}
+		since, away, elsewhere := a.disconnectedFrom(asked)
+		if !away {
+			continue
+		}
+		f.Away = append(f.Away, name)
+		if since.After(last) {
+			last = since
+		}
+		if elsewhere {
+			f.Asked = cmp.Or(j.Names[asked], asked)
+		}
+	}
+	slices.Sort(f.Away)
+	if f.Away != nil {
+		f.From = last
+	}
+}

@@ -1,0 +1,186 @@
+package oscillation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A cycle is the deletion of a terminator and the create that replaces it.
+type cycle struct {
+	Gap  gap
+	Back time.Time
+	ID   string // of the new one
+	Nth  uint64 // which create at the place it was
+	Why  Cause
+	Dark time.Duration // how long the place had no terminator
+
+	Unasked int // as in terminator
+
+	Before CauseKind // of the newest event from outside, if that was shortly before the delete or after it
+
+	// Denied means that the router denied knowing this terminator and then created it again. Only the hosting process
+	// knows a terminator's random id, so neither an edit nor a restart explains this.
+	Denied bool
+}
+
+// A series is a sequence of cycles at one place, each soon after the previous one.
+type series struct {
+	From, To time.Time // first delete, newest create
+	Turns    uint64
+	// between From and To; exceeds Turns if a terminator is created while another exists
+	Creates uint64
+	First   uint64 // creates at the place before the series
+	Proven  bool   // the series is an oscillation
+	Before  CauseKind
+	Last    cycle
+	Periods sample // between two creates
+	Dark    time.Duration
+	Comb    Comb
+	IDs     []string // the first few that took part
+	By      [ByUnknown + 1]uint64
+	Causes  [Leadership + 1]uint64
+	Who     string // made the newest edit
+	Denied  uint64 // cycles with Denied set
+}
+
+// cyclesToProve is how many unexplained cycles of one terminator prove an oscillation. The property no-spin needs
+// only two to four, because it knows the cause of each.
+const cyclesToProve = 5
+
+// denialsToProve is how many cycles suffice if in each a controller deleted the terminator because its router
+// denied knowing it. Only a second process with the same identity causes that repeatedly.
+const denialsToProve = 3
+
+// twinMax is the longest lifetime of a terminator that a duplicate process denies; the two displace each other
+// once a minute. A restarted router may deny an older one.
+const twinMax = 10 * time.Minute
+
+// beforeMax is how long before an oscillation something may have happened that set it off.
+const beforeMax = time.Minute
+
+// A series ends after idlePeriods periods without a cycle, but no sooner than pauseMin. After the first cycle the
+// period is still unknown, and pauseMax applies.
+const (
+	idlePeriods = 10
+	pauseMin    = 5 * time.Second
+	pauseMax    = 90 * time.Minute
+)
+
+// idleLimit returns how long the series may go without a cycle before it ends.
+func (r *series) idleLimit() time.Duration {
+	if r.Turns < 2 {
+		return pauseMax
+	}
+	return max(idlePeriods*r.mean(), pauseMin)
+}
+
+// mean returns the average length of a cycle.
+func (r *series) mean() time.Duration { return r.To.Sub(r.From) / time.Duration(r.Turns) }
+
+// expired reports whether the series has ended by now. r may be nil.
+func (r *series) expired(now time.Time) bool { return r != nil && now.Sub(r.To) > r.idleLimit() }
+
+// addCycle adds a cycle to the place's series of unexplained or of explained cycles. Once an oscillation is
+// proven, it absorbs explained cycles too.
+func (j *Judge) addCycle(p *placeState, t cycle) {
+	j.closeExpired(p, t.Back)
+	switch {
+	case t.Why.Kind == Nothing:
+		if p.Spin == nil && p.Forced != nil { // include the explained cycle that triggered it
+			p.Spin = p.Spin.add(p.Forced.Last)
+		}
+		p.Spin = p.Spin.add(t)
+	case p.Spin != nil && p.Spin.Proven:
+		p.Spin = p.Spin.add(t)
+	default:
+		p.Forced = p.Forced.add(t)
+	}
+}
+
+// add adds a cycle and returns the series, which is a new one if r is nil or the pace has jumped. It updates the
+// statistics and sets Proven once enough cycles are unexplained or denied.
+func (r *series) add(t cycle) *series {
+	if r == nil {
+		r = &series{From: t.Gap.At, First: t.Nth - 1, Before: t.Before}
+	} else if period := t.Back.Sub(r.To); !r.Proven && r.Turns > 1 && t.Gap.ID == r.Last.ID && period < r.mean()/idlePeriods {
+		// The pace has increased tenfold: start a new series from the last cycle.
+		r = (*series)(nil).add(r.Last)
+	}
+	if r.Turns > 0 {
+		r.Periods.add(t.Back.Sub(r.To))
+	}
+	r.Turns++
+	r.Creates = t.Nth - r.First
+	r.To, r.Last = t.Back, t
+	r.By[t.Gap.By]++
+	r.Causes[t.Why.Kind]++
+	r.Dark += t.Dark
+	if t.Denied {
+		r.Denied++
+	}
+	r.Comb.add(t.Back.Add(-t.Dark), t.Back)
+	r.Proven = r.Proven || r.Turns >= cyclesToProve && t.Unasked >= cyclesToProve || r.showsTwins()
+	if t.Why.Kind != Nothing {
+		r.Who = cmp.Or(t.Why.Who, r.Who)
+	}
+	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, t.ID) {
+		r.IDs = append(r.IDs, t.ID)
+	}
+	return r
+}
+
+// closeExpired reports and closes those series of p that have been idle for too long.
+func (j *Judge) closeExpired(p *placeState, now time.Time) {
+	if p.Spin.expired(now) {
+		j.reportSeries(p, p.Spin)
+		p.Spin = nil
+	}
+	if p.Forced.expired(now) {
+		j.reportSeries(p, p.Forced)
+		p.Forced = nil
+	}
+}
+
+// closeSeries reports and closes both series of p.
+func (j *Judge) closeSeries(p *placeState) {
+	j.reportSeries(p, p.Spin)
+	j.reportSeries(p, p.Forced)
+	p.Spin, p.Forced = nil, nil
+}
+
+// sampleSize is how many durations a sample keeps.
+const sampleSize = 64
+
+// sample keeps up to sampleSize durations, spread evenly over a series of any length. When it is full, it drops every
+// other one and from then on keeps only half as many.
+type sample struct {
+	Kept         []time.Duration
+	Stride, Skip uint64
+}
+
+// add offers the next duration to the sample, which keeps one in every Stride+1.
+func (s *sample) add(d time.Duration) {
+	if s.Skip > 0 {
+		s.Skip--
+		return
+	}
+	if len(s.Kept) == sampleSize {
+		for i := range sampleSize / 2 {
+			s.Kept[i] = s.Kept[2*i]
+		}
+		s.Kept = s.Kept[:sampleSize/2]
+		s.Stride = 2*s.Stride + 1
+	}
+	s.Kept = append(s.Kept, d)
+	s.Skip = s.Stride
+}
+
+// median returns the middle of the durations, or 0.
+func (s *sample) median() time.Duration {
+	if len(s.Kept) == 0 {
+		return 0
+	}
+	sorted := slices.Sorted(slices.Values(s.Kept))
+	return sorted[(len(sorted)-1)/2]
+}

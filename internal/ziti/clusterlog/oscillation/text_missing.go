@@ -1,0 +1,94 @@
+package oscillation
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// nonSpinText describes a finding that is not an oscillation: a foreign delete, an unanswered bind, offline
+// routers, or a missing or orphaned terminator.
+func (f *Finding) nonSpinText() string {
+	from, to, length := f.From.Format(f.layout), f.To.Format(f.layout), formatDuration(f.To.Sub(f.From))
+	who := cmp.Or(f.Who, "an operator")
+	switch {
+	case f.Verdict.Property == OwnDelete:
+		return fmt.Sprintf("deleted at %s by %s, which is another router", from, f.Who)
+	case f.Failure == BindRefused:
+		return fmt.Sprintf("asks to host the service since %s, %s, and has no terminator", from, formatCount(f.Refused))
+	case f.Offline():
+		return f.offlineText(from) + "; " + f.refusedText() + f.omissionsText()
+	case f.Router == "":
+		return fmt.Sprintf("no terminator since %s; %s", from, f.refusedText()) + f.omissionsText()
+	case f.Verdict.Property == NoMissing && f.Going:
+		return f.missingText(from, who)
+	case f.Verdict.Property == NoMissing:
+		return fmt.Sprintf("no terminator for %s until %s, because %s had deleted it", length, to, who)
+	case f.Going:
+		return fmt.Sprintf("an old terminator is left beside the new one of %s", from) + f.omissionsText()
+	default:
+		return fmt.Sprintf("an old terminator was left beside the new one for %s until %s", length, to)
+	}
+}
+
+// missingText describes a terminator that is still missing: who deleted it and when, and whether clients were
+// affected.
+func (f *Finding) missingText(from, who string) string {
+	by, back := who, "the program that hosts the service has not created it again"
+	if f.Deletes != nil && f.mainDeleter() != ByOperator {
+		by = [...]string{ByRouter: "its router", ByHost: "its program or its router", ByController: "a controller",
+			ByUnknown: "somebody"}[f.mainDeleter()]
+	}
+	if f.Host == f.Router {
+		back = "the router has not created it again"
+	}
+	text := fmt.Sprintf("no terminator since %s, when %s deleted it", from, by)
+	if f.Age > 0 {
+		text += " " + formatDuration(f.Age) + " after it had been created"
+	}
+	text += "; " + back
+	if f.Refused > 0 {
+		text += "; " + f.refusedText()
+	}
+	return text + f.omissionsText()
+}
+
+// offlineText describes a service whose terminators exist but whose routers have been disconnected since the given
+// time.
+func (f *Finding) offlineText(since string) string {
+	routers, is := "their routers", "are"
+	if len(f.Away) > 0 {
+		routers = joinAnd(f.Away)
+	}
+	if len(f.Away) == 1 {
+		is = "is"
+	}
+	if f.Asked != "" {
+		return fmt.Sprintf("its terminators exist, but %s %s not connected to %s since %s", routers, is, f.Asked, since)
+	}
+	return fmt.Sprintf("its terminators exist, but %s %s offline since %s", routers, is, since)
+}
+
+// refusedText quotes the error that clients got, as it appears in their logs.
+func (f *Finding) refusedText() string {
+	kind := "no"
+	if f.Failure == noneOnline {
+		kind = "no online"
+	}
+	return fmt.Sprintf("clients were told %s that the \"service %s has %s terminators\" (%s)", formatCount(f.Refused), f.Service,
+		kind, f.Failure)
+}
+
+// omissionsText returns a clause that names what the log omits, or "".
+func (f *Finding) omissionsText() string {
+	if f.Hidden == nil {
+		return ""
+	}
+	return "; the log does not show " + joinAnd(f.Hidden)
+}
+
+func formatCount(n uint64) string {
+	if n == 1 {
+		return "once"
+	}
+	return fmt.Sprintf("%d times", n)
+}

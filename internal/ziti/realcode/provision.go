@@ -1,0 +1,311 @@
+package realcode
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/program"
+	"gyre/internal/ziti/clusterlog/eventlog"
+	"gyre/sim"
+)
+
+// A scenario's cluster is provisioned with ziti's own commands, which are simulated on the days before the scenario
+// begins. The hosts' directories are cached, and every run starts from a copy of them.
+
+// startTime is the simulated date on which scenarios begin.
+var startTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// A provisioner sets up a cluster: keys, raft membership, initial entities and enrolled routers.
+type provisioner struct {
+	ziti, operator string
+	dir            string // has a directory for each host
+	controllers    []string
+	spares         []string // controllers that join later; until then they run and wait
+	routers        []string
+	ha             bool      // routers have ha.enabled
+	setup          []Request // the requests that create the initial entities
+	daysBefore     int       // the current step runs this many days before startTime
+}
+
+// provision returns a directory with the initial files of each host. Clusters are cached under a hash of the
+// binaries and the configuration. A new one is built in a temporary directory and then renamed, so concurrent runs
+// never see a partial cluster.
+func (p *provisioner) provision() (string, error) {
+	sum := sha256.New()
+	for _, file := range []string{p.ziti, p.operator} {
+		f, err := os.Open(file)
+		if err != nil {
+			return "", err
+		}
+		_, err = io.Copy(sum, f)
+		f.Close()
+		if err != nil {
+			return "", err
+		}
+	}
+	fmt.Fprintln(sum, p.enrollCommand())
+	fmt.Fprintln(sum, p.controllers, p.spares, p.routers, p.setup, withLogCompaction(controllerConfig("", true)),
+		routerConfig("", nil, p.ha))
+	root, err := cacheDir("clusters")
+	if err != nil {
+		return "", err
+	}
+	cached := filepath.Join(root, fmt.Sprintf("%x", sum.Sum(nil)[:8]))
+	if now := time.Now(); os.Chtimes(cached, now, now) == nil {
+		return cached, nil
+	}
+	if p.dir, err = os.MkdirTemp(root, "new"); err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(p.dir)
+	steps := []func() error{p.createPKI, p.formCluster, p.enrollRouters, p.finish}
+	for i, step := range steps {
+		p.daysBefore = len(steps) - i
+		if err := step(); err != nil {
+			return "", fmt.Errorf("making the cluster: %w", err)
+		}
+	}
+	if err := os.Rename(p.dir, cached); err != nil && !errors.Is(err, os.ErrExist) {
+		return "", err
+	}
+	pruneClusters(root)
+	return cached, nil
+}
+
+// clustersMax is the number of clusters that are cached. Each takes about 4 MB.
+const clustersMax = 100
+
+// pruneClusters deletes all but the clustersMax most recently used clusters. Runs in progress are unaffected,
+// because each copies its cluster when it starts.
+func pruneClusters(dir string) {
+	clusters, _ := os.ReadDir(dir)
+	used := map[string]time.Time{}
+	for _, c := range clusters {
+		if info, err := c.Info(); err == nil {
+			used[c.Name()] = info.ModTime()
+		}
+	}
+	names := slices.SortedFunc(maps.Keys(used), func(a, b string) int { return used[b].Compare(used[a]) })
+	for _, name := range names[min(clustersMax, len(names)):] {
+		old := filepath.Join(dir, "old-"+name) // rename first, so that an interruption leaves no partial cluster
+		if os.Rename(filepath.Join(dir, name), old) == nil {
+			_ = os.RemoveAll(old)
+		}
+	}
+}
+
+// simulate runs commands in the simulator on the day of the current step. Hosts keep their files from one step to
+// the next. If a program fails, the error includes its last output.
+func (p *provisioner) simulate(length sim.Duration, groups ...program.Group) error {
+	plan := program.Plan{
+		Name: "prepare", Dir: p.dir, Groups: groups, Files: p.dir, Keep: p.dir, Seed: 1,
+		Date: startTime.AddDate(0, 0, -p.daysBefore), Settle: length,
+	}
+	output := outputTail{plan: &plan, lines: map[sim.NodeID][]string{}}
+	o, err := program.Run(&plan, &output)
+	if err != nil {
+		return err
+	}
+	if o.Violation != nil {
+		return fmt.Errorf("%s\n%s\n%s", o.Violation, strings.Join(output.last(o.Violation.Host), "\n"),
+			strings.Join(o.Missing, "\n"))
+	}
+	return nil
+}
+
+// allControllers returns the initial controllers followed by the spares.
+func (p *provisioner) allControllers() []string { return slices.Concat(p.controllers, p.spares) }
+
+// createPKI creates a root CA, and an intermediate CA and server certificate per controller, and copies them to
+// every controller.
+func (p *provisioner) createPKI() error {
+	create := func(what string) error {
+		const host = "keys"
+		return p.simulate(sim.Second, program.Group{Names: []string{host}, Command: p.ziti + " pki create " + what +
+			" --pki-root pki --curve P256"})
+	}
+	if err := create("ca --trust-domain gyre --ca-file ca --ca-name root"); err != nil {
+		return err
+	}
+	for _, c := range p.allControllers() {
+		err := create(fmt.Sprintf("intermediate --ca-name ca --intermediate-file %[1]s --intermediate-name %[1]s", c))
+		if err != nil {
+			return err
+		}
+		err = create(fmt.Sprintf("server --ca-name %[1]s --server-file server --dns %[1]s --server-name %[1]s "+
+			"--spiffe-id controller/%[1]s", c))
+		if err != nil {
+			return err
+		}
+	}
+	for _, c := range p.allControllers() {
+		if err := os.CopyFS(filepath.Join(p.dir, c, "pki"), os.DirFS(filepath.Join(p.dir, "keys", "pki"))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Times at which the steps of a new cluster begin.
+const (
+	initAt  = 10 * sim.Second
+	joinAt  = 20 * sim.Second
+	orderAt = 60 * sim.Second // after the last one has joined
+)
+
+// formCluster starts the controllers, initializes the first, adds the others one at a time, and then has the
+// operator create the initial entities.
+func (p *provisioner) formCluster() error {
+	groups, joined := p.controllerGroups(), sim.Time(joinAt)
+	agent := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
+	for i, command := range []string{"controller", "cluster"} { // its name in older releases, and in newer ones
+		groups = append(groups, program.Group{
+			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
+			Command: p.ziti + " agent " + command + " init admin admin admin" + agent,
+		})
+	}
+	for _, c := range p.controllers[1:] {
+		groups = append(groups, program.Group{
+			Names: []string{"join-" + c}, At: joined,
+			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, agent),
+		})
+		joined = joined.Add(joinAt)
+	}
+	for i, c := range p.allControllers() {
+		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
+			return err
+		}
+	}
+	if err := p.writeFile("operator", "orders", encodeRequests(p.setup)); err != nil {
+		return err
+	}
+	groups = append(groups, program.Group{
+		Names: []string{"operator"}, At: joined.Add(orderAt), Command: p.operatorCommand(p.controllers[:1]),
+	})
+	return p.simulate(joined.Sub(0)+2*orderAt+sim.Duration(len(p.setup))*200*sim.Millisecond, groups...)
+}
+
+// operatorCommand returns the command line of an operator that talks to the given controllers.
+func (p *provisioner) operatorCommand(controllers []string) string {
+	words := []string{p.operator}
+	for _, c := range controllers {
+		words = append(words, fmt.Sprintf("%s:%d", c, portWeb))
+	}
+	return strings.Join(words, " ")
+}
+
+// What ziti does at each host. Its agent has the port portAgent.
+const (
+	runController = "controller run --cli-agent-addr tcp:0.0.0.0:10001 controller.yml"
+	runRouter     = "router run --cli-agent-addr tcp:0.0.0.0:10001 router.yml"
+)
+
+// controllerGroups returns the process group that runs the initial controllers.
+func (p *provisioner) controllerGroups() []program.Group {
+	return []program.Group{{Names: p.controllers, Command: p.ziti + " " + runController}}
+}
+
+// enrollCommand returns the command that enrolls a router. It uses EC keys, because generating other keys takes
+// many seconds.
+func (p *provisioner) enrollCommand() string {
+	return p.ziti + " router enroll router.yml --jwt token --keyAlg EC"
+}
+
+// enrollRouters gives each router its token and configuration, and enrolls it to obtain its certificates. The
+// controllers compact their raft logs meanwhile; see withLogCompaction.
+func (p *provisioner) enrollRouters() error {
+	if len(p.spares) == 0 { // a joining spare would be sent a snapshot, on which v1.0.0 panics and v2.1.0 loops
+		for i, c := range p.controllers {
+			if err := p.writeFile(c, "controller.yml", withLogCompaction(controllerConfig(c, i == 0))); err != nil {
+				return err
+			}
+		}
+	}
+	groups := p.controllerGroups()
+	for _, r := range p.routers {
+		token, err := os.ReadFile(filepath.Join(p.dir, "operator", r))
+		err = errors.Join(err, p.writeFile(r, "token", string(token)),
+			p.writeFile(r, "router.yml", routerConfig(r, p.controllers, p.ha)))
+		if err != nil {
+			return err
+		}
+	}
+	groups = append(groups, program.Group{
+		Names: p.routers, At: sim.Time(initAt + joinAt), Command: p.enrollCommand(),
+	})
+	return p.simulate(2*orderAt, groups...)
+}
+
+// namesFile has the names of services and routers, by id.
+const namesFile = "names.json"
+
+// finish saves the names of services and routers, deletes the event logs of the setup and the CA's directory, and
+// restores normal log compaction.
+func (p *provisioner) finish() error {
+	type named struct {
+		ID   string `json:"id"`
+		Name string `json:"name"`
+	}
+	var all []named
+	for _, c := range p.controllers {
+		log := filepath.Join(p.dir, c, eventsFile)
+		for e := range eventlog.Open([]string{log}, nil).Events() {
+			if e.Kind == eventlog.Created && e.Name != "" {
+				all = append(all, named{e.ID, e.Name})
+			}
+		}
+		if err := os.Remove(log); err != nil {
+			return err
+		}
+	}
+	for i, c := range p.controllers {
+		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
+			return err
+		}
+	}
+	text, err := json.Marshal(all)
+	return errors.Join(err, os.WriteFile(filepath.Join(p.dir, namesFile), text, 0o666),
+		os.RemoveAll(filepath.Join(p.dir, "keys")))
+}
+
+func (p *provisioner) writeFile(host, file, text string) error {
+	dir := filepath.Join(p.dir, host)
+	return errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, file), []byte(text), 0o666))
+}
+
+// An outputTail is an observer that keeps the last lines that each host printed.
+type outputTail struct {
+	plan  *program.Plan
+	lines map[sim.NodeID][]string
+}
+
+// tailLines is how many lines of a host are kept.
+const tailLines = 20
+
+// Input implements sim.Observer.
+func (s *outputTail) Input(sim.Stamp, *sim.Input[program.Message]) {}
+
+// Event implements sim.Observer.
+func (s *outputTail) Event(sim.Time, sim.Outside) {}
+
+// Effect implements sim.Observer.
+func (s *outputTail) Effect(at sim.Stamp, e *sim.Effect[program.Message]) {
+	if e.Kind != sim.Note {
+		return
+	}
+	lines := append(s.lines[at.Node], e.Msg.Text)
+	s.lines[at.Node] = lines[max(0, len(lines)-tailLines):]
+}
+
+func (s *outputTail) last(host string) []string {
+	return s.lines[sim.NodeID(slices.Index(s.plan.Hosts(), host)+1)]
+}

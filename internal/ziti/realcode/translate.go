@@ -1,0 +1,217 @@
+package realcode
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/internal/gosim/program"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/sim"
+)
+
+// A translator turns a scenario of the model into a scenario of real programs and a list of operator requests.
+type translator struct {
+	source   *plan.Plan
+	names    []string // of the hosts, by node
+	ziti     Program
+	hosted   map[string]bool // by policy
+	edits    int
+	steps    []harness.Directive
+	requests []Request
+	groups   []program.Group // the processes that run agent commands
+	skipped  []string        // what real programs cannot do, with reasons
+
+	allowed map[string]bool // by policy; if strict
+
+	// An OpenZiti config sets how many terminators a router has for a service. All routers share one config, unless the
+	// scenario asks for different numbers; then each has its own, named after its policy.
+	servers map[string]int // by service
+	own     map[string]int // by policy: in the router's own config
+	configs []Request      // make the routers' own configs
+}
+
+// Plays returns an error that explains why real code cannot run p, or nil if it can.
+func Plays(p *plan.Plan) error {
+	why := ""
+	switch {
+	case len(p.SDKs) > 0:
+		why = "processes with an SDK"
+	case p.Voters < p.Controllers:
+		why = "controllers without a vote"
+	case len(p.Twins) > 0:
+		why = "two routers with one identity"
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s has %s, which cannot be played with real code yet", p.Name, why)
+}
+
+// translatePlan translates every directive of p into faults, operator requests or agent commands, and records
+// those that it has to skip.
+func translatePlan(p *plan.Plan, ziti Program) *translator {
+	s := &translator{
+		source: p, ziti: ziti, names: p.Names().Nodes, hosted: map[string]bool{}, allowed: map[string]bool{},
+		servers: map[string]int{}, own: map[string]int{},
+	}
+	s.assignConfigs()
+	if _, others := s.params(); len(others) > 0 {
+		s.skip("set "+strings.Join(others, " "), "only the model has these settings, and it is played without them, too")
+	}
+	for _, v := range p.Versions {
+		if ziti.Others[v.Release].File == "" {
+			s.skip("version "+v.Release, "there is no --code "+v.Release+"=CHECKOUT")
+		}
+	}
+	p.EachHosted(func(service string, router sim.NodeID, _ int) {
+		s.hosted[policyName(service, s.names[router])] = true
+		s.allowed[policyName(service, s.names[router])] = true
+	})
+	all := directiveHandlers()
+	for _, d := range expandToggles(p.Steps) {
+		if act := all[d.Verb]; act.unsupported != "" {
+			s.skip(fmt.Sprintf("%s %s", d.At, plan.Text(d)), act.unsupported)
+		} else {
+			act.translate(s, d)
+		}
+	}
+	slices.SortStableFunc(s.requests, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
+	return s
+}
+
+// expandToggles returns the directives in time order, with each repetition of a toggle as a directive of its own,
+// because others may fall between them. As in the model, a repetition comes after everything else at the same
+// instant.
+func expandToggles(steps []plan.Directive) (all []*plan.Directive) {
+	for i := range steps {
+		all = append(all, &steps[i])
+	}
+	for i := 0; i < len(all); i++ {
+		next := *all[i]
+		next.At = next.At.Add(next.Span)
+		if next.Verb == "toggle" && next.At <= next.Until {
+			later := slices.IndexFunc(all, func(d *plan.Directive) bool { return d.At > next.At })
+			if later < 0 {
+				later = len(all)
+			}
+			all = slices.Insert(all, later, &next)
+		}
+	}
+	return all
+}
+
+// usesAccessPolicies reports whether the scenario has allow or deny directives. If it has none, every router may
+// host every service.
+func (s *translator) usesAccessPolicies() bool {
+	return slices.ContainsFunc(s.source.Steps, func(d plan.Directive) bool { return d.Verb == "allow" || d.Verb == "deny" })
+}
+
+// settleTime returns how long the run continues after its last fault. It extends the settle time to cover operator
+// requests that come later than that fault.
+func (s *translator) settleTime() sim.Duration {
+	lastFault, lastDirective := sim.Time(0), s.source.SettleAt
+	for _, d := range s.steps {
+		lastFault = max(lastFault, d.At.Add(d.For))
+	}
+	for _, d := range s.source.Steps {
+		lastDirective = max(lastDirective, d.At.Add(d.For), d.Until)
+	}
+	return max(0, lastDirective.Sub(lastFault)) + min(s.source.Settle, settleMax)
+}
+
+// assignConfigs determines the initial number of terminators of each service. If the routers of a service need
+// different numbers, each gets a config of its own.
+func (s *translator) assignConfigs() {
+	each := func(visit func(service, router string, count int)) {
+		s.source.EachHosted(func(service string, router sim.NodeID, count int) { visit(service, s.names[router], count) })
+		for i := range s.source.Steps {
+			if d := &s.source.Steps[i]; d.Verb == "host" || d.Verb == "bind" {
+				s.forEachPair(d, func(service, router string) { visit(service, router, max(1, d.Count)) })
+			}
+		}
+	}
+	differ := map[string]bool{}
+	each(func(service, _ string, count int) {
+		first := cmp.Or(s.servers[service], count)
+		s.servers[service] = first
+		differ[service] = differ[service] || count != first
+	})
+	each(func(service, router string, count int) {
+		if key := policyName(service, router); differ[service] && s.own[key] == 0 {
+			s.own[key] = count
+			s.configs = append(s.configs, createRouterConfig(service, router, count)...)
+		}
+	})
+}
+
+// binaryFor returns the binary that a host starts with: the one given for the host, else the one for its release,
+// else the default.
+func (s *translator) binaryFor(host string) string {
+	if own := s.ziti.Others[host].File; own != "" {
+		return own
+	}
+	for _, v := range s.source.Versions {
+		other := s.ziti.Others[v.Release].File
+		if other != "" && slices.Contains(s.source.Members(v.Nodes), s.source.Node(host)) {
+			return other
+		}
+	}
+	return s.ziti.File
+}
+
+// restartDelay is the delay before a program that exited is restarted. Controllers exit after receiving a
+// snapshot, and routers when they find no controller; both rely on a service manager.
+const restartDelay = 3 * sim.Second
+
+// processGroups returns the groups that run ziti with args on hosts. Adjacent hosts with the same binary share a
+// group.
+func (s *translator) processGroups(hosts []string, args string) (groups []program.Group) {
+	for _, host := range hosts {
+		command := s.binaryFor(host) + " " + args
+		if last := len(groups) - 1; last >= 0 && groups[last].Command == command {
+			groups[last].Names = append(groups[last].Names, host)
+		} else {
+			groups = append(groups, program.Group{Names: []string{host}, Command: command, Every: restartDelay})
+		}
+	}
+	return groups
+}
+
+// appliesToRealCode reports whether a setting has an equivalent for real programs: link latency and jitter and,
+// before v1.3.0, the choice of tunneler.
+func appliesToRealCode(s plan.Setting) bool {
+	return s.Name == "latency" || s.Name == "jitter" || s.Name == "ha"
+}
+
+// params returns the scenario's parameters, and lists the settings that only the model has.
+func (s *translator) params() (p model.Params, others []string) {
+	p = model.DefaultParams()
+	for _, set := range s.source.Settings {
+		err := p.Set(set.Name, set.Value)
+		sim.Assert(err == nil, "a setting that was read: %v", err)
+		if !appliesToRealCode(set) {
+			others = append(others, set.Name+"="+set.Value)
+		}
+	}
+	return p, others
+}
+
+func (s *translator) skip(what, why string) { s.skipped = append(s.skipped, what+": "+why) }
+
+// resolve expands group names to host names. "leader" is kept, because the program scenario resolves that role at
+// run time.
+func (s *translator) resolve(names []string) (list []string) {
+	for _, name := range names {
+		if name == plan.GroupLeader {
+			list = append(list, name)
+			continue
+		}
+		for _, id := range s.source.Resolve([]string{name}, 0) {
+			list = append(list, s.names[id])
+		}
+	}
+	return list
+}
