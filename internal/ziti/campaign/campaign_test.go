@@ -52,9 +52,9 @@ func digest(r *Result) string {
 	return text + fmt.Sprint(r.Known)
 }
 
-// quick plays plans without their settle phase, for tests that need no verdicts.
+// quick runs plans without their settle phase, for tests that need no verdicts.
 func quick(p *plan.Plan, o play.Options) (*play.Outcome, error) {
-	p.Settle = 30 * sim.Second // in the plan itself: what is stored of it is played again
+	p.Settle = 30 * sim.Second // in the plan itself: what is stored of it runs again
 	return play.Run(p, o)
 }
 
@@ -101,7 +101,7 @@ func TestCanary(t *testing.T) {
 	}
 }
 
-// TestKnownViolationsAreCountedNotReported: violations that the corpus has are counted but not reported. So are those in the folders of Config.Known,
+// TestKnownViolationsAreCountedNotReported: violations that the corpus has are counted but not reported. So are those in the directories of Config.Known,
 // and nothing is written there.
 func TestKnownViolationsAreCountedNotReported(t *testing.T) {
 	longtest.Only(t, "it plays the same seeds three times")
@@ -243,7 +243,7 @@ func TestDivergenceStopsCampaign(t *testing.T) {
 		return out, err
 	}
 	r := run(t, c)
-	if !strings.HasSuffix(r.Diverged, "agreed in every line of their traces") || r.Seeds > 100 || r.Twice != 1 {
+	if !strings.HasSuffix(r.Diverged, "gave identical traces") || r.Seeds > 100 || r.Twice != 1 {
 		t.Errorf("%q after %d seeds", r.Diverged, r.Seeds)
 	}
 }
@@ -272,7 +272,7 @@ func TestShrunkFindingReplacesItsFile(t *testing.T) {
 	}
 }
 
-// TestBadCorpusIsReportedAndUnchanged: problems with the corpus folder are reported, and nothing in it is changed.
+// TestBadCorpusIsReportedAndUnchanged: problems with the corpus directory are reported, and nothing in it is changed.
 func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 	for _, b := range []struct {
 		name   string
@@ -287,17 +287,17 @@ func TestBadCorpusIsReportedAndUnchanged(t *testing.T) {
 				t.Fatal(err)
 			}
 			write(t, filepath.Dir(dir), filepath.Base(dir), "")
-		}, false, "is not a folder (name one)"},
-		{"no journal", func(*testing.T, string) {}, true, "there is no campaign to go on with"},
+		}, false, "is not a directory"},
+		{"no journal", func(*testing.T, string) {}, true, "there is no campaign to resume"},
 		{"empty journal", func(t *testing.T, dir string) { write(t, dir, "campaign.journal", "") }, true,
-			"campaign.journal:1: it is cut short: no seed of that campaign was done (leave out --resume)"},
+			"campaign.journal:1: truncated journal: no seed had finished (omit --resume)"},
 		{"other journal", func(t *testing.T, dir string) {
 			write(t, dir, "campaign.journal", "gyre campaign 2 | ziti-1.0.0 from 1 shard 1/1 portfolio scenario - limits 0,0,0,0 "+
 				"without  events 0\n[]\n")
-		}, true, "is of a campaign with other flags"},
+		}, true, "belongs to a campaign with other flags"},
 		{"newer journal", func(t *testing.T, dir string) {
 			write(t, dir, "campaign.journal", "gyre campaign 9 | x\n")
-		}, true, "it is of another version"},
+		}, true, "unsupported journal version"},
 		{"read-only", func(t *testing.T, dir string) {
 			if os.Getuid() == 0 {
 				t.Skip("nothing is read-only for root")
@@ -330,7 +330,7 @@ func write(t *testing.T, dir, name, text string) {
 	}
 }
 
-// TestBaselineViolationsAreIgnored: violations that another algorithm shares in the same plan are ignored. Each remaining plan, shrunk or not,
+// TestBaselineViolationsAreIgnored: violations that another algorithm shares in the same scenario are ignored. Each remaining plan, shrunk or not,
 // violates the property in one algorithm only.
 func TestBaselineViolationsAreIgnored(t *testing.T) {
 	longtest.Only(t, "it plays each seed twice")

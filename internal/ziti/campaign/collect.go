@@ -60,7 +60,7 @@ func (r *runner) collect(ctx context.Context, n uint64, w seedResult) error {
 		r.pool = append(r.pool, w.plan)
 	}
 	r.addTotals(&line, w.plan)
-	if saveErr != nil { // do not write the seed to the journal, so that a resumed campaign plays it again
+	if saveErr != nil { // do not write the seed to the journal, so that a resumed campaign runs it again
 		return saveErr
 	}
 	if r.corpus != nil {

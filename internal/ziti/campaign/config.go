@@ -29,9 +29,9 @@ type Config struct {
 	Shards   int
 	Workers  int
 	Strategy string
-	Scenario *plan.Plan // if set, plans are mutations of this scenario
+	Scenario *plan.Plan // if set, all runs mutate this scenario
 	Generate generate.Config
-	Set      []string // settings of every plan, as name=value
+	Set      []string // settings of every scenario, as name=value
 	// Corpus is the directory for findings. If it is empty, nothing is saved.
 	Corpus string
 	// Known lists more files and directories with known findings. They are only read.
@@ -61,13 +61,13 @@ type Config struct {
 // Strategies returns the names of the strategies, with a description of each.
 func Strategies() [][2]string {
 	return [][2]string{
-		{"portfolio", "all of the others, by lot"},
-		{"uniform", "every plan is drawn afresh"},
-		{"coverage", "plans that reached new states are changed a little"},
-		{"priority", "every link direction has its own latency, and some change on the way (PCT)"},
-		{"stories", "the built-in scenarios, and those of known bugs, are changed a little"},
+		{"portfolio", "a random mix of the other strategies"},
+		{"uniform", "generate every scenario from scratch"},
+		{"coverage", "mutate scenarios that reached new states"},
+		{"priority", "a random latency per link direction, changed at a few points (PCT)"},
+		{"stories", "mutate the built-in scenarios and those of known bugs"},
 		{"sweep", "a crash before and after each effect, a stale answer to each request, each message lost; " +
-			"of the scenario each in turn, else of generated plans one each"},
+			"each in turn for a given scenario, else one per generated scenario"},
 	}
 }
 
@@ -93,7 +93,7 @@ func (c *Config) validate() error {
 		c.Shard, c.Shards = 1, 1
 	}
 	if c.Shard < 1 || c.Shard > c.Shards {
-		return fmt.Errorf("shard %d/%d: the first number goes from 1 to the second", c.Shard, c.Shards)
+		return fmt.Errorf("shard %d/%d: the first number must be between 1 and the second", c.Shard, c.Shards)
 	}
 	itself := func(a model.Algorithm) bool { return a.Name == c.Holds.Name }
 	if c.Holds.Name != "" && slices.ContainsFunc(c.Algorithms, itself) {

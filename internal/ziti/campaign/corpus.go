@@ -52,7 +52,7 @@ func (r *runner) openCorpus() error {
 	case err != nil:
 		return fmt.Errorf("corpus %s: %w", dir, safefile.Reason(err))
 	case !info.IsDir():
-		return fmt.Errorf("corpus %s: is not a folder (name one)", dir)
+		return fmt.Errorf("corpus %s: is not a directory", dir)
 	}
 	r.corpus = &store{dir: dir}
 	existing, err := r.loadKnown([]string{dir})
@@ -73,12 +73,12 @@ func makeDir(dir string) error {
 	err := os.Mkdir(dir, 0o777)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Stat(parent); err != nil {
-			return fmt.Errorf("there is no folder %s to make it in (make that first, or name another place)", parent)
+			return fmt.Errorf("parent directory %s does not exist (create it, or choose another path)", parent)
 		}
-		return fmt.Errorf("no folder can be made in %s (name another place)", parent)
+		return fmt.Errorf("cannot create a directory in %s (choose another path)", parent)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot make the folder: %w", safefile.Reason(err))
+		return fmt.Errorf("cannot create the directory: %w", safefile.Reason(err))
 	}
 	return nil
 }

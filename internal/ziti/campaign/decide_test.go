@@ -19,7 +19,7 @@ import (
 	"gyre/sim"
 )
 
-// faulty returns a campaign that plays nothing: seeds that end in 3 have one fault, those that end in 7 another.
+// faulty returns a campaign that runs nothing: seeds that end in 3 have one fault, those that end in 7 another.
 func faulty(t *testing.T, seeds uint64) Config {
 	c := config(t, "ziti-2.1.0", seeds)
 	c.Strategy = "uniform"
@@ -50,9 +50,9 @@ func TestOneFindingPerBucket(t *testing.T) {
 	if r := run(t, c); told != "three 3 " || r.Seeds != 3 {
 		t.Errorf("after the first: %q, %d seeds", told, r.Seeds)
 	}
-	c.Shrink = 1 // really plays the plan, which has no fault
+	c.Shrink = 1 // really runs the plan, which has no fault
 	c.Note = func(text string) { told = text }
-	if r := run(t, c); !strings.HasPrefix(told, "seed 3: it is not shrunk: ") || len(r.Findings) != 1 {
+	if r := run(t, c); !strings.HasPrefix(told, "seed 3: shrinking failed: ") || len(r.Findings) != 1 {
 		t.Errorf("of a plan that cannot be shrunk it says %q", told)
 	}
 }

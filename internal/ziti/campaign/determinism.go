@@ -22,7 +22,7 @@ func Again(first *play.Outcome, rerun func(watch sim.Observer[model.Msg]) (*play
 	if first.Digest == second.Digest && first.Events == second.Events {
 		return ""
 	}
-	where := "further runs agreed in every line of their traces"
+	where := "further runs gave identical traces"
 	d, err := harness.Differ(func(transcript *harness.Transcript) error {
 		text := clustertrace.New(transcript, trace.Options{Names: first.Names, All: true})
 		if _, err := rerun(text); err != nil {

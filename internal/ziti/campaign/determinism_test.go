@@ -10,7 +10,7 @@ import (
 	"gyre/sim"
 )
 
-// TestCheckDeterminismLocatesDivergence plays runs that differ the second time, because of a counter that they share.
+// TestCheckDeterminismLocatesDivergence runs runs that differ the second time, because of a counter that they share.
 func TestCheckDeterminismLocatesDivergence(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "rtr1"}}
 	played := 0
@@ -38,7 +38,7 @@ func TestCheckDeterminismLocatesDivergence(t *testing.T) {
 	}
 }
 
-// TestRepeatedRunsCompareRaftImplementations: the sample that is played twice shows it if the two engines of raft part.
+// TestRepeatedRunsCompareRaftImplementations: the sample that runs twice shows it if the two engines of raft part.
 func TestRepeatedRunsCompareRaftImplementations(t *testing.T) {
 	c := config(t, "ziti-2.1.0", 3*recheckEvery)
 	c.Strategy, c.Twice = "uniform", true

@@ -15,7 +15,7 @@ import (
 )
 
 // TestFailedSaveRerunsSeedOnResume: if findings cannot be saved, the campaign ends with an error. It reports every finding of the seed with
-// its plan, and plays the seed again when it is resumed.
+// its plan, and runs the seed again when it is resumed.
 func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 	longtest.Only(t, "it plays the same seeds several times, with the goroutines of TestWorkers")
 	c := config(t, "ziti-1.1.8", 60)
@@ -25,7 +25,7 @@ func TestFailedSaveRerunsSeedOnResume(t *testing.T) {
 	gone := false
 	c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 		out, err := play.Run(p, o)
-		if err == nil && len(play.Buckets(out)) > 1 && !gone { // move the folder away in the middle of the campaign
+		if err == nil && len(play.Buckets(out)) > 1 && !gone { // move the directory away in the middle of the campaign
 			gone = true
 			if err := os.Rename(c.Corpus, aside); err != nil {
 				t.Fatal(err)

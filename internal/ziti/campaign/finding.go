@@ -37,7 +37,8 @@ func (r *runner) handleViolation(ctx context.Context, w seedResult, run *corpus.
 	if r.corpus != nil {
 		saveErr = r.save(f, run)
 	}
-	r.queueShrink(ctx, f, o.Algorithm, r.config.Shrink >= 0 && saveErr == nil) // what could not be saved is reported as it is
+	// what could not be saved is reported as it is
+	r.queueShrink(ctx, f, o.Algorithm, r.config.Shrink >= 0 && saveErr == nil)
 	return saveErr
 }
 
@@ -125,7 +126,7 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk
-		r.warnf("seed %s: it is not shrunk: %v", f.Seed, err)
+		r.warnf("seed %s: shrinking failed: %v", f.Seed, err)
 		f.Shrunk = true
 		return nil
 	}

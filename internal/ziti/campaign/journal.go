@@ -26,7 +26,7 @@ const (
 	endedLine      = `"ended"` + "\n"
 )
 
-var errVersion = errors.New("it is of another version")
+var errVersion = errors.New("unsupported journal version")
 
 // A Journal is the parsed progress log of a campaign.
 type Journal struct {
@@ -135,14 +135,14 @@ func FindJournal(dir, shard string) (*Journal, error) {
 	}
 	switch {
 	case err != nil || len(paths) == 0:
-		return nil, fmt.Errorf("corpus %s: there is no campaign to go on with (leave out --resume)", dir)
+		return nil, fmt.Errorf("corpus %s: there is no campaign to resume (omit --resume)", dir)
 	case len(paths) > 1:
-		return nil, fmt.Errorf("corpus %s: it has the journals of %d campaigns (say which one with --shard, as in 2/8)", dir,
+		return nil, fmt.Errorf("corpus %s: it has the journals of %d campaigns (select one with --shard, as in 2/8)", dir,
 			len(paths))
 	}
 	text, err := os.ReadFile(paths[0])
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is missing: there is no campaign to go on with (leave out --resume)", paths[0])
+		return nil, fmt.Errorf("%s is missing: there is no campaign to resume (omit --resume)", paths[0])
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", paths[0], safefile.Reason(err))
 	}
@@ -161,17 +161,17 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 	}
 	first, ok := peekLine()
 	if !ok {
-		return nil, fmt.Errorf("%s:1: it is cut short: no seed of that campaign was done (leave out --resume)", path)
+		return nil, fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", path)
 	}
 	version, identity, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
 	var err error
 	if j.version, err = strconv.Atoi(version); err != nil || j.version < 1 || j.version > journalVersion {
-		return nil, fmt.Errorf("%s:1: %w, and this gyre reads journals up to %d (use the gyre that wrote it, or another "+
+		return nil, fmt.Errorf("%s:1: %w: this gyre reads versions up to %d (use the gyre that wrote it, or another "+
 			"--corpus)", path, errVersion, journalVersion)
 	}
 	j.validBytes = len(first) + 1
 	if j.version < 3 && !j.header.parseLegacy(identity) {
-		return nil, fmt.Errorf("%s:1: it does not say what the campaign plays (leave out --resume)", path)
+		return nil, fmt.Errorf("%s:1: invalid journal header (omit --resume)", path)
 	}
 	if j.version > 1 {
 		line, ok := peekLine()
@@ -180,7 +180,7 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 			into = &j.header.Flags
 		}
 		if !ok || json.Unmarshal(line, into) != nil {
-			return nil, fmt.Errorf("%s:2: it is cut short: no seed of that campaign was done (leave out --resume)", path)
+			return nil, fmt.Errorf("%s:2: truncated journal: no seed had finished (omit --resume)", path)
 		}
 		j.validBytes += len(line) + 1
 	}
@@ -256,7 +256,7 @@ func checkOverwritable(path string, text []byte) error {
 		return nil
 	}
 	return fmt.Errorf("corpus %s: an unfinished campaign is here, with %d seeds done: gyre fuzz %s\n"+
-		"to go on with it, type: gyre fuzz --resume --corpus %s\nto drop it and begin anew, remove %s", filepath.Dir(j.Path),
+		"to resume it, run: gyre fuzz --resume --corpus %s\nto start over, remove %s", filepath.Dir(j.Path),
 		j.Seeds, strings.Join(j.Flags, " "), filepath.Dir(j.Path), j.Path)
 }
 

@@ -44,7 +44,7 @@ func TestReach(t *testing.T) {
 		c.runPlan = func(p *plan.Plan, o play.Options) (*play.Outcome, error) {
 			watch := newOutline(seen)
 			o.Observers, o.After = append(slices.Clone(o.Observers), watch), func(play.World) { watch.Reached() }
-			defer func() { watch.seen = map[uint64]int{} }() // a finding is played again
+			defer func() { watch.seen = map[uint64]int{} }() // a finding runs again
 			return play.Run(p, o)
 		}
 		if _, err := Run(t.Context(), c); err != nil {

@@ -32,13 +32,13 @@ func (r *runner) openJournal(files []corpus.File) error {
 	f, err := os.OpenFile(path, flags, 0o644)
 	switch {
 	case r.config.Resume && errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("--resume: %s is missing: there is no campaign to go on with (leave out --resume)", path)
+		return fmt.Errorf("--resume: %s is missing: there is no campaign to resume (omit --resume)", path)
 	case err != nil:
 		return fmt.Errorf("corpus %s: cannot write: %w", path, safefile.Reason(err))
 	}
 	if err := lock(f); err != nil {
 		f.Close()
-		return fmt.Errorf("corpus %s: another campaign writes it (use another --corpus, or --shard)", path)
+		return fmt.Errorf("corpus %s: in use by another campaign (use another --corpus, or --shard)", path)
 	}
 	r.corpus.journal = f
 	if err := r.startJournal(files); err != nil {
@@ -75,11 +75,11 @@ func (r *runner) startJournal(files []corpus.File) error {
 		return fmt.Errorf("--resume: %w", err)
 	}
 	if !r.config.header().equivalent(j.header) {
-		return fmt.Errorf("--resume: %s is of a campaign with other flags: gyre fuzz %s\n"+
-			"to go on with it, leave out all flags but --resume and --corpus", f.Name(), strings.Join(j.Flags, " "))
+		return fmt.Errorf("--resume: %s belongs to a campaign with other flags: gyre fuzz %s\n"+
+			"to resume it, omit all flags except --resume and --corpus", f.Name(), strings.Join(j.Flags, " "))
 	}
 	if j.damagedLine > 0 {
-		r.warnf("%s:%d: it is damaged: the seeds from there on are played again", f.Name(), j.damagedLine)
+		r.warnf("%s:%d: damaged line: the seeds from there on will run again", f.Name(), j.damagedLine)
 	}
 	j.recoverLegacyFindings(files)
 	r.restore(j, files)

@@ -62,7 +62,7 @@ type Finding struct {
 	Plan   *plan.Plan // shrunk, if Shrunk is set
 	Text   string     // what happened, when it was found
 	Drawn  int        // directives before it was shrunk
-	Shrunk bool       // no smaller plan was found, or the budget is used up
+	Shrunk bool       // no smaller scenario was found, or the budget is used up
 	File   string     // in the corpus; empty if there is none
 	Count  uint64     // runs with this violation
 	Gone   bool       // an earlier run found it, and the model does not violate it any more
@@ -173,7 +173,7 @@ func (r *runner) run(ctx context.Context) error {
 	return errors.Join(collectErr, r.shrinkErr)
 }
 
-var errTimeLimit = errors.New("the time is over")
+var errTimeLimit = errors.New("time limit reached")
 
 // Grace returns how long a campaign may continue after For, to shrink its last findings.
 func (c *Config) Grace() time.Duration { return min(c.For/5, 20*time.Second) }

@@ -16,7 +16,7 @@ import (
 // A pool holds the scenarios that reached new states, oldest first. It is immutable once workers can see it.
 type pool []*plan.Plan
 
-// poolMax is the maximum size of the pool. The newest plans stay.
+// poolMax is the maximum size of the pool. The newest scenarios stay.
 const poolMax = 256
 
 // priorityDepth is the number of points at which the priority strategy changes latencies (the depth in PCT).
@@ -76,7 +76,7 @@ func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
 	name := "fuzz-" + seed.String()
 	switch {
 	case c.Scenario != nil && (strategy != "coverage" || len(p) == 0):
-		if s.Chance(1, 4) { // the same plan with another seed
+		if s.Chance(1, 4) { // the same scenario with another seed
 			return reseed(c.Scenario, seed)
 		}
 		return generate.Mutate(c.Scenario, generate.Plan(seed, g), seed, name)
@@ -165,7 +165,7 @@ func (c *Config) collectSites() error {
 		}
 	}
 	if len(c.sites) == 0 {
-		return fmt.Errorf("%s: nothing happens in it that a sweep could disturb", c.Scenario.Name)
+		return fmt.Errorf("%s: the scenario has no point at which a sweep could inject a fault", c.Scenario.Name)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func (c *Config) loadBaseScenarios() error {
 		}
 	}
 	if len(c.baseScenarios) == 0 {
-		return fmt.Errorf("there is no built-in scenario that all of these algorithms can play")
+		return fmt.Errorf("there is no built-in scenario that all of these algorithms support")
 	}
 	return nil
 }

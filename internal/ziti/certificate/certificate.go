@@ -17,10 +17,10 @@ import (
 
 // Certificate claims that a run repeats itself for ever.
 type Certificate struct {
-	Name      string // of the plan
+	Name      string // of the scenario
 	Algorithm string
 	Seed      sim.Seed
-	Set       []string // settings that were changed in addition to those of the plan
+	Set       []string // settings that were changed in addition to those of the scenario
 	Event     uint64   // number of the last event before the first period
 	Events    uint64   // in one period
 	At        sim.Time // start of the first period
@@ -63,12 +63,12 @@ func Parse(text string) (*Certificate, error) {
 	}
 	r := lineReader{rest: text, seen: map[string]bool{}}
 	if first := r.line(); first != magic {
-		return nil, fmt.Errorf("line 1: %q is no certificate of ours (want %q)", clip(first), magic)
+		return nil, fmt.Errorf("line 1: %q is not a Gyre certificate (want %q)", clip(first), magic)
 	}
 	c := &Certificate{}
 	for r.err == nil {
 		if r.rest == "" {
-			r.fail("the certificate ends before its plan")
+			r.fail("the certificate ends before its scenario")
 			break
 		}
 		word, value, _ := strings.Cut(r.line(), " ")
@@ -84,7 +84,7 @@ func Parse(text string) (*Certificate, error) {
 		}
 	}
 	if r.err == nil && c.Plan == "" {
-		r.fail("the plan is empty")
+		r.fail("the scenario is empty")
 	}
 	if r.err != nil {
 		return nil, r.err
@@ -179,7 +179,7 @@ func clip(s string) string { return s[:min(len(s), 40)] }
 func (c *Certificate) parsePlan() (*plan.Plan, play.Options, error) {
 	plan, err := plan.Parse(c.Name, c.Plan)
 	if err != nil {
-		return nil, play.Options{}, fmt.Errorf("the plan in the certificate: %w", err)
+		return nil, play.Options{}, fmt.Errorf("the scenario in the certificate: %w", err)
 	}
 	a, ok := model.LookupAlgorithm(c.Algorithm)
 	if !ok {

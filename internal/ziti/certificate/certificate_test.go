@@ -13,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-// lasso plays spin-lasso and returns the certificate of its loop.
+// lasso runs spin-lasso and returns the certificate of its loop.
 func lasso(t *testing.T) *Certificate {
 	t.Helper()
 	f, _ := scenarios.Load("spin-lasso")
@@ -59,7 +59,7 @@ func TestOnlyUnalteredCertificateVerifies(t *testing.T) {
 		spoil func(c *Certificate)
 		want  string
 	}
-	played := []spoiled{ // the sample plays the first three
+	played := []spoiled{ // the sample runs the first three
 		{"another state", func(c *Certificate) { c.State++ }, "the state after event"},
 		{"an action less", func(c *Certificate) { c.Actions = c.Actions[1:] }, "action 1 is"},
 		{"half a period", func(c *Certificate) { c.Events /= 2 }, "period 1"},
@@ -75,7 +75,7 @@ func TestOnlyUnalteredCertificateVerifies(t *testing.T) {
 		{"too many events", func(c *Certificate) { c.Events = 1 << 62 }, "limit"},
 		{"too long", func(c *Certificate) { c.Period = 1 << 62 }, "limit"},
 		{"no such algorithm", func(c *Certificate) { c.Algorithm = "x" }, "unknown algorithm"},
-		{"no plan", func(c *Certificate) { c.Plan = "x" }, "the plan"},
+		{"no plan", func(c *Certificate) { c.Plan = "x" }, "the scenario"},
 	}...) {
 		spoiled := *again
 		spoiled.Actions = append([]string{}, again.Actions...)
@@ -114,8 +114,8 @@ func TestParseRejectsMalformedCertificates(t *testing.T) {
 		{"event 1", "event -1", `bad number "-1"`},
 		{"actions 1", "actions 99999999", "over the limit"},
 		{"actions 1", "actions 9", "ends before its actions"},
-		{"plan\nc\n", "", "ends before its plan"},
-		{"plan\nc\n", "plan\n", "plan is empty"},
+		{"plan\nc\n", "", "ends before its scenario"},
+		{"plan\nc\n", "plan\n", "scenario is empty"},
 		{"name x", "colour x", `unknown word "colour"`},
 	} {
 		_, err := Parse(strings.Replace(good, x.old, x.new, 1))
@@ -139,7 +139,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// TestEqualStatesActAlike plays spins without randomness under many settings. Whenever the canonical state is the same,
+// TestEqualStatesActAlike runs spins without randomness under many settings. Whenever the canonical state is the same,
 // the next actions and the times between them must be the same.
 func TestEqualStatesActAlike(t *testing.T) {
 	longtest.Only(t, "it plays a spin for each set of parameters")

@@ -31,11 +31,11 @@ func TestCheckNeedsEveryCondition(t *testing.T) {
 		"the state after":                              func(_ *Certificate, w *recorder, _ *period) { w.start.state++ },
 		"period 4: 9 events take":                      func(_ *Certificate, _ *recorder, last *period) { last.end.at++ },
 		"period 4: 1 events come from outside":         func(_ *Certificate, _ *recorder, last *period) { last.end.roots++ },
-		"period 4: 1 random numbers are drawn":         func(_ *Certificate, _ *recorder, last *period) { last.end.draws++ },
+		"period 4: 1 random numbers are generated":     func(_ *Certificate, _ *recorder, last *period) { last.end.draws++ },
 		"period 4: it ends in state":                   func(_ *Certificate, _ *recorder, last *period) { last.end.state++ },
 		"period 4: there are 1 actions, not 2":         func(_ *Certificate, _ *recorder, last *period) { last.actions = last.actions[:1] },
 		"period 4: action 1 is \"+4us delete rtr1 web": func(_ *Certificate, _ *recorder, last *period) { last.actions = []string{"+4us delete rtr1 web.0", ""} },
-		"merely at rest": func(c *Certificate, w *recorder, _ *period) {
+		"merely idle": func(c *Certificate, w *recorder, _ *period) {
 			c.Actions = nil
 			for i := range w.periods {
 				w.periods[i].actions, w.periods[i].kinds = nil, nil

@@ -45,7 +45,7 @@ type Result struct {
 	Deletes int
 }
 
-// Verify plays the run again and checks the claim. ErrLimit means that it could not be decided. Any other error says
+// Verify runs the run again and checks the claim. ErrLimit means that it could not be decided. Any other error says
 // what is different from the certificate.
 func Verify(c *Certificate) (Result, error) {
 	w, err := c.replay(1 + furtherPeriods)
@@ -84,7 +84,7 @@ func (c *Certificate) check(w *recorder) (Result, error) {
 		}
 	}
 	if r.Creates == 0 || r.Deletes == 0 {
-		return r, errors.New("nothing is created and deleted in the period: the world is merely at rest")
+		return r, errors.New("nothing is created and deleted in the period: the system is merely idle")
 	}
 	return r, nil
 }
@@ -98,7 +98,7 @@ func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	case p.end.roots != from.roots:
 		return fmt.Errorf("%d events come from outside", p.end.roots-from.roots)
 	case p.end.draws != from.draws:
-		return fmt.Errorf("%d random numbers are drawn", p.end.draws-from.draws)
+		return fmt.Errorf("%d random numbers are generated", p.end.draws-from.draws)
 	case p.end.state != c.State:
 		return fmt.Errorf("it ends in state %016x, not %016x", p.end.state, c.State)
 	}

@@ -40,7 +40,7 @@ func Find(paths []string) ([]string, error) {
 		}
 		info, err := os.Stat(path)
 		if err != nil {
-			return nil, fmt.Errorf("corpus %s: %w (give a corpus file or a folder with some)", path, safefile.Bare(err))
+			return nil, fmt.Errorf("corpus %s: %w (give a corpus file or a directory of them)", path, safefile.Bare(err))
 		}
 		if !info.IsDir() {
 			found = append(found, path)
@@ -123,7 +123,7 @@ func Text(path string) (string, error) {
 	case errors.Is(err, textfile.ErrFolder):
 		return "", fmt.Errorf("%s: %w (give a file in it)", path, err)
 	case errors.Is(err, textfile.LongError{Most: plan.TextMax}):
-		return "", fmt.Errorf("%s: it %w: what Gyre writes is shorter (move it away)", path, err)
+		return "", fmt.Errorf("%s: it %w: Gyre writes no file that long (move it away)", path, err)
 	case err != nil:
 		return "", fmt.Errorf("%s: %w", path, safefile.Reason(err))
 	}
@@ -145,9 +145,11 @@ func Add(dir, name string, e *corpusfile.Entry) (path string, fresh bool, err er
 
 // addWithReader implements Add; tests replace read to count calls. It tries name, then name-HASH, then name-HASH-2
 // and so on, until it either creates a file exclusively or finds the same finding already saved.
-func addWithReader(dir, name string, e *corpusfile.Entry, read func(string) (*corpusfile.Entry, error)) (string, bool, error) {
+func addWithReader(
+	dir, name string, e *corpusfile.Entry, read func(string) (*corpusfile.Entry, error),
+) (string, bool, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", false, fmt.Errorf("corpus %s: cannot make the folder: %w", dir, safefile.Reason(err))
+		return "", false, fmt.Errorf("corpus %s: cannot create the directory: %w", dir, safefile.Reason(err))
 	}
 	text := e.String()
 	hashedName := fmt.Sprintf("%s-%016x", name, sim.HashString(Key(e)))
@@ -179,7 +181,7 @@ func addWithReader(dir, name string, e *corpusfile.Entry, read func(string) (*co
 	}
 }
 
-// Key identifies a finding: two entries with the same plan, violation and digest have the same key.
+// Key identifies a finding: two entries with the same scenario, violation and digest have the same key.
 func Key(e *corpusfile.Entry) string {
 	return fmt.Sprintf("%s %016x\n%s", e.Bucket(), e.Digest, e.Plan)
 }

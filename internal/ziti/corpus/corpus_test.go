@@ -26,7 +26,7 @@ func spin(t testing.TB) *corpusfile.Entry {
 	return e
 }
 
-// TestConcurrentSavesOverwriteNothing: several campaigns save into one folder. Every finding gets its own file, none is lost or
+// TestConcurrentSavesOverwriteNothing: several campaigns save into one directory. Every finding gets its own file, none is lost or
 // overwritten, the same finding is saved once, and no other file is left.
 func TestConcurrentSavesOverwriteNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "made", "for", "it")
@@ -114,7 +114,7 @@ func TestAddKeepsFindingsWithOneName(t *testing.T) {
 	}
 }
 
-// TestFindListsCorpusFilesInOrder: the files of a large folder come in order, without those that are not corpus files.
+// TestFindListsCorpusFilesInOrder: the files of a large directory come in order, without those that are not corpus files.
 func TestFindListsCorpusFilesInOrder(t *testing.T) {
 	dir := t.TempDir()
 	text := spin(t).String()
@@ -150,7 +150,7 @@ func TestFindListsCorpusFilesInOrder(t *testing.T) {
 		t.Error("read")
 	}
 	if _, err := Find([]string{filepath.Join(dir, "none")}); err == nil ||
-		!strings.HasSuffix(err.Error(), "none: no such file or directory (give a corpus file or a folder with some)") {
+		!strings.HasSuffix(err.Error(), "none: no such file or directory (give a corpus file or a directory of them)") {
 		t.Error(err)
 	}
 }
@@ -188,7 +188,7 @@ func TestFileSystemErrorLeavesNoPartialFile(t *testing.T) {
 	}
 	e := spin(t)
 	if _, _, err := Save(filepath.Join(file, "sub"), e, "x"); err == nil ||
-		!strings.HasSuffix(err.Error(), "sub: cannot make the folder: not a directory") {
+		!strings.HasSuffix(err.Error(), "sub: cannot create the directory: not a directory") {
 		t.Error(err)
 	}
 	if err := safefile.Replace("/dev/full", e.String()); err == nil ||
@@ -207,7 +207,7 @@ func TestFileSystemErrorLeavesNoPartialFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	switch _, _, err := Save(sealed, e, "x"); {
-	case os.Geteuid() == 0: // whom nothing is denied; a system folder that nobody can write to stands in
+	case os.Geteuid() == 0: // whom nothing is denied; a system directory that nobody can write to stands in
 		if _, _, err := Save("/proc/self/x", e, "x"); err == nil || !strings.HasPrefix(err.Error(), "corpus /proc/self/x: ") {
 			t.Error(err)
 		}

@@ -127,6 +127,6 @@ func Merge(w io.Writer, into string, files []File) error {
 		added++
 		fmt.Fprintf(w, "%s\n", path)
 	}
-	_, err = fmt.Fprintf(w, "%s, %d added to %s, %d there already\n", cli.Plural(len(files), "file"), added, into, known)
+	_, err = fmt.Fprintf(w, "%s, %d added to %s, %d already present\n", cli.Plural(len(files), "file"), added, into, known)
 	return err
 }

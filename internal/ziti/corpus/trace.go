@@ -63,7 +63,8 @@ const leadEvents = 3000
 // run's digest. An outcome without a digest may come from the fast mode of a search, so it is rerun in full and
 // must violate the same properties.
 func traceAround(o *play.Outcome, m traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
-	r := &excerpt{at: max(1, m.at), past: window{limit: m.before}, next: window{limit: linesBefore + linesAfter - m.before}}
+	r := &excerpt{at: max(1, m.at), past: window{limit: m.before},
+		next: window{limit: linesBefore + linesAfter - m.before}}
 	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
@@ -78,7 +79,7 @@ func traceAround(o *play.Outcome, m traceAnchor, from sim.Time, options play.Opt
 		return nil, 0, err
 	}
 	if o.Digest == 0 && o.Limit == nil && rerun.Limit == nil && !slices.Equal(o.Violated(), rerun.Violated()) {
-		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v with the short cuts of a search, and %v in full",
+		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v in the fast mode of a search, but %v in a full run",
 			o.Plan.Name, o.Violated(), rerun.Violated())}
 	}
 	return append(r.past.lines, r.next.lines...), max(o.Digest, rerun.Digest), nil

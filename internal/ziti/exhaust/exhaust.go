@@ -97,7 +97,7 @@ type search struct {
 // is used up.
 func Search(c *Config) (*Result, error) {
 	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
-		return nil, fmt.Errorf("%s has %d hosts: every order can be played of at most %d", c.Plan.Name, hosts, HostsMax)
+		return nil, fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", c.Plan.Name, hosts, HostsMax)
 	}
 	s := &search{Config: c, Result: Result{Switches: -1}, futures: map[uint64]uint64{}, next: []*branch{nil}}
 	for ; len(s.next) > 0; s.Switches++ {

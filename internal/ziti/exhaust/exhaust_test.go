@@ -41,7 +41,7 @@ func searched(t *testing.T, c *Config) *Result {
 	return r
 }
 
-// TestEqualStatesHaveEqualFutures plays every run to its end that reaches a known state.
+// TestEqualStatesHaveEqualFutures runs every run to its end that reaches a known state.
 func TestEqualStatesHaveEqualFutures(t *testing.T) {
 	longtest.Only(t, "it plays a thousand runs")
 	for _, release := range []string{"ziti-1.0.0", "ziti-2.1.0", "reference"} {
@@ -65,7 +65,7 @@ func TestCanonicalStateAloneDiverges(t *testing.T) {
 		t.Error("equal memory went on differently")
 	}
 	c.canonOnly = true
-	if r := searched(t, c); !r.Diverged || !strings.HasPrefix(r.String(), "not known") {
+	if r := searched(t, c); !r.Diverged || !strings.HasPrefix(r.String(), "unknown") {
 		t.Error(r)
 	}
 }
@@ -76,10 +76,10 @@ func TestResultTextAndStatus(t *testing.T) {
 		runs     int
 		want     string
 	}{
-		{hosting, 1000, "no order fails"},
-		{hosting, 2, "too many orders; none fails without a switch"},
-		{hosting, 0, "not known: not even one"},
-		{hosting + "30h settle 45m\n", 1000, "not known: "}, // it has too many events
+		{hosting, 1000, "all interleavings pass"},
+		{hosting, 2, "incomplete: the default schedule passes"},
+		{hosting, 0, "unknown: no schedule ran"},
+		{hosting + "30h settle 45m\n", 1000, "unknown: "}, // it has too many events
 	} {
 		config := config(t, "ziti-2.1.0", c.timeline, c.runs)
 		config.noCrashes, config.Options.Events = true, 10_000

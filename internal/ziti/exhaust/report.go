@@ -19,8 +19,8 @@ import (
 const Schema = "gyre.all/1"
 
 // Usage explains the flag that asks for a search.
-const Usage = "play every order of messages, and one crash at every point, with one\n" +
-	"seed's random numbers, on a network that is never late"
+const Usage = "explore every order of messages, and one crash at every point; random\n" +
+	"values come from one seed, and messages are never delayed"
 
 // Patience is the default time limit of a search.
 const Patience = 30 * time.Second
@@ -53,7 +53,7 @@ type releaseReport struct {
 // code of the worst result.
 func (c Command) Run(all []play.Options) error {
 	if c.For <= 0 {
-		return cli.Usage("--for %s: write a time above 0, as in 1m", c.For)
+		return cli.Usage("--for %s: give a duration above 0, as in 1m", c.For)
 	}
 	var last *Result
 	var refused error
@@ -77,11 +77,11 @@ func (c Command) Run(all []play.Options) error {
 		return cli.Exit(cli.BadUsage, refused)
 	}
 	if !c.JSON {
-		fmt.Fprintf(c.Out, "\nOrders were tried from %s to %s, and a crash until %s.\n", sim.Duration(last.From),
+		fmt.Fprintf(c.Out, "\nExplored message orders from %s to %s, and crashes until %s.\n", sim.Duration(last.From),
 			sim.Duration(last.Until), sim.Duration(last.Crashes))
 	}
 	if !c.JSON && compared > 0 {
-		fmt.Fprintf(c.Out, "Equal states went on equally in %s.\n", cli.Plural(compared, "comparison"))
+		fmt.Fprintf(c.Out, "Equal states had equal futures in %s.\n", cli.Plural(compared, "comparison"))
 	}
 	if code := cmp.Or(codes[cli.Fault], codes[cli.Violated], codes[cli.Unknown]); code != "" {
 		return cli.Exit(code, nil)
@@ -103,8 +103,8 @@ func (c Command) search(o play.Options) (*Result, error) {
 func (c Command) printResult(o play.Options, r *Result) error {
 	const indent = 6
 	mark, status, _ := r.status()
-	a := releaseReport{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status, States: r.States,
-		Runs: r.Runs, Compared: r.Compared, Switches: r.Switches, Text: r.String()}
+	a := releaseReport{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status,
+		States: r.States, Runs: r.Runs, Compared: r.Compared, Switches: r.Switches, Text: r.String()}
 	if r.Failure != nil {
 		a.Violated = failedProperties(r.Failure)
 	}
@@ -143,34 +143,34 @@ func (r *Result) String() string {
 	counts := fmt.Sprintf("(%s, %s)", cli.Plural(r.States, "state"), cli.Plural(r.Runs, "run"))
 	switch {
 	case r.All:
-		return "no order fails " + counts
+		return "all interleavings pass " + counts
 	case r.Failure != nil:
 		property := slices.MinFunc(failedProperties(r.Failure), func(a, b string) int {
 			return cmp.Compare(verdict.About(a).Rank, verdict.About(b).Rank)
 		})
 		return fmt.Sprintf("%s is violated with %s: %s", property, describeSchedule(r.Order), r.Failure.Why(property))
 	case r.Diverged:
-		return "not known: two states that seemed equal went on differently, so none may be left out"
+		return "unknown: two states with equal hashes behaved differently, so none can be skipped"
 	case r.Unknown != "":
-		return "not known: " + r.Unknown
+		return "unknown: " + r.Unknown
 	case r.Switches < 0:
-		return "not known: not even one order was played to its end"
+		return "unknown: no schedule ran to its end"
 	}
-	text := "without a switch"
+	text := "the default schedule passes"
 	if r.Switches > 0 {
-		text = "with up to " + countSwitches(r.Switches)
+		text = "all schedules with at most " + countSwitches(r.Switches) + " pass"
 	}
 	if r.Part > 0 {
-		text += fmt.Sprintf(", nor in %d %% of the runs with %d", r.Part, r.Switches+1)
+		text += fmt.Sprintf(", and %d%% of those with %s", r.Part, countSwitches(r.Switches+1))
 	}
-	return "too many orders; none fails " + text + " " + counts
+	return "incomplete: " + text + " " + counts
 }
 
 // describeSchedule summarizes a schedule for messages, as in "a crash and 2 switches". A schedule has at most one
 // crash.
 func describeSchedule(o *play.Order) string {
 	if o == nil {
-		return "the delays of the seed"
+		return "the seed's own delays"
 	}
 	for _, s := range o.Switches {
 		switch {

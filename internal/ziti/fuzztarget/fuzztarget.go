@@ -48,10 +48,10 @@ func checkRoundTrip[T fmt.Stringer](text string, read func(string) (T, error)) e
 	}
 	again, err := read(first.String())
 	if err != nil {
-		return fmt.Errorf("it does not read what it printed: %w\n%s", err, first)
+		return fmt.Errorf("the printed text does not parse: %w\n%s", err, first)
 	}
 	if again.String() != first.String() {
-		return fmt.Errorf("printed twice, it differs:\n%s\n%s", first, again)
+		return fmt.Errorf("the text changes in a round trip:\n%s\n%s", first, again)
 	}
 	return nil
 }
@@ -61,7 +61,9 @@ func fuzzParse(data []byte) error {
 }
 
 func fuzzCorpusFile(data []byte) error {
-	return checkRoundTrip(string(data), func(text string) (*corpusfile.Entry, error) { return corpusfile.Parse("fuzz", text) })
+	return checkRoundTrip(string(data), func(text string) (*corpusfile.Entry, error) {
+		return corpusfile.Parse("fuzz", text)
+	})
 }
 
 func fuzzCertificate(data []byte) error { return checkRoundTrip(string(data), certificate.Parse) }
@@ -80,10 +82,10 @@ func fuzzEventLog(data []byte) error {
 			}
 			once, err := eventlog.Decode(line)
 			if err != nil {
-				return fmt.Errorf("it cannot read what it has written: %w: %s", err, line)
+				return fmt.Errorf("an encoded event does not decode: %w: %s", err, line)
 			}
 			if twice, err := eventlog.Decode(once.Append(nil, before)); err != nil || twice != once {
-				return errors.Join(err, fmt.Errorf("written and read, it differs:\n%+v\n%+v", once, twice))
+				return errors.Join(err, fmt.Errorf("the event changes in a round trip:\n%+v\n%+v", once, twice))
 			}
 		}
 	}

@@ -68,7 +68,8 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	for conditions := range numConditions {
 		for n := range samples {
 			live.Show(func() string {
-				return fmt.Sprintf("%s  conditions %s", cli.Bar(float64(conditions*samples+n)/float64(numConditions*samples)), conditionsName(conditions))
+				return fmt.Sprintf("%s  conditions %s", cli.Bar(float64(conditions*samples+n)/float64(numConditions*samples)),
+					conditionsName(conditions))
 			})
 			plan, err := generateScenario(conditions, sim.Seed(n+1))
 			if err != nil {
@@ -278,7 +279,7 @@ func (a *ablation) printConclusion(w io.Writer, what string, bad func(without mo
 		sufficient = append(sufficient, with)
 	}
 	if len(sufficient) == 0 {
-		fmt.Fprintf(w, "Not to %s: no corner managed that.\n", what)
+		fmt.Fprintf(w, "Not to %s: no combination of cures achieved that.\n", what)
 		return
 	}
 	var minimal []string

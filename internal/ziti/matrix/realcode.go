@@ -20,7 +20,7 @@ import (
 func Worlds(out io.Writer, plans []*plan.Plan, ziti realcode.Program, seeds int, set []string) error {
 	a, _, ok := model.ForVersion(ziti.Version)
 	if !ok {
-		return cli.Usage("%s does not say its version", ziti.File)
+		return cli.Usage("%s has no version stamp", ziti.File)
 	}
 	fmt.Fprintf(out, "\n## %s\n\n| scenario, seed | model: %s | code | first difference |\n|---|---|---|---|\n",
 		strings.TrimSpace(ziti.Version+" "+strings.Join(set, " ")), a.Name)
@@ -52,7 +52,7 @@ func comparisonRow(p *plan.Plan, o play.Options, ziti realcode.Program) string {
 		}
 	}
 	if err != nil {
-		cells = append(cells, "", "", "not played: "+err.Error())
+		cells = append(cells, "", "", "not run: "+err.Error())
 	}
 	return "| " + strings.ReplaceAll(strings.Join(cells, " | "), "\n", " ") + " |"
 }

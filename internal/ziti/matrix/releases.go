@@ -61,7 +61,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	}
 	if !m.Long {
 		fmt.Fprintf(m.Out, "\n%d/%d  violated with all of the seeds 1 to %d\n.      holds with all of them\n"+
-			"-      not played: in the model this release has no SDKs, or cannot be mixed\n", m.Seeds, m.Seeds, m.Seeds)
+			"-      not run: in the model this release has no SDKs, or cannot be mixed\n", m.Seeds, m.Seeds, m.Seeds)
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, all 
 		text := strings.Join(parts, ", ")
 		switch {
 		case t.runs == 0:
-			text = "not played: no SDKs"
+			text = "not run: no SDKs"
 		case text == "" && t.Unknown > 0:
 			text = fmt.Sprintf("unknown %d/%d", t.Unknown, t.runs)
 		case text == "":

@@ -97,7 +97,7 @@ func cacheDir(names ...string) (string, error) {
 // and returns its path.
 func buildCheckout(path string) (string, error) {
 	if _, err := os.Stat(filepath.Join(path, "ziti", "main.go")); err != nil {
-		return "", fmt.Errorf("%s is no checkout of OpenZiti: it has no ziti/main.go", path)
+		return "", fmt.Errorf("%s is not a checkout of OpenZiti: it has no ziti/main.go", path)
 	}
 	dir, err := cacheDir("bin", fmt.Sprintf("%x", sha256.Sum256([]byte(path)))[:16])
 	if err != nil {

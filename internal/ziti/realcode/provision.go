@@ -71,7 +71,7 @@ func (p *provisioner) provision() (string, error) {
 	for i, step := range steps {
 		p.daysBefore = len(steps) - i
 		if err := step(); err != nil {
-			return "", fmt.Errorf("making the cluster: %w", err)
+			return "", fmt.Errorf("provisioning the cluster: %w", err)
 		}
 	}
 	if err := os.Rename(p.dir, cached); err != nil && !errors.Is(err, os.ErrExist) {

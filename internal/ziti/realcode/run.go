@@ -92,7 +92,8 @@ func (s *translator) newProvisioner() *provisioner {
 
 // leaderRole recognizes the leading controller by its log. Up to v2.0 the message comes from the raft library,
 // whose output v2.1.0 drops; since v2.1.0 it is ziti's own.
-var leaderRole = program.Role{Name: plan.GroupLeader, Says: regexp.MustCompile("entering leader state|gained leadership")}
+var leaderRole = program.Role{Name: plan.GroupLeader,
+	Says: regexp.MustCompile("entering leader state|gained leadership")}
 
 // programPlan assembles the scenario of real programs: controllers, routers, the operator if it has requests, and
 // the agent commands.
@@ -190,7 +191,8 @@ func Play(
 	codePlan := *p
 	for _, set := range o.Set {
 		name, value, _ := strings.Cut(set, "=")
-		codePlan.Settings = append(codePlan.Settings[:len(p.Settings):len(p.Settings)], plan.Setting{Name: name, Value: value})
+		codePlan.Settings = append(codePlan.Settings[:len(p.Settings):len(p.Settings)],
+			plan.Setting{Name: name, Value: value})
 	}
 	var err error
 	if pair.Stage, err = setUpStage(&codePlan, pair.Seed, ziti, dir); err != nil {
@@ -198,7 +200,9 @@ func Play(
 	}
 	o.Set = slices.Concat(model.SettingsOf(ziti.Version), o.Set)
 	modelPlan := *p
-	modelPlan.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool { return !appliesToRealCode(s) })
+	modelPlan.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s plan.Setting) bool {
+		return !appliesToRealCode(s)
+	})
 	if pair.Model, err = Model(&modelPlan, o, dir); err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func Plays(p *plan.Plan) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s has %s, which cannot be played with real code yet", p.Name, why)
+	return fmt.Errorf("%s has %s, which real code cannot run yet", p.Name, why)
 }
 
 // translatePlan translates every directive of p into faults, operator requests or agent commands, and records
@@ -59,7 +59,7 @@ func translatePlan(p *plan.Plan, ziti Program) *translator {
 	}
 	s.assignConfigs()
 	if _, others := s.params(); len(others) > 0 {
-		s.skip("set "+strings.Join(others, " "), "only the model has these settings, and it is played without them, too")
+		s.skip("set "+strings.Join(others, " "), "only the model has these settings, so it also runs without them")
 	}
 	for _, v := range p.Versions {
 		if ziti.Others[v.Release].File == "" {
@@ -106,7 +106,9 @@ func expandToggles(steps []plan.Directive) (all []*plan.Directive) {
 // usesAccessPolicies reports whether the scenario has allow or deny directives. If it has none, every router may
 // host every service.
 func (s *translator) usesAccessPolicies() bool {
-	return slices.ContainsFunc(s.source.Steps, func(d plan.Directive) bool { return d.Verb == "allow" || d.Verb == "deny" })
+	return slices.ContainsFunc(s.source.Steps, func(d plan.Directive) bool {
+		return d.Verb == "allow" || d.Verb == "deny"
+	})
 }
 
 // settleTime returns how long the run continues after its last fault. It extends the settle time to cover operator

@@ -143,7 +143,7 @@ func (w *World) Sum() string {
 	if spins > 0 {
 		return fmt.Sprintf("%d spin, up to %d times, every %s", spins, worst.Turns, worst.Period.Round(time.Millisecond))
 	}
-	return fmt.Sprintf("at rest: %d created, %d deleted", w.Judge.Seen.Creates, w.Judge.Seen.Deletes)
+	return fmt.Sprintf("converged: %d created, %d deleted", w.Judge.Seen.Creates, w.Judge.Seen.Deletes)
 }
 
 // Differences returns, for each terminator, the first change in which the model and the code differ. Similar

@@ -65,7 +65,7 @@ func TestDifferencesFindFirstDivergence(t *testing.T) {
 	}
 }
 
-// The judge of event logs finds the spin in the logs of the model, too.
+// The detector of event logs finds the spin in the logs of the model, too.
 func TestSpinIsFoundInModelLogs(t *testing.T) {
 	p := plantest.Builtin(t, "leader-spin")
 	p.Settle = sim.Minute

@@ -44,7 +44,7 @@ func ParseAxis(text string, maxValues int) (Axis, error) {
 		format = func(n int) string { return sim.Duration(n).String() }
 	}
 	if from < 1 || to < from {
-		return a, fmt.Errorf("%s=%s: the range starts above zero and goes upwards", name, span)
+		return a, fmt.Errorf("%s=%s: the range must start above zero and increase", name, span)
 	}
 	for i := range maxValues {
 		value := format(logInterpolate(from, to, float64(i)/float64(max(1, maxValues-1))))

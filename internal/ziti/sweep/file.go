@@ -42,7 +42,7 @@ func readMap(path string) (*Map, error) {
 		switch {
 		case s.Schema == "":
 			if json.Unmarshal([]byte(line), &s.Head) != nil || s.Schema != Schema {
-				return nil, cli.Usage("%s has no map that this gyre reads", path)
+				return nil, cli.Usage("%s is not a sweep file that this gyre can read", path)
 			}
 		case complete:
 			var p PointResult

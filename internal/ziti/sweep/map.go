@@ -17,7 +17,9 @@ func gridStep(n int) int {
 // Explore evaluates a coarse grid and then, repeatedly, every point whose neighbour has a different result, until
 // each boundary has been evaluated from both sides. evaluate processes a batch of points and returns false to end
 // the search. A point that was never evaluated gets the result of the nearest grid point.
-func Explore[R comparable](maps, columns, rows int, evaluate func(points []Point, got func(Point, R)) bool) map[Point]R {
+func Explore[R comparable](
+	maps, columns, rows int, evaluate func(points []Point, got func(Point, R)) bool,
+) map[Point]R {
 	sx, sy := gridStep(columns), gridStep(rows)
 	results := map[Point]R{}
 	resultAt := func(p Point) (R, bool) {

@@ -72,11 +72,11 @@ func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 	}
 	switch len(failing) {
 	case 0:
-		m.Title = "All is right everywhere on this map"
+		m.Title = "All properties hold everywhere on this map"
 	case len(s.Algorithms):
-		m.Title = "Something goes wrong in " + strings.Join(failing, ", ")
+		m.Title = "Violations in " + strings.Join(failing, ", ")
 	default:
-		m.Title = "Something goes wrong in " + strings.Join(failing, ", ") + ". The others are right everywhere on this map"
+		m.Title = "Violations in " + strings.Join(failing, ", ") + ". The others pass everywhere on this map"
 	}
 	var b bytes.Buffer
 	if err := page.WriteMap(&b, &m); err != nil {
@@ -90,7 +90,7 @@ func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 func (p *PointResult) describe(seeds int) string {
 	switch {
 	case p == nil:
-		return "not played, as the points around it are the same"
+		return "skipped, because the points around it agree"
 	case len(p.Violated) == 0:
 		return "all holds"
 	}

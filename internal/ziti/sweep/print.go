@@ -63,7 +63,7 @@ func (s *Map) printLegend(w io.Writer, used map[byte]bool, color bool) {
 			fmt.Fprintf(w, "%s  %s\n", cli.Paint(color, k.color, string(k.mark)), k.text)
 		}
 	}
-	fmt.Fprintf(w, ".  holds\na capital letter: all seeds from %s on, %d of them; a small one: some of them\n",
+	fmt.Fprintf(w, ".  holds\na capital letter: all seeds from %s on, %d of them; lower case: some of them\n",
 		s.First, s.Seeds)
 }
 

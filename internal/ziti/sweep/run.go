@@ -84,7 +84,7 @@ func (s *Map) buildPlans(p *plan.Plan, settings []string) error {
 	known := append(settings, p.Options()...)
 	for _, a := range []Axis{s.X, s.Y} {
 		if a.Name != "" && !slices.Contains(known, a.Name) {
-			return cli.Usage("%q is no setting, and no line of the scenario has the option %s=%s", a.Name, a.Name,
+			return cli.Usage("%q is not a setting, and no line of the scenario has the option %s=%s", a.Name, a.Name,
 				cli.Near(a.Name, known, "settings: gyre list settings; options: "+strings.Join(p.Options(), ", ")))
 		}
 	}
@@ -143,7 +143,7 @@ func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
 			got(points[done], p.mark(s.Seeds))
 			done++
 			l.Show(func() string {
-				return fmt.Sprintf("%s  %d points played  %s  %s=%s %s=%s", cli.Bar(float64(done)/float64(len(points))),
+				return fmt.Sprintf("%s  %d points run  %s  %s=%s %s=%s", cli.Bar(float64(done)/float64(len(points))),
 					len(s.Points), p.Algorithm, s.X.Name, p.X, s.Y.Name, p.Y)
 			})
 		}

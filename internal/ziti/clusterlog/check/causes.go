@@ -81,11 +81,11 @@ func cluesText(j *oscillation.Judge) string {
 			says = c.Sure + " " + says
 		}
 		if len(c.Causes) == 1 {
-			causes[0].If = "" // there is nothing to tell it from
+			causes[0].If = "" // there is no other cause to distinguish it from
 			writeAdvice(&b, causes[0].Why+" "+says, causeAsBug(&causes[0]), 0)
 			continue
 		}
-		says += " It does not tell the cause. These are known, the likely one first:"
+		says += " That has several known causes, the most likely first:"
 		b.WriteString("\n" + cli.Hang(says, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		for _, cause := range causes {
 			writeAdvice(&b, "- "+cause.Why, causeAsBug(&cause), 2)
@@ -123,7 +123,7 @@ func writeAdvice(b *strings.Builder, text string, bug *known.Bug, indent int) {
 		compare += " -a " + bug.Release
 	}
 	for _, line := range [][2]string{
-		{"this if", bug.If}, {"versions", bug.Versions}, {"until then", bug.Until}, {"compare", compare},
+		{"likely if", bug.If}, {"versions", bug.Versions}, {"workaround", bug.Until}, {"compare", compare},
 	} {
 		if line[1] != "" {
 			fmt.Fprintf(b, "  %-10s  %s", line[0], cli.Hang(line[1], min(cli.Width(cli.PageWidth), cli.PageWidth), 14))

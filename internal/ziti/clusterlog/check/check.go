@@ -52,9 +52,9 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	case err != nil:
 		return err
 	case c.Reproduce+c.HTML != "" && (c.Follow || slices.Contains(paths, "-")):
-		return cli.Usage("--reproduce and --html read the log twice: give them files that have ended")
+		return cli.Usage("--reproduce and --html read the log twice: they need complete files")
 	case c.Anonymous && c.Follow:
-		return cli.Usage("--anonymous is for a log that has ended, not for --follow")
+		return cli.Usage("--anonymous cannot be combined with --follow")
 	case c.Follow:
 		return c.follow(w, errs, stdin, paths, detector)
 	case c.Listen != "" || c.State != "":
@@ -141,7 +141,7 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Judge) error 
 			f.Errors = nil // they may have names
 		}
 		if f.Disordered() && !f.Jumbled() {
-			return cli.Exit(cli.Unknown, fmt.Errorf("%s cannot be judged: its lines are not in the order in which they were "+
+			return cli.Exit(cli.Unknown, fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
 				"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
 		}
 	}
@@ -169,7 +169,7 @@ func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 		switch {
 		case f.Err != nil || f.Events > 0 || f.Lost():
 		case f.Ordinary:
-			fmt.Fprintf(errs, "gyre: %s says nothing of terminators\n%s", eventlog.Clean(f.Title()),
+			fmt.Fprintf(errs, "gyre: %s does not mention terminators\n%s", eventlog.Clean(f.Title()),
 				eventlog.Clean(firstErrors(f)))
 		default:
 			fmt.Fprintf(errs, "gyre: %s has no event\n", eventlog.Clean(f.Title()))

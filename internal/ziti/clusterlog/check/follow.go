@@ -24,7 +24,7 @@ func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, dete
 	m := monitor.New(detector, func(n monitor.Notice) { outbox.Add(c.formatNotice(n)) })
 	read, err := outbox.Load(m)
 	if err != nil {
-		return cli.Usage("cannot read %s: %w (delete it to begin anew)", c.State, err)
+		return cli.Usage("cannot read %s: %w (delete it to start over)", c.State, err)
 	}
 	if c.Listen != "" {
 		if err := monitor.Serve(errs, c.Listen, m); err != nil {
@@ -43,7 +43,9 @@ func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, dete
 
 // followFiles polls the files for new events and feeds them to the monitor until stop is closed. It saves the
 // state before it returns.
-func followFiles(errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{}) {
+func followFiles(
+	errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{},
+) {
 	warned := map[string]bool{}
 	defer func() { t.Save(m, files.Read) }()
 	for first := true; ; first = false {
@@ -126,11 +128,11 @@ func (c *command) formatNotice(n monitor.Notice) string {
 	var what string
 	switch spins := n.Finding.Oscillates(); {
 	case spins && n.Rest:
-		what = "at rest again"
+		what = "stopped oscillating"
 	case spins:
 		what = "oscillates"
 	case n.Rest:
-		what = "right again"
+		what = "recovered"
 	default:
 		what = "wrong"
 	}

@@ -67,7 +67,7 @@ type summaryJSON struct {
 	Clues   []clueJSON    `json:"clues,omitempty"`        // in ordinary logs
 }
 
-// clueJSON is a message that tells why something went wrong.
+// clueJSON is a message that explains why something went wrong.
 type clueJSON struct {
 	Text  string    `json:"text"`
 	Times uint64    `json:"times"`

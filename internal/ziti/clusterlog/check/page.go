@@ -44,7 +44,8 @@ func (c *command) writePage(
 		run.Verdicts = append(run.Verdicts, v)
 	}
 	if len(run.Verdicts) == 0 {
-		run.Verdicts = []page.Verdict{{Status: overallStatus(j, read).String(), Text: strings.TrimSuffix(noOscillationText(j, read), ".")}}
+		run.Verdicts = []page.Verdict{{Status: overallStatus(j, read).String(),
+			Text: strings.TrimSuffix(noOscillationText(j, read), ".")}}
 	}
 	others := slices.SortedFunc(maps.Keys(j.Places), func(a, b oscillation.Place) int {
 		return cmp.Or(cmp.Compare(j.Places[b].Creates, j.Places[a].Creates), cmp.Compare(a.String(), b.String()))

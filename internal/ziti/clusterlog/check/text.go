@@ -53,7 +53,8 @@ func (c *command) textReport(j *oscillation.Judge, findings []oscillation.Findin
 	}
 	c.writeFindings(&b, spins)
 	if len(spins) > 0 {
-		b.WriteString("\n" + drawTimelines(j, spins[:min(len(spins), findingsShown)], min(cli.Width(cli.PageWidth), cli.PageWidth)))
+		b.WriteString("\n" + drawTimelines(j, spins[:min(len(spins), findingsShown)],
+			min(cli.Width(cli.PageWidth), cli.PageWidth)))
 	}
 	b.WriteString(knownBugsText(spins))
 	if len(nonSpins) > 0 {
@@ -88,7 +89,7 @@ func flappingText(j *oscillation.Judge) string {
 		return ""
 	}
 	text := strings.Join(lines[:min(len(lines), servicesShown)], "; ") +
-		". While a router is away, clients do not get its terminators."
+		". While a router is disconnected, clients cannot use its terminators."
 	return "\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0)
 }
 
@@ -99,7 +100,7 @@ func noOscillationText(j *oscillation.Judge, log *eventlog.Log) string {
 	case log.Lost():
 		return "It is not known whether a terminator oscillates: events could not be read."
 	case j.Ordinary() && j.Seen.Creates+j.Seen.Deletes > 0:
-		return "No terminator oscillates in these ordinary logs. They do not show everything."
+		return "No terminator oscillates in these text logs, but they do not show everything."
 	case !j.Shows():
 		return "The log does not show what happens to terminators."
 	case len(j.Missing()) > 0:
@@ -108,8 +109,8 @@ func noOscillationText(j *oscillation.Judge, log *eventlog.Log) string {
 		return fmt.Sprintf("The log covers only %s, so it does not say whether a terminator oscillates.",
 			j.To.Sub(j.From).Round(time.Millisecond))
 	case j.Doubted():
-		return "It is not known whether each service has its terminator: the log ends with messages that speak against it. " +
-			"None oscillates."
+		return "It is not known whether each service has its terminator: the log ends with messages that suggest " +
+			"otherwise. None oscillates."
 	default:
 		return "No terminator oscillates."
 	}
@@ -138,7 +139,7 @@ func unreadText(log *eventlog.Log) string {
 // missingLogsText tells the user which further logs are needed for a verdict, or returns "".
 func missingLogsText(j *oscillation.Judge) string {
 	if j.Ordinary() {
-		return "Each program's ordinary log has only what it did itself. The event logs of the controllers say more, also " +
+		return "A program's text log shows only its own actions. The controllers' event logs show more, including " +
 			"who changes what: gyre check --print-config."
 	}
 	during := func(m oscillation.Blind) string {

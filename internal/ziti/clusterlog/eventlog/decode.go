@@ -124,7 +124,8 @@ func (d *decoder) readField(name string) {
 		d.Controller = d.readString()
 	case "eventType", "event_type":
 		d.event = d.readString()
-		d.skip = d.timestamp != "" && d.namespace != "" && d.namespace != "entityChange" && kindOf(d.namespace, d.event) == Ignored
+		d.skip = d.timestamp != "" && d.namespace != "" && d.namespace != "entityChange" &&
+			kindOf(d.namespace, d.event) == Ignored
 	case "eventId":
 		d.Change = d.readString()
 	case "metadata":

@@ -45,7 +45,7 @@ type Author struct {
 // Terminator is the state of a terminator: after the event, or before it if it was deleted.
 type Terminator struct {
 	Service    string
-	Called     string // the name of the service; only ordinary logs have it
+	Called     string // the name of the service; only text logs have it
 	Router     string
 	Host       string // the identity that hosts the service
 	Instance   string
@@ -97,7 +97,7 @@ const (
 	HostOffline    // it has none
 	BindAsked      // an identity got a session to host a service
 
-	Clue // a message that tells why something went wrong; Cause has it. An event log has none
+	Clue // a message that explains why something went wrong; Cause has it. An event log has none
 )
 
 // forms says how each kind is written: the namespace, its name before ziti 1.4, and the type.

@@ -167,7 +167,9 @@ func (f *File) readLine() (event, more bool) {
 		return false, false
 	}
 	f.line = lineInfo{
-		continuation: f.line.hasMore, hasMore: errors.Is(err, bufio.ErrBufferFull), hadEvent: f.line.hasMore && f.line.hadEvent,
+		continuation: f.line.hasMore,
+		hasMore:      errors.Is(err, bufio.ErrBufferFull),
+		hadEvent:     f.line.hasMore && f.line.hadEvent,
 		unterminated: errors.Is(err, io.EOF),
 	}
 	if !f.line.continuation {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// TestFollowerReadsEachLineOnce: a follower reads each line once, whatever happens to the file, and goes on after a restart.
+// TestFollowerReadsEachLineOnce: a follower reads each line once, whatever happens to the file, and resumes after a restart.
 func TestFollowerReadsEachLineOnce(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "events.log")

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// pieces are parts of ordinary logs that mean something to who reads them, and what other programs put around them.
+// pieces are parts of text logs that mean something to who reads them, and what other programs put around them.
 var pieces = []string{
 	"{", "}", "[", "]", `"`, `\"`, `""`, "`" + "``", "> ", "│", "\n", "\r\n", "\t", " ", "\x1b[0m", "\x1b[0m\n", "\n{\n", "\n}\n",
 	"&quot;", `\u001b[31m`, "panic: ", "ziti",

@@ -167,4 +167,5 @@ var eventRemnant = regexp.MustCompile(
 	`namespace[^a-zG-Z]{1,24}(entityChange|(fabric\.)?(terminator|router|cluster)s?|connect|(edge\.)?apiSessions?)\b`)
 
 // journalOmitted matches the lines in which journalctl omits a controller's message.
-var journalOmitted = regexp.MustCompile(`(?i)ziti.*(\[[0-9.]+[KM]?B? blob data\]|"MESSAGE" ?: ?null)|"MESSAGE" ?: ?null.*ziti`)
+var journalOmitted = regexp.MustCompile(
+	`(?i)ziti.*(\[[0-9.]+[KM]?B? blob data\]|"MESSAGE" ?: ?null)|"MESSAGE" ?: ?null.*ziti`)

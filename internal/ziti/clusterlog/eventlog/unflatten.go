@@ -31,7 +31,8 @@ func unflatten(parts map[string]any) []byte {
 	for name, value := range parts {
 		before, isNamespace := strings.CutSuffix(name, "namespace")
 		text := strings.Trim(fmt.Sprint(value), "[]")
-		if isNamespace && (before == "" || strings.HasSuffix(before, ".")) && (isRelevantNamespace(text) || ignoredNamespaces[text]) {
+		if isNamespace && (before == "" || strings.HasSuffix(before, ".")) &&
+			(isRelevantNamespace(text) || ignoredNamespaces[text]) {
 			prefix, found = before, true
 		}
 	}

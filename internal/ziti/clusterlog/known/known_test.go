@@ -30,7 +30,7 @@ var besides = []known.Bug{
 	{Name: "B01", Scenario: "spin-high-latency", Release: "ziti-1.0.0"},
 }
 
-// TestBugs plays the bugs that make terminators oscillate, and compares their patterns with bugs.json.
+// TestBugs runs the bugs that make terminators oscillate, and compares their patterns with bugs.json.
 func TestBugs(t *testing.T) {
 	longtest.Only(t, "it plays every bug")
 	bugs := besides
@@ -85,7 +85,7 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// finding plays a bug and returns the worst oscillation in the event logs, or nil. A seed of 0 is that of the scenario.
+// finding runs a bug and returns the worst oscillation in the event logs, or nil. A seed of 0 is that of the scenario.
 func finding(t *testing.T, b known.Bug, seed sim.Seed) *oscillation.Finding {
 	var p *plan.Plan
 	if strings.HasSuffix(b.Scenario, ".txt") {

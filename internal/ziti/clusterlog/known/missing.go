@@ -63,7 +63,7 @@ var causes = []struct {
 		return f.Verdict.Property == oscillation.NoOrphan && f.Host == f.Router && mayHave("B28", f.Version)
 	}, Bug{
 		Name: "B28", Scenario: "new-ids", Release: "ziti-2.1.0",
-		Why:      "The router has forgotten the ids of its terminators when it started, and made new ones.",
+		Why:      "The router forgot the ids of its terminators when it restarted, and generated new ones.",
 		Versions: versions("B28"),
 		Until:    "restart the router once more, when all controllers are up.",
 	}},
@@ -71,7 +71,7 @@ var causes = []struct {
 		Why: "The routers of its terminators are connected to other controllers, but not to the one that the client's " +
 			"router " +
 			"asks.",
-		Until: "see why they do not reach that controller: their logs say it. Restart them if they do not try.",
+		Until: "check their logs for why they do not reach that controller. Restart them if they do not try.",
 	}},
 	{func(f *oscillation.Finding) bool { return stillMissing(f) && f.Offline() }, Bug{
 		Why: "The routers of its terminators do not run, or do not reach the controllers. The programs behind them may " +

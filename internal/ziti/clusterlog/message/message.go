@@ -28,7 +28,7 @@ type Writer uint8
 // Writers.
 const (
 	OpenZiti Writer = iota // no other program
-	Anybody                // it counts only in a log that speaks of OpenZiti
+	Anybody                // it counts only in a log that mentions OpenZiti
 	System                 // of any program: it counts only if it names one of OpenZiti
 )
 

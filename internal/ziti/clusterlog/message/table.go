@@ -11,7 +11,7 @@ var processes = []Message{
 	{Text: "Killed process", By: System, Sure: outOfMemory, Causes: killed},
 	{Text: "killed by the OOM killer", By: System, Sure: outOfMemory, Causes: killed},
 	{Text: "result 'oom-kill'", By: System, Sure: outOfMemory, Causes: killed},
-	{Text: "status=9/KILL", By: System, Sure: "A program of OpenZiti was killed, and with it went what it hosts.",
+	{Text: "status=9/KILL", By: System, Sure: "A program of OpenZiti was killed, so what it hosted is unreachable.",
 		Causes: append(slices.Clone(killed), Cause{
 			Why:   "Somebody has killed the program, or systemd has, because it did not end in time.",
 			Until: "start it again.",
@@ -22,34 +22,34 @@ var processes = []Message{
 	{Text: "Failed to determine user credentials", By: System, Causes: nobody},
 	{Text: "status=203/EXEC", By: System, Causes: []Cause{{
 		Why:   "The program does not run: systemd cannot start its file. What it should host has no terminator.",
-		Until: "see that the file after ExecStart= exists and may be executed: systemctl cat UNIT.",
+		Until: "check that the file after ExecStart= exists and may be executed: systemctl cat UNIT.",
 	}}},
 	{Text: "status=200/CHDIR", By: System, Causes: []Cause{{
-		Why:   "The program does not run: its folder does not exist. What it should host has no terminator.",
-		Until: "create the folder after WorkingDirectory=: systemctl cat UNIT.",
+		Why:   "The program does not run: its directory does not exist. What it should host has no terminator.",
+		Until: "create the directory in WorkingDirectory=: systemctl cat UNIT.",
 	}}},
 	{Text: "status=11/SEGV", By: System, Causes: crashed},
 	{Text: "status=6/ABRT", By: System, Causes: crashed},
 	{Text: "Main process exited, code=exited", By: System, Causes: []Cause{{
-		Why:   "A program of OpenZiti has ended with an error. Until it runs again, clients do not reach what it hosts.",
+		Why:   "A program of OpenZiti has exited with an error. Until it runs again, clients do not reach what it hosts.",
 		Until: "read the end of its own log: journalctl -u UNIT. If it says nothing, start the program by hand.",
 	}}},
 	{Text: "address already in use", By: Anybody, Causes: []Cause{{
 		Why:   "A program cannot listen on its port, because another process does.",
-		Until: "end the other process, or choose another port: ss -ltnup shows who has it.",
+		Until: "stop the other process, or choose another port: ss -ltnup shows who has it.",
 	}}},
 	{Text: "no space left on device", By: Anybody, Causes: []Cause{{
 		Why:   "A disk is full. If it is that of a controller's database, no terminator is created or deleted.",
 		Until: "make room, and restart the program.",
 	}}},
 	{Text: "Start request repeated too quickly", By: System, Causes: []Cause{{
-		Why: "The program does not run: it has ended again and again, and systemd has given it up. What it should host has " +
+		Why: "The program does not run: it has exited repeatedly, and systemd has given up on it. What it should host has " +
 			"no terminator.",
-		Until: "mend what its own log complains of, then systemctl reset-failed UNIT and systemctl start UNIT.",
+		Until: "fix the errors in its own log, then systemctl reset-failed UNIT and systemctl start UNIT.",
 	}}},
 }
 
-const outOfMemory = "The system has killed a program of OpenZiti for lack of memory, and with it went what it hosts."
+const outOfMemory = "The system has killed a program of OpenZiti for lack of memory, so what it hosted is unreachable."
 
 var (
 	memoryFull = []string{"Killed process", "killed by the OOM killer", "result 'oom-kill'"}
@@ -71,7 +71,7 @@ var (
 	}}
 	crashed = []Cause{{
 		Why: "A program of OpenZiti has crashed. Until it runs again, clients do not reach what it hosts.",
-		Until: "update it. Others may have met the same: search OpenZiti's issues for the first function that " +
+		Until: "update it. To find reports of this crash, search OpenZiti's issues for the first function that " +
 			"the log names after the panic.",
 	}}
 )
@@ -89,7 +89,7 @@ var controllers = []Message{
 		Until: oneDatabase,
 		If:    "the configuration has both",
 	}, {
-		Why:   "The controller became no leader within ten seconds of its first start, so it ended.",
+		Why:   "The controller did not become leader within ten seconds of its first start, so it exited.",
 		Until: "start it again. If that does not help, the machine is too slow or the controller does not reach itself.",
 		If:    "the configuration has no db",
 	}}},
@@ -132,20 +132,20 @@ var (
 	twoClusters = []Cause{{
 		Why: "A controller cannot join: it belongs to another cluster, mostly because it was started as a cluster of its " +
 			"own before.",
-		Until: "stop it, empty the folder after dataDir in its configuration, start it, and add it with ziti agent cluster " +
+		Until: "stop it, empty the dataDir directory of its configuration, start it, and add it with ziti agent cluster " +
 			"add. Its own services and identities are lost.",
 	}}
 	leaderless = []Cause{{
 		Scenario: "ziti-4160",
 		Why: "No controller led the cluster. As long as that lasts, no terminator is created or deleted. What was asked " +
 			"for meanwhile may come three minutes late (ziti#4160).",
-		Until: "see that more than half of the controllers run and reach each other: ziti agent cluster list.",
+		Until: "check that more than half of the controllers run and reach each other: ziti agent cluster list.",
 	}}
 )
 
 // routers has messages about routers and the terminators that they have.
 var routers = []Message{
-	{Text: "unable to connect to any controllers before timeout", Sure: "The router has ended soon after its start, so " +
+	{Text: "unable to connect to any controllers before timeout", Sure: "The router exited soon after its start, so " +
 		"it hosts nothing.", Causes: []Cause{{
 		Why:   "It reached no controller, or none let it in.",
 		Until: "compare the address and the certificates of the controller with those in the configuration of the router.",
@@ -172,9 +172,9 @@ var routers = []Message{
 		Until: "wait.",
 		If:    "it ends",
 	}, {
-		Why:   "The controller leaves out the change that the router asks for. Meanwhile the router hosts nothing new.",
+		Why:   "The controller skips the change that the router asks for. Meanwhile the router hosts nothing new.",
 		Facts: []string{"skipped-change"},
-		Until: "no way out was tried. docs/openziti-code/skipped-change.txt has a fix.",
+		Until: "none was tested. docs/openziti-code/skipped-change.txt has a fix.",
 		If:    "it comes many times in a second",
 	}}},
 	{Text: "post-create inspect: timed out", Causes: inspection},
@@ -200,7 +200,7 @@ var routers = []Message{
 	}, {
 		Why:   "Two routers run with one identity and displace each other.",
 		Until: "stop one of the two.",
-		If:    "it goes on, or the router connects from two addresses",
+		If:    "it persists, or the router connects from two addresses",
 		Again: true,
 	}}},
 	{Text: "unknown/unenrolled router", Causes: stranger},
@@ -210,11 +210,11 @@ var routers = []Message{
 	{Text: "invalid edge router for session", Causes: unallowed},
 	{Text: "may not be used for service", Causes: unallowed},
 	{Text: "tunneling not enabled", Causes: []Cause{{
-		Why:   "The router shall host a service itself, and its tunneler is off.",
+		Why:   "The router should host a service itself, but its tunneler is off.",
 		Until: "ziti edge update edge-router ROUTER --tunneler-enabled.",
 	}}},
 	{Text: "unfixable hosting error", Causes: []Cause{{
-		Why:   "The router refuses for good to host the service for this program. The log of the router says why.",
+		Why:   "The router permanently refuses to host the service for this program. The log of the router says why.",
 		Until: "give gyre check the log of the router.",
 	}}},
 	{Text: "controller too busy", Causes: []Cause{{
@@ -246,8 +246,8 @@ var (
 		Scenario: "sdk-inspect",
 		If:       "both have these versions",
 	}, {
-		Why: "With the same routers it was reported of tunnelers, whose SDK answers rightly. The cause of that is unknown " +
-			"(openziti.discourse.group/t/5711).",
+		Why: "With the same routers it was reported of tunnelers, whose SDK answers correctly. The cause of that is " +
+			"unknown (openziti.discourse.group/t/5711).",
 		Until: "update the routers; whether that helps is not known.",
 		If:    "the router has " + versionSpan("B38") + ", and the program is built on the C SDK",
 	}, {
@@ -265,10 +265,10 @@ var (
 	gone = []Cause{{
 		Why: "The connection between the program and its router has ended, so the router does not keep the terminator. " +
 			"When the program connects again, it creates another one.",
-		Until: "see that the program runs and reaches the router.",
+		Until: "check that the program runs and reaches the router.",
 	}}
 	stranger = []Cause{{
-		Why: "The controller does not let the router in: it was deleted or enrolled anew, or the controller has another " +
+		Why: "The controller does not let the router in: it was deleted or re-enrolled, or the controller has another " +
 			"database than before. Clients do not reach what the router hosts.",
 		Until: "ziti edge re-enroll edge-router ROUTER, then enroll it on its machine.",
 	}}

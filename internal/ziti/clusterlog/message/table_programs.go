@@ -32,14 +32,14 @@ var calls = []Message{
 		"network is unreachable"}, Causes: []Cause{{
 		Why: "The service has a terminator, and the machine that hosts the service does not reach the application. " +
 			"Terminators are not the cause.",
-		Until: "see that a firewall lets the connection pass, and that the address in the service's configuration is " +
+		Until: "check that a firewall lets the connection pass, and that the address in the service's configuration is " +
 			"right: " +
 			"ziti edge list configs.",
 		Calls: true,
 	}}},
 	{Text: "error creating route for", With: []string{"too many open files", "no buffer space " +
 		"available"}, Causes: []Cause{{
-		Why: "The machine that hosts the service has no more connections to give. Routers that host UDP services never " +
+		Why: "The machine that hosts the service has run out of sockets. Routers that host UDP services never " +
 			"clean up short calls (ziti#4184).",
 		Facts: []string{"ziti-4184"},
 		Until: "restart the router, and update it.",
@@ -56,7 +56,7 @@ var calls = []Message{
 		If:    "its log does not show the call",
 	}, {
 		Why:   "The program waits for the application, which does not answer.",
-		Until: "see that the machine which hosts the service reaches the application.",
+		Until: "check that the machine which hosts the service reaches the application.",
 		If:    "it does",
 	}}},
 	{Text: "error creating route for", With: []string{"rejected by application"}, Causes: []Cause{{
@@ -67,13 +67,13 @@ var calls = []Message{
 	{Text: "error creating route for", Quote: true, Causes: []Cause{{
 		Why: "The service has a terminator, and the call through it failed. Mostly the program or router that hosts the " +
 			"service does not reach the application.",
-		Until: "see that the application runs, and that the machine which hosts the service reaches the address in the " +
+		Until: "check that the application runs, and that the machine which hosts the service reaches the address in the " +
 			"service's configuration: ziti edge list configs.",
 		If: "the end of the message is an error of the network",
 	}, {
 		Why:   "The terminator is left over: nobody hosts the service through it any more.",
 		Until: "compare ziti edge list terminators with the programs that run.",
-		If:    "the end of the message speaks of a terminator",
+		If:    "the end of the message mentions a terminator",
 	}}},
 	{Text: "]: connect to ", By: Anybody, Causes: refusing},
 	{Text: "has no terminators for instanceId", Causes: []Cause{{
@@ -95,7 +95,7 @@ var (
 	refusing = []Cause{{
 		Why: "The service has a terminator, but the program or router that hosts it does not reach the application. " +
 			"Terminators are not the cause.",
-		Until: "see that the application runs, and that the machine which hosts the service reaches the address in the " +
+		Until: "check that the application runs, and that the machine which hosts the service reaches the address in the " +
 			"service's configuration: ziti edge list configs.",
 		Calls: true,
 	}}
@@ -116,13 +116,13 @@ var (
 var programs = []Message{
 	{Text: "has expired", With: []string{"x509: "}, By: Anybody, Causes: []Cause{{
 		Why:   "A certificate has expired, or the clock of a machine is wrong. Who needs it does not connect.",
-		Until: "compare the clocks, and renew the certificate that the message speaks of.",
+		Until: "compare the clocks, and renew the certificate that the message mentions.",
 	}}},
 	{Text: "Certificate verification failed", By: Anybody, Causes: untrusted},
 	{Text: "failed to verify certificate", By: Anybody, Causes: untrusted},
 	{Text: "x509: certificate", By: Anybody, Causes: untrusted},
 	{Text: "invalid client certificate for api session", Sure: "A router does not let a program in.", Causes: []Cause{{
-		Why: "The program has renewed its certificate and goes on with the login of before, which routers then refuse " +
+		Why: "The program has renewed its certificate and keeps using its previous login, which routers then refuse " +
 			"(ziti#2813).",
 		Facts: []string{"ziti-2813"},
 		Until: "restart the program.",
@@ -161,7 +161,7 @@ var programs = []Message{
 	{Text: "api session is no longer valid", Causes: unauthorized},
 	{Text: "listServicesUnauthorized", Causes: []Cause{{
 		Scenario: "sdk-golang-394",
-		Why: "The login of the program has ended, for example while the machine slept, and it goes on with it " +
+		Why: "The login of the program has ended, for example while the machine slept, and it keeps using it " +
 			"(sdk-golang#394).",
 		Facts: []string{"no-login"},
 		Until: "restart the program, and update it.",
@@ -174,12 +174,12 @@ var programs = []Message{
 	{Text: "INVALID_AUTH", Causes: []Cause{{
 		Why: "The controller refuses the login of the program: its identity was deleted or disabled, or has another " +
 			"certificate now. What the program should host has no terminator.",
-		Until: "see that the identity exists: ziti edge list identities. If it does, enroll the program anew.",
+		Until: "check that the identity exists: ziti edge list identities. If it does, re-enroll the program.",
 	}}},
 	{Text: "no controller available", By: Anybody, Causes: []Cause{{
 		Why: "The router has no connection to a controller that it could ask, because the controllers or the network are " +
 			"down, or because none leads.",
-		Until: "see that the controllers run, that one of them leads (ziti agent cluster list) and that the router " +
+		Until: "check that the controllers run, that one of them leads (ziti agent cluster list) and that the router " +
 			"reaches it.",
 		If: "the log of the router says that it cannot connect",
 		Shown: []string{
@@ -208,7 +208,7 @@ var programs = []Message{
 	{Text: "disconnected from edge router[", Causes: unanswered},
 	{Text: "timed out sending listener start-over event", Causes: []Cause{{
 		Scenario: "dead-session",
-		Why: "The session of the program has ended, and its SDK has dropped the order to get another. It may bind with the " +
+		Why: "The session of the program has ended, and its SDK has dropped the request for another. It may bind with the " +
 			"old one for ever.",
 		Facts: []string{"B52"},
 		Until: "restart the program.",
@@ -226,7 +226,7 @@ var programs = []Message{
 	{Text: "service access denied", Causes: unbound},
 	{Text: "failed bind access check", Causes: append(slices.Clone(unbound), unfit...)},
 	{Text: "ZitiServerSocketChannel.accept", Causes: []Cause{{
-		Why:   "The program has stopped to listen and does not begin again (ziti-sdk-jvm#564).",
+		Why:   "The program has stopped listening and does not resume (ziti-sdk-jvm#564).",
 		Until: "restart the program.",
 	}}},
 	{Text: "function process_bindings", Causes: []Cause{{
@@ -262,7 +262,7 @@ var programs = []Message{
 const (
 	sessionless = "A program wants to host a service with a session that a controller does not accept, so it gets no " +
 		"terminator."
-	loginless = "A program goes on with a login that a router or a controller does not know, so it gets no terminator."
+	loginless = "A program keeps using a login that a router or a controller does not know, so it gets no terminator."
 )
 
 var verify = command("ziti ops verify network", "") + ", or " + command("ziti ops verify-network", "") + "."
@@ -270,16 +270,16 @@ var verify = command("ziti ops verify network", "") + ", or " + command("ziti op
 var (
 	unreachable = Cause{
 		Why:   "The program did not reach a controller. As long as that lasts, it neither hosts new services nor calls them.",
-		Until: "see that the controllers run and that the machine of the program reaches them.",
+		Until: "check that the controllers run and that the machine of the program reaches them.",
 	}
 	staleToken = Cause{
 		Scenario: "ziti-4145",
-		Why:      "The controllers were upgraded and refuse the sessions of before (ziti#4145).",
+		Why:      "The controllers were upgraded and refuse the earlier sessions (ziti#4145).",
 		Facts:    []string{"B55"},
 		Until:    "restart the programs.",
 	}
 	anotherLogin = Cause{
-		Why:   "The program has logged in again and goes on with a session of the login before.",
+		Why:   "The program has logged in again and keeps using a session of its previous login.",
 		Until: "restart the program if its service has no terminator.",
 	}
 	endedSession = []Cause{{
@@ -323,13 +323,13 @@ var (
 	}, {
 		Why:   "The login of the program has ended, and it logs in again by itself.",
 		Until: "wait for a minute.",
-		If:    "the message does not come again",
+		If:    "the message does not recur",
 	}, {
 		Scenario: "ziti-sdk-c-572",
 		Why:      "The login of the program has ended, and it does not get another (ziti-sdk-c#572).",
 		Facts:    []string{"legacy-login-hangs", "login-hangs"},
 		Until:    "restart the program, and update it.",
-		If:       "the message comes again and again",
+		If:       "the message keeps recurring",
 		Again:    true,
 	}}
 	unbound = []Cause{{
@@ -346,12 +346,12 @@ var (
 	untrusted = []Cause{{
 		Why: "A program does not trust the certificate of the controller or router that it connects to. As long as that " +
 			"lasts, it hosts and calls nothing there.",
-		Until: "see that the certificate is valid, names the address that the program uses, and comes from an authority " +
+		Until: "check that the certificate is valid, names the address that the program uses, and comes from an authority " +
 			"that the program knows: " + verify,
 	}}
 	unanswered = []Cause{{
 		Why: "The program did not reach one of its routers. As long as that lasts, it hosts and calls nothing through it.",
-		Until: "see that the router runs, and that the machine of the program reaches the address that it advertises: " +
+		Until: "check that the router runs, and that the machine of the program reaches the address that it advertises: " +
 			"ziti edge list edge-routers.",
 	}}
 	routerless = []Cause{{
@@ -391,17 +391,17 @@ var refusals = []Message{
 	{Text: "unable to host service ", Quote: true, Causes: noSession},
 	{Text: "controller rejected create terminator", Quote: true, Causes: []Cause{{
 		Why:   "A controller has refused a terminator of the router. The router asks again in two to three minutes.",
-		Until: "mend what the line gives as the reason, and wait.",
+		Until: "fix the reason that the line gives, and wait.",
 	}}},
 	{Text: "listeners to be established, only had", Causes: []Cause{{
-		Why:   "The program has got no terminator in time, or too few. The message does not say why.",
+		Why:   "The program got too few terminators in time, or none. The message does not say why.",
 		Until: "give gyre check the whole log of the program, and those of its routers.",
 	}}},
 	{Text: "error establishing terminator", Quote: true, Causes: refused},
 	{Text: "failure deleting terminators", Quote: true, Causes: []Cause{{
 		Why: "A router could not delete terminators that it does not need any more. It tries again, and until then some " +
 			"are left over.",
-		Until: "see that the controllers have a leader: ziti agent cluster list.",
+		Until: "check that the controllers have a leader: ziti agent cluster list.",
 	}}},
 }
 
@@ -412,7 +412,7 @@ var (
 	}}
 	lost = []Cause{{
 		Why:   "A program has lost its terminator with the connection to the router. It asks for another one.",
-		Until: "if the service stays away, see that the machine of the program reaches the router.",
+		Until: "if the service stays unavailable, check that the machine of the program reaches the router.",
 	}}
 	noSession = []Cause{{
 		Why:   "A controller gives the program no session to host the service. The end of the message is the reason.",

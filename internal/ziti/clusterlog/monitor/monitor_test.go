@@ -145,7 +145,7 @@ func TestMetricNames(t *testing.T) {
 	}
 }
 
-// TestResumeFromOlderState: the monitor goes on from a state of an earlier program, and repeats nothing of what that has told.
+// TestResumeFromOlderState: the monitor resumes from a state of an earlier program, and repeats nothing of what that has told.
 func TestResumeFromOlderState(t *testing.T) {
 	text, err := os.ReadFile("testdata/state-2") // saved at 06:40
 	if err != nil {

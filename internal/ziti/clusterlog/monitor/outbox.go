@@ -139,7 +139,7 @@ func (t *Outbox) warn(err error) {
 		failure = strings.TrimSpace(err.Error())
 	}
 	if failure != "" && failure != t.failure {
-		fmt.Fprintf(t.errs, "gyre: %s; watching goes on\n", eventlog.Clean(failure))
+		fmt.Fprintf(t.errs, "gyre: %s; still watching\n", eventlog.Clean(failure))
 	}
 	t.failure = failure
 }

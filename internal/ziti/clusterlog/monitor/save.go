@@ -53,7 +53,7 @@ func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, er
 	var s savedState
 	state := bytes.NewReader(text)
 	if err := gob.NewDecoder(state).Decode(&s); err != nil {
-		return nil, nil, fmt.Errorf("no state of gyre check --follow: %w", err)
+		return nil, nil, fmt.Errorf("not a state file of gyre check --follow: %w", err)
 	}
 	if s.Version != version {
 		return nil, nil, fmt.Errorf("the state has version %d, this program wants %d", s.Version, version)
@@ -65,7 +65,8 @@ func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, er
 	for i := range s.Findings {
 		m.alarms[s.Alarms[i]] = m.detector.Dated(s.Findings[i])
 	}
-	for _, findings := range []iter.Seq[oscillation.Finding]{m.detector.Oscillating(time.Time{}), m.detector.Wrong(m.detector.To)} {
+	current := []iter.Seq[oscillation.Finding]{m.detector.Oscillating(time.Time{}), m.detector.Wrong(m.detector.To)}
+	for _, findings := range current {
 		for f := range findings {
 			if a := (alarm{f.Place, f.Verdict.Property}); slices.Contains(s.Alarms, a) {
 				m.alarms[a] = f

@@ -67,7 +67,8 @@ type terminator struct {
 // New returns a detector with no state.
 func New() *Judge {
 	return &Judge{evictAt: 1024, memory: memory{
-		Names: map[string]string{}, Rows: map[string]*terminator{}, Places: map[Place]*placeState{}, Outside: newExternalEvents(),
+		Names: map[string]string{}, Rows: map[string]*terminator{}, Places: map[Place]*placeState{},
+		Outside: newExternalEvents(),
 		Leaders: leaderTracker{Heard: map[string]time.Time{}, Blind: map[string]Blind{}}, Hosts: newHostState(),
 	}}
 }

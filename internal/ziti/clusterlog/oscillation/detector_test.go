@@ -92,7 +92,7 @@ func repeat(times int, period float64, text string) (all string) {
 	return all
 }
 
-// TestOscillationsAndLookalikes: what the judge says of short histories. For each kind of oscillation there is a history that looks like it
+// TestOscillationsAndLookalikes: what the detector says of short histories. For each kind of oscillation there is a history that looks like it
 // and is none.
 func TestOscillationsAndLookalikes(t *testing.T) {
 	for _, c := range []struct{ name, history, want string }{
@@ -199,7 +199,7 @@ func TestOscillationsAndLookalikes(t *testing.T) {
 	}
 }
 
-// TestExtremeTimesTerminate: a log may have any time that eventlog accepts. The judge ends all the same.
+// TestExtremeTimesTerminate: a log may have any time that eventlog accepts. The detector ends all the same.
 func TestExtremeTimesTerminate(t *testing.T) {
 	j := oscillation.New()
 	for i, kind := range []eventlog.Kind{eventlog.Created, eventlog.Deleted, eventlog.Created, eventlog.Deleted, eventlog.Created} {

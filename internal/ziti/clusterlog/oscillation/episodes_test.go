@@ -11,7 +11,7 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// follow lets a judge read a history.
+// follow lets a detector read a history.
 func follow(t *testing.T, text string) *oscillation.Judge {
 	t.Helper()
 	j := oscillation.New()
@@ -94,7 +94,7 @@ func TestEntityChangeOverridesTerminatorEvent(t *testing.T) {
 	}
 }
 
-// TestEvictionKeepsRecentGaps: a cluster with many services does not make the judge forget a terminator that is gone for a moment.
+// TestEvictionKeepsRecentGaps: a cluster with many services does not make the detector forget a terminator that is gone for a moment.
 func TestEvictionKeepsRecentGaps(t *testing.T) {
 	j := oscillation.New()
 	others := 0

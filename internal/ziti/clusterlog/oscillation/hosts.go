@@ -15,7 +15,7 @@ type hostState struct {
 	Version string               // of the controllers
 	Refused map[string]*attempts // of clients that found no terminator, by service
 	Asked   map[Place]*attempts  // of programs to host a service; the places have no router
-	Clues   map[string]*attempts // messages that tell why something went wrong
+	Clues   map[string]*attempts // messages that explain why something went wrong
 }
 
 // attempts counts a series of consecutive failures, or the occurrences of a message.
@@ -25,7 +25,7 @@ type attempts struct {
 	Cause      string // the last one, in OpenZiti's words
 	Controller string // that was asked last, if the log says so
 	Quote      string // of a clue: the newest line, if it has a reason
-	Spoken     bool   // it is from an ordinary log
+	Spoken     bool   // it is from a text log
 }
 
 // hostsMax limits each map of hosts.

@@ -68,7 +68,7 @@ func during(m oscillation.Blind) string {
 	return fmt.Sprintf("%s %.0f-%.0f", m.Leader, m.From.Sub(start).Seconds(), m.To.Sub(start).Seconds())
 }
 
-// told returns a judge that has read a history, as in TestMissingLeaderLogGivesUnknown.
+// told returns a detector that has read a history, as in TestMissingLeaderLogGivesUnknown.
 func told(t *testing.T, history string) *oscillation.Judge {
 	t.Helper()
 	j := oscillation.New()

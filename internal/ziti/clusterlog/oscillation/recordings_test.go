@@ -60,7 +60,7 @@ func truth(t *testing.T, recording string) []life {
 	return lives
 }
 
-// TestRecordings: the judge finds the terminators that oscillated in real clusters, and no others. It counts each
+// TestRecordings: the detector finds the terminators that oscillated in real clusters, and no others. It counts each
 // create and each delete once, however many controllers have written it.
 func TestRecordings(t *testing.T) {
 	for name, want := range map[string][]string{

@@ -101,9 +101,10 @@ func (j *Judge) addCycle(p *placeState, t cycle) {
 // add adds a cycle and returns the series, which is a new one if r is nil or the pace has jumped. It updates the
 // statistics and sets Proven once enough cycles are unexplained or denied.
 func (r *series) add(t cycle) *series {
-	if r == nil {
+	switch {
+	case r == nil:
 		r = &series{From: t.Gap.At, First: t.Nth - 1, Before: t.Before}
-	} else if period := t.Back.Sub(r.To); !r.Proven && r.Turns > 1 && t.Gap.ID == r.Last.ID && period < r.mean()/idlePeriods {
+	case !r.Proven && r.Turns > 1 && t.Gap.ID == r.Last.ID && t.Back.Sub(r.To) < r.mean()/idlePeriods:
 		// The pace has increased tenfold: start a new series from the last cycle.
 		r = (*series)(nil).add(r.Last)
 	}

@@ -25,7 +25,7 @@ func TestRaftIndexOverridesTimeOrder(t *testing.T) {
 	}
 }
 
-// TestClockSkewDoesNotChangeVerdict: the clock of one controller is wrong. The judge still knows which terminators exist at the end, and says the
+// TestClockSkewDoesNotChangeVerdict: the clock of one controller is wrong. The detector still knows which terminators exist at the end, and says the
 // same of the recording.
 func TestClockSkewDoesNotChangeVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {

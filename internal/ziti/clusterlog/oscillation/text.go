@@ -43,7 +43,7 @@ func (f *Finding) Text() string {
 	case f.Twins:
 		return text + ", by two processes with one identity"
 	case f.Oscillates() && f.Hidden != nil:
-		return text + ", " + f.deleterText() + ", faster than anybody could"
+		return text + ", " + f.deleterText() + ", too fast for an external cause"
 	case f.Oscillates():
 		return text + ", " + f.deleterText() + ", and nobody changed anything"
 	case f.Verdict.Status == verdict.Holds && f.Causes[Nothing] > 0:
@@ -75,7 +75,7 @@ func (f *Finding) mainDeleter() Deleter {
 func (f *Finding) deleterText() string {
 	return [...]string{
 		ByRouter: "by its router", ByHost: "by the identity that hosts it", ByOperator: "by an operator",
-		ByController: "by controllers, because the router did not know it", ByUnknown: "by whom the log does not say",
+		ByController: "by controllers, because the router did not know it", ByUnknown: "by an unknown party",
 	}[f.mainDeleter()]
 }
 

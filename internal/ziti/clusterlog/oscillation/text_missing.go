@@ -74,8 +74,8 @@ func (f *Finding) refusedText() string {
 	if f.Failure == noneOnline {
 		kind = "no online"
 	}
-	return fmt.Sprintf("clients were told %s that the \"service %s has %s terminators\" (%s)", formatCount(f.Refused), f.Service,
-		kind, f.Failure)
+	return fmt.Sprintf("clients were told %s that the \"service %s has %s terminators\" (%s)", formatCount(f.Refused),
+		f.Service, kind, f.Failure)
 }
 
 // omissionsText returns a clause that names what the log omits, or "".

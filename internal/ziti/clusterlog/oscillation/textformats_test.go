@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// entry is an entry of a controller's ordinary log.
+// entry is an entry of a controller's text log.
 type entry struct {
 	now               time.Time
 	since             time.Duration // the program started

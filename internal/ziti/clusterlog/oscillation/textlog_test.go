@@ -15,7 +15,7 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// ordinary returns the ordinary log of a controller in a cluster whose event log is known.
+// ordinary returns the text log of a controller in a cluster whose event log is known.
 func ordinary(recording string, tell func(*entry) string) string {
 	var log strings.Builder
 	var start time.Time
@@ -50,7 +50,7 @@ func ordinary(recording string, tell func(*entry) string) string {
 	return log.String()
 }
 
-// TestOrdinaryLogs: the ordinary logs of the controllers prove the same oscillations as their event logs, in whatever form
+// TestOrdinaryLogs: the text logs of the controllers prove the same oscillations as their event logs, in whatever form
 // people have them, and accuse no other terminator.
 func TestOrdinaryLogs(t *testing.T) {
 	for recording, want := range map[string]int{"base": 0, "edits": 0, "upgrade": 0, "twins": 5, "spin": 4} {
@@ -86,7 +86,7 @@ func TestOrdinaryLogs(t *testing.T) {
 	}
 }
 
-// TestTextLogsBesideEventLogs: an ordinary log changes nothing if the event logs of the cluster are there, not even if its times are
+// TestTextLogsBesideEventLogs: a text log changes nothing if the event logs of the cluster are there, not even if its times are
 // those of another zone.
 func TestTextLogsBesideEventLogs(t *testing.T) {
 	for _, recording := range []string{"base", "twins"} {

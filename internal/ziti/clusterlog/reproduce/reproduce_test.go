@@ -18,7 +18,7 @@ import (
 	"gyre/sim"
 )
 
-// reproduced reads the logs in a folder, and makes a scenario of the worst oscillation.
+// reproduced reads the logs in a directory, and makes a scenario of the worst oscillation.
 func reproduced(t *testing.T, dir string) *reproduce.Result {
 	j := oscillation.New()
 	for e := range eventlog.Open([]string{dir}, nil).Events() {
@@ -72,7 +72,7 @@ func TestReproducesMissingTerminator(t *testing.T) {
 	}
 }
 
-// exported plays a plan and returns the folder with its event logs.
+// exported runs a plan and returns the directory with its event logs.
 func exported(t *testing.T, p *plan.Plan, algorithm string) string {
 	dir := t.TempDir()
 	logs := map[sim.NodeID][]byte{}

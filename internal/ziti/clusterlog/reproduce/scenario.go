@@ -100,10 +100,10 @@ func (d *draft) writeComment(b *strings.Builder) {
 	line("The log: %s.", f.Text())
 	line("%s is %s, and %s is %s.", d.nodeName(f.Router), f.Names.Router, d.serviceName(f.Service), f.Names.Service)
 	if d.bug != "" {
-		line("The model does not do it in the release of the cluster, %s, but in one with %s.", d.log.version, d.bug)
+		line("The model does not reproduce it in the cluster's release, %s, but does in one with %s.", d.log.version, d.bug)
 	}
 	if d.trigger != "" {
-		line("The log does not show what set it off. In the model this does: %s.", d.trigger)
+		line("The log does not show the trigger. In the model it is: %s.", d.trigger)
 	}
 	b.WriteByte('\n')
 }

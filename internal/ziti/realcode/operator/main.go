@@ -173,7 +173,8 @@ func (o *operator) find(controller, path string) ([]map[string]any, error) {
 		kind, filter, _ = strings.Cut(path, "/")
 		filter = fmt.Sprintf("name=%q", filter)
 	}
-	data, err := o.sendAuthenticated(controller, http.MethodGet, kind+"?filter="+url.QueryEscape(filter+" limit none"), nil)
+	data, err := o.sendAuthenticated(controller, http.MethodGet, kind+"?filter="+url.QueryEscape(filter+" limit none"),
+		nil)
 	if err != nil {
 		return nil, err
 	}
