@@ -18,7 +18,7 @@ import (
 // Benchmarks of whole runs: real raft, routers, faults, checker, monitor. Ratios come from one process with the
 // variants interleaved, round after round, and are medians; absolute figures hold for the machine they ran on.
 
-// benchPlan returns a plan of some routers with 167 terminators each, quiet or with one service of each router
+// benchPlan returns a scenario of some routers with 167 terminators each, quiet or with one service of each router
 // toggled every two seconds, for one virtual hour.
 func benchPlan(b *testing.B, routers int, churn bool) *plan.Plan {
 	var text strings.Builder
@@ -160,7 +160,7 @@ func BenchmarkRouters(b *testing.B) {
 	}
 }
 
-// BenchmarkLimits plays a scenario at all stated limits: 9 controllers, 1,000 routers, 5,000 services and 100,000
+// BenchmarkLimits runs a scenario at all stated limits: 9 controllers, 1,000 routers, 5,000 services and 100,000
 // terminators, which are created and then left alone.
 func BenchmarkLimits(b *testing.B) {
 	p := largePlan(b, 9, 1000, plan.ServicesMax, 100, "45m")
@@ -175,7 +175,7 @@ func BenchmarkLimits(b *testing.B) {
 	b.ReportMetric(float64(m.Sys)/(1<<20), "MB")
 }
 
-// largePlan returns a plan in which every router hosts so many of the services.
+// largePlan returns a scenario in which every router hosts so many of the services.
 func largePlan(b *testing.B, controllers, routers, services, each int, settle string) *plan.Plan {
 	p, err := plan.Parse("bench", fmt.Sprintf("# bench: many routers.\n\ncluster controllers=%d routers=%d\n"+
 		"services %d on routers each=%d\nseed 1\n\nsettle %s\n", controllers, routers, services, each, settle))
@@ -276,6 +276,7 @@ func newBareHeap(pending int) *bareHeap {
 	return h
 }
 
+// push adds an event about 10 ms after now or, every fourth time, up to 10 s after it.
 func (h *bareHeap) push(now int64) {
 	h.seq++
 	at := now + 10_000 + int64(h.stream.Below(2_000))
@@ -289,6 +290,7 @@ func (h *bareHeap) push(now int64) {
 	}
 }
 
+// pop removes and returns the earliest event of the binary heap.
 func (h *bareHeap) pop() bareEvent {
 	first, last := h.events[0], h.events[len(h.events)-1]
 	h.events = h.events[:len(h.events)-1]

@@ -70,7 +70,7 @@ func spinPlan(b *testing.B) *plan.Plan {
 	return plan
 }
 
-// BenchmarkChecked plays one of those runs with checks, for a profile.
+// BenchmarkChecked runs one of those runs with checks, for a profile.
 func BenchmarkChecked(b *testing.B) {
 	for _, run := range []struct {
 		name      string

@@ -15,7 +15,7 @@ import (
 	"gyre/sim"
 )
 
-// dropDirectives drops directives of a plan, in chunks, as long as the plan still fails.
+// dropDirectives drops directives of a scenario, in chunks, as long as the scenario still fails.
 func dropDirectives(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 	best := p
 	for size := len(p.Steps); size >= 1; size /= 2 {
@@ -32,8 +32,8 @@ func dropDirectives(p *plan.Plan, fails func(p *plan.Plan) bool) *plan.Plan {
 	return best
 }
 
-// shrinkAndReport returns the end of a message about a failing plan: the plan, made smaller, and two commands. again repeats
-// the original failure and may be empty. The other command repeats the smaller plan.
+// shrinkAndReport returns the end of a message about a failing scenario: the scenario, made smaller, and two commands.
+// again repeats the original failure and may be empty. The other command repeats the smaller scenario.
 func shrinkAndReport(p *plan.Plan, o play.Options, again string, fails func(p *plan.Plan) bool) string {
 	small := dropDirectives(p, fails)
 	return formatFailure(p, small, o, again)
@@ -49,8 +49,8 @@ func formatFailure(p, small *plan.Plan, o play.Options, again string) string {
 	return b.String()
 }
 
-// checkDeterministicRun plays a plan twice and reports what no plan may cause, whatever the algorithm does: a failed assertion, or two
-// runs that differ.
+// checkDeterministicRun runs a scenario twice and reports what no scenario may cause, whatever the algorithm does: a
+// failed assertion, or two runs that differ.
 func checkDeterministicRun(t *testing.T, p *plan.Plan, o play.Options, again string) {
 	t.Helper()
 	one, err := play.Run(p, o)
@@ -77,13 +77,13 @@ func runsDiffer(p *plan.Plan, o play.Options) bool {
 	return err == nil && err2 == nil && one.Digest != two.Digest
 }
 
-// smallPlans limits the plans of FuzzSeed.
+// smallPlans limits the scenarios of FuzzSeed.
 func smallPlans() generate.Config {
 	return generate.Config{Controllers: 3, Routers: 3, Services: 6, Cards: 6}
 }
 
-// FuzzSeed checks that no seed gives a plan that fails an assertion, skips a directive, or runs differently the second
-// time.
+// FuzzSeed checks that no seed gives a scenario that fails an assertion, skips a directive, or runs differently the
+// second time.
 func FuzzSeed(f *testing.F) {
 	for i, text := range longtest.Every(10, plantest.Texts(f)) {
 		if p, err := plan.Parse("seed", text); err == nil {
@@ -92,7 +92,7 @@ func FuzzSeed(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, seed uint64, which uint8) {
 		p := generate.Plan(sim.Seed(seed), smallPlans())
-		can := p.Algorithms() // the reference cannot play a plan with several releases
+		can := p.Algorithms() // the reference cannot run a scenario with several releases
 		o := play.Options{Algorithm: can[int(which)%len(can)], Events: 200_000}
 		again := fmt.Sprintf("go test ./scenarios -run 'TestSeedSmall$' -gyre.seed=%d -gyre.seeds=1", seed)
 		checkDeterministicRun(t, p, o, again)
@@ -114,7 +114,7 @@ func TestSeedSmall(t *testing.T) {
 	}
 }
 
-// FuzzPlan: no plan that can be read makes a run fail an assertion, and equal runs have equal digests.
+// FuzzPlan: no scenario that can be read makes a run fail an assertion, and equal runs have equal digests.
 func FuzzPlan(f *testing.F) {
 	for i, text := range longtest.Every(10, plantest.Texts(f)) {
 		f.Add(text, uint8(i%2))

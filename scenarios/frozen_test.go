@@ -22,14 +22,14 @@ var (
 	frozenOut   = flag.String("gyre.frozen.out", "", "write the runs of TestReleasesAreFrozen to this file instead")
 )
 
-// frozenFile has a line for each generated plan and release: the digest of the run, its events, and its violations.
+// frozenFile has a line for each generated scenario and release: the digest of the run, its events, and its violations.
 // Whether clients waited too long is left out: that is for the checker to say, and no behaviour of the release.
 const frozenFile = "testdata/frozen.txt"
 
-// The model of a past release must not change by accident. Generated plans must be the same byte for byte, and each
+// The model of a past release must not change by accident. Generated scenarios must be the same byte for byte, and each
 // release must do the same with them. To change one on purpose, use -update and explain the change in the commit.
 //
-// To compare two revisions over many plans, write the runs of both to files and compare those:
+// To compare two revisions over many scenarios, write the runs of both to files and compare those:
 //
 //	go test ./scenarios -run TestReleasesAreFrozen -gyre.frozen 1000 -gyre.frozen.out runs.txt
 func TestReleasesAreFrozen(t *testing.T) {
@@ -72,7 +72,7 @@ func TestReleasesAreFrozen(t *testing.T) {
 	}
 }
 
-// frozenConfig returns different limits for different seeds, so that there are plans of every kind.
+// frozenConfig returns different limits for different seeds, so that there are scenarios of every kind.
 func frozenConfig(seed sim.Seed) generate.Config {
 	switch seed % 8 {
 	case 1:
@@ -87,7 +87,7 @@ func frozenConfig(seed sim.Seed) generate.Config {
 	return generate.Config{}
 }
 
-// frozenRun plays a plan and returns the result in one line.
+// frozenRun runs a scenario and returns the result in one line.
 func frozenRun(t *testing.T, p *plan.Plan, a model.Algorithm) string {
 	t.Helper()
 	o, err := play.Run(p, play.Options{Algorithm: a, Events: 3_000_000})

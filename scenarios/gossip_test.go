@@ -17,8 +17,8 @@ import (
 	"gyre/sim"
 )
 
-// mended are the settings that docs/gossip.md recommends.
-const mended = "mends=all unknown=keep allowed=read cost=log old-rows=migration "
+// recommendedSettings are the settings that docs/gossip.md recommends.
+const recommendedSettings = "mends=all unknown=keep allowed=read cost=log old-rows=migration "
 
 func gossipPlan(t *testing.T, name string) *plan.Plan {
 	t.Helper()
@@ -48,7 +48,7 @@ func violatedProperties(o *play.Outcome) (properties []string) {
 	return properties
 }
 
-// The mended protocol violates nothing, and each part of it is needed.
+// The fixed protocol violates nothing, and each part of it is needed.
 func TestGossipNeedsEachFix(t *testing.T) {
 	for _, c := range []struct{ scenario, without, property string }{
 		{"L1", "mends=all-reap", "store-rests"},
@@ -75,16 +75,16 @@ func TestGossipNeedsEachFix(t *testing.T) {
 		{"N6", "old-rows=owner", "no-orphan"},
 	} {
 		p := gossipPlan(t, c.scenario)
-		if got := violatedProperties(runGossip(t, p, mended)); got != nil {
+		if got := violatedProperties(runGossip(t, p, recommendedSettings)); got != nil {
 			t.Errorf("%s, mended: violates %v", c.scenario, got)
 		}
-		if got := violatedProperties(runGossip(t, p, mended+c.without)); !slices.Contains(got, c.property) {
+		if got := violatedProperties(runGossip(t, p, recommendedSettings+c.without)); !slices.Contains(got, c.property) {
 			t.Errorf("%s, %s: violates %v, want %s", c.scenario, c.without, got, c.property)
 		}
 	}
 }
 
-// withoutGossip returns what a plan violates in ziti-2.1.0. Its upgrades go to ziti-next instead.
+// withoutGossip returns what a scenario violates in ziti-2.1.0. Its upgrades go to ziti-next instead.
 func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 	t.Helper()
 	p = plantest.Parse(t, strings.ReplaceAll(p.String(), "ziti-gossip", "ziti-next"))
@@ -92,27 +92,27 @@ func withoutGossip(t *testing.T, p *plan.Plan, settings string) []string {
 		play.Options{Set: strings.Fields(settings), NoDigest: true, UntilRest: true}))
 }
 
-// What the design inherits fails without it, too. The mends change nothing in a release.
+// What the design inherits fails without it, too. The fixes change nothing in a release.
 func TestGossipInheritedBugsFailWithoutGossip(t *testing.T) {
 	for _, name := range []string{"I1", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10"} {
 		p := gossipPlan(t, name)
 		if name == "I9" {
 			p.Seed = 4 // a race
 		}
-		if got, want := withoutGossip(t, p, mended), p.Expect[0].Property; !slices.Contains(got, want) {
+		if got, want := withoutGossip(t, p, recommendedSettings), p.Expect[0].Property; !slices.Contains(got, want) {
 			t.Errorf("%s in ziti-2.1.0: violates %v, want %s", name, got, want)
 		}
 	}
 }
 
 // An upgrade to gossip fails only where one without gossip does: the log takes no writes meanwhile, and old nodes have
-// no mends.
+// no fixes.
 func TestGossipUpgradesAsToday(t *testing.T) {
 	upgrade, failed, plans := gossipPlan(t, "upgrade"), 0, longtest.Or[sim.Seed](20, 800)
 	for seed := sim.Seed(1); seed <= plans; seed++ {
 		other := generate.Plan(seed, generate.Config{OneRelease: true})
 		p := generate.Choose(generate.Mutate(upgrade, other, seed, "varied"), seed)
-		got := violatedProperties(runGossip(t, p, mended))
+		got := violatedProperties(runGossip(t, p, recommendedSettings))
 		if got == nil {
 			continue
 		}
@@ -237,29 +237,29 @@ func TestGossipComparesMembers(t *testing.T) {
 func TestGossipConfirmsAllAtOnce(t *testing.T) {
 	p := plantest.Parse(t, "# late\n\ncluster controllers=2 routers=1\nservices 100 on rtr1\n"+
 		"link ctl2<->routers latency=30ms\nsettle 1m\n")
-	if v := runGossip(t, p, mended+"told=all window-max=1").Report.Verdict("no-stuck"); v.Status != verdict.Holds {
+	if v := runGossip(t, p, recommendedSettings+"told=all window-max=1").Report.Verdict("no-stuck"); v.Status != verdict.Holds {
 		t.Errorf("%v: %s", v.Status, v.Text)
 	}
 }
 
-// Every story can be played, and the canaries that are left out change no verdict.
+// Every story can be run, and the canaries that are left out change no verdict.
 func TestGossipRunsEveryScenario(t *testing.T) {
 	for _, f := range longtest.Every(12, scenarios.Builtin()) {
 		p := plantest.Parse(t, f.Text)
-		some, all := violatedProperties(runGossip(t, p, mended)), violatedProperties(runGossip(t, p, mended+"canaries=all"))
+		some, all := violatedProperties(runGossip(t, p, recommendedSettings)), violatedProperties(runGossip(t, p, recommendedSettings+"canaries=all"))
 		if !slices.Equal(some, all) {
 			t.Errorf("%s violates %v, but %v with all canaries", f.Name, some, all)
 		}
 	}
 }
 
-// BenchmarkGossipQuiet plays ten quiet hours in both ways. Unmended gossip is not quiet.
+// BenchmarkGossipQuiet runs ten quiet hours in both ways. Unfixed gossip is not quiet.
 func BenchmarkGossipQuiet(b *testing.B) {
 	p := plantest.Parse(b, "# quiet\n\ncluster controllers=3 routers=10\nservices 10 on routers\nsettle 10h\n")
 	for _, algorithm := range []string{"ziti-2.1.0", "ziti-gossip"} {
 		b.Run(algorithm, func(b *testing.B) {
 			for b.Loop() {
-				o := plantest.Play(b, p, algorithm, play.Options{Set: strings.Fields(mended)})
+				o := plantest.Play(b, p, algorithm, play.Options{Set: strings.Fields(recommendedSettings)})
 				b.ReportMetric(float64(o.Events), "events")
 			}
 		})

@@ -21,7 +21,7 @@ var (
 	alarmKind  = flag.String("gyre.alarms.kind", "", "play one kind of plans only: fault-free or settled")
 )
 
-// alarmFreeKind describes one kind of plans for TestNoFalseAlarm. Nine in ten plans are small.
+// alarmFreeKind describes one kind of scenarios for TestNoFalseAlarm. Nine in ten scenarios are small.
 type alarmFreeKind struct {
 	name      string
 	faultFree bool
@@ -36,10 +36,10 @@ func (k alarmFreeKind) plan(seed sim.Seed) *plan.Plan {
 	return generate.Plan(seed, c)
 }
 
-// TestNoFalseAlarm plays generated plans with the algorithm that is right by construction, so no property may be
-// violated. The first kind of plans has no faults. In the second kind every fault ends before the settle phase. Nine
-// in ten plans have up to three controllers, three routers and five services. The others are as large as package
-// generate makes them. Use -gyre.alarms for more plans.
+// TestNoFalseAlarm runs generated scenarios with the algorithm that is right by construction, so no property may be
+// violated. The first kind of scenarios has no faults. In the second kind every fault ends before the settle phase.
+// Nine in ten scenarios have up to three controllers, three routers and five services. The others are as large as
+// package generate makes them. Use -gyre.alarms for more scenarios.
 func TestNoFalseAlarm(t *testing.T) {
 	first, err := sim.ParseSeed(*firstSeed)
 	if err != nil {
@@ -78,7 +78,7 @@ func TestNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// runExpectingNoAlarm plays a plan and reports an error if there is any alarm.
+// runExpectingNoAlarm runs a scenario and reports an error if there is any alarm.
 func runExpectingNoAlarm(t *testing.T, p *plan.Plan, options play.Options) *play.Outcome {
 	t.Helper()
 	o, err := play.Run(p, options)
@@ -108,7 +108,8 @@ func alarms(o *play.Outcome) []string {
 	return list
 }
 
-// TestUnconnectedRouterIsNoViolation: a router that nobody tells of a controller hosts nothing, and no algorithm is to blame for that.
+// TestUnconnectedRouterIsNoViolation: a router that nobody tells of a controller hosts nothing, and no algorithm is to
+// blame for that.
 func TestUnconnectedRouterIsNoViolation(t *testing.T) {
 	p, err := plan.Parse("alone", "# alone: nobody connects the router.\n\ncluster controllers=1 routers=1\n"+
 		"service web on rtr1\nseed 1\nconnect manual\n\nsettle 30m\n")
@@ -118,7 +119,8 @@ func TestUnconnectedRouterIsNoViolation(t *testing.T) {
 	runExpectingNoAlarm(t, p, play.Options{Algorithm: model.IdealAlgorithm(), NoDigest: true})
 }
 
-// TestIdealCatchesUp plays the plans in which campaigns have found a mistake of the algorithm ideal, or a false alarm.
+// TestIdealCatchesUp runs the scenarios in which campaigns have found a mistake of the algorithm ideal, or a false
+// alarm.
 func TestIdealCatchesUp(t *testing.T) {
 	for name, text := range map[string]string{
 		"lost change": "cluster controllers=1 routers=1\nservices 10 on rtr1\nseed 1\n\n0s retire services on rtr1\n" +

@@ -18,7 +18,7 @@ func TestPausedForGoodIsNoAlarm(t *testing.T) {
 		p := plantest.Parse(t, "# paused\n\ncluster controllers=3 routers=2\nservice web on routers\nsdk app via routers\n"+
 			"1m pause "+node+"\n"+steps+"settle 45m without="+node+"\n")
 		for _, algorithm := range []string{"ziti-2.1.0", "ziti-gossip"} {
-			o := plantest.Play(t, p, algorithm, play.Options{Set: strings.Fields(mended), NoDigest: true})
+			o := plantest.Play(t, p, algorithm, play.Options{Set: strings.Fields(recommendedSettings), NoDigest: true})
 			if got := violatedProperties(o); got != nil {
 				t.Errorf("%s, %s paused: violates %v", algorithm, node, got)
 			}

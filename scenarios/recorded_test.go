@@ -11,10 +11,10 @@ import (
 	"gyre/sim"
 )
 
-// TestModelMatchesRecordedSpin holds the model against the spin of the real v1.0.0, as recorded in 2026 on three controllers, for
-// links as in the recordings. A router starts, and ten seconds after its channels are up the spin begins. It ends at a
-// whole minute since the start. Controllers and routers of the recordings ran on one machine, so the controllers are
-// next to each other.
+// TestModelMatchesRecordedSpin holds the model against the spin of the real v1.0.0, as recorded in 2026 on three
+// controllers, for links as in the recordings. A router starts, and ten seconds after its channels are up the spin
+// begins. It ends at a whole minute since the start. Controllers and routers of the recordings ran on one machine, so
+// the controllers are next to each other.
 func TestModelMatchesRecordedSpin(t *testing.T) {
 	longtest.Only(t, "it plays spins of six minutes")
 	const ms, s = sim.Millisecond, sim.Second

@@ -15,8 +15,8 @@ type Report struct {
 	Fact     string // what causes it, in package facts, from which the versions follow
 	In       string // a version that has it: of OpenZiti, or of the client that the scenario names
 	Mended   string // Mended is a version with the fix; it is empty if there is none yet.
-	Also     string // another cause that the version which mends it still has
-	Played   string // the version of OpenZiti that the scenario is played in, if its text names In
+	Also     string // another cause that the version which fixes it still has
+	Played   string // the version of OpenZiti that the scenario is run in, if its text names In
 	Property string // that is violated
 	Left     string // without a scenario: what Gyre leaves out
 }

@@ -15,8 +15,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestReportedBugsFailUntilFixed: each report fails in a version that has its cause, and not in the one that mends it. If something else
-// makes it fail there, the table names that, and it holds where both are mended.
+// TestReportedBugsFailUntilFixed: each report fails in a version that has its cause, and not in the one that fixes it.
+// If something else makes it fail there, the table names that, and it holds where both are fixed.
 func TestReportedBugsFailUntilFixed(t *testing.T) {
 	named := map[string]bool{}
 	for i, r := range scenarios.Reports() {
@@ -107,6 +107,7 @@ func TestReportsPage(t *testing.T) {
 	}
 }
 
+// reportsTable renders the reports that have a scenario as the Markdown table of docs/reports.md.
 func reportsTable() string {
 	all := scenarios.Reports()
 	at := slices.IndexFunc(all, func(r scenarios.Report) bool { return r.Name == "" })

@@ -17,13 +17,13 @@ import (
 )
 
 var (
-	firstSeed = flag.String("gyre.seed", "1", "first seed of TestSeeds: decimal, 0x hex or a commit hash")
-	seedCount = flag.Uint64("gyre.seeds", 1, "how many seeds TestSeeds plays")
+	firstSeed = flag.String("gyre.seed", "1", "first seed of TestGeneratedScenariosFindNothingNew: decimal, 0x hex or a commit hash")
+	seedCount = flag.Uint64("gyre.seeds", 1, "how many seeds TestGeneratedScenariosFindNothingNew runs")
 )
 
-// knownViolations lists the properties that generated plans violate in each release, as found by campaigns over thousands of
-// seeds. Any other violation is new. docs/suspects.md explains those of today's release, and the corpus has a plan for
-// each.
+// knownViolations lists the properties that generated scenarios violate in each release, as found by campaigns over
+// thousands of seeds. Any other violation is new. docs/suspects.md explains those of today's release, and the corpus
+// has a scenario for each.
 func knownViolations() map[string][]string {
 	words := strings.Fields
 	first := words("no-spin stays-converged session-reads converges no-missing no-orphan no-duplicate agree linearizable " +
@@ -40,9 +40,9 @@ func knownViolations() map[string][]string {
 	}
 }
 
-// TestGeneratedScenariosFindNothingNew plays generated plans with every release. No assertion may fail, no limit may be hit, no directive may be
-// skipped, every property must get a verdict, a second run must be the same, and there may be no new violations. Use
-// -gyre.seeds for more plans, and -gyre.seed to repeat one.
+// TestGeneratedScenariosFindNothingNew runs generated scenarios with every release. No assertion may fail, no limit may
+// be hit, no directive may be skipped, every property must get a verdict, a second run must be the same, and there may
+// be no new violations. Use -gyre.seeds for more scenarios, and -gyre.seed to repeat one.
 func TestGeneratedScenariosFindNothingNew(t *testing.T) {
 	first, err := sim.ParseSeed(*firstSeed)
 	if err != nil {
@@ -60,6 +60,9 @@ func TestGeneratedScenariosFindNothingNew(t *testing.T) {
 	t.Logf("\n%s", d)
 }
 
+// runSeed runs a generated scenario with one algorithm, and fails the test with a shrunk scenario if it hits a
+// limit, skips a directive or violates a property that is not in knownViolations. With twice it also checks that a
+// second run is the same.
 func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 	t.Helper()
 	options := play.Options{Algorithm: a}
@@ -67,10 +70,10 @@ func runSeed(t *testing.T, p *plan.Plan, a model.Algorithm, twice bool) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	repeat := fmt.Sprintf("go test ./scenarios -run 'TestSeeds$' -gyre.seed=%s -gyre.seeds=1", p.Seed)
-	while := func(what func(o *play.Outcome) bool) string { // the smallest plan for which that is still true
+	repeat := fmt.Sprintf("go test ./scenarios -run 'TestGeneratedScenariosFindNothingNew$' -gyre.seed=%s -gyre.seeds=1", p.Seed)
+	while := func(what func(o *play.Outcome) bool) string { // the smallest scenario for which that is still true
 		if t.Failed() {
-			return "repeat: " + repeat // which shrinks the plan; here the first failure is enough
+			return "repeat: " + repeat // which shrinks the scenario; here the first failure is enough
 		}
 		return shrinkAndReport(p, options, repeat, func(p *plan.Plan) bool {
 			o, err := play.Run(p, options)

@@ -54,7 +54,7 @@ func (l *sessionRefresh) canon(c *sim.Canon) {
 	c.Int("few", int64(l.shortRefreshes))
 }
 
-// init makes the programs of a plan begin with different controllers: sdk1 with ctl1, sdk2 with ctl2, and so on.
+// init makes the programs of a scenario begin with different controllers: sdk1 with ctl1, sdk2 with ctl2, and so on.
 func (a *api) init(cfg *model.Config, program int, issuer sim.NodeID) {
 	a.ctrls, a.askAt, a.refused = cfg.Controllers, sim.Never, sim.Never
 	a.ctrlIndex = program % len(a.ctrls)

@@ -29,12 +29,12 @@ const (
 )
 
 // firstLogin is when a program listens at the start of a run, in which everything boots at once. By then the
-// controllers have a leader, and the routers are connected. A program whose plan names no client logs in at once, and
-// controllers list its routers nevertheless: stored plans count on that.
+// controllers have a leader, and the routers are connected. A program whose scenario names no client logs in at once,
+// and controllers list its routers nevertheless: stored scenarios count on that.
 const firstLogin = 10 * sim.Second
 
-// suspendThreshold is how late a timer is if the machine has slept. The SDK then finds that nothing has come over its channels
-// for as long as that, and closes them (the latency probes of connectEdgeRouter).
+// suspendThreshold is how late a timer is if the machine has slept. The SDK then finds that nothing has come over its
+// channels for as long as that, and closes them (the latency probes of connectEdgeRouter).
 const suspendThreshold = 40 * sim.Second
 
 // Host is one life of a process that hosts with an SDK. It implements sim.Node.

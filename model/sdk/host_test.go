@@ -46,6 +46,8 @@ func newRigOf(kind model.ClientKind, bugs model.Bugs, faults ...model.ClientFaul
 	return r
 }
 
+// step feeds one input to the host and applies its effects: it tracks timers, answers as the controller, and logs
+// what goes to the router.
 func (r *rig) step(in sim.Input[model.Msg]) {
 	r.out.Reset()
 	r.h.Step(r.now, &in, r.out)
@@ -130,8 +132,8 @@ func (r *rig) want(t *testing.T, want ...string) {
 	}
 }
 
-// TestUnconfirmedBindIsRetriedAfterAMinute: a bind that is not established within a minute is given up at the next look and made again, under the
-// same listener id. A client with the fault of sdk-golang#884 waits for ever.
+// TestUnconfirmedBindIsRetriedAfterAMinute: a bind that is not established within a minute is given up at the next look
+// and made again, under the same listener id. A client with the fault of sdk-golang#884 waits for ever.
 func TestUnconfirmedBindIsRetriedAfterAMinute(t *testing.T) {
 	r := newRig()
 	r.run(sim.Time(100 * sim.Millisecond))
@@ -153,7 +155,8 @@ func TestUnconfirmedBindIsRetriedAfterAMinute(t *testing.T) {
 	r.want(t, "0s listener on=true", "0s dial", "0s sdk-bind 1")
 }
 
-// TestLostChannelIsRedialed: a dial that fails is made again at the next tick; when a channel ends, it is dialled again.
+// TestLostChannelIsRedialed: a dial that fails is made again at the next tick; when a channel ends, it is dialled
+// again.
 func TestLostChannelIsRedialed(t *testing.T) {
 	r := newRig()
 	r.run(sim.Time(300 * sim.Millisecond))
@@ -167,7 +170,8 @@ func TestLostChannelIsRedialed(t *testing.T) {
 	r.want(t, "0s listener on=true", "0s dial", "1s dial", "1s200ms sdk-bind 1", "5s200ms dial", "5s200ms sdk-bind 2")
 }
 
-// TestOnlyListedRoutersAreDialed: a program dials only the routers that the controller lists, and asks again after half a minute or more.
+// TestOnlyListedRoutersAreDialed: a program dials only the routers that the controller lists, and asks again after half
+// a minute or more.
 func TestOnlyListedRoutersAreDialed(t *testing.T) {
 	r := newRig()
 	r.up(5)
@@ -185,8 +189,8 @@ func TestOnlyListedRoutersAreDialed(t *testing.T) {
 	}
 }
 
-// TestListenerRebindsUnlessClosedByApplication: what is asked is answered by what is bound; a close by the router is followed by a new bind at once, a
-// close by the application by none, and a listener opened again has another id.
+// TestListenerRebindsUnlessClosedByApplication: what is asked is answered by what is bound; a close by the router is
+// followed by a new bind at once, a close by the application by none, and a listener opened again has another id.
 func TestListenerRebindsUnlessClosedByApplication(t *testing.T) {
 	r := newRig()
 	r.up(5)
@@ -207,8 +211,8 @@ func TestListenerRebindsUnlessClosedByApplication(t *testing.T) {
 	}
 }
 
-// TestEndedSessionIsReplaced: when a router says that the session has ended, the process binds again at once with the same session,
-// and five seconds later it has another. With B52 it does not hear that.
+// TestEndedSessionIsReplaced: when a router says that the session has ended, the process binds again at once with the
+// same session, and five seconds later it has another. With B52 it does not hear that.
 func TestEndedSessionIsReplaced(t *testing.T) {
 	for bugs, want := range map[model.Bugs]bool{0: true, model.BugsOf(model.B52): false} {
 		r := newRigOf(model.GoClient, bugs)
@@ -257,7 +261,8 @@ func TestEachSDKReactsToClosedBind(t *testing.T) {
 	}
 }
 
-// TestExpiredAPISessionCausesLogin: a program whose API session has ended logs in again and closes its channels. One with a fault does not.
+// TestExpiredAPISessionCausesLogin: a program whose API session has ended logs in again and closes its channels. One
+// with a fault does not.
 func TestExpiredAPISessionCausesLogin(t *testing.T) {
 	for _, c := range []struct {
 		fault  []model.ClientFault
@@ -282,8 +287,8 @@ func TestExpiredAPISessionCausesLogin(t *testing.T) {
 	}
 }
 
-// TestJVMHostsAgainAfterRelisten: ziti-sdk-jvm gives up a listener when its router closes the bind. The program hosts again when it
-// listens anew.
+// TestJVMHostsAgainAfterRelisten: ziti-sdk-jvm gives up a listener when its router closes the bind. The program hosts
+// again when it listens anew.
 func TestJVMHostsAgainAfterRelisten(t *testing.T) {
 	r := newRigOf(model.JVMClient, 0)
 	r.up(5)

@@ -44,8 +44,8 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	}
 }
 
-// refreshSessionsSoon makes an SDK ask about its sessions after it has lost a bind: sdk-golang unless it has done so within half
-// a minute, ziti-sdk-c always.
+// refreshSessionsSoon makes an SDK ask about its sessions after it has lost a bind: sdk-golang unless it has done so
+// within half a minute, ziti-sdk-c always.
 func (h *Host) refreshSessionsSoon() {
 	if h.hasBug(model.KeepsDeadSession) {
 		return
@@ -105,9 +105,9 @@ const (
 	refreshTunnelGo = 5 * sim.Minute  // ziti tunnel
 )
 
-// nextRefreshDelay returns when the SDK asks about a session again, if nothing happens: soon if it knows of no router, later if
-// it wants more routers, and seldom if it has all. Since v1.5.0 sdk-golang looks seldom as soon as it knows two, and
-// finds no other than before (sessionRefreshed in ziti/ziti.go, f02693a). So it finds a returned router late.
+// nextRefreshDelay returns when the SDK asks about a session again, if nothing happens: soon if it knows of no router,
+// later if it wants more routers, and seldom if it has all. Since v1.5.0 sdk-golang looks seldom as soon as it knows
+// two, and finds no other than before (sessionRefreshed in ziti/ziti.go, f02693a). So it finds a returned router late.
 func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	known := 0
 	for i := range h.routers {

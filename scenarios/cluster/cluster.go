@@ -1,4 +1,4 @@
-// Package cluster is an OpenZiti cluster as the directives of a plan see it: its members, the operator who writes
+// Package cluster is an OpenZiti cluster as the directives of a scenario see it: its members, the operator who writes
 // policies, and the controllers that each router has been told of. Directives lists everything that can be done to it.
 package cluster
 
@@ -31,7 +31,8 @@ type Cluster struct {
 	noTunneler          []bool         // routers whose tunneler flag is off
 }
 
-// New returns the cluster of a configuration.
+// New returns a cluster in which every node runs config's release and the first config.Voters controllers vote.
+// The caller must set World and Timeline.
 func New(config *model.Config) *Cluster {
 	nodes := len(config.Names.Nodes)
 	c := &Cluster{
@@ -55,7 +56,7 @@ func New(config *model.Config) *Cluster {
 func (c *Cluster) Observer() sim.Observer[model.Msg] { return &c.watch }
 
 // Open starts the cluster: first the controllers, then the routers, then the processes with SDKs. Each router is told
-// of every controller, unless manual says that the plan does that.
+// of every controller, unless manual says that the scenario does that.
 func (c *Cluster) Open(manual bool) {
 	for _, id := range c.config.Controllers {
 		c.Start(id)

@@ -17,8 +17,8 @@ type (
 // Directives returns every directive of the timeline. Add a new one here, or in harness.Faults if any host or link can
 // have that fault.
 func Directives() []row {
-	return slices.Concat(endpointDirectives(), policyDirectives(), editDirectives(), clientDirectives(), harness.Faults[*Cluster](), processDirectives(), raftDirectives(),
-		sdkDirectives())
+	return slices.Concat(endpointDirectives(), policyDirectives(), editDirectives(), clientDirectives(),
+		harness.Faults[*Cluster](), processDirectives(), raftDirectives(), sdkDirectives())
 }
 
 // Forms returns the form of every directive.

@@ -6,14 +6,14 @@ import (
 	"gyre/sim"
 )
 
-// subject is what an order of the operator concerns: a service on a router, a service, a router, or none of these.
+// subject is what a write of the operator concerns: a service on a router, a service, a router, or none of these.
 type subject struct {
 	service model.ServiceID
 	router  sim.NodeID
 }
 
-// clusterObserver observes what the cluster must know of a run: who leads, which processes started, and which operations were
-// answered. It also feeds the raft monitor.
+// clusterObserver observes what the cluster must know of a run: who leads, which processes started, and which
+// operations were answered. It also feeds the raft monitor.
 type clusterObserver struct {
 	monitor *raftlog.Monitor
 	leader  sim.NodeID // the controller that says it leads; 0 is nobody

@@ -8,7 +8,7 @@ import (
 // The operator writes policies through the management API: to the leader if it is known, else to the first controller
 // that is up. A refused or lost request is repeated every retryEvery, each time at another controller, until it
 // succeeds or OperatorPatience has passed. So an election does not lose a change of policy. Orders about one subject
-// are carried out one after the other. Each attempt is an outside event.
+// are carried out one after the other. Each attempt is an external event.
 const (
 	retryEvery       = 500 * sim.Millisecond
 	ReplyPatience    = 6 * sim.Second // a request without a reply for this long counts as lost

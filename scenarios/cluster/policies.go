@@ -5,7 +5,7 @@ import (
 	"gyre/sim"
 )
 
-// policies are the policies that the plan has asked for. They show whether a directive would change anything.
+// policies are the policies that the scenario has asked for. They show whether a directive would change anything.
 type policies struct {
 	hosted  map[subject]uint16 // terminators that are wanted
 	last    map[subject]uint16 // terminators that were wanted most recently
@@ -45,7 +45,7 @@ func (c *Cluster) writePolicy(e model.Entry) {
 }
 
 // write enqueues an entry of the replicated log. A delete does not name its rows: the controller that handles it takes
-// the rows that it has. Service policies do not apply to a router without an identity; see tunneler.
+// the rows that it has. Service policies do not apply to a router without an identity; see setTunnelerFlag.
 func (c *Cluster) write(e model.Entry) {
 	if c.noTunneler[e.Router] && (e.Verb == model.Bind || e.Verb == model.Unbind) {
 		return
@@ -95,9 +95,9 @@ func (c *Cluster) toggle(key subject) {
 	c.host(key, max(1, c.policies.last[key]))
 }
 
-// setTunnelerFlag removes a router's tunneler flag or sets it again. OpenZiti deletes the router's identity with the flag and
-// makes a new one later (controller/db/edge_router_store.go, HEAD). The policies that concern all routers then apply
-// again. The services are removed and added one by one, as by any other directive. Directives about the router's
+// setTunnelerFlag removes a router's tunneler flag or sets it again. OpenZiti deletes the router's identity with the
+// flag and makes a new one later (controller/db/edge_router_store.go, HEAD). The policies that concern all routers then
+// apply again. The services are removed and added one by one, as by any other directive. Directives about the router's
 // services in the meantime take effect when the flag is set again.
 func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	switch plain := c.noTunneler[router]; {

@@ -1,5 +1,5 @@
-// Package corpusfile is the file format for a saved failure: a header that says what is violated, the plan, and the
-// lines of the trace around the violation. Package internal/ziti/corpus manages the folder of such files.
+// Package corpusfile is the file format for a saved failure: a header that says what is violated, the scenario, and the
+// lines of the trace around the violation. Package internal/ziti/corpus manages the directory of such files.
 package corpusfile
 
 import (
@@ -16,14 +16,14 @@ import (
 // Version is the format of corpus files that this code writes. It reads this format and all earlier ones.
 const Version = 1
 
-// Entry is a file of the corpus: a failure with a shrunk plan. A replay must violate Property again. A different
+// Entry is a file of the corpus: a failure with a shrunk scenario. A replay must violate Property again. A different
 // digest is only a warning, and the trace is for people.
 type Entry struct {
-	Name      string // of the file, without folder and extension
+	Name      string // of the file, without directory and extension
 	Version   int    // of the format
 	Algorithm string // release or variant, as in ziti-2.1.0+B24
 	Bugs      string // bugs of the algorithm, separated by commas, for people; empty is none
-	Seed      string // as in the plan
+	Seed      string // as in the scenario
 	Property  string // the violated property, or Fault
 	// Rung is the kind of evidence for the violation: "none" if one event is the whole proof, and empty for a failed
 	// assertion.
@@ -77,7 +77,7 @@ func (e *Entry) Bucket() verdict.Bucket {
 	return verdict.Bucket{Property: e.Property, Rung: e.Rung, Class: e.Class, Algorithm: e.Algorithm}
 }
 
-// Size returns the size of the plan. Of the entries in one bucket the one with the fewest directives, and then the
+// Size returns the size of the scenario. Of the entries in one bucket the one with the fewest directives, and then the
 // shortest text, is best.
 func (e *Entry) Size() (directives, bytes int) { return len(e.Plan.Steps), len(e.Plan.String()) }
 

@@ -154,7 +154,7 @@ func algorithmNames() string {
 	return strings.Join(names, ", ")
 }
 
-// A plan with a directive that is no longer valid is stale. The part before it can be played.
+// A scenario with a directive that is no longer valid is stale. The part before it can be run.
 func TestStaleEntryKeepsValidPrefix(t *testing.T) {
 	text := strings.Replace(sampleEntry, "settle 12s", "31s      teleport rtr1\n32s      crash ctl1\nsettle 12s", 1)
 	_, err := corpusfile.Parse("x", text)

@@ -15,11 +15,11 @@ import (
 // TraceMax bounds the lines of trace in a corpus file.
 const TraceMax = 1000
 
-// StaleError says that a corpus file is good but its plan is no longer valid, because the language or its limits have
-// changed.
+// StaleError says that a corpus file is good but its scenario is no longer valid, because the language or its limits
+// have changed.
 type StaleError struct {
-	Err     error  // what is wrong with the plan, with file and line
-	Entry   *Entry // its plan ends before the first line that is not valid; it is nil if the head is not valid
+	Err     error  // what is wrong with the scenario, with file and line
+	Entry   *Entry // its scenario ends before the first line that is not valid; it is nil if the header is not valid
 	Applied int    // directives before that line
 	Of      int    // directives in all
 }
@@ -28,8 +28,8 @@ func (e *StaleError) Error() string { return e.Err.Error() }
 
 func (e *StaleError) Unwrap() error { return e.Err }
 
-// Parse reads a corpus file. name is the file's name for error messages. If the plan is no longer valid, the error is
-// a *StaleError.
+// Parse reads a corpus file. name is the file's name for error messages. If the scenario is no longer valid, the error
+// is a *StaleError.
 func Parse(name, text string) (*Entry, error) {
 	if !strings.Contains(name, ".") {
 		name += ".trace"
@@ -46,7 +46,9 @@ func Parse(name, text string) (*Entry, error) {
 			name)
 	}
 	r.splitLines(strings.TrimPrefix(text, "\ufeff"))
-	for _, part := range []func() error{r.readMagic, r.checkEndMarker, r.readHeader, r.readScenario, r.readTrace, r.validateHeader} {
+	for _, part := range []func() error{
+		r.readMagic, r.checkEndMarker, r.readHeader, r.readScenario, r.readTrace, r.validateHeader,
+	} {
 		if err := part(); err != nil {
 			return nil, err
 		}
@@ -162,8 +164,8 @@ func (r *entryReader) readField(key string, value *string, prose bool) error {
 		have, rest = line[:blank], line[blank:]
 	}
 	if have != key {
-		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: algorithm, bugs, seed, "+
-			"violates, rung, class, digest, found, why)", key, have)
+		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: "+
+			"algorithm, bugs, seed, violates, rung, class, digest, found, why)", key, have)
 	}
 	r.next++
 	*value = oneLine(rest)
@@ -198,7 +200,7 @@ func (r *entryReader) readScenario() error {
 	return nil
 }
 
-// parseScenarioAt reads a plan that starts at a line index, so that errors have the file's line numbers.
+// parseScenarioAt reads a scenario that starts at a line index, so that errors have the file's line numbers.
 func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error) {
 	plan, err := plan.Parse(r.file, strings.Repeat("\n", at)+strings.Join(lines, "\n")+"\n")
 	if err != nil {

@@ -8,7 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// Some plans for gossip drain a service. They can be written and read, and the plan that they came from is unchanged.
+// Some scenarios for gossip drain a service. They can be written and read, and the scenario that they came from is
+// unchanged.
 func TestChooseDrains(t *testing.T) {
 	drains := 0
 	for seed := sim.Seed(1); seed <= 100; seed++ {

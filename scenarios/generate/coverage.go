@@ -91,7 +91,7 @@ type terminatorState struct {
 	abstract int // abstract is the current result of abstractState.
 }
 
-// NewScout returns a scout for a run of the plan.
+// NewScout returns a scout for a run of the scenario.
 func NewScout(p *plan.Plan) *Scout {
 	s := &Scout{plan: p, controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*terminatorState{},
 		log: ledger.New()}

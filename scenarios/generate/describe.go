@@ -9,18 +9,18 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// Distribution counts features of a set of plans. It shows what the generator never draws.
+// Distribution counts features of a set of scenarios. It shows what the generator never draws.
 type Distribution struct {
 	Plans       int
-	Verbs       map[string]int // plans that have the directive
-	Settings    map[string]int // plans that change it
-	Controllers map[int]int    // plans with so many, spares included
-	Routers     [4]int         // plans with 1, to 5, to 20, more
-	Services    [4]int         // plans with 1, to 10, to 50, more
-	Steps       [4]int         // plans with none, to 5, to 15, more
-	Latency     int            // plans with a latency of their own
-	Several     int            // plans with several controllers
-	Toggles     int            // plans that create and delete one terminator often
+	Verbs       map[string]int // scenarios that have the directive
+	Settings    map[string]int // scenarios that change it
+	Controllers map[int]int    // scenarios with so many, spares included
+	Routers     [4]int         // scenarios with 1, to 5, to 20, more
+	Services    [4]int         // scenarios with 1, to 10, to 50, more
+	Steps       [4]int         // scenarios with none, to 5, to 15, more
+	Latency     int            // scenarios with a latency of their own
+	Several     int            // scenarios with several controllers
+	Toggles     int            // scenarios that create and delete one terminator often
 }
 
 // Add counts the features of one scenario: its directives, its settings and the size of its cluster.
@@ -71,7 +71,7 @@ func sizeClass(n, a, b, c int) int {
 	return 3
 }
 
-// Missing returns the timed directives that no plan has.
+// Missing returns the timed directives that no scenario has.
 func (d *Distribution) Missing() []string {
 	var missing []string
 	for _, h := range plan.Directives() {
@@ -85,11 +85,11 @@ func (d *Distribution) Missing() []string {
 // isGenerated reports whether the generator can produce a directive. A few are for hand-written scenarios only.
 func isGenerated(verb string) bool {
 	switch verb {
-	case "watch": // generated plans look services up one by one
+	case "watch": // generated scenarios look services up one by one
 		return false
 	case "drain": // Choose draws it, for ziti-gossip only
 		return false
-	case "clone", "tunneler-off", "tunneler-on", "call", "restore": // drawing them would change the plans of all seeds
+	case "clone", "tunneler-off", "tunneler-on", "call", "restore": // drawing them would change the scenarios of all seeds
 		return false
 	}
 	return true
@@ -137,7 +137,7 @@ func (d *Distribution) writeShares(b *strings.Builder, what string, counts map[s
 	}
 }
 
-// percent renders a part of the plans in per cent.
+// percent renders a part of the scenarios in per cent.
 func (d *Distribution) percent(n int) string {
 	return fmt.Sprintf("%d%%", (n*100+d.Plans/2)/max(1, d.Plans))
 }

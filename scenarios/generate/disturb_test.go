@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// A disturbed plan gets the time to recover, and keeps a longer time that its scenario has.
+// A disturbed scenario gets the time to recover, and keeps a longer time that its scenario has.
 func TestDisturbedPlanSettles(t *testing.T) {
 	p := plantest.Parse(t, little)
 	crash := generate.Site{Kind: generate.CrashPoint, Node: 1, At: sim.Time(10 * sim.Second)}

@@ -13,22 +13,22 @@ import (
 	"gyre/sim"
 )
 
-// Config limits the plans that Plan draws. Its zero value allows everything.
+// Config limits the scenarios that Plan draws. Its zero value allows everything.
 type Config struct {
 	Controllers int           // at most, spares included; 0 is 9
 	Routers     int           // at most; 0 is 50
 	Services    int           // at most; 0 is 200
-	Cards       int           // cards in the timeline, at most; 0 is 14
-	Depth       int           // if not 0, draw priority schedules with this many change points; see priorities
-	SDKs        bool          // some plans have processes with SDKs, which not every release can play
-	OneRelease  bool          // no plan has an upgrade, which not every algorithm can play
-	Without     []string      // directives that no plan has, so that known problems do not hide others
-	FaultFree   bool          // only orders of the operator: no process and no link fails
+	Cards       int           // episodes in the timeline, at most; 0 is 14
+	Depth       int           // if not 0, use a PCT schedule with this many change points; see addPrioritySchedule
+	SDKs        bool          // some scenarios have processes with SDKs, which not every release can run
+	OneRelease  bool          // no scenario has an upgrade, which not every algorithm can run
+	Without     []string      // directives that no scenario has, so that known problems do not hide others
+	FaultFree   bool          // only writes of the operator: no process and no link fails
 	Settle      model.Release // the settle phase suits this release; 0 is every release
-	Cluster     sim.Seed      // draws the nodes and first services; 0: the seed of the plan does
+	Cluster     sim.Seed      // draws the nodes and first services; 0: the seed of the scenario does
 }
 
-// Default limits of generated plans.
+// Default limits of generated scenarios.
 const (
 	genRouters  = 50
 	genServices = 200
@@ -172,7 +172,7 @@ func (g *generator) pickRouters(s *sim.Stream) []string {
 func routerName(i int) string     { return "rtr" + strconv.Itoa(i+1) }
 func controllerName(i int) string { return "ctl" + strconv.Itoa(i+1) }
 
-// tunableParams returns the parameters that a plan may change, with their possible values.
+// tunableParams returns the parameters that a scenario may change, with their possible values.
 func tunableParams() []struct {
 	name   string
 	values []string
@@ -242,9 +242,9 @@ func (g *generator) generateSettings(s sim.Stream) {
 	p.Shuffle = g.config.Depth > 0 || s.Chance(1, 6)
 }
 
-// addPrioritySchedule turns the plan into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every direction of every
-// link gets a latency of its own, which decides the order of messages that race. At each change point one link becomes
-// the slowest.
+// addPrioritySchedule turns the scenario into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every
+// direction of every link gets a latency of its own, which decides the order of messages that race. At each change
+// point one link becomes the slowest.
 func (g *generator) addPrioritySchedule(s sim.Stream) {
 	p := g.plan
 	if p.Controllers*p.Routers > 60 {

@@ -14,7 +14,7 @@ import (
 	"gyre/sim"
 )
 
-// A generated plan reads back as itself, depends on the seed only, and has no directive that is skipped.
+// A generated scenario reads back as itself, depends on the seed only, and has no directive that is skipped.
 func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 	seeds, played := longtest.Or(500, 5000), longtest.Or(10, 100)
 	skipped := 0
@@ -52,7 +52,7 @@ func TestGeneratedScenarioIsValidAndDeterministic(t *testing.T) {
 	}
 }
 
-// A fault-free plan has orders of the operator and nothing else, whatever the strategy.
+// A fault-free scenario has writes of the operator and nothing else, whatever the strategy.
 func TestGenerateFaultFree(t *testing.T) {
 	orders := map[string]bool{}
 	for _, verb := range []string{"host", "retire", "bind", "unbind", "allow", "deny", "toggle", "delete", "touch",
@@ -94,7 +94,7 @@ func TestEveryDirectiveIsGenerated(t *testing.T) {
 	}
 }
 
-// Mutate returns a valid plan.
+// Mutate returns a valid scenario.
 func TestMutateReturnsValidScenario(t *testing.T) {
 	pool := []*plan.Plan{generate.Plan(1, generate.Config{}), generate.Plan(2, generate.Config{}), generate.Plan(3, generate.Config{})}
 	same, times := 0, longtest.Or(200, 2000)

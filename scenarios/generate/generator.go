@@ -7,8 +7,9 @@ import (
 	"gyre/sim"
 )
 
-// generator builds one plan. It keeps track of which nodes are up and when there is a leader, so that every directive
-// can be carried out. For example, it pauses no process that is down, and writes nothing while there is no leader.
+// generator builds one scenario. It keeps track of which nodes are up and when there is a leader, so that every
+// directive can be carried out. For example, it pauses no process that is down, and writes nothing while there is no
+// leader.
 type generator struct {
 	config   Config
 	plan     *plan.Plan
@@ -42,7 +43,7 @@ const writeMax = 8 * sim.Second
 
 func (a span) overlaps(b span) bool { return a.node == b.node && a.from <= b.to && b.from <= a.to }
 
-// constraints are the conditions that the directives of a plan impose on each other.
+// constraints are the conditions that the directives of a scenario impose on each other.
 type constraints struct {
 	busy         []span          // the node changes its state
 	alive        []span          // the node must not change its state
@@ -98,7 +99,7 @@ func (g *generator) commit(d *draft) bool {
 	return true
 }
 
-// leaderPresent reports whether there is a leader at each of the times. A card may take the leader down itself.
+// leaderPresent reports whether there is a leader at each of the times. An episode may take the leader down itself.
 func leaderPresent(times []sim.Time, unsureLeader, noWrites []span) bool {
 	for _, at := range times {
 		point := []span{{from: at, to: at}}

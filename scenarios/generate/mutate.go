@@ -7,9 +7,9 @@ import (
 	"gyre/sim"
 )
 
-// Mutate returns a valid plan that differs from p in one to four ways: it drops, repeats, moves or changes directives,
-// or copies some from the other plan. Half of the time it has a new seed. Some directives may have no effect when they
-// are played. what is the name of the new plan.
+// Mutate returns a valid scenario that differs from p in one to four ways: it drops, repeats, moves or changes
+// directives, or copies some from the other scenario. Half of the time it has a new seed. Some directives may have no
+// effect when they are run. what is the name of the new scenario.
 func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 	s := seed.Stream("mutate")
 	const attempts = 20

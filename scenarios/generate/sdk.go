@@ -7,7 +7,7 @@ import (
 	"gyre/sim"
 )
 
-// Processes with SDKs have a random stream of their own. So the rest of a plan is the same with and without them.
+// Processes with SDKs have a random stream of their own. So the rest of a scenario is the same with and without them.
 
 // addSDKs adds an sdk line and up to four faults of its processes to one scenario in five, if Config.SDKs allows
 // it.
@@ -30,7 +30,7 @@ func (g *generator) addSDKs(s sim.Stream) {
 	}
 }
 
-// sdkEpisodeTries is how many episodes are drawn until one does not contradict the plan.
+// sdkEpisodeTries is how many episodes are drawn until one does not contradict the scenario.
 const sdkEpisodeTries = 8
 
 // sdkEpisode generates one disturbance of a random SDK process: a restart, crash or pause, a closed or reopened

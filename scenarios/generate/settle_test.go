@@ -31,7 +31,8 @@ func TestSettleStartsAfterLastFaultEnds(t *testing.T) {
 	}
 }
 
-// TestShiftKeepsLengthOfRepetition: what repeats until some time does so for as long when it is moved, and nothing moves before the start.
+// TestShiftKeepsLengthOfRepetition: what repeats until some time does so for as long when it is moved, and nothing
+// moves before the start.
 func TestShiftKeepsLengthOfRepetition(t *testing.T) {
 	for by, want := range map[sim.Duration][2]sim.Duration{
 		5 * sim.Second: {15 * sim.Second, 95 * sim.Second}, -sim.Minute: {0, 80 * sim.Second},

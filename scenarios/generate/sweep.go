@@ -7,8 +7,8 @@ import (
 )
 
 // Site is one place at which a sweep disturbs a run. A process dies between two effects of one step, a controller
-// answers from a state that lacks the last entry, or a message is lost just before it arrives. A sweep makes one plan
-// for every site that can matter to a terminator.
+// answers from a state that lacks the last entry, or a message is lost just before it arrives. A sweep makes one
+// scenario for every site that can matter to a terminator.
 type Site struct {
 	Kind  SiteKind
 	At    sim.Time // of the step that is disturbed
@@ -28,7 +28,7 @@ const (
 	MissedEvent                 // a connection breaks before it delivers a message
 )
 
-// Names of the kinds, as in a plan's story.
+// Names of the kinds, as in a scenario's story.
 var siteNames = [...]string{"crash point", "stale read", "missed event"} //tidy:ok constant table
 
 // String returns the name of a kind.
@@ -55,7 +55,7 @@ type Survey struct {
 	crashPoints     []int // numbers of effects after which something outlives the process
 }
 
-// NewSurvey returns an observer for one run of a plan.
+// NewSurvey returns an observer for one run of a scenario.
 func NewSurvey(p *plan.Plan) *Survey {
 	return &Survey{
 		until: settleStart(p).Add(sweepHorizon), applied: map[sim.NodeID]sim.Time{},
@@ -117,9 +117,9 @@ func (s *Survey) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 // Event implements sim.Observer.
 func (s *Survey) Event(sim.Time, sim.Outside) {}
 
-// finishStep records the crash points of the last step: before it, and after each effect that outlives the process. Timers
-// and notes die with the process, so a crash after one of them is the same as a crash before it. If a node takes
-// several steps at one time, a plan can only name the first.
+// finishStep records the crash points of the last step: before it, and after each effect that outlives the process.
+// Timers and notes die with the process, so a crash after one of them is the same as a crash before it. If a node takes
+// several steps at one time, a scenario can only name the first.
 func (s *Survey) finishStep() {
 	if s.matters && !s.repeatedInstant && s.stamp.At > 0 && s.stamp.At <= s.until {
 		s.add(Site{Kind: CrashPoint, At: s.stamp.At, Node: s.stamp.Node})
@@ -130,7 +130,7 @@ func (s *Survey) finishStep() {
 	s.matters, s.effects, s.crashPoints = false, 0, s.crashPoints[:0]
 }
 
-// add records a site once. A plan cannot distinguish two steps of one node at one time.
+// add records a site once. A scenario cannot distinguish two steps of one node at one time.
 func (s *Survey) add(site Site) {
 	if site.At <= 0 {
 		return
@@ -170,8 +170,8 @@ const (
 	sweepLead  = 2 * sim.Millisecond // and starts before the entry is handed over to be applied
 )
 
-// Disturb returns the plan with the fault of this site added as ordinary directives, so the result can be shrunk and
-// saved.
+// Disturb returns the scenario with the fault of this site added as ordinary directives, so the result can be shrunk
+// and saved.
 func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 	q := p.Clone()
 	names := q.Names()

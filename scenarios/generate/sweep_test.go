@@ -57,8 +57,8 @@ func (d *disturbed) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-// wrong describes what is wrong with the disturbance; empty if it had the intended effect.
-func (d *disturbed) wrong() string {
+// checkEffect describes what is wrong with the disturbance; empty if it had the intended effect.
+func (d *disturbed) checkEffect() string {
 	switch s := d.site; s.Kind {
 	case generate.CrashPoint:
 		want := s.At
@@ -84,7 +84,7 @@ func (d *disturbed) wrong() string {
 }
 
 // Each disturbance of a sweep has the intended effect: the process dies at the right place, the read is stale, or the
-// message is lost. Each is a valid plan.
+// message is lost. Each is a valid scenario.
 func TestSweepInjectsIntendedFault(t *testing.T) {
 	p := plantest.Parse(t, little)
 	for _, a := range longtest.Or([]model.Algorithm{plantest.Algorithm(t, "ziti-2.1.0")}, model.Algorithms()) {
@@ -104,7 +104,7 @@ func TestSweepInjectsIntendedFault(t *testing.T) {
 			q.Settle = 10 * sim.Second
 			watch := &disturbed{site: site, delay: site.At.Sub(0)}
 			out := plantest.Play(t, q, a.Name, play.Options{NoChecks: true, Observers: []sim.Observer[model.Msg]{watch}})
-			if wrong := watch.wrong(); wrong != "" {
+			if wrong := watch.checkEffect(); wrong != "" {
 				t.Errorf("%s, %+v: %s; skipped %q\n%s", a.Name, site, wrong, out.Skipped, q)
 			}
 			if t.Failed() {

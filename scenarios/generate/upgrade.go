@@ -6,11 +6,11 @@ import (
 	"gyre/sim"
 )
 
-// upgradeTo is the release that generated plans upgrade to. Verdicts use the final release, so it is the strictest.
+// upgradeTo is the release that generated scenarios upgrade to. Verdicts use the final release, so it is the strictest.
 const upgradeTo = "ziti-2.1.0"
 
-// maybeAddUpgrade adds an upgrade to one plan in twenty-four. It has a random stream of its own, so the other plans do not
-// change because of it.
+// maybeAddUpgrade adds an upgrade to one scenario in twenty-four. It has a random stream of its own, so the other
+// scenarios do not change because of it.
 func (g *generator) maybeAddUpgrade(s sim.Stream) {
 	if s.Chance(1, 24) {
 		g.rng = s
@@ -19,7 +19,7 @@ func (g *generator) maybeAddUpgrade(s sim.Stream) {
 }
 
 // upgradeEpisode upgrades the controllers one by one, then all routers: OpenZiti asks for that order. Nothing can be
-// written in between. A spare controller would join with the old release and stop all writes again, so plans with
+// written in between. A spare controller would join with the old release and stop all writes again, so scenarios with
 // spares are not upgraded.
 func upgradeEpisode(g *generator) *draft {
 	if g.plan.Spares > 0 {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// Clone returns a copy that shares no memory with the plan.
+// Clone returns a copy that shares no memory with the scenario.
 func (p *Plan) Clone() *Plan {
 	c := *p
 	c.Story, c.Settings = slices.Clone(p.Story), slices.Clone(p.Settings)

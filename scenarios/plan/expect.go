@@ -8,7 +8,7 @@ import (
 	"gyre/model"
 )
 
-// Expects reports whether a plan says anything about a property.
+// Expects reports whether a scenario says anything about a property.
 func (p *Plan) Expects(property string) bool {
 	return slices.ContainsFunc(p.Expect, func(e Expectation) bool { return e.Property == property })
 }
@@ -52,7 +52,7 @@ func splitVerdictLine(line string) (algorithm, text string) {
 	return line, strings.TrimSpace(text)
 }
 
-// Update replaces expectations in the text of a plan. got returns the new lines for a property, which replace the
+// Update replaces expectations in the text of a scenario. got returns the new lines for a property, which replace the
 // lines of the same algorithms. Comments, the lines of other algorithms, and the kind of line ends stay. A missing line
 // ---- is added.
 func Update(text string, got func(property string) []Line) string {

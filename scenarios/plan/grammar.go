@@ -13,10 +13,10 @@ type Help struct {
 	Usage  string
 	Text   string // one sentence
 	Reason string // why no built-in scenario uses it, if none does
-	Head   bool   // it belongs to the head of a plan and takes no time
+	Head   bool   // it belongs to the header of a scenario and takes no time
 }
 
-// Directives describes every line that a plan can have, the head first.
+// Directives describes every line that a scenario can have, the header first.
 func Directives() []Help {
 	var list []Help
 	for _, h := range headerLines() {
@@ -29,7 +29,7 @@ func Directives() []Help {
 }
 
 // timeline has the directives of the timeline, in order and by name. It has their forms only: if it also had what they
-// do, every package that reads plans would compile the kernel.
+// do, every package that reads scenarios would compile the kernel.
 var timeline = newTimeline() //tidy:ok constant table
 
 type timelineForms struct {

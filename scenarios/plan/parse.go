@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// Parse reads a plan. name is the file's name, which errors show and from which the plan gets its own name. The error
-// has a line for each mistake, such as `leader-spin.txt:14: slow: unknown node "rtr9" (have ctl1, ctl2, rtr1)`.
+// Parse reads a scenario. name is the file's name, which errors show and from which the scenario gets its own name. The
+// error has a line for each mistake, such as `leader-spin.txt:14: slow: unknown node "rtr9" (have ctl1, ctl2, rtr1)`.
 func Parse(name, text string) (*Plan, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // a byte order mark, which some editors write
 	p := &parser{file: name, plan: &Plan{Name: NameOf(name)}, seen: map[string]int{}, headerLines: headerLines()}
@@ -63,7 +63,7 @@ func findIllegalChar(text string) (int, string) {
 	return 0, ""
 }
 
-// NameOf returns a plan's name from the name of its file: without folders and extension.
+// NameOf returns a scenario's name from the name of its file: without directories and extension.
 func NameOf(name string) string {
 	if i := strings.LastIndexAny(name, `/\`); i >= 0 {
 		name = name[i+1:]

@@ -16,7 +16,8 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 		repetitions += int64(d.Until.Sub(d.At) / d.Span)
 	}
 	if repetitions > TurnsMax {
-		p.errorf(d.Verb, "%d repetitions are too many (at most %d): write a longer every= or an earlier until=", repetitions, TurnsMax)
+		p.errorf(d.Verb, "%d repetitions are too many (at most %d): write a longer every= or an earlier until=",
+			repetitions, TurnsMax)
 		return
 	}
 	requests := max(1, len(p.plan.Resolve(d.Nodes, 0)))

@@ -13,7 +13,7 @@ const head = "# story\n\ncluster controllers=2 routers=1\nservice web on rtr1\n"
 
 const pair = "# story\n\ncluster controllers=1 routers=2\nservice web on rtr1\n"
 
-// Each plan has one mistake. The message must say where and what it is, and what to write instead.
+// Each scenario has one mistake. The message must say where and what it is, and what to write instead.
 func TestParseErrorSaysWhereAndHowToFix(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"", "bad.txt: the file is empty: a scenario starts with a description in # comment lines"},

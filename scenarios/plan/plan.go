@@ -9,16 +9,16 @@ import (
 	"gyre/sim"
 )
 
-// Limits of a plan. Parse refuses a plan beyond them. EventsMax ends a run, unless its options allow more.
+// Limits of a scenario. Parse refuses a scenario beyond them. EventsMax ends a run, unless its options allow more.
 const (
 	ControllersMax = 9                   // controllers and spares together
 	RoutersMax     = 1000                // routers
 	ServicesMax    = 5000                // services
-	HostedMax      = 100_000             // terminators of the head, or of one directive
+	HostedMax      = 100_000             // terminators of the header, or of one directive
 	TurnsMax       = 10_000              // repetitions of one directive
 	WritesMax      = 200_000             // writes of the operator in the whole timeline
-	LinesMax       = 20_000              // lines of a plan
-	TextMax        = 4 << 20             // bytes of a plan
+	LinesMax       = 20_000              // lines of a scenario
+	TextMax        = 4 << 20             // bytes of a scenario
 	EventsMax      = 50_000_000          // events of a run
 	settleMax      = 100 * 24 * sim.Hour // the settle phase, and the timeline as well
 	errorsMax      = 10                  // errors reported at once

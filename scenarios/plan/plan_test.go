@@ -72,7 +72,7 @@ func TestEveryDirectiveIsDocumentedAndUsed(t *testing.T) {
 	}
 }
 
-// Parse reads the text that String prints back to an equal plan.
+// Parse reads the text that String prints back to an equal scenario.
 func TestPrintedScenarioParsesBackEqual(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := plantest.Plan(t)
@@ -133,7 +133,8 @@ func TestTwinChainsAreRefused(t *testing.T) {
 	}
 }
 
-// TestDropSDKsRenumbersLaterProcesses: when the second of three sdk lines goes, so does what names its programs, and the third one's move up.
+// TestDropSDKsRenumbersLaterProcesses: when the second of three sdk lines goes, so does what names its programs, and
+// the third one's move up.
 func TestDropSDKsRenumbersLaterProcesses(t *testing.T) {
 	parse := func(lines string) *plan.Plan {
 		p, err := plan.Parse("x", pair+lines+"settle 1m\n")

@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// String prints the plan in its one canonical form. Parse reads it back to an equal plan.
+// String prints the scenario in its one canonical form. Parse reads it back to an equal scenario.
 func (p *Plan) String() string {
 	var b strings.Builder
 	for _, line := range p.Story {

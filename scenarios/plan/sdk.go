@@ -20,7 +20,8 @@ type SDKs struct {
 	Client  string   // their SDK, as in sdk-golang-1.2.7; empty: the newest sdk-golang
 }
 
-// SDKsMax bounds the processes with SDKs of a plan. OpenZiti's own chaos test has 1,500 that host five services each.
+// SDKsMax bounds the processes with SDKs of a scenario. OpenZiti's own chaos test has 1,500 that host five services
+// each.
 const SDKsMax = 7500
 
 // groupSDKs is the group of all processes with SDKs.
@@ -59,7 +60,7 @@ func (p *Plan) Plays(a model.Algorithm) error {
 	return nil
 }
 
-// Algorithms returns the algorithms that can play the plan, oldest first.
+// Algorithms returns the algorithms that can run the scenario, oldest first.
 func (p *Plan) Algorithms() []model.Algorithm {
 	var can []model.Algorithm
 	for _, a := range model.Algorithms() {

@@ -62,7 +62,7 @@ func (p *parser) reportUnknownVerb(verb string) {
 	}
 	var have []string
 	for _, d := range Directives() {
-		if !slices.Contains(have, d.Verb) { // connect is in the head and in the timeline
+		if !slices.Contains(have, d.Verb) { // connect is in the header and in the timeline
 			have = append(have, d.Verb)
 		}
 	}

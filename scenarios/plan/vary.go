@@ -7,7 +7,7 @@ import (
 	"gyre/model"
 )
 
-// Options returns the names of the options that the plan's lines have, such as every or controllers.
+// Options returns the names of the options that the scenario's lines have, such as every or controllers.
 func (p *Plan) Options() []string {
 	var names []string
 	p.rewriteOptions(func(name, value string) string {

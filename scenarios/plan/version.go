@@ -47,8 +47,8 @@ func (p *Plan) Members(names []string) []sim.NodeID {
 	return ids
 }
 
-// OwnVersion returns the version of the first controller if the plan names one for every controller and router. Then it
-// makes no difference which one is under test.
+// OwnVersion returns the version of the first controller if the scenario names one for every controller and router.
+// Then it makes no difference which one is under test.
 func (p *Plan) OwnVersion() string {
 	first, named := "", 0
 	for _, v := range p.Versions {
@@ -65,7 +65,7 @@ func (p *Plan) OwnVersion() string {
 }
 
 // OtherReleases returns the releases that nodes run besides that of the algorithm under test, ascending: those that the
-// plan names, and those whose tunneler a router runs.
+// scenario names, and those whose tunneler a router runs.
 func (p *Plan) OtherReleases(under model.Release, params *model.Params) []model.Release {
 	var list []model.Release
 	add := func(name string) {

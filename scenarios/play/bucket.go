@@ -39,7 +39,7 @@ func faultClass(text string) string {
 
 // causalClass returns the cause of a violation as a short text: the problem of its subject, if there is one, and the
 // actions that led to it. The actions are listed oldest first and each once, because the number of repetitions depends
-// on the size of the plan.
+// on the size of the scenario.
 func causalClass(v *verdict.Verdict) string {
 	class := v.Class
 	if class == "" && v.Problem == "" {

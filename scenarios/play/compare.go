@@ -24,8 +24,9 @@ func (m Mismatch) Error() string {
 	return fmt.Sprintf("%s\n\twant %s\n\tgot  %s", where, m.Want, m.Got)
 }
 
-// Mismatches compares an outcome with the expectations of its plan, in the order of the text. An expectation applies
-// only to the algorithms that it lists. If it lists none, it counts as a mismatch, because it is still to be written.
+// Mismatches compares an outcome with the expectations of its scenario, in the order of the text. An expectation
+// applies only to the algorithms that it lists. If it lists none, it counts as a mismatch, because it is still to be
+// written.
 func Mismatches(o *Outcome) []Mismatch {
 	var list []Mismatch
 	for i := range o.Plan.Expect {
@@ -43,15 +44,16 @@ func Mismatches(o *Outcome) []Mismatch {
 	return list
 }
 
-// matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end. The number
-// of spaces does not matter.
+// matchesExpectation reports whether a summary meets an expectation. The expectation may leave out details at the end.
+// The number of spaces does not matter.
 func matchesExpectation(got, want string) bool {
 	got, want = strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(want), " ")
 	rest, ok := strings.CutPrefix(got, want)
 	return ok && (rest == "" || rest[0] == ' ' || rest[0] == ',')
 }
 
-// Update replaces the expectations in the text of a plan by the summaries of the outcomes, and keeps everything else.
+// Update replaces the expectations in the text of a scenario by the summaries of the outcomes, and keeps everything
+// else.
 func Update(text string, outcomes ...*Outcome) string {
 	return plan.Update(text, func(property string) []plan.Line {
 		lines := make([]plan.Line, len(outcomes))

@@ -81,7 +81,8 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 		via, maxTerminators := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: via,
-			Issuer: max(p.Node(s.Legacy), single), Client: client, Max: maxTerminators, Probes: silentForever || silentAWhile && maxTerminators < len(via),
+			Issuer: max(p.Node(s.Legacy), single), Client: client, Max: maxTerminators,
+			Probes: silentForever || silentAWhile && maxTerminators < len(via),
 		})
 	})
 	return hosts
@@ -106,7 +107,7 @@ func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
 // Supposed lists bugs that a version has but that trigger only under conditions outside the model. A run can
 // assume that they do.
 type Supposed struct {
-	Version     string // of the nodes for which the plan names none
+	Version     string // of the nodes for which the scenario names none
 	Bugs        model.Bugs
 	LegacyLogin bool               // model.LegacyLoginHangs
 	Mended      model.ClientFaults // the opposite: no client has these

@@ -11,9 +11,9 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestParkedRequestsEqualRefusedOnes: a cluster in which the leader lets requests wait does the same as one that has ten routers less, and whose
-// requests are refused over and over. Both need the same time and count as many refusals, but the crowd takes fewer
-// events.
+// TestParkedRequestsEqualRefusedOnes: a cluster in which the leader lets requests wait does the same as one that has
+// ten routers less, and whose requests are refused over and over. Both need the same time and count as many refusals,
+// but the crowd takes fewer events.
 func TestParkedRequestsEqualRefusedOnes(t *testing.T) {
 	for _, release := range longtest.Every(2, []string{"ziti-1.4.0", "ziti-2.1.0"}) {
 		var read [2]*gauge.Reading

@@ -11,8 +11,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// effects has pairs of plans that differ in one directive. line must match the trace of the second plan and not that
-// of the first. It shows the effect of the directive, not that the directive was given.
+// effects has pairs of scenarios that differ in one directive. line must match the trace of the second scenario and not
+// that of the first. It shows the effect of the directive, not that the directive was given.
 var effects = []struct{ verb, head, without, with, line string }{
 	{"cluster", "", "cluster controllers=2 routers=1\n", "cluster controllers=3 routers=1\n", `ctl3  < boot life 1`},
 	{"service", "cluster controllers=1 routers=1\n", "", "service web on rtr1 terminators=2\n", `applied ok .* create rtr1#2 web`},
@@ -98,7 +98,7 @@ var effects = []struct{ verb, head, without, with, line string }{
 	{"break", web, "30s half-open rtr1->ctl2\n", "30s break rtr1->ctl2\n", `^   30\.000s  ctl2  < disconnected +by rtr1`},
 }
 
-// web is the head of most plans. ctl1 leads in them.
+// web is the header of most scenarios. ctl1 leads in them.
 const web = "cluster controllers=3 routers=2 spares=1\nservice web on rtr1\n"
 
 // hosts is web with two processes with SDKs.

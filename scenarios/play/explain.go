@@ -133,7 +133,7 @@ func Reproduces(o *Outcome, b verdict.Bucket) bool {
 	return slices.Contains(o.Explain(b.Property).Buckets, b)
 }
 
-// Watch plays the run of an outcome again, for an observer. The run ends early when enough returns true; nil plays all
+// Watch replays the run of an outcome, for an observer. The run ends early when enough returns true; nil runs all
 // of it.
 func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool) {
 	o.replay(observer, enough, false, nil)

@@ -13,7 +13,7 @@ import (
 	"gyre/scenarios/play"
 )
 
-// eachFailure plays a sample of the corpus, without runs that are long. With -gyre.long it plays all of it.
+// eachFailure runs a sample of the corpus, without runs that are long. With -gyre.long it runs all of it.
 func eachFailure(t *testing.T, check func(e *corpusfile.Entry, o *play.Outcome)) {
 	t.Helper()
 	checked := 0
@@ -54,8 +54,8 @@ func TestLateDigestEqualsFullDigest(t *testing.T) {
 	}
 }
 
-// TestExplainReturnsNew: an outcome is a value. To explain it, in whole or in part, leaves it as it was, and what is said
-// of one property does not depend on what else is explained.
+// TestExplainReturnsNew: an outcome is a value. To explain it, in whole or in part, leaves it as it was, and what is
+// said of one property does not depend on what else is explained.
 func TestExplainReturnsNew(t *testing.T) {
 	eachFailure(t, func(e *corpusfile.Entry, o *play.Outcome) {
 		before := append([]verdict.Verdict{}, o.Report.Verdicts...)

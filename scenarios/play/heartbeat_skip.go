@@ -41,7 +41,8 @@ func newHeartbeatSkip(p *model.Params, now sim.Time, delay sim.Duration) *heartb
 		return nil
 	}
 	// A controller gives a new channel twice the time, and a candidate asks again after twice its own.
-	return &heartbeatSkip{idleNeeded: 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck, lastActivity: now}
+	idleNeeded := 2*max(p.CloseSilent, p.RaftHeartbeat+p.RaftElection) + roundTrip + p.HeartbeatCheck
+	return &heartbeatSkip{idleNeeded: idleNeeded, lastActivity: now}
 }
 
 func (h *heartbeatSkip) noteActivity(at sim.Time) { h.lastActivity, h.invalidated = at, h.muted }
@@ -51,13 +52,14 @@ func (h *heartbeatSkip) due(now sim.Time) bool {
 	return !h.muted && now.Sub(h.lastActivity) > h.idleNeeded
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It remembers the last step with heartbeats, and counts as activity any input
+// other than a timer, deferred work, a delivery or a routine connection.
 func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !h.muted {
 		h.lastFullStep = s.Step
 	}
 	switch in.Kind {
-	case sim.Expire, sim.Work, sim.Deliver: // what was sent is judged as an effect
+	case sim.Expire, sim.Work, sim.Deliver: // what was sent is checked as an effect
 	default:
 		if in.Kind != sim.Up || !isRoutine(&in.Msg) {
 			h.noteActivity(s.At)

@@ -19,14 +19,15 @@ import (
 
 var shortCuts = flag.Uint64("gyre.shortcuts", 0, "how many generated plans TestShortCuts plays")
 
-// TestShortCuts: the lean raft gives the run that the library gives, and a hush leaves out nothing that anybody notes.
+// TestShortCuts: the lean raft gives the run that the library gives, and skipping heartbeats leaves out nothing that
+// anybody notes.
 func TestShortCuts(t *testing.T) {
 	releases := []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-2.1.0", "ziti-1.4.0", "ziti-2.1.0", "reference", "ideal"}
 	whole, part := uint64(0), uint64(0)
 	for seed := range max(*shortCuts, longtest.Or[uint64](3, 100)) {
 		p := generate.Plan(sim.Seed(seed), generate.Config{Controllers: longtest.Or(3, 0), Routers: longtest.Or(3, 0), SDKs: seed%2 == 0})
 		if release := releases[seed%uint64(len(releases))]; p.Plays(plantest.Algorithm(t, release)) == nil {
-			rest, hushed := shortCut(t, p, release)
+			rest, hushed := compareOptimizations(t, p, release)
 			whole, part = whole+rest, part+hushed
 		}
 	}
@@ -35,8 +36,9 @@ func TestShortCuts(t *testing.T) {
 	}
 }
 
-// shortCut compares the ways to play a plan. It returns the events until rest, without a hush and with one.
-func shortCut(t *testing.T, p *plan.Plan, release string) (rest, hushed uint64) {
+// compareOptimizations checks that the optimized ways to run a scenario agree with the plain one. It returns the
+// numbers of events up to the idle end, with heartbeats and without.
+func compareOptimizations(t *testing.T, p *plan.Plan, release string) (rest, hushed uint64) {
 	t.Helper()
 	var want, got notes
 	full := plantest.Play(t, p, release, play.Options{})
@@ -92,7 +94,7 @@ func TestHeartbeatsAreSkippedOnlyWhenIdle(t *testing.T) {
 	} {
 		p := plantest.Parse(t, fmt.Sprintf("# hush: a test.\n\ncluster controllers=3 routers=1\nservice web on rtr1\n"+
 			"seed 1\n%s\nsettle 20m %s\n", c.lines, c.gone))
-		rest, hushed := shortCut(t, p, "ziti-2.1.0")
+		rest, hushed := compareOptimizations(t, p, "ziti-2.1.0")
 		var n notes
 		plantest.Play(t, p, "ziti-2.1.0", play.Options{Hush: true, Observers: []sim.Observer[model.Msg]{&n}})
 		if (hushed < rest/2 || n.restarts > 0) != c.hushed || !c.hushed && hushed != rest || n.restarts != c.restarts {

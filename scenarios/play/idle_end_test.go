@@ -14,7 +14,8 @@ import (
 	"gyre/sim"
 )
 
-// TestSkippingIdleEndKeepsVerdicts: a run without its quiet end has the verdicts of the whole run, and most runs have a long one.
+// TestSkippingIdleEndKeepsVerdicts: a run without its quiet end has the verdicts of the whole run, and most runs have a
+// long one.
 func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 	releases := longtest.Or([]string{"ziti-2.1.0"}, []string{"ziti-2.1.0", "ziti-1.8.0", "ziti-1.4.0", "ziti-1.1.8", "reference"})
 	whole, part := uint64(0), uint64(0)
@@ -22,7 +23,7 @@ func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 		p := generate.Plan(seed, generate.Config{Controllers: 3, Routers: 3, Services: 3, Cards: 8, SDKs: seed%2 == 0})
 		release := releases[uint64(seed)%uint64(len(releases))]
 		if p.Plays(plantest.Algorithm(t, release)) == nil {
-			all, played := untilRest(t, p, release)
+			all, played := compareWithIdleEndSkipped(t, p, release)
 			if release != "ziti-1.1.8" { // none of its runs ends early, and its spins are a third of all events
 				whole, part = whole+all, part+played
 			}
@@ -31,11 +32,11 @@ func TestSkippingIdleEndKeepsVerdicts(t *testing.T) {
 	if part > longtest.Or(whole*2/3, whole/2) {
 		t.Errorf("%d of %d events were played", part, whole)
 	}
-	untilRest(t, plantest.Builtin(t, "sdk-denied"), "ziti-1.8.0") // requests are refused for ever, and nobody notes it
+	compareWithIdleEndSkipped(t, plantest.Builtin(t, "sdk-denied"), "ziti-1.8.0") // requests are refused for ever, and nobody notes it
 }
 
-// untilRest compares the verdicts, and returns the numbers of events.
-func untilRest(t *testing.T, p *plan.Plan, release string) (whole, part uint64) {
+// compareWithIdleEndSkipped compares the verdicts, and returns the numbers of events.
+func compareWithIdleEndSkipped(t *testing.T, p *plan.Plan, release string) (whole, part uint64) {
 	all := plantest.Play(t, p, release, play.Options{NoDigest: true})
 	rest := plantest.Play(t, p, release, play.Options{NoDigest: true, UntilRest: true})
 	for i := range all.Report.Verdicts {

@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// When the settle phase begins, every member is up and every fault is over, whatever the plan did.
+// When the settle phase begins, every member is up and every fault is over, whatever the scenario did.
 func TestSettleHealsEverything(t *testing.T) {
 	p, err := plan.Parse("test", `# s
 

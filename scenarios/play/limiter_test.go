@@ -11,8 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// TestWaitingForLimiterEqualsPolling: a router that waits for room in its limiter does the same, at the same instants, as one whose
-// registry looks every 10 ms.
+// TestWaitingForLimiterEqualsPolling: a router that waits for room in its limiter does the same, at the same instants,
+// as one whose registry looks every 10 ms.
 func TestWaitingForLimiterEqualsPolling(t *testing.T) {
 	p, err := plan.Parse("full", "# full: a limiter with little room.\n\ncluster controllers=3 routers=4\n"+
 		"services 20 on routers each=20\nseed 1\nset window-max=2 latency=100ms\n\n3s restart controllers\n"+

@@ -14,7 +14,9 @@ import (
 	"gyre/sim"
 )
 
-func played(t *testing.T, name, text string, a model.Algorithm) (*play.Outcome, *linear.Recorder) {
+// runRecorded runs a scenario with a settle phase of at most ten minutes, and returns its outcome and its history
+// of operations.
+func runRecorded(t *testing.T, name, text string, a model.Algorithm) (*play.Outcome, *linear.Recorder) {
 	t.Helper()
 	p, err := plan.Parse(name, text)
 	if err != nil {
@@ -28,8 +30,8 @@ func played(t *testing.T, name, text string, a model.Algorithm) (*play.Outcome, 
 	return o, o.Recorder
 }
 
-// TestPorcupineAgreesWithWitness lets porcupine judge what the witness has judged in every scenario and release. Histories are cut
-// after a thousand operations, so a violation that comes later is the witness's alone.
+// TestPorcupineAgreesWithWitness lets porcupine check what the witness has checked in every scenario and release.
+// Histories are cut after a thousand operations, so a violation that comes later is the witness's alone.
 func TestPorcupineAgreesWithWitness(t *testing.T) {
 	longtest.Only(t, "it plays every scenario in every release")
 	keys, ops, illegal := 0, 0, 0
@@ -39,7 +41,7 @@ func TestPorcupineAgreesWithWitness(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, a := range p.Algorithms() {
-			o, r := played(t, f.Name, f.Text, a)
+			o, r := runRecorded(t, f.Name, f.Text, a)
 			v := o.Report.Verdict("linearizable")
 			cut := r.Full()
 			for i := range r.Histories() {
@@ -74,7 +76,7 @@ func TestPorcupineAgreesWithWitness(t *testing.T) {
 func TestFailingHistoryRendersAsHTML(t *testing.T) {
 	f, _ := scenarios.Load("leader-spin")
 	a, _ := model.LookupAlgorithm("ziti-1.0.0")
-	o, r := played(t, f.Name, strings.Replace(f.Text, "settle 45m", "settle 1m", 1), a)
+	o, r := runRecorded(t, f.Name, strings.Replace(f.Text, "settle 45m", "settle 1m", 1), a)
 	bad, _ := r.Check(linear.Ordered, linear.Steps)
 	if bad == nil {
 		t.Fatal("nothing is illegal")

@@ -8,7 +8,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// TestOutagesNameCauseAndRemedy: what keeps clients from a service is named in OpenZiti's words, with what would end it.
+// TestOutagesNameCauseAndRemedy: what keeps clients from a service is named in OpenZiti's words, with what would end
+// it.
 func TestOutagesNameCauseAndRemedy(t *testing.T) {
 	for _, c := range []struct{ algorithm, lines, says, why, ends string }{
 		{"ziti-2.1.0", "5m bind db on rtr1", "has no terminators", "no edge-router policy", "allow db on rtr1"},
@@ -43,7 +44,7 @@ func TestOutagesNameCauseAndRemedy(t *testing.T) {
 	}
 }
 
-// TestRemediesAreTestedByReplay: what should end an outage is played, and the text says what came of it.
+// TestRemediesAreTestedByReplay: what should end an outage is run, and the text says what came of it.
 func TestRemediesAreTestedByReplay(t *testing.T) {
 	for _, c := range []struct{ algorithm, lines, want string }{
 		{"ziti-2.1.0+B38", "sdk db via rtr1 client=sdk-golang-1.5.3\n", "restart sdk1 (played: helps for 10m"},

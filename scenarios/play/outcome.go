@@ -10,20 +10,20 @@ import (
 	"gyre/sim"
 )
 
-// Options say how a plan is played.
+// Options say how a scenario is run.
 type Options struct {
 	Algorithm model.Algorithm
-	Seed      *sim.Seed // instead of the plan's
-	Set       []string  // name=value, applied after the plan's settings
+	Seed      *sim.Seed // instead of the scenario's
+	Set       []string  // name=value, applied after the scenario's settings
 	Supposed  Supposed
 	Observers []sim.Observer[model.Msg]
 	NoChecks  bool // no checker: no verdicts
 	NoDigest  bool // compute no digest: Outcome.Digest is 0
-	// LateDigest, with NoDigest, computes a digest if most of the run is played again to be explained. That play takes no
-	// short cuts.
+	// LateDigest, with NoDigest, computes a digest if most of the run is replayed to be explained. That replay takes no
+	// shortcuts.
 	LateDigest bool
 
-	Shuffle bool   // draw the order of events of one instant from the seed; a plan can ask for it, too
+	Shuffle bool   // draw the order of events of one instant from the seed; a scenario can ask for it, too
 	Heap    bool   // the plain heap instead of the timing wheel
 	Events  uint64 // limit on events; 0 is EventsMax
 	Panic   bool   // do not recover from a fault, so that its stack is shown
@@ -31,9 +31,9 @@ type Options struct {
 	Record  bool   // keep the operations of routers and clients in Outcome.Recorder
 
 	// Reconfirm continues a run that missed a deadline, up to 16 times the deadline. Digest, Events and Virtual are those
-	// at the end of the plan. Observers see the continuation, too.
+	// at the end of the scenario. Observers see the continuation, too.
 	Reconfirm bool
-	// Forks is how many more runs to play after a violation. They differ by chance alone, from the last outside event on.
+	// Forks is how many more runs to run after a violation. They differ by chance alone, from the last external event on.
 	// The verdicts say how many of them recover.
 	Forks uint64
 	// Registry replaces the algorithm's hosting registry; nil keeps it. Everything else behaves as the algorithm's
@@ -60,9 +60,9 @@ type Options struct {
 	// forceHeartbeats marks the second attempt, after skipping heartbeats proved unsound.
 	forceHeartbeats bool
 
-	Settle sim.Duration // least length of the settle phase, if the plan's is shorter
+	Settle sim.Duration // least length of the settle phase, if the scenario's is shorter
 	After  func(World)  // called after every event
-	Enough func() bool  // called after every event; true ends the run; nil plays all of it
+	Enough func() bool  // called after every event; true ends the run; nil runs all of it
 }
 
 // World is what can be read of the simulated world during a run. An interface with sim.World itself would make every
@@ -94,7 +94,7 @@ func (o *Options) eventLimit() uint64 {
 	return o.Events
 }
 
-// Outcome is the result of playing a plan.
+// Outcome is the result of running a scenario.
 type Outcome struct {
 	Plan      *plan.Plan
 	Algorithm model.Algorithm

@@ -43,8 +43,8 @@ func entry(verb model.Verb, code model.Code, change func(m *model.Msg, e *model.
 	}
 }
 
-// TestCheckerFindsPlantedBugs plants mistakes into runs of the ideal algorithm. The plans of TestNoFalseAlarm (package scenarios) must
-// find each of them. This shows that the checker can find mistakes at all.
+// TestCheckerFindsPlantedBugs plants mistakes into runs of the ideal algorithm. The scenarios of TestNoFalseAlarm
+// (package scenarios) must find each of them. This shows that the checker can find mistakes at all.
 func TestCheckerFindsPlantedBugs(t *testing.T) {
 	unseen := map[model.TermID]bool{}
 	for _, mistake := range []struct {
@@ -121,7 +121,7 @@ func TestCheckerFindsPlantedBugs(t *testing.T) {
 			const seeds = 120
 			for seed := sim.Seed(1); seed <= seeds; seed++ {
 				clear(unseen)
-				found := lied(t, generate.Plan(seed, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true, Settle: model.Ideal,
+				found := runWithPlantedBug(t, generate.Plan(seed, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true, Settle: model.Ideal,
 					FaultFree: seed%2 == 0}), mistake.tell)
 				if slices.ContainsFunc(found, func(p string) bool { return slices.Contains(mistake.properties, p) }) {
 					t.Logf("found by seed %s: %v", seed, found)
@@ -133,8 +133,9 @@ func TestCheckerFindsPlantedBugs(t *testing.T) {
 	}
 }
 
-// lied plays a plan with the ideal algorithm, plants a mistake for the checker, and returns the violated properties.
-func lied(t *testing.T, p *plan.Plan, tell func(s sim.Stamp, m *model.Msg)) []string {
+// runWithPlantedBug runs a scenario with the ideal algorithm, plants a mistake for the checker, and returns the
+// violated properties.
+func runWithPlantedBug(t *testing.T, p *plan.Plan, tell func(s sim.Stamp, m *model.Msg)) []string {
 	t.Helper()
 	l := &liar{tell: tell}
 	params := model.DefaultParams()

@@ -94,7 +94,7 @@ type runner struct {
 	gauge    *gauge.Gauge     // nil unless asked for
 	reading  *gauge.Reading
 
-	remedy    *plan.Directive // carried out at the end of the plan; see remedy.go
+	remedy    *plan.Directive // carried out at the end of the scenario; see remedy.go
 	scheduler *scheduler      // nil without Options.Order
 	window    Window
 
@@ -204,7 +204,7 @@ func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]
 	}
 }
 
-// resolver implements harness.Resolver for the names of a plan.
+// resolver implements harness.Resolver for the names of a scenario.
 type resolver struct {
 	*plan.Plan
 	cluster  *cluster.Cluster
@@ -311,7 +311,7 @@ func (r *runner) beginSettle() {
 	}
 }
 
-// planEnd is the state of the run at the end of the plan.
+// planEnd is the state of the run at the end of the scenario.
 type planEnd struct {
 	digest  uint64
 	events  uint64

@@ -14,7 +14,8 @@ import (
 	"gyre/sim"
 )
 
-// The same plan and seed give the same run with any observers and either event queue. Another seed gives another run.
+// The same scenario and seed give the same run with any observers and either event queue. Another seed gives another
+// run.
 func TestRunIsDeterministic(t *testing.T) {
 	names, algorithms := []string{"leader-spin", "rolling-restart", "minority-leader"}, model.Algorithms()
 	if !longtest.On() {
@@ -74,7 +75,7 @@ func TestOperatorRetries(t *testing.T) {
 	}
 }
 
-// quiet is the head of a plan in which nothing happens.
+// quiet is the header of a scenario in which nothing happens.
 const quiet = "# story\n\ncluster controllers=2 routers=1\nservice web on rtr1\n"
 
 // A limit that is hit and an assertion that fails are outcomes with the number of events. They are neither errors nor

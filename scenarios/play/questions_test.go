@@ -10,7 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// TestVersionQuestionsGetRightAnswers asks what people ask about their version, where a model once gave the wrong answer.
+// TestVersionQuestionsGetRightAnswers asks what people ask about their version, where a model once gave the wrong
+// answer.
 func TestVersionQuestionsGetRightAnswers(t *testing.T) {
 	const quiet, cluster = "sdk web via rtr1\nseed 1\n\nsettle 45m", "cluster controllers=3 routers=1\n"
 	for _, c := range []struct {

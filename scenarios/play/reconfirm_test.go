@@ -22,7 +22,7 @@ func orphans(t *testing.T) *plan.Plan {
 	return plantest.Parse(t, f.Text)
 }
 
-// Continuing a run shows whether a missed deadline was missed by far. The outcome of the plan stays the same.
+// Continuing a run shows whether a missed deadline was missed by far. The outcome of the scenario stays the same.
 func TestReconfirmKeepsOutcomeOfScenario(t *testing.T) {
 	p := orphans(t)
 	plain := plantest.Play(t, p, "ziti-1.1.8", play.Options{})
@@ -41,7 +41,7 @@ func TestReconfirmKeepsOutcomeOfScenario(t *testing.T) {
 	}
 }
 
-// Forks differ from the run after its last outside event, not before, and from one another.
+// Forks differ from the run after its last external event, not before, and from one another.
 func TestForksDivergeAfterLastExternalEvent(t *testing.T) {
 	p := orphans(t)
 	o := plantest.Play(t, p, "ziti-1.1.8", play.Options{})

@@ -93,7 +93,7 @@ func (x *remedyWatcher) text(end sim.Time) string {
 	return helps
 }
 
-// tryRemedies says of each remedy what came of it when it was played.
+// tryRemedies says of each remedy what came of it when it was run.
 func tryRemedies(o *Outcome, list []outage.Service) {
 	for i := range list {
 		for k := range list[i].Hosts[:min(len(list[i].Hosts), remediesMax)] {
@@ -104,5 +104,5 @@ func tryRemedies(o *Outcome, list []outage.Service) {
 	}
 }
 
-// remediesMax is for how many hosts of a service remedies are played.
+// remediesMax is for how many hosts of a service remedies are run.
 const remediesMax = 3

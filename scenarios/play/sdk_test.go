@@ -13,7 +13,8 @@ import (
 	"gyre/sim"
 )
 
-// TestEveryReleaseHostsForSDKs: every release hosts for programs with an SDK, and Gyre's own algorithms say that they do not.
+// TestEveryReleaseHostsForSDKs: every release hosts for programs with an SDK, and Gyre's own algorithms say that they
+// do not.
 func TestEveryReleaseHostsForSDKs(t *testing.T) {
 	f, _ := scenarios.Load("sdk-restart")
 	p := plantest.Parse(t, f.Text)
@@ -46,8 +47,8 @@ func TestSDKsDeterministic(t *testing.T) {
 	}
 }
 
-// TestSDKsGenerated checks that plans with SDKs are drawn only on request, that nothing else in them changes, and that
-// they can be played.
+// TestSDKsGenerated checks that scenarios with SDKs are drawn only on request, that nothing else in them changes, and
+// that they can be run.
 func TestSDKsGenerated(t *testing.T) {
 	with := 0
 	for seed := range sim.Seed(60) {

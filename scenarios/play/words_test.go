@@ -15,7 +15,8 @@ func planOf(t *testing.T, lines string) *plan.Plan {
 	return plantest.Parse(t, "# a word of the language.\n\ncluster controllers=3 routers=1\n"+lines+"\n")
 }
 
-// TestSettleWithoutLeavesNodesBroken: what is broken at a node outlasts the timeline, and the others come to rest beside it.
+// TestSettleWithoutLeavesNodesBroken: what is broken at a node outlasts the timeline, and the others converge beside
+// it.
 func TestSettleWithoutLeavesNodesBroken(t *testing.T) {
 	const head = "service web on rtr1\nseed 1\n\n2m crash ctl3\n3m restart rtr1\n"
 	beside := plantest.Play(t, planOf(t, head+"settle 45m without=ctl3"), "ziti-2.1.0", play.Options{})
@@ -33,8 +34,8 @@ func TestSettleWithoutLeavesNodesBroken(t *testing.T) {
 	}
 }
 
-// TestMixedVersionsRefuseWrites: while controllers run two versions of OpenZiti nothing can be written, even if the model has one
-// release for both.
+// TestMixedVersionsRefuseWrites: while controllers run two versions of OpenZiti nothing can be written, even if the
+// model has one release for both.
 func TestMixedVersionsRefuseWrites(t *testing.T) {
 	for word, skipped := range map[string]int{"1.3.1": 2, "ziti-1.1.8": 0} {
 		p := planOf(t, "service web on rtr1\nseed 1\n\n2m upgrade ctl1 "+word+"\n4m host db on rtr1\n6m upgrade ctl2,ctl3 "+
@@ -55,8 +56,8 @@ func TestListenTwice(t *testing.T) {
 	}
 }
 
-// TestCallDeletesUnknownTerminator: a call to a terminator that its router does not know deletes it, and the next terminator takes the call. A
-// call to a service without terminators is reported in OpenZiti's words.
+// TestCallDeletesUnknownTerminator: a call to a terminator that its router does not know deletes it, and the next
+// terminator takes the call. A call to a service without terminators is reported in OpenZiti's words.
 func TestCallDeletesUnknownTerminator(t *testing.T) {
 	f, _ := scenarios.Load("hung-up")
 	for more, want := range map[string]string{"": "violated", "10m call web at ctl1\n": "holds"} {

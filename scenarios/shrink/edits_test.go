@@ -18,8 +18,8 @@ import (
 	"gyre/sim"
 )
 
-// TestEditedScenarioRoundTrips edits a plan again and again, as people, campaigns and the shrinker do. After every edit the plan must
-// print and read back as itself, and an edit of a copy must not change the original.
+// TestEditedScenarioRoundTrips edits a scenario again and again, as people, campaigns and the shrinker do. After every
+// edit the scenario must print and read back as itself, and an edit of a copy must not change the original.
 func TestEditedScenarioRoundTrips(t *testing.T) {
 	plantest.Few(t, longtest.Or(15, 40))
 	rapid.Check(t, editProperty(editor{(*plan.Plan).Clone, (*plan.Plan).String, generate.Mutate}))
@@ -72,6 +72,8 @@ type editor struct {
 	mutate func(p, other *plan.Plan, seed sim.Seed, name string) *plan.Plan
 }
 
+// editProperty returns a rapid property that applies random edits to a random scenario, and checks each with
+// editCopy.
 func editProperty(e editor) func(*rapid.T) {
 	return func(rt *rapid.T) {
 		p, other := plantest.Plan(rt), plantest.Plan(rt)
@@ -126,8 +128,8 @@ func editProperty(e editor) func(*rapid.T) {
 	}
 }
 
-// editCopy edits a copy of a plan and returns the copy as it reads back. If the edit made an invalid plan, it returns
-// the old plan, because the shrinker would refuse the new one. Mutate always returns a valid plan.
+// editCopy edits a copy of a scenario and returns the copy as it reads back. If the edit made an invalid scenario, it
+// returns the old scenario, because the shrinker would refuse the new one. Mutate always returns a valid scenario.
 func (e editor) editCopy(rt *rapid.T, p *plan.Plan, what string, change func(*rapid.T, *plan.Plan)) *plan.Plan {
 	before := p.String()
 	q := e.clone(p)
@@ -151,8 +153,8 @@ func (e editor) editCopy(rt *rapid.T, p *plan.Plan, what string, change func(*ra
 	return read
 }
 
-// TestRandomScenariosRunDeterministically lets rapid draw whole plans and shrink those that fail. No assertion may fail, and a run must be the
-// same with the wheel and with the heap, including the texts of the verdicts.
+// TestRandomScenariosRunDeterministically lets rapid draw whole scenarios and shrink those that fail. No assertion may
+// fail, and a run must be the same with the wheel and with the heap, including the texts of the verdicts.
 func TestRandomScenariosRunDeterministically(t *testing.T) {
 	plantest.Few(t, longtest.Or(30, 60))
 	rapid.Check(t, func(rt *rapid.T) {
@@ -174,7 +176,7 @@ func TestRandomScenariosRunDeterministically(t *testing.T) {
 	})
 }
 
-// drawRun draws a plan that plays fast and from which rapid can remove directives.
+// drawRun draws a scenario that runs fast and from which rapid can remove directives.
 func drawRun(t *rapid.T) *plan.Plan {
 	n := func(high int, label string) int { return rapid.IntRange(1, high).Draw(t, label) }
 	p := &plan.Plan{Name: "drawn", Story: []string{"a story"}, Controllers: n(5, "controllers"), Routers: n(3, "routers")}
@@ -187,7 +189,7 @@ func drawRun(t *rapid.T) *plan.Plan {
 	return p
 }
 
-// anyPlay plays a plan. A failed assertion fails the test.
+// anyPlay runs a scenario. A failed assertion fails the test.
 func anyPlay(rt *rapid.T, p *plan.Plan, a model.Algorithm, heap bool) *play.Outcome {
 	o, err := play.Run(p, play.Options{Algorithm: a, Events: 50_000, Heap: heap})
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"gyre/sim"
 )
 
-// TestShrinkKeepsTheSameFailure shrinks a plan that fails because of its crash. The pause could go, were it not that the failure is
-// another one without it.
+// TestShrinkKeepsTheSameFailure shrinks a scenario that fails because of its crash. The pause could go, were it not
+// that the failure is another one without it.
 func TestShrinkKeepsTheSameFailure(t *testing.T) {
 	other, _ := model.LookupAlgorithm("reference")
 	for _, c := range []struct {

@@ -1,4 +1,4 @@
-// Package shrink makes a failing plan as small as possible while it still fails in the same way.
+// Package shrink makes a failing scenario as small as possible while it still fails in the same way.
 package shrink
 
 import (
@@ -15,28 +15,28 @@ import (
 
 // Options control the shrinking.
 type Options struct {
-	Options play.Options   // uses Algorithm, Registry and limits; puts Seed, Set and Settle into the plan
-	Bucket  verdict.Bucket // what the plan must still violate; an empty algorithm is that of Options
-	Budget  int            // limit of plays; 0 is 2000
+	Options play.Options   // uses Algorithm, Registry and limits; puts Seed, Set and Settle into the scenario
+	Bucket  verdict.Bucket // what the scenario must still violate; an empty algorithm is that of Options
+	Budget  int            // limit of runs; 0 is 2000
 
-	// Holds, if it has a name, is an algorithm that must not violate the property. The shrunk plan then shows a
-	// difference between the two algorithms. Holds is ignored if the original plan shows none.
+	// Holds, if it has a name, is an algorithm that must not violate the property. The shrunk scenario then shows a
+	// difference between the two algorithms. Holds is ignored if the original scenario shows none.
 	Holds model.Algorithm
 
-	// Progress is called with each new best plan. Shrinking can continue from any of them.
+	// Progress is called with each new best scenario. Shrinking can continue from any of them.
 	Progress func(tried, kept int, p *plan.Plan)
-	// Stop is called before every play; true ends the shrinking with the best plan so far. It may be nil.
+	// Stop is called before every run; true ends the shrinking with the best scenario so far. It may be nil.
 	Stop func() bool
 
 	run func(p *plan.Plan, o play.Options) (*play.Outcome, error) // play.Run, except in tests
 }
 
-// budgetDefault is the default limit of plays.
+// budgetDefault is the default limit of runs.
 const budgetDefault = 2000
 
 // Stats describe the work of shrinking.
 type Stats struct {
-	Tried, Kept int    // plays, and changes that were kept
+	Tried, Kept int    // runs, and changes that were kept
 	Events      uint64 // simulated
 	Complete    bool   // nothing is left to try: neither the budget nor Stop ended it
 	From, To    int    // directives before and after
@@ -49,8 +49,8 @@ type Stats struct {
 // be run.
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	s := &shrinker{options: o}
-	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap, NoDigest: true,
-		UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
+	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap,
+		NoDigest: true, UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
 	s.runOptions.Registry = o.Options.Registry
 	s.stats.From, s.stats.To = len(p.Steps), len(p.Steps)
 	if s.options.Budget == 0 {
@@ -79,25 +79,25 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	return s.Best, s.stats, nil
 }
 
-// shrinkPasses returns the passes in the fastest order: first those that make a play cheaper.
+// shrinkPasses returns the passes in the fastest order: first those that make a run cheaper.
 func shrinkPasses() []func(*shrinker) {
 	return []func(*shrinker){
-		(*shrinker).shrinkSettle, (*shrinker).shrinkSteps, (*shrinker).shrinkServices, (*shrinker).shrinkSDKs, (*shrinker).shrinkRouters,
-		(*shrinker).shrinkControllers,
+		(*shrinker).shrinkSettle, (*shrinker).shrinkSteps, (*shrinker).shrinkServices, (*shrinker).shrinkSDKs,
+		(*shrinker).shrinkRouters, (*shrinker).shrinkControllers,
 		(*shrinker).shrinkSteps, (*shrinker).shrinkHeader, (*shrinker).shrinkOperands, (*shrinker).shrinkTimes,
 		func(s *shrinker) { s.Numbers(harness.Roundings) },
 		(*shrinker).shrinkSettle, (*shrinker).simplifyNames, (*shrinker).shrinkSeed,
 	}
 }
 
-// shrinker looks for smaller plans. It makes one change at a time, each to the best plan so far.
+// shrinker looks for smaller scenarios. It makes one change at a time, each to the best scenario so far.
 type shrinker struct {
 	harness.Search[*plan.Plan]
 	options    Options
 	runOptions play.Options
-	events     uint64 // of the best plan
-	skipped    int    // directives of the best plan that could not be carried out
-	limited    bool   // the original plan already hit a limit
+	events     uint64 // of the best scenario
+	skipped    int    // directives of the best scenario that could not be carried out
+	limited    bool   // the original scenario already hit a limit
 	stats      Stats
 	stopped    bool
 }
@@ -152,8 +152,8 @@ func (s *shrinker) shouldStop() bool {
 	return s.stopped || s.stats.Tried >= s.options.Budget
 }
 
-// eventsMore limits the events of a candidate to those of the best plan, plus a quarter, plus this many. A smaller
-// plan that runs much longer is not simpler.
+// eventsMore limits the events of a candidate to those of the best scenario, plus a quarter, plus this many. A smaller
+// scenario that runs much longer is not simpler.
 const eventsMore = 5_000
 
 // stillFails runs a candidate and reports whether it is acceptable as the new best: it is valid, fails in the same

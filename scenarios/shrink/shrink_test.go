@@ -86,8 +86,8 @@ func TestShrinkReachesFewDirectives(t *testing.T) {
 	}
 }
 
-// The shrunk plan still fails in the same way, is no larger, skips no more directives, reads back to itself, is the
-// same each time, and can be shrunk further from any intermediate plan.
+// The shrunk scenario still fails in the same way, is no larger, skips no more directives, reads back to itself, is the
+// same each time, and can be shrunk further from any intermediate scenario.
 func TestShrinkKeepsFailing(t *testing.T) {
 	longtest.Only(t, "it shrinks many plans")
 	plantest.Few(t, 3)
@@ -134,7 +134,7 @@ func TestShrinkKeepsFailing(t *testing.T) {
 	})
 }
 
-// Seed and settings of the options become part of the plan.
+// Seed and settings of the options become part of the scenario.
 func TestShrinkFoldsOptions(t *testing.T) {
 	p, seed := plantest.Builtin(t, "spin-high-latency"), sim.Seed(99)
 	o := play.Options{Algorithm: plantest.Algorithm(t, "ziti-1.0.0"), Seed: &seed, Set: []string{"latency=20ms", "jitter=0s"}}
@@ -212,7 +212,7 @@ settle 1m
 	for _, c := range []struct {
 		name   string
 		change func(p *plan.Plan)
-		want   []string // lines of the head and timeline
+		want   []string // lines of the header and timeline
 	}{
 		{"first router", func(p *plan.Plan) { p.DropRouters(0, 1) }, []string{
 			"cluster controllers=3 routers=2 voters=2 spares=1", "service web on rtr1,rtr2", "services 4 on routers each=2",

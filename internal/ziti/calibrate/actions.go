@@ -159,7 +159,8 @@ func (p *replayer) performClose(e *Event) {
 	switch {
 	case e.Apart > 0:
 		for i, key := range keys {
-			p.runAt(p.now.Add(sim.Duration(e.Apart*1000)*sim.Duration(i)), func() { p.callInRouter(func() { p.reg.Close(key) }) })
+			when := p.now.Add(sim.Duration(e.Apart*1000) * sim.Duration(i))
+			p.runAt(when, func() { p.callInRouter(func() { p.reg.Close(key) }) })
 		}
 	case ok && e.What == "close-each":
 		p.callInRouter(func() { r.CloseEach(keys) })

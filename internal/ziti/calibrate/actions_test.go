@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// Each script is a series of actions on c1, a second apart. The router keeps its channel to c1 for the next five minutes
-// only if c1 answers its heartbeats.
+// Each script is a series of actions on c1, a second apart. The router keeps its channel to c1 for the next five
+// minutes only if c1 answers its heartbeats.
 func TestControlActionsDecideWhetherHeartbeatsAreAnswered(t *testing.T) {
 	for script, want := range map[string]bool{
 		"connect":                                true,

@@ -42,7 +42,8 @@ func TestRangeAllowsOnlyItsMargin(t *testing.T) {
 	}
 }
 
-// TestStartOverIsInferredFromClosedBind finds out that a refusal told the SDK to start over: the bind ended with the first one.
+// TestStartOverIsInferredFromClosedBind finds out that a refusal told the SDK to start over: the bind ended with the
+// first one.
 func TestStartOverIsInferredFromClosedBind(t *testing.T) {
 	refused := func(ms float64) Event { return Event{Ms: ms, Event: "create-reply", Detail: "T1 #1 FailedOther"} }
 	closed := Event{Ms: 5, Event: "to-sdk", Detail: "StateClosed"}

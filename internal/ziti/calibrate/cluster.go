@@ -40,7 +40,7 @@ type Fate struct {
 	Verdict  Verdict `json:"verdict"`
 }
 
-// storySeeds is how many seeds the story of a cluster is played with.
+// storySeeds is how many seeds the story of a cluster is run with.
 const storySeeds = 20
 
 // Compare checks the model against a recording of a real cluster. It runs story, a scenario that describes the

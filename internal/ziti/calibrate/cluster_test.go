@@ -13,8 +13,8 @@ import (
 	"gyre/sim"
 )
 
-// TestClusterAgreesOnlyWithFullScenario compares the event logs of a real cluster with its story, and with one that leaves out the edits of a
-// config.
+// TestClusterAgreesOnlyWithFullScenario compares the event logs of a real cluster with its story, and with one that
+// leaves out the edits of a config.
 func TestClusterAgreesOnlyWithFullScenario(t *testing.T) {
 	recorded, err := ReadLives("../clusterlog/oscillation/testdata/edits")
 	if err != nil {

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// outcome is what became of one event that is judged by itself. The zero value was not reached.
+// outcome is what became of one event that is checked by itself. The zero value was not reached.
 type outcome struct {
 	verdict Verdict
 	have    string // of the model
-	why     string // it was not judged
+	why     string // it was not checked
 }
 
 var agreed = outcome{verdict: Agreed}
@@ -144,7 +144,8 @@ func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 		case e.notUnderstood != "":
 			k.addUnchecked(1, e.notUnderstood)
 		case !reached:
-			k.addUnchecked(1, "the times of requests are chance: all are answered by the rules that explain the recorded replies")
+			k.addUnchecked(1,
+				"the times of requests are chance: all are answered by the rules that explain the recorded replies")
 		case o.verdict == Agreed:
 			k.Agreed++
 		case o.verdict == NotJudged:

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestOmittedEventsAreTolerated records scripts, takes out some kinds of events and actions, and wants the rest to be understood.
+// TestOmittedEventsAreTolerated records scripts, takes out some kinds of events and actions, and wants the rest to be
+// understood.
 func TestOmittedEventsAreTolerated(t *testing.T) {
 	act := func(ms float64, what, service string, controller int) Event {
 		e := Event{Ms: ms, Event: action, What: what, Service: service, Controller: controller}
@@ -58,7 +59,8 @@ func TestOmittedEventsAreTolerated(t *testing.T) {
 	}
 }
 
-// TestConnectOrderWithinMillisecondIsFree: the order within a millisecond is free, also that in which controllers connect, which matters to a router.
+// TestConnectOrderWithinMillisecondIsFree: the order within a millisecond is free, also that in which controllers
+// connect, which matters to a router.
 func TestConnectOrderWithinMillisecondIsFree(t *testing.T) {
 	connect := func(ms float64, c int) Event { return Event{Ms: ms, Event: action, What: "connect", Controller: c} }
 	tl := Timeline{Events: []Event{connect(0, 3), {Event: action, What: "lead", Controller: 1}, connect(0, 1), connect(5, 2)}}
@@ -80,7 +82,8 @@ func TestRecordingMaySkipTerminatorNames(t *testing.T) {
 	}
 }
 
-// TestRepliesAreInferredFromStates: without replies, a state shows that a request succeeded, and the next request that one was refused.
+// TestRepliesAreInferredFromStates: without replies, a state shows that a request succeeded, and the next request that
+// one was refused.
 func TestRepliesAreInferredFromStates(t *testing.T) {
 	success := func(ms float64, term string) Event {
 		return Event{Ms: ms, Event: state, Term: term, Why: "create notification received"}

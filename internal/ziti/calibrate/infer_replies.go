@@ -15,7 +15,8 @@ import (
 // searchReplies searches greedily for replies that explain a recording which lacks them. For each kind of request
 // it tries the candidates, and goes on from the one whose first difference comes latest. It returns the first
 // result that agrees, or else that of the initial interpretation.
-func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error), best interpretation) (Result, error) {
+func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error),
+	best interpretation) (Result, error) {
 	base, p, err := run(best)
 	if err != nil || p.failedAction >= 0 {
 		return base, err
@@ -28,7 +29,7 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		from, candidates := best, t.inspectCandidates()
 		if kind != toInspect {
 			candidates = t.replyCandidates(kind, p.requests[kind][0].at)
-			if t.Determinism == varies { // each is played under many seeds
+			if t.Determinism == varies { // each is run under many seeds
 				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
 				candidates = candidates[:min(len(candidates), chanceMax)]
 			}
@@ -80,8 +81,8 @@ func (c candidate) applyTo(r *interpretation, kind string) {
 	r.answers, r.assumed = append(r.answers, c...), nil
 }
 
-// inspectCandidates lists the likely answers to the question whether an SDK listens: none, or a late one, after which the
-// router did something.
+// inspectCandidates lists the likely answers to the question whether an SDK listens: none, or a late one, after which
+// the router did something.
 func (t *Timeline) inspectCandidates() (list []candidate) {
 	asked := math.Inf(1)
 	for i := range t.Events {
@@ -148,8 +149,8 @@ const windowStep = 10
 // removesMax is how many failed removes are tried one by one.
 const removesMax = 16
 
-// shortestResend returns how soon a request about the same terminators was sent again, in milliseconds; 0 if none was. Some
-// routers do that as soon as it is refused.
+// shortestResend returns how soon a request about the same terminators was sent again, in milliseconds; 0 if none was.
+// Some routers do that as soon as it is refused.
 func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	sent := map[string]float64{}
 	for i := range t.Events {
@@ -165,8 +166,9 @@ func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	return soonest
 }
 
-// initialFailureRules lists how the first requests may have failed, if the recording shows how many did: each failed remove was
-// recorded, an unanswered create holds a slot of the limiter until it expires, and some refusals shrink the window.
+// initialFailureRules lists how the first requests may have failed, if the recording shows how many did: each failed
+// remove was recorded, an unanswered create holds a slot of the limiter until it expires, and some refusals shrink the
+// window.
 func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer) {
 	add := func(n int, answers ...string) {
 		for _, with := range answers {

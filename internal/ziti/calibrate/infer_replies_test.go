@@ -9,7 +9,7 @@ import (
 	"gyre/model"
 )
 
-// record plays a script and returns what was done and seen, but for some kinds of events.
+// record runs a script and returns what was done and seen, but for some kinds of events.
 func record(t *testing.T, suite string, script []Event, without ...string) Timeline {
 	t.Helper()
 	s, _ := suiteOf(suite)
@@ -30,8 +30,8 @@ func record(t *testing.T, suite string, script []Event, without ...string) Timel
 	return made
 }
 
-// TestOmittedRepliesAreInferred records scripts, takes out what was said of their answers and actions, and wants the rest to be
-// understood.
+// TestOmittedRepliesAreInferred records scripts, takes out what was said of their answers and actions, and wants the
+// rest to be understood.
 func TestOmittedRepliesAreInferred(t *testing.T) {
 	act := func(ms float64, e Event) Event { e.Ms, e.Event = ms, action; return e }
 	start := []Event{act(0, Event{What: "connect", Controller: 1}), act(0, Event{What: "lead", Controller: 1})}
@@ -91,7 +91,7 @@ func TestUnexplainedDifferenceRemains(t *testing.T) {
 // TestAssumptionsAreReported: a timeline that agrees only because something is supposed says so, and is counted apart.
 func TestAssumptionsAreReported(t *testing.T) {
 	var results []Result
-	for _, tl := range file(t, "timelines.json").Timelines {
+	for _, tl := range loadTestdata(t, "timelines.json").Timelines {
 		if tl.Name != "S1" && tl.Name != "S9" {
 			continue
 		}

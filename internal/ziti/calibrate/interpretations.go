@@ -105,8 +105,8 @@ func (t *Timeline) inferInspectReplies() []Answer {
 	return []Answer{answer}
 }
 
-// usesHeartbeats reports whether the router sent heartbeats. They were off in most scripts. A channel that was closed although
-// no action closed it was closed for its silence.
+// usesHeartbeats reports whether the router sent heartbeats. They were off in most scripts. A channel that was closed
+// although no action closed it was closed for its silence.
 func (t *Timeline) usesHeartbeats() bool {
 	for i := range t.Events {
 		e := &t.Events[i]

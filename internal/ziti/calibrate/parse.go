@@ -43,7 +43,8 @@ func Parse(name string, text []byte) (*File, error) {
 				return err
 			}
 			if f.Version < 0 || f.Version > Version {
-				return p.errorf(p.offset(), "version %d: this Gyre reads timelines up to version %d; get a newer one", f.Version, Version)
+				return p.errorf(p.offset(), "version %d: this Gyre reads timelines up to version %d; get a newer one",
+					f.Version, Version)
 			}
 		case "meta":
 			_, err := p.readLenient(&f.Meta, "meta")

@@ -51,7 +51,7 @@ func TestParseErrorsSayWhereAndHowToFix(t *testing.T) {
 
 // TestParseAcceptsBOMAndCRLF wants the same from a file with a byte order mark and the line ends of Windows.
 func TestParseAcceptsBOMAndCRLF(t *testing.T) {
-	want := file(t, "recorded.json")
+	want := loadTestdata(t, "recorded.json")
 	text, err := os.ReadFile("testdata/recorded.json")
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func TestFieldsOfVersion0(t *testing.T) {
 
 // FuzzParse: no input brings the parser down, and what it takes can be replayed.
 func FuzzParse(f *testing.F) {
-	for _, t := range file(f, "timelines.json").Timelines[:12] {
+	for _, t := range loadTestdata(f, "timelines.json").Timelines[:12] {
 		for version := range Version + 1 {
 			text, err := json.Marshal(File{Version: version, Timelines: []Timeline{t}})
 			if err != nil {

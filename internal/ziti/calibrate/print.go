@@ -31,7 +31,7 @@ func ReplayAll(file *File) ([]Result, error) {
 	return results, nil
 }
 
-// Timelines prints the results of a file. It reports whether all that could be judged is the same in the model.
+// Timelines prints the results of a file. It reports whether all that could be checked is the same in the model.
 func (c *Printer) Timelines(w io.Writer, file *File, results []Result) (same bool, err error) {
 	sum := Sum(results)
 	if c.JSON {

@@ -23,7 +23,7 @@ type registrySpy struct {
 
 	ended       func(job model.Msg) // a job of the pool has ended
 	unreachable func()              // there was no controller to ask
-	lateWorker  func() bool         // see reading
+	lateWorker  func() bool         // see interpretation
 	queued      []func()            // each queues a job at the end of the instant
 }
 

@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// Replay plays one timeline and compares. The error is a failed assertion of Gyre's own, a sim.Fault.
+// Replay runs one timeline and compares. The error is a failed assertion of Gyre's own, a sim.Fault.
 func Replay(t *Timeline) (Result, error) { return replayWithParams(t, model.DefaultParams()) }
 
 // exactSeeds is under how many seeds an exact timeline is replayed at most, if the model does not do exactWork things
@@ -33,7 +33,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	readings := t.interpretations(s)
 	seeds, work := sim.Seed(exactSeeds), 0
 	if t.Determinism == varies {
-		seeds = 1 // each play tries many
+		seeds = 1 // each run tries many
 	}
 	for seed := sim.Seed(0); seed < seeds && work < exactWork; seed++ {
 		for n, reading := range readings {
@@ -83,7 +83,8 @@ func (r *Result) noteAssumptions(how, likeliest interpretation, seed sim.Seed) {
 // replayOnce replays a timeline under one interpretation and seed, and compares the events. A nondeterministic
 // timeline is also run with many seeds, to find the model's range. A failed assertion of the model is returned as
 // an error.
-func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed, how interpretation) (r Result, p *replayer, err error) {
+func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
+	how interpretation) (r Result, p *replayer, err error) {
 	r = Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	defer func() {
 		fault := recover()

@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// file reads a file of testdata.
-func file(t testing.TB, name string) *File {
+// loadTestdata parses a file of timelines in testdata.
+func loadTestdata(t testing.TB, name string) *File {
 	t.Helper()
 	text, err := os.ReadFile("testdata/" + name)
 	if err != nil {
@@ -26,11 +26,11 @@ func file(t testing.TB, name string) *File {
 	return f
 }
 
-// TestModelAgreesWithAllTimelines wants every timeline to agree: those that come with Gyre, later recordings, recordings of random scripts,
-// and scripts with mechanisms that the recordings lack, for which the source was read.
+// TestModelAgreesWithAllTimelines wants every timeline to agree: those that come with Gyre, later recordings,
+// recordings of random scripts, and scripts with mechanisms that the recordings lack, for which the source was read.
 func TestModelAgreesWithAllTimelines(t *testing.T) {
 	for _, name := range []string{"timelines.json", "recorded.json", "random.json", "reasoned.json"} {
-		for _, tl := range longtest.Every(8, file(t, name).Timelines) {
+		for _, tl := range longtest.Every(8, loadTestdata(t, name).Timelines) {
 			r, err := Replay(&tl)
 			if err != nil {
 				t.Fatal(err)
@@ -48,9 +48,10 @@ func TestModelAgreesWithAllTimelines(t *testing.T) {
 	}
 }
 
-// TestChangedConstantMakesATimelineDiffer changes one constant at a time and wants some timeline to differ: what they pin.
+// TestChangedConstantMakesATimelineDiffer changes one constant at a time and wants some timeline to differ: what they
+// pin.
 func TestChangedConstantMakesATimelineDiffer(t *testing.T) {
-	f := file(t, "timelines.json")
+	f := loadTestdata(t, "timelines.json")
 	slices.SortStableFunc(f.Timelines, func(a, b Timeline) int { return cmp.Compare(len(a.Events), len(b.Events)) })
 	type change struct {
 		what string
@@ -86,10 +87,10 @@ func TestChangedConstantMakesATimelineDiffer(t *testing.T) {
 	}
 }
 
-// edited replays a timeline that comes with Gyre after an edit.
-func edited(t *testing.T, name string, edit func(t *Timeline)) Result {
+// replayEdited replays a timeline that comes with Gyre after an edit.
+func replayEdited(t *testing.T, name string, edit func(t *Timeline)) Result {
 	t.Helper()
-	for _, tl := range file(t, "timelines.json").Timelines {
+	for _, tl := range loadTestdata(t, "timelines.json").Timelines {
 		if tl.Name == name {
 			edit(&tl)
 			r, err := Replay(&tl)
@@ -148,7 +149,7 @@ func TestEditedRecordingDiffers(t *testing.T) {
 				t.Events = slices.DeleteFunc(t.Events, func(e Event) bool { return e.Event == createSent && e.Ms > 300000 })
 			}},
 	} {
-		k := kind(edited(t, c.name, c.edit), c.event)
+		k := kind(replayEdited(t, c.name, c.edit), c.event)
 		if k.Differed == 0 || k.First == nil || k.First.Recorded != c.recorded || k.First.Model != c.model {
 			t.Errorf("%s: %s %s: have %+v %+v", c.what, c.name, c.event, k, k.First)
 		}
@@ -157,11 +158,11 @@ func TestEditedRecordingDiffers(t *testing.T) {
 
 // TestUnknownEventsAreCounted wants what is not known to be said and counted, and nothing else to be lost for it.
 func TestUnknownEventsAreCounted(t *testing.T) {
-	r := edited(t, "S5a", func(t *Timeline) { t.event("inspect").Event = "telepathy" })
+	r := replayEdited(t, "S5a", func(t *Timeline) { t.event("inspect").Event = "telepathy" })
 	if k := kind(r, "telepathy"); k.Unjudged != 1 || k.Why[0] != `unknown event kind "telepathy"` || r.Verdict != Agreed {
 		t.Errorf("an unknown kind: %s %+v", r.Verdict, k)
 	}
-	r = edited(t, "S5a", func(t *Timeline) {
+	r = replayEdited(t, "S5a", func(t *Timeline) {
 		t.Events[slices.IndexFunc(t.Events, func(e Event) bool { return e.What == "close" })].What = "pray"
 	})
 	if k := kind(r, createSent); k.Agreed != 1 || k.Unjudged != 0 {
@@ -177,16 +178,16 @@ func TestUnknownEventsAreCounted(t *testing.T) {
 		`unknown suite "tunnel-TAIL"`:  func(t *Timeline) { t.Suite = "tunnel-TAIL" },
 		`unknown determinism "mostly"`: func(t *Timeline) { t.Determinism = "mostly" },
 	} {
-		r := edited(t, "S1", edit)
+		r := replayEdited(t, "S1", edit)
 		if r.Verdict != NotJudged || r.Why != what || kind(r, state).Unjudged != 2 {
 			t.Errorf("%s: %s %s %+v", what, r.Verdict, r.Why, kind(r, state))
 		}
 	}
-	r = edited(t, "S1", func(t *Timeline) { t.event(state).Why = "a whim" })
+	r = replayEdited(t, "S1", func(t *Timeline) { t.event(state).Why = "a whim" })
 	if r.Verdict != Agreed {
 		t.Errorf("an unknown reason leaves the change of state to be judged: %s", r.Verdict)
 	}
-	r = edited(t, "S1", func(t *Timeline) {
+	r = replayEdited(t, "S1", func(t *Timeline) {
 		t.Events = slices.DeleteFunc(t.Events, func(e Event) bool { return e.Event != action })
 	})
 	if r.Verdict != NotJudged || r.Why != "nothing in it could be judged" {
@@ -196,11 +197,11 @@ func TestUnknownEventsAreCounted(t *testing.T) {
 
 // TestAggregateComparesCountsPerMillisecond wants as many in every millisecond, whatever they are called.
 func TestAggregateComparesCountsPerMillisecond(t *testing.T) {
-	r := edited(t, "S1", func(t *Timeline) { t.Determinism, t.event(createSent).Controller = aggregate, 2 })
+	r := replayEdited(t, "S1", func(t *Timeline) { t.Determinism, t.event(createSent).Controller = aggregate, 2 })
 	if r.Verdict != Agreed {
 		t.Errorf("another controller: %s %+v", r.Verdict, r.Kinds)
 	}
-	r = edited(t, "S1", func(t *Timeline) { t.Determinism = aggregate; t.event(createSent).Ms++ })
+	r = replayEdited(t, "S1", func(t *Timeline) { t.Determinism = aggregate; t.event(createSent).Ms++ })
 	if k := kind(r, createSent); k.Differed != 2 { // one is missing, and one is too many
 		t.Errorf("another millisecond: %+v", k)
 	}

@@ -44,7 +44,7 @@ type replayer struct {
 	unusedNames  []string
 	modelEvents  []Event               // modelEvents logs what the model did.
 	observations map[int][]observation // what was seen inside the router, by index of the event
-	outcomes     map[int]outcome       // of what is judged event by event, by index
+	outcomes     map[int]outcome       // of what is checked event by event, by index
 	failedAction int                   // index of the first action that could not be replayed, or -1
 	failure      string                // failure says why that action could not be replayed.
 	checked      map[uint64]*model.CheckList
@@ -67,8 +67,9 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how i
 	p := &replayer{
 		t: t, suite: s, interp: how, silent: map[sim.NodeID]bool{}, ignoresHeartbeats: map[sim.NodeID]bool{},
 		latency: map[sim.NodeID]sim.Duration{}, states: map[model.TermID]model.State{}, names: map[model.TermID]string{},
-		outcomes: map[int]outcome{}, observations: map[int][]observation{}, requestCount: map[string]int{}, requests: map[string][]*request{},
-		checked: map[uint64]*model.CheckList{}, failedAction: -1, endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(how.unnamed),
+		outcomes: map[int]outcome{}, observations: map[int][]observation{}, requestCount: map[string]int{},
+		requests: map[string][]*request{}, checked: map[uint64]*model.CheckList{}, failedAction: -1,
+		endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(how.unnamed),
 		answers: slices.Clone(how.answers), replied: map[string]map[int]bool{}, numbers: map[string]map[int]bool{},
 	}
 	order := seed.Stream("order")
@@ -106,8 +107,8 @@ func (p *replayer) replayToEnd() {
 // msToTime converts recorded milliseconds.
 func msToTime(ms float64) sim.Time { return sim.Time(ms * 1000) }
 
-// maybeDelay lets an action come after all that is due at the same instant, and after what follows from that, if the timeline
-// is understood so.
+// maybeDelay lets an action come after all that is due at the same instant, and after what follows from that, if the
+// timeline is understood so.
 func (p *replayer) maybeDelay(do func()) func() {
 	if p.isLate() {
 		return func() { p.runAtEndOfInstant(do) }

@@ -114,7 +114,8 @@ func (p *replayer) recordedReply(kind string, e *Event) outcome {
 	return differed("nothing to answer: that request was not sent")
 }
 
-// deliverImpliedSuccess gives a reply that was not recorded, but whose effect was: the request of a terminator succeeded.
+// deliverImpliedSuccess gives a reply that was not recorded, but whose effect was: the request of a terminator
+// succeeded.
 func (p *replayer) deliverImpliedSuccess(kind, term string) {
 	for _, r := range p.requests[kind] {
 		if !r.answered && slices.ContainsFunc(termsOf(&r.m), func(id model.TermID) bool { return p.names[id] == term }) {

@@ -1,5 +1,5 @@
-// Package plantest has helpers for tests that use plans. They parse and play plans, and fail the test on an error. Plan
-// and Step draw random plans for property tests.
+// Package plantest has helpers for tests that use scenarios. They parse and run scenarios, and fail the test on an
+// error. Plan and Step draw random scenarios for property tests.
 package plantest
 
 import (
@@ -37,7 +37,7 @@ func Few(t testing.TB, n int) {
 	})
 }
 
-// Play plays a plan with an algorithm, and fails the test on an error.
+// Play runs a scenario with an algorithm, and fails the test on an error.
 func Play(t testing.TB, p *plan.Plan, algorithm string, o play.Options) *play.Outcome {
 	t.Helper()
 	o.Algorithm = Algorithm(t, algorithm)
@@ -58,7 +58,7 @@ func Algorithm(t testing.TB, name string) model.Algorithm {
 	return a
 }
 
-// Parse parses a plan, and fails the test if it has a mistake.
+// Parse parses a scenario, and fails the test if it has a mistake.
 func Parse(t testing.TB, text string) *plan.Plan {
 	t.Helper()
 	p, err := plan.Parse("test", text)
@@ -68,8 +68,8 @@ func Parse(t testing.TB, text string) *plan.Plan {
 	return p
 }
 
-// Builtin returns the plan of a built-in scenario. It comes from the folder and not from package scenarios, which
-// imports packages whose tests use this one.
+// Builtin returns the scenario of a built-in scenario. It comes from the directory and not from package scenarios,
+// which imports packages whose tests use this one.
 func Builtin(t testing.TB, name string) *plan.Plan {
 	t.Helper()
 	for _, folder := range []string{"stories", "bugs"} {
@@ -91,7 +91,7 @@ func Corpus(t testing.TB) []string {
 	return readFiles(t, "corpus", "*.trace")
 }
 
-// Texts returns the texts of all plans, those in the corpus first, then the built-in ones.
+// Texts returns the texts of all scenarios, those in the corpus first, then the built-in ones.
 func Texts(t testing.TB) []string {
 	t.Helper()
 	var plans []string

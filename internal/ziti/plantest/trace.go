@@ -12,7 +12,7 @@ import (
 	"gyre/sim"
 )
 
-// Trace plays a plan and returns the outcome and its trace as text.
+// Trace runs a scenario and returns the outcome and its trace as text.
 func Trace(t *testing.T, p *plan.Plan, algorithm string, all bool) (*play.Outcome, string) {
 	t.Helper()
 	var b strings.Builder

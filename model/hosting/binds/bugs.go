@@ -51,8 +51,8 @@ func (r *registry) splitOnClose(t *terminator) *terminator {
 	return &closed
 }
 
-// idForCreate returns the id for a create. With B16 a terminator may have none. Then the controller made one up, and the
-// router did not recognize it. Here the router makes it up and forgets it. Upstream the attempt went on for 15
+// idForCreate returns the id for a create. With B16 a terminator may have none. Then the controller made one up, and
+// the router did not recognize it. Here the router makes it up and forgets it. Upstream the attempt went on for 15
 // minutes and made a row each time; here it makes one.
 func (r *registry) idForCreate(t *terminator) model.TermID {
 	if !t.idCleared {
@@ -62,8 +62,8 @@ func (r *registry) idForCreate(t *terminator) model.TermID {
 	return model.NewSDKTermID(r.env.Self(), r.env.Life(), r.serial)
 }
 
-// releaseOrphanSlot frees the slot of a create whose answer nobody will recognize (B16). The releases with this bug had no
-// limiter.
+// releaseOrphanSlot frees the slot of a create whose answer nobody will recognize (B16). The releases with this bug had
+// no limiter.
 func (r *registry) releaseOrphanSlot(t *terminator) {
 	if t.idCleared {
 		r.env.Limiter().Failed(t.takeSlot())

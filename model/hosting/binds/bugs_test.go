@@ -18,7 +18,8 @@ func (f *rig) hangUp(conn sim.ConnID) {
 	f.sdk.Closed(conn)
 }
 
-// TestEachBugSwitchChangesOnlyItsCase: what each switch changes, and what it leaves alone. A create or remove is answered after 50 ms.
+// TestEachBugSwitchChangesOnlyItsCase: what each switch changes, and what it leaves alone. A create or remove is
+// answered after 50 ms.
 func TestEachBugSwitchChangesOnlyItsCase(t *testing.T) {
 	for _, c := range []struct {
 		what    string
@@ -78,8 +79,8 @@ func TestEachBugSwitchChangesOnlyItsCase(t *testing.T) {
 	}
 }
 
-// TestB16CreatesUnderUnknownID is B16: of a terminator that is closed while its create waits for a controller, the create goes out
-// all the same, under an id that the registry never had.
+// TestB16CreatesUnderUnknownID is B16: of a terminator that is closed while its create waits for a controller, the
+// create goes out all the same, under an id that the registry never had.
 func TestB16CreatesUnderUnknownID(t *testing.T) {
 	for bugs, creates := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
 		f := newRig()
@@ -106,8 +107,8 @@ func TestB16CreatesUnderUnknownID(t *testing.T) {
 	}
 }
 
-// TestB16CreateIsDroppedWhenChannelCloses: with B16, a create waits without an id once its terminator is closed. It is forgotten when the
-// channel closes, which removes what it finds once more, as it does without the bug.
+// TestB16CreateIsDroppedWhenChannelCloses: with B16, a create waits without an id once its terminator is closed. It is
+// forgotten when the channel closes, which removes what it finds once more, as it does without the bug.
 func TestB16CreateIsDroppedWhenChannelCloses(t *testing.T) {
 	for bugs, blank := range map[model.Bugs]int{0: 0, model.BugsOf(16): 1} {
 		f := newRig()
@@ -200,15 +201,15 @@ func TestEachPartOfB31Matters(t *testing.T) {
 		for want, f := range map[string]*rig{c.less: newRig(), c.with: newRig(model.B31)} {
 			c.script(f)
 			f.Run(sim.Time(5 * sim.Minute))
-			if got := f.came(); got != want {
+			if got := f.summary(); got != want {
 				t.Errorf("%s: bugs %q: %s, want %s", c.what, f.Bugs, got, want)
 			}
 		}
 	}
 }
 
-// came sums up what a script came to.
-func (f *rig) came() string {
+// summary describes the end state: the last terminator, the numbers of requests, and the last message to the SDK.
+func (f *rig) summary() string {
 	text := "nothing"
 	for _, e := range f.sdk.terms {
 		text = fmt.Sprintf("%d.%d %s", e.Conn, e.Serial, e.state)
@@ -221,8 +222,8 @@ func (f *rig) came() string {
 	return fmt.Sprintf("%s, %d creates, %d removes, told %s", text, len(f.Creates), len(f.Removes), last)
 }
 
-// TestEndedSessionClosesOnlyItsBinds: the binds of a session that its controller has deleted end, and no others. With B47 a refusal that
-// says to start over is of such a session.
+// TestEndedSessionClosesOnlyItsBinds: the binds of a session that its controller has deleted end, and no others. With
+// B47 a refusal that says to start over is of such a session.
 func TestEndedSessionClosesOnlyItsBinds(t *testing.T) {
 	mine, other := model.NewToken(2, 1, 7), model.NewToken(3, 1, 7)
 	for why, f := range map[string]*rig{"refused": newRig(), "session": newRig(model.B47)} {

@@ -93,8 +93,8 @@ func (r *registry) onDeleteResult(j *core.DeleteJob[*terminator], code model.Cod
 	r.End(j)
 }
 
-// finishRemove takes deleted terminators out of the registry. If the registry has a new terminator under one of the ids,
-// that one has just lost its row and is created again.
+// finishRemove takes deleted terminators out of the registry. If the registry has a new terminator under one of the
+// ids, that one has just lost its row and is created again.
 func (r *registry) finishRemove(list []*terminator) {
 	for _, t := range list {
 		t.active = false

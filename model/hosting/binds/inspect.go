@@ -183,7 +183,8 @@ func (r *registry) armValidationTimeout() {
 	}
 }
 
-// expireValidations ends the validations that have waited long enough: without a decision, or before ziti#3609 as valid.
+// expireValidations ends the validations that have waited long enough: without a decision, or before ziti#3609 as
+// valid.
 func (r *registry) expireValidations() {
 	for len(r.validations) > 0 && r.validations[0].end <= r.env.Now() {
 		v := r.validations[0]

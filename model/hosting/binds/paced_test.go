@@ -8,8 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// TestZitiNextBacksOffRefusedRemoves: ziti-next waits after each refused removal, twice as long as before, up to 30 s. ziti-2.1.0 does not. If a
-// removal is not answered at all, ziti-next waits for the scan, and ziti-2.1.0 for the timeout.
+// TestZitiNextBacksOffRefusedRemoves: ziti-next waits after each refused removal, twice as long as before, up to 30 s.
+// ziti-2.1.0 does not. If a removal is not answered at all, ziti-next waits for the scan, and ziti-2.1.0 for the
+// timeout.
 func TestZitiNextBacksOffRefusedRemoves(t *testing.T) {
 	for _, c := range []struct {
 		release       model.Release

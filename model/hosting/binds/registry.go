@@ -131,8 +131,8 @@ func (r *registry) CreateReply(m *model.Msg) {
 // failuresMax is at how many refusals in a row without a retry hint a bind ends.
 const failuresMax = 3
 
-// handleRefusal handles a failed create. Without a retry hint the scan tries again; the third such failure in a row ends
-// the bind, and so does any failure with the hint to start over. If there is a row by now, the validation of the
+// handleRefusal handles a failed create. Without a retry hint the scan tries again; the third such failure in a row
+// ends the bind, and so does any failure with the hint to start over. If there is a row by now, the validation of the
 // controllers will find it.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	if m.Flags&model.StartOver == 0 && !r.env.Bug(model.B30) {

@@ -25,6 +25,8 @@ type rig struct {
 
 func newRig(bugs ...model.Bug) *rig { return newRigOf(model.Ziti210, bugs...) }
 
+// newRigOf returns a scripted router with the SDK registry of a release and these bugs. Its one controller
+// connects at time 0 and accepts every request.
 func newRigOf(release model.Release, bugs ...model.Bug) *rig {
 	f := &rig{open: map[sim.ConnID]bool{}, decided: map[uint64]string{}}
 	hostingtest.New(func(env core.Env) core.Registry {
@@ -45,6 +47,8 @@ func (f *rig) Decided(ticket uint64, valid, decided bool) {
 	f.decided[ticket] = fmt.Sprintf("valid=%v decided=%v", valid, decided)
 }
 
+// Tell implements core.SDKEnv. It logs a message to the SDK, or fails if the test has closed or filled the
+// channel.
 func (f *rig) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	switch {
 	case !f.open[conn]:
@@ -137,8 +141,8 @@ func TestSDKBinds(t *testing.T) {
 	}
 }
 
-// TestThirdRefusalEndsBind: what says nothing about retrying is borne twice, two to three minutes apart; the third time the bind
-// ends and its SDK is told. A refusal that says not to retry ends it at once. Neither sends a delete.
+// TestThirdRefusalEndsBind: what says nothing about retrying is borne twice, two to three minutes apart; the third time
+// the bind ends and its SDK is told. A refusal that says not to retry ends it at once. Neither sends a delete.
 func TestThirdRefusalEndsBind(t *testing.T) {
 	for _, c := range []struct {
 		flags   model.Flags
@@ -167,7 +171,8 @@ func TestThirdRefusalEndsBind(t *testing.T) {
 	}
 }
 
-// TestSDKThatDoesNotListenLosesTerminator: an SDK that says no, or nothing for ten minutes, loses its terminator; one that says yes keeps it.
+// TestSDKThatDoesNotListenLosesTerminator: an SDK that says no, or nothing for ten minutes, loses its terminator; one
+// that says yes keeps it.
 func TestSDKThatDoesNotListenLosesTerminator(t *testing.T) {
 	for _, c := range []struct {
 		what    string
@@ -197,7 +202,8 @@ func TestSDKThatDoesNotListenLosesTerminator(t *testing.T) {
 	}
 }
 
-// TestValidationAsksSDKExceptAfterCreate: after a create the registry's word will do; else the SDK is asked and has 10 s.
+// TestValidationAsksSDKExceptAfterCreate: after a create the registry's word will do; else the SDK is asked and has 10
+// s.
 func TestValidationAsksSDKExceptAfterCreate(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() {
@@ -229,7 +235,8 @@ func TestValidationAsksSDKExceptAfterCreate(t *testing.T) {
 	}
 }
 
-// TestCloseNoticeIsRetriedWhenChannelIsFull: a bind's end that finds the SDK's channel full is told when there is room, at the next turn.
+// TestCloseNoticeIsRetriedWhenChannelIsFull: a bind's end that finds the SDK's channel full is told when there is room,
+// at the next turn.
 func TestCloseNoticeIsRetriedWhenChannelIsFull(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() { f.bind(1, 1, 9) })
@@ -241,8 +248,8 @@ func TestCloseNoticeIsRetriedWhenChannelIsFull(t *testing.T) {
 	}
 }
 
-// TestWorkerTakesNextJobBeforeRetryIsQueued: as in the registry of the router's own services, a worker whose remove has failed takes the next job
-// before the run loop queues the retry.
+// TestWorkerTakesNextJobBeforeRetryIsQueued: as in the registry of the router's own services, a worker whose remove has
+// failed takes the next job before the run loop queues the retry.
 func TestWorkerTakesNextJobBeforeRetryIsQueued(t *testing.T) {
 	f := newRig()
 	f.At(1000, func() { f.bind(1, 1, 8); f.bind(1, 2, 9) })

@@ -153,8 +153,8 @@ func (r *registry) sendCreate(t *terminator) bool {
 	return false
 }
 
-// chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the session,
-// or the one for every change of the data model.
+// chooseController chooses whom to ask for a create (SelectModelUpdateCtrlCh): the controller that alone knows the
+// session, or the one for every change of the data model.
 func (r *registry) chooseController(t *terminator) sim.NodeID {
 	if issuer := t.Session.Issuer(); issuer != t.Host && issuer != 0 && !r.env.Bug(model.B22) {
 		return issuer

@@ -241,6 +241,7 @@ func (l *RunLoop[T]) releaseWorker(j *DeleteJob[T]) bool {
 	return l.env.Done(j.task())
 }
 
+// canon writes the job's state fingerprint: its phase, limiter slot, deadlines and controller.
 func (j *DeleteJob[T]) canon(c *sim.Canon) {
 	c.Int("phase", int64(j.phase))
 	c.Flag("slot", j.slot != 0)

@@ -129,9 +129,9 @@ func (l *RunLoop[T]) Turn() {
 	l.inTurn = false
 }
 
-// requeueFailedJobs posts the terminators of the jobs that have failed, with one event for each. When the loop has taken the last
-// event of a job, its worker takes the next job from the pool's queue. Only then the loop queues a new job for the
-// terminators.
+// requeueFailedJobs posts the terminators of the jobs that have failed, with one event for each. When the loop has
+// taken the last event of a job, its worker takes the next job from the pool's queue. Only then the loop queues a new
+// job for the terminators.
 //
 // If a worker has no next job, it blocks, and the loop runs at once. It finds only the terminators of that worker. If
 // it has a next job, it sends that request first. Meanwhile other workers post what has failed at the same instant, and

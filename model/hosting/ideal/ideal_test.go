@@ -11,7 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// TestIdealRetriesUntilConfirmed: the registry asks until it is told so, and nothing happens to what is closed and hosted in one step.
+// TestIdealRetriesUntilConfirmed: the registry asks until it is told so, and nothing happens to what is closed and
+// hosted in one step.
 func TestIdealRetriesUntilConfirmed(t *testing.T) {
 	f := hostingtest.New(ideal.New, 1, model.DefaultParams())
 	refusals := 2

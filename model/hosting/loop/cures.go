@@ -31,7 +31,8 @@ func (r *registry) armAudit() {
 	}
 }
 
-// resendInflightCreates cures S15: when a channel is lost, the creates that were under way are sent again, for nobody will answer them.
+// resendInflightCreates cures S15: when a channel is lost, the creates that were under way are sent again, for nobody
+// will answer them.
 func (r *registry) resendInflightCreates() {
 	for _, t := range r.terms {
 		if t.state == model.Establishing && t.active {

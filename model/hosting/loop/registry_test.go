@@ -43,8 +43,8 @@ func TestQuietCostsNothing(t *testing.T) {
 	}
 }
 
-// TestSkippedTicksChangeNothing: the model arms the minute tick only if the tick can find something to do. A router that takes it every
-// minute does the same at the same times.
+// TestSkippedTicksChangeNothing: the model arms the minute tick only if the tick can find something to do. A router
+// that takes it every minute does the same at the same times.
 func TestSkippedTicksChangeNothing(t *testing.T) {
 	for seed := sim.Seed(1); seed <= 20; seed++ {
 		lazy := hostingtest.New(latest, seed, model.DefaultParams())
@@ -61,7 +61,8 @@ func TestSkippedTicksChangeNothing(t *testing.T) {
 	}
 }
 
-// TestS16cLosesRequestForPass is S16c: a request for a pass gets lost if the re-establish goroutine has just decided to end.
+// TestS16cLosesRequestForPass is S16c: a request for a pass gets lost if the re-establish goroutine has just decided to
+// end.
 func TestS16cLosesRequestForPass(t *testing.T) {
 	f := hosted(1)
 	r := f.Reg.(*registry)
@@ -81,8 +82,8 @@ func TestS16cLosesRequestForPass(t *testing.T) {
 	}
 }
 
-// TestS16bOverwritesLostLeader is S16b: the leader is lost after a pass was asked for, and before it is stored that the leader is
-// connected. When the leader is back, nobody asks for a pass.
+// TestS16bOverwritesLostLeader is S16b: the leader is lost after a pass was asked for, and before it is stored that the
+// leader is connected. When the leader is back, nobody asks for a pass.
 func TestS16bOverwritesLostLeader(t *testing.T) {
 	f := hosted(1)
 	f.At(70000, func() {
@@ -120,7 +121,8 @@ func TestS11RetriesDeleteWithoutDelay(t *testing.T) {
 	}
 }
 
-// TestS20ScanRepeatsInflightDelete is S20: OpenZiti does not keep the time of a delete, so a scan sends another while one is under way.
+// TestS20ScanRepeatsInflightDelete is S20: OpenZiti does not keep the time of a delete, so a scan sends another while
+// one is under way.
 func TestS20ScanRepeatsInflightDelete(t *testing.T) {
 	f := hosted(1)
 	f.Run(sim.Time(5*sim.Minute - sim.Second))
@@ -133,7 +135,8 @@ func TestS20ScanRepeatsInflightDelete(t *testing.T) {
 	}
 }
 
-// TestS30WorkerSleepsThroughConnect is S30: a worker that finds no controller sleeps up to a minute, even if one connects.
+// TestS30WorkerSleepsThroughConnect is S30: a worker that finds no controller sleeps up to a minute, even if one
+// connects.
 func TestS30WorkerSleepsThroughConnect(t *testing.T) {
 	f := hosted(1)
 	f.At(70000, func() {
@@ -148,7 +151,8 @@ func TestS30WorkerSleepsThroughConnect(t *testing.T) {
 	}
 }
 
-// TestS27RetryLeaksLimiterSlot is S27: a retry overwrites the limiter slot of the attempt before, which only the sweep frees.
+// TestS27RetryLeaksLimiterSlot is S27: a retry overwrites the limiter slot of the attempt before, which only the sweep
+// frees.
 func TestS27RetryLeaksLimiterSlot(t *testing.T) {
 	f := hostingtest.New(latest, 5, model.DefaultParams())
 	f.Leader = 1
@@ -184,8 +188,8 @@ func TestBlockedDeleteTimesOut(t *testing.T) {
 	}
 }
 
-// TestUnusedCachedIDsArePruned: a terminator gets the id that it had before the restart. Ids that nobody uses leave the cache after four
-// hours.
+// TestUnusedCachedIDsArePruned: a terminator gets the id that it had before the restart. Ids that nobody uses leave the
+// cache after four hours.
 func TestUnusedCachedIDsArePruned(t *testing.T) {
 	f := hostingtest.New(latest, 5, model.DefaultParams())
 	r := f.Reg.(*registry)

@@ -112,8 +112,8 @@ func (r *registry) inSettleWindow(t *term) bool {
 	return r.settles && !r.env.Bug(model.B40) && t.created.Add(r.env.Params().Settle) > r.env.Now()
 }
 
-// refreshEstablishSet drops the terminators from the establish set that are not Establishing any more, and moves those that have
-// settled from fresh to establishSet.
+// refreshEstablishSet drops the terminators from the establish set that are not Establishing any more, and moves those
+// that have settled from fresh to establishSet.
 func (r *registry) refreshEstablishSet() {
 	for _, t := range r.changed {
 		if t.state != model.Establishing {
@@ -252,9 +252,9 @@ func (r *registry) scanForRetries() {
 	}
 }
 
-// armTimers arms those tickers that can find something to do. In OpenZiti both tick for ever, at the same instants as here:
-// one every minute, the other every 10 ms. The loop looks at the second one only while the limiter is full, and then
-// does nothing but look at the limiter.
+// armTimers arms those tickers that can find something to do. In OpenZiti both tick for ever, at the same instants as
+// here: one every minute, the other every 10 ms. The loop looks at the second one only while the limiter is full, and
+// then does nothing but look at the limiter.
 func (r *registry) armTimers() {
 	now := r.env.Now()
 	queued := len(r.establishSet) + r.settling + len(r.deleteSet)

@@ -142,8 +142,8 @@ func (r *registry) reconcileExistingRow(t *entry, row *model.Row) bool {
 	return false
 }
 
-// recreate creates a missing terminator again. If its create is still under way, it keeps its generation; with a new one
-// it would stop that create.
+// recreate creates a missing terminator again. If its create is still under way, it keeps its generation; with a new
+// one it would stop that create.
 func (r *registry) recreate(t *entry) {
 	if t.state == model.Established {
 		r.startGeneration(t)
@@ -196,6 +196,7 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
+// canon writes the entry's state fingerprint, with its generation relative to the newest.
 func (t *entry) canon(c *sim.Canon, newest uint64) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.key.Service))

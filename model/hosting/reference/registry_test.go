@@ -56,6 +56,7 @@ func (s *shared) take(w hostingtest.Request) {
 	})
 }
 
+// deliver passes reply m to the registry's handler for request w, unless the connection has been lost since.
 func (s *shared) deliver(w hostingtest.Request, m *model.Msg) {
 	if !s.f.Arrives(w) {
 		return
@@ -78,6 +79,8 @@ func (s *shared) pass(id model.TermID, gen uint64) bool {
 	return true
 }
 
+// apply executes request m on the fake cluster and fills in the answer. An audit lists the rows; a create or
+// remove takes effect unless a newer generation has fenced it off.
 func (s *shared) apply(m, answer *model.Msg) {
 	if m.Kind == model.Audit {
 		answer.Index, answer.Body = s.index, s.list()
@@ -115,9 +118,9 @@ func (s *shared) list() *model.RowList {
 	return list
 }
 
-// awake says what is wrong with the wake-ups: every entry that is not settled must be in a queue, under way or paused,
-// and the timer that ends that must be armed.
-func (r *registry) awake() error {
+// checkWakeUps says what is wrong with the wake-ups: every entry that is not settled must be in a queue, under way or
+// paused, and the timer that ends that must be armed.
+func (r *registry) checkWakeUps() error {
 	for _, t := range r.terms {
 		under := t.undecided || t.queued
 		for _, o := range r.inflight {
@@ -141,9 +144,9 @@ func (r *registry) awake() error {
 	return nil
 }
 
-// ordeal drives a registry with random actions for ten minutes while requests and answers are late, lost, refused and
-// overtake each other, then with everything well for five. It says what is not as it should be.
-func ordeal(without model.Cures, seed sim.Seed) error {
+// stressRegistry drives a registry with random actions for ten minutes while requests and answers are late, lost,
+// refused and overtake each other, then with everything well for five. It says what is not as it should be.
+func stressRegistry(without model.Cures, seed sim.Seed) error {
 	s := newShared(without, seed)
 	f, draw := s.f, seed.Stream("ordeal")
 	f.Limit.Window = 1 + int(draw.Below(6))
@@ -181,7 +184,7 @@ func ordeal(without model.Cures, seed sim.Seed) error {
 	}
 	for ms := 0; ms < 900_000; ms += 250 {
 		f.At(float64(ms)+0.5, func() {
-			if err := f.Reg.(*registry).awake(); err != nil && asleep == nil && without&(1<<model.Reliability) == 0 {
+			if err := f.Reg.(*registry).checkWakeUps(); err != nil && asleep == nil && without&(1<<model.Reliability) == 0 {
 				asleep = fmt.Errorf("at %s: %w", f.Now(), err)
 			}
 		})
@@ -207,28 +210,30 @@ func ordeal(without model.Cures, seed sim.Seed) error {
 	return nil
 }
 
-// TestReferenceConvergesUnderLossAndReordering: whatever is late, lost or overtaken, the reference comes to what it should, and at every moment
-// something is armed that will wake what is not settled.
+// TestReferenceConvergesUnderLossAndReordering: whatever is late, lost or overtaken, the reference comes to what it
+// should, and at every moment something is armed that will wake what is not settled.
 func TestReferenceConvergesUnderLossAndReordering(t *testing.T) {
 	for seed := range sim.Seed(50) {
-		if err := ordeal(0, seed+1); err != nil {
+		if err := stressRegistry(0, seed+1); err != nil {
 			t.Fatalf("seed %d: %v", seed+1, err)
 		}
 	}
 }
 
-// TestEveryVariantConvergesOnceRepliesArrive: all corners audit, so all heal once every answer comes in time. They differ in how they get there.
+// TestEveryVariantConvergesOnceRepliesArrive: all corners audit, so all heal once every answer comes in time. They
+// differ in how they get there.
 func TestEveryVariantConvergesOnceRepliesArrive(t *testing.T) {
 	for without := model.Cures(1); without <= model.AllCures; without++ {
 		for seed := range sim.Seed(2) {
-			if err := ordeal(without, seed+1); err != nil {
+			if err := stressRegistry(without, seed+1); err != nil {
 				t.Errorf("without %v, seed %d: %v", without.List(), seed+1, err)
 			}
 		}
 	}
 }
 
-// TestCloseAndHostInOneInstantIsOneCreate: to close and host in one instant is one create, and the terminator is never on its way out.
+// TestCloseAndHostInOneInstantIsOneCreate: to close and host in one instant is one create, and the terminator is never
+// on its way out.
 func TestCloseAndHostInOneInstantIsOneCreate(t *testing.T) {
 	s := newShared(0, 1)
 	f, key := s.f, core.Key{Service: 1}
@@ -248,7 +253,8 @@ func TestCloseAndHostInOneInstantIsOneCreate(t *testing.T) {
 	}
 }
 
-// TestStaleAuditReplyIsIgnored: an audit answered from before what the router has seen is not acted on; one that is as new is.
+// TestStaleAuditReplyIsIgnored: an audit answered from before what the router has seen is not acted on; one that is as
+// new is.
 func TestStaleAuditReplyIsIgnored(t *testing.T) {
 	for _, c := range []struct {
 		without model.Cures
@@ -273,8 +279,8 @@ func TestStaleAuditReplyIsIgnored(t *testing.T) {
 	}
 }
 
-// TestOnlyRepliesToNewestDecisionCount: an answer to a decision that was overruled changes nothing; one to the newest decision
-// counts even after its request was given up.
+// TestOnlyRepliesToNewestDecisionCount: an answer to a decision that was overruled changes nothing; one to the newest
+// decision counts even after its request was given up.
 func TestOnlyRepliesToNewestDecisionCount(t *testing.T) {
 	s := newShared(0, 1)
 	f, key := s.f, core.Key{Service: 1}

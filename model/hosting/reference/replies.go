@@ -39,7 +39,9 @@ func (r *registry) finishRequest(m *model.Msg) {
 	case model.Stale:
 		r.raiseGeneration(m.Aux)
 	}
-	i, found := slices.BinarySearchFunc(r.inflight, m.Req, func(o *request, req uint64) int { return cmp.Compare(o.req, req) })
+	i, found := slices.BinarySearchFunc(r.inflight, m.Req, func(o *request, req uint64) int {
+		return cmp.Compare(o.req, req)
+	})
 	if !found {
 		return
 	}

@@ -118,8 +118,8 @@ func (r *registry) sendCreate() bool {
 	return true
 }
 
-// replaceWithNewID replaces an entry by one with a new id, for another attempt (without idempotency). If the first attempt has
-// made a row, the audit finds it.
+// replaceWithNewID replaces an entry by one with a new id, for another attempt (without idempotency). If the first
+// attempt has made a row, the audit finds it.
 func (r *registry) replaceWithNewID(t *entry) *entry {
 	n := r.addEntry(r.newID(t.key), t.key)
 	n.gen, n.tries, n.firstReq = t.gen, t.tries, t.firstReq
@@ -193,8 +193,8 @@ func (r *registry) send(terms []*entry, m model.Msg, slot core.Slot) bool {
 	return false
 }
 
-// chooseController chooses whom to ask. With sync that is the leader. But every second try goes to any controller, because
-// the leader that the router knows may be gone.
+// chooseController chooses whom to ask. With sync that is the leader. But every second try goes to any controller,
+// because the leader that the router knows may be gone.
 func (r *registry) chooseController(tries int) sim.NodeID {
 	if r.sync && (tries%2 == 0 || !r.reliable) {
 		return r.env.ModelController()

@@ -52,11 +52,12 @@ func with(f *hostingtest.Router, code model.Code) {
 }
 
 func clocks() []clock {
-	return append(append(retries(), deletes()...), append(reestablishes(), caches()...)...)
+	return append(append(retryCases(), deleteCases()...), append(reestablishCases(), idCacheCases()...)...)
 }
 
-// The first attempt is at 1 s. From then on OpenZiti waits for the answer and backs off, or looks once a minute.
-func retries() []clock {
+// retryCases returns the timing cases for failed creates. The first attempt is at 1 s. From then on OpenZiti waits
+// for the answer and backs off, or scans once a minute.
+func retryCases() []clock {
 	return []clock{
 		{"no answer", "backoff from 5 s by 1.5 after waits of 10 s (fabric.go, establishTerminatorWithRetry): 11+5, " +
 			"26+7.5, 43.5+11.25, 64.75+16.875, 91.625+25.3125, ...; 677.65+288.3 is beyond 901", blocking,
@@ -110,8 +111,8 @@ func retries() []clock {
 	}
 }
 
-// Service 1 is established at 1.05 s and closed at 10 s.
-func deletes() []clock {
+// deleteCases returns the timing cases for removes. Service 1 is established at 1.05 s and closed at 10 s.
+func deleteCases() []clock {
 	closing := func(f *hostingtest.Router) {
 		start(f)
 		with(f, model.OK)
@@ -180,8 +181,9 @@ func deletes() []clock {
 	}
 }
 
-// Service 1 is established at 1.05 s.
-func reestablishes() []clock {
+// reestablishCases returns the timing cases for recreating terminators after a reconnect. Service 1 is established
+// at 1.05 s.
+func reestablishCases() []clock {
 	flap := func(f *hostingtest.Router, ctrl sim.NodeID, down, up float64) {
 		f.At(down, func() { f.Lose(ctrl); f.Reg.CtrlEvent(core.Disconnected, ctrl) })
 		f.At(up, func() { f.Regain(ctrl); f.Reg.CtrlEvent(core.Reconnected, ctrl) })
@@ -252,8 +254,8 @@ func reestablishes() []clock {
 	}
 }
 
-// Service 1 has three terminators from 1 s on.
-func caches() []clock {
+// idCacheCases returns the cases for the cache of terminator ids. Service 1 has three terminators from 1 s on.
+func idCacheCases() []clock {
 	three := func(f *hostingtest.Router) {
 		f.Replies = true
 		f.Leader = 1

@@ -29,8 +29,8 @@ func established(release model.Release, seed sim.Seed, n int) *hostingtest.Route
 	return f
 }
 
-// TestWorkerTakesNextJobBeforeRetryIsQueued: a worker whose remove has failed takes the next job before the run loop queues the retry. So there is
-// one job in the queue, never two, and no second worker starts.
+// TestWorkerTakesNextJobBeforeRetryIsQueued: a worker whose remove has failed takes the next job before the run loop
+// queues the retry. So there is one job in the queue, never two, and no second worker starts.
 func TestWorkerTakesNextJobBeforeRetryIsQueued(t *testing.T) {
 	for _, release := range loops {
 		f := established(release, 1, 2)
@@ -44,8 +44,8 @@ func TestWorkerTakesNextJobBeforeRetryIsQueued(t *testing.T) {
 	}
 }
 
-// TestSimultaneousFailuresAreBatched: two removes fail at the same instant. If the first worker has no other job, it blocks, and the run
-// loop queues each terminator by itself. If it has one, the loop comes later, and finds both.
+// TestSimultaneousFailuresAreBatched: two removes fail at the same instant. If the first worker has no other job, it
+// blocks, and the run loop queues each terminator by itself. If it has one, the loop comes later, and finds both.
 func TestSimultaneousFailuresAreBatched(t *testing.T) {
 	for _, release := range loops {
 		for _, c := range []struct {
@@ -83,8 +83,8 @@ func TestSimultaneousFailuresAreBatched(t *testing.T) {
 	}
 }
 
-// TestClosedChannelFailsWaitingRemoves: when a channel is closed for good, the removes that wait for a reply over it fail at once. After a
-// mere loss of the connection they wait for their timeout.
+// TestClosedChannelFailsWaitingRemoves: when a channel is closed for good, the removes that wait for a reply over it
+// fail at once. After a mere loss of the connection they wait for their timeout.
 func TestClosedChannelFailsWaitingRemoves(t *testing.T) {
 	for _, release := range loops {
 		f := established(release, 1, 1)

@@ -34,12 +34,14 @@ type hostMachine struct {
 func TestRegistryMachine(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti118, model.Ziti210} {
 		t.Run(fmt.Sprint(release), func(t *testing.T) {
-			rapid.Check(t, func(rt *rapid.T) { playMachine(rt, release, nil) })
+			rapid.Check(t, func(rt *rapid.T) { runStateMachine(rt, release, nil) })
 		})
 	}
 }
 
-func playMachine(rt *rapid.T, release model.Release, mistake func(m *mistaken)) {
+// runStateMachine runs one rapid state-machine test of a release's registry. A non-nil mistake plants a bug that
+// the test should find.
+func runStateMachine(rt *rapid.T, release model.Release, mistake func(m *mistaken)) {
 	m := &hostMachine{release: release, hosted: map[core.Key]bool{}, gave: map[core.Key]bool{}, made: map[model.TermID]core.Key{}}
 	params := model.DefaultParams()
 	params.RecentlyRemoved = 10 * sim.Second // how long sessions spin; 5 minutes of it take too much time
@@ -106,7 +108,7 @@ func playMachine(rt *rapid.T, release model.Release, mistake func(m *mistaken)) 
 		},
 		"": func(rt *rapid.T) { m.check(rt, release == model.Ziti210) },
 	})
-	m.rest(rt)
+	m.checkConvergence(rt)
 }
 
 // answer answers the oldest request that has none.
@@ -183,8 +185,9 @@ func (m *hostMachine) validate(rt *rapid.T, id model.TermID) {
 	f.Run(f.Now())
 }
 
-// rest lets everything be well for an hour.
-func (m *hostMachine) rest(rt *rapid.T) {
+// checkConvergence runs for an hour with a leader that accepts every request, and then checks that no job is left
+// and the entries match what is hosted. In ziti-2.1.0 all must be established.
+func (m *hostMachine) checkConvergence(rt *rapid.T) {
 	f := m.f
 	f.Answer = func(w hostingtest.Request) {
 		k, n := len(f.Creates), len(f.Removes)

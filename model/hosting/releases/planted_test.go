@@ -55,6 +55,7 @@ func (m *mistaken) Run(job model.Msg) {
 
 func (m *mistaken) Valid(id model.TermID) bool { return m.Registry.Valid(id) && !m.invalid.hit() }
 
+// Entries visits the wrapped registry's entries with the planted bug: wrong keys or wrong order.
 func (m *mistaken) Entries(visit func(id model.TermID, key core.Key, state model.State)) {
 	type entry struct {
 		id    model.TermID
@@ -76,7 +77,7 @@ func (m *mistaken) Entries(visit func(id model.TermID, key core.Key, state model
 	}
 }
 
-// TestRegistryMachinePlanted: TestRegistryMachine finds each of these mistakes, in every release it is played in.
+// TestRegistryMachinePlanted: TestRegistryMachine finds each of these mistakes, in every release it is run in.
 func TestRegistryMachinePlanted(t *testing.T) {
 	for _, release := range []model.Release{model.Ziti100, model.Ziti118, model.Ziti210} {
 		for what, plant := range map[string]func(m *mistaken){
@@ -87,10 +88,10 @@ func TestRegistryMachinePlanted(t *testing.T) {
 			"is out of order":           func(m *mistaken) { m.order = true },
 			"gives an id away":          func(m *mistaken) { m.swaps = true },
 		} {
-			planted.Found(t, fmt.Sprint(release, " ", what), func(rt *rapid.T) { playMachine(rt, release, plant) })
+			planted.Found(t, fmt.Sprint(release, " ", what), func(rt *rapid.T) { runStateMachine(rt, release, plant) })
 		}
 	}
 	planted.Found(t, "210 hears no answer", func(rt *rapid.T) { // of the others it is not asked that they come to an end
-		playMachine(rt, model.Ziti210, func(m *mistaken) { m.answers.n = 1 })
+		runStateMachine(rt, model.Ziti210, func(m *mistaken) { m.answers.n = 1 })
 	})
 }

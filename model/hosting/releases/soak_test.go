@@ -17,11 +17,11 @@ func all() []model.Release {
 	return list
 }
 
-// TestRandomEventsConvergeDeterministically: no assertion fails, every job ends, the same seed does the same, and from ziti-1.4.0-pre on a registry
-// comes to rest with what it should host established and nothing else left.
+// TestRandomEventsConvergeDeterministically: no assertion fails, every job ends, the same seed does the same, and from
+// ziti-1.4.0-pre on a registry converges with what it should host established and nothing else left.
 func TestRandomEventsConvergeDeterministically(t *testing.T) {
 	params := model.DefaultParams()
-	params.RecentlyRemoved = 10 * sim.Second // as in playMachine
+	params.RecentlyRemoved = 10 * sim.Second // as in runStateMachine
 	for _, release := range all() {
 		for seed := sim.Seed(1); seed <= longtest.Or[sim.Seed](4, 50); seed++ {
 			f := newRouter(release, seed, params)

@@ -19,8 +19,8 @@ func (r *registry) establishWithRetry(f *fiber) {
 	r.attemptCreate(f)
 }
 
-// attemptCreate makes one attempt to create the terminator. OpenZiti checks whether it was closed only after an attempt has
-// failed, so it may ask for a closed terminator once more (B09).
+// attemptCreate makes one attempt to create the terminator. OpenZiti checks whether it was closed only after an attempt
+// has failed, so it may ask for a closed terminator once more (B09).
 func (r *registry) attemptCreate(f *fiber) {
 	if f.t.created {
 		r.endFiber(f)

@@ -69,8 +69,9 @@ func New(release model.Release, env core.Env) core.Registry {
 	return &registry{
 		profile: profileOf(release), env: env, hosted: map[core.Key]*term{}, replies: map[uint64]*fiber{},
 		timers: core.Timers[fiber]{Base: fiberTimers}, callAt: sim.Never,
-		sessionState: sessionState{bound: map[model.ServiceID]uint64{}}, reestablishRunner: reestablishRunner{resumeAt: sim.Never},
-		sweepAt: sim.Never,
+		sessionState:      sessionState{bound: map[model.ServiceID]uint64{}},
+		reestablishRunner: reestablishRunner{resumeAt: sim.Never},
+		sweepAt:           sim.Never,
 	}
 }
 

@@ -20,6 +20,8 @@ func withSessions(params model.Params) *hostingtest.Router {
 	return withSessionsOf(model.Ziti100, params)
 }
 
+// withSessionsOf returns a scripted router whose controllers accept every request after 20 ms. Each has one
+// session of its own, and reports all others as removed when asked.
 func withSessionsOf(release model.Release, params model.Params) *hostingtest.Router {
 	f := newRouter(release, 3, params)
 	f.Answer = func(w hostingtest.Request) {
@@ -47,9 +49,10 @@ func withSessionsOf(release model.Release, params model.Params) *hostingtest.Rou
 	return f
 }
 
-// TestUnknownSessionCausesSpin is B01: a second controller does not know the session of the first. So the router removes the terminator and
-// creates it anew. The answer names the same session, which the router remembers as ended, and so on until it forgets.
-// It asks ten seconds after the second controller has connected, and forgets at a whole minute.
+// TestUnknownSessionCausesSpin is B01: a second controller does not know the session of the first. So the router
+// removes the terminator and creates it anew. The answer names the same session, which the router remembers as ended,
+// and so on until it forgets. It asks ten seconds after the second controller has connected, and forgets at a whole
+// minute.
 func TestUnknownSessionCausesSpin(t *testing.T) {
 	for _, memory := range []sim.Duration{sim.Minute, 0} {
 		params := model.DefaultParams()
@@ -74,8 +77,8 @@ func TestUnknownSessionCausesSpin(t *testing.T) {
 	}
 }
 
-// TestProfileFieldsChangeSessionHandling: what the fields of a profile row change. A second controller does not know the session, and then the
-// terminator is closed.
+// TestProfileFieldsChangeSessionHandling: what the fields of a profile row change. A second controller does not know
+// the session, and then the terminator is closed.
 func TestProfileFieldsChangeSessionHandling(t *testing.T) {
 	for _, c := range []struct {
 		release model.Release
@@ -159,8 +162,8 @@ func TestSessionNeverDropped(t *testing.T) {
 	}
 }
 
-// TestB14SendsAllCreatesAtOnce is B14: all creates are sent at once. Without the bug they wait for a worker, and there is only one
-// until the first job has ended.
+// TestB14SendsAllCreatesAtOnce is B14: all creates are sent at once. Without the bug they wait for a worker, and there
+// is only one until the first job has ended.
 func TestB14SendsAllCreatesAtOnce(t *testing.T) {
 	for bugs, want := range map[model.Bugs]int{0: 1, model.BugsOf(model.B14): 40} {
 		f := newRouter(model.Ziti100, 3, model.DefaultParams())

@@ -67,9 +67,9 @@ const (
 	removeToo                      // remove the terminator, which is then removed once more
 )
 
-// addSessionListener is AddEdgeSessionRemovedListener: from now on t is created anew when its session ends. It returns the close
-// callback of t. If the session is remembered as ended, t is removed and created anew at once. The answer to that
-// create may name the same session, and so on: this is the spin of ziti#1936 (B01).
+// addSessionListener is AddEdgeSessionRemovedListener: from now on t is created anew when its session ends. It returns
+// the close callback of t. If the session is remembered as ended, t is removed and created anew at once. The answer to
+// that create may name the same session, and so on: this is the spin of ziti#1936 (B01).
 func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	if !r.tracksSessions {
 		return onClose{kind: removeToo}
@@ -93,8 +93,8 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
-// removeSessionListener removes the listener that a close callback names, once. If the session is unknown by now, OpenZiti remembers
-// it as ended just now.
+// removeSessionListener removes the listener that a close callback names, once. If the session is unknown by now,
+// OpenZiti remembers it as ended just now.
 func (r *registry) removeSessionListener(by *onClose) {
 	if by.kind != forgetSession {
 		return
@@ -129,9 +129,9 @@ func (r *registry) SessionsRemoved(from sim.NodeID, tokens []model.Token) {
 	}
 }
 
-// validateLater plans a validation. NotifyOfReconnect of the edge listener first waits for the validations of its own
-// terminators to come in (HandleReconnect in router/xgress_edge/hosted.go, v1.0.0). So the terminators of a router that
-// has just started exist by then.
+// validateLater scenarios a validation. NotifyOfReconnect of the edge listener first waits for the validations of its
+// own terminators to come in (HandleReconnect in router/xgress_edge/hosted.go, v1.0.0). So the terminators of a router
+// that has just started exist by then.
 func (r *registry) validateLater(ctrl sim.NodeID) {
 	span := r.env.Params().ReestablishDelay
 	r.validations = append(r.validations, scheduledValidation{ctrl, r.env.Now().Add(span)})
