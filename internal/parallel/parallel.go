@@ -1,4 +1,5 @@
-// Package parallel does the jobs of a search on several cores.
+// Package parallel runs the jobs of a search on several cores, and delivers their results in a deterministic
+// order.
 package parallel
 
 import (
@@ -10,17 +11,18 @@ import (
 	"gyre/harness"
 )
 
-// Hunt is a *harness.Hunt of any result.
+// Hunt is the part of *harness.Hunt, the search loop, that does not depend on its result type.
 type Hunt interface {
 	Next() (job harness.Job, more bool)
 	Stop()
 }
 
-// Run does the jobs of a hunt, as many at a time as there are workers, until none is left. When ctx ends it begins no
-// more plans, and finishes those in hand.
+// Run executes the jobs of h on that many goroutines until none is left. Jobs run concurrently, but calls of h and
+// the functions that finish the jobs are serialized. When ctx is canceled, Run starts no new runs and finishes the
+// jobs in progress.
 func Run(ctx context.Context, h Hunt, workers int) {
-	var mutex sync.Mutex // guards h, and with it all that Take and reports do
-	done := sync.NewCond(&mutex)
+	var mutex sync.Mutex // guards h, and so serializes its callbacks
+	jobFinished := sync.NewCond(&mutex)
 	next := func() (harness.Job, bool) {
 		if ctx.Err() != nil {
 			h.Stop()
@@ -32,14 +34,14 @@ func Run(ctx context.Context, h Hunt, workers int) {
 		defer mutex.Unlock()
 		for job, more := next(); job != nil || more; job, more = next() {
 			if job == nil {
-				done.Wait()
+				jobFinished.Wait()
 				continue
 			}
 			mutex.Unlock()
 			finish := job()
 			mutex.Lock()
 			finish()
-			done.Broadcast()
+			jobFinished.Broadcast()
 		}
 	}
 	var all sync.WaitGroup
@@ -49,29 +51,29 @@ func Run(ctx context.Context, h Hunt, workers int) {
 	all.Wait()
 }
 
-// Each does n things, as many at a time as there are cores, and yields the results in order. Only some results wait to
-// be yielded, so memory does not grow with n.
+// Each calls do for 0 to n-1 on all cores and yields the results in order. Only a bounded number of results is
+// buffered, so memory does not grow with n. If the caller stops early, calls in progress finish in the background.
 func Each[T any](n int, do func(i int) T) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		workers := runtime.GOMAXPROCS(0)
-		results, enough := make(chan T, 4*workers), make(chan struct{})
+		results, stopped := make(chan T, 4*workers), make(chan struct{})
 		h := harness.Hunt[T]{Count: uint64(n), Play: func(i uint64) T { return do(int(i)) }}
 		h.Take = func(_ uint64, r T) (more bool) {
 			select {
 			case results <- r:
 				return true
-			case <-enough:
+			case <-stopped:
 				return false
 			}
 		}
-		if n == 0 { // which means no limit to a hunt
+		if n == 0 { // a Hunt takes a Count of 0 as unlimited
 			return
 		}
 		go func() {
 			defer close(results)
 			Run(context.Background(), &h, min(n, workers))
 		}()
-		defer close(enough)
+		defer close(stopped)
 		for r := range results {
 			if !yield(r) {
 				return

@@ -11,8 +11,9 @@ import (
 	"gyre/internal/parallel"
 )
 
-// All workers play at the same time, and the results still come in order.
-func TestRun(t *testing.T) {
+// TestRunIsConcurrentAndOrdered checks that all workers run at the same time, and that results still arrive in
+// order.
+func TestRunIsConcurrentAndOrdered(t *testing.T) {
 	const workers = 4
 	var playing atomic.Int32
 	together := make(chan bool)
@@ -43,8 +44,8 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// A context that ends lets the plans in hand be finished, and begins no more.
-func TestRunEnds(t *testing.T) {
+// TestRunStopsWhenCanceled checks that canceling the context finishes the jobs in progress and starts no more.
+func TestRunStopsWhenCanceled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	played, taken := atomic.Int64{}, int64(0)
 	h := &harness.Hunt[bool]{
@@ -63,8 +64,9 @@ func TestRunEnds(t *testing.T) {
 	}
 }
 
-// TestEach: results come in order, however long each takes, and the caller may stop early.
-func TestEach(t *testing.T) {
+// TestEachYieldsInOrder checks that results arrive in order however long each takes, and that the caller may stop
+// early.
+func TestEachYieldsInOrder(t *testing.T) {
 	got := []int{}
 	for i := range parallel.Each(100, func(i int) int {
 		time.Sleep(time.Duration(i*7%5) * 100 * time.Microsecond)

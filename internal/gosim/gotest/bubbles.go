@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 )
 
-// parsed parses the test files of a package.
-func parsed(names []string) (files []*ast.File, err error) {
+// parseFiles parses Go files, with the comments that hold the output of examples.
+func parseFiles(names []string) (files []*ast.File, err error) {
 	for _, name := range names {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
@@ -24,26 +24,27 @@ func parsed(names []string) (files []*ast.File, err error) {
 	return files, nil
 }
 
-// functions returns the names of the tests, fuzz tests and examples in some files that go test runs.
-func functions(files []*ast.File) (names []string) {
+// testNames returns the names of the tests, fuzz tests and examples that go test would run from these files, in
+// that order of appearance with examples last. Examples without an output comment are never run.
+func testNames(files []*ast.File) (names []string) {
 	for _, f := range files {
 		for _, d := range f.Decls {
 			f, ok := d.(*ast.FuncDecl)
 			if !ok || f.Recv != nil || f.Type.Params.NumFields() != 1 || f.Type.Results.NumFields() != 0 {
 				continue
 			}
-			of, _ := f.Type.Params.List[0].Type.(*ast.StarExpr)
-			if of == nil {
+			pointer, _ := f.Type.Params.List[0].Type.(*ast.StarExpr)
+			if pointer == nil {
 				continue
 			}
 			kind := ""
-			switch t := of.X.(type) {
+			switch t := pointer.X.(type) {
 			case *ast.SelectorExpr:
 				kind = t.Sel.Name
 			case *ast.Ident: // testing is imported as .
 				kind = t.Name
 			}
-			if kind == "T" && called(f.Name.Name, "Test") || kind == "F" && called(f.Name.Name, "Fuzz") {
+			if kind == "T" && hasTestPrefix(f.Name.Name, "Test") || kind == "F" && hasTestPrefix(f.Name.Name, "Fuzz") {
 				names = append(names, f.Name.Name)
 			}
 		}
@@ -56,16 +57,18 @@ func functions(files []*ast.File) (names []string) {
 	return names
 }
 
-// called reports whether a function has a name of a kind that go test runs, such as TestCache, but not Tester.
-func called(name, kind string) bool {
-	rest, ok := strings.CutPrefix(name, kind)
+// hasTestPrefix reports whether name is prefix followed by anything but a lower-case letter, as go test requires:
+// TestCache is a test, and Tester is not.
+func hasTestPrefix(name, prefix string) bool {
+	rest, ok := strings.CutPrefix(name, prefix)
 	first, _ := utf8.DecodeRuneInString(rest)
 	return ok && (rest == "" || !unicode.IsLower(first))
 }
 
-// bubbles returns the functions of some test files that can open a bubble of testing/synctest: those that use one of
-// the packages, and those that use such a function. It looks at names only, so it may return a few too many.
-func bubbles(files []*ast.File, packages map[string]bool) map[string]bool {
+// bubbleOpeners returns the top-level names in the files that may open a testing/synctest bubble: those that use
+// one of the given packages, directly or through other declarations. It compares names without type information,
+// so it may return too many; runUnseeded corrects that.
+func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool {
 	uses := map[string]map[string]bool{} // names that a declaration uses, by its own name
 	opens := map[string]bool{}
 	for _, file := range files {
@@ -80,23 +83,23 @@ func bubbles(files []*ast.File, packages map[string]bool) map[string]bool {
 			}
 		}
 		for _, d := range file.Decls {
-			for own, names := range declares(d) {
-				if uses[own] == nil {
-					uses[own] = map[string]bool{}
+			for declared, names := range identifiersUsed(d) {
+				if uses[declared] == nil {
+					uses[declared] = map[string]bool{}
 				}
 				for n := range names {
-					uses[own][n] = true
-					opens[own] = opens[own] || imported[n] || imported["."]
+					uses[declared][n] = true
+					opens[declared] = opens[declared] || imported[n] || imported["."]
 				}
 			}
 		}
 	}
-	for more := true; more; {
-		more = false
-		for own, names := range uses {
+	for changed := true; changed; {
+		changed = false
+		for declared, names := range uses {
 			for n := range names {
-				if !opens[own] && opens[n] {
-					opens[own], more = true, true
+				if !opens[declared] && opens[n] {
+					opens[declared], changed = true, true
 				}
 			}
 		}
@@ -104,10 +107,11 @@ func bubbles(files []*ast.File, packages map[string]bool) map[string]bool {
 	return opens
 }
 
-// declares returns the names that a function or variable uses, by its own name.
-func declares(d ast.Decl) map[string]map[string]bool {
+// identifiersUsed maps each function, variable or constant that d declares to the set of identifiers in its body
+// or value.
+func identifiersUsed(d ast.Decl) map[string]map[string]bool {
 	all := map[string]map[string]bool{}
-	add := func(own string, n ast.Node) {
+	add := func(declared string, n ast.Node) {
 		names := map[string]bool{}
 		ast.Inspect(n, func(n ast.Node) bool {
 			if id, ok := n.(*ast.Ident); ok {
@@ -115,7 +119,7 @@ func declares(d ast.Decl) map[string]map[string]bool {
 			}
 			return true
 		})
-		all[own] = names
+		all[declared] = names
 	}
 	switch d := d.(type) {
 	case *ast.FuncDecl:

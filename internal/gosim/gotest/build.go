@@ -21,42 +21,43 @@ import (
 
 // A Package is a Go package with tests.
 type Package struct {
-	Path, Dir string
-	Named     []string // as on a command line: its path, or files
-	Module    string   // the folder of its module
-	module    string   // the path of its module
-	Flags     []string // it is built with them
-	files     []string // with tests
-	names     []string // of all tests, in the order in which go test runs them
-	synctest  map[string]bool
-	binary    string
-	ordinary  ordinary     // for comparison
-	folder    sync.RWMutex // held by the tests that run
-	ginkgo    bool         // it has a suite of Ginkgo, which refuses some flags of go test
-	shares    atomic.Bool  // its tests use the same files, so only one may run at a time
-	sources   []string     // folders of the sources of modules and of Go
+	Path, Dir  string
+	Args       []string // what names the package on a command line: its directory, its import path or its files
+	ModuleDir  string   // the root directory of its module
+	modulePath string
+	Flags      []string // the build flags
+	workDir    string   // the directory to which printed paths are relative
+	testFiles  []string
+	testNames  []string        // all its tests, in the order in which go test runs them
+	synctest   map[string]bool // testing/synctest and the packages that import it
+	ginkgo     bool            // its tests import Ginkgo, which refuses some flags of go test
+	binary     string          // the test binary with the overlay; empty if it does not build
+	native     nativeBinary
+
+	dirLock sync.RWMutex // held by each running test, see lockDir
+	serial  atomic.Bool  // its tests use the same files, so only one may run at a time
 }
 
 // Fetch downloads the modules that the packages need. After that, Run needs no network.
 func Fetch(c *Config) error {
-	defer (&voice{show: c.Show}).during("looking for the modules that the tests need")()
+	defer (&progressReporter{show: c.Show}).startActivity("downloading the modules that the tests need")()
 	_, err := goCommand(slices.Concat([]string{"list", "-test", "-deps"}, c.Build, c.Patterns))
 	return err
 }
 
-// list finds the packages with tests that the patterns name.
-func list(patterns, flags []string) ([]*Package, error) {
+// listPackages returns the packages that match the patterns and have tests. It lists their dependencies too, to
+// learn which of them import testing/synctest.
+func listPackages(patterns, flags []string) ([]*Package, error) {
 	const fields = "-json=ImportPath,Dir,DepOnly,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module"
 	out, err := goCommand(slices.Concat([]string{"list", "-test", "-deps", fields}, flags, patterns))
 	if err != nil {
 		return nil, err
 	}
-	env, err := goCommand([]string{"env", "GOMODCACHE", "GOROOT"})
+	workDir, err := os.Getwd()
 	if err != nil {
 		return nil, err
 	}
-	cache, root, _ := strings.Cut(strings.TrimSpace(string(env)), "\n")
-	var named []*Package
+	var packages []*Package
 	synctest := map[string]bool{"testing/synctest": true} // and packages that use it
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
 		var p struct {
@@ -64,10 +65,13 @@ func list(patterns, flags []string) ([]*Package, error) {
 			DepOnly                            bool
 			Imports, TestGoFiles, XTestGoFiles []string
 			TestImports, XTestImports          []string
-			Module                             struct{ Dir, Path string }
+			Module                             struct {
+				Dir, Path string
+				Main      bool
+			}
 		}
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return named, nil
+			return packages, nil
 		} else if err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
@@ -77,51 +81,53 @@ func list(patterns, flags []string) ([]*Package, error) {
 		if p.DepOnly || p.ForTest != "" || len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
 			continue
 		}
-		with := &Package{
-			Path: p.ImportPath, Named: []string{p.ImportPath}, Dir: p.Dir, Module: p.Module.Dir, module: p.Module.Path,
-			Flags: flags, synctest: synctest, sources: []string{cache, filepath.Join(root, "src")},
+		pkg := &Package{
+			Path: p.ImportPath, Args: []string{p.ImportPath}, Dir: p.Dir, ModuleDir: p.Module.Dir, modulePath: p.Module.Path,
+			Flags: flags, synctest: synctest, workDir: workDir,
 		}
-		with.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
+		pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
 			return strings.HasPrefix(path, "github.com/onsi/ginkgo")
 		})
 		if p.ImportPath == "command-line-arguments" {
-			with.Named = patterns
+			pkg.Args = patterns
+		} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
+			pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
 		}
 		for _, f := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
-			with.files = append(with.files, filepath.Join(p.Dir, f))
+			pkg.testFiles = append(pkg.testFiles, filepath.Join(p.Dir, f))
 		}
-		named = append(named, with)
+		packages = append(packages, pkg)
 	}
 }
 
-// build compiles the tests of packages with the overlay, all at once if possible. It returns the errors of those that
-// do not build.
-func build(packages []*Package, list, dir string, flags []string) (broken []error) {
-	functions, with := overlay.Functions(list, modules(packages, flags)...)
-	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", functions}, with, flags)
-	sets := map[string][]*Package{} // by folder, in which each has a name of its own
+// buildTests compiles the test binaries with the overlay into dir, with as few go commands as possible, and sets
+// Package.binary. It returns the errors of the packages that do not build, whose binary stays empty.
+func buildTests(packages []*Package, overlayFile, dir string, flags []string) (broken []error) {
+	overlayJSON, overlayFlags := overlay.Functions(overlayFile, instrumentedModules(packages, flags)...)
+	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
+	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
 	for _, p := range packages {
 		for n := 0; p.binary == ""; n++ {
-			folder := filepath.Join(dir, fmt.Sprint(n))
-			if !slices.ContainsFunc(sets[folder], func(o *Package) bool { return o.executable() == p.executable() }) {
-				sets[folder] = append(sets[folder], p)
-				p.binary = filepath.Join(folder, p.executable())
+			outDir := filepath.Join(dir, fmt.Sprint(n))
+			if !slices.ContainsFunc(sets[outDir], func(o *Package) bool { return o.executable() == p.executable() }) {
+				sets[outDir] = append(sets[outDir], p)
+				p.binary = filepath.Join(outDir, p.executable())
 			}
 		}
 	}
-	for folder, set := range sets {
-		all := slices.Concat(args, []string{"-o", folder + "/"})
+	for outDir, set := range sets {
+		all := slices.Concat(args, []string{"-o", outDir + "/"})
 		for _, p := range set {
 			all = append(all, p.Path)
 		}
-		_ = os.MkdirAll(folder, 0o777) // go test says what is wrong with it
+		_ = os.MkdirAll(outDir, 0o777) // if this fails, the go command reports it
 		if len(set) > 1 {
 			if _, err := goCommand(all); err == nil {
 				continue
 			}
 		}
-		for _, p := range set { // one that does not build keeps the others from it
-			if _, err := goCommand(slices.Concat(args, []string{"-o", p.binary}, p.Named)); err != nil {
+		for _, p := range set { // one broken package fails the whole command, so build each alone
+			if _, err := goCommand(slices.Concat(args, []string{"-o", p.binary}, p.Args)); err != nil {
 				p.binary, broken = "", append(broken, err)
 			}
 		}
@@ -129,21 +135,22 @@ func build(packages []*Package, list, dir string, flags []string) (broken []erro
 	return broken
 }
 
-// modules returns the folders of the packages' modules, relative to the current one. There are none with the race
-// detector, which wants the same calls of the compiler for itself.
-func modules(packages []*Package, flags []string) (folders []string) {
+// instrumentedModules returns the directories of the packages' modules, relative to the working directory. Plain
+// memory accesses are instrumented in these modules. With -race it returns none, because the race detector needs
+// the same compiler hooks.
+func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 	here, err := os.Getwd()
 	if err != nil || slices.Contains(flags, "-race") {
 		return nil
 	}
 	for _, p := range packages {
-		folder, err := filepath.Rel(here, p.Module)
-		folder = "./" + filepath.ToSlash(folder)
-		if err == nil && p.Module != "" && !slices.Contains(folders, folder) {
-			folders = append(folders, folder)
+		dir, err := filepath.Rel(here, p.ModuleDir)
+		dir = "./" + filepath.ToSlash(dir)
+		if err == nil && p.ModuleDir != "" && !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
 		}
 	}
-	return folders
+	return dirs
 }
 
 // executable returns the name that go test gives the binary of the package's tests.
@@ -155,9 +162,10 @@ func (p *Package) executable() string {
 	return name + ".test"
 }
 
-// tests lists the tests that match a pattern of -run, and do not match one of -skip.
-func (p *Package) tests(run, skip string) (tests []Test, err error) {
-	files, err := parsed(p.files)
+// selectTests returns the package's tests that match run and do not match skip, which are patterns as for go test.
+// A skip pattern with a slash concerns subtests and is left to the test binary. It also sets p.testNames.
+func (p *Package) selectTests(run, skip string) (tests []Test, err error) {
+	files, err := parseFiles(p.testFiles)
 	if err != nil {
 		return nil, err
 	}
@@ -170,17 +178,17 @@ func (p *Package) tests(run, skip string) (tests []Test, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("-skip %s: %w", skip, err)
 	}
-	opens := bubbles(files, p.synctest)
-	p.names = functions(files)
-	for _, name := range p.names {
+	opens := bubbleOpeners(files, p.synctest)
+	p.testNames = testNames(files)
+	for _, name := range p.testNames {
 		if match.MatchString(name) && (skip == "" || strings.Contains(skip, "/") || !without.MatchString(name)) {
-			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, Whole: !opens[name]})
+			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, WholeProcess: !opens[name]})
 		}
 	}
 	return tests, nil
 }
 
-// goCommand runs go.
+// goCommand runs the go command and returns its standard output. If it fails, the error holds its standard error.
 func goCommand(args []string) ([]byte, error) {
 	c := exec.Command("go", args...)
 	var out, problems bytes.Buffer

@@ -3,241 +3,196 @@ package gotest
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"gyre/internal/gosim/overlay"
 )
 
-// Complaint returns what the test printed, without stacks.
-func (f *Failure) Complaint() string {
-	text, _ := f.Package.split(f.Output)
-	if _, specs, ok := strings.Cut(text, "• ["); ok && f.Package.ginkgo { // before and after them is a report
+// ginkgoProgress matches what Ginkgo prints for specs that pass, and its separators.
+var ginkgoProgress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
+
+// Messages returns what the test printed, without tracebacks and without its own "--- FAIL" line. Of a Ginkgo suite it
+// returns only the reports of the failed specs. If the output does not say why the process ended, a last line does.
+func (f *Failure) Messages() string {
+	text, _ := splitStacks(f.Output)
+	if _, specs, ok := strings.Cut(text, "• ["); ok && f.Package.ginkgo {
 		specs, _, _ = strings.Cut(specs, "\nSummarizing ")
-		text = "--- FAIL: " + f.Name + "\n• [" + progress.ReplaceAllString(specs, "")
+		text = "• [" + ginkgoProgress.ReplaceAllString(specs, "")
 	}
-	return strings.TrimSpace(strings.TrimSuffix(text, "\nFAIL"))
+	header := regexp.MustCompile(`(?m)^--- FAIL: ` + regexp.QuoteMeta(f.Name) + `( \(.*\))?\n`)
+	text = strings.TrimSuffix("\n"+header.ReplaceAllString(text+"\n", ""), "\nFAIL\n")
+	text = strings.TrimRight(f.Package.rewritePaths(text), " \n")
+	switch {
+	case f.stopReason != nil:
+		text += fmt.Sprintf("\n    Gyre stopped the test: %v.", f.stopReason)
+	case f.exitErr != nil && f.crash == noCrash:
+		text += fmt.Sprintf("\n    The test process ended: %v.", f.exitErr)
+	}
+	return strings.TrimLeft(text, "\n")
 }
 
-// progress is what Ginkgo prints while its specs pass.
-var progress = regexp.MustCompile(`(?m)^[•S-]+\n+`)
-
-// Stacks returns the stacks of goroutines that the test printed, each once.
+// Stacks returns the tracebacks that the test printed. Goroutines with equal tracebacks share one entry.
 func (f *Failure) Stacks() (stacks []string) {
-	_, all := f.Package.split(f.Output)
+	_, all := splitStacks(f.Output)
 	for _, s := range all {
-		stacks = append(stacks, s.String())
+		stacks = append(stacks, s.format(f.Package))
 	}
 	return stacks
 }
 
-// Waits says of each goroutine what it waits for, if they wait for each other.
-func (f *Failure) Waits() (lines []string) {
-	if !regexp.MustCompile("deadlock|leak|has not ended").MatchString(f.symptom()) {
-		for _, id := range slices.Sorted(maps.Keys(f.holds)) { // the test itself may have noticed that nothing goes on
-			lines = append(lines, "goroutine "+id+" waits for a lock, "+f.holds[id])
-		}
-		return lines
+// Blocked lists the goroutines that were blocked when the test failed. A goroutine that waits for a lock is followed by
+// the lock's holder. After a deadlock or a leak, the list comes from the tracebacks. After any other failure it has only
+// the goroutines that wait for a lock, because the test itself may have timed out on a deadlock.
+func (f *Failure) Blocked() (rows []Row) {
+	holderRow := func(w lockWait) Row {
+		return Row{Location: f.Package.locate(w.holder.at), Note: "held by " + goroutineName(w.holder.goroutine)}
 	}
-	_, all := f.Package.split(f.Output)
-	for _, s := range all {
-		if text := s.waits(); text != "" {
-			if has := f.holds[s.ids[0]]; has != "" && len(s.ids) == 1 {
-				text += ", " + has
-			}
-			lines = append(lines, text)
+	if f.crash != crashHang && f.crash != crashLeak {
+		for _, id := range slices.Sorted(maps.Keys(f.lockWaits)) {
+			w := f.lockWaits[id]
+			waiter := Row{Who: goroutineName(id), Location: f.Package.locate(w.waiter.at), Note: waitLock.String()}
+			rows = append(rows, waiter, holderRow(w))
 		}
+		return rows
 	}
-	return lines
-}
-
-// left says of each goroutine in an output what it waits for.
-func (p *Package) left(output string) string {
-	_, all := p.split(output)
-	var lines []string
-	for _, s := range all {
-		if what := s.waitsFor(); what != "" {
-			lines = append(lines, what)
-		}
-	}
-	return strings.Join(lines, "\n")
-}
-
-// Turns says in a line each what makes the test fail: switches between goroutines, and delays.
-func (f *Failure) Turns() (lines []string) {
-	told := map[string]bool{} // goroutines whose origin was told
-	lags := f.lags()
-	for i, s := range f.Describe {
-		if i >= len(f.Switches) {
-			break
-		}
-		w, lag := f.Switches[i], lags[s.Stopped.ID]
-		d, all := w.Delay()
-		if d > 0 && !all && lag != nil && lag.told {
+	_, stacks := splitStacks(f.Output)
+	for _, s := range stacks {
+		if s.reason == waitOther {
 			continue
 		}
-		who := f.who(s.Stopped, told)
-		switch {
-		case all:
-			lines = append(lines, fmt.Sprintf("the machine stands still for %s while %s is %s", d, who, f.at(s.Stopped)))
+		at, _ := s.blockedAt(f.Package)
+		row := Row{Who: goroutineName(s.ids[0]), Location: at, Note: s.reason.String()}
+		if len(s.ids) > 1 {
+			row.Note += fmt.Sprintf(", like %d more", len(s.ids)-1)
+		}
+		rows = append(rows, row)
+		if w, ok := f.lockWaits[s.ids[0]]; ok && len(s.ids) == 1 {
+			rows = append(rows, holderRow(w))
+		}
+	}
+	return rows
+}
+
+// A TriggerKind says how a Trigger departs from the default schedule.
+type TriggerKind int
+
+// The kinds of triggers.
+const (
+	Preemption TriggerKind = iota // a goroutine that could continue is preempted
+	Reordering                    // a goroutine runs before one that has been runnable for longer
+	SelectCase                    // a select takes a ready case other than the first
+	Delay                         // a goroutine is delayed, or the whole process is paused
+)
+
+// A Trigger is a departure from the default schedule that a failure needs.
+type Trigger struct {
+	Kind TriggerKind
+	Row
+	Caller Location // the call that led to the row's location, if it is in the module under test
+	Origin Location // the go statement that started the goroutine
+}
+
+// Triggers describes the switches of the shrunk schedule, in the order in which they happened. The delays of a
+// goroutine that is delayed many times are merged into one trigger.
+func (f *Failure) Triggers() (triggers []Trigger) {
+	repeated := f.repeatedDelays()
+	for i, stop := range f.Describe[:min(len(f.Describe), len(f.Switches))] {
+		delay, wholeProcess := f.Switches[i].Delay()
+		switch sum := repeated[stop.Stopped.ID]; {
+		case delay == 0 || wholeProcess || sum == nil:
+			triggers = append(triggers, f.describeSwitch(f.Switches[i], stop))
+		case i == sum.first:
+			note := fmt.Sprintf("delayed %d times, %s in total, longest here", sum.count, sum.total)
+			triggers = append(triggers, f.newTrigger(Delay, sum.longestAt, note))
+		}
+	}
+	return triggers
+}
+
+// describeSwitch returns the trigger for one switch. stop says where its two goroutines were. A preemption or a delay
+// is shown at the goroutine that stopped. If that goroutine blocked or exited anyway, what matters is which one ran
+// next, so the switch is shown there.
+func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
+	delay, wholeProcess := s.Delay()
+	switch {
+	case wholeProcess:
+		return f.newTrigger(Delay, stop.Stopped, fmt.Sprintf("all goroutines paused for %s", delay))
+	case delay > 0:
+		return f.newTrigger(Delay, stop.Stopped, fmt.Sprintf("delayed for %s", delay))
+	case s.Selects():
+		return f.newTrigger(SelectCase, stop.Stopped, "takes another ready case")
+	case s.Goroutine == 0 && f.FoundExhaustively(): // goroutine 0 advances time
+		return f.newTrigger(Reordering, stop.Next, "runs first when several timers are due")
+	case len(stop.Stopped.Frames) == 0:
+		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" exits")
+	case s.Instead != s.Goroutine:
+		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" blocks")
+	}
+	return f.newTrigger(Preemption, stop.Stopped, "")
+}
+
+// newTrigger returns a trigger at the innermost frame of g that is in the module under test or, failing that, at its
+// innermost frame. A goroutine that has not started yet is shown at its go statement.
+func (f *Failure) newTrigger(kind TriggerKind, g overlay.Goroutine, note string) Trigger {
+	p := f.Package
+	t := Trigger{Kind: kind, Row: Row{Who: goroutineName(g.ID), Note: note}}
+	if g.Started != "" && !strings.Contains(g.Started, "_testmain.go") {
+		t.Origin = p.locate(g.Started)
+	}
+	own := slices.IndexFunc(g.Frames, func(frame overlay.Frame) bool { return p.inModule(frame.At) })
+	switch {
+	case len(g.Frames) == 0:
+		t.Location, t.Origin = t.Origin, Location{}
+	case own >= 0:
+		t.Location = p.locate(g.Frames[own].At)
+		if own+1 < len(g.Frames) && p.inModule(g.Frames[own+1].At) {
+			t.Caller = p.locate(g.Frames[own+1].At)
+		}
+	case g.Frames[len(g.Frames)-1].Function == "os.RemoveAll": // its caller, package testing, has no frames here
+		t.Location = Location{Code: "the removal of t.TempDir()"}
+	default:
+		t.Location = p.locate(g.Frames[0].At)
+	}
+	return t
+}
+
+// A delaySum adds up the delays of one goroutine.
+type delaySum struct {
+	first          int // the index of the first of these switches
+	count          int
+	total, longest time.Duration
+	longestAt      overlay.Goroutine
+}
+
+// repeatedDelays returns, by goroutine ID, the sums for the goroutines that are delayed too often to list every delay.
+func (f *Failure) repeatedDelays() map[string]*delaySum {
+	const maxListed = 3
+	sums := map[string]*delaySum{}
+	for i, stop := range f.Describe[:min(len(f.Describe), len(f.Switches))] {
+		delay, wholeProcess := f.Switches[i].Delay()
+		if delay == 0 || wholeProcess {
 			continue
-		case d > 0 && lag != nil:
-			lag.told = true
-			lines = append(lines, fmt.Sprintf("%s is held up %d times, for %s in all, the longest %s",
-				who, lag.times, lag.lost, f.at(lag.at)))
-			continue
-		case d > 0:
-			lines = append(lines, fmt.Sprintf("%s is held up for %s %s", who, d, f.at(s.Stopped)))
-			continue
-		case w.Selects():
-			lines = append(lines, who+" takes another of the cases that are ready "+f.at(s.Stopped))
-			continue
 		}
-		verb := " waits "
-		if w.Instead == w.Goroutine {
-			verb = " is interrupted "
+		sum := sums[stop.Stopped.ID]
+		if sum == nil {
+			sum = &delaySum{first: i}
+			sums[stop.Stopped.ID] = sum
 		}
-		line := who + verb + f.at(s.Stopped)
-		if len(s.Stopped.Frames) == 0 {
-			line = who + " has ended"
+		sum.count++
+		sum.total += delay
+		if delay > sum.longest {
+			sum.longest, sum.longestAt = delay, stop.Stopped
 		}
-		if w.Goroutine == 0 && f.OfAll() { // the one that lets time pass
-			line = "several timers are due at once"
-		}
-		next := " goes on " + f.at(s.Next)
-		if len(s.Next.Frames) == 0 {
-			next = " begins"
-		}
-		lines = append(lines, line+"; "+f.who(s.Next, told)+next)
 	}
-	return lines
+	maps.DeleteFunc(sums, func(_ string, sum *delaySum) bool { return sum.count <= maxListed })
+	return sums
 }
 
-// lag is what is told of a goroutine that is held up again and again.
-type lag struct {
-	times         int
-	lost, longest time.Duration
-	at            overlay.Goroutine // where it was held up for the longest time
-	told          bool
-}
+// File returns the path of the saved schedule as it should be printed, or "" if there is none.
+func (f *Failure) File() string { return f.Package.displayPath(f.SavedTo) }
 
-// lags returns the goroutines that are held up too often to tell each time.
-func (f *Failure) lags() map[string]*lag {
-	const most = 3
-	all := map[string]*lag{}
-	for i, s := range f.Describe[:min(len(f.Describe), len(f.Switches))] {
-		d, everybody := f.Switches[i].Delay()
-		if d == 0 || everybody {
-			continue
-		}
-		l := all[s.Stopped.ID]
-		if l == nil {
-			l = &lag{}
-			all[s.Stopped.ID] = l
-		}
-		l.times++
-		if d > l.longest {
-			l.longest, l.at = d, s.Stopped
-		}
-		l.lost += d
-	}
-	maps.DeleteFunc(all, func(_ string, l *lag) bool { return l.times <= most })
-	return all
-}
-
-// who names a goroutine, the first time with its origin.
-func (f *Failure) who(g overlay.Goroutine, told map[string]bool) string {
-	name := "goroutine " + g.ID
-	inTest := func(at overlay.Frame) bool { return strings.HasSuffix(at.Function, "."+f.Name) }
-	if !told[g.ID] && g.Started != "" && !strings.Contains(g.Started, "_testmain.go") {
-		name += " (started at " + f.place(g.Started) + ")"
-	} else if !told[g.ID] && slices.ContainsFunc(g.Frames, inTest) { // a timer's function has no go statement either
-		name += " (the test)"
-	}
-	told[g.ID] = true
-	return name
-}
-
-// at says where a goroutine is: in the test or what it tests, with the line of code, and from where that was called.
-func (f *Failure) at(g overlay.Goroutine) string {
-	if len(g.Frames) == 0 {
-		return ""
-	}
-	inner := 0
-	for inner+1 < len(g.Frames) && !f.ours(g.Frames[inner].At) {
-		inner++
-	}
-	if !f.ours(g.Frames[inner].At) {
-		if g.Frames[inner].Function == "os.RemoveAll" { // called by package testing, which has no frames here
-			return "at the removal of t.TempDir()"
-		}
-		inner = 0
-	}
-	text := "at " + f.place(g.Frames[inner].At)
-	if code := source(f.file(g.Frames[inner].At)); code != "" {
-		text += ", " + code
-	}
-	if inner+1 < len(g.Frames) && f.ours(g.Frames[inner+1].At) {
-		text += ", called at " + f.place(g.Frames[inner+1].At)
-	}
-	return text
-}
-
-// ours reports whether a place is in the module of the test.
-func (f *Failure) ours(at string) bool { return strings.HasPrefix(f.file(at), f.Package.Module+"/") }
-
-// file returns a place with its whole path, also if the test was built with -trimpath.
-func (f *Failure) file(at string) string {
-	if rest, ok := strings.CutPrefix(at, f.Package.Path+"/"); ok {
-		return filepath.Join(f.Package.Dir, rest)
-	}
-	if rest, ok := strings.CutPrefix(at, f.Package.module+"/"); ok && f.Package.module != "" {
-		return filepath.Join(f.Package.Module, rest)
-	}
-	return at
-}
-
-// place returns a place relative to the package, or to the module.
-func (f *Failure) place(at string) string {
-	at = f.file(at)
-	if rel, err := filepath.Rel(f.Package.Dir, at); err == nil && !strings.HasPrefix(rel, "..") {
-		return rel
-	}
-	return f.Package.short(at)
-}
-
-// source returns the line of code at a place.
-func source(at string) string {
-	const most = 60
-	i := strings.LastIndexByte(at, ':')
-	if i < 0 {
-		return ""
-	}
-	n, _ := strconv.Atoi(at[i+1:])
-	text, err := os.ReadFile(at[:i])
-	lines := strings.Split(string(text), "\n")
-	if err != nil || n < 1 || n > len(lines) {
-		return ""
-	}
-	line, _, _ := strings.Cut(strings.TrimSpace(lines[n-1]), " // ")
-	if len(line) > most {
-		line = line[:most] + "..."
-	}
-	return line
-}
-
-// File returns the file with the kept schedule, relative to the package.
-func (f *Failure) File() string {
-	if rel, err := filepath.Rel(f.Package.Dir, f.Kept); err == nil {
-		return rel
-	}
-	return f.Kept
-}
-
-// Clock returns what was on the clock when a whole program began, which may be why it fails.
-func (f *Failure) Clock() time.Time { return date(f.order()) }
+// StartTime returns the simulated time at which the process started, which can be the cause of a failure.
+func (f *Failure) StartTime() time.Time { return startTime(f.runConfig()) }

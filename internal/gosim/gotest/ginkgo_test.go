@@ -1,18 +1,20 @@
 package gotest
 
 import (
+	"os/exec"
 	"slices"
 	"testing"
 )
 
-// Ginkgo refuses some flags of go test. Of its output, only the specs that failed are shown.
-func TestGinkgo(t *testing.T) {
-	test := Test{Package: &Package{ginkgo: true}, Name: "TestSuite", Whole: true}
-	c, _ := new(player).command(test)
-	if slices.Contains(c.Args, "-test.parallel") || (&state{Test: test, quick: true}).together() {
+// TestGinkgoFlagsAndOutput checks that a Ginkgo suite gets no flag that it refuses, and that only its failed specs
+// are shown.
+func TestGinkgoFlagsAndOutput(t *testing.T) {
+	test := Test{Package: &Package{ginkgo: true}, Name: "TestSuite", WholeProcess: true}
+	c, _ := new(worker).testCommand(test)
+	if slices.Contains(c.Args, "-test.parallel") || (&testState{Test: test, quick: true}).canBatch() {
 		t.Error(c.Args)
 	}
-	o := Outcome{Failed: true, Output: `Running Suite: Internal Suite
+	o := test.newOutcome(`Running Suite: Internal Suite
 Will run 3 of 3 specs
 ••
 ------------------------------
@@ -27,15 +29,14 @@ cache_test.go:15
 
 Summarizing 1 Failure:
 --- FAIL: TestSuite (0.32s)
-`}
-	const want = `--- FAIL: TestSuite
-• [FAILED] [0.324 seconds]
+`, &exec.ExitError{})
+	const want = `• [FAILED] [0.324 seconds]
 The cache [It] expires
 cache_test.go:15
 
   [FAILED] Expected
   In [It] at: cache_test.go:17 @ 02/11/26 02:13:39.867`
-	if got := (&Failure{Test: test, Outcome: o}).Complaint(); got != want || o.symptom() != "cache_test.go:17" {
-		t.Errorf("%s\n%s", got, o.symptom())
+	if got := (&Failure{Test: test, Outcome: o}).Messages(); got != want || o.symptom != "cache_test.go:17" {
+		t.Errorf("%s\n%s", got, o.symptom)
 	}
 }

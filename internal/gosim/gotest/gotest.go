@@ -1,6 +1,11 @@
-// Package gotest plays the tests of Go packages under many schedules. The tests need no change: their binary is built
-// with package overlay, and a seed decides the order in which its goroutines run. A test that uses testing/synctest is
-// played in its bubble, any other as a whole program.
+// Package gotest runs the tests of Go packages under many deterministic schedules. The tests need no change: their
+// binary is built with package overlay, and a seed decides how its goroutines interleave. A test that uses
+// testing/synctest is scheduled inside its bubble; for any other test the whole process is simulated.
+//
+// [Run] takes each test through these stages: saved schedules and the default schedule, with triage of tests that
+// always fail (triage.go); the exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go
+// defines what a seed means). A failure is shrunk (shrink.go), explained (explain.go, trace.go) and saved
+// (schedulefile.go). Text that a test process prints is classified in one place, diagnose.go.
 package gotest
 
 import (
@@ -16,72 +21,75 @@ import (
 	"gyre/internal/parallel"
 )
 
-// Config is what to play.
+// Config says which tests to run, and for how long.
 type Config struct {
 	Patterns []string      // packages, as for go test
 	Build    []string      // flags for go list and go build, such as -tags
-	Run      string        // which tests, as for go test
-	Skip     string        // and which not
-	Args     []string      // further arguments of the test binaries
-	First    uint64        // first seed
-	Count    uint64        // seeds of each test; 0 if only time ends the search
-	For      time.Duration // how long to draw seeds; 0 is no limit
-	RealFor  time.Duration // how long to draw seeds for a test that is played in real time; 0 is no limit
-	Workers  int
-	Timeout  time.Duration // of one run, in real time
-	Repeat   int           // how often to play each seed; 0 is once
-	Shrink   time.Duration // most time for finding a shorter schedule of a failure
-	FailFast bool          // end at the first failure
-	All      bool          // play every order of each test first, as far as that is possible
-	Leaks    bool          // a test fails if it leaves goroutines behind that nothing can wake, also if it always does
+	Run      string        // the tests to run, as for go test -run
+	Skip     string        // the tests to skip, as for go test -skip
+	Args     []string      // extra arguments for the test binaries
+	First    uint64        // the first seed
+	Count    uint64        // the number of seeds for each test; 0 if only For ends the search
+	For      time.Duration // the time limit of the search, without the build; 0 for none
+	RealFor  time.Duration // the time limit for each test that runs in real time; 0 for none
+	Workers  int           // the number of test processes that run at a time
+	Timeout  time.Duration // the limit for one run, in real time
+	Repeat   int           // how often to run each seed; 0 means once
+	Shrink   time.Duration // the time limit for shrinking one failure
+	FailFast bool          // stop at the first failure
+	All      bool          // search the interleavings of each test exhaustively before running seeds
+	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
 
-	Show  func(Progress)
-	Found func(*Failure)
+	Show  func(Progress) // receives progress reports; it may be nil
+	Found func(*Failure) // receives each failure; calls of Show and Found never overlap
 }
 
-// search is a search in progress.
+// A search is one call of Run in progress.
 type search struct {
 	*Config
 	Result
-	players chan *player // that have nothing to do
-	tests   []*state
-	begun   time.Time     // when the first test was played
-	runs    atomic.Uint64 // of all players
-	turns   sync.Mutex    // guards what next decides by
-	anew    atomic.Bool   // a test has begun with its seeds again
-	voice   voice
+	idle      chan *worker // the workers that have no job
+	tests     []*testState
+	started   time.Time     // when the build had finished
+	runs      atomic.Uint64 // counts the runs of all workers
+	mu        sync.Mutex    // guards the timeShare of each test
+	restarted atomic.Bool   // a test has moved to real time and needs its seeds again
+	reporter  progressReporter
 }
 
-// state is what is known of a test.
-type state struct {
+// A testState is what the search knows about one test. Workers read the atomic fields while they run it.
+type testState struct {
 	Test
-	closed atomic.Bool          // it is not played any more
-	apart  atomic.Bool          // each seed needs a process of its own
-	varies atomic.Bool          // a seed did not give the same run again
-	begins atomic.Bool          // its first run in a process goes another way than the others
-	fresh  atomic.Int64         // so many seeds need a process of their own for now
-	quick  bool                 // a run takes little time
-	moved  atomic.Pointer[Test] // the test, if a seed has shown that it needs real time
-	share
+	closed           atomic.Bool          // the test has failed or was skipped
+	isolated         atomic.Bool          // each seed needs its own process
+	nondeterministic atomic.Bool          // the same seed gave different runs
+	firstRunDiffers  atomic.Bool          // the first run in a process differs from later ones
+	isolatedSeeds    atomic.Int64         // the number of further seeds that need their own process for that reason
+	quick            bool                 // a run takes less than a second
+	moved            atomic.Pointer[Test] // the real-time version of the test, once a seed has shown that it needs one
+	timeShare
 }
 
-// current returns the test as it is played now.
-func (t *state) current() Test {
+// current returns the test as it is run now, which differs from t.Test after a move to real time.
+func (t *testState) current() Test {
 	if moved := t.moved.Load(); moved != nil {
 		return *moved
 	}
 	return t.Test
 }
 
-// Run builds the packages. It plays each test with the schedules that were kept, and then with many seeds.
+// Run builds the test binaries and runs each test: first with its saved schedules and the default schedule, then
+// exhaustively if c.All is set, and then with seeds. It calls c.Found for each failure, after shrinking it. If ctx
+// is canceled during the search, it returns the result so far together with the context's error.
 func Run(ctx context.Context, c *Config) (*Result, error) {
-	s, start := &search{Config: c, players: make(chan *player, c.Workers), voice: voice{show: c.Show}}, time.Now()
+	s := &search{Config: c, idle: make(chan *worker, c.Workers), reporter: progressReporter{show: c.Show}}
+	start := time.Now()
 	defer func() { s.Wall = time.Since(start) }()
 	dir, err := os.MkdirTemp("", "gyre-test")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // temporary files that stay do no harm
+	defer func() { _ = os.RemoveAll(dir) }() // leftover temporary files do no harm
 	if err := s.prepare(ctx, dir); err != nil {
 		return nil, err
 	}
@@ -91,203 +99,219 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 			return nil, err
 		}
 		defer b.Close()
-		s.players <- &player{
+		s.idle <- &worker{
 			board: b, timeout: c.Timeout, args: c.Args, number: i, repeat: max(1, c.Repeat), runs: &s.runs,
-			voice: &s.voice,
+			reporter: &s.reporter,
 		}
 	}
-	s.begun = time.Now()
+	s.started = time.Now()
 	if len(s.tests) > 0 {
-		parallel.Run(ctx, s.plain(ctx, s.tests), c.Workers)
+		s.runStages(ctx)
 	}
-	if len(s.tests) > 0 && c.All && !s.enough() {
-		parallel.Run(ctx, s.all(ctx), c.Workers)
-	}
-	if len(s.tests) > 0 && !s.enough() {
-		parallel.Run(ctx, s.seeded(ctx), c.Workers)
-	}
-	heavy := slices.DeleteFunc(slices.Clone(s.tests), func(t *state) bool { return t.seen || t.closed.Load() })
-	if len(heavy) > 0 && !s.enough() { // they get the time that the others have left
-		parallel.Run(ctx, s.plain(ctx, heavy), c.Workers)
-		parallel.Run(ctx, s.seeded(ctx), c.Workers)
-	}
-	for s.anew.Swap(false) && !s.enough() {
-		parallel.Run(ctx, s.seeded(ctx), c.Workers)
-	}
+	s.Searched = time.Since(s.started)
 	for _, t := range s.tests {
 		t.Test = t.current()
-		t.Varies, t.Seeds, t.Took = t.varies.Load(), t.played, t.took
+		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
 		switch {
 		case t.closed.Load():
-		case t.seen:
+		case t.ready:
 			s.Passed = append(s.Passed, t.Test)
 		default:
-			s.Unseen++
+			s.NotReached++
 		}
 	}
-	s.progress("")
+	s.reportProgress("")
 	return &s.Result, ctx.Err()
 }
 
-// prepare builds the test binaries.
+// runStages takes all tests through the stages of the search. Tests whose first run did not fit into their share of the
+// time get another try with the time that the others have left.
+func (s *search) runStages(ctx context.Context) {
+	parallel.Run(ctx, s.initialJobs(ctx, s.tests), s.Workers)
+	if s.All && !s.stopEarly() {
+		parallel.Run(ctx, s.exhaustiveJobs(ctx), s.Workers)
+	}
+	if !s.stopEarly() {
+		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	}
+	unfinished := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.ready || t.closed.Load() })
+	if len(unfinished) > 0 && !s.stopEarly() {
+		parallel.Run(ctx, s.initialJobs(ctx, unfinished), s.Workers)
+		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	}
+	for s.restarted.Load() && !s.stopEarly() {
+		s.restarted.Store(false)
+		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	}
+}
+
+// prepare lists the packages, selects their tests into s.tests, and builds the test binaries in dir. A package
+// that does not build is recorded in s.Broken, and its tests are dropped.
 func (s *search) prepare(ctx context.Context, dir string) error {
-	s.progress("looking for tests")
-	packages, err := list(s.Patterns, s.Build)
+	s.reportProgress("looking for tests")
+	packages, err := listPackages(s.Patterns, s.Build)
 	if err != nil {
 		return err
 	}
-	changes, err := overlay.Cached()
+	overlayFile, err := overlay.Cached()
 	if err != nil {
 		return err
 	}
-	var with []*Package
+	var toBuild []*Package
 	for _, p := range packages {
-		tests, err := p.tests(s.Run, s.Skip)
+		tests, err := p.selectTests(s.Run, s.Skip)
 		if err != nil {
 			return err
 		}
 		for _, t := range tests {
-			t.strict = s.Leaks
-			s.tests = append(s.tests, &state{Test: t})
+			t.failOnLeak = s.Config.Leaks
+			s.tests = append(s.tests, &testState{Test: t})
 		}
 		if len(tests) > 0 {
-			with = append(with, p)
+			toBuild = append(toBuild, p)
 		}
 	}
-	defer s.voice.during("compiling the tests; the first run also compiles the standard library")()
-	s.Broken = build(with, changes, dir, s.Build)
-	s.tests = slices.DeleteFunc(s.tests, func(t *state) bool { return t.Package.binary == "" })
+	defer s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")()
+	s.Broken = buildTests(toBuild, overlayFile, dir, s.Build)
+	s.tests = slices.DeleteFunc(s.tests, func(t *testState) bool { return t.Package.binary == "" })
 	return ctx.Err()
 }
 
-func (s *search) progress(doing string) {
-	s.Doing, s.Runs, s.Seeds = doing, s.runs.Load(), s.least()
-	s.voice.say(s.Progress)
+func (s *search) reportProgress(doing string) {
+	s.Activity, s.Runs, s.Seeds = doing, s.runs.Load(), s.minSeeds()
+	s.reporter.report(s.Progress)
 }
 
-// limit returns the time at which no test is played any more, or none.
-func (s *search) limit() time.Time {
+// deadline returns the time at which the search ends, or the zero time if it has no time limit.
+func (s *search) deadline() time.Time {
 	if s.For == 0 {
 		return time.Time{}
 	}
-	return s.begun.Add(s.For)
+	return s.started.Add(s.For)
 }
 
-// player returns one that has nothing to do, and what to call when it is done.
-func (s *search) player(until time.Time) (*player, func()) {
-	p := <-s.players
-	p.until = until
-	return p, func() { s.players <- p }
+// acquireWorker waits for an idle worker and sets its deadline. The caller must call the returned function to
+// release it.
+func (s *search) acquireWorker(deadline time.Time) (*worker, func()) {
+	w := <-s.idle
+	w.deadline = deadline
+	return w, func() { s.idle <- w }
 }
 
-// plain plays the runs of each test that need no seed.
-func (s *search) plain(ctx context.Context, tests []*state) *harness.Hunt[*round] {
-	h := &harness.Hunt[*round]{Count: uint64(len(tests))}
-	h.Play = func(n uint64) *round {
-		p, done := s.player(s.limit())
-		defer done()
+// initialJobs returns one job for each test, which runs its saved schedules and the default schedule. Each job
+// gets only a share of the remaining time, so that one slow test cannot starve the others.
+func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.Hunt[*jobResult] {
+	h := &harness.Hunt[*jobResult]{Count: uint64(len(tests))}
+	h.Play = func(n uint64) *jobResult {
+		w, release := s.acquireWorker(s.deadline())
+		defer release()
 		start := time.Now()
-		p.until = s.portion(len(tests) - int(n))
-		if p.late() {
-			return &round{test: tests[n].Test, over: true}
+		w.deadline = s.shareDeadline(len(tests) - int(n))
+		if w.outOfTime() {
+			return &jobResult{test: tests[n].Test, outOfTime: true}
 		}
-		r := p.begin(tests[n].Test)
+		r := w.runInitial(tests[n].Test)
 		r.took = time.Since(start)
 		return r
 	}
-	h.Take = func(n uint64, r *round) bool {
+	h.Take = func(n uint64, r *jobResult) bool {
 		t := tests[n]
-		t.Test, t.quick, t.seen, t.took = r.test, r.quick, !r.over, r.took
-		return s.take(ctx, h, t, r)
+		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
+		return s.collect(ctx, h, t, r)
 	}
 	return h
 }
 
-// seeded plays the tests with seeds.
-func (s *search) seeded(ctx context.Context) *harness.Hunt[*round] {
-	h := &harness.Hunt[*round]{}
-	h.Play = func(uint64) *round {
-		t, from, n := s.next()
+// seedJobs returns jobs that each run one test with a batch of seeds, until the seeds or the time are used up. If
+// a failure turns out to be an artifact of the simulation, the test moves to real time instead of failing.
+func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
+	h := &harness.Hunt[*jobResult]{}
+	h.Play = func(uint64) *jobResult {
+		t, from, n := s.nextSeeds()
 		if t == nil {
-			return &round{over: true}
+			return &jobResult{outOfTime: true}
 		}
-		p, done := s.player(s.limit())
-		defer done()
+		w, release := s.acquireWorker(s.deadline())
+		defer release()
 		start := time.Now()
-		r := p.seeds(ctx, t, from, n)
-		if r.first != nil {
-			if judged := p.failure(r.test, r.first); judged.first == nil {
-				r.first = nil
-				s.move(t, judged.test)
+		r := w.runSeeds(ctx, t, from, n)
+		if r.failure != nil {
+			if confirmed := w.confirmFailure(r.test, r.failure); confirmed.failure == nil {
+				r.failure = nil
+				s.moveToRealTime(t, confirmed.test)
 			}
 		}
 		r.state, r.took = t, time.Since(start)
 		return r
 	}
-	h.Take = func(_ uint64, r *round) bool {
-		if r.state == nil { // there is nothing left to play
+	h.Take = func(_ uint64, r *jobResult) bool {
+		if r.state == nil { // no seeds or no time are left
 			h.Stop()
 			return true
 		}
-		s.done(r)
-		return s.take(ctx, h, r.state, r)
+		s.recordUsage(r)
+		return s.collect(ctx, h, r.state, r)
 	}
 	return h
 }
 
-// take takes what came of a round, and reports whether the search goes on.
-func (s *search) take(ctx context.Context, h *harness.Hunt[*round], t *state, r *round) bool {
-	if r.apart {
-		t.apart.Store(true)
+// collect merges the result of a job into the state of its test, and closes the test if it was skipped or failed.
+// It reports whether the search should continue. The Hunt serializes its calls.
+func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r *jobResult) bool {
+	if r.needsIsolation {
+		t.isolated.Store(true)
 	}
-	if r.vary {
-		t.varies.Store(true)
+	if r.nondeterministic {
+		t.nondeterministic.Store(true)
 	}
 	switch {
 	case t.closed.Load():
-	case r.aside != nil:
+	case r.skipped != nil:
 		t.closed.Store(true)
-		s.Aside = append(s.Aside, *r.aside)
-	case r.first != nil:
+		s.Aside = append(s.Aside, *r.skipped)
+	case r.failure != nil:
 		t.closed.Store(true)
-		s.failed(ctx, h, t, r)
+		s.reportFailure(ctx, h, t, r)
 	}
-	s.progress("")
-	return !s.enough()
+	s.reportProgress("")
+	return !s.stopEarly()
 }
 
-func (s *search) enough() bool { return s.FailFast && s.Failed > 0 }
+// stopEarly reports whether a failure has ended the search, as with -failfast.
+func (s *search) stopEarly() bool { return s.FailFast && s.Failed > 0 }
 
-// failed looks for the shortest schedule with which a test fails, and reports it.
-func (s *search) failed(ctx context.Context, h *harness.Hunt[*round], t *state, r *round) {
-	const least = 3 * time.Second // for a failure that is found when the time is nearly over
+// reportFailure counts a failure and queues a job that shrinks it, traces it, measures its failure rate and saves
+// its schedule. The failure is then passed to s.Found. A schedule is not saved if it is the default one, or if the
+// test runs in real time or after other tests.
+func (s *search) reportFailure(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r *jobResult) {
+	const minShrinkTime = 3 * time.Second // even if the search is nearly out of time
 	s.Failed++
-	seeds, took, test, first := t.played, t.took, r.test, r.first
+	seeds, took, test, first := t.completed, t.took, r.test, r.failure
 	var f *Failure
 	h.After(func() {
-		p, done := s.player(time.Time{})
-		defer done()
+		w, release := s.acquireWorker(time.Time{})
+		defer release()
 		now := time.Now()
 		end := now.Add(s.Shrink)
-		if limit := s.portion(len(s.tests)); s.For > 0 && end.After(limit) {
+		if limit := s.shareDeadline(len(s.tests)); s.For > 0 && end.After(limit) {
 			end = limit
-			if soon := now.Add(least); end.Before(soon) {
+			if soon := now.Add(minShrinkTime); end.Before(soon) {
 				end = soon
 			}
 		}
-		f = p.shortest(test, first, func() bool { return time.Now().After(end) || ctx.Err() != nil })
+		f = w.shrink(test, first, func() bool { return time.Now().After(end) || ctx.Err() != nil })
 		f.Seeds, f.Took = seeds, took
-		p.tell(test, f)
-		f.Orders, f.Failing = p.often(ctx, test, end)
-		f.Repeated = first.order.Given && first.kept == "" && !f.OfAll()
-		f.Kept = first.kept
-		if f.Kept == "" && !f.Repeated && test.After == "" && test.Real == "" {
-			f.Lost = f.keep()
-			f.New = f.Lost == nil
+		w.recordTraces(test, f)
+		f.Sampled, f.Failing = w.failureRate(ctx, test, end)
+		f.ByDefault = first.schedule.Given && first.file == "" && !f.FoundExhaustively()
+		f.SavedTo = first.file
+		if f.SavedTo == "" && !f.ByDefault && test.After == "" && !test.RealTime {
+			f.SaveErr = f.save()
+			f.NewlySaved = f.SaveErr == nil
 		}
 	}, func() {
-		s.voice.Lock()
-		defer s.voice.Unlock()
+		s.reporter.Lock()
+		defer s.reporter.Unlock()
 		s.Found(f)
 	})
 }

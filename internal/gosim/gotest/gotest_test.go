@@ -11,51 +11,53 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/gosim/overlay"
-	"gyre/internal/testkit/longtest"
 )
 
-func TestScheduleText(t *testing.T) {
+// TestScheduleFileRoundTrip checks that a formatted schedule parses back, and that errors name the line.
+func TestScheduleFileRoundTrip(t *testing.T) {
 	s := Schedule{Seed: 7 << 40, Switches: []overlay.Switch{
 		{Goroutine: 2, Operation: 5, Next: 3}, {Goroutine: 3, Operation: 1, Next: 2},
 	}}
-	got, err := parse(formats[1] + "\n# a comment\n\n" + s.String())
+	got, err := parseSchedule(formats[1] + "\n# a comment\n\n" + s.String())
 	if err != nil || !cmp.Equal(got, s) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	s.Sub = `a b/"c"`
-	if got, err := parse(formats[2] + "\n" + s.String()); err != nil || !cmp.Equal(got, s) {
+	if got, err := parseSchedule(formats[2] + "\n" + s.String()); err != nil || !cmp.Equal(got, s) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	for text, want := range map[string]string{
-		"":                                  "1: it does not begin with",
+		"":                                  "1: missing header",
 		formats[1] + "\nseed x":             "2: \"seed x\" is neither",
 		formats[1] + "\nseed 1\nswitch 1 2": "3: \"switch 1 2\" is neither",
 		formats[1] + "\nchoice 1":           "2: \"choice 1\" is neither",
 	} {
-		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := parseSchedule(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}
 }
 
-// A schedule that is too long to list is kept as the seed that drew it.
-func TestKeepDrawn(t *testing.T) {
-	drawn := Schedule{Seed: 7, Modes: overlay.Finely, Drawn: true}
-	long := Schedule{Seed: 8, Switches: make([]overlay.Switch, switchesMax+1)}
+// TestLongScheduleIsSavedAsSeed checks that a schedule with too many switches is saved as the seed that generates
+// it.
+func TestLongScheduleIsSavedAsSeed(t *testing.T) {
+	drawn := Schedule{Seed: 7, Modes: overlay.Finely, FromSeed: true}
+	long := Schedule{Seed: 8, Switches: make([]overlay.Switch, maxSavedSwitches+1)}
 	for _, s := range []Schedule{drawn, long} {
-		f := &Failure{Test: Test{Package: &Package{Dir: t.TempDir()}, Name: "TestX"}, Schedule: s, drawn: drawn}
-		if err := f.keep(); err != nil {
+		f := &Failure{Test: Test{Package: &Package{Dir: t.TempDir()}, Name: "TestX"}, Schedule: s, original: drawn}
+		if err := f.save(); err != nil {
 			t.Fatal(err)
 		}
-		if _, kept, err := f.Test.kept(); err != nil || len(kept) != 1 || !cmp.Equal(kept[0], drawn) {
+		if _, kept, err := f.Test.loadSchedules(); err != nil || len(kept) != 1 || !cmp.Equal(kept[0], drawn) {
 			t.Errorf("%+v, %v", kept, err)
 		}
 	}
 }
 
-// A race is found, made small and kept. The next run plays it first, and a repaired program passes.
-func TestRun(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+// TestRaceIsShrunkSavedAndReplayed checks that a race is found, shrunk and saved, that the next search replays it
+// first, and that the fixed program passes.
+func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
+	endToEnd(t)
 	dir := t.TempDir()
 	put := func(name, text string) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
@@ -88,12 +90,12 @@ func TestRun(t *testing.T) {
 		return r, failures
 	}
 	_, first := run(300)
-	if len(first) != 1 || first[0].Name != "TestOnce" || len(first[0].Switches) > 2 || !first[0].Exact {
+	if len(first) != 1 || first[0].Name != "TestOnce" || len(first[0].Switches) > 2 || !first[0].Reproducible {
 		t.Fatalf("failures: %+v", first)
 	}
 	_, again := run(1)
-	if len(again) != 1 || again[0].Output != first[0].Output || again[0].Hash != first[0].Hash || again[0].Kept == "" {
-		t.Errorf("the kept schedule: %+v", again)
+	if len(again) != 1 || again[0].Output != first[0].Output || again[0].Hash != first[0].Hash || again[0].SavedTo == "" {
+		t.Errorf("the saved schedule: %+v", again)
 	}
 	repaired := strings.NewReplacer(
 		"v, ok := c.values[key]\n\tc.mu.Unlock()", "defer c.mu.Unlock()\n\tv, ok := c.values[key]",
@@ -103,13 +105,15 @@ func TestRun(t *testing.T) {
 	if r, failures := run(200); len(failures) != 0 || r.Seeds != 200 {
 		t.Errorf("after the repair: %+v, %+v", r, failures)
 	}
-	wall = 2 * time.Second // the time that it takes to build the tests does not count
+	wall = 2 * time.Second // the build does not count
 	if r, _ := run(0); r.Seeds == 0 || r.Seeds > r.Runs {
 		t.Errorf("%d seeds in %d runs", r.Seeds, r.Runs)
 	}
 }
 
-func TestBubbles(t *testing.T) {
+// TestBubbleOpenersFollowHelpers checks that a test counts as opening a bubble if it does so through helpers or a
+// table.
+func TestBubbleOpenersFollowHelpers(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "a_test.go")
 	text := `package a
 import ("testing"; st "testing/synctest")
@@ -125,11 +129,11 @@ var table = []func(*testing.T){helper}
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	files, err := parsed([]string{file})
+	files, err := parseFiles([]string{file})
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := bubbles(files, map[string]bool{"testing/synctest": true})
+	got := bubbleOpeners(files, map[string]bool{"testing/synctest": true})
 	for name, want := range map[string]bool{
 		"TestDirect": true, "TestHelper": true, "TestTable": true, "TestPlain": false,
 	} {

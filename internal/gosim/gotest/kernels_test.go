@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-var kernels = flag.String("gyre.kernels", "", "folder of GoKer, which has the folders blocking and nonblocking")
+var kernels = flag.String("gyre.kernels", "", "directory of GoKer, which contains blocking and nonblocking")
 
-// TestKernels counts how many bugs of GoKer are found: by Gyre in at most 1,000 seeds, and then by go test -race and by
-// synctest, which get as much processor time for each kernel as Gyre took on average.
+// TestKernels counts the bugs of the GoKer benchmark that are found by Gyre with at most 1,000 seeds, by go test
+// -race, and by synctest. The latter two get as much CPU time for each kernel as Gyre took on average.
 func TestKernels(t *testing.T) {
 	if *kernels == "" {
-		t.Skip("-gyre.kernels names a folder with them")
+		t.Skip("it needs -gyre.kernels")
 	}
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(*kernels)); err != nil {
@@ -31,7 +31,7 @@ func TestKernels(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
-	found, before := map[string]bool{}, children()
+	found, before := map[string]bool{}, childCPUTime()
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"./..."}, Build: []string{"-race"}, First: 1, Count: 1000, Workers: 2, Timeout: time.Minute,
 		Leaks: true, Found: func(f *Failure) { found[f.Package.Dir] = true },
@@ -40,13 +40,13 @@ func TestKernels(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, a := range r.Aside {
-		found[a.Package.Dir] = found[a.Package.Dir] || a.Kind == Native
+		found[a.Package.Dir] = found[a.Package.Dir] || a.Reason == Native
 	}
 	tests, err := filepath.Glob("*blocking/*/*/*_test.go")
 	if err != nil || len(tests) == 0 {
 		t.Fatal("no kernels: ", err)
 	}
-	each := (children() - before) / time.Duration(len(tests))
+	each := (childCPUTime() - before) / time.Duration(len(tests))
 	count := map[string]int{}
 	for _, file := range tests {
 		class, _, _ := strings.Cut(file, "/")
@@ -57,19 +57,19 @@ func TestKernels(t *testing.T) {
 			t.Log("Gyre does not find ", file)
 		}
 		for _, wrapped := range []bool{false, true} {
-			if natively(t, file, wrapped, each) {
+			if foundByGoTest(t, file, wrapped, each) {
 				count[fmt.Sprint(class, " synctest ", wrapped)]++
 			}
 		}
 	}
 	for _, class := range []string{"blocking", "nonblocking"} {
-		t.Logf("%s: %d kernels, Gyre %d, go test -race %d, synctest %d, %s of processor time each", class, count[class],
+		t.Logf("%s: %d kernels, Gyre %d, go test -race %d, synctest %d, %s of CPU time each", class, count[class],
 			count[class+" gyre"], count[class+" synctest false"], count[class+" synctest true"], each.Round(time.Second/10))
 	}
 }
 
-// children returns the processor time of all processes that this one has started, and that have ended.
-func children() time.Duration {
+// childCPUTime returns the CPU time of the child processes that have exited.
+func childCPUTime() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_CHILDREN, &u)
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
@@ -77,8 +77,9 @@ func children() time.Duration {
 
 var function = regexp.MustCompile(`func (Test\w+)\(`)
 
-// natively reports whether go test -race finds the bug of a kernel within some processor time, in its bubble or without.
-func natively(t *testing.T, file string, wrapped bool, limit time.Duration) bool {
+// foundByGoTest reports whether go test -race finds the bug of a GoKer kernel within a limit of CPU time. If
+// wrapped is set, the kernel runs in a synctest bubble.
+func foundByGoTest(t *testing.T, file string, wrapped bool, limit time.Duration) bool {
 	const runs, longest = 1_000_000, 20 * time.Second
 	text, err := os.ReadFile(file)
 	if err != nil {

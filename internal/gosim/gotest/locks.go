@@ -1,37 +1,36 @@
 package gotest
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"gyre/internal/gosim/overlay"
 )
 
-// A hold is a lock that a goroutine has, or asks for.
-type hold struct {
-	lock  uint64
-	at    string // where it asked for it
-	reads bool   // others may read, too
-	who   string // the goroutine, as in stacks
+// A lockRequest is a lock that a goroutine holds or waits for.
+type lockRequest struct {
+	lock      uint64
+	at        string // the position of the Lock call
+	reads     bool   // it is a read lock
+	goroutine string // the goroutine's ID in tracebacks
 }
 
-// holds are the locks of all goroutines, in the order in which each asked for them.
-type holds map[string][]hold
+// A lockTable maps each goroutine to its lock requests, oldest first.
+type lockTable map[string][]lockRequest
 
-// take notes a step, and returns the lock that is asked for in it, if it is a new one for the goroutine.
-func (h holds) take(s overlay.Step) (asked hold, ok bool) {
+// apply updates the table with one step of a trace. If the step requests a lock that the goroutine does not hold
+// yet, it returns that request and true.
+func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
 	switch s.Does {
 	case overlay.Asks, overlay.AsksRead:
-		asked = hold{lock: s.Object, at: first(s.At), reads: s.Does == overlay.AsksRead, who: s.ID}
+		request = lockRequest{lock: s.Object, at: innermost(s.At), reads: s.Does == overlay.AsksRead, goroutine: s.ID}
 		if h.find(s.Number, s.Object) >= 0 {
-			return asked, false
+			return request, false
 		}
-		h[s.Number] = append(h[s.Number], asked)
-		return asked, true
+		h[s.Number] = append(h[s.Number], request)
+		return request, true
 	case overlay.Frees:
 		who := s.Number
-		if h.find(who, s.Object) < 0 { // another goroutine may have taken it
+		if h.find(who, s.Object) < 0 { // a goroutine may unlock what another one locked
 			for g := range h {
 				if h.find(g, s.Object) >= 0 {
 					who = g
@@ -42,110 +41,125 @@ func (h holds) take(s overlay.Step) (asked hold, ok bool) {
 			h[who] = slices.Delete(h[who], i, i+1)
 		}
 	}
-	return hold{}, false
+	return lockRequest{}, false
 }
 
-func (h holds) find(goroutine string, lock uint64) int {
-	return slices.IndexFunc(h[goroutine], func(o hold) bool { return o.lock == lock })
+func (h lockTable) find(goroutine string, lock uint64) int {
+	return slices.IndexFunc(h[goroutine], func(o lockRequest) bool { return o.lock == lock })
 }
 
-func first(places []string) string {
+func innermost(places []string) string {
 	if len(places) == 0 {
 		return ""
 	}
 	return places[0]
 }
 
-// holders says, at the end of a story, who has the lock that a goroutine waits for. The keys are goroutines as in
-// stacks.
-func holders(steps []overlay.Step, place func(string) string) map[string]string {
-	h, waits := holds{}, map[string]hold{}
+// A lockWait is a goroutine that is blocked on a lock, and one that holds the lock.
+type lockWait struct{ waiter, holder lockRequest }
+
+// lockWaits replays the lock operations of a trace, and returns the goroutines that are blocked on a held lock at its
+// end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
+func lockWaits(steps []overlay.Step) map[string]lockWait {
+	h, waits := lockTable{}, map[string]lockRequest{}
 	for _, s := range steps {
-		h.take(s)
+		h.apply(s)
 		delete(waits, s.Number)
-		if own := h[s.Number]; s.Does == overlay.Waits && strings.Contains(s.Why, "Mutex") && len(own) > 0 {
+		if own := h[s.Number]; s.Does == overlay.Waits && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
 			waits[s.Number] = own[len(own)-1]
 		}
 	}
-	has := map[string]string{}
+	blocked := map[string]lockWait{}
 	for waiter, wanted := range waits {
 		for g, all := range h {
 			for _, o := range all {
 				if o.lock == wanted.lock && g != waiter && waits[g].lock != o.lock {
-					has[wanted.who] = fmt.Sprintf("which goroutine %s took at %s", o.who, place(o.at))
+					blocked[wanted.goroutine] = lockWait{waiter: wanted, holder: o}
 				}
 			}
 		}
 	}
-	return has
+	return blocked
 }
 
-// An edge is a lock that was asked for while another one was held.
-type edge struct{ held, asked uint64 }
+// A lockEdge is an edge of the lock order graph: a goroutine requested one lock while it held another.
+type lockEdge struct{ held, requested uint64 }
 
-type taken struct {
-	held, asked hold
-	others      []uint64 // locks that were held meanwhile
+// A nestedLock is an occurrence of a lockEdge in a trace.
+type nestedLock struct {
+	held, requested lockRequest
+	others          []uint64 // the other locks that the goroutine held
 }
 
-// crossed returns the pairs of locks that a run has taken in two orders. Two goroutines that do so at the same time
-// wait for each other, unless a third lock keeps them apart, or both only read.
-func (p *Package) crossed(steps []overlay.Step) (pairs []string) {
-	h, edges, passed := holds{}, map[edge]taken{}, passedOn(steps)
+// A LockInversion is a pair of locks, A and B, that a test acquires in both orders. It holds the four Lock calls: A and
+// then B, and elsewhere B and then A.
+type LockInversion [4]Location
+
+// Rows returns the inversion as rows of a table.
+func (l LockInversion) Rows() []Row {
+	return []Row{
+		{Location: l[0], Note: "locks A"}, {Location: l[1], Note: "then B"},
+		{Location: l[2], Note: "locks B"}, {Location: l[3], Note: "then A"},
+	}
+}
+
+// lockInversions returns the pairs of locks that a trace acquires in both orders. Two goroutines that do so
+// concurrently can deadlock, unless a third lock excludes that or both only read. Only locks that are acquired in
+// the module under test are reported.
+func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversion) {
+	h, edges, handedOff := lockTable{}, map[lockEdge]nestedLock{}, handedOffLocks(steps)
 	for _, s := range steps {
-		asked, ok := h.take(s)
+		requested, ok := h.apply(s)
 		if !ok {
 			continue
 		}
 		all := h[s.Number][:len(h[s.Number])-1]
 		for i, held := range all {
-			now := taken{held: held, asked: asked}
+			now := nestedLock{held: held, requested: requested}
 			for k, o := range all {
 				if k != i {
 					now.others = append(now.others, o.lock)
 				}
 			}
-			e := edge{held.lock, asked.lock}
-			if _, known := edges[e]; known || passed[held.lock] {
+			e := lockEdge{held.lock, requested.lock}
+			if _, known := edges[e]; known || handedOff[held.lock] {
 				continue
 			}
 			edges[e] = now
-			if before, ok := edges[edge{asked.lock, held.lock}]; ok && before.collides(now) &&
-				p.concerns(before, now) {
-				pairs = append(pairs, fmt.Sprintf("the lock of %s and then that of %s, but also that of %s and then that of %s",
-					p.line(before.held.at), p.line(before.asked.at), p.line(held.at), p.line(asked.at)))
+			reverse, ok := edges[lockEdge{requested.lock, held.lock}]
+			if ok && reverse.canDeadlock(now) && reverse.inModule(p) && now.inModule(p) {
+				inversions = append(inversions, LockInversion{
+					p.locate(reverse.held.at), p.locate(reverse.requested.at), p.locate(held.at), p.locate(requested.at),
+				})
 			}
 		}
 	}
-	return pairs
+	return inversions
 }
 
-// passedOn returns the locks that one goroutine takes and another one releases. Whoever took such a lock may wait
-// without keeping anybody from it.
-func passedOn(steps []overlay.Step) map[uint64]bool {
-	h, passed := holds{}, map[uint64]bool{}
+// handedOffLocks returns the locks that one goroutine acquires and another releases. The goroutine that acquired
+// such a lock can block without preventing its release, so it causes no lock order deadlock.
+func handedOffLocks(steps []overlay.Step) map[uint64]bool {
+	h, handedOff := lockTable{}, map[uint64]bool{}
 	for _, s := range steps {
 		if s.Does == overlay.Frees && h.find(s.Number, s.Object) < 0 {
 			for g := range h {
-				passed[s.Object] = passed[s.Object] || h.find(g, s.Object) >= 0
+				handedOff[s.Object] = handedOff[s.Object] || h.find(g, s.Object) >= 0
 			}
 		}
-		h.take(s)
+		h.apply(s)
 	}
-	return passed
+	return handedOff
 }
 
-// collides reports whether two goroutines that take these locks at the same time can wait for each other.
-func (t taken) collides(o taken) bool {
-	return !(t.held.reads && o.asked.reads || t.asked.reads && o.held.reads) &&
+// canDeadlock reports whether two goroutines that acquire the same two locks as t and o, in opposite orders, can
+// deadlock.
+func (t nestedLock) canDeadlock(o nestedLock) bool {
+	return !(t.held.reads && o.requested.reads || t.requested.reads && o.held.reads) &&
 		!slices.ContainsFunc(t.others, func(lock uint64) bool { return slices.Contains(o.others, lock) })
 }
 
-// concerns reports whether all these locks are taken in the module of the test.
-func (p *Package) concerns(all ...taken) bool {
-	f := Failure{Test: Test{Package: p}}
-	return !slices.ContainsFunc(all, func(t taken) bool { return !f.ours(t.held.at) || !f.ours(t.asked.at) })
+// inModule reports whether both locks are acquired in the module under test.
+func (t nestedLock) inModule(p *Package) bool {
+	return p.inModule(t.held.at) && p.inModule(t.requested.at)
 }
-
-// line names a place, relative to the package if it is there.
-func (p *Package) line(at string) string { return (&Failure{Test: Test{Package: p}}).place(at) }

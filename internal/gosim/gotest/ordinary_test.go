@@ -4,25 +4,25 @@ import (
 	"context"
 	"testing"
 	"time"
-
-	"gyre/internal/testkit/longtest"
 )
 
-// What passes on every machine that is not busy passes with the first seeds: they hold nothing up.
+// TestOrdinary checks that tests which pass on any idle machine pass with the first seeds, which inject no delays.
 func TestOrdinary(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
-	pass(t, "./testdata/ordinary", 12)
+	endToEnd(t)
+	expectAllPass(t, "./testdata/ordinary", 12)
 }
 
-// The tests of a module that asks for an old version of Go have the timers of that version.
-func TestOldTimers(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+// TestOldModuleKeepsOldTimers checks that a module that asks for an old version of Go gets the timers of that
+// version.
+func TestOldModuleKeepsOldTimers(t *testing.T) {
+	endToEnd(t)
 	t.Chdir("testdata/old")
-	pass(t, ".", 1)
+	expectAllPass(t, ".", 1)
 }
 
-// pass expects that all tests of a package pass with the first seeds.
-func pass(t *testing.T, pattern string, tests int) {
+// expectAllPass checks that a package has that many tests, and that all pass in simulated time with the first two
+// seeds.
+func expectAllPass(t *testing.T, pattern string, tests int) {
 	t.Helper()
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{pattern}, First: 1, Count: 2, Workers: 2, Timeout: time.Minute,

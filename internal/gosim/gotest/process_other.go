@@ -4,7 +4,7 @@ package gotest
 
 import "syscall"
 
-// apart is only needed where real programs can be played.
-func apart() *syscall.SysProcAttr { return nil }
+// ownProcessGroup is a stub: tests are simulated only on Linux.
+func ownProcessGroup() *syscall.SysProcAttr { return nil }
 
-func sweep(int) {}
+func killProcessGroup(int) {}

@@ -6,32 +6,32 @@ import (
 	"time"
 )
 
-// voice lets several goroutines talk to the user, one at a time.
-type voice struct {
+// A progressReporter serializes the calls of Config.Show. Its mutex is also held while a failure is printed.
+type progressReporter struct {
 	sync.Mutex
 	show func(Progress)
 }
 
-func (v *voice) say(p Progress) {
-	if v != nil && v.show != nil {
-		v.Lock()
-		defer v.Unlock()
-		v.show(p)
+func (r *progressReporter) report(p Progress) {
+	if r != nil && r.show != nil {
+		r.Lock()
+		defer r.Unlock()
+		r.show(p)
 	}
 }
 
-// during says each second what is being done and for how long, until the result is called.
-func (v *voice) during(doing string) (done func()) {
-	start, over := time.Now(), make(chan bool)
+// startActivity reports an activity and its elapsed time once a second, until the returned function is called.
+func (r *progressReporter) startActivity(doing string) (done func()) {
+	start, stop := time.Now(), make(chan bool)
 	go func() {
 		for tick := time.Tick(time.Second); ; {
 			select {
-			case <-over:
+			case <-stop:
 				return
 			case <-tick:
-				v.say(Progress{Doing: fmt.Sprintf("%s  %s", doing, time.Since(start).Round(time.Second))})
+				r.report(Progress{Activity: fmt.Sprintf("%s  %s", doing, time.Since(start).Round(time.Second))})
 			}
 		}
 	}()
-	return func() { over <- true }
+	return func() { stop <- true }
 }

@@ -33,14 +33,14 @@ func BenchmarkRaces(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer board.Close()
-	p, seed := &player{board: board, timeout: time.Minute}, uint64(0)
+	p, seed := &worker{board: board, timeout: time.Minute}, uint64(0)
 	for _, name := range []string{"TestLostWakeUp", "TestLockOrder", "TestCheckThenAct"} {
 		b.Run(name, func(b *testing.B) {
 			runs, by := 0, 0
 			for b.Loop() {
 				for found := false; !found; runs++ {
 					seed++
-					found = p.play(Test{Package: &Package{binary: played, Dir: "."}, Name: name}, overlay.Seeded(seed)).Failed
+					found = p.run(Test{Package: &Package{binary: played, Dir: "."}, Name: name}, overlay.Seeded(seed)).Failed
 				}
 				c := exec.Command(plain, "-test.run", name, "-test.v", "-test.failfast", "-test.timeout", "20s",
 					"-test.count", fmt.Sprint(most))

@@ -1,80 +1,81 @@
 package gotest
 
-import (
-	"strings"
-	"time"
-)
+import "time"
 
-// Progress is how far a search has come.
+// Progress says how far a search has come.
 type Progress struct {
-	Doing  string // a few words while nothing is played yet
-	Seeds  uint64 // seeds that every test has been played with
-	Runs   uint64 // runs of tests, also those that make a failure smaller
-	Failed int
+	Activity string // what Gyre is doing while no test runs, such as compiling
+	Seeds    uint64 // the number of seeds that every open test has completed
+	Runs     uint64 // the number of runs, including those for shrinking
+	Failed   int    // the number of tests that failed
 }
 
-// Result is what a search has seen.
+// A Result summarizes a search. The failures themselves go to Config.Found.
 type Result struct {
 	Progress
-	Aside  []Aside // the others
-	Broken []error // packages that do not build
-	Passed []Test
-	Unseen int // tests for which there was no time
-	Wall   time.Duration
+	Passed     []Test
+	Aside      []SkippedTest // the tests that were not run with seeds
+	Broken     []error       // one error for each package that does not build
+	NotReached int           // the number of tests for which no time was left
+	Wall       time.Duration // the duration of Run
+	Searched   time.Duration // the part of Wall after the build
 }
 
-// Tests returns how many tests were played.
+// Tests returns the number of tests that passed or failed.
 func (r *Result) Tests() int { return r.Failed + len(r.Passed) }
 
-// Leaving returns how many tests passed, but leave goroutines behind in every order.
-func (r *Result) Leaving() int { return r.passed(func(t Test) bool { return t.Leaves }) }
+// Leaking returns the number of tests that passed although they leak goroutines under every schedule.
+func (r *Result) Leaking() int { return r.countPassed(func(t Test) bool { return t.AlwaysLeaks }) }
 
-// InRealTime returns how many tests passed in real time.
-func (r *Result) InRealTime() int { return r.passed(func(t Test) bool { return t.Real != "" }) }
+// InRealTime returns the number of tests that passed in real time.
+func (r *Result) InRealTime() int { return r.countPassed(func(t Test) bool { return t.RealTime }) }
 
-// Varying returns how many tests passed, but a seed did not always give the same run.
-func (r *Result) Varying() int { return r.passed(func(t Test) bool { return t.Varies }) }
+// Nondeterministic returns the number of tests that passed, but ran differently with the same seed.
+func (r *Result) Nondeterministic() int {
+	return r.countPassed(func(t Test) bool { return t.Nondeterministic })
+}
 
-func (r *Result) passed(which func(Test) bool) int {
+func (r *Result) countPassed(matches func(Test) bool) int {
 	n := 0
 	for _, t := range r.Passed {
-		if which(t) {
+		if matches(t) {
 			n++
 		}
 	}
 	return n
 }
 
-// Behind returns what the goroutines wait for that tests always leave behind, in the order of the tests, and the names
-// of these tests.
-func (r *Result) Behind() (what []string, tests map[string][]string) {
-	return r.told(func(t Test) []string { return strings.FieldsFunc(t.Left, func(r rune) bool { return r == '\n' }) })
+// Leaks returns the distinct leaks of the tests that passed, and for each the names of the tests that have it.
+func (r *Result) Leaks() ([]Leak, map[Leak][]string) {
+	return groupFindings(r.Passed, func(t Test) []Leak { return t.Leaked })
 }
 
-// Crossed returns the pairs of locks that tests which pass take in two orders, and the names of these tests.
-func (r *Result) Crossed() (what []string, tests map[string][]string) {
-	return r.told(func(t Test) []string { return t.Crossed })
+// LockInversions returns the distinct lock order inversions of the tests that passed, and for each the names of the
+// tests that have it.
+func (r *Result) LockInversions() ([]LockInversion, map[LockInversion][]string) {
+	return groupFindings(r.Passed, func(t Test) []LockInversion { return t.LockInversions })
 }
 
-// told returns what is told of the tests that passed, in their order, and their names.
-func (r *Result) told(of func(Test) []string) (what []string, tests map[string][]string) {
-	tests = map[string][]string{}
-	for _, t := range r.Passed {
-		for _, line := range of(t) {
-			if tests[line] == nil {
-				what = append(what, line)
+// groupFindings returns the distinct findings of some tests in order of appearance, and for each the names of the tests
+// that have it.
+func groupFindings[F comparable](tests []Test, findingsOf func(Test) []F) (distinct []F, names map[F][]string) {
+	names = map[F][]string{}
+	for _, t := range tests {
+		for _, finding := range findingsOf(t) {
+			if names[finding] == nil {
+				distinct = append(distinct, finding)
 			}
-			tests[line] = append(tests[line], t.Name)
+			names[finding] = append(names[finding], t.Name)
 		}
 	}
-	return what, tests
+	return distinct, names
 }
 
-// Left returns how many tests were set aside for a reason.
-func (r *Result) Left(k Kind) int {
+// Left returns the number of tests that were skipped for a reason.
+func (r *Result) Left(reason SkipReason) int {
 	n := 0
-	for _, a := range r.Aside {
-		if a.Kind == k {
+	for _, t := range r.Aside {
+		if t.Reason == reason {
 			n++
 		}
 	}

@@ -3,209 +3,182 @@ package gotest
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"gyre/internal/gosim/overlay"
 )
 
-// plain is the order in which a goroutine runs until it blocks, and then the one that has waited longest.
-func (t Test) plain() overlay.Order {
-	return overlay.Order{Given: true, Modes: (overlay.Finely | t.leaks()).On(today())}
+// A jobResult is the result of one job of the search, which runs one test one or more times.
+type jobResult struct {
+	state            *testState
+	test             Test          // the test, updated with what the job has learned
+	seeds            uint64        // the number of seeds that were completed
+	took             time.Duration // the duration of the job
+	skipped          *SkippedTest  // set if the test must be skipped; it takes precedence over failure
+	failure          *failedRun    // set if a run failed
+	needsIsolation   bool          // each seed needs its own process
+	nondeterministic bool          // the same seed gave different runs
+	quick            bool          // a run takes less than a second
+	outOfTime        bool          // the deadline passed before the job could finish
 }
 
-// leaks returns the mode in which a goroutine that stays behind is a failure, if it is one for this test.
-func (t Test) leaks() overlay.Modes {
-	switch {
-	case !t.Whole || strings.Contains(t.Left, "the lock"): // its workers wait for each other's locks
-		return 0
-	case t.Leaves:
-		return overlay.Leaks | overlay.Workers
-	case t.strict:
-		return overlay.Leaks | overlay.Active
-	}
-	return overlay.Leaks
+// A failedRun is a run of a test that failed, with what is needed to repeat it.
+type failedRun struct {
+	schedule overlay.Order
+	file     string // the file from which the schedule was loaded, if any
+	outcome  Outcome
 }
 
-// seeded returns the order that a seed gives. Some mistakes need a busy machine, others one on which nothing is late,
-// so seeds differ in that, too. The time in a bubble stays exact: tests rely on it.
-func (t Test) seeded(seed uint64) overlay.Order {
-	o := overlay.Seeded(seed)
-	if seed%4 == 3 {
-		o.Modes = overlay.Plainly
-	}
-	o.Modes = o.Modes.On(today())
-	if !t.Whole {
-		o.Modes |= [...]overlay.Modes{0, overlay.Finely}[seed/3%2]
-		return o
-	}
-	busy := [...]overlay.Modes{0, overlay.Held, 0, overlay.Slow, overlay.Held | overlay.Slow}
-	o.Modes |= overlay.Finely | t.leaks() | busy[seed/3%5]
-	return o
-}
-
-// A round is what came of some runs of a test.
-type round struct {
-	state *state
-	seeds uint64 // that were played
-	took  time.Duration
-	aside *Aside // the test says nothing about schedules
-	first *run   // that failed
-	test  Test   // with what was found out about it
-	apart bool   // each seed needs a process of its own
-	vary  bool   // a seed did not give the same run again
-	quick bool   // a run takes little time
-	over  bool   // there was no time to play it
-}
-
-// run is one run of a test.
-type run struct {
-	order   overlay.Order
-	kept    string // the file that its order is from
-	outcome Outcome
-}
-
-// seeds plays a test with some seeds, until it fails. If the test allows it, one process plays many of them. What fails
-// there is played again in a process of its own, and so is the last seed: if that run differs, the test depends on what
-// ran before it.
-func (p *player) seeds(ctx context.Context, t *state, from, n uint64) *round {
+// runSeeds runs a test with n seeds starting at from, and stops at the first failure. If the test allows it, one
+// process runs the whole batch. A seed that fails there is repeated in a process of its own. If it passes then, or
+// the batch depends on earlier runs in another way, all seeds are run again in separate processes.
+func (w *worker) runSeeds(ctx context.Context, t *testState, from, n uint64) *jobResult {
 	test := t.current()
-	r := &round{test: test}
-	if n >= batchMin && t.together() && p.repeat == 1 {
-		played, how := p.together(test, from, n)
-		r.seeds = played
-		if how == alike || how == begun && !t.begins.CompareAndSwap(false, true) {
+	r := &jobResult{test: test}
+	if n >= minBatch && t.canBatch() && w.repeat == 1 {
+		passed, batch := w.runBatched(test, from, n)
+		r.seeds = passed
+		if batch == batchMatches {
 			return r
 		}
-		if played < n {
-			r.first = p.fails(test, from+played)
-			if r.first != nil || p.late() {
+		if batch == batchFirstDiffers {
+			alreadyHandled := t.firstRunDiffers.Swap(true)
+			if alreadyHandled {
+				return r
+			}
+		}
+		if passed < n {
+			r.failure = w.trySeed(test, from+passed)
+			if r.failure != nil || w.outOfTime() {
 				return r
 			}
 		}
 		r.seeds = 0
-		if how == begun {
-			t.fresh.Store(freshSeeds)
+		if batch == batchFirstDiffers {
+			t.isolatedSeeds.Store(seedsToIsolate)
 		} else {
-			r.apart = true
+			r.needsIsolation = true
 		}
 	}
 	hash := uint64(0)
-	for i := uint64(0); i < n*uint64(p.repeat) && ctx.Err() == nil; i++ {
-		order := t.seeded(from + i/uint64(p.repeat))
-		o := p.again(test, order, p.play(test, order))
-		if o.cut {
+	for i := uint64(0); i < n*uint64(w.repeat) && ctx.Err() == nil; i++ {
+		schedule := t.seededSchedule(from + i/uint64(w.repeat))
+		o := w.confirmAlone(test, schedule, w.run(test, schedule))
+		if o.outOfTime {
 			break
 		}
-		r.seeds = i/uint64(p.repeat) + 1
-		t.fresh.Add(-1)
+		r.seeds = i/uint64(w.repeat) + 1
+		t.isolatedSeeds.Add(-1)
 		if o.Failed {
-			r.first = &run{order, "", o}
+			r.failure = &failedRun{schedule, "", o}
 			break
 		}
-		r.vary = r.vary || i%uint64(p.repeat) > 0 && o.Hash != hash
+		r.nondeterministic = r.nondeterministic || i%uint64(w.repeat) > 0 && o.Hash != hash
 		hash = o.Hash
 	}
 	return r
 }
 
-// fails plays a test with a seed, and returns the run if it fails.
-func (p *player) fails(t Test, seed uint64) *run {
-	order := t.seeded(seed)
-	if o := p.again(t, order, p.play(t, order)); o.Failed {
-		return &run{order, "", o}
+// trySeed runs a test with one seed in a new process. It returns the run if it failed, and otherwise nil.
+func (w *worker) trySeed(t Test, seed uint64) *failedRun {
+	schedule := t.seededSchedule(seed)
+	if o := w.confirmAlone(t, schedule, w.run(t, schedule)); o.Failed {
+		return &failedRun{schedule, "", o}
 	}
 	return nil
 }
 
-// batchMin is the least number of seeds for which one process saves time: up to three more runs check it.
-const batchMin = 4
+// minBatch is the smallest number of seeds for which a shared process saves time, since checking a batch takes up
+// to three more runs.
+const minBatch = 4
 
-// freshSeeds are played in processes of their own if the first run of a test in a process goes another way than the
-// others: it may be the only one that prepares something. After that, most runs are none of the first.
-const freshSeeds = 100
+// seedsToIsolate is how many seeds get a process of their own when the first run in a process differs from later
+// ones. Only that run may execute one-time initialization, which needs its share of schedules too.
+const seedsToIsolate = 100
 
-// likeness says how runs in one process go.
-type likeness int
+// A batchResult says how runs that share a process compare with runs in separate processes.
+type batchResult int
 
 const (
-	unlike likeness = iota // one failed, or what ran before it matters
-	alike                  // as each does in a process of its own
-	begun                  // as in any process in which the test has run once
+	batchDiffers      batchResult = iota // a run failed, or depends on the runs before it
+	batchMatches                         // the runs are the same as in separate processes
+	batchFirstDiffers                    // the runs depend only on whether they are the first in their process
 )
 
-// together plays a test with some seeds in as few processes as it can, and returns how many passed: all, unless they
-// are unlike or the time is over.
-func (p *player) together(t Test, from, n uint64) (played uint64, how likeness) {
-	for played < n {
-		runs := p.batch(t, from+played, n-played)
+// runBatched runs n seeds in as few processes as possible. It returns how many passed, which is n unless one
+// failed or time ran out, and whether sharing a process changed the runs.
+func (w *worker) runBatched(t Test, from, n uint64) (passed uint64, result batchResult) {
+	for passed < n {
+		runs := w.runInOneProcess(t, from+passed, n-passed)
 		for _, r := range runs {
 			if r.Failed {
-				return played, unlike
+				return passed, batchDiffers
 			}
-			played++
+			passed++
 		}
 		switch {
-		case p.late():
-			return played, alike
-		case played < n && uint64(len(runs)) < overlay.RunsMax: // the process ended in the next one
-			return played, unlike
-		case played == n:
-			return played, p.compare(t, from+n-1, runs[len(runs)-1].Hash)
+		case w.outOfTime():
+			return passed, batchMatches
+		case passed < n && uint64(len(runs)) < overlay.RunsMax: // the process died in the next run
+			return passed, batchDiffers
+		case passed == n:
+			return passed, w.checkBatch(t, from+n-1, runs[len(runs)-1].Hash)
 		}
 	}
-	return played, alike
+	return passed, batchMatches
 }
 
-// compare plays a seed again that was the last one in a process.
-func (p *player) compare(t Test, seed, hash uint64) likeness {
-	if o := p.play(t, t.seeded(seed)); o.cut || !o.Failed && o.Hash == hash {
-		return alike
+// checkBatch repeats the last seed of a batch, whose schedule had the given hash: first in a new process and, if
+// that differs, as the second run of a process.
+func (w *worker) checkBatch(t Test, seed, hash uint64) batchResult {
+	if o := w.run(t, t.seededSchedule(seed)); o.outOfTime || !o.Failed && o.Hash == hash {
+		return batchMatches
 	}
-	if r := p.batch(t, seed-1, 2); p.late() || len(r) == 2 && !r[1].Failed && r[1].Hash == hash {
-		return begun
+	if r := w.runInOneProcess(t, seed-1, 2); w.outOfTime() || len(r) == 2 && !r[1].Failed && r[1].Hash == hash {
+		return batchFirstDiffers
 	}
-	return unlike
+	return batchDiffers
 }
 
-// batch plays a test with some seeds in one process, which ends when one of them fails.
-func (p *player) batch(t Test, from, n uint64) []overlay.Run {
-	var orders []overlay.Order
+// runInOneProcess runs up to n seeds in a single process, which exits at the first failure. It returns the runs
+// that finished.
+func (w *worker) runInOneProcess(t Test, from, n uint64) []overlay.Run {
+	var schedules []overlay.Order
 	for seed := from; seed < from+min(n, overlay.RunsMax); seed++ {
-		o := t.seeded(seed)
-		if t.Whole {
-			o.Alone = date(o)
+		o := t.seededSchedule(seed)
+		if t.WholeProcess {
+			o.Alone = startTime(o)
 		}
-		orders = append(orders, o)
+		schedules = append(schedules, o)
 	}
-	c, _ := p.command(t, "-test.failfast", "-test.count", fmt.Sprint(len(orders)))
-	p.board.GiveRuns(c, orders)
-	_, leave := t.Package.enter(false)
-	defer leave()
-	_ = p.wait(c) // a failure is played again
-	runs := p.board.Runs()
-	p.runs.Add(uint64(len(runs)))
+	c, _ := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
+	w.board.GiveRuns(c, schedules)
+	_, unlock := t.Package.lockDir(false)
+	defer unlock()
+	_ = w.supervise(c) // the caller repeats a failing seed in its own process
+	runs := w.board.Runs()
+	w.runs.Add(uint64(len(runs)))
 	return runs
 }
 
-// together reports whether one process may play the test with many seeds.
-func (t *state) together() bool {
-	return strings.HasPrefix(t.Name, "Test") && t.quick && !t.apart.Load() && t.fresh.Load() <= 0 && !t.Package.ginkgo &&
-		t.After == "" && t.current().Real == ""
+// canBatch reports whether one process may run many seeds of the test.
+func (t *testState) canBatch() bool {
+	return t.isRepeatable() && t.quick && t.After == "" && !t.current().RealTime &&
+		!t.isolated.Load() && t.isolatedSeeds.Load() <= 0
 }
 
-// often plays a test that fails with some orders to see how often it does. Each has a process of its own, and so does
-// not depend on what ran before.
-func (p *player) often(ctx context.Context, t Test, end time.Time) (orders, failing uint64) {
-	const most, least = 50, 2 * time.Second
-	if soon := time.Now().Add(least); end.Before(soon) {
+// failureRate runs a failing test with seeds 1 to 50 and returns how many it ran and how many failed. It stops at
+// end, but gets at least two seconds. Each seed has its own process, so that runs are independent.
+func (w *worker) failureRate(ctx context.Context, t Test, end time.Time) (sampled, failing uint64) {
+	const maxSeeds, minTime = 50, 2 * time.Second
+	if soon := time.Now().Add(minTime); end.Before(soon) {
 		end = soon
 	}
-	for orders < most && ctx.Err() == nil && time.Now().Before(end) {
-		orders++
-		if p.fails(t, orders) != nil {
+	for sampled < maxSeeds && ctx.Err() == nil && time.Now().Before(end) {
+		sampled++
+		if w.trySeed(t, sampled) != nil {
 			failing++
 		}
 	}
-	return orders, failing
+	return sampled, failing
 }

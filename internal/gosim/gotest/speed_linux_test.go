@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// processor returns the processor time of this process and of its children that have ended.
-func processor() (used time.Duration) {
+// cpuTime returns the CPU time of this process and of its children that have exited.
+func cpuTime() (used time.Duration) {
 	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
 		var u syscall.Rusage
 		_ = syscall.Getrusage(who, &u) // it fails only for wrong arguments
@@ -19,8 +19,8 @@ func processor() (used time.Duration) {
 	return used
 }
 
-// BenchmarkSmallTests counts the orders in a second of processor time, beside synctest with the race detector. Builds
-// do not count.
+// BenchmarkSmallTests measures schedules per second of CPU time, for Gyre and for synctest with the race detector.
+// Builds are not counted.
 func BenchmarkSmallTests(b *testing.B) {
 	const tests, seeds = 3, 20_000
 	for _, c := range []Config{{Skip: "InBubble"}, {Run: "InBubble"}} {
@@ -30,13 +30,13 @@ func BenchmarkSmallTests(b *testing.B) {
 			c.Found = func(f *Failure) { b.Error(f.Output) }
 			c.Show = func(p Progress) {
 				if built == 0 && p.Runs > 0 {
-					built = processor()
+					built = cpuTime()
 				}
 			}
 			if r, err := Run(b.Context(), &c); err != nil || len(r.Passed) != tests {
 				b.Fatal(r, err)
 			}
-			b.ReportMetric(tests*seeds/(processor()-built).Seconds(), "orders/s")
+			b.ReportMetric(tests*seeds/(cpuTime()-built).Seconds(), "schedules/s")
 		})
 	}
 	b.Run("synctestRace", func(b *testing.B) {
@@ -47,8 +47,8 @@ func BenchmarkSmallTests(b *testing.B) {
 		}
 		binary := filepath.Join(b.TempDir(), "small.test")
 		run("go", "test", "-c", "-race", "-vet=off", "-o", binary, "./testdata/small")
-		built := processor()
+		built := cpuTime()
 		run(binary, "-test.run=InBubble", "-test.cpu=1", fmt.Sprint("-test.count=", seeds))
-		b.ReportMetric(tests*seeds/(processor()-built).Seconds(), "orders/s")
+		b.ReportMetric(tests*seeds/(cpuTime()-built).Seconds(), "schedules/s")
 	})
 }

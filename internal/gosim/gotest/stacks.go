@@ -7,160 +7,164 @@ import (
 	"strings"
 )
 
-// stack is what a crashed program prints of a goroutine, or of several with the same stack.
+// A stack is the traceback of one goroutine, or of several goroutines whose tracebacks are equal.
 type stack struct {
-	ids    []string
-	state  string // such as sync.Mutex.Lock
-	frames []frame
-	from   frame // its go statement
+	ids       []string
+	state     string // as the runtime prints it, such as sync.Mutex.Lock
+	reason    waitReason
+	frames    []frame // the innermost first
+	createdBy frame   // the go statement
 }
 
-type frame struct{ function, place string }
+// A frame is a function and a position in it, as file:line.
+type frame struct{ function, at string }
 
 var (
-	header  = regexp.MustCompile(`^goroutine (\d+)(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[(.*)\]:$`)
-	hexes   = regexp.MustCompile(`\((?:[{}, ]*(?:0x[0-9a-f]+|\.\.\.|_)\??[{}, ]*)*\)$`)
-	offset  = regexp.MustCompile(`(?: \+0x[0-9a-f]+)?(?: fp=.*)?$`)
-	details = regexp.MustCompile(`(, )?(synctest bubble \d+|\d+ minutes|locked to thread| ?\(durable\))`)
+	stackHeader  = regexp.MustCompile(`^goroutine (\d+)(?: gp=\S+ m=\S+(?: mp=\S+)?)? \[(.*)\]:$`)
+	stateDetails = regexp.MustCompile(`(, )?(synctest bubble \d+|\d+ minutes|locked to thread| ?\(durable\))`)
+	frameArgs    = regexp.MustCompile(`\((?:[{}, ]*(?:0x[0-9a-f]+|\.\.\.|_)\??[{}, ]*)*\)$`)
+	frameOffset  = regexp.MustCompile(`(?: \+0x[0-9a-f]+)?(?: fp=.*)?$`)
+
+	// simulatedNetFile matches a position in the files that the overlay adds to package net, with or without -trimpath.
+	simulatedNetFile = regexp.MustCompile(`(^|/src/)net/gyre\w*\.go:`)
 )
 
-// split takes the stacks out of an output. It leaves out those that say nothing about the test, and equal ones are one.
-func (p *Package) split(output string) (text string, stacks []stack) {
-	var before strings.Builder
+// splitStacks separates the tracebacks in a test's output from the rest of the text. It merges equal tracebacks, and
+// drops those that say nothing about the code under test.
+func splitStacks(output string) (text string, stacks []stack) {
+	var rest strings.Builder
 	lines := strings.Split(output, "\n")
 	for i := 0; i < len(lines); i++ {
-		m := header.FindStringSubmatch(lines[i])
+		m := stackHeader.FindStringSubmatch(lines[i])
 		if m == nil {
-			before.WriteString(p.short(lines[i]) + "\n")
+			rest.WriteString(lines[i] + "\n")
 			continue
 		}
-		s := stack{ids: []string{m[1]}, state: details.ReplaceAllString(m[2], "")}
+		s := stack{ids: []string{m[1]}, state: stateDetails.ReplaceAllString(m[2], "")}
 		for i++; i+1 < len(lines) && strings.HasPrefix(lines[i+1], "\t"); i += 2 {
-			place := offset.ReplaceAllString(strings.TrimSpace(lines[i+1]), "")
-			if p.module != "" { // the test was built with -trimpath
-				place = strings.TrimPrefix(place, p.module+"/")
-			}
-			f := frame{hexes.ReplaceAllString(lines[i], "()"), p.short(place)}
-			if by, ok := strings.CutPrefix(lines[i], "created by "); ok {
-				by, _, _ = strings.Cut(by, " in goroutine ")
-				s.from = frame{by, f.place}
-			} else {
-				s.frames = append(s.frames, f)
-			}
+			s.addFrame(lines[i], lines[i+1])
+		}
+		s.reason = parseWaitReason(s.state)
+		if s.reason != waitOther && slices.ContainsFunc(s.frames, frame.inSimulatedNet) {
+			s.reason = waitNetwork
 		}
 		same := slices.IndexFunc(stacks, func(o stack) bool {
-			return o.state == s.state && o.from == s.from && slices.Equal(o.frames, s.frames)
+			return o.state == s.state && o.createdBy == s.createdBy && slices.Equal(o.frames, s.frames)
 		})
 		switch {
 		case same >= 0:
 			stacks[same].ids = append(stacks[same].ids, m[1])
-		case s.theirs() && !s.runsTests():
+		case s.hasUserCode() && !s.waitsForSubtests():
 			stacks = append(stacks, s)
 		}
 	}
-	return strings.TrimSpace(before.String()), stacks
+	return strings.TrimRight(rest.String(), " \n"), stacks
 }
 
-// theirs reports whether a stack has a function of the test or of what it tests, or begins there, as go mu.Lock() does.
-func (s *stack) theirs() bool {
-	return s.from.place != "" && !library(s.from.function) ||
-		slices.ContainsFunc(s.frames, func(f frame) bool { return !library(f.function) })
-}
-
-// simulated reports whether a function belongs to the simulated network.
-func (f frame) simulated() bool { return strings.HasPrefix(f.place, "net/gyre") }
-
-// runsTests reports whether a goroutine waits for the tests that it has begun, which says nothing about them.
-func (s *stack) runsTests() bool {
-	return len(s.frames) > 0 && s.state == "chan receive" &&
-		(strings.HasPrefix(s.frames[0].function, "testing.") || strings.HasPrefix(s.frames[0].function, "testing/"))
-}
-
-// library reports whether a function belongs to Go's runtime, or to what runs a test.
-func library(function string) bool {
-	for _, p := range []string{"runtime.", "testing.", "internal/", "sync.", "sync/", "main.main", "time.", "panic("} {
-		if strings.HasPrefix(function, p) {
-			return true
-		}
+// addFrame parses the two lines of a frame, without its arguments and offsets, which differ between equal stacks.
+func (s *stack) addFrame(function, position string) {
+	at := frameOffset.ReplaceAllString(strings.TrimSpace(position), "")
+	if creator, ok := strings.CutPrefix(function, "created by "); ok {
+		creator, _, _ = strings.Cut(creator, " in goroutine ")
+		s.createdBy = frame{creator, at}
+		return
 	}
-	return false
+	s.frames = append(s.frames, frame{frameArgs.ReplaceAllString(function, "()"), at})
 }
 
-// short makes the paths of a line relative to the module, to the module cache or to Go's sources.
-func (p *Package) short(line string) string {
-	for _, dir := range append([]string{p.Module}, p.sources...) {
-		if dir != "" {
-			line = strings.ReplaceAll(line, dir+"/", "")
-		}
-	}
-	return line
+// hasUserCode reports whether the stack has a frame of the test or the code under test, or was created there, as by
+// go mu.Lock().
+func (s *stack) hasUserCode() bool {
+	return s.createdBy.at != "" && !s.createdBy.isInfrastructure() ||
+		slices.ContainsFunc(s.frames, func(f frame) bool { return !f.isInfrastructure() })
 }
 
-func (s *stack) String() string {
+// waitsForSubtests reports whether package testing blocks the goroutine until the tests that it started have ended.
+func (s *stack) waitsForSubtests() bool {
+	return len(s.frames) > 0 && s.reason == waitReceive && s.frames[0].hasPrefix("testing.", "testing/")
+}
+
+func (f frame) inSimulatedNet() bool { return simulatedNetFile.MatchString(f.at) }
+
+// isInfrastructure reports whether the frame belongs to the runtime, package sync or time, or the test framework, and
+// so says nothing about the code under test.
+func (f frame) isInfrastructure() bool {
+	return f.hasPrefix("runtime.", "testing.", "internal/", "sync.", "sync/", "main.main", "time.", "panic(")
+}
+
+// hasPrefix reports whether the name of the frame's function begins with one of the prefixes.
+func (f frame) hasPrefix(prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(f.function, p) })
+}
+
+// format prints the stack with one line for each frame, and leaves out the frames of the runtime and of the simulated
+// network.
+func (s *stack) format(p *Package) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s [%s]:\n", s.who(), s.state)
+	fmt.Fprintf(&b, "%s [%s]:\n", s.goroutines(), s.state)
 	for _, f := range s.frames {
-		if strings.HasPrefix(f.function, "runtime.") || strings.HasPrefix(f.function, "internal/sync.") || f.simulated() {
-			continue
+		if !f.hasPrefix("runtime.", "internal/sync.") && !f.inSimulatedNet() {
+			fmt.Fprintf(&b, "  %s  %s\n", p.displayPath(f.at), f.function)
 		}
-		fmt.Fprintf(&b, "  %s  %s\n", f.place, f.function)
 	}
-	if s.from.place != "" {
-		fmt.Fprintf(&b, "  %s  started by %s\n", s.from.place, s.from.function)
+	if s.createdBy.at != "" {
+		fmt.Fprintf(&b, "  %s  created by %s\n", p.displayPath(s.createdBy.at), s.createdBy.function)
 	}
 	return b.String()
 }
 
-// waits says in a few words who waits for what.
-func (s *stack) waits() string {
-	what := s.waitsFor()
-	if what == "" {
-		return ""
-	}
-	if len(s.ids) == 1 {
-		return "goroutine " + s.ids[0] + " waits for " + what
-	}
-	return s.who() + " wait for " + what
-}
-
-// who names the goroutines with this stack.
-func (s *stack) who() string {
-	const most = 5
+// goroutines names the goroutines that have this stack, up to five of them.
+func (s *stack) goroutines() string {
+	const maxNamed = 5
 	if len(s.ids) == 1 {
 		return "goroutine " + s.ids[0]
 	}
-	text := "goroutines " + strings.Join(s.ids[:min(len(s.ids), most)], ", ")
-	if more := len(s.ids) - most; more > 0 {
+	text := "goroutines " + strings.Join(s.ids[:min(len(s.ids), maxNamed)], ", ")
+	if more := len(s.ids) - maxNamed; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text
 }
 
-// waitsFor says in a few words what a goroutine waits for, and where.
-func (s *stack) waitsFor() string {
-	what := map[string]string{
-		"sync.Mutex.Lock": "the lock", "sync.RWMutex.Lock": "the lock", "sync.RWMutex.RLock": "the lock",
-		"chan receive": "a value", "chan send": "a receiver", "select": "one of several channels",
-		"sync.WaitGroup.Wait": "a sync.WaitGroup", "sync.Cond.Wait": "a sync.Cond", "sleep": "the end of a sleep",
-	}[strings.TrimSuffix(s.state, " (leaked)")]
-	if what == "" {
-		return ""
+// blockedAt returns the innermost frame of user code, at which the goroutine is blocked, and the next such frame. If
+// there is none, as after go mu.Lock(), it returns the go statement.
+func (s *stack) blockedAt(p *Package) (at, caller Location) {
+	frames := slices.DeleteFunc(slices.Clone(s.frames), func(f frame) bool {
+		return f.isInfrastructure() || s.reason == waitNetwork && f.hasPrefix("net.")
+	})
+	switch len(frames) {
+	case 0:
+		return p.locate(s.createdBy.at), Location{}
+	case 1:
+		return p.locate(frames[0].at), Location{}
 	}
-	network := slices.ContainsFunc(s.frames, frame.simulated)
-	if network {
-		what = "the network"
+	return p.locate(frames[0].at), p.locate(frames[1].at)
+}
+
+// A Leak is a place at which a test leaves goroutines blocked under every schedule.
+type Leak struct {
+	At, Caller Location
+	reason     waitReason
+}
+
+// Rows returns the leak as rows of a table.
+func (l Leak) Rows() []Row {
+	rows := []Row{{Location: l.At, Note: l.reason.String()}}
+	if l.Caller != (Location{}) {
+		rows = append(rows, Row{Location: l.Caller, Note: "caller"})
 	}
-	var at []string
-	for _, f := range s.frames {
-		if !library(f.function) && !(network && strings.HasPrefix(f.function, "net.")) {
-			at = append(at, f.place)
+	return rows
+}
+
+// parseLeaks returns the distinct places at which goroutines are blocked in the output of a run that leaked them.
+func (p *Package) parseLeaks(output string) (leaks []Leak) {
+	_, stacks := splitStacks(output)
+	for _, s := range stacks {
+		leak := Leak{reason: s.reason}
+		leak.At, leak.Caller = s.blockedAt(p)
+		if s.reason != waitOther && !slices.Contains(leaks, leak) {
+			leaks = append(leaks, leak)
 		}
 	}
-	if len(at) > 0 {
-		what += " at " + at[0]
-	}
-	if len(at) > 1 {
-		what += ", called at " + at[1]
-	}
-	return what
+	return leaks
 }

@@ -3,41 +3,36 @@ package testreport
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"gyre/internal/cli"
 	"gyre/internal/gosim/gotest"
 )
 
-// Failure says what went wrong in a test, how often and why, and how to repeat it. Stacks come last.
-func (c *Command) Failure(w io.Writer, x *gotest.Failure) {
-	fmt.Fprintln(w, x.Complaint())
-	for _, line := range x.Waits() {
-		printHanging(w, 4, line)
+// Failure prints a failure: how often the test fails, its own messages, what triggers the failure, and the command that
+// reproduces it. The trace follows with -v, and tracebacks come last.
+func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
+	const maxStacks = 8
+	fmt.Fprintln(w, headerAndMessages(f))
+	for _, p := range explain(f, c.Verbose) {
+		p.print(w, 4)
 	}
-	for i, line := range whyTest(x, c.Verbose) {
-		printHanging(w, 4+2*min(i, 1), line)
+	if f.NewlySaved {
+		fmt.Fprintf(w, "    Saved to %s\n", f.File())
+	} else if f.SavedTo != "" {
+		fmt.Fprintf(w, "    Replayed from %s\n", f.File())
 	}
-	if cause := x.Cause(); len(cause) > 0 {
-		fmt.Fprintln(w, "    What follows:")
-		for _, line := range cause {
-			printHanging(w, 6, line)
-		}
-	}
-	if x.New {
-		printHanging(w, 4, fmt.Sprintf("kept in %s: later runs play it first", x.File()))
-	}
-	fmt.Fprintf(w, "    repeat it with: %s\n", c.repeat(x))
+	fmt.Fprintf(w, "    Reproduce: %s\n", c.reproduceCommand(f))
 	if c.Verbose {
-		printStory(w, x.Story())
-	} else if x.HasStory() {
-		fmt.Fprintln(w, "    add -v to see the run step by step")
+		printTrace(w, f.Trace())
+	} else if f.HasTrace() {
+		fmt.Fprintln(w, "    Add -v for the full trace.")
 	}
-	const most = 8
-	stacks := x.Stacks()
+	stacks := f.Stacks()
 	for i, s := range stacks {
-		if i == most && !c.Verbose {
-			fmt.Fprintf(w, "\n%d more stacks: -v shows them\n", len(stacks)-most)
+		if i == maxStacks && !c.Verbose {
+			fmt.Fprintf(w, "\nAdd -v for %s.\n", cli.Plural(len(stacks)-maxStacks, "more stack"))
 			break
 		}
 		fmt.Fprintf(w, "\n%s", s)
@@ -45,94 +40,191 @@ func (c *Command) Failure(w io.Writer, x *gotest.Failure) {
 	fmt.Fprintln(w)
 }
 
-// printStory prints what the goroutines did, step by step, and beside it what they do in an order that passes. Of what
-// both begin with, it prints the last steps.
-func printStory(w io.Writer, rows [][2]string) {
-	const before, most, column = 10, 80, 38
-	begin := 0
-	for begin < len(rows) && rows[begin][0] == rows[begin][1] {
-		begin++
+// headerAndMessages returns the "--- FAIL" line and what the test printed. The line has the failure rate or, if none of
+// the sampled seeds failed, the origin of the failing schedule.
+func headerAndMessages(f *gotest.Failure) string {
+	rate := fmt.Sprintf("%d of %s", f.Failing, cli.Plural(int(f.Sampled), "schedule"))
+	if f.Failing == 0 {
+		rate = scheduleOrigin(f)
 	}
-	begin = max(0, begin-before)
+	return strings.TrimSuffix(fmt.Sprintf("--- FAIL: %s (%s)\n%s", f.Name, rate, f.Messages()), "\n")
+}
+
+// scheduleOrigin says where the failing schedule came from.
+func scheduleOrigin(f *gotest.Failure) string {
+	switch {
+	case f.ByDefault:
+		return "default schedule"
+	case f.SavedTo != "" && !f.NewlySaved:
+		return "saved schedule"
+	case f.FoundExhaustively():
+		return "found by --all"
+	}
+	return fmt.Sprintf("seed %d", f.Seed)
+}
+
+// explain returns the explanation of a failure, for the terminal and for CI reports: the blocked goroutines, what
+// triggers the failure, how the run then differs from a passing one, and any caveats about reproducing it.
+func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
+	add := func(format string, args ...any) { all = append(all, paragraph{text: fmt.Sprintf(format, args...)}) }
+	if rows := f.Blocked(); len(rows) > 0 {
+		all = append(all, paragraph{"Blocked goroutines:", rows})
+	}
+	if f.Failing == 0 && f.Sampled > 0 {
+		which := "This"
+		if f.SavedTo != "" {
+			which = "The saved"
+		}
+		add("%s schedule fails; %s passed.", which, cli.Plural(int(f.Sampled), "random schedule"))
+	}
+	all = append(all, explainCause(f, verbose))
+	if rows := f.Divergence(); len(rows) > 0 {
+		all = append(all, paragraph{"Compared with a passing schedule:", rows})
+	}
+	if !f.Reproducible && !f.FromSeed {
+		add("A replay ran differently: the test depends on something that the seed does not control.")
+	}
+	if f.After != "" {
+		add("It %s", needsEarlierTests)
+	}
+	if f.SaveErr != nil {
+		add("The schedule could not be saved: %v", f.SaveErr)
+	}
+	return all
+}
+
+// explainCause says what makes the test fail. That is usually a table of the triggers in the shrunk schedule. If there
+// are none, it is a sentence about what else may be responsible.
+func explainCause(f *gotest.Failure, verbose bool) paragraph {
+	const noPreemption = "It needs no preemption"
+	triggers := f.Triggers()
+	switch {
+	case f.RealTime:
+		return paragraph{text: "It ran in real time, where a seed does not always reproduce a run. " +
+			"It fails in simulated time: " + f.RealTimeReason}
+	case f.ByDefault:
+		return paragraph{text: "It fails under the default schedule, which has no preemptions."}
+	case f.FromSeed:
+		return paragraph{text: "The schedule could not be shrunk."}
+	case len(triggers) > 0:
+		return listTriggers(triggers, verbose)
+	case f.Failing == f.Sampled || f.DataRace:
+		return paragraph{text: noPreemption + "."}
+	case f.FoundExhaustively():
+		return paragraph{text: noPreemption + " if each select takes its first ready case, runtime.Gosched lets no " +
+			"other goroutine run, and timers that are due fire last."}
+	}
+	return paragraph{text: fmt.Sprintf("%s: the seed's random values or its start time (%s) trigger it.", noPreemption,
+		f.StartTime().Format("2006-01-02 15:04:05.000"))}
+}
+
+// listTriggers returns the table of triggers. Without verbose it has only the last eight. With verbose it has all, each
+// with its caller and the go statement of its goroutine.
+func listTriggers(triggers []gotest.Trigger, verbose bool) paragraph {
+	const maxListed = 8
+	p := paragraph{text: countTriggers(triggers) + " trigger it:"}
+	switch {
+	case len(triggers) == 1:
+		p.text = countTriggers(triggers) + " triggers it:"
+	case len(triggers) > maxListed && !verbose:
+		p.text = fmt.Sprintf("%s trigger it. The last %d (-v shows all):", countTriggers(triggers), maxListed)
+		triggers = triggers[len(triggers)-maxListed:]
+	}
+	for _, t := range triggers {
+		p.rows = append(p.rows, t.Row)
+		if verbose && t.Caller.Position != "" {
+			p.rows = append(p.rows, gotest.Row{Location: t.Caller, Note: "caller"})
+		}
+		if verbose && t.Origin.Position != "" {
+			p.rows = append(p.rows, gotest.Row{Location: t.Origin, Note: "starts " + t.Who})
+		}
+	}
+	return p
+}
+
+var (
+	triggerNouns = [...]string{
+		gotest.Preemption: "preemption", gotest.Reordering: "reordering", gotest.SelectCase: "select choice",
+		gotest.Delay: "delay",
+	}
+	numberWords = [...]string{1: "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"}
+)
+
+// countTriggers counts at least one trigger by kind, as in "Two preemptions and one delay".
+func countTriggers(triggers []gotest.Trigger) string {
+	var counts [len(triggerNouns)]int
+	for _, t := range triggers {
+		counts[t.Kind]++
+	}
+	var parts []string
+	for kind, n := range counts {
+		if n == 0 {
+			continue
+		}
+		part := cli.Plural(n, triggerNouns[kind])
+		if n < len(numberWords) {
+			part = numberWords[n] + part[1:]
+		}
+		parts = append(parts, part)
+	}
+	text := parts[len(parts)-1]
+	if len(parts) > 1 {
+		text = strings.Join(parts[:len(parts)-1], ", ") + " and " + text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
+}
+
+// printTrace prints up to 80 steps of a trace. If it is merged with a passing run, printing starts ten steps before the
+// first difference.
+func printTrace(w io.Writer, rows []gotest.Row) {
+	const context, maxRows = 10, 80
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "\n%-*s  %s\n", column, "GOROUTINE, STEP", "IN AN ORDER THAT PASSES")
-	if begin > 0 {
-		fmt.Fprintf(w, "%s before, in both\n", cli.Plural(begin, "step"))
+	heading := "Trace"
+	firstDifference := slices.IndexFunc(rows, func(r gotest.Row) bool { return r.Side != gotest.Both })
+	if firstDifference >= 0 {
+		heading += ", merged with that of a passing schedule"
 	}
-	for _, r := range rows[begin:min(len(rows), begin+most)] {
-		printBeside(w, column, r)
+	if skipped := firstDifference - context; skipped > 0 {
+		heading += ", after " + cli.Plural(skipped, "common step")
+		rows = rows[skipped:]
 	}
-	if n := len(rows) - begin - most; n > 0 {
-		fmt.Fprintf(w, "%s more\n", cli.Plural(n, "step"))
-	}
-}
-
-// printBeside prints two texts side by side, each in as many lines as it needs.
-func printBeside(w io.Writer, column int, texts [2]string) {
-	const indent = "  "
-	var rows [][2]string
-	for side, text := range texts {
-		for i, line := range cli.Wrap(text, column-len(indent)) {
-			if i == len(rows) {
-				rows = append(rows, [2]string{})
-			}
-			rows[i][side] = strings.Repeat(indent, min(i, 1)) + line
-		}
-	}
-	for _, r := range rows {
-		fmt.Fprintln(w, strings.TrimRight(fmt.Sprintf("%-*s  %s", column, r[0], r[1]), " "))
+	paragraph{heading + ":", rows[:min(len(rows), maxRows)]}.print(w, 4)
+	if n := len(rows) - maxRows; n > 0 {
+		fmt.Fprintf(w, "      and %s\n", cli.Plural(n, "more step"))
 	}
 }
 
-// whyTest says how often a test fails, and the least that it takes.
-func whyTest(x *gotest.Failure, verbose bool) []string {
-	const most = 8
-	often := fmt.Sprintf("It fails in %d of %d orders", x.Failing, x.Orders)
-	if x.Failing == 0 && x.Repeated {
-		often = fmt.Sprintf("It fails in none of %d orders", x.Orders)
-	} else if x.Failing == 0 && x.OfAll() {
-		often = fmt.Sprintf("It fails in an order that none of %d seeds draws", x.Orders)
-	} else if x.Failing == 0 {
-		often = fmt.Sprintf("It fails with seed %d, but with none of the first %d", x.Seed, x.Orders)
+// reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names
+// the seed only if no saved or default schedule fails.
+func (c *Command) reproduceCommand(f *gotest.Failure) string {
+	words := append([]string{"gyre", "test"}, f.Package.Flags...)
+	if c.Short {
+		words = append(words, "-short")
 	}
-	turns := x.Turns()
-	var lines []string
-	switch {
-	case x.Real != "":
-		lines = []string{often + ". It was played in real time, where a seed does not always give the same run. " +
-			"It fails in simulated time: " + x.Real}
-	case x.Repeated:
-		also := "also"
-		if x.Failing == 0 {
-			also = "but"
-		}
-		lines = []string{often + ", " + also + " in the plain one, in which no goroutine is interrupted."}
-	case x.Drawn:
-		lines = []string{often + ". No smaller number of switches was found."}
-	case len(turns) == 0 && (x.Failing == x.Orders || strings.Contains(x.Output, "WARNING: DATA RACE")):
-		lines = []string{often + ". It takes no switch between goroutines."}
-	case len(turns) == 0 && x.OfAll():
-		lines = []string{often + ". It takes no switch between goroutines, if each select takes a certain one of its ready " +
-			"cases, runtime.Gosched lets nobody run, and timers that are due fire last."}
-	case len(turns) == 0:
-		lines = []string{often + fmt.Sprintf(". It takes no switch between goroutines: the random numbers or the time of "+
-			"the seed make it fail (%s).", x.Clock().Format("2006-01-02 15:04:05.000"))}
-	case len(turns) > most && !verbose:
-		lines = append(lines, fmt.Sprintf("%s. It takes %d steps (-v shows them), the last ones:", often, len(turns)))
-		lines = append(lines, turns[len(turns)-most:]...)
-	default:
-		lines = append([]string{often + ". All it takes:"}, turns...)
+	if c.Leaks {
+		words = append(words, "--leaks")
 	}
-	if !x.Exact && !x.Drawn {
-		lines = append(lines, "Two more runs went another way: something in the test does not depend on the seed.")
+	if strings.Contains(c.Skip, "/") {
+		words = append(words, "-skip", c.Skip)
 	}
-	if x.After != "" {
-		lines = append(lines, "It "+lonely)
+	if f.RealTime {
+		words = append(words, "--count", "20")
 	}
-	if x.Lost != nil {
-		lines = append(lines, fmt.Sprintf("This could not be kept: %v", x.Lost))
+	if f.SavedTo == "" && !f.ByDefault {
+		words = append(words, "--seeds", fmt.Sprintf("%d..%d", f.Seed, f.Seed))
 	}
-	return lines
+	run := "^" + f.Name + "$"
+	if f.Test.Sub != "" {
+		run += "/" + f.Test.Sub
+	}
+	words = append(append(words, "-run", run), f.Package.Args...)
+	if len(c.Args) > 0 {
+		words = append(append(words, "-args"), c.Args...)
+	}
+	for i, w := range words {
+		words[i] = cli.Quote(w)
+	}
+	return strings.Join(words, " ")
 }

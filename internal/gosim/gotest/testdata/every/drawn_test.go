@@ -80,7 +80,7 @@ func (s *shared) operations(who int) [][]func() int {
 	}}
 }
 
-// no order fails
+// passes
 func TestDrawn(t *testing.T) {
 	s := &shared{c: make(chan int), d: make(chan int, 1)}
 	s.ctx, s.cancel = context.WithTimeout(context.Background(), time.Minute)

@@ -1,4 +1,4 @@
-// Package every has tests of which every order is played. Above each stands what comes of it.
+// Package every has tests for the exhaustive search. The comment above each is the expected verdict.
 package every
 
 import (
@@ -81,7 +81,7 @@ func TestFile(t *testing.T) {
 	}
 }
 
-// no order fails (2 that differ)
+// all 2 interleavings pass
 func TestAccount(t *testing.T) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -101,7 +101,7 @@ func TestAccount(t *testing.T) {
 	}
 }
 
-// no order fails (6 that differ)
+// all 6 interleavings pass
 func TestThree(t *testing.T) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -111,14 +111,14 @@ func TestThree(t *testing.T) {
 	wg.Wait()
 }
 
-// no order fails (1 that differ)
+// the only interleaving passes
 func TestClock(t *testing.T) {
 	if start := time.Now(); time.Since(start) <= 0 {
 		t.Error("no time has passed")
 	}
 }
 
-// not all orders: it waits in a loop at every_test.go; none fails if the others run whenever it yields
+// incomplete: it polls in a loop at every_test.go; if every yield lets another goroutine run
 func TestYield(t *testing.T) {
 	var ready atomic.Bool
 	go ready.Store(true)
@@ -127,7 +127,7 @@ func TestYield(t *testing.T) {
 	}
 }
 
-// not all orders: it waits in a loop at every_test.go
+// incomplete: it polls in a loop at every_test.go
 func TestPoll(t *testing.T) {
 	var ready atomic.Bool
 	go ready.Store(true)
@@ -135,7 +135,7 @@ func TestPoll(t *testing.T) {
 	}
 }
 
-// not all orders: every_test.go uses n without a lock
+// incomplete: data race on n at every_test.go
 func TestPlain(t *testing.T) {
 	n := 0
 	var wg sync.WaitGroup
@@ -145,7 +145,7 @@ func TestPlain(t *testing.T) {
 	wg.Wait()
 }
 
-// too many orders; none fails with up to 2 switches
+// incomplete: all schedules with at most 2 preemptions pass
 func TestMany(t *testing.T) {
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -160,7 +160,7 @@ func TestMany(t *testing.T) {
 	wg.Wait()
 }
 
-// no order fails
+// passes
 func TestConnection(t *testing.T) {
 	near, far := net.Pipe()
 	go func() { far.Write([]byte("x")); far.Close() }()

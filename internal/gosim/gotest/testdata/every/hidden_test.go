@@ -158,7 +158,7 @@ func TestSignal(t *testing.T) {
 	both(func() { c.L.Lock(); c.Wait(); c.L.Unlock() }, c.Signal)
 }
 
-// no order fails
+// passes
 func TestCond(t *testing.T) {
 	c, ready := sync.NewCond(new(sync.Mutex)), false
 	both(func() {
@@ -170,7 +170,7 @@ func TestCond(t *testing.T) {
 	}, func() { c.L.Lock(); ready = true; c.L.Unlock(); c.Broadcast() })
 }
 
-// no order fails
+// passes
 func TestOnce(t *testing.T) {
 	var once sync.Once
 	n := 0
@@ -214,7 +214,7 @@ func TestStopAtOnce(t *testing.T) {
 	never(t, time.AfterFunc(0, func() {}).Stop())
 }
 
-// no order fails
+// passes
 func TestTicks(t *testing.T) {
 	k := time.NewTicker(time.Second)
 	defer k.Stop()
@@ -230,7 +230,7 @@ func TestTicks(t *testing.T) {
 	}
 }
 
-// no order fails
+// passes
 func TestOffers(t *testing.T) {
 	a, b := make(chan int), make(chan int)
 	offer := func(c chan int) func() {
@@ -251,7 +251,7 @@ func TestOffers(t *testing.T) {
 	both(offer(a), offer(b))
 }
 
-// no order fails (2 that differ)
+// all 2 interleavings pass
 func TestLate(t *testing.T) {
 	var mu sync.Mutex
 	f := func() { time.Sleep(2 * time.Minute); time.Sleep(time.Second); mu.Lock(); mu.Unlock() }
@@ -268,7 +268,7 @@ func TestGosched(t *testing.T) {
 	never(t, !ready.Load())
 }
 
-// not all orders: it waits in a loop at hidden_test.go
+// incomplete: it polls in a loop at hidden_test.go
 func TestPollTwo(t *testing.T) {
 	var a, b atomic.Bool
 	go a.Store(true)
@@ -276,13 +276,13 @@ func TestPollTwo(t *testing.T) {
 	}
 }
 
-// not all orders: it waits in a loop at hidden_test.go
+// incomplete: it polls in a loop at hidden_test.go
 func TestPollClock(t *testing.T) {
 	for end := time.Now().Add(time.Millisecond); time.Now().Before(end); {
 	}
 }
 
-// no order fails
+// passes
 func TestPollSleep(t *testing.T) {
 	var ready atomic.Bool
 	go ready.Store(true)
@@ -291,7 +291,7 @@ func TestPollSleep(t *testing.T) {
 	}
 }
 
-// no order fails (1 that differ)
+// the only interleaving passes
 func TestAlone(t *testing.T) {
 	var n atomic.Int32
 	for range 60_000 {
@@ -299,7 +299,7 @@ func TestAlone(t *testing.T) {
 	}
 }
 
-// not all orders: a run has too many operations
+// incomplete: a run has too many operations
 func TestLong(t *testing.T) {
 	var mu sync.Mutex
 	n := 0
@@ -313,7 +313,7 @@ func TestLong(t *testing.T) {
 	both(f, f)
 }
 
-// not all orders: hidden_test.go and hidden_test.go use n without a lock
+// incomplete: data race on n between hidden_test.go and hidden_test.go
 func TestAfterGo(t *testing.T) {
 	n, done := 0, make(chan int)
 	n++
@@ -322,39 +322,39 @@ func TestAfterGo(t *testing.T) {
 	<-done
 }
 
-// not all orders: hidden_test.go and hidden_test.go use a without a lock
+// incomplete: data race on a between hidden_test.go and hidden_test.go
 func TestStruct(t *testing.T) {
 	var a, b, c struct{ x [9]int }
 	both(func() { a = b },
 		func() { _ = fmt.Sprint(a, c) })
 }
 
-// not all orders: hidden_test.go uses a variable
+// incomplete: data race at hidden_test.go
 func TestCopy(t *testing.T) {
 	a, b := make([]int, 4), make([]int, 4)
 	both(func() { copy(a, b) }, func() { copy(b, a) })
 }
 
-// not all orders: hidden_test.go and hidden_test.go use m without a lock
+// incomplete: data race on m between hidden_test.go and hidden_test.go
 func TestMap(t *testing.T) {
 	m := map[int]int{1: 1}
 	both(func() { m[2] = 1 },
 		func() { never(t, m[3] > 0) })
 }
 
-// not all orders: an atomic operation and hidden_test.go use a variable
+// incomplete: data race between an atomic operation and hidden_test.go
 func TestMixed(t *testing.T) {
 	var n int32
 	both(func() { atomic.AddInt32(&n, 1) }, func() { never(t, n > 1) })
 }
 
-// no order fails (1 that differ)
+// the only interleaving passes
 func TestNeighbours(t *testing.T) {
 	var done [2]bool
 	both(func() { done[0] = true }, func() { done[1] = true })
 }
 
-// no order fails
+// passes
 func TestWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := 0
@@ -364,13 +364,13 @@ func TestWait(t *testing.T) {
 	})
 }
 
-// not all orders: it starts a goroutine outside its bubble
+// incomplete: it starts a goroutine outside its bubble
 func TestOutside(t *testing.T) {
 	both(func() {}, func() {})
 	synctest.Test(t, func(*testing.T) {})
 }
 
-// no order fails
+// passes
 func TestPull(t *testing.T) {
 	var a atomic.Int32
 	n := 0
@@ -379,14 +379,14 @@ func TestPull(t *testing.T) {
 	both(func() { n++; next(); n++ }, func() { a.Add(1) })
 }
 
-// not all orders: a WaitGroup is used again
+// incomplete: a WaitGroup is reused
 func TestReuse(t *testing.T) {
 	var wg sync.WaitGroup
 	wg.Add(1)
 	both(wg.Wait, func() { wg.Done(); wg.Add(1); wg.Done() })
 }
 
-// not all orders: it counts goroutines
+// incomplete: it counts goroutines
 func TestCount(t *testing.T) {
 	never(t, runtime.NumGoroutine() == 0)
 }
@@ -409,13 +409,13 @@ func TestFirst(t *testing.T) {
 	never(t, loads.Load() > 1)
 }
 
-// no order fails (2 that differ)
+// all 2 interleavings pass
 func TestLasting(t *testing.T) {
 	both(func() { calls.Add(1) }, func() { calls.Add(1) })
 	never(t, calls.Load() > 6)
 }
 
-// no order fails (1 that differ)
+// the only interleaving passes
 func TestTable(t *testing.T) {
 	for i := range 20 {
 		t.Run(fmt.Sprint(i), func(t *testing.T) { t.Log(i) })
@@ -441,34 +441,34 @@ func TestLeak(t *testing.T) {
 	}
 }
 
-// no order fails
+// passes
 func TestOwnFile(t *testing.T) {
 	never(t, os.WriteFile(t.TempDir()+"/x", nil, 0o600) != nil)
 }
 
-// not all orders: two goroutines use files at a time
+// incomplete: two goroutines use files concurrently
 func TestFiles(t *testing.T) {
 	both(func() { os.Remove("none") }, func() { os.Stat("none") })
 }
 
-// not all orders: it uses sockets
+// incomplete: it uses sockets
 func TestSocket(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	never(t, err != nil)
 	l.Close()
 }
 
-// not all orders: it has a child process
+// incomplete: it has a child process
 func TestChild(t *testing.T) {
 	never(t, exec.Command("true").Run() != nil)
 }
 
-// not all orders: it waits for less than 20 microseconds at hidden_test.go
+// incomplete: it waits for less than 20 microseconds at hidden_test.go
 func TestBriefTimer(t *testing.T) {
 	never(t, !time.AfterFunc(time.Nanosecond, func() {}).Stop())
 }
 
-// not all orders: it waits for less than 20 microseconds at hidden_test.go
+// incomplete: it waits for less than 20 microseconds at hidden_test.go
 func TestBriefSleep(t *testing.T) {
 	var ready atomic.Bool
 	go ready.Store(true)
@@ -488,7 +488,7 @@ func TestTried(t *testing.T) {
 	})
 }
 
-// no order fails (2 that differ)
+// all 2 interleavings pass
 func TestAfterwards(t *testing.T) {
 	var n atomic.Int32
 	for range 2 {

@@ -6,50 +6,51 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"gyre/internal/gosim/overlay"
 )
 
-// naked says which variable is used without synchronisation, and where. The places are addresses in the test binary.
-func (p *Package) naked(places [2]uint64) string {
+// describeDataRace says where a data race is and, if the source makes it clear, on which variable. pcs are the two
+// sides of the race, as return addresses in the test binary; 0 stands for an atomic operation.
+func (p *Package) describeDataRace(pcs [2]uint64) string {
 	table, err := overlay.Symbols(p.binary)
 	if err != nil {
-		return "a variable is used without a lock"
+		return "it has a data race"
 	}
 	var at, written []string
 	var names [][]string
-	for _, pc := range places {
+	for _, pc := range pcs {
 		if pc == 0 {
 			at = append(at, "an atomic operation")
 			continue
 		}
 		file, line, _ := table.PCToLine(pc - 1) // the address is that of the next instruction
-		w, n := variables(file, line)
-		at = append(at, fmt.Sprintf("%s:%d", filepath.Base(file), line))
+		w, n := namesOnLine(file, line)
+		at = append(at, fmt.Sprintf("%s:%d", p.displayPath(file), line))
 		written, names = append(written, w...), append(names, n)
 	}
 	written = slices.DeleteFunc(written, func(v string) bool {
 		return slices.ContainsFunc(names, func(n []string) bool { return !slices.Contains(n, lastName(v)) })
 	})
-	what := "a variable"
+	what := "data race"
 	written = slices.CompactFunc(written, func(a, b string) bool { return lastName(a) == lastName(b) })
-	if len(written) == 1 && len(names) == len(places) { // one line writes it, and both name it
-		what = written[0]
+	if len(written) == 1 && len(names) == len(pcs) { // a line assigns to it, and both lines mention it
+		what += " on " + written[0]
 	}
 	if at[0] == at[1] {
-		return fmt.Sprintf("%s uses %s without a lock", at[0], what)
+		return fmt.Sprintf("%s at %s", what, at[0])
 	}
-	return fmt.Sprintf("%s and %s use %s without a lock", at[0], at[1], what)
+	return fmt.Sprintf("%s between %s and %s", what, at[0], at[1])
 }
 
-// lastName returns n of c.n.
+// lastName returns the last identifier of an expression, such as n for c.n.
 func lastName(variable string) string { return variable[strings.LastIndexAny(variable, ".*")+1:] }
 
-// variables returns what a line of a file assigns to, and all names in it.
-func variables(file string, line int) (written, names []string) {
+// namesOnLine parses a Go file and returns the expressions that one line assigns to, and all identifiers on that
+// line. An assignment to an element counts as one to the slice or map. Both are nil if the file cannot be parsed.
+func namesOnLine(file string, line int) (written, names []string) {
 	set := token.NewFileSet()
 	tree, err := parser.ParseFile(set, file, nil, parser.SkipObjectResolution)
 	if err != nil {

@@ -2,22 +2,19 @@ package gotest
 
 import (
 	"context"
-	"os"
-	"path/filepath"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"gyre/internal/testkit/longtest"
 )
 
-// Goroutines change places between a plain read and a plain write, and in the middle of a change of a map. A loop on a
-// plain variable ends, and so does a long computation. Programs without a mistake pass.
-func TestPlainAccesses(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
-	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module plain\n\ngo 1.26\n", "plain_test.go": `package plain
+// TestPreemptionBetweenPlainAccesses checks that goroutines are preempted between a plain read and write and
+// within a map update, that a loop on a plain variable and a long computation both end, and that correct programs
+// pass.
+func TestPreemptionBetweenPlainAccesses(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "plain", map[string]string{"plain_test.go": `package plain
 
 import (
 	"sync"
@@ -82,16 +79,11 @@ func TestCompute(t *testing.T) {
 	}
 	late.Stop()
 }
-`} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Chdir(dir)
+`})
 	var failed []string
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 100, Workers: 1, Timeout: time.Minute, Shrink: 5 * time.Second,
-		Found: func(f *Failure) { failed = append(failed, f.Name+": "+strings.Join(f.Turns(), "; ")) },
+		Found: func(f *Failure) { failed = append(failed, fmt.Sprint(f.Name, ": ", f.Triggers())) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -99,6 +91,6 @@ func TestCompute(t *testing.T) {
 	slices.Sort(failed)
 	if len(failed) != 2 || !strings.HasPrefix(failed[0], "TestLostUpdate: ") || !strings.HasPrefix(failed[1], "TestMap: ") ||
 		!strings.Contains(failed[0], "plain_test.go:22") || len(r.Passed) != 4 {
-		t.Errorf("%d passed, %d were left out, failed:\n%s", len(r.Passed), len(r.Aside), strings.Join(failed, "\n"))
+		t.Errorf("%d passed, %d were skipped, failed:\n%s", len(r.Passed), len(r.Aside), strings.Join(failed, "\n"))
 	}
 }

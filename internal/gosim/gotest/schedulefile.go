@@ -15,21 +15,23 @@ import (
 	"gyre/internal/safefile"
 )
 
-// folder is where a package keeps the schedules of a test that failed.
-func (t Test) folder() string { return filepath.Join(t.Package.Dir, "testdata", "gyre", t.Name) }
+// scheduleDir returns the directory that holds the saved schedules of the test.
+func (t Test) scheduleDir() string { return filepath.Join(t.Package.Dir, "testdata", "gyre", t.Name) }
 
-// formats are the first line of a schedule's file, by version. The first knows neither modes nor drawn, and only the
-// last knows subtests.
+// formats are the first line of a schedule file, by version. Version 2 added the lines "modes" and "drawn", and
+// version 3 added "subtests".
 var formats = []string{"gyre.schedule/1", "gyre.schedule/2", "gyre.schedule/3"}
 
-// switchesMax limits the switches that are kept. A longer schedule is drawn from its seed again.
-const switchesMax = 300
+// maxSavedSwitches is the most switches that a schedule file lists. A longer schedule is saved as the seed that
+// generates it.
+const maxSavedSwitches = 300
 
-// keep saves the schedule of a failure, so that later runs play it first.
-func (f *Failure) keep() error {
+// save writes the schedule of the failure to the test's directory, where later runs find and replay it, and sets
+// f.SavedTo. The file is named by a hash of its content, and uses the oldest format that can express it.
+func (f *Failure) save() error {
 	s := f.Schedule
-	if len(s.Switches) > switchesMax {
-		s = f.drawn
+	if len(s.Switches) > maxSavedSwitches {
+		s = f.original
 	}
 	format := formats[1]
 	s.Sub = f.Test.Sub
@@ -37,30 +39,31 @@ func (f *Failure) keep() error {
 		format = formats[2]
 	}
 	text := format + "\n" + s.String()
-	file := filepath.Join(f.folder(), fmt.Sprintf("%x", sha256.Sum256([]byte(text)))[:16])
-	err := os.MkdirAll(f.folder(), 0o777)
+	file := filepath.Join(f.scheduleDir(), fmt.Sprintf("%x", sha256.Sum256([]byte(text)))[:16])
+	err := os.MkdirAll(f.scheduleDir(), 0o777)
 	if err == nil {
 		err = safefile.Replace(file, text)
 	}
 	if err == nil {
-		f.Kept = file
+		f.SavedTo = file
 	}
 	return err
 }
 
-// kept reads the saved schedules of a test, by file.
-func (t Test) kept() (files []string, schedules []Schedule, err error) {
-	entries, err := os.ReadDir(t.folder())
+// loadSchedules reads the saved schedules of the test and returns them with their file names. A missing directory
+// is not an error.
+func (t Test) loadSchedules() (files []string, schedules []Schedule, err error) {
+	entries, err := os.ReadDir(t.scheduleDir())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, nil
 	}
 	for _, e := range entries {
-		name := filepath.Join(t.folder(), e.Name())
+		name := filepath.Join(t.scheduleDir(), e.Name())
 		text, err := os.ReadFile(name)
 		if err != nil {
 			return nil, nil, err
 		}
-		s, err := parse(string(text))
+		s, err := parseSchedule(string(text))
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s:%w", name, err)
 		}
@@ -69,11 +72,12 @@ func (t Test) kept() (files []string, schedules []Schedule, err error) {
 	return files, schedules, err
 }
 
-// parse reads what keep wrote. Lines that begin with # are comments.
-func parse(text string) (s Schedule, err error) {
+// parseSchedule parses a schedule file. Blank lines and lines that begin with # are ignored. An error begins with
+// the line number, so that the caller can prefix the file name.
+func parseSchedule(text string) (s Schedule, err error) {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	if !slices.Contains(formats, lines[0]) {
-		return s, fmt.Errorf("1: it does not begin with %q: it is no schedule, or of another version of Gyre", formats[1])
+		return s, fmt.Errorf("1: missing header %q: not a schedule, or from another version of Gyre", formats[1])
 	}
 	for i, line := range lines[1:] {
 		words, bits := strings.Fields(line), 32
@@ -97,7 +101,7 @@ func parse(text string) (s Schedule, err error) {
 		case !bad && words[0] == "modes" && len(numbers) == 1:
 			s.Modes = overlay.Modes(numbers[0])
 		case !bad && words[0] == "drawn" && len(numbers) == 0:
-			s.Drawn = true
+			s.FromSeed = true
 		case !bad && words[0] == "switch" && len(numbers) == 3:
 			s.Switches = append(s.Switches, overlay.Switch{
 				Goroutine: uint32(numbers[0]), Operation: uint32(numbers[1]), Next: uint32(numbers[2]),

@@ -12,12 +12,11 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// A goroutine that every order leaves behind is no failure, as with go test: it may be there on purpose. One that only
-// some orders leave behind is a failure.
-func TestLeaves(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
-	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module leaves\n\ngo 1.26\n", "leaves_test.go": `package leaves
+// TestOnlyScheduleDependentLeaksFail checks that a goroutine that leaks under every schedule is tolerated, as with
+// go test, and that one that leaks under some schedules is a failure.
+func TestOnlyScheduleDependentLeaksFail(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "leaves", map[string]string{"leaves_test.go": `package leaves
 
 import (
 	"sync"
@@ -64,12 +63,7 @@ func TestSometimes(t *testing.T) {
 		}
 	}()
 }
-`} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Chdir(dir)
+`})
 	failed := map[string]bool{}
 	r, err := Run(context.Background(), &Config{
 		Patterns: []string{"."}, First: 1, Count: 50, Workers: 1, Timeout: time.Minute, Shrink: time.Second,
@@ -78,14 +72,16 @@ func TestSometimes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(failed) != 1 || !failed["TestSometimes"] || r.Leaving() != 3 {
-		t.Errorf("failed: %v, left goroutines behind: %d", failed, r.Leaving())
+	if len(failed) != 1 || !failed["TestSometimes"] || r.Leaking() != 3 {
+		t.Errorf("failed: %v, leaked: %d", failed, r.Leaking())
 	}
 }
 
-// A test that works for long passes with go test. It is left out, but does not count as failed.
-func TestWorksForLong(t *testing.T) {
-	longtest.Only(t, "it uses ten seconds of processor time")
+// TestLongComputationIsSkippedNotFailed checks that a test that Gyre stopped for computing too long is skipped if
+// it passes under go test.
+func TestLongComputationIsSkippedNotFailed(t *testing.T) {
+	endToEnd(t)
+	longtest.Only(t, "it uses ten seconds of CPU time")
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "long.test")
 	text := `package long
@@ -114,11 +110,11 @@ func TestLong(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer board.Close()
-	p := &player{board: board, timeout: time.Minute}
-	test := Test{Package: &Package{ordinary: ordinary{file: binary}, Dir: dir}, Name: "TestLong", Whole: true}
-	test.Package.ordinary.build.Do(func() {})
-	a := p.why(test, &Outcome{Failed: true, Stuck: true, Output: "--- FAIL: TestLong (it goes on)\n"})
-	if a == nil || a.Kind != Strange || a.Why != "it goes on" {
+	p := &worker{board: board, timeout: time.Minute}
+	test := Test{Package: &Package{native: nativeBinary{file: binary}, Dir: dir}, Name: "TestLong", WholeProcess: true}
+	test.Package.native.build.Do(func() {})
+	a := p.classifyConstantFailure(test, &Outcome{Failed: true, stopReason: errSpins})
+	if a == nil || a.Reason != FailsOnlyInGyre || a.Detail != errSpins.Error() {
 		t.Errorf("%+v", a)
 	}
 }

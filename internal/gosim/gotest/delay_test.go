@@ -2,8 +2,7 @@ package gotest
 
 import (
 	"context"
-	"os"
-	"path/filepath"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -102,17 +101,13 @@ func TestSemaphore(t *testing.T) {
 }
 `
 
-// A goroutine that gets little of the processor comes too late, as on a busy machine. What fails in one subtest repeats
-// with this one only. A port on which the test has listened is no service that it needs.
-func TestLate(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
-	dir := t.TempDir()
-	for name, text := range map[string]string{"go.mod": "module late\n\ngo 1.26\n", "late_test.go": lateTests} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Chdir(dir)
+// TestDelaysExposeTimingBugs checks that injected delays expose timing assumptions and are explained, that the
+// failure of one subtest is replayed with that subtest only, and that a port on which the test itself listened
+// does not count as a missing service.
+func TestDelaysExposeTimingBugs(t *testing.T) {
+	endToEnd(t)
+	longtest.Only(t, "it shrinks schedules with hundreds of switches")
+	enterModule(t, "late", map[string]string{"late_test.go": lateTests})
 	run := func(pattern string, seeds uint64) map[string]*Failure {
 		failed := map[string]*Failure{}
 		r, err := Run(context.Background(), &Config{
@@ -126,19 +121,19 @@ func TestLate(t *testing.T) {
 	}
 	late := run("TestLate/signal", 100)["TestLate"]
 	if late == nil {
-		t.Fatal("nobody came late")
+		t.Fatal("TestLate did not fail")
 	}
-	if text := strings.Join(late.Turns(), "\n"); len(late.Turns()) != 1 || !strings.Contains(text, "is held up for") {
-		t.Error("why it came late:", text)
+	if all := late.Triggers(); len(all) != 1 || all[0].Kind != Delay || !strings.HasPrefix(all[0].Note, "delayed for") {
+		t.Errorf("triggers of TestLate: %+v", all)
 	}
 	again := run("", 100)
-	if len(again) != 3 || again["TestLate"].Kept != late.Kept {
+	if len(again) != 3 || again["TestLate"].SavedTo != late.SavedTo {
 		t.Fatalf("failed: %v", again)
 	}
-	if text := strings.Join(again["TestTicks"].Turns(), "\n"); !strings.Contains(text, " times, for ") {
-		t.Error("why there were few ticks:", text)
+	if text := fmt.Sprint(again["TestTicks"].Triggers()); !strings.Contains(text, " in total, longest here") {
+		t.Error("triggers of TestTicks:", text)
 	}
-	if s := again["TestSemaphore"].Switches; len(s) > 4 { // of hundreds
+	if s := again["TestSemaphore"].Switches; len(s) > 4 { // it starts with hundreds
 		t.Errorf("%d switches where two are enough", len(s))
 	}
 }

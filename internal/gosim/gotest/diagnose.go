@@ -1,0 +1,171 @@
+package gotest
+
+import (
+	"regexp"
+	"strings"
+)
+
+// This file is the boundary between text and types. What Go, package testing or the patched runtime prints is
+// classified here, once. The rest of the package decides by these types and never by the wording of a message.
+
+// A crashKind says how the runtime ended a test process.
+type crashKind int
+
+const (
+	noCrash    crashKind = iota
+	crashPanic           // a panic or fatal error that is not one of the following
+	crashHang            // a deadlock, or a test that does not end in simulated time
+	crashLeak            // the test ended, but leaked goroutines
+)
+
+// A diagnosis classifies the output of a failed run. It is zero for a run that passed.
+type diagnosis struct {
+	// symptom identifies the failure, so that shrinking can tell whether another run fails in the same way. It is the
+	// first crash message with its numbers masked, or else the position of the first error. It is only ever compared.
+	symptom string
+	crash   crashKind
+
+	DataRace       bool // the race detector reported a data race
+	syncMisuse     bool // concurrent map writes, a send on a closed channel, an unlock of an unlocked mutex or the like
+	blockedForever bool // goroutines wait forever, possibly for something that is not simulated, such as a finalizer
+	othersRunnable bool // the stacks show a goroutine that is runnable or asleep
+	usedAfterEnd   bool // a goroutine used its testing.T after the test had completed
+	longSocketPath bool // the path of a Unix socket was too long
+}
+
+var (
+	crashLine      = regexp.MustCompile(`(?m)^(panic|fatal error|goroutine leak): .*`)
+	hangWords      = regexp.MustCompile(`deadlock|leak|has not ended`)
+	numbers        = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
+	errorPosition  = regexp.MustCompile(`(?m)^\s+(?:In \[\w+\] at: )?(\S+\.go:\d+)(?:: | @ )`) // also in Ginkgo's form
+	dataRace       = regexp.MustCompile(`(?m)^WARNING: DATA RACE`)
+	othersRunnable = regexp.MustCompile(`(?m)^goroutine \d+ .*\[(runnable|sleep)`)
+	usedAfterEnd   = regexp.MustCompile(`(?m)^panic: \w+ in goroutine after \S+ has completed`)
+	longSocketPath = regexp.MustCompile(`unix\w* \S{108,}: (bind|connect): invalid argument`)
+
+	syncMisuse = regexp.MustCompile(
+		`(?m)^(fatal error: concurrent map |(panic|fatal error): (send on closed|close of |sync: ))`)
+	blockedForever = regexp.MustCompile(
+		`(?m)^(fatal error: all goroutines are asleep|goroutine leak: |(panic|fatal error): deadlock)`)
+
+	// verboseLines matches the progress lines that -test.v adds to the output.
+	verboseLines = regexp.MustCompile(`(?m)^(=== (RUN|PAUSE|CONT|NAME)|--- PASS:) .*\n`)
+
+	// networkError matches the errors of a test that needs a network other than loopback, which the sandbox lacks.
+	networkError = regexp.MustCompile(`network is unreachable|no such host|server misbehaving|name resolution|` +
+		`dial (tcp|udp)\S* .*(connection refused|i/o timeout|no route to host)`)
+)
+
+// diagnose classifies the output of a test process that failed.
+func diagnose(output string) diagnosis {
+	d := diagnosis{
+		symptom:        "failed",
+		DataRace:       dataRace.MatchString(output),
+		syncMisuse:     syncMisuse.MatchString(output),
+		blockedForever: blockedForever.MatchString(output),
+		othersRunnable: othersRunnable.MatchString(output),
+		usedAfterEnd:   usedAfterEnd.MatchString(output),
+		longSocketPath: longSocketPath.MatchString(output),
+	}
+	crash := crashLine.FindStringSubmatch(output)
+	if crash == nil {
+		if m := errorPosition.FindStringSubmatch(output); m != nil {
+			d.symptom = m[1]
+		}
+		return d
+	}
+	d.symptom = numbers.ReplaceAllString(crash[0], "N")
+	switch {
+	case crash[1] == "goroutine leak":
+		d.crash = crashLeak
+	case hangWords.MatchString(crash[0]):
+		d.crash = crashHang
+	default:
+		d.crash = crashPanic
+	}
+	return d
+}
+
+// skippedItself reports whether the output of a run with -test.v says that the test called Skip.
+func (t Test) skippedItself(output string) bool {
+	return strings.Contains("\n"+output, "\n--- SKIP: "+t.Name+" ")
+}
+
+// reportedFailure reports whether package testing printed a failure of the test.
+func (t Test) reportedFailure(output string) bool {
+	return strings.Contains(output, "--- FAIL: "+t.Name+" ")
+}
+
+// onlyEarlierFailed reports whether a process failed only because of the earlier tests that were run to prepare t.
+func (t Test) onlyEarlierFailed(output string) bool {
+	return t.After != "" && strings.Contains(output, "--- FAIL: ") && !crashLine.MatchString(output) &&
+		!t.reportedFailure(output)
+}
+
+// A noteKind classifies a note in overlay.Record.Missing.
+type noteKind int
+
+const (
+	noteUnsupported noteKind = iota // anything else that the simulation or the exhaustive search does not support
+	noteRemoteHost                  // the test addressed another host
+	notePolling                     // a goroutine polls in a loop, which has infinitely many interleavings
+)
+
+// A note is the patched runtime's report of something that it cannot simulate or explore.
+type note struct {
+	kind noteKind
+	text string // the runtime's words, without the position
+	at   string // file:line, or empty
+}
+
+var notePosition = regexp.MustCompile(`^(.*?) at (.+\.go:\d+)$`)
+
+// parseNote classifies a line that gyreRefuse or gyreBeyond in the overlay's runtime has recorded.
+func parseNote(line string) note {
+	n := note{text: line}
+	if m := notePosition.FindStringSubmatch(line); m != nil {
+		n.text, n.at = m[1], m[2]
+	}
+	switch {
+	case strings.HasPrefix(n.text, "the host "), strings.HasPrefix(n.text, "the address "):
+		n.kind = noteRemoteHost
+	case n.text == "it waits in a loop":
+		n.kind = notePolling
+	}
+	return n
+}
+
+// A waitReason says what a blocked goroutine waits for.
+type waitReason int
+
+const (
+	waitOther waitReason = iota // the goroutine is not blocked, or on nothing that is worth reporting
+	waitLock
+	waitReceive
+	waitSend
+	waitSelect
+	waitGroup
+	waitCond
+	waitSleep
+	waitNetwork // the goroutine is blocked inside the simulated network
+)
+
+var waitReasons = map[string]waitReason{
+	"sync.Mutex.Lock": waitLock, "sync.RWMutex.Lock": waitLock, "sync.RWMutex.RLock": waitLock,
+	"chan receive": waitReceive, "chan send": waitSend, "select": waitSelect,
+	"sync.WaitGroup.Wait": waitGroup, "sync.Cond.Wait": waitCond, "sleep": waitSleep,
+}
+
+// parseWaitReason classifies the state of a goroutine, as the runtime prints it in a traceback.
+func parseWaitReason(state string) waitReason {
+	return waitReasons[strings.TrimSuffix(state, " (leaked)")]
+}
+
+// String describes a goroutine that waits for this reason.
+func (r waitReason) String() string {
+	return [...]string{
+		waitOther: "blocked", waitLock: "waits for a lock", waitReceive: "waits to receive", waitSend: "waits to send",
+		waitSelect: "waits in select", waitGroup: "waits for a WaitGroup", waitCond: "waits for a Cond",
+		waitSleep: "sleeps", waitNetwork: "waits for the network",
+	}[r]
+}

@@ -1,0 +1,201 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/overlay"
+)
+
+// Exhaustive is the result of the exhaustive search for a test in which it found no failure.
+type Exhaustive struct {
+	dpor.Result
+	Obstacle error // why the search cannot cover the test, however long it runs; nil if it can
+	Isolated bool  // state survives from one run to the next, so each run had its own process
+
+	// fairInterleavings is set for a test that polls. It is the number of interleavings of a complete search in which a
+	// goroutine that yields always lets another one run, or 0 if that search was not complete either.
+	fairInterleavings int
+}
+
+// Obstacles to an exhaustive search. The runtime reports others, see noteError.
+var (
+	errStateSurvives = errors.New("state survives between runs")
+	errLogFull       = errors.New("a run has too many operations")
+	errRunTooLong    = errors.New("a run takes too long")
+	errSockets       = errors.New("it uses sockets")
+	errFiles         = errors.New("two goroutines use files concurrently")
+	errWaitGroup     = errors.New("a WaitGroup is reused while Wait may not have returned")
+	errRaceFlag      = errors.New("-race hides atomic operations from the search")
+	errGCFlags       = errors.New("-gcflags hides atomic operations and variables from the search")
+	errNoModule      = errors.New("data races are detected only in the packages of a module")
+	errSeedsOnly     = errors.New("examples, fuzz tests and Ginkgo suites run with seeds only")
+	errRealTime      = errors.New("it runs in real time")
+	errMaybeArtifact = errors.New("a schedule fails, but the simulation may be the cause")
+)
+
+// A noteError is an obstacle that the runtime has reported. Its position is ready to be printed.
+type noteError struct{ note }
+
+func (e noteError) Error() string {
+	text := e.text
+	if e.kind == notePolling {
+		text = "it polls in a loop"
+	}
+	if e.at != "" {
+		text += " at " + e.at
+	}
+	return text
+}
+
+// Proven reports whether every interleaving of the test passes.
+func (e *Exhaustive) Proven() bool { return e.Obstacle == nil && e.Complete }
+
+// String says what the search has shown, or why it could not finish.
+func (e *Exhaustive) String() string {
+	switch {
+	case e.fairInterleavings > 0:
+		return fmt.Sprintf("%v; if every yield lets another goroutine run, %s", e.Obstacle, allPass(e.fairInterleavings))
+	case e.Obstacle != nil:
+		return e.Obstacle.Error()
+	case e.Complete:
+		return allPass(e.Distinct)
+	case e.Bound < 0:
+		return "no time was left for the search"
+	}
+	s := fmt.Sprintf("all schedules with at most %d preemptions pass", e.Bound)
+	switch e.Bound {
+	case 0:
+		s = "the schedule with 0 preemptions passes"
+	case 1:
+		s = "all schedules with at most 1 preemption pass"
+	}
+	if e.NextPercent > 0 {
+		s += fmt.Sprintf(", and %d%% of those with %d", e.NextPercent, e.Bound+1)
+	}
+	if e.Isolated {
+		return s + fmt.Sprintf(" (%d runs, one process each, because %v)", e.Runs, errStateSurvives)
+	}
+	return s + fmt.Sprintf(" (%d runs)", e.Runs)
+}
+
+// allPass says that a test has n interleavings, and that they pass.
+func allPass(n int) string {
+	if n == 1 {
+		return "the only interleaving passes"
+	}
+	return fmt.Sprintf("all %d interleavings pass", n)
+}
+
+// FoundExhaustively reports whether the exhaustive search found the failure, and not a seed.
+func (f *Failure) FoundExhaustively() bool { return f.Modes&overlay.Orders != 0 }
+
+// exploreAll searches the interleavings of a test until outOfTime reports true, and returns a failing run if it finds
+// one. A test that polls has infinitely many interleavings, so it is searched again under a fairness assumption: a
+// goroutine that calls runtime.Gosched resumes only after another has run.
+func (w *worker) exploreAll(t Test, outOfTime func() bool) (*Exhaustive, *failedRun) {
+	e, failed := w.explore(t, 0, outOfTime)
+	if n, ok := errors.AsType[noteError](e.Obstacle); !ok || n.kind != notePolling {
+		return e, failed
+	}
+	fair, failed := w.explore(t, overlay.Yielding, outOfTime)
+	if fair.Proven() {
+		e.fairInterleavings = fair.Distinct
+	}
+	return e, failed
+}
+
+// explore runs dpor.Search on a test with some extra modes. It first uses one process for all runs, and starts over with
+// a process for each run if the runs turn out to influence each other. A failing schedule counts only if it also fails
+// in a new process.
+func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*Exhaustive, *failedRun) {
+	for isolated := false; ; isolated = true {
+		r := w.newScheduleRunner(t, isolated, modes)
+		found, err := dpor.Search(r.run, outOfTime)
+		r.stopProcess()
+		e := &Exhaustive{Result: *found, Obstacle: t.Package.obstacle(found.Gaps), Isolated: isolated}
+		if found.Failing != nil {
+			schedule := r.config
+			schedule.Switches = overlay.Listed(found.Failing)
+			switch o := w.confirmAlone(t, schedule, w.run(t, schedule)); {
+			case o.stopped() || o.outOfTime:
+				err = errRunTooLong
+			case o.Failed:
+				return e, &failedRun{schedule, "", o}
+			default:
+				err = dpor.ErrNondeterministic
+			}
+		}
+		if !isolated && (errors.Is(err, errStateSurvives) || errors.Is(err, dpor.ErrNondeterministic)) {
+			continue
+		}
+		if err != nil && found.DataRace == nil { // a data race is the more useful explanation
+			e.Obstacle = err
+		}
+		return e, nil
+	}
+}
+
+// obstacle returns the reason why even a finished search may have missed interleavings, or nil. That is either a gap
+// that the search observed, or a way of building the package that keeps accesses from being recorded.
+func (p *Package) obstacle(gaps dpor.Gaps) error {
+	switch {
+	case gaps.Sockets:
+		return errSockets
+	case gaps.Files:
+		return errFiles
+	case gaps.DataRace != nil:
+		return errors.New(p.describeDataRace(*gaps.DataRace))
+	case gaps.WaitGroupReused:
+		return errWaitGroup
+	case slices.Contains(p.Flags, "-race"):
+		return errRaceFlag
+	case slices.ContainsFunc(p.Flags, func(f string) bool { return strings.HasPrefix(f, "-gcflags") }):
+		return errGCFlags
+	case p.ModuleDir == "" || p.Path == "command-line-arguments":
+		return errNoModule
+	}
+	return nil
+}
+
+// exhaustiveJobs returns one job for each test, which searches its interleavings. A test gets ten seconds or, if the
+// search has a time limit, an equal share of half of that. The other half is left to seeds.
+func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
+	perTest := 10 * time.Second
+	if s.For > 0 {
+		perTest = s.For / 2 * time.Duration(min(s.Workers, len(s.tests))) / time.Duration(len(s.tests))
+	}
+	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
+	h.Play = func(n uint64) *jobResult {
+		t := s.tests[n]
+		r := &jobResult{test: t.Test}
+		if t.closed.Load() || !t.isRepeatable() {
+			r.test.Exhaustive = &Exhaustive{Obstacle: errSeedsOnly}
+			return r
+		}
+		if t.RealTime {
+			r.test.Exhaustive = &Exhaustive{Obstacle: errRealTime}
+			return r
+		}
+		w, release := s.acquireWorker(s.deadline())
+		defer release()
+		end := time.Now().Add(perTest)
+		outOfTime := func() bool { return time.Now().After(end) || w.outOfTime() || ctx.Err() != nil }
+		r.test.Exhaustive, r.failure = w.exploreAll(t.Test, outOfTime)
+		if r.failure != nil && w.mayBeArtifact(r.test, r.failure) { // the seeds will find out
+			r.test.Exhaustive, r.failure = &Exhaustive{Obstacle: errMaybeArtifact}, nil
+		}
+		return r
+	}
+	h.Take = func(n uint64, r *jobResult) bool {
+		s.tests[n].Test = r.test
+		return s.collect(ctx, h, s.tests[n], r)
+	}
+	return h
+}

@@ -1,0 +1,164 @@
+package gotest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
+)
+
+// A nativeBinary is a test binary as plain go test builds it: without the overlay, and with cgo if that is
+// available. It is built on first use.
+type nativeBinary struct {
+	build sync.Once
+	file  string
+	err   error
+}
+
+// buildNative builds the package's tests without the overlay, once, and returns the path of the binary.
+func (p *Package) buildNative() (string, error) {
+	o := &p.native
+	o.build.Do(func() {
+		o.file = p.binary + ".ordinary"
+		c := exec.Command("go", slices.Concat([]string{"test", "-c", "-vet=off", "-o", o.file}, p.Flags, p.Args)...)
+		c.SysProcAttr = ownProcessGroup()
+		if out, err := c.CombinedOutput(); err != nil {
+			o.err = fmt.Errorf("go test cannot build it: %s", firstError(string(out)))
+		}
+	})
+	return o.file, o.err
+}
+
+// cgoDependency returns a dependency that go test builds with cgo and Gyre builds without, or "" if there is none.
+// Such a package can explain why a test fails only under Gyre.
+func (p *Package) cgoDependency() string {
+	const format = "{{if not .Standard}}{{if .CgoFiles}}{{.ImportPath}}{{end}}{{end}}"
+	if os.Getenv("CGO_ENABLED") != "" || slices.Contains(p.Flags, "-race") {
+		return ""
+	}
+	c := exec.Command("go", slices.Concat([]string{"list", "-test", "-deps", "-f", format}, p.Flags, p.Args)...)
+	out, _ := c.Output() // after an error there is no hint to give
+	first, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	return first
+}
+
+// A nativeVerdict is the result of a test under plain go test.
+type nativeVerdict int
+
+const (
+	nativePasses       nativeVerdict = iota
+	nativeFails                      // it fails both alone and after the earlier tests
+	nativeNeedsEarlier               // it fails alone, and passes after the earlier tests
+	nativeNeedsNetwork               // it fails because it needs a network
+	nativeUnknown                    // it does not build or did not finish
+)
+
+// runUnderGoTest runs a test without the overlay: first alone and, if it fails alone, after the tests that precede
+// it. It returns the verdict and, unless the test passes, a line that says what went wrong.
+func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, string) {
+	done := w.reporter.startActivity("compiling for go test, to see whether " + t.Name + " fails there")
+	binary, err := t.Package.buildNative()
+	done()
+	if err != nil {
+		return nativeUnknown, err.Error()
+	}
+	_, unlock := t.Package.lockDir(true)
+	defer unlock()
+	alone, err := w.runBinary(t, binary, timeout)
+	switch {
+	case err == nil:
+		return nativePasses, ""
+	case !exitedByItself(err):
+		return nativeUnknown, fmt.Sprintf("go test did not finish within %s; raise --timeout", timeout)
+	case networkError.MatchString(alone):
+		return nativeNeedsNetwork, firstError(alone)
+	case t.After != "" || t.Sub != "" || t.earlierTests() == "":
+		return nativeFails, firstError(alone)
+	}
+	t.After = t.earlierTests()
+	together, err := w.runBinary(t, binary, w.timeout)
+	switch {
+	case !exitedByItself(err):
+		return nativeUnknown, fmt.Sprintf("it fails alone, and the tests before it take over %s; raise --timeout", w.timeout)
+	case err == nil || t.onlyEarlierFailed(together):
+		return nativeNeedsEarlier, firstError(alone)
+	}
+	return nativeFails, firstError(alone)
+}
+
+// runBinary runs a test in real time, with the flags and environment of go test plus env. It returns the output, and an
+// error as described at newOutcome. At the timeout the process is asked for its stacks, and killed a second later.
+func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...string) (output string, err error) {
+	limit := timeout
+	if !w.deadline.IsZero() {
+		limit = min(limit, time.Until(w.deadline))
+	}
+	c := exec.Command(binary, slices.Concat([]string{
+		"-test.paniconexit0", "-test.timeout=10m0s", "-test.run=" + t.runPattern(),
+	}, w.args)...)
+	c.Dir = t.Package.Dir
+	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, "TMPDIR=" + sandbox.Temporary()}, env)
+	c.SysProcAttr = ownProcessGroup()
+	c.WaitDelay = time.Second // a child of the test may hold its output open
+	out := &limitedBuffer{}
+	c.Stdout, c.Stderr = out, out
+	if err := c.Start(); err != nil {
+		return "", err
+	}
+	defer killProcessGroup(c.Process.Pid)
+	kill := time.AfterFunc(limit+time.Second, func() { _ = c.Process.Kill() })
+	defer kill.Stop()
+	dumpStacks := time.AfterFunc(limit, func() { _ = c.Process.Signal(overlay.Stacks) })
+	err = c.Wait()
+	inTime := dumpStacks.Stop()
+	switch {
+	case err == nil || errors.Is(err, exec.ErrWaitDelay):
+		return out.String(), nil
+	case !inTime:
+		return out.String(), timeoutError(timeout)
+	}
+	return out.String(), err
+}
+
+// exitedByItself reports whether a process that ended with err ran to its end, successfully or not.
+func exitedByItself(err error) bool {
+	_, failed := errors.AsType[*exec.ExitError](err)
+	return err == nil || failed
+}
+
+// earlierTests returns the tests that go test runs before t in its package, separated by | as in a -run pattern.
+func (t Test) earlierTests() string {
+	before, _, _ := strings.Cut("|"+strings.Join(t.Package.testNames, "|")+"|", "|"+t.Name+"|")
+	return strings.Trim(before, "|")
+}
+
+// runPattern returns the -run pattern that selects the test, with its subtests or the earlier tests that it needs.
+func (t Test) runPattern() string {
+	switch {
+	case t.After != "":
+		return "^(" + t.After + "|" + t.Name + ")$"
+	case t.Sub != "":
+		return "^" + t.Name + "$/" + t.Sub
+	}
+	return "^" + t.Name + "$"
+}
+
+var errorLine = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: .*|^(panic|fatal error): .*`)
+
+// firstError returns the first line of a test's output that reports an error, or else its first line, cut to 150
+// characters.
+func firstError(output string) string {
+	line := strings.TrimSpace(errorLine.FindString(output))
+	if line == "" {
+		line, _, _ = strings.Cut(strings.TrimSpace(output), "\n")
+	}
+	return fmt.Sprintf("%.150s", line)
+}

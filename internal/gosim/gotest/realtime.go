@@ -1,0 +1,111 @@
+package gotest
+
+import (
+	"errors"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+)
+
+// A test that cannot be simulated runs in real time, with the machine's clock, sockets and scheduler. A seed then only
+// injects delays, and does not reproduce a run.
+
+// runInRealTime runs a test once with the real clock, sockets and scheduler. The seed only injects short delays.
+// No other test of the package runs meanwhile, because they may use the same ports.
+func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outcome {
+	_, unlock := t.Package.lockDir(true)
+	defer unlock()
+	w.runs.Add(1)
+	output, err := w.runBinary(t, t.Package.binary, timeout, overlay.Jostled(seed), gorace+os.Getenv("GORACE"),
+		"GINKGO_NO_COLOR=1")
+	if !exitedByItself(err) {
+		if w.outOfTime() {
+			return Outcome{outOfTime: true}
+		}
+		output = registers.ReplaceAllString(output, "")
+	}
+	o := t.newOutcome(output, err)
+	o.alone = true
+	return o
+}
+
+// registers matches the signal and register dump that a process prints along with its stacks.
+var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)
+
+// tryRealTime reruns in real time a test that failed in simulated time with outcome o. If it passes there, it
+// returns a result that moves the test to real time. Otherwise, or if real time cannot help, it returns nil.
+func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
+	if o.isDefiniteBug(t) || o.needsRemoteHost() {
+		return nil
+	}
+	t.RealTime, t.RealTimeReason = true, o.simulationProblem(t)
+	t.AlwaysLeaks, t.Leaked = false, nil
+	if again := w.runInRealTime(t, 0, w.realTimeLimit(o)); !again.Failed {
+		return &jobResult{test: t, outOfTime: again.outOfTime}
+	}
+	return nil
+}
+
+// needsRemoteHost reports whether the test addressed another host, which the sandbox rules out in real time too.
+func (o *Outcome) needsRemoteHost() bool {
+	return slices.ContainsFunc(o.notes, func(n note) bool { return n.kind == noteRemoteHost })
+}
+
+// mayTalkToChild reports whether the test used both a child process and sockets. A child cannot reach simulated
+// sockets.
+func (o *Outcome) mayTalkToChild() bool { return o.Uses.Has(overlay.UsedChild | overlay.UsedPort) }
+
+// stoppedAsSlow reports whether the run was stopped to see if real time is faster, as it is for a test that
+// computes until a second has passed.
+func (o *Outcome) stoppedAsSlow() bool { return errors.Is(o.stopReason, errSlow) }
+
+// simulationProblem says in a few words why the test fails in simulated time.
+func (o *Outcome) simulationProblem(t Test) string {
+	switch {
+	case o.mayTalkToChild():
+		return errChildSockets.Error()
+	case len(o.Missing) > 0:
+		return "it needs " + strings.Join(o.Missing, ", ")
+	case o.stopped():
+		return o.stopReason.Error()
+	case o.exitErr != nil && o.crash == noCrash:
+		return strings.TrimSuffix(o.exitErr.Error()+": "+firstError(o.Output), ": ")
+	}
+	return t.Package.rewritePaths(firstError(o.Output))
+}
+
+// mayBeArtifact reports whether the simulation itself, and not the schedule, may have caused a failure that only
+// some schedules show.
+func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
+	switch o := &r.outcome; {
+	case t.RealTime:
+		return false
+	case o.longSocketPath: // the temporary directory has a longer name under Gyre
+		return true
+	case o.stopped(): // Go's own scheduler would have preempted the loop
+		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
+	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
+		without := overlay.Order{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Given: true}
+		for range 3 {
+			if w.run(t, without).Failed || !w.run(t, r.schedule).Failed {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// confirmFailure returns the result for a failed run. That is the failure itself, unless it may be an artifact of
+// the simulation and the test passes in real time.
+func (w *worker) confirmFailure(t Test, first *failedRun) *jobResult {
+	if w.mayBeArtifact(t, first) {
+		if r := w.tryRealTime(t, &first.outcome); r != nil {
+			return r
+		}
+	}
+	return &jobResult{test: t, failure: first}
+}

@@ -1,0 +1,67 @@
+package gotest
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/testkit/longtest"
+)
+
+// TestChildSocketsMoveTestToRealTime checks that tests which talk to a child process run in real time, and that
+// seeds find a race there too.
+func TestChildSocketsMoveTestToRealTime(t *testing.T) {
+	endToEnd(t)
+	longtest.Only(t, "it waits in real time")
+	var found []*Failure
+	c := &Config{
+		Patterns: []string{"./testdata/machine"}, Skip: "Lost", First: 1, Count: 3, Workers: 2, Timeout: time.Minute,
+		Found: func(f *Failure) { found = append(found, f) },
+	}
+	r, err := Run(t.Context(), c)
+	if err != nil || r.InRealTime() != 5 || r.Seeds != 3 || len(found)+len(r.Aside) > 0 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	c.Run, c.Skip, c.Count = "Lost", "", 1000
+	if r, err = Run(t.Context(), c); err != nil || len(found) != 1 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	if f := found[0]; !strings.Contains(f.Messages(), "an update is lost") || !f.RealTime || f.SavedTo != "" {
+		t.Errorf("%+v", f)
+	}
+}
+
+// TestSimulationArtifactsAreRecognized checks which failures are retried in real time.
+func TestSimulationArtifactsAreRecognized(t *testing.T) {
+	const runnable = "goroutine 7 [running]:\n\ngoroutine 8 gp=0x1 m=nil [runnable]:"
+	for _, c := range []struct {
+		output string
+		err    error
+		want   bool
+	}{
+		{runnable, errSpins, true},
+		{runnable, errIdle, false},
+		{"goroutine 7 [running]:\n\ngoroutine 8 [chan receive]:", errSpins, false},
+		{"listen unix " + strings.Repeat("/a", 54) + ": bind: invalid argument", &exec.ExitError{}, true},
+		{"listen unix /a: bind: invalid argument", &exec.ExitError{}, false},
+	} {
+		r := &failedRun{outcome: Test{}.newOutcome(c.output, c.err)}
+		if got := new(worker).mayBeArtifact(Test{}, r); got != c.want {
+			t.Errorf("%v for %s", got, c.output)
+		}
+	}
+}
+
+// TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in simulated time do not count in real
+// time.
+func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
+	test := &testState{Test: Test{Name: "TestX", Package: &Package{}}, quick: true, timeShare: timeShare{ready: true}}
+	s := &search{Config: &Config{First: 1, Count: 10}, tests: []*testState{test}}
+	_, _, n := s.nextSeeds()
+	s.moveToRealTime(test, Test{RealTime: true})
+	s.recordUsage(&jobResult{state: test, test: test.Test, seeds: n})
+	if next, from, n := s.nextSeeds(); next != test || from != 1 || n != 1 || test.completed != 0 {
+		t.Errorf("%d seeds from %d, after %d", n, from, test.completed)
+	}
+}

@@ -1,0 +1,82 @@
+package gotest
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+)
+
+// defaultSchedule returns the schedule without switches: a goroutine runs until it blocks, and then the one that has
+// been runnable longest runs.
+func (t Test) defaultSchedule() overlay.Order {
+	return overlay.Order{Given: true, Modes: (overlay.Finely | t.leakModes()).On(today())}
+}
+
+// seededSchedule defines what a seed means. The runtime derives every random decision from the seed. In addition, the
+// seed's residues select a strategy, so that any range of consecutive seeds covers all strategies evenly:
+//
+//	seed%3      the probability of a preemption at each point: 0.02, 0.1 or 0.5 (see overlay.Seeded)
+//	seed%4      3: also preempt between plain reads and writes
+//	seed/3%2    in a bubble, 1: preempt at all synchronizing operations, not only at locks, channels and select;
+//	            a test without a bubble always does
+//	seed/3%5    without a bubble, 1: delay single goroutines; 3: pause the whole process; 4: both
+//
+// Delays are varied because some bugs need a busy machine and others an idle one. A bubble gets none, because tests rely
+// on its exact time. Without a bubble the seed also sets the clock, see startTime.
+//
+// Changing this function changes which seed finds a bug. Saved schedules are not affected, since they hold their modes.
+func (t Test) seededSchedule(seed uint64) overlay.Order {
+	o := overlay.Seeded(seed)
+	if seed%4 == 3 {
+		o.Modes = overlay.Plainly
+	}
+	o.Modes = o.Modes.On(today())
+	if !t.WholeProcess {
+		o.Modes |= [...]overlay.Modes{0, overlay.Finely}[seed/3%2]
+		return o
+	}
+	delays := [...]overlay.Modes{0, overlay.Held, 0, overlay.Slow, overlay.Held | overlay.Slow}
+	o.Modes |= overlay.Finely | t.leakModes() | delays[seed/3%5]
+	return o
+}
+
+// leakModes returns the modes that say which leaked goroutines make the test fail. In a bubble, package synctest checks
+// that itself. If the test always leaks goroutines, only one that waits for a lock counts, and none counts if the usual
+// leaks wait for locks too.
+func (t Test) leakModes() overlay.Modes {
+	switch {
+	case !t.WholeProcess || slices.ContainsFunc(t.Leaked, func(l Leak) bool { return l.reason == waitLock }):
+		return 0
+	case t.AlwaysLeaks:
+		return overlay.Leaks | overlay.Workers
+	case t.failOnLeak:
+		return overlay.Leaks | overlay.Active
+	}
+	return overlay.Leaks
+}
+
+// today returns the time of its first call, so that all runs of a search agree on the date.
+var today = sync.OnceValue(time.Now)
+
+// legacyEpoch is the earliest start time of a schedule that was saved without a date.
+var legacyEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// startTime returns the simulated time at which a process starts under a schedule. It is a time on the day after the
+// schedule's date, so that certificates that are valid today still are, and files that other programs write are not from
+// the future. One seed in 32 starts in the last five seconds of the month instead, because some tests fail only then.
+func startTime(o overlay.Order) time.Time {
+	const mix, day, monthEndOdds = 0x9e3779b97f4a7c15, 24 * time.Hour, 32
+	z := (o.Seed + 1) * mix
+	z = (z ^ z>>32) * mix
+	if o.Modes&overlay.Clock == 0 { // an earlier release saved the schedule
+		return legacyEpoch.Add(time.Duration(z>>1) % (360 * day))
+	}
+	tomorrow := o.Modes.Day().Add(day)
+	if z%monthEndOdds == 0 {
+		nextMonth := time.Date(tomorrow.Year(), tomorrow.Month()+1, 1, 0, 0, 0, 0, time.UTC)
+		return nextMonth.Add(-(time.Duration(z>>8) % (5 * time.Second)))
+	}
+	return tomorrow.Add(time.Hour + time.Duration(z>>1)%(22*time.Hour))
+}

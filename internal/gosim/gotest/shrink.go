@@ -1,0 +1,188 @@
+package gotest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/internal/gosim/overlay"
+)
+
+// A Schedule determines one run of a test: a seed for everything random, and the switches at which the scheduler
+// departs from its default choice.
+type Schedule struct {
+	Seed     uint64 // determines random numbers, select and the order of timers
+	Modes    overlay.Modes
+	Switches []overlay.Switch
+	FromSeed bool   // the switches are too many to list, and are generated from the seed instead
+	Sub      string // the subtests that were run, as in -run; empty for all
+}
+
+// String formats the schedule as the body of a schedule file. parseSchedule reads it back.
+func (s *Schedule) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "seed %d\n", s.Seed)
+	if s.Sub != "" {
+		fmt.Fprintf(&b, "subtests %q\n", s.Sub)
+	}
+	if s.Modes != 0 {
+		fmt.Fprintf(&b, "modes %d\n", s.Modes)
+	}
+	if s.FromSeed {
+		b.WriteString("drawn\n")
+	}
+	for _, w := range s.Switches {
+		fmt.Fprintf(&b, "switch %d %d %d\n", w.Goroutine, w.Operation, w.Next)
+	}
+	return b.String()
+}
+
+// runConfig returns the configuration that makes a test process follow the schedule.
+func (s *Schedule) runConfig() overlay.Order {
+	o := overlay.Order{Seed: s.Seed, Modes: s.Modes, Given: true, Switches: s.Switches}
+	if s.FromSeed {
+		o = overlay.Seeded(s.Seed)
+		o.Modes = s.Modes
+	}
+	return o
+}
+
+// A Failure is a test that fails under some schedule.
+type Failure struct {
+	Test
+	Schedule
+	Outcome // of Schedule, which is the shortest failing schedule that was found
+
+	original     Schedule // the schedule before shrinking, as its seed
+	Sampled      uint64   // the number of seeds that were run to measure the failure rate
+	Failing      uint64   // how many of them failed
+	Reproducible bool     // replaying Schedule gave the same interleaving and symptom
+	ByDefault    bool     // the default schedule fails, so reproducing the failure needs no seed
+	SavedTo      string   // the file that holds the schedule, or empty
+	NewlySaved   bool     // this search wrote that file
+	SaveErr      error    // why the file could not be written
+
+	failingTrace []event
+	passingTrace []event             // the trace of a similar schedule that passes, if one was found
+	lockWaits    map[string]lockWait // by goroutine ID, at the end of the failing run
+}
+
+// shrink searches for the schedule with the fewest switches that fails with the same symptom, until outOfTime
+// reports true. It removes switches from the original schedule, and then from a few sparser ones. Finally it
+// replays the result to check that it is reproducible.
+func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
+	first := r.outcome
+	f := &Failure{
+		Test: t, Outcome: first,
+		Schedule: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Switches: first.Made},
+		original: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, FromSeed: true},
+	}
+	if t.RealTime { // schedules cannot be replayed in real time
+		f.Schedule = f.original
+		return f
+	}
+	symptom := first.symptom
+	if again := w.run(t, f.runConfig()); again.symptom == symptom {
+		f.Outcome = again
+	} else if len(first.Made) > 0 { // the run made more switches than the runtime records
+		f.Schedule = f.original
+		return f
+	}
+	w.removeSwitches(t, f, symptom, outOfTime)
+	const few, tries = 1, 3
+	for n := 0; n < tries && !f.FoundExhaustively() && len(f.Switches) > few && !outOfTime(); n++ {
+		if other := w.findSparserFailure(t, *f, uint64(n), symptom, outOfTime); other != nil {
+			w.removeSwitches(t, other, symptom, outOfTime)
+			if len(other.Switches) < len(f.Switches) {
+				f.Schedule, f.Outcome = other.Schedule, other.Outcome
+			}
+		}
+	}
+	f.Reproducible = true
+	for i := 0; i < 2 && (i == 0 || !outOfTime()); i++ {
+		again := w.run(t, f.runConfig())
+		f.Reproducible = f.Reproducible && again.Hash == f.Hash && again.symptom == symptom
+	}
+	return f
+}
+
+// removeSwitches removes from f's schedule every switch that the symptom does not need: first in chunks, and then
+// one at a time with the roles of two goroutines swapped. It updates f.Schedule and f.Outcome.
+func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime func() bool) {
+	search := harness.Search[*Schedule]{
+		Best: &f.Schedule,
+		Clone: func(s *Schedule) *Schedule {
+			return &Schedule{Seed: s.Seed, Modes: s.Modes, Switches: slices.Clone(s.Switches)}
+		},
+		Fails: func(s *Schedule) (*Schedule, bool) {
+			o := w.run(t, s.runConfig())
+			if o.symptom != symptom {
+				return nil, false
+			}
+			f.Outcome = o
+			return &Schedule{Seed: s.Seed, Modes: s.Modes, Switches: o.Made}, true
+		},
+		Over: outOfTime,
+	}
+	search.Drop(func(s *Schedule) int { return len(s.Switches) }, func(s *Schedule, from, to int) {
+		s.Switches = append(s.Switches[:from], s.Switches[to:]...)
+	})
+	for i := len(search.Best.Switches) - 1; i >= 0; i-- {
+		if i < len(search.Best.Switches) {
+			search.Try(func(s *Schedule) { s.Switches = dropAndSwap(s.Switches, i) })
+		}
+	}
+	f.Schedule = *search.Best
+}
+
+// findSparserFailure tries seeds with ever lower preemption probability, and returns the sparsest schedule that
+// fails with the same symptom, or nil. From there removeSwitches may escape the local minimum of the original
+// schedule. Each attempt uses different seeds.
+func (w *worker) findSparserFailure(t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool) (best *Failure) {
+	const tries, rarest = 6, 0.0005
+	modes := f.Modes &^ (overlay.Held | overlay.Slow)
+	for chance := 0.1; chance > rarest; chance /= 4 {
+		found := false
+		for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !found && !outOfTime(); seed++ {
+			o := w.run(t, overlay.Order{Seed: seed, Chance: chance, Modes: modes | overlay.Rarely})
+			if o.symptom != symptom {
+				continue
+			}
+			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Made}
+			o = w.run(t, f.runConfig())
+			if o.symptom == symptom {
+				f.Outcome, found = o, true
+				best = &Failure{Test: t, Schedule: f.Schedule, Outcome: o}
+			}
+		}
+		if !found {
+			break
+		}
+	}
+	return best
+}
+
+// dropAndSwap returns the switches without the one at index i. In the later switches it swaps the goroutine that
+// this switch chose with the one that runs by default. Goroutines often do the same work, so it may not matter
+// which of them goes first.
+func dropAndSwap(all []overlay.Switch, i int) []overlay.Switch {
+	a, b := all[i].Next, all[i].Instead
+	if d, _ := all[i].Delay(); d > 0 {
+		return slices.Delete(slices.Clone(all), i, i+1)
+	}
+	other := func(g uint32) uint32 {
+		switch g {
+		case a:
+			return b
+		case b:
+			return a
+		}
+		return g
+	}
+	result := slices.Clone(all[:i])
+	for _, s := range all[i+1:] {
+		result = append(result, overlay.Switch{Goroutine: other(s.Goroutine), Operation: s.Operation, Next: other(s.Next)})
+	}
+	return result
+}

@@ -1,0 +1,273 @@
+package gotest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+)
+
+// An eventKind says what happens in an event.
+type eventKind int
+
+const (
+	eventOperation eventKind = iota // a goroutine executes a synchronizing operation
+	eventExit                       // a goroutine exits
+	eventTimer                      // a timer fires
+)
+
+// An action is the part of an event that can be compared between two runs.
+type action struct {
+	kind    eventKind
+	at      Location      // the operation, or the line that set the timer
+	timeout time.Duration // the duration of the timer
+}
+
+// An event is one entry of a trace, in terms of the source code of the module under test.
+type event struct {
+	action
+	number string // the goroutine's number in the schedule, which is the same in both of two compared runs
+	id     string // the goroutine's ID in tracebacks
+	blocks bool   // the goroutine blocks in the operation
+}
+
+// sameAs reports whether the same goroutine does the same thing in both events.
+func (e event) sameAs(o event) bool { return e.number == o.number && e.action == o.action }
+
+// row returns the event as a row of a table.
+func (e event) row(side Side) Row {
+	r := Row{Who: goroutineName(e.id), Side: side, Location: e.at}
+	switch {
+	case e.kind == eventTimer:
+		r.Who, r.Note = "timer", fmt.Sprintf("fires after %s", e.timeout)
+	case e.kind == eventExit:
+		r.Note = "exits"
+	case e.blocks:
+		r.Note = "blocks"
+	}
+	return r
+}
+
+// recordTraces replays a failure with tracing on, and then looks for a similar schedule that passes, to compare the two.
+// That is the same schedule without one of its last switches or, if it has no switches, that of one of the first seeds.
+// It records nothing if the replay does not reproduce the failure.
+func (w *worker) recordTraces(t Test, f *Failure) {
+	const tries = 8
+	if f.FromSeed {
+		return
+	}
+	schedule := f.runConfig()
+	schedule.Story = true
+	if o := w.run(t, schedule); o.symptom != f.symptom {
+		return
+	}
+	steps := w.board.Story()
+	f.lockWaits, f.failingTrace = lockWaits(steps), t.Package.events(steps)
+	for i := len(f.Switches) - 1; i >= max(0, len(f.Switches)-tries); i-- {
+		schedule.Switches = slices.Delete(slices.Clone(f.Switches), i, i+1)
+		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
+			f.passingTrace = t.Package.events(w.board.Story())
+			return
+		}
+	}
+	if len(f.Switches) > 0 || f.stopped() {
+		return
+	}
+	for seed := uint64(1); seed <= tries; seed++ {
+		schedule = t.seededSchedule(seed)
+		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
+			schedule.Given, schedule.Switches, schedule.Story = true, o.Made, true
+			if traced := w.run(t, schedule); !traced.Failed {
+				f.passingTrace = t.Package.events(w.board.Story())
+			}
+			return
+		}
+	}
+}
+
+// events converts the runtime's steps to a trace. It attributes each step to its innermost frame in the module under
+// test, and drops steps that have none. Consecutive operations of a goroutine on one line become one event.
+func (p *Package) events(steps []overlay.Step) (trace []event) {
+	timers := map[uint64]action{}             // by the timer's address
+	nextTimeout := map[string]time.Duration{} // of the timer that each goroutine is about to set
+	for _, s := range steps {
+		e := event{number: s.Number, id: s.ID}
+		switch own := slices.IndexFunc(s.At, p.inModule); {
+		case s.Does == overlay.Fires:
+			timer, ok := timers[s.Object]
+			if !ok {
+				continue
+			}
+			e.action = timer
+		case s.Does == overlay.Spans:
+			nextTimeout[s.Number] = s.After
+			continue
+		case s.Does == overlay.Waits && s.Why == "":
+			e.kind = eventExit
+		case own < 0:
+			continue
+		default:
+			e.at, e.blocks = p.locate(s.At[own]), s.Does == overlay.Waits
+			if timeout := nextTimeout[s.Number]; s.Does == overlay.Sets && timeout > 0 { // a sleep's timer has none
+				timers[s.Object] = action{eventTimer, e.at, roundTimeout(timeout)}
+				delete(nextTimeout, s.Number)
+			}
+		}
+		if last := len(trace) - 1; last >= 0 && trace[last].sameAs(e) {
+			trace[last].blocks = trace[last].blocks || e.blocks
+			continue
+		}
+		trace = append(trace, e)
+	}
+	return trace
+}
+
+// roundTimeout removes from a timer's duration the nanoseconds that passed while it was computed from a deadline.
+func roundTimeout(d time.Duration) time.Duration {
+	if d < time.Millisecond/2 {
+		return d
+	}
+	return d.Round(10 * time.Microsecond)
+}
+
+// Divergence says where the failing run departs from a passing one. Each difference is a pair of rows, one for each run.
+// Timers that fire only in the failing run, or earlier there, come first. Then goroutines follow in the order in which
+// they take a different path, up to three differences in all. It returns nil if no passing run is known.
+func (f *Failure) Divergence() (rows []Row) {
+	const maxRows = 2 * 3
+	if len(f.passingTrace) == 0 {
+		return nil
+	}
+	rows = f.extraTimers()
+	if len(rows) == 0 {
+		rows = f.earlyTimer()
+	}
+	listBlocked := len(f.Blocked()) == 0 // otherwise the report has them already
+	failing, passing := pathsByGoroutine(f.failingTrace), pathsByGoroutine(f.passingTrace)
+	position, reported := map[string]int{}, map[string]bool{}
+	for _, e := range f.failingTrace {
+		if e.kind == eventTimer || reported[e.number] || len(rows) >= maxRows {
+			continue
+		}
+		i := position[e.number]
+		if i > 0 && failing[e.number][i-1].action == e.action { // it resumes where it was preempted
+			continue
+		}
+		position[e.number]++
+		if pair := divergeAt(failing[e.number], passing[e.number], i, listBlocked); pair != nil {
+			reported[e.number] = true
+			rows = append(rows, pair...)
+		}
+	}
+	return rows
+}
+
+// extraTimers returns a pair of rows for each timer that fires more often in the failing run than in the passing one.
+func (f *Failure) extraTimers() (rows []Row) {
+	surplus := map[action]int{}
+	for _, e := range f.passingTrace {
+		if e.kind == eventTimer {
+			surplus[e.action]--
+		}
+	}
+	for _, e := range f.failingTrace {
+		if e.kind == eventTimer {
+			surplus[e.action]++
+			if surplus[e.action] == 1 {
+				rows = append(rows, e.row(FailingRun), Row{Side: PassingRun, Note: "does not fire"})
+			}
+		}
+	}
+	return rows
+}
+
+// earlyTimer returns a pair of rows for the first timer that overtakes a goroutine: in the failing run it fires before
+// an operation that precedes it in the passing run. It returns nil if there is none among the first hundred timers.
+func (f *Failure) earlyTimer() []Row {
+	const maxTimers = 100
+	firings, examined := map[action][]int{}, 0 // the indices in the passing trace that are not matched yet
+	for i, e := range f.passingTrace {
+		if e.kind == eventTimer {
+			firings[e.action] = append(firings[e.action], i)
+		}
+	}
+	done := map[event]bool{}
+	for _, e := range f.failingTrace {
+		done[event{action: e.action, number: e.number}] = true
+		if e.kind != eventTimer || len(firings[e.action]) == 0 || examined == maxTimers {
+			continue
+		}
+		for _, o := range f.passingTrace[:firings[e.action][0]] {
+			if o.kind == eventOperation && !done[event{action: o.action, number: o.number}] {
+				overtaken := Row{Side: PassingRun, Location: o.at, Note: goroutineName(o.id) + " gets here before it fires"}
+				return []Row{e.row(FailingRun), overtaken}
+			}
+		}
+		firings[e.action] = firings[e.action][1:]
+		examined++
+	}
+	return nil
+}
+
+// pathsByGoroutine splits a trace into the events of each goroutine, without timers. An operation that appears twice in
+// a row, because the goroutine was preempted in it, counts once.
+func pathsByGoroutine(trace []event) map[string][]event {
+	paths := map[string][]event{}
+	for _, e := range trace {
+		switch path := paths[e.number]; {
+		case e.kind == eventTimer:
+		case len(path) > 0 && path[len(path)-1].action == e.action:
+			path[len(path)-1].blocks = e.blocks
+		default:
+			paths[e.number] = append(path, e)
+		}
+	}
+	return paths
+}
+
+// divergeAt compares the paths of one goroutine in the failing and the passing run at index i. It returns a pair of rows
+// if they differ there, and otherwise nil. With listBlocked, it also returns a pair if the failing path ends there with
+// the goroutine blocked while the passing one continues.
+func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
+	if i >= len(passing) {
+		return nil
+	}
+	here := failing[i].row(FailingRun)
+	if failing[i].action == passing[i].action {
+		if !listBlocked || !failing[i].blocks || i+1 < len(failing) || i+1 == len(passing) {
+			return nil
+		}
+		here.Note = "stays blocked"
+		i++
+	}
+	there := passing[i].row(PassingRun)
+	there.Who = ""
+	return []Row{here, there}
+}
+
+// HasTrace reports whether a trace of the failing run was recorded.
+func (f *Failure) HasTrace() bool { return len(f.failingTrace) > 0 }
+
+// Trace returns the events of the failing run, merged with those of a passing run as in a unified diff. If no passing
+// run is known, no row has a side.
+func (f *Failure) Trace() (rows []Row) {
+	failing, passing := f.failingTrace, f.passingTrace
+	for len(failing) > 0 || len(passing) > 0 {
+		switch {
+		case len(f.passingTrace) == 0:
+			rows = append(rows, failing[0].row(Both))
+			failing = failing[1:]
+		case len(failing) > 0 && len(passing) > 0 && failing[0].sameAs(passing[0]):
+			rows = append(rows, failing[0].row(Both))
+			failing, passing = failing[1:], passing[1:]
+		case len(failing) > 0 && !slices.ContainsFunc(passing, failing[0].sameAs):
+			rows = append(rows, failing[0].row(FailingRun))
+			failing = failing[1:]
+		default:
+			rows = append(rows, passing[0].row(PassingRun))
+			passing = passing[1:]
+		}
+	}
+	return rows
+}

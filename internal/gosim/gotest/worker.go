@@ -1,0 +1,301 @@
+package gotest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+)
+
+// A Test is a test function, fuzz test or example, together with what the search has learned about it.
+type Test struct {
+	Package      *Package
+	Name         string
+	Sub          string // the subtests to run, as in -run; empty for all
+	WholeProcess bool   // the test opens no synctest bubble, so its whole process is simulated
+	After        string // the earlier tests whose side effects it needs, as in -run; they run first in its process
+	failOnLeak   bool   // a leak is a failure even if it occurs under every schedule
+
+	RealTime       bool   // the test cannot be simulated, and runs in real time
+	RealTimeReason string // how it fails in simulated time, for the report
+
+	AlwaysLeaks      bool            // the test leaks goroutines under every schedule, which is tolerated
+	Leaked           []Leak          // where those goroutines are blocked
+	LockInversions   []LockInversion // seen under the default schedule
+	Nondeterministic bool            // the same seed gave different runs
+	Exhaustive       *Exhaustive     // the result of the exhaustive search; nil without Config.All
+
+	Seeds uint64        // the number of seeds that it has completed
+	Took  time.Duration // the time that workers have spent on it
+}
+
+// isRepeatable reports whether -test.count can run the test many times in one process, each time under a new schedule.
+// That excludes examples, fuzz tests and Ginkgo suites.
+func (t Test) isRepeatable() bool { return strings.HasPrefix(t.Name, "Test") && !t.Package.ginkgo }
+
+// An Outcome is the result of one run of a test.
+type Outcome struct {
+	Failed bool
+	Output string
+	diagnosis
+	overlay.Record
+
+	notes      []note // Record.Missing, classified
+	stopReason error  // why Gyre stopped the process or could not start it; nil if it exited by itself
+	exitErr    error  // how the process exited, if it failed without reporting a failure of the test
+	alone      bool   // no other test of the package ran at the same time
+	outOfTime  bool   // the worker's deadline passed during the run, which neither passed nor failed
+}
+
+// stopped reports whether the process did not exit by itself.
+func (o *Outcome) stopped() bool { return o.stopReason != nil }
+
+// newOutcome classifies a run of t that printed output and ended with err. err is nil for success, an *exec.ExitError if
+// the process failed by itself, and otherwise the reason why it was stopped.
+func (t Test) newOutcome(output string, err error) Outcome {
+	o := Outcome{Output: verboseLines.ReplaceAllString(output, "")}
+	if err == nil || t.onlyEarlierFailed(o.Output) {
+		return o
+	}
+	o.Failed, o.diagnosis = true, diagnose(o.Output)
+	if !exitedByItself(err) {
+		o.stopReason = err
+	} else if !t.reportedFailure(o.Output) {
+		o.exitErr = err
+	}
+	return o
+}
+
+// gorace holds the options of the race detector. It must not sleep at exit, and must report a race again in every run of
+// a process.
+const gorace = "GORACE=atexit_sleep_ms=0 suppress_equal_stacks=0 suppress_equal_addresses=0 "
+
+// A worker runs one test process at a time.
+type worker struct {
+	board    *overlay.Board
+	timeout  time.Duration
+	args     []string       // extra arguments for the test binary
+	number   int            // unique among the workers
+	repeat   int            // how often to run each seed
+	deadline time.Time      // when to stop any run; zero for never
+	runs     *atomic.Uint64 // counts the runs of all workers
+	reporter *progressReporter
+	probing  bool // stop a run early if the test appears to need real time
+}
+
+// outOfTime reports whether the worker's deadline has passed.
+func (w *worker) outOfTime() bool { return !w.deadline.IsZero() && time.Now().After(w.deadline) }
+
+// run runs a test once under a schedule, in a new process. args are extra arguments for the test binary.
+func (w *worker) run(t Test, o overlay.Order, args ...string) Outcome {
+	if t.RealTime {
+		return w.runInRealTime(t, o.Seed, w.timeout)
+	}
+	alone, unlock := t.Package.lockDir(false)
+	defer unlock()
+	out := w.runProcess(t, o, args...)
+	out.alone = alone
+	return out
+}
+
+// confirmAlone repeats a failed run while no other test of the package runs, because concurrent tests may have
+// used the same files. If the test passes then, the package's tests run one at a time from turns on. Any other
+// outcome is returned unchanged.
+func (w *worker) confirmAlone(t Test, o overlay.Order, out Outcome, args ...string) Outcome {
+	if !out.Failed || out.alone || out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow() {
+		return out
+	}
+	_, unlock := t.Package.lockDir(true)
+	defer unlock()
+	out = w.runProcess(t, o, args...)
+	if !out.Failed {
+		t.Package.serial.Store(true)
+	}
+	return out
+}
+
+// lockDir waits until a test may run in the package's directory: exclusively if alone is set or the package is
+// serial, and otherwise shared. It returns whether the lock is exclusive, and the function that releases it.
+func (p *Package) lockDir(alone bool) (bool, func()) {
+	if alone || p.serial.Load() {
+		p.dirLock.Lock()
+		return true, p.dirLock.Unlock
+	}
+	p.dirLock.RLock()
+	return false, p.dirLock.RUnlock
+}
+
+// runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller holds the
+// package's directory.
+func (w *worker) runProcess(t Test, schedule overlay.Order, args ...string) Outcome {
+	if t.WholeProcess {
+		schedule.Alone = startTime(schedule)
+	}
+	c, output := w.testCommand(t, args...)
+	w.board.Give(c, schedule)
+	w.runs.Add(1)
+	err := w.supervise(c)
+	if errors.Is(err, errOutOfTime) {
+		return Outcome{outOfTime: true}
+	}
+	o := t.newOutcome(output.String(), err)
+	if o.usedAfterEnd && schedule.Modes&overlay.Leaks != 0 {
+		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
+		schedule.Modes &^= overlay.Leaks
+		return w.runProcess(t, schedule, args...)
+	}
+	o.Record = w.board.Record()
+	for _, line := range o.Missing {
+		o.notes = append(o.notes, parseNote(line))
+	}
+	return o
+}
+
+// testCommand returns the command that runs a test, and the buffer that receives its output. In a bubble, subtests
+// run one at a time under the timeout of package testing. A test whose whole process is simulated gets no such
+// timeout, which would fire in simulated time; watch enforces it instead.
+func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer) {
+	parallel, timeout := "1", w.timeout.String()
+	if t.WholeProcess {
+		parallel, timeout = "8", "0"
+	}
+	args := []string{
+		"-test.run", t.runPattern(), "-test.paniconexit0", "-test.timeout", timeout,
+		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of simulated time
+	}
+	if !t.Package.ginkgo {
+		args = append(args, "-test.parallel", parallel)
+	}
+	c := exec.Command(t.Package.binary, slices.Concat(args, more, w.args)...)
+	c.Dir = t.Package.Dir
+	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
+	if t.WholeProcess {
+		c.Env = append(c.Env, "TMPDIR="+w.resetTempDir(),
+			"GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",netdns=go", ","))
+	}
+	c.SysProcAttr = ownProcessGroup()
+	c.WaitDelay = time.Second // a child of the test may hold its output open
+	out := &limitedBuffer{}
+	c.Stdout, c.Stderr = out, out
+	return c, out
+}
+
+// resetTempDir empties the worker's temporary directory and returns it. The name is the same in every run, for
+// determinism, and short, because the path of a Unix socket has at most 107 bytes.
+func (w *worker) resetTempDir() string {
+	dir := filepath.Join(os.TempDir(), fmt.Sprintf("%03d", w.number))
+	_ = os.RemoveAll(dir)
+	_ = os.MkdirAll(dir, 0o777) // if this fails, the test reports it
+	return dir
+}
+
+// stallLimit is how much CPU time a run may use without a scheduling step. A run that is idle may last twice as
+// long.
+const stallLimit = 8 * time.Second
+
+// The reasons for which the watchdog stops a run. See also timeoutError.
+var (
+	errOutOfTime    = errors.New("no time is left")
+	errChildSockets = errors.New("it uses both sockets and a child process")
+	errSlow         = errors.New("it computes for much longer than in real time")
+	errSpins        = errors.New("a goroutine spins and lets no other run")
+	errIdle         = errors.New("it waits for an external event that does not come")
+)
+
+// timeoutError returns the reason for stopping a run that exceeded a timeout.
+func timeoutError(timeout time.Duration) error {
+	return fmt.Errorf("it ran for longer than %s", timeout)
+}
+
+// supervise runs a command under the watchdog. It returns the watchdog's reason if that stopped the process, and
+// otherwise the result of Wait. A process that hangs is asked for its stacks before it is killed.
+func (w *worker) supervise(c *exec.Cmd) error {
+	start := time.Now()
+	if err := c.Start(); err != nil {
+		return err
+	}
+	var stopReason error
+	exited, watchDone := make(chan bool), make(chan bool)
+	go func() {
+		defer close(watchDone)
+		stopReason = w.watch(c.Process.Pid, start, exited)
+		if errors.Is(stopReason, errOutOfTime) || errors.Is(stopReason, errChildSockets) || errors.Is(stopReason, errSlow) {
+			_ = c.Process.Kill()
+		} else if stopReason != nil {
+			_ = c.Process.Signal(overlay.Stacks) // not SIGQUIT, which a test may catch
+			kill := time.AfterFunc(stallLimit, func() { _ = c.Process.Kill() })
+			<-exited
+			kill.Stop()
+		}
+	}()
+	err := c.Wait()
+	close(exited)
+	<-watchDone
+	if w.board.Uses().Has(overlay.UsedChild) {
+		killProcessGroup(c.Process.Pid)
+	}
+	if stopReason != nil {
+		return stopReason
+	}
+	if errors.Is(err, exec.ErrWaitDelay) { // the test has passed
+		return nil
+	}
+	return err
+}
+
+// watch is the watchdog of a test process. It returns nil once exited is closed, or the reason why the process
+// must be stopped. While the process computes, only its CPU time counts against the timeout, so that a busy
+// machine does not make tests fail.
+func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
+	tick := time.NewTicker(stallLimit / 16)
+	defer tick.Stop()
+	lastTurns, cpuAtLastTurn, lastTurnAt := uint64(0), time.Duration(0), start
+	var spent, cpuAtLastTick time.Duration // spent is the time that counts against the timeout
+	for lastTick := start; ; {
+		select {
+		case <-exited:
+			return nil
+		case <-tick.C:
+		}
+		turns, cpu := w.board.Turns(), overlay.ProcessorTime(pid)
+		took := cpu - cpuAtLastTick
+		if wall := time.Since(lastTick); took < wall/20 { // the process is idle, not merely short of CPU
+			took = wall
+		}
+		spent, cpuAtLastTick, lastTick = spent+took, cpu, time.Now()
+		switch {
+		case w.outOfTime():
+			return errOutOfTime
+		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
+			return errChildSockets
+		case spent > w.timeout:
+			return timeoutError(w.timeout)
+		case w.probing && cpu > stallLimit && turns != lastTurns:
+			return errSlow
+		case turns != lastTurns:
+			lastTurns, cpuAtLastTurn, lastTurnAt = turns, cpu, time.Now()
+		case cpu-cpuAtLastTurn > stallLimit:
+			return errSpins
+		case turns > 0 && time.Since(lastTurnAt) > 2*stallLimit && cpu-cpuAtLastTurn < stallLimit/8:
+			return errIdle
+		}
+	}
+}
+
+// A limitedBuffer keeps the first outputMax bytes that are written to it and discards the rest.
+type limitedBuffer struct{ bytes.Buffer }
+
+const outputMax = 8 << 20
+
+func (l *limitedBuffer) Write(p []byte) (int, error) {
+	l.Buffer.Write(p[:min(len(p), outputMax-l.Len())])
+	return len(p), nil
+}

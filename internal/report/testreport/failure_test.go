@@ -1,0 +1,91 @@
+package testreport
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/gotest"
+)
+
+func row(who, position, code, note string) gotest.Row {
+	return gotest.Row{Who: who, Location: gotest.Location{Position: position, Code: code}, Note: note}
+}
+
+func TestTriggersArePrintedInColumns(t *testing.T) {
+	var b strings.Builder
+	listTriggers([]gotest.Trigger{
+		{Row: row("g8", "pool/pool.go:55", "p.closed.CompareAndSwap(false, true)", "")},
+		{Row: row("g10", "pool/pool.go:50", "p.jobs <- j", "")},
+	}, false).print(&b, 4)
+	const want = `    Two preemptions trigger it:
+      g8   pool/pool.go:55   p.closed.CompareAndSwap(false, true)
+      g10  pool/pool.go:50   p.jobs <- j
+`
+	if b.String() != want {
+		t.Errorf("%s\nwant\n%s", &b, want)
+	}
+}
+
+// Long code is cut and a note that does not fit gets its own line, but a position always stays whole.
+func TestTableFitsWidth(t *testing.T) {
+	const long = "a/very/long/path/that/does/not/fit/into/the/width.go:1"
+	got := slices.Concat(formatTable([]gotest.Row{
+		row("g1", "a.go:1", "<-c", "blocks"),
+		row("g2", "a.go:2", "result := compute(first, second, third)", "delayed for 3ms"),
+		row("g3", "", "", "exits"),
+	}, 2, 40), formatTable([]gotest.Row{row("g4", long, "<-c", "")}, 2, 40))
+	want := []string{
+		"  g1  a.go:1   <-c  (blocks)",
+		"  g2  a.go:2   result := compute(firs...",
+		"               (delayed for 3ms)",
+		"  g3  (exits)",
+		"  g4  " + long + "   <-c",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// Up to eight triggers are listed. Of more, the last eight are, unless -v asks for all.
+func TestLongTriggerListIsCut(t *testing.T) {
+	for _, c := range []struct {
+		triggers, shown int
+		verbose         bool
+		text            string
+	}{
+		{1, 1, false, "One delay triggers it:"},
+		{8, 8, false, "Seven preemptions and one delay trigger it:"},
+		{11, 8, false, "10 preemptions and one delay trigger it. The last 8 (-v shows all):"},
+		{11, 11, true, "10 preemptions and one delay trigger it:"},
+	} {
+		triggers := make([]gotest.Trigger, c.triggers)
+		triggers[c.triggers-1] = gotest.Trigger{Kind: gotest.Delay, Row: gotest.Row{Who: "last"}}
+		p := listTriggers(triggers, c.verbose)
+		if p.text != c.text || len(p.rows) != c.shown || p.rows[c.shown-1].Who != "last" {
+			t.Errorf("%+v: %+v", c, p)
+		}
+	}
+}
+
+// If none of the sampled seeds fails, the report says which schedule did, and names the seed only if it is needed.
+func TestRareFailureNamesItsSchedule(t *testing.T) {
+	f := &gotest.Failure{Sampled: 50, Reproducible: true}
+	f.Name, f.Seed, f.Package = "TestA", 77, &gotest.Package{Args: []string{"./pool"}}
+	f.Output = "--- FAIL: TestA (0.00s)\n    a_test.go:3: wrong\nFAIL\n"
+	for savedTo, wants := range map[string][]string{
+		"": {"--- FAIL: TestA (seed 77)\n    a_test.go:3: wrong\n    This schedule fails; 50 random schedules passed.\n",
+			"    Reproduce: gyre test --seeds 77..77 -run '^TestA$' ./pool\n"},
+		"file": {"--- FAIL: TestA (saved schedule)\n", "    The saved schedule fails; 50 random schedules passed.\n",
+			"    Reproduce: gyre test -run '^TestA$' ./pool\n"},
+	} {
+		f.SavedTo = savedTo
+		var b strings.Builder
+		new(Command).Failure(&b, f)
+		for _, want := range wants {
+			if !strings.Contains(b.String(), want) {
+				t.Errorf("no %q in\n%s", want, &b)
+			}
+		}
+	}
+}

@@ -1,0 +1,217 @@
+// Package testreport presents the results of gyre test, on a terminal and to CI systems.
+package testreport
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"strconv"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
+)
+
+// A Command holds the flags of gyre test that affect what is printed or how a failure is reproduced.
+type Command struct {
+	Verbose, Short, Leaks bool
+	Skip                  string
+	Args                  []string // the arguments for the test binaries
+}
+
+// Rest prints everything that follows the failures: the verdicts of --all, notes and warnings about tests that did not
+// fail, and the summary.
+func (c *Command) Rest(w io.Writer, r *gotest.Result) {
+	printExhaustive(w, r)
+	if c.Verbose {
+		printPassed(w, r)
+	}
+	printFallbacks(w, r)
+	printSkipped(w, r)
+	printLeaks(w, r)
+	printLockInversions(w, r)
+	if s := summary(r); s != "" {
+		printLines(w, "%s", s)
+	}
+	if s := missedBugs(r); s != "" {
+		printLines(w, "%s", s)
+	}
+}
+
+// Progress returns the status line of a search in progress.
+func Progress(p gotest.Progress) string {
+	if p.Activity != "" {
+		return p.Activity
+	}
+	return fmt.Sprintf("%d seeds  %d runs  %d failed", p.Seeds, p.Runs, p.Failed)
+}
+
+// summary returns the line that counts tests, seeds and results. It omits counts that are zero, except that of the
+// failures. It is empty if there were no tests and no build errors.
+func summary(r *gotest.Result) string {
+	broken := ""
+	if n := len(r.Broken); n > 0 {
+		broken = cli.Plural(n, "package") + " failed to build"
+	}
+	if r.Tests()+len(r.Aside)+r.NotReached == 0 {
+		return broken
+	}
+	s := cli.Plural(r.Tests(), "test") + " run"
+	if len(r.Passed) > 0 && r.Seeds == 0 {
+		s += ", some only with the default schedule"
+	} else if len(r.Passed) > 0 {
+		s += " with " + cli.Plural(int(r.Seeds), "seed")
+	}
+	s += fmt.Sprintf(": %d failed", r.Failed)
+	native, skipped := r.Left(gotest.Native), r.Left(gotest.SkipsItself)
+	for _, count := range []struct {
+		n    int
+		text string
+	}{
+		{native, "failing under plain go test"}, {skipped, "skipped"}, {len(r.Aside) - skipped - native, "skipped by Gyre"},
+		{r.InRealTime(), "in real time"}, {r.NotReached, "not reached in time"}, {r.Leaking(), "leaked goroutines"},
+		{r.Nondeterministic(), "ran differently with the same seed"},
+	} {
+		if count.n > 0 {
+			s += fmt.Sprintf(", %d %s", count.n, count.text)
+		}
+	}
+	if broken != "" {
+		s += ", " + broken
+	}
+	return s + fmt.Sprintf(" (%d runs, %s)", r.Runs, cli.Wall(r.Wall))
+}
+
+// missedBugs says how rare a bug must be to have escaped the tests that passed, or returns "" if they had too few seeds.
+//
+// This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which is
+// below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that probability.
+func missedBugs(r *gotest.Result) string {
+	const minSeeds = 10
+	if len(r.Passed) == 0 || r.Seeds < minSeeds {
+		return ""
+	}
+	percent := 300 / float64(r.Seeds)
+	scale := math.Pow10(1 - int(math.Floor(math.Log10(percent)))) // rounds to two significant digits
+	s := fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
+		strconv.FormatFloat(math.Round(percent*scale)/scale, 'f', -1, 64))
+	if r.Searched < time.Minute/2 {
+		s += " Try --for 1m."
+	}
+	if n := r.InRealTime(); n > 0 && n < len(r.Passed) {
+		s += "\nTests in real time may have had fewer seeds."
+	}
+	return s
+}
+
+// printExhaustive prints the verdict of --all for each test that passed, and then what such a verdict does not cover.
+func printExhaustive(w io.Writer, r *gotest.Result) {
+	const indent = len("INCOMPLETE ")
+	searched := false
+	for _, t := range r.Passed {
+		if t.Exhaustive == nil {
+			continue
+		}
+		verdict := "INCOMPLETE"
+		if t.Exhaustive.Proven() {
+			verdict = "ok"
+		}
+		text := t.Name + ": " + t.Exhaustive.String()
+		fmt.Fprintf(w, "%-*s%s", indent, verdict, cli.Hang(text, cli.Width(cli.PageWidth), indent))
+		searched = true
+	}
+	if searched {
+		printLines(w, "Exhaustive over interleavings only: random values and delays were sampled.")
+	}
+}
+
+// printPassed lists the tests that passed, for -v.
+func printPassed(w io.Writer, r *gotest.Result) {
+	for _, t := range r.Passed {
+		caveats := ""
+		if t.AlwaysLeaks {
+			caveats = ", but it leaks goroutines"
+		}
+		if t.Nondeterministic {
+			caveats += ", but it ran differently with the same seed"
+		}
+		fmt.Fprintf(w, "--- PASS: %s (%s)%s\n", t.Name, t.Package.Path, caveats)
+	}
+}
+
+const needsEarlierTests = "fails when run alone, also under go test -run, so the tests before it were run first."
+
+// printFallbacks names the tests that passed only in real time or after other tests, and says why.
+func printFallbacks(w io.Writer, r *gotest.Result) {
+	for _, t := range r.Passed {
+		if t.After != "" {
+			paragraph{text: fmt.Sprintf("%s (%s) %s", t.Name, t.Package.Path, needsEarlierTests)}.print(w, 0)
+		}
+		if t.RealTime {
+			paragraph{text: fmt.Sprintf("%s (%s) passed with %s in real time. It fails in simulated time: %s",
+				t.Name, t.Package.Path, cli.Plural(int(t.Seeds), "seed"), t.RealTimeReason)}.print(w, 0)
+		}
+	}
+}
+
+// printSkipped prints the build errors, and one line for each test that Gyre did not run with seeds, with the reason. A
+// test that skips itself gets no line.
+func printSkipped(w io.Writer, r *gotest.Result) {
+	for _, err := range r.Broken {
+		fmt.Fprintln(w, err)
+	}
+	for _, t := range r.Aside {
+		name := fmt.Sprintf("%s (%s)", t.Name, t.Package.Path)
+		switch t.Reason {
+		case gotest.Native:
+			printLines(w, "%s also fails under plain go test: %s", name, t.Detail)
+		case gotest.NeedsUnavailable:
+			printLines(w, "%s was skipped: it needs %s, which the sandbox lacks. Start it in the test, or use --skip",
+				name, t.Detail)
+		case gotest.FailsOnlyInGyre:
+			printLines(w, "%s was skipped: it passes under go test, but fails here under every schedule: %s", name, t.Detail)
+		case gotest.Damaged:
+			printLines(w, "%s has a saved schedule that cannot be read; fix or remove it: %s", name, t.Detail)
+		case gotest.Inconclusive:
+			printLines(w, "%s was skipped: it fails here under every schedule, and go test was inconclusive: %s",
+				name, t.Detail)
+		}
+	}
+}
+
+// maxFindings limits the number of leaks and of lock order inversions that are printed.
+const maxFindings = 20
+
+// printLeaks says where goroutines are blocked that passing tests leak under every schedule.
+func printLeaks(w io.Writer, r *gotest.Result) {
+	leaks, tests := r.Leaks()
+	for _, leak := range leaks[:min(len(leaks), maxFindings)] {
+		paragraph{subjectAndVerb(tests[leak], "leak") + " a goroutine under every schedule:", leak.Rows()}.print(w, 0)
+	}
+	if n := len(leaks) - maxFindings; n > 0 {
+		fmt.Fprintf(w, "and %s\n", cli.Plural(n, "more leak"))
+	}
+	if len(leaks) > 0 {
+		fmt.Fprintln(w, "With --leaks, such a test fails.")
+	}
+}
+
+// printLockInversions warns of pairs of locks that passing tests acquire in both orders.
+func printLockInversions(w io.Writer, r *gotest.Result) {
+	inversions, tests := r.LockInversions()
+	for _, inversion := range inversions[:min(len(inversions), maxFindings)] {
+		text := "warning: " + subjectAndVerb(tests[inversion], "acquire") + " two locks in both orders, which can deadlock:"
+		paragraph{text, inversion.Rows()}.print(w, 0)
+	}
+	if n := len(inversions) - maxFindings; n > 0 {
+		fmt.Fprintf(w, "and %s\n", cli.Plural(n, "more pair"))
+	}
+}
+
+// subjectAndVerb begins a sentence about some tests, as in "TestA leaks" or "TestA and 2 more tests leak".
+func subjectAndVerb(names []string, verb string) string {
+	if n := len(names); n > 1 {
+		return fmt.Sprintf("%s and %s %s", names[0], cli.Plural(n-1, "more test"), verb)
+	}
+	return names[0] + " " + verb + "s"
+}

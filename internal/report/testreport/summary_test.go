@@ -1,0 +1,110 @@
+package testreport
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/report/ci"
+)
+
+// sampleResult returns a result with two passing tests that invert a lock order, and two skipped tests.
+func sampleResult() *gotest.Result {
+	inversions := []gotest.LockInversion{{
+		{Position: "a.go:1", Code: "a.Lock()"}, {Position: "a.go:2", Code: "b.Lock()"},
+		{Position: "a.go:11", Code: "b.Lock()"}, {Position: "a.go:12", Code: "a.Lock()"},
+	}}
+	p := &gotest.Package{Path: "example.com/cache", Args: []string{"example.com/cache"}}
+	return &gotest.Result{
+		Progress: gotest.Progress{Seeds: 100, Runs: 260, Failed: 1},
+		Passed: []gotest.Test{
+			{Package: p, Name: "TestA", Seeds: 100, Took: time.Second, LockInversions: inversions},
+			{Package: p, Name: "TestB", Seeds: 120, LockInversions: inversions},
+		},
+		Aside: []gotest.SkippedTest{
+			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.Native, Detail: "c_test.go:3: wrong"},
+			{Test: gotest.Test{Package: p, Name: "TestD"}, Reason: gotest.SkipsItself},
+		},
+		Wall: 2 * time.Second,
+	}
+}
+
+// The summary counts the tests, and estimates missed bugs only if some test passed with enough seeds.
+func TestSummaryCountsAndWarns(t *testing.T) {
+	var b strings.Builder
+	new(Command).Rest(&b, sampleResult())
+	const want = `TestC (example.com/cache) also fails under plain go test: c_test.go:3: wrong
+warning: TestA and 1 more test acquire two locks in both orders, which can
+  deadlock:
+  a.go:1    a.Lock()  (locks A)
+  a.go:2    b.Lock()  (then B)
+  a.go:11   b.Lock()  (locks B)
+  a.go:12   a.Lock()  (then A)
+3 tests run with 100 seeds: 1 failed, 1 failing under plain go test, 1 skipped (260 runs, 2s)
+A bug that fewer than 3% of seeds trigger may have been missed. Try --for 1m.
+`
+	if b.String() != want {
+		t.Errorf("%s\nwant\n%s", b.String(), want)
+	}
+	r := sampleResult()
+	r.Seeds, r.Passed = 0, nil
+	if s := summary(r) + missedBugs(r); strings.Contains(s, "seed") {
+		t.Error(s)
+	}
+}
+
+// The estimate has two significant digits and no exponent. A long search is not told to try one minute.
+func TestMissedBugsAfterLongSearch(t *testing.T) {
+	for seeds, percent := range map[uint64]string{10: "30%", 70: "4.3%", 1000: "0.3%", 20_000_000: "0.000015%"} {
+		r := sampleResult()
+		r.Seeds, r.Searched = seeds, time.Minute
+		if got, want := missedBugs(r), "A bug that fewer than "+percent+" of seeds trigger may have been missed."; got != want {
+			t.Errorf("%d seeds: %s", seeds, got)
+		}
+	}
+}
+
+// Only a finished search without an obstacle is "ok", and the verdicts come with what they do not cover.
+func TestExhaustiveVerdicts(t *testing.T) {
+	var b strings.Builder
+	printExhaustive(&b, &gotest.Result{Passed: []gotest.Test{
+		{Name: "TestA", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true, Distinct: 40}}},
+		{Name: "TestB", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}},
+		{Name: "TestC", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}},
+	}})
+	const want = `ok         TestA: all 40 interleavings pass
+INCOMPLETE TestB: all schedules with at most 1 preemption pass, and 60% of those
+           with 2 (900 runs)
+INCOMPLETE TestC: why
+Exhaustive over interleavings only: random values and delays were sampled.
+`
+	if b.String() != want {
+		t.Errorf("%s\nwant\n%s", &b, want)
+	}
+}
+
+// Reports for CI systems speak of tests, and have the numbers of the terminal.
+func TestCIReportCountsTests(t *testing.T) {
+	report := &ci.Report{Tool: "gyre test"}
+	new(Command).Fill(report, sampleResult(), nil)
+	junit, summary := ci.JUnit(report), ci.Summary(report)
+	for text, all := range map[string][]string{
+		junit: {`<testsuite name="example.com/cache" tests="4" failures="1" errors="0" skipped="1"`,
+			`<testcase name="TestA" classname="example.com/cache" time="1.000"`, `name="runs" value="260"`},
+		summary: {"1 failed, 2 passed, 1 left out", "| test | package | orders |", "| runs | 260 |", "TestC"},
+	} {
+		for _, want := range all {
+			if !strings.Contains(text, want) {
+				t.Errorf("no %s in\n%s", want, text)
+			}
+		}
+		for _, not := range []string{"algorithm", "directives", "proof"} {
+			if strings.Contains(text, not) {
+				t.Errorf("%s in\n%s", not, text)
+			}
+		}
+	}
+}

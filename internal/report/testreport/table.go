@@ -1,0 +1,88 @@
+package testreport
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
+)
+
+// A paragraph is a sentence, which may be wrapped, and the table that it introduces, if any.
+type paragraph struct {
+	text string
+	rows []gotest.Row
+}
+
+// pageWidth returns the width at which text is wrapped.
+func pageWidth() int { return min(cli.Width(cli.PageWidth), cli.PageWidth) }
+
+// print writes the sentence with an indent, and the table two columns further in.
+func (p paragraph) print(w io.Writer, indent int) {
+	fmt.Fprint(w, strings.Repeat(" ", indent), cli.Hang(p.text, pageWidth(), indent+2))
+	for _, line := range formatTable(p.rows, indent+2, cli.Width(cli.PageWidth)) {
+		fmt.Fprintln(w, line)
+	}
+}
+
+var sideLabels = [...]string{gotest.Both: "", gotest.FailingRun: "failing", gotest.PassingRun: "passing"}
+
+// formatTable lays out rows in the columns goroutine, run, position and code, and omits a column that is empty in all
+// rows. A position is never cut or wrapped, so that a terminal can open it. Code is cut to fit the width. A note follows
+// the code in parentheses, or gets a line of its own if it does not fit there.
+func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
+	const minCode = 20
+	gaps := [...]int{2, 2, 3}
+	cells := func(r gotest.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
+	var widths [3]int
+	for _, r := range rows {
+		for i, cell := range cells(r) {
+			if cell != "" {
+				widths[i] = max(widths[i], utf8.RuneCountInString(cell)+gaps[i])
+			}
+		}
+	}
+	positionColumn := indent + widths[0] + widths[1]
+	room := width - positionColumn - widths[2]
+	for _, r := range rows {
+		line := strings.Repeat(" ", indent)
+		for i, cell := range cells(r) {
+			line += fmt.Sprintf("%-*s", widths[i], cell)
+		}
+		code, note := truncate(r.Code, max(room, minCode)), "("+r.Note+")"
+		withNote := strings.TrimLeft(code+"  "+note, " ")
+		switch {
+		case r.Note == "":
+			lines = append(lines, strings.TrimRight(line+code, " "))
+		case r.Location == gotest.Location{}:
+			lines = append(lines, strings.TrimSuffix(line, strings.Repeat(" ", widths[2]))+note)
+		case utf8.RuneCountInString(withNote) <= room:
+			lines = append(lines, line+withNote)
+		default:
+			noteColumn := max(indent, min(positionColumn+widths[2], width-len(note)))
+			lines = append(lines, strings.TrimRight(line+code, " "), strings.Repeat(" ", noteColumn)+note)
+		}
+	}
+	return lines
+}
+
+// truncate cuts text to at most n characters, and marks the cut with three dots.
+func truncate(text string, n int) string {
+	if runes := []rune(text); len(runes) > n {
+		return string(runes[:n-3]) + "..."
+	}
+	return text
+}
+
+// printLines prints formatted text. It wraps lines only on a terminal, so that scripts find them whole.
+func printLines(w io.Writer, format string, args ...any) {
+	width := cli.Width(cli.Unlimited)
+	for line := range strings.Lines(fmt.Sprintf(format, args...) + "\n") {
+		if len(line)-1 > width {
+			line = cli.Hang(line, width, 2)
+		}
+		fmt.Fprint(w, line)
+	}
+}
