@@ -125,7 +125,7 @@ type Rows struct {
 	Rules []Rule
 }
 
-// Canon implements sim.Canonical. It visits nothing, because the same rows are saved to disk in the same step, and so
+// Canon implements sim.Canonical. It writes nothing, because the same rows are saved to disk in the same step, and so
 // they are in the digest already.
 func (*Rows) Canon(*sim.Canon) {}
 

@@ -100,7 +100,7 @@ func (e *Entry) Canon(c *sim.Canon) {
 // of the delete. A delete without generations keeps no row.
 func (e *Entry) Keeps(i int, row uint64) bool { return i < len(e.Gens) && e.Gens[i] < row }
 
-// canonGens visits generations, if there are any. Only the reference has them.
+// canonGens writes generations to a fingerprint or trace, if there are any. Only the reference has them.
 func canonGens(c *sim.Canon, gen uint64, gens []uint64) {
 	if gen != 0 {
 		c.Count("gen", gen, gen)

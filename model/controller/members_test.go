@@ -18,6 +18,7 @@ type memberWorld struct {
 	at    sim.Duration
 }
 
+// newMemberWorld builds a simulated cluster with these initial members, and starts every host except the spares.
 func newMemberWorld(t *testing.T, release model.Release, members, spares []sim.NodeID) *memberWorld {
 	cfg := testConfig(release)
 	cfg.Controllers, cfg.Voters, cfg.Spares = members, len(members), spares

@@ -31,6 +31,8 @@ const (
 
 func (s *stub) Canon(*sim.Canon) {}
 
+// Step implements sim.Node. The stub router connects to every controller, redials lost connections, and starts
+// creating terminators after 15 s.
 func (s *stub) Step(_ sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	switch in.Kind {
 	case sim.Boot:
@@ -54,6 +56,7 @@ func (s *stub) Step(_ sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.
 	}
 }
 
+// expire handles the stub's timers: it sends heartbeats, redials, or sends creates.
 func (s *stub) expire(timer sim.TimerID, out *sim.Outbox[model.Msg]) {
 	switch timer {
 	case stubBeat:
@@ -70,11 +73,13 @@ func (s *stub) expire(timer sim.TimerID, out *sim.Outbox[model.Msg]) {
 			}
 		}
 	case stubCreate:
-		s.ask(out)
+		s.sendCreates(out)
 	}
 }
 
-func (s *stub) ask(out *sim.Outbox[model.Msg]) {
+// sendCreates sends the remaining create requests, with at most 40 in flight. If the send queue is full, it tries
+// again later.
+func (s *stub) sendCreates(out *sim.Outbox[model.Msg]) {
 	for s.next < s.want && s.flying < 40 {
 		to := s.cfg.Controllers[0]
 		if s.target != nil {
@@ -91,6 +96,8 @@ func (s *stub) ask(out *sim.Outbox[model.Msg]) {
 	}
 }
 
+// deliver counts the replies to creates, and answers validations: a terminator is valid if its serial number is at
+// most s.want.
 func (s *stub) deliver(in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	switch m := in.Msg; m.Kind {
 	case model.CreateReply:
@@ -100,7 +107,7 @@ func (s *stub) deliver(in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 		} else {
 			s.failed++
 		}
-		s.ask(out)
+		s.sendCreates(out)
 	case model.ValidateRequest:
 		answer := &model.CheckList{}
 		for _, k := range m.Body.(*model.CheckList).Checks {

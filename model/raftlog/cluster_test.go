@@ -104,6 +104,8 @@ func (q *queue) Pop() any {
 	return e
 }
 
+// config returns the configuration of a test cluster with two genesis entries. Of the initial controllers the
+// first voters vote, and the spares are not members yet.
 func config(seed uint64, controllers, voters, spares int) *model.Config {
 	cfg := &model.Config{Params: model.DefaultParams(), Seed: sim.Seed(seed), Voters: voters}
 	cfg.Names = &model.Names{Nodes: []string{""}}
@@ -142,6 +144,7 @@ func (c *cluster) push(e event) {
 	heap.Push(&c.events, e)
 }
 
+// boot starts a new process of a member, with the state machine and the log that are on its disk.
 func (c *cluster) boot(id sim.NodeID) {
 	m := c.nodes[id]
 	m.up, m.life = true, m.life+1
@@ -184,11 +187,13 @@ func (c *cluster) step(id sim.NodeID, f func(out *sim.Outbox[model.Msg])) {
 		}
 	}
 	for i := range effects[:n] {
-		c.apply(m, &effects[i])
+		c.applyEffect(m, &effects[i])
 	}
 }
 
-func (c *cluster) apply(m *member, e *sim.Effect[model.Msg]) {
+// applyEffect carries out one effect of a member's step, and adds it to the digest of the run. A packet may be
+// dropped, altered or delayed, as the test has set up.
+func (c *cluster) applyEffect(m *member, e *sim.Effect[model.Msg]) {
 	d := c.digest
 	d.When("", c.now)
 	d.Node("", m.id)
@@ -229,9 +234,10 @@ func (c *cluster) apply(m *member, e *sim.Effect[model.Msg]) {
 }
 
 // run runs for the given time.
-func (c *cluster) run(d sim.Duration) { c.until(d, func() bool { return false }) }
+func (c *cluster) run(d sim.Duration) { c.runUntil(d, func() bool { return false }) }
 
-func (c *cluster) until(d sim.Duration, done func() bool) bool {
+// runUntil handles events until done returns true or d has passed. It returns the last result of done.
+func (c *cluster) runUntil(d sim.Duration, done func() bool) bool {
 	end := c.now.Add(d)
 	for !done() {
 		if len(c.events) == 0 || c.events[0].at > end {
@@ -240,12 +246,14 @@ func (c *cluster) until(d sim.Duration, done func() bool) bool {
 		}
 		e := heap.Pop(&c.events).(event)
 		c.now = e.at
-		c.handle(e)
+		c.handleEvent(e)
 	}
 	return true
 }
 
-func (c *cluster) handle(e event) {
+// handleEvent runs a scheduled function, or steps a member with a packet or a timer. It drops events for a member
+// that is down, packets across a partition, and timers that were cancelled.
+func (c *cluster) handleEvent(e event) {
 	if e.run != nil {
 		e.run()
 		return
@@ -292,7 +300,7 @@ func (c *cluster) leader() sim.NodeID {
 
 func (c *cluster) elect() sim.NodeID {
 	c.t.Helper()
-	if !c.until(sim.Minute, func() bool { return c.leader() != 0 }) {
+	if !c.runUntil(sim.Minute, func() bool { return c.leader() != 0 }) {
 		c.t.Fatal("no leader")
 	}
 	return c.leader()
@@ -320,7 +328,7 @@ func (c *cluster) commit(n int) uint64 {
 			continue
 		}
 		m := c.nodes[id]
-		c.until(sim.Minute, func() bool { _, ok := m.outcomes[t]; return ok || !m.up })
+		c.runUntil(sim.Minute, func() bool { _, ok := m.outcomes[t]; return ok || !m.up })
 		if r := m.outcomes[t]; r.code == model.OK {
 			return r.index
 		}
@@ -332,7 +340,7 @@ func (c *cluster) commit(n int) uint64 {
 // agree runs until all live members have applied up to index, and fails if their states differ.
 func (c *cluster) agree(index uint64, ids ...sim.NodeID) {
 	c.t.Helper()
-	ok := c.until(2*sim.Minute, func() bool {
+	ok := c.runUntil(2*sim.Minute, func() bool {
 		for _, id := range ids {
 			if !c.nodes[id].up || c.nodes[id].state.index < index {
 				return false

@@ -11,6 +11,7 @@ import (
 	"gyre/sim"
 )
 
+// drawEntry generates a random command and its proposer.
 func drawEntry(t *rapid.T) (proposal, model.Entry) {
 	p := proposal{
 		node:   sim.NodeID(rapid.Int32Range(1, 1<<30).Draw(t, "node")),
@@ -69,6 +70,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
+// BenchmarkCommit measures commits per second and steps per commit in a cluster of three, for several batch sizes.
 func BenchmarkCommit(b *testing.B) {
 	for _, batch := range []int{1, 16, 128} {
 		b.Run(fmt.Sprintf("batch=%d", batch), func(b *testing.B) {
@@ -82,7 +84,7 @@ func BenchmarkCommit(b *testing.B) {
 				for i := range batch {
 					c.propose(l, n+i)
 				}
-				c.until(sim.Minute, func() bool { return m.log.Applied() == m.log.LastIndex() })
+				c.runUntil(sim.Minute, func() bool { return m.log.Applied() == m.log.LastIndex() })
 			}
 			b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "commits/s")
 			b.ReportMetric(float64(c.steps-from)/float64(b.N), "steps/op")

@@ -20,6 +20,8 @@ func TestCrashAtAnyEffectLosesNoCommand(t *testing.T) {
 	t.Run("entries", func(t *testing.T) { t.Parallel(); crashEverywhere(t, 500, true) })
 }
 
+// crashEverywhere runs the script once for each crash point: after each prefix of the effects of a step. It tries
+// every seventh step, or all in a long test, and checks that the cluster recovers. every is Params.SnapshotEvery.
 func crashEverywhere(t *testing.T, every int64, atOnce bool) {
 	start := func() *cluster {
 		cfg := config(4, 3, 3, 1)

@@ -60,7 +60,7 @@ func TestMemberDoesNotVoteAfterDiskLoss(t *testing.T) {
 	c.crash(l)
 	clear(c.cut)
 	c.stand(a)
-	if c.until(50*sim.Second, func() bool { return c.leader() != 0 }) {
+	if c.runUntil(50*sim.Second, func() bool { return c.leader() != 0 }) {
 		t.Fatal("elected")
 	}
 	c.boot(l)

@@ -9,6 +9,8 @@ func (m *member) SendPacket(to sim.NodeID, p *Packet) {
 	m.out.Datagram(to, model.Msg{Kind: model.RaftPacket, Body: p})
 }
 
+// Apply implements Host. It checks that indexes are consecutive, adds the command to the hash of the test's state
+// machine, saves that, and notes the entry for the monitor.
 func (m *member) Apply(index, term uint64, e *model.Entry) {
 	if index != m.state.index+1 {
 		m.c.t.Fatalf("ctl%d: apply %d after %d", m.id, index, m.state.index)

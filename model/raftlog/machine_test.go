@@ -98,6 +98,8 @@ func logProperty(t *testing.T, plant func(c *cluster)) func(*rapid.T) {
 	}
 }
 
+// propose proposes a new command at a member that is up. It records the position of the last command confirmed so
+// far, after which the new one has to come.
 func (m *logMachine) propose(id sim.NodeID) {
 	x := m.c.nodes[id]
 	if !x.up {

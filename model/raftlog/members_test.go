@@ -120,12 +120,12 @@ func TestQueuedConfChangeIsDroppedOnStepDown(t *testing.T) {
 	if n := len(c.nodes[old].log.(*replica).changes); n != 1 {
 		t.Fatalf("%d changes wait, want the second one", n)
 	}
-	if !c.until(sim.Minute, func() bool { return !c.nodes[old].log.IsLeader() }) {
+	if !c.runUntil(sim.Minute, func() bool { return !c.nodes[old].log.IsLeader() }) {
 		t.Fatal("a leader without followers leads on")
 	}
 	c.isolate(old, false)
 	c.elect()
-	if !c.until(10*sim.Minute, func() bool {
+	if !c.runUntil(10*sim.Minute, func() bool {
 		if l := c.leader(); l != 0 && l != old {
 			c.step(l, func(out *sim.Outbox[model.Msg]) { c.nodes[l].log.Transfer(c.now, old, out) })
 			c.run(sim.Second)

@@ -40,7 +40,7 @@ func TestMonitorElectionSafety(t *testing.T) {
 	a, b := l%3+1, (l+1)%3+1
 	c.sever(a, b)
 	c.stand(a)
-	c.until(sim.Second, func() bool { return c.nodes[a].log.IsLeader() })
+	c.runUntil(sim.Second, func() bool { return c.nodes[a].log.IsLeader() })
 	c.crash(l)
 	c.nodes[l].disk.Delete(fileState, slotVote)
 	c.boot(l)

@@ -74,7 +74,7 @@ func (p *Packet) Canon(c *sim.Canon) {
 	}
 }
 
-// canonRelativeIndex visits a log index relative to the index of its message. Some messages lack one of the two and
+// canonRelativeIndex writes a log index relative to the index of its message. Some messages lack one of the two and
 // leave it 0. Zero is not an index, so it is visited in a way of its own.
 func canonRelativeIndex(c *sim.Canon, v, index uint64) {
 	if v == 0 || index == 0 {
@@ -135,7 +135,7 @@ func canonSnapshot(c *sim.Canon, s *raftpb.Snapshot, m *raftpb.Message) {
 	c.Same(func(c *sim.Canon) { canonBytes(c, s.GetData()) })
 }
 
-// canonBytes visits bytes in groups of eight, as numbers.
+// canonBytes writes bytes to a fingerprint in groups of eight, as numbers.
 func canonBytes(c *sim.Canon, b []byte) {
 	c.Int("", int64(len(b)))
 	for len(b) >= 8 {

@@ -69,7 +69,7 @@ type Log interface {
 	Committed() uint64
 	LastIndex() uint64
 
-	// Canon visits the state, with terms and indexes relative to the current ones.
+	// Canon writes the state fingerprint, with terms and indexes relative to the current ones.
 	Canon(c *sim.Canon)
 }
 

@@ -36,7 +36,7 @@ func TestCrashedLeaderIsReplacedInTime(t *testing.T) {
 		c.run(sim.Duration(seed) * 37 * sim.Millisecond)
 		c.crash(l)
 		from := c.now
-		if !c.until(sim.Minute, func() bool { n := c.leader(); return n != 0 && n != l }) {
+		if !c.runUntil(sim.Minute, func() bool { n := c.leader(); return n != 0 && n != l }) {
 			t.Fatalf("seed %d: no new leader", seed)
 		}
 		all = append(all, c.now.Sub(from))
@@ -76,7 +76,7 @@ func TestPartitionedLeaderStepsDown(t *testing.T) {
 			}
 			tickets = append(tickets, ticket)
 		}
-		if !c.until(sim.Minute, func() bool { return !m.log.IsLeader() }) {
+		if !c.runUntil(sim.Minute, func() bool { return !m.log.IsLeader() }) {
 			t.Fatalf("seed %d: still leader", seed)
 		}
 		if d := c.now.Sub(from); d < 2*sim.Second || d > 4100*sim.Millisecond {
@@ -93,7 +93,7 @@ func TestPartitionedLeaderStepsDown(t *testing.T) {
 		if _, code := c.propose(l, 200); code != model.Leaderless {
 			t.Errorf("seed %d: propose without leadership: %v", seed, code)
 		}
-		c.until(sim.Minute, func() bool { return c.leader() != 0 })
+		c.runUntil(sim.Minute, func() bool { return c.leader() != 0 })
 		index := c.commit(300)
 		clear(c.cut)
 		c.agree(index, 1, 2, 3, 4, 5)
@@ -127,7 +127,7 @@ func TestLeadershipTransferCompletesOrTimesOut(t *testing.T) {
 	if _, code := c.propose(l, 2); code != model.TransferInProgress {
 		t.Errorf("propose during transfer: %v", code)
 	}
-	if !c.until(sim.Second, func() bool { return c.leader() == to }) {
+	if !c.runUntil(sim.Second, func() bool { return c.leader() == to }) {
 		t.Fatal("not transferred")
 	}
 	if d := c.now.Sub(from); d > 50*sim.Millisecond {
@@ -165,7 +165,7 @@ func TestElectDeposesHealthyLeader(t *testing.T) {
 		c.run(sim.Duration(seed) * 100 * sim.Millisecond)
 		want := l%3 + 1
 		c.step(want, func(out *sim.Outbox[model.Msg]) { c.nodes[want].log.Elect(c.now, out) })
-		if !c.until(100*sim.Millisecond, func() bool { return c.leader() == want }) {
+		if !c.runUntil(100*sim.Millisecond, func() bool { return c.leader() == want }) {
 			t.Fatalf("seed %d: not elected", seed)
 		}
 		c.run(10 * sim.Second)
@@ -269,7 +269,7 @@ func TestClockSkewDelaysNothing(t *testing.T) {
 		c.run(sim.Duration(seed) * 100 * sim.Millisecond)
 		c.crash(l)
 		jump(-50 * sim.Minute)
-		if !c.until(20*sim.Second, func() bool { n := c.leader(); return n != 0 && n != l }) {
+		if !c.runUntil(20*sim.Second, func() bool { n := c.leader(); return n != 0 && n != l }) {
 			t.Fatalf("seed %d: no leader", seed)
 		}
 		jump(sim.Hour)

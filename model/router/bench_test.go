@@ -107,7 +107,7 @@ func (b *bench) at(t sim.Time, do func()) {
 func (b *bench) step(in sim.Input[model.Msg]) {
 	b.out.Reset()
 	b.r.Step(b.now, &in, b.out)
-	b.apply()
+	b.applyEffects()
 }
 
 // inside runs f as part of a step of its own.
@@ -116,10 +116,12 @@ func (b *bench) inside(f func()) {
 	b.r.now, b.r.out = b.now, b.out
 	f()
 	b.r.Step(b.now, &sim.Input[model.Msg]{}, b.out)
-	b.apply()
+	b.applyEffects()
 }
 
-func (b *bench) apply() {
+// applyEffects carries out the effects of the router's last step, and records its messages, dials, notes and saves
+// for the test to inspect.
+func (b *bench) applyEffects() {
 	effects := append([]sim.Effect[model.Msg](nil), b.out.Effects()...)
 	for _, e := range effects {
 		switch e.Kind {
@@ -151,6 +153,7 @@ func (b *bench) apply() {
 	}
 }
 
+// arm schedules a timer of the router, replacing its previous setting.
 func (b *bench) arm(timer sim.TimerID, after sim.Duration) {
 	if after < 0 {
 		b.t.Fatalf("%v: timer %d armed %v ago", b.now, timer, -after)

@@ -30,6 +30,8 @@ func TestFirstDialsBackOffExponentially(t *testing.T) {
 	}
 }
 
+// checkBackoff checks that the waits between dials grow from 50 ms by a factor of 1.5 up to 5 min, each within 50%
+// jitter.
 func checkBackoff(t *testing.T, release model.Release, dials []sim.Time) {
 	t.Helper()
 	if len(dials) < 25 {

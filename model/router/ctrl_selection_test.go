@@ -71,6 +71,8 @@ func foldAny(order []int, s []seen, connected bool) int {
 	return current
 }
 
+// foldModel is the oracle for modelUpdateChannel: it returns the position of the controller that is chosen if the
+// map is iterated in the given order, or -1.
 func foldModel(order []int, s []seen, connected bool, leader int) int {
 	current := -1
 	for _, i := range order {
@@ -86,6 +88,8 @@ func foldModel(order []int, s []seen, connected bool, leader int) int {
 	return current
 }
 
+// moreResponsive is the oracle for isMoreResponsive. connected says whether the release prefers connected
+// controllers.
 func moreResponsive(a, b seen, connected bool) bool {
 	switch {
 	case connected && a.connected && !b.connected:
@@ -143,6 +147,8 @@ func TestChoiceOfControllerFollowsMapOrder(t *testing.T) {
 	}
 }
 
+// compareChooser checks that choose returns exactly those controllers that the oracle fold gives for some map
+// order, and that it uses random numbers only if there are several.
 func compareChooser(t *testing.T, b *bench, what string, choose func() *channel, fold func([]int) int) {
 	t.Helper()
 	want := map[sim.NodeID]bool{}

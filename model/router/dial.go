@@ -61,7 +61,7 @@ func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	return wait
 }
 
-// canon visits the policy. The latest dial matters only while it holds up the next.
+// canon writes the policy to the state fingerprint. The latest dial matters only while it holds up the next.
 func (d *redialPolicy) canon(c *sim.Canon, r *Router) {
 	c.Span("interval", d.interval)
 	c.Int("failures", int64(d.failures))

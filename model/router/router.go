@@ -242,37 +242,6 @@ func (r *Router) runTask(in *sim.Input[model.Msg]) {
 	}
 }
 
-// handleValidation answers a controller's question which of some terminators this router hosts. While the tunneler
-// is starting the request waits, or with B25 every terminator is denied. The answer uses the connection of the
-// request, and is lost if that has ended.
-func (r *Router) handleValidation(task *model.Msg) {
-	asked, ok := task.Body.(*model.CheckList)
-	if !ok {
-		return
-	}
-	if r.edge.reg != nil && hasSDK(asked.Checks) {
-		r.edge.startValidation(task, asked.Checks)
-		return
-	}
-	if r.starting && !r.started && !r.cfg.Bugs.Has(model.B25) {
-		// See WaitForInitialized in router/xgress_edge_tunnel/tunneler.go.
-		r.deferredValidations = append(r.deferredValidations, *task)
-		return
-	}
-	answer := &model.CheckList{Checks: make([]model.Check, len(asked.Checks))}
-	for i, check := range asked.Checks {
-		check.Reason = model.None
-		check.Valid = (!r.starting || r.started) && r.reg.Valid(check.Term)
-		if !check.Valid {
-			check.Reason = model.NotFound
-		}
-		answer.Checks[i] = check
-	}
-	if ch := r.channelTo(task.Peer); ch.phase == phaseReady && uint64(ch.conn) == task.Aux {
-		r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: task.Req, Body: answer})
-	}
-}
-
 // handleOperatorCommand connects to a controller or disconnects from it, as the scenario commands. After a
 // disconnect, lists of controllers do not bring it back.
 func (r *Router) handleOperatorCommand(in *sim.Input[model.Msg]) {

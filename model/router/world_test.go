@@ -21,6 +21,8 @@ type ctl struct {
 
 func (n *ctl) Canon(*sim.Canon) {}
 
+// Step implements sim.Node. The stub controller claims to lead, answers heartbeats, sends a fixed data model, and
+// confirms every create and remove.
 func (n *ctl) Step(_ sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	m := in.Msg
 	switch in.Kind {
@@ -50,6 +52,8 @@ type world struct {
 	reg *fake // nil: the real one
 }
 
+// newWorld starts a simulation of one router and one stub controller, and tells the router to connect. If reg is
+// not nil, it replaces the real hosting registry.
 func newWorld(release model.Release, reg *fake) *world {
 	cfg := config(release)
 	cfg.Controllers = []sim.NodeID{1}
