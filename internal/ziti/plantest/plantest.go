@@ -108,13 +108,13 @@ func Texts(t testing.TB) []string {
 func moduleRoot(t testing.TB) string {
 	t.Helper()
 	dir := "."
-	for range 4 {
+	for range 8 {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
 			return dir
 		}
 		dir = filepath.Join(dir, "..")
 	}
-	t.Fatal("there is no go.mod above this folder")
+	t.Fatal("there is no go.mod above this directory")
 	return ""
 }
 
