@@ -118,6 +118,9 @@ func TestSameSeedGivesSameRun(t *testing.T) {
 	for seed := range uint64(10) {
 		o := Order{Seed: seed, Chance: 0.1}
 		first, r := runToy(t, b, bin, "TestChance", o)
+		if !strings.Contains(first, "--- PASS") {
+			t.Fatalf("seed %d:\n%s", seed, first)
+		}
 		for range 5 {
 			if again, r2 := runToy(t, b, bin, "TestChance", o); again != first || r2.Hash != r.Hash {
 				t.Fatalf("seed %d, twice:\n%s\n%s", seed, first, again)
