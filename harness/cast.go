@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// Cast resolves the names of hosts in a world where each name stands for one host, and any two hosts have a link. The
-// first name is that of host 1.
+// Cast is a list of host names; the first is that of host 1. It resolves names for a world in which each name
+// stands for one host and every two hosts are linked.
 type Cast []string
 
 // Hosts implements Resolver.

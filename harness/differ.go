@@ -11,7 +11,7 @@ type Difference struct {
 	One, Other string
 }
 
-// String returns both lines. Of long ones it returns the beginning, and what is near the place where they part.
+// String formats both lines. A long line is abbreviated to its beginning and the text around the first difference.
 func (d *Difference) String() string {
 	const whole, begin, near = 400, 60, 60
 	n, a, b := 0, d.One, d.Other
@@ -28,7 +28,8 @@ func (d *Difference) String() string {
 	return fmt.Sprintf("  one   %s\n  other %s", short(a), short(b))
 }
 
-// Transcript is an io.Writer for the trace of a run. Its Write never fails.
+// Transcript is an io.Writer for the trace of a run. It records the first run, and compares later runs with it
+// line by line. Write never fails.
 type Transcript struct {
 	lines []string    // of the first run only
 	first *Transcript // what to compare with; nil in the first run
@@ -37,10 +38,10 @@ type Transcript struct {
 	diff  *Difference
 }
 
-// linesMax is how many lines of two runs are compared.
-const linesMax = 1 << 20
+// maxComparedLines is how many lines of two runs are compared.
+const maxComparedLines = 1 << 20
 
-// Write implements io.Writer.
+// Write implements io.Writer. It splits text into lines and records or compares them, until the first difference.
 func (t *Transcript) Write(text []byte) (int, error) {
 	rest := t.part + string(text)
 	for t.diff == nil {
@@ -48,16 +49,18 @@ func (t *Transcript) Write(text []byte) (int, error) {
 		if !whole {
 			break
 		}
-		t.line(line)
+		t.addLine(line)
 		rest = after
 	}
 	t.part = rest
 	return len(text), nil
 }
 
-func (t *Transcript) line(text string) {
+// addLine stores a line of the first run, or compares a line of a later run with the stored one and records a
+// mismatch. Lines beyond maxComparedLines are ignored.
+func (t *Transcript) addLine(text string) {
 	t.count++
-	if t.count > linesMax {
+	if t.count > maxComparedLines {
 		return
 	}
 	if t.first == nil {
@@ -73,16 +76,17 @@ func (t *Transcript) line(text string) {
 	}
 }
 
-// end ends the comparison: the first run may have had more lines.
-func (t *Transcript) end() *Difference {
+// finish returns the first difference, or nil. A run that ended before the first one did also differs.
+func (t *Transcript) finish() *Difference {
 	if t.diff == nil && t.count < len(t.first.lines) {
 		t.diff = &Difference{t.count + 1, t.first.lines[t.count], ""}
 	}
 	return t.diff
 }
 
-// Differ plays a plan, and compares up to five further runs with the first one. It returns where one of them differs,
-// or nil. Usual causes are a range over a map, a clock, and state that two runs share.
+// Differ locates nondeterminism. It calls play up to six times and compares each trace with the first, returning
+// the first difference or nil. Typical causes are iteration over a map, a real clock, and state shared between
+// runs.
 func Differ(play func(trace *Transcript) error) (*Difference, error) {
 	const runs = 5
 	first := &Transcript{}
@@ -94,7 +98,7 @@ func Differ(play func(trace *Transcript) error) (*Difference, error) {
 		if err := play(next); err != nil {
 			return nil, err
 		}
-		if d := next.end(); d != nil {
+		if d := next.finish(); d != nil {
 			return d, nil
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// Directive is one line of a timeline. Only the fields that its usage names are set.
+// Directive is one timed line of a scenario: a fault or an operation. Only the fields that its usage names are
+// set.
 type Directive struct {
 	At      sim.Time
 	Verb    string
@@ -39,7 +40,7 @@ func (a Pair) String() string {
 	return a.From + "->" + a.To
 }
 
-// Unknown returns an error if a name is none of those that exist. where says who used it.
+// Unknown returns an error for the first of names that is not in exist. where prefixes the message.
 func Unknown(where string, names, exist []string) error {
 	for _, name := range names {
 		if !slices.Contains(exist, name) {
@@ -52,11 +53,12 @@ func Unknown(where string, names, exist []string) error {
 // rangeMin is how many names in a row are printed as a range, n1..n4.
 const rangeMin = 4
 
-// Join prints a list of names. Four or more that follow each other become a range.
+// Join formats names as a comma-separated list. Four or more consecutively numbered names become a range, such as
+// n1..n4.
 func Join(names []string) string {
 	var words []string
 	for i := 0; i < len(names); {
-		stem, first := split(names[i])
+		stem, first := splitNumberSuffix(names[i])
 		n := 1
 		for first > 0 && i+n < len(names) && names[i+n] == stem+strconv.Itoa(first+n) {
 			n++
@@ -72,8 +74,8 @@ func Join(names []string) string {
 	return strings.Join(words, ",")
 }
 
-// split returns the stem of a name and the number at its end; 0 if it has none.
-func split(name string) (stem string, n int) {
+// splitNumberSuffix returns the stem of a name and the number at its end; 0 if it has none.
+func splitNumberSuffix(name string) (stem string, n int) {
 	stem = strings.TrimRight(name, "0123456789")
 	n, err := strconv.Atoi(name[len(stem):])
 	if err != nil || strconv.Itoa(n) != name[len(stem):] {

@@ -1,13 +1,13 @@
-// Package harness is what all simulated systems share, whatever their nodes and messages are: the model of OpenZiti,
-// real programs, the tests of a Go package, and what users of simtest bring.
+// Package harness provides what all simulated systems share, whatever their nodes and messages: the OpenZiti model,
+// real programs, the tests of a Go package, and the systems of simtest's users.
 //
-//   - Hunt plays the plans of a search and takes what comes of them.
-//   - Search makes a plan smaller that fails.
-//   - Differ finds where two runs of a plan part.
-//   - Loop proves that a run repeats itself for ever.
-//   - Usage is the syntax of directives, Faults are those of hosts and links, and a Timeline carries them out.
+//   - Hunt is the search loop: it runs generated scenarios (plans) and collects their results.
+//   - Search is the shrinker: it reduces a failing plan to a minimal one.
+//   - Differ finds where two runs of a plan diverge.
+//   - Loop detects livelock: it proves that a run repeats forever.
+//   - Usage is the syntax of directives, Faults lists the host and link faults, and a Timeline injects them.
 //
-// A new subject brings its plans, and says how they are drawn and played:
+// A new system supplies its plan type, and says how plans are generated and run:
 //
 //	h := harness.Hunt[*Outcome]{Count: 1000, Play: func(n uint64) *Outcome { return Run(Draw(first + sim.Seed(n))) }}
 //	h.Take = func(n uint64, o *Outcome) (more bool) {

@@ -9,8 +9,9 @@ import (
 	"gyre/sim"
 )
 
-// execute carries out a directive now. A target that the directive names itself and does not change is recorded in
-// Idle, with the reason. Members of a group are passed over, unless the directive changes nothing at all.
+// execute applies directive d, whose table entry is t.rows[i], to its current targets. It either begins a fault or
+// ends earlier ones. A target that d names explicitly but does not change is recorded in Idle, with the reason.
+// Unchanged members of a group are not, unless the directive changes nothing at all.
 func (t *Timeline[W]) execute(i int, d *Directive) {
 	row := &t.rows[i]
 	verbs := strings.Fields(row.Ends)
@@ -19,7 +20,7 @@ func (t *Timeline[W]) execute(i int, d *Directive) {
 	}
 	if len(verbs) > 0 && len(d.Nodes)+len(d.Pairs)+len(d.Groups) == 0 {
 		if !t.endAll(verbs, func(Target) bool { return true }) {
-			t.idle(row, d, noChange)
+			t.recordIdle(row, d, noChange)
 		}
 		return
 	}
@@ -28,7 +29,7 @@ func (t *Timeline[W]) execute(i int, d *Directive) {
 		t.Skip(row.Usage.Print(d), "it names nobody at the moment")
 		return
 	}
-	some, told := false, false
+	changed, reported := false, false
 	several := d.Service != "" && t.resolver.Several(d.Service)
 	for _, at := range targets {
 		if at.Host != 0 {
@@ -40,42 +41,43 @@ func (t *Timeline[W]) execute(i int, d *Directive) {
 		} else {
 			why = t.begin(i, d, at)
 		}
-		some = some || why == ""
+		changed = changed || why == ""
 		if why == "" || why == noChange || several {
 			continue
 		}
-		if whom := t.named(d, at); whom != "" {
-			told = true
-			t.idle(row, d, whom+" "+why)
+		if whom := t.explicitName(d, at); whom != "" {
+			reported = true
+			t.recordIdle(row, d, whom+" "+why)
 		}
 	}
-	if !some && !told {
-		t.idle(row, d, noChange)
+	if !changed && !reported {
+		t.recordIdle(row, d, noChange)
 	}
 }
 
 // noChange is the reason recorded when there is no better one.
 const noChange = "there is nothing it would change"
 
-func (t *Timeline[W]) idle(row *Row[W], d *Directive, why string) {
+func (t *Timeline[W]) recordIdle(row *Row[W], d *Directive, why string) {
 	t.Idle = append(t.Idle, fmt.Sprintf("%s %s: %s", t.world.Now(), row.Usage.Print(d), why))
 }
 
-// begin starts what a directive does to one target. It returns why that changes nothing, or an empty string.
+// begin applies a directive to one target and tracks the fault if it must be ended later. Setting a level that is
+// already in force does nothing. It returns why nothing changed, or "".
 func (t *Timeline[W]) begin(i int, d *Directive, at Target) string {
 	row := &t.rows[i]
-	timed, why := row.length(d) > 0, noChange
+	timed, why := row.duration(d) > 0, noChange
 	if last := t.current(i, at); !row.Level || last == nil || last.Span != d.Span || last.Count != d.Count {
 		why = row.On(t.world, d, at)
 	}
 	if timed || why == "" && row.End != nil {
-		t.remember(active{row: i, d: d, at: at}, timed)
+		t.trackActive(activeFault{row: i, d: d, at: at}, timed)
 	}
 	return why
 }
 
-// length returns how long the effect of a directive lasts; 0 means until something else ends it.
-func (r *Row[W]) length(d *Directive) sim.Duration {
+// duration returns how long the effect of a directive lasts; 0 means until something else ends it.
+func (r *Row[W]) duration(d *Directive) sim.Duration {
 	if r.Usage.Has("down=") {
 		return cmp.Or(d.Span, RestartDown)
 	}
@@ -87,8 +89,9 @@ func (r *Row[W]) isOff(d *Directive) bool {
 	return r.Usage.Has("by=") && d.Span == 0 || r.Usage.Has("x=") && d.Count <= 1 || d.Word == "off"
 }
 
-// remember records an effect that lasts. One without an end of its own replaces the one before it on the same target.
-func (t *Timeline[W]) remember(l active, timed bool) {
+// trackActive records a fault that is in force. One without a duration replaces an earlier one of that sort on the
+// same target.
+func (t *Timeline[W]) trackActive(l activeFault, timed bool) {
 	for k := range t.active {
 		if old := &t.active[k]; !timed && !old.timed && old.row == l.row && old.at.same(l.at) {
 			*old = l
@@ -127,9 +130,9 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 	return "has no " + verbs[0] + " to end"
 }
 
-// endAll ends what directives of some verbs began on some targets: in the order of the rows, and the oldest first. It
-// reports whether there was anything to end.
-func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (some bool) {
+// endAll ends the active faults that have one of the verbs and whose target satisfies on, in table order and
+// oldest first. It reports whether any of them was still in force.
+func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (ended bool) {
 	if len(t.active) == 0 {
 		return false
 	}
@@ -138,25 +141,27 @@ func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (some bool) {
 			continue
 		}
 		for k := 0; k >= 0; {
-			k = slices.IndexFunc(t.active, func(l active) bool { return l.row == i && on(l.at) })
+			k = slices.IndexFunc(t.active, func(l activeFault) bool { return l.row == i && on(l.at) })
 			if k >= 0 {
-				some = t.current(i, t.active[k].at) != nil || some
+				ended = t.current(i, t.active[k].at) != nil || ended
 				t.stop(i, t.active[k].at)
 			}
 		}
 	}
-	return some
+	return ended
 }
 
 // stop ends everything of one kind on a target.
 func (t *Timeline[W]) stop(row int, at Target) {
-	t.active = slices.DeleteFunc(t.active, func(l active) bool { return l.row == row && l.at.same(at) })
+	t.active = slices.DeleteFunc(t.active, func(l activeFault) bool { return l.row == row && l.at.same(at) })
 	if end := t.rows[row].End; end != nil {
 		end(t.world, at)
 	}
 }
 
-// expire ends what a directive began, because its time is over.
+// expire ends the faults that d began, because its duration has elapsed. If another fault of the same kind is
+// still active on a target, that one's parameters apply again. Otherwise the fault is undone, and a host that it
+// took down restarts.
 func (t *Timeline[W]) expire(d *Directive) {
 	for k := 0; k < len(t.active); {
 		l := t.active[k]
@@ -181,7 +186,7 @@ func (t *Timeline[W]) expire(d *Directive) {
 	}
 }
 
-// End ends everything that is in force on some targets.
+// End ends every active fault whose target satisfies on.
 func (t *Timeline[W]) End(on func(Target) bool) {
 	verbs := make([]string, len(t.rows))
 	for i := range t.rows {
@@ -190,7 +195,7 @@ func (t *Timeline[W]) End(on func(Target) bool) {
 	t.endAll(verbs, on)
 }
 
-// Booted tells a process that has just started what is still in force.
+// Booted calls the Boot hook of each fault that is still in force for host id, whose process has just started.
 func (t *Timeline[W]) Booted(id sim.NodeID) {
 	for i := range t.rows {
 		if boot := t.rows[i].Boot; boot != nil {

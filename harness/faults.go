@@ -5,6 +5,7 @@ func Faults[W World]() []Row[W] {
 	return append(hostFaults[W](), linkFaults[W]()...)
 }
 
+// hostFaults returns the directives for faults of a single host: crash, pause, resume, clock skew and overload.
 func hostFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
@@ -69,6 +70,8 @@ func hostFaults[W World]() []Row[W] {
 	}
 }
 
+// linkFaults returns the directives for network faults: partitions, delays, and stalled, broken or half-open
+// connections.
 func linkFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{

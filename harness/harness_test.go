@@ -73,7 +73,7 @@ func (w *world) Start(id sim.NodeID) {
 }
 
 // Checks what a timeline does, and its reasons for directives that change nothing.
-func TestTimeline(t *testing.T) {
+func TestTimelineAppliesAndEndsFaults(t *testing.T) {
 	for _, c := range []struct{ name, plan, log, idle string }{
 		{"a fault ends by itself", "1s cut h1->h2 for=2s", "1s cut 1 2; 3s mend 1 2", ""},
 		{"it ends when the last of its kind does", "1s cut h1->h2 for=2s; 2s cut h1->h2 for=4s", "1s cut 1 2; 6s mend 1 2",
@@ -140,7 +140,7 @@ func usage(verb string) harness.Usage {
 }
 
 // Every directive that is printed can be read back, for any usage.
-func TestUsage(t *testing.T) {
+func TestPrintedDirectivesParseBack(t *testing.T) {
 	usages := []harness.Usage{"TIME scale N", "TIME move SERVICE on NODES [x=N]", "TIME turn on|off [for=SPAN]",
 		"TIME join NODE [quietly]", "TIME poll SERVICE every=SPAN until=TIME"}
 	for _, row := range harness.Faults[*world]() {
@@ -194,7 +194,7 @@ func TestUsage(t *testing.T) {
 }
 
 // A state that comes back twice is a loop, unless something was drawn in between.
-func TestLoop(t *testing.T) {
+func TestLoopNeedsRecurrenceWithoutDraws(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		draws  uint64 // for each event

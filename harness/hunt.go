@@ -1,74 +1,76 @@
 package harness
 
-// Hunt plays one plan after the other and looks at what comes of them. It is the engine of every search, whatever is
-// played. The subject says how the plan of a number is drawn and played, and what it makes of the result.
+// Hunt is the search loop behind every fuzzer in Gyre: it runs numbered, generated scenarios and collects their
+// results. The caller supplies Play, which generates and runs one, and Take, which consumes its result.
 //
-// Hunt takes the results in the order of the plans, however many are played at a time. So what a search finds depends
-// on its seeds only. Hunt itself has no goroutines: Run does one job after the other, and package
-// internal/parallel does several at a time.
+// Results are consumed in the order of their numbers, however many scenarios run in parallel, so what a search
+// finds depends only on its seeds. Hunt starts no goroutines: Run executes jobs sequentially, and package
+// internal/parallel does so concurrently.
 type Hunt[R any] struct {
 	Count uint64 // plans; 0 is no limit
-	Taken uint64 // plans whose results were taken. A search that goes on with an earlier one starts with those of that
+	Taken uint64 // results consumed so far; set it to resume an earlier search
 
-	// Play draws plan number n, the first being 0, and plays it. It may run several times at once. When it draws, the
-	// results up to the epoch before the last were taken, so it may learn from those. See Epoch.
+	// Play generates and runs plan n, counting from 0. Calls may be concurrent. The results of all but the last two
+	// epochs have been consumed by then, so it may learn from those. See Epoch.
 	Play func(n uint64) R
-	// Take gets the result of plan n. Only one Take runs at a time. If it returns false the search ends, and later
-	// results are ignored.
+	// Take consumes the result of plan n. Calls are sequential. If it returns false, the search ends and later results
+	// are ignored.
 	Take func(n uint64, r R) (more bool)
 
-	given   uint64       // plans that were given out
-	early   map[uint64]R // results that wait for those before them
-	after   []*after     // in the order of After
-	running int
-	stopped bool // no more plans are given out
-	closed  bool // and no more results are taken
+	issued    uint64       // plans handed out as jobs
+	buffered  map[uint64]R // results that wait for lower-numbered ones
+	followUps []*followUp  // in the order of After
+	running   int
+	stopped   bool // no more plans are given out
+	closed    bool // and no more results are taken
 }
 
-// Epoch is a number of plans. A plan of epoch e is drawn once all results of the epochs up to e-2 were taken.
+// Epoch is the number of plans in a batch. A plan of epoch e is generated only after all results of the epochs up
+// to e-2 have been consumed.
 const Epoch = 64
 
-// Job is something to do. Jobs may run at the same time. When one is over, call what it returned: one such call at a
+// Job is a unit of work. Jobs may run concurrently. When one returns, call its done function: one such call at a
 // time, and none during Next or Stop.
 type Job func() (done func())
 
-// after is work that a result has caused.
-type after struct {
+// followUp is slow work that a result has triggered.
+type followUp struct {
 	do      func()
 	report  func()
 	started bool
 	done    bool
 }
 
-// After adds work that takes long, such as making a plan smaller. Take calls it. do runs as a job of its own. Then
-// report is called, which may be nil: in the order in which After was called.
+// After schedules slow follow-up work, such as shrinking. Call it from Take. do runs as a job of its own.
+// Afterwards report, which may be nil, is called, in the order of the calls to After.
 func (h *Hunt[R]) After(do, report func()) {
-	h.after = append(h.after, &after{do: do, report: report})
+	h.followUps = append(h.followUps, &followUp{do: do, report: report})
 }
 
 // Stop ends the search after the jobs that are running, and after the work that their results cause.
 func (h *Hunt[R]) Stop() { h.stopped = true }
 
-// Next returns the next job. If there is none, more reports whether there may be one when a running job is done.
+// Next returns the next job, preferring follow-up work to new plans. If there is none, more reports whether one
+// may become available when a running job finishes.
 func (h *Hunt[R]) Next() (job Job, more bool) {
-	h.given = max(h.given, h.Taken)
-	for _, a := range h.after {
+	h.issued = max(h.issued, h.Taken)
+	for _, a := range h.followUps {
 		if !a.started {
 			a.started = true
 			return h.start(func() func() {
 				a.do()
-				return func() { a.done = true; h.report() }
+				return func() { a.done = true; h.reportFinished() }
 			}), true
 		}
 	}
-	n := h.given
+	n := h.issued
 	if h.stopped || h.Count > 0 && n >= h.Count || n/Epoch > h.Taken/Epoch+1 {
 		return nil, h.running > 0
 	}
-	h.given++
+	h.issued++
 	return h.start(func() func() {
 		r := h.Play(n)
-		return func() { h.take(n, r) }
+		return func() { h.deliver(n, r) }
 	}), true
 }
 
@@ -81,31 +83,31 @@ func (h *Hunt[R]) start(job Job) Job {
 	}
 }
 
-// take takes a result, and those that have waited for it.
-func (h *Hunt[R]) take(n uint64, r R) {
-	if h.early == nil {
-		h.early = map[uint64]R{}
+// deliver buffers the result of plan n, and passes to Take all buffered results that are now next in order.
+func (h *Hunt[R]) deliver(n uint64, r R) {
+	if h.buffered == nil {
+		h.buffered = map[uint64]R{}
 	}
-	h.early[n] = r
+	h.buffered[n] = r
 	for !h.closed {
-		r, ok := h.early[h.Taken]
+		r, ok := h.buffered[h.Taken]
 		if !ok {
 			return
 		}
-		delete(h.early, h.Taken)
+		delete(h.buffered, h.Taken)
 		h.closed = !h.Take(h.Taken, r)
 		h.stopped = h.stopped || h.closed
 		h.Taken++
 	}
 }
 
-// report reports the work that is done, in order.
-func (h *Hunt[R]) report() {
-	for len(h.after) > 0 && h.after[0].done {
-		if report := h.after[0].report; report != nil {
+// reportFinished reports the work that is done, in order.
+func (h *Hunt[R]) reportFinished() {
+	for len(h.followUps) > 0 && h.followUps[0].done {
+		if report := h.followUps[0].report; report != nil {
 			report()
 		}
-		h.after = h.after[1:]
+		h.followUps = h.followUps[1:]
 	}
 }
 

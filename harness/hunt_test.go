@@ -11,7 +11,7 @@ import (
 	"gyre/harness"
 )
 
-// hunt plays squares and notes what happens.
+// hunt runs squares and notes what happens.
 func hunt(count uint64, last uint64) (*harness.Hunt[uint64], *[]string) {
 	log := &[]string{}
 	h := &harness.Hunt[uint64]{Count: count, Play: func(n uint64) uint64 { return n * n }}
@@ -23,7 +23,7 @@ func hunt(count uint64, last uint64) (*harness.Hunt[uint64], *[]string) {
 }
 
 // Results are taken in the order of the plans, whoever finishes first.
-func TestHuntOrder(t *testing.T) {
+func TestHuntTakesResultsInOrder(t *testing.T) {
 	h, log := hunt(4, 99)
 	var finish []func()
 	for job, _ := h.Next(); job != nil; job, _ = h.Next() {
@@ -43,7 +43,7 @@ func TestHuntOrder(t *testing.T) {
 	}
 }
 
-// Nothing is taken after the plan that ended the search, not even what was played.
+// Nothing is taken after the plan that ended the search, not even what was run.
 func TestHuntEnds(t *testing.T) {
 	h, log := hunt(0, 1)
 	var finish []func()
@@ -92,8 +92,8 @@ func TestHuntEpochs(t *testing.T) {
 	}
 }
 
-// A search that goes on with an earlier one plays only what is left.
-func TestHuntGoesOn(t *testing.T) {
+// A search that continues with an earlier one runs only what is left.
+func TestHuntResumesEarlierSearch(t *testing.T) {
 	h, log := hunt(5, 99)
 	h.Taken = 3
 	h.Run()
@@ -131,7 +131,7 @@ func TestHuntAfter(t *testing.T) {
 }
 
 // Differ finds the first line that differs, in whatever run that is.
-func TestDiffer(t *testing.T) {
+func TestDifferFindsFirstDifferentLine(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		runs []string

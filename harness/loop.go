@@ -6,12 +6,12 @@ import (
 	"gyre/sim"
 )
 
-// Loop proves that a run repeats itself for ever. Act tells it what happens, and See the state of the whole world, as a
-// hash. If a state comes back and nothing was drawn at random in between, all must go on alike. Loop watches whether it
-// does: if a further period differs, the hash left something out, and no other claim is made. The zero value is ready
-// to use.
+// Loop detects a lasso: proof that a run repeats forever. Call Act for each action, and See with a hash of the
+// whole world's state. If a state recurs with no random choice in between, a deterministic run must keep cycling.
+// Loop then verifies further periods. If one differs, the hash was incomplete, and Loop makes no more claims. The
+// zero value is ready to use.
 type Loop struct {
-	Held      bool         // a state came back without a draw, and no period since then was different
+	Held      bool         // a state recurred without a random choice, and no later period differed
 	From      Mark         // start of the first period
 	Again     Mark         // and of the second
 	Period    sim.Duration // of one repetition
@@ -22,7 +22,7 @@ type Loop struct {
 	seen    []visit // by hash; a newer one replaces an older
 	round   uint64  // of visits: those of earlier ones were forgotten
 	actions uint64
-	work    uint64   // actions that count
+	counted uint64   // actions for which counts was true
 	sum     uint64   // polynomial hash of all actions, so that two periods can be compared
 	newest  sim.Time // action
 
@@ -53,7 +53,7 @@ type visit struct {
 	returns int
 }
 
-// Return says that a state came back after something was done that counts.
+// Return describes the recurrence of a state after at least one action that counts.
 type Return struct {
 	Times   int // how often it came back; 0 if it did not
 	From    Mark
@@ -63,17 +63,18 @@ type Return struct {
 }
 
 const (
-	seenMax = 1 << 12 // states remembered; a power of two
-	factor  = 0x9e3779b97f4a7c15
+	maxStates = 1 << 12 // states remembered; a power of two
+	factor    = 0x9e3779b97f4a7c15
 )
 
-// Act takes an action. If the run loops, each period has the same ones at the same times. The label says what was done.
-// What counts tells a loop from a world at rest, whose state comes back, too.
+// Act records an action, identified by label. While a loop is claimed, each period must contain the same actions
+// and end on time, or the claim is refuted. counts marks real work, which distinguishes a livelock from an idle
+// world, whose state recurs too.
 func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
 	l.sum = l.sum*factor + label + 1
 	l.actions++
 	if counts {
-		l.work++
+		l.counted++
 	}
 	l.newest = at
 	switch {
@@ -89,33 +90,34 @@ func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
 	}
 }
 
-// See takes the hash of the state, and says whether that came back. If there were draws in between, it may do so for
-// ever if luck wants it.
+// See records the hash of the current state and returns its recurrence, if any. A recurrence without random draws
+// in between starts a claim that the run loops (Held). With draws, the run may repeat, but only by chance.
 func (l *Loop) See(hash uint64, here Mark) (back Return) {
 	if l.Held || l.Refuted {
 		return back
 	}
 	if l.seen == nil {
-		l.seen, l.round = make([]visit, seenMax), l.round+1
+		l.seen, l.round = make([]visit, maxStates), l.round+1
 	}
-	v := &l.seen[hash%seenMax]
+	v := &l.seen[hash%maxStates]
 	if v.round == l.round && v.hash == hash {
-		if l.work == v.work {
+		if l.counted == v.work {
 			return back // nothing was done: it never went away
 		}
 		if here.At > v.here.At {
 			back = Return{v.returns + 1, v.here, here.At.Sub(v.here.At), l.actions - v.actions, here.Draws - v.here.Draws}
 		}
 		if back.Times > 0 && back.Draws == 0 {
-			l.hold(hash, here, v)
+			l.claimLoop(hash, here, v)
 		}
 	}
-	*v = visit{hash, l.round, here, l.actions, l.work, l.sum, back.Times}
+	*v = visit{hash, l.round, here, l.actions, l.counted, l.sum, back.Times}
 	return back
 }
 
-// hold claims that the world loops from v to here.
-func (l *Loop) hold(hash uint64, here Mark, v *visit) {
+// claimLoop asserts that the world cycles from v to here, and computes the hash of actions that each further
+// period must match.
+func (l *Loop) claimLoop(hash uint64, here Mark, v *visit) {
 	l.Held, l.Confirmed, l.Hash, l.From, l.Again, l.Period = true, 0, hash, v.here, here, here.At.Sub(v.here.At)
 	l.length, l.power = l.actions-v.actions, 1
 	for range l.length {
@@ -125,7 +127,7 @@ func (l *Loop) hold(hash uint64, here Mark, v *visit) {
 	l.base, l.next, l.ends = l.sum, l.newest.Add(l.Period), l.actions+l.length
 }
 
-// Until says what time it is. If the present period should be over by now and is not, the claim was wrong.
+// Until advances the time. If the current period should have ended by now and has not, the claim is refuted.
 func (l *Loop) Until(now sim.Time) {
 	if l.Held && now > l.next {
 		l.refute()
@@ -140,8 +142,8 @@ func (l *Loop) Reset() {
 	l.Held, l.Refuted, l.Confirmed = false, false, 0
 }
 
-// Closed takes the hash of the state after each event, and reports whether a loop is proven: one in which nothing is
-// drawn, and each event leaves the same state in two successive periods.
+// Closed combines Act and See for callers that hash the state after every event. It reports whether a loop is
+// proven: nothing in it is random, and two successive periods went through the same states.
 func (l *Loop) Closed(hash uint64, here Mark) bool {
 	here.Counts = slices.Clone(here.Counts)
 	l.Act(here.At, hash+here.Draws*factor, true)

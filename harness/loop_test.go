@@ -57,7 +57,7 @@ func TestLoopClaims(t *testing.T) {
 }
 
 // A state that comes back after draws is no proof. How often it did may be evidence.
-func TestLoopByLuck(t *testing.T) {
+func TestRecurrenceAfterDrawsIsNoProof(t *testing.T) {
 	l := harness.Loop{}
 	for n := range 4 {
 		at := sim.Time(0).Add(sim.Duration(n) * sim.Minute)

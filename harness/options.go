@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// Options reads key=value words. Every key must be one of have, and none may come twice.
+// Options parses key=value words into a map. Every key must be one of have, have a value, and occur at most once.
 func Options(words []string, have ...string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, w := range words {
@@ -34,8 +34,9 @@ func Options(words []string, have ...string) (map[string]string, error) {
 	return values, nil
 }
 
-// options reads the key=value words of a directive.
-func (u Usage) options(d *Directive, options, words []string) error {
+// parseOptions parses the key=value words of a directive into d. options are the corresponding tokens of the
+// usage; those without brackets are required.
+func (u Usage) parseOptions(d *Directive, options, words []string) error {
 	keys := make([]string, len(options))
 	for i, option := range options {
 		keys[i], _, _ = strings.Cut(strings.TrimPrefix(option, "["), "=")
@@ -52,15 +53,16 @@ func (u Usage) options(d *Directive, options, words []string) error {
 			}
 			continue
 		}
-		if err := d.set(keys[i], value, strings.HasSuffix(option, "=[-]SPAN")); err != nil {
+		if err := d.setOption(keys[i], value, strings.HasSuffix(option, "=[-]SPAN")); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// set stores the value of an option. A span must be longer than 0s, except in by=0s, which ends an earlier directive.
-func (d *Directive) set(key, value string, signed bool) (err error) {
+// setOption parses the value of option key into the matching field of d. Durations must be positive, except for
+// by=, where 0s ends an earlier directive and, if signed is set, a negative value is allowed.
+func (d *Directive) setOption(key, value string, signed bool) (err error) {
 	switch key {
 	case "after", "x", "terminators":
 		d.Count, err = Count(key, value, 1, CountMax)
@@ -77,7 +79,8 @@ func (d *Directive) set(key, value string, signed bool) (err error) {
 		if signed {
 			positive, negative = strings.CutPrefix(value, "-")
 		}
-		if d.Span, err = Span(key, positive); negative {
+		d.Span, err = Span(key, positive)
+		if negative {
 			d.Span = -d.Span
 		}
 	default:

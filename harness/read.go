@@ -25,20 +25,23 @@ type Nouns interface {
 	Several(name string) bool
 }
 
-// Read reads the words after the verb into a directive. The error says what is wrong and what to write instead.
+// Read parses the words after the verb into d: first operands, then key=value options. The error says what is
+// wrong and what to write instead.
 func (u Usage) Read(d *Directive, words []string, nouns Nouns) error {
 	n := slices.IndexFunc(words, func(word string) bool { return strings.Contains(word, "=") })
 	if n < 0 {
 		n = len(words)
 	}
 	forms, options := u.forms()
-	if err := u.operands(d, forms, words[:n], nouns); err != nil {
+	if err := u.parseOperands(d, forms, words[:n], nouns); err != nil {
 		return err
 	}
-	return u.options(d, options, words[n:])
+	return u.parseOptions(d, options, words[n:])
 }
 
-func (u Usage) operands(d *Directive, forms [][]string, words []string, nouns Nouns) (err error) {
+// parseOperands parses the positional words of a directive into d, according to the first form of the usage. If
+// the usage has a second form and the words contain "|", they are instead the groups of a partition.
+func (u Usage) parseOperands(d *Directive, forms [][]string, words []string, nouns Nouns) (err error) {
 	if all := strings.Join(words, ""); len(forms) > 1 && strings.Contains(all, "|") {
 		for _, side := range strings.Split(all, "|") {
 			names, err := Names("NODES", side, nouns)
@@ -59,15 +62,16 @@ func (u Usage) operands(d *Directive, forms [][]string, words []string, nouns No
 		return fmt.Errorf("write %s", u)
 	}
 	for i, word := range words {
-		if err = u.operand(d, forms[0][i], word, nouns); err != nil {
+		if err = u.parseOperand(d, forms[0][i], word, nouns); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// operand reads one word. token is the word of the usage at the same place.
-func (u Usage) operand(d *Directive, token, word string, nouns Nouns) (err error) {
+// parseOperand parses one positional word into the field of d that token, the corresponding word of the usage,
+// stands for. See Usage for the kinds of tokens.
+func (u Usage) parseOperand(d *Directive, token, word string, nouns Nouns) (err error) {
 	optional := token[0] == '['
 	token = strings.Trim(token, "[]")
 	choice := strings.Split(token, "|")
@@ -81,7 +85,7 @@ func (u Usage) operand(d *Directive, token, word string, nouns Nouns) (err error
 	case token == "WORD":
 		d.Word = word
 	case strings.Contains(token, "->"):
-		d.Pairs, err = pairs(token, word, nouns)
+		d.Pairs, err = parsePairs(token, word, nouns)
 	case len(choice) > 1:
 		d.Word = word
 		if !slices.Contains(choice, word) {
@@ -107,8 +111,8 @@ func (u Usage) operand(d *Directive, token, word string, nouns Nouns) (err error
 	return err
 }
 
-// Names reads a list of names separated by commas, where a..b is a range. noun is the word for them in the usage: if
-// it does not end in S, only one name is allowed.
+// Names parses a comma-separated list of distinct names, expanding ranges such as n1..n4, and validates each with
+// nouns. noun is the placeholder in the usage; unless it ends in S, exactly one node is allowed.
 func Names(noun, list string, nouns Nouns) ([]string, error) {
 	var names []string
 	for _, word := range strings.Split(list, ",") {
@@ -117,8 +121,8 @@ func Names(noun, list string, nouns Nouns) ([]string, error) {
 			names = append(names, word)
 			continue
 		}
-		stem, first := split(from)
-		other, last := split(to)
+		stem, first := splitNumberSuffix(from)
+		other, last := splitNumberSuffix(to)
 		if first == 0 || stem != other || last <= first {
 			return nil, fmt.Errorf("bad range %q (write n1..n4)", word)
 		}
@@ -147,9 +151,8 @@ func Names(noun, list string, nouns Nouns) ([]string, error) {
 	return names, nil
 }
 
-// pairs reads a list of links separated by commas. token is the word of the usage: A->B allows any link, ROUTERS->CTLS
-// only that direction.
-func pairs(token, list string, nouns Nouns) ([]Pair, error) {
+// parsePairs parses a comma-separated list of distinct links. See ReadPair for token.
+func parsePairs(token, list string, nouns Nouns) ([]Pair, error) {
 	words := strings.Split(list, ",")
 	all := make([]Pair, 0, len(words))
 	for _, word := range words {
@@ -165,7 +168,8 @@ func pairs(token, list string, nouns Nouns) ([]Pair, error) {
 	return all, nil
 }
 
-// ReadPair reads one link. token is the word of the usage, as in pairs.
+// ReadPair parses one link, a->b or a<->b. token is the placeholder in the usage: A->B allows any link, while
+// ROUTERS->CTLS allows only that direction between those kinds of nodes.
 func ReadPair(token, word string, nouns Nouns) (Pair, error) {
 	from, to, ok := strings.Cut(word, "->")
 	pair := Pair{From: from, To: to}
@@ -175,16 +179,16 @@ func ReadPair(token, word string, nouns Nouns) (Pair, error) {
 	if !ok || pair.From == "" || pair.To == "" {
 		return pair, fmt.Errorf("%q is no link (write a->b or a<->b, and several as a->b,a->c)", word)
 	}
-	near, far, _ := strings.Cut(token, "->")
-	if typed := len(near) > 1 && !strings.HasSuffix(near, "<"); !typed {
-		near, far = "NODES", "NODES"
+	fromNoun, toNoun, _ := strings.Cut(token, "->")
+	if typed := len(fromNoun) > 1 && !strings.HasSuffix(fromNoun, "<"); !typed {
+		fromNoun, toNoun = "NODES", "NODES"
 	} else if pair.Both {
 		return pair, fmt.Errorf("%s: it has one direction (write %s->%s)", word, pair.From, pair.To)
 	}
-	if _, err := Names(near, pair.From, nouns); err != nil {
+	if _, err := Names(fromNoun, pair.From, nouns); err != nil {
 		return pair, err
 	}
-	if _, err := Names(far, pair.To, nouns); err != nil {
+	if _, err := Names(toNoun, pair.To, nouns); err != nil {
 		return pair, err
 	}
 	if pair.From == pair.To && !nouns.Several(pair.From) {

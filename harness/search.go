@@ -7,13 +7,13 @@ import (
 	"gyre/sim"
 )
 
-// Search looks for a smaller plan that still fails in the same way. It makes one change at a time, each to the best
-// plan so far.
+// Search is a shrinker: it looks for a smaller plan that still fails in the same way. It is greedy, and applies
+// one change at a time to the best plan so far.
 type Search[P fmt.Stringer] struct {
 	Best  P
 	Clone func(p P) P
 	Steps func(p P) *[]Directive
-	// Fails plays a candidate. It reports whether the candidate fails in the same way as the original plan, and returns
+	// Fails runs a candidate. It reports whether the candidate fails in the same way as the original plan, and returns
 	// the plan to keep.
 	Fails func(p P) (P, bool)
 	// Over reports whether it is time to stop.
@@ -22,7 +22,8 @@ type Search[P fmt.Stringer] struct {
 	seen map[string]bool
 }
 
-// Try changes a copy of the best plan, and keeps it if it still fails.
+// Try applies change to a copy of the best plan, and keeps the copy if it still fails. It reports whether it did.
+// A candidate that was tried before is not run again.
 func (s *Search[P]) Try(change func(p P)) bool {
 	if s.Over() {
 		return false
@@ -32,11 +33,11 @@ func (s *Search[P]) Try(change func(p P)) bool {
 	}
 	p := s.Clone(s.Best)
 	change(p)
-	if text := p.String(); s.seen[text] {
+	text := p.String()
+	if s.seen[text] {
 		return false
-	} else {
-		s.seen[text] = true
 	}
+	s.seen[text] = true
 	kept, ok := s.Fails(p)
 	if ok {
 		s.Best = kept
@@ -44,8 +45,8 @@ func (s *Search[P]) Try(change func(p P)) bool {
 	return ok
 }
 
-// Drop removes items of the best plan in chunks: large ones first, and later items first because they may need the
-// earlier ones.
+// Drop removes items of the best plan in chunks of halving size, as delta debugging does. Later items go first,
+// because they may depend on earlier ones.
 func (s *Search[P]) Drop(count func(p P) int, drop func(p P, from, to int)) {
 	for size := count(s.Best); size >= 1; size /= 2 {
 		for to := count(s.Best); to > 0 && !s.Over(); to = min(to, count(s.Best)) {
@@ -78,7 +79,7 @@ func Below(n int) []int {
 	return slices.DeleteFunc(all, func(m int) bool { return m >= n })
 }
 
-// Round replaces a span by the first of its plainer spans with which the plan still fails.
+// Round replaces a duration by the first candidate from plainer with which the plan still fails.
 func (s *Search[P]) Round(span func(p P) *sim.Duration, plainer func(sim.Duration) []sim.Duration) {
 	for _, less := range plainer(*span(s.Best)) {
 		if s.Try(func(p P) { *span(p) = less }) {
@@ -87,7 +88,8 @@ func (s *Search[P]) Round(span func(p P) *sim.Duration, plainer func(sim.Duratio
 	}
 }
 
-// Roundings returns d rounded towards 0, to hours first and to ever smaller units after that.
+// Roundings returns the distinct nonzero results of rounding d towards 0, first to hours and then to ever smaller
+// units.
 func Roundings(d sim.Duration) []sim.Duration {
 	sign := sim.Duration(1)
 	if d < 0 {
@@ -105,8 +107,8 @@ func Roundings(d sim.Duration) []sim.Duration {
 	return list
 }
 
-// Shortest returns all round spans that are nearer to 0 than d, shortest first. They are many, so it suits plans that
-// play fast.
+// Shortest returns the durations of the series 10ms, 20ms, 50ms, 100ms and so on that are closer to 0 than d,
+// shortest first and with the sign of d. There are many, so it suits plans that run fast.
 func Shortest(d sim.Duration) []sim.Duration {
 	sign := sim.Duration(1)
 	if d < 0 {
@@ -123,7 +125,7 @@ func Shortest(d sim.Duration) []sim.Duration {
 	return list
 }
 
-// Numbers makes the counts of directives smaller and their spans plainer.
+// Numbers lowers the counts of all directives, and simplifies their durations with the candidates from plainer.
 func (s *Search[P]) Numbers(plainer func(sim.Duration) []sim.Duration) {
 	for i := range *s.Steps(s.Best) {
 		step := func(p P) *Directive { return &(*s.Steps(p))[i] }

@@ -31,8 +31,8 @@ func (p *sketch) String() string {
 	return strings.Join(words, ", ")
 }
 
-// TestSearch makes plans smaller. has says what they need to fail.
-func TestSearch(t *testing.T) {
+// TestSearchShrinksPlans makes plans smaller. has says what they need to fail.
+func TestSearchShrinksPlans(t *testing.T) {
 	at := func(seconds int) sim.Time { return sim.Time(0).Add(sim.Duration(seconds) * sim.Second) }
 	step := func(p *sketch, verb string) harness.Directive {
 		i := slices.IndexFunc(p.steps, func(d harness.Directive) bool { return d.Verb == verb })

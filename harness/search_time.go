@@ -10,11 +10,11 @@ func Spans() []sim.Duration {
 	}
 }
 
-// Times makes the timeline shorter and rounder: first all gaps at once, then each gap by itself, then the directives
-// that repeat. Whenever directives move to an earlier time it calls moved, which may be nil, so that what follows the
-// last directive can move along.
+// Times shrinks the timeline. It first caps all gaps between directives at once, then shortens and rounds each
+// gap, and finally ends repeating directives sooner. Whenever directives move earlier it calls moved, which may be
+// nil, so that the caller can shift whatever follows the last one.
 func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
-	earlier := func(p P, i int, by sim.Duration) {
+	shiftEarlier := func(p P, i int, by sim.Duration) {
 		steps := *s.Steps(p)
 		for k := i; k < len(steps); k++ {
 			d := &steps[k]
@@ -30,8 +30,8 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 	for _, d := range Spans() {
 		if s.Try(func(p P) {
 			for i := range *s.Steps(p) {
-				if gap := gap(*s.Steps(p), i); gap > d {
-					earlier(p, i, gap-d)
+				if gap := gapBefore(*s.Steps(p), i); gap > d {
+					shiftEarlier(p, i, gap-d)
 				}
 			}
 		}) {
@@ -39,26 +39,27 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 		}
 	}
 	for i := range *s.Steps(s.Best) {
-		s.gap(i, earlier)
+		s.shrinkGap(i, shiftEarlier)
 	}
 	for i := range *s.Steps(s.Best) {
 		if (*s.Steps(s.Best))[i].Until > 0 {
-			s.turns(i)
+			s.shrinkRepetitions(i)
 		}
 	}
 }
 
-// gap is the time between a directive and the one before it.
-func gap(steps []Directive, i int) sim.Duration {
+// gapBefore is the time between a directive and the one before it.
+func gapBefore(steps []Directive, i int) sim.Duration {
 	if i == 0 {
 		return steps[0].At.Sub(0)
 	}
 	return steps[i].At.Sub(steps[i-1].At)
 }
 
-// gap makes the time before a directive shorter and rounder; all that follows comes earlier.
-func (s *Search[P]) gap(i int, earlier func(p P, i int, by sim.Duration)) {
-	gap := gap(*s.Steps(s.Best), i)
+// shrinkGap shortens the gap before directive i to a round value, shifting all later directives with it. If no
+// shorter gap fails, it tries to round up to a whole millisecond.
+func (s *Search[P]) shrinkGap(i int, earlier func(p P, i int, by sim.Duration)) {
+	gap := gapBefore(*s.Steps(s.Best), i)
 	for _, d := range Spans() {
 		if d >= gap {
 			break
@@ -77,8 +78,9 @@ func (s *Search[P]) gap(i int, earlier func(p P, i int, by sim.Duration)) {
 	}
 }
 
-// turns makes a directive that repeats end earlier.
-func (s *Search[P]) turns(i int) {
+// shrinkRepetitions lowers until= of the repeating directive i, so that it repeats fewer times or at least ends on
+// a repetition.
+func (s *Search[P]) shrinkRepetitions(i int) {
 	d := (*s.Steps(s.Best))[i]
 	turns := int(d.Until.Sub(d.At) / max(1, d.Span))
 	until := func(n int) func(p P) {

@@ -6,7 +6,8 @@ import (
 	"gyre/sim"
 )
 
-// targets returns what a directive applies to at present.
+// targets resolves the names in d to the links, services or hosts that they currently stand for. A directive
+// without names has one empty target.
 func (t *Timeline[W]) targets(d *Directive) []Target {
 	var list []Target
 	hosts := t.resolver.Hosts(d.Nodes)
@@ -14,7 +15,7 @@ func (t *Timeline[W]) targets(d *Directive) []Target {
 	case len(d.Pairs)+len(d.Groups) > 0:
 		link := func(from, to sim.NodeID) { list = append(list, Target{Host: from, Peer: to}) }
 		t.EachPair(d.Pairs, link)
-		t.eachSplit(d.Groups, link)
+		t.eachCrossingLink(d.Groups, link)
 	case d.Service != "" && len(d.Nodes) == 0:
 		for _, service := range t.resolver.Services(d.Service) {
 			list = append(list, Target{Service: service})
@@ -35,8 +36,8 @@ func (t *Timeline[W]) targets(d *Directive) []Target {
 	return list
 }
 
-// EachPair visits the directions of the links that pairs stand for. If an end is a group, only hosts with a link
-// between them count.
+// EachPair calls visit for each directed link that pairs stand for. If an end names a group, only hosts that are
+// linked count.
 func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 	for _, pair := range pairs {
 		several := t.resolver.Several(pair.From) || t.resolver.Several(pair.To)
@@ -54,8 +55,9 @@ func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 	}
 }
 
-// eachSplit visits both directions between hosts of different groups. A host belongs to the first group that names it.
-func (t *Timeline[W]) eachSplit(groups [][]string, visit func(from, to sim.NodeID)) {
+// eachCrossingLink calls visit for both directions of each link between different groups of a partition. A host
+// belongs to the first group that names it.
+func (t *Timeline[W]) eachCrossingLink(groups [][]string, visit func(from, to sim.NodeID)) {
 	side := map[sim.NodeID]int{}
 	var ids []sim.NodeID
 	for i, g := range groups {
@@ -75,8 +77,8 @@ func (t *Timeline[W]) eachSplit(groups [][]string, visit func(from, to sim.NodeI
 	}
 }
 
-// named returns the name of a target's host if the directive names that host itself and not a group.
-func (t *Timeline[W]) named(d *Directive, at Target) string {
+// explicitName returns the name of a target's host if the directive names that host itself and not a group.
+func (t *Timeline[W]) explicitName(d *Directive, at Target) string {
 	alone := func(name string, id sim.NodeID) bool {
 		return !t.resolver.Several(name) && slices.Equal(t.resolver.Hosts([]string{name}), []sim.NodeID{id})
 	}

@@ -32,7 +32,7 @@ type World interface {
 	Break(a, b sim.NodeID)
 }
 
-// Row has everything about one directive: how it is written, what it is for, what it does and how it ends.
+// Row defines one kind of directive: its syntax, its help text, what it does and how it ends.
 type Row[W World] struct {
 	Usage  Usage
 	Text   string // one sentence for people
@@ -52,7 +52,7 @@ type Row[W World] struct {
 	Declares bool   // it may name a new service
 }
 
-// Form is what is to be known of a directive to read it, to write it and to explain it.
+// Form is the part of a Row that is needed to parse, print and document a directive.
 type Form struct {
 	Usage           Usage
 	Text, Reason    string
@@ -90,17 +90,17 @@ type Timeline[W World] struct {
 	world    W
 	rows     []Row[W]
 	resolver Resolver
-	items    []item   // still to be done, in order of time; those of one time in the order in which they were added
-	active   []active // oldest first
+	items    []scheduledAction // pending, in order of time and then of insertion
+	active   []activeFault     // oldest first
 }
 
-type item struct {
+type scheduledAction struct {
 	at sim.Time
 	do func()
 }
 
-// active is something that a directive began and nothing has ended yet.
-type active struct {
+// activeFault is an effect that a directive began and that has not ended yet.
+type activeFault struct {
 	row   int
 	d     *Directive
 	at    Target
@@ -118,13 +118,14 @@ func (t *Timeline[W]) Add(at sim.Time, do func()) {
 	for i > 0 && t.items[i-1].at > at {
 		i--
 	}
-	t.items = slices.Insert(t.items, i, item{at, do})
+	t.items = slices.Insert(t.items, i, scheduledAction{at, do})
 }
 
 // Over reports whether nothing is left to be done.
 func (t *Timeline[W]) Over() bool { return len(t.items) == 0 }
 
-// Direct puts a directive on the timeline and returns when the last part of it is due.
+// Direct schedules a directive, including its repetitions or its expiry, and returns the time of the last of
+// these. For a repeating directive whose row is Quiet, it returns the start time.
 func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 	i := slices.IndexFunc(t.rows, func(r Row[W]) bool { return r.Usage.Verb() == d.Verb })
 	sim.Assert(i >= 0, "there is no directive %s", d.Verb)
@@ -137,7 +138,7 @@ func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 		return d.At.Add(max(0, d.Until.Sub(d.At)/d.Span*d.Span))
 	}
 	t.Add(d.At, func() { t.execute(i, d) })
-	length := row.length(d)
+	length := row.duration(d)
 	if length > 0 {
 		t.Add(d.At.Add(length), func() { t.expire(d) })
 	}
@@ -152,8 +153,9 @@ func (t *Timeline[W]) repeat(i int, d *Directive, at sim.Time) {
 	}
 }
 
-// Advance runs the world and the timeline up to a time. It calls proceed after each event of the world, and stops
-// early if that returns false. The error is the limit that the world has hit.
+// Advance runs the world up to time end, executing the timeline's actions when they are due. It calls proceed
+// after each event of the world and stops early if that returns false. It reports whether it reached end. The
+// error is a limit that the world exceeded.
 func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 	for {
 		to := end

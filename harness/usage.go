@@ -11,7 +11,7 @@ import (
 //
 // Words in capitals stand for something: N for a number, WORD for any word, SERVICE for a service, A->B or
 // ROUTERS->CTLS for links, A,B | C for groups, any other for the name of a node, or for a list of names if it ends in
-// S. on|off is one of the two. What is in brackets may be left out. A second form follows after "or".
+// S. on|off is one of the two. What is in brackets may be omitted. A second form follows after "or".
 type Usage string
 
 // Verb returns the directive's name.
@@ -28,7 +28,8 @@ func (u Usage) Has(what string) bool {
 // Links reports whether a directive is about links.
 func (u Usage) Links() bool { return strings.Contains(string(u), "->") }
 
-// forms parts the usage: the operands of each of its forms, and the options.
+// forms splits the usage into the operand tokens of each alternative form, without the verb, and the option
+// tokens.
 func (u Usage) forms() (forms [][]string, options []string) {
 	forms = [][]string{nil}
 	for _, word := range strings.Fields(strings.TrimPrefix(string(u), "TIME ")) {
@@ -47,7 +48,7 @@ func (u Usage) forms() (forms [][]string, options []string) {
 	return forms, options
 }
 
-// Print renders a directive as its usage says, without its time.
+// Print formats a directive, without its time, in the syntax of u. It is the inverse of Read.
 func (u Usage) Print(d *Directive) string {
 	words := []string{d.Verb}
 	add := func(word string) {
@@ -85,15 +86,15 @@ func (u Usage) Print(d *Directive) string {
 	add(strings.Join(groups, " | "))
 	for _, option := range options {
 		key, _, _ := strings.Cut(strings.TrimPrefix(option, "["), "=")
-		if value := d.value(key, option[0] != '['); value != "" {
+		if value := d.formatOption(key, option[0] != '['); value != "" {
 			add(key + "=" + value)
 		}
 	}
 	return strings.Join(words, " ")
 }
 
-// value renders the value of an option; empty if it is left out.
-func (d *Directive) value(key string, required bool) string {
+// formatOption returns the value of option key as text, or "" if the option is zero and not required.
+func (d *Directive) formatOption(key string, required bool) string {
 	number, span := 0, sim.Duration(0)
 	switch key {
 	case "after", "x", "terminators":

@@ -7,16 +7,16 @@ import (
 	"gyre/sim"
 )
 
-// Words splits a line of a plan into words, as people type it: a comment at its end is left out, a number and its unit
-// may have a blank between them, as in 90 s, and so may a link, as in n1 -> n2. Editors make arrows and dashes of their
-// own out of the signs of a plan: they mean the same.
+// Words splits a scenario line into words, tolerating how people type. It drops a trailing comment, joins a number
+// to its unit ("90 s") and the parts of a link ("n1 -> n2"), and accepts the typographic arrows and dashes that
+// editors substitute.
 func Words(line string) []string {
-	words := strings.Fields(plain(line))
+	words := strings.Fields(asciiPunctuation(line))
 	if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
 		words = words[:i]
 	}
 	for i := 0; i+1 < len(words); i++ {
-		for i+1 < len(words) && (strings.HasSuffix(words[i], "->") || arrow(words[i+1])) {
+		for i+1 < len(words) && (strings.HasSuffix(words[i], "->") || startsWithArrow(words[i+1])) {
 			words[i] += words[i+1]
 			words = slices.Delete(words, i+1, i+2)
 		}
@@ -32,8 +32,9 @@ func Words(line string) []string {
 	return words
 }
 
-// plain turns what editors and mail programs make of a sign into the sign.
-func plain(line string) string {
+// asciiPunctuation replaces typographic arrows, dashes and ellipses by their ASCII forms, and removes curly
+// quotes.
+func asciiPunctuation(line string) string {
 	if strings.IndexFunc(line, func(r rune) bool { return r > 127 }) < 0 {
 		return line
 	}
@@ -42,4 +43,6 @@ func plain(line string) string {
 		"‑", "-", "–", "-", "−", "-", "…", "..", "“", "", "”", "").Replace(line)
 }
 
-func arrow(word string) bool { return strings.HasPrefix(word, "->") || strings.HasPrefix(word, "<->") }
+func startsWithArrow(word string) bool {
+	return strings.HasPrefix(word, "->") || strings.HasPrefix(word, "<->")
+}

@@ -7,7 +7,7 @@ import (
 	"gyre/harness"
 )
 
-func TestWords(t *testing.T) {
+func TestWordsToleratesSpacingAndTypography(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{"5s crash n1 for=3s", "5s|crash|n1|for=3s"},
 		{"5s crash n1 # a power cut", "5s|crash|n1"},

@@ -21,8 +21,8 @@ func (n *restless) Canon(*Canon) {
 	}
 }
 
-// TestUnbooted asks for the world's state between the restart of a process and its first step.
-func TestUnbooted(t *testing.T) {
+// TestStateBeforeFirstStep asks for the world's state between the restart of a process and its first step.
+func TestStateBeforeFirstStep(t *testing.T) {
 	w := New[word](Config{})
 	host := w.AddHost("a", nil, func(uint32) Node[word] { return &restless{t: t} })
 	w.Start(host)

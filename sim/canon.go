@@ -28,7 +28,8 @@ const (
 	canonState                   // times relative to now, counters relative, ids renamed, hashed
 )
 
-// Canon visits the fields of a value. Its zero value computes a digest, as NewDigest does.
+// Canon is a visitor over the fields of a value. Depending on how it was created, it computes a digest, renders
+// text, or computes a state fingerprint for cycle detection. Its zero value computes a digest, as NewDigest does.
 type Canon struct {
 	mode    canonMode
 	sum     uint64
@@ -80,7 +81,7 @@ func (c *Canon) Kind(number uint64, word string) {
 		c.fold(number)
 		return
 	}
-	c.gap()
+	c.separate()
 	c.text = append(c.text, word...)
 }
 
@@ -102,7 +103,7 @@ func (c *Canon) Opt(label string, v int64) {
 	c.Int(label, v)
 }
 
-// Flag visits a boolean; the text shows the label when it is set.
+// Flag visits a boolean. Text shows the label if v is true, and nothing otherwise.
 func (c *Canon) Flag(label string, v bool) {
 	if c.mode != canonText {
 		n := uint64(0x5bd1)
@@ -113,7 +114,7 @@ func (c *Canon) Flag(label string, v bool) {
 		return
 	}
 	if v {
-		c.gap()
+		c.separate()
 		c.text = append(c.text, label...)
 	}
 }
@@ -205,14 +206,14 @@ func (c *Canon) Same(visit func(c *Canon)) {
 	}
 }
 
-func (c *Canon) gap() {
+func (c *Canon) separate() {
 	if len(c.text) > 0 {
 		c.text = append(c.text, ' ')
 	}
 }
 
 func (c *Canon) label(label string) {
-	c.gap()
+	c.separate()
 	if label != "" {
 		c.text = append(c.text, label...)
 		c.text = append(c.text, '=')

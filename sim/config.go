@@ -22,8 +22,8 @@ type Link struct {
 	Copies  uint64   // datagrams only: delivered twice, in 1/1000
 }
 
-// Lane is a pool of workers inside a host: what the real system runs in goroutines. Tasks start in order; with several
-// workers they race.
+// Lane is a worker pool inside a host. It models work that the real system does in goroutines. Tasks start in
+// order; with several workers they may finish in any order.
 type Lane struct {
 	Name    string
 	Workers int      // tasks done at one time; 0 means no bound, each task races on its own

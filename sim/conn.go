@@ -1,6 +1,6 @@
 package sim
 
-// conn is one life of a connection between two hosts. End 0 dialled, end 1 accepted.
+// conn is one connection between two hosts. End 0 dialled and end 1 accepted.
 type conn[M Canonical] struct {
 	id   ConnID
 	ends [2]end
@@ -13,9 +13,10 @@ type end struct {
 	state   endState
 	stalled bool
 	link    *link
-	lastAt  Time         // arrival of the newest message of the direction: nothing overtakes it
-	held    ring[parcel] // what was under way when the direction was cut, in order
-	queue   ring[parcel] // the send queue: what was sent since
+	lastAt  Time // arrival of the newest message of the direction: nothing overtakes it
+	// messages that were in flight when the direction became blocked, in order
+	held  ring[queuedMsg]
+	queue ring[queuedMsg] // the send queue: what was sent since
 }
 
 type endState uint8
@@ -26,15 +27,15 @@ const (
 	endOpen
 )
 
-// parcel is a waiting message and the reason why it was sent.
-type parcel struct {
-	cargo int32
-	cause uint64
-	root  uint32
+// queuedMsg is a message that waits on a connection, with the step and external event that caused it.
+type queuedMsg struct {
+	payload int32
+	cause   uint64
+	root    uint32
 }
 
-// find returns a connection that still lives, or nil.
-func (w *World[M]) find(id ConnID) *conn[M] {
+// findConn returns the connection with this ID, or nil if both its ends have been closed.
+func (w *World[M]) findConn(id ConnID) *conn[M] {
 	i := int(id & 0xffffffff)
 	if id == 0 || i >= len(w.conns) || w.conns[i].id != id {
 		return nil
@@ -56,9 +57,10 @@ func (c *conn[M]) end(node NodeID) int {
 // blocked reports whether the direction that leaves from the end carries nothing now.
 func (e *end) blocked() bool { return e.stalled || e.link.cut }
 
-// Room implements Rooms for the node that is taking a step.
+// Room implements Rooms. It returns how many more messages the node that is taking a step can send on a
+// connection, which is 0 unless its end is open.
 func (w *World[M]) Room(id ConnID) int {
-	c := w.find(id)
+	c := w.findConn(id)
 	if c == nil {
 		return 0
 	}
@@ -76,9 +78,10 @@ func (w *World[M]) Room(id ConnID) int {
 	return room + 1 // the writer takes one message at once
 }
 
-// send puts a message on its way, or into the send queue while the direction is blocked.
+// send transmits a message from h on a connection, or queues it while that direction is partitioned or stalled. A
+// message for a closed end is dropped.
 func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
-	c := w.find(id)
+	c := w.findConn(id)
 	if c == nil {
 		return // closed earlier in this step
 	}
@@ -86,9 +89,9 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	if c.ends[i].state != endOpen {
 		return
 	}
-	cargo, g := w.slot()
+	cargo, g := w.allocPayload()
 	g.in.Kind, g.in.From, g.in.Conn, g.in.Msg = Deliver, h.id, id, *msg
-	p := parcel{cargo: cargo, cause: w.cause, root: w.root}
+	p := queuedMsg{payload: cargo, cause: w.cause, root: w.root}
 	if c.ends[i].blocked() {
 		c.ends[i].queue.push(p)
 		return
@@ -96,19 +99,19 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	w.transmit(c, i, p)
 }
 
-// transmit lets a parcel leave end i; it arrives after everything sent before it.
-func (w *World[M]) transmit(c *conn[M], i int, p parcel) {
+// transmit schedules the arrival of a message that leaves end i. It never overtakes an earlier one.
+func (w *World[M]) transmit(c *conn[M], i int, p queuedMsg) {
 	from, to := &c.ends[i], &c.ends[1-i]
 	at := max(w.now.Add(w.delay(from.link)), from.lastAt)
 	from.lastAt = at
-	e := event{at: at, cause: p.cause, root: p.root, host: to.node, cargo: p.cargo, kind: evArrive}
+	e := event{at: at, cause: p.cause, root: p.root, host: to.node, payload: p.payload, kind: evArrive}
 	w.enqueue(&e, sourceConn|uint64(c.id)<<1|uint64(i))
 }
 
 // notify sends an Up or a Down to the other end of end i, in order with the messages.
 func (w *World[M]) notify(c *conn[M], i int, kind InputKind, tag M) {
-	cargo := w.load(Input[M]{Kind: kind, From: c.ends[i].node, Conn: c.id, Msg: tag}, 0)
-	p := parcel{cargo: cargo, cause: w.cause, root: w.root}
+	cargo := w.storePayload(Input[M]{Kind: kind, From: c.ends[i].node, Conn: c.id, Msg: tag}, 0)
+	p := queuedMsg{payload: cargo, cause: w.cause, root: w.root}
 	if c.ends[i].queue.len() > 0 { // what lingers goes first
 		c.ends[i].queue.push(p)
 		return
@@ -116,63 +119,66 @@ func (w *World[M]) notify(c *conn[M], i int, kind InputKind, tag M) {
 	w.transmit(c, i, p)
 }
 
-// arrive handles what reached the far end of a direction.
+// arrive handles a message, Up or Down that reaches host h over a connection. If the direction is blocked, it is
+// held back, except that a blocked Up makes the dial fail. Otherwise it updates the state of h's end and is
+// delivered, unless that end is closed.
 func (w *World[M]) arrive(h *host[M], e *event) {
-	kind := w.cargo[e.cargo].in.Kind
-	c := w.find(w.cargo[e.cargo].in.Conn)
+	kind := w.payloads[e.payload].in.Kind
+	c := w.findConn(w.payloads[e.payload].in.Conn)
 	if c == nil {
-		w.drop(e.cargo)
+		w.freePayload(e.payload)
 		return
 	}
 	i := c.end(h.id)
 	if c.ends[1-i].blocked() {
 		if kind == Up {
-			w.drop(e.cargo)
-			w.abandon(c, i)
+			w.freePayload(e.payload)
+			w.abandonDial(c, i)
 			return
 		}
-		c.ends[1-i].held.push(parcel{cargo: e.cargo, cause: e.cause, root: e.root})
+		c.ends[1-i].held.push(queuedMsg{payload: e.payload, cause: e.cause, root: e.root})
 		return
 	}
 	switch {
 	case c.ends[i].state == endClosed:
-		w.drop(e.cargo)
+		w.freePayload(e.payload)
 		return
 	case kind == Up:
 		c.ends[i].state = endOpen
 	case kind == Down:
 		c.ends[i].state = endClosed
-		w.release(c)
+		w.releaseConn(c)
 	}
-	w.hand(h, e.cargo)
+	w.deliver(h, e.payload)
 }
 
 // close closes node h's end of a connection.
 func (w *World[M]) close(h *host[M], id ConnID) {
-	if c := w.find(id); c != nil {
+	if c := w.findConn(id); c != nil {
 		w.closeEnd(c, c.end(h.id), true)
 	}
 }
 
-// closeEnd closes an end and, if told to, lets the other end know once everything sent before has arrived.
-func (w *World[M]) closeEnd(c *conn[M], i int, tell bool) {
+// closeEnd closes end i of a connection. If notifyPeer is set, the other end gets a Down after the messages in
+// flight. The send queue is discarded, unless the peer is notified and Config.Linger is set.
+func (w *World[M]) closeEnd(c *conn[M], i int, notifyPeer bool) {
 	e := &c.ends[i]
 	if e.state == endClosed {
 		return
 	}
 	e.state = endClosed
-	if !tell || !w.cfg.Linger {
+	if !notifyPeer || !w.cfg.Linger {
 		w.discard(&e.queue)
 	}
-	if tell && c.ends[1-i].state != endClosed {
+	if notifyPeer && c.ends[1-i].state != endClosed {
 		var none M
 		w.notify(c, i, Down, none)
 	}
-	w.release(c)
+	w.releaseConn(c)
 }
 
-// release frees the connection's slot once both ends are closed; what is under way is lost.
-func (w *World[M]) release(c *conn[M]) {
+// releaseConn frees the slot of a connection once both ends are closed. Messages in flight are lost.
+func (w *World[M]) releaseConn(c *conn[M]) {
 	if c.ends[0].state != endClosed || c.ends[1].state != endClosed {
 		return
 	}
@@ -184,14 +190,14 @@ func (w *World[M]) release(c *conn[M]) {
 	c.id += 1 << 32 // ids are never used twice
 }
 
-func (w *World[M]) discard(r *ring[parcel]) {
+func (w *World[M]) discard(r *ring[queuedMsg]) {
 	for r.len() > 0 {
-		w.drop(r.pop().cargo)
+		w.freePayload(r.pop().payload)
 	}
 }
 
-// hangUp closes every end a host has, as its kernel does when the process dies.
-func (w *World[M]) hangUp(node NodeID) {
+// closeAllConns closes every end a host has, as its kernel does when the process dies.
+func (w *World[M]) closeAllConns(node NodeID) {
 	for k := range w.conns {
 		c := &w.conns[k]
 		for i := range c.ends {
@@ -202,7 +208,8 @@ func (w *World[M]) hangUp(node NodeID) {
 	}
 }
 
-// flush sends what waited in a direction: first what was under way, then the send queue.
+// flush transmits the messages that waited at end i, unless it is still blocked: first those held in flight, then
+// the send queue.
 func (w *World[M]) flush(c *conn[M], i int) {
 	if c.ends[i].blocked() {
 		return

@@ -47,8 +47,8 @@ func (d *Disk[M]) Delete(file File, slot uint64) { delete(d.files[file], slot) }
 // Clear loses everything.
 func (d *Disk[M]) Clear() { d.files = nil }
 
-// copied returns a disk with the same records.
-func (d *Disk[M]) copied() Disk[M] {
+// clone returns a disk with the same records.
+func (d *Disk[M]) clone() Disk[M] {
 	to := Disk[M]{files: map[File]map[uint64]M{}}
 	for _, file := range slices.Sorted(maps.Keys(d.files)) {
 		to.files[file] = maps.Clone(d.files[file])
@@ -56,8 +56,8 @@ func (d *Disk[M]) copied() Disk[M] {
 	return to
 }
 
-// state visits all records in order.
-func (d *Disk[M]) state(c *Canon) {
+// visitState visits all records in order.
+func (d *Disk[M]) visitState(c *Canon) {
 	for _, file := range slices.Sorted(maps.Keys(d.files)) {
 		for _, slot := range d.Slots(file) {
 			c.Int("slot", int64(file)<<56^int64(slot))

@@ -13,7 +13,7 @@ type Op[M Canonical] struct {
 
 // Invoke is Command for a client that waits for a Reply; the history keeps both.
 func (w *World[M]) Invoke(id NodeID, msg M) OpID {
-	w.outside(Invoked, id, 0)
+	w.recordExternal(Invoked, id, 0)
 	op := OpID(len(w.history) + 1)
 	w.history = append(w.history, Op[M]{ID: op, Node: id, Call: w.now, Return: Never, Ask: msg})
 	w.command(id, op, msg)

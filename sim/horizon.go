@@ -1,21 +1,22 @@
 package sim
 
-// An Arrival is a message on its way.
+// An Arrival is a message in flight.
 type Arrival[M Canonical] struct {
 	At   Time
 	Conn ConnID
 	Msg  M
 }
 
-// Horizon returns how far the host that takes a step can go on without the simulator. Before the time until, only its
-// own timers and the messages in coming reach it. If it sends something, a reply takes at least as long as answer. If
-// it closes a connection, the messages in coming on that connection are not delivered.
+// Horizon returns the lookahead of the host that is taking a step: how far it can run without the simulator.
+// Before the time until, nothing reaches it except its own timers and the messages in coming. A reply to anything
+// it sends takes at least answer. If it closes a connection, the messages in coming on that connection are not
+// delivered.
 func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) {
 	here := w.stamp.Node
 	from, to := dialTimeout, dialTimeout // the least that a message takes
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
 		if id != here {
-			from, to = min(from, w.trait(id, here).Latency), min(to, w.trait(here, id).Latency)
+			from, to = min(from, w.linkStateOf(id, here).Latency), min(to, w.linkStateOf(here, id).Latency)
 		}
 	}
 	until = w.limit
@@ -33,19 +34,20 @@ func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) 
 	})
 	sortEvents(w.coming)
 	for _, e := range w.coming {
-		if in := &w.cargo[e.cargo].in; e.at < until {
+		if in := &w.payloads[e.payload].in; e.at < until {
 			coming = append(coming, Arrival[M]{At: e.at, Conn: in.Conn, Msg: in.Msg})
 		}
 	}
 	return until, min(from+to, dialTimeout), coming
 }
 
-// delivers reports whether the event will hand a message to its host, as far as the host keeps the connection open.
+// delivers reports whether event e will deliver a message to its host, provided that the host keeps the connection
+// open.
 func (w *World[M]) delivers(e *event) bool {
-	if e.kind != evArrive || w.cargo[e.cargo].in.Kind != Deliver {
+	if e.kind != evArrive || w.payloads[e.payload].in.Kind != Deliver {
 		return false
 	}
-	c := w.find(w.cargo[e.cargo].in.Conn)
+	c := w.findConn(w.payloads[e.payload].in.Conn)
 	if c == nil {
 		return false
 	}

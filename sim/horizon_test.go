@@ -53,7 +53,7 @@ func (p *promises) Effect(s Stamp, e *Effect[rumour]) {
 }
 
 // Nothing reaches a host earlier than Horizon has said, whatever happens to hosts and links.
-func TestHorizon(t *testing.T) {
+func TestNothingArrivesBeforeHorizon(t *testing.T) {
 	slow := Link{Latency: 4 * Second, Jitter: 4 * Second} // longer than a dial may take
 	for seed := Seed(1); seed <= longtest.Or[Seed](6, 50); seed++ {
 		p := &promises{t: t}

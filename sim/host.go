@@ -2,24 +2,25 @@ package sim
 
 // host is a machine with one process.
 type host[M Canonical] struct {
-	id      NodeID
-	name    string
-	hash    uint64 // of the name
-	boot    func(life uint32) Node[M]
-	node    Node[M] // nil while down
-	life    uint32
-	up      bool
-	booted  bool // its first step is done: before, there is no state to look at
-	paused  bool
-	cut     int // set by CrashAfter: the number of effects plus one; 0 if it was not called
-	skew    Duration
-	factor  Duration // lanes take this many times as long
-	timers  timers
-	lanes   []lane[M]
-	links   []*link // to each host, by NodeID, as far as used
-	backlog []event
-	disk    Disk[M]
-	returns bool // its process has ended by itself and started again, so the disk is part of the host's state
+	id         NodeID
+	name       string
+	hash       uint64 // of the name
+	boot       func(life uint32) Node[M]
+	node       Node[M] // nil while down
+	life       uint32
+	up         bool
+	booted     bool // its first step is done: before, there is no state to look at
+	paused     bool
+	crashAfter int // set by CrashAfter: the number of effects plus one; 0 if it was not called
+	skew       Duration
+	factor     Duration // lanes take this many times as long
+	timers     timers
+	lanes      []lane[M]
+	links      []*link // to each host, by NodeID, as far as used
+	backlog    []event
+	disk       Disk[M]
+	// its process has exited and restarted by itself, so the disk is part of its state
+	selfRestarts bool
 }
 
 // Sources of events inside a host, for ranks in shuffled runs: events of one source keep their order.
@@ -36,35 +37,37 @@ func (w *World[M]) boot(h *host[M], why OutsideKind) {
 	h.life++
 	h.up, h.booted, h.paused = true, false, false
 	h.node = h.boot(h.life)
-	w.outside(why, h.id, 0)
-	i := w.load(Input[M]{Kind: Boot, Life: h.life, Disk: &h.disk}, h.life)
+	w.recordExternal(why, h.id, 0)
+	i := w.storePayload(Input[M]{Kind: Boot, Life: h.life, Disk: &h.disk}, h.life)
 	w.schedule(w.now, evInput, h.id, i, sourceOuter|uint64(h.id))
 }
 
-// die ends the host's process: memory, timers, lanes and connections are gone, the disk stays.
-func (w *World[M]) die(h *host[M]) {
-	h.up, h.paused, h.node, h.cut = false, false, nil, 0
+// killProcess ends the host's process. Its memory, timers, lanes, held-back events and connections are lost; the
+// disk remains.
+func (w *World[M]) killProcess(h *host[M]) {
+	h.up, h.paused, h.node, h.crashAfter = false, false, nil, 0
 	h.timers.clear()
 	for i := range h.lanes {
 		h.lanes[i].clear()
 	}
 	for _, e := range h.backlog {
 		if e.kind != evWake {
-			w.drop(e.cargo)
+			w.freePayload(e.payload)
 		}
 	}
 	h.backlog = h.backlog[:0]
-	w.hangUp(h.id)
+	w.closeAllConns(h.id)
 }
 
-// take lets the host's node take a step, and applies its effects.
-func (w *World[M]) take(h *host[M], in *Input[M]) {
-	w.run(h, in)
-	w.apply(h)
+// stepAndApply lets the host's node take a step, and applies its effects.
+func (w *World[M]) stepAndApply(h *host[M], in *Input[M]) {
+	w.stepNode(h, in)
+	w.applyEffects(h)
 }
 
-// run lets the host's node take a step. Its effects are then in the outbox.
-func (w *World[M]) run(h *host[M], in *Input[M]) {
+// stepNode passes one input to the host's node, after numbering the step, folding the input into the digest and
+// showing it to the observers. The node's effects are left in w.out.
+func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 	w.step++
 	s := &w.stamp
 	s.Step, s.Cause, s.Root, s.At, s.Node = w.step, w.cause, w.root, w.now, h.id
@@ -80,11 +83,13 @@ func (w *World[M]) run(h *host[M], in *Input[M]) {
 	h.booted = true
 }
 
-// apply applies the effects of a step in order, up to the point at which CrashAfter ends the process.
-func (w *World[M]) apply(h *host[M]) {
+// applyEffects applies the effects of a step in order, folding each into the digest and showing it to the
+// observers. It stops at an Exit effect or at the point set by CrashAfter, and then ends the process. After Exit
+// it also schedules the restart.
+func (w *World[M]) applyEffects(h *host[M]) {
 	limit := len(w.out.effects)
-	if h.cut > 0 {
-		limit = min(limit, h.cut-1)
+	if h.crashAfter > 0 {
+		limit = min(limit, h.crashAfter-1)
 	}
 	exit, down := false, Duration(0)
 	for i := range w.out.effects[:limit] {
@@ -99,31 +104,31 @@ func (w *World[M]) apply(h *host[M]) {
 			exit, down = true, e.After
 			break
 		}
-		w.effect(h, e)
+		w.applyEffect(h, e)
 	}
 	switch {
-	case h.cut > 0:
-		w.outside(Crashed, h.id, 0)
-		w.die(h)
+	case h.crashAfter > 0:
+		w.recordExternal(Crashed, h.id, 0)
+		w.killProcess(h)
 	case exit:
-		w.die(h)
+		w.killProcess(h)
 		if down < 0 {
 			return
 		}
-		h.returns = true
-		w.schedule(w.now.Add(down), evRestart, h.id, w.load(Input[M]{}, h.life), sourceOuter|uint64(h.id))
+		h.selfRestarts = true
+		w.schedule(w.now.Add(down), evRestart, h.id, w.storePayload(Input[M]{}, h.life), sourceOuter|uint64(h.id))
 	default:
-		w.rearm(h)
+		w.scheduleWakeup(h)
 	}
 }
 
-// effect applies one effect.
-func (w *World[M]) effect(h *host[M], e *Effect[M]) {
+// applyEffect carries out one effect of host h on the network, disk, timers, lanes or operation history.
+func (w *World[M]) applyEffect(h *host[M], e *Effect[M]) {
 	switch e.Kind {
 	case Send:
 		w.send(h, e.Conn, &e.Msg)
 	case Datagram:
-		w.datagram(h, e.Peer, e.Msg)
+		w.sendDatagram(h, e.Peer, e.Msg)
 	case Dial:
 		w.dial(h, e.Peer, e.Msg)
 	case Close:

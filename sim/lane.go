@@ -20,7 +20,8 @@ func (l *lane[M]) clear() {
 	l.waiting.clear()
 }
 
-// deferTask gives a task to a lane of h.
+// deferTask submits a task to a lane of h. The task starts if a worker is free, and otherwise waits in the queue.
+// If the queue is full, it returns to the node as an Overflow input.
 func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	if int(id) >= len(h.lanes) {
 		Fail("host %s has no lane %d", h.name, id)
@@ -28,17 +29,18 @@ func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	l := &h.lanes[id]
 	switch {
 	case l.Workers == 0 || l.busy < l.Workers:
-		w.start(h, id, task[M]{msg: msg, cause: w.cause, root: w.root})
+		w.startTask(h, id, task[M]{msg: msg, cause: w.cause, root: w.root})
 	case l.Queue > 0 && l.waiting.len() >= l.Queue:
-		i := w.load(Input[M]{Kind: Overflow, Lane: id, Msg: msg}, h.life)
+		i := w.storePayload(Input[M]{Kind: Overflow, Lane: id, Msg: msg}, h.life)
 		w.schedule(w.now, evInput, h.id, i, sourceLane|uint64(h.id)<<8|uint64(id))
 	default:
 		l.waiting.push(task[M]{msg: msg, cause: w.cause, root: w.root})
 	}
 }
 
-// start lets a worker of the lane begin a task.
-func (w *World[M]) start(h *host[M], id LaneID, t task[M]) {
+// startTask occupies a worker of the lane and schedules the end of the task after a random duration, scaled by the
+// host's overload factor.
+func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	l := &h.lanes[id]
 	l.busy++
 	takes := l.Min
@@ -47,8 +49,8 @@ func (w *World[M]) start(h *host[M], id LaneID, t task[M]) {
 		w.draws++
 	}
 	takes *= h.factor
-	i := w.load(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
-	e := event{at: w.now.Add(takes), cause: t.cause, root: t.root, host: h.id, cargo: i, kind: evWork, lane: id}
+	i := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
+	e := event{at: w.now.Add(takes), cause: t.cause, root: t.root, host: h.id, payload: i, kind: evWork, lane: id}
 	source := sourceLane | uint64(h.id)<<8 | uint64(id)
 	if l.Workers != 1 {
 		source |= l.stream.n << 16
@@ -56,10 +58,11 @@ func (w *World[M]) start(h *host[M], id LaneID, t task[M]) {
 	w.enqueue(&e, source)
 }
 
-// worked ends a task: its worker takes the next one, and the node gets the result.
-func (w *World[M]) worked(h *host[M], e *event) {
-	if !h.up || w.cargo[e.cargo].life != h.life {
-		w.drop(e.cargo)
+// finishTask handles the end of a lane's task: the worker starts the next waiting task, and the node gets a Work
+// input. Tasks of a process that has since ended are dropped.
+func (w *World[M]) finishTask(h *host[M], e *event) {
+	if !h.up || w.payloads[e.payload].life != h.life {
+		w.freePayload(e.payload)
 		return
 	}
 	l := &h.lanes[e.lane]
@@ -68,9 +71,9 @@ func (w *World[M]) worked(h *host[M], e *event) {
 	}
 	l.busy--
 	if l.waiting.len() > 0 {
-		w.start(h, e.lane, l.waiting.pop())
+		w.startTask(h, e.lane, l.waiting.pop())
 	}
-	w.hand(h, e.cargo)
+	w.deliver(h, e.payload)
 }
 
 // ring is a queue that keeps its memory.

@@ -1,13 +1,13 @@
 package sim
 
-// link is one direction between two hosts. Most links differ only in their random stream, and share their trait.
+// link is one direction between two hosts. Most links differ only in their random stream, and share one linkState.
 type link struct {
-	*trait
+	*linkState
 	stream Stream
 }
 
-// trait has the properties of a link.
-type trait struct {
+// linkState holds the configuration and current faults of a link.
+type linkState struct {
 	Link
 	cut  bool
 	slow Duration
@@ -24,7 +24,7 @@ func (w *World[M]) link(from, to NodeID) *link {
 		h.links = append(h.links, make([]*link, int(to)+1-len(h.links))...)
 	}
 	if h.links[to] == nil {
-		h.links[to] = &link{w.traits[0], Stream{key: w.linkKey(h, peer)}}
+		h.links[to] = &link{w.linkStates[0], Stream{key: w.linkKey(h, peer)}}
 	}
 	return h.links[to]
 }
@@ -32,27 +32,27 @@ func (w *World[M]) link(from, to NodeID) *link {
 // linkKey names the random stream of a link by its hosts.
 func (w *World[M]) linkKey(from, to *host[M]) uint64 { return mix(mix(w.net, from.hash), to.hash) }
 
-// trait returns the properties of a link.
-func (w *World[M]) trait(from, to NodeID) *trait {
+// linkStateOf returns the properties of a link.
+func (w *World[M]) linkStateOf(from, to NodeID) *linkState {
 	if links := w.hosts[from].links; int(to) < len(links) && links[to] != nil {
-		return links[to].trait
+		return links[to].linkState
 	}
-	return w.traits[0]
+	return w.linkStates[0]
 }
 
-// setTrait returns the properties of a link for changing; no other link shares them.
-func (w *World[M]) setTrait(from, to NodeID) *trait {
+// mutableLinkState returns the state of a link for modification, first copying it if it is the shared default.
+func (w *World[M]) mutableLinkState(from, to NodeID) *linkState {
 	l := w.link(from, to)
-	if l.trait == w.traits[0] {
-		l.trait = new(*l.trait)
-		w.traits = append(w.traits, l.trait)
+	if l.linkState == w.linkStates[0] {
+		l.linkState = new(*l.linkState)
+		w.linkStates = append(w.linkStates, l.linkState)
 	}
-	return l.trait
+	return l.linkState
 }
 
 // Slowest returns the longest that a message can take on any link, as the links are now.
 func (w *World[M]) Slowest() (delay Duration) {
-	for _, t := range w.traits {
+	for _, t := range w.linkStates {
 		delay = max(delay, t.Latency+t.slow+t.Jitter)
 	}
 	return delay
@@ -68,25 +68,26 @@ func (w *World[M]) delay(l *link) Duration {
 	return d
 }
 
-// datagram sends a message that may be lost, doubled or overtaken.
-func (w *World[M]) datagram(h *host[M], peer NodeID, msg M) {
+// sendDatagram sends an unreliable message from h to peer. A partition drops it. Otherwise it may be lost or
+// duplicated at the link's rates, and each copy gets its own delay, so datagrams can be reordered.
+func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	l := w.link(h.id, peer)
 	if l.cut {
 		return
 	}
 	copies := 1
 	if l.Loss > 0 || l.Copies > 0 {
-		luck := l.stream.below(1000)
+		roll := l.stream.below(1000)
 		w.draws++
-		if luck < l.Loss {
+		if roll < l.Loss {
 			return
 		}
-		if luck < l.Loss+l.Copies {
+		if roll < l.Loss+l.Copies {
 			copies = 2
 		}
 	}
 	for range copies {
-		i := w.load(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, 0)
+		i := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, 0)
 		w.schedule(w.now.Add(w.delay(l)), evInput, peer, i, sourceOuter|w.seq<<16)
 	}
 }

@@ -100,7 +100,7 @@ type Effect[M Canonical] struct {
 	Msg   M
 }
 
-// Rooms answers how many messages the send queue of a connection will still take. The world implements it.
+// Rooms reports the remaining capacity, in messages, of a connection's send queue. World implements it.
 type Rooms interface {
 	Room(conn ConnID) int
 }
@@ -146,7 +146,7 @@ func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
 // this end of the connection is closed.
 func (o *Outbox[M]) Send(conn ConnID, m M) bool {
 	if conn != o.conn {
-		o.count(conn)
+		o.recountSends(conn)
 	}
 	kind := Send
 	if o.rooms != nil && o.rooms.Room(conn) <= o.sent {
@@ -159,8 +159,8 @@ func (o *Outbox[M]) Send(conn ConnID, m M) bool {
 	return kind == Send
 }
 
-// count counts the sends of this step over conn.
-func (o *Outbox[M]) count(conn ConnID) {
+// recountSends counts the sends of this step over conn.
+func (o *Outbox[M]) recountSends(conn ConnID) {
 	o.conn, o.sent = conn, 0
 	for i := range o.effects {
 		if o.effects[i].Kind == Send && o.effects[i].Conn == conn {

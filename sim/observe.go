@@ -11,7 +11,7 @@ type Stamp struct {
 	Node  NodeID
 }
 
-// Outside is an event from outside the simulated system: a start, a fault, a command.
+// Outside is an external event: a start, an injected fault or a command.
 type Outside struct {
 	Root uint32 // its number, from 1
 	Name string // start, crash, cut, command, ...

@@ -1,95 +1,99 @@
 package sim
 
-// pending is the queue of a world. Most worlds have a few dozen events in it, and most new ones come soon. For those a
-// sorted list is the fastest queue there is. With more events it hands all of them to a queue whose cost does not grow.
+// pending is the event queue of a world. Most worlds have a few dozen events, and most new ones are due soon, for
+// which a sorted slice is fastest. With more events it moves all of them to a queue that scales better.
 type pending struct {
-	few      []event    // the latest first
-	many     eventQueue // made when it is needed
-	crowded  bool       // the events are in many
-	fixed    bool       // and stay there
-	shuffled bool       // the order of seq is not that of pushing, which the wheel cannot do
+	small      []event    // sorted, latest first
+	large      eventQueue // created on demand
+	usingLarge bool       // the events are in large
+	fixed      bool       // they never move back to small
+	shuffled   bool       // the order of seq is not that of pushing, which the wheel cannot do
 }
 
-// The list hands over at fewMax events, and takes them back at fewAgain.
+// The list passes on at growAt events, and takes them back at shrinkAt.
 const (
-	fewMax   = 64
-	fewAgain = 24
+	growAt   = 64
+	shrinkAt = 24
 )
 
-// only returns a queue that leaves everything to another one.
-func only(q eventQueue) pending { return pending{many: q, crowded: true, fixed: true} }
+// fixedQueue returns a pending that always delegates to q.
+func fixedQueue(q eventQueue) pending { return pending{large: q, usingLarge: true, fixed: true} }
 
 func (p *pending) len() int {
-	if p.crowded {
-		return p.many.len()
+	if p.usingLarge {
+		return p.large.len()
 	}
-	return len(p.few)
+	return len(p.small)
 }
 
 func (p *pending) each(visit func(e *event)) {
-	if p.crowded {
-		p.many.each(visit)
+	if p.usingLarge {
+		p.large.each(visit)
 	}
-	for i := range p.few {
-		visit(&p.few[i])
+	for i := range p.small {
+		visit(&p.small[i])
 	}
 }
 
+// push adds an event, by insertion sort while the queue is small. It switches to the large queue when the slice is
+// full.
 func (p *pending) push(e *event) {
-	if len(p.few) == fewMax {
-		p.crowd()
+	if len(p.small) == growAt {
+		p.switchToLarge()
 	}
-	if p.crowded {
-		p.many.push(*e)
+	if p.usingLarge {
+		p.large.push(*e)
 		return
 	}
-	list := append(p.few, event{})
+	list := append(p.small, event{})
 	i := len(list) - 1
 	for ; i > 0 && list[i-1].before(e); i-- {
 		list[i] = list[i-1]
 	}
-	list[i], p.few = *e, list
+	list[i], p.small = *e, list
 }
 
-// pop takes the first event into e, if it is at or before limit.
+// pop removes the earliest event and stores it in e, if it is due at or before limit. It switches back to the
+// slice when few events remain.
 func (p *pending) pop(limit Time, e *event) (ok bool) {
-	if p.crowded {
-		*e, ok = p.many.pop(limit)
-		if !p.fixed && p.many.len() <= fewAgain {
-			p.thin()
+	if p.usingLarge {
+		*e, ok = p.large.pop(limit)
+		if !p.fixed && p.large.len() <= shrinkAt {
+			p.switchToSmall()
 		}
 		return ok
 	}
-	last := len(p.few) - 1
-	if last < 0 || p.few[last].at > limit {
+	last := len(p.small) - 1
+	if last < 0 || p.small[last].at > limit {
 		return false
 	}
-	*e, p.few = p.few[last], p.few[:last]
+	*e, p.small = p.small[last], p.small[:last]
 	return true
 }
 
-// crowd moves the events from few to many.
-func (p *pending) crowd() {
+// switchToLarge moves all events from the slice to the large queue. That is a timing wheel, or a heap in shuffled
+// runs, whose order within an instant the wheel cannot represent.
+func (p *pending) switchToLarge() {
 	switch {
-	case p.many != nil:
+	case p.large != nil:
 	case p.shuffled:
-		p.many = &heapQueue{}
+		p.large = &heapQueue{}
 	default:
-		p.many = &wheel{}
+		p.large = &wheel{}
 	}
-	for i := len(p.few) - 1; i >= 0; i-- {
-		p.many.push(p.few[i])
+	for i := len(p.small) - 1; i >= 0; i-- {
+		p.large.push(p.small[i])
 	}
-	p.few, p.crowded = p.few[:0], true
+	p.small, p.usingLarge = p.small[:0], true
 }
 
-// thin moves them back.
-func (p *pending) thin() {
-	p.few, p.crowded = p.few[:p.many.len()], false
-	for i := len(p.few) - 1; i >= 0; i-- {
-		p.few[i], _ = p.many.pop(Never)
+// switchToSmall moves all events from the large queue back to the slice.
+func (p *pending) switchToSmall() {
+	p.small, p.usingLarge = p.small[:p.large.len()], false
+	for i := len(p.small) - 1; i >= 0; i-- {
+		p.small[i], _ = p.large.pop(Never)
 	}
-	if w, ok := p.many.(*wheel); ok {
+	if w, ok := p.large.(*wheel); ok {
 		w.base = 0 // it has run ahead of the world
 	}
 }

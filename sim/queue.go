@@ -14,15 +14,15 @@ const (
 
 // event is one entry of the queue: plain numbers, so that it can be hashed, moved and compared cheaply.
 type event struct {
-	at     Time
-	seq    uint64 // order of scheduling; ties of at are broken by it, so nothing is decided by chance
-	cause  uint64 // step that scheduled it
-	root   uint32
-	host   NodeID
-	cargo  int32  // index into the world's cargo slab, or -1
-	wakeup uint32 // of evWake: the number of this wake-up of the host
-	kind   eventKind
-	lane   LaneID
+	at      Time
+	seq     uint64 // order of scheduling; ties of at are broken by it, so nothing is decided by chance
+	cause   uint64 // step that scheduled it
+	root    uint32
+	host    NodeID
+	payload int32  // index into World.payloads, or -1
+	wakeup  uint32 // of evWake: the number of this wake-up of the host
+	kind    eventKind
+	lane    LaneID
 }
 
 func (e *event) before(o *event) bool { return e.at < o.at || e.at == o.at && e.seq < o.seq }
@@ -48,6 +48,7 @@ func (h *heapQueue) each(visit func(e *event)) {
 	}
 }
 
+// push adds an event and sifts it up to its place in the heap.
 func (h *heapQueue) push(e event) {
 	h.events = append(h.events, e)
 	i := len(h.events) - 1
@@ -62,6 +63,8 @@ func (h *heapQueue) push(e event) {
 	h.events[i] = e
 }
 
+// pop removes and returns the earliest event, if it is due at or before limit, and restores the heap by sifting
+// the last event down.
 func (h *heapQueue) pop(limit Time) (event, bool) {
 	if len(h.events) == 0 || h.events[0].at > limit {
 		return event{}, false

@@ -6,17 +6,18 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestPendingIsAHeap lets the number of events swell and shrink, so that they move between the list and the large queue.
+// TestPendingIsAHeap lets the number of events swell and shrink, so that they move between the list and the large
+// queue.
 func TestPendingIsAHeap(t *testing.T) {
 	for seed := range Seed(40) {
 		draw := seed.Stream("queue")
 		queue, heap := pending{shuffled: seed%2 == 1}, heapQueue{}
 		now, moves, pushes := Time(0), 0, uint64(8)
 		for n := range uint64(4000) {
-			was := queue.crowded
-			if heap.len() > fewMax+8 {
+			was := queue.usingLarge
+			if heap.len() > growAt+8 {
 				pushes = 2
-			} else if heap.len() < fewAgain-8 {
+			} else if heap.len() < shrinkAt-8 {
 				pushes = 8
 			}
 			if draw.Chance(pushes, 10) {
@@ -38,7 +39,7 @@ func TestPendingIsAHeap(t *testing.T) {
 					now = got.at
 				}
 			}
-			if was != queue.crowded {
+			if was != queue.usingLarge {
 				moves++
 			}
 		}

@@ -9,8 +9,8 @@ func (a *arrivals) Input(s Stamp, _ *Input[rumour]) { a.sum = mix(a.sum, uint64(
 func (a *arrivals) Effect(Stamp, *Effect[rumour])   {}
 func (a *arrivals) Event(Time, Outside)             {}
 
-// TestReseed forks a run: it is the same up to the fork, and another one afterwards.
-func TestReseed(t *testing.T) {
+// TestReseedForksTheRun forks a run: it is the same up to the fork, and another one afterwards.
+func TestReseedForksTheRun(t *testing.T) {
 	play := func(fork bool, seed Seed) (before, after uint64) {
 		w := newGossip(Config{Seed: 7, Link: Link{Latency: Millisecond, Jitter: 5 * Millisecond}}, 5)
 		var seen arrivals

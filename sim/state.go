@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// digestInput folds an input into the digest.
+// digestInput folds the time, the host and the fields of an input into the run's digest.
 func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	d := &w.digest
 	d.fold(uint64(w.now))
@@ -20,7 +20,8 @@ func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	in.Msg.Canon(d)
 }
 
-// digestEffect folds an effect into the digest.
+// digestEffect folds an effect into the run's digest. Effects that carry no message skip the fields that they do
+// not use.
 func (w *World[M]) digestEffect(e *Effect[M]) {
 	d := &w.digest
 	d.fold(uint64(e.Kind)<<48 | uint64(e.Lane)<<40 | uint64(e.File)<<32 | uint64(e.Timer))
@@ -46,21 +47,23 @@ func (w *World[M]) checkpoint() {
 	}
 }
 
-// State returns the hash of the canonical state of the whole world: nodes, timers, lanes, connections and what is
-// under way, with times relative to now, counters relative and ids renamed. Two equal states with no draw and no
-// outside event between them prove a loop that never ends. A process reads its disk only when it starts. So a disk is
-// part of the state only if its process starts again without an event from outside.
+// State returns a fingerprint of the whole world: nodes, timers, lanes, connections and messages in flight, with
+// times relative to now, counters relative to their base, and IDs renamed. Two equal states with no random draw
+// and no external event between them prove an endless loop. A process reads its disk only when it starts, so a
+// disk is included only if its process restarts without an external event.
 func (w *World[M]) State() uint64 {
 	c := NewState(w.now)
 	for _, h := range w.hosts[1:] {
-		w.hostState(c, h)
+		w.visitHost(c, h)
 	}
-	w.connState(c)
-	w.pendingState(c)
+	w.visitConns(c)
+	w.visitPending(c)
 	return c.Sum()
 }
 
-func (w *World[M]) hostState(c *Canon, h *host[M]) {
+// visitHost adds to c everything about one host that can influence the future: its faults, node, timers, lanes,
+// modified links and held-back events, and its disk if the process restarts by itself.
+func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	c.Flag("up", h.up)
 	c.Flag("paused", h.paused)
 	c.Span("skew", h.skew)
@@ -68,10 +71,10 @@ func (w *World[M]) hostState(c *Canon, h *host[M]) {
 	if h.up && h.booted {
 		h.node.Canon(c)
 	}
-	if h.returns {
-		h.disk.state(c)
+	if h.selfRestarts {
+		h.disk.visitState(c)
 	}
-	h.timers.state(c)
+	h.timers.visitState(c)
 	for i := range h.lanes {
 		l := &h.lanes[i]
 		c.Int("busy", int64(l.busy))
@@ -80,28 +83,29 @@ func (w *World[M]) hostState(c *Canon, h *host[M]) {
 		}
 	}
 	for to, l := range h.links {
-		if l != nil && l.trait != w.traits[0] {
+		if l != nil && l.linkState != w.linkStates[0] {
 			c.Int("to", int64(to))
 			c.Flag("cut", l.cut)
 			c.Span("slow", l.slow)
 		}
 	}
 	for i := range h.backlog {
-		w.eventState(c, &h.backlog[i])
+		w.visitEvent(c, &h.backlog[i])
 	}
 }
 
-// connState visits the connections in the order of their ends, since their numbers depend on the past.
-func (w *World[M]) connState(c *Canon) {
-	living := []ends{}
+// visitConns adds the live connections and their waiting messages to c. They are ordered by their endpoints,
+// because connection IDs depend on history.
+func (w *World[M]) visitConns(c *Canon) {
+	living := []connKey{}
 	for i := range w.conns {
 		if k := &w.conns[i]; k.ends[0].state != endClosed || k.ends[1].state != endClosed {
-			living = append(living, ends{k.ends[0].node, k.ends[1].node, k.id})
+			living = append(living, connKey{k.ends[0].node, k.ends[1].node, k.id})
 		}
 	}
 	sortEnds(living)
 	for _, l := range living {
-		k := w.find(l.id)
+		k := w.findConn(l.id)
 		for i := range k.ends {
 			e := &k.ends[i]
 			c.Node("end", e.node)
@@ -109,17 +113,18 @@ func (w *World[M]) connState(c *Canon) {
 			c.Flag("stalled", e.stalled)
 			c.Int("held", int64(e.held.len()))
 			for n := range e.held.len() {
-				w.cargo[e.held.at(n).cargo].in.Msg.Canon(c)
+				w.payloads[e.held.at(n).payload].in.Msg.Canon(c)
 			}
 			for n := range e.queue.len() {
-				w.cargo[e.queue.at(n).cargo].in.Msg.Canon(c)
+				w.payloads[e.queue.at(n).payload].in.Msg.Canon(c)
 			}
 		}
 	}
 }
 
-// pendingState visits what is under way, in order. Wake-ups are left out: the timers stand for them.
-func (w *World[M]) pendingState(c *Canon) {
+// visitPending adds the queued events to c, in the order in which they are due. It skips stale events, and
+// wake-ups, which the timers already represent.
+func (w *World[M]) visitPending(c *Canon) {
 	pending := make([]event, 0, w.queue.len())
 	w.queue.each(func(e *event) {
 		if e.kind != evWake && !w.stale(e) {
@@ -128,19 +133,19 @@ func (w *World[M]) pendingState(c *Canon) {
 	})
 	sortEvents(pending)
 	for i := range pending {
-		w.eventState(c, &pending[i])
+		w.visitEvent(c, &pending[i])
 	}
 }
 
 // stale reports whether an event has no effect any more, because its process or connection is gone.
 func (w *World[M]) stale(e *event) bool {
-	if e.cargo < 0 {
+	if e.payload < 0 {
 		return false
 	}
-	g := &w.cargo[e.cargo]
+	g := &w.payloads[e.payload]
 	switch e.kind {
 	case evArrive:
-		return w.find(g.in.Conn) == nil
+		return w.findConn(g.in.Conn) == nil
 	case evInput, evWork:
 		h := w.hosts[e.host]
 		return !h.up || g.life != 0 && g.life != h.life
@@ -149,27 +154,27 @@ func (w *World[M]) stale(e *event) bool {
 	}
 }
 
-func (w *World[M]) eventState(c *Canon, e *event) {
+func (w *World[M]) visitEvent(c *Canon, e *event) {
 	c.When("at", e.at)
 	c.Node("host", e.host)
 	c.Int("kind", int64(e.kind)<<8|int64(e.lane))
-	if e.cargo >= 0 {
-		in := &w.cargo[e.cargo].in
+	if e.payload >= 0 {
+		in := &w.payloads[e.payload].in
 		c.Int("input", int64(in.Kind)<<32|int64(in.From))
 		in.Msg.Canon(c)
 	}
 }
 
-// ends names a connection by its ends.
-type ends struct {
+// connKey names a connection by its ends.
+type connKey struct {
 	dialled, accepted NodeID
 	id                ConnID
 }
 
 // The functions below do not depend on the type of the messages. A program with several worlds has them once.
 
-func sortEnds(list []ends) {
-	slices.SortFunc(list, func(a, b ends) int {
+func sortEnds(list []connKey) {
+	slices.SortFunc(list, func(a, b connKey) int {
 		return cmp.Or(cmp.Compare(a.dialled, b.dialled), cmp.Compare(a.accepted, b.accepted),
 			cmp.Compare(a.id>>32, b.id>>32), cmp.Compare(a.id, b.id))
 	})
@@ -179,8 +184,8 @@ func sortEvents(list []event) {
 	slices.SortFunc(list, func(a, b event) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.seq, b.seq)) })
 }
 
-// state visits the timers that are armed, in the order in which they are due.
-func (t *timers) state(c *Canon) {
+// visitState visits the timers that are armed, in the order in which they are due.
+func (t *timers) visitState(c *Canon) {
 	order := slices.Clone(t.heap)
 	slices.SortFunc(order, func(a, b alarm) int {
 		return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.order, b.order))

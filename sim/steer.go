@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// Steering lets somebody else decide in which order things happen. While it lasts, messages and tasks take no time, so
-// all that is under way can come next, and two orders can lead to the same state. A connection keeps its order, and so
-// do the timers of a host.
+// Steering gives a caller, such as a model checker, control over the order of events. While it is active, messages
+// and tasks take no time, so anything in flight can happen next, and different schedules can reach the same state.
+// Each connection stays FIFO, and so do the timers of a host.
 //
-// It takes the place of the world's queue, so it costs other runs nothing.
+// It replaces the world's event queue, so it costs other runs nothing.
 type Steering[M Canonical] struct {
 	w      *World[M]
 	choose func(moves []NodeID) int
 	events []steered // in the order of (at, seq)
-	moves  []int     // places in events
+	moves  []int     // indexes into events of those that may happen next
 	hosts  []NodeID  // of the moves
 	canon  Canon     // for hash
 
 	instant Time
 	sent    []int // in this instant, by pair of hosts
-	calls   int   // how often the world's caller was let in, in this instant
+	calls   int   // how often Step has returned to its caller in this instant
 
 	// What Release puts back.
 	queue pending
@@ -31,21 +31,23 @@ type Steering[M Canonical] struct {
 // steered is an event that waits to be chosen.
 type steered struct {
 	event
-	line uint64 // events of one line keep their order; it is the same in equal states
-	what uint64 // hash of the cargo
+	// events with the same key keep their order; equal states have equal keys
+	fifo        uint64
+	payloadHash uint64 // hash of the cargo
 }
 
-// burst is how many messages a link carries in no time. The next one takes as long as so many round trips. Otherwise
-// time would stand still for hosts that answer each other at once until a timer fires.
+// burst is how many messages a link carries in one instant. The next one is delayed by that many round trips.
+// Otherwise time would never advance for hosts that keep answering each other.
 const burst = 8
 
-// Steer hands the order of events to choose, before anything has happened. It gets the host of each move that can come
-// next, and returns the place of one, or -1 if it has changed the world and wants to be asked again. A last move
-// without a host lets the caller of Step go first, whose limit is this instant.
+// Steer hands the order of events to choose. It must be called before anything has happened. choose receives the
+// host of each event that may happen next and returns the index of one, or -1 if it has changed the world and
+// wants to be asked again. If the limit of Step is the current instant, a last entry with host 0 stands for
+// returning to the caller of Step first.
 func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sent: make([]int, len(w.hosts)*len(w.hosts))}
-	for _, t := range w.traits {
+	for _, t := range w.linkStates {
 		s.links = append(s.links, t.Link)
 		t.Latency, t.Jitter = 0, 0
 	}
@@ -56,17 +58,18 @@ func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 			l.Min, l.Max = 0, 0
 		}
 	}
-	w.queue = only(s)
+	w.queue = fixedQueue(s)
 	return s
 }
 
-// Release ends the steering: messages and tasks take their time again.
+// Release ends the steering. It restores the latencies of links and lanes, and moves the pending events back to
+// the world's own queue.
 func (s *Steering[M]) Release() {
 	w := s.w
-	for i := range w.traits {
-		w.traits[i].Link = s.links[0]
+	for i := range w.linkStates {
+		w.linkStates[i].Link = s.links[0]
 		if i < len(s.links) {
-			w.traits[i].Link = s.links[i]
+			w.linkStates[i].Link = s.links[i]
 		}
 	}
 	w.queue = s.queue
@@ -78,7 +81,7 @@ func (s *Steering[M]) Release() {
 			h.lanes[i].Lane, s.lanes = s.lanes[0], s.lanes[1:]
 		}
 		h.timers.wakeAt = 0
-		w.rearm(h)
+		w.scheduleWakeup(h)
 	}
 }
 
@@ -90,25 +93,27 @@ func (s *Steering[M]) each(visit func(e *event)) {
 	}
 }
 
-// tick starts the counters of a new instant.
-func (s *Steering[M]) tick() {
+// resetCounters clears the per-instant counters if time has advanced.
+func (s *Steering[M]) resetCounters() {
 	if s.instant != s.w.now {
 		s.instant, s.calls = s.w.now, 0
 		clear(s.sent)
 	}
 }
 
+// push inserts an event in order of time, and assigns the FIFO within which it may not be reordered: one per host
+// and kind of event, subdivided by connection for messages and by content for dials and tasks.
 func (s *Steering[M]) push(e event) {
-	n, line := steered{event: e, what: s.hash(e.cargo)}, uint64(0)
+	n, key := steered{event: e, payloadHash: s.hashPayload(e.payload)}, uint64(0)
 	switch e.kind {
 	case evArrive:
-		line = uint64(s.w.cargo[e.cargo].in.Conn)
-		s.pace(&n.event)
+		key = uint64(s.w.payloads[e.payload].in.Conn)
+		s.limitBurst(&n.event)
 	case evSyn, evWork:
-		line = n.what
+		key = n.payloadHash
 	default:
 	}
-	n.line = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(line)>>20
+	n.fifo = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(key)>>20
 	i := len(s.events)
 	for i > 0 && s.events[i-1].at > n.at {
 		i--
@@ -116,28 +121,30 @@ func (s *Steering[M]) push(e event) {
 	s.events = slices.Insert(s.events, i, n)
 }
 
-// pace delays a message that is one too many for a burst.
-func (s *Steering[M]) pace(e *event) {
+// limitBurst delays a message if its link has already carried a full burst in this instant.
+func (s *Steering[M]) limitBurst(e *event) {
 	w := s.w
 	if w.cause == 0 { // it was sent earlier, and a fault has held it up
 		return
 	}
-	s.tick()
-	in := &w.cargo[e.cargo].in
+	s.resetCounters()
+	in := &w.payloads[e.payload].in
 	sent := &s.sent[int(in.From)*len(w.hosts)+int(e.host)]
 	*sent++
 	if *sent > burst {
-		c := w.find(in.Conn)
+		c := w.findConn(in.Conn)
 		e.at = max(e.at, w.now.Add(2*burst*w.cfg.Link.Latency))
 		c.ends[c.end(in.From)].lastAt = e.at
 	}
 }
 
+// pop returns the next event at or before limit. Events that involve no choice go first. Otherwise choose picks
+// among the events that are due, and time advances only when there are none.
 func (s *Steering[M]) pop(limit Time) (event, bool) {
 	for w := s.w; ; {
-		s.tick()
-		if i := s.gather(); i >= 0 {
-			return s.take(i), true
+		s.resetCounters()
+		if i := s.collectMoves(); i >= 0 {
+			return s.remove(i), true
 		}
 		if len(s.moves) > 0 {
 			if limit <= w.now {
@@ -145,9 +152,9 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			}
 			switch move := s.choose(s.hosts); {
 			case move < 0: // a wake-up that is out of date does nothing
-				return event{at: w.now, host: 1, cargo: -1, kind: evWake, wakeup: w.hosts[1].timers.wakeups - 1}, true
+				return event{at: w.now, host: 1, payload: -1, kind: evWake, wakeup: w.hosts[1].timers.wakeups - 1}, true
 			case move < len(s.moves):
-				return s.take(s.moves[move]), true
+				return s.remove(s.moves[move]), true
 			}
 		}
 		if limit <= w.now {
@@ -161,22 +168,23 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 	}
 }
 
-func (s *Steering[M]) take(i int) event {
+func (s *Steering[M]) remove(i int) event {
 	e := s.events[i].event
 	s.events = slices.Delete(s.events, i, i+1)
 	return e
 }
 
-// gather finds the moves. It returns the place of an event that comes next without a choice, or -1.
-func (s *Steering[M]) gather() int {
+// collectMoves fills s.moves and s.hosts with the first due event of each FIFO, sorted by FIFO key. If it meets an
+// event that needs no choice, it returns that event's index instead; otherwise it returns -1.
+func (s *Steering[M]) collectMoves() int {
 	s.moves, s.hosts = s.moves[:0], s.hosts[:0]
 	for i := 0; i < len(s.events) && s.events[i].at <= s.w.now; i++ {
 		e := &s.events[i]
-		if s.forced(&e.event) {
+		if s.needsNoChoice(&e.event) {
 			return i
 		}
-		at, taken := slices.BinarySearchFunc(s.moves, e.line, func(m int, line uint64) int {
-			return cmp.Compare(s.events[m].line, line)
+		at, taken := slices.BinarySearchFunc(s.moves, e.fifo, func(m int, line uint64) int {
+			return cmp.Compare(s.events[m].fifo, line)
 		})
 		if !taken {
 			s.moves, s.hosts = slices.Insert(s.moves, at, i), slices.Insert(s.hosts, at, e.host)
@@ -185,8 +193,9 @@ func (s *Steering[M]) gather() int {
 	return -1
 }
 
-// forced reports whether an event reaches no process, or starts one.
-func (s *Steering[M]) forced(e *event) bool {
+// needsNoChoice reports whether the order of e is not worth exploring, because it reaches no running process or
+// only starts one.
+func (s *Steering[M]) needsNoChoice(e *event) bool {
 	w, h := s.w, s.w.hosts[e.host]
 	switch {
 	case w.stale(e), e.kind == evRestart, h.paused && e.kind != evSyn:
@@ -195,27 +204,27 @@ func (s *Steering[M]) forced(e *event) bool {
 		t := &h.timers
 		return e.wakeup != t.wakeups || len(t.heap) == 0 || t.heap[0].due > w.now
 	case e.kind == evArrive:
-		c := w.find(w.cargo[e.cargo].in.Conn)
+		c := w.findConn(w.payloads[e.payload].in.Conn)
 		return c.ends[c.end(h.id)].state == endClosed || c.ends[1-c.end(h.id)].blocked()
 	}
-	return w.cargo[e.cargo].in.Kind == Boot
+	return w.payloads[e.payload].in.Kind == Boot
 }
 
-// pending returns what is under way, in an order that is the same in equal states. Timers stand for wake-ups.
+// pending returns what is in flight, in an order that is the same in equal states. Timers stand for wake-ups.
 func (s *Steering[M]) pending() []steered {
 	list := slices.DeleteFunc(slices.Clone(s.events), func(e steered) bool {
 		return e.kind == evWake || s.w.stale(&e.event)
 	})
-	slices.SortStableFunc(list, func(a, b steered) int { return cmp.Compare(a.line, b.line) })
+	slices.SortStableFunc(list, func(a, b steered) int { return cmp.Compare(a.fifo, b.fifo) })
 	return list
 }
 
-// hash returns the hash of a cargo.
-func (s *Steering[M]) hash(cargo int32) uint64 {
+// hashPayload returns a hash of the input in a payload slot, or 0 for an event without one.
+func (s *Steering[M]) hashPayload(cargo int32) uint64 {
 	if cargo < 0 {
 		return 0
 	}
-	g, c := &s.w.cargo[cargo], &s.canon
+	g, c := &s.w.payloads[cargo], &s.canon
 	c.Reset(0)
 	c.fold(uint64(g.in.From)<<32 | uint64(g.in.Kind)<<8 | uint64(g.in.Lane))
 	c.fold(uint64(g.in.Op)<<32 | uint64(g.life))
@@ -225,8 +234,9 @@ func (s *Steering[M]) hash(cargo int32) uint64 {
 	return c.sum
 }
 
-// State returns a hash of the world, with what its nodes visit. Unlike World.State it renames nothing, has the time
-// and every disk, and does not depend on the order in which the moves came about.
+// State returns a fingerprint of the world, with which a model checker can recognize visited states. Unlike
+// World.State it renames nothing and includes the time and every disk. It does not depend on the order in which
+// the pending events were created.
 func (s *Steering[M]) State() uint64 {
 	w, c := s.w, NewDigest()
 	c.When("now", w.now)
@@ -235,11 +245,11 @@ func (s *Steering[M]) State() uint64 {
 		c.fold(uint64(n))
 	}
 	for _, h := range w.hosts[1:] {
-		w.hostState(c, h)
-		h.disk.state(c)
-		c.fold(uint64(h.life)<<32 | uint64(h.cut))
+		w.visitHost(c, h)
+		h.disk.visitState(c)
+		c.fold(uint64(h.life)<<32 | uint64(h.crashAfter))
 	}
-	w.connState(c)
+	w.visitConns(c)
 	for i := range w.conns {
 		c.fold(uint64(w.conns[i].id) ^ uint64(w.conns[i].ends[0].node)<<48)
 	}
@@ -248,8 +258,8 @@ func (s *Steering[M]) State() uint64 {
 	}
 	for _, e := range s.pending() {
 		c.When("at", e.at)
-		c.fold(e.line)
-		c.fold(e.what)
+		c.fold(e.fifo)
+		c.fold(e.payloadHash)
 	}
 	for i := range w.history { // clients act on what they have heard
 		c.When("return", w.history[i].Return)

@@ -50,8 +50,9 @@ func steer(t *testing.T, choose func(s *Steering[letter], moves int) int, nodes 
 	}
 }
 
-// TestSteer finds every order in which letters can arrive, also if it leaves out states that it has seen.
-func TestSteer(t *testing.T) {
+// TestSteeringReachesEveryInterleaving finds every order in which letters can arrive, also if it omits states that it
+// has seen.
+func TestSteeringReachesEveryInterleaving(t *testing.T) {
 	var runs [2]int
 	for i, forgets := range []bool{true, false} {
 		got, seen := map[letter]bool{}, map[uint64]bool{}
@@ -81,8 +82,9 @@ func TestSteer(t *testing.T) {
 	}
 }
 
-// TestSteerEcho: time passes for hosts that answer each other for ever, about as fast as without steering.
-func TestSteerEcho(t *testing.T) {
+// TestSteeringAdvancesTimeDuringPingPong: time passes for hosts that answer each other forever, about as fast as
+// without steering.
+func TestSteeringAdvancesTimeDuringPingPong(t *testing.T) {
 	reader := &writer{echoes: true}
 	steer(t, func(*Steering[letter], int) int { return 0 }, reader, &writer{letters: []letter{"a"}, echoes: true})
 	if n := len(reader.got); n < 45 || n > 65 {

@@ -57,7 +57,7 @@ func (t Time) Clock() string {
 func (t Time) Milliseconds() int64 { return int64(t) / int64(Millisecond) }
 
 // String renders a duration the way scenario files write it: units from hours to microseconds, zero parts
-// left out, "0s" for nothing. ParseDuration reads it back to the same value.
+// omitted, "0s" for nothing. ParseDuration reads it back to the same value.
 func (d Duration) String() string {
 	if d == 0 {
 		return "0s"
@@ -87,8 +87,8 @@ var units = [...]struct { //tidy:ok constant table
 	size Duration
 }{{"h", Hour}, {"m", Minute}, {"s", Second}, {"ms", Millisecond}, {"us", Microsecond}}
 
-// sizeOf returns the length of a unit, or 0 if there is none with this name. String writes the shortest names.
-func sizeOf(unit string) Duration {
+// unitSize returns the length of a unit, or 0 if there is none with this name. String writes the shortest names.
+func unitSize(unit string) Duration {
 	switch unit {
 	case "d", "day", "days":
 		return 24 * Hour
@@ -107,7 +107,7 @@ func sizeOf(unit string) Duration {
 }
 
 // IsUnit reports whether a word is a unit that ParseDuration knows.
-func IsUnit(word string) bool { return sizeOf(word) > 0 }
+func IsUnit(word string) bool { return unitSize(word) > 0 }
 
 // durationMax bounds what ParseDuration accepts: ten years, so that sums of a plan cannot overflow.
 const durationMax = 10 * 366 * 24 * Hour
@@ -140,7 +140,7 @@ func ParseDuration(s string) (Duration, error) {
 		if end < 0 {
 			end = len(rest)
 		}
-		part, err := scale(number, rest[:end])
+		part, err := scaleDecimal(number, rest[:end])
 		if err != nil {
 			return bad(err.Error())
 		}
@@ -153,9 +153,10 @@ func ParseDuration(s string) (Duration, error) {
 	return sum, nil
 }
 
-// scale multiplies a decimal number by a unit without floating point.
-func scale(number, unit string) (Duration, error) {
-	size := sizeOf(unit)
+// scaleDecimal converts a decimal number and a unit, such as "2.5" and "s", to a duration without floating point.
+// It rejects values that are out of range or finer than a microsecond.
+func scaleDecimal(number, unit string) (Duration, error) {
+	size := unitSize(unit)
 	if size == 0 {
 		return 0, fmt.Errorf("unknown unit %q (have h, m, s, ms, us)", unit)
 	}

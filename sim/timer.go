@@ -46,6 +46,7 @@ func (t *timers) grow(id TimerID) {
 // timersFirst is how many timers a host has room for at once.
 const timersFirst = 16
 
+// arm sets or moves a timer, and records the step and external event that caused it. A muted timer stays disarmed.
 func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 	if uint(id) >= uint(len(t.entries)) {
 		t.grow(id)
@@ -60,9 +61,10 @@ func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 		t.heap = append(t.heap, alarm{})
 		e.pos = int32(len(t.heap))
 	}
-	t.place(int(e.pos)-1, alarm{due, t.armed, id})
+	t.sift(int(e.pos)-1, alarm{due, t.armed, id})
 }
 
+// disarm removes a timer from the heap, if it is armed.
 func (t *timers) disarm(id TimerID) {
 	if int(id) >= len(t.entries) || t.entries[id].pos == 0 {
 		return
@@ -72,12 +74,13 @@ func (t *timers) disarm(id TimerID) {
 	last := t.heap[n]
 	t.heap = t.heap[:n]
 	if i < n {
-		t.place(i, last)
+		t.sift(i, last)
 	}
 }
 
-// place puts an alarm into the heap, in which position i is empty.
-func (t *timers) place(i int, a alarm) {
+// sift stores a in the heap, starting from the vacant position i and moving up or down until the heap order holds.
+// It keeps the positions in t.entries current.
+func (t *timers) sift(i int, a alarm) {
 	heap, entries := t.heap, t.entries
 	move := func(from int) {
 		heap[i] = heap[from]
@@ -98,8 +101,8 @@ func (t *timers) place(i int, a alarm) {
 	heap[i], entries[a.id].pos = a, int32(i)+1
 }
 
-// Mute disarms timers of a host for good: to arm them does nothing from now on. It is no event from outside, but a way
-// to leave out what is known to make no difference.
+// Mute disarms timers of a host permanently: arming them does nothing from now on. This is not an external event,
+// but an optimization that skips timers known to make no difference.
 func (w *World[M]) Mute(host NodeID, ids ...TimerID) {
 	t := &w.host(host).timers
 	for _, id := range ids {
@@ -109,9 +112,9 @@ func (w *World[M]) Mute(host NodeID, ids ...TimerID) {
 	}
 }
 
-// rearm schedules an event for the host's earliest timer, unless one comes in time already. An event that is no longer
-// needed is recognised when it comes.
-func (w *World[M]) rearm(h *host[M]) {
+// scheduleWakeup ensures that the queue has a wake-up event no later than the host's earliest timer. Superseded
+// wake-ups stay in the queue and are recognized by their number.
+func (w *World[M]) scheduleWakeup(h *host[M]) {
 	t := &h.timers
 	if len(t.heap) == 0 || t.wakeAt != 0 && t.wakeAt <= t.heap[0].due {
 		return
@@ -119,12 +122,13 @@ func (w *World[M]) rearm(h *host[M]) {
 	due := t.heap[0].due
 	t.wakeAt = max(due, 1)
 	t.wakeups++
-	e := event{at: max(due, w.now), host: h.id, cargo: -1, wakeup: t.wakeups, kind: evWake}
+	e := event{at: max(due, w.now), host: h.id, payload: -1, wakeup: t.wakeups, kind: evWake}
 	w.enqueue(&e, sourceTimers|uint64(h.id))
 }
 
-// wake lets the host's earliest timer expire.
-func (w *World[M]) wake(h *host[M], e *event) {
+// handleWakeup fires the host's earliest timer if it is due, and otherwise schedules a new wake-up. Superseded
+// wake-ups are ignored.
+func (w *World[M]) handleWakeup(h *host[M], e *event) {
 	t := &h.timers
 	if e.wakeup != t.wakeups || !h.up {
 		return
@@ -139,8 +143,8 @@ func (w *World[M]) wake(h *host[M], e *event) {
 		w.cause, w.root = first.cause, first.root
 		w.expired = Input[M]{}
 		w.expired.Kind, w.expired.Timer = Expire, id
-		w.take(h, &w.expired)
+		w.stepAndApply(h, &w.expired)
 		return
 	}
-	w.rearm(h)
+	w.scheduleWakeup(h)
 }

@@ -31,6 +31,7 @@ type wheelList struct{ first, last int32 }
 
 func (w *wheel) len() int { return w.n }
 
+// each calls visit for every pending event, in no particular order.
 func (w *wheel) each(visit func(e *event)) {
 	for level := range w.heads {
 		for slot, ok := w.next(level, 0); ok; slot, ok = w.next(level, slot+1) {
@@ -44,6 +45,7 @@ func (w *wheel) each(visit func(e *event)) {
 	}
 }
 
+// push adds an event, reusing a node from the free list if there is one.
 func (w *wheel) push(e event) {
 	i := w.free
 	if i == 0 {
@@ -57,8 +59,8 @@ func (w *wheel) push(e event) {
 	w.link(i)
 }
 
-// link puts a node at the end of the list of its slot: the highest byte in which its time differs from base
-// names the level.
+// link appends node i to the list of its slot. The level is given by the highest group of wheelBits bits in which
+// its time differs from base.
 func (w *wheel) link(i int32) {
 	at := uint64(w.nodes[i-1].at)
 	level := 0
@@ -99,6 +101,8 @@ func (w *wheel) vacate(level int, slot uint64) {
 	}
 }
 
+// pop removes and returns the earliest event, if it is due at or before limit. A higher-level slot with several
+// events is unsorted, so it is first cascaded to the lower levels.
 func (w *wheel) pop(limit Time) (event, bool) {
 	for w.n > 0 {
 		level, slot := w.first()

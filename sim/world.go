@@ -2,44 +2,44 @@ package sim
 
 // World runs hosts in virtual time. It is single-threaded; several worlds may run side by side.
 type World[M Canonical] struct {
-	cfg     Config
-	now     Time
-	limit   Time // nothing from outside happens before it is over
-	queue   pending
-	event   event // the present one
-	shuffle bool
-	order   Stream
-	events  uint64 // events taken from the queue
-	seq     uint64
-	cargo   []cargo[M]
-	free    []int32
+	cfg          Config
+	now          Time
+	limit        Time // no external event happens before this time
+	queue        pending
+	event        event // the present one
+	shuffle      bool
+	order        Stream
+	events       uint64 // events taken from the queue
+	seq          uint64
+	payloads     []payload[M] // a slab, so that events stay small
+	freePayloads []int32
 
-	hosts     []*host[M] // by NodeID; index 0 is nobody
-	traits    []*trait   // of links; the first is what most links are like
-	net       uint64     // root of the links' random streams
-	conns     []conn[M]
-	connFree  []int32
-	out       Outbox[M]
-	stamp     Stamp    // of the present step
-	expired   Input[M] // the input of a timer, which has no cargo
-	coming    []event  // of Horizon
-	observers observers[M]
-	history   []Op[M]
+	hosts      []*host[M]   // by NodeID; index 0 is nobody
+	linkStates []*linkState // the first is shared by all unmodified links
+	net        uint64       // root of the links' random streams
+	conns      []conn[M]
+	connFree   []int32
+	out        Outbox[M]
+	stamp      Stamp    // of the present step
+	expired    Input[M] // the input of a timer, which has no cargo
+	coming     []event  // of Horizon
+	observers  observers[M]
+	history    []Op[M]
 
-	step   uint64 // steps taken
-	cause  uint64 // step being taken, 0 outside of steps
-	root   uint32 // outside event from which the events now scheduled descend
-	roots  uint32
-	draws  uint64
-	digest Canon
-	check  uint64 // the next checkpoint is at this event
+	step           uint64 // steps taken
+	cause          uint64 // step being taken, 0 outside of steps
+	root           uint32 // outside event from which the events now scheduled descend
+	roots          uint32
+	draws          uint64
+	digest         Canon
+	nextCheckpoint uint64 // in events
 }
 
-// cargo is what an event carries: the input to hand over, and the life of the process it is meant for.
-type cargo[M Canonical] struct {
+// payload is what an event carries: the input to deliver, and the life of the process it is meant for.
+type payload[M Canonical] struct {
 	in     Input[M]
 	life   uint32 // 0: whichever life there is
-	dialed Time   // of a dial on its way
+	dialed Time   // of a dial in flight
 }
 
 // A checkpoint folds the whole state of every node into the digest. There is one every checkpointEvery events or, in a
@@ -60,13 +60,13 @@ func New[M Canonical](cfg Config) *World[M] {
 	}
 	w.queue.shuffled = cfg.Shuffle
 	if cfg.Heap {
-		w.queue = only(&heapQueue{})
+		w.queue = fixedQueue(&heapQueue{})
 	}
 	w.out.rooms = w
 	w.net = mix(uint64(cfg.Seed), HashString("net"))
-	w.traits = []*trait{{Link: cfg.Link}}
+	w.linkStates = []*linkState{{Link: cfg.Link}}
 	w.digest.sum = uint64(cfg.Seed)
-	w.check = checkpointEvery
+	w.nextCheckpoint = checkpointEvery
 	return w
 }
 
@@ -85,8 +85,9 @@ func (w *World[M]) AddHost(name string, lanes []Lane, boot func(life uint32) Nod
 	return id
 }
 
-// Reseed changes the seed of the kernel's later draws: how long messages and tasks take. This forks a run, which
-// differs from here on by chance alone. Nodes keep their own streams, made from the seed they were built with.
+// Reseed changes the seed of the kernel's future random choices: the delays of messages and tasks, and the
+// shuffled order. This forks a run, which from here on differs only by chance. Nodes keep the streams that they
+// derived from the original seed.
 func (w *World[M]) Reseed(seed Seed) {
 	w.net = mix(uint64(seed), HashString("net"))
 	w.order.key = seed.Stream("order").key
@@ -153,8 +154,8 @@ func (w *World[M]) RunUntil(limit Time) error {
 	}
 }
 
-// Step lets the next event at or before limit happen. Without one it moves the clock to limit and reports
-// false. The error is a Limit or nil.
+// Step executes the next event at or before limit and reports true. If there is none, it advances the clock to
+// limit and reports false. The error is a Limit or nil.
 func (w *World[M]) Step(limit Time) (bool, error) {
 	w.limit = limit
 	e := &w.event
@@ -180,14 +181,15 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 	if len(h.backlog) > BacklogMax {
 		return false, Limit{Name: "inputs of a paused host", Max: BacklogMax}
 	}
-	if w.events >= w.check && !w.cfg.NoDigest {
-		w.check = w.events + max(checkpointEvery, checkpointHost*uint64(len(w.hosts)))
+	if w.events >= w.nextCheckpoint && !w.cfg.NoDigest {
+		w.nextCheckpoint = w.events + max(checkpointEvery, checkpointHost*uint64(len(w.hosts)))
 		w.checkpoint()
 	}
 	return true, nil
 }
 
-// dispatch handles an event by its kind.
+// dispatch passes an event to the handler for its kind. A paused host's events go to its backlog instead, except
+// dials and restarts, which do not involve its process.
 func (w *World[M]) dispatch(h *host[M], e *event) {
 	if h.paused && e.kind != evSyn && e.kind != evRestart {
 		h.backlog = append(h.backlog, *e)
@@ -195,41 +197,42 @@ func (w *World[M]) dispatch(h *host[M], e *event) {
 	}
 	switch e.kind {
 	case evInput:
-		w.input(h, e)
+		w.handleInput(h, e)
 	case evArrive:
 		w.arrive(h, e)
 	case evSyn:
-		w.syn(h, e)
+		w.handleSyn(h, e)
 	case evWake:
-		w.wake(h, e)
+		w.handleWakeup(h, e)
 	case evWork:
-		w.worked(h, e)
+		w.finishTask(h, e)
 	case evRestart:
-		if !h.up && w.cargo[e.cargo].life == h.life {
+		if !h.up && w.payloads[e.payload].life == h.life {
 			w.boot(h, Restarted)
 		}
-		w.drop(e.cargo)
+		w.freePayload(e.payload)
 	default:
 		Fail("event of kind %d", e.kind)
 	}
 }
 
-// input hands the cargo to the host's node, if it is the process it was meant for.
-func (w *World[M]) input(h *host[M], e *event) {
-	if life := w.cargo[e.cargo].life; h.up && (life == 0 || life == h.life) {
-		w.hand(h, e.cargo)
+// handleInput delivers the event's input, unless the process that it was meant for has ended.
+func (w *World[M]) handleInput(h *host[M], e *event) {
+	if life := w.payloads[e.payload].life; h.up && (life == 0 || life == h.life) {
+		w.deliver(h, e.payload)
 	} else {
-		w.drop(e.cargo)
+		w.freePayload(e.payload)
 	}
 }
 
 // schedule puts an event into the queue, caused by the present step.
 func (w *World[M]) schedule(at Time, kind eventKind, host NodeID, cargo int32, source uint64) {
-	w.enqueue(&event{at: at, cause: w.cause, root: w.root, host: host, cargo: cargo, kind: kind}, source)
+	w.enqueue(&event{at: at, cause: w.cause, root: w.root, host: host, payload: cargo, kind: kind}, source)
 }
 
-// enqueue numbers the event and pushes it. In shuffled runs events of one instant are ranked by a draw; source
-// names the FIFO an event belongs to, and events of one source and instant share their rank.
+// enqueue assigns the event its sequence number and pushes it. In shuffled runs, events of one instant are ordered
+// by a random rank. source identifies the FIFO that the event belongs to; events of one source and instant share a
+// rank, and so keep their order.
 func (w *World[M]) enqueue(e *event, source uint64) {
 	if e.at < w.now {
 		Fail("event scheduled in the past: %v before %v", e.at, w.now)
@@ -243,34 +246,34 @@ func (w *World[M]) enqueue(e *event, source uint64) {
 	w.queue.push(e)
 }
 
-// load puts an input into the cargo slab.
-func (w *World[M]) load(in Input[M], life uint32) int32 {
-	i, c := w.slot()
+// storePayload stores an input for the given life of a process and returns its index in w.payloads.
+func (w *World[M]) storePayload(in Input[M], life uint32) int32 {
+	i, c := w.allocPayload()
 	c.in, c.life = in, life
 	return i
 }
 
-// slot returns an empty slot of the cargo slab.
-func (w *World[M]) slot() (int32, *cargo[M]) {
-	n := len(w.free)
+// allocPayload returns the index and address of an empty slot in w.payloads.
+func (w *World[M]) allocPayload() (int32, *payload[M]) {
+	n := len(w.freePayloads)
 	if n == 0 {
-		w.cargo = append(w.cargo, cargo[M]{})
-		return int32(len(w.cargo) - 1), &w.cargo[len(w.cargo)-1]
+		w.payloads = append(w.payloads, payload[M]{})
+		return int32(len(w.payloads) - 1), &w.payloads[len(w.payloads)-1]
 	}
-	i := w.free[n-1]
-	w.free = w.free[:n-1]
-	return i, &w.cargo[i]
+	i := w.freePayloads[n-1]
+	w.freePayloads = w.freePayloads[:n-1]
+	return i, &w.payloads[i]
 }
 
-// hand lets a host take a step with a cargo, and frees its slot.
-func (w *World[M]) hand(h *host[M], i int32) {
-	w.run(h, &w.cargo[i].in)
-	w.drop(i)
-	w.apply(h)
+// deliver steps the host's node with the input in payload slot i, frees the slot, and applies the effects.
+func (w *World[M]) deliver(h *host[M], i int32) {
+	w.stepNode(h, &w.payloads[i].in)
+	w.freePayload(i)
+	w.applyEffects(h)
 }
 
-// drop frees a slot of the cargo slab.
-func (w *World[M]) drop(i int32) {
-	w.cargo[i] = cargo[M]{}
-	w.free = append(w.free, i)
+// freePayload clears slot i of w.payloads for reuse.
+func (w *World[M]) freePayload(i int32) {
+	w.payloads[i] = payload[M]{}
+	w.freePayloads = append(w.freePayloads, i)
 }

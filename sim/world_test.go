@@ -170,7 +170,7 @@ func TestCloseTellsThePeerAfterTheData(t *testing.T) {
 }
 
 // With Linger, a process may close a connection, or die, while its last words still wait for the network.
-func TestLinger(t *testing.T) {
+func TestLingerDeliversQueuedDataAfterClose(t *testing.T) {
 	for _, c := range []struct {
 		linger, crash bool
 		want          []string
@@ -274,7 +274,7 @@ func TestCrashLosesTimersAndTellsThePeer(t *testing.T) {
 }
 
 // A clone is a copy: neither host writes to the other's disk afterwards, and what was there is gone.
-func TestClone(t *testing.T) {
+func TestClonedDiskIsIndependent(t *testing.T) {
 	s := connected(t, tenMillis)
 	s.Command(s.a, "save 1 mine")
 	s.Command(s.b, "save 4 other")
@@ -389,7 +389,7 @@ func TestObserveOnly(t *testing.T) {
 	}
 }
 
-func TestLanes(t *testing.T) {
+func TestLanesQueueAndOverflow(t *testing.T) {
 	serial := Lane{Name: "serial", Workers: 1, Queue: 2, Min: 10 * Millisecond, Max: 10 * Millisecond}
 	racing := Lane{Name: "racing", Min: Millisecond, Max: 9 * Millisecond}
 	s := newStage(t, tenMillis, serial, racing)
@@ -433,7 +433,7 @@ func TestExitRestarts(t *testing.T) {
 	s.expect(0, "1h1s a boot")
 }
 
-func TestHistory(t *testing.T) {
+func TestHistoryRecordsCallsAndReturns(t *testing.T) {
 	s := newStage(t, tenMillis)
 	s.Invoke(s.a, "answer yes")
 	s.Invoke(s.b, "note silence")

@@ -20,7 +20,7 @@ var statusWords = [...]string{ //tidy:ok constant table
 
 func (s Status) String() string { return word(statusWords[:], int(s)) }
 
-// Rung is the strength of the proof of a violation. A higher rung is surer. A lasso, for example, includes closure and
+// Rung is the kind of evidence for a violation, ordered by strength. A lasso, for example, implies closure and
 // also proves that the problem never ends.
 type Rung uint8
 
@@ -32,7 +32,7 @@ const (
 	Statistical           // a missed deadline, and no repetition with other random numbers escapes
 	AdversarialLasso      // the state repeats if the same random choices are made again
 	Closure               // something right went wrong without an outside cause
-	Lasso                 // the state repeats with no random choice in between, so it does for ever
+	Lasso                 // the state repeats with no random choice in between, so it does forever
 	Witness               // one event that must never happen is the whole proof
 )
 
@@ -43,7 +43,7 @@ var rungWords = [...]string{ //tidy:ok constant table
 
 func (r Rung) String() string { return word(rungWords[:], int(r)) }
 
-// Proof says what a violation of this rung proves. It is empty if that is nothing.
+// Proof explains in a sentence what this kind of evidence proves. It is empty if it proves nothing.
 func (r Rung) Proof() string {
 	return [...]string{
 		Deadline:         "it is still wrong after the longest time that a repair may take",
