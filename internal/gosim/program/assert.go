@@ -9,19 +9,19 @@ import (
 	"strings"
 )
 
-// Programs may have assertions of their own: those of Antithesis' SDK. It writes a line for each that was true or false
-// for the first time to the file that a variable names. A line looks like this, with more fields:
+// Programs may contain assertions of the Antithesis SDK. The first time each is true or false, the SDK appends a line
+// to the file named by an environment variable. A line looks like this, with more fields:
 //
 //	{"antithesis_assert": {"hit": true, "condition": false, "display_type": "Always", "message": "terms only grow"}}
 
 const (
-	sdk         = "github.com/antithesishq/antithesis-sdk-go"
-	assertsTo   = "ANTITHESIS_SDK_LOCAL_OUTPUT=/proc/gyre/assertions" // see gyreAssertsAt in package syscall
-	assertsFrom = 99                                                  // the descriptor with which a program starts
-	ofTheSDK    = "Go application under test compiled with CGO enabled"
+	sdkModule       = "github.com/antithesishq/antithesis-sdk-go"
+	sdkOutputEnv    = "ANTITHESIS_SDK_LOCAL_OUTPUT=/proc/gyre/assertions" // see gyreAssertsAt in package syscall
+	sdkOutputFD     = 99                                                  // the descriptor with which a program starts
+	sdkOwnAssertion = "Go application under test compiled with CGO enabled"
 )
 
-// Assertion is what one of the programs' own assertions has come to.
+// Assertion is the status of one assertion that a program makes with the Antithesis SDK.
 type Assertion struct {
 	Kind    string // Always, AlwaysOrUnreachable, Unreachable, Sometimes or Reachable
 	Message string
@@ -31,13 +31,13 @@ type Assertion struct {
 
 func (a Assertion) String() string { return a.Kind + ": " + a.Message }
 
-// wanted reports whether some run must reach the assertion.
-func (a Assertion) wanted() bool {
+// mustBeReached reports whether some run must reach the assertion.
+func (a Assertion) mustBeReached() bool {
 	return slices.Contains([]string{"Always", "Sometimes", "Reachable"}, a.Kind)
 }
 
-// meet adds an assertion to a list, or what is new about it.
-func meet(all []Assertion, a Assertion) []Assertion {
+// mergeAssertion appends a to the list or, if the list already has that assertion, merges in whether it was met.
+func mergeAssertion(all []Assertion, a Assertion) []Assertion {
 	i := slices.IndexFunc(all, func(b Assertion) bool { return a.Kind == b.Kind && a.Message == b.Message })
 	if i < 0 {
 		return append(all, a)
@@ -46,8 +46,8 @@ func meet(all []Assertion, a Assertion) []Assertion {
 	return all
 }
 
-// asserted is a line of the SDK.
-type asserted struct {
+// sdkRecord is one JSON line written by the Antithesis SDK: an assertion result or a setup message.
+type sdkRecord struct {
 	Assert *struct {
 		Hit, Condition bool
 		Kind           string `json:"display_type"`
@@ -61,18 +61,19 @@ type asserted struct {
 	Setup *struct{ Status string } `json:"antithesis_setup"`
 }
 
-// readAssert reads a line. It returns nil if the line is about something else, or about the SDK itself.
-func readAssert(line string) *asserted {
-	var a asserted
+// parseSDKRecord parses one line of SDK output. It returns nil if the line is neither an assertion nor a setup
+// message, or is an assertion of the SDK itself.
+func parseSDKRecord(line string) *sdkRecord {
+	var a sdkRecord
 	if !strings.HasPrefix(line, `{"antithesis_`) || json.Unmarshal([]byte(line), &a) != nil ||
-		a.Assert == nil && a.Setup == nil || a.Assert != nil && a.Assert.Message == ofTheSDK {
+		a.Assert == nil && a.Setup == nil || a.Assert != nil && a.Assert.Message == sdkOwnAssertion {
 		return nil
 	}
 	return &a
 }
 
-// place is where the assertion is, as people call it.
-func (a *asserted) place() string {
+// location returns the source position of the assertion as dir/file.go:line, or "" if it is unknown.
+func (a *sdkRecord) location() string {
 	at := a.Assert.Location
 	if at.File == "" {
 		return ""
@@ -80,8 +81,9 @@ func (a *asserted) place() string {
 	return fmt.Sprintf("%s:%d", path.Join(path.Base(path.Dir(at.File)), path.Base(at.File)), at.Line)
 }
 
-// wrong reports whether the assertion has failed. Some are only listed, and not reached yet.
-func (a *asserted) wrong() bool {
+// failed reports whether the record shows a failed assertion. A record that only declares an assertion has Hit
+// unset and never fails.
+func (a *sdkRecord) failed() bool {
 	switch a.Assert.Kind {
 	case "Always", "AlwaysOrUnreachable":
 		return a.Assert.Hit && !a.Assert.Condition
@@ -91,84 +93,88 @@ func (a *asserted) wrong() bool {
 	return false
 }
 
-// String says what a program has asserted.
-func (a *asserted) String() string {
+// String formats the record for the trace.
+func (a *sdkRecord) String() string {
 	if a.Assert == nil {
 		return "asserts that all is set up"
 	}
 	return fmt.Sprintf("asserts %s: %s: %t %s", a.Assert.Kind, a.Assert.Message, a.Assert.Condition, a.Assert.Details)
 }
 
-// known keeps an assertion that is only listed. It reports whether the line says more than that.
-func (w *world) known(line string) bool {
-	a := readAssert(line)
+// filterSDKRecord reports whether a line of SDK output belongs in the trace. A line that only declares an
+// assertion does not; it is recorded in the outcome instead.
+func (w *world) filterSDKRecord(line string) bool {
+	a := parseSDKRecord(line)
 	if a != nil && a.Assert != nil && !a.Assert.Hit {
-		w.o.Asserts = meet(w.o.Asserts, Assertion{a.Assert.Kind, a.Assert.Message, a.place(), false})
+		declared := Assertion{a.Assert.Kind, a.Assert.Message, a.location(), false}
+		w.outcome.Asserts = mergeAssertion(w.outcome.Asserts, declared)
 	}
 	return a != nil && (a.Assert == nil || a.Assert.Hit)
 }
 
-// asserts judges a line of the SDK.
-func (w *world) asserts(h *host, line string) {
-	a := readAssert(line)
+// checkSDKRecord processes one line of SDK output from host h. It records when setup completed and which
+// assertions were met, and reports a violation if an assertion failed. Other lines are ignored.
+func (w *world) checkSDKRecord(h *host, line string) {
+	a := parseSDKRecord(line)
 	switch {
 	case a == nil:
 		return
 	case a.Assert == nil:
-		w.o.Ready = min(w.o.Ready, w.Now())
+		w.outcome.Ready = min(w.outcome.Ready, w.Now())
 		return
 	}
-	it := Assertion{a.Assert.Kind, a.Assert.Message, a.place(), a.Assert.Hit && a.Assert.Condition}
-	w.o.Asserts = meet(w.o.Asserts, it)
-	if !a.wrong() {
+	assertion := Assertion{a.Assert.Kind, a.Assert.Message, a.location(), a.Assert.Hit && a.Assert.Condition}
+	w.outcome.Asserts = mergeAssertion(w.outcome.Asserts, assertion)
+	if !a.failed() {
 		return
 	}
-	what := "it is false"
-	if it.Kind == "Unreachable" {
-		what = "it was reached"
+	what := "assertion failed"
+	if assertion.Kind == "Unreachable" {
+		what = "unreachable code was reached"
 	}
-	if it.Place != "" {
-		what += " at " + it.Place
+	if assertion.Place != "" {
+		what += " at " + assertion.Place
 	}
 	if d := string(a.Assert.Details); d != "" && d != "null" && d != "{}" {
 		what += ": " + d
 	}
-	w.violate(it.String(), h.name, what)
+	w.violate(assertion.String(), h.name, what)
 }
 
-// carries reports whether a program was built with the SDK, and whether its assertions are switched off.
-func carries(program string) (yes, off bool) {
+// usesSDK inspects the build info of an executable. It reports whether the executable links the Antithesis SDK,
+// and whether assertions are disabled because a default-no-op version was built without the tag that enables them.
+func usesSDK(program string) (linked, disabled bool) {
 	info, err := buildinfo.ReadFile(program)
 	if err != nil {
 		return false, false
 	}
 	for _, d := range info.Deps {
-		if d.Path != sdk {
+		if d.Path != sdkModule {
 			continue
 		}
 		if d.Replace != nil {
 			d = d.Replace
 		}
-		yes, off = true, strings.Contains(d.Path+d.Version, "default-no-op")
+		linked, disabled = true, strings.Contains(d.Path+d.Version, "default-no-op")
 	}
 	for _, s := range info.Settings {
 		if s.Key == "-tags" && strings.Contains(s.Value, "enable_antithesis_sdk") {
-			off = false
+			disabled = false
 		}
 	}
-	return yes, off
+	return linked, disabled
 }
 
-// Unmet returns the assertions that no plan has met, though some should: those that the runs tell of, and those in the
-// sources of the programs.
+// Unmet returns the assertions that some run should have satisfied but none did. It considers both the assertions
+// that runs reported and those declared in the programs' source code.
 func (s *Search) Unmet() []Assertion {
 	all := slices.Clone(s.Asserts)
-	if s.Base.sdk && s.Base.muted == "" {
-		for _, name := range s.Base.programs() {
-			for _, a := range lurking(s.Base.program(name)) {
-				all = meet(all, a)
+	if s.Base.hasSDK && s.Base.assertsDisabledIn == "" {
+		for _, name := range s.Base.programNames() {
+			for _, a := range declaredAssertions(s.Base.executable(name)) {
+				all = mergeAssertion(all, a)
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(a Assertion) bool { return a.Met || !a.wanted() })
+	return slices.DeleteFunc(all, func(a Assertion) bool { return a.Met || !a.mustBeReached() })
 }

@@ -5,12 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 )
 
 // The assertions that a program has are judged without a word in the scenario. They are not part of its output, nor of
 // its disk.
-func TestAsserts(t *testing.T) {
+func TestAntithesisAssertionsAreChecked(t *testing.T) {
+	longtest.Only(t, "it downloads the Antithesis SDK")
 	dir := toy(t)
 	if err := Go("testdata/asserts", "build", "-o", filepath.Join(dir, "asserts")); err != nil {
 		t.Fatal(err)
@@ -26,12 +28,12 @@ func TestAsserts(t *testing.T) {
 			"Reachable: it starts a fourth time"},
 		{"a condition that is false", "host n1 runs ./asserts\n1500ms read-only-disk n1 for=2s\n" +
 			"2s crash n1 for=1s\n4s crash n1 for=1s\n6s crash n1 for=1s\nsettle 5s",
-			"Always: it starts twice at most", `it is false at asserts/main.go:31: {"starts":3}`, sim.Time(8 * sim.Second), ""},
+			"Always: it starts twice at most", `assertion failed at asserts/main.go:31: {"starts":3}`, sim.Time(8 * sim.Second), ""},
 		{"a place that is reached, in another process", "host n1 runs ./asserts b\nsettle 5s", "Unreachable: a child runs",
-			`it was reached at asserts/main.go:16: {"of":"b"}`, sim.Time(sim.Second), ""},
+			`unreachable code was reached at asserts/main.go:16: {"of":"b"}`, sim.Time(sim.Second), ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o, lines := play(t, dir, c.plan)
+			o, lines := runScenario(t, dir, c.plan)
 			all := strings.Join(lines, "\n")
 			v := o.Violation
 			if v == nil {
@@ -44,7 +46,7 @@ func TestAsserts(t *testing.T) {
 				return
 			}
 			p, _ := Parse(filepath.Join(dir, "test.txt"), c.plan)
-			if err := p.check(); err != nil {
+			if err := p.checkPrograms(); err != nil {
 				t.Fatal(err)
 			}
 			var unmet []string

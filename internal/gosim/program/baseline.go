@@ -9,31 +9,31 @@ import (
 	"gyre/sim"
 )
 
-// Faults hurt most near certain moments: when a client says its last words, when a program syncs a file, while leaders
-// are elected. Where these are, a run without faults tells.
+// Faults expose the most bugs near certain events: a client's last request, a file sync, a leader election. A baseline
+// run without faults shows when these happen.
 
-// moments are times at which a fault may hurt, by their kind. None of these lists is empty.
-type moments [][]sim.Time
+// hotspots holds the times near which faults are likely to expose bugs, in one non-empty list per kind of event.
+type hotspots [][]sim.Time
 
-// momentsMost limits how many of a kind are kept.
-const momentsMost = 1000
+// maxHotspots limits the times kept per kind of event.
+const maxHotspots = 1000
 
-// keep adds a moment. If there are too many, it drops every other one.
-func keep(all []sim.Time, at sim.Time) []sim.Time {
+// appendHotspot appends a time unless it repeats the last one. A full list is first thinned to every second entry.
+func appendHotspot(all []sim.Time, at sim.Time) []sim.Time {
 	if len(all) > 0 && all[len(all)-1] == at {
 		return all
 	}
-	if len(all) == momentsMost {
-		for i := range momentsMost / 2 {
+	if len(all) == maxHotspots {
+		for i := range maxHotspots / 2 {
 			all[i] = all[2*i]
 		}
-		all = all[:momentsMost/2]
+		all = all[:maxHotspots/2]
 	}
 	return append(all, at)
 }
 
-// rehearsal has what a run without faults tells.
-type rehearsal struct {
+// baselineEvents collects event times during a run without faults.
+type baselineEvents struct {
 	syncs, votes []sim.Time
 	last         map[string]sim.Time // when each client has sent or said something, last
 }
@@ -41,32 +41,36 @@ type rehearsal struct {
 // election matches what servers say when they choose one of them.
 var election = regexp.MustCompile(`(?i)\b(leader|candidate|elect(ed|ion|ing)|votes?|primary|term|epoch)\b`)
 
-// acts notes that a program has sent or printed something. What a client does after the faults are over tells nothing.
-func (w *world) acts(h *host, line string) {
-	if r := w.plan.rehearsal; r != nil && h.group.Client && h.check == nil && w.Now() < w.quiet {
-		r.last[h.home.name] = w.Now()
+// recordActivity notes, during a baseline run, that h sent or printed something. It tracks each client's last
+// activity before the faults end, and server output that looks like an election.
+func (w *world) recordActivity(h *host, line string) {
+	if r := w.plan.baseline; r != nil && h.group.Client && h.check == nil && w.Now() < w.faultsEnd {
+		r.last[h.machine.name] = w.Now()
 	} else if r != nil && !h.group.Client && election.MatchString(line) {
-		r.votes = keep(r.votes, w.Now())
+		r.votes = appendHotspot(r.votes, w.Now())
 	}
 }
 
-// rehearse plays the plan without faults, and keeps the moments near which faults may hurt. It returns the run.
-func (s *Search) rehearse() (*Outcome, *Plan, error) {
+// runBaseline runs the scenario without faults and returns the outcome and the plan it ran. From that run it
+// learns the hotspots for faults and when the programs are ready. It also fits s.Span to the period in which
+// clients are active, unless the user or the scenario sets it.
+func (s *Search) runBaseline() (*Outcome, *Plan, error) {
 	p := s.Base.clone()
 	p.Seed, p.Steps = s.First, nil
-	p.rehearsal = &rehearsal{last: map[string]sim.Time{}}
+	p.baseline = &baselineEvents{last: map[string]sim.Time{}}
 	span := s.span()
-	if !p.tests() {
-		p.Steps = append(p.Steps, harness.Directive{At: sim.Time(span), Verb: "heal"}) // until then, it is as under faults
+	if !p.hasTest() {
+		// A directive without effect delays the settle phase, as faults would.
+		p.Steps = append(p.Steps, harness.Directive{At: sim.Time(span), Verb: "heal"})
 	}
-	o, err := s.play(p)
+	o, err := s.runPlan(p)
 	limit := sim.Limit{}
 	if errors.As(err, &limit) {
 		return &Outcome{Ready: sim.Never}, p, nil // no verdict, and no moments
 	} else if err != nil {
 		return nil, nil, err
 	}
-	r := p.rehearsal
+	r := p.baseline
 	var ends []sim.Time
 	for _, at := range r.last {
 		ends = append(ends, at)
@@ -74,32 +78,33 @@ func (s *Search) rehearse() (*Outcome, *Plan, error) {
 	slices.Sort(ends)
 	for _, all := range [][]sim.Time{ends, r.syncs, r.votes} {
 		if len(all) > 0 {
-			s.moments = append(s.moments, all)
+			s.hotspots = append(s.hotspots, all)
 		}
 	}
 	if o.Ready != sim.Never {
 		s.ready = o.Ready
 	}
-	if n := len(ends); s.Span == 0 && !s.Base.timed() && n > 0 && !s.Base.tests() {
-		const after = 2 * sim.Second // what faults do then may still hurt
+	if n := len(ends); s.Span == 0 && !s.Base.hasTimeline() && n > 0 && !s.Base.hasTest() {
+		const after = 2 * sim.Second // faults shortly after the last request may still matter
 		s.Span = min(span, max(ends[n-1].Sub(0)+after, 5*sim.Second))
 	}
 	if s.ready > sim.Time(s.span()) {
 		s.Span = s.ready.Sub(0) + s.span()
 	}
-	p.rehearsal = nil
+	p.baseline = nil
 	return o, p, nil
 }
 
-// timed reports whether the scenario itself says for how long faults may begin.
-func (p *Plan) timed() bool { return len(p.Steps) > 0 }
+// hasTimeline reports whether the scenario has directives of its own, which then define the period for generated
+// faults.
+func (p *Plan) hasTimeline() bool { return len(p.Steps) > 0 }
 
-// near draws a moment shortly before or after one that matters.
-func (m moments) near(luck *sim.Stream, soon sim.Duration) sim.Time {
-	kind := m[luck.Below(uint64(len(m)))]
-	at := kind[luck.Below(uint64(len(kind)))]
-	by := harness.RoundDown(luck.Between(0, soon>>luck.Below(10)))
-	if luck.Chance(1, 2) {
+// pickNear returns a random time at most soon before or after a random hotspot.
+func (m hotspots) pickNear(rng *sim.Stream, soon sim.Duration) sim.Time {
+	kind := m[rng.Below(uint64(len(m)))]
+	at := kind[rng.Below(uint64(len(kind)))]
+	by := harness.RoundDown(rng.Between(0, soon>>rng.Below(10)))
+	if rng.Chance(1, 2) {
 		return max(at.Add(-by), 0)
 	}
 	return at.Add(by)

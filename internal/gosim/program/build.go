@@ -13,18 +13,18 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// Build builds the commands that name the folder of a Go package instead of a program, as in "host n1 runs . serve".
-// The programs go to Bin. flags are those of go build.
+// Build compiles every command that names the directory of a Go package instead of an executable, as in "host n1
+// runs . serve". The executables are written to p.Bin. flags are passed to go build.
 //
-// It looks at all files on which the run depends. So go test, which repeats the result of a test if no file has changed
-// that the test has looked at, knows them.
+// Build also stats every source file of those programs. go test tracks the files that a test accesses, so editing
+// a program then invalidates the cached test result.
 func (p *Plan) Build(flags ...string) error {
-	for _, name := range p.programs() {
+	for _, name := range p.programNames() {
 		dir := filepath.Join(p.Dir, name)
 		if i, err := os.Stat(dir); filepath.IsAbs(name) || err != nil || !i.IsDir() {
 			continue
 		}
-		if err := Go(dir, slices.Concat([]string{"build", "-o", p.program(name)}, flags, []string{"."})...); err != nil {
+		if err := Go(dir, slices.Concat([]string{"build", "-o", p.executable(name)}, flags, []string{"."})...); err != nil {
 			return err
 		}
 		const files = `{{if not .Standard}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
@@ -41,7 +41,8 @@ func (p *Plan) Build(flags ...string) error {
 	return nil
 }
 
-// Go runs a go command that builds something to be played. The first argument is the command.
+// Go runs a go command in dir with Gyre's standard library overlay, so that the result can be simulated. The first
+// argument is the subcommand, such as build.
 func Go(dir string, args ...string) error {
 	list, err := overlay.Cached()
 	if err != nil {
@@ -56,11 +57,12 @@ func Go(dir string, args ...string) error {
 	return nil
 }
 
-// programs returns the programs of all commands, each once.
-func (p *Plan) programs() []string {
+// programNames returns the distinct programs that the scenario may start: those of hosts, of "expect succeeds"
+// commands and of upgrade directives.
+func (p *Plan) programNames() []string {
 	var names []string
 	add := func(command string) {
-		_, args, _ := split(command) // checked when it was read
+		_, args, _ := splitCommand(command) // validated by Parse
 		if !slices.Contains(names, args[0]) {
 			names = append(names, args[0])
 		}
@@ -69,7 +71,7 @@ func (p *Plan) programs() []string {
 		add(g.Command)
 	}
 	for _, e := range p.Expect {
-		if e.Kind == succeeds {
+		if e.Kind == kindSucceeds {
 			add(e.Text)
 		}
 	}
@@ -81,27 +83,29 @@ func (p *Plan) programs() []string {
 	return names
 }
 
-// check checks that all programs were built to be played.
-func (p *Plan) check() error {
+// checkPrograms verifies that every program was built by Gyre, since any other would run outside the simulation.
+// It also detects use of the Antithesis SDK. Success is cached.
+func (p *Plan) checkPrograms() error {
 	if p.checked {
 		return nil
 	}
-	var wrong []error
-	for _, name := range p.programs() {
-		wrong = append(wrong, overlay.Built(p.program(name)))
-		yes, off := carries(p.program(name))
-		p.sdk = p.sdk || yes
-		if off {
-			p.muted = name
+	var errs []error
+	for _, name := range p.programNames() {
+		errs = append(errs, overlay.Built(p.executable(name)))
+		linked, disabled := usesSDK(p.executable(name))
+		p.hasSDK = p.hasSDK || linked
+		if disabled {
+			p.assertsDisabledIn = name
 		}
 	}
-	err := errors.Join(wrong...)
+	err := errors.Join(errs...)
 	p.checked = err == nil
 	return err
 }
 
-// program returns the file of a program.
-func (p *Plan) program(name string) string {
+// executable returns the path of the executable for a program name. A package directory maps to the file that
+// Build writes to p.Bin.
+func (p *Plan) executable(name string) string {
 	path := p.path(name)
 	if i, err := os.Stat(path); p.Bin != "" && err == nil && i.IsDir() {
 		return filepath.Join(p.Bin, "bin"+strings.ReplaceAll(path, string(filepath.Separator), "_"))

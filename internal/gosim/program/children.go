@@ -13,60 +13,63 @@ import (
 	"gyre/sim"
 )
 
-// A program may start others on its host. Those that were built by Gyre are played, too: the kernel has a host for
-// each, but to everybody else they are where the first one is. The rest runs as everywhere, while time stands still.
+// A program may start child processes. Those built by Gyre are simulated too: each gets a kernel host, but shares its
+// parent's machine and address. All others are native children, which run in real time while virtual time is frozen.
 
-// near is how long messages take between programs of one host.
-const near = 20 * sim.Microsecond
+// localLatency is the latency of messages between programs on the same host.
+const localLatency = 20 * sim.Microsecond
 
-// childrenMost limits the programs that others start, in a run.
-const childrenMost = 5000
+// maxChildren limits how many child processes one host may start.
+const maxChildren = 5000
 
-// family returns the programs of the host on which h is.
-func (w *world) family(h *host) []sim.NodeID {
-	if h.home.born == 0 {
-		return []sim.NodeID{h.home.id}
+// colocated returns the kernel hosts of all programs on the same machine as h: its main program and the simulated
+// children.
+func (w *world) colocated(h *host) []sim.NodeID {
+	if h.machine.children == 0 {
+		return []sim.NodeID{h.machine.id}
 	}
 	var all []sim.NodeID
 	for _, other := range w.hosts {
-		if other.home == h.home {
+		if other.machine == h.machine {
 			all = append(all, other.id)
 		}
 	}
 	return all
 }
 
-// started takes a process into the world that p has started, and returns its number on the host.
-func (p *process) started(pid int) int {
-	w, home := p.world, p.host.home
-	home.born++
-	if home.born > childrenMost {
-		fail("starting programs", fmt.Errorf("%s has started more than %d", home.name, childrenMost))
+// registerChild records that p has started the OS process pid, and returns the child's number on this machine. A
+// child built by Gyre joins the simulation once it connects. Any other child runs natively and is tracked in
+// p.nativeChildren.
+func (p *process) registerChild(pid int) int {
+	w, home := p.world, p.host.machine
+	home.children++
+	if home.children > maxChildren {
+		abortRun("starting programs", fmt.Errorf("%s has started more than %d", home.name, maxChildren))
 	}
 	p.wire.Family(p.number(), p.host.parent)
 	if self, _ := os.Readlink("/proc/self"); self != fmt.Sprint(os.Getpid()) {
-		fail("starting a program", errors.New("/proc shows other processes, so Gyre cannot see what this one does"))
+		abortRun("starting a program", errors.New("/proc belongs to another PID namespace, so Gyre cannot monitor it"))
 	}
-	for began := time.Now(); w.plays(pid) && time.Since(began) < patience; time.Sleep(50 * time.Microsecond) {
+	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; time.Sleep(50 * time.Microsecond) {
 		if slices.Contains(w.door.Knocks(), pid) {
-			w.bear(p, pid)
-			return home.born
+			w.addChildHost(p, pid)
+			return home.children
 		}
 	}
-	p.others, p.seen = append(p.others, pid), ""
-	return home.born
+	p.nativeChildren, p.childSnapshot = append(p.nativeChildren, pid), ""
+	return home.children
 }
 
-// number returns the number of the program on its host. The first one is 0.
+// number returns the number of the program on its machine. The main program is 0.
 func (p *process) number() int {
 	if p.host.pid == 0 {
 		return 0
 	}
-	return p.host.born
+	return p.host.children
 }
 
-// plays reports whether a process was built to be played, and has not ended.
-func (w *world) plays(pid int) bool {
+// isSimulated reports whether the OS process pid is alive and runs an executable built by Gyre.
+func (w *world) isSimulated(pid int) bool {
 	exe := fmt.Sprintf("/proc/%d/exe", pid)
 	name, err := os.Readlink(exe)
 	if err != nil {
@@ -78,54 +81,58 @@ func (w *world) plays(pid int) bool {
 	return w.built[name]
 }
 
-// bear lets a process play that has knocked.
-func (w *world) bear(p *process, pid int) {
+// addChildHost adds a kernel host for the child process pid, which has connected to the simulator, and schedules
+// its start. The child inherits the links and partitions of its parent's machine, and has fast local links to the
+// programs on that machine.
+func (w *world) addChildHost(p *process, pid int) {
 	w.door.Take(pid)
-	home := p.host.home
-	name := fmt.Sprint(home.name, "/", home.born)
+	home := p.host.machine
+	name := fmt.Sprint(home.name, "/", home.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
-	h := &host{name: home.name, home: home, born: home.born, group: Group{Command: filepath.Base(exe), Client: true}}
+	group := Group{Command: filepath.Base(exe), Client: true}
+	h := &host{name: home.name, machine: home, children: home.children, group: group}
 	h.parent, h.pid = 1+p.number(), pid
 	w.hosts = append(w.hosts, h)
-	luck := w.plan.Seed.Stream("program/" + name)
+	stream := w.plan.Seed.Stream("program/" + name)
 	h.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
-		order := w.plan.order(luck.At(uint64(life)))
-		if !h.inherit(order) {
-			itself, _ := os.FindProcess(pid)
-			h.life = w.life(h, &exec.Cmd{Path: exe, Args: []string{exe}, Process: itself}, order)
-			h.life.joins = true
+		order := w.plan.runConfig(stream.At(uint64(life)))
+		if !h.adoptExecProcess(order) {
+			osProcess, _ := os.FindProcess(pid)
+			h.proc = w.newProcess(h, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, order)
+			h.proc.joins = true
 		}
-		return h.life
+		return h.proc
 	})
 	for _, other := range w.hosts {
 		if other == h {
 			break
 		}
-		link, both := linkUsual, []sim.NodeID{h.id, other.id}
-		if other.home == home {
-			link.Latency, link.Jitter = near, 0
+		link, both := defaultLink, []sim.NodeID{h.id, other.id}
+		if other.machine == home {
+			link.Latency, link.Jitter = localLatency, 0
 		}
-		if known, ok := w.links[[2]sim.NodeID{home.id, other.home.id}]; ok {
+		if known, ok := w.links[[2]sim.NodeID{home.id, other.machine.id}]; ok {
 			link = known
 		}
 		w.SetLink(both[0], both[1], link)
 		w.SetLink(both[1], both[0], link)
-		if w.apart(home.id, other.home.id) {
+		if w.separated(home.id, other.machine.id) {
 			w.Cut(both[0], both[1])
 			w.Cut(both[1], both[0])
 		}
 	}
-	w.happens("starts "+h.group.Command, home.id)
-	w.line.Add(w.Now(), func() { w.Start(h.id) })
+	w.traceEvent("starts "+h.group.Command, home.id)
+	w.timeline.Add(w.Now(), func() { w.Start(h.id) })
 }
 
-// stir lets the other programs of the host look whether something has happened that they wait for.
-func (w *world) stir(h *host) {
-	if h.home.born == 0 {
+// wakeColocated gives the other programs on h's machine an empty input, so that they recheck what they are blocked
+// on, such as a pipe or the exit of a child.
+func (w *world) wakeColocated(h *host) {
+	if h.machine.children == 0 {
 		return
 	}
-	w.line.Add(w.Now(), func() {
-		for _, id := range w.family(h) {
+	w.timeline.Add(w.Now(), func() {
+		for _, id := range w.colocated(h) {
 			if id != h.id && w.Up(id) {
 				w.Command(id, Message{Kind: Records})
 			}
@@ -133,95 +140,98 @@ func (w *world) stir(h *host) {
 	})
 }
 
-// wait waits for the programs that p has started and that are not played. It reports whether they have done something
-// that p may wait for. Time stands still meanwhile.
-func (p *process) wait() (something bool) {
-	look := func() (text string, busy bool) {
-		for _, pid := range p.others {
+// awaitNativeChildren waits in real time, while virtual time is frozen, until all of p's native children are idle
+// or have exited. Simulated programs that they started join the run. It reports whether their state changed since
+// the last call, in which case p may be able to make progress.
+func (p *process) awaitNativeChildren() (changed bool) {
+	snapshot := func() (text string, busy bool) {
+		for _, pid := range p.nativeChildren {
 			doing, works := overlay.Tree(pid)
 			text, busy = text+doing+"\n", busy || works
 		}
 		return text, busy
 	}
-	for began := time.Now(); len(p.others) > 0 && time.Since(began) < patience; {
-		before, busy := look()
+	for began := time.Now(); len(p.nativeChildren) > 0 && time.Since(began) < stepTimeout; {
+		before, busy := snapshot()
 		time.Sleep(time.Millisecond)
-		now, _ := look()
+		now, _ := snapshot()
 		if busy || now != before {
 			continue
 		}
 		for _, pid := range p.world.door.Knocks() { // a shell has started it, for instance
-			p.host.home.born++
-			p.world.bear(p, pid)
+			p.host.machine.children++
+			p.world.addChildHost(p, pid)
 		}
-		something, p.seen = now != p.seen, now
-		p.others = slices.DeleteFunc(p.others, func(pid int) bool {
+		changed, p.childSnapshot = now != p.childSnapshot, now
+		p.nativeChildren = slices.DeleteFunc(p.nativeChildren, func(pid int) bool {
 			text, _ := overlay.Tree(pid)
 			if text == "" {
-				overlay.AwaitEnd(pid, patience)
+				overlay.AwaitEnd(pid, stepTimeout)
 			}
 			return text == ""
 		})
-		return something
+		return changed
 	}
 	return false
 }
 
-// orphan ends all that the first program of a host has started: it ends with it, as in a container.
-func (w *world) orphan(h *host) {
-	if h.home != h || h.born == 0 {
+// killChildren crashes all simulated children when the main program of a machine has ended, as a container does.
+func (w *world) killChildren(h *host) {
+	if h.machine != h || h.children == 0 {
 		return
 	}
-	for _, id := range w.family(h) {
+	for _, id := range w.colocated(h) {
 		if id != h.id && w.Up(id) {
-			w.line.Add(w.Now(), func() { w.Crash(id) })
+			w.timeline.Add(w.Now(), func() { w.Crash(id) })
 		}
 	}
 }
 
-// endOthers kills the programs that are not played.
-func (p *process) endOthers() {
-	for _, first := range p.others {
+// killNativeChildren kills the children of p that run outside the simulation, and their descendants.
+func (p *process) killNativeChildren() {
+	for _, first := range p.nativeChildren {
 		for _, pid := range overlay.Family(first) {
 			if other, err := os.FindProcess(pid); err == nil {
 				_ = other.Kill()
 			}
 		}
 	}
-	p.others = nil
+	p.nativeChildren = nil
 }
 
-// listener returns the program that listens on a port of a host, but not the one that asks. If there is none, the other
-// result is any other program. Without a host, it looks on the own one first, and then everywhere.
-func (w *world) listener(asks *process, at sim.NodeID, port uint64) (found, other sim.NodeID) {
-	other = at
-	for _, home := range []*host{asks.host.home, nil} {
+// findListener looks for a running program other than caller that listens on port. It searches machine at or, if
+// at is 0, the caller's machine and then all others. It returns the listener twice. If there is none, found is 0
+// and fallback is some other program, to which a dial can be sent in order to be refused.
+func (w *world) findListener(caller *process, at sim.NodeID, port uint64) (found, fallback sim.NodeID) {
+	fallback = at
+	for _, home := range []*host{caller.host.machine, nil} {
 		for _, h := range w.hosts {
 			switch {
-			case h.life == asks || home != nil && h.home != home || at != 0 && h.home.id != at:
-			case w.Up(h.id) && h.life.ports[port]:
+			case h.proc == caller || home != nil && h.machine != home || at != 0 && h.machine.id != at:
+			case w.Up(h.id) && h.proc.ports[port]:
 				return h.id, h.id
-			case other == 0 || other == asks.host.id:
-				other = h.id
+			case fallback == 0 || fallback == caller.host.id:
+				fallback = h.id
 			}
 		}
 	}
-	return 0, other
+	return 0, fallback
 }
 
-// cutToo cuts or mends the links of the programs that others have started, as those between their hosts.
-func (w *world) cutToo(from, to sim.NodeID, cut bool) {
+// partitionChildren extends a partition between two machines, or its healing, to the links of their child
+// processes.
+func (w *world) partitionChildren(from, to sim.NodeID, cut bool) {
 	a, b := w.hosts[from-1], w.hosts[to-1]
-	if a.home != a || b.home != b || a.born+b.born == 0 {
+	if a.machine != a || b.machine != b || a.children+b.children == 0 {
 		return
 	}
 	do := w.Mend
 	if cut {
 		do = w.Cut
 	}
-	w.line.Add(w.Now(), func() {
-		for _, x := range w.family(a) {
-			for _, y := range w.family(b) {
+	w.timeline.Add(w.Now(), func() {
+		for _, x := range w.colocated(a) {
+			for _, y := range w.colocated(b) {
 				if x != from || y != to {
 					do(x, y)
 				}
@@ -230,29 +240,29 @@ func (w *world) cutToo(from, to sim.NodeID, cut bool) {
 	})
 }
 
-// A mask shows the programs that others have started as if they were those others: only what they print. It counts
-// hosts as Plan.Cast does.
-type mask struct {
+// machineObserver wraps an observer so that it sees one host per machine, numbered as in Plan.Cast. The output of
+// child processes is attributed to their machine; their other events are hidden.
+type machineObserver struct {
 	w  *world
 	to sim.Observer[Message]
 }
 
-func (m mask) shown(id sim.NodeID) (number sim.NodeID, itself bool) {
+func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, itself bool) {
 	if id == 0 {
 		return 0, true
 	}
 	h := m.w.hosts[id-1]
-	return h.home.number, h.home == h
+	return h.machine.number, h.machine == h
 }
 
 // Input implements sim.Observer.
-func (m mask) Input(s sim.Stamp, in *sim.Input[Message]) {
-	node, itself := m.shown(s.Node)
+func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
+	node, itself := m.visibleID(s.Node)
 	if !itself || in.Kind == sim.Command && in.Msg == (Message{}) {
 		return
 	}
 	s.Node = node
-	if from, _ := m.shown(in.From); from != in.From {
+	if from, _ := m.visibleID(in.From); from != in.From {
 		other := *in
 		other.From = from
 		in = &other
@@ -261,13 +271,13 @@ func (m mask) Input(s sim.Stamp, in *sim.Input[Message]) {
 }
 
 // Effect implements sim.Observer.
-func (m mask) Effect(s sim.Stamp, e *sim.Effect[Message]) {
-	node, itself := m.shown(s.Node)
+func (m machineObserver) Effect(s sim.Stamp, e *sim.Effect[Message]) {
+	node, itself := m.visibleID(s.Node)
 	if !itself && (e.Kind != sim.Note || e.Msg.Kind == Exit) {
 		return
 	}
 	s.Node = node
-	if peer, _ := m.shown(e.Peer); peer != e.Peer {
+	if peer, _ := m.visibleID(e.Peer); peer != e.Peer {
 		other := *e
 		other.Peer = peer
 		e = &other
@@ -276,10 +286,10 @@ func (m mask) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 }
 
 // Event implements sim.Observer.
-func (m mask) Event(at sim.Time, e sim.Outside) {
+func (m machineObserver) Event(at sim.Time, e sim.Outside) {
 	var a, b bool
-	e.Node, a = m.shown(e.Node)
-	e.Peer, b = m.shown(e.Peer)
+	e.Node, a = m.visibleID(e.Node)
+	e.Peer, b = m.visibleID(e.Peer)
 	if a && b {
 		m.to.Event(at, e)
 	}

@@ -10,57 +10,58 @@ import (
 	"gyre/sim"
 )
 
-// Time passes whenever a program looks at the clock or asks the system for something, and no two programs start at one
-// instant. In earlier releases it stood still while a program ran. What they have found is played like that for ever:
-// it would not fail again otherwise.
+// By default, time advances whenever a program reads the clock or makes a system call, and no two programs start at the
+// same instant. In earlier releases time was frozen while a program ran. Their findings are still run that way, since
+// they would not reproduce otherwise.
 
 // The words of a clock line.
 const (
-	moves  = "moves"
-	stands = "stands"
+	clockMoves  = "moves"
+	clockStands = "stands"
 )
 
-// found matches the first line of what Finding.Text returns: the name of the scenario, and a Violation.
-var found = regexp.MustCompile(`^# .+: (\d+(h|m|s|ms|us))+( [a-z0-9./-]+)?: `)
+// findingHeader matches the first line of what Finding.Text returns: the name of the scenario, and a Violation.
+var findingHeader = regexp.MustCompile(`^# .+: (\d+(h|m|s|ms|us))+( [a-z0-9./-]+)?: `)
 
-func (p *Plan) clock(how string) error {
+func (p *Plan) parseClock(how string) error {
 	p.Clock = how
-	if how != moves && how != stands {
-		return errors.New("clock: write clock moves, which is the usual, or clock stands")
+	if how != clockMoves && how != clockStands {
+		return errors.New("clock: write clock moves (the default) or clock stands")
 	}
 	return nil
 }
 
-// order returns what a program is told that starts with a number from the seed.
-func (p *Plan) order(luck uint64) overlay.Order {
-	o := overlay.Seeded(luck)
-	if p.Clock != stands {
+// runConfig returns the runtime configuration for a program that starts with the given random seed.
+func (p *Plan) runConfig(seed uint64) overlay.Order {
+	o := overlay.Seeded(seed)
+	if p.Clock != clockStands {
 		o.Modes = overlay.Clock
 	}
 	return o
 }
 
-// wind sets the clock of a host whose program starts. No other host's clock shows the same, not even after a fault that
-// has killed both. No clock goes back, and no message arrives before it was sent if there are fewer hosts than it takes
-// microseconds.
-func (w *world) wind(h *host, luck uint64) {
-	span := linkUsual.Latency
+// assignClockOffset gives a host whose program is starting a small pseudo-random clock offset that no other host
+// has, so that hosts started together do not read identical times. Offsets stay below the lowest link latency, so
+// no message appears to arrive before it was sent, provided there are fewer hosts than that latency has
+// microseconds. The old offset is kept if the new one would move the host's clock backwards.
+func (w *world) assignClockOffset(h *host, seed uint64) {
+	span := defaultLink.Latency
 	for _, l := range w.plan.Links {
 		span = min(span, l.Latency)
 	}
 	const lead = 5 // microseconds that a program gets ahead by looking at the clock
 	span = max(span-lead, sim.Duration(len(w.plan.Cast())))
 	for i := range uint64(span) {
-		late := time.Duration(1+(luck>>1+i)%uint64(span)) * time.Microsecond
-		taken := slices.ContainsFunc(w.hosts, func(other *host) bool { return other != h && other.late == late })
+		offset := time.Duration(1+(seed>>1+i)%uint64(span)) * time.Microsecond
+		taken := slices.ContainsFunc(w.hosts, func(other *host) bool { return other != h && other.clockOffset == offset })
 		if !taken {
-			if w.clock().Add(late).After(h.stopped.Add(lead * time.Microsecond)) {
-				h.late = late
+			if w.clock().Add(offset).After(h.stopped.Add(lead * time.Microsecond)) {
+				h.clockOffset = offset
 			}
 			return
 		}
 	}
 }
 
-// clock returns the time on the host's clock, if no fault has changed that.
-func (h *host) clock(w *world) time.Time { return w.clock().Add(h.home.late) }
+// clock returns the time on the host's clock, not counting skew faults.
+func (h *host) clock(w *world) time.Time { return w.clock().Add(h.machine.clockOffset) }

@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// What earlier releases have found is played with their clock, everything else with one that moves.
+// What earlier releases have found is run with their clock, everything else with one that moves.
 func TestClockOfStoredFindings(t *testing.T) {
 	const hosts = "host n1 runs ./kv\nseed 7\n\nsettle 1m\n"
 	f := &Finding{Outcome: &Outcome{Violation: &Violation{Host: "n1", At: 65 * sim.Time(sim.Second), Text: "it ended"}}}
@@ -34,7 +34,7 @@ func TestClockOfStoredFindings(t *testing.T) {
 		if err != nil || again.Clock != p.Clock {
 			t.Errorf("%s becomes %s", p.Clock, again.Clock)
 		}
-		if (p.order(1).Modes == overlay.Clock) != moving {
+		if (p.runConfig(1).Modes == overlay.Clock) != moving {
 			t.Errorf("moving should be %t:\n%s", moving, text)
 		}
 	}
@@ -42,9 +42,9 @@ func TestClockOfStoredFindings(t *testing.T) {
 
 // Hosts that start together see different times, with other last digits, and get other ports than before. However often
 // they start, their clocks differ by less than a message takes.
-func TestStarts(t *testing.T) {
+func TestHostsStartWithDistinctClocksAndPorts(t *testing.T) {
 	const hosts, period, latency = 12, 10_000_000, 30_000 // nanoseconds
-	_, lines := play(t, toy(t), "client c1..c12 every 10ms runs ./toy starts\nlink c1<->c2 latency=30us\nsettle 55ms")
+	_, lines := runScenario(t, toy(t), "client c1..c12 every 10ms runs ./toy starts\nlink c1<->c2 latency=30us\nsettle 55ms")
 	moments, digits, ports := map[int64]bool{}, map[int64]bool{}, map[[2]int64]bool{}
 	for _, line := range lines {
 		var host, at, port int64
@@ -58,7 +58,7 @@ func TestStarts(t *testing.T) {
 	if len(moments) != 6*hosts || len(ports) != 6*hosts || len(digits) < hosts {
 		t.Errorf("%d starts have %d moments, %d last digits and %d ports", 6*hosts, len(moments), len(digits), len(ports))
 	}
-	_, lines = play(t, toy(t), "client c at 5s runs ./toy starts\nclock stands\nsettle 6s")
+	_, lines = runScenario(t, toy(t), "client c at 5s runs ./toy starts\nclock stands\nsettle 6s")
 	if want := "1 starts 1767225605000000000 32768"; lines[0] != want {
 		t.Errorf("a finding of an earlier release has %q, want %q", lines[0], want)
 	}
@@ -66,8 +66,8 @@ func TestStarts(t *testing.T) {
 
 // Earlier releases used up one random number when a program first looked at a file. Their findings depend on it.
 func TestNumbersOfStoredFindings(t *testing.T) {
-	_, plain := play(t, toy(t), "client c runs ./toy draws\nclock stands\nsettle 1s")
-	_, looked := play(t, toy(t), "client c runs ./toy draws . .\nclock stands\nsettle 1s")
+	_, plain := runScenario(t, toy(t), "client c runs ./toy draws\nclock stands\nsettle 1s")
+	_, looked := runScenario(t, toy(t), "client c runs ./toy draws . .\nclock stands\nsettle 1s")
 	if looked[0] != plain[1] {
 		t.Errorf("the numbers are %q, and %q after a look at files", plain, looked)
 	}

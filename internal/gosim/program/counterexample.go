@@ -8,31 +8,33 @@ import (
 	"gyre/sim"
 )
 
-// contradiction returns the few operations on a key that no order explains by themselves, up to the answer that is
-// wrong. What it leaves out makes no difference: an answer that others do not need, or a value that nobody has read.
-func contradiction(all []operation, wrong *operation) []operation {
-	const steps = 100_000 // that the judge may need; what it cannot decide stays
-	left := slices.DeleteFunc(slices.Clone(all), func(o operation) bool {
-		return o.key != wrong.key || o.call > wrong.end || !o.put && o.end > wrong.end
+// minimalCounterexample shrinks a non-linearizable history to a few operations on one key that are still not
+// linearizable, ending with the operation bad. It removes chunks of decreasing size, as delta debugging does, but
+// never the write of a value that a remaining read returned. The result is sorted by call time.
+func minimalCounterexample(all []operation, bad *operation) []operation {
+	const steps = 100_000 // checker budget per attempt; an undecided removal is not made
+	kept := slices.DeleteFunc(slices.Clone(all), func(o operation) bool {
+		return o.key != bad.key || o.call > bad.end || !o.put && o.end > bad.end
 	})
-	for size := len(left) / 2; size >= 1; size /= 2 {
-		for to := len(left); to > 0; {
+	for size := len(kept) / 2; size >= 1; size /= 2 {
+		for to := len(kept); to > 0; {
 			from := max(0, to-size)
-			fewer := slices.Concat(left[:from], left[to:])
-			if legal, sure := linearizable(fewer, wrong.end, steps); complete(left, fewer) && !legal && sure {
-				left = fewer
+			fewer := slices.Concat(kept[:from], kept[to:])
+			if legal, sure := linearizable(fewer, bad.end, steps); keepsObservedWrites(kept, fewer) && !legal && sure {
+				kept = fewer
 			}
 			to = from
 		}
 	}
-	slices.SortStableFunc(left, func(a, b operation) int {
+	slices.SortStableFunc(kept, func(a, b operation) int {
 		return cmp.Or(cmp.Compare(a.call, b.call), cmp.Compare(a.end, b.end))
 	})
-	return left
+	return kept
 }
 
-// complete reports whether whoever wrote a value that somebody has read is still among fewer operations.
-func complete(all, fewer []operation) bool {
+// keepsObservedWrites reports whether the subset fewer still contains every write, from all, of a value that one
+// of its reads returned.
+func keepsObservedWrites(all, fewer []operation) bool {
 	writes := func(of []operation, value string) (n int) {
 		for _, o := range of {
 			if o.put && o.value == value {
@@ -46,8 +48,9 @@ func complete(all, fewer []operation) bool {
 	})
 }
 
-// lines writes operations for people.
-func lines(all []operation) (text []string) {
+// formatOperations renders operations for a failure report, one per line. An operation that never returned ends
+// with "?".
+func formatOperations(all []operation) (text []string) {
 	for _, o := range all {
 		end := o.end.String()
 		if o.end == sim.Never {

@@ -12,227 +12,233 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// A part of a change is what has got to the disk of it when the power fails.
-type part = byte
+// persisted says how much of a journaled change reached the disk before a power loss.
+type persisted = byte
 
 const (
-	nothing part = iota
-	whole
-	firstHalf // of the data
-	lastHalf
+	persistedNone persisted = iota
+	persistedAll
+	persistedHead // the first half of the data
+	persistedTail
 )
 
-// StatesMax limits how many states of a disk are told apart after a loss of power.
+// StatesMax limits how many crash states of a disk are enumerated for one power loss.
 const StatesMax = 1000
 
-// states returns what may have got to the disk of each change in the journal, up to StatesMax: first nothing at all,
-// then the data of one file, or of all but one, as Linux writes file by file. Then all but one change, the first ones,
-// the first ones and half of the next, and any others.
-func (d *disk) states() [][]part {
+// crashStates enumerates up to StatesMax distinct states that a power loss could leave. Each says how much of
+// every journal entry persisted. Likely states come first: nothing; the data of one file, or of all but one, since
+// Linux writes back file by file; all but one change; prefixes of the journal, possibly with a torn last write;
+// and then arbitrary subsets. Saved scenarios refer to states by index, so the order must not change.
+func (d *disk) crashStates() [][]persisted {
 	n := len(d.journal)
-	var all [][]part
+	var all [][]persisted
 	seen := map[string]bool{}
-	add := func(pick func(i int) part) (more bool) {
-		parts := make([]part, n)
+	add := func(pick func(i int) persisted) (more bool) {
+		parts := make([]persisted, n)
 		for i := range parts {
 			parts[i] = pick(i)
 		}
-		d.allow(parts)
+		d.normalizeCrashState(parts)
 		if !seen[string(parts)] {
 			seen[string(parts)] = true
 			all = append(all, parts)
 		}
 		return len(all) < StatesMax
 	}
-	first := func(most int, then part) func(int) part {
-		return func(i int) part {
+	prefix := func(most int, then persisted) func(int) persisted {
+		return func(i int) persisted {
 			switch {
 			case i < most:
-				return whole
+				return persistedAll
 			case i == most:
 				return then
 			}
-			return nothing
+			return persistedNone
 		}
 	}
-	more := add(first(0, nothing))
-	for _, one := range d.waitingFiles() {
-		more = more && add(func(i int) part { return d.journal[i].written(d.journal[i].of == one) }) &&
-			add(func(i int) part { return d.journal[i].written(d.journal[i].of != one) })
+	more := add(prefix(0, persistedNone))
+	for _, one := range d.dirtyFiles() {
+		more = more && add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == one) }) &&
+			add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != one) })
 	}
-	for left := 0; left < n && more; left++ {
-		more = add(func(i int) part {
-			if i == left {
-				return nothing
+	for omitted := 0; omitted < n && more; omitted++ {
+		more = add(func(i int) persisted {
+			if i == omitted {
+				return persistedNone
 			}
-			return whole
+			return persistedAll
 		})
 	}
 	for most := 0; most < n && more; most++ {
-		more = add(first(most, whole)) && add(first(most, firstHalf)) && add(first(most, lastHalf))
+		more = add(prefix(most, persistedAll)) && add(prefix(most, persistedHead)) && add(prefix(most, persistedTail))
 	}
 	for set := 0; set < 1<<min(n, 20) && more; set++ {
-		more = add(func(i int) part { return part(set >> i & 1) })
+		more = add(func(i int) persisted { return persisted(set >> i & 1) })
 	}
 	return all
 }
 
-// waitingFiles returns the files that have data in the journal, in the order in which they were first written.
-func (d *disk) waitingFiles() (all []*file) {
+// dirtyFiles returns the files that have changes in the journal, in order of their first change.
+func (d *disk) dirtyFiles() (all []*file) {
 	seen := map[*file]bool{nil: true} // changes of names have none
 	for _, c := range d.journal {
-		if !seen[c.of] {
-			seen[c.of] = true
-			all = append(all, c.of)
+		if !seen[c.file] {
+			seen[c.file] = true
+			all = append(all, c.file)
 		}
 	}
 	return all
 }
 
-// written returns the part of a change if the data of its file are on the disk, or not. Names always are.
-func (c *change) written(data bool) part {
-	if data || c.of == nil {
-		return whole
+// persistedIf returns persistedAll if data is true or c changes only names, and persistedNone otherwise.
+func (c *change) persistedIf(data bool) persisted {
+	if data || c.file == nil {
+		return persistedAll
 	}
-	return nothing
+	return persistedNone
 }
 
-// allow takes from what may have got to the disk what cannot have, or makes no difference.
-func (d *disk) allow(parts []part) {
-	ordered, longer := true, map[*file]bool{} // files whose latest cut is not on the disk, so nothing later is
+// normalizeCrashState adjusts a candidate crash state in place so that the file system could have produced it, and
+// so that equivalent states compare equal. Changes lost to a failed sync never persist, and only writes that span
+// sectors can be torn. On ext4, metadata persists in order, and a file's data persists before a rename replaces
+// another file with it. Changes to files without a durable name are dropped, since nobody can observe them.
+func (d *disk) normalizeCrashState(parts []persisted) {
+	ordered, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
 	for i := range d.journal {
 		c := &d.journal[i]
 		switch {
-		case c.lost || c.data == nil && !ordered || c.data != nil && longer[c.of]:
-			parts[i] = nothing
-		case parts[i] > whole && c.sector() == 0:
-			parts[i] = whole
+		case c.lost || c.data == nil && !ordered || c.data != nil && resizeLost[c.file]:
+			parts[i] = persistedNone
+		case parts[i] > persistedAll && c.tearOffset() == 0:
+			parts[i] = persistedAll
 		}
-		if c.data == nil && parts[i] == nothing && !d.strict {
-			ordered, longer[c.of] = false, true
+		if c.data == nil && parts[i] == persistedNone && !d.strict {
+			ordered, resizeLost[c.file] = false, true
 		}
 	}
 	for i := range d.journal {
-		if c := &d.journal[i]; parts[i] != nothing && !d.strict {
+		if c := &d.journal[i]; parts[i] != persistedNone && !d.strict {
 			for _, e := range c.names {
 				if e.to != nil && e.was != nil { // the system writes the data of a file before it replaces another
-					d.first(parts[:i], e.to)
+					d.persistEarlierChanges(parts[:i], e.to)
 				}
 			}
 		}
 	}
 	named := map[*file]bool{}
 	for i := range d.journal {
-		if c := &d.journal[i]; parts[i] != nothing {
+		if c := &d.journal[i]; parts[i] != persistedNone {
 			for _, e := range c.names {
 				named[e.to] = true
 			}
 		}
 	}
 	for i := range d.journal {
-		if f := d.journal[i].of; f != nil && f.kept == 0 && !named[f] {
-			parts[i] = nothing // nobody will find the file
+		if f := d.journal[i].file; f != nil && f.durableLinks == 0 && !named[f] {
+			parts[i] = persistedNone // the file has no durable name
 		}
 	}
 }
 
-// first says that all older data of a file are on the disk.
-func (d *disk) first(parts []part, f *file) {
+// persistEarlierChanges marks all changes of f that parts covers as persisted, except those lost to a failed sync.
+func (d *disk) persistEarlierChanges(parts []persisted, f *file) {
 	for i := range parts {
-		if c := &d.journal[i]; c.of == f && !c.lost {
-			parts[i] = whole
+		if c := &d.journal[i]; c.file == f && !c.lost {
+			parts[i] = persistedAll
 		}
 	}
 }
 
-// sector returns where data may be torn: disks write sectors of 512 bytes whole. It is 0 if they may not.
-func (c *change) sector() int {
+// tearOffset returns the offset in c.data, near its middle, at which the write can be torn, or 0 if there is none.
+// Disks write 512-byte sectors atomically.
+func (c *change) tearOffset() int {
 	const size = 512
-	if middle := (c.at + int64(len(c.data))/2) / size * size; middle > c.at {
-		return int(middle - c.at)
+	if middle := (c.offset + int64(len(c.data))/2) / size * size; middle > c.offset {
+		return int(middle - c.offset)
 	}
 	return 0
 }
 
-// lose takes the power from the disk. parts says what has got there of each change in the journal. The folder of the
-// program gets what is on the disk. It returns what is lost, for people.
-func (d *disk) lose(parts []part) (lost []string, err error) {
-	bytes := map[*file]int{}
+// applyPowerLoss persists the given part of each journal entry, discards the rest, and rebuilds the host's
+// directory from the durable state. It returns descriptions of what was lost, for the trace.
+func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
+	lostBytes := map[*file]int{}
 	var files []*file // in bytes, in order
 	for i, p := range parts {
 		c := &d.journal[i]
 		from, to := 0, len(c.data)
 		switch p {
-		case nothing:
+		case persistedNone:
 			to = 0
-		case firstHalf:
-			to = c.sector()
-		case lastHalf:
-			from = c.sector()
+		case persistedHead:
+			to = c.tearOffset()
+		case persistedTail:
+			from = c.tearOffset()
 		}
-		if p != nothing {
-			err = errors.Join(err, d.write(c, from, to))
+		if p != persistedNone {
+			err = errors.Join(err, d.persist(c, from, to))
 		} else if c.data == nil {
 			lost = append(lost, c.String())
 		}
-		if less := len(c.data) - (to - from); less > 0 && c.of.kept > 0 {
-			if bytes[c.of] == 0 {
-				files = append(files, c.of)
+		if missing := len(c.data) - (to - from); missing > 0 && c.file.durableLinks > 0 {
+			if lostBytes[c.file] == 0 {
+				files = append(files, c.file)
 			}
-			bytes[c.of] += less
+			lostBytes[c.file] += missing
 		}
 	}
 	for _, f := range files {
-		lost = append(lost, fmt.Sprintf("%d bytes of %s", bytes[f], f.path()))
+		lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
 	}
-	d.journal, d.waiting = nil, 0
-	for _, f := range d.now {
-		if info, err := os.Lstat(filepath.Join(d.files, f.path())); err == nil {
+	d.journal, d.dirtyBytes = nil, 0
+	for _, f := range d.inodes {
+		if info, err := os.Lstat(filepath.Join(d.liveDir, f.path())); err == nil {
 			f.time = info.ModTime()
 		}
 	}
-	for _, f := range d.now {
+	for _, f := range d.inodes {
 		f.links = 0
 	}
-	d.now = map[uint64]*file{}
-	list, wrong := os.ReadDir(d.files)
+	d.inodes = map[uint64]*file{}
+	list, removeErr := os.ReadDir(d.liveDir)
 	for _, e := range list {
-		wrong = errors.Join(wrong, os.RemoveAll(filepath.Join(d.files, e.Name())))
+		removeErr = errors.Join(removeErr, os.RemoveAll(filepath.Join(d.liveDir, e.Name())))
 	}
-	return lost, errors.Join(err, wrong, d.restore(d.root, d.files))
+	return lost, errors.Join(err, removeErr, d.restore(d.root, d.liveDir))
 }
 
-// String says what is lost with a change.
+// String describes a lost metadata change for the trace, as the object of "loses".
 func (c *change) String() string {
-	if c.of != nil {
-		return fmt.Sprintf("that %s has %d bytes", c.of.path(), c.size)
+	if c.file != nil {
+		return fmt.Sprintf("that %s has %d bytes", c.file.path(), c.size)
 	}
 	last := c.names[len(c.names)-1]
-	name := filepath.Join(last.folder.path(), last.name)
+	name := filepath.Join(last.dir.path(), last.name)
 	switch first := c.names[0]; {
 	case last.to == nil:
 		return "that " + name + " was removed"
 	case len(c.names) == 1:
 		return "the new name " + name
 	default:
-		return fmt.Sprintf("that %s was renamed to %s", filepath.Join(first.folder.path(), first.name), name)
+		return fmt.Sprintf("that %s was renamed to %s", filepath.Join(first.dir.path(), first.name), name)
 	}
 }
 
-// restore makes a file, and all that is in it, as it is on the disk.
+// restore recreates f, and everything below it, at path from the durable state, and registers the new inodes. A
+// file that was already restored under another name becomes a hard link.
 func (d *disk) restore(f *file, path string) (err error) {
 	switch {
 	case f.links > 0: // it has another name
-		return os.Link(filepath.Join(d.files, f.path()), path)
+		return os.Link(filepath.Join(d.liveDir, f.path()), path)
 	case f.mode.IsDir():
 		if f != d.root {
 			err = os.Mkdir(path, 0o777)
 		}
 		f.names = map[string]*file{}
-		for _, name := range slices.Sorted(maps.Keys(f.synced)) {
-			inner := f.synced[name]
-			err = errors.Join(err, d.restore(inner, filepath.Join(path, name)))
-			f.link(name, inner)
+		for _, name := range slices.Sorted(maps.Keys(f.durableNames)) {
+			child := f.durableNames[name]
+			err = errors.Join(err, d.restore(child, filepath.Join(path, name)))
+			f.link(name, child)
 		}
 	case f.mode&fs.ModeSymlink != 0:
 		err = os.Symlink(f.data, path)
@@ -241,14 +247,14 @@ func (d *disk) restore(f *file, path string) (err error) {
 	case f.data == "":
 		err = os.WriteFile(path, nil, 0o600)
 	default:
-		err = copyFile(path, filepath.Join(d.data, f.data))
+		err = copyFile(path, filepath.Join(d.durableDir, f.data))
 	}
-	info, wrong := os.Lstat(path)
-	if err = errors.Join(err, wrong); err != nil {
+	info, statErr := os.Lstat(path)
+	if err = errors.Join(err, statErr); err != nil {
 		return err
 	}
 	f.size = info.Size()
-	d.now[overlay.Inode(info)] = f
+	d.inodes[overlay.Inode(info)] = f
 	if f == d.root || f.mode&fs.ModeSymlink != 0 {
 		return nil
 	}

@@ -6,11 +6,11 @@ import (
 	"gyre/internal/parallel"
 )
 
-// Recovery says from which states of the disks the programs do not recover, after one loss of power.
+// Recovery is the result of crash-consistency testing for one power loss.
 type Recovery struct {
 	What   string // the directive, with its time
 	Tried  int    // states of the disk
-	After  int    // so many operations later was the last loss that was tried
+	After  int    // the largest after=N that was tried
 	All    bool   // nothing is left to try
 	Failed []Failure
 }
@@ -22,19 +22,19 @@ type Failure struct {
 }
 
 // ErrPower says that a plan has no loss of power.
-var ErrPower = errors.New("no host loses its power (write 10s unplug n1 for=1s)")
+var ErrPower = errors.New("the scenario has no power loss (write 10s unplug n1 for=1s)")
 
-// Recover plays a plan again for each state in which its losses of power can leave the disks: at their time, in the
-// middle of the next operation on the disk, of the one after that, and so on. For each loss it tries at most so many
-// states. played hears of each run.
-func (p *Plan) Recover(most int, played func()) ([]Recovery, error) {
+// Recover tests crash consistency. For each unplug directive it reruns the plan with up to limit disk states:
+// those possible at the directive's time, then during the next disk operation, the one after that, and so on.
+// progress is called after each run.
+func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 	var all []Recovery
 	for i, d := range p.Steps {
-		if d.Verb != unplug().Usage.Verb() {
+		if d.Verb != unplugDirective().Usage.Verb() {
 			continue
 		}
-		r := Recovery{What: d.At.String() + " " + unplug().Usage.Print(&d)}
-		if err := p.recover(i, most, played, &r); err != nil {
+		r := Recovery{What: d.At.String() + " " + unplugDirective().Usage.Print(&d)}
+		if err := p.exploreCrashStates(i, limit, progress, &r); err != nil {
 			return nil, err
 		}
 		all = append(all, r)
@@ -45,20 +45,23 @@ func (p *Plan) Recover(most int, played func()) ([]Recovery, error) {
 	return all, nil
 }
 
-// recover tries the states after one loss of power.
-func (p *Plan) recover(step, most int, played func(), r *Recovery) error {
+// exploreCrashStates runs up to limit variants of the power loss at p.Steps[step] and collects the results in r.
+// For a batch of crash points it first runs state 0, which reveals how many states each point has, and then the
+// other states. It stops when the program performs no further disk operation.
+func (p *Plan) exploreCrashStates(step, limit int, progress func(), r *Recovery) error {
 	const block = 8 // operations, looked at together to use all cores
 	first := p.Steps[step].Count
-	for r.Tried < most {
+	for r.Tried < limit {
 		r.All = false
 		var states []Failure // still to be tried, in the middle of these operations
 		after := first
-		for o := range parallel.Each(min(block, most-r.Tried), func(k int) result { return p.lose(step, first+k, 0) }) {
-			played()
+		runPoint := func(k int) runResult { return p.runCrashState(step, first+k, 0) }
+		for o := range parallel.Each(min(block, limit-r.Tried), runPoint) {
+			progress()
 			if o.err != nil {
 				return o.err
 			}
-			n, late := o.losses(step)
+			n, late := o.crashStateCount(step)
 			if late && after > p.Steps[step].Count || n == 0 {
 				r.All = true
 				break
@@ -69,13 +72,13 @@ func (p *Plan) recover(step, most int, played func(), r *Recovery) error {
 			}
 			after++
 		}
-		left := len(states)
-		states = states[:min(left, most-r.Tried)]
-		r.All = r.All && len(states) == left
+		total := len(states)
+		states = states[:min(total, limit-r.Tried)]
+		r.All = r.All && len(states) == total
 		k := 0
-		play := func(k int) result { return p.lose(step, states[k].After, states[k].State) }
-		for o := range parallel.Each(len(states), play) {
-			played()
+		runState := func(k int) runResult { return p.runCrashState(step, states[k].After, states[k].State) }
+		for o := range parallel.Each(len(states), runState) {
+			progress()
 			if o.err != nil {
 				return o.err
 			}
@@ -91,7 +94,7 @@ func (p *Plan) recover(step, most int, played func(), r *Recovery) error {
 }
 
 // add takes the result of a run.
-func (r *Recovery) add(o result, after, state int) {
+func (r *Recovery) add(o runResult, after, state int) {
 	r.Tried++
 	r.After = max(r.After, after)
 	if o.Violation != nil {
@@ -99,24 +102,24 @@ func (r *Recovery) add(o result, after, state int) {
 	}
 }
 
-// result is what came of a run.
-type result struct {
+// runResult is the outcome of a run, or the error that prevented one.
+type runResult struct {
 	*Outcome
 	err error
 }
 
-// lose plays the plan with another state after a loss of power.
-func (p *Plan) lose(step, after, state int) result {
+// runCrashState runs a copy of the plan in which the unplug at index step has the given after= and state= options.
+func (p *Plan) runCrashState(step, after, state int) runResult {
 	other := p.clone()
-	other.states = true
+	other.countCrashStates = true
 	other.Steps[step].Count, other.Steps[step].State = after, state
 	o, err := Run(other)
-	return result{o, err}
+	return runResult{o, err}
 }
 
-// losses returns in how many states a step could leave the disks, and whether the power failed only because the fault
-// was over.
-func (o *Outcome) losses(step int) (states int, late bool) {
+// crashStateCount returns how many disk states the unplug at index step could leave, and whether the power failed
+// only because the fault ended before the awaited disk operation.
+func (o *Outcome) crashStateCount(step int) (states int, late bool) {
 	late = true
 	for _, l := range o.Losses {
 		if l.Step == step {

@@ -28,7 +28,7 @@ func TestCertificateOfAnotherTime(t *testing.T) {
 	roots := x509.NewCertPool()
 	roots.AddCert(c)
 	for now, want := range map[time.Time]time.Time{
-		dateUsual:              time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC),
+		defaultDate:            time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC),
 		made.AddDate(0, 0, 1):  {},
 		made.AddDate(10, 0, 0): {},
 	} {
@@ -37,7 +37,7 @@ func TestCertificateOfAnotherTime(t *testing.T) {
 		if err != nil {
 			line = "cannot connect: " + err.Error()
 		}
-		if have := begins(line); !have.Equal(want) {
+		if have := certStartDate(line); !have.Equal(want) {
 			t.Errorf("%s: it begins %s, want %s", line, have, want)
 		}
 	}

@@ -11,59 +11,61 @@ import (
 	"gyre/sim"
 )
 
-// A head is a line that takes no time. Its usage begins with its word.
-type head struct {
+// declaration is a kind of scenario line that has no time, such as host or expect. Its usage starts with its
+// keyword.
+type declaration struct {
 	usage, text string
 	read        func(p *Plan, rest string) error
 }
 
-func (h head) verb() string {
+func (h declaration) verb() string {
 	verb, _, _ := strings.Cut(h.usage, " ")
 	return verb
 }
 
-// free reports whether the line has text of other languages: commands, paths, regular expressions.
-func (h head) free() bool {
+// hasVerbatimText reports whether the line contains commands, paths or regular expressions, which must not be
+// normalized.
+func (h declaration) hasVerbatimText() bool {
 	return !slices.Contains([]string{"link", "seed", "date", "disk", "clock", "settle"}, h.verb())
 }
 
-// heads returns the lines of a scenario that are not on the timeline.
-func heads() []head {
-	group := func(usage, text string) head {
-		h := head{usage: usage, text: text}
-		h.read = func(p *Plan, rest string) error { return p.group(h.verb(), usage, rest) }
+// declarations returns the syntax, help text and parser of every scenario line that is not part of the timeline.
+func declarations() []declaration {
+	group := func(usage, text string) declaration {
+		h := declaration{usage: usage, text: text}
+		h.read = func(p *Plan, rest string) error { return p.parseGroup(h.verb(), usage, rest) }
 		return h
 	}
-	return []head{
+	return []declaration{
 		group("host NODES [at TIME] [every SPAN] runs COMMAND",
-			"Servers: an end with an error is a failure. With every, they may give up and start again."),
-		group("client NODES [at TIME] [every SPAN] runs COMMAND", "Programs that may fail, and may start again and again."),
-		group("test NODE runs COMMAND", "A program that judges the others: the run ends with it."),
-		{"role NAME says REGEXP", "A name for the host whose program was the last to print a match.", (*Plan).role},
-		{"files DIR", "Each host begins with a copy of the folder in DIR that has its name.", (*Plan).files},
+			"Servers. Exiting with an error is a failure, unless every restarts them."),
+		group("client NODES [at TIME] [every SPAN] runs COMMAND", "Programs that may fail. With every, they are restarted."),
+		group("test NODE runs COMMAND", "A program that checks the others. The run ends when it exits."),
+		{"role NAME says REGEXP", "An alias for the host whose program last printed a matching line.", (*Plan).parseRole},
+		{"files DIR", "Each host starts with a copy of the subdirectory of DIR that has its name.", (*Plan).parseFiles},
 		{"link A->B latency=SPAN [jitter=SPAN]",
-			"A link that is slower or faster than the others; A<->B is both directions.", (*Plan).link},
-		{"seed N", "The number that all chance comes from: decimal, hexadecimal, or a commit hash.",
+			"Sets the latency of a link; A<->B is both directions.", (*Plan).parseLink},
+		{"seed N", "The source of all randomness: decimal, hexadecimal, or a commit hash.",
 			func(p *Plan, rest string) (err error) { p.Seed, err = sim.ParseSeed(rest); return err }},
-		{"date YYYY-MM-DD", "The day on the clocks when the run begins.",
+		{"date YYYY-MM-DD", "The date on the hosts' clocks at the start of the run.",
 			func(p *Plan, rest string) (err error) {
 				if p.Date, err = time.Parse(time.DateOnly, rest); err != nil {
 					err = errors.New("date: write date 2026-12-31")
 				}
 				return err
 			}},
-		{"disk ext4|strict", "What a loss of power leaves of the last changes: what ext4 does, or all that POSIX allows.",
+		{"disk ext4|strict", "What survives a power loss: what ext4 keeps, or only what POSIX guarantees.",
 			func(p *Plan, rest string) error {
 				p.Disk = rest
 				if rest != strict && rest != "ext4" {
-					return errors.New("disk: write disk ext4, which is the usual, or disk strict")
+					return errors.New("disk: write disk ext4 (the default) or disk strict")
 				}
 				return nil
 			}},
 		{"clock moves|stands",
-			"Whether time passes while a program runs. It does, unless an earlier release has stored the scenario.",
-			(*Plan).clock},
-		{"settle SPAN", "Ends every fault, and judges after this long.",
+			"Whether time passes while a program runs. It does, except in findings saved by earlier releases.",
+			(*Plan).parseClock},
+		{"settle SPAN", "Ends every fault, and checks the expectations after this long.",
 			func(p *Plan, rest string) (err error) {
 				const most = 366 * 24 * sim.Hour
 				if p.Settle, err = sim.ParseDuration(rest); err == nil && p.Settle > most {
@@ -74,22 +76,22 @@ func heads() []head {
 				}
 				return err
 			}},
-		{"expect", "", (*Plan).expect}, // see Expectations
+		{"expect", "", (*Plan).parseExpect}, // see Expectations
 	}
 }
 
-func (p *Plan) files(dir string) error {
+func (p *Plan) parseFiles(dir string) error {
 	p.Files = dir
 	if info, err := os.Stat(p.path(dir)); err != nil || !info.IsDir() {
-		return fmt.Errorf("files: there is no folder %q (it has a folder for each host that needs files)", dir)
+		return fmt.Errorf("files: no such directory %q (it needs a subdirectory for each host that has files)", dir)
 	}
 	return nil
 }
 
-// Directives returns the usage of every line that a scenario can have, and what it does.
+// Directives returns the usage and description of every kind of line that a scenario can contain, for help output.
 func Directives() [][2]string {
 	var all [][2]string
-	for _, h := range heads() {
+	for _, h := range declarations() {
 		if h.text != "" {
 			all = append(all, [2]string{h.usage, h.text})
 		}
@@ -97,7 +99,7 @@ func Directives() [][2]string {
 	for _, e := range Expectations() {
 		all = append(all, [2]string{"expect " + e[0], e[1]})
 	}
-	for _, r := range rows() {
+	for _, r := range directiveTable() {
 		all = append(all, [2]string{string(r.Usage), r.Text})
 	}
 	return all

@@ -16,12 +16,13 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// lurking returns the assertions in the sources of a program. The SDK tells only of those that a run has reached, so
-// without this nobody would know of the others. Where the sources are gone, it returns none.
-func lurking(program string) (all []Assertion) {
-	for _, file := range sources(program) {
+// declaredAssertions parses the source files of an executable and returns its Antithesis assertions. The SDK
+// reports only assertions that a run reaches, so unreached ones would otherwise go unnoticed. Source files that no
+// longer exist are skipped.
+func declaredAssertions(program string) (all []Assertion) {
+	for _, file := range sourceFiles(program) {
 		text, err := os.ReadFile(file)
-		if err != nil || !bytes.Contains(text, []byte(sdk+"/assert")) {
+		if err != nil || !bytes.Contains(text, []byte(sdkModule+"/assert")) {
 			continue
 		}
 		files := token.NewFileSet()
@@ -31,12 +32,12 @@ func lurking(program string) (all []Assertion) {
 		}
 		name := "assert"
 		for _, i := range tree.Imports {
-			if i.Name != nil && i.Path.Value == strconv.Quote(sdk+"/assert") {
+			if i.Name != nil && i.Path.Value == strconv.Quote(sdkModule+"/assert") {
 				name = i.Name.Name
 			}
 		}
 		ast.Inspect(tree, func(n ast.Node) bool {
-			if a, ok := assertion(n, name); ok {
+			if a, ok := parseAssertCall(n, name); ok {
 				at := files.Position(n.Pos())
 				a.Place = fmt.Sprintf("%s:%d", path.Join(path.Base(path.Dir(file)), path.Base(file)), at.Line)
 				all = append(all, a)
@@ -47,8 +48,9 @@ func lurking(program string) (all []Assertion) {
 	return all
 }
 
-// assertion reads a call of the package with that name. Its message is the first argument that is a text.
-func assertion(n ast.Node, name string) (a Assertion, ok bool) {
+// parseAssertCall recognizes a call to an assertion function of the package imported as name. The kind comes from
+// the prefix of the function's name, and the message is the first string literal among the arguments.
+func parseAssertCall(n ast.Node, name string) (a Assertion, ok bool) {
 	call, ok := n.(*ast.CallExpr)
 	if !ok {
 		return a, false
@@ -60,8 +62,9 @@ func assertion(n ast.Node, name string) (a Assertion, ok bool) {
 	if of, ok := f.X.(*ast.Ident); !ok || of.Name != name {
 		return a, false
 	}
-	for _, a.Kind = range []string{"AlwaysOrUnreachable", "Always", "Sometimes", "Reachable", "Unreachable", ""} {
-		if strings.HasPrefix(f.Sel.Name, a.Kind) {
+	for _, kind := range []string{"AlwaysOrUnreachable", "Always", "Sometimes", "Reachable", "Unreachable"} {
+		if strings.HasPrefix(f.Sel.Name, kind) {
+			a.Kind = kind
 			break
 		}
 	}
@@ -74,8 +77,8 @@ func assertion(n ast.Node, name string) (a Assertion, ok bool) {
 	return a, false
 }
 
-// sources returns the files from which a program was built.
-func sources(program string) []string {
+// sourceFiles returns the files from which a program was built.
+func sourceFiles(program string) []string {
 	table, err := overlay.Symbols(program)
 	if err != nil {
 		return nil

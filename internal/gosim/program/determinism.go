@@ -31,8 +31,8 @@ func (r recorder) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 // Event implements sim.Observer.
 func (r recorder) Event(sim.Time, sim.Outside) {}
 
-// Again plays a plan another time. It returns an empty text if the run is the same as the first, and otherwise where
-// two runs part.
+// Again checks determinism by running the plan a second time. It returns "" if the digest matches that of first,
+// and otherwise the first trace line at which two runs diverge.
 func Again(p *Plan, first *Outcome, observers ...sim.Observer[Message]) (string, error) {
 	second, err := Run(p, observers...)
 	if err != nil || second.Digest == first.Digest {
@@ -43,7 +43,7 @@ func Again(p *Plan, first *Outcome, observers ...sim.Observer[Message]) (string,
 		return err
 	})
 	if d == nil {
-		return "(further runs did not)", nil
+		return "(further runs were identical)", nil
 	}
 	return d.String(), nil
 }

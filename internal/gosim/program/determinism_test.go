@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/longtest"
 	"gyre/sim"
 )
 
 // Two runs of a seed are equal to the last packet, and another seed gives another run.
-func TestRepeats(t *testing.T) {
+func TestSameSeedGivesSameDigest(t *testing.T) {
 	dir := toy(t)
 	for text, says := range map[string]string{
 		"host n1 runs ./toy stress":  "1 saw ",
@@ -23,10 +24,11 @@ func TestRepeats(t *testing.T) {
 		"host n1,n2 runs ./toy serve\nclient c every 100ms runs ./toy ask n1:7000 put k{n} v{n}\n" +
 			"1s crash n1 for=1s\n3s pause n1 for=2s\n6s cut c->n1 for=1s\n8s break c<->n1": "answer v",
 	} {
+		seeds, repeats := longtest.Or(2, 3), longtest.Or(2, 3)
 		digests := map[uint64]sim.Seed{}
-		for seed := range sim.Seed(3) {
-			for range 3 {
-				o, lines := play(t, dir, fmt.Sprintf("%s\nseed %d\nsettle 5s", text, seed+1))
+		for seed := range sim.Seed(seeds) {
+			for range repeats {
+				o, lines := runScenario(t, dir, fmt.Sprintf("%s\nseed %d\nsettle 5s", text, seed+1))
 				if all := strings.Join(lines, "\n"); o.Violation != nil || !strings.Contains(all, says) {
 					t.Fatalf("%v, and it should say %q\n%s", o.Violation, says, all)
 				}
@@ -36,16 +38,16 @@ func TestRepeats(t *testing.T) {
 				digests[o.Digest] = seed
 			}
 		}
-		if len(digests) != 3 {
-			t.Errorf("3 seeds, each played 3 times, give %d runs:\n%s", len(digests), text)
+		if len(digests) != seeds {
+			t.Errorf("%d seeds, each run %d times, give %d digests:\n%s", seeds, repeats, len(digests), text)
 		}
 	}
 }
 
 // A program does ahead of time what it would do anyway, so the run is the same if it may not.
-func TestForesight(t *testing.T) {
+func TestLookaheadDoesNotChangeDigest(t *testing.T) {
 	dir := toy(t)
-	defer func() { foresight = true }()
+	defer func() { lookahead = true }()
 	for _, text := range []string{
 		"host n1 runs ./toy serve\nclient c runs ./toy talk n1:7000\nclient e every 100ms runs ./toy ask n1:7000 put k{n} v\n" +
 			"1s slow-disk n1 by=3ms for=2s\n1234ms skew c by=2h\n2345ms crash n1 for=1s\n4567ms pause n1 for=2s\nsettle 5s",
@@ -55,10 +57,10 @@ func TestForesight(t *testing.T) {
 			"client f at 2s runs ./toy ask n1:7000 get k\n1s cut d->n1 for=5m\n1500ms unplug n1 for=100ms\nsettle 1m",
 		"host n1 runs ./toy serve\nclient c1..c9 runs ./toy talk n1:7000\n1500ms unplug n1 after=9999 for=3s\nsettle 5s",
 	} {
-		foresight = true
-		with, lines := play(t, dir, text)
-		foresight = false
-		if without, _ := play(t, dir, text); with.Digest != without.Digest {
+		lookahead = true
+		with, lines := runScenario(t, dir, text)
+		lookahead = false
+		if without, _ := runScenario(t, dir, text); with.Digest != without.Digest {
 			t.Errorf("digests %x and %x\n%s\n%s", with.Digest, without.Digest, text, strings.Join(lines, "\n"))
 		}
 	}
@@ -79,8 +81,8 @@ func TestPrintsAtItsTime(t *testing.T) {
 
 // A descriptor that is read from memory takes as much simulated time as one that is read from a socket pair.
 func TestReadsTakeTheirTime(t *testing.T) {
-	_, memory := play(t, toy(t), "client c runs ./toy reads\nsettle 1s")
-	_, pair := play(t, toy(t), "client c runs ./toy reads watching\nsettle 1s")
+	_, memory := runScenario(t, toy(t), "client c runs ./toy reads\nsettle 1s")
+	_, pair := runScenario(t, toy(t), "client c runs ./toy reads watching\nsettle 1s")
 	if memory[0] != pair[0] || !strings.HasSuffix(pair[0], "ms") {
 		t.Errorf("from memory %q, from a pair %q", memory, pair)
 	}
@@ -89,7 +91,7 @@ func TestReadsTakeTheirTime(t *testing.T) {
 // Gyre looks for new lines only if the program may have printed one. It misses none.
 func TestPrintsInOtherWays(t *testing.T) {
 	for _, how := range []string{"raw", "copy", "runtime"} {
-		_, lines := play(t, toy(t), "client c runs ./toy whisper "+how+"\nsettle 1s")
+		_, lines := runScenario(t, toy(t), "client c runs ./toy whisper "+how+"\nsettle 1s")
 		if len(lines) != 1 || lines[0] != "1 "+how {
 			t.Errorf("%s: it prints %q", how, lines)
 		}
@@ -106,7 +108,7 @@ type clocks struct {
 func (c *clocks) Input(sim.Stamp, *sim.Input[Message]) {}
 func (c *clocks) Event(sim.Time, sim.Outside)          {}
 func (c *clocks) Effect(s sim.Stamp, e *sim.Effect[Message]) {
-	const close = 1010 // microseconds: its clock is a little late, and goes on while it runs
+	const close = 1010 // microseconds: its clock is a little late, and continues while it runs
 	at := c.start.Add(time.Duration(s.At) * time.Microsecond).UnixMicro()
 	switch says, _ := strconv.ParseInt(e.Msg.Text, 10, 64); {
 	case e.Kind != sim.Note || e.Msg.Kind != Output:
@@ -117,9 +119,10 @@ func (c *clocks) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	}
 }
 
-// A program that uses everything that could differ gives the same run each time, while both processors are busy. So does
-// a test that does the same in a bubble.
-func TestStress(t *testing.T) {
+// A program that uses everything that could differ gives the same run each time, while both processors are busy. So
+// does a test that does the same in a bubble.
+func TestRunsAreDeterministicUnderLoad(t *testing.T) {
+	longtest.Only(t, "it repeats a stress test 200 times")
 	dir := toy(t)
 	p, err := Parse(filepath.Join(dir, "test.txt"), "host n1 runs ./toy stress\nsettle 1s")
 	if err != nil {
@@ -129,7 +132,7 @@ func TestStress(t *testing.T) {
 	const workers, each = 4, 25
 	for name, run := range map[string]func(*overlay.Board) (uint64, string){
 		"program": func(*overlay.Board) (uint64, string) {
-			var out printed
+			var out outputLog
 			o, err := Run(p.clone(), &out)
 			if err != nil {
 				return 0, err.Error()
@@ -175,7 +178,8 @@ func TestStress(t *testing.T) {
 }
 
 // The race detector finds the races of a program, and none in the simulated network. Its runs repeat, too.
-func TestRace(t *testing.T) {
+func TestRaceDetectorIsAccurateAndDeterministic(t *testing.T) {
+	longtest.Only(t, "it compiles the standard library with -race")
 	dir := toy(t)
 	if _, err := exec.LookPath("gcc"); err != nil {
 		t.Skip("the race detector needs a C compiler")
@@ -191,8 +195,8 @@ func TestRace(t *testing.T) {
 		{false, "host n1 runs ./racy gossip\nclient c runs ./racy gossip n1 localhost\nclient d runs ./racy raw"},
 		{false, "host n1 runs ./racy serve\nclient c runs ./racy talk n1:7000\n1s break c<->n1"},
 	} {
-		first, _ := play(t, dir, c.text+"\nsettle 1m")
-		again, lines := play(t, dir, c.text+"\nsettle 1m")
+		first, _ := runScenario(t, dir, c.text+"\nsettle 1m")
+		again, lines := runScenario(t, dir, c.text+"\nsettle 1m")
 		all := strings.Join(lines, "\n")
 		if strings.Contains(all, "DATA RACE") != c.races || first.Digest != again.Digest {
 			t.Errorf("%s: races: %v, digests %x, %x\n%s", c.text, !c.races, first.Digest, again.Digest, all)

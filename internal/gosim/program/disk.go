@@ -15,28 +15,30 @@ import (
 	"gyre/sim"
 )
 
-// furnish gives a host an empty disk, or one with the files that the plan has for it.
-func (w *world) furnish(h *host) {
+// resetDisk replaces the host's directory with an empty one, or with a copy of the scenario's initial files for
+// that host. Those files count as synced.
+func (w *world) resetDisk(h *host) {
 	dir := filepath.Join(w.dir, h.name)
 	err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o777))
 	if w.plan.Files != "" {
 		err = errors.Join(err, copyFiles(dir, filepath.Join(w.plan.path(w.plan.Files), h.name)))
 	}
-	w.stamp(h)
+	w.normalizeModTimes(h)
 	if h.disk != nil {
 		err = errors.Join(err, h.disk.load())
 	}
 	if err != nil {
-		fail("the files of "+h.name, err)
+		abortRun("preparing the files of "+h.name, err)
 	}
 }
 
-// stamp gives what was changed in real time the simulated one: what a program wrote last, for instance.
-func (w *world) stamp(h *host) {
+// normalizeModTimes sets the modification time of each of the host's files that carries a real timestamp from this
+// run to the host's simulated time. Real timestamps would make later steps nondeterministic.
+func (w *world) normalizeModTimes(h *host) {
 	now := h.clock(w)
 	_ = filepath.WalkDir(filepath.Join(w.dir, h.name), func(name string, e fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // it is gone, or nobody may look
+			return nil // removed or unreadable
 		}
 		info, err := e.Info()
 		if err == nil && info.Mode()&fs.ModeSymlink == 0 && info.ModTime().After(w.began.Add(-time.Second)) &&
@@ -47,7 +49,7 @@ func (w *world) stamp(h *host) {
 	})
 }
 
-// copyFiles copies the regular files below a folder, if it exists.
+// copyFiles copies the directories and regular files below from into to. A missing source is not an error.
 func copyFiles(to, from string) error {
 	return filepath.WalkDir(from, func(name string, e fs.DirEntry, err error) error {
 		at := filepath.Join(to, strings.TrimPrefix(name, from))
@@ -65,7 +67,7 @@ func copyFiles(to, from string) error {
 	})
 }
 
-// copyFile gives the file to the contents of another one.
+// copyFile creates or truncates the file to, and copies the contents of from into it.
 func copyFile(to, from string) error {
 	r, err := os.Open(from)
 	if err != nil {
@@ -80,27 +82,28 @@ func copyFile(to, from string) error {
 	return errors.Join(err, w.Close())
 }
 
-// diskFaults returns the directives for disks.
+// diskFaults returns the directives that inject disk faults: power loss, slow syncs, I/O errors and corruption.
+// Each change of a fault is passed on to all running programs of the host.
 func diskFaults() []harness.Row[*world] {
-	fit := func(w *world, id sim.NodeID, what string) {
-		w.happens(what, id)
-		for _, other := range w.family(w.hosts[id-1]) {
+	announce := func(w *world, id sim.NodeID, what string) {
+		w.traceEvent(what, id)
+		for _, other := range w.colocated(w.hosts[id-1]) {
 			if w.Up(other) {
-				w.hosts[other-1].life.fit()
+				w.hosts[other-1].proc.sendDiskFaults()
 			}
 		}
 	}
-	all := []harness.Row[*world]{unplug(), {
+	all := []harness.Row[*world]{unplugDirective(), {
 		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
-		Text:  "To sync a file takes this long; 0s ends it.",
+		Text:  "Each sync of a file takes this long; 0s ends the fault.",
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
-			w.hosts[t.Host-1].slow = d.Span
-			fit(w, t.Host, "slow-disk by="+d.Span.String())
+			w.hosts[t.Host-1].syncDelay = d.Span
+			announce(w, t.Host, "slow-disk by="+d.Span.String())
 			return ""
 		},
 		End: func(w *world, t harness.Target) {
-			w.hosts[t.Host-1].slow = 0
-			fit(w, t.Host, "slow-disk off")
+			w.hosts[t.Host-1].syncDelay = 0
+			announce(w, t.Host, "slow-disk off")
 		},
 		Level: true,
 	}}
@@ -109,32 +112,32 @@ func diskFaults() []harness.Row[*world] {
 		fault            overlay.DiskFault
 	}{
 		{"full-disk", "Their disks are full: no file can grow.", "room on the disk", overlay.Full},
-		{"read-only-disk", "Nothing on their disks can be changed (EROFS).", "the disk can be written", overlay.ReadOnly},
+		{"read-only-disk", "Their disks are read-only (EROFS).", "the disk can be written", overlay.ReadOnly},
 		{"failing-reads", "Files cannot be read (EIO).", "files can be read", overlay.NoReads},
 		{"failing-writes", "Files cannot be written (EIO).", "files can be written", overlay.NoWrites},
-		{"failing-syncs", "Files cannot be synced (EIO), and what they should have synced never will be.",
+		{"failing-syncs", "Syncs fail (EIO), and the data that they covered never reaches the disk.",
 			"files can be synced", overlay.NoSyncs},
-		{"wrong-bits", "In each page that is read from a file, one bit is wrong.", "all bits are right", overlay.WrongBytes},
+		{"wrong-bits", "One bit is flipped in each page that is read from a file.", "all bits are right", overlay.WrongBytes},
 	} {
 		all = append(all, harness.Row[*world]{
 			Usage: harness.Usage("TIME " + f.verb + " NODES [for=SPAN]"), Text: f.text, Level: true,
 			On: func(w *world, _ *harness.Directive, t harness.Target) string {
 				w.hosts[t.Host-1].faults |= f.fault
-				fit(w, t.Host, f.verb)
+				announce(w, t.Host, f.verb)
 				return ""
 			},
 			End: func(w *world, t harness.Target) {
 				w.hosts[t.Host-1].faults &^= f.fault
-				fit(w, t.Host, f.over)
+				announce(w, t.Host, f.over)
 			},
 		})
 	}
 	return all
 }
 
-// demanding are faults that many programs answer by giving up, and rightly so. A search draws them only if the scenario
-// has them.
-func demanding(verb string) bool {
+// optInFault reports whether verb is a fault that correct programs may answer by exiting. By default a search
+// injects such a fault only if the scenario itself uses it.
+func optInFault(verb string) bool {
 	return slices.Contains([]string{
 		"wipe", "full-disk", "read-only-disk", "failing-reads", "failing-writes", "failing-syncs", "wrong-bits",
 	}, verb)

@@ -9,53 +9,58 @@ import (
 	"gyre/sim"
 )
 
-// A program may go on as another one, with syscall.Exec: its process, output and children stay, but its memory, timers
-// and connections are gone. So to the kernel, the host starts again at once.
+// A program may replace itself with syscall.Exec. Its process, output and children remain, but its memory, timers and
+// connections are lost. The kernel sees this as an immediate restart of the host.
 
-// replaces reports whether the process can go on as the program in one of its files. That must be one that was built to
-// be played. Without a file, it goes on as it is.
-func (p *process) replaces(file int) bool {
-	p.leaves = file != 0 && overlay.Built(fmt.Sprintf("/proc/%d/fd/%d", p.cmd.Process.Pid, file)) == nil
-	return p.leaves
+// prepareExec reports whether the process may exec the program open at descriptor file, and remembers the answer.
+// Only programs built by Gyre qualify. Descriptor 0 means that there is no such program.
+func (p *process) prepareExec(file int) bool {
+	p.execs = file != 0 && overlay.Built(fmt.Sprintf("/proc/%d/fd/%d", p.cmd.Process.Pid, file)) == nil
+	return p.execs
 }
 
-// left ends the life of a process that goes on as another program.
-func (p *process) left(out *sim.Outbox[Message]) {
+// finishExec ends the simulated life of a process that called exec. It waits for the new program to connect, then
+// restarts the host at once so that adoptExecProcess can take the process over. If the process dies or never
+// connects, it counts as exited.
+func (p *process) finishExec(out *sim.Outbox[Message]) {
 	door, pid := p.world.door, p.cmd.Process.Pid
 	for began := time.Now(); !door.Waits(pid); time.Sleep(50 * time.Microsecond) {
-		if text, _ := overlay.Tree(pid); text == "" || time.Since(began) > patience {
-			p.ended(out, "")
+		if text, _ := overlay.Tree(pid); text == "" || time.Since(began) > stepTimeout {
+			p.handleExit(out, "")
 			return
 		}
 	}
 	door.Take(pid)
-	p.printed(out)
-	p.host.heir = p
+	p.collectOutput(out)
+	p.host.execing = p
 	out.Exit(0)
 }
 
-// inherit begins the life of the other program in the process, if the host's last program has left it.
-func (h *host) inherit(order overlay.Order) bool {
-	old := h.heir
-	h.heir = nil
+// adoptExecProcess starts a new life of the host in the OS process that its previous program left behind by
+// calling exec. It reports false if there is no such process, in which case the caller must start one.
+func (h *host) adoptExecProcess(order overlay.Order) bool {
+	old := h.execing
+	h.execing = nil
 	if old == nil || old.wire == nil { // killed meanwhile
 		return false
 	}
 	old.wire.Close()
 	old.board.Close()
 	old.wire = nil
-	p := old.world.life(h, old.cmd, order)
-	p.typed, p.types, p.every, p.others, p.joins = old.typed, old.types, old.every, old.others, true
-	h.life = p
+	p := old.world.newProcess(h, old.cmd, order)
+	p.stdin, p.needsStdin, p.every = old.stdin, old.needsStdin, old.every
+	p.nativeChildren, p.joins = old.nativeChildren, true
+	h.proc = p
 	return true
 }
 
-// join lets a process take part that another program has started, or was.
+// join attaches an OS process that is already running to the simulation: a child of a simulated program, or the
+// result of an exec.
 func (p *process) join(now time.Time, skew time.Duration) (err error) {
-	if p.wire, err = p.world.door.Admit(p.cmd.Process.Pid, p.board, p.order, now, skew); err != nil {
+	if p.wire, err = p.world.door.Admit(p.cmd.Process.Pid, p.board, p.config, now, skew); err != nil {
 		return err
 	}
 	p.wire.Family(p.number(), p.host.parent)
-	p.suit()
-	return errors.Join(p.wire.Enter(), p.wire.Patience(patience))
+	p.configureWire()
+	return errors.Join(p.wire.Enter(), p.wire.Patience(stepTimeout))
 }

@@ -11,7 +11,7 @@ import (
 	"gyre/sim"
 )
 
-// Expectation is what must hold, besides that no server fails.
+// Expectation is a property that the scenario asks to check, in addition to the built-in one that no server fails.
 type Expectation struct {
 	Kind string // see Expectations
 	Text string // a regular expression or a command
@@ -19,35 +19,35 @@ type Expectation struct {
 
 // The kinds of expectations.
 const (
-	never    = "never"
-	says     = "says"
-	each     = "each"
-	some     = "some"
-	rests    = "rests"
-	succeeds = "succeeds"
-	register = "linearizable"
+	kindNever        = "never"
+	kindSays         = "says"
+	kindEach         = "each"
+	kindSome         = "some"
+	kindRests        = "rests"
+	kindSucceeds     = "succeeds"
+	kindLinearizable = "linearizable"
 )
 
-// Expectations lists how expectations are written, and what they mean.
+// Expectations returns the usage and description of each kind of expectation.
 func Expectations() [][2]string {
 	return [][2]string{
-		{never + " REGEXP", "No program prints a line that matches."},
-		{says + " REGEXP", "Some program prints a line that matches, after the last fault has ended."},
-		{each + " NODES says REGEXP", "Each of these hosts prints a line that matches, at some time."},
-		{some + " NODES says REGEXP", "At least one of these hosts prints a line that matches, at some time."},
-		{rests + " REGEXP", "Lines that match come to an end within settle, after the last fault has ended."},
-		{agree + " REGEXP", "The first group names a subject. All hosts always say the same of it in the other groups."},
-		{one + " REGEXP", "Only one host at a time is in a state that matches. Programs print: state TEXT."},
-		{succeeds + " COMMAND", "The command, run in the end, exits with 0. It may take as long as settle."},
-		{register, "Some order explains all answers. Clients print call get KEY or call put KEY VALUE, then return."},
+		{kindNever + " REGEXP", "No program prints a matching line."},
+		{kindSays + " REGEXP", "Some program prints a matching line after the last fault has ended."},
+		{kindEach + " NODES says REGEXP", "Each of these hosts prints a matching line at some time."},
+		{kindSome + " NODES says REGEXP", "At least one of these hosts prints a matching line at some time."},
+		{kindRests + " REGEXP", "Matching lines stop within the settle time after the last fault has ended."},
+		{kindAgree + " REGEXP", "Matching lines with the same first group also agree in the other groups."},
+		{kindOne + " REGEXP", "At most one host at a time is in a matching state. Programs print: state TEXT."},
+		{kindSucceeds + " COMMAND", "The command, run at the end, exits with 0 within the settle time."},
+		{kindLinearizable, "The history is linearizable. Clients print call get KEY or call put KEY VALUE, then return."},
 	}
 }
 
-// Properties returns what a run of the plan can violate, and what each of them means.
+// Properties returns the name and description of each property that a run of the plan can violate.
 func (p *Plan) Properties() [][2]string {
-	all := [][2]string{{Failed, "No server ends by itself with an error."}}
-	if p.tests() {
-		all = append(all, [2]string{passes, "The program that judges the others ends with 0, in time."})
+	all := [][2]string{{Failed, "No server crashes or exits with an error by itself."}}
+	if p.hasTest() {
+		all = append(all, [2]string{testPasses, "The test program exits with 0 in time."})
 	}
 	for _, e := range p.Expect {
 		for _, known := range Expectations() {
@@ -59,220 +59,231 @@ func (p *Plan) Properties() [][2]string {
 	return all
 }
 
-// matches reports whether the expectation is about the lines that match a regular expression.
-func (e Expectation) matches() bool {
-	return slices.Contains([]string{never, says, each, some, rests, agree, one}, e.Kind)
+// hasPattern reports whether the expectation is about the lines that match a regular expression.
+func (e Expectation) hasPattern() bool {
+	return slices.Contains([]string{kindNever, kindSays, kindEach, kindSome, kindRests, kindAgree, kindOne}, e.Kind)
 }
 
 // Failed is the property that is violated if a server ends by itself with an error.
 const Failed = "no server fails"
 
-// violate records the first violation.
+// violate records a violation, unless the run already has one.
 func (w *world) violate(property, host, text string, because ...string) {
-	if w.o.Violation == nil {
-		w.o.Violation = &Violation{Property: property, Host: host, At: w.Now(), Text: text, Because: because}
+	if w.outcome.Violation == nil {
+		w.outcome.Violation = &Violation{Property: property, Host: host, At: w.Now(), Text: text, Because: because}
 	}
 }
 
-// Effect implements sim.Observer: it watches what the programs print, and how they end.
+// Effect implements sim.Observer. It feeds each line of output to the history, roles, expectations and assertions,
+// and checks how programs exit.
 func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	h, text := w.hosts[s.Node-1], e.Msg.Text
 	if e.Kind == sim.Send {
-		w.acts(h, "")
+		w.recordActivity(h, "")
 	}
 	if e.Kind != sim.Note {
 		return
 	}
 	switch e.Msg.Kind {
 	case Output:
-		w.history.printed(h.name, h.life, s.At, text)
+		w.history.parseLine(h.name, h.proc, s.At, text)
 		if strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: ") {
 			h.fatal = text
 		}
-		w.acts(h, text)
-		h.says(text)
-		h.stack(text)
+		w.recordActivity(h, text)
+		h.rememberOutput(text)
+		h.parseStackLine(text)
 		if h.group.Test {
-			w.tested(h, text)
+			w.handleTestLine(h, text)
 		}
 		if state, ok := strings.CutPrefix(text, "state "); ok {
-			w.told(h, state)
+			w.recordState(h, state)
 		}
-		w.assume(h.home.id, text)
-		w.printed(h, text)
-		w.asserts(h, text) // somebody may want to see them
-		if first := begins(text); first.After(w.plan.Date) {
-			w.misses(h, "its certificate is not valid yet: write date "+first.AddDate(0, 0, 1).Format(time.DateOnly))
+		w.assignRoles(h.machine.id, text)
+		w.matchOutput(h, text)
+		w.checkSDKRecord(h, text) // the program may send SDK output to stdout
+		if first := certStartDate(text); first.After(w.plan.Date) {
+			w.recordMissing(h, "its certificate is not valid yet: write date "+first.AddDate(0, 0, 1).Format(time.DateOnly))
 		}
 	case Asserts:
-		w.asserts(h, text)
+		w.checkSDKRecord(h, text)
 	case Missing:
-		w.misses(h, e.Msg.String())
+		w.recordMissing(h, e.Msg.String())
 	case Exit:
-		w.resign(s.Node)
-		w.exited(h, text)
+		w.clearRoles(s.Node)
+		w.checkExit(h, text)
 	}
 }
 
-// misses records what a program did not get.
-func (w *world) misses(h *host, what string) {
+// recordMissing records, once, that a program needed something that the simulation does not provide.
+func (w *world) recordMissing(h *host, what string) {
 	what = h.name + ": " + what
-	if !slices.Contains(w.o.Missing, what) {
-		w.o.Missing = append(w.o.Missing, what)
+	if !slices.Contains(w.outcome.Missing, what) {
+		w.outcome.Missing = append(w.outcome.Missing, what)
 	}
 }
 
-// tooEarly is what crypto/x509 says of a certificate that begins later than now.
-var tooEarly = regexp.MustCompile(`current time \S+ is before (\d{4}-\d\d-\d\d)`)
+// certNotYetValid is what crypto/x509 says of a certificate that begins later than now.
+var certNotYetValid = regexp.MustCompile(`current time \S+ is before (\d{4}-\d\d-\d\d)`)
 
-// begins returns the first day of a certificate that a program refuses because it is not valid yet.
-func begins(line string) (first time.Time) {
-	if day := tooEarly.FindStringSubmatch(line); day != nil {
+// certStartDate extracts the start date from an x509 error about a certificate that is not valid yet. It returns
+// the zero time for any other line.
+func certStartDate(line string) (first time.Time) {
+	if day := certNotYetValid.FindStringSubmatch(line); day != nil {
 		first, _ = time.Parse(time.DateOnly, day[1])
 	}
 	return first
 }
 
-// CalledFrom stands between the function in which a program was stuck and the first function of its goroutine. The
-// first function is the same in every stack; the other may vary.
+// CalledFrom separates, in a failure message, the function in which a program was stuck from the outermost
+// function of that goroutine. The outermost function is the same in every stack dump; the other may vary.
 const CalledFrom = ", called from "
 
-// why says how a program failed: its panic, or its last words.
-func (h *host) why(how string) string {
+// describeFailure explains the failure of the host's program with the best evidence available: its panic, the
+// function it was running, or its last line of output. how is the exit status.
+func (h *host) describeFailure(how string) string {
 	switch {
-	case h.fatal != "" && h.place != "":
-		return h.fatal + ", in " + h.place
-	case h.place != "" && h.place != h.from:
-		return how + ", in " + h.place + CalledFrom + h.from
-	case h.place != "":
-		return how + ", in " + h.place
+	case h.fatal != "" && h.innerFunc != "":
+		return h.fatal + ", in " + h.innerFunc
+	case h.innerFunc != "" && h.innerFunc != h.outerFunc:
+		return how + ", in " + h.innerFunc + CalledFrom + h.outerFunc
+	case h.innerFunc != "":
+		return how + ", in " + h.innerFunc
 	case h.fatal != "":
 		return h.fatal
-	case h.last != "":
-		return how + ", after it said: " + h.last
+	case h.lastLine != "":
+		return how + "; last output: " + h.lastLine
 	}
 	return how
 }
 
-// says keeps the last words of a program, and of a command that judges the others some lines before these.
-func (h *host) says(line string) {
+// rememberOutput keeps the last non-blank line of output for failure reports. For an "expect succeeds" command it
+// also keeps a few lines before that.
+func (h *host) rememberOutput(line string) {
 	const most = 10
 	if strings.TrimSpace(line) == "" {
 		return
 	}
-	if h.check != nil && h.last != "" {
-		h.before = append(h.before[max(0, len(h.before)-most+1):], h.last)
+	if h.check != nil && h.lastLine != "" {
+		h.earlierLines = append(h.earlierLines[max(0, len(h.earlierLines)-most+1):], h.lastLine)
 	}
-	h.last = line
+	h.lastLine = line
 }
 
-// printed compares a line with what must or must not be printed.
-func (w *world) printed(h *host, line string) {
+// matchOutput checks a line of output against every expectation with a pattern. For "says" and "rests", only lines
+// printed after the last fault has ended count.
+func (w *world) matchOutput(h *host, line string) {
 	for _, e := range w.plan.Expect {
-		early := w.Now() < w.quiet && (e.Kind == says || e.Kind == rests)
-		if w.match[e] == nil || !w.match[e].MatchString(line) {
+		early := w.Now() < w.faultsEnd && (e.Kind == kindSays || e.Kind == kindRests)
+		if w.patterns[e] == nil || !w.patterns[e].MatchString(line) {
 			continue
 		}
-		w.heard(e, h)
+		w.recordMatch(e, h)
 		if early {
 			continue
 		}
-		w.said[e] = true
+		w.satisfied[e] = true
 		switch e.Kind {
-		case never:
+		case kindNever:
 			w.violate(e.String(), h.name, line)
-		case agree:
-			w.agrees(e, h, line)
-		case rests:
-			w.rest[e].printed(w.Now(), h.name, line)
+		case kindAgree:
+			w.checkAgreement(e, h, line)
+		case kindRests:
+			w.quiescence[e].addLine(w.Now(), h.name, line)
 		}
 	}
 }
 
 func (e Expectation) String() string { return strings.TrimSpace("expect " + e.Kind + " " + e.Text) }
 
-// stack looks for the running function of the program itself in the stacks that it prints when it fails, and for the
-// first one of that goroutine. Packages of the standard library have no dot in their path.
-func (h *host) stack(line string) {
+// parseStackLine scans a goroutine dump, line by line, for the innermost and outermost of the program's own
+// functions in the running goroutine. Standard library frames are recognized by having no dot in their import
+// path.
+func (h *host) parseStackLine(line string) {
 	if strings.HasPrefix(line, "goroutine ") {
-		h.running = strings.Contains(line, "[running")
+		h.inRunningStack = strings.Contains(line, "[running")
 	}
-	if !h.running || strings.HasPrefix(line, "created by ") {
+	if !h.inRunningStack || strings.HasPrefix(line, "created by ") {
 		return
 	}
 	path, rest, _ := strings.Cut(line, ".")
 	if end := strings.LastIndex(line, "("); end > 0 && (path == "main" || strings.Contains(rest, "/")) && line[0] != '\t' {
-		h.from, _, _ = strings.Cut(line[strings.LastIndex(line[:end], "/")+1:end], ".gowrap") // of a go statement
-		h.place = cmp.Or(h.place, h.from)
+		h.outerFunc, _, _ = strings.Cut(line[strings.LastIndex(line[:end], "/")+1:end], ".gowrap") // of a go statement
+		h.innerFunc = cmp.Or(h.innerFunc, h.outerFunc)
 	}
 }
 
-// exited judges the end of a program.
-func (w *world) exited(h *host, how string) {
-	h.finished = h.asked == 0
-	good := how == "exit status 0"
+// checkExit decides whether the exit of a program violates a property; how is its exit status, for the report.
+// Tests and "expect succeeds" commands must succeed. Clients may fail. A server may fail only in response to
+// SIGTERM, or without a panic if it will be restarted.
+func (w *world) checkExit(h *host, how string) {
+	h.finished = h.stopRequests == 0
+	exit := h.proc.exit
+	success := exit == exitSuccess
 	if h.group.Test {
-		w.tests--
+		w.runningTests--
 	}
 	switch {
-	case h.group.Test && good:
+	case h.group.Test && success:
 	case h.group.Test:
-		w.violate(passes, h.name, h.why(how))
+		w.violate(testPasses, h.name, h.describeFailure(how))
 	case h.check != nil:
-		w.said[*h.check] = good
-		if !good {
-			w.violate(h.check.String(), h.name, h.why(how), h.before...)
+		w.satisfied[*h.check] = success
+		if !success {
+			w.violate(h.check.String(), h.name, h.describeFailure(how), h.earlierLines...)
 		}
-	case h.group.Client || good || h.asked > 0 && how == "signal: terminated":
-	case h.asked > 1 && h.fatal == "" && strings.HasPrefix(how, "exit status"): // many give up at the second signal
-	case h.group.Every > 0 && h.fatal == "" && strings.HasPrefix(how, "exit status"):
-		h.gaveUp = h.why(how)
+	case h.group.Client || success || h.stopRequests > 0 && exit == exitTerminated:
+	case h.stopRequests > 1 && h.fatal == "" && exit == exitError: // many servers exit at once on a second signal
+	case h.group.Every > 0 && h.fatal == "" && exit == exitError:
+		h.lastFailure = h.describeFailure(how)
 	default:
-		w.violate(Failed, h.name, h.why(how))
+		w.violate(Failed, h.name, h.describeFailure(how))
 	}
 }
 
-// judge checks what must hold in the end.
-func (w *world) judge() error {
-	if w.tests > 0 && w.fine() {
-		w.violate(passes, "", "it has not ended within "+w.plan.Settle.String())
+// runFinalChecks evaluates the expectations that apply at the end of a run, after the settle period. It may
+// advance virtual time further, to watch "rests" expectations and to run "succeeds" commands. It stops at the
+// first violation.
+func (w *world) runFinalChecks() error {
+	if w.runningTests > 0 && w.noViolation() {
+		w.violate(testPasses, "", "did not exit within "+w.plan.Settle.String())
 	}
 	for _, h := range w.hosts {
-		if h.gaveUp != "" {
-			w.violate(Failed, h.name, h.gaveUp)
+		if h.lastFailure != "" {
+			w.violate(Failed, h.name, h.lastFailure)
 		}
 	}
 	for _, e := range w.plan.Expect {
-		if e.Kind == rests {
-			if err := w.rests(e); err != nil {
+		if e.Kind == kindRests {
+			if err := w.checkQuiescence(e); err != nil {
 				return err
 			}
 		}
 	}
-	if err := w.dismiss(); err != nil {
+	if err := w.stopClients(); err != nil {
 		return err
 	}
 	for i, e := range w.plan.Expect {
-		if !w.fine() {
+		if !w.noViolation() {
 			return nil
 		}
 		switch {
-		case e.Kind == says && !w.said[e]:
-			w.violate(e.String(), "", "no program said so after the last fault"+w.earlier(e))
-			w.o.early = len(w.voices[e]) > 0
-		case e.names():
-			w.silent(e)
-		case e.Kind == register:
-			w.explains(e)
-		case e.Kind == succeeds:
-			id := w.add(&host{name: fmt.Sprint("check", i+1), check: &e, group: Group{Command: e.Text, Client: true}})
+		case e.Kind == kindSays && !w.satisfied[e]:
+			w.violate(e.String(), "", "no program printed a matching line after the last fault"+w.earlyMatchHint(e))
+			w.outcome.matchedTooEarly = len(w.lastMatch[e]) > 0
+		case e.namesHosts():
+			w.checkHostsMatched(e)
+		case e.Kind == kindLinearizable:
+			w.checkLinearizable(e)
+		case e.Kind == kindSucceeds:
+			id := w.addMachine(&host{name: fmt.Sprint("check", i+1), check: &e, group: Group{Command: e.Text, Client: true}})
 			w.Start(id)
-			done := func() bool { return w.fine() && !w.said[e] }
-			if _, err := w.line.Advance(w.Now().Add(w.plan.Settle), done); err != nil {
+			running := func() bool { return w.noViolation() && !w.satisfied[e] }
+			if _, err := w.timeline.Advance(w.Now().Add(w.plan.Settle), running); err != nil {
 				return err
 			}
-			if !w.said[e] {
-				w.violate(e.String(), w.hosts[id-1].name, "it has not ended within "+w.plan.Settle.String())
+			if !w.satisfied[e] {
+				w.violate(e.String(), w.hosts[id-1].name, "did not exit within "+w.plan.Settle.String())
 			}
 		}
 	}

@@ -11,8 +11,9 @@ import (
 	"gyre/sim"
 )
 
-// speakers reads: NODES says REGEXP.
-func (p *Plan) speakers(text string) ([]string, error) {
+// parseNodesSays validates the text of an "each" or "some" expectation, "NODES says REGEXP", and returns the host
+// names.
+func (p *Plan) parseNodesSays(text string) ([]string, error) {
 	nodes, pattern, ok := strings.Cut(text, " says ")
 	if !ok || strings.TrimSpace(pattern) == "" {
 		return nil, errors.New("write expect each c1..c4 says done, or expect some n1..n3 says leader")
@@ -24,62 +25,64 @@ func (p *Plan) speakers(text string) ([]string, error) {
 	return names, err
 }
 
-// names reports whether the expectation names hosts.
-func (e Expectation) names() bool { return e.Kind == each || e.Kind == some }
+// namesHosts reports whether the expectation names hosts.
+func (e Expectation) namesHosts() bool { return e.Kind == kindEach || e.Kind == kindSome }
 
 // pattern returns the regular expression of an expectation.
 func (e Expectation) pattern() string {
-	if _, text, ok := strings.Cut(e.Text, " says "); ok && e.names() {
+	if _, text, ok := strings.Cut(e.Text, " says "); ok && e.namesHosts() {
 		return strings.TrimSpace(text)
 	}
 	return e.Text
 }
 
-// heard notes that a program has printed a matching line, at whatever time.
-func (w *world) heard(e Expectation, h *host) {
-	if w.voices[e] == nil {
-		w.voices[e] = map[string]sim.Time{}
+// recordMatch notes that a program has printed a matching line, at whatever time.
+func (w *world) recordMatch(e Expectation, h *host) {
+	if w.lastMatch[e] == nil {
+		w.lastMatch[e] = map[string]sim.Time{}
 	}
-	w.voices[e][h.name] = w.Now()
+	w.lastMatch[e][h.name] = w.Now()
 }
 
-// silent looks for hosts that have never said what they should.
-func (w *world) silent(e Expectation) {
-	names, _ := w.plan.speakers(e.Text) // checked when it was read
-	if e.Kind == some {
-		if w.sayers(e, names) == 0 {
-			w.violate(e.String(), "", "none of them ever said so")
+// checkHostsMatched evaluates "expect each" or "expect some" at the end of a run: all of the named hosts, or at
+// least one, must have printed a matching line.
+func (w *world) checkHostsMatched(e Expectation) {
+	names, _ := w.plan.parseNodesSays(e.Text) // validated by Parse
+	if e.Kind == kindSome {
+		if w.countMatchedHosts(e, names) == 0 {
+			w.violate(e.String(), "", "none of these hosts printed a matching line")
 		}
 		return
 	}
 	for _, h := range w.hosts {
-		if _, said := w.voices[e][h.name]; !said && h.home == h && slices.Contains(names, h.name) {
-			text := "it never said so"
-			if h.last != "" {
-				text += "; its last words: " + h.last
+		if _, said := w.lastMatch[e][h.name]; !said && h.machine == h && slices.Contains(names, h.name) {
+			text := "never printed a matching line"
+			if h.lastLine != "" {
+				text += "; last output: " + h.lastLine
 			}
 			w.violate(e.String(), h.name, text)
 		}
 	}
 }
 
-// sayers counts those of some hosts that have printed a matching line.
-func (w *world) sayers(e Expectation, names []string) (n int) {
+// countMatchedHosts counts the named hosts that have printed a line matching e.
+func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 	for _, name := range names {
-		if _, said := w.voices[e][name]; said {
+		if _, said := w.lastMatch[e][name]; said {
 			n++
 		}
 	}
 	return n
 }
 
-// earlier says who has said something too early to count.
-func (w *world) earlier(e Expectation) string {
+// earlyMatchHint returns a hint for a failed "expect says" whose line was printed, but before the last fault
+// ended. The hint suggests the "each" or "some" form that would accept it. It is empty if nobody printed the line.
+func (w *world) earlyMatchHint(e Expectation) string {
 	for _, h := range w.hosts {
-		if at, said := w.voices[e][h.name]; said {
-			kind, names := some, h.home.group.Names
-			if w.sayers(e, names) == len(names) {
-				kind = each
+		if at, said := w.lastMatch[e][h.name]; said {
+			kind, names := kindSome, h.machine.group.Names
+			if w.countMatchedHosts(e, names) == len(names) {
+				kind = kindEach
 			}
 			return fmt.Sprintf(", but %s did at %s (if that is enough: expect %s %s says %s)", h.name, at, kind,
 				harness.Join(names), e.Text)
@@ -88,52 +91,55 @@ func (w *world) earlier(e Expectation) string {
 	return ""
 }
 
-// dismiss asks the clients to end that are still busy when the last commands are to judge the servers: what they change
-// meanwhile would look like a mistake. Those on which others may call stay.
-func (w *world) dismiss() error {
-	const patient, quiet = 10 * sim.Second, sim.Second // so long they may take, and so long the servers have then
-	tries := func(e Expectation) bool { return e.Kind == succeeds }
-	if w.tests > 0 || w.plan.former() || !slices.ContainsFunc(w.plan.Expect, tries) {
+// stopClients stops the clients before "expect succeeds" commands inspect the servers, because concurrent updates
+// would look like inconsistencies. Clients get SIGTERM and are killed after a grace period; then the servers get a
+// moment to finish. Clients that listen on a port keep running.
+func (w *world) stopClients() error {
+	const grace, drain = 10 * sim.Second, sim.Second // for clients to exit, then for servers to finish
+	isCommand := func(e Expectation) bool { return e.Kind == kindSucceeds }
+	if w.runningTests > 0 || w.plan.legacy() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
-	w.over = true
+	w.finalChecks = true
 	var busy []sim.NodeID
 	for _, h := range w.hosts {
-		if w.Up(h.id) && h.superfluous() {
+		if w.Up(h.id) && h.isPureClient() {
 			busy = append(busy, h.id)
-			h.life.every = 0
+			h.proc.every = 0
 			w.Command(h.id, Message{Signal, "15"})
 		}
 	}
-	again := func(g Group) bool { return g.Client && g.Every > 0 } // such a client may have ended a moment ago
-	if len(busy) == 0 && !slices.ContainsFunc(w.plan.Groups, again) {
+	restarts := func(g Group) bool { return g.Client && g.Every > 0 } // such a client may have ended a moment ago
+	if len(busy) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
 		return nil
 	}
-	_, err := w.line.Advance(w.Now().Add(patient), func() bool { return w.fine() && slices.ContainsFunc(busy, w.Up) })
+	anyRunning := func() bool { return w.noViolation() && slices.ContainsFunc(busy, w.Up) }
+	_, err := w.timeline.Advance(w.Now().Add(grace), anyRunning)
 	for _, id := range busy {
 		if w.Up(id) && err == nil {
 			w.Crash(id)
 		}
 	}
 	if err == nil {
-		_, err = w.line.Advance(w.Now().Add(quiet), w.fine)
+		_, err = w.timeline.Advance(w.Now().Add(drain), w.noViolation)
 	}
 	return err
 }
 
-// superfluous reports whether a host runs a client that is of no use to the last commands.
-func (h *host) superfluous() bool {
+// isPureClient reports whether h runs an ordinary client that serves nothing, so that it can be stopped before the
+// final checks. A UDP socket on an ephemeral port does not count as serving.
+func (h *host) isPureClient() bool {
 	const ports, datagrams = 1 << 16, 1 << 17
-	if !h.group.Client || h.group.Test || h.check != nil || h.home != h {
+	if !h.group.Client || h.group.Test || h.check != nil || h.machine != h {
 		return false
 	}
-	for port, open := range h.life.ports {
-		if open && (port&datagrams == 0 || port%ports < firstPort) {
+	for port, open := range h.proc.ports {
+		if open && (port&datagrams == 0 || port%ports < firstEphemeralPort) {
 			return false
 		}
 	}
 	return true
 }
 
-// firstPort is the first that the system chooses by itself.
-const firstPort = 32768
+// firstEphemeralPort is the lowest port that the system assigns by itself.
+const firstEphemeralPort = 32768

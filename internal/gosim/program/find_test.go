@@ -26,10 +26,11 @@ var planted = []struct{ name, hosts, expect string }{
 	{"views", "client v runs P views\nhost s1,s2,s3 runs P store\nclient w runs P writer", "never lost"},
 }
 
-// TestFind sees that plans still find the bug of one service. With -gyre.find 150 it counts how many of 150 find each:
-// to compare ways of drawing them.
-func TestFind(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+// TestGeneratedPlansFindPlantedBugs sees that plans still find the bug of one service. With -gyre.find 150 it counts
+// how many of 150 find each: to compare ways of drawing them.
+func TestGeneratedPlansFindPlantedBugs(t *testing.T) {
+	longtest.Only(t, "it runs dozens of generated plans")
+	needSandbox(t)
 	bin := t.TempDir()
 	for _, service := range planted {
 		plans := *findPlans
@@ -54,7 +55,7 @@ func TestFind(t *testing.T) {
 		}
 		s, found := &Search{Base: p, Span: 30 * sim.Second}, 0
 		for seed := range plans {
-			o, err := Run(s.draw(sim.Seed(seed)))
+			o, err := Run(s.generatePlan(sim.Seed(seed)))
 			if err != nil {
 				t.Fatal(service.name, seed, err)
 			}
@@ -82,7 +83,8 @@ var services = []struct{ name, hosts, expect string }{
 // TestServices sees that plans find the bugs of these services, and nothing without them. With -gyre.find 60 it says
 // which of 60 plans is the first: of those that Gyre draws, and of plans with faults at any time in a minute.
 func TestServices(t *testing.T) {
-	longtest.Only(t, "it compiles the standard library")
+	longtest.Only(t, "it runs dozens of generated plans")
+	needSandbox(t)
 	bin, most := t.TempDir(), max(*findPlans, 40)
 	for _, service := range services {
 		t.Run(service.name, func(t *testing.T) {
@@ -96,21 +98,21 @@ func TestServices(t *testing.T) {
 				if err := p.Build(); err != nil {
 					t.Fatal(err)
 				}
-				s := &Search{Base: p, First: 1, play: func(p *Plan) (*Outcome, error) { return Run(p) }}
+				s := &Search{Base: p, First: 1, runPlan: func(p *Plan) (*Outcome, error) { return Run(p) }}
 				if !rehearsed {
 					return s
 				}
-				if o, _, err := s.rehearse(); err != nil || o.Violation != nil {
+				if o, _, err := s.runBaseline(); err != nil || o.Violation != nil {
 					t.Fatalf("without a fault: %v, %+v", err, o)
 				}
 				return s
 			}
-			if n, o := first(t, search("", true), most/4); n > 0 {
+			if n, o := firstFailingPlan(t, search("", true), most/4); n > 0 {
 				t.Errorf("it has no bug, but plan %d says %s", n, o.Violation)
 			}
-			n, _ := first(t, search(" bug", true), most)
+			n, _ := firstFailingPlan(t, search(" bug", true), most)
 			if *findPlans > 0 {
-				anytime, _ := first(t, search(" bug", false), most)
+				anytime, _ := firstFailingPlan(t, search(" bug", false), most)
 				t.Logf("plan %d, and %d with faults at any time (0: none of %d)", n, anytime, most)
 			} else if n == 0 {
 				t.Errorf("no plan of %d finds the bug", most)
@@ -119,10 +121,10 @@ func TestServices(t *testing.T) {
 	}
 }
 
-// first returns the number of the first plan that fails, up to a limit, or 0.
-func first(t *testing.T, s *Search, most int) (int, *Outcome) {
+// firstFailingPlan returns the number of the first plan that fails, up to a limit, or 0.
+func firstFailingPlan(t *testing.T, s *Search, most int) (int, *Outcome) {
 	for n := 1; n <= most; n++ {
-		o, err := Run(s.draw(sim.Seed(n)))
+		o, err := Run(s.generatePlan(sim.Seed(n)))
 		if err != nil {
 			t.Fatal(n, err)
 		}

@@ -8,37 +8,39 @@ import (
 	"gyre/sim"
 )
 
-// statesDrawn limits the states in which disks are after a loss of power. There are the more of them, the more was not
-// synced; programs that are careful leave a few.
-const statesDrawn = 30
+// maxGeneratedDiskState bounds the state=N option of generated unplug faults. The number of possible disk states
+// grows with the amount of unsynced data, so careful programs have only a few.
+const maxGeneratedDiskState = 30
 
-// draw returns the plan of a seed. It first draws which kinds of faults it may have at all: to leave some out finds
-// other bugs.
-func (s *Search) draw(seed sim.Seed) *Plan {
-	luck := seed.Stream("plan")
-	drawn := s.Base.clone()
-	drawn.Seed, drawn.Steps = seed, nil
-	hosts, victims := s.Base.Hosts(), s.victims()
-	kinds := slices.DeleteFunc(drawable(s, hosts, victims), func(harness.Row[*world]) bool { return luck.Chance(1, 2) })
+// generatePlan returns the base scenario with random faults and operations, determined by seed. It first disables
+// each kind of fault with probability 1/2 (swarm testing), because omitting some kinds exposes different bugs.
+func (s *Search) generatePlan(seed sim.Seed) *Plan {
+	rng := seed.Stream("plan")
+	plan := s.Base.clone()
+	plan.Seed, plan.Steps = seed, nil
+	hosts, victims := s.Base.Hosts(), s.faultTargets()
+	disabled := func(harness.Row[*world]) bool { return rng.Chance(1, 2) }
+	kinds := slices.DeleteFunc(injectableFaults(s, hosts, victims), disabled)
 	if len(kinds)+len(s.ops) == 0 {
-		return drawn
+		return plan
 	}
-	for range 1 + luck.Below(uint64(cmp.Or(s.Directives, 32))) {
-		d := harness.Directive{At: s.moment(&luck, drawn.Steps)}
-		if len(kinds) == 0 || len(s.ops) > 0 && luck.Chance(1, 2) {
-			o := s.ops[luck.Below(uint64(len(s.ops)))]
-			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{o.Host}, o.Name, int(luck.Below(uint64(o.Below)))
+	for range 1 + rng.Below(uint64(cmp.Or(s.Directives, 32))) {
+		d := harness.Directive{At: s.pickStartTime(&rng, plan.Steps)}
+		if len(kinds) == 0 || len(s.ops) > 0 && rng.Chance(1, 2) {
+			o := s.ops[rng.Below(uint64(len(s.ops)))]
+			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{o.Host}, o.Name, int(rng.Below(uint64(o.Below)))
 		} else {
-			s.fault(&luck, &d, kinds[luck.Below(uint64(len(kinds)))].Usage, hosts, victims)
+			s.generateFault(&rng, &d, kinds[rng.Below(uint64(len(kinds)))].Usage, hosts, victims)
 		}
-		drawn.Steps = append(drawn.Steps, d)
+		plan.Steps = append(plan.Steps, d)
 	}
-	slices.SortStableFunc(drawn.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
-	return drawn
+	slices.SortStableFunc(plan.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
+	return plan
 }
 
-// victims returns who may have faults itself: servers, clients that the scenario pauses or crashes, and roles.
-func (s *Search) victims() (names []string) {
+// faultTargets returns the names that generated host faults may hit: servers, roles, and clients that the scenario
+// itself pauses or crashes, except those listed in s.Immune.
+func (s *Search) faultTargets() (names []string) {
 	for _, g := range s.Base.Groups {
 		for _, name := range g.Names {
 			hits := func(d harness.Directive) bool {
@@ -55,61 +57,63 @@ func (s *Search) victims() (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.Immune, name) })
 }
 
-// moment draws when a fault begins. Programs recover from most single faults, so most begin soon after another one has
-// begun or ended.
-func (s *Search) moment(luck *sim.Stream, others []harness.Directive) sim.Time {
+// pickStartTime chooses when a generated fault begins. A third of the faults begin near an event seen in the
+// baseline run. Most of the rest begin soon after another fault starts or ends, because programs usually survive
+// isolated faults.
+func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.Time {
 	const soon = 10 * sim.Millisecond << 9 // all orders of magnitude up to here are equally likely
 	span := s.span()
-	if len(s.moments) > 0 && luck.Chance(1, 3) {
-		return min(max(s.moments.near(luck, soon), s.ready), sim.Time(span))
+	if len(s.hotspots) > 0 && rng.Chance(1, 3) {
+		return min(max(s.hotspots.pickNear(rng, soon), s.ready), sim.Time(span))
 	}
-	if len(others) == 0 || luck.Chance(1, 4) {
-		return max(sim.Time(harness.RoundDown(luck.Between(0, span))), s.ready)
+	if len(others) == 0 || rng.Chance(1, 4) {
+		return max(sim.Time(harness.RoundDown(rng.Between(0, span))), s.ready)
 	}
-	near := others[luck.Below(uint64(len(others)))]
-	if luck.Chance(1, 2) {
+	near := others[rng.Below(uint64(len(others)))]
+	if rng.Chance(1, 2) {
 		near.At = near.At.Add(near.For)
 	}
-	return min(near.At.Add(harness.RoundDown(luck.Between(0, soon>>luck.Below(10)))), sim.Time(span))
+	return min(near.At.Add(harness.RoundDown(rng.Between(0, soon>>rng.Below(10)))), sim.Time(span))
 }
 
-// fault draws a fault. A link is that of a server, and half of the time it leads to another one: clients may be many,
-// and do not talk to each other.
-func (s *Search) fault(luck *sim.Stream, d *harness.Directive, u harness.Usage, hosts, victims []string) {
+// generateFault fills in d with a random fault of usage u. One end of a faulty link is always a victim, and half
+// of the time the other end is too: clients can be numerous and do not talk to each other, so uniformly chosen
+// links would mostly be unused.
+func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.Usage, hosts, victims []string) {
 	longest := cmp.Or(s.Longest, s.span()/4)
-	harness.DrawFault(luck, d, u, hosts, victims, longest)
-	longer(luck, &d.For, longest)
+	harness.DrawFault(rng, d, u, hosts, victims, longest)
+	maybeLengthen(rng, &d.For, longest)
 	if u.Has("by=SPAN") { // a delay, and not a clock
-		longer(luck, &d.Span, longest/2)
+		maybeLengthen(rng, &d.Span, longest/2)
 	} else {
-		longer(luck, &d.Span, longest)
+		maybeLengthen(rng, &d.Span, longest)
 	}
-	if u.Has("state=") && luck.Chance(1, 2) {
-		d.State = int(luck.Below(statesDrawn))
+	if u.Has("state=") && rng.Chance(1, 2) {
+		d.State = int(rng.Below(maxGeneratedDiskState))
 	}
 	if len(d.Pairs) == 0 || len(victims) == 0 {
 		return
 	}
-	near := victims[luck.Below(uint64(len(victims)))]
+	from := victims[rng.Below(uint64(len(victims)))]
 	others := hosts
-	if len(victims) > 1 && luck.Chance(1, 2) {
+	if len(victims) > 1 && rng.Chance(1, 2) {
 		others = victims
 	}
-	others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == near })
-	far := others[luck.Below(uint64(len(others)))]
-	if luck.Chance(1, 2) {
-		near, far = far, near
+	others = slices.DeleteFunc(slices.Clone(others), func(name string) bool { return name == from })
+	to := others[rng.Below(uint64(len(others)))]
+	if rng.Chance(1, 2) {
+		from, to = to, from
 	}
-	d.Pairs[0].From, d.Pairs[0].To = near, far
+	d.Pairs[0].From, d.Pairs[0].To = from, to
 }
 
-// longer draws half of all durations again, so that most of these are long enough for programs to notice. The others
-// have any order of magnitude.
-func longer(luck *sim.Stream, d *sim.Duration, most sim.Duration) {
-	if *d == 0 || luck.Chance(1, 2) {
+// maybeLengthen replaces a nonzero duration, with probability 1/2, by a uniform one of at most limit, keeping its
+// sign. Durations are otherwise log-uniform, and most would be too short for programs to notice.
+func maybeLengthen(rng *sim.Stream, d *sim.Duration, limit sim.Duration) {
+	if *d == 0 || rng.Chance(1, 2) {
 		return
 	}
-	length := max(harness.RoundDown(luck.Between(0, most)), sim.Millisecond)
+	length := max(harness.RoundDown(rng.Between(0, limit)), sim.Millisecond)
 	if *d < 0 {
 		length = -length
 	}

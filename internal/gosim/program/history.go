@@ -14,13 +14,13 @@ import (
 	"gyre/sim"
 )
 
-// history is what the programs say about their operations on a key-value store. A program prints "call get KEY" or
-// "call put KEY VALUE" before an operation, and "return VALUE" or "return" after it. An operation without a return may
-// have taken effect or not.
+// history records the operations that clients report on a key-value store, for linearizability checking. A client
+// prints "call get KEY" or "call put KEY VALUE" before an operation, and "return VALUE" or "return" after it. An
+// operation without a return may or may not have taken effect.
 type history struct {
-	operations []operation
-	open       map[*process]int // by client: the operation that has not returned, plus one
-	tangled    string           // the first client that has printed a return without a call
+	operations      []operation
+	open            map[*process]int // by client: the operation that has not returned, plus one
+	unmatchedReturn string           // the first client that printed a return without a pending call
 }
 
 type operation struct {
@@ -32,11 +32,13 @@ type operation struct {
 	call, end sim.Time
 }
 
-// stepsMax bounds the judge's work, so that a verdict does not depend on the machine.
-const stepsMax = 5_000_000
+// maxCheckerSteps bounds the linearizability checker in steps instead of time, so that the verdict does not depend
+// on the machine.
+const maxCheckerSteps = 5_000_000
 
-// printed takes a line of output.
-func (h *history) printed(host string, client *process, at sim.Time, line string) {
+// parseLine adds a "call" line of a client to the history, or completes the client's pending operation with a
+// "return" line. Other output is ignored.
+func (h *history) parseLine(host string, client *process, at sim.Time, line string) {
 	words := strings.Fields(line)
 	switch {
 	case len(words) == 3 && words[0] == "call" && words[1] == "get",
@@ -56,32 +58,34 @@ func (h *history) printed(host string, client *process, at sim.Time, line string
 		h.open[client] = 0
 	case len(words) > 0 && words[0] == "return":
 		if _, calls := h.open[client]; calls {
-			h.tangled = cmp.Or(h.tangled, host)
+			h.unmatchedReturn = cmp.Or(h.unmatchedReturn, host)
 		}
 	}
 }
 
-// explains judges the history. It blames nobody if it cannot tell which call an answer belongs to.
-func (w *world) explains(e Expectation) {
+// checkLinearizable evaluates "expect linearizable" at the end of a run. It reports no violation if calls and
+// returns could not be matched, since the history may then be wrong and not the store.
+func (w *world) checkLinearizable(e Expectation) {
 	const format = "call get KEY or call put KEY VALUE"
 	h := &w.history
-	switch wrong, decided := h.judge(); {
+	switch bad, decided := h.firstViolation(); {
 	case len(h.operations) == 0:
-		w.o.Unjudged = append(w.o.Unjudged, e.String()+": nobody printed "+format)
-	case wrong == nil:
-		w.o.Undecided = !decided
-	case h.tangled != "" && !w.plan.former():
-		w.o.Tangled = h.tangled + " printed a return that belongs to no call\n" +
-			"A client has one operation at a time: " + format + "."
+		w.outcome.Unjudged = append(w.outcome.Unjudged, e.String()+": not checked: no client printed "+format)
+	case bad == nil:
+		w.outcome.Undecided = !decided
+	case h.unmatchedReturn != "" && !w.plan.legacy():
+		w.outcome.Tangled = h.unmatchedReturn + " printed a return with no call pending\n" +
+			"A client must run one operation at a time: " + format + "."
 	default:
-		w.violate(e.String(), wrong.host, wrong.String(), lines(contradiction(h.operations, wrong))...)
-		w.o.Violation.At = wrong.end
+		w.violate(e.String(), bad.host, bad.String(), formatOperations(minimalCounterexample(h.operations, bad))...)
+		w.outcome.Violation.At = bad.end
 	}
 }
 
-// judge looks for the first answer that no order of the operations explains. It returns nil if there is none. decided
-// is false if the judge gave up.
-func (h *history) judge() (wrong *operation, decided bool) {
+// firstViolation returns the earliest-returning operation that makes the history non-linearizable, or nil if there
+// is none. Keys are checked independently, each by binary search over prefixes of its history. decided is false if
+// the checker ran out of steps.
+func (h *history) firstViolation() (bad *operation, decided bool) {
 	byKey := map[string][]operation{}
 	for _, o := range h.operations {
 		byKey[o.key] = append(byKey[o.key], o)
@@ -92,19 +96,21 @@ func (h *history) judge() (wrong *operation, decided bool) {
 		returned := slices.DeleteFunc(slices.Clone(all), func(o operation) bool { return o.end == sim.Never })
 		slices.SortStableFunc(returned, func(a, b operation) int { return cmp.Compare(a.end, b.end) })
 		n := sort.Search(len(returned), func(n int) bool { // the shortest history that is wrong ends with answer n
-			legal, sure := linearizable(all, returned[n].end, stepsMax)
+			legal, sure := linearizable(all, returned[n].end, maxCheckerSteps)
 			decided = decided && sure
 			return !legal
 		})
-		if n < len(returned) && (wrong == nil || returned[n].end < wrong.end) {
-			wrong = &returned[n]
+		if n < len(returned) && (bad == nil || returned[n].end < bad.end) {
+			bad = &returned[n]
 		}
 	}
-	return wrong, decided
+	return bad, decided
 }
 
-// linearizable reports whether some order explains all answers up to a time. It is not sure if it needs too many steps.
-func linearizable(all []operation, until sim.Time, left int) (legal, sure bool) {
+// linearizable checks the operations on one register, as seen at time until, with Porcupine. Writes that are still
+// pending then may take effect at any later time. If the check needs more than budget steps, it returns legal true
+// and sure false.
+func linearizable(all []operation, until sim.Time, budget int) (legal, sure bool) {
 	read := map[string]bool{}
 	for _, o := range all {
 		if !o.put && o.end <= until {
@@ -114,7 +120,7 @@ func linearizable(all []operation, until sim.Time, left int) (legal, sure bool) 
 	var history []porcupine.Operation
 	for i, o := range all {
 		known := o.end <= until
-		if o.call > until || !known && (!o.put || !read[o.value]) { // it changes nothing that was seen
+		if o.call > until || !known && (!o.put || !read[o.value]) { // it cannot affect any observed result
 			continue
 		}
 		end := int64(o.end)
@@ -127,8 +133,8 @@ func linearizable(all []operation, until sim.Time, left int) (legal, sure bool) 
 		Init: func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
 			o := input.(operation)
-			left--
-			if left < 0 {
+			budget--
+			if budget < 0 {
 				return false, state
 			}
 			if o.put {
@@ -137,10 +143,10 @@ func linearizable(all []operation, until sim.Time, left int) (legal, sure bool) 
 			return o.value == state, state
 		},
 	}, history)
-	return legal || left < 0, left >= 0
+	return legal || budget < 0, budget >= 0
 }
 
 func (o *operation) String() string {
-	return fmt.Sprintf("get %s, called at %s, returned %q: no order of the operations explains that", o.key, o.call,
+	return fmt.Sprintf("get %s, called at %s, returned %q: the history is not linearizable", o.key, o.call,
 		o.value)
 }

@@ -16,116 +16,119 @@ import (
 	"gyre/sim"
 )
 
-// disk knows what would be left of the files of a host if it lost its power: what is on the disk, and a journal of what
-// was done since and may not have got there.
+// disk models what would survive of a host's files after a power loss. It keeps the durable state, and a journal
+// of the later changes, which may or may not have reached the disk.
 type disk struct {
-	files   string // the folder of the host
-	data    string // a folder with what is on the disk of each file
-	strict  bool   // nothing is kept but what a sync has promised, see Disk
-	lazy    bool   // the system writes nothing by itself
-	root    *file
-	now     map[uint64]*file // by inode
-	journal []change         // oldest first
-	waiting int              // bytes in it
-	clock   func() sim.Time
-	count   int // files in data
+	liveDir     string // the host's directory, as programs see it
+	durableDir  string // holds the durable contents of each file
+	strict      bool   // only what a sync guarantees is durable, see Plan.Disk
+	noWriteback bool   // the system never writes changes back by itself
+	root        *file
+	inodes      map[uint64]*file // the live files
+	journal     []change         // oldest first
+	dirtyBytes  int              // bytes of data in the journal
+	clock       func() sim.Time
+	count       int // files in durableDir
 }
 
-// waitingMost limits what waits to be synced. Linux writes by itself, too, when it is too much.
-const waitingMost = 64 << 20
+// maxDirtyBytes limits the unsynced data in the journal. Linux, too, starts writeback when there is too much.
+const maxDirtyBytes = 64 << 20
 
-// file is a file, a folder or a symbolic link.
+// file is a file, a directory or a symbolic link.
 type file struct {
-	mode   fs.FileMode
-	time   time.Time        // when it was changed, if that is known
-	data   string           // its name in the folder data, when something of it is on the disk; the target of a link
-	size   int64            // as the program sees it
-	synced map[string]*file // of a folder: the names that are on the disk
-	names  map[string]*file // and those that the program sees
-	links  int              // the number of names that the program sees
-	kept   int              // and of those on the disk
-	cut    bool             // to nothing, since it was opened
-	in     *file            // the folder in which it was last
-	as     string           // and its name there
+	mode fs.FileMode
+	time time.Time // when it was changed, if that is known
+	// name of its durable contents in durableDir, if any; for a symlink, the target
+	data         string
+	size         int64            // as the program sees it
+	durableNames map[string]*file // the durable entries of a directory
+	names        map[string]*file // the entries that the program sees
+	links        int              // the number of names that the program sees
+	durableLinks int              // the number of durable names
+	truncated    bool             // truncated to zero since it was opened
+	parent       *file            // the directory that last contained it
+	name         string           // its name there
 }
 
-// change is something that a program did to its disk. It changes names, or else a file.
+// change is one journal entry: either an atomic update of directory entries, or a write to or resize of one file.
 type change struct {
-	names []entry
+	names []dirUpdate
 
-	of   *file
-	at   int64  // where the data begin
-	data []byte // written there; nil if the file has got another size
-	size int64
-	lost bool // a sync has failed: it will never be on the disk
+	file   *file
+	offset int64  // of the data in the file
+	data   []byte // the bytes written; nil for a resize
+	size   int64
+	lost   bool // a sync failed, so the change will never become durable
 
-	when sim.Time
-	soon bool // data that the system writes before the next names and sizes
-	old  bool // data that have waited for half a minute
+	when    sim.Time
+	ordered bool // data that ext4 writes before the next metadata commit
+	expired bool // data that has been dirty long enough for writeback
 }
 
-// entry says that a name leads to another file now, or to none.
-type entry struct {
-	folder  *file
+// dirUpdate points a name in a directory at another file, or removes the name if to is nil.
+type dirUpdate struct {
+	dir     *file
 	name    string
 	to, was *file
 }
 
-// load takes what is in the folder of the host as synced.
+// load resets the model so that the current contents of the host's directory are durable.
 func (d *disk) load() error {
-	d.now, d.journal, d.waiting = map[uint64]*file{}, nil, 0
-	err := errors.Join(os.RemoveAll(d.data), os.Mkdir(d.data, 0o777))
+	d.inodes, d.journal, d.dirtyBytes = map[uint64]*file{}, nil, 0
+	err := errors.Join(os.RemoveAll(d.durableDir), os.Mkdir(d.durableDir, 0o777))
 	if err == nil {
-		d.root, err = d.read(d.files)
+		d.root, err = d.loadTree(d.liveDir)
 	}
 	return err
 }
 
-// read takes a file, and all that is in it, as synced.
-func (d *disk) read(path string) (*file, error) {
+// loadTree adds the file at path, and everything below it, to the model as durable. Hard links to one inode share
+// a file.
+func (d *disk) loadTree(path string) (*file, error) {
 	info, err := os.Lstat(path)
 	if err != nil {
 		return nil, err
 	}
-	number := overlay.Inode(info)
-	if f := d.now[number]; f != nil {
+	inode := overlay.Inode(info)
+	if f := d.inodes[inode]; f != nil {
 		return f, nil
 	}
 	f := &file{mode: info.Mode(), size: info.Size()}
-	d.now[number] = f
+	d.inodes[inode] = f
 	switch {
 	case info.Mode().IsRegular():
-		return f, copyFile(d.place(f), path)
+		return f, copyFile(d.durablePath(f), path)
 	case info.Mode()&fs.ModeSymlink != 0:
 		f.data, err = os.Readlink(path)
 		return f, err
 	case !info.IsDir():
 		return f, nil
 	}
-	f.synced, f.names = map[string]*file{}, map[string]*file{}
+	f.durableNames, f.names = map[string]*file{}, map[string]*file{}
 	list, err := os.ReadDir(path)
 	for _, e := range list {
-		inner, wrong := d.read(filepath.Join(path, e.Name()))
-		err = errors.Join(err, wrong)
-		if inner != nil {
-			f.synced[e.Name()] = inner
-			inner.kept++
-			f.link(e.Name(), inner)
+		child, childErr := d.loadTree(filepath.Join(path, e.Name()))
+		err = errors.Join(err, childErr)
+		if child != nil {
+			f.durableNames[e.Name()] = child
+			child.durableLinks++
+			f.link(e.Name(), child)
 		}
 	}
 	return f, err
 }
 
-// place returns the file with the synced data of f.
-func (d *disk) place(f *file) string {
+// durablePath returns the path of the real file that holds the durable contents of f, assigning one on first use.
+func (d *disk) durablePath(f *file) string {
 	if f.data == "" {
 		d.count++
 		f.data = strconv.Itoa(d.count)
 	}
-	return filepath.Join(d.data, f.data)
+	return filepath.Join(d.durableDir, f.data)
 }
 
-// link lets a name lead to another file, or to none.
+// link points name in directory f at the file to, or removes the name if to is nil. It changes only the program's
+// view.
 func (f *file) link(name string, to *file) {
 	if was := f.names[name]; was != nil {
 		was.links--
@@ -136,43 +139,45 @@ func (f *file) link(name string, to *file) {
 	}
 	f.names[name] = to
 	to.links++
-	to.in, to.as = f, name
+	to.parent, to.name = f, name
 }
 
-// path returns where a file is below the folder of the host, or was last.
+// path returns the current or last path of f, relative to the host's directory.
 func (f *file) path() string {
-	if f.in == nil {
+	if f.parent == nil {
 		return ""
 	}
-	return filepath.Join(f.in.path(), f.as)
+	return filepath.Join(f.parent.path(), f.name)
 }
 
-// note takes a record of what the program did.
-func (d *disk) note(kind overlay.Kind, inode uint64, body []byte) error {
-	f := d.now[inode]
+// applyRecord updates the model with one file operation reported by the program. Changes enter the journal and
+// syncs make them durable. A sync of inode 0 covers the whole disk. Files outside the host's directory are
+// ignored.
+func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
+	f := d.inodes[inode]
 	switch {
 	case kind == overlay.Names:
-		d.rename(body)
+		d.journalNames(body)
 	case kind == overlay.Synced && inode == 0:
 		return d.sync(func(*change) bool { return true })
-	case f == nil: // it is elsewhere
+	case f == nil: // outside the host's directory
 	case kind == overlay.Synced:
-		return d.sync(func(c *change) bool { return d.promised(c, f) })
+		return d.sync(func(c *change) bool { return d.coveredBySync(c, f) })
 	case kind == overlay.Wrote:
-		return d.add(change{of: f, at: int64(binary.LittleEndian.Uint64(body)), data: slices.Clone(body[8:])})
+		return d.journalChange(change{file: f, offset: int64(binary.LittleEndian.Uint64(body)), data: slices.Clone(body[8:])})
 	case kind == overlay.Sized:
 		switch size := int64(binary.LittleEndian.Uint64(body)); {
 		case size == overlay.Closing:
-			d.closed(f)
+			d.noteClose(f)
 		case size != f.size:
-			f.cut = size == 0
-			return d.add(change{of: f, size: size})
+			f.truncated = size == 0
+			return d.journalChange(change{file: f, size: size})
 		}
 	case kind == overlay.Changed:
-		return d.compare(f)
+		return d.journalDiff(f)
 	case kind == overlay.Lost:
 		for i := range d.journal {
-			if d.journal[i].of == f {
+			if d.journal[i].file == f {
 				d.journal[i].lost = true
 			}
 		}
@@ -180,24 +185,27 @@ func (d *disk) note(kind overlay.Kind, inode uint64, body []byte) error {
 	return nil
 }
 
-// promised reports whether a sync of a file or folder says that a change is on the disk.
-func (d *disk) promised(c *change, f *file) bool {
+// coveredBySync reports whether a sync of f makes change c durable. Every disk syncs f's own changes. A strict
+// disk adds only the entries of f if it is a directory, while ext4 commits all metadata.
+func (d *disk) coveredBySync(c *change, f *file) bool {
 	switch {
-	case c.of == f:
+	case c.file == f:
 		return true
 	case d.strict:
-		return slices.ContainsFunc(c.names, func(e entry) bool { return e.folder == f })
+		return slices.ContainsFunc(c.names, func(e dirUpdate) bool { return e.dir == f })
 	}
-	return c.data == nil || c.soon // the file system has one journal of all that is not data
+	return c.data == nil || c.ordered // ext4 has one journal for all metadata
 }
 
-// rename takes what one or two names lead to now.
-func (d *disk) rename(body []byte) {
+// journalNames journals a create, link, remove or rename as one atomic change. body lists the affected names and
+// the inodes they now refer to. An inode without a live name is a new file, unless this change has just moved it,
+// because the system reuses inode numbers.
+func (d *disk) journalNames(body []byte) {
 	var c change
 	for len(body) > 0 {
 		var e overlay.Entry
 		e, body = overlay.NextEntry(body)
-		folder, to := d.now[e.Folder], d.now[e.Inode]
+		folder, to := d.inodes[e.Folder], d.inodes[e.Inode]
 		if folder == nil || folder.names == nil || folder.names[e.Name] == to && (to != nil || e.Inode == 0) {
 			continue
 		}
@@ -205,15 +213,15 @@ func (d *disk) rename(body []byte) {
 		if e.Inode != 0 && !moved && (to == nil || to.links == 0) {
 			to = &file{mode: e.Mode}
 			if e.Mode.IsDir() {
-				to.synced, to.names = map[string]*file{}, map[string]*file{}
+				to.durableNames, to.names = map[string]*file{}, map[string]*file{}
 			} else if e.Mode&fs.ModeSymlink != 0 {
-				to.data, _ = os.Readlink(filepath.Join(d.files, folder.path(), e.Name)) // fails if it is gone already
+				to.data, _ = os.Readlink(filepath.Join(d.liveDir, folder.path(), e.Name)) // fails if it is gone already
 			}
-			d.now[e.Inode] = to
+			d.inodes[e.Inode] = to
 		}
-		c.names = append(c.names, entry{folder, e.Name, to, folder.names[e.Name]})
+		c.names = append(c.names, dirUpdate{folder, e.Name, to, folder.names[e.Name]})
 		if to != nil && folder.names[e.Name] != nil {
-			d.hurry(to)
+			d.orderBeforeCommit(to)
 		}
 		folder.link(e.Name, to)
 	}
@@ -223,114 +231,118 @@ func (d *disk) rename(body []byte) {
 	}
 }
 
-// add puts a change of a file into the journal.
-func (d *disk) add(c change) error {
+// journalChange appends a write or resize to the journal. If that leaves too much dirty data, the oldest changes
+// become durable until half of the limit remains.
+func (d *disk) journalChange(c change) error {
 	c.when = d.clock()
 	if c.data == nil {
-		c.of.size = c.size
+		c.file.size = c.size
 	} else {
-		c.of.size = max(c.of.size, c.at+int64(len(c.data)))
+		c.file.size = max(c.file.size, c.offset+int64(len(c.data)))
 	}
 	d.journal = append(d.journal, c)
-	d.waiting += len(c.data)
-	if d.waiting <= waitingMost {
+	d.dirtyBytes += len(c.data)
+	if d.dirtyBytes <= maxDirtyBytes {
 		return nil
 	}
-	return d.sync(func(*change) bool { return d.waiting > waitingMost/2 })
+	return d.sync(func(*change) bool { return d.dirtyBytes > maxDirtyBytes/2 })
 }
 
-// sync takes changes from the journal to the disk.
-func (d *disk) sync(promised func(*change) bool) error {
+// sync removes the selected changes from the journal, oldest first, and makes them durable. Changes lost to a
+// failed sync are discarded instead.
+func (d *disk) sync(selected func(*change) bool) error {
 	var err error
-	var left []change
+	var remaining []change
 	for i := range d.journal {
 		c := &d.journal[i]
-		if !promised(c) {
-			left = append(left, *c)
+		if !selected(c) {
+			remaining = append(remaining, *c)
 			continue
 		}
-		d.waiting -= len(c.data)
+		d.dirtyBytes -= len(c.data)
 		if !c.lost {
-			if c.of != nil && c.data == nil {
-				left = d.cut(left, c)
+			if c.file != nil && c.data == nil {
+				remaining = d.dropTruncatedWrites(remaining, c)
 			}
-			err = errors.Join(err, d.write(c, 0, len(c.data)))
+			err = errors.Join(err, d.persist(c, 0, len(c.data)))
 		}
 	}
-	d.journal = left
+	d.journal = remaining
 	return err
 }
 
-// cut takes from older changes the data that a new size has removed.
-func (d *disk) cut(older []change, size *change) []change {
+// dropTruncatedWrites removes from older the writes that lie entirely beyond the new end of a resized file.
+func (d *disk) dropTruncatedWrites(older []change, size *change) []change {
 	return slices.DeleteFunc(older, func(c change) bool {
-		gone := c.of == size.of && c.data != nil && c.at >= size.size
+		gone := c.file == size.file && c.data != nil && c.offset >= size.size
 		if gone {
-			d.waiting -= len(c.data)
+			d.dirtyBytes -= len(c.data)
 		}
 		return gone
 	})
 }
 
-// write puts a change on the disk; of data, only a part.
-func (d *disk) write(c *change, from, to int) error {
+// persist applies change c to the durable state. Of a write it applies only c.data[from:to], which models torn
+// writes.
+func (d *disk) persist(c *change, from, to int) error {
 	for _, e := range c.names {
-		if was := e.folder.synced[e.name]; was != nil {
-			was.kept--
+		if was := e.dir.durableNames[e.name]; was != nil {
+			was.durableLinks--
 		}
-		delete(e.folder.synced, e.name)
+		delete(e.dir.durableNames, e.name)
 		if e.to != nil {
-			e.folder.synced[e.name] = e.to
-			e.to.kept++
+			e.dir.durableNames[e.name] = e.to
+			e.to.durableLinks++
 		}
 	}
-	if c.of == nil {
+	if c.file == nil {
 		return nil
 	}
-	f, err := os.OpenFile(d.place(c.of), os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(d.durablePath(c.file), os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	if c.data == nil {
 		err = f.Truncate(c.size)
 	} else {
-		_, err = f.WriteAt(c.data[from:to], c.at+int64(from))
+		_, err = f.WriteAt(c.data[from:to], c.offset+int64(from))
 	}
 	return errors.Join(err, f.Close())
 }
 
-// compare finds out how a file was changed. Only the program's own view of it says that, as when it writes in memory.
-func (d *disk) compare(f *file) error {
+// journalDiff replaces the journal entries of f by the pages in which its live contents differ from the durable
+// ones, followed by its size. It is needed when the individual writes are not known, as with memory-mapped files.
+func (d *disk) journalDiff(f *file) error {
 	d.journal = slices.DeleteFunc(d.journal, func(c change) bool {
-		if c.of == f {
-			d.waiting -= len(c.data)
+		if c.file == f {
+			d.dirtyBytes -= len(c.data)
 		}
-		return c.of == f
+		return c.file == f
 	})
-	now, err := os.Open(filepath.Join(d.files, f.path()))
+	live, err := os.Open(filepath.Join(d.liveDir, f.path()))
 	if errors.Is(err, fs.ErrNotExist) { // the program has it open still, but nobody will find it again
 		return nil
 	} else if err != nil {
 		return err
 	}
-	defer now.Close()
-	old, err := os.OpenFile(d.place(f), os.O_CREATE|os.O_RDONLY, 0o600)
+	defer live.Close()
+	durable, err := os.OpenFile(d.durablePath(f), os.O_CREATE|os.O_RDONLY, 0o600)
 	if err != nil {
 		return err
 	}
-	defer old.Close()
+	defer durable.Close()
 	const page = 4096
 	var a, b [page]byte
 	for at := int64(0); ; at += page {
-		n, err := io.ReadFull(now, a[:])
-		before, _ := io.ReadFull(old, b[:])
+		n, err := io.ReadFull(live, a[:])
+		before, _ := io.ReadFull(durable, b[:])
 		if n > 0 && !bytes.Equal(a[:n], b[:before]) {
-			err = errors.Join(err, d.add(change{of: f, at: at, data: slices.Clone(a[:n])}))
+			err = errors.Join(err, d.journalChange(change{file: f, offset: at, data: slices.Clone(a[:n])}))
 		}
 		switch {
 		case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
-			f.size = -1 // so that it counts as another one
-			return d.add(change{of: f, size: at + int64(n)})
+			f.size = -1 // so that the size counts as changed
+			return d.journalChange(change{file: f, size: at + int64(n)})
 		case err != nil:
 			return err
 		}

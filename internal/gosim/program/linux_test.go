@@ -9,11 +9,14 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"gyre/internal/testkit/longtest"
 )
 
-// Each call on a socket returns what it returns on Linux: the same program runs by hand, on loopback, and is played,
+// Each call on a socket returns what it returns on Linux: the same program runs natively on loopback, and is simulated,
 // alone and on two hosts.
 func TestSocketsAsOnLinux(t *testing.T) {
+	longtest.Only(t, "the native run waits in real time")
 	dir := toy(t)
 	c := exec.Command(filepath.Join(dir, "toy"), "sockets")
 	c.Dir = t.TempDir()
@@ -39,7 +42,7 @@ func TestSocketsAsOnLinux(t *testing.T) {
 		"host n1 runs ./toy sockets listen :7000\nclient c runs ./toy sockets n1:7000\nsettle 1m",
 	} {
 		two := strings.HasPrefix(plan, "host")
-		_, lines := play(t, dir, plan)
+		_, lines := runScenario(t, dir, plan)
 		for i := range lines {
 			_, lines[i], _ = strings.Cut(lines[i], " ") // without the number of the host
 		}
@@ -57,7 +60,7 @@ func TestSocketsAsOnLinux(t *testing.T) {
 
 // A host that has lost its power, or a network that is cut, says nothing. How long Linux waits then is known from its
 // documentation, and from runs by hand: there is no quick way to cut the power of a real one here.
-func TestSilence(t *testing.T) {
+func TestUnreachablePeerTimesOutAsOnLinux(t *testing.T) {
 	dir := toy(t)
 	for _, c := range []struct{ name, client, fault, says string }{
 		{"no power, idle", "", "1s unplug n1 for=1h", "2m31s, read: read: connection timed out"},
@@ -67,7 +70,7 @@ func TestSilence(t *testing.T) {
 		{"no power, idle, asks in another way", " config", "1s unplug n1 for=1h", "1m3s, read: read: connection timed out"},
 		{"no power, idle, with a limit", " limit", "1s unplug n1 for=1h", "46s, read: read: connection timed out"},
 		{"no power, writes, with a limit", " write limit", "1500ms unplug n1 for=1h", "42s, write: write: connection timed out"},
-		{"power comes back, but nobody asks", " off", "1s unplug n1 for=20s\n2m crash n1", ""}, // it waits for ever
+		{"power comes back, but nobody asks", " off", "1s unplug n1 for=20s\n2m crash n1", ""}, // it waits forever
 		{"power comes back, idle", "", "1s unplug n1 for=20s", "31s, read: read: connection reset by peer"},
 		{"power comes back, writes", " write", "1s unplug n1 for=20s", "27s, write: write: connection reset by peer"},
 		{"power comes back before it writes", " write", "1500ms unplug n1 for=100ms", "3s, write: write: connection reset by peer"},
@@ -86,7 +89,7 @@ func TestSilence(t *testing.T) {
 			"5m26s, write: write: connection reset by peer"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o, lines := play(t, dir, "host n1 runs ./toy sockets listen :7000\nclient c runs ./toy wait n1:7000"+c.client+
+			o, lines := runScenario(t, dir, "host n1 runs ./toy sockets listen :7000\nclient c runs ./toy wait n1:7000"+c.client+
 				"\n"+c.fault+"\nsettle 1m")
 			all := strings.Join(lines, "\n")
 			fails := strings.Contains(all, "failed after")
@@ -97,10 +100,11 @@ func TestSilence(t *testing.T) {
 	}
 }
 
-// A connection that becomes half-open while it is made ends, too.
+// A half-open fault may hit while the server has accepted a connection but the client has not seen its dial complete.
+// The simulator must remember that connection, or the client would wait forever.
 func TestHalfOpenWhileDialling(t *testing.T) {
 	for at := 1200; at < 4000; at += 400 {
-		_, lines := play(t, toy(t), fmt.Sprintf("host n1 runs ./toy sockets listen :7000\n"+
+		_, lines := runScenario(t, toy(t), fmt.Sprintf("host n1 runs ./toy sockets listen :7000\n"+
 			"client c runs ./toy wait n1:7000 write\nlink n1<->c latency=1ms\n%dus half-open n1->c\nsettle 5m", at))
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "2 exit status") {
 			t.Errorf("after a fault at %dus the client notices nothing:\n%s", at, all)
@@ -109,7 +113,8 @@ func TestHalfOpenWhileDialling(t *testing.T) {
 }
 
 // Programs that others start, and files, do what they do on Linux.
-func TestAsOnLinux(t *testing.T) {
+func TestProcessesAndFilesBehaveAsOnLinux(t *testing.T) {
+	longtest.Only(t, "the native runs wait in real time")
 	dir := toy(t)
 	for _, part := range []string{
 		"parent", "ondisk", "family talks", "family ends", "family late",
@@ -120,10 +125,10 @@ func TestAsOnLinux(t *testing.T) {
 	}
 }
 
-// The disk is in memory, so a large reservation takes no room. Failures of earlier releases are played as they were.
+// The disk is in memory, so a large reservation takes no room. Failures of earlier releases are run as they were.
 func TestReservesNoMemory(t *testing.T) {
-	for clock, want := range map[string]string{moves: "1 <nil> 67108864 0", stands: "1 <nil> 67108864 131072"} {
-		if _, lines := play(t, toy(t), "client c runs ./toy reserve\nsettle 1s\nclock "+clock); lines[0] != want {
+	for clock, want := range map[string]string{clockMoves: "1 <nil> 67108864 0", clockStands: "1 <nil> 67108864 131072"} {
+		if _, lines := runScenario(t, toy(t), "client c runs ./toy reserve\nsettle 1s\nclock "+clock); lines[0] != want {
 			t.Errorf("clock %s: want %s, have %q", clock, want, lines)
 		}
 	}
@@ -131,6 +136,7 @@ func TestReservesNoMemory(t *testing.T) {
 
 // A module that asks for an old version of Go has the timers of that version.
 func TestOldTimers(t *testing.T) {
+	longtest.Only(t, "the native run waits in real time")
 	dir := toy(t)
 	if err := Go("testdata/old", "build", "-o", filepath.Join(dir, "old"), "."); err != nil {
 		t.Fatal(err)
@@ -138,7 +144,7 @@ func TestOldTimers(t *testing.T) {
 	asOnLinux(t, dir, "./old")
 }
 
-// asOnLinux runs a command by hand, and plays it. Both must print the same.
+// asOnLinux runs a command natively and under simulation. Both must print the same.
 func asOnLinux(t *testing.T, dir, command string) {
 	t.Helper()
 	args := strings.Fields(command)
@@ -148,7 +154,7 @@ func asOnLinux(t *testing.T, dir, command string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, lines := play(t, dir, "client c runs "+command+"\n1h unplug c\nsettle 1m") // so it keeps a journal
+	_, lines := runScenario(t, dir, "client c runs "+command+"\n1h unplug c\nsettle 1m") // so it keeps a journal
 	var gyre strings.Builder
 	for _, line := range lines {
 		_, line, _ = strings.Cut(line, " ")

@@ -10,7 +10,7 @@ import (
 	"gyre/sim"
 )
 
-// Message is what travels between programs, and what a program tells about itself.
+// Message is data that travels between programs, or an event that a program reports about itself.
 type Message struct {
 	Kind Kind
 	Text string
@@ -38,17 +38,17 @@ func (m Message) Canon(c *sim.Canon) {
 }
 
 // String renders the message for people.
-func (m Message) String() string { return m.text(40) }
+func (m Message) String() string { return m.format(40) }
 
-// text renders the message with at most so many bytes of what was sent.
-func (m Message) text(most int) string {
+// format renders the message for the trace, showing at most limit bytes of payload.
+func (m Message) format(limit int) string {
 	switch m.Kind {
 	case Output:
 		return "| " + m.Text
 	case Exit:
 		return m.Text
 	case Asserts:
-		if a := readAssert(m.Text); a != nil {
+		if a := parseSDKRecord(m.Text); a != nil {
 			return a.String()
 		}
 		return m.Text
@@ -60,7 +60,7 @@ func (m Message) text(most int) string {
 		return "signal " + m.Text
 	case Packet:
 		data := m.Text[overlay.TagSize:]
-		return fmt.Sprintf("datagram of %d bytes%s", len(data), excerpt([]byte(data), most))
+		return fmt.Sprintf("datagram of %d bytes%s", len(data), excerpt([]byte(data), limit))
 	}
 	data := 0
 	var first []byte
@@ -71,7 +71,7 @@ func (m Message) text(most int) string {
 		kind, _, body, b = overlay.Next(b)
 		switch kind {
 		case overlay.Data:
-			if len(first) < most {
+			if len(first) < limit {
 				first = append(first, body...)
 			}
 			data += len(body)
@@ -88,32 +88,34 @@ func (m Message) text(most int) string {
 		}
 	}
 	if data > 0 {
-		words = append(words, fmt.Sprintf("%d bytes%s", data, excerpt(first, most)))
+		words = append(words, fmt.Sprintf("%d bytes%s", data, excerpt(first, limit)))
 	}
 	return strings.Join(words, ", ")
 }
 
-// excerpt returns the beginning of data, quoted, if it is text. Without a limit it returns all, whatever that is.
-func excerpt(data []byte, most int) string {
-	start := data[:min(len(data), most)]
-	strange := 0
+// excerpt returns a space followed by the first limit bytes of data, quoted. It returns "" for data that looks
+// binary, unless limit is math.MaxInt.
+func excerpt(data []byte, limit int) string {
+	start := data[:min(len(data), limit)]
+	unprintable := 0
 	for _, c := range start {
 		if (c < ' ' || c > '~') && c != '\n' && c != '\r' && c != '\t' {
-			strange++
+			unprintable++
 		}
 	}
 	text := strconv.QuoteToASCII(string(start))
 	switch {
-	case strange > len(start)/4 && most < math.MaxInt:
+	case unprintable > len(start)/4 && limit < math.MaxInt:
 		return ""
-	case len(data) > most:
+	case len(data) > limit:
 		return " " + text + "..."
 	}
 	return " " + text
 }
 
-// records turns an input into records for the program. from is the number of the host where it comes from.
-func records(b []byte, in *sim.Input[Message], from uint32) []byte {
+// appendInputRecords encodes a kernel input as wire records for the program and appends them to b. from is the
+// number of the sending machine. Inputs without a record, such as timers, leave b unchanged.
+func appendInputRecords(b []byte, in *sim.Input[Message], from uint32) []byte {
 	conn := uint64(in.Conn)
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Records:

@@ -14,18 +14,18 @@ type output struct {
 	line []byte // without its end
 }
 
-// printed turns new lines of the output, and what the program asserts, into notes.
-func (p *process) printed(out *sim.Outbox[Message]) {
-	p.output.lines(func(line string) { out.Note(Message{Output, line}) })
-	p.asserts.lines(func(line string) {
-		if p.world.known(line) {
+// collectOutput emits a note for each new line of output and each new assertion result of the program.
+func (p *process) collectOutput(out *sim.Outbox[Message]) {
+	p.output.readLines(func(line string) { out.Note(Message{Output, line}) })
+	p.asserts.readLines(func(line string) {
+		if p.world.filterSDKRecord(line) {
 			out.Note(Message{Asserts, line})
 		}
 	})
 }
 
-// lines hands over each new line.
-func (o *output) lines(take func(line string)) {
+// readLines calls visit for each complete line written since the last call. An unfinished line is kept for later.
+func (o *output) readLines(visit func(line string)) {
 	var b [4096]byte
 	for o.file != nil {
 		n, err := o.file.ReadAt(b[:], o.read)
@@ -36,7 +36,7 @@ func (o *output) lines(take func(line string)) {
 			if !whole {
 				break
 			}
-			take(string(line))
+			visit(string(line))
 			o.line = rest
 		}
 		if err != nil || n == 0 {

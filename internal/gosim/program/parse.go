@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// Real reports whether a scenario is about real programs and not about the model of OpenZiti. The first line that only
-// one of them has decides.
+// Real reports whether a scenario describes real programs, as opposed to the OpenZiti model. The first line that
+// is valid in only one of the two languages decides.
 func Real(text string) bool {
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
@@ -29,44 +29,46 @@ func Real(text string) bool {
 	return false
 }
 
-// Parse reads a scenario. path is its file, for errors and as the place from which programs are found. The error has a
-// line for each mistake.
+// Parse parses a scenario. path names its file in errors, and programs are found relative to it. The error has one
+// line per mistake. A finding saved by an earlier release, recognized by its header and the lack of a clock line,
+// gets "clock stands" so that it still reproduces.
 func Parse(path, text string) (*Plan, error) {
 	dir, err := filepath.Abs(filepath.Dir(path))
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Name: strings.TrimSuffix(filepath.Base(path), ".txt"), Dir: dir, Seed: 1, Date: dateUsual}
-	var wrong []error
+	p := &Plan{Name: strings.TrimSuffix(filepath.Base(path), ".txt"), Dir: dir, Seed: 1, Date: defaultDate}
+	var errs []error
 	n := 0
 	for line := range strings.Lines(text) {
 		n++
-		if err := p.line(n, strings.TrimSpace(line)); err != nil {
-			wrong = append(wrong, fmt.Errorf("%s:%d: %w", path, n, err))
+		if err := p.parseLine(n, strings.TrimSpace(line)); err != nil {
+			errs = append(errs, fmt.Errorf("%s:%d: %w", path, n, err))
 		}
 	}
-	if p.Clock == "" && found.MatchString(text) {
-		p.Clock = stands
+	if p.Clock == "" && findingHeader.MatchString(text) {
+		p.Clock = clockStands
 	}
 	switch {
-	case len(wrong) > 0:
+	case len(errs) > 0:
 	case len(p.Groups) == 0:
-		wrong = append(wrong, fmt.Errorf("%s: no host (write host n1 runs ./server)", path))
+		errs = append(errs, fmt.Errorf("%s: no host (write host n1 runs ./server)", path))
 	case p.Settle == 0:
-		wrong = append(wrong, fmt.Errorf("%s: no settle: a scenario ends with it (write settle 1m)", path))
+		errs = append(errs, fmt.Errorf("%s: no settle: a scenario ends with it (write settle 1m)", path))
 	}
-	return p, errors.Join(wrong...)
+	return p, errors.Join(errs...)
 }
 
-// line reads one line.
-func (p *Plan) line(n int, line string) error {
+// parseLine parses line n of a scenario into p: a declaration, a timed directive or a comment. Comments before the
+// first host become the scenario's description.
+func (p *Plan) parseLine(n int, line string) error {
 	verb, rest := line, ""
 	if blank := strings.IndexAny(line, " \t"); blank >= 0 {
 		verb, rest = line[:blank], line[blank+1:]
 	}
-	for _, h := range heads() {
+	for _, h := range declarations() {
 		if verb == h.verb() {
-			if !h.free() {
+			if !h.hasVerbatimText() {
 				rest = strings.Join(harness.Words(rest), " ")
 			}
 			return h.read(p, strings.TrimSpace(rest))
@@ -77,7 +79,7 @@ func (p *Plan) line(n int, line string) error {
 		return nil
 	case verb[0] != '#':
 		words := harness.Words(line)
-		return p.step(n, words[0], words[1:])
+		return p.parseStep(n, words[0], words[1:])
 	case len(p.Groups) == 0:
 		p.Story = append(p.Story, strings.TrimSpace(line[1:]))
 	}
@@ -87,15 +89,16 @@ func (p *Plan) line(n int, line string) error {
 // runsWord stands between hosts and their command.
 var runsWord = regexp.MustCompile(`\sruns\s`)
 
-// group reads hosts and what they run.
-func (p *Plan) group(verb, usage, rest string) error {
+// parseGroup parses the rest of a host, client or test line, "NODES [at TIME] [every SPAN] runs COMMAND", and adds
+// the group to p.
+func (p *Plan) parseGroup(verb, usage, rest string) error {
 	parts := runsWord.Split(rest, 2)
 	head, command, ok := parts[0], parts[len(parts)-1], len(parts) == 2
 	words := strings.Fields(head)
 	if !ok || len(words)%2 != 1 || strings.TrimSpace(command) == "" || verb == "test" && len(words) != 1 {
 		return fmt.Errorf("%s: write %s", verb, usage)
 	}
-	names, err := harness.Names("NODES", words[0], newNames(p.Hosts()))
+	names, err := harness.Names("NODES", words[0], unusedNames(p.Hosts()))
 	if err != nil {
 		return err
 	}
@@ -113,22 +116,22 @@ func (p *Plan) group(verb, usage, rest string) error {
 			return fmt.Errorf("%s: write %s", verb, usage)
 		}
 	}
-	if _, _, err := split(g.Command); err != nil {
+	if _, _, err := splitCommand(g.Command); err != nil {
 		return err
 	}
 	p.Groups = append(p.Groups, g)
 	return nil
 }
 
-// newNames allows names that are not taken.
-type newNames harness.Cast
+// unusedNames implements harness.Nouns for declarations. It accepts well-formed names that are not in the list.
+type unusedNames harness.Cast
 
-func (n newNames) Several(string) bool { return false }
+func (n unusedNames) Several(string) bool { return false }
 
-func (n newNames) Wrong(_, name string) string {
+func (n unusedNames) Wrong(_, name string) string {
 	for _, r := range name {
 		if r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z') {
-			return fmt.Sprintf("bad name %q: write small letters, digits, dots and dashes", name)
+			return fmt.Sprintf("bad name %q: use lowercase letters, digits, dots and dashes", name)
 		}
 	}
 	if name == "" || slices.Contains(n, name) {
@@ -137,7 +140,8 @@ func (n newNames) Wrong(_, name string) string {
 	return ""
 }
 
-func (p *Plan) link(rest string) error {
+// parseLink parses the rest of a link line, "A->B latency=SPAN [jitter=SPAN]", and adds the link to p.
+func (p *Plan) parseLink(rest string) error {
 	words := strings.Fields(rest)
 	if len(words) == 0 {
 		return errors.New("link: write link n1<->n2 latency=5ms [jitter=1ms]")
@@ -163,20 +167,21 @@ func (p *Plan) link(rest string) error {
 	return nil
 }
 
-func (p *Plan) expect(rest string) error {
+// parseExpect parses and validates the rest of an expect line, and adds the expectation to p.
+func (p *Plan) parseExpect(rest string) error {
 	kind, text, _ := strings.Cut(rest, " ")
 	var err error
 	text = strings.TrimSpace(text)
 	switch {
-	case text == "" && kind == register:
-	case text != "" && kind == succeeds:
-		_, _, err = split(text)
-	case Expectation{Kind: kind}.names():
-		_, err = p.speakers(text)
-	case text != "" && Expectation{Kind: kind}.matches():
+	case text == "" && kind == kindLinearizable:
+	case text != "" && kind == kindSucceeds:
+		_, _, err = splitCommand(text)
+	case Expectation{Kind: kind}.namesHosts():
+		_, err = p.parseNodesSays(text)
+	case text != "" && Expectation{Kind: kind}.hasPattern():
 		var r *regexp.Regexp
 		if r, err = regexp.Compile(text); err == nil {
-			err = Expectation{kind, text}.invariant(r.NumSubexp())
+			err = Expectation{kind, text}.checkGroupCount(r.NumSubexp())
 		}
 	default:
 		var have []string
@@ -189,41 +194,42 @@ func (p *Plan) expect(rest string) error {
 	return err
 }
 
-// step reads a directive of the timeline.
-func (p *Plan) step(n int, when string, words []string) error {
+// parseStep parses the timed directive on line n and appends it to the timeline. Directives must be in
+// chronological order.
+func (p *Plan) parseStep(n int, when string, words []string) error {
 	at, err := sim.ParseDuration(when)
 	if err != nil || len(words) == 0 {
 		var have []string
-		for _, h := range heads() {
+		for _, h := range declarations() {
 			have = append(have, h.verb())
 		}
 		return fmt.Errorf("%q is neither a time (write 5s crash n1) nor one of: %s", when, strings.Join(have, ", "))
 	}
 	d := harness.Directive{At: sim.Time(at), Line: n}
-	if err := p.read(&d, words); err != nil {
+	if err := p.parseDirective(&d, words); err != nil {
 		return err
 	}
 	if last := len(p.Steps) - 1; last >= 0 && d.At < p.Steps[last].At {
-		return fmt.Errorf("%s lies before the line above (%s)", d.At, p.Steps[last].At)
+		return fmt.Errorf("%s is earlier than the previous directive (%s)", d.At, p.Steps[last].At)
 	}
 	p.Steps = append(p.Steps, d)
 	return nil
 }
 
-// read reads a directive without its time.
-func (p *Plan) read(d *harness.Directive, words []string) error {
+// parseDirective parses a directive without its time, such as "crash n1 for=4s", into d. The error for an unknown
+// verb suggests a likely one.
+func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
 	if len(words) == 0 {
 		return errors.New("no directive (write crash n1)")
 	}
-	all, verb := rows(), harness.CanonicalVerb(words[0])
+	all, verb := directiveTable(), harness.CanonicalVerb(words[0])
 	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
 	if i < 0 {
 		var have []string
 		for _, r := range all {
 			have = append(have, r.Usage.Verb())
 		}
-		like := ""
-		like = meant(words[0], have)
+		like := suggestVerb(words[0], have)
 		if like != "" {
 			like = "did you mean " + like + "? "
 		}
@@ -236,32 +242,32 @@ func (p *Plan) read(d *harness.Directive, words []string) error {
 	return nil
 }
 
-// split parts a command into words: first variables, as in KEY=VALUE, then the program and its arguments. Quotes keep
-// blanks, as in a shell; nothing else is special.
-func split(command string) (vars, words []string, err error) {
+// splitCommand splits a command into leading KEY=VALUE variables and the words of the program and its arguments.
+// Quotes preserve blanks, as in a shell; no other character is special.
+func splitCommand(command string) (vars, words []string, err error) {
 	var word strings.Builder
-	quote, begun := rune(0), false
+	quote, inWord := rune(0), false
 	for _, r := range command {
 		switch {
 		case quote != 0 && r == quote:
 			quote = 0
 		case quote == 0 && (r == '"' || r == '\''):
-			quote, begun = r, true
+			quote, inWord = r, true
 		case quote == 0 && (r == ' ' || r == '\t'):
-			if begun {
+			if inWord {
 				words = append(words, word.String())
 			}
 			word.Reset()
-			begun = false
+			inWord = false
 		default:
 			word.WriteRune(r)
-			begun = true
+			inWord = true
 		}
 	}
 	if quote != 0 {
-		return nil, nil, fmt.Errorf("a quote %c is not closed: %s", quote, command)
+		return nil, nil, fmt.Errorf("unterminated quote %c: %s", quote, command)
 	}
-	if begun {
+	if inWord {
 		words = append(words, word.String())
 	}
 	program := slices.IndexFunc(words, func(w string) bool { return !strings.Contains(w, "=") })

@@ -10,33 +10,36 @@ import (
 	"gyre/sim"
 )
 
-// Plan is a scenario of real programs.
+// Plan is a parsed scenario for real programs: its hosts, timeline of faults, and expectations.
 type Plan struct {
-	Name   string
-	Dir    string // of the scenario's file; programs are found from here
-	Story  []string
-	Files  string // a folder, from Dir on: each host begins with a copy of the folder in it that has the host's name
-	Keep   string // a folder that gets the folders of the hosts in the end; empty if nobody needs them
+	Name  string
+	Dir   string // of the scenario's file; programs are found from here
+	Story []string
+	// directory, relative to Dir, with a subdirectory of initial files per host
+	Files string
+	// directory that receives the hosts' files after the run; empty to discard them
+	Keep   string
 	Groups []Group
 	Roles  []Role
 	Links  []Link
 	Seed   sim.Seed
-	Date   time.Time           // on the programs' clocks when the run begins
-	Disk   string              // strict, or empty for the usual file system, see Disks
-	Clock  string              // stands, or empty for one that goes on while programs run, see clock.go
+	Date   time.Time // on the programs' clocks when the run begins
+	Disk   string    // "strict", or "ext4" or empty for the default file system
+	// "stands", or "moves" or empty if time passes while programs run; see clock.go
+	Clock  string
 	Steps  []harness.Directive // in order of time
 	Settle sim.Duration
 	Expect []Expectation
-	Bin    string // has the programs of commands that name a folder, see Build
+	Bin    string // has the programs of commands that name a directory, see Build
 
-	checked   bool       // all programs were built to be played
-	rehearsal *rehearsal // learns from the run; nil if nobody does
-	sdk       bool       // programs have assertions of their own
-	muted     string     // the name of one whose assertions are switched off
-	states    bool       // the outcome says how many states each loss of power could leave
+	checked           bool            // checkPrograms has succeeded
+	baseline          *baselineEvents // collects event times from the run; nil except in a baseline run
+	hasSDK            bool            // some program links the Antithesis SDK
+	assertsDisabledIn string          // a program whose assertions are disabled, if any
+	countCrashStates  bool            // report the number of crash states of each power loss
 }
 
-var dateUsual = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+var defaultDate = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // Group is one or more hosts with the same command.
 type Group struct {
@@ -55,11 +58,11 @@ type Link struct {
 	Latency, Jitter sim.Duration
 }
 
-// Cast returns the names of all hosts, and then those of the hosts on which commands run in the end.
+// Cast returns the names of all hosts, followed by those of the hosts that run "expect succeeds" commands.
 func (p *Plan) Cast() harness.Cast {
 	names := p.Hosts()
 	for i, e := range p.Expect {
-		if e.Kind == succeeds {
+		if e.Kind == kindSucceeds {
 			names = append(names, fmt.Sprint("check", i+1))
 		}
 	}
@@ -75,7 +78,7 @@ func (p *Plan) Hosts() harness.Cast {
 	return names
 }
 
-// String prints the plan as a file has it.
+// String formats the plan as a scenario file, which Parse reads back.
 func (p *Plan) String() string {
 	var b strings.Builder
 	for _, line := range p.Story {
@@ -100,7 +103,7 @@ func (p *Plan) String() string {
 		}
 		b.WriteByte('\n')
 	}
-	if !p.Date.Equal(dateUsual) {
+	if !p.Date.Equal(defaultDate) {
 		fmt.Fprintf(&b, "date %s\n", p.Date.Format(time.DateOnly))
 	}
 	if p.Disk != "" {
@@ -119,18 +122,19 @@ func (p *Plan) String() string {
 	return b.String()
 }
 
-// Timeline prints the seed and what happens.
+// Timeline formats the seed, the timed directives and the settle line of the scenario.
 func (p *Plan) Timeline() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %s\n\n", p.Seed)
 	for i := range p.Steps {
 		d := &p.Steps[i]
-		fmt.Fprintf(&b, "%-7s %s\n", d.At, row(d.Verb).Usage.Print(d))
+		fmt.Fprintf(&b, "%-7s %s\n", d.At, directiveFor(d.Verb).Usage.Print(d))
 	}
 	fmt.Fprintf(&b, "settle %s\n", p.Settle)
 	return b.String()
 }
 
+// String formats the group as a host, client or test line of a scenario.
 func (g Group) String() string {
 	text := "host "
 	switch {
@@ -149,9 +153,9 @@ func (g Group) String() string {
 	return text + " runs " + g.Command
 }
 
-// former reports whether the plan is a finding of an earlier release. It fails only where half-open connections, killed
-// programs, disks and clients behave as they did then.
-func (p *Plan) former() bool { return p.Clock == stands }
+// legacy reports whether the plan is a finding saved by an earlier release. To reproduce, such a plan needs that
+// release's behaviour of half-open connections, killed programs, disks and clients.
+func (p *Plan) legacy() bool { return p.Clock == clockStands }
 
 // Like reports whether two plans have the same hosts and expectations.
 func (p *Plan) Like(other *Plan) bool {
@@ -168,9 +172,10 @@ func (p *Plan) clone() *Plan {
 	return &c
 }
 
-// rows returns the directives of a timeline: the faults of every subject, but for those that real programs cannot
-// have, and what one does to a program.
-func rows() []harness.Row[*world] {
+// directiveTable returns all timed directives for real programs: the generic host and link faults except overload,
+// the disk faults, and the directives that control a process (tell, stop, upgrade, start). Generated plans depend
+// on the order.
+func directiveTable() []harness.Row[*world] {
 	all := slices.DeleteFunc(harness.Faults[*world](), func(r harness.Row[*world]) bool {
 		return r.Usage.Verb() == "overload" // their work takes no time
 	})
@@ -183,14 +188,14 @@ func rows() []harness.Row[*world] {
 	return append(all, harness.Wipe[*world]("NODES"),
 		harness.Row[*world]{
 			Usage: "TIME tell NODES WORD N",
-			Text:  "Types a line with the word and the number for the programs, as at a terminal.",
+			Text:  "Writes a line with the word and the number to the programs' standard input.",
 			On: func(w *world, d *harness.Directive, t harness.Target) string {
-				return w.tell(t.Host, fmt.Sprint(d.Word, " ", d.Count))
+				return w.writeStdin(t.Host, fmt.Sprint(d.Word, " ", d.Count))
 			},
 		},
 		harness.Row[*world]{
 			Usage: "TIME stop NODES [for=SPAN]",
-			Text:  "Asks the programs to end, with SIGTERM.",
+			Text:  "Sends SIGTERM to the programs.",
 			On: func(w *world, _ *harness.Directive, t harness.Target) string {
 				if !w.Up(t.Host) {
 					return "is down"
@@ -202,7 +207,7 @@ func rows() []harness.Row[*world] {
 		},
 		harness.Row[*world]{
 			Usage: "TIME upgrade NODES WORD [down=SPAN]",
-			Text:  "Kills the programs and starts this one instead, 1s later unless told, with the same arguments and disk.",
+			Text:  "Kills the programs and starts this one with the same arguments and disk, by default 1s later.",
 			On: func(w *world, d *harness.Directive, t harness.Target) string {
 				w.hosts[t.Host-1].program = d.Word
 				if w.Up(t.Host) {
@@ -214,7 +219,7 @@ func rows() []harness.Row[*world] {
 		},
 		harness.Row[*world]{
 			Usage: "TIME start NODES",
-			Text:  "Starts the programs that have ended.",
+			Text:  "Restarts programs that have exited.",
 			On: func(w *world, _ *harness.Directive, t harness.Target) string {
 				if w.Up(t.Host) {
 					return "is up"
@@ -225,8 +230,8 @@ func rows() []harness.Row[*world] {
 		})
 }
 
-// row returns the row of a directive that exists.
-func row(verb string) harness.Row[*world] {
-	all := rows()
+// directiveFor returns the table entry for verb, which must exist.
+func directiveFor(verb string) harness.Row[*world] {
+	all := directiveTable()
 	return all[slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })]
 }

@@ -45,7 +45,7 @@ func TestPlanReadsBack(t *testing.T) {
 	}
 	s := Search{Base: p, ops: []Op{{"c1", "put", 9}}}
 	for seed := range sim.Seed(200) {
-		text := s.draw(seed).String()
+		text := s.generatePlan(seed).String()
 		again, err := Parse("kv.txt", text)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
@@ -56,7 +56,7 @@ func TestPlanReadsBack(t *testing.T) {
 	}
 }
 
-func TestReal(t *testing.T) {
+func TestRealRecognizesProgramScenarios(t *testing.T) {
 	for text, want := range map[string]bool{
 		"# a story\n\nhost n1 runs ./kv":           true,
 		"date 2027-01-31\nhost n1 runs ./kv":       true,
@@ -74,7 +74,7 @@ func TestReal(t *testing.T) {
 	}
 }
 
-func TestMistakes(t *testing.T) {
+func TestParseErrorsNameLineAndCause(t *testing.T) {
 	const head = "host n1,n2 runs ./kv\n"
 	for _, c := range []struct{ text, want string }{
 		{"settle 1m", "no host"},
@@ -82,11 +82,11 @@ func TestMistakes(t *testing.T) {
 		{"host n1 ./kv\nsettle 1m", "a.txt:1: host: write host NODES [at TIME] [every SPAN] runs COMMAND"},
 		{head + "host n1 runs ./kv", `a.txt:2: the name "n1" is empty or taken`},
 		{head + "client c every runs ./kv", "a.txt:2: client: write"},
-		{head + `client c runs ./kv "x`, "is not closed"},
+		{head + `client c runs ./kv "x`, "unterminated quote"},
 		{head + "link n1->n3 latency=1s", `a.txt:2: there is no host "n3" (have n1, n2)`},
 		{head + "10s crash n9", `a.txt:2: crash: there is no host "n9"`},
 		{head + "10s overload n1 x=3", `a.txt:2: unknown directive "overload" (have crash, `},
-		{head + "10s crash n1\n5s crash n2", "a.txt:3: 5s lies before the line above (10s)"},
+		{head + "10s crash n1\n5s crash n2", "a.txt:3: 5s is earlier than the previous directive (10s)"},
 		{head + "crash n1", `a.txt:2: "crash" is neither a time (write 5s crash n1) nor`},
 		{head + "client c runs A=b", "a.txt:2: no program in: A=b"},
 		{head + "role n1 says x", `a.txt:2: role: the name "n1" is empty or taken`},
@@ -101,7 +101,7 @@ func TestMistakes(t *testing.T) {
 }
 
 // A history is a line for each thing that a client prints: the time in ms, the client, the words.
-func TestHistory(t *testing.T) {
+func TestLinearizabilityOfHistories(t *testing.T) {
 	for _, c := range []struct{ name, history, wrong string }{
 		{"one after the other", "1 a call put x 5, 2 a return, 3 b call get x, 4 b return 5", ""},
 		{"nothing is there yet", "1 a call get x, 2 a return", ""},
@@ -115,7 +115,7 @@ func TestHistory(t *testing.T) {
 		{"keys are apart", "1 a call put x 5, 2 a return, 3 b call get y, 4 b return", ""},
 	} {
 		h := printedHistory(t, c.history)
-		wrong, decided := h.judge()
+		wrong, decided := h.firstViolation()
 		if !decided || (wrong != nil) != (c.wrong != "") || wrong != nil && !strings.Contains(wrong.String(), c.wrong) {
 			t.Errorf("%s: %v, decided: %v", c.name, wrong, decided)
 		}
@@ -134,13 +134,13 @@ func printedHistory(t *testing.T, text string) *history {
 		if err != nil {
 			t.Fatal(err)
 		}
-		h.printed(words[1], clients[words[1]], sim.Time(at), words[2])
+		h.parseLine(words[1], clients[words[1]], sim.Time(at), words[2])
 	}
 	return h
 }
 
 // Of many operations, those are named that contradict each other, and no others.
-func TestContradiction(t *testing.T) {
+func TestCounterexampleIsMinimal(t *testing.T) {
 	var text strings.Builder
 	for i := range 20 {
 		fmt.Fprintf(&text, "%d a call put x old%d, %d a return, %d c call get x, %d c return old%d, ", 10*i, i, 10*i+1, 10*i+2,
@@ -149,11 +149,11 @@ func TestContradiction(t *testing.T) {
 	text.WriteString("300 b call put x new, 310 b return, 311 c call get x, 312 c return new, 313 d call get y, 314 d return, ")
 	text.WriteString("320 a call get x, 330 a return old19, 340 c call get x, 341 c return new")
 	h := printedHistory(t, text.String())
-	wrong, _ := h.judge()
+	wrong, _ := h.firstViolation()
 	if wrong == nil {
 		t.Fatal("nothing is wrong")
 	}
-	have := strings.Join(lines(contradiction(h.operations, wrong)), "\n")
+	have := strings.Join(formatOperations(minimalCounterexample(h.operations, wrong)), "\n")
 	if want := `190ms to 191ms  a  put x "old19"
 300ms to 310ms  b  put x "new"
 320ms to 330ms  a  get x returned "old19"`; have != want {
@@ -162,23 +162,23 @@ func TestContradiction(t *testing.T) {
 }
 
 // What programs print after the last fault, a line or a state each second.
-func TestRest(t *testing.T) {
+func TestLivelockNeedsRecurringStateAndWork(t *testing.T) {
 	for _, c := range []struct{ name, printed, loop string }{
 		{"a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1,deleted,state 0," +
-			"created,state 1", "came back 3 times, the last time after 4s with: deleted; created"},
+			"created,state 1", "recurred 3 times, most recently after 4s with: deleted; created"},
 		{"too short a loop", "created,state 1,deleted,state 0,created,state 1,deleted,state 0,created,state 1", ""},
 		{"progress", "created,state 1,created,state 2,created,state 3,created,state 4,created,state 5", ""},
 		{"told again without any work", "created,state 1,state 1,state 1,state 1,state 1", ""},
 		{"no state is told", "created,deleted,created,deleted,created,deleted,created,deleted", ""},
 	} {
-		r := rest{}
+		r := quiescenceCheck{}
 		at := sim.Time(0)
 		for line := range strings.SplitSeq(c.printed, ",") {
 			at = at.Add(sim.Second)
 			if strings.HasPrefix(line, "state ") {
-				r.told(at, line)
+				r.addState(at, line)
 			} else {
-				r.printed(at, "n1", line)
+				r.addLine(at, "n1", line)
 			}
 		}
 		if (r.loop != nil) != (c.loop != "") || r.loop != nil && !strings.Contains(r.loop.String(), c.loop) {

@@ -8,84 +8,87 @@ import (
 	"gyre/sim"
 )
 
-// strict is the disk of which nothing is left but what a sync has promised.
+// strict names the disk model in which only what POSIX guarantees for a sync survives a power loss.
 const strict = "strict"
 
-// Loss is a loss of power.
+// Loss describes one power loss in a run.
 type Loss struct {
 	Step   int // of the plan; -1 if a test has caused it
 	Host   string
 	States int  // in which the disk could have been afterwards, up to StatesMax
-	Late   bool // it waited for an operation in vain
+	Late   bool // the disk operation that it waited for never came
 }
 
-// unplug returns the directive that takes the power from hosts.
-func unplug() harness.Row[*world] {
+// unplugDirective returns the directive that cuts the power of hosts. With after=N the loss is deferred to the Nth
+// disk operation, or to the end of the fault if the program performs fewer.
+func unplugDirective() harness.Row[*world] {
 	return harness.Row[*world]{
 		Usage: "TIME unplug NODES [after=N] [state=N] [for=SPAN]",
-		Text: "The hosts lose power, with all that they have not synced to disk: at once, or in the middle of their Nth " +
-			"operation on the disk. With state=N, part of it is on the disk, see gyre run --disk-states.",
+		Text: "The hosts lose power and their unsynced data, at once or during their Nth " +
+			"disk operation. With state=N, part of that data survives, see gyre run --disk-states.",
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
 			h := w.hosts[t.Host-1]
 			switch {
-			case h.dark:
+			case h.poweredOff:
 				return "has no power"
 			case d.Count > 0 && w.Up(t.Host):
-				h.fuse = d
-				h.life.wire.Fuse(d.Count)
+				h.pendingPowerLoss = d
+				h.proc.wire.Fuse(d.Count)
 			default:
-				w.unplug(t.Host, d, false)
+				w.losePower(t.Host, d, false)
 			}
 			return ""
 		},
 		End: func(w *world, t harness.Target) {
-			if d := w.hosts[t.Host-1].fuse; d != nil { // there was no such operation
-				w.unplug(t.Host, d, true)
+			if d := w.hosts[t.Host-1].pendingPowerLoss; d != nil { // there was no such operation
+				w.losePower(t.Host, d, true)
 			}
 		},
 		Starts: true,
 	}
 }
 
-// unplug takes the power from a host. late says that it has waited for an operation on the disk in vain.
-func (w *world) unplug(id sim.NodeID, d *harness.Directive, late bool) {
-	const most = 20 // lines about what is lost
+// losePower powers a host off, reduces its disk to the crash state that d selects, and traces what was lost. late
+// says that the disk operation that d waited for never came.
+func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
+	const maxLines = 20 // lines about what is lost
 	h := w.hosts[id-1]
-	h.fuse = nil
-	w.happens("unplug", id)
-	w.darken(id)
+	h.pendingPowerLoss = nil
+	w.traceEvent("unplug", id)
+	w.powerOff(id)
 	if err := h.disk.writeback(); err != nil {
-		fail("writing what is old", err)
+		abortRun("writing back old data", err)
 	}
-	parts := make([]part, len(h.disk.journal))
-	if w.plan.states || d.State > 0 {
-		all := h.disk.states()
+	parts := make([]persisted, len(h.disk.journal))
+	if w.plan.countCrashStates || d.State > 0 {
+		all := h.disk.crashStates()
 		parts = all[min(d.State, len(all)-1)]
 		if d.State >= len(all) {
-			w.line.Skip(unplug().Usage.Print(d), fmt.Sprintf("%s has only the states 0 to %d", h.name, len(all)-1))
+			w.timeline.Skip(unplugDirective().Usage.Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, len(all)-1))
 		}
-		w.o.Losses = append(w.o.Losses, Loss{w.plan.number(d), h.name, len(all), late})
+		w.outcome.Losses = append(w.outcome.Losses, Loss{w.plan.stepIndex(d), h.name, len(all), late})
 	}
-	lost, err := h.disk.lose(parts)
+	lost, err := h.disk.applyPowerLoss(parts)
 	if err != nil {
-		fail("losing power", err)
+		abortRun("simulating a power loss", err)
 	}
-	told := map[string]bool{} // a file that is replaced again and again would hide all others
-	lost = slices.DeleteFunc(lost, func(what string) (again bool) {
-		again, told[what] = told[what], true
-		return again
+	seen := map[string]bool{} // or a file that is replaced often would hide all others
+	lost = slices.DeleteFunc(lost, func(what string) bool {
+		duplicate := seen[what]
+		seen[what] = true
+		return duplicate
 	})
 	for i, what := range lost {
-		if i == most {
-			w.happens(fmt.Sprintf("loses %d other things", len(lost)-most), id)
+		if i == maxLines {
+			w.traceEvent(fmt.Sprintf("loses %d other things", len(lost)-maxLines), id)
 			break
 		}
-		w.happens("loses "+what, id)
+		w.traceEvent("loses "+what, id)
 	}
 }
 
-// number returns which step of the plan a directive is, or -1.
-func (p *Plan) number(d *harness.Directive) int {
+// stepIndex returns the index of d in p.Steps, or -1 if d is not one of them.
+func (p *Plan) stepIndex(d *harness.Directive) int {
 	for i := range p.Steps {
 		if d == &p.Steps[i] {
 			return i

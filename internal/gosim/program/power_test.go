@@ -7,7 +7,7 @@ import (
 )
 
 // What a loss of power leaves: what was synced, and nothing else. The program prints what it finds.
-func TestPower(t *testing.T) {
+func TestPowerLossKeepsOnlySyncedData(t *testing.T) {
 	dir := toy(t)
 	for _, c := range []struct{ name, does, has, strict string }{
 		{"nothing is synced", "write:a:1", "", ""},
@@ -34,7 +34,7 @@ func TestPower(t *testing.T) {
 	} {
 		for _, disk := range []string{"ext4", strict} {
 			t.Run(c.name+", "+disk, func(t *testing.T) {
-				o, lines := play(t, dir, "client c runs ./toy disk {n} "+c.does+"\ndisk "+disk+"\n1s unplug c for=1s\nsettle 1s")
+				o, lines := runScenario(t, dir, "client c runs ./toy disk {n} "+c.does+"\ndisk "+disk+"\n1s unplug c for=1s\nsettle 1s")
 				want := c.has
 				if disk == strict {
 					want = c.strict
@@ -48,11 +48,11 @@ func TestPower(t *testing.T) {
 }
 
 // Linux writes by itself what has waited long enough: names first, and data later.
-func TestWriteback(t *testing.T) {
+func TestWritebackPersistsNamesBeforeData(t *testing.T) {
 	for at, want := range map[string]string{
 		"4s": "", "6s": "a=", "29s": "a=", "31s": "a=1", "41s": "a=1", "71s": "a=12", // the second data are from 40s on
 	} {
-		_, lines := play(t, toy(t), "client c runs ./toy disk {n} write:a:1 wait:40s write:a:2\n"+at+" unplug c for=1s\nsettle 1s")
+		_, lines := runScenario(t, toy(t), "client c runs ./toy disk {n} write:a:1 wait:40s write:a:2\n"+at+" unplug c for=1s\nsettle 1s")
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "1 has "+want+"\n") {
 			t.Errorf("power lost at %s: want %q, have\n%s", at, want, all)
 		}
@@ -60,10 +60,10 @@ func TestWriteback(t *testing.T) {
 }
 
 // The power may fail in the middle of what a program does at one moment.
-func TestPowerInTheMiddle(t *testing.T) {
+func TestPowerLossDuringNthDiskOperation(t *testing.T) {
 	const does = "write:a:1 sync:a wait:1s write:b:2 sync:b move:b:a sync:."
 	for i, want := range []string{"a=1", "a=1", "a=1", "a=1 b=2", "a=1 b=2", "a=2"} {
-		_, lines := play(t, toy(t), fmt.Sprintf("client c runs ./toy disk {n} %s\n500ms unplug c after=%d for=2s\nsettle 1s", does,
+		_, lines := runScenario(t, toy(t), fmt.Sprintf("client c runs ./toy disk {n} %s\n500ms unplug c after=%d for=2s\nsettle 1s", does,
 			i+1))
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "1 has "+want+"\n") {
 			t.Errorf("in operation %d: want %q, have\n%s", i+1, want, all)
@@ -72,7 +72,7 @@ func TestPowerInTheMiddle(t *testing.T) {
 }
 
 // A program that writes a file again in place may find it empty. One that replaces the file does not.
-func TestRecover(t *testing.T) {
+func TestRecoverFindsBadCrashStates(t *testing.T) {
 	const older = "write:a:1 sync:a sync:. "
 	for _, c := range []struct {
 		does           string
@@ -100,14 +100,14 @@ func TestRecover(t *testing.T) {
 func TestPowerFileByFile(t *testing.T) {
 	const does = "write:a:1 write:b:2 write:a:3 write:b:4"
 	for state, want := range []string{"", "a=13 b=", "a= b=24"} {
-		_, lines := play(t, toy(t), fmt.Sprintf("client c runs ./toy disk {n} %s\n1s unplug c state=%d for=1s\nsettle 1s", does, state))
+		_, lines := runScenario(t, toy(t), fmt.Sprintf("client c runs ./toy disk {n} %s\n1s unplug c state=%d for=1s\nsettle 1s", does, state))
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, "1 has "+want+"\n") {
 			t.Errorf("state %d: want %q, have\n%s", state, want, all)
 		}
 	}
 }
 
-// Disks fail as real ones do, and go on when the fault is over.
+// Disks fail as real ones do, and continue when the fault is over.
 func TestFailingDisks(t *testing.T) {
 	for _, c := range []struct{ fault, says string }{
 		{"failing-reads", "read a: input/output error"},
@@ -117,18 +117,18 @@ func TestFailingDisks(t *testing.T) {
 		{"read-only-disk", "open a: read-only file system"},
 	} {
 		t.Run(c.fault, func(t *testing.T) {
-			_, lines := play(t, toy(t), "client c runs ./toy disk 1 write:a:1 wait:600ms write:a:2 sync:a wait:1s\n"+
+			_, lines := runScenario(t, toy(t), "client c runs ./toy disk 1 write:a:1 wait:600ms write:a:2 sync:a wait:1s\n"+
 				"500ms "+c.fault+" c for=1s\n1s crash c for=100ms\nsettle 5s")
 			if all := strings.Join(lines, "\n"); !strings.Contains(all, c.says) {
-				t.Errorf("nobody says %q:\n%s", c.says, all)
+				t.Errorf("no program printed %q:\n%s", c.says, all)
 			}
 		})
 	}
 }
 
 // What a failed sync should have written never gets to the disk, even if the next sync does not fail.
-func TestLostPages(t *testing.T) {
-	_, lines := play(t, toy(t), "client c runs ./toy disk {n} write:a:1 sync:a write:a:2 wait:1s sync:a wait:1s write:a:3 sync:a\n"+
+func TestFailedSyncLosesItsData(t *testing.T) {
+	_, lines := runScenario(t, toy(t), "client c runs ./toy disk {n} write:a:1 sync:a write:a:2 wait:1s sync:a wait:1s write:a:3 sync:a\n"+
 		"500ms failing-syncs c for=1s\n3s unplug c for=1s\nsettle 1s")
 	if all := strings.Join(lines, "\n"); !strings.Contains(all, "1 has a=1\x003\n") {
 		t.Errorf("want the second byte lost, have\n%q", all)
@@ -136,8 +136,8 @@ func TestLostPages(t *testing.T) {
 }
 
 // One bit in each page is wrong, and stays so.
-func TestWrongBits(t *testing.T) {
-	_, lines := play(t, toy(t), "client c runs ./toy disk {n} fill:a:x fill:a:x sync:a\n1s crash c for=1s\n"+
+func TestWrongBitsCorruptsEachPage(t *testing.T) {
+	_, lines := runScenario(t, toy(t), "client c runs ./toy disk {n} fill:a:x fill:a:x sync:a\n1s crash c for=1s\n"+
 		"1s wrong-bits c for=2s\n4s crash c for=1s\nsettle 1s")
 	all := strings.Join(lines, "\n")
 	if !strings.Contains(all, "1 has a=map[120:8192]") || strings.Count(all, "120:8190") != 1 {

@@ -1,8 +1,9 @@
-// Package program plays real Go programs in simulated time.
+// Package program runs unmodified Go programs in a deterministic simulation, with fault injection.
 //
-// A host runs one program, built by gyre build, as a process of the operating system. When the program can do nothing
-// more by itself, it says what it sends and when its next timer is due. That is a step of a sim.Node. So clock,
-// network, faults and trace are those of the kernel, and every run repeats from its seed.
+// Each simulated host runs one program, built by gyre build, as an operating system process. The process runs
+// until all its goroutines are blocked, then reports what it sent and when its next timer is due. That is one step
+// of a sim.Node. The clock, network, faults and trace are therefore those of package sim (called the kernel here),
+// and every run is reproducible from its seed.
 package program
 
 import (
@@ -17,210 +18,219 @@ import (
 	"gyre/sim"
 )
 
-// patience is how long a step may compute, or do nothing. Tests have less of it.
-var patience = 20 * time.Second
+// stepTimeout is the real time that one step may take before the program counts as stuck. Tests lower it.
+var stepTimeout = 20 * time.Second
 
-// foresight lets programs go on by themselves while nothing can happen to them. A test sees that this changes nothing.
-var foresight = true
+// lookahead lets a program run ahead of the kernel while no other event can reach it, which saves context
+// switches. A test turns it off to verify that digests do not change.
+var lookahead = true
 
-// process is one life of a program. It waits whenever Step is not running.
+// process is one execution of a program, from boot to exit. The OS process is blocked whenever Step is not
+// running.
 type process struct {
-	world   *world
-	host    *host
-	cmd     *exec.Cmd
-	order   overlay.Order
-	board   *overlay.Board
-	wire    *overlay.Wire
-	output  *output
-	asserts *output
-	typed   *os.File // leads to the program's standard input; nil if nobody types
-	disk    *disk    // nil if nothing is ever lost
-	ports   map[uint64]bool
-	files   map[uint64]uint16 // sockets in the file system that it listens on, and their numbers there
-	fars    []*far            // of its connections to other hosts
-	began   sim.Time          // when it started
-	types   bool              // somebody types commands for it
-	joins   bool              // the process has not been started by us, or not for this program
-	leaves  bool              // it goes on as another program
-	others  []int             // those of programs that it has started, and that are not played
-	seen    string            // what those were doing
-	every   sim.Duration      // it starts again so long after it began, when it has ended; 0 is never
+	world          *world
+	host           *host
+	cmd            *exec.Cmd
+	config         overlay.Order
+	board          *overlay.Board
+	wire           *overlay.Wire
+	output         *output
+	asserts        *output
+	stdin          *os.File // write end of the program's standard input; nil if unused
+	disk           *disk    // nil if nothing is ever lost
+	ports          map[uint64]bool
+	unixSockets    map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
+	peers          []*tcpPeer        // the remote ends of its connections
+	began          sim.Time          // when it started
+	needsStdin     bool              // the plan may send it lines of input
+	joins          bool              // the OS process already exists: it is a child, or has called exec
+	execs          bool              // it is about to exec another simulated program
+	nativeChildren []int             // PIDs of children that run outside the simulation
+	childSnapshot  string            // their state at the last check
+	every          sim.Duration      // restart period, measured from began; 0 means no restart
 
-	paused bool      // or resumed at this very moment, and it has not gone on yet
-	armed  time.Time // when its timer is due
-	input  []byte    // records for the program
-	soon   []byte    // and those that it has ahead of time
-	signal syscall.Signal
+	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
+	armed      time.Time // when its timer is due
+	input      []byte    // records for the program
+	earlyInput []byte    // records delivered in advance, for lookahead
+	signal     syscall.Signal
+	exit       exitReason // set when it has ended
 
 	// The program may be ahead: it has done the next steps already, see sim.World.Horizon.
-	ahead    bool
-	dark     bool  // the power has failed
-	lives    bool  // at the end of these steps
-	err      error // why it had to be stopped there
-	done     int   // so much of what it sent was in the steps until now
-	schedule uint64
+	ahead      bool
+	poweredOff bool  // the power failed during these steps
+	alive      bool  // the process still runs after these steps
+	err        error // why it had to be stopped there
+	applied    int   // bytes of its sent records that earlier steps have applied
+	schedule   uint64
 }
 
-// life returns a process for a program of a host.
-func (w *world) life(h *host, cmd *exec.Cmd, order overlay.Order) *process {
+// newProcess returns a process, not yet started, that will run cmd on h.
+func (w *world) newProcess(h *host, cmd *exec.Cmd, order overlay.Order) *process {
 	return &process{
-		world: w, host: h, disk: h.home.disk, output: &h.home.output, asserts: &h.home.asserts,
-		cmd: cmd, order: order, began: w.Now(), ports: map[uint64]bool{}, files: map[uint64]uint16{},
+		world: w, host: h, disk: h.machine.disk, output: &h.machine.output, asserts: &h.machine.asserts,
+		cmd: cmd, config: order, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
 	}
 }
 
 // The kernel's timers.
 const (
-	timer   sim.TimerID = iota + 1 // the program's next one is due
-	resumed                        // it has all that arrived during a pause
+	programTimer sim.TimerID = iota + 1 // the program's earliest timer is due
+	resumeTimer                         // all inputs held back during a pause have been collected
 )
 
-// Step implements sim.Node: the program runs until it can do nothing more by itself.
+// Step implements sim.Node. It passes the input to the OS process, lets that run until all its goroutines are
+// blocked, and converts what it did into effects. If the process has run ahead of the kernel, Step instead applies
+// the next portion of the records that it has already produced.
 func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
 	now, skew := p.host.clock(p.world), time.Duration(local.Sub(p.world.Now()))*time.Microsecond
 	switch {
-	case p.dark: // and this is the same moment
+	case p.poweredOff: // the kernel has not processed the power loss yet
 		return
-	case in.Kind == sim.Boot && p.world.over && p.host.superfluous():
+	case in.Kind == sim.Boot && p.world.finalChecks && p.host.isPureClient():
 		out.Exit(-1)
 		return
 	case in.Kind == sim.Boot:
 		name := p.cmd.Args[0] // as the scenario has it
 		if err := p.start(now, skew); err != nil {
-			fail("starting "+name, err)
+			abortRun("starting "+name, err)
 		}
-	case !p.take(in):
-		out.Arm(resumed, 0) // after the other inputs of this moment
+	case !p.queueInput(in):
+		out.Arm(resumeTimer, 0) // after the other inputs of this moment
 		return
 	case p.ahead:
 		sim.Assert(in.Kind == sim.Expire || in.Kind == sim.Deliver, "%s is ahead of what happens to it", p.host.name)
-		p.input = p.input[:0] // it has had it
+		p.input = p.input[:0] // it received this input in advance
 	default:
-		p.horizon()
+		p.grantLookahead()
 		p.wire.Go(now, skew, p.signal, p.input)
 		p.input, p.signal = p.input[:0], 0
 	}
 	for {
 		if !p.ahead {
-			p.lives, p.err = p.wire.Wait()
-			p.done = 0
+			p.alive, p.err = p.wire.Wait()
+			p.applied = 0
 		}
 		sent, due, full := p.wire.Sent()
 		var next time.Time
-		next, p.ahead = p.apply(sent[p.done:], out)
+		next, p.ahead = p.applyRecords(sent[p.applied:], out)
 		if p.ahead {
-			p.arm(now, next, out)
+			p.armTimer(now, next, out)
 			return
 		}
 		if !p.wire.Silent() {
-			p.printed(out)
+			p.collectOutput(out)
 		}
 		switch {
 		case p.wire.Dark():
-			p.dark = true
-			p.later(p.world.Now(), func() { p.world.unplug(p.id(), p.host.fuse, false) })
+			p.poweredOff = true
+			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false) })
 			return
 		case p.err != nil:
 			_ = p.cmd.Process.Signal(overlay.Stacks) // it prints the stacks of its goroutines; programs may catch SIGQUIT
-			p.ended(out, "stuck: "+p.err.Error())
+			p.handleExit(out, "stuck: "+p.err.Error())
 			return
-		case !p.lives && p.leaves:
-			p.left(out)
+		case !p.alive && p.execs:
+			p.finishExec(out)
 			return
-		case !p.lives:
-			p.ended(out, "")
+		case !p.alive:
+			p.handleExit(out, "")
 			return
-		case full, p.wait():
+		case full || p.awaitNativeChildren():
 			p.wire.Go(now, skew, 0, nil)
 			continue
 		}
-		p.arm(now, due, out)
+		p.armTimer(now, due, out)
 		if p.wire.Piped() {
-			p.world.stir(p.host)
+			p.world.wakeColocated(p.host)
 		}
 		return
 	}
 }
 
-// horizon tells the program how long it may go on by itself. A host that is a `test` may cause a fault at
-// any time.
-func (p *process) horizon() {
+// grantLookahead tells the program how far it may advance without the kernel, and passes it the messages that will
+// arrive until then. No lookahead is granted while a test program runs, a power loss is pending or the machine has
+// child processes, because each can affect the program at any time.
+func (p *process) grantLookahead() {
 	w := p.world
-	if w.tests > 0 || !foresight || p.host.fuse != nil || p.host.home.born > 0 {
-		p.wire.Ahead(p.host.clock(w), 0, nil) // it still has what it was told before
+	if w.runningTests > 0 || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
+		p.wire.Ahead(p.host.clock(w), 0, nil) // revokes the previous grant
 		return
 	}
-	until, answer, coming := w.Horizon()
-	late := p.host.home.late
-	p.soon = p.soon[:0]
+	until, roundTrip, coming := w.Horizon()
+	offset := p.host.machine.clockOffset
+	p.earlyInput = p.earlyInput[:0]
 	for _, m := range coming {
-		if len(p.soon)+overlay.Header+len(m.Msg.Text) > overlay.SoonMax {
+		if len(p.earlyInput)+overlay.Header+len(m.Msg.Text) > overlay.SoonMax {
 			until = m.At
 			break
 		}
-		p.soon = overlay.Append(p.soon, overlay.Alone, uint64(w.date(m.At).Add(late).UnixNano()), m.Msg.Text)
+		p.earlyInput = overlay.Append(p.earlyInput, overlay.Alone, uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
 	}
-	p.wire.Ahead(w.date(until).Add(late), time.Duration(answer)*time.Microsecond, p.soon)
+	p.wire.Ahead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
 }
 
-// take keeps an input for the program, and reports whether it may go on. After a pause it gets all inputs at once, as a
-// real process does: it may see a message before it notices how late it is.
-func (p *process) take(in *sim.Input[Message]) bool {
+// queueInput buffers a kernel input for the program and reports whether the program may run now. After a pause it
+// receives all held-back inputs at once, like a real process, so it may see a message before it notices how much
+// time has passed.
+func (p *process) queueInput(in *sim.Input[Message]) bool {
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
-		_ = p.typed.SetWriteDeadline(time.Now().Add(patience))
-		_, _ = p.typed.WriteString(in.Msg.Text + "\n") // fails if it has not read the last 64 kB
+		_ = p.stdin.SetWriteDeadline(time.Now().Add(stepTimeout))
+		_, _ = p.stdin.WriteString(in.Msg.Text + "\n") // fails if it has not read the last 64 kB
 	case in.Kind == sim.Command && in.Msg.Kind == Signal:
 		n, _ := strconv.Atoi(in.Msg.Text)
 		p.signal = syscall.Signal(n)
-	case in.Kind == sim.Expire && in.Timer == timer:
+	case in.Kind == sim.Expire && in.Timer == programTimer:
 		p.armed = time.Time{}
 	case in.Kind == sim.Expire:
 		p.paused = false
-		for _, f := range p.fars {
-			f.waiting = false
+		for _, f := range p.peers {
+			f.hasUnread = false
 		}
 	}
 	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
 		p.input = overlay.Append(p.input, overlay.Reset, uint64(in.Conn), "")
 	}
-	if p.meets(in) {
+	if p.trackConnection(in) {
 		from := uint32(0)
 		if in.From != 0 {
-			from = uint32(p.world.hosts[in.From-1].home.number)
+			from = uint32(p.world.hosts[in.From-1].machine.number)
 		}
-		p.input = records(p.input, in, from)
+		p.input = appendInputRecords(p.input, in, from)
 	}
 	return !p.paused
 }
 
-// arm sets the kernel's timer to the program's next one.
-func (p *process) arm(now, due time.Time, out *sim.Outbox[Message]) {
+// armTimer sets the kernel timer to the program's earliest timer, rounded up to a microsecond. A zero due disarms
+// it.
+func (p *process) armTimer(now, due time.Time, out *sim.Outbox[Message]) {
 	switch {
 	case due.Equal(p.armed):
 	case due.IsZero():
-		out.Disarm(timer)
+		out.Disarm(programTimer)
 	default:
-		out.Arm(timer, sim.Duration((due.Sub(now)+time.Microsecond-1)/time.Microsecond))
+		out.Arm(programTimer, sim.Duration((due.Sub(now)+time.Microsecond-1)/time.Microsecond))
 	}
 	p.armed = due
 }
 
-// ended tells how the program ended, or why it had to be ended.
-func (p *process) ended(out *sim.Outbox[Message], why string) {
-	late := time.AfterFunc(patience, func() { _ = p.cmd.Process.Kill() })
+// handleExit reaps the OS process, emits its remaining output and exit status, and schedules a restart if the host
+// has one. A non-empty why replaces the exit status when Gyre itself had to stop the program.
+func (p *process) handleExit(out *sim.Outbox[Message], why string) {
+	killTimer := time.AfterFunc(stepTimeout, func() { _ = p.cmd.Process.Kill() })
 	_ = p.cmd.Wait() // its state says how it ended
-	late.Stop()
-	p.printed(out)
+	killTimer.Stop()
+	p.collectOutput(out)
 	if len(p.output.line) > 0 {
 		out.Note(Message{Output, string(p.output.line)})
 		p.output.line = nil
 	}
 	if p.host.pid != 0 {
-		overlay.AwaitEnd(p.host.pid, patience)
-		why = cmp.Or(why, "ended") // only who has started it knows more
+		overlay.AwaitEnd(p.host.pid, stepTimeout)
+		why = cmp.Or(why, "ended") // only its parent learns the exit status
 	} else if why == "" {
-		why = p.cmd.ProcessState.String()
+		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
 	}
 	out.Note(Message{Exit, why})
 	if p.every > 0 {
@@ -229,42 +239,45 @@ func (p *process) ended(out *sim.Outbox[Message], why string) {
 		out.Exit(-1)
 	}
 	p.release()
-	p.world.orphan(p.host)
-	p.world.stir(p.host)
+	p.world.killChildren(p.host)
+	p.world.wakeColocated(p.host)
 }
 
-// kill ends the process as kill -9 does.
+// kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
 func (p *process) kill() {
 	if p != nil && p.wire != nil {
 		if p.cmd.Process != nil { // it has started
 			_ = p.cmd.Process.Kill()
 			_ = p.cmd.Wait()
 			if p.host.pid != 0 {
-				overlay.AwaitEnd(p.host.pid, patience)
+				overlay.AwaitEnd(p.host.pid, stepTimeout)
 			}
 		}
 		p.release()
 	}
 }
 
+// release frees the resources of a process that has ended, kills its native children, and records what later lives
+// depend on: unread connections, the clock and file times.
 func (p *process) release() {
-	p.dies()
-	p.host.home.stopped = p.host.clock(p.world)
+	p.recordUnreadConns()
+	p.host.machine.stopped = p.host.clock(p.world)
 	p.wire.Close()
 	p.board.Close()
-	p.endOthers()
-	p.world.stamp(p.host.home)
+	p.killNativeChildren()
+	p.world.normalizeModTimes(p.host.machine)
 	if p.host.pid == 0 {
 		p.output.file.Close()
 		p.asserts.file.Close()
 	}
-	if p.typed != nil {
-		p.typed.Close()
+	if p.stdin != nil {
+		p.stdin.Close()
 	}
 	p.wire = nil
 }
 
-// Canon visits what is known of the program: what its scheduler did so far.
+// Canon implements sim.Node. A program's memory is opaque, so the hash of its scheduling decisions stands in for
+// its state.
 func (p *process) Canon(c *sim.Canon) {
 	switch {
 	case p.ahead:

@@ -18,31 +18,51 @@ import (
 	"gyre/sim"
 )
 
-var toyDir string // has the toy, once it is built
+var (
+	toyDir     string // holds the toy program, once it is built
+	sandboxErr error  // why programs cannot be run here; nil inside the sandbox
+)
 
-// What runs by hand, to be compared, has no network but loopback. So nothing runs where the system refuses that.
+// TestMain reruns the tests in the sandbox, whose only network is loopback, because some run programs natively for
+// comparison. Without the sandbox, and with -short, only the tests that start no program are run.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if longtest.On() {
-		// There is no network later. If this fails, the test that needs the module says so.
+		// The sandbox has no network. If this fails, the test that needs the module reports it.
 		_ = exec.Command("go", "-C", "testdata/asserts", "mod", "download").Run()
-		if err := sandbox.Enter(); err != nil {
-			fmt.Println("skipped:", err)
-			return
-		}
+	}
+	switch {
+	case testing.Short():
+		sandboxErr = errors.New("-short is set")
+	case flag.Lookup("test.bench").Value.String() != "" && !longtest.On():
+		sandboxErr = errors.New("benchmarks run outside the sandbox, to download modules")
+	default:
+		sandboxErr = sandbox.Enter()
 	}
 	code := m.Run()
 	os.RemoveAll(toyDir)
 	os.Exit(code)
 }
 
-// toy builds the toy and returns its folder.
+// needSandbox skips a test that runs programs, if that is not possible or not wanted.
+func needSandbox(t *testing.T) {
+	t.Helper()
+	if sandboxErr != nil {
+		t.Skip("not running programs:", sandboxErr)
+	}
+	if _, err := overlay.Cached(); err != nil {
+		t.Skip("not running programs:", err)
+	}
+}
+
+// toy builds the toy program, once, and returns its directory.
 func toy(t *testing.T) string {
 	t.Helper()
-	longtest.Only(t, "it compiles the standard library")
+	needSandbox(t)
 	if toyDir != "" {
 		return toyDir
 	}
+	_, _ = os.ReadDir("testdata/toy") // so that editing the toy invalidates cached test results
 	dir, err := os.MkdirTemp("", "gyre-toy")
 	if err != nil {
 		t.Fatal(err)
@@ -66,24 +86,24 @@ func build(t *testing.T, dir string, args ...string) {
 	}
 }
 
-// printed collects the output of all programs.
-type printed struct{ lines []string }
+// outputLog collects the output of all programs.
+type outputLog struct{ lines []string }
 
-func (p *printed) Input(sim.Stamp, *sim.Input[Message]) {}
-func (p *printed) Event(sim.Time, sim.Outside)          {}
-func (p *printed) Effect(s sim.Stamp, e *sim.Effect[Message]) {
+func (p *outputLog) Input(sim.Stamp, *sim.Input[Message]) {}
+func (p *outputLog) Event(sim.Time, sim.Outside)          {}
+func (p *outputLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	if e.Kind == sim.Note {
 		p.lines = append(p.lines, fmt.Sprintf("%d %s", s.Node, e.Msg.Text))
 	}
 }
 
-func play(t *testing.T, dir, text string) (*Outcome, []string) {
+func runScenario(t *testing.T, dir, text string) (*Outcome, []string) {
 	t.Helper()
 	p, err := Parse(filepath.Join(dir, "test.txt"), text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var out printed
+	var out outputLog
 	o, err := Run(p, &out)
 	if err != nil {
 		t.Fatal(err)
@@ -91,9 +111,9 @@ func play(t *testing.T, dir, text string) (*Outcome, []string) {
 	return o, out.lines
 }
 
-// Nothing that a played program does with package net, or with a child, reaches a real socket. The same program, run by
-// hand, reaches them.
-func TestNothingLeaves(t *testing.T) {
+// Nothing that a simulated program does with package net, or with a child, reaches a real socket. The same program, run
+// by hand, reaches them.
+func TestProgramsCannotReachRealSockets(t *testing.T) {
 	dir := toy(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -117,7 +137,7 @@ func TestNothingLeaves(t *testing.T) {
 		}
 		return ways
 	}
-	o, lines := play(t, dir, fmt.Sprintf("host n1 runs ./toy escape %s %s\nsettle 10m", l.Addr(), u.LocalAddr()))
+	o, lines := runScenario(t, dir, fmt.Sprintf("host n1 runs ./toy escape %s %s\nsettle 10m", l.Addr(), u.LocalAddr()))
 	if ways := reached(100 * time.Millisecond); len(ways) > 0 {
 		t.Errorf("the program reached real listeners: %s", ways)
 	}
@@ -144,11 +164,12 @@ func TestNothingLeaves(t *testing.T) {
 }
 
 // A program that waits for time in vain is ended, with the place where it does.
-func TestStuck(t *testing.T) {
+func TestSpinningProgramIsReportedAsStuck(t *testing.T) {
+	longtest.Only(t, "its one-second timeout in real time is too tight for a busy machine")
 	dir := toy(t)
-	defer func(d time.Duration) { patience = d }(patience)
-	patience = time.Second
-	o, lines := play(t, dir, "host n1 runs ./toy spin\nsettle 3s")
+	defer func(d time.Duration) { stepTimeout = d }(stepTimeout)
+	stepTimeout = time.Second
+	o, lines := runScenario(t, dir, "host n1 runs ./toy spin\nsettle 3s")
 	all := strings.Join(lines, "\n")
 	if o.Violation == nil || !strings.HasPrefix(o.Violation.Text, "stuck: ") ||
 		!strings.HasSuffix(o.Violation.Text, ", in main.spin"+CalledFrom+"main.main") ||
@@ -157,7 +178,7 @@ func TestStuck(t *testing.T) {
 	}
 }
 
-func TestPlay(t *testing.T) {
+func TestScenarioOutputAndVerdict(t *testing.T) {
 	const talks = "host n1 runs ./toy serve\nclient c runs ./toy talk n1:7000\n"
 	dir := toy(t)
 	for _, c := range []struct{ name, plan, says, violated string }{
@@ -264,8 +285,8 @@ func TestPlay(t *testing.T) {
 			"settle 1m", "2 answer 2\n2 told settle 1m\n2 fault crash n1 for=2s\n1 n1 has 1 values\n1 this is /proc/self/fd/30/toy\n2 answer 2", ""},
 		{"a test that fails", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n1 for=1s\nsettle 1m", "",
 			"it lasts two seconds"},
-		{"a test that does not end", "host n1 runs ./toy serve\ntest t runs ./toy flap\nsettle 1m", "", passes},
-		{"a test with a mistake", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n2\nsettle 1m", "", passes},
+		{"a test that does not end", "host n1 runs ./toy serve\ntest t runs ./toy flap\nsettle 1m", "", testPasses},
+		{"a test with a mistake", "host n1 runs ./toy serve\ntest t runs ./toy judge crash n2\nsettle 1m", "", testPasses},
 		{"two hosts that say the same", "host n1,n2 runs ./toy says {n} 'term 1 has leader n1'\nsettle 1s\n" +
 			`expect agree term (\d+) has leader (\S+)`, "", ""},
 		{"two hosts that do not agree", "host n1 runs ./toy says 'term 1 has leader n1' 'term 2 has leader n2'\n" +
@@ -290,20 +311,20 @@ func TestPlay(t *testing.T) {
 		{"what nobody says", "host n1 runs ./toy serve\nsettle 1s\nexpect says something", "", "expect says something"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o, lines := play(t, dir, c.plan)
+			o, lines := runScenario(t, dir, c.plan)
 			all := strings.Join(lines, "\n")
 			if violated := o.Violation != nil; violated != (c.violated != "") || violated && o.Violation.Property != c.violated {
 				t.Errorf("violated: %v, want %q\n%s", o.Violation, c.violated, all)
 			}
 			if !strings.Contains(all+"\n", c.says+"\n") {
-				t.Errorf("nobody says %q:\n%s", c.says, all)
+				t.Errorf("no program printed %q:\n%s", c.says, all)
 			}
 		})
 	}
 }
 
 // A host begins with files of its own, also after its disk was wiped. What it has in the end can be kept.
-func TestFiles(t *testing.T) {
+func TestInitialFilesAreRestoredAfterWipe(t *testing.T) {
 	text := "host n1,n2 runs ./toy serve\nfiles %s\nclient c runs ./toy ask n1:7000 put l w\n2s wipe n1\nsettle 5s"
 	p, err := Parse(filepath.Join(toy(t), "test.txt"), fmt.Sprintf(text, t.TempDir()))
 	if err != nil {
@@ -313,7 +334,7 @@ func TestFiles(t *testing.T) {
 	if err := copyFiles(filepath.Join(p.Files, "n1"), filepath.Join("testdata", "files")); err != nil {
 		t.Fatal(err)
 	}
-	var out printed
+	var out outputLog
 	if _, err := Run(p, &out); err != nil {
 		t.Fatal(err)
 	}
@@ -328,7 +349,7 @@ func TestFiles(t *testing.T) {
 }
 
 // A program that the machine does not start is no mistake of Gyre.
-func TestCannotStart(t *testing.T) {
+func TestStartFailureIsNotAnInternalFault(t *testing.T) {
 	dir := toy(t)
 	if err := copyFile(filepath.Join(dir, "locked"), filepath.Join(dir, "toy")); err != nil {
 		t.Fatal(err)
@@ -343,13 +364,13 @@ func TestCannotStart(t *testing.T) {
 	}
 }
 
-// A host goes on with another program, from the same disk.
-func TestUpgrade(t *testing.T) {
+// A host continues with another program, from the same disk.
+func TestUpgradeKeepsTheDisk(t *testing.T) {
 	dir := toy(t)
 	if err := os.Link(filepath.Join(dir, "toy"), filepath.Join(dir, "newer")); err != nil {
 		t.Fatal(err)
 	}
-	o, lines := play(t, dir, "host n1 runs ./toy serve\nclient c runs ./toy ask n1:7000 put k v\n2s upgrade n1 ./newer\n"+
+	o, lines := runScenario(t, dir, "host n1 runs ./toy serve\nclient c runs ./toy ask n1:7000 put k v\n2s upgrade n1 ./newer\n"+
 		"4s crash n1 for=1s\nsettle 5s")
 	all := strings.Join(lines, "\n") + "\n"
 	if o.Violation != nil || strings.Count(all, "n1 has 1 values\n1 this is /proc/self/fd/30/newer\n") != 2 {

@@ -9,114 +9,118 @@ import (
 	"gyre/sim"
 )
 
-// rest watches whether lines that match an expectation come to an end, after the last fault has ended.
+// quiescenceCheck watches whether the lines that match an "expect rests" stop after the last fault has ended.
 //
-// Nobody can see from outside all that decides what a program does next, but programs can tell it: they print "state
-// TEXT". If the same state comes back again and again, with such lines in between, only luck could end that.
-type rest struct {
+// A program's real state is opaque, but it can report one by printing "state TEXT". If the same reported state
+// keeps recurring with matching lines in between, the programs are in a livelock that only chance could end.
+type quiescenceCheck struct {
 	lines  int
 	at     sim.Time // of the latest line
 	host   string   // that printed it
-	latest []string // lines, at least turnMax if there are so many
+	latest []string // the most recent lines: at least maxCycleLines, if there were as many
 	states harness.Loop
-	count  uint64 // of states
-	loop   *loop  // nil unless a state came back often enough
+	count  uint64    // of states
+	loop   *livelock // nil unless a state came back often enough
 }
 
-// loop is a state that keeps coming back.
-type loop struct {
+// livelock is a reported state that keeps recurring.
+type livelock struct {
 	harness.Return
-	turn []string // lines since it was there before
+	cycle []string // the lines printed during the last cycle
 }
 
 const (
-	returnsMin = 3   // before a loop is reported
-	turnMax    = 100 // lines of a turn that are kept
+	minRecurrences = 3   // before a livelock is reported
+	maxCycleLines  = 100 // lines kept of one cycle
 )
 
-// printed takes a line that matches.
-func (r *rest) printed(at sim.Time, host, line string) {
+// addLine records a matching line.
+func (r *quiescenceCheck) addLine(at sim.Time, host, line string) {
 	r.lines++
 	r.at, r.host = at, host
 	r.states.Act(at, sim.HashString(line), true)
 	r.latest = append(r.latest, line)
-	if len(r.latest) == 2*turnMax {
-		r.latest = append([]string{}, r.latest[turnMax:]...)
+	if len(r.latest) == 2*maxCycleLines {
+		r.latest = append([]string{}, r.latest[maxCycleLines:]...)
 	}
 }
 
-// told takes the state of all programs. Nobody knows what they draw, so each may have drawn something since the last.
-func (r *rest) told(at sim.Time, state string) {
+// addState records the combined state of all programs and detects a livelock. Their use of randomness is not
+// visible, so each state is assumed to follow a random choice.
+func (r *quiescenceCheck) addState(at sim.Time, state string) {
 	r.count++
 	back := r.states.See(sim.HashString(state), harness.Mark{At: at, Draws: r.count})
-	if back.Times >= returnsMin {
+	if back.Times >= minRecurrences {
 		turn := r.latest[max(0, len(r.latest)-int(back.Actions)):]
-		r.loop = &loop{back, append([]string{}, turn...)}
+		r.loop = &livelock{back, append([]string{}, turn...)}
 	}
 }
 
-func (l *loop) String() string {
+// String describes the livelock and quotes the first lines of its cycle.
+func (l *livelock) String() string {
 	const most = 4
-	turn := l.turn
+	cycle := l.cycle
 	more := ""
-	if len(turn) > most {
-		turn, more = turn[:most], fmt.Sprintf(", and %d more lines", len(l.turn)-most)
+	if len(cycle) > most {
+		cycle, more = cycle[:most], fmt.Sprintf(", and %d more lines", len(l.cycle)-most)
 	}
-	return fmt.Sprintf("it goes on for ever, unless luck ends it: the state that the programs tell came back %d times, "+
-		"the last time after %s with: %s%s", l.Times, l.Period, strings.Join(turn, "; "), more)
+	return fmt.Sprintf("livelock, unless chance ends it: the programs' reported state recurred %d times, "+
+		"most recently after %s with: %s%s", l.Times, l.Period, strings.Join(cycle, "; "), more)
 }
 
-// told keeps the state that a program tells.
-func (w *world) told(h *host, state string) {
+// recordState handles a "state" line from h. It checks the "expect one" invariants and, once the faults have
+// ended, passes the combined state of all hosts to the livelock detectors.
+func (w *world) recordState(h *host, state string) {
 	h.state = state
 	for _, e := range w.plan.Expect {
-		if e.Kind == one {
-			w.onlyOne(e, h)
+		if e.Kind == kindOne {
+			w.checkMutualExclusion(e, h)
 		}
 	}
-	if w.Now() < w.quiet || len(w.rest) == 0 {
+	if w.Now() < w.faultsEnd || len(w.quiescence) == 0 {
 		return
 	}
 	var all strings.Builder
 	for _, h := range w.hosts {
 		fmt.Fprintf(&all, "%q ", h.state)
 	}
-	for _, r := range w.rest {
-		r.told(w.Now(), all.String())
+	for _, r := range w.quiescence {
+		r.addState(w.Now(), all.String())
 	}
 }
 
-// rests judges whether the lines have come to an end. The time to settle is over. It must stay quiet for as long again;
-// otherwise the run goes on, until a loop is proven or 16 times that time is over.
-func (w *world) rests(e Expectation) error {
-	r, late := w.rest[e], false
+// checkQuiescence evaluates "expect rests" after the settle period. The expectation holds if no matching line
+// appears for another such period. Otherwise it is violated, and the run continues for up to 16 periods to find
+// out whether this is a livelock, or the lines stop late, or they never stop.
+func (w *world) checkQuiescence(e Expectation) error {
+	r, late := w.quiescence[e], false
 	for _, factor := range []sim.Duration{2, 4, 16} {
 		before := r.lines
-		_, err := w.line.Advance(w.quiet.Add(factor*w.plan.Settle), func() bool {
+		_, err := w.timeline.Advance(w.faultsEnd.Add(factor*w.plan.Settle), func() bool {
 			late = late || r.lines > before
-			return w.fine() && (!late || r.loop == nil)
+			return w.noViolation() && (!late || r.loop == nil)
 		})
 		switch {
 		case err != nil:
 			return err
-		case !w.fine() || !late:
+		case !w.noViolation() || !late:
 			return nil
 		case r.loop != nil:
-			w.unrest(e, evidence.AdversarialLasso, r.loop.String())
+			w.violateQuiescence(e, evidence.AdversarialLasso, r.loop.String())
 			return nil
 		case r.lines == before:
-			w.unrest(e, evidence.Deadline, fmt.Sprintf("%q: it came to an end by itself, but not within %s",
+			w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf("%q: such lines stopped, but not within %s",
 				r.latest[len(r.latest)-1], w.plan.Settle))
 			return nil
 		}
 	}
-	w.unrest(e, evidence.Deadline, fmt.Sprintf(
-		"%q: there were %d such lines since the last fault, and no end after 16 times %s",
+	w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf(
+		"%q: %d such lines since the last fault, and they had not stopped after 16 times %s",
 		r.latest[len(r.latest)-1], r.lines, w.plan.Settle))
 	return nil
 }
 
-func (w *world) unrest(e Expectation, rung evidence.Rung, text string) {
-	w.violate(e.String(), w.rest[e].host, text)
-	w.o.Violation.Rung, w.o.Violation.At = rung.String(), w.rest[e].at
+func (w *world) violateQuiescence(e Expectation, rung evidence.Rung, text string) {
+	w.violate(e.String(), w.quiescence[e].host, text)
+	w.outcome.Violation.Rung, w.outcome.Violation.At = rung.String(), w.quiescence[e].at
 }

@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// Role is a name for the host whose program was the last to say something, such as the leader of a cluster. Nobody has
-// the role when that program has ended.
+// Role is an alias for the host whose program last printed a matching line, such as the leader of a cluster. The
+// role is vacant once that program has ended.
 type Role struct {
 	Name string
 	Says *regexp.Regexp
@@ -19,13 +19,13 @@ type Role struct {
 
 func (r Role) String() string { return fmt.Sprintf("role %s says %s", r.Name, r.Says) }
 
-// role reads: NAME says REGEXP.
-func (p *Plan) role(rest string) error {
+// parseRole parses the rest of a role line, "NAME says REGEXP", and adds the role to p.
+func (p *Plan) parseRole(rest string) error {
 	name, text, ok := strings.Cut(rest, " says ")
 	if !ok {
 		return fmt.Errorf("role: write role leader says REGEXP")
 	}
-	if why := newNames(p.Hosts()).Wrong("NODE", name); why != "" {
+	if why := unusedNames(p.Hosts()).Wrong("NODE", name); why != "" {
 		return fmt.Errorf("role: %s", why)
 	}
 	says, err := regexp.Compile(strings.TrimSpace(text))
@@ -65,8 +65,8 @@ func (r resolver) Hosts(names []string) []sim.NodeID {
 	return ids
 }
 
-// assume gives a program the roles that a line of its output stands for.
-func (w *world) assume(id sim.NodeID, line string) {
+// assignRoles gives host id every role whose pattern matches a line of its output.
+func (w *world) assignRoles(id sim.NodeID, line string) {
 	for _, r := range w.plan.Roles {
 		if r.Says.MatchString(line) {
 			w.roles[r.Name] = id
@@ -74,8 +74,8 @@ func (w *world) assume(id sim.NodeID, line string) {
 	}
 }
 
-// resign takes all roles from a program that has ended.
-func (w *world) resign(id sim.NodeID) {
+// clearRoles takes all roles from a program that has ended.
+func (w *world) clearRoles(id sim.NodeID) {
 	for _, r := range w.plan.Roles {
 		if w.roles[r.Name] == id {
 			w.roles[r.Name] = 0

@@ -13,34 +13,34 @@ import (
 	"gyre/sim"
 )
 
-// Search looks for a plan that violates an expectation. It draws plans from seeds: the hosts and expectations are those
-// of the base, the faults are new.
+// Search is a randomized search for a plan that violates an expectation. Each seed generates new faults for the
+// hosts and expectations of Base.
 type Search struct {
 	Base    *Plan
 	First   sim.Seed
 	Count   uint64 // of seeds; 0 is no limit
 	Workers int
 	For     time.Duration // how long to look for a plan; 0 is no limit
-	Shrink  time.Duration // and how long to make it smaller; 0 is no limit
-	Budget  int           // most plays for that; 0 is no limit
+	Shrink  time.Duration // how long to shrink it; 0 is no limit
+	Budget  int           // maximum number of runs for shrinking; 0 is no limit
 	Reseed  bool          // the smaller plan may have another seed
 	Played  func(plans int, virtual sim.Duration)
-	Smaller func(f *Finding) // hears of each play that is to make the finding smaller; may be nil
+	Smaller func(f *Finding) // called after each run during shrinking; may be nil
 
-	Faults     []string     // kinds of faults; nil is all but some, see demanding
+	Faults     []string     // kinds of faults; nil is all except opt-in ones, see optInFault
 	Immune     []string     // hosts without faults; their links may still have some
 	Directives int          // most faults and operations in a plan; 0 is 32
 	Span       sim.Duration // time in which they begin; 0 is that of the base's own, or a minute
 	Longest    sim.Duration // most time of a fault; 0 is a quarter of Span
 
-	Missing  []string    // what programs did not get in the runs, each once; Run adds to it
+	Missing  []string    // unsupported features that programs asked for; Run adds to it
 	Unjudged []string    // as in Outcome, and the plans without a verdict
 	Asserts  []Assertion // what the programs' own assertions came to in all runs; Run adds to it
 
-	ops     []Op                            // what tests can be told to do
-	moments moments                         // near which faults may hurt
-	ready   sim.Time                        // the programs are, so faults may begin
-	play    func(p *Plan) (*Outcome, error) // Run, except in tests
+	ops      []Op                            // operations that test programs offer
+	hotspots hotspots                        // learned from the baseline run
+	ready    sim.Time                        // when the programs completed their setup; faults begin later
+	runPlan  func(p *Plan) (*Outcome, error) // Run, except in tests
 }
 
 // Finding is a plan that violates an expectation.
@@ -48,8 +48,8 @@ type Finding struct {
 	*Outcome
 	Plan    *Plan // shrunk
 	From    int   // directives before shrinking
-	Plays   int   // for shrinking
-	Stopped bool  // before nothing was left to try
+	Plays   int   // runs spent on shrinking
+	Stopped bool  // shrinking ran out of time or runs
 }
 
 // span returns the time in which faults begin.
@@ -61,23 +61,24 @@ func (s *Search) span() sim.Duration {
 	return cmp.Or(s.Span, last, sim.Minute)
 }
 
-// drawable returns the faults that plans may have, for these hosts. It is no method: each package that uses a Search
-// would compile the simulator again, to which its result leads.
-func drawable(s *Search, hosts, victims []string) []harness.Row[*world] {
-	return slices.DeleteFunc(rows(), func(r harness.Row[*world]) bool {
+// injectableFaults returns the kinds of faults that generated plans may contain: those that s enables and that
+// have a possible target. It is not a method, because its result type would then make every package that uses a
+// Search instantiate the generic simulator again.
+func injectableFaults(s *Search, hosts, victims []string) []harness.Row[*world] {
+	return slices.DeleteFunc(directiveTable(), func(r harness.Row[*world]) bool {
 		verb, targets := r.Usage.Verb(), victims
 		if r.Usage.Links() {
 			targets = hosts[1:]
 		}
-		wanted := s.Faults == nil && (!demanding(verb) || s.Base.has(verb)) || slices.Contains(s.Faults, verb)
+		wanted := s.Faults == nil && (!optInFault(verb) || s.Base.hasDirective(verb)) || slices.Contains(s.Faults, verb)
 		return r.Ends != "" || verb == "start" || verb == "tell" || verb == "upgrade" || !wanted || len(targets) == 0
 	})
 }
 
-// check refuses names of faults and hosts that do not exist.
-func (s *Search) check() error {
+// checkNames rejects unknown names in s.Faults and s.Immune.
+func (s *Search) checkNames() error {
 	var faults []string
-	for _, r := range rows() {
+	for _, r := range directiveTable() {
 		if r.Ends == "" {
 			faults = append(faults, r.Usage.Verb())
 		}
@@ -85,84 +86,85 @@ func (s *Search) check() error {
 	return cmp.Or(harness.Unknown("Faults", s.Faults, faults), harness.Unknown("Immune", s.Immune, s.Base.Hosts()))
 }
 
-// Run plays until a plan fails, and shrinks it. It returns nil if none does. Which finding comes first does not depend
-// on the number of workers.
+// Run runs plans until one fails, and returns it shrunk, or nil if none fails. The result does not depend on the
+// number of workers.
 //
-// The first plan has no faults. It tells where they may hurt and, if the scenario has a test, what that can be told to
-// do.
+// The first run has no faults. It shows where faults are likely to matter and which operations a test program
+// offers. Next comes the scenario as written, and then the generated plans.
 func (s *Search) Run(ctx context.Context) (*Finding, error) {
-	if err := cmp.Or(s.Base.check(), s.check()); err != nil {
+	if err := cmp.Or(s.Base.checkPrograms(), s.checkNames()); err != nil {
 		return nil, err
 	}
-	if s.play == nil {
-		s.play = func(p *Plan) (*Outcome, error) { return Run(p) }
+	if s.runPlan == nil {
+		s.runPlan = func(p *Plan) (*Outcome, error) { return Run(p) }
 	}
-	o, p, err := s.rehearse()
+	o, p, err := s.runBaseline()
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case o.early && !s.Base.tests():
+	case o.matchedTooEarly && !s.Base.hasTest():
 		return nil, fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", o.Violation.Property,
 			o.Violation.Text)
 	case o.Tangled != "":
 		return nil, errors.New(o.Tangled)
 	case o.Violation != nil:
-		return s.first(ctx, p, o), nil
+		return s.shrinkInitialFailure(ctx, p, o), nil
 	}
 	s.ops, s.Asserts, s.Missing, s.Unjudged = o.Ops, o.Asserts, o.Missing, o.Unjudged
 	p = s.Base.clone()
-	if len(p.Steps) > 0 { // drawn plans do not have the scenario's own faults
-		if o, err = s.play(p); err != nil {
-			s.Unjudged = append(s.Unjudged, fmt.Sprintf("the scenario as it is written has no verdict: %v", err))
+	if len(p.Steps) > 0 { // generated plans do not have the scenario's own faults
+		if o, err = s.runPlan(p); err != nil {
+			s.Unjudged = append(s.Unjudged, fmt.Sprintf("the scenario as written has no verdict: %v", err))
 		} else if o.Violation != nil {
-			return s.first(ctx, p, o), nil
+			return s.shrinkInitialFailure(ctx, p, o), nil
 		}
 	}
-	return s.find(ctx)
+	return s.runGeneratedPlans(ctx)
 }
 
-// first returns the finding of a plan that failed before any was drawn.
-func (s *Search) first(ctx context.Context, p *Plan, o *Outcome) *Finding {
+// shrinkInitialFailure returns the shrunk finding for a plan that failed before any was generated.
+func (s *Search) shrinkInitialFailure(ctx context.Context, p *Plan, o *Outcome) *Finding {
 	f := &Finding{Outcome: o, Plan: p, From: len(p.Steps)}
 	s.Played(1, o.Virtual)
 	s.Reduce(ctx, f)
 	return f
 }
 
-// played is the run of a plan.
-type played struct {
+// planResult is a generated plan with the outcome of its run.
+type planResult struct {
 	*Outcome
 	plan *Plan
 	err  error
 }
 
-// find plays one plan after the other until one fails.
-func (s *Search) find(ctx context.Context) (found *Finding, wrong error) {
+// runGeneratedPlans runs generated plans in parallel until one fails or the count or time limit is reached, and
+// shrinks the failure. Inconclusive runs are noted in s.Unjudged and do not end the search.
+func (s *Search) runGeneratedPlans(ctx context.Context) (found *Finding, searchErr error) {
 	timed, cancel := ctx, context.CancelFunc(func() {})
 	if s.For > 0 {
 		timed, cancel = context.WithTimeout(ctx, s.For)
 	}
 	defer cancel()
 	virtual := sim.Duration(0)
-	h := harness.Hunt[played]{Count: s.Count}
-	h.Play = func(n uint64) played {
-		p := s.draw(s.First + sim.Seed(n))
-		o, err := s.play(p)
-		return played{o, p, err}
+	h := harness.Hunt[planResult]{Count: s.Count}
+	h.Play = func(n uint64) planResult {
+		p := s.generatePlan(s.First + sim.Seed(n))
+		o, err := s.runPlan(p)
+		return planResult{o, p, err}
 	}
-	h.Take = func(n uint64, r played) (more bool) {
+	h.Take = func(n uint64, r planResult) (more bool) {
 		switch limit := (sim.Limit{}); {
 		case errors.As(r.err, &limit):
 			s.Unjudged = append(s.Unjudged, fmt.Sprintf("seed %s has no verdict: %v", r.plan.Seed, r.err))
 		case r.err != nil:
-			wrong = r.err
+			searchErr = r.err
 			return false
 		case r.Violation != nil:
 			found = &Finding{Outcome: r.Outcome, Plan: r.plan, From: len(r.plan.Steps)}
 			h.After(func() { s.Reduce(ctx, found) }, nil)
 		case r.Tangled != "":
-			wrong = fmt.Errorf("seed %s: %s", r.plan.Seed, r.Tangled)
+			searchErr = fmt.Errorf("seed %s: %s", r.plan.Seed, r.Tangled)
 			return false
 		case r.Undecided:
 			s.Unjudged = append(s.Unjudged, fmt.Sprintf("seed %s has no verdict: %s", r.plan.Seed, r.Unknown()))
@@ -170,7 +172,7 @@ func (s *Search) find(ctx context.Context) (found *Finding, wrong error) {
 		if r.Outcome != nil {
 			virtual += r.Virtual
 			for _, a := range r.Asserts {
-				s.Asserts = meet(s.Asserts, a)
+				s.Asserts = mergeAssertion(s.Asserts, a)
 			}
 			for _, what := range r.Missing {
 				if !slices.Contains(s.Missing, what) {
@@ -182,13 +184,13 @@ func (s *Search) find(ctx context.Context) (found *Finding, wrong error) {
 		return found == nil
 	}
 	parallel.Run(timed, &h, s.Workers)
-	return found, wrong
+	return found, searchErr
 }
 
-// Text returns the finding as a scenario, with its story.
+// Text formats the finding as a scenario file whose leading comment describes the violation.
 func (f *Finding) Text() string {
 	p := f.Plan.clone()
 	p.Story = append([]string{fmt.Sprintf("%s: %s", p.Name, f.Violation)}, f.Violation.Because...)
-	p.Clock = cmp.Or(p.Clock, moves)
+	p.Clock = cmp.Or(p.Clock, clockMoves)
 	return p.String()
 }

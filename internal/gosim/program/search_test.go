@@ -11,8 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// wary is a search whose programs fail if n1 crashes while a link is cut.
-func wary(t *testing.T) *Search {
+// fakeSearch is a search whose programs fail if n1 crashes while a link is cut.
+func fakeSearch(t *testing.T) *Search {
 	p, err := Parse("kv.txt", "host n1,n2,n3 runs ./kv\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func wary(t *testing.T) *Search {
 	p.checked = true // there is no such program
 	return &Search{
 		Base: p, First: 1, Count: 200, Shrink: time.Hour, Played: func(int, sim.Duration) {},
-		play: func(p *Plan) (*Outcome, error) {
+		runPlan: func(p *Plan) (*Outcome, error) {
 			o := &Outcome{Virtual: sim.Second, Digest: uint64(len(p.Steps))}
 			has := func(verb, node string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
@@ -39,17 +39,17 @@ func wary(t *testing.T) *Search {
 
 // The finding is that of the first seed that fails, however many play at a time. It keeps only what it needs to fail in
 // the same way.
-func TestSearch(t *testing.T) {
-	s := wary(t)
+func TestSearchShrinksFirstFailingSeed(t *testing.T) {
+	s := fakeSearch(t)
 	want := s.First
 	for ; ; want++ {
-		if o, _ := s.play(s.draw(want)); o.Violation != nil && o.Violation.Property == Failed {
+		if o, _ := s.runPlan(s.generatePlan(want)); o.Violation != nil && o.Violation.Property == Failed {
 			break
 		}
 	}
 	s.First = want - 2
 	for seed := s.First; seed < want; seed++ {
-		if o, _ := s.play(s.draw(seed)); o.Violation != nil {
+		if o, _ := s.runPlan(s.generatePlan(seed)); o.Violation != nil {
 			t.Fatalf("the test needs other seeds: %d fails", seed)
 		}
 	}
@@ -64,7 +64,7 @@ func TestSearch(t *testing.T) {
 			verbs = append(verbs, d.Verb)
 		}
 		slices.Sort(verbs)
-		if !slices.Equal(verbs, []string{"crash", "cut"}) || f.From != len(s.draw(want).Steps) || f.Digest != 2 {
+		if !slices.Equal(verbs, []string{"crash", "cut"}) || f.From != len(s.generatePlan(want).Steps) || f.Digest != 2 {
 			t.Errorf("%d workers: %d directives became %v, of a run with %d", workers, f.From, verbs, f.Digest)
 		}
 		if !strings.HasPrefix(f.Text(), "# kv.txt: ") && !strings.HasPrefix(f.Text(), "# kv: ") {
@@ -79,11 +79,11 @@ func TestSearch(t *testing.T) {
 
 // A run without a verdict counts as a plan, any other error ends the search.
 func TestSearchWithoutFinding(t *testing.T) {
-	s := wary(t)
+	s := fakeSearch(t)
 	s.Workers, s.Count = 3, 30
 	plans, virtual := 0, sim.Duration(0)
 	s.Played = func(n int, all sim.Duration) { plans, virtual = n, all }
-	s.play = func(p *Plan) (*Outcome, error) {
+	s.runPlan = func(p *Plan) (*Outcome, error) {
 		if p.Seed%2 == 0 {
 			return nil, sim.Limit{}
 		}
@@ -96,19 +96,19 @@ func TestSearchWithoutFinding(t *testing.T) {
 		t.Errorf("15 runs lacked one thing, have %q", s.Missing)
 	}
 	wrong := errors.New("no such program")
-	s.play = func(*Plan) (*Outcome, error) { return nil, wrong }
+	s.runPlan = func(*Plan) (*Outcome, error) { return nil, wrong }
 	if f, err := s.Run(t.Context()); f != nil || !errors.Is(err, wrong) {
 		t.Errorf("found %v, %v", f, err)
 	}
 }
 
 // Plans have the faults that were asked for, on the hosts that may have them.
-func TestDraw(t *testing.T) {
+func TestGeneratedPlansRespectFaultsAndImmune(t *testing.T) {
 	drawn := func(change func(s *Search)) (verbs, victims []string, most int) {
-		s := wary(t)
+		s := fakeSearch(t)
 		change(s)
 		for seed := range sim.Seed(300) {
-			p := s.draw(seed)
+			p := s.generatePlan(seed)
 			most = max(most, len(p.Steps))
 			for _, d := range p.Steps {
 				verbs, victims = append(verbs, d.Verb), append(victims, d.Nodes...)
@@ -138,7 +138,7 @@ func TestDraw(t *testing.T) {
 }
 
 // Most faults begin soon after another one has begun or ended. Many last for some time, and a link is that of a server.
-func TestDrawMeets(t *testing.T) {
+func TestGeneratedFaultsOverlapAndTargetServers(t *testing.T) {
 	p, err := Parse("kv.txt", "host n1,n2,n3 runs ./kv\nclient c1..c20 runs ./kv\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
@@ -146,7 +146,7 @@ func TestDrawMeets(t *testing.T) {
 	s := &Search{Base: p}
 	soon, long, faults, between, links := 0, 0, 0, 0, 0
 	for seed := range sim.Seed(300) {
-		steps := s.draw(seed).Steps
+		steps := s.generatePlan(seed).Steps
 		for i, d := range steps {
 			faults++
 			if d.For > 3*sim.Second {
@@ -176,13 +176,13 @@ func TestDrawMeets(t *testing.T) {
 }
 
 // What fails in another way is no smaller plan.
-func TestSmallerPlan(t *testing.T) {
-	s := wary(t)
+func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
+	s := fakeSearch(t)
 	p, err := Parse("kv.txt", "host n1,n2 runs ./kv\n1s pause n2 for=1s\n2s crash n1 for=1s\n3s cut n1->n2 for=1s\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, _ := s.play(p)
+	o, _ := s.runPlan(p)
 	f := &Finding{Outcome: o, Plan: p}
 	s.Reduce(t.Context(), f)
 	if len(f.Plan.Steps) != 2 || f.Plan.Steps[1].Verb != "cut" || f.Violation.Property != Failed {
@@ -190,12 +190,12 @@ func TestSmallerPlan(t *testing.T) {
 	}
 }
 
-// One fault is enough if it comes at the right time: those that only delay something until then are left out. Nothing
+// One fault is enough if it comes at the right time: those that only delay something until then are omitted. Nothing
 // but the plan decides where shrinking ends.
-func TestAlone(t *testing.T) {
-	s := wary(t)
+func TestShrinkingRetimesASingleFault(t *testing.T) {
+	s := fakeSearch(t)
 	s.Shrink = 0
-	s.play = func(p *Plan) (*Outcome, error) {
+	s.runPlan = func(p *Plan) (*Outcome, error) {
 		o, due := &Outcome{}, 10*sim.Second // each pause delays what a crash spoils
 		for _, d := range p.Steps {
 			if d.Verb == "pause" {
@@ -213,7 +213,7 @@ func TestAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, _ := s.play(p)
+	o, _ := s.runPlan(p)
 	f := &Finding{Outcome: o, Plan: p}
 	s.Reduce(t.Context(), f)
 	if len(f.Plan.Steps) != 1 || f.Plan.Steps[0].Verb != "crash" || f.Stopped {
@@ -226,12 +226,12 @@ func TestAlone(t *testing.T) {
 	}
 }
 
-// What only this seed needs is left out, if the plan may have another one.
-func TestOtherSeeds(t *testing.T) {
+// What only this seed needs is omitted, if the plan may have another one.
+func TestShrinkingMayChangeTheSeed(t *testing.T) {
 	for _, reseed := range []bool{false, true} {
-		s := wary(t)
+		s := fakeSearch(t)
 		s.Reseed = reseed
-		s.play = func(p *Plan) (*Outcome, error) {
+		s.runPlan = func(p *Plan) (*Outcome, error) {
 			o := &Outcome{}
 			has := func(verb string) bool {
 				return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
@@ -254,8 +254,8 @@ func TestOtherSeeds(t *testing.T) {
 }
 
 // A search does not say "holds" of a scenario that fails as it is written. A client that it pauses gets faults, too.
-func TestSearchPlaysTheScenario(t *testing.T) {
-	s := wary(t)
+func TestSearchRunsTheScenarioAsWritten(t *testing.T) {
+	s := fakeSearch(t)
 	p, err := Parse("kv.txt", "host n1 runs ./kv\nclient n2,n3 runs ./kv\n6s pause n2 for=10s\nsettle 1m")
 	if err != nil {
 		t.Fatal(err)
@@ -265,7 +265,7 @@ func TestSearchPlaysTheScenario(t *testing.T) {
 	if f, err := s.Run(t.Context()); err != nil || f == nil || f.Violation.Host != "n2" {
 		t.Errorf("%+v, %v", f, err)
 	}
-	if have := s.victims(); !slices.Equal(have, []string{"n1", "n2"}) {
+	if have := s.faultTargets(); !slices.Equal(have, []string{"n1", "n2"}) {
 		t.Errorf("faults hit %v", have)
 	}
 }

@@ -10,25 +10,26 @@ import (
 	"gyre/sim"
 )
 
-// otherSeeds is how often shrinking tries to leave out with another seed what the first seed needs. Some faults only
-// bring the programs to where another one hurts, and luck does that as well.
-const otherSeeds = 4
+// reseedAttempts is the number of other seeds that shrinking tries. Some faults merely steer the programs into the
+// state where another fault triggers the bug, and a different seed may get there without them.
+const reseedAttempts = 4
 
-// Reduce makes the plan of a finding smaller, as long as it violates the same expectation, until nothing is left.
+// Reduce shrinks the plan of f, in place, while it still violates the same property. It repeatedly drops
+// directives and simplifies numbers and times, until nothing changes or the time or run budget is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	property, began := f.Violation.Property, time.Now()
-	if s.play == nil {
-		s.play = func(p *Plan) (*Outcome, error) { return Run(p) }
+	if s.runPlan == nil {
+		s.runPlan = func(p *Plan) (*Outcome, error) { return Run(p) }
 	}
-	over := func() bool {
+	outOfBudget := func() bool {
 		return ctx.Err() != nil || s.Shrink > 0 && time.Since(began) > s.Shrink || s.Budget > 0 && f.Plays >= s.Budget
 	}
 	search := harness.Search[*Plan]{
-		Best: f.Plan, Clone: (*Plan).clone, Over: over,
+		Best: f.Plan, Clone: (*Plan).clone, Over: outOfBudget,
 		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
 		Fails: func(p *Plan) (*Plan, bool) {
 			f.Plays++
-			o, err := s.play(p)
+			o, err := s.runPlan(p)
 			fails := err == nil && o.Violation != nil && o.Violation.Property == property
 			if fails {
 				f.Outcome, f.Plan = o, p
@@ -39,35 +40,36 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 			return p, fails
 		},
 	}
-	for before := ""; before != search.Best.String() && !over(); {
+	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
 		search.DropSteps()
-		for n := sim.Seed(1); s.Reseed && n <= otherSeeds; n++ {
+		for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
 			search.Drop(func(p *Plan) int { return len(p.Steps) }, func(p *Plan, from, to int) {
 				p.Steps = slices.Delete(p.Steps, from, to)
 				p.Seed += n
 			})
 		}
-		alone(&search, f)
+		retimeSteps(&search, f)
 		search.Numbers(harness.Roundings)
 		search.Times(nil)
 	}
-	f.Plan, f.Stopped = search.Best, over()
+	f.Plan, f.Stopped = search.Best, outOfBudget()
 }
 
-// alone looks for one fault that is enough at another time. Without that, those stay that only delay something until
-// the one that matters.
-func alone(search *harness.Search[*Plan], f *Finding) {
+// retimeSteps tries to shrink a plan by moving directives: first each directive alone at several other times, then
+// one directive in the place of another. This removes faults whose only role is to delay the programs until the
+// decisive fault hits.
+func retimeSteps(search *harness.Search[*Plan], f *Finding) {
 	steps := slices.Clone(search.Best.Steps)
 	if len(steps) < 2 {
 		return
 	}
 	for _, d := range slices.Backward(steps) {
 		var moments []sim.Time
-		for _, before := range []sim.Duration{1, 2, 3, 5, 7, 10, 20} { // than it is now
+		for _, before := range []sim.Duration{1, 2, 3, 5, 7, 10, 20} { // before its current time
 			moments = append(moments, d.At.Add(-before*sim.Second))
 		}
-		for _, before := range []sim.Duration{1000, 3000, 300, 10_000} { // than the violation
+		for _, before := range []sim.Duration{1000, 3000, 300, 10_000} { // before the violation
 			moments = append(moments, f.Violation.At.Add(-before*sim.Millisecond))
 		}
 		for _, other := range steps {
@@ -82,15 +84,15 @@ func alone(search *harness.Search[*Plan], f *Finding) {
 	}
 	for i := range steps { // or one can take the place of another
 		for k := range steps {
-			if i != k && search.Try(func(p *Plan) { p.Steps = instead(steps, i, k) }) {
+			if i != k && search.Try(func(p *Plan) { p.Steps = replaceStep(steps, i, k) }) {
 				return
 			}
 		}
 	}
 }
 
-// instead returns the steps without number i, in whose place number k is.
-func instead(steps []harness.Directive, i, k int) []harness.Directive {
+// replaceStep returns a sorted copy of steps without step i, and with step k moved to its time.
+func replaceStep(steps []harness.Directive, i, k int) []harness.Directive {
 	all := slices.Clone(steps)
 	all[k].At = all[i].At
 	all = slices.Delete(all, i, i+1)

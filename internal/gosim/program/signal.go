@@ -9,49 +9,50 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// signalled sends a signal to another process of the host, or to all others of a group. It reports whether there is one
-// that is played; for a group, any is enough.
-func (p *process) signalled(pid, signal int) (found bool) {
+// sendSignal implements kill(2) for another process, or a process group, on p's machine. Simulated processes get
+// the signal as a kernel event, so that delivery is deterministic. Native members of a group get a real signal. It
+// reports whether there was a recipient.
+func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
-	played := map[int]bool{}
+	simulated := map[int]bool{}
 	group := int64(pid)&overlay.Groups != 0
-	pid = p.real(int(int64(pid) &^ overlay.Groups))
+	pid = p.realPID(int(int64(pid) &^ overlay.Groups))
 	if group {
 		pid = cmp.Or(overlay.Group(pid), pid)
 	}
-	for _, id := range w.family(p.host) {
-		h, real := w.hosts[id-1], 0
+	for _, id := range w.colocated(p.host) {
+		h, osPID := w.hosts[id-1], 0
 		switch {
-		case h.life == nil: // it starts at this moment
-			real = h.pid
+		case h.proc == nil: // it starts at this moment
+			osPID = h.pid
 		case w.Up(id):
-			real = h.life.cmd.Process.Pid
+			osPID = h.proc.cmd.Process.Pid
 		default:
 			continue
 		}
-		played[real] = true
-		if h == p.host || !group && real != pid || group && overlay.Group(real) != pid {
+		simulated[osPID] = true
+		if h == p.host || !group && osPID != pid || group && overlay.Group(osPID) != pid {
 			continue
 		}
 		found = true
-		w.line.Add(w.Now(), func() { // even if p has ended by then
+		w.timeline.Add(w.Now(), func() { // even if p has ended by then
 			switch {
 			case signal == 0 || !w.Up(id):
-			case signal == kill:
+			case signal == sigKill:
 				w.Crash(id)
-			case signal == stop:
+			case signal == sigStop:
 				w.Pause(id)
 			default:
-				if signal == cont && w.Paused(id) {
+				if signal == sigCont && w.Paused(id) {
 					w.Resume(id)
 				}
 				w.Command(id, Message{Signal, fmt.Sprint(signal)})
 			}
 		})
 	}
-	for _, first := range p.others {
+	for _, first := range p.nativeChildren {
 		for _, other := range overlay.Family(first) {
-			if group && !played[other] && overlay.Group(other) == pid {
+			if group && !simulated[other] && overlay.Group(other) == pid {
 				found = true
 				if process, err := os.FindProcess(other); err == nil {
 					_ = process.Signal(syscall.Signal(signal))
@@ -62,15 +63,15 @@ func (p *process) signalled(pid, signal int) (found bool) {
 	return found
 }
 
-const kill, cont, stop = 9, 18, 19 // SIGKILL, SIGCONT, SIGSTOP
+const sigKill, sigCont, sigStop = 9, 18, 19 // SIGKILL, SIGCONT, SIGSTOP
 
-// real returns the real number of a process. Programs know those of their own children; for the others of the host they
-// have the numbers that these see themselves.
-func (p *process) real(pid int) int {
+// realPID translates a simulated process ID into the operating system's. Other IDs are returned unchanged, since
+// programs know their own children by their real IDs.
+func (p *process) realPID(pid int) int {
 	const first = 1<<22 + 1 // gyrePid in package syscall
-	for _, id := range p.world.family(p.host) {
-		if h := p.world.hosts[id-1]; h.life != nil && p.world.Up(id) && h.life.number() == pid-first {
-			return h.life.cmd.Process.Pid
+	for _, id := range p.world.colocated(p.host) {
+		if h := p.world.hosts[id-1]; h.proc != nil && p.world.Up(id) && h.proc.number() == pid-first {
+			return h.proc.cmd.Process.Pid
 		}
 	}
 	return pid

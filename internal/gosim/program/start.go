@@ -11,11 +11,12 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// folderAt is the descriptor of the folder that has the program. os.Args[0] leads through it: so it leads to the
-// program from everywhere, and is the same on every machine.
-const folderAt = 30
+// programDirFD is the descriptor at which a program inherits the directory of its executable. os.Args[0] goes
+// through it, so that the path is valid from any directory and identical on every machine.
+const programDirFD = 30
 
-// start starts the program.
+// start launches the OS process with its shared memory, its channel to the simulator and in-memory files for
+// output and assertions. A process that already exists is attached instead.
 func (p *process) start(now time.Time, skew time.Duration) error {
 	var err error
 	if p.board, err = overlay.NewBoard(); err != nil {
@@ -33,63 +34,65 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 	}
 	p.cmd.Stdout, p.cmd.Stderr = p.output.file, p.output.file
 	*p.asserts = output{}
-	if p.types {
+	if p.needsStdin {
 		input, typed, err := overlay.Typed()
 		if err != nil {
 			return err
 		}
 		defer input.Close()
-		p.cmd.Stdin, p.typed = input, typed
+		p.cmd.Stdin, p.stdin = input, typed
 	}
-	p.board.Give(p.cmd, p.order)
-	if !p.world.plan.former() {
-		folder, err := os.Open(filepath.Dir(p.cmd.Path))
+	p.board.Give(p.cmd, p.config)
+	if !p.world.plan.legacy() {
+		dir, err := os.Open(filepath.Dir(p.cmd.Path))
 		if err != nil {
 			return err
 		}
-		defer folder.Close()
-		p.give(folder, folderAt)
-		p.cmd.Args[0] = fmt.Sprintf("/proc/self/fd/%d/%s", folderAt, filepath.Base(p.cmd.Path))
+		defer dir.Close()
+		p.inheritFile(dir, programDirFD)
+		p.cmd.Args[0] = fmt.Sprintf("/proc/self/fd/%d/%s", programDirFD, filepath.Base(p.cmd.Path))
 	}
-	if p.world.plan.sdk {
+	if p.world.plan.hasSDK {
 		if p.asserts.file, err = overlay.Memory("gyre-assertions"); err != nil {
 			return err
 		}
-		p.give(p.asserts.file, assertsFrom)
+		p.inheritFile(p.asserts.file, sdkOutputFD)
 	}
-	p.suit()
-	return errors.Join(p.wire.Start(p.cmd, now, skew), p.wire.Patience(patience))
+	p.configureWire()
+	return errors.Join(p.wire.Start(p.cmd, now, skew), p.wire.Patience(stepTimeout))
 }
 
-// suit prepares the wire for the program's host.
-func (p *process) suit() {
-	p.wire.SkipPorts(p.host.home.skips)
+// configureWire passes the settings of the machine to the program: ephemeral ports, disk journaling and disk
+// faults.
+func (p *process) configureWire() {
+	p.wire.SkipPorts(p.host.machine.portOffset)
 	if p.disk != nil {
 		p.wire.WatchFiles()
 	}
-	p.fit()
+	p.sendDiskFaults()
 }
 
-// fit tells the program what its disk is like.
-func (p *process) fit() {
-	home := p.host.home
-	p.wire.Disk(home.faults, time.Duration(home.slow)*time.Microsecond)
+// sendDiskFaults tells the program the current faults and sync delay of its disk.
+func (p *process) sendDiskFaults() {
+	home := p.host.machine
+	p.wire.Disk(home.faults, time.Duration(home.syncDelay)*time.Microsecond)
 }
 
-// give lets the program start with a file at a descriptor, which is above those that it has so far.
-func (p *process) give(file *os.File, at int) {
+// inheritFile makes the program inherit file as descriptor at, which must be higher than all that were assigned
+// before.
+func (p *process) inheritFile(file *os.File, at int) {
 	const standard = 3
 	p.cmd.ExtraFiles = append(p.cmd.ExtraFiles, make([]*os.File, at-standard-len(p.cmd.ExtraFiles))...)
 	p.cmd.ExtraFiles = append(p.cmd.ExtraFiles, file)
 }
 
-// here is the folder of a host. Its real path differs from run to run.
-const here = "/proc/self/cwd"
+// hostDir is the path by which a program refers to its host's directory, whose real path differs between runs.
+const hostDir = "/proc/self/cwd"
 
-// environment is what a played program finds.
+// environment returns the fixed environment of a simulated program.
 func environment(host string, hosts []string) []string {
 	return []string{
-		"PATH=/usr/local/bin:/usr/bin:/bin", "PWD=" + here, "HOME=" + here, "TMPDIR=" + here, "TZ=UTC", "LANG=C",
+		"PATH=/usr/local/bin:/usr/bin:/bin", "PWD=" + hostDir, "HOME=" + hostDir, "TMPDIR=" + hostDir, "TZ=UTC", "LANG=C",
 		"USER=gyre", "GOTRACEBACK=all",
 		"GODEBUG=netdns=go,madvdontneed=0", // the last saves page faults
 		"GYRE_HOST=" + host, "GYRE_HOSTS=" + strings.Join(hosts, " "),

@@ -2,8 +2,9 @@ package program
 
 import "slices"
 
-// meant returns the directive that people have in mind who write another word, or an empty text.
-func meant(word string, have []string) string {
+// suggestVerb returns the directive that the user probably intended by an unknown word: one for which the word is
+// a common synonym, or one that is a single typo away. It returns "" if none of those in have fits.
+func suggestVerb(word string, have []string) string {
 	for verb, others := range map[string][]string{
 		"crash":      {"kill", "kill9", "sigkill", "die", "restart", "reboot", "fail"},
 		"unplug":     {"poweroff", "power-off", "powerfail", "power-loss"},
@@ -24,15 +25,16 @@ func meant(word string, have []string) string {
 		}
 	}
 	for _, verb := range have {
-		if slip(word, verb) {
+		if oneTypoApart(word, verb) {
 			return verb
 		}
 	}
 	return ""
 }
 
-// slip reports whether one letter more, less or another makes b of a, or two neighbours that change places.
-func slip(a, b string) bool {
+// oneTypoApart reports whether a and b differ by exactly one insertion, deletion, substitution or swap of adjacent
+// letters.
+func oneTypoApart(a, b string) bool {
 	start := 0
 	for start < min(len(a), len(b)) && a[start] == b[start] {
 		start++

@@ -7,51 +7,55 @@ import (
 	"gyre/sim"
 )
 
-// far is the other end of a connection, as the system of a host knows it. While nothing comes back from there, the
-// system does what Linux does: it repeats data that were sent, or asks whether anybody is there if there are none. No
-// program learns of that until the system gives up.
-type far struct {
-	conn   uint64
-	host   sim.NodeID
-	silent bool
-	since  sim.Time // it has been silent
-	sent   sim.Time // when the first data were sent since; 0 if there are none
-	gone   bool     // the other end has forgotten the connection, and says so when it is asked
+// tcpPeer models the operating system's view of the remote end of a TCP connection. While the peer is unreachable,
+// it follows Linux: it retransmits unacknowledged data, or sends keep-alive probes if there is none. The program
+// notices nothing until the system gives up or receives a reset.
+type tcpPeer struct {
+	conn uint64
+	host sim.NodeID
+	// unreachable is set while a partition or a power loss separates the two ends.
+	unreachable  bool
+	since        sim.Time // when the peer stopped responding
+	firstUnacked sim.Time // when data was first sent after that; 0 if none was
+	// the peer has dropped the connection and answers any packet with a reset
+	forgotten bool
 
-	waiting bool // it has sent data while this program stands still
+	hasUnread bool // the peer sent data while this program was paused
 
-	mute       bool         // the system does not ask
-	idle, span sim.Duration // it asks after so long, and then so often
-	times      int
-	most       sim.Duration // it gives up after so long instead, if this is not 0
+	noKeepAlive    bool         // keep-alive probes are disabled
+	idle, interval sim.Duration // it asks after so long, and then so often
+	probes         int
+	userTimeout    sim.Duration // TCP_USER_TIMEOUT; if not 0, it replaces the limit on attempts
 }
 
 const (
-	keepAlive   = 15 * sim.Second // between two questions: the usual of package net
-	keepAlives  = 9               // so many have no answer before the system gives up
-	repeatFirst = 200 * sim.Millisecond
-	repeatMost  = 120 * sim.Second
-	repeats     = 16             // so often data are sent, each time after twice as long
-	redial      = 5 * sim.Second // a dial without an answer is reported so late; the program's system then repeats it
+	keepAliveInterval = 15 * sim.Second // the default of package net
+	keepAliveProbes   = 9               // unanswered probes before the system gives up
+	minRTO            = 200 * sim.Millisecond
+	maxRTO            = 120 * sim.Second
+	maxTransmissions  = 16 // attempts to send data, with exponential backoff
+	// delay until an unanswered dial is reported; the program's runtime then retries
+	synTimeout = 5 * sim.Second
 )
 
-// next returns when the system tries again after now, and whether it gives up instead.
-func (f *far) next(now sim.Time) (at sim.Time, last bool) {
-	at, span, most, times := f.since.Add(f.idle), f.span, f.span, f.times
+// nextRetry returns the first time after now at which the system retransmits data or sends a keep-alive probe, and
+// whether it gives up at that time instead. It returns sim.Never for an idle connection without keep-alive.
+func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
+	at, interval, maxInterval, attempts := f.since.Add(f.idle), f.interval, f.interval, f.probes
 	switch {
-	case f.sent != 0:
-		at, span, most, times = f.sent, repeatFirst, repeatMost, repeats
-	case f.mute:
+	case f.firstUnacked != 0:
+		at, interval, maxInterval, attempts = f.firstUnacked, minRTO, maxRTO, maxTransmissions
+	case f.noKeepAlive:
 		return sim.Never, false
 	case at > now:
 		return at, false
 	}
 	for i := 0; ; i++ {
-		at = at.Add(span)
-		last := i == times-1
-		if end := max(f.since, f.sent).Add(f.most); f.most > 0 {
+		at = at.Add(interval)
+		last := i == attempts-1
+		if end := max(f.since, f.firstUnacked).Add(f.userTimeout); f.userTimeout > 0 {
 			last = at >= end
-			if f.sent != 0 {
+			if f.firstUnacked != 0 {
 				at = min(at, end)
 			}
 		}
@@ -61,223 +65,237 @@ func (f *far) next(now sim.Time) (at sim.Time, last bool) {
 		case last:
 			return now, true
 		}
-		span = min(2*span, most)
+		interval = min(2*interval, maxInterval)
 	}
 }
 
-// far returns what p knows of a connection, or nil.
-func (p *process) far(conn uint64) *far {
-	if i := slices.IndexFunc(p.fars, func(f *far) bool { return f.conn == conn }); i >= 0 {
-		return p.fars[i]
+// peer returns p's state for a connection, or nil if it has none.
+func (p *process) peer(conn uint64) *tcpPeer {
+	if i := slices.IndexFunc(p.peers, func(f *tcpPeer) bool { return f.conn == conn }); i >= 0 {
+		return p.peers[i]
 	}
 	return nil
 }
 
-// meets keeps what an input says of connections. It reports whether the program learns of it.
-func (p *process) meets(in *sim.Input[Message]) bool {
+// trackConnection updates p's connection table for an Up or Down input, and reports whether the input should reach
+// the program. An orderly close by a peer that has forgotten the connection does not: no FIN would have been sent.
+func (p *process) trackConnection(in *sim.Input[Message]) bool {
 	conn := uint64(in.Conn)
 	switch in.Kind {
 	case sim.Up:
-		f := &far{conn: conn, host: in.From, idle: keepAlive, span: keepAlive, times: keepAlives}
-		p.fars = append(p.fars, f)
-		if p.world.forgot[conn] {
-			p.loses(f)
+		f := &tcpPeer{
+			conn: conn, host: in.From, idle: keepAliveInterval, interval: keepAliveInterval, probes: keepAliveProbes,
+		}
+		p.peers = append(p.peers, f)
+		if p.world.halfOpenConns[conn] {
+			p.markForgotten(f)
 		}
 	case sim.Down:
-		if f := p.far(conn); f != nil && f.gone && !in.Network {
+		if f := p.peer(conn); f != nil && f.forgotten && !in.Network {
 			return false
 		}
-		p.forget(conn)
+		p.removePeer(conn)
 	default:
 	}
 	return true
 }
 
-// halfOpen notes that a host has forgotten its connections with another one, which hears of that when it sends
-// something or asks whether anybody is there.
-func (w *world) halfOpen(told, untold sim.NodeID) {
-	if p := w.hosts[told-1].life; p != nil && p.wire != nil {
-		for _, f := range p.fars {
-			if f.host == untold { // which may not have heard yet that its dial is through
-				w.forgot[f.conn] = true
+// markHalfOpen records that host told has dropped its connections to host untold. The latter finds out only when
+// it next sends data or a keep-alive probe. That includes connections whose dial has not yet completed at untold,
+// which trackConnection picks up from w.halfOpenConns.
+func (w *world) markHalfOpen(told, untold sim.NodeID) {
+	if p := w.hosts[told-1].proc; p != nil && p.wire != nil {
+		for _, f := range p.peers {
+			if f.host == untold { // its dial may not have completed yet
+				w.halfOpenConns[f.conn] = true
 			}
 		}
 	}
-	p := w.hosts[untold-1].life
+	p := w.hosts[untold-1].proc
 	if p == nil || p.wire == nil {
 		return
 	}
-	for _, f := range p.fars {
-		if f.host == told && !f.gone {
-			p.loses(f)
+	for _, f := range p.peers {
+		if f.host == told && !f.forgotten {
+			p.markForgotten(f)
 		}
 	}
 }
 
-// loses notes that the other end has forgotten a connection.
-func (p *process) loses(f *far) {
-	f.gone = true
-	if !f.silent {
-		f.since, f.sent = p.world.Now(), 0
-		p.waits(f)
+// markForgotten records that the peer has dropped a connection, and starts the keep-alive timer that will detect
+// it.
+func (p *process) markForgotten(f *tcpPeer) {
+	f.forgotten = true
+	if !f.unreachable {
+		f.since, f.firstUnacked = p.world.Now(), 0
+		p.scheduleRetry(f)
 	}
 }
 
-func (p *process) forget(conn uint64) {
-	p.fars = slices.DeleteFunc(p.fars, func(f *far) bool { return f.conn == conn })
+func (p *process) removePeer(conn uint64) {
+	p.peers = slices.DeleteFunc(p.peers, func(f *tcpPeer) bool { return f.conn == conn })
 }
 
-// sends notes that the program sends data.
-func (p *process) sends(conn uint64) {
-	f := p.far(conn)
-	if f != nil && !f.silent && p.world.Paused(f.host) {
-		if back := p.world.hosts[f.host-1].life.far(conn); back != nil {
-			back.waiting = true
+// noteSend updates the TCP state when the program sends data on conn. The first unacknowledged data starts
+// retransmission if the peer is unreachable, or causes a reset after one round trip if the peer has forgotten the
+// connection. Data sent to a paused program is marked as unread.
+func (p *process) noteSend(conn uint64) {
+	f := p.peer(conn)
+	if f != nil && !f.unreachable && p.world.Paused(f.host) {
+		if back := p.world.hosts[f.host-1].proc.peer(conn); back != nil {
+			back.hasUnread = true
 		}
 	}
-	if f == nil || !f.silent && !f.gone || f.sent != 0 {
+	if f == nil || !f.unreachable && !f.forgotten || f.firstUnacked != 0 {
 		return
 	}
-	f.sent = p.world.Now()
-	if f.silent {
-		p.waits(f)
+	f.firstUnacked = p.world.Now()
+	if f.unreachable {
+		p.scheduleRetry(f)
 		return
 	}
-	_, answer, _ := p.world.Horizon()
-	p.later(f.sent.Add(answer), func() { p.ends(f, "") })
+	_, roundTrip, _ := p.world.Horizon()
+	p.runAt(f.firstUnacked.Add(roundTrip), func() { p.breakConnection(f, "") })
 }
 
-// waits tries again and again until somebody answers, or the system gives up.
-func (p *process) waits(f *far) {
-	since, sent := f.since, f.sent
-	at, last := f.next(p.world.Now())
+// scheduleRetry schedules the next retransmission or keep-alive probe. Retries continue until the peer is
+// reachable again, which resets the connection if the peer has forgotten it, or until the connection times out.
+func (p *process) scheduleRetry(f *tcpPeer) {
+	since, sent := f.since, f.firstUnacked
+	at, last := f.nextRetry(p.world.Now())
 	if at == sim.Never {
 		return
 	}
-	p.later(at, func() {
+	p.runAt(at, func() {
 		switch {
-		case f.since != since || f.sent != sent: // there is another one who waits
-		case !f.silent && f.gone:
-			p.ends(f, "")
-		case !f.silent:
+		case f.since != since || f.firstUnacked != sent: // a newer retry timer has taken over
+		case !f.unreachable && f.forgotten:
+			p.breakConnection(f, "")
+		case !f.unreachable:
 		case last:
-			p.ends(f, "timeout")
+			p.breakConnection(f, "timeout")
 		default:
-			p.waits(f)
+			p.scheduleRetry(f)
 		}
 	})
 }
 
-// later does something unless the process has ended by then.
-func (p *process) later(at sim.Time, do func()) {
-	p.world.line.Add(at, func() {
+// runAt schedules do for the given time. It is skipped if the process has ended by then.
+func (p *process) runAt(at sim.Time, do func()) {
+	p.world.timeline.Add(at, func() {
 		if p.wire != nil {
 			do()
 		}
 	})
 }
 
-// ends tells the program that a connection is broken, and why. The other end will hear of it when it sends something.
-func (p *process) ends(f *far, why string) {
-	if p.far(f.conn) != f {
+// breakConnection tells the program that a connection is broken; why is "timeout", or empty for a reset. The other
+// end finds out when it next sends something.
+func (p *process) breakConnection(f *tcpPeer, why string) {
+	if p.peer(f.conn) != f {
 		return
 	}
-	p.forget(f.conn)
+	p.removePeer(f.conn)
 	for _, h := range p.world.hosts {
-		if h.life != nil && h.life != p {
-			if other := h.life.far(f.conn); other != nil {
-				other.gone = true
+		if h.proc != nil && h.proc != p {
+			if other := h.proc.peer(f.conn); other != nil {
+				other.forgotten = true
 			}
 		}
 	}
-	p.hears(string(overlay.Append(nil, overlay.Broken, f.conn, why)))
+	p.deliverRecords(string(overlay.Append(nil, overlay.Broken, f.conn, why)))
 }
 
-// hears gives the program records that are not from another program.
-func (p *process) hears(records string) {
+// deliverRecords sends the program records that come from its simulated operating system, not from another
+// program.
+func (p *process) deliverRecords(records string) {
 	p.world.Command(p.id(), Message{Records, records})
 }
 
 // id returns the host of the program.
 func (p *process) id() sim.NodeID { return p.host.id }
 
-// hush notes that two hosts do not hear each other any more, or that they do.
-func (w *world) hush(a, b sim.NodeID, silent bool) {
+// setUnreachable marks the connections between hosts a and b as unreachable in both directions, which starts their
+// retry timers, or as reachable again.
+func (w *world) setUnreachable(a, b sim.NodeID, unreachable bool) {
 	for _, pair := range [][2]sim.NodeID{{a, b}, {b, a}} {
-		p := w.hosts[pair[0]-1].life
+		p := w.hosts[pair[0]-1].proc
 		if p == nil || p.wire == nil {
 			continue
 		}
-		for _, f := range p.fars {
-			if f.host != pair[1] || f.silent == silent {
+		for _, f := range p.peers {
+			if f.host != pair[1] || f.unreachable == unreachable {
 				continue
 			}
-			f.silent = silent
-			if silent {
-				f.since, f.sent = w.Now(), 0
-				p.waits(f)
-			} else if !f.gone {
-				f.sent = 0
+			f.unreachable = unreachable
+			if unreachable {
+				f.since, f.firstUnacked = w.Now(), 0
+				p.scheduleRetry(f)
+			} else if !f.forgotten {
+				f.firstUnacked = 0
 			}
 		}
 	}
 }
 
-// darken takes the power from a host. The others hear nothing more from it.
-func (w *world) darken(id sim.NodeID) {
-	w.hosts[id-1].dark = true
+// powerOff crashes a host as a power loss does. Its peers get no FIN or reset: their connections just stop
+// responding.
+func (w *world) powerOff(id sim.NodeID) {
+	w.hosts[id-1].poweredOff = true
 	for i, h := range w.hosts {
 		other := sim.NodeID(i + 1)
-		if other == id || h.life == nil {
+		if other == id || h.proc == nil {
 			continue
 		}
-		w.hush(id, other, true)
-		for _, f := range h.life.fars {
-			f.gone = f.gone || f.host == id
+		w.setUnreachable(id, other, true)
+		for _, f := range h.proc.peers {
+			f.forgotten = f.forgotten || f.host == id
 		}
 	}
 	w.Crash(id)
 }
 
-// lighten notes that a host has power again. Those who still have connections to its former life learn that they are
-// gone when they try again.
-func (w *world) lighten(id sim.NodeID) {
-	if !w.hosts[id-1].dark {
+// powerOn makes a host reachable again after a power loss. Peers that still have connections to its previous life
+// get a reset on their next retry.
+func (w *world) powerOn(id sim.NodeID) {
+	if !w.hosts[id-1].poweredOff {
 		return
 	}
-	w.hosts[id-1].dark = false
+	w.hosts[id-1].poweredOff = false
 	for i := range w.hosts {
-		if other := sim.NodeID(i + 1); other != id && !w.apart(id, other) {
-			w.hush(id, other, false)
+		if other := sim.NodeID(i + 1); other != id && !w.separated(id, other) {
+			w.setUnreachable(id, other, false)
 		}
 	}
 }
 
-// apart reports whether two hosts cannot hear each other.
-func (w *world) apart(a, b sim.NodeID) bool {
-	return w.cuts[[2]sim.NodeID{a, b}] || w.cuts[[2]sim.NodeID{b, a}] || w.hosts[a-1].dark || w.hosts[b-1].dark
+// separated reports whether a partition in either direction, or a power loss, separates two hosts.
+func (w *world) separated(a, b sim.NodeID) bool {
+	return w.cuts[[2]sim.NodeID{a, b}] || w.cuts[[2]sim.NodeID{b, a}] || w.hosts[a-1].poweredOff || w.hosts[b-1].poweredOff
 }
 
-// dials reports whether a dial gets to where somebody can answer. If not, the program hears so later.
-func (p *process) dials(to sim.NodeID, tag []byte) bool {
-	if !p.world.hosts[to-1].dark {
+// tryDial reports whether the target of a dial has power. If not, it schedules the timeout that the program will
+// see.
+func (p *process) tryDial(to sim.NodeID, tag []byte) bool {
+	if !p.world.hosts[to-1].poweredOff {
 		return true
 	}
 	silence := string(overlay.Append(nil, overlay.Silence, 0, string(tag)))
-	p.later(p.world.Now().Add(redial), func() { p.hears(silence) })
+	p.runAt(p.world.Now().Add(synTimeout), func() { p.deliverRecords(silence) })
 	return false
 }
 
-// dies notes which connections of a program that has ended had unread data: Linux resets those.
-func (p *process) dies() {
-	if p.world.plan.former() || p.dark || p.host.home.dark {
+// recordUnreadConns records which connections of an exiting program have unread data. Linux resets those instead
+// of closing them in order.
+func (p *process) recordUnreadConns() {
+	if p.world.plan.legacy() || p.poweredOff || p.host.machine.poweredOff {
 		return
 	}
 	for _, conn := range p.wire.Unread() {
 		p.world.unread[conn] = true
 	}
-	for _, f := range p.fars {
-		if f.waiting {
+	for _, f := range p.peers {
+		if f.hasUnread {
 			p.world.unread[f.conn] = true
 		}
 	}

@@ -11,67 +11,69 @@ import (
 	"gyre/sim"
 )
 
-// A test is a program that judges the others. It prints what it wants:
+// A test is a program that checks the others. It talks to the simulator by printing lines:
 //
-//	fault crash n1 for=4s       a directive, carried out now
-//	violated "NAME" RUNG: TEXT  the run is over
-//	op NAME N                   it understands the typed lines "NAME 0" to "NAME N-1"
+//	fault crash n1 for=4s       inject this fault now
+//	violated "NAME" RUNG: TEXT  end the run with a violation
+//	op NAME N                   the test accepts the input lines "NAME 0" to "NAME N-1"
 //
-// When the timeline is over and all faults have ended, it gets the line "settle SPAN": so long it may take now.
+// When the timeline is over and all faults have ended, it reads the line "settle SPAN", the time it has left.
 
-// passes is the property that a test's program ends with 0, in time.
-const passes = "the test passes"
+// testPasses is the property that a test program exits with status 0 in time.
+const testPasses = "the test passes"
 
-// Op is what a test can be told to do, with numbers below a limit.
+// Op is an operation that a test program offers. It takes an argument in [0, Below).
 type Op struct {
 	Host, Name string
 	Below      int
 }
 
-// logged is a line of a Go test's log.
-var logged = regexp.MustCompile(`^ +(\S+_test\.go:\d+: .*)`)
+// testLogLine is a line of a Go test's log.
+var testLogLine = regexp.MustCompile(`^ +(\S+_test\.go:\d+: .*)`)
 
-// tested takes a line that a test prints.
-func (w *world) tested(h *host, line string) {
+// handleTestLine interprets a line of output from a test program: a request to inject a fault, a reported
+// violation, or the declaration of an operation. It also keeps the last Go test log line as the reason for a
+// failure, and treats a skipped test as failed.
+func (w *world) handleTestLine(h *host, line string) {
 	verb, rest, _ := strings.Cut(line, " ")
-	switch m := logged.FindStringSubmatch(line); {
+	switch m := testLogLine.FindStringSubmatch(line); {
 	case m != nil:
 		h.fatal = m[1]
 	case strings.HasPrefix(line, "--- SKIP: "):
-		w.violate(passes, h.name, "it was skipped: "+h.fatal)
+		w.violate(testPasses, h.name, "the test was skipped: "+h.fatal)
 	case verb == "fault":
 		d := harness.Directive{At: w.Now()}
-		if err := w.plan.read(&d, strings.Fields(rest)); err != nil {
-			w.violate(passes, h.name, line+": "+err.Error())
+		if err := w.plan.parseDirective(&d, strings.Fields(rest)); err != nil {
+			w.violate(testPasses, h.name, line+": "+err.Error())
 			return
 		}
-		w.quiet = max(w.quiet, w.line.Direct(&d))
+		w.faultsEnd = max(w.faultsEnd, w.timeline.Direct(&d))
 	case verb == "violated":
 		if quoted, err := strconv.QuotedPrefix(rest); err == nil {
 			name, _ := strconv.Unquote(quoted)
 			rung, text, _ := strings.Cut(rest[len(quoted):], ": ")
 			w.violate(name, h.name, text)
-			w.o.Violation.Rung = strings.TrimSpace(rung)
+			w.outcome.Violation.Rung = strings.TrimSpace(rung)
 		}
 	case verb == "op":
 		if name, n, ok := strings.Cut(rest, " "); ok {
 			below, _ := strconv.Atoi(n)
-			w.o.Ops = append(w.o.Ops, Op{h.name, name, below})
+			w.outcome.Ops = append(w.outcome.Ops, Op{h.name, name, below})
 		}
 	}
 }
 
-// calm tells the tests that all faults have ended.
-func (w *world) calm() {
+// announceSettle tells the tests that all faults have ended.
+func (w *world) announceSettle() {
 	for i, h := range w.hosts {
 		if h.group.Test {
-			w.tell(sim.NodeID(i+1), fmt.Sprint("settle ", w.plan.Settle))
+			w.writeStdin(sim.NodeID(i+1), fmt.Sprint("settle ", w.plan.Settle))
 		}
 	}
 }
 
-// tell types a line for a program. It returns why it cannot.
-func (w *world) tell(id sim.NodeID, line string) string {
+// writeStdin sends a line to the standard input of a program. It returns why that is impossible, or "".
+func (w *world) writeStdin(id sim.NodeID, line string) string {
 	if !w.Up(id) {
 		return "is down"
 	}
@@ -79,20 +81,20 @@ func (w *world) tell(id sim.NodeID, line string) string {
 	return ""
 }
 
-// does reports whether the plan has a directive for a host, or for any if that is empty. Nobody knows what a test will
-// do.
-func (p *Plan) does(verb, host string) bool {
+// mayUse reports whether a run may apply verb to host, or to any host if host is empty. A test program can inject
+// any fault, so the answer is then always true.
+func (p *Plan) mayUse(verb, host string) bool {
 	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 		return d.Verb == verb && (host == "" || slices.Contains(d.Nodes, host))
-	}) || p.tests()
+	}) || p.hasTest()
 }
 
-// has reports whether the plan has a directive.
-func (p *Plan) has(verb string) bool {
+// hasDirective reports whether the plan has a directive.
+func (p *Plan) hasDirective(verb string) bool {
 	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return d.Verb == verb })
 }
 
-// tests reports whether the plan has a test.
-func (p *Plan) tests() bool {
+// hasTest reports whether the plan has a test.
+func (p *Plan) hasTest() bool {
 	return slices.ContainsFunc(p.Groups, func(g Group) bool { return g.Test })
 }

@@ -10,7 +10,7 @@ import (
 // Whole is as Words, but shows all that programs send.
 func Whole() trace.Words[Message] {
 	w := Words()
-	w.Plain = func(m *Message, _ string) string { return m.text(math.MaxInt) }
+	w.Plain = func(m *Message, _ string) string { return m.format(math.MaxInt) }
 	return w
 }
 

@@ -10,17 +10,17 @@ import (
 )
 
 // A search blames no program for what its scenario gets wrong, and says what it has not judged.
-func TestScenarioIsMeant(t *testing.T) {
+func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 	const two, client = "host n1,n2 runs ./toy says {host}-done\nexpect ", "expect linearizable\nclient c runs ./toy says "
 	for _, c := range [][2]string{
 		{two + "some n1,n2 says n2-done", "holds []"},
-		{two + "some n1 says n2-done", "none of them ever said so"},
+		{two + "some n1 says n2-done", "none of these hosts printed a matching line"},
 		{two + "says n2-done", "expect some n1,n2 says n2-done) (refused)"},
 		{two + "says done", "expect each n1,n2 says done) (refused)"},
 		{client + "'call put k a b' return 'call get k' 'return a b'", "holds []"},
-		{client + "'call put k a b' return 'call get k' 'return a'", "no order of the operations explains that"},
+		{client + "'call put k a b' return 'call get k' 'return a'", "the history is not linearizable"},
 		{client + "'call get k' 'call put k a' return return 'call get k' 'call get j' 'return a' return", "no call"},
-		{client + "'get k'", "holds [expect linearizable: nobody printed call"},
+		{client + "'get k'", "holds [expect linearizable: not checked: no client printed call"},
 	} {
 		p, err := Parse(filepath.Join(toy(t), "test.txt"), c[0]+"\nsettle 1s")
 		if err != nil {
@@ -49,8 +49,8 @@ func TestPlansWithoutVerdict(t *testing.T) {
 	const ready = sim.Time(90 * sim.Second)
 	p.checked = true
 	s := Search{Base: p, First: 1, Count: 4, Workers: 1, Played: func(int, sim.Duration) {}}
-	s.play = func(p *Plan) (*Outcome, error) {
-		if p.rehearsal == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
+	s.runPlan = func(p *Plan) (*Outcome, error) {
+		if p.baseline == nil && len(p.Steps) > 0 && p.Steps[0].At < ready {
 			t.Errorf("a fault comes too early:\n%s", p)
 		}
 		if p.Seed == 2 {

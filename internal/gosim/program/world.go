@@ -18,124 +18,127 @@ import (
 	"gyre/sim"
 )
 
-// world is a run of a plan.
+// world is the state of one run of a plan.
 type world struct {
 	*sim.World[Message]
-	plan    *Plan
-	dir     string    // has a folder for each host
-	began   time.Time // in real time
-	hosts   []*host   // by NodeID - 1
-	quiet   sim.Time
-	said    map[Expectation]bool
-	match   map[Expectation]*regexp.Regexp
-	sayings map[Expectation]map[string]saying   // by their first group
-	voices  map[Expectation]map[string]sim.Time // when each host has said what matches, last
-	over    bool                                // only the last commands are to be played
-	rest    map[Expectation]*rest
-	line    *harness.Timeline[*world]
-	tests   int                    // that have not ended
-	cuts    map[[2]sim.NodeID]bool // links that carry nothing
-	unread  map[uint64]bool        // connections that had unread data when their program ended
-	forgot  map[uint64]bool        // connections that are half-open
-	links   map[[2]sim.NodeID]sim.Link
-	door    *overlay.Door         // for programs that others start
-	built   map[string]bool       // whether programs were built to be played
-	roles   map[string]sim.NodeID // who has them; 0 is nobody
-	o       Outcome
+	plan          *Plan
+	dir           string    // has a directory for each host
+	began         time.Time // in real time
+	hosts         []*host   // by NodeID - 1
+	faultsEnd     sim.Time  // when the last fault ended; sim.Never until then
+	satisfied     map[Expectation]bool
+	patterns      map[Expectation]*regexp.Regexp
+	claims        map[Expectation]map[string]claim    // for "expect agree", by subject
+	lastMatch     map[Expectation]map[string]sim.Time // when each host last printed a matching line
+	finalChecks   bool                                // clients are stopped; only "expect succeeds" commands remain
+	quiescence    map[Expectation]*quiescenceCheck
+	timeline      *harness.Timeline[*world]
+	runningTests  int                    // test programs that have not exited
+	cuts          map[[2]sim.NodeID]bool // links that carry nothing
+	unread        map[uint64]bool        // connections that had unread data when their program ended
+	halfOpenConns map[uint64]bool        // connections that one end has dropped
+	links         map[[2]sim.NodeID]sim.Link
+	door          *overlay.Door         // admits child processes to the simulation
+	built         map[string]bool       // by path: whether an executable was built by Gyre
+	roles         map[string]sim.NodeID // the current holder of each role; 0 is nobody
+	outcome       Outcome
 
-	history history
-	watch   []sim.Observer[Message]
+	history   history
+	observers []sim.Observer[Message]
 }
 
-// host is a machine that runs a program.
+// host is a kernel host that runs one program. It is either a machine of the scenario, or a child process on such
+// a machine.
 type host struct {
-	name     string
-	id       sim.NodeID // as the kernel counts
-	number   sim.NodeID // as people and programs do, see Plan.Cast
-	home     *host      // where it is: itself, unless another program has started this one
-	born     int        // programs that were started there; or the number of this one
-	parent   int        // the number of the program that has started this one, from 1; 0 is none
-	pid      int        // the real number of a process that another program has started
-	heir     *process   // goes on as another program
-	output   output
-	asserts  output
-	group    Group
-	check    *Expectation       // it runs only to see whether this holds
-	life     *process           // the latest
-	disk     *disk              // nil if nothing is ever lost
-	dark     bool               // it has no power
-	fuse     *harness.Directive // takes the power in the middle of something
-	faults   overlay.DiskFault
-	slow     sim.Duration  // how long it takes to sync a file
-	program  string        // instead of that of the group; empty if there is none
-	asked    int           // to end, so often
-	late     time.Duration // what its clock shows more than those of the kernel
-	stopped  time.Time     // what it showed when a program ended last
-	skips    uint32        // ports, before its system chooses one
-	finished bool          // by itself
-	gaveUp   string        // why it ended, although it will start again
-	state    string        // that the program told last
-	fatal    string        // the latest panic
-	last     string        // line that it printed, with something in it
-	before   []string      // lines before that, of a check
-	running  bool          // it prints the stack of a running goroutine
-	place    string        // the function that failed
-	from     string        // the first function of its goroutine
+	name             string
+	id               sim.NodeID // the kernel's ID
+	number           sim.NodeID // the ID that users and programs see, see Plan.Cast
+	machine          *host      // the host itself or, for a child process, its machine
+	children         int        // children started on this machine; for a child, its own number
+	parent           int        // 1 + the number of the parent program; 0 if there is none
+	pid              int        // the OS process ID of a child; 0 for a machine
+	execing          *process   // a process that has called exec and awaits its next life
+	output           output
+	asserts          output
+	group            Group
+	check            *Expectation       // the "expect succeeds" that this host runs, if any
+	proc             *process           // the latest process
+	disk             *disk              // nil if nothing is ever lost
+	poweredOff       bool               // it has lost power and not restarted yet
+	pendingPowerLoss *harness.Directive // an unplug that waits for its Nth disk operation
+	faults           overlay.DiskFault
+	syncDelay        sim.Duration  // duration of a sync
+	program          string        // replaces the group's program after an upgrade
+	stopRequests     int           // signals sent to the current process
+	clockOffset      time.Duration // how far its clock is ahead of the kernel's
+	stopped          time.Time     // its clock's reading when a program last ended
+	portOffset       uint32        // ephemeral ports to skip
+	finished         bool          // the program exited without being asked to
+	lastFailure      string        // why it exited, if it is waiting to restart
+	state            string        // the program's latest "state" line
+	fatal            string        // the latest panic
+	lastLine         string        // the latest non-blank line of output
+	earlierLines     []string      // output before lastLine, kept for checks only
+	inRunningStack   bool          // the output is inside the stack of a running goroutine
+	innerFunc        string        // the function that failed
+	outerFunc        string        // the outermost function of that goroutine
 }
 
-// linkUsual is a link that the plan does not mention. Windows limit what is sent, so queues are as long as they can be.
-var linkUsual = sim.Link{Latency: sim.Millisecond, Jitter: sim.Millisecond, Queue: sim.QueueMax}
+// defaultLink applies where the scenario has no link line. TCP windows already limit the data in flight, so the
+// queue is as long as possible.
+var defaultLink = sim.Link{Latency: sim.Millisecond, Jitter: sim.Millisecond, Queue: sim.QueueMax}
 
-// failure ends a run that the machine does not allow, for instance because its disk is full.
-type failure struct{ error }
+// systemError is the panic value that aborts a run because of a problem on the real machine, such as a full disk.
+// Run returns it as an error.
+type systemError struct{ error }
 
-func fail(doing string, err error) { panic(failure{fmt.Errorf("%s: %w", doing, err)}) }
+func abortRun(doing string, err error) { panic(systemError{fmt.Errorf("%s: %w", doing, err)}) }
 
-// Run plays a plan. It stops at the first violation. An error means that it could not be played; a sim.Fault is a
-// mistake of Gyre.
+// Run executes a plan in a temporary directory and stops at the first violation. All processes are killed before
+// it returns. An error means that there is no verdict; if it is a sim.Fault, it is a bug in Gyre.
 func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
-	if err := p.check(); err != nil {
+	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
 	defer overlay.Pin()()
-	dir, err := os.MkdirTemp(scratch(), "gyre-run")
+	dir, err := os.MkdirTemp(scratchDir(), "gyre-run")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	w := &world{
-		plan: p, dir: dir, began: time.Now(), quiet: sim.Never, said: map[Expectation]bool{},
-		match: map[Expectation]*regexp.Regexp{}, voices: map[Expectation]map[string]sim.Time{},
+		plan: p, dir: dir, began: time.Now(), faultsEnd: sim.Never, satisfied: map[Expectation]bool{},
+		patterns: map[Expectation]*regexp.Regexp{}, lastMatch: map[Expectation]map[string]sim.Time{},
 		history: history{open: map[*process]int{}}, cuts: map[[2]sim.NodeID]bool{},
-		roles: map[string]sim.NodeID{}, rest: map[Expectation]*rest{},
-		sayings: map[Expectation]map[string]saying{}, links: map[[2]sim.NodeID]sim.Link{},
-		built: map[string]bool{}, unread: map[uint64]bool{}, forgot: map[uint64]bool{},
+		roles: map[string]sim.NodeID{}, quiescence: map[Expectation]*quiescenceCheck{},
+		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
+		built: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
 	}
-	if w.door, err = overlay.NewDoor(w.joinAt()); err != nil {
+	if w.door, err = overlay.NewDoor(w.joinPath()); err != nil {
 		return nil, err
 	}
 	defer w.door.Close()
-	if err := w.tools(); err != nil {
+	if err := w.installShellTools(); err != nil {
 		return nil, err
 	}
 	for _, e := range p.Expect {
-		if e.matches() {
-			w.match[e] = regexp.MustCompile(e.pattern()) // checked when it was read
+		if e.hasPattern() {
+			w.patterns[e] = regexp.MustCompile(e.pattern()) // validated by Parse
 		}
-		if e.Kind == rests {
-			w.rest[e] = &rest{}
+		if e.Kind == kindRests {
+			w.quiescence[e] = &quiescenceCheck{}
 		}
 	}
-	w.o.Ready = sim.Never
-	w.World = sim.New[Message](sim.Config{Seed: p.Seed, Link: linkUsual, Linger: true})
+	w.outcome.Ready = sim.Never
+	w.World = sim.New[Message](sim.Config{Seed: p.Seed, Link: defaultLink, Linger: true})
 	w.Observe(w)
 	for _, o := range observers {
-		w.watch = append(w.watch, mask{w, o})
-		w.Observe(mask{w, o})
+		w.observers = append(w.observers, machineObserver{w, o})
+		w.Observe(machineObserver{w, o})
 	}
 	defer func() {
 		for _, h := range w.hosts {
-			h.life.kill()
+			h.proc.kill()
 			if p.Keep != "" {
 				to := filepath.Join(p.Keep, h.name)
 				err = errors.Join(err, os.RemoveAll(to), copyFiles(to, filepath.Join(dir, h.name)))
@@ -145,7 +148,7 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 		case nil:
 		case sim.Fault:
 			o, err = nil, v
-		case failure:
+		case systemError:
 			o, err = nil, v.error
 		default:
 			panic(v)
@@ -154,19 +157,19 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 	if err := w.run(); err != nil {
 		return nil, err
 	}
-	w.o.Digest, w.o.Events, w.o.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
-	return &w.o, nil
+	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
+	return &w.outcome, nil
 }
 
-// scratch returns a folder for files that nobody needs afterwards: in memory, where there is one.
-func scratch() string {
+// scratchDir returns the parent for temporary directories: /dev/shm if it exists, or "" for the system default.
+func scratchDir() string {
 	if _, err := os.Stat("/dev/shm"); err == nil {
 		return "/dev/shm"
 	}
 	return ""
 }
 
-// path finds a file of the scenario.
+// path resolves a file name relative to the scenario's directory.
 func (p *Plan) path(name string) string {
 	if filepath.IsAbs(name) {
 		return name
@@ -174,61 +177,64 @@ func (p *Plan) path(name string) string {
 	return filepath.Join(p.Dir, name)
 }
 
-// run plays the plan, ends every fault, lets the programs settle, and checks what must hold in the end.
+// run starts the hosts, executes the timeline, ends all faults and restarts servers that are down. It then lets
+// the programs settle, or waits for the test programs to exit, and runs the final checks.
 func (w *world) run() error {
 	p, cast := w.plan, w.plan.Hosts()
 	for _, r := range p.Roles {
 		w.roles[r.Name] = 0
 	}
-	w.line = harness.New(w, rows(), resolver{cast, w.roles})
+	w.timeline = harness.New(w, directiveTable(), resolver{cast, w.roles})
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
-			id := w.add(&host{name: name, group: g})
+			id := w.addMachine(&host{name: name, group: g})
 			if g.Test {
-				w.tests++
+				w.runningTests++
 			}
-			w.line.Add(g.At, func() { w.Start(id) })
+			w.timeline.Add(g.At, func() { w.Start(id) })
 		}
 	}
 	for _, l := range p.Links {
-		w.line.EachPair([]harness.Pair{l.Pair}, func(from, to sim.NodeID) {
-			link := sim.Link{Latency: l.Latency, Jitter: l.Jitter, Queue: linkUsual.Queue}
+		w.timeline.EachPair([]harness.Pair{l.Pair}, func(from, to sim.NodeID) {
+			link := sim.Link{Latency: l.Latency, Jitter: l.Jitter, Queue: defaultLink.Queue}
 			w.links[[2]sim.NodeID{from, to}] = link
 			w.SetLink(from, to, link)
 		})
 	}
 	end := sim.Time(0)
 	for i := range p.Steps {
-		end = max(end, w.line.Direct(&p.Steps[i]))
+		end = max(end, w.timeline.Direct(&p.Steps[i]))
 	}
-	w.line.Add(end, func() {
-		w.line.End(func(harness.Target) bool { return true })
+	w.timeline.Add(end, func() {
+		w.timeline.End(func(harness.Target) bool { return true })
 		for i, h := range w.hosts {
 			if !h.group.Client && !h.finished && h.group.At <= end {
 				w.Start(sim.NodeID(i + 1))
 			}
 		}
-		w.quiet = w.Now()
-		w.calm()
+		w.faultsEnd = w.Now()
+		w.announceSettle()
 	})
-	goes := w.fine
-	if w.tests > 0 {
-		goes = func() bool { return w.fine() && w.tests > 0 }
+	keepRunning := w.noViolation
+	if w.runningTests > 0 {
+		keepRunning = func() bool { return w.noViolation() && w.runningTests > 0 }
 	}
-	_, err := w.line.Advance(end.Add(p.Settle), goes)
-	w.o.Idle = append(w.line.Idle, w.line.Skipped...)
-	if p.muted != "" {
-		w.o.Unjudged = []string{p.muted + " has its assertions switched off: gyre build -tags enable_antithesis_sdk"}
+	_, err := w.timeline.Advance(end.Add(p.Settle), keepRunning)
+	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
+	if p.assertsDisabledIn != "" {
+		w.outcome.Unjudged = []string{
+			p.assertsDisabledIn + " has its assertions disabled: use gyre build -tags enable_antithesis_sdk",
+		}
 	}
 	if err != nil {
 		return err
 	}
-	return w.judge()
+	return w.runFinalChecks()
 }
 
-// happens tells the observers of a fault that the kernel does not know.
-func (w *world) happens(what string, id sim.NodeID) {
-	for _, o := range w.watch {
+// traceEvent reports to the observers an event that the kernel does not model, such as a disk fault.
+func (w *world) traceEvent(what string, id sim.NodeID) {
+	for _, o := range w.observers {
 		o.Event(w.Now(), sim.Outside{Name: what, Node: id})
 	}
 }
@@ -240,93 +246,101 @@ func (w *world) date(t sim.Time) time.Time {
 	return w.plan.Date.Add(time.Duration(t) * time.Microsecond)
 }
 
-func (w *world) fine() bool { return w.o.Violation == nil }
+func (w *world) noViolation() bool { return w.outcome.Violation == nil }
 
-// add adds a host with a folder of its own.
-func (w *world) add(h *host) sim.NodeID {
-	h.home, h.number = h, sim.NodeID(slices.Index(w.plan.Cast(), h.name)+1)
+// addMachine registers a host with the kernel and creates its directory. Each time the host boots, the callback
+// expands the command's placeholders, resets the per-process state and prepares a process seeded by the host's
+// name and boot count. A disk model is created only if the run needs one.
+func (w *world) addMachine(h *host) sim.NodeID {
+	h.machine, h.number = h, sim.NodeID(slices.Index(w.plan.Cast(), h.name)+1)
 	w.hosts = append(w.hosts, h)
 	dir := filepath.Join(w.dir, h.name)
-	if w.plan.does("unplug", "") || w.plan.rehearsal != nil {
-		h.disk = &disk{files: dir, data: dir + "+synced", strict: w.plan.Disk == strict, lazy: w.plan.former(), clock: w.Now}
+	if w.plan.mayUse("unplug", "") || w.plan.baseline != nil {
+		h.disk = &disk{
+			liveDir: dir, durableDir: dir + "+synced", strict: w.plan.Disk == strict, noWriteback: w.plan.legacy(),
+			clock: w.Now,
+		}
 	}
-	w.furnish(h)
-	vars, args, _ := split(h.group.Command) // checked when it was read
+	w.resetDisk(h)
+	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
 	names := w.plan.Cast()
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
 		fill := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir)
-		own, env := make([]string, len(args)), environment(h.name, names)
+		argv, env := make([]string, len(args)), environment(h.name, names)
 		for i := range args {
-			own[i] = fill.Replace(args[i])
+			argv[i] = fill.Replace(args[i])
 		}
-		own[0] = cmp.Or(h.program, own[0])
-		if w.plan.sdk {
-			env = append(env, assertsTo)
+		argv[0] = cmp.Or(h.program, argv[0])
+		if w.plan.hasSDK {
+			env = append(env, sdkOutputEnv)
 		}
 		for i := range vars {
 			env = append(env, fill.Replace(vars[i]))
 		}
-		luck := stream.At(uint64(life))
-		if h.inherit(w.plan.order(luck)) {
-			return h.life
+		seed := stream.At(uint64(life))
+		if h.adoptExecProcess(w.plan.runConfig(seed)) {
+			return h.proc
 		}
-		if !w.plan.former() {
-			w.wind(h, luck)
-			h.skips = uint32(luck >> 16)
+		if !w.plan.legacy() {
+			w.assignClockOffset(h, seed)
+			h.portOffset = uint32(seed >> 16)
 		}
-		h.asked, h.finished, h.fatal, h.last, h.state = 0, false, "", "", ""
-		h.running, h.place, h.from, h.gaveUp, h.fuse = false, "", "", "", nil
-		env = append(env, "GYRE_JOIN="+w.joinAt())
-		h.life = w.life(h, &exec.Cmd{Path: w.plan.program(own[0]), Args: own, Dir: dir, Env: env}, w.plan.order(luck))
-		h.life.every, h.life.types, h.born = h.group.Every, h.group.Test || w.plan.does("tell", h.name), 0
-		return h.life
+		h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
+		h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", "", nil
+		env = append(env, "GYRE_JOIN="+w.joinPath())
+		cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: dir, Env: env}
+		h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
+		h.proc.every, h.proc.needsStdin, h.children = h.group.Every, h.group.Test || w.plan.mayUse("tell", h.name), 0
+		return h.proc
 	})
 	return h.id
 }
 
-// tools makes a folder with what shells must find instead of the system's own: each program can be sleep.
-func (w *world) tools() error {
-	_, args, _ := split(w.plan.Groups[0].Command)
-	program, err := filepath.Abs(w.plan.program(args[0]))
-	dir := w.joinAt() + ".tools"
+// installShellTools creates a directory of commands that shells use in place of the system's. Its only entry,
+// sleep, links to a simulated program, any of which can sleep in virtual time.
+func (w *world) installShellTools() error {
+	_, args, _ := splitCommand(w.plan.Groups[0].Command)
+	program, err := filepath.Abs(w.plan.executable(args[0]))
+	dir := w.joinPath() + ".tools"
 	return errors.Join(err, os.Mkdir(dir, 0o777), os.Symlink(program, filepath.Join(dir, "sleep")))
 }
 
-// joinAt is where programs join the run that others have started.
-func (w *world) joinAt() string { return filepath.Join(w.dir, "join") }
+// joinPath returns the path through which child processes join the run.
+func (w *world) joinPath() string { return filepath.Join(w.dir, "join") }
 
 // Input implements sim.Observer.
 func (w *world) Input(s sim.Stamp, in *sim.Input[Message]) {
 	if in.Kind == sim.Command && in.Msg.Kind == Signal {
-		w.hosts[s.Node-1].asked++
+		w.hosts[s.Node-1].stopRequests++
 	}
 }
 
-// Event implements sim.Observer. A node is told nothing when its host crashes, so the process is ended here.
+// Event implements sim.Observer. It mirrors kernel faults in the OS processes, the TCP model and the disks. In
+// particular it kills the process of a crashed host, since the kernel does not notify a node of its crash.
 func (w *world) Event(_ sim.Time, e sim.Outside) {
 	switch e.Kind() {
 	case sim.Crashed:
 		h := w.hosts[e.Node-1]
-		h.life.kill()
-		w.orphan(h)
-		w.stir(h)
-		w.resign(e.Node)
+		h.proc.kill()
+		w.killChildren(h)
+		w.wakeColocated(h)
+		w.clearRoles(e.Node)
 	case sim.Paused:
-		if life := w.hosts[e.Node-1].life; life != nil {
+		if life := w.hosts[e.Node-1].proc; life != nil {
 			life.paused = true
 		}
 	case sim.LinkCut, sim.LinkMended:
 		w.cuts[[2]sim.NodeID{e.Node, e.Peer}] = e.Kind() == sim.LinkCut
-		w.cutToo(e.Node, e.Peer, e.Kind() == sim.LinkCut)
-		w.hush(e.Node, e.Peer, w.apart(e.Node, e.Peer))
+		w.partitionChildren(e.Node, e.Peer, e.Kind() == sim.LinkCut)
+		w.setUnreachable(e.Node, e.Peer, w.separated(e.Node, e.Peer))
 	case sim.HalfOpened:
-		if !w.plan.former() {
-			w.halfOpen(e.Node, e.Peer)
+		if !w.plan.legacy() {
+			w.markHalfOpen(e.Node, e.Peer)
 		}
 	case sim.Started:
-		w.lighten(e.Node)
+		w.powerOn(e.Node)
 	case sim.Wiped:
-		w.furnish(w.hosts[e.Node-1])
+		w.resetDisk(w.hosts[e.Node-1])
 	}
 }

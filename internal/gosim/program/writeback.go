@@ -2,58 +2,59 @@ package program
 
 import "gyre/sim"
 
-// What ext4 writes to the disk although nobody asks for it: names and sizes every five seconds, and data that have
-// waited for half a minute. Besides, many programs replace a file without a sync. For their sake, it writes the data of
-// a file that takes the place of another, or was cut to nothing and written again, before the next names and sizes. See
-// auto_da_alloc in ext4(5).
+// This file models what ext4 writes without a sync: names and sizes every five seconds, and data that has been dirty
+// for 30 seconds. Because many programs replace a file without syncing, ext4 also writes the data of a file that
+// replaces another, or was truncated and rewritten, before the next metadata commit. See auto_da_alloc in ext4(5).
 
 const (
-	commit  = 5 * sim.Second
-	expires = 30 * sim.Second
+	commitInterval = 5 * sim.Second
+	dirtyExpiry    = 30 * sim.Second
 )
 
-// hurry says that the data of a file are soon on the disk.
-func (d *disk) hurry(f *file) {
+// orderBeforeCommit marks the dirty data of f to be written before the next metadata commit, as ext4's
+// auto_da_alloc does.
+func (d *disk) orderBeforeCommit(f *file) {
 	for i := range d.journal {
-		if c := &d.journal[i]; c.of == f && c.data != nil {
-			c.soon = !d.strict && !d.lazy
+		if c := &d.journal[i]; c.file == f && c.data != nil {
+			c.ordered = !d.strict && !d.noWriteback
 		}
 	}
 }
 
-// closed notes that a program has closed a file.
-func (d *disk) closed(f *file) {
-	if f.cut {
-		d.hurry(f)
+// noteClose handles the close of a file. ext4 flushes a file early if it was truncated to zero and rewritten.
+func (d *disk) noteClose(f *file) {
+	if f.truncated {
+		d.orderBeforeCommit(f)
 	}
-	f.cut = false
+	f.truncated = false
 }
 
-// writeback writes what has waited long enough. When the oldest data of a file have, all that were there then go
-// together.
+// writeback makes durable what ext4 would have written by now without a sync: metadata older than commitInterval,
+// data ordered before that metadata, and expired data. When the oldest dirty data of a file expires, everything
+// written to the file until then goes with it.
 func (d *disk) writeback() error {
-	if d.strict || d.lazy {
+	if d.strict || d.noWriteback {
 		return nil
 	}
-	now, goes := d.clock(), map[*file]sim.Time{} // when the data of a file are written next
-	last := sim.Time(-1)                         // the last commit was after this change
+	now, flushAt := d.clock(), map[*file]sim.Time{} // when the data of a file are written next
+	committed := sim.Time(-1)                       // time of the newest committed metadata change
 	for i := range d.journal {
 		c := &d.journal[i]
 		if c.data == nil {
-			if now.Sub(c.when) >= commit {
-				last = c.when
+			if now.Sub(c.when) >= commitInterval {
+				committed = c.when
 			}
 			continue
 		}
-		if at, waits := goes[c.of]; !waits || c.when > at {
-			goes[c.of] = c.when.Add(expires)
+		if at, waits := flushAt[c.file]; !waits || c.when > at {
+			flushAt[c.file] = c.when.Add(dirtyExpiry)
 		}
-		c.old = now >= goes[c.of]
+		c.expired = now >= flushAt[c.file]
 	}
 	return d.sync(func(c *change) bool {
 		if c.data != nil {
-			return c.old || c.soon && c.when <= last
+			return c.expired || c.ordered && c.when <= committed
 		}
-		return c.when <= last
+		return c.when <= committed
 	})
 }

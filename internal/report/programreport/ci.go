@@ -9,10 +9,10 @@ import (
 	"gyre/internal/report/ci"
 )
 
-// CI adds the result of a search to a CI report. It has a case for the finding or, if there is none, for each
-// expectation.
+// CI adds the result of a search to a CI report and returns the report. It adds one failed case for the finding f,
+// saved in file, or one passed case per property if f is nil.
 func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans string) *ci.Report {
-	report.Facts = [][2]string{{"played", plans}}
+	report.Facts = [][2]string{{"ran", plans}}
 	for _, e := range p.Properties() {
 		report.Rules = append(report.Rules, ci.Rule{ID: e[0], Text: e[1]})
 		if f == nil {
@@ -25,7 +25,7 @@ func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans stri
 	}
 	v := f.Violation
 	if !slices.ContainsFunc(report.Rules, func(r ci.Rule) bool { return r.ID == v.Property }) {
-		report.Rules = append(report.Rules, ci.Rule{ID: v.Property, Text: "An assertion in the program itself."})
+		report.Rules = append(report.Rules, ci.Rule{ID: v.Property, Text: "An assertion in the program."})
 	}
 	report.Cases = append(report.Cases, ci.Case{
 		Bucket: evidence.Bucket{Algorithm: p.Name, Property: v.Property, Rung: v.Rung}, Status: ci.New,

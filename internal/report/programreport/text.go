@@ -1,4 +1,4 @@
-// Package programreport says what has come of runs of real programs: for people, and for CI.
+// Package programreport formats the results of simulating real programs, for terminals and for CI.
 package programreport
 
 import (
@@ -10,19 +10,20 @@ import (
 	"gyre/internal/safefile"
 )
 
-// Because prints what belongs to a violation.
+// Because prints the supporting lines of a violation, indented.
 func Because(w io.Writer, v *program.Violation) {
 	for _, line := range v.Because {
 		fmt.Fprintln(w, "   ", line)
 	}
 }
 
-// Shrinking returns a function that shows how far a finding has shrunk, and saves the best so far.
+// Shrinking returns a callback for program.Search.Smaller. It shows progress and saves each smaller scenario to
+// the file to, so that an interrupt loses nothing. The first write error is stored in *failed and ends the saving.
 func Shrinking(l *cli.Live, to string, failed *error) func(f *program.Finding) {
 	saved := ""
 	return func(f *program.Finding) {
 		l.Show(func() string {
-			return fmt.Sprintf("shrinking: %s left  %s", cli.Plural(len(f.Plan.Steps), "directive"), cli.Plural(f.Plays, "play"))
+			return fmt.Sprintf("shrinking: %s left  %s", cli.Plural(len(f.Plan.Steps), "directive"), cli.Plural(f.Plays, "run"))
 		})
 		if text := f.Text(); text != saved && *failed == nil {
 			saved, *failed = text, safefile.Replace(to, text)
@@ -30,17 +31,19 @@ func Shrinking(l *cli.Live, to string, failed *error) func(f *program.Finding) {
 	}
 }
 
-// Shrunk says what is left of a finding, which was saved to a file.
+// Shrunk prints a shrunk finding, which was saved to the file to, and the command that reproduces it or continues
+// shrinking.
 func Shrunk(w io.Writer, f *program.Finding, to string) {
-	end := "repeat it with: gyre run " + cli.Quote(to)
+	end := "reproduce it with: gyre run " + cli.Quote(to)
 	if f.Stopped {
-		end = "stopped before nothing was left to try\ngo on with: gyre shrink " + cli.Quote(to)
+		end = "shrinking stopped early\ncontinue with: gyre shrink " + cli.Quote(to)
 	}
 	fmt.Fprintf(w, "\n%s\n%s shrunk to %d in %s; %s\n", f.Text(), cli.Plural(f.From, "directive"), len(f.Plan.Steps),
-		cli.Plural(f.Plays, "play"), end)
+		cli.Plural(f.Plays, "run"), end)
 }
 
-// Unmet lists what a search has not judged, such as the programs' own assertions that no plan has met.
+// Unmet prints what a search left unchecked: inconclusive runs, and assertions of the programs that no run
+// satisfied.
 func Unmet(w io.Writer, s *program.Search) {
 	const shown = 5
 	for i, line := range s.Unjudged {
@@ -54,23 +57,23 @@ func Unmet(w io.Writer, s *program.Search) {
 	if len(all) == 0 {
 		return
 	}
-	fmt.Fprintln(w, "\nNo plan has met these assertions of the programs, so nothing is known of what they stand for:")
+	fmt.Fprintln(w, "\nNo run satisfied these assertions, so the cases they describe are untested:")
 	for _, a := range all {
 		fmt.Fprintf(w, "  %s  %s\n", a, a.Place)
 	}
 }
 
-// Recovered says from which states of the disk the programs do not recover, after each loss of power. It reports
-// whether there are such states.
+// Recovered prints, for each power loss, how many disk states were tried and from which of them the programs
+// failed to recover. It reports whether there was any such failure.
 func Recovered(w io.Writer, all []program.Recovery) (failed bool) {
 	const shown = 10
 	for _, r := range all {
-		fmt.Fprintf(w, "%s  %s of the disk", r.What, cli.Plural(r.Tried, "state"))
+		fmt.Fprintf(w, "%s  %s", r.What, cli.Plural(r.Tried, "disk state"))
 		if r.After > 0 {
 			fmt.Fprintf(w, ", up to %s later", cli.Plural(r.After, "operation"))
 		}
 		if r.All {
-			fmt.Fprint(w, ", which are all")
+			fmt.Fprint(w, " (exhaustive)")
 		}
 		if len(r.Failed) == 0 {
 			fmt.Fprintln(w, ": the programs recover from each")
