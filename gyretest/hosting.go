@@ -21,21 +21,21 @@ import (
 	"gyre/sim"
 )
 
-// Hosting configures the test of your own hosting registry: the controllers and routers around it, and the plans. Its
-// zero value is a good start.
+// Hosting configures the test of your own hosting registry: the OpenZiti controllers and routers around it, and
+// the generated scenarios. The zero value is a good start.
 type Hosting struct {
 	Release  string          // release of the controllers and the router, see gyre list algorithms; empty is ziti-2.1.0
 	First    sim.Seed        // the first seed; 0 is 1
-	Seeds    int             // plans to draw; 0 is 20
+	Seeds    int             // scenarios to generate; 0 is 20
 	Plans    generate.Config // limits for plans
 	Tolerate []string        // properties that may be violated
-	Budget   int             // maximum number of plays for shrinking; 0 is 300
+	Budget   int             // maximum number of runs for shrinking; 0 is 300
 }
 
 // HostingReport is the result of testing a registry.
 type HostingReport struct {
-	Scenarios int // built-in scenarios played
-	Seeds     int // plans drawn and played
+	Scenarios int // built-in scenarios run
+	Seeds     int // generated scenarios run
 	Events    uint64
 	Finding   *HostingFinding // the first one; nil if no property was violated, except tolerated ones
 }
@@ -47,14 +47,15 @@ type HostingFinding struct {
 	Plan   *plan.Plan // shrunk
 	From   int        // directives before shrinking
 	Trace  []string   // lines of the trace around the violation
-	Repeat string     // the command that repeats it; empty outside of TestHosting, and for built-in scenarios
-	Seed   sim.Seed   // from which the plan was drawn; 0 for built-in scenarios
+	// the command that reproduces it; empty outside of TestHosting, and for built-in scenarios
+	Repeat string
+	Seed   sim.Seed // from which the plan was generated; 0 for built-in scenarios
 }
 
-// TestHosting tests your own hosting registry, which runs in every router. It plays the built-in scenarios, then plans
-// drawn from seeds. It fails at the first plan that violates a property, and prints the shrunk plan, its trace and the
-// command that repeats it. The flags -gyre.seed and -gyre.seeds override h; with them, the built-in scenarios are left
-// out.
+// TestHosting tests your own hosting registry, which maker creates in every router. It runs the built-in
+// scenarios, then scenarios generated from seeds. At the first one that violates a property, it fails the test and
+// prints the shrunk scenario, its trace and the command that reproduces it. The flags -gyre.seed and -gyre.seeds
+// override h, and skip the built-in scenarios.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	t.Helper()
 	if err := seedflag.Apply(&h.First, &h.Seeds); err != nil {
@@ -73,11 +74,14 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	}
 }
 
-// RunHosting is TestHosting without a test. It returns an error if the release does not exist.
+// RunHosting is like TestHosting, but returns a report instead of failing a test. It returns an error if the
+// release does not exist.
 func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 	return runHosting(h, maker, true)
 }
 
+// runHosting fills in the defaults of h and runs the search. If builtin is set, the search starts with the
+// built-in scenarios that do not choose their routers' releases themselves.
 func runHosting(h Hosting, maker router.Maker, builtin bool) (*HostingReport, error) {
 	if h.Release == "" {
 		h.Release = "ziti-2.1.0"
@@ -95,56 +99,57 @@ func runHosting(h Hosting, maker router.Maker, builtin bool) (*HostingReport, er
 	if h.Budget == 0 {
 		h.Budget = 300
 	}
-	var stories []*plan.Plan
+	var fixed []*plan.Plan
 	for _, f := range scenarios.Builtin() {
 		p, err := plan.Parse(f.Name, f.Text)
 		if err != nil {
 			return nil, err
 		}
 		if builtin && len(p.Versions) == 0 { // others set the releases of their routers
-			stories = append(stories, p)
+			fixed = append(fixed, p)
 		}
 	}
-	return h.search(stories, play.Options{Algorithm: a, Registry: maker})
+	return h.search(fixed, play.Options{Algorithm: a, Registry: maker})
 }
 
-// search plays the scenarios, and then plans that are drawn, until one violates a property that is not tolerated.
-func (h *Hosting) search(stories []*plan.Plan, o play.Options) (r *HostingReport, wrong error) {
+// search runs the fixed scenarios and then generated ones, until one violates a property that is not tolerated.
+// That one is shrunk and becomes the report's finding.
+func (h *Hosting) search(fixed []*plan.Plan, o play.Options) (r *HostingReport, err error) {
 	r, h.Plans.OneRelease = &HostingReport{}, true
-	count := len(stories) + max(0, h.Seeds)
+	count := len(fixed) + max(0, h.Seeds)
 	if count == 0 {
 		return r, nil
 	}
 	hunt := harness.Hunt[*HostingFinding]{Count: uint64(count)}
 	hunt.Play = func(n uint64) (f *HostingFinding) {
-		if n < uint64(len(stories)) {
+		if n < uint64(len(fixed)) {
 			r.Scenarios++
-			f = &HostingFinding{Plan: stories[n]}
+			f = &HostingFinding{Plan: fixed[n]}
 		} else {
 			r.Seeds++
-			seed := h.First + sim.Seed(n) - sim.Seed(len(stories))
+			seed := h.First + sim.Seed(n) - sim.Seed(len(fixed))
 			f = &HostingFinding{Plan: generate.Plan(seed, h.Plans), Seed: seed}
 		}
 		var out *play.Outcome
-		out, wrong = play.Run(f.Plan, o)
-		if wrong == nil {
+		out, err = play.Run(f.Plan, o)
+		if err == nil {
 			r.Events += out.Events
-			f.Bucket = h.worst(out)
+			f.Bucket = h.firstUntolerated(out)
 		}
 		return f
 	}
 	hunt.Take = func(_ uint64, f *HostingFinding) (more bool) {
-		if wrong == nil && f.Bucket != (verdict.Bucket{}) {
-			r.Finding, wrong = f, f.explain(o, h.Budget)
+		if err == nil && f.Bucket != (verdict.Bucket{}) {
+			r.Finding, err = f, f.shrinkAndTrace(o, h.Budget)
 		}
-		return wrong == nil && r.Finding == nil
+		return err == nil && r.Finding == nil
 	}
 	hunt.Run()
-	return r, wrong
+	return r, err
 }
 
-// worst returns the first violation that is not tolerated, or an empty bucket.
-func (h *Hosting) worst(o *play.Outcome) verdict.Bucket {
+// firstUntolerated returns the first violation that is not tolerated, or an empty bucket.
+func (h *Hosting) firstUntolerated(o *play.Outcome) verdict.Bucket {
 	for _, property := range o.Violated() {
 		if !slices.Contains(h.Tolerate, property) {
 			return o.Explain(property).Buckets[0]
@@ -153,8 +158,9 @@ func (h *Hosting) worst(o *play.Outcome) verdict.Bucket {
 	return verdict.Bucket{}
 }
 
-// explain shrinks the plan, and says what happens in it.
-func (f *HostingFinding) explain(o play.Options, budget int) error {
+// shrinkAndTrace shrinks the plan in at most budget runs, then reruns it to fill in the checker's explanation and
+// the trace.
+func (f *HostingFinding) shrinkAndTrace(o play.Options, budget int) error {
 	f.From = len(f.Plan.Steps)
 	small, _, err := shrink.Plan(f.Plan, shrink.Options{Options: o, Bucket: f.Bucket, Budget: budget})
 	if err == nil { // otherwise keep the plan as it is
@@ -190,7 +196,7 @@ func (f *HostingFinding) String() string {
 	fmt.Fprintf(&b, "%d %s shrunk to %d\n\n    %s\n", f.From, noun, len(f.Plan.Steps), indented)
 	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {
-		fmt.Fprintf(&b, "\nrepeat: %s\n", f.Repeat)
+		fmt.Fprintf(&b, "\nreproduce: %s\n", f.Repeat)
 	}
 	return b.String()
 }

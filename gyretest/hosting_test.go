@@ -46,9 +46,9 @@ func ExampleRunHosting() {
 	// again and again: <nil>
 }
 
-// TestHostingMessage: mistakes of a registry are found in drawn plans too, and the message has everything needed to
-// repeat the run.
-func TestHostingMessage(t *testing.T) {
+// TestHostingFailureShowsShrunkScenario: mistakes of a registry are found in drawn plans too, and the message has
+// everything needed to repeat the run.
+func TestHostingFailureShowsShrunkScenario(t *testing.T) {
 	failing := &recorder{TB: t}
 	gyretest.TestHosting(failing, gyretest.Hosting{Seeds: 3, Budget: 30, First: 3}, maker(false))
 	for _, part := range []string{"ziti-2.1.0 converges deadline", "shrunk to 0", "cluster controllers=1 routers=1", "leaderless"} {

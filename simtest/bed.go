@@ -10,22 +10,23 @@ import (
 	"gyre/sim"
 )
 
-// Bed is a world under test. Use it to build the world, and in operations and checks while it runs: it has the methods
-// of sim.World, such as Command, Invoke, Up, Now, Disk and History. Leave faults to the plan.
+// Bed is the test environment of one run: a simulated world with its hosts, operations and checks. Use it to build
+// the world, and from operations and checks while it runs. It has the methods of sim.World, such as Command,
+// Invoke, Up, Now, Disk and History. Leave fault injection to the plan.
 type Bed[M sim.Canonical] struct {
 	*sim.World[M]
 
 	// Seed is the seed of the run. Nodes draw their random numbers from it: b.Seed.Stream("controller/backoff").
 	Seed sim.Seed
 
-	hosts  []hostInfo
-	words  map[sim.Class]string
-	ops    []op
-	fixed  []appointment
-	always []check
-	soon   []check
+	hosts      []hostInfo
+	classNames map[sim.Class]string
+	ops        []op
+	scheduled  []scheduledCall
+	always     []check
+	eventually []check
 
-	steps *samestate.Steps[M] // watches whether Canon is complete; nil if it does not
+	canonCheck *samestate.Steps[M] // detects incomplete Canon methods; nil except in runs made for that
 }
 
 type hostInfo struct {
@@ -40,27 +41,28 @@ type op struct {
 	do    func(n int)
 }
 
-// appointment is a function to call at a given time.
-type appointment struct {
+// scheduledCall is a function to call at a given time.
+type scheduledCall struct {
 	at   sim.Time
 	name string
 	do   func()
 }
 
-// check is a check with its name.
+// check is a named invariant or liveness condition.
 type check struct {
 	name  string
 	holds func() error
 }
 
-// AddHost adds a host to the world, like sim.World. Its name may have letters, digits, dots and dashes. All hosts start
-// at time zero. boot returns a new node each time the process starts. Checks can look at the node if boot stores it.
+// AddHost adds a host to the world, like sim.World.AddHost. Its name may contain letters, digits, dots and dashes.
+// All hosts start at time zero. boot returns a fresh node each time the process starts; checks can inspect the
+// node if boot stores it in a variable.
 func (b *Bed[M]) AddHost(name string, lanes []sim.Lane, boot func(life uint32) sim.Node[M]) sim.NodeID {
-	b.word("host", name)
+	b.checkName("host", name)
 	var id sim.NodeID
 	id = b.World.AddHost(name, lanes, func(life uint32) sim.Node[M] {
-		if b.steps != nil {
-			return b.steps.Wrap(id, boot(life), nil)
+		if b.canonCheck != nil {
+			return b.canonCheck.Wrap(id, boot(life), nil)
 		}
 		return boot(life)
 	})
@@ -68,11 +70,11 @@ func (b *Bed[M]) AddHost(name string, lanes []sim.Lane, boot func(life uint32) s
 	return id
 }
 
-// Op adds an operation of a user, such as "scale". The plan decides when it happens, and with which n from 0 to
-// below-1. It counts as an event from outside. A host that is down does not receive a Command.
+// Op adds a user operation, such as "scale". The plan decides when do is called, and with which n in [0, below).
+// The call counts as an external event. A host that is down does not receive a Command.
 func (b *Bed[M]) Op(name string, below int, do func(n int)) {
-	b.word("operation", name)
-	_, fault := kindOf(name)
+	b.checkName("operation", name)
+	_, fault := findFault(name)
 	sim.Assert(!fault, "operation %s: that is the name of a fault", name)
 	sim.Assert(below > 0, "operation %s: below must be positive, not %d", name, below)
 	b.ops = append(b.ops, op{name, below, do})
@@ -80,26 +82,26 @@ func (b *Bed[M]) Op(name string, below int, do func(n int)) {
 
 // At calls do at the same time in every run, whatever the plan. It counts as an event from outside.
 func (b *Bed[M]) At(at sim.Time, name string, do func()) {
-	b.fixed = append(b.fixed, appointment{at, name, do})
+	b.scheduled = append(b.scheduled, scheduledCall{at, name, do})
 }
 
-// Always adds a check that must hold after every event, also during faults.
+// Always adds an invariant (a safety property). It must hold after every event, even during faults.
 func (b *Bed[M]) Always(name string, holds func() error) {
 	b.always = append(b.always, check{name, holds})
 }
 
-// Eventually adds a check that must become true within Config.Settle after the last fault has ended, and then stay
-// true. Typically: the actual state equals the desired state.
+// Eventually adds a liveness check. It must become true within Config.Settle after the last fault has ended, and
+// then stay true. A typical one is that the actual state equals the desired state.
 func (b *Bed[M]) Eventually(name string, holds func() error) {
-	b.soon = append(b.soon, check{name, holds})
+	b.eventually = append(b.eventually, check{name, holds})
 }
 
 // Class names a class of references for the trace. With "pod", reference 7 is printed as pod-7.
 func (b *Bed[M]) Class(class sim.Class, word string) {
-	if b.words == nil {
-		b.words = map[sim.Class]string{}
+	if b.classNames == nil {
+		b.classNames = map[sim.Class]string{}
 	}
-	b.words[class] = word
+	b.classNames[class] = word
 }
 
 // Name implements sim.Namer for the trace.
@@ -107,52 +109,54 @@ func (b *Bed[M]) Name(class sim.Class, id uint64) string {
 	if class == sim.Nodes && id >= 1 && id <= uint64(len(b.hosts)) {
 		return b.hosts[id-1].name
 	}
-	if word := b.words[class]; word != "" {
+	if word := b.classNames[class]; word != "" {
 		return fmt.Sprintf("%s-%d", word, id)
 	}
 	return fmt.Sprintf("%d#%d", class, id)
 }
 
-// raise builds the world. It panics if the configuration names a fault or a host that does not exist.
-func (b *Bed[M]) raise(c *Config, build func(*Bed[M])) {
+// populate calls the user's build function on b. It panics if the configuration names a fault or a host that does
+// not exist.
+func (b *Bed[M]) populate(c *Config, build func(*Bed[M])) {
 	build(b)
 	var faults []string
-	for _, k := range kinds() {
+	for _, k := range faultKinds() {
 		faults = append(faults, k.Usage.Verb())
 	}
-	err := cmp.Or(harness.Unknown("Config.Faults", c.Faults, faults), harness.Unknown("Config.Immune", c.Immune, b.cast()))
+	err := cmp.Or(harness.Unknown("Config.Faults", c.Faults, faults),
+		harness.Unknown("Config.Immune", c.Immune, b.hostNames()))
 	sim.Assert(err == nil, "%v", err)
 }
 
-// word panics if a name cannot be used in a plan, or is taken.
-func (b *Bed[M]) word(what, name string) {
+// checkName panics if name, that of a new host or operation, is already taken or could not be written in a plan.
+func (b *Bed[M]) checkName(what, name string) {
 	for _, r := range name {
 		ok := r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
-		sim.Assert(ok, "%s %q: a name has letters, digits, dots and dashes", what, name)
+		sim.Assert(ok, "%s %q: a name may contain only letters, digits, dots and dashes", what, name)
 	}
-	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name is a word", what, name)
+	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name must be one non-empty word", what, name)
 	for _, h := range b.hosts {
-		sim.Assert(what != "host" || h.name != name, "host %s is there already", name)
+		sim.Assert(what != "host" || h.name != name, "host %s already exists", name)
 	}
 	for _, o := range b.ops {
-		sim.Assert(what == "host" || o.name != name, "operation %s is there already", name)
+		sim.Assert(what == "host" || o.name != name, "operation %s already exists", name)
 	}
 }
 
-// rows returns the directives that a plan for this world may have: faults and operations.
-func (b *Bed[M]) rows() []harness.Row[*Bed[M]] {
+// directives returns the directives that a plan for this world may have: faults and operations.
+func (b *Bed[M]) directives() []harness.Row[*Bed[M]] {
 	rows := append(harness.Faults[*Bed[M]](), harness.Wipe[*Bed[M]]("NODES"))
 	for _, o := range b.ops {
 		rows = append(rows, harness.Row[*Bed[M]]{
-			Usage: operation(o.name),
+			Usage: opUsage(o.name),
 			On:    func(_ *Bed[M], d *harness.Directive, _ harness.Target) string { o.do(d.Count); return "" },
 		})
 	}
 	return rows
 }
 
-// cast returns the hosts by name.
-func (b *Bed[M]) cast() harness.Cast {
+// hostNames returns the names of the hosts, in the order of their IDs.
+func (b *Bed[M]) hostNames() harness.Cast {
 	names := make(harness.Cast, len(b.hosts))
 	for i, h := range b.hosts {
 		names[i] = h.name
@@ -160,8 +164,8 @@ func (b *Bed[M]) cast() harness.Cast {
 	return names
 }
 
-// op finds an operation by name.
-func (b *Bed[M]) op(name string) (op, bool) {
+// findOp finds an operation by name.
+func (b *Bed[M]) findOp(name string) (op, bool) {
 	for _, o := range b.ops {
 		if o.name == name {
 			return o, true

@@ -12,54 +12,58 @@ import (
 	"gyre/sim"
 )
 
-// Cluster is a cluster of programs under test, as its test sees it. All functions that the test gives it are called one
-// after the other, so they may share variables. They may take time.
+// Cluster is a test's handle on a cluster of real programs. The functions registered with it are called
+// sequentially, so they may share variables. They may block and take virtual time.
 type Cluster struct {
-	ops          []op
-	always, soon []check
+	ops                []op
+	always, eventually []check
 }
 
-// Op adds an operation of a user, such as "put". The plan decides when it happens, and with which n from 0 to below-1.
+// Op adds a user operation, such as "put". The plan decides when do is called, and with which n in [0, below).
 func (k *Cluster) Op(name string, below int, do func(n int)) {
 	k.ops = append(k.ops, op{name, below, do})
 	fmt.Println("op", name, below)
 }
 
-// Always adds a check that must hold at all times, also during faults. It is made each second, and after operations.
+// Always adds an invariant that must hold even during faults. It is checked every second and after each operation.
 func (k *Cluster) Always(name string, holds func() error) {
 	k.always = append(k.always, check{name, holds})
 }
 
-// Eventually adds a check that must become true within Config.Settle after the last fault has ended, and then stay
-// true. It is made each second from then on, so it may fail at first, because a connection has to be opened anew.
+// Eventually adds a liveness check that must become true within Config.Settle after the last fault has ended, and
+// then stay true. It is called every second from the end of the faults, so it may fail at first, for example while
+// it reconnects.
 func (k *Cluster) Eventually(name string, holds func() error) {
-	k.soon = append(k.soon, check{name, holds})
+	k.eventually = append(k.eventually, check{name, holds})
 }
 
-// Fault causes a fault now, as a line of a scenario does: "crash n1 for=4s". gyre list faults has them.
+// Fault injects a fault now. The syntax is that of a scenario line without its time: "crash n1 for=4s". The
+// command "gyre list faults" lists them.
 func (k *Cluster) Fault(directive string) {
 	fmt.Println("fault", directive)
 	time.Sleep(time.Microsecond) // it happens when the program waits
 }
 
-// run carries out the operations of the plan, and checks what there is to check.
+// run is the main loop of the test host. It executes the operations that the simulator sends on standard input,
+// checking the invariants in between, until it is told that the faults have ended. The liveness checks then get
+// one settle period to become true, and must hold throughout a second one.
 func (k *Cluster) run(settle sim.Duration) {
-	if len(k.ops)+len(k.always)+len(k.soon) == 0 {
+	if len(k.ops)+len(k.always)+len(k.eventually) == 0 {
 		return // body was the whole test
 	}
-	typed := make(chan string)
+	commands := make(chan string)
 	go func() {
 		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-			typed <- lines.Text()
+			commands <- lines.Text()
 		}
 	}()
-	each := time.NewTicker(time.Second)
-	for quiet := false; !quiet; k.safe() {
+	ticker := time.NewTicker(time.Second)
+	for settling := false; !settling; k.checkInvariants() {
 		select {
-		case <-each.C:
-		case line := <-typed:
+		case <-ticker.C:
+		case line := <-commands:
 			name, number, _ := strings.Cut(line, " ")
-			quiet = name == "settle"
+			settling = name == "settle"
 			for _, o := range k.ops {
 				if n, err := strconv.Atoi(number); o.name == name && err == nil {
 					o.do(n)
@@ -68,40 +72,41 @@ func (k *Cluster) run(settle sim.Duration) {
 		}
 	}
 	for _, rung := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
-		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-each.C {
-			k.safe()
+		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-ticker.C {
+			k.checkInvariants()
 			if rung == evidence.Closure {
-				k.settled(rung, "it was right, and went wrong by itself")
+				k.requireConverged(rung, "the check had passed, then failed again without a fault")
 				continue
 			}
-			for _, s := range k.soon {
+			for _, s := range k.eventually {
 				_ = s.holds() // there is still time
 			}
 		}
-		k.settled(rung, settle.String()+" after the last fault had ended")
+		k.requireConverged(rung, settle.String()+" after the last fault had ended")
 	}
 }
 
-// safe evaluates each Always.
-func (k *Cluster) safe() {
+// checkInvariants evaluates each Always.
+func (k *Cluster) checkInvariants() {
 	for _, a := range k.always {
 		if err := a.holds(); err != nil {
-			violated(a.name, evidence.Witness, err.Error())
+			reportViolation(a.name, evidence.Witness, err.Error())
 		}
 	}
 }
 
-// settled evaluates each Eventually.
-func (k *Cluster) settled(rung evidence.Rung, text string) {
-	for _, s := range k.soon {
+// requireConverged ends the run with the given evidence and explanation if any Eventually check fails.
+func (k *Cluster) requireConverged(rung evidence.Rung, text string) {
+	for _, s := range k.eventually {
 		if err := s.holds(); err != nil {
-			violated(s.name, rung, fmt.Sprintf("%v, %s", err, text))
+			reportViolation(s.name, rung, fmt.Sprintf("%v, %s", err, text))
 		}
 	}
 }
 
-// violated ends the run.
-func violated(name string, rung evidence.Rung, text string) {
+// reportViolation prints a violation in the form that the simulator parses, and blocks until the simulator ends
+// the run.
+func reportViolation(name string, rung evidence.Rung, text string) {
 	fmt.Printf("violated %q %s: %s\n", name, rung, strings.ReplaceAll(text, "\n", " "))
 	select {}
 }

@@ -8,7 +8,7 @@ import (
 	"gyre/sim"
 )
 
-// Config configures a test. Its zero value is a good start.
+// Config configures a test. The zero value is a good start.
 type Config struct {
 	First sim.Seed // the first seed; 0 is 1
 	Seeds int      // number of seeds; 0 is 100, and 10 for programs
@@ -23,11 +23,12 @@ type Config struct {
 	// It must then stay true for as long again. 0 is two minutes, and half a minute for programs.
 	Settle sim.Duration
 
-	Link     sim.Link      // link between any two hosts; zero latency is 5ms. Without jitter, some plans draw one
+	// default link; zero latency is 5ms. If it has no jitter, some plans add one
+	Link     sim.Link
 	Events   uint64        // maximum number of events in a run; 0 is a million
 	Patience time.Duration // maximum duration of a single step in real time; 0 is a minute
 	Tail     int           // lines of trace in a finding; 0 is 24
-	Budget   int           // maximum number of plays for shrinking; 0 is 500, and 50 for programs
+	Budget   int           // maximum number of runs for shrinking; 0 is 500, and 50 for programs
 }
 
 // withDefaults returns the configuration with all defaults filled in.
@@ -52,7 +53,7 @@ func (c Config) withDefaults() Config {
 		c.Events = 1_000_000
 	}
 	if c.Faults == nil {
-		for _, k := range kinds() {
+		for _, k := range faultKinds() {
 			if verb := k.Usage.Verb(); verb != "wipe" {
 				c.Faults = append(c.Faults, verb)
 			}
@@ -69,30 +70,30 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// kind is a kind of fault.
-type kind = harness.Row[harness.World]
+// faultKind is the syntax and behaviour of one kind of fault.
+type faultKind = harness.Row[harness.World]
 
-// kinds returns the faults that plans can have. Plans are drawn in this order.
-func kinds() []kind {
+// faultKinds returns the faults that a plan can contain. Plan generation depends on their order.
+func faultKinds() []faultKind {
 	all := append(harness.Faults[harness.World](), harness.Wipe[harness.World]("NODES"))
-	return slices.DeleteFunc(all, func(k kind) bool { return k.Ends != "" }) // plans end faults with for=
+	return slices.DeleteFunc(all, func(k faultKind) bool { return k.Ends != "" }) // plans end faults with for=
 }
 
 // Faults lists the kinds of faults, one line of text each. Their names can be used in Config.Faults.
 func Faults() []string {
 	var lines []string
-	for _, k := range kinds() {
+	for _, k := range faultKinds() {
 		lines = append(lines, k.Usage.Verb()+": "+k.Text)
 	}
 	return lines
 }
 
-// kindOf finds a kind of fault.
-func kindOf(verb string) (kind, bool) {
-	for _, k := range kinds() {
+// findFault finds a kind of fault.
+func findFault(verb string) (faultKind, bool) {
+	for _, k := range faultKinds() {
 		if k.Usage.Verb() == verb {
 			return k, true
 		}
 	}
-	return kind{}, false
+	return faultKind{}, false
 }

@@ -1,9 +1,9 @@
-// Package simtest tests your own controller or protocol in a simulated world, with go test.
+// Package simtest runs deterministic simulation tests of your own controller, protocol or program, from go test.
 //
-// You build a world of your own nodes (sim.Node), list the operations of its users, and write checks: what must always
-// hold, and what must hold in the end. Test draws a plan of faults and operations from each seed and plays it in
-// virtual time. If a check fails, Test shrinks the plan. Then it prints the plan, the end of the trace, and the command
-// that repeats it.
+// You build a world of your own nodes (sim.Node), list the operations of its users, and write checks: invariants that
+// must always hold, and liveness conditions that must hold in the end. Test generates a plan of faults and operations
+// from each seed and runs it in virtual time. If a check fails, Test shrinks the plan to a minimal case, and prints it
+// with the end of the trace and the command that reproduces it.
 //
 //	func TestController(t *testing.T) {
 //		simtest.Test(t, simtest.Config{}, func(b *simtest.Bed[msg]) {
@@ -21,18 +21,19 @@
 //		})
 //	}
 //
-// A finding says how the failure is proven, strongest first:
+// A finding names its kind of evidence, strongest first:
 //
 //   - witness: an Always check failed after an event.
-//   - lasso: an Eventually check fails for ever, or again and again. The state of the whole world repeats, and nothing
-//     in between is random.
+//   - lasso: a livelock. The state of the whole world recurs with no randomness in between, and an Eventually check
+//     fails within that cycle.
 //   - closure: an Eventually check held, and then failed without a fault.
 //   - deadline: an Eventually check did not hold in time.
 //
-// A run must depend only on its seed. So nodes draw random numbers from b.Seed.Stream instead of math/rand, use no
-// clocks and no goroutines, and sort the keys of a map before they range over it. Some runs are played twice. If they
-// differ, that is a finding too.
+// A run must depend only on its seed. Nodes therefore take random numbers from b.Seed.Stream instead of math/rand, use
+// no real clocks and no goroutines, and sort the keys of a map before iterating. Some plans are run twice, and a
+// difference is a finding too.
 //
-// Canon must show all that the next steps of a node depend on, since "for ever" is concluded from states that come
-// back. If two steps of a node differ although its state and its input were the same, that is a finding, too.
+// Canon, the state fingerprint, must visit everything that a node's next steps depend on, because livelock and
+// convergence are concluded from recurring states. If two steps of a node differ although its state and input were
+// equal, that is also a finding.
 package simtest

@@ -8,16 +8,17 @@ import (
 	"gyre/sim"
 )
 
-// draw returns the plan of a seed. It first draws which kinds of faults and operations the plan may have at all (swarm
-// testing: to leave some out finds other bugs), and then the directives.
-func draw[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
+// generatePlan returns the random plan for a seed. It first picks the kinds of faults and operations that this
+// plan may use (swarm testing: omitting some exposes different bugs), and then generates the directives, each from
+// its own random stream.
+func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 	p := &Plan{Seed: seed}
 	s := seed.Stream("plan")
 	if c.Link.Jitter == 0 && s.Chance(1, 2) {
 		p.Jitter = c.Link.Latency * sim.Duration(1+3*s.Below(2))
 	}
 	p.Shuffle = s.Chance(1, 2)
-	faults, ops := swarm(c, b, &s)
+	faults, ops := pickFeatures(c, b, &s)
 	if len(faults)+len(ops) == 0 {
 		return p
 	}
@@ -30,7 +31,7 @@ func draw[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 			d.Verb, d.Count = o.name, int(s.Below(uint64(o.below)))
 		} else {
 			k := faults[s.Below(uint64(len(faults)))]
-			harness.DrawFault(&s, &d, k.Usage, b.cast(), victims(c, b, k), c.Longest)
+			harness.DrawFault(&s, &d, k.Usage, b.hostNames(), faultTargets(c, b, k), c.Longest)
 		}
 		p.Steps = append(p.Steps, d)
 	}
@@ -38,12 +39,12 @@ func draw[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 	return p
 }
 
-// swarm draws the kinds of faults and the operations that a plan may have.
-func swarm[M sim.Canonical](c *Config, b *Bed[M], s *sim.Stream) (faults []kind, ops []op) {
-	for _, k := range kinds() {
+// pickFeatures chooses a random subset of the enabled faults that have a possible target, and of the operations.
+func pickFeatures[M sim.Canonical](c *Config, b *Bed[M], s *sim.Stream) (faults []faultKind, ops []op) {
+	for _, k := range faultKinds() {
 		possible := len(b.hosts) > 1
 		if !k.Usage.Links() {
-			possible = len(victims(c, b, k)) > 0
+			possible = len(faultTargets(c, b, k)) > 0
 		}
 		if possible && slices.Contains(c.Faults, k.Usage.Verb()) && s.Chance(1, 2) {
 			faults = append(faults, k)
@@ -57,8 +58,9 @@ func swarm[M sim.Canonical](c *Config, b *Bed[M], s *sim.Stream) (faults []kind,
 	return faults, ops
 }
 
-// victims returns the hosts that may have a fault.
-func victims[M sim.Canonical](c *Config, b *Bed[M], k kind) []string {
+// faultTargets returns the hosts that a fault of kind k may hit. Immune hosts are excluded, and overload needs a
+// host with lanes.
+func faultTargets[M sim.Canonical](c *Config, b *Bed[M], k faultKind) []string {
 	var list []string
 	for _, h := range b.hosts {
 		if !slices.Contains(c.Immune, h.name) && (!k.Usage.Has("x=") || h.lanes) {

@@ -10,9 +10,10 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestModule follows docs/own-controller.md in a module of its own. The module depends on Gyre as the page says, and
-// the example must pass. With the mistake that the page describes, it must fail with the finding that the page shows.
-func TestModule(t *testing.T) {
+// TestDocumentedExampleWorksInAnotherModule follows docs/own-controller.md in a module of its own. The module depends
+// on Gyre as the page says, and the example must pass. With the mistake that the page describes, it must fail with the
+// finding that the page shows.
+func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	longtest.Only(t, "it builds a module")
 	root, err := filepath.Abs("..")
 	if err != nil {
@@ -41,7 +42,7 @@ func TestModule(t *testing.T) {
 	if page := read(t, root, "docs/own-controller.md"); story(out) == "" || !strings.HasPrefix(story(page), story(out)) {
 		t.Errorf("the page shows another finding than\n%s", out)
 	}
-	_, command, _ := strings.Cut(out, "repeat: go ")
+	_, command, _ := strings.Cut(out, "reproduce: go ")
 	command, _, _ = strings.Cut(command, "\n")
 	again, err := run(dir, strings.Fields(strings.ReplaceAll(command, "'", ""))...)
 	if err == nil || story(again) != story(out) {

@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// Plan is what happens in a run: faults and operations, and their times. It can be written as text, edited, and played
-// again with Replay. The language is that of Gyre's scenarios, with the hosts and operations of the test.
+// Plan is the scenario of one run: faults and operations, and their times. It can be printed, edited as text, and
+// rerun with Replay. The syntax is that of Gyre's scenario files, with the hosts and operations of the test.
 type Plan struct {
 	Seed    sim.Seed
 	Jitter  sim.Duration        // maximum extra delay of a message
@@ -19,7 +19,7 @@ type Plan struct {
 	Steps   []harness.Directive // in order of time
 }
 
-// String prints the plan.
+// String formats the plan as text that Replay accepts.
 func (p *Plan) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %s\n", p.Seed)
@@ -31,8 +31,8 @@ func (p *Plan) String() string {
 	}
 	for i := range p.Steps {
 		d := &p.Steps[i]
-		usage := operation(d.Verb)
-		if k, ok := kindOf(d.Verb); ok {
+		usage := opUsage(d.Verb)
+		if k, ok := findFault(d.Verb); ok {
 			usage = k.Usage
 		}
 		fmt.Fprintf(&b, "%-8s %s\n", d.At, usage.Print(d))
@@ -54,37 +54,38 @@ func (p *Plan) sort() {
 	slices.SortStableFunc(p.Steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
 }
 
-// operation returns the usage of a user's operation.
-func operation(name string) harness.Usage { return harness.Usage("TIME " + name + " N") }
+// opUsage returns the usage of a user's operation.
+func opUsage(name string) harness.Usage { return harness.Usage("TIME " + name + " N") }
 
-// lookUp returns how a directive is written. Its number must be less than below; 0 is no limit.
-type lookUp func(verb string) (u harness.Usage, below int, err error)
+// usageLookup returns the syntax of a directive, and the exclusive upper bound of its number (0 is no limit).
+type usageLookup func(verb string) (u harness.Usage, below int, err error)
 
 // readPlan parses a plan for a world. The error names the line and the mistake.
 func readPlan[M sim.Canonical](text string, b *Bed[M]) (*Plan, error) {
-	return parse(text, func(verb string) (harness.Usage, int, error) {
-		rows := b.rows()
+	return parsePlanText(text, func(verb string) (harness.Usage, int, error) {
+		rows := b.directives()
 		have := make([]string, len(rows))
 		for i := range rows {
 			have[i] = rows[i].Usage.Verb()
 			if have[i] == verb {
-				o, _ := b.op(verb)
+				o, _ := b.findOp(verb)
 				return rows[i].Usage, o.below, nil
 			}
 		}
 		return "", 0, fmt.Errorf("unknown directive (have %s)", strings.Join(have, ", "))
-	}, b.cast())
+	}, b.hostNames())
 }
 
-// parse reads a plan with the directives that find knows and the hosts of nouns.
-func parse(text string, find lookUp, nouns harness.Nouns) (*Plan, error) {
+// parsePlanText parses a plan line by line and sorts its directives by time. find resolves verbs, and nouns
+// validates host names.
+func parsePlanText(text string, find usageLookup, nouns harness.Nouns) (*Plan, error) {
 	p := &Plan{}
 	n := 0
 	for line := range strings.Lines(text) {
 		n++
 		line, _, _ = strings.Cut(line, "#")
 		if words := harness.Words(line); len(words) > 0 {
-			if err := p.read(words, find, nouns); err != nil {
+			if err := p.parseLine(words, find, nouns); err != nil {
 				return nil, fmt.Errorf("plan:%d: %w", n, err)
 			}
 		}
@@ -93,8 +94,9 @@ func parse(text string, find lookUp, nouns harness.Nouns) (*Plan, error) {
 	return p, nil
 }
 
-// read reads one line that is not empty.
-func (p *Plan) read(words []string, find lookUp, nouns harness.Nouns) (err error) {
+// parseLine parses the words of one non-empty line into p: a seed, jitter or shuffle setting, or a timed
+// directive.
+func (p *Plan) parseLine(words []string, find usageLookup, nouns harness.Nouns) (err error) {
 	switch {
 	case words[0] == "seed" && len(words) == 2:
 		p.Seed, err = sim.ParseSeed(words[1])
@@ -131,11 +133,11 @@ func (p *Plan) read(words []string, find lookUp, nouns harness.Nouns) (err error
 // ParsePlan parses a plan without a world to check it against. It accepts any host name, and treats any unknown
 // directive as an operation. To run a plan, pass its text to Replay, which also rejects unknown hosts and operations.
 func ParsePlan(text string) (*Plan, error) {
-	return parse(text, func(verb string) (harness.Usage, int, error) {
-		if k, ok := kindOf(verb); ok {
+	return parsePlanText(text, func(verb string) (harness.Usage, int, error) {
+		if k, ok := findFault(verb); ok {
 			return k.Usage, 0, nil
 		}
-		return operation(verb), 0, nil
+		return opUsage(verb), 0, nil
 	}, anyHost{})
 }
 

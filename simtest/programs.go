@@ -22,26 +22,27 @@ import (
 	"gyre/sim"
 )
 
-// The test runs in three kinds of processes. The first builds the programs, and the test itself, so that they can be
-// played. The second, in a sandbox, draws plans and plays them. In each of them the test is a host of the cluster: that
-// is the third kind, and the only one that calls body. roleVariable tells them apart.
+// A test runs in three kinds of processes, which roleVariable tells apart. The first builds the programs and the test
+// binary for simulation. The second, in a sandbox, generates plans and runs them. The third is the test as a host of
+// the simulated cluster, once per plan; only it calls body.
 const (
 	roleVariable = "GYRE_TEST"
-	roleHost     = "host" // any other value is the folder that the first process has filled
+	roleHost     = "host" // any other value is the directory that the first process has filled
 )
 
-// bodyMax is how long body may take, besides its operations and checks.
-const bodyMax = 10 * sim.Minute
+// bodyTimeout is the virtual time that body may take, in addition to its operations and checks.
+const bodyTimeout = 10 * sim.Minute
 
-// TestPrograms tests a cluster of ordinary Go programs. hosts says what they run, as in docs/programs.md. A program may
-// be the folder of its package: "host n1,n2,n3 runs . serve".
+// TestPrograms tests a cluster of ordinary Go programs under simulation. hosts declares what they run, in the
+// syntax of docs/programs.md. A program may be given as the directory of its package: "host n1,n2,n3 runs .
+// serve".
 //
-// body is one more host of the cluster. It reaches the others by their names, its time is virtual, and it may cause
-// faults. If it adds operations and checks, plans say when they happen, as in Test. In any case faults are drawn from
-// each seed, unless Config.Faults is empty, and what fails is shrunk.
+// body runs as one more host of the cluster. It reaches the others by name, its time is virtual, and it may inject
+// faults. If it adds operations and checks, generated plans decide when they happen, as in Test. Either way,
+// faults are generated from each seed unless Config.Faults is empty, and a failure is shrunk.
 //
-// The test function runs anew for each plan, in an empty folder. What it does before it calls TestPrograms happens each
-// time. A test that cannot be played here is skipped, and says what is missing.
+// The whole test function is executed again for each plan, in an empty directory, including whatever precedes the
+// call to TestPrograms. If this machine cannot simulate programs, the test is skipped with the reason.
 func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	t.Helper()
 	faults := c.Faults // nil means more to programs
@@ -57,58 +58,61 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 		body(k)
 		k.run(c.Settle)
 	case "":
-		prepare(t, &c, hosts)
+		buildAndSearch(t, &c, hosts)
 	default:
-		playPrograms(t.Name(), &c, hosts, role)
+		searchAndExit(t.Name(), &c, hosts, role)
 	}
 }
 
-// scenario returns the scenario without faults. dir has its programs.
-func scenario(c *Config, test, hosts, dir string) (*program.Plan, error) {
+// baseScenario returns the fault-free scenario of a test: the user's hosts, plus a test host that runs this test's
+// binary. dir holds the executables.
+func baseScenario(c *Config, test, hosts, dir string) (*program.Plan, error) {
 	here, err := os.Getwd()
 	if err != nil {
 		return nil, err
 	}
 	command := fmt.Sprintf("%s=%s %s -test.v", roleVariable, roleHost, filepath.Join(dir, "test"))
-	for _, a := range arguments(test) {
+	for _, a := range testArgs(test) {
 		command += " '" + a + "'"
 	}
 	p, err := program.Parse(filepath.Join(here, "hosts"), fmt.Sprintf("%s\ntest test runs %s\nsettle %s", hosts, command,
-		2*c.Settle+bodyMax))
+		2*c.Settle+bodyTimeout))
 	if err == nil {
 		p.Bin = dir
 	}
 	return p, err
 }
 
-// prepare builds what is played, and starts the process that plays it.
-func prepare(t testing.TB, c *Config, hosts string) {
+// buildAndSearch builds the programs and the test binary for simulation, reruns the test in a sandbox to perform
+// the search, and passes that process's report on to t.
+func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	t.Helper()
 	dir := t.TempDir()
-	p, err := scenario(c, t.Name(), hosts, dir)
+	p, err := baseScenario(c, t.Name(), hosts, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := overlay.Cached(); err != nil {
-		t.Skip("not played:", err)
+		t.Skip("cannot simulate programs:", err)
 	}
-	if err := p.Build(tags()...); err != nil {
+	if err := p.Build(buildTagFlags()...); err != nil {
 		t.Fatal(err)
 	}
-	if err := program.Go(".", append([]string{"test", "-c", "-o", filepath.Join(dir, "test")}, tags()...)...); err != nil {
+	compileTest := append([]string{"test", "-c", "-o", filepath.Join(dir, "test")}, buildTagFlags()...)
+	if err := program.Go(".", compileTest...); err != nil {
 		t.Fatal(err)
 	}
-	cmd := sandbox.Command("/proc/self/exe", arguments(t.Name())...)
+	cmd := sandbox.Command("/proc/self/exe", testArgs(t.Name())...)
 	cmd.Env = append(cmd.Env, roleVariable+"="+dir)
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	out, err := cmd.CombinedOutput()
-	report, unread := os.ReadFile(filepath.Join(dir, reportFile))
+	report, readErr := os.ReadFile(filepath.Join(dir, reportFile))
 	switch exit := (*exec.ExitError)(nil); {
 	case err != nil && !errors.As(err, &exit): // it did not start
-		t.Skip("not played:", sandbox.Refused(err))
-	case unread != nil:
-		t.Fatalf("the process that plays the programs has ended: %v\n%s", err, out)
+		t.Skip("cannot simulate programs:", sandbox.Refused(err))
+	case readErr != nil:
+		t.Fatalf("the simulator process exited without a report: %v\n%s", err, out)
 	case err != nil:
 		t.Error(string(report))
 	default:
@@ -116,8 +120,8 @@ func prepare(t testing.TB, c *Config, hosts string) {
 	}
 }
 
-// arguments returns those of a process that runs one test, with the user's own flags.
-func arguments(test string) []string {
+// testArgs returns the arguments for a child process that runs only the named test, with the user's own flags.
+func testArgs(test string) []string {
 	args := []string{"-test.run=" + seedflag.RunPattern(test), "-test.timeout=0"}
 	for _, a := range os.Args[1:] {
 		if !strings.HasPrefix(a, "-test.") {
@@ -127,11 +131,11 @@ func arguments(test string) []string {
 	return args
 }
 
-// reportFile is where the process that plays leaves what it found.
+// reportFile is the file in which the search process leaves its report.
 const reportFile = "report"
 
-// tags returns the build tags of this test, as a flag.
-func tags() []string {
+// buildTagFlags returns the build tags of this test, as a flag.
+func buildTagFlags() []string {
 	info, _ := debug.ReadBuildInfo()
 	for _, s := range info.Settings {
 		if s.Key == "-tags" {
@@ -141,12 +145,13 @@ func tags() []string {
 	return nil
 }
 
-// playPrograms plays plans, writes a report, and ends the process.
-func playPrograms(test string, c *Config, hosts, dir string) {
+// searchAndExit is the main function of the sandboxed process. It runs the search, writes the report to dir, and
+// exits with status 1 unless all plans passed.
+func searchAndExit(test string, c *Config, hosts, dir string) {
 	report, code := "", 0
 	if err := sandbox.Enter(); err != nil {
-		report, code = "not played: "+err.Error(), 1
-	} else if report, err = search(test, c, hosts, dir); err != nil {
+		report, code = "cannot simulate programs: "+err.Error(), 1
+	} else if report, err = searchPrograms(test, c, hosts, dir); err != nil {
 		report, code = report+err.Error(), 1
 	}
 	if err := os.WriteFile(filepath.Join(dir, reportFile), []byte(report), 0o666); err != nil {
@@ -155,9 +160,10 @@ func playPrograms(test string, c *Config, hosts, dir string) {
 	os.Exit(code)
 }
 
-// search plays plans until one fails. The error is the finding, or why there is no verdict.
-func search(test string, c *Config, hosts, dir string) (report string, err error) {
-	p, err := scenario(c, test, hosts, dir)
+// searchPrograms runs generated plans until one fails, and returns a summary. The error is either the formatted
+// finding, with the end of its trace, or the reason why there is no verdict.
+func searchPrograms(test string, c *Config, hosts, dir string) (report string, err error) {
+	p, err := baseScenario(c, test, hosts, dir)
 	if err != nil {
 		return "", err
 	}
@@ -165,7 +171,7 @@ func search(test string, c *Config, hosts, dir string) (report string, err error
 		Base: p, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(), Shrink: time.Hour, Budget: c.Budget,
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
 		Played: func(plans int, virtual sim.Duration) {
-			report = fmt.Sprintf("%s in %s of virtual time\n", count(plans, "plan"), virtual)
+			report = fmt.Sprintf("%s in %s of virtual time\n", plural(plans, "plan"), virtual)
 		},
 	}
 	found, err := s.Run(context.Background())
@@ -177,7 +183,7 @@ func search(test string, c *Config, hosts, dir string) (report string, err error
 		At: found.Violation.At, Event: found.Events, Digest: found.Digest, From: found.From, Plays: found.Plays,
 		Repeat: seedflag.Command(test, found.Plan.Seed),
 	}
-	lines := &tail{most: c.Tail}
+	lines := &tail{limit: c.Tail}
 	names := found.Plan.Cast()
 	trace := trace.Trace(lines, trace.Options{Names: names, Hosts: len(names)}, program.Words())
 	if _, err := program.Run(found.Plan, trace); err != nil {
@@ -185,5 +191,5 @@ func search(test string, c *Config, hosts, dir string) (report string, err error
 	}
 	_ = trace.Flush() // writing to a tail never fails
 	f.Trace = lines.last()
-	return report, errors.New(f.text(found.Plan.Timeline(), len(found.Plan.Steps)))
+	return report, errors.New(f.format(found.Plan.Timeline(), len(found.Plan.Steps)))
 }

@@ -56,7 +56,16 @@ func (l *listener) Error(args ...any) { l.text += fmt.Sprintln(args...) }
 
 const server = "host n1 runs ../internal/gosim/program/testdata/toy serve"
 
-// A server that answers too early loses a value when the power fails, and one that does not is fine.
+// TestPrograms tests a cluster of ordinary Go programs under simulation. hosts declares what they run, in the
+// syntax of docs/programs.md. A program may be given as the directory of its package: "host n1,n2,n3 runs .
+// serve".
+//
+// body runs as one more host of the cluster. It reaches the others by name, its time is virtual, and it may inject
+// faults. If it adds operations and checks, generated plans decide when they happen, as in Test. Either way,
+// faults are generated from each seed unless Config.Faults is empty, and a failure is shrunk.
+//
+// The whole test function is executed again for each plan, in an empty directory, including whatever precedes the
+// call to TestPrograms. If this machine cannot simulate programs, the test is skipped with the reason.
 func TestPrograms(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	c := simtest.Config{Settle: 10 * sim.Second, Faults: []string{"unplug"}}
@@ -76,7 +85,7 @@ func TestPrograms(t *testing.T) {
 }
 
 // A test may as well do everything itself.
-func TestScript(t *testing.T) {
+func TestBodyCanInjectFaultsItself(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	l := &listener{TB: t}
 	simtest.TestPrograms(l, simtest.Config{Faults: []string{}}, server, func(k *simtest.Cluster) {

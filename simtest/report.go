@@ -12,48 +12,50 @@ import (
 
 // Report is the result of a search.
 type Report struct {
-	Seeds   int          // seeds played
+	Seeds   int          // seeds run
 	Events  uint64       // simulated events
 	Virtual sim.Duration // simulated time
-	Resting int          // runs that provably came to rest for good
-	Twice   int          // runs that were played twice, with the same result
+	Resting int          // runs that provably converged
+	Twice   int          // runs that were repeated with the same result
 	Drawn   map[string]int
 	Finding *Finding // the first one; nil if there is none
 }
 
-// String renders the report in two lines: what was tried, and how often each fault and operation was drawn. So it is
-// visible if one never was.
+// String formats the report in two lines: totals, and how often each fault and operation was injected. The second
+// line reveals kinds that were never exercised.
 func (r *Report) String() string {
 	var drawn []string
 	for _, verb := range slices.Sorted(maps.Keys(r.Drawn)) {
 		drawn = append(drawn, fmt.Sprintf("%s %d", verb, r.Drawn[verb]))
 	}
-	return fmt.Sprintf("%d seeds, %d events in %s of virtual time, %d at rest for good, %d played twice\ndrawn: %s",
+	return fmt.Sprintf("%d seeds, %d events in %s of virtual time, %d converged, %d run twice\ninjected: %s",
 		r.Seeds, r.Events, r.Virtual, r.Resting, r.Twice, strings.Join(drawn, ", "))
 }
 
 // Finding is a plan that makes a check fail.
 type Finding struct {
 	Property string // name of the check, or Panic, Determinism, Stuck, Limit
-	Rung     string // strength of the proof: witness, lasso, closure, deadline; empty if the property is not a check
-	Text     string // error of the check
-	Seed     sim.Seed
-	At       sim.Time
-	Event    uint64
-	Digest   uint64   // of the run of Plan
-	Plan     *Plan    // shrunk
-	From     int      // directives before shrinking
-	Plays    int      // plays for shrinking
-	Trace    []string // the last lines of the trace
-	Stack    string   // only of a panic
-	Repeat   string   // the command that repeats it; empty outside of Test
+	// kind of evidence: witness, lasso, closure, deadline; empty if the property is not a check
+	Rung   string
+	Text   string // error of the check
+	Seed   sim.Seed
+	At     sim.Time
+	Event  uint64
+	Digest uint64   // of the run of Plan
+	Plan   *Plan    // shrunk
+	From   int      // directives before shrinking
+	Plays  int      // runs spent on shrinking
+	Trace  []string // the last lines of the trace
+	Stack  string   // only of a panic
+	Repeat string   // the command that reproduces it; empty outside of Test
 }
 
 // String renders the finding as Test prints it.
-func (f *Finding) String() string { return f.text(f.Plan.String(), len(f.Plan.Steps)) }
+func (f *Finding) String() string { return f.format(f.Plan.String(), len(f.Plan.Steps)) }
 
-// text renders the finding with the text of its plan, which has so many directives.
-func (f *Finding) text(plan string, steps int) string {
+// format renders the failure message: the violation, the given text of the shrunk plan, which has steps
+// directives, the end of the trace, and the command that reproduces it.
+func (f *Finding) format(plan string, steps int) string {
 	var b strings.Builder
 	rung := ""
 	if f.Rung != "" {
@@ -62,7 +64,7 @@ func (f *Finding) text(plan string, steps int) string {
 	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, rung, f.Text)
 	if f.Property != Stuck {
 		fmt.Fprintf(&b, "at %s, event %d, digest %016x; %s shrunk to %d in %s\n", f.At, f.Event, f.Digest,
-			count(f.From, "directive"), steps, count(f.Plays, "play"))
+			plural(f.From, "directive"), steps, plural(f.Plays, "run"))
 	}
 	b.WriteString("\n" + indent(plan))
 	if len(f.Trace) > 0 {
@@ -72,7 +74,7 @@ func (f *Finding) text(plan string, steps int) string {
 		fmt.Fprintf(&b, "\n%s", f.Stack)
 	}
 	if f.Repeat != "" {
-		fmt.Fprintf(&b, "\nrepeat: %s\n", f.Repeat)
+		fmt.Fprintf(&b, "\nreproduce: %s\n", f.Repeat)
 	}
 	return b.String()
 }
@@ -81,7 +83,7 @@ func indent(text string) string {
 	return "    " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n    ") + "\n"
 }
 
-func count(n int, what string) string {
+func plural(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
 	}

@@ -13,9 +13,10 @@ import (
 // violation says why a run failed.
 type violation struct {
 	property string
-	rung     string // strength of the proof: witness, lasso, closure, deadline; empty if the property is not a check
-	text     string
-	stack    string // only of a panic
+	// kind of evidence: witness, lasso, closure, deadline; empty if the property is not a check
+	rung  string
+	text  string
+	stack string // only of a panic
 }
 
 // Properties that Test checks by itself.
@@ -23,37 +24,40 @@ const (
 	Panic       = "panic"       // a node, an operation or a check panicked, or the simulator refused a call
 	Determinism = "determinism" // two runs of one plan differ
 	Stuck       = "stuck"       // a step did not end within Config.Patience
-	Incomplete  = "canon"       // Canon leaves out what a node depends on, so a state that comes back proves nothing
+	Incomplete  = "canon"       // Canon omits what a node depends on, so a state that comes back proves nothing
 	Limit       = "limit"       // the run had more events than Config.Events, or exceeded a limit of the simulator
 )
 
-// outcome is the result of playing a plan.
+// outcome is the result of one run of a plan.
 type outcome struct {
 	violation *violation
 	digest    uint64
-	state     uint64 // in the end, unless there is a violation: it shows chance that no message has shown yet
+	// hash of the final state, if the run passed; it reveals nondeterminism that no message shows
+	state     uint64
 	events    uint64
 	at        sim.Time
-	resting   bool // nothing can change any more
-	looped    bool // the state came back, so that the rest is known
+	converged bool // nothing can change any more
+	looped    bool // the state recurred, so the run ended early
 }
 
 // same reports whether two runs of a plan were the same.
 func (o *outcome) same(as *outcome) bool { return o.digest == as.digest && o.state == as.state }
 
-// playHere plays a plan in this goroutine, and counts the finished events.
-func playHere[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch func(*Bed[M]) func(),
+// runInline builds a world and runs a plan in the calling goroutine, turning a panic into a violation. It
+// increments events after each event, for the watchdog. If watch is not nil, it is called before the run, and its
+// result afterwards.
+func runInline[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch func(*Bed[M]) func(),
 	events *atomic.Uint64) (o *outcome) {
 	b := newBed[M](c, p)
-	r := &player[M]{c: c, bed: b, plan: p, o: &outcome{}, events: events}
+	r := &runner[M]{c: c, bed: b, plan: p, o: &outcome{}, events: events}
 	defer func() {
 		if v := recover(); v != nil {
-			r.o.violation = panicked(v)
+			r.o.violation = panicViolation(v)
 		}
 		o = r.o
 		o.digest, o.events, o.at = b.Digest(), b.Events(), b.Now()
 	}()
-	b.raise(c, build)
+	b.populate(c, build)
 	if watch != nil {
 		defer watch(b)()
 	}
@@ -64,8 +68,8 @@ func playHere[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch fu
 	return r.o
 }
 
-// panicked turns a recovered value into a violation.
-func panicked(v any) *violation {
+// panicViolation turns a recovered value into a violation.
+func panicViolation(v any) *violation {
 	text := fmt.Sprint(v)
 	if f, ok := v.(sim.Fault); ok {
 		text = f.Text
@@ -82,59 +86,61 @@ func newBed[M sim.Canonical](c *Config, p *Plan) *Bed[M] {
 	return b
 }
 
-// player plays one plan once.
-type player[M sim.Canonical] struct {
-	c    *Config
-	bed  *Bed[M]
-	plan *Plan
-	o    *outcome
-	loop harness.Loop
-	line *harness.Timeline[*Bed[M]]
+// runner holds the state of one run of a plan.
+type runner[M sim.Canonical] struct {
+	c        *Config
+	bed      *Bed[M]
+	plan     *Plan
+	o        *outcome
+	loop     harness.Loop
+	timeline *harness.Timeline[*Bed[M]]
 
 	events *atomic.Uint64
 
-	due    bool    // Settle is over: every Eventually must hold from now on
-	wrong  []error // by Eventually: its error after the latest event; nil if it holds
-	times  []int   // by Eventually: number of events after which it did not hold
-	latest []error // by Eventually: its last error
+	pastDeadline bool    // Settle is over: every Eventually must hold from now on
+	current      []error // per Eventually: its error after the latest event; nil if it holds
+	failures     []int   // per Eventually: the number of events after which it failed
+	lastError    []error // per Eventually: its most recent error
 }
 
-// run plays the plan, ends every fault, and lets the world settle.
-func (r *player[M]) run() {
+// run starts all hosts and executes the plan, checking the invariants after every event. It then ends all faults,
+// restarts the hosts that are down, and checks liveness.
+func (r *runner[M]) run() {
 	for _, h := range r.bed.hosts {
 		r.bed.Start(h.id)
 	}
-	r.line = harness.New(r.bed, r.bed.rows(), r.bed.cast())
+	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
 	end := sim.Time(0)
-	for _, a := range r.bed.fixed {
-		r.line.Add(a.at, a.do)
+	for _, a := range r.bed.scheduled {
+		r.timeline.Add(a.at, a.do)
 		end = max(end, a.at)
 	}
 	for i := range r.plan.Steps {
-		end = max(end, r.line.Direct(&r.plan.Steps[i]))
+		end = max(end, r.timeline.Direct(&r.plan.Steps[i]))
 	}
-	r.line.Add(end, func() {
-		r.line.End(func(harness.Target) bool { return true })
+	r.timeline.Add(end, func() {
+		r.timeline.End(func(harness.Target) bool { return true })
 		for _, h := range r.bed.hosts {
 			r.bed.Start(h.id)
 		}
 	})
-	if r.advance(end, r.safe) && len(r.bed.soon) > 0 {
-		r.settle()
+	if r.advance(end, r.checkInvariants) && len(r.bed.eventually) > 0 {
+		r.checkLiveness()
 	}
 }
 
-// advance runs the world up to a time and calls look after each event. It reports whether the run goes on.
-func (r *player[M]) advance(to sim.Time, look func() bool) bool {
-	on, err := r.line.Advance(to, look)
+// advance runs the world up to a time, calling afterEvent after each event, and reports whether the run continues.
+// Exceeding a limit of the simulator is a violation.
+func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
+	on, err := r.timeline.Advance(to, afterEvent)
 	if err != nil {
-		r.o.violation = &violation{Limit, "", err.Error() + ": allow more with Config.Events, or find what runs away", ""}
+		r.o.violation = &violation{Limit, "", err.Error() + ": raise Config.Events, or look for a runaway loop", ""}
 	}
 	return on
 }
 
-// safe evaluates each Always.
-func (r *player[M]) safe() bool {
+// checkInvariants evaluates each Always check, records the first failure, and reports whether all hold.
+func (r *runner[M]) checkInvariants() bool {
 	defer r.events.Add(1)
 	for _, a := range r.bed.always {
 		if err := a.holds(); err != nil {
@@ -145,46 +151,48 @@ func (r *player[M]) safe() bool {
 	return true
 }
 
-// settle lets the world settle and judges it. Within Settle every Eventually must become true, and it must stay true
-// for as long again. The run ends early if nothing can change any more.
-func (r *player[M]) settle() {
+// checkLiveness runs the world after the faults have ended. Every Eventually check must become true within
+// Config.Settle, and then stay true for as long again. The run ends early if its state recurs.
+func (r *runner[M]) checkLiveness() {
 	quiet := r.bed.Now()
-	n := len(r.bed.soon)
-	r.wrong, r.latest, r.times = make([]error, n), make([]error, n), make([]int, n)
+	n := len(r.bed.eventually)
+	r.current, r.lastError, r.failures = make([]error, n), make([]error, n), make([]int, n)
 	due, end := quiet.Add(r.c.Settle), quiet.Add(2*r.c.Settle)
-	if !r.judge(due) {
+	if !r.runChecked(due) {
 		return
 	}
-	for i, err := range r.wrong {
+	for i, err := range r.current {
 		if err != nil {
-			r.o.violation = &violation{r.bed.soon[i].name, evidence.Deadline.String(), fmt.Sprintf(
+			r.o.violation = &violation{r.bed.eventually[i].name, evidence.Deadline.String(), fmt.Sprintf(
 				"%v, %s after the last fault had ended", err, r.c.Settle), ""}
 			return
 		}
 	}
-	r.due = true
-	if r.judge(end) {
-		r.o.resting = r.bed.Pending() == 0
+	r.pastDeadline = true
+	if r.runChecked(end) {
+		r.o.converged = r.bed.Pending() == 0
 	}
 }
 
-// judge runs the world up to a time and evaluates all checks after each event. It reports whether the run goes on.
-func (r *player[M]) judge(to sim.Time) bool {
-	r.look()
-	return r.advance(to, func() bool { return r.safe() && r.look() && r.around() })
+// runChecked runs the world up to a time, evaluating all checks and looking for a cycle after each event. It
+// reports whether the run continues.
+func (r *runner[M]) runChecked(to sim.Time) bool {
+	r.evalEventually()
+	return r.advance(to, func() bool { return r.checkInvariants() && r.evalEventually() && r.checkForCycle() })
 }
 
-// look evaluates each Eventually.
-func (r *player[M]) look() bool {
-	for i, s := range r.bed.soon {
-		r.wrong[i] = s.holds()
-		if r.wrong[i] == nil {
+// evalEventually evaluates and records each Eventually check. A failure is a violation only after the deadline; it
+// then returns false.
+func (r *runner[M]) evalEventually() bool {
+	for i, s := range r.bed.eventually {
+		r.current[i] = s.holds()
+		if r.current[i] == nil {
 			continue
 		}
-		r.times[i]++
-		r.latest[i] = r.wrong[i]
-		if r.due {
-			text := fmt.Sprintf("%v: it was right, and went wrong by itself", r.wrong[i])
+		r.failures[i]++
+		r.lastError[i] = r.current[i]
+		if r.pastDeadline {
+			text := fmt.Sprintf("%v: the check had passed, then failed again without a fault", r.current[i])
 			r.o.violation = &violation{s.name, evidence.Closure.String(), text, ""}
 			return false
 		}
@@ -192,33 +200,34 @@ func (r *player[M]) look() bool {
 	return true
 }
 
-// around reports false if the world repeats itself: it was in the same state before, and nothing since then was random.
-// Then it does so for ever, and the result is known. To allow for checks that have a memory, only the second repetition
-// counts.
-func (r *player[M]) around() bool {
-	here := harness.Mark{At: r.bed.Now(), Events: r.bed.Events(), Draws: r.bed.Draws(), Counts: r.times}
+// checkForCycle reports whether the run should continue. If the world returns to an earlier state with no random
+// choice in between, it will repeat forever (a lasso), so the result is known: a livelock if an Eventually check
+// fails anywhere in the cycle, and convergence otherwise. Only the second repetition counts, to allow for checks
+// that keep state.
+func (r *runner[M]) checkForCycle() bool {
+	here := harness.Mark{At: r.bed.Now(), Events: r.bed.Events(), Draws: r.bed.Draws(), Counts: r.failures}
 	if !r.loop.Closed(r.bed.State(), here) {
 		return true
 	}
 	r.o.looped = true
-	if r.bed.steps != nil {
+	if r.bed.canonCheck != nil {
 		return true // it shall be seen whether that is true
 	}
 	events := int(here.Events - r.loop.Again.Events)
-	for i, s := range r.bed.soon {
-		wrong := r.times[i] - r.loop.Again.Counts[i]
-		if wrong == 0 {
+	for i, s := range r.bed.eventually {
+		failed := r.failures[i] - r.loop.Again.Counts[i]
+		if failed == 0 {
 			continue
 		}
-		how := "again and again"
-		if wrong == events {
-			how = "for ever"
+		how := "repeatedly"
+		if failed == events {
+			how = "forever"
 		}
 		r.o.violation = &violation{s.name, evidence.Lasso.String(), fmt.Sprintf(
-			"%v, %s: the state of %s comes back every %s (%s), with no draw and nothing from outside in between",
-			r.latest[i], how, r.loop.From.At, r.loop.Period, count(events, "event")), ""}
+			"%v, %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
+			r.lastError[i], how, r.loop.From.At, r.loop.Period, plural(events, "event")), ""}
 		return false
 	}
-	r.o.resting = true
+	r.o.converged = true
 	return false
 }

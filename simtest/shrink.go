@@ -5,19 +5,20 @@ import (
 	"gyre/sim"
 )
 
-// smaller looks for a smaller plan that fails in the same way. It plays at most budget plans, and returns how many it
-// played.
-func smaller[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *Plan) bool) (*Plan, int) {
-	plays := 0
+// shrinkPlan looks for a smaller plan for which fails is still true. It drops directives, jitter and shuffling,
+// and simplifies links, numbers and times, until nothing changes or budget runs are used up. Candidates are
+// printed and parsed again, so the result is valid for Replay. It also returns the number of runs.
+func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *Plan) bool) (*Plan, int) {
+	runs := 0
 	s := harness.Search[*Plan]{
-		Best: p, Clone: (*Plan).clone, Over: func() bool { return plays >= budget },
+		Best: p, Clone: (*Plan).clone, Over: func() bool { return runs >= budget },
 		Steps: func(p *Plan) *[]harness.Directive { return &p.Steps },
 		Fails: func(p *Plan) (*Plan, bool) {
 			again, err := readPlan(p.String(), b)
 			if err != nil {
 				return nil, false
 			}
-			plays++
+			runs++
 			return again, fails(again)
 		},
 	}
@@ -26,15 +27,15 @@ func smaller[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *Plan
 		s.DropSteps()
 		s.Try(func(p *Plan) { p.Jitter = 0 })
 		s.Try(func(p *Plan) { p.Shuffle = false })
-		oneWay(&s)
+		tryOneDirection(&s)
 		s.Numbers(harness.Shortest)
 		s.Times(nil)
 	}
-	return s.Best, plays
+	return s.Best, runs
 }
 
-// oneWay tries to limit faults to one direction of a link.
-func oneWay(s *harness.Search[*Plan]) {
+// tryOneDirection tries to restrict each two-way link fault to one direction.
+func tryOneDirection(s *harness.Search[*Plan]) {
 	for i, d := range s.Best.Steps {
 		if len(d.Pairs) == 0 || !d.Pairs[0].Both || d.For == 0 {
 			continue

@@ -10,9 +10,10 @@ import (
 	"gyre/sim"
 )
 
-// Test tests the worlds that build makes. It draws a plan from each seed and plays it. It fails at the first plan that
-// makes a check fail, and prints the shrunk plan, the end of its trace and the command that repeats it. The flags
-// -gyre.seed and -gyre.seeds override the configuration.
+// Test runs deterministic simulation tests on the world that build creates. It generates a plan of faults and
+// operations from each seed and runs it. At the first plan that makes a check fail, it fails the test and prints
+// the shrunk plan, the end of its trace and the command that reproduces it. The flags -gyre.seed and -gyre.seeds
+// override the configuration.
 func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	t.Helper()
 	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
@@ -26,7 +27,8 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	}
 }
 
-// Run is Test without a test. It plays plans until there is a finding or all seeds are played.
+// Run is like Test, but returns a report instead of failing a test, and ignores the flags. It runs one plan per
+// seed until a check fails or the seeds are used up.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	c = c.withDefaults()
 	r := &Report{Drawn: map[string]int{}}
@@ -39,16 +41,16 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	}
 	h := harness.Hunt[run]{Count: uint64(c.Seeds)}
 	h.Play = func(n uint64) run {
-		p, v := drawFor(&c, c.First+sim.Seed(n), build)
+		p, v := planForSeed(&c, c.First+sim.Seed(n), build)
 		if v == nil {
 			r.add(p)
-			v = examine(&c, p, build, r, n%twiceEvery == 0)
+			v = checkPlan(&c, p, build, r, n%determinismCheckEvery == 0)
 		}
 		return run{p, v}
 	}
 	h.Take = func(_ uint64, f run) (more bool) {
 		if f.violation != nil {
-			r.Finding = explain(&c, f.plan, f.violation, build)
+			r.Finding = buildFinding(&c, f.plan, f.violation, build)
 		}
 		return f.violation == nil
 	}
@@ -56,22 +58,22 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	return r
 }
 
-// twiceEvery is the distance between seeds that are played twice.
-const twiceEvery = 8
+// determinismCheckEvery is the interval, in seeds, at which a plan is run twice to check determinism.
+const determinismCheckEvery = 8
 
-// Replay plays one plan, for instance one from a finding, and returns its finding, or nil if all checks hold. It does
-// not shrink the plan. The error says what is wrong with the text of the plan.
+// Replay runs one plan, for example that of a finding, without shrinking it. It returns the finding, or nil if all
+// checks hold. An error means that the text of the plan is invalid.
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
 	c = c.withDefaults()
 	b := newBed[M](&c, &Plan{})
-	b.raise(&c, build)
+	b.populate(&c, build)
 	p, err := readPlan(plan, b)
 	if err != nil {
 		return nil, err
 	}
 	c.Budget = -1
-	if v := examine(&c, p, build, &Report{}, true); v != nil {
-		return explain(&c, p, v, build), nil
+	if v := checkPlan(&c, p, build, &Report{}, true); v != nil {
+		return buildFinding(&c, p, v, build), nil
 	}
 	return nil, nil
 }
@@ -84,42 +86,45 @@ func (r *Report) add(p *Plan) {
 	}
 }
 
-// drawFor draws the plan of a seed. If the world cannot be built, it returns an empty plan and a violation.
-func drawFor[M sim.Canonical](c *Config, seed sim.Seed, build func(*Bed[M])) (p *Plan, v *violation) {
+// planForSeed builds a world to learn its hosts and operations, and generates the plan for a seed. If building
+// panics, it returns an empty plan and the panic as a violation.
+func planForSeed[M sim.Canonical](c *Config, seed sim.Seed, build func(*Bed[M])) (p *Plan, v *violation) {
 	p = &Plan{Seed: seed}
 	b := newBed[M](c, p)
 	defer func() {
 		if e := recover(); e != nil {
-			v = panicked(e)
+			v = panicViolation(e)
 		}
 	}()
-	b.raise(c, build)
-	return draw(c, b, seed), nil
+	b.populate(c, build)
+	return generatePlan(c, b, seed), nil
 }
 
-// built builds a world and reports whether that worked.
-func built[M sim.Canonical](c *Config, b *Bed[M], build func(*Bed[M])) (ok bool) {
+// tryPopulate builds the world and reports whether that completed without a panic.
+func tryPopulate[M sim.Canonical](c *Config, b *Bed[M], build func(*Bed[M])) (ok bool) {
 	defer func() { ok = recover() == nil }()
-	b.raise(c, build)
+	b.populate(c, build)
 	return true
 }
 
-// examine plays a plan, and plays it again if twice is set.
-func examine[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), r *Report, twice bool) *violation {
-	o := playOnce(c, p, build, nil)
+// checkPlan runs a plan, adds its statistics to r, and returns its violation or nil. If twice is set and the run
+// passes, it also checks that a second run is identical and, if the run ended because its state recurred, that the
+// Canon methods are complete.
+func checkPlan[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), r *Report, twice bool) *violation {
+	o := runOnce(c, p, build, nil)
 	r.Events += o.events
 	r.Virtual += o.at.Sub(0)
-	if o.resting {
+	if o.converged {
 		r.Resting++
 	}
 	if o.violation != nil || !twice {
 		return o.violation
 	}
-	if !o.same(playOnce(c, p, build, nil)) {
-		return &violation{property: Determinism, text: differ(c, p, build)}
+	if !o.same(runOnce(c, p, build, nil)) {
+		return &violation{property: Determinism, text: describeDivergence(c, p, build)}
 	}
 	if o.looped {
-		if text := missing(c, p, build); text != "" {
+		if text := findIncompleteCanon(c, p, build); text != "" {
 			return &violation{property: Incomplete, text: text}
 		}
 	}
@@ -127,57 +132,59 @@ func examine[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), r *Report
 	return nil
 }
 
-// missing plays a plan to its end, also when the state comes back. It says what shows that the canonical state of a
-// node is not complete, or returns an empty text.
-func missing[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M])) string {
+// findIncompleteCanon runs a plan to its end, even if the state recurs, and looks for two steps of a node that
+// differ although their canonical state and input were equal. It describes the first such pair, or returns "".
+func findIncompleteCanon[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M])) string {
 	var hosts []hostInfo
 	steps := samestate.New[M]()
-	playOnce(c, p, build, func(b *Bed[M]) func() {
-		b.steps, hosts = steps, b.hosts
+	runOnce(c, p, build, func(b *Bed[M]) func() {
+		b.canonCheck, hosts = steps, b.hosts
 		return func() {}
 	})
 	if len(steps.Differed) == 0 {
 		return ""
 	}
 	d := steps.Differed[0]
-	return fmt.Sprintf("Canon of host %s leaves out something that its steps depend on, such as a counter, or how often "+
-		"it has drawn a number: %s", hosts[d.Node-1].name, d)
+	return fmt.Sprintf("Canon of host %s omits state that its steps depend on, such as a counter or the position "+
+		"in a random stream: %s", hosts[d.Node-1].name, d)
 }
 
-// explain shrinks a plan and returns the finding.
-func explain[M sim.Canonical](c *Config, p *Plan, v *violation, build func(*Bed[M])) *Finding {
+// buildFinding shrinks a failing plan, reruns the result with tracing, and returns the finding. The rerun also
+// validates the failure: it becomes a Determinism finding if it does not reproduce, and an Incomplete finding if
+// it rests on a Canon method that omits state.
+func buildFinding[M sim.Canonical](c *Config, p *Plan, v *violation, build func(*Bed[M])) *Finding {
 	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
 	if v.property == Stuck {
 		return f // every further play would leave a goroutine behind
 	}
 	fails := func(p *Plan) bool {
 		if v.property == Incomplete {
-			return missing(c, p, build) != ""
+			return findIncompleteCanon(c, p, build) != ""
 		}
-		o := playOnce(c, p, build, nil)
+		o := runOnce(c, p, build, nil)
 		if v.property == Determinism {
-			return !o.same(playOnce(c, p, build, nil))
+			return !o.same(runOnce(c, p, build, nil))
 		}
 		return o.violation != nil && o.violation.property == v.property
 	}
-	if b := newBed[M](c, p); c.Budget > 0 && built(c, b, build) {
-		f.Plan, f.Plays = smaller(p, b, c.Budget, fails)
+	if b := newBed[M](c, p); c.Budget > 0 && tryPopulate(c, b, build) {
+		f.Plan, f.Plays = shrinkPlan(p, b, c.Budget, fails)
 	}
-	tracer, observe := watch[M](c.Tail)
-	o := playOnce(c, f.Plan, build, observe)
+	tracer, observe := traceTail[M](c.Tail)
+	o := runOnce(c, f.Plan, build, observe)
 	f.At, f.Event, f.Digest, f.Trace = o.at, o.events, o.digest, tracer.last()
 	switch {
 	case v.property == Determinism:
-		f.Text = differ(c, f.Plan, build)
+		f.Text = describeDivergence(c, f.Plan, build)
 	case v.property == Incomplete:
-		f.Text = missing(c, f.Plan, build)
+		f.Text = findIncompleteCanon(c, f.Plan, build)
 	case o.violation == nil || o.violation.property != v.property:
-		f.Property, f.Text = Determinism, "it failed before ("+v.property+": "+v.text+"), and does not when played again"
+		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce"
 	default:
 		v = o.violation
 		f.Rung, f.Text, f.Stack = v.rung, v.text, v.stack
 		if o.looped {
-			if text := missing(c, f.Plan, build); text != "" {
+			if text := findIncompleteCanon(c, f.Plan, build); text != "" {
 				f.Property, f.Rung, f.Text = Incomplete, "", text
 			}
 		}
@@ -185,16 +192,17 @@ func explain[M sim.Canonical](c *Config, p *Plan, v *violation, build func(*Bed[
 	return f
 }
 
-// differ plays a plan again and again, and returns the first difference.
-func differ[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M])) string {
+// describeDivergence reruns a nondeterministic plan several times and describes the first difference between the
+// traces.
+func describeDivergence[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M])) string {
 	d, _ := harness.Differ(func(trace *harness.Transcript) error {
-		playOnce(c, p, build, observe[M](trace))
+		runOnce(c, p, build, traceTo[M](trace))
 		return nil
 	})
 	if d != nil {
-		return fmt.Sprintf("two runs of one plan part at line %d of the trace:\n    %s\n    %s\n"+
-			"(a map that is ranged over, a clock, or a draw that is not from b.Seed?)", d.Line, d.One, d.Other)
+		return fmt.Sprintf("two runs of one plan diverge at line %d of the trace:\n    %s\n    %s\n"+
+			"(look for map iteration, a real clock, or randomness that is not from b.Seed)", d.Line, d.One, d.Other)
 	}
-	return "two runs of one plan have equal traces, but the state of some node differs: it keeps something that is " +
-		"left to chance (a map that is ranged over, a clock, or a draw that is not from b.Seed)"
+	return "two runs of one plan have equal traces, but the state of some node differs " +
+		"(look for map iteration, a real clock, or randomness that is not from b.Seed)"
 }

@@ -68,8 +68,8 @@ func when(wrong *bool) func() error {
 	}
 }
 
-// TestVerdicts checks each verdict, with its rung and text, on a small world.
-func TestVerdicts(t *testing.T) {
+// TestEachKindOfViolationIsReported checks each verdict, with its rung and text, on a small world.
+func TestEachKindOfViolationIsReported(t *testing.T) {
 	for _, c := range []struct {
 		name, property, rung, text string
 		build                      func(b *simtest.Bed[word], wrong *bool)
@@ -81,14 +81,14 @@ func TestVerdicts(t *testing.T) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) { *wrong = true }))
 			b.Always("always", when(wrong))
 		}},
-		{"to and fro", "settled", "lasso", "wrong, again and again: the state of 1s comes back every 2s (2 events), with no " +
-			"draw and nothing from outside in between", func(b *simtest.Bed[word], wrong *bool) {
+		{"to and fro", "settled", "lasso", "wrong, repeatedly: livelock: from 1s on the same state recurs every 2s (2 events), with no " +
+			"randomness or external input", func(b *simtest.Bed[word], wrong *bool) {
 			n := every(sim.Second, func(sim.Time, *sim.Outbox[word]) { *wrong = !*wrong })
 			n.state = func(c *sim.Canon) { c.Flag("wrong", *wrong) }
 			host(b, "a", n)
 		}},
-		{"wrong for ever", "settled", "lasso", "wrong, for ever: the state of 1s comes back every 1s (1 event), with no " +
-			"draw and nothing from outside in between", func(b *simtest.Bed[word], wrong *bool) {
+		{"wrong for ever", "settled", "lasso", "wrong, forever: livelock: from 1s on the same state recurs every 1s (1 event), with no " +
+			"randomness or external input", func(b *simtest.Bed[word], wrong *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 			*wrong = true
 		}},
@@ -105,7 +105,7 @@ func TestVerdicts(t *testing.T) {
 		{"too late", "settled", "deadline", "wrong, 2m after the last fault had ended", func(b *simtest.Bed[word], wrong *bool) {
 			host(b, "a", every(3*sim.Minute, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now == 0 }))
 		}},
-		{"not for good", "settled", "closure", "wrong: it was right, and went wrong by itself",
+		{"not for good", "settled", "closure", "wrong: the check had passed, then failed again without a fault",
 			func(b *simtest.Bed[word], wrong *bool) {
 				host(b, "a", every(3*sim.Minute, func(now sim.Time, _ *sim.Outbox[word]) { *wrong = now > 0 }))
 			}},
@@ -126,7 +126,7 @@ func TestVerdicts(t *testing.T) {
 		{"no such peer", simtest.Panic, "", "no host 7", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(sim.Second, func(_ sim.Time, out *sim.Outbox[word]) { out.Datagram(7, "x") }))
 		}},
-		{"twice there", simtest.Panic, "", "host a is there already", func(b *simtest.Bed[word], _ *bool) {
+		{"twice there", simtest.Panic, "", "host a already exists", func(b *simtest.Bed[word], _ *bool) {
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 			host(b, "a", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
 		}},
@@ -166,8 +166,8 @@ func restarts(times int, wrong *bool) node {
 	}}
 }
 
-// TestDeterminism: if two runs of a plan differ, that is a finding, which shows the first difference.
-func TestDeterminism(t *testing.T) {
+// TestNondeterminismIsAFinding: if two runs of a plan differ, that is a finding, which shows the first difference.
+func TestNondeterminismIsAFinding(t *testing.T) {
 	runs := 0
 	r := simtest.Run(simtest.Config{Seeds: 1}, func(b *simtest.Bed[word]) {
 		runs++
@@ -177,14 +177,14 @@ func TestDeterminism(t *testing.T) {
 		b.Eventually("quiet", func() error { return nil })
 	})
 	f := r.Finding
-	if f == nil || f.Property != simtest.Determinism || !strings.Contains(f.Text, "part at line") ||
+	if f == nil || f.Property != simtest.Determinism || !strings.Contains(f.Text, "diverge at line") ||
 		strings.Count(f.Text, "> run-") != 2 || len(f.Plan.Steps) != 0 {
 		t.Errorf("%v", f)
 	}
 }
 
-// TestImmune: a host that is immune has no faults, and the others have some.
-func TestImmune(t *testing.T) {
+// TestImmuneHostsGetNoFaults: a host that is immune has no faults, and the others have some.
+func TestImmuneHostsGetNoFaults(t *testing.T) {
 	fell := map[string]bool{}
 	r := simtest.Run(simtest.Config{Seeds: 30, Faults: []string{"crash"}, Immune: []string{"a"}}, func(b *simtest.Bed[word]) {
 		ids := map[string]sim.NodeID{}
@@ -203,8 +203,9 @@ func TestImmune(t *testing.T) {
 	}
 }
 
-// TestSameProperty: a plan is shrunk for the property that it violates. With one poke less it would violate another.
-func TestSameProperty(t *testing.T) {
+// TestShrinkingKeepsTheViolatedProperty: a plan is shrunk for the property that it violates. With one poke less it
+// would violate another.
+func TestShrinkingKeepsTheViolatedProperty(t *testing.T) {
 	for first := range sim.Seed(20) {
 		r := simtest.Run(simtest.Config{First: first + 1, Seeds: 1, Faults: []string{}}, func(b *simtest.Bed[word]) {
 			pokes := 0
@@ -233,8 +234,8 @@ func TestSameProperty(t *testing.T) {
 	t.Error("no plan has so many pokes")
 }
 
-// TestHiddenDraw: a draw that only the state of a node shows makes two runs differ, too.
-func TestHiddenDraw(t *testing.T) {
+// TestNondeterministicStateIsDetected: a draw that only the state of a node shows makes two runs differ, too.
+func TestNondeterministicStateIsDetected(t *testing.T) {
 	runs := 0
 	r := simtest.Run(simtest.Config{Seeds: 1}, func(b *simtest.Bed[word]) {
 		runs++
@@ -249,9 +250,9 @@ func TestHiddenDraw(t *testing.T) {
 	}
 }
 
-// TestCompleteCanon: Canon is complete although two hosts without a state do different things, and although a node does
-// something else when the network takes no more. With seed 73 it does not.
-func TestCompleteCanon(t *testing.T) {
+// TestCompleteCanonIsNotReported: Canon is complete although two hosts without a state do different things, and
+// although a node does something else when the network takes no more. With seed 73 it does not.
+func TestCompleteCanonIsNotReported(t *testing.T) {
 	c := simtest.Config{First: 73, Seeds: 9, Faults: []string{"cut"}, Link: sim.Link{Queue: 2}}
 	r := simtest.Run(c, func(b *simtest.Bed[word]) {
 		host(b, "idle", every(sim.Second, func(sim.Time, *sim.Outbox[word]) {}))
@@ -282,8 +283,8 @@ func TestCompleteCanon(t *testing.T) {
 	}
 }
 
-// TestConfigNames: a fault or a host that does not exist is refused.
-func TestConfigNames(t *testing.T) {
+// TestUnknownNamesInConfigAreRejected: a fault or a host that does not exist is refused.
+func TestUnknownNamesInConfigAreRejected(t *testing.T) {
 	for want, c := range map[string]simtest.Config{
 		`Config.Faults: there is no "crsh" (there are crash`: {Faults: []string{"crsh"}},
 		`Config.Immune: there is no "z" (there are a)`:       {Immune: []string{"z"}},
@@ -295,8 +296,8 @@ func TestConfigNames(t *testing.T) {
 	}
 }
 
-// TestSeedIsTheRuns: a node may draw from the seed of its run, and different seeds give different numbers.
-func TestSeedIsTheRuns(t *testing.T) {
+// TestNodesGetTheSeedOfTheRun: a node may draw from the seed of its run, and different seeds give different numbers.
+func TestNodesGetTheSeedOfTheRun(t *testing.T) {
 	drawn := map[uint64]bool{}
 	r := simtest.Run(simtest.Config{Seeds: 16}, func(b *simtest.Bed[word]) {
 		s := b.Seed.Stream("a")
@@ -432,9 +433,9 @@ func TestPlanErrors(t *testing.T) {
 	}
 }
 
-// TestStuck: a step that never ends is a finding. It has the seed, the plan, the command that repeats it, and the
-// stack.
-func TestStuck(t *testing.T) {
+// TestEndlessStepIsAFinding: a step that never ends is a finding. It has the seed, the plan, the command that repeats
+// it, and the stack.
+func TestEndlessStepIsAFinding(t *testing.T) {
 	var free atomic.Bool
 	defer free.Store(true)
 	failing := &recorder{TB: t}
@@ -446,7 +447,7 @@ func TestStuck(t *testing.T) {
 		}))
 	})
 	for _, part := range []string{
-		"seed 1, stuck: a step, or a check after it, has not ended within 100ms\n\n    seed 1\n", "TestStuck.func",
+		"seed 1, stuck: a step, or a check after it, did not return within 100ms\n\n    seed 1\n", "TestEndlessStepIsAFinding.func",
 		"-gyre.seed 1",
 	} {
 		if !strings.Contains(failing.text, part) {
@@ -455,14 +456,14 @@ func TestStuck(t *testing.T) {
 	}
 }
 
-// TestMessage: the message of a failed test has everything needed to repeat the run.
-func TestMessage(t *testing.T) {
+// TestFailureMessageShowsHowToReproduce: the message of a failed test has everything needed to repeat the run.
+func TestFailureMessageShowsHowToReproduce(t *testing.T) {
 	failing := &recorder{TB: t}
 	simtest.Test(failing, simtest.Config{Faults: []string{"slow"}, Tail: 3}, shop(false))
 	for _, part := range []string{
-		"6 seeds, ", "drawn: pay ", "slow ", "seed 6, nobody pays twice (witness): paid 2 times, asked for 1", "shrunk to 2",
+		"6 seeds, ", "injected: pay ", "slow ", "seed 6, nobody pays twice (witness): paid 2 times, asked for 1", "shrunk to 2",
 		"    seed 6\n    0s       slow bank<->till by=500ms for=1s\n    0s       pay 0\n", "bank  < payment=1",
-		"repeat: go test ./simtest -run '^TestX$/^with space$' -gyre.seed 6",
+		"reproduce: go test ./simtest -run '^TestX$/^with space$' -gyre.seed 6",
 	} {
 		if !strings.Contains(failing.text, part) {
 			t.Errorf("the message lacks %q:\n%s", part, failing.text)

@@ -8,9 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// tail keeps the last lines that are written to it.
+// tail is an io.Writer that keeps only the last lines written to it.
 type tail struct {
-	most  int
+	limit int
 	lines []string
 	part  string // an incomplete line
 }
@@ -19,23 +19,23 @@ func (t *tail) Write(text []byte) (int, error) {
 	whole := strings.Split(t.part+string(text), "\n")
 	t.part = whole[len(whole)-1]
 	t.lines = append(t.lines, whole[:len(whole)-1]...)
-	if extra := len(t.lines) - t.most; extra > t.most {
+	if extra := len(t.lines) - t.limit; extra > t.limit {
 		t.lines = append([]string{}, t.lines[extra:]...)
 	}
 	return len(text), nil
 }
 
 // last returns the last lines.
-func (t *tail) last() []string { return t.lines[max(0, len(t.lines)-t.most):] }
+func (t *tail) last() []string { return t.lines[max(0, len(t.lines)-t.limit):] }
 
-// watch returns a tail for the trace of a run, and a function that makes a world write its trace there.
-func watch[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
-	t := &tail{most: most}
-	return t, observe[M](t)
+// traceTail returns a tail for the trace of a run, and a function that makes a world write its trace there.
+func traceTail[M sim.Canonical](most int) (*tail, func(*Bed[M]) func()) {
+	t := &tail{limit: most}
+	return t, traceTo[M](t)
 }
 
-// observe returns a function that makes a world write its trace to w. That must not fail.
-func observe[M sim.Canonical](w io.Writer) func(*Bed[M]) func() {
+// traceTo returns a hook for runOnce that writes the trace of a run to w. Writing to w must not fail.
+func traceTo[M sim.Canonical](w io.Writer) func(*Bed[M]) func() {
 	return func(b *Bed[M]) func() {
 		text := trace.Trace(w, trace.Options{Names: b, Hosts: len(b.hosts), Inner: true}, trace.Words[M]{})
 		b.Observe(text)

@@ -10,23 +10,23 @@ import (
 	"gyre/sim"
 )
 
-// ticks is the number of ticks without a finished event after which a run counts as stuck. Counting ticks instead of
-// time allows for a machine that is slow or was asleep.
-const ticks = 20
+// watchdogTicks is the number of ticks without a finished event after which a run counts as stuck. Counting ticks
+// instead of elapsed time tolerates a machine that is slow or was suspended.
+const watchdogTicks = 20
 
-// playOnce plays a plan in a new goroutine. If a step does not end, that is a violation, and the goroutine is left
-// behind.
-func playOnce[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch func(*Bed[M]) func()) *outcome {
+// runOnce runs a plan in a new goroutine, under a watchdog. If no event finishes within Config.Patience, it
+// returns a Stuck violation with that goroutine's stack, and leaks the goroutine, which cannot be stopped.
+func runOnce[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch func(*Bed[M]) func()) *outcome {
 	var events atomic.Uint64
 	done := make(chan *outcome, 1)
 	go func() {
 		var o *outcome
 		defer func() { done <- o }()
-		o = playHere(c, p, build, watch, &events)
+		o = runInline(c, p, build, watch, &events)
 	}()
-	clock := time.NewTicker(c.Patience / ticks)
+	clock := time.NewTicker(c.Patience / watchdogTicks)
 	defer clock.Stop()
-	before, still := uint64(0), 0
+	before, idleTicks := uint64(0), 0
 	for {
 		select {
 		case o := <-done:
@@ -36,20 +36,20 @@ func playOnce[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch fu
 			return o
 		case <-clock.C:
 			now := events.Load()
-			still++
+			idleTicks++
 			if now != before {
-				before, still = now, 0
+				before, idleTicks = now, 0
 			}
-			if still >= ticks {
-				text := fmt.Sprintf("a step, or a check after it, has not ended within %s", c.Patience)
-				return &outcome{violation: &violation{Stuck, "", text, stack("simtest.playHere")}, events: now}
+			if idleTicks >= watchdogTicks {
+				text := fmt.Sprintf("a step, or a check after it, did not return within %s", c.Patience)
+				return &outcome{violation: &violation{Stuck, "", text, stackOf("simtest.runInline")}, events: now}
 			}
 		}
 	}
 }
 
-// stack returns the stack of the goroutine that is running a function.
-func stack(function string) string {
+// stackOf returns the stack of the goroutine that is running a function.
+func stackOf(function string) string {
 	buffer := make([]byte, 1<<20)
 	for _, one := range strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n") {
 		if strings.Contains(one, function) {

@@ -34,7 +34,7 @@ type Controller struct {
 // Timers of the controller.
 const (
 	redial sim.TimerID = iota + 1
-	look
+	reconcileTimer
 	resync
 	idle
 )
@@ -42,14 +42,15 @@ const (
 // The controller reconciles shortly after a change, so that a burst of changes causes one reconcile. This mostly hides
 // the problem. It also reconciles every half minute.
 const (
-	redialAfter = sim.Second
-	lookAfter   = 200 * sim.Millisecond
-	resyncEvery = 30 * sim.Second
-	idleAfter   = 30 * sim.Second // ReadIdleTimeout and PingTimeout of client-go's HTTP/2
-	pingWithin  = 15 * sim.Second
+	redialAfter    = sim.Second
+	reconcileAfter = 200 * sim.Millisecond
+	resyncEvery    = 30 * sim.Second
+	idleAfter      = 30 * sim.Second // ReadIdleTimeout and PingTimeout of client-go's HTTP/2
+	pingWithin     = 15 * sim.Second
 )
 
-// Step implements sim.Node.
+// Step implements sim.Node. The controller lists the pods whenever it connects, applies watch events to its cache,
+// and reconciles shortly after each change and periodically. It redials a lost connection and pings an idle one.
 func (c *Controller) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	switch in.Kind {
 	case sim.Boot:
@@ -60,36 +61,36 @@ func (c *Controller) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) 
 		out.Send(c.conn, Msg{Kind: List})
 		out.Arm(idle, idleAfter)
 	case sim.Down, sim.DialFailed:
-		c.lost(out)
+		c.scheduleRedial(out)
 	case sim.Deliver:
 		c.pinged = false
 		out.Arm(idle, idleAfter)
 		if in.Msg.Kind != Ping {
-			c.news(in.Msg)
+			c.updateCache(in.Msg)
 			c.enqueue(out)
 		}
 	case sim.Expire:
 		switch in.Timer {
 		case redial:
 			out.Dial(c.API, Msg{})
-		case look:
+		case reconcileTimer:
 			c.queued = false
 			c.reconcile(out)
 		case resync:
 			c.enqueue(out)
 			out.Arm(resync, resyncEvery)
 		case idle:
-			c.silent(out)
+			c.handleIdle(out)
 		}
 	}
 }
 
-// silent pings an API server that has sent nothing for long. If there is no answer either, it closes the connection,
-// which may be half open.
-func (c *Controller) silent(out *sim.Outbox[Msg]) {
+// handleIdle pings an API server that has been silent for a while. If the ping gets no answer either, it closes
+// the connection, which may be half-open.
+func (c *Controller) handleIdle(out *sim.Outbox[Msg]) {
 	if c.pinged {
 		out.Close(c.conn)
-		c.lost(out)
+		c.scheduleRedial(out)
 		return
 	}
 	c.pinged = true
@@ -97,8 +98,8 @@ func (c *Controller) silent(out *sim.Outbox[Msg]) {
 	out.Arm(idle, pingWithin)
 }
 
-// lost dials again after a moment.
-func (c *Controller) lost(out *sim.Outbox[Msg]) {
+// scheduleRedial dials again after a moment.
+func (c *Controller) scheduleRedial(out *sim.Outbox[Msg]) {
 	c.conn, c.synced = 0, false
 	out.Disarm(idle)
 	out.Arm(redial, redialAfter)
@@ -108,12 +109,12 @@ func (c *Controller) lost(out *sim.Outbox[Msg]) {
 func (c *Controller) enqueue(out *sim.Outbox[Msg]) {
 	if !c.queued {
 		c.queued = true
-		out.Arm(look, lookAfter)
+		out.Arm(reconcileTimer, reconcileAfter)
 	}
 }
 
-// news updates the cache with a message of the API server.
-func (c *Controller) news(m Msg) {
+// updateCache applies a list result or watch event to the cache, and clears the expectations that it fulfils.
+func (c *Controller) updateCache(m Msg) {
 	i, found := slices.BinarySearch(c.cache, m.Pod)
 	switch {
 	case m.Kind == Listed:
@@ -130,38 +131,40 @@ func (c *Controller) news(m Msg) {
 	}
 }
 
-// reconcile compares the wanted number with the cache, and requests the difference.
+// reconcile creates or deletes pods until the cache would show the wanted number. It does nothing before the first
+// list or, with Expecting, while earlier requests have not appeared in the watch.
 func (c *Controller) reconcile(out *sim.Outbox[Msg]) {
 	if !c.synced || c.Remedy == Expecting && c.adds+len(c.dels) > 0 {
 		return
 	}
 	if c.Remedy == Naming {
-		c.byName(out)
+		c.reconcileByName(out)
 		return
 	}
 	for range c.wanted - len(c.cache) {
-		c.ask(out, Msg{Kind: Create})
+		c.request(out, Msg{Kind: Create})
 	}
 	for i := len(c.cache); i > c.wanted; i-- {
-		c.ask(out, Msg{Kind: Delete, Pod: c.cache[i-1]})
+		c.request(out, Msg{Kind: Delete, Pod: c.cache[i-1]})
 	}
 }
 
-// byName creates the missing pods of 1 to n, and deletes all others.
-func (c *Controller) byName(out *sim.Outbox[Msg]) {
+// reconcileByName creates the missing pods of 1 to n, and deletes all others.
+func (c *Controller) reconcileByName(out *sim.Outbox[Msg]) {
 	for pod := uint64(1); pod <= uint64(c.wanted); pod++ {
 		if !slices.Contains(c.cache, pod) {
-			c.ask(out, Msg{Kind: Create, Pod: pod})
+			c.request(out, Msg{Kind: Create, Pod: pod})
 		}
 	}
 	for _, pod := range c.cache {
 		if pod > uint64(c.wanted) {
-			c.ask(out, Msg{Kind: Delete, Pod: pod})
+			c.request(out, Msg{Kind: Delete, Pod: pod})
 		}
 	}
 }
 
-func (c *Controller) ask(out *sim.Outbox[Msg], m Msg) {
+// request sends a create or delete request, and records the expectation that the watch will show it.
+func (c *Controller) request(out *sim.Outbox[Msg], m Msg) {
 	switch {
 	case !out.Send(c.conn, m):
 	case m.Kind == Create:
@@ -171,7 +174,7 @@ func (c *Controller) ask(out *sim.Outbox[Msg], m Msg) {
 	}
 }
 
-// Canon implements sim.Node.
+// Canon implements sim.Node. It visits the state that the controller's next steps depend on.
 func (c *Controller) Canon(v *sim.Canon) {
 	v.Flag("synced", c.synced)
 	v.Flag("queued", c.queued)

@@ -10,8 +10,8 @@ import (
 
 const overCreated = "no more pods than were ever wanted"
 
-// TestNaive: the naive controller creates too many pods, and a short plan shows it.
-func TestNaive(t *testing.T) {
+// TestNaiveControllerCreatesTooManyPods: the naive controller creates too many pods, and a short plan shows it.
+func TestNaiveControllerCreatesTooManyPods(t *testing.T) {
 	r := simtest.Run(simtest.Config{Seeds: 300}, World(Naive))
 	f := r.Finding
 	if f == nil || f.Property != overCreated || len(f.Plan.Steps) > 3 {
@@ -30,7 +30,7 @@ func TestNaive(t *testing.T) {
 func TestExpecting(t *testing.T) { simtest.Test(t, simtest.Config{Seeds: 300}, World(Expecting)) }
 func TestNaming(t *testing.T)    { simtest.Test(t, simtest.Config{Seeds: 300}, World(Naming)) }
 
-// TestForgotten: expectations are kept in memory. If the process dies while a create is on its way, the new process
+// TestForgotten: expectations are kept in memory. If the process dies while a create is in flight, the new process
 // does not expect it. With fixed names the second create is refused.
 func TestForgotten(t *testing.T) {
 	const plan = `

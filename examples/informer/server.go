@@ -26,7 +26,8 @@ const (
 	podFile  sim.File = 2
 )
 
-// Step implements sim.Node.
+// Step implements sim.Node. The server loads its state at boot, executes requests, and sends each watch event when
+// the watch lane has processed it.
 func (s *Server) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	m := in.Msg
 	switch in.Kind {
@@ -34,25 +35,26 @@ func (s *Server) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 		spec, _ := in.Disk.Get(specFile, 0)
 		s.Wanted, s.last, s.Pods = spec.N, spec.Pod, in.Disk.Slots(podFile)
 	case sim.Down:
-		s.forget(in.Conn)
+		s.removeWatch(in.Conn)
 	case sim.Work:
 		if slices.Contains(s.watch, m.Conn) && !out.Send(m.Conn, m) {
 			out.Close(m.Conn) // end a watch that cannot keep up: the controller lists again
-			s.forget(m.Conn)
+			s.removeWatch(m.Conn)
 		}
 	case sim.Deliver, sim.Command:
-		s.request(in, out)
+		s.handleRequest(in, out)
 	}
 }
 
-// request executes a request of a user or the controller.
-func (s *Server) request(in *sim.Input[Msg], out *sim.Outbox[Msg]) {
+// handleRequest executes a request from a user or the controller. Each change is saved to disk and broadcast to
+// the watches.
+func (s *Server) handleRequest(in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	m := in.Msg
 	switch m.Kind {
 	case Scale:
 		s.Wanted = m.N
 		s.save(out)
-		s.tell(out, Msg{Kind: Spec, N: m.N})
+		s.broadcast(out, Msg{Kind: Spec, N: m.N})
 	case Evict:
 		if len(s.Pods) > 0 {
 			s.remove(out, s.Pods[0])
@@ -69,13 +71,13 @@ func (s *Server) request(in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 		}
 		s.Pods = slices.Insert(s.Pods, i, m.Pod)
 		out.Save(podFile, m.Pod, Msg{Kind: Added, Pod: m.Pod})
-		s.tell(out, Msg{Kind: Added, Pod: m.Pod})
+		s.broadcast(out, Msg{Kind: Added, Pod: m.Pod})
 	case Delete:
 		s.remove(out, m.Pod)
 	case Ping:
 		out.Send(in.Conn, m)
 	case List:
-		s.forget(in.Conn)
+		s.removeWatch(in.Conn)
 		s.watch = append(s.watch, in.Conn)
 		out.Send(in.Conn, Msg{Kind: Listed, N: s.Wanted, Pods: slices.Clone(s.Pods)})
 	}
@@ -89,18 +91,18 @@ func (s *Server) remove(out *sim.Outbox[Msg], pod uint64) {
 	if i, found := slices.BinarySearch(s.Pods, pod); found {
 		s.Pods = slices.Delete(s.Pods, i, i+1)
 		out.Erase(podFile, pod)
-		s.tell(out, Msg{Kind: Deleted, Pod: pod})
+		s.broadcast(out, Msg{Kind: Deleted, Pod: pod})
 	}
 }
 
-// tell sends a change to every watch, through the lane.
-func (s *Server) tell(out *sim.Outbox[Msg], m Msg) {
+// broadcast sends a change to every watch, through the lane.
+func (s *Server) broadcast(out *sim.Outbox[Msg], m Msg) {
 	for _, m.Conn = range s.watch {
 		out.Defer(0, m)
 	}
 }
 
-func (s *Server) forget(conn sim.ConnID) {
+func (s *Server) removeWatch(conn sim.ConnID) {
 	s.watch = slices.DeleteFunc(s.watch, func(c sim.ConnID) bool { return c == conn })
 }
 

@@ -7,7 +7,8 @@ import (
 	"gyre/simtest"
 )
 
-// World builds an API server, a controller and their users, and the checks.
+// World returns the function that builds the test environment: an API server, a controller with the given remedy,
+// the operations scale and evict, an invariant against surplus pods, and a liveness check.
 func World(remedy Remedy) func(b *simtest.Bed[Msg]) {
 	return func(b *simtest.Bed[Msg]) {
 		var server *Server
@@ -23,7 +24,8 @@ func World(remedy Remedy) func(b *simtest.Bed[Msg]) {
 
 		most := 0
 		b.Always("no more pods than were ever wanted", func() error {
-			if most = max(most, server.Wanted); len(server.Pods) > most {
+			most = max(most, server.Wanted)
+			if len(server.Pods) > most {
 				return fmt.Errorf("%d pods, and never more than %d were wanted", len(server.Pods), most)
 			}
 			return nil

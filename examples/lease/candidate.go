@@ -29,20 +29,21 @@ type Candidate struct {
 	term  uint64   // of its own leadership
 }
 
-// Step implements sim.Node.
+// Step implements sim.Node. A candidate polls the lease every RetryPeriod. While it leads, it writes to the store
+// every WritePeriod, and it steps down if it cannot renew in time.
 func (n *Candidate) Step(now sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	switch in.Kind {
 	case sim.Boot:
 		out.Arm(retry, 0)
 	case sim.Deliver:
-		n.heard(now, &in.Msg, out)
+		n.handleReply(now, &in.Msg, out)
 	case sim.Expire:
 		switch in.Timer {
 		case retry:
 			out.Datagram(n.API, Msg{Kind: Get})
 			out.Arm(retry, RetryPeriod)
 		case deadline:
-			n.stop(out)
+			n.stepDown(out)
 		case work:
 			out.Datagram(n.Store, Msg{Kind: Write, Holder: n.Self, Term: n.term})
 			out.Arm(work, WritePeriod)
@@ -50,7 +51,10 @@ func (n *Candidate) Step(now sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg])
 	}
 }
 
-func (n *Candidate) heard(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
+// handleReply reacts to the API server or the store. On reading the lease, the candidate renews its own, steps
+// down if it has lost it, or tries to take one that is free or expired. A successful update makes it the leader,
+// and a refused write ends its leadership.
+func (n *Candidate) handleReply(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
 	switch m.Kind {
 	case Got:
 		if n.lease != *m {
@@ -60,7 +64,7 @@ func (n *Candidate) heard(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
 		case n.Leading && m.Holder == n.Self && m.Term == n.term: // renew
 			out.Datagram(n.API, Msg{Update, n.Self, n.term, m.Version})
 		case n.Leading:
-			n.stop(out)
+			n.stepDown(out)
 		case m.Holder == 0 || m.Holder == n.Self || now.Sub(n.seen) > LeaseDuration: // take it
 			out.Datagram(n.API, Msg{Update, n.Self, m.Term + 1, m.Version})
 		}
@@ -73,12 +77,12 @@ func (n *Candidate) heard(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
 		out.Arm(deadline, RenewDeadline)
 	case Refused:
 		if m.Term == n.term {
-			n.stop(out)
+			n.stepDown(out)
 		}
 	}
 }
 
-func (n *Candidate) stop(out *sim.Outbox[Msg]) {
+func (n *Candidate) stepDown(out *sim.Outbox[Msg]) {
 	n.Leading = false
 	out.Disarm(work)
 	out.Disarm(deadline)

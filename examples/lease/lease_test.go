@@ -10,12 +10,12 @@ import (
 
 const afterNewer = "nobody writes after a newer leader"
 
-// faults lists the faults of processes, clocks and links. Those of connections are left out, because this example has
+// faults lists the faults of processes, clocks and links. Those of connections are omitted, because this example has
 // none.
 func faults() []string { return []string{"crash", "pause", "skew", "cut", "slow"} }
 
-// TestLeaseAlone: without fencing, an old leader writes after a new one, and a short plan shows it.
-func TestLeaseAlone(t *testing.T) {
+// TestLeaseWithoutFencingAllowsStaleWrites: without fencing, an old leader writes after a new one, and a short plan shows it.
+func TestLeaseWithoutFencingAllowsStaleWrites(t *testing.T) {
 	r := simtest.Run(simtest.Config{Seeds: 200, Faults: faults()}, World(false))
 	f := r.Finding
 	if f == nil || f.Property != afterNewer || len(f.Plan.Steps) > 2 {

@@ -5,7 +5,8 @@ import "gyre/sim"
 // API is the API server with the lease. It accepts an update only if the candidate knows the current version.
 type API struct{ lease Msg }
 
-// Step implements sim.Node.
+// Step implements sim.Node. The server loads the lease at boot, answers reads, and applies updates by
+// compare-and-swap on the version.
 func (a *API) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	m := in.Msg
 	switch {
@@ -32,7 +33,8 @@ type Store struct {
 	Last    Msg
 }
 
-// Step implements sim.Node.
+// Step implements sim.Node. The store saves each write, except that with Fencing it refuses one whose term is
+// older than the last.
 func (s *Store) Step(_ sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg]) {
 	switch {
 	case in.Kind == sim.Boot:

@@ -7,7 +7,9 @@ import (
 	"gyre/simtest"
 )
 
-// World builds an API server, a store and two candidates, and the check that no old leader writes after a new one.
+// World returns the function that builds the test environment: an API server, a store and two candidates. Its
+// invariant is that no old leader writes after a newer one; its liveness check is that exactly one candidate leads
+// and writes.
 func World(fencing bool) func(b *simtest.Bed[Msg]) {
 	return func(b *simtest.Bed[Msg]) {
 		var store *Store

@@ -1,4 +1,4 @@
-// Package replicas_test is the smallest controller that is worth a test: it keeps as many replicas as the user wants.
+// Package replicas_test tests a minimal controller, which keeps as many replicas running as the user wants.
 package replicas_test
 
 import (
@@ -9,7 +9,7 @@ import (
 	"gyre/simtest"
 )
 
-// msg is all that travels: an order of the user, a question of the controller, its answer, an order of the controller.
+// msg is the only message type: the user's scale command, the controller's query, its answer, and an update.
 type msg struct {
 	Kind   string // scale, ask, answer, set
 	Wanted int
@@ -51,7 +51,7 @@ func (n *controller) Step(_ sim.Time, in *sim.Input[msg], out *sim.Outbox[msg]) 
 	}
 }
 
-func (n *controller) Canon(*sim.Canon) {} // it remembers nothing
+func (n *controller) Canon(*sim.Canon) {} // it has no state
 
 func TestReplicas(t *testing.T) {
 	config := simtest.Config{Seeds: 200, Immune: []string{"server"}}
