@@ -56,9 +56,9 @@ func targets(t testing.TB) []target {
 	return list
 }
 
-// hunt runs a campaign of one strategy until it finds a bug. It returns the number of events that took, or budget if
+// seedsToFind runs a campaign of one strategy until it finds a bug. It returns the number of events that took, or budget if
 // the bug was not found.
-func hunt(t testing.TB, q target, strategy string, first sim.Seed, budget uint64) uint64 {
+func seedsToFind(t testing.TB, q target, strategy string, first sim.Seed, budget uint64) uint64 {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -110,7 +110,7 @@ func TestAblation(t *testing.T) {
 		}
 		q := targets(t)[0]
 		for _, s := range Strategies() {
-			if spent := hunt(t, q, s[0], 1, 20e6); spent == 20e6 {
+			if spent := seedsToFind(t, q, s[0], 1, 20e6); spent == 20e6 {
 				t.Errorf("%s does not find %s", s[0], q.description)
 			} else {
 				t.Logf("%s: %d events", s[0], spent)
@@ -126,7 +126,7 @@ func TestAblation(t *testing.T) {
 			row := []string{q.name, q.property}
 			for _, strategy := range chosen {
 				row = append(row, median(*ablation, 1e6, func(i int, budget uint64) uint64 {
-					return hunt(t, q, strategy, sim.Seed(1+1_000_000*i), budget)
+					return seedsToFind(t, q, strategy, sim.Seed(1+1_000_000*i), budget)
 				}))
 			}
 			fmt.Println("| " + strings.Join(row, " | ") + " |")

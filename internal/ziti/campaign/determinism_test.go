@@ -10,7 +10,7 @@ import (
 	"gyre/sim"
 )
 
-// TestCheckDeterminismLocatesDivergence runs runs that differ the second time, because of a counter that they share.
+// TestCheckDeterminismLocatesDivergence uses a shared counter to make the second run differ.
 func TestCheckDeterminismLocatesDivergence(t *testing.T) {
 	names := &model.Names{Nodes: []string{"", "rtr1"}}
 	played := 0

@@ -59,9 +59,9 @@ func finds(b *testing.B, c Config, property string) {
 		size = append(size, float64(len(f.Plan.Steps)))
 	}
 	b.ReportMetric(0, "ns/op") // the wall time depends on other load
-	b.ReportMetric(middle(cpu), "cpu-s")
-	b.ReportMetric(middle(plays), "plans")
-	b.ReportMetric(middle(size), "directives")
+	b.ReportMetric(medianOf(cpu), "cpu-s")
+	b.ReportMetric(medianOf(plays), "plans")
+	b.ReportMetric(medianOf(size), "directives")
 	b.ReportMetric(float64(missed), "missed")
 }
 
@@ -89,8 +89,8 @@ func find(tb testing.TB, c Config, property string, start time.Duration) (*Resul
 	return r, found
 }
 
-// middle returns the median, or 0 for an empty list.
-func middle(all []float64) float64 {
+// medianOf returns the median, or 0 for an empty list.
+func medianOf(all []float64) float64 {
 	if len(all) == 0 {
 		return 0
 	}

@@ -13,7 +13,7 @@ import (
 // TestEncodeDecodeRoundTrip: an event that is written is read back as it was, with today's names and with the earlier ones.
 func TestEncodeDecodeRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := draw(t)
+		want := randomEvent(t)
 		before := rapid.Bool().Draw(t, "before")
 		line := want.Append(nil, before)
 		have, err := Decode(line)
@@ -35,8 +35,8 @@ func TestDecodeAcceptsAnyFieldOrder(t *testing.T) {
 	})
 }
 
-// draw returns a valid event with all fields that its kind has.
-func draw(t *rapid.T) Event {
+// randomEvent returns a valid event with all fields that its kind has.
+func randomEvent(t *rapid.T) Event {
 	word := rapid.StringMatching(`[a-zA-Z0-9.\-"\\ é\n]{1,12}`)
 	maybe := rapid.OneOf(word, rapid.Just(""))
 	e := Event{

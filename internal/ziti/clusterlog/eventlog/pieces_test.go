@@ -20,7 +20,7 @@ var pieces = []string{
 func TestArbitraryFragmentsAreReadToEnd(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := strings.Join(rapid.SliceOfN(rapid.SampledFrom(pieces), 1, 80).Draw(t, "pieces"), "") + "\n"
-		if _, lines := heard(text); int(lines) > strings.Count(text, "\n") {
+		if _, lines := readTextLog(text); int(lines) > strings.Count(text, "\n") {
 			t.Errorf("%d lines", lines)
 		}
 	})

@@ -9,8 +9,8 @@ import (
 	"gyre/internal/ziti/clusterlog/eventlog"
 )
 
-// heard returns the events of a text, and how many lines it seems to have.
-func heard(text string) (all []eventlog.Event, lines uint64) {
+// readTextLog returns the events of a text, and how many lines it seems to have.
+func readTextLog(text string) (all []eventlog.Event, lines uint64) {
 	log := eventlog.Open([]string{"-"}, strings.NewReader(text))
 	for e := range log.Events() {
 		all = append(all, *e)
@@ -44,7 +44,7 @@ func TestWrappedLinesAreRejoined(t *testing.T) {
 		for i := range 20 {
 			log = append(log, fmt.Sprintf(line, i+10))
 		}
-		want, _ := heard(strings.Join(log, "\n"))
+		want, _ := readTextLog(strings.Join(log, "\n"))
 		if len(want) != len(log) {
 			t.Fatalf("%s: %d events", form, len(want))
 		}
@@ -61,7 +61,7 @@ func TestWrappedLinesAreRejoined(t *testing.T) {
 							text.WriteByte('\n')
 						}
 					}
-					if have, _ := heard(text.String()); form+fmt.Sprint(words) != "JSONtrue" && !reflect.DeepEqual(have, want) {
+					if have, _ := readTextLog(text.String()); form+fmt.Sprint(words) != "JSONtrue" && !reflect.DeepEqual(have, want) {
 						t.Errorf("%s, %d columns, between words %t, after %q: %d events, want %d\n%.400s",
 							form, width, words, mark, len(have), len(want), text.String())
 					}
@@ -79,7 +79,7 @@ func TestUnwrappedLinesStaySeparate(t *testing.T) {
 		entry + "panic: no\n\ngoroutine 57 [running]:\nmain.main()\n\t/home/x/main.go:12 +0x1\nexit status 2\n",
 		entry + "{\n  \"a\": 1,\n  \"b\": 2\n}\n" + entry,
 	} {
-		if _, lines := heard(text); lines != uint64(strings.Count(text, "\n")) {
+		if _, lines := readTextLog(text); lines != uint64(strings.Count(text, "\n")) {
 			t.Errorf("%d lines of\n%s", lines, text)
 		}
 	}

@@ -26,7 +26,7 @@ func follow(t *testing.T, text string) *oscillation.Judge {
 func TestPausesSplitEpisodes(t *testing.T) {
 	spin := repeat(20, 0.1, "10 delete a\n10.05 create a\n")
 	short := repeat(2, 0.1, "10 delete a\n10.05 create a\n")
-	j := follow(t, "1 create a\n"+spin+later(spin, 3*time.Hour)+later(short, 6*time.Hour))
+	j := follow(t, "1 create a\n"+spin+shiftHistory(spin, 3*time.Hour)+shiftHistory(short, 6*time.Hour))
 	findings := j.Findings()
 	if len(findings) != 2 {
 		t.Fatalf("%d findings, want 2", len(findings))
@@ -51,8 +51,8 @@ func TestSlowCycleIsNotPartOfFastOscillation(t *testing.T) {
 	}
 }
 
-// later moves a history.
-func later(text string, by time.Duration) string {
+// shiftHistory moves a history.
+func shiftHistory(text string, by time.Duration) string {
 	return repeat(2, by.Seconds(), text)[len(repeat(1, 0, text)):]
 }
 

@@ -29,7 +29,7 @@ func TestMissingLeaderLogGivesUnknown(t *testing.T) {
 		{"every controller writes all changes", "0 ctl2 ctl1\n200 ctl2 edit\n900 ctl2 edit\n", ""},
 		{"a single controller", "0 ctl1 x\n9 ctl1 edit\n900 ctl1 x\n", ""},
 	} {
-		j := told(t, c.history)
+		j := analyseHistory(t, c.history)
 		var have []string
 		for _, m := range j.Missing() {
 			have = append(have, during(m))
@@ -51,7 +51,7 @@ func TestQuietLeaderIsReported(t *testing.T) {
 		{"nobody wrote anything", "0 ctl1 ctl1\n1 ctl2 x\n800 ctl1 edit\n", " 0-0"},
 		{"the gap is short", "0 ctl1 ctl1\n500 ctl2 x\n", " 0-0"},
 	} {
-		if have := during(told(t, c.history).Quiet()); have != c.quiet {
+		if have := during(analyseHistory(t, c.history).Quiet()); have != c.quiet {
 			t.Errorf("%s: %q, want %q", c.name, have, c.quiet)
 		}
 	}
@@ -68,8 +68,8 @@ func during(m oscillation.Blind) string {
 	return fmt.Sprintf("%s %.0f-%.0f", m.Leader, m.From.Sub(start).Seconds(), m.To.Sub(start).Seconds())
 }
 
-// told returns a detector that has read a history, as in TestMissingLeaderLogGivesUnknown.
-func told(t *testing.T, history string) *oscillation.Judge {
+// analyseHistory returns a detector that has read a history, as in TestMissingLeaderLogGivesUnknown.
+func analyseHistory(t *testing.T, history string) *oscillation.Judge {
 	t.Helper()
 	j := oscillation.New()
 	for line := range strings.Lines(history) {
@@ -93,7 +93,7 @@ func told(t *testing.T, history string) *oscillation.Judge {
 // TestFollowerLogsAloneGiveNoVerdict: the logs of controllers that did not lead give no verdict on a recording. All logs together do.
 func TestFollowerLogsAloneGiveNoVerdict(t *testing.T) {
 	for _, recording := range []string{"base", "edits", "upgrade", "twins"} {
-		if j := judge(t, "testdata/"+recording); len(j.Missing()) > 0 {
+		if j := analyseRecording(t, "testdata/"+recording); len(j.Missing()) > 0 {
 			t.Errorf("%s: %v", recording, j.Missing())
 		}
 	}
@@ -104,7 +104,7 @@ func TestFollowerLogsAloneGiveNoVerdict(t *testing.T) {
 		for _, log := range strings.Fields(c.logs) {
 			files = append(files, "testdata/"+log+".log.gz")
 		}
-		j := judge(t, files...)
+		j := analyseRecording(t, files...)
 		for _, m := range j.Missing() {
 			have = append(have, m.Leader)
 		}

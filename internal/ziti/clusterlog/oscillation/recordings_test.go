@@ -11,8 +11,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// judge reads a recording.
-func judge(t testing.TB, paths ...string) *oscillation.Judge {
+// analyseRecording reads a recording.
+func analyseRecording(t testing.TB, paths ...string) *oscillation.Judge {
 	j := oscillation.New()
 	names, err := os.ReadFile("testdata/services.json")
 	if err == nil {
@@ -71,7 +71,7 @@ func TestRecordings(t *testing.T) {
 			"svc3 at er1 since 07:10:02"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j := judge(t, "testdata/"+name)
+			j := analyseRecording(t, "testdata/"+name)
 			lives := truth(t, name)
 			var have []string
 			for _, f := range j.Findings() {

@@ -15,8 +15,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// ordinary returns the text log of a controller in a cluster whose event log is known.
-func ordinary(recording string, tell func(*entry) string) string {
+// textLogOf returns the text log of a controller in a cluster whose event log is known.
+func textLogOf(recording string, format func(*entry) string) string {
 	var log strings.Builder
 	var start time.Time
 	for e := range eventlog.Open([]string{"testdata/" + recording}, nil).Events() {
@@ -45,7 +45,7 @@ func ordinary(recording string, tell func(*entry) string) string {
 		default:
 			continue
 		}
-		log.WriteString(tell(&said) + "\n")
+		log.WriteString(format(&said) + "\n")
 	}
 	return log.String()
 }
@@ -57,7 +57,7 @@ func TestOrdinaryLogs(t *testing.T) {
 		for form, tell := range tellers {
 			t.Run(recording+" in "+form, func(t *testing.T) {
 				file := filepath.Join(t.TempDir(), "controller.log")
-				if err := os.WriteFile(file, []byte(ordinary(recording, tell)), 0o644); err != nil {
+				if err := os.WriteFile(file, []byte(textLogOf(recording, tell)), 0o644); err != nil {
 					t.Fatal(err)
 				}
 				j := oscillation.New()
@@ -96,10 +96,10 @@ func TestTextLogsBesideEventLogs(t *testing.T) {
 				return tellers["absolute times"](e)
 			}
 			file := filepath.Join(t.TempDir(), "controller.log")
-			if err := os.WriteFile(file, []byte(ordinary(recording, tell)), 0o644); err != nil {
+			if err := os.WriteFile(file, []byte(textLogOf(recording, tell)), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			want, have := judge(t, "testdata/"+recording), judge(t, "testdata/"+recording, file)
+			want, have := analyseRecording(t, "testdata/"+recording), analyseRecording(t, "testdata/"+recording, file)
 			oscillating := map[*oscillation.Judge]map[string]bool{want: {}, have: {}}
 			for j, found := range oscillating {
 				for _, f := range j.Findings() {

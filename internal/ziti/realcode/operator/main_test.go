@@ -38,6 +38,9 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		data = `[{"id":"t1"},{"id":"t2"}]`
 	case filter != "":
 		data = `[]`
+	case r.URL.Path == "/new":
+		w.WriteHeader(http.StatusNotFound)
+		return
 	case strings.Contains(string(body), "wrong"):
 		w.WriteHeader(http.StatusBadRequest)
 		return
@@ -62,6 +65,7 @@ func TestOrdersAreResolvedAndRetried(t *testing.T) {
 		{Method: "PATCH", Path: "services/web", Body: json.RawMessage(`{"name":"mail"}`)},
 		{Method: "DELETE", Path: `terminators?router="r"`},
 		{Path: "services/web", Save: "key"},
+		{Method: "POST", Path: "/new /old /older"}, // a 404, and only that, falls back to the next path
 	} {
 		if err := o.sendWithRetry(&order); err != nil {
 			t.Errorf("%+v: %v", order, err)
@@ -69,7 +73,7 @@ func TestOrdersAreResolvedAndRetried(t *testing.T) {
 	}
 	want := []string{
 		`POST service-policies {"serviceRoles":["@id1"]}`, `PATCH services/id1 {"name":"mail"}`,
-		"DELETE terminators/t1 ", "DELETE terminators/t2 ",
+		"DELETE terminators/t1 ", "DELETE terminators/t2 ", "POST /old ",
 	}
 	if len(first.asked) > 0 || !slices.Equal(second.asked, want) {
 		t.Errorf("the first controller, which refused, got %q\nthe second got %q", first.asked, second.asked)
