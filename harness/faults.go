@@ -117,7 +117,8 @@ func linkFaults[W World]() []Row[W] {
 	}
 }
 
-// Wipe returns the directive that loses a disk. nodes is the word for its targets in the usage, such as ROUTERS.
+// Wipe returns the directive that erases the disks of hosts, crashing and restarting those that are running. nodes
+// is the placeholder for its targets in the usage, such as ROUTERS.
 func Wipe[W World](nodes string) Row[W] {
 	return Row[W]{
 		Usage: Usage("TIME wipe " + nodes + " [for=SPAN]"),

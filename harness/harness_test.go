@@ -100,7 +100,7 @@ func TestTimelineAppliesAndEndsFaults(t *testing.T) {
 			w := &world{up: [9]bool{1: true, 2: true, 3: true}}
 			line := harness.New(w, harness.Faults[*world](), hosts(3))
 			for _, text := range strings.Split(c.plan, "; ") {
-				d := read(t, text)
+				d := mustParseDirective(t, text)
 				line.Direct(&d)
 			}
 			if _, err := line.Advance(sim.Time(sim.Minute), func() bool { return true }); err != nil {
@@ -116,7 +116,8 @@ func TestTimelineAppliesAndEndsFaults(t *testing.T) {
 	}
 }
 
-func read(t *testing.T, text string) harness.Directive {
+// mustParseDirective parses a timed directive for a world of three hosts, and fails the test on an error.
+func mustParseDirective(t *testing.T, text string) harness.Directive {
 	t.Helper()
 	words := strings.Fields(text)
 	at, err := sim.ParseDuration(words[0])

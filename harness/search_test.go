@@ -13,6 +13,7 @@ import (
 // sketch is a plan without hosts.
 type sketch struct{ steps []harness.Directive }
 
+// String formats the plan compactly: each directive's verb and time, and its nonzero count, duration and end.
 func (p *sketch) String() string {
 	var words []string
 	for _, d := range p.steps {

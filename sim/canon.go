@@ -167,8 +167,8 @@ func (c *Canon) Count(label string, v, base uint64) {
 	c.text = strconv.AppendUint(c.text, v, 10)
 }
 
-// Ref visits a reference to a named thing. Canonical state renames things of every class but Nodes in
-// order of first appearance, so that a loop which makes fresh ids is still seen as a loop.
+// Ref visits a reference to an object with an ID. A state fingerprint renumbers the IDs of every class except
+// Nodes in order of first appearance, so that a loop that keeps creating fresh IDs is still recognized as a loop.
 func (c *Canon) Ref(label string, class Class, id uint64) {
 	switch c.mode {
 	case canonState:

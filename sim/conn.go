@@ -89,9 +89,9 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	if c.ends[i].state != endOpen {
 		return
 	}
-	cargo, g := w.allocPayload()
+	slot, g := w.allocPayload()
 	g.in.Kind, g.in.From, g.in.Conn, g.in.Msg = Deliver, h.id, id, *msg
-	p := queuedMsg{payload: cargo, cause: w.cause, root: w.root}
+	p := queuedMsg{payload: slot, cause: w.cause, root: w.root}
 	if c.ends[i].blocked() {
 		c.ends[i].queue.push(p)
 		return
@@ -110,8 +110,8 @@ func (w *World[M]) transmit(c *conn[M], i int, p queuedMsg) {
 
 // notify sends an Up or a Down to the other end of end i, in order with the messages.
 func (w *World[M]) notify(c *conn[M], i int, kind InputKind, tag M) {
-	cargo := w.storePayload(Input[M]{Kind: kind, From: c.ends[i].node, Conn: c.id, Msg: tag}, 0)
-	p := queuedMsg{payload: cargo, cause: w.cause, root: w.root}
+	slot := w.storePayload(Input[M]{Kind: kind, From: c.ends[i].node, Conn: c.id, Msg: tag}, 0)
+	p := queuedMsg{payload: slot, cause: w.cause, root: w.root}
 	if c.ends[i].queue.len() > 0 { // what lingers goes first
 		c.ends[i].queue.push(p)
 		return

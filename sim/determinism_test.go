@@ -41,6 +41,8 @@ func (g *gossip) draw(n uint64) uint64 {
 	return g.stream.Below(n)
 }
 
+// Step implements Node. It exercises most of the simulator: it keeps connections to a few peers, and periodically
+// passes a message through a lane to a random peer, which notes it and sometimes saves it.
 func (g *gossip) Step(_ Time, in *Input[rumour], out *Outbox[rumour]) {
 	switch in.Kind {
 	case Boot:
@@ -97,8 +99,8 @@ func newGossip(cfg Config, n int) *World[rumour] {
 	return w
 }
 
-// torment runs a gossip world through faults and returns its digest and canonical state.
-func torment(t testing.TB, cfg Config, watch ...func(*World[rumour])) (digest, state uint64) {
+// runWithFaults runs a gossip world through faults and returns its digest and canonical state.
+func runWithFaults(t testing.TB, cfg Config, watch ...func(*World[rumour])) (digest, state uint64) {
 	if cfg.Link == (Link{}) {
 		cfg.Link = Link{Latency: 5 * Millisecond, Jitter: 20 * Millisecond, Loss: 50, Copies: 50}
 	}
@@ -141,13 +143,13 @@ func torment(t testing.TB, cfg Config, watch ...func(*World[rumour])) (digest, s
 func TestSameSeedSameRun(t *testing.T) {
 	seen := map[uint64]Seed{}
 	for seed := Seed(1); seed <= longtest.Or[Seed](6, 50); seed++ {
-		digest, state := torment(t, Config{Seed: seed})
+		digest, state := runWithFaults(t, Config{Seed: seed})
 		if other, ok := seen[digest]; ok {
 			t.Errorf("seeds %d and %d give one digest", seed, other)
 		}
 		seen[digest] = seed
 		for _, cfg := range []Config{{Seed: seed}, {Seed: seed, Heap: true}} {
-			if d, s := torment(t, cfg); d != digest || s != state {
+			if d, s := runWithFaults(t, cfg); d != digest || s != state {
 				t.Errorf("seed %d heap=%v: digest %x state %x, first run %x %x", seed, cfg.Heap, d, s, digest, state)
 			}
 		}
@@ -159,9 +161,9 @@ func TestSameSeedSameRun(t *testing.T) {
 func TestShuffleIsSeeded(t *testing.T) {
 	differ := 0
 	for seed := Seed(1); seed <= longtest.Or[Seed](4, 50); seed++ {
-		plain, _ := torment(t, Config{Seed: seed})
-		first, _ := torment(t, Config{Seed: seed, Shuffle: true})
-		second, _ := torment(t, Config{Seed: seed, Shuffle: true})
+		plain, _ := runWithFaults(t, Config{Seed: seed})
+		first, _ := runWithFaults(t, Config{Seed: seed, Shuffle: true})
+		second, _ := runWithFaults(t, Config{Seed: seed, Shuffle: true})
 		if first != second {
 			t.Errorf("seed %d: two shuffled runs differ", seed)
 		}

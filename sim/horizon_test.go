@@ -19,6 +19,8 @@ type promises struct {
 
 func (p *promises) Event(Time, Outside) {}
 
+// Input checks an input against the horizon that was last computed for its host: it must be an announced message,
+// the host's own timer or task, or come after the horizon. It then computes the next horizon.
 func (p *promises) Input(s Stamp, in *Input[rumour]) {
 	next := p.coming[s.Node]
 	switch {
@@ -40,6 +42,7 @@ func (p *promises) Input(s Stamp, in *Input[rumour]) {
 	}
 }
 
+// Effect shortens the host's horizon when it sends something, since a reply may then arrive.
 func (p *promises) Effect(s Stamp, e *Effect[rumour]) {
 	if e.Kind == Close {
 		p.coming[s.Node] = nil
@@ -57,7 +60,7 @@ func TestNothingArrivesBeforeHorizon(t *testing.T) {
 	slow := Link{Latency: 4 * Second, Jitter: 4 * Second} // longer than a dial may take
 	for seed := Seed(1); seed <= longtest.Or[Seed](6, 50); seed++ {
 		p := &promises{t: t}
-		torment(t, Config{Seed: seed, Link: [...]Link{{}, slow}[seed%2]}, func(w *World[rumour]) {
+		runWithFaults(t, Config{Seed: seed, Link: [...]Link{{}, slow}[seed%2]}, func(w *World[rumour]) {
 			p.w = w
 			w.Observe(p)
 		})

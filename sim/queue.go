@@ -4,11 +4,11 @@ package sim
 type eventKind uint8
 
 const (
-	evInput   eventKind = iota // hand the cargo to the host
+	evInput   eventKind = iota // hand the payload to the host
 	evArrive                   // a message, an Up or a Down reaches the end of a connection
 	evSyn                      // a dial reaches the acceptor
 	evWake                     // the host's next timer is due
-	evWork                     // a lane has done the cargo
+	evWork                     // a lane has done the payload
 	evRestart                  // the host's process starts again
 )
 

@@ -127,7 +127,7 @@ func (w *World[M]) visitConns(c *Canon) {
 func (w *World[M]) visitPending(c *Canon) {
 	pending := make([]event, 0, w.queue.len())
 	w.queue.each(func(e *event) {
-		if e.kind != evWake && !w.stale(e) {
+		if e.kind != evWake && !w.isStale(e) {
 			pending = append(pending, *e)
 		}
 	})
@@ -137,8 +137,8 @@ func (w *World[M]) visitPending(c *Canon) {
 	}
 }
 
-// stale reports whether an event has no effect any more, because its process or connection is gone.
-func (w *World[M]) stale(e *event) bool {
+// isStale reports whether an event has no effect any more, because its process or connection is gone.
+func (w *World[M]) isStale(e *event) bool {
 	if e.payload < 0 {
 		return false
 	}

@@ -33,7 +33,7 @@ type steered struct {
 	event
 	// events with the same key keep their order; equal states have equal keys
 	fifo        uint64
-	payloadHash uint64 // hash of the cargo
+	payloadHash uint64 // hash of the payload
 }
 
 // burst is how many messages a link carries in one instant. The next one is delayed by that many round trips.
@@ -198,7 +198,7 @@ func (s *Steering[M]) collectMoves() int {
 func (s *Steering[M]) needsNoChoice(e *event) bool {
 	w, h := s.w, s.w.hosts[e.host]
 	switch {
-	case w.stale(e), e.kind == evRestart, h.paused && e.kind != evSyn:
+	case w.isStale(e), e.kind == evRestart, h.paused && e.kind != evSyn:
 		return true
 	case e.kind == evWake:
 		t := &h.timers
@@ -213,18 +213,18 @@ func (s *Steering[M]) needsNoChoice(e *event) bool {
 // pending returns what is in flight, in an order that is the same in equal states. Timers stand for wake-ups.
 func (s *Steering[M]) pending() []steered {
 	list := slices.DeleteFunc(slices.Clone(s.events), func(e steered) bool {
-		return e.kind == evWake || s.w.stale(&e.event)
+		return e.kind == evWake || s.w.isStale(&e.event)
 	})
 	slices.SortStableFunc(list, func(a, b steered) int { return cmp.Compare(a.fifo, b.fifo) })
 	return list
 }
 
 // hashPayload returns a hash of the input in a payload slot, or 0 for an event without one.
-func (s *Steering[M]) hashPayload(cargo int32) uint64 {
-	if cargo < 0 {
+func (s *Steering[M]) hashPayload(slot int32) uint64 {
+	if slot < 0 {
 		return 0
 	}
-	g, c := &s.w.payloads[cargo], &s.canon
+	g, c := &s.w.payloads[slot], &s.canon
 	c.Reset(0)
 	c.fold(uint64(g.in.From)<<32 | uint64(g.in.Kind)<<8 | uint64(g.in.Lane))
 	c.fold(uint64(g.in.Op)<<32 | uint64(g.life))

@@ -19,6 +19,8 @@ type writer struct {
 
 func (n *writer) Canon(c *Canon) { n.got.Canon(c) }
 
+// Step implements Node. A writer dials host 1 and sends its letters. It records the letters it receives, and may
+// echo them.
 func (n *writer) Step(_ Time, in *Input[letter], out *Outbox[letter]) {
 	switch {
 	case in.Kind == Boot && n.letters != nil:
@@ -35,7 +37,8 @@ func (n *writer) Step(_ Time, in *Input[letter], out *Outbox[letter]) {
 	}
 }
 
-func steer(t *testing.T, choose func(s *Steering[letter], moves int) int, nodes ...*writer) {
+// runSteered runs a world of the given nodes for one second, letting choose pick each next event.
+func runSteered(t *testing.T, choose func(s *Steering[letter], moves int) int, nodes ...*writer) {
 	w := New[letter](Config{Link: Link{Latency: 10 * Millisecond, Jitter: Millisecond}, Heap: true, Events: 1000})
 	for _, n := range nodes {
 		w.AddHost("host", nil, func(uint32) Node[letter] { return n })
@@ -58,7 +61,7 @@ func TestSteeringReachesEveryInterleaving(t *testing.T) {
 		got, seen := map[letter]bool{}, map[uint64]bool{}
 		for todo := [][]int{nil}; len(todo) > 0; todo = todo[1:] {
 			reader, path := &writer{}, []int{}
-			steer(t, func(s *Steering[letter], moves int) (move int) {
+			runSteered(t, func(s *Steering[letter], moves int) (move int) {
 				if len(path) < len(todo[0]) {
 					move = todo[0][len(path)]
 				} else if forgets || !seen[s.State()] {
@@ -86,7 +89,7 @@ func TestSteeringReachesEveryInterleaving(t *testing.T) {
 // without steering.
 func TestSteeringAdvancesTimeDuringPingPong(t *testing.T) {
 	reader := &writer{echoes: true}
-	steer(t, func(*Steering[letter], int) int { return 0 }, reader, &writer{letters: []letter{"a"}, echoes: true})
+	runSteered(t, func(*Steering[letter], int) int { return 0 }, reader, &writer{letters: []letter{"a"}, echoes: true})
 	if n := len(reader.got); n < 45 || n > 65 {
 		t.Errorf("%d round trips in a second", n)
 	}

@@ -25,6 +25,7 @@ type toyNode struct {
 
 func (n *toyNode) Canon(c *Canon) { c.Count("drawn", n.stream.Drawn(), 0) }
 
+// Step implements Node. It answers each ping, and pings a random node after each pong or timeout.
 func (n *toyNode) Step(_ Time, in *Input[rumour], out *Outbox[rumour]) {
 	const ping, pong = 1, 2
 	switch {

@@ -34,7 +34,7 @@ func (w *wheel) len() int { return w.n }
 // each calls visit for every pending event, in no particular order.
 func (w *wheel) each(visit func(e *event)) {
 	for level := range w.heads {
-		for slot, ok := w.next(level, 0); ok; slot, ok = w.next(level, slot+1) {
+		for slot, ok := w.nextUsedSlot(level, 0); ok; slot, ok = w.nextUsedSlot(level, slot+1) {
 			for i := w.heads[level][slot].first; i != 0; i = w.nodes[i-1].next {
 				visit(&w.nodes[i-1].event)
 			}
@@ -79,8 +79,8 @@ func (w *wheel) link(i int32) {
 	list.last = i
 }
 
-// next returns the first used slot of a level at or after from.
-func (w *wheel) next(level int, from uint64) (uint64, bool) {
+// nextUsedSlot returns the first used slot of a level at or after from.
+func (w *wheel) nextUsedSlot(level int, from uint64) (uint64, bool) {
 	word := from / 64
 	if set := w.used[level][word] >> (from % 64); set != 0 {
 		return from + uint64(bits.TrailingZeros64(set)), true
@@ -130,7 +130,7 @@ func (w *wheel) first() (level int, slot uint64) {
 	return level, uint64(word*64 + bits.TrailingZeros64(w.used[level][word]))
 }
 
-// unlink removes the first event of a slot.
+// unlink removes and returns the first event of a slot, and puts its node on the free list.
 func (w *wheel) unlink(level int, slot uint64) event {
 	list := &w.heads[level][slot]
 	i := list.first

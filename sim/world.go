@@ -21,7 +21,7 @@ type World[M Canonical] struct {
 	connFree   []int32
 	out        Outbox[M]
 	stamp      Stamp    // of the present step
-	expired    Input[M] // the input of a timer, which has no cargo
+	expired    Input[M] // the input of a timer, which has no payload
 	coming     []event  // of Horizon
 	observers  observers[M]
 	history    []Op[M]
@@ -70,8 +70,9 @@ func New[M Canonical](cfg Config) *World[M] {
 	return w
 }
 
-// AddHost adds a host, down until Start. boot makes a fresh node for each life of the process, counted from 1. The
-// number may go into names, but no decision may depend on it: it is not part of State.
+// AddHost adds a host, which is down until Start. boot returns a fresh node each time the process starts; life
+// counts the starts from 1. It may be used in names, but no decision may depend on it, because it is not part of
+// State.
 func (w *World[M]) AddHost(name string, lanes []Lane, boot func(life uint32) Node[M]) NodeID {
 	Assert(len(w.hosts) <= HostsMax, "more than %d hosts", HostsMax)
 	Assert(len(lanes) <= LanesMax, "host %s: more than %d lanes", name, LanesMax)
@@ -226,8 +227,8 @@ func (w *World[M]) handleInput(h *host[M], e *event) {
 }
 
 // schedule puts an event into the queue, caused by the present step.
-func (w *World[M]) schedule(at Time, kind eventKind, host NodeID, cargo int32, source uint64) {
-	w.enqueue(&event{at: at, cause: w.cause, root: w.root, host: host, payload: cargo, kind: kind}, source)
+func (w *World[M]) schedule(at Time, kind eventKind, host NodeID, slot int32, source uint64) {
+	w.enqueue(&event{at: at, cause: w.cause, root: w.root, host: host, payload: slot, kind: kind}, source)
 }
 
 // enqueue assigns the event its sequence number and pushes it. In shuffled runs, events of one instant are ordered

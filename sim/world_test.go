@@ -26,6 +26,7 @@ var inputWords = map[InputKind]string{
 	DialFailed: "dial-failed", Work: "work", Overflow: "overflow",
 }
 
+// Step implements Node. It appends a description of the input to the log, and then calls the node's script.
 func (s *scripted) Step(now Time, in *Input[word], out *Outbox[word]) {
 	if in.Kind == Up {
 		s.conn = in.Conn
@@ -59,12 +60,13 @@ type stage struct {
 	nb   *scripted
 }
 
+// newStage returns a running world with two scripted hosts, a and b, that execute commands and share one log.
 func newStage(t *testing.T, cfg Config, lanes ...Lane) *stage {
 	s := &stage{World: New[word](cfg), t: t}
 	boot := func(n **scripted, name string) func(uint32) Node[word] {
 		return func(uint32) Node[word] {
 			*n = &scripted{name: name, log: &s.log}
-			(*n).step = s.obey(*n)
+			(*n).step = s.commandInterpreter(*n)
 			return *n
 		}
 	}
@@ -76,7 +78,9 @@ func newStage(t *testing.T, cfg Config, lanes ...Lane) *stage {
 	return s
 }
 
-func (s *stage) obey(n *scripted) func(Time, *Input[word], *Outbox[word]) {
+// commandInterpreter returns a step function that executes the semicolon-separated commands in a Command input,
+// such as "dial" or "send x", as effects of node n.
+func (s *stage) commandInterpreter(n *scripted) func(Time, *Input[word], *Outbox[word]) {
 	return func(now Time, in *Input[word], out *Outbox[word]) {
 		if in.Kind != Command {
 			return

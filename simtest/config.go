@@ -31,7 +31,8 @@ type Config struct {
 	Budget   int           // maximum number of runs for shrinking; 0 is 500, and 50 for programs
 }
 
-// withDefaults returns the configuration with all defaults filled in.
+// withDefaults returns a copy of c in which each unset field has its documented default. A nil Faults becomes
+// every kind except wipe.
 func (c Config) withDefaults() Config {
 	orInt := func(v *int, usual int) {
 		if *v == 0 {

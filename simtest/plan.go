@@ -60,7 +60,8 @@ func opUsage(name string) harness.Usage { return harness.Usage("TIME " + name + 
 // usageLookup returns the syntax of a directive, and the exclusive upper bound of its number (0 is no limit).
 type usageLookup func(verb string) (u harness.Usage, below int, err error)
 
-// readPlan parses a plan for a world. The error names the line and the mistake.
+// readPlan parses a plan and validates it against the hosts and operations of a world. The error names the line
+// and the mistake.
 func readPlan[M sim.Canonical](text string, b *Bed[M]) (*Plan, error) {
 	return parsePlanText(text, func(verb string) (harness.Usage, int, error) {
 		rows := b.directives()

@@ -27,7 +27,8 @@ func say(to, line string) (string, error) {
 	return strings.TrimSpace(answer), err
 }
 
-// The server of the toy syncs a value before it answers "put", but not for "try".
+// store returns a test body that writes with the given verb and checks that the last acknowledged value survives.
+// The toy server syncs before it answers "put", but not "try".
 func store(verb string) func(*simtest.Cluster) {
 	return func(k *simtest.Cluster) {
 		want := ""

@@ -155,7 +155,7 @@ func findIncompleteCanon[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]
 func buildFinding[M sim.Canonical](c *Config, p *Plan, v *violation, build func(*Bed[M])) *Finding {
 	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
 	if v.property == Stuck {
-		return f // every further play would leave a goroutine behind
+		return f // every further run would leak a goroutine
 	}
 	fails := func(p *Plan) bool {
 		if v.property == Incomplete {

@@ -309,8 +309,8 @@ func TestNodesGetTheSeedOfTheRun(t *testing.T) {
 	}
 }
 
-// ring builds a world of three hosts that ping each other every second. It is well if the latest pings were answered as
-// fast as the links allow, and all clocks are right.
+// ring builds a world of three hosts that ping each other every second. Its liveness check holds if the latest
+// pings were answered without extra delay and no clock is skewed.
 func ring(b *simtest.Bed[word]) {
 	const n = 3
 	var at [n + 1]sim.Time    // of the latest ping, by the world's clock

@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// The assertions that a program has are judged without a word in the scenario. They are not part of its output, nor of
+// A program's assertions are checked without any line in the scenario. They appear neither in its output nor on
 // its disk.
 func TestAntithesisAssertionsAreChecked(t *testing.T) {
 	longtest.Only(t, "it downloads the Antithesis SDK")

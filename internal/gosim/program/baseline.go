@@ -38,7 +38,7 @@ type baselineEvents struct {
 	last         map[string]sim.Time // when each client has sent or said something, last
 }
 
-// election matches what servers say when they choose one of them.
+// election matches server output that suggests a leader election.
 var election = regexp.MustCompile(`(?i)\b(leader|candidate|elect(ed|ion|ing)|votes?|primary|term|epoch)\b`)
 
 // recordActivity notes, during a baseline run, that h sent or printed something. It tracks each client's last

@@ -255,7 +255,8 @@ func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, itself boo
 	return h.machine.number, h.machine == h
 }
 
-// Input implements sim.Observer.
+// Input implements sim.Observer. It forwards the inputs of main programs, with hosts renumbered. Inputs of child
+// processes and empty wake-up commands are hidden.
 func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
 	node, itself := m.visibleID(s.Node)
 	if !itself || in.Kind == sim.Command && in.Msg == (Message{}) {
@@ -270,7 +271,8 @@ func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
 	m.to.Input(s, in)
 }
 
-// Effect implements sim.Observer.
+// Effect implements sim.Observer. It forwards the effects of main programs, with hosts renumbered. Of a child
+// process it forwards only the notes, such as output, and not its exit.
 func (m machineObserver) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	node, itself := m.visibleID(s.Node)
 	if !itself && (e.Kind != sim.Note || e.Msg.Kind == Exit) {
@@ -285,7 +287,7 @@ func (m machineObserver) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	m.to.Effect(s, e)
 }
 
-// Event implements sim.Observer.
+// Event implements sim.Observer. It forwards only events that involve no child process.
 func (m machineObserver) Event(at sim.Time, e sim.Outside) {
 	var a, b bool
 	e.Node, a = m.visibleID(e.Node)

@@ -93,7 +93,7 @@ func (p *Plan) exploreCrashStates(step, limit int, progress func(), r *Recovery)
 	return nil
 }
 
-// add takes the result of a run.
+// add counts one run, and records it as a failure if it has a violation.
 func (r *Recovery) add(o runResult, after, state int) {
 	r.Tried++
 	r.After = max(r.After, after)

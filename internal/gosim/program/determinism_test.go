@@ -98,7 +98,8 @@ func TestPrintsInOtherWays(t *testing.T) {
 	}
 }
 
-// clocks compares the time of a line with the time that the line tells.
+// clocks is an observer that compares the kernel's time of each line of output with the timestamp that the line
+// contains.
 type clocks struct {
 	start time.Time
 	right int

@@ -205,8 +205,8 @@ func (d *disk) journalNames(body []byte) {
 	for len(body) > 0 {
 		var e overlay.Entry
 		e, body = overlay.NextEntry(body)
-		folder, to := d.inodes[e.Folder], d.inodes[e.Inode]
-		if folder == nil || folder.names == nil || folder.names[e.Name] == to && (to != nil || e.Inode == 0) {
+		dir, to := d.inodes[e.Folder], d.inodes[e.Inode]
+		if dir == nil || dir.names == nil || dir.names[e.Name] == to && (to != nil || e.Inode == 0) {
 			continue
 		}
 		moved := len(c.names) > 0 && c.names[0].was == to
@@ -215,15 +215,15 @@ func (d *disk) journalNames(body []byte) {
 			if e.Mode.IsDir() {
 				to.durableNames, to.names = map[string]*file{}, map[string]*file{}
 			} else if e.Mode&fs.ModeSymlink != 0 {
-				to.data, _ = os.Readlink(filepath.Join(d.liveDir, folder.path(), e.Name)) // fails if it is gone already
+				to.data, _ = os.Readlink(filepath.Join(d.liveDir, dir.path(), e.Name)) // fails if it is gone already
 			}
 			d.inodes[e.Inode] = to
 		}
-		c.names = append(c.names, dirUpdate{folder, e.Name, to, folder.names[e.Name]})
-		if to != nil && folder.names[e.Name] != nil {
+		c.names = append(c.names, dirUpdate{dir, e.Name, to, dir.names[e.Name]})
+		if to != nil && dir.names[e.Name] != nil {
 			d.orderBeforeCommit(to)
 		}
-		folder.link(e.Name, to)
+		dir.link(e.Name, to)
 	}
 	c.when = d.clock()
 	if len(c.names) > 0 {

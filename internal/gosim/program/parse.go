@@ -128,6 +128,8 @@ type unusedNames harness.Cast
 
 func (n unusedNames) Several(string) bool { return false }
 
+// Wrong implements harness.Nouns. It returns why name cannot be declared, or "" if it is well-formed and not
+// taken.
 func (n unusedNames) Wrong(_, name string) string {
 	for _, r := range name {
 		if r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z') {

@@ -114,7 +114,7 @@ func TestLinearizabilityOfHistories(t *testing.T) {
 			"6 b call get x, 7 b return 5", "returned \"5\""},
 		{"keys are apart", "1 a call put x 5, 2 a return, 3 b call get y, 4 b return", ""},
 	} {
-		h := printedHistory(t, c.history)
+		h := parseHistory(t, c.history)
 		wrong, decided := h.firstViolation()
 		if !decided || (wrong != nil) != (c.wrong != "") || wrong != nil && !strings.Contains(wrong.String(), c.wrong) {
 			t.Errorf("%s: %v, decided: %v", c.name, wrong, decided)
@@ -122,7 +122,8 @@ func TestLinearizabilityOfHistories(t *testing.T) {
 	}
 }
 
-func printedHistory(t *testing.T, text string) *history {
+// parseHistory builds a history from comma-separated entries of the form "MILLISECONDS CLIENT LINE".
+func parseHistory(t *testing.T, text string) *history {
 	clients := map[string]*process{}
 	h := &history{open: map[*process]int{}}
 	for line := range strings.SplitSeq(text, ", ") {
@@ -148,7 +149,7 @@ func TestCounterexampleIsMinimal(t *testing.T) {
 	}
 	text.WriteString("300 b call put x new, 310 b return, 311 c call get x, 312 c return new, 313 d call get y, 314 d return, ")
 	text.WriteString("320 a call get x, 330 a return old19, 340 c call get x, 341 c return new")
-	h := printedHistory(t, text.String())
+	h := parseHistory(t, text.String())
 	wrong, _ := h.firstViolation()
 	if wrong == nil {
 		t.Fatal("nothing is wrong")

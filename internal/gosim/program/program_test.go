@@ -97,6 +97,8 @@ func (p *outputLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	}
 }
 
+// runScenario parses and runs a scenario whose programs are in dir. It returns the outcome and every note of the
+// programs, prefixed with the number of its host.
 func runScenario(t *testing.T, dir, text string) (*Outcome, []string) {
 	t.Helper()
 	p, err := Parse(filepath.Join(dir, "test.txt"), text)

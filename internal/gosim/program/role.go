@@ -52,7 +52,7 @@ type resolver struct {
 	holders map[string]sim.NodeID // of roles
 }
 
-// Hosts implements harness.Resolver.
+// Hosts implements harness.Resolver. A role stands for its current holder, or for no host if it is vacant.
 func (r resolver) Hosts(names []string) []sim.NodeID {
 	var ids []sim.NodeID
 	for _, name := range names {

@@ -29,9 +29,9 @@ type Search struct {
 
 	Faults     []string     // kinds of faults; nil is all except opt-in ones, see optInFault
 	Immune     []string     // hosts without faults; their links may still have some
-	Directives int          // most faults and operations in a plan; 0 is 32
+	Directives int          // maximum number of faults and operations in a plan; 0 is 32
 	Span       sim.Duration // time in which they begin; 0 is that of the base's own, or a minute
-	Longest    sim.Duration // most time of a fault; 0 is a quarter of Span
+	Longest    sim.Duration // maximum duration of a fault; 0 is a quarter of Span
 
 	Missing  []string    // unsupported features that programs asked for; Run adds to it
 	Unjudged []string    // as in Outcome, and the plans without a verdict
@@ -52,7 +52,8 @@ type Finding struct {
 	Stopped bool  // shrinking ran out of time or runs
 }
 
-// span returns the time in which faults begin.
+// span returns the period in which generated faults begin: s.Span, or else the length of the scenario's own
+// timeline, or else a minute.
 func (s *Search) span() sim.Duration {
 	last := sim.Duration(0)
 	for _, d := range s.Base.Steps {

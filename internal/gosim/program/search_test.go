@@ -11,7 +11,8 @@ import (
 	"gyre/sim"
 )
 
-// fakeSearch is a search whose programs fail if n1 crashes while a link is cut.
+// fakeSearch returns a search that starts no programs. Its runs violate Failed if the plan has a crash of n1 and a
+// partition, and another property if it pauses n2 and has no crash.
 func fakeSearch(t *testing.T) *Search {
 	p, err := Parse("kv.txt", "host n1,n2,n3 runs ./kv\nsettle 1m")
 	if err != nil {

@@ -23,7 +23,7 @@ type tcpPeer struct {
 	hasUnread bool // the peer sent data while this program was paused
 
 	noKeepAlive    bool         // keep-alive probes are disabled
-	idle, interval sim.Duration // it asks after so long, and then so often
+	idle, interval sim.Duration // keep-alive: idle time before the first probe, and time between probes
 	probes         int
 	userTimeout    sim.Duration // TCP_USER_TIMEOUT; if not 0, it replaces the limit on attempts
 }

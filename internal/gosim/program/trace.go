@@ -7,14 +7,14 @@ import (
 	"gyre/internal/report/trace"
 )
 
-// Whole is as Words, but shows all that programs send.
+// Whole is like Words, but shows payloads in full.
 func Whole() trace.Words[Message] {
 	w := Words()
 	w.Plain = func(m *Message, _ string) string { return m.format(math.MaxInt) }
 	return w
 }
 
-// Words says how a trace shows what programs send and print.
+// Words returns the trace formatting for messages of programs. Payloads are abbreviated.
 func Words() trace.Words[Message] {
 	return trace.Words[Message]{
 		Plain: func(m *Message, _ string) string { return m.String() },

@@ -9,7 +9,7 @@ import (
 	"gyre/sim"
 )
 
-// A search blames no program for what its scenario gets wrong, and says what it has not judged.
+// A search does not blame a program for a mistake in the scenario, and reports what it could not check.
 func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 	const two, client = "host n1,n2 runs ./toy says {host}-done\nexpect ", "expect linearizable\nclient c runs ./toy says "
 	for _, c := range [][2]string{
@@ -40,7 +40,8 @@ func TestSearchDistinguishesScenarioMistakesFromBugs(t *testing.T) {
 	}
 }
 
-// A plan that could not be judged is named, and faults wait for programs that are ready late.
+// An inconclusive run is reported with its seed, and no fault begins before the programs have completed their
+// setup.
 func TestPlansWithoutVerdict(t *testing.T) {
 	p, err := Parse("test.txt", "host n1,n2 runs ./kv\nsettle 1s")
 	if err != nil {
