@@ -11,8 +11,9 @@ import (
 	"gyre/internal/testkit/longtest"
 )
 
-// TestSchedules runs gyre test as its document shows it. With -update it writes the output into the document.
-func TestSchedules(t *testing.T) {
+// TestSchedulesPageShowsRealOutput runs the example of docs/schedules.md and compares the output with the page. With
+// -update it rewrites the page.
+func TestSchedulesPageShowsRealOutput(t *testing.T) {
 	longtest.Only(t, "it compiles the standard library")
 	const document, block = "../../docs/schedules.md", "(?s)(<!-- schedules -->\n```text\n)(.*?)(```)"
 	gyre, dir := filepath.Join(t.TempDir(), "gyre"), t.TempDir()
@@ -25,23 +26,23 @@ func TestSchedules(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module toy\n\ngo 1.26\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	c := exec.Command(gyre, "test")
+	c := exec.Command(gyre, "test", "-run", "TestOnce")
 	c.Dir = dir
 	out, err := c.Output()
 	if c.ProcessState.ExitCode() != exitViolated {
 		t.Fatalf("%v\n%s%s", err, out, err.(*exec.ExitError).Stderr)
 	}
-	have := "$ gyre test\n" + regexp.MustCompile(`\(\d+ runs, .*\)`).ReplaceAllString(string(out), "(...)")
+	have := "$ gyre test -run TestOnce\n" + regexp.MustCompile(`\(\d+ runs, .*\)`).ReplaceAllString(string(out), "(...)")
 	text, err := os.ReadFile(document)
 	if err != nil {
 		t.Fatal(err)
 	}
 	shown := regexp.MustCompile(block).FindStringSubmatch(string(text))
-	kept := regexp.MustCompile(`(testdata/gyre/\w+/)[0-9a-f]{16}`) // the file has the day in it, and so has its name
+	saved := regexp.MustCompile(`(testdata/gyre/\w+/)[0-9a-f]{16}`) // the hash depends on the date
 	switch {
 	case len(shown) == 0:
 		t.Errorf("%s has no place for the output", document)
-	case kept.ReplaceAllString(shown[2], "$1") == kept.ReplaceAllString(have, "$1"):
+	case saved.ReplaceAllString(shown[2], "$1") == saved.ReplaceAllString(have, "$1"):
 	case *update:
 		after := strings.Replace(string(text), shown[0], shown[1]+have+shown[3], 1)
 		if err := os.WriteFile(document, []byte(after), 0o644); err != nil {
@@ -52,13 +53,13 @@ func TestSchedules(t *testing.T) {
 	}
 }
 
-// Flags have one dash, as those of go test, or two.
-func TestTestUsage(t *testing.T) {
+// gyre test rejects bad flags with a helpful message, whether they have one dash, as in go test, or two.
+func TestTestCommandRejectsBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"test -seeds 5":              `--seeds "5": write the first and the last`,
-		"test --for 0s":              "--for 0s: write a time longer than nothing",
+		"test --for 0s":              "--for 0s: write a positive duration",
 		"test -j 0":                  "--workers 0: write a number from 1",
-		"test -timeout=-1s":          "--timeout -1s: write a time longer than nothing",
+		"test -timeout=-1s":          "--timeout -1s: write a positive duration",
 		"test ./there-is-no-such":    "directory not found",
 		"test -run=( -short -v=true": "--run (: error parsing regexp",
 		"test -tag x":                `unknown flag "--tag"`,

@@ -18,6 +18,12 @@ type memoryUse struct {
 	pc    uint64
 }
 
+// supersedes reports whether u is the same kind of use by the same thread as an earlier one, which it then replaces.
+func (u memoryUse) supersedes(earlier memoryUse) bool {
+	return u.thread == earlier.thread && u.bytes == earlier.bytes &&
+		u.writes == earlier.writes && u.atomic == earlier.atomic
+}
+
 // isVariable reports whether the access reads or writes a variable of the program, plainly or atomically.
 func (t Touch) isVariable() bool {
 	return t.How == ReadsPlain || t.How == WritesPlain || t.How <= Writes && t.N == Atomic
@@ -50,7 +56,7 @@ func (hb *happensBefore) checkDataRace(th *thread, access Touch) {
 			conflicts := earlier.bytes&u.bytes != 0 && (earlier.writes || u.writes) && !(earlier.atomic && u.atomic)
 			ordered := th.syncClock.get(earlier.thread) >= earlier.epoch
 			switch {
-			case earlier.thread == u.thread && earlier.bytes == u.bytes && earlier.writes == u.writes && earlier.atomic == u.atomic:
+			case u.supersedes(earlier):
 				same = i
 			case conflicts && !ordered && hb.DataRace == nil:
 				hb.DataRace = &[2]uint64{earlier.pc, u.pc}

@@ -147,8 +147,8 @@ func (d *dporSearch) inSleepSet(hb *happensBefore, point, choice int) bool {
 // Abdulla et al. this is I(v), where v is the later step preceded by the steps between the two that do not happen after
 // the earlier one. A goroutine is an initial if no other step of v happens before its first step in v.
 //
-// It returns nil if the later step depends on a step that happens after the earlier one. That is possible because a step
-// can have several accesses, of which only some can be moved.
+// It returns nil if the later step depends on a step that happens after the earlier one. That is possible because a
+// step can have several accesses, of which only some can be moved.
 func initials(hb *happensBefore, r race) (goroutines []uint32) {
 	earlierThread := hb.steps[r.earlier].thread
 	firstStep := map[int]int{} // the first step in v of each thread
@@ -173,9 +173,9 @@ func initials(hb *happensBefore, r race) (goroutines []uint32) {
 	return goroutines
 }
 
-// addBacktrack makes sure that some schedule reverses a race. It adds one of the race's initials to the backtrack set of
-// the point before the earlier step, unless one is already there or asleep. If no initial is enabled at that point, it
-// adds every enabled goroutine, as the original DPOR does (Flanagan, Godefroid 2005).
+// addBacktrack makes sure that some schedule reverses a race. It adds one of the race's initials to the backtrack set
+// of the point before the earlier step, unless one is already there or asleep. If no initial is enabled at that point,
+// it adds every enabled goroutine, as the original DPOR does (Flanagan, Godefroid 2005).
 func (d *dporSearch) addBacktrack(hb *happensBefore, r race) {
 	n := d.path[hb.steps[r.earlier].point]
 	candidate := -1

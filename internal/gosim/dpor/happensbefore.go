@@ -16,7 +16,7 @@ type happensBefore struct {
 	timerStarts    uint64                 // the number of goroutines that timers have started since time last advanced
 	threads        map[uint32]*thread
 	objects        map[uint64]*object
-	timerClock     vectorClock // the steps that had run when time last advanced; they happen before whatever a timer triggers
+	timerClock     vectorClock // the steps before time last advanced, which happen before what timers trigger
 	timerSyncClock vectorClock // the same for the data race detector, see thread.syncClock
 	timeAdvances   uint64      // how often time has advanced
 	accessHashSum  uint64      // the sum of the hashes of all accesses so far, which does not depend on their order
@@ -93,7 +93,9 @@ func analyze(r *Run) *happensBefore {
 	if r.analysis != nil {
 		return r.analysis
 	}
-	hb := &happensBefore{run: r, threads: map[uint32]*thread{}, objects: map[uint64]*object{}, uses: map[uint64][]memoryUse{}}
+	hb := &happensBefore{
+		run: r, threads: map[uint32]*thread{}, objects: map[uint64]*object{}, uses: map[uint64][]memoryUse{},
+	}
 	r.analysis = hb
 	for i := range r.Points {
 		p := &r.Points[i]
@@ -133,7 +135,8 @@ func (hb *happensBefore) addPendingRaces() {
 	for i := range hb.steps {
 		g := hb.steps[i].goroutine
 		if th := hb.threads[g]; th.pending != nil {
-			hb.steps = append(hb.steps, step{point: len(hb.run.Points), goroutine: g, thread: th.index, clock: slices.Clone(th.clock)})
+			final := step{point: len(hb.run.Points), goroutine: g, thread: th.index, clock: slices.Clone(th.clock)}
+			hb.steps = append(hb.steps, final)
 			hb.findRaces(th, *th.pending)
 			th.pending = nil
 		}

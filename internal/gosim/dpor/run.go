@@ -59,7 +59,7 @@ const (
 	Atomic = 1 + iota // an atomic variable
 	File
 	Socket
-	AbandonedCase // a channel that a woken select stops waiting on; such accesses are recorded in the order of their addresses
+	AbandonedCase // a channel that a woken select stops waiting on; these are recorded in address order
 )
 
 // An Op is the kind of an access. It determines which accesses to one object commute.
@@ -78,7 +78,7 @@ const (
 	WritesPlain             // writes a variable without synchronization
 	Starts                  // starts a goroutine
 	Wakes                   // makes a blocked goroutine runnable
-	AdvancesTime            // no goroutine was runnable, so simulated time advanced
+	AdvancesTime            // no goroutine was runnable, so virtual time advanced
 	numOps
 )
 
@@ -104,8 +104,8 @@ var (
 	// racesWith[k] holds the kinds of earlier accesses that an access of kind k could have overtaken. It is smaller than
 	// dependsOn[k] because both must be enabled at once: a Lock cannot overtake the Unlock that enables it.
 	racesWith = [numOps]opSet{
-		Reads: setOf(Writes), Writes: setOf(Reads, Writes, Locks, Unlocks), Locks: setOf(Writes, Locks), Unlocks: setOf(Writes),
-		Adds: setOf(Waits), Waits: setOf(Adds),
+		Reads: setOf(Writes), Writes: setOf(Reads, Writes, Locks, Unlocks), Locks: setOf(Writes, Locks),
+		Unlocks: setOf(Writes), Adds: setOf(Waits), Waits: setOf(Adds),
 	}
 )
 

@@ -109,7 +109,9 @@ func (s *searcher) addRun(run *Run) {
 	hb := analyze(run)
 	s.classes[hb.class] = true
 	s.Runs, s.Distinct = s.Runs+1, len(s.classes)
-	s.Sockets, s.Files, s.WaitGroupReused = s.Sockets || hb.Sockets, s.Files || hb.Files, s.WaitGroupReused || hb.WaitGroupReused
+	s.Sockets = s.Sockets || hb.Sockets
+	s.Files = s.Files || hb.Files
+	s.WaitGroupReused = s.WaitGroupReused || hb.WaitGroupReused
 	if s.DataRace == nil {
 		s.DataRace = hb.DataRace
 	}

@@ -14,7 +14,7 @@ type crashKind int
 const (
 	noCrash    crashKind = iota
 	crashPanic           // a panic or fatal error that is not one of the following
-	crashHang            // a deadlock, or a test that does not end in simulated time
+	crashHang            // a deadlock, or a test that does not end in virtual time
 	crashLeak            // the test ended, but leaked goroutines
 )
 

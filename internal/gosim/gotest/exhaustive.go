@@ -111,9 +111,9 @@ func (w *worker) exploreAll(t Test, outOfTime func() bool) (*Exhaustive, *failed
 	return e, failed
 }
 
-// explore runs dpor.Search on a test with some extra modes. It first uses one process for all runs, and starts over with
-// a process for each run if the runs turn out to influence each other. A failing schedule counts only if it also fails
-// in a new process.
+// explore runs dpor.Search on a test with some extra modes. It first uses one process for all runs, and starts over
+// with a process for each run if the runs turn out to influence each other. A failing schedule counts only if it also
+// fails in a new process.
 func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*Exhaustive, *failedRun) {
 	for isolated := false; ; isolated = true {
 		r := w.newScheduleRunner(t, isolated, modes)

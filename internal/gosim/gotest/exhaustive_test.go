@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -10,7 +11,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	programs = flag.Int("gyre.programs", 20, "number of programs that TestExhaustiveVerdicts generates")
+	programs = flag.Int("gyre.programs", 0, "number of random programs (default 4, or 20 with -gyre.long)")
 	everyOf  = flag.String("gyre.every", "", "directory of the module that TestEveryOf explores")
 )
 
@@ -53,15 +53,13 @@ func (w *worker) runLimit(runs uint64) func() bool {
 	return func() bool { return w.runs.Load() > end }
 }
 
-// TestExhaustiveVerdicts explores the tests in testdata/every and compares each verdict with the comment above the test.
-// For each complete search it also cross-checks DPOR against the bounded search. Without -gyre.long it takes a sample.
+// TestExhaustiveVerdicts explores the tests in testdata/every and compares each verdict with the comment above the
+// test. For each complete search it also cross-checks DPOR against the bounded search.
 func TestExhaustiveVerdicts(t *testing.T) {
 	endToEnd(t)
 	s, w := buildModule(t, "testdata/every")
 	for _, test := range s.tests {
-		if !longtest.On() && slices.Contains(slowVerdicts, test.Name) {
-			continue
-		}
+
 		t.Run(test.Name, func(t *testing.T) {
 			checkVerdict(t, w, test.Test)
 			if test.Name == "TestDrawn" {
@@ -70,9 +68,6 @@ func TestExhaustiveVerdicts(t *testing.T) {
 		})
 	}
 }
-
-// slowVerdicts are the tests in testdata/every that are explored only with -gyre.long.
-var slowVerdicts = []string{}
 
 // checkVerdict explores a test and compares the verdict with its doc comment. The comment is "fails", "passes" for any
 // number of interleavings, or the beginning of the verdict without line numbers. A remark may follow after a colon.
@@ -108,7 +103,8 @@ func checkVerdict(t *testing.T, w *worker, test Test) {
 func checkRandomPrograms(t *testing.T, p worker, test Test) {
 	const walks = 200
 	compared, rng := 0, rand.New(rand.NewPCG(1, 1))
-	for n := range *programs {
+	count := cmp.Or(*programs, longtest.Or(4, 20))
+	for n := range count {
 		p.args = []string{fmt.Sprint("-program=", n)}
 		r, seen := p.newScheduleRunner(test, false, 0), map[int32]bool{}
 		found, err := dpor.Search(func(order []dpor.Switch) (*dpor.Run, error) {
@@ -133,9 +129,9 @@ func checkRandomPrograms(t *testing.T, p worker, test Test) {
 			compared++
 		}
 	}
-	t.Log(compared, "programs were small enough")
-	if compared < *programs/2 {
-		t.Fail()
+
+	if compared < count/2 {
+		t.Errorf("only %d of %d programs were small enough", compared, count)
 	}
 }
 

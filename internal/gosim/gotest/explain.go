@@ -44,8 +44,8 @@ func (f *Failure) Stacks() (stacks []string) {
 }
 
 // Blocked lists the goroutines that were blocked when the test failed. A goroutine that waits for a lock is followed by
-// the lock's holder. After a deadlock or a leak, the list comes from the tracebacks. After any other failure it has only
-// the goroutines that wait for a lock, because the test itself may have timed out on a deadlock.
+// the lock's holder. After a deadlock or a leak, the list comes from the tracebacks. After any other failure it has
+// only the goroutines that wait for a lock, because the test itself may have timed out on a deadlock.
 func (f *Failure) Blocked() (rows []Row) {
 	holderRow := func(w lockWait) Row {
 		return Row{Location: f.Package.locate(w.holder.at), Note: "held by " + goroutineName(w.holder.goroutine)}
@@ -83,7 +83,7 @@ type TriggerKind int
 const (
 	Preemption TriggerKind = iota // a goroutine that could continue is preempted
 	Reordering                    // a goroutine runs before one that has been runnable for longer
-	SelectCase                    // a select takes a ready case other than the first
+	SelectCase                    // a select takes a ready case other than the default one
 	Delay                         // a goroutine is delayed, or the whole process is paused
 )
 
@@ -194,5 +194,5 @@ func (f *Failure) repeatedDelays() map[string]*delaySum {
 // File returns the path of the saved schedule as it should be printed, or "" if there is none.
 func (f *Failure) File() string { return f.Package.displayPath(f.SavedTo) }
 
-// StartTime returns the simulated time at which the process started, which can be the cause of a failure.
+// StartTime returns the virtual time at which the process started, which can be the cause of a failure.
 func (f *Failure) StartTime() time.Time { return startTime(f.runConfig()) }

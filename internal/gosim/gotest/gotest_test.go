@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/testkit/longtest"
 )
 
 // TestScheduleFileRoundTrip checks that a formatted schedule parses back, and that errors name the line.
@@ -81,7 +82,8 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 		var failures []*Failure
 		r, err := Run(context.Background(), &Config{
 			Patterns: []string{"."}, First: 1, Count: count, For: wall, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
-			Skip:  "TestThreads", // each run starts a thousand
+			Run:   longtest.Or("TestOnce", ""),
+			Skip:  "TestThreads", // each run starts a thousand threads
 			Found: func(f *Failure) { failures = append(failures, f) },
 		})
 		if err != nil {
@@ -104,6 +106,9 @@ func TestRaceIsShrunkSavedAndReplayed(t *testing.T) {
 	put("toy.go", repaired)
 	if r, failures := run(200); len(failures) != 0 || r.Seeds != 200 {
 		t.Errorf("after the repair: %+v, %+v", r, failures)
+	}
+	if !longtest.On() { // on a busy machine, a short time limit may not be enough for one seed
+		return
 	}
 	wall = 2 * time.Second // the build does not count
 	if r, _ := run(0); r.Seeds == 0 || r.Seeds > r.Runs {

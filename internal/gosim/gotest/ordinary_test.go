@@ -20,7 +20,7 @@ func TestOldModuleKeepsOldTimers(t *testing.T) {
 	expectAllPass(t, ".", 1)
 }
 
-// expectAllPass checks that a package has that many tests, and that all pass in simulated time with the first two
+// expectAllPass checks that a package has that many tests, and that all pass in virtual time with the first two
 // seeds.
 func expectAllPass(t *testing.T, pattern string, tests int) {
 	t.Helper()

@@ -36,7 +36,7 @@ func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outco
 // registers matches the signal and register dump that a process prints along with its stacks.
 var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)
 
-// tryRealTime reruns in real time a test that failed in simulated time with outcome o. If it passes there, it
+// tryRealTime reruns in real time a test that failed in virtual time with outcome o. If it passes there, it
 // returns a result that moves the test to real time. Otherwise, or if real time cannot help, it returns nil.
 func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	if o.isDefiniteBug(t) || o.needsRemoteHost() {
@@ -63,7 +63,7 @@ func (o *Outcome) mayTalkToChild() bool { return o.Uses.Has(overlay.UsedChild | 
 // computes until a second has passed.
 func (o *Outcome) stoppedAsSlow() bool { return errors.Is(o.stopReason, errSlow) }
 
-// simulationProblem says in a few words why the test fails in simulated time.
+// simulationProblem says in a few words why the test fails in virtual time.
 func (o *Outcome) simulationProblem(t Test) string {
 	switch {
 	case o.mayTalkToChild():

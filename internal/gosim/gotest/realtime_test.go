@@ -53,7 +53,7 @@ func TestSimulationArtifactsAreRecognized(t *testing.T) {
 	}
 }
 
-// TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in simulated time do not count in real
+// TestMoveToRealTimeRestartsSeeds checks that the seeds that a test had in virtual time do not count in real
 // time.
 func TestMoveToRealTimeRestartsSeeds(t *testing.T) {
 	test := &testState{Test: Test{Name: "TestX", Package: &Package{}}, quick: true, timeShare: timeShare{ready: true}}

@@ -23,8 +23,8 @@ func (t Test) defaultSchedule() overlay.Order {
 //	            a test without a bubble always does
 //	seed/3%5    without a bubble, 1: delay single goroutines; 3: pause the whole process; 4: both
 //
-// Delays are varied because some bugs need a busy machine and others an idle one. A bubble gets none, because tests rely
-// on its exact time. Without a bubble the seed also sets the clock, see startTime.
+// Delays are varied because some bugs need a busy machine and others an idle one. A bubble gets none, because tests
+// rely on its exact time. Without a bubble the seed also sets the clock, see startTime.
 //
 // Changing this function changes which seed finds a bug. Saved schedules are not affected, since they hold their modes.
 func (t Test) seededSchedule(seed uint64) overlay.Order {
@@ -63,9 +63,10 @@ var today = sync.OnceValue(time.Now)
 // legacyEpoch is the earliest start time of a schedule that was saved without a date.
 var legacyEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// startTime returns the simulated time at which a process starts under a schedule. It is a time on the day after the
-// schedule's date, so that certificates that are valid today still are, and files that other programs write are not from
-// the future. One seed in 32 starts in the last five seconds of the month instead, because some tests fail only then.
+// startTime returns the virtual time at which a process starts under a schedule. It is a time on the day after the
+// schedule's date, so that certificates that are valid today still are, and files that other programs write are not
+// from the future. One seed in 32 starts in the last five seconds of the month instead, because some tests fail only
+// then.
 func startTime(o overlay.Order) time.Time {
 	const mix, day, monthEndOdds = 0x9e3779b97f4a7c15, 24 * time.Hour, 32
 	z := (o.Seed + 1) * mix

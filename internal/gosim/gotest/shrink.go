@@ -90,8 +90,8 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		return f
 	}
 	w.removeSwitches(t, f, symptom, outOfTime)
-	const few, tries = 1, 3
-	for n := 0; n < tries && !f.FoundExhaustively() && len(f.Switches) > few && !outOfTime(); n++ {
+	const fewEnough, tries = 1, 3
+	for n := 0; n < tries && !f.FoundExhaustively() && len(f.Switches) > fewEnough && !outOfTime(); n++ {
 		if other := w.findSparserFailure(t, *f, uint64(n), symptom, outOfTime); other != nil {
 			w.removeSwitches(t, other, symptom, outOfTime)
 			if len(other.Switches) < len(f.Switches) {
@@ -139,7 +139,9 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 // findSparserFailure tries seeds with ever lower preemption probability, and returns the sparsest schedule that
 // fails with the same symptom, or nil. From there removeSwitches may escape the local minimum of the original
 // schedule. Each attempt uses different seeds.
-func (w *worker) findSparserFailure(t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool) (best *Failure) {
+func (w *worker) findSparserFailure(
+	t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
+) (best *Failure) {
 	const tries, rarest = 6, 0.0005
 	modes := f.Modes &^ (overlay.Held | overlay.Slow)
 	for chance := 0.1; chance > rarest; chance /= 4 {

@@ -49,9 +49,9 @@ func (e event) row(side Side) Row {
 	return r
 }
 
-// recordTraces replays a failure with tracing on, and then looks for a similar schedule that passes, to compare the two.
-// That is the same schedule without one of its last switches or, if it has no switches, that of one of the first seeds.
-// It records nothing if the replay does not reproduce the failure.
+// recordTraces replays a failure with tracing on, and then looks for a similar schedule that passes, to compare the
+// two. That is the same schedule without one of its last switches or, if it has no switches, that of one of the first
+// seeds. It records nothing if the replay does not reproduce the failure.
 func (w *worker) recordTraces(t Test, f *Failure) {
 	const tries = 8
 	if f.FromSeed {
@@ -131,9 +131,9 @@ func roundTimeout(d time.Duration) time.Duration {
 	return d.Round(10 * time.Microsecond)
 }
 
-// Divergence says where the failing run departs from a passing one. Each difference is a pair of rows, one for each run.
-// Timers that fire only in the failing run, or earlier there, come first. Then goroutines follow in the order in which
-// they take a different path, up to three differences in all. It returns nil if no passing run is known.
+// Divergence says where the failing run departs from a passing one. Each difference is a pair of rows, one for each
+// run. Timers that fire only in the failing run, or earlier there, come first. Then goroutines follow in the order in
+// which they take a different path, up to three differences in all. It returns nil if no passing run is known.
 func (f *Failure) Divergence() (rows []Row) {
 	const maxRows = 2 * 3
 	if len(f.passingTrace) == 0 {
@@ -226,9 +226,9 @@ func pathsByGoroutine(trace []event) map[string][]event {
 	return paths
 }
 
-// divergeAt compares the paths of one goroutine in the failing and the passing run at index i. It returns a pair of rows
-// if they differ there, and otherwise nil. With listBlocked, it also returns a pair if the failing path ends there with
-// the goroutine blocked while the passing one continues.
+// divergeAt compares the paths of one goroutine in the failing and the passing run at index i. It returns a pair of
+// rows if they differ there, and otherwise nil. With listBlocked, it also returns a pair if the failing path ends there
+// with the goroutine blocked while the passing one continues.
 func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
 	if i >= len(passing) {
 		return nil

@@ -150,7 +150,7 @@ func (o *Outcome) isDefiniteBug(t Test) bool {
 	return o.DataRace || o.syncMisuse || t.failOnLeak && o.onlyLeaked()
 }
 
-// realTimeLimit returns how long to wait in real time for a test that failed in simulated time. The limit is short
+// realTimeLimit returns how long to wait in real time for a test that failed in virtual time. The limit is short
 // if the test probably hangs there too.
 func (w *worker) realTimeLimit(o *Outcome) time.Duration {
 	const soon = 5 * time.Second // go test itself would wait for ten minutes

@@ -25,7 +25,7 @@ type Test struct {
 	failOnLeak   bool   // a leak is a failure even if it occurs under every schedule
 
 	RealTime       bool   // the test cannot be simulated, and runs in real time
-	RealTimeReason string // how it fails in simulated time, for the report
+	RealTimeReason string // how it fails in virtual time, for the report
 
 	AlwaysLeaks      bool            // the test leaks goroutines under every schedule, which is tolerated
 	Leaked           []Leak          // where those goroutines are blocked
@@ -58,8 +58,8 @@ type Outcome struct {
 // stopped reports whether the process did not exit by itself.
 func (o *Outcome) stopped() bool { return o.stopReason != nil }
 
-// newOutcome classifies a run of t that printed output and ended with err. err is nil for success, an *exec.ExitError if
-// the process failed by itself, and otherwise the reason why it was stopped.
+// newOutcome classifies a run of t that printed output and ended with err. err is nil for success, an *exec.ExitError
+// if the process failed by itself, and otherwise the reason why it was stopped.
 func (t Test) newOutcome(output string, err error) Outcome {
 	o := Outcome{Output: verboseLines.ReplaceAllString(output, "")}
 	if err == nil || t.onlyEarlierFailed(o.Output) {
@@ -74,8 +74,8 @@ func (t Test) newOutcome(output string, err error) Outcome {
 	return o
 }
 
-// gorace holds the options of the race detector. It must not sleep at exit, and must report a race again in every run of
-// a process.
+// gorace holds the options of the race detector. It must not sleep at exit, and must report a race again in every run
+// of a process.
 const gorace = "GORACE=atexit_sleep_ms=0 suppress_equal_stacks=0 suppress_equal_addresses=0 "
 
 // A worker runs one test process at a time.
@@ -161,7 +161,7 @@ func (w *worker) runProcess(t Test, schedule overlay.Order, args ...string) Outc
 
 // testCommand returns the command that runs a test, and the buffer that receives its output. In a bubble, subtests
 // run one at a time under the timeout of package testing. A test whose whole process is simulated gets no such
-// timeout, which would fire in simulated time; watch enforces it instead.
+// timeout, which would fire in virtual time; watch enforces it instead.
 func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer) {
 	parallel, timeout := "1", w.timeout.String()
 	if t.WholeProcess {
@@ -169,7 +169,7 @@ func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer)
 	}
 	args := []string{
 		"-test.run", t.runPattern(), "-test.paniconexit0", "-test.timeout", timeout,
-		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of simulated time
+		"-test.benchtime", "100x", // otherwise testing.Benchmark would run for a second of virtual time
 	}
 	if !t.Package.ginkgo {
 		args = append(args, "-test.parallel", parallel)

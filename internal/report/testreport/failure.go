@@ -101,7 +101,7 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 	switch {
 	case f.RealTime:
 		return paragraph{text: "It ran in real time, where a seed does not always reproduce a run. " +
-			"It fails in simulated time: " + f.RealTimeReason}
+			"It fails in virtual time: " + f.RealTimeReason}
 	case f.ByDefault:
 		return paragraph{text: "It fails under the default schedule, which has no preemptions."}
 	case f.FromSeed:
@@ -111,8 +111,8 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 	case f.Failing == f.Sampled || f.DataRace:
 		return paragraph{text: noPreemption + "."}
 	case f.FoundExhaustively():
-		return paragraph{text: noPreemption + " if each select takes its first ready case, runtime.Gosched lets no " +
-			"other goroutine run, and timers that are due fire last."}
+		return paragraph{text: noPreemption + " if each select takes a particular ready case, runtime.Gosched lets " +
+			"no other goroutine run, and timers that are due fire last."}
 	}
 	return paragraph{text: fmt.Sprintf("%s: the seed's random values or its start time (%s) trigger it.", noPreemption,
 		f.StartTime().Format("2006-01-02 15:04:05.000"))}

@@ -82,10 +82,12 @@ func summary(r *gotest.Result) string {
 	return s + fmt.Sprintf(" (%d runs, %s)", r.Runs, cli.Wall(r.Wall))
 }
 
-// missedBugs says how rare a bug must be to have escaped the tests that passed, or returns "" if they had too few seeds.
+// missedBugs says how rare a bug must be to have escaped the tests that passed, or returns "" if they had too few
+// seeds.
 //
-// This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which is
-// below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that probability.
+// This is the rule of three: n seeds miss a bug that a fraction p of all seeds trigger with probability (1-p)^n, which
+// is below 5% for p = 3/n. Consecutive seeds cover the scheduling strategies evenly, which only lowers that
+// probability.
 func missedBugs(r *gotest.Result) string {
 	const minSeeds = 10
 	if len(r.Passed) == 0 || r.Seeds < minSeeds {
@@ -148,7 +150,7 @@ func printFallbacks(w io.Writer, r *gotest.Result) {
 			paragraph{text: fmt.Sprintf("%s (%s) %s", t.Name, t.Package.Path, needsEarlierTests)}.print(w, 0)
 		}
 		if t.RealTime {
-			paragraph{text: fmt.Sprintf("%s (%s) passed with %s in real time. It fails in simulated time: %s",
+			paragraph{text: fmt.Sprintf("%s (%s) passed with %s in real time. It fails in virtual time: %s",
 				t.Name, t.Package.Path, cli.Plural(int(t.Seeds), "seed"), t.RealTimeReason)}.print(w, 0)
 		}
 	}

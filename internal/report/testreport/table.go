@@ -30,8 +30,8 @@ func (p paragraph) print(w io.Writer, indent int) {
 var sideLabels = [...]string{gotest.Both: "", gotest.FailingRun: "failing", gotest.PassingRun: "passing"}
 
 // formatTable lays out rows in the columns goroutine, run, position and code, and omits a column that is empty in all
-// rows. A position is never cut or wrapped, so that a terminal can open it. Code is cut to fit the width. A note follows
-// the code in parentheses, or gets a line of its own if it does not fit there.
+// rows. A position is never cut or wrapped, so that a terminal can open it. Code is cut to fit the width. A note
+// follows the code in parentheses, or gets a line of its own if it does not fit there.
 func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 	const minCode = 20
 	gaps := [...]int{2, 2, 3}
