@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	seed  = flag.Uint64("gyre.seed", 1, "first seed of the programs that are drawn")
-	count = flag.Int("gyre.seeds", 60, "how many programs are drawn")
+	seed  = flag.Uint64("gyre.seed", 1, "first seed of the random programs")
+	count = flag.Int("gyre.seeds", 60, "number of random programs")
 )
 
 // explore runs a strategy on the program to its end. It returns a schedule for each outcome, the equivalence
@@ -41,32 +41,32 @@ func (t toy) explore(s strategy, maxRuns int) (seen map[string][]Switch, classes
 // TestReductionsReachEveryOutcome checks on random programs that DPOR and the pruned bounded search reach the same
 // outcomes and equivalence classes as an enumeration of all schedules.
 func TestReductionsReachEveryOutcome(t *testing.T) {
-	const most = 6_000
-	compared, all, some, fewer, differ := 0, 0, 0, 0, 0
+	const maxRuns = 6_000
+	compared, schedules, prunedRuns, dporRuns, interleavings := 0, 0, 0, 0, 0
 	for n := range uint64(*count) {
 		toy := randomToy(rand.New(rand.NewPCG(*seed+n, 0)))
-		every := newBoundedSearch(most)
-		every.noPruning = true
-		want, classes, runs, _ := toy.explore(every, most)
+		unpruned := newBoundedSearch(maxRuns)
+		unpruned.noPruning = true
+		want, classes, runs, _ := toy.explore(unpruned, maxRuns)
 		if want == nil {
 			continue
 		}
 		compared++
-		all += runs
-		differ += len(classes)
-		for name, s := range map[string]strategy{"levels": newBoundedSearch(most), "reduced": &dporSearch{}} {
-			got, seen, runs, err := toy.explore(s, most)
+		schedules += runs
+		interleavings += len(classes)
+		for name, s := range map[string]strategy{"bounded": newBoundedSearch(maxRuns), "DPOR": &dporSearch{}} {
+			got, seen, runs, err := toy.explore(s, maxRuns)
 			if err != nil {
 				t.Fatalf("seed %d, %s: %v", *seed+n, name, err)
 			}
-			if name == "reduced" {
-				fewer += runs
+			if name == "DPOR" {
+				dporRuns += runs
 			} else {
-				some += runs
+				prunedRuns += runs
 			}
 			for _, o := range slices.Sorted(maps.Keys(want)) {
 				if got[o] == nil {
-					t.Fatalf("seed %d: %s has %d of %d outcomes after %d runs, without\n%s\norder %v of\n%s",
+					t.Fatalf("seed %d: %s has %d of %d outcomes after %d runs, without\n%s\nschedule %v of\n%s",
 						*seed+n, name, len(got), len(want), runs, o, want[o], toy)
 				}
 			}
@@ -75,7 +75,8 @@ func TestReductionsReachEveryOutcome(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d programs with %d orders, of which %d differ: %d played by levels, %d reduced", compared, all, differ, some, fewer)
+	t.Logf("%d programs, %d schedules, %d interleavings; %d runs with pruning, %d with DPOR",
+		compared, schedules, interleavings, prunedRuns, dporRuns)
 	if compared < *count/2 {
 		t.Errorf("only %d of %d programs were small enough", compared, *count)
 	}

@@ -19,16 +19,16 @@ func (p *Package) describeDataRace(pcs [2]uint64) string {
 	if err != nil {
 		return "it has a data race"
 	}
-	var at, written []string
+	var positions, written []string
 	var names [][]string
 	for _, pc := range pcs {
 		if pc == 0 {
-			at = append(at, "an atomic operation")
+			positions = append(positions, "an atomic operation")
 			continue
 		}
 		file, line, _ := table.PCToLine(pc - 1) // the address is that of the next instruction
 		w, n := namesOnLine(file, line)
-		at = append(at, fmt.Sprintf("%s:%d", p.displayPath(file), line))
+		positions = append(positions, fmt.Sprintf("%s:%d", p.displayPath(file), line))
 		written, names = append(written, w...), append(names, n)
 	}
 	written = slices.DeleteFunc(written, func(v string) bool {
@@ -39,10 +39,10 @@ func (p *Package) describeDataRace(pcs [2]uint64) string {
 	if len(written) == 1 && len(names) == len(pcs) { // a line assigns to it, and both lines mention it
 		what += " on " + written[0]
 	}
-	if at[0] == at[1] {
-		return fmt.Sprintf("%s at %s", what, at[0])
+	if positions[0] == positions[1] {
+		return fmt.Sprintf("%s at %s", what, positions[0])
 	}
-	return fmt.Sprintf("%s between %s and %s", what, at[0], at[1])
+	return fmt.Sprintf("%s between %s and %s", what, positions[0], positions[1])
 }
 
 // lastName returns the last identifier of an expression, such as n for c.n.

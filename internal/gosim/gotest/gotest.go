@@ -177,8 +177,8 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 	return ctx.Err()
 }
 
-func (s *search) reportProgress(doing string) {
-	s.Activity, s.Runs, s.Seeds = doing, s.runs.Load(), s.minSeeds()
+func (s *search) reportProgress(activity string) {
+	s.Activity, s.Runs, s.Seeds = activity, s.runs.Load(), s.minSeeds()
 	s.reporter.report(s.Progress)
 }
 

@@ -44,6 +44,7 @@ func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
 	return lockRequest{}, false
 }
 
+// find returns the index of a lock among the requests of a goroutine, or -1.
 func (h lockTable) find(goroutine string, lock uint64) int {
 	return slices.IndexFunc(h[goroutine], func(o lockRequest) bool { return o.lock == lock })
 }

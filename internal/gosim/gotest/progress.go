@@ -21,7 +21,7 @@ func (r *progressReporter) report(p Progress) {
 }
 
 // startActivity reports an activity and its elapsed time once a second, until the returned function is called.
-func (r *progressReporter) startActivity(doing string) (done func()) {
+func (r *progressReporter) startActivity(activity string) (done func()) {
 	start, stop := time.Now(), make(chan bool)
 	go func() {
 		for tick := time.Tick(time.Second); ; {
@@ -29,7 +29,7 @@ func (r *progressReporter) startActivity(doing string) (done func()) {
 			case <-stop:
 				return
 			case <-tick:
-				r.report(Progress{Activity: fmt.Sprintf("%s  %s", doing, time.Since(start).Round(time.Second))})
+				r.report(Progress{Activity: fmt.Sprintf("%s  %s", activity, time.Since(start).Round(time.Second))})
 			}
 		}
 	}()

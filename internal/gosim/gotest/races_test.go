@@ -21,8 +21,8 @@ func BenchmarkRaces(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	played, plain := filepath.Join(b.TempDir(), "played"), filepath.Join(b.TempDir(), "plain")
-	for _, args := range [][]string{{"-overlay", list, "-o", played}, {"-race", "-o", plain}} {
+	patched, plain := filepath.Join(b.TempDir(), "patched"), filepath.Join(b.TempDir(), "plain")
+	for _, args := range [][]string{{"-overlay", list, "-o", patched}, {"-race", "-o", plain}} {
 		c := exec.Command("go", append(append([]string{"test", "-c"}, args...), "./testdata/races")...)
 		if out, err := c.CombinedOutput(); err != nil {
 			b.Fatalf("%v\n%s", err, out)
@@ -40,7 +40,7 @@ func BenchmarkRaces(b *testing.B) {
 			for b.Loop() {
 				for found := false; !found; runs++ {
 					seed++
-					found = p.run(Test{Package: &Package{binary: played, Dir: "."}, Name: name}, overlay.Seeded(seed)).Failed
+					found = p.run(Test{Package: &Package{binary: patched, Dir: "."}, Name: name}, overlay.Seeded(seed)).Failed
 				}
 				c := exec.Command(plain, "-test.run", name, "-test.v", "-test.failfast", "-test.timeout", "20s",
 					"-test.count", fmt.Sprint(most))

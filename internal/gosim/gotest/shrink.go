@@ -85,7 +85,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	symptom := first.symptom
 	if again := w.run(t, f.runConfig()); again.symptom == symptom {
 		f.Outcome = again
-	} else if len(first.Made) > 0 { // the run made more switches than the runtime records
+	} else if len(first.Made) > 0 { // the run may have made more switches than the runtime records
 		f.Schedule = f.original
 		return f
 	}
@@ -142,9 +142,9 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 func (w *worker) findSparserFailure(
 	t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
 ) (best *Failure) {
-	const tries, rarest = 6, 0.0005
+	const tries, minChance = 6, 0.0005
 	modes := f.Modes &^ (overlay.Held | overlay.Slow)
-	for chance := 0.1; chance > rarest; chance /= 4 {
+	for chance := 0.1; chance > minChance; chance /= 4 {
 		found := false
 		for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !found && !outOfTime(); seed++ {
 			o := w.run(t, overlay.Order{Seed: seed, Chance: chance, Modes: modes | overlay.Rarely})
@@ -168,12 +168,12 @@ func (w *worker) findSparserFailure(
 // dropAndSwap returns the switches without the one at index i. In the later switches it swaps the goroutine that
 // this switch chose with the one that runs by default. Goroutines often do the same work, so it may not matter
 // which of them goes first.
-func dropAndSwap(all []overlay.Switch, i int) []overlay.Switch {
-	a, b := all[i].Next, all[i].Instead
-	if d, _ := all[i].Delay(); d > 0 {
-		return slices.Delete(slices.Clone(all), i, i+1)
+func dropAndSwap(switches []overlay.Switch, i int) []overlay.Switch {
+	a, b := switches[i].Next, switches[i].Instead
+	if d, _ := switches[i].Delay(); d > 0 {
+		return slices.Delete(slices.Clone(switches), i, i+1)
 	}
-	other := func(g uint32) uint32 {
+	swap := func(g uint32) uint32 {
 		switch g {
 		case a:
 			return b
@@ -182,9 +182,9 @@ func dropAndSwap(all []overlay.Switch, i int) []overlay.Switch {
 		}
 		return g
 	}
-	result := slices.Clone(all[:i])
-	for _, s := range all[i+1:] {
-		result = append(result, overlay.Switch{Goroutine: other(s.Goroutine), Operation: s.Operation, Next: other(s.Next)})
+	result := slices.Clone(switches[:i])
+	for _, s := range switches[i+1:] {
+		result = append(result, overlay.Switch{Goroutine: swap(s.Goroutine), Operation: s.Operation, Next: swap(s.Next)})
 	}
 	return result
 }

@@ -20,21 +20,21 @@ type timeShare struct {
 // starting at from. A batch should take about half a second, and grows at most eightfold over the seeds completed
 // so far. The test is nil when no seeds or no time are left.
 func (s *search) nextSeeds() (t *testState, from, n uint64) {
-	const slice, firstBatch, maxGrowth = 500 * time.Millisecond, 25, 8
+	const batchTime, firstBatch, maxGrowth = 500 * time.Millisecond, 25, 8
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.For > 0 && time.Now().After(s.deadline()) {
 		return nil, 0, 0
 	}
-	for _, o := range s.tests {
-		if o.closed.Load() || !o.ready || s.Count > 0 && o.assigned == s.Count {
+	for _, candidate := range s.tests {
+		if candidate.closed.Load() || !candidate.ready || s.Count > 0 && candidate.assigned == s.Count {
 			continue
 		}
-		if o.current().RealTime && s.RealFor > 0 && o.assigned > 0 && o.took > s.RealFor {
+		if candidate.current().RealTime && s.RealFor > 0 && candidate.assigned > 0 && candidate.took > s.RealFor {
 			continue
 		}
-		if t == nil || o.running < t.running || o.running == t.running && o.took < t.took {
-			t = o
+		if t == nil || candidate.running < t.running || candidate.running == t.running && candidate.took < t.took {
+			t = candidate
 		}
 	}
 	if t == nil {
@@ -46,10 +46,10 @@ func (s *search) nextSeeds() (t *testState, from, n uint64) {
 	case t.completed == 0 && s.For == 0:
 		n = firstBatch
 	case t.completed == 0:
-		n = min(max(uint64(slice/max(t.took, 1)), minBatch), firstBatch)
+		n = min(max(uint64(batchTime/max(t.took, 1)), minBatch), firstBatch)
 	default:
-		each := max(t.took/time.Duration(t.completed), 1)
-		n = min(max(uint64(slice/each), 1), maxGrowth*t.completed, overlay.RunsMax)
+		perSeed := max(t.took/time.Duration(t.completed), 1)
+		n = min(max(uint64(batchTime/perSeed), 1), maxGrowth*t.completed, overlay.RunsMax)
 	}
 	if s.Count > 0 {
 		n = min(n, s.Count-t.assigned)
