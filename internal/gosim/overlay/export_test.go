@@ -78,7 +78,7 @@ var vital = map[string]bool{
 	"startupRand = gyreStartupRand[:];": true,
 	"sysHugePageOS(v, n);":              true, // it only saves time
 	"gyreCountSpin();":                  true, // package gotest tests it
-	"gyreEnters();":                     true, // the stack must not grow there; package program tests it
+	"gyreBeforeKernel();":               true, // the stack must not grow there; package program tests it
 	"gyreAwaitExitingThreads();":        true,
 	"if b { return 1 }; return 0;":      true, // see TestIntrinsicsHaveWorkingBodies
 }
