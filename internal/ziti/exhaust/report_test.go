@@ -1,0 +1,71 @@
+package exhaust
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"gyre/internal/cli"
+	"gyre/scenarios/play"
+)
+
+func TestResultWithoutFailureSaysHowMuchPassed(t *testing.T) {
+	const counts = " (0 states, 0 runs)"
+	for _, c := range []struct {
+		result     Result
+		mark, text string
+	}{
+		{Result{All: true, States: 1, Runs: 2}, "ok", "all interleavings pass (1 state, 2 runs)"},
+		{Result{Diverged: true}, "-", "unknown: two states with equal hashes behaved differently, so none can be skipped"},
+		{Result{Unknown: "why"}, "-", "unknown: why"},
+		{Result{Switches: -1}, "-", "unknown: no schedule ran to its end"},
+		{Result{}, "ok?", "incomplete: the default schedule passes" + counts},
+		{Result{Switches: 1, Part: 40}, "ok?",
+			"incomplete: all schedules with at most 1 switch pass, and 40% of those with 2 switches" + counts},
+	} {
+		wantWord, wantCode := "unknown", cli.Unknown
+		if c.result.All {
+			wantWord, wantCode = "holds", cli.Holds
+		}
+		mark, word, code := c.result.status()
+		if text := c.result.String(); mark != c.mark || word != wantWord || code != wantCode || text != c.text {
+			t.Errorf("got %s %s %s %q, want %s %q", mark, word, code, text, c.mark, c.text)
+		}
+	}
+}
+
+func TestReplayCommandIsPrintedOnlyIfAScheduleEndedTheSearch(t *testing.T) {
+	search := config(t, "reference", hosting, 0)
+	for i, c := range []struct {
+		result Result
+		replay string
+	}{
+		{Result{All: true}, ""},
+		{Result{Unknown: "why"}, "gyre again"},
+		{Result{Diverged: true, Order: &play.Order{}}, fmt.Sprint("gyre again --order ", &play.Order{})},
+	} {
+		var out strings.Builder
+		command := Command{Plan: search.Plan, Out: &out, Repeat: func(play.Options) string { return "gyre again" }}
+		err := command.printResult(search.Options, &c.result)
+		want := " reference: " + c.result.String() + " " + c.replay
+		_, got, _ := strings.Cut(out.String(), " ")
+		if err != nil || strings.Join(strings.Fields(got), " ") != strings.TrimSpace(want) {
+			t.Errorf("%d: got %q (%v), want %q", i, got, err, want)
+		}
+	}
+}
+
+func TestScheduleIsDescribedByItsCrashAndSwitches(t *testing.T) {
+	move, crash := play.Switch{Kind: play.OtherMove}, play.Switch{Kind: play.CrashHost}
+	for want, order := range map[string]*play.Order{
+		"the seed's own delays": nil,
+		"no switch":             {},
+		"2 switches":            {Switches: []play.Switch{move, move}},
+		"a crash":               {Switches: []play.Switch{crash}},
+		"a crash and 1 switch":  {Switches: []play.Switch{move, crash}},
+	} {
+		if got := describeSchedule(order); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
