@@ -55,7 +55,7 @@ func TestInvalidConfigIsRejected(t *testing.T) {
 
 func TestRepeatedRunMustHaveSameDigestAndEventCount(t *testing.T) {
 	outcome := func(digest, events uint64) *play.Outcome {
-		o := &play.Outcome{}
+		o := &play.Outcome{Names: &model.Names{}}
 		o.Digest, o.Events = digest, events
 		return o
 	}
