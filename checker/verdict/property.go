@@ -42,7 +42,7 @@ func ranked() []Property {
 		{Name: "no-stuck", Fails: "leaves a terminator half done", Mark: Behind},
 		{Name: "replicated", Fails: "has controllers that differ", Mark: Behind},
 		{Name: "stays-converged", Fails: "breaks what was right", Mark: Other},
-		{Name: "converges", Fails: "never comes to rest", Mark: Behind},
+		{Name: "converges", Fails: "never converges", Mark: Behind},
 		{Name: "linearizable", Fails: "gives wrong answers", Mark: Other},
 		{Name: "session-reads", Fails: "gives routers old answers", Mark: Other},
 		{Name: "reachable", Fails: "leaves clients without service", Mark: Unreachable},

@@ -29,8 +29,8 @@ func TestDefaultRunFitsASmallTerminal(t *testing.T) {
 	stdout := run.stdout
 	if run.code != exitOK || run.stderr != "" || !strings.Contains(stdout, `
 
-OpenZiti spins          up to 1.2.2 (from 1.1.8 on only without ha.enabled)
-         comes to rest  from 1.3.0 on
+OpenZiti spins      up to 1.2.2 (from 1.1.8 on only without ha.enabled)
+         converges  from 1.3.0 on
 
 1.2.2: `) {
 		t.Errorf("exit code %d\n%s%s", run.code, stdout, run.stderr)
@@ -60,8 +60,8 @@ func TestRunNamesTheVersionsThatFail(t *testing.T) {
 		{dead, "", "not known              1.1.2 to 2.0.3\n"},
 		{spin, "--set ha=1", "spins             up to 1.1.7\n"},
 		{three, "", "lacks a terminator     1.4.0 to 1.6.9, 1.7.0 to 1.8.0-pre2\n"},
-		{spin, "-a 1.2.0,1.3.0", "\nspins          v1.2.0\ncomes to rest  v1.3.0\n"},
-		{spin, "-a reference", "\ncomes to rest  reference\n"},
+		{spin, "-a 1.2.0,1.3.0", "\nspins      v1.2.0\nconverges  v1.3.0\n"},
+		{spin, "-a reference", "\nconverges  reference\n"},
 		{spin, "--events 100", "is undecided"},
 		{spin, "-a ziti-1.0.0", "\nstays-converged: "},
 	} {

@@ -24,7 +24,7 @@ func TestRunAnswersForVersionsAndClients(t *testing.T) {
 	}{
 		{"a race that matters", "two-dials", "run -a 1.6.12", exitInconclusive, "v1.6.12 has a race (B42, ziti#4196)"},
 		{"a race is no certainty", "two-dials", "run -a 2.0.3 --json", exitInconclusive, `"status":"unknown","doubts":`},
-		{"a race that is mended", "two-dials", "run -a 2.1.0-pre2", exitOK, "comes to rest"},
+		{"a race that is mended", "two-dials", "run -a 2.1.0-pre2", exitOK, "converges"},
 		{"a race in the scenario's version", one + "service web on rtr1;version all 2.0.3;2m half-open rtr1->ctl1;" +
 			"4m host db on rtr1", "run -a 1.0.0", exitInconclusive, "not known with all at 2.0.3"},
 		{"a race of the SDK", "dead-session", "run -a 2.0.2", exitViolated, "sdk-golang has a race (B52)"},
@@ -51,7 +51,7 @@ func TestRunAnswersForVersionsAndClients(t *testing.T) {
 		{"a failure that nothing explains", one + "service web on rtr1;18h restart ctl1", "run -a 1.6.14", exitInconclusive,
 			"(ziti#3769), and the cause is unknown"},
 		{"a refused renewal does not hang", one + "sdk web via rtr1 client=ziti-sdk-c-1.18.4;29m crash ctl1 for=2m;" +
-			"1h5m restart rtr1", "run -a 2.0.3", exitOK, "comes to rest"},
+			"1h5m restart rtr1", "run -a 2.0.3", exitOK, "converges"},
 		{"zrok stays where it went", five + " client=zrok;5m crash rtr1 for=2m", "run -a 2.0.3", exitOK, " 2 creates"},
 		{"a restored database", "ziti-3021", "run -a 1.6.12", exitViolated, "wipe rtr1 (played: helps)"},
 		{"an empty endpoints file", one + "service web on rtr1;version all 1.2.2;1m upgrade ctl1,rtr1 1.3.1;" +

@@ -149,8 +149,8 @@ func TestFollowFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ state, want string }{
-		{filepath.Join(dir, "none", "state"), "none/state: no such file or directory; watching goes on"},
-		{state, "no space left on device; watching goes on"},
+		{filepath.Join(dir, "none", "state"), "none/state: no such file or directory; still watching"},
+		{state, "no space left on device; still watching"},
 	} {
 		cmd, stderr := follower(t, full, file, "--state", c.state)
 		if line, err := stderr.ReadString('\n'); err != nil || !strings.Contains(line, c.want) {

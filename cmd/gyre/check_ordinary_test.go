@@ -49,7 +49,7 @@ func TestCheckOrdinary(t *testing.T) {
 			`(NO_TERMINATORS); the log does not show whether it has got one since then`, exitInconclusive},
 		{"it has come since", strings.Replace(refused, "%s", "100", 1) +
 			"[  13.000]    INFO ziti/controller.x: {routerId=[r1] terminatorId=[t1] serviceId=[s7]} created terminator\n",
-			`No terminator oscillates in these ordinary logs`, exitInconclusive},
+			`No terminator oscillates in these text logs`, exitInconclusive},
 		{"a tunneler says when it started", "(7)[    0.010]    INFO ziti-sdk:utils.c:165 ziti_log_init() Ziti C SDK version 1.9.1 " +
 			"starting at (2025-10-17T17:38:33.123)\n(7)[   60.010]   ERROR ziti-sdk:connect.c:1 reason=service s7 has no terminators\n",
 			"s7: no terminator since 17:39:33;", exitViolated},
@@ -60,9 +60,9 @@ func TestCheckOrdinary(t *testing.T) {
 			`gyre check --print-config`, exitInconclusive},
 		{"another program", `{"level":"error","msg":"login refused: invalid session"}` + "\n", "no event", exitBadUsage},
 		{"other things", "[ 1.200] INFO ziti/router.(*xlinkAccepter).Accept: accepted new link [l/x]\n",
-			`says nothing of terminators`, exitBadUsage},
+			`does not mention terminators`, exitBadUsage},
 		{"enrollment", "(7)[ 0.178] ERROR ziti-sdk:ziti_enroll.c:66 verify_controller_jwt() failed to verify JWT signature\n",
-			`says nothing of terminators Its first errors: failed to verify JWT signature`, exitBadUsage},
+			`does not mention terminators Its first errors: failed to verify JWT signature`, exitBadUsage},
 		{"a tunneler under journald", "Nov 10 11:22:50 host ziti-edge-tunnel[28]: (28)[ 0.000] ERROR ziti-edge-tunnel:x.c:61 load() no " +
 			"permission\n", `errors: no permission`, exitBadUsage},
 		{"a program that uses OpenZiti", "[449248.524]   ERROR zrok/controller.(*enableHandler).Handle: Post \"https://c\" failed\n",
@@ -82,7 +82,7 @@ func TestCheckOrdinary(t *testing.T) {
 		{"a certificate", "[2024-12-17T13:20:08.199Z] WARN ziti-sdk:ziti_ctrl.c:323 internal_version_cb() ctrl[c:8441] " +
 			"CONTROLLER_UNAVAILABLE(software caused connection abort)\n", `does not trust the certificate`, exitInconclusive},
 		{"a renewed certificate, or two authorities", `{"level":"error","msg":"failed to accept connection","error":"invalid client ` +
-			`certificate for api session","time":"2026-12-01T10:00:00Z"}` + "\n", `(ziti#2813). this if`, exitInconclusive},
+			`certificate for api session","time":"2026-12-01T10:00:00Z"}` + "\n", `(ziti#2813). likely if`, exitInconclusive},
 		{"a left-over terminator", `{"level":"error","msg":"failure while handling route update","error":"error creating route for ` +
 			`[c/a]: host for terminator address '5U' not found"}` + "\n", `A terminator is left over`, exitInconclusive},
 		{"a router that a program does not reach", "[ 15.000] ERROR sdk-golang/ziti.(*ContextImpl).connectEdgeRouter: {router=[r1]} " +
@@ -90,7 +90,7 @@ func TestCheckOrdinary(t *testing.T) {
 		{"no memory", "Jul 28 06:20:43 r1 kernel: Out of memory: Killed process 1411 (ziti) total-vm:9183012kB\n",
 			`killed a program of OpenZiti for lack of memory`, exitInconclusive},
 		{"no memory for another program", "Jul 28 06:20:43 ziti1 kernel: Out of memory: Killed process 14 (postgres) total-vm:9kB\n",
-			`says nothing of terminators`, exitBadUsage},
+			`does not mention terminators`, exitBadUsage},
 		{"a user that is missing", "Jul 28 06:20:43 r1 systemd[1]: ziti-router.service: Main process exited, code=exited, " +
 			"status=217/USER\n", `names a user who does not exist`, exitInconclusive},
 		{"a controller that cannot join", `{"error":"local cluster id a doesn't match peer cluster id b","level":"error",` +

@@ -159,7 +159,7 @@ func TestCIBadInput(t *testing.T) {
 	} {
 		for _, command := range []string{"fuzz --seeds 1..1 -a ziti-2.1.0 --corpus " + dir, "replay " + corpusDir} {
 			stdout, stderr, code := gyreRun(t, strings.Fields(command+" "+c.args)...)
-			if code != exitBadUsage || stderr != "gyre: "+c.want+"\n" || strings.Contains(stdout, "plans") {
+			if code != exitBadUsage || stderr != "gyre: "+c.want+"\n" || strings.Contains(stdout, "generated scenarios") {
 				t.Errorf("gyre %s %s: exit code %d\n%s%swant %s", command, c.args, code, stdout, stderr, c.want)
 			}
 		}

@@ -155,7 +155,7 @@ func TestSavedFailureWorksAsScenario(t *testing.T) {
 	const file = "ziti-1.8.0-converges-dropped-delete.trace"
 	path := filepath.Join(corpusDir, file)
 	stdout, stderr, code := gyreRun(t, "run", path, "-a", "ziti-1.8.0,ziti-2.1.0")
-	if code != exitViolated || stderr != "" || !strings.Contains(stdout, "comes to rest            ziti-2.1.0\n") {
+	if code != exitViolated || stderr != "" || !strings.Contains(stdout, "converges                ziti-2.1.0\n") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
 	}
 	stdout, stderr, code = gyreRun(t, "trace", path, "--to", "1s")
@@ -255,14 +255,14 @@ func TestCorpusBadInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ args, want string }{
-		{"replay", "corpus corpus: no such file or directory (give a corpus file or a folder with some)"},
+		{"replay", "corpus corpus: no such file or directory (give a corpus file or a directory of them)"},
 		{"replay " + empty, "corpus " + empty + ": no file in it ends in .trace"},
 		{"replay --colour", `unknown flag "--colour" for gyre replay (did you mean --color? have: --color, --help, --html, ` +
 			`--json, --junit, --known, --sarif, --sarif-at, --summary, --update, --verbose)`},
 		{"corpus stat", `unknown command "stat" for gyre corpus (did you mean stats? have: merge, minimise, stats)`},
-		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a folder with some)"},
+		{"corpus stats none", "corpus none: no such file or directory (give a corpus file or a directory of them)"},
 		{"corpus merge", "gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)"},
-		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot make the folder: not a directory"},
+		{"corpus merge --into " + taken + " " + fine, "corpus " + taken + ": cannot create the directory: not a directory"},
 		{"shrink", "gyre shrink needs one file: a scenario or a corpus file"},
 		{"shrink " + half, half + ":62: it is cut short: the last line must be -- end -- (delete it, or restore it from where " +
 			"it came)"},

@@ -88,10 +88,10 @@ func TestPermissionErrorsChangeNothing(t *testing.T) {
 	}
 	for _, c := range longtest.Every(3, []refused{
 		{fuzz + sealed, "corpus " + sealed + "/campaign.journal: cannot write" + denied, false},
-		{fuzz + sealed + "/new", "corpus " + sealed + "/new: cannot make the folder" + denied, false},
+		{fuzz + sealed + "/new", "corpus " + sealed + "/new: cannot create the directory" + denied, false},
 		{fuzz + secret, x + denied, false},
 		{"corpus merge --into " + sealed + " " + corpusDir, "corpus " + sealed + ": cannot write ", false},
-		{"corpus merge --into " + sealed + "/new " + corpusDir, "corpus " + sealed + "/new: cannot make the folder" + denied, false},
+		{"corpus merge --into " + sealed + "/new " + corpusDir, "corpus " + sealed + "/new: cannot create the directory" + denied, false},
 		{"corpus minimise " + sealed, "cannot delete " + b + denied, false},
 		{"corpus stats " + secret, x + denied, false},
 		{"corpus stats " + dark, "corpus " + dark + denied, false},

@@ -15,7 +15,7 @@ import (
 // TestUncreatableCorpusDirectoryIsReported: nobody can make a directory in /proc, although it exists.
 func TestUncreatableCorpusDirectoryIsReported(t *testing.T) {
 	_, stderr, code := gyreRun(t, "fuzz", "--seeds", "1..1", "--corpus", "/proc/gyre")
-	if code != exitBadUsage || stderr != "gyre: corpus /proc/gyre: no folder can be made in /proc (name another place)\n" {
+	if code != exitBadUsage || stderr != "gyre: corpus /proc/gyre: cannot create a directory in /proc (choose another path)\n" {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 }

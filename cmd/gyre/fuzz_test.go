@@ -52,11 +52,11 @@ func TestFuzzBadInput(t *testing.T) {
 		{"--leave-out craash", `--leave-out: unknown directive "craash" (did you mean crash?`},
 		{"--fault-free --scenario leader-crash", "--fault-free applies only to generated scenarios: omit --scenario"},
 		{"--corpus= --seeds 1..2", "--corpus is empty: name a directory"},
-		{"--seeds 1..2 --corpus " + file, "is not a folder (name one)"},
-		{"--seeds 1..2 --corpus " + dir + "/a/b", "/a/b: there is no folder " + dir + "/a to make it in (make that first, or name another place)"},
+		{"--seeds 1..2 --corpus " + file, "is not a directory"},
+		{"--seeds 1..2 --corpus " + dir + "/a/b", "/a/b: parent directory " + dir + "/a does not exist (create it, or choose another path)"},
 		{"--seeds 1..2 --corpus " + half, "a.trace"},
-		{"--seeds 1..2 --resume --corpus " + blank, "there is no campaign to go on with (leave out --resume)"},
-		{"--resume --corpus " + dir + "/no", "there is no campaign to go on with"},
+		{"--seeds 1..2 --resume --corpus " + blank, "there is no campaign to resume (omit --resume)"},
+		{"--resume --corpus " + dir + "/no", "there is no campaign to resume"},
 		{"more", `unknown scenario "more"`},
 		{"leader-spin", "leader-spin is not a scenario of real programs"},
 	} {
@@ -115,7 +115,7 @@ func TestFuzzKnownSkipsOldReleases(t *testing.T) {
 		t.Errorf("failures of releases that have shipped are new:\n%s", out)
 	}
 	out, errs, _ := gyreRun(t, "fuzz", "--seeds", "1..1", "--no-shrink", "--known", corpusDir, "--corpus", t.TempDir())
-	if !strings.Contains(out, "\nplays    ziti-2.1.0 and reference (-a all plays the older releases, too)\n") {
+	if !strings.Contains(out, "\nreleases ziti-2.1.0 and reference (-a all runs the older releases, too)\n") {
 		t.Errorf("it does not say what it plays:\n%s%s", out, errs)
 	}
 }
@@ -150,7 +150,7 @@ func TestFuzzInterrupt(t *testing.T) {
 			break
 		}
 	}
-	if _, second, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(second, "another campaign writes it") {
+	if _, second, code := gyreRun(t, args...); code != exitBadUsage || !strings.Contains(second, "in use by another campaign") {
 		t.Errorf("a second campaign in one folder: exit code %d, %s", code, second)
 	}
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
@@ -162,7 +162,7 @@ func TestFuzzInterrupt(t *testing.T) {
 	}
 	_, errs, code := gyreRun(t, "fuzz", "--seeds", "1..3", "--corpus", dir)
 	if code != exitBadUsage || !strings.Contains(errs, "corpus "+dir+": an unfinished campaign is here, with ") ||
-		!strings.Contains(errs, "--algorithm=ziti-2.1.0") || !strings.Contains(errs, "type: gyre fuzz --resume --corpus "+dir+"\n") {
+		!strings.Contains(errs, "--algorithm=ziti-2.1.0") || !strings.Contains(errs, "run: gyre fuzz --resume --corpus "+dir+"\n") {
 		t.Errorf("another campaign in the same folder: exit code %d, %s", code, errs)
 	}
 	out, errs, code := gyreRun(t, "fuzz", "--resume", "--corpus", dir, "--for", "1ms")
@@ -209,14 +209,14 @@ func TestFuzzInterruptTwice(t *testing.T) {
 		}
 	}
 	if said != "\ngyre: interrupted: finishing the current runs (again to stop at once)\n"+
-		"gyre: stopped: what was found is saved, gyre fuzz --resume --corpus "+dir+" goes on\n" {
+		"gyre: stopped: the findings are saved; resume with gyre fuzz --resume --corpus "+dir+"\n" {
 		t.Error(said)
 	}
 	if all := contents(t, dir); len(all) != 1 {
 		t.Errorf("%d files", len(all))
 	}
 	if _, errs, code := gyreRun(t, "fuzz", "--scenario", "testdata/endless.txt", "-a", "ziti-2.1.0", "--seeds", "1..4", "--corpus", dir,
-		"--resume", "--for", "1ms", "--strategy", "uniform"); code != exitBadUsage || !strings.Contains(errs, "is of a campaign with other flags: gyre fuzz --algorithm=ziti-2.1.0 --scenario=") {
+		"--resume", "--for", "1ms", "--strategy", "uniform"); code != exitBadUsage || !strings.Contains(errs, "belongs to a campaign with other flags: gyre fuzz --algorithm=ziti-2.1.0 --scenario=") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 }

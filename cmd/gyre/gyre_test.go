@@ -118,9 +118,9 @@ func TestBadInput(t *testing.T) {
 		{"no file", "run ./none.txt", `scenario ./none.txt: no such file or directory ` +
 			`(give a readable file, or a name from: gyre list scenarios)`},
 		{"directory", "run " + dir, `scenario ` + dir + `: is a directory (give a readable file, or a name from: gyre list scenarios)`},
-		{"empty", "run " + empty, empty + `: it is empty: a scenario starts with its story, in lines of #`},
-		{"binary", "run " + binary, binary + `:1: it has the control character U+0000 (take it out)`},
-		{"no extension", "run /dev/null", `/dev/null: it is empty: a scenario starts with its story, in lines of #`},
+		{"empty", "run " + empty, empty + `: the file is empty: a scenario starts with a description in # comment lines`},
+		{"binary", "run " + binary, binary + `:1: illegal control character U+0000 (remove it)`},
+		{"no extension", "run /dev/null", `/dev/null: the file is empty: a scenario starts with a description in # comment lines`},
 		{"huge", "run " + huge, `scenario ` + huge + `: is over the limit of 1 MiB (make it shorter)`},
 		{"algorithm", "run -a ziti-1.1.x", `unknown algorithm "ziti-1.1.x" (did you mean ziti-1.1.0? have: ` + releases +
 			`, ziti-next, all, and versions as in 1.6.8)`},
@@ -135,9 +135,9 @@ func TestBadInput(t *testing.T) {
 		{"update nothing", "run --update " + mute, `--update: ` + mute + ` has no expectations ` +
 			`(add a line: expect no-spin)`},
 		{"sweep what", "sweep leader-spin", "--x is missing: write a parameter and a range, as in --x latency=1ms..500ms"},
-		{"sweep range", "sweep leader-spin --x latency=9ms..1ms", "--x latency=9ms..1ms: the range starts above zero and " +
-			"goes upwards"},
-		{"sweep name", "sweep leader-spin --x evry=1s..2s", `"evry" is no setting, and no line of the scenario has the ` +
+		{"sweep range", "sweep leader-spin --x latency=9ms..1ms", "--x latency=9ms..1ms: the range must start above zero and " +
+			"increase"},
+		{"sweep name", "sweep leader-spin --x evry=1s..2s", `"evry" is not a setting, and no line of the scenario has the ` +
 			`option evry= (did you mean every? settings: gyre list settings; options: controllers, routers, latency, jitter, ` +
 			`every, until)`},
 		{"trace nothing", "trace", `gyre trace needs one scenario: a file, - for standard input, or a name from: gyre list scenarios`},
@@ -184,7 +184,7 @@ func TestRunAcceptsEachFlag(t *testing.T) {
 	if code != exitOK || stderr != "" || !strings.Contains(stdout, "\nas expected\n") {
 		t.Fatalf("exit code %d\n%s%s", code, stdout, stderr)
 	}
-	for _, want := range []string{"OpenZiti comes to rest  every version\n", "repeat   gyre run testdata/quiet.txt\n"} {
+	for _, want := range []string{"OpenZiti converges  every version\n", "replay   gyre run testdata/quiet.txt\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("%q is missing:\n%s", want, stdout)
 		}
@@ -200,7 +200,7 @@ func TestRunAcceptsEachFlag(t *testing.T) {
 	}
 	name := algorithmNames()[0]
 	stdout, _, code = gyreRun(t, "run", quiet, "-v", "-a", name, "--seed", "0x2a", "--set", "latency=20ms", "--color", "always")
-	repeat := "repeat   gyre run testdata/quiet.txt --algorithm " + name + " --seed 42 --set latency=20ms\n"
+	repeat := "replay   gyre run testdata/quiet.txt --algorithm " + name + " --seed 42 --set latency=20ms\n"
 	if code != exitOK || !strings.Contains(stdout, repeat) || !strings.Contains(stdout, "\x1b[32mholds") {
 		t.Errorf("exit code %d, want 0 and %s\n%s", code, repeat, stdout)
 	}
@@ -264,7 +264,7 @@ func TestUpdateRewritesOnlyExpectations(t *testing.T) {
 	}
 	stdout, _, code := gyreRun(t, "run", path)
 	if code != exitViolated || !strings.Contains(stdout, "not as expected:\n  no-spin, "+algorithmNames()[0]) ||
-		!strings.Contains(stdout, "the model was corrected since") || !strings.Contains(stdout, "gyre run FILE --update") {
+		!strings.Contains(stdout, "the model has been corrected since") || !strings.Contains(stdout, "gyre run FILE --update") {
 		t.Fatalf("exit code %d, want %d\n%s", code, exitViolated, stdout)
 	}
 	last := algorithmNames()[len(algorithmNames())-1]

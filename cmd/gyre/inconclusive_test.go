@@ -24,10 +24,10 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 		code              int
 		want              string
 	}{
-		{"testdata/quiet.txt", "2.0.3", exitOK, "comes to rest  v2.0.3"},
-		{"testdata/quiet.txt", "2.0.8", exitInconclusive, "Played as OpenZiti v2.0.3, it comes to rest. But v2.0.8 is newer"},
+		{"testdata/quiet.txt", "2.0.3", exitOK, "converges  v2.0.3"},
+		{"testdata/quiet.txt", "2.0.8", exitInconclusive, "Run as OpenZiti v2.0.3, it converges. But v2.0.8 is newer"},
 		{"testdata/quiet.txt", "2.1.0", exitInconclusive, "not known  v2.1.0"},
-		{scenario("sdk-golang-1.9.0"), "2.0.3", exitOK, "comes to rest"},
+		{scenario("sdk-golang-1.9.0"), "2.0.3", exitOK, "converges"},
 		{scenario("sdk-golang-9.9.9"), "2.0.3", exitInconclusive, "sdk-golang-9.9.9 is newer"},
 		{"sdk-golang-813", "1.6.8", exitViolated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},
 		{"ziti-2692", "2.0.3", exitViolated, "with all at 1.2.2 and an upgrade to 1.3.1"},

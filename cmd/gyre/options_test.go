@@ -23,7 +23,7 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 		{"no-goodbye -a 2.0.3", exitViolated, "--algorithm ziti-2.1.0+B40+B44+B45+B46 --seed 1\n"},
 	} {
 		stdout, _, code := gyreRun(t, append([]string{"run", "-v"}, strings.Fields(c.args)...)...)
-		_, repeat, _ := strings.Cut(stdout, "repeat   gyre ")
+		_, repeat, _ := strings.Cut(stdout, "replay   gyre ")
 		if code != c.code || !strings.Contains(repeat, c.want) {
 			t.Fatalf("%s: exit code %d, want %d and to repeat %s\n%s", c.args, code, c.code, c.want, stdout)
 		}
@@ -38,7 +38,7 @@ func TestVersionRunsWithItsBugsAndSettings(t *testing.T) {
 // TestVersionsDiffer runs two versions that one algorithm stands for, with different settings.
 func TestVersionsDiffer(t *testing.T) {
 	stdout, stderr, code := gyreRun(t, "run", "testdata/quiet.txt", "-a", "1.1.9,1.3.3", "--seed", "3")
-	for _, want := range []string{"\ncomes to rest  v1.1.9, v1.3.3\n", "--algorithm ziti-1.1.8+B22 --seed 3; gyre run testdata/quiet.txt " +
+	for _, want := range []string{"\nconverges  v1.1.9, v1.3.3\n", "--algorithm ziti-1.1.8+B22 --seed 3; gyre run testdata/quiet.txt " +
 		"--algorithm ziti-1.1.8 --seed 3 --set ha=1"} {
 		if code != exitOK || !strings.Contains(stdout, want) {
 			t.Errorf("exit code %d, no %q:\n%s%s", code, want, stdout, stderr)
@@ -78,7 +78,7 @@ func TestRunReportsWhatWasNotChecked(t *testing.T) {
 		head + "service web on rtr1\n1m disconnect rtr1->ctl1\nsettle 45m\n": "7 of 16 properties, because every " +
 			"router with terminators is down",
 		head + "settle 45m\n":                      "properties, because no terminator was ever wanted",
-		head + "sdk web via rtr1\nsettle 45m\n":    "left out reference: ",
+		head + "sdk web via rtr1\nsettle 45m\n":    "skipped reference: ",
 		head + "service web on rtr1\nsettle 45m\n": "",
 	} {
 		path := filepath.Join(t.TempDir(), "s.txt")

@@ -19,7 +19,7 @@ func TestScenarioCanComeFromAPipe(t *testing.T) {
 		written <- os.WriteFile(pipe, []byte("# piped: one router.\ncluster controllers=1 routers=1\nservice web on rtr1\nsettle 45m\n"), 0)
 	}()
 	stdout, stderr, code := gyreRun(t, "run", pipe, "-a", "ziti-2.1.0")
-	if code != 0 || !strings.Contains(stdout, "comes to rest") {
+	if code != 0 || !strings.Contains(stdout, "converges") {
 		t.Errorf("exit code %d: %s%s", code, stdout, stderr)
 	}
 	if err := <-written; err != nil {

@@ -30,7 +30,7 @@ func TestCodeFlagRejectsBadInput(t *testing.T) {
 	}
 	for _, c := range []struct{ args, want string }{
 		{"--code /nowhere", "no such file"},
-		{"--code " + full, "is no checkout of OpenZiti: it has no ziti/main.go"},
+		{"--code " + full, "is not a checkout of OpenZiti: it has no ziti/main.go"},
 		{"--code " + full + "/file", "would run for real (build it with: gyre build)"},
 		{"--code . --json", "--json cannot be combined with --code"},
 	} {

@@ -40,7 +40,7 @@ func TestSweep(t *testing.T) {
 	if _, stderr, code := gyreRun(t, "report", file, "-o", pages[1]); code != exitOK {
 		t.Errorf("exit %d: %s", code, stderr)
 	}
-	for i, want := range []string{"All is right everywhere", "Something goes wrong in ziti-2.1.0"} {
+	for i, want := range []string{"All properties hold everywhere", "Violations in ziti-2.1.0"} {
 		if text, err := os.ReadFile(pages[i]); err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%v: %s lacks %q", err, pages[i], want)
 		}

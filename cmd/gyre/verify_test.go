@@ -54,7 +54,7 @@ func TestVerifyAcceptsOnlyUntamperedCertificates(t *testing.T) {
 		{"\nstate ", "\nstate z", "bad number", exitBadUsage},
 		{"delete rtr1 web.0", "delete rtr2 web.0", "not as certified: period 1: action 1 is", exitViolated},
 		{"handler-max=4ms", "handler-max=5ms", "not as certified: ", exitViolated},
-		{"gyre certificate", "gyre", "no certificate of ours", exitBadUsage},
+		{"gyre certificate", "gyre", "is not a Gyre certificate", exitBadUsage},
 	}) {
 		spoiled := filepath.Join(dir, "spoiled.cert")
 		if err := os.WriteFile(spoiled, []byte(strings.Replace(string(text), x.old, x.new, 1)), 0o644); err != nil {

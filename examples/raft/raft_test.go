@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"gyre/gyretest"
+	"gyre/simtest"
 )
 
 // What a server has confirmed is there in the end, whatever has happened to the servers. The test is one more host of
 // the cluster. It talks to the servers as the client does.
 func TestStore(t *testing.T) {
-	gyretest.TestPrograms(t, gyretest.Config{}, "host n1,n2,n3 runs . -verify serve", func(k *gyretest.Cluster) {
+	simtest.TestPrograms(t, simtest.Config{}, "host n1,n2,n3 runs . -verify serve", func(k *simtest.Cluster) {
 		conns := map[string]net.Conn{}
 		do := func(request string) (answer string, ok bool) {
 			for _, server := range []string{"n1", "n2", "n3"} {
