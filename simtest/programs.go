@@ -157,7 +157,7 @@ func searchAndExit(test string, c *Config, hosts, dir string) {
 	if err := os.WriteFile(filepath.Join(dir, reportFile), []byte(report), 0o666); err != nil {
 		fmt.Println(err)
 	}
-	os.Exit(code)
+	os.Exit(code) //tidy:ok passes on the status of the sandboxed process
 }
 
 // searchPrograms runs generated plans until one fails, and returns a summary. The error is either the formatted

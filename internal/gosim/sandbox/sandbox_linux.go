@@ -113,9 +113,9 @@ func reexecInside() error {
 	}
 	status := cmd.ProcessState.Sys().(syscall.WaitStatus)
 	if status.Signaled() {
-		os.Exit(128 + int(status.Signal()))
+		os.Exit(128 + int(status.Signal())) //tidy:ok passes on the status of the sandboxed process
 	}
-	os.Exit(status.ExitStatus())
+	os.Exit(status.ExitStatus()) //tidy:ok passes on the status of the sandboxed process
 	return nil
 }
 
