@@ -90,7 +90,7 @@ func loadTimelines(args []string) (*calibrate.File, error) {
 func (c *calibrateFlags) compareTimelines(w io.Writer, file *calibrate.File) error {
 	results, err := calibrate.ReplayAll(file)
 	if err != nil {
-		return cli.Exit(cli.Fault, fmt.Errorf("%s: internal error: %w", file.Name, err))
+		return cli.Exit(cli.InternalError, fmt.Errorf("%s: internal error: %w", file.Name, err))
 	}
 	same, err := c.Timelines(w, file, results)
 	if err == nil && !same {

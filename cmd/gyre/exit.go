@@ -39,9 +39,9 @@ func exitCode(outcome cli.Outcome) int {
 		return exitViolated
 	case cli.BadUsage:
 		return exitBadUsage
-	case cli.Unknown:
+	case cli.Inconclusive:
 		return exitInconclusive
-	case cli.Diverged:
+	case cli.Nondeterministic:
 		return exitNondeterministic
 	case cli.Interrupted:
 		return exitInterrupted

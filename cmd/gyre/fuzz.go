@@ -189,7 +189,7 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	end := fuzzreport.Exit(r)
 	if errors.As(err, new(sim.Fault)) {
-		end = cli.Exit(cli.Fault, err)
+		end = cli.Exit(cli.InternalError, err)
 	} else if err != nil { // findings until then are still printed
 		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
 			fuzzreport.Resume(f.corpus)))

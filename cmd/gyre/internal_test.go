@@ -105,7 +105,7 @@ func TestProseIsToldFromAScenarioWithMistakes(t *testing.T) {
 
 func TestEachOutcomeHasItsDocumentedExitCode(t *testing.T) {
 	for outcome, want := range map[cli.Outcome]int{
-		cli.Holds: 0, cli.Violated: 1, cli.BadUsage: 2, cli.Unknown: 3, cli.Fault: 4, cli.Diverged: 5,
+		cli.Holds: 0, cli.Violated: 1, cli.BadUsage: 2, cli.Inconclusive: 3, cli.InternalError: 4, cli.Nondeterministic: 5,
 		cli.Interrupted: 130, cli.ClosedPipe: 141,
 	} {
 		if got := exitCode(outcome); got != want {

@@ -100,9 +100,9 @@ func classifyRunError(err error) error {
 	limit, fault := sim.Limit{}, sim.Fault{}
 	switch {
 	case errors.As(err, &limit):
-		return cli.Exit(cli.Unknown, err)
+		return cli.Exit(cli.Inconclusive, err)
 	case errors.As(err, &fault):
-		return cli.Exit(cli.Fault, fmt.Errorf("internal error: %s", fault.Text))
+		return cli.Exit(cli.InternalError, fmt.Errorf("internal error: %s", fault.Text))
 	}
 	return cli.Exit(cli.BadUsage, err)
 }
@@ -130,7 +130,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 			return err
 		}
 		if where != "" {
-			return cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
+			return cli.Exit(cli.Nondeterministic, fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
 				p.Seed, where))
 		}
 	}
@@ -149,7 +149,7 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 	}
 	if why := o.Unknown(); why != "" {
 		fmt.Fprintf(w, "%s  unknown  %s\n", p.Name, why)
-		return cli.Exit(cli.Unknown, nil)
+		return cli.Exit(cli.Inconclusive, nil)
 	}
 	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n", p.Name, o.Virtual, o.Events, p.Seed, o.Digest)
 	if cmd.Flags().Changed("disk-states") {
@@ -286,7 +286,7 @@ func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 		}
 		fmt.Fprintf(w, "%s  unknown  %s  %s\n", p.Name, (&program.Outcome{Missing: search.Missing}).Unknown(), totals)
 		programreport.Unmet(w, &search)
-		return finish(cli.Exit(cli.Unknown, nil))
+		return finish(cli.Exit(cli.Inconclusive, nil))
 	case found == nil:
 		fmt.Fprintf(w, "%s  holds  %s\n", p.Name, totals)
 		programreport.Unmet(w, &search)

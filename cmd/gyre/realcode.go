@@ -139,7 +139,7 @@ func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 	if err != nil || where == "" {
 		return both, err
 	}
-	return nil, cli.Exit(cli.Diverged, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
+	return nil, cli.Exit(cli.Nondeterministic, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
 }
 
 // programProgress is an observer that shows how much simulated time a run of real programs has covered.

@@ -58,9 +58,9 @@ func verifyCertificate(w io.Writer, path string) error {
 	var internal *certificate.FaultError
 	switch {
 	case errors.As(err, &internal):
-		return cli.Exit(cli.Fault, fmt.Errorf("internal error: %w", err))
+		return cli.Exit(cli.InternalError, fmt.Errorf("internal error: %w", err))
 	case errors.Is(err, certificate.ErrLimit):
-		return cli.Exit(cli.Unknown, fmt.Errorf("%s: unknown: %w", path, err))
+		return cli.Exit(cli.Inconclusive, fmt.Errorf("%s: unknown: %w", path, err))
 	case err != nil:
 		return cli.Exit(cli.Violated, fmt.Errorf("%s: not as certified: %w", path, err))
 	}
@@ -85,7 +85,7 @@ func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
 				Plan: o.Plan.WithoutExpectations(),
 			}
 			if err := certificate.Make(c); err != nil {
-				return "", cli.Exit(cli.Fault, fmt.Errorf("internal error: the certificate: %w", err))
+				return "", cli.Exit(cli.InternalError, fmt.Errorf("internal error: the certificate: %w", err))
 			}
 			if err := safefile.Replace(f.certificate, c.String()); err != nil {
 				return "", cli.Usage("--certificate: %w", err)

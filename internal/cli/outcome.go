@@ -12,14 +12,14 @@ type Outcome string
 
 // These are the outcomes of a command.
 const (
-	Holds       Outcome = "holds"            // Every property holds, or everything is as expected.
-	Violated    Outcome = "violated"         // A property is violated, or something is not as expected.
-	BadUsage    Outcome = "bad usage"        // A flag or the input is invalid.
-	Unknown     Outcome = "inconclusive"     // A limit was reached before there was a verdict.
-	Fault       Outcome = "internal error"   // An assertion in Gyre itself failed.
-	Diverged    Outcome = "nondeterministic" // Two runs with the same seed gave different results.
-	Interrupted Outcome = "interrupted"      // The user pressed Ctrl-C, or the process received SIGTERM.
-	ClosedPipe  Outcome = "closed pipe"      // The reader of the output closed the pipe.
+	Holds            Outcome = "holds"            // Every property holds, or everything is as expected.
+	Violated         Outcome = "violated"         // A property is violated, or something is not as expected.
+	BadUsage         Outcome = "bad usage"        // A flag or the input is invalid.
+	Inconclusive     Outcome = "inconclusive"     // A limit was reached before there was a verdict.
+	InternalError    Outcome = "internal error"   // An assertion in Gyre itself failed.
+	Nondeterministic Outcome = "nondeterministic" // Two runs with the same seed gave different results.
+	Interrupted      Outcome = "interrupted"      // The user pressed Ctrl-C, or the process received SIGTERM.
+	ClosedPipe       Outcome = "closed pipe"      // The reader of the output closed the pipe.
 )
 
 // An OutcomeError ends a command with an outcome. Err is nil if the command has already printed all there is to say.

@@ -114,7 +114,7 @@ func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
 	if err == nil {
 		return end
 	}
-	if outcome != cli.Fault && outcome != cli.Diverged && outcome != cli.Interrupted {
+	if outcome != cli.InternalError && outcome != cli.Nondeterministic && outcome != cli.Interrupted {
 		outcome = cli.BadUsage
 	}
 	return cli.Exit(outcome, errors.Join(cause, err))

@@ -66,7 +66,7 @@ func TestRepeatedRunMustHaveSameDigestAndEventCount(t *testing.T) {
 		first + "0000000000000003 after 2; broken": outcome(3, 2),
 		first + "0000000000000001 after 3; broken": outcome(1, 3),
 	} {
-		got := Again(outcome(1, 2), func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+		got := CheckDeterminism(outcome(1, 2), func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 			if second == nil || watch != nil {
 				return nil, errors.New("broken")
 			}

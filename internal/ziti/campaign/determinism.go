@@ -14,7 +14,7 @@ import (
 // CheckDeterminism repeats the run that produced first and returns "" if the digest and the event count match.
 // Otherwise it repeats the run with tracing and describes the first line at which two traces diverge. The observer
 // passed to rerun may be nil.
-func Again(first *play.Outcome, rerun func(watch sim.Observer[model.Msg]) (*play.Outcome, error)) string {
+func CheckDeterminism(first *play.Outcome, rerun func(watch sim.Observer[model.Msg]) (*play.Outcome, error)) string {
 	second, err := rerun(nil)
 	if err != nil {
 		return err.Error()

@@ -28,12 +28,12 @@ func TestCheckDeterminismLocatesDivergence(t *testing.T) {
 		return &play.Outcome{Digest: uint64(played), Events: 3, Names: names}, nil
 	}
 	first, _ := run(nil)
-	got := Again(first, run)
+	got := CheckDeterminism(first, run)
 	if !strings.Contains(got, "first diverging line, number 3:\n") || !strings.Contains(got, "~ desired n=3") ||
 		!strings.Contains(got, "~ desired n=4") {
 		t.Error(got)
 	}
-	if got := Again(first, func(sim.Observer[model.Msg]) (*play.Outcome, error) { return first, nil }); got != "" {
+	if got := CheckDeterminism(first, func(sim.Observer[model.Msg]) (*play.Outcome, error) { return first, nil }); got != "" {
 		t.Errorf("equal runs: %s", got)
 	}
 }

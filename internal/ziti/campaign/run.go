@@ -233,7 +233,7 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 // two implementations agree. If more runs are needed to locate a difference, they alternate. It returns "" if the
 // runs match.
 func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
-	return Again(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+	return CheckDeterminism(first, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 		o.Lean, o.Observers = !o.Lean, nil
 		if watch != nil {
 			o.Observers = []sim.Observer[model.Msg]{watch}

@@ -83,7 +83,7 @@ func (c Command) Run(all []play.Options) error {
 	if !c.JSON && compared > 0 {
 		fmt.Fprintf(c.Out, "Equal states had equal futures in %s.\n", cli.Plural(compared, "comparison"))
 	}
-	if code := cmp.Or(codes[cli.Fault], codes[cli.Violated], codes[cli.Unknown]); code != "" {
+	if code := cmp.Or(codes[cli.InternalError], codes[cli.Violated], codes[cli.Inconclusive]); code != "" {
 		return cli.Exit(code, nil)
 	}
 	return nil
@@ -129,13 +129,13 @@ func (r *Result) status() (mark, word string, code cli.Outcome) {
 	case r.All:
 		return "ok", "holds", cli.Holds
 	case r.Failure != nil && r.Failure.Fault != nil:
-		return "FAIL", "fault", cli.Fault
+		return "FAIL", "fault", cli.InternalError
 	case r.Failure != nil:
 		return "FAIL", "violated", cli.Violated
 	case r.Diverged, r.Unknown != "", r.Switches < 0:
-		return "-", "unknown", cli.Unknown
+		return "-", "unknown", cli.Inconclusive
 	}
-	return "ok?", "unknown", cli.Unknown
+	return "ok?", "unknown", cli.Inconclusive
 }
 
 // String describes in one sentence what failed, or how much of the state space passed.

@@ -23,7 +23,7 @@ func TestResultWithoutFailureSaysHowMuchPassed(t *testing.T) {
 		{Result{Switches: 1, Part: 40}, "ok?",
 			"incomplete: all schedules with at most 1 switch pass, and 40% of those with 2 switches" + counts},
 	} {
-		wantWord, wantCode := "unknown", cli.Unknown
+		wantWord, wantCode := "unknown", cli.Inconclusive
 		if c.result.All {
 			wantWord, wantCode = "holds", cli.Holds
 		}

@@ -24,7 +24,7 @@ func Bugs(w io.Writer, color bool) error {
 	io.WriteString(w, cli.Paint(color, "2", head))
 	for r := range parallel.Each(len(model.Catalogue()), runBug) {
 		if r.err != nil {
-			return cli.Exit(cli.Fault, r.err)
+			return cli.Exit(cli.InternalError, r.err)
 		}
 		io.WriteString(w, cli.TableRow(widths, pageWidth, append(r.head, r.text)...))
 	}

@@ -72,7 +72,7 @@ func Cost(w io.Writer) error {
 	for _, file := range scenarios.Builtin() {
 		plan, err := plan.Parse(file.Name+".txt", file.Text)
 		if err != nil {
-			return cli.Exit(cli.Fault, err)
+			return cli.Exit(cli.InternalError, err)
 		}
 		name := file.Name
 		for _, algorithm := range []string{"ziti-2.1.0", "reference"} {
@@ -83,10 +83,10 @@ func Cost(w io.Writer) error {
 			c := &cost{}
 			o, err := play.Run(plan, play.Options{Algorithm: a, Observers: []sim.Observer[model.Msg]{c}})
 			if err != nil {
-				return cli.Exit(cli.Fault, err)
+				return cli.Exit(cli.InternalError, err)
 			}
 			if o.Fault != nil {
-				return cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %s, %s: %s", name, algorithm, o.Fault.Text))
+				return cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s: %s", name, algorithm, o.Fault.Text))
 			}
 			fmt.Fprintf(w, form, name, algorithm, fmt.Sprint(c.requests), fmt.Sprint(c.checks), fmt.Sprint(c.named),
 				fmt.Sprint(c.entries), fmt.Sprint(o.Report.Creates+o.Report.Deletes))

@@ -60,7 +60,7 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 		reference, _ := model.LookupAlgorithm("reference")
 		corner, err := reference.Variant(0, model.Cures(i), 0)
 		if err != nil {
-			return nil, cli.Exit(cli.Fault, err)
+			return nil, cli.Exit(cli.InternalError, err)
 		}
 		a.violated[i] = map[string]int{}
 		all = append(all, play.Options{Algorithm: corner})
@@ -73,7 +73,7 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 			})
 			plan, err := generateScenario(conditions, sim.Seed(n+1))
 			if err != nil {
-				return nil, cli.Exit(cli.Fault, err)
+				return nil, cli.Exit(cli.InternalError, err)
 			}
 			corner := 0
 			for s := range parallel.Each(len(all), func(i int) (s sample) {
@@ -81,13 +81,13 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 				return s
 			}) {
 				if s.err != nil {
-					return nil, cli.Exit(cli.Fault, s.err)
+					return nil, cli.Exit(cli.InternalError, s.err)
 				}
 				if s.outcome.Fault != nil {
-					return nil, cli.Exit(cli.Fault, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Fault))
+					return nil, cli.Exit(cli.InternalError, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Fault))
 				}
 				if s.outcome.Limit != nil {
-					return nil, cli.Exit(cli.Unknown, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
+					return nil, cli.Exit(cli.Inconclusive, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
 				}
 				a.addOutcome(corner, conditions, s.outcome)
 				corner++

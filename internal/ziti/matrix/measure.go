@@ -32,7 +32,7 @@ func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 	}) {
 		if s.err != nil {
 			live.Clear()
-			return cli.Exit(cli.Fault, s.err)
+			return cli.Exit(cli.InternalError, s.err)
 		}
 		row := &rows[done/seeds]
 		row.votes.Add(s.outcome)

@@ -45,7 +45,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	}) {
 		if s.err != nil {
 			m.Live.Clear()
-			return cli.Exit(cli.Fault, s.err)
+			return cli.Exit(cli.InternalError, s.err)
 		}
 		row[done%runs/m.Seeds].Add(s.outcome)
 		done++

@@ -22,7 +22,7 @@ import (
 // A World holds the terminator changes and the findings in a cluster's event logs, from either the model or real
 // code.
 type World struct {
-	Judge   *oscillation.Judge
+	Judge   *oscillation.Detector
 	Found   []oscillation.Finding
 	changes map[oscillation.Place][]change // by names
 }

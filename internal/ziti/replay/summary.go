@@ -72,13 +72,13 @@ func (s *Summary) Print(w io.Writer, color bool) {
 func (s *Summary) Exit() error {
 	switch {
 	case s.counts[Faulty] > 0:
-		return cli.Exit(cli.Fault, nil)
+		return cli.Exit(cli.InternalError, nil)
 	case s.counts[Unreadable]+s.counts[Unwritten] > 0:
 		return cli.Exit(cli.BadUsage, nil)
 	case s.counts[Drifted]+s.counts[Lost]+s.counts[Stale]+s.counts[New] > 0:
 		return cli.Exit(cli.Violated, nil)
 	case s.counts[Unknown] > 0:
-		return cli.Exit(cli.Unknown, nil)
+		return cli.Exit(cli.Inconclusive, nil)
 	}
 	return nil
 }

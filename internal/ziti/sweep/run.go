@@ -169,7 +169,7 @@ func (s *Map) runPoint(at Point) *PointResult {
 			p.err = cli.Exit(cli.BadUsage, err)
 			return p
 		case out.Fault != nil:
-			p.err = cli.Exit(cli.Fault, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s", p.Algorithm,
+			p.err = cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s=%s %s=%s, seed %s: %s", p.Algorithm,
 				s.X.Name, p.X, s.Y.Name, p.Y, seed, out.Fault.Text))
 			return p
 		}

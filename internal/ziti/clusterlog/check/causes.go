@@ -65,7 +65,7 @@ func likelyCausesText(findings []oscillation.Finding) string {
 
 // cluesText explains the diagnostic messages found in text logs. A message with one possible cause states it; one
 // with several lists them. No cause is repeated.
-func cluesText(j *oscillation.Judge) string {
+func cluesText(j *oscillation.Detector) string {
 	var b strings.Builder
 	mentioned := map[string]bool{}
 	for _, c := range j.Clues() {

@@ -65,7 +65,7 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 
 // newDetector returns a detector that is preloaded with the names from the --names file, unless output is
 // anonymous.
-func (c *command) newDetector() (*oscillation.Judge, error) {
+func (c *command) newDetector() (*oscillation.Detector, error) {
 	detector := oscillation.New()
 	if c.Names == "" || c.Anonymous {
 		return detector, nil
@@ -82,7 +82,7 @@ func (c *command) newDetector() (*oscillation.Judge, error) {
 
 // checkOnce analyses complete logs, a second time with sorting if their lines prove to be out of order. It writes
 // the requested reports and returns the verdict as an exit code.
-func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Judge) error {
+func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector) error {
 	log := eventlog.Open(args, stdin)
 	err := c.analyse(log, detector)
 	if err == nil && log.Jumbled() {
@@ -121,14 +121,14 @@ func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, d
 	case status == verdict.Violated:
 		return cli.Exit(cli.Violated, nil)
 	case status == verdict.Unknown:
-		return cli.Exit(cli.Unknown, nil)
+		return cli.Exit(cli.Inconclusive, nil)
 	}
 	return nil
 }
 
 // analyse feeds all events of the log to the detector, anonymized if requested. It fails if a file is out of order
 // and cannot be sorted.
-func (c *command) analyse(log *eventlog.Log, detector *oscillation.Judge) error {
+func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) error {
 	usual := debug.SetGCPercent(100) // a smaller heap does not slow down reading
 	defer debug.SetGCPercent(usual)
 	for e := range log.Events() {
@@ -141,7 +141,7 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Judge) error 
 			f.Errors = nil // they may have names
 		}
 		if f.Disordered() && !f.Jumbled() {
-			return cli.Exit(cli.Unknown, fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
+			return cli.Exit(cli.Inconclusive, fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
 				"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
 		}
 	}
@@ -152,7 +152,7 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Judge) error 
 func (c *command) displayName(name string) string { return c.aliases.Word("file", name) }
 
 // overallStatus returns the verdict on the whole log. It cannot be Holds if events were lost.
-func overallStatus(detector *oscillation.Judge, log *eventlog.Log) verdict.Status {
+func overallStatus(detector *oscillation.Detector, log *eventlog.Log) verdict.Status {
 	status := detector.Status()
 	if status == verdict.Holds && log.Lost() {
 		return verdict.Unknown

@@ -19,7 +19,7 @@ const readEvery = time.Second
 
 // follow implements --follow. It restores the saved state, starts the metrics server if requested, and monitors
 // the logs until a signal arrives or stdin ends.
-func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Judge) error {
+func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector) error {
 	outbox := monitor.NewOutbox(w, errs, c.State)
 	m := monitor.New(detector, func(n monitor.Notice) { outbox.Add(c.formatNotice(n)) })
 	read, err := outbox.Load(m)

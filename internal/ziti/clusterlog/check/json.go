@@ -144,7 +144,7 @@ func toFindingJSON(f *oscillation.Finding) findingJSON {
 }
 
 // printJSON writes a JSON line for each finding, then one with the summary of the log.
-func printJSON(w io.Writer, j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) error {
+func printJSON(w io.Writer, j *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	for i := range findings {

@@ -23,7 +23,7 @@ const placesShown = 100
 // writePage writes the HTML report for --html. It shows the places with findings and then the busiest others, up
 // to placesShown. Only now is it known which those are, so it reads the log a second time to record their history.
 func (c *command) writePage(
-	args []string, j *oscillation.Judge, findings []oscillation.Finding, read *eventlog.Log,
+	args []string, j *oscillation.Detector, findings []oscillation.Finding, read *eventlog.Log,
 ) error {
 	places := map[oscillation.Place]oscillation.Place{}
 	run := page.Run{Name: "a real cluster"}

@@ -23,7 +23,7 @@ const (
 
 // textReport renders the report for people: oscillations with a timeline and similar bugs, missing or orphaned
 // terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
-func (c *command) textReport(j *oscillation.Judge, findings []oscillation.Finding, log *eventlog.Log) string {
+func (c *command) textReport(j *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
 	var spins, nonSpins, explained []oscillation.Finding
 	for _, f := range findings {
@@ -83,7 +83,7 @@ func (c *command) textReport(j *oscillation.Judge, findings []oscillation.Findin
 }
 
 // flappingText names the routers that disconnected repeatedly, or returns "".
-func flappingText(j *oscillation.Judge) string {
+func flappingText(j *oscillation.Detector) string {
 	lines := j.Flapping()
 	if lines == nil {
 		return ""
@@ -95,7 +95,7 @@ func flappingText(j *oscillation.Judge) string {
 
 // noOscillationText returns the headline for a log without an oscillation. If the log cannot rule one out, the
 // headline says why.
-func noOscillationText(j *oscillation.Judge, log *eventlog.Log) string {
+func noOscillationText(j *oscillation.Detector, log *eventlog.Log) string {
 	switch {
 	case log.Lost():
 		return "It is not known whether a terminator oscillates: events could not be read."
@@ -137,7 +137,7 @@ func unreadText(log *eventlog.Log) string {
 }
 
 // missingLogsText tells the user which further logs are needed for a verdict, or returns "".
-func missingLogsText(j *oscillation.Judge) string {
+func missingLogsText(j *oscillation.Detector) string {
 	if j.Ordinary() {
 		return "A program's text log shows only its own actions. The controllers' event logs show more, including " +
 			"who changes what: gyre check --print-config."
@@ -166,7 +166,7 @@ func missingLogsText(j *oscillation.Judge) string {
 }
 
 // omissionsText says which kinds of events the controllers are not configured to log, or returns "".
-func omissionsText(j *oscillation.Judge) string {
+func omissionsText(j *oscillation.Detector) string {
 	hidden := j.Hidden()
 	if hidden == nil || j.Ordinary() {
 		return ""
@@ -204,7 +204,7 @@ func (c *command) writeFindings(b *strings.Builder, findings []oscillation.Findi
 }
 
 // totalsText summarizes what was read: lines, files, time span, creates and deletes, and the files without events.
-func totalsText(j *oscillation.Judge, log *eventlog.Log) string {
+func totalsText(j *oscillation.Detector, log *eventlog.Log) string {
 	lines := uint64(0)
 	for _, f := range log.Files {
 		lines += f.Lines
@@ -230,7 +230,7 @@ func totalsText(j *oscillation.Judge, log *eventlog.Log) string {
 
 // drawTimelines draws a row of shaded blocks for each place that shows when it had a terminator, from the start of
 // the log to its end.
-func drawTimelines(j *oscillation.Judge, findings []oscillation.Finding, width int) string {
+func drawTimelines(j *oscillation.Detector, findings []oscillation.Finding, width int) string {
 	var places []oscillation.Place
 	combs := map[oscillation.Place][]oscillation.Comb{}
 	nameWidth := 0

@@ -25,7 +25,7 @@ type Monitor struct {
 	notify func(Notice)
 
 	lock         sync.Mutex
-	detector     *oscillation.Judge
+	detector     *oscillation.Detector
 	alarms       map[alarm]oscillation.Finding
 	newest       time.Time // of the event that was read last
 	newestReadAt time.Time // the wall-clock time at which it was read
@@ -47,7 +47,7 @@ type counts struct {
 }
 
 // New returns a monitor that calls notify for each change. notify must not call the monitor.
-func New(detector *oscillation.Judge, notify func(Notice)) *Monitor {
+func New(detector *oscillation.Detector, notify func(Notice)) *Monitor {
 	return &Monitor{
 		notify: notify, detector: detector, alarms: map[alarm]oscillation.Finding{}, counts: counts{bad: map[string]uint64{}},
 	}

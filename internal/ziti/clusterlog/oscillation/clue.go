@@ -20,7 +20,7 @@ type Clue struct {
 }
 
 // Clues returns the messages that the log has, the most frequent first.
-func (j *Judge) Clues() (all []Clue) {
+func (j *Detector) Clues() (all []Clue) {
 	for text, a := range j.Hosts.Clues {
 		if m := message.Of(text); m != nil {
 			near := func(text string) message.Said { return j.occurrences(text, a.From.Add(-hostMax), a.To.Add(hostMax)) }
@@ -33,7 +33,7 @@ func (j *Judge) Clues() (all []Clue) {
 
 // occurrences returns how often the message with this text occurs, counting only series that overlap the interval
 // from..to.
-func (j *Judge) occurrences(text string, from, to time.Time) (s message.Said) {
+func (j *Detector) occurrences(text string, from, to time.Time) (s message.Said) {
 	for key, a := range j.Hosts.Clues {
 		if strings.HasPrefix(key, text) && !a.To.Before(from) && !a.From.After(to) {
 			s.Times += a.Times
@@ -45,7 +45,7 @@ func (j *Judge) occurrences(text string, from, to time.Time) (s message.Said) {
 
 // Doubted reports whether a text log ends with a message which suggests that some service lacks a terminator.
 // Event logs cannot show a terminator that was never created.
-func (j *Judge) Doubted() bool {
+func (j *Detector) Doubted() bool {
 	for text, a := range j.Hosts.Clues {
 		if m := message.Of(text); m != nil && !m.Calls() && j.To.Sub(a.To) <= hostMax {
 			return true

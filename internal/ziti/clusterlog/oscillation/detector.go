@@ -18,7 +18,7 @@ type Place struct{ Service, Router, Host string }
 
 // A Detector analyses the events of a log in order. Its memory grows with the existing terminators and the
 // findings, not with the length of the log.
-type Judge struct {
+type Detector struct {
 	memory
 	evictAt  int // the number of places at which idle ones are evicted
 	findings []Finding
@@ -65,8 +65,8 @@ type terminator struct {
 }
 
 // New returns a detector with no state.
-func New() *Judge {
-	return &Judge{evictAt: 1024, memory: memory{
+func New() *Detector {
+	return &Detector{evictAt: 1024, memory: memory{
 		Names: map[string]string{}, Rows: map[string]*terminator{}, Places: map[Place]*placeState{},
 		Outside: newExternalEvents(),
 		Leaders: leaderTracker{Heard: map[string]time.Time{}, Blind: map[string]Blind{}}, Hosts: newHostState(),
@@ -75,7 +75,7 @@ func New() *Judge {
 
 // Add processes the next event, which must not be much older than the previous one. Terminator changes update
 // their place; other events are kept as possible causes.
-func (j *Judge) Add(e *eventlog.Event) {
+func (j *Detector) Add(e *eventlog.Event) {
 	if e.Entity == eventlog.Terminators && !e.Spoken && !j.Seen.Events {
 		j.Seen.Events = true
 		j.dropTextLogState()
@@ -123,7 +123,7 @@ func (j *Judge) Add(e *eventlog.Event) {
 
 // dropTextLogState closes all series and forgets the terminators learned from text logs. It is called when an
 // event log takes over, because the two may use different time zones.
-func (j *Judge) dropTextLogState() {
+func (j *Detector) dropTextLogState() {
 	if !j.Seen.Spoken {
 		return
 	}
@@ -137,7 +137,7 @@ func (j *Judge) dropTextLogState() {
 
 // applySecondary applies a create or delete from the terminator namespace or a text log. These duplicate entity
 // changes, so they count only if the log has no better source.
-func (j *Judge) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
+func (j *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 	if j.Seen.Terminators || e.Spoken && j.Seen.Events {
 		return
 	}
@@ -154,7 +154,7 @@ func (j *Judge) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 }
 
 // routerEvent records that a router connected to a controller or disconnected. Either can explain a later cycle.
-func (j *Judge) routerEvent(router string, e *eventlog.Event) {
+func (j *Detector) routerEvent(router string, e *eventlog.Event) {
 	j.Seen.Routers = true
 	a := j.Outside.About[router]
 	if a == nil { // it has no terminators yet
@@ -171,7 +171,7 @@ func (j *Judge) routerEvent(router string, e *eventlog.Event) {
 
 // applyChange applies a create, update or delete of a terminator. A change that arrives after a newer one is only
 // counted, and a create that another controller already reported is ignored.
-func (j *Judge) applyChange(e *eventlog.Event, kind eventlog.Kind) {
+func (j *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 	p := j.placeOf(e)
 	stale := p.isStale(e)
 	switch {
@@ -196,7 +196,7 @@ func (j *Judge) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 }
 
 // placeOf returns the state of the place of e's terminator, and creates it if necessary.
-func (j *Judge) placeOf(e *eventlog.Event) *placeState {
+func (j *Detector) placeOf(e *eventlog.Event) *placeState {
 	t := &e.Terminator
 	at := Place{t.Service, t.Router, t.Host}
 	if at.Host == "" {
@@ -218,7 +218,7 @@ func (j *Judge) placeOf(e *eventlog.Event) *placeState {
 
 // evictIdlePlaces bounds memory by dropping the places that have had no terminator for forgetAfter, along with the
 // events that only they needed. The next eviction happens when the number of places has doubled.
-func (j *Judge) evictIdlePlaces() {
+func (j *Detector) evictIdlePlaces() {
 	before := j.Outside.About
 	j.Outside.About = map[string]*entityEvents{}
 	for at, p := range j.Places {
@@ -236,7 +236,7 @@ func (j *Judge) evictIdlePlaces() {
 
 // addPreexisting records a terminator that was created before the log began. It ignores an id that this place has
 // seen: that terminator was deleted, and a lagging controller still mentions it.
-func (j *Judge) addPreexisting(p *placeState, e *eventlog.Event) {
+func (j *Detector) addPreexisting(p *placeState, e *eventlog.Event) {
 	if j.Rows[e.ID] == nil && p.indexOfID(e.ID) < 0 {
 		j.Rows[e.ID] = &terminator{Place: p.Place, Instance: e.Terminator.Instance}
 		p.Rows++
@@ -246,7 +246,7 @@ func (j *Judge) addPreexisting(p *placeState, e *eventlog.Event) {
 
 // onCreate records a new terminator. If it replaces a deleted one, that completes a cycle: onCreate looks for its
 // cause, updates the count of unexplained cycles, and adds the cycle to the place's series.
-func (j *Judge) onCreate(p *placeState, e *eventlog.Event) {
+func (j *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	j.Seen.Creates++
 	p.Creates++
 	j.refreshNames(p)
@@ -282,7 +282,7 @@ func (j *Judge) onCreate(p *placeState, e *eventlog.Event) {
 
 // onDelete removes a terminator and opens a gap that a later create may fill. It also reports the terminator if it
 // had been orphaned or another router deleted it.
-func (j *Judge) onDelete(p *placeState, e *eventlog.Event) {
+func (j *Detector) onDelete(p *placeState, e *eventlog.Event) {
 	r := j.Rows[e.ID]
 	if r == nil {
 		if i := p.indexOfID(e.ID); i >= 0 { // another controller said so already
@@ -309,4 +309,4 @@ func (j *Judge) onDelete(p *placeState, e *eventlog.Event) {
 }
 
 // Existing returns how many terminators exist, as far as the log has shown them.
-func (j *Judge) Existing() int { return len(j.Rows) }
+func (j *Detector) Existing() int { return len(j.Rows) }

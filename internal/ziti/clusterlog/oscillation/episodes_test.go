@@ -12,7 +12,7 @@ import (
 )
 
 // follow lets a detector read a history.
-func follow(t *testing.T, text string) *oscillation.Judge {
+func follow(t *testing.T, text string) *oscillation.Detector {
 	t.Helper()
 	j := oscillation.New()
 	for _, e := range history(t, text) {

@@ -74,7 +74,7 @@ const cyclesShown = 3
 const findingsMax = 10_000
 
 // reportSeries turns a finished series into a finding, unless it is too short to matter. r may be nil.
-func (j *Judge) reportSeries(p *placeState, r *series) {
+func (j *Detector) reportSeries(p *placeState, r *series) {
 	if r == nil || !r.Proven && r.Turns < cyclesShown {
 		return
 	}
@@ -82,7 +82,7 @@ func (j *Judge) reportSeries(p *placeState, r *series) {
 }
 
 // addFinding stores a finding. Beyond findingsMax it drops the less severe half.
-func (j *Judge) addFinding(f Finding) {
+func (j *Detector) addFinding(f Finding) {
 	j.findings = append(j.findings, f)
 	if len(j.findings) > findingsMax {
 		slices.SortFunc(j.findings, bySeverity)
@@ -91,7 +91,7 @@ func (j *Judge) addFinding(f Finding) {
 }
 
 // Oscillating yields the oscillations in progress whose latest create is not before since.
-func (j *Judge) Oscillating(since time.Time) iter.Seq[Finding] {
+func (j *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		for _, p := range j.Places {
 			if p.Spin == nil || !p.Spin.Proven || p.Spin.To.Before(since) {
@@ -106,7 +106,7 @@ func (j *Judge) Oscillating(since time.Time) iter.Seq[Finding] {
 
 // findingFor summarizes a series of cycles as a no-spin finding. Its verdict holds unless the series has enough
 // unexplained cycles to count as an oscillation.
-func (j *Judge) findingFor(p *placeState, r *series) Finding {
+func (j *Detector) findingFor(p *placeState, r *series) Finding {
 	f := Finding{
 		layout: j.Layout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
 		Period: cmp.Or(r.Periods.median(), r.mean()), Dark: r.Dark, // a log may have whole seconds
@@ -136,7 +136,7 @@ func (j *Judge) findingFor(p *placeState, r *series) Finding {
 
 // baseVerdict returns a verdict with the times and counts of f, in the checker's format. Its status is Holds until
 // the caller changes it.
-func (j *Judge) baseVerdict(property string, f *Finding) verdict.Verdict {
+func (j *Detector) baseVerdict(property string, f *Finding) verdict.Verdict {
 	return verdict.Verdict{
 		Property: property, Status: verdict.Holds, At: sim.Time(f.From.Sub(j.From).Microseconds()),
 		Period: sim.Duration(f.Period.Microseconds()), Length: sim.Duration(f.To.Sub(f.From).Microseconds()),
@@ -151,7 +151,7 @@ const manualCycleMin = 2 * time.Second
 // classifySpin decides whether unexplained cycles prove an oscillation, and sets f.Hidden to the possible causes
 // that the log omits. If it omits any, the verdict is unknown, unless the cycles are too fast for an external
 // cause or come from duplicate routers. Text logs always omit edits.
-func (j *Judge) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
+func (j *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
 	f.Hidden = omittedKinds(j.Seen.Edits && !fromTextLog, j.Seen.Routers)
 	if by := f.mainDeleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
@@ -167,7 +167,7 @@ func (j *Judge) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verd
 }
 
 // Hidden says what the log does not show, although the controllers could write it.
-func (j *Judge) Hidden() []string { return omittedKinds(j.Seen.Edits, j.Seen.Routers) }
+func (j *Detector) Hidden() []string { return omittedKinds(j.Seen.Edits, j.Seen.Routers) }
 
 func omittedKinds(edits, routers bool) (hidden []string) {
 	if !edits {
@@ -185,7 +185,7 @@ func (r *series) showsTwins() bool {
 }
 
 // Findings marks the end of the log, closes all open series and returns the findings, worst first.
-func (j *Judge) Findings() []Finding {
+func (j *Detector) Findings() []Finding {
 	for _, p := range j.Places {
 		j.closeSeries(p)
 	}
@@ -201,7 +201,7 @@ func (j *Judge) Findings() []Finding {
 }
 
 // Layout returns the time layout for reports. It includes the date if the log spans more than a day.
-func (j *Judge) Layout() string {
+func (j *Detector) Layout() string {
 	if eventlog.Undated(j.To) && j.To.YearDay() > 1 {
 		return "day 2, 15:04:05"
 	}
@@ -212,27 +212,27 @@ func (j *Judge) Layout() string {
 }
 
 // Dated returns a restored finding with this detector's time layout.
-func (j *Judge) Dated(f Finding) Finding {
+func (j *Detector) Dated(f Finding) Finding {
 	f.layout = j.Layout()
 	return f
 }
 
 // Shows reports whether the log can show what happens to terminators. A log without any change is enough only if it has
 // the lines of a leader, because the other controllers write none.
-func (j *Judge) Shows() bool {
+func (j *Detector) Shows() bool {
 	return j.Seen.Changes || j.Seen.Creates+j.Seen.Deletes > 0 || j.Seen.Edits && j.Leaders.Now != ""
 }
 
 // Short reports whether the log is too short to say that all is well.
-func (j *Judge) Short() bool { return j.To.Sub(j.From) < 10*time.Second }
+func (j *Detector) Short() bool { return j.To.Sub(j.From) < 10*time.Second }
 
 // Ordinary reports whether there are only text logs. They can prove a problem, but not its absence.
-func (j *Judge) Ordinary() bool { return j.Seen.Spoken && !j.Seen.Changes }
+func (j *Detector) Ordinary() bool { return j.Seen.Spoken && !j.Seen.Changes }
 
 // Status returns the verdict on the whole log, after Findings. It is Violated if a terminator oscillates or is
 // certainly still missing or orphaned. It is Holds only if no finding is in doubt and the log is long and complete
 // enough to show a problem.
-func (j *Judge) Status() verdict.Status {
+func (j *Detector) Status() verdict.Status {
 	status := verdict.Holds
 	if !j.Shows() || len(j.Missing()) > 0 || j.Ordinary() || j.Short() {
 		status = verdict.Unknown

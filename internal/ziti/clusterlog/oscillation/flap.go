@@ -30,7 +30,7 @@ func (a *entityEvents) recordDisconnect(at time.Time) {
 
 // Flapping returns a sentence for each router that disconnected at least flapsMin times in its latest series, most
 // frequent first.
-func (j *Judge) Flapping() (lines []string) {
+func (j *Detector) Flapping() (lines []string) {
 	type router struct {
 		name string
 		lost attempts

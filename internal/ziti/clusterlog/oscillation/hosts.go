@@ -161,7 +161,7 @@ func slotOf(p *placeState, g *gap) deleteSlot {
 }
 
 // viewAt counts the existing terminators by service and host, and the unreplaced deletes by router and time slot.
-func (j *Judge) viewAt(now time.Time) *clusterView {
+func (j *Detector) viewAt(now time.Time) *clusterView {
 	s := &clusterView{now, map[Place]int{}, map[deleteSlot]int{}}
 	for _, r := range j.Rows {
 		s.hosted[Place{Service: r.Place.Service, Host: r.Place.Host}]++
@@ -178,7 +178,7 @@ func (j *Judge) viewAt(now time.Time) *clusterView {
 // stopped host or move to another router explains it. The violation is certain if clients failed to dial since or,
 // given a log with edits, if the router hosts the service itself, the age fits a failed inspection or many
 // terminators went at once. Otherwise the verdict is unknown, and Hidden says what the log lacks.
-func (j *Judge) checkVanished(p *placeState, g *gap, s *clusterView) (f Finding, found bool) {
+func (j *Detector) checkVanished(p *placeState, g *gap, s *clusterView) (f Finding, found bool) {
 	sdk := p.Host != p.Router
 	since := g.At.Add(-missingMax)
 	if !sdk { // a router may learn late of an edit
@@ -227,7 +227,7 @@ func (j *Judge) checkVanished(p *placeState, g *gap, s *clusterView) (f Finding,
 
 // yieldUnserved yields a no-missing finding for each service that clients failed to dial, except those in
 // reported, and for each host whose bind request has gone unanswered for hostMax. It returns false if yield did.
-func (j *Judge) yieldUnserved(s *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
+func (j *Detector) yieldUnserved(s *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
 	newFinding := func(p Place, a *attempts, cause string) Finding {
 		known := &placeState{Place: p}
 		j.refreshNames(known)

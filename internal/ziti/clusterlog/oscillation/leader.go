@@ -100,14 +100,14 @@ func (l *leaderTracker) blindInterval(now time.Time) (Blind, bool) {
 
 // Quiet returns the longest interval in which the leader wrote nothing although other controllers did. Its Leader
 // is empty if there is none.
-func (j *Judge) Quiet() Blind {
+func (j *Detector) Quiet() Blind {
 	last := j.Leaders
 	last.updateQuiet(j.To)
 	return last.Quiet
 }
 
 // Missing returns an interval for each controller that led while its log is missing, oldest first.
-func (j *Judge) Missing() []Blind {
+func (j *Detector) Missing() []Blind {
 	last := j.Leaders
 	last.Blind = map[string]Blind{}
 	for id, b := range j.Leaders.Blind {

@@ -69,7 +69,7 @@ func during(m oscillation.Blind) string {
 }
 
 // analyseHistory returns a detector that has read a history, as in TestMissingLeaderLogGivesUnknown.
-func analyseHistory(t *testing.T, history string) *oscillation.Judge {
+func analyseHistory(t *testing.T, history string) *oscillation.Detector {
 	t.Helper()
 	j := oscillation.New()
 	for line := range strings.Lines(history) {

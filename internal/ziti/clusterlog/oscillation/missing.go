@@ -27,7 +27,7 @@ const tunnel = "tunnel"
 // markSuperseded is called for a new terminator, and marks the older ones that it should replace as orphaned:
 // those of the same instance from before the router reconnected, or any of an SDK host. It does nothing if the id
 // is reused or an edit may explain an additional terminator.
-func (j *Judge) markSuperseded(p *placeState, e *eventlog.Event) {
+func (j *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 	connected, sdk := j.Outside.About[p.Router].Connect.At, p.Host != p.Router
 	since := connected
 	if sdk {
@@ -60,7 +60,7 @@ func (o *externalEvents) editedSince(p *placeState, since time.Time) bool {
 
 // checkOperatorDelete returns a no-missing finding if an operator deleted a router-hosted terminator and it was
 // not re-created within missingMax.
-func (j *Judge) checkOperatorDelete(p *placeState, g *gap, until time.Time, going bool) (f Finding, found bool) {
+func (j *Detector) checkOperatorDelete(p *placeState, g *gap, until time.Time, going bool) (f Finding, found bool) {
 	if g.By != ByOperator || !g.Tunnel || p.Rows > 0 || until.Sub(g.At) <= missingMax {
 		return f, false
 	}
@@ -69,7 +69,7 @@ func (j *Judge) checkOperatorDelete(p *placeState, g *gap, until time.Time, goin
 
 // checkOrphan returns a no-orphan finding if a superseded terminator has remained for more than orphanMax. It does
 // not apply if two processes share an identity, since neither terminator is then the old one.
-func (j *Judge) checkOrphan(p *placeState, r *terminator, until time.Time, going bool) (f Finding, found bool) {
+func (j *Detector) checkOrphan(p *placeState, r *terminator, until time.Time, going bool) (f Finding, found bool) {
 	if r.Orphaned.IsZero() || p.Denied || until.Sub(r.Orphaned) <= orphanMax {
 		return f, false
 	}
@@ -82,7 +82,7 @@ func (j *Judge) checkOrphan(p *placeState, r *terminator, until time.Time, going
 }
 
 // checkForeignDelete returns an own-delete finding if a router deleted another router's terminator.
-func (j *Judge) checkForeignDelete(p *placeState, e *eventlog.Event) (Finding, bool) {
+func (j *Detector) checkForeignDelete(p *placeState, e *eventlog.Event) (Finding, bool) {
 	if e.Author.Type != "router" || e.Author.ID == "" || e.Author.ID == p.Router {
 		return Finding{}, false
 	}
@@ -93,7 +93,7 @@ func (j *Judge) checkForeignDelete(p *placeState, e *eventlog.Event) (Finding, b
 
 // newViolation returns a finding that property was violated at p between from and until, with a missed deadline as
 // evidence.
-func (j *Judge) newViolation(p *placeState, property string, from, until time.Time, going bool, who string) Finding {
+func (j *Detector) newViolation(p *placeState, property string, from, until time.Time, going bool, who string) Finding {
 	f := Finding{layout: j.Layout(), Place: p.Place, Names: p.Names, From: from, To: until, Going: going, Who: who,
 		SDK: j.Hosts.SDK[p.Host], Version: j.Hosts.Version}
 	f.Verdict = j.baseVerdict(property, &f)
@@ -104,7 +104,7 @@ func (j *Judge) newViolation(p *placeState, property string, from, until time.Ti
 func unknownVerdict() (verdict.Status, verdict.Rung) { return verdict.Unknown, verdict.None }
 
 // addFindingIf stores f if found is set.
-func (j *Judge) addFindingIf(f Finding, found bool) {
+func (j *Detector) addFindingIf(f Finding, found bool) {
 	if found {
 		j.addFinding(f)
 	}
@@ -112,7 +112,7 @@ func (j *Judge) addFindingIf(f Finding, found bool) {
 
 // Wrong yields a finding for each terminator that is missing or orphaned at the time now, and for each service
 // that clients or hosts asked for in vain.
-func (j *Judge) Wrong(now time.Time) iter.Seq[Finding] {
+func (j *Detector) Wrong(now time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		s, reported := j.viewAt(now), map[string]bool{}
 		for _, p := range j.Places {

@@ -15,7 +15,7 @@ import (
 
 // Name loads names of services and routers from the output of commands such as "ziti edge list services", as a
 // table or any JSON with id and name fields. The log itself names only what was edited.
-func (j *Judge) Name(list []byte) error {
+func (j *Detector) Name(list []byte) error {
 	list = []byte(textfile.Decode(list))
 	if !utf8.Valid(list) {
 		return errors.New("it is not UTF-8")
@@ -38,7 +38,7 @@ func (j *Judge) Name(list []byte) error {
 
 // loadTableNames loads names from tables whose first columns are ID and NAME, and reports whether it found such a
 // table.
-func (j *Judge) loadTableNames(list string) (found bool) {
+func (j *Detector) loadTableNames(list string) (found bool) {
 	for line := range strings.Lines(list) {
 		cells := strings.FieldsFunc(line, func(r rune) bool { return r == '│' || r == '|' })
 		if len(cells) < 2 || !strings.ContainsAny(line[:min(len(line), 4)], "│|") {
@@ -54,7 +54,7 @@ func (j *Judge) loadTableNames(list string) (found bool) {
 }
 
 // loadJSONNames walks a decoded JSON value and records the name of every object that has an id and a name.
-func (j *Judge) loadJSONNames(value any) {
+func (j *Detector) loadJSONNames(value any) {
 	switch v := value.(type) {
 	case []any:
 		for _, item := range v {
@@ -72,7 +72,7 @@ func (j *Judge) loadJSONNames(value any) {
 }
 
 // updateNames records the name of an event's router or entity, and forgets the name of a deleted entity.
-func (j *Judge) updateNames(e *eventlog.Event) {
+func (j *Detector) updateNames(e *eventlog.Event) {
 	switch {
 	case e.Author.Name != "" && e.Author.Type == "router":
 		j.Names[e.Author.ID] = e.Author.Name
@@ -85,7 +85,7 @@ func (j *Judge) updateNames(e *eventlog.Event) {
 
 // refreshNames copies the current names into p, falling back to ids. p keeps them because the service may be
 // deleted before there is a finding.
-func (j *Judge) refreshNames(p *placeState) {
+func (j *Detector) refreshNames(p *placeState) {
 	at := p.Place
 	for _, n := range []struct {
 		name *string

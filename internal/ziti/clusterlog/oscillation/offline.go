@@ -19,7 +19,7 @@ type connection struct {
 
 // updateConnection records that a router connected to a controller or disconnected. On a connect, clients' earlier
 // failures to reach the router's services no longer count.
-func (j *Judge) updateConnection(router string, a *entityEvents, e *eventlog.Event) {
+func (j *Detector) updateConnection(router string, a *entityEvents, e *eventlog.Event) {
 	up := e.Kind != eventlog.RouterOffline && e.Kind != eventlog.TerminatorOffline
 	if l, known := a.Links[e.Controller]; !known || l.Up != up {
 		if a.Links == nil {
@@ -55,7 +55,7 @@ func (a *entityEvents) disconnectedFrom(controller string) (since time.Time, dow
 
 // addOfflineRouters lists in f the routers that have terminators of its service but no connection to the
 // controller that clients asked. It moves the start of f to the latest disconnect.
-func (j *Judge) addOfflineRouters(f *Finding, asked string) {
+func (j *Detector) addOfflineRouters(f *Finding, asked string) {
 	var last time.Time
 	for _, p := range j.Places {
 		name := cmp.Or(j.Names[p.Router], p.Router)

@@ -12,7 +12,7 @@ import (
 )
 
 // analyseRecording reads a recording.
-func analyseRecording(t testing.TB, paths ...string) *oscillation.Judge {
+func analyseRecording(t testing.TB, paths ...string) *oscillation.Detector {
 	j := oscillation.New()
 	names, err := os.ReadFile("testdata/services.json")
 	if err == nil {

@@ -6,10 +6,10 @@ import (
 )
 
 // Save writes the detector's state, without finished findings, so that Load can resume from it.
-func (j *Judge) Save(w io.Writer) error { return gob.NewEncoder(w).Encode(&j.memory) }
+func (j *Detector) Save(w io.Writer) error { return gob.NewEncoder(w).Encode(&j.memory) }
 
 // Load restores the state that Save wrote.
-func (j *Judge) Load(r io.Reader) error {
+func (j *Detector) Load(r io.Reader) error {
 	saved := New().memory
 	if err := gob.NewDecoder(r).Decode(&saved); err != nil {
 		return err

@@ -83,7 +83,7 @@ func (r *series) expired(now time.Time) bool { return r != nil && now.Sub(r.To) 
 
 // addCycle adds a cycle to the place's series of unexplained or of explained cycles. Once an oscillation is
 // proven, it absorbs explained cycles too.
-func (j *Judge) addCycle(p *placeState, t cycle) {
+func (j *Detector) addCycle(p *placeState, t cycle) {
 	j.closeExpired(p, t.Back)
 	switch {
 	case t.Why.Kind == Nothing:
@@ -132,7 +132,7 @@ func (r *series) add(t cycle) *series {
 }
 
 // closeExpired reports and closes those series of p that have been idle for too long.
-func (j *Judge) closeExpired(p *placeState, now time.Time) {
+func (j *Detector) closeExpired(p *placeState, now time.Time) {
 	if p.Spin.expired(now) {
 		j.reportSeries(p, p.Spin)
 		p.Spin = nil
@@ -144,7 +144,7 @@ func (j *Judge) closeExpired(p *placeState, now time.Time) {
 }
 
 // closeSeries reports and closes both series of p.
-func (j *Judge) closeSeries(p *placeState) {
+func (j *Detector) closeSeries(p *placeState) {
 	j.reportSeries(p, p.Spin)
 	j.reportSeries(p, p.Forced)
 	p.Spin, p.Forced = nil, nil

@@ -100,7 +100,7 @@ func TestTextLogsBesideEventLogs(t *testing.T) {
 				t.Fatal(err)
 			}
 			want, have := analyseRecording(t, "testdata/"+recording), analyseRecording(t, "testdata/"+recording, file)
-			oscillating := map[*oscillation.Judge]map[string]bool{want: {}, have: {}}
+			oscillating := map[*oscillation.Detector]map[string]bool{want: {}, have: {}}
 			for j, found := range oscillating {
 				for _, f := range j.Findings() {
 					if f.Verdict.Status == verdict.Violated {

@@ -32,7 +32,7 @@ type Log struct {
 const logEvents = 100_000
 
 // RecordLog returns a recorder of the event log that a judge has read. places are those to show, with their names.
-func RecordLog(j *oscillation.Judge, places map[oscillation.Place]oscillation.Place) *Log {
+func RecordLog(j *oscillation.Detector, places map[oscillation.Place]oscillation.Place) *Log {
 	return &Log{
 		run:   &recording.Run{Hosts: []string{""}, End: sim.Time(j.To.Sub(j.From).Microseconds() + 1), Busy: [][]uint32{nil}},
 		start: j.From, names: j.Names, places: places, tracks: map[oscillation.Place]*recording.Track{},

@@ -266,12 +266,12 @@ func Resume(dir string) string {
 func Exit(r *campaign.Result) error {
 	for _, f := range r.Findings {
 		if f.Bucket.Property == verdict.Fault && r.Diverged == "" && !f.Gone {
-			return cli.Exit(cli.Fault, fmt.Errorf("internal error, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
+			return cli.Exit(cli.InternalError, fmt.Errorf("internal error, seed %s, %s: %s", f.Seed, f.Bucket.Algorithm, f.Text))
 		}
 	}
 	switch {
 	case r.Diverged != "":
-		return cli.Exit(cli.Diverged, errors.New("nondeterminism: "+r.Diverged))
+		return cli.Exit(cli.Nondeterministic, errors.New("nondeterminism: "+r.Diverged))
 	case r.Interrupted:
 		return cli.Exit(cli.Interrupted, nil)
 	case r.News() > 0:

@@ -44,22 +44,22 @@ func (r *Report) Exit() error {
 	}
 	switch {
 	case len(faults) > 0:
-		return cli.Exit(cli.Fault, errors.Join(faults...))
+		return cli.Exit(cli.InternalError, errors.Join(faults...))
 	case len(diverged) > 0:
-		return cli.Exit(cli.Diverged, errors.Join(diverged...))
+		return cli.Exit(cli.Nondeterministic, errors.Join(diverged...))
 	case r.checksExpectations():
 		if len(r.mismatches()) > 0 {
 			return cli.Exit(cli.Violated, nil)
 		}
 		// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
 		if r.Versions == nil && r.doubtful() || unread(r.Plan, "") != nil {
-			return cli.Exit(cli.Unknown, nil)
+			return cli.Exit(cli.Inconclusive, nil)
 		}
 		return nil
 	case violated:
 		return cli.Exit(cli.Violated, nil)
 	case unknown:
-		return cli.Exit(cli.Unknown, nil)
+		return cli.Exit(cli.Inconclusive, nil)
 	}
 	return nil
 }
@@ -115,6 +115,6 @@ func (r *Report) mismatches() []play.Mismatch {
 // FaultError returns the error for a run in which an assertion in Gyre failed. reproduce is the command that
 // reproduces the run.
 func FaultError(o *play.Outcome, reproduce string) error {
-	return cli.Exit(cli.Fault, fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
+	return cli.Exit(cli.InternalError, fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
 		o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, reproduce))
 }

@@ -31,15 +31,15 @@ func TestOutcomeOfCraftedResults(t *testing.T) {
 		{"holds", Run{Outcome: &play.Outcome{Report: with(verdict.Holds)}}, cli.Holds, "", "holds"},
 		{"not judged", Run{Outcome: &play.Outcome{Report: with(verdict.NotJudged)}}, cli.Holds, "", "holds"},
 		{"violated", Run{Outcome: &play.Outcome{Report: with(verdict.Violated)}}, cli.Violated, "", "violated"},
-		{"unknown", Run{Outcome: &play.Outcome{Report: with(verdict.Unknown)}}, cli.Unknown, "", "unknown"},
-		{"limit", Run{Outcome: &play.Outcome{Limit: &sim.Limit{Name: "events", Max: 3}}}, cli.Unknown, "", "unknown"},
+		{"unknown", Run{Outcome: &play.Outcome{Report: with(verdict.Unknown)}}, cli.Inconclusive, "", "unknown"},
+		{"limit", Run{Outcome: &play.Outcome{Limit: &sim.Limit{Name: "events", Max: 3}}}, cli.Inconclusive, "", "unknown"},
 		{"limit after violation", Run{Outcome: &play.Outcome{
 			Report: with(verdict.Violated), Limit: &sim.Limit{Name: "events", Max: 3}}}, cli.Violated, "", "violated"},
 		{"fault", Run{Outcome: &play.Outcome{
-			Report: with(verdict.Violated), Fault: &sim.Fault{Text: "two leaders"}, Events: 12, Virtual: sim.Second}}, cli.Fault,
+			Report: with(verdict.Violated), Fault: &sim.Fault{Text: "two leaders"}, Events: 12, Virtual: sim.Second}}, cli.InternalError,
 			"internal error: ziti-1.0.0, seed 7, event 12, at 1s: two leaders\n" +
 				"reproduce it with: gyre run 'my plan.txt' -a ziti-1.0.0 --seed 7", "fault"},
-		{"nondeterminism", Run{Outcome: &play.Outcome{Report: with(verdict.Holds)}, Diverged: "somewhere"}, cli.Diverged,
+		{"nondeterminism", Run{Outcome: &play.Outcome{Report: with(verdict.Holds)}, Diverged: "somewhere"}, cli.Nondeterministic,
 			"nondeterminism: ziti-1.0.0, seed 7: somewhere", "nondeterminism"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

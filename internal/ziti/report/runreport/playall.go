@@ -29,7 +29,7 @@ func PlayAll(plan *plan.Plan, all []play.Options, twice bool) iter.Seq[Run] {
 		o, start := all[i], time.Now()
 		r.Outcome, r.Err = play.Run(plan, o)
 		if r.Err == nil && twice {
-			r.Diverged = campaign.Again(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
+			r.Diverged = campaign.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 				second := o
 				second.Forks = 0
 				second.Observers = nil // those of the flags have seen the run
