@@ -1,0 +1,137 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/model"
+	"gyre/model/facts"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/plan"
+)
+
+// Each line of the file is part of a scenario, with semicolons between its lines, and the result is the complete error
+// or the scenario as it is printed. A cluster with one service and one SDK comes first unless the line has its own.
+func TestParserMatchesGoldenResults(t *testing.T) {
+	checkGolden(t, "testdata/parsed.txt", func(_ *testing.T, words []string) string {
+		text := strings.Join(words, " ")
+		if !strings.Contains(text, "settle") {
+			text += "; settle 1m"
+		}
+		header := ""
+		if !strings.Contains(strings.ToLower(text), "cluster") {
+			header = "cluster controllers=2 routers=3 spares=1; service web on rtr1; sdk api via rtr1; "
+		}
+		p, err := plan.Parse("p", "# A test.\n"+strings.ReplaceAll(header+text, "; ", "\n"))
+		if err != nil {
+			return strings.ReplaceAll(err.Error(), "\n", " / ")
+		}
+		params := model.DefaultParams()
+		return fmt.Sprintf("ok: %s (options %v, own version %q, names versions %t, other releases %d, %d algorithms)",
+			strings.TrimPrefix(oneLineScenario(p), header), p.Options(), p.OwnVersion(), p.NamesVersions(),
+			p.OtherReleases(model.Ziti210, &params), len(p.Algorithms()))
+	})
+}
+
+// Removing nodes renumbers the others in every line that names them. Each line of the file is a scenario.
+func TestDroppedNodesMatchGoldenHashes(t *testing.T) {
+	checkGolden(t, "testdata/dropped.txt", func(t *testing.T, words []string) string {
+		p, err := goldenPlan(words[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := goldenResult{input: words}
+		for _, kind := range []struct {
+			name  string
+			count int
+			drop  func(p *plan.Plan, from, to int)
+		}{
+			{"controllers", p.Controllers + p.Spares, (*plan.Plan).DropControllers},
+			{"routers", p.Routers, (*plan.Plan).DropRouters},
+			{"sdks", len(p.SDKs), (*plan.Plan).DropSDKs},
+		} {
+			var smaller []string
+			for n := 1; n <= min(kind.count, 4) && kind.count > 1; n++ {
+				q := p.Clone()
+				kind.drop(q, n-1, n)
+				smaller = append(smaller, oneLineScenario(q))
+			}
+			r.addHash(kind.name, smaller)
+		}
+		r.addHash("original", oneLineScenario(p))
+		return r.text(t)
+	})
+}
+
+// Each line of the file replaces the first line of a corpus file that begins with its first word by the other words,
+// and the result is the complete error.
+func TestDamagedCorpusFilesMatchGoldenErrors(t *testing.T) {
+	file, err := os.ReadFile("testdata/entry.corpus")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkGolden(t, "testdata/damaged.txt", func(t *testing.T, words []string) string {
+		lines := strings.Split(string(file), "\n")
+		i := slices.IndexFunc(lines, func(line string) bool {
+			return strings.HasPrefix(strings.ReplaceAll(line, " ", "_"), words[0])
+		})
+		if i < 0 {
+			t.Fatalf("no line begins with %s", words[0])
+		}
+		lines[i] = strings.Join(words[1:], " ")
+		e, err := corpusfile.Parse("entry", strings.Join(lines, "\n"))
+		if stale, ok := corpusfile.Stale(err); ok {
+			return fmt.Sprintf("stale after %d of %d: %v", stale.Applied, stale.Of, err)
+		}
+		if err != nil {
+			return err.Error()
+		}
+		return fmt.Sprintf("ok: %v, digest %x, %d lines of trace, why: %s", e.Bucket(), e.Digest, len(e.Trace), e.Why)
+	})
+}
+
+// Each line of the file is a known problem, and the result says which versions have it.
+func TestAffectedVersionsMatchGoldenResults(t *testing.T) {
+	checkGolden(t, "testdata/affected.txt", func(_ *testing.T, words []string) string {
+		f := facts.Of(words[0])
+		has, fixed := f.Pair()
+		return fmt.Sprintf("last %q, pair %q %q, span %q, versions %q", f.Last(), has, fixed, f.Span(), f.Versions())
+	})
+}
+
+// Each line of the file is a program and a version. The result says how the model represents it and, as a hash, which
+// known problems it has.
+func TestVersionsMatchGoldenResults(t *testing.T) {
+	all := facts.All()
+	checkGolden(t, "testdata/versions.txt", func(t *testing.T, words []string) string {
+		program, version := words[0], words[1]
+		r := goldenResult{input: words}
+		nearest, knowledge := facts.Known(program, version)
+		sdk, built := facts.SDKOf(program, version)
+		r.addf("nearest=%q/%d sdk=%q/%q", nearest, knowledge, sdk, built)
+		if program == "ziti" {
+			a, note, ok := model.ForVersion(version, words[2:]...)
+			r.addf("%t %q %q %v", ok, a.Name, note, model.SettingsOf(version, words[2:]...))
+			if ok {
+				r.addf("lacking=%v surplus=%v", model.Lacking(version), model.Surplus(version))
+			}
+		} else {
+			client, err := model.ParseClient(program + "-" + version)
+			r.addf("%+v %v", client, err)
+		}
+		var answers []any
+		for _, f := range all {
+			if f.HasProgram(program, version) {
+				answers = append(answers, f.ID, f.MendedFor(program, version))
+			}
+			if f.Before(program, version) {
+				answers = append(answers, "before "+f.ID)
+			}
+		}
+		r.addHash("facts", answers)
+		return r.text(t)
+	})
+}

@@ -1,0 +1,242 @@
+package scenarios_test
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"gyre/checker/linear"
+	"gyre/checker/verdict"
+	"gyre/model"
+	"gyre/scenarios"
+	"gyre/scenarios/corpusfile"
+	"gyre/scenarios/generate"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+var goldenOut = flag.String("gyre.golden.out", "", "write what the golden tests hash to files in this directory")
+
+// The complete results of many small runs must not change by accident: the digest, the fingerprints of the state, every
+// verdict with its evidence and explanation, the outages, the gauges and the recorded histories. The runs were chosen
+// so that together they reach as much of the model and the checker as possible in little time.
+//
+// Each line of the file is "SCENARIO ALGORITHM MODE [SETTING...] => RESULT". To add a run, write the left side and use
+// -update. To see why a hash differs, use -gyre.golden.out in both revisions and compare the directories.
+func TestRunsMatchGoldenResults(t *testing.T) {
+	checkGolden(t, "testdata/runs.txt", func(t *testing.T, words []string) string {
+		result, err := goldenRun(words)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return result
+	})
+}
+
+// checkGolden computes the result of each line "INPUT => RESULT" of a file and compares it, or rewrites the file if
+// -update is set. Under the race detector it checks every tenth line.
+func checkGolden(t *testing.T, file string, compute func(t *testing.T, words []string) string) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	for i, line := range lines {
+		if raceEnabled && !*update && i%10 != 0 {
+			continue
+		}
+		input, want, _ := strings.Cut(line, " => ")
+		got := compute(t, strings.Fields(input))
+		if got != want && !*update {
+			t.Errorf("%s:%d: %s\n\twant %s\n\tgot  %s", file, i+1, input, want, got)
+		}
+		lines[i] = input + " => " + got
+	}
+	if *update {
+		if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// goldenResult builds the right side of a line of a golden file.
+type goldenResult struct {
+	input []string
+	parts []string
+	err   error
+}
+
+func (r *goldenResult) addf(format string, args ...any) {
+	r.parts = append(r.parts, fmt.Sprintf(format, args...))
+}
+
+// addHash adds a short hash of the values as JSON, and writes the JSON to a file if -gyre.golden.out is set.
+func (r *goldenResult) addHash(label string, values ...any) {
+	text, err := json.Marshal(values)
+	if err == nil && *goldenOut != "" {
+		name := strings.ReplaceAll(strings.Join(r.input, "_"), "/", "_") + "." + label + ".json"
+		indented, _ := json.MarshalIndent(values, "", " ")
+		err = os.WriteFile(filepath.Join(*goldenOut, name), indented, 0o644)
+	}
+	if err != nil {
+		r.err = err
+	}
+	sum := sha256.Sum256(text)
+	r.addf("%s:%x", label, sum[:4])
+}
+
+func (r *goldenResult) String() string { return strings.Join(r.parts, " ") }
+
+// text returns the result, or fails the test if a value could not be hashed or written.
+func (r *goldenResult) text(t *testing.T) string {
+	t.Helper()
+	if r.err != nil {
+		t.Fatal(r.err)
+	}
+	return r.String()
+}
+
+// goldenConfigs returns the limits of generated scenarios by name. They are small, so that the runs are cheap.
+func goldenConfigs() map[string]generate.Config {
+	return map[string]generate.Config{
+		"small":  {Controllers: 3, Routers: 2, Services: 3},
+		"sdks":   {Controllers: 3, Routers: 2, Services: 2, SDKs: true, OneRelease: true},
+		"single": {Controllers: 1, Routers: 3, Services: 4, SDKs: true, OneRelease: true},
+		"wide":   {Controllers: 5, Routers: 3, Services: 30, Cards: 8, OneRelease: true},
+		"pct":    {Controllers: 3, Routers: 2, Services: 2, Depth: 3},
+		"calm":   {Controllers: 3, Routers: 2, Services: 3, FaultFree: true, Settle: model.Ziti210},
+		"fixed":  {Cluster: 7, Without: []string{"crash", "cut"}, SDKs: true},
+		"any":    {},
+		"anysdk": {SDKs: true},
+	}
+}
+
+// goldenPlan returns the scenario that a word names: CONFIG:SEED is generated, a path is a file of the repository,
+// and anything else is built in.
+func goldenPlan(word string) (*plan.Plan, error) {
+	if config, number, ok := strings.Cut(word, ":"); ok {
+		seed, err := strconv.ParseUint(number, 10, 64)
+		c, known := goldenConfigs()[config]
+		if err != nil || !known {
+			return nil, fmt.Errorf("bad generated scenario %q", word)
+		}
+		return generate.Plan(sim.Seed(seed), c), nil
+	}
+	if f, ok := scenarios.Load(word); ok {
+		return plan.Parse(word, f.Text)
+	}
+	text, err := os.ReadFile(filepath.Join("..", word))
+	if err != nil {
+		return nil, err
+	}
+	if filepath.Ext(word) != ".trace" {
+		return plan.Parse(word, string(text))
+	}
+	entry, err := corpusfile.Parse(word, string(text))
+	if err != nil {
+		return nil, err
+	}
+	return entry.Plan, nil
+}
+
+// goldenOptions returns the scenario and the options for the words SCENARIO ALGORITHM MODE [SETTING...]. The algorithm
+// may be a version of OpenZiti. A generated scenario for ziti-gossip gets random answers to the design questions.
+func goldenOptions(words []string) (*plan.Plan, play.Options, error) {
+	p, err := goldenPlan(words[0])
+	if err != nil {
+		return nil, play.Options{}, err
+	}
+	a, ok := model.LookupAlgorithm(words[1])
+	if !ok {
+		a, _, _ = model.ForVersion(words[1])
+	}
+	if a.Release == model.ZitiGossip && strings.Contains(words[0], ":") {
+		p = generate.Choose(p, p.Seed)
+	}
+	o := play.Options{Algorithm: a, Set: append(model.SettingsOf(a.Version), words[3:]...), Events: 150_000}
+	switch words[2] {
+	case "full":
+		o.Measure, o.Record = true, true
+	case "lean":
+		o.Lean, o.UntilRest, o.NoDigest, o.LateDigest, o.Measure = true, true, true, true, true
+	case "fast":
+		o.Lean, o.Hush = true, true
+	case "confirm":
+		o.Lean, o.Reconfirm, o.Forks = true, true, 1
+	default:
+		err = fmt.Errorf("unknown mode %q", words[2])
+	}
+	return p, o, err
+}
+
+// goldenRun runs a line of testdata/runs.txt and returns its result.
+func goldenRun(words []string) (string, error) {
+	p, options, err := goldenOptions(words)
+	if err != nil {
+		return "", err
+	}
+	var states []uint64
+	scout, survey := generate.NewScout(p), generate.NewSurvey(p)
+	options.Observers = []sim.Observer[model.Msg]{scout}
+	if !options.Hush { // heartbeats are not skipped if anybody watches every event
+		options.Observers = append(options.Observers, survey)
+		next := uint64(0)
+		options.After = func(w play.World) {
+			if n := w.Events(); n >= next {
+				states, next = append(states, w.State()), n+8+n/64
+			}
+		}
+	}
+	o, err := play.Run(p, options)
+	if err != nil {
+		return "", err
+	}
+	r := goldenResult{input: words}
+	r.addf("%016x %d", o.Digest, o.Events)
+	var transitions []int
+	scout.Seen.Each(func(transition int) { transitions = append(transitions, transition) })
+	r.addHash("states", states, transitions, survey.Sites())
+	r.addOutcome(o)
+	return r.String(), r.err
+}
+
+// addOutcome adds the report and everything that is derived from it, followed by the violations in plain text.
+func (r *goldenResult) addOutcome(o *play.Outcome) {
+	took, rested := o.Report.Took()
+	r.addHash("report", o.Report, took, rested, o.Report.Judged(), o.Reading, o.Virtual, len(o.Skipped), len(o.Idle))
+	if o.Recorder != nil {
+		blind, undecided := o.Recorder.Check(linear.Blind, 2000)
+		ordered, undecidedOrdered := o.Recorder.Check(linear.Ordered, 2000)
+		r.addHash("history", o.Recorder.Histories(), o.Recorder.Marks(), blind, undecided, ordered, undecidedOrdered)
+	}
+	switch {
+	case o.Fault != nil:
+		r.addf("fault=%q", o.Fault.Text)
+		return
+	case o.Limit != nil:
+		r.addf("limit")
+		return
+	}
+	e := o.Explain()
+	var texts, violated []string
+	for i := range e.Report.Verdicts {
+		v := &e.Report.Verdicts[i]
+		texts = append(texts, play.Summary(e.Outcome, v.Property), v.Sentence().Brief())
+		if v.Dispute != nil {
+			texts = append(append(texts, v.Dispute.Mermaid()), v.Dispute.Words(o.Names)...)
+		}
+		if v.Status == verdict.Violated {
+			violated = append(violated, v.Property+"/"+v.Rung.String())
+		}
+	}
+	r.addHash("causes", e.Report.Verdicts, e.Buckets, e.Digest, texts, play.Outages(o))
+	r.parts = append(r.parts, violated...)
+}
