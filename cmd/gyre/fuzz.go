@@ -91,6 +91,12 @@ simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
 			return s.fuzz(cmd, &f)
 		},
 	}
+	f.registerFlags(cmd)
+	return cmd
+}
+
+// registerFlags adds the flags of gyre fuzz, and their completions, to cmd.
+func (f *fuzzFlags) registerFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.DurationVar(&f.duration, "for", 0, "stop after this time, as in 10m (default 1m, "+
 		"unless --seeds is given or a scenario is swept)")
@@ -121,7 +127,6 @@ simulated), 4 internal error, 5 nondeterminism, 130 interrupted.`,
 	registerCompletion(cmd, "strategy", completeStrategies)
 	registerCompletion(cmd, "scenario", completeScenario)
 	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
-	return cmd
 }
 
 func completeStrategies(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {

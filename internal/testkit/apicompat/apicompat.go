@@ -77,8 +77,8 @@ func (p *printer) printObject(o types.Object) {
 	}
 }
 
-// printValue prints that a value can be used as its type. If the type has no name outside of its package, only the value is
-// used.
+// printValue prints a declaration that compiles only if the named value is assignable to t. If t cannot be written
+// outside its package, the declaration only mentions the value.
 func (p *printer) printValue(indent, name string, t types.Type) {
 	if b, ok := t.(*types.Basic); ok && b.Info()&types.IsUntyped != 0 || hasUnexportedPart(t) {
 		fmt.Fprintf(&p.body, "%svar _ = %s\n", indent, name)
@@ -177,8 +177,8 @@ func (p *printer) printMethods(name string, named *types.Named) {
 	}
 }
 
-// plainSignature returns the signature of a function without names, type parameters and receiver. If there is a receiver, it
-// is the first parameter, as in a method expression.
+// plainSignature returns a function's signature without parameter names and type parameters. If receiver is not
+// nil, it becomes the first parameter, as in a method expression.
 func plainSignature(s *types.Signature, receiver types.Type) *types.Signature {
 	var params, results []*types.Var
 	if receiver != nil {

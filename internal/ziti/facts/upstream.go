@@ -44,7 +44,8 @@ func parseUpstream(text string) (*Upstream, error) {
 		if len(f) == 0 || f[0] == "#" {
 			continue
 		}
-		wrong := fmt.Errorf("upstream.table, line %d: cannot be read: write it anew (go run ./internal/ziti/facts/update)", number)
+		wrong := fmt.Errorf("upstream.table, line %d: cannot be read: write it anew (go run ./internal/ziti/facts/update)",
+			number)
 		if len(f) < 3 {
 			return nil, wrong
 		}

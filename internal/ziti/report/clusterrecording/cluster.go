@@ -306,7 +306,8 @@ func (r *Cluster) setTerminator(at sim.Time, host sim.NodeID, place ledger.Place
 	b := termKey{host: host, place: place}
 	h := r.places[b]
 	if h == nil {
-		h = &holding{track: recording.Track{Kind: recording.Terminator, Host: r.names.Nodes[host], About: Place(r.names, place)}}
+		track := recording.Track{Kind: recording.Terminator, Host: r.names.Nodes[host], About: Place(r.names, place)}
+		h = &holding{track: track}
 		r.places[b] = h
 	}
 	h.terms = slices.DeleteFunc(h.terms, func(e entry) bool { return e.term == term })

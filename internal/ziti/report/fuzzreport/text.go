@@ -62,7 +62,8 @@ func (p *Printer) Head() {
 	}
 	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %d workers", what, c.First, end, c.Strategy, c.Workers)
 	if p.Newest {
-		p.printField("releases", "%s and %s (-a all runs the older releases, too)", c.Algorithms[0].Name, c.Algorithms[1].Name)
+		p.printField("releases", "%s and %s (-a all runs the older releases, too)",
+			c.Algorithms[0].Name, c.Algorithms[1].Name)
 	}
 	p.printField("model", "OpenZiti (gyre fuzz SCENARIO runs your own program: see gyre build --help)")
 	p.printField("corpus", "%s", cmp.Or(c.Corpus, nothingSaved))

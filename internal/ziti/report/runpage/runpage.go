@@ -117,7 +117,8 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 // pageVerdict converts a verdict for the HTML report. A violation includes its evidence and the steps that led to
 // it, oldest first; for a spin these are one cycle.
 func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
-	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(), At: v.At, Period: v.Period,
+	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(),
+		At: v.At, Period: v.Period,
 		Length: v.Length}
 	if v.Period > 0 && v.Creates > 0 { // the period of a lasso may have many creates
 		p.Period = v.Length / sim.Duration(v.Creates)
