@@ -35,6 +35,7 @@ func (c *controller) selectTerminator(call pendingCall, exclude model.TermID) {
 			}
 		}
 	}
+	// A router of 0 matches all routers.
 	for _, e := range c.gossipOnlyTerminators(call.service, 0) {
 		if e.Term == exclude {
 			continue
@@ -73,6 +74,7 @@ func (c *controller) handleRouteReply(m *model.Msg) {
 			c.dispatch(&model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: []model.TermID{call.term},
 				Source: c.self}, requester{purpose: forNobody})
 		}
+		// call.failed is 0 on the first attempt, so there is only one retry.
 		if m.Code != model.OK && call.failed == 0 {
 			call.failed = m.Code
 			c.selectTerminator(call, call.term)

@@ -50,9 +50,9 @@ func (c *controller) canonAge(v *sim.Canon, label string, t sim.Time, age sim.Du
 func (d *db) canon(v *sim.Canon, c *controller) {
 	v.Count("applied", d.applied, d.applied)
 	for i := range d.byRouter {
-		of := &d.byRouter[i]
-		v.Int("rows", int64(of.count))
-		for k := of.first; k != 0; k = d.rows[k].next {
+		stored := &d.byRouter[i]
+		v.Int("rows", int64(stored.count))
+		for k := stored.first; k != 0; k = d.rows[k].next {
 			r := &d.rows[k]
 			v.Ref("", model.ClassTerm, uint64(r.term))
 			v.Ref("", model.ClassService, uint64(r.service))
@@ -60,14 +60,14 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 			v.Node("via", r.source)
 			c.canonAge(v, "created", r.createdAt, c.params.ValidateAge)
 		}
-		for k := range of.policies {
-			p := &of.policies[k]
+		for k := range stored.policies {
+			p := &stored.policies[k]
 			v.Ref("", model.ClassService, uint64(p.service))
 			v.Int("n", int64(p.n))
 			v.Flag("allowed", p.allowed)
 			v.Count("v", d.version(p), d.version(p))
 		}
-		v.Count("identity", of.identity.index, of.identity.index)
+		v.Count("identity", stored.identity.index, stored.identity.index)
 	}
 	d.fences.canon(v)
 	d.drained.canon(v)
@@ -150,13 +150,14 @@ func (c *controller) canonMesh(v *sim.Canon) {
 func (c *controller) canonRouters(v *sim.Canon) {
 	for i := range c.channels {
 		ch := &c.channels[i]
+		// The labels, such as "speaks" for the router's release and "late" for unsent messages, only name the values.
 		if ch.unlisted != 0 {
 			v.Int("unlisted", 1)
 		}
-		m := &c.models[i]
+		history := &c.models[i]
 		v.Node("router", ch.router)
-		v.Count("model", m.index, m.index)
-		v.Int("replay", int64(len(m.changes)))
+		v.Count("model", history.index, history.index)
+		v.Int("replay", int64(len(history.changes)))
 		v.Flag("connected", ch.conn != 0)
 		if ch.conn == 0 {
 			continue
@@ -173,9 +174,9 @@ func (c *controller) canonRouters(v *sim.Canon) {
 			v.When("at", ch.backlog[k].at)
 			ch.backlog[k].msg.Canon(v)
 		}
-		if m.sub.conn != 0 {
-			v.Count("held", m.sub.routerIndex, m.index)
-			c.canonDeadline(v, "lease", m.sub.until)
+		if history.sub.conn != 0 {
+			v.Count("held", history.sub.routerIndex, history.index)
+			c.canonDeadline(v, "lease", history.sub.until)
 		}
 	}
 }
@@ -192,42 +193,43 @@ func (c *controller) canonDeadline(v *sim.Canon, label string, t sim.Time) {
 // canonValidator writes the validation loop to the state fingerprint: its queued events, the unvalidated rows of
 // each router, and the queued deletes.
 func (c *controller) canonValidator(v *sim.Canon) {
-	l := &c.validator
-	v.Flag("awake", l.awake)
-	v.Int("events", int64(len(l.events)))
-	for i := range l.events {
-		n := &l.events[i]
-		v.Int("event", int64(n.kind))
-		v.Node("of", n.router)
-		v.Flag("done", n.done)
-		c.canonUnvalidated(v, &n.check)
-		for k := range n.rows {
-			c.canonUnvalidated(v, &n.rows[k])
+	loop := &c.validator
+	v.Flag("awake", loop.awake)
+	v.Int("events", int64(len(loop.events)))
+	for i := range loop.events {
+		event := &loop.events[i]
+		v.Int("event", int64(event.kind))
+		v.Node("of", event.router)
+		v.Flag("done", event.done)
+		c.canonUnvalidated(v, &event.check)
+		for k := range event.rows {
+			c.canonUnvalidated(v, &event.rows[k])
 		}
-		if n.body != nil {
-			n.body.Canon(v)
+		if event.body != nil {
+			event.body.Canon(v)
 		}
 	}
-	for i := range l.toValidate {
-		r := &l.toValidate[i]
-		v.Int("unvalidated rows", int64(len(r.position)))
-		for k := range r.list {
-			if r.list[k].term != 0 {
-				c.canonUnvalidated(v, &r.list[k])
-				v.Flag("ruled", k < r.filtered)
+	for i := range loop.toValidate {
+		pending := &loop.toValidate[i]
+		v.Int("unvalidated rows", int64(len(pending.position)))
+		for k := range pending.list {
+			if pending.list[k].term != 0 {
+				c.canonUnvalidated(v, &pending.list[k])
+				// Whether applySourceOrLeaderRule has seen this row.
+				v.Flag("ruled", k < pending.filtered)
 			}
 		}
-		v.Flag("as-leader", r.asLeader)
-		v.Flag("checking", r.checking)
-		if r.checking {
-			c.canonAge(v, "sent", r.sentAt, c.params.ValidateGuard)
+		v.Flag("as-leader", pending.asLeader)
+		v.Flag("checking", pending.checking)
+		if pending.checking {
+			c.canonAge(v, "sent", pending.sentAt, c.params.ValidateGuard)
 		}
 	}
-	v.Flag("deleting", l.deleting)
-	if l.deleting {
-		c.canonAge(v, "since", l.deletingSince, c.params.DeleteGuard)
+	v.Flag("deleting", loop.deleting)
+	if loop.deleting {
+		c.canonAge(v, "since", loop.deletingSince, c.params.DeleteGuard)
 	}
-	for _, term := range l.deletes.list {
+	for _, term := range loop.deletes.list {
 		if term != 0 {
 			v.Ref("queued", model.ClassTerm, uint64(term))
 		}

@@ -60,6 +60,7 @@ func (c *controller) upgradedToSignedSessions() bool {
 // deleted. An upgrade deletes such sessions (controller/db/migrations.go), but programs still hold their tokens,
 // which are recorded as malformed because no controller can parse them.
 func (c *controller) dropPreUpgradeSession(slot uint64, m model.Msg) bool {
+	// A record without flags is neither signed nor deleted yet, so it dates from before the upgrade.
 	if c.upgradedToSignedSessions() && m.Flags == 0 {
 		m.Flags = sessionDeleted
 		c.out.Save(fileClients, slot, m)
@@ -110,9 +111,9 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 // answerClient fills in the answer to an SDK host's request. A login creates an API session. Every other request
 // needs a valid one. A session request also needs a bind policy: with the flag On it creates a service session,
 // and otherwise refreshes one. Its answer lists the routers that the host can use.
-func (c *controller) answerClient(host sim.NodeID, m, answer *model.Msg) {
+func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 	stored := c.storesSessionsOf(host)
-	if m.Code == model.AskLogin {
+	if request.Code == model.AskLogin {
 		if stored && c.findClientSession(host, 0) < 0 {
 			c.addClientSession(clientSession{host: host})
 		}
@@ -121,32 +122,36 @@ func (c *controller) answerClient(host sim.NodeID, m, answer *model.Msg) {
 		}
 		return
 	}
-	if c.now.Sub(sim.Time(m.Index)) > model.APISessionTimeout || stored && c.findClientSession(host, 0) < 0 {
+	// Index is the time from which the API session's timeout runs. Service 0 selects the API session.
+	if c.now.Sub(sim.Time(request.Index)) > model.APISessionTimeout || stored && c.findClientSession(host, 0) < 0 {
 		answer.Code = model.Unauthorized
 		return
 	}
-	if m.Code != model.AskSession {
+	if request.Code != model.AskSession {
 		return
 	}
-	access := c.db.lookupPolicy(host, m.Service)
+	access := c.db.lookupPolicy(host, request.Service)
 	if access.n == 0 {
 		answer.Code = model.InvalidService
 		return
 	}
-	answer.Token = m.Token
-	if i := c.findClientSession(host, m.Service); stored {
+	answer.Token = request.Token
+	if i := c.findClientSession(host, request.Service); stored {
 		switch {
-		case m.Flags&model.On != 0 && i >= 0:
+		// A create, and the session exists: reuse its token. Bug B54 returns the new, unstored token instead.
+		case request.Flags&model.On != 0 && i >= 0:
 			if !c.cfg.Bugs.Has(model.B54) {
 				answer.Token = c.clients[i].token // there is one for each API session and service
 			}
-		case m.Flags&model.On != 0:
-			c.addClientSession(clientSession{host, m.Service, m.Token})
-		case !c.hasToken(m.Token) && (c.release < model.Ziti210 || slices.Contains(c.malformed, m.Token)):
+		case request.Flags&model.On != 0:
+			c.addClientSession(clientSession{host, request.Service, request.Token})
+		// A refresh of an unknown session fails before ziti-2.1.0, and always if the token cannot be parsed.
+		case !c.hasToken(request.Token) && (c.release < model.Ziti210 || slices.Contains(c.malformed, request.Token)):
 			answer.Code = model.NotFound // later the SDK asks for routers with the session, and nobody looks at that
 			return
 		}
 	}
+	// Index tells the host the version of the service.
 	answer.Index = c.db.version(&access)
 	answer.Body = &model.NodeList{Nodes: c.usableRouters(host)}
 }
@@ -157,13 +162,14 @@ const bootTime = 10 * sim.Second
 // usableRouters returns the routers through which an SDK host can bind, as far as they are connected to this
 // controller. During bootTime, and with the fix MendList, disconnected routers are listed too.
 func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
-	via, list := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via, []sim.NodeID(nil)
+	candidates, list := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via, []sim.NodeID(nil)
+	// Bug B53: only the first ten routers are considered, even if they are offline.
 	if c.cfg.Bugs.Has(model.B53) {
-		via = via[:min(len(via), maxListedRoutersOld)]
+		candidates = candidates[:min(len(candidates), maxListedRoutersOld)]
 	}
-	all := c.now < sim.Time(bootTime) || c.cfg.Mended(model.MendList)
-	for _, router := range via {
-		if ch := c.channel(router); ch != nil && (ch.conn != 0 || all) && len(list) < maxListedRouters {
+	includeOffline := c.now < sim.Time(bootTime) || c.cfg.Mended(model.MendList)
+	for _, router := range candidates {
+		if ch := c.channel(router); ch != nil && (ch.conn != 0 || includeOffline) && len(list) < maxListedRouters {
 			list = append(list, router)
 		}
 	}
@@ -178,6 +184,7 @@ func (c *controller) endSessions(host sim.NodeID, service model.ServiceID) {
 	}
 	token := c.clients[i].token
 	c.clients = slices.Delete(c.clients, i, i+1)
+	// The record's key on disk packs the host and the service.
 	c.out.Erase(fileClients, uint64(host)<<16|uint64(service))
 	for i := range c.channels {
 		c.send(&c.channels[i], model.Msg{Kind: model.SessionRemoved, Body: &model.TokenList{Tokens: []model.Token{token}}})

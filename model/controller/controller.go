@@ -80,10 +80,12 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 			c.addPeer(id)
 		}
 	}
+	// nodeIndex maps a node id to its position plus 1: positive for routers, then SDK hosts, and negated for peers.
 	for i, id := range cfg.Routers {
 		c.setNodeIndex(id, int32(i)+1)
 		c.channels[i].router = id
 	}
+	// A twin is a second node with a router's identity, so it shares that router's position.
 	for _, t := range cfg.Twins {
 		c.setNodeIndex(t.Node, c.nodeIndex[t.Of])
 	}
@@ -99,6 +101,7 @@ func newController(cfg *model.Config, self sim.NodeID) *controller {
 	}
 	c.updateMembership()
 	c.db.init(cfg.Identities(), c.nodeIndex)
+	// The algorithm "ideal" is ziti-2.1.0 with a database that accepts only writes which match the policies.
 	if cfg.Release == model.Ideal {
 		c.release, c.db.ideal = model.Ziti210, true
 	}
@@ -122,8 +125,8 @@ func (c *controller) channel(router sim.NodeID) *channel {
 	return &c.channels[c.nodeIndex[router]-1]
 }
 
-// Step implements sim.Node. It handles one input from the simulator, then completes the writes that the input has
-// unblocked, and arms the timer for the next timeout.
+// Step is the controller's event handler (sim.Node). It handles one input from the simulator, then completes the
+// raft writes that the input has unblocked, and arms the timer for the next timeout.
 func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[model.Msg]) {
 	c.now, c.out = now, out
 	switch in.Kind {
@@ -166,6 +169,8 @@ func (c *controller) boot(life uint32, disk *sim.Disk[model.Msg]) {
 	c.booted = true
 }
 
+// handleConnect registers a new connection from a router or another controller. Connections of SDK hosts need no
+// state.
 func (c *controller) handleConnect(in *sim.Input[model.Msg]) {
 	if c.isClient(in.From) {
 		return
@@ -177,6 +182,8 @@ func (c *controller) handleConnect(in *sim.Input[model.Msg]) {
 	c.peerUp(in.From, in.Conn, in.Accepted)
 }
 
+// handleDisconnect handles the end of a connection to a router or another controller. Connections of SDK hosts
+// have no state.
 func (c *controller) handleDisconnect(in *sim.Input[model.Msg]) {
 	if c.isClient(in.From) {
 		return
@@ -265,6 +272,7 @@ func (c *controller) handleRequest(m model.Msg) {
 	case model.ValidateReply:
 		c.deleteDeniedRows(m)
 	case model.ValidateSessions:
+		// Peer is set if the sessions belong to an SDK host, and 0 if they are the router's own.
 		if m.Peer != 0 {
 			c.validateClientSessions(&m)
 		} else {
@@ -280,6 +288,7 @@ func (c *controller) handleRequest(m model.Msg) {
 		c.answerAudit(m)
 	case model.RouteReply:
 		c.handleRouteReply(&m)
+	// The controller queues this task for itself, for example when a router connects.
 	case model.Task:
 		c.queueRowsForValidation(m)
 	default:

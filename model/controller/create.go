@@ -7,10 +7,10 @@ import (
 	"gyre/sim"
 )
 
-// handleCreate is the first half of the handler that creates a terminator. It picks the variant for the release
-// and the requester (m.Peer is the SDK host, or 0 for a router's own terminator). The variants read the database,
-// and defer the write to submitCreate. In between, the database may change and later requests may overtake this
-// one.
+// handleCreate handles a router's request to create a terminator, by choosing the handler of the modelled OpenZiti
+// release. m.Peer is the application that hosts the terminator with an SDK, or 0 if the router itself does. The
+// handlers only read the database, and leave the write to a later task, submitCreate. In between, the database may
+// change and later requests may overtake this one.
 func (c *controller) handleCreate(m model.Msg) {
 	switch {
 	case c.db.ideal:
@@ -83,13 +83,16 @@ func (c *controller) createOrFind(m model.Msg) {
 	}
 }
 
-// createReportingFailures is CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff to 45bf52744). A
-// refusal by policies is still only logged; every other failure is answered. Until 10f4ad046 (v1.6.6) any controller
-// that has the row answers success, although the delete of the row may be on its way (B26).
+// createReportingFailures handles a request to create a terminator: it checks the policies, answers from the
+// database if the terminator exists, and otherwise schedules the write. A refusal by policies is only logged;
+// every other failure is answered. It models CreateTunnelTerminatorV2 from ziti-1.4.0-pre to ziti-1.8.0 (ec57c80ff
+// to 45bf52744).
 func (c *controller) createReportingFailures(m model.Msg) {
 	if !c.checkPoliciesSilently(&m) {
 		return
 	}
+	// The leader may always answer from its database. Until 10f4ad046 (v1.6.6) a follower does so too, although a
+	// delete of the row may be on its way (bug B26), unless the parameter LeaderConfirms forbids it.
 	if r := c.db.find(m.Term); r != nil && (c.profile.trustsOwnRow && c.params.LeaderConfirms == 0 || c.log.IsLeader()) {
 		if !r.matches(&m) {
 			c.refuse(&m, model.Mismatch)
@@ -101,11 +104,13 @@ func (c *controller) createReportingFailures(m model.Msg) {
 	c.out.Defer(laneSubmit, m)
 }
 
-// createAtHead models CreateTunnelTerminatorV2, and the handler for SDKs, at OpenZiti's HEAD. It checks the SDK's
-// session and the policies, and answers every failure. It then answers from the existing row, if answersFromRow
-// allows that, or submits the create.
+// createAtHead handles a request to create a terminator as the newest modelled OpenZiti does
+// (CreateTunnelTerminatorV2, and the handler for SDKs). It checks the session and the policies, and answers every
+// failure. It then answers from the existing database row, if answersFromRow allows that, or schedules the write.
 func (c *controller) createAtHead(m model.Msg) {
+	// Peer is set if an application hosts the terminator with an SDK. Only those requests have a session.
 	if m.Peer != 0 && !c.acceptsSession(&m) {
+		// Bug B55: a token from before an upgrade is reported as unreadable, and not as unknown.
 		if c.cfg.Bugs.Has(model.B55) && slices.Contains(c.malformed, m.Token) {
 			c.refuse(&m, model.Malformed)
 			return
@@ -114,6 +119,7 @@ func (c *controller) createAtHead(m model.Msg) {
 		return
 	}
 	access := c.db.lookupPolicy(hostOf(&m), m.Service)
+	// n is the number of terminators that the host may create for the service.
 	if access.n == 0 {
 		c.refuseByPolicy(&m, model.InvalidService)
 		return
@@ -137,6 +143,7 @@ func (c *controller) createAtHead(m model.Msg) {
 // (create_terminator_v2.go). It checks the session and the policies, and answers every refusal. Any controller
 // that has the row answers from it, without a write.
 func (c *controller) createForSDK(m model.Msg) {
+	// Peer is the hosting application, and access.n the number of terminators that it may create.
 	access := c.db.lookupPolicy(m.Peer, m.Service)
 	r := c.db.find(m.Term)
 	switch {
@@ -180,6 +187,7 @@ func (c *controller) submitCreate(m model.Msg) {
 	e := &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term, Service: m.Service, N: m.N,
 		Router: m.Router, Source: c.self}
 	if c.release == model.Reference {
+		// Aux is the request's generation, a fencing token by which older requests are rejected.
 		e.Gen = m.Aux
 	}
 	c.dispatch(e, requester{purpose: forCreate, msg: m})
@@ -188,35 +196,39 @@ func (c *controller) submitCreate(m model.Msg) {
 // finishCreate answers a create request once its write has an outcome. After an error it reads the database again:
 // if there is a matching row, the create has succeeded, even if nothing was submitted. Otherwise the release and
 // the error decide between no answer, busy and failed.
-func (c *controller) finishCreate(a requester, code model.Code) {
-	m := &a.msg
-	m.Aux = uint64(a.waited / sim.Millisecond)
+func (c *controller) finishCreate(from requester, code model.Code) {
+	request := &from.msg
+	// Aux passes the milliseconds spent in the wait pool on to sendCreateReply.
+	request.Aux = uint64(from.waited / sim.Millisecond)
 	if c.db.ideal {
-		c.sendCreateReply(m, idealReplyCode(code))
+		c.sendCreateReply(request, idealReplyCode(code))
 		return
 	}
 	if code == model.OK {
-		c.sendCreateReply(m, model.OK)
+		c.sendCreateReply(request, model.OK)
 		return
 	}
-	r := c.db.find(m.Term)
+	existing := c.db.find(request.Term)
+	// Bug B13: a create of a terminator that already exists counts as a failure.
 	if c.cfg.Bugs.Has(model.B13) {
-		r = nil
+		existing = nil
 	}
 	switch {
-	case r != nil && r.matches(m):
-		c.sendCreateReply(m, model.OK)
-	case !c.reportsFailure(m) && r != nil:
-		c.traceRefusal(m, model.Mismatch)
-	case !c.reportsFailure(m):
-		c.traceRefusal(m, code)
-	case r != nil:
-		c.refuse(m, model.Mismatch)
+	case existing != nil && existing.matches(request):
+		c.sendCreateReply(request, model.OK)
+	// Old releases only log a failure, and send no answer.
+	case !c.reportsFailure(request) && existing != nil:
+		c.traceRefusal(request, model.Mismatch)
+	case !c.reportsFailure(request):
+		c.traceRefusal(request, code)
+	case existing != nil:
+		c.refuse(request, model.Mismatch)
+	// Busy makes the router retry. With the fix for S09, so do errors from a change of leader.
 	case c.isRetryable(code), c.cfg.Cured.Has(9) && isTransient(code):
-		c.traceRefusal(m, code)
-		c.sendCreateReply(m, model.Busy)
+		c.traceRefusal(request, code)
+		c.sendCreateReply(request, model.Busy)
 	default:
-		c.refuse(m, code)
+		c.refuse(request, code)
 	}
 }
 
@@ -269,11 +281,13 @@ func retryHint(why model.Code) model.Flags {
 func (c *controller) sendCreateReply(m *model.Msg, code model.Code, hints ...model.Flags) {
 	answer := model.Msg{Kind: model.CreateReply, Req: m.Req, Term: m.Term, Code: code}
 	if c.limiter.pool.enabled {
+		// finishCreate has put the milliseconds waited into Aux.
 		answer.N = uint16(m.Aux)
 	}
 	if m.Term.SDK() && len(hints) > 0 {
 		answer.Flags = hints[0]
 	}
+	// Peer is 0 for the router's own terminators. The token also serves as the session's id, in Index.
 	if c.wantsSession(m) && m.Peer == 0 {
 		answer.Token, answer.Index = m.Token, uint64(m.Token)
 	}

@@ -82,37 +82,38 @@ func (d *db) find(term model.TermID) *row {
 }
 
 // insert adds a row to the end of its router's list and to the indexes. It reuses a free slot if there is one.
-func (d *db) insert(r row) {
-	i := d.free
-	if i != 0 {
-		d.free = d.rows[i].next
+func (d *db) insert(newRow row) {
+	// d.free heads a linked list of unused slots in d.rows. Slot 0 stands for none.
+	slot := d.free
+	if slot != 0 {
+		d.free = d.rows[slot].next
 	} else {
-		i = int32(len(d.rows))
+		slot = int32(len(d.rows))
 		d.rows = append(d.rows, row{})
 	}
-	owner := d.router(r.router)
-	r.prev, r.next = owner.last, 0
-	d.rows[i] = r
+	owner := d.router(newRow.router)
+	newRow.prev, newRow.next = owner.last, 0
+	d.rows[slot] = newRow
 	if owner.last != 0 {
-		d.rows[owner.last].next = i
+		d.rows[owner.last].next = slot
 	} else {
-		owner.first = i
+		owner.first = slot
 	}
-	owner.last = i
+	owner.last = slot
 	owner.count++
-	d.rowByTerm[r.term] = i
-	d.ensureService(r.service)
-	d.counts[r.service]++
+	d.rowByTerm[newRow.term] = slot
+	d.ensureService(newRow.service)
+	d.counts[newRow.service]++
 }
 
 // remove deletes the row of a terminator and appends a copy to justDeleted. It returns false if there is no such
 // row.
 func (d *db) remove(term model.TermID) bool {
-	i := d.rowByTerm[term]
-	if i == 0 {
+	slot := d.rowByTerm[term]
+	if slot == 0 {
 		return false
 	}
-	r := &d.rows[i]
+	r := &d.rows[slot]
 	d.justDeleted = append(d.justDeleted, *r)
 	owner := d.router(r.router)
 	if r.prev != 0 {
@@ -128,8 +129,9 @@ func (d *db) remove(term model.TermID) bool {
 	owner.count--
 	d.counts[r.service]--
 	delete(d.rowByTerm, term)
+	// Put the slot on the free list.
 	*r = row{next: d.free}
-	d.free = i
+	d.free = slot
 	return true
 }
 
@@ -157,6 +159,7 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		if d.rowByTerm[e.Term] != 0 && d.ideal {
 			return model.OK
 		}
+		// Only the reference algorithm gives entries generations (fencing tokens), which reject outdated writes.
 		if e.Gen != 0 {
 			if done, code := d.upsert(index, e); done {
 				return code
@@ -178,6 +181,8 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		if !d.remove(e.Term) {
 			return model.NotFound
 		}
+	// Bind and Unbind set how many terminators of the service a router may host. Allow and Deny set whether the
+	// edge-router policies permit them.
 	case model.Bind:
 		d.bind(e, max(e.N, 1), index)
 	case model.Unbind:
@@ -190,6 +195,7 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 		if d.lookupPolicy(e.Router, e.Service).allowed {
 			d.ensurePolicy(e.Router, e.Service).allow(false, index)
 		}
+	// An edit of a service or identity only records the log index of the change.
 	case model.Touch:
 		d.ensureService(e.Service)
 		d.touched[e.Service].advance(index)
@@ -222,6 +228,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if index <= c.db.applied {
 		return // applied in an earlier life
 	}
+	// Raft's own entries carry no command, and only advance the index.
 	if e == nil {
 		c.db.applied = index
 		c.saveApplied()
@@ -236,6 +243,8 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if code != model.OK {
 		return
 	}
+	// A change of policy (Bind, Unbind, Allow, Deny) or precedence (Drain) affects which gossiped terminators clients
+	// see.
 	if c.gossip != nil && (e.Verb >= model.Bind && e.Verb <= model.Deny || e.Verb == model.Drain) {
 		c.gossip.Review(e.Service)
 	}

@@ -26,7 +26,8 @@ func (c *controller) isCurrentDeadline(d deadline) bool {
 	return o != nil && o.deadline == d.at && o.stage != stageLog
 }
 
-// timeOutOps fails the operations whose deadline has passed. The error depends on what each was waiting for.
+// timeOutOps fails the pending raft writes whose deadline has passed. The error depends on what each was waiting
+// for: the local apply of its log index, room in the rate limiter (parked), or the leader.
 func (c *controller) timeOutOps() {
 	for len(c.deadlines) > 0 && c.deadlines[0].at <= c.now {
 		d := c.deadlines.Pop()

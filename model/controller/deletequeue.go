@@ -45,6 +45,7 @@ func (x *deleteQueue) compact() {
 
 // peek returns up to limit terminators from the front of the queue, without removing them.
 func (x *deleteQueue) peek(limit int64) []model.TermID {
+	// Removed terminators leave zeros in the list. Skip those at the front for good.
 	for x.head < len(x.list) && x.list[x.head] == 0 {
 		x.head++
 	}

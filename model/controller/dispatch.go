@@ -107,7 +107,7 @@ func (c *controller) leaderUnreachableCode(a *requester) model.Code {
 
 // newOp allocates an operation for an entry. Its id combines a serial number with its position in c.ops, so that a
 // late reply never finds a later operation in the same position.
-func (c *controller) newOp(e *model.Entry, a requester) *writeOp {
+func (c *controller) newOp(entry *model.Entry, from requester) *writeOp {
 	var slot uint32
 	if n := len(c.opsFree); n > 0 {
 		slot, c.opsFree = c.opsFree[n-1], c.opsFree[:n-1]
@@ -117,9 +117,9 @@ func (c *controller) newOp(e *model.Entry, a requester) *writeOp {
 		c.ops = append(c.ops, writeOp{})
 	}
 	c.serial++
-	o := &c.ops[slot]
-	*o = writeOp{id: c.serial*opSlots + uint64(slot), entry: e, requester: a, since: c.now}
-	return o
+	op := &c.ops[slot]
+	*op = writeOp{id: c.serial*opSlots + uint64(slot), entry: entry, requester: from, since: c.now}
+	return op
 }
 
 // findOp returns an operation by id, or nil if it has ended. The pointer is valid until the next newOp.
@@ -147,62 +147,63 @@ func (c *controller) findOps(match func(o *writeOp) bool) []uint64 {
 // the entry, and a follower forwards it. The requester gets the outcome: OK when this controller has applied the
 // entry, NotFound or Duplicate if the entry itself failed, or another error. After LeadershipLost,
 // WaitIndexTimeout, Other and RateLimited the entry may still be applied.
-func (c *controller) dispatch(e *model.Entry, a requester) {
-	o := c.newOp(e, a)
+func (c *controller) dispatch(entry *model.Entry, from requester) {
+	op := c.newOp(entry, from)
 	leader := c.log.Leader()
 	switch {
 	case c.readOnly():
-		c.complete(o, model.ReadOnly, 0)
+		c.complete(op, model.ReadOnly, 0)
 	case c.log.IsLeader():
-		c.propose(o)
+		c.propose(op)
 	case leader == 0 || leader == c.self:
-		c.refuseOrPark(o, model.Leaderless)
+		c.refuseOrPark(op, model.Leaderless)
 	default:
-		c.forwardToLeader(o, leader)
+		c.forwardToLeader(op, leader)
 	}
 }
 
 // propose takes a slot of the rate limiter and proposes the operation's entry to this controller's log
 // (ApplyTwoPhase). The outcome arrives later, through Outcome.
-func (c *controller) propose(o *writeOp) {
+func (c *controller) propose(op *writeOp) {
 	if !c.acquireSlot() {
-		c.refuseOrPark(o, model.RateLimited)
+		c.refuseOrPark(op, model.RateLimited)
 		return
 	}
-	o.holdsSlot, o.since = true, c.now
-	id := o.id
-	ticket, code := c.log.Propose(c.now, o.entry, c.out)
-	o = c.findOp(id)
+	op.holdsSlot, op.since = true, c.now
+	id := op.id
+	ticket, code := c.log.Propose(c.now, op.entry, c.out)
+	// Look the operation up again, since a pointer into c.ops is valid only until that slice grows.
+	op = c.findOp(id)
 	if code != model.OK {
-		c.releaseSlot(o, slotFailed)
-		c.complete(o, code, 0)
+		c.releaseSlot(op, slotFailed)
+		c.complete(op, code, 0)
 		return
 	}
-	o.stage = stageLog
+	op.stage = stageLog
 	c.tickets[ticket] = id
 }
 
 // forwardToLeader sends a follower's write to the leader, and sets a deadline for the reply. Without a connection
 // it dials the leader and waits; peerUp then calls it again.
-func (c *controller) forwardToLeader(o *writeOp, leader sim.NodeID) {
-	p := c.peer(leader)
-	if p == nil {
-		c.complete(o, c.leaderUnreachableCode(&o.requester), 0)
+func (c *controller) forwardToLeader(op *writeOp, leader sim.NodeID) {
+	leaderPeer := c.peer(leader)
+	if leaderPeer == nil {
+		c.complete(op, c.leaderUnreachableCode(&op.requester), 0)
 		return
 	}
-	o.peer = leader
-	if p.conn == 0 {
-		o.stage = stagePeer
-		c.setDeadline(o, c.params.ConnectPeer)
-		c.redialNow(p)
+	op.peer = leader
+	if leaderPeer.conn == 0 {
+		op.stage = stagePeer
+		c.setDeadline(op, c.params.ConnectPeer)
+		c.redialNow(leaderPeer)
 		return
 	}
-	if !c.out.Send(p.conn, model.Msg{Kind: model.Forward, Req: o.id, Body: o.entry}) {
-		c.complete(o, c.leaderUnreachableCode(&o.requester), 0)
+	if !c.out.Send(leaderPeer.conn, model.Msg{Kind: model.Forward, Req: op.id, Body: op.entry}) {
+		c.complete(op, c.leaderUnreachableCode(&op.requester), 0)
 		return
 	}
-	o.stage, o.conn = stageReply, p.conn
-	c.setDeadline(o, c.params.ForwardTimeout)
+	op.stage, op.conn = stageReply, leaderPeer.conn
+	c.setDeadline(op, c.params.ForwardTimeout)
 }
 
 // handleForwardReply handles the leader's reply to a forwarded write. On success the operation still has to wait
@@ -212,6 +213,7 @@ func (c *controller) handleForwardReply(conn sim.ConnID, m model.Msg) {
 	if o == nil || o.stage != stageReply || o.conn != conn {
 		return // too late
 	}
+	// N is the number of milliseconds that the write has waited in the leader's wait pool.
 	o.requester.waited = sim.Duration(m.N) * sim.Millisecond
 	if m.Code != model.OK {
 		c.complete(o, m.Code, m.Index)
@@ -262,29 +264,30 @@ func (c *controller) Outcome(t raftlog.Ticket, code model.Code, index uint64) {
 	c.outcomes = append(c.outcomes, outcome{ticket: t, code: code, index: index})
 }
 
-// processOutcomes handles the queued outcomes of this controller's proposals. Each frees its slot of the limiter,
-// where a slow proposal counts as a backoff, and then completes its operation.
+// processOutcomes handles the results that raft has reported for this controller's proposals. Each frees its slot
+// of the rate limiter, where a slow proposal counts as a sign of overload (backoff). A failed write then ends at
+// once, and a successful one when it has been applied locally.
 func (c *controller) processOutcomes() {
 	for i := 0; i < len(c.outcomes); i++ {
-		t := c.outcomes[i]
-		id := c.tickets[t.ticket]
-		delete(c.tickets, t.ticket)
-		o := c.findOp(id)
-		if o == nil {
+		result := c.outcomes[i]
+		id := c.tickets[result.ticket]
+		delete(c.tickets, result.ticket)
+		op := c.findOp(id)
+		if op == nil {
 			continue
 		}
 		switch {
-		case t.code == model.LeadershipLost || t.code == model.TransferInProgress || t.code == model.Leaderless:
-			c.releaseSlot(o, slotFailed)
-		case c.now.Sub(o.since) > c.params.RaftApply:
-			c.releaseSlot(o, slotBackoff)
+		case result.code == model.LeadershipLost || result.code == model.TransferInProgress || result.code == model.Leaderless:
+			c.releaseSlot(op, slotFailed)
+		case c.now.Sub(op.since) > c.params.RaftApply:
+			c.releaseSlot(op, slotBackoff)
 		default:
-			c.releaseSlot(o, slotSuccess)
+			c.releaseSlot(op, slotSuccess)
 		}
-		if t.code == model.OK {
-			c.waitForIndex(o, t.index)
+		if result.code == model.OK {
+			c.waitForIndex(op, result.index)
 		} else {
-			c.complete(o, t.code, t.index)
+			c.complete(op, result.code, result.index)
 		}
 	}
 	c.outcomes = c.outcomes[:0]
@@ -292,31 +295,32 @@ func (c *controller) processOutcomes() {
 
 // complete ends an operation and reports its outcome to the requester. The operation must have released its slot
 // of the limiter, and must not be used afterwards.
-func (c *controller) complete(o *writeOp, code model.Code, index uint64) {
-	if o.holdsSlot {
-		sim.Fail("operation %d ends with its slot taken", o.id)
+func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
+	if op.holdsSlot {
+		sim.Fail("operation %d ends with its slot taken", op.id)
 	}
-	if o.stage == stageParked {
-		c.unpark(o)
+	if op.stage == stageParked {
+		c.unpark(op)
 	}
-	a := o.requester
-	c.opsFree = append(c.opsFree, uint32(o.id%opSlots))
-	*o = writeOp{}
-	if c.release == model.Reference && a.purpose <= forRemove {
-		c.finishReferenceWrite(a, code, index)
+	from := op.requester
+	c.opsFree = append(c.opsFree, uint32(op.id%opSlots))
+	*op = writeOp{}
+	// The purposes up to forRemove are a router's create and remove.
+	if c.release == model.Reference && from.purpose <= forRemove {
+		c.finishReferenceWrite(from, code, index)
 		return
 	}
-	switch a.purpose {
+	switch from.purpose {
 	case forCreate:
-		c.finishCreate(a, code)
+		c.finishCreate(from, code)
 	case forRemove:
-		c.finishRemove(a, code)
+		c.finishRemove(from, code)
 	case forForward:
-		c.finishForward(a, code, index)
+		c.finishForward(from, code, index)
 	case forOperator:
-		c.finishOperatorWrite(a, code, index)
+		c.finishOperatorWrite(from, code, index)
 	case forBatch:
-		c.finishDeleteBatch(a, code)
+		c.finishDeleteBatch(from, code)
 	case forAudit:
 		c.audit.open--
 	}

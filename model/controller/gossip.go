@@ -79,6 +79,7 @@ func (g *gossipHost) Policy(e *gossip.Entry) (known, allowed bool) {
 func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 	switch {
 	case m.Kind == model.PeerHello:
+		// In a hello, Aux is the router's release and Index its epoch.
 		ch.release = model.Release(m.Aux)
 		c.validateRows(ch)
 		if ch.release == model.ZitiGossip {
@@ -88,8 +89,10 @@ func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 			c.validateTranslated(ch)
 		}
 	case m.Kind.Gossip():
+		// Record the sender and its connection, so that the task can be dropped if the connection ends first.
 		m.Router, m.Index = ch.router, uint64(ch.conn)
 		c.out.Defer(laneGossip, m)
+	// An old router that cannot gossip answers which of the entries written on its behalf it still hosts.
 	case m.Kind == model.ValidateReply && m.Req == translatedValidation:
 		c.tombstoneDenied(ch, &m)
 	default:

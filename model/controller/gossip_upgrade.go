@@ -24,6 +24,7 @@ func (c *controller) deleteMigratedRows() {
 	e := &model.Entry{Verb: model.DeleteTerms, Origin: model.ByAudit, Source: c.self}
 	for i := range c.channels {
 		if ch := &c.channels[i]; c.gossip.Knows(ch.router) {
+			// Service 0 and the earliest possible time select all rows of the router.
 			e.Terms = append(e.Terms, c.findRows(0, ch.router, math.MinInt64)...)
 		}
 	}

@@ -96,14 +96,15 @@ func (d *db) diffAgainstPolicies(routers []sim.NodeID, limit int) []model.Entry 
 	var entries []model.Entry
 	for i, router := range routers {
 		owner := &d.byRouter[i]
-		for k := owner.first; k != 0 && len(entries) < limit; k = d.rows[k].next {
-			if r := &d.rows[k]; !d.policyWants(router, r.service, r.n) {
+		for slot := owner.first; slot != 0 && len(entries) < limit; slot = d.rows[slot].next {
+			if r := &d.rows[slot]; !d.policyWants(router, r.service, r.n) {
 				entries = append(entries, model.Entry{Verb: model.DeleteTerms, Terms: []model.TermID{r.term},
 					Router: router})
 			}
 		}
-		for k := range owner.policies {
-			p := &owner.policies[k]
+		for slot := range owner.policies {
+			p := &owner.policies[slot]
+			// Ids are derived from router, service and the number n, so a missing row can be looked up.
 			for n := uint16(0); n < d.desiredCount(p) && len(entries) < limit; n++ {
 				if id := model.IdealTerm(router, p.service, n); d.find(id) == nil {
 					entries = append(entries, model.Entry{Verb: model.CreateTerm, Term: id, Service: p.service, N: n,

@@ -121,6 +121,8 @@ func (c *controller) armMesh() {
 	c.out.Arm(timerMesh, max(0, at.Sub(c.now)))
 }
 
+// tickMesh sends heartbeats to the other controllers if they are due, and dials the members that have no
+// connection.
 func (c *controller) tickMesh() {
 	if c.now >= c.meshTick {
 		c.meshTick = c.now.Add(c.params.HeartbeatEvery)
@@ -150,13 +152,14 @@ func (c *controller) heartbeatPeer(p *peer) {
 func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, accepted bool) {
 	p := c.peer(node)
 	sim.Assert(p != nil, "node %d is neither router nor controller", node)
+	// accepted is true if the peer has dialled, and false if this controller has.
 	if !accepted {
 		p.dialing = false
 	}
 	if p.conn != 0 {
-		lower := c.self < node
-		oldByLower, newByLower := p.outbound == lower, accepted != lower
-		if oldByLower && !newByLower {
+		selfIsLower := c.self < node
+		oldDialedByLower, newDialedByLower := p.outbound == selfIsLower, accepted != selfIsLower
+		if oldDialedByLower && !newDialedByLower {
 			c.out.Close(conn)
 			return
 		}
@@ -164,6 +167,7 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, accepted bool) {
 		c.peerDown(node, p.conn)
 	}
 	p.conn, p.outbound, p.backoff, p.lastHeard = conn, !accepted, 0, c.now
+	// The hello announces this controller's version, in Aux.
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
 	for _, id := range c.findOps(func(o *writeOp) bool { return o.stage == stagePeer && o.peer == node }) {
 		c.forwardToLeader(c.findOp(id), node)
@@ -182,6 +186,7 @@ func (c *controller) peerDown(node sim.NodeID, conn sim.ConnID) {
 		c.gossip.PeersChanged()
 	}
 	for _, id := range c.findOps(func(o *writeOp) bool { return o.stage == stageReply && o.conn == conn }) {
+		// Other is the code for an unspecific error.
 		c.complete(c.findOp(id), model.Other, 0)
 	}
 	p.retryAt = c.now.Add(c.params.DialFirst)
@@ -219,6 +224,7 @@ func (c *controller) handlePeerMessage(from sim.NodeID, conn sim.ConnID, m model
 	case model.ForwardReply:
 		c.handleForwardReply(conn, m)
 	case model.PeerHello:
+		// A hello carries the peer's version in Aux.
 		p.version = m.Aux
 		if c.gossip != nil && p.gossips() {
 			c.gossip.PeerUp(from)
@@ -241,8 +247,9 @@ func (c *controller) SendPacket(to sim.NodeID, packet *raftlog.Packet) {
 	}
 }
 
-// LeaderChanged implements raftlog.Host. A new leader tells its routers that it leads. Routers are not told that a
-// controller no longer leads (controller/network, UpdateClusterLeader; HEAD).
+// LeaderChanged is called by the raft log when it learns of a new leader (0 for none), and records that leader. If
+// this controller has just become the leader, it dials the other members and tells its routers that it leads.
+// Routers are not told that a controller no longer leads (controller/network, UpdateClusterLeader; HEAD).
 func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 	if leader != c.self {
 		c.leads = false
@@ -268,7 +275,8 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 	}
 }
 
-// MembersChanged implements raftlog.Host.
+// MembersChanged is called by the raft log when the cluster's membership changes at the given log index. It
+// records the members, dials new ones, and sends the list to all routers.
 func (c *controller) MembersChanged(index uint64, voters, learners []sim.NodeID) {
 	c.members = &model.NodeList{Nodes: sortedUnion(voters, learners)}
 	c.confIndex = index

@@ -66,8 +66,8 @@ type validationLoop struct {
 	req           uint64
 }
 
-// bootValidator initializes the validation loop and starts its ticker at a random phase. It ticks as long as the
-// process lives.
+// bootValidator initializes the validation loop, which asks routers whether they still host the terminators in the
+// database. It starts the loop's ticker at a random offset, so that controllers do not tick together.
 func (c *controller) bootValidator() {
 	c.validator.toValidate = make([]validationList, len(c.cfg.Routers))
 	c.validator.due = newDueTable(len(c.cfg.Routers))
@@ -95,61 +95,67 @@ func (c *controller) wakeValidator() {
 	}
 }
 
-// queueRowsForValidation hands all rows of a router to the validation loop (ValidateTerminators). It runs a moment
-// after the router has connected.
+// queueRowsForValidation hands all terminators that the database has for router m.Router to the validation loop,
+// which will ask the router whether it still hosts them (ValidateTerminators). It runs a moment after the router
+// has connected.
 func (c *controller) queueRowsForValidation(m model.Msg) {
-	of := c.db.router(m.Router)
-	if of.count == 0 || c.db.ideal || c.release == model.Reference {
+	stored := c.db.router(m.Router)
+	if stored.count == 0 || c.db.ideal || c.release == model.Reference {
 		return
 	}
-	rows := make([]unvalidated, 0, of.count)
-	for i := of.first; i != 0; i = c.db.rows[i].next {
-		r := &c.db.rows[i]
+	rows := make([]unvalidated, 0, stored.count)
+	for slot := stored.first; slot != 0; slot = c.db.rows[slot].next {
+		r := &c.db.rows[slot]
 		rows = append(rows, unvalidated{term: r.term, source: r.source, createdAt: r.createdAt})
 	}
 	c.postValidatorEvent(validatorEvent{kind: eventConnected, router: m.Router, rows: rows})
 }
 
-// runValidator is one iteration of the validation loop. It handles all queued events, sends validation requests to
-// the routers that are due, and starts the next batch of deletes.
+// runValidator is one iteration of the validation loop, which asks routers whether they still host the terminators
+// in the database. It handles all queued events, sends requests to the routers that are due, and starts deleting
+// the next batch of terminators that routers have denied.
 func (c *controller) runValidator() {
-	l := &c.validator
-	l.awake = false
-	for i := range l.events {
-		c.handleValidatorEvent(&l.events[i])
+	loop := &c.validator
+	loop.awake = false
+	for i := range loop.events {
+		c.handleValidatorEvent(&loop.events[i])
 	}
-	clear(l.events)
-	l.events = l.events[:0]
+	clear(loop.events)
+	loop.events = loop.events[:0]
 	if c.profile.pausesLeaderless && c.leaderless() {
 		return
 	}
-	if leads := c.log.IsLeader(); leads != l.asLeader {
-		l.asLeader = leads
-		l.due.markAllDue()
+	// Leadership decides which terminators this controller validates, so a change makes all routers due.
+	if leads := c.log.IsLeader(); leads != loop.asLeader {
+		loop.asLeader = leads
+		loop.due.markAllDue()
 	}
-	l.due.forEachDue(c.now, func(i int) sim.Time { return c.validateRouter(&c.channels[i], &l.toValidate[i]) })
+	loop.due.forEachDue(c.now, func(i int) sim.Time { return c.validateRouter(&c.channels[i], &loop.toValidate[i]) })
 	if c.profile.queuesDeletes {
 		c.processQueuedDeletes()
 	}
 }
 
-// validateRouter sends a router a validation request if it has rows that are ready for one. It returns when to
-// look at the router again, which is normally when its oldest unvalidated row reaches Params.ValidateAge.
-func (c *controller) validateRouter(ch *channel, r *validationList) sim.Time {
-	if len(r.position) > 0 || r.checking {
+// validateRouter asks a router whether it still hosts its unconfirmed terminators, once they are old enough
+// (Params.ValidateAge). It returns when to look at the router again, which is normally when the oldest one reaches
+// that age.
+func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Time {
+	// position has an item for each unconfirmed terminator, and checking means that a request awaits its answer.
+	if len(pending.position) > 0 || pending.checking {
 		if c.profile.queuesDeletes {
-			c.validateAtHead(ch, r)
+			c.validateAtHead(ch, pending)
 		} else {
-			c.validateOld(ch, r)
+			c.validateOld(ch, pending)
 		}
 	}
 	switch {
-	case r.checking || r.unsorted:
+	// The next time cannot be computed while an answer is outstanding, or if the oldest row may not be the first.
+	case pending.checking || pending.unsorted:
 		return immediately
-	case len(r.position) == 0:
+	case len(pending.position) == 0:
 		return sim.Never
 	}
-	return r.list[r.head].createdAt.Add(c.params.ValidateAge) + 1
+	return pending.list[pending.head].createdAt.Add(c.params.ValidateAge) + 1
 }
 
 func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leader() == 0 }
@@ -157,48 +163,52 @@ func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leade
 // handleValidatorEvent applies one event to the state of the validation loop, and marks the router that it
 // concerns as due.
 func (c *controller) handleValidatorEvent(ev *validatorEvent) {
-	var r *validationList
+	var pending *validationList
 	if ev.router != 0 {
-		r = &c.validator.toValidate[c.nodeIndex[ev.router]-1]
+		// nodeIndex holds the router's position plus 1.
+		pending = &c.validator.toValidate[c.nodeIndex[ev.router]-1]
 		c.validator.due.markDue(c.nodeIndex[ev.router] - 1)
 	}
 	switch ev.kind {
 	case eventCreated:
-		c.addUnvalidated(r, ev.check)
+		c.addUnvalidated(pending, ev.check)
 	case eventConnected:
-		for _, s := range ev.rows {
-			c.addUnvalidated(r, s)
+		for _, item := range ev.rows {
+			c.addUnvalidated(pending, item)
 		}
 	case eventReply:
 		body, ok := ev.body.(*model.CheckList)
 		sim.Assert(ok, "a validation reply without a list")
 		if c.profile.queuesDeletes {
-			c.handleValidationReply(ev.router, r, body)
+			c.handleValidationReply(ev.router, pending, body)
 		} else {
-			c.handleOldValidationReply(r, body, ev.done)
+			c.handleOldValidationReply(pending, body, ev.done)
 		}
 	case eventAllValid:
-		r.reset()
+		pending.reset()
 	case eventDeleted:
 		c.dequeueDeleted(ev.body.(*model.TermList))
 	}
 }
 
-// addUnvalidated appends a row to its router's validation list, replacing an earlier item for the same terminator.
-// The row gets a new marker, by which answers about the earlier item can be told apart.
-func (c *controller) addUnvalidated(r *validationList, s unvalidated) {
+// addUnvalidated appends a terminator to the list of those that its router has yet to confirm, replacing an
+// earlier item for it. The item gets a new marker, a serial number that the router echoes, so that answers about
+// the earlier item can be ignored.
+func (c *controller) addUnvalidated(pending *validationList, item unvalidated) {
 	c.validator.marker++
-	s.marker = c.validator.marker
-	if i, ok := r.position[s.term]; ok {
-		r.list[i].term = 0
+	item.marker = c.validator.marker
+	if i, ok := pending.position[item.term]; ok {
+		// A zero id marks a gap in the list.
+		pending.list[i].term = 0
 	}
-	if n := len(r.list); n > 0 && r.list[n-1].createdAt > s.createdAt {
-		r.unsorted = true
+	if n := len(pending.list); n > 0 && pending.list[n-1].createdAt > item.createdAt {
+		pending.unsorted = true
 	}
-	r.position[s.term] = int32(len(r.list))
-	r.list = append(r.list, s)
-	if len(r.list) > 64 && len(r.list) > 2*len(r.position) {
-		r.compact()
+	pending.position[item.term] = int32(len(pending.list))
+	pending.list = append(pending.list, item)
+	// Compact a long list once more than half of it is gaps.
+	if len(pending.list) > 64 && len(pending.list) > 2*len(pending.position) {
+		pending.compact()
 	}
 }
 
@@ -221,49 +231,51 @@ func (r *validationList) reset() {
 // compact removes the gaps that dropped rows have left in the list, and recomputes the positions that refer into
 // it.
 func (r *validationList) compact() {
-	n, ruled := 0, 0
+	kept, keptFiltered := 0, 0
 	r.head, r.unsorted = 0, false
 	for i := range r.list {
-		s := r.list[i]
-		if s.term == 0 {
+		item := r.list[i]
+		if item.term == 0 {
 			continue
 		}
-		if n > 0 && r.list[n-1].createdAt > s.createdAt {
+		if kept > 0 && r.list[kept-1].createdAt > item.createdAt {
 			r.unsorted = true
 		}
-		r.list[n] = s
-		r.position[s.term] = int32(n)
-		n++
+		r.list[kept] = item
+		r.position[item.term] = int32(kept)
+		kept++
+		// filtered is the length of the prefix that applySourceOrLeaderRule has seen. It shrinks with the gaps.
 		if i < r.filtered {
-			ruled = n
+			keptFiltered = kept
 		}
 	}
-	r.list, r.filtered = r.list[:n], ruled
+	r.list, r.filtered = r.list[:kept], keptFiltered
 }
 
-// agedRows returns the rows that are old enough to be validated, or nil if there are none. It is called in every
-// iteration of the loop. While the list is ordered by creation, it stops at the first row that is too young.
-func (c *controller) agedRows(r *validationList) *model.CheckList {
-	if len(r.position) == 0 {
+// agedRows returns the unconfirmed terminators that are old enough to ask their router about, or nil if there are
+// none. While the list is ordered by creation, it stops at the first one that is too young.
+func (c *controller) agedRows(pending *validationList) *model.CheckList {
+	if len(pending.position) == 0 {
 		return nil
 	}
-	for r.list[r.head].term == 0 {
-		r.head++
+	// Removed items have the id 0. Skip those at the front for good.
+	for pending.list[pending.head].term == 0 {
+		pending.head++
 	}
 	var body *model.CheckList
-	for i := r.head; i < len(r.list); i++ {
-		s := &r.list[i]
-		young := c.now.Sub(s.createdAt) <= c.params.ValidateAge
-		if young && !r.unsorted {
+	for i := pending.head; i < len(pending.list); i++ {
+		item := &pending.list[i]
+		young := c.now.Sub(item.createdAt) <= c.params.ValidateAge
+		if young && !pending.unsorted {
 			break
 		}
-		if young || s.term == 0 {
+		if young || item.term == 0 {
 			continue
 		}
 		if body == nil {
-			body = &model.CheckList{Checks: make([]model.Check, 0, len(r.position))}
+			body = &model.CheckList{Checks: make([]model.Check, 0, len(pending.position))}
 		}
-		body.Checks = append(body.Checks, model.Check{Term: s.term, Marker: s.marker})
+		body.Checks = append(body.Checks, model.Check{Term: item.term, Marker: item.marker})
 	}
 	return body
 }
@@ -287,20 +299,21 @@ func (c *controller) queueValidationJob(ch *channel, r *validationList, body *mo
 
 // runPoolJob runs a job of the validation loop's worker pool: it deletes a batch of terminators, or sends a
 // validation request.
-func (c *controller) runPoolJob(m model.Msg) {
-	if m.Kind == model.Task {
-		list, ok := m.Body.(*model.TermList)
+func (c *controller) runPoolJob(job model.Msg) {
+	if job.Kind == model.Task {
+		list, ok := job.Body.(*model.TermList)
 		sim.Assert(ok, "a batch of deletes without ids")
 		c.deleteBatch(list)
 		return
 	}
-	ch := c.channel(m.Router)
-	r := &c.validator.toValidate[c.nodeIndex[m.Router]-1]
-	connLost := ch.conn == 0 || uint64(ch.conn) != m.Index
+	ch := c.channel(job.Router)
+	pending := &c.validator.toValidate[c.nodeIndex[job.Router]-1]
+	// Index is the connection that the router had when the job was queued.
+	connLost := ch.conn == 0 || uint64(ch.conn) != job.Index
 	if c.profile.queuesDeletes {
-		c.runValidationJob(ch, r, connLost, m)
+		c.runValidationJob(ch, pending, connLost, job)
 	} else {
-		c.runOldValidationJob(ch, connLost, m)
+		c.runOldValidationJob(ch, connLost, job)
 	}
 }
 

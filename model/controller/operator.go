@@ -31,10 +31,12 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 	case model.OpElect:
 		c.log.Elect(c.now, c.out)
 	case model.OpLag:
+		// Aux is the delay before each committed entry is applied.
 		c.log.SetLag(c.now, sim.Duration(m.Aux), c.out)
 	case model.OpReadOnly:
 		c.forcedReadOnly = m.Flags&model.On != 0
 	case model.OpMember:
+		// Peer joins the cluster if the flag On is set, and otherwise leaves it.
 		code = c.log.Member(c.now, m.Peer, m.Flags&model.On != 0, m.Flags&model.NonVoter != 0, c.out)
 	case model.OpSnapshot:
 		c.log.Compact(c.now, c.out)
@@ -47,30 +49,33 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 // submitOperatorWrite submits a write of the management API. A delete without ids stands for all terminators of
 // the given service or router, or of both, that this controller knows, in the database and in the gossip store.
 func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
-	from, ok := m.Body.(*model.Entry)
+	original, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")
-	e := *from
-	e.Source = c.self
-	if e.Origin != model.ByCopy {
-		e.Origin = model.ByOperator
+	entry := *original
+	entry.Source = c.self
+	// ByCopy marks a change that simulates replacing the database with an old file, and is kept.
+	if entry.Origin != model.ByCopy {
+		entry.Origin = model.ByOperator
 	}
-	if e.Verb == model.Drain {
-		c.drainTerminators(id, &e)
+	// Drain gives terminators the precedence "failed".
+	if entry.Verb == model.Drain {
+		c.drainTerminators(id, &entry)
 		return
 	}
-	if e.Verb == model.DeleteTerms && len(e.Terms) == 0 {
-		e.Terms = c.findRows(e.Service, e.Router, sim.Time(m.Index))
+	if entry.Verb == model.DeleteTerms && len(entry.Terms) == 0 {
+		// Index is a time: only rows created since then are deleted. A simulated restore of a backup sets it.
+		entry.Terms = c.findRows(entry.Service, entry.Router, sim.Time(m.Index))
 		if c.gossip != nil && m.Index == 0 { // a restore does not touch the store
-			for _, shown := range c.gossip.Shown(e.Service, e.Router) {
+			for _, shown := range c.gossip.Shown(entry.Service, entry.Router) {
 				c.gossip.Delete(shown, model.ByOperator)
 			}
-			if len(e.Terms) == 0 {
+			if len(entry.Terms) == 0 {
 				c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: model.OK})
 				return
 			}
 		}
 	}
-	c.dispatch(&e, requester{purpose: forOperator, op: id})
+	c.dispatch(&entry, requester{purpose: forOperator, op: id})
 }
 
 // findRows returns the ids of the terminators of a service on a router that were created at or after since. A
@@ -81,8 +86,8 @@ func (c *controller) findRows(service model.ServiceID, router sim.NodeID, since 
 		if router != 0 && c.cfg.Routers[i] != router {
 			continue
 		}
-		for k := c.db.byRouter[i].first; k != 0; k = c.db.rows[k].next {
-			if r := &c.db.rows[k]; (service == 0 || r.service == service) && r.createdAt >= since {
+		for slot := c.db.byRouter[i].first; slot != 0; slot = c.db.rows[slot].next {
+			if r := &c.db.rows[slot]; (service == 0 || r.service == service) && r.createdAt >= since {
 				terms = append(terms, r.term)
 			}
 		}

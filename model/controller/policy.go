@@ -74,14 +74,15 @@ func (d *db) version(p *policy) uint64 {
 // modelIndex returns the log index of the last change to the part of the data model that a router sees: its
 // identity, its bind policies, and the services that it may host.
 func (d *db) modelIndex(router sim.NodeID) uint64 {
-	of := d.router(router)
-	index := of.identity.index
-	for i := range of.policies {
-		p := &of.policies[i]
+	stored := d.router(router)
+	index := stored.identity.index
+	for i := range stored.policies {
+		p := &stored.policies[i]
 		index = max(index, p.bindStamp.index)
 		if d.ideal {
 			index = max(index, p.allowStamp.index)
 		}
+		// n is the number of terminators that the router may host. Edits of other services are invisible to it.
 		if p.n > 0 {
 			index = max(index, d.touched[p.service].index)
 		}
@@ -92,20 +93,20 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 // desiredServices returns the services that a router may host. If stamp is not 0, it becomes the Index of every service
 // (full states before ziti-1.4.0). Otherwise the Index is the version.
 func (d *db) desiredServices(router sim.NodeID, stamp uint64) *model.DesiredList {
-	of := d.router(router)
-	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(of.policies))}
-	for i := range of.policies {
-		p := &of.policies[i]
-		n := d.desiredCount(p)
-		if n == 0 {
+	stored := d.router(router)
+	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(stored.policies))}
+	for i := range stored.policies {
+		p := &stored.policies[i]
+		count := d.desiredCount(p)
+		if count == 0 {
 			continue
 		}
-		w := model.Wanted{Service: p.service, N: n, Version: d.version(p)}
-		w.Index = w.Version
+		wanted := model.Wanted{Service: p.service, N: count, Version: d.version(p)}
+		wanted.Index = wanted.Version
 		if stamp != 0 {
-			w.Index = stamp
+			wanted.Index = stamp
 		}
-		list.Wanted = append(list.Wanted, w)
+		list.Wanted = append(list.Wanted, wanted)
 	}
 	return list
 }

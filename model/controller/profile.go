@@ -72,12 +72,15 @@ func profileOf(r model.Release) profile {
 
 // withBugs returns the profile as modified by the bugs that are switched on.
 func (f profile) withBugs(bugs model.Bugs) profile {
+	// Bug B29: the leader handles forwarded writes one at a time, and a timeout is a hard failure.
 	if bugs.Has(model.B29) {
 		f.silentLeaderFails, f.parallelForwards = true, false
 	}
+	// Bug B39: a missing leader is a hard failure, and not a reason to retry.
 	if bugs.Has(model.B39) {
 		f.leaderlessIsBusy = false
 	}
+	// Bug B45: a silent connection is never closed.
 	if bugs.Has(model.B45) {
 		f.closesSilent = false
 	}
@@ -103,21 +106,25 @@ func (c *controller) senderRelease(m *model.Msg) model.Release {
 }
 
 // hasHandler reports whether this controller's release has a handler for a request, given the release of the
-// router that sent it. See the table above.
+// router that sent it. A cluster may mix releases, and a request without a handler is dropped.
 func (c *controller) hasHandler(m *model.Msg) bool {
-	r := c.senderRelease(m)
+	sender := c.senderRelease(m)
 	switch m.Kind {
 	case model.CreateRequest:
-		old := r < model.Ziti118
+		// Creates for SDK hosts (Peer is set) are always understood. For a router's own terminators, ziti-1.1.8
+		// introduced a new request, and ziti-2.1.0 no longer has the old one.
+		old := sender < model.Ziti118
 		return m.Peer != 0 || old && c.release < model.Ziti210 || !old && c.release >= model.Ziti118
 	case model.RemoveRequest:
-		return r >= model.Ziti140Pre || c.release < model.Ziti210
+		// Older routers remove terminators one by one, which ziti-2.1.0 no longer handles.
+		return sender >= model.Ziti140Pre || c.release < model.Ziti210
 	case model.ValidateSessions:
+		// The switch for bug B47 brings the validation of sessions back.
 		return c.release < model.Ziti210 || c.cfg.Bugs.Has(model.B47)
 	case model.ListServices, model.Authenticate:
 		return c.release < model.Ziti210
 	case model.Subscribe:
-		return c.release >= model.Ziti140Pre && r != model.Ziti118 || c.profile.pushesModel
+		return c.release >= model.Ziti140Pre && sender != model.Ziti118 || c.profile.pushesModel
 	default:
 		return true
 	}

@@ -60,6 +60,7 @@ func (c *controller) unsubscribe(ch *channel) {
 func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.Bind, model.Unbind:
+		// A node without a control channel is an SDK host.
 		if c.channel(e.Router) == nil {
 			if e.Verb == model.Unbind {
 				c.endSessions(e.Router, e.Service)
@@ -67,9 +68,11 @@ func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 			c.accessChanged(e.Router)
 			return
 		}
+		// Send the policy only if this entry has really changed it.
 		if p := c.db.lookupPolicy(e.Router, e.Service); p.bindStamp.index == index {
 			c.streamChange(e.Router, modelChange{index: index, wanted: c.desiredService(&p)})
 		}
+	// A service was edited: tell each router that may host it (n > 0).
 	case model.Touch:
 		for _, router := range c.cfg.Routers {
 			if p := c.db.lookupPolicy(router, e.Service); p.n > 0 {
@@ -91,20 +94,21 @@ func (c *controller) desiredService(p *policy) model.Wanted {
 // router is connected, later only if it holds a lease. Routers of v1.0.0 poll instead.
 func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	ch := c.channel(router)
-	m := &c.models[c.nodeIndex[router]-1]
-	change.previous, m.index = m.index, change.index
-	if len(m.changes) == changesMax {
-		m.base = m.changes[0].index
-		m.changes = append(m.changes[:0], m.changes[1:]...)
+	history := &c.models[c.nodeIndex[router]-1]
+	change.previous, history.index = history.index, change.index
+	if len(history.changes) == changesMax {
+		history.base = history.changes[0].index
+		history.changes = append(history.changes[:0], history.changes[1:]...)
 	}
-	m.changes = append(m.changes, change)
-	switch s := &m.sub; {
+	history.changes = append(history.changes, change)
+	switch lease := &history.sub; {
 	case c.profile.needsSession: // routers ask for their services
 	case c.profile.pushesModel:
 		change.wanted.Index = change.index
 		c.sendChange(ch, 0, &change)
-	case s.conn != 0 && s.conn == ch.conn && c.now < s.until && change.index > s.routerIndex:
-		c.sendChange(ch, s.id, &change)
+	// The subscription is on the current connection and has not expired, and the router lacks this change.
+	case lease.conn != 0 && lease.conn == ch.conn && c.now < lease.until && change.index > lease.routerIndex:
+		c.sendChange(ch, lease.id, &change)
 	}
 }
 
@@ -115,9 +119,11 @@ func (c *controller) sendChange(ch *channel, id uint64, change *modelChange) {
 		return
 	}
 	m := model.Msg{Kind: model.ChangeSet, Req: id, Index: change.index}
+	// Aux carries the index of the previous change, so that the router can detect a gap.
 	if c.profile.namesPrevious || c.profile.pushesModel { // if the model is pushed, routers ignore it
 		m.Aux = change.previous
 	}
+	// The change concerns either the router's identity, or a service and how many terminators (N) to host for it.
 	if change.identity {
 		m.Flags = model.Identity
 		if change.gone {
@@ -132,55 +138,62 @@ func (c *controller) sendChange(ch *channel, id uint64, change *modelChange) {
 	c.send(ch, m)
 }
 
-// sendFullState sends the full data model. In v1.1.8 everything in it, including the identity, has the index of the
-// newest command. So a router that compares indexes believes that everything has changed (ziti#2288). Later the
-// identity has the index of its own last change.
+// sendFullState sends a router its whole data model: the version of its identity (in Aux) and the services that it
+// may host (in Body). In v1.1.8, and with bug B05, each item has the newest applied log index as its version, so
+// the router believes that everything has changed (ziti#2288). Otherwise each has the index of its own last
+// change.
 func (c *controller) sendFullState(ch *channel) {
-	m := &c.models[c.nodeIndex[ch.router]-1]
-	s := model.Msg{Kind: model.DataState, Flags: model.Full, Req: m.sub.id, Index: m.index}
-	switch end := c.db.applied; {
+	history := &c.models[c.nodeIndex[ch.router]-1]
+	state := model.Msg{Kind: model.DataState, Flags: model.Full, Req: history.sub.id, Index: history.index}
+	switch applied := c.db.applied; {
 	case c.profile.pushesModel:
-		s.Index, s.Aux, s.Body = end, end, c.db.desiredServices(ch.router, end)
+		state.Index, state.Aux, state.Body = applied, applied, c.db.desiredServices(ch.router, applied)
 	case c.cfg.Bugs.Has(model.B05):
-		s.Aux, s.Body = end, c.db.desiredServices(ch.router, end)
+		state.Aux, state.Body = applied, c.db.desiredServices(ch.router, applied)
 	default:
-		s.Aux, s.Body = c.db.router(ch.router).identity.index, c.db.desiredServices(ch.router, 0)
+		state.Aux, state.Body = c.db.router(ch.router).identity.index, c.db.desiredServices(ch.router, 0)
 	}
-	c.send(ch, s)
+	c.send(ch, state)
 }
 
-// handleSubscribe starts or renews a lease (controller/handler_edge_ctrl, sync strategy; HEAD). The router gets the
-// changes that it lacks if the controller still has them. Otherwise it gets the full data model. It also gets the full
-// data model if it is ahead of the leader, but before v2.0.0 not if the leader's database is a copied file. A follower
-// that is behind the router sends nothing until it has caught up.
+// handleSubscribe starts or renews a router's time-limited subscription to its data model (the services that it
+// may host), and brings the router up to date. It sends the missing changes if the controller still has them, and
+// otherwise the full model. A follower that is behind the router sends nothing until it has caught up
+// (controller/handler_edge_ctrl, sync strategy; HEAD).
 func (c *controller) handleSubscribe(m model.Msg) {
 	ch := c.channel(m.Router)
+	// Index is the connection on which the request came, and Aux the log index up to which the router has the model.
 	if uint64(ch.conn) != m.Index {
 		return
 	}
-	routerIndex, r := m.Aux, &c.models[c.nodeIndex[m.Router]-1]
+	routerIndex, history := m.Aux, &c.models[c.nodeIndex[m.Router]-1]
 	if c.profile.pushesModel {
-		c.syncPushedModel(ch, r, routerIndex)
+		c.syncPushedModel(ch, history, routerIndex)
 		return
 	}
-	if c.cfg.Mended(model.MendOrder) && r.sub.conn == ch.conn && m.Req < r.sub.id {
+	// With the fix MendOrder, ignore a request that a newer subscription has overtaken.
+	if c.cfg.Mended(model.MendOrder) && history.sub.conn == ch.conn && m.Req < history.sub.id {
 		return
 	}
 	defer c.sendSDKAccess(ch)
-	r.sub = subscription{conn: ch.conn, id: m.Req, until: c.now.Add(c.params.LeaseTime), routerIndex: routerIndex}
+	history.sub = subscription{conn: ch.conn, id: m.Req, until: c.now.Add(c.params.LeaseTime), routerIndex: routerIndex}
 	switch {
+	// Bug B06: every renewal gets the full model.
 	case routerIndex > 0 && c.cfg.Bugs.Has(model.B06):
 		c.sendFullState(ch)
-	case routerIndex > 0 && routerIndex < r.base && c.cfg.Bugs.Has(model.B07):
-	case routerIndex == 0 || routerIndex < r.base:
+	// Bug B07: the history starts (at base) too late for this router, and yet nothing is sent.
+	case routerIndex > 0 && routerIndex < history.base && c.cfg.Bugs.Has(model.B07):
+	case routerIndex == 0 || routerIndex < history.base:
 		c.sendFullState(ch)
-	case routerIndex > r.index && c.log.IsLeader() && !c.waitsToCatchUp() && !(c.db.copied && c.release < model.Ziti210):
-		r.sub.routerIndex = 0
+	// A router that is ahead of the leader is reset with the full model. Exceptions: algorithms that wait for the
+	// leader to catch up, and, before v2.0.0, a database that was replaced by an old copy.
+	case routerIndex > history.index && c.log.IsLeader() && !c.waitsToCatchUp() && !(c.db.copied && c.release < model.Ziti210):
+		history.sub.routerIndex = 0
 		c.sendFullState(ch)
 	default:
-		for i := range r.changes {
-			if n := &r.changes[i]; n.index > routerIndex {
-				c.sendChange(ch, r.sub.id, n)
+		for i := range history.changes {
+			if change := &history.changes[i]; change.index > routerIndex {
+				c.sendChange(ch, history.sub.id, change)
 			}
 		}
 	}
@@ -190,7 +203,7 @@ func (c *controller) handleSubscribe(m model.Msg) {
 // a router without a data model gets it in full. Any other gets the changes after its index, without the newest one
 // (ReplayFrom in common/event_cache.go). If its index is not that of a change which this controller remembers, it gets
 // nothing.
-func (c *controller) syncPushedModel(ch *channel, r *routerModel, routerIndex uint64) {
+func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerIndex uint64) {
 	if routerIndex == 0 {
 		c.sendFullState(ch)
 		return
@@ -199,9 +212,9 @@ func (c *controller) syncPushedModel(ch *channel, r *routerModel, routerIndex ui
 	for i := range c.models {
 		newest = max(newest, c.models[i].index)
 	}
-	known := slices.IndexFunc(r.changes, func(n modelChange) bool { return n.index == routerIndex })
-	for i := known + 1; known >= 0 && i < len(r.changes); i++ {
-		if n := r.changes[i]; n.index < newest {
+	routerPosition := slices.IndexFunc(history.changes, func(n modelChange) bool { return n.index == routerIndex })
+	for i := routerPosition + 1; routerPosition >= 0 && i < len(history.changes); i++ {
+		if n := history.changes[i]; n.index < newest {
 			n.wanted.Index = n.index
 			c.sendChange(ch, 0, &n)
 		}
@@ -218,16 +231,18 @@ func (c *controller) listServices(m model.Msg) {
 	c.reply(&m, model.Msg{Kind: model.ServiceList, Req: m.Req, Index: token, Body: c.db.desiredServices(m.Router, 0)})
 }
 
-// accessChanged tells the routers that an SDK host uses whether the host may still bind its service
-// (common/router_data_model.go, HEAD). Upstream the policies are part of the data model. Here a router gets a list of
-// the SDK hosts that may bind, whenever the list has changed and with every lease.
+// accessChanged handles a change of the bind policy of an SDK host: it sends the current list of permitted hosts
+// to each subscribed router that the host uses. In OpenZiti the policies are part of the router's data model
+// (common/router_data_model.go, HEAD).
 func (c *controller) accessChanged(host sim.NodeID) {
 	i := slices.Index(c.cfg.SDKs, host)
+	// answersRefusals identifies the releases from v2.0.0-pre1 on. Only their routers check such access.
 	if i < 0 || !c.profile.answersRefusals {
 		return
 	}
 	for _, router := range c.cfg.Hosted[i].Via {
 		if ch := c.channel(router); ch != nil {
+			// The subscription must be on the current connection, and not have expired.
 			if s := &c.models[c.nodeIndex[router]-1].sub; s.conn != 0 && s.conn == ch.conn && c.now < s.until {
 				c.sendSDKAccess(ch)
 			}
@@ -245,10 +260,12 @@ func (c *controller) sendSDKAccess(ch *channel) {
 	used := false
 	for i, host := range c.cfg.SDKs {
 		h := &c.cfg.Hosted[i]
+		// Via lists the routers that the host uses.
 		if !slices.Contains(h.Via, ch.router) {
 			continue
 		}
 		used = true
+		// n is the number of terminators that the policy permits.
 		if p := c.db.lookupPolicy(host, h.Service); p.n > 0 {
 			list.Nodes = append(list.Nodes, host)
 		}

@@ -51,6 +51,7 @@ func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 	if r == nil {
 		return false, model.OK
 	}
+	// n is the terminator's number among those of its service on the router.
 	if r.service == e.Service && r.router == e.Router && r.n == e.N {
 		return true, model.OK
 	}
@@ -72,8 +73,9 @@ func (d *db) removeFenced(index uint64, e *model.Entry) model.Code {
 	return code
 }
 
-// saveFences saves the fences that an entry has changed. After a crash before the commit these records are ignored. The
-// entry is then applied again, with the same result.
+// saveFences writes the fences that the log entry at index has changed to disk. A fence is the newest generation
+// seen for a terminator id, by which late, older requests are rejected. After a crash before the commit these
+// records are ignored, and the entry is applied again with the same result.
 func (c *controller) saveFences(index uint64, e *model.Entry) {
 	save := func(term model.TermID) {
 		if f, ok := c.db.fences[term]; ok && f.index == index {
@@ -148,6 +150,7 @@ func (c *controller) waitsToCatchUp() bool {
 // that is stale, because the router retries a refused request. Everything else is decided when the entry is
 // applied.
 func (c *controller) createReference(m model.Msg) {
+	// access.n is the number of terminators that the router may create for the service.
 	access := c.db.lookupPolicy(m.Router, m.Service)
 	switch {
 	case access.n == 0:
@@ -184,41 +187,43 @@ func (c *controller) removeReference(m model.Msg) {
 // finishReferenceWrite answers a create or remove of the reference algorithm with the result of its entry and the
 // log index. It answers Busy if the result is unknown, or if this controller has not applied the entry yet. The
 // router then retries, which is safe because requests are idempotent.
-func (c *controller) finishReferenceWrite(a requester, code model.Code, index uint64) {
-	m := &a.msg
-	answer := model.Msg{Kind: model.CreateReply, Req: m.Req, Term: m.Term, Code: code, Aux: index}
-	if a.purpose == forRemove {
-		answer.Kind, answer.Body = model.RemoveReply, m.Body
+func (c *controller) finishReferenceWrite(from requester, code model.Code, index uint64) {
+	request := &from.msg
+	answer := model.Msg{Kind: model.CreateReply, Req: request.Req, Term: request.Term, Code: code, Aux: index}
+	if from.purpose == forRemove {
+		answer.Kind, answer.Body = model.RemoveReply, request.Body
 	}
 	switch code {
 	case model.OK, model.Duplicate:
 		answer.Code = model.OK
+	// A newer request for this id was applied before. Aux then carries its generation in place of the log index.
 	case model.Stale:
-		answer.Aux = c.db.fences[m.Term].gen
-		c.traceRefusal(m, code)
+		answer.Aux = c.db.fences[request.Term].gen
+		c.traceRefusal(request, code)
 	default:
-		c.traceRefusal(m, code)
+		c.traceRefusal(request, code)
 		answer.Code, answer.Aux = model.Busy, 0
 	}
-	c.reply(m, answer)
+	c.reply(request, answer)
 }
 
 // answerAudit answers a router's audit (anti-entropy in the reference algorithm) with the applied index and the
 // router's rows. It omits the rows if their checksum equals the one in the request.
-func (c *controller) answerAudit(m model.Msg) {
-	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: m.Req, Index: c.db.applied,
-		Aux: c.db.modelIndex(m.Router)}
-	of, sum := c.db.router(m.Router), uint64(0)
-	rows := make([]model.Row, 0, of.count)
-	for i := of.first; i != 0; i = c.db.rows[i].next {
-		r := &c.db.rows[i]
+func (c *controller) answerAudit(request model.Msg) {
+	// In the answer, Aux is the index of the router's data model. In the request it is the router's checksum.
+	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,
+		Aux: c.db.modelIndex(request.Router)}
+	stored, sum := c.db.router(request.Router), uint64(0)
+	rows := make([]model.Row, 0, stored.count)
+	for slot := stored.first; slot != 0; slot = c.db.rows[slot].next {
+		r := &c.db.rows[slot]
 		gen := c.db.fences[r.term].gen
 		sum += model.Mark(r.term, gen)
 		rows = append(rows, model.Row{Term: r.term, Service: r.service, N: r.n, Gen: gen})
 	}
-	if sum%model.MarkSum != m.Aux {
+	if sum%model.MarkSum != request.Aux {
 		slices.SortFunc(rows, func(a, b model.Row) int { return cmp.Compare(a.Term, b.Term) })
 		answer.Body = &model.RowList{Rows: rows}
 	}
-	c.reply(&m, answer)
+	c.reply(&request, answer)
 }

@@ -35,9 +35,10 @@ func (c *controller) removeOne(m model.Msg) {
 	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
-// removePresent is RemoveTerminators from ziti-1.4.0-pre to ziti-1.8.0 (controller/handler_ctrl/remove_terminators.go,
-// ec57c80ff to e1638173c). A leader first checks which of the ids it has. The id is missing if the create is in the log
-// but not yet applied. Then the leader submits nothing, and tells the router that the terminator is gone (B24).
+// removePresent handles a router's request to remove terminators as ziti-1.4.0-pre to ziti-1.8.0 do
+// (controller/handler_ctrl/remove_terminators.go, ec57c80ff to e1638173c). If profile.dropsUnapplied is set, a
+// leader skips the ids that are not in its database. That is bug B24: the create may be in the log but not yet
+// applied, and the router is told that the terminator is gone.
 func (c *controller) removePresent(m model.Msg) {
 	ids := []model.TermID{m.Term}
 	if list, ok := m.Body.(*model.TermList); ok {
@@ -52,8 +53,9 @@ func (c *controller) removePresent(m model.Msg) {
 	c.submitDeletes(m, terms)
 }
 
-// removeAtHead models RemoveTerminators at OpenZiti's HEAD. It drops ids that belong to another router, as far as
-// this controller knows. It keeps unknown ids: their create may be in the log, and then the delete comes after it.
+// removeAtHead handles a router's request to remove terminators as the newest modelled OpenZiti does
+// (RemoveTerminators). It drops ids that belong to another router, as far as this controller knows. It keeps
+// unknown ids: their create may be in the log, and then the delete comes after it.
 func (c *controller) removeAtHead(m model.Msg) {
 	list := model.TermList{Terms: []model.TermID{m.Term}}
 	if several, ok := m.Body.(*model.TermList); ok {
@@ -61,12 +63,15 @@ func (c *controller) removeAtHead(m model.Msg) {
 	}
 	terms := make([]model.TermID, 0, len(list.Terms))
 	for i, id := range list.Terms {
-		r := c.db.find(id)
-		made := m.Flags&model.On != 0 || c.profile.skipsGone && i < len(list.Made) && list.Made[i]
-		if r == nil && c.log.IsLeader() && (c.cfg.Bugs.Has(model.B24) || made) {
+		existing := c.db.find(id)
+		// The router can say that a create was confirmed, for all ids (the flag On) or for each (Made). A leader
+		// without the row then skips the delete. With bug B24 it skips the delete of every unknown id.
+		createConfirmed := m.Flags&model.On != 0 || c.profile.skipsGone && i < len(list.Made) && list.Made[i]
+		if existing == nil && c.log.IsLeader() && (c.cfg.Bugs.Has(model.B24) || createConfirmed) {
 			continue // B24; or the router knows that there was a row (ziti#4156)
 		}
-		if id != 0 && (r == nil || r.router == m.Router || c.cfg.Bugs.Has(model.B41)) {
+		// Bug B41: the owner of the terminator is not checked.
+		if id != 0 && (existing == nil || existing.router == m.Router || c.cfg.Bugs.Has(model.B41)) {
 			terms = append(terms, id)
 		}
 	}
@@ -124,6 +129,7 @@ func (c *controller) removePanics(m *model.Msg) bool {
 		if r == nil || !id.SDK() || r.router != m.Router {
 			return false
 		}
+		// For an SDK's terminator, the row's n encodes which host it belongs to. A policy with n == 0 forbids binding.
 		host := c.cfg.SDKs[r.n-model.SDKIndex]
 		return c.db.lookupPolicy(host, r.service).n == 0
 	})

@@ -30,23 +30,25 @@ const backlogRetry = 10 * sim.Millisecond
 // already has a connection that is younger than the churn limit, the new one is refused. An older connection is closed.
 // The new connection then takes its place. From ziti#4196 on it is refused even so.
 func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
+	// Bug B42: the controller confuses two connections of one router.
 	if ch.conn != 0 && c.cfg.Bugs.Has(model.B42) {
 		c.mishandleSecondConnection(ch, conn)
 		return
 	}
 	if ch.conn != 0 {
-		young := c.now.Sub(ch.since) < c.params.ChurnLimit ||
+		// With the fix for S24, a connection that was heard from recently is kept too, whatever its age.
+		keepExisting := c.now.Sub(ch.since) < c.params.ChurnLimit ||
 			c.cfg.Cured.Has(24) && c.now.Sub(ch.lastHeard) < c.params.CloseSilent
-		if !young {
+		if !keepExisting {
 			c.out.Close(ch.conn)
 			c.clearChannel(ch)
 		}
-		if !young && c.profile.refusesSecond { // refused after the handshake, so the router believes that it has connected
+		if !keepExisting && c.profile.refusesSecond { // refused after the handshake, so the router believes that it has connected
 			ch.conn = conn
 			c.sendInitialAddresses(ch)
 			ch.conn = 0
 		}
-		if young || c.profile.refusesSecond {
+		if keepExisting || c.profile.refusesSecond {
 			c.out.Close(conn)
 			return
 		}
@@ -104,6 +106,7 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 	}
 	switch m.Kind {
 	case model.PeerHello:
+		// A hello carries the router's release in Aux.
 		ch.release = model.Release(m.Aux)
 	case model.Heartbeat:
 		c.out.Send(conn, model.Msg{Kind: model.HeartbeatReply, Req: m.Req})
@@ -151,29 +154,30 @@ func (c *controller) flushBacklogs() {
 	neverDrop := c.db.ideal || c.cfg.Mended(model.MendWait)
 	for i := range c.channels {
 		ch := &c.channels[i]
-		n := 0
-		for n < len(ch.backlog) {
-			expired := !neverDrop && c.now.Sub(ch.backlog[n].at) > c.params.RequestTimeout
-			if !expired && !c.out.Send(ch.conn, ch.backlog[n].msg) {
+		done := 0
+		for done < len(ch.backlog) {
+			expired := !neverDrop && c.now.Sub(ch.backlog[done].at) > c.params.RequestTimeout
+			if !expired && !c.out.Send(ch.conn, ch.backlog[done].msg) {
 				break
 			}
-			n++
+			done++
 		}
-		c.backlogLen -= n
-		ch.backlog = append(ch.backlog[:0], ch.backlog[n:]...)
+		c.backlogLen -= done
+		ch.backlog = append(ch.backlog[:0], ch.backlog[done:]...)
 	}
 	if c.backlogLen > 0 {
 		c.out.Arm(timerBacklog, backlogRetry)
 	}
 }
 
-// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). Before
-// ziti-1.4.0 the list has the index of the newest command, and not that of the membership. Before ziti-1.8.0 a leader
-// does not say that it leads.
+// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). The list
+// has a log index as its version: before ziti-1.4.0 that of the newest command, and since then that of the last
+// change of membership. From ziti-1.8.0 on a leader also says that it leads.
 func (c *controller) sendInitialAddresses(ch *channel) {
 	switch c.profile.listIndex {
 	case byCommand:
 		m := model.Msg{Kind: model.CtrlAddresses, Index: c.commands, Body: c.members}
+		// From is set if the cluster was upgraded from an older release.
 		if c.cfg.From != 0 && c.cfg.Has("ziti-2692") { // the database of before has no list (ziti#2692)
 			m.Body, m.Flags = &model.NodeList{}, model.Full
 		}
@@ -244,8 +248,9 @@ func (c *controller) mishandleSecondConnection(ch *channel, conn sim.ConnID) {
 	c.clearChannel(ch)
 }
 
-// handleUnlistedMessage answers a message on a connection that is not in the table (B42). Heartbeats are answered.
-// Every request fails, because the controller does not find the router (loadRouter).
+// handleUnlistedMessage answers a message on a connection that is still open, but that the controller has wrongly
+// removed from its table of routers (bug B42). Heartbeats are answered. Every create or remove fails, because the
+// controller does not find the router (loadRouter).
 func (c *controller) handleUnlistedMessage(ch *channel, conn sim.ConnID, m *model.Msg) {
 	if ch.unlisted != conn || conn == 0 {
 		return

@@ -63,7 +63,8 @@ func (s *sessions) put(n session) {
 	s.tokens[n.token] = true
 }
 
-// issueSession makes a session and saves it.
+// issueSession creates a session for a router and a service, saves it to disk, and returns its token. Service 0
+// stands for an API session, which with bug B03 gets no heartbeats and so expires.
 func (c *controller) issueSession(router sim.NodeID, service model.ServiceID) model.Token {
 	c.sessions.serial++
 	token := model.NewToken(c.self, c.life, c.sessions.serial)

@@ -61,8 +61,9 @@ func (c *controller) Snapshot() raftlog.Snapshot {
 	return s
 }
 
-// Restore implements raftlog.Host: the snapshot replaces the database. From ziti-1.1.8 on the process then restarts
-// (controller/raft/fsm.go Restore with restartSelf; HEAD).
+// Restore replaces the database by a raft snapshot that covers the log up to index, and resets the state derived
+// from the database. From ziti-1.1.8 on the process then restarts (controller/raft/fsm.go Restore with
+// restartSelf; HEAD).
 func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 	s, ok := from.(*snapshot)
 	sim.Assert(ok, "restore of a foreign snapshot")
@@ -74,10 +75,12 @@ func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 		s = &later
 	}
 	c.installSnapshot(s, rows, policies)
+	// The snapshot may lack any row that is queued for deletion, so all of them must be checked again.
 	c.validator.deletes.maybeGone = append(c.validator.deletes.maybeGone[:0], c.validator.deletes.peek(math.MaxInt64)...)
 	c.commands = index
 	c.resetModels()
 	if c.gossip != nil {
+		// Check the gossiped terminators of all services (0) against the new policies.
 		c.gossip.Review(0)
 	}
 	if c.profile.restartsAfterRestore && c.booted {
@@ -94,6 +97,7 @@ func (c *controller) diskSlots() (rows, policies []uint64) {
 			rows = append(rows, uint64(d.rows[i].term))
 		}
 	}
+	// The genesis is the content with which the database starts the run. Its deleted rows keep a record on disk.
 	for i := range c.cfg.Genesis {
 		if e := &c.cfg.Genesis[i]; e.Verb == model.CreateTerm && d.rowByTerm[e.Term] == 0 {
 			rows = append(rows, uint64(e.Term))
@@ -119,41 +123,42 @@ func (c *controller) diskSlots() (rows, policies []uint64) {
 // installSnapshot replaces the database and its records on disk by a snapshot. rows and policies are the old slots
 // to erase. To be crash-safe it first saves the whole snapshot as one record, and erases that last. A start that
 // finds the record installs the snapshot again.
-func (c *controller) installSnapshot(s *snapshot, rows, policies []uint64) {
-	d := &c.db
-	c.out.Save(fileMeta, slotBase, model.Msg{Kind: model.Record, Index: s.applied, Body: s})
+func (c *controller) installSnapshot(snap *snapshot, rows, policies []uint64) {
+	database := &c.db
+	c.out.Save(fileMeta, slotBase, model.Msg{Kind: model.Record, Index: snap.applied, Body: snap})
 	for _, slot := range rows {
 		c.out.Erase(fileRows, slot)
 	}
 	for _, slot := range policies {
 		c.out.Erase(filePolicies, slot)
 	}
-	d.init(c.cfg.Identities(), c.nodeIndex)
-	d.full = true
-	d.applied = s.applied
-	d.touched = slices.Clone(s.touched)
-	d.counts = make([]int32, len(d.touched))
-	for i := range s.rows {
-		d.insert(s.rows[i])
-		c.saveRow(&s.rows[i], 0)
+	database.init(c.cfg.Identities(), c.nodeIndex)
+	// From now on the records on disk are the whole state, and no longer add to the initial entries.
+	database.full = true
+	database.applied = snap.applied
+	database.touched = slices.Clone(snap.touched)
+	database.counts = make([]int32, len(database.touched))
+	for i := range snap.rows {
+		database.insert(snap.rows[i])
+		c.saveRow(&snap.rows[i], 0)
 	}
 	for i, id := range c.cfg.Identities() {
-		of := &d.byRouter[i]
-		of.identity = s.routers[i].identity
-		c.saveStamp(recordIdentity, id, 0, of.identity)
-		of.policies = slices.Clone(s.routers[i].policies)
-		for k := range of.policies {
-			c.savePolicy(id, &of.policies[k], 0)
+		stored := &database.byRouter[i]
+		stored.identity = snap.routers[i].identity
+		c.saveStamp(recordIdentity, id, 0, stored.identity)
+		stored.policies = slices.Clone(snap.routers[i].policies)
+		for k := range stored.policies {
+			c.savePolicy(id, &stored.policies[k], 0)
 		}
 	}
-	for service, t := range d.touched {
+	for service, t := range database.touched {
 		c.saveStamp(recordTouch, 0, model.ServiceID(service), t)
 	}
-	c.installFences(s.fences)
-	d.drained = s.drained
-	c.saveDrained(d.drained)
+	c.installFences(snap.fences)
+	database.drained = snap.drained
+	c.saveDrained(database.drained)
 	c.saveApplied()
-	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: s.applied, Body: c.db.contents(c)})
+	c.out.Note(model.Msg{Kind: model.NoteRestore, Index: snap.applied, Body: c.db.contents(c)})
 	c.out.Erase(fileMeta, slotBase)
 }
 
@@ -162,13 +167,13 @@ func (d *db) contents(c *controller) *model.Rows {
 	list := &model.Rows{Rows: make([]model.Row, 0, len(d.rowByTerm))}
 	identities := c.cfg.Identities()
 	for i := range d.byRouter {
-		of := &d.byRouter[i]
-		for k := of.first; k != 0; k = d.rows[k].next {
+		stored := &d.byRouter[i]
+		for k := stored.first; k != 0; k = d.rows[k].next {
 			r := &d.rows[k]
 			list.Rows = append(list.Rows, model.Row{Term: r.term, Service: r.service, Router: r.router, N: r.n})
 		}
-		for k := range of.policies {
-			p := &of.policies[k]
+		for k := range stored.policies {
+			p := &stored.policies[k]
 			list.Rules = append(list.Rules, model.Rule{
 				Service: p.service, Router: identities[i], N: p.n, Allowed: p.allowed,
 			})

@@ -92,6 +92,7 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	if len(d.fences) > 0 {
 		c.saveFences(index, e)
 	}
+	// A delete with generations may have removed some rows even if it failed for others.
 	if code == model.OK || len(e.Gens) > 0 {
 		switch e.Verb {
 		case model.CreateTerm:
@@ -118,6 +119,7 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 	}
 	c.saveApplied()
 	for i := range d.justDeleted {
+		// A restart creates the run's initial rows again, so their deletion marks must stay.
 		if !d.fromGenesis(d.justDeleted[i].term) {
 			c.out.Erase(fileRows, uint64(d.justDeleted[i].term))
 		}
@@ -136,6 +138,7 @@ func (c *controller) savePolicy(router sim.NodeID, p *policy, index uint64) {
 	if index == 0 || p.allowStamp.index == index {
 		m := model.Msg{Kind: model.Record, Router: router, Service: p.service, Index: p.allowStamp.index}
 		if p.allowed {
+			// The flag On stores "allowed".
 			m.Flags = model.On
 		}
 		c.out.Save(filePolicies, slotOf(recordRule, router, p.service, p.allowStamp.side), m)
@@ -158,6 +161,7 @@ func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
 		return
 	}
 	applied, ok := disk.Get(fileMeta, slotApplied)
+	// See saveApplied: Full means that the records are the whole state, and On that the database is an old copy.
 	d.full, d.copied = applied.Flags&model.Full != 0, applied.Flags&model.On != 0
 	if !d.full {
 		d.applyGenesis(c.cfg.Genesis)
@@ -226,6 +230,7 @@ func (d *db) loadPolicies(disk *sim.Disk[model.Msg]) {
 		if m.Index > d.applied {
 			continue
 		}
+		// The lowest bit of the key says which of the two records this is, and the top byte its kind; see slotOf.
 		s := stamp{index: m.Index, side: uint8(slot & 1)}
 		switch slot >> 56 {
 		case recordBind:

@@ -5,40 +5,43 @@ import (
 	"gyre/sim"
 )
 
-// validateAtHead asks a router to confirm its rows that are old enough, unless a validation is in progress. It
-// models sendTerminatorValidationRequest at HEAD, and is used from ziti-1.4.0-pre on.
-func (c *controller) validateAtHead(ch *channel, r *validationList) {
+// validateAtHead asks a router whether it still hosts its unconfirmed terminators that are old enough, unless such
+// a request is in progress. It models sendTerminatorValidationRequest from ziti-1.4.0-pre on.
+func (c *controller) validateAtHead(ch *channel, pending *validationList) {
 	if ch.conn == 0 {
-		r.reset() // the rows are added again when the router connects
+		pending.reset() // the rows are added again when the router connects
 		return
 	}
-	if c.validationInProgress(r) || c.cfg.Bugs.Has(model.B18) {
+	// Bug B18: terminators are never validated.
+	if c.validationInProgress(pending) || c.cfg.Bugs.Has(model.B18) {
 		return
 	}
-	c.applySourceOrLeaderRule(r)
-	if body := c.agedRows(r); body != nil {
-		c.queueValidationJob(ch, r, body)
+	c.applySourceOrLeaderRule(pending)
+	if body := c.agedRows(pending); body != nil {
+		c.queueValidationJob(ch, pending, body)
 	}
 }
 
-// applySourceOrLeaderRule drops the rows that this controller need not validate. Two controllers validate a row:
-// the one that submitted its create, and the leader. The rule is applied once to each row, and again to all rows
-// after a change of leadership.
-func (c *controller) applySourceOrLeaderRule(r *validationList) {
+// applySourceOrLeaderRule drops the terminators that this controller need not ask their router about. Two
+// controllers validate a terminator: the one that submitted its create (its source), and the leader. The first
+// pending.filtered items were checked earlier, and are checked again only after a change of leadership.
+func (c *controller) applySourceOrLeaderRule(pending *validationList) {
 	leads := c.log.IsLeader()
-	if leads != r.asLeader {
-		r.filtered, r.asLeader = 0, leads
+	if leads != pending.asLeader {
+		pending.filtered, pending.asLeader = 0, leads
 	}
 	if !leads {
-		for i := r.filtered; i < len(r.list); i++ {
-			if s := &r.list[i]; s.term != 0 && (s.source != c.self || c.cfg.Bugs.Has(model.B23)) {
-				r.drop(s.term)
+		for i := pending.filtered; i < len(pending.list); i++ {
+			// An id of 0 is a gap in the list. With bug B23 only the leader validates.
+			if item := &pending.list[i]; item.term != 0 && (item.source != c.self || c.cfg.Bugs.Has(model.B23)) {
+				pending.drop(item.term)
 			}
 		}
 	}
-	r.filtered = len(r.list)
-	if len(r.position) == 0 {
-		r.list, r.filtered, r.head, r.unsorted = r.list[:0], 0, 0, false
+	pending.filtered = len(pending.list)
+	// Only gaps are left, so empty the list.
+	if len(pending.position) == 0 {
+		pending.list, pending.filtered, pending.head, pending.unsorted = pending.list[:0], 0, 0, false
 	}
 }
 
@@ -53,25 +56,26 @@ func (c *controller) runValidationJob(ch *channel, r *validationList, connLost b
 	}
 }
 
-// handleValidationReply settles the rows in a router's validation reply, and queues those that it denies for
-// deletion. An answer counts only if it has the row's current marker. Otherwise the row was created again
-// meanwhile, and the router is asked again.
-func (c *controller) handleValidationReply(router sim.NodeID, r *validationList, body *model.CheckList) {
-	r.checking = false
+// handleValidationReply handles a router's answer to whether it hosts certain terminators. It takes them off the
+// pending list, and queues those that the router denies for deletion. An answer counts only if it echoes the
+// item's current marker (a serial number). Otherwise the terminator was created again meanwhile, and the router is
+// asked again. Bug B19 ignores the marker.
+func (c *controller) handleValidationReply(router sim.NodeID, pending *validationList, body *model.CheckList) {
+	pending.checking = false
 	for i := range body.Checks {
-		k := &body.Checks[i]
-		at, ok := r.position[k.Term]
-		stale := ok && k.Marker != 0 && k.Marker != r.list[at].marker && !c.cfg.Bugs.Has(model.B19)
+		answer := &body.Checks[i]
+		at, ok := pending.position[answer.Term]
+		stale := ok && answer.Marker != 0 && answer.Marker != pending.list[at].marker && !c.cfg.Bugs.Has(model.B19)
 		if !ok || stale {
 			continue
 		}
-		if !k.Valid {
-			c.queueDelete(router, k)
+		if !answer.Valid {
+			c.queueDelete(router, answer)
 		}
-		r.drop(k.Term)
+		pending.drop(answer.Term)
 	}
-	if len(r.position) == 0 {
-		r.reset()
+	if len(pending.position) == 0 {
+		pending.reset()
 	}
 }
 
@@ -86,23 +90,24 @@ func (c *controller) queueDelete(router sim.NodeID, k *model.Check) {
 	c.out.Note(model.Msg{Kind: model.NoteValidation, Term: k.Term, Router: router, Aux: k.Marker})
 }
 
-// processQueuedDeletes starts deleting the next batch of denied terminators, unless a batch is in progress. Like
-// OpenZiti's function of this name, it does not check whether a row was created again since the router answered.
+// processQueuedDeletes starts deleting the next batch of terminators that their routers say they do not host,
+// unless a batch is in progress and has not timed out (DeleteGuard). Like OpenZiti's function of this name, it
+// does not check whether a terminator was created again since the router answered.
 func (c *controller) processQueuedDeletes() {
-	l := &c.validator
-	if l.deleting && c.now.Sub(l.deletingSince) < c.params.DeleteGuard {
+	loop := &c.validator
+	if loop.deleting && c.now.Sub(loop.deletingSince) < c.params.DeleteGuard {
 		return
 	}
-	for _, term := range l.deletes.maybeGone {
+	for _, term := range loop.deletes.maybeGone {
 		if c.db.find(term) == nil {
-			l.deletes.drop(term)
+			loop.deletes.drop(term)
 		}
 	}
-	l.deletes.maybeGone = l.deletes.maybeGone[:0]
-	terms := l.deletes.peek(c.params.DeleteBatch)
-	l.deleting = len(terms) > 0
-	if l.deleting {
-		l.deletingSince = c.now
+	loop.deletes.maybeGone = loop.deletes.maybeGone[:0]
+	terms := loop.deletes.peek(c.params.DeleteBatch)
+	loop.deleting = len(terms) > 0
+	if loop.deleting {
+		loop.deletingSince = c.now
 		c.out.Defer(lanePool, model.Msg{Kind: model.Task, Body: &model.TermList{Terms: terms}})
 	}
 }
@@ -118,6 +123,7 @@ func (c *controller) deleteBatch(list *model.TermList) {
 // finishDeleteBatch reports the outcome of a batch of deletes to the validation loop. After an error the ids stay
 // queued for its next iteration.
 func (c *controller) finishDeleteBatch(a requester, code model.Code) {
+	// Old releases have no queue: they delete first, and then pass the router's reply on to the loop.
 	if !c.profile.queuesDeletes {
 		c.postValidatorEvent(validatorEvent{kind: eventReply, router: a.msg.Router, body: a.msg.Body, done: code == model.OK})
 		return
@@ -137,18 +143,18 @@ func (c *controller) dequeueDeleted(list *model.TermList) {
 	}
 }
 
-// validateOld asks a router to confirm its rows that are old enough, as controllers did before v1.2. Every
-// controller may queue the request; runOldValidationJob decides whether it is sent.
-func (c *controller) validateOld(ch *channel, r *validationList) {
+// validateOld asks a router whether it still hosts its unconfirmed terminators that are old enough, as controllers
+// did before v1.2. Every controller may queue the request; runOldValidationJob decides whether it is sent.
+func (c *controller) validateOld(ch *channel, pending *validationList) {
 	if ch.conn == 0 {
-		r.reset()
+		pending.reset()
 		return
 	}
-	if c.validationInProgress(r) {
+	if c.validationInProgress(pending) {
 		return
 	}
-	if body := c.agedRows(r); body != nil {
-		c.queueValidationJob(ch, r, body)
+	if body := c.agedRows(pending); body != nil {
+		c.queueValidationJob(ch, pending, body)
 	}
 }
 
@@ -168,18 +174,18 @@ func (c *controller) runOldValidationJob(ch *channel, connLost bool, m model.Msg
 	}
 }
 
-// deleteDeniedRows handles a router's answers before v1.2 (DeleteInvalid). Every row that the router denies is deleted
-// at once, whatever its marker, and whatever has happened since the router was asked. Only then does the loop get the
-// answers.
+// deleteDeniedRows handles a router's validation reply before v1.2 (DeleteInvalid). It deletes at once every
+// terminator that the router says it does not host, even one that was created again since the router was asked.
+// The validation loop gets the reply only afterwards.
 func (c *controller) deleteDeniedRows(m model.Msg) {
 	body, ok := m.Body.(*model.CheckList)
 	sim.Assert(ok, "a validation reply without a list")
 	var terms []model.TermID
 	for i := range body.Checks {
-		k := &body.Checks[i]
-		if !k.Valid {
-			terms = append(terms, k.Term)
-			c.out.Note(model.Msg{Kind: model.NoteValidation, Term: k.Term, Router: m.Router, Aux: k.Marker})
+		answer := &body.Checks[i]
+		if !answer.Valid {
+			terms = append(terms, answer.Term)
+			c.out.Note(model.Msg{Kind: model.NoteValidation, Term: answer.Term, Router: m.Router, Aux: answer.Marker})
 		}
 	}
 	if len(terms) == 0 {
@@ -190,19 +196,20 @@ func (c *controller) deleteDeniedRows(m model.Msg) {
 	c.dispatch(e, requester{purpose: forBatch, msg: m})
 }
 
-// handleOldValidationReply ends a validation before v1.2. If invalid rows were deleted, every row of the answer is
-// settled, even one that was created again meanwhile. If the delete failed, the router is asked again about the invalid
-// rows. If there were no invalid rows, an answer counts only if it has the marker of the row.
-func (c *controller) handleOldValidationReply(r *validationList, body *model.CheckList, deleted bool) {
-	r.checking = false
+// handleOldValidationReply takes the terminators in a router's validation reply off the pending list, as
+// controllers did before v1.2. If the invalid ones were deleted, all are taken off, even one that was created
+// again meanwhile. Otherwise only the valid ones are, provided that the answer has no marker (serial number) or
+// the item's current one. The router is asked again about the rest.
+func (c *controller) handleOldValidationReply(pending *validationList, body *model.CheckList, deleted bool) {
+	pending.checking = false
 	for i := range body.Checks {
-		k := &body.Checks[i]
-		at, ok := r.position[k.Term]
-		if ok && (deleted || k.Valid && (k.Marker == 0 || k.Marker == r.list[at].marker)) {
-			r.drop(k.Term)
+		answer := &body.Checks[i]
+		at, ok := pending.position[answer.Term]
+		if ok && (deleted || answer.Valid && (answer.Marker == 0 || answer.Marker == pending.list[at].marker)) {
+			pending.drop(answer.Term)
 		}
 	}
-	if len(r.position) == 0 {
-		r.reset()
+	if len(pending.position) == 0 {
+		pending.reset()
 	}
 }

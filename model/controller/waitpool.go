@@ -35,6 +35,7 @@ func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
 		c.complete(o, why, 0)
 		return
 	}
+	// While a write is parked, its index field holds its position in the pool.
 	o.stage, o.index = stageParked, uint64(len(c.limiter.pool.ops))
 	c.limiter.pool.ops = append(c.limiter.pool.ops, o.id)
 	c.setDeadline(o, maxPoolWait)
@@ -46,6 +47,7 @@ func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
 // unpark removes an operation from the wait pool, and records how long it has waited.
 func (c *controller) unpark(o *writeOp) {
 	list := c.limiter.pool.ops
+	// Move the last operation into the freed position. The index field of a parked operation is its position.
 	last := list[len(list)-1]
 	list[o.index], c.findOp(last).index = last, o.index
 	c.limiter.pool.ops = list[:len(list)-1]
