@@ -23,12 +23,13 @@ func (agree) verdict(c *Checker, e *endState) verdict.Verdict {
 	}), "everything established has its row")
 }
 
-// missingRowReason says why an entry that its router considers established has no usable row on the leader. It
-// returns an empty string if the entry is not established or its row is in order.
+// missingRowReason says why a terminator that its router considers established has no usable row (database record) on
+// the leader. It returns an empty string if the terminator is not established or its row is in order.
 func (c *Checker) missingRowReason(t *view.Term) string {
 	switch {
 	case t.State != model.Established:
 		return ""
+	// Tolerated means that the service is bound to the router, but policies forbid creating its rows.
 	case c.view.Gossip != nil && t.EntryPlace >= 0 && c.view.Places[t.EntryPlace].Want == ledger.Tolerated:
 		return "" // nobody tells the router that controllers hide it
 	case !t.Row:
@@ -36,6 +37,7 @@ func (c *Checker) missingRowReason(t *view.Term) string {
 	case c.view.Places[t.Place].Owner != t.Host:
 		return "has a row of another router"
 	}
+	// The row is in the log, but the leader has not applied the entry that created it yet.
 	if p := c.members.member(c.view.Leader.Node); p != nil && p.checked && p.applied < t.Created {
 		return "has no row on the leader"
 	}

@@ -44,6 +44,7 @@ func (c *Checker) Converged() bool { return c.view.Wrong == 0 }
 // least the lifetime of an API session. Up to v1.2.0 it is infinite, because the raft timeouts are so short that a
 // leader can be lost by chance at any time.
 func longestSingleWait(cfg *model.Config, quiet sim.Time) sim.Duration {
+	// Such a short heartbeat timeout identifies the releases up to v1.2.0.
 	if cfg.Params.RaftHeartbeat < 2*sim.Second {
 		return sim.Duration(sim.Never)
 	}

@@ -55,7 +55,8 @@ type Checker struct {
 // New returns a checker for one run of cfg. Entries of cfg.Genesis count as applied before the run.
 func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 
-// NewIn is like New, but reuses the memory of a checker whose run has ended.
+// NewIn returns a checker for one run of cfg that reuses m, the memory of a checker whose run has ended. It creates the
+// properties and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, convergedAt: sim.Never,
 		divergedAt: sim.Never, steps: steps{Memory: m}}
@@ -80,6 +81,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 		c.dispatch(event{kind: genesisApplied})
 		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i])
 	}
+	// What the genesis entries did does not count as work of the run.
 	c.creates, c.deletes, c.noops, c.view.Needed = 0, 0, 0, c.view.Lacking()
 	return c
 }
@@ -89,8 +91,9 @@ func Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Close, sim.Reply, sim.Note, sim.Exit, sim.Refused}}
 }
 
-// Input implements sim.Observer. It records the cause of every step, skips background traffic, and treats a step
-// without a cause as an outside event, unless it is a lookup.
+// Input observes the input with which a node begins a step (see sim.Observer). It records the cause of every step and
+// skips background traffic. A step without a cause is an outside event, such as an operator's command, and restarts the
+// quiet phase (the time since the last outside event), unless it is a lookup.
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.trackConvergence()
 	c.now, c.view.Now = s.At, s.At
@@ -164,8 +167,8 @@ func (c *Checker) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
-// handleEffect routes an effect that is not background traffic. Notes update the cluster state; sends and closed
-// connections become events for the properties.
+// handleEffect handles something that a node did in a step, other than background traffic. Notes (a node's reports
+// about its own state) update the cluster state; sends and closed connections become events for the properties.
 func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	if e.Kind == sim.Note && m.Kind != model.NoteStore {
@@ -208,6 +211,7 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
 		c.handleEntryState(s, m)
+	// An operator's precedence "failed" (drained) was set on a terminator, or cleared.
 	case model.NoteDrained:
 		c.dispatch(event{kind: precedenceChanged, stamp: s, msg: m})
 	case model.NoteShown, model.NoteHidden:
@@ -222,6 +226,7 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 		}
 	case model.NoteWhy, model.NoteSession:
 		c.lastActivity = s.Step
+	// A controller found that the router does not host the terminator, and queued the delete of its row.
 	case model.NoteValidation:
 		c.lastActivity = s.Step
 		c.recordUndoByID(s, m.Term, verdict.QueuedDelete)
@@ -232,6 +237,7 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 		if p := c.view.GiveUp(s.Node, m); p >= 0 {
 			c.dispatch(event{kind: gaveUp, stamp: s, msg: m, place: p})
 		}
+	// The router repeated a refused create m.N times, which the model did not simulate one by one.
 	case model.NoteRefused:
 		c.dispatch(event{kind: repeated, stamp: s, msg: m})
 	case model.NoteLeader:
@@ -242,8 +248,10 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 	}
 }
 
-// Event implements sim.Observer. It ignores the restart of a process that exited by itself, because that is the
-// system's own doing. Commands count when they arrive (see Input), because lookups disturb nothing.
+// Event observes an outside event, such as an injected fault (see sim.Observer). It updates the cluster state and
+// restarts the quiet phase, the time since the last outside event. It ignores the restart of a process that exited by
+// itself, because that is the system's own doing. Commands count when they arrive (see Input), because lookups disturb
+// nothing.
 func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	c.linear.Event(at, e)
 	if e.Kind() == sim.Restarted || e.Kind() == sim.Commanded || e.Kind() == sim.Invoked {

@@ -28,6 +28,7 @@ func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 	quietFor := c.now.Sub(c.quietSince)
 	bound := &e.Bound
 	switch {
+	// The cluster converged, diverged again, and has stayed wrong for as long as the bound.
 	case c.convergedAt != sim.Never && c.divergedAt != sim.Never && c.now.Sub(c.divergedAt) >= bound.Length &&
 		len(e.wrong) > 0:
 		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: c.divergedAt.Add(bound.Length)}
@@ -46,6 +47,7 @@ func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 		return withBound(bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: c.quietSince.Add(bound.Length), Problem: problemLate,
 			Text: fmt.Sprintf("it took %s after the last outside event to reach the desired set", formatSpan(took))})
+	// It has not converged, but no state has repeated and there is still time.
 	case !c.lasso.loop.Held && quietFor < bound.Length:
 		return c.tooShortVerdict(e.Report, "not yet in the desired set: "+joinFindings(e.wrong))
 	}

@@ -56,8 +56,10 @@ func (c *Checker) Finish(now sim.Time) Report {
 	e := c.collectEndState()
 	r := e.Report
 	ops := r.Creates + r.Deletes
+	// Churn and Waste are operations per outside event, in thousandths. Waste omits those that policies asked for.
 	r.Churn = ops * 1000 / max(1, r.Causes)
 	r.Waste = (max(ops, r.Needed) - r.Needed) * 1000 / max(1, r.Causes)
+	// Find the terminator with the most creates and deletes.
 	for _, i := range e.order {
 		if p := &c.view.Places[i]; p.Creates+p.Deletes > r.WorstOps {
 			r.WorstOps, r.Worst = p.Creates+p.Deletes, c.subject(i, p.Newest)
@@ -73,6 +75,7 @@ func (c *Checker) Finish(now sim.Time) Report {
 	for _, p := range c.list {
 		v := p.verdict(c, e)
 		v.Property = p.about().Name
+		// Rung is the kind of evidence. Losing the quorum does not excuse a controller that lags behind the log.
 		if v.Status == verdict.Violated && v.Rung == verdict.Deadline && v.Property != "replicated" && c.lostQuorum(now, r) {
 			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Text: fmt.Sprintf(
 				"nobody has led for the last %s, since %s, "+
@@ -91,9 +94,9 @@ func (c *Checker) lostQuorum(now sim.Time, r *Report) bool {
 	return c.settled && l.Node == 0 && l.Term != 0 && now.Sub(l.Lost) > r.Bound.Length
 }
 
-// collectEndState classifies the places of connected routers as wrong, missing, duplicated or orphaned, and fills
-// in the counters of the report. It skips places whose hosting program is paused, since nothing is expected of
-// them.
+// collectEndState classifies the places (a router's slots for terminators) of connected routers as wrong, missing,
+// duplicated or orphaned, and fills in the counters of the report. It skips places whose hosting program is paused,
+// since nothing is expected of them.
 func (c *Checker) collectEndState() *endState {
 	e := &endState{order: c.sortedPlaces()}
 	unhosted := c.unhostedRows(e.order)
@@ -122,6 +125,7 @@ func (c *Checker) collectEndState() *endState {
 		if p.Wrong {
 			e.wrong = append(e.wrong, finding{i, 0, c.placeName(i) + " " + describeProblem(p), problemCode(p)})
 		}
+		// unhosted is sorted like e.order, so the rows of this place are at its front.
 		for ; len(unhosted) > 0 && unhosted[0].Place == i; unhosted = unhosted[1:] {
 			what := problemUnhosted
 			if p.Want == ledger.Unwanted {
@@ -153,8 +157,8 @@ func (c *Checker) sortedPlaces() []int32 {
 	return order
 }
 
-// unhostedRows returns the rows that their router does not host although it is connected. They are sorted by the
-// position of their place in order, and then by id.
+// unhostedRows returns the database rows that their router does not host although it is connected. They are sorted by
+// the position of their place (a router's slot for one terminator) in order, and then by id.
 func (c *Checker) unhostedRows(order []int32) []*view.Term {
 	rank := make([]int32, len(order))
 	for n, i := range order {
@@ -173,7 +177,8 @@ func (c *Checker) unhostedRows(order []int32) []*view.Term {
 	return list
 }
 
-// problemCode returns the short code for what is wrong with a place, as stored in corpus files.
+// problemCode returns the short code for what is wrong with a place (a router's slot for one terminator), as stored in
+// corpus files.
 func problemCode(p *view.Place) string {
 	switch {
 	case p.GaveUp:
@@ -188,7 +193,8 @@ func problemCode(p *view.Place) string {
 	return problemUnhosted
 }
 
-// describeProblem describes what is wrong with a place, as the rest of a sentence that begins with its name.
+// describeProblem describes what is wrong with a place (a router's slot for one terminator), as the rest of a sentence
+// that begins with its name.
 func describeProblem(p *view.Place) string {
 	switch {
 	case p.Want == ledger.Unwanted && len(p.Rows) == 1:
@@ -220,7 +226,7 @@ func joinFindings(list []finding) string {
 }
 
 // trivialVerdict returns a verdict and true if a liveness property cannot be checked, because the run has no
-// terminators, no connected router with terminators, or no quiet phase.
+// terminators, no connected router with terminators, or no quiet phase (the time since the last outside event).
 func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 	switch {
 	case len(c.view.Places) == 0:
@@ -242,9 +248,10 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 	return v
 }
 
-// endStateVerdict returns the verdict for a property that must hold at the end of the run. subjects counts what
-// was checked, and found lists what breaks the property, which the adjective what describes. A finding is a
-// violation only if the quiet phase lasted as long as the bound. none is the text if there was nothing to check.
+// endStateVerdict returns the verdict for a property that must hold at the end of the run. subjects counts what was
+// checked, and found lists what breaks the property, which the adjective what describes. A finding is a violation only
+// if the quiet phase (the time since the last outside event) lasted as long as the bound. none is the text if there was
+// nothing to check.
 func (c *Checker) endStateVerdict(e *endState, subjects int, found []finding, what, none string) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done && (v.Status == verdict.NotJudged || subjects > 0) {
 		return v

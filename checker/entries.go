@@ -44,9 +44,9 @@ func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since
 	return list
 }
 
-// newTransient describes a problem of terminator t that began at since. Time before the last outside event does
-// not count. The terminator is named after the place of its registry entry if that is known, else after its router
-// or its row.
+// newTransient describes a problem of terminator t that began at since and must not last. Time before the last outside
+// event does not count. The terminator is named after its place (router, service and index) according to its router's
+// registry. If that is not known, it is named after the router, or after the place of its database row.
 func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transient {
 	l := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: -1}
 	switch {
@@ -56,6 +56,7 @@ func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transi
 		l.place = t.Place
 	}
 	switch {
+	// No router has the terminator in its registry.
 	case t.Host < 0:
 		l.name = c.placeName(t.Place)
 	case t.EntryPlace < 0:
@@ -67,9 +68,9 @@ func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transi
 	return l
 }
 
-// transientVerdict returns the verdict for states that must not outlast the bound. The property is violated if one
-// of them has, and unknown if some remain in a quiet phase that was too short to tell. none is the text if found
-// is empty.
+// transientVerdict returns the verdict for states that must not outlast the bound. The property is violated if one of
+// them has, and unknown if some remain in a quiet phase (the time since the last outside event) that was too short to
+// tell. none is the text if found is empty.
 func (c *Checker) transientVerdict(e *endState, found []transient, none string) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
@@ -96,6 +97,7 @@ func (c *Checker) transientVerdict(e *endState, found []transient, none string) 
 		v := withBound(bound, verdict.Verdict{
 			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: first.problem,
 			Text: fmt.Sprintf("%d for the last %s: %s", len(texts), formatSpan(c.now.Sub(since)), joinFirstFew(texts))})
+		// The problem concerns no terminator: it is an unanswered validation.
 		if first.term == 0 {
 			v.Step, v.Evidence = first.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: first.step}
 			return v

@@ -52,8 +52,8 @@ type sample struct {
 	skip   uint64
 }
 
-// add offers the next span of the series. Only every (stride+1)th span is kept, and a full sample is thinned to
-// half its size, so memory stays constant.
+// add offers the next duration of a series to the sample. Only every (stride+1)th duration is kept, and a full sample
+// is thinned to half its size, so memory stays constant.
 func (s *sample) add(d sim.Duration) {
 	if s.skip > 0 {
 		s.skip--
@@ -103,8 +103,8 @@ func median(spans []sim.Duration) sim.Duration {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// describe says how often and how fast the terminator spun, for how long, and how the spin ended. wrong reports
-// whether its place is wrong now.
+// describe says how often and how fast a terminator spun (was created and deleted over and over), for how long, and how
+// the spin ended. wrong reports whether the terminator is now in another state than the desired one.
 func (e *episode) describe(c *Checker, wrong bool) string {
 	text := "deleted " + times(e.deletes) + " and created again " + times(e.creates)
 	if e.creates == e.deletes {
@@ -112,6 +112,7 @@ func (e *episode) describe(c *Checker, wrong bool) string {
 	}
 	first, last := e.periods.growth()
 	switch {
+	// The period between two creates has grown by more than half.
 	case last > first+first/2:
 		text += fmt.Sprintf(", at first every %s, at last every %s", formatSpan(first), formatSpan(last))
 		if ratio := e.growthRatio(); ratio > 0 {
@@ -124,6 +125,7 @@ func (e *episode) describe(c *Checker, wrong bool) string {
 	switch {
 	case e.stillGoing(c.now):
 		text += ", and it was still going at the end"
+	// An outside event came after the last delete, and may have ended the spin.
 	case e.outsides != c.outsideEvents:
 		text += ", then it stopped"
 	default:

@@ -59,9 +59,10 @@ func (g *gossipState) attributeOutage(v verdict.Verdict, x *outages) verdict.Ver
 }
 
 // handleVisibility handles a controller's note that its gossip store now lists a terminator, or no longer does. It
-// measures the propagation delay. The first controller to list a terminator creates its row, and the last one to
-// drop it deletes the row.
+// measures the propagation delay. The first controller to list a terminator creates its database row, and the last one
+// to drop it deletes the row.
 func (c *Checker) handleVisibility(s sim.Stamp, m *model.Msg) {
+	// Live means that a router is establishing the terminator or has established it.
 	if i := c.view.Term(m.Term); m.Kind == model.NoteShown && i >= 0 && c.view.Terms[i].Live {
 		t := &c.view.Terms[i]
 		if t.State == model.Established {
@@ -73,6 +74,7 @@ func (c *Checker) handleVisibility(s sim.Stamp, m *model.Msg) {
 	}
 	c.dispatch(event{kind: visibilityChanging, stamp: s, msg: m})
 	f := c.view.Show(s.Node, m)
+	// When a store hides a terminator, the body says who made the tombstone.
 	if e, ok := m.Body.(*model.Entry); ok && f.Kind == ledger.Deleted {
 		c.handleDelete(s, e, &f)
 	} else if f.Kind == ledger.Created {
@@ -102,6 +104,7 @@ func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 	g.messages++
 	g.last, c.lastBusy = s.At, s.At
+	// A change is expected shortly after a router has changed its registry.
 	news := in.Msg.Kind == model.GossipChange && s.At.Sub(g.changed) <= maxInFlight
 	if !c.settled || s.At <= c.deadline || news {
 		return

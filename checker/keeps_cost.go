@@ -19,8 +19,9 @@ func (*keepsCost) about() verdict.Property {
 		Why: "with gossip, a precedence that an operator gave a terminator stays at every controller while its id is hosted"}
 }
 
-// follow tracks which controllers list each terminator as drained. A controller is removed whenever it lists,
-// hides or re-ranks the terminator, and added back if the new precedence is drained.
+// follow tracks which controllers list each terminator as drained, that is, with the precedence "failed" that an
+// operator gave it. Whenever a controller lists, hides or re-ranks a terminator, it is removed from that terminator's
+// set, and added back if the terminator is now drained.
 func (x *keepsCost) follow(_ *Checker, e *event) {
 	if e.kind != visibilityChanging && e.kind != precedenceChanged {
 		return
@@ -29,6 +30,7 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 	if at, ok := x.drained[id]; ok {
 		x.drained[id] = slices.DeleteFunc(at, func(n sim.NodeID) bool { return n == node })
 	}
+	// The flag On means that the controller now lists the terminator as drained.
 	if e.kind == precedenceChanged && e.msg.Flags&model.On != 0 {
 		if x.drained == nil {
 			x.drained = map[model.TermID][]sim.NodeID{}
@@ -37,8 +39,8 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 	}
 }
 
-// verdict reports hosted terminators that an operator once drained and that some controller now lists without that
-// precedence.
+// verdict reports hosted terminators that an operator once drained (gave the precedence "failed") and that some
+// controller now lists without that precedence.
 func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 	subjects, found := 0, []finding(nil)
 	stores, _ := c.view.Stores()

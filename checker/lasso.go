@@ -60,17 +60,20 @@ func (l *lasso) requestState(place int32) {
 	l.wants, l.place = true, place
 }
 
-// observe compares a requested state hash with the earlier ones and notes a loop if it has recurred. A recurrence
-// with random draws in between is kept as weaker evidence. It also sets how many requests to skip before the next
-// probe.
+// observe looks for a livelock: it compares the hash of the world's state, if one was requested, with the earlier
+// hashes, and records a loop if the state has recurred. A recurrence with random draws in between is kept as weaker
+// evidence. event and draws count the events and random numbers so far.
 func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	if !l.wants {
 		return
 	}
 	l.wants = false
 	l.probes++
+	// Hashing is expensive, so double the distance between probes after every probeEvery of them.
 	l.skip = 1<<min(l.probes/probeEvery, rareMax) - 1
 	back := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
+	// Held means that the state recurred without a random draw. l.place is the terminator whose create led to the
+	// probe.
 	if l.loop.Held {
 		l.claimed = l.place
 	} else if back.Times > 0 && l.chance.Times == 0 {

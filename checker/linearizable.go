@@ -35,8 +35,9 @@ func (c *Checker) convergenceDue(e *endState) sim.Time {
 	return sim.Never
 }
 
-// answerVerdict converts a finding of package linear into an advisory verdict. It has no rung, because rungs grade
-// evidence of oscillation; here two answers that contradict each other are the whole proof.
+// answerVerdict converts a result of the linearizability or session check into an advisory verdict, which does not fail
+// the run. The verdict has no Rung (strength of evidence), because two answers that contradict each other are the whole
+// proof.
 func answerVerdict(f *linear.Finding) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Holds, Advisory: true}
 	v.Say(f.Parts)

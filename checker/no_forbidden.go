@@ -32,8 +32,8 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 	}
 }
 
-// verdict reports the rows of connected routers that policies forbade when they appeared and still forbid at the
-// end.
+// verdict reports the database rows of connected routers that policies forbade when they appeared and still forbid at
+// the end.
 func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
 	subjects, found := 0, []finding(nil)
 	for _, i := range e.order {

@@ -62,8 +62,9 @@ func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
 	return p != nil && p.outsides == c.outsideEvents && p.cycles > 0
 }
 
-// follow counts the create-and-delete cycles of each place and passes them to the lasso detector. Once the place
-// that spins most has two cycles in the quiet phase, each of its creates requests a state hash.
+// follow counts the create-and-delete cycles of each terminator, and passes creates and deletes to c.lasso, which looks
+// for a repeating state of the world. Once the terminator with the most cycles (x.top) has two of them after the last
+// outside event, each of its creates requests a state hash.
 func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
@@ -84,9 +85,9 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	}
 }
 
-// countCycle handles the delete of a wanted row. The delete completes a cycle if the row's own create caused it,
-// or if it comes too late to be a reaction to an outside event. Any other delete ends the current episode. Enough
-// cycles in a row prove a spin.
+// countCycle handles the delete of a terminator's database row that should exist. The delete completes a
+// create-and-delete cycle if the row's own create caused it, or if it comes too late to be a reaction to an outside
+// event. Any other delete ends the episode, the current series of cycles. Enough consecutive cycles prove a spin.
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	late := c.settled && s.At > c.reactionsEnd
 	state := x.stateOf(t.Place)
@@ -122,13 +123,16 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	}
 	before, row := state.decided, state.row
 	state.ended, state.decided, state.row = s.Step, history.decided, t.ID
+	// An outside event since the previous cycle restarts the count.
 	if state.outsides != c.outsideEvents {
 		state.outsides, state.cycles, state.viaTicker = c.outsideEvents, 0, false
 	}
+	// An outside event between the create and the delete may be the real cause.
 	if history.outsides != c.outsideEvents && !late {
 		return
 	}
 	state.cycles++
+	// Keep the first cycle that follows another one as the example for the explanation.
 	if state.cycle.Decided == 0 && state.cycles >= cyclesQuiet {
 		state.cycle = c.undoEvidence(s, t, verdict.RowDeleted)
 		state.cycle.Before, state.cycle.Row = before, row
@@ -168,8 +172,8 @@ func (p *spinState) proves(cycles uint64) bool {
 	return p.cycles >= cycles
 }
 
-// recordCreate counts a create during an episode. It samples the time since the previous create and its ratio to
-// the period before, which shows whether the spin is slowing down.
+// recordCreate counts a create of a terminator that is in a series of create-and-delete cycles. It samples the time
+// since the previous create and its ratio to the period before, which shows whether the spin is slowing down.
 func (p *spinState) recordCreate(at sim.Time) {
 	e := &p.now
 	if e.deletes == 0 {
@@ -199,8 +203,9 @@ func (p *spinState) worstEpisode(settled bool, outsides uint64) *episode {
 	return &p.best
 }
 
-// verdict reports the worst proven spin: the one with a repeating state if there is one, else the one with the
-// most deletes. A repeating state raises the evidence from closure to lasso, which means that the spin never ends.
+// verdict reports the worst proven spin (a terminator that is created and deleted over and over): the one with a
+// repeating state of the world if there is one, else the one with the most deletes. The evidence is Closure (each
+// create causes the next delete), or Lasso if the state repeats, which means that the spin never ends.
 func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	if len(end.order) == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}

@@ -66,6 +66,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
 		x.restart()
+	// The router was told to host the terminator or to stop, so its next request is not a retry.
 	case entryNoted:
 		if e.msg.Code == model.WhyHost || e.msg.Code == model.WhyClose {
 			x.loops.end(e.msg.Term)
@@ -76,6 +77,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 		x.loops.handleUnbind(c, e)
 	case sent:
 		x.handleRequest(c, e.stamp, e.msg)
+	// The router sent msg.N more creates, which were refused and not simulated one by one.
 	case repeated:
 		x.count(c, e.stamp, createRequest, uint64(e.msg.N), -1, e.msg.Term)
 	case arrived:
@@ -91,7 +93,8 @@ func (x *noStorm) follow(c *Checker, e *event) {
 	}
 }
 
-// restart resets the meters for a new quiet phase, keeping their totals and the highest rate seen so far.
+// restart resets the meters for a new quiet phase (the time since the last outside event), keeping their totals and the
+// highest rate seen so far.
 func (x *noStorm) restart() {
 	if !x.counted {
 		return
@@ -121,6 +124,7 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 		}
 	} else {
 		place = c.view.Place(r, m.Service, m.N)
+		// Tolerated means that the service is bound to the router, but policies forbid the create.
 		if c.view.Places[place].Want == ledger.Tolerated {
 			return
 		}
@@ -134,6 +138,7 @@ func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place i
 	if x.meters == nil {
 		x.meters = make([]meter, len(c.view.Routers)*int(routerRequestKinds))
 	}
+	// Each router has one meter for each kind of request.
 	m := &x.meters[int(c.view.Router(s.Node))*int(routerRequestKinds)+int(kind)]
 	m.total += n
 	x.counted = true
@@ -147,6 +152,7 @@ func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place i
 	m.last = s.At
 	if c.settled && s.At > c.deadline {
 		m.late.record(s, s.Node, place, term)
+		// record has counted one of the n requests.
 		m.late.count += n - 1
 	}
 }
@@ -188,6 +194,7 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	case e.Requests == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
+	// by is the index of the meter with the peak; it encodes the router and the kind of request.
 	peak, at, by := x.peak, x.peakAt, x.peakBy
 	if busiest >= 0 && x.meters[busiest].most > peak {
 		peak, at, by = x.meters[busiest].most, x.meters[busiest].mostAt, busiest
@@ -204,9 +211,9 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	return x.lateVerdict(c, e.Report, last, busiest)
 }
 
-// lateVerdict checks that requests stopped by the deadline. last is the time of the latest request, and most is
-// the index of the busiest meter, or -1. The verdict is unknown if the quiet phase was too short and requests were
-// still sent in its second half.
+// lateVerdict checks that requests stopped by the deadline. last is the time of the latest request, and most is the
+// index of the busiest meter, or -1. The verdict is unknown if the quiet phase (the time since the last outside event)
+// was too short and requests were still sent in its second half.
 func (x *noStorm) lateVerdict(c *Checker, r *Report, last sim.Time, most int) verdict.Verdict {
 	if !c.settled {
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}

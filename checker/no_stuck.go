@@ -30,8 +30,8 @@ func (*noStuck) about() verdict.Property {
 		Why: "no terminator of a connected router remains half created or half deleted"}
 }
 
-// follow tracks which validation requests each router has yet to answer. One is closed by its answer, by the loss
-// of its connection, or by the end of either process.
+// follow tracks the validation requests (a controller asks a router which terminators it hosts) that each router has
+// yet to answer. A request is closed by its answer, by the loss of its connection, or by the end of either process.
 func (x *noStuck) follow(c *Checker, e *event) {
 	switch e.kind {
 	case arrived:
@@ -109,8 +109,8 @@ func (c *Checker) queuedDeletes() []transient {
 	return list
 }
 
-// unanswered returns the validation requests that connected routers have not answered yet, each with the time
-// since when it has been open in the quiet phase.
+// unanswered returns the validation requests that connected routers have not answered yet, each with the time since
+// when it has been open in the quiet phase (the time since the last outside event).
 func (x *noStuck) unanswered(c *Checker) []transient {
 	var list []transient
 	for i := range c.view.Routers {

@@ -18,6 +18,8 @@ func (*ownDelete) about() verdict.Property {
 		Why: "no router's request deletes the row of another"}
 }
 
+// follow checks each delete that a router asked for, and records a violation if the deleted terminator belongs to
+// another router.
 func (x *ownDelete) follow(c *Checker, e *event) {
 	if e.kind != rowDeleting || e.entry.Origin != model.ByRouter || e.entry.Router == 0 { // 0: nobody knows who asked
 		return
@@ -31,7 +33,7 @@ func (x *ownDelete) follow(c *Checker, e *event) {
 	}
 }
 
-// verdict reports the first row that was deleted at the request of a router other than its owner.
+// verdict reports the first database row that was deleted at the request of a router other than its owner.
 func (x *ownDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
 	b := &x.violation
 	switch {

@@ -50,6 +50,8 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 // routers.
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	var all, avoidable, disconnected outages
+	// Lamps has the reachability of each service. Late returns the outages that no fault explains, and Estranged those
+	// that are due to a missing control channel.
 	for i := range c.view.Lamps {
 		s := model.ServiceID(i)
 		if !c.view.Lamps[i].Wanted() {

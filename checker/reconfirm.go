@@ -41,9 +41,11 @@ func (r *Report) Reconfirm(factor uint64, later *Report) {
 			still, v.Breaches = w.Breaches > v.Breaches, w.Breaches
 		}
 		switch {
+		// Quiet is the time of the last outside event.
 		case later.Quiet != r.Quiet:
 			v.Over = true
 			v.Remark("not reconfirmed: something came from outside later")
+		// This is the first reconfirmation; later ones extend its remark.
 		case still && v.Factor == 0:
 			v.Factor = factor
 			v.Remark("still so at %d times the bound", factor)
@@ -68,9 +70,10 @@ func (r *Report) Unconfirmed(factor uint64, why string) {
 	}
 }
 
-// Forked adds the result of rerunning with other random numbers from the last outside event on. violated says in
-// how many of the runs each property was violated. If it was in all of them, then with 95 % confidence fewer than
-// 3 in that many runs would pass (the rule of three), and a missed deadline gets the rung statistical.
+// Forked adds to each violation the result of rerunning with other random numbers from the last outside event on.
+// violated[i] says in how many of the runs the i-th property was violated. If it was in all of them, then with 95 %
+// confidence fewer than 3 in that many runs would pass (the rule of three), and the evidence for a missed deadline is
+// raised to Statistical.
 func (r *Report) Forked(runs uint64, violated []uint64) {
 	if runs == 0 {
 		return

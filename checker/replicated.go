@@ -102,6 +102,7 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, e *mod
 		x.recordDivergence(s, differentEntry, e)
 	}
 	switch {
+	// The controller has not applied the entry that precedes this one.
 	case slot.prev > ctl.applied:
 		x.recordDivergence(s, skippedEntry, slot.entry)
 	case note.Index <= ctl.applied && !ctl.mayRepeat:
@@ -176,8 +177,9 @@ func (x *replicated) describeSnapshots() string {
 	return text
 }
 
-// verdict reports the first divergence between controllers, if there was one. Otherwise it checks liveness: no
-// running member may lag behind the log for as long as the bound during the quiet phase.
+// verdict reports the first divergence between controllers, if there was one. Otherwise it checks liveness: no running
+// member may lag behind the log for as long as the bound during the quiet phase (the time since the last outside
+// event).
 func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	if b := &x.violation; b.found {
 		v := b.verdict(c, verdict.Witness)
@@ -194,6 +196,7 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	live, late, worst := 0, []string{}, sim.Never
 	for i := range c.members.list {
 		ctl := &c.members.list[i]
+		// Skip controllers that are down, have not joined yet, have left or are paused.
 		if !ctl.up || !ctl.checked || ctl.left || c.view.Hangs(ctl.node) {
 			continue
 		}

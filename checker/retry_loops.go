@@ -141,6 +141,7 @@ func (l *retryLoops) recordRetry(c *Checker, s sim.Stamp, key requestKey) bool {
 	if streak == nil {
 		return false
 	}
+	// The streak ends if the previous attempt was not refused, or if the sender backed off.
 	if !streak.waiting || s.At.Sub(streak.refused) >= c.minBackoff() {
 		delete(l.open, key)
 		return false

@@ -23,6 +23,7 @@ type queuedDelete struct {
 func (c *Checker) handleApply(s sim.Stamp, m *model.Msg) {
 	before := c.view.Log.Index()
 	c.gossip.applied = s.Step
+	// Apply returns nil if another controller has applied the entry before.
 	e := c.view.Log.Apply(m)
 	if e != nil {
 		c.linear.Applied(s, m, c.view.Log.Facts())
@@ -39,7 +40,7 @@ func (c *Checker) handleApply(s sim.Stamp, m *model.Msg) {
 	}
 }
 
-// applyFacts updates the cluster state with each change that log entry e made: created rows, deleted rows and
+// applyFacts updates the cluster state with each change that log entry e made: created database rows, deleted rows and
 // policies. It counts the operations that changed nothing.
 func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 	for _, f := range c.view.Log.Facts() {
@@ -56,8 +57,8 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 	}
 }
 
-// handleCreate adds a new row to the view, starts its history, and notifies the properties, first of all if the
-// row made a correct place wrong.
+// handleCreate adds a terminator's new database row to the view, starts its history, and notifies the properties. If
+// the row should not exist, for example because it is a duplicate, they are told that first.
 func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	i, wentWrong := c.view.Create(&f.Row)
 	if i < 0 {
@@ -74,8 +75,8 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	c.dispatch(event{kind: rowCreated, stamp: s, term: t, place: t.Place})
 }
 
-// handleDelete removes a row from the view and notifies the properties before and after. A row that a gossip store
-// still lists stays. An operator's delete counts as an outside event.
+// handleDelete removes a database row from the view and notifies the properties before and after. A row that a gossip
+// store still lists stays. An operator's delete counts as an outside event.
 func (c *Checker) handleDelete(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
 	t := c.row(f.Row.Term)
 	if t == nil {
@@ -97,11 +98,13 @@ func (c *Checker) handleDelete(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
 	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: e})
 }
 
-// handleEntryState handles a router's note that an entry of its registry changed state. A router that stops
-// hosting a row has thereby decided to undo it, which is recorded for the analysis of spins.
+// handleEntryState handles a router's report that a terminator in its registry changed state. If the router stops
+// hosting a terminator that has a database row, it has decided to undo the create, which is recorded for the analysis
+// of spins.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	c.gossip.changed = s.At
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
+	// Noted looks the terminator up; Enter, below, stores its new state.
 	i := c.view.Noted(s.Node, m)
 	if i < 0 {
 		return

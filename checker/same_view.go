@@ -39,8 +39,9 @@ func (x *sameView) measure(c *Checker) {
 	}
 }
 
-// verdict checks eventual consistency: in the quiet phase, connected controllers may list different terminators
-// for at most sameWithin. If they still differ at the end but not yet for that long, the verdict is unknown.
+// verdict checks eventual consistency: in the quiet phase (the time since the last outside event), connected
+// controllers may list different terminators for at most sameWithin. If they still differ at the end but not yet for
+// that long, the verdict is unknown.
 func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
@@ -51,6 +52,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	x.measure(c)
 	v := verdict.Verdict{Status: verdict.Holds,
 		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
+	// t is a terminator that only some controllers list, or nil if they agree now.
 	t, lacking := c.view.Disputed()
 	if t != nil {
 		var names []string

@@ -21,7 +21,8 @@ func rowSum(id model.TermID, service model.ServiceID, router sim.NodeID, n uint1
 	return mixBits(mixBits(uint64(id)) ^ uint64(service)<<48 ^ uint64(router)<<16 ^ uint64(n))
 }
 
-// ruleSum is what a rule adds to the sum: nothing if the service is neither bound nor allowed.
+// ruleSum returns what the policy for a service on a router adds to the checksum of a database: nothing if the service
+// is neither bound nor allowed.
 func ruleSum(router sim.NodeID, service model.ServiceID, r ledger.Rule) uint64 {
 	v := uint64(router)<<40 | uint64(service)<<24 | uint64(r.Count)<<1
 	if r.Allowed {
@@ -39,7 +40,8 @@ func mixBits(v uint64) uint64 {
 	return v ^ v>>32
 }
 
-// updateSum updates the order-independent checksum of all rows and rules with the changes that one log entry made.
+// updateSum updates the order-independent checksum of all database rows and rules with the changes that one log entry
+// made.
 func (x *replicated) updateSum(facts []ledger.Fact) {
 	for i := range facts {
 		f := &facts[i]

@@ -24,9 +24,10 @@ func (*staysConverged) about() verdict.Property {
 		Why: "a terminator that is right does not go wrong without a cause from outside"}
 }
 
-// follow records the first place of a connected router that goes wrong without an outside cause: either the create
-// of its own row led to it, or all reactions to the last outside event must be over. A causal path through a
-// ticker counts only if the place has undone itself before.
+// follow records the first terminator of a connected router that leaves the desired state without an outside cause:
+// either its own create led to that, or all reactions to the last outside event must be over. A periodic timer may have
+// been armed by an unrelated step, so a causal path through one counts only if the terminator has undone its own create
+// before.
 func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.kind == outsideEvent {
 		x.found = false
@@ -48,8 +49,8 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 		createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how)}
 }
 
-// verdict reports the place that went from right to wrong during the quiet phase, if any, with how it went wrong
-// and why no outside event explains it.
+// verdict reports the place (a router's slot for one terminator) that went from right to wrong during the quiet phase
+// (the time since the last outside event), if any, with how it went wrong and why no outside event explains it.
 func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v

@@ -73,6 +73,7 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 		case model.RemoveReply:
 			f.kind = gotRemoveReply
 		}
+		// f.term is the terminator that the message is about. A batch counts only if it names exactly one.
 		if f.kind != otherStep {
 			f.term = in.Msg.Term
 			if list, ok := in.Msg.Body.(*model.TermList); ok && f.term == 0 && len(list.Terms) == 1 {
@@ -136,8 +137,8 @@ type causality struct {
 	viaTicker bool // a timer that may be a ticker lies in between
 }
 
-// traceToCreate follows the causes of a step backwards and reports whether they lead to a step in which the row
-// was created or became known. Causes are older than their effects, so the walk ends at the step that created the
+// traceToCreate follows the causes of a step backwards and reports whether they lead to a step in which the database
+// row was created or became known. Causes are older than their effects, so the walk ends at the step that created the
 // row.
 //
 // At a reply about another row, the walk continues at the request for that reply. It skips the packets and applies
@@ -146,6 +147,7 @@ type causality struct {
 func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality {
 	viaTicker := false
 	for n := 0; n < walkMax && step >= u.created && step != 0; n++ {
+		// The fields of causality are byCreate, byAnswer and viaTicker.
 		if step == u.answer {
 			return causality{true, true, viaTicker}
 		}
@@ -165,6 +167,7 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 			continue
 		}
 		cause := f.cause(step)
+		// A long timer may be periodic, and so may have been armed by an unrelated step.
 		if f.kind == timerStep {
 			armed := x.find(cause)
 			viaTicker = viaTicker || armed == nil || f.at.Sub(armed.at) >= ticker
@@ -175,7 +178,7 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 }
 
 // findRequest returns the latest step in [oldest, step) in which a controller received a request of the given kind
-// about a row, or 0 if none is remembered.
+// about a database row, or 0 if none is remembered.
 func (x *steps) findRequest(step, oldest uint64, kind stepKind, id model.TermID) uint64 {
 	for step--; step >= oldest; step-- {
 		f := x.find(step)

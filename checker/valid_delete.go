@@ -19,6 +19,8 @@ func (*validDelete) about() verdict.Property {
 		Why: "no validation deletes a row that is hosted and wanted when the delete is applied"}
 }
 
+// follow checks each delete that results from a controller's validation of a router's terminators. It records a
+// violation if the router hosts the terminator and the policies want it.
 func (x *validDelete) follow(c *Checker, e *event) {
 	if e.kind != rowDeleting || e.entry.Origin != model.ByValidation {
 		return
@@ -32,8 +34,8 @@ func (x *validDelete) follow(c *Checker, e *event) {
 	}
 }
 
-// verdict reports the first row that a validation, or with gossip a tombstone, deleted while its router hosted it
-// and the policies wanted it.
+// verdict reports the first database row that a validation, or with gossip a tombstone, deleted while its router hosted
+// it and the policies wanted it.
 func (x *validDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
 	b := &x.violation
 	switch {

@@ -61,8 +61,8 @@ var stateActs = [...]actKind{ //tidy:ok constant table
 	model.Deleting: actDeleting,
 }
 
-// actKindOf classifies a message or note as an act on a terminator, or returns actNone. received distinguishes the
-// node that got a message from the one that sent it; a reply counts only on receipt.
+// actKindOf returns what a message or note does to its terminator, as an explanation reports it, or actNone. received
+// distinguishes the node that got a message from the one that sent it; a reply counts only on receipt.
 func actKindOf(m *model.Msg, received bool) actKind {
 	switch m.Kind {
 	case model.CreateRequest, model.RemoveRequest:
@@ -83,6 +83,7 @@ func actKindOf(m *model.Msg, received bool) actKind {
 		default:
 			return actRefused
 		}
+	// Nodes use this note to say why they refused a request, or were refused.
 	case model.NoteWhy:
 		return actRefused
 	case model.NoteGaveUp:

@@ -17,6 +17,7 @@ func (t *appendLog[T]) add(item T) uint64 {
 	n := t.count
 	if n%blockSize == 0 {
 		t.blocks = append(t.blocks, make([]T, blockSize))
+		// A max of 0 keeps all blocks.
 		if old := n/blockSize - t.max/blockSize - 1; t.max > 0 && n/blockSize > t.max/blockSize {
 			t.blocks[old] = nil
 		}

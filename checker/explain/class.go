@@ -27,7 +27,8 @@ type symptoms struct {
 	createAnswered bool // a node got the answer to the create of the row
 }
 
-// symptoms scans the steps of a spin's cycle for the features by which classify tells the kinds of spin apart.
+// symptoms scans the steps of a spin's cycle for the features by which classify tells the kinds of spin apart. A spin
+// is a terminator that is created and deleted over and over.
 func (t *cycle) symptoms() symptoms {
 	found := symptoms{}
 	for i := range t.steps {
@@ -67,6 +68,7 @@ func (r *Recording) classify(t *cycle) (class, why string) {
 	who, owner := r.node(decision.node), t.Owner
 	version := r.appliedIndex(decision.n, decision.node)
 	switch {
+	// A controller queued the delete before it had applied the create, whose log index is t.Index.
 	case t.By == verdict.QueuedDelete && version < t.Index:
 		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, t.Index, version)
 	case signs.sessionGone:
@@ -75,11 +77,13 @@ func (r *Recording) classify(t *cycle) (class, why string) {
 		return twoWriters, fmt.Sprintf("%s undoes what %s writes", who, r.node(owner))
 	case signs.throttled:
 		return starvation, fmt.Sprintf("%s is refused for want of room, and undoes what it has", who)
+	// The router began to delete the terminator before its create was applied.
 	case t.Early:
 		return retryStorm, fmt.Sprintf("no answer came in time: %s had given %s up and tried again before its create "+
 			"was applied", who, r.term(t.Term))
 	case signs.failed:
 		return retryStorm, fmt.Sprintf("%s undoes and tries again because a request failed", who)
+	// A periodic timer lies between the create and the decision to undo it.
 	case t.Ticker && signs.createAnswered:
 		return resonance, fmt.Sprintf("a timer of %s comes round when its own write has settled, and begins the next", who)
 	case signs.createAnswered:

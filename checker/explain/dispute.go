@@ -22,14 +22,17 @@ type cycleStep struct {
 	acts []*act
 }
 
-// cycleOf reconstructs one cycle of a spin. It follows causes backwards from the decision to undo a row to the
-// previous cycle's decision, and on to the message that one was based on. From the apply of a log entry it jumps
-// to the request for it, and it omits steps that only relay something.
+// cycleOf reconstructs one cycle of a spin. It follows causes backwards from the decision to undo a database row to the
+// previous cycle's decision, and on to the message that one was based on. From the apply of a log entry it jumps to the
+// request for it, and it omits steps that only relay something.
 func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 	c := &cycle{Undo: u}
+	// u.Decided and u.Before are the steps with this cycle's decision and the previous one; u.Term and u.Row are the
+	// terminators that they undid. about is the terminator that the walk is following.
 	about := u.Term
 	for n := u.Decided; ; {
 		s := r.step(n)
+		// Go past the previous decision only if the walk has hit it, and only on the node that made it.
 		if s == nil || n < u.Before && (!c.closed || len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node) {
 			return c
 		}
@@ -62,8 +65,9 @@ func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 	}
 }
 
-// buildDispute turns one cycle of a spin into a classified sequence of turns, each of which says what a node read
-// and then wrote. It returns nil if the cycle is no longer in the recording.
+// buildDispute explains one create-and-delete cycle of a spinning terminator as a Dispute: a sequence of turns, each of
+// which says what a node read and then wrote, and the kind of feedback loop that they form. It returns nil if the cycle
+// is no longer in the recording.
 func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	t := r.cycleOf(u)
 	if len(t.steps) == 0 {
@@ -82,8 +86,9 @@ func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	return d
 }
 
-// appendTurn adds a step to a dispute, merging consecutive steps of one node into one turn. A turn shows the first
-// input that the node read, but prefers a refusal, which the dispute's explanation may refer to.
+// appendTurn adds a step to d, the explanation of a spin's cycle. Consecutive steps of one node are merged into one
+// turn, which says what the node read and then did. A turn shows the first input that the node read, but prefers a
+// refusal, which the explanation may refer to.
 func (r *Recording) appendTurn(d *verdict.Dispute, t *cycle, s *cycleStep) {
 	read, did := r.describeRead(s), r.deeds(t, s)
 	last := len(d.Turns) - 1
@@ -110,8 +115,8 @@ func (r *Recording) appendTurn(d *verdict.Dispute, t *cycle, s *cycleStep) {
 	d.Turns = append(d.Turns, p)
 }
 
-// describeRead describes the input of a step for a dispute. It returns an empty string for timers, raft traffic
-// and tasks within a process, which carry no news.
+// describeRead describes the input of a step, for the explanation of a spin's cycle. It returns an empty string for
+// timers, raft traffic and tasks within a process, which carry no news.
 func (r *Recording) describeRead(s *cycleStep) string {
 	switch s.input {
 	case sim.Deliver:
@@ -143,8 +148,8 @@ func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 	return list
 }
 
-// describeAct puts an act of a spin's cycle into words. It returns the zero Deed for acts that a dispute does not
-// show.
+// describeAct puts into words something that a node did to a terminator during one cycle of a spin. It returns the zero
+// Deed for actions that the explanation omits. Aside marks those that another action implies.
 func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
 	id := r.term(cmp.Or(a.term, t.Term))
 	switch a.kind {

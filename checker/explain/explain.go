@@ -43,8 +43,8 @@ func Through(verdicts []verdict.Verdict) uint64 {
 // Steps returns how many steps the recording has seen.
 func (r *Recording) Steps() uint64 { return r.steps.count - 1 }
 
-// explainVerdict builds the causal chain of one violation, starting from the kind of evidence that the checker
-// left: a forbidden step, a wrong answer, an undone row, or a wrong final state.
+// explainVerdict builds the causal chain of one violation, starting from the kind of evidence that the checker left: a
+// forbidden step, a wrong answer, an undone database row, or a wrong final state.
 func (r *Recording) explainVerdict(v *verdict.Verdict) {
 	switch e := &v.Evidence; e.Kind {
 	case verdict.AtStep:
@@ -59,6 +59,7 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 		if e.Cycle.Decided != 0 {
 			v.Dispute = r.buildDispute(&e.Cycle)
 		}
+	// e.Term is the terminator id that is wrong. Without one, explain the subject's place (router, service and index).
 	case verdict.AtEnd:
 		var s history
 		if e.Term != 0 {
@@ -101,8 +102,8 @@ var decisions = [...]actKind{ //tidy:ok constant table
 	verdict.AskedRemove: actAsked, verdict.DroppedEntry: actDropped, verdict.QueuedDelete: actQueued,
 }
 
-// undoChain returns how a row was undone, newest step first: the step that undid it, the decision, and the steps that
-// led from the create of the row, or another beginning, to the decision.
+// undoChain returns the causal chain of how a terminator's create was undone, newest step first: the step that undid
+// it, the decision to do so, and the steps that led to the decision from the create, or from another beginning.
 func (r *Recording) undoChain(u *verdict.Undo) chain {
 	var c chain
 	n, what := u.Decided, decisions[u.By]
@@ -113,6 +114,7 @@ func (r *Recording) undoChain(u *verdict.Undo) chain {
 		c.add(r, u.Applied, actCreated, u.Term)
 		n = 0
 	}
+	// If no decision is known, start at the cause of the step that went wrong.
 	if s := r.step(u.Applied); n == 0 && s != nil {
 		n, what = uint64(s.cause), actNone
 	}
@@ -135,8 +137,8 @@ func (r *Recording) undoChain(u *verdict.Undo) chain {
 	return c
 }
 
-// firstAnswerStep returns the first step after the create in which the router learned that the row exists, or 0 if
-// it never did.
+// firstAnswerStep returns the first step after the create in which the router learned that the database row exists, or
+// 0 if it never did.
 func (r *Recording) firstAnswerStep(u *verdict.Undo) uint64 {
 	first := uint64(0)
 	for _, a := range r.actsBefore(u.Term, r.acts.count) {

@@ -18,6 +18,7 @@ func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, changed bool) {
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
 	a.entry, _ = m.Body.(*model.Entry)
 	switch {
+	// Only a note that hides a terminator has a body, which says who made the tombstone.
 	case a.entry == nil:
 		a.what, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
 		r.beginLifetime(m.Term)

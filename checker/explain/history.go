@@ -52,8 +52,9 @@ func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 	return s.sorted()
 }
 
-// placeHistory collects the acts that explain the final state of a place: those about each of its rows and, if a
-// row is missing or unwanted, the latest decision and the latest message about the place.
+// placeHistory collects the acts that explain the final state of a place (a router's slot for one terminator): those
+// about each of its database rows and, if a row is missing or unwanted, the latest decision and the latest message
+// about the place.
 func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 	var s history
 	rows := r.view.Log.Rows(p)
@@ -72,8 +73,9 @@ func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 	return s.sorted()
 }
 
-// latestAct returns the latest act of a matching kind in the present life of a terminator id, or nil. Of the
-// applies of an entry only the first counts, since the others change nothing.
+// latestAct returns the latest recorded action of a matching kind on a terminator id, or nil. Ids can be reused, so it
+// looks back only to when the id last came into use. Of the applies of a log entry only the first counts, since the
+// others change nothing.
 func (r *Recording) latestAct(id model.TermID, kind func(actKind) bool) *act {
 	since, ok := r.since[id]
 	if !ok {
@@ -90,8 +92,8 @@ func (r *Recording) latestAct(id model.TermID, kind func(actKind) bool) *act {
 	return nil
 }
 
-// latestActivity returns the latest request, reply or registry change about a place, or nil if the recording has
-// none.
+// latestActivity returns the latest request, reply or registry change about a place (a router's slot for one
+// terminator), or nil if the recording has none.
 func (r *Recording) latestActivity(p ledger.Place) *act {
 	for i := r.acts.count; i > 0; i-- {
 		a := r.act(i - 1)
@@ -105,8 +107,9 @@ func (r *Recording) latestActivity(p ledger.Place) *act {
 	return nil
 }
 
-// latestDecision returns the latest act that deleted a row of a place or changed whether the policies want it, or
-// nil. A policy change is returned as a copy whose kind is actWanted or actUnwanted.
+// latestDecision returns the latest act that deleted a database row of a place (a router's slot for one terminator) or
+// changed whether the policies want it, or nil. A policy change is returned as a copy whose kind is actWanted or
+// actUnwanted.
 func (r *Recording) latestDecision(p ledger.Place) *act {
 	of := ledger.Place{Router: p.Router, Service: p.Service} // the router or SDK host that the policy names
 	index := p.Index
@@ -125,6 +128,7 @@ func (r *Recording) latestDecision(p ledger.Place) *act {
 		case a.place == p && (a.what == actDeleted || a.what == actOperatorDeleted || a.what == actValidationDeleted):
 			return a
 		case a.what == actPolicy && a.place == of:
+			// For a change of policy, a.index refers to r.policies, which has the rule before and after.
 			was, now := r.policies[a.index][0].Want(index), r.policies[a.index][1].Want(index)
 			if was == now {
 				continue
@@ -171,8 +175,8 @@ func (s history) class() string {
 	return strings.Join(list, ">")
 }
 
-// mergeChains merges the causal paths to all acts of a history into one chain, newest first. A step on several
-// paths appears once, with its most informative description.
+// mergeChains merges the causal paths to all actions in s into one chain, newest first. A step on several paths appears
+// once, with its most informative description.
 func (r *Recording) mergeChains(s history) []verdict.Link {
 	var all []verdict.Link
 	for _, a := range s {
@@ -183,6 +187,7 @@ func (r *Recording) mergeChains(s history) []verdict.Link {
 			switch {
 			case at < 0:
 				all = append(all, l)
+			// A description has the form "trigger: action", so one without a colon names no action.
 			case all[at].Action == "" || l.Action != "" && !strings.Contains(all[at].What, ": "):
 				all[at].What, all[at].Action = l.What, l.Action
 			case all[at].Cause == 0:
@@ -196,8 +201,8 @@ func (r *Recording) mergeChains(s history) []verdict.Link {
 	return all
 }
 
-// addHistory appends two remarks to a verdict: the acts that led to the final state, and the root cause of the
-// last of them.
+// addHistory appends two remarks to a verdict: the actions in s, which led to a terminator's final state, and the root
+// cause of the last of them.
 func (r *Recording) addHistory(v *verdict.Verdict, s history) {
 	if len(s) == 0 {
 		return

@@ -42,10 +42,12 @@ func (c *chain) add(r *Recording, n uint64, what actKind, term model.TermID) {
 func (r *Recording) pathTo(a *act) chain {
 	first := uint64(a.step)
 	last := r.step(first)
+	// The action has no step, as with a crash, or its step is no longer recorded.
 	if last == nil {
 		return chain{{step: &step{at: a.at, node: a.node, root: a.root}, what: a.what, term: a.term, code: a.code}}
 	}
 	c := chain{{step: last, n: first, what: a.what, term: a.term, code: a.code}}
+	// about is the terminator that the walk is following, and next the step to visit.
 	about, next := a.term, r.requestStep(a)
 	if a.what == actNone {
 		c[0].what, next = r.actionInStep(first, a.term, about)
@@ -135,12 +137,13 @@ func (r *Recording) latestStep(id model.TermID, before uint64, kind func(*act) b
 	return 0
 }
 
-// predecessor returns the step that precedes step n on the causal path of terminator id. Usually that is its
-// cause. But if a worker sent the request only because it had finished with another row, it is the step that gave
-// the worker this row.
+// predecessor returns the step that precedes step n on the causal path of terminator id. Usually that is its cause. But
+// if a worker sent the request only because it had finished with another database row, it is the step that gave the
+// worker this row.
 func (r *Recording) predecessor(n uint64, what actKind, id model.TermID) uint64 {
 	s := r.step(n)
 	if s.isReplyAboutOther(id) {
+		// began is the state into which the router put the terminator when it queued the request.
 		began := model.Absent
 		switch what {
 		case actAskedCreate:

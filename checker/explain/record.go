@@ -163,6 +163,7 @@ func (r *Recording) Event(at sim.Time, e sim.Outside) {
 // the view before and after to tell whether this node was the first to make the change.
 func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m, index := &e.Msg, r.view.Log.Index()
+	// Noted returns -1 for a change of a router's registry that the view ignores.
 	counts := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
 	had := r.hasRow(m.Term)
 	r.view.Effect(s, e)
@@ -189,8 +190,8 @@ func (r *Recording) add(s sim.Stamp, a act) {
 	r.about[a.term] = append(r.about[a.term], uint32(r.acts.add(a)))
 }
 
-// recordMessage records an act for each terminator that a message or note names. received is whether the node got
-// the message or sent it.
+// recordMessage records an act (something that a node did or learned) for each terminator that a message or note names.
+// received is whether the node got the message or sent it.
 func (r *Recording) recordMessage(s sim.Stamp, m *model.Msg, received bool) {
 	a := act{what: actKindOf(m, received), kind: m.Kind, received: received, code: m.Code, term: m.Term}
 	if m.Service != 0 {
@@ -235,6 +236,7 @@ func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, first bool) {
 		r.recordChanges(s, e, m.Code)
 		return
 	}
+	// The verbs up to DeleteTerm create or delete terminators.
 	if !ok || e.Verb > model.DeleteTerm {
 		return
 	}
@@ -262,6 +264,7 @@ func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) 
 			a.changed = true
 		case ledger.Deleted:
 			a.changed = true
+		// A policy was set. The act's index then refers to r.policies instead of the log.
 		case ledger.Ruled:
 			a.kind, a.what, a.changed, a.index = 0, actPolicy, true, uint32(len(r.policies))
 			r.policies = append(r.policies, [2]ledger.Rule{f.Was, f.Now})
@@ -304,8 +307,8 @@ func (r *Recording) recordEntryState(s sim.Stamp, m *model.Msg) {
 	r.endLifetime(m.Term)
 }
 
-// recordExit records the end of a process. A router loses its registry, so each of its entries gets an act, in
-// order of id.
+// recordExit records the end of a process. A router loses its registry, so actDied is recorded for each of its
+// terminators, in order of id.
 func (r *Recording) recordExit(s sim.Stamp) {
 	host := r.view.Router(s.Node)
 	var ids []model.TermID

@@ -74,6 +74,7 @@ func (r *Recording) links(c chain) []verdict.Link {
 // nothing to the terminator.
 func (r *Recording) linkText(l *link) string {
 	why := r.inputText(l)
+	// Step number 0 means that the link is not a step of a node.
 	if l.n == 0 {
 		why = "before the run"
 		if e := r.event(l.root); e != nil {

@@ -112,6 +112,7 @@ func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case e.Kind == sim.Send && m.Kind == model.CreateRequest:
 		g.reading.Creates++
 		g.countRate(s, 1)
+	// The note stands for m.N creates that were each answered with "busy".
 	case e.Kind == sim.Note && m.Kind == model.NoteRefused:
 		g.reading.Creates += uint64(m.N)
 		g.reading.Busy += uint64(m.N)
@@ -150,8 +151,8 @@ func (g *Gauge) countRate(s sim.Stamp, n uint64) {
 	g.reading.Peak = max(g.reading.Peak, x.count)
 }
 
-// countEntry counts a newly applied log entry about terminators, and whether it changed nothing. A row that it
-// deleted stops being an orphan.
+// countEntry counts a newly applied log entry about terminators, and whether it changed nothing. If the entry deleted
+// an orphan (a terminator in the database that its router does not host), the orphan's timer is stopped.
 func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
 	for _, f := range g.view.Log.Facts() {
@@ -161,6 +162,7 @@ func (g *Gauge) countEntry(e *model.Entry) {
 			delete(g.orphans, f.Row.Term)
 		}
 	}
+	// The verbs up to DeleteTerm create or delete terminators.
 	if e.Verb <= model.DeleteTerm {
 		g.reading.Log++
 		if !changed {
@@ -169,8 +171,9 @@ func (g *Gauge) countEntry(e *model.Entry) {
 	}
 }
 
-// updateTimers starts or stops three timers after a change of a place: for a wanted terminator without a row, for
-// each row that its router does not host, and for a service that was reachable on this router and no longer is.
+// updateTimers starts or stops three timers after a change of a place (a router's slot for one terminator): for a
+// wanted terminator without a database row, for each row that its router does not host, and for a service that was
+// reachable on this router and no longer is.
 func (g *Gauge) updateTimers(place int32) {
 	for i := len(g.serviceOf); i <= int(place); i++ {
 		g.addPlace(int32(i))
@@ -193,6 +196,7 @@ func (g *Gauge) updateTimers(place int32) {
 	for _, i := range svc.places {
 		p := &g.view.Places[i]
 		reachable, wanted = reachable || p.Reached(), wanted || p.Want == ledger.Wanted
+		// Indexes from SDKIndex on belong to programs that host through an SDK.
 		programs = programs || p.Index >= model.SDKIndex
 	}
 	// A program that restarts wants nothing for a moment, which must not reset wasReachable.

@@ -18,12 +18,14 @@ func hasEntries(m *model.Msg) bool {
 	return m.Kind == model.GossipChange || m.Kind == model.GossipRepair
 }
 
+// count counts the changes and digests that a node sends, and tracks the largest number of tombstones in a store.
 func (g *Gossip) count(e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; {
 	case e.Kind == sim.Send && hasEntries(m):
 		g.Changes++
 	case e.Kind == sim.Send && m.Kind == model.Digest:
 		g.Digests++
+	// In this note, Index is the number of tombstones.
 	case e.Kind == sim.Note && m.Kind == model.NoteStore:
 		g.Tombstones = max(g.Tombstones, m.Index)
 	}
@@ -38,8 +40,8 @@ func (g *Gauge) readGossip(now sim.Time) *Gossip {
 	return &read
 }
 
-// closeHiddenRows stops the orphan timers of rows that no gossip store lists any more, and remembers the place's
-// current rows for the next call. With gossip no log entry announces such a delete.
+// closeHiddenRows stops the orphan timers of database rows that no gossip store lists any more, and remembers the
+// place's current rows for the next call. With gossip no log entry announces such a delete.
 func (g *Gauge) closeHiddenRows(place int32) {
 	p := &g.view.Places[place]
 	for _, id := range g.rows[place] {

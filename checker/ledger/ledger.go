@@ -148,8 +148,8 @@ func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 
 func (l *Ledger) addFact(f Fact) { l.facts = append(l.facts, f) }
 
-// create applies the create of a row. A failed create changes nothing, and a create of an existing id only updates
-// its generation.
+// create applies the create of a database row. A failed create changes nothing, and a create of an existing id only
+// updates its generation.
 func (l *Ledger) create(e *model.Entry, code model.Code) {
 	old, exists := l.rows[e.Term]
 	switch {
@@ -166,8 +166,9 @@ func (l *Ledger) create(e *model.Entry, code model.Code) {
 	}
 }
 
-// delete applies the delete of one row: the n-th of a batch, or the only one if n is negative. A delete in a batch
-// spares a row that is newer than the generation it was meant for.
+// delete applies the delete of one database row: the n-th of a batch, or the only one if n is negative. A delete in a
+// batch spares a row that is newer than the generation it was meant for. A generation numbers a router's decisions
+// about a terminator; only the reference algorithm has them.
 func (l *Ledger) delete(e *model.Entry, n int, id model.TermID, code model.Code) {
 	r, exists := l.rows[id]
 	switch {

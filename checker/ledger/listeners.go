@@ -21,9 +21,11 @@ type listener struct {
 	open []sim.NodeID // routers at which it is open
 }
 
-// Listen handles a process's note that it has opened or closed a listener at a router (model.NoteListener). It
-// returns the place that the listener is for.
+// Listen handles a process's note that it has opened or closed a listener at a router (model.NoteListener). It returns
+// the place (a router's slot for one terminator) that the listener is for.
 func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
+	// m.N numbers the listener, from SDKIndex on. m.Peer is the router, and the flag On means that the listener was
+	// opened.
 	at := int(m.N - model.SDKIndex)
 	for at >= len(l.byIndex) {
 		l.byIndex = append(l.byIndex, listener{})

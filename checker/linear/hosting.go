@@ -87,8 +87,9 @@ func (h *hosting) service(s model.ServiceID) *register {
 	return r
 }
 
-// currentPosition returns the position of a service for the log entry at index, appending it unless the entry has
-// done so already. When the window is full, its older half is checked and dropped.
+// currentPosition returns the record of a service's state after the log entry at index, appending one unless the entry
+// has done so already. Each service keeps a window of such records, called positions. When the window is full, its
+// older half is checked and dropped.
 func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *change {
 	r := h.service(s)
 	c := &r.window[len(r.window)-1]
@@ -107,8 +108,9 @@ func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *ch
 	return c
 }
 
-// countRow handles a row that was created (by is 1) or deleted (by is -1). If the operator deletes a row, that
-// allows one down, and one up because the row may still be wanted.
+// countRow updates a service's number of terminators after one was created (by is 1) or deleted (by is -1). An
+// operator's delete entitles the number to fall once (a down) and, because the terminator may still be wanted, to rise
+// once (an up).
 func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, by int64) {
 	r := h.service(x.service)
 	r.count += by
@@ -123,8 +125,8 @@ func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, by int64) {
 	c.term, c.came = x.id, by > 0
 }
 
-// applyPolicy grants the ups and downs that a change of policy allows. If there are any, the change is a new
-// position of the register.
+// applyPolicy credits a service with the increments (ups) and decrements (downs) of its number of terminators that a
+// change of policy justifies. If there are any, it records a new state of the service.
 func (h *hosting) applyPolicy(j *Judge, f *ledger.Fact) {
 	service := f.Row.Service
 	r := h.service(service)
@@ -141,8 +143,9 @@ func (h *hosting) applyPolicy(j *Judge, f *ledger.Fact) {
 	}
 }
 
-// changeWant updates the counts and credit for one terminator whose policy changed. If it is only tolerated,
-// nobody creates it, and it may stay or go.
+// changeWant handles a change of what the policies want of one terminator. It moves the terminator between the counts
+// of wanted and tolerated ones, and credits the increment (up) or decrement (down) that lookups may see as a result.
+// Nobody creates a terminator that is only tolerated, and it may stay or go.
 func (r *register) changeWant(from, to ledger.Want) {
 	if from == to {
 		return
@@ -172,11 +175,12 @@ func (h *hosting) call(at sim.Time, seq int64) {
 	h.calls[h.invoked%callsMax] = call{op: h.invoked, at: at, seq: seq}
 }
 
-// startClientOp records that a controller begins to handle a client's lookup or write, with the newest position
-// that any client had seen by then.
+// startClientOp records that a controller begins to handle a client's lookup or write, with the newest state of the
+// service that any client had seen by then (floor).
 func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 	h := &j.hosting
 	c := &h.calls[in.Op%callsMax]
+	// calls is a ring buffer, and a newer operation has taken the slot.
 	if c.op != in.Op {
 		return
 	}
@@ -185,6 +189,7 @@ func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 		c.service = e.Service
 	}
 	r := h.service(c.service)
+	// floor is as of the call only if the controller handles the call without delay, which prompt records.
 	c.prompt, c.floor = c.at == at, r.floor
 	if c.kind == model.OpEntry {
 		r.writes++
@@ -195,6 +200,7 @@ func (j *Judge) startClientOp(at sim.Time, in *sim.Input[model.Msg]) {
 func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	h := &j.hosting
 	c := &h.calls[e.Op%callsMax]
+	// calls is a ring buffer, and a newer operation has taken the slot.
 	if c.op != e.Op {
 		return
 	}
@@ -207,9 +213,9 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	*c = call{}
 }
 
-// checkLookup checks that a controller's answer to a lookup equals the number of rows in the log at that
-// controller's index, and records the read at that position for checkPosition. A read from before the window is
-// only counted.
+// checkLookup checks a controller's answer to a lookup: m.N, the number of terminators of the service, must be what the
+// log says at m.Index, the index that the controller had applied. It records the read with that state of the service,
+// for checkPosition. A read from a state that is no longer remembered is only counted.
 func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	r := h.service(c.service)
 	n := len(r.window) - 1
@@ -237,6 +243,7 @@ func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	x.last = max(x.last, c.at)
 	h.checkStrict(j, c, r, x, by, r.first+uint64(n))
 	if j.record != nil {
+		// A stale read is allowed, so date its call back to when the state that it saw ended.
 		from := c.seq
 		if n+1 < len(r.window) {
 			from = min(from, r.window[n+1].seq)
@@ -245,10 +252,13 @@ func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	}
 }
 
-// checkStrict checks a read against strict linearizability: it must reflect everything that was written or read
-// before it began. Failures are reported but are no violation.
+// checkStrict checks a read against strict linearizability: it must reflect everything that was written or read before
+// it began. Failures are reported but are no violation. x is the state of the service that was read, and at is its
+// sequence number.
 func (h *hosting) checkStrict(j *Judge, c *call, r *register, x *change, by sim.NodeID, at uint64) {
+	// c.floor is the newest state that any client had seen. It is as of the call only if c.prompt is set.
 	stale := c.prompt && at < c.floor
+	// With no write under way and no optional terminator, the count must be exactly the wanted one.
 	unlikeWrite := !stale && r.writes == 0 && r.tolerated == 0 && x.count != r.wanted
 	if stale {
 		h.stale++

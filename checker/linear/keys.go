@@ -104,8 +104,9 @@ func (k *keys) retire(i int32) {
 	k.retired = append(k.retired, retired{x.id, x.index})
 }
 
-// forgetRetired removes the retired ids whose last change every controller has applied; least is the lowest
-// applied index. Ids that came back into use are kept. If too many are waiting, the oldest are removed regardless.
+// forgetRetired frees the memory of retired terminator ids (those without a database row or an open operation) whose
+// last change every controller has applied; least is the lowest applied index. Ids that came back into use are kept. If
+// too many are waiting, the oldest are removed regardless.
 func (k *keys) forgetRetired(least uint64) {
 	for k.head < len(k.retired) {
 		f := k.retired[k.head]
@@ -119,6 +120,8 @@ func (k *keys) forgetRetired(least uint64) {
 		}
 		x := &k.list[i]
 		x.retired = false
+		// The id is in use if its row exists (an odd number of changes), an operation is open, or no completed
+		// operation has seen its latest change.
 		if x.now&1 == 1 || x.first != 0 || x.floor != x.now {
 			continue
 		}
@@ -129,6 +132,7 @@ func (k *keys) forgetRetired(least uint64) {
 		delete(k.at, x.id)
 		k.free = append(k.free, i)
 	}
+	// Compact the queue once half of it is consumed.
 	if k.head > 0 && 2*k.head >= len(k.retired) {
 		n := copy(k.retired, k.retired[k.head:])
 		k.retired, k.head = k.retired[:n], 0

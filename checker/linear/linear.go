@@ -298,6 +298,7 @@ func (j *Judge) Applied(s sim.Stamp, m *model.Msg, facts []ledger.Fact) {
 		j.tick()
 		j.applyEntry(e, m.Code, facts)
 	}
+	// This controller submitted the entry for itself or for the operator, so that operation now returns.
 	if e.Source == s.Node && e.Origin != model.ByRouter {
 		j.ownDelete(m.Index, e)
 	}
@@ -317,8 +318,8 @@ func (j *Judge) minApplied() uint64 {
 	return low
 }
 
-// applyEntry advances the registers for each change that a new log entry made, and notes a change of policy for
-// the session guarantees.
+// applyEntry passes each change that a new log entry made to the linearizability checks of terminators and services,
+// and notes a change of policy for the session guarantees.
 func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact) {
 	for i := range facts {
 		f := &facts[i]
@@ -331,6 +332,7 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.hosting.applyPolicy(j, f)
 		}
 	}
+	// The verbs from Bind on, except Nothing and Drain, change policies or services.
 	if e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain && code != model.AccessDenied {
 		j.session.policy(j, j.index, e)
 	}

@@ -91,14 +91,18 @@ func spec(register Register, reading Reading, names *model.Names, b *budget) por
 	}
 }
 
-// registryStep is the specification for the row of one id. A successful operation that wrote something creates or
-// deletes the row; one that wrote nothing reads it. A lost operation may take effect at any point.
+// registryStep is the sequential specification, for porcupine, of one terminator id. It reports whether o is legal in
+// state s, and returns the next state. A successful operation that wrote something creates or deletes the terminator;
+// one that wrote nothing reads it. An operation with an unknown outcome may take effect at any point.
 func registryStep(s state, o *Op, reading Reading) (bool, state) {
+	// Creates and deletes alternate, so the terminator exists at odd versions. o.Position is the version that o wrote,
+	// or 0.
 	present := s.version&1 == 1
 	makes := o.Act == Create
 	switch {
 	case o.Act == Get:
 		return present == o.Present, s
+	// The order of the log is given, so writes must come in exactly that order.
 	case reading == Ordered && o.Position != 0:
 		return s.version+1 == o.Position, state{version: o.Position}
 	case !o.Known:
@@ -113,9 +117,10 @@ func registryStep(s state, o *Op, reading Reading) (bool, state) {
 	}
 }
 
-// hostingStep is the specification for one service. Ups and downs take effect one by one, and lookups return the
-// count.
+// hostingStep is the sequential specification, for porcupine, of a service's number of terminators. It reports whether
+// o is legal in state s, and returns the next state. Up and Down change the number by one, and a lookup must return it.
 func hostingStep(s state, o *Op, reading Reading) (bool, state) {
+	// If the order of the log is given, a lookup must not read an older version (o.At) than one already seen.
 	if reading == Ordered {
 		if o.Act == Lookup && o.At < s.version {
 			return false, s
@@ -165,6 +170,7 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 	lanes := []int64{}
 	var out []porcupine.Operation
 	for _, o := range list {
+		// If the order of the log is given, also skip lost creates and removes that are not in the log.
 		if !o.Known && (o.Act == Get || o.Act == Lookup || reading == Ordered && o.Act < Get && o.Position == 0) {
 			continue
 		}
@@ -174,6 +180,7 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 		if o.Return < o.Call {
 			o.Return = o.Call
 		}
+		// Give overlapping operations of one client separate porcupine clients. lanes has the last return of each.
 		n := 0
 		for n < len(clients) && (clients[n] != o.Client || lanes[n] >= o.Call) {
 			n++

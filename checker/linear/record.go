@@ -167,6 +167,7 @@ func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bo
 	if h == nil {
 		return
 	}
+	// o.own is the version of the terminator that the operation wrote, or 0, and o.seq the logical time of its call.
 	op := Op{Client: node, Act: Create, Known: known, Position: uint64(o.own), Code: code, Call: o.seq, Effect: o.effect,
 		Return: j.seq, CallAt: o.call}
 	if o.verb == remove {
@@ -195,8 +196,8 @@ func (r *Recorder) addInternalWrite(j *Judge, x *key, e *model.Entry, v verb) {
 	h.Ops = append(h.Ops, op)
 }
 
-// returned completes the internal write that produced the current position of an id. Older pending writes never
-// return.
+// returned marks as returned the pending write, by a controller or the operator, that produced the current version of a
+// terminator id. Older pending writes never return.
 func (r *Recorder) returned(j *Judge, x *key) {
 	i, ok := r.terms[x.id]
 	if !ok {
@@ -211,10 +212,11 @@ func (r *Recorder) returned(j *Judge, x *key) {
 	h.pending = h.pending[:0]
 }
 
-// write records the ups and downs that a write allows. They never return, because nobody is told when they have
-// happened.
+// write records one operation for each increment (up) and decrement (down) of a service's number of terminators that an
+// operator's write allows. These operations never return, because nobody is told when they have happened.
 func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, c credit) {
 	reg := j.hosting.service(s)
+	// at is the number of the service's state after the log entry at index, which may be recorded already.
 	at := reg.first + uint64(len(reg.window))
 	if reg.window[len(reg.window)-1].index == index {
 		at--
@@ -232,7 +234,9 @@ func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, c credit) {
 	}
 }
 
-// lookup records a read, unless it repeats the same controller's answer from the same position.
+// lookup records a lookup of service s that controller by answered with the count m.N. from is the logical time of the
+// call, and at numbers the state of the service that was read. It skips a lookup if that controller's previous answer
+// came from the same state.
 func (r *Recorder) lookup(j *Judge, s model.ServiceID, by sim.NodeID, m *model.Msg, from int64, at uint64) {
 	h := r.service(s)
 	if h == nil {

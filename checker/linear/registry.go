@@ -39,9 +39,10 @@ func found(v verb, floor uint32) uint32 {
 	return floor + 1
 }
 
-// admit judges an answer. own is the position of its own write, 0 if it wrote nothing; floor is the floor when the
-// operation was called. It reports whether the position of the answer exists in the log by now. If it does, the floor
-// rises to it.
+// admit reports whether a successful answer about a terminator id is linearizable. A position numbers the creates and
+// deletes of the id in the log. own is the position that the operation wrote, or 0; floor is the highest position that
+// a completed operation had seen when this one was called. The answer is legal if its position is in the log by now,
+// and then raises the id's floor.
 func (p *witness) admit(v verb, own, floor uint32) bool {
 	at := own
 	if own == 0 {
@@ -70,6 +71,8 @@ const (
 // handleRequest opens an operation for each terminator id in a router's create or remove request.
 func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
+	// A generation numbers the router's decisions about an id. A create carries it in Index, a batch of removes in
+	// Gens.
 	if m.Kind == model.CreateRequest {
 		j.openOperation(r, e, create, m.Term, m.Index)
 		return
@@ -109,6 +112,7 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 	}
 	k.ops[slot] = operation{verb: v, key: at, peer: j.wires.peer(e.Conn, r.node), conn: e.Conn, req: e.Msg.Req, gen: gen,
 		floor: x.floor, seen: x.seen, call: j.at, seq: j.tick()}
+	// Append to the id's linked list of operations. Links are slot numbers plus one, so 0 means none.
 	if x.last == 0 {
 		x.first = slot + 1
 	} else {
@@ -126,6 +130,7 @@ func (j *Judge) closeOperation(r *client, n int) {
 	r.open = append(r.open[:n], r.open[n+1:]...)
 	o := &k.ops[slot]
 	x := &k.list[o.key]
+	// Unlink the operation from the id's list. Links are slot numbers plus one, so 0 means none.
 	previous := int32(0)
 	for i := x.first; i != 0; i = k.ops[i-1].next {
 		if i-1 != slot {
@@ -187,11 +192,13 @@ func (j *Judge) handleReply(r *client, a *answer) {
 	}
 	for n := 0; n < len(r.open); n++ {
 		o := &j.keys.ops[r.open[n]]
+		// Skip operations of other requests, and those that were sent to another controller.
 		if o.req != a.m.Req || o.verb != v || o.peer != 0 && a.by != o.peer {
 			continue
 		}
 		x := &j.keys.list[o.key]
 		code := a.m.Code
+		// Only success is definite, or "not found" for a remove.
 		if code != model.OK && (o.verb == create || code != model.NotFound) {
 			j.lose(r, n)
 			n--
@@ -250,14 +257,15 @@ func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
 	j.hosting.countRow(j, e, &j.keys.list[i], -1)
 }
 
-// advancePosition begins the next position of an id and finds the operation that wrote it: the one of the same
-// kind that waits at the controller which submitted the entry. If several wait there, the write is assigned to
-// none. Their answers are then checked as reads, which is never stricter.
+// advancePosition counts a create or delete of the terminator id j.keys.list[i] in the log, and finds the open
+// operation that wrote it: the one of the same kind that waits at the controller which submitted the entry. If several
+// wait there, the write is assigned to none. Their answers are then checked as reads, which is never stricter.
 func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	k := &j.keys
 	x := &k.list[i]
 	x.now++
 	x.before, x.index, x.changed = x.index, j.index, j.at
+	// owner and the links of the list are slot numbers plus one, so 0 means none.
 	owner := int32(0)
 	if e.Origin == model.ByRouter {
 		several := false

@@ -12,6 +12,7 @@ import (
 // operator must have taken effect; due is sim.Never if there is no deadline. Finish may be called again after the run
 // has continued. A recording ends with the first call.
 func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
+	// Restore the counters afterwards, so that the run can continue.
 	settled, kept := j.outcomes, j.hosting.relaxed
 	defer func() { j.outcomes, j.hosting.relaxed = settled, kept }()
 	for i := range j.routers {

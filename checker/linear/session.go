@@ -128,14 +128,15 @@ func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 	}
 }
 
-// checkRowRead checks the session guarantees for an answer about a row; success and not-found are reads of it. The
-// answer is compared with what the router knew when it asked, so what it is told in the meantime does not make the
+// checkRowRead checks the session guarantees for an answer about a database row; success and not-found are reads of it.
+// The answer is compared with what the router knew when it asked, so what it is told in the meantime does not make the
 // answer stale.
 func (j *Judge) checkRowRead(r *client, o *operation, x *key, a *answer) {
 	s := &j.session
 	if a.m.Token != 0 && o.verb == create && a.index != noIndex {
 		s.granted(&s.routers[j.routerIndex[r.node]], a, x)
 	}
+	// Skip answers from an unknown log index, and answers that the router ignores because it has made a newer decision.
 	if a.index == noIndex || j.ordered && o.gen < x.asked {
 		return
 	}
@@ -145,6 +146,7 @@ func (j *Judge) checkRowRead(r *client, o *operation, x *key, a *answer) {
 		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, o, a) })
 		return
 	}
+	// The router now knows of the newest change of the id that the answering controller had applied.
 	index := x.index
 	if index > a.index {
 		index = x.before
@@ -243,6 +245,7 @@ func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	}
 	if a.m.Kind != model.ChangeSet {
 		s.reads++
+		// floor returns what the router knew when it sent the request.
 		if seen := t.floor(a.m.Req); index < seen.index {
 			s.violations.add(j.step, 0, a.at, About{Router: r.node}, func() string {
 				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
@@ -251,6 +254,7 @@ func (j *Judge) checkPolicyRead(r *client, a *answer) {
 			return
 		}
 	}
+	// The router now knows of the newest change of its policies, or of any service, up to index.
 	state := max(t.policies.upTo(index), s.touched.upTo(index))
 	if state >= t.seen.index && state > 0 {
 		t.seen = lastTold{index: state, by: a.by, at: a.at}

@@ -15,12 +15,13 @@ type sweep struct {
 	any    bool
 }
 
-// admit judges the next position that was read: do the allowed ups and downs explain its count? Ups and downs take
-// effect one by one, each once. Of all pairs that explain the answers so far, the judge keeps the smallest. What can
-// follow another pair can also follow the smallest one, so no search is needed. If nothing explains the count, it
-// becomes the new base, so that each further change back and forth counts.
+// admit reports whether count, the number of terminators that a lookup saw, can be explained by at most limit.ups
+// increments and limit.downs decrements since the start. w.spent keeps the fewest of each that explain the lookups so
+// far. Whatever can follow a larger pair can also follow the smallest, so no search is needed. If nothing explains
+// count, the base is shifted to match it, so that each further change back and forth counts.
 func (w *sweep) admit(count int64, limit credit) bool {
 	d := count - w.base
+	// Find the smallest pair, not below w.spent, whose difference is d.
 	ups := max(w.spent.ups, w.spent.downs+d)
 	downs := ups - d
 	if ups <= limit.ups && downs <= limit.downs {
@@ -31,8 +32,9 @@ func (w *sweep) admit(count int64, limit credit) bool {
 	return false
 }
 
-// checkPosition checks that the ups and downs allowed so far explain the count that lookups saw at position x.
-// Positions that nobody read are skipped.
+// checkPosition checks the number of terminators that lookups saw in state x of a service. The increments and
+// decrements that the operator's changes allowed until then (x.credit) must explain it. States that nobody read are
+// skipped.
 func (h *hosting) checkPosition(j *Judge, s model.ServiceID, r *register, x *change) {
 	if x.reads == 0 {
 		return
@@ -68,8 +70,8 @@ func (j *Judge) describeContradiction(s model.ServiceID, w *sweep, x *change) st
 	return text
 }
 
-// finish judges the remaining positions without changing the state, so it can be called again. From due on, every
-// write must have taken effect.
+// finish checks the lookups in the remembered states of each service at the end of a run. It leaves the states as they
+// are, so it can be called again. A lookup at or after the deadline due must see every terminator that is wanted.
 func (h *hosting) finish(j *Judge, due sim.Time) {
 	for s := range h.services {
 		r := &h.services[s]
@@ -82,6 +84,7 @@ func (h *hosting) finish(j *Judge, due sim.Time) {
 			continue
 		}
 		x := &r.window[len(r.window)-1]
+		// x.last is the time of the latest lookup. Tolerated terminators may exist or not.
 		if x.reads == 0 || x.last < due || x.count >= r.wanted && x.count <= r.wanted+r.tolerated {
 			continue
 		}

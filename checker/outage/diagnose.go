@@ -35,10 +35,12 @@ type Obstacle struct {
 func (w *Watch) Explain(services []model.ServiceID) []Service {
 	var list []Service
 	for _, s := range services {
+		// blind lists the controllers whose clients cannot reach the service.
 		x, blind := Service{Service: s, Says: "has no terminators"}, w.view.Blind(s)
 		var down []Obstacle // a router that is up, and hosts nothing, says more
 		for i := range w.view.Places {
 			p := &w.view.Places[i]
+			// With gossip, a controller may not list a terminator although it is hosted.
 			withheld := p.Hosted > 0 && len(blind) > 0 && w.view.Withholds(blind[0], p)
 			if p.Service == s && len(p.Rows) > 0 && !withheld {
 				x.Says = "has no online terminators"
@@ -94,8 +96,9 @@ func (w *Watch) diagnosePath(of *view.Place, blind []sim.NodeID) Obstacle {
 
 func (w *Watch) node(id sim.NodeID) string { return w.cfg.Names.Name(sim.Nodes, uint64(id)) }
 
-// diagnoseHost explains why a place has no working terminator, and suggests a remedy. The cases are ordered so
-// that the obstacle that must be removed first is the one reported.
+// diagnoseHost explains why a router has no working terminator for a service, and suggests a remedy (Obstacle.Ends). of
+// and p are the state and the history of that terminator. The cases are ordered so that the obstacle that must be
+// removed first is the one reported.
 func (w *Watch) diagnoseHost(of *view.Place, p *place) (o Obstacle) {
 	host, sdk := w.view.SDKs.Host(of.Index)
 	at, service := w.node(of.Router), w.cfg.Names.Name(model.ClassService, uint64(of.Service))
@@ -148,9 +151,9 @@ func (w *Watch) diagnoseHost(of *view.Place, p *place) (o Obstacle) {
 	return o
 }
 
-// diagnoseUnrefused fills in o for a terminator that is missing although no request for it was refused. It
-// compares the router's registry entry with the controllers' rows to see who is out of date. who is the program
-// that hosts the service if sdk is set, and otherwise the router.
+// diagnoseUnrefused fills in o for a terminator that is missing although no request for it was refused. It compares the
+// router's registry entry with the controllers' database rows to see who is out of date. who is the program that hosts
+// the service if sdk is set, and otherwise the router.
 func (w *Watch) diagnoseUnrefused(of *view.Place, sdk bool, who string, o *Obstacle) {
 	row, at := len(of.Rows) > 0, w.node(of.Router)
 	term := slices.IndexFunc(w.view.Terms, func(t view.Term) bool {

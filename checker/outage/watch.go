@@ -46,8 +46,8 @@ type listing struct {
 	nonEmpty bool
 }
 
-// New returns a Watch for one run of cfg. Whenever the policies change what is wanted of a place, the Watch
-// forgets the earlier refusals of that place.
+// New returns a Watch for one run of cfg. Whenever the policies change what is wanted of a place (a router's slot for
+// one terminator), the Watch forgets the earlier refusals of that place.
 func New(cfg *model.Config) *Watch {
 	w := &Watch{cfg: cfg, view: view.New(cfg), connectedChanged: make([]sim.Time, len(cfg.Routers)),
 		ended: map[sim.NodeID]refusal{}, listed: map[sim.NodeID]listing{}}
@@ -125,6 +125,7 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch {
 	case e.Kind == sim.Exit:
 		w.forgetProcess(s.Node)
+	// WhyNewer means that the program itself replaced the bind.
 	case e.Kind == sim.Send && m.Kind == model.SDKClosed && m.Code != model.WhyNewer:
 		w.recordClosedBind(s, e.Peer, m)
 	case note == model.NoteListener:
@@ -140,6 +141,7 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		entry.lost = s.At
 	case note == model.NoteGaveUp:
 		w.place(w.view.Place(w.view.Router(s.Node), m.Service, m.N)).gaveUp = s.At
+	// This note gives the reason for a refusal.
 	case note == model.NoteWhy && entry != nil:
 		entry.refused.add(m.Code, s.Node, s.At)
 	}

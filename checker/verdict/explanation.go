@@ -110,7 +110,7 @@ func (t *Turn) Words(names *model.Names) string {
 }
 
 // Mermaid returns the dispute as the source of a Mermaid sequence diagram, with one loop that is labelled with its
-// class.
+// class. A dispute is one cycle of a spin, told as the turns in which nodes read and write.
 func (d *Dispute) Mermaid() string {
 	var b strings.Builder
 	b.WriteString("sequenceDiagram\n")
@@ -132,8 +132,9 @@ func (d *Dispute) Mermaid() string {
 	return b.String()
 }
 
-// Each walks the dispute in the order of a sequence diagram. It calls did for what a party did in its turn, and
-// told for the message that leads to the next turn. In a closed dispute the last turn leads back to the first.
+// Each walks the turns of a spin's cycle in the order of a sequence diagram. It calls did for what a node did in its
+// turn, and told for the message that leads to the next turn. If the cycle is closed, the last turn leads back to the
+// first.
 func (d *Dispute) Each(did func(party, text string), told func(from, to, text string)) {
 	for i := range d.Turns {
 		t := &d.Turns[i]

@@ -92,7 +92,7 @@ func (v *View) apply() {
 	}
 }
 
-// applyFact updates the view with one change of the registry: a created row, a deleted row or a policy.
+// applyFact updates the view with one change of the registry: a created database row, a deleted row or a policy.
 func (v *View) applyFact(f ledger.Fact) {
 	switch f.Kind {
 	case ledger.Created:
@@ -106,8 +106,9 @@ func (v *View) applyFact(f ledger.Fact) {
 	}
 }
 
-// Create adds a row and returns its index in Terms. It returns -1 if the row's router is not part of the cluster,
-// or if gossip has delivered the row already. departed reports whether the place went from right to wrong.
+// Create adds a terminator's database row and returns its index in Terms. It returns -1 if the row's router is not part
+// of the cluster, or if gossip has delivered the row already. departed reports whether the row took its place (router,
+// service and index) out of the desired state.
 func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	r := v.Router(row.Router)
 	if r < 0 {
@@ -135,8 +136,8 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	return term, right && p.Wrong
 }
 
-// Delete removes the row of Terms[term], unless a gossip store still lists it. It reports whether that made its
-// place go from right to wrong.
+// Delete removes the database row of Terms[term], unless a gossip store still lists it. It reports whether that made
+// its place (a router's slot for one terminator) go from right to wrong.
 func (v *View) Delete(term int32) (departed bool) {
 	t := &v.Terms[term]
 	if !t.Row {
@@ -160,8 +161,8 @@ func (v *View) Delete(term int32) (departed bool) {
 	return right && p.Wrong
 }
 
-// Rule applies a change of policy to the places that it affects. It reports whether the policy is about a router
-// or an SDK host of the cluster.
+// Rule applies a change of policy to the places (a router's slots for terminators) that it affects. It reports whether
+// the policy is about a router or an SDK host of the cluster.
 func (v *View) Rule(f *ledger.Fact) (known bool) {
 	if f.Was != f.Now {
 		v.restartCalm()
@@ -179,9 +180,9 @@ func (v *View) Rule(f *ledger.Fact) (known bool) {
 	return true
 }
 
-// Noted returns the index in Terms that a note on a router's registry is about, adding the term if it is new, or
-// -1 if the note should be ignored. If two routers use the same id by mistake, the entry of the router that owns
-// the row counts.
+// Noted returns the index in Terms of the terminator that a router's report on its registry is about, adding the
+// terminator if it is new, or -1 if the report should be ignored. If two routers use the same id by mistake, the router
+// that owns the database row counts.
 func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 	host := v.host(node, m)
 	if host < 0 {
@@ -194,6 +195,8 @@ func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 		}
 		return v.newTerm(m.Term)
 	}
+	// Another router has the id in its registry. This one takes over only if it owns the row and is not dropping the
+	// id.
 	if t := &v.Terms[i]; t.Entry && t.Host != host &&
 		(m.State == model.Absent || !t.Row || v.Places[t.Place].Owner != host) {
 		return -1
@@ -209,8 +212,8 @@ func (v *View) host(node sim.NodeID, m *model.Msg) int32 {
 	return v.Router(node)
 }
 
-// Enter records the new state of a router's registry entry. term is what Noted returned. It reports whether that
-// made the place of the row go from right to wrong.
+// Enter records the new state of a router's registry entry. term is what Noted returned. It reports whether that made
+// the place (a router's slot for one terminator) of the database row go from right to wrong.
 func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
 	host, t := v.host(s.Node, m), &v.Terms[term]
 	t.State, t.Since = m.State, s.At
@@ -225,8 +228,9 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
 	return departed
 }
 
-// setEntry records which router has an entry for t and whether it is live. If that changes whether the row is
-// hosted, it updates the place and reports whether the place went from right to wrong.
+// setEntry records that terminator t is in state to in the registry of router host. If that changes whether its
+// database row is hosted, it updates the row's place (router, service and index), and reports whether the place has
+// thereby left the desired state.
 func (v *View) setEntry(t *Term, host int32, to model.State) (departed bool) {
 	was := v.Hosts(t)
 	t.Host, t.Entry = host, to != model.Absent
@@ -284,6 +288,7 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	before := r.Connected()
 	at := slices.IndexFunc(r.channels, func(c channel) bool { return c.peer == m.Peer })
 	switch {
+	// The channel to controller m.Peer has closed. m.Aux is its epoch, or 0 if that is unknown.
 	case m.Flags&model.On == 0:
 		if at >= 0 && (m.Aux == 0 || m.Aux >= r.channels[at].epoch) {
 			r.channels = slices.Delete(r.channels, at, at+1)
@@ -300,8 +305,8 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	v.updateConnected(r, before)
 }
 
-// updateConnected updates the totals if a router has connected or disconnected; before is whether it was
-// connected. Only the wrong places of connected routers count in View.Wrong.
+// updateConnected updates the totals if a router has connected or disconnected; before is whether it was connected.
+// Only the wrong places (a router's slots for terminators) of connected routers count in View.Wrong.
 func (v *View) updateConnected(r *Router, before bool) {
 	switch after := r.Connected(); {
 	case after && !before:

@@ -61,7 +61,7 @@ func (g *Gossip) trackDivergence(now sim.Time) {
 }
 
 // Show handles a controller's note that its gossip store now lists a terminator, or no longer does. It returns the
-// resulting change of the row, if any, which the caller applies with Create or Delete.
+// resulting change of the database row, if any, which the caller applies with Create or Delete.
 func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	g := v.Gossip
 	x := g.copies[m.Term]
@@ -75,14 +75,15 @@ func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	return v.setCopies(m.Term, x)
 }
 
-// setCopies stores which controllers list a terminator. It returns a Created or Deleted fact if the row thereby
-// appears or disappears, and otherwise a fact of kind Nothing.
+// setCopies stores which controllers list a terminator. It returns a Created or Deleted fact if the database row
+// thereby appears or disappears, and otherwise a fact of kind Nothing.
 func (v *View) setCopies(id model.TermID, x copies) ledger.Fact {
 	v.Gossip.copies[id] = x
 	if x.at == 0 {
 		delete(v.Gossip.copies, id)
 	}
 	f, i := ledger.Fact{Row: ledger.Row{Place: x.place, Term: id}}, v.Term(id)
+	// A terminator counts as having a database row while the log has it or some controller lists it.
 	switch was, is := i >= 0 && v.Terms[i].Row, v.showing(id) != 0; {
 	case was && is:
 		v.placeChanged(v.Terms[i].Place)
@@ -137,12 +138,13 @@ func (v *View) markJoined(node, peer sim.NodeID) {
 	}
 }
 
-// updateStores recomputes which rows exist and on which of them the controllers disagree, after a controller has
-// started, stopped, paused, joined or left. running is the set of controllers that have a gossip store; the copies
+// updateStores recomputes which database rows exist and on which of them the controllers disagree, after a controller
+// has started, stopped, paused, joined or left. running is the set of controllers that have a gossip store; the copies
 // of all others are dropped.
 func (v *View) updateStores(running controllers) {
 	g := v.Gossip
 	g.joined &= v.net.member
+	// These are bit sets of controllers. v.asked has those that serve clients.
 	asked := running & v.asked & g.joined
 	members := cmp.Or(v.asked, v.net.member)
 	if running == g.running && asked == g.asked && members == g.members {

@@ -138,6 +138,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	case sim.Paused, sim.Resumed:
 		f.kind, lasts = sim.Paused, e.Kind() == sim.Paused
 		v.setPaused(e.Node, lasts)
+	// A clock jump can delay timers by as much as the size of the jump.
 	case sim.Skewed:
 		lasts = e.Span != 0
 		x.skewEnds = max(x.skewEnds, at.Add(max(e.Span-x.ahead[e.Node], x.ahead[e.Node]-e.Span)))
@@ -166,9 +167,11 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 			v.Routers[i].learn(x.bitOf(m.Peer), m.Kind == model.OpConnect)
 			v.updateSeenBy(i)
 		}
+	// m.Peer joins the cluster if the flag On is set, and otherwise leaves it.
 	case model.OpMember:
 		x.member.put(x.bitOf(m.Peer), m.Flags&model.On != 0)
 		v.updateServingControllers()
+	// m.Aux is the delay of each apply; 0 ends the lag.
 	case model.OpLag:
 		lasts = m.Aux > 0
 	case model.OpReadOnly:
@@ -197,8 +200,8 @@ func (v *View) setFault(f fault, lasts bool) {
 	v.restartCalm()
 }
 
-// setPaused records that a process was paused or resumed, and updates what depends on it: a router's connections,
-// the set of controllers that serve clients, or the places of an SDK host.
+// setPaused records that a process was paused or resumed, and updates what depends on it: a router's connections, the
+// set of controllers that serve clients, or the places (a router's slots for terminators) of an SDK host.
 func (v *View) setPaused(node sim.NodeID, paused bool) {
 	if v.net.hung[node] == paused {
 		return
@@ -271,6 +274,8 @@ func (v *View) answers(p *Place) bool {
 // is connected to no router that should host the service, although such a router knows the controller and could
 // connect to it.
 func (v *View) Estranged(s model.ServiceID) (list []Outage) {
+	// x is the reachability of the service through the k-th controller. Bit k of r.knows is set if router r knows that
+	// controller.
 	for k, x := range v.Lamps[s].routes() {
 		at := v.net.ctls[k]
 		if x.outageSince == sim.Never || x.connected > 0 || !slices.ContainsFunc(v.Places, func(p Place) bool {

@@ -91,14 +91,15 @@ func (v *View) lamp(s model.ServiceID) *Lamp {
 	return &v.Lamps[s]
 }
 
-// updateReachability recomputes through which controllers place i is expected, connected and reachable. For each
-// controller where that changed, it adjusts the service's counters and outage timers.
+// updateReachability recomputes through which controllers place i (a router's slot for one terminator) is expected,
+// connected and reachable. For each controller where that changed, it adjusts the service's counters and outage timers.
 func (v *View) updateReachability(i int32) {
 	p := &v.Places[i]
 	r := &v.Routers[p.Owner]
 	v.updateDeprecated(p, r)
 	var now placeRoutes
 	if p.Want == ledger.Wanted && r.Up {
+		// These are bit sets: the controllers that the router has ever known, and those that can route a call to it.
 		now.expected, now.connected = r.knew, r.seen
 	}
 	if p.Hosted > 0 && r.Up && v.answers(p) {
@@ -115,6 +116,7 @@ func (v *View) updateReachability(i int32) {
 	l := v.lamp(p.Service)
 	l.wanted = l.wanted || now.expected != 0
 	changed := (now.expected ^ was.expected) | (now.connected ^ was.connected) | (now.reachable ^ was.reachable)
+	// Visit each set bit; k is the index of a controller.
 	for ; changed != 0; changed &= changed - 1 {
 		k := bits.TrailingZeros16(uint16(changed))
 		x := &l.routes()[k]
@@ -136,6 +138,7 @@ const bootTime = 10 * sim.Second
 // outage while clients use that controller and reach nothing although a router should host the service. It is
 // avoidable while such a router is connected, except during the initial start of the cluster.
 func (v *View) updateOutageTimers(x *route, k int) {
+	// Bit k of v.asked is set while the controller serves clients.
 	outage := v.asked>>k&1 == 1 && x.expected > 0 && x.reachable == 0
 	if was := x.outageSince != sim.Never; was != outage {
 		x.longestOutage.keepLonger(x.outageSince, v.Now)

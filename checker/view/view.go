@@ -146,8 +146,8 @@ func (v *View) Router(node sim.NodeID) int32 {
 	return v.byNode[node] - 1
 }
 
-// Place returns the index in Places of a router's index-th terminator for a service. A new place is added, and
-// what the policies want of it is computed.
+// Place returns the index in Places of a router's index-th terminator for a service. A new place (a router's slot for
+// one terminator) is added, and what the policies want of it is computed.
 func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 {
 	at := ledger.Place{Router: v.Routers[router].Node, Service: service, Index: index}
 	if i, ok := v.byPlace[at]; ok {
@@ -209,8 +209,8 @@ func (v *View) placeChanged(i int32) {
 	}
 }
 
-// recount re-evaluates whether place i is wrong, and updates the counts of wrong places for its router and for the
-// cluster.
+// recount re-evaluates whether place i (a router's slot for one terminator) is wrong, that is, not in the desired
+// state. It updates the counts of wrong places for the router and for the cluster.
 func (v *View) recount(i int32) {
 	v.placeChanged(i)
 	p := &v.Places[i]
@@ -230,8 +230,8 @@ func (v *View) recount(i int32) {
 	}
 }
 
-// updateWant recomputes what the policies and listeners want of place i, and reports whether that changed. If the
-// change requires a create or a delete, it is counted in Needed.
+// updateWant recomputes what the policies and listeners want of place i (a router's slot for one terminator), and
+// reports whether that changed. If the change requires a create or a delete, it is counted in Needed.
 func (v *View) updateWant(i int32) (changed bool) {
 	p := &v.Places[i]
 	now := v.Log.Want(p.Place, &v.SDKs)
@@ -263,7 +263,8 @@ func (v *View) eachPlaceOf(host sim.NodeID, visit func(place int32)) {
 	}
 }
 
-// Lacking counts the creates and deletes that would make every place right.
+// Lacking counts the creates and deletes that the policies still call for: one for each wanted terminator without a
+// database row, and one for each unwanted row.
 func (v *View) Lacking() uint64 {
 	n := uint64(0)
 	for i := range v.Places {
