@@ -151,8 +151,9 @@ func (o *Owner) target() sim.NodeID {
 	return o.host.Subscription()
 }
 
-// assignVersions gives each changed entry its next version, and schedules the send. In OpenZiti another goroutine
-// sends them (router/link/link_registry.go), so a digest can be answered in between.
+// assignVersions gives each terminator that has changed since it was last gossiped (dirty) its next version, and
+// schedules the send. In OpenZiti another goroutine sends the changes (router/link/link_registry.go), so the
+// router may answer a controller's digest in between.
 func (o *Owner) assignVersions() {
 	if o.target() == 0 {
 		return // until a controller connects, or the next refresh
@@ -167,44 +168,48 @@ func (o *Owner) assignVersions() {
 	}
 }
 
-// sendChanges sends the entries that have a new version, and tombstones for those that are no longer hosted, to
-// the target controller and to stale ones. If the send fails, it retries later. A change counts as done once it
-// has left the router (NotifyLinks, NotifyLinkFault); there is no acknowledgement.
+// sendChanges gossips this router's changes: the terminators that have a new version, and tombstones for those
+// that it no longer hosts. They go to the target controller, and to those that have fallen behind (stale). If the
+// send fails, it retries later. A change counts as done once it has left the router (NotifyLinks,
+// NotifyLinkFault); there is no acknowledgement.
 func (o *Owner) sendChanges() {
-	var list []Entry
-	for _, t := range o.terms {
-		if !t.hosted {
-			list = append(list, o.tombstone(t.Entry))
-		} else if t.nextVersion != 0 {
-			e := t.Entry
-			e.Version = t.nextVersion
-			list = append(list, e)
+	var changes []Entry
+	for _, term := range o.terms {
+		if !term.hosted {
+			changes = append(changes, o.tombstone(term.Entry))
+		} else if term.nextVersion != 0 {
+			e := term.Entry
+			e.Version = term.nextVersion
+			changes = append(changes, e)
 		}
 	}
-	if len(list) == 0 {
+	if len(changes) == 0 {
 		return
 	}
-	to, m := o.target(), entriesMsg(model.GossipChange, list)
+	to, m := o.target(), entriesMsg(model.GossipChange, changes)
 	if to == 0 || o.host.Send(to, m) != model.OK {
+		// stampTimer runs assignVersions again, which schedules another send.
 		o.arm(stampTimer, retryAfter)
 		return
 	}
-	for _, c := range o.ctrls {
-		if c.node != to && (c.stale || o.design.Told == model.ToldAll) {
-			o.send(c.node, m)
+	for _, ctrl := range o.ctrls {
+		// In the design ToldAll every controller must confirm a terminator, so all get the change directly.
+		if ctrl.node != to && (ctrl.stale || o.design.Told == model.ToldAll) {
+			o.send(ctrl.node, m)
 		}
 	}
-	o.terms = slices.DeleteFunc(o.terms, func(t *ownedTerm) bool { return !t.hosted })
-	for _, t := range o.terms {
-		if t.nextVersion != 0 {
-			t.Version, t.nextVersion, t.dirty = t.nextVersion, 0, false
+	o.terms = slices.DeleteFunc(o.terms, func(term *ownedTerm) bool { return !term.hosted })
+	for _, term := range o.terms {
+		if term.nextVersion != 0 {
+			term.Version, term.nextVersion, term.dirty = term.nextVersion, 0, false
 		}
 	}
-	o.afterSend(list)
+	o.afterSend(changes)
 }
 
-// afterSend runs after entries were sent as a change or in answer to a digest. It restarts the canaries and the
-// periodic digest requests, and acknowledges the creates that were waiting for the send.
+// afterSend does the bookkeeping after this router has sent entries to a controller. It records the highest
+// version sent, restarts the canaries (heartbeats with a summary of the entries) and the periodic requests for
+// digests, and acknowledges the creates that were waiting for the send.
 func (o *Owner) afterSend(sent []Entry) {
 	for i := range sent {
 		o.maxSent = max(o.maxSent, sent[i].Version)
@@ -228,27 +233,27 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// answerDigest reconciles a controller's digest with what this router hosts (handleDigest). It sends the entries
-// that the digest lacks or has in an older version, and a new tombstone for each key that the router does not
-// host. Only with the fix MendOutbid does it re-version a hosted entry that a newer version or a tombstone has
-// superseded.
+// answerDigest repairs a controller's view of this router, given its digest: the ids and versions that it has
+// (handleDigest). It sends the entries that the digest lacks or has in an older version, and a new tombstone for
+// each id that the router does not host. Only with the fix MendOutbid does a hosted entry get a new version when a
+// newer version or a tombstone has superseded it.
 func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	theirs := make(map[model.TermID]Entry, len(digest))
 	for _, e := range digest {
 		theirs[e.Term], o.clock = e, max(o.clock, e.Version)
 	}
-	var list []Entry
-	for _, t := range o.terms {
-		if !t.hosted {
+	var repairs []Entry
+	for _, own := range o.terms {
+		if !own.hosted {
 			continue
 		}
-		e := theirs[t.Term]
-		superseded := e.Version > t.Version || e.Version == t.Version && e.Dead
-		if t.Version == 0 || superseded && o.design.Mends.Has(model.MendOutbid) {
-			t.Version = o.nextVersion()
+		e := theirs[own.Term]
+		superseded := e.Version > own.Version || e.Version == own.Version && e.Dead
+		if own.Version == 0 || superseded && o.design.Mends.Has(model.MendOutbid) {
+			own.Version = o.nextVersion()
 		}
-		if e.Version < t.Version {
-			list = append(list, t.Entry)
+		if e.Version < own.Version {
+			repairs = append(repairs, own.Entry)
 		}
 	}
 	for _, e := range digest {
@@ -256,15 +261,15 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 		if found && o.terms[i].hosted || e.Dead {
 			continue
 		}
-		list = append(list, o.tombstone(e))
+		repairs = append(repairs, o.tombstone(e))
 		if found {
 			o.terms[i].Version = 0
 		}
 	}
-	if len(list) > 0 {
-		o.send(to, entriesMsg(model.GossipChange, list))
+	if len(repairs) > 0 {
+		o.send(to, entriesMsg(model.GossipChange, repairs))
 	}
-	o.afterSend(list)
+	o.afterSend(repairs)
 }
 
 // Canon implements sim.Canonical. It writes the Owner's counters, terminators and view of the controllers to the

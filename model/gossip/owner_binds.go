@@ -9,11 +9,13 @@ import (
 
 // This file has how an Owner follows the registries of its router, and answers them. The branch has no code for this.
 
-// Noted tracks a terminator's change of state in a hosting registry. A terminator is published while it is
-// establishing or established, and gets a tombstone when it leaves these states.
+// Noted is told when a terminator changes state in one of the router's hosting registries, and schedules gossip
+// about it if needed. A terminator is published while it is establishing or established, and gets a tombstone when
+// it leaves these states.
 func (o *Owner) Noted(m *model.Msg) {
 	hosted := m.State == model.Establishing || m.State == model.Established
 	i, found := o.find(m.Term)
+	// Nothing to publish if the terminator was hosted and still is, or was not and still is not.
 	if hosted == (found && o.terms[i].hosted) {
 		return
 	}
@@ -35,15 +37,18 @@ func (o *Owner) Request(m *model.Msg) bool {
 		if list, ok := m.Body.(*model.TermList); ok {
 			ids = list.Terms
 		}
+		// logged has the ids whose create went to the raft log.
 		if slices.ContainsFunc(ids, func(id model.TermID) bool { return o.logged[id] }) {
 			return false
 		}
 		o.queueReply(model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Body: m.Body})
 		return true
 	}
+	// Mixed means that some controller does not gossip, as during an upgrade.
 	if o.host.Mixed() {
 		o.logged[m.Term] = true
 	}
+	// If the terminator can be gossiped, remember the request, to answer it once the entry has spread far enough.
 	if i, found := o.find(m.Term); found && (!o.host.Mixed() || o.target() != 0) {
 		o.terms[i].req = m.Req
 		o.maybeAckCreate(o.terms[i])

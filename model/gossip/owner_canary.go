@@ -51,7 +51,8 @@ func (o *Owner) summary() summary {
 	return s
 }
 
-// sendCanary sends a canary to the subscription controller and schedules the next (router/canary.go).
+// sendCanary sends a canary, a numbered heartbeat with a summary of this router's entries, to the controller that
+// the router currently uses, and schedules the next (router/canary.go).
 func (o *Owner) sendCanary() {
 	if to := o.host.Subscription(); to != 0 {
 		o.canaryNumber++
@@ -63,8 +64,9 @@ func (o *Owner) sendCanary() {
 	}
 }
 
-// handleCanaryReport records the number of the newest canary that a controller has. With the fix MendRecount, a
-// router whose clock was set back continues from that number.
+// handleCanaryReport records the number (m.Index) of the newest canary, or heartbeat, that a controller has of
+// this router. The flag On asks for more canaries. With the fix MendRecount, a router whose clock was set back
+// continues from the reported number.
 func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	o.ctrl(from).reported = m.Index
 	if m.Flags&model.On != 0 {
@@ -76,30 +78,33 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// refresh runs periodically and requests digests (gossipRefresher): from a new subscription controller, from one
-// that has just become stale because canaries do not reach it, and for a while after a change from all of them. It
-// also retries the changes that were not sent or not confirmed.
+// refresh is the router's periodic repair (gossipRefresher). It asks controllers for a digest, the list of what
+// they have of this router, and retries the changes that were not sent or not confirmed. It asks a controller that
+// it has just switched to, one that has just fallen behind, and for a while after a change all of them.
 func (o *Owner) refresh() {
+	// Ask all controllers at every askEvery-th refresh, as long as the last change is recent.
 	askAll := o.refreshes == 0 && o.digestRefreshes > 0
 	o.refreshes, o.digestRefreshes = (o.refreshes+1)%askEvery, max(0, o.digestRefreshes-1)
-	sub := o.host.Subscription()
-	if sub == 0 {
+	current := o.host.Subscription()
+	if current == 0 {
 		return
 	}
-	moved := o.subscription != 0 && o.subscription != sub
-	o.subscription = sub
-	if moved {
+	switched := o.subscription != 0 && o.subscription != current
+	o.subscription = current
+	if switched {
 		o.resumeCanaries()
 	}
-	newest := o.ctrl(sub).reported
+	newest := o.ctrl(current).reported
 	for i := range o.ctrls {
-		c := &o.ctrls[i]
-		usable, wasStale := o.host.Usable(c.node), c.stale
+		ctrl := &o.ctrls[i]
+		usable, wasStale := o.host.Usable(ctrl.node), ctrl.stale
 		if newest != 0 {
-			c.stale = usable && c.reported != 0 && newest >= c.reported+staleAt
+			// A controller is stale if it is staleAt or more canaries (heartbeats) behind the current one.
+			ctrl.stale = usable && ctrl.reported != 0 && newest >= ctrl.reported+staleAt
 		}
-		if usable && askAll || c.stale && !wasStale || moved && c.node == sub {
-			o.send(c.node, model.Msg{Kind: model.DigestRequest, Aux: o.summary().hash})
+		if usable && askAll || ctrl.stale && !wasStale || switched && ctrl.node == current {
+			// Aux is the hash of this router's entries. The controller answers only if its own differs.
+			o.send(ctrl.node, model.Msg{Kind: model.DigestRequest, Aux: o.summary().hash})
 		}
 	}
 	o.resendUnconfirmed()

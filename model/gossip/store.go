@@ -67,6 +67,7 @@ func NewStore(cfg *model.Config, self sim.NodeID, life uint32, draw sim.Stream, 
 	for i, id := range cfg.Routers {
 		s.owners[i].router = id
 	}
+	// age is how long the process is taken to have been running. life counts its starts, from 1.
 	age := sim.Duration(0)
 	if life == 1 {
 		age = s.rng.Between(0, s.design.Started)
@@ -117,25 +118,26 @@ func (o *routerState) appendTo(list []Entry) []Entry {
 func (s *Store) merge(list []Entry, repair bool) (accepted []Entry) {
 	for _, e := range list {
 		s.clock = max(s.clock, e.Version)
-		o := s.stateOf(e.Owner)
-		i, found := o.find(e.Term)
+		owner := s.stateOf(e.Owner)
+		i, found := owner.find(e.Term)
 		switch {
-		case found && o.entries[i].Version >= e.Version:
+		case found && owner.entries[i].Version >= e.Version:
 			continue
 		case found:
-			s.updateSummary(o, &o.entries[i].Entry, -1)
+			s.updateSummary(owner, &owner.entries[i].Entry, -1)
+		// Dead marks a tombstone. A repair is a peer's snapshot or anti-entropy answer, as opposed to a fresh change.
 		case e.Dead && repair && s.design.Mends.Has(model.MendReap):
 			continue
 		default:
-			o.entries = slices.Insert(o.entries, i, storedEntry{})
+			owner.entries = slices.Insert(owner.entries, i, storedEntry{})
 		}
-		h := &o.entries[i]
+		stored := &owner.entries[i]
 		if e.Dead && found { // a tombstone has only the key
-			e.Service, e.N = h.Service, h.N
+			e.Service, e.N = stored.Service, stored.N
 		}
-		h.Entry, h.reapable, o.maxVersion = e, false, max(o.maxVersion, e.Version)
-		s.updateSummary(o, &e, 1)
-		s.updateVisibility(h)
+		stored.Entry, stored.reapable, owner.maxVersion = e, false, max(owner.maxVersion, e.Version)
+		s.updateSummary(owner, &e, 1)
+		s.updateVisibility(stored)
 		accepted = append(accepted, e)
 	}
 	if len(accepted) > 0 {
@@ -145,16 +147,17 @@ func (s *Store) merge(list []Entry, repair bool) (accepted []Entry) {
 }
 
 // updateSummary adds an entry to the counts and hashes of its router (sign 1), or subtracts it (sign -1).
-func (s *Store) updateSummary(o *routerState, e *Entry, sign int) {
-	by := uint64(sign)
+func (s *Store) updateSummary(owner *routerState, e *Entry, sign int) {
+	// Unsigned arithmetic wraps, so adding uint64(-1) times a value subtracts it.
+	delta := uint64(sign)
 	s.hashes = nil
-	o.fullHash += by * e.hashValue()
+	owner.fullHash += delta * e.hashValue()
 	if e.Dead {
-		s.tombstones += by
+		s.tombstones += delta
 		return
 	}
-	o.count += by
-	o.hash += by * e.hashValue()
+	owner.count += delta
+	owner.hash += delta * e.hashValue()
 }
 
 func (s *Store) noteSize(taken int) {
@@ -200,17 +203,17 @@ func (s *Store) reapTombstones() {
 		return
 	}
 	for i := range s.owners {
-		o := &s.owners[i]
-		kept := o.entries[:0]
-		for _, h := range o.entries {
-			if h.reapable {
-				s.updateSummary(o, &h.Entry, -1)
+		owner := &s.owners[i]
+		kept := owner.entries[:0]
+		for _, stored := range owner.entries {
+			if stored.reapable {
+				s.updateSummary(owner, &stored.Entry, -1)
 				continue
 			}
-			h.reapable = h.Dead
-			kept = append(kept, h)
+			stored.reapable = stored.Dead
+			kept = append(kept, stored)
 		}
-		o.entries = kept
+		owner.entries = kept
 	}
 	s.noteSize(0)
 }
@@ -221,17 +224,17 @@ func (s *Store) Canon(c *sim.Canon) {
 	c.Int("clock", int64(s.clock))
 	c.Int("drawn", int64(s.rng.Drawn()))
 	for i := range s.owners {
-		o := &s.owners[i]
-		o.canary.canon(c)
-		o.staleness.canon(c)
-		c.Int("top", int64(o.maxVersion))
-		for k := range o.entries {
-			h := &o.entries[k]
-			h.Canon(c)
-			c.Flag("old", h.reapable)
-			c.Flag("shown", h.shown)
-			c.Flag("unknown", h.unknown)
-			c.Flag("last", h.failed)
+		owner := &s.owners[i]
+		owner.canary.canon(c)
+		owner.staleness.canon(c)
+		c.Int("top", int64(owner.maxVersion))
+		for k := range owner.entries {
+			stored := &owner.entries[k]
+			stored.Canon(c)
+			c.Flag("old", stored.reapable)
+			c.Flag("shown", stored.shown)
+			c.Flag("unknown", stored.unknown)
+			c.Flag("last", stored.failed)
 		}
 	}
 }

@@ -10,26 +10,26 @@ import (
 // This file has what clients and operators get from a Store. The branch has no code for this: model.Design has the
 // choices.
 
-// updateVisibility decides whether clients see an entry, and notes a change for the checker. An entry is visible
-// if it is live, its service is known, the policies allow it (unless the design trusts the router), and its
-// instance id is not taken.
-func (s *Store) updateVisibility(h *storedEntry) {
+// updateVisibility decides whether clients see a gossiped terminator, and reports a change to the checker. It is
+// visible if it is no tombstone, its service is known, the policies allow it (unless the design trusts the
+// router), and no other application holds its instance id.
+func (s *Store) updateVisibility(stored *storedEntry) {
 	shown := false
-	if !h.Dead {
-		known, allowed := s.host.Policy(&h.Entry)
-		h.unknown = !known
-		shown = known && (allowed || s.design.Allowed == model.AllowedRouter) && !s.instanceTaken(h)
+	if !stored.Dead {
+		known, allowed := s.host.Policy(&stored.Entry)
+		stored.unknown = !known
+		shown = known && (allowed || s.design.Allowed == model.AllowedRouter) && !s.instanceTaken(stored)
 	}
-	defer s.updatePrecedence(h)
-	if shown == h.shown {
+	defer s.updatePrecedence(stored)
+	if shown == stored.shown {
 		return
 	}
-	h.shown, h.failed = shown, false
-	m := model.Msg{Kind: model.NoteShown, Term: h.Term, Service: h.Service, N: h.N, Router: h.Owner}
+	stored.shown, stored.failed = shown, false
+	note := model.Msg{Kind: model.NoteShown, Term: stored.Term, Service: stored.Service, N: stored.N, Router: stored.Owner}
 	if !shown {
-		m.Kind, m.Body = model.NoteHidden, &model.Entry{Verb: model.DeleteTerms, Origin: h.By, Source: h.Maker}
+		note.Kind, note.Body = model.NoteHidden, &model.Entry{Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker}
 	}
-	s.host.Note(m)
+	s.host.Note(note)
 }
 
 // instanceTaken reports whether another program has the instance id of an entry. Today a controller checks that when it
@@ -42,19 +42,21 @@ func (s *Store) instanceTaken(h *storedEntry) bool {
 	return slices.ContainsFunc(s.Shown(h.Service, 0), func(e Entry) bool { return e.N >= model.SDKIndex && e.N != h.N })
 }
 
-// updatePrecedence decides whether clients see an entry with the precedence "failed", and notes a change for the
-// checker.
-func (s *Store) updatePrecedence(h *storedEntry) {
-	failed := h.shown && (h.Drained || s.host.Drained(h.Term))
-	if failed == h.failed {
+// updatePrecedence decides whether clients see a terminator with the precedence "failed", and reports a change to
+// the checker. That is the case if an operator has drained it, which either the gossiped entry or the database
+// records.
+func (s *Store) updatePrecedence(stored *storedEntry) {
+	failed := stored.shown && (stored.Drained || s.host.Drained(stored.Term))
+	if failed == stored.failed {
 		return
 	}
-	m := model.Msg{Kind: model.NoteDrained, Term: h.Term}
-	h.failed = failed
+	note := model.Msg{Kind: model.NoteDrained, Term: stored.Term}
+	stored.failed = failed
 	if failed {
-		m.Flags = model.On
+		// On means that it is drained now, and no flag that it no longer is.
+		note.Flags = model.On
 	}
-	s.host.Note(m)
+	s.host.Note(note)
 }
 
 // AskToDrain passes an operator's change of precedence to the router of the entries, if that is connected.
@@ -73,13 +75,15 @@ func (s *Store) Review(service model.ServiceID) {
 	retryUnknown, recheckPolicy := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
 	for i := range s.owners {
 		for k := range s.owners[i].entries {
-			h := &s.owners[i].entries[k]
+			stored := &s.owners[i].entries[k]
 			switch {
-			case service != 0 && h.Service != service:
-			case h.unknown && retryUnknown || !h.unknown && recheckPolicy:
-				s.updateVisibility(h)
+			case service != 0 && stored.Service != service:
+			// unknown marks an entry that arrived before its service. The design says whether such entries get another
+			// chance, and whether the others follow changes of policy.
+			case stored.unknown && retryUnknown || !stored.unknown && recheckPolicy:
+				s.updateVisibility(stored)
 			default:
-				s.updatePrecedence(h)
+				s.updatePrecedence(stored)
 			}
 		}
 	}

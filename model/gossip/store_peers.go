@@ -13,8 +13,8 @@ func (s *Store) broadcast(m model.Msg) {
 	}
 }
 
-// PeerUp sends a newly connected controller a snapshot: all entries and all canaries, as two messages in random
-// order (controller/gossip/lifecycle.go).
+// PeerUp sends a newly connected controller everything that this store has: all entries, and the latest canary
+// (heartbeat) of each router. The two messages go in random order (controller/gossip/lifecycle.go).
 func (s *Store) PeerUp(peer sim.NodeID) {
 	var entries []Entry
 	var known []canary

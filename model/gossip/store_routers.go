@@ -31,20 +31,21 @@ func (w *stalenessCheck) canon(c *sim.Canon) {
 	}
 }
 
-// RouterUp handles the hello of a router that has connected. It resets the staleness check, deletes the entries of
-// earlier processes if the epoch is new, and sends a digest. OpenZiti makes the digest on a goroutine of its own
-// (controller/handler_ctrl/bind.go), so it races with the deletes (accept.go).
+// RouterUp handles a router that has connected. epoch identifies its process: if it is new, the entries of earlier
+// processes are deleted. The router also gets a digest, the list of its entries here, so that it can repair them.
+// OpenZiti does the two on different goroutines (controller/handler_ctrl/bind.go, accept.go), so their order is
+// random.
 func (s *Store) RouterUp(router sim.NodeID, epoch uint64) {
-	o, digestFirst := s.stateOf(router), s.rng.Chance(1, 2)
-	o.staleness = stalenessCheck{connected: true}
+	owner, digestFirst := s.stateOf(router), s.rng.Chance(1, 2)
+	owner.staleness = stalenessCheck{connected: true}
 	if digestFirst {
-		s.sendDigest(o)
+		s.sendDigest(owner)
 	}
-	if epoch > o.canary.epoch {
-		s.deleteBeforeEpoch(o, epoch)
+	if epoch > owner.canary.epoch {
+		s.deleteBeforeEpoch(owner, epoch)
 	}
 	if !digestFirst {
-		s.sendDigest(o)
+		s.sendDigest(owner)
 	}
 }
 
@@ -61,20 +62,21 @@ func (s *Store) RouterDown(router sim.NodeID) {
 // FromRouter handles a gossip message from a router (controller/handler_ctrl/gossip.go). It forwards new entries
 // and canaries to the peers, and answers a digest request if the router's hash differs from its own.
 func (s *Store) FromRouter(router sim.NodeID, m *model.Msg) {
-	switch o := s.stateOf(router); m.Kind {
+	switch owner := s.stateOf(router); m.Kind {
 	case model.GossipChange:
 		list := body[*Entries](m).List
 		s.publish(list)
 		if needsConfirmation(s.design) {
-			s.confirm(o, list)
+			s.confirm(owner, list)
 		}
 	case model.Canary:
 		if s.mergeCanary(body[*canaries](m).list[0]) {
 			s.broadcast(model.Msg{Kind: model.Canary, Body: m.Body})
 		}
 	case model.DigestRequest:
-		if m.Aux != o.hash {
-			s.sendDigest(o)
+		// Aux is the router's hash of its entries.
+		if m.Aux != owner.hash {
+			s.sendDigest(owner)
 		}
 	}
 }
@@ -97,19 +99,20 @@ func (s *Store) confirm(o *routerState, list []Entry) {
 	}
 }
 
-// mergeCanary stores a canary if it is newer than the known one, and reports whether it was
-// (controller/network/canary_gossip.go). A new epoch deletes the entries of the router's earlier processes. A
-// canary's number counts as a version, so it lifts the clock far above the versions of routers.
-func (s *Store) mergeCanary(k canary) bool {
-	o := s.stateOf(k.owner)
-	was := o.canary
-	s.clock = max(s.clock, k.number)
-	if k.number <= was.number {
+// mergeCanary stores a canary (a router's numbered heartbeat) if it is newer than the known one, and reports
+// whether it was (controller/network/canary_gossip.go). A new epoch means that the router has restarted, so the
+// entries of its earlier processes are deleted. A canary's number counts as a version, so it lifts the clock far
+// above the versions of routers.
+func (s *Store) mergeCanary(incoming canary) bool {
+	owner := s.stateOf(incoming.owner)
+	previous := owner.canary
+	s.clock = max(s.clock, incoming.number)
+	if incoming.number <= previous.number {
 		return false
 	}
-	o.canary = k
-	if was.number != 0 && k.epoch > was.epoch {
-		s.deleteBeforeEpoch(o, k.epoch)
+	owner.canary = incoming
+	if previous.number != 0 && incoming.epoch > previous.epoch {
+		s.deleteBeforeEpoch(owner, incoming.epoch)
 	}
 	return true
 }
@@ -124,29 +127,32 @@ func (s *Store) sendDigest(o *routerState) {
 	s.host.Send(o.router, entriesMsg(model.Digest, list))
 }
 
-// checkStaleness runs periodically for each connected router (checkGossipStaleness). It reports the newest canary
-// back to the router, and compares it with the stored entries. It sends a digest if, for Suspicion checks in a
-// row, the router has sent a higher version than is stored, or the hashes have differed.
-func (s *Store) checkStaleness(o *routerState) {
-	w, canary := &o.staleness, &o.canary
-	if !w.connected {
+// checkStaleness checks periodically whether this store has missed changes of a connected router
+// (checkGossipStaleness). It compares the summary in the router's latest canary (heartbeat) with the stored
+// entries. If a mismatch lasts for Suspicion checks in a row, it sends the router a digest, which makes the router
+// resend what is missing. It also tells the router which canary has arrived.
+func (s *Store) checkStaleness(owner *routerState) {
+	check, canary := &owner.staleness, &owner.canary
+	if !check.connected {
 		return
 	}
-	s.reportCanary(o)
+	s.reportCanary(owner)
 	if canary.number == 0 {
 		return
 	}
-	w.cooldown = max(0, w.cooldown-1)
-	w.behind++
-	if canary.maxVersion <= max(w.synced, o.maxVersion) || s.maybeSendDigest(o, w.behind) {
-		w.behind, w.synced = 0, max(w.synced, canary.maxVersion)
+	check.cooldown = max(0, check.cooldown-1)
+	// First test: has the router sent a higher version than any stored here? behind counts such checks in a row.
+	check.behind++
+	if canary.maxVersion <= max(check.synced, owner.maxVersion) || s.maybeSendDigest(owner, check.behind) {
+		check.behind, check.synced = 0, max(check.synced, canary.maxVersion)
 	}
-	if pair := [2]uint64{canary.hash, o.hash}; canary.count == o.count && pair != w.hashes {
-		w.differs, w.hashes = 0, pair
+	// Second test: do the hashes differ? With equal counts, only an unchanged pair of hashes counts as lasting.
+	if pair := [2]uint64{canary.hash, owner.hash}; canary.count == owner.count && pair != check.hashes {
+		check.differs, check.hashes = 0, pair
 	}
-	w.differs++
-	if canary.hash == o.hash || s.maybeSendDigest(o, w.differs) {
-		w.differs, w.hashes = 0, [2]uint64{}
+	check.differs++
+	if canary.hash == owner.hash || s.maybeSendDigest(owner, check.differs) {
+		check.differs, check.hashes = 0, [2]uint64{}
 	}
 }
 
@@ -161,15 +167,16 @@ func (s *Store) maybeSendDigest(o *routerState, checks int) bool {
 	return true
 }
 
-// reportCanary tells a router the number of its newest canary in this store. A report that says nothing new is not
-// simulated.
-func (s *Store) reportCanary(o *routerState) {
-	w, m := &o.staleness, model.Msg{Kind: model.CanaryReport, Index: o.canary.number}
-	if w.wake {
-		m.Flags = model.On
+// reportCanary tells a router the number of its newest canary (heartbeat) in this store, by which the router
+// detects controllers that fall behind. To save simulation time, a report that says nothing new is left out.
+func (s *Store) reportCanary(owner *routerState) {
+	check, report := &owner.staleness, model.Msg{Kind: model.CanaryReport, Index: owner.canary.number}
+	// The flag On asks the router to resume its canaries.
+	if check.wake {
+		report.Flags = model.On
 	}
-	if w.wake || w.reported != m.Index || w.differs > 0 || s.design.Canaries == model.CanariesAll {
-		s.host.Send(o.router, m)
+	if check.wake || check.reported != report.Index || check.differs > 0 || s.design.Canaries == model.CanariesAll {
+		s.host.Send(owner.router, report)
 	}
-	w.wake, w.reported = false, m.Index
+	check.wake, check.reported = false, report.Index
 }

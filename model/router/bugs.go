@@ -54,21 +54,22 @@ func (r *Router) armDelayedTimer() {
 // runDelayedActions runs the delayed actions that are due, in the order in which they were scheduled, and re-arms
 // the timer for the rest.
 func (r *Router) runDelayedActions() {
-	due := slices.Clone(r.delayed)
-	r.delayed = slices.DeleteFunc(r.delayed, func(c delayedAction) bool { return c.at <= r.now })
-	for _, c := range due {
-		if c.at > r.now {
+	scheduled := slices.Clone(r.delayed)
+	r.delayed = slices.DeleteFunc(r.delayed, func(action delayedAction) bool { return action.at <= r.now })
+	for _, action := range scheduled {
+		if action.at > r.now {
 			continue
 		}
-		switch c.kind {
+		switch action.kind {
 		case actionStartTunneler:
 			r.startTunneler()
 		case actionResumeReading:
-			r.resumeReading(r.channelTo(c.ctrl))
+			r.resumeReading(r.channelTo(action.ctrl))
 		case actionValidateSessions:
-			r.edge.validateSessions(r.channelTo(c.ctrl))
+			r.edge.validateSessions(r.channelTo(action.ctrl))
 		case actionDialTimeout:
 			r.edge.finishDials(model.Timeout, func(k pendingDial) bool { return k.until <= r.now })
+		// Bug B46: the router exits if it has no controller at the end of its startup timeout.
 		case actionStartupCheck:
 			if r.connections() == 0 {
 				r.out.Exit(supervisorDelay) // only this instant counts, not whether there ever was a channel

@@ -36,6 +36,7 @@ func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	if e.reg != nil {
 		e.reg.Entries(matchTerm)
 	}
+	// Only the registry of SDK terminators knows the connection to the hosting application.
 	binds, ok := e.reg.(binder)
 	if !ok || !m.Term.SDK() || answer.Code != model.OK {
 		r.transmit(ch, answer)
@@ -45,6 +46,7 @@ func (r *Router) handleRoute(ch *channel, m *model.Msg) {
 	e.dials = append(e.dials, pendingDial{e.dialSerial, ch.ctrl, answer, r.now.Add(model.DialWait)})
 	r.schedule(model.DialWait, actionDialTimeout, 0)
 	if b := binds.BindOf(m.Term); e.isOpen(b.Conn) {
+		// Aux numbers the dial, and comes back in the SDK's answer.
 		r.out.Send(b.Conn, model.Msg{Kind: model.SDKDial, Req: b.Serial, Aux: e.dialSerial})
 	}
 }

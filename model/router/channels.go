@@ -84,6 +84,7 @@ func (r *Router) removeController(ctrl sim.NodeID, notify bool) {
 	if !ch.wanted() {
 		return
 	}
+	// A new dial number makes the router ignore the result of a dial that is under way.
 	ch.dials++
 	r.out.Disarm(ch.dialTimer())
 	wasConnected := ch.phase == phaseReady
@@ -120,6 +121,7 @@ func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
 	}
 	if notify {
 		r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)
+	// Even without the event, the data model must move its subscription away from this controller.
 	} else if r.profile.subscribes && r.model.source == ch.ctrl {
 		r.model.endpointChanged(ch.ctrl) // it hears of every event (endpointsChanged in router/state/manager.go, v1.4.0)
 	}
@@ -137,6 +139,7 @@ func (r *Router) handleHello(ch *channel) {
 	if ch.registered {
 		r.flushBacklog(ch)
 		r.scheduleHeartbeatCheck(ch)
+		// Bug B44: a reconnect raises no event.
 		if r.cfg.Bugs.Has(model.B44) {
 			r.model.scheduleSubscriptionCheck() // nobody is told; the subscription looks by itself
 		} else {
@@ -152,6 +155,7 @@ func (r *Router) handleHello(ch *channel) {
 			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
 	}
+	// In this release the router tells every controller how far its data model is, to get the missing changes.
 	if r.profile.tellsIndex {
 		r.transmit(ch, model.Msg{Kind: model.Subscribe, Index: r.model.index})
 	}
@@ -164,6 +168,8 @@ func (r *Router) handleHello(ch *channel) {
 // common/ctrlchan/channel.go, 804f55abb). If the channel leads to the leader and the goroutine is faster, it finds no
 // leader and does nothing (S16). In recordings of a real cluster this happened in 4 of 14 cases.
 func (r *Router) notifyChannelAdded(ch *channel) {
+	// In 2 of 7 cases, and unless S16 is fixed, the registry gets the event while the channel does not yet count as
+	// connected.
 	if r.profile.backgroundEvents && ch.ctrl == r.leader && !r.cfg.Cured.Has(16) && r.race.Below(7) < 2 {
 		ch.phase = phaseHandshake
 		r.reg.CtrlEvent(hosting.Added, ch.ctrl)
@@ -184,6 +190,7 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 	}
 	ch.conn = 0
 	if ch.phase == phaseHandshake {
+		// Bug B43: after a failed handshake the router never dials this controller again.
 		if r.cfg.Bugs.Has(model.B43) {
 			ch.phase, ch.refused = phaseUnwanted, true // stands for the race that the catalogue describes
 			return
@@ -237,6 +244,7 @@ func (r *Router) send(ctrl sim.NodeID, m model.Msg) model.Code {
 			return model.TooBusy
 		}
 		return model.OK
+	// While disconnected, heartbeats take up room in the queue too.
 	case int64(len(ch.backlog))+r.queuedHeartbeats(ch) >= r.backlogLimit():
 		return model.TooBusy
 	default:

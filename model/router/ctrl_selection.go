@@ -102,6 +102,7 @@ func (r *Router) bestChannel() (best *channel, unique bool) {
 // far.
 func (r *Router) modelUpdateChannel() *channel {
 	leader := r.registeredChannel(r.leader)
+	// With the fix for S01, a leader that is unresponsive or disconnected gets no preference.
 	if leader == nil || r.cfg.Cured.Has(1) && (leader.heartbeat.unresponsive || leader.phase != phaseReady) {
 		return r.anyChannel()
 	}

@@ -18,6 +18,7 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		if in.Msg.Kind != model.CtrlAddresses {
 			return
 		}
+		// A controller sets Aux in its list if it supports gossip.
 		ch.gossips, ch.gossipReady = r.gossip != nil && in.Msg.Aux != 0, false
 		r.handleHello(ch)
 	}
@@ -50,6 +51,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.PeerHello, model.Digest, model.CanaryReport, model.GossipStored, model.GossipDrain:
 		r.handleGossip(ch, m)
 	case model.ValidateRequest:
+		// The task records the controller in Peer and the connection in Aux, for the reply.
 		task := model.Msg{Kind: model.Task, Peer: ch.ctrl, Req: m.Req, Aux: uint64(ch.conn), Body: m.Body}
 		if r.edge.reg != nil {
 			task.Flags = m.Flags
@@ -84,6 +86,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 func (r *Router) dispatchReply(from sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.CreateReply:
+		// The limiter reads the reply while the registry frees the request's slot; see replaySkippedRefusals.
 		r.limiter.answer = m
 		if m.Term.SDK() && r.edge.reg != nil {
 			r.edge.reg.CreateReply(m)

@@ -33,22 +33,25 @@ func (d *redialPolicy) succeeded(p *model.Params) { d.interval, d.failures = p.D
 
 func (d *redialPolicy) lost(p *model.Params) { d.interval, d.failures = p.DialFirst, 0 }
 
-// delayAfterFailure records a failed dial and returns how long to wait before the next one. See redialPolicy for
-// the three rules.
-func (d *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
+// delayAfterFailure records a failed dial of a controller, and returns how long to wait before the next one. A
+// channel that was connected before (registered) uses reconnectDelay in releases with grouped channels, and
+// otherwise a fixed interval. A first connection backs off exponentially, with jitter.
+func (policy *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
 	if r.profile.groupsChannels && ch.registered {
-		d.failures++
-		return d.reconnectDelay(r, ch)
+		policy.failures++
+		return policy.reconnectDelay(r, ch)
 	}
 	if ch.registered {
 		return r.params.ReconnectEvery
 	}
-	wait := d.jitter.Between(d.interval/2, d.interval*3/2)
-	d.interval = min(d.interval*3/2, r.params.DialMax)
+	wait := policy.jitter.Between(policy.interval/2, policy.interval*3/2)
+	policy.interval = min(policy.interval*3/2, r.params.DialMax)
 	return wait
 }
 
-// reconnectDelay returns how long a registered channel waits before it dials again.
+// reconnectDelay returns how long to wait before redialing a controller after its connection was lost. Old
+// releases redial at once. Releases with grouped channels (several connections per channel) keep GroupRedialMin
+// between dials, and add an exponential backoff after failures.
 func (d *redialPolicy) reconnectDelay(r *Router, ch *channel) sim.Duration {
 	if !r.profile.groupsChannels {
 		return 0
@@ -96,12 +99,14 @@ func (r *Router) handleConnect(in *sim.Input[model.Msg]) {
 		return
 	}
 	ch := r.channelTo(in.From)
+	// Req is the number of the dial, and ch.dials that of the latest one.
 	if ch.phase != phaseDialing || in.Msg.Req != ch.dials {
 		r.out.Close(in.Conn)
 		return
 	}
 	ch.phase, ch.conn = phaseHandshake, in.Conn
 	r.out.Arm(ch.dialTimer(), helloTimeout)
+	// The hello carries the router's release in Aux, and for gossip the epoch of its process in Index.
 	if r.gossip != nil {
 		r.out.Send(ch.conn, model.Msg{Kind: model.PeerHello, Aux: uint64(r.cfg.Release), Index: r.gossip.Epoch()})
 	} else if len(r.cfg.Others) > 0 { // the release matters only in a run with several

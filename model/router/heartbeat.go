@@ -79,29 +79,31 @@ func (r *Router) scheduleHeartbeatCheck(ch *channel) {
 	if !r.sendsHeartbeats() || !ch.registered {
 		return
 	}
-	b := &ch.heartbeat
-	if b.nextCheck == r.now {
+	state := &ch.heartbeat
+	if state.nextCheck == r.now {
 		return // that check is still to come, and schedules the next
 	}
 	next := r.checkAfter(ch, r.now)
-	if r.unresponsiveAt(ch, next) == b.unresponsive {
+	// If the very next check would not change the responsiveness, skip to the earliest of: a heartbeat is due, a reply
+	// is overdue, or the channel has been silent long enough to close.
+	if r.unresponsiveAt(ch, next) == state.unresponsive {
 		next = sim.Never
 		if ch.phase == phaseReady {
-			next = r.checkAfter(ch, max(r.now, b.sent.Add(r.params.HeartbeatEvery)))
+			next = r.checkAfter(ch, max(r.now, state.sent.Add(r.params.HeartbeatEvery)))
 		}
-		if b.awaitsReply() && !b.unresponsive {
-			next = min(next, r.checkAfter(ch, max(r.now, b.sent.Add(r.params.Unresponsive))))
+		if state.awaitsReply() && !state.unresponsive {
+			next = min(next, r.checkAfter(ch, max(r.now, state.sent.Add(r.params.Unresponsive))))
 		}
 		if r.profile.closesSilent {
-			next = min(next, r.checkAfter(ch, max(r.now, b.answered.Add(r.params.CloseSilent))))
+			next = min(next, r.checkAfter(ch, max(r.now, state.answered.Add(r.params.CloseSilent))))
 		}
 	}
 	if next == sim.Never {
-		b.nextCheck = longAgo
+		state.nextCheck = longAgo
 		r.out.Disarm(ch.heartbeatTimer())
 		return
 	}
-	b.nextCheck = next
+	state.nextCheck = next
 	r.armAt(ch.heartbeatTimer(), next)
 }
 
@@ -111,17 +113,18 @@ func (r *Router) runHeartbeatCheck(ch *channel) {
 	if !ch.registered {
 		return
 	}
-	b := &ch.heartbeat
-	b.nextCheck = longAgo
-	if was := b.unresponsive; r.unresponsiveAt(ch, r.now) != was {
-		b.unresponsive = !was
-		m := model.Msg{Kind: model.NoteResponsive, Peer: ch.ctrl}
-		if was {
-			m.Flags = model.On
+	state := &ch.heartbeat
+	state.nextCheck = longAgo
+	if wasUnresponsive := state.unresponsive; r.unresponsiveAt(ch, r.now) != wasUnresponsive {
+		state.unresponsive = !wasUnresponsive
+		note := model.Msg{Kind: model.NoteResponsive, Peer: ch.ctrl}
+		if wasUnresponsive {
+			// On means that the controller is responsive again.
+			note.Flags = model.On
 		}
-		r.out.Note(m)
+		r.out.Note(note)
 	}
-	if r.profile.closesSilent && r.now.Sub(b.answered) > r.params.CloseSilent {
+	if r.profile.closesSilent && r.now.Sub(state.answered) > r.params.CloseSilent {
 		r.closeSilent(ch)
 		return
 	}

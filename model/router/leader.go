@@ -8,27 +8,23 @@ import (
 	"gyre/sim"
 )
 
-// handleControllerList handles a controller's list of the cluster's members (router/handler_ctrl,
-// updateCtrlAddresses.go before ziti-1.4.0, update_ctrl_addresses.go at HEAD). The router connects to new ones and
-// drops those that are missing. At HEAD a list from a follower is meant to add only. But OpenZiti then filters the
-// list itself, so controllers are dropped all the same.
+// handleControllerList handles a controller's list of the cluster's members. If the list is newer than the last
+// one, the router connects to new members and drops those that are missing, even if a follower sent it. If the
+// sender says that it leads, the router may also take it as the leader (router/handler_ctrl,
+// update_ctrl_addresses.go).
 //
-// At HEAD a list counts if it is newer than the last one that counted. The sender is the leader if it says so and
-// its list is not older. From ziti-1.4.0-pre to ziti-1.8.0 it must be newer. So the router ignores a leader whose
-// list comes after that of a follower with the same members (router/handler_ctrl/update_ctrl_addresses.go,
-// ec57c80ff, v1.8.0-pre3). Before that, the router does not know who leads, but accepts every list of a leader,
-// however old.
-//
-// An empty list is ignored. Before v1.3.2 it removes every controller: controllers that were upgraded to v1.3.0 or
-// v1.3.1 send one (ziti#2692). Otherwise only a controller that is not a member has one, and it refuses routers.
 // The model omits that at HEAD a router also asks the leader for its list every 30 s, because a leader sends it to
 // every connected router anyway.
 func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	isLeader := m.Flags&model.IsLeader != 0
+	// Index is the version of the list. Releases that do not track the leader accept every list of a leader, however
+	// old.
 	newer := r.listVersion == 0 || r.listVersion < m.Index
 	if newer || isLeader && !r.profile.tracksLeader {
 		list, _ := m.Body.(*model.NodeList)
 		if list == nil || len(list.Nodes) == 0 {
+			// An empty list is ignored, except by routers before v1.3.2, which drop every controller and save that.
+			// Controllers that were upgraded to v1.3.0 or v1.3.1 send such a list, marked here as Full (ziti#2692).
 			if m.Flags&model.Full != 0 && r.acceptsEmptyList() {
 				r.out.Save(fileModel, slotNoEndpoints, model.Msg{Kind: model.Record})
 				r.removeUnlisted(nil)
@@ -37,12 +33,16 @@ func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 		}
 		r.removeUnlisted(list.Nodes)
 		for _, ctrl := range list.Nodes {
+			// barred means that the operator has disconnected this controller.
 			if !r.channelTo(ctrl).barred {
 				r.connect(ctrl)
 			}
 		}
 		r.listVersion = m.Index
 	}
+	// A leader's list must not be older than the last one. From ziti-1.4.0-pre to ziti-1.8.0 (leaderByNewList) it must
+	// be newer, so the router ignores a leader whose list comes after the same list from a follower (ec57c80ff,
+	// v1.8.0-pre3).
 	if isLeader && (newer || !r.profile.leaderByNewList) && (r.listVersion == 0 || r.listVersion <= m.Index) {
 		r.updateLeader(from)
 	}
@@ -55,7 +55,8 @@ func (r *Router) acceptsEmptyList() bool {
 	return r.cfg.Release < model.Ziti140Pre && (r.cfg.Version == 0 || r.cfg.Has("empty-endpoints"))
 }
 
-// loadEndpoints reads whether the endpoints file is empty.
+// loadEndpoints reads from disk whether the router has saved an empty list of controllers (its endpoints file). If
+// so, and the release believes such a list, the router never dials any controller.
 func (r *Router) loadEndpoints(disk *sim.Disk[model.Msg]) {
 	if disk == nil {
 		return

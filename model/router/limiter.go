@@ -56,7 +56,8 @@ func newLimiter(r *Router) limiter {
 // Full implements hosting.Limiter.
 func (l *limiter) Full() bool { return int64(len(l.held)) >= l.window }
 
-// Acquire implements hosting.Limiter.
+// Acquire reserves a slot for one request to a controller and returns its id, or 0 if the window is full. It
+// starts the sweep that frees slots which are held for too long.
 func (l *limiter) Acquire() hosting.Slot {
 	if l.Full() {
 		return 0
@@ -88,14 +89,15 @@ func (r *Router) Load(report func(what string, n int64)) {
 	report("policies as of log index", int64(r.model.index))
 }
 
-// Success implements hosting.Limiter. It frees the slot and records a success. Every tenth success may grow the
-// window, by the rule of the release.
-func (l *limiter) Success(s hosting.Slot) {
-	h, ok := l.release(s)
+// Success frees the slot of a request that has succeeded. Every tenth success may grow the window of concurrent
+// requests: by 1 in the old limiter (backsOffByPosition), and otherwise by 2% if more than 90% of recent requests
+// succeeded.
+func (l *limiter) Success(slot hosting.Slot) {
+	held, ok := l.release(slot)
 	if !ok {
 		return
 	}
-	l.replaySkippedRefusals(h, false)
+	l.replaySkippedRefusals(held, false)
 	l.recordOutcome(true)
 	if l.window >= l.max {
 		return
@@ -112,7 +114,7 @@ func (l *limiter) Success(s hosting.Slot) {
 	}
 }
 
-// Backoff implements hosting.Limiter.
+// Backoff frees the slot of a request that was refused as busy or has timed out, and may shrink the window.
 func (l *limiter) Backoff(s hosting.Slot) {
 	h, ok := l.release(s)
 	if !ok {
@@ -235,8 +237,8 @@ func (o outcome) Before(p outcome) bool {
 	return o.until < p.until || o.until == p.until && o.place < p.place
 }
 
-// add inserts an outcome with a random lifetime. In a full reservoir it evicts the outcome whose lifetime ends
-// first.
+// add adds the outcome of a request (good or not) to the sample of recent outcomes. Each gets a random lifetime,
+// and a full sample evicts the one whose lifetime ends first, so that old outcomes decay exponentially.
 func (s *reservoir) add(now sim.Time, good bool) {
 	o := outcome{now.Add(exponential(&s.rng, sampleLife)), uint8(len(s.outcomes)), good}
 	if good {
@@ -244,6 +246,7 @@ func (s *reservoir) add(now sim.Time, good bool) {
 	}
 	if len(s.outcomes) == sampleMax {
 		first := s.outcomes.Pop()
+		// place is the outcome's position in the sample, and only breaks ties between equal lifetimes.
 		o.place = first.place
 		if first.good {
 			s.good--

@@ -8,24 +8,26 @@ import (
 // replaySkippedRefusals accounts for the retries that were not simulated because this slot's create waited in the
 // leader's wait pool (see model.Config.Crowded). OpenZiti would have refused the create at once, and the router
 // would have retried each time its loop polled the limiter. Each skipped refusal counts as a backoff.
-func (l *limiter) replaySkippedRefusals(h heldSlot, refused bool) {
-	m := l.answer
-	if m == nil || m.N == 0 || !l.r.cfg.Crowded() {
+func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
+	// The reply's N is the number of milliseconds that the create has waited at the leader.
+	reply := l.answer
+	if reply == nil || reply.N == 0 || !l.r.cfg.Crowded() {
 		return
 	}
-	waited, every := sim.Duration(m.N)*sim.Millisecond, l.r.params.LimiterPoll
+	waited, pollInterval := sim.Duration(reply.N)*sim.Millisecond, l.r.params.LimiterPoll
 	if refused {
-		l.retryInterval = (l.r.now.Sub(h.at) - waited + every - 1) / every * every
+		// One retry takes the round trip without the wait, rounded up to a multiple of the polling interval.
+		l.retryInterval = (l.r.now.Sub(held.at) - waited + pollInterval - 1) / pollInterval * pollInterval
 	}
 	if l.retryInterval == 0 || waited < l.retryInterval {
 		return
 	}
-	times := waited / l.retryInterval
-	for range times {
+	skipped := waited / l.retryInterval
+	for range skipped {
 		if l.window <= l.min && l.recent.good == 0 && len(l.recent.outcomes) == sampleMax {
 			break // nothing can get worse
 		}
-		l.recordBackoff(h.position)
+		l.recordBackoff(held.position)
 	}
-	l.r.out.Note(model.Msg{Kind: model.NoteRefused, Term: m.Term, N: uint16(times)})
+	l.r.out.Note(model.Msg{Kind: model.NoteRefused, Term: reply.Term, N: uint16(skipped)})
 }

@@ -61,6 +61,7 @@ func (r *Router) handleServiceList(ch *channel, m *model.Msg) {
 	if !ok || !r.poll.polling {
 		return
 	}
+	// Index is the controller's update token, which the next poll sends back.
 	r.poll.tokens[ch.slot] = m.Index
 	old := r.poll.services
 	r.poll.services = sortedServices(list.Wanted)
@@ -72,6 +73,7 @@ func (r *Router) handleServiceList(ch *channel, m *model.Msg) {
 	}
 	for _, svc := range r.poll.services {
 		was, ok := findService(old, svc.Service)
+		// N is the number of terminators to host. A changed service is closed, and then added like a new one.
 		if ok && (was.Version != svc.Version || was.N != svc.N) {
 			r.removeService(svc.Service)
 			ok = false

@@ -36,10 +36,12 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	if !ok || r.profile.pollsServices || d.stuck || !d.accepts(from, m) {
 		return
 	}
+	// Aux is the version of the router's identity, and Index that of the whole model.
 	identity := m.Aux
 	if r.profile.comparesIndex {
 		identity = max(identity, m.Index) // a full state gives every entity its own index
 	}
+	// Bug B37: replacing an existing model deadlocks, and the router takes no more updates.
 	if d.known && r.cfg.Bugs.Has(model.B37) {
 		d.stuck = true // the swap and a reader of the model wait for each other
 		return
@@ -49,6 +51,7 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	}
 	old, first, identityChanged := d.services, !d.known, identity > d.identity
 	d.known, d.index, d.identity, d.services = true, m.Index, identity, sortedServices(list.Wanted)
+	// Bug B35: the router ignores the services of an identity that was deleted and created again.
 	if d.untracked {
 		d.services = nil
 	}
@@ -64,6 +67,7 @@ func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	if r.profile.pollsServices || d.stuck || !d.accepts(from, m) || d.index > 0 && m.Index <= d.index {
 		return
 	}
+	// Aux is the index of the previous change.
 	if r.profile.noticesGaps && m.Aux > 0 && d.index > 0 && m.Aux != d.index {
 		d.unsubscribe()
 		d.checkSubscription()
@@ -72,6 +76,7 @@ func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	d.index = m.Index
 	defer d.scheduleSave()
 	switch {
+	// The flag Identity marks a change of the router's own identity, and NotFound its deletion.
 	case m.Flags&model.Identity != 0 && m.Code == model.NotFound:
 		d.identityDeleted(m.Index)
 	case m.Flags&model.Identity != 0:
@@ -79,10 +84,12 @@ func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 		d.known, d.identity = true, m.Index
 		d.syncTunneler(d.services, first, true)
 	}
+	// untracked is bug B35: the services of a recreated identity are ignored.
 	if m.Service == 0 || d.untracked {
 		return
 	}
 	old := d.services
+	// N is the number of terminators to host for the service.
 	if m.N == 0 {
 		d.services = dropService(slices.Clone(old), m.Service)
 	} else {
@@ -114,9 +121,9 @@ func serviceOfChange(m *model.Msg) model.Wanted {
 	return w
 }
 
-// syncTunneler updates the tunneler from the old list of services to the current one: it closes, restarts and adds
-// services as needed. For the first model, or after a change of the router's identity, the tunneler first closes
-// and adds everything.
+// syncTunneler makes the tunneler, the part of the router that hosts services, follow a change from the old list
+// of services to the current one: it closes, restarts and adds services as needed. For the first data model, or
+// after a change of the router's identity, it first closes and adds everything.
 func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool) {
 	r := d.r
 	if !r.started {
@@ -130,9 +137,9 @@ func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool
 	if first {
 		return
 	}
-	at := cursor{list: d.services}
+	lookup := cursor{list: d.services}
 	for _, was := range old {
-		svc, ok := at.find(was.Service)
+		svc, ok := lookup.find(was.Service)
 		if !ok {
 			r.removeService(was.Service)
 		} else if d.serviceChanged(was, svc) {
@@ -140,9 +147,9 @@ func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool
 			r.addService(svc)
 		}
 	}
-	at = cursor{list: old}
+	lookup = cursor{list: old}
 	for _, w := range d.services {
-		if _, ok := at.find(w.Service); !ok {
+		if _, ok := lookup.find(w.Service); !ok {
 			r.addService(w)
 		}
 	}
@@ -222,9 +229,9 @@ func (d *dataModel) checkSubscription() {
 // lastContact returns when a heartbeat was last sent or answered; upstream counts both.
 func (b *heartbeat) lastContact() sim.Time { return max(b.sent, b.answered) }
 
-// subscribe asks a controller for the changes since the current index, and starts a new lease. OpenZiti waits
-// until the request is sent. Without a connection it gives up after a while, and the next event of the channel
-// makes it try again.
+// subscribe asks a controller to stream the changes of the data model since the router's current index, for a
+// limited time (the lease). A different controller gets a new subscription id. If the request cannot be sent, the
+// router is left without a subscription, and the next event of a channel makes it try again.
 func (d *dataModel) subscribe(ch *channel) {
 	if ch == nil {
 		return
@@ -248,10 +255,12 @@ func (d *dataModel) scheduleSubscriptionCheck() {
 	ch := r.registeredChannel(d.source)
 	var since sim.Time
 	switch {
+	// With heartbeats a connected controller never looks silent, so only the end of the lease matters.
 	case ch != nil && ch.phase == phaseReady && r.sendsHeartbeats():
 		since = d.expires
 	case ch != nil && ch.phase == phaseReady:
 		since = min(d.expires, ch.heartbeat.lastContact().Add(r.params.LeaseSilent))
+	// The subscription's controller is gone, but another is connected: check at the next tick.
 	case r.connections() > 0:
 		since = r.now
 	default:

@@ -126,6 +126,7 @@ func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mo
 	switch {
 	case in.Kind == sim.Boot:
 		r.boot(in)
+	// r.edge takes the inputs that come from SDKs.
 	case !r.edge.handleInput(in):
 		r.handleInput(in)
 	}
@@ -165,6 +166,7 @@ func (r *Router) handleInput(in *sim.Input[model.Msg]) {
 func (r *Router) boot(in *sim.Input[model.Msg]) {
 	sim.Assert(r.reg == nil, "router %d: booted twice", r.self)
 	r.start, r.life = r.now, in.Life
+	// life counts the starts of the process. It keeps request numbers unique across restarts.
 	r.req = uint64(r.life) << 32
 	r.mapOrder = r.stream("map")
 	r.race = r.stream("race")
@@ -182,6 +184,7 @@ func (r *Router) boot(in *sim.Input[model.Msg]) {
 	r.reg.Boot(r.model.load(in.Disk))
 	r.edge.boot(r)
 	r.loadEndpoints(in.Disk)
+	// Bug B46: the router later exits if it happens to have no controller at that instant.
 	if r.cfg.Bugs.Has(model.B46) {
 		r.schedule(startupCheck, actionStartupCheck, 0)
 	}
@@ -228,6 +231,8 @@ func (r *Router) handleTimer(timer sim.TimerID) {
 func (r *Router) runTask(in *sim.Input[model.Msg]) {
 	switch in.Lane {
 	case laneEvents:
+		// Code is the kind of channel event. reconnectNotice is for the registry of SDK terminators, and all others are
+		// for the tunneler's.
 		if in.Msg.Code == reconnectNotice {
 			if !r.onlyGossips() {
 				r.edge.reg.Reconnected()

@@ -57,9 +57,11 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	s, ok := m.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
 	if s.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
+		// The record's Index is the version of the model, and Aux that of the router's identity.
 		d.known, d.index, d.identity, d.saved = true, m.Index, m.Aux, m.Index
 		d.services = slices.Clone(s.services)
 	}
+	// untimed marks a model saved by an old release, whose index the current controllers cannot use.
 	if s.untimed && d.r.profile.subscribes {
 		d.index, d.saved = 0, 0 // the controllers do not know its timeline, so they send the full model
 	}
@@ -91,6 +93,7 @@ func (d *dataModel) save() {
 	}
 	d.saved = d.index
 	ids := d.r.reg.IDCache()
+	// Releases that compare indexes have no timeline id in their model, which makes it "untimed"; see load.
 	body := &savedModel{
 		services: slices.Clone(d.services), owner: d.r.cfg.Identity(d.r.self), untimed: d.r.profile.comparesIndex,
 	}

@@ -116,6 +116,7 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 			e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: model.WhySession})
 			return
 		}
+		// Index is the time from which the API session's timeout runs.
 		if e.r.now.Sub(sim.Time(m.Index)) > model.APISessionTimeout {
 			e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: model.Unauthorized})
 			return
@@ -138,8 +139,10 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 		e.r.out.Send(in.Conn, model.Msg{Kind: model.HeartbeatReply})
 	case model.HeartbeatReply:
 		delete(e.pings, in.Conn)
+	// Aux is the number of the dial that the SDK answers.
 	case model.SDKDialed:
 		e.finishDials(m.Code, func(k pendingDial) bool { return k.number == m.Aux })
+	// The SDK's answer to whether it still has a listener: On means yes.
 	case model.SDKInspected:
 		e.reg.Inspected(in.Conn, m.Req, m.Aux, m.Flags&model.On != 0)
 	}
@@ -166,6 +169,7 @@ func (e *edge) mayBind(host sim.NodeID) bool {
 // token does not end with the access (B48).
 func (e *edge) updateAccess(m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
+	// With bug B48 the router ignores the list.
 	if !ok || e.reg == nil || e.hasBug(model.B48) {
 		return
 	}
@@ -177,8 +181,9 @@ func (e *edge) updateAccess(m *model.Msg) {
 	}
 }
 
-// startValidation starts answering a validation request that names terminators of SDKs. The registry may have to
-// ask the SDKs, so each check gets a ticket, and recordVerdict collects the results.
+// startValidation starts answering a controller's question which of some terminators this router hosts, if some
+// belong to SDKs. The registry may have to ask the SDKs first, so each check gets a consecutive ticket number, by
+// which recordVerdict collects the results.
 func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 	v := validation{ticket: e.tickets + 1, task: *task, answer: slices.Clone(asked), left: len(asked)}
 	v.decided = make([]bool, len(asked))
@@ -197,6 +202,7 @@ func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 // recordVerdict records the result of one check of a validation. After the last one it sends the reply, without
 // the checks that stayed undecided, if the request's connection still exists.
 func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
+	// A validation owns a range of tickets, one for each of its checks.
 	at := slices.IndexFunc(e.validations, func(v validation) bool {
 		return v.ticket <= ticket && ticket < v.ticket+uint64(len(v.answer))
 	})
@@ -217,6 +223,7 @@ func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 			answer.Checks = append(answer.Checks, check)
 		}
 	}
+	// The task has the asking controller in Peer, and its connection in Aux.
 	if ch := e.r.channelTo(v.task.Peer); ch.phase == phaseReady && uint64(ch.conn) == v.task.Aux {
 		e.r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: v.task.Req, Body: answer})
 	}
@@ -299,7 +306,8 @@ func (e sdkEnv) Decided(ticket uint64, valid, decided bool) {
 	e.r.edge.recordVerdict(ticket, valid, decided)
 }
 
-// timerOf returns the timer of a registry. With SDKs, the two registries have every second number each.
+// timerOf maps a timer number of a hosting registry to a timer id of the router. If there are SDKs, two registries
+// share the range: the tunneler's gets the even offsets, and that of the SDKs the odd ones.
 func (r *Router) timerOf(timer uint32, sdk bool) sim.TimerID {
 	switch {
 	case r.edge.reg == nil && len(r.cfg.SDKs) == 0:
@@ -311,7 +319,8 @@ func (r *Router) timerOf(timer uint32, sdk bool) sim.TimerID {
 	}
 }
 
-// expireRegistry hands a timer to the registry that has armed it.
+// expireRegistry passes an expired timer to the hosting registry that has armed it. If there are SDKs, odd offsets
+// belong to their registry and even ones to the tunneler's; see timerOf.
 func (r *Router) expireRegistry(timer sim.TimerID) {
 	n := uint32(timer - r.registryBase())
 	switch {

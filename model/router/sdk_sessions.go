@@ -15,8 +15,9 @@ type removedSession struct {
 	until sim.Time
 }
 
-// notifyReconnect tells the registry that a control channel is connected (NotifyOfReconnect), on a goroutine of its
-// own. With B47 the router also asks the controller which sessions still exist.
+// notifyReconnect tells the registry of SDK terminators, on a goroutine of its own, that a control channel is
+// connected (NotifyOfReconnect). The router also asks that controller which SDK sessions still exist: at once with
+// bug B47, and after a delay in releases before ziti-2.1.0.
 func (e *edge) notifyReconnect(ch *channel) {
 	if e.reg == nil {
 		return
@@ -37,6 +38,7 @@ func (e *edge) validateSessions(ch *channel) {
 		if e.hasBug(model.B47) {
 			return session.Issuer() == ch.ctrl
 		}
+		// In the model, a signed session names its own host as the issuer.
 		return session.Issuer() != host || e.r.cfg.Release == model.Ziti100
 	})
 	if len(tokens) > 0 && ch.phase == phaseReady {

@@ -69,9 +69,9 @@ func sortedServices(list []model.Wanted) []model.Wanted {
 	return own
 }
 
-// startTunneler starts hosting the services that the router knows of, which after a restart may be stale, and
-// answers the validations that waited for it. In ziti-1.0.0 it starts to authenticate instead, and the service
-// poll follows.
+// startTunneler starts the tunneler, the part of the router that hosts services. It hosts the services in the
+// saved data model, which after a restart may be stale, and answers the controllers' validation requests that
+// waited for it. In ziti-1.0.0 it authenticates first, and then polls for services.
 func (r *Router) startTunneler() {
 	r.started = true
 	switch {
@@ -121,22 +121,23 @@ func (r *Router) removeAllServices() {
 	}
 }
 
-// noteDesiredChanges tells the checker how the set of services to host differs from the one noted last.
+// noteDesiredChanges reports to the checker each service whose desired number of terminators (N) differs from the
+// last report. A service that is gone is reported with 0.
 func (r *Router) noteDesiredChanges(services []model.Wanted) {
-	was := r.tunnel.noted
-	at := cursor{list: services}
-	for _, w := range was {
-		if _, ok := at.find(w.Service); !ok {
-			r.noteDesired(w.Service, 0)
+	previous := r.tunnel.noted
+	lookup := cursor{list: services}
+	for _, svc := range previous {
+		if _, ok := lookup.find(svc.Service); !ok {
+			r.noteDesired(svc.Service, 0)
 		}
 	}
-	at = cursor{list: was}
-	for _, w := range services {
-		if old, ok := at.find(w.Service); !ok || old.N != w.N {
-			r.noteDesired(w.Service, w.N)
+	lookup = cursor{list: previous}
+	for _, svc := range services {
+		if old, ok := lookup.find(svc.Service); !ok || old.N != svc.N {
+			r.noteDesired(svc.Service, svc.N)
 		}
 	}
-	r.tunnel.noted = append(was[:0], services...)
+	r.tunnel.noted = append(previous[:0], services...)
 }
 
 func (r *Router) noteDesired(s model.ServiceID, n uint16) {

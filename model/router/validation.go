@@ -28,6 +28,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 		}
 		answer.Checks[i] = check
 	}
+	// The task has the asking controller in Peer, and its connection in Aux.
 	if ch := r.channelTo(task.Peer); ch.phase == phaseReady && uint64(ch.conn) == task.Aux {
 		r.transmit(ch, model.Msg{Kind: model.ValidateReply, Req: task.Req, Body: answer})
 	}
