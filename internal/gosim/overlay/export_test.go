@@ -59,7 +59,10 @@ func Switchable(t *testing.T) (list string, rows map[int]string) {
 const switches = `
 var gyreOff int32
 
+// RawSyscall calls this between fork and exec, where the stack must not grow.
+//
 //go:linkname gyreOn
+//go:nosplit
 func gyreOn(n int32) bool {
 	if gyreOff == 0 && envs != nil {
 		gyreOff = gyreEnvNumber("GYRE_OFF")
