@@ -2,6 +2,7 @@ package calibrate
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -28,9 +29,11 @@ func loadTestdata(t testing.TB, name string) *File {
 
 // TestModelAgreesWithAllTimelines wants every timeline to agree: those that come with Gyre, later recordings,
 // recordings of random scripts, and scripts with mechanisms that the recordings lack, for which the source was read.
+// The golden file says how many events were compared and what was assumed, so that agreement cannot come cheaper.
 func TestModelAgreesWithAllTimelines(t *testing.T) {
+	var compared strings.Builder
 	for _, name := range []string{"timelines.json", "recorded.json", "random.json", "reasoned.json"} {
-		for _, tl := range longtest.Every(8, loadTestdata(t, name).Timelines) {
+		for _, tl := range loadTestdata(t, name).Timelines {
 			r, err := Replay(&tl)
 			if err != nil {
 				t.Fatal(err)
@@ -39,13 +42,16 @@ func TestModelAgreesWithAllTimelines(t *testing.T) {
 			if r.Verdict != Agreed || first != nil {
 				t.Errorf("%s %s: %s %s %s %+v", name, r.Name, r.Verdict, r.Why, event, first)
 			}
+			fmt.Fprintf(&compared, "\n%s %s: %s; assumed %q;", name, r.Name, r.Script, r.Supposed)
 			for _, k := range r.Kinds {
+				fmt.Fprintf(&compared, " %s %d/%d", k.Event, k.Agreed, k.Recorded)
 				if k.Agreed+k.Differed+k.Unjudged != max(k.Recorded, k.Differed) || k.Unjudged > 0 && len(k.Why) == 0 {
 					t.Errorf("%s %s: not all is accounted for: %+v", name, r.Name, k)
 				}
 			}
 		}
 	}
+	checkGolden(t, "compared", compared.String()[1:]+"\n")
 }
 
 // TestChangedConstantMakesATimelineDiffer changes one constant at a time and wants some timeline to differ: what they
