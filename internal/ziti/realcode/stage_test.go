@@ -208,14 +208,19 @@ func TestOutputTailKeepsTheLastNotesOfEachHost(t *testing.T) {
 
 func TestBuildAllRejectsWhatIsNoCheckout(t *testing.T) {
 	ziti, empty, broken := unbuiltProgram(t), t.TempDir(), t.TempDir()
-	writeFiles(t, broken, map[string]string{"ziti/main.go": "", "go.mod": "nonsense\n"})
+	writeFiles(t, broken, map[string]string{"ziti/main.go": ""})
+	// The real go command would leave a process behind that writes telemetry to the temporary home directory.
+	if err := os.WriteFile(filepath.Join(empty, "go"), []byte("#!/bin/sh\necho too old >&2\nexit 1\n"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", empty)
 	for _, c := range []struct{ checkouts, want string }{
 		{"", "no checkout for all other hosts"},
 		{empty, empty + " is not a checkout of OpenZiti"},
 		{"rtr1=" + empty, empty + " is not a checkout of OpenZiti"},
 		{empty + "/missing", "stat " + empty + "/missing"},
 		{ziti.File, "gyre build"},
-		{broken, broken + ": go list ./common/version: go: errors parsing go.mod"},
+		{broken, broken + ": go list ./common/version: too old"},
 	} {
 		if _, err := BuildAll(strings.Fields(c.checkouts)); !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%q: got %v, want %s", c.checkouts, err, c.want)

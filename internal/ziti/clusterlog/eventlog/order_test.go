@@ -15,9 +15,9 @@ func TestOrderIsJudgedByIndexIfBothChangesHaveOne(t *testing.T) {
 	} {
 		var o orderStats
 		at := time.Unix(1000, 0)
-		o.add(&Event{Kind: Created, Entity: Terminators, Change: "a", Index: c.first, Time: at})
+		o.add(&Event{Kind: Created, ID: "a", Index: c.first, Time: at})
 		o.add(&Event{Kind: RouterOnline})
-		o.add(&Event{Kind: Created, Entity: Terminators, Change: "b", Index: c.second, Time: at.Add(c.later)})
+		o.add(&Event{Kind: Created, ID: "b", Index: c.second, Time: at.Add(c.later)})
 		if o.changes != 2 || o.backwards != c.backwards {
 			t.Errorf("%+v: got %+v", c, o)
 		}
