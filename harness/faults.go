@@ -50,19 +50,19 @@ func hostFaults[W World]() []Row[W] {
 		},
 		{
 			Usage: "TIME resume NODES",
-			Text:  "Lets them go on with all that arrived meanwhile.",
+			Text:  "Resumes paused processes; they receive what arrived in the meantime.",
 			Ends:  "pause",
 		},
 		{
 			Usage: "TIME skew NODES by=[-]SPAN [for=SPAN]",
-			Text:  "Their clocks are ahead by this much, or behind (by=-2s); 0s ends it.",
+			Text:  "Sets the hosts' clocks ahead by this much, or behind (by=-2s); 0s ends it.",
 			On:    func(w W, d *Directive, t Target) string { w.Skew(t.Host, d.Span); return "" },
 			End:   func(w W, t Target) { w.Skew(t.Host, 0) },
 			Level: true,
 		},
 		{
 			Usage: "TIME overload NODES x=N [for=SPAN]",
-			Text:  "Their work takes N times as long; 1 ends it.",
+			Text:  "Makes the hosts' work take N times as long; 1 ends it.",
 			On:    func(w W, d *Directive, t Target) string { w.Overload(t.Host, d.Count); return "" },
 			End:   func(w W, t Target) { w.Overload(t.Host, 1) },
 			Level: true,
@@ -76,7 +76,7 @@ func linkFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
 			Usage: "TIME cut A->B[,C<->D] or cut A,B | C [for=SPAN]",
-			Text:  "Nothing passes: over the links, or between the groups.",
+			Text:  "Partitions the network on these links or between these groups (also: partition).",
 			On:    func(w W, _ *Directive, t Target) string { w.Cut(t.Host, t.Peer); return "" },
 			End:   func(w W, t Target) { w.Mend(t.Host, t.Peer) },
 			Level: true,
@@ -95,13 +95,13 @@ func linkFaults[W World]() []Row[W] {
 		},
 		{
 			Usage: "TIME stall A->B [for=SPAN]",
-			Text:  "The connections that exist carry nothing, without notice.",
+			Text:  "Existing connections stop delivering, and neither end is told.",
 			On:    func(w W, _ *Directive, t Target) string { w.Stall(t.Host, t.Peer); return "" },
 			End:   func(w W, t Target) { w.Unstall(t.Host, t.Peer) },
 		},
 		{
 			Usage: "TIME unstall A->B",
-			Text:  "They go on.",
+			Text:  "Lets stalled connections deliver again.",
 			Ends:  "stall",
 		},
 		{
@@ -122,7 +122,7 @@ func linkFaults[W World]() []Row[W] {
 func Wipe[W World](nodes string) Row[W] {
 	return Row[W]{
 		Usage: Usage("TIME wipe " + nodes + " [for=SPAN]"),
-		Text:  "They lose their disks; a running one is killed first, and started again at once or when for= is over.",
+		Text:  "Erases the hosts' disks. A running host is killed first, and restarts at once or after for=.",
 		On: func(w W, d *Directive, t Target) string {
 			up := w.Up(t.Host)
 			if up {

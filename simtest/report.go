@@ -14,7 +14,7 @@ import (
 type Report struct {
 	Seeds   int          // seeds run
 	Events  uint64       // simulated events
-	Virtual sim.Duration // simulated time
+	Virtual sim.Duration // virtual time
 	Resting int          // runs that provably converged
 	Twice   int          // runs that were repeated with the same result
 	Drawn   map[string]int

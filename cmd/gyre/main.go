@@ -1,5 +1,5 @@
 // Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs and a model of OpenZiti in
-// simulated time, injects faults, and reproduces each failure from its seed. Run gyre help for the list of commands.
+// virtual time, injects faults, and reproduces each failure from its seed. Run gyre help for the list of commands.
 package main
 
 import (
@@ -96,7 +96,7 @@ func rootCommand(stdout io.Writer) *cobra.Command {
 		Use:   "gyre",
 		Short: "Deterministic simulation testing for Go",
 		Long: `Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs and a model of OpenZiti
-in simulated time, controls the schedule of goroutines, and injects faults that it generates or that you write down.
+in virtual time, controls the schedule of goroutines, and injects faults that it generates or that you write down.
 Every failure can be reproduced from its seed.
 
 ` + exitText,

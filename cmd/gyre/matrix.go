@@ -237,7 +237,7 @@ one does. The last column shows the first difference.
 
 Known differences:
 
-- Programs compute in no simulated time. A cycle of the spin takes 65 ms with the code, 87 ms in the model, and 41 to
+- Programs compute in no virtual time. A cycle of the spin takes 65 ms with the code, 87 ms in the model, and 41 to
   190 ms on real clusters.
 - Which terminators of v1.0.0 spin depends on who leads, and on which controller is nearest at which moment.
 - Controllers that are 250 ms apart lose their leader after half a second up to v1.2.0, because that is the lease of

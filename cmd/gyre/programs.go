@@ -77,7 +77,7 @@ func goBuild(args []string) error {
 	var stderr bytes.Buffer
 	c.Stdout, c.Stderr = os.Stdout, io.MultiWriter(os.Stderr, &stderr)
 	if err := overlay.Go(c); err != nil {
-		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.Cgo(stderr.String())))
+		return cli.Exit(cli.BadUsage, fmt.Errorf("go build: %w%s", err, overlay.CgoHint(stderr.String())))
 	}
 	return nil
 }
@@ -262,7 +262,7 @@ func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	progress := cli.NewLive(cmd.ErrOrStderr(), true)
 	totals, start := "", time.Now()
 	search.Played = func(n int, virtual sim.Duration) {
-		totals = fmt.Sprintf("%s  %s of simulated time  %s", cli.Plural(n, "run"), virtual, cli.Wall(time.Since(start)))
+		totals = fmt.Sprintf("%s  %s of virtual time  %s", cli.Plural(n, "run"), virtual, cli.Wall(time.Since(start)))
 		progress.Show(func() string { return totals })
 	}
 	var saveErr error

@@ -41,7 +41,7 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string) (*program.Ou
 		result = page.Verdict{Status: verdict.Unknown.String(), Text: o.Unknown()}
 	}
 	return o, runpage.Save(path, &page.Report{
-		Title: p.Name, Story: "real programs in simulated time", Command: reproduce,
+		Title: p.Name, Story: "real programs in virtual time", Command: reproduce,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},
 			Playback: r.Run(sim.Time(o.Virtual))}},
 	})

@@ -11,7 +11,7 @@ import (
 	"gyre/sim"
 )
 
-// progressClock is an observer that publishes the simulated time of a run to other goroutines.
+// progressClock is an observer that publishes the virtual time of a run to other goroutines.
 type progressClock struct{ now atomic.Int64 }
 
 func (c *progressClock) Input(s sim.Stamp, _ *sim.Input[model.Msg]) { c.now.Store(int64(s.At)) }
@@ -26,7 +26,7 @@ func (c *progressClock) Interest() sim.Interest {
 // largeCluster is the number of routers from which a run is slow enough to print progress even without a terminal.
 const largeCluster = 500
 
-// showProgress shows one progress bar for all runs of a scenario, based on how much simulated time they have
+// showProgress shows one progress bar for all runs of a scenario, based on how much virtual time they have
 // covered. It adds an observer to each element of all, and returns a function that removes the bar.
 func showProgress(w io.Writer, plan *plan.Plan, all []play.Options) (stop func()) {
 	large := plan.Routers >= largeCluster

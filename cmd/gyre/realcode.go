@@ -84,7 +84,7 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	rows = append(rows, codereport.Judged("code, "+ziti.Version, real.World)...)
 	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
 	codereport.Notes(out, realcode.Differences(both.Model, real.World), real)
-	fmt.Fprintf(out, "\n%s of simulated time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
+	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
 		both.Seed, real.Digest)
 	var end error
 	violated := real.Violation != nil || real.Judge.Status() == verdict.Violated
@@ -142,7 +142,7 @@ func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Opti
 	return nil, cli.Exit(cli.Nondeterministic, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
 }
 
-// programProgress is an observer that shows how much simulated time a run of real programs has covered.
+// programProgress is an observer that shows how much virtual time a run of real programs has covered.
 type programProgress struct{ live *cli.Live }
 
 func (o *programProgress) Input(s sim.Stamp, _ *sim.Input[program.Message]) {

@@ -57,7 +57,7 @@ func testCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...]",
 		Short: "Run your Go tests under many goroutine schedules",
-		Long: `Test runs Go tests as go test does, but in simulated time and with another goroutine schedule for each seed.
+		Long: `Test runs Go tests as go test does, but in virtual time and with another goroutine schedule for each seed.
 The tests need no changes. If one fails, Gyre shrinks the schedule to the fewest preemptions that still trigger the
 failure, prints them, and saves the schedule under testdata/gyre in the package. Later runs replay it first.
 
@@ -140,7 +140,7 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 		}
 		c.First, c.Count = uint64(first), count
 	case f.duration == 0:
-		c.Count, c.RealFor = defaultTestSeeds, 10*time.Second
+		c.Count, c.RealTimeFor = defaultTestSeeds, 10*time.Second
 	}
 	for flag, text := range map[string]string{"run": f.run, "skip": f.skip} {
 		if _, err := regexp.Compile(text); err != nil {
@@ -215,10 +215,10 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 		end = cli.Exit(cli.BadUsage, err)
 	case len(r.Broken) > 0:
 		end = cli.Exit(cli.BadUsage, nil)
-	case r.Failed+r.Left(gotest.Native)+r.Left(gotest.Damaged) > 0:
+	case r.Failed+r.CountSkipped(gotest.FailsUnderGoTest)+r.CountSkipped(gotest.BadScheduleFile) > 0:
 		end = cli.Exit(cli.Violated, nil)
 	case r.Tests() > 0: // All tests passed. The remaining cases explain why none ran.
-	case len(r.Aside) > 0:
+	case len(r.Skipped) > 0:
 		end = cli.Exit(cli.BadUsage, errors.New("no test was run"))
 	case f.run != "":
 		end = cli.Exit(cli.BadUsage, fmt.Errorf("no test in these packages matches -run %s", cli.Quote(f.run)))

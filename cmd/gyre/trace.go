@@ -37,7 +37,7 @@ func traceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace SCENARIO",
 		Short: "Print a run as text, one line per event",
-		Long: `Trace runs a scenario and prints one line per event: the simulated time, the node, a mark for its kind,
+		Long: `Trace runs a scenario and prints one line per event: the virtual time, the node, a mark for its kind,
 the message or state change in its canonical form, and the peer.
 
 Marks: ` + trace.Legend + `
@@ -67,9 +67,9 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 	flags.BoolVar(&f.all, "all", false, "show everything")
 	flags.BoolVar(&f.full, "full", false, "real programs: show whole messages, however long")
 	flags.StringSliceVarP(&f.nodes, "node", "n", nil, "only these nodes: NAME[,NAME]")
-	flags.StringVar(&f.from, "from", "", "from this simulated time on, as in 5s or 1m30s")
-	flags.StringVar(&f.to, "to", "", "up to this simulated time")
-	flags.StringVar(&f.at, "at", "", "around this simulated time (see --near)")
+	flags.StringVar(&f.from, "from", "", "from this virtual time on, as in 5s or 1m30s")
+	flags.StringVar(&f.to, "to", "", "up to this virtual time")
+	flags.StringVar(&f.at, "at", "", "around this virtual time (see --near)")
 	flags.StringVar(&f.near, "near", "100ms", "how much time --at shows before and after")
 	flags.StringVarP(&f.grep, "grep", "g", "", "only lines that match this regular expression")
 	flags.StringVar(&f.color, "color", "auto", "auto, always or never")

@@ -88,7 +88,7 @@ func (b *boundedSearch) runNext(run Runner) (*Run, []Switch, error) {
 }
 
 // chosenSwitch returns the choice that was taken at p, as a switch.
-func (p *Point) chosenSwitch() Switch { return p.switchTo(p.Choices[p.Took]) }
+func (p *Point) chosenSwitch() Switch { return p.switchTo(p.Choices[p.Chosen]) }
 
 // switchTo returns the switch that chooses next at p.
 func (p *Point) switchTo(next uint32) Switch {

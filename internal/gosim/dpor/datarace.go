@@ -25,14 +25,14 @@ func (u memoryUse) supersedes(earlier memoryUse) bool {
 }
 
 // isVariable reports whether the access reads or writes a variable of the program, plainly or atomically.
-func (t Touch) isVariable() bool {
-	return t.How == ReadsPlain || t.How == WritesPlain || t.How <= Writes && t.N == Atomic
+func (t Access) isVariable() bool {
+	return t.Op == ReadsPlain || t.Op == WritesPlain || t.Op <= Writes && t.N == Atomic
 }
 
-func (t Touch) isWrite() bool { return t.How == Writes || t.How == WritesPlain }
+func (t Access) isWrite() bool { return t.Op == Writes || t.Op == WritesPlain }
 
 // words yields the address of each word that the access covers, and a mask of the bytes that it covers there.
-func (t Touch) words(yield func(address uint64, bytes uint8) bool) {
+func (t Access) words(yield func(address uint64, bytes uint8) bool) {
 	end := t.Object + uint64(t.N) // N is 1 for an atomic variable, whose first byte stands for all of it
 	for word := t.Object &^ (wordSize - 1); word < end; word += wordSize {
 		from, to := max(t.Object, word)-word, min(end-word, wordSize)
@@ -45,11 +45,11 @@ func (t Touch) words(yield func(address uint64, bytes uint8) bool) {
 // checkDataRace records a use of a variable and compares it with the earlier uses of the same bytes. Two uses are
 // a data race if one writes, they are not both atomic, and neither happens before the other. Only the first data
 // race of a run is reported.
-func (hb *happensBefore) checkDataRace(th *thread, access Touch) {
+func (hb *happensBefore) checkDataRace(th *thread, access Access) {
 	for word, bytes := range access.words {
 		u := memoryUse{
-			thread: th.index, bytes: bytes, writes: access.isWrite(), atomic: access.How <= Writes,
-			epoch: th.syncClock.get(th.index), pc: access.Place,
+			thread: th.index, bytes: bytes, writes: access.isWrite(), atomic: access.Op <= Writes,
+			epoch: th.syncClock.get(th.index), pc: access.PC,
 		}
 		uses, same := hb.uses[word], -1
 		for i, earlier := range uses {
@@ -82,11 +82,11 @@ func SameBehavior(a, b *Run) bool {
 // order, followed by the sorted set of the program counters of the plain ones.
 func (p *Point) signature() (kinds []uint64) {
 	var places []uint64
-	for _, t := range p.Touches {
-		if t.Place == 0 {
-			kinds = append(kinds, uint64(t.How))
+	for _, t := range p.Accesses {
+		if t.PC == 0 {
+			kinds = append(kinds, uint64(t.Op))
 		} else {
-			places = append(places, t.Place)
+			places = append(places, t.PC)
 		}
 	}
 	slices.Sort(places)
@@ -102,12 +102,12 @@ type WrittenMemory map[uint64]uint8
 func (m WrittenMemory) Add(r *Run, below uint64) (read bool) {
 	own := WrittenMemory{}
 	for i := range r.Points {
-		for _, t := range r.Points[i].Touches {
+		for _, t := range r.Points[i].Accesses {
 			if !t.isVariable() || t.Object >= below {
 				continue
 			}
 			for word, bytes := range t.words {
-				read = read || t.How != WritesPlain && m[word]&bytes&^own[word] != 0
+				read = read || t.Op != WritesPlain && m[word]&bytes&^own[word] != 0
 				if t.isWrite() {
 					own[word] |= bytes
 				}

@@ -33,8 +33,8 @@ func (d *dporSearch) runNext(run Runner) (*Run, []Switch, error) {
 	d.started = true
 	var schedule []Switch
 	for _, n := range d.path {
-		if n.Took > 0 {
-			schedule = append(schedule, n.switchTo(n.Choices[n.Took]))
+		if n.Chosen > 0 {
+			schedule = append(schedule, n.switchTo(n.Choices[n.Chosen]))
 		}
 	}
 	r, err := run(schedule)
@@ -98,7 +98,7 @@ func (d *dporSearch) extendPath(hb *happensBefore) int {
 
 // equals reports whether two points offer the same choices and took the same one. It ignores their accesses.
 func (p *Point) equals(q *Point) bool {
-	return p.Kind == q.Kind && p.Goroutine == q.Goroutine && p.Operation == q.Operation && p.Took == q.Took &&
+	return p.Kind == q.Kind && p.Goroutine == q.Goroutine && p.Operation == q.Operation && p.Chosen == q.Chosen &&
 		slices.Equal(p.Choices, q.Choices)
 }
 
@@ -109,7 +109,7 @@ func (d *dporSearch) backtrack() bool {
 		n := d.path[len(d.path)-1]
 		for k := range n.Choices {
 			if n.backtrack[k] && !n.done[k] {
-				n.Took, n.done[k] = k, true
+				n.Chosen, n.done[k] = k, true
 				return true
 			}
 		}

@@ -29,7 +29,7 @@ type step struct {
 	goroutine uint32
 	thread    int         // the goroutine's index in vector clocks
 	clock     vectorClock // the steps that happen before the end of this one
-	accesses  []Touch     // without plain reads and writes
+	accesses  []Access    // without plain reads and writes
 }
 
 // A race is a pair of dependent steps that could have run in the opposite order. It need not be a data race: two
@@ -68,7 +68,7 @@ type thread struct {
 	name      uint64      // derived from its parent's name and its birth order, so it is the same in equivalent runs
 	hash      uint64      // a hash of everything that it has done and observed
 	children  uint64      // the number of goroutines that it has started
-	pending   *Touch      // the disabled operation that it waits in front of, or nil
+	pending   *Access     // the disabled operation that it waits in front of, or nil
 }
 
 // An object is the analysis state of something that goroutines share, such as a mutex or a channel.
@@ -83,7 +83,7 @@ type object struct {
 
 // A pastAccess is an access together with the thread and the step that made it.
 type pastAccess struct {
-	Touch
+	Access
 	thread, step int
 }
 
@@ -105,16 +105,16 @@ func analyze(r *Run) *happensBefore {
 			hb.steps = append(hb.steps, step{point: i, goroutine: p.nextGoroutine(), thread: th.index})
 		}
 		if p.Kind == SelectPoint { // choosing a case does not begin a new step
-			th.hash = mix(th.hash ^ uint64(p.Choices[p.Took]))
+			th.hash = mix(th.hash ^ uint64(p.Choices[p.Chosen]))
 			hb.accessHashSum += th.hash
 		}
 		hb.stepOfPoint = append(hb.stepOfPoint, len(hb.steps)-1)
 		s := &hb.steps[len(hb.steps)-1]
 		th.clock.join(make(vectorClock, th.index+1))
 		th.clock[th.index] = int32(len(hb.steps))
-		for _, access := range p.Touches {
+		for _, access := range p.Accesses {
 			hb.addAccess(th, access)
-			if access.How != ReadsPlain && access.How != WritesPlain {
+			if access.Op != ReadsPlain && access.Op != WritesPlain {
 				s.accesses = append(s.accesses, access)
 			}
 		}
@@ -172,8 +172,8 @@ func (hb *happensBefore) stateHash(p *Point) uint64 {
 // addAccess adds an access by th to the current step. Starting or waking a goroutine and advancing time only add
 // happens-before edges. A disabled operation is remembered as pending. A plain read or write goes to the data race
 // detector. Any other access is checked for races, and then ordered after the accesses that it depends on.
-func (hb *happensBefore) addAccess(th *thread, a Touch) {
-	switch a.How {
+func (hb *happensBefore) addAccess(th *thread, a Access) {
+	switch a.Op {
 	case AdvancesTime:
 		hb.timeAdvances, hb.timerStarts = hb.timeAdvances+1, 0
 		for _, o := range hb.threads {
@@ -184,10 +184,10 @@ func (hb *happensBefore) addAccess(th *thread, a Touch) {
 		return
 	case Starts, Wakes:
 		other := hb.thread(uint32(a.Object))
-		if a.How == Starts && a.N == 1 {
+		if a.Op == Starts && a.N == 1 {
 			hb.timerStarts++
 			other.name = mix(hb.timeAdvances<<32 | hb.timerStarts)
-		} else if a.How == Starts {
+		} else if a.Op == Starts {
 			th.children++
 			other.name = mix(th.name ^ mix(th.children))
 		}
@@ -201,16 +201,16 @@ func (hb *happensBefore) addAccess(th *thread, a Touch) {
 		}
 		return
 	}
-	if a.Asks {
+	if a.Disabled {
 		th.pending = &a
 		return
 	}
 	th.pending = nil
-	if a.How >= ReadsPlain { // either synchronization orders it, or it is a data race and the search is incomplete
+	if a.Op >= ReadsPlain { // either synchronization orders it, or it is a data race and the search is incomplete
 		hb.checkDataRace(th, a)
 		return
 	}
-	hb.Sockets = hb.Sockets || a.How == Writes && a.N == Socket
+	hb.Sockets = hb.Sockets || a.Op == Writes && a.N == Socket
 	hb.findRaces(th, a)
 	hb.addSyncAccess(th, a)
 }
@@ -219,31 +219,31 @@ func (hb *happensBefore) addAccess(th *thread, a Touch) {
 // updates the vector clocks of DPOR, the acquire and release clocks of the data race detector, and the hashes. The
 // hash of an access covers its thread's history and the accesses that it depends on, so it is the same in all
 // equivalent runs.
-func (hb *happensBefore) addSyncAccess(th *thread, t Touch) {
+func (hb *happensBefore) addSyncAccess(th *thread, t Access) {
 	o, currentStep := hb.object(t.Object), len(hb.steps)-1
-	previous := slices.IndexFunc(o.last, func(a pastAccess) bool { return a.thread == th.index && a.How == t.How })
+	previous := slices.IndexFunc(o.last, func(a pastAccess) bool { return a.thread == th.index && a.Op == t.Op })
 	predecessors := uint64(0)
 	for op := range numOps {
-		if dependsOn[t.How].has(op) {
+		if dependsOn[t.Op].has(op) {
 			predecessors += mix(o.hashSums[op] ^ uint64(op))
 			th.clock.join(o.clocks[op])
 		}
 	}
-	hash := mix(th.name ^ mix(th.hash^mix(predecessors^mix(hb.timeAdvances<<8|uint64(t.How)))))
-	if t.How != Writes || t.N != AbandonedCase { // their order depends on addresses, which differ between runs
+	hash := mix(th.name ^ mix(th.hash^mix(predecessors^mix(hb.timeAdvances<<8|uint64(t.Op)))))
+	if t.Op != Writes || t.N != AbandonedCase { // their order depends on addresses, which differ between runs
 		th.hash = hash
 	}
 	hb.accessHashSum += hash
-	o.hashSums[t.How] += hash
-	o.clocks[t.How].join(th.clock)
-	o.record(previous, pastAccess{Touch: t, thread: th.index, step: currentStep})
-	if t.How != Adds && t.How != Dones { // acquire
+	o.hashSums[t.Op] += hash
+	o.clocks[t.Op].join(th.clock)
+	o.record(previous, pastAccess{Access: t, thread: th.index, step: currentStep})
+	if t.Op != Adds && t.Op != Dones { // acquire
 		th.syncClock.join(o.syncClock)
 	}
 	if t.isVariable() {
 		hb.checkDataRace(th, t)
 	}
-	if t.How != Reads && t.How != Waits { // release
+	if t.Op != Reads && t.Op != Waits { // release
 		o.syncClock.join(th.syncClock)
 		th.syncClock.tick(th.index)
 	}
@@ -260,20 +260,20 @@ func (hb *happensBefore) object(address uint64) *object {
 
 // findRaces records a race between the current step and each earlier access to the same object that is reversible
 // with this access and does not happen before it. It must be called before addSyncAccess, which orders the two.
-func (hb *happensBefore) findRaces(th *thread, t Touch) {
+func (hb *happensBefore) findRaces(th *thread, t Access) {
 	o := hb.object(t.Object)
 	candidates := o.last
-	if t.How == Locks {
+	if t.Op == Locks {
 		candidates = append(slices.Clip(candidates), o.tryLocks...)
 	}
 	for _, a := range candidates {
 		if a.thread == th.index || th.clock.get(a.thread) > a.step { // a happens before t
 			continue
 		}
-		if reversible(a.Touch, t) {
+		if reversible(a.Access, t) {
 			hb.races = append(hb.races, race{a.step, len(hb.steps) - 1, slices.Clone(th.clock)})
-			hb.Files = hb.Files || t.How <= Writes && t.N == File
-			hb.WaitGroupReused = hb.WaitGroupReused || t.How == Adds
+			hb.Files = hb.Files || t.Op <= Writes && t.N == File
+			hb.WaitGroupReused = hb.WaitGroupReused || t.Op == Adds
 		}
 	}
 }
@@ -288,11 +288,11 @@ func (c *vectorClock) tick(thread int) {
 // end. It also tracks whether the object is a locked mutex.
 func (o *object) record(i int, a pastAccess) {
 	switch {
-	case a.How == Locks:
+	case a.Op == Locks:
 		o.locked, o.tryLocks = true, nil
-	case a.How == Unlocks:
+	case a.Op == Unlocks:
 		o.locked = false
-	case a.How == Writes && !o.locked:
+	case a.Op == Writes && !o.locked:
 		o.tryLocks = append(o.tryLocks, a)
 	}
 	if i >= 0 {
@@ -304,13 +304,13 @@ func (o *object) record(i int, a pastAccess) {
 
 // dependent reports whether a step with the accesses earlier and a later step of goroutine g are dependent: the
 // earlier one advances time, starts or wakes g, or has an access that does not commute with one of the later step.
-func dependent(earlier, later []Touch, g uint32) bool {
+func dependent(earlier, later []Access, g uint32) bool {
 	for _, x := range earlier {
-		if x.How == AdvancesTime || (x.How == Starts || x.How == Wakes) && uint32(x.Object) == g {
+		if x.Op == AdvancesTime || (x.Op == Starts || x.Op == Wakes) && uint32(x.Object) == g {
 			return true
 		}
 		for _, y := range later {
-			if x.Object == y.Object && x.How < Starts && y.How < Starts && !independent(x, y) {
+			if x.Object == y.Object && x.Op < Starts && y.Op < Starts && !independent(x, y) {
 				return true
 			}
 		}

@@ -22,8 +22,8 @@ type Point struct {
 	Goroutine uint32   // the goroutine that can be preempted, has blocked or exited, or is in a select
 	Operation uint32   // the goroutine's operation count; Goroutine and Operation identify the point across runs
 	Choices   []uint32 // the enabled goroutines, or the ready cases of a select; the first is the default
-	Took      int      // the index in Choices of the choice that was taken
-	Touches   []Touch  // the accesses up to the next point, in program order
+	Chosen    int      // the index in Choices of the choice that was taken
+	Accesses  []Access // the accesses up to the next point, in program order
 }
 
 // Kind says what is decided at a point.
@@ -41,16 +41,16 @@ func (p *Point) nextGoroutine() uint32 {
 	if p.Kind == SelectPoint {
 		return p.Goroutine
 	}
-	return p.Choices[p.Took]
+	return p.Choices[p.Chosen]
 }
 
 // An Access is an operation of a goroutine on an object that other goroutines may share.
-type Touch struct {
-	How    How
-	Object uint64 // the object's address; for Starts and Wakes, the number of the other goroutine
-	N      int32  // for Adds, the delta; for Dones, the counter before; for Starts and Wakes, 1 if a timer did it
-	Place  uint64 // the program counter, for ReadsPlain and WritesPlain
-	Asks   bool   // the operation is disabled: the goroutine waits in front of it until it is enabled
+type Access struct {
+	Op       Op
+	Object   uint64 // the object's address; for Starts and Wakes, the number of the other goroutine
+	N        int32  // for Adds, the delta; for Dones, the counter before; for Starts and Wakes, 1 if a timer did it
+	PC       uint64 // the program counter, for ReadsPlain and WritesPlain
+	Disabled bool   // the operation is disabled: the goroutine waits in front of it until it is enabled
 }
 
 // For Reads and Writes, Access.N is 0 or one of these classes of objects. For ReadsPlain and WritesPlain it is the size
@@ -63,36 +63,36 @@ const (
 )
 
 // An Op is the kind of an access. It determines which accesses to one object commute.
-type How uint8
+type Op uint8
 
 // The kinds of accesses. The values match those in the overlay's runtime, and the code compares them by order.
 const (
-	Reads        How = iota // an atomic load, len of a channel, or another synchronized read
-	Writes                  // a synchronized write, any operation on a channel or sync.Cond, or TryLock
-	Locks                   // acquires a mutex that is free
-	Unlocks                 // releases a mutex
-	Adds                    // adds to the counter of a WaitGroup
-	Dones                   // decrements the counter of a WaitGroup
-	Waits                   // returns from WaitGroup.Wait, because the counter is zero
-	ReadsPlain              // reads a variable without synchronization
-	WritesPlain             // writes a variable without synchronization
-	Starts                  // starts a goroutine
-	Wakes                   // makes a blocked goroutine runnable
-	AdvancesTime            // no goroutine was runnable, so virtual time advanced
+	Reads        Op = iota // an atomic load, len of a channel, or another synchronized read
+	Writes                 // a synchronized write, any operation on a channel or sync.Cond, or TryLock
+	Locks                  // acquires a mutex that is free
+	Unlocks                // releases a mutex
+	Adds                   // adds to the counter of a WaitGroup
+	Dones                  // decrements the counter of a WaitGroup
+	Waits                  // returns from WaitGroup.Wait, because the counter is zero
+	ReadsPlain             // reads a variable without synchronization
+	WritesPlain            // writes a variable without synchronization
+	Starts                 // starts a goroutine
+	Wakes                  // makes a blocked goroutine runnable
+	AdvancesTime           // no goroutine was runnable, so virtual time advanced
 	numOps
 )
 
 // An opSet is a bit set of Ops.
 type opSet uint16
 
-func setOf(all ...How) (s opSet) {
+func setOf(all ...Op) (s opSet) {
 	for _, h := range all {
 		s |= 1 << h
 	}
 	return s
 }
 
-func (s opSet) has(h How) bool { return s>>h&1 != 0 }
+func (s opSet) has(h Op) bool { return s>>h&1 != 0 }
 
 var (
 	// dependsOn[k] holds the kinds of earlier accesses to the same object that happen before an access of kind k. Two
@@ -111,14 +111,14 @@ var (
 
 // reversible reports whether b, which followed a on the same object, could have preceded it with a different
 // result. Such a pair is a race in the sense of DPOR, unless happens-before already orders it.
-func reversible(a, b Touch) bool {
-	if a.How == Adds && b.How == Dones { // the counter may not become negative
+func reversible(a, b Access) bool {
+	if a.Op == Adds && b.Op == Dones { // the counter may not become negative
 		return b.N <= a.N
 	}
-	return racesWith[b.How].has(a.How)
+	return racesWith[b.Op].has(a.Op)
 }
 
 // independent reports whether two accesses to one object commute. DPOR explores only one order of such a pair.
-func independent(a, b Touch) bool {
-	return !dependsOn[a.How].has(b.How) && !dependsOn[b.How].has(a.How) && !reversible(a, b) && !reversible(b, a)
+func independent(a, b Access) bool {
+	return !dependsOn[a.Op].has(b.Op) && !dependsOn[b.Op].has(a.Op) && !reversible(a, b) && !reversible(b, a)
 }

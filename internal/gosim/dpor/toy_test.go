@@ -68,9 +68,9 @@ func (s *toyState) start(body int) *toyRoutine {
 	return g
 }
 
-func (s *toyState) recordAccess(how How, object, n int) {
+func (s *toyState) recordAccess(how Op, object, n int) {
 	p := &s.run.Points[len(s.run.Points)-1]
-	p.Touches = append(p.Touches, Touch{How: how, Object: uint64(object), N: int32(n)})
+	p.Accesses = append(p.Accesses, Access{Op: how, Object: uint64(object), N: int32(n)})
 }
 
 // enabled reports whether the next operation of g can proceed now.
@@ -108,10 +108,10 @@ func (s *toyState) schedule(kind Kind, g *toyRoutine, first ...*toyRoutine) *toy
 		p.Choices = append(p.Choices, o.id)
 	}
 	if w, ok := s.listed[[2]uint32{g.id, g.operation}]; ok {
-		p.Took = slices.Index(p.Choices, w.Next)
+		p.Chosen = slices.Index(p.Choices, w.Next)
 	}
 	s.run.Points = append(s.run.Points, p)
-	next := enabled[p.Took]
+	next := enabled[p.Chosen]
 	s.queue = slices.DeleteFunc(s.queue, func(o *toyRoutine) bool { return o == next })
 	return next
 }
@@ -149,9 +149,9 @@ func (s *toyState) runOperation(g *toyRoutine) *toyRoutine {
 	if !g.atPoint && o.do != "go" && o.do != "yield" && o.do != "sleep" && o.do != "plain" {
 		g.atPoint = true
 		if !s.enabled(g) {
-			s.recordAccess(map[string]How{"lock": Locks, "wait": Waits}[o.do], base[o.do]+o.what, 0)
-			last := s.run.Points[len(s.run.Points)-1].Touches
-			last[len(last)-1].Asks = true
+			s.recordAccess(map[string]Op{"lock": Locks, "wait": Waits}[o.do], base[o.do]+o.what, 0)
+			last := s.run.Points[len(s.run.Points)-1].Accesses
+			last[len(last)-1].Disabled = true
 			s.queue = append(s.queue, g)
 			return s.schedule(BlockingPoint, g)
 		}

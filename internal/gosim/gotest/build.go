@@ -103,7 +103,7 @@ func listPackages(patterns, flags []string) ([]*Package, error) {
 // buildTests compiles the test binaries with the overlay into dir, with as few go commands as possible, and sets
 // Package.binary. It returns the errors of the packages that do not build, whose binary stays empty.
 func buildTests(packages []*Package, overlayFile, dir string, flags []string) (broken []error) {
-	overlayJSON, overlayFlags := overlay.Functions(overlayFile, instrumentedModules(packages, flags)...)
+	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
 	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
 	for _, p := range packages {
@@ -198,7 +198,7 @@ func goCommand(args []string) ([]byte, error) {
 		if text == "" {
 			return nil, fmt.Errorf("go %s: %w", args[0], err)
 		}
-		return nil, errors.New(text + overlay.Cgo(text))
+		return nil, errors.New(text + overlay.CgoHint(text))
 	}
 	return out.Bytes(), nil
 }

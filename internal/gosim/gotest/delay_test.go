@@ -114,8 +114,8 @@ func TestDelaysExposeTimingBugs(t *testing.T) {
 			Patterns: []string{"late_test.go"}, Run: pattern, First: 1, Count: seeds, Workers: 1, Timeout: time.Minute,
 			Shrink: 20 * time.Second, Found: func(f *Failure) { failed[f.Name] = f },
 		})
-		if err != nil || len(r.Broken) > 0 || len(r.Aside) != r.Left(Native) {
-			t.Fatal(err, r.Broken, r.Aside)
+		if err != nil || len(r.Broken) > 0 || len(r.Skipped) != r.CountSkipped(FailsUnderGoTest) {
+			t.Fatal(err, r.Broken, r.Skipped)
 		}
 		return failed
 	}

@@ -60,7 +60,7 @@ func TestStopReasonIgnoresOutput(t *testing.T) {
 func TestLeakOnLockTurnsLeakCheckOff(t *testing.T) {
 	for state, want := range map[string]overlay.Modes{
 		"sync.Mutex.Lock (leaked)": 0,
-		"chan receive (leaked)":    overlay.Leaks | overlay.Workers,
+		"chan receive (leaked)":    overlay.CheckLeaks | overlay.LockLeaksOnly,
 	} {
 		p := &Package{}
 		leaks := p.parseLeaks("goroutine 7 [" + state + "]:\nm.work()\n\t/m/the lock/a.go:3 +0x1\n")

@@ -94,7 +94,7 @@ func allPass(n int) string {
 }
 
 // FoundExhaustively reports whether the exhaustive search found the failure, and not a seed.
-func (f *Failure) FoundExhaustively() bool { return f.Modes&overlay.Orders != 0 }
+func (f *Failure) FoundExhaustively() bool { return f.Modes&overlay.Exhaustive != 0 }
 
 // exploreAll searches the interleavings of a test until outOfTime reports true, and returns a failing run if it finds
 // one. A test that polls has infinitely many interleavings, so it is searched again under a fairness assumption: a
@@ -104,7 +104,7 @@ func (w *worker) exploreAll(t Test, outOfTime func() bool) (*Exhaustive, *failed
 	if n, ok := errors.AsType[noteError](e.Obstacle); !ok || n.kind != notePolling {
 		return e, failed
 	}
-	fair, failed := w.explore(t, overlay.Yielding, outOfTime)
+	fair, failed := w.explore(t, overlay.FairYield, outOfTime)
 	if fair.Proven() {
 		e.fairInterleavings = fair.Distinct
 	}
@@ -122,7 +122,7 @@ func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*E
 		e := &Exhaustive{Result: *found, Obstacle: t.Package.obstacle(found.Gaps), Isolated: isolated}
 		if found.Failing != nil {
 			schedule := r.config
-			schedule.Switches = overlay.Listed(found.Failing)
+			schedule.Switches = overlay.EncodeSchedule(found.Failing)
 			switch o := w.confirmAlone(t, schedule, w.run(t, schedule)); {
 			case o.stopped() || o.outOfTime:
 				err = errRunTooLong

@@ -13,9 +13,9 @@ import (
 type scheduleRunner struct {
 	worker   *worker
 	test     Test
-	config   overlay.Order      // the seed and the modes of all runs
+	config   overlay.RunConfig  // the seed and the modes of all runs
 	isolated bool               // each run gets its own process
-	process  *overlay.Rounds    // nil if none is running
+	process  *overlay.Runner    // nil if none is running
 	wait     func()             // waits for the process and releases the package's directory
 	written  dpor.WrittenMemory // what the earlier runs in the process have written
 	partial  bool               // the record of the last run is incomplete
@@ -25,9 +25,9 @@ type scheduleRunner struct {
 // process.
 func (w *worker) newScheduleRunner(t Test, isolated bool, modes overlay.Modes) *scheduleRunner {
 	schedule := t.defaultSchedule()
-	schedule.Modes = schedule.Modes&^overlay.Finely | overlay.Orders | modes
+	schedule.Modes = schedule.Modes&^overlay.PreemptAllSync | overlay.Exhaustive | modes
 	if t.WholeProcess {
-		schedule.Alone = startTime(schedule)
+		schedule.StandaloneStart = startTime(schedule)
 	}
 	return &scheduleRunner{worker: w, test: t, config: schedule, isolated: isolated}
 }
@@ -81,11 +81,11 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	if !r.worker.deadline.IsZero() {
 		timeout = min(timeout, time.Until(r.worker.deadline)+time.Second)
 	}
-	round := r.process.Play(schedule, timeout)
+	round := r.process.Run(schedule, timeout)
 	r.worker.runs.Add(1)
-	missing := r.worker.board.Record().Missing
+	missing := r.worker.board.Record().Unsupported
 	r.partial = len(missing) > 0 || !round.Whole
-	if round.Over || r.isolated {
+	if round.ProcessLost || r.isolated {
 		r.stopProcess()
 	}
 	switch {
@@ -96,7 +96,7 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 		return nil, noteError{n}
 	case !round.Whole:
 		return nil, errLogFull
-	case round.Over:
+	case round.ProcessLost:
 		return nil, errRunTooLong
 	}
 	return &round.Run, nil
@@ -116,7 +116,7 @@ func (r *scheduleRunner) startProcess() error {
 		}
 		unlock()
 	}
-	process, err := r.worker.board.Rounds(c, r.config)
+	process, err := r.worker.board.StartRunner(c, r.config)
 	r.process = process
 	if err != nil {
 		r.wait()

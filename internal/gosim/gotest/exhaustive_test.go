@@ -39,7 +39,7 @@ func buildModule(t *testing.T, module string) (*search, *worker) {
 	if err := s.prepare(t.Context(), t.TempDir()); err != nil || len(s.Broken) > 0 {
 		t.Fatal(err, s.Broken)
 	}
-	board, err := overlay.NewBoard()
+	board, err := overlay.NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,8 +150,8 @@ func addRandomSwitch(order []dpor.Switch, run *dpor.Run, from int, rng *rand.Ran
 // outcomeOf returns the outcome of a run of TestDrawn, which reports it as the delta of its last WaitGroup.Add.
 func outcomeOf(run *dpor.Run) (outcome int32) {
 	for i := 0; run != nil && i < len(run.Points); i++ {
-		for _, touch := range run.Points[i].Touches {
-			if touch.How == dpor.Adds {
+		for _, touch := range run.Points[i].Accesses {
+			if touch.Op == dpor.Adds {
 				outcome = touch.N
 			}
 		}

@@ -99,7 +99,7 @@ type Trigger struct {
 // goroutine that is delayed many times are merged into one trigger.
 func (f *Failure) Triggers() (triggers []Trigger) {
 	repeated := f.repeatedDelays()
-	for i, stop := range f.Describe[:min(len(f.Describe), len(f.Switches))] {
+	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()
 		switch sum := repeated[stop.Stopped.ID]; {
 		case delay == 0 || wholeProcess || sum == nil:
@@ -171,7 +171,7 @@ type delaySum struct {
 func (f *Failure) repeatedDelays() map[string]*delaySum {
 	const maxListed = 3
 	sums := map[string]*delaySum{}
-	for i, stop := range f.Describe[:min(len(f.Describe), len(f.Switches))] {
+	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()
 		if delay == 0 || wholeProcess {
 			continue

@@ -23,22 +23,22 @@ import (
 
 // Config says which tests to run, and for how long.
 type Config struct {
-	Patterns []string      // packages, as for go test
-	Build    []string      // flags for go list and go build, such as -tags
-	Run      string        // the tests to run, as for go test -run
-	Skip     string        // the tests to skip, as for go test -skip
-	Args     []string      // extra arguments for the test binaries
-	First    uint64        // the first seed
-	Count    uint64        // the number of seeds for each test; 0 if only For ends the search
-	For      time.Duration // the time limit of the search, without the build; 0 for none
-	RealFor  time.Duration // the time limit for each test that runs in real time; 0 for none
-	Workers  int           // the number of test processes that run at a time
-	Timeout  time.Duration // the limit for one run, in real time
-	Repeat   int           // how often to run each seed; 0 means once
-	Shrink   time.Duration // the time limit for shrinking one failure
-	FailFast bool          // stop at the first failure
-	All      bool          // search the interleavings of each test exhaustively before running seeds
-	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
+	Patterns    []string      // packages, as for go test
+	Build       []string      // flags for go list and go build, such as -tags
+	Run         string        // the tests to run, as for go test -run
+	Skip        string        // the tests to skip, as for go test -skip
+	Args        []string      // extra arguments for the test binaries
+	First       uint64        // the first seed
+	Count       uint64        // the number of seeds for each test; 0 if only For ends the search
+	For         time.Duration // the time limit of the search, without the build; 0 for none
+	RealTimeFor time.Duration // the time limit for each test that runs in real time; 0 for none
+	Workers     int           // the number of test processes that run at a time
+	Timeout     time.Duration // the limit for one run, in real time
+	Repeat      int           // how often to run each seed; 0 means once
+	Shrink      time.Duration // the time limit for shrinking one failure
+	FailFast    bool          // stop at the first failure
+	All         bool          // search the interleavings of each test exhaustively before running seeds
+	Leaks       bool          // a goroutine leak is a failure even if it occurs under every schedule
 
 	Show  func(Progress) // receives progress reports; it may be nil
 	Found func(*Failure) // receives each failure; calls of Show and Found never overlap
@@ -94,7 +94,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 		return nil, err
 	}
 	for i := range c.Workers {
-		b, err := overlay.NewBoard()
+		b, err := overlay.NewSharedMem()
 		if err != nil {
 			return nil, err
 		}
@@ -268,7 +268,7 @@ func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *te
 	case t.closed.Load():
 	case r.skipped != nil:
 		t.closed.Store(true)
-		s.Aside = append(s.Aside, *r.skipped)
+		s.Skipped = append(s.Skipped, *r.skipped)
 	case r.failure != nil:
 		t.closed.Store(true)
 		s.reportFailure(ctx, h, t, r)
@@ -303,7 +303,7 @@ func (s *search) reportFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 		f.Seeds, f.Took = seeds, took
 		w.recordTraces(test, f)
 		f.Sampled, f.Failing = w.failureRate(ctx, test, end)
-		f.ByDefault = first.schedule.Given && first.file == "" && !f.FoundExhaustively()
+		f.ByDefault = first.schedule.Replay && first.file == "" && !f.FoundExhaustively()
 		f.SavedTo = first.file
 		if f.SavedTo == "" && !f.ByDefault && test.After == "" && !test.RealTime {
 			f.SaveErr = f.save()

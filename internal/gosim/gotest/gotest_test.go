@@ -42,7 +42,7 @@ func TestScheduleFileRoundTrip(t *testing.T) {
 // TestLongScheduleIsSavedAsSeed checks that a schedule with too many switches is saved as the seed that generates
 // it.
 func TestLongScheduleIsSavedAsSeed(t *testing.T) {
-	drawn := Schedule{Seed: 7, Modes: overlay.Finely, FromSeed: true}
+	drawn := Schedule{Seed: 7, Modes: overlay.PreemptAllSync, FromSeed: true}
 	long := Schedule{Seed: 8, Switches: make([]overlay.Switch, maxSavedSwitches+1)}
 	for _, s := range []Schedule{drawn, long} {
 		f := &Failure{Test: Test{Package: &Package{Dir: t.TempDir()}, Name: "TestX"}, Schedule: s, original: drawn}

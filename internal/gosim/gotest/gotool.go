@@ -116,7 +116,7 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	defer killProcessGroup(c.Process.Pid)
 	kill := time.AfterFunc(limit+time.Second, func() { _ = c.Process.Kill() })
 	defer kill.Stop()
-	dumpStacks := time.AfterFunc(limit, func() { _ = c.Process.Signal(overlay.Stacks) })
+	dumpStacks := time.AfterFunc(limit, func() { _ = c.Process.Signal(overlay.StackDumpSignal) })
 	err = c.Wait()
 	inTime := dumpStacks.Stop()
 	switch {

@@ -39,8 +39,8 @@ func TestKernels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, a := range r.Aside {
-		found[a.Package.Dir] = found[a.Package.Dir] || a.Reason == Native
+	for _, a := range r.Skipped {
+		found[a.Package.Dir] = found[a.Package.Dir] || a.Reason == FailsUnderGoTest
 	}
 	tests, err := filepath.Glob("*blocking/*/*/*_test.go")
 	if err != nil || len(tests) == 0 {

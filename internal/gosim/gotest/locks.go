@@ -20,15 +20,15 @@ type lockTable map[string][]lockRequest
 // apply updates the table with one step of a trace. If the step requests a lock that the goroutine does not hold
 // yet, it returns that request and true.
 func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
-	switch s.Does {
-	case overlay.Asks, overlay.AsksRead:
-		request = lockRequest{lock: s.Object, at: innermost(s.At), reads: s.Does == overlay.AsksRead, goroutine: s.ID}
+	switch s.Event {
+	case overlay.EventLock, overlay.EventRLock:
+		request = lockRequest{lock: s.Object, at: innermost(s.At), reads: s.Event == overlay.EventRLock, goroutine: s.ID}
 		if h.find(s.Number, s.Object) >= 0 {
 			return request, false
 		}
 		h[s.Number] = append(h[s.Number], request)
 		return request, true
-	case overlay.Frees:
+	case overlay.EventUnlock:
 		who := s.Number
 		if h.find(who, s.Object) < 0 { // a goroutine may unlock what another one locked
 			for g := range h {
@@ -66,7 +66,7 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 	for _, s := range steps {
 		h.apply(s)
 		delete(waits, s.Number)
-		if own := h[s.Number]; s.Does == overlay.Waits && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
+		if own := h[s.Number]; s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
 			waits[s.Number] = own[len(own)-1]
 		}
 	}
@@ -143,7 +143,7 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 func handedOffLocks(steps []overlay.Step) map[uint64]bool {
 	h, handedOff := lockTable{}, map[uint64]bool{}
 	for _, s := range steps {
-		if s.Does == overlay.Frees && h.find(s.Number, s.Object) < 0 {
+		if s.Event == overlay.EventUnlock && h.find(s.Number, s.Object) < 0 {
 			for g := range h {
 				handedOff[s.Object] = handedOff[s.Object] || h.find(g, s.Object) >= 0
 			}

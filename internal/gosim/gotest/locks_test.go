@@ -11,8 +11,8 @@ import (
 func parseSteps(lines ...string) (steps []overlay.Step) {
 	for _, l := range lines {
 		f := strings.Fields(l)
-		s := overlay.Step{Number: f[0], ID: f[0], Does: overlay.Does(f[1])}
-		if s.Does == overlay.Waits {
+		s := overlay.Step{Number: f[0], ID: f[0], Event: overlay.Event(f[1])}
+		if s.Event == overlay.EventBlock {
 			s.Why = "sync.Mutex.Lock"
 		} else {
 			s.Object, s.At = uint64(f[2][0]), []string{"/m/" + f[3]}

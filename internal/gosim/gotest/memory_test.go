@@ -93,6 +93,6 @@ func TestCompute(t *testing.T) {
 	slices.Sort(failed)
 	if len(failed) != 2 || !strings.HasPrefix(failed[0], "TestLostUpdate: ") || !strings.HasPrefix(failed[1], "TestMap: ") ||
 		!strings.Contains(failed[0], "plain_test.go:22") || len(r.Passed) != longtest.Or(2, 4) {
-		t.Errorf("%d passed, %d were skipped, failed:\n%s", len(r.Passed), len(r.Aside), strings.Join(failed, "\n"))
+		t.Errorf("%d passed, %d were skipped, failed:\n%s", len(r.Passed), len(r.Skipped), strings.Join(failed, "\n"))
 	}
 }

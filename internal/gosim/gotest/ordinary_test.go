@@ -34,7 +34,7 @@ func expectAllPass(t *testing.T, pattern string, tests int) {
 	if n := r.InRealTime(); n > 0 {
 		t.Errorf("%d tests needed real time: %+v", n, r.Passed)
 	}
-	if len(r.Passed) != tests || len(r.Aside) > 0 || len(r.Broken) > 0 {
-		t.Errorf("%d of %d tests passed, %+v, %v", len(r.Passed), tests, r.Aside, r.Broken)
+	if len(r.Passed) != tests || len(r.Skipped) > 0 || len(r.Broken) > 0 {
+		t.Errorf("%d of %d tests passed, %+v, %v", len(r.Passed), tests, r.Skipped, r.Broken)
 	}
 }

@@ -28,7 +28,7 @@ func BenchmarkRaces(b *testing.B) {
 			b.Fatalf("%v\n%s", err, out)
 		}
 	}
-	board, err := overlay.NewBoard()
+	board, err := overlay.NewSharedMem()
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -20,7 +20,7 @@ func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outco
 	_, unlock := t.Package.lockDir(true)
 	defer unlock()
 	w.runs.Add(1)
-	output, err := w.runBinary(t, t.Package.binary, timeout, overlay.Jostled(seed), gorace+os.Getenv("GORACE"),
+	output, err := w.runBinary(t, t.Package.binary, timeout, overlay.RealDelayEnv(seed), gorace+os.Getenv("GORACE"),
 		"GINKGO_NO_COLOR=1")
 	if !exitedByItself(err) {
 		if w.outOfTime() {
@@ -68,8 +68,8 @@ func (o *Outcome) simulationProblem(t Test) string {
 	switch {
 	case o.mayTalkToChild():
 		return errChildSockets.Error()
-	case len(o.Missing) > 0:
-		return "it needs " + strings.Join(o.Missing, ", ")
+	case len(o.Unsupported) > 0:
+		return "it needs " + strings.Join(o.Unsupported, ", ")
 	case o.stopped():
 		return o.stopReason.Error()
 	case o.exitErr != nil && o.crash == noCrash:
@@ -89,7 +89,7 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 	case o.stopped(): // Go's own scheduler would have preempted the loop
 		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
 	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
-		without := overlay.Order{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Given: true}
+		without := overlay.RunConfig{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Replay: true}
 		for range 3 {
 			if w.run(t, without).Failed || !w.run(t, r.schedule).Failed {
 				return true

@@ -20,7 +20,7 @@ func TestChildSocketsMoveTestToRealTime(t *testing.T) {
 		Found: func(f *Failure) { found = append(found, f) },
 	}
 	r, err := Run(t.Context(), c)
-	if err != nil || r.InRealTime() != 5 || r.Seeds != 3 || len(found)+len(r.Aside) > 0 {
+	if err != nil || r.InRealTime() != 5 || r.Seeds != 3 || len(found)+len(r.Skipped) > 0 {
 		t.Fatalf("%+v, %v", r, err)
 	}
 	c.Run, c.Skip, c.Count = "Lost", "", 1000

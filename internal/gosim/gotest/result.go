@@ -14,7 +14,7 @@ type Progress struct {
 type Result struct {
 	Progress
 	Passed     []Test
-	Aside      []SkippedTest // the tests that were not run with seeds
+	Skipped    []SkippedTest // the tests that were not run with seeds
 	Broken     []error       // one error for each package that does not build
 	NotReached int           // the number of tests for which no time was left
 	Wall       time.Duration // the duration of Run
@@ -71,10 +71,10 @@ func groupFindings[F comparable](tests []Test, findingsOf func(Test) []F) (disti
 	return distinct, names
 }
 
-// Left returns the number of tests that were skipped for a reason.
-func (r *Result) Left(reason SkipReason) int {
+// CountSkipped returns the number of tests that were skipped for a reason.
+func (r *Result) CountSkipped(reason SkipReason) int {
 	n := 0
-	for _, t := range r.Aside {
+	for _, t := range r.Skipped {
 		if t.Reason == reason {
 			n++
 		}

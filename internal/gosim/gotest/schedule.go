@@ -10,8 +10,8 @@ import (
 
 // defaultSchedule returns the schedule without switches: a goroutine runs until it blocks, and then the one that has
 // been runnable longest runs.
-func (t Test) defaultSchedule() overlay.Order {
-	return overlay.Order{Given: true, Modes: (overlay.Finely | t.leakModes()).On(today())}
+func (t Test) defaultSchedule() overlay.RunConfig {
+	return overlay.RunConfig{Replay: true, Modes: (overlay.PreemptAllSync | t.leakModes()).WithDay(today())}
 }
 
 // seededSchedule defines what a seed means. The runtime derives every random decision from the seed. In addition, the
@@ -27,18 +27,18 @@ func (t Test) defaultSchedule() overlay.Order {
 // rely on its exact time. Without a bubble the seed also sets the clock, see startTime.
 //
 // Changing this function changes which seed finds a bug. Saved schedules are not affected, since they hold their modes.
-func (t Test) seededSchedule(seed uint64) overlay.Order {
+func (t Test) seededSchedule(seed uint64) overlay.RunConfig {
 	o := overlay.Seeded(seed)
 	if seed%4 == 3 {
-		o.Modes = overlay.Plainly
+		o.Modes = overlay.PreemptMemory
 	}
-	o.Modes = o.Modes.On(today())
+	o.Modes = o.Modes.WithDay(today())
 	if !t.WholeProcess {
-		o.Modes |= [...]overlay.Modes{0, overlay.Finely}[seed/3%2]
+		o.Modes |= [...]overlay.Modes{0, overlay.PreemptAllSync}[seed/3%2]
 		return o
 	}
-	delays := [...]overlay.Modes{0, overlay.Held, 0, overlay.Slow, overlay.Held | overlay.Slow}
-	o.Modes |= overlay.Finely | t.leakModes() | delays[seed/3%5]
+	delays := [...]overlay.Modes{0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess}
+	o.Modes |= overlay.PreemptAllSync | t.leakModes() | delays[seed/3%5]
 	return o
 }
 
@@ -50,11 +50,11 @@ func (t Test) leakModes() overlay.Modes {
 	case !t.WholeProcess || slices.ContainsFunc(t.Leaked, func(l Leak) bool { return l.reason == waitLock }):
 		return 0
 	case t.AlwaysLeaks:
-		return overlay.Leaks | overlay.Workers
+		return overlay.CheckLeaks | overlay.LockLeaksOnly
 	case t.failOnLeak:
-		return overlay.Leaks | overlay.Active
+		return overlay.CheckLeaks | overlay.ActiveLeaks
 	}
-	return overlay.Leaks
+	return overlay.CheckLeaks
 }
 
 // today returns the time of its first call, so that all runs of a search agree on the date.
@@ -67,11 +67,11 @@ var legacyEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // schedule's date, so that certificates that are valid today still are, and files that other programs write are not
 // from the future. One seed in 32 starts in the last five seconds of the month instead, because some tests fail only
 // then.
-func startTime(o overlay.Order) time.Time {
+func startTime(o overlay.RunConfig) time.Time {
 	const mix, day, monthEndOdds = 0x9e3779b97f4a7c15, 24 * time.Hour, 32
 	z := (o.Seed + 1) * mix
 	z = (z ^ z>>32) * mix
-	if o.Modes&overlay.Clock == 0 { // an earlier release saved the schedule
+	if o.Modes&overlay.CurrentClock == 0 { // an earlier release saved the schedule
 		return legacyEpoch.Add(time.Duration(z>>1) % (360 * day))
 	}
 	tomorrow := o.Modes.Day().Add(day)

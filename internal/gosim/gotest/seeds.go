@@ -24,7 +24,7 @@ type jobResult struct {
 
 // A failedRun is a run of a test that failed, with what is needed to repeat it.
 type failedRun struct {
-	schedule overlay.Order
+	schedule overlay.RunConfig
 	file     string // the file from which the schedule was loaded, if any
 	outcome  Outcome
 }
@@ -143,16 +143,16 @@ func (w *worker) checkBatch(t Test, seed, hash uint64) batchResult {
 // runInOneProcess runs up to n seeds in a single process, which exits at the first failure. It returns the runs
 // that finished.
 func (w *worker) runInOneProcess(t Test, from, n uint64) []overlay.Run {
-	var schedules []overlay.Order
+	var schedules []overlay.RunConfig
 	for seed := from; seed < from+min(n, overlay.RunsMax); seed++ {
 		o := t.seededSchedule(seed)
 		if t.WholeProcess {
-			o.Alone = startTime(o)
+			o.StandaloneStart = startTime(o)
 		}
 		schedules = append(schedules, o)
 	}
 	c, _ := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
-	w.board.GiveRuns(c, schedules)
+	w.board.AttachBatch(c, schedules)
 	_, unlock := t.Package.lockDir(false)
 	defer unlock()
 	_ = w.supervise(c) // the caller repeats a failing seed in its own process

@@ -39,8 +39,8 @@ func (s *Schedule) String() string {
 }
 
 // runConfig returns the configuration that makes a test process follow the schedule.
-func (s *Schedule) runConfig() overlay.Order {
-	o := overlay.Order{Seed: s.Seed, Modes: s.Modes, Given: true, Switches: s.Switches}
+func (s *Schedule) runConfig() overlay.RunConfig {
+	o := overlay.RunConfig{Seed: s.Seed, Modes: s.Modes, Replay: true, Switches: s.Switches}
 	if s.FromSeed {
 		o = overlay.Seeded(s.Seed)
 		o.Modes = s.Modes
@@ -75,7 +75,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	first := r.outcome
 	f := &Failure{
 		Test: t, Outcome: first,
-		Schedule: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Switches: first.Made},
+		Schedule: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Switches: first.Switches},
 		original: Schedule{Seed: r.schedule.Seed, Modes: r.schedule.Modes, FromSeed: true},
 	}
 	if t.RealTime { // schedules cannot be replayed in real time
@@ -85,7 +85,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	symptom := first.symptom
 	if again := w.run(t, f.runConfig()); again.symptom == symptom {
 		f.Outcome = again
-	} else if len(first.Made) > 0 { // the run may have made more switches than the runtime records
+	} else if len(first.Switches) > 0 { // the run may have made more switches than the runtime records
 		f.Schedule = f.original
 		return f
 	}
@@ -121,7 +121,7 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 				return nil, false
 			}
 			f.Outcome = o
-			return &Schedule{Seed: s.Seed, Modes: s.Modes, Switches: o.Made}, true
+			return &Schedule{Seed: s.Seed, Modes: s.Modes, Switches: o.Switches}, true
 		},
 		Over: outOfTime,
 	}
@@ -143,15 +143,15 @@ func (w *worker) findSparserFailure(
 	t Test, f Failure, attempt uint64, symptom string, outOfTime func() bool,
 ) (best *Failure) {
 	const tries, minChance = 6, 0.0005
-	modes := f.Modes &^ (overlay.Held | overlay.Slow)
+	modes := f.Modes &^ (overlay.DelayGoroutines | overlay.PauseProcess)
 	for chance := 0.1; chance > minChance; chance /= 4 {
 		found := false
 		for seed := f.Seed + attempt*tries; seed < f.Seed+(attempt+1)*tries && !found && !outOfTime(); seed++ {
-			o := w.run(t, overlay.Order{Seed: seed, Chance: chance, Modes: modes | overlay.Rarely})
+			o := w.run(t, overlay.RunConfig{Seed: seed, PreemptProb: chance, Modes: modes | overlay.MostlyFIFO})
 			if o.symptom != symptom {
 				continue
 			}
-			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Made}
+			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
 			o = w.run(t, f.runConfig())
 			if o.symptom == symptom {
 				f.Outcome, found = o, true

@@ -30,7 +30,7 @@ func (s *search) nextSeeds() (t *testState, from, n uint64) {
 		if candidate.closed.Load() || !candidate.ready || s.Count > 0 && candidate.assigned == s.Count {
 			continue
 		}
-		if candidate.current().RealTime && s.RealFor > 0 && candidate.assigned > 0 && candidate.took > s.RealFor {
+		if candidate.current().RealTime && s.RealTimeFor > 0 && candidate.assigned > 0 && candidate.took > s.RealTimeFor {
 			continue
 		}
 		if t == nil || candidate.running < t.running || candidate.running == t.running && candidate.took < t.took {

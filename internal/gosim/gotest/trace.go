@@ -58,16 +58,16 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 		return
 	}
 	schedule := f.runConfig()
-	schedule.Story = true
+	schedule.Trace = true
 	if o := w.run(t, schedule); o.symptom != f.symptom {
 		return
 	}
-	steps := w.board.Story()
+	steps := w.board.Trace()
 	f.lockWaits, f.failingTrace = lockWaits(steps), t.Package.events(steps)
 	for i := len(f.Switches) - 1; i >= max(0, len(f.Switches)-tries); i-- {
 		schedule.Switches = slices.Delete(slices.Clone(f.Switches), i, i+1)
 		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
-			f.passingTrace = t.Package.events(w.board.Story())
+			f.passingTrace = t.Package.events(w.board.Trace())
 			return
 		}
 	}
@@ -77,9 +77,9 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 	for seed := uint64(1); seed <= tries; seed++ {
 		schedule = t.seededSchedule(seed)
 		if o := w.run(t, schedule); !o.Failed && !o.outOfTime {
-			schedule.Given, schedule.Switches, schedule.Story = true, o.Made, true
+			schedule.Replay, schedule.Switches, schedule.Trace = true, o.Switches, true
 			if traced := w.run(t, schedule); !traced.Failed {
-				f.passingTrace = t.Package.events(w.board.Story())
+				f.passingTrace = t.Package.events(w.board.Trace())
 			}
 			return
 		}
@@ -94,22 +94,22 @@ func (p *Package) events(steps []overlay.Step) (trace []event) {
 	for _, s := range steps {
 		e := event{number: s.Number, id: s.ID}
 		switch own := slices.IndexFunc(s.At, p.inModule); {
-		case s.Does == overlay.Fires:
+		case s.Event == overlay.EventTimerFire:
 			timer, ok := timers[s.Object]
 			if !ok {
 				continue
 			}
 			e.action = timer
-		case s.Does == overlay.Spans:
+		case s.Event == overlay.EventDuration:
 			nextTimeout[s.Number] = s.After
 			continue
-		case s.Does == overlay.Waits && s.Why == "":
+		case s.Event == overlay.EventBlock && s.Why == "":
 			e.kind = eventExit
 		case own < 0:
 			continue
 		default:
-			e.at, e.blocks = p.locate(s.At[own]), s.Does == overlay.Waits
-			if timeout := nextTimeout[s.Number]; s.Does == overlay.Sets && timeout > 0 { // a sleep's timer has none
+			e.at, e.blocks = p.locate(s.At[own]), s.Event == overlay.EventBlock
+			if timeout := nextTimeout[s.Number]; s.Event == overlay.EventTimerSet && timeout > 0 { // a sleep's timer has none
 				timers[s.Object] = action{eventTimer, e.at, roundTimeout(timeout)}
 				delete(nextTimeout, s.Number)
 			}

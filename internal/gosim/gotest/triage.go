@@ -21,12 +21,12 @@ type SkipReason int
 // The reasons for skipping a test.
 const (
 	SkipsItself       SkipReason = iota // the test calls Skip
-	Native                              // it also fails under plain go test
+	FailsUnderGoTest                    // it also fails under plain go test
 	NeedsUnavailable                    // it needs a host, a service or a feature that the sandbox lacks
 	FailsOnlyInGyre                     // it fails under every schedule, but passes under go test
 	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
 	Inconclusive                        // it fails under every schedule, and go test gave no clear answer
-	Damaged                             // one of its saved schedules cannot be read
+	BadScheduleFile                     // one of its saved schedules cannot be read
 )
 
 // runInitial runs a test with its saved schedules and the default schedule, and triages it if it fails. If the
@@ -36,7 +36,7 @@ func (w *worker) runInitial(t Test) *jobResult {
 	if r.skipped != nil && r.skipped.Reason == NeedsEarlierTests {
 		t.After = t.earlierTests()
 		r = w.runUnseeded(t, true)
-		if r.skipped != nil && r.skipped.Reason == Native { // go test passed a moment ago
+		if r.skipped != nil && r.skipped.Reason == FailsUnderGoTest { // go test passed a moment ago
 			r.skipped.Reason = Inconclusive
 		}
 	}
@@ -51,7 +51,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	r := &jobResult{test: t}
 	files, schedules, err := t.loadSchedules()
 	if err != nil {
-		r.skipped = &SkippedTest{t, Damaged, err.Error()}
+		r.skipped = &SkippedTest{t, BadScheduleFile, err.Error()}
 		return r
 	}
 	for i, s := range schedules {
@@ -68,12 +68,12 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	start := time.Now()
 	runDefault := func() Outcome {
 		schedule := t.defaultSchedule()
-		schedule.Story = true
+		schedule.Trace = true
 		w.probing = probing
 		o := w.run(t, schedule, verbose)
 		w.probing = false
 		if !o.Failed {
-			t.LockInversions = t.Package.lockInversions(w.board.Story())
+			t.LockInversions = t.Package.lockInversions(w.board.Trace())
 		}
 		return w.confirmAlone(t, t.defaultSchedule(), o, verbose)
 	}
@@ -104,7 +104,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 // plain go test.
 func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	// Seeds run without delays here. With them, a test that expects its work to take time would sometimes pass.
-	const delays = overlay.Held | overlay.Slow
+	const delays = overlay.DelayGoroutines | overlay.PauseProcess
 	o := &first.outcome
 	if !o.stopped() && !w.holdsForSeeds(t, 20, delays, func(o *Outcome) bool { return o.Failed || o.outOfTime }) {
 		return w.confirmFailure(t, first)
@@ -163,8 +163,8 @@ func (w *worker) realTimeLimit(o *Outcome) time.Duration {
 // classifyConstantFailure explains why a test fails under every schedule, if necessary by running it under plain
 // go test. It returns nil if the failure should be reported like any other.
 func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
-	if o.needsRemoteHost() || len(o.Missing) > 0 && !o.mayTalkToChild() {
-		return &SkippedTest{t, NeedsUnavailable, strings.Join(o.Missing, ", ")}
+	if o.needsRemoteHost() || len(o.Unsupported) > 0 && !o.mayTalkToChild() {
+		return &SkippedTest{t, NeedsUnavailable, strings.Join(o.Unsupported, ", ")}
 	}
 	if o.isDefiniteBug(t) {
 		return nil
@@ -176,7 +176,7 @@ func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
 	detail = t.Package.rewritePaths(detail)
 	switch verdict {
 	case nativeFails:
-		return &SkippedTest{t, Native, detail}
+		return &SkippedTest{t, FailsUnderGoTest, detail}
 	case nativeNeedsEarlier:
 		return &SkippedTest{t, NeedsEarlierTests, detail}
 	case nativeNeedsNetwork:

@@ -105,7 +105,7 @@ func TestLong(t *testing.T) {
 	if out, err := exec.Command("go", "test", "-c", "-o", binary, filepath.Join(dir, "long_test.go")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	board, err := overlay.NewBoard()
+	board, err := overlay.NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}

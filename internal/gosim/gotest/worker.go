@@ -80,7 +80,7 @@ const gorace = "GORACE=atexit_sleep_ms=0 suppress_equal_stacks=0 suppress_equal_
 
 // A worker runs one test process at a time.
 type worker struct {
-	board    *overlay.Board
+	board    *overlay.SharedMem
 	timeout  time.Duration
 	args     []string       // extra arguments for the test binary
 	number   int            // unique among the workers
@@ -95,7 +95,7 @@ type worker struct {
 func (w *worker) outOfTime() bool { return !w.deadline.IsZero() && time.Now().After(w.deadline) }
 
 // run runs a test once under a schedule, in a new process. args are extra arguments for the test binary.
-func (w *worker) run(t Test, o overlay.Order, args ...string) Outcome {
+func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 	if t.RealTime {
 		return w.runInRealTime(t, o.Seed, w.timeout)
 	}
@@ -109,7 +109,7 @@ func (w *worker) run(t Test, o overlay.Order, args ...string) Outcome {
 // confirmAlone repeats a failed run while no other test of the package runs, because concurrent tests may have
 // used the same files. If the test passes then, the package's tests run one at a time from turns on. Any other
 // outcome is returned unchanged.
-func (w *worker) confirmAlone(t Test, o overlay.Order, out Outcome, args ...string) Outcome {
+func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...string) Outcome {
 	if !out.Failed || out.alone || out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow() {
 		return out
 	}
@@ -135,25 +135,25 @@ func (p *Package) lockDir(alone bool) (bool, func()) {
 
 // runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller holds the
 // package's directory.
-func (w *worker) runProcess(t Test, schedule overlay.Order, args ...string) Outcome {
+func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) Outcome {
 	if t.WholeProcess {
-		schedule.Alone = startTime(schedule)
+		schedule.StandaloneStart = startTime(schedule)
 	}
 	c, output := w.testCommand(t, args...)
-	w.board.Give(c, schedule)
+	w.board.Attach(c, schedule)
 	w.runs.Add(1)
 	err := w.supervise(c)
 	if errors.Is(err, errOutOfTime) {
 		return Outcome{outOfTime: true}
 	}
 	o := t.newOutcome(output.String(), err)
-	if o.usedAfterEnd && schedule.Modes&overlay.Leaks != 0 {
+	if o.usedAfterEnd && schedule.Modes&overlay.CheckLeaks != 0 {
 		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
-		schedule.Modes &^= overlay.Leaks
+		schedule.Modes &^= overlay.CheckLeaks
 		return w.runProcess(t, schedule, args...)
 	}
 	o.Record = w.board.Record()
-	for _, line := range o.Missing {
+	for _, line := range o.Unsupported {
 		o.notes = append(o.notes, parseNote(line))
 	}
 	return o
@@ -230,7 +230,7 @@ func (w *worker) supervise(c *exec.Cmd) error {
 		if errors.Is(stopReason, errOutOfTime) || errors.Is(stopReason, errChildSockets) || errors.Is(stopReason, errSlow) {
 			_ = c.Process.Kill()
 		} else if stopReason != nil {
-			_ = c.Process.Signal(overlay.Stacks) // not SIGQUIT, which a test may catch
+			_ = c.Process.Signal(overlay.StackDumpSignal) // not SIGQUIT, which a test may catch
 			kill := time.AfterFunc(stallLimit, func() { _ = c.Process.Kill() })
 			<-exited
 			kill.Stop()
@@ -265,7 +265,7 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 			return nil
 		case <-tick.C:
 		}
-		turns, cpu := w.board.Turns(), overlay.ProcessorTime(pid)
+		turns, cpu := w.board.Progress(), overlay.CPUTime(pid)
 		took := cpu - cpuAtLastTick
 		if wall := time.Since(lastTick); took < wall/20 { // the process is idle, not merely short of CPU
 			took = wall

@@ -20,17 +20,17 @@ type Run struct {
 
 // AttachBatch sets up c, which must run a test len(configs) times, to use one configuration for each run. None of
 // them may be a replay, because the batch is stored in the place of the schedule.
-func (b *Board) GiveRuns(c *exec.Cmd, configs []Order) {
-	b.Give(c, configs[0])
+func (b *SharedMem) AttachBatch(c *exec.Cmd, configs []RunConfig) {
+	b.Attach(c, configs[0])
 	b.set(offRuns, uint64(len(configs)))
 	for i, o := range configs {
 		at := offList + runSize*i
 		b.set(at, o.Seed)
-		b.set(at+8, uint64(o.Chance*(1<<32)))
+		b.set(at+8, uint64(o.PreemptProb*(1<<32)))
 		b.set(at+16, uint64(o.Modes))
 		b.set(at+24, 0)
-		if !o.Alone.IsZero() {
-			b.set(at+24, uint64(o.Alone.UnixNano()))
+		if !o.StandaloneStart.IsZero() {
+			b.set(at+24, uint64(o.StandaloneStart.UnixNano()))
 		}
 		b.set(at+32, 0) // clear the results: an earlier replay may have left switches here
 		b.set(at+40, 0)
@@ -39,7 +39,7 @@ func (b *Board) GiveRuns(c *exec.Cmd, configs []Order) {
 
 // Runs returns the outcomes of the finished runs of a batch. If there are fewer than configurations, the process
 // ended during the next run.
-func (b *Board) Runs() []Run {
+func (b *SharedMem) Runs() []Run {
 	runs := make([]Run, b.word(offRunsDone))
 	for i := range runs {
 		at := offList + runSize*i

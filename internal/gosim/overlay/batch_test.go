@@ -8,7 +8,7 @@ import (
 
 // A schedule that an earlier replay left in the shared memory must not show up as the results of a batch.
 func TestBatchIgnoresEarlierSchedule(t *testing.T) {
-	b, err := NewBoard()
+	b, err := NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,8 +17,8 @@ func TestBatchIgnoresEarlierSchedule(t *testing.T) {
 	for i := range switches {
 		switches[i] = Switch{Goroutine: 7, Operation: uint32(i + 1), Next: 8}
 	}
-	b.Give(exec.Command("x"), Order{Given: true, Switches: switches})
-	b.GiveRuns(exec.Command("x"), []Order{{Seed: 1, Alone: time.Now()}, {Seed: 2}})
+	b.Attach(exec.Command("x"), RunConfig{Replay: true, Switches: switches})
+	b.AttachBatch(exec.Command("x"), []RunConfig{{Seed: 1, StandaloneStart: time.Now()}, {Seed: 2}})
 	b.set(offRunsDone, 2)
 	for i, r := range b.Runs() {
 		if r != (Run{}) {

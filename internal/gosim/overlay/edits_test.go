@@ -26,7 +26,7 @@ func TestWithoutEach(t *testing.T) {
 	longtest.Only(t, "it runs everything once for each edit")
 	list, rows := overlay.Switchable(t)
 	dir := filepath.Dir(list)
-	functions, with := overlay.Functions(list, "./testdata/toy")
+	functions, with := overlay.Instrumented(list, "./testdata/toy")
 	for _, args := range [][]string{
 		{"build", "-o", dir, "../../../cmd/gyre"},
 		{"build", "-overlay", list, "-o", dir, "../program/testdata/toy"},
@@ -42,7 +42,7 @@ func TestWithoutEach(t *testing.T) {
 	workloads := []func(*testing.T, string, int) string{
 		runToyPrograms, toyTestRunner("Test([CL]|P[io][pl])", 0),
 		toyTestRunner("TestThreads", 0),
-		toyTestRunner("TestPoints", overlay.Finely|overlay.Plainly),
+		toyTestRunner("TestPoints", overlay.PreemptAllSync|overlay.PreemptMemory),
 	}
 	var want []string
 	for _, workload := range workloads {
@@ -108,7 +108,7 @@ var durationPattern = regexp.MustCompile(`\d+\.\d+s`)
 // their output and schedule hash.
 func toyTestRunner(names string, modes overlay.Modes) func(*testing.T, string, int) string {
 	return func(t *testing.T, dir string, without int) string {
-		b, err := overlay.NewBoard()
+		b, err := overlay.NewSharedMem()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -118,7 +118,7 @@ func toyTestRunner(names string, modes overlay.Modes) func(*testing.T, string, i
 		c.Env = append(c.Env, fmt.Sprintf("GYRE_OFF=%03d", without))
 		o := overlay.Seeded(1)
 		o.Modes = modes
-		b.Give(c, o)
+		b.Attach(c, o)
 		out, _ := c.CombinedOutput()
 		return fmt.Sprintf("%s%x", durationPattern.ReplaceAll(out, nil), b.Record().Hash)
 	}

@@ -11,21 +11,21 @@ import (
 
 // A Runner is a process that runs one test repeatedly for an exhaustive search, each time with a schedule that the
 // driver supplies.
-type Rounds struct {
-	shared  *Board
+type Runner struct {
+	shared  *SharedMem
 	handoff handoffSocket
 }
 
 // A RunResult is the outcome of one run of an exhaustive search.
 type RunResult struct {
 	dpor.Run
-	Over  bool // the process exited, hangs, or cannot be reused
-	Whole bool // the event log did not overflow
+	ProcessLost bool // the process exited, hangs, or cannot be reused
+	Whole       bool // the event log did not overflow
 }
 
 // FairYield is a mode for an exhaustive search: a goroutine that calls runtime.Gosched resumes only after another
 // has run.
-const Yielding = Rarely
+const FairYield = MostlyFIFO
 
 // caseBit marks a Switch.Next that is the number of a select case.
 const caseBit = 1 << 29
@@ -35,14 +35,14 @@ func (s Switch) Selects() bool { return s.Next&caseBit != 0 }
 
 // StartRunner starts c, which must run a test any number of times, and waits until it asks for its first schedule.
 // config has the seed and the modes of all runs.
-func (b *Board) Rounds(c *exec.Cmd, config Order) (*Rounds, error) {
+func (b *SharedMem) StartRunner(c *exec.Cmd, config RunConfig) (*Runner, error) {
 	gate, childEnd, err := newHandoffPair()
 	if err != nil {
 		return nil, err
 	}
 	defer childEnd.Close()
-	config.Given = true
-	b.Give(c, config)
+	config.Replay = true
+	b.Attach(c, config)
 	c.ExtraFiles = append(c.ExtraFiles, childEnd)
 	b.set(offDriverFD, uint64(2+len(c.ExtraFiles)))
 	b.set(offRuns, 1<<40)
@@ -50,7 +50,7 @@ func (b *Board) Rounds(c *exec.Cmd, config Order) (*Rounds, error) {
 		gate.close()
 		return nil, err
 	}
-	r := &Rounds{b, gate}
+	r := &Runner{b, gate}
 	if !r.awaitReady(time.Minute) {
 		gate.close()
 		return nil, errors.New("the test ended before it began")
@@ -60,7 +60,7 @@ func (b *Board) Rounds(c *exec.Cmd, config Order) (*Rounds, error) {
 
 // awaitReady waits until the process asks for its next schedule. It returns false if the process exits or the
 // timeout passes first.
-func (r *Rounds) awaitReady(timeout time.Duration) bool {
+func (r *Runner) awaitReady(timeout time.Duration) bool {
 	_ = r.handoff.setTimeout(time.Second)
 	for end := time.Now().Add(timeout); time.Now().Before(end); {
 		if ready, again := r.handoff.wait(); ready || !again {
@@ -71,24 +71,24 @@ func (r *Rounds) awaitReady(timeout time.Duration) bool {
 }
 
 // Close makes the process exit.
-func (r *Rounds) Close() { r.handoff.close() }
+func (r *Runner) Close() { r.handoff.close() }
 
 // Run executes the test once with the given schedule and returns its event log. A process that exits during the
 // run counts as a failure; one that exceeds the timeout does not.
-func (r *Rounds) Play(schedule []dpor.Switch, timeout time.Duration) *RunResult {
+func (r *Runner) Run(schedule []dpor.Switch, timeout time.Duration) *RunResult {
 	b := r.shared
-	b.writeSchedule(Listed(schedule))
+	b.writeSchedule(EncodeSchedule(schedule))
 	r.handoff.handOff()
 	start := time.Now()
 	lost := !r.awaitReady(timeout)
-	round := &RunResult{Over: lost || b.word(offFailed) == 2, Whole: b.word(offLogState) != 2}
+	round := &RunResult{ProcessLost: lost || b.word(offFailed) == 2, Whole: b.word(offLogState) != 2}
 	round.Run = parseEventLog(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)], schedule)
 	round.Failed = lost && time.Since(start) < timeout || b.word(offFailed) != 0
 	return round
 }
 
 // EncodeSchedule converts a schedule of package dpor to the form that the runtime replays.
-func Listed(schedule []dpor.Switch) (list []Switch) {
+func EncodeSchedule(schedule []dpor.Switch) (list []Switch) {
 	for _, s := range schedule {
 		if s.Case {
 			s.Next |= caseBit
@@ -119,7 +119,7 @@ func parseEventLog(log []byte, schedule []dpor.Switch) (r dpor.Run) {
 			p.Goroutine, p.Operation = word(at+1), word(at+2)
 			for at += 3; at < end && word(at) != 0; at++ {
 				if word(at) == chosen[[2]uint32{p.Goroutine, p.Operation}] {
-					p.Took = len(p.Choices)
+					p.Chosen = len(p.Choices)
 				}
 				p.Choices = append(p.Choices, word(at))
 			}
@@ -134,9 +134,9 @@ func parseEventLog(log []byte, schedule []dpor.Switch) (r dpor.Run) {
 				return r
 			}
 			p := &r.Points[len(r.Points)-1]
-			p.Touches = append(p.Touches, dpor.Touch{
-				How: dpor.How(kind &^ disabled), Asks: kind&disabled != 0, N: int32(word(at + 1)),
-				Object: uint64(word(at+2)) | uint64(word(at+3))<<32, Place: uint64(word(at+4)) | uint64(word(at+5))<<32,
+			p.Accesses = append(p.Accesses, dpor.Access{
+				Op: dpor.Op(kind &^ disabled), Disabled: kind&disabled != 0, N: int32(word(at + 1)),
+				Object: uint64(word(at+2)) | uint64(word(at+3))<<32, PC: uint64(word(at+4)) | uint64(word(at+5))<<32,
 			})
 			at += accessWords
 		default:

@@ -9,20 +9,20 @@ import (
 )
 
 // A JoinListener is the socket at which the child processes of simulated programs join the simulation.
-type Door struct {
+type JoinListener struct {
 	listener  handoffSocket
 	waiting   map[int]handoffSocket // the connections of the processes that wait to be admitted, by PID
 	unclaimed []int                 // the PIDs of those that have not been claimed yet
 }
 
 // NewJoinListener listens at path, which child processes get as GYRE_JOIN.
-func NewDoor(path string) (*Door, error) {
+func NewJoinListener(path string) (*JoinListener, error) {
 	door, err := listen(path)
-	return &Door{listener: door, waiting: map[int]handoffSocket{}}, err
+	return &JoinListener{listener: door, waiting: map[int]handoffSocket{}}, err
 }
 
 // Close closes the socket. Processes that are still waiting to be admitted exit.
-func (d *Door) Close() {
+func (d *JoinListener) Close() {
 	for _, g := range d.waiting {
 		g.close()
 	}
@@ -31,7 +31,7 @@ func (d *Door) Close() {
 
 // Pending accepts all new connections, without blocking, and returns the PIDs of the waiting processes that have
 // not been claimed. They are sorted, which is the order in which the processes were started.
-func (d *Door) Knocks() []int {
+func (d *JoinListener) Pending() []int {
 	for {
 		g, pid, err := d.listener.accept()
 		if err != nil {
@@ -43,21 +43,21 @@ func (d *Door) Knocks() []int {
 }
 
 // IsWaiting reports whether a process has connected and waits to be admitted.
-func (d *Door) Waits(pid int) bool {
-	d.Knocks()
+func (d *JoinListener) IsWaiting(pid int) bool {
+	d.Pending()
 	_, ok := d.waiting[pid]
 	return ok
 }
 
 // Claim removes a process from the pending ones, because the caller is going to admit it.
-func (d *Door) Take(pid int) {
+func (d *JoinListener) Claim(pid int) {
 	d.unclaimed = slices.DeleteFunc(d.unclaimed, func(other int) bool { return other == pid })
 }
 
 // Admit creates the Wire for a waiting process and configures its run, starting at the virtual time now with a
 // wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths of the two shared
 // memory files.
-func (d *Door) Admit(pid int, b *Board, config Order, now time.Time, skew time.Duration) (*Wire, error) {
+func (d *JoinListener) Admit(pid int, b *SharedMem, config RunConfig, now time.Time, skew time.Duration) (*Wire, error) {
 	file, mem, err := newSharedFile("gyre-wire", wireSize)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (w *Wire) Enter() error {
 
 // SetProcessIndex tells the program that its host runs several processes, and which index it has among them.
 // parent is 1 plus the index of the process that started it, or 0.
-func (w *Wire) Family(number, parent int) {
+func (w *Wire) SetProcessIndex(number, parent int) {
 	w.set(wireHasSiblings, 1)
 	w.set(wireIndex, uint64(number))
 	w.set(wireParent, uint64(parent))

@@ -69,7 +69,7 @@ func buildEnv(flags []string) []string {
 
 // CgoHint returns advice for the user if the compiler's output suggests that a build failed for lack of cgo or of
 // a build tag, and "" otherwise.
-func Cgo(problems string) string {
+func CgoHint(problems string) string {
 	if os.Getenv(cgo) != "" || !strings.Contains(problems, "undefined: ") &&
 		!strings.Contains(problems, "build constraints exclude all Go files") {
 		return ""
@@ -195,7 +195,7 @@ var revision = sync.OnceValue(func() string {
 
 // CheckBinary returns an error unless program was built with this revision of the overlay. It searches the binary
 // for an error message of the patched runtime that contains the revision.
-func Built(program string) error {
+func CheckBinary(program string) error {
 	const mark = "gyre: cannot map the wire of version "
 	ours, err := fileContains(program, mark+revision())
 	if ours {

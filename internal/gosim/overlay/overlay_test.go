@@ -91,9 +91,9 @@ func buildToy(t *testing.T) string {
 
 // runToy runs one test of the toy binary under a configuration, and returns its output without durations and its
 // record. The test must open exactly one bubble.
-func runToy(t *testing.T, b *Board, bin, test string, o Order) (string, Record) {
+func runToy(t *testing.T, b *SharedMem, bin, test string, o RunConfig) (string, Record) {
 	c := sandbox.Command(bin, "-test.run", "^"+test+"$", "-test.v", "-test.timeout", "1m")
-	b.Give(c, o)
+	b.Attach(c, o)
 	out, _ := c.CombinedOutput()
 	r := b.Record()
 	if r.Bubbles != 1 {
@@ -107,7 +107,7 @@ var elapsed = regexp.MustCompile(` \(\d+\.\d+s\)`)
 
 func TestSameSeedGivesSameRun(t *testing.T) {
 	bin := buildToy(t)
-	b, err := NewBoard()
+	b, err := NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestSameSeedGivesSameRun(t *testing.T) {
 	// A seed decides everything that the program can see, and another seed decides otherwise.
 	seen := map[string]uint64{}
 	for seed := range uint64(10) {
-		o := Order{Seed: seed, Chance: 0.1}
+		o := RunConfig{Seed: seed, PreemptProb: 0.1}
 		first, r := runToy(t, b, bin, "TestChance", o)
 		if !strings.Contains(first, "--- PASS") {
 			t.Fatalf("seed %d:\n%s", seed, first)
@@ -132,8 +132,8 @@ func TestSameSeedGivesSameRun(t *testing.T) {
 		seen[first] = seed
 
 		// The recorded switches alone give the same schedule.
-		if _, r2 := runToy(t, b, bin, "TestChance", Order{Seed: seed, Given: true, Switches: r.Made}); r2.Hash != r.Hash {
-			t.Errorf("seed %d: its %d switches give another schedule", seed, len(r.Made))
+		if _, r2 := runToy(t, b, bin, "TestChance", RunConfig{Seed: seed, Replay: true, Switches: r.Switches}); r2.Hash != r.Hash {
+			t.Errorf("seed %d: its %d switches give another schedule", seed, len(r.Switches))
 		}
 	}
 }
@@ -141,7 +141,7 @@ func TestSameSeedGivesSameRun(t *testing.T) {
 // Goroutines may wait for something outside the bubble, or busy-wait, and the schedule stays the same.
 func TestExternalWaitsAreDeterministic(t *testing.T) {
 	bin := buildToy(t)
-	b, err := NewBoard()
+	b, err := NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -149,7 +149,7 @@ func TestExternalWaitsAreDeterministic(t *testing.T) {
 	for _, test := range []string{"TestPipe", "TestChild", "TestPoll", "TestLock"} {
 		hashes := map[uint64]bool{}
 		for range 10 {
-			out, r := runToy(t, b, bin, test, Order{Seed: 1, Chance: 0.1})
+			out, r := runToy(t, b, bin, test, RunConfig{Seed: 1, PreemptProb: 0.1})
 			if !strings.Contains(out, "--- PASS") {
 				t.Fatal(out)
 			}
@@ -164,21 +164,21 @@ func TestExternalWaitsAreDeterministic(t *testing.T) {
 // Some seed finds a race condition that needs a preemption at one place, and its replay names that place.
 func TestFindsAndReplaysRaceCondition(t *testing.T) {
 	bin := buildToy(t)
-	b, err := NewBoard()
+	b, err := NewSharedMem()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer b.Close()
 	for seed := range uint64(1000) {
-		out, r := runToy(t, b, bin, "TestOnce", Order{Seed: seed, Chance: 0.1})
+		out, r := runToy(t, b, bin, "TestOnce", RunConfig{Seed: seed, PreemptProb: 0.1})
 		if !strings.Contains(out, "loaded") {
 			continue
 		}
-		again, r := runToy(t, b, bin, "TestOnce", Order{Seed: seed, Given: true, Switches: r.Made})
+		again, r := runToy(t, b, bin, "TestOnce", RunConfig{Seed: seed, Replay: true, Switches: r.Switches})
 		if again != out {
 			t.Errorf("seed %d, its switches alone:\n%s", seed, again)
 		}
-		if s := fmt.Sprint(r.Describe); !strings.Contains(s, "Cache).Get") || !strings.Contains(s, "toy.go:") {
+		if s := fmt.Sprint(r.Stops); !strings.Contains(s, "Cache).Get") || !strings.Contains(s, "toy.go:") {
 			t.Errorf("the switches do not name the place: %s", s)
 		}
 		return

@@ -11,7 +11,7 @@ import (
 // TreeState returns a snapshot of the scheduler state of a process and its descendants. The text changes whenever
 // one of them runs, and is empty once the process has exited. busy reports whether any is running or waiting for
 // the disk.
-func Tree(pid int) (text string, busy bool) {
+func TreeState(pid int) (text string, busy bool) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, after, ok := bytes.Cut(stat, []byte(") ")) // skip the command name, which may contain spaces
 	if err != nil || !ok || after[0] == 'Z' || after[0] == 'X' {
@@ -22,14 +22,14 @@ func Tree(pid int) (text string, busy bool) {
 	children, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pid))
 	for child := range strings.FieldsSeq(string(children)) {
 		n, _ := strconv.Atoi(child)
-		childText, childBusy := Tree(n)
+		childText, childBusy := TreeState(n)
 		text, busy = text+childText, busy || childBusy
 	}
 	return text, busy
 }
 
 // ProcessGroup returns the ID of a process's group, or 0 if the process no longer exists.
-func Group(pid int) int {
+func ProcessGroup(pid int) int {
 	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, after, _ := bytes.Cut(stat, []byte(") "))
 	if fields := strings.Fields(string(after)); len(fields) > 2 {
@@ -40,12 +40,12 @@ func Group(pid int) int {
 }
 
 // ProcessTree returns pid and the PIDs of all its descendants.
-func Family(pid int) []int {
+func ProcessTree(pid int) []int {
 	all := []int{pid}
 	children, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", pid))
 	for child := range strings.FieldsSeq(string(children)) {
 		n, _ := strconv.Atoi(child)
-		all = append(all, Family(n)...)
+		all = append(all, ProcessTree(n)...)
 	}
 	return all
 }

@@ -7,7 +7,7 @@ import (
 
 // RealDelayEnv returns the environment variable that makes a process run unsimulated, with real-time delays at its
 // scheduling points that depend on the seed. Seed 0 injects none.
-func Jostled(seed uint64) string { return fmt.Sprint("GYRE_JOSTLE=", seed%math.MaxInt32) }
+func RealDelayEnv(seed uint64) string { return fmt.Sprint("GYRE_JOSTLE=", seed%math.MaxInt32) }
 
 // Uses says what a standalone program did that may need the real machine.
 type Uses uint64
@@ -23,4 +23,4 @@ const (
 func (u Uses) Has(all Uses) bool { return u&all == all }
 
 // Uses returns what the process has used so far.
-func (b *Board) Uses() Uses { return Uses(b.word(offUses)) }
+func (b *SharedMem) Uses() Uses { return Uses(b.word(offUses)) }

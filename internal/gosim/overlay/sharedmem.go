@@ -13,7 +13,7 @@ import (
 
 // SharedMem is memory shared with a simulated process. It carries the run's configuration in and the recorded
 // schedule out, which therefore survives a crash. Its layout must match gyreSharedMem in _std/runtime/gyre.go.
-type Board struct {
+type SharedMem struct {
 	file *os.File
 	mem  []byte
 }
@@ -62,18 +62,18 @@ type Switch struct {
 }
 
 // RunConfig configures one run of a simulated process: a seed or a schedule to replay, and the modes.
-type Order struct {
-	Seed     uint64
-	Chance   float64  // the probability of a preemption at each scheduling point
-	Given    bool     // replay: make the switches listed below and no others
-	Switches []Switch // the schedule to replay
+type RunConfig struct {
+	Seed        uint64
+	PreemptProb float64  // the probability of a preemption at each scheduling point
+	Replay      bool     // replay: make the switches listed below and no others
+	Switches    []Switch // the schedule to replay
 
 	// If this is not zero, the whole process runs as one bubble, without a simulator, and virtual time starts here.
 	// Otherwise a test process simulates only the synctest bubbles that it opens.
-	Alone time.Time
+	StandaloneStart time.Time
 
 	Modes Modes
-	Story bool // record a trace of what the goroutines do
+	Trace bool // record a trace of what the goroutines do
 }
 
 // Modes select what else a seed controls. They change how operations are counted, so a schedule can be replayed
@@ -82,22 +82,22 @@ type Modes uint64
 
 // The modes. Their values are stored in schedule files, and must match those in _std/runtime/gyre.go.
 const (
-	Finely  Modes = 1 << iota // also preempt at atomic operations, close, go, Unlock and the like
-	Held                      // delay single goroutines by up to some milliseconds
-	Slow                      // pause the whole process briefly, so that timers fire while goroutines are runnable
-	Leaks                     // fail a whole program that leaves behind a goroutine that nothing can wake
-	Clock                     // use the current clock model; without it, time stands still while a host's program runs
-	Plainly                   // also preempt between plain memory accesses, in packages built for that
-	Workers                   // in the leak check, count only goroutines that wait for a lock
-	Active                    // in the leak check, also count goroutines that are still active
-	Rarely                    // make few switches: schedule in FIFO order, except with the probability of a preemption
-	Orders                    // the run is part of an exhaustive search, which preempts only before shared accesses
+	PreemptAllSync  Modes = 1 << iota // also preempt at atomic operations, close, go, Unlock and the like
+	DelayGoroutines                   // delay single goroutines by up to some milliseconds
+	PauseProcess                      // pause the whole process briefly, so that timers fire while goroutines are runnable
+	CheckLeaks                        // fail a whole program that leaves behind a goroutine that nothing can wake
+	CurrentClock                      // use the current clock model; without it, time stands still while a host's program runs
+	PreemptMemory                     // also preempt between plain memory accesses, in packages built for that
+	LockLeaksOnly                     // in the leak check, count only goroutines that wait for a lock
+	ActiveLeaks                       // in the leak check, also count goroutines that are still active
+	MostlyFIFO                        // make few switches: schedule in FIFO order, except with the probability of a preemption
+	Exhaustive                        // the run is part of an exhaustive search, which preempts only before shared accesses
 )
 
 // WithDay returns the modes with the current clock model and the day on which virtual time starts. The day is
 // encoded in the high bits, so that schedule files store it.
-func (m Modes) On(day time.Time) Modes {
-	return m&(1<<dayShift-1) | Clock | Modes(day.Sub(firstDay)/dayLength)<<dayShift
+func (m Modes) WithDay(day time.Time) Modes {
+	return m&(1<<dayShift-1) | CurrentClock | Modes(day.Sub(firstDay)/dayLength)<<dayShift
 }
 
 // Day returns the day on which virtual time starts.
@@ -122,18 +122,18 @@ func (s Switch) Delay() (d time.Duration, all bool) {
 
 // Seeded returns the configuration for a seed. Some race conditions need many preemptions and others a single one,
 // so the probability of a preemption varies with the seed.
-func Seeded(seed uint64) Order {
-	return Order{Seed: seed, Chance: [...]float64{0.02, 0.1, 0.5}[seed%3]}
+func Seeded(seed uint64) RunConfig {
+	return RunConfig{Seed: seed, PreemptProb: [...]float64{0.02, 0.1, 0.5}[seed%3]}
 }
 
 // A Record is the outcome of a simulated process: its schedule and what it used.
 type Record struct {
-	Bubbles  uint64   // the number of synctest bubbles opened
-	Hash     uint64   // a hash of the interleaving
-	Made     []Switch // the switches made, in chronological order
-	Describe []Stop   // in a replay, where the goroutines were at each switch
-	Missing  []string // what a standalone program needed that is not simulated
-	Uses     Uses
+	Bubbles     uint64   // the number of synctest bubbles opened
+	Hash        uint64   // a hash of the interleaving
+	Switches    []Switch // the switches made, in chronological order
+	Stops       []Stop   // in a replay, where the goroutines were at each switch
+	Unsupported []string // what a standalone program needed that is not simulated
+	Uses        Uses
 }
 
 // A Stop describes a switch: a goroutine stopped, and another one ran next.
@@ -163,13 +163,13 @@ func parseGoroutine(columns []string) Goroutine {
 }
 
 // NewSharedMem allocates the shared memory. It serves one process at a time and can be reused.
-func NewBoard() (*Board, error) {
+func NewSharedMem() (*SharedMem, error) {
 	file, mem, err := newSharedFile("gyre-board", sharedMemSize)
-	return &Board{file: file, mem: mem}, err
+	return &SharedMem{file: file, mem: mem}, err
 }
 
 // AnonymousFile creates a file that is already unlinked, in memory if /dev/shm is available.
-func Memory(name string) (*os.File, error) {
+func AnonymousFile(name string) (*os.File, error) {
 	f, err := os.CreateTemp("/dev/shm", name)
 	if err != nil {
 		if f, err = os.CreateTemp("", name); err != nil {
@@ -182,7 +182,7 @@ func Memory(name string) (*os.File, error) {
 // newSharedFile creates an unlinked file of the given size and maps it. Another process can share the memory by
 // mapping the same file.
 func newSharedFile(name string, size int) (*os.File, []byte, error) {
-	f, err := Memory(name)
+	f, err := AnonymousFile(name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -199,16 +199,16 @@ func newSharedFile(name string, size int) (*os.File, []byte, error) {
 }
 
 // Close releases the memory.
-func (b *Board) Close() {
+func (b *SharedMem) Close() {
 	unmap(b.mem)
 	b.file.Close()
 }
 
 // Attach writes the configuration and sets up c to inherit the shared memory. c's program must have been built
 // with the overlay.
-func (b *Board) Give(c *exec.Cmd, o Order) {
+func (b *SharedMem) Attach(c *exec.Cmd, o RunConfig) {
 	b.configure(o)
-	if !o.Alone.IsZero() {
+	if !o.StandaloneStart.IsZero() {
 		c.Env = append(c.Environ(), "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
 	}
 	c.ExtraFiles = append(c.ExtraFiles, b.file)
@@ -216,26 +216,26 @@ func (b *Board) Give(c *exec.Cmd, o Order) {
 }
 
 // configure clears what an earlier process left in the header and writes the configuration for a new one.
-func (b *Board) configure(config Order) {
+func (b *SharedMem) configure(config RunConfig) {
 	clear(b.mem[:offList])
 	b.set(offSeed, config.Seed)
-	b.set(offPreemptProb, uint64(config.Chance*(1<<32)))
+	b.set(offPreemptProb, uint64(config.PreemptProb*(1<<32)))
 	b.set(offModes, uint64(config.Modes))
-	if config.Given {
+	if config.Replay {
 		b.set(offReplay, 1)
 	}
-	if config.Story {
+	if config.Trace {
 		b.set(offTraceLen, 1)
 	}
-	if !config.Alone.IsZero() {
-		b.set(offStartTime, uint64(config.Alone.UnixNano()))
+	if !config.StandaloneStart.IsZero() {
+		b.set(offStartTime, uint64(config.StandaloneStart.UnixNano()))
 	}
 	b.writeSchedule(config.Switches)
 }
 
 // writeSchedule writes the switches to replay, sorted by goroutine and operation, because the runtime looks them
 // up by binary search. Switches beyond listMax are dropped.
-func (b *Board) writeSchedule(switches []Switch) {
+func (b *SharedMem) writeSchedule(switches []Switch) {
 	list := slices.SortedFunc(slices.Values(switches), func(a, b Switch) int {
 		return cmp.Or(cmp.Compare(a.Goroutine, b.Goroutine), cmp.Compare(a.Operation, b.Operation))
 	})
@@ -250,34 +250,34 @@ func (b *Board) writeSchedule(switches []Switch) {
 }
 
 // Progress returns a counter that grows while the process makes progress.
-func (b *Board) Turns() uint64 { return b.word(offProgress) }
+func (b *SharedMem) Progress() uint64 { return b.word(offProgress) }
 
 // Hash returns a hash of the interleaving so far.
-func (b *Board) Schedule() uint64 { return b.word(offHash) }
+func (b *SharedMem) Hash() uint64 { return b.word(offHash) }
 
 // Record decodes what the last process recorded: its switches, their descriptions, and its notes without
 // duplicates. It is valid however the process ended.
-func (b *Board) Record() Record {
+func (b *SharedMem) Record() Record {
 	made := b.word(offRecordLen)
 	r := Record{
 		Bubbles: b.word(offBubbles), Hash: cmp.Or(b.word(offFinalHash), b.word(offHash)), Uses: b.Uses(),
 	}
 	for i := range int(min(made, listMax)) {
 		word := func(k int) uint32 { return binary.NativeEndian.Uint32(b.mem[offRecord+switchSize*i+4*k:]) }
-		r.Made = append(r.Made, Switch{word(0), word(1), word(2), word(3)})
+		r.Switches = append(r.Switches, Switch{word(0), word(1), word(2), word(3)})
 	}
 	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)])) {
 		if f := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(f) == 10 {
-			r.Describe = append(r.Describe, Stop{parseGoroutine(f[:5]), parseGoroutine(f[5:])})
+			r.Stops = append(r.Stops, Stop{parseGoroutine(f[:5]), parseGoroutine(f[5:])})
 		}
 	}
 	for line := range strings.Lines(string(b.mem[offTrace-notesMax:][:b.word(offNotesLen)])) {
-		if what := strings.TrimSuffix(line, "\n"); !slices.Contains(r.Missing, what) {
-			r.Missing = append(r.Missing, what)
+		if what := strings.TrimSuffix(line, "\n"); !slices.Contains(r.Unsupported, what) {
+			r.Unsupported = append(r.Unsupported, what)
 		}
 	}
 	return r
 }
 
-func (b *Board) word(at int) uint64   { return binary.NativeEndian.Uint64(b.mem[at:]) }
-func (b *Board) set(at int, w uint64) { binary.NativeEndian.PutUint64(b.mem[at:], w) }
+func (b *SharedMem) word(at int) uint64   { return binary.NativeEndian.Uint64(b.mem[at:]) }
+func (b *SharedMem) set(at int, w uint64) { binary.NativeEndian.PutUint64(b.mem[at:], w) }

@@ -24,7 +24,7 @@ func BenchmarkOverhead(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	shared, err := NewBoard()
+	shared, err := NewSharedMem()
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func BenchmarkOverhead(b *testing.B) {
 					c := exec.Command(bin, "-test.run", "TestWork")
 					c.Env = append(os.Environ(), "WORK="+work, "GOMAXPROCS=1")
 					if i == 0 {
-						shared.Give(c, Seeded(1))
+						shared.Attach(c, Seeded(1))
 					}
 					if out, err := c.CombinedOutput(); err != nil {
 						b.Fatalf("%v\n%s", err, out)

@@ -32,7 +32,7 @@ func TestPatchedLibraryCompiles(t *testing.T) {
 	for _, f := range files {
 		packages[path.Dir(f.name)] = true
 	}
-	instrumented, flags := Functions(list)
+	instrumented, flags := Instrumented(list)
 	otherArch := map[string]string{"amd64": "arm64", "arm64": "amd64"}[runtime.GOARCH]
 	for _, build := range []struct {
 		name, arch, overlay string

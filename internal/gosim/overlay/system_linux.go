@@ -13,7 +13,7 @@ import (
 
 // StackDumpSignal makes a simulated program print the stacks of its goroutines. Off Linux it is only a
 // placeholder.
-const Stacks = syscall.SIGSYS
+const StackDumpSignal = syscall.SIGSYS
 
 // mapShared maps a file into memory.
 func mapShared(f *os.File, size int) ([]byte, error) {
@@ -72,7 +72,7 @@ func (g handoffSocket) send(b []byte) bool {
 
 // AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
 // /proc shows the exit slightly before wait4 does. Off Linux it does nothing.
-func AwaitEnd(pid int, timeout time.Duration) {
+func AwaitExit(pid int, timeout time.Duration) {
 	const open, readable = 434, 1 // pidfd_open(2) is not in package syscall
 	fd, _, err := syscall.Syscall(open, uintptr(pid), 0, 0)
 	if err != 0 {
@@ -94,7 +94,7 @@ func AwaitEnd(pid int, timeout time.Duration) {
 }
 
 // CPUTime returns the CPU time that all threads of a process have used, or 0 if that is unknown.
-func ProcessorTime(pid int) time.Duration {
+func CPUTime(pid int) time.Duration {
 	const scheduled = 2 // see clock_getcpuclockid(3)
 	var t syscall.Timespec
 	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, uintptr(^pid<<3|scheduled), uintptr(unsafe.Pointer(&t)), 0)
@@ -103,7 +103,7 @@ func ProcessorTime(pid int) time.Duration {
 
 // StdinPipe returns a pipe for the standard input of a simulated program. It is non-blocking, so a read parks only
 // one goroutine. It needs Linux.
-func Typed() (input, keyboard *os.File, err error) {
+func StdinPipe() (input, keyboard *os.File, err error) {
 	var ends [2]int
 	if err := syscall.Pipe2(ends[:], syscall.O_CLOEXEC|syscall.O_NONBLOCK); err != nil {
 		return nil, nil, os.NewSyscallError("pipe", err)

@@ -16,7 +16,7 @@ var errSystem = errors.New("real programs are simulated on Linux only")
 
 // StackDumpSignal makes a simulated program print the stacks of its goroutines. Off Linux it is only a
 // placeholder.
-const Stacks = syscall.SIGABRT
+const StackDumpSignal = syscall.SIGABRT
 
 func mapShared(*os.File, int) ([]byte, error) { return nil, errSystem }
 
@@ -33,11 +33,11 @@ type handoffSocket int
 func newHandoffPair() (handoffSocket, *os.File, error) { return 0, nil, errSystem }
 
 // CPUTime returns the CPU time that all threads of a process have used, or 0 if that is unknown.
-func ProcessorTime(int) time.Duration { return 0 }
+func CPUTime(int) time.Duration { return 0 }
 
 // StdinPipe returns a pipe for the standard input of a simulated program. It is non-blocking, so a read parks only
 // one goroutine. It needs Linux.
-func Typed() (input, keyboard *os.File, err error) { return nil, nil, errSystem }
+func StdinPipe() (input, keyboard *os.File, err error) { return nil, nil, errSystem }
 
 // setTimeout makes wait return after d at the latest.
 func (g handoffSocket) setTimeout(time.Duration) error { return errSystem }
@@ -53,7 +53,7 @@ func (g handoffSocket) close() {}
 
 // AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
 // /proc shows the exit slightly before wait4 does. Off Linux it does nothing.
-func AwaitEnd(int, time.Duration) {}
+func AwaitExit(int, time.Duration) {}
 
 // listen creates a non-blocking Unix socket at path, on which other processes establish handoff sockets.
 func listen(string) (handoffSocket, error) { return 0, errSystem }

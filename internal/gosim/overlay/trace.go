@@ -8,7 +8,7 @@ import (
 
 // A Step is one line of a trace: something that a goroutine or a timer did.
 type Step struct {
-	Does   Does
+	Event  Event
 	Number string        // the goroutine's ID in the schedule
 	ID     string        // its ID in stack traces
 	Object uint64        // the address of the lock or timer, or the ID of the goroutine that it starts
@@ -18,24 +18,24 @@ type Step struct {
 }
 
 // Event is the kind of a Step. The values are those that the runtime passes to gyreTraceStep.
-type Does string
+type Event string
 
 // The events of a trace.
 const (
-	EventOperation Does = "does"   // the goroutine passes a scheduling point
-	Asks           Does = "asks"   // it requests a lock, which it holds by its next step
-	AsksRead       Does = "reads"  // it requests a read lock
-	Frees          Does = "frees"  // it releases a lock
-	Waits          Does = "waits"  // it blocks or exits
-	EventGo        Does = "starts" // it starts another goroutine
-	Spans          Does = "spans"  // it gives the duration of its next timer
-	Sets           Does = "sets"   // it sets a timer
-	Fires          Does = "fires"  // a timer fires
+	EventOperation Event = "does"   // the goroutine passes a scheduling point
+	EventLock      Event = "asks"   // it requests a lock, which it holds by its next step
+	EventRLock     Event = "reads"  // it requests a read lock
+	EventUnlock    Event = "frees"  // it releases a lock
+	EventBlock     Event = "waits"  // it blocks or exits
+	EventGo        Event = "starts" // it starts another goroutine
+	EventDuration  Event = "spans"  // it gives the duration of its next timer
+	EventTimerSet  Event = "sets"   // it sets a timer
+	EventTimerFire Event = "fires"  // a timer fires
 )
 
 // Trace parses what the goroutines of the last process did, or returns nil if its configuration did not ask for a
 // trace. A trace that outgrows the shared memory is cut off.
-func (b *Board) Story() (steps []Step) {
+func (b *SharedMem) Trace() (steps []Step) {
 	if b.word(offTraceLen) == 0 {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (b *Board) Story() (steps []Step) {
 		if len(f) != 6 {
 			continue
 		}
-		s := Step{Does: Does(f[0]), Number: f[1], ID: f[2]}
+		s := Step{Event: Event(f[0]), Number: f[1], ID: f[2]}
 		s.Object, _ = strconv.ParseUint(f[3], 10, 64)
 		if n, err := strconv.ParseInt(f[4], 10, 64); err == nil {
 			s.After = time.Duration(n)

@@ -65,7 +65,7 @@ type Kind uint32
 const (
 	Dial Kind = iota + 1
 	HangUp
-	Unknown
+	Unsupported
 	Open
 	Data
 	Fin
@@ -73,35 +73,35 @@ const (
 	Reset
 	Up
 	Accepted
-	Closed
-	Silence
+	Refused
+	NoAnswer
 	Down
 	Broken
 	Datagram
 	Synced // a file or directory is durable; the inode, or 0 for all, takes the place of the connection
-	Listens
-	ListensNot
-	Alone    // the program advanced time by itself; its timer's deadline takes the place of the connection
-	Wrote    // data was written to a file; the body is the offset and the data
-	Names    // one or two directory entries changed, see Entry
-	Sized    // a file's size changed
-	Changed  // a file changed in a way that only rereading it shows; the program waits for that
-	Lost     // a sync failed, and the data that it should have made durable never will be
-	Child    // a process was started; its PID takes the place of the connection
-	Signals  // a signal, whose number is the body, is sent to such a process
-	Keeps    // a connection's keep-alive options changed
-	Finds    // asks whether another process of the host listens on a port
-	Replaces // asks whether the process may execute the program in a file; 0 means that it failed to
+	Listen
+	Unlisten
+	RanAhead       // the program advanced time by itself; its timer's deadline takes the place of the connection
+	Wrote          // data was written to a file; the body is the offset and the data
+	EntriesChanged // one or two directory entries changed, see Entry
+	Resized        // a file's size changed
+	Changed        // a file changed in a way that only rereading it shows; the program waits for that
+	SyncFailed     // a sync failed, and the data that it should have made durable never will be
+	Child          // a process was started; its PID takes the place of the connection
+	SendSignal     // a signal, whose number is the body, is sent to such a process
+	SetKeepAlive   // a connection's keep-alive options changed
+	FindListener   // asks whether another process of the host listens on a port
+	Exec           // asks whether the process may execute the program in a file; 0 means that it failed to
 )
 
 // GroupBit is set in the PID of a signal's target to address that process's whole group.
-const Groups = 1 << 32
+const GroupBit = 1 << 32
 
-// Header is the length of a record without its body.
-const Header = 16
+// HeaderSize is the length of a record without its body.
+const HeaderSize = 16
 
 // AppendRecord appends a record to b.
-func Append(b []byte, kind Kind, conn uint64, body string) []byte {
+func AppendRecord(b []byte, kind Kind, conn uint64, body string) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(kind))
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(body)))
 	b = binary.LittleEndian.AppendUint64(b, conn)
@@ -109,16 +109,16 @@ func Append(b []byte, kind Kind, conn uint64, body string) []byte {
 }
 
 // NextRecord splits the first record off b, which must not be empty. The body aliases b.
-func Next(b []byte) (kind Kind, conn uint64, body, rest []byte) {
-	end := Header + binary.LittleEndian.Uint32(b[4:])
-	return Kind(binary.LittleEndian.Uint32(b)), binary.LittleEndian.Uint64(b[8:]), b[Header:end], b[end:]
+func NextRecord(b []byte) (kind Kind, conn uint64, body, rest []byte) {
+	end := HeaderSize + binary.LittleEndian.Uint32(b[4:])
+	return Kind(binary.LittleEndian.Uint32(b)), binary.LittleEndian.Uint64(b[8:]), b[HeaderSize:end], b[end:]
 }
 
 // An Entry says that a name in a directory now refers to another inode, or to none if that is 0.
 type Entry struct {
-	Folder, Inode uint64
-	Mode          fs.FileMode
-	Name          string
+	Dir, Inode uint64
+	Mode       fs.FileMode
+	Name       string
 }
 
 // NextEntry decodes the first directory entry of b, which must not be empty, and returns the rest. An entry is
@@ -142,7 +142,7 @@ func NextEntry(b []byte) (Entry, []byte) {
 // ParseKeepAlive decodes a connection's keep-alive options: whether probes are on, the idle time and the interval
 // in seconds, the number of probes, and TCP_USER_TIMEOUT in milliseconds, which overrides that number unless it is
 // 0.
-func KeepAlive(b []byte) (on bool, idle, interval, count, userTimeout int) {
+func ParseKeepAlive(b []byte) (on bool, idle, interval, count, userTimeout int) {
 	word := func(i int) int { return int(binary.LittleEndian.Uint32(b[4*i:])) }
 	return word(0) != 0, word(1), word(2), word(3), word(4)
 }
@@ -154,7 +154,7 @@ func KeepAlive(b []byte) (on bool, idle, interval, count, userTimeout int) {
 const TagSize = 12
 
 // DialPort returns the destination port of a dial, encoded as in the records that announce listeners.
-func Port(tag []byte) uint64 {
+func DialPort(tag []byte) uint64 {
 	port, source := binary.LittleEndian.Uint16(tag[4:]), binary.LittleEndian.Uint16(tag[6:])
 	if source == 0 {
 		return uint64(port) | 1<<16 // a Unix socket
@@ -163,30 +163,30 @@ func Port(tag []byte) uint64 {
 }
 
 // DatagramPort returns the destination port of a Datagram, encoded as in the records that announce listeners.
-func Reads(tag []byte) uint64 {
+func DatagramPort(tag []byte) uint64 {
 	const datagrams = 1 << 17
-	if port := Port(tag); port < 1<<16 {
+	if port := DialPort(tag); port < 1<<16 {
 		return port | datagrams
 	}
-	return Port(tag)
+	return DialPort(tag)
 }
 
 // PortUnreachable returns the record with which a host answers the Datagram with the given tag if no socket
 // receives it.
-func Unread(tag []byte) string {
+func PortUnreachable(tag []byte) string {
 	back := append([]byte(nil), tag[:TagSize]...)
 	copy(back[4:], tag[6:8])
 	copy(back[6:], tag[4:6])
 	binary.LittleEndian.PutUint32(back[8:], 1<<31)
-	return string(Append(nil, Datagram, 0, string(back)))
+	return string(AppendRecord(nil, Datagram, 0, string(back)))
 }
 
 // SetUnixID sets the destination in the tag of a Unix socket's Dial or Datagram to the number by which the
 // receiving process knows the socket.
-func Name(tag []byte, file uint16) { binary.LittleEndian.PutUint16(tag[4:], file) }
+func SetUnixID(tag []byte, file uint16) { binary.LittleEndian.PutUint16(tag[4:], file) }
 
 // UnixID returns a Unix socket's number from the body of the record that announces it, or 0 for other sockets.
-func File(body []byte) uint16 {
+func UnixID(body []byte) uint16 {
 	if len(body) < TagSize {
 		return 0
 	}
@@ -240,28 +240,28 @@ type DiskFault uint64
 
 // The faults of disks; several may be set.
 const (
-	Full       DiskFault = 1 << iota // no file can grow
-	ReadOnly                         // nothing can be changed
-	NoReads                          // every read fails
-	NoWrites                         // every write fails
-	NoSyncs                          // every sync fails
-	WrongBytes                       // a bit is wrong in each page that is read
+	DiskFull DiskFault = 1 << iota // no file can grow
+	ReadOnly                       // nothing can be changed
+	NoReads                        // every read fails
+	NoWrites                       // every write fails
+	NoSyncs                        // every sync fails
+	BitRot                         // a bit is wrong in each page that is read
 )
 
 // SetDiskFaults sets the faults of the program's disk and how long it takes to sync a file.
-func (w *Wire) Disk(faults DiskFault, slow time.Duration) {
+func (w *Wire) SetDiskFaults(faults DiskFault, slow time.Duration) {
 	w.set(wireFaults, uint64(faults))
 	w.set(wireSyncLatency, uint64(slow))
 }
 
 // LosePowerAfter makes the power fail during the nth disk operation from now.
-func (w *Wire) Fuse(n int) { w.set(wirePowerLossIn, uint64(n)) }
+func (w *Wire) LosePowerAfter(n int) { w.set(wirePowerLossIn, uint64(n)) }
 
 // PowerLost reports whether the power has failed during a disk operation.
-func (w *Wire) Dark() bool { return w.word(wireFull) == 2 }
+func (w *Wire) PowerLost() bool { return w.word(wireFull) == 2 }
 
 // SetTimeout limits how long Wait waits for a program that keeps computing or is blocked in the kernel.
-func (w *Wire) Patience(d time.Duration) error {
+func (w *Wire) SetTimeout(d time.Duration) error {
 	w.timeout = d
 	return w.handoff.setTimeout(d)
 }
@@ -285,7 +285,7 @@ func (w *Wire) Wait() (bool, error) {
 		if w.timeout == 0 || time.Since(since) < w.timeout {
 			continue
 		}
-		used := ProcessorTime(w.pid)
+		used := CPUTime(w.pid)
 		switch {
 		case first == 0:
 			first = used
@@ -302,14 +302,14 @@ func (w *Wire) Wait() (bool, error) {
 // it only stopped to have the records processed. The records alias the shared memory and are valid until the
 // program is resumed.
 func (w *Wire) Sent() (records []byte, due time.Time, full bool) {
-	return w.mem[wireOut:][:w.word(wireOutLen)], Date(w.word(wireDue)), w.word(wireFull) != 0
+	return w.mem[wireOut:][:w.word(wireOutLen)], TimerDeadline(w.word(wireDue)), w.word(wireFull) != 0
 }
 
 // Silent reports whether the program cannot have printed anything since it was resumed.
 func (w *Wire) Silent() bool { return w.word(wireSilent) != 0 }
 
 // TimerDeadline converts a timer's deadline from nanoseconds since 1970. 0 gives the zero time.
-func Date(timer uint64) time.Time {
+func TimerDeadline(timer uint64) time.Time {
 	if timer == 0 {
 		return time.Time{}
 	}
@@ -318,7 +318,7 @@ func Date(timer uint64) time.Time {
 
 // Resume hands control to the program, with the new virtual time, the skew of its wall clock, a signal or 0, and
 // the records that have arrived.
-func (w *Wire) Go(now time.Time, skew time.Duration, signal syscall.Signal, records []byte) {
+func (w *Wire) Resume(now time.Time, skew time.Duration, signal syscall.Signal, records []byte) {
 	w.set(wireNow, uint64(now.UnixNano()))
 	w.set(wireSkew, uint64(skew))
 	w.set(wireSignal, uint64(signal))
@@ -333,7 +333,7 @@ func (w *Wire) Go(now time.Time, skew time.Duration, signal syscall.Signal, reco
 // the body, its schedule hash.
 //
 // messages consists of RanAhead records too, each with an arrival time and the arriving records as its body.
-func (w *Wire) Ahead(until time.Time, minRoundTrip time.Duration, messages []byte) {
+func (w *Wire) AllowRunAhead(until time.Time, minRoundTrip time.Duration, messages []byte) {
 	w.set(wireHorizon, uint64(until.UnixNano()))
 	w.set(wireMinRoundTrip, uint64(minRoundTrip))
 	w.set(wireSoonLen, uint64(copy(w.mem[wireSoon:], messages)))

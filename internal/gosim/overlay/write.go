@@ -19,7 +19,7 @@ var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
 //
 // In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
 // are compiled with -msan, which inserts a call before each access.
-func Functions(list string, memoryDirs ...string) (functions string, flags []string) {
+func Instrumented(list string, memoryDirs ...string) (functions string, flags []string) {
 	const off = "=-d=ssa/intrinsics/off"
 	flags = []string{"-gcflags=all" + off, "-gcflags=std=", "-gcflags=sync/atomic" + off}
 	for _, dir := range memoryDirs {
@@ -43,7 +43,7 @@ func writeOverlay(dir, goroot string, files []file) error {
 		replace[filepath.Join(goroot, "src", f.name)] = to
 	}
 	list := filepath.Join(dir, "overlay.json")
-	functions, _ := Functions(list)
+	functions, _ := Instrumented(list)
 	if err := writeList(functions, replace); err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (p *Plan) checkPrograms() error {
 	}
 	var errs []error
 	for _, name := range p.programNames() {
-		errs = append(errs, overlay.Built(p.executable(name)))
+		errs = append(errs, overlay.CheckBinary(p.executable(name)))
 		linked, disabled := usesSDK(p.executable(name))
 		p.hasSDK = p.hasSDK || linked
 		if disabled {

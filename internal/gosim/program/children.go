@@ -46,12 +46,12 @@ func (p *process) registerChild(pid int) int {
 	if home.children > maxChildren {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", home.name, maxChildren))
 	}
-	p.wire.Family(p.number(), p.host.parent)
+	p.wire.SetProcessIndex(p.number(), p.host.parent)
 	if self, _ := os.Readlink("/proc/self"); self != fmt.Sprint(os.Getpid()) {
 		abortRun("starting a program", errors.New("/proc belongs to another PID namespace, so Gyre cannot monitor it"))
 	}
 	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; time.Sleep(50 * time.Microsecond) {
-		if slices.Contains(w.door.Knocks(), pid) {
+		if slices.Contains(w.door.Pending(), pid) {
 			w.addChildHost(p, pid)
 			return home.children
 		}
@@ -76,7 +76,7 @@ func (w *world) isSimulated(pid int) bool {
 		return false
 	}
 	if _, known := w.built[name]; !known {
-		w.built[name] = overlay.Built(exe) == nil
+		w.built[name] = overlay.CheckBinary(exe) == nil
 	}
 	return w.built[name]
 }
@@ -85,7 +85,7 @@ func (w *world) isSimulated(pid int) bool {
 // its start. The child inherits the links and partitions of its parent's machine, and has fast local links to the
 // programs on that machine.
 func (w *world) addChildHost(p *process, pid int) {
-	w.door.Take(pid)
+	w.door.Claim(pid)
 	home := p.host.machine
 	name := fmt.Sprint(home.name, "/", home.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
@@ -146,7 +146,7 @@ func (w *world) wakeColocated(h *host) {
 func (p *process) awaitNativeChildren() (changed bool) {
 	snapshot := func() (text string, busy bool) {
 		for _, pid := range p.nativeChildren {
-			doing, works := overlay.Tree(pid)
+			doing, works := overlay.TreeState(pid)
 			text, busy = text+doing+"\n", busy || works
 		}
 		return text, busy
@@ -158,15 +158,15 @@ func (p *process) awaitNativeChildren() (changed bool) {
 		if busy || now != before {
 			continue
 		}
-		for _, pid := range p.world.door.Knocks() { // a shell has started it, for instance
+		for _, pid := range p.world.door.Pending() { // a shell has started it, for instance
 			p.host.machine.children++
 			p.world.addChildHost(p, pid)
 		}
 		changed, p.childSnapshot = now != p.childSnapshot, now
 		p.nativeChildren = slices.DeleteFunc(p.nativeChildren, func(pid int) bool {
-			text, _ := overlay.Tree(pid)
+			text, _ := overlay.TreeState(pid)
 			if text == "" {
-				overlay.AwaitEnd(pid, stepTimeout)
+				overlay.AwaitExit(pid, stepTimeout)
 			}
 			return text == ""
 		})
@@ -190,7 +190,7 @@ func (w *world) killChildren(h *host) {
 // killNativeChildren kills the children of p that run outside the simulation, and their descendants.
 func (p *process) killNativeChildren() {
 	for _, first := range p.nativeChildren {
-		for _, pid := range overlay.Family(first) {
+		for _, pid := range overlay.ProcessTree(first) {
 			if other, err := os.FindProcess(pid); err == nil {
 				_ = other.Kill()
 			}

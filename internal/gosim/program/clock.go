@@ -32,10 +32,10 @@ func (p *Plan) parseClock(how string) error {
 }
 
 // runConfig returns the runtime configuration for a program that starts with the given random seed.
-func (p *Plan) runConfig(seed uint64) overlay.Order {
+func (p *Plan) runConfig(seed uint64) overlay.RunConfig {
 	o := overlay.Seeded(seed)
 	if p.Clock != clockStands {
-		o.Modes = overlay.Clock
+		o.Modes = overlay.CurrentClock
 	}
 	return o
 }

@@ -34,7 +34,7 @@ func TestClockOfStoredFindings(t *testing.T) {
 		if err != nil || again.Clock != p.Clock {
 			t.Errorf("%s becomes %s", p.Clock, again.Clock)
 		}
-		if (p.runConfig(1).Modes == overlay.Clock) != moving {
+		if (p.runConfig(1).Modes == overlay.CurrentClock) != moving {
 			t.Errorf("moving should be %t:\n%s", moving, text)
 		}
 	}

@@ -79,7 +79,7 @@ func TestPrintsAtItsTime(t *testing.T) {
 	}
 }
 
-// A descriptor that is read from memory takes as much simulated time as one that is read from a socket pair.
+// A descriptor that is read from memory takes as much virtual time as one that is read from a socket pair.
 func TestReadsTakeTheirTime(t *testing.T) {
 	_, memory := runScenario(t, toy(t), "client c runs ./toy reads\nsettle 1s")
 	_, pair := runScenario(t, toy(t), "client c runs ./toy reads watching\nsettle 1s")
@@ -131,8 +131,8 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 	}
 	build(t, dir, "test", "-c", "-o", filepath.Join(dir, "toy.test"))
 	const workers, each = 4, 25
-	for name, run := range map[string]func(*overlay.Board) (uint64, string){
-		"program": func(*overlay.Board) (uint64, string) {
+	for name, run := range map[string]func(*overlay.SharedMem) (uint64, string){
+		"program": func(*overlay.SharedMem) (uint64, string) {
 			var out outputLog
 			o, err := Run(p.clone(), &out)
 			if err != nil {
@@ -140,10 +140,10 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 			}
 			return o.Digest, strings.Join(out.lines, "\n")
 		},
-		"test": func(b *overlay.Board) (uint64, string) {
+		"test": func(b *overlay.SharedMem) (uint64, string) {
 			c := exec.Command(filepath.Join(dir, "toy.test"), "-test.v")
 			c.Dir = t.TempDir()
-			b.Give(c, overlay.Seeded(1))
+			b.Attach(c, overlay.Seeded(1))
 			out, _ := c.CombinedOutput()
 			saw, _, _ := strings.Cut(string(out), " in process ") // its number is real
 			return b.Record().Hash, saw
@@ -154,7 +154,7 @@ func TestRunsAreDeterministicUnderLoad(t *testing.T) {
 			count := map[string]int{}
 			var all sync.WaitGroup
 			for range workers {
-				b, err := overlay.NewBoard()
+				b, err := overlay.NewSharedMem()
 				if err != nil {
 					t.Fatal(err)
 				}

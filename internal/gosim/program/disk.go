@@ -33,7 +33,7 @@ func (w *world) resetDisk(h *host) {
 }
 
 // normalizeModTimes sets the modification time of each of the host's files that carries a real timestamp from this
-// run to the host's simulated time. Real timestamps would make later steps nondeterministic.
+// run to the host's virtual time. Real timestamps would make later steps nondeterministic.
 func (w *world) normalizeModTimes(h *host) {
 	now := h.clock(w)
 	_ = filepath.WalkDir(filepath.Join(w.dir, h.name), func(name string, e fs.DirEntry, err error) error {
@@ -111,13 +111,13 @@ func diskFaults() []harness.Row[*world] {
 		verb, text, over string
 		fault            overlay.DiskFault
 	}{
-		{"full-disk", "Their disks are full: no file can grow.", "room on the disk", overlay.Full},
+		{"full-disk", "Their disks are full: no file can grow.", "room on the disk", overlay.DiskFull},
 		{"read-only-disk", "Their disks are read-only (EROFS).", "the disk can be written", overlay.ReadOnly},
 		{"failing-reads", "Files cannot be read (EIO).", "files can be read", overlay.NoReads},
 		{"failing-writes", "Files cannot be written (EIO).", "files can be written", overlay.NoWrites},
 		{"failing-syncs", "Syncs fail (EIO), and the data that they covered never reaches the disk.",
 			"files can be synced", overlay.NoSyncs},
-		{"wrong-bits", "One bit is flipped in each page that is read from a file.", "all bits are right", overlay.WrongBytes},
+		{"wrong-bits", "One bit is flipped in each page that is read from a file.", "all bits are right", overlay.BitRot},
 	} {
 		all = append(all, harness.Row[*world]{
 			Usage: harness.Usage("TIME " + f.verb + " NODES [for=SPAN]"), Text: f.text, Level: true,

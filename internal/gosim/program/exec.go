@@ -15,7 +15,7 @@ import (
 // prepareExec reports whether the process may exec the program open at descriptor file, and remembers the answer.
 // Only programs built by Gyre qualify. Descriptor 0 means that there is no such program.
 func (p *process) prepareExec(file int) bool {
-	p.execs = file != 0 && overlay.Built(fmt.Sprintf("/proc/%d/fd/%d", p.cmd.Process.Pid, file)) == nil
+	p.execs = file != 0 && overlay.CheckBinary(fmt.Sprintf("/proc/%d/fd/%d", p.cmd.Process.Pid, file)) == nil
 	return p.execs
 }
 
@@ -24,13 +24,13 @@ func (p *process) prepareExec(file int) bool {
 // connects, it counts as exited.
 func (p *process) finishExec(out *sim.Outbox[Message]) {
 	door, pid := p.world.door, p.cmd.Process.Pid
-	for began := time.Now(); !door.Waits(pid); time.Sleep(50 * time.Microsecond) {
-		if text, _ := overlay.Tree(pid); text == "" || time.Since(began) > stepTimeout {
+	for began := time.Now(); !door.IsWaiting(pid); time.Sleep(50 * time.Microsecond) {
+		if text, _ := overlay.TreeState(pid); text == "" || time.Since(began) > stepTimeout {
 			p.handleExit(out, "")
 			return
 		}
 	}
-	door.Take(pid)
+	door.Claim(pid)
 	p.collectOutput(out)
 	p.host.execing = p
 	out.Exit(0)
@@ -38,7 +38,7 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 
 // adoptExecProcess starts a new life of the host in the OS process that its previous program left behind by
 // calling exec. It reports false if there is no such process, in which case the caller must start one.
-func (h *host) adoptExecProcess(order overlay.Order) bool {
+func (h *host) adoptExecProcess(order overlay.RunConfig) bool {
 	old := h.execing
 	h.execing = nil
 	if old == nil || old.wire == nil { // killed meanwhile
@@ -60,7 +60,7 @@ func (p *process) join(now time.Time, skew time.Duration) (err error) {
 	if p.wire, err = p.world.door.Admit(p.cmd.Process.Pid, p.board, p.config, now, skew); err != nil {
 		return err
 	}
-	p.wire.Family(p.number(), p.host.parent)
+	p.wire.SetProcessIndex(p.number(), p.host.parent)
 	p.configureWire()
-	return errors.Join(p.wire.Enter(), p.wire.Patience(stepTimeout))
+	return errors.Join(p.wire.Enter(), p.wire.SetTimeout(stepTimeout))
 }

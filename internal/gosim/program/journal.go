@@ -156,7 +156,7 @@ func (f *file) path() string {
 func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 	f := d.inodes[inode]
 	switch {
-	case kind == overlay.Names:
+	case kind == overlay.EntriesChanged:
 		d.journalNames(body)
 	case kind == overlay.Synced && inode == 0:
 		return d.sync(func(*change) bool { return true })
@@ -165,7 +165,7 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 		return d.sync(func(c *change) bool { return d.coveredBySync(c, f) })
 	case kind == overlay.Wrote:
 		return d.journalChange(change{file: f, offset: int64(binary.LittleEndian.Uint64(body)), data: slices.Clone(body[8:])})
-	case kind == overlay.Sized:
+	case kind == overlay.Resized:
 		switch size := int64(binary.LittleEndian.Uint64(body)); {
 		case size == overlay.Closing:
 			d.noteClose(f)
@@ -175,7 +175,7 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 		}
 	case kind == overlay.Changed:
 		return d.journalDiff(f)
-	case kind == overlay.Lost:
+	case kind == overlay.SyncFailed:
 		for i := range d.journal {
 			if d.journal[i].file == f {
 				d.journal[i].lost = true
@@ -205,7 +205,7 @@ func (d *disk) journalNames(body []byte) {
 	for len(body) > 0 {
 		var e overlay.Entry
 		e, body = overlay.NextEntry(body)
-		dir, to := d.inodes[e.Folder], d.inodes[e.Inode]
+		dir, to := d.inodes[e.Dir], d.inodes[e.Inode]
 		if dir == nil || dir.names == nil || dir.names[e.Name] == to && (to != nil || e.Inode == 0) {
 			continue
 		}

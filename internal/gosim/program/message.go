@@ -65,10 +65,10 @@ func (m Message) format(limit int) string {
 	data := 0
 	var first []byte
 	words := []string{}
-	for b := []byte(m.Text); len(b) >= overlay.Header; {
+	for b := []byte(m.Text); len(b) >= overlay.HeaderSize; {
 		var kind overlay.Kind
 		var body []byte
-		kind, _, body, b = overlay.Next(b)
+		kind, _, body, b = overlay.NextRecord(b)
 		switch kind {
 		case overlay.Data:
 			if len(first) < limit {
@@ -83,7 +83,7 @@ func (m Message) format(limit int) string {
 			words = append(words, "open")
 		case overlay.Broken:
 			words = append(words, "the connection is broken")
-		case overlay.Silence:
+		case overlay.NoAnswer:
 			words = append(words, "nobody answers")
 		}
 	}
@@ -121,21 +121,21 @@ func appendInputRecords(b []byte, in *sim.Input[Message], from uint32) []byte {
 	case in.Kind == sim.Command && in.Msg.Kind == Records:
 		return append(b, in.Msg.Text...)
 	case in.Kind == sim.Deliver && in.Conn == 0:
-		return overlay.Append(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, from))
+		return overlay.AppendRecord(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, from))
 	case in.Kind == sim.Deliver:
 		return append(b, in.Msg.Text...)
 	case in.Kind == sim.Up && in.Accepted:
-		return overlay.Append(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, from))
+		return overlay.AppendRecord(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, from))
 	case in.Kind == sim.Up:
-		return overlay.Append(b, overlay.Up, conn, in.Msg.Text)
+		return overlay.AppendRecord(b, overlay.Up, conn, in.Msg.Text)
 	case in.Kind == sim.Down && in.Network:
-		return overlay.Append(b, overlay.Broken, conn, "")
+		return overlay.AppendRecord(b, overlay.Broken, conn, "")
 	case in.Kind == sim.Down:
-		return overlay.Append(b, overlay.Down, conn, "")
+		return overlay.AppendRecord(b, overlay.Down, conn, "")
 	case in.Kind == sim.DialFailed && in.Network:
-		return overlay.Append(b, overlay.Silence, conn, in.Msg.Text)
+		return overlay.AppendRecord(b, overlay.NoAnswer, conn, in.Msg.Text)
 	case in.Kind == sim.DialFailed:
-		return overlay.Append(b, overlay.Closed, conn, in.Msg.Text)
+		return overlay.AppendRecord(b, overlay.Refused, conn, in.Msg.Text)
 	}
 	return b
 }

@@ -33,7 +33,7 @@ func unplugDirective() harness.Row[*world] {
 				return "has no power"
 			case d.Count > 0 && w.Up(t.Host):
 				h.pendingPowerLoss = d
-				h.proc.wire.Fuse(d.Count)
+				h.proc.wire.LosePowerAfter(d.Count)
 			default:
 				w.losePower(t.Host, d, false)
 			}

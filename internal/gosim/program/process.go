@@ -31,8 +31,8 @@ type process struct {
 	world          *world
 	host           *host
 	cmd            *exec.Cmd
-	config         overlay.Order
-	board          *overlay.Board
+	config         overlay.RunConfig
+	board          *overlay.SharedMem
 	wire           *overlay.Wire
 	output         *output
 	asserts        *output
@@ -66,7 +66,7 @@ type process struct {
 }
 
 // newProcess returns a process, not yet started, that will run cmd on h.
-func (w *world) newProcess(h *host, cmd *exec.Cmd, order overlay.Order) *process {
+func (w *world) newProcess(h *host, cmd *exec.Cmd, order overlay.RunConfig) *process {
 	return &process{
 		world: w, host: h, disk: h.machine.disk, output: &h.machine.output, asserts: &h.machine.asserts,
 		cmd: cmd, config: order, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
@@ -103,7 +103,7 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		p.input = p.input[:0] // it received this input in advance
 	default:
 		p.grantLookahead()
-		p.wire.Go(now, skew, p.signal, p.input)
+		p.wire.Resume(now, skew, p.signal, p.input)
 		p.input, p.signal = p.input[:0], 0
 	}
 	for {
@@ -122,12 +122,12 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 			p.collectOutput(out)
 		}
 		switch {
-		case p.wire.Dark():
+		case p.wire.PowerLost():
 			p.poweredOff = true
 			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false) })
 			return
 		case p.err != nil:
-			_ = p.cmd.Process.Signal(overlay.Stacks) // it prints the stacks of its goroutines; programs may catch SIGQUIT
+			_ = p.cmd.Process.Signal(overlay.StackDumpSignal) // it prints the stacks of its goroutines; programs may catch SIGQUIT
 			p.handleExit(out, "stuck: "+p.err.Error())
 			return
 		case !p.alive && p.execs:
@@ -137,7 +137,7 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 			p.handleExit(out, "")
 			return
 		case full || p.awaitNativeChildren():
-			p.wire.Go(now, skew, 0, nil)
+			p.wire.Resume(now, skew, 0, nil)
 			continue
 		}
 		p.armTimer(now, due, out)
@@ -154,20 +154,20 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 func (p *process) grantLookahead() {
 	w := p.world
 	if w.runningTests > 0 || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
-		p.wire.Ahead(p.host.clock(w), 0, nil) // revokes the previous grant
+		p.wire.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
 		return
 	}
 	until, roundTrip, coming := w.Horizon()
 	offset := p.host.machine.clockOffset
 	p.earlyInput = p.earlyInput[:0]
 	for _, m := range coming {
-		if len(p.earlyInput)+overlay.Header+len(m.Msg.Text) > overlay.SoonMax {
+		if len(p.earlyInput)+overlay.HeaderSize+len(m.Msg.Text) > overlay.SoonMax {
 			until = m.At
 			break
 		}
-		p.earlyInput = overlay.Append(p.earlyInput, overlay.Alone, uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
+		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead, uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
 	}
-	p.wire.Ahead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
+	p.wire.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
 }
 
 // queueInput buffers a kernel input for the program and reports whether the program may run now. After a pause it
@@ -190,7 +190,7 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 		}
 	}
 	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
-		p.input = overlay.Append(p.input, overlay.Reset, uint64(in.Conn), "")
+		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
 	}
 	if p.trackConnection(in) {
 		from := uint32(0)
@@ -227,7 +227,7 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		p.output.line = nil
 	}
 	if p.host.pid != 0 {
-		overlay.AwaitEnd(p.host.pid, stepTimeout)
+		overlay.AwaitExit(p.host.pid, stepTimeout)
 		why = cmp.Or(why, "ended") // only its parent learns the exit status
 	} else if why == "" {
 		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
@@ -250,7 +250,7 @@ func (p *process) kill() {
 			_ = p.cmd.Process.Kill()
 			_ = p.cmd.Wait()
 			if p.host.pid != 0 {
-				overlay.AwaitEnd(p.host.pid, stepTimeout)
+				overlay.AwaitExit(p.host.pid, stepTimeout)
 			}
 		}
 		p.release()
@@ -283,6 +283,6 @@ func (p *process) Canon(c *sim.Canon) {
 	case p.ahead:
 		c.Int("schedule", int64(p.schedule))
 	case p.wire != nil:
-		c.Int("schedule", int64(p.board.Schedule()))
+		c.Int("schedule", int64(p.board.Hash()))
 	}
 }

@@ -14,18 +14,18 @@ import (
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
 	all := len(sent)
 	for len(sent) > 0 {
-		kind, conn, body, rest := overlay.Next(sent)
+		kind, conn, body, rest := overlay.NextRecord(sent)
 		switch kind {
 		case overlay.Dial:
 			p.dial(body, out)
-		case overlay.Listens, overlay.ListensNot:
-			p.ports[conn] = kind == overlay.Listens
-			if file := overlay.File(body); file != 0 {
+		case overlay.Listen, overlay.Unlisten:
+			p.ports[conn] = kind == overlay.Listen
+			if file := overlay.UnixID(body); file != 0 {
 				p.unixSockets[conn] = file
 			}
 		case overlay.Datagram:
 			p.sendDatagram(body, out)
-		case overlay.Synced, overlay.Wrote, overlay.Names, overlay.Sized, overlay.Changed, overlay.Lost:
+		case overlay.Synced, overlay.Wrote, overlay.EntriesChanged, overlay.Resized, overlay.Changed, overlay.SyncFailed:
 			if r := p.world.plan.baseline; r != nil && kind == overlay.Synced {
 				r.syncs = appendHotspot(r.syncs, p.world.Now())
 			}
@@ -34,38 +34,38 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			}
 		case overlay.Child:
 			p.wire.Answer(p.registerChild(int(conn)))
-		case overlay.Finds:
+		case overlay.FindListener:
 			p.wire.Answer(0)
 			if found, _ := p.world.findListener(p, p.host.machine.id, conn); found != 0 {
 				p.wire.Answer(1)
 			}
-		case overlay.Replaces:
+		case overlay.Exec:
 			p.wire.Answer(0)
 			if p.prepareExec(int(conn)) {
 				p.wire.Answer(1)
 			}
-		case overlay.Signals:
+		case overlay.SendSignal:
 			if p.sendSignal(int(conn), int(binary.LittleEndian.Uint64(body))) {
 				p.wire.Answer(1)
 			}
-		case overlay.Keeps:
+		case overlay.SetKeepAlive:
 			if f := p.peer(conn); f != nil {
-				on, idle, span, times, most := overlay.KeepAlive(body)
+				on, idle, span, times, most := overlay.ParseKeepAlive(body)
 				f.noKeepAlive, f.probes, f.userTimeout = !on, times, sim.Duration(most)*sim.Millisecond
 				f.idle, f.interval = sim.Duration(idle)*sim.Second, sim.Duration(span)*sim.Second
 			}
 		case overlay.HangUp:
 			p.removePeer(conn)
 			out.Close(sim.ConnID(conn))
-		case overlay.Alone:
+		case overlay.RanAhead:
 			p.schedule = binary.LittleEndian.Uint64(body)
 			p.applied += all - len(rest)
-			return overlay.Date(conn), true
-		case overlay.Unknown:
+			return overlay.TimerDeadline(conn), true
+		case overlay.Unsupported:
 			out.Note(Message{Missing, string(body)})
 		default:
 			for len(rest) > 0 {
-				kind, other, _, after := overlay.Next(rest)
+				kind, other, _, after := overlay.NextRecord(rest)
 				if other != conn || kind < overlay.Open || kind > overlay.Reset {
 					break
 				}
@@ -83,7 +83,7 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 // dial opens a connection to the address in tag. For localhost, or a machine with child processes, it first looks
 // up which program listens on the port.
 func (p *process) dial(tag []byte, out *sim.Outbox[Message]) {
-	to, port := sim.NodeID(overlay.Target(tag)), overlay.Port(tag)
+	to, port := sim.NodeID(overlay.Target(tag)), overlay.DialPort(tag)
 	if to == 0 || p.world.hosts[to-1].children > 0 {
 		_, to = p.world.findListener(p, to, port)
 	}
@@ -97,14 +97,14 @@ func (p *process) dial(tag []byte, out *sim.Outbox[Message]) {
 // that the listening program uses for it.
 func (p *process) translateSocketID(tag []byte, file uint64, to sim.NodeID) {
 	if there := p.world.hosts[to-1].proc; there != nil && there.unixSockets[file] != 0 {
-		overlay.Name(tag, there.unixSockets[file])
+		overlay.SetUnixID(tag, there.unixSockets[file])
 	}
 }
 
 // sendDatagram sends a datagram to the program that reads its port. If the host is reachable but its program has
 // ended, the sender gets a "port unreachable" error after one round trip.
 func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
-	w, to, port := p.world, sim.NodeID(overlay.Target(body)), overlay.Reads(body)
+	w, to, port := p.world, sim.NodeID(overlay.Target(body)), overlay.DatagramPort(body)
 	if w.hosts[to-1].children > 0 {
 		if found, _ := w.findListener(p, to, port); found != 0 {
 			to = found
@@ -113,7 +113,7 @@ func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 	p.translateSocketID(body, port, to)
 	if !w.Up(to) && !w.separated(p.id(), to) {
 		_, roundTrip, _ := w.Horizon()
-		back := overlay.Unread(body)
+		back := overlay.PortUnreachable(body)
 		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(back) })
 		return
 	}

@@ -15,10 +15,10 @@ import (
 func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
 	simulated := map[int]bool{}
-	group := int64(pid)&overlay.Groups != 0
-	pid = p.realPID(int(int64(pid) &^ overlay.Groups))
+	group := int64(pid)&overlay.GroupBit != 0
+	pid = p.realPID(int(int64(pid) &^ overlay.GroupBit))
 	if group {
-		pid = cmp.Or(overlay.Group(pid), pid)
+		pid = cmp.Or(overlay.ProcessGroup(pid), pid)
 	}
 	for _, id := range w.colocated(p.host) {
 		h, osPID := w.hosts[id-1], 0
@@ -31,7 +31,7 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 			continue
 		}
 		simulated[osPID] = true
-		if h == p.host || !group && osPID != pid || group && overlay.Group(osPID) != pid {
+		if h == p.host || !group && osPID != pid || group && overlay.ProcessGroup(osPID) != pid {
 			continue
 		}
 		found = true
@@ -51,8 +51,8 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 		})
 	}
 	for _, first := range p.nativeChildren {
-		for _, other := range overlay.Family(first) {
-			if group && !simulated[other] && overlay.Group(other) == pid {
+		for _, other := range overlay.ProcessTree(first) {
+			if group && !simulated[other] && overlay.ProcessGroup(other) == pid {
 				found = true
 				if process, err := os.FindProcess(other); err == nil {
 					_ = process.Signal(syscall.Signal(signal))

@@ -19,7 +19,7 @@ const programDirFD = 30
 // output and assertions. A process that already exists is attached instead.
 func (p *process) start(now time.Time, skew time.Duration) error {
 	var err error
-	if p.board, err = overlay.NewBoard(); err != nil {
+	if p.board, err = overlay.NewSharedMem(); err != nil {
 		return err
 	}
 	if p.joins {
@@ -29,20 +29,20 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		return err
 	}
 	*p.output = output{}
-	if p.output.file, err = overlay.Memory("gyre-output"); err != nil {
+	if p.output.file, err = overlay.AnonymousFile("gyre-output"); err != nil {
 		return err
 	}
 	p.cmd.Stdout, p.cmd.Stderr = p.output.file, p.output.file
 	*p.asserts = output{}
 	if p.needsStdin {
-		input, typed, err := overlay.Typed()
+		input, typed, err := overlay.StdinPipe()
 		if err != nil {
 			return err
 		}
 		defer input.Close()
 		p.cmd.Stdin, p.stdin = input, typed
 	}
-	p.board.Give(p.cmd, p.config)
+	p.board.Attach(p.cmd, p.config)
 	if !p.world.plan.legacy() {
 		dir, err := os.Open(filepath.Dir(p.cmd.Path))
 		if err != nil {
@@ -53,13 +53,13 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		p.cmd.Args[0] = fmt.Sprintf("/proc/self/fd/%d/%s", programDirFD, filepath.Base(p.cmd.Path))
 	}
 	if p.world.plan.hasSDK {
-		if p.asserts.file, err = overlay.Memory("gyre-assertions"); err != nil {
+		if p.asserts.file, err = overlay.AnonymousFile("gyre-assertions"); err != nil {
 			return err
 		}
 		p.inheritFile(p.asserts.file, sdkOutputFD)
 	}
 	p.configureWire()
-	return errors.Join(p.wire.Start(p.cmd, now, skew), p.wire.Patience(stepTimeout))
+	return errors.Join(p.wire.Start(p.cmd, now, skew), p.wire.SetTimeout(stepTimeout))
 }
 
 // configureWire passes the settings of the machine to the program: ephemeral ports, disk journaling and disk
@@ -75,7 +75,7 @@ func (p *process) configureWire() {
 // sendDiskFaults tells the program the current faults and sync delay of its disk.
 func (p *process) sendDiskFaults() {
 	home := p.host.machine
-	p.wire.Disk(home.faults, time.Duration(home.syncDelay)*time.Microsecond)
+	p.wire.SetDiskFaults(home.faults, time.Duration(home.syncDelay)*time.Microsecond)
 }
 
 // inheritFile makes the program inherit file as descriptor at, which must be higher than all that were assigned

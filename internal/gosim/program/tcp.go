@@ -203,7 +203,7 @@ func (p *process) breakConnection(f *tcpPeer, why string) {
 			}
 		}
 	}
-	p.deliverRecords(string(overlay.Append(nil, overlay.Broken, f.conn, why)))
+	p.deliverRecords(string(overlay.AppendRecord(nil, overlay.Broken, f.conn, why)))
 }
 
 // deliverRecords sends the program records that come from its simulated operating system, not from another
@@ -280,7 +280,7 @@ func (p *process) tryDial(to sim.NodeID, tag []byte) bool {
 	if !p.world.hosts[to-1].poweredOff {
 		return true
 	}
-	silence := string(overlay.Append(nil, overlay.Silence, 0, string(tag)))
+	silence := string(overlay.AppendRecord(nil, overlay.NoAnswer, 0, string(tag)))
 	p.runAt(p.world.Now().Add(synTimeout), func() { p.deliverRecords(silence) })
 	return false
 }

@@ -38,7 +38,7 @@ type world struct {
 	unread        map[uint64]bool        // connections that had unread data when their program ended
 	halfOpenConns map[uint64]bool        // connections that one end has dropped
 	links         map[[2]sim.NodeID]sim.Link
-	door          *overlay.Door         // admits child processes to the simulation
+	door          *overlay.JoinListener // admits child processes to the simulation
 	built         map[string]bool       // by path: whether an executable was built by Gyre
 	roles         map[string]sim.NodeID // the current holder of each role; 0 is nobody
 	outcome       Outcome
@@ -114,7 +114,7 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
 		built: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
 	}
-	if w.door, err = overlay.NewDoor(w.joinPath()); err != nil {
+	if w.door, err = overlay.NewJoinListener(w.joinPath()); err != nil {
 		return nil, err
 	}
 	defer w.door.Close()

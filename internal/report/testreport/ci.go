@@ -35,11 +35,11 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result, failures []*gotest.F
 			Runs: f.Sampled, Wall: f.Took,
 		})
 	}
-	for _, a := range r.Aside {
+	for _, a := range r.Skipped {
 		skipped := ci.Case{
 			Bucket: bucket(a.Test), Status: ci.LeftOut, Detail: skipReasons[a.Reason], Text: a.Detail, Wall: a.Took,
 		}
-		if a.Reason == gotest.Native || a.Reason == gotest.Damaged {
+		if a.Reason == gotest.FailsUnderGoTest || a.Reason == gotest.BadScheduleFile {
 			skipped.Status = ci.New
 		}
 		report.Cases = append(report.Cases, skipped)
@@ -74,8 +74,8 @@ func relativePath(file string) string {
 // skipReasons says in a few words why a test was not run with seeds.
 var skipReasons = map[gotest.SkipReason]string{
 	gotest.SkipsItself:      "it skips itself",
-	gotest.Native:           "it also fails under plain go test",
-	gotest.Damaged:          "a saved schedule cannot be read",
+	gotest.FailsUnderGoTest: "it also fails under plain go test",
+	gotest.BadScheduleFile:  "a saved schedule cannot be read",
 	gotest.NeedsUnavailable: "it needs something that the sandbox lacks",
 	gotest.FailsOnlyInGyre:  "it passes under go test, but fails here under every schedule",
 	gotest.Inconclusive:     "it fails here under every schedule, and go test was inconclusive",

@@ -53,7 +53,7 @@ func summary(r *gotest.Result) string {
 	if n := len(r.Broken); n > 0 {
 		broken = cli.Plural(n, "package") + " failed to build"
 	}
-	if r.Tests()+len(r.Aside)+r.NotReached == 0 {
+	if r.Tests()+len(r.Skipped)+r.NotReached == 0 {
 		return broken
 	}
 	s := cli.Plural(r.Tests(), "test") + " run"
@@ -63,12 +63,12 @@ func summary(r *gotest.Result) string {
 		s += " with " + cli.Plural(int(r.Seeds), "seed")
 	}
 	s += fmt.Sprintf(": %d failed", r.Failed)
-	native, skipped := r.Left(gotest.Native), r.Left(gotest.SkipsItself)
+	native, skipped := r.CountSkipped(gotest.FailsUnderGoTest), r.CountSkipped(gotest.SkipsItself)
 	for _, count := range []struct {
 		n    int
 		text string
 	}{
-		{native, "failing under plain go test"}, {skipped, "skipped"}, {len(r.Aside) - skipped - native, "skipped by Gyre"},
+		{native, "failing under plain go test"}, {skipped, "skipped"}, {len(r.Skipped) - skipped - native, "skipped by Gyre"},
 		{r.InRealTime(), "in real time"}, {r.NotReached, "not reached in time"}, {r.Leaking(), "leaked goroutines"},
 		{r.Nondeterministic(), "ran differently with the same seed"},
 	} {
@@ -162,17 +162,17 @@ func printSkipped(w io.Writer, r *gotest.Result) {
 	for _, err := range r.Broken {
 		fmt.Fprintln(w, err)
 	}
-	for _, t := range r.Aside {
+	for _, t := range r.Skipped {
 		name := fmt.Sprintf("%s (%s)", t.Name, t.Package.Path)
 		switch t.Reason {
-		case gotest.Native:
+		case gotest.FailsUnderGoTest:
 			printLines(w, "%s also fails under plain go test: %s", name, t.Detail)
 		case gotest.NeedsUnavailable:
 			printLines(w, "%s was skipped: it needs %s, which the sandbox lacks. Start it in the test, or use --skip",
 				name, t.Detail)
 		case gotest.FailsOnlyInGyre:
 			printLines(w, "%s was skipped: it passes under go test, but fails here under every schedule: %s", name, t.Detail)
-		case gotest.Damaged:
+		case gotest.BadScheduleFile:
 			printLines(w, "%s has a saved schedule that cannot be read; fix or remove it: %s", name, t.Detail)
 		case gotest.Inconclusive:
 			printLines(w, "%s was skipped: it fails here under every schedule, and go test was inconclusive: %s",

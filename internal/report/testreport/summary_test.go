@@ -24,8 +24,8 @@ func sampleResult() *gotest.Result {
 			{Package: p, Name: "TestA", Seeds: 100, Took: time.Second, LockInversions: inversions},
 			{Package: p, Name: "TestB", Seeds: 120, LockInversions: inversions},
 		},
-		Aside: []gotest.SkippedTest{
-			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.Native, Detail: "c_test.go:3: wrong"},
+		Skipped: []gotest.SkippedTest{
+			{Test: gotest.Test{Package: p, Name: "TestC"}, Reason: gotest.FailsUnderGoTest, Detail: "c_test.go:3: wrong"},
 			{Test: gotest.Test{Package: p, Name: "TestD"}, Reason: gotest.SkipsItself},
 		},
 		Wall: 2 * time.Second,

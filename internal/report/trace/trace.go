@@ -3,7 +3,7 @@
 //	5.214s  rtr1  < create-reply rtr1#1 web ok            from ctl1
 //	5.214s  rtr1  ~ state rtr1#1 web establishing->established created
 //
-// The columns are the simulated time, the node, a mark for the kind of event (see Legend), the canonical text of
+// The columns are the virtual time, the node, a mark for the kind of event (see Legend), the canonical text of
 // the value, and the peer. Formatting costs much more than simulating, so a run is traced by reproducing it.
 package trace
 

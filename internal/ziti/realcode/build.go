@@ -72,7 +72,7 @@ func Build(path string) (Program, error) {
 			return Program{}, err
 		}
 	}
-	if err := overlay.Built(file); err != nil {
+	if err := overlay.CheckBinary(file); err != nil {
 		return Program{}, err
 	}
 	version, err := versionOf(file)

@@ -1,5 +1,5 @@
 // Package realcode runs a scenario of the OpenZiti model on OpenZiti's real code: controllers and routers built
-// from a checkout, each a separate process in simulated time.
+// from a checkout, each a separate process in virtual time.
 //
 // The package translates the model's scenario into a scenario of real programs (translate.go), provisions a
 // cluster with ziti's own commands (provision.go), and runs it with package program. Verdicts come from the
