@@ -1,0 +1,89 @@
+package programreport
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/program"
+)
+
+func TestRecoveredListsAtMostTenFailingStates(t *testing.T) {
+	v := &program.Violation{Property: "expect never torn", Host: "n1", Text: "torn"}
+	bad := program.Recovery{What: "2s unplug n1", Tried: 20, After: 1}
+	want := "2s unplug n1  20 disk states, up to 1 operation later: the programs do not recover from 12\n"
+	for state := range 12 {
+		bad.Failed = append(bad.Failed, program.Failure{Violation: v, After: 1, State: state})
+		if state < 10 {
+			want += fmt.Sprintf("  after=1 state=%d  %s  %s\n", state, v.Proven(), v)
+		}
+	}
+	want += "  and 2 more\n"
+	good := program.Recovery{What: "5s unplug n2", Tried: 1, All: true}
+	const recovers = "5s unplug n2  1 disk state (exhaustive): the programs recover from each\n"
+	var b strings.Builder
+	if failed := Recovered(&b, []program.Recovery{bad, good}); !failed || b.String() != want+recovers {
+		t.Errorf("failed is %v, have\n%swant\n%s", failed, &b, want+recovers)
+	}
+	if Recovered(io.Discard, []program.Recovery{good}) {
+		t.Error("a recovery from every state counts as a failure")
+	}
+}
+
+func TestUnmetPrintsAtMostFiveNotes(t *testing.T) {
+	var b strings.Builder
+	Unmet(&b, &program.Search{Base: &program.Plan{}, Unjudged: strings.Fields("a b c d e f g")})
+	if want := "note: a\nnote: b\nnote: c\nnote: d\nnote: e\nnote: and 2 more\n"; b.String() != want {
+		t.Errorf("have\n%swant\n%s", &b, want)
+	}
+}
+
+func TestBecauseIndentsEachLine(t *testing.T) {
+	var b strings.Builder
+	Because(&b, &program.Violation{Because: []string{"a", "b"}})
+	if want := "    a\n    b\n"; b.String() != want {
+		t.Errorf("have %q, want %q", &b, want)
+	}
+}
+
+func TestShrinkingSavesEachNewScenarioUntilAnError(t *testing.T) {
+	finding := func(settle string) *program.Finding {
+		p, err := program.Parse("kv.txt", "host n1 runs ./kv\nsettle "+settle+"\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &program.Finding{Plan: p, Outcome: &program.Outcome{Violation: &program.Violation{Text: "wrong"}}}
+	}
+	dir := filepath.Join(t.TempDir(), "out")
+	file := filepath.Join(dir, "found.txt")
+	var failed error
+	save := Shrinking(cli.NewLive(io.Discard, false), file, &failed)
+	for _, step := range []struct {
+		name, settle           string
+		hasDir, saved, failing bool
+	}{
+		{"first scenario", "9s", true, true, false},
+		{"the same again", "9s", true, false, false},
+		{"smaller scenario", "8s", true, true, false},
+		{"directory is gone", "7s", false, false, true},
+		{"after an error", "6s", true, false, true},
+	} {
+		err := os.RemoveAll(dir)
+		if err == nil && step.hasDir {
+			err = os.Mkdir(dir, 0o777)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := finding(step.settle)
+		save(f)
+		text, _ := os.ReadFile(file)
+		if (string(text) == f.Text()) != step.saved || (failed != nil) != step.failing {
+			t.Errorf("%s: error %v, the file has %q", step.name, failed, text)
+		}
+	}
+}

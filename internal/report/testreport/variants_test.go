@@ -1,0 +1,110 @@
+package testreport
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/gotest"
+)
+
+func TestFailureIsExplainedByItsOrigin(t *testing.T) {
+	const run = "-run '^TestA$' ./a"
+	for _, c := range []struct {
+		change                     func(*gotest.Failure)
+		origin, explanation, flags string
+	}{
+		{func(*gotest.Failure) {}, "seed 7", "It needs no preemption.", "--seeds 7..7 " + run},
+		{func(f *gotest.Failure) { f.ByDefault, f.Test.Sub = true, "b" }, "default schedule",
+			"It fails under the default schedule, which has no preemptions.", "-run '^TestA$/b' ./a"},
+		{func(f *gotest.Failure) { f.SavedTo, f.Sampled, f.DataRace = "file", 2, true }, "saved schedule",
+			"The saved schedule fails; 2 random schedules passed.|It needs no preemption.", run},
+		{func(f *gotest.Failure) {
+			f.SavedTo, f.NewlySaved, f.FromSeed, f.Reproducible = "file", true, true, false
+		},
+			"seed 7", "The schedule could not be shrunk.", run},
+		{func(f *gotest.Failure) { f.RealTime, f.RealTimeReason = true, "why" }, "seed 7",
+			"It ran in real time, where a seed does not always reproduce a run. It fails in simulated time: why",
+			"--count 20 --seeds 7..7 " + run},
+		{func(f *gotest.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
+			"It needs no preemption.|A replay ran differently: the test depends on something that the seed does not " +
+				"control.|It " + needsEarlierTests + "|The schedule could not be saved: full", "--seeds 7..7 " + run},
+	} {
+		f := &gotest.Failure{Reproducible: true}
+		f.Name, f.Seed, f.Package = "TestA", 7, &gotest.Package{Args: []string{"./a"}}
+		c.change(f)
+		have := [3]string{scheduleOrigin(f), strings.Join(explanationLines(f), "|"), new(Command).reproduceCommand(f)}
+		if want := [3]string{c.origin, c.explanation, "gyre test " + c.flags}; have != want {
+			t.Errorf("have %q\nwant %q", have, want)
+		}
+	}
+}
+
+func TestReproduceCommandKeepsFlagsThatAffectTheRun(t *testing.T) {
+	f := &gotest.Failure{ByDefault: true}
+	f.Name, f.Package = "TestA", &gotest.Package{Flags: []string{"-race"}}
+	c := Command{Short: true, Leaks: true, Skip: "A/b", Args: []string{"-x"}}
+	if have, want := c.reproduceCommand(f), "gyre test -race -short --leaks -skip A/b -run '^TestA$' -args -x"; have != want {
+		t.Errorf("have %s\nwant %s", have, want)
+	}
+}
+
+func TestTraceStartsNearTheFirstDifferenceAndIsCut(t *testing.T) {
+	const merged = "    Trace, merged with that of a passing schedule"
+	for _, c := range []struct {
+		steps, differs       int
+		heading, first, last string
+	}{
+		{80, -1, "    Trace:", "g0", "g79"},
+		{81, 0, merged + ":", "g0", "and 1 more step"},
+		{20, 10, merged + ":", "g0", "g19"},
+		{20, 11, merged + ", after 1 common step:", "g1", "g19"},
+	} {
+		rows := make([]gotest.Row, c.steps)
+		for i := range rows {
+			rows[i].Who = fmt.Sprint("g", i)
+			if i == c.differs {
+				rows[i].Side = gotest.FailingRun
+			}
+		}
+		var b strings.Builder
+		printTrace(&b, rows)
+		lines := strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")
+		if lines[0] != c.heading || strings.Fields(lines[1])[0] != c.first || strings.TrimSpace(lines[len(lines)-1]) != c.last {
+			t.Errorf("want %+v, have\n%s", c, &b)
+		}
+	}
+}
+
+func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
+	p := &gotest.Package{Path: "p"}
+	r := &gotest.Result{
+		Passed: []gotest.Test{
+			{Package: p, Name: "TestA", AlwaysLeaks: true, Nondeterministic: true},
+			{Package: p, Name: "TestB", After: "TestA"},
+			{Package: p, Name: "TestC", RealTime: true, RealTimeReason: "why", Seeds: 1},
+		},
+		Broken: []error{errors.New("q does not build")}, NotReached: 2,
+	}
+	var b strings.Builder
+	(&Command{Verbose: true}).Rest(&b, r)
+	const want = `--- PASS: TestA (p), but it leaks goroutines, but it ran differently with the same seed
+--- PASS: TestB (p)
+--- PASS: TestC (p)
+TestB (p) fails when run alone, also under go test -run, so the tests before
+  it were run first.
+TestC (p) passed with 1 seed in real time. It fails in simulated time: why
+q does not build
+3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached in time, ` +
+		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n"
+	if b.String() != want {
+		t.Errorf("have\n%swant\n%s", &b, want)
+	}
+	if have := summary(&gotest.Result{Broken: r.Broken}); have != "1 package failed to build" {
+		t.Errorf("without tests: %q", have)
+	}
+	if have := Progress(gotest.Progress{Seeds: 3, Runs: 2, Failed: 1}); have != "3 seeds  2 runs  1 failed" {
+		t.Errorf("progress: %q", have)
+	}
+}
