@@ -35,6 +35,7 @@ func Reports() []Report {
 		f := strings.Split(strings.TrimSpace(line), " | ")
 		switch {
 		case line[0] == '#':
+		// The columns are: scenario, issues, symptom, causes, version to run or "-", and violated property.
 		case len(f) == 6:
 			r := Report{Name: f[0], Issues: f[1], Said: f[2], Played: strings.Trim(f[4], "-"), Property: f[5]}
 			r.Fact, r.Also, _ = strings.Cut(f[3], " ")
@@ -56,6 +57,7 @@ func (r *Report) resolveVersions() {
 	fact := facts.Of(r.Fact)
 	if fact.In == "ziti" {
 		has, mended := fact.Pair()
+		// The scenario's text does not name the buggy version (has, less its "v"), so the table's version has the bug.
 		if r.Played != "" && !strings.Contains(string(text), has[1:]) {
 			has, mended, r.Played = r.Played, fact.MendedFor("ziti", r.Played), ""
 		}
@@ -64,6 +66,7 @@ func (r *Report) resolveVersions() {
 	}
 	_, client, _ := strings.Cut(string(text), " client=")
 	r.In = strings.Fields(client)[0]
+	// A client is written NAME-VERSION, as in sdk-golang-1.2.7.
 	if at := strings.LastIndexByte(r.In, '-'); facts.Numbers(r.In[at+1:]) != nil {
 		if mended := fact.MendedFor(r.In[:at], r.In[at+1:]); mended != "" {
 			r.Mended = r.In[:at+1] + strings.TrimPrefix(mended, "v")

@@ -83,7 +83,7 @@ func actKindOf(m *model.Msg, received bool) actKind {
 		default:
 			return actRefused
 		}
-	// Nodes use this note to say why they refused a request, or were refused.
+	// A controller uses this note to say why it refused a request.
 	case model.NoteWhy:
 		return actRefused
 	case model.NoteGaveUp:

@@ -120,9 +120,9 @@ func (c *Cluster) configureBooted(id sim.NodeID) {
 // Settle ends every fault, completes a half-done upgrade, and starts everything that is down.
 func (c *Cluster) Settle() { c.SettleWithout(nil) }
 
-// SettleWithout begins the settle phase like Settle, but leaves the faults of the broken nodes and their links in
-// force. It heals links first, then completes an upgrade, then repairs and starts each node, and finally ends
-// faults that have no host.
+// SettleWithout begins the settle phase, the fault-free end of a run, but leaves the faults of the broken nodes and
+// their links in force. It heals links first, then completes an upgrade, then repairs and starts each node, and finally
+// ends faults that have no host.
 func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 	c.Timeline.End(func(t harness.Target) bool {
 		return t.Peer != 0 && !slices.Contains(broken, t.Peer) && !slices.Contains(broken, t.Host)
@@ -148,6 +148,7 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 // told of while they were not members and, if it was told to forget every member, those that have left, since
 // nobody else can tell it.
 func (c *Cluster) dropNonMembers(router sim.NodeID) {
+	// alone means that the router was told to forget every current member.
 	alone := len(c.forgotten[router]) > 0
 	for ctl := sim.NodeID(1); c.isController(ctl); ctl++ {
 		alone = alone && (!c.isMember(ctl) || slices.Contains(c.forgotten[router], ctl))
@@ -168,6 +169,7 @@ func (c *Cluster) dropNonMembers(router sim.NodeID) {
 // setEndpoint adds a controller to a router's endpoints (on) or removes it. A removed controller is not learned
 // from other controllers either. It returns why that changes nothing, or an empty string.
 func (c *Cluster) setEndpoint(router, ctl sim.NodeID, on bool) string {
+	// Move ctl from the known to the forgotten controllers, or the other way if on is set.
 	from, to := &c.told[router], &c.forgotten[router]
 	kind, why := model.OpDisconnect, "has forgotten "
 	if on {

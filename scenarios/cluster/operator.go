@@ -54,6 +54,7 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 func (c *Cluster) sendRequest(key subject) {
 	first := &c.operator.queues[key][0]
 	if c.Now().Sub(first.since) > OperatorPatience {
+		// An earlier attempt may still have taken effect.
 		c.policies.unsure[key] = true
 		why := "given up after " + OperatorPatience.String()
 		if first.lastRefusal != 0 {
@@ -113,6 +114,7 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 	if !ok {
 		return
 	}
+	// Life numbers a node's processes, so another value means that it has restarted.
 	lost := !c.Up(p.node) || c.Life(p.node) != p.life || c.Now().Sub(p.call) >= ReplyPatience
 	if lost {
 		c.sendRequest(p.key)

@@ -31,8 +31,10 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 		sim.Assert(err == nil, "%s: %v", release, err)
 	}
 	config.Version, config.From = version, c.running[id].Release
+	// Without lists the safeguards that are switched off, and Cured the bugs that are fixed.
 	config.Release, config.Bugs, config.Without, config.Cured = a.Release, a.Bugs, a.Without, a.Cured
 	config.FromSigned = c.running[id].SignsSessions()
+	// Switch on the bugs of this version that the run assumes to trigger.
 	config.Suppose(a.Version)
 	c.running[id] = &config
 }

@@ -48,6 +48,7 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 			c.writePolicy(e)
 		}
 	}
+	// Index restricts the delete to the terminators that were created since at.
 	c.enqueue(subject{}, "restore", model.Msg{Kind: model.OpEntry, Index: uint64(at),
 		Body: &model.Entry{Verb: model.DeleteTerms}})
 	c.Timeline.Add(c.Now().Add(sim.Second), c.restartControllers)

@@ -44,9 +44,9 @@ const (
 	markEnd     = "-- end --"
 )
 
-// New builds the corpus entry for one failure. o must come from a run without Options.Set, b must be one of its
-// buckets, and how says how it was found. New computes the causal explanation if o lacks it, and checks that the
-// entry can be parsed back. The caller adds the trace.
+// New builds the corpus entry (a saved failure) for outcome o, which must come from a run without Options.Set. b is the
+// bucket (property, evidence and cause) of one of its violations, and how says how it was found. New computes the
+// causal explanation if o lacks it, and checks that the entry can be parsed back. The caller adds the trace.
 func New(o *play.Outcome, b verdict.Bucket, how string) (*Entry, error) {
 	found := o.Explain(b.Property)
 	if !slices.Contains(found.Buckets, b) {
@@ -215,6 +215,7 @@ func (e *Entry) Replay(o play.Options) (*Replayed, error) {
 		}
 	}
 	switch {
+	// A Fault is a failed assertion of the simulation.
 	case out.Fault != nil && e.Property != verdict.Fault:
 		r.Why = "fault: " + oneLine(out.Fault.Text)
 	case out.Limit != nil:

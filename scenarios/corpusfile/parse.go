@@ -256,6 +256,7 @@ func (r *entryReader) readTrace() error {
 // as the scenario.
 func (r *entryReader) validateHeader() error {
 	e := r.entry
+	// The offsets from r.top are the lines of the fields, whose order is fixed.
 	if _, err := plan.Algorithm(e.Algorithm); err != nil {
 		return r.errorf(r.top+1, "algorithm: %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	q, s := *p, seed.Stream("design")
 	q.Settings = slices.Clone(p.Settings)
+	// The first choice of a question is its default; listing it twice makes it more likely.
 	cost := model.Question{Name: "gossip-cost", Choices: []model.Choice{"", "", "10us", "5ms"}}
 	for _, open := range append(new(model.Design).Questions(), cost) {
 		choice := open.Choices[s.Below(uint64(len(open.Choices)))]
@@ -29,11 +30,12 @@ func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	return &q
 }
 
-// addDrain adds a directive that drains a random one of the initially hosted services, at a random time before the
-// settle phase.
+// addDrain adds a directive with which the operator drains (gives the precedence "failed" to) the terminators of a
+// random initially hosted service, at a random time before the settle phase.
 func addDrain(p *plan.Plan, s *sim.Stream) {
 	var all []plan.Directive
 	add := func(service string, router sim.NodeID, _ int) {
+		// Node ids count from 1, and routers come after controllers and spares.
 		on := routerName(int(router) - 1 - p.Controllers - p.Spares)
 		all = append(all, plan.Directive{Verb: "drain", Service: service, Nodes: []string{on}})
 	}

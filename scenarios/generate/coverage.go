@@ -91,7 +91,9 @@ type terminatorState struct {
 	abstract int // abstract is the current result of abstractState.
 }
 
-// NewScout returns a scout for a run of the scenario.
+// NewScout returns an observer that measures the state coverage of a run of p: which transitions between abstract
+// states its terminators make. It starts out knowing how many terminators of each service the scenario's header binds
+// to each router.
 func NewScout(p *plan.Plan) *Scout {
 	s := &Scout{plan: p, controllers: p.Controllers + p.Spares, byTerm: map[model.TermID]*terminatorState{},
 		log: ledger.New()}
@@ -118,7 +120,8 @@ func (s *Scout) Interest() sim.Interest {
 	return sim.Interest{Inputs: []sim.InputKind{sim.Boot}, Effects: []sim.EffectKind{sim.Note}}
 }
 
-// Input implements sim.Observer: a process that starts has no registry and no channel.
+// Input resets the coverage state of a node when its process starts (see sim.Observer). A controller is no longer the
+// leader. A router has no control channels and an empty registry, which is a transition for each of its terminators.
 func (s *Scout) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind != sim.Boot {
 		return
@@ -140,8 +143,8 @@ func (s *Scout) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 // Event implements sim.Observer.
 func (s *Scout) Event(sim.Time, sim.Outside) {}
 
-// Effect implements sim.Observer. It follows the notes with which nodes report applied log entries, changes of
-// leader, and the state of a router.
+// Effect updates the state from which coverage is computed (see sim.Observer). It follows the notes with which nodes
+// report applied log entries, changes of leader, and the state of a router.
 func (s *Scout) Effect(stamp sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Note {
 		return
@@ -151,6 +154,7 @@ func (s *Scout) Effect(stamp sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteApplied:
 		s.handleApplied(m)
 	case model.NoteLeader:
+		// The flag On means that the node became the leader, and m.Index is its raft term.
 		if m.Flags&model.On != 0 && m.Index >= s.term {
 			s.setLeader(stamp.Node, m.Index)
 		} else if m.Flags&model.On == 0 && s.leader == stamp.Node {
@@ -176,6 +180,7 @@ func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
 		k := s.terminator(r, id, m.Service, m.N)
+		// Ignore the removal of an id that a newer one has replaced.
 		if m.State != model.Absent || k.entry == m.Term {
 			k.entry, k.state = m.Term, m.State
 		}
@@ -184,6 +189,7 @@ func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
 	case model.NoteFollows:
 		r.follows = m.Peer
 	case model.NoteChannel:
+		// The flag On means that the channel to controller m.Peer is up.
 		if m.Flags&model.On != 0 {
 			r.channels |= 1 << m.Peer
 		} else {
@@ -200,8 +206,8 @@ func (s *Scout) setLeader(id sim.NodeID, term uint64) {
 	}
 }
 
-// handleApplied updates the terminators' rows and policies from a log entry, the first time that any controller
-// applies it.
+// handleApplied updates the terminators' database rows and policies from a log entry, the first time that any
+// controller applies it, and records the resulting transitions for coverage.
 func (s *Scout) handleApplied(m *model.Msg) {
 	if s.log.Apply(m) == nil {
 		return
@@ -282,6 +288,7 @@ func (s *Scout) recordTransition(r *routerState, k *terminatorState) {
 // state, its rows, whether it is wanted, the router's channels, and the leader that the router follows; the
 // constants rowStates, channelStates and leaderStates list their values.
 func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
+	// 0: no database row; 1: one, with the id that the router has; 2: one, with another id; 3: several.
 	row := 0
 	switch {
 	case len(k.rows) > 1:
@@ -291,6 +298,7 @@ func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
 	case len(k.rows) == 1:
 		row = 1
 	}
+	// The router is connected to 0: no controller; 1: followers only; 2: some, including the leader; 3: all.
 	channel := 0
 	switch {
 	case r.channels == 0:
@@ -301,6 +309,7 @@ func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
 	default:
 		channel = 1
 	}
+	// The router believes in 0: no leader; 1: the wrong one; 2: the right one.
 	follows := 1
 	switch r.follows {
 	case 0:

@@ -88,6 +88,7 @@ func Plan(seed sim.Seed, c Config) *plan.Plan {
 // from the start. Small clusters are the most likely, and routers times services stays within genRows.
 func (g *generator) generateTopology(s sim.Stream) {
 	p, c := g.plan, g.config
+	// The arguments are pairs of a number of controllers and its weight; three is the most likely.
 	p.Controllers = min(c.Controllers, pickWeighted(&s, 1, 2, 2, 4, 3, 9, 4, 1, 5, 4, 6, 1, 7, 2, 8, 1, 9, 1))
 	p.Voters = p.Controllers
 	if p.Controllers > 2 && s.Chance(1, 8) {
@@ -101,6 +102,7 @@ func (g *generator) generateTopology(s sim.Stream) {
 	for p.Routers*services > genRows {
 		services /= 2
 	}
+	// each is how many of the services every router hosts; 0 means all.
 	each := 0
 	if services > 1 && p.Routers > 1 && s.Chance(1, 2) {
 		each = 1 + int(s.Below(uint64(services)))
@@ -219,6 +221,7 @@ func (g *generator) generateSettings(s sim.Stream) {
 		all := tunableParams()
 		for range 1 + s.Below(3) {
 			i := s.Below(uint64(len(all)))
+			// An empty name marks a parameter that is set already.
 			if k := all[i]; k.name != "" {
 				set(k.name, k.values[s.Below(uint64(len(k.values)))])
 				all[i].name = ""
@@ -265,6 +268,7 @@ func (g *generator) addPrioritySchedule(s sim.Stream) {
 				plan.Pair{From: routerName(k), To: controllerName(i)})
 		}
 	}
+	// Shuffle the links, and give each one rank more latency than the one before.
 	for i := range pairs {
 		k := i + int(s.Below(uint64(len(pairs)-i)))
 		pairs[i], pairs[k] = pairs[k], pairs[i]

@@ -68,9 +68,9 @@ const (
 	waitMax     = 35 * sim.Second
 )
 
-// commit adds a draft to the scenario and reports true, unless that would make some directive impossible to
-// execute: two episodes change one node at once, a directive needs a leader when there may be none, or a write of
-// the operator could time out.
+// commit adds a draft, the directives of one episode (such as a crash and its restart), to the scenario and reports
+// true, unless that would make some directive impossible to execute: two episodes change one node at once, a directive
+// needs a leader when there may be none, or a write of the operator could time out.
 func (g *generator) commit(d *draft) bool {
 	all := g.constraints
 	all.busy = append(slices.Clip(all.busy), d.busy...)
@@ -141,7 +141,7 @@ func writeSucceeds(a operatorWrite, noWrites []span) bool {
 }
 
 // leaderlessSpans returns when the cluster may have no leader: while too few voters are up, and for a while after any
-// controller went down or came back.
+// controller went down or came back. absent lists when each controller is down or partitioned.
 func (g *generator) leaderlessSpans(absent []span) []span {
 	voters := g.plan.Voters
 	if g.memberLeaves || g.plan.Spares > 0 {
@@ -151,6 +151,7 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 	for _, a := range absent {
 		leaderless = append(leaderless, span{from: a.from, to: a.from.Add(electionMax)},
 			span{from: a.to, to: a.to.Add(electionMax)})
+		// Count the voters that are absent when a begins, and find when the first of them returns.
 		gone, back := 0, a.to
 		for _, b := range absent {
 			if b.from <= a.from && a.from <= b.to && int(b.node) <= g.plan.Voters {
@@ -194,8 +195,8 @@ func (g *generator) addInitialConnects() {
 	}
 }
 
-// pickTime draws a time for an episode of the given length. Half of the time it is shortly after another directive,
-// because faults that come together find more.
+// pickTime picks a random start for an episode (a group of related directives) of the given length. Half of the time it
+// is shortly after another directive, because faults that come together find more bugs.
 func (g *generator) pickTime(length sim.Duration) sim.Time {
 	last := max(g.from, g.to.Add(-length))
 	if n := len(g.plan.Steps); n > 0 && g.rng.Chance(1, 2) {

@@ -14,6 +14,7 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 	s := seed.Stream("mutate")
 	const attempts = 20
 	for range attempts {
+		// Mutations can make a scenario invalid. If all attempts do, only the seed changes.
 		q := p.Clone()
 		q.Name = what
 		q.Expect = nil
@@ -84,6 +85,7 @@ func shift(p *plan.Plan, d *plan.Directive, by sim.Duration) {
 func mutateNumbers(d *plan.Directive, s *sim.Stream) {
 	scale := func(x sim.Duration) sim.Duration { return x * sim.Duration(1+s.Below(8)) / 4 }
 	switch usage := plan.Form(d.Verb).Usage; {
+	// The directive repeats, and Span is its period.
 	case d.Until > 0:
 		d.Span = max(100*sim.Millisecond, scale(d.Span))
 		d.Until = min(d.Until, d.At.Add(60*d.Span))

@@ -81,6 +81,7 @@ func partitionEpisode(g *generator) *draft {
 			s.Groups = [][]string{slices.Clone(sides[0]), slices.Clone(sides[1])}
 		}
 	})
+	// Tell later episodes that an isolated controller may have been the leader. Node 0 stands for the cluster.
 	if len(isolated) > 0 {
 		d.leaderMayChange(at, at)
 		d.leaderMayChange(at.Add(length), at.Add(length))

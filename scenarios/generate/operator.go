@@ -77,6 +77,7 @@ func blinkEpisode(g *generator) *draft {
 	for i, verb := range verbs {
 		d.addWrite(at.Add(sim.Duration(i)*gap), verb, service, on)
 	}
+	// The service may come back with another number of terminators.
 	if verbs[0] == "retire" {
 		d.steps[1].Count = g.pickTerminatorCount()
 	}
@@ -107,7 +108,8 @@ func hostEpisode(g *generator) *draft {
 	return d
 }
 
-// splitPolicyEpisode writes the two policies of a new service one after the other, in either order.
+// splitPolicyEpisode writes the two policies of a new service one after the other, in either order: bind makes the
+// routers try to host it, and allow lets controllers create its terminators.
 func splitPolicyEpisode(g *generator) *draft {
 	g.newServices++
 	name := "new" + strconv.Itoa(g.newServices)
@@ -184,7 +186,8 @@ func reconnectEpisode(g *generator) *draft {
 	return d
 }
 
-// massRetireEpisode retires the whole family of services at once and hosts some of it again.
+// massRetireEpisode stops hosting all the numbered services (svc1 to svcN, the family) at once, and later hosts all of
+// them or the first one again. It returns nil if the scenario has no such services, or too many.
 func massRetireEpisode(g *generator) *draft {
 	family := &g.plan.Services[0]
 	if family.Count == 0 || family.Count*g.plan.Routers > 300 {

@@ -21,9 +21,9 @@ func allEpisodes() []episode {
 	return slices.Concat(processEpisodes(), networkEpisodes(), operatorEpisodes(), recipes())
 }
 
-// chooseEpisodes returns the episodes to add to this scenario. For swarm testing it enables each kind with a
-// probability that is itself random (toggle is always enabled), shuffles their copies, and keeps at most
-// Config.Cards.
+// chooseEpisodes returns the episodes (groups of related directives, such as a crash and its restart) to add to this
+// scenario. For swarm testing it enables each kind with a probability that is itself random (toggle is always enabled),
+// shuffles as many copies of each as its weight says, and keeps at most Config.Cards.
 func (g *generator) chooseEpisodes() []episode {
 	var chosen []episode
 	rare := 1 + g.swarm.Below(4) // from one in two to one in five
@@ -50,8 +50,9 @@ func (g *generator) chooseEpisodes() []episode {
 	return chosen[:min(len(chosen), most)]
 }
 
-// addEpisode generates an instance of an episode and commits it. It tries up to six times to find one that fits
-// the constraints and avoids Config.Without, and otherwise skips the episode.
+// addEpisode adds a random instance of an episode (a group of related directives) to the scenario. It tries up to six
+// times to find one that does not conflict with the earlier episodes and has no directive of Config.Without, and
+// otherwise skips the episode.
 func (g *generator) addEpisode(c episode) {
 	const attempts = 6
 	for range attempts {
@@ -117,8 +118,8 @@ func processEpisodes() []episode {
 	}
 }
 
-// crashEpisode kills some processes and starts them again later. If after is not 0, it kills them in the middle of a
-// step.
+// crashEpisode returns directives that kill some processes and start them again later. If after is not 0, each is
+// killed in the middle of a step, after that many of the step's effects.
 func (g *generator) crashEpisode(after int) *draft {
 	ids := g.pickNodes()
 	down := g.pickMillis(50, 1000, 5000, 20_000, 60_000, 180_000)
@@ -143,6 +144,7 @@ func crashLeaderEpisode(g *generator) *draft {
 	d.add(at, "crash", func(s *plan.Directive) {
 		s.Nodes = []string{plan.GroupLeader}
 		if g.chance(1, 2) {
+			// Count is the number of effects of its step after which the process dies.
 			s.Count = 1 + int(g.rng.Below(8))
 		}
 	})
@@ -240,6 +242,7 @@ func skewEpisode(g *generator) *draft {
 	length := g.pickMillis(5000, 60_000)
 	at := g.pickTime(length)
 	d := &draft{}
+	// Span is the offset of the clocks, and 0 sets them right again.
 	d.add(at, "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
 	d.add(at.Add(length), "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), 0 })
 	if g.isController(ids[0]) {
@@ -279,6 +282,7 @@ func lagEpisode(g *generator) *draft {
 	d := &draft{}
 	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
 	d.add(at.Add(length), "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), 0 })
+	// Constrain other episodes: the controllers must be running at both directives. Node 0 stands for the cluster.
 	for _, id := range ids {
 		d.alive = append(d.alive, span{id, at, at}, span{id, at.Add(length), at.Add(length)})
 	}
@@ -286,6 +290,8 @@ func lagEpisode(g *generator) *draft {
 	return d
 }
 
+// readOnlyEpisode returns directives that make the cluster refuse writes for a while, as it does when its controllers
+// run different versions. No write of the operator is scheduled meanwhile.
 func readOnlyEpisode(g *generator) *draft {
 	length := g.pickMillis(3000, 20_000, 120_000, 300_000)
 	at := g.pickTime(length)
@@ -328,6 +334,7 @@ func membershipEpisode(g *generator) *draft {
 	at := g.pickTime(0)
 	d := &draft{}
 	d.writes = []operatorWrite{{at, at, 500 * sim.Millisecond}}
+	// tried["join"] counts the spares that have been used.
 	if g.tried["join"] < p.Spares && (g.chance(1, 2) || g.memberLeaves || p.Voters < 3) {
 		name := controllerName(p.Controllers + g.tried["join"])
 		g.tried["join"]++

@@ -20,8 +20,8 @@ func recipes() []episode {
 	}
 }
 
-// spinRecipe breaks a control channel, so that the controller reconnects and is asked about sessions that it never
-// knew (ziti#1936).
+// spinRecipe returns a directive that breaks a control channel, so that the router reconnects and asks the controller
+// about sessions that it never knew. That made routers create and delete terminators over and over (ziti#1936).
 func spinRecipe(g *generator) *draft {
 	router, ctl := g.pickRouter(), g.pickController()
 	at := g.pickTime(0)
@@ -45,6 +45,8 @@ func upgradeRecipe(g *generator) *draft {
 	d.add(at, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	d.add(on1, "read-only", func(s *plan.Directive) { s.Word = "on" })
 	d.add(on1.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
+	// Constrain other episodes: the retire must finish before the read-only window, which admits no write and no second
+	// window. Node 0 stands for the cluster.
 	d.writes = []operatorWrite{{at, at, on1.Sub(at) - 1}}
 	d.busy = []span{{0, on1, on1.Add(length)}}
 	d.noWrites = []span{{0, on1, on1.Add(length + sim.Second)}}
@@ -134,6 +136,8 @@ func laggingPolicy(g *generator) *draft {
 	d.add(writeAt.Add(g.pickMillis(100, 1000, 5000)), "host", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	end := at.Add(by + 10*sim.Second)
 	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
+	// Constrain other episodes: both controllers keep running, and there is a leader except during the election. Node 0
+	// stands for the cluster.
 	d.alive = []span{{leader, start, end}, {follower, start, end}}
 	d.needLeader = []sim.Time{start, at, writeAt, writeAt.Add(5 * sim.Second)}
 	d.unsureLeader = []span{{0, start + 1, at - 1}}

@@ -64,6 +64,7 @@ func (g *generator) sdkEpisode(s *sim.Stream) *draft {
 		d.steps = append(d.steps, plan.Directive{At: from, Verb: "stall", Pairs: pair},
 			plan.Directive{At: from.Add(length), Verb: "unstall", Pairs: pair})
 	}
+	// No other episode may disturb the process meanwhile.
 	d.busy = append(d.busy, span{p.Node(name), from, from.Add(length + sim.Second)})
 	return d
 }

@@ -21,6 +21,7 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	}
 	const tail = cluster.OperatorPatience + cluster.ReplyPatience
 	quiet := settleStart(p).Add(tail)
+	// The bound grows with the number of terminators that the scenario can create.
 	rows := 0
 	p.EachHosted(func(_ string, _ sim.NodeID, count int) { rows += count })
 	for i := range p.Steps {
@@ -50,6 +51,8 @@ func settleStart(p *plan.Plan) sim.Time {
 	for i := range p.Steps {
 		d := &p.Steps[i]
 		settle = max(settle, d.At.Add(d.For))
+		// A repeating directive ends at Until, unless it disturbs nothing (Quiet). A restart ends when the node is up
+		// again.
 		switch form := plan.Form(d.Verb); {
 		case form.Usage.Has("every=") && !form.Quiet:
 			settle = max(settle, d.Until)

@@ -72,9 +72,9 @@ func (s *Survey) Sites() []Site {
 	return s.sites[:min(len(s.sites), SitesMax)]
 }
 
-// Input implements sim.Observer. It finishes the previous step and, if this one delivers a message that matters to
-// terminators, records a site for losing it. If the receiver answers from a recently changed database, it also
-// records one for a stale read.
+// Input looks for sites, the points at which a fault can be injected (see sim.Observer). It finishes the previous step
+// and, if this one delivers a message that matters to terminators, records a site for losing it. If the receiver
+// answers from a recently changed database, it also records one for a stale read.
 func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 	s.finishStep()
 	s.stamp, s.repeatedInstant = stamp, s.steps[stamp.Node] == stamp.At
@@ -130,7 +130,8 @@ func (s *Survey) finishStep() {
 	s.matters, s.effects, s.crashPoints = false, 0, s.crashPoints[:0]
 }
 
-// add records a site once. A scenario cannot distinguish two steps of one node at one time.
+// add records a point at which a fault can be injected, unless it is at time 0 or recorded already. A scenario cannot
+// distinguish two steps of one node at one time.
 func (s *Survey) add(site Site) {
 	if site.At <= 0 {
 		return
@@ -170,8 +171,8 @@ const (
 	sweepLead  = 2 * sim.Millisecond // and starts before the entry is handed over to be applied
 )
 
-// Disturb returns the scenario with the fault of this site added as ordinary directives, so the result can be shrunk
-// and saved.
+// Disturb returns a copy of p with one fault injected at s: a crash, a lagging controller or a broken connection. The
+// fault is written as ordinary directives, so the result can be shrunk and saved. A seed of 0 keeps that of p.
 func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 	q := p.Clone()
 	names := q.Names()

@@ -47,8 +47,10 @@ func (p *Plan) DropControllers(from, to int) {
 	p.renameNodes(func(name string) string { return renumber(name, "ctl", from, to) })
 }
 
-// DropSDKs removes sdk lines, and whatever names their processes. The processes after them get lower numbers.
+// DropSDKs removes the sdk lines p.SDKs[from:to], and every mention of their processes. The processes after them get
+// lower numbers.
 func (p *Plan) DropSDKs(from, to int) {
+	// A line can declare several processes. Those numbered first+1 to last are removed.
 	first, last := 0, 0
 	for i := range p.SDKs[:to] {
 		last += p.SDKs[i].Number()

@@ -73,6 +73,7 @@ func Update(text string, got func(property string) []Line) string {
 		if i+1 < len(lines) && isFence(strings.TrimSpace(lines[i+1])) {
 			i++
 		}
+		// Read the block up to an empty line. If the next expect line follows directly, insert an empty line.
 		old := []Line{}
 		for i++; i < len(lines) && strings.TrimSpace(lines[i]) != ""; i++ {
 			if _, next := parseExpectLine(lines[i]); next {

@@ -20,6 +20,7 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 			repetitions, TurnsMax)
 		return
 	}
+	// requests counts the operator's writes for one repetition: one for each node and service.
 	requests := max(1, len(p.plan.Resolve(d.Nodes, 0)))
 	switch {
 	case usage.Has("SERVICE"):
@@ -113,6 +114,7 @@ func (p *Plan) anyLinkBetween(groups [][]string) bool {
 				sides++
 			}
 		}
+		// Routers have no links to each other, so some side must have a controller or an SDK process.
 		if sides > 1 && controllers+sdks > 0 {
 			return true
 		}

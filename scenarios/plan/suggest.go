@@ -76,6 +76,7 @@ func (p *parser) joinNodeLists(words []string) []string {
 	for i := len(words) - 2; i > 0; i-- {
 		list, comma := strings.CutSuffix(words[i], ",")
 		next, _, _ := strings.Cut(words[i+1], ",")
+		// Merge if the word ends with a comma, or if its last name and the next word's first name are both nodes.
 		if comma || node(list[strings.LastIndexByte(list, ',')+1:]) && node(next) {
 			words[i] = list + "," + words[i+1]
 			words = slices.Delete(words, i+1, i+2)

@@ -54,6 +54,7 @@ func (p *Plan) OwnVersion() string {
 	for _, v := range p.Versions {
 		ids := p.Members(v.Nodes)
 		named += len(ids)
+		// Node 1 is the first controller.
 		if slices.Contains(ids, 1) {
 			first = v.Release
 		}
@@ -64,8 +65,8 @@ func (p *Plan) OwnVersion() string {
 	return first
 }
 
-// OtherReleases returns the releases that nodes run besides that of the algorithm under test, ascending: those that the
-// scenario names, and those whose tunneler a router runs.
+// OtherReleases returns, in ascending order, the releases that nodes run besides under, the release under test: those
+// that version lines and upgrades name, and those whose tunneler (a router's hosting code) is used.
 func (p *Plan) OtherReleases(under model.Release, params *model.Params) []model.Release {
 	var list []model.Release
 	add := func(name string) {

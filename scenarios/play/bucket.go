@@ -37,9 +37,9 @@ func faultClass(text string) string {
 	return strings.Join(strings.Fields(b.String()), "-")
 }
 
-// causalClass returns the cause of a violation as a short text: the problem of its subject, if there is one, and the
-// actions that led to it. The actions are listed oldest first and each once, because the number of repetitions depends
-// on the size of the scenario.
+// causalClass returns the cause of a violation as a short key for deduplication: what is wrong with the terminator, if
+// that is known, and the actions that led to it, as in "no-row:created>refused>dropped". The actions are listed oldest
+// first and each once, because the number of repetitions depends on the size of the scenario.
 func causalClass(v *verdict.Verdict) string {
 	class := v.Class
 	if class == "" && v.Problem == "" {

@@ -18,6 +18,8 @@ func buildConfig(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.
 	for id, name := range names.Services {
 		services[name] = model.ServiceID(id)
 	}
+	// Without lists the safeguards that are switched off, Cured the bugs that are fixed, and Genesis the log entries
+	// that precede the run.
 	c := &model.Config{
 		Release: a.Release, Bugs: a.Bugs, Without: a.Without, Cured: a.Cured, Others: p.OtherReleases(a.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
@@ -79,6 +81,7 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 			client, _ = model.ParseClient(s.Client) // it was read before
 		}
 		via, maxTerminators := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
+		// Probes enables latency probes, which are simulated only where they can matter; see findSilentFaults.
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: via,
 			Issuer: max(p.Node(s.Legacy), single), Client: client, Max: maxTerminators,

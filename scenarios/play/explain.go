@@ -22,6 +22,7 @@ type Explained struct {
 // expensive, so Run does not; Explain replays the run for the violations that are not yet explained. If properties
 // are named it explains only those, and stops the replay as soon as it has seen what led to them.
 func (o *Outcome) Explain(properties ...string) Explained {
+	// A Fault is a failed assertion. A bucket is the key by which failures are deduplicated.
 	if o.Fault != nil {
 		b := verdict.Bucket{Property: verdict.Fault, Class: faultClass(o.Fault.Text), Algorithm: o.Algorithm.Name}
 		return Explained{o, []verdict.Bucket{b}}

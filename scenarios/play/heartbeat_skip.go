@@ -52,8 +52,9 @@ func (h *heartbeatSkip) due(now sim.Time) bool {
 	return !h.muted && now.Sub(h.lastActivity) > h.idleNeeded
 }
 
-// Input implements sim.Observer. It remembers the last step with heartbeats, and counts as activity any input
-// other than a timer, deferred work, a delivery or a routine connection.
+// Input watches for activity, which delays the muting of heartbeats or shows that it came too early (see sim.Observer).
+// Any input counts other than a timer, deferred work, a delivery or a routine connection. It also remembers the last
+// step that ran with heartbeats.
 func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !h.muted {
 		h.lastFullStep = s.Step

@@ -144,6 +144,7 @@ func (r *runner) buildWorld() {
 	running := r.cluster.Running
 	for id := 1; id < len(r.config.Names.Nodes); id++ {
 		self := sim.NodeID(id)
+		// Lanes are the work queues of a host. Start with a controller, and replace it for the other roles.
 		lanes := controller.LanesOf(r.config)
 		boot := func(uint32) sim.Node[model.Msg] { return controller.New(running(self), self) }
 		switch {
@@ -276,12 +277,14 @@ func (r *runner) run() {
 		r.timeline.Add(f.At, func() { r.cluster.Reseed(f.Seed) })
 	}
 	end := settle.Add(max(r.plan.Settle, r.options.Settle) + r.installScheduler(settle))
+	// A remedy is an extra directive at the end, to test whether it ends an outage.
 	if r.remedy != nil {
 		r.timeline.Direct(r.remedy)
 		end = end.Add(remedyWatched)
 	}
 	r.runUntil(end)
 	now := r.cluster.Now()
+	// The run stopped early because only heartbeats could follow, so it counts as complete.
 	if r.idle {
 		now = end
 	}
@@ -297,6 +300,7 @@ func (r *runner) run() {
 		}
 		for i := range r.report.Verdicts {
 			v := &r.report.Verdicts[i]
+			// An advisory verdict decides nothing, unless the scenario has an expectation for the property.
 			v.Advisory = v.Advisory && !r.plan.Expects(v.Property)
 		}
 	}
@@ -339,6 +343,7 @@ func (r *runner) afterEvent() bool {
 	}
 	if r.settling && r.options.endsEarly() && r.timeline.Over() {
 		r.maybeSkipHeartbeats()
+		// Stop if only heartbeats can follow, or if muting them was premature and the run must be repeated.
 		r.idle = r.checker.AtRest() || r.skip != nil && r.skip.invalidated
 	}
 	return !r.idle && (r.options.Enough == nil || !r.options.Enough())

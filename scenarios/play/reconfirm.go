@@ -36,6 +36,7 @@ func runForks(o *Outcome, options Options, n uint64) error {
 	runs := uint64(0)
 	stream := o.Seed.Stream("forks")
 	for range n {
+		// Quiet is the time of the last external event.
 		options.Fork = &Fork{At: o.Report.Quiet, Seed: sim.Seed(stream.Next())}
 		other, err := Run(o.Plan, options)
 		if err != nil {

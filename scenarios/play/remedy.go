@@ -72,6 +72,7 @@ func newRemedyWatcher(cfg *model.Config, s model.ServiceID, after sim.Time) *rem
 		x.Begin(&cfg.Genesis[i])
 	}
 	x.Changed = func(int32) {
+		// Blind lists the controllers whose clients cannot reach the service.
 		switch reached := len(x.Blind(s)) == 0; {
 		case x.Now < x.after:
 		case reached && x.recoveredAt == sim.Never:

@@ -90,6 +90,7 @@ func ParseOrder(text string) (*Order, error) {
 		return nil, fmt.Errorf("an order has at most %d switches", switchesMax)
 	}
 	for word := range strings.SplitSeq(text, ",") {
+		// Without a letter i is 0, so the point is empty and fails to parse.
 		i := max(0, strings.IndexAny(word, string([]SwitchKind{OtherMove, CrashHost, CrashWithin})))
 		point, pointErr := strconv.ParseUint(word[:i], 10, 30)
 		n, numberErr := strconv.ParseUint(word[min(i+1, len(word)):], 10, 30)
@@ -146,6 +147,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 		return 0
 	}
 	p.Number, p.Moves, p.Victims = p.Number+1, moves, p.Victims[:0]
+	// List the processes that may crash here. crashHash is 0 until one has crashed.
 	for id := sim.NodeID(1); h.crashHash == 0 && c.Now() < h.Crashes && int(id) <= c.Hosts(); id++ {
 		if c.Up(id) {
 			p.Victims = append(p.Victims, id)
@@ -154,6 +156,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 	if visit := h.options.Order.Visit; visit != nil {
 		visit(*p)
 	}
+	// Apply the switches (deviations from the default schedule) for this point.
 	for ; move >= 0 && len(h.remaining) > 0 && h.remaining[0].Point == p.Number; h.remaining = h.remaining[1:] {
 		switch s := h.remaining[0]; {
 		case s.Kind == OtherMove && s.N < len(moves):

@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// Summary describes the verdict on a property in the form that expectations have: the status, the rung of a violation,
-// and the most useful detail. Equal runs have equal summaries.
+// Summary describes the verdict on a property in the form that a scenario's expect blocks have: the status, the kind of
+// evidence for a violation (Rung), and the most useful detail. Equal runs have equal summaries.
 func Summary(o *Outcome, property string) string {
 	if o.Fault != nil {
 		return formatSummary("fault", fmt.Sprintf("step %d: %s", o.Events, o.Fault.Text))
@@ -27,6 +27,7 @@ func Summary(o *Outcome, property string) string {
 		return formatSummary(verdict.NotJudged.String(), "")
 	case v.Status == verdict.Unknown:
 		return formatSummary(v.Status.String(), v.Text)
+	// Churn is the number of creates and deletes per outside event.
 	case v.Status == verdict.Holds && property == "no-spin":
 		return formatSummary(v.Status.String(), "churn "+thousandths(o.Report.Churn))
 	default:
@@ -42,11 +43,12 @@ func formatSummary(status, rest string) string {
 	return fmt.Sprintf("%-8s  %s", status, rest)
 }
 
-// violationDetails describes a violation in a few words: the period and length of a spin, or else which terminator
-// is wrong and since when.
+// violationDetails describes a violation in a few words: the period and length of a spin (a terminator that is created
+// and deleted over and over), or else which terminator is wrong and since when.
 func violationDetails(o *Outcome, v *verdict.Verdict) string {
 	operations := strconv.FormatUint(v.Creates+v.Deletes, 10) + " lifecycle operations"
 	switch {
+	// The state of the whole world repeats, so the spin never ends.
 	case v.Rung == verdict.Lasso:
 		return fmt.Sprintf("period %s, for ever", v.Period)
 	case v.Period > 0:

@@ -47,13 +47,15 @@ func (s *shrinker) shrinkServices() {
 	}
 }
 
-// shrinkService simplifies service line i. It tries to remove or shorten a family of services, to use fewer
-// routers and terminators, and to turn a family of one into a plain service.
+// shrinkService simplifies service line i, keeping each change with which the scenario still fails. It tries to remove
+// or shorten a family of services (svc1 to svcN), to use fewer routers and terminators, and to turn a family of one
+// into a plain service.
 func (s *shrinker) shrinkService(i int) {
 	if s.Best.Services[i].Count > 0 {
 		if s.Try(func(p *plan.Plan) { dropFamily(p) }) {
 			return
 		}
+		// Below returns smaller numbers to try; [1:] skips 0.
 		for _, n := range harness.Below(s.Best.Services[i].Count)[1:] {
 			if s.Try(func(p *plan.Plan) { truncateFamily(p, i, n) }) {
 				break

@@ -42,11 +42,11 @@ type Stats struct {
 	From, To    int    // directives before and after
 }
 
-// Plan shrinks a failing scenario to a minimal case: fewer directives, a smaller cluster, rounder and earlier
-// times. It repeats its passes until none makes progress or the budget is used up. The result fails in the same
-// bucket and skips no more directives than p. It has the seed, settings and settle time of the options built in,
-// so run it without them. Shrinking is deterministic. An error means that p does not fail in the bucket or cannot
-// be run.
+// Plan shrinks a failing scenario to a minimal case: fewer directives, a smaller cluster, rounder and earlier times. It
+// repeats its passes until none makes progress or the budget is used up. The result fails in the same bucket (property,
+// evidence and cause) and skips no more directives than p. It has the seed, settings and settle time of the options
+// built in, so run it without them. Shrinking is deterministic. An error means that p does not fail in the bucket or
+// cannot be run.
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	s := &shrinker{options: o}
 	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap,
@@ -125,6 +125,7 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 	if err != nil {
 		return fmt.Errorf("the plan cannot be shrunk, for it cannot be read back: %w", err)
 	}
+	// Holds is an algorithm that must keep passing. Drop that requirement if it fails from the start.
 	if !s.passesWithBaseline(parsed, s.runOptions) {
 		s.options.Holds = model.Algorithm{}
 	}
@@ -165,6 +166,7 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 		return nil, false
 	}
 	run := s.runOptions
+	// Limit the candidate's events, unless the original run already ended at a limit.
 	if most := s.events + s.events/4 + eventsMore; !s.limited && (run.Events == 0 || most < run.Events) {
 		run.Events = most
 	}

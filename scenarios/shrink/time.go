@@ -17,8 +17,8 @@ func (s *shrinker) shrinkSettle() {
 	s.Round(func(p *plan.Plan) *sim.Duration { return &p.Settle }, harness.Roundings)
 }
 
-// shrinkSettleDelay tries to start the settle phase right after the last directive, or else after a shorter and
-// rounder delay.
+// shrinkSettleDelay tries to start the settle phase (the fault-free end of a run) right after the last directive, or
+// else after a shorter and rounder delay. s.Try keeps a change if the scenario still fails.
 func (s *shrinker) shrinkSettleDelay() {
 	if s.Best.SettleAt == 0 || s.Try(func(p *plan.Plan) { p.SettleAt = 0 }) {
 		return
