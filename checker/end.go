@@ -101,34 +101,34 @@ func (c *Checker) collectEndState() *endState {
 	e := &endState{order: c.sortedPlaces()}
 	unhosted := c.unhostedRows(e.order)
 	for _, i := range e.order {
-		p := &c.view.Places[i]
-		if !c.view.Routers[p.Owner].Connected() || c.view.Stalled(p) {
+		place := &c.view.Places[i]
+		if !c.view.Routers[place.Owner].Connected() || c.view.Stalled(place) {
 			continue
 		}
 		e.checkedPlaces++
-		if p.Want == ledger.Wanted {
+		if place.Want == ledger.Wanted {
 			e.wanted++
-			if !p.Wrong {
+			if !place.Wrong {
 				e.right++
 			}
-			if p.Hosted == 0 {
-				e.missing = append(e.missing, finding{i, 0, c.placeName(i) + gaveUpText(p), problemCode(p)})
+			if place.Hosted == 0 {
+				e.missing = append(e.missing, finding{i, 0, c.placeName(i) + gaveUpText(place), problemCode(place)})
 			}
 		}
-		if p.Creates > 0 || len(p.Rows) > 0 {
+		if place.Creates > 0 || len(place.Rows) > 0 {
 			e.withRows++
 		}
-		if len(p.Rows) > 1 {
-			e.duplicates = append(e.duplicates, finding{i, 0, fmt.Sprintf("%s (%d rows)", c.placeName(i), len(p.Rows)),
+		if len(place.Rows) > 1 {
+			e.duplicates = append(e.duplicates, finding{i, 0, fmt.Sprintf("%s (%d rows)", c.placeName(i), len(place.Rows)),
 				problemSeveral})
 		}
-		if p.Wrong {
-			e.wrong = append(e.wrong, finding{i, 0, c.placeName(i) + " " + describeProblem(p), problemCode(p)})
+		if place.Wrong {
+			e.wrong = append(e.wrong, finding{i, 0, c.placeName(i) + " " + describeProblem(place), problemCode(place)})
 		}
 		// unhosted is sorted like e.order, so the rows of this place are at its front.
 		for ; len(unhosted) > 0 && unhosted[0].Place == i; unhosted = unhosted[1:] {
 			what := problemUnhosted
-			if p.Want == ledger.Unwanted {
+			if place.Want == ledger.Unwanted {
 				what = problemUnwanted
 			}
 			id := unhosted[0].ID

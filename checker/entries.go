@@ -48,24 +48,24 @@ func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since
 // event does not count. The terminator is named after its place (router, service and index) according to its router's
 // registry. If that is not known, it is named after the router, or after the place of its database row.
 func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transient {
-	l := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: -1}
+	problem := transient{since: max(since, c.quietSince), text: text, problem: text, term: t.ID, place: -1}
 	switch {
 	case t.EntryPlace >= 0:
-		l.place = t.EntryPlace
+		problem.place = t.EntryPlace
 	case t.Row:
-		l.place = t.Place
+		problem.place = t.Place
 	}
 	switch {
 	// No router has the terminator in its registry.
 	case t.Host < 0:
-		l.name = c.placeName(t.Place)
+		problem.name = c.placeName(t.Place)
 	case t.EntryPlace < 0:
-		l.name = c.nodeName(c.view.Routers[t.Host].Node)
+		problem.name = c.nodeName(c.view.Routers[t.Host].Node)
 	default:
-		l.name = c.placeName(t.EntryPlace)
+		problem.name = c.placeName(t.EntryPlace)
 	}
-	l.name += " " + c.termName(t.ID)
-	return l
+	problem.name += " " + c.termName(t.ID)
+	return problem
 }
 
 // transientVerdict returns the verdict for states that must not outlast the bound. The property is violated if one of
@@ -82,15 +82,15 @@ func (c *Checker) transientVerdict(e *endState, found []transient, none string) 
 	var first *transient
 	texts, since := []string{}, c.now
 	for i := range found {
-		l := &found[i]
-		if c.now.Sub(l.since) < bound.Length {
+		problem := &found[i]
+		if c.now.Sub(problem.since) < bound.Length {
 			continue
 		}
 		if first == nil {
-			first = l
+			first = problem
 		}
-		since = min(since, l.since)
-		texts = append(texts, l.name+" "+l.text)
+		since = min(since, problem.since)
+		texts = append(texts, problem.name+" "+problem.text)
 	}
 	switch {
 	case first != nil:

@@ -71,13 +71,13 @@ func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	l.probes++
 	// Hashing is expensive, so double the distance between probes after every probeEvery of them.
 	l.skip = 1<<min(l.probes/probeEvery, rareMax) - 1
-	back := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
+	recurrence := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
 	// Held means that the state recurred without a random draw. l.place is the terminator whose create led to the
 	// probe.
 	if l.loop.Held {
 		l.claimed = l.place
-	} else if back.Times > 0 && l.chance.Times == 0 {
-		l.chance = chanceLoop{back, l.place}
+	} else if recurrence.Times > 0 && l.chance.Times == 0 {
+		l.chance = chanceLoop{recurrence, l.place}
 	}
 }
 

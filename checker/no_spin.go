@@ -211,21 +211,21 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}
 	}
 	var worst *episode
-	at, others := int32(0), -1
+	worstPlace, others := int32(0), -1
 	for _, i := range end.order {
-		p := x.stateOf(i)
-		if p == nil {
+		state := x.stateOf(i)
+		if state == nil {
 			continue
 		}
-		e := p.worstEpisode(c.settled, c.outsideEvents)
+		e := state.worstEpisode(c.settled, c.outsideEvents)
 		if !e.proven {
 			continue
 		}
 		others++
 		thisLoops := c.lasso.loop.Held && c.lasso.claimed == i
-		worstLoops := c.lasso.loop.Held && c.lasso.claimed == at
+		worstLoops := c.lasso.loop.Held && c.lasso.claimed == worstPlace
 		if worst == nil || thisLoops || e.deletes > worst.deletes && !worstLoops {
-			worst, at = e, i
+			worst, worstPlace = e, i
 		}
 	}
 	if worst == nil {
@@ -235,19 +235,20 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: worst.first, Period: worst.periods.median(),
 		Length: worst.last.Sub(worst.first), Creates: worst.creates, Deletes: worst.deletes,
-		Going: worst.stillGoing(c.now), Growth: worst.growthRatio(), Subject: c.subject(at, c.view.Places[at].Newest),
-		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[at].cycle},
+		Going: worst.stillGoing(c.now), Growth: worst.growthRatio(),
+		Subject:  c.subject(worstPlace, c.view.Places[worstPlace].Newest),
+		Evidence: verdict.Evidence{Kind: verdict.OfUndo, Undo: worst.undo, Cycle: x.spins[worstPlace].cycle},
 	}
-	v.Say(verdict.Sentence{Who: c.placeName(at), What: worst.describe(c, c.view.Places[at].Wrong)})
+	v.Say(verdict.Sentence{Who: c.placeName(worstPlace), What: worst.describe(c, c.view.Places[worstPlace].Wrong)})
 	v.Remark("%s", worst.describeCause())
-	if l := &c.lasso.loop; l.Held && c.lasso.claimed == at {
+	if l := &c.lasso.loop; l.Held && c.lasso.claimed == worstPlace {
 		v.Rung, v.Period = verdict.Lasso, l.Period
 		v.Loop = &verdict.Loop{At: l.From.At, Period: l.Period, Event: l.From.Events, Events: l.Again.Events - l.From.Events,
 			State: l.Hash, Confirmed: l.Confirmed}
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
 			"so it never ends (%s)", formatSpan(l.Period), periodsText(l.Confirmed))
 	}
-	if a := &c.lasso.chance; a.Times > 0 && a.place == at && v.Rung != verdict.Lasso {
+	if a := &c.lasso.chance; a.Times > 0 && a.place == worstPlace && v.Rung != verdict.Lasso {
 		v.Fairness = c.describeFairness(a)
 		v.Remark("%s", v.Fairness)
 	}

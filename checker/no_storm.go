@@ -195,14 +195,14 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
 	// by is the index of the meter with the peak; it encodes the router and the kind of request.
-	peak, at, by := x.peak, x.peakAt, x.peakBy
+	peak, at, peakMeter := x.peak, x.peakAt, x.peakBy
 	if busiest >= 0 && x.meters[busiest].most > peak {
-		peak, at, by = x.meters[busiest].most, x.meters[busiest].mostAt, busiest
+		peak, at, peakMeter = x.meters[busiest].most, x.meters[busiest].mostAt, busiest
 	}
 	if peak > x.maxRate(c) {
-		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: at, Subject: c.sender(by),
-			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(c.sender(by).Router), peak,
-				request(by%int(routerRequestKinds)), formatTime(at))}
+		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: at, Subject: c.sender(peakMeter),
+			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(c.sender(peakMeter).Router), peak,
+				request(peakMeter%int(routerRequestKinds)), formatTime(at))}
 		v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
 			"at the earliest", x.maxRate(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
 			formatSpan(2*x.fastest))

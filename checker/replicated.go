@@ -91,20 +91,20 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, e *mod
 	if ctl == nil {
 		return
 	}
-	slot := x.find(note.Index)
+	firstApply := x.find(note.Index)
 	switch {
-	case slot == nil:
+	case firstApply == nil:
 		ctl.applied, ctl.checked = max(ctl.applied, note.Index), true
 		return // too old to compare
-	case slot.code != note.Code:
+	case firstApply.code != note.Code:
 		x.recordDivergence(s, differentResult, e)
-	case !equalEntries(slot.entry, e):
+	case !equalEntries(firstApply.entry, e):
 		x.recordDivergence(s, differentEntry, e)
 	}
 	switch {
 	// The controller has not applied the entry that precedes this one.
-	case slot.prev > ctl.applied:
-		x.recordDivergence(s, skippedEntry, slot.entry)
+	case firstApply.prev > ctl.applied:
+		x.recordDivergence(s, skippedEntry, firstApply.entry)
 	case note.Index <= ctl.applied && !ctl.mayRepeat:
 		x.recordDivergence(s, reappliedEntry, e)
 	}

@@ -65,9 +65,9 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 		return
 	}
 	t := &c.view.Terms[i]
-	u := c.history(t)
-	*u = rowHistory{undo: undo{createdAt: s.At, created: s.Step, outsides: c.outsideEvents}}
-	u.addKnown(s.Step)
+	history := c.history(t)
+	*history = rowHistory{undo: undo{createdAt: s.At, created: s.Step, outsides: c.outsideEvents}}
+	history.addKnown(s.Step)
 	c.creates++
 	if wentWrong {
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowAppeared})

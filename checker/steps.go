@@ -54,30 +54,30 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 		x.grow(at)
 	}
 	x.newest = s.Step
-	f := &x.ring[at]
-	*f = stepRecord{at: s.At, back: uint32(s.Step - s.Cause)}
+	record := &x.ring[at]
+	*record = stepRecord{at: s.At, back: uint32(s.Step - s.Cause)}
 	if s.Cause == 0 {
-		f.back = 0
+		record.back = 0
 	}
 	switch in.Kind {
 	case sim.Expire:
-		f.kind = timerStep
+		record.kind = timerStep
 	case sim.Deliver:
 		switch in.Msg.Kind {
 		case model.CreateRequest:
-			f.kind = gotCreateRequest
+			record.kind = gotCreateRequest
 		case model.RemoveRequest:
-			f.kind = gotRemoveRequest
+			record.kind = gotRemoveRequest
 		case model.CreateReply:
-			f.kind = gotCreateReply
+			record.kind = gotCreateReply
 		case model.RemoveReply:
-			f.kind = gotRemoveReply
+			record.kind = gotRemoveReply
 		}
 		// f.term is the terminator that the message is about. A batch counts only if it names exactly one.
-		if f.kind != otherStep {
-			f.term = in.Msg.Term
-			if list, ok := in.Msg.Body.(*model.TermList); ok && f.term == 0 && len(list.Terms) == 1 {
-				f.term = list.Terms[0]
+		if record.kind != otherStep {
+			record.term = in.Msg.Term
+			if list, ok := in.Msg.Body.(*model.TermList); ok && record.term == 0 && len(list.Terms) == 1 {
+				record.term = list.Terms[0]
 			}
 		}
 	}
@@ -154,23 +154,23 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 		if slices.Contains(u.known[:u.knownCount], step) {
 			return causality{true, false, viaTicker}
 		}
-		f := x.find(step)
-		if f == nil {
+		record := x.find(step)
+		if record == nil {
 			break
 		}
-		if f.term != 0 && f.term != row && (f.kind == gotCreateReply || f.kind == gotRemoveReply) {
+		if record.term != 0 && record.term != row && (record.kind == gotCreateReply || record.kind == gotRemoveReply) {
 			asked := gotCreateRequest
-			if f.kind == gotRemoveReply {
+			if record.kind == gotRemoveReply {
 				asked = gotRemoveRequest
 			}
-			step = x.findRequest(step, max(1, u.created), asked, f.term)
+			step = x.findRequest(step, max(1, u.created), asked, record.term)
 			continue
 		}
-		cause := f.cause(step)
+		cause := record.cause(step)
 		// A long timer may be periodic, and so may have been armed by an unrelated step.
-		if f.kind == timerStep {
+		if record.kind == timerStep {
 			armed := x.find(cause)
-			viaTicker = viaTicker || armed == nil || f.at.Sub(armed.at) >= ticker
+			viaTicker = viaTicker || armed == nil || record.at.Sub(armed.at) >= ticker
 		}
 		step = cause
 	}

@@ -63,28 +63,28 @@ func (s *cycleStep) refusal() (throttled, failed bool) {
 
 // classify names the kind of feedback loop behind one cycle of a spin, and gives the reason in a sentence. The
 // first class whose symptoms the cycle shows wins; if it shows none, the class is unfollowed.
-func (r *Recording) classify(t *cycle) (class, why string) {
-	decision, signs := &t.steps[0], t.symptoms()
-	who, owner := r.node(decision.node), t.Owner
+func (r *Recording) classify(spinCycle *cycle) (class, why string) {
+	decision, signs := &spinCycle.steps[0], spinCycle.symptoms()
+	who, owner := r.node(decision.node), spinCycle.Owner
 	version := r.appliedIndex(decision.n, decision.node)
 	switch {
 	// A controller queued the delete before it had applied the create, whose log index is t.Index.
-	case t.By == verdict.QueuedDelete && version < t.Index:
-		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, t.Index, version)
+	case spinCycle.By == verdict.QueuedDelete && version < spinCycle.Index:
+		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, version)
 	case signs.sessionGone:
-		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, t.Index)
+		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, spinCycle.Index)
 	case decision.node != owner:
 		return twoWriters, fmt.Sprintf("%s undoes what %s writes", who, r.node(owner))
 	case signs.throttled:
 		return starvation, fmt.Sprintf("%s is refused for want of room, and undoes what it has", who)
 	// The router began to delete the terminator before its create was applied.
-	case t.Early:
+	case spinCycle.Early:
 		return retryStorm, fmt.Sprintf("no answer came in time: %s had given %s up and tried again before its create "+
-			"was applied", who, r.term(t.Term))
+			"was applied", who, r.term(spinCycle.Term))
 	case signs.failed:
 		return retryStorm, fmt.Sprintf("%s undoes and tries again because a request failed", who)
 	// A periodic timer lies between the create and the decision to undo it.
-	case t.Ticker && signs.createAnswered:
+	case spinCycle.Ticker && signs.createAnswered:
 		return resonance, fmt.Sprintf("a timer of %s comes round when its own write has settled, and begins the next", who)
 	case signs.createAnswered:
 		return echo, fmt.Sprintf("%s reacts to the answer to its own write", who)

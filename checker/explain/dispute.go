@@ -41,13 +41,13 @@ func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 			about = s.term
 		}
 		next := uint64(s.cause)
-		x := cycleStep{step: s, n: n}
+		visited := cycleStep{step: s, n: n}
 		for a := range r.actsOf(n) {
 			if a.received || a.kind == 0 {
 				continue
 			}
 			if a.term == u.Term || a.term == u.Row || a.term == 0 {
-				x.acts = append(x.acts, a)
+				visited.acts = append(visited.acts, a)
 			}
 			if a.kind == model.NoteApplied && a.term == about {
 				if asked := r.requestArrival(about, a.entry.Verb, n, 0); asked != 0 && asked >= u.Before {
@@ -55,8 +55,9 @@ func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 				}
 			}
 		}
-		if len(x.acts) > 0 || n == u.Before || len(c.steps) == 0 || !r.onlyRelays(s, u.Term) || !r.onlyRelays(s, u.Row) {
-			c.steps = append(c.steps, x)
+		if len(visited.acts) > 0 || n == u.Before || len(c.steps) == 0 || !r.onlyRelays(s, u.Term) ||
+			!r.onlyRelays(s, u.Row) {
+			c.steps = append(c.steps, visited)
 		}
 		if c.closed && n < u.Before && s.input == sim.Deliver {
 			return c
@@ -89,8 +90,8 @@ func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 // appendTurn adds a step to d, the explanation of a spin's cycle. Consecutive steps of one node are merged into one
 // turn, which says what the node read and then did. A turn shows the first input that the node read, but prefers a
 // refusal, which the explanation may refer to.
-func (r *Recording) appendTurn(d *verdict.Dispute, t *cycle, s *cycleStep) {
-	read, did := r.describeRead(s), r.deeds(t, s)
+func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleStep) {
+	read, did := r.describeRead(s), r.deeds(spinCycle, s)
 	last := len(d.Turns) - 1
 	if last >= 0 && d.Turns[last].Node == s.node {
 		p := &d.Turns[last]

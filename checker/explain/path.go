@@ -61,7 +61,7 @@ func (r *Recording) pathTo(a *act) chain {
 		if last.input == sim.Deliver && last.term != 0 {
 			about = last.term
 		}
-		what, by := r.actionInStep(n, a.term, about)
+		what, requestedAt := r.actionInStep(n, a.term, about)
 		if what != actNone || !r.onlyRelays(last, a.term) {
 			c.add(r, n, what, a.term)
 		}
@@ -71,8 +71,8 @@ func (r *Recording) pathTo(a *act) chain {
 			}
 			return c
 		}
-		next = by
-		if by == 0 {
+		next = requestedAt
+		if requestedAt == 0 {
 			next = r.predecessor(n, what, a.term)
 		}
 	}

@@ -217,9 +217,9 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // log says at m.Index, the index that the controller had applied. It records the read with that state of the service,
 // for checkPosition. A read from a state that is no longer remembered is only counted.
 func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
-	r := h.service(c.service)
-	n := len(r.window) - 1
-	for n >= 0 && r.window[n].index > m.Index {
+	service := h.service(c.service)
+	n := len(service.window) - 1
+	for n >= 0 && service.window[n].index > m.Index {
 		n--
 	}
 	if n < 0 {
@@ -228,38 +228,38 @@ func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	}
 	j.tick()
 	h.reads++
-	x := &r.window[n]
-	if m.N != uint16(x.count) {
-		h.relaxed.add(j.step, x.logStep, j.at, About{Service: c.service}, func() string {
+	state := &service.window[n]
+	if m.N != uint16(state.count) {
+		h.relaxed.add(j.step, state.logStep, j.at, About{Service: c.service}, func() string {
 			return fmt.Sprintf("%s: %s answered %d at %s, from index %d, where the log has %d", j.service(c.service),
-				j.node(by), m.N, point(j.at), m.Index, x.count)
+				j.node(by), m.N, point(j.at), m.Index, state.count)
 		})
 		return
 	}
-	if x.reads == 0 {
-		x.by, x.from, x.when, x.step = by, m.Index, j.at, j.step
+	if state.reads == 0 {
+		state.by, state.from, state.when, state.step = by, m.Index, j.at, j.step
 	}
-	x.reads++
-	x.last = max(x.last, c.at)
-	h.checkStrict(j, c, r, x, by, r.first+uint64(n))
+	state.reads++
+	state.last = max(state.last, c.at)
+	h.checkStrict(j, c, service, state, by, service.first+uint64(n))
 	if j.record != nil {
 		// A stale read is allowed, so date its call back to when the state that it saw ended.
 		from := c.seq
-		if n+1 < len(r.window) {
-			from = min(from, r.window[n+1].seq)
+		if n+1 < len(service.window) {
+			from = min(from, service.window[n+1].seq)
 		}
-		j.record.lookup(j, c.service, by, m, from, r.first+uint64(n))
+		j.record.lookup(j, c.service, by, m, from, service.first+uint64(n))
 	}
 }
 
 // checkStrict checks a read against strict linearizability: it must reflect everything that was written or read before
 // it began. Failures are reported but are no violation. x is the state of the service that was read, and at is its
 // sequence number.
-func (h *hosting) checkStrict(j *Judge, c *call, r *register, x *change, by sim.NodeID, at uint64) {
+func (h *hosting) checkStrict(j *Judge, c *call, service *register, state *change, by sim.NodeID, at uint64) {
 	// c.floor is the newest state that any client had seen. It is as of the call only if c.prompt is set.
 	stale := c.prompt && at < c.floor
 	// With no write under way and no optional terminator, the count must be exactly the wanted one.
-	unlikeWrite := !stale && r.writes == 0 && r.tolerated == 0 && x.count != r.wanted
+	unlikeWrite := !stale && service.writes == 0 && service.tolerated == 0 && state.count != service.wanted
 	if stale {
 		h.stale++
 	}
@@ -267,13 +267,14 @@ func (h *hosting) checkStrict(j *Judge, c *call, r *register, x *change, by sim.
 		h.early++
 	}
 	if stale || unlikeWrite {
-		h.strict.add(j.step, x.logStep, j.at, About{Service: c.service}, func() string {
+		h.strict.add(j.step, state.logStep, j.at, About{Service: c.service}, func() string {
 			if stale {
 				return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
-					j.node(by), x.count, point(j.at), x.index)
+					j.node(by), state.count, point(j.at), state.index)
 			}
-			return fmt.Sprintf("%s answered %d at %s, where %d was written", j.node(by), x.count, point(j.at), r.wanted)
+			return fmt.Sprintf("%s answered %d at %s, where %d was written", j.node(by), state.count, point(j.at),
+				service.wanted)
 		})
 	}
-	r.floor = max(r.floor, at)
+	service.floor = max(service.floor, at)
 }

@@ -109,27 +109,27 @@ func (k *keys) retire(i int32) {
 // too many are waiting, the oldest are removed regardless.
 func (k *keys) forgetRetired(least uint64) {
 	for k.head < len(k.retired) {
-		f := k.retired[k.head]
-		if f.index > least && len(k.retired)-k.head < retiredMax {
+		oldest := k.retired[k.head]
+		if oldest.index > least && len(k.retired)-k.head < retiredMax {
 			break
 		}
 		k.head++
-		i, ok := k.at[f.id]
+		i, ok := k.at[oldest.id]
 		if !ok {
 			continue
 		}
-		x := &k.list[i]
-		x.retired = false
+		term := &k.list[i]
+		term.retired = false
 		// The id is in use if its row exists (an odd number of changes), an operation is open, or no completed
 		// operation has seen its latest change.
-		if x.now&1 == 1 || x.first != 0 || x.floor != x.now {
+		if term.now&1 == 1 || term.first != 0 || term.floor != term.now {
 			continue
 		}
-		if x.index > f.index {
+		if term.index > oldest.index {
 			k.retire(i)
 			continue
 		}
-		delete(k.at, x.id)
+		delete(k.at, term.id)
 		k.free = append(k.free, i)
 	}
 	// Compact the queue once half of it is consumed.

@@ -105,20 +105,20 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 		slot = int32(len(k.ops))
 		k.ops = append(k.ops, operation{})
 	}
-	x := &k.list[at]
-	x.asked = max(x.asked, gen)
+	term := &k.list[at]
+	term.asked = max(term.asked, gen)
 	if v == create {
-		x.service, x.n = e.Msg.Service, e.Msg.N
+		term.service, term.n = e.Msg.Service, e.Msg.N
 	}
 	k.ops[slot] = operation{verb: v, key: at, peer: j.wires.peer(e.Conn, r.node), conn: e.Conn, req: e.Msg.Req, gen: gen,
-		floor: x.floor, seen: x.seen, call: j.at, seq: j.tick()}
+		floor: term.floor, seen: term.seen, call: j.at, seq: j.tick()}
 	// Append to the id's linked list of operations. Links are slot numbers plus one, so 0 means none.
-	if x.last == 0 {
-		x.first = slot + 1
+	if term.last == 0 {
+		term.first = slot + 1
 	} else {
-		k.ops[x.last-1].next = slot + 1
+		k.ops[term.last-1].next = slot + 1
 	}
-	x.last = slot + 1
+	term.last = slot + 1
 	r.open = append(r.open, slot)
 }
 
@@ -128,27 +128,27 @@ func (j *Judge) closeOperation(r *client, n int) {
 	k := &j.keys
 	slot := r.open[n]
 	r.open = append(r.open[:n], r.open[n+1:]...)
-	o := &k.ops[slot]
-	x := &k.list[o.key]
+	op := &k.ops[slot]
+	term := &k.list[op.key]
 	// Unlink the operation from the id's list. Links are slot numbers plus one, so 0 means none.
 	previous := int32(0)
-	for i := x.first; i != 0; i = k.ops[i-1].next {
+	for i := term.first; i != 0; i = k.ops[i-1].next {
 		if i-1 != slot {
 			previous = i
 			continue
 		}
 		if previous == 0 {
-			x.first = o.next
+			term.first = op.next
 		} else {
-			k.ops[previous-1].next = o.next
+			k.ops[previous-1].next = op.next
 		}
-		if x.last == i {
-			x.last = previous
+		if term.last == i {
+			term.last = previous
 		}
 		break
 	}
 	k.spare = append(k.spare, slot)
-	k.retire(o.key)
+	k.retire(op.key)
 }
 
 // connectionLost gives up the operations that a router sent over a connection that is gone. Their outcome is
@@ -191,29 +191,29 @@ func (j *Judge) handleReply(r *client, a *answer) {
 		v = remove
 	}
 	for n := 0; n < len(r.open); n++ {
-		o := &j.keys.ops[r.open[n]]
+		op := &j.keys.ops[r.open[n]]
 		// Skip operations of other requests, and those that were sent to another controller.
-		if o.req != a.m.Req || o.verb != v || o.peer != 0 && a.by != o.peer {
+		if op.req != a.m.Req || op.verb != v || op.peer != 0 && a.by != op.peer {
 			continue
 		}
-		x := &j.keys.list[o.key]
+		term := &j.keys.list[op.key]
 		code := a.m.Code
 		// Only success is definite, or "not found" for a remove.
-		if code != model.OK && (o.verb == create || code != model.NotFound) {
+		if code != model.OK && (op.verb == create || code != model.NotFound) {
 			j.lose(r, n)
 			n--
 			continue
 		}
 		j.tick()
 		j.outcomes.judged++
-		if !x.admit(o.verb, o.own, o.floor) {
-			about := About{x.router, x.service, x.n, x.id}
-			j.registryViolation.add(j.step, 0, a.at, about, func() string { return j.describeNonlinearizable(r, o, x, a) })
+		if !term.admit(op.verb, op.own, op.floor) {
+			about := About{term.router, term.service, term.n, term.id}
+			j.registryViolation.add(j.step, 0, a.at, about, func() string { return j.describeNonlinearizable(r, op, term, a) })
 		}
 		if j.record != nil {
-			j.record.addRouterOp(j, r.node, o, true, code)
+			j.record.addRouterOp(j, r.node, op, true, code)
 		}
-		j.checkRowRead(r, o, x, a)
+		j.checkRowRead(r, op, term, a)
 		j.closeOperation(r, n)
 		n--
 	}
@@ -262,14 +262,14 @@ func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
 // wait there, the write is assigned to none. Their answers are then checked as reads, which is never stricter.
 func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	k := &j.keys
-	x := &k.list[i]
-	x.now++
-	x.before, x.index, x.changed = x.index, j.index, j.at
+	term := &k.list[i]
+	term.now++
+	term.before, term.index, term.changed = term.index, j.index, j.at
 	// owner and the links of the list are slot numbers plus one, so 0 means none.
 	owner := int32(0)
 	if e.Origin == model.ByRouter {
 		several := false
-		for n := x.first; n != 0; n = k.ops[n-1].next {
+		for n := term.first; n != 0; n = k.ops[n-1].next {
 			if o := &k.ops[n-1]; o.verb == v && o.own == 0 && o.peer == e.Source {
 				several = several || owner != 0
 				owner = n
@@ -279,11 +279,11 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 			owner = 0
 		}
 		if owner != 0 {
-			k.ops[owner-1].own, k.ops[owner-1].effect = x.now, j.seq
+			k.ops[owner-1].own, k.ops[owner-1].effect = term.now, j.seq
 		}
 	}
 	if j.record != nil && owner == 0 {
-		j.record.addInternalWrite(j, x, e, v)
+		j.record.addInternalWrite(j, term, e, v)
 	}
 	if e.Origin != model.ByRouter {
 		return

@@ -23,26 +23,27 @@ func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
 	j.record = nil
 	h := &j.hosting
 	h.finish(j, due)
-	l := Finding{
+	answers := Finding{
 		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
 		Stale: h.stale + h.early,
 	}
-	l.Count = l.Registry + l.Hosting
+	answers.Count = answers.Registry + answers.Hosting
 	first := j.firstViolation()
-	l.At, l.About, l.Step, l.LogStep = first.at, first.about, first.step, first.logStep
-	l.Parts = j.summarize(&l, first)
-	o := &j.session.violations
-	s := Finding{Judged: j.session.reads, Count: o.count, At: o.at, About: o.about, Step: o.step, LogStep: o.logStep}
+	answers.At, answers.About, answers.Step, answers.LogStep = first.at, first.about, first.step, first.logStep
+	answers.Parts = j.summarize(&answers, first)
+	staleReads := &j.session.violations
+	reads := Finding{Judged: j.session.reads, Count: staleReads.count, At: staleReads.at, About: staleReads.about,
+		Step: staleReads.step, LogStep: staleReads.logStep}
 	switch {
-	case s.Count > 0:
-		s.Parts = verdict.Sentence{What: o.text, More: more(s.Count-1, o.last, "read")}
-	case s.Judged == 0:
-		s.Parts.What = "no router was told anything"
+	case reads.Count > 0:
+		reads.Parts = verdict.Sentence{What: staleReads.text, More: more(reads.Count-1, staleReads.last, "read")}
+	case reads.Judged == 0:
+		reads.Parts.What = "no router was told anything"
 	default:
-		s.Parts.What = fmt.Sprintf("%d reads, none older than what the router knew", s.Judged)
+		reads.Parts.What = fmt.Sprintf("%d reads, none older than what the router knew", reads.Judged)
 	}
-	l.Text, s.Text = l.Parts.String(), s.Parts.String()
-	return l, s
+	answers.Text, reads.Text = answers.Parts.String(), reads.Parts.String()
+	return answers, reads
 }
 
 // summarize describes the result for both registers: the first violation, or how many answers were checked and

@@ -131,48 +131,49 @@ func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 // checkRowRead checks the session guarantees for an answer about a database row; success and not-found are reads of it.
 // The answer is compared with what the router knew when it asked, so what it is told in the meantime does not make the
 // answer stale.
-func (j *Judge) checkRowRead(r *client, o *operation, x *key, a *answer) {
+func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 	s := &j.session
-	if a.m.Token != 0 && o.verb == create && a.index != noIndex {
-		s.granted(&s.routers[j.routerIndex[r.node]], a, x)
+	if a.m.Token != 0 && op.verb == create && a.index != noIndex {
+		s.granted(&s.routers[j.routerIndex[r.node]], a, term)
 	}
 	// Skip answers from an unknown log index, and answers that the router ignores because it has made a newer decision.
-	if a.index == noIndex || j.ordered && o.gen < x.asked {
+	if a.index == noIndex || j.ordered && op.gen < term.asked {
 		return
 	}
 	s.reads++
-	if a.index < o.seen.index {
-		about := About{x.router, x.service, x.n, x.id}
-		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, o, a) })
+	if a.index < op.seen.index {
+		about := About{term.router, term.service, term.n, term.id}
+		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, op, a) })
 		return
 	}
 	// The router now knows of the newest change of the id that the answering controller had applied.
-	index := x.index
+	index := term.index
 	if index > a.index {
-		index = x.before
+		index = term.before
 	}
-	if index >= x.seen.index && index <= a.index {
-		x.seen = lastTold{index: index, by: a.by, at: a.at, mine: o.own != 0 || x.seen.mine && index == x.seen.index,
-			verb: o.verb}
+	if index >= term.seen.index && index <= a.index {
+		term.seen = lastTold{index: index, by: a.by, at: a.at,
+			mine: op.own != 0 || term.seen.mine && index == term.seen.index,
+			verb: op.verb}
 	}
 }
 
 // describeStaleRead describes the violation: what the router knew, and the older answer.
 func (j *Judge) describeStaleRead(r *client, o *operation, a *answer) string {
-	g, id := &o.seen, j.keys.list[o.key].id
-	did := "was told by " + j.node(g.by) + " of " + j.id(id)
-	if g.mine {
-		did = map[verb]string{create: "created ", remove: "removed "}[g.verb] + j.id(id) + " through " + j.node(g.by)
+	known, id := &o.seen, j.keys.list[o.key].id
+	did := "was told by " + j.node(known.by) + " of " + j.id(id)
+	if known.mine {
+		did = map[verb]string{create: "created ", remove: "removed "}[known.verb] + j.id(id) + " through " + j.node(known.by)
 	}
 	said := "that it exists"
 	if o.verb == remove {
 		said = "that it is gone"
 	}
 	kind := "a read went back"
-	if g.mine {
+	if known.mine {
 		kind = "it does not read its own write"
 	}
-	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.node(r.node), did, g.index,
+	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.node(r.node), did, known.index,
 		point(a.at), j.node(a.by), a.index, said, kind)
 }
 
@@ -196,19 +197,19 @@ func (j *Judge) checkSessionsGone(r *client, a *answer) {
 		return
 	}
 	s := &j.session
-	t := &s.routers[j.routerIndex[r.node]]
+	known := &s.routers[j.routerIndex[r.node]]
 	for _, token := range list.Tokens {
 		s.reads++
-		for i := range t.tokens {
-			g := &t.tokens[i]
-			if g.token != token || g.by == a.by {
+		for i := range known.tokens {
+			granted := &known.tokens[i]
+			if granted.token != token || granted.by == a.by {
 				continue
 			}
-			about := About{Router: r.node, Term: g.term}
-			if x := j.keys.find(g.term); x != nil {
+			about := About{Router: r.node, Term: granted.term}
+			if x := j.keys.find(granted.term); x != nil {
 				about.Service, about.Index = x.service, x.n
 			}
-			s.violations.add(j.step, 0, a.at, about, func() string { return j.describeUnsharedToken(r, g, a) })
+			s.violations.add(j.step, 0, a.at, about, func() string { return j.describeUnsharedToken(r, granted, a) })
 		}
 	}
 }
@@ -232,8 +233,8 @@ func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
 // than what the router knew when it asked. An incremental change only adds to what the router knows.
 func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	s := &j.session
-	t := &s.routers[j.routerIndex[r.node]]
-	if a.m.Kind != model.ServiceList && t.lease != 0 && a.m.Req != t.lease {
+	known := &s.routers[j.routerIndex[r.node]]
+	if a.m.Kind != model.ServiceList && known.lease != 0 && a.m.Req != known.lease {
 		return // of a subscription that was replaced, which the router ignores (except with B34; no-missing finds that)
 	}
 	index := a.index
@@ -246,7 +247,7 @@ func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	if a.m.Kind != model.ChangeSet {
 		s.reads++
 		// floor returns what the router knew when it sent the request.
-		if seen := t.floor(a.m.Req); index < seen.index {
+		if seen := known.floor(a.m.Req); index < seen.index {
 			s.violations.add(j.step, 0, a.at, About{Router: r.node}, func() string {
 				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
 					"went back", j.node(r.node), j.node(seen.by), seen.index, point(a.at), j.node(a.by), index)
@@ -255,8 +256,8 @@ func (j *Judge) checkPolicyRead(r *client, a *answer) {
 		}
 	}
 	// The router now knows of the newest change of its policies, or of any service, up to index.
-	state := max(t.policies.upTo(index), s.touched.upTo(index))
-	if state >= t.seen.index && state > 0 {
-		t.seen = lastTold{index: state, by: a.by, at: a.at}
+	state := max(known.policies.upTo(index), s.touched.upTo(index))
+	if state >= known.seen.index && state > 0 {
+		known.seen = lastTold{index: state, by: a.by, at: a.at}
 	}
 }

@@ -83,14 +83,14 @@ func (h *hosting) finish(j *Judge, due sim.Time) {
 		if len(r.window) == 0 {
 			continue
 		}
-		x := &r.window[len(r.window)-1]
+		latest := &r.window[len(r.window)-1]
 		// x.last is the time of the latest lookup. Tolerated terminators may exist or not.
-		if x.reads == 0 || x.last < due || x.count >= r.wanted && x.count <= r.wanted+r.tolerated {
+		if latest.reads == 0 || latest.last < due || latest.count >= r.wanted && latest.count <= r.wanted+r.tolerated {
 			continue
 		}
-		h.relaxed.add(x.step, x.logStep, x.last, About{Service: model.ServiceID(s)}, func() string {
+		h.relaxed.add(latest.step, latest.logStep, latest.last, About{Service: model.ServiceID(s)}, func() string {
 			return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
-				j.service(model.ServiceID(s)), x.count, point(x.last), r.wanted, point(due))
+				j.service(model.ServiceID(s)), latest.count, point(latest.last), r.wanted, point(due))
 		})
 	}
 }

@@ -119,32 +119,32 @@ func (v *View) reviveLink(a, b sim.NodeID) {
 // and clocks, records whether the fault stays in force, and recomputes the reachability of the nodes involved.
 func (v *View) Outside(at sim.Time, e sim.Outside) {
 	v.Now = at
-	x, lasts := &v.net, false
+	net, lasts := &v.net, false
 	f := fault{kind: e.Kind(), node: e.Node, peer: e.Peer}
 	switch e.Kind() {
 	case sim.Restarted, sim.Commanded, sim.Invoked: // the system's own doing; commands count when they arrive
 		return
 	case sim.LinkCut, sim.LinkMended:
 		f.kind, lasts = sim.LinkCut, e.Kind() == sim.LinkCut
-		x.updateLink(e.Node, e.Peer, func(l *linkState) { l.cut = lasts })
+		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.cut = lasts })
 	case sim.LinkStalled, sim.LinkUnstalled:
 		f.kind, lasts = sim.LinkStalled, e.Kind() == sim.LinkStalled
-		x.updateLink(e.Node, e.Peer, func(l *linkState) { l.dead = lasts })
+		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.dead = lasts })
 	case sim.HalfOpened:
-		x.updateLink(e.Node, e.Peer, func(l *linkState) { l.dead = true })
+		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.dead = true })
 	case sim.LinkSlowed:
 		lasts = e.Span > 0
-		x.updateLink(e.Node, e.Peer, func(l *linkState) { l.slow = e.Span })
+		net.updateLink(e.Node, e.Peer, func(l *linkState) { l.slow = e.Span })
 	case sim.Paused, sim.Resumed:
 		f.kind, lasts = sim.Paused, e.Kind() == sim.Paused
 		v.setPaused(e.Node, lasts)
 	// A clock jump can delay timers by as much as the size of the jump.
 	case sim.Skewed:
 		lasts = e.Span != 0
-		x.skewEnds = max(x.skewEnds, at.Add(max(e.Span-x.ahead[e.Node], x.ahead[e.Node]-e.Span)))
-		x.ahead[e.Node] = e.Span
+		net.skewEnds = max(net.skewEnds, at.Add(max(e.Span-net.ahead[e.Node], net.ahead[e.Node]-e.Span)))
+		net.ahead[e.Node] = e.Span
 	case sim.Crashed:
-		x.ctlCrashed = x.ctlCrashed || x.bitOf(e.Node) != 0
+		net.ctlCrashed = net.ctlCrashed || net.bitOf(e.Node) != 0
 	case sim.Overloaded:
 		lasts = e.Count > 1
 	default:
@@ -158,18 +158,18 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 // Told handles an operator's command when it arrives at a node: connecting a router, changing the membership, or
 // switching lag or read-only mode. Every command except a lookup or a call counts as a disturbance.
 func (v *View) Told(node sim.NodeID, m *model.Msg) {
-	x, lasts := &v.net, false
+	net, lasts := &v.net, false
 	switch m.Kind {
 	case model.OpLookup, model.OpCall:
 		return
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
-			v.Routers[i].learn(x.bitOf(m.Peer), m.Kind == model.OpConnect)
+			v.Routers[i].learn(net.bitOf(m.Peer), m.Kind == model.OpConnect)
 			v.updateSeenBy(i)
 		}
 	// m.Peer joins the cluster if the flag On is set, and otherwise leaves it.
 	case model.OpMember:
-		x.member.put(x.bitOf(m.Peer), m.Flags&model.On != 0)
+		net.member.put(net.bitOf(m.Peer), m.Flags&model.On != 0)
 		v.updateServingControllers()
 	// m.Aux is the delay of each apply; 0 ends the lag.
 	case model.OpLag:

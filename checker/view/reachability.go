@@ -137,19 +137,19 @@ const bootTime = 10 * sim.Second
 // updateOutageTimers starts or stops the two outage timers of a service for the k-th controller. There is an
 // outage while clients use that controller and reach nothing although a router should host the service. It is
 // avoidable while such a router is connected, except during the initial start of the cluster.
-func (v *View) updateOutageTimers(x *route, k int) {
+func (v *View) updateOutageTimers(state *route, k int) {
 	// Bit k of v.asked is set while the controller serves clients.
-	outage := v.asked>>k&1 == 1 && x.expected > 0 && x.reachable == 0
-	if was := x.outageSince != sim.Never; was != outage {
-		x.longestOutage.keepLonger(x.outageSince, v.Now)
-		x.outageSince = since(outage, v.Now)
+	outage := v.asked>>k&1 == 1 && state.expected > 0 && state.reachable == 0
+	if was := state.outageSince != sim.Never; was != outage {
+		state.longestOutage.keepLonger(state.outageSince, v.Now)
+		state.outageSince = since(outage, v.Now)
 	}
-	x.wasReachable = x.wasReachable || x.reachable > 0
-	x.booting = outage && !x.wasReachable && (x.booting || v.Now < sim.Time(bootTime))
-	avoidable := outage && x.connected > 0 && !x.booting
-	if was := x.avoidableSince != sim.Never; was != avoidable {
-		x.longestAvoidable.keepLonger(max(x.avoidableSince, v.net.calmSince), v.Now)
-		x.avoidableSince = since(avoidable, v.Now)
+	state.wasReachable = state.wasReachable || state.reachable > 0
+	state.booting = outage && !state.wasReachable && (state.booting || v.Now < sim.Time(bootTime))
+	avoidable := outage && state.connected > 0 && !state.booting
+	if was := state.avoidableSince != sim.Never; was != avoidable {
+		state.longestAvoidable.keepLonger(max(state.avoidableSince, v.net.calmSince), v.Now)
+		state.avoidableSince = since(avoidable, v.Now)
 	}
 }
 

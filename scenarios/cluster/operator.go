@@ -70,10 +70,10 @@ func (c *Cluster) sendRequest(key subject) {
 		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
 		return
 	}
-	p := inflightRequest{key: key, node: node, life: c.Life(node), call: c.Now()}
-	p.op = c.Invoke(node, first.msg)
-	c.operator.pending = append(c.operator.pending, p)
-	c.Timeline.Add(p.call.Add(retryEvery), func() { c.checkTimeout(p.op) })
+	attempt := inflightRequest{key: key, node: node, life: c.Life(node), call: c.Now()}
+	attempt.op = c.Invoke(node, first.msg)
+	c.operator.pending = append(c.operator.pending, attempt)
+	c.Timeline.Add(attempt.call.Add(retryEvery), func() { c.checkTimeout(attempt.op) })
 }
 
 // pickController returns the controller for attempt n, or 0 if none is running. Even attempts go to the leader if
@@ -131,21 +131,21 @@ func (c *Cluster) handleReply(op sim.OpID) {
 		c.reportFailedCall(op)
 		return
 	}
-	p, ok := c.takeInflight(op)
+	attempt, ok := c.takeInflight(op)
 	if !ok {
 		return
 	}
 	result := c.History()[op-1].Result
 	switch result.Code {
 	case model.OK, model.WaitIndexTimeout: // the latter was written, but the controller has not applied it yet
-		c.finishRequest(p.key)
+		c.finishRequest(attempt.key)
 	case model.NotFound, model.Duplicate, model.Mismatch, model.InvalidService, model.AccessDenied, model.Failed:
-		c.policies.unsure[p.key] = true
-		c.Timeline.Skip(c.operator.queues[p.key][0].what, result.Code.String())
-		c.finishRequest(p.key)
+		c.policies.unsure[attempt.key] = true
+		c.Timeline.Skip(c.operator.queues[attempt.key][0].what, result.Code.String())
+		c.finishRequest(attempt.key)
 	default:
-		c.operator.queues[p.key][0].lastRefusal = result.Code
-		c.Timeline.Add(p.call.Add(max(retryEvery, c.Now().Sub(p.call))), func() { c.sendRequest(p.key) })
+		c.operator.queues[attempt.key][0].lastRefusal = result.Code
+		c.Timeline.Add(attempt.call.Add(max(retryEvery, c.Now().Sub(attempt.call))), func() { c.sendRequest(attempt.key) })
 	}
 }
 

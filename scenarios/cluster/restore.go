@@ -28,23 +28,23 @@ func (c *Cluster) restore(ago sim.Duration, copied bool) string {
 	if at <= 0 {
 		return "has no database from before the start"
 	}
-	for _, p := range c.policies.asOf(at) {
-		n, allowed := c.policies.hosted[p.key], c.policies.allowed[p.key]
-		e := model.Entry{Verb: model.Unbind, Service: p.key.service, Router: p.key.router}
+	for _, old := range c.policies.asOf(at) {
+		n, allowed := c.policies.hosted[old.key], c.policies.allowed[old.key]
+		e := model.Entry{Verb: model.Unbind, Service: old.key.service, Router: old.key.router}
 		if copied {
 			e.Origin = model.ByCopy
 		}
-		if p.hosted > 0 {
-			e.Verb, e.N = model.Bind, p.hosted
+		if old.hosted > 0 {
+			e.Verb, e.N = model.Bind, old.hosted
 		}
-		if p.hosted != n {
+		if old.hosted != n {
 			c.writePolicy(e)
 		}
 		e.Verb, e.N = model.Deny, 0
-		if p.allowed {
+		if old.allowed {
 			e.Verb = model.Allow
 		}
-		if p.allowed != allowed {
+		if old.allowed != allowed {
 			c.writePolicy(e)
 		}
 	}

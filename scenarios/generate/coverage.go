@@ -179,12 +179,12 @@ func (s *Scout) router(id sim.NodeID) *routerState {
 func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
-		k := s.terminator(r, id, m.Service, m.N)
+		term := s.terminator(r, id, m.Service, m.N)
 		// Ignore the removal of an id that a newer one has replaced.
-		if m.State != model.Absent || k.entry == m.Term {
-			k.entry, k.state = m.Term, m.State
+		if m.State != model.Absent || term.entry == m.Term {
+			term.entry, term.state = m.Term, m.State
 		}
-		s.recordTransition(r, k)
+		s.recordTransition(r, term)
 		return
 	case model.NoteFollows:
 		r.follows = m.Peer
@@ -287,15 +287,15 @@ func (s *Scout) recordTransition(r *routerState, k *terminatorState) {
 // abstractState encodes a terminator's situation as a mixed-radix number below states. The digits are its registry
 // state, its rows, whether it is wanted, the router's channels, and the leader that the router follows; the
 // constants rowStates, channelStates and leaderStates list their values.
-func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
+func (s *Scout) abstractState(r *routerState, term *terminatorState) int {
 	// 0: no database row; 1: one, with the id that the router has; 2: one, with another id; 3: several.
 	row := 0
 	switch {
-	case len(k.rows) > 1:
+	case len(term.rows) > 1:
 		row = 3
-	case len(k.rows) == 1 && k.rows[0] != k.entry:
+	case len(term.rows) == 1 && term.rows[0] != term.entry:
 		row = 2
-	case len(k.rows) == 1:
+	case len(term.rows) == 1:
 		row = 1
 	}
 	// The router is connected to 0: no controller; 1: followers only; 2: some, including the leader; 3: all.
@@ -317,9 +317,9 @@ func (s *Scout) abstractState(r *routerState, k *terminatorState) int {
 	case s.leader:
 		follows = 2
 	}
-	n := int(k.state)%entryStates*rowStates + row
+	n := int(term.state)%entryStates*rowStates + row
 	n *= wantStates
-	if k.wanted {
+	if term.wanted {
 		n++
 	}
 	return (n*channelStates+channel)*leaderStates + follows

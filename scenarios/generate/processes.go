@@ -256,13 +256,13 @@ func skewEpisode(g *generator) *draft {
 // leadership.
 func overloadEpisode(g *generator) *draft {
 	ids := g.pickNodes()
-	x := []int{2, 5, 20, 100}[g.rng.Below(4)]
+	factor := []int{2, 5, 20, 100}[g.rng.Below(4)]
 	length := g.pickMillis(5000, 30_000, 120_000)
 	at := g.pickTime(length)
 	d := &draft{}
-	d.add(at, "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), x })
+	d.add(at, "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), factor })
 	d.add(at.Add(length), "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), 1 })
-	if g.isController(ids[0]) && x > 5 {
+	if g.isController(ids[0]) && factor > 5 {
 		d.leaderMayChange(at, at.Add(length))
 	}
 	return d

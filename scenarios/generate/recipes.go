@@ -40,16 +40,16 @@ func upgradeRecipe(g *generator) *draft {
 	service, on := g.pickService()
 	length := g.pickMillis(120_000, 300_000)
 	at := g.pickTime(length)
-	on1 := at.Add(g.writeLatency() + g.pickMillis(1, 20, 100))
+	readOnlyAt := at.Add(g.writeLatency() + g.pickMillis(1, 20, 100))
 	d := &draft{}
 	d.add(at, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
-	d.add(on1, "read-only", func(s *plan.Directive) { s.Word = "on" })
-	d.add(on1.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
+	d.add(readOnlyAt, "read-only", func(s *plan.Directive) { s.Word = "on" })
+	d.add(readOnlyAt.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
 	// Constrain other episodes: the retire must finish before the read-only window, which admits no write and no second
 	// window. Node 0 stands for the cluster.
-	d.writes = []operatorWrite{{at, at, on1.Sub(at) - 1}}
-	d.busy = []span{{0, on1, on1.Add(length)}}
-	d.noWrites = []span{{0, on1, on1.Add(length + sim.Second)}}
+	d.writes = []operatorWrite{{at, at, readOnlyAt.Sub(at) - 1}}
+	d.busy = []span{{0, readOnlyAt, readOnlyAt.Add(length)}}
+	d.noWrites = []span{{0, readOnlyAt, readOnlyAt.Add(length + sim.Second)}}
 	return d
 }
 
