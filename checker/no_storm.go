@@ -194,7 +194,7 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	case e.Requests == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
-	// by is the index of the meter with the peak; it encodes the router and the kind of request.
+	// peakMeter is the index of the meter with the peak; it encodes the router and the kind of request.
 	peak, at, peakMeter := x.peak, x.peakAt, x.peakBy
 	if busiest >= 0 && x.meters[busiest].most > peak {
 		peak, at, peakMeter = x.meters[busiest].most, x.meters[busiest].mostAt, busiest

@@ -73,7 +73,7 @@ func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 		case model.RemoveReply:
 			record.kind = gotRemoveReply
 		}
-		// f.term is the terminator that the message is about. A batch counts only if it names exactly one.
+		// record.term is the terminator that the message is about. A batch counts only if it names exactly one.
 		if record.kind != otherStep {
 			record.term = in.Msg.Term
 			if list, ok := in.Msg.Body.(*model.TermList); ok && record.term == 0 && len(list.Terms) == 1 {

@@ -68,7 +68,7 @@ func (r *Recording) classify(spinCycle *cycle) (class, why string) {
 	who, owner := r.node(decision.node), spinCycle.Owner
 	version := r.appliedIndex(decision.n, decision.node)
 	switch {
-	// A controller queued the delete before it had applied the create, whose log index is t.Index.
+	// A controller queued the delete before it had applied the create, whose log index is spinCycle.Index.
 	case spinCycle.By == verdict.QueuedDelete && version < spinCycle.Index:
 		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, version)
 	case signs.sessionGone:

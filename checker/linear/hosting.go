@@ -253,7 +253,7 @@ func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 }
 
 // checkStrict checks a read against strict linearizability: it must reflect everything that was written or read before
-// it began. Failures are reported but are no violation. x is the state of the service that was read, and at is its
+// it began. Failures are reported but are no violation. state is the state that was read, and at is its
 // sequence number.
 func (h *hosting) checkStrict(j *Judge, c *call, service *register, state *change, by sim.NodeID, at uint64) {
 	// c.floor is the newest state that any client had seen. It is as of the call only if c.prompt is set.

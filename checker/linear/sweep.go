@@ -84,7 +84,7 @@ func (h *hosting) finish(j *Judge, due sim.Time) {
 			continue
 		}
 		latest := &r.window[len(r.window)-1]
-		// x.last is the time of the latest lookup. Tolerated terminators may exist or not.
+		// latest.last is the time of the last lookup. Tolerated terminators may exist or not.
 		if latest.reads == 0 || latest.last < due || latest.count >= r.wanted && latest.count <= r.wanted+r.tolerated {
 			continue
 		}
