@@ -16,10 +16,12 @@ type closeNotice struct {
 	hint   model.Flags
 }
 
-// Bind implements SDK (processBindV2, findMatchingEvent). If another bind has the same listener id, the new one takes
-// over its terminator, with id, state and requests under way. The SDK is told at once that the bind has succeeded,
-// although the terminator may not exist yet.
+// Bind handles an SDK's request to host a service: it registers a terminator and queues its creation
+// (processBindV2, findMatchingEvent). If an earlier bind has the same listener id, the new one takes over that
+// terminator instead, with its id, state and requests in flight. The SDK is told at once that the bind is
+// accepted, although the terminator may not exist yet.
 func (r *registry) Bind(b core.Bind) {
+	// Finish and Turn run the registry's event loop: Finish only if events are waiting, and Turn always.
 	r.Finish()
 	t := &terminator{Bind: b, state: model.Establishing, created: r.env.Now()}
 	tookOver, stale := r.insertOrTakeOver(t)
@@ -33,10 +35,12 @@ func (r *registry) Bind(b core.Bind) {
 	} else {
 		r.Post(core.QueueEstablish, t, 0)
 	}
+	// If the SDK supports it, ask later whether it still listens.
 	if b.Inspect && r.inspectsAfterCreate {
 		r.Post(core.QueueProbe, t, 0)
 	}
 	r.Finish()
+	// Old SDKs send no listener id, so their earlier binds are found by session instead.
 	if b.Listener == 0 {
 		r.closeDuplicates(t)
 	}
@@ -54,21 +58,22 @@ func (r *registry) insertOrTakeOver(t *terminator) (taken, stale bool) {
 		r.put(t)
 		return false, false
 	}
-	var same []*terminator
+	var sameListener []*terminator
 	for _, old := range r.terms {
 		if t.Listener != 0 && old.Listener == t.Listener && old.Host == t.Host {
-			same = append(same, old)
+			sameListener = append(sameListener, old)
 		}
 	}
-	for _, old := range same {
+	for _, old := range sameListener {
 		if old.Conn == t.Conn && old.Serial == t.Serial && old.state != model.Deleting {
 			return true, false // the same bind once more
 		}
 	}
-	for _, old := range same {
+	for _, old := range sameListener {
 		if old.state == model.Deleting {
 			continue
 		}
+		// Serial numbers the binds of a connection, so t is older than the registered bind. Bug B31 omits this check.
 		if old.Conn == t.Conn && t.Serial < old.Serial && !r.env.Bug(model.B31) {
 			t.id = old.id
 			r.setState(t, model.Deleting, model.WhyStaleBind)
@@ -113,28 +118,32 @@ func (r *registry) Unbind(conn sim.ConnID, serial uint64) {
 	r.Hold()
 }
 
-// Closed implements SDK (channelClosedEvent). It queues every terminator of the closed SDK channel for deletion,
-// in one turn of the run loop. The bugs B10, B11 and B31 change that as earlier releases did.
+// Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and
+// runs the event loop (channelClosedEvent).
 func (r *registry) Closed(conn sim.ConnID) {
 	r.channelClosed = true
 	if r.env.Bug(model.B31) {
 		r.Turn() // the run loop finds the channel closed before it is told
 	}
+	// Bug B10: terminators whose create is in flight are forgotten, and never removed.
 	if r.env.Bug(model.B10) {
 		r.leakInflightCreates(conn)
 	}
 	for _, t := range r.terms {
 		if t.Conn == conn {
 			r.deleteAs(t, model.WhyChannel)
+			// Bug B11: each terminator is removed twice.
 			t.removeTwice = r.env.Bug(model.B11)
 		}
 	}
 	r.Turn()
 }
 
-// Denied implements SDK (CloseForBindAccessLoss). It deletes the terminators of an SDK host that has lost its
-// permission to bind, and notifies the SDK of each.
+// Denied deletes the terminators of an application that has lost its permission to bind, and notifies its SDK of
+// each (CloseForBindAccessLoss). The deletes are events, which Hold has the event loop handle at the end of this
+// instant.
 func (r *registry) Denied(host sim.NodeID) {
+	// byHost counts the terminators of each host, which saves a scan if there are none.
 	if int(host) >= len(r.byHost) || r.byHost[host] == 0 {
 		r.Hold()
 		return
@@ -159,8 +168,9 @@ func (r *registry) Sessions(is func(host sim.NodeID, session model.Token) bool) 
 	return list
 }
 
-// Ended implements SDK (the listener of AddLegacyServiceSessionRemovedListener). It deletes the terminators of a
-// session that a controller has removed, notifies their SDKs, and reports whether there were any.
+// Ended deletes the terminators of a session that a controller has removed, notifies their SDKs, and reports
+// whether there were any (the listener of AddLegacyServiceSessionRemovedListener). The deletes are events, which
+// Hold has the event loop handle at the end of this instant.
 func (r *registry) Ended(session model.Token) bool {
 	found := false
 	for _, t := range slices.Clone(r.terms) {

@@ -21,9 +21,10 @@ func (r *registry) leakInflightCreates(conn sim.ConnID) {
 	}
 }
 
-// queueSecondRemove models B11 (until 30897e9df). When a channel closed, its terminators were removed twice: by
-// the channel's handler and by each terminator's own close. This queues the second remove after the first.
-// Controllers of that time refused it, because the row was gone; those of ziti-2.1.0 submit it.
+// queueSecondRemove queues a second, redundant remove for the terminators in list that are marked removeTwice. It
+// models bug B11 (until 30897e9df): when an SDK's channel closed, both the channel's handler and each terminator's
+// own close sent a remove. Controllers of that time refused the second, because the row was gone; those of
+// ziti-2.1.0 submit it.
 func (r *registry) queueSecondRemove(list []*terminator) {
 	var second []*terminator
 	for _, t := range list {

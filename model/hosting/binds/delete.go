@@ -5,14 +5,15 @@ import (
 	"gyre/model/hosting/core"
 )
 
-// evaluateDelete empties the delete set into delete jobs of at most RemoveBatch terminators, in order of id.
-// Terminators that are backing off stay in the set, and so does the rest if a job cannot be queued.
+// evaluateDelete sends the terminators that wait for deletion to be removed, in batches of at most RemoveBatch, in
+// order of id. Those that are backing off after a refusal stay in the delete set. If a batch cannot be queued, so
+// do all the remaining ones.
 func (r *registry) evaluateDelete() {
-	set := r.deleteSet
+	waiting := r.deleteSet
 	r.deleteSet = nil
-	size := int(r.env.Params().RemoveBatch)
-	var list []*terminator
-	for i, t := range set {
+	batchSize := int(r.env.Params().RemoveBatch)
+	var batch []*terminator
+	for i, t := range waiting {
 		if r.inBackoff(t) {
 			r.deleteSet = insertByID(r.deleteSet, t)
 			continue
@@ -20,20 +21,20 @@ func (r *registry) evaluateDelete() {
 		if !r.prepareDelete(t) {
 			continue
 		}
-		list = append(list, t)
-		if len(list) < size {
+		batch = append(batch, t)
+		if len(batch) < batchSize {
 			continue
 		}
-		if !r.queueDelete(list) {
-			for _, rest := range set[i+1:] {
+		if !r.queueDelete(batch) {
+			for _, rest := range waiting[i+1:] {
 				r.deleteSet = insertByID(r.deleteSet, rest)
 			}
 			return
 		}
-		list = nil
+		batch = nil
 	}
-	if len(list) > 0 {
-		r.queueDelete(list)
+	if len(batch) > 0 {
+		r.queueDelete(batch)
 	}
 }
 
@@ -53,12 +54,14 @@ func (r *registry) prepareDelete(t *terminator) bool {
 // queueDelete starts removing the terminators (RemoveTerminatorsRateLimited). If the limiter or the pool's queue
 // is full, it puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*terminator) bool {
+	// The release ziti-next (paced) sends the request directly. Earlier ones give it to a worker of the pool.
 	if r.paced {
 		return r.sendRemove(list)
 	}
 	if !r.env.Limiter().Full() {
 		ids := make([]model.TermID, len(list))
 		for i, t := range list {
+			// active marks a terminator with a request in flight.
 			t.active, ids[i] = true, t.id
 		}
 		if r.QueueDelete(list, ids, 0) {
@@ -98,14 +101,15 @@ func (r *registry) onDeleteResult(j *core.DeleteJob[*terminator], code model.Cod
 func (r *registry) finishRemove(list []*terminator) {
 	for _, t := range list {
 		t.active = false
+		// remove fails if another terminator has taken the id. With bug B31 nobody checks for that.
 		if r.remove(t, model.WhyRemoved) || r.env.Bug(model.B31) {
 			continue
 		}
-		if now := r.current(t.id); now != nil {
-			if now.state == model.Established {
-				r.setState(now, model.Establishing, model.WhyRace)
+		if successor := r.current(t.id); successor != nil {
+			if successor.state == model.Established {
+				r.setState(successor, model.Establishing, model.WhyRace)
 			}
-			r.Post(core.QueueEstablish, now, 0)
+			r.Post(core.QueueEstablish, successor, 0)
 		}
 	}
 	r.Finish()

@@ -34,7 +34,8 @@ type pendingValidation struct {
 	end      sim.Time
 }
 
-// addProbe schedules asking t's SDK whether it still listens, replacing any earlier probe for the same id.
+// addProbe schedules a probe for a terminator: a question to its SDK whether it still listens. The list is sorted
+// by terminator id, and the new probe replaces an earlier one for the same id.
 func (r *registry) addProbe(t *terminator) {
 	i, found := slices.BinarySearchFunc(r.probes, t.id, func(p *probe, id model.TermID) int {
 		return int(int64(p.t.id) - int64(id))
@@ -48,11 +49,12 @@ func (r *registry) addProbe(t *terminator) {
 	r.probes = slices.Insert(r.probes, i, p)
 }
 
-// evaluateProbes advances the pending probes (evaluatePostCreateInspects). It sends or resends each question that
-// is due, and deletes a terminator whose channel has closed or whose SDK has not answered inspectsMin questions
-// within inspectMax. It returns early if nothing has changed and no probe is due.
+// evaluateProbes advances the probes, which ask SDKs whether they still listen for a terminator
+// (evaluatePostCreateInspects). It sends or resends each question that is due. It deletes a terminator whose
+// channel has closed, or whose SDK has left at least inspectsMin questions unanswered for inspectMax.
 func (r *registry) evaluateProbes() {
 	now := r.env.Now()
+	// Skip the scan if nothing has changed and no probe is due.
 	if !r.probesDirty && !r.channelClosed && now <= r.probeAt {
 		return
 	}
@@ -61,6 +63,8 @@ func (r *registry) evaluateProbes() {
 	keep := r.probes[:0]
 	for _, p := range r.probes {
 		switch {
+		// p.t is the probed terminator, and p.asked lists the questions sent so far. Only the default case keeps the
+		// probe.
 		case p.t.gone:
 		case (closed || len(p.asked) == 0) && !r.env.Open(p.t.Conn):
 			r.queueRemove(p.t, model.WhyChannel)
@@ -107,13 +111,15 @@ func (r *registry) sendInspect(t *terminator) uint64 {
 	return r.inspectSeq
 }
 
-// Inspected implements SDK (inspectResponseEvent). It handles an SDK's answer to whether it listens, and completes
-// the probe or validation that asked. If a probe is answered with no, the terminator is deleted.
+// Inspected handles an SDK's answer to the question, numbered sequence, whether it still listens
+// (inspectResponseEvent). The question came either from the router's own probe, which on a no deletes the
+// terminator, or from a controller's validation, which is now finished.
 func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) {
 	for i, p := range r.probes {
 		if p.t.Conn != conn || !slices.Contains(p.asked, sequence) {
 			continue
 		}
+		// Bug B38: the answer of an SDK that uses another message type is not recognized.
 		if r.env.Bug(model.B38) && !p.t.Typed {
 			break // nobody takes the reply; a validation's waits for any
 		}
@@ -133,14 +139,17 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 	r.Turn()
 }
 
-// Validate implements SDK (dialer.InspectTerminator). Right after a create it is enough that the registry has the
-// terminator. Otherwise, and always before ziti#3609, the SDK is asked, if it answers such questions.
+// Validate answers a controller's question whether a terminator is still hosted, by calling env.Decided(ticket,
+// valid, decided) now or later (dialer.InspectTerminator). Right after a create it is enough that the registry has
+// the terminator. Otherwise, and always before ziti#3609, the SDK is asked whether it listens, if it supports that
+// question.
 func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	t := r.current(id)
 	if t == nil {
 		r.env.Decided(ticket, false, true)
 		return
 	}
+	// That a controller asks about the terminator proves that it was created.
 	r.Post(core.MarkEstablished, t, model.WhyValidated)
 	r.Turn()
 	if postCreate && r.inspectsAfterCreate || !t.Inspect {
@@ -153,6 +162,7 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 		r.finishValidation(v, false)
 	default:
 		v.sequence = r.sendInspect(t)
+		// The question could not be sent. Undecided means that the controller will ask again.
 		if v.sequence == 0 {
 			r.env.Decided(ticket, true, false)
 			return
@@ -162,17 +172,19 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	}
 }
 
-// finishValidation ends a validation with the answer of the SDK. If the SDK does not listen, the terminator leaves the
-// registry, and the controller deletes the row. If another bind has taken its place, the controller should ask again.
+// finishValidation reports the verdict on a terminator that a controller has asked about, as env.Decided(ticket,
+// valid, decided), now that it is known whether the SDK listens. If it does not, the terminator leaves the
+// registry, and the controller deletes the row. If another bind has taken over the id meanwhile, the verdict is
+// undecided, so the controller asks again.
 func (r *registry) finishValidation(v pendingValidation, listens bool) {
-	switch now := r.current(v.t.id); {
+	switch current := r.current(v.t.id); {
 	case listens:
 		r.env.Decided(v.ticket, true, true)
-	case now == v.t:
+	case current == v.t:
 		r.remove(v.t, model.WhyNotListening)
 		r.env.Decided(v.ticket, false, true)
 	default:
-		r.env.Decided(v.ticket, now != nil, now == nil)
+		r.env.Decided(v.ticket, current != nil, current == nil)
 	}
 }
 
@@ -253,6 +265,7 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 	c.Same(func(c *sim.Canon) { c.Int("conn", int64(t.Conn)); c.Int("serial", int64(t.Serial)) })
 	c.Flag("listener", t.Listener != 0)
 	c.Flag("inspect", t.Inspect)
+	// The labels only name the values in a rendered state.
 	c.Flag("active", t.active)
 	c.Flag("gone", t.gone)
 	if t.answered || t.removeTwice || t.idCleared {

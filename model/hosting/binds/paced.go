@@ -54,13 +54,14 @@ func (r *registry) sendRemove(list []*terminator) bool {
 	body := &model.TermList{}
 	for _, t := range list {
 		t.tried, t.lastAttempt = true, r.env.Now()
+		// Made tells the leader that the create was confirmed, so that it may skip the delete if the row is gone.
 		body.Terms, body.Made = append(body.Terms, t.id), append(body.Made, t.confirmed)
 	}
-	s := pendingRemove{list, r.env.Limiter().Acquire(), r.env.NextReq(), r.env.Now().Add(forgetAfter)}
+	request := pendingRemove{list, r.env.Limiter().Acquire(), r.env.NextReq(), r.env.Now().Add(forgetAfter)}
 	if r.env.Send(ctrl, model.Msg{
-		Kind: model.RemoveRequest, Req: s.req, Router: r.env.Self(), Body: body,
+		Kind: model.RemoveRequest, Req: request.req, Router: r.env.Self(), Body: body,
 	}) != model.OK {
-		r.env.Limiter().Failed(s.slot)
+		r.env.Limiter().Failed(request.slot)
 		for _, t := range list {
 			r.startBackoff(t)
 		}
@@ -70,29 +71,29 @@ func (r *registry) sendRemove(list []*terminator) bool {
 	for _, t := range list {
 		t.active = true
 	}
-	r.sent = append(r.sent, s)
+	r.sent = append(r.sent, request)
 	return true
 }
 
 // handleRemoveReply handles the reply to a request of sendRemove and wakes the loop. On failure the terminators
 // back off and return to the delete set. It returns false if the reply matches no pending request.
 func (r *registry) handleRemoveReply(m *model.Msg) bool {
-	i := slices.IndexFunc(r.sent, func(s pendingRemove) bool { return s.req == m.Req })
+	i := slices.IndexFunc(r.sent, func(request pendingRemove) bool { return request.req == m.Req })
 	if i < 0 {
 		return false
 	}
-	s := r.sent[i]
+	request := r.sent[i]
 	r.sent = slices.Delete(r.sent, i, i+1)
 	if m.Code == model.OK {
-		r.env.Limiter().Success(s.slot)
-		r.finishRemove(s.terms)
+		r.env.Limiter().Success(request.slot)
+		r.finishRemove(request.terms)
 	} else {
 		if m.Code == model.Busy {
-			r.env.Limiter().Backoff(s.slot)
+			r.env.Limiter().Backoff(request.slot)
 		} else {
-			r.env.Limiter().Failed(s.slot)
+			r.env.Limiter().Failed(request.slot)
 		}
-		for _, t := range s.terms {
+		for _, t := range request.terms {
 			r.startBackoff(t)
 			r.requeueRemove(t)
 		}

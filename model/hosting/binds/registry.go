@@ -103,15 +103,16 @@ func New(release model.Release, env core.SDKEnv) core.SDK {
 // Boot implements SDK.
 func (r *registry) Boot() { r.boot = r.env.Now() }
 
-// CreateReply implements SDK (HandleCreateTerminatorResponse). Success establishes the terminator and notifies its
-// SDK, Busy shrinks the limiter's window and queues it again, and any other code goes to handleRefusal. Every
-// reply wakes the loop.
+// CreateReply handles a controller's answer to a request to create a terminator (HandleCreateTerminatorResponse).
+// Success establishes the terminator and notifies its SDK. Busy shrinks the rate limiter's window and queues the
+// create again. Any other code goes to handleRefusal. Every reply runs the event loop.
 func (r *registry) CreateReply(m *model.Msg) {
 	if i, found := r.find(m.Term); found {
 		t := r.terms[i]
 		switch {
 		case m.Code == model.OK:
 			t.failures = 0
+			// Only ziti-next (paced) remembers that a create was confirmed.
 			t.confirmed, t.backoff, t.retryAt = r.paced, 0, 0
 			r.Post(core.MarkEstablished, t, model.WhyCreated)
 			r.notifyEstablished(t)
@@ -120,6 +121,7 @@ func (r *registry) CreateReply(m *model.Msg) {
 			r.startBackoff(t)
 			r.Post(core.QueueEstablish, t, 0)
 		default:
+			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
 			t.active = false
 			r.handleRefusal(t, m)
@@ -131,10 +133,11 @@ func (r *registry) CreateReply(m *model.Msg) {
 // failuresMax is at how many refusals in a row without a retry hint a bind ends.
 const failuresMax = 3
 
-// handleRefusal handles a failed create. Without a retry hint the scan tries again; the third such failure in a row
-// ends the bind, and so does any failure with the hint to start over. If there is a row by now, the validation of the
-// controllers will find it.
+// handleRefusal handles a create that a controller has refused. It ends the bind and tells the SDK if the reply
+// has the hint StartOver, or at the third refusal in a row. Otherwise the periodic scan tries again. If a row
+// exists after all, the controllers' validation will find it.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
+	// With bug B30 the first refusal ends the bind.
 	if m.Flags&model.StartOver == 0 && !r.env.Bug(model.B30) {
 		t.failures++
 		if t.failures != failuresMax {
@@ -142,6 +145,7 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 		}
 	}
 	why := model.WhyRefused
+	// With bug B47, a session that a controller has issued is reported to the SDK as ended.
 	if r.env.Bug(model.B47) && m.Flags&model.StartOver != 0 && t.Session.Issuer() != t.Host {
 		why = model.WhySession
 	}
@@ -149,9 +153,9 @@ func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	r.remove(t, why)
 }
 
-// Reconnected implements SDK (HandleReconnect). When any controller connects, every established terminator becomes
-// Establishing at once. After a wait, in which controllers can validate them, they are created again. Each call runs
-// on a goroutine of its own.
+// Reconnected starts to re-create all terminators when any controller connects (HandleReconnect). Every
+// established terminator becomes Establishing at once. After a delay, those that no controller has validated
+// meanwhile are created again; see resumePasses.
 func (r *registry) Reconnected() {
 	var list []*terminator
 	for _, t := range r.terms {
@@ -176,8 +180,8 @@ func (r *registry) armPass() {
 	}
 }
 
-// resumePasses finishes the reestablish passes whose delay is over: their terminators that no controller has
-// validated meanwhile are queued for creation.
+// resumePasses finishes the re-creation of terminators that Reconnected has started, for each reconnect (pass)
+// whose delay is over. The terminators that no controller has validated meanwhile are queued for creation.
 func (r *registry) resumePasses() {
 	for len(r.passes) > 0 && r.passes[0].at <= r.env.Now() {
 		for _, t := range r.passes[0].list {
@@ -191,8 +195,8 @@ func (r *registry) resumePasses() {
 	r.Finish()
 }
 
-// Expire implements SDK. It dispatches a timer to its handler; the scan tick and the limiter poll also run the
-// loop.
+// Expire dispatches an expired timer to its handler. The periodic retry scan (tickTimer) and the poll for room in
+// the rate limiter then also run the event loop. Timers without a case here belong to delete jobs.
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case core.FlushTimer:

@@ -8,7 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// evaluateSets does the work of one turn of the run loop. Creates and deletes wait while the limiter is full.
+// evaluateSets does the work of one iteration of the event loop: it sends pending creates and deletes, unless the
+// rate limiter is full, then close notices and questions to SDKs, and arms the timers.
 func (r *registry) evaluateSets() {
 	if !r.env.Limiter().Full() {
 		r.evaluateEstablish()
@@ -38,6 +39,7 @@ func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 		}
 	case core.MarkEstablished:
 		slow := r.env.Now().Sub(t.created) > slowBind
+		// ziti-next (paced) measures from the last attempt, and treats a slow create as a sign of overload.
 		if r.paced {
 			slow = r.env.Now().Sub(t.lastAttempt) > slowBind
 		}
@@ -48,10 +50,12 @@ func (r *registry) handleEvent(e core.LoopEvent[*terminator]) {
 		}
 		if t.state == model.Establishing {
 			r.setState(t, model.Established, e.Why)
+			// Bug B31 omits the check that the SDK still listens.
 			if t.Inspect && slow && r.inspectsAfterCreate && !r.env.Bug(model.B31) {
 				r.addProbe(t)
 			}
 		}
+		// No request is in flight any more. Only bug B10 needs to know that a create was answered.
 		t.active, t.answered = false, r.env.Bug(model.B10)
 	}
 }
@@ -87,9 +91,9 @@ func (r *registry) addToDeleteSet(t *terminator) {
 	r.deleteSet = insertByID(r.deleteSet, t)
 }
 
-// evaluateEstablish walks the establish set. OpenZiti walks a Go map, in any order. The order matters only if the
-// walk ends early, because the limiter has no slot left or the channel's queue is full. So if there is room for all,
-// the model takes the order of ids and draws nothing.
+// evaluateEstablish sends a create request for each terminator that waits for one, until the rate limiter or the
+// channel's queue is full. OpenZiti iterates over a Go map, in random order. The model shuffles only if there are
+// more terminators than the queue holds, and otherwise uses the order of ids.
 func (r *registry) evaluateEstablish() {
 	order := slices.Clone(r.establishSet)
 	shuffle := int64(len(order)) > r.env.Params().SendQueue
@@ -104,13 +108,14 @@ func (r *registry) evaluateEstablish() {
 	}
 }
 
-// sendCreate processes one member of the establish set. It sends the create request unless the SDK's channel has
-// closed, the state has changed, t is backing off, or a recent request is in flight. It returns false if the
-// evaluation should stop, because there is no limiter slot or the request could not be sent.
+// sendCreate asks a controller to create terminator t, unless its SDK's channel has closed, it is no longer
+// Establishing, it is backing off, or a recent request is in flight. It returns false if the caller should stop
+// sending, because the rate limiter is full or the request could not be sent.
 func (r *registry) sendCreate(t *terminator) bool {
 	if !r.env.Open(t.Conn) {
 		switch {
 		case t.idCleared: // B16: it is nobody's
+		// Bug B31: the terminator is forgotten without a remove request.
 		case r.env.Bug(model.B31):
 			r.remove(t, model.WhyChannel)
 		default:
@@ -137,6 +142,7 @@ func (r *registry) sendCreate(t *terminator) bool {
 	}
 	r.dequeue(t)
 	t.active, t.tried, t.lastAttempt = true, true, now
+	// In ziti-next, an earlier attempt that is still unanswered counts as a sign of overload.
 	if r.paced {
 		r.env.Limiter().Backoff(t.slot)
 	}
@@ -168,7 +174,8 @@ func (r *registry) dequeue(t *terminator) {
 	}
 }
 
-// scanForRetries puts every terminator back into its set whose last attempt was too long ago.
+// scanForRetries is the periodic retry. It queues the create or delete again for each terminator that is still
+// Establishing or Deleting, and whose last attempt is older than RetryAge.
 func (r *registry) scanForRetries() {
 	for _, t := range r.terms {
 		if !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().RetryAge) {
@@ -204,6 +211,7 @@ func (r *registry) armTimers() {
 	}
 	if queued+len(r.probes) > 0 && r.env.Limiter().Full() {
 		r.pollBy(core.NextTick(r.boot, now, r.env.Params().LimiterPoll))
+		// In ziti-next (paced), queued terminators may be waiting for their backoff to end.
 	} else if queued > 0 && r.paced {
 		r.pollBy(core.NextTick(r.boot, now, pauseMin))
 	}

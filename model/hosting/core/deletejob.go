@@ -59,6 +59,7 @@ const RemoveJob uint64 = 1
 func (l *RunLoop[T]) QueueDelete(terms []T, ids []model.TermID, flags model.Flags) bool {
 	l.lastSerial++
 	var j *DeleteJob[T]
+	// Reuse a finished job and its slices, because a retry storm makes very many.
 	if n := len(l.freeJobs); n > 0 {
 		j, l.freeJobs = l.freeJobs[n-1], l.freeJobs[:n-1]
 	} else {
@@ -74,7 +75,8 @@ func (l *RunLoop[T]) QueueDelete(terms []T, ids []model.TermID, flags model.Flag
 	return true
 }
 
-// Run implements Registry and SDK: a worker of the pool has the job.
+// Run starts a delete job that a worker of the pool has picked up. It takes a slot of the rate limiter and sends
+// the remove request. If the limiter is full, the job fails as Busy.
 func (l *RunLoop[T]) Run(job model.Msg) {
 	j := l.job(job)
 	j.slot = l.env.Limiter().Acquire()
@@ -101,27 +103,28 @@ func (l *RunLoop[T]) chooseController(j *DeleteJob[T]) {
 
 // sendRequest sends the job's remove request and waits for the reply until the job's deadline. If the channel's
 // queue is full it polls for room; any other send error fails the job.
-func (l *RunLoop[T]) sendRequest(j *DeleteJob[T]) {
-	m := model.Msg{Kind: model.RemoveRequest, Req: l.env.NextReq(), Router: l.env.Self(), Flags: j.flags}
-	if len(j.ids) == 1 {
-		m.Term = j.ids[0]
+func (l *RunLoop[T]) sendRequest(job *DeleteJob[T]) {
+	request := model.Msg{Kind: model.RemoveRequest, Req: l.env.NextReq(), Router: l.env.Self(), Flags: job.flags}
+	if len(job.ids) == 1 {
+		request.Term = job.ids[0]
 	} else {
-		m.Body = &model.TermList{Terms: slices.Clone(j.ids)}
+		request.Body = &model.TermList{Terms: slices.Clone(job.ids)}
 	}
-	left := j.end.Sub(l.env.Now())
-	switch l.env.Send(j.ctrl, m) {
+	timeLeft := job.end.Sub(l.env.Now())
+	switch l.env.Send(job.ctrl, request) {
 	case model.OK:
-		j.phase, j.req = waiting, m.Req
+		job.phase, job.req = waiting, request.Req
+		// With the fix "asyncremove" the worker does not wait for the reply, and the timeout is OperationGuard instead.
 		if l.FreesWorkers {
-			l.releaseWorker(j)
-			left = l.env.Params().OperationGuard
+			l.releaseWorker(job)
+			timeLeft = l.env.Params().OperationGuard
 		}
-		l.armJobTimer(j, left)
+		l.armJobTimer(job, timeLeft)
 	case model.TooBusy:
-		j.phase = sendBlocked
-		l.armJobTimer(j, min(SendPoll, left))
+		job.phase = sendBlocked
+		l.armJobTimer(job, min(SendPoll, timeLeft))
 	default:
-		l.failJob(j)
+		l.failJob(job)
 	}
 }
 
@@ -151,21 +154,21 @@ func (l *RunLoop[T]) JobExpired(timer uint32) {
 // Reply hands the reply to a remove request to the job that waits for it, and releases the job's limiter slot. It
 // returns false if no job waits, because the reply came after the timeout or is for another registry.
 func (l *RunLoop[T]) Reply(m *model.Msg) bool {
-	i := slices.IndexFunc(l.jobs, func(j *DeleteJob[T]) bool { return j.phase == waiting && j.req == m.Req })
+	i := slices.IndexFunc(l.jobs, func(job *DeleteJob[T]) bool { return job.phase == waiting && job.req == m.Req })
 	if i < 0 {
 		return false
 	}
-	j := l.jobs[i]
-	l.env.Disarm(j.timer)
+	job := l.jobs[i]
+	l.env.Disarm(job.timer)
 	switch m.Code {
 	case model.OK:
-		l.env.Limiter().Success(j.slot)
-		l.onJobResult(j, model.OK)
+		l.env.Limiter().Success(job.slot)
+		l.onJobResult(job, model.OK)
 	case model.Busy:
-		l.env.Limiter().Backoff(j.slot)
-		l.onJobResult(j, model.Busy)
+		l.env.Limiter().Backoff(job.slot)
+		l.onJobResult(job, model.Busy)
 	default:
-		l.failJob(j)
+		l.failJob(job)
 	}
 	return true
 }
@@ -176,8 +179,8 @@ func (l *RunLoop[T]) failJob(j *DeleteJob[T]) {
 	l.onJobResult(j, model.Failed)
 }
 
-// ChannelClosed implements Waiter. It fails every job that is sending to ctrl or waiting for its reply, without
-// waiting for the timeout.
+// ChannelClosed handles the loss of the channel to ctrl. It fails every delete job that is sending to that
+// controller or waiting for its reply, without waiting for the timeout.
 func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 	var lost []*DeleteJob[T]
 	for _, j := range l.jobs {
@@ -198,6 +201,7 @@ func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 func (l *RunLoop[T]) Retry(j *DeleteJob[T]) {
 	j.phase = failed
 	l.failing = append(l.failing, j)
+	// Requeue at once if no other job has failed, and none has the same deadline (end).
 	if len(l.failing) == 1 && !slices.ContainsFunc(l.jobs, func(other *DeleteJob[T]) bool {
 		return other.phase != failed && other.end == j.end
 	}) {

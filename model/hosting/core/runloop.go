@@ -112,8 +112,8 @@ func (l *RunLoop[T]) Finish() {
 	}
 }
 
-// Turn runs one iteration of the run loop: it handles the posted events and then evaluates the registry's sets. It
-// must not be called from a handler.
+// Turn runs one iteration of the registry's event loop: it handles the posted events, and then lets the registry
+// send the creates and deletes that are pending. It must not be called from a handler.
 func (l *RunLoop[T]) Turn() {
 	sim.Assert(!l.inTurn, "the run loop was entered from within")
 	l.inTurn = true
@@ -121,6 +121,7 @@ func (l *RunLoop[T]) Turn() {
 		l.handle(e)
 	}
 	l.events = l.events[:0]
+	// The events are handled, so the timer that would have handled them is not needed, unless failed jobs wait for it.
 	if l.flushAt != sim.Never && len(l.failing) == 0 {
 		l.flushAt = sim.Never
 		l.env.Disarm(FlushTimer)
@@ -129,25 +130,26 @@ func (l *RunLoop[T]) Turn() {
 	l.inTurn = false
 }
 
-// requeueFailedJobs posts the terminators of the jobs that have failed, with one event for each. When the loop has
-// taken the last event of a job, its worker takes the next job from the pool's queue. Only then the loop queues a new
-// job for the terminators.
+// requeueFailedJobs ends the delete jobs that have failed at this instant, and posts an event for each of their
+// terminators, so that the event loop retries the deletes.
 //
-// If a worker has no next job, it blocks, and the loop runs at once. It finds only the terminators of that worker. If
-// it has a next job, it sends that request first. Meanwhile other workers post what has failed at the same instant, and
-// the loop takes all of it together.
+// The order of the steps reproduces how OpenZiti's goroutines batch these retries. A worker without a next job
+// blocks, so the loop runs at once and finds only that worker's terminators. A worker with a next job sends that
+// request first, so the loop later takes the terminators of several workers together.
 func (l *RunLoop[T]) requeueFailedJobs() {
 	jobs := l.failing
+	// spare is an empty slice that is kept for its memory.
 	l.failing, l.spare = l.spare, nil
-	for _, j := range jobs {
-		busy := false
-		for i, t := range j.Terms {
-			if i == len(j.Terms)-1 {
-				busy = l.End(j)
+	for _, job := range jobs {
+		hasNextJob := false
+		for i, t := range job.Terms {
+			// The worker becomes free as it posts its last event.
+			if i == len(job.Terms)-1 {
+				hasNextJob = l.End(job)
 			}
 			l.Post(RequeueRemove, t, 0)
 		}
-		if !busy {
+		if !hasNextJob {
 			l.Finish()
 		}
 	}

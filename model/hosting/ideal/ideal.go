@@ -101,8 +101,9 @@ func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 // CtrlEvent implements Registry: a controller may have connected.
 func (r *registry) CtrlEvent(core.Event, sim.NodeID) { r.wakeWithin(0) }
 
-// Expire implements Registry. It brings each terminator's state in line with whether it is wanted, and sends the
-// requests that are due. Host and Close defer to it, so that a close and a host in one step cancel out.
+// Expire handles the registry's only timer. It brings each terminator's state in line with whether it is wanted,
+// and sends the requests that are due. Host and Close leave this work to the timer, so that a close and a host in
+// one step cancel out.
 func (r *registry) Expire(uint32) {
 	r.timerAt = sim.Never
 	r.dropDeleted()
@@ -128,6 +129,7 @@ func (r *registry) dropDeleted() {
 func (r *registry) sendDueRequests() {
 	now, next, inflight := r.env.Now(), sim.Never, 0
 	for _, t := range r.terms {
+		// A request is in flight if it is unanswered (req) and has not timed out (retryAt).
 		if t.req != 0 && t.retryAt > now {
 			inflight++
 		}

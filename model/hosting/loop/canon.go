@@ -14,6 +14,7 @@ func (r *registry) Canon(c *sim.Canon) {
 	c.When("minute", core.NextTick(r.boot, now, p.Scan))
 	r.CanonFlush(c)
 	for _, clock := range r.clocks {
+		// Each clock is one of the registry's timers. Those not written here are written with their owners below.
 		if clock < leaderClock || clock == leaderClock && !r.sleeps {
 			if r.due[clock] == whenRoom {
 				c.Int("", -1)
@@ -23,6 +24,7 @@ func (r *registry) Canon(c *sim.Canon) {
 		}
 	}
 	c.Flag("connected", r.connected)
+	// sleeps is set in releases before ziti-2.1.0, which re-create terminators in a blocking call.
 	if r.sleeps {
 		r.blockingPasses.canon(c)
 	} else {
@@ -47,6 +49,7 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 	r.CanonJobs(c, func(t *term) { r.canonTermRef(c, t) })
 	for _, key := range core.SortedKeys(r.cache) {
+		// Otherwise the cached id is that of the hosted terminator, which was written above.
 		if r.hosted[key] == nil || r.sleeps || r.ids == idPerService {
 			c.Ref("cached", model.ClassTerm, uint64(r.cache[key]))
 			c.Ref("", model.ClassService, uint64(key.Service))
@@ -65,6 +68,8 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Kind(uint64(t.state), t.state.String())
 	c.Flag("closed", t.closed)
 	c.Flag("active", t.active)
+	// sleeps is set in releases before ziti-2.1.0. flipped marks a terminator that is being re-created after a leader
+	// change.
 	if r.sleeps {
 		c.Flag("in-establish-set", t.place != outside)
 	} else {
@@ -72,6 +77,8 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	}
 	c.Flag("in-delete-set", t.inDeleteSet)
 	c.Flag("gone", t.gone)
+	// settles is set if new terminators wait before their create. place says whether this one waits, is ready, or is
+	// not queued.
 	if r.settles {
 		c.Int("place", int64(t.place))
 	}

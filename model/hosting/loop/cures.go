@@ -57,7 +57,8 @@ func (r *registry) armClose() {
 	}
 }
 
-// removeExpiredCloses removes the closed terminators that were not hosted again in time.
+// removeExpiredCloses queues the removal of the terminators that were closed at least Params.Settle ago and not
+// hosted again since, and forgets their cached ids. Only the fix for S31 delays removals in this way.
 func (r *registry) removeExpiredCloses() {
 	due := r.env.Now().Add(-r.env.Params().Settle)
 	for len(r.closing) > 0 && r.closing[0].closedAt <= due {
@@ -70,7 +71,8 @@ func (r *registry) removeExpiredCloses() {
 	r.Hold()
 }
 
-// reopen cancels the close of a terminator that is hosted again in time. It reports whether there was one.
+// reopen cancels the delayed removal of the terminator for key, because its service is hosted again. It reports
+// whether there was such a terminator. Only the fix for S31 delays removals.
 func (r *registry) reopen(key core.Key) bool {
 	i := slices.IndexFunc(r.closing, func(t *term) bool { return t.key == key })
 	if i < 0 {

@@ -11,43 +11,44 @@ import (
 // job is a delete job.
 type job = core.DeleteJob[*term]
 
-// evaluateDelete empties the delete set into delete jobs of at most RemoveBatch terminators, in order of id. It
-// stops early, leaving the rest in the set, only when the pool's queue is full, which takes thousands of jobs.
+// evaluateDelete hands the terminators that wait for deletion to delete jobs, in batches of at most RemoveBatch,
+// in order of id. It stops early, leaving the rest in the delete set, only when the worker pool's queue is full.
 func (r *registry) evaluateDelete() {
-	set := r.deleteSet
-	if len(set) == 0 {
+	waiting := r.deleteSet
+	if len(waiting) == 0 {
 		return
 	}
-	r.deleteSet, r.walked = r.walked[:0], set
-	size := int(r.env.Params().RemoveBatch)
-	list := r.order[:0]
-	for i, t := range set {
+	// Start an empty set. r.walked and r.order are buffers that are kept only to avoid allocations.
+	r.deleteSet, r.walked = r.walked[:0], waiting
+	batchSize := int(r.env.Params().RemoveBatch)
+	batch := r.order[:0]
+	for i, t := range waiting {
 		t.inDeleteSet = false
 		if !r.prepareDelete(t) {
 			continue
 		}
-		list = append(list, t)
-		if len(list) < size {
+		batch = append(batch, t)
+		if len(batch) < batchSize {
 			continue
 		}
-		if !r.queueDelete(list) {
-			for _, rest := range set[i+1:] {
+		if !r.queueDelete(batch) {
+			for _, rest := range waiting[i+1:] {
 				rest.inDeleteSet = false
 				r.putBackInDeleteSet(rest)
 			}
 			return
 		}
-		list = list[:0]
+		batch = batch[:0]
 	}
-	r.order = list
-	if len(list) > 0 {
-		r.queueDelete(list)
+	r.order = batch
+	if len(batch) > 0 {
+		r.queueDelete(batch)
 	}
 }
 
-// prepareDelete reports whether a member of the delete set needs a remove request now, and if so clears its active
-// flag. If an operation is still in flight, OpenZiti drops the terminator from the set, and only the scan puts it
-// back (S20).
+// prepareDelete reports whether a terminator that waits for deletion needs a remove request now. It does not if it
+// is no longer Deleting, another terminator has taken its id, or a recent request is in flight (active). In the
+// last case OpenZiti drops it from the delete set, and only the periodic scan puts it back (S20).
 func (r *registry) prepareDelete(t *term) bool {
 	if t.state != model.Deleting {
 		return false
@@ -72,6 +73,7 @@ func (r *registry) queueDelete(list []*term) bool {
 		r.listed, allWereEstablished = append(r.listed, t.id), allWereEstablished && t.everEstablished
 	}
 	flags := model.Flags(0)
+	// With the fix SkipAbsent, the flag On tells the leader that all were created, so it may skip those that are gone.
 	if allWereEstablished && r.env.Bug(model.SkipAbsent) {
 		flags = model.On
 	}
@@ -79,6 +81,7 @@ func (r *registry) queueDelete(list []*term) bool {
 		return true
 	}
 	for _, t := range list {
+		// Skip a terminator whose id another one has taken.
 		if current, free := r.current(t); current || free {
 			r.setState(t, model.Deleting, model.WhyClose)
 			r.addToDeleteSet(t)
@@ -107,6 +110,8 @@ func (r *registry) onDeleteResult(j *job, code model.Code) {
 			r.remove(t)
 		}
 		r.End(j)
+	// With the fix for S11, a hard failure waits for the periodic scan. With the fix Backoff, it waits for a growing
+	// delay.
 	case code != model.Busy && r.env.Cured(11):
 		r.leaveToScan(j)
 	case r.env.Bug(model.Backoff):

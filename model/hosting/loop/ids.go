@@ -9,9 +9,9 @@ import (
 // pruneEvery is the period of pruneTerminatorIdCache.
 const pruneEvery = 4 * sim.Hour
 
-// Boot implements Registry. The first prune removes ids that nobody has used since the restart. OpenZiti prunes again
-// and again, but finds nothing more, because a key leaves the cache when its terminator is closed. So one prune will
-// do.
+// Boot starts the registry with the terminator ids that were saved before the restart, if the release caches ids.
+// It schedules one prune, which later drops the ids that nobody has used since. OpenZiti prunes periodically, but
+// later runs find nothing, because closing a terminator removes its id from the cache.
 func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 	r.boot = r.env.Now()
 	if r.ids == newIDs {
@@ -50,12 +50,14 @@ func (r *registry) IDCache() map[core.Key]model.TermID {
 	return nil
 }
 
-// cacheKey returns under which key the id of a terminator is cached. No terminator has the index that stands for a
-// whole service in ziti-1.4.0, so a later release finds nothing in its cache, as upstream.
+// cacheKey returns the key under which the id of a terminator is cached. Normally that is key itself. A release
+// that caches one id per service (bug B27) maps all terminators of a service to one index.
 func (r *registry) cacheKey(key core.Key) core.Key {
 	switch {
 	case r.ids != idPerService:
 	case r.sleeps:
+		// ziti-1.4.0: no terminator has this index, so a later release finds nothing in the saved cache, as in
+		// OpenZiti.
 		key.Index = 1<<16 - 1
 	default: // ziti-2.1.0 with B27
 		key.Index = 0

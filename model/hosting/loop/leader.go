@@ -26,28 +26,34 @@ const (
 	ending             // has decided to end, but running is still set
 )
 
-// CtrlEvent implements Registry (NotifyOfCtrlChange). Each call runs on a goroutine of its own and looks at the present
-// state, not at the event. It first asks for a pass and then stores that the leader is connected. If another goroutine
-// stores in between that the leader is disconnected, that is overwritten (S16b).
+// CtrlEvent handles a change of a control channel (NotifyOfCtrlChange). It tracks whether the leader is connected,
+// and when the leader or a controller is back after a loss, it starts re-creating the established terminators. In
+// OpenZiti each call runs on its own goroutine and sets the connected flag last, so it can overwrite a concurrent
+// disconnect (S16b).
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
+	// Releases before ziti-2.1.0 do this work in a blocking call.
 	if r.sleeps {
 		r.handleCtrlEventBlocking(ev)
 		return
 	}
+	// The fix for S15 resends the creates that were lost with the channel.
 	if ev == core.Disconnected && r.env.Cured(15) {
 		r.resendInflightCreates()
 	}
+	// The fix for S30 wakes the delete jobs that sleep for want of a controller.
 	if (ev == core.Added || ev == core.Reconnected) && r.env.Cured(30) {
 		r.WakeJobs()
 	}
-	switch leader := r.env.LeaderConnected(); {
-	case ev == core.Disconnected && !leader:
+	switch leaderConnected := r.env.LeaderConnected(); {
+	case ev == core.Disconnected && !leaderConnected:
 		r.connected = false
-	case leader:
+	case leaderConnected:
 		if !r.connected {
+			// Bug B32: nothing is re-created when the leader is back.
 			if !r.env.Bug(model.B32) {
 				r.tryReestablish()
 			}
+			// The task sets r.connected a moment later, so that other events can come in between.
 			r.storing = true
 			r.env.Go(model.Msg{Kind: model.Task, Aux: leaderStored})
 		}
@@ -77,9 +83,10 @@ func (r *registry) startPass() {
 	r.armClock(leaderClock, r.env.Params().ReestablishWait)
 }
 
-// resumePass continues the reestablish goroutine after one of its two sleeps. After the first it marks all
-// established terminators as Establishing and sleeps again, so that controllers can validate them. After the
-// second it recreates those that were not validated, and starts another pass if one was requested.
+// resumePass continues the goroutine that re-creates terminators after the leader was lost, at the end of one of
+// its two sleeps. After the first it marks all established terminators as Establishing and sleeps again, so that
+// controllers can validate them. After the second it re-creates those that were not validated, and starts over if
+// that was requested meanwhile.
 func (r *registry) resumePass() {
 	if r.phase == pausing {
 		r.required = false
@@ -106,6 +113,7 @@ func (r *registry) markAllEstablishing() []*term {
 	var list []*term
 	for _, t := range r.terms {
 		if t.state == model.Established {
+			// flipped records that this round of re-creation has changed the terminator's state.
 			t.flipped = true
 			list = append(list, t)
 		}

@@ -21,9 +21,11 @@ type sleepingPass struct {
 	list []*term  // the terminators it will create again
 }
 
-// handleCtrlEventBlocking is NotifyOfCtrlChange before ziti-2.1.0. It starts a reestablish pass only when a
-// controller reconnects and no leader was connected until then. A change of leader does not start one.
+// handleCtrlEventBlocking handles a change of a control channel as releases before ziti-2.1.0 do
+// (NotifyOfCtrlChange). It starts re-creating all terminators only if a controller reconnects while the leader
+// counts as disconnected. A change of leader does not start that.
 func (r *registry) handleCtrlEventBlocking(ev core.Event) {
+	// asleep tells the router until when this call blocks the channel's reader. Never means not at all.
 	r.asleep = sim.Never
 	switch {
 	case ev == core.Disconnected && !r.env.LeaderConnected():
@@ -58,8 +60,9 @@ func (r *registry) beginBlockingPass() {
 	r.armTimers()
 }
 
-// finishBlockingPasses completes each pass whose sleep is over by recreating the terminators that were not
-// validated, and arms the timer for the next.
+// finishBlockingPasses completes each round of re-creation (pass) that a reconnect has started and whose sleep is
+// over. It re-creates the terminators that no controller has validated meanwhile, and arms the timer for the next
+// round.
 func (r *registry) finishBlockingPasses() {
 	now := r.env.Now()
 	for len(r.passes) > 0 && r.passes[0].at <= now {

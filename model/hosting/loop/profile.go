@@ -56,6 +56,8 @@ const (
 // profileOf returns how a release of this generation behaves. A release without a case of its own behaves like the
 // one before it.
 func profileOf(r model.Release) profile {
+	// ids says how terminator ids are reused, sleeps that a reconnect blocks while terminators are re-created, settles
+	// that new terminators wait before their create, and clocks which timers exist.
 	withCache := []clock{tickClock, pollClock, pruneClock, leaderClock}
 	switch {
 	case r < model.Ziti140: // router/xgress_edge_tunnel_v2/hosted.go and fabric.go

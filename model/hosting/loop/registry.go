@@ -83,6 +83,7 @@ const (
 // New returns the registry of a release from ziti-1.4.0-pre on, configured by the release's profile and by the
 // bugs and fixes that env switches on.
 func New(release model.Release, env core.Env) core.Registry {
+	// A Doorman is a router that can wake the registry when the rate limiter has room, which saves polling.
 	doorman, _ := env.(core.Doorman)
 	if release < model.Ziti210 {
 		env = envWithoutSwitches{env}
@@ -95,6 +96,7 @@ func New(release model.Release, env core.Env) core.Registry {
 	for c := range r.due {
 		r.due[c] = sim.Never
 	}
+	// Bug B27: all terminators of a service share one cached id.
 	if env.Bug(model.B27) {
 		r.ids = idPerService
 	}
@@ -111,7 +113,8 @@ func (r *registry) armClock(c clock, after sim.Duration) {
 	}
 }
 
-// armLimiterPoll arms the clock that looks for room in the limiter.
+// armLimiterPoll makes sure that the registry wakes up when the full rate limiter has room again. If the router
+// offers a notification (doorman), it uses that. Otherwise it arms a timer for the next polling tick.
 func (r *registry) armLimiterPoll() {
 	switch every := r.env.Params().LimiterPoll; {
 	case r.due[pollClock] != sim.Never:
@@ -127,9 +130,10 @@ func (r *registry) armLimiterPoll() {
 // whenRoom is the time at which a clock strikes that waits for room in the limiter.
 const whenRoom = sim.Never - 1
 
-// Host implements Registry (fabricProvider.HostService). It adds a terminator for key and queues its creation. If
-// the registry has a terminator with the same id, the new one replaces it.
+// Host starts hosting the terminator for key: it adds it to the registry and queues its creation
+// (fabricProvider.HostService). If the registry has a terminator with the same id, the new one replaces it.
 func (r *registry) Host(key core.Key) {
+	// If the removal of this terminator was only delayed, cancelling that is enough.
 	if r.reopen(key) {
 		return
 	}
@@ -146,15 +150,18 @@ func (r *registry) Host(key core.Key) {
 	r.hosted[key] = t
 	r.armAudit()
 	r.setState(t, model.Establishing, model.WhyHost)
+	// In this release a new terminator waits in r.fresh for some seconds before it is created.
 	if r.settles {
 		r.fresh = append(r.fresh, t)
 	}
+	// Post the event, and have the event loop handle it by the end of this instant.
 	r.Post(core.QueueEstablish, t, 0)
 	r.Hold()
 }
 
-// Close implements Registry (tunnelTerminator.Close). It drops the terminator's cached id and queues its removal,
-// at once or, with the fix for S31, after a delay.
+// Close stops hosting the terminator for key (tunnelTerminator.Close). It drops the cached id and queues the
+// removal, which the event loop handles by the end of this instant. With the fix for S31 both happen after a
+// delay, in case the service is hosted again.
 func (r *registry) Close(key core.Key) {
 	t := r.hosted[key]
 	if t == nil || t.closed {
@@ -171,9 +178,9 @@ func (r *registry) Close(key core.Key) {
 	r.Hold()
 }
 
-// CreateReply implements Registry (HandleCreateTerminatorResponse). Success establishes the terminator, Busy
-// shrinks the limiter's window and queues it again, and any other failure leaves it to the scan. Every reply wakes
-// the loop.
+// CreateReply handles a controller's answer to a request to create a terminator (HandleCreateTerminatorResponse).
+// Success establishes the terminator. Busy shrinks the rate limiter's window and queues the create again. Any
+// other failure is left to the periodic retry scan. Every reply runs the event loop.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	i, found := r.find(m.Term)
 	if found {
@@ -185,6 +192,7 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 			r.env.Limiter().Backoff(t.takeSlot())
 			r.Post(core.QueueEstablish, t, 0)
 		default:
+			// A refusal is no sign of overload, so the limiter counts it as a success.
 			r.env.Limiter().Success(t.takeSlot())
 			t.active = false
 		}
@@ -192,8 +200,9 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	r.Turn()
 }
 
-// Valid implements Registry (fabricProvider, IsTerminatorValid). Every terminator in the registry is valid, even if
-// it is closed or being deleted (S21).
+// Valid answers a controller's question whether this router hosts a terminator (IsTerminatorValid). Every
+// terminator in the registry is valid, even if it is closed or being deleted (S21). The question also counts as
+// proof that it was created, unless the fix for S04 is on.
 func (r *registry) Valid(id model.TermID) bool {
 	i, found := r.find(id)
 	if !found {
@@ -209,8 +218,8 @@ func (r *registry) Valid(id model.TermID) bool {
 // SessionsRemoved implements Registry: there are no sessions.
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
-// Expire implements Registry. It dispatches a timer to the run loop, a delete job, or the handler of one of the
-// release's clocks. The settle, scan, poll and prune clocks then run the loop.
+// Expire dispatches an expired timer. Timer 0 belongs to the event loop, the next ones are the registry's own
+// (r.clocks), and all higher ones belong to delete jobs. The cases that do not return then run the event loop.
 func (r *registry) Expire(timer uint32) {
 	switch {
 	case timer == core.FlushTimer:
@@ -245,7 +254,8 @@ func (r *registry) Expire(timer uint32) {
 	r.Turn()
 }
 
-// Task implements Registry.
+// Task runs the deferred last step of a goroutine, named by task.Aux: it records that the leader is connected, or
+// that the re-creation of terminators has ended. These steps are separate so that other events can race with them.
 func (r *registry) Task(task model.Msg) {
 	switch task.Aux {
 	case leaderStored:
@@ -297,8 +307,8 @@ func (r *registry) current(t *term) (current, free bool) {
 	return false, !found
 }
 
-// setState changes t's state, reports that to observers if t is still in the registry, and remembers to recheck
-// its membership of the establish set.
+// setState changes a terminator's state, and reports that to observers if it is still in the registry. If it is
+// queued for creation, it is also added to r.changed, so that the queue drops it if it no longer needs a create.
 func (r *registry) setState(t *term, state model.State, why model.Code) {
 	if t.state == state {
 		return
@@ -319,7 +329,8 @@ func (r *registry) markGone(t *term, why model.Code) {
 	t.gone = true
 }
 
-// noteTransition reports a change of state to observers, and updates the count of unsettled terminators.
+// noteTransition reports a terminator's change of state to observers, and updates the count of those that wait for
+// a controller's answer (unsettled: Establishing or Deleting).
 func (r *registry) noteTransition(t *term, from, state model.State, why model.Code) {
 	if core.Unsettled(from) {
 		r.unsettled--

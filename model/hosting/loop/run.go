@@ -42,14 +42,15 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 	}
 }
 
-// queueEstablish puts a terminator that is Establishing into the establish set: into its settling part while the
-// settle delay lasts, and otherwise into the part sorted by id. Before ziti-2.1.0 it does so even if another
-// terminator has replaced t in the registry.
+// queueEstablish queues a terminator that is Establishing for creation. A newly hosted one first has to wait for
+// some seconds (settling), and is only counted here. Any other goes into establishSet, which is sorted by id.
 func (r *registry) queueEstablish(t *term) {
+	// Releases before ziti-2.1.0 (sleeps) even queue a terminator that has left the registry.
 	if t.state != model.Establishing || t.gone && !r.sleeps {
 		return
 	}
 	t.active = false
+	// It is queued already.
 	if t.place != outside {
 		return
 	}
@@ -91,7 +92,8 @@ func (r *registry) addToDeleteSet(t *term) {
 	r.deleteSet = slices.Insert(r.deleteSet, i, t)
 }
 
-// removeFromEstablishSet takes t out of whichever part of the establish set it is in, if any.
+// removeFromEstablishSet takes t out of the queue of terminators to create, if it is in it. One that is still in
+// its initial delay (settling) is only counted, and one that is ready (settled) is in the sorted establishSet.
 func (r *registry) removeFromEstablishSet(t *term) {
 	switch t.place {
 	case settling:
@@ -112,8 +114,8 @@ func (r *registry) inSettleWindow(t *term) bool {
 	return r.settles && !r.env.Bug(model.B40) && t.created.Add(r.env.Params().Settle) > r.env.Now()
 }
 
-// refreshEstablishSet drops the terminators from the establish set that are not Establishing any more, and moves those
-// that have settled from fresh to establishSet.
+// refreshEstablishSet updates the queue of terminators to create. It drops those that are no longer Establishing,
+// and moves those whose initial delay (the settle window) is over from r.fresh to the ready ones in establishSet.
 func (r *registry) refreshEstablishSet() {
 	for _, t := range r.changed {
 		if t.state != model.Establishing {
@@ -131,12 +133,11 @@ func (r *registry) refreshEstablishSet() {
 	}
 }
 
-// evaluateEstablish walks the establish set. OpenZiti walks a Go map, in any order. The order matters only if the walk
-// ends early, because the limiter has no slot left or the channel's queue is full. So if there are slots and room for
-// all, the model takes the order of ids and draws nothing.
+// evaluateEstablish sends a create request for each terminator that is ready for one, until the rate limiter is
+// full or a send fails. OpenZiti iterates over a Go map, in random order. The model shuffles only if not all
+// requests fit, since otherwise the order cannot matter.
 //
-// If an attempt finds no controller, or no room, the walk ends and no timer is armed. The rest waits until something
-// else wakes the loop, which may take until the minute tick (S14).
+// After a failed send the rest waits until something else wakes the event loop, which may take a minute (S14).
 func (r *registry) evaluateEstablish() {
 	r.refreshEstablishSet()
 	r.order = append(r.order[:0], r.establishSet...)
@@ -148,6 +149,7 @@ func (r *registry) evaluateEstablish() {
 		}
 		slot := r.nextSlot()
 		if slot == 0 {
+			// New terminators that are still in their initial delay need a timer, if the iteration has come across one.
 			r.maybeArmSettleClock(i + 1)
 			return
 		}
@@ -155,6 +157,7 @@ func (r *registry) evaluateEstablish() {
 			r.env.Limiter().Failed(slot)
 			r.returnSlots()
 			r.maybeArmSettleClock(i + 1)
+			// The fix for S14 retries soon.
 			if r.env.Cured(14) {
 				r.armClock(settleClock, r.env.Params().SettleCheck)
 			}
@@ -164,9 +167,9 @@ func (r *registry) evaluateEstablish() {
 	r.maybeArmSettleClock(0)
 }
 
-// reserveSlots acquires a limiter slot for each terminator in r.order, and reports whether there are slots and
-// room in the send queue for all. If so, the order of the requests cannot matter. Acquiring early changes nothing,
-// because the whole evaluation is one step.
+// reserveSlots acquires a slot of the rate limiter for each terminator that is about to be created (r.order), and
+// reports whether there are slots and room in the send queue for all. If so, the order of the requests cannot
+// matter. The slots are kept in r.slots for nextSlot.
 func (r *registry) reserveSlots() bool {
 	r.slots, r.slotsUsed = r.slots[:0], 0
 	if int64(len(r.order)) > r.env.Params().SendQueue {
@@ -196,8 +199,9 @@ func (r *registry) returnSlots() {
 	}
 }
 
-// sendCreate sends the create request for t with the given limiter slot, unless a recent one is in flight. If it
-// cannot be sent, t returns to the establish set and the result is false, which stops the evaluation.
+// sendCreate asks a controller to create terminator t, using the given slot of the rate limiter, unless a recent
+// request is in flight (active). If the request cannot be sent, t is queued again and the result is false, which
+// tells the caller to stop sending.
 func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	now := r.env.Now()
 	if t.active && !t.lastAttemptOlderThan(now, r.env.Params().OperationGuard) {
@@ -218,26 +222,27 @@ func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	return false
 }
 
-// maybeArmSettleClock arms the settle timer if the evaluation came across a terminator whose settle delay is not
-// over. OpenZiti iterates over one map with both kinds in it. If the iteration stopped early, after last ready
-// terminators, chance decides whether it had passed a settling one; last is 0 if it did not stop early.
-func (r *registry) maybeArmSettleClock(last int) {
+// maybeArmSettleClock arms the timer that wakes the event loop for new terminators that are still in their initial
+// delay (settling). OpenZiti does so only if its iteration over a map of both settling and ready terminators has
+// met a settling one. visited is the number of ready ones after which the iteration stopped early, or 0 if it was
+// complete. After an early stop, chance decides whether it had met one.
+func (r *registry) maybeArmSettleClock(visited int) {
 	if r.settling == 0 || r.due[settleClock] != sim.Never {
 		return
 	}
-	passed := last == 0
-	for i := 0; i < last && !passed; i++ {
-		rest := len(r.order) - i + r.settling
-		passed = r.env.Draw().Chance(uint64(r.settling), uint64(rest))
+	metSettling := visited == 0
+	for i := 0; i < visited && !metSettling; i++ {
+		unvisited := len(r.order) - i + r.settling
+		metSettling = r.env.Draw().Chance(uint64(r.settling), uint64(unvisited))
 	}
-	if passed {
+	if metSettling {
 		r.armClock(settleClock, r.env.Params().SettleCheck)
 	}
 }
 
-// scanForRetries puts every terminator back into its set whose last attempt was too long ago. OpenZiti keeps the time
-// of creates only. So a terminator that was created long ago and is being deleted is put back at every scan, even
-// while its delete is under way (S20).
+// scanForRetries is the periodic retry. It queues the create or delete again for each terminator that is still
+// Establishing or Deleting, and whose last attempt is older than RetryAge. OpenZiti records the time of creates
+// only, so it repeats the delete of an old terminator at every scan, even while one is in flight (S20).
 func (r *registry) scanForRetries() {
 	for _, t := range r.terms {
 		if !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().RetryAge) {

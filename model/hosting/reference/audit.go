@@ -6,9 +6,9 @@ import (
 	"gyre/sim"
 )
 
-// startAudit sends a controller a checksum of all terminators that the router believes established; the controller
-// lists its rows if it disagrees. It also schedules the next audit, which with the reliability cure serves as this
-// one's timeout.
+// startAudit starts an audit, which compares the router's terminators with a controller's database. It sends a
+// checksum of those that the router believes established, and the controller lists its rows if it disagrees. It
+// also schedules the next audit. With the option reliable, that serves as this one's timeout.
 func (r *registry) startAudit() {
 	p := r.env.Params()
 	sum, unsettled := uint64(0), false
@@ -22,6 +22,7 @@ func (r *registry) startAudit() {
 	if unsettled && !r.reliable {
 		sum = ^sum // whether the others have rows is all that tells what became of them: let there be a list
 	}
+	// r.audit is the id of the outstanding audit request. The checksum travels in Index.
 	r.audit = 0
 	m := model.Msg{Kind: model.Audit, Req: r.env.NextReq(), Router: r.env.Self(), Index: sum % model.MarkSum}
 	ctrl := r.chooseController(r.misses)
@@ -43,15 +44,16 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 	r.env.Arm(auditTimer, span)
 }
 
-// AuditReply implements Auditor. It reconciles the registry with the controller's rows, if the reply has any, and
-// schedules the next audit, sooner if something differed. With the sync cure, a reply from a controller that lags
-// behind what the router has seen is ignored.
+// AuditReply handles a controller's answer to an audit, the periodic comparison of terminators. If it lists rows,
+// the registry repairs the differences. The next audit is scheduled, sooner if something differed. With the option
+// sync, an answer from a controller that lags behind what the router has already seen is ignored.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.sync && r.audit != m.Req {
 		return // with sync, an answer that is late is as good as its index
 	}
 	r.audit = 0
 	p := r.env.Params()
+	// Index is the log index that the controller has applied. Retry with exponential backoff.
 	if r.sync && m.Index < r.seenIndex {
 		if r.reliable {
 			r.scheduleAudit(p.SettleCheck<<min(r.misses, 4) + r.jitter(p.SettleCheck))
@@ -62,6 +64,7 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	r.seenIndex = max(r.seenIndex, m.Index)
 	acted := false
 	if list, ok := m.Body.(*model.RowList); ok {
+		// Aux is the version of the controller's list of services for this router.
 		acted = r.reconcile(list.Rows, m.Aux)
 	}
 	switch {
@@ -121,9 +124,9 @@ func (r *registry) reconcileMissingRow(t *entry) bool {
 	return true
 }
 
-// reconcileExistingRow handles an entry for which the controller has a row. It repeats the request if the row
-// should be gone or has another generation, and otherwise marks the entry as established. It reports whether it
-// started a request.
+// reconcileExistingRow compares one of the router's terminators with the row that a controller has for it. It
+// repeats the request if the row should be gone or has another generation (the version of the router's decision),
+// and otherwise marks the terminator as established. It reports whether it started a request.
 func (r *registry) reconcileExistingRow(t *entry, row *model.Row) bool {
 	if r.inProgress(t) {
 		return false
@@ -161,7 +164,8 @@ func (r *registry) deleteUnknownRow(row *model.Row) {
 	r.enqueue(t)
 }
 
-// Canon implements sim.Canonical. Generations only grow, so it visits how far each is behind the newest.
+// Canon writes the registry's state fingerprint: timers, terminators, queues and requests in flight. Generations
+// (the versions of the router's decisions) only grow, so each is written relative to the newest.
 func (r *registry) Canon(c *sim.Canon) {
 	for _, at := range []sim.Time{r.flushAt, r.dueAt, r.auditAt} {
 		core.CanonTime(c, "", at)
@@ -186,12 +190,12 @@ func (r *registry) Canon(c *sim.Canon) {
 		c.Ref("", model.ClassTerm, uint64(t.id))
 	}
 	c.Int("ops", int64(len(r.inflight)))
-	for _, o := range r.inflight {
-		c.Int("", int64(o.kind))
-		c.When("end", o.end)
-		for _, t := range o.terms {
+	for _, sent := range r.inflight {
+		c.Int("", int64(sent.kind))
+		c.When("end", sent.end)
+		for _, t := range sent.terms {
 			c.Ref("", model.ClassTerm, uint64(t.id))
-			c.Flag("newest", t.req == o.req)
+			c.Flag("newest", t.req == sent.req)
 		}
 	}
 }

@@ -85,7 +85,8 @@ func New(env core.Env) core.Registry {
 // Boot implements Registry. Nothing is needed from an earlier life: ids are computed, and generations start above it.
 func (r *registry) Boot(map[core.Key]model.TermID) {}
 
-// Host implements Registry. Hosting what is there, or is on its way out, is a new decision about the same terminator.
+// Host records the decision to host the terminator for key. The request follows at the end of the instant. It
+// reuses the entry that is hosted already or, with stable ids (idempotent), one that is still being deleted.
 func (r *registry) Host(key core.Key) {
 	t := r.hosted[key]
 	if t == nil && r.idempotent {
@@ -163,8 +164,9 @@ func (r *registry) startGeneration(t *entry) {
 	t.gen, t.firstReq, t.req, t.tries, t.retryAt = r.nextGeneration(), 0, 0, 0, sim.Never
 }
 
-// flushDecisions gives each entry that was hosted or closed in this instant a new generation and state, and queues
-// its request.
+// flushDecisions acts on the terminators that were hosted or closed in this instant. Each gets a new generation,
+// which lets the log reject requests about earlier decisions, and the state Establishing or Deleting. Its request
+// is queued.
 func (r *registry) flushDecisions() {
 	list := r.decided
 	r.decided = nil
@@ -192,9 +194,9 @@ func (r *registry) Valid(id model.TermID) bool {
 // SessionsRemoved implements Registry: there are no sessions.
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
-// CtrlEvent implements Registry. When a controller connects, reconnects or becomes the leader, auditing starts.
-// With the reliability cure, pending retries and the next audit also move forward, with jitter so that a thousand
-// routers do not act at once.
+// CtrlEvent reacts when a controller connects, reconnects or becomes the leader: it starts the periodic audits
+// that compare the router's terminators with the database. With the option reliable, pending retries and the next
+// audit also move forward, with jitter so that a thousand routers do not act at once.
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if ev == core.Disconnected {
 		return

@@ -33,6 +33,7 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 // finishRequest does the bookkeeping for any reply: it records the log index of a success or the fence of a stale
 // answer, and, if the request is still in flight, ends it and releases its limiter slot.
 func (r *registry) finishRequest(m *model.Msg) {
+	// Aux is the log index of a success, or, if the request was stale, the newer generation that the log has.
 	switch m.Code {
 	case model.OK:
 		r.seenIndex = max(r.seenIndex, m.Aux)
@@ -63,9 +64,9 @@ func (r *registry) raiseGeneration(gen uint64) {
 	}
 }
 
-// matchReply returns the entry for id if m confirms its transition out of state, and otherwise nil. With the order
-// cure, m must answer some request of the newest decision; without it, any reply that fits the state counts. A
-// refusal is handled only if it answers the newest request.
+// matchReply returns the entry for id if the reply m confirms its pending create or delete, and otherwise nil.
+// state is the state in which it must be waiting. With the option order, m must answer a request about the newest
+// decision to host or close it. A refusal of the newest request goes to handleRefusal.
 func (r *registry) matchReply(m *model.Msg, id model.TermID, state model.State) *entry {
 	i, found := r.find(id)
 	if !found {
@@ -73,6 +74,7 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, state model.State) 
 	}
 	t := r.terms[i]
 	switch {
+	// Ignore the reply if a newer decision is pending, or if it predates the first request about the current decision.
 	case t.undecided || t.state != state || r.order && (t.firstReq == 0 || m.Req < t.firstReq):
 		return nil
 	case m.Code == model.OK:

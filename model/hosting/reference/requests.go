@@ -92,8 +92,8 @@ func (r *registry) acquireSlot() (core.Slot, bool) {
 	return s, s != 0
 }
 
-// sendCreate sends the request for the next queued create. Without idempotency a repeated attempt uses a new id.
-// It returns false, leaving the entry in the queue, if the limiter has no slot.
+// sendCreate sends the request for the next queued create. Without stable ids (idempotent) a repeated attempt uses
+// a new id. It returns false, leaving the entry in the queue, if the rate limiter has no slot.
 func (r *registry) sendCreate() bool {
 	t := r.popInState(&r.creates, model.Establishing)
 	if t == nil {
@@ -237,20 +237,20 @@ func (r *registry) shortenBackoffs() {
 func (r *registry) handleDue() {
 	now := r.env.Now()
 	for len(r.inflight) > 0 && r.inflight[0].end <= now {
-		o := r.inflight[0]
+		expired := r.inflight[0]
 		r.inflight[0] = nil
 		r.inflight = r.inflight[1:]
-		r.env.Limiter().Backoff(o.slot)
-		for _, t := range o.terms {
-			if t.req == o.req {
+		r.env.Limiter().Backoff(expired.slot)
+		for _, t := range expired.terms {
+			if t.req == expired.req {
 				r.backOff(t)
 			}
 		}
 	}
 	for len(r.retries) > 0 && r.retries[0].at <= now {
-		if p := r.retries.Pop(); p.t.retryAt == p.at {
-			p.t.retryAt = sim.Never
-			r.enqueue(p.t)
+		if due := r.retries.Pop(); due.t.retryAt == due.at {
+			due.t.retryAt = sim.Never
+			r.enqueue(due.t)
 		}
 	}
 }

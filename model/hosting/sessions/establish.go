@@ -19,8 +19,9 @@ func (r *registry) establishWithRetry(f *fiber) {
 	r.attemptCreate(f)
 }
 
-// attemptCreate makes one attempt to create the terminator. OpenZiti checks whether it was closed only after an attempt
-// has failed, so it may ask for a closed terminator once more (B09).
+// attemptCreate makes one attempt to create the terminator f.t on any controller, unless it is created already. f
+// is the simulated goroutine that retries the create. OpenZiti checks whether the terminator was closed only after
+// an attempt has failed, so it may ask for a closed one once more (bug B09).
 func (r *registry) attemptCreate(f *fiber) {
 	if f.t.created {
 		r.endFiber(f)
@@ -35,10 +36,11 @@ func (r *registry) attemptCreate(f *fiber) {
 	r.sendCreate(f)
 }
 
-// sendCreate sends the fiber's create request and then waits for the created signal. If the channel's queue is
-// full it polls for room; any other send error fails the attempt.
+// sendCreate sends the create request of the simulated goroutine f, which then waits until the terminator is
+// reported as created. If the channel's queue is full it polls for room; any other send error fails the attempt.
 func (r *registry) sendCreate(f *fiber) {
 	t := f.t
+	// The token names the session with which the service was last created, if any.
 	switch r.env.Send(f.ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
 		Router: r.env.Self(), Token: model.Token(r.bound[t.key.Service]),
@@ -52,7 +54,9 @@ func (r *registry) sendCreate(f *fiber) {
 	}
 }
 
-// waitForCreated waits for the created signal. A signal that was sent when nobody waited ends the wait at once.
+// waitForCreated blocks the simulated goroutine f until its terminator is reported as created, or a timeout.
+// t.signal models a buffered Go channel: a leftover signal ends the wait at once, and since the terminator is not
+// created, that counts as a failed attempt.
 func (r *registry) waitForCreated(f *fiber) {
 	t := f.t
 	if t.created {

@@ -87,8 +87,9 @@ func (r *registry) disarm(f *fiber) {
 	}
 }
 
-// fiberExpired resumes the fiber whose timer has fired. Depending on where it was blocked, it makes the next
-// attempt, tries again to send, or treats its request as timed out.
+// fiberExpired resumes the simulated goroutine (fiber) whose timer has fired. Depending on where it was blocked,
+// it makes the next attempt to create, ends its wait for the reply, tries again to send, or treats its request as
+// timed out.
 func (r *registry) fiberExpired(timer uint32) {
 	f := r.timers.Owner(timer)
 	f.at = sim.Never

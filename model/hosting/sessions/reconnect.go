@@ -56,9 +56,10 @@ func (r *registry) runnerWait(span sim.Duration) {
 	r.env.Arm(runnerTimer, span)
 }
 
-// runnerExpired continues a round after its delay: it queues a create for each terminator that is neither created
-// nor closed. If the pool's queue is full it keeps the fiber in next and polls for room. At the end it starts
-// another round if one was requested.
+// runnerExpired continues the goroutine that re-creates terminators after a reconnect, when its delay is over. It
+// gives the worker pool a create job for each terminator in r.list that is neither created nor closed. If the
+// pool's queue is full, it keeps that job in r.next and tries again shortly. At the end it starts over if there
+// was another reconnect.
 func (r *registry) runnerExpired() {
 	r.resumeAt = sim.Never
 	if r.next == nil {
@@ -73,6 +74,7 @@ func (r *registry) runnerExpired() {
 				continue
 			}
 			r.next = r.newFiber(establish, t)
+			// With bug B14 the create starts at once, without the pool.
 			if r.maybeBypassPool(r.next) {
 				r.next = nil
 				continue

@@ -103,8 +103,9 @@ func (r *registry) runQueuedCalls() {
 	}
 }
 
-// host models HostService. Every call adds a terminator with a new id and queues its creation in the worker pool;
-// while the pool's queue is full, the service listener blocks.
+// host starts hosting a terminator for key (HostService). Every call adds a terminator with a new id, and gives
+// the worker pool a simulated goroutine (fiber) that creates it. While the pool's queue is full, this call counts
+// as blocked (r.caller), and later calls to host or close wait.
 func (r *registry) host(key core.Key) {
 	r.serial++
 	t := &term{id: model.NewTermID(r.env.Self(), r.env.Life(), r.serial), key: key}
@@ -112,6 +113,7 @@ func (r *registry) host(key core.Key) {
 	r.hosted[key] = t
 	r.noteState(t, model.WhyHost)
 	f := r.newFiber(establish, t)
+	// With bug B14 the create starts at once, without the pool.
 	if r.maybeBypassPool(f) {
 		return
 	}
@@ -138,15 +140,16 @@ func (r *registry) callExpired() {
 	r.runQueuedCalls()
 }
 
-// CreateReply implements Registry (HandleTunnelResponse). It marks the terminator as created, ties it to the
-// session that the reply names, and wakes a waiting fiber. Controllers of these releases reply only to a
-// successful create.
+// CreateReply handles a controller's confirmation of a create (HandleTunnelResponse). It marks the terminator as
+// created, ties it to the session that the reply names, and wakes a goroutine that waits for it. Controllers of
+// these releases do not answer a failed create.
 func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	t := r.find(m.Term)
 	if t == nil || m.Code != model.OK {
 		return
 	}
 	if r.tracksSessions {
+		// Index is the session's id, which the next create of this service sends along.
 		r.bound[t.key.Service] = m.Index
 	}
 	if !t.created {

@@ -5,9 +5,9 @@ import (
 	"gyre/model/hosting/core"
 )
 
-// close runs the close callback of a terminator, if it was ever created, and then removes it. A removal is a request
-// with a timeout. If it fails, OpenZiti only logs that, so the terminator stays in the cluster (B09). The service
-// listener waits for the removals.
+// close stops hosting the terminator for key, and asks a controller to remove it. Later calls to host or close
+// wait until that has finished (r.caller). If the request fails, OpenZiti only logs it, so the terminator stays in
+// the cluster (bug B09).
 func (r *registry) close(key core.Key) {
 	t := r.hosted[key]
 	if t == nil || t.closed {
@@ -16,12 +16,13 @@ func (r *registry) close(key core.Key) {
 	t.closed = true
 	delete(r.hosted, key)
 	r.sweepLater()
-	first := remove
+	// In releases without sessions, the close callback of a created terminator sends a removal of its own first.
+	kind := remove
 	if t.onClose.kind == removeToo {
-		first = callback
+		kind = callback
 	}
 	r.removeSessionListener(&t.onClose)
-	r.caller = r.newFiber(first, t)
+	r.caller = r.newFiber(kind, t)
 	r.startRemove(r.caller, model.WhyClose)
 }
 
@@ -32,7 +33,8 @@ func (r *registry) CloseEach(keys []core.Key) {
 	}
 }
 
-// startRemove is removeTerminator: one request to any controller.
+// startRemove makes the simulated goroutine f ask any controller, once, to remove its terminator
+// (removeTerminator). Without a controller the removal ends at once.
 func (r *registry) startRemove(f *fiber, why model.Code) {
 	f.t.removing++
 	r.noteState(f.t, why)
@@ -62,9 +64,10 @@ func (r *registry) sendRemove(f *fiber) {
 	}
 }
 
-// finishRemove continues a fiber after its removal has succeeded or failed. The callback of an ended session
-// recreates the terminator, outside the worker pool. In releases without sessions the callback belongs to a close,
-// and is followed by a second removal. A finished close unblocks the service listener.
+// finishRemove continues the simulated goroutine f after its request to remove a terminator has succeeded or
+// failed. If f is the callback of an ended session, it re-creates the terminator. In releases without sessions the
+// callback belongs to a close, and a second removal follows. When a close is finished, the queued calls to host or
+// close go on.
 func (r *registry) finishRemove(f *fiber) {
 	r.disarm(f)
 	delete(r.replies, f.req)

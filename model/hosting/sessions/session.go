@@ -67,11 +67,13 @@ const (
 	removeToo                      // remove the terminator, which is then removed once more
 )
 
-// addSessionListener is AddEdgeSessionRemovedListener: from now on t is created anew when its session ends. It returns
-// the close callback of t. If the session is remembered as ended, t is removed and created anew at once. The answer to
-// that create may name the same session, and so on: this is the spin of ziti#1936 (B01).
+// addSessionListener arranges for terminator t to be removed and created anew when the session with this token
+// ends (AddEdgeSessionRemovedListener). It returns what to do first when t is closed. If the session is remembered
+// as ended, the re-creation starts at once. The answer to that create may name the same session, and so on: this
+// is the endless loop of ziti#1936 (bug B01).
 func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	if !r.tracksSessions {
+		// Releases without sessions use the close callback to remove the terminator a second time.
 		return onClose{kind: removeToo}
 	}
 	if r.exemptsBearers && r.env.Params().BearerTokens > 0 {
@@ -93,26 +95,27 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
-// removeSessionListener removes the listener that a close callback names, once. If the session is unknown by now,
-// OpenZiti remembers it as ended just now.
-func (r *registry) removeSessionListener(by *onClose) {
-	if by.kind != forgetSession {
+// removeSessionListener unregisters a closed terminator from the end of its session. callback names the session
+// and the listener, and is used only once. If the session is unknown by now, OpenZiti remembers it as just ended.
+func (r *registry) removeSessionListener(closing *onClose) {
+	if closing.kind != forgetSession {
 		return
 	}
-	by.kind = nothing
-	i, found := r.findSession(by.token)
+	closing.kind = nothing
+	i, found := r.findSession(closing.token)
 	if !found {
-		r.markEnded(by.token)
+		r.markEnded(closing.token)
 		return
 	}
 	s := &r.sessions[i]
+	// OpenZiti increments the count where it should decrement it (bug B50).
 	s.uses++
-	s.listeners = slices.DeleteFunc(s.listeners, func(l listener) bool { return l.serial == by.serial })
+	s.listeners = slices.DeleteFunc(s.listeners, func(l listener) bool { return l.serial == closing.serial })
 }
 
-// SessionsRemoved implements Registry (RemoveEdgeSession). It marks each known session as ended and starts its
-// listeners, which remove and recreate their terminators. The router believes any controller, not only the one
-// that created the session.
+// SessionsRemoved handles a controller's report that it does not know these sessions (RemoveEdgeSession). It marks
+// each as ended, and starts a goroutine for each of its terminators, which removes and re-creates it. The router
+// believes any controller, not only the one that created the session.
 func (r *registry) SessionsRemoved(from sim.NodeID, tokens []model.Token) {
 	for _, token := range tokens {
 		i, found := r.findSession(token)
@@ -129,9 +132,9 @@ func (r *registry) SessionsRemoved(from sim.NodeID, tokens []model.Token) {
 	}
 }
 
-// validateLater scenarios a validation. NotifyOfReconnect of the edge listener first waits for the validations of its
-// own terminators to come in (HandleReconnect in router/xgress_edge/hosted.go, v1.0.0). So the terminators of a router
-// that has just started exist by then.
+// validateLater schedules asking a controller which sessions it does not know. NotifyOfReconnect of the edge
+// listener first waits for the validations of its own terminators to come in (HandleReconnect in
+// router/xgress_edge/hosted.go, v1.0.0). So the terminators of a router that has just started exist by then.
 func (r *registry) validateLater(ctrl sim.NodeID) {
 	span := r.env.Params().ReestablishDelay
 	r.validations = append(r.validations, scheduledValidation{ctrl, r.env.Now().Add(span)})
@@ -203,25 +206,25 @@ func (r *registry) canonSessions(c *sim.Canon) {
 	}
 	c.Int("sessions", int64(len(s.sessions)))
 	for i := range s.sessions {
-		in := &s.sessions[i]
-		c.Ref("", model.ClassToken, uint64(in.token))
-		c.Same(func(c *sim.Canon) { c.Int("uses", int64(in.uses)) })
-		c.Int("listeners", int64(len(in.listeners)))
-		for _, l := range in.listeners {
+		live := &s.sessions[i]
+		c.Ref("", model.ClassToken, uint64(live.token))
+		c.Same(func(c *sim.Canon) { c.Int("uses", int64(live.uses)) })
+		c.Int("listeners", int64(len(live.listeners)))
+		for _, l := range live.listeners {
 			c.Ref("", model.ClassTerm, uint64(l.t.id))
 		}
 	}
-	for _, out := range s.ended {
-		if r.forgotten(out) {
+	for _, ended := range s.ended {
+		if r.forgotten(ended) {
 			continue
 		}
-		c.Ref("removed", model.ClassToken, uint64(out.token))
+		c.Ref("removed", model.ClassToken, uint64(ended.token))
 		if r.env.Params().RecentlyRemoved > 0 {
-			c.When("at", out.at)
+			c.When("at", ended.at)
 		}
 	}
-	for _, ask := range s.validations {
-		c.Node("ask", ask.ctrl)
-		c.When("at", ask.at)
+	for _, validation := range s.validations {
+		c.Node("ask", validation.ctrl)
+		c.When("at", validation.at)
 	}
 }
