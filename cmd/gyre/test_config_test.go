@@ -34,10 +34,10 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 	}{
 		{"defaults", "", func(*testFlags) {}, func(*gotest.Config) {}},
 		{"seeds", "./a ./b", func(f *testFlags) { f.seeds = "5..7" }, func(c *gotest.Config) {
-			c.Patterns, c.First, c.Count, c.RealFor = []string{"./a", "./b"}, 5, 3, 0
+			c.Patterns, c.First, c.Count, c.RealTimeFor = []string{"./a", "./b"}, 5, 3, 0
 		}},
 		{"duration", "", func(f *testFlags) { f.duration, f.workers = time.Hour, workersMax }, func(c *gotest.Config) {
-			c.For, c.Workers, c.Count, c.RealFor = time.Hour, workersMax, 0, 0
+			c.For, c.Workers, c.Count, c.RealTimeFor = time.Hour, workersMax, 0, 0
 		}},
 		{"build", "", func(f *testFlags) { *f.build["tags"], f.race = "x", true }, func(c *gotest.Config) {
 			c.Build = []string{"-tags=x", "-race"}
@@ -56,7 +56,7 @@ func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
 		c.flags(f)
 		want := &gotest.Config{
 			Patterns: []string{"."}, Workers: 1, Timeout: time.Minute, Repeat: 2, First: 1, Count: 100,
-			Shrink: 30 * time.Second, RealFor: 10 * time.Second,
+			Shrink: 30 * time.Second, RealTimeFor: 10 * time.Second,
 		}
 		c.want(want)
 		cmd := &cobra.Command{}

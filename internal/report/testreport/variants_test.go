@@ -25,7 +25,7 @@ func TestFailureIsExplainedByItsOrigin(t *testing.T) {
 		},
 			"seed 7", "The schedule could not be shrunk.", run},
 		{func(f *gotest.Failure) { f.RealTime, f.RealTimeReason = true, "why" }, "seed 7",
-			"It ran in real time, where a seed does not always reproduce a run. It fails in simulated time: why",
+			"It ran in real time, where a seed does not always reproduce a run. It fails in virtual time: why",
 			"--count 20 --seeds 7..7 " + run},
 		{func(f *gotest.Failure) { f.Reproducible, f.After, f.SaveErr = false, "TestB", errors.New("full") }, "seed 7",
 			"It needs no preemption.|A replay ran differently: the test depends on something that the seed does not " +
@@ -94,7 +94,7 @@ func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
 --- PASS: TestC (p)
 TestB (p) fails when run alone, also under go test -run, so the tests before
   it were run first.
-TestC (p) passed with 1 seed in real time. It fails in simulated time: why
+TestC (p) passed with 1 seed in real time. It fails in virtual time: why
 q does not build
 3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached in time, ` +
 		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n"
