@@ -10,8 +10,9 @@ import (
 	"gyre/sim"
 )
 
-// performAction performs one action of the script, after applying any rule about replies or dials that it carries.
-// It returns why the action cannot be replayed, or an empty string.
+// performAction carries out one action of the recorded script on the model's router, such as connecting a
+// controller or hosting a service. An action may also change how later requests or dials are answered, or do only
+// that. It returns why the action cannot be replayed, or an empty string.
 func (p *replayer) performAction(e *Event) string {
 	if e.Dials != "" {
 		p.refusesDials = e.Dials == dialsRefused
@@ -24,28 +25,28 @@ func (p *replayer) performAction(e *Event) string {
 	if e.notUnderstood != "" {
 		return e.notUnderstood
 	}
-	known := p.suite.sdk && p.sdk.performAction(e)
-	if !known {
-		known = p.performControlAction(e.What, ctrl, e)
+	performed := p.suite.sdk && p.sdk.performAction(e)
+	if !performed {
+		performed = p.performControlAction(e.What, ctrl, e)
 	}
-	if !known {
-		known = p.performHostingAction(e)
+	if !performed {
+		performed = p.performHostingAction(e)
 	}
-	if known || e.Answer != nil || e.Dials != "" {
+	if performed || e.Answer != nil || e.Dials != "" {
 		return p.failure
 	}
 	return fmt.Sprintf("unknown action %q", e.What)
 }
 
-// performControlAction performs an action that concerns a controller or its channel. It returns false if what is
-// not such an action.
+// performControlAction carries out the scripted action named what on the router's connection to controller ctrl.
+// It returns false if what is not an action of that kind. FORMAT.md defines the actions.
 func (p *replayer) performControlAction(what string, ctrl sim.NodeID, e *Event) bool {
 	switch what {
 	case "connect":
 		p.silent[ctrl] = false
 		p.establish(ctrl)
 	case "lead":
-		p.callInRouter(func() { p.r.Lead(ctrl) })
+		p.callInRouter(func() { p.router.Lead(ctrl) })
 	case "lose":
 		p.lose(ctrl)
 	case "regain", "answer-again":
@@ -60,12 +61,12 @@ func (p *replayer) performControlAction(what string, ctrl sim.NodeID, e *Event) 
 		p.silent[ctrl], p.acceptsDials[ctrl] = true, false
 	case "ignore-heartbeats":
 		p.ignoresHeartbeats[ctrl] = true
-	case "latency":
+	case "latency": // e.Apart is the heartbeat round trip in ms; durations are in µs
 		p.latency[ctrl] = sim.Duration(e.Apart * 1000)
-	case "notify":
-		p.callInRouter(func() { p.reg.Registry.CtrlEvent(hosting.Reconnected, ctrl) })
-	case "work":
-		p.callInRouter(func() { p.reg.env.Env.Queue(model.Msg{Kind: model.Task, Aux: scriptTask}) })
+	case "notify": // report a reconnect to the registry without touching the connection
+		p.callInRouter(func() { p.registry.Registry.CtrlEvent(hosting.Reconnected, ctrl) })
+	case "work": // occupy the router's worker pool with a job that does nothing
+		p.callInRouter(func() { p.registry.env.Env.Queue(model.Msg{Kind: model.Task, Aux: scriptTask}) })
 	default:
 		return false
 	}
@@ -94,40 +95,41 @@ func (p *replayer) performHostingAction(e *Event) bool {
 
 // handle is what the script got for a service that it hosts.
 type handle struct {
-	service  string
-	term     model.TermID
-	key      hosting.Key
-	closed   bool
-	replaced bool // by a later handle of the service, which has its id
+	service    string
+	terminator model.TermID
+	key        hosting.Key
+	closed     bool
+	replaced   bool // by a later handle of the service, which has its id
 }
 
-// host hosts a service. A service that is hosted already gets a second handle. In today's release the second has the
-// terminator id of the first and takes its place; before, each had an id of its own.
+// host makes the model's router host a service, and records a handle by which the script can close it later.
+// Hosting a service twice gives a second handle. In the current release it reuses the first one's terminator id
+// and replaces it; in legacy releases each handle has its own terminator.
 func (p *replayer) host(service string) {
 	h := &handle{service: service, key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 	for _, old := range p.handles {
 		if old.service == service {
 			h.key.Service = old.key.Service
-			if p.suite.created {
+			if p.suite.legacy {
 				h.key.Index++
 			}
-			old.replaced = !p.suite.created
+			old.replaced = !p.suite.legacy
 		}
 	}
 	p.handles = append(p.handles, h)
-	p.callInRouter(func() { p.reg.Host(h.key) })
-	p.reg.Entries(func(id model.TermID, key hosting.Key, _ model.State) {
+	p.callInRouter(func() { p.registry.Host(h.key) })
+	p.registry.Entries(func(id model.TermID, key hosting.Key, _ model.State) {
 		if key == h.key {
-			h.term = id
+			h.terminator = id
 		}
 	})
 }
 
 // hostMany hosts n services named 0, 1, ...: all in one step if apart is 0, and otherwise at that interval.
-func (p *replayer) hostMany(n int, apart sim.Duration) {
-	if apart > 0 {
+func (p *replayer) hostMany(n int, interval sim.Duration) {
+	if interval > 0 {
 		for i := range n {
-			p.runAt(p.now.Add(apart*sim.Duration(i)), func() { p.host(strconv.Itoa(i)) })
+			p.runAt(p.now.Add(interval*sim.Duration(i)), func() { p.host(strconv.Itoa(i)) })
 		}
 		return
 	}
@@ -135,7 +137,7 @@ func (p *replayer) hostMany(n int, apart sim.Duration) {
 		for i := range n {
 			h := &handle{service: strconv.Itoa(i), key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 			p.handles = append(p.handles, h)
-			p.reg.Host(h.key)
+			p.registry.Host(h.key)
 		}
 	})
 }
@@ -155,21 +157,21 @@ func (p *replayer) performClose(e *Event) {
 			keys = append(keys, h.key)
 		}
 	}
-	r, ok := p.reg.Registry.(hosting.Recorded)
+	recorded, ok := p.registry.Registry.(hosting.Recorded)
 	switch {
 	case e.Apart > 0:
 		for i, key := range keys {
 			when := p.now.Add(sim.Duration(e.Apart*1000) * sim.Duration(i))
-			p.runAt(when, func() { p.callInRouter(func() { p.reg.Close(key) }) })
+			p.runAt(when, func() { p.callInRouter(func() { p.registry.Close(key) }) })
 		}
 	case ok && e.What == "close-each":
-		p.callInRouter(func() { r.CloseEach(keys) })
-	case ok && p.t.Determinism == varies:
-		p.callInRouter(func() { r.CloseRow(keys) })
+		p.callInRouter(func() { recorded.CloseEach(keys) })
+	case ok && p.timeline.Determinism == varies:
+		p.callInRouter(func() { recorded.CloseRow(keys) })
 	default:
 		p.callInRouter(func() {
 			for _, key := range keys {
-				p.reg.Close(key)
+				p.registry.Close(key)
 			}
 		})
 	}
@@ -182,8 +184,11 @@ func (p *replayer) findHandle(e *Event) (found *handle) {
 		return p.handles[e.Request-1]
 	}
 	for _, h := range p.handles {
-		mine := e.Service == "" && p.names[h.term] == e.Term || h.service == e.Service
-		if mine && !h.closed && (found == nil || p.names[h.term] == e.Term || p.names[found.term] != e.Term) {
+		// An action without a service identifies the handle by the recorded name of its terminator.
+		sameService := e.Service == "" && p.names[h.terminator] == e.Term || h.service == e.Service
+		// A later handle wins, unless only the earlier one has the terminator that the action names.
+		if sameService && !h.closed &&
+			(found == nil || p.names[h.terminator] == e.Term || p.names[found.terminator] != e.Term) {
 			found = h
 		}
 	}
@@ -197,18 +202,19 @@ func (p *replayer) closeHandle(h *handle) {
 	}
 	h.closed = true
 	p.callInRouter(func() {
-		if r, ok := p.reg.Registry.(hosting.Recorded); ok && h.replaced {
+		if r, ok := p.registry.Registry.(hosting.Recorded); ok && h.replaced {
 			r.CloseReplaced(h.key)
 			return
 		}
-		p.closes = h
-		p.reg.Close(h.key)
-		p.closes = nil
+		p.closing = h
+		p.registry.Close(h.key)
+		p.closing = nil
 	})
 }
 
-// endSession tells the router that the edge session of a service has ended. Either the controllers have a new one from
-// then on, or only one of them did not know it, and the others still name it.
+// endSession tells the router that the edge session (a client's authorization for one service) of the named
+// service was removed. If over is set, the session has really ended, and later replies of the controllers carry a
+// new one. Otherwise one controller merely did not know it, and replies keep carrying the old one.
 func (p *replayer) endSession(name string, over bool) {
 	i := slices.IndexFunc(p.handles, func(h *handle) bool { return h.service == name })
 	if i < 0 {
@@ -219,5 +225,5 @@ func (p *replayer) endSession(name string, over bool) {
 	if over {
 		p.endedSessions[service]++
 	}
-	p.callInRouter(func() { p.reg.SessionsRemoved(1, []model.Token{old}) })
+	p.callInRouter(func() { p.registry.SessionsRemoved(1, []model.Token{old}) })
 }

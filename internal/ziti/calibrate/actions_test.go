@@ -29,7 +29,7 @@ func TestControlActionsDecideWhetherHeartbeatsAreAnswered(t *testing.T) {
 		p := newReplayer(timeline, suite{release: model.Ziti210}, model.DefaultParams(), 0, interpretation{})
 		p.replayToEnd()
 		p.runUntil(sim.Time(5 * sim.Minute))
-		if have := p.r.Control(1).Connected; have != want || p.failedAction >= 0 {
+		if have := p.router.Control(1).Connected; have != want || p.failedAction >= 0 {
 			t.Errorf("%s: connected is %v, want %v (%s)", script, have, want, p.failure)
 		}
 	}

@@ -65,37 +65,40 @@ func (a *Answer) appliesTo(kind string, k int, ms float64, waiting int) bool {
 		(a.First == 0 || k <= a.First) && (a.Every == 0 || k%a.Every == 0) && (a.Over == 0 || waiting >= a.Over)
 }
 
-// answerByRules schedules reply for a request according to the newest rule that applies to it; without one the
-// request stays unanswered. OpenZiti may order the requests and replies of one instant differently from the model,
-// so in nondeterministic timelines their order is randomized.
+// answerByRules plays the controller or SDK for one request of the given kind (create, remove or inspect). It
+// finds the newest of the script's reply rules that applies, and schedules a call of reply with that rule's answer
+// after the rule's round-trip time. Without a rule the request stays unanswered.
+//
+// OpenZiti may order the requests and replies of one instant differently from the model, so in nondeterministic
+// timelines their order is randomized.
 func (p *replayer) answerByRules(kind string, reply func(with string)) {
 	if p.deferRequest() {
 		p.runAt(p.now, func() { p.answerByRules(kind, reply) })
 		return
 	}
 	p.requestCount[kind]++
-	var a *Answer
+	var rule *Answer
 	for i := range p.answers {
 		if p.answers[i].appliesTo(kind, p.requestCount[kind], float64(p.now)/1000, p.waiting) {
-			a = &p.answers[i]
+			rule = &p.answers[i]
 		}
 	}
-	if a == nil || a.With == withNothing {
+	if rule == nil || rule.With == withNothing {
 		return
 	}
-	when := p.now.Add(sim.Duration(a.RoundTrip * 1000))
-	if a.Queue {
-		when = max(p.now, p.controllerFreeAt).Add(sim.Duration(a.RoundTrip * 1000))
+	when := p.now.Add(sim.Duration(rule.RoundTrip * 1000))
+	if rule.Queue { // the controller serves one request at a time, so this one waits for its turn
+		when = max(p.now, p.controllerFreeAt).Add(sim.Duration(rule.RoundTrip * 1000))
 		p.controllerFreeAt = when
 		p.waiting++
 		p.runAt(when, func() { p.waiting-- })
 	}
 	p.runAt(when, func() {
 		if p.writer != nil && p.writer.chance.Chance(1, 2) { // the order of answers within an instant is chance, too
-			p.runAt(p.now, func() { reply(a.With) })
+			p.runAt(p.now, func() { reply(rule.With) })
 			return
 		}
-		reply(a.With)
+		reply(rule.With)
 	})
 }
 

@@ -19,8 +19,8 @@ const (
 // time, the events of one instant run in the order in which they were scheduled, and the script stands in for all
 // other nodes.
 type bench struct {
-	r             *router.Router
-	reg           *registrySpy
+	router        *router.Router
+	registry      *registrySpy
 	out           *sim.Outbox[model.Msg]
 	now           sim.Time
 	queue         events
@@ -93,9 +93,9 @@ func newBench(cfg *model.Config, sdk router.SDKMaker) *bench {
 			b.tasks = sim.LaneID(i)
 		}
 	}
-	b.r = router.NewWithSDK(cfg, self, func(release model.Release, env hosting.Env) hosting.Registry {
-		b.reg = newRegistry(b, release, env)
-		return b.reg
+	b.router = router.NewWithSDK(cfg, self, func(release model.Release, env hosting.Env) hosting.Registry {
+		b.registry = newRegistry(b, release, env)
+		return b.registry
 	}, sdk)
 	b.out = sim.NewOutbox[model.Msg](b)
 	return b
@@ -183,11 +183,11 @@ func (b *bench) step(in sim.Input[model.Msg]) {
 	if b.writer != nil {
 		b.writer.step(b.now)
 	}
-	b.reg.stepping()
+	b.registry.stepping()
 	if b.beforeStep != nil {
 		b.beforeStep()
 	}
-	b.r.Step(b.now, &in, b.out)
+	b.router.Step(b.now, &in, b.out)
 	b.applyEffects()
 	if b.afterStep != nil {
 		b.afterStep()
@@ -217,7 +217,7 @@ func (b *bench) applyEffects() {
 			switch {
 			case b.acceptsDials[e.Peer]:
 				b.runAt(b.now, func() { b.answerDial(e.Peer) })
-			case b.refusesDials && b.r.Control(e.Peer).Registered:
+			case b.refusesDials && b.router.Control(e.Peer).Registered:
 				b.runAt(b.now, func() { b.refuseDial(e.Peer) })
 			}
 		case sim.Close:
@@ -289,7 +289,7 @@ func (b *bench) refuseDial(ctrl sim.NodeID) {
 // regain lets the router in again: at once if a dial is waiting, or at its next one. A channel that was closed for good
 // comes back only if the script establishes a new one.
 func (b *bench) regain(ctrl sim.NodeID) {
-	if !b.r.Control(ctrl).Registered {
+	if !b.router.Control(ctrl).Registered {
 		return
 	}
 	b.acceptsDials[ctrl] = true
@@ -300,7 +300,7 @@ func (b *bench) regain(ctrl sim.NodeID) {
 func (b *bench) unregister(ctrl sim.NodeID) {
 	b.acceptsDials[ctrl] = false
 	delete(b.dials, ctrl)
-	b.closedByScript[ctrl] = b.r.Control(ctrl).Registered
+	b.closedByScript[ctrl] = b.router.Control(ctrl).Registered
 	b.step(sim.Input[model.Msg]{Kind: sim.Command, Msg: model.Msg{Kind: model.OpDisconnect, Peer: ctrl}})
 }
 

@@ -60,18 +60,18 @@ func Compare(recorded []Life, story *plan.Plan, a model.Algorithm) ([]Fate, erro
 	var fates []Fate
 	for i, name := range slices.Sorted(maps.Keys(recordedCounts)) {
 		router := counterpart(name, i)
-		for _, have := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
-			f := Fate{Router: name, Services: recordedCounts[name][have], Recorded: have, Verdict: Differed}
-			least := -1
+		for _, counts := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
+			fate := Fate{Router: name, Services: recordedCounts[name][counts], Recorded: counts, Verdict: Differed}
+			minDistance := -1
 			for _, model := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
-				if off := have.distance(model); least < 0 || off < least {
-					f.Model, least = model, off
+				if distance := counts.distance(model); minDistance < 0 || distance < minDistance {
+					fate.Model, minDistance = model, distance
 				}
 			}
-			if least == 0 {
-				f.Verdict = Agreed
+			if minDistance == 0 {
+				fate.Verdict = Agreed
 			}
-			fates = append(fates, f)
+			fates = append(fates, fate)
 		}
 	}
 	return fates, nil
@@ -100,8 +100,9 @@ func (c Counts) distance(model Counts) int {
 		far(c.ByController, model.ByController, 0) + far(c.Absent, model.Absent, 1)
 }
 
-// countByRouter summarizes each service at each router as Counts, and returns for each router how many services
-// have each value.
+// countByRouter groups terminator lifetimes by router and service, and summarizes each group as Counts (creations,
+// deletions, longest gap). It returns a histogram for each router: how many of its services have each Counts
+// value.
 func countByRouter(lives []Life) map[string]map[Counts]int {
 	services := map[[2]string][]Life{}
 	for _, l := range lives {
@@ -123,12 +124,12 @@ func countByRouter(lives []Life) map[string]map[Counts]int {
 func summarizeService(lives []Life) Counts {
 	slices.SortStableFunc(lives, func(a, b Life) int { return cmp.Compare(a.Created, b.Created) })
 	c := Counts{Created: len(lives)}
-	until := lives[0].Deleted // up to when there was a terminator
+	coveredUntil := lives[0].Deleted // up to when there was a terminator
 	for _, l := range lives {
-		if l.Created > until {
-			c.Absent = max(c.Absent, int((l.Created.Sub(until)+sim.Second/2)/sim.Second))
+		if l.Created > coveredUntil {
+			c.Absent = max(c.Absent, int((l.Created.Sub(coveredUntil)+sim.Second/2)/sim.Second))
 		}
-		until = max(until, l.Deleted)
+		coveredUntil = max(coveredUntil, l.Deleted)
 		switch {
 		case l.Deleted == sim.Never:
 		case l.ByController:

@@ -47,15 +47,16 @@ func (t *Timeline) hostsMany() bool {
 	})
 }
 
-// omitsKind reports whether the recording may have omitted events of a kind, although they happened. If so, such
-// events of the model are not a difference. Recordings of many terminators, and those without any request, show
-// only selected events; otherwise other events must imply the missing ones.
+// omitsKind reports whether the recording may have left out events of a kind although they happened. If so, it is
+// no difference when only the model produces them. Each case names the evidence that such events must have
+// occurred unrecorded.
 func (t *Timeline) omitsKind(kind string) bool {
-	does := func(kind string, what ...string) bool {
+	hasEvent := func(kind string, what ...string) bool {
 		return slices.ContainsFunc(t.Events, func(e Event) bool {
 			return e.Event == kind && (slices.Contains(what, e.What) || slices.Contains(what, e.succeeded()))
 		})
 	}
+	// Recordings of many terminators, and those without any request or reply, show only selected events.
 	if t.hostsMany() || !(t.has(createSent) || t.has(removeSent) || t.has("create-reply") || t.has("remove-reply")) {
 		return true
 	}
@@ -63,18 +64,18 @@ func (t *Timeline) omitsKind(kind string) bool {
 	case state, "remove-failed": // a change of state comes with each request, and a remove that fails is sent again
 		return true
 	case "limiter-expired": // that happens to the slot of a request whose answer did not come
-		return does(action, "lose", "disconnect", "silence") ||
+		return hasEvent(action, "lose", "disconnect", "silence") ||
 			t.count("create-reply")+t.count("remove-reply") < t.count(createSent)+t.count(removeSent)
 	case createSent:
-		return !t.has("create-reply") && does(state, toCreate)
+		return !t.has("create-reply") && hasEvent(state, toCreate)
 	case removeSent:
-		return !t.has("remove-reply") && does(state, toRemove)
+		return !t.has("remove-reply") && hasEvent(state, toRemove)
 	case "to-sdk":
-		return does(state, toCreate)
+		return hasEvent(state, toCreate)
 	case "ctrl-event":
-		return does(action, "lose", "disconnect")
+		return hasEvent(action, "lose", "disconnect")
 	case "reestablish-begin":
-		return does(action, "lead")
+		return hasEvent(action, "lead")
 	}
 	return false
 }
@@ -82,25 +83,26 @@ func (t *Timeline) omitsKind(kind string) bool {
 // compareAllKinds compares the model with the recording for each kind of event that was recorded, and for each
 // that only the model produced although the recording would have shown it.
 func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
-	recorded := p.t.kinds()
+	recorded := p.timeline.kinds()
 	kinds := slices.Clone(recorded)
 	for i := range p.modelEvents {
 		kind := p.modelEvents[i].Event
-		if slices.Contains(p.suite.always, kind) && !slices.Contains(kinds, kind) && !p.t.omitsKind(kind) {
+		if slices.Contains(p.suite.always, kind) && !slices.Contains(kinds, kind) && !p.timeline.omitsKind(kind) {
 			kinds = append(kinds, kind)
 		}
 	}
 	slices.Sort(kinds)
 	for _, kind := range kinds {
-		k := Kind{Event: kind, Recorded: p.t.count(kind)}
+		k := Kind{Event: kind, Recorded: p.timeline.count(kind)}
 		p.compareKind(&k, runs)
 		all = append(all, k)
 	}
 	return all
 }
 
-// compareKind compares the events of one kind, by the method that suits the kind and the timeline's determinism,
-// and stores the result in k.
+// compareKind compares the recorded events of kind k.Event with those of the model, and stores the tally in k. The
+// method depends on how repeatable the recording is: event by event, by counts per millisecond, or against runs,
+// the ranges that the model produced over many seeds.
 func (p *replayer) compareKind(k *Kind, runs *modelRanges) {
 	switch {
 	case slices.Contains([]string{action, "create-reply", "remove-reply", "validate-sent", "validate-reply", "inspect",
@@ -108,11 +110,11 @@ func (p *replayer) compareKind(k *Kind, runs *modelRanges) {
 		p.collectOutcomes(k, runs)
 	case eventPhrases[k.Event] == "":
 		k.addUnchecked(k.Recorded, fmt.Sprintf("unknown event kind %q", k.Event))
-	case p.t.Determinism == exact:
+	case p.timeline.Determinism == exact:
 		p.compareExact(k)
 	case p.failedAction >= 0:
 		k.addUnchecked(k.Recorded, p.afterFailureReason())
-	case p.t.Determinism == aggregate:
+	case p.timeline.Determinism == aggregate:
 		p.compareCountsPerMs(k)
 	default:
 		p.compareWithRanges(k, runs)
@@ -123,18 +125,19 @@ func (p *replayer) afterFailureReason() string {
 	return fmt.Sprintf("after an action that cannot be replayed (%s)", p.failure)
 }
 
-// collectOutcomes adds up the outcomes of events that were checked one by one during the replay. In a
-// nondeterministic timeline an internal value that differed is checked again against all seeds. Events from a
-// failed action on count as unchecked.
+// collectOutcomes tallies in k how many recorded events of kind k.Event agreed with the model, differed or could
+// not be checked. It is for kinds whose outcomes were stored in p.outcomes during the replay. Once an action of
+// the script could not be replayed, it and all later events count as unchecked.
 func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
-	for i := range p.t.Events {
-		e := &p.t.Events[i]
+	for i := range p.timeline.Events {
+		e := &p.timeline.Events[i]
 		if e.Event != k.Event || e.inferred {
 			continue
 		}
-		o, reached := p.outcomes[i]
-		if o.verdict == Differed && p.t.Determinism == varies && e.Inside != nil {
-			o = runs.compareInternals(i, e)
+		result, reached := p.outcomes[i]
+		// In a nondeterministic recording, internal values (e.Inside) only have to fit some seed of the model.
+		if result.verdict == Differed && p.timeline.Determinism == varies && e.Inside != nil {
+			result = runs.compareInternals(i, e)
 		}
 		switch {
 		case i == p.failedAction:
@@ -146,12 +149,12 @@ func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 		case !reached:
 			k.addUnchecked(1,
 				"the times of requests are chance: all are answered by the rules that explain the recorded replies")
-		case o.verdict == Agreed:
+		case result.verdict == Agreed:
 			k.Agreed++
-		case o.verdict == NotJudged:
-			k.addUnchecked(1, o.why)
+		case result.verdict == NotJudged:
+			k.addUnchecked(1, result.why)
 		default:
-			k.addDifference(Difference{e.Ms, e.describeObservation(), o.have, e.Line})
+			k.addDifference(Difference{e.Ms, e.describeObservation(), result.have, e.Line})
 		}
 	}
 }
@@ -183,11 +186,11 @@ func matches(want, have *Event) bool {
 func (p *replayer) compareExact(k *Kind) {
 	limit := int64(1) << 62
 	if p.failedAction >= 0 {
-		limit = int64(p.t.Events[p.failedAction].Ms)
+		limit = int64(p.timeline.Events[p.failedAction].Ms)
 	}
 	var want, have []*Event
-	for i := range p.t.Events {
-		switch e := &p.t.Events[i]; {
+	for i := range p.timeline.Events {
+		switch e := &p.timeline.Events[i]; {
 		case e.Event != k.Event:
 		case int64(e.Ms) >= limit:
 			k.addUnchecked(1, p.afterFailureReason())
@@ -210,7 +213,7 @@ func (p *replayer) compareExact(k *Kind) {
 		}
 		return i >= 0
 	})
-	have = slices.DeleteFunc(have, func(e *Event) bool { return int64(e.Ms) == p.t.end() })
+	have = slices.DeleteFunc(have, func(e *Event) bool { return int64(e.Ms) == p.timeline.end() })
 	for i := range max(len(want), len(have)) {
 		d := Difference{Recorded: "nothing", Model: "nothing"}
 		if i < len(have) {
@@ -233,8 +236,8 @@ func (p *replayer) compareCountsPerMs(k *Kind) {
 			counts[int64(p.modelEvents[i].Ms)]++
 		}
 	}
-	for i := range p.t.Events {
-		e := &p.t.Events[i]
+	for i := range p.timeline.Events {
+		e := &p.timeline.Events[i]
 		switch ms := int64(e.Ms); {
 		case e.Event != k.Event:
 		case counts[ms] == 0:
@@ -244,7 +247,7 @@ func (p *replayer) compareCountsPerMs(k *Kind) {
 			k.Agreed++
 		}
 	}
-	delete(counts, p.t.end())
+	delete(counts, p.timeline.end())
 	for ms, n := range counts {
 		for range n {
 			k.addDifference(Difference{float64(ms), "fewer in this millisecond", "more", 0})

@@ -19,37 +19,38 @@ func (t *Timeline) normalize(version int) {
 			t.Events[i].parseDetail()
 		}
 	}
-	u := actionInferrer{t: t, hosted: t.has(action, "host"), ended: t.has(action, "close", "close-each"),
-		done: map[string]int{}, known: map[string]bool{}, away: map[int]bool{}, closed: map[int]bool{},
-		beats: map[int]float64{}}
+	inferrer := actionInferrer{timeline: t, scriptHosts: t.has(action, "host"),
+		scriptCloses:     t.has(action, "close", "close-each"),
+		unmatchedActions: map[string]int{}, liveTerminators: map[string]bool{}, away: map[int]bool{}, closed: map[int]bool{},
+		lastHeartbeat: map[int]float64{}}
 	for i := range t.Events {
 		e := &t.Events[i]
 		if e.Event == action {
-			u.done[actionKey(e.Ms, e.What, e.Controller)] += max(1, e.Count)
+			inferrer.unmatchedActions[actionKey(e.Ms, e.What, e.Controller)] += max(1, e.Count)
 		}
 	}
 	for i := range t.Events {
-		u.inferFromEvent(&t.Events[i])
+		inferrer.inferFromEvent(&t.Events[i])
 	}
-	u.inferSilence()
-	u.inferInitialState()
-	t.Events = append(u.added, t.Events...)
+	inferrer.inferSilence()
+	inferrer.inferInitialState()
+	t.Events = append(inferrer.added, t.Events...)
 	slices.SortStableFunc(t.Events, func(a, b Event) int { return cmp.Compare(a.Ms, b.Ms) })
 }
 
 // actionInferrer walks a timeline and collects the actions that its events imply but its script lacks.
 type actionInferrer struct {
-	t       *Timeline
-	done    map[string]int  // actions of an instant, less those that events have shown
-	away    map[int]bool    // controllers that were lost or silent
-	hosted  bool            // the script says what was hosted
-	ended   bool            // and what was closed
-	known   map[string]bool // terminators that were created and not removed
-	closed  map[int]bool    // controllers whose channel was closed for good
-	leads   bool            // somebody has led
-	beats   map[int]float64 // when each controller received its last heartbeat
-	refused int             // creates in a row
-	added   []Event
+	timeline         *Timeline
+	unmatchedActions map[string]int  // actions of an instant, less those that events have shown
+	away             map[int]bool    // controllers that were lost or silent
+	scriptHosts      bool            // the script says what was hosted
+	scriptCloses     bool            // and what was closed
+	liveTerminators  map[string]bool // terminators that were created and not removed
+	closed           map[int]bool    // controllers whose channel was closed for good
+	leads            bool            // somebody has led
+	lastHeartbeat    map[int]float64 // when each controller received its last heartbeat
+	failuresInRow    int             // creates in a row
+	added            []Event
 }
 
 func actionKey(ms float64, what string, controller int) string {
@@ -60,8 +61,8 @@ func actionKey(ms float64, what string, controller int) string {
 // left, it adds the first.
 func (u *actionInferrer) requireAction(e Event, actions ...string) {
 	for _, what := range actions {
-		if k := actionKey(e.Ms, what, e.Controller); u.done[k] > 0 {
-			u.done[k]--
+		if k := actionKey(e.Ms, what, e.Controller); u.unmatchedActions[k] > 0 {
+			u.unmatchedActions[k]--
 			return
 		}
 	}
@@ -83,42 +84,43 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 	case action:
 		switch e.What {
 		case "disconnect":
-			delete(u.beats, c)
+			delete(u.lastHeartbeat, c)
 		case "lose", "silence", "ignore-heartbeats":
 			u.away[c] = true
 		case "regain", "answer-again", "connect":
 			u.away[c] = false
 		}
 	case "create-reply":
-		// Two refusals in a row end no bind, unless the controller has said that the SDK is to start over.
-		if e.What == withFailed && u.refused < 2 && u.t.hasAt(e.Ms, "to-sdk", "StateClosed") {
+		// If the router closed the SDK's bind after at most two failures, the reply must have been "start over".
+		if e.What == withFailed && u.failuresInRow < 2 && u.timeline.hasAt(e.Ms, "to-sdk", "StateClosed") {
 			e.What = withStartOver
 		}
-		u.refused++
+		u.failuresInRow++
 		if e.What == withOK {
-			u.refused = 0
+			u.failuresInRow = 0
 		}
 	case createSent, "create-attempt":
-		if s, _ := suiteOf(u.t.Suite); s.created && !u.known[e.Term] { // it is created as soon as it is hosted
-			u.known[e.Term] = true
-			if !u.hosted {
+		// A legacy release sends the first create as soon as the service is hosted.
+		if s, _ := suiteOf(u.timeline.Suite); s.legacy && !u.liveTerminators[e.Term] {
+			u.liveTerminators[e.Term] = true
+			if !u.scriptHosts {
 				u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "host")
 			}
 		}
-		u.t.logsSendsToSilent = u.t.logsSendsToSilent || e.Event == createSent && u.away[c]
+		u.timeline.logsSendsToSilent = u.timeline.logsSendsToSilent || e.Event == createSent && u.away[c]
 	case removeSent:
-		if s, _ := suiteOf(u.t.Suite); s.created && !u.ended && u.known[e.Term] {
-			u.known[e.Term] = false
+		if s, _ := suiteOf(u.timeline.Suite); s.legacy && !u.scriptCloses && u.liveTerminators[e.Term] {
+			u.liveTerminators[e.Term] = false
 			u.requireAction(Event{Ms: e.Ms, Term: e.Term, Service: e.Term}, "close")
 		}
-		u.t.logsSendsToSilent = u.t.logsSendsToSilent || u.away[c]
+		u.timeline.logsSendsToSilent = u.timeline.logsSendsToSilent || u.away[c]
 	case "heartbeat":
-		u.beats[c] = e.Ms
+		u.lastHeartbeat[c] = e.Ms
 	case state:
 		u.inferFromStateChange(e)
 	case "reestablish-begin":
 		u.inferLeaderChange(e)
-	case "heartbeat-close":
+	case "heartbeat-close": // the controller fell silent just after its last answer, e.Apart ms ago
 		if !u.away[c] && e.Apart > 0 {
 			u.add(Event{Ms: max(0, e.Ms-e.Apart+1), What: "silence", Controller: c})
 		}
@@ -136,6 +138,7 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 			u.requireAction(Event{Ms: e.Ms, Controller: c}, "disconnect")
 		}
 	}
+	// A recorded internal value such as c1.latency=5ms implies that the script set that latency at the start.
 	for name, value := range e.Inside {
 		if of, ok := strings.CutSuffix(name, ".latency"); ok {
 			c, idErr := strconv.Atoi(strings.TrimPrefix(of, "c"))
@@ -147,25 +150,25 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 	}
 }
 
-// inferLeaderChange explains the start of a reestablish pass for which no other event of that instant accounts.
-// The controller that gets the next create must have become the leader or, if its channel was closed, have
-// connected again.
+// inferLeaderChange adds the script action that caused e, the start of a pass in which the router re-creates its
+// terminators, unless another event of that instant explains it. The controller that gets the next create request
+// must have become the leader or, if its channel was closed, have connected again.
 func (u *actionInferrer) inferLeaderChange(e *Event) {
-	for i := range u.t.Events {
-		o := &u.t.Events[i]
+	for i := range u.timeline.Events {
+		other := &u.timeline.Events[i]
 		switch {
-		case o.Ms == e.Ms && o.What == "connect" && !u.leads && !u.t.has(action, "lead"): // the first one
+		case other.Ms == e.Ms && other.What == "connect" && !u.leads && !u.timeline.has(action, "lead"): // first leader
 			u.leads = true
-			u.add(Event{Ms: e.Ms, What: "lead", Controller: o.Controller})
+			u.add(Event{Ms: e.Ms, What: "lead", Controller: other.Controller})
 			return
-		case o.Ms == e.Ms && (o.Event == action || o.Event == "ctrl-event") || e.Ms == 0:
+		case other.Ms == e.Ms && (other.Event == action || other.Event == "ctrl-event") || e.Ms == 0:
 			return
-		case o.Ms > e.Ms && o.Event == createSent && o.Controller > 0:
+		case other.Ms > e.Ms && other.Event == createSent && other.Controller > 0:
 			what := "lead"
-			if u.closed[o.Controller] {
+			if u.closed[other.Controller] {
 				what = "connect"
 			}
-			u.add(Event{Ms: e.Ms, What: what, Controller: o.Controller})
+			u.add(Event{Ms: e.Ms, What: what, Controller: other.Controller})
 			return
 		}
 	}
@@ -177,41 +180,42 @@ const beatEvery = 11_000
 // inferSilence adds a silence action for each controller whose heartbeats stopped while others still got theirs.
 func (u *actionInferrer) inferSilence() {
 	latest := 0.0
-	for _, ms := range u.beats {
+	for _, ms := range u.lastHeartbeat {
 		latest = max(latest, ms)
 	}
 	for c := range ctrlMax + 1 {
-		if ms, beats := u.beats[c]; beats && !u.away[c] && latest-ms >= beatEvery {
+		if ms, beats := u.lastHeartbeat[c]; beats && !u.away[c] && latest-ms >= beatEvery {
 			u.add(Event{Ms: ms + beatEvery/2, What: "silence", Controller: c})
 		}
 	}
 }
 
-// inferFromStateChange requires the action that the reason of a state change names, such as host for "host
-// called".
+// inferFromStateChange makes sure that the script contains the action that caused the recorded state change e, and
+// adds it if it is missing. The reason that OpenZiti logged (e.Why) identifies the action: "host called" implies a
+// host action, for example.
 func (u *actionInferrer) inferFromStateChange(e *Event) {
-	a := Event{Ms: e.Ms, Term: e.Term}
+	cause := Event{Ms: e.Ms, Term: e.Term}
 	switch e.Why {
 	case "host called":
-		a.Service = e.Term
-		u.requireAction(a, "host")
+		cause.Service = e.Term
+		u.requireAction(cause, "host")
 	case "bind":
-		a.Service, a.Listener = e.Term, e.Term
-		u.requireAction(a, "bind")
+		cause.Service, cause.Listener = e.Term, e.Term
+		u.requireAction(cause, "bind")
 	case "replacing existing terminator":
-		if !slices.ContainsFunc(u.t.Events, func(o Event) bool { return o.Ms == e.Ms && o.Why == "bind" }) {
-			a.Service, a.Listener, a.Replaces = e.Term, e.Term, true
-			u.requireAction(a, "bind")
+		if !slices.ContainsFunc(u.timeline.Events, func(o Event) bool { return o.Ms == e.Ms && o.Why == "bind" }) {
+			cause.Service, cause.Listener, cause.Replaces = e.Term, e.Term, true
+			u.requireAction(cause, "bind")
 		}
 	case "close called":
-		u.requireAction(a, "close", "close-each")
+		u.requireAction(cause, "close", "close-each")
 	case "unbind successful":
-		a.Service = e.Term
-		u.requireAction(a, "unbind")
+		cause.Service = e.Term
+		u.requireAction(cause, "unbind")
 	case "channel closed":
-		if u.done[actionKey(e.Ms, "close-sdk", 0)] == 0 {
-			u.requireAction(a, "close-sdk")
-			u.done[actionKey(e.Ms, "close-sdk", 0)]++
+		if u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)] == 0 {
+			u.requireAction(cause, "close-sdk")
+			u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)]++
 		}
 	}
 }
@@ -223,7 +227,7 @@ const hostedAt = 10_000
 // before it is connected was connected from the start, c1 if none is named. The first of them leads, unless the
 // script says who does. Services that are only closed were hosted before.
 func (u *actionInferrer) inferInitialState() {
-	t := u.t
+	t := u.timeline
 	var connected []int
 	known := map[int]bool{}
 	hosted, closed := false, 0
@@ -247,7 +251,8 @@ func (u *actionInferrer) inferInitialState() {
 	for _, c := range connected {
 		start = append(start, Event{Event: action, What: "connect", Controller: c, inferred: true})
 	}
-	if s, _ := suiteOf(t.Suite); len(connected) > 0 && !s.created && !t.has(action, "lead") { // earlier routers know none
+	// Legacy routers have no notion of a leader.
+	if s, _ := suiteOf(t.Suite); len(connected) > 0 && !s.legacy && !t.has(action, "lead") {
 		start = append(start, Event{Event: action, What: "lead", Controller: connected[0], inferred: true})
 	}
 	if !hosted && closed > 0 {

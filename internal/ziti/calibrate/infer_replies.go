@@ -12,9 +12,11 @@ import (
 // This file finds out how requests were answered if a recording has no replies to them, but shows their effects. It
 // takes nothing for true that does not explain every recorded event to the millisecond.
 
-// searchReplies searches greedily for replies that explain a recording which lacks them. For each kind of request
-// it tries the candidates, and goes on from the one whose first difference comes latest. It returns the first
-// result that agrees, or else that of the initial interpretation.
+// searchReplies guesses how requests were answered when a recording shows only the effects of the replies. An
+// interpretation is a set of such guesses, best is the initial one, and run replays the timeline under one. For
+// each kind of request it tries all candidate reply rules and greedily keeps the one whose first difference from
+// the recording comes latest. It returns the first result that agrees with the recording, or else that of the
+// initial interpretation.
 func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error),
 	best interpretation) (Result, error) {
 	base, p, err := run(best)
@@ -23,26 +25,27 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 	}
 	result := base
 	for _, kind := range []string{toInspect, toCreate, toRemove, toCreate} { // a remove may have come before the creates
+		// There is nothing to guess if the replies are recorded or scripted, or if no such request was sent.
 		if t.has(kind+"-reply") || t.hasRules(kind) || kind != toInspect && len(p.requests[kind]) == 0 {
 			continue
 		}
-		from, candidates := best, t.inspectCandidates()
+		start, candidates := best, t.inspectCandidates()
 		if kind != toInspect {
 			candidates = t.replyCandidates(kind, p.requests[kind][0].at)
-			if t.Determinism == varies { // each is run under many seeds
+			if t.Determinism == varies { // each costs many seeds, so try only a few plain successes
 				candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return len(c) > 1 || c[0].With != withOK })
 				candidates = candidates[:min(len(candidates), chanceMax)]
 			}
 		}
-		for _, with := range candidates {
-			how := from
-			with.applyTo(&how, kind)
-			r, _, err := run(how)
+		for _, rules := range candidates {
+			guess := start
+			rules.applyTo(&guess, kind)
+			r, _, err := run(guess)
 			if err != nil || r.Verdict == Agreed {
 				return r, err
 			}
 			if r.firstDifferenceMs() > result.firstDifferenceMs() {
-				result, best = r, how
+				result, best = r, guess
 			}
 		}
 	}
@@ -63,9 +66,10 @@ func (r *Result) firstDifferenceMs() float64 {
 // candidate is one way in which all requests of a kind may have been answered.
 type candidate []Answer
 
-// applyTo makes r answer requests of a kind as the candidate says. If successes are implied by recorded states, a
-// single rule applies only to the other requests. It copies what it changes, because interpretations share their
-// maps and slices.
+// applyTo changes the interpretation r so that requests of a kind are answered by the rules in c. If r infers
+// successes from recorded state changes and c is a single rule, that rule answers only the remaining requests.
+// Otherwise c replaces all that r said about the kind. Maps and slices are copied before a change, because
+// interpretations share them.
 func (c candidate) applyTo(r *interpretation, kind string) {
 	if r.implied[kind] && len(c) == 1 {
 		r.others = maps.Clone(r.others)
@@ -81,8 +85,9 @@ func (c candidate) applyTo(r *interpretation, kind string) {
 	r.answers, r.assumed = append(r.answers, c...), nil
 }
 
-// inspectCandidates lists the likely answers to the question whether an SDK listens: none, or a late one, after which
-// the router did something.
+// inspectCandidates lists plausible ways in which the SDK answered the router's first inspect request, which asks
+// whether the SDK still listens. Either it never answered, or it said yes at the time of one of the next three
+// recorded events. The list is empty if no such request was recorded.
 func (t *Timeline) inspectCandidates() (list []candidate) {
 	asked := math.Inf(1)
 	for i := range t.Events {
@@ -107,24 +112,24 @@ const longestQueue = 32
 func (t *Timeline) replyCandidates(kind string, from sim.Time) []candidate {
 	list := []candidate{{{To: kind, With: withNothing}}}
 	trips := t.guessRoundTrips(kind, from)
-	for i, took := range trips {
+	for i, tripMs := range trips {
 		for _, with := range []string{withBusy, withFailed, withOK, withStartOver} {
 			if with != withStartOver || t.has("to-sdk", "StateClosed") {
-				list = append(list, candidate{{To: kind, With: with, RoundTrip: took}})
+				list = append(list, candidate{{To: kind, With: with, RoundTrip: tripMs}})
 			}
 		}
-		list = append(list, candidate{{To: kind, With: withOK, RoundTrip: took},
-			{To: kind, With: withBusy, RoundTrip: took, Until: t.lastShrink()}})
-		if i > 2 {
+		list = append(list, candidate{{To: kind, With: withOK, RoundTrip: tripMs},
+			{To: kind, With: withBusy, RoundTrip: tripMs, Until: t.lastShrink()}})
+		if i > 2 { // the many variants below are tried only with the three likeliest round trips
 			continue
 		}
-		for _, first := range t.initialFailureRules(kind, took) {
-			list = append(list, candidate{{To: kind, With: withOK, RoundTrip: took}, first})
+		for _, first := range t.initialFailureRules(kind, tripMs) {
+			list = append(list, candidate{{To: kind, With: withOK, RoundTrip: tripMs}, first})
 		}
-		queue := Answer{To: kind, With: withOK, RoundTrip: took, Queue: true}
+		queue := Answer{To: kind, With: withOK, RoundTrip: tripMs, Queue: true}
 		list = append(list, candidate{queue})
 		for n := range longestQueue {
-			list = append(list, candidate{queue, {To: kind, With: withBusy, RoundTrip: took, Over: n + 1}})
+			list = append(list, candidate{queue, {To: kind, With: withBusy, RoundTrip: tripMs, Over: n + 1}})
 		}
 	}
 	return list
@@ -149,8 +154,9 @@ const windowStep = 10
 // removesMax is how many failed removes are tried one by one.
 const removesMax = 16
 
-// shortestResend returns how soon a request about the same terminators was sent again, in milliseconds; 0 if none was.
-// Some routers do that as soon as it is refused.
+// shortestResend returns the shortest time, in milliseconds, between two recorded requests of a kind for the same
+// terminators, or 0 if none was repeated. Some routers resend as soon as a request is refused, so this time is a
+// good guess at the round trip.
 func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	sent := map[string]float64{}
 	for i := range t.Events {
@@ -166,9 +172,10 @@ func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	return soonest
 }
 
-// initialFailureRules lists how the first requests may have failed, if the recording shows how many did: each failed
-// remove was recorded, an unanswered create holds a slot of the limiter until it expires, and some refusals shrink the
-// window.
+// initialFailureRules returns candidate reply rules of the form "the first n requests fail", each with a round
+// trip of took milliseconds. It estimates n from traces that failures leave in the recording: a failed remove is
+// logged, an unanswered create makes a slot of the router's rate limiter expire, and every windowStep busy replies
+// shrink the limiter's window.
 func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer) {
 	add := func(n int, answers ...string) {
 		for _, with := range answers {
@@ -194,13 +201,16 @@ func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer
 	return list
 }
 
-// guessRoundTrips returns plausible round trips, in milliseconds, for requests that began at from: the greatest
-// common divisor of the times of all their effects, the time of the first effect, the shortest resend, and
-// fractions of the divisor, since not every refusal has a visible effect.
+// guessRoundTrips returns plausible round-trip times, in milliseconds, for requests of a kind whose replies were
+// not recorded. The first request was sent at from. Visible effects of replies tend to come at multiples of the
+// round trip, so the guesses are: the greatest common divisor of the effects' delays, the delay of the first
+// effect, the shortest time to a resend, and fractions of the divisor, since not every reply has a visible effect.
 func (t *Timeline) guessRoundTrips(kind string, from sim.Time) (trips []float64) {
 	gcd, first := int64(0), int64(0)
 	for i := range t.Events {
 		e := &t.Events[i]
+		// A reply shows as a success, as a further event of its kind, as a message to the SDK, or as a change of
+		// the rate limiter's window that no expired slot explains.
 		effect := e.succeeded() == kind || strings.HasPrefix(e.Event, kind) ||
 			kind == toCreate && e.Event == "to-sdk" && e.What != "ConnInspectRequest" ||
 			e.Event == "limiter-window" && !t.hasAt(e.Ms, "limiter-expired", "")

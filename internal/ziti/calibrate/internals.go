@@ -15,8 +15,9 @@ import (
 
 // This file looks inside the model's router: at what it notes, and at what it holds.
 
-// handleNote translates a note of the model's router into the event that OpenZiti would have logged, and tracks
-// the state of each terminator.
+// handleNote translates a note (a diagnostic message of the model's router) into the event that OpenZiti would
+// have logged, and appends it to the model's event log. It also keeps p.states, the state of each terminator,
+// current.
 func (p *replayer) handleNote(m model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
@@ -27,14 +28,14 @@ func (p *replayer) handleNote(m model.Msg) {
 		if m.State == model.Absent {
 			delete(p.states, m.Term)
 		}
-		if !p.suite.created {
+		if !p.suite.legacy {
 			p.logEvent(m.Term, stateEvent(m))
 		}
-	case model.NoteObject:
+	case model.NoteObject: // a terminator that is not the registry's entry for its id changed state; m.Code says why
 		p.sdk.tookOver = p.sdk.tookOver || m.Code == model.WhyReplacing || m.Code == model.WhyNewer
 		term := m.Term
 		if m.Code == model.WhyStaleBind { // OpenZiti logs the id that it has made for the new bind
-			term = model.TermID(1 + len(p.names)) // made by nobody
+			term = model.TermID(1 + len(p.names)) // an id that no real terminator has
 		}
 		p.logEvent(term, stateEvent(m))
 	case model.NoteGaveUp:
@@ -55,21 +56,22 @@ func stateEvent(m model.Msg) Event {
 // prepareStep comes before each step.
 func (p *replayer) prepareStep() {
 	if p.sdk.env != nil {
-		p.sdk.env.g, p.sdk.env.used = p.reg, false
+		p.sdk.env.g, p.sdk.env.limiterUsed = p.registry, false
 	}
 }
 
-// observeStep logs the events that no message or note reports, by comparing the router with its state before the
-// step: the start of a reestablish pass, and limiter slots that expired.
+// observeStep runs after each step of the router and logs two events that show only as changes of its state: it
+// began a pass to re-create its terminators, or slots of its rate limiter expired.
 func (p *replayer) observeStep() {
-	r, ok := p.reg.Registry.(interface{ Passing() bool })
+	r, ok := p.registry.Registry.(interface{ Passing() bool })
 	passing := ok && r.Passing()
 	if passing && !p.passing {
 		p.logEvent(0, Event{Event: "reestablish-begin"})
 	}
 	p.passing = passing
-	taken, _ := p.r.Limits()
-	if !p.reg.env.used && (p.sdk.env == nil || !p.sdk.env.used) {
+	taken, _ := p.router.Limits()
+	// Slots that became free in a step in which no registry called the limiter must have expired.
+	if !p.registry.env.limiterUsed && (p.sdk.env == nil || !p.sdk.env.limiterUsed) {
 		for range p.slotsBefore - taken {
 			p.logEvent(0, Event{Event: "limiter-expired"})
 		}
@@ -80,24 +82,25 @@ func (p *replayer) observeStep() {
 // snapshot returns the router's counters and the state of its control channels, under the names that recordings
 // use.
 func (p *replayer) snapshot() map[string]any {
-	taken, window := p.r.Limits()
-	seen := map[string]any{
+	taken, window := p.router.Limits()
+	values := map[string]any{
 		"entries": len(p.states), "establishing": 0, "established": 0, "in-flight": taken, "window": window,
 		"sent": len(p.requests[toCreate]), "creates": len(p.requests[toCreate]), "removes": len(p.requests[toRemove]),
 	}
 	for _, s := range p.states {
-		if n, counted := seen[stateNames[s]].(int); counted {
-			seen[stateNames[s]] = n + 1
+		if n, counted := values[stateNames[s]].(int); counted {
+			values[stateNames[s]] = n + 1
 		}
 	}
 	for c := sim.NodeID(ctrlMax); c > 0; c-- {
-		s := p.r.Control(c)
-		for _, of := range []string{fmt.Sprintf("c%d.", c), ""} { // without a name it is c1
-			seen[of+"unresponsive"], seen[of+"connected"], seen[of+"registered"] = s.Unresponsive, s.Connected, s.Registered
-			seen[of+"latency"] = fmt.Sprintf("%dms", s.Latency.Milliseconds())
+		s := p.router.Control(c)
+		for _, prefix := range []string{fmt.Sprintf("c%d.", c), ""} { // c1 comes last, so the bare names are its
+			values[prefix+"unresponsive"], values[prefix+"connected"], values[prefix+"registered"] =
+				s.Unresponsive, s.Connected, s.Registered
+			values[prefix+"latency"] = fmt.Sprintf("%dms", s.Latency.Milliseconds())
 		}
 	}
-	return seen
+	return values
 }
 
 // addTerminatorState adds what the router holds of a terminator.
@@ -111,7 +114,7 @@ func (p *replayer) addTerminatorState(name string, seen map[string]any) {
 // compareInternals compares the internal values that event i recorded of the real router with those of the model,
 // and remembers the model's for a comparison across seeds. A name that the model lacks leaves the event unchecked.
 func (p *replayer) compareInternals(i int) outcome {
-	recorded := p.t.Events[i].Inside
+	recorded := p.timeline.Events[i].Inside
 	if len(recorded) == 0 {
 		return unchecked("a log line that has no counterpart in the model")
 	}
@@ -119,7 +122,7 @@ func (p *replayer) compareInternals(i int) outcome {
 	var differs []string
 	for _, name := range slices.Sorted(maps.Keys(recorded)) {
 		term, field, _ := strings.Cut(name, ".")
-		if strings.HasPrefix(term, "T") {
+		if strings.HasPrefix(term, "T") { // a name such as T1.state is a field of terminator T1
 			p.addTerminatorState(term, values)
 		}
 		have, known := values[name]
@@ -168,7 +171,7 @@ func (p *replayer) inspectTerminator(id model.TermID) (hosting.Looks, bool) {
 	if p.sdk.SDK != nil && id.SDK() {
 		return looksOf(p.sdk.SDK, id)
 	}
-	return looksOf(p.reg.Registry, id)
+	return looksOf(p.registry.Registry, id)
 }
 
 // looksOf returns what a registry shows of a terminator; false if it has none, or shows nothing.

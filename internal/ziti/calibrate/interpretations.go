@@ -29,8 +29,9 @@ type interpretation struct {
 	inTurn bool
 }
 
-// interpretations lists the ways in which the timeline can be understood, the most likely first. It starts with
-// the replies that the recording implies, and doubles the list for each open question that applies.
+// interpretations lists the ways to fill in what the recording leaves open, such as unrecorded replies or the
+// order within a millisecond, the most likely first. It starts with one interpretation, and for each yes-or-no
+// question that matters to this timeline doubles the list with the other answer.
 func (t *Timeline) interpretations(s suite) []interpretation {
 	first := interpretation{implied: map[string]bool{}, others: map[string]Answer{}, assumed: map[string]bool{},
 		refuses: t.has("dial-failed")}
@@ -39,7 +40,7 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 	}
 	first.answers = append(first.answers, t.inferInspectReplies()...)
 	list := []interpretation{first}
-	also := func(applies bool, change func(r *interpretation)) {
+	addVariants := func(applies bool, change func(r *interpretation)) {
 		if !applies {
 			return
 		}
@@ -48,30 +49,35 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 			list = append(list, r)
 		}
 	}
-	also(!first.refuses && t.has(action, "regain", "answer-again"), func(r *interpretation) { r.refuses = true })
-	also(s.created || t.Determinism == varies && t.has(removeSent), func(r *interpretation) { r.lateWorker = true })
-	also(true, func(r *interpretation) { r.lateActions = true })
-	also(!slices.Equal(t.eventOrder(false), t.eventOrder(true)), func(r *interpretation) { r.inTurn = true })
-	also(len(t.terminatorNames(true)) > len(t.terminatorNames(false)), func(r *interpretation) { r.unnamed = true })
+	addVariants(!first.refuses && t.has(action, "regain", "answer-again"), func(r *interpretation) { r.refuses = true })
+	addVariants(s.legacy || t.Determinism == varies && t.has(removeSent), func(r *interpretation) { r.lateWorker = true })
+	addVariants(true, func(r *interpretation) { r.lateActions = true })
+	addVariants(!slices.Equal(t.eventOrder(false), t.eventOrder(true)), func(r *interpretation) { r.inTurn = true })
+	addVariants(len(t.terminatorNames(true)) > len(t.terminatorNames(false)), func(r *interpretation) { r.unnamed = true })
 	return list
 }
 
-// inferReplyPolicy decides how r answers requests of a kind. Rules in the script take precedence. In a
-// deterministic recording a request succeeds when a change of state shows it; in another one with requests, rules
-// are learned from them. If nothing is known, all requests are assumed to succeed.
+// inferReplyPolicy decides how the scripted controllers answer requests of a kind (create or remove) during the
+// replay, and stores the decision in the interpretation r.
 func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 	succeeded := slices.ContainsFunc(t.Events, func(e Event) bool { return e.succeeded() == kind })
-	told := t.has(kind+"-sent") || t.has(kind+"-reply")
+	requestsRecorded := t.has(kind+"-sent") || t.has(kind+"-reply")
 	switch {
 	case t.hasRules(kind):
-	case s.created && kind == toRemove && t.Determinism == exact && !t.replies(): // no state shows how it went
-	case t.Determinism == exact && (told || succeeded), t.Determinism == aggregate && succeeded && !t.has(kind+"-reply"):
+		// The script's own rules will override the default below.
+	case s.legacy && kind == toRemove && t.Determinism == exact && !t.replies():
+		// In legacy releases no state shows how a remove went, so use the default.
+	case t.Determinism == exact && (requestsRecorded || succeeded),
+		t.Determinism == aggregate && succeeded && !t.has(kind+"-reply"):
+		// The timing is repeatable: a request succeeds at the moment when a recorded state change shows it.
 		r.implied[kind] = true
 		return
-	case told:
+	case requestsRecorded:
+		// The timing varies: derive general rules from the recorded requests and replies.
 		r.answers = append(r.answers, t.learnRules(kind)...)
 		return
 	}
+	// By default all requests are assumed to succeed.
 	r.answers, r.assumed[kind] = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: roundTrip}), true
 }
 
@@ -82,11 +88,12 @@ func (t *Timeline) hasRules(kind string) bool {
 	})
 }
 
-// inferInspectReplies returns the rule by which the SDK answered the question whether it listens. The answer is an
-// immediate yes, unless the router deleted a terminator because the SDK said no, or said nothing.
+// inferInspectReplies returns the reply rule for the router's inspect requests, which ask an SDK whether it still
+// listens. Those replies are not recorded, so it assumes an immediate yes, unless the router's logged reason for
+// deleting a terminator shows that the SDK said no or did not answer.
 func (t *Timeline) inferInspectReplies() []Answer {
 	answer := Answer{To: toInspect, With: withOK}
-	asked := -1.0 // when the newest bind was asked about first
+	asked := -1.0 // time of the first inspect request since the latest bind; -1 if there is none
 	for i := range t.Events {
 		e := &t.Events[i]
 		switch {

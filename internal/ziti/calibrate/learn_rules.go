@@ -20,26 +20,26 @@ type exchange struct {
 // Requests at the end whose reply may have come after the recording are dropped.
 func (t *Timeline) exchanges(kind string) []exchange {
 	var list []exchange
-	number, took, replies := map[int]int{}, 0.0, t.replies()
+	indexByRequest, longestTrip, repliesRecorded := map[int]int{}, 0.0, t.replies()
 	for i := range t.Events {
 		e := &t.Events[i]
-		at, known := number[e.Request]
+		at, known := indexByRequest[e.Request]
 		switch {
 		case e.Event == kind+"-sent" && !known:
-			if !replies { // it was sent again as soon as it was refused
-				took = max(took, inferReply(list, e, withBusy))
+			if !repliesRecorded { // it was sent again as soon as it was refused
+				longestTrip = max(longestTrip, inferReply(list, e, withBusy))
 			}
-			number[e.Request] = len(list)
+			indexByRequest[e.Request] = len(list)
 			list = append(list, exchange{term: e.Term, sent: e.Ms, reply: withNothing})
 		case e.Event == kind+"-reply" && known && e.notUnderstood == "":
 			list[at].took, list[at].reply = e.Ms-list[at].sent, e.What
-			took = max(took, list[at].took)
-		case !replies && e.succeeded() == kind:
-			took = max(took, inferReply(list, e, withOK))
+			longestTrip = max(longestTrip, list[at].took)
+		case !repliesRecorded && e.succeeded() == kind:
+			longestTrip = max(longestTrip, inferReply(list, e, withOK))
 		}
 	}
 	end := t.Events[len(t.Events)-1].Ms
-	for len(list) > 0 && list[len(list)-1].reply == withNothing && list[len(list)-1].sent+took >= end {
+	for len(list) > 0 && list[len(list)-1].reply == withNothing && list[len(list)-1].sent+longestTrip >= end {
 		list = list[:len(list)-1]
 	}
 	return list

@@ -43,13 +43,13 @@ func ReadLives(path string) ([]Life, error) {
 // log begins are ignored. Router ids are replaced by names where the log has them.
 func livesFromLog(log *eventlog.Log) ([]Life, error) {
 	var lives []Life
-	open, names := map[string]int{}, map[string]string{}
+	indexByID, names := map[string]int{}, map[string]string{}
 	for e := range log.Events() {
-		at, known := open[e.ID]
+		at, known := indexByID[e.ID]
 		switch {
 		case e.Entity != "terminators":
 		case e.Kind == eventlog.Created:
-			open[e.ID] = len(lives)
+			indexByID[e.ID] = len(lives)
 			lives = append(lives, Life{Router: e.Terminator.Router, Service: e.Terminator.Service,
 				Created: sim.Time(e.Time.UnixMicro()), Deleted: sim.Never})
 			if e.Author.Type == "router" {
@@ -58,7 +58,7 @@ func livesFromLog(log *eventlog.Log) ([]Life, error) {
 		case e.Kind == eventlog.Deleted && known:
 			byRouter := e.Author.Type == "router" || e.Author.Type == "identity" && e.Source == "ctrl.channel" // for an SDK
 			lives[at].Deleted, lives[at].ByController = sim.Time(e.Time.UnixMicro()), !byRouter
-			delete(open, e.ID)
+			delete(indexByID, e.ID)
 		}
 	}
 	for _, f := range log.Files {
@@ -85,6 +85,7 @@ func ParseTruth(name, text string) ([]Life, error) {
 	}
 	column := func(name string) int { return slices.Index(table.Head, name) }
 	service, router, created, deleted := column("service"), column("router"), column("created"), column("deleted")
+	// Only a "by" column to the right of "deleted" counts. Without one, by equals deleted.
 	by := deleted + 1 + slices.Index(table.Head[deleted+1:], "by")
 	var lives []Life
 	for _, row := range table.Rows {

@@ -45,26 +45,26 @@ const pausesMax = 32
 // measureEvents computes the statistics of the events of a kind before a given millisecond: their number, the most
 // in one millisecond, the first and last time, and the first pausesMax gaps between them.
 func measureEvents(events []Event, kind string, before int64) eventStats {
-	f, same, earlier := eventStats{howMany: 0, peak: 0}, 0.0, math.NaN()
+	stats, countInMs, previousMs := eventStats{howMany: 0, peak: 0}, 0.0, math.NaN()
 	for i := range events {
 		ms := events[i].Ms
 		if events[i].Event != kind || int64(ms) >= before {
 			continue
 		}
-		if n := int(f[howMany]); n == 0 {
-			f[first] = ms
+		if n := int(stats[howMany]); n == 0 {
+			stats[first] = ms
 		} else if n <= pausesMax {
-			f[fmt.Sprint("pause ", n)] = ms - earlier
+			stats[fmt.Sprint("pause ", n)] = ms - previousMs
 		}
-		if int64(ms) != int64(earlier) {
-			same = 0
+		if int64(ms) != int64(previousMs) {
+			countInMs = 0
 		}
-		same++
-		f[howMany]++
-		f[peak] = max(f[peak], same)
-		f[last], earlier = ms, ms
+		countInMs++
+		stats[howMany]++
+		stats[peak] = max(stats[peak], countInMs)
+		stats[last], previousMs = ms, ms
 	}
-	return f
+	return stats
 }
 
 // modelRanges holds the range of each statistic and internal value over many runs of the model.
@@ -77,10 +77,10 @@ type modelRanges struct {
 // sampleSeeds replays a nondeterministic timeline with many seeds and collects the ranges of the results. Since
 // the end of a recording is imprecise, each run is measured without and with the last millisecond and, if the
 // timeline is open-ended, again a minute later.
-func sampleSeeds(t *Timeline, again func(seed sim.Seed) *replayer) *modelRanges {
+func sampleSeeds(t *Timeline, newReplay func(seed sim.Seed) *replayer) *modelRanges {
 	runs := &modelRanges{kinds: map[string]map[string]*valueRange{}, observations: map[int]map[string][]any{}}
 	for work := 0; runs.seeds < spreadMin || runs.seeds < spreadSeeds && work < spreadWork; runs.seeds++ {
-		p := again(sim.Seed(runs.seeds))
+		p := newReplay(sim.Seed(runs.seeds))
 		p.replayToEnd()
 		runs.addRun(p, t.end())
 		runs.addRun(p, math.MaxInt64)
@@ -89,11 +89,11 @@ func sampleSeeds(t *Timeline, again func(seed sim.Seed) *replayer) *modelRanges 
 			runs.addRun(p, math.MaxInt64)
 		}
 		work += p.seq
-		for i, looks := range p.observations {
+		for i, observations := range p.observations {
 			if runs.observations[i] == nil {
 				runs.observations[i] = map[string][]any{}
 			}
-			for _, l := range looks {
+			for _, l := range observations {
 				runs.observations[i][l.name] = append(runs.observations[i][l.name], l.value)
 			}
 		}
@@ -110,7 +110,7 @@ func (t *Timeline) openEnded() bool { return eventPhrases[t.Events[len(t.Events)
 
 // addRun widens the ranges by the statistics of one run's events before a given millisecond.
 func (runs *modelRanges) addRun(p *replayer, before int64) {
-	for _, kind := range slices.Concat(p.t.kinds(), p.suite.always) {
+	for _, kind := range slices.Concat(p.timeline.kinds(), p.suite.always) {
 		if runs.kinds[kind] == nil {
 			runs.kinds[kind] = map[string]*valueRange{}
 		}
@@ -128,75 +128,77 @@ func (runs *modelRanges) addRun(p *replayer, before int64) {
 // it agrees if each of its statistics lies within the model's range over many seeds, plus a margin. All events of
 // the kind agree or differ together.
 func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
-	have, spans := measureEvents(p.t.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
-	crowd := p.t.hostsMany()
-	room := func(name string, s *valueRange) float64 {
+	recorded, ranges := measureEvents(p.timeline.Events, k.Event, math.MaxInt64), runs.kinds[k.Event]
+	manyServices := p.timeline.hostsMany()
+	// The margin is a tenth of the maximum for counts, and a tenth of the whole duration for first and last time.
+	margin := func(name string, s *valueRange) float64 {
 		switch {
 		case name == howMany || name == peak:
 			return s.high / 10
 		case name != first && name != last:
 			return 0
 		}
-		room := (spans[last].high - spans[first].low) / 10
+		margin := (ranges[last].high - ranges[first].low) / 10
 		for i := range p.answers {
-			if crowd { // a few requests more may take another round trip
-				room = max(room, p.answers[i].RoundTrip)
+			if manyServices { // a few requests more may take another round trip
+				margin = max(margin, p.answers[i].RoundTrip)
 			}
 		}
-		return room
+		return margin
 	}
-	var off, all []string
+	var outOfRange, all []string
 	for _, name := range []string{howMany, peak, first, last} {
-		s := spans[name]
-		if x, some := have[name]; some && s != nil {
+		s := ranges[name]
+		if x, some := recorded[name]; some && s != nil {
 			all = append(all, fmt.Sprintf("%s %v (model %v..%v)", name, x, s.low, s.high))
-			if !s.allows(x, room(name, s)) {
-				off = append(off, fmt.Sprintf("%s %v..%v", name, s.low, s.high))
+			if !s.allows(x, margin(name, s)) {
+				outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v", name, s.low, s.high))
 			}
 		}
 	}
-	for n := 1; n <= pausesMax && !crowd; n++ {
+	for n := 1; n <= pausesMax && !manyServices; n++ {
 		name := fmt.Sprint("pause ", n)
-		if s := spans[name]; s != nil && have[name] > 0 && !s.allows(have[name], 0) {
-			off = append(off, fmt.Sprintf("%s %v..%v ms, not %v", name, s.low, s.high, have[name]))
+		if s := ranges[name]; s != nil && recorded[name] > 0 && !s.allows(recorded[name], 0) {
+			outOfRange = append(outOfRange, fmt.Sprintf("%s %v..%v ms, not %v", name, s.low, s.high, recorded[name]))
 		}
 	}
 	k.How = strings.Join(all, ", ")
-	if len(off) == 0 {
+	if len(outOfRange) == 0 {
 		k.Agreed = k.Recorded
 		return
 	}
 	k.Differed = max(1, k.Recorded)
-	k.First = &Difference{Ms: have[first], Recorded: fmt.Sprintf("%v events, most in one ms %v, from %v to %v ms",
-		have[howMany], have[peak], have[first], have[last]),
-		Model: strings.Join(off, ", ") + fmt.Sprintf(" in %d runs", runs.seeds)}
+	k.First = &Difference{Ms: recorded[first], Recorded: fmt.Sprintf("%v events, most in one ms %v, from %v to %v ms",
+		recorded[howMany], recorded[peak], recorded[first], recorded[last]),
+		Model: strings.Join(outOfRange, ", ") + fmt.Sprintf(" in %d runs", runs.seeds)}
 }
 
-// compareInternals checks the internal values that event i recorded. Each must equal the model's value in some run
-// or, if it is a number, lie near the model's range.
+// compareInternals checks the values of the real router's internal state that event e, number i of the timeline,
+// recorded. Each must equal the model's value in some run or, if it is a number, lie near the range of the model's
+// values. A differing outcome lists the model's values.
 func (runs *modelRanges) compareInternals(i int, e *Event) outcome {
-	var off []string
+	var mismatches []string
 	for name, want := range e.Inside {
-		s, same := valueRange{math.Inf(1), math.Inf(-1)}, false
+		span, same := valueRange{math.Inf(1), math.Inf(-1)}, false
 		for _, value := range runs.observations[i][name] {
 			same = same || equal(value, want)
 			if n := number(value); !math.IsNaN(n) {
-				s.include(n)
+				span.include(n)
 			}
 		}
 		switch {
-		case same || s.allows(number(want), s.high/10):
-		case s.low > s.high:
-			off = append(off, fmt.Sprintf("%s=%v", name, runs.observations[i][name][0]))
-		case s.low == s.high:
-			off = append(off, fmt.Sprintf("%s=%v", name, s.low))
+		case same || span.allows(number(want), span.high/10):
+		case span.low > span.high: // the range is empty: the values are not numbers
+			mismatches = append(mismatches, fmt.Sprintf("%s=%v", name, runs.observations[i][name][0]))
+		case span.low == span.high:
+			mismatches = append(mismatches, fmt.Sprintf("%s=%v", name, span.low))
 		default:
-			off = append(off, fmt.Sprintf("%s=%v..%v", name, s.low, s.high))
+			mismatches = append(mismatches, fmt.Sprintf("%s=%v..%v", name, span.low, span.high))
 		}
 	}
-	if off == nil {
+	if mismatches == nil {
 		return agreed
 	}
-	slices.Sort(off)
-	return differed(strings.Join(off, " ") + fmt.Sprintf(" in %d runs", runs.seeds))
+	slices.Sort(mismatches)
+	return differed(strings.Join(mismatches, " ") + fmt.Sprintf(" in %d runs", runs.seeds))
 }

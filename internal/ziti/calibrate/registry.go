@@ -14,12 +14,12 @@ const scriptTask = 1 << 63
 // router.
 type registrySpy struct {
 	hosting.Registry
-	b       *bench
-	release model.Release
-	env     *envSpy
-	see     func(term model.TermID, e Event)
-	event   func(ev hosting.Event, ctrl sim.NodeID)
-	tried   map[uint64]bool // jobs that looked for a controller, by Req
+	b        *bench
+	release  model.Release
+	env      *envSpy
+	logEvent func(term model.TermID, e Event)
+	event    func(ev hosting.Event, ctrl sim.NodeID)
+	tried    map[uint64]bool // jobs that looked for a controller, by Req
 
 	ended       func(job model.Msg) // a job of the pool has ended
 	unreachable func()              // there was no controller to ask
@@ -38,7 +38,7 @@ func newRegistry(b *bench, release model.Release, env hosting.Env) *registrySpy 
 // stepping starts a step of the router.
 func (g *registrySpy) stepping() {
 	if g != nil {
-		g.env.used = false
+		g.env.limiterUsed = false
 	}
 }
 
@@ -85,7 +85,7 @@ func (g *registrySpy) CreateReply(from sim.NodeID, m *model.Msg) {
 	before, found := looksOf(g.Registry, m.Term)
 	g.Registry.CreateReply(from, m)
 	if after, _ := looksOf(g.Registry, m.Term); found && after.Created && !before.Created {
-		g.see(m.Term, Event{Event: state, What: "created"})
+		g.logEvent(m.Term, Event{Event: state, What: "created"})
 	}
 }
 
@@ -93,12 +93,12 @@ func (g *registrySpy) CreateReply(from sim.NodeID, m *model.Msg) {
 // limiter.
 type envSpy struct {
 	hosting.Env
-	g     *registrySpy
-	lists hosting.JobLister // of the terminators of delete jobs; nil if the release has none, or no limiter
-	job   model.Msg         // the job of the pool that starts; Kind 0 is none
-	tries bool              // it looked for a controller
-	used  bool              // the limiter was used in this step
-	jobs  map[hosting.Slot][]model.TermID
+	g           *registrySpy
+	lists       hosting.JobLister // of the terminators of delete jobs; nil if the release has none, or no limiter
+	job         model.Msg         // the job of the pool that starts; Kind 0 is none
+	tries       bool              // it looked for a controller
+	limiterUsed bool              // the limiter was used in this step
+	jobs        map[hosting.Slot][]model.TermID
 }
 
 // run lets a job of the pool start.
@@ -157,7 +157,7 @@ func (e *envSpy) Done(job model.Msg) bool {
 func (e *envSpy) ModelController() sim.NodeID {
 	ctrl := e.Env.ModelController()
 	if ctrl == 0 {
-		e.g.see(0, Event{Event: "create-not-sent", What: "no controller"})
+		e.g.logEvent(0, Event{Event: "create-not-sent", What: "no controller"})
 	}
 	return ctrl
 }
@@ -167,9 +167,9 @@ func (e *envSpy) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	code := e.Env.Send(ctrl, m)
 	switch {
 	case m.Kind == model.CreateRequest && code == model.OK:
-		e.g.see(m.Term, Event{Event: "create-attempt", Controller: int(ctrl)})
+		e.g.logEvent(m.Term, Event{Event: "create-attempt", Controller: int(ctrl)})
 	case m.Kind == model.CreateRequest && code == model.TooBusy:
-		e.g.see(0, Event{Event: "create-not-sent", What: "too busy"})
+		e.g.logEvent(0, Event{Event: "create-not-sent", What: "too busy"})
 	}
 	return code
 }
@@ -186,7 +186,7 @@ type limiterSpy struct {
 // Acquire implements hosting.Limiter. It remembers which terminators a delete job's slot is for, and logs their
 // removal as failed if there is no slot.
 func (l limiterSpy) Acquire() hosting.Slot {
-	l.e.used = true
+	l.e.limiterUsed = true
 	slot := l.Limiter.Acquire()
 	if l.e.lists != nil && l.e.job.Kind != 0 {
 		l.e.jobs[slot] = l.e.lists.JobTerms(l.e.job)
@@ -199,7 +199,7 @@ func (l limiterSpy) Acquire() hosting.Slot {
 
 // Success implements hosting.Limiter.
 func (l limiterSpy) Success(s hosting.Slot) {
-	l.e.used = true
+	l.e.limiterUsed = true
 	delete(l.e.jobs, s)
 	l.Limiter.Success(s)
 }
@@ -218,9 +218,9 @@ func (l limiterSpy) Failed(s hosting.Slot) {
 
 // failed notes the removes that had a slot, or got none.
 func (l limiterSpy) failed(s hosting.Slot) {
-	l.e.used = true
+	l.e.limiterUsed = true
 	for _, term := range l.e.jobs[s] {
-		l.e.g.see(term, Event{Event: "remove-failed"})
+		l.e.g.logEvent(term, Event{Event: "remove-failed"})
 	}
 	delete(l.e.jobs, s)
 }

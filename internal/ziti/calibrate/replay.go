@@ -18,9 +18,10 @@ const (
 	exactWork  = 200_000
 )
 
-// replayWithParams replays a timeline until some attempt does not differ from it, and notes what that attempt
-// assumed. It tries every interpretation with seed 0, then searches for unrecorded replies, then tries further
-// seeds within a budget of work. If all differ, it returns the result of the first.
+// replayWithParams replays a recorded timeline on the model and returns the comparison. A recording leaves details
+// open, so it tries until one attempt does not differ, and notes what that attempt assumed: first every
+// interpretation (way to fill in the details) with seed 0, then guesses at unrecorded replies, then further seeds
+// within a budget of simulated events. If all attempts differ, it returns the result of the first.
 func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	first := Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	s, known := suiteOf(t.Suite)
@@ -30,16 +31,16 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	case !slices.Contains([]string{exact, aggregate, varies}, t.Determinism):
 		return first.markUnchecked(t, fmt.Sprintf("unknown determinism %q", t.Determinism)), nil
 	}
-	readings := t.interpretations(s)
+	interpretations := t.interpretations(s)
 	seeds, work := sim.Seed(exactSeeds), 0
 	if t.Determinism == varies {
 		seeds = 1 // each run tries many
 	}
 	for seed := sim.Seed(0); seed < seeds && work < exactWork; seed++ {
-		for n, reading := range readings {
-			r, p, err := replayOnce(t, s, params, seed, reading)
+		for n, interp := range interpretations {
+			r, p, err := replayOnce(t, s, params, seed, interp)
 			if err != nil || r.Verdict != Differed {
-				r.noteAssumptions(reading, readings[0], seed)
+				r.noteAssumptions(interp, interpretations[0], seed)
 				return r, err
 			}
 			if n == 0 && seed == 0 {
@@ -51,7 +52,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 			continue
 		}
 		again := func(how interpretation) (Result, *replayer, error) { return replayOnce(t, s, params, 0, how) }
-		r, err := searchReplies(t, again, readings[0])
+		r, err := searchReplies(t, again, interpretations[0])
 		if err != nil || r.Verdict == Agreed {
 			r.Supposed = append(r.Supposed, "how requests without a recorded reply were answered")
 			return r, err
@@ -84,7 +85,7 @@ func (r *Result) noteAssumptions(how, likeliest interpretation, seed sim.Seed) {
 // timeline is also run with many seeds, to find the model's range. A failed assertion of the model is returned as
 // an error.
 func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
-	how interpretation) (r Result, p *replayer, err error) {
+	interp interpretation) (r Result, p *replayer, err error) {
 	r = Result{Suite: t.Suite, Name: t.Name, Title: t.Title, Determinism: t.Determinism}
 	defer func() {
 		fault := recover()
@@ -94,16 +95,16 @@ func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
 			panic(fault)
 		}
 	}()
-	again := func(seed sim.Seed) *replayer { return newReplayer(t, s, params, seed, how) }
-	p = again(seed)
+	newReplay := func(seed sim.Seed) *replayer { return newReplayer(t, s, params, seed, interp) }
+	p = newReplay(seed)
 	p.replayToEnd()
 	runs := &modelRanges{}
 	if t.Determinism == varies {
-		runs = sampleSeeds(t, again)
+		runs = sampleSeeds(t, newReplay)
 	}
 	r.Kinds, r.Script = p.compareAllKinds(runs), p.describeScript()
 	for _, kind := range []string{toCreate, toRemove} {
-		if how.assumed[kind] && len(p.requests[kind]) > 0 && r.Supposed == nil {
+		if interp.assumed[kind] && len(p.requests[kind]) > 0 && r.Supposed == nil {
 			r.Supposed = []string{"that requests succeed, for nothing says how they were answered"}
 		}
 	}

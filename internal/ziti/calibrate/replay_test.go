@@ -216,11 +216,11 @@ func TestAggregateComparesCountsPerMillisecond(t *testing.T) {
 // TestMissingValidationReplyDiffers misses what the model did not answer.
 func TestMissingValidationReplyDiffers(t *testing.T) {
 	tl := Timeline{Events: []Event{{Event: "validate-sent"}, {Event: "validate-reply", Count: 2, What: "invalid"}}}
-	p := &replayer{t: &tl, checked: map[uint64]*model.CheckList{0: {Checks: make([]model.Check, 1)}}}
+	p := &replayer{timeline: &tl, validationReplies: map[uint64]*model.CheckList{0: {Checks: make([]model.Check, 1)}}}
 	if o := p.compareValidationReply(1); o != differed("1 states fewer") {
 		t.Errorf("one of two: %+v", o)
 	}
-	p.checked[0].Checks = make([]model.Check, 2)
+	p.validationReplies[0].Checks = make([]model.Check, 2)
 	if o := p.compareValidationReply(1); o != agreed {
 		t.Errorf("both: %+v", o)
 	}

@@ -15,16 +15,16 @@ import (
 // controllers, and logs what the model's router does.
 type replayer struct {
 	*bench
-	t      *Timeline
-	suite  suite
-	interp interpretation
-	sdk    sdkSide
-	silent map[sim.NodeID]bool // silent holds the controllers whose link drops everything.
+	timeline *Timeline
+	suite    suite
+	interp   interpretation
+	sdk      sdkSide
+	silent   map[sim.NodeID]bool // silent holds the controllers whose link drops everything.
 	// ignoresHeartbeats holds the controllers that answer everything but heartbeats.
 	ignoresHeartbeats map[sim.NodeID]bool
 	latency           map[sim.NodeID]sim.Duration
 	handles           []*handle // in order of hosting
-	closes            *handle   // closing is the handle that is being closed, if any.
+	closing           *handle   // closing is the handle that is being closed, if any.
 
 	isLate func() bool
 	// deferRequest decides at random whether a request is handled after the next one of the same instant.
@@ -41,15 +41,15 @@ type replayer struct {
 	states map[model.TermID]model.State
 	names  map[model.TermID]string // T1, T2 as they were recorded
 	// unusedNames holds the recorded terminator names that are not assigned yet.
-	unusedNames  []string
-	modelEvents  []Event               // modelEvents logs what the model did.
-	observations map[int][]observation // what was seen inside the router, by index of the event
-	outcomes     map[int]outcome       // of what is checked event by event, by index
-	failedAction int                   // index of the first action that could not be replayed, or -1
-	failure      string                // failure says why that action could not be replayed.
-	checked      map[uint64]*model.CheckList
-	passing      bool
-	slotsBefore  int64 // slots held before the step
+	unusedNames       []string
+	modelEvents       []Event               // modelEvents logs what the model did.
+	observations      map[int][]observation // what was seen inside the router, by index of the event
+	outcomes          map[int]outcome       // of what is checked event by event, by index
+	failedAction      int                   // index of the first action that could not be replayed, or -1
+	failure           string                // failure says why that action could not be replayed.
+	validationReplies map[uint64]*model.CheckList
+	passing           bool
+	slotsBefore       int64 // slots held before the step
 }
 
 // controllerLatency is the round trip of heartbeats unless the script says another.
@@ -57,7 +57,7 @@ const controllerLatency = 2 * sim.Millisecond
 
 // newReplayer boots a router for replaying t under one interpretation and seed. It matches the router's parameters
 // to the recording (heartbeats, limiter window, send queue) and installs the hooks that observe it.
-func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how interpretation) *replayer {
+func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, interp interpretation) *replayer {
 	if !t.usesHeartbeats() {
 		params.HeartbeatEvery = 0
 	}
@@ -65,16 +65,16 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how i
 		params.WindowMin = limiterLeast
 	}
 	p := &replayer{
-		t: t, suite: s, interp: how, silent: map[sim.NodeID]bool{}, ignoresHeartbeats: map[sim.NodeID]bool{},
+		timeline: t, suite: s, interp: interp, silent: map[sim.NodeID]bool{}, ignoresHeartbeats: map[sim.NodeID]bool{},
 		latency: map[sim.NodeID]sim.Duration{}, states: map[model.TermID]model.State{}, names: map[model.TermID]string{},
 		outcomes: map[int]outcome{}, observations: map[int][]observation{}, requestCount: map[string]int{},
-		requests: map[string][]*request{}, checked: map[uint64]*model.CheckList{}, failedAction: -1,
-		endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(how.unnamed),
-		answers: slices.Clone(how.answers), replied: map[string]map[int]bool{}, numbers: map[string]map[int]bool{},
+		requests: map[string][]*request{}, validationReplies: map[uint64]*model.CheckList{}, failedAction: -1,
+		endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(interp.unnamed),
+		answers: slices.Clone(interp.answers), replied: map[string]map[int]bool{}, numbers: map[string]map[int]bool{},
 	}
 	order := seed.Stream("order")
 	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
-	p.isLate = func() bool { return how.lateActions && (seed == 0 || order.Chance(1, 2)) }
+	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
 	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
 	p.onSend, p.onNote, p.beforeStep, p.afterStep = p.handleSend, p.handleNote, p.prepareStep, p.observeStep
 	p.onRefusal = func(ctrl sim.NodeID) { p.logEvent(0, Event{Event: "dial-failed", Controller: int(ctrl)}) }
@@ -86,22 +86,22 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, how i
 	if t.Determinism != varies && !t.has("create-not-sent") {
 		p.queueCapacity = 1 << 30
 	}
-	p.refusesDials = how.refuses
+	p.refusesDials = interp.refuses
 	p.boot()
-	p.reg.see, p.reg.event = p.logEvent, p.logCtrlEvent
-	p.reg.lateWorker = func() bool { return how.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
-	if s.created {
-		p.reg.ended, p.reg.unreachable = p.attemptsEnded, p.unreachable
+	p.registry.logEvent, p.registry.event = p.logEvent, p.logCtrlEvent
+	p.registry.lateWorker = func() bool { return interp.lateWorker && (t.Determinism != varies || order.Chance(1, 2)) }
+	if s.legacy {
+		p.registry.ended, p.registry.unreachable = p.attemptsEnded, p.unreachable
 	}
 	return p
 }
 
 // replayToEnd schedules all events of the timeline and runs to the end of the last one's millisecond.
 func (p *replayer) replayToEnd() {
-	for _, i := range p.t.eventOrder(p.interp.inTurn) {
-		p.scheduleEvent(i, &p.t.Events[i])
+	for _, i := range p.timeline.eventOrder(p.interp.inTurn) {
+		p.scheduleEvent(i, &p.timeline.Events[i])
 	}
-	p.runUntil(msToTime(p.t.Events[len(p.t.Events)-1].Ms).Add(sim.Millisecond - 1))
+	p.runUntil(msToTime(p.timeline.Events[len(p.timeline.Events)-1].Ms).Add(sim.Millisecond - 1))
 }
 
 // msToTime converts recorded milliseconds.
@@ -126,10 +126,10 @@ const lookLate = sim.Millisecond - 1
 // checked after a failed action.
 func (p *replayer) scheduleEvent(i int, e *Event) {
 	when := msToTime(e.Ms)
-	recordOutcome := func(look func() outcome) func() {
+	recordOutcome := func(check func() outcome) func() {
 		return func() {
 			if p.failedAction < 0 && p.outcomes[i].verdict != Agreed {
-				p.outcomes[i] = look()
+				p.outcomes[i] = check()
 			}
 		}
 	}
@@ -144,7 +144,7 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 		})))
 	case "create-reply", "remove-reply":
 		kind, _, _ := strings.Cut(e.Event, "-")
-		if e.notUnderstood == "" && p.t.Determinism == exact {
+		if e.notUnderstood == "" && p.timeline.Determinism == exact {
 			if p.replied[kind] == nil {
 				p.replied[kind] = map[int]bool{}
 			}
@@ -217,7 +217,7 @@ func (p *replayer) terminatorID(name string) (found model.TermID) {
 // on creates and removes, and stores replies to validations. A silent controller drops the message, unless the
 // recording logged such requests.
 func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
-	if p.silent[to] && (!p.t.logsSendsToSilent || m.Kind == model.Heartbeat) {
+	if p.silent[to] && (!p.timeline.logsSendsToSilent || m.Kind == model.Heartbeat) {
 		return
 	}
 	switch m.Kind {
@@ -238,7 +238,7 @@ func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 		p.handleRequest(toRemove, to, m)
 	case model.ValidateReply:
 		if list, ok := m.Body.(*model.CheckList); ok {
-			p.checked[m.Req] = list
+			p.validationReplies[m.Req] = list
 		}
 	}
 }
@@ -248,7 +248,7 @@ func (p *replayer) handleSend(to sim.NodeID, m model.Msg) {
 func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 	what := "reconnected"
 	switch {
-	case ev == hosting.Disconnected && p.r.Control(ctrl).Registered:
+	case ev == hosting.Disconnected && p.router.Control(ctrl).Registered:
 		what = "disconnected"
 	case ev == hosting.Disconnected:
 		what = "closed"
@@ -266,14 +266,14 @@ func (p *replayer) logCtrlEvent(ev hosting.Event, ctrl sim.NodeID) {
 // attemptsEnded notes that ziti-1.1.8 stops its attempts to create a terminator that was closed meanwhile. It logs that
 // in the words with which it gives up.
 func (p *replayer) attemptsEnded(job model.Msg) {
-	if l, found := p.inspectTerminator(job.Term); found && l.Closed && !l.Created && p.reg.tried[job.Req] {
+	if l, found := p.inspectTerminator(job.Term); found && l.Closed && !l.Created && p.registry.tried[job.Req] {
 		p.logEvent(job.Term, Event{Event: "give-up"})
 	}
 }
 
 // unreachable notes that ziti-1.1.8 could not remove a terminator because there was no controller.
 func (p *replayer) unreachable() {
-	if p.closes != nil {
-		p.logEvent(p.closes.term, Event{Event: "remove-failed"})
+	if p.closing != nil {
+		p.logEvent(p.closing.terminator, Event{Event: "remove-failed"})
 	}
 }

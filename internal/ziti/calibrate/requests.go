@@ -43,12 +43,13 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	e.Request = r.number
 	p.logEvent(0, e)
 	p.requests[kind] = append(p.requests[kind], r)
-	if kind == toRemove && p.suite.created && !r.stale() {
+	// A legacy release logs a remove that times out, unless a validation caused the remove.
+	if kind == toRemove && p.suite.legacy && !r.stale() {
 		p.logFailure(r)
 	}
 	other, supposed := p.interp.others[kind]
 	switch {
-	case p.replied[kind][r.number]:
+	case p.replied[kind][r.number]: // its recorded reply is already scheduled
 	case supposed:
 		p.replyUnlessSuccessRecorded(kind, r, e.Term, other)
 	default:
@@ -56,23 +57,24 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	}
 }
 
-// replyUnlessSuccessRecorded answers a request with the assumed reply a, unless the recorded states show that this
-// request succeeded. A recorded success does not count if the request was repeated before it or, where requests
-// were not recorded, if it comes after a's round trip.
-func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms string, a Answer) {
-	reply, sent := p.now.Add(sim.Duration(a.RoundTrip*1000)), p.t.has(kind+"-sent")
-	for i := range p.t.Events {
-		e := &p.t.Events[i]
-		mine := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
-		if mine && e.succeeded() == kind && (sent || msToTime(e.Ms) <= reply) {
+// replyUnlessSuccessRecorded schedules the assumed reply to request r, which is about the comma-separated
+// terminators in terms. It does nothing if a recorded state change shows that r succeeded, because that success is
+// delivered separately. A success belongs to a later request if r was repeated before it or, where sends were not
+// recorded, if it comes after the assumed round trip.
+func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms string, assumed Answer) {
+	replyAt, sendsRecorded := p.now.Add(sim.Duration(assumed.RoundTrip*1000)), p.timeline.has(kind+"-sent")
+	for i := range p.timeline.Events {
+		e := &p.timeline.Events[i]
+		sameTerminator := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
+		if sameTerminator && e.succeeded() == kind && (sendsRecorded || msToTime(e.Ms) <= replyAt) {
 			return
 		}
-		if mine && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
+		if sameTerminator && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
 			break
 		}
 	}
-	if a.With != withNothing {
-		p.runAt(reply, func() { p.deliverReply(kind, r, a.With) })
+	if assumed.With != withNothing {
+		p.runAt(replyAt, func() { p.deliverReply(kind, r, assumed.With) })
 	}
 }
 
@@ -81,7 +83,7 @@ func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms str
 // Otherwise it is the next free number.
 func (p *replayer) matchRequestNumber(kind string, e *Event) int {
 	n := len(p.requests[kind]) + 1
-	if p.t.Determinism != exact {
+	if p.timeline.Determinism != exact {
 		return n
 	}
 	taken := p.numbers[kind]
@@ -89,8 +91,8 @@ func (p *replayer) matchRequestNumber(kind string, e *Event) int {
 		taken = map[int]bool{}
 		p.numbers[kind] = taken
 	}
-	for i := range p.t.Events {
-		want := &p.t.Events[i]
+	for i := range p.timeline.Events {
+		want := &p.timeline.Events[i]
 		if want.Event == e.Event && int64(want.Ms) == p.now.Milliseconds() && matches(want, e) && !taken[want.Request] {
 			taken[want.Request] = true
 			return want.Request
@@ -125,8 +127,8 @@ func (p *replayer) deliverImpliedSuccess(kind, term string) {
 	}
 }
 
-// deliverReply logs a reply to request r and delivers it to the router, unless the connection has changed or the
-// controller is silent.
+// deliverReply answers the router's create or remove request r with the result named by with (ok, busy, ...). The
+// reply is always logged, but is lost if the connection has changed since the request or the controller is silent.
 func (p *replayer) deliverReply(kind string, r *request, with string) {
 	late := r.answered
 	r.answered = true
@@ -141,7 +143,8 @@ func (p *replayer) deliverReply(kind string, r *request, with string) {
 		})
 		return
 	}
-	if p.suite.created && code != model.OK && !late && !r.stale() {
+	// A legacy release logs a refused remove, unless it has timed out already or a validation caused it.
+	if p.suite.legacy && code != model.OK && !late && !r.stale() {
 		p.logEvent(r.m.Term, Event{Event: "remove-failed"})
 	}
 	p.deliver(r.ctrl, model.Msg{Kind: model.RemoveReply, Req: r.m.Req, Term: r.m.Term, Body: r.m.Body, Code: code})
@@ -152,7 +155,7 @@ func (p *replayer) deliverReply(kind string, r *request, with string) {
 
 // logFailure notes a remove of ziti-1.1.8 that is not answered in time. That release logs it, and no more.
 func (p *replayer) logFailure(r *request) {
-	p.runAt(p.now.Add(p.reg.env.Params().RequestTimeout), func() {
+	p.runAt(p.now.Add(p.registry.env.Params().RequestTimeout), func() {
 		if !r.answered {
 			r.answered = true
 			p.logEvent(r.m.Term, Event{Event: "remove-failed"})

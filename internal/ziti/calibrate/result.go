@@ -158,15 +158,15 @@ func (s *Summary) add(k Kind) {
 	if !found {
 		s.Kinds = slices.Insert(s.Kinds, i, Kind{Event: k.Event})
 	}
-	t := &s.Kinds[i]
-	t.Recorded += k.Recorded
-	t.Agreed += k.Agreed
-	t.Differed += k.Differed
+	total := &s.Kinds[i]
+	total.Recorded += k.Recorded
+	total.Agreed += k.Agreed
+	total.Differed += k.Differed
 	for _, why := range k.Why {
-		t.addUnchecked(1, why)
-		t.Unjudged--
+		total.addUnchecked(1, why)
+		total.Unjudged-- // only the reason was wanted; the count is added below
 	}
-	t.Unjudged += k.Unjudged
+	total.Unjudged += k.Unjudged
 }
 
 // eventPhrases says in English what the router does in an event of a kind. %s is what the event names.

@@ -15,8 +15,8 @@ const actionsShown = 3
 // answered, and which fields were ignored.
 func (p *replayer) describeScript() string {
 	var done, parts []string
-	for i := range p.t.Events {
-		e := &p.t.Events[i]
+	for i := range p.timeline.Events {
+		e := &p.timeline.Events[i]
 		if e.Event != action || e.Ms == 0 || e.What == "" {
 			continue
 		}
@@ -43,24 +43,26 @@ func (p *replayer) describeScript() string {
 			}
 		}
 	}
-	if len(p.t.unknown) > 0 {
-		parts = append(parts, "ignored: "+strings.Join(p.t.unknown, ", "))
+	if len(p.timeline.unknown) > 0 {
+		parts = append(parts, "ignored: "+strings.Join(p.timeline.unknown, ", "))
 	}
 	return strings.Join(parts, "; ")
 }
 
-// describeReplies says how requests of a kind were answered in this replay; it is empty if there were none.
+// describeReplies says in a phrase, for the report, how create or remove requests were answered in this replay: as
+// recorded, as inferred from state changes, by assumption, or by up to three reply rules, newest first. It is
+// empty if the router sent no such request.
 func (p *replayer) describeReplies(kind string) string {
 	other, supposed := p.interp.others[kind]
 	switch {
 	case len(p.requests[kind]) == 0:
 		return ""
-	case p.t.has(kind + "-reply"):
+	case p.timeline.has(kind + "-reply"):
 		return "answered as recorded"
 	case supposed:
 		return other.String() + " until a state shows success"
 	case p.interp.implied[kind]:
-		if slices.ContainsFunc(p.t.Events, func(e Event) bool { return e.succeeded() == kind }) {
+		if slices.ContainsFunc(p.timeline.Events, func(e Event) bool { return e.succeeded() == kind }) {
 			return "ok when a state shows success"
 		}
 		return "unanswered"
@@ -72,7 +74,7 @@ func (p *replayer) describeReplies(kind string) string {
 	for i := range slices.Backward(p.answers) {
 		if a := &p.answers[i]; (a.To == "" || a.To == kind) && len(rules) < 3 {
 			rules = append(rules, a.String())
-			if a.From+a.Until+float64(a.First+a.Every+a.Over) == 0 { // it is for all
+			if a.From+a.Until+float64(a.First+a.Every+a.Over) == 0 { // no conditions: it hides older rules
 				break
 			}
 		}
@@ -80,7 +82,8 @@ func (p *replayer) describeReplies(kind string) string {
 	return strings.Join(rules, ", otherwise ")
 }
 
-// String says how requests are answered, and which.
+// String describes the reply rule in English: the reply, its delay, and the conditions that select requests, as in
+// "busy after 50 ms for the first 3".
 func (a *Answer) String() string {
 	text := a.With
 	if a.With == withNothing {

@@ -41,7 +41,7 @@ func (p *replayer) sdkMaker() router.SDKMaker {
 	return func(release model.Release, env hosting.SDKEnv) hosting.SDK {
 		s := &p.sdk
 		s.open = map[sim.ConnID]bool{}
-		s.p, s.env = p, &envSpy{Env: env, g: p.reg, jobs: map[hosting.Slot][]model.TermID{}}
+		s.p, s.env = p, &envSpy{Env: env, g: p.registry, jobs: map[hosting.Slot][]model.TermID{}}
 		s.SDK = releases.NewSDK(release, sdkEnvironment{s.env, s, env})
 		s.env.lists, _ = s.SDK.(hosting.JobLister)
 		return s
@@ -82,7 +82,7 @@ func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	p := e.s.p
 	told := func(what string) { p.logEvent(0, Event{Event: "to-sdk", What: what}) }
 	if !e.Open(conn) {
-		if m.Kind == model.SDKBindSuccess && p.t.hasAt(float64(p.now)/1000, "to-sdk", "BindSuccess") {
+		if m.Kind == model.SDKBindSuccess && p.timeline.hasAt(float64(p.now)/1000, "to-sdk", "BindSuccess") {
 			told("BindSuccess") // a scripted channel may note what was sent after it was closed
 		}
 		return model.NoChannel
@@ -118,7 +118,8 @@ func (s *sdkSide) performAction(e *Event) bool {
 			}
 			break
 		}
-		s.bind(e.Service, e.Listener, slices.ContainsFunc(s.p.t.Events, func(o Event) bool {
+		// The bind is stale (overtaken by a newer one) if the router logged so at the same instant.
+		s.bind(e.Service, e.Listener, slices.ContainsFunc(s.p.timeline.Events, func(o Event) bool {
 			return o.Ms == e.Ms && canonicalReason(o.Why, 0) == canonicalReason("", model.WhyStaleBind)
 		}))
 		if s.tookOver != e.Replaces {
@@ -144,15 +145,16 @@ func (s *sdkSide) performAction(e *Event) bool {
 	return true
 }
 
-// bind sends a bind for a service and listener to the registry, opening a channel if there is none. A stale bind
-// gets a lower serial than the previous one, as if it had been overtaken.
+// bind sends the router's registry a bind: the scripted SDK's request to host a service with the given listener
+// id. It opens a channel first if there is none. Binds carry increasing serial numbers; a stale bind gets a lower
+// one than its predecessor, as if it had been overtaken on the way.
 func (s *sdkSide) bind(service, listener string, stale bool) {
 	if s.conn == 0 {
 		s.conns++
 		s.conn = s.conns
 		s.open[s.conn] = true
 	}
-	s.serial += 2
+	s.serial += 2 // even, which leaves the odd numbers for stale binds
 	serial := s.serial
 	if stale {
 		serial -= 3
@@ -168,7 +170,7 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 		s.Bind(hosting.Bind{
 			Host: host, Conn: s.conn, Serial: serial, Service: model.ServiceID(number), Index: model.SDKIndex,
 			Session: 1, Listener: id,
-			Inspect: s.p.t.has("to-sdk", "ConnInspectRequest"),
+			Inspect: s.p.timeline.has("to-sdk", "ConnInspectRequest"),
 		})
 	})
 }

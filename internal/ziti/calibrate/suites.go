@@ -6,9 +6,10 @@ import "gyre/model"
 type suite struct {
 	name    string
 	release model.Release
-	created bool     // states are settings of the created flag
-	sdk     bool     // the registry of SDKs was recorded
-	always  []string // kinds of which every event was recorded, whether there is one in the file or not
+	// legacy marks a release up to ziti-1.1.8, where a terminator has a created flag instead of a state machine.
+	legacy bool
+	sdk    bool     // the registry of SDKs was recorded
+	always []string // kinds of which every event was recorded, whether there is one in the file or not
 }
 
 // suites lists the recorded versions of OpenZiti's code for which the model has a counterpart.
@@ -20,8 +21,8 @@ func suites() []suite {
 	return []suite{
 		{name: "tunnel-HEAD", release: model.Ziti210, always: append(head, "reestablish-begin")},
 		{name: "sdk-hosted-HEAD", release: model.Ziti210, sdk: true, always: append(head, "to-sdk")},
-		{name: "tunnel-V2-094542732", release: model.Ziti118, created: true, always: before},
-		{name: "tunnel-1.0.0", release: model.Ziti100, created: true, always: before},
+		{name: "tunnel-V2-094542732", release: model.Ziti118, legacy: true, always: before},
+		{name: "tunnel-1.0.0", release: model.Ziti100, legacy: true, always: before},
 	}
 }
 

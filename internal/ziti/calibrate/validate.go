@@ -8,20 +8,21 @@ import (
 	"gyre/sim"
 )
 
-// sendValidation replays the validation request of event i, asking about the ids that its recorded replies name.
-// Routers do not reply to validations of controllers from before 2024, so one without replies is replayed as such.
+// sendValidation replays recorded event i, in which a controller asks the router whether some terminators are
+// still valid. The ids to ask about are taken from the recorded replies that follow. A request without replies is
+// in the protocol from before 2024, which has none, and is replayed as such.
 func (p *replayer) sendValidation(i int) outcome {
-	asked := &p.t.Events[i]
+	asked := &p.timeline.Events[i]
 	var list model.CheckList
-	for k := i + 1; k < len(p.t.Events) && p.t.Events[k].Event != asked.Event; k++ {
-		e := &p.t.Events[k]
+	for k := i + 1; k < len(p.timeline.Events) && p.timeline.Events[k].Event != asked.Event; k++ {
+		e := &p.timeline.Events[k]
 		if e.Event != "validate-reply" {
 			continue
 		}
 		for range max(1, min(e.Count, crowdMax)) {
 			term := p.terminatorID(e.Term)
 			if term == 0 {
-				term = model.TermID(1 + len(list.Checks)) // made by nobody
+				term = model.TermID(1 + len(list.Checks)) // an id that no real terminator has
 			}
 			list.Checks = append(list.Checks, model.Check{Term: term, Marker: 7})
 		}
@@ -39,11 +40,11 @@ func (p *replayer) sendValidation(i int) outcome {
 // compareValidationReply checks that the model's reply to the preceding validation has the same answer as recorded
 // event i, for as many terminators.
 func (p *replayer) compareValidationReply(i int) outcome {
-	e, asked := &p.t.Events[i], i
-	for asked > 0 && p.t.Events[asked].Event != "validate-sent" {
+	e, asked := &p.timeline.Events[i], i
+	for asked > 0 && p.timeline.Events[asked].Event != "validate-sent" {
 		asked--
 	}
-	list := p.checked[uint64(asked)]
+	list := p.validationReplies[uint64(asked)]
 	switch {
 	case e.notUnderstood != "":
 		return unchecked(e.notUnderstood)
@@ -52,6 +53,7 @@ func (p *replayer) compareValidationReply(i int) outcome {
 	}
 	missing := max(1, e.Count)
 	for _, c := range list.Checks {
+		// Skip answers about other terminators. An id without a name matches any recorded name but T1, T2, ...
 		if p.names[c.Term] != e.Term && (p.names[c.Term] != "" || strings.HasPrefix(e.Term, "T")) {
 			continue
 		}
@@ -66,13 +68,13 @@ func (p *replayer) compareValidationReply(i int) outcome {
 	return agreed
 }
 
-// replayLegacyValidation acts as the router's handler for a validation from before 2024
-// (router/handler_ctrl/validate_terminators.go), which the model lacks: it removes the ids that the registry does
-// not know.
+// replayLegacyValidation replays a validation request in the protocol from before 2024: a controller lists
+// terminator ids, and the router asks it to remove those that its registry does not know. The model lacks that
+// handler (router/handler_ctrl/validate_terminators.go), so this function stands in for it.
 func (p *replayer) replayLegacyValidation(e *Event) outcome {
 	var unknown []model.TermID
 	for i := range min(e.Count, crowdMax) {
-		id := model.TermID(1 + i) // made by nobody
+		id := model.TermID(1 + i) // an id that no real terminator has
 		p.names[id] = fmt.Sprintf("unknown-%d", i+1)
 		unknown = append(unknown, id)
 	}
@@ -81,7 +83,7 @@ func (p *replayer) replayLegacyValidation(e *Event) outcome {
 	}
 	for _, name := range splitNames(e.Term) {
 		id, valid := p.terminatorID(name), false
-		p.callInRouter(func() { valid = p.reg.Valid(id) })
+		p.callInRouter(func() { valid = p.registry.Valid(id) })
 		if !valid {
 			unknown = append(unknown, id)
 		}
@@ -106,7 +108,7 @@ func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 	}
 	n, before := min(oldBatch, len(ids)), len(p.requests[toRemove])
 	p.callInRouter(func() {
-		env := p.reg.env.Env
+		env := p.registry.env.Env
 		env.Send(env.AnyController(), model.Msg{
 			Kind: model.RemoveRequest, Req: env.NextReq(), Router: env.Self(), Body: &model.TermList{Terms: ids[:n]},
 		})
@@ -123,5 +125,5 @@ func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 		}
 	}
 	p.requests[toRemove][before].then = then
-	p.runAt(p.now.Add(p.reg.env.Params().RequestTimeout), then)
+	p.runAt(p.now.Add(p.registry.env.Params().RequestTimeout), then)
 }

@@ -169,15 +169,16 @@ func (e *Event) requireUnderstood(known bool) {
 	}
 }
 
-// parseAction fills in an action from its phrase and arguments. An action that only changes how requests or dials
-// are answered may have any text.
-func (e *Event) parseAction(phrase string, said *Event) {
+// parseAction fills in the fields of an action event of format version 0 from its free text. phrase is that text
+// with placeholders for its arguments, and args holds their values. An unknown phrase marks the event as not
+// understood, unless the action only changes how requests or dials are answered.
+func (e *Event) parseAction(phrase string, args *Event) {
 	e.What = actions[phrase]
 	e.requireUnderstood(e.What != "" || e.Answer != nil || e.Dials != "")
-	e.Controller, e.Service, e.Term = said.Controller, said.Service, said.Term
-	e.Listener, e.Replaces = said.Listener, said.Replaces
+	e.Controller, e.Service, e.Term = args.Controller, args.Service, args.Term
+	e.Listener, e.Replaces = args.Listener, args.Replaces
 	if e.Count == 0 && e.What != "" {
-		e.Count = min(said.Count, crowdMax)
+		e.Count = min(args.Count, crowdMax)
 	}
 	if phrase == "close called" || phrase == "close the first handle" {
 		e.Request = 1
@@ -203,10 +204,11 @@ func parseReply(with string) string {
 	return ""
 }
 
-// parseValidation fills in a validate-sent event with the ids that were asked about, or a validate-reply event
-// with the router's answer.
-func (e *Event) parseValidation(phrase string, said *Event) {
-	e.Term, e.Count, e.Controller = said.Term, said.Count, said.Controller
+// parseValidation fills in the fields of a version 0 event about a validation, in which a controller asks whether
+// terminators are still valid: the ids asked about for validate-sent, the router's answer for validate-reply.
+// phrase is the event's text with placeholders for its arguments, and args holds their values.
+func (e *Event) parseValidation(phrase string, args *Event) {
+	e.Term, e.Count, e.Controller = args.Term, args.Count, args.Controller
 	if e.Event == "validate-sent" {
 		if !slices.Contains([]string{"N unknown ids", "validate known id TN"}, phrase) {
 			e.Term, e.Count = "", 0 // the replies name them
@@ -230,35 +232,35 @@ func (e *Event) parseValidation(phrase string, said *Event) {
 // terminator or controller if they follow its name, as in "T1 state=established". It also knows a few fixed
 // phrases. It returns nil if there are none.
 func parseInternals(text string) map[string]any {
-	seen := map[string]any{}
-	of := ""
+	values := map[string]any{}
+	prefix := ""
 	for _, word := range strings.Fields(text) {
 		word = strings.Trim(word, ":,;")
 		key, value, pair := strings.Cut(word, "=")
 		kind := new(Event).parseArgument(key)
 		switch {
 		case pair && kind == "cN":
-			seen[key+".latency"] = value
+			values[key+".latency"] = value
 		case pair:
-			seen[of+key] = value
+			values[prefix+key] = value
 		case kind == "cN" || kind == "TN":
-			of = word + "."
+			prefix = word + "."
 		}
 	}
 	before, last, _ := strings.Cut(text, ": ")
 	for _, empty := range []string{"registry empty", "map empty"} {
 		if last == empty || text == empty {
-			seen["entries"] = "0"
+			values["entries"] = "0"
 		}
 	}
 	if key := map[string]string{"registry entries left": "entries", "all creates": "creates",
 		"all removes": "removes"}[before]; key != "" {
-		seen[key] = last
+		values[key] = last
 	}
-	if len(seen) == 0 {
+	if len(values) == 0 {
 		return nil
 	}
-	return seen
+	return values
 }
 
 func splitNames(list string) []string {

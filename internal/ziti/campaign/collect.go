@@ -16,55 +16,57 @@ import (
 )
 
 // collect merges the result of the n-th seed into the campaign: it updates coverage and totals, records new
-// findings and appends the seed to the journal. It is called in seed order, which keeps the result independent of
-// the number of workers.
-func (r *runner) collect(ctx context.Context, n uint64, w seedResult) error {
-	if w.err != nil {
-		return w.err
+// findings and appends the seed to the journal (the progress log used to resume). A scenario that reached new
+// coverage joins the pool of scenarios to mutate. collect is called in seed order, which keeps the result
+// independent of the number of workers.
+func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) error {
+	if seedRuns.err != nil {
+		return seedRuns.err
 	}
 	res := r.result
-	line := seedRecord{Seed: w.seed, Plays: len(w.runs)}
+	record := seedRecord{Seed: seedRuns.seed, Plays: len(seedRuns.runs)}
 	newCoverage := false
 	var saveErr error
-	for i, run := range w.runs {
+	for i, run := range seedRuns.runs {
 		o := run.outcome
-		line.Events += o.Events
-		line.Virtual += o.Virtual
+		record.Events += o.Events
+		record.Virtual += o.Virtual
 		if run.repeated {
-			line.Twice++
+			record.Twice++
 		}
 		if inconclusive(o) {
-			line.Unknown++
+			record.Unknown++
 		}
 		if len(o.Skipped) > 0 {
-			line.Skipped++
+			record.Skipped++
 		}
-		run.seen.Each(func(t int) {
-			if r.seen[i].Add(t) {
-				line.New = append(line.New, i*generate.Transitions+t)
+		run.coverage.Each(func(transition int) {
+			if r.coverage[i].Add(transition) {
+				// One number encodes both the algorithm's index and the transition.
+				record.New = append(record.New, i*generate.Transitions+transition)
 				newCoverage = true
 			}
 		})
 		if run.diverged != "" && res.Diverged == "" {
-			res.Diverged = fmt.Sprintf("seed %s, %s: %s", w.seed, o.Algorithm.Name, run.diverged)
+			res.Diverged = fmt.Sprintf("seed %s, %s: %s", seedRuns.seed, o.Algorithm.Name, run.diverged)
 			r.closed = true
 		}
-		line.Shared += run.shared
+		record.Shared += run.shared
 		witness := corpus.NewWitness(o)
 		for _, b := range run.buckets {
-			line.Buckets = append(line.Buckets, b)
-			saveErr = errors.Join(saveErr, r.handleViolation(ctx, w, witness, b))
+			record.Buckets = append(record.Buckets, b)
+			saveErr = errors.Join(saveErr, r.handleViolation(ctx, seedRuns, witness, b))
 		}
 	}
 	if newCoverage {
-		r.pool = append(r.pool, w.plan)
+		r.pool = append(r.pool, seedRuns.plan)
 	}
-	r.addTotals(&line, w.plan)
+	r.addTotals(&record, seedRuns.plan)
 	if saveErr != nil { // do not write the seed to the journal, so that a resumed campaign runs it again
 		return saveErr
 	}
 	if r.corpus != nil {
-		if err := r.corpus.record(&line); err != nil {
+		if err := r.corpus.record(&record); err != nil {
 			return err
 		}
 	}
@@ -85,18 +87,18 @@ func inconclusive(o *play.Outcome) bool {
 
 // addTotals adds the counters of one seed to the result. The seed has either just run or was restored from the
 // journal.
-func (r *runner) addTotals(e *seedRecord, p *plan.Plan) {
+func (r *runner) addTotals(record *seedRecord, p *plan.Plan) {
 	res := r.result
 	res.Seeds++
-	res.Plays += uint64(e.Plays)
-	res.Events += e.Events
-	res.Virtual += e.Virtual
-	res.Twice += uint64(e.Twice)
-	res.Unknown += uint64(e.Unknown)
-	res.Skipped += uint64(e.Skipped)
-	res.Shared += uint64(e.Shared)
-	res.Drawn.Add(p)
-	for _, b := range e.Buckets {
+	res.Plays += uint64(record.Plays)
+	res.Events += record.Events
+	res.Virtual += record.Virtual
+	res.Twice += uint64(record.Twice)
+	res.Unknown += uint64(record.Unknown)
+	res.Skipped += uint64(record.Skipped)
+	res.Shared += uint64(record.Shared)
+	res.Drawn.Add(p) // statistics of the generated scenarios
+	for _, b := range record.Buckets {
 		if f := r.findings[b]; f != nil {
 			f.Count++
 		} else {
@@ -105,13 +107,15 @@ func (r *runner) addTotals(e *seedRecord, p *plan.Plan) {
 	}
 }
 
-// updateCoverage refreshes the coverage counts after the n-th seed. After the last seed of epoch e it also
-// publishes a snapshot of the pool for epoch e+2 and drops the snapshot of epoch e.
+// updateCoverage refreshes the result's coverage counts after the n-th seed. Seeds are grouped into epochs of
+// fixed size. After the last seed of epoch e it also publishes a copy of the pool (the scenarios worth mutating)
+// for the seeds of epoch e+2, and drops the copy that epoch e used. The lag lets workers run ahead
+// deterministically.
 func (r *runner) updateCoverage(n uint64) {
 	total := 0
-	for i := range r.seen {
-		r.result.Coverage[i] = r.seen[i].Count()
-		total += r.seen[i].Count()
+	for i := range r.coverage {
+		r.result.Coverage[i] = r.coverage[i].Count()
+		total += r.coverage[i].Count()
 	}
 	if n%harness.Epoch != harness.Epoch-1 {
 		return

@@ -95,6 +95,7 @@ func (c *Config) validate() error {
 	if c.Shard < 1 || c.Shard > c.Shards {
 		return fmt.Errorf("shard %d/%d: the first number must be between 1 and the second", c.Shard, c.Shards)
 	}
+	// Holds is the baseline that the algorithms are compared with, so it must not be one of them.
 	itself := func(a model.Algorithm) bool { return a.Name == c.Holds.Name }
 	if c.Holds.Name != "" && slices.ContainsFunc(c.Algorithms, itself) {
 		return fmt.Errorf("%s cannot hold where it fails: compare it with another algorithm", c.Holds.Name)

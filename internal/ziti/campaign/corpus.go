@@ -36,8 +36,9 @@ type seedRecord struct {
 	Buckets []verdict.Bucket `json:"buckets,omitempty"`
 }
 
-// openCorpus loads the known findings, creates the corpus directory if necessary and opens the journal. It also
-// removes temporary files that a killed campaign left behind.
+// openCorpus prepares the corpus, the directory in which findings are saved. It creates the directory if
+// necessary, loads the findings that are already known, and opens the journal (the progress log used to resume).
+// It also removes temporary files that a killed campaign left behind.
 func (r *runner) openCorpus() error {
 	if _, err := r.loadKnown(r.config.Known); err != nil {
 		return err
@@ -83,9 +84,9 @@ func makeDir(dir string) error {
 	return nil
 }
 
-// loadKnown parses the corpus files under dirs, marks their buckets as known and returns the valid files. A file
-// whose scenario is no longer valid still marks its bucket. The error lists every unreadable file; a resumed
-// campaign only warns about them.
+// loadKnown reads the saved findings under dirs and marks their buckets (kinds of failure) as known, so that the
+// campaign does not report them again. It returns the valid files; one whose scenario no longer parses still marks
+// its bucket. The error lists every unreadable file; a resumed campaign only warns about them.
 func (r *runner) loadKnown(dirs []string) (valid []corpus.File, err error) {
 	paths, err := corpus.Find(dirs)
 	if err != nil {

@@ -129,10 +129,10 @@ func TestPoolIsPublishedTwoEpochsLater(t *testing.T) {
 	c := faulty(t, 0)
 	c.Shard, c.Shards = 1, 1
 	r := &runner{config: &c, result: &Result{Known: map[verdict.Bucket]uint64{}, Coverage: make([]int, 1)},
-		seen: make([]generate.Coverage, 1), pools: map[uint64]pool{}}
+		coverage: make([]generate.Coverage, 1), pools: map[uint64]pool{}}
 	for n := range uint64(harness.Epoch) {
 		q := &algorithmRun{outcome: &play.Outcome{}}
-		q.seen.Add(int(n) / 16)
+		q.coverage.Add(int(n) / 16)
 		w := seedResult{seed: c.seed(n), plan: &plan.Plan{Seed: c.seed(n)}, runs: []*algorithmRun{q}}
 		if err := r.collect(t.Context(), n, w); err != nil {
 			t.Fatal(err)

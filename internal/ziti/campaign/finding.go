@@ -14,19 +14,22 @@ import (
 	"gyre/scenarios/shrink"
 )
 
-// handleViolation processes one violation of a run. If its bucket is new, it creates a finding, saves it and
-// queues it for shrinking.
-func (r *runner) handleViolation(ctx context.Context, w seedResult, run *corpus.Witness, b verdict.Bucket) error {
+// handleViolation processes one property violation of a run. b is its bucket, the key by which equal failures are
+// grouped. If the bucket is new, it creates a finding, saves it to the corpus and queues it for shrinking.
+func (r *runner) handleViolation(
+	ctx context.Context, seedRuns seedResult, run *corpus.Witness, b verdict.Bucket,
+) error {
 	o := run.Outcome
 	if r.known[b] && r.findings[b] == nil && r.config.Resume {
-		if err := r.reclaimFinding(w, b); err != nil {
+		if err := r.reclaimFinding(seedRuns, b); err != nil {
 			return err
 		}
 	}
 	if r.known[b] || r.findings[b] != nil {
 		return nil
 	}
-	f := &Finding{Bucket: b, Seed: w.seed, Plan: w.plan, Drawn: len(w.plan.Steps), Text: violationText(o, b)}
+	f := &Finding{Bucket: b, Seed: seedRuns.seed, Plan: seedRuns.plan, Drawn: len(seedRuns.plan.Steps),
+		Text: violationText(o, b)}
 	r.findings[b] = f
 	r.result.Findings = append(r.result.Findings, f)
 	if r.config.StopFirst {
@@ -119,10 +122,10 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		return nil
 	}
 	options := play.Options{Algorithm: a, Events: r.config.Events}
-	quick := options
-	quick.Lean, quick.Hush = true, true
+	fastOptions := options
+	fastOptions.Lean, fastOptions.Hush = true, true
 	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
-		Options: quick, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
+		Options: fastOptions, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
 		Stop: func() bool { return ctx.Err() != nil },
 	})
 	if err != nil { // keep this scenario as it is; the other findings are still shrunk

@@ -41,41 +41,42 @@ func ReadHistory(dir string) (*ci.History, error) {
 	return buildHistory(strategy, all), nil
 }
 
-// buildHistory computes, from journal records in seed order, the coverage curve, the first seed of each bucket,
-// and each strategy's share of seeds, new transitions and findings.
+// buildHistory summarizes a campaign's journal records, given in seed order, for its report: how coverage (the
+// number of state transitions reached) grew, which seed first hit each bucket (kind of failure), and how many
+// seeds, new transitions and findings each generation strategy contributed.
 func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	h := &ci.History{}
-	for _, s := range Strategies()[1:] {
-		h.Strategies = append(h.Strategies, ci.Share{Name: s[0]})
+	for _, share := range Strategies()[1:] { // the first, portfolio, only delegates to the others
+		h.Strategies = append(h.Strategies, ci.Share{Name: share[0]})
 	}
 	reached, found := map[int]bool{}, map[verdict.Bucket]int{}
-	for n, e := range seeds {
-		name, _ := strategyOf(strategy, e.Seed)
-		i := slices.IndexFunc(h.Strategies, func(s ci.Share) bool { return s.Name == name })
-		if i < 0 { // of a strategy that there is no more
+	for n, record := range seeds {
+		name, _ := strategyOf(strategy, record.Seed)
+		i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
+		if i < 0 { // the journal names a strategy that no longer exists
 			h.Strategies, i = append(h.Strategies, ci.Share{Name: name}), len(h.Strategies)
 		}
-		s := &h.Strategies[i]
-		s.Seeds++
-		for _, t := range e.New {
+		share := &h.Strategies[i]
+		share.Seeds++
+		for _, t := range record.New {
 			if !reached[t] {
 				reached[t] = true
-				s.Reached++
+				share.Reached++
 			}
 		}
 		h.Reached = append(h.Reached, len(reached))
-		for _, b := range e.Buckets {
+		for _, b := range record.Buckets {
 			at, known := found[b]
 			if !known {
 				at = len(h.Found)
 				found[b] = at
 				h.Found = append(h.Found, ci.First{Bucket: b, Seed: n + 1})
-				s.Found++
+				share.Found++
 			}
 			h.Found[at].Runs++
 		}
 	}
-	h.Strategies = slices.DeleteFunc(h.Strategies, func(s ci.Share) bool { return s.Seeds == 0 })
+	h.Strategies = slices.DeleteFunc(h.Strategies, func(share ci.Share) bool { return share.Seeds == 0 })
 	return h
 }
 

@@ -216,6 +216,7 @@ func (j *Journal) addLine(line []byte) bool {
 		j.findings[f.Bucket] = *f
 		return true
 	}
+	// Seeds are dealt to the shards round-robin, and shards count from 1.
 	if read.Seed != j.header.First+sim.Seed(j.Seeds*j.header.Shards+j.header.Shard-1) {
 		return false
 	}

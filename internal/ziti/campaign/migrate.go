@@ -51,7 +51,7 @@ func (h *header) parseLegacy(text string) bool {
 // of the corpus files.
 func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 	for _, f := range files {
-		parts := strings.Split(f.Entry.Found, ", ")
+		parts := strings.Split(f.Entry.Found, ", ") // "gyre fuzz, STRATEGY, seed N, state of shrinking"
 		if j.version >= 3 || len(parts) < 3 || parts[0] != foundBy {
 			continue
 		}

@@ -96,30 +96,31 @@ func (r *runner) warnf(format string, args ...any) {
 	}
 }
 
-// restore replays the journal's records into the runner as if the seeds had just run. It regenerates each seed's
-// scenario, so that the coverage pool is the same as in an uninterrupted campaign.
+// restore resumes a campaign: it applies the records of journal j to the runner as if those seeds had just run. It
+// regenerates each seed's scenario, so that the pool of scenarios to mutate is the same as in an uninterrupted
+// campaign. files are the findings saved in the corpus.
 func (r *runner) restore(j *Journal, files []corpus.File) {
 	r.journaled = j.findings
 	for _, f := range files {
 		r.files[filepath.Base(f.Path)] = f
 	}
 	for i := range j.seeds {
-		e := &j.seeds[i]
-		p := r.config.planFor(e.Seed, r.pools[r.hunt.Taken/harness.Epoch])
-		for _, t := range e.New {
-			if a := t / generate.Transitions; a < len(r.seen) {
-				r.seen[a].Add(t % generate.Transitions)
+		record := &j.seeds[i]
+		p := r.config.planFor(record.Seed, r.pools[r.hunt.Taken/harness.Epoch])
+		for _, t := range record.New { // each encodes an algorithm's index and a transition that it covered
+			if a := t / generate.Transitions; a < len(r.coverage) {
+				r.coverage[a].Add(t % generate.Transitions)
 			}
 		}
-		if len(e.New) > 0 {
+		if len(record.New) > 0 {
 			r.pool = append(r.pool, p)
 		}
-		for _, b := range e.Buckets {
-			if s, ok := r.journaled[b]; ok && s.Seed == e.Seed {
+		for _, b := range record.Buckets {
+			if s, ok := r.journaled[b]; ok && s.Seed == record.Seed {
 				r.restoreFinding(s)
 			}
 		}
-		r.addTotals(e, p)
+		r.addTotals(record, p)
 		r.updateCoverage(r.hunt.Taken)
 		r.hunt.Taken++
 		r.result.Resumed++
@@ -139,23 +140,25 @@ func (r *runner) restoreFinding(s findingRecord) {
 	r.result.Findings = append(r.result.Findings, f)
 }
 
-// reclaimFinding turns the known bucket b back into a finding if this seed saved it and the campaign was killed
-// before the seed reached the journal. If the finding's record is missing too, the corpus file is recognized by
-// its seed, which is unchanged because shrinking had not begun.
+// reclaimFinding handles a campaign that was killed after it saved a finding but before it journaled the seed. On
+// resuming, that finding's bucket b (its kind of failure) looks like one known from earlier campaigns. If the seed
+// in w is the one that saved it, reclaimFinding makes it a finding of this campaign again. If the journal lacks
+// the finding's record too, the corpus file is recognized by its seed, which is unchanged because shrinking had
+// not begun.
 func (r *runner) reclaimFinding(w seedResult, b verdict.Bucket) error {
-	s, journaled := r.journaled[b]
+	record, journaled := r.journaled[b]
 	if !journaled {
 		file, ok := r.files[filepath.Base(r.result.Files[b])]
 		if !ok || file.Entry.Bucket() != b || file.Entry.Seed != w.plan.Seed.String() {
 			return nil
 		}
-		s = recordFromFile(file, w.seed)
-		s.Drawn = len(w.plan.Steps)
+		record = recordFromFile(file, w.seed)
+		record.Drawn = len(w.plan.Steps)
 	}
-	if s.Seed != w.seed {
+	if record.Seed != w.seed {
 		return nil
 	}
-	r.restoreFinding(s)
+	r.restoreFinding(record)
 	if f := r.findings[b]; f != nil && !journaled {
 		return r.corpus.recordFinding(f)
 	}

@@ -75,7 +75,7 @@ type Finding struct {
 type algorithmRun struct {
 	outcome  *play.Outcome
 	buckets  []verdict.Bucket // violations
-	seen     generate.Coverage
+	coverage generate.Coverage
 	shared   int // violations that were ignored, see Config.Holds
 	repeated bool
 	diverged string
@@ -100,7 +100,7 @@ type runner struct {
 	findings  map[verdict.Bucket]*Finding
 	files     map[string]corpus.File           // the corpus files when the campaign was resumed, by name
 	journaled map[verdict.Bucket]findingRecord // the findings restored from the journal
-	seen      []generate.Coverage
+	coverage  []generate.Coverage
 	pool      pool
 	corpus    *store
 	start     time.Time
@@ -119,8 +119,8 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	}
 	r := &runner{
 		config: &c, known: map[verdict.Bucket]bool{}, findings: map[verdict.Bucket]*Finding{},
-		files: map[string]corpus.File{},
-		seen:  make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{},
+		files:    map[string]corpus.File{},
+		coverage: make([]generate.Coverage, len(c.Algorithms)), pools: map[uint64]pool{},
 		start: time.Now(),
 		result: &Result{
 			Known: map[verdict.Bucket]uint64{}, Files: map[verdict.Bucket]string{}, Coverage: make([]int, len(c.Algorithms)),
@@ -197,17 +197,17 @@ func (r *runner) runSeed(n uint64) seedResult {
 	return w
 }
 
-// runAlgorithm runs p with one algorithm in the fast mode of campaigns (lean raft, heartbeats skipped) and returns
-// its coverage and the buckets of its violations. With Config.Twice, a sample of runs chosen by the seed is
-// repeated to check determinism.
+// runAlgorithm runs scenario p with one algorithm (a modeled release) and returns the coverage it reached and its
+// violations, grouped into buckets. For speed it uses the lightweight raft (Lean) and skips idle heartbeats
+// (Hush). With Config.Twice, a sample of runs chosen by the seed is repeated to check determinism.
 func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
 	rng := seed.Stream("twice/" + a.Name)
 	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
 	o := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}
 	o.LateDigest = c.Corpus != "" // what is stored needs a digest
-	scout := generate.NewScout(p)
+	coverageObserver := generate.NewScout(p)
 	watched := o
-	watched.Observers = []sim.Observer[model.Msg]{scout}
+	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
 	out, err := c.runPlan(p, watched)
 	if err != nil {
 		return nil, err
@@ -217,13 +217,13 @@ func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*
 		out.Digest = 0 // it is not that of the whole run
 	}
 	violated := out.Violated()
-	own, err := c.dropShared(p, out, violated)
+	notInBaseline, err := c.dropShared(p, out, violated)
 	if err != nil {
 		return nil, err
 	}
-	run.outcome, run.seen, run.shared = out, scout.Seen, len(violated)-len(own)
-	if len(own) > 0 {
-		found := out.Explain(own...)
+	run.outcome, run.coverage, run.shared = out, coverageObserver.Seen, len(violated)-len(notInBaseline)
+	if len(notInBaseline) > 0 {
+		found := out.Explain(notInBaseline...)
 		run.outcome, run.buckets = found.Outcome, found.Buckets
 	}
 	return run, nil

@@ -61,35 +61,36 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 	return p
 }
 
-// generatePlan applies the seed's strategy. It injects one fault for a sweep; mutates the user's scenario, a
-// built-in one or a member of the pool; or else generates a scenario from scratch.
+// generatePlan creates the scenario for a seed with the strategy chosen for that seed. Depending on the strategy,
+// it injects a single fault (sweep); mutates the user's scenario, a built-in one ("stories") or one from p, the
+// pool of scenarios that reached new coverage; or generates one from scratch.
 func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
-	strategy, s := strategyOf(c.Strategy, seed)
+	strategy, rng := strategyOf(c.Strategy, seed)
 	if strategy == "sweep" && (c.Scenario == nil || len(c.sites) > 0) { // the portfolio mutates its scenario instead
-		return c.sweepPlan(seed, &s)
+		return c.sweepPlan(seed, &rng)
 	}
-	g := c.Generate
-	g.SDKs, g.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
+	genConfig := c.Generate
+	genConfig.SDKs, genConfig.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
 	if strategy == "priority" {
-		g.Depth = priorityDepth
+		genConfig.Depth = priorityDepth
 	}
 	name := "fuzz-" + seed.String()
 	switch {
 	case c.Scenario != nil && (strategy != "coverage" || len(p) == 0):
-		if s.Chance(1, 4) { // the same scenario with another seed
+		if rng.Chance(1, 4) { // the same scenario with another seed
 			return reseed(c.Scenario, seed)
 		}
-		return generate.Mutate(c.Scenario, generate.Plan(seed, g), seed, name)
+		return generate.Mutate(c.Scenario, generate.Plan(seed, genConfig), seed, name)
 	case strategy == "stories":
-		story := c.baseScenarios[s.Below(uint64(len(c.baseScenarios)))]
-		return generate.Mutate(story, generate.Plan(seed, g), seed, name)
+		story := c.baseScenarios[rng.Below(uint64(len(c.baseScenarios)))]
+		return generate.Mutate(story, generate.Plan(seed, genConfig), seed, name)
 	case strategy == "coverage" && len(p) > 0:
 		// prefer the newer half of the pool
-		i := max(s.Below(uint64(len(p))), s.Below(uint64(len(p))))
-		other := p[s.Below(uint64(len(p)))]
+		i := max(rng.Below(uint64(len(p))), rng.Below(uint64(len(p))))
+		other := p[rng.Below(uint64(len(p)))]
 		return generate.Mutate(p[i], other, seed, name)
 	}
-	return generate.Plan(seed, g)
+	return generate.Plan(seed, genConfig)
 }
 
 // supports reports whether every algorithm of the campaign can run p. A campaign on ziti-gossip also rejects
@@ -115,9 +116,10 @@ func reseed(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	return &q
 }
 
-// sweepPlan returns the user's scenario with one injected fault: seed 1 uses the first site, seed 2 the second,
-// and so on. Without a user's scenario it generates one and picks a random site.
-func (c *Config) sweepPlan(seed sim.Seed, s *sim.Stream) *plan.Plan {
+// sweepPlan returns the scenario of a seed under the sweep strategy, which injects one fault at one site (a point
+// of the run at which a crash, loss or stale answer is possible). With a user's scenario, seed 1 uses its first
+// site, seed 2 the second, and so on. Otherwise it generates a scenario and picks a random site.
+func (c *Config) sweepPlan(seed sim.Seed, rng *sim.Stream) *plan.Plan {
 	name := "sweep-" + seed.String()
 	if c.Scenario != nil {
 		turn := uint64(seed - 1)
@@ -127,15 +129,15 @@ func (c *Config) sweepPlan(seed sim.Seed, s *sim.Stream) *plan.Plan {
 		}
 		return site.Disturb(c.Scenario, seed, name) // all disturbances were tried: start again, with another seed
 	}
-	g := c.Generate
-	g.SDKs, g.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
-	p := generate.Plan(seed, g)
-	a := c.Algorithms[s.Below(uint64(len(c.Algorithms)))]
+	genConfig := c.Generate
+	genConfig.SDKs, genConfig.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
+	p := generate.Plan(seed, genConfig)
+	a := c.Algorithms[rng.Below(uint64(len(c.Algorithms)))]
 	sites, err := c.sitesOf(p, a)
 	if err != nil || len(sites) == 0 {
 		return p
 	}
-	return sites[s.Below(uint64(len(sites)))].Disturb(p, seed, name)
+	return sites[rng.Below(uint64(len(sites)))].Disturb(p, seed, name)
 }
 
 // sitesOf runs p to list its fault injection sites. The run stops as soon as no more sites can follow.

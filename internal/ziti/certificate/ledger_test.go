@@ -26,7 +26,7 @@ func (p *pair) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 	for _, f := range p.log.Facts() {
 		id := f.Row.Term
-		_, mine := p.rows[id]
+		_, mine := p.terminators[id]
 		if _, row := p.log.Row(id); id != 0 && row != mine {
 			p.t.Fatalf("index %d: the ledger has a row %s: %v, the verifier: %v", e.Msg.Index,
 				p.names.Name(model.ClassTerm, uint64(id)), row, mine)
@@ -46,7 +46,7 @@ func TestAgreesWithLedger(t *testing.T) {
 			a, _ := model.LookupAlgorithm(name)
 			p := generate.Plan(seed+1, generate.Config{Controllers: 3, Routers: 3, Services: 5, OneRelease: true,
 				Settle: a.Release})
-			w := &recorder{names: p.Names(), rows: map[model.TermID]string{}, gens: map[model.TermID]uint64{}}
+			w := &recorder{names: p.Names(), terminators: map[model.TermID]string{}, generations: map[model.TermID]uint64{}}
 			both := &pair{recorder: w, t: t, log: ledger.New()}
 			if _, err := play.Run(p, play.Options{Algorithm: a, NoChecks: true, NoDigest: true,
 				Observers: []sim.Observer[model.Msg]{both}}); err != nil {

@@ -55,28 +55,29 @@ func Verify(c *Certificate) (Result, error) {
 	return c.check(w)
 }
 
-// check verifies the claim against a replay. The loop must start at the stated time and state, every period must
-// match, and a period must both create and delete a terminator, since an idle system is periodic too.
-func (c *Certificate) check(w *recorder) (Result, error) {
-	if w.start.at != c.At {
-		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, w.start.at, c.At)
+// check verifies the certificate's claim, that the run repeats forever, against the recording of a replay. The
+// loop must start at the stated time and state, every period must match, and a period must both create and delete
+// a terminator, since an idle system is periodic too.
+func (c *Certificate) check(recording *recorder) (Result, error) {
+	if recording.start.at != c.At {
+		return Result{}, fmt.Errorf("event %d is at %v, not at %v", c.Event, recording.start.at, c.At)
 	}
-	if w.start.state != c.State {
-		return Result{}, fmt.Errorf("the state after event %d is %016x, not %016x", c.Event, w.start.state, c.State)
+	if recording.start.state != c.State {
+		return Result{}, fmt.Errorf("the state after event %d is %016x, not %016x", c.Event, recording.start.state, c.State)
 	}
-	r := Result{Periods: len(w.periods) - 1}
-	before := w.start
-	for i := range w.periods {
-		p := &w.periods[i]
+	r := Result{Periods: len(recording.periods) - 1}
+	before := recording.start
+	for i := range recording.periods {
+		p := &recording.periods[i]
 		if err := c.checkPeriod(before, p); err != nil {
 			return r, fmt.Errorf("period %d: %w", i+1, err)
 		}
 		before = p.end
 	}
-	if len(w.periods) < 1+furtherPeriods {
+	if len(recording.periods) < 1+furtherPeriods {
 		return r, ErrLimit
 	}
-	for _, a := range w.periods[0].kinds {
+	for _, a := range recording.periods[0].kinds {
 		if a == model.CreateTerm {
 			r.Creates++
 		} else {
@@ -132,16 +133,16 @@ type period struct {
 // A recorder observes a replay and splits it into periods. It applies the log itself instead of using package
 // ledger, so that a certificate does not depend on the checker's code.
 type recorder struct {
-	c       *Certificate
-	names   *model.Names
-	index   uint64 // newest log index that any controller has applied
-	rows    map[model.TermID]string
-	gens    map[model.TermID]uint64 // only for the reference: generation of the newest create
-	started bool
-	start   boundaryState
-	want    int // number of periods to watch
-	current period
-	periods []period
+	cert        *Certificate
+	names       *model.Names
+	index       uint64 // newest log index that any controller has applied
+	terminators map[model.TermID]string
+	generations map[model.TermID]uint64 // only for the reference: generation of the newest create
+	started     bool
+	start       boundaryState
+	want        int // number of periods to watch
+	current     period
+	periods     []period
 }
 
 // replay runs the certificate's scenario up to the end of the given number of periods and returns the recording.
@@ -150,14 +151,14 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &recorder{c: c, names: plan.Names(), rows: map[model.TermID]string{},
-		gens: map[model.TermID]uint64{}, want: periods}
+	recording := &recorder{cert: c, names: plan.Names(), terminators: map[model.TermID]string{},
+		generations: map[model.TermID]uint64{}, want: periods}
 	if err := c.checkLimits(periods); err != nil {
 		return nil, err
 	}
-	options.Observers = []sim.Observer[model.Msg]{w}
-	options.After = w.afterEvent
-	options.Settle = sim.Duration(c.At) + c.Period*sim.Duration(periods) // more than needed: it counts from the settle
+	options.Observers = []sim.Observer[model.Msg]{recording}
+	options.After = recording.afterEvent
+	options.Settle = sim.Duration(c.At) + c.Period*sim.Duration(periods) // an upper bound on the time needed
 	options.Events = c.Event + c.Events*uint64(periods)
 	o, err := play.Run(plan, options)
 	if err != nil {
@@ -166,10 +167,10 @@ func (c *Certificate) replay(periods int) (*recorder, error) {
 	if o.Fault != nil {
 		return nil, &FaultError{o.Events, o.Fault.Text}
 	}
-	if !w.started {
+	if !recording.started {
 		return nil, fmt.Errorf("the run ended after %d events, before event %d", o.Events, c.Event)
 	}
-	return w, nil
+	return recording, nil
 }
 
 // timeMax limits the start of a period, and its length.
@@ -193,15 +194,15 @@ func (c *Certificate) checkLimits(periods int) error {
 // and starts the next.
 func (w *recorder) afterEvent(world play.World) {
 	n := world.Events()
-	if n < w.c.Event || (n-w.c.Event)%w.c.Events != 0 || len(w.periods) == w.want {
+	if n < w.cert.Event || (n-w.cert.Event)%w.cert.Events != 0 || len(w.periods) == w.want {
 		return
 	}
-	m := boundaryState{world.Now(), world.State(), world.Draws(), world.Roots()}
+	snapshot := boundaryState{world.Now(), world.State(), world.Draws(), world.Roots()}
 	if !w.started {
-		w.started, w.start, w.current = true, m, period{}
+		w.started, w.start, w.current = true, snapshot, period{}
 		return
 	}
-	w.current.end = m
+	w.current.end = snapshot
 	w.periods = append(w.periods, w.current)
 	w.current = period{}
 }
@@ -212,8 +213,9 @@ func (w *recorder) Input(sim.Stamp, *sim.Input[model.Msg]) {}
 // Event implements sim.Observer.
 func (w *recorder) Event(sim.Time, sim.Outside) {}
 
-// Effect implements sim.Observer. It mirrors the terminator table and records each create or delete that changes
-// it. A log entry takes effect when the first controller applies it.
+// Effect watches for raft log entries that controllers apply (it implements sim.Observer). It keeps its own copy
+// of the terminator table, and records each create or delete that changes the table as an action of the current
+// period. An entry counts once, when the first controller applies it.
 func (w *recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind != sim.Note || e.Msg.Kind != model.NoteApplied || e.Msg.Index <= w.index {
 		return
@@ -226,20 +228,21 @@ func (w *recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch entry.Verb {
 	case model.CreateTerm:
 		if e.Msg.Code == model.OK {
-			w.gens[entry.Term] = entry.Gen
+			w.generations[entry.Term] = entry.Gen
 		}
-		if _, exists := w.rows[entry.Term]; exists || e.Msg.Code != model.OK {
+		if _, exists := w.terminators[entry.Term]; exists || e.Msg.Code != model.OK {
 			return
 		}
 		key := fmt.Sprintf("%s %s.%d", w.names.Name(sim.Nodes, uint64(entry.Router)),
 			w.names.Name(model.ClassService, uint64(entry.Service)), entry.N)
-		w.rows[entry.Term] = key
+		w.terminators[entry.Term] = key
 		w.recordAction(s.At, model.CreateTerm, "create "+key)
 	case model.DeleteTerm:
 		w.deleteRow(s.At, entry.Term)
 	case model.DeleteTerms:
 		for i, id := range entry.Terms {
-			if !entry.Keeps(i, w.gens[id]) {
+			// A batch delete spares a terminator that was created again in a newer generation.
+			if !entry.Keeps(i, w.generations[id]) {
 				w.deleteRow(s.At, id)
 			}
 		}
@@ -247,8 +250,8 @@ func (w *recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 }
 
 func (w *recorder) deleteRow(at sim.Time, id model.TermID) {
-	if key, ok := w.rows[id]; ok {
-		delete(w.rows, id)
+	if key, ok := w.terminators[id]; ok {
+		delete(w.terminators, id)
 		w.recordAction(at, model.DeleteTerm, "delete "+key)
 	}
 }

@@ -19,7 +19,9 @@ import (
 // StatsSchema is the version of the format of gyre corpus stats --json.
 const StatsSchema = "gyre.corpus/1"
 
-// Stats prints one row or JSON object per bucket, with the number of files and the smallest file.
+// Stats prints a summary of the saved failures in files, as a table or as JSON lines. Each row is a bucket (a
+// group of failures with the same algorithm, property, kind of evidence and class) with its number of files and
+// its smallest file.
 func Stats(w io.Writer, files []File, asJSON bool) error {
 	rows := [][]string{{"files", "size", "algorithm", "violates", "rung", "class", "smallest file"}}
 	groups := Group(files)
@@ -47,8 +49,8 @@ func Stats(w io.Writer, files []File, asJSON bool) error {
 	return err
 }
 
-// Minimise deletes redundant files, keeping the smallest file of each bucket that still reproduces. If dry is set,
-// it only lists them.
+// Minimise deletes redundant corpus files. Of each bucket (group of equal failures) it keeps the smallest file
+// that still reproduces and deletes the larger ones. If dry is set, it only lists them.
 func Minimise(w io.Writer, files []File, dry bool) error {
 	groups := Group(files)
 	deleted, verb := 0, "deleted"

@@ -20,19 +20,20 @@ const (
 	linesAfter  = 14
 )
 
-// Trace reruns the scenario of o and returns the trace lines around the violation of property. For a property that
-// is checked at the end of the run, it returns the lines around the last external event. options must be those
-// that produced o. The digest is that of the full run, even if o has none.
+// Trace reruns the scenario of outcome o and returns the trace lines around the violation of property. For a
+// property that is checked at the end of the run, it returns the lines around the last external event. options
+// must be those that produced o. It also returns the digest (hash of all events) of the full run, even if o has
+// none.
 func Trace(o *play.Outcome, property string, options play.Options) (lines []string, digest uint64, err error) {
-	known, m := *o, anchorFor(o, property)
-	lead := o.Virtual * leadEvents / sim.Duration(max(1, o.Events))
+	known, anchor := *o, anchorFor(o, property)
+	leadTime := o.Virtual * leadEvents / sim.Duration(max(1, o.Events))
 	for {
-		from := max(0, m.at.Add(-lead))
-		lines, known.Digest, err = traceAround(&known, m, from, options)
+		from := max(0, anchor.at.Add(-leadTime))
+		lines, known.Digest, err = traceAround(&known, anchor, from, options)
 		if err != nil || from == 0 || len(lines) == linesBefore+linesAfter {
 			return lines, known.Digest, err
 		}
-		lead *= 16 // too few lines: start earlier; now that the digest is known, the run can stop early
+		leadTime *= 16 // too few lines: start earlier; now that the digest is known, the run can stop early
 	}
 }
 
@@ -59,20 +60,21 @@ func anchorFor(o *play.Outcome, property string) traceAnchor {
 // the run itself.
 const leadEvents = 3000
 
-// traceAround reruns the scenario with tracing from the time from, and returns the lines around the anchor and the
-// run's digest. An outcome without a digest may come from the fast mode of a search, so it is rerun in full and
-// must violate the same properties.
-func traceAround(o *play.Outcome, m traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
-	r := &excerpt{at: max(1, m.at), past: window{limit: m.before},
-		next: window{limit: linesBefore + linesAfter - m.before}}
-	r.Text = clustertrace.New(r, trace.Options{Names: o.Plan.Names(), From: from})
+// traceAround reruns the scenario of o with tracing from the time from, and returns the trace lines around the
+// anchor's time and the run's digest (hash of all events). If o has a digest, the rerun stops as soon as it has
+// enough lines. If not, o may come from the fast mode of a search, so it is rerun in full and must violate the
+// same properties.
+func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
+	collector := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before},
+		next: window{limit: linesBefore + linesAfter - anchor.before}}
+	collector.Text = clustertrace.New(collector, trace.Options{Names: o.Plan.Names(), From: from})
 	seed := o.Seed
 	options.Algorithm, options.Seed = o.Algorithm, &seed
 	options.NoChecks = o.Fault == nil && o.Digest != 0 // a fault may come from a check
-	options.Observers = []sim.Observer[model.Msg]{r}
+	options.Observers = []sim.Observer[model.Msg]{collector}
 	options.NoDigest = o.Digest != 0
 	if options.NoDigest {
-		options.Enough = r.full
+		options.Enough = collector.full
 	}
 	rerun, err := play.Run(o.Plan, options)
 	if err != nil {
@@ -82,7 +84,7 @@ func traceAround(o *play.Outcome, m traceAnchor, from sim.Time, options play.Opt
 		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v in the fast mode of a search, but %v in a full run",
 			o.Plan.Name, o.Violated(), rerun.Violated())}
 	}
-	return append(r.past.lines, r.next.lines...), max(o.Digest, rerun.Digest), nil
+	return append(collector.past.lines, collector.next.lines...), max(o.Digest, rerun.Digest), nil
 }
 
 // An excerpt is an observer that keeps the last trace lines up to a given time and the first ones after it.

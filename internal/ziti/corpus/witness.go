@@ -23,13 +23,13 @@ func (w *Witness) Finding(b verdict.Bucket, found string) (*corpusfile.Entry, er
 	if err != nil {
 		return nil, err
 	}
-	m := anchorFor(w.Outcome, b.Property)
-	if w.traces[m] == nil {
-		if w.traces[m], w.Digest, err = Trace(w.Outcome, b.Property, play.Options{}); err != nil {
+	anchor := anchorFor(w.Outcome, b.Property)
+	if w.traces[anchor] == nil {
+		if w.traces[anchor], w.Digest, err = Trace(w.Outcome, b.Property, play.Options{}); err != nil {
 			return nil, err
 		}
 	}
-	e.Trace, e.Digest = w.traces[m], w.Digest
+	e.Trace, e.Digest = w.traces[anchor], w.Digest
 	return e, nil
 }
 

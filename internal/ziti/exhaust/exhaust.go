@@ -85,7 +85,7 @@ func (b *branch) order() *play.Order {
 type search struct {
 	*Config
 	Result
-	// for each visited state, the checksum of what follows it without further switches; see run.sum
+	// for each visited state, the checksum of what follows it without further switches; see run.checksum
 	futures  map[uint64]uint64
 	next     []*branch // the queue of schedules with one more switch than the current level
 	revisits int       // how often a run has reached a visited state
@@ -93,8 +93,9 @@ type search struct {
 	hasher   memoryHasher
 }
 
-// Search explores schedules breadth-first by their number of switches, until one fails, all have run or the budget
-// is used up.
+// Search model-checks a scenario. It explores schedules (orders of message delivery, with at most one crash)
+// breadth-first by their number of switches, that is, deviations from the default schedule. It stops when one
+// fails, all have run or the budget is used up.
 func Search(c *Config) (*Result, error) {
 	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
 		return nil, fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", c.Plan.Name, hosts, HostsMax)
@@ -126,19 +127,20 @@ func (s *search) sampleRevisit() bool {
 	return s.revisits <= compareFirst || s.revisits%compareEvery == 0
 }
 
-// runSchedule runs one schedule, which queues its successors, and reports whether the search should continue. A
-// run that fails or has no verdict is confirmed by a full run before it ends the search.
+// runSchedule runs the scenario under schedule b and reports whether the search should continue. As a side effect
+// the run queues the schedules that deviate from b at one more point. Search runs take shortcuts, so one that
+// fails or has no verdict is confirmed by a full run before it ends the search.
 func (s *search) runSchedule(b *branch) (bool, error) {
 	r := &run{search: s, branch: b}
-	o := s.Options
-	o.Order, o.Enough, o.Observers = b.order(), r.shouldStop, []sim.Observer[model.Msg]{r}
-	o.Order.Visit = r.atChoicePoint
-	o.NoDigest, o.UntilRest, o.Heap, o.Memory = true, true, true, &s.memory
+	opts := s.Options
+	opts.Order, opts.Enough, opts.Observers = b.order(), r.shouldStop, []sim.Observer[model.Msg]{r}
+	opts.Order.Visit = r.atChoicePoint
+	opts.NoDigest, opts.UntilRest, opts.Heap, opts.Memory = true, true, true, &s.memory
 	if s.Watch != nil {
 		r.watcher = s.Watch()
-		o.Observers = append(o.Observers, r.watcher)
+		opts.Observers = append(opts.Observers, r.watcher)
 	}
-	out, err := play.Run(s.Plan, o)
+	out, err := play.Run(s.Plan, opts)
 	if err != nil {
 		return false, err
 	}

@@ -101,7 +101,7 @@ func (r *memoryHasher) hashOptional(v reflect.Value) {
 		back := slices.IndexFunc(r.path, func(p reflect.Value) bool {
 			return p.Pointer() == v.Pointer() && p.Type() == v.Type()
 		})
-		r.mix(uint64(back + 2))
+		r.mix(uint64(back + 2)) // 0 is nil, 1 a pointer not on the path, 2 and more a depth on the path
 		if back < 0 {
 			r.path = append(r.path, v)
 			r.hashValue(v.Elem())

@@ -103,21 +103,22 @@ func (c Command) search(o play.Options) (*Result, error) {
 func (c Command) printResult(o play.Options, r *Result) error {
 	const indent = 6
 	mark, status, _ := r.status()
-	a := releaseReport{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status,
+	report := releaseReport{Schema: Schema, Scenario: c.Plan.Name, Algorithm: o.Algorithm.Label(), Status: status,
 		States: r.States, Runs: r.Runs, Compared: r.Compared, Switches: r.Switches, Text: r.String()}
 	if r.Failure != nil {
-		a.Violated = failedProperties(r.Failure)
+		report.Violated = failedProperties(r.Failure)
 	}
-	text := fmt.Sprintf("%-*s%s", indent, mark, cli.Hang(a.Algorithm+": "+a.Text, cli.Width(cli.PageWidth), indent))
+	text := fmt.Sprintf("%-*s%s", indent, mark,
+		cli.Hang(report.Algorithm+": "+report.Text, cli.Width(cli.PageWidth), indent))
 	if r.Failure != nil || r.Diverged || r.Unknown != "" {
-		a.Replay = c.Repeat(o)
+		report.Replay = c.Repeat(o)
 		if r.Order != nil {
-			a.Replay += " --order " + r.Order.String()
+			report.Replay += " --order " + r.Order.String()
 		}
-		text += fmt.Sprintf("%*s%s\n", indent, "", a.Replay)
+		text += fmt.Sprintf("%*s%s\n", indent, "", report.Replay)
 	}
 	if c.JSON {
-		return json.NewEncoder(c.Out).Encode(a)
+		return json.NewEncoder(c.Out).Encode(report)
 	}
 	_, err := io.WriteString(c.Out, text)
 	return err
@@ -166,15 +167,16 @@ func (r *Result) String() string {
 	return "incomplete: " + text + " " + counts
 }
 
-// describeSchedule summarizes a schedule for messages, as in "a crash and 2 switches". A schedule has at most one
-// crash.
+// describeSchedule summarizes a schedule for messages, as in "a crash and 2 switches". A switch is a deviation
+// from the default order of steps, and at most one of them is a crash. nil stands for the run with the seed's own
+// message delays.
 func describeSchedule(o *play.Order) string {
 	if o == nil {
 		return "the seed's own delays"
 	}
 	for _, s := range o.Switches {
 		switch {
-		case s.Kind == play.OtherMove:
+		case s.Kind == play.OtherMove: // not a crash
 		case len(o.Switches) == 1:
 			return "a crash"
 		default:

@@ -19,7 +19,7 @@ type run struct {
 	// covers what the checker may remember but the nodes do not: faults and terminator changes
 	historyHash uint64
 	// checksum of the effects since the last switch, with their hosts and times
-	sum       uint64
+	checksum  uint64
 	newStates []stateVisit // the states that this run was the first to reach
 	revisited *stateVisit  // the first state that had been visited before
 
@@ -45,11 +45,12 @@ type process struct {
 }
 
 // A stateVisit is a state hash and the run's checksum on reaching that state.
-type stateVisit struct{ state, sum uint64 }
+type stateVisit struct{ state, checksum uint64 }
 
-// atChoicePoint is called at each choice point. Points before the schedule's last switch belong to its ancestors
-// and are skipped; later ones are recorded as states. If the step that follows is explored for the first time and
-// may crash, crashPoint is set so that Effect queues the crashes within it.
+// atChoicePoint is called whenever the scheduler can choose the next step. A schedule is a list of switches
+// (deviations from the default choice). Points before its last switch were explored by earlier runs and are
+// skipped; later ones are recorded as states. If the step that follows is explored for the first time and may
+// crash, crashPoint is set so that Effect queues the crashes within that step.
 func (r *run) atChoicePoint(p play.Point) {
 	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0
 	if r.noCrashes {
@@ -57,9 +58,9 @@ func (r *run) atChoicePoint(p play.Point) {
 	}
 	move := 0
 	switch b := r.branch; {
-	case r.revisited != nil, b != nil && p.Number < b.Point:
+	case r.revisited != nil, b != nil && p.Number < b.Point: // explored before
 		return
-	case b != nil && p.Number == b.Point:
+	case b != nil && p.Number == b.Point: // the last switch: it picks move number N, or else is a crash
 		move = b.N
 		if b.Kind != play.OtherMove {
 			return
@@ -67,15 +68,18 @@ func (r *run) atChoicePoint(p play.Point) {
 	case !r.visitState(p):
 		return
 	}
+	// Victims are the hosts that may crash here.
 	if len(p.Victims) > 0 && p.Moves[move] != 0 {
 		r.crashPoint = p.Number
 	}
 }
 
-// visitState hashes the state at p and reports whether it is new. For a new state it queues every other move and
-// every possible crash. At a visited state the run is pruned, unless it is sampled for comparison.
+// visitState hashes the system's state at choice point p and reports whether the search sees it for the first
+// time. For a new state it queues one schedule for each alternative: every other possible next step, and a crash
+// of every host that may crash. At a visited state the run is cut short (pruned), except for a sample of runs that
+// go on to validate the hashing.
 func (r *run) visitState(p play.Point) bool {
-	v := stateVisit{p.State() + r.historyHash, r.sum}
+	v := stateVisit{p.State() + r.historyHash, r.checksum}
 	r.pastLastSwitch, r.Window = true, p.Window
 	for i := range r.processes {
 		if p := &r.processes[i]; p.node != nil && !r.canonOnly {
@@ -117,21 +121,23 @@ func (r *run) shouldStop() bool {
 	return r.pruned || r.aborted
 }
 
-// recordFutures stores, for each new state, the checksum of the rest of the run. It returns false if the run
-// continued from a visited state and its future differed from the stored one.
+// recordFutures stores the future of each state that this run discovered: the checksum of all effects from that
+// state to the end. If the run went on past a state that was visited before, its future must equal the stored one;
+// otherwise the state hash misses something, and recordFutures returns false. Checksums are sums, so parts of a
+// run can be added and subtracted.
 func (r *run) recordFutures() bool {
-	if k := r.revisited; k != nil {
-		expected := k.sum + r.futures[k.state]
+	if revisit := r.revisited; revisit != nil {
+		expected := revisit.checksum + r.futures[revisit.state]
 		if !r.pruned {
-			if r.sum != expected {
+			if r.checksum != expected {
 				return false
 			}
 			r.Compared++
 		}
-		r.sum = expected
+		r.checksum = expected
 	}
 	for _, v := range r.newStates {
-		r.futures[v.state] = r.sum - v.sum
+		r.futures[v.state] = r.checksum - v.checksum
 	}
 	return true
 }
@@ -142,8 +148,9 @@ func (r *run) Input(s sim.Stamp, _ *sim.Input[model.Msg]) { r.processes[s.Node].
 // Booted implements play.NodeObserver.
 func (r *run) Booted(id sim.NodeID, node sim.Node[model.Msg]) { r.processes[id] = process{node: node} }
 
-// Effect implements sim.Observer. It queues a crash between each two durable effects of a step, and updates the
-// history hash and the checksum.
+// Effect observes one effect of a node's step, such as a send or a disk write (it implements sim.Observer). It
+// queues a schedule that crashes the node between each two effects that would outlive a crash. It also updates
+// historyHash, which is part of the state hash, and the checksum by which runs are compared.
 func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	r.effects++
 	switch e.Kind {
@@ -153,13 +160,14 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		}
 		r.lastDurable = r.effects
 	case sim.Note:
+		// The checker remembers changes of a terminator's state and applied log entries.
 		if e.Msg.Kind == model.NoteState || e.Msg.Kind == model.NoteApplied {
 			r.historyHash += r.hashEffect(s, e)
 		}
 	default:
 	}
 	if r.pastLastSwitch && (e.Kind == sim.Note || s.At.Sub(r.Until) < checksumSpan) {
-		r.sum += r.hashEffect(s, e)
+		r.checksum += r.hashEffect(s, e)
 	}
 }
 
@@ -173,7 +181,8 @@ func (r *run) hashEffect(s sim.Stamp, e *sim.Effect[model.Msg]) uint64 {
 	return c.Sum()
 }
 
-// Event implements sim.Observer. It adds an external event to the history hash and forgets a process that has
+// Event observes an external event such as a fault (it implements sim.Observer). It adds the event to historyHash,
+// so that states reached through different faults hash differently, and forgets the memory of a process that has
 // crashed.
 func (r *run) Event(at sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Crashed {

@@ -14,8 +14,8 @@ import (
 // Bugs runs the scenario of every bug in the catalogue and prints a table of the properties that each violates.
 func Bugs(w io.Writer, color bool) error {
 	widths := []int{len("bug"), len("algorithm"), len("scenario")}
-	for _, i := range model.Catalogue() {
-		for n, cell := range []string{i.Bug.String(), i.ShownIn(), i.Scenario} {
+	for _, bug := range model.Catalogue() {
+		for n, cell := range []string{bug.Bug.String(), bug.ShownIn(), bug.Scenario} {
 			widths[n] = max(widths[n], len(cell))
 		}
 	}
@@ -38,32 +38,33 @@ type bugRow struct {
 	err  error
 }
 
-// runBug runs the n-th bug of the catalogue and returns its row: the violated properties, the cost with and
-// without the bug, or the reason why it has no scenario.
+// runBug runs the scenario that demonstrates the n-th known OpenZiti bug of the catalogue, and returns its table
+// row. The row lists the violated properties and, for a bug that shows as a worse measurement, that measurement
+// with and without the bug. For a bug without a scenario it gives the reason.
 func runBug(n int) bugRow {
-	i := model.Catalogue()[n]
-	if i.Scenario == "" {
-		why := "not shown: " + i.Reason
-		if i.Cure {
-			why = "a cure: " + i.Reason
+	bug := model.Catalogue()[n]
+	if bug.Scenario == "" {
+		why := "not shown: " + bug.Reason
+		if bug.Cure {
+			why = "a cure: " + bug.Reason
 		}
-		return bugRow{head: []string{i.Bug.String(), "-", "-"}, text: why}
+		return bugRow{head: []string{bug.Bug.String(), "-", "-"}, text: why}
 	}
-	s, err := catalogue.Show(i)
+	shown, err := catalogue.Show(bug)
 	if err != nil {
 		return bugRow{err: err}
 	}
 	parts := []string{}
-	if i.Rung == catalogue.Score {
-		with, without := s.Score()
+	if bug.Rung == catalogue.Score {
+		with, without := shown.Score()
 		unit := ""
-		if i.Property == "converges" {
+		if bug.Property == "converges" {
 			unit = "ms"
 		}
-		parts = append(parts, fmt.Sprintf("%s: %d%s, without %d%s", catalogue.Measured(&i), with, unit, without, unit))
+		parts = append(parts, fmt.Sprintf("%s: %d%s, without %d%s", catalogue.Measured(&bug), with, unit, without, unit))
 	}
-	for _, f := range s.Violations {
+	for _, f := range shown.Violations {
 		parts = append(parts, fmt.Sprintf("%s@%d", f.Property, f.Event))
 	}
-	return bugRow{head: []string{i.Bug.String(), i.ShownIn(), i.Scenario}, text: strings.Join(parts, ", ")}
+	return bugRow{head: []string{bug.Bug.String(), bug.ShownIn(), bug.Scenario}, text: strings.Join(parts, ", ")}
 }

@@ -51,19 +51,21 @@ func Cures(w io.Writer, live *cli.Live, samples int) error {
 	return nil
 }
 
-// runAblation runs every variant on the given number of generated scenarios for each combination of conditions. An
-// internal fault or a run that hits a limit is an error.
+// runAblation measures which cures (fixes built into the reference algorithm) are needed. A variant is that
+// algorithm without a subset of its cures. Every variant runs on the given number of generated scenarios for each
+// combination of conditions (several controllers, frequent changes, high latency). An internal fault or a run that
+// hits a limit is an error.
 func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	a := &ablation{samples: samples}
 	var all []play.Options
 	for i := range numVariants {
 		reference, _ := model.LookupAlgorithm("reference")
-		corner, err := reference.Variant(0, model.Cures(i), 0)
+		variant, err := reference.Variant(0, model.Cures(i), 0)
 		if err != nil {
 			return nil, cli.Exit(cli.InternalError, err)
 		}
 		a.violated[i] = map[string]int{}
-		all = append(all, play.Options{Algorithm: corner})
+		all = append(all, play.Options{Algorithm: variant})
 	}
 	for conditions := range numConditions {
 		for n := range samples {
@@ -75,7 +77,7 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 			if err != nil {
 				return nil, cli.Exit(cli.InternalError, err)
 			}
-			corner := 0
+			variant := 0
 			for s := range parallel.Each(len(all), func(i int) (s sample) {
 				s.outcome, s.err = play.Run(plan, all[i])
 				return s
@@ -89,8 +91,8 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 				if s.outcome.Limit != nil {
 					return nil, cli.Exit(cli.Inconclusive, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
 				}
-				a.addOutcome(corner, conditions, s.outcome)
-				corner++
+				a.addOutcome(variant, conditions, s.outcome)
+				variant++
 			}
 		}
 	}
@@ -98,8 +100,9 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	return a, nil
 }
 
-// addOutcome records one run of a variant. A run that spins counts only as a spin, even if it violates other
-// properties too.
+// addOutcome adds one run to the totals of a variant (the reference algorithm without some of its fixes) under a
+// combination of conditions. A run that spins, creating and deleting terminators without end, counts only as a
+// spin, even if it violates other properties too.
 func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 	spins, fails := false, false
 	a.moved[variant] += o.Report.Creates + o.Report.Deletes
@@ -125,8 +128,8 @@ func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 // terminator and restarts a router, at times that the seed chooses.
 func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 	name := "cures-" + conditionsName(conditions) + "-" + seed.String()
-	s := seed.Stream("cures")
-	between := func(low, high int) int { return low + int(s.Below(uint64(high-low+1))) }
+	rng := seed.Stream("cures")
+	between := func(low, high int) int { return low + int(rng.Below(uint64(high-low+1))) }
 	controllers, latency, jitter := 1, 10, 2
 	if conditions&severalControllers != 0 {
 		controllers = 5
@@ -134,9 +137,9 @@ func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 	if conditions&highLatency != 0 {
 		latency, jitter = 400, 100
 	}
-	slow, by := between(1, controllers), between(5, 30)*100
-	every, lost := []int{200, 500, 1000, 2000}[between(0, 3)], between(1, controllers)
-	at := [...]int{between(60000, 120000), between(120000, 150000), between(150000, 180000)}
+	laggingController, lagMs := between(1, controllers), between(5, 30)*100
+	toggleMs, brokenController := []int{200, 500, 1000, 2000}[between(0, 3)], between(1, controllers)
+	faultMs := [...]int{between(60000, 120000), between(120000, 150000), between(150000, 180000)}
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	line("# %s: sample %s of the ablation.\n", name, seed)
@@ -144,14 +147,15 @@ func generateScenario(conditions int, seed sim.Seed) (*plan.Plan, error) {
 	line("service web on routers\nservice db on rtr1 terminators=2\nseed %s", seed)
 	line("set latency=%dms\nset jitter=%dms\n", latency, jitter)
 	if conditions&severalControllers != 0 {
-		line("30s lag ctl%d by=%dms", slow, by)
+		line("30s lag ctl%d by=%dms", laggingController, lagMs)
 	}
 	if conditions&frequentChanges != 0 {
-		line("1m toggle web on rtr1 every=%dms until=%dms", every, 60000+60000/(2*every)*(2*every)-every)
+		// The end is chosen so that the last toggle completes a pair within a minute.
+		line("1m toggle web on rtr1 every=%dms until=%dms", toggleMs, 60000+60000/(2*toggleMs)*(2*toggleMs)-toggleMs)
 	}
-	line("%dms break rtr1<->ctl%d", at[0], lost)
-	line("%dms delete db on rtr1", at[1])
-	line("%dms restart rtr2", at[2])
+	line("%dms break rtr1<->ctl%d", faultMs[0], brokenController)
+	line("%dms delete db on rtr1", faultMs[1])
+	line("%dms restart rtr2", faultMs[2])
 	line("5m settle 30m")
 	return plan.Parse(name, b.String())
 }
@@ -171,36 +175,37 @@ func conditionsName(conditions int) string {
 	return name
 }
 
-// print writes a table with a row per variant, then the properties that each variant violates, then which cures
-// are necessary and sufficient.
+// print writes the results of the study, in which each variant is the reference algorithm without some of its
+// cures (fixes): a table of failures per variant and conditions, the properties that each variant violates, and
+// which cures are necessary and sufficient.
 func (a *ablation) print(w io.Writer) {
 	fmt.Fprintf(w, "%d samples in each cell: spins, + violates something else only; rows moved (came or went) and\n"+
 		"writes (creates and deletes of terminators in the log) are means of all %d samples of a row\n\n", a.samples,
 		numConditions*a.samples)
 	rows := [][]string{{"with", "without"}}
-	for cell := range numConditions {
-		rows[0] = append(rows[0], conditionsName(cell))
+	for conditions := range numConditions {
+		rows[0] = append(rows[0], conditionsName(conditions))
 	}
 	rows[0] = append(rows[0], "rows moved", "writes")
-	for _, corner := range a.sortedVariants() {
-		row := []string{cureNames(^corner), cureNames(corner)}
-		for cell := range numConditions {
-			row = append(row, formatCounts(a.spins[corner][cell], a.fails[corner][cell]))
+	for _, removed := range a.sortedVariants() {
+		row := []string{cureNames(^removed), cureNames(removed)}
+		for conditions := range numConditions {
+			row = append(row, formatCounts(a.spins[removed][conditions], a.fails[removed][conditions]))
 		}
-		row = append(row, a.mean(a.moved[corner]), a.mean(a.entries[corner]))
+		row = append(row, a.mean(a.moved[removed]), a.mean(a.entries[removed]))
 		rows = append(rows, row)
 	}
-	io.WriteString(w, cli.Align(rows, func(_, _ int, cell string) string { return cell }))
+	io.WriteString(w, cli.Align(rows, func(_, _ int, conditions string) string { return conditions }))
 	fmt.Fprintf(w, "\nviolated, over all %d samples of a row:\n", numConditions*a.samples)
 	rows = nil
-	for _, corner := range a.sortedVariants() {
-		rows = append(rows, []string{"without " + cureNames(corner), a.properties(corner)})
+	for _, removed := range a.sortedVariants() {
+		rows = append(rows, []string{"without " + cureNames(removed), a.properties(removed)})
 	}
-	io.WriteString(w, cli.Align(rows, func(_, _ int, cell string) string { return cell }))
+	io.WriteString(w, cli.Align(rows, func(_, _ int, conditions string) string { return conditions }))
 	fmt.Fprintln(w)
-	a.printConclusion(w, "spin", func(corner model.Cures) bool { return sum(a.spins[corner]) > 0 })
-	a.printConclusion(w, "violate anything", func(corner model.Cures) bool {
-		return sum(a.spins[corner])+sum(a.fails[corner]) > 0
+	a.printConclusion(w, "spin", func(removed model.Cures) bool { return sum(a.spins[removed]) > 0 })
+	a.printConclusion(w, "violate anything", func(removed model.Cures) bool {
+		return sum(a.spins[removed])+sum(a.fails[removed]) > 0
 	})
 }
 
@@ -241,10 +246,10 @@ func (a *ablation) sortedVariants() []model.Cures {
 }
 
 // properties lists the properties that a combination violates, in their usual order, with the number of samples.
-func (a *ablation) properties(corner model.Cures) string {
+func (a *ablation) properties(removed model.Cures) string {
 	var list []string
 	for _, p := range checker.Properties() {
-		if n := a.violated[corner][p.Name]; n > 0 {
+		if n := a.violated[removed][p.Name]; n > 0 {
 			list = append(list, fmt.Sprintf("%s %d", p.Name, n))
 		}
 	}
@@ -266,8 +271,9 @@ func cureNames(set model.Cures) string {
 	return strings.Join(names, "+")
 }
 
-// printConclusion prints the cures that are necessary to avoid an outcome, and the minimal sets that are
-// sufficient. bad reports whether the outcome occurred without the given cures.
+// printConclusion prints which cures (fixes in the reference algorithm) are necessary to avoid the outcome named
+// by what, and the minimal sets of them that are sufficient. Sets are bit masks. bad reports whether the outcome
+// occurred without the given cures.
 func (a *ablation) printConclusion(w io.Writer, what string, bad func(without model.Cures) bool) {
 	needed := model.AllCures
 	var sufficient []model.Cures
@@ -284,6 +290,7 @@ func (a *ablation) printConclusion(w io.Writer, what string, bad func(without mo
 	}
 	var minimal []string
 	for _, set := range sufficient {
+		// A set is minimal if no proper subset of it is sufficient.
 		if !slices.ContainsFunc(sufficient, func(s model.Cures) bool { return s != set && s&set == s }) {
 			minimal = append(minimal, cureNames(set))
 		}

@@ -54,8 +54,9 @@ func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 	return nil
 }
 
-// cells formats the row's columns. If sameScenario is set, the scenario's name is omitted because the row above
-// shows it.
+// cells formats the table row of one scenario and release: the most often violated property, then the median and
+// worst over all seeds of the number of removes and of three outage durations. If sameScenario is set, the
+// scenario's name is omitted because the row above shows it.
 func (m *Row) cells(sameScenario bool) []string {
 	name, violated := m.Plan.Name, "."
 	if sameScenario {
@@ -64,18 +65,18 @@ func (m *Row) cells(sameScenario bool) []string {
 	if p := m.votes.Most(); p != "" {
 		violated = fmt.Sprintf("%s %d/%d", p, m.votes.Violated[p], m.votes.runs)
 	}
-	span := func(of func(r *gauge.Reading) gauge.Span) string {
+	formatSpan := func(of func(r *gauge.Reading) gauge.Span) string {
 		var list []sim.Duration
-		minutes := 0
+		overAMinute := 0
 		for _, r := range m.readings {
 			list = append(list, of(r).Length)
 			if of(r).Length > sim.Minute {
-				minutes++
+				overAMinute++
 			}
 		}
 		text := medianAndWorst(list, rounded)
-		if minutes > 0 {
-			text += fmt.Sprintf(" (%d)", minutes)
+		if overAMinute > 0 {
+			text += fmt.Sprintf(" (%d)", overAMinute)
 		}
 		return text
 	}
@@ -85,9 +86,9 @@ func (m *Row) cells(sameScenario bool) []string {
 	}
 	return []string{
 		name, m.Algorithm.Name, violated, medianAndWorst(removes, func(n uint64) string { return fmt.Sprint(n) }),
-		span(func(r *gauge.Reading) gauge.Span { return r.Missing }),
-		span(func(r *gauge.Reading) gauge.Span { return r.Dark }),
-		span(func(r *gauge.Reading) gauge.Span { return r.Orphan }),
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Missing }),
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Dark }),
+		formatSpan(func(r *gauge.Reading) gauge.Span { return r.Orphan }),
 	}
 }
 

@@ -31,6 +31,7 @@ type Releases struct {
 // Print runs every scenario with every release and seed, and prints the rows of each scenario as soon as its runs
 // are done.
 func (m *Releases) Print(plans []*plan.Plan) error {
+	// By default: all releases, with the upcoming one before the reference algorithm, which is last.
 	algorithms := slices.Insert(model.Algorithms(), len(model.Algorithms())-1, model.NextAlgorithm())
 	if m.Algorithms != nil {
 		algorithms = m.Algorithms
@@ -39,6 +40,7 @@ func (m *Releases) Print(plans []*plan.Plan) error {
 	m.printHeader(algorithms)
 	row, done := make([]Votes, len(algorithms)), 0
 	for s := range parallel.Each(len(plans)*runs, func(i int) sample {
+		// Runs are numbered by scenario, then algorithm, then seed.
 		a, seed := algorithms[i%runs/m.Seeds], sim.Seed(i%m.Seeds+1)
 		set := slices.Concat(model.SettingsOf(a.Version), m.Set)
 		return runSample(plans[i/runs], play.Options{Algorithm: a, Seed: &seed, Set: set, NoDigest: true, UntilRest: true})
@@ -111,9 +113,9 @@ func (m *Releases) printRows(name string, algorithms []model.Algorithm, row []Vo
 		}
 		line := fmt.Sprintf("%-*s", matrixName, label)
 		for i, a := range algorithms {
-			cell, code := row[i].cell(p)
+			cell, color := row[i].cell(p)
 			wide := max(matrixCell, len(releaseHead(a)))
-			line += " " + strings.Repeat(" ", max(0, wide-len(cell))) + cli.Paint(m.Color && code != "", code, cell)
+			line += " " + strings.Repeat(" ", max(0, wide-len(cell))) + cli.Paint(m.Color && color != "", color, cell)
 		}
 		fmt.Fprintln(m.Out, line)
 	}
@@ -137,20 +139,20 @@ func (t *Votes) cell(property string) (text, code string) {
 func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, all []Votes) {
 	fmt.Fprintln(m.Out, cli.Paint(m.Color, "1", name))
 	for i, a := range algorithms {
-		t, parts := &all[i], []string{}
+		votes, parts := &all[i], []string{}
 		for _, p := range checker.AllProperties() {
-			for _, r := range slices.Sorted(maps.Keys(t.byEvidence)) {
-				if r == p.Name || strings.HasPrefix(r, p.Name+" (") {
-					parts = append(parts, fmt.Sprintf("%s %d/%d", r, t.byEvidence[r], t.runs))
+			for _, label := range slices.Sorted(maps.Keys(votes.byEvidence)) {
+				if label == p.Name || strings.HasPrefix(label, p.Name+" (") {
+					parts = append(parts, fmt.Sprintf("%s %d/%d", label, votes.byEvidence[label], votes.runs))
 				}
 			}
 		}
 		text := strings.Join(parts, ", ")
 		switch {
-		case t.runs == 0:
+		case votes.runs == 0:
 			text = "not run: no SDKs"
-		case text == "" && t.Unknown > 0:
-			text = fmt.Sprintf("unknown %d/%d", t.Unknown, t.runs)
+		case text == "" && votes.Unknown > 0:
+			text = fmt.Sprintf("unknown %d/%d", votes.Unknown, votes.runs)
 		case text == "":
 			text = "holds"
 		}

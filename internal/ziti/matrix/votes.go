@@ -59,7 +59,7 @@ func (t *Votes) Add(o *play.Outcome) {
 		case v.Status == verdict.Violated:
 			t.Violated[v.Property]++
 			name := v.Property
-			if v.Rung != verdict.None {
+			if v.Rung != verdict.None { // the kind of evidence for the violation
 				name += " (" + v.Rung.String() + ")"
 			}
 			t.byEvidence[name]++

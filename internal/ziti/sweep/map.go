@@ -14,19 +14,20 @@ func gridStep(n int) int {
 	return 1
 }
 
-// Explore evaluates a coarse grid and then, repeatedly, every point whose neighbour has a different result, until
-// each boundary has been evaluated from both sides. evaluate processes a batch of points and returns false to end
-// the search. A point that was never evaluated gets the result of the nearest grid point.
+// Explore computes a result for every point of several two-dimensional maps while evaluating few of them. It
+// evaluates a coarse grid and then, repeatedly, every point whose neighbour has a different result, until each
+// boundary has been evaluated from both sides. evaluate processes a batch of points, passes each result to got,
+// and returns false to end the search. A point that was never evaluated gets the result of the nearest grid point.
 func Explore[R comparable](
 	maps, columns, rows int, evaluate func(points []Point, got func(Point, R)) bool,
 ) map[Point]R {
-	sx, sy := gridStep(columns), gridStep(rows)
+	stepX, stepY := gridStep(columns), gridStep(rows)
 	results := map[Point]R{}
 	resultAt := func(p Point) (R, bool) {
 		if r, ok := results[p]; ok {
 			return r, true
 		}
-		r, ok := results[Point{p.Map, (p.X + sx/2) / sx * sx, (p.Y + sy/2) / sy * sy}]
+		r, ok := results[Point{p.Map, (p.X + stepX/2) / stepX * stepX, (p.Y + stepY/2) / stepY * stepY}]
 		return r, ok
 	}
 	for first := true; ; first = false {
@@ -35,10 +36,10 @@ func Explore[R comparable](
 			for y := range rows {
 				for x := range columns {
 					p := Point{m, x, y}
-					if _, played := results[p]; played {
+					if _, evaluated := results[p]; evaluated {
 						continue
 					}
-					if first && x%sx == 0 && y%sy == 0 || !first && onBoundary(p, resultAt) {
+					if first && x%stepX == 0 && y%stepY == 0 || !first && onBoundary(p, resultAt) {
 						next = append(next, p)
 					}
 				}

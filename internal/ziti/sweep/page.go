@@ -28,8 +28,9 @@ func Report(path, output string) error {
 	return s.Page(output, marks, "gyre report "+cli.Quote(path))
 }
 
-// Page writes the map to path as an HTML page, with a grid per release and a title that names the failing
-// releases. It does nothing if path is empty.
+// Page writes the sweep's results to path as an HTML page, with a grid per release and a title that names the
+// failing releases. marks has a letter for each point that says which kind of failure occurs there. It does
+// nothing if path is empty.
 func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 	if path == "" {
 		return nil
@@ -51,6 +52,7 @@ func (s *Map) Page(path string, marks map[Point]byte, command string) error {
 				if !ok {
 					continue
 				}
+				// A lower-case letter means that only some of the seeds fail.
 				cell := page.Cell{X: x, Y: y, Kind: legendEntryFor(mark).class, Some: mark >= 'a', Text: s.X.Name + "=" + column}
 				if s.Y.Name != "" {
 					cell.Text += " " + s.Y.Name + "=" + row

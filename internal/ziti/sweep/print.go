@@ -9,7 +9,8 @@ import (
 	"gyre/internal/cli"
 )
 
-// Print draws one map per release as text, side by side as far as width allows, followed by the legend.
+// Print draws the sweep's results as text: one grid per release, side by side as far as width allows, followed by
+// the legend. marks has the letter to draw for each point.
 func (s *Map) Print(w io.Writer, marks map[Point]byte, width int, color bool) {
 	labelWidth := utf8.RuneCountInString(s.Y.Name)
 	for _, v := range s.Y.Values {
@@ -59,7 +60,7 @@ func (s *Map) printLegend(w io.Writer, used map[byte]bool, color bool) {
 		fmt.Fprintf(w, "from bottom to top: %s\n", s.Y.Name)
 	}
 	for _, k := range legendEntries() {
-		if mark := byte(k.mark); used[mark] || used[mark|0x20] {
+		if mark := byte(k.mark); used[mark] || used[mark|0x20] { // in upper or lower case
 			fmt.Fprintf(w, "%s  %s\n", cli.Paint(color, k.color, string(k.mark)), k.text)
 		}
 	}

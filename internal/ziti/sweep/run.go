@@ -64,7 +64,7 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 	}
 	s.First = s.first.String()
 	for _, o := range all {
-		if p.Plays(o.Algorithm) == nil {
+		if p.Plays(o.Algorithm) == nil { // this release can run the scenario
 			o.Set, o.NoDigest = nil, true
 			s.options, s.Algorithms = append(s.options, o), append(s.Algorithms, o.Algorithm.Name)
 		}
@@ -104,16 +104,16 @@ func (s *Map) buildPlans(p *plan.Plan, settings []string) error {
 	return nil
 }
 
-// Play runs the sweep, reusing saved points and appending new ones to the output file. It returns each point's
-// letter, which for a skipped point is that of the nearest grid point. If ctx is canceled, it returns the results
-// so far.
-func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
+// Play runs the sweep: it runs the scenario at points of the parameter grid, reusing saved points and appending
+// new ones to the output file. It returns for each point a letter that says which kind of failure occurs there; a
+// skipped point gets that of the nearest evaluated grid point. If ctx is canceled, it returns the results so far.
+func (s *Map) Play(ctx context.Context, progress *cli.Live) (map[Point]byte, error) {
 	known := map[[3]string]PointResult{}
 	for _, p := range s.Points {
 		known[[3]string{p.Algorithm, p.X, p.Y}] = p
 	}
 	var failed error
-	round := func(points []Point, got func(Point, byte)) bool {
+	evaluateBatch := func(points []Point, got func(Point, byte)) bool {
 		done := 0
 		for p := range parallel.Each(len(points), func(i int) *PointResult {
 			at := points[i]
@@ -142,15 +142,15 @@ func (s *Map) Play(ctx context.Context, l *cli.Live) (map[Point]byte, error) {
 			}
 			got(points[done], p.mark(s.Seeds))
 			done++
-			l.Show(func() string {
+			progress.Show(func() string {
 				return fmt.Sprintf("%s  %d points run  %s  %s=%s %s=%s", cli.Bar(float64(done)/float64(len(points))),
 					len(s.Points), p.Algorithm, s.X.Name, p.X, s.Y.Name, p.Y)
 			})
 		}
 		return failed == nil
 	}
-	marks := Explore(len(s.Algorithms), len(s.X.Values), len(s.Y.Values), round)
-	l.Clear()
+	marks := Explore(len(s.Algorithms), len(s.X.Values), len(s.Y.Values), evaluateBatch)
+	progress.Clear()
 	return marks, failed
 }
 

@@ -12,7 +12,8 @@ import (
 	"gyre/internal/ziti/clusterlog/oscillation"
 )
 
-// knownBugsText names the most similar known bug for the oscillations, with advice. Each bug is mentioned once.
+// knownBugsText returns the report's paragraphs that name, for each oscillating finding, the most similar known
+// OpenZiti bug, with advice. Each bug is mentioned once, and so is the lack of a match.
 func knownBugsText(findings []oscillation.Finding) string {
 	var b strings.Builder
 	mentioned := map[string]bool{}
@@ -20,7 +21,7 @@ func knownBugsText(findings []oscillation.Finding) string {
 		if !findings[i].Oscillates() {
 			continue
 		}
-		bug, near := known.Nearest(&findings[i])
+		bug, similarity := known.Nearest(&findings[i])
 		if bug == nil {
 			bug = &known.Bug{}
 		}
@@ -33,7 +34,7 @@ func knownBugsText(findings []oscillation.Finding) string {
 			continue
 		}
 		names := strings.Join(append([]string{bug.Name}, bug.Like...), " or ")
-		text := fmt.Sprintf("%s looks like %s (%d%%): %s", findings[i].Names, names, near, bug.Why)
+		text := fmt.Sprintf("%s looks like %s (%d%%): %s", findings[i].Names, names, similarity, bug.Why)
 		writeAdvice(&b, text, bug, 0)
 	}
 	return b.String()
@@ -63,12 +64,13 @@ func likelyCausesText(findings []oscillation.Finding) string {
 	return b.String()
 }
 
-// cluesText explains the diagnostic messages found in text logs. A message with one possible cause states it; one
-// with several lists them. No cause is repeated.
-func cluesText(j *oscillation.Detector) string {
+// cluesText returns the report's paragraphs about clues: known diagnostic messages that were found in text logs.
+// For a message with one possible cause it states the cause; for one with several it lists them. No cause is
+// repeated.
+func cluesText(detector *oscillation.Detector) string {
 	var b strings.Builder
 	mentioned := map[string]bool{}
-	for _, c := range j.Clues() {
+	for _, c := range detector.Clues() {
 		causes := slices.DeleteFunc(slices.Clone(c.Causes), func(c message.Cause) bool { return mentioned[c.Why] })
 		if len(causes) == 0 {
 			continue
@@ -76,17 +78,17 @@ func cluesText(j *oscillation.Detector) string {
 		for _, cause := range causes {
 			mentioned[cause.Why] = true
 		}
-		says := fmt.Sprintf("The log says %q, %s.", cmp.Or(c.Quote, c.Text), occurrencesText(&c, j.Layout()))
-		if c.Sure != "" {
-			says = c.Sure + " " + says
+		sentence := fmt.Sprintf("The log says %q, %s.", cmp.Or(c.Quote, c.Text), occurrencesText(&c, detector.Layout()))
+		if c.Sure != "" { // what the message means whatever its cause
+			sentence = c.Sure + " " + sentence
 		}
 		if len(c.Causes) == 1 {
 			causes[0].If = "" // there is no other cause to distinguish it from
-			writeAdvice(&b, causes[0].Why+" "+says, causeAsBug(&causes[0]), 0)
+			writeAdvice(&b, causes[0].Why+" "+sentence, causeAsBug(&causes[0]), 0)
 			continue
 		}
-		says += " That has several known causes, the most likely first:"
-		b.WriteString("\n" + cli.Hang(says, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
+		sentence += " That has several known causes, the most likely first:"
+		b.WriteString("\n" + cli.Hang(sentence, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		for _, cause := range causes {
 			writeAdvice(&b, "- "+cause.Why, causeAsBug(&cause), 2)
 		}

@@ -140,7 +140,7 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) err
 		if c.Anonymous {
 			f.Errors = nil // they may have names
 		}
-		if f.Disordered() && !f.Jumbled() {
+		if f.Disordered() && !f.Jumbled() { // out of order, and not sortable
 			return cli.Exit(cli.Inconclusive, fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
 				"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
 		}
@@ -168,7 +168,7 @@ func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 		printFileWarnings(errs, f)
 		switch {
 		case f.Err != nil || f.Events > 0 || f.Lost():
-		case f.Ordinary:
+		case f.Ordinary: // a program's text log, not an event log
 			fmt.Fprintf(errs, "gyre: %s does not mention terminators\n%s", eventlog.Clean(f.Title()),
 				eventlog.Clean(firstErrors(f)))
 		default:

@@ -44,14 +44,14 @@ func (c *command) follow(w, errs io.Writer, stdin io.Reader, args []string, dete
 // followFiles polls the files for new events and feeds them to the monitor until stop is closed. It saves the
 // state before it returns.
 func followFiles(
-	errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{},
+	errs io.Writer, files *eventlog.Follower, m *monitor.Monitor, outbox *monitor.Outbox, stop <-chan struct{},
 ) {
 	warned := map[string]bool{}
-	defer func() { t.Save(m, files.Read) }()
+	defer func() { outbox.Save(m, files.Read) }()
 	for first := true; ; first = false {
 		log := files.More()
 		for e := range log.Events() {
-			t.FlushIfDue(m, files.Read) // before Add: the saved offsets do not include e yet
+			outbox.FlushIfDue(m, files.Read) // before Add: the saved offsets do not include e yet
 			m.Add(e)
 			select {
 			case <-stop:
@@ -71,7 +71,7 @@ func followFiles(
 		}
 		m.Count(log)
 		m.Tick()
-		t.FlushIfDue(m, files.Read)
+		outbox.FlushIfDue(m, files.Read)
 		select {
 		case <-stop:
 			return
@@ -82,9 +82,9 @@ func followFiles(
 
 // followStdin feeds the events on stdin to the monitor until stdin ends or stop is closed. Reading blocks, so it
 // runs in a goroutine while this one keeps evaluating alarms.
-func followStdin(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor.Outbox, stop <-chan struct{}) {
+func followStdin(errs io.Writer, stdin io.Reader, m *monitor.Monitor, outbox *monitor.Outbox, stop <-chan struct{}) {
 	ended := make(chan *eventlog.Log)
-	defer func() { t.Save(m, nil) }()
+	defer func() { outbox.Save(m, nil) }()
 	go func() {
 		log := eventlog.Open([]string{"-"}, stdin)
 		for e := range log.Events() {
@@ -102,7 +102,7 @@ func followStdin(errs io.Writer, stdin io.Reader, m *monitor.Monitor, t *monitor
 			return
 		case <-time.After(readEvery):
 			m.Tick()
-			t.FlushIfDue(m, nil)
+			outbox.FlushIfDue(m, nil)
 		}
 	}
 }

@@ -144,7 +144,7 @@ func toFindingJSON(f *oscillation.Finding) findingJSON {
 }
 
 // printJSON writes a JSON line for each finding, then one with the summary of the log.
-func printJSON(w io.Writer, j *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) error {
+func printJSON(w io.Writer, detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	for i := range findings {
@@ -152,25 +152,26 @@ func printJSON(w io.Writer, j *oscillation.Detector, findings []oscillation.Find
 			return err
 		}
 	}
-	s := summaryJSON{Schema: "gyre.check.sums/1", Status: overallStatus(j, log).String(), From: j.From, To: j.To,
-		Creates: j.Seen.Creates, Deletes: j.Seen.Deletes}
+	summary := summaryJSON{Schema: "gyre.check.sums/1", Status: overallStatus(detector, log).String(),
+		From: detector.From, To: detector.To,
+		Creates: detector.Seen.Creates, Deletes: detector.Seen.Deletes}
 	for _, f := range log.Files {
-		s.Lines += f.Lines
+		summary.Lines += f.Lines
 		for _, b := range f.Bad {
-			s.Bad += b.Lines
+			summary.Bad += b.Lines
 			if b.Lost {
-				s.Unread = append(s.Unread, unreadJSON{f.Title(), b.First, b.Lines, b.Reason.Error()})
+				summary.Unread = append(summary.Unread, unreadJSON{f.Title(), b.First, b.Lines, b.Reason.Error()})
 			}
 		}
 		if f.Err != nil {
-			s.Unread = append(s.Unread, unreadJSON{File: f.Title(), Reason: safefile.Reason(f.Err).Error()})
+			summary.Unread = append(summary.Unread, unreadJSON{File: f.Title(), Reason: safefile.Reason(f.Err).Error()})
 		}
 	}
-	for _, m := range j.Missing() {
-		s.Missing = append(s.Missing, missingJSON{m.Leader, m.From, m.To})
+	for _, m := range detector.Missing() {
+		summary.Missing = append(summary.Missing, missingJSON{m.Leader, m.From, m.To})
 	}
-	for _, c := range j.Clues() {
-		s.Clues = append(s.Clues, toClueJSON(&c))
+	for _, c := range detector.Clues() {
+		summary.Clues = append(summary.Clues, toClueJSON(&c))
 	}
-	return encoder.Encode(s)
+	return encoder.Encode(summary)
 }

@@ -20,10 +20,11 @@ import (
 // placesShown is how many places a page about a log has pictures of.
 const placesShown = 100
 
-// writePage writes the HTML report for --html. It shows the places with findings and then the busiest others, up
-// to placesShown. Only now is it known which those are, so it reads the log a second time to record their history.
+// writePage writes the HTML report for --html. It shows a timeline for up to placesShown places (a place is one
+// service at one router and host): first those with findings, then those with the most creates. Only now is it
+// known which those are, so it reads the log a second time to record their history.
 func (c *command) writePage(
-	args []string, j *oscillation.Detector, findings []oscillation.Finding, read *eventlog.Log,
+	args []string, detector *oscillation.Detector, findings []oscillation.Finding, read *eventlog.Log,
 ) error {
 	places := map[oscillation.Place]oscillation.Place{}
 	run := page.Run{Name: "a real cluster"}
@@ -44,18 +45,19 @@ func (c *command) writePage(
 		run.Verdicts = append(run.Verdicts, v)
 	}
 	if len(run.Verdicts) == 0 {
-		run.Verdicts = []page.Verdict{{Status: overallStatus(j, read).String(),
-			Text: strings.TrimSuffix(noOscillationText(j, read), ".")}}
+		run.Verdicts = []page.Verdict{{Status: overallStatus(detector, read).String(),
+			Text: strings.TrimSuffix(noOscillationText(detector, read), ".")}}
 	}
-	others := slices.SortedFunc(maps.Keys(j.Places), func(a, b oscillation.Place) int {
-		return cmp.Or(cmp.Compare(j.Places[b].Creates, j.Places[a].Creates), cmp.Compare(a.String(), b.String()))
+	others := slices.SortedFunc(maps.Keys(detector.Places), func(a, b oscillation.Place) int {
+		return cmp.Or(cmp.Compare(detector.Places[b].Creates, detector.Places[a].Creates),
+			cmp.Compare(a.String(), b.String()))
 	})
 	for _, p := range others {
 		if len(places) < placesShown {
-			places[p] = j.Places[p].Names
+			places[p] = detector.Places[p].Names
 		}
 	}
-	log := clusterrecording.RecordLog(j, places)
+	log := clusterrecording.RecordLog(detector, places)
 	for e := range read.Again().Events() {
 		c.aliases.Hide(e)
 		log.Add(e)
@@ -67,7 +69,7 @@ func (c *command) writePage(
 	}
 	var b bytes.Buffer
 	err := page.Write(&b, &page.Report{
-		Title: "gyre check", Story: "What the event log of a real cluster shows. Times are in UTC.", Start: j.From,
+		Title: "gyre check", Story: "What the event log of a real cluster shows. Times are in UTC.", Start: detector.From,
 		Command: "gyre check " + strings.Join(files, " "), Runs: []page.Run{run},
 	})
 	if err != nil {

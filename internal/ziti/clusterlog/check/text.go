@@ -23,7 +23,7 @@ const (
 
 // textReport renders the report for people: oscillations with a timeline and similar bugs, missing or orphaned
 // terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
-func (c *command) textReport(j *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
+func (c *command) textReport(detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
 	var spins, nonSpins, explained []oscillation.Finding
 	for _, f := range findings {
@@ -36,24 +36,26 @@ func (c *command) textReport(j *oscillation.Detector, findings []oscillation.Fin
 			spins = append(spins, f)
 		}
 	}
-	lacks := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.Lacks() })
-	explanations := cluesText(j)
+	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.Lacks() })
+	explanations := cluesText(detector)
 	switch {
-	case len(spins) > 0 || lacks:
-	case explanations != "" && len(findings) == 0 && j.Seen.Creates+j.Seen.Deletes == 0 && !log.Lost():
+	case len(spins) > 0 || stillWrong:
+		// The findings themselves are the headline.
+	case explanations != "" && len(findings) == 0 && detector.Seen.Creates+detector.Seen.Deletes == 0 && !log.Lost():
+		// The log has nothing but diagnostic messages, so they come first.
 		b.WriteString(strings.TrimPrefix(explanations, "\n"))
 		explanations = ""
 	default:
-		b.WriteString(noOscillationText(j, log) + "\n")
+		b.WriteString(noOscillationText(detector, log) + "\n")
 		for _, f := range log.Files {
-			if explanations == "" && !j.Shows() {
+			if explanations == "" && !detector.Shows() {
 				b.WriteString(firstErrors(f))
 			}
 		}
 	}
 	c.writeFindings(&b, spins)
 	if len(spins) > 0 {
-		b.WriteString("\n" + drawTimelines(j, spins[:min(len(spins), findingsShown)],
+		b.WriteString("\n" + drawTimelines(detector, spins[:min(len(spins), findingsShown)],
 			min(cli.Width(cli.PageWidth), cli.PageWidth)))
 	}
 	b.WriteString(knownBugsText(spins))
@@ -72,13 +74,13 @@ func (c *command) textReport(j *oscillation.Detector, findings []oscillation.Fin
 		b.WriteString("\n" + cli.Hang(text, cli.Width(endless), 0))
 	}
 	b.WriteString(explanations)
-	b.WriteString(flappingText(j))
-	for _, text := range []string{missingLogsText(j), omissionsText(j)} {
-		if text != "" && (!lacks || j.Shows()) {
+	b.WriteString(flappingText(detector))
+	for _, text := range []string{missingLogsText(detector), omissionsText(detector)} {
+		if text != "" && (!stillWrong || detector.Shows()) {
 			b.WriteString("\n" + cli.Hang(text, min(cli.Width(cli.PageWidth), cli.PageWidth), 0))
 		}
 	}
-	b.WriteString("\n" + cli.Hang(totalsText(j, log), cli.Width(endless), 0))
+	b.WriteString("\n" + cli.Hang(totalsText(detector, log), cli.Width(endless), 0))
 	return b.String()
 }
 
@@ -99,7 +101,7 @@ func noOscillationText(j *oscillation.Detector, log *eventlog.Log) string {
 	switch {
 	case log.Lost():
 		return "It is not known whether a terminator oscillates: events could not be read."
-	case j.Ordinary() && j.Seen.Creates+j.Seen.Deletes > 0:
+	case j.Ordinary() && j.Seen.Creates+j.Seen.Deletes > 0: // there are only text logs, no event logs
 		return "No terminator oscillates in these text logs, but they do not show everything."
 	case !j.Shows():
 		return "The log does not show what happens to terminators."
@@ -136,9 +138,10 @@ func unreadText(log *eventlog.Log) string {
 	return "Not read: " + strings.Join(places, "; ") + "."
 }
 
-// missingLogsText tells the user which further logs are needed for a verdict, or returns "".
+// missingLogsText returns advice on which further logs the user must supply for a verdict, or "" if none are
+// needed. Only the leading controller logs changes of terminators, so the log of every leader is required.
 func missingLogsText(j *oscillation.Detector) string {
-	if j.Ordinary() {
+	if j.Ordinary() { // there are only text logs, no event logs
 		return "A program's text log shows only its own actions. The controllers' event logs show more, including " +
 			"who changes what: gyre check --print-config."
 	}
@@ -218,7 +221,7 @@ func totalsText(j *oscillation.Detector, log *eventlog.Log) string {
 		text += fmt.Sprintf(", %s: %s, %s", during, cli.Plural(int(j.Seen.Creates), "create"),
 			cli.Plural(int(j.Seen.Deletes), "delete"))
 	}
-	if n := len(log.Passed); n > 0 {
+	if n := len(log.Passed); n > 0 { // files that were skipped because they are not logs
 		names := log.Passed
 		if n > passedShown {
 			names = append(names[:passedShown:passedShown], fmt.Sprintf("%d more", n-passedShown))
@@ -228,32 +231,32 @@ func totalsText(j *oscillation.Detector, log *eventlog.Log) string {
 	return text
 }
 
-// drawTimelines draws a row of shaded blocks for each place that shows when it had a terminator, from the start of
-// the log to its end.
-func drawTimelines(j *oscillation.Detector, findings []oscillation.Finding, width int) string {
+// drawTimelines draws a row of shaded blocks for each service and router that has a finding. A row spans the log
+// from start to end; the lighter a block, the longer there was no terminator in its time slot.
+func drawTimelines(detector *oscillation.Detector, findings []oscillation.Finding, width int) string {
 	var places []oscillation.Place
-	combs := map[oscillation.Place][]oscillation.Comb{}
+	histograms := map[oscillation.Place][]oscillation.Comb{}
 	nameWidth := 0
 	for _, f := range findings {
-		if combs[f.Names] == nil {
+		if histograms[f.Names] == nil {
 			places = append(places, f.Names)
 			nameWidth = max(nameWidth, len([]rune(f.Names.String())))
 		}
-		combs[f.Names] = append(combs[f.Names], f.Comb)
+		histograms[f.Names] = append(histograms[f.Names], f.Comb)
 	}
 	columns := max(width-nameWidth-2, 20)
-	from, to := j.From.Format(j.Layout()), j.To.Format(j.Layout())
+	from, to := detector.From.Format(detector.Layout()), detector.To.Format(detector.Layout())
 	var b strings.Builder
 	fmt.Fprintf(&b, "%-*s  %s%*s\n", nameWidth, "", from, columns-len(from), to)
-	step := j.To.Sub(j.From) / time.Duration(columns)
+	step := detector.To.Sub(detector.From) / time.Duration(columns)
 	for _, p := range places {
 		fmt.Fprintf(&b, "%-*s  ", nameWidth, p)
 		for i := range columns {
-			at, dark := j.From.Add(time.Duration(i)*step), time.Duration(0)
-			for _, c := range combs[p] {
-				dark += c.DarkBetween(at, at.Add(step))
+			at, outage := detector.From.Add(time.Duration(i)*step), time.Duration(0)
+			for _, c := range histograms[p] {
+				outage += c.DarkBetween(at, at.Add(step))
 			}
-			b.WriteRune(shade(dark, step))
+			b.WriteRune(shade(outage, step))
 		}
 		b.WriteByte('\n')
 	}

@@ -69,6 +69,7 @@ func (c *timeParser) lineTime(line []byte) time.Time {
 // For those it estimates the start from the dates nearby, and takes a falling uptime as a restart.
 func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := timeField.FindSubmatch(line); m != nil {
+		// The expression has two alternatives, so one of the two groups is empty.
 		if at, err := parseTime(string(append(m[1], m[2]...))); err == nil {
 			return at.UTC()
 		}
@@ -82,23 +83,23 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if m == nil {
 		return at
 	}
-	p := c.clockFor("")
+	clock := c.clockFor("")
 	if at.IsZero() {
-		p = c.clockFor(string(head[:bytes.Index(head, m[0])]))
+		clock = c.clockFor(string(head[:bytes.Index(head, m[0])]))
 	}
 	s, _ := strconv.ParseFloat(string(append(m[1], m[2]...)), 64)
-	since := time.Duration(s * float64(time.Second))
+	uptimeNow := time.Duration(s * float64(time.Second))
 	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
 		at = parsePrefixTime(m[1])
 	}
-	switch start := at.Add(-since); {
-	case at.IsZero() && since < p.last-time.Second && !c.lastUndated.IsZero(): // a new or restarted program
-		p.start = c.lastUndated.Add(-since)
-	case !at.IsZero() && start.Sub(p.start).Abs() > 2*time.Second: // journald's prefix has only whole seconds
-		p.start = start
+	switch start := at.Add(-uptimeNow); {
+	case at.IsZero() && uptimeNow < clock.last-time.Second && !c.lastUndated.IsZero(): // a new or restarted program
+		clock.start = c.lastUndated.Add(-uptimeNow)
+	case !at.IsZero() && start.Sub(clock.start).Abs() > 2*time.Second: // journald's prefix has only whole seconds
+		clock.start = start
 	}
-	p.last = since
-	at = p.start.Add(since)
+	clock.last = uptimeNow
+	at = clock.start.Add(uptimeNow)
 	if Undated(at) {
 		c.lastUndated = at
 	}

@@ -24,7 +24,8 @@ func Decode(line []byte) (Event, error) {
 	return e, err
 }
 
-// decode implements Decode, and also reports whether the event's namespace is one of OpenZiti's.
+// decode parses one JSON line of an event log into an Event, as Decode does, and also reports whether the event's
+// namespace is one of OpenZiti's.
 func decode(line []byte) (e Event, isZiti bool, err error) {
 	line = bytes.TrimSpace(line)
 	switch {
@@ -45,7 +46,7 @@ func decode(line []byte) (e Event, isZiti bool, err error) {
 		return Event{}, false, ErrForeign
 	}
 	e, err = d.finish()
-	return e, !d.other || ignoredNamespaces[d.namespace], err
+	return e, !d.otherNamespace || ignoredNamespaces[d.namespace], err
 }
 
 // A decoder parses a line field by field. No field name has two meanings, so it need not know the namespace first.
@@ -55,8 +56,8 @@ type decoder struct {
 	namespace, event string
 	timestamp        string
 	final            bool // finalState has been read
-	other            bool // it is an event of another namespace
-	dial             bool // it is about a session that does not host
+	otherNamespace   bool // it is an event of another namespace
+	dialSession      bool // it is about a session that does not host
 	skip             bool // the rest of the line does not matter
 }
 
@@ -115,11 +116,11 @@ func (d *decoder) readField(name string) {
 	switch name {
 	case "namespace":
 		d.namespace = d.readString()
-		d.other = !isRelevantNamespace(d.namespace)
-		d.skip = d.other && d.timestamp != ""
+		d.otherNamespace = !isRelevantNamespace(d.namespace)
+		d.skip = d.otherNamespace && d.timestamp != ""
 	case "timestamp":
 		d.timestamp = d.readTimestamp()
-		d.skip = d.other
+		d.skip = d.otherNamespace
 	case "event_src_id":
 		d.Controller = d.readString()
 	case "eventType", "event_type":
@@ -155,7 +156,7 @@ func (d *decoder) readEventField(name string) {
 	case "terminator_id", "src_id", "identity_id", "leaderId", "client_id":
 		d.ID = d.readString()
 	case "session_type":
-		d.dial = d.readString() != bindSession
+		d.dialSession = d.readString() != bindSession
 	case "failure_cause":
 		d.Cause = d.readString()
 	case "src_type":
@@ -294,7 +295,7 @@ func (d *decoder) finish() (Event, error) {
 	switch {
 	case d.event == "" && !d.skip && d.namespace == "entityChange":
 		return Event{}, fmt.Errorf("%w: it has no type", ErrInvalid)
-	case e.Kind == Ignored || d.dial:
+	case e.Kind == Ignored || d.dialSession:
 		return Event{Time: e.Time, Controller: e.Controller}, nil
 	case err != nil:
 		return Event{}, fmt.Errorf("%w: timestamp %q", ErrInvalid, d.timestamp)

@@ -97,7 +97,7 @@ func (f *File) open(stdin io.Reader) error {
 	f.lines = bufio.NewReaderSize(raw, lineMax)
 	magic, _ := f.lines.Peek(4)
 	switch {
-	case bytes.HasPrefix(magic, []byte{0x1f, 0x8b}):
+	case bytes.HasPrefix(magic, []byte{0x1f, 0x8b}): // gzip
 		z, err := gzip.NewReader(f.lines)
 		if err != nil {
 			return err
@@ -107,9 +107,10 @@ func (f *File) open(stdin io.Reader) error {
 		f.lines, file = bufio.NewReaderSize(bzip2.NewReader(f.lines), lineMax), nil
 	case bytes.HasPrefix(magic, []byte("PK\x03\x04")), bytes.Equal(magic, []byte{0xfd, '7', 'z', 'X'}),
 		bytes.Equal(magic, []byte{'7', 'z', 0xbc, 0xaf}), bytes.Equal(magic, []byte{0x04, 0x22, 0x4d, 0x18}):
+		// zip, xz, 7z and lz4 are not supported.
 		f.close()
 		return ErrPacked
-	case bytes.Equal(magic, []byte{0x28, 0xb5, 0x2f, 0xfd}):
+	case bytes.Equal(magic, []byte{0x28, 0xb5, 0x2f, 0xfd}): // zstd
 		z, err := zstd.NewReader(f.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
 		if err != nil {
 			return err
@@ -181,6 +182,7 @@ func (f *File) readLine() (event, more bool) {
 			return false, true
 		}
 		next, isZiti, err := decode(line)
+		// Another program's JSON that mentions a second namespace may wrap an event, so it needs scanning.
 		if err == nil && (isZiti || bytes.Count(line, namespace) == 1) {
 			f.abandonPartial()
 			f.setNext(&next)

@@ -22,7 +22,7 @@ type Log struct {
 	names     []string
 	needsSort map[string]bool // files that must be sorted
 	stdin     io.Reader
-	heads     fileHeap
+	mergeHeap fileHeap
 	recent    *dedupSet
 	follow    *Follower // nil if the log has ended
 }
@@ -77,8 +77,8 @@ func (l *Log) addPaths(names []string) {
 			l.addFile(name, false)
 		}
 	}
-	if slices.ContainsFunc(l.heads, func(f *File) bool { return !Undated(f.next.Time) }) {
-		l.heads = slices.DeleteFunc(l.heads, func(f *File) bool {
+	if slices.ContainsFunc(l.mergeHeap, func(f *File) bool { return !Undated(f.next.Time) }) {
+		l.mergeHeap = slices.DeleteFunc(l.mergeHeap, func(f *File) bool {
 			if Undated(f.next.Time) {
 				f.countBad(ErrUndated, 1, false)
 			}
@@ -103,8 +103,9 @@ func (l *Log) addDir(root string) {
 	}
 }
 
-// addFile reads a file's first event to find its place in the merge. It then closes the file until its turn comes,
-// because a log may have hundreds. A file without events that was found in a directory goes to Passed.
+// addFile adds a file to the log, whose files are merged by time. It reads the first event to learn when the file
+// begins, and then closes the file until its turn comes, because a log may have hundreds. A file without events
+// that was found in a directory is only listed in l.Passed, as skipped.
 func (l *Log) addFile(name string, fromDir bool) {
 	if l.follow.unchanged(name) {
 		return
@@ -118,7 +119,7 @@ func (l *Log) addFile(name string, fromDir bool) {
 	hasEvent := f.read()
 	if hasEvent && l.needsSort[name] {
 		f.sort()
-		l.Files, l.heads = append(l.Files, f), append(l.heads, f)
+		l.Files, l.mergeHeap = append(l.Files, f), append(l.mergeHeap, f)
 		return
 	}
 	if !hasEvent {
@@ -136,7 +137,7 @@ func (l *Log) addFile(name string, fromDir bool) {
 		f.close()
 		*f = File{Name: name, follow: l.follow, next: Event{Time: f.next.Time}}
 	}
-	l.heads = append(l.heads, f)
+	l.mergeHeap = append(l.mergeHeap, f)
 }
 
 // Lost reports whether events that may matter could not be read.
@@ -151,11 +152,11 @@ func (f *File) Lost() bool {
 // next one is yielded.
 func (l *Log) Events() iter.Seq[*Event] {
 	return func(yield func(*Event) bool) {
-		heap.Init(&l.heads)
-		for len(l.heads) > 0 {
-			f := l.heads[0]
+		heap.Init(&l.mergeHeap)
+		for len(l.mergeHeap) > 0 {
+			f := l.mergeHeap[0]
 			switch {
-			case f.lines == nil && !f.isSorted: // add closed the file; reopen it now that it is next
+			case f.lines == nil && !f.isSorted: // addFile closed the file; reopen it now that it is next
 				f.Err = f.open(nil)
 			case l.recent.isDuplicate(&f.next):
 				l.Doubles++
@@ -165,10 +166,10 @@ func (l *Log) Events() iter.Seq[*Event] {
 			}
 			f.saveOffset()
 			if f.Err == nil && f.read() {
-				heap.Fix(&l.heads, 0)
+				heap.Fix(&l.mergeHeap, 0)
 			} else {
 				f.saveOffset()
-				heap.Pop(&l.heads)
+				heap.Pop(&l.mergeHeap)
 			}
 		}
 	}

@@ -64,8 +64,9 @@ const (
 
 var namespace = []byte("namespace")
 
-// feed scans a line or a chunk of one; begins and ends say whether the chunk starts and ends the line. Objects may
-// span lines, but a string that is still open when a line brings a new event is abandoned as truncated.
+// feed scans a line, or a chunk of one, for embedded JSON events and appends them to f.found. begins and ends say
+// whether the chunk starts and ends the line. Objects may span lines, but a string that is still open when a line
+// brings a new event is abandoned as truncated.
 func (f *scanner) feed(line []byte, begins, ends bool) {
 	line = bytes.TrimRight(line, "\r\n")
 	if bytes.IndexByte(line, '\x1b') >= 0 {
@@ -182,19 +183,21 @@ func (f *scanner) scanString() bool {
 	f.pos += i + 1
 	quote, more := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
 	switch {
+	// An escape sequence ("" in CSV, a backslash otherwise): skip its second character.
 	case quote && f.quote == doubled && more && f.buf[f.pos] == '"', !quote && f.quote != doubled && more:
 		f.pos++
 	case quote:
 		f.endString(f.pos - 1)
-	case f.quote != doubled:
+	case f.quote != doubled: // the input ends with a backslash: read it again when there is more
 		f.pos--
 		return false
 	}
 	return true
 }
 
-// endString handles a string that ends at end. A "namespace" key marks the enclosing object as an event. A string
-// that may hold events, or continues one from an earlier record, is unescaped and scanned.
+// endString handles a quoted string whose text ends at offset end of the buffer. The key "namespace", which every
+// OpenZiti event has, marks the enclosing object as an event. A string that may itself hold events, or continues
+// one from an earlier record, is unescaped and scanned in turn.
 func (f *scanner) endString(end int) {
 	text, quote := f.buf[f.begin:end], f.quote
 	f.quote = unquoted

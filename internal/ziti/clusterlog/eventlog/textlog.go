@@ -57,17 +57,17 @@ const (
 
 // parseLine returns the timestamped events in a line of a text log, and reports whether the line comes from
 // OpenZiti. A line without events may still be noted as an error.
-func (s *textParser) parseLine(line []byte) (events []Event, isZiti bool) {
+func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	line = s.joinPretty(normalizeLine(line))
-	isZiti = bytes.Contains(line, []byte("ziti")) || bytes.Contains(line, []byte("zrok"))
-	s.isZiti = s.isZiti || isZiti
+	fromZiti = bytes.Contains(line, []byte("ziti")) || bytes.Contains(line, []byte("zrok"))
+	s.isZiti = s.isZiti || fromZiti
 	events = s.extractEvents(line)
 	if len(events) == 0 {
 		if bytes.Contains(line, []byte("starting at (")) {
 			s.clock.lineTime(line)
 		}
 		s.noteError(line)
-		return nil, isZiti
+		return nil, fromZiti
 	}
 	at := s.clock.lineTime(line)
 	for i := range events {
@@ -141,7 +141,7 @@ func matchIfContains(line []byte, word string, re *regexp.Regexp) [][]byte {
 // terminatorEvents returns an event for each terminator that the line reports as created or deleted. Some messages
 // omit the service, so it remembers each terminator's service from earlier lines.
 func (s *textParser) terminatorEvents(line []byte) (events []Event) {
-	if !bytes.Contains(line, []byte("erminator")) {
+	if !bytes.Contains(line, []byte("erminator")) { // with a capital T or a small one
 		return nil
 	}
 	id := fieldValue(line, "terminatorId", "terminator")

@@ -22,6 +22,7 @@ func parseTime(text string) (time.Time, error) {
 		return at, nil
 	}
 	if m := looseTime.FindStringSubmatch(strings.TrimSpace(text)); m != nil {
+		// The groups are: 1-3 date, 4 time, 5 fraction, 6 zone name, 7 and 8 hours and minutes of the offset.
 		zone := "Z"
 		if m[7] != "" {
 			zone = m[7] + ":" + (m[8] + "00")[:2]
@@ -30,7 +31,7 @@ func parseTime(text string) (time.Time, error) {
 	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		n, _ := strconv.ParseInt(m[1], 10, 64)
-		for unit := len(m[1]); unit < 19; unit++ {
+		for unit := len(m[1]); unit < 19; unit++ { // pad to 19 digits, which are nanoseconds
 			n *= 10
 		}
 		return time.Unix(0, n), nil

@@ -84,11 +84,12 @@ func command(name, args string) string { return name + args + " (" + versionSpan
 
 var allTexts = NewSearch(texts)
 
-// Find returns the highest-priority message that a line matches and its key, or nil. isZiti says whether the log
-// is known to come from OpenZiti.
+// Find returns the known diagnostic message that a log line contains and the key that identifies it, or nil. If
+// several match, the first in the table wins. isZiti says whether the log is known to come from OpenZiti.
 func Find(line []byte, isZiti bool) (m *Message, key string) {
 	for i := allTexts.In(line, 0); i >= 0; i = allTexts.In(line, i+1) {
 		for _, m := range rows[i] {
+			// A message that other programs write too counts only if the log or the line points to OpenZiti.
 			if m.By == Anybody && !isZiti || m.By == System && !zitiUnit.Match(line) {
 				continue
 			}
@@ -164,8 +165,9 @@ func (c *Cause) ruledOut(version string) bool {
 	})
 }
 
-// Left narrows down the message's causes. It returns those that the rest of the log confirms, or else those that
-// are possible in this controller version, or else all. occurrences looks up a message by its text.
+// Left returns the possible causes of the message that are left after considering the rest of the log: those that
+// other messages or frequent repetition confirm, or else those that are possible in this controller version, or
+// else all. occurrences looks up how often a message occurs, by its text.
 func (m *Message) Left(version string, occurrences func(text string) Said) []Cause {
 	var remaining []Cause
 	for _, c := range m.Causes {

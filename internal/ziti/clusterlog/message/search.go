@@ -32,6 +32,7 @@ func NewSearch(texts []string) *Search {
 func (s *Search) In(line []byte, from int) int {
 	found := len(s.texts)
 	for i := range len(line) - 3 {
+		// Walk the chain of texts whose first four bytes hash like those at i. n is a text's index plus one.
 		for n := s.first[hash(line[i:])]; n > 0; n = s.next[n-1] {
 			if int(n) <= found && int(n) > from && bytes.HasPrefix(line[i:], []byte(s.texts[n-1])) {
 				found = int(n) - 1

@@ -108,7 +108,7 @@ func (m *Monitor) evaluate(now time.Time) {
 			raise(f)
 		}
 	}
-	for f := range m.detector.Wrong(now) {
+	for f := range m.detector.Wrong(now) { // missing or orphaned terminators
 		if f.Verdict.Status == verdict.Violated { // an unknown verdict raises no alarm
 			raise(f)
 		}

@@ -33,11 +33,11 @@ const printedMark = "."
 func (m *Monitor) Save(read map[uint64]int64, pending func() []string) (string, error) {
 	m.lock.Lock()
 	defer m.lock.Unlock()
-	var judge, all bytes.Buffer
-	if err := m.detector.Save(&judge); err != nil {
+	var detectorState, all bytes.Buffer
+	if err := m.detector.Save(&detectorState); err != nil {
 		return "", err
 	}
-	s := savedState{Version: version, Read: read, Judge: judge.Bytes(), Untold: pending()}
+	s := savedState{Version: version, Read: read, Judge: detectorState.Bytes(), Untold: pending()}
 	for a, f := range m.alarms {
 		s.Alarms, s.Findings = append(s.Alarms, a), append(s.Findings, f)
 	}
@@ -73,5 +73,6 @@ func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, er
 			}
 		}
 	}
+	// Each byte left after the encoded state is a mark for one line that has been printed.
 	return s.Read, s.Untold[min(state.Len(), len(s.Untold)):], nil
 }

@@ -105,8 +105,9 @@ func (o *externalEvents) watch(p Place) {
 	}
 }
 
-// recordEdit records a change of an entity other than a terminator as a possible cause. Configs and policies,
-// except Dial policies, may affect any place. Other edits count only for the watched entity.
+// recordEdit remembers an edit of an entity other than a terminator, because it may explain why a terminator is
+// replaced later. Edits of configs and of policies, except Dial policies, may affect any terminator. Edits of a
+// service, router or identity count only for that entity, and only if it is being tracked.
 func (o *externalEvents) recordEdit(e *eventlog.Event) {
 	c := Cause{At: e.Time, What: e.Name, Who: e.Author.Name}
 	switch e.Entity {
@@ -152,8 +153,8 @@ func (o *externalEvents) causeOf(p *placeState, g *gap) Cause {
 	return o.latestAfter(p, g.Row.Since)
 }
 
-// latestAfter returns the latest external event that concerns p and is later than t. The result's Kind is Nothing
-// if there is none.
+// latestAfter returns the latest edit, reconnect or change of leadership after t that concerns the service, router
+// or host of p. The result's Kind is Nothing if there is none.
 func (o *externalEvents) latestAfter(p *placeState, t time.Time) Cause {
 	newest := Cause{At: t}
 	service, router, host := o.About[p.Service], o.About[p.Router], o.About[p.Host]

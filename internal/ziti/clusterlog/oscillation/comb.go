@@ -12,7 +12,9 @@ type Comb struct {
 
 const combParts = 128
 
-// add records an outage between from and to, spread over the buckets that it overlaps.
+// add adds the outage between from and to to the histogram, spread over the time buckets that it overlaps. Part is
+// the length of a bucket, and Dark holds the outage time in each. Buckets are widened first if the outage would
+// not fit.
 func (c *Comb) add(from, to time.Time) {
 	if c.Part == 0 {
 		c.Start, c.Part = from, time.Millisecond

@@ -73,9 +73,11 @@ func New() *Detector {
 	}}
 }
 
-// Add processes the next event, which must not be much older than the previous one. Terminator changes update
-// their place; other events are kept as possible causes.
+// Add feeds the detector the next event of the log, which must not be much older than the previous one. Creates
+// and deletes update the state of the terminator's service and router. Other events, such as edits and reconnects,
+// are kept because they may explain a later replacement of a terminator.
 func (j *Detector) Add(e *eventlog.Event) {
+	// From the first terminator in an event log on, text logs (Spoken) are no longer trusted.
 	if e.Entity == eventlog.Terminators && !e.Spoken && !j.Seen.Events {
 		j.Seen.Events = true
 		j.dropTextLogState()
@@ -135,8 +137,9 @@ func (j *Detector) dropTextLogState() {
 	clear(j.Hosts.Refused)
 }
 
-// applySecondary applies a create or delete from the terminator namespace or a text log. These duplicate entity
-// changes, so they count only if the log has no better source.
+// applySecondary applies a create or delete of a terminator that comes from a second-best source: the event log's
+// terminator namespace, or a text log (e.Spoken). These repeat the entityChange events, so they count only if the
+// log has no better source.
 func (j *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 	if j.Seen.Terminators || e.Spoken && j.Seen.Events {
 		return
@@ -169,8 +172,9 @@ func (j *Detector) routerEvent(router string, e *eventlog.Event) {
 	a.addMachine(e.Address)
 }
 
-// applyChange applies a create, update or delete of a terminator. A change that arrives after a newer one is only
-// counted, and a create that another controller already reported is ignored.
+// applyChange applies a create, update or delete of a terminator to the detector's table of existing terminators
+// (Rows). A change that arrives after a newer one is only counted, and a create that another controller already
+// reported is ignored.
 func (j *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 	p := j.placeOf(e)
 	stale := p.isStale(e)
@@ -184,7 +188,7 @@ func (j *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 		if r != nil && !r.Created.IsZero() {
 			return // another controller said so already
 		}
-		if r != nil { // a controller with another clock spoke of it first
+		if r != nil { // it was taken for preexisting, because a controller with a skewed clock mentioned it first
 			p.Rows--
 		}
 		j.onCreate(p, e)
@@ -195,7 +199,8 @@ func (j *Detector) applyChange(e *eventlog.Event, kind eventlog.Kind) {
 	}
 }
 
-// placeOf returns the state of the place of e's terminator, and creates it if necessary.
+// placeOf returns the state kept for the place of e's terminator, that is, its combination of service, router and
+// host. It creates the state if necessary, and marks it as recently seen.
 func (j *Detector) placeOf(e *eventlog.Event) *placeState {
 	t := &e.Terminator
 	at := Place{t.Service, t.Router, t.Host}
@@ -216,8 +221,9 @@ func (j *Detector) placeOf(e *eventlog.Event) *placeState {
 	return p
 }
 
-// evictIdlePlaces bounds memory by dropping the places that have had no terminator for forgetAfter, along with the
-// events that only they needed. The next eviction happens when the number of places has doubled.
+// evictIdlePlaces bounds memory by dropping the places (combinations of service, router and host) that have no
+// terminator and were not mentioned for forgetAfter, along with the events that only they needed. The next
+// eviction happens when the number of places has doubled.
 func (j *Detector) evictIdlePlaces() {
 	before := j.Outside.About
 	j.Outside.About = map[string]*entityEvents{}
@@ -244,54 +250,59 @@ func (j *Detector) addPreexisting(p *placeState, e *eventlog.Event) {
 	}
 }
 
-// onCreate records a new terminator. If it replaces a deleted one, that completes a cycle: onCreate looks for its
-// cause, updates the count of unexplained cycles, and adds the cycle to the place's series.
+// onCreate records the creation of a terminator at p, a combination of service, router and host. If it replaces a
+// deleted one, that completes a delete-and-create cycle. onCreate then looks for an external event that explains
+// the cycle, updates the count of unexplained cycles (Unasked), and adds the cycle to p's current series, from
+// which oscillations are detected.
 func (j *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	j.Seen.Creates++
 	p.Creates++
 	j.refreshNames(p)
 	j.markSuperseded(p, e)
 	j.Hosts.clearAttempts(p.Place, true)
-	r := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
-	if g, ok := p.takeGap(e.ID); ok {
-		j.addFindingIf(j.checkOperatorDelete(p, &g, e.Time, false))
-		r.Since = g.At
-		t := cycle{Gap: g, Back: e.Time, ID: e.ID, Nth: p.Creates}
-		if i := p.indexOfID(e.ID); i >= 0 && p.Used[i].By == ByController && g.At.Sub(g.Row.Created) < twinMax {
-			t.Denied, p.Denied = true, true
+	created := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
+	if deleted, ok := p.takeGap(e.ID); ok {
+		j.addFindingIf(j.checkOperatorDelete(p, &deleted, e.Time, false))
+		created.Since = deleted.At
+		cyc := cycle{Gap: deleted, Back: e.Time, ID: e.ID, Nth: p.Creates}
+		// A controller deleted this very id because its router denied knowing it, yet it is back: that points to
+		// two processes with one identity, and no external event explains it.
+		if i := p.indexOfID(e.ID); i >= 0 && p.Used[i].By == ByController && deleted.At.Sub(deleted.Row.Created) < twinMax {
+			cyc.Denied, p.Denied = true, true
 		} else {
-			t.Why = j.Outside.causeOf(p, &g)
+			cyc.Why = j.Outside.causeOf(p, &deleted)
 		}
-		if p.Spin == nil || !p.Spin.Proven {
-			t.Before = j.Outside.latestAfter(p, g.At.Add(-beforeMax)).Kind
+		if p.Spin == nil || !p.Spin.Proven { // no oscillation yet: note what may be setting one off
+			cyc.Before = j.Outside.latestAfter(p, deleted.At.Add(-beforeMax)).Kind
 		}
-		r.Unasked = g.Row.Unasked + 1
-		if t.Why.Kind != Nothing {
-			r.Unasked = max(0, g.Row.Unasked-1)
+		created.Unasked = deleted.Row.Unasked + 1
+		if cyc.Why.Kind != Nothing {
+			created.Unasked = max(0, deleted.Row.Unasked-1)
 		}
-		t.Unasked = r.Unasked
-		if p.Rows == 0 {
-			t.Dark = e.Time.Sub(p.Emptied)
+		cyc.Unasked = created.Unasked
+		if p.Rows == 0 { // there was no terminator at all in between: an outage
+			cyc.Dark = e.Time.Sub(p.Emptied)
 		}
-		j.addCycle(p, t)
+		j.addCycle(p, cyc)
 	}
-	j.Rows[e.ID] = r
+	j.Rows[e.ID] = created
 	p.Rows++
 	p.recordUse(e, 0)
 }
 
-// onDelete removes a terminator and opens a gap that a later create may fill. It also reports the terminator if it
-// had been orphaned or another router deleted it.
+// onDelete records the deletion of a terminator at p, a combination of service, router and host. It removes the
+// terminator from the table of existing ones (Rows), and remembers it as a gap that a later create may fill. It
+// also reports a finding if the terminator had been orphaned or another router deleted it.
 func (j *Detector) onDelete(p *placeState, e *eventlog.Event) {
-	r := j.Rows[e.ID]
-	if r == nil {
+	deleted := j.Rows[e.ID]
+	if deleted == nil {
 		if i := p.indexOfID(e.ID); i >= 0 { // another controller said so already
 			return
 		}
-		r = &terminator{Place: p.Place}
+		deleted = &terminator{Place: p.Place}
 		p.Rows++
 	}
-	j.addFindingIf(j.checkOrphan(p, r, e.Time, false))
+	j.addFindingIf(j.checkOrphan(p, deleted, e.Time, false))
 	j.addFindingIf(j.checkForeignDelete(p, e))
 	j.Seen.Deletes++
 	j.Hosts.clearAttempts(p.Place, false)
@@ -301,7 +312,8 @@ func (j *Detector) onDelete(p *placeState, e *eventlog.Event) {
 	p.Emptied = e.Time
 	p.recordUse(e, by)
 	p.Gaps = append(p.Gaps, gap{
-		Row: *r, ID: e.ID, At: e.Time, By: by, Who: e.Author.Name, Tunnel: e.Terminator.Binding == tunnel, Spoken: e.Spoken,
+		Row: *deleted, ID: e.ID, At: e.Time, By: by, Who: e.Author.Name, Tunnel: e.Terminator.Binding == tunnel,
+		Spoken: e.Spoken,
 	})
 	if len(p.Gaps) > gapsMax {
 		p.Gaps = p.Gaps[1:]

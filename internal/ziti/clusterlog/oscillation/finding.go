@@ -104,8 +104,9 @@ func (j *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 	}
 }
 
-// findingFor summarizes a series of cycles as a no-spin finding. Its verdict holds unless the series has enough
-// unexplained cycles to count as an oscillation.
+// findingFor summarizes r, a series of delete-and-create cycles of the terminators at p, as a finding about the
+// property no-spin (no endless oscillation). Its verdict is Holds unless the series has enough unexplained cycles
+// to count as an oscillation (r.Proven).
 func (j *Detector) findingFor(p *placeState, r *series) Finding {
 	f := Finding{
 		layout: j.Layout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
@@ -148,9 +149,10 @@ func (j *Detector) baseVerdict(property string, f *Finding) verdict.Verdict {
 // hosts a service.
 const manualCycleMin = 2 * time.Second
 
-// classifySpin decides whether unexplained cycles prove an oscillation, and sets f.Hidden to the possible causes
-// that the log omits. If it omits any, the verdict is unknown, unless the cycles are too fast for an external
-// cause or come from duplicate routers. Text logs always omit edits.
+// classifySpin returns the status and kind of evidence for a finding whose delete-and-create cycles have no cause
+// in the log. It sets f.Hidden to the possible causes that the log would not show. If there are any, the status is
+// unknown, unless the cycles are too fast for an external cause or come from two routers with one identity
+// (f.Twins). Text logs never show edits.
 func (j *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
 	f.Hidden = omittedKinds(j.Seen.Edits && !fromTextLog, j.Seen.Routers)
 	if by := f.mainDeleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
@@ -234,6 +236,7 @@ func (j *Detector) Ordinary() bool { return j.Seen.Spoken && !j.Seen.Changes }
 // enough to show a problem.
 func (j *Detector) Status() verdict.Status {
 	status := verdict.Holds
+	// The log does not show terminators, lacks a leader's file, consists of text logs only, or is too short.
 	if !j.Shows() || len(j.Missing()) > 0 || j.Ordinary() || j.Short() {
 		status = verdict.Unknown
 	}

@@ -174,23 +174,24 @@ func (j *Detector) viewAt(now time.Time) *clusterView {
 	return s
 }
 
-// checkVanished returns a no-missing finding if the terminator of g was deleted and not re-created, and no edit,
-// stopped host or move to another router explains it. The violation is certain if clients failed to dial since or,
-// given a log with edits, if the router hosts the service itself, the age fits a failed inspection or many
-// terminators went at once. Otherwise the verdict is unknown, and Hidden says what the log lacks.
-func (j *Detector) checkVanished(p *placeState, g *gap, s *clusterView) (f Finding, found bool) {
+// checkVanished returns a no-missing finding if the deleted terminator g was not re-created, and no edit, stopped
+// host or move to another router explains that. p is the state of its service, router and host. If the log cannot
+// settle the matter, the verdict is unknown and Hidden says what the log lacks.
+func (j *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Finding, found bool) {
 	sdk := p.Host != p.Router
 	since := g.At.Add(-missingMax)
 	if !sdk { // a router may learn late of an edit
 		since = latest(g.Row.Created, j.From)
 	}
 	_, hostOffline := j.Hosts.Offline[p.Host]
-	recent := s.now.Sub(g.At) <= hostMax
+	recent := view.now.Sub(g.At) <= hostMax
+	// Nothing is missing if another terminator exists here, it may still come back, an operator deleted it (see
+	// checkOperatorDelete), the host has one at another router, the host is offline, or something was edited.
 	if p.Rows > 0 || recent && !(j.ended && sdk) || g.By == ByOperator && g.Tunnel ||
-		s.hosted[Place{Service: p.Service, Host: p.Host}] > 0 || sdk && hostOffline || j.Outside.editedSince(p, since) {
+		view.hosted[Place{Service: p.Service, Host: p.Host}] > 0 || sdk && hostOffline || j.Outside.editedSince(p, since) {
 		return f, false
 	}
-	f = j.newViolation(p, NoMissing, g.At, s.now, true, g.Who)
+	f = j.newViolation(p, NoMissing, g.At, view.now, true, g.Who)
 	f.Deletes, f.Before = map[Deleter]uint64{g.By: 1}, j.Outside.latestAfter(p, g.At.Add(-beforeMax)).Kind
 	if !g.Row.Created.IsZero() {
 		f.Age = g.At.Sub(g.Row.Created)
@@ -198,15 +199,15 @@ func (j *Detector) checkVanished(p *placeState, g *gap, s *clusterView) (f Findi
 	if r := j.Hosts.Refused[p.Service]; r != nil && r.To.After(g.At) {
 		f.Refused, f.Failure = r.Times, r.Cause
 	}
-	if g.Spoken && f.Refused == 0 && !f.Inspected() {
+	if g.Spoken && f.Refused == 0 && !f.Inspected() { // a delete in a text log alone proves too little
 		return f, false
 	}
-	c := slotOf(p, g)
-	next, prev := c, c
+	slot := slotOf(p, g)
+	next, prev := slot, slot
 	next.slot++
 	prev.slot--
 	switch {
-	case f.Refused > 0:
+	case f.Refused > 0: // certain: clients have failed to dial since
 		return f, true
 	case recent && !f.Inspected():
 		f.Hidden = []string{"what happened afterwards"}
@@ -214,7 +215,8 @@ func (j *Detector) checkVanished(p *placeState, g *gap, s *clusterView) (f Findi
 		f.Hidden = []string{"who edits services and policies"}
 	case !sdk && j.Outside.editedSince(p, j.From): // it may have gone for an edit that is older than the terminator
 		f.Hidden = []string{"whether the router shall host the service"}
-	case !sdk || f.Inspected() || s.deletes[c]+s.deletes[next]+s.deletes[prev] >= burstMin:
+	case !sdk || f.Inspected() || view.deletes[slot]+view.deletes[next]+view.deletes[prev] >= burstMin:
+		// Certain: the router hosts the service itself, the age fits a failed inspection, or many went at once.
 		return f, true
 	case j.Hosts.Seen:
 		f.Hidden = []string{"whether the program has stopped to listen"}
@@ -225,8 +227,9 @@ func (j *Detector) checkVanished(p *placeState, g *gap, s *clusterView) (f Findi
 	return f, true
 }
 
-// yieldUnserved yields a no-missing finding for each service that clients failed to dial, except those in
-// reported, and for each host whose bind request has gone unanswered for hostMax. It returns false if yield did.
+// yieldUnserved yields a no-missing finding wherever somebody asked for a terminator in vain: for each service
+// that clients failed to dial, except those in reported, and for each host whose request to host a service has
+// gone unanswered for hostMax. It returns false if yield did.
 func (j *Detector) yieldUnserved(s *clusterView, reported map[string]bool, yield func(Finding) bool) bool {
 	newFinding := func(p Place, a *attempts, cause string) Finding {
 		known := &placeState{Place: p}

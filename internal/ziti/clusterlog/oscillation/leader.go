@@ -32,8 +32,9 @@ const quietMin = 10 * time.Minute
 // clocksMax is the largest difference between the clocks of two controllers.
 const clocksMax = time.Minute
 
-// observe processes any event. It detects leader changes, records when each controller last wrote, and tracks the
-// intervals in which the leader's log is absent or quiet.
+// observe updates from any event which controller leads (l.Now) and when each controller last logged a line. Only
+// the leader logs changes, so it also tracks intervals in which the leader's log seems to be missing: since it
+// took over (l.Silent), or for a long time in between (l.Quiet).
 func (l *leaderTracker) observe(e *eventlog.Event) {
 	leader := l.Now
 	switch e.Kind {

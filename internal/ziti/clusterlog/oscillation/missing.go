@@ -24,9 +24,10 @@ const (
 // tunnel is the binding of terminators that a router hosts itself.
 const tunnel = "tunnel"
 
-// markSuperseded is called for a new terminator, and marks the older ones that it should replace as orphaned:
-// those of the same instance from before the router reconnected, or any of an SDK host. It does nothing if the id
-// is reused or an edit may explain an additional terminator.
+// markSuperseded is called when event e creates a terminator at p (a service, router and host). It marks as
+// orphaned the older terminators there that the new one should replace: those with the same instance id that date
+// from before the router reconnected or, for an SDK host, from any time. It does nothing if the id is reused or an
+// edit may explain an additional terminator.
 func (j *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 	connected, sdk := j.Outside.About[p.Router].Connect.At, p.Host != p.Router
 	since := connected
@@ -37,12 +38,12 @@ func (j *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 		return
 	}
 	for _, u := range p.Used {
-		r := j.Rows[u.ID]
-		if r == nil || !r.Orphaned.IsZero() || r.Instance != e.Terminator.Instance {
+		old := j.Rows[u.ID]
+		if old == nil || !old.Orphaned.IsZero() || old.Instance != e.Terminator.Instance {
 			continue
 		}
-		if connected.After(r.Created) || sdk {
-			r.Orphaned, r.Doubtful = e.Time, sdk && !j.Hosts.Back[p.Host].After(r.Created)
+		if connected.After(old.Created) || sdk {
+			old.Orphaned, old.Doubtful = e.Time, sdk && !j.Hosts.Back[p.Host].After(old.Created)
 		}
 	}
 }

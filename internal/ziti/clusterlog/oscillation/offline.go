@@ -19,13 +19,13 @@ type connection struct {
 
 // updateConnection records that a router connected to a controller or disconnected. On a connect, clients' earlier
 // failures to reach the router's services no longer count.
-func (j *Detector) updateConnection(router string, a *entityEvents, e *eventlog.Event) {
+func (j *Detector) updateConnection(router string, events *entityEvents, e *eventlog.Event) {
 	up := e.Kind != eventlog.RouterOffline && e.Kind != eventlog.TerminatorOffline
-	if l, known := a.Links[e.Controller]; !known || l.Up != up {
-		if a.Links == nil {
-			a.Links = map[string]connection{}
+	if l, known := events.Links[e.Controller]; !known || l.Up != up {
+		if events.Links == nil {
+			events.Links = map[string]connection{}
 		}
-		a.Links[e.Controller] = connection{up, e.Time}
+		events.Links[e.Controller] = connection{up, e.Time}
 	}
 	if !up || len(j.Hosts.Refused) == 0 {
 		return

@@ -81,52 +81,54 @@ func (r *series) mean() time.Duration { return r.To.Sub(r.From) / time.Duration(
 // expired reports whether the series has ended by now. r may be nil.
 func (r *series) expired(now time.Time) bool { return r != nil && now.Sub(r.To) > r.idleLimit() }
 
-// addCycle adds a cycle to the place's series of unexplained or of explained cycles. Once an oscillation is
-// proven, it absorbs explained cycles too.
-func (j *Detector) addCycle(p *placeState, t cycle) {
-	j.closeExpired(p, t.Back)
+// addCycle adds a delete-and-create cycle to one of the two running series of p: p.Spin for cycles without a known
+// cause, p.Forced for those that an external event explains. Once p.Spin is proven to be an oscillation, it
+// absorbs explained cycles too.
+func (j *Detector) addCycle(p *placeState, cyc cycle) {
+	j.closeExpired(p, cyc.Back)
 	switch {
-	case t.Why.Kind == Nothing:
+	case cyc.Why.Kind == Nothing:
 		if p.Spin == nil && p.Forced != nil { // include the explained cycle that triggered it
 			p.Spin = p.Spin.add(p.Forced.Last)
 		}
-		p.Spin = p.Spin.add(t)
+		p.Spin = p.Spin.add(cyc)
 	case p.Spin != nil && p.Spin.Proven:
-		p.Spin = p.Spin.add(t)
+		p.Spin = p.Spin.add(cyc)
 	default:
-		p.Forced = p.Forced.add(t)
+		p.Forced = p.Forced.add(cyc)
 	}
 }
 
-// add adds a cycle and returns the series, which is a new one if r is nil or the pace has jumped. It updates the
-// statistics and sets Proven once enough cycles are unexplained or denied.
-func (r *series) add(t cycle) *series {
+// add adds a delete-and-create cycle to the series and returns the series, which is a new one if r is nil or the
+// pace has jumped. It updates the statistics, and sets Proven (this is an oscillation) once enough cycles are
+// unexplained or show two processes with one identity.
+func (r *series) add(cyc cycle) *series {
 	switch {
 	case r == nil:
-		r = &series{From: t.Gap.At, First: t.Nth - 1, Before: t.Before}
-	case !r.Proven && r.Turns > 1 && t.Gap.ID == r.Last.ID && t.Back.Sub(r.To) < r.mean()/idlePeriods:
+		r = &series{From: cyc.Gap.At, First: cyc.Nth - 1, Before: cyc.Before}
+	case !r.Proven && r.Turns > 1 && cyc.Gap.ID == r.Last.ID && cyc.Back.Sub(r.To) < r.mean()/idlePeriods:
 		// The pace has increased tenfold: start a new series from the last cycle.
 		r = (*series)(nil).add(r.Last)
 	}
 	if r.Turns > 0 {
-		r.Periods.add(t.Back.Sub(r.To))
+		r.Periods.add(cyc.Back.Sub(r.To))
 	}
-	r.Turns++
-	r.Creates = t.Nth - r.First
-	r.To, r.Last = t.Back, t
-	r.By[t.Gap.By]++
-	r.Causes[t.Why.Kind]++
-	r.Dark += t.Dark
-	if t.Denied {
+	r.Turns++ // the number of cycles
+	r.Creates = cyc.Nth - r.First
+	r.To, r.Last = cyc.Back, cyc
+	r.By[cyc.Gap.By]++
+	r.Causes[cyc.Why.Kind]++
+	r.Dark += cyc.Dark
+	if cyc.Denied {
 		r.Denied++
 	}
-	r.Comb.add(t.Back.Add(-t.Dark), t.Back)
-	r.Proven = r.Proven || r.Turns >= cyclesToProve && t.Unasked >= cyclesToProve || r.showsTwins()
-	if t.Why.Kind != Nothing {
-		r.Who = cmp.Or(t.Why.Who, r.Who)
+	r.Comb.add(cyc.Back.Add(-cyc.Dark), cyc.Back)
+	r.Proven = r.Proven || r.Turns >= cyclesToProve && cyc.Unasked >= cyclesToProve || r.showsTwins()
+	if cyc.Why.Kind != Nothing {
+		r.Who = cmp.Or(cyc.Why.Who, r.Who)
 	}
-	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, t.ID) {
-		r.IDs = append(r.IDs, t.ID)
+	if len(r.IDs) < usedMax && !slices.Contains(r.IDs, cyc.ID) {
+		r.IDs = append(r.IDs, cyc.ID)
 	}
 	return r
 }

@@ -92,7 +92,8 @@ var causeWords = [...][2]string{
 	Leadership:    {"change of the leader", "changes of the leader"},
 }
 
-// causesText lists the causes of the cycles with their counts, most frequent first.
+// causesText lists the external events that explain the finding's replacements of a terminator, with their counts,
+// most frequent first, as in "after 3 edits of the service".
 func (f *Finding) causesText() string {
 	var kinds []CauseKind
 	for kind := range f.Causes {

@@ -26,24 +26,24 @@ type Log struct {
 	files       []string // of controllers whose lines do not name them
 	routers     []string
 	services    []string
-	hosts       []place
+	hosts       []hostedService
 	leader      string // at the beginning of the timeline
 	incidents   []incident
 	// indexes of the incidents that have not ended, keyed by the incident without its times
 	open map[incident]int
 }
 
-// place is where a terminator lives. host is the router, or a process with an SDK.
-type place struct{ service, router, host string }
+// hostedService is where a terminator lives. host is the router, or a process with an SDK.
+type hostedService struct{ service, router, host string }
 
 // An incident is something in the log that a directive can reproduce.
 type incident struct {
 	// lost (what's connection to at), gone (controller what), touch, touch-identity, delete or elect
-	verb string
-	what string
-	at   string
-	when time.Time
-	till time.Time // lost and gone
+	verb    string
+	subject string
+	at      string
+	when    time.Time
+	end     time.Time // lost and gone
 }
 
 // Which part of the log is taken, and how much.
@@ -59,14 +59,15 @@ func NewLog(f *oscillation.Finding) *Log {
 	return &Log{finding: f, from: f.From.Add(-windowBefore), to: f.From.Add(windowAfter), open: map[incident]int{}}
 }
 
-// Add processes the next event. It learns the cluster's members and terminators, and records the outages,
-// elections and edits that fall into the window around the finding.
+// Add processes the next event of a real cluster's log. It learns the cluster's controllers, routers and hosted
+// services, and records as incidents the outages, elections and edits in the time window around the finding (the
+// failure to reproduce).
 func (l *Log) Add(e *eventlog.Event) {
-	writer := cmp.Or(e.Controller, e.File)
+	controller := cmp.Or(e.Controller, e.File)
 	if e.Controller != "" {
-		addUnique(&l.controllers, writer)
+		addUnique(&l.controllers, controller)
 	} else {
-		addUnique(&l.files, writer)
+		addUnique(&l.files, controller)
 	}
 	if l.first.IsZero() {
 		l.first = e.Time
@@ -81,31 +82,31 @@ func (l *Log) Add(e *eventlog.Event) {
 	switch e.Kind {
 	case eventlog.Created, eventlog.TerminatorCreated, eventlog.TerminatorOnline:
 		if e.Entity == eventlog.Terminators {
-			l.addHost(place{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
+			l.addHost(hostedService{e.Terminator.Service, e.Terminator.Router, cmp.Or(e.Terminator.Host, e.Terminator.Router)})
 		}
 	case eventlog.RouterOffline:
-		l.beginOutage(incident{verb: "lost", what: e.ID, at: writer}, e.Time)
+		l.beginOutage(incident{verb: "lost", subject: e.ID, at: controller}, e.Time)
 	case eventlog.RouterOnline:
-		l.endOutage(incident{verb: "lost", what: e.ID, at: writer}, e.Time)
+		l.endOutage(incident{verb: "lost", subject: e.ID, at: controller}, e.Time)
 	case eventlog.PeerDisconnected:
-		l.beginOutage(incident{verb: "gone", what: e.ID}, e.Time)
+		l.beginOutage(incident{verb: "gone", subject: e.ID}, e.Time)
 	case eventlog.PeerConnected:
-		l.endOutage(incident{verb: "gone", what: e.ID}, e.Time)
+		l.endOutage(incident{verb: "gone", subject: e.ID}, e.Time)
 	case eventlog.LeadershipGained:
 		if e.Time.Before(l.from) {
-			l.leader = writer
+			l.leader = controller
 		}
-		l.record(incident{verb: "elect", what: writer, when: e.Time})
+		l.record(incident{verb: "elect", subject: controller, when: e.Time})
 	case eventlog.Updated:
 		switch e.Entity {
 		case "services":
-			l.record(incident{verb: "touch", what: e.ID, when: e.Time})
+			l.record(incident{verb: "touch", subject: e.ID, when: e.Time})
 		case "identities":
-			l.record(incident{verb: "touch-identity", what: e.ID, when: e.Time})
+			l.record(incident{verb: "touch-identity", subject: e.ID, when: e.Time})
 		}
 	case eventlog.Deleted:
-		if e.Entity == eventlog.Terminators && e.Source == "rest" {
-			l.record(incident{verb: "delete", what: e.Terminator.Service, at: e.Terminator.Router, when: e.Time})
+		if e.Entity == eventlog.Terminators && e.Source == "rest" { // deleted through the REST API, as by an operator
+			l.record(incident{verb: "delete", subject: e.Terminator.Service, at: e.Terminator.Router, when: e.Time})
 		}
 	}
 }
@@ -115,7 +116,7 @@ func (l *Log) Add(e *eventlog.Event) {
 func (l *Log) inferInitialLeader() {
 	l.leader = l.controllers[0]
 	if i := slices.IndexFunc(l.incidents, func(h incident) bool { return h.verb == "elect" }); i >= 0 {
-		l.leader = l.incidents[i].what
+		l.leader = l.incidents[i].subject
 		l.incidents = slices.Delete(l.incidents, i, i+1)
 	}
 }
@@ -126,7 +127,7 @@ func (l *Log) leaderAtOnset() string {
 	leader := l.leader
 	for _, h := range l.incidents {
 		if h.verb == "elect" && h.when.Before(l.finding.From) {
-			leader = h.what
+			leader = h.subject
 		}
 	}
 	return leader
@@ -141,7 +142,7 @@ func addUnique(list *[]string, name string) {
 // addHost records where a terminator lives. All of those on the finding's router are kept, and others up to
 // placesMax. Services hosted by an SDK are kept only if the finding concerns one, because not every release of the
 // model supports them.
-func (l *Log) addHost(p place) {
+func (l *Log) addHost(p hostedService) {
 	sdk, wanted := p.host != p.router, l.finding.Host != l.finding.Router
 	if sdk && !wanted || p.router != l.finding.Router && len(l.hosts) >= placesMax || slices.Contains(l.hosts, p) {
 		return
@@ -161,20 +162,20 @@ func (l *Log) record(h incident) bool {
 }
 
 // beginOutage records the start of an outage, unless the same one is in progress.
-func (l *Log) beginOutage(h incident, at time.Time) {
-	if _, known := l.open[h]; known {
+func (l *Log) beginOutage(outage incident, at time.Time) {
+	if _, known := l.open[outage]; known {
 		return
 	}
-	key := h
-	h.when = at
-	if l.record(h) {
+	key := outage
+	outage.when = at
+	if l.record(outage) {
 		l.open[key] = len(l.incidents) - 1
 	}
 }
 
 func (l *Log) endOutage(h incident, at time.Time) {
 	if i, known := l.open[h]; known {
-		l.incidents[i].till = at
+		l.incidents[i].end = at
 		delete(l.open, h)
 	}
 }
@@ -195,12 +196,12 @@ func (l *Log) resolveNames() {
 			l.leader = name
 		}
 		for i := range l.incidents {
-			h := &l.incidents[i]
-			if h.at == file {
-				h.at = name
+			inc := &l.incidents[i]
+			if inc.at == file {
+				inc.at = name
 			}
-			if h.verb == "elect" && h.what == file {
-				h.what = name
+			if inc.verb == "elect" && inc.subject == file {
+				inc.subject = name
 			}
 		}
 	}

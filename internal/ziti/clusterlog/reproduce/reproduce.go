@@ -37,9 +37,10 @@ func (l *Log) Scenario() (*Result, error) {
 	return r, err
 }
 
-// search tries candidate scenarios until one violates the finding's property: first only what the log shows, then
-// with a broken connection to each controller, then with a restart of the router. It repeats these with the
-// release of the most similar known bug. If none violates the property, it returns the first.
+// search looks for a scenario in which the model violates the same property as the real cluster. It tries first
+// only what the log shows, then adds one fault as a trigger: a broken connection to each controller in turn, then
+// a restart of the router. It repeats this with the release of the most similar known bug. If no scenario violates
+// the property, it returns the first.
 func (l *Log) search() (*Result, error) {
 	d := &draft{log: l}
 	router := d.nodeName(l.finding.Router)
@@ -103,8 +104,10 @@ func (d *draft) run(a model.Algorithm) (*Result, error) {
 	return &Result{play.Update(text, o), d.log.finding.Verdict.Property, o}, nil
 }
 
-// tuneLatency adjusts the latency to the leader, in up to three steps, to bring the model's period close to the
-// cluster's. One cycle takes two round trips, so each step corrects the latency by a quarter of the error.
+// tuneLatency adjusts the latency between routers and leader, in up to three steps, so that the model's
+// create-and-delete loop has about the period seen in the real cluster. It returns the closest run that still
+// violates the property, starting from best. One cycle takes two round trips, so each step corrects the latency by
+// a quarter of the error.
 func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
 	const tries, trips = 3, 4
 	periodError := func(r *Result) sim.Duration {

@@ -29,11 +29,12 @@ const (
 // warmUp is how long the cluster runs before the timeline begins, if the log does not show its start.
 const warmUp = 30 * time.Second
 
-// text renders the scenario: the cluster, its services and links, the timeline and the expectation.
+// text renders the draft in the scenario language: the cluster, its services and link latencies, the timeline of
+// faults, and the property that is expected to be violated.
 func (d *draft) text() string {
 	l := d.log
 	routers := len(l.routers)
-	if l.finding.Twins {
+	if l.finding.Twins { // two routers run with the same identity; the second is an extra node
 		routers++
 	}
 	var b strings.Builder
@@ -54,6 +55,7 @@ func (d *draft) text() string {
 	for _, s := range d.timeline() {
 		fmt.Fprintf(&b, "%-8s %s\n", s.at, s.text)
 	}
+	// The run goes on this long after the last fault. A fast create-and-delete loop (spin) shows sooner.
 	settle := 2 * sim.Hour
 	if d.spins() && l.finding.Period < time.Second {
 		settle = 10 * sim.Minute
@@ -66,23 +68,23 @@ func (d *draft) spins() bool { return d.log.finding.Verdict.Property == oscillat
 
 // serviceLines returns the scenario lines that declare who hosts a service: routers, SDK processes, or both.
 func (d *draft) serviceLines(service string) string {
-	var on, via, hosts []string
+	var hostingRouters, sdkRouters, sdkProcesses []string
 	for _, h := range d.log.hosts {
 		switch {
 		case h.service != service:
 		case h.host == h.router:
-			addUnique(&on, d.nodeName(h.router))
+			addUnique(&hostingRouters, d.nodeName(h.router))
 		default:
-			addUnique(&via, d.nodeName(h.router))
-			addUnique(&hosts, h.host)
+			addUnique(&sdkRouters, d.nodeName(h.router))
+			addUnique(&sdkProcesses, h.host)
 		}
 	}
 	text := ""
-	if len(on) > 0 {
-		text = fmt.Sprintf("service %s on %s\n", d.serviceName(service), strings.Join(on, ","))
+	if len(hostingRouters) > 0 {
+		text = fmt.Sprintf("service %s on %s\n", d.serviceName(service), strings.Join(hostingRouters, ","))
 	}
-	if len(via) > 0 {
-		text += fmt.Sprintf("sdk %s via %s x=%d\n", d.serviceName(service), strings.Join(via, ","), len(hosts))
+	if len(sdkRouters) > 0 {
+		text += fmt.Sprintf("sdk %s via %s x=%d\n", d.serviceName(service), strings.Join(sdkRouters, ","), len(sdkProcesses))
 	}
 	return text
 }
@@ -140,39 +142,41 @@ func (d *draft) timeline() []step {
 // outageMin is the shortest absence that counts as an outage rather than as a broken connection.
 const outageMin = time.Second
 
-// directiveFor returns the directive that reproduces an incident. It returns "" if the incident is outside the
-// scenario, never ended, or arises in the scenario by itself.
-func (d *draft) directiveFor(h *incident) string {
-	downtime := h.till.Sub(h.when)
+// directiveFor returns the scenario directive (a line such as "crash ctl1 for=5s") that reproduces an incident of
+// the log. It returns "" if the incident concerns something that the scenario lacks, never ended, or arises in the
+// scenario by itself.
+func (d *draft) directiveFor(inc *incident) string {
+	downtime := inc.end.Sub(inc.when)
 	span := sim.Duration(max(downtime, outageMin).Milliseconds()) * sim.Millisecond
-	what, at := d.nodeName(h.what), d.nodeName(h.at)
-	switch h.verb {
-	case "lost":
+	what, at := d.nodeName(inc.subject), d.nodeName(inc.at)
+	switch inc.verb {
+	case "lost": // a router lost its connection to a controller
 		switch {
-		case d.log.finding.Twins && h.what == d.log.finding.Router || what == "" || at == "" || h.till.IsZero():
+		// Twins (two routers with one identity) disconnect each other in the scenario, too.
+		case d.log.finding.Twins && inc.subject == d.log.finding.Router || what == "" || at == "" || inc.end.IsZero():
 			return ""
 		case downtime < outageMin:
 			return "break " + what + "<->" + at
 		default:
 			return fmt.Sprintf("cut %s<->%s for=%s", what, at, span)
 		}
-	case "gone":
-		if what == "" || h.till.IsZero() || downtime < outageMin {
+	case "gone": // a controller left the cluster
+		if what == "" || inc.end.IsZero() || downtime < outageMin {
 			return ""
 		}
 		return fmt.Sprintf("crash %s for=%s", what, span)
-	case "touch":
-		if !slices.Contains(d.log.services, h.what) {
+	case "touch": // a service was edited
+		if !slices.Contains(d.log.services, inc.subject) {
 			return ""
 		}
-		return "touch " + d.serviceName(h.what)
+		return "touch " + d.serviceName(inc.subject)
 	case "delete":
-		return "delete " + d.serviceName(h.what) + " on " + at
+		return "delete " + d.serviceName(inc.subject) + " on " + at
 	default: // elect, touch-identity
 		if what == "" {
 			return ""
 		}
-		return h.verb + " " + what
+		return inc.verb + " " + what
 	}
 }
 

@@ -84,7 +84,7 @@ func (x *eventLogger) connectionClosed(s sim.Stamp, c *controller, conn sim.Conn
 // updateReadOnly logs a change between read-only and read-write mode. A controller is read-only while a peer has
 // another version or the operator forces it.
 func (x *eventLogger) updateReadOnly(s sim.Stamp, c *controller) {
-	readOnly := c.forced
+	readOnly := c.forcedReadOnly
 	for _, v := range c.versions {
 		readOnly = readOnly || v != c.release
 	}
@@ -102,7 +102,7 @@ func (x *eventLogger) updateReadOnly(s sim.Stamp, c *controller) {
 // rowsOf returns the rows of a router, ordered by id.
 func (x *eventLogger) rowsOf(router sim.NodeID) []ledger.Row {
 	var list []ledger.Row
-	for _, r := range x.rows {
+	for _, r := range x.terminators {
 		if r.Router == router {
 			list = append(list, r)
 		}
@@ -122,17 +122,18 @@ func (x *eventLogger) applied(s sim.Stamp, c *controller, m *model.Msg) {
 	}
 }
 
-// recordChange stores in slot the rows that the latest log entry created and deleted, for the leader to log when
-// it applies that entry.
+// recordChange stores in slot the terminators that the raft log entry with this index has just created and
+// deleted, and updates the table of existing terminators. The leader logs them from slot when it applies that
+// entry, which may be later.
 func (x *eventLogger) recordChange(slot *change, index uint64) {
 	*slot = change{index: index, created: slot.created[:0], deleted: slot.deleted[:0]}
 	for _, f := range x.ledger.Facts() {
 		switch f.Kind {
 		case ledger.Created:
-			x.rows[f.Row.Term] = f.Row
+			x.terminators[f.Row.Term] = f.Row
 			slot.created = append(slot.created, f.Row)
 		case ledger.Deleted:
-			delete(x.rows, f.Row.Term)
+			delete(x.terminators, f.Row.Term)
 			slot.deleted = append(slot.deleted, f.Row)
 		}
 	}

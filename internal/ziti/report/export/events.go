@@ -19,7 +19,7 @@ type eventLogger struct {
 	buffer      []byte // of the newest line
 	serial      uint64 // of the newest eventId
 	ledger      *ledger.Ledger
-	rows        map[model.TermID]ledger.Row
+	terminators map[model.TermID]ledger.Row
 	changes     [changesKept]change // by log index modulo changesKept
 	controllers map[sim.NodeID]*controller
 }
@@ -36,15 +36,15 @@ type change struct {
 
 // controller is a running process.
 type controller struct {
-	node     sim.NodeID
-	release  model.Release
-	leads    bool
-	forced   bool // the operator says that a controller has another version
-	readOnly bool
-	peers    map[sim.ConnID]sim.NodeID
-	versions map[sim.NodeID]model.Release // of the peers
-	arriving map[sim.ConnID]sim.NodeID    // connections of processes that are not accepted yet
-	routers  map[sim.ConnID]sim.NodeID    // those that are, and which router the process says it is
+	node           sim.NodeID
+	release        model.Release
+	leads          bool
+	forcedReadOnly bool // the operator says that a controller has another version
+	readOnly       bool
+	peers          map[sim.ConnID]sim.NodeID
+	versions       map[sim.NodeID]model.Release // of the peers
+	arriving       map[sim.ConnID]sim.NodeID    // connections of processes that are not accepted yet
+	routers        map[sim.ConnID]sim.NodeID    // those that are, and which router the process says it is
 }
 
 // Write adds a line to the log of a controller. It must not keep the line.
@@ -55,11 +55,11 @@ type Write func(controller sim.NodeID, line []byte)
 func Events(p *plan.Plan, release model.Release, write Write) sim.Observer[model.Msg] {
 	x := &eventLogger{
 		plan: p, names: p.Names(), release: release, write: write, ledger: ledger.New(),
-		rows: map[model.TermID]ledger.Row{}, controllers: map[sim.NodeID]*controller{},
+		terminators: map[model.TermID]ledger.Row{}, controllers: map[sim.NodeID]*controller{},
 	}
 	for node, name := range x.names.Nodes {
 		x.identities = append(x.identities, sim.NodeID(node))
-		for _, t := range p.Twins {
+		for _, t := range p.Twins { // process t[0] runs with the identity of router t[1]
 			if t[0] == name {
 				x.identities[node] = p.Node(t[1])
 			}
@@ -68,8 +68,8 @@ func Events(p *plan.Plan, release model.Release, write Write) sim.Observer[model
 	return x
 }
 
-// Input implements sim.Observer. It tracks the start of processes, each controller's connections, and the versions
-// of its peers.
+// Input observes each input of a simulated node (it implements sim.Observer) and writes the event log lines that
+// it causes. It tracks the start of processes, each controller's connections, and the versions of its peers.
 func (x *eventLogger) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind == sim.Boot {
 		switch {
@@ -95,19 +95,19 @@ func (x *eventLogger) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		x.connectionClosed(s, c, in.Conn)
 	case sim.Deliver:
 		if in.Msg.Kind == model.PeerHello && x.plan.IsController(in.From) {
-			c.versions[in.From] = model.Release(in.Msg.Aux)
+			c.versions[in.From] = model.Release(in.Msg.Aux) // a hello carries the sender's release in Aux
 			x.updateReadOnly(s, c)
 		}
 	case sim.Command:
 		if in.Msg.Kind == model.OpReadOnly {
-			c.forced = in.Msg.Flags&model.On != 0
+			c.forcedReadOnly = in.Msg.Flags&model.On != 0 // the operator switches read-only mode on or off
 			x.updateReadOnly(s, c)
 		}
 	}
 }
 
-// Effect implements sim.Observer. It logs what a controller does: accepting and closing connections, changes of
-// leadership, and applied entries.
+// Effect observes each effect of a simulated controller (it implements sim.Observer) and writes the event log
+// lines for it: accepted and closed connections, changes of leadership, and applied raft entries.
 func (x *eventLogger) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	c := x.controllers[s.Node]
 	if c == nil {
@@ -119,13 +119,13 @@ func (x *eventLogger) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Send:
 		switch e.Msg.Kind {
 		case model.PeerHello:
-			c.release = model.Release(e.Msg.Aux)
+			c.release = model.Release(e.Msg.Aux) // a hello carries the sender's release in Aux
 		case model.CtrlAddresses: // the first message to a router that is accepted
 			x.accept(s, c, e.Conn)
 		}
 	case sim.Note:
 		switch e.Msg.Kind {
-		case model.NoteLeader:
+		case model.NoteLeader: // the flag On is set if leadership was gained, and clear if it was lost
 			x.logLeadership(s.At, c, e.Msg.Flags&model.On != 0)
 		case model.NoteFollows:
 			x.logLeader(s.At, c, e.Msg.Peer)

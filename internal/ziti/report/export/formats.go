@@ -59,7 +59,8 @@ type slice struct {
 }
 
 // Perfetto writes a run in the Trace Event Format for ui.perfetto.dev. Each host is a process, with its events on
-// the first thread and one thread for each track of its state. Messages are drawn as arrows.
+// the first thread and one thread for each track (a value that changes over time). Messages are drawn as arrows.
+// The format's phases are M for a name, X for a timed slice, and s and f for the start and finish of an arrow.
 func Perfetto(w io.Writer, run *recording.Run) error {
 	var all []slice
 	hosts := map[string]int{}
@@ -115,6 +116,7 @@ type span struct {
 // viewer keeps two runs apart.
 func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 	type object = map[string]any
+	// hexID encodes n+1 in big-endian order, because an id of zero is invalid.
 	hexID := func(bytes, n int) string {
 		id := make([]byte, bytes)
 		for i, n := bytes-1, uint64(n)+1; n > 0; i, n = i-1, n>>8 {

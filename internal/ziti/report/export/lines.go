@@ -74,8 +74,8 @@ func (x *eventLogger) updateController(at sim.Time, leader *controller, id sim.N
 		Name: x.name(id), Author: eventlog.Author{Type: "controller"}, Source: why}})
 }
 
-// terminatorEvent returns an event of the given kind about a row. Its host is the router, or the SDK program if
-// one hosts it.
+// terminatorEvent returns a log event of the given kind about the terminator r. Its host is the router, or the SDK
+// program if one hosts it.
 func (x *eventLogger) terminatorEvent(kind eventlog.Kind, r ledger.Row) eventlog.Event {
 	t := eventlog.Terminator{
 		Service: x.names.Services[r.Service], Router: x.name(r.Router), Host: x.name(r.Router), Binding: "tunnel",
@@ -89,8 +89,8 @@ func (x *eventLogger) terminatorEvent(kind eventlog.Kind, r ledger.Row) eventlog
 	}
 }
 
-// logEntry logs what an entry of the replicated log changed as one transaction: the rows that it created and
-// deleted, and an operator's edit.
+// logEntry writes to the event log of leader c what the raft log entry e changed, as one transaction: the
+// terminators that it created and deleted (listed in did), and an operator's edit, if it is one.
 func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, did *change) {
 	var list []eventlog.Event
 	for _, r := range did.created {
@@ -123,6 +123,7 @@ func (x *eventLogger) logTransaction(at sim.Time, c *controller, index uint64, l
 	for _, e := range list {
 		x.logEvent(at, c, eventlog.Event{Kind: eventlog.Committed, Change: e.Change})
 		if e.Entity == eventlog.Terminators && c.release < model.Ziti210 { // ziti 2 no longer says it twice
+			// Map Created to TerminatorCreated and so on; both groups of constants have the same order.
 			e.Kind += eventlog.TerminatorCreated - eventlog.Created
 			x.logEvent(at, c, e)
 		}

@@ -9,30 +9,31 @@ import (
 	"gyre/checker/verdict"
 )
 
-// Sequence draws one cycle of a spin as an SVG sequence diagram, with a column for each node and an arrow for each
-// message. A first pass over the dispute measures the texts, and a second one draws them.
+// Sequence draws one cycle of a spin (an endless loop that creates and deletes a terminator) as an SVG sequence
+// diagram, with a column for each node and an arrow for each message. d.Each calls its first function for what a
+// node does and its second for a message. A first pass measures the texts, and a second one draws them.
 func Sequence(d *verdict.Dispute) string {
 	const letter, line = 6.6, 18 // width of a letter, and height of a line
 	var parties []string
 	longest := 16
-	number := func(party string) int {
+	columnOf := func(party string) int {
 		if !slices.Contains(parties, party) {
 			parties = append(parties, party)
 		}
 		return slices.Index(parties, party)
 	}
 	d.Each(func(party, text string) {
-		number(party)
+		columnOf(party)
 		for part := range strings.SplitSeq(text, ", ") {
 			longest = max(longest, len(part))
 		}
 	}, func(from, to, text string) {
-		number(from)
-		number(to)
+		columnOf(from)
+		columnOf(to)
 		longest = max(longest, len(text))
 	})
-	column := int(letter*float64(longest)) + 24
-	x := func(party string) int { return 20 + number(party)*column }
+	columnWidth := int(letter*float64(longest)) + 24
+	x := func(party string) int { return 20 + columnOf(party)*columnWidth }
 	var b strings.Builder
 	y := 50
 	write := func(x int, text string) {
@@ -66,5 +67,5 @@ func Sequence(d *verdict.Dispute) string {
 <rect width="100%%" height="100%%" fill="#fff"/>
 <text x="20" y="18">%s; the cycle repeats</text>
 %s%s</svg>
-`, 20+len(parties)*column, y+10, html.EscapeString(d.Class), &lanes, &b)
+`, 20+len(parties)*columnWidth, y+10, html.EscapeString(d.Class), &lanes, &b)
 }

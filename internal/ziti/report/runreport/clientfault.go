@@ -12,8 +12,8 @@ import (
 	"gyre/scenarios/play"
 )
 
-// printClientFault prints the client bugs that explain the failure of the last run that violates a property, if
-// there are any.
+// printClientFault prints which bugs of client SDKs, if any, explain a failure. It diagnoses only the last run
+// that violates a property.
 func (r *Report) printClientFault() {
 	runs := slices.Clone(r.Runs)
 	for _, v := range r.Versions {
@@ -29,15 +29,16 @@ func (r *Report) printClientFault() {
 	}
 }
 
-// diagnoseClients finds the client bugs that cause a run's violation. For each client it reruns the scenario with
-// newer versions until the property holds. If no version helps, it reruns without each bug that is still unfixed
-// upstream. It returns a sentence for each cause found.
+// diagnoseClients finds the bugs of client SDKs that cause a run's violation, and returns a sentence for each. For
+// each client it reruns the scenario with newer versions until the property holds. If no version helps, it reruns
+// without each bug that is still unfixed upstream.
 func (r *Report) diagnoseClients(o Run) []string {
 	main := Summarize(o.Outcome, r.mainProperty()).Main
 	if main.Status != verdict.Violated {
 		return nil
 	}
-	holds := func(name, instead string, without model.ClientFaults) bool {
+	// Rerun with the client called name replaced by instead, and with the bugs in without fixed.
+	holdsWith := func(name, instead string, without model.ClientFaults) bool {
 		p := r.Plan.Clone()
 		for k := range p.SDKs {
 			if p.SDKs[k].Client == name {
@@ -51,9 +52,9 @@ func (r *Report) diagnoseClients(o Run) []string {
 	var list []string
 	for _, c := range clientsIn(r.Plan) {
 		newer := newerClients(c)
-		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holds(c.Name, n.name, 0) }); i >= 0 {
+		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holdsWith(c.Name, n.name, 0) }); i >= 0 {
 			what := describeCulprits(newer[i].faults, func(f model.ClientFaultInfo) bool {
-				return holds(c.Name, c.Name,
+				return holdsWith(c.Name, c.Name,
 					1<<f.Fault)
 			})
 			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
@@ -61,8 +62,9 @@ func (r *Report) diagnoseClients(o Run) []string {
 		}
 		for _, f := range model.ClientCatalogue() {
 			fact := facts.Of(f.ID)
+			// The client has this bug, no release fixes it, and fixing it would make the property hold.
 			if c.Faults.Has(f.Fault) && !f.Lacking && fact.MendedFor(c.Program, c.Version) == "" &&
-				holds(c.Name, c.Name, 1<<f.Fault) {
+				holdsWith(c.Name, c.Name, 1<<f.Fault) {
 				list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s mends it", c.Name, f.What,
 					f.Issue, main.Property, c.Program, facts.Read(c.Program).Stable))
 			}
@@ -94,7 +96,7 @@ type newerClient struct {
 // newerClients returns the later versions of a client that fix at least one of its bugs, oldest first, each with
 // the bugs that it fixes.
 func newerClients(client model.Client) []newerClient {
-	at := len(client.Program)
+	programLen := len(client.Program)
 	var list []newerClient
 	for _, f := range model.ClientCatalogue() {
 		fact := facts.Of(f.ID)
@@ -114,7 +116,7 @@ func newerClients(client model.Client) []newerClient {
 		list[i].faults = append(list[i].faults, f)
 	}
 	slices.SortFunc(list, func(a, b newerClient) int {
-		return slices.Compare(facts.Numbers(a.name[at+1:]), facts.Numbers(b.name[at+1:]))
+		return slices.Compare(facts.Numbers(a.name[programLen+1:]), facts.Numbers(b.name[programLen+1:]))
 	})
 	return list
 }

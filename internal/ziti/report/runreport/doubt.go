@@ -62,9 +62,10 @@ func clientsIn(p *plan.Plan) []model.Client {
 	return list
 }
 
-// unread returns a doubt for each version of OpenZiti or of a client in the scenario that the model does not
-// represent, because it is too new, too old, or was never released.
-func unread(p *plan.Plan, tested string) []Doubt {
+// unknownVersionDoubts returns a doubt (a reason to distrust a passing run) for each version of OpenZiti or of a
+// client in the scenario that the model does not represent, because it is too new, too old, or was never released.
+// tested is the version under test, or empty.
+func unknownVersionDoubts(p *plan.Plan, tested string) []Doubt {
 	var list []Doubt
 	add := func(program, as, name, version string) {
 		switch nearest, is := facts.Known(program, version); is {

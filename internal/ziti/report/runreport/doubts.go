@@ -21,8 +21,9 @@ func (r *Report) version(run int) string {
 	return r.all()[run].Algorithm.Version
 }
 
-// doubts returns the reasons to distrust a run, and caches them because finding them may take reruns. When all
-// versions are compared, a run that fails anyway is not rerun.
+// doubts returns the reasons why the run with this index proves less than it seems to: unknown versions, user
+// reports that the model cannot explain, and bugs that strike only by chance. The result is cached, because
+// finding it may take reruns. When all versions are compared, a run that fails anyway is not rerun.
 func (r *Report) doubts(run int) []Doubt {
 	list, ok := r.doubted[run]
 	if ok {
@@ -30,7 +31,7 @@ func (r *Report) doubts(run int) []Doubt {
 	}
 	o, version, about := r.all()[run].Outcome, r.version(run), r.mainProperty()
 	fails := Summarize(o, about).Fails
-	list = unread(r.Plan, version)
+	list = unknownVersionDoubts(r.Plan, version)
 	if !fails {
 		list = append(list, unexplainedReports(r.Plan, version)...)
 	}
@@ -54,10 +55,11 @@ func (r *Report) doubtful() bool {
 	return false
 }
 
-// printDoubts prints each distinct doubt once: what was simulated instead, its result, and why that may not apply.
-// When all versions are compared, it considers only the newest run of each group.
+// printDoubts prints each distinct doubt (a reason to distrust a run's result) once: what was simulated, its
+// result, and why that may not apply. groups are the runs grouped by outcome. When all versions are compared, only
+// the newest run of each group is considered.
 func (r *Report) printDoubts(groups []*runGroup) {
-	about, said := r.mainProperty(), map[string]bool{}
+	about, printed := r.mainProperty(), map[string]bool{}
 	for _, g := range groups {
 		runs := g.runs
 		if r.Versions != nil {
@@ -66,14 +68,14 @@ func (r *Report) printDoubts(groups []*runGroup) {
 		for _, run := range runs {
 			for _, d := range r.doubts(run) {
 				text := fmt.Sprintf("Run %s, it %s. But %s.", d.Played, Summarize(r.all()[run].Outcome, about).Words, d.Why)
-				if !said[text] {
-					said[text] = true
+				if !printed[text] {
+					printed[text] = true
 					io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))
 				}
 			}
 		}
 	}
-	if len(said) > 0 {
+	if len(printed) > 0 {
 		io.WriteString(r.W, "\n")
 	}
 }

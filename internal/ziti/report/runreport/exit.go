@@ -52,7 +52,7 @@ func (r *Report) Exit() error {
 			return cli.Exit(cli.Violated, nil)
 		}
 		// Expectations are about the model's releases, so doubts about versions count only if the user chose them.
-		if r.Versions == nil && r.doubtful() || unread(r.Plan, "") != nil {
+		if r.Versions == nil && r.doubtful() || unknownVersionDoubts(r.Plan, "") != nil {
 			return cli.Exit(cli.Inconclusive, nil)
 		}
 		return nil

@@ -40,24 +40,25 @@ func (r *Report) printChains() {
 // printChain prints one violation with the definition of its property, followed by a table of the steps that
 // caused it, newest first.
 func (r *Report) printChain(o Run, v *verdict.Verdict) {
-	about := ""
+	subject := ""
 	if v.Subject.Router != 0 {
-		about = ", " + play.Subject(o.Names, v.Subject)
+		subject = ", " + play.Subject(o.Names, v.Subject)
 	}
 	at := ""
 	if v.Step != 0 {
 		at = fmt.Sprintf(", step %d", v.Step)
 	}
 	name := cli.Paint(r.Color, "1", v.Property)
-	text := fmt.Sprintf("%s, %s%s%s: %s", o.Algorithm.Label(), name, about, at, Why(v.Property))
+	text := fmt.Sprintf("%s, %s%s%s: %s", o.Algorithm.Label(), name, subject, at, Why(v.Property))
 	fmt.Fprintf(r.W, "chain    %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
 	var rows [][]string
-	for _, l := range v.Chain {
+	for _, link := range v.Chain {
 		step := "-"
-		if l.Step != 0 {
-			step = fmt.Sprint(l.Step)
+		if link.Step != 0 {
+			step = fmt.Sprint(link.Step)
 		}
-		rows = append(rows, []string{"  " + trace.Clock(l.At), step, o.Names.Name(sim.Nodes, uint64(l.Node)), l.What})
+		rows = append(rows, []string{"  " + trace.Clock(link.At), step, o.Names.Name(sim.Nodes, uint64(link.Node)),
+			link.What})
 	}
 	fmt.Fprintf(r.W, "%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
 }
@@ -74,8 +75,8 @@ func (r *Report) printDisputes() {
 	}
 }
 
-// printDispute prints one cycle of a spin: its class, and what each node read and wrote. With --verbose it adds a
-// Mermaid diagram.
+// printDispute prints one cycle of a spin (an endless loop that creates and deletes a terminator): the kind of
+// loop, and what each node read and wrote. With --verbose it adds a Mermaid diagram.
 func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	about := play.Subject(o.Names, v.Subject)
 	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), about, cli.Paint(r.Color, "1", d.Class), d.Why)
@@ -85,7 +86,7 @@ func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 			fmt.Fprintf(r.W, "%s%s\n", []string{"  ", "             "}[min(i, 1)], part)
 		}
 	}
-	if d.Closed {
+	if d.Closed { // the chain of causes leads back to its start
 		fmt.Fprintln(r.W, "  the cycle then repeats")
 	} else {
 		fmt.Fprintln(r.W, "  the rest of the cycle could not be traced")

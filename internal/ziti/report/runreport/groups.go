@@ -47,16 +47,16 @@ func (r *Report) printSummary() {
 		width = max(width, len(g.Words))
 	}
 	for i, g := range groups {
-		code := "32"
+		color := "32"
 		if g.Fails {
-			code = "1;31"
+			color = "1;31"
 		} else if g.Words == notKnown {
-			code = "33"
+			color = "33"
 		}
 		if i > 0 {
 			subject = strings.Repeat(" ", len(subject))
 		}
-		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, code, g.Words), strings.Repeat(" ", width-len(g.Words)),
+		fmt.Fprintf(r.W, "%s%s%s  %s", subject, cli.Paint(r.Color, color, g.Words), strings.Repeat(" ", width-len(g.Words)),
 			cli.Hang(r.withPinned(r.describeVersions(g)), cli.Width(cli.PageWidth), len(subject)+width+2))
 	}
 	io.WriteString(r.W, "\n")
@@ -74,27 +74,27 @@ func (r *Report) printSummary() {
 	}
 }
 
-// groupByOutcome groups the runs by their outcome in words, failures first. A passing run with a doubt counts as
-// not known. Each group is represented by its newest run.
+// groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that
+// there is reason to doubt goes into the group "not known". Each group is represented by its newest run.
 func (r *Report) groupByOutcome() []*runGroup {
 	about := r.mainProperty()
 	var fail, hold []*runGroup
 	add := func(run int, name string) {
-		sum := Summarize(r.all()[run].Outcome, about)
-		if !sum.Fails && r.doubts(run) != nil {
-			sum.Words = notKnown
+		summary := Summarize(r.all()[run].Outcome, about)
+		if !summary.Fails && r.doubts(run) != nil {
+			summary.Words = notKnown
 		}
 		groups := &hold
-		if sum.Fails {
+		if summary.Fails {
 			groups = &fail
 		}
-		i := slices.IndexFunc(*groups, func(g *runGroup) bool { return g.Words == sum.Words })
+		i := slices.IndexFunc(*groups, func(g *runGroup) bool { return g.Words == summary.Words })
 		if i < 0 {
 			i = len(*groups)
 			*groups = append(*groups, &runGroup{})
 		}
 		g := (*groups)[i]
-		g.Result, g.run, g.name, g.runs = sum, run, name, append(g.runs, run)
+		g.Result, g.run, g.name, g.runs = summary, run, name, append(g.runs, run)
 	}
 	for i, o := range r.Runs {
 		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, about).Fails {
@@ -102,6 +102,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 		}
 	}
 	for _, v := range r.Versions {
+		// A version has one run with ha.enabled (On) and one without (Off); they may be the same run.
 		add(v.On, v.Name())
 		if v.Off != v.On {
 			add(v.Off, v.Name())
@@ -150,14 +151,14 @@ func (r *Report) describeVersions(g *runGroup) string {
 	return strings.Join(names, ", ")
 }
 
-// printGroup describes the newest run of a group: an internal error, a limit that it hit, or its main verdict. If
-// the report has only one run, every violation is described.
+// printGroup prints what happened in a group of runs with the same outcome, using its newest run: an internal
+// error, a limit that it hit, or its main verdict. If the report has only one run, every violation is described.
 func (r *Report) printGroup(g *runGroup) {
 	o, room := r.all()[g.run], cli.Width(cli.PageWidth)
 	say := func(text string) { io.WriteString(r.W, cli.Hang(text, room, 2)) }
 	broken := append([]verdict.Verdict{g.Main}, g.Also...)
 	brief := func(v verdict.Verdict) string {
-		if r.Forks { // their Run is at the end of the text
+		if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
 			return v.Text
 		}
 		s := v.Sentence()
@@ -179,7 +180,7 @@ func (r *Report) printGroup(g *runGroup) {
 		say(g.name + ": " + text)
 	}
 	switch {
-	case g.Main.Status != verdict.Violated && o.Limit != nil, g.Main.Text == "": // nobody knows more
+	case g.Main.Status != verdict.Violated && o.Limit != nil, g.Main.Text == "": // there is nothing to add
 	case len(r.all()) == 1:
 		for _, v := range broken {
 			say(v.Property + ": " + brief(v))
@@ -195,8 +196,9 @@ func (r *Report) printGroup(g *runGroup) {
 	}
 }
 
-// printFixed warns about versions that may do better than the run that represents them, because they have fixed a
-// bug that the model still has and that breaks a property violated in the run.
+// printFixed prints a note for OpenZiti versions that may do better than their simulated run: they have fixed a
+// bug that the model still has, and that bug breaks a property that the run violated. Versions with the same fixed
+// bugs share a note.
 func (r *Report) printFixed() {
 	groups, spans, order := r.groupByOutcome(), map[string][]string{}, []string{}
 	for _, v := range r.Versions {
@@ -230,8 +232,9 @@ func (g *runGroup) violates(property string) bool {
 // maxCycleLines bounds the lines about one cycle of a spin.
 const maxCycleLines = 8
 
-// printCycle prints what each node did in one cycle of a group's spin, in at most maxCycleLines lines. If only one
-// terminator is involved, its id is omitted.
+// printCycle prints what each node did in one cycle of a group's spin (an endless loop that creates and deletes a
+// terminator), in at most maxCycleLines lines. Actions marked Aside are left out. If only one terminator is
+// involved, its id is omitted.
 func (r *Report) printCycle(g *runGroup) {
 	turns, terms := g.Main.Dispute.Turns, map[string]bool{}
 	for i := range turns {

@@ -21,12 +21,13 @@ type latentBug struct {
 	says string
 }
 
-// latentBugs returns the races and other latent bugs of the OpenZiti versions and clients in a scenario. It
-// returns nil if no specific version is tested.
+// latentBugs returns the bugs of the scenario's OpenZiti versions and clients that a normal run leaves switched
+// off, because they strike only by chance or in circumstances that a scenario does not specify. It returns nil if
+// no specific version is tested.
 func latentBugs(p *plan.Plan, tested string) []latentBug {
 	var list []latentBug
 	var seen model.Bugs
-	race := func(who string, b model.Bug) {
+	addRace := func(who string, b model.Bug) {
 		if i := b.Info(); i.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
 			list = append(list, latentBug{play.Supposed{Bugs: model.BugsOf(b)},
@@ -34,18 +35,19 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		}
 	}
 	versions := versionsIn(p, tested)
-	if versions == nil { // a release of the model is what it is
+	if versions == nil { // an algorithm of the model, rather than a real version, has no hidden bugs
 		return nil
 	}
 	for _, version := range versions {
 		for _, b := range model.Lacking(version).List() {
-			race(version, b)
+			addRace(version, b)
 		}
 	}
+	// B52 is a race in some client versions; facts lists which.
 	startOver := facts.Of(model.B52.String())
 	for _, c := range clientsIn(p) {
 		if startOver.HasProgram(c.Program, c.Version) {
-			race(c.Name, model.B52)
+			addRace(c.Name, model.B52)
 		}
 		for _, f := range model.ClientCatalogue() {
 			if f.Fault == model.LegacyLoginHangs && c.Faults.Has(f.Fault) {
@@ -57,22 +59,23 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 	return list
 }
 
-// latentBugDoubts reruns a scenario with its latent bugs switched on, and returns a doubt about the first one that
-// breaks a property that the run did not violate. It tries all of them together first, so that the usual case
-// takes one rerun.
+// latentBugDoubts checks whether the run o passed only by luck. It reruns the scenario with its latent bugs (races
+// that are normally switched off) switched on, and returns a doubt about the first one that breaks a property that
+// o did not violate. It tries all of them together first, so that the usual case takes one rerun.
 func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
-	list := latentBugs(p, version)
-	if list == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
-		return nil // each of them takes something that happens
+	bugs := latentBugs(p, version)
+	if bugs == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
+		return nil // every latent bug needs some fault or action to trigger it
 	}
-	breaks := func(s play.Supposed) []string {
+	newlyViolated := func(s play.Supposed) []string {
 		s.Version = version
 		again, err := o.Supposing(s)
 		if err != nil || again.Fault != nil {
 			return nil
 		}
 		broken := again.Violated()
-		// After B42 a controller takes a connected router for offline, and leads no call there. No observer sees that.
+		// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
+		// sees that, so any change of the run counts as a violation of "reachable".
 		if s.Bugs.Has(model.B42) && again.Events != o.Events && !slices.Contains(broken, "reachable") {
 			broken = append(broken, "reachable")
 		}
@@ -81,14 +84,14 @@ func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 		})
 	}
 	var all play.Supposed
-	for _, s := range list {
+	for _, s := range bugs {
 		all.Bugs, all.LegacyLogin = all.Bugs|s.Bugs, all.LegacyLogin || s.LegacyLogin
 	}
-	if len(breaks(all)) == 0 { // as in most runs
+	if len(newlyViolated(all)) == 0 { // as in most runs
 		return nil
 	}
-	for _, s := range list {
-		if properties := breaks(s.Supposed); len(properties) > 0 {
+	for _, s := range bugs {
+		if properties := newlyViolated(s.Supposed); len(properties) > 0 {
 			why := s.says + ". That breaks " + strings.Join(properties, ", ")
 			return []Doubt{{"without bad luck", why, properties}}
 		}

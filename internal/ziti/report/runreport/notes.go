@@ -19,6 +19,7 @@ func (r *Report) notes(o Run) []string {
 	versions := versionsIn(r.Plan, o.Algorithm.Version)
 	for _, version := range versions {
 		var bugs model.Bugs
+		// Surplus lists the bugs that only the model has. Those that show as a mere score violate no property.
 		for _, b := range model.Surplus(version).List() {
 			if i := b.Info(); i.Rung != "score" && o.Report.Verdict(i.Property).Status == verdict.Violated {
 				bugs = bugs.With(b)
@@ -28,6 +29,7 @@ func (r *Report) notes(o Run) []string {
 			list = append(list, fmt.Sprintf("%s may do better: it has no %s, the model has", version, bugs))
 		}
 	}
+	// A failure like that of bug B38 was reported with the C SDK too, which the model does not reproduce.
 	inspects := facts.Of("B38")
 	if !Summarize(o.Outcome, r.mainProperty()).Fails && slices.ContainsFunc(versions, inspects.Has) &&
 		slices.ContainsFunc(clientsIn(r.Plan), func(c model.Client) bool { return c.Kind == model.CClient }) {
@@ -37,21 +39,21 @@ func (r *Report) notes(o Run) []string {
 	return list
 }
 
-// unexplainedReports returns a doubt for each failure that users have reported in circumstances like the
-// scenario's and whose cause is unknown, so that the model cannot reproduce it.
+// unexplainedReports returns a doubt (a reason to distrust a passing run) for each failure that users have
+// reported in circumstances like the scenario's and whose cause is unknown, so that the model cannot reproduce it.
 func unexplainedReports(p *plan.Plan, tested string) (doubts []Doubt) {
 	if versionsIn(p, tested) == nil {
 		return nil
 	}
 	var list []string
-	restarts := func(from sim.Duration) bool {
+	controllerRestartsAfter := func(from sim.Duration) bool {
 		return slices.ContainsFunc(p.Steps, func(d plan.Directive) bool {
 			return (d.Verb == "restart" || d.Verb == "crash") && sim.Duration(d.At) >= from &&
 				(slices.Contains(d.Nodes, plan.GroupLeader) || slices.ContainsFunc(p.Members(d.Nodes), p.IsController))
 		})
 	}
-	away := slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" || d.Verb == "pause" })
-	if restarts(18 * sim.Hour) {
+	hasOutage := slices.ContainsFunc(p.Steps, func(d plan.Directive) bool { return d.Verb == "cut" || d.Verb == "pause" })
+	if controllerRestartsAfter(18 * sim.Hour) {
 		list = append(list, "routers that were up for 18 hours did not find a restarted controller (ziti#3769)")
 	}
 	rewritten := facts.Of("login-hangs") // later versions log in in another way
@@ -63,10 +65,10 @@ func unexplainedReports(p *plan.Plan, tested string) (doubts []Doubt) {
 		if c.Kind != model.CClient {
 			continue
 		}
-		if c.Faults.Has(model.DropsUnlisted) && p.Controllers > 1 && restarts(0) {
+		if c.Faults.Has(model.DropsUnlisted) && p.Controllers > 1 && controllerRestartsAfter(0) {
 			list = append(list, "terminators stayed away after all controllers were restarted (ziti-sdk-c#861)")
 		}
-		if away && rewritten.Before(c.Program, c.Version) {
+		if hasOutage && rewritten.Before(c.Program, c.Version) {
 			list = append(list, "old C programs needed a restart after an outage (ziti-sdk-c#572, ziti-tunnel-sdk-c#551)")
 		}
 	}

@@ -17,22 +17,22 @@ const hostsShown = 3
 // one explanation.
 func (r *Report) printOutages() {
 	var texts, reasons []string
-	of := map[string][]string{}
+	algorithmsByReason := map[string][]string{}
 	for _, o := range slices.Concat(r.Runs, r.Others) {
 		for _, s := range play.Outages(o.Outcome) {
 			name, reason := o.Names.Services[s.Service], ""
-			for _, h := range s.Hosts {
+			for _, h := range s.Hosts { // reason is only a key that is equal for equal causes and remedies
 				reason += h.Host + h.Ends + h.Played + h.Cause
 			}
 			reason += name
-			if of[reason] == nil {
+			if algorithmsByReason[reason] == nil {
 				reasons, texts = append(reasons, reason), append(texts, outageText(name, &s))
 			}
-			of[reason] = append(of[reason], o.Algorithm.Label())
+			algorithmsByReason[reason] = append(algorithmsByReason[reason], o.Algorithm.Label())
 		}
 	}
 	for i, reason := range reasons {
-		fmt.Fprintf(r.W, "%s  in %s\n", texts[i], cli.Few(of[reason]))
+		fmt.Fprintf(r.W, "%s  in %s\n", texts[i], cli.Few(algorithmsByReason[reason]))
 	}
 	if len(texts) > 0 {
 		fmt.Fprintln(r.W)

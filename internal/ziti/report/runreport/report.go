@@ -108,7 +108,7 @@ func (r *Report) printTable() {
 	for run, o := range r.Runs {
 		doubts := r.doubts(run)
 		if r.Versions != nil { // the table is about the releases of the model
-			doubts = unread(r.Plan, "")
+			doubts = unknownVersionDoubts(r.Plan, "")
 		}
 		rows = append(rows, r.verdictRows(o, doubts)...)
 	}
@@ -163,34 +163,35 @@ func (r *Report) Playable(all []play.Options) []play.Options {
 // runs that it applies to.
 func (r *Report) printPerRun(head string, texts func(o Run) []string) {
 	var order []string
-	of := map[string][]string{}
+	algorithmsByText := map[string][]string{}
 	for _, o := range r.Runs {
 		for _, text := range texts(o) {
-			if of[text] == nil {
+			if algorithmsByText[text] == nil {
 				order = append(order, text)
 			}
-			of[text] = append(of[text], o.Algorithm.Label())
+			algorithmsByText[text] = append(algorithmsByText[text], o.Algorithm.Label())
 		}
 	}
 	for _, text := range order {
-		fmt.Fprintf(r.W, "%-9s%s", head, cli.Hang(cli.Few(of[text])+": "+text, cli.Width(cli.PageWidth), 9))
+		fmt.Fprintf(r.W, "%-9s%s", head, cli.Hang(cli.Few(algorithmsByText[text])+": "+text, cli.Width(cli.PageWidth), 9))
 	}
 }
 
 // uncheckedWarning returns a warning if a run ended with no terminators to check. Such a run would look healthy
 // although most properties were not checked.
 func (r *Report) uncheckedWarning(o Run) []string {
-	rest := o.Report.Verdict("converges")
-	if r.Verbose || o.Fault != nil || rest.Status != verdict.NotJudged {
+	convergence := o.Report.Verdict("converges")
+	if r.Verbose || o.Fault != nil || convergence.Status != verdict.NotJudged {
 		return nil
 	}
 	n := 0
 	for i := range o.Report.Verdicts {
-		if v := &o.Report.Verdicts[i]; v.Status == verdict.NotJudged && v.Text == rest.Text {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.NotJudged && v.Text == convergence.Text {
 			n++
 		}
 	}
-	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", n, len(o.Report.Verdicts), rest.Text)}
+	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", n, len(o.Report.Verdicts),
+		convergence.Text)}
 }
 
 // Repeat returns the command that reproduces all runs of the report.
@@ -258,6 +259,7 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 	var headline []string
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
+		// The columns are: algorithm, property, verdict, evidence, when, churn, what happened.
 		row := []string{name, v.Property, statusWithDoubts(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
 		if v.Status == verdict.Violated {
 			row[4] = trace.Clock(v.At)

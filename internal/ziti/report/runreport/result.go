@@ -22,28 +22,28 @@ func Summarize(o *play.Outcome, about string) Result {
 	if o.Fault != nil {
 		return Result{Words: "hits an internal error", Fails: true}
 	}
-	var broken []verdict.Verdict
+	var violations []verdict.Verdict
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && (!v.Advisory || v.Property == about) {
-			broken = append(broken, *v)
+			violations = append(violations, *v)
 		}
 	}
-	if len(broken) > 0 {
-		slices.SortStableFunc(broken, func(a, b verdict.Verdict) int { return rank(a, about) - rank(b, about) })
-		words := verdict.About(broken[0].Property).Fails
-		if broken[0].Problem == late {
+	if len(violations) > 0 {
+		slices.SortStableFunc(violations, func(a, b verdict.Verdict) int { return rank(a, about) - rank(b, about) })
+		words := verdict.About(violations[0].Property).Fails
+		if violations[0].Problem == late {
 			words = "converges too late"
 		}
-		return Result{words, true, broken[0], broken[1:]}
+		return Result{words, true, violations[0], violations[1:]}
 	}
 	main := o.Report.Verdict(cmp.Or(about, "no-spin"))
-	rest := o.Report.Verdict("converges").Status
+	convergence := o.Report.Verdict("converges").Status
 	switch {
 	case o.Limit != nil:
 		return Result{Words: "is undecided", Fails: true, Main: main}
-	case rest == verdict.Holds:
+	case convergence == verdict.Holds:
 		return Result{Words: "converges", Main: main}
-	case rest == verdict.NotJudged:
+	case convergence == verdict.NotJudged:
 		return Result{Words: "has nothing to check", Main: main}
 	}
 	return Result{Words: "shows no failure", Main: main}

@@ -16,15 +16,17 @@ type Version struct {
 	Off, On int // the runs without and with ha.enabled; the same run where the setting makes no difference
 }
 
-// Versions returns the ranges of released versions that can run a scenario, oldest first, followed by the
-// development version. Ranges that behave alike share a run. more has the runs that all lacks; their indexes
-// continue those of all. set has the user's settings, and options builds the options for one algorithm.
+// Versions plans the runs that cover all released OpenZiti versions. It returns the ranges of versions that can
+// run scenario p, oldest first, followed by the development version; each range holds the indexes of its runs
+// without and with the ha.enabled setting. Ranges that behave alike share a run. all has the runs already planned,
+// and more the additional ones, whose indexes continue those of all. set has the user's settings, and options
+// builds the options for one algorithm.
 func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
 	versions []Version, more []play.Options,
 ) {
-	run := func(version string, ha ...string) int {
+	runIndex := func(version string, ha ...string) int {
 		a, _, _ := model.ForVersion(version, slices.Concat(set, ha)...)
-		if len(p.SDKs) == 0 { // then more versions do the same, and are played once
+		if len(p.SDKs) == 0 { // ignore bugs that need SDKs, so that more versions share a run
 			a.Bugs &^= model.OnlySDKs()
 			a, _ = a.Variant(0, 0, 0)
 		}
@@ -40,16 +42,17 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 		more = append(more, o)
 		return len(all) + len(more) - 1
 	}
-	chosen := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
+	userSetHA := slices.ContainsFunc(set, func(s string) bool { return strings.HasPrefix(s, "ha=") })
 	table := model.AllVersions()
 	for i, v := range table {
+		// Skip ranges of pre-releases, except the newest, and versions that cannot run the scenario.
 		if !released(v.First) && !released(v.Last) && i < len(table)-1 || p.Plays(v.Algorithm()) != nil {
 			continue
 		}
-		off := run(v.Last)
+		off := runIndex(v.Last)
 		on := off
-		if v.HA && !chosen {
-			on = run(v.Last, "ha=1")
+		if v.HA && !userSetHA {
+			on = runIndex(v.Last, "ha=1")
 		}
 		versions = append(versions, Version{v, off, on})
 	}
@@ -81,12 +84,13 @@ func (v Version) first() string {
 
 func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
 
-// Where describes the versions whose runs satisfy is, such as "up to 1.2.2 (from 1.1.8 on only without
-// ha.enabled)". Versions in which the result depends on ha.enabled are included only if partly is set.
-func Where(versions []Version, is func(run int) bool, partly bool) string {
+// Where describes in words the versions whose runs satisfy the predicate, such as "up to 1.2.2 (from 1.1.8 on only
+// without ha.enabled)". Each version has a run without (Off) and with (On) the ha.enabled setting. A version in
+// which only one of the two matches is included only if partly is set.
+func Where(versions []Version, matches func(run int) bool, partly bool) string {
 	var parts []string
 	in := func(v Version) bool {
-		return is(v.Off) && is(v.On) || partly && (is(v.Off) || is(v.On))
+		return matches(v.Off) && matches(v.On) || partly && (matches(v.Off) || matches(v.On))
 	}
 	for i := 0; i < len(versions); i++ {
 		end := i
@@ -94,7 +98,7 @@ func Where(versions []Version, is func(run int) bool, partly bool) string {
 			end++
 		}
 		if end > i {
-			parts = append(parts, describeRange(versions, i, end)+describeHADependence(versions[i:end], is))
+			parts = append(parts, describeRange(versions, i, end)+describeHADependence(versions[i:end], matches))
 			i = end
 		}
 	}
@@ -117,17 +121,18 @@ func describeRange(versions []Version, i, end int) string {
 	return first + " to " + last
 }
 
-// describeHADependence returns a suffix that names the versions in which the result of is depends on ha.enabled,
-// or an empty string if there are none.
-func describeHADependence(versions []Version, is func(run int) bool) string {
+// describeHADependence returns a suffix such as " (from 1.1.8 on only with ha.enabled)". It names the versions in
+// which exactly one of the two runs, without (Off) and with (On) the ha.enabled setting, satisfies matches. It is
+// empty if there are none.
+func describeHADependence(versions []Version, matches func(run int) bool) string {
 	var parts []string
 	for i := 0; i < len(versions); i++ {
-		off, on := is(versions[i].Off), is(versions[i].On)
+		off, on := matches(versions[i].Off), matches(versions[i].On)
 		if off == on {
 			continue
 		}
 		end := i + 1
-		for end < len(versions) && is(versions[end].Off) == off && is(versions[end].On) == on {
+		for end < len(versions) && matches(versions[end].Off) == off && matches(versions[end].On) == on {
 			end++
 		}
 		how := "only with ha.enabled"
