@@ -14,11 +14,11 @@ import (
 
 // cost counts the messages and log entries that a run needs for hosting. It implements sim.Observer[model.Msg].
 type cost struct {
-	requests         uint64 // creates and removes sent by routers
-	checks           uint64 // validations and audits
-	terminatorsNamed uint64 // terminators named in these messages and their answers
-	entries          uint64 // creates and deletes of terminators in the log, each batch once
-	lastCountedIndex uint64
+	requests uint64 // creates and removes sent by routers
+	checks   uint64 // validations and audits
+	named    uint64 // terminators named in these messages and their answers
+	entries  uint64 // creates and deletes of terminators in the log, each batch once
+	index    uint64 // of the last log entry that was counted
 }
 
 func (c *cost) Input(sim.Stamp, *sim.Input[model.Msg]) {}
@@ -32,20 +32,20 @@ func (c *cost) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch {
 	case e.Kind == sim.Note && m.Kind == model.NoteApplied:
 		entry, ok := m.Body.(*model.Entry)
-		if ok && m.Index > c.lastCountedIndex && entry.Origin != model.ByOperator {
-			c.lastCountedIndex = m.Index
+		if ok && m.Index > c.index && entry.Origin != model.ByOperator {
+			c.index = m.Index
 			c.entries++
 		}
 	case e.Kind != sim.Send:
 	case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
 		c.requests++
-		c.terminatorsNamed += countTerminators(m)
+		c.named += countTerminators(m)
 	case m.Kind == model.ValidateRequest || m.Kind == model.Audit:
 		c.checks++
-		c.terminatorsNamed += countTerminators(m)
+		c.named += countTerminators(m)
 	case m.Kind == model.CreateReply || m.Kind == model.RemoveReply || m.Kind == model.ValidateReply ||
 		m.Kind == model.AuditReply:
-		c.terminatorsNamed += countTerminators(m)
+		c.named += countTerminators(m)
 	}
 }
 
@@ -89,7 +89,7 @@ func Cost(w io.Writer) error {
 			if o.Fault != nil {
 				return cli.Exit(cli.InternalError, fmt.Errorf("fault in Gyre itself: %s, %s: %s", name, algorithm, o.Fault.Text))
 			}
-			fmt.Fprintf(w, form, name, algorithm, fmt.Sprint(c.requests), fmt.Sprint(c.checks), fmt.Sprint(c.terminatorsNamed),
+			fmt.Fprintf(w, form, name, algorithm, fmt.Sprint(c.requests), fmt.Sprint(c.checks), fmt.Sprint(c.named),
 				fmt.Sprint(c.entries), fmt.Sprint(o.Report.Creates+o.Report.Deletes))
 			name = ""
 		}
