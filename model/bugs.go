@@ -161,6 +161,7 @@ func ParseBugs(text string) (Bugs, error) {
 	if text == "" {
 		return s, nil
 	}
+	// Only bugs that some release can switch on are accepted.
 	rows := slices.DeleteFunc(baseCatalogue(), func(i BugInfo) bool { return i.Releases == nil })
 	for word := range strings.SplitSeq(text, ",") {
 		at := slices.IndexFunc(rows, func(i BugInfo) bool { return i.matchesName(strings.TrimSpace(word)) })

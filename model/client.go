@@ -81,6 +81,7 @@ func ParseClient(text string) (Client, error) {
 	for _, c := range clientNames() {
 		names = append(names, c.name)
 		rest, ok := strings.CutPrefix(text, c.name)
+		// The text must be this client's name, alone or followed by a dash and a version.
 		if !ok || rest != "" && rest[0] != '-' {
 			continue
 		}

@@ -64,18 +64,19 @@ type ClientFaultInfo struct {
 func ClientCatalogue() []ClientFaultInfo {
 	rows, all := baseClientCatalogue(), facts.All()
 	for i := range rows {
-		r := &rows[i]
-		for _, f := range all {
-			if f.ID != r.ID {
+		row := &rows[i]
+		for _, fact := range all {
+			if fact.ID != row.ID {
 				continue
 			}
-			r.Issue, r.Predicted, r.Versions = f.Issue, f.Issue == "none", f.Versions()
-			for k, span := range f.Ranges {
-				in := ClientVersions{Client: f.In, From: cmp.Or(span.First, "v0.0.0")}
-				if k < len(f.Fixed) {
-					in.Fixed = f.Fixed[k]
+			// A bug without an issue was found by reading the code, and is only predicted.
+			row.Issue, row.Predicted, row.Versions = fact.Issue, fact.Issue == "none", fact.Versions()
+			for k, span := range fact.Ranges {
+				versions := ClientVersions{Client: fact.In, From: cmp.Or(span.First, "v0.0.0")}
+				if k < len(fact.Fixed) {
+					versions.Fixed = fact.Fixed[k]
 				}
-				r.In = append(r.In, in)
+				row.In = append(row.In, versions)
 			}
 		}
 	}

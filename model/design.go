@@ -116,8 +116,9 @@ func MendNames() []string {
 // Mended reports whether a controller or router has a fix. Only nodes that run ziti-gossip have any.
 func (c *Config) Mended(m Mends) bool { return c.Release == ZitiGossip && c.Params.Design.Mends.Has(m) }
 
-// Program returns the i-th SDK host as modified by the fixes, and the fixes. Programs have no release, so they
-// have the fixes in every run with ziti-gossip.
+// Program returns the configuration of the i-th application that hosts with an SDK, and the proposed fixes (Mends)
+// that apply to it. The fixes apply only in a run with ziti-gossip. Two of them change the configuration:
+// MendClients removes the SDK's known bugs, and MendSigned gives it sessions that every controller can verify.
 func (c *Config) Program(i int) (SDKHost, Mends) {
 	host, mends := c.Hosted[i], c.Params.Design.Mends
 	if !c.Gossips() {
@@ -167,6 +168,7 @@ func (s *Mends) Set(text string) error {
 		}
 		named |= 1 << i
 	}
+	// After "all" the named fixes are taken away, and otherwise they are added to the empty set.
 	*s = base ^ named
 	return nil
 }
@@ -221,7 +223,8 @@ func defaultDesign() Design {
 	return d
 }
 
-// knobs returns the settings of ziti-gossip that can be changed by name. They point into d.
+// knobs returns the settings of the design ziti-gossip that a user can change by name: one for each open design
+// decision (Question), the set of fixes, and two durations. Each Knob points into d, so setting it changes d.
 func (d *Design) knobs() []Knob {
 	const prefix = "ziti-gossip: "
 	var list []Knob

@@ -264,6 +264,7 @@ func (m Msg) Canon(c *sim.Canon) {
 		m.render(c)
 		return
 	}
+	// Pack the small fields into one number.
 	c.Int("", int64(m.Code)|int64(m.Flags)<<8|int64(m.From)<<16|int64(m.State)<<24|int64(m.N)<<32)
 	c.Ref("", ClassService, uint64(m.Service))
 	c.Node("", m.Router)
@@ -305,6 +306,7 @@ func (m Msg) render(c *sim.Canon) {
 	}
 	m.Flags.render(c)
 	c.Opt("req", int64(m.Req))
+	// Index and Aux mean different things for each kind of message, so their labels come from tables.
 	if label := m.Kind.label(indexLabels[:], "index"); label == sessionLabel && m.Index != 0 {
 		c.Ref(label, ClassToken, m.Index)
 	} else {

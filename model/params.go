@@ -233,8 +233,9 @@ func (k Knob) Value() string {
 	return strconv.FormatInt(*k.count, 10)
 }
 
-// minDuration returns the smallest value of a duration parameter. It is 0 where 0 has a meaning, such as at once
-// or forever. Latencies need at least a microsecond. Periods need a millisecond, or a run would do little else.
+// minDuration returns the smallest value that a user may give this duration parameter. It is 0 where 0 has a
+// meaning, such as at once or forever. Latencies need at least a microsecond. Periods need a millisecond, or a run
+// would do little else.
 func (k Knob) minDuration() sim.Duration {
 	switch k.Name {
 	case "jitter", "commit-timeout", "validate-age", "validate-guard", "handler-min", "handler-max", "apply-cost",
@@ -275,36 +276,37 @@ const countMax = 1 << 20
 // If the name is unknown, the error lists all names.
 func (p *Params) Set(name, value string) error {
 	names := []string{}
-	for _, k := range p.AllKnobs() {
-		names = append(names, k.Name)
-		if k.Name != name {
+	for _, knob := range p.AllKnobs() {
+		names = append(names, knob.Name)
+		if knob.Name != name {
 			continue
 		}
-		if k.words != nil {
-			if err := k.words.Set(value); err != nil {
+		// A parameter is one of three kinds: a choice of words, a duration, or a count.
+		if knob.words != nil {
+			if err := knob.words.Set(value); err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 			return nil
 		}
-		if k.duration != nil {
+		if knob.duration != nil {
 			d, err := sim.ParseDuration(value)
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			if d < k.minDuration() {
-				return fmt.Errorf("%s: %s is too short (at least %s)", name, d, k.minDuration())
+			if d < knob.minDuration() {
+				return fmt.Errorf("%s: %s is too short (at least %s)", name, d, knob.minDuration())
 			}
-			*k.duration = d
+			*knob.duration = d
 			return nil
 		}
 		n, err := strconv.ParseInt(value, 10, 32)
-		if err != nil || n < k.minCount() {
-			return fmt.Errorf("%s: bad count %q: write a whole number from %d", name, value, k.minCount())
+		if err != nil || n < knob.minCount() {
+			return fmt.Errorf("%s: bad count %q: write a whole number from %d", name, value, knob.minCount())
 		}
-		if n > k.maxCount() {
-			return fmt.Errorf("%s: %d is too many (at most %d)", name, n, k.maxCount())
+		if n > knob.maxCount() {
+			return fmt.Errorf("%s: %d is too many (at most %d)", name, n, knob.maxCount())
 		}
-		*k.count = n
+		*knob.count = n
 		return nil
 	}
 	return fmt.Errorf("unknown setting %q (have %s)", name, strings.Join(names, ", "))

@@ -118,6 +118,7 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	base, found := Algorithm{}, false
 	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm()) {
 		rest, ok := strings.CutPrefix(name, a.Name)
+		// Take the longest name that fits, so that ziti-1.4.0-pre is not read as a variant of ziti-1.4.0.
 		if ok && (rest == "" || rest[0] == '+' || rest[0] == '-') && len(a.Name) > len(base.Name) {
 			base, found = a, true
 		}
@@ -126,7 +127,7 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 		return base, found
 	}
 	bugs, without, _ := strings.Cut(name[len(base.Name):], "-")
-	b, err := ParseBugs(strings.ReplaceAll(strings.TrimPrefix(bugs, "+"), "+", ","))
+	bugSet, err := ParseBugs(strings.ReplaceAll(strings.TrimPrefix(bugs, "+"), "+", ","))
 	if err != nil {
 		return base, false
 	}
@@ -134,8 +135,9 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	if err != nil {
 		return base, false
 	}
-	v, err := base.Variant(b, cures, suspects)
-	return v, err == nil && v.Name == name
+	variant, err := base.Variant(bugSet, cures, suspects)
+	// Variant builds the canonical name, so this rejects any other spelling or order.
+	return variant, err == nil && variant.Name == name
 }
 
 // Variant returns the algorithm with some bugs switched on, safeguards of the reference switched off, and
@@ -153,6 +155,7 @@ func (a Algorithm) Variant(bugs Bugs, without Cures, cured Suspects) (Algorithm,
 	if cured != 0 && a.Release != Ziti210 {
 		return a, fmt.Errorf("%s has no suspects to be without (ziti-2.1.0 has)", a.Name)
 	}
+	// Go back to the plain name of the release, and append all differences to it below.
 	for _, x := range Algorithms() {
 		if x.Release == a.Release {
 			a.Name = x.Name

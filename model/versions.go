@@ -32,50 +32,54 @@ func AllVersions() []Versions {
 
 // mapToRelease finds the release of the model that stands for a range of OpenZiti versions, and computes how those
 // versions differ from it: in the bugs that they have, and in their settings.
-func mapToRelease(r facts.Release, rows []BugInfo) Versions {
-	v := Versions{First: r.First, Last: r.Last, Release: Ziti100}
+func mapToRelease(r facts.Release, catalogue []BugInfo) Versions {
+	versions := Versions{First: r.First, Last: r.Last, Release: Ziti100}
+	// r.Facts lists what is true of these versions: ids of bugs, names of features, and names of the model's releases
+	// that they have reached. The newest of those releases is the match.
 	has := map[string]bool{}
 	for id := range strings.FieldsSeq(r.Facts) {
 		has[id] = true
 	}
 	for _, a := range Algorithms() {
 		if has[a.Name] {
-			v.Release = a.Release
+			versions.Release = a.Release
 		}
 	}
-	inherent := v.Release.SDKBugs()
-	for i := range rows {
-		b := rows[i].Bug
-		if rows[i].Name != "" {
+	// inherent collects the bugs that the model's release always has. Extra and Fixed are the differences from it.
+	inherent := versions.Release.SDKBugs()
+	for i := range catalogue {
+		bug := catalogue[i].Bug
+		if catalogue[i].Name != "" {
 			continue // no version is told apart by it
 		}
-		if slices.Contains(rows[i].Inherent, v.Release) {
-			inherent = inherent.With(b)
+		if slices.Contains(catalogue[i].Inherent, versions.Release) {
+			inherent = inherent.With(bug)
 		}
 		switch {
-		case has[b.String()] && !inherent.Has(b):
-			v.Extra = v.Extra.With(b)
-		case !has[b.String()] && inherent.Has(b):
-			v.Fixed = v.Fixed.With(b)
+		case has[bug.String()] && !inherent.Has(bug):
+			versions.Extra = versions.Extra.With(bug)
+		case !has[bug.String()] && inherent.Has(bug):
+			versions.Fixed = versions.Fixed.With(bug)
 		}
 	}
-	v.HA = has["ha.enabled"]
-	if v.Release == Ziti118 && !v.HA {
-		v.Set = append(v.Set, "ha=1")
+	versions.HA = has["ha.enabled"]
+	if versions.Release == Ziti118 && !versions.HA {
+		versions.Set = append(versions.Set, "ha=1")
 	}
-	if has["raft-timeouts"] && v.Release < Ziti140Pre {
-		v.Set = append(v.Set, "raft-heartbeat=3s", "raft-election=5s", "raft-lease=3s")
+	if has["raft-timeouts"] && versions.Release < Ziti140Pre {
+		versions.Set = append(versions.Set, "raft-heartbeat=3s", "raft-election=5s", "raft-lease=3s")
 	}
-	if has["snapshot-every"] && v.Release < Ziti180 {
-		v.Set = append(v.Set, "snapshot-every=500")
+	if has["snapshot-every"] && versions.Release < Ziti180 {
+		versions.Set = append(versions.Set, "snapshot-every=500")
 	}
-	if v.Fixed.Has(B26) {
-		v.Fixed, v.Set = v.Fixed&^BugsOf(B26), append(v.Set, "leader-confirms=1")
+	// The fix of bug B26 is available as a setting, so it need not be reported as a difference.
+	if versions.Fixed.Has(B26) {
+		versions.Fixed, versions.Set = versions.Fixed&^BugsOf(B26), append(versions.Set, "leader-confirms=1")
 	}
-	if !has["pre-vote"] && v.Release == Ziti110 {
-		v.Set = append(v.Set, "pre-vote=0")
+	if !has["pre-vote"] && versions.Release == Ziti110 {
+		versions.Set = append(versions.Set, "pre-vote=0")
 	}
-	return v
+	return versions
 }
 
 // Algorithm returns the model's release that represents these versions.
@@ -93,8 +97,9 @@ func (v Versions) switchableBugs() Bugs {
 	return on
 }
 
-// Differences says which flags make the model's release behave like these versions, and what no flag can change. The
-// parameter set has the settings to name.
+// Differences describes for the user how these OpenZiti versions differ from the model's release that stands for
+// them: the flags that close the gap, and the bugs that no flag can add or remove. set lists the name=value
+// settings to show as --set flags.
 func (v Versions) Differences(set []string) string {
 	var parts, flags []string
 	if on := v.switchableBugs(); on != 0 {
@@ -129,26 +134,27 @@ func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok boo
 	if wanted == nil {
 		return Algorithm{}, "", false
 	}
-	row := versionsContaining(wanted)
-	row.HA = row.HA && !hasSetting(chosen, "ha")
-	a = row.Algorithm()
-	as, known := facts.Known("ziti", name)
+	versions := versionsContaining(wanted)
+	// Suggest the setting ha only if the user has not chosen it.
+	versions.HA = versions.HA && !hasSetting(chosen, "ha")
+	a = versions.Algorithm()
+	nearest, known := facts.Known("ziti", name)
 	switch {
-	case slices.Compare(wanted, facts.Numbers(row.First)) < 0:
+	case slices.Compare(wanted, facts.Numbers(versions.First)) < 0:
 		note = fmt.Sprintf("%s is older than any version in the model, and is played as the nearest, %s", name, a.Name)
 	case known == facts.Released:
 		note = fmt.Sprintf("%s is played as %s", name, a.Name)
 	case known == facts.Newer:
 		note = fmt.Sprintf("%s is newer than what Gyre knows, of %s. It is played as %s: %s", name, facts.Read("ziti").Day,
-			as, a.Name)
+			nearest, a.Name)
 	default:
-		note = fmt.Sprintf("%s is in no release. It is played as %s: %s", name, as, a.Name)
+		note = fmt.Sprintf("%s is in no release. It is played as %s: %s", name, nearest, a.Name)
 	}
-	row.Extra = row.switchableBugs() // the answer says when what the model lacks matters
-	if d := row.Differences(SettingsOf(name, chosen...)); d != "" {
+	versions.Extra = versions.switchableBugs() // the answer says when what the model lacks matters
+	if d := versions.Differences(SettingsOf(name, chosen...)); d != "" {
 		note += " (" + d + ")"
 	}
-	if on := row.switchableBugs(); on != 0 {
+	if on := versions.switchableBugs(); on != 0 {
 		var err error
 		a, err = a.Variant(on, 0, 0)
 		sim.Assert(err == nil, "versions: %v", err)
@@ -198,8 +204,9 @@ func versionsContaining(version []uint64) Versions {
 // Older reports whether a version of OpenZiti is older than another, both written as in 1.6.8 or 2.0.0-pre4.
 func Older(a, b string) bool { return facts.Older(a, b) }
 
-// RunAs resolves the release that a scenario gives a node: an algorithm by its name, or a version of OpenZiti.
-// version is a number that orders OpenZiti's versions, and is 0 for an algorithm.
+// RunAs resolves a name that a scenario gives as a node's release: the name of an algorithm, or a version of
+// OpenZiti. version is a number that orders OpenZiti's versions, and is 0 for an algorithm. ok is false if the
+// name is neither.
 func RunAs(name string) (a Algorithm, version uint64, ok bool) {
 	a, ok = LookupAlgorithm(name)
 	if ok {

@@ -21,7 +21,8 @@ func (l *replica) enqueueCommitted(entries []*raftpb.Entry) {
 	l.queue = append(l.queue, entries...)
 }
 
-// setApplyTimer computes when the first entry of the queue is due, and sets the timer.
+// setApplyTimer computes when the next committed entry is to be applied, after the simulated cost and lag, and
+// arms the timer for that. If no entry is waiting, it cancels the timer.
 func (l *replica) setApplyTimer() {
 	if len(l.queue) == 0 {
 		if l.applyDue > l.now && l.applyDue != sim.Never {
@@ -39,21 +40,22 @@ func (l *replica) setApplyTimer() {
 // applyDueEntries applies the queued entries whose simulated apply time has come, and compacts the log if it has
 // grown too long. It reports whether it applied anything.
 func (l *replica) applyDueEntries() bool {
-	n := 0
-	for n < len(l.queue) && l.applyDue <= l.now {
-		l.applyEntry(l.queue[n])
-		n++
+	applied := 0
+	for applied < len(l.queue) && l.applyDue <= l.now {
+		l.applyEntry(l.queue[applied])
+		applied++
 		l.applyAt = l.now
 		l.applyDue = l.now.Add(l.cfg.Params.ApplyCost + l.lag)
 	}
-	if n == 0 {
+	if applied == 0 {
 		return false
 	}
-	l.ackApplied(l.queue[:n])
-	rest := copy(l.queue, l.queue[n:])
+	l.ackApplied(l.queue[:applied])
+	rest := copy(l.queue, l.queue[applied:])
 	clear(l.queue[rest:])
 	l.queue = l.queue[:rest]
 	l.setApplyTimer()
+	// disk.base is the index at which the log begins. Compact when twice as many applied entries as needed are kept.
 	if keep := l.trailingLogs(); l.disk.applied > l.disk.base+2*keep {
 		l.compact(l.disk.applied - keep)
 	}
@@ -110,8 +112,9 @@ func (l *replica) completeProposal(t Ticket, index uint64) {
 	}
 }
 
-// applyConfChange applies a membership change. It saves the membership before the host saves the applied index. If the
-// process crashes in between, the entry is applied again, without effect.
+// applyConfChange applies a committed membership change, and reports whether it was new. It saves the membership
+// before the host saves the applied index. If the process crashes in between, the entry is applied again, without
+// effect.
 func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 	if e.GetIndex() <= l.disk.conf.index {
 		return false
@@ -122,6 +125,7 @@ func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 	state := l.node.ApplyConfChange(&cc)
 	l.disk.conf = membership{index: e.GetIndex(), voters: state.GetVoters(), learners: state.GetLearners()}
 	l.saveConf()
+	// leadTerm is not 0 while this member leads.
 	if l.leadTerm != 0 {
 		l.updatePeers()
 	}

@@ -41,6 +41,7 @@ func (l *replica) Canon(c *sim.Canon) {
 	if l.armed != 0 {
 		c.When("armed", l.armed)
 	}
+	// A leader has other state than a follower. The labels only name the values in a rendered state.
 	if l.leadTerm != 0 {
 		l.canonLeader(c)
 		return

@@ -23,6 +23,7 @@ const withGens = 1 << 32
 // come first, after the marker withGens.
 func encodeCommand(p proposal, e *model.Entry) []byte {
 	b := make([]byte, 0, 32+8*len(e.Terms)+6*len(e.Gens))
+	// Generations are the fencing tokens that only the reference algorithm uses.
 	if e.Gen != 0 || len(e.Gens) > 0 {
 		b = binary.AppendUvarint(b, withGens)
 		b = binary.AppendUvarint(b, e.Gen)
@@ -51,6 +52,8 @@ func encodeCommand(p proposal, e *model.Entry) []byte {
 func decodeCommand(b []byte) (p proposal, e *model.Entry, ok bool) {
 	r := decoder{b: b, ok: true}
 	e = &model.Entry{}
+	// The first number is the proposer's node id, or the marker withGens, after which optional generations come first.
+	// The argument of readUvarint is the largest valid value.
 	node := r.readUvarint(withGens)
 	if node == withGens {
 		r.readGenerations(e)
@@ -66,6 +69,7 @@ func decodeCommand(b []byte) (p proposal, e *model.Entry, ok bool) {
 	e.Router = sim.NodeID(r.readUvarint(1<<32 - 1))
 	e.Source = sim.NodeID(r.readUvarint(1<<32 - 1))
 	e.Term = model.TermID(r.readUvarint(1<<64 - 1))
+	// The rest is a list of n terminator ids of 8 bytes each.
 	n := r.readUvarint(uint64(len(r.b)) / 8)
 	if !r.ok || uint64(len(r.b)) != 8*n {
 		return proposal{}, nil, false

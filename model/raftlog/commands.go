@@ -9,13 +9,14 @@ import (
 	"gyre/sim"
 )
 
-// Propose implements Log. It appends the command to the leader's log, and returns a ticket under which
-// Host.Outcome later reports the result. It refuses if this member does not lead, or is transferring leadership.
+// Propose appends a command to the leader's log, and returns a ticket under which Host.Outcome later reports the
+// result. It refuses if this member does not lead, or is transferring leadership.
 func (l *replica) Propose(now sim.Time, e *model.Entry, out *sim.Outbox[model.Msg]) (Ticket, model.Code) {
 	l.now, l.out = now, out
 	if code := l.checkLeadership(); code != model.OK {
 		return 0, code
 	}
+	// An idle leader bypasses the raft engine, which has to catch up first.
 	l.leaveIdle()
 	l.tickets++
 	t := l.tickets
@@ -43,9 +44,9 @@ func (l *replica) checkLeadership() model.Code {
 	return model.OK
 }
 
-// Elect implements Log. The member campaigns like the target of a leadership transfer: without a pre-vote, and
-// with a request that overrides the voters' leader lease. Otherwise a healthy leader would win every such
-// election.
+// Elect forces this member to start an election, unless it leads. It campaigns like the target of a leadership
+// transfer: without a pre-vote, and with a request that overrides the voters' leader lease. Otherwise a healthy
+// leader would win every such election.
 func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
 	if l.leadTerm == 0 {
@@ -80,6 +81,7 @@ func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Ms
 		}
 	})
 	if target == 0 {
+		// Other is the code for an unspecific error.
 		return model.Other
 	}
 	l.node.TransferLeader(target)
@@ -89,8 +91,9 @@ func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Ms
 	return model.OK
 }
 
-// Member implements Log. Only one change at a time is possible. The next one waits, as in hashicorp/raft, and is
-// dropped if this member stops leading. It returns Other if no voter would be left.
+// Member asks the leader to change the membership: node joins (as a learner, if that is set) or leaves. Only one
+// change at a time is possible. The next one waits, as in hashicorp/raft, and is dropped if this member stops
+// leading. It returns the error code Other if no voter would be left.
 func (l *replica) Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
 	if code := l.checkLeadership(); code != model.OK {

@@ -82,8 +82,8 @@ func (l *replica) saveSnapshot(s snapshot) {
 	})
 }
 
-// saveEntries appends entries, on disk and in memory. It first erases a conflicting tail, beginning with the last
-// entry. So a crash leaves a shorter log, and never a mixture of two.
+// saveEntries appends raft entries to the log, on disk and in memory. It first erases a conflicting tail,
+// beginning with the last entry, so that a crash leaves a shorter log, and never a mixture of two.
 func (l *replica) saveEntries(entries []*raftpb.Entry) {
 	first := entries[0].GetIndex()
 	for i := l.disk.last(); i > first; i-- {
@@ -93,6 +93,7 @@ func (l *replica) saveEntries(entries []*raftpb.Entry) {
 	for _, e := range entries {
 		i := e.GetIndex()
 		chain := l.disk.chainAt(i)
+		// The record has the entry's term in Aux, and the hash of the log up to it in Req.
 		l.out.Save(fileEntries, i, model.Msg{
 			Kind: model.Record, Index: i, Aux: e.GetTerm(), Req: chain, Body: savedEntry{e},
 		})
@@ -135,9 +136,11 @@ func (l *replica) noteAppended(index uint64) {
 // log begins, or false if there is no log. If a crash interrupted the installation of a snapshot, stale entries
 // remain on disk, and are erased here.
 func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
-	s := l.disk
+	store := l.disk
+	// Records are generic messages. That of the vote has the term in Index and the candidate in Peer. Those of
+	// snapshots and entries have the term in Aux and the chain hash in Req.
 	if m, ok := disk.Get(fileState, slotVote); ok {
-		s.term, s.vote = m.Index, uint64(m.Peer)
+		store.term, store.vote = m.Index, uint64(m.Peer)
 	}
 	m, ok := disk.Get(fileSnapshot, 0)
 	if !ok {
@@ -146,22 +149,23 @@ func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 	}
 	body := m.Body.(*savedSnapshot)
 	snap := snapshot{index: m.Index, term: m.Aux, chain: m.Req, conf: body.conf, state: body.state}
-	s.reset(snap)
-	s.applied, s.erased = 0, snap.index+1
-	s.term = max(s.term, snap.term)
+	store.reset(snap)
+	store.applied, store.erased = 0, snap.index+1
+	store.term = max(store.term, snap.term)
 	if m, ok := disk.Get(fileState, slotConf); ok && m.Index > snap.index {
-		s.conf = *m.Body.(*membership)
+		store.conf = *m.Body.(*membership)
 	}
-	slots := disk.Slots(fileEntries)
-	if len(slots) > 0 && slots[0] <= snap.index {
+	indexes := disk.Slots(fileEntries)
+	// Entries that reach back to the snapshot must agree with its last entry. Otherwise they belong to the old log.
+	if len(indexes) > 0 && indexes[0] <= snap.index {
 		if at, ok := disk.Get(fileEntries, snap.index); !ok || at.Aux != snap.term {
-			for i := len(slots) - 1; i >= 0; i-- {
-				l.out.Erase(fileEntries, slots[i])
+			for i := len(indexes) - 1; i >= 0; i-- {
+				l.out.Erase(fileEntries, indexes[i])
 			}
-			slots = nil
+			indexes = nil
 		}
 	}
-	l.loadEntries(disk, slots)
+	l.loadEntries(disk, indexes)
 	return snap, true
 }
 
@@ -169,20 +173,21 @@ func (l *replica) loadFromDisk(disk *sim.Disk[model.Msg]) (snapshot, bool) {
 // hashes. A first entry that does not directly follow the snapshot was left by a compaction, and becomes the base
 // of the log.
 func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
-	s := l.disk
-	for n, slot := range indexes {
-		m, _ := disk.Get(fileEntries, slot)
+	store := l.disk
+	for n, index := range indexes {
+		// The record has the entry's term in Aux, and the hash of the log up to it (the chain hash) in Req.
+		record, _ := disk.Get(fileEntries, index)
 		if n == 0 {
-			s.erased = slot
-			if slot != s.base+1 {
-				s.base, s.baseTerm, s.baseHash = slot, m.Aux, m.Req
+			store.erased = index
+			if index != store.base+1 {
+				store.base, store.baseTerm, store.baseHash = index, record.Aux, record.Req
 				continue
 			}
 		}
-		sim.Assert(slot == s.last()+1, "raft: entry %d on disk follows %d", slot, s.last())
-		e := m.Body.(savedEntry).e
-		sim.Assert(s.chainHash(s.chainAt(s.last()), e) == m.Req, "raft: entry %d on disk is of another log", slot)
-		s.entries = append(s.entries, e)
-		s.chains = append(s.chains, m.Req)
+		sim.Assert(index == store.last()+1, "raft: entry %d on disk follows %d", index, store.last())
+		e := record.Body.(savedEntry).e
+		sim.Assert(store.chainHash(store.chainAt(store.last()), e) == record.Req, "raft: entry %d on disk is of another log", index)
+		store.entries = append(store.entries, e)
+		store.chains = append(store.chains, record.Req)
 	}
 }

@@ -33,6 +33,7 @@ func (l *replica) filterMessage(m *raftpb.Message) *raftpb.Message {
 			}
 		}
 	case raftpb.MsgAppResp:
+		// A follower rejects entries that it had confirmed to this leader, so it has lost its log.
 		if m.GetReject() && l.leadTerm != 0 && m.GetTerm() == l.leadTerm &&
 			m.GetRejectHint() < l.progress(m.GetFrom()).Match {
 			l.resetProgress(m.GetFrom())
@@ -54,6 +55,8 @@ func (l *replica) maybeResumeVoting(m *raftpb.Message) {
 // only for a member that joins, so the member is removed and added again, in this leader's view only. In between
 // the quorum may be smaller, and must not commit anything. If it could, the leader steps down instead.
 func (l *replica) resetProgress(id uint64) {
+	// With an even number of voters, removing one shrinks the quorum. Two quorum checks in a row force a step-down,
+	// because the first clears the record of who was active.
 	if voters := len(l.disk.conf.voters); l.committed < l.disk.last() && voters%2 == 0 && l.isVoter(id) {
 		l.checkQuorum()
 		l.checkQuorum()

@@ -77,14 +77,16 @@ func (l *replica) quorumActive() bool {
 	return active > len(l.disk.conf.voters)/2
 }
 
-// leaveIdle takes the leader off the idle fast path. It replays the ticks and heartbeat responses that the engine
-// has missed, so it must precede any other use of the engine.
+// leaveIdle ends the optimization by which a leader with nothing to replicate sends heartbeats without calling the
+// raft engine. It replays the ticks and heartbeat responses that the engine has missed, so it must precede any
+// other use of the engine.
 func (l *replica) leaveIdle() {
 	if !l.idle.on {
 		return
 	}
 	l.idle.on = false
 	counted := l.idle.startTicks
+	// A quorum check has passed meanwhile: take the engine through one, by ticking to the end of the lease.
 	if l.idle.quorumChecked {
 		l.replayHeartbeatResponses(func(*peer) bool { return true }) // or the check would end the leadership
 		for ; counted < l.leaseTicks()-1; counted++ {

@@ -241,6 +241,7 @@ func (n *leanRaft) ApplyConfChange(cc raftpb.ConfChangeI) *raftpb.ConfState {
 	for i < len(n.members) && n.members[i].id < id {
 		i++
 	}
+	// s is the existing member or nil, and i its position in the sorted list.
 	switch s := n.findMember(id); {
 	case change.GetType() == raftpb.ConfChangeRemoveNode:
 		if s != nil {

@@ -69,14 +69,14 @@ func (n *leanRaft) campaign(kind campaignType) {
 		n.vote = n.self
 	}
 	for i := range n.members {
-		s := &n.members[i]
-		s.vote = votePending
+		member := &n.members[i]
+		member.vote = votePending
 		switch {
-		case s.IsLearner:
-		case s.id == n.self:
-			n.send(response, s.id).term = term
+		case member.IsLearner:
+		case member.id == n.self:
+			n.send(response, member.id).term = term
 		default:
-			msg := n.send(request, s.id)
+			msg := n.send(request, member.id)
 			msg.term, msg.index = term, n.lastIndex()
 			msg.logTerm, _ = n.termAt(msg.index)
 			if kind == campaignTransfer {

@@ -13,12 +13,12 @@ import (
 func (n *leanRaft) becomeLeader() {
 	n.becomeRole(raft.StateLeader, n.term, n.self)
 	for i := range n.members {
-		s := &n.members[i]
-		s.Progress = tracker.Progress{
-			Next: n.lastIndex() + 1, IsLearner: s.IsLearner, Inflights: tracker.NewInflights(maxInflightMsgs, 0),
+		member := &n.members[i]
+		member.Progress = tracker.Progress{
+			Next: n.lastIndex() + 1, IsLearner: member.IsLearner, Inflights: tracker.NewInflights(maxInflightMsgs, 0),
 		}
-		if s.id == n.self {
-			s.Match, s.State, s.RecentActive = n.lastIndex(), tracker.StateReplicate, true
+		if member.id == n.self {
+			member.Match, member.State, member.RecentActive = n.lastIndex(), tracker.StateReplicate, true
 		}
 	}
 	n.appendEntry(raftpb.EntryNormal, nil)
@@ -74,25 +74,25 @@ func (n *leanRaft) bcastAppend(sendIfEmpty bool) {
 // maybeSendAppend sends a member its next entries, or a snapshot if they have been compacted, and reports whether
 // it sent anything. It sends nothing while flow control pauses the member. With sendIfEmpty it also sends a
 // message without entries, which conveys the commit index.
-func (n *leanRaft) maybeSendAppend(s *leanMember, sendIfEmpty bool) bool {
-	if s.IsPaused() {
+func (n *leanRaft) maybeSendAppend(member *leanMember, sendIfEmpty bool) bool {
+	if member.IsPaused() {
 		return false
 	}
-	logTerm, ok := n.termAt(s.Next - 1)
+	logTerm, ok := n.termAt(member.Next - 1)
 	if !ok {
-		return n.maybeSendSnapshot(s)
+		return n.maybeSendSnapshot(member)
 	}
 	var entries []*raftpb.Entry
-	if s.State != tracker.StateReplicate || !s.Inflights.Full() {
-		entries = n.entriesFrom(s.Next)
+	if member.State != tracker.StateReplicate || !member.Inflights.Full() {
+		entries = n.entriesFrom(member.Next)
 	}
 	if len(entries) == 0 && !sendIfEmpty {
 		return false
 	}
-	msg := n.send(raftpb.MsgApp, s.id)
-	msg.index, msg.logTerm, msg.commit, msg.Entries = s.Next-1, logTerm, n.committed, entries
-	s.SentEntries(len(entries), 0)
-	s.SentCommit(n.committed)
+	msg := n.send(raftpb.MsgApp, member.id)
+	msg.index, msg.logTerm, msg.commit, msg.Entries = member.Next-1, logTerm, n.committed, entries
+	member.SentEntries(len(entries), 0)
+	member.SentCommit(n.committed)
 	return true
 }
 
@@ -133,53 +133,53 @@ func (n *leanRaft) ReportSnapshot(to uint64, _ raft.SnapshotStatus) {
 // handleAppendResponse handles a MsgAppResp on the leader. It updates the member's progress, commits what a quorum
 // now has, and sends the member what it still lacks. If the member is the target of a leadership transfer and has
 // caught up, it is told to campaign.
-func (n *leanRaft) handleAppendResponse(s *leanMember, m *raftpb.Message) {
-	s.RecentActive = true
+func (n *leanRaft) handleAppendResponse(member *leanMember, m *raftpb.Message) {
+	member.RecentActive = true
 	index := m.GetIndex()
 	if m.GetReject() {
-		n.handleAppendRejection(s, m)
+		n.handleAppendRejection(member, m)
 		return
 	}
-	if !s.MaybeUpdate(index) && (s.Match != index || s.State != tracker.StateProbe) {
+	if !member.MaybeUpdate(index) && (member.Match != index || member.State != tracker.StateProbe) {
 		return // a stale response
 	}
 	switch {
-	case s.State == tracker.StateReplicate:
-		s.Inflights.FreeLE(index)
-	case s.State == tracker.StateProbe:
-		s.BecomeReplicate()
-	case s.Match >= n.disk.base: // it was waiting for a snapshot, but can now be served from the log
-		s.BecomeProbe()
-		s.BecomeReplicate()
+	case member.State == tracker.StateReplicate:
+		member.Inflights.FreeLE(index)
+	case member.State == tracker.StateProbe:
+		member.BecomeReplicate()
+	case member.Match >= n.disk.base: // it was waiting for a snapshot, but can now be served from the log
+		member.BecomeProbe()
+		member.BecomeReplicate()
 	}
-	isPeer := s.id != n.self
+	isPeer := member.id != n.self
 	if n.maybeCommit() {
 		n.bcastAppend(true)
-	} else if isPeer && s.CanBumpCommit(n.committed) {
-		n.maybeSendAppend(s, true)
+	} else if isPeer && member.CanBumpCommit(n.committed) {
+		n.maybeSendAppend(member, true)
 	}
 	for more := isPeer; more; {
-		more = n.maybeSendAppend(s, false)
+		more = n.maybeSendAppend(member, false)
 	}
-	if s.id == n.leadTransferee && s.Match == n.lastIndex() {
-		n.send(raftpb.MsgTimeoutNow, s.id)
+	if member.id == n.leadTransferee && member.Match == n.lastIndex() {
+		n.send(raftpb.MsgTimeoutNow, member.id)
 	}
 }
 
 // handleAppendRejection handles a follower's rejection of a MsgApp. It moves the follower's next index back to
 // where the logs may match, according to the hint, and probes from there. It ignores stale rejections.
-func (n *leanRaft) handleAppendRejection(s *leanMember, m *raftpb.Message) {
+func (n *leanRaft) handleAppendRejection(member *leanMember, m *raftpb.Message) {
 	nextProbe := m.GetRejectHint()
 	if m.GetLogTerm() > 0 {
 		nextProbe, _ = n.findConflictByTerm(nextProbe, m.GetLogTerm())
 	}
-	if !s.MaybeDecrTo(m.GetIndex(), nextProbe) {
+	if !member.MaybeDecrTo(m.GetIndex(), nextProbe) {
 		return
 	}
-	if s.State == tracker.StateReplicate {
-		s.BecomeProbe()
+	if member.State == tracker.StateReplicate {
+		member.BecomeProbe()
 	}
-	n.maybeSendAppend(s, true)
+	n.maybeSendAppend(member, true)
 }
 
 // handleHeartbeatResponse marks a member as active, and resumes replication to it if it is behind.
@@ -228,10 +228,10 @@ func (n *leanRaft) Tick() {
 		n.checkQuorum()
 	}
 	for i := range n.members {
-		if s := &n.members[i]; n.role == raft.StateLeader && s.id != n.self {
-			commit := min(s.Match, n.committed)
-			n.send(raftpb.MsgHeartbeat, s.id).commit = commit
-			s.SentCommit(commit)
+		if member := &n.members[i]; n.role == raft.StateLeader && member.id != n.self {
+			commit := min(member.Match, n.committed)
+			n.send(raftpb.MsgHeartbeat, member.id).commit = commit
+			member.SentCommit(commit)
 		}
 	}
 }

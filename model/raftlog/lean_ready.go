@@ -50,8 +50,9 @@ func (o *readyState) init(n *leanRaft) {
 	o.storageApply.setHeader(raftpb.MsgStorageApply, n.self, raft.LocalApplyThread)
 }
 
-// send queues a message of the current term, and returns it so that the caller can fill in the other fields.
-// Responses to appends and votes are held back until the state they rely on is saved.
+// send queues a raft message of the current term, and returns it so that the caller can fill in the other fields.
+// Responses to appends and votes are held back until the state they rely on is saved. Messages are allocated in
+// batches (freeMsgs).
 func (n *leanRaft) send(kind raftpb.MessageType, to uint64) *messageBuf {
 	if len(n.freeMsgs) == 0 {
 		n.freeMsgs = make([]messageBuf, messageBatch)
@@ -111,6 +112,7 @@ func (n *leanRaft) Ready() (rd raft.Ready) {
 		n.msgs = append(n.msgs, &n.storageApply.Message)
 	}
 	rd.Messages = n.msgs
+	// Swap each list with its spare buffer, so that the caller can read this Ready while the next is collected.
 	n.msgs, n.spare[0] = n.spare[0][:0], n.msgs
 	n.msgsAfterAppend, n.spare[1] = n.spare[1][:0], n.msgsAfterAppend
 	return rd

@@ -49,18 +49,21 @@ func NewMonitor() *Monitor {
 // more. OpenZiti would lose the same entries, and the checker's properties show the effects.
 func (v *Monitor) DiskLost(sim.NodeID) { v.diskLost = true }
 
-// Observe takes a note of a node. It ignores all notes except NoteAppended, NoteApplied and NoteLeader. It panics with
-// a sim.Fault if a guarantee is broken.
+// Observe checks one event (note) that a member has emitted against raft's safety invariants. It handles appended
+// entries, applied entries and elections, and ignores everything else. It panics with a sim.Fault if an invariant
+// is broken.
 func (v *Monitor) Observe(node sim.NodeID, m *model.Msg) {
 	if v.diskLost {
 		return
 	}
 	switch m.Kind {
 	case model.NoteAppended:
+		// Aux is the entry's term, and Req the hash of the log up to it.
 		v.checkLogMatching(node, m.Index, entryID{term: m.Aux, chain: m.Req})
 	case model.NoteApplied:
 		v.checkAgreement(node, m)
 	case model.NoteLeader:
+		// On means that the node has become the leader, and Index is the term.
 		if m.Flags&model.On != 0 {
 			v.checkElection(node, m.Index)
 		}
@@ -69,31 +72,32 @@ func (v *Monitor) Observe(node sim.NodeID, m *model.Msg) {
 
 // checkLogMatching records that a node has appended an entry, and checks log matching: if two logs have an entry
 // with the same index and term, they are equal up to it.
-func (v *Monitor) checkLogMatching(node sim.NodeID, index uint64, m entryID) {
-	v.logOf(node).truncateAndAppend(index, m)
-	s := v.slots.recordAt(index)
-	if s == nil {
+func (v *Monitor) checkLogMatching(node sim.NodeID, index uint64, appended entryID) {
+	v.logOf(node).truncateAndAppend(index, appended)
+	record := v.slots.recordAt(index)
+	if record == nil {
 		return // too old to be remembered
 	}
-	for _, other := range s.versions {
-		if other.term == m.term {
-			if other.chain != m.chain {
+	for _, other := range record.versions {
+		if other.term == appended.term {
+			if other.chain != appended.chain {
 				sim.Fail("raft: log matching: node %d has another log up to index %d term %d",
-					node, index, m.term)
+					node, index, appended.term)
 			}
 			return
 		}
 	}
-	s.versions = append(s.versions, m)
+	record.versions = append(record.versions, appended)
 }
 
 // checkAgreement records that a node has applied an entry, and checks state machine safety: all members apply the
 // same entry at an index, with the same result.
 func (v *Monitor) checkAgreement(node sim.NodeID, m *model.Msg) {
-	s := v.slots.recordAt(m.Index)
-	if s == nil {
+	record := v.slots.recordAt(m.Index)
+	if record == nil {
 		return
 	}
+	// Hash the entry (m.Body) with its result (m.Code). m.Aux is the entry's term.
 	v.digest.Reset(0)
 	v.digest.Int("", int64(m.Code))
 	v.digest.Flag("", m.Body != nil)
@@ -101,17 +105,17 @@ func (v *Monitor) checkAgreement(node sim.NodeID, m *model.Msg) {
 		m.Body.Canon(v.digest)
 	}
 	command := v.digest.Sum()
-	if s.applied {
-		if s.term != m.Aux {
+	if record.applied {
+		if record.term != m.Aux {
 			sim.Fail("raft: agreement: node %d applied index %d of term %d, another one of term %d",
-				node, m.Index, m.Aux, s.term)
+				node, m.Index, m.Aux, record.term)
 		}
-		if s.command != command {
+		if record.command != command {
 			sim.Fail("raft: agreement: node %d applied another entry at index %d", node, m.Index)
 		}
 		return
 	}
-	s.applied, s.term, s.command = true, m.Aux, command
+	record.applied, record.term, record.command = true, m.Aux, command
 	if m.Index > v.maxApplied {
 		v.maxApplied, v.maxTermAtApply = m.Index, v.maxTerm
 	}
@@ -128,6 +132,7 @@ func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 	if term > windowMin {
 		delete(v.leaders, term-windowMin)
 	}
+	// Only a leader of a later term than any that can have committed maxApplied must have that entry.
 	if v.maxApplied == 0 || term <= v.maxTermAtApply {
 		return
 	}
@@ -135,13 +140,13 @@ func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 	sim.Assert(log.last() >= v.maxApplied,
 		"raft: leader completeness: node %d leads term %d with a log up to %d, %d is committed",
 		node, term, log.last(), v.maxApplied)
-	s, have := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
-	if s == nil || have.term == 0 {
+	record, have := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
+	if record == nil || have.term == 0 {
 		return // it was compacted: a snapshot covers it, which has only applied entries
 	}
-	sim.Assert(have.term == s.term,
+	sim.Assert(have.term == record.term,
 		"raft: leader completeness: node %d leads term %d with index %d of term %d, committed is term %d",
-		node, term, v.maxApplied, have.term, s.term)
+		node, term, v.maxApplied, have.term, record.term)
 }
 
 func (v *Monitor) logOf(node sim.NodeID) *logTail {

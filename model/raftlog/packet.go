@@ -109,6 +109,7 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	c.Count("", e.GetTerm(), term)
 	c.Int("", int64(e.GetType()))
 	exact := e.GetType() != raftpb.EntryNormal
+	// Same runs its function only if the fingerprint has to be exact.
 	c.Same(func(*sim.Canon) { exact = true })
 	if exact {
 		canonBytes(c, e.GetData())

@@ -108,6 +108,7 @@ func (l *replica) handleSoftState(s *raft.SoftState) {
 	leader := sim.NodeID(s.Lead)
 	leaderChanged := leader != l.leader
 	l.role, l.leader = s.RaftState, leader
+	// leadTerm is the term in which this member leads, or 0 if it does not.
 	l.leadTerm = 0
 	if s.RaftState == raft.StateLeader {
 		l.leadTerm = l.term

@@ -93,6 +93,7 @@ func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out
 	snap, hasLog := l.loadFromDisk(disk)
 	if !hasLog && l.isInitialMember() {
 		snap, hasLog = l.bootstrap(), true
+		// An empty disk after a restart means that the disk was lost, so voting is unsafe until the log has caught up.
 		if life > 1 {
 			l.noVoteUntil = now.Add(noVoteMax)
 		}
@@ -140,8 +141,9 @@ func (l *replica) bootstrap() snapshot {
 	return snap
 }
 
-// syncHost makes log and host agree after a restart. If the host is behind the start of the log, it catches up.
-// Otherwise the log continues where the host is.
+// syncHost makes the log and its state machine (the host) agree on the applied index after a restart. A host that
+// is behind the snapshot with which the log begins catches up: from the snapshot's state, or, in a new cluster, by
+// applying empty entries. Otherwise the log continues where the host is.
 func (l *replica) syncHost(snap snapshot) {
 	if l.host.Applied() < snap.index {
 		if snap.state != nil {
@@ -190,6 +192,7 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 		}
 		return
 	}
+	// Bring the engine up to date with the heartbeats and ticks that have bypassed it.
 	l.leaveIdle()
 	l.replayTicks()
 	l.incoming = snapshot{state: p.state}

@@ -104,7 +104,9 @@ func (l *replica) maybeCampaign() bool {
 	return true
 }
 
-// tickLeader is the periodic work of a leader: it checks its lease, sends heartbeats, and repeats lost snapshots.
+// tickLeader is the periodic work of a leader: it steps down if no quorum has answered within the lease, sends
+// heartbeats, and repeats lost snapshots. leadTerm is 0 once this member no longer leads. An idle leader resends
+// cached heartbeats without calling the raft engine.
 func (l *replica) tickLeader() {
 	if l.leadTerm == 0 {
 		return
@@ -216,6 +218,7 @@ func (l *replica) updatePeers() {
 			if id == uint64(l.self) {
 				continue
 			}
+			// A new peer counts as just heard from, and may be sent a snapshot.
 			p := peer{id: id, lastContact: l.now, snapshot: true}
 			for _, o := range old {
 				if o.id == id {

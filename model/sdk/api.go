@@ -65,9 +65,9 @@ func (a *api) init(cfg *model.Config, program int, issuer sim.NodeID) {
 
 func (a *api) isController(node sim.NodeID) bool { return node != 0 && slices.Contains(a.ctrls, node) }
 
-// nextRequest returns the next request to a controller and when it is due: a login, or else the earliest of the
-// API session's renewal and the session refreshes of the listeners. l is the listener of a refresh. at is Never if
-// there is nothing to ask.
+// nextRequest returns the SDK's next request to a controller and when it is due: a login, or else the earliest of
+// the API session's renewal and the session refreshes of the listeners. l is the listener of a refresh. at is
+// Never if there is nothing to ask: no listener was ever opened, or a bug has made the SDK hang.
 func (h *Host) nextRequest() (what model.Code, l *listener, at sim.Time) {
 	a := &h.api
 	if a.hung {
@@ -81,6 +81,7 @@ func (h *Host) nextRequest() (what model.Code, l *listener, at sim.Time) {
 	}
 	what, at = model.AskRenewal, a.renewAt
 	for i := range h.listeners {
+		// A listener that the SDK has given up (ended) counts only if the application would listen again.
 		if x := &h.listeners[i]; x.open && (!x.ended || h.relistens()) && x.refreshAt < at {
 			what, l, at = model.AskSession, x, x.refreshAt
 		}
@@ -120,11 +121,13 @@ func (h *Host) maybeStartRequest() {
 func (h *Host) sendRequest() {
 	a := &h.api
 	a.req++
+	// Code says what is asked, and Index when the API session was made or last renewed.
 	m := model.Msg{Kind: model.SDKAsk, Req: a.req, Code: a.request, Index: uint64(a.since)}
 	if l := h.listenerOf(a.listener); l != nil {
 		m.Service, m.Token = l.service, l.session
 		if l.session == 0 {
 			h.session++
+			// The flag On asks for a new session. In the model the SDK proposes the token.
 			m.Flags, m.Token = model.On, h.newSessionToken()
 		}
 	}
@@ -200,11 +203,14 @@ func (h *Host) failRequest() {
 	}
 	switch {
 	case a.request != model.AskSession:
+		// With the bug LoginHangs, a renewal that was lost, and not refused quickly, blocks all further requests.
 		a.hung = h.hasBug(model.LoginHangs) && a.request == model.AskRenewal && h.now.Sub(a.askedAt) >= silence
+	// With the bug AsksOnce, the listener never asks for a session again.
 	case l != nil && h.hasBug(model.AsksOnce):
 		l.refreshAt, l.session = sim.Never, 0
 	}
 	for i := range h.listeners {
+		// With the bug GivesUpEarly, a listener that has no session after bindTimeout ends.
 		if l := &h.listeners[i]; h.hasBug(model.GivesUpEarly) && l.open && !l.ended && l.session == 0 &&
 			h.now.Sub(l.since) > bindTimeout {
 			h.endListener(l, model.Timeout)
@@ -229,22 +235,23 @@ func (h *Host) logOut() {
 // handleReply handles a controller's reply to the current request: a login or renewal extends the API session, and
 // a session refresh updates or ends its listener.
 func (h *Host) handleReply(m *model.Msg) {
-	a := &h.api
-	a.inflight, a.failures = false, 0
+	state := &h.api
+	state.inflight, state.failures = false, 0
 	h.out.Disarm(timerAnswer)
-	l := h.listenerOf(a.listener)
+	l := h.listenerOf(state.listener)
 	if m.Code == model.Unauthorized {
 		h.handleUnauthorized(l)
 		return
 	}
-	a.refused = sim.Never
+	state.refused = sim.Never
 	switch {
-	case a.request != model.AskSession:
-		if a.since == 0 {
-			a.first = h.now
+	case state.request != model.AskSession:
+		if state.since == 0 {
+			state.first = h.now
 		}
-		a.loggedIn, a.since, a.renewAt = true, h.now, h.now.Add(renewEvery)
+		state.loggedIn, state.since, state.renewAt = true, h.now, h.now.Add(renewEvery)
 	case l == nil: // it was closed meanwhile
+	// The session is unknown: ask for a new one at once.
 	case m.Code == model.NotFound:
 		l.session, l.refreshAt = 0, h.now
 	case m.Code == model.InvalidService:
@@ -258,6 +265,7 @@ func (h *Host) handleReply(m *model.Msg) {
 // with the old session, forever or for a day.
 func (h *Host) handleUnauthorized(l *listener) {
 	a := &h.api
+	// refused is the time of the first refusal in a row.
 	if a.refused == sim.Never {
 		a.refused = h.now
 	}
@@ -324,6 +332,7 @@ func (h *Host) relistens() bool { return h.plan.Client.Tunneler || h.mends.Has(m
 func (h *Host) maybeReopenListener(l *listener, version uint64) {
 	changed := h.plan.Client.Tunneler && l.version != 0 && l.version != version
 	l.version = version
+	// Further listeners are only leftovers of the bug HostsTwice.
 	if l != &h.listeners[0] || !changed && !(l.ended && h.relistens()) {
 		return
 	}

@@ -64,6 +64,8 @@ func (h *Host) makeMoreListeners() {
 func (h *Host) replaceUnreachableRouters() {
 	for i := range h.routers {
 		r := &h.routers[i]
+		// Max is the limit, or 0 for none. A router is reachable if a controller has listed it (known) and its last
+		// dial has not failed (losses).
 		if h.plan.Max == 0 || !r.chosen || r.known && r.losses == 0 {
 			continue
 		}
@@ -85,6 +87,7 @@ func (h *Host) updateNoUsableRouter() {
 	if h.plan.Max == 0 || h.plan.Max >= len(h.routers) || h.listeners[0].session == 0 {
 		return
 	}
+	// A router is usable if it is connected, or if a controller has listed it (known) and no dial has failed (losses).
 	none := !slices.ContainsFunc(h.routers, func(r router) bool { return r.conn != 0 || r.known && r.losses == 0 })
 	if none != h.noUsableRouter {
 		h.noUsableRouter = none
@@ -94,8 +97,9 @@ func (h *Host) updateNoUsableRouter() {
 	}
 }
 
-// eachMissing visits the routers at which a listener should be bound and is not, if the SDK can do something about it.
-// sdk-golang does nothing else while it asks about the session.
+// eachMissing calls visit for each pair of an active listener and a router at which it should be bound but is not.
+// It skips routers that are unknown, given up, being dialed or not chosen, and listeners without a session.
+// sdk-golang also skips a listener while a refresh of its session is due.
 func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 	for i := range h.listeners {
 		l := &h.listeners[i]
@@ -135,12 +139,15 @@ func (h *Host) isBound(l *listener, node sim.NodeID) bool {
 // bind if it was sent.
 func (h *Host) sendBind(l *listener, r *router) {
 	h.serial++
+	// Aux is the listener's id, and Index the time of the login. Inspectable says that the router may ask whether the
+	// SDK still listens.
 	m := model.Msg{
 		Kind: model.SDKBind, Req: h.serial, Service: l.service, N: l.index, Aux: l.id, Flags: model.Inspectable,
 		Token: l.session, Index: uint64(h.api.since),
 	}
 	switch {
 	case h.hasBug(model.AnswersOldWay):
+		// Full marks an SDK that answers that question with a message type which some routers ignore.
 		m.Flags |= model.Full
 	case h.plan.Client.Kind == model.JVMClient: // it does not say that it can be asked
 		m.Flags = 0
@@ -234,6 +241,7 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 	if r.conn != in.Conn {
 		return
 	}
+	// Any message shows that the channel is alive.
 	r.probed = false
 	m := &in.Msg
 	i := slices.IndexFunc(h.binds, func(b bind) bool { return b.serial == m.Req })
@@ -255,6 +263,7 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 		}
 	case model.Heartbeat:
 		h.out.Send(r.conn, model.Msg{Kind: model.HeartbeatReply})
+	// Aux numbers the dial or question, and is echoed.
 	case model.SDKDial:
 		answer := model.Msg{Kind: model.SDKDialed, Req: m.Req, Aux: m.Aux, Code: model.Failed}
 		if i >= 0 {
@@ -264,6 +273,7 @@ func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 	case model.SDKInspect:
 		answer := model.Msg{Kind: model.SDKInspected, Req: m.Req, Aux: m.Aux}
 		if i >= 0 {
+			// On means that the SDK still listens.
 			answer.Flags = model.On
 		}
 		h.out.Send(r.conn, answer)

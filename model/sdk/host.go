@@ -96,9 +96,11 @@ func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mode
 	h.now, h.out = now, out
 	switch {
 	case in.Kind == sim.Boot:
+		// Life counts the starts of the process. It keeps session numbers unique across restarts.
 		h.start, h.life, h.session = now, in.Life, (in.Life-1)<<8
 		h.listeners = append(h.listeners, listener{service: h.plan.Service, index: h.plan.Index})
 		h.sendProbes()
+		// At the start of a run, a named client waits until the cluster is up.
 		if now == 0 && h.plan.Client.Name != "" {
 			h.out.Arm(timerStart, firstLogin)
 			break
@@ -158,7 +160,8 @@ func (h *Host) open(l *listener) {
 	h.noteWanted(l)
 }
 
-// unlisten closes the listeners that are open: every router is told.
+// unlisten closes the application's open listeners, and sends an unbind to each router at which they are bound.
+// Only the first listener is kept for reuse.
 func (h *Host) unlisten() {
 	for i := range h.listeners {
 		l := &h.listeners[i]
@@ -183,13 +186,14 @@ func (h *Host) endListener(l *listener, why model.Code) {
 	h.unbindAll(l.id)
 }
 
-// noteWanted tells observers at which routers the listener should have a terminator from now on, beginning with
-// those where it should not.
+// noteWanted tells the checker, for each router, whether this listener should have a terminator there from now on.
+// It first reports the routers where it should not, and then, with the flag On, those where it should.
 func (h *Host) noteWanted(l *listener) {
 	m := model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index}
 	for _, on := range []bool{false, true} {
 		for _, r := range h.routers {
 			m.Peer = r.node
+			// If no router is usable, a terminator counts as wanted at all of them; see updateNoUsableRouter.
 			if (l.open && (r.chosen || h.noUsableRouter)) == on {
 				h.out.Note(m)
 			}
@@ -254,6 +258,7 @@ func (h *Host) armTimers() {
 		h.tickAt = at
 		h.out.Arm(timerTick, max(0, at.Sub(h.now)))
 	}
+	// lookAt is the next check for unconfirmed binds. Only sdk-golang makes it, unless it has the bug KeepsUnconfirmed.
 	if h.lookAt != sim.Never || h.hasBug(model.KeepsUnconfirmed) || h.plan.Client.Kind != model.GoClient {
 		return
 	}

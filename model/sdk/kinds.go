@@ -22,10 +22,12 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	case model.JVMClient:
 		h.endListener(l, m.Code)
 	case model.CClient:
+		// A bind that was never connected has been refused outright.
 		if !b.connected && h.hasBug(model.ForgetsRefused) {
 			r.givenUp = true
 			return
 		}
+		// Back off for a random time of up to 1, 2, 4, ... 32 seconds.
 		r.bindAt = h.now.Add(h.capBackoff(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second))))
 		if b.session == l.session && (b.connected || !h.hasBug(model.KeepsToken)) {
 			l.session, l.refreshAt = 0, h.now
@@ -34,8 +36,10 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 		if h.mends.Has(model.MendPause) {
 			r.bindAt = h.now.Add(tick)
 		}
-		over := m.Code == model.WhySession || m.Flags&model.StartOver != 0
-		if over && b.session == l.session && h.startOverAt == sim.Never && !h.hasBug(model.IgnoresHints) &&
+		// The router says that the session is unusable. Get a new one after a wait, unless that is already planned, the
+		// client ignores such hints, or bug B52 loses the order.
+		sessionOver := m.Code == model.WhySession || m.Flags&model.StartOver != 0
+		if sessionOver && b.session == l.session && h.startOverAt == sim.Never && !h.hasBug(model.IgnoresHints) &&
 			!h.bugs.Has(model.B52) {
 			h.startOverAt = h.now.Add(startOverWait)
 			h.out.Arm(timerStartOver, startOverWait)
@@ -84,17 +88,17 @@ func (h *Host) requestBackoff(what model.Code, failures uint32) sim.Duration {
 	if h.plan.Client.Kind == model.CClient {
 		return min(5*sim.Second<<min(failures, 5), 160*sim.Second)
 	}
-	first, most := sim.Second, 10*sim.Second
+	wait, limit := sim.Second, 10*sim.Second
 	if what != model.AskSession {
-		first, most = 5*sim.Second, sim.Minute
+		wait, limit = 5*sim.Second, sim.Minute
 		if h.hasBug(model.WaitsLong) {
-			most = 5 * sim.Minute
+			limit = 5 * sim.Minute
 		}
 	}
 	for range min(failures, 16) {
-		first = min(first*3/2, most)
+		wait = min(wait*3/2, limit)
 	}
-	return first
+	return wait
 }
 
 // Looks of an SDK at its session.
@@ -105,9 +109,10 @@ const (
 	refreshTunnelGo = 5 * sim.Minute  // ziti tunnel
 )
 
-// nextRefreshDelay returns when the SDK asks about a session again, if nothing happens: soon if it knows of no router,
-// later if it wants more routers, and seldom if it has all. Since v1.5.0 sdk-golang looks seldom as soon as it knows
-// two, and finds no other than before (sessionRefreshed in ziti/ziti.go, f02693a). So it finds a returned router late.
+// nextRefreshDelay returns how long the SDK waits before it next refreshes a listener's session, which tells it
+// the usable routers. The wait is short if it knows no router, grows while it knows too few, and is long if it has
+// all. Since v1.5.0 sdk-golang uses the long wait as soon as it knows two routers and their number has not
+// changed, so it finds a returned router late (sessionRefreshed in ziti/ziti.go, f02693a).
 func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	known := 0
 	for i := range h.routers {
@@ -115,20 +120,20 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 			known++
 		}
 	}
-	c, before := h.plan.Client, l.knownRouters
+	client, knownBefore := h.plan.Client, l.knownRouters
 	l.knownRouters = known
-	few := known < len(h.routers) && (h.plan.Max == 0 || known < h.plan.Max)
+	tooFew := known < len(h.routers) && (h.plan.Max == 0 || known < h.plan.Max)
 	switch {
-	case c.Kind == model.CClient && (c.Tunneler || h.hasBug(model.DropsUnlisted) || few):
+	case client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew):
 		return refreshTunnelC
-	case c.Kind != model.GoClient:
+	case client.Kind != model.GoClient:
 		return refreshTunnelGo
 	case known == 0:
 		return h.draw.Between(32*sim.Second, 56*sim.Second)
-	case few && (known < 2 || known != before || h.hasBug(model.CountsChannels)):
+	case tooFew && (known < 2 || known != knownBefore || h.hasBug(model.CountsChannels)):
 		l.shortRefreshes = min(l.shortRefreshes+1, 10)
 		return h.draw.Between(15*sim.Second*sim.Duration(l.shortRefreshes), 45*sim.Second*sim.Duration(l.shortRefreshes))
-	case c.Tunneler:
+	case client.Tunneler:
 		return refreshTunnelGo
 	}
 	l.shortRefreshes = 0

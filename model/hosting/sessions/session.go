@@ -95,7 +95,7 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
-// removeSessionListener unregisters a closed terminator from the end of its session. callback names the session
+// removeSessionListener unregisters a closed terminator from the end of its session. closing names the session
 // and the listener, and is used only once. If the session is unknown by now, OpenZiti remembers it as just ended.
 func (r *registry) removeSessionListener(closing *onClose) {
 	if closing.kind != forgetSession {
