@@ -277,7 +277,8 @@ func (c *controller) processOutcomes() {
 			continue
 		}
 		switch {
-		case result.code == model.LeadershipLost || result.code == model.TransferInProgress || result.code == model.Leaderless:
+		case result.code == model.LeadershipLost || result.code == model.TransferInProgress ||
+			result.code == model.Leaderless:
 			c.releaseSlot(op, slotFailed)
 		case c.now.Sub(op.since) > c.params.RaftApply:
 			c.releaseSlot(op, slotBackoff)

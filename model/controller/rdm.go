@@ -187,7 +187,8 @@ func (c *controller) handleSubscribe(m model.Msg) {
 		c.sendFullState(ch)
 	// A router that is ahead of the leader is reset with the full model. Exceptions: algorithms that wait for the
 	// leader to catch up, and, before v2.0.0, a database that was replaced by an old copy.
-	case routerIndex > history.index && c.log.IsLeader() && !c.waitsToCatchUp() && !(c.db.copied && c.release < model.Ziti210):
+	case routerIndex > history.index && c.log.IsLeader() && !c.waitsToCatchUp() &&
+		!(c.db.copied && c.release < model.Ziti210):
 		history.sub.routerIndex = 0
 		c.sendFullState(ch)
 	default:

@@ -43,7 +43,8 @@ func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 			c.out.Close(ch.conn)
 			c.clearChannel(ch)
 		}
-		if !keepExisting && c.profile.refusesSecond { // refused after the handshake, so the router believes that it has connected
+		if !keepExisting && c.profile.refusesSecond {
+			// It is refused after the handshake, so the router believes that it has connected.
 			ch.conn = conn
 			c.sendInitialAddresses(ch)
 			ch.conn = 0

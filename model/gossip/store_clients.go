@@ -27,7 +27,9 @@ func (s *Store) updateVisibility(stored *storedEntry) {
 	stored.shown, stored.failed = shown, false
 	note := model.Msg{Kind: model.NoteShown, Term: stored.Term, Service: stored.Service, N: stored.N, Router: stored.Owner}
 	if !shown {
-		note.Kind, note.Body = model.NoteHidden, &model.Entry{Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker}
+		note.Kind, note.Body = model.NoteHidden, &model.Entry{
+			Verb: model.DeleteTerms, Origin: stored.By, Source: stored.Maker,
+		}
 	}
 	s.host.Note(note)
 }

@@ -186,7 +186,8 @@ func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
 		}
 		sim.Assert(index == store.last()+1, "raft: entry %d on disk follows %d", index, store.last())
 		e := record.Body.(savedEntry).e
-		sim.Assert(store.chainHash(store.chainAt(store.last()), e) == record.Req, "raft: entry %d on disk is of another log", index)
+		sim.Assert(store.chainHash(store.chainAt(store.last()), e) == record.Req,
+			"raft: entry %d on disk is of another log", index)
 		store.entries = append(store.entries, e)
 		store.chains = append(store.chains, record.Req)
 	}
