@@ -121,8 +121,8 @@ func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
 	}
 	if notify {
 		r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)
-		// Even without the event, the data model must move its subscription away from this controller.
 	} else if r.profile.subscribes && r.model.source == ch.ctrl {
+		// Even without the event, the data model must move its subscription away from this controller.
 		r.model.endpointChanged(ch.ctrl) // it hears of every event (endpointsChanged in router/state/manager.go, v1.4.0)
 	}
 }

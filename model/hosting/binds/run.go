@@ -211,8 +211,8 @@ func (r *registry) armTimers() {
 	}
 	if queued+len(r.probes) > 0 && r.env.Limiter().Full() {
 		r.pollBy(core.NextTick(r.boot, now, r.env.Params().LimiterPoll))
-		// In ziti-next (paced), queued terminators may be waiting for their backoff to end.
 	} else if queued > 0 && r.paced {
+		// In ziti-next (paced), queued terminators may be waiting for their backoff to end.
 		r.pollBy(core.NextTick(r.boot, now, pauseMin))
 	}
 }
