@@ -186,7 +186,7 @@ const anyDuration = `[0-9][0-9.hmµn]*s`
 
 // clockMasks hide the wall clock and facts about the machine.
 var clockMasks = []mask{
-	{`(of (?:simulated|virtual) time +(?:in )?|simulated in |virtual in |\d events, )` + anyDuration, "${1}WALL"},
+	{`(of virtual time +(?:in )?|simulated in |virtual in |\d events, )` + anyDuration, "${1}WALL"},
 	{`((?:name="time|wall time)(?:" value="| \| |</dt><dd><bdi>))` + anyDuration, "${1}WALL"},
 	{`wall +events`, "wall  events"},
 	{anyDuration + ` +(\d+ +[0-9a-f]{16}\b)`, "WALL  $1"},
