@@ -130,8 +130,9 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 			return err
 		}
 		if where != "" {
-			return cli.Exit(cli.Nondeterministic, fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
-				p.Seed, where))
+			return cli.Exit(cli.Nondeterministic,
+				fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
+					p.Seed, where))
 		}
 	}
 	w := cmd.OutOrStdout()
@@ -248,8 +249,8 @@ func (f *fuzzFlags) programSearch(cmd *cobra.Command, p *program.Plan) (s progra
 
 // fuzz injects generated faults into the scenario until a run fails or the budget is used up. It shrinks the failing
 // scenario and saves it beside the original one.
-func (ps *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
-	path, p := ps.name, ps.plan
+func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
+	path, p := s.name, s.plan
 	search, err := f.programSearch(cmd, p)
 	if err != nil {
 		return err

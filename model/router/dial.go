@@ -36,16 +36,16 @@ func (d *redialPolicy) lost(p *model.Params) { d.interval, d.failures = p.DialFi
 // delayAfterFailure records a failed dial of a controller, and returns how long to wait before the next one. A
 // channel that was connected before (registered) uses reconnectDelay in releases with grouped channels, and
 // otherwise a fixed interval. A first connection backs off exponentially, with jitter.
-func (policy *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
+func (d *redialPolicy) delayAfterFailure(r *Router, ch *channel) sim.Duration {
 	if r.profile.groupsChannels && ch.registered {
-		policy.failures++
-		return policy.reconnectDelay(r, ch)
+		d.failures++
+		return d.reconnectDelay(r, ch)
 	}
 	if ch.registered {
 		return r.params.ReconnectEvery
 	}
-	wait := policy.jitter.Between(policy.interval/2, policy.interval*3/2)
-	policy.interval = min(policy.interval*3/2, r.params.DialMax)
+	wait := d.jitter.Between(d.interval/2, d.interval*3/2)
+	d.interval = min(d.interval*3/2, r.params.DialMax)
 	return wait
 }
 

@@ -37,7 +37,9 @@ func (t Test) seededSchedule(seed uint64) overlay.RunConfig {
 		o.Modes |= [...]overlay.Modes{0, overlay.PreemptAllSync}[seed/3%2]
 		return o
 	}
-	delays := [...]overlay.Modes{0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess}
+	delays := [...]overlay.Modes{
+		0, overlay.DelayGoroutines, 0, overlay.PauseProcess, overlay.DelayGoroutines | overlay.PauseProcess,
+	}
 	o.Modes |= overlay.PreemptAllSync | t.leakModes() | delays[seed/3%5]
 	return o
 }

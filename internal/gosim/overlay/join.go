@@ -57,7 +57,9 @@ func (d *JoinListener) Claim(pid int) {
 // Admit creates the Wire for a waiting process and configures its run, starting at the virtual time now with a
 // wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths of the two shared
 // memory files.
-func (d *JoinListener) Admit(pid int, b *SharedMem, config RunConfig, now time.Time, skew time.Duration) (*Wire, error) {
+func (d *JoinListener) Admit(
+	pid int, b *SharedMem, config RunConfig, now time.Time, skew time.Duration,
+) (*Wire, error) {
 	file, mem, err := newSharedFile("gyre-wire", wireSize)
 	if err != nil {
 		return nil, err

@@ -86,12 +86,12 @@ const (
 	DelayGoroutines                   // delay single goroutines by up to some milliseconds
 	PauseProcess                      // pause the whole process briefly, so that timers fire while goroutines are runnable
 	CheckLeaks                        // fail a whole program that leaves behind a goroutine that nothing can wake
-	CurrentClock                      // use the current clock model; without it, time stands still while a host's program runs
+	CurrentClock                      // use the current clock model; otherwise time stands still while programs run
 	PreemptMemory                     // also preempt between plain memory accesses, in packages built for that
 	LockLeaksOnly                     // in the leak check, count only goroutines that wait for a lock
 	ActiveLeaks                       // in the leak check, also count goroutines that are still active
-	MostlyFIFO                        // make few switches: schedule in FIFO order, except with the probability of a preemption
-	Exhaustive                        // the run is part of an exhaustive search, which preempts only before shared accesses
+	MostlyFIFO                        // schedule in FIFO order, except with the probability of a preemption
+	Exhaustive                        // an exhaustive search, which preempts only before shared accesses
 )
 
 // WithDay returns the modes with the current clock model and the day on which virtual time starts. The day is

@@ -127,7 +127,8 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false) })
 			return
 		case p.err != nil:
-			_ = p.cmd.Process.Signal(overlay.StackDumpSignal) // it prints the stacks of its goroutines; programs may catch SIGQUIT
+			// The process prints its goroutine stacks. SIGQUIT would not do, because programs may catch it.
+			_ = p.cmd.Process.Signal(overlay.StackDumpSignal)
 			p.handleExit(out, "stuck: "+p.err.Error())
 			return
 		case !p.alive && p.execs:
@@ -165,7 +166,8 @@ func (p *process) grantLookahead() {
 			until = m.At
 			break
 		}
-		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead, uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
+		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead,
+			uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
 	}
 	p.wire.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
 }

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,6 +40,9 @@ func On(id int) bool {
 }
 `
 
+// firstFailure matches the line of a test binary's output that says what failed.
+var firstFailure = regexp.MustCompile(`(?m)^(--- FAIL|panic|fatal error): .{0,70}`)
+
 // A workspace is a temporary clone of the repository, with the test binaries that were built from it.
 type workspace struct {
 	dir, clone string
@@ -55,7 +59,7 @@ type suite struct {
 
 // A result says what the tests made of one mutant.
 type result struct {
-	caughtBy string // the package whose tests failed, or empty
+	caughtBy string // the package whose tests failed and its first failure, or empty
 	suites   int    // how many packages were tested
 }
 
@@ -207,8 +211,8 @@ func (w *workspace) test(ctx context.Context, id int, m mutant) (r result, err e
 			continue
 		}
 		r.suites++
-		if _, err := w.runSuite(ctx, s, 5*s.took+20*time.Second, "GYRE_MUTANT="+strconv.Itoa(id+1)); err != nil {
-			r.caughtBy = s.pkg
+		if out, err := w.runSuite(ctx, s, 5*s.took+time.Minute, "GYRE_MUTANT="+strconv.Itoa(id+1)); err != nil {
+			r.caughtBy = s.pkg + ": " + firstFailure.FindString(string(out))
 			break
 		}
 	}
@@ -234,8 +238,8 @@ func (w *workspace) testStandardLibrary(ctx context.Context, m mutant) (r result
 			return r, err
 		}
 		// The limit leaves time to compile the standard library.
-		if _, err := w.runSuite(ctx, s, 2*s.took+4*time.Minute, "GYRE_MUTANT="); err != nil {
-			r.caughtBy = s.pkg
+		if out, err := w.runSuite(ctx, s, 2*s.took+6*time.Minute, "GYRE_MUTANT="); err != nil {
+			r.caughtBy = s.pkg + ": " + firstFailure.FindString(string(out))
 			break
 		}
 	}

@@ -86,10 +86,12 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 					return nil, cli.Exit(cli.InternalError, s.err)
 				}
 				if s.outcome.Fault != nil {
-					return nil, cli.Exit(cli.InternalError, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Fault))
+					return nil, cli.Exit(cli.InternalError,
+						fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Fault))
 				}
 				if s.outcome.Limit != nil {
-					return nil, cli.Exit(cli.Inconclusive, fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
+					return nil, cli.Exit(cli.Inconclusive,
+						fmt.Errorf("%s, %s: %w", plan.Name, s.outcome.Algorithm.Name, *s.outcome.Limit))
 				}
 				a.addOutcome(variant, conditions, s.outcome)
 				variant++

@@ -179,6 +179,17 @@ type Pair struct {
 	Seed  sim.Seed
 }
 
+// withSettings returns a copy of p with further settings, each given as name=value.
+func withSettings(p *plan.Plan, settings []string) *plan.Plan {
+	changed := *p
+	changed.Settings = slices.Clone(p.Settings)
+	for _, setting := range settings {
+		name, value, _ := strings.Cut(setting, "=")
+		changed.Settings = append(changed.Settings, plan.Setting{Name: name, Value: value})
+	}
+	return &changed
+}
+
 // Play runs a scenario both in the model and on real code, with their files in dir. The model runs without those
 // of the scenario's settings that real programs lack, so that the results are comparable.
 func Play(
@@ -188,14 +199,8 @@ func Play(
 	if o.Seed != nil {
 		pair.Seed = *o.Seed
 	}
-	codePlan := *p
-	for _, set := range o.Set {
-		name, value, _ := strings.Cut(set, "=")
-		codePlan.Settings = append(codePlan.Settings[:len(p.Settings):len(p.Settings)],
-			plan.Setting{Name: name, Value: value})
-	}
 	var err error
-	if pair.Stage, err = setUpStage(&codePlan, pair.Seed, ziti, dir); err != nil {
+	if pair.Stage, err = setUpStage(withSettings(p, o.Set), pair.Seed, ziti, dir); err != nil {
 		return nil, err
 	}
 	o.Set = slices.Concat(model.SettingsOf(ziti.Version), o.Set)

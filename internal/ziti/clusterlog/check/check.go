@@ -141,8 +141,9 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) err
 			f.Errors = nil // they may have names
 		}
 		if f.Disordered() && !f.Jumbled() { // out of order, and not sortable
-			return cli.Exit(cli.Inconclusive, fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
-				"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
+			return cli.Exit(cli.Inconclusive,
+				fmt.Errorf("%s cannot be checked: its lines are not in the order in which they were "+
+					"written (Gyre sorts files of up to a million events, but not standard input)", eventlog.Clean(f.Title())))
 		}
 	}
 	return nil

@@ -115,6 +115,7 @@ func (r *Report) mismatches() []play.Mismatch {
 // FaultError returns the error for a run in which an assertion in Gyre failed. reproduce is the command that
 // reproduces the run.
 func FaultError(o *play.Outcome, reproduce string) error {
-	return cli.Exit(cli.InternalError, fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
-		o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, reproduce))
+	return cli.Exit(cli.InternalError,
+		fmt.Errorf("internal error: %s, seed %s, event %d, at %s: %s\nreproduce it with: %s",
+			o.Algorithm.Name, o.Seed, o.Events, sim.Time(o.Virtual), o.Fault.Text, reproduce))
 }
