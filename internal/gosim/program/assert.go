@@ -112,13 +112,14 @@ func (w *world) filterSDKRecord(line string) bool {
 	return a != nil && (a.Assert == nil || a.Assert.Hit)
 }
 
-// checkSDKRecord processes one line of SDK output from host h. It records when setup completed and which
-// assertions were met, and reports a violation if an assertion failed. Other lines are ignored.
+// checkSDKRecord processes one line that the Antithesis assertion SDK printed on host h. It records when setup
+// completed and which assertions were met, and reports a violation if an assertion failed. Other lines are ignored.
 func (w *world) checkSDKRecord(h *host, line string) {
 	a := parseSDKRecord(line)
 	switch {
 	case a == nil:
 		return
+	// A record without an assertion announces that the program's setup is complete.
 	case a.Assert == nil:
 		w.outcome.Ready = min(w.outcome.Ready, w.Now())
 		return

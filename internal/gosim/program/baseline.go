@@ -51,9 +51,10 @@ func (w *world) recordActivity(h *host, line string) {
 	}
 }
 
-// runBaseline runs the scenario without faults and returns the outcome and the plan it ran. From that run it
-// learns the hotspots for faults and when the programs are ready. It also fits s.Span to the period in which
-// clients are active, unless the user or the scenario sets it.
+// runBaseline runs the scenario once without faults, and returns the outcome and the plan it ran. From that run it
+// learns when the programs have finished their setup, and the hotspots: the times of last requests, file syncs and
+// elections, near which faults are likely to expose bugs. Unless the user or the scenario sets s.Span, the period in
+// which faults begin, runBaseline fits that period to the clients' activity.
 func (s *Search) runBaseline() (*Outcome, *Plan, error) {
 	p := s.Base.clone()
 	p.Seed, p.Steps = s.First, nil
@@ -65,12 +66,14 @@ func (s *Search) runBaseline() (*Outcome, *Plan, error) {
 	}
 	o, err := s.runPlan(p)
 	limit := sim.Limit{}
+	// A run that exceeds a limit of the simulator teaches nothing, but does not end the search.
 	if errors.As(err, &limit) {
 		return &Outcome{Ready: sim.Never}, p, nil // no verdict, and no moments
 	} else if err != nil {
 		return nil, nil, err
 	}
 	r := p.baseline
+	// ends holds the time of each client's last activity.
 	var ends []sim.Time
 	for _, at := range r.last {
 		ends = append(ends, at)
@@ -88,6 +91,7 @@ func (s *Search) runBaseline() (*Outcome, *Plan, error) {
 		const after = 2 * sim.Second // faults shortly after the last request may still matter
 		s.Span = min(span, max(ends[n-1].Sub(0)+after, 5*sim.Second))
 	}
+	// Faults begin only after the setup, so a slow setup extends their period.
 	if s.ready > sim.Time(s.span()) {
 		s.Span = s.ready.Sub(0) + s.span()
 	}

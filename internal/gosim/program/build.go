@@ -57,8 +57,8 @@ func Go(dir string, args ...string) error {
 	return nil
 }
 
-// programNames returns the distinct programs that the scenario may start: those of hosts, of "expect succeeds"
-// commands and of upgrade directives.
+// programNames returns the distinct programs that the scenario may start: those of its hosts, those of the commands
+// that it runs as final checks ("expect succeeds"), and those to which it upgrades a host.
 func (p *Plan) programNames() []string {
 	var names []string
 	add := func(command string) {

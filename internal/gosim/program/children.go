@@ -22,8 +22,8 @@ const localLatency = 20 * sim.Microsecond
 // maxChildren limits how many child processes one host may start.
 const maxChildren = 5000
 
-// colocated returns the kernel hosts of all programs on the same machine as h: its main program and the simulated
-// children.
+// colocated returns the simulator's node IDs of all programs on the same machine as h: the main program and its
+// simulated child processes, each of which is a node of its own.
 func (w *world) colocated(h *host) []sim.NodeID {
 	if h.machine.children == 0 {
 		return []sim.NodeID{h.machine.id}
@@ -47,9 +47,11 @@ func (p *process) registerChild(pid int) int {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", home.name, maxChildren))
 	}
 	p.wire.SetProcessIndex(p.number(), p.host.parent)
+	// Children are watched through /proc, whose process IDs must therefore be the same as ours.
 	if self, _ := os.Readlink("/proc/self"); self != fmt.Sprint(os.Getpid()) {
 		abortRun("starting a program", errors.New("/proc belongs to another PID namespace, so Gyre cannot monitor it"))
 	}
+	// Wait until the child has connected to the simulator's listener (w.door), or turns out to be native.
 	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; time.Sleep(50 * time.Microsecond) {
 		if slices.Contains(w.door.Pending(), pid) {
 			w.addChildHost(p, pid)
@@ -81,7 +83,7 @@ func (w *world) isSimulated(pid int) bool {
 	return w.built[name]
 }
 
-// addChildHost adds a kernel host for the child process pid, which has connected to the simulator, and schedules
+// addChildHost adds a simulator node for pid, a child process of p that has connected to the simulator, and schedules
 // its start. The child inherits the links and partitions of its parent's machine, and has fast local links to the
 // programs on that machine.
 func (w *world) addChildHost(p *process, pid int) {
@@ -91,9 +93,11 @@ func (w *world) addChildHost(p *process, pid int) {
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
 	group := Group{Command: filepath.Base(exe), Client: true}
 	h := &host{name: home.name, machine: home, children: home.children, group: group}
+	// h.parent is offset by one, because 0 means no parent.
 	h.parent, h.pid = 1+p.number(), pid
 	w.hosts = append(w.hosts, h)
 	stream := w.plan.Seed.Stream("program/" + name)
+	// The simulator calls this function each time the node boots; life counts the boots.
 	h.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
 		order := w.plan.runConfig(stream.At(uint64(life)))
 		if !h.adoptExecProcess(order) {
@@ -140,9 +144,10 @@ func (w *world) wakeColocated(h *host) {
 	})
 }
 
-// awaitNativeChildren waits in real time, while virtual time is frozen, until all of p's native children are idle
-// or have exited. Simulated programs that they started join the run. It reports whether their state changed since
-// the last call, in which case p may be able to make progress.
+// awaitNativeChildren waits in real time, while virtual time is frozen, until all native children of p (those that run
+// outside the simulation) are idle or have exited. Programs built by Gyre that these children started join the
+// simulation. It reports whether the children's state changed since the last call, in which case p may be able to make
+// progress.
 func (p *process) awaitNativeChildren() (changed bool) {
 	snapshot := func() (text string, busy bool) {
 		for _, pid := range p.nativeChildren {
@@ -165,6 +170,7 @@ func (p *process) awaitNativeChildren() (changed bool) {
 		changed, p.childSnapshot = now != p.childSnapshot, now
 		p.nativeChildren = slices.DeleteFunc(p.nativeChildren, func(pid int) bool {
 			text, _ := overlay.TreeState(pid)
+			// An empty state means that the child and its descendants have ended.
 			if text == "" {
 				overlay.AwaitExit(pid, stepTimeout)
 			}
@@ -199,11 +205,12 @@ func (p *process) killNativeChildren() {
 	p.nativeChildren = nil
 }
 
-// findListener looks for a running program other than caller that listens on port. It searches machine at or, if
-// at is 0, the caller's machine and then all others. It returns the listener twice. If there is none, found is 0
-// and fallback is some other program, to which a dial can be sent in order to be refused.
+// findListener looks for a running program other than caller that listens on port. It searches the machine with the ID
+// 'at' or, if that ID is 0, the caller's machine and then all others. On success both results are the listener.
+// Otherwise found is 0 and fallback is some other program, to which a dial can be sent in order to be refused.
 func (w *world) findListener(caller *process, at sim.NodeID, port uint64) (found, fallback sim.NodeID) {
 	fallback = at
+	// The first pass covers the caller's machine, and the second (nil) covers every machine.
 	for _, home := range []*host{caller.host.machine, nil} {
 		for _, h := range w.hosts {
 			switch {
@@ -222,6 +229,7 @@ func (w *world) findListener(caller *process, at sim.NodeID, port uint64) (found
 // processes.
 func (w *world) partitionChildren(from, to sim.NodeID, cut bool) {
 	a, b := w.hosts[from-1], w.hosts[to-1]
+	// Only a link between two main programs is extended, and only if one of them has children.
 	if a.machine != a || b.machine != b || a.children+b.children == 0 {
 		return
 	}
@@ -232,6 +240,7 @@ func (w *world) partitionChildren(from, to sim.NodeID, cut bool) {
 	w.timeline.Add(w.Now(), func() {
 		for _, x := range w.colocated(a) {
 			for _, y := range w.colocated(b) {
+				// The link between the two main programs has been changed already.
 				if x != from || y != to {
 					do(x, y)
 				}
@@ -259,6 +268,7 @@ func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, itself boo
 // processes and empty wake-up commands are hidden.
 func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
 	node, itself := m.visibleID(s.Node)
+	// itself is false for a child process.
 	if !itself || in.Kind == sim.Command && in.Msg == (Message{}) {
 		return
 	}
@@ -275,6 +285,7 @@ func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
 // process it forwards only the notes, such as output, and not its exit.
 func (m machineObserver) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	node, itself := m.visibleID(s.Node)
+	// itself is false for a child process.
 	if !itself && (e.Kind != sim.Note || e.Msg.Kind == Exit) {
 		return
 	}

@@ -13,6 +13,7 @@ import (
 // never the write of a value that a remaining read returned. The result is sorted by call time.
 func minimalCounterexample(all []operation, bad *operation) []operation {
 	const steps = 100_000 // checker budget per attempt; an undecided removal is not made
+	// Other keys, later calls and reads that return later cannot have caused the violation.
 	kept := slices.DeleteFunc(slices.Clone(all), func(o operation) bool {
 		return o.key != bad.key || o.call > bad.end || !o.put && o.end > bad.end
 	})
@@ -32,8 +33,8 @@ func minimalCounterexample(all []operation, bad *operation) []operation {
 	return kept
 }
 
-// keepsObservedWrites reports whether the subset fewer still contains every write, from all, of a value that one
-// of its reads returned.
+// keepsObservedWrites reports whether a reduced history (fewer) still has every write that the full history (all) has
+// for the values that the remaining reads returned. Without its write, a read would be wrong for a trivial reason.
 func keepsObservedWrites(all, fewer []operation) bool {
 	writes := func(of []operation, value string) (n int) {
 		for _, o := range of {

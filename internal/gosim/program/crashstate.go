@@ -33,6 +33,7 @@ func (d *disk) crashStates() [][]persisted {
 	n := len(d.journal)
 	var all [][]persisted
 	seen := map[string]bool{}
+	// add records the state in which pick(i) of journal entry i persisted, and reports whether there is room for more.
 	add := func(pick func(i int) persisted) (more bool) {
 		parts := make([]persisted, n)
 		for i := range parts {
@@ -45,6 +46,8 @@ func (d *disk) crashStates() [][]persisted {
 		}
 		return len(all) < StatesMax
 	}
+	// prefix describes a state in which the first entries persisted fully, the next one as given, and the rest not at
+	// all.
 	prefix := func(most int, then persisted) func(int) persisted {
 		return func(i int) persisted {
 			switch {
@@ -72,6 +75,7 @@ func (d *disk) crashStates() [][]persisted {
 	for most := 0; most < n && more; most++ {
 		more = add(prefix(most, persistedAll)) && add(prefix(most, persistedHead)) && add(prefix(most, persistedTail))
 	}
+	// Bit i of set says whether entry i persisted.
 	for set := 0; set < 1<<min(n, 20) && more; set++ {
 		more = add(func(i int) persisted { return persisted(set >> i & 1) })
 	}
@@ -103,6 +107,8 @@ func (c *change) persistedIf(data bool) persisted {
 // sectors can be torn. On ext4, metadata persists in order, and a file's data persists before a rename replaces
 // another file with it. Changes to files without a durable name are dropped, since nobody can observe them.
 func (d *disk) normalizeCrashState(parts []persisted) {
+	// First, drop what cannot have persisted. A change without data is metadata; ordered turns false once one is lost.
+	// A value above persistedAll is a torn write. A strict disk, unlike ext4, guarantees no order.
 	ordered, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
 	for i := range d.journal {
 		c := &d.journal[i]
@@ -125,6 +131,7 @@ func (d *disk) normalizeCrashState(parts []persisted) {
 			}
 		}
 	}
+	// Finally, drop the changes of files that neither had a durable name nor get one in this state.
 	named := map[*file]bool{}
 	for i := range d.journal {
 		if c := &d.journal[i]; parts[i] != persistedNone {
@@ -190,6 +197,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	for _, f := range files {
 		lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
 	}
+	// The durable state is final now. Keep the modification times, then empty the live directory and restore it.
 	d.journal, d.dirtyBytes = nil, 0
 	for _, f := range d.inodes {
 		if info, err := os.Lstat(filepath.Join(d.liveDir, f.path())); err == nil {
@@ -209,6 +217,7 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 
 // String describes a lost metadata change for the trace, as the object of "loses".
 func (c *change) String() string {
+	// A change with a file is a resize. The others update one directory entry or, for a rename, two.
 	if c.file != nil {
 		return fmt.Sprintf("that %s has %d bytes", c.file.path(), c.size)
 	}

@@ -45,9 +45,10 @@ func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 	return all, nil
 }
 
-// exploreCrashStates runs up to limit variants of the power loss at p.Steps[step] and collects the results in r.
-// For a batch of crash points it first runs state 0, which reveals how many states each point has, and then the
-// other states. It stops when the program performs no further disk operation.
+// exploreCrashStates runs up to limit variants of the power loss at p.Steps[step] and collects the results in r. A
+// variant is a crash point (the disk operation during which the power fails) and a state (which unsynced changes
+// survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
+// the other states. It stops when the program performs no further disk operation.
 func (p *Plan) exploreCrashStates(step, limit int, progress func(), r *Recovery) error {
 	const block = 8 // operations, looked at together to use all cores
 	first := p.Steps[step].Count
@@ -62,6 +63,7 @@ func (p *Plan) exploreCrashStates(step, limit int, progress func(), r *Recovery)
 				return o.err
 			}
 			n, late := o.crashStateCount(step)
+			// late means that the program never reached this disk operation, so all crash points are covered.
 			if late && after > p.Steps[step].Count || n == 0 {
 				r.All = true
 				break

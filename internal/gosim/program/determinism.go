@@ -42,6 +42,7 @@ func Again(p *Plan, first *Outcome, observers ...sim.Observer[Message]) (string,
 		_, err := Run(p, recorder{p.Cast(), trace})
 		return err
 	})
+	// The digests differed, but the traced runs did not.
 	if d == nil {
 		return "(further runs were identical)", nil
 	}

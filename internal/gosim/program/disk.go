@@ -15,8 +15,8 @@ import (
 	"gyre/sim"
 )
 
-// resetDisk replaces the host's directory with an empty one, or with a copy of the scenario's initial files for
-// that host. Those files count as synced.
+// resetDisk replaces the host's directory with an empty one, or with a copy of the scenario's initial files for that
+// host. Those files count as synced, so they survive a simulated power loss.
 func (w *world) resetDisk(h *host) {
 	dir := filepath.Join(w.dir, h.name)
 	err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o777))
@@ -49,7 +49,8 @@ func (w *world) normalizeModTimes(h *host) {
 	})
 }
 
-// copyFiles copies the directories and regular files below from into to. A missing source is not an error.
+// copyFiles copies the directories and regular files of a source tree (from) to a destination (to). A missing source is
+// not an error.
 func copyFiles(to, from string) error {
 	return filepath.WalkDir(from, func(name string, e fs.DirEntry, err error) error {
 		at := filepath.Join(to, strings.TrimPrefix(name, from))
@@ -67,7 +68,7 @@ func copyFiles(to, from string) error {
 	})
 }
 
-// copyFile creates or truncates the file to, and copies the contents of from into it.
+// copyFile copies the contents of a source file (from) to a destination file (to), which it creates or truncates.
 func copyFile(to, from string) error {
 	r, err := os.Open(from)
 	if err != nil {
@@ -93,6 +94,8 @@ func diskFaults() []harness.Row[*world] {
 			}
 		}
 	}
+	// Each Row defines one directive. On starts the fault and returns why it had no effect, or "". End undoes the
+	// fault.
 	all := []harness.Row[*world]{unplugDirective(), {
 		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
 		Text:  "Each sync of a file takes this long; 0s ends the fault.",

@@ -19,9 +19,9 @@ func (p *process) prepareExec(file int) bool {
 	return p.execs
 }
 
-// finishExec ends the simulated life of a process that called exec. It waits for the new program to connect, then
-// restarts the host at once so that adoptExecProcess can take the process over. If the process dies or never
-// connects, it counts as exited.
+// finishExec handles a process that called exec, which the simulator models as an immediate restart of the host. It
+// waits for the new program to connect to the simulator's listener (door), and leaves the OS process in host.execing
+// for the next boot to adopt. If the process dies or never connects, it counts as exited.
 func (p *process) finishExec(out *sim.Outbox[Message]) {
 	door, pid := p.world.door, p.cmd.Process.Pid
 	for began := time.Now(); !door.IsWaiting(pid); time.Sleep(50 * time.Microsecond) {
@@ -33,17 +33,20 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 	door.Claim(pid)
 	p.collectOutput(out)
 	p.host.execing = p
+	// The argument is the delay until the restart.
 	out.Exit(0)
 }
 
-// adoptExecProcess starts a new life of the host in the OS process that its previous program left behind by
-// calling exec. It reports false if there is no such process, in which case the caller must start one.
+// adoptExecProcess lets a booting host take over the OS process in which its previous program called exec, with the
+// runtime configuration in order. It reports false if there is no such process, in which case the caller must start
+// one.
 func (h *host) adoptExecProcess(order overlay.RunConfig) bool {
 	old := h.execing
 	h.execing = nil
 	if old == nil || old.wire == nil { // killed meanwhile
 		return false
 	}
+	// The new program gets its own channel to the simulator (wire) and its own shared memory (board).
 	old.wire.Close()
 	old.board.Close()
 	old.wire = nil

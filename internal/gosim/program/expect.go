@@ -78,6 +78,7 @@ func (w *world) violate(property, host, text string, because ...string) {
 // and checks how programs exit.
 func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 	h, text := w.hosts[s.Node-1], e.Msg.Text
+	// Sending counts as activity, although there is no line of output.
 	if e.Kind == sim.Send {
 		w.recordActivity(h, "")
 	}
@@ -170,8 +171,9 @@ func (h *host) rememberOutput(line string) {
 	h.lastLine = line
 }
 
-// matchOutput checks a line of output against every expectation with a pattern. For "says" and "rests", only lines
-// printed after the last fault has ended count.
+// matchOutput checks a line that host h printed against every expectation that has a regular expression. For "expect
+// says" (such a line must appear) and "expect rests" (such lines must stop), only lines printed after the last fault
+// has ended count.
 func (w *world) matchOutput(h *host, line string) {
 	for _, e := range w.plan.Expect {
 		early := w.Now() < w.faultsEnd && (e.Kind == kindSays || e.Kind == kindRests)
@@ -207,6 +209,7 @@ func (h *host) parseStackLine(line string) {
 		return
 	}
 	path, rest, _ := strings.Cut(line, ".")
+	// A function line looks like example.com/pkg.Func(args). A line that begins with a tab is a source position.
 	if end := strings.LastIndex(line, "("); end > 0 && (path == "main" || strings.Contains(rest, "/")) && line[0] != '\t' {
 		h.outerFunc, _, _ = strings.Cut(line[strings.LastIndex(line[:end], "/")+1:end], ".gowrap") // of a go statement
 		h.innerFunc = cmp.Or(h.innerFunc, h.outerFunc)
@@ -217,6 +220,7 @@ func (h *host) parseStackLine(line string) {
 // Tests and "expect succeeds" commands must succeed. Clients may fail. A server may fail only in response to
 // SIGTERM, or without a panic if it will be restarted.
 func (w *world) checkExit(h *host, how string) {
+	// A program that exits without having been signaled is done, and is not restarted when the faults end.
 	h.finished = h.stopRequests == 0
 	exit := h.proc.exit
 	success := exit == exitSuccess
@@ -234,6 +238,7 @@ func (w *world) checkExit(h *host, how string) {
 		}
 	case h.group.Client || success || h.stopRequests > 0 && exit == exitTerminated:
 	case h.stopRequests > 1 && h.fatal == "" && exit == exitError: // many servers exit at once on a second signal
+	// The server will be restarted. The failure counts only if it is still down at the end of the run.
 	case h.group.Every > 0 && h.fatal == "" && exit == exitError:
 		h.lastFailure = h.describeFailure(how)
 	default:
@@ -241,14 +246,15 @@ func (w *world) checkExit(h *host, how string) {
 	}
 }
 
-// runFinalChecks evaluates the expectations that apply at the end of a run, after the settle period. It may
-// advance virtual time further, to watch "rests" expectations and to run "succeeds" commands. It stops at the
-// first violation.
+// runFinalChecks evaluates the expectations that apply at the end of a run, after the programs have had the settle
+// period to recover from the last fault. It may advance virtual time further, to see whether certain output stops
+// ("expect rests") and to run check commands ("expect succeeds"). It stops at the first violation.
 func (w *world) runFinalChecks() error {
 	if w.runningTests > 0 && w.noViolation() {
 		w.violate(testPasses, "", "did not exit within "+w.plan.Settle.String())
 	}
 	for _, h := range w.hosts {
+		// This server failed and has not been restarted since.
 		if h.lastFailure != "" {
 			w.violate(Failed, h.name, h.lastFailure)
 		}

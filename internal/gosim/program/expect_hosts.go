@@ -55,6 +55,7 @@ func (w *world) checkHostsMatched(e Expectation) {
 		return
 	}
 	for _, h := range w.hosts {
+		// h.machine == h leaves out child processes, which share their machine's name.
 		if _, said := w.lastMatch[e][h.name]; !said && h.machine == h && slices.Contains(names, h.name) {
 			text := "never printed a matching line"
 			if h.lastLine != "" {
@@ -97,6 +98,7 @@ func (w *world) earlyMatchHint(e Expectation) string {
 func (w *world) stopClients() error {
 	const grace, drain = 10 * sim.Second, sim.Second // for clients to exit, then for servers to finish
 	isCommand := func(e Expectation) bool { return e.Kind == kindSucceeds }
+	// Scenarios saved by an earlier release (legacy) reproduce only if their clients keep running.
 	if w.runningTests > 0 || w.plan.legacy() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
@@ -105,6 +107,7 @@ func (w *world) stopClients() error {
 	for _, h := range w.hosts {
 		if w.Up(h.id) && h.isPureClient() {
 			busy = append(busy, h.id)
+			// Cancel the client's periodic restart, and send SIGTERM (15).
 			h.proc.every = 0
 			w.Command(h.id, Message{Signal, "15"})
 		}
@@ -129,6 +132,7 @@ func (w *world) stopClients() error {
 // isPureClient reports whether h runs an ordinary client that serves nothing, so that it can be stopped before the
 // final checks. A UDP socket on an ephemeral port does not count as serving.
 func (h *host) isPureClient() bool {
+	// A key of h.proc.ports has the port number in its low 16 bits, and the bit datagrams set for UDP.
 	const ports, datagrams = 1 << 16, 1 << 17
 	if !h.group.Client || h.group.Test || h.check != nil || h.machine != h {
 		return false

@@ -27,6 +27,7 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 	for range 1 + rng.Below(uint64(cmp.Or(s.Directives, 32))) {
 		d := harness.Directive{At: s.pickStartTime(&rng, plan.Steps)}
 		if len(kinds) == 0 || len(s.ops) > 0 && rng.Chance(1, 2) {
+			// Ask a test program to perform one of the operations that it offers, with a random argument.
 			o := s.ops[rng.Below(uint64(len(s.ops)))]
 			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{o.Host}, o.Name, int(rng.Below(uint64(o.Below)))
 		} else {
@@ -57,11 +58,12 @@ func (s *Search) faultTargets() (names []string) {
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.Immune, name) })
 }
 
-// pickStartTime chooses when a generated fault begins. A third of the faults begin near an event seen in the
-// baseline run. Most of the rest begin soon after another fault starts or ends, because programs usually survive
-// isolated faults.
+// pickStartTime chooses when a generated fault begins, given the faults generated so far (others). A third of the
+// faults begin near a hotspot: an event such as a file sync or an election, seen in a run without faults. Most of the
+// rest begin soon after another fault starts or ends, because programs usually survive isolated faults.
 func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.Time {
 	const soon = 10 * sim.Millisecond << 9 // all orders of magnitude up to here are equally likely
+	// Faults begin between s.ready, when the programs have finished their setup, and span.
 	span := s.span()
 	if len(s.hotspots) > 0 && rng.Chance(1, 3) {
 		return min(max(s.hotspots.pickNear(rng, soon), s.ready), sim.Time(span))
@@ -76,9 +78,9 @@ func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.
 	return min(near.At.Add(harness.RoundDown(rng.Between(0, soon>>rng.Below(10)))), sim.Time(span))
 }
 
-// generateFault fills in d with a random fault of usage u. One end of a faulty link is always a victim, and half
-// of the time the other end is too: clients can be numerous and do not talk to each other, so uniformly chosen
-// links would mostly be unused.
+// generateFault fills in d with a random fault whose syntax is u. victims are the hosts that faults may hit. One end of
+// a faulty link is always a victim, and half of the time the other end is too: clients can be numerous and do not talk
+// to each other, so uniformly chosen links would mostly be unused.
 func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.Usage, hosts, victims []string) {
 	longest := cmp.Or(s.Longest, s.span()/4)
 	harness.DrawFault(rng, d, u, hosts, victims, longest)
@@ -88,9 +90,11 @@ func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.
 	} else {
 		maybeLengthen(rng, &d.Span, longest)
 	}
+	// For a power loss, the state selects which unsynced changes survive.
 	if u.Has("state=") && rng.Chance(1, 2) {
 		d.State = int(rng.Below(maxGeneratedDiskState))
 	}
+	// Only link faults have pairs of hosts.
 	if len(d.Pairs) == 0 || len(victims) == 0 {
 		return
 	}

@@ -48,6 +48,7 @@ func (h *history) parseLine(host string, client *process, at sim.Time, line stri
 			o.value = strings.Join(words[3:], " ")
 		}
 		h.operations = append(h.operations, o)
+		// h.open holds the index of the client's pending operation plus one, so that 0 means none.
 		h.open[client] = len(h.operations)
 	case len(words) > 0 && words[0] == "return" && h.open[client] > 0:
 		o := &h.operations[h.open[client]-1]
@@ -57,6 +58,7 @@ func (h *history) parseLine(host string, client *process, at sim.Time, line stri
 		}
 		h.open[client] = 0
 	case len(words) > 0 && words[0] == "return":
+		// A stray "return" matters only from a program that has printed a call before.
 		if _, calls := h.open[client]; calls {
 			h.unmatchedReturn = cmp.Or(h.unmatchedReturn, host)
 		}
@@ -73,6 +75,7 @@ func (w *world) checkLinearizable(e Expectation) {
 		w.outcome.Unjudged = append(w.outcome.Unjudged, e.String()+": not checked: no client printed "+format)
 	case bad == nil:
 		w.outcome.Undecided = !decided
+	// Scenarios saved by an earlier release (legacy) keep their violation, so that they still reproduce.
 	case h.unmatchedReturn != "" && !w.plan.legacy():
 		w.outcome.Tangled = h.unmatchedReturn + " printed a return with no call pending\n" +
 			"A client must run one operation at a time: " + format + "."

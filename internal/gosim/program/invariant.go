@@ -24,8 +24,9 @@ type claim struct {
 	at         sim.Time
 }
 
-// checkAgreement evaluates "expect agree" for a matching line. The first capture group names the subject; the
-// other groups must equal those of the first line about that subject.
+// checkAgreement evaluates "expect agree" for a line that matches its regular expression, such as "term (\d+) has
+// leader (\S+)". The first capture group names the subject. The other groups must equal those of the first line that
+// any host printed about that subject.
 func (w *world) checkAgreement(e Expectation, h *host, line string) {
 	m := w.patterns[e].FindStringSubmatch(line)
 	if w.claims[e] == nil {
@@ -39,8 +40,9 @@ func (w *world) checkAgreement(e Expectation, h *host, line string) {
 	}
 }
 
-// checkMutualExclusion evaluates "expect one" after h has changed its state. It is a violation if a running
-// program on another machine is in a matching state with the same capture groups.
+// checkMutualExclusion evaluates "expect one", which allows only one host at a time in a certain state, such as leader.
+// It is called after h has changed its state. It is a violation if a running program on another machine is in a
+// matching state with the same capture groups.
 func (w *world) checkMutualExclusion(e Expectation, h *host) {
 	mine := w.patterns[e].FindStringSubmatch(h.state)
 	for _, other := range w.hosts {

@@ -127,8 +127,8 @@ func (d *disk) durablePath(f *file) string {
 	return filepath.Join(d.durableDir, f.data)
 }
 
-// link points name in directory f at the file to, or removes the name if to is nil. It changes only the program's
-// view.
+// link makes an entry of directory f refer to the given file, or removes the entry if that file is nil. It changes only
+// what the program sees, not what would survive a power loss.
 func (f *file) link(name string, to *file) {
 	if was := f.names[name]; was != nil {
 		was.links--
@@ -167,12 +167,14 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 		return d.journalChange(change{file: f, offset: int64(binary.LittleEndian.Uint64(body)), data: slices.Clone(body[8:])})
 	case kind == overlay.Resized:
 		switch size := int64(binary.LittleEndian.Uint64(body)); {
+		// This special size reports that the file is being closed.
 		case size == overlay.Closing:
 			d.noteClose(f)
 		case size != f.size:
 			f.truncated = size == 0
 			return d.journalChange(change{file: f, size: size})
 		}
+	// The file changed in unknown places, for example through a memory mapping.
 	case kind == overlay.Changed:
 		return d.journalDiff(f)
 	case kind == overlay.SyncFailed:
@@ -206,6 +208,7 @@ func (d *disk) journalNames(body []byte) {
 		var e overlay.Entry
 		e, body = overlay.NextEntry(body)
 		dir, to := d.inodes[e.Dir], d.inodes[e.Inode]
+		// Skip directories that the model does not track, and entries that have not changed.
 		if dir == nil || dir.names == nil || dir.names[e.Name] == to && (to != nil || e.Inode == 0) {
 			continue
 		}
@@ -220,6 +223,7 @@ func (d *disk) journalNames(body []byte) {
 			d.inodes[e.Inode] = to
 		}
 		c.names = append(c.names, dirUpdate{dir, e.Name, to, dir.names[e.Name]})
+		// When a file replaces another, ext4 writes its data before the rename.
 		if to != nil && dir.names[e.Name] != nil {
 			d.orderBeforeCommit(to)
 		}
@@ -261,6 +265,7 @@ func (d *disk) sync(selected func(*change) bool) error {
 		}
 		d.dirtyBytes -= len(c.data)
 		if !c.lost {
+			// After a durable resize, older writes beyond the new end must not extend the file again.
 			if c.file != nil && c.data == nil {
 				remaining = d.dropTruncatedWrites(remaining, c)
 			}
@@ -295,6 +300,7 @@ func (d *disk) persist(c *change, from, to int) error {
 			e.to.durableLinks++
 		}
 	}
+	// The change affects only directory entries.
 	if c.file == nil {
 		return nil
 	}

@@ -62,6 +62,7 @@ func (m Message) format(limit int) string {
 		data := m.Text[overlay.TagSize:]
 		return fmt.Sprintf("datagram of %d bytes%s", len(data), excerpt([]byte(data), limit))
 	}
+	// The remaining kind is traffic on a connection: list its control records, and sum up its data.
 	data := 0
 	var first []byte
 	words := []string{}
@@ -113,13 +114,15 @@ func excerpt(data []byte, limit int) string {
 	return " " + text
 }
 
-// appendInputRecords encodes a kernel input as wire records for the program and appends them to b. from is the
-// number of the sending machine. Inputs without a record, such as timers, leave b unchanged.
+// appendInputRecords encodes an input from the simulator as the records that the program's runtime reads, and appends
+// them to b. The last parameter is the number of the sending machine. Inputs without a record, such as timers, leave b
+// unchanged.
 func appendInputRecords(b []byte, in *sim.Input[Message], from uint32) []byte {
 	conn := uint64(in.Conn)
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Records:
 		return append(b, in.Msg.Text...)
+	// A message without a connection is a datagram.
 	case in.Kind == sim.Deliver && in.Conn == 0:
 		return overlay.AppendRecord(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, from))
 	case in.Kind == sim.Deliver:
@@ -128,6 +131,7 @@ func appendInputRecords(b []byte, in *sim.Input[Message], from uint32) []byte {
 		return overlay.AppendRecord(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, from))
 	case in.Kind == sim.Up:
 		return overlay.AppendRecord(b, overlay.Up, conn, in.Msg.Text)
+	// in.Network means that the network caused the event, and not the peer.
 	case in.Kind == sim.Down && in.Network:
 		return overlay.AppendRecord(b, overlay.Broken, conn, "")
 	case in.Kind == sim.Down:

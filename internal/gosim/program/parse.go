@@ -95,6 +95,7 @@ func (p *Plan) parseGroup(verb, usage, rest string) error {
 	parts := runsWord.Split(rest, 2)
 	head, command, ok := parts[0], parts[len(parts)-1], len(parts) == 2
 	words := strings.Fields(head)
+	// The words before "runs" are the names and then pairs of keyword and value. A test line has only the name.
 	if !ok || len(words)%2 != 1 || strings.TrimSpace(command) == "" || verb == "test" && len(words) != 1 {
 		return fmt.Errorf("%s: write %s", verb, usage)
 	}
@@ -128,8 +129,8 @@ type unusedNames harness.Cast
 
 func (n unusedNames) Several(string) bool { return false }
 
-// Wrong implements harness.Nouns. It returns why name cannot be declared, or "" if it is well-formed and not
-// taken.
+// Wrong returns why name cannot be given to a new host or role, or "" if it is well-formed and not taken. It implements
+// harness.Nouns.
 func (n unusedNames) Wrong(_, name string) string {
 	for _, r := range name {
 		if r != '-' && r != '.' && (r < '0' || r > '9') && (r < 'a' || r > 'z') {

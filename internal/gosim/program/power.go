@@ -31,6 +31,7 @@ func unplugDirective() harness.Row[*world] {
 			switch {
 			case h.poweredOff:
 				return "has no power"
+			// d.Count is the N of after=N.
 			case d.Count > 0 && w.Up(t.Host):
 				h.pendingPowerLoss = d
 				h.proc.wire.LosePowerAfter(d.Count)
@@ -48,8 +49,9 @@ func unplugDirective() harness.Row[*world] {
 	}
 }
 
-// losePower powers a host off, reduces its disk to the crash state that d selects, and traces what was lost. late
-// says that the disk operation that d waited for never came.
+// losePower powers a host off, discards its unsynced changes, and traces what was lost. d is the directive that cuts
+// the power; d.State selects which unsynced changes survive anyway, and 0 means none. The flag late is set if d was to
+// strike during a disk operation that never came.
 func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	const maxLines = 20 // lines about what is lost
 	h := w.hosts[id-1]

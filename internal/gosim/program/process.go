@@ -87,6 +87,7 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 	switch {
 	case p.poweredOff: // the kernel has not processed the power loss yet
 		return
+	// Clients stay down during the final checks. A negative delay means no restart.
 	case in.Kind == sim.Boot && p.world.finalChecks && p.host.isPureClient():
 		out.Exit(-1)
 		return
@@ -95,6 +96,7 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		if err := p.start(now, skew); err != nil {
 			abortRun("starting "+name, err)
 		}
+	// The program is resuming from a pause, and first collects all inputs that were held back.
 	case !p.queueInput(in):
 		out.Arm(resumeTimer, 0) // after the other inputs of this moment
 		return
@@ -137,11 +139,13 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		case !p.alive:
 			p.handleExit(out, "")
 			return
+		// The program can continue at once: it stopped for a full send buffer, or a child has made progress.
 		case full || p.awaitNativeChildren():
 			p.wire.Resume(now, skew, 0, nil)
 			continue
 		}
 		p.armTimer(now, due, out)
+		// The program used a pipe, on which another process of this machine may be blocked.
 		if p.wire.Piped() {
 			p.world.wakeColocated(p.host)
 		}
@@ -149,19 +153,22 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 	}
 }
 
-// grantLookahead tells the program how far it may advance without the kernel, and passes it the messages that will
-// arrive until then. No lookahead is granted while a test program runs, a power loss is pending or the machine has
-// child processes, because each can affect the program at any time.
+// grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
+// saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
+// program runs, a power loss is pending or the machine has child processes, because each can affect the program at any
+// time.
 func (p *process) grantLookahead() {
 	w := p.world
 	if w.runningTests > 0 || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
 		p.wire.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
 		return
 	}
+	// Before the time until, only the messages in coming can reach the program.
 	until, roundTrip, coming := w.Horizon()
 	offset := p.host.machine.clockOffset
 	p.earlyInput = p.earlyInput[:0]
 	for _, m := range coming {
+		// The buffer for early messages is full, so the grant ends where this message arrives.
 		if len(p.earlyInput)+overlay.HeaderSize+len(m.Msg.Text) > overlay.SoonMax {
 			until = m.At
 			break
@@ -172,9 +179,9 @@ func (p *process) grantLookahead() {
 	p.wire.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
 }
 
-// queueInput buffers a kernel input for the program and reports whether the program may run now. After a pause it
-// receives all held-back inputs at once, like a real process, so it may see a message before it notices how much
-// time has passed.
+// queueInput buffers an input from the simulator for the program, and reports whether the program may run now. After a
+// pause the program receives all held-back inputs at once, like a real process, so it may see a message before it
+// notices how much time has passed.
 func (p *process) queueInput(in *sim.Input[Message]) bool {
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
@@ -185,12 +192,14 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 		p.signal = syscall.Signal(n)
 	case in.Kind == sim.Expire && in.Timer == programTimer:
 		p.armed = time.Time{}
+	// The only other timer, resumeTimer, fires when all held-back inputs have been collected.
 	case in.Kind == sim.Expire:
 		p.paused = false
 		for _, f := range p.peers {
 			f.hasUnread = false
 		}
 	}
+	// The peer exited with unread data, for which Linux sends a reset.
 	if in.Kind == sim.Down && p.world.unread[uint64(in.Conn)] {
 		p.input = overlay.AppendRecord(p.input, overlay.Reset, uint64(in.Conn), "")
 	}
@@ -224,6 +233,7 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 	_ = p.cmd.Wait() // its state says how it ended
 	killTimer.Stop()
 	p.collectOutput(out)
+	// Emit a last line that lacks its newline.
 	if len(p.output.line) > 0 {
 		out.Note(Message{Output, string(p.output.line)})
 		p.output.line = nil
@@ -235,6 +245,7 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
 	}
 	out.Note(Message{Exit, why})
+	// p.every is the restart period. Exit takes the delay until the restart, or -1 for no restart.
 	if p.every > 0 {
 		out.Exit(max(0, p.began.Add(p.every).Sub(p.world.Now())))
 	} else {
@@ -259,8 +270,8 @@ func (p *process) kill() {
 	}
 }
 
-// release frees the resources of a process that has ended, kills its native children, and records what later lives
-// depend on: unread connections, the clock and file times.
+// release frees the resources of a process that has ended, and kills its children that run outside the simulation. It
+// also records what the rest of the run depends on: connections with unread data, the host's clock and file times.
 func (p *process) release() {
 	p.recordUnreadConns()
 	p.host.machine.stopped = p.host.clock(p.world)
@@ -268,6 +279,7 @@ func (p *process) release() {
 	p.board.Close()
 	p.killNativeChildren()
 	p.world.normalizeModTimes(p.host.machine)
+	// Only a machine's main program closes these files, which its child processes share.
 	if p.host.pid == 0 {
 		p.output.file.Close()
 		p.asserts.file.Close()

@@ -68,8 +68,9 @@ func (l *livelock) String() string {
 		"most recently after %s with: %s%s", l.Times, l.Period, strings.Join(cycle, "; "), more)
 }
 
-// recordState handles a "state" line from h. It checks the "expect one" invariants and, once the faults have
-// ended, passes the combined state of all hosts to the livelock detectors.
+// recordState handles a line "state TEXT", with which the program on h reports its state. It checks that no two hosts
+// are in an exclusive state ("expect one"). Once the faults have ended, it also passes the combined state of all hosts
+// to the livelock detectors.
 func (w *world) recordState(h *host, state string) {
 	h.state = state
 	for _, e := range w.plan.Expect {
@@ -89,9 +90,9 @@ func (w *world) recordState(h *host, state string) {
 	}
 }
 
-// checkQuiescence evaluates "expect rests" after the settle period. The expectation holds if no matching line
-// appears for another such period. Otherwise it is violated, and the run continues for up to 16 periods to find
-// out whether this is a livelock, or the lines stop late, or they never stop.
+// checkQuiescence evaluates "expect rests": lines that match e must stop within the settle period after the last fault.
+// The expectation holds if no matching line appears during a second such period. Otherwise it is violated, and the run
+// continues for up to 16 periods to find out whether this is a livelock, or the lines stop late, or they never stop.
 func (w *world) checkQuiescence(e Expectation) error {
 	r, late := w.quiescence[e], false
 	for _, factor := range []sim.Duration{2, 4, 16} {
@@ -105,6 +106,7 @@ func (w *world) checkQuiescence(e Expectation) error {
 			return err
 		case !w.noViolation() || !late:
 			return nil
+		// The programs' reported state keeps recurring, which is a livelock.
 		case r.loop != nil:
 			w.violateQuiescence(e, evidence.AdversarialLasso, r.loop.String())
 			return nil

@@ -14,6 +14,7 @@ import (
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
 	all := len(sent)
 	for len(sent) > 0 {
+		// conn is the record's numeric argument. Depending on kind it is a connection, port, inode, PID or time.
 		kind, conn, body, rest := overlay.NextRecord(sent)
 		switch kind {
 		case overlay.Dial:
@@ -64,6 +65,7 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 		case overlay.Unsupported:
 			out.Note(Message{Missing, string(body)})
 		default:
+			// This record is traffic on a connection. Take along the following ones for the same connection.
 			for len(rest) > 0 {
 				kind, other, _, after := overlay.NextRecord(rest)
 				if other != conn || kind < overlay.Open || kind > overlay.Reset {
@@ -105,6 +107,7 @@ func (p *process) translateSocketID(tag []byte, file uint64, to sim.NodeID) {
 // ended, the sender gets a "port unreachable" error after one round trip.
 func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 	w, to, port := p.world, sim.NodeID(overlay.Target(body)), overlay.DatagramPort(body)
+	// On a machine with child processes, any of them may own the port.
 	if w.hosts[to-1].children > 0 {
 		if found, _ := w.findListener(p, to, port); found != 0 {
 			to = found
@@ -112,6 +115,7 @@ func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 	}
 	p.translateSocketID(body, port, to)
 	if !w.Up(to) && !w.separated(p.id(), to) {
+		// Of the simulator's lookahead, only the round-trip time is needed.
 		_, roundTrip, _ := w.Horizon()
 		back := overlay.PortUnreachable(body)
 		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(back) })

@@ -68,10 +68,12 @@ func (s *Search) span() sim.Duration {
 func injectableFaults(s *Search, hosts, victims []string) []harness.Row[*world] {
 	return slices.DeleteFunc(directiveTable(), func(r harness.Row[*world]) bool {
 		verb, targets := r.Usage.Verb(), victims
+		// A link fault needs two hosts, so targets is empty if there is only one.
 		if r.Usage.Links() {
 			targets = hosts[1:]
 		}
 		wanted := s.Faults == nil && (!optInFault(verb) || s.Base.hasDirective(verb)) || slices.Contains(s.Faults, verb)
+		// Drop directives that end a fault (r.Ends) or are no faults, and faults that are disabled or have no target.
 		return r.Ends != "" || verb == "start" || verb == "tell" || verb == "upgrade" || !wanted || len(targets) == 0
 	})
 }
@@ -104,9 +106,11 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 		return nil, err
 	}
 	switch {
+	// A line that is expected after the last fault is printed only earlier, which is a mistake in the scenario.
 	case o.matchedTooEarly && !s.Base.hasTest():
 		return nil, fmt.Errorf("%s would fail after any late fault, however harmless:\n%s", o.Violation.Property,
 			o.Violation.Text)
+	// The calls and returns that the clients printed cannot be matched, so no run could be checked.
 	case o.Tangled != "":
 		return nil, errors.New(o.Tangled)
 	case o.Violation != nil:
@@ -149,6 +153,7 @@ func (s *Search) runGeneratedPlans(ctx context.Context) (found *Finding, searchE
 	defer cancel()
 	virtual := sim.Duration(0)
 	h := harness.Hunt[planResult]{Count: s.Count}
+	// Play runs the nth plan on some worker. Take receives the results in order, and reports whether to continue.
 	h.Play = func(n uint64) planResult {
 		p := s.generatePlan(s.First + sim.Seed(n))
 		o, err := s.runPlan(p)
@@ -164,6 +169,7 @@ func (s *Search) runGeneratedPlans(ctx context.Context) (found *Finding, searchE
 		case r.Violation != nil:
 			found = &Finding{Outcome: r.Outcome, Plan: r.plan, From: len(r.plan.Steps)}
 			h.After(func() { s.Reduce(ctx, found) }, nil)
+		// The calls and returns that the clients printed cannot be matched.
 		case r.Tangled != "":
 			searchErr = fmt.Errorf("seed %s: %s", r.plan.Seed, r.Tangled)
 			return false

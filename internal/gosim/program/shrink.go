@@ -43,6 +43,7 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
 		search.DropSteps()
+		// Try dropping directives under other seeds, which may reach the bug without their help.
 		for n := sim.Seed(1); s.Reseed && n <= reseedAttempts; n++ {
 			search.Drop(func(p *Plan) int { return len(p.Steps) }, func(p *Plan, from, to int) {
 				p.Steps = slices.Delete(p.Steps, from, to)

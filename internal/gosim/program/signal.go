@@ -15,6 +15,7 @@ import (
 func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
 	simulated := map[int]bool{}
+	// The caller marks a process group by setting GroupBit in pid.
 	group := int64(pid)&overlay.GroupBit != 0
 	pid = p.realPID(int(int64(pid) &^ overlay.GroupBit))
 	if group {
@@ -37,6 +38,7 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 		found = true
 		w.timeline.Add(w.Now(), func() { // even if p has ended by then
 			switch {
+			// Signal 0 only tests whether the recipient exists.
 			case signal == 0 || !w.Up(id):
 			case signal == sigKill:
 				w.Crash(id)

@@ -22,6 +22,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 	if p.board, err = overlay.NewSharedMem(); err != nil {
 		return err
 	}
+	// The process exists already: it is a child process, or has called exec.
 	if p.joins {
 		return p.join(now, skew)
 	}
@@ -43,6 +44,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		p.cmd.Stdin, p.stdin = input, typed
 	}
 	p.board.Attach(p.cmd, p.config)
+	// Make os.Args[0] the same on every machine, except in scenarios saved by an earlier release (legacy).
 	if !p.world.plan.legacy() {
 		dir, err := os.Open(filepath.Dir(p.cmd.Path))
 		if err != nil {

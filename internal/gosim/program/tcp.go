@@ -41,6 +41,7 @@ const (
 // nextRetry returns the first time after now at which the system retransmits data or sends a keep-alive probe, and
 // whether it gives up at that time instead. It returns sim.Never for an idle connection without keep-alive.
 func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
+	// Assume keep-alive probes. If data is unacknowledged (firstUnacked is set), retransmissions apply instead.
 	at, interval, maxInterval, attempts := f.since.Add(f.idle), f.interval, f.interval, f.probes
 	switch {
 	case f.firstUnacked != 0:
@@ -53,6 +54,7 @@ func (f *tcpPeer) nextRetry(now sim.Time) (at sim.Time, last bool) {
 	for i := 0; ; i++ {
 		at = at.Add(interval)
 		last := i == attempts-1
+		// With TCP_USER_TIMEOUT, a deadline replaces the limit on attempts.
 		if end := max(f.since, f.firstUnacked).Add(f.userTimeout); f.userTimeout > 0 {
 			last = at >= end
 			if f.firstUnacked != 0 {
@@ -77,8 +79,9 @@ func (p *process) peer(conn uint64) *tcpPeer {
 	return nil
 }
 
-// trackConnection updates p's connection table for an Up or Down input, and reports whether the input should reach
-// the program. An orderly close by a peer that has forgotten the connection does not: no FIN would have been sent.
+// trackConnection updates p's connection table when a connection opens (Up) or closes (Down), and reports whether the
+// input should reach the program. The only input withheld is an orderly close by a peer that has forgotten the
+// connection, for example in a power loss, because such a peer sends no FIN.
 func (p *process) trackConnection(in *sim.Input[Message]) bool {
 	conn := uint64(in.Conn)
 	switch in.Kind {
@@ -100,9 +103,9 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 	return true
 }
 
-// markHalfOpen records that host told has dropped its connections to host untold. The latter finds out only when
-// it next sends data or a keep-alive probe. That includes connections whose dial has not yet completed at untold,
-// which trackConnection picks up from w.halfOpenConns.
+// markHalfOpen records that the first host (told) has dropped its connections to the second (untold). The second finds
+// out only when it next sends data or a keep-alive probe. Connections whose dial has not yet completed there are noted
+// in w.halfOpenConns, and are marked when they open.
 func (w *world) markHalfOpen(told, untold sim.NodeID) {
 	if p := w.hosts[told-1].proc; p != nil && p.wire != nil {
 		for _, f := range p.peers {
@@ -146,6 +149,7 @@ func (p *process) noteSend(conn uint64) {
 			back.hasUnread = true
 		}
 	}
+	// Nothing more happens if the connection is healthy, or if earlier data is unacknowledged already.
 	if f == nil || !f.unreachable && !f.forgotten || f.firstUnacked != 0 {
 		return
 	}
@@ -196,6 +200,7 @@ func (p *process) breakConnection(f *tcpPeer, why string) {
 		return
 	}
 	p.removePeer(f.conn)
+	// To the other end, this program is now a peer that has forgotten the connection.
 	for _, h := range p.world.hosts {
 		if h.proc != nil && h.proc != p {
 			if other := h.proc.peer(f.conn); other != nil {

@@ -47,10 +47,12 @@ func (w *world) handleTestLine(h *host, line string) {
 			w.violate(testPasses, h.name, line+": "+err.Error())
 			return
 		}
+		// Direct schedules the fault and returns when it ends.
 		w.faultsEnd = max(w.faultsEnd, w.timeline.Direct(&d))
 	case verb == "violated":
 		if quoted, err := strconv.QuotedPrefix(rest); err == nil {
 			name, _ := strconv.Unquote(quoted)
+			// The line is: violated "NAME" RUNG: TEXT, where RUNG names the kind of evidence.
 			rung, text, _ := strings.Cut(rest[len(quoted):], ": ")
 			w.violate(name, h.name, text)
 			w.outcome.Violation.Rung = strings.TrimSpace(rung)

@@ -100,6 +100,7 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
+	// Pin takes effect now, and the function that it returns undoes it.
 	defer overlay.Pin()()
 	dir, err := os.MkdirTemp(scratchDir(), "gyre-run")
 	if err != nil {
@@ -114,6 +115,7 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
 		built: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
 	}
+	// Child processes connect to this listener to join the simulation.
 	if w.door, err = overlay.NewJoinListener(w.joinPath()); err != nil {
 		return nil, err
 	}
@@ -201,6 +203,7 @@ func (w *world) run() error {
 			w.SetLink(from, to, link)
 		})
 	}
+	// Schedule all directives. end is when the last of them is over.
 	end := sim.Time(0)
 	for i := range p.Steps {
 		end = max(end, w.timeline.Direct(&p.Steps[i]))
@@ -220,6 +223,7 @@ func (w *world) run() error {
 		keepRunning = func() bool { return w.noViolation() && w.runningTests > 0 }
 	}
 	_, err := w.timeline.Advance(end.Add(p.Settle), keepRunning)
+	// Report the directives that had no effect.
 	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
 	if p.assertsDisabledIn != "" {
 		w.outcome.Unjudged = []string{
@@ -334,6 +338,7 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 		w.cuts[[2]sim.NodeID{e.Node, e.Peer}] = e.Kind() == sim.LinkCut
 		w.partitionChildren(e.Node, e.Peer, e.Kind() == sim.LinkCut)
 		w.setUnreachable(e.Node, e.Peer, w.separated(e.Node, e.Peer))
+	// One end has dropped its connections. Scenarios saved by an earlier release (legacy) run without this model.
 	case sim.HalfOpened:
 		if !w.plan.legacy() {
 			w.markHalfOpen(e.Node, e.Peer)

@@ -40,6 +40,7 @@ func (d *disk) writeback() error {
 	committed := sim.Time(-1)                       // time of the newest committed metadata change
 	for i := range d.journal {
 		c := &d.journal[i]
+		// A change without data is metadata: a resize, or an update of directory entries.
 		if c.data == nil {
 			if now.Sub(c.when) >= commitInterval {
 				committed = c.when
