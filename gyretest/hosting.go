@@ -52,10 +52,10 @@ type HostingFinding struct {
 	Seed   sim.Seed // from which the plan was generated; 0 for built-in scenarios
 }
 
-// TestHosting tests your own hosting registry, which maker creates in every router. It runs the built-in
-// scenarios, then scenarios generated from seeds. At the first one that violates a property, it fails the test and
-// prints the shrunk scenario, its trace and the command that reproduces it. The flags -gyre.seed and -gyre.seeds
-// override h, and skip the built-in scenarios.
+// TestHosting tests your own hosting registry (the part of an OpenZiti router that creates and deletes terminators).
+// Every simulated router gets one from maker. It runs the built-in scenarios, then scenarios generated from seeds. At
+// the first one that violates a property, it fails the test and prints the shrunk scenario, its trace and the command
+// that reproduces it. The flags -gyre.seed and -gyre.seeds override h, and skip the built-in scenarios.
 func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	t.Helper()
 	if err := seedflag.Apply(&h.First, &h.Seeds); err != nil {
@@ -67,6 +67,7 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	}
 	t.Log(r)
 	if f := r.Finding; f != nil {
+		// Seed 0 marks a built-in scenario, which no seed reproduces.
 		if f.Seed != 0 {
 			f.Repeat = seedflag.Command(t.Name(), f.Seed)
 		}
@@ -120,6 +121,7 @@ func (h *Hosting) search(fixed []*plan.Plan, o play.Options) (r *HostingReport, 
 	if count == 0 {
 		return r, nil
 	}
+	// The hunt calls Play to run scenario n, and then Take with the result, until Take returns false.
 	hunt := harness.Hunt[*HostingFinding]{Count: uint64(count)}
 	hunt.Play = func(n uint64) (f *HostingFinding) {
 		if n < uint64(len(fixed)) {
@@ -139,6 +141,7 @@ func (h *Hosting) search(fixed []*plan.Plan, o play.Options) (r *HostingReport, 
 		return f
 	}
 	hunt.Take = func(_ uint64, f *HostingFinding) (more bool) {
+		// A zero Bucket means that nothing was violated.
 		if err == nil && f.Bucket != (verdict.Bucket{}) {
 			r.Finding, err = f, f.shrinkAndTrace(o, h.Budget)
 		}
@@ -158,8 +161,8 @@ func (h *Hosting) firstUntolerated(o *play.Outcome) verdict.Bucket {
 	return verdict.Bucket{}
 }
 
-// shrinkAndTrace shrinks the plan in at most budget runs, then reruns it to fill in the checker's explanation and
-// the trace.
+// shrinkAndTrace reduces the failing scenario to a minimal one, using at most budget runs, then reruns it to fill in
+// the checker's explanation and the trace.
 func (f *HostingFinding) shrinkAndTrace(o play.Options, budget int) error {
 	f.From = len(f.Plan.Steps)
 	small, _, err := shrink.Plan(f.Plan, shrink.Options{Options: o, Bucket: f.Bucket, Budget: budget})
@@ -184,10 +187,12 @@ func (r *HostingReport) String() string {
 func (f *HostingFinding) String() string {
 	var b strings.Builder
 	where := "seed " + f.Seed.String()
+	// Seed 0 marks a built-in scenario.
 	if f.Seed == 0 {
 		where = "scenario " + f.Plan.Name
 	}
 	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
+	// From is the number of directives before shrinking.
 	noun := "directives"
 	if f.From == 1 {
 		noun = "directive"

@@ -13,6 +13,8 @@ type Difference struct {
 
 // String formats both lines. A long line is abbreviated to its beginning and the text around the first difference.
 func (d *Difference) String() string {
+	// Lines of up to 400 bytes are shown whole. Longer ones keep 60 bytes at the start and on each side of the
+	// difference.
 	const whole, begin, near = 400, 60, 60
 	n, a, b := 0, d.One, d.Other
 	for n < min(len(a), len(b)) && a[n] == b[n] {
@@ -43,6 +45,7 @@ const maxComparedLines = 1 << 20
 
 // Write implements io.Writer. It splits text into lines and records or compares them, until the first difference.
 func (t *Transcript) Write(text []byte) (int, error) {
+	// The field part holds the unfinished last line of the previous call.
 	rest := t.part + string(text)
 	for t.diff == nil {
 		line, after, whole := strings.Cut(rest, "\n")
@@ -63,6 +66,7 @@ func (t *Transcript) addLine(text string) {
 	if t.count > maxComparedLines {
 		return
 	}
+	// This is the first run.
 	if t.first == nil {
 		t.lines = append(t.lines, text)
 		return
@@ -84,9 +88,9 @@ func (t *Transcript) finish() *Difference {
 	return t.diff
 }
 
-// Differ locates nondeterminism. It calls play up to six times and compares each trace with the first, returning
-// the first difference or nil. Typical causes are iteration over a map, a real clock, and state shared between
-// runs.
+// Differ locates nondeterminism. It calls play, which runs a simulation and writes its trace, up to six times. It
+// compares each trace with the first, returning the first difference or nil. Typical causes are iteration over a map, a
+// real clock, and state shared between runs.
 func Differ(play func(trace *Transcript) error) (*Difference, error) {
 	const runs = 5
 	first := &Transcript{}

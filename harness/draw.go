@@ -2,8 +2,9 @@ package harness
 
 import "gyre/sim"
 
-// DrawFault fills in d with a random fault of usage u: its target, parameters and duration. A link fault may join
-// any two of hosts; a host fault hits one of victims. longest bounds the duration.
+// DrawFault fills in d with a random fault: its target, parameters and duration. The syntax line u says which kind of
+// fault it is and which options it takes. A link fault may join any two of hosts; a host fault hits one of victims. No
+// duration exceeds longest.
 func DrawFault(s *sim.Stream, d *Directive, u Usage, hosts, victims []string, longest sim.Duration) {
 	d.Verb = u.Verb()
 	lasts := u.Has("for=")
@@ -19,10 +20,12 @@ func DrawFault(s *sim.Stream, d *Directive, u Usage, hosts, victims []string, lo
 		d.For = randomSpan(s, longest)
 	}
 	switch {
+	// Sometimes crash in the middle of a step, after one to four of its effects.
 	case u.Has("after="):
 		if s.Chance(1, 2) {
 			d.Count = 1 + int(s.Below(4))
 		}
+	// The slowdown factor is a power of two from 2 to 256.
 	case u.Has("x="):
 		d.Count = 2 << s.Below(8)
 	case u.Has("by=SPAN"):

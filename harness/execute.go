@@ -9,15 +9,17 @@ import (
 	"gyre/sim"
 )
 
-// execute applies directive d, whose table entry is t.rows[i], to its current targets. It either begins a fault or
-// ends earlier ones. A target that d names explicitly but does not change is recorded in Idle, with the reason.
-// Unchanged members of a group are not, unless the directive changes nothing at all.
+// execute applies directive d (one line of a scenario) to its targets; t.rows[i] defines its verb. A directive either
+// begins a fault or ends earlier ones. If d changes nothing on a target that it names explicitly, the reason is
+// recorded in t.Idle. Unchanged members of a group are recorded only if d changes nothing at all.
 func (t *Timeline[W]) execute(i int, d *Directive) {
 	row := &t.rows[i]
+	// Collect the kinds of faults that d ends. A neutral value, as in "slow by=0s", ends d's own kind.
 	verbs := strings.Fields(row.Ends)
 	if row.isOff(d) {
 		verbs = []string{d.Verb}
 	}
+	// Without targets, end those faults everywhere.
 	if len(verbs) > 0 && len(d.Nodes)+len(d.Pairs)+len(d.Groups) == 0 {
 		if !t.endAll(verbs, func(Target) bool { return true }) {
 			t.recordIdle(row, d, noChange)
@@ -35,6 +37,7 @@ func (t *Timeline[W]) execute(i int, d *Directive) {
 		if at.Host != 0 {
 			at.Life = t.world.Life(at.Host)
 		}
+		// The reason why nothing changed stays empty if something did.
 		why := ""
 		if len(verbs) > 0 {
 			why = t.end(verbs, at)
@@ -130,8 +133,8 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 	return "has no " + verbs[0] + " to end"
 }
 
-// endAll ends the active faults that have one of the verbs and whose target satisfies on, in table order and
-// oldest first. It reports whether any of them was still in force.
+// endAll ends the active faults that have one of the verbs and whose target the predicate accepts, in the order of
+// t.rows and oldest first. It reports whether any of them was still in force.
 func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (ended bool) {
 	if len(t.active) == 0 {
 		return false
@@ -140,6 +143,7 @@ func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (ended bool) 
 		if !slices.Contains(verbs, t.rows[i].Usage.Verb()) {
 			continue
 		}
+		// Search again after each stop, which removes entries from t.active.
 		for k := 0; k >= 0; {
 			k = slices.IndexFunc(t.active, func(l activeFault) bool { return l.row == i && on(l.at) })
 			if k >= 0 {
@@ -170,6 +174,7 @@ func (t *Timeline[W]) expire(d *Directive) {
 			continue
 		}
 		t.active = slices.Delete(t.active, k, k+1)
+		// The row defines how this kind of fault begins (On) and ends (End).
 		row := &t.rows[l.row]
 		other := t.current(l.row, l.at)
 		switch {

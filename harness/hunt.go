@@ -50,10 +50,11 @@ func (h *Hunt[R]) After(do, report func()) {
 // Stop ends the search after the jobs that are running, and after the work that their results cause.
 func (h *Hunt[R]) Stop() { h.stopped = true }
 
-// Next returns the next job, preferring follow-up work to new plans. If there is none, more reports whether one
-// may become available when a running job finishes.
+// Next returns the next job of a search, preferring follow-up work on earlier results to running a new scenario. If
+// there is no job, the second result reports whether one may become available when a running job finishes.
 func (h *Hunt[R]) Next() (job Job, more bool) {
 	h.issued = max(h.issued, h.Taken)
+	// A job has two parts: the outer function does the work, and the function that it returns records the result.
 	for _, a := range h.followUps {
 		if !a.started {
 			a.started = true
@@ -64,6 +65,8 @@ func (h *Hunt[R]) Next() (job Job, more bool) {
 		}
 	}
 	n := h.issued
+	// A Count of 0 is unlimited. Scenarios come in batches of Epoch, and may run at most one batch ahead of the results
+	// that were consumed.
 	if h.stopped || h.Count > 0 && n >= h.Count || n/Epoch > h.Taken/Epoch+1 {
 		return nil, h.running > 0
 	}
@@ -83,7 +86,8 @@ func (h *Hunt[R]) start(job Job) Job {
 	}
 }
 
-// deliver buffers the result of plan n, and passes to Take all buffered results that are now next in order.
+// deliver buffers the result of scenario n, which may have finished out of order. It then passes the buffered results
+// that are next in order to the callback h.Take, until that returns false. h.Taken counts the results passed so far.
 func (h *Hunt[R]) deliver(n uint64, r R) {
 	if h.buffered == nil {
 		h.buffered = map[uint64]R{}

@@ -67,10 +67,11 @@ const (
 	factor    = 0x9e3779b97f4a7c15
 )
 
-// Act records an action, identified by label. While a loop is claimed, each period must contain the same actions
-// and end on time, or the claim is refuted. counts marks real work, which distinguishes a livelock from an idle
-// world, whose state recurs too.
+// Act records an action, identified by label, for livelock detection. While the run is believed to loop (l.Held), each
+// period must repeat the same actions and end on time, or the belief is dropped. The last argument marks real work,
+// which distinguishes a livelock from an idle world, whose state recurs too.
 func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
+	// Update the rolling hash of all labels.
 	l.sum = l.sum*factor + label + 1
 	l.actions++
 	if counts {
@@ -81,7 +82,9 @@ func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
 	case !l.Held:
 	case at > l.next:
 		l.refute() // the period ended without all of its actions
+	// The period is not complete yet.
 	case l.actions < l.ends:
+	// The period ended on time, and the hash of its actions is the expected one.
 	case at == l.next && l.sum-l.base*l.power == l.want:
 		l.Confirmed++
 		l.base, l.next, l.ends = l.sum, l.next.Add(l.Period), l.ends+l.length
@@ -90,8 +93,9 @@ func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
 	}
 }
 
-// See records the hash of the current state and returns its recurrence, if any. A recurrence without random draws
-// in between starts a claim that the run loops (Held). With draws, the run may repeat, but only by chance.
+// See looks for a livelock: it records the hash of the current state and, if that state was seen before, describes the
+// recurrence. If no random number was drawn in between, the run is from then on believed to loop (l.Held). Otherwise it
+// may have repeated only by chance.
 func (l *Loop) See(hash uint64, here Mark) (back Return) {
 	if l.Held || l.Refuted {
 		return back
@@ -99,6 +103,7 @@ func (l *Loop) See(hash uint64, here Mark) (back Return) {
 	if l.seen == nil {
 		l.seen, l.round = make([]visit, maxStates), l.round+1
 	}
+	// The table keeps one state per slot. Entries of an earlier round are obsolete.
 	v := &l.seen[hash%maxStates]
 	if v.round == l.round && v.hash == hash {
 		if l.counted == v.work {

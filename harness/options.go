@@ -9,7 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// Options parses key=value words into a map. Every key must be one of have, have a value, and occur at most once.
+// Options parses key=value words into a map. Every key must be among the allowed keys, have a value, and occur at most
+// once.
 func Options(words []string, have ...string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, w := range words {
@@ -34,8 +35,8 @@ func Options(words []string, have ...string) (map[string]string, error) {
 	return values, nil
 }
 
-// parseOptions parses the key=value words of a directive into d. options are the corresponding tokens of the
-// usage; those without brackets are required.
+// parseOptions parses the key=value words of a directive into d. The slice options has their patterns from the syntax
+// line u, such as "[for=SPAN]"; those without brackets are required.
 func (u Usage) parseOptions(d *Directive, options, words []string) error {
 	keys := make([]string, len(options))
 	for i, option := range options {

@@ -39,8 +39,9 @@ func (u Usage) Read(d *Directive, words []string, nouns Nouns) error {
 	return u.parseOptions(d, options, words[n:])
 }
 
-// parseOperands parses the positional words of a directive into d, according to the first form of the usage. If
-// the usage has a second form and the words contain "|", they are instead the groups of a partition.
+// parseOperands parses the positional words of a directive into d. forms lists the alternative operand patterns of the
+// syntax line u, and the first normally applies. If there is a second and the words contain "|", they are instead the
+// sides of a partition, as in "a,b | c".
 func (u Usage) parseOperands(d *Directive, forms [][]string, words []string, nouns Nouns) (err error) {
 	if all := strings.Join(words, ""); len(forms) > 1 && strings.Contains(all, "|") {
 		for _, side := range strings.Split(all, "|") {
@@ -52,6 +53,7 @@ func (u Usage) parseOperands(d *Directive, forms [][]string, words []string, nou
 		}
 		return nil
 	}
+	// Operands in brackets are optional.
 	least := len(forms[0])
 	for _, token := range forms[0] {
 		if token[0] == '[' {
@@ -69,8 +71,9 @@ func (u Usage) parseOperands(d *Directive, forms [][]string, words []string, nou
 	return nil
 }
 
-// parseOperand parses one positional word into the field of d that token, the corresponding word of the usage,
-// stands for. See Usage for the kinds of tokens.
+// parseOperand parses one positional word of a directive into the matching field of d. token is the pattern for that
+// word in the syntax line u: an upper-case placeholder, a link, a choice such as on|off, or a lower-case keyword.
+// Brackets mark it as optional.
 func (u Usage) parseOperand(d *Directive, token, word string, nouns Nouns) (err error) {
 	optional := token[0] == '['
 	token = strings.Trim(token, "[]")
@@ -111,8 +114,8 @@ func (u Usage) parseOperand(d *Directive, token, word string, nouns Nouns) (err 
 	return err
 }
 
-// Names parses a comma-separated list of distinct names, expanding ranges such as n1..n4, and validates each with
-// nouns. noun is the placeholder in the usage; unless it ends in S, exactly one node is allowed.
+// Names parses a comma-separated list of distinct node names, expanding ranges such as n1..n4, and validates each name
+// with nouns. noun is the kind of node expected, such as ROUTER or ROUTERS; only a plural allows more than one node.
 func Names(noun, list string, nouns Nouns) ([]string, error) {
 	var names []string
 	for _, word := range strings.Split(list, ",") {
@@ -151,7 +154,8 @@ func Names(noun, list string, nouns Nouns) ([]string, error) {
 	return names, nil
 }
 
-// parsePairs parses a comma-separated list of distinct links. See ReadPair for token.
+// parsePairs parses a comma-separated list of distinct links. token is the pattern that each link must match, such as
+// A->B or ROUTERS->CTLS.
 func parsePairs(token, list string, nouns Nouns) ([]Pair, error) {
 	words := strings.Split(list, ",")
 	all := make([]Pair, 0, len(words))
@@ -179,6 +183,7 @@ func ReadPair(token, word string, nouns Nouns) (Pair, error) {
 	if !ok || pair.From == "" || pair.To == "" {
 		return pair, fmt.Errorf("%q is no link (write a->b or a<->b, and several as a->b,a->c)", word)
 	}
+	// The patterns A->B and A<->B accept any nodes; longer names restrict the kind of node.
 	fromNoun, toNoun, _ := strings.Cut(token, "->")
 	if typed := len(fromNoun) > 1 && !strings.HasSuffix(fromNoun, "<"); !typed {
 		fromNoun, toNoun = "NODES", "NODES"

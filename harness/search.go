@@ -22,8 +22,8 @@ type Search[P fmt.Stringer] struct {
 	seen map[string]bool
 }
 
-// Try applies change to a copy of the best plan, and keeps the copy if it still fails. It reports whether it did.
-// A candidate that was tried before is not run again.
+// Try is one step of shrinking. It applies change to a copy of s.Best, the smallest failing scenario so far. If the
+// copy still fails, it becomes s.Best and Try reports true. A candidate that was tried before is not run again.
 func (s *Search[P]) Try(change func(p P)) bool {
 	if s.Over() {
 		return false
@@ -89,7 +89,7 @@ func (s *Search[P]) Round(span func(p P) *sim.Duration, plainer func(sim.Duratio
 }
 
 // Roundings returns the distinct nonzero results of rounding d towards 0, first to hours and then to ever smaller
-// units.
+// units. They are the simpler values that a shrinker tries in place of d.
 func Roundings(d sim.Duration) []sim.Duration {
 	sign := sim.Duration(1)
 	if d < 0 {
@@ -107,8 +107,9 @@ func Roundings(d sim.Duration) []sim.Duration {
 	return list
 }
 
-// Shortest returns the durations of the series 10ms, 20ms, 50ms, 100ms and so on that are closer to 0 than d,
-// shortest first and with the sign of d. There are many, so it suits plans that run fast.
+// Shortest returns the durations of the series 10ms, 20ms, 50ms, 100ms and so on that are closer to 0 than d, shortest
+// first and with the sign of d. A shrinker tries them in place of d. The list is long, so it suits scenarios that run
+// fast.
 func Shortest(d sim.Duration) []sim.Duration {
 	sign := sim.Duration(1)
 	if d < 0 {

@@ -27,6 +27,7 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 			moved(p, by)
 		}
 	}
+	// Spans lists round durations, shortest first. Try keeps a change if the scenario still fails.
 	for _, d := range Spans() {
 		if s.Try(func(p P) {
 			for i := range *s.Steps(p) {
@@ -42,6 +43,7 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 		s.shrinkGap(i, shiftEarlier)
 	}
 	for i := range *s.Steps(s.Best) {
+		// Only repeating directives have an Until.
 		if (*s.Steps(s.Best))[i].Until > 0 {
 			s.shrinkRepetitions(i)
 		}
@@ -56,8 +58,9 @@ func gapBefore(steps []Directive, i int) sim.Duration {
 	return steps[i].At.Sub(steps[i-1].At)
 }
 
-// shrinkGap shortens the gap before directive i to a round value, shifting all later directives with it. If no
-// shorter gap fails, it tries to round up to a whole millisecond.
+// shrinkGap shortens the pause before directive i to a round value with which the scenario still fails. The callback
+// moves directive i and all later ones earlier. If no shorter pause keeps the failure, shrinkGap tries rounding up to a
+// whole millisecond.
 func (s *Search[P]) shrinkGap(i int, earlier func(p P, i int, by sim.Duration)) {
 	gap := gapBefore(*s.Steps(s.Best), i)
 	for _, d := range Spans() {
@@ -78,10 +81,11 @@ func (s *Search[P]) shrinkGap(i int, earlier func(p P, i int, by sim.Duration)) 
 	}
 }
 
-// shrinkRepetitions lowers until= of the repeating directive i, so that it repeats fewer times or at least ends on
-// a repetition.
+// shrinkRepetitions moves the end time (Until) of the repeating directive i earlier, provided that the scenario still
+// fails. It tries fewer repetitions first, and otherwise ends the directive exactly on its last repetition.
 func (s *Search[P]) shrinkRepetitions(i int) {
 	d := (*s.Steps(s.Best))[i]
+	// Span is the period of repetition.
 	turns := int(d.Until.Sub(d.At) / max(1, d.Span))
 	until := func(n int) func(p P) {
 		return func(p P) { (*s.Steps(p))[i].Until = d.At.Add(sim.Duration(n) * d.Span) }

@@ -36,8 +36,8 @@ func (t *Timeline[W]) targets(d *Directive) []Target {
 	return list
 }
 
-// EachPair calls visit for each directed link that pairs stand for. If an end names a group, only hosts that are
-// linked count.
+// EachPair calls visit for each directed link that pairs stand for. If an end names a group, such as all routers, hosts
+// with no link between them are skipped.
 func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 	for _, pair := range pairs {
 		several := t.resolver.Several(pair.From) || t.resolver.Several(pair.To)
@@ -58,6 +58,7 @@ func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 // eachCrossingLink calls visit for both directions of each link between different groups of a partition. A host
 // belongs to the first group that names it.
 func (t *Timeline[W]) eachCrossingLink(groups [][]string, visit func(from, to sim.NodeID)) {
+	// Groups are numbered from 1, so 0 means that a host has none yet.
 	side := map[sim.NodeID]int{}
 	var ids []sim.NodeID
 	for i, g := range groups {

@@ -124,8 +124,9 @@ func (t *Timeline[W]) Add(at sim.Time, do func()) {
 // Over reports whether nothing is left to be done.
 func (t *Timeline[W]) Over() bool { return len(t.items) == 0 }
 
-// Direct schedules a directive, including its repetitions or its expiry, and returns the time of the last of
-// these. For a repeating directive whose row is Quiet, it returns the start time.
+// Direct schedules a directive (one line of a scenario), including its repetitions or the end of its fault, and returns
+// the time of the last of these. A repeating directive that disturbs nothing (Quiet) need not be waited for, so its
+// start time is returned.
 func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 	i := slices.IndexFunc(t.rows, func(r Row[W]) bool { return r.Usage.Verb() == d.Verb })
 	sim.Assert(i >= 0, "there is no directive %s", d.Verb)
@@ -135,6 +136,7 @@ func (t *Timeline[W]) Direct(d *Directive) sim.Time {
 		if row.Quiet {
 			return d.At
 		}
+		// Span is the period; round down to the last repetition.
 		return d.At.Add(max(0, d.Until.Sub(d.At)/d.Span*d.Span))
 	}
 	t.Add(d.At, func() { t.execute(i, d) })
@@ -166,12 +168,14 @@ func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 		switch {
 		case err != nil:
 			return false, err
+		// The world executed an event.
 		case more:
 			if !proceed() {
 				return false, nil
 			}
 		case len(t.items) == 0 || t.items[0].at > end:
 			return true, nil
+		// The world has reached the time of the next action.
 		default:
 			do := t.items[0].do
 			t.items[0].do = nil

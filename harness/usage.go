@@ -28,8 +28,8 @@ func (u Usage) Has(what string) bool {
 // Links reports whether a directive is about links.
 func (u Usage) Links() bool { return strings.Contains(string(u), "->") }
 
-// forms splits the usage into the operand tokens of each alternative form, without the verb, and the option
-// tokens.
+// forms splits a syntax line, such as "TIME heal [A->B] or heal A,B | C", into the operands of each alternative
+// (without the verb) and the key=value options.
 func (u Usage) forms() (forms [][]string, options []string) {
 	forms = [][]string{nil}
 	for _, word := range strings.Fields(strings.TrimPrefix(string(u), "TIME ")) {
@@ -60,6 +60,7 @@ func (u Usage) Print(d *Directive) string {
 	for _, token := range forms[0] {
 		optional := strings.HasPrefix(token, "[")
 		token = strings.Trim(token, "[]")
+		// An upper-case token is a placeholder for a field of d, and a lower-case one is a keyword.
 		switch {
 		case token == "N":
 			add(strconv.Itoa(d.Count))

@@ -103,9 +103,10 @@ func (c *Canon) Opt(label string, v int64) {
 	c.Int(label, v)
 }
 
-// Flag visits a boolean. Text shows the label if v is true, and nothing otherwise.
+// Flag adds a boolean to the hash or text that c is building. Text shows the label if v is true, and nothing otherwise.
 func (c *Canon) Flag(label string, v bool) {
 	if c.mode != canonText {
+		// Two arbitrary constants stand for false and true in the hash.
 		n := uint64(0x5bd1)
 		if v {
 			n = 0xc2b2
@@ -152,8 +153,9 @@ func (c *Canon) When(label string, t Time) {
 	}
 }
 
-// Count visits a number that only grows, such as a log index or a request number. Canonical state takes it relative to
-// base. Pass the newest number of the same sequence as base, or the number itself if nothing depends on its value.
+// Count adds a number that only grows, such as a log index, to the hash or text that c is building. A state fingerprint
+// hashes v-base, so that states that differ only in how far a counter has advanced are equal. Pass the newest number of
+// the same sequence as base, or v itself if nothing depends on its value.
 func (c *Canon) Count(label string, v, base uint64) {
 	if c.mode == canonState {
 		c.fold(v - base)
@@ -167,8 +169,9 @@ func (c *Canon) Count(label string, v, base uint64) {
 	c.text = strconv.AppendUint(c.text, v, 10)
 }
 
-// Ref visits a reference to an object with an ID. A state fingerprint renumbers the IDs of every class except
-// Nodes in order of first appearance, so that a loop that keeps creating fresh IDs is still recognized as a loop.
+// Ref adds the ID of an object to the hash or text that c is building. A state fingerprint renumbers the IDs of every
+// class except Nodes in order of first appearance, so that a loop that keeps creating fresh IDs is still recognized as
+// a loop.
 func (c *Canon) Ref(label string, class Class, id uint64) {
 	switch c.mode {
 	case canonState:
@@ -191,6 +194,7 @@ func (c *Canon) Ref(label string, class Class, id uint64) {
 			return
 		}
 		c.text = append(c.text, c.names.Name(class, id)...)
+	// The digest of a run hashes the ID as it is.
 	default:
 		c.fold(uint64(class)<<56 ^ id)
 	}

@@ -57,8 +57,8 @@ func (c *conn[M]) end(node NodeID) int {
 // blocked reports whether the direction that leaves from the end carries nothing now.
 func (e *end) blocked() bool { return e.stalled || e.link.cut }
 
-// Room implements Rooms. It returns how many more messages the node that is taking a step can send on a
-// connection, which is 0 unless its end is open.
+// Room returns how many more messages the running node can send on a connection before its send queue is full. The
+// result is 0 unless the node's end is open. Room implements Rooms.
 func (w *World[M]) Room(id ConnID) int {
 	c := w.findConn(id)
 	if c == nil {
@@ -72,6 +72,7 @@ func (w *World[M]) Room(id ConnID) int {
 	if room == 0 {
 		room = queueDefault
 	}
+	// A partition, a stall or earlier messages keep a new message in the queue.
 	if e.blocked() || e.queue.len() > 0 {
 		return room - e.queue.len()
 	}
@@ -89,6 +90,7 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	if c.ends[i].state != endOpen {
 		return
 	}
+	// Store the message as the input that the receiver will get.
 	slot, g := w.allocPayload()
 	g.in.Kind, g.in.From, g.in.Conn, g.in.Msg = Deliver, h.id, id, *msg
 	p := queuedMsg{payload: slot, cause: w.cause, root: w.root}
@@ -119,9 +121,9 @@ func (w *World[M]) notify(c *conn[M], i int, kind InputKind, tag M) {
 	w.transmit(c, i, p)
 }
 
-// arrive handles a message, Up or Down that reaches host h over a connection. If the direction is blocked, it is
-// held back, except that a blocked Up makes the dial fail. Otherwise it updates the state of h's end and is
-// delivered, unless that end is closed.
+// arrive handles a message, or a notice that a connection has opened (Up) or closed (Down), when it reaches host h.
+// While a partition or stall blocks the sender, the input is held back, except that a blocked Up makes the dial fail.
+// Otherwise arrive updates h's end of the connection and delivers the input, unless that end is closed.
 func (w *World[M]) arrive(h *host[M], e *event) {
 	kind := w.payloads[e.payload].in.Kind
 	c := w.findConn(w.payloads[e.payload].in.Conn)
@@ -129,6 +131,7 @@ func (w *World[M]) arrive(h *host[M], e *event) {
 		w.freePayload(e.payload)
 		return
 	}
+	// End i is the receiver's, and end 1-i the sender's.
 	i := c.end(h.id)
 	if c.ends[1-i].blocked() {
 		if kind == Up {
@@ -159,8 +162,9 @@ func (w *World[M]) close(h *host[M], id ConnID) {
 	}
 }
 
-// closeEnd closes end i of a connection. If notifyPeer is set, the other end gets a Down after the messages in
-// flight. The send queue is discarded, unless the peer is notified and Config.Linger is set.
+// closeEnd closes end i of a connection. If notifyPeer is set, the other end (1-i) is told of the close by a Down
+// input, after the messages in flight. The send queue is discarded, unless the peer is notified and Config.Linger is
+// set.
 func (w *World[M]) closeEnd(c *conn[M], i int, notifyPeer bool) {
 	e := &c.ends[i]
 	if e.state == endClosed {

@@ -20,18 +20,20 @@ func (w *World[M]) dial(h *host[M], peer NodeID, tag M) {
 	w.schedule(w.now.Add(w.delay(w.link(h.id, peer))), evSyn, peer, i, sourceOuter|uint64(h.id))
 }
 
-// handleSyn handles a connection request that reaches host h. The dial times out if the link is partitioned or h
-// is paused, and is refused if h is down. Otherwise h gets Up now, and the dialer after the return trip. A request
-// from a process that has since ended is ignored.
+// handleSyn handles a connection request that reaches host h. The dial times out if the link is partitioned or h is
+// paused, and is refused if h is down. Otherwise h is told now that the connection is open (an Up input), and the
+// dialer is told after the return trip. A request from a process that has since ended is ignored.
 func (w *World[M]) handleSyn(h *host[M], e *event) {
 	request := w.payloads[e.payload]
 	w.freePayload(e.payload)
 	dialer := w.hosts[request.in.From]
+	// The field life counts a host's starts, so a different value means that the dialer has restarted.
 	if !dialer.up || dialer.life != request.life {
 		return
 	}
 	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
 	if cut || h.paused || !h.up {
+		// Silent means that no refusal comes back, so the dialer waits for its timeout.
 		at, silent := request.dialed.Add(dialTimeout), cut || h.up
 		if !silent {
 			at = w.now.Add(w.delay(w.link(h.id, dialer.id)))
@@ -42,12 +44,13 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	}
 	c := w.connect(dialer.id, h.id, request.in.Msg)
 	id := c.id
+	// Send Up from the acceptor's end (1) to the dialer.
 	w.notify(c, 1, Up, request.in.Msg)
 	w.deliver(h, w.storePayload(Input[M]{Kind: Up, Accepted: true, From: dialer.id, Conn: id, Msg: request.in.Msg}, 0))
 }
 
-// connect allocates a connection with a fresh ID. The acceptor's end is open; the dialer's opens when its Up
-// arrives.
+// connect allocates a connection with a fresh ID. End 1, the acceptor's, is open at once. End 0, the dialer's, opens
+// when the confirmation arrives. tag is the message that the dialer passed with its dial.
 func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 	if len(w.connFree) == 0 {
 		w.conns = append(w.conns, conn[M]{id: ConnID(len(w.conns))})
@@ -56,6 +59,7 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 	i := w.connFree[len(w.connFree)-1]
 	w.connFree = w.connFree[:len(w.connFree)-1]
 	c := &w.conns[i]
+	// The low 32 bits of an ID are the slot. The high bits count reuses, so old IDs of this slot become invalid.
 	c.id += 1 << 32
 	for k, node := range [2]NodeID{dialer, acceptor} {
 		e := &c.ends[k]

@@ -8,8 +8,9 @@ func (w *World[M]) recordExternal(kind OutsideKind, node, peer NodeID) {
 	w.recordExternalEvent(Outside{Name: string(kind), Node: node, Peer: peer})
 }
 
-// recordExternalEvent numbers an external event, folds it into the digest and reports it to the observers. The
-// event becomes the causal root of all steps that follow from it.
+// recordExternalEvent records an event from outside the nodes, such as an injected fault: it numbers the event, adds it
+// to the run's hash (the digest) and reports it to the observers. Steps that follow from the event carry its number as
+// their root cause.
 func (w *World[M]) recordExternalEvent(e Outside) {
 	w.roots++
 	w.root, e.Root = w.roots, w.roots
@@ -167,6 +168,7 @@ func (w *World[M]) reportBroken(c *conn[M], i int) {
 		in = Input[M]{Kind: DialFailed, Network: true, From: in.From, Msg: c.tag}
 	default:
 	}
+	// The last argument keeps the events of this end in order when simultaneous events are shuffled.
 	w.schedule(w.now, evInput, e.node, w.storePayload(in, w.hosts[e.node].life), sourceConn|uint64(c.id)<<1|uint64(i))
 }
 

@@ -7,10 +7,10 @@ type Arrival[M Canonical] struct {
 	Msg  M
 }
 
-// Horizon returns the lookahead of the host that is taking a step: how far it can run without the simulator.
-// Before the time until, nothing reaches it except its own timers and the messages in coming. A reply to anything
-// it sends takes at least answer. If it closes a connection, the messages in coming on that connection are not
-// delivered.
+// Horizon tells the running host how far ahead it can compute without the simulator. Before the first result, a time,
+// nothing reaches the host except its own timers and the in-flight messages of the third result. The second result is
+// the least time that a reply to anything it sends can take. If the host closes a connection, the listed messages on
+// that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) {
 	here := w.stamp.Node
 	from, to := dialTimeout, dialTimeout // the least that a message takes
@@ -23,11 +23,13 @@ func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) 
 	w.coming = w.coming[:0]
 	w.queue.each(func(e *event) {
 		switch at := e.at; {
+		// The host knows its own timers.
 		case e.host == here && e.kind == evWake:
 		case e.host == here && w.delivers(e):
 			w.coming = append(w.coming, *e)
 		case e.host == here, e.kind == evSyn: // a dial may take so long that it has failed when it arrives
 			until = min(until, at)
+		// An event elsewhere can affect this host only through a message.
 		default:
 			until = min(until, at.Add(from))
 		}

@@ -42,8 +42,8 @@ func (w *World[M]) boot(h *host[M], why OutsideKind) {
 	w.schedule(w.now, evInput, h.id, i, sourceOuter|uint64(h.id))
 }
 
-// killProcess ends the host's process. Its memory, timers, lanes, held-back events and connections are lost; the
-// disk remains.
+// killProcess ends the host's process. Its memory, timers, worker pools (lanes), events held back by a pause, and
+// connections are lost; the disk remains.
 func (w *World[M]) killProcess(h *host[M]) {
 	h.up, h.paused, h.node, h.crashAfter = false, false, nil, 0
 	h.timers.clear()
@@ -51,6 +51,7 @@ func (w *World[M]) killProcess(h *host[M]) {
 		h.lanes[i].clear()
 	}
 	for _, e := range h.backlog {
+		// Timer wake-ups have no payload.
 		if e.kind != evWake {
 			w.freePayload(e.payload)
 		}
@@ -71,6 +72,7 @@ func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 	w.step++
 	s := &w.stamp
 	s.Step, s.Cause, s.Root, s.At, s.Node = w.step, w.cause, w.root, w.now, h.id
+	// Whatever the node does now is caused by this step.
 	w.cause = w.step
 	if !w.cfg.NoDigest {
 		w.digestInput(h, in)
@@ -83,11 +85,12 @@ func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 	h.booted = true
 }
 
-// applyEffects applies the effects of a step in order, folding each into the digest and showing it to the
-// observers. It stops at an Exit effect or at the point set by CrashAfter, and then ends the process. After Exit
-// it also schedules the restart.
+// applyEffects carries out, in order, the actions (effects) that a node requested in its last step, adding each to the
+// run's hash and showing it to the observers. It stops at an Exit effect or at the crash point set by CrashAfter, and
+// then ends the process. After Exit it also schedules the restart.
 func (w *World[M]) applyEffects(h *host[M]) {
 	limit := len(w.out.effects)
+	// The field crashAfter is 1 more than the number of effects before the crash; 0 means no crash.
 	if h.crashAfter > 0 {
 		limit = min(limit, h.crashAfter-1)
 	}
@@ -112,6 +115,7 @@ func (w *World[M]) applyEffects(h *host[M]) {
 		w.killProcess(h)
 	case exit:
 		w.killProcess(h)
+		// A negative downtime means that the process stays down.
 		if down < 0 {
 			return
 		}
@@ -122,7 +126,8 @@ func (w *World[M]) applyEffects(h *host[M]) {
 	}
 }
 
-// applyEffect carries out one effect of host h on the network, disk, timers, lanes or operation history.
+// applyEffect carries out one action (effect) that the node on host h requested: on the network, its disk, its timers,
+// its worker pools, or the history of client operations.
 func (w *World[M]) applyEffect(h *host[M], e *Effect[M]) {
 	switch e.Kind {
 	case Send:
@@ -145,6 +150,7 @@ func (w *World[M]) applyEffect(h *host[M], e *Effect[M]) {
 		w.reply(e.Op, e.Msg)
 	case Defer:
 		w.deferTask(h, e.Lane, e.Msg)
+	// These are only for observers.
 	case Note, Refused:
 	default:
 		Fail("host %s: effect of kind %d", h.name, e.Kind)

@@ -20,14 +20,15 @@ func (l *lane[M]) clear() {
 	l.waiting.clear()
 }
 
-// deferTask submits a task to a lane of h. The task starts if a worker is free, and otherwise waits in the queue.
-// If the queue is full, it returns to the node as an Overflow input.
+// deferTask submits a task to a worker pool (lane) of h. The task starts if a worker is free, and otherwise waits in
+// the queue. If the queue is full, it returns to the node as an Overflow input.
 func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	if int(id) >= len(h.lanes) {
 		Fail("host %s has no lane %d", h.name, id)
 	}
 	l := &h.lanes[id]
 	switch {
+	// For Workers and Queue, 0 means unlimited.
 	case l.Workers == 0 || l.busy < l.Workers:
 		w.startTask(h, id, task[M]{msg: msg, cause: w.cause, root: w.root})
 	case l.Queue > 0 && l.waiting.len() >= l.Queue:
@@ -38,8 +39,8 @@ func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	}
 }
 
-// startTask occupies a worker of the lane and schedules the end of the task after a random duration, scaled by the
-// host's overload factor.
+// startTask occupies a worker of a worker pool (lane) and schedules the end of the task after a random duration, scaled
+// by the host's overload factor.
 func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	l := &h.lanes[id]
 	l.busy++
@@ -51,6 +52,8 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	takes *= h.factor
 	i := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
 	e := event{at: w.now.Add(takes), cause: t.cause, root: t.root, host: h.id, payload: i, kind: evWork, lane: id}
+	// Simultaneous events of one source are never shuffled. Tasks of several workers may finish in any order, so they
+	// get different sources.
 	source := sourceLane | uint64(h.id)<<8 | uint64(id)
 	if l.Workers != 1 {
 		source |= l.stream.n << 16
@@ -58,9 +61,10 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	w.enqueue(&e, source)
 }
 
-// finishTask handles the end of a lane's task: the worker starts the next waiting task, and the node gets a Work
-// input. Tasks of a process that has since ended are dropped.
+// finishTask handles the end of a task in a worker pool (lane): the worker starts the next waiting task, and the node
+// gets a Work input. Tasks of a process that has since ended are dropped.
 func (w *World[M]) finishTask(h *host[M], e *event) {
+	// The field life counts the host's starts, so a different value means that it has restarted.
 	if !h.up || w.payloads[e.payload].life != h.life {
 		w.freePayload(e.payload)
 		return

@@ -76,6 +76,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 		return
 	}
 	copies := 1
+	// Loss and Copies are rates per thousand.
 	if l.Loss > 0 || l.Copies > 0 {
 		roll := l.stream.below(1000)
 		w.draws++
@@ -88,6 +89,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	}
 	for range copies {
 		i := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, 0)
+		// The last argument gives each copy its own source, so that shuffling may reorder them.
 		w.schedule(w.now.Add(w.delay(l)), evInput, peer, i, sourceOuter|w.seq<<16)
 	}
 }

@@ -145,9 +145,11 @@ func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
 // Send puts m into the send queue of conn. It reports false, and sends nothing, if the queue is full or
 // this end of the connection is closed.
 func (o *Outbox[M]) Send(conn ConnID, m M) bool {
+	// The field sent counts this step's messages on o.conn only, so recount for another connection.
 	if conn != o.conn {
 		o.recountSends(conn)
 	}
+	// A message that does not fit is still recorded, as Refused, for observers to see.
 	kind := Send
 	if o.rooms != nil && o.rooms.Room(conn) <= o.sent {
 		kind = Refused

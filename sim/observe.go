@@ -49,8 +49,8 @@ type Interest struct {
 // Observe adds an observer.
 func (w *World[M]) Observe(o Observer[M]) { w.ObserveOnly(o, Interest{}) }
 
-// ObserveOnly adds an observer that sees all external events, but only the kinds of inputs and effects listed in
-// in. That saves a call per event in hot runs.
+// ObserveOnly adds an observer that sees all external events, but only the kinds of inputs and effects that the
+// Interest lists. An empty list means all kinds. Filtering here saves a call per event.
 func (w *World[M]) ObserveOnly(o Observer[M], in Interest) {
 	x := &w.observers
 	x.all = append(x.all, o)

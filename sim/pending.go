@@ -45,6 +45,7 @@ func (p *pending) push(e *event) {
 		p.large.push(*e)
 		return
 	}
+	// The slice is sorted latest first, so that pop can take from its end.
 	list := append(p.small, event{})
 	i := len(list) - 1
 	for ; i > 0 && list[i-1].before(e); i-- {
@@ -58,6 +59,7 @@ func (p *pending) push(e *event) {
 func (p *pending) pop(limit Time, e *event) (ok bool) {
 	if p.usingLarge {
 		*e, ok = p.large.pop(limit)
+		// A fixed queue was chosen by the caller and is never replaced.
 		if !p.fixed && p.large.len() <= shrinkAt {
 			p.switchToSmall()
 		}
@@ -71,10 +73,11 @@ func (p *pending) pop(limit Time, e *event) (ok bool) {
 	return true
 }
 
-// switchToLarge moves all events from the slice to the large queue. That is a timing wheel, or a heap in shuffled
-// runs, whose order within an instant the wheel cannot represent.
+// switchToLarge moves all events from the sorted slice to the queue for many events. That queue is normally a timing
+// wheel. Runs that shuffle simultaneous events use a heap, because the wheel keeps those in insertion order.
 func (p *pending) switchToLarge() {
 	switch {
+	// Reuse the queue from an earlier switch.
 	case p.large != nil:
 	case p.shuffled:
 		p.large = &heapQueue{}

@@ -5,10 +5,12 @@ import (
 	"slices"
 )
 
-// digestInput folds the time, the host and the fields of an input into the run's digest.
+// digestInput folds the time, the host and the fields of an input into the run's digest, the hash by which two runs are
+// compared.
 func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	d := &w.digest
 	d.fold(uint64(w.now))
+	// Small fields are packed into one word to save hashing steps.
 	d.fold(uint64(h.id)<<32 | uint64(in.Kind)<<16 | uint64(in.Lane))
 	d.fold(uint64(in.From)<<32 | uint64(in.Timer))
 	d.fold(uint64(in.Conn))
@@ -20,8 +22,8 @@ func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	in.Msg.Canon(d)
 }
 
-// digestEffect folds an effect into the run's digest. Effects that carry no message skip the fields that they do
-// not use.
+// digestEffect adds an effect (an action that a node requested) to the run's digest, the hash by which two runs are
+// compared. Small fields are packed into one word. Effects that carry no message skip the fields that they do not use.
 func (w *World[M]) digestEffect(e *Effect[M]) {
 	d := &w.digest
 	d.fold(uint64(e.Kind)<<48 | uint64(e.Lane)<<40 | uint64(e.File)<<32 | uint64(e.Timer))
@@ -61,8 +63,8 @@ func (w *World[M]) State() uint64 {
 	return c.Sum()
 }
 
-// visitHost adds to c everything about one host that can influence the future: its faults, node, timers, lanes,
-// modified links and held-back events, and its disk if the process restarts by itself.
+// visitHost adds to the state fingerprint c everything about one host that can influence the future: its faults, node,
+// timers, worker pools (lanes), modified links and held-back events, and its disk if the process restarts by itself.
 func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	c.Flag("up", h.up)
 	c.Flag("paused", h.paused)
@@ -83,6 +85,7 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 		}
 	}
 	for to, l := range h.links {
+		// The first link state is the default, which needs no mention.
 		if l != nil && l.linkState != w.linkStates[0] {
 			c.Int("to", int64(to))
 			c.Flag("cut", l.cut)
@@ -94,8 +97,8 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 	}
 }
 
-// visitConns adds the live connections and their waiting messages to c. They are ordered by their endpoints,
-// because connection IDs depend on history.
+// visitConns adds the live connections and their waiting messages to the state fingerprint c. They are ordered by their
+// endpoints, because connection IDs depend on history.
 func (w *World[M]) visitConns(c *Canon) {
 	living := []connKey{}
 	for i := range w.conns {
@@ -122,8 +125,8 @@ func (w *World[M]) visitConns(c *Canon) {
 	}
 }
 
-// visitPending adds the queued events to c, in the order in which they are due. It skips stale events, and
-// wake-ups, which the timers already represent.
+// visitPending adds the queued events to the state fingerprint c, in the order in which they are due. It skips stale
+// events, and wake-ups, which the timers already represent.
 func (w *World[M]) visitPending(c *Canon) {
 	pending := make([]event, 0, w.queue.len())
 	w.queue.each(func(e *event) {
@@ -139,6 +142,7 @@ func (w *World[M]) visitPending(c *Canon) {
 
 // isStale reports whether an event has no effect any more, because its process or connection is gone.
 func (w *World[M]) isStale(e *event) bool {
+	// A negative index means that the event has no payload.
 	if e.payload < 0 {
 		return false
 	}
@@ -148,6 +152,7 @@ func (w *World[M]) isStale(e *event) bool {
 		return w.findConn(g.in.Conn) == nil
 	case evInput, evWork:
 		h := w.hosts[e.host]
+		// The field life says which start of the host the input is for; 0 means any.
 		return !h.up || g.life != 0 && g.life != h.life
 	default:
 		return false

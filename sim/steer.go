@@ -40,13 +40,14 @@ type steered struct {
 // Otherwise time would never advance for hosts that keep answering each other.
 const burst = 8
 
-// Steer hands the order of events to choose. It must be called before anything has happened. choose receives the
-// host of each event that may happen next and returns the index of one, or -1 if it has changed the world and
-// wants to be asked again. If the limit of Step is the current instant, a last entry with host 0 stands for
-// returning to the caller of Step first.
+// Steer lets a model checker decide the order of events, and must be called on a new world. The callback choose
+// receives the host of each event that may happen next. It returns the index of one, or -1 if it has changed the world
+// and wants to be asked again. If Step has reached its time limit, a last entry with host 0 stands for returning from
+// Step first.
 func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sent: make([]int, len(w.hosts)*len(w.hosts))}
+	// Save and zero the delays of links and worker pools, so that only choose orders events. Release restores them.
 	for _, t := range w.linkStates {
 		s.links = append(s.links, t.Link)
 		t.Latency, t.Jitter = 0, 0
@@ -62,11 +63,12 @@ func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	return s
 }
 
-// Release ends the steering. It restores the latencies of links and lanes, and moves the pending events back to
-// the world's own queue.
+// Release ends the control over event order that Steer began. It restores the delays of links and worker pools (lanes),
+// and moves the pending events back to the world's own queue.
 func (s *Steering[M]) Release() {
 	w := s.w
 	for i := range w.linkStates {
+		// A link state created since Steer gets the default, which is entry 0.
 		w.linkStates[i].Link = s.links[0]
 		if i < len(s.links) {
 			w.linkStates[i].Link = s.links[i]
@@ -80,6 +82,7 @@ func (s *Steering[M]) Release() {
 		for i := range h.lanes {
 			h.lanes[i].Lane, s.lanes = s.lanes[0], s.lanes[1:]
 		}
+		// Forget the scheduled timer wake-up and schedule a new one.
 		h.timers.wakeAt = 0
 		w.scheduleWakeup(h)
 	}
@@ -113,6 +116,7 @@ func (s *Steering[M]) push(e event) {
 		key = n.payloadHash
 	default:
 	}
+	// Pack host, kind and a hash of the key into the FIFO's ID.
 	n.fifo = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(key)>>20
 	i := len(s.events)
 	for i > 0 && s.events[i-1].at > n.at {
@@ -121,7 +125,8 @@ func (s *Steering[M]) push(e event) {
 	s.events = slices.Insert(s.events, i, n)
 }
 
-// limitBurst delays a message if its link has already carried a full burst in this instant.
+// limitBurst delays a message if its link has already carried the maximum number (burst) in this instant. Links have no
+// latency while they are steered, so an endless exchange would otherwise keep time from advancing.
 func (s *Steering[M]) limitBurst(e *event) {
 	w := s.w
 	if w.cause == 0 { // it was sent earlier, and a fault has held it up
@@ -134,12 +139,13 @@ func (s *Steering[M]) limitBurst(e *event) {
 	if *sent > burst {
 		c := w.findConn(in.Conn)
 		e.at = max(e.at, w.now.Add(2*burst*w.cfg.Link.Latency))
+		// Later messages on the connection must not overtake this one.
 		c.ends[c.end(in.From)].lastAt = e.at
 	}
 }
 
-// pop returns the next event at or before limit. Events that involve no choice go first. Otherwise choose picks
-// among the events that are due, and time advances only when there are none.
+// pop returns the next event at or before limit. Events that involve no choice go first. Otherwise the callback
+// s.choose picks among the events that are due, and time advances only when there are none.
 func (s *Steering[M]) pop(limit Time) (event, bool) {
 	for w := s.w; ; {
 		s.resetCounters()
@@ -147,10 +153,12 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			return s.remove(i), true
 		}
 		if len(s.moves) > 0 {
+			// Offer one more choice, host 0, which means returning to the caller without an event.
 			if limit <= w.now {
 				s.hosts = append(s.hosts, 0)
 			}
 			switch move := s.choose(s.hosts); {
+			// The callback changed the world. Return a dummy event, so that it is asked again.
 			case move < 0: // a wake-up that is out of date does nothing
 				return event{at: w.now, host: 1, payload: -1, kind: evWake, wakeup: w.hosts[1].timers.wakeups - 1}, true
 			case move < len(s.moves):
@@ -174,8 +182,9 @@ func (s *Steering[M]) remove(i int) event {
 	return e
 }
 
-// collectMoves fills s.moves and s.hosts with the first due event of each FIFO, sorted by FIFO key. If it meets an
-// event that needs no choice, it returns that event's index instead; otherwise it returns -1.
+// collectMoves lists the events that may happen next (moves) in s.moves, and their hosts in s.hosts. Those are the
+// first due event of each FIFO, sorted by FIFO ID. If a due event needs no choice, collectMoves returns that event's
+// index instead; otherwise it returns -1.
 func (s *Steering[M]) collectMoves() int {
 	s.moves, s.hosts = s.moves[:0], s.hosts[:0]
 	for i := 0; i < len(s.events) && s.events[i].at <= s.w.now; i++ {
@@ -202,9 +211,11 @@ func (s *Steering[M]) needsNoChoice(e *event) bool {
 		return true
 	case e.kind == evWake:
 		t := &h.timers
+		// The wake-up is superseded, or no timer is due.
 		return e.wakeup != t.wakeups || len(t.heap) == 0 || t.heap[0].due > w.now
 	case e.kind == evArrive:
 		c := w.findConn(w.payloads[e.payload].in.Conn)
+		// The receiver has closed its end, or a fault blocks the sender's.
 		return c.ends[c.end(h.id)].state == endClosed || c.ends[1-c.end(h.id)].blocked()
 	}
 	return w.payloads[e.payload].in.Kind == Boot
@@ -240,6 +251,7 @@ func (s *Steering[M]) hashPayload(slot int32) uint64 {
 func (s *Steering[M]) State() uint64 {
 	w, c := s.w, NewDigest()
 	c.When("now", w.now)
+	// Include how often Step has returned in this instant, and how many messages each link has carried.
 	c.fold(uint64(s.calls))
 	for _, n := range s.sent {
 		c.fold(uint64(n))
@@ -250,6 +262,7 @@ func (s *Steering[M]) State() uint64 {
 		c.fold(uint64(h.life)<<32 | uint64(h.crashAfter))
 	}
 	w.visitConns(c)
+	// Include the allocation state of connections, which decides their future IDs.
 	for i := range w.conns {
 		c.fold(uint64(w.conns[i].id) ^ uint64(w.conns[i].ends[0].node)<<48)
 	}

@@ -55,8 +55,10 @@ func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 	if e.muted {
 		return
 	}
+	// The counter orders timers that are due at the same time.
 	t.armed++
 	e.cause, e.root = cause, root
+	// The field pos is the heap index plus 1; 0 means that the timer is not armed.
 	if e.pos == 0 {
 		t.heap = append(t.heap, alarm{})
 		e.pos = int32(len(t.heap))
@@ -66,6 +68,7 @@ func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 
 // disarm removes a timer from the heap, if it is armed.
 func (t *timers) disarm(id TimerID) {
+	// The field pos is the heap index plus 1; 0 means that the timer is not armed.
 	if int(id) >= len(t.entries) || t.entries[id].pos == 0 {
 		return
 	}
@@ -73,13 +76,14 @@ func (t *timers) disarm(id TimerID) {
 	t.entries[id].pos = 0
 	last := t.heap[n]
 	t.heap = t.heap[:n]
+	// Fill the hole with the last element.
 	if i < n {
 		t.sift(i, last)
 	}
 }
 
-// sift stores a in the heap, starting from the vacant position i and moving up or down until the heap order holds.
-// It keeps the positions in t.entries current.
+// sift stores the given alarm in the heap, starting from the vacant position i and moving up or down until the heap
+// order holds. It keeps the positions in t.entries current.
 func (t *timers) sift(i int, a alarm) {
 	heap, entries := t.heap, t.entries
 	move := func(from int) {
@@ -130,9 +134,11 @@ func (w *World[M]) scheduleWakeup(h *host[M]) {
 // wake-ups are ignored.
 func (w *World[M]) handleWakeup(h *host[M], e *event) {
 	t := &h.timers
+	// Wake-ups are numbered, and only the newest counts.
 	if e.wakeup != t.wakeups || !h.up {
 		return
 	}
+	// No wake-up is scheduled any more.
 	t.wakeAt = 0
 	if len(t.heap) == 0 {
 		return

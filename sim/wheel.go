@@ -35,6 +35,7 @@ func (w *wheel) len() int { return w.n }
 func (w *wheel) each(visit func(e *event)) {
 	for level := range w.heads {
 		for slot, ok := w.nextUsedSlot(level, 0); ok; slot, ok = w.nextUsedSlot(level, slot+1) {
+			// List links are node indexes plus 1; 0 ends the list.
 			for i := w.heads[level][slot].first; i != 0; i = w.nodes[i-1].next {
 				visit(&w.nodes[i-1].event)
 			}
@@ -47,6 +48,7 @@ func (w *wheel) each(visit func(e *event)) {
 
 // push adds an event, reusing a node from the free list if there is one.
 func (w *wheel) push(e event) {
+	// List links are node indexes plus 1; 0 means none.
 	i := w.free
 	if i == 0 {
 		w.nodes = append(w.nodes, wheelNode{})
@@ -59,8 +61,8 @@ func (w *wheel) push(e event) {
 	w.link(i)
 }
 
-// link appends node i to the list of its slot. The level is given by the highest group of wheelBits bits in which
-// its time differs from base.
+// link appends node i (counted from 1) to the list of its slot in the timing wheel. The level is given by the highest
+// group of wheelBits bits in which the node's time differs from w.base, the wheel's current time.
 func (w *wheel) link(i int32) {
 	at := uint64(w.nodes[i-1].at)
 	level := 0
@@ -70,6 +72,7 @@ func (w *wheel) link(i int32) {
 	slot := at >> (level * wheelBits) & (wheelSlots - 1)
 	list := &w.heads[level][slot]
 	if list.first == 0 {
+		// The slot was empty, so mark it in both bitmaps of used slots.
 		list.first = i
 		w.used[level][slot/64] |= 1 << (slot % 64)
 		w.words[level] |= 1 << (slot / 64)
@@ -79,12 +82,14 @@ func (w *wheel) link(i int32) {
 	list.last = i
 }
 
-// nextUsedSlot returns the first used slot of a level at or after from.
+// nextUsedSlot returns the first non-empty slot of a level whose index is at least the given one, and whether there is
+// one. It searches a two-level bitmap: w.used has a bit per slot, and w.words a bit per nonzero word of w.used.
 func (w *wheel) nextUsedSlot(level int, from uint64) (uint64, bool) {
 	word := from / 64
 	if set := w.used[level][word] >> (from % 64); set != 0 {
 		return from + uint64(bits.TrailingZeros64(set)), true
 	}
+	// Nothing is left in this word, so find the next nonzero one.
 	later := w.words[level] &^ (1<<(word+1) - 1)
 	if later == 0 {
 		return 0, false
@@ -133,6 +138,7 @@ func (w *wheel) first() (level int, slot uint64) {
 // unlink removes and returns the first event of a slot, and puts its node on the free list.
 func (w *wheel) unlink(level int, slot uint64) event {
 	list := &w.heads[level][slot]
+	// List links are node indexes plus 1; 0 ends the list.
 	i := list.first
 	node := &w.nodes[i-1]
 	list.first = node.next
@@ -144,10 +150,12 @@ func (w *wheel) unlink(level int, slot uint64) event {
 	return node.event
 }
 
-// cascade moves base to a slot above level 0 and spreads its list over the levels below. It reports false, and leaves
-// base alone, if that slot begins after limit.
+// cascade advances the timing wheel's current time, w.base, to the start of a slot above level 0, and redistributes
+// that slot's events over the finer levels below. It reports false, and changes nothing, if the slot begins after
+// limit.
 func (w *wheel) cascade(level int, slot uint64, limit Time) bool {
 	shift := level * wheelBits
+	// Keep the bits of base above this level, put slot at this level, and zero the bits below.
 	start := (w.base>>shift&^(wheelSlots-1) | slot) << shift
 	if Time(start) > limit {
 		return false

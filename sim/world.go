@@ -54,6 +54,7 @@ const dialTimeout = 5 * Second
 
 // New returns an empty world at time zero.
 func New[M Canonical](cfg Config) *World[M] {
+	// Host IDs count from 1, so entry 0 is nil.
 	w := &World[M]{cfg: cfg, hosts: []*host[M]{nil}, shuffle: cfg.Shuffle, order: cfg.Seed.Stream("order")}
 	if cfg.Events == 0 {
 		w.cfg.Events = EventsMax
@@ -62,7 +63,9 @@ func New[M Canonical](cfg Config) *World[M] {
 	if cfg.Heap {
 		w.queue = fixedQueue(&heapQueue{})
 	}
+	// The outbox asks the world how much room a send queue has.
 	w.out.rooms = w
+	// The random streams of all links derive from this key.
 	w.net = mix(uint64(cfg.Seed), HashString("net"))
 	w.linkStates = []*linkState{{Link: cfg.Link}}
 	w.digest.sum = uint64(cfg.Seed)
@@ -70,9 +73,9 @@ func New[M Canonical](cfg Config) *World[M] {
 	return w
 }
 
-// AddHost adds a host, which is down until Start. boot returns a fresh node each time the process starts; life
-// counts the starts from 1. It may be used in names, but no decision may depend on it, because it is not part of
-// State.
+// AddHost adds a host with the given worker pools (lanes). The host is down until Start. The function boot returns a
+// fresh node each time the process starts, and its argument counts the starts from 1. That count may appear in names,
+// but no decision may depend on it, because State does not include it.
 func (w *World[M]) AddHost(name string, lanes []Lane, boot func(life uint32) Node[M]) NodeID {
 	Assert(len(w.hosts) <= HostsMax, "more than %d hosts", HostsMax)
 	Assert(len(lanes) <= LanesMax, "host %s: more than %d lanes", name, LanesMax)
@@ -86,9 +89,9 @@ func (w *World[M]) AddHost(name string, lanes []Lane, boot func(life uint32) Nod
 	return id
 }
 
-// Reseed changes the seed of the kernel's future random choices: the delays of messages and tasks, and the
-// shuffled order. This forks a run, which from here on differs only by chance. Nodes keep the streams that they
-// derived from the original seed.
+// Reseed changes the seed of the simulator's future random choices: the delays of messages and tasks, and the shuffled
+// order. This forks a run, which from here on differs only by chance. Nodes keep the streams that they derived from the
+// original seed.
 func (w *World[M]) Reseed(seed Seed) {
 	w.net = mix(uint64(seed), HashString("net"))
 	w.order.key = seed.Stream("order").key
@@ -175,6 +178,7 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 	}
 	w.now = e.at
 	w.events++
+	// Whatever is scheduled during the event inherits its cause.
 	w.cause, w.root = e.cause, e.root
 	h := w.hosts[e.host]
 	w.dispatch(h, e)
@@ -182,6 +186,7 @@ func (w *World[M]) Step(limit Time) (bool, error) {
 	if len(h.backlog) > BacklogMax {
 		return false, Limit{Name: "inputs of a paused host", Max: BacklogMax}
 	}
+	// From time to time, add the state of the nodes to the run's hash.
 	if w.events >= w.nextCheckpoint && !w.cfg.NoDigest {
 		w.nextCheckpoint = w.events + max(checkpointEvery, checkpointHost*uint64(len(w.hosts)))
 		w.checkpoint()
@@ -208,6 +213,7 @@ func (w *World[M]) dispatch(h *host[M], e *event) {
 	case evWork:
 		w.finishTask(h, e)
 	case evRestart:
+		// Restart only if nobody has started the host since it exited; life counts its starts.
 		if !h.up && w.payloads[e.payload].life == h.life {
 			w.boot(h, Restarted)
 		}
@@ -241,6 +247,7 @@ func (w *World[M]) enqueue(e *event, source uint64) {
 	w.seq++
 	e.seq = w.seq
 	if w.shuffle {
+		// The rank takes the top 24 bits of seq, so it outweighs the order of insertion.
 		rank := w.order.At(mix(uint64(e.at), source)) >> 40
 		e.seq |= rank << 40
 	}

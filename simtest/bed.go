@@ -61,6 +61,7 @@ func (b *Bed[M]) AddHost(name string, lanes []sim.Lane, boot func(life uint32) s
 	b.checkName("host", name)
 	var id sim.NodeID
 	id = b.World.AddHost(name, lanes, func(life uint32) sim.Node[M] {
+		// Wrap the node in order to check its Canon method, which fingerprints its state.
 		if b.canonCheck != nil {
 			return b.canonCheck.Wrap(id, boot(life), nil)
 		}
@@ -128,7 +129,8 @@ func (b *Bed[M]) populate(c *Config, build func(*Bed[M])) {
 	sim.Assert(err == nil, "%v", err)
 }
 
-// checkName panics if name, that of a new host or operation, is already taken or could not be written in a plan.
+// checkName panics if name, that of a new host or operation, is already taken or could not be written in a plan. The
+// first argument is "host" or "operation", for the message and to choose which names to compare.
 func (b *Bed[M]) checkName(what, name string) {
 	for _, r := range name {
 		ok := r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'

@@ -71,6 +71,8 @@ func (k *Cluster) run(settle sim.Duration) {
 			}
 		}
 	}
+	// The two periods differ in the evidence of a failure: a missed deadline, or a check that passed and then failed
+	// again (Closure).
 	for _, rung := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
 		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-ticker.C {
 			k.checkInvariants()

@@ -28,6 +28,7 @@ func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 		d := harness.Directive{At: sim.Time(harness.RoundDown(s.Between(0, c.Span)))}
 		if len(faults) == 0 || len(ops) > 0 && s.Chance(1, 2) {
 			o := ops[s.Below(uint64(len(ops)))]
+			// An operation gets a random argument below its bound.
 			d.Verb, d.Count = o.name, int(s.Below(uint64(o.below)))
 		} else {
 			k := faults[s.Below(uint64(len(faults)))]
@@ -42,6 +43,7 @@ func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 // pickFeatures chooses a random subset of the enabled faults that have a possible target, and of the operations.
 func pickFeatures[M sim.Canonical](c *Config, b *Bed[M], s *sim.Stream) (faults []faultKind, ops []op) {
 	for _, k := range faultKinds() {
+		// A link fault needs two hosts, and a host fault needs a host that it may hit.
 		possible := len(b.hosts) > 1
 		if !k.Usage.Links() {
 			possible = len(faultTargets(c, b, k)) > 0

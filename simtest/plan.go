@@ -69,6 +69,7 @@ func readPlan[M sim.Canonical](text string, b *Bed[M]) (*Plan, error) {
 		for i := range rows {
 			have[i] = rows[i].Usage.Verb()
 			if have[i] == verb {
+				// The bound on the argument applies to operations only, and is 0 for a fault.
 				o, _ := b.findOp(verb)
 				return rows[i].Usage, o.below, nil
 			}
