@@ -47,6 +47,7 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 				newCoverage = true
 			}
 		})
+		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
 		if run.diverged != "" && res.Diverged == "" {
 			res.Diverged = fmt.Sprintf("seed %s, %s: %s", seedRuns.seed, o.Algorithm.Name, run.diverged)
 			r.closed = true
@@ -85,8 +86,9 @@ func inconclusive(o *play.Outcome) bool {
 	})
 }
 
-// addTotals adds the counters of one seed to the result. The seed has either just run or was restored from the
-// journal.
+// addTotals adds the counters of one seed, whose scenario is p, to the campaign's result. Each violation is
+// counted under its bucket (kind of failure), either as a finding of this campaign or as already known. The seed
+// has either just run or was restored from the journal.
 func (r *runner) addTotals(record *seedRecord, p *plan.Plan) {
 	res := r.result
 	res.Seeds++
@@ -117,6 +119,7 @@ func (r *runner) updateCoverage(n uint64) {
 		r.result.Coverage[i] = r.coverage[i].Count()
 		total += r.coverage[i].Count()
 	}
+	// The rest happens only after the last seed of an epoch.
 	if n%harness.Epoch != harness.Epoch-1 {
 		return
 	}

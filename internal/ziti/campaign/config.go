@@ -80,6 +80,7 @@ func (c *Config) validate() error {
 		return fmt.Errorf("a campaign needs an algorithm")
 	}
 	names := []string{}
+	// Each strategy is a pair of name and description. The first one is the default.
 	for _, s := range Strategies() {
 		names = append(names, s[0])
 	}

@@ -20,6 +20,7 @@ func (r *runner) handleViolation(
 	ctx context.Context, seedRuns seedResult, run *corpus.Witness, b verdict.Bucket,
 ) error {
 	o := run.Outcome
+	// After a resume, a bucket that seems known may be one that this campaign saved just before it was killed.
 	if r.known[b] && r.findings[b] == nil && r.config.Resume {
 		if err := r.reclaimFinding(seedRuns, b); err != nil {
 			return err
@@ -115,14 +116,16 @@ func (r *runner) provenance(f *Finding, how string) string {
 	return fmt.Sprintf("%s, %s, seed %s, %s", foundBy, r.config.Strategy, f.Seed, how)
 }
 
-// shrink minimizes the scenario of a finding and atomically replaces its corpus file. If ctx ends first, the
-// progress so far is saved and f.Shrunk stays false, so that a resumed campaign continues the work.
+// shrink minimizes the scenario of a finding (a failure that fuzzing found) and atomically replaces the file in
+// which the finding is saved. If ctx ends first, the progress so far is saved and f.Shrunk stays false, so that a
+// resumed campaign continues the work.
 func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) error {
 	if ctx.Err() != nil {
 		return nil
 	}
 	options := play.Options{Algorithm: a, Events: r.config.Events}
 	fastOptions := options
+	// Shrinking needs many runs, so they use the lightweight raft (Lean) and skip idle heartbeats (Hush).
 	fastOptions.Lean, fastOptions.Hush = true, true
 	small, stats, err := shrink.Plan(f.Plan, shrink.Options{
 		Options: fastOptions, Bucket: f.Bucket, Budget: r.config.Shrink, Holds: r.config.Holds,
@@ -134,6 +137,7 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 		return nil
 	}
 	f.Shrunk = stats.Complete || ctx.Err() == nil // there is nothing left to try, or the budget is used up
+	// Interrupted before any simplification succeeded: there is nothing new to save.
 	if stats.Kept == 0 && !f.Shrunk {
 		return nil
 	}

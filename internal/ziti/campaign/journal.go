@@ -175,11 +175,11 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 	}
 	if j.version > 1 {
 		line, ok := peekLine()
-		var into any = &j.header
+		var target any = &j.header
 		if j.version == 2 { // in version 2 this line has only the flags
-			into = &j.header.Flags
+			target = &j.header.Flags
 		}
-		if !ok || json.Unmarshal(line, into) != nil {
+		if !ok || json.Unmarshal(line, target) != nil {
 			return nil, fmt.Errorf("%s:2: truncated journal: no seed had finished (omit --resume)", path)
 		}
 		j.validBytes += len(line) + 1

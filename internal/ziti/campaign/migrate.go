@@ -16,6 +16,8 @@ var legacyHeader = regexp.MustCompile(`^(.*) from (\S+) shard (\d+)/(\d+) (\S+) 
 // parseLegacy fills h from the one-line header of a journal before version 3 and reports whether the line is
 // valid.
 func (h *header) parseLegacy(text string) bool {
+	// The groups are 1 algorithms, 2 first seed, 3 shard, 4 number of shards, 5 strategy, 6 scenario, 7 generator
+	// options and settings, and 8 event limit.
 	part := legacyHeader.FindStringSubmatch(text)
 	if part == nil {
 		return false
@@ -47,8 +49,8 @@ func (h *header) parseLegacy(text string) bool {
 	return err == nil && h.Shard > 0 && h.Shards > 0
 }
 
-// recoverLegacyFindings rebuilds the finding records, which journals before version 3 lack, from the Found field
-// of the corpus files.
+// recoverLegacyFindings rebuilds the finding records that journals before version 3 lack. It reads each finding's
+// seed and state of shrinking from the Found field of its saved file. It does nothing for a newer journal.
 func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 	for _, f := range files {
 		parts := strings.Split(f.Entry.Found, ", ") // "gyre fuzz, STRATEGY, seed N, state of shrinking"

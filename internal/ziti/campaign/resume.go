@@ -21,8 +21,9 @@ import (
 	"gyre/sim"
 )
 
-// openJournal creates the journal or, to resume, continues it. It locks the file before it reads it, so that no other
-// campaign appends to it meanwhile.
+// openJournal creates the journal (the campaign's progress log) or, when resuming, opens the existing one. The
+// file is locked before it is read, so that no other campaign can append meanwhile. files are the findings already
+// saved in the corpus.
 func (r *runner) openJournal(files []corpus.File) error {
 	path := r.config.journalPath()
 	flags := os.O_RDWR | os.O_CREATE
@@ -106,6 +107,7 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 	}
 	for i := range j.seeds {
 		record := &j.seeds[i]
+		// hunt.Taken counts the seeds done so far, and each epoch (fixed-size group of seeds) has its own pool.
 		p := r.config.planFor(record.Seed, r.pools[r.hunt.Taken/harness.Epoch])
 		for _, t := range record.New { // each encodes an algorithm's index and a transition that it covered
 			if a := t / generate.Transitions; a < len(r.coverage) {
@@ -140,22 +142,23 @@ func (r *runner) restoreFinding(s findingRecord) {
 	r.result.Findings = append(r.result.Findings, f)
 }
 
-// reclaimFinding handles a campaign that was killed after it saved a finding but before it journaled the seed. On
-// resuming, that finding's bucket b (its kind of failure) looks like one known from earlier campaigns. If the seed
-// in w is the one that saved it, reclaimFinding makes it a finding of this campaign again. If the journal lacks
-// the finding's record too, the corpus file is recognized by its seed, which is unchanged because shrinking had
-// not begun.
-func (r *runner) reclaimFinding(w seedResult, b verdict.Bucket) error {
+// reclaimFinding repairs the effect of a campaign being killed after it saved a finding but before it journaled
+// the seed. On resuming, the finding's bucket b (its kind of failure) wrongly looks known from earlier campaigns.
+// If result comes from the seed that saved the finding, the finding is credited to this campaign again.
+//
+// If the journal lacks the finding's record too, the record is rebuilt from the saved file. That file still has
+// the scenario's original seed, because shrinking had not begun.
+func (r *runner) reclaimFinding(result seedResult, b verdict.Bucket) error {
 	record, journaled := r.journaled[b]
 	if !journaled {
 		file, ok := r.files[filepath.Base(r.result.Files[b])]
-		if !ok || file.Entry.Bucket() != b || file.Entry.Seed != w.plan.Seed.String() {
+		if !ok || file.Entry.Bucket() != b || file.Entry.Seed != result.plan.Seed.String() {
 			return nil
 		}
-		record = recordFromFile(file, w.seed)
-		record.Drawn = len(w.plan.Steps)
+		record = recordFromFile(file, result.seed)
+		record.Drawn = len(result.plan.Steps)
 	}
-	if record.Seed != w.seed {
+	if record.Seed != result.seed {
 		return nil
 	}
 	r.restoreFinding(record)
@@ -179,6 +182,7 @@ func (r *runner) recheckFindings(ctx context.Context) {
 		}
 		a, wasShrunk := r.config.Algorithms[i], f.Shrunk
 		var err error
+		// The first function runs on a worker. The second then collects its result.
 		r.hunt.After(func() {
 			if ctx.Err() != nil {
 				return

@@ -156,9 +156,10 @@ func (r *runner) run(ctx context.Context) error {
 		shrinkCtx = timed
 	}
 	var collectErr error
+	// hunt is the parallel search: it calls Play on the workers, and Take with each result in seed order.
 	r.hunt.Play = r.runSeed
-	r.hunt.Take = func(n uint64, w seedResult) (more bool) {
-		collectErr = r.collect(shrinkCtx, n, w)
+	r.hunt.Take = func(n uint64, result seedResult) (more bool) {
+		collectErr = r.collect(shrinkCtx, n, result)
 		return collectErr == nil && !r.closed
 	}
 	r.hunt.Count = r.config.seedsInShard()
@@ -182,19 +183,20 @@ func (c *Config) Grace() time.Duration { return min(c.For/5, 20*time.Second) }
 // concurrently.
 func (r *runner) runSeed(n uint64) seedResult {
 	r.mutex.Lock()
-	p := r.pools[n/harness.Epoch]
+	// Each epoch (fixed-size group of seeds) has its own pool of scenarios to mutate.
+	mutationPool := r.pools[n/harness.Epoch]
 	r.mutex.Unlock()
-	w := seedResult{seed: r.config.seed(n)}
-	w.plan = r.config.planFor(w.seed, p)
+	result := seedResult{seed: r.config.seed(n)}
+	result.plan = r.config.planFor(result.seed, mutationPool)
 	for _, a := range r.config.Algorithms {
-		run, err := r.config.runAlgorithm(w.plan, a, w.seed)
+		run, err := r.config.runAlgorithm(result.plan, a, result.seed)
 		if err != nil {
-			w.err = err
-			return w
+			result.err = err
+			return result
 		}
-		w.runs = append(w.runs, run)
+		result.runs = append(result.runs, run)
 	}
-	return w
+	return result
 }
 
 // runAlgorithm runs scenario p with one algorithm (a modeled release) and returns the coverage it reached and its
@@ -242,8 +244,9 @@ func (c *Config) repeatRun(first *play.Outcome, o play.Options) string {
 	})
 }
 
-// dropShared removes from violated the properties that the baseline Config.Holds also violates in the same
-// scenario, or has no verdict for. Internal faults are never removed.
+// dropShared returns the properties in violated that the baseline algorithm, Config.Holds, satisfies in the same
+// scenario. The others are dropped, since they do not tell the two algorithms apart. If run o ended in an internal
+// fault, nothing is dropped.
 func (c *Config) dropShared(p *plan.Plan, o *play.Outcome, violated []string) ([]string, error) {
 	if c.Holds.Name == "" || o.Fault != nil || len(violated) == 0 {
 		return violated, nil

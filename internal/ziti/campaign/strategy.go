@@ -61,10 +61,11 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 	return p
 }
 
-// generatePlan creates the scenario for a seed with the strategy chosen for that seed. Depending on the strategy,
-// it injects a single fault (sweep); mutates the user's scenario, a built-in one ("stories") or one from p, the
-// pool of scenarios that reached new coverage; or generates one from scratch.
-func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
+// generatePlan creates the scenario for a seed, with the strategy chosen for that seed. "sweep" injects a single
+// fault. "stories" mutates a built-in scenario. "coverage" mutates one from mutationPool, the scenarios that
+// reached new coverage. If the user gave a scenario, that one is mutated instead, unless the pool applies.
+// Otherwise a scenario is generated from scratch.
+func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	strategy, rng := strategyOf(c.Strategy, seed)
 	if strategy == "sweep" && (c.Scenario == nil || len(c.sites) > 0) { // the portfolio mutates its scenario instead
 		return c.sweepPlan(seed, &rng)
@@ -72,11 +73,12 @@ func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
 	genConfig := c.Generate
 	genConfig.SDKs, genConfig.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
 	if strategy == "priority" {
+		// Depth turns on scheduling by random priorities.
 		genConfig.Depth = priorityDepth
 	}
 	name := "fuzz-" + seed.String()
 	switch {
-	case c.Scenario != nil && (strategy != "coverage" || len(p) == 0):
+	case c.Scenario != nil && (strategy != "coverage" || len(mutationPool) == 0):
 		if rng.Chance(1, 4) { // the same scenario with another seed
 			return reseed(c.Scenario, seed)
 		}
@@ -84,11 +86,11 @@ func (c *Config) generatePlan(seed sim.Seed, p pool) *plan.Plan {
 	case strategy == "stories":
 		story := c.baseScenarios[rng.Below(uint64(len(c.baseScenarios)))]
 		return generate.Mutate(story, generate.Plan(seed, genConfig), seed, name)
-	case strategy == "coverage" && len(p) > 0:
+	case strategy == "coverage" && len(mutationPool) > 0:
 		// prefer the newer half of the pool
-		i := max(rng.Below(uint64(len(p))), rng.Below(uint64(len(p))))
-		other := p[rng.Below(uint64(len(p)))]
-		return generate.Mutate(p[i], other, seed, name)
+		i := max(rng.Below(uint64(len(mutationPool))), rng.Below(uint64(len(mutationPool))))
+		other := mutationPool[rng.Below(uint64(len(mutationPool)))]
+		return generate.Mutate(mutationPool[i], other, seed, name)
 	}
 	return generate.Plan(seed, genConfig)
 }
@@ -150,8 +152,8 @@ func (c *Config) sitesOf(p *plan.Plan, a model.Algorithm) ([]generate.Site, erro
 	return survey.Sites(), err
 }
 
-// collectSites sets c.sites to the union of the scenario's fault injection sites over all algorithms of the
-// campaign, in order of discovery.
+// collectSites fills c.sites with the points of the scenario's run at which a fault can be injected. It takes the
+// union over all algorithms of the campaign, in order of discovery.
 func (c *Config) collectSites() error {
 	seen := map[generate.Site]bool{}
 	for _, a := range c.Algorithms {

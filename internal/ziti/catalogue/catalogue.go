@@ -105,8 +105,9 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 	return list, err
 }
 
-// check verifies the catalogue entry: the run with the bug must violate the property with the stated evidence, and
-// the run without it must not.
+// check verifies a bug's catalogue entry against its two runs. The run with the bug must violate the stated
+// property with the stated kind of evidence (Rung), and the run without the bug must not. A bug whose evidence is
+// only a worse measurement (Score) is left to checkScore.
 func (s *Shown) check() error {
 	i := &s.Bug
 	if i.Rung == Score {
@@ -132,9 +133,9 @@ func (s *Shown) checkScore() error {
 	return nil
 }
 
-// Score returns a number for the run with the bug, and one for the run without. What it measures depends on the
-// property. For converges it is the time in milliseconds, for no-storm the number of requests by routers, for no-ops
-// the number of creates and deletes without effect, and otherwise the number of creates and deletes.
+// Score measures the harm of a bug, in the run with the bug and in the run without. The measure depends on the
+// bug's property: milliseconds to converge for "converges", requests by routers for "no-storm", writes without
+// effect for NoOps, and otherwise the number of creates and deletes.
 func (s *Shown) Score() (with, without int64) {
 	a, b := &s.With.Report, &s.Without.Report
 	switch s.Bug.Property {

@@ -39,7 +39,8 @@ const (
 	textMax    = 64 << 20
 )
 
-// String writes the certificate. Parse reads it back.
+// String returns the certificate's file format, which Parse reads back: a version line, "key value" lines, the
+// actions of one period, and the scenario.
 func (c *Certificate) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nname %s\nalgorithm %s\nseed %s\n", magic, c.Name, c.Algorithm, c.Seed)

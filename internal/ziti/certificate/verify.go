@@ -96,6 +96,7 @@ func (c *Certificate) checkPeriod(from boundaryState, p *period) error {
 	switch {
 	case p.end.at.Sub(from.at) != c.Period:
 		return fmt.Errorf("%d events take %v, not %v", c.Events, p.end.at.Sub(from.at), c.Period)
+	// roots counts the events injected from outside, and draws the random numbers generated.
 	case p.end.roots != from.roots:
 		return fmt.Errorf("%d events come from outside", p.end.roots-from.roots)
 	case p.end.draws != from.draws:
@@ -145,7 +146,8 @@ type recorder struct {
 	periods     []period
 }
 
-// replay runs the certificate's scenario up to the end of the given number of periods and returns the recording.
+// replay reruns the scenario of a certificate, which claims that the run enters an endless loop. It records the
+// given number of periods (iterations of the loop), so that the claim can be checked.
 func (c *Certificate) replay(periods int) (*recorder, error) {
 	plan, options, err := c.parsePlan()
 	if err != nil {
@@ -190,8 +192,9 @@ func (c *Certificate) checkLimits(periods int) error {
 	return nil
 }
 
-// afterEvent is called after each event. At a period boundary it takes a snapshot, which ends the current period
-// and starts the next.
+// afterEvent is called after each event of a replay. The certificate's loop starts at event number cert.Event and
+// repeats every cert.Events events. At each such boundary, until w.want periods are recorded, afterEvent takes a
+// snapshot that ends the current period and starts the next.
 func (w *recorder) afterEvent(world play.World) {
 	n := world.Events()
 	if n < w.cert.Event || (n-w.cert.Event)%w.cert.Events != 0 || len(w.periods) == w.want {

@@ -143,8 +143,9 @@ func Add(dir, name string, e *corpusfile.Entry) (path string, fresh bool, err er
 	return addWithReader(dir, name, e, Read)
 }
 
-// addWithReader implements Add; tests replace read to count calls. It tries name, then name-HASH, then name-HASH-2
-// and so on, until it either creates a file exclusively or finds the same finding already saved.
+// addWithReader saves entry e in dir without overwriting anything, and returns the path and whether the file is
+// new. It tries name, then name-HASH, then name-HASH-2 and so on, until it either creates a file or finds the same
+// finding already saved. read loads an existing file; tests replace it to count calls.
 func addWithReader(
 	dir, name string, e *corpusfile.Entry, read func(string) (*corpusfile.Entry, error),
 ) (string, bool, error) {
@@ -200,7 +201,8 @@ func Smaller(f, g File) int {
 	return cmp.Or(cmp.Compare(directives, d), cmp.Compare(bytes, b), strings.Compare(f.Path, g.Path))
 }
 
-// Group sorts files into buckets. The buckets are ordered by their text, and the files of each by Smaller.
+// Group groups saved failures by bucket (kind of failure). The groups are ordered by the bucket's text, and each
+// has its smallest file first.
 func Group(files []File) [][]File {
 	byBucket := map[verdict.Bucket][]File{}
 	for _, f := range files {

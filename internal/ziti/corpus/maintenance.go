@@ -103,21 +103,22 @@ func findingKeys(dir string) (map[string]bool, error) {
 	return keys, nil
 }
 
-// Merge copies to the directory into the findings that it does not have yet, and prints each new path and a
-// summary.
-func Merge(w io.Writer, into string, files []File) error {
-	present, err := findingKeys(into)
+// Merge copies the saved failures in files to the directory dir, skipping those that are already there. It prints
+// each new path and a summary.
+func Merge(w io.Writer, dir string, files []File) error {
+	present, err := findingKeys(dir)
 	if err != nil {
 		return err
 	}
-	safefile.Sweep(into, Extension)
+	// Remove the temporary files that an interrupted save left behind.
+	safefile.Sweep(dir, Extension)
 	added, known := 0, 0
 	for _, f := range files {
 		if present[Key(f.Entry)] {
 			known++
 			continue
 		}
-		path, fresh, err := Add(into, strings.TrimSuffix(filepath.Base(f.Path), Extension), f.Entry)
+		path, fresh, err := Add(dir, strings.TrimSuffix(filepath.Base(f.Path), Extension), f.Entry)
 		if err != nil {
 			return cli.Usage("%w", err)
 		}
@@ -129,6 +130,6 @@ func Merge(w io.Writer, into string, files []File) error {
 		added++
 		fmt.Fprintf(w, "%s\n", path)
 	}
-	_, err = fmt.Fprintf(w, "%s, %d added to %s, %d already present\n", cli.Plural(len(files), "file"), added, into, known)
+	_, err = fmt.Fprintf(w, "%s, %d added to %s, %d already present\n", cli.Plural(len(files), "file"), added, dir, known)
 	return err
 }

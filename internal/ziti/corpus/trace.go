@@ -25,7 +25,9 @@ const (
 // must be those that produced o. It also returns the digest (hash of all events) of the full run, even if o has
 // none.
 func Trace(o *play.Outcome, property string, options play.Options) (lines []string, digest uint64, err error) {
+	// known is a copy of o that keeps the digest once a rerun has computed it.
 	known, anchor := *o, anchorFor(o, property)
+	// Start tracing about leadEvents events before the anchor, estimated from the run's average event rate.
 	leadTime := o.Virtual * leadEvents / sim.Duration(max(1, o.Events))
 	for {
 		from := max(0, anchor.at.Add(-leadTime))

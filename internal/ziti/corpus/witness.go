@@ -16,10 +16,11 @@ type Witness struct {
 // NewWitness returns the witness of an outcome.
 func NewWitness(o *play.Outcome) *Witness { return &Witness{new(*o), map[traceAnchor][]string{}} }
 
-// Finding returns the corpus entry for the violation b, with its trace excerpt and the digest of the full run.
-// found says how the violation was found.
-func (w *Witness) Finding(b verdict.Bucket, found string) (*corpusfile.Entry, error) {
-	e, err := corpusfile.New(w.Outcome, b, found)
+// Finding returns the corpus entry that saves the run's violation of kind b, with an excerpt of the trace and the
+// digest (hash of all events) of the full run. Excerpts are cached, because each takes a rerun. provenance says
+// how the violation was found.
+func (w *Witness) Finding(b verdict.Bucket, provenance string) (*corpusfile.Entry, error) {
+	e, err := corpusfile.New(w.Outcome, b, provenance)
 	if err != nil {
 		return nil, err
 	}

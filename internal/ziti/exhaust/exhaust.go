@@ -100,6 +100,7 @@ func Search(c *Config) (*Result, error) {
 	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
 		return nil, fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", c.Plan.Name, hosts, HostsMax)
 	}
+	// Switches is the last level that was completed, so -1 means none. The nil branch is the default schedule.
 	s := &search{Config: c, Result: Result{Switches: -1}, futures: map[uint64]uint64{}, next: []*branch{nil}}
 	for ; len(s.next) > 0; s.Switches++ {
 		level := s.next
@@ -154,6 +155,7 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 			return false, err
 		}
 	}
+	// Diverged means that two states with the same hash behaved differently, which makes pruning unsound.
 	s.Diverged = !r.recordFutures()
 	if s.Diverged {
 		s.Order = b.order()
@@ -161,7 +163,9 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 	return !s.Diverged, nil
 }
 
-// confirm runs a schedule in full, as gyre run does, and records it in the result if it fails or has no verdict.
+// confirm reruns the scenario with the given order of steps and without the search's shortcuts, as gyre run does.
+// If that run fails or has no verdict, it is recorded as the search's result. A nil order uses the seed's own
+// message delays.
 func (s *search) confirm(order *play.Order) error {
 	o := s.Options
 	o.Order, o.Reconfirm = order, true

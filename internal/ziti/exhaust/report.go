@@ -49,16 +49,17 @@ type releaseReport struct {
 	Replay    string   `json:"replay,omitempty"`
 }
 
-// Run searches each release that supports the scenario and prints the results. The returned error carries the exit
-// code of the worst result.
-func (c Command) Run(all []play.Options) error {
+// Run model-checks the scenario with each of the releases that can run it, and prints the results. The returned
+// error carries the exit code of the worst result.
+func (c Command) Run(releases []play.Options) error {
 	if c.For <= 0 {
 		return cli.Usage("--for %s: give a duration above 0, as in 1m", c.For)
 	}
 	var last *Result
 	var refused error
 	codes, compared := map[cli.Outcome]cli.Outcome{}, 0
-	for _, o := range all {
+	for _, o := range releases {
+		// Skip a release that cannot run this scenario. That is an error only if no release can.
 		if err := c.Plan.Plays(o.Algorithm); err != nil {
 			refused = err
 			continue
@@ -133,13 +134,17 @@ func (r *Result) status() (mark, word string, code cli.Outcome) {
 		return "FAIL", "fault", cli.InternalError
 	case r.Failure != nil:
 		return "FAIL", "violated", cli.Violated
+	// Switches is negative if not even the default schedule ran to its end.
 	case r.Diverged, r.Unknown != "", r.Switches < 0:
 		return "-", "unknown", cli.Inconclusive
 	}
+	// Nothing failed, but the budget ran out before all schedules had run.
 	return "ok?", "unknown", cli.Inconclusive
 }
 
-// String describes in one sentence what failed, or how much of the state space passed.
+// String describes in one sentence what failed, or how much of the state space passed. Schedules are explored by
+// their number of switches (deviations from the default order); r.Switches is the highest number that was
+// completed, or -1.
 func (r *Result) String() string {
 	counts := fmt.Sprintf("(%s, %s)", cli.Plural(r.States, "state"), cli.Plural(r.Runs, "run"))
 	switch {

@@ -79,6 +79,7 @@ func (r *run) atChoicePoint(p play.Point) {
 // of every host that may crash. At a visited state the run is cut short (pruned), except for a sample of runs that
 // go on to validate the hashing.
 func (r *run) visitState(p play.Point) bool {
+	// The state's hash is the sum of the simulator's state, the history so far and each process's memory.
 	v := stateVisit{p.State() + r.historyHash, r.checksum}
 	r.pastLastSwitch, r.Window = true, p.Window
 	for i := range r.processes {

@@ -71,12 +71,13 @@ func fuzzCertificate(data []byte) error { return checkRoundTrip(string(data), ce
 // fuzzEventLog feeds data to the log reader and the oscillation checker, and checks that every event survives
 // encoding and decoding. Encoding replaces invalid UTF-8, so it compares the second round trip with the first.
 func fuzzEventLog(data []byte) error {
-	log, judge, events := eventlog.Open([]string{"-"}, bytes.NewReader(data)), oscillation.New(), uint64(0)
+	log, detector, events := eventlog.Open([]string{"-"}, bytes.NewReader(data)), oscillation.New(), uint64(0)
 	for e := range log.Events() {
-		judge.Add(e)
+		detector.Add(e)
 		events++
-		for _, before := range []bool{false, true} {
-			line := e.Append(nil, before)
+		// Try both encodings: the current one, and that of releases before 1.4.
+		for _, oldFormat := range []bool{false, true} {
+			line := e.Append(nil, oldFormat)
 			if len(line) == 0 {
 				continue
 			}
@@ -84,16 +85,17 @@ func fuzzEventLog(data []byte) error {
 			if err != nil {
 				return fmt.Errorf("an encoded event does not decode: %w: %s", err, line)
 			}
-			if twice, err := eventlog.Decode(once.Append(nil, before)); err != nil || twice != once {
+			if twice, err := eventlog.Decode(once.Append(nil, oldFormat)); err != nil || twice != once {
 				return errors.Join(err, fmt.Errorf("the event changes in a round trip:\n%+v\n%+v", once, twice))
 			}
 		}
 	}
-	for _, f := range judge.Findings() {
+	for _, f := range detector.Findings() {
 		if f.Text() == "" {
 			return errors.New("a finding without a text")
 		}
 	}
+	// Every event in the file must have been either delivered or dropped as a duplicate.
 	if f := log.Files[0]; events+log.Doubles != f.Events {
 		return fmt.Errorf("%d events and %d doubles, but the file had %d", events, log.Doubles, f.Events)
 	}

@@ -58,16 +58,18 @@ type Request struct {
 	epoch int
 }
 
-// New returns a router with the registry that make returns, booted.
-func New(make func(core.Env) core.Registry, seed sim.Seed, params model.Params) *Router {
+// New returns a fake router for testing a terminator registry on its own, without the simulator. The router has
+// three controllers, a rate limiter and a worker pool. New creates the registry with newRegistry and boots it.
+func New(newRegistry func(core.Env) core.Registry, seed sim.Seed, params model.Params) *Router {
 	r := &Router{
 		params: params, draw: seed.Stream("hosting"), Armed: map[uint32]uint64{},
 		Ctrls: map[sim.NodeID]*Controller{1: {}, 2: {}, 3: {}}, names: map[model.TermID]string{},
 	}
 	r.Limit = Limiter{r: r, Window: 250}
 	r.Workers = Pool{r: r, Running: map[uint64]bool{}}
-	r.Reg = make(r)
+	r.Reg = newRegistry(r)
 	r.Reg.Boot(nil)
+	// At takes milliseconds.
 	r.At(30*1000, r.Limit.sweep)
 	return r
 }
@@ -175,7 +177,8 @@ func (r *Router) Send(ctrl sim.NodeID, m model.Msg) model.Code {
 	return model.OK
 }
 
-// Note implements core.Env. It logs state changes, give-ups, ended sessions and reestablish passes.
+// Note implements core.Env. It writes the registry's notes to the test's log: a terminator changed state or was
+// given up, a session ended, or terminators are being established again.
 func (r *Router) Note(m model.Msg) {
 	name := r.name(m.Term)
 	switch m.Kind {
@@ -219,30 +222,30 @@ func (r *Router) flushSendQueues() {
 	}
 }
 
-// recordRequest logs a request that has left the send queue, schedules its success if Replies is set, and calls
-// Answer.
-func (r *Router) recordRequest(w Request) {
-	soon := r.now.Add(50 * sim.Millisecond)
-	switch w.Msg.Kind {
+// recordRequest logs a request that has left the send queue. If r.Replies is set, a create or remove gets a
+// successful reply 50 ms later. The test's hook r.Answer, if any, sees every request.
+func (r *Router) recordRequest(request Request) {
+	replyAt := r.now.Add(50 * sim.Millisecond)
+	switch request.Msg.Kind {
 	case model.CreateRequest:
-		r.Creates = append(r.Creates, w)
+		r.Creates = append(r.Creates, request)
 		k := len(r.Creates)
-		r.Say("create-sent", "%s #%d c%d", r.name(w.Msg.Term), k, w.Ctrl)
+		r.Say("create-sent", "%s #%d c%d", r.name(request.Msg.Term), k, request.Ctrl)
 		if r.Replies {
-			r.When(soon, func() { r.CreateReply(k, model.OK) })
+			r.When(replyAt, func() { r.CreateReply(k, model.OK) })
 		}
 	case model.RemoveRequest:
-		r.Removes = append(r.Removes, w)
+		r.Removes = append(r.Removes, request)
 		k := len(r.Removes)
-		r.Say("remove-sent", "#%d c%d %s", k, w.Ctrl, r.removeNames(w.Msg))
+		r.Say("remove-sent", "#%d c%d %s", k, request.Ctrl, r.removeNames(request.Msg))
 		if r.Replies {
-			r.When(soon, func() { r.RemoveReply(k, model.OK) })
+			r.When(replyAt, func() { r.RemoveReply(k, model.OK) })
 		}
 	default:
-		r.Say("sent", "%s c%d", w.Msg.Kind, w.Ctrl)
+		r.Say("sent", "%s c%d", request.Msg.Kind, request.Ctrl)
 	}
 	if r.Answer != nil {
-		r.Answer(w)
+		r.Answer(request)
 	}
 }
 

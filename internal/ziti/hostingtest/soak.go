@@ -6,10 +6,10 @@ import (
 	"gyre/sim"
 )
 
-// Soak is a randomized stress test of the registry. For half an hour of virtual time it performs random actions
-// and gives random replies, or none. For another half hour there is a leader and every request succeeds, so that
-// the registry can converge. Soak calls minute every minute, unless it is nil.
-func (r *Router) Soak(seed sim.Seed, minute func()) {
+// Soak is a randomized stress test of the terminator registry. For half an hour of virtual time it performs random
+// actions and gives random replies, or none. For another half hour there is a leader and every request succeeds,
+// so that the registry can converge. everyMinute, unless nil, is called once a minute.
+func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 	draw := seed.Stream("soak")
 	r.Limit.Window = 1 + int(draw.Below(8))
 	healthy := false
@@ -32,6 +32,7 @@ func (r *Router) Soak(seed sim.Seed, minute func()) {
 	}
 	r.Leader = 1
 	hosted := map[core.Key]bool{}
+	// One action in every 15 seconds for half an hour. At takes milliseconds.
 	const actions = 120
 	for i := range actions {
 		r.At(float64(i)*15000+float64(draw.Below(15000)), func() { r.randomAction(&draw, hosted) })
@@ -41,9 +42,9 @@ func (r *Router) Soak(seed sim.Seed, minute func()) {
 		r.Leader = 1
 		r.Join(1)
 	})
-	if minute != nil {
+	if everyMinute != nil {
 		for i := 1; i <= 60; i++ {
-			r.At(float64(i)*60000, minute)
+			r.At(float64(i)*60000, everyMinute)
 		}
 	}
 	r.Run(sim.Time(sim.Hour))

@@ -45,6 +45,7 @@ func runBug(n int) bugRow {
 	bug := model.Catalogue()[n]
 	if bug.Scenario == "" {
 		why := "not shown: " + bug.Reason
+		// The entry describes a fix rather than a bug.
 		if bug.Cure {
 			why = "a cure: " + bug.Reason
 		}
@@ -55,6 +56,7 @@ func runBug(n int) bugRow {
 		return bugRow{err: err}
 	}
 	parts := []string{}
+	// The bug violates no property, and shows only as a worse measurement.
 	if bug.Rung == catalogue.Score {
 		with, without := shown.Score()
 		unit := ""

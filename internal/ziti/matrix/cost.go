@@ -65,8 +65,8 @@ func countTerminators(m *model.Msg) uint64 {
 	return 0
 }
 
-// Cost runs the built-in scenarios with ziti-2.1.0 and the reference algorithm, and prints the messages and log
-// entries that each needs.
+// Cost runs the built-in scenarios with ziti-2.1.0 and the reference algorithm, and prints the messages and raft
+// log entries that each needs. It skips scenarios that the reference algorithm cannot run.
 func Cost(w io.Writer) error {
 	const form = "%-21s  %-10s  %8s  %6s  %6s  %7s  %10s\n"
 	fmt.Fprintf(w, form, "scenario", "algorithm", "requests", "checks", "named", "entries", "rows moved")

@@ -57,15 +57,16 @@ func Cures(w io.Writer, live *cli.Live, samples int) error {
 // hits a limit is an error.
 func runAblation(samples int, live *cli.Live) (*ablation, error) {
 	a := &ablation{samples: samples}
-	var all []play.Options
+	var variants []play.Options
 	for i := range numVariants {
 		reference, _ := model.LookupAlgorithm("reference")
+		// i is the bit mask of the cures to remove. Nothing else is changed.
 		variant, err := reference.Variant(0, model.Cures(i), 0)
 		if err != nil {
 			return nil, cli.Exit(cli.InternalError, err)
 		}
 		a.violated[i] = map[string]int{}
-		all = append(all, play.Options{Algorithm: variant})
+		variants = append(variants, play.Options{Algorithm: variant})
 	}
 	for conditions := range numConditions {
 		for n := range samples {
@@ -78,8 +79,8 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 				return nil, cli.Exit(cli.InternalError, err)
 			}
 			variant := 0
-			for s := range parallel.Each(len(all), func(i int) (s sample) {
-				s.outcome, s.err = play.Run(plan, all[i])
+			for s := range parallel.Each(len(variants), func(i int) (s sample) {
+				s.outcome, s.err = play.Run(plan, variants[i])
 				return s
 			}) {
 				if s.err != nil {
@@ -107,6 +108,7 @@ func runAblation(samples int, live *cli.Live) (*ablation, error) {
 // spin, even if it violates other properties too.
 func (a *ablation) addOutcome(variant, conditions int, o *play.Outcome) {
 	spins, fails := false, false
+	// moved counts the changes of the terminator table, and entries also the writes that changed nothing.
 	a.moved[variant] += o.Report.Creates + o.Report.Deletes
 	a.entries[variant] += o.Report.Creates + o.Report.Deletes + o.Report.NoOps
 	for i := range o.Report.Verdicts {
@@ -247,7 +249,8 @@ func (a *ablation) sortedVariants() []model.Cures {
 	return all
 }
 
-// properties lists the properties that a combination violates, in their usual order, with the number of samples.
+// properties lists the properties that the reference algorithm violates when the given cures (fixes) are removed,
+// each with the number of runs that violated it.
 func (a *ablation) properties(removed model.Cures) string {
 	var list []string
 	for _, p := range checker.Properties() {
@@ -273,21 +276,21 @@ func cureNames(set model.Cures) string {
 	return strings.Join(names, "+")
 }
 
-// printConclusion prints which cures (fixes in the reference algorithm) are necessary to avoid the outcome named
-// by what, and the minimal sets of them that are sufficient. Sets are bit masks. bad reports whether the outcome
-// occurred without the given cures.
-func (a *ablation) printConclusion(w io.Writer, what string, bad func(without model.Cures) bool) {
+// printConclusion prints which cures (fixes in the reference algorithm) are necessary to avoid a bad outcome, and
+// the minimal sets of cures that are sufficient. Sets are bit masks. occursWithout reports whether the outcome
+// occurred when the given cures were removed.
+func (a *ablation) printConclusion(w io.Writer, outcome string, occursWithout func(without model.Cures) bool) {
 	needed := model.AllCures
 	var sufficient []model.Cures
 	for with := range model.AllCures + 1 {
-		if bad(^with & model.AllCures) {
+		if occursWithout(^with & model.AllCures) {
 			continue
 		}
 		needed &= with
 		sufficient = append(sufficient, with)
 	}
 	if len(sufficient) == 0 {
-		fmt.Fprintf(w, "Not to %s: no combination of cures achieved that.\n", what)
+		fmt.Fprintf(w, "Not to %s: no combination of cures achieved that.\n", outcome)
 		return
 	}
 	var minimal []string
@@ -297,6 +300,6 @@ func (a *ablation) printConclusion(w io.Writer, what string, bad func(without mo
 			minimal = append(minimal, cureNames(set))
 		}
 	}
-	fmt.Fprintf(w, "Not to %s in any of these samples: necessary %s, sufficient %s.\n", what, cureNames(needed),
+	fmt.Fprintf(w, "Not to %s in any of these samples: necessary %s, sufficient %s.\n", outcome, cureNames(needed),
 		strings.Join(minimal, " or "))
 }

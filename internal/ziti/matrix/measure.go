@@ -23,7 +23,8 @@ type Row struct {
 	readings []*gauge.Reading
 }
 
-// Measure runs each row with the seeds 1 to seeds and prints a table of the median and worst measurements.
+// Measure runs each row (a scenario with a release) with the seeds 1 to seeds, and prints a table of the median
+// and worst measurements. live shows the progress meanwhile.
 func Measure(w io.Writer, live *cli.Live, rows []Row, seeds int) error {
 	done := 0
 	for s := range parallel.Each(len(rows)*seeds, func(i int) sample {

@@ -113,6 +113,7 @@ func (m *Releases) printRows(name string, algorithms []model.Algorithm, row []Vo
 		}
 		line := fmt.Sprintf("%-*s", matrixName, label)
 		for i, a := range algorithms {
+			// The cell shows how many of the release's seeds violate p.
 			cell, color := row[i].cell(p)
 			wide := max(matrixCell, len(releaseHead(a)))
 			line += " " + strings.Repeat(" ", max(0, wide-len(cell))) + cli.Paint(m.Color && color != "", color, cell)
@@ -136,10 +137,10 @@ func (t *Votes) cell(property string) (text, code string) {
 
 // printLongRows prints the results of one scenario with a line per release, listing every violated property and
 // its evidence.
-func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, all []Votes) {
+func (m *Releases) printLongRows(name string, algorithms []model.Algorithm, results []Votes) {
 	fmt.Fprintln(m.Out, cli.Paint(m.Color, "1", name))
 	for i, a := range algorithms {
-		votes, parts := &all[i], []string{}
+		votes, parts := &results[i], []string{}
 		for _, p := range checker.AllProperties() {
 			for _, label := range slices.Sorted(maps.Keys(votes.byEvidence)) {
 				if label == p.Name || strings.HasPrefix(label, p.Name+" (") {

@@ -20,7 +20,8 @@ import (
 	"gyre/sim"
 )
 
-// Few limits the number of examples that rapid tries, for properties with slow examples. -rapid.checks asks for more.
+// Few limits the property-testing library rapid to n examples for the rest of test t, for properties with slow
+// examples. It does nothing if the user has changed -rapid.checks from its default.
 func Few(t testing.TB, n int) {
 	const usual = "100"
 	f := flag.Lookup("rapid.checks")
@@ -68,8 +69,8 @@ func Parse(t testing.TB, text string) *plan.Plan {
 	return p
 }
 
-// Builtin returns the scenario of a built-in scenario. It comes from the directory and not from package scenarios,
-// which imports packages whose tests use this one.
+// Builtin parses the built-in scenario with the given name, or fails the test. It reads the file from disk,
+// because importing package scenarios would create an import cycle in tests.
 func Builtin(t testing.TB, name string) *plan.Plan {
 	t.Helper()
 	for _, folder := range []string{"stories", "bugs"} {
@@ -196,19 +197,19 @@ func Plan(t *rapid.T) *plan.Plan {
 	return p
 }
 
-// drawNodes generates a subset of the nodes whose names begin with stem, or a fitting group if the subset is
-// empty.
-func drawNodes(t *rapid.T, p *plan.Plan, stem string) []string {
+// drawNodes picks a random subset of the scenario's nodes whose names begin with prefix. If the subset is empty,
+// it returns the name of a fitting group instead, such as "routers", so that the result is never empty.
+func drawNodes(t *rapid.T, p *plan.Plan, prefix string) []string {
 	names := []string{}
 	for _, name := range p.Names().Nodes[1:] {
-		if strings.HasPrefix(name, stem) && rapid.Bool().Draw(t, name) {
+		if strings.HasPrefix(name, prefix) && rapid.Bool().Draw(t, name) {
 			names = append(names, name)
 		}
 	}
 	if len(names) > 0 {
 		return names
 	}
-	return map[string][]string{"rtr": {"routers"}, "ctl": {"leader"}, "sdk": {"sdks"}, "": {"all"}}[stem]
+	return map[string][]string{"rtr": {"routers"}, "ctl": {"leader"}, "sdk": {"sdks"}, "": {"all"}}[prefix]
 }
 
 // Step generates a random directive at time at that is valid in p. It fills in the placeholders of a directive's
@@ -217,6 +218,7 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 	var usages []string
 	for _, d := range plan.Directives() {
 		_, usage, timed := strings.Cut(d.Usage, "TIME ")
+		// Keep the timed directives for which p has what they need: a named service, SDKs, or two routers.
 		services := len(p.Services) > 0 && p.Services[0].Count == 0
 		sdks := strings.Contains(usage, "SDKS") && len(p.SDKs) == 0
 		if !d.Head && timed && (services || !strings.Contains(usage, "SERVICE")) && !sdks &&
@@ -264,6 +266,7 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 		}
 		line += " " + word
 	}
+	// Parse the directive as part of a scenario that has p's header and no other step.
 	head := *p
 	head.Steps, head.SettleAt, head.Expect = nil, 0, nil
 	text, _, _ := strings.Cut(head.String(), "\nsettle ")

@@ -55,8 +55,9 @@ func BuildAll(checkouts []string) (Program, error) {
 	return base, nil
 }
 
-// Build builds a checkout of OpenZiti and the operator, relying on go build's cache. path may also name a binary
-// that gyre build produced.
+// Build builds the ziti binary from the OpenZiti checkout at path, and the operator (a helper that sends API
+// requests). path may instead name a binary that gyre build produced. Repeated calls are cheap thanks to go
+// build's cache.
 func Build(path string) (Program, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -156,8 +157,11 @@ func versionOf(file string) (string, error) {
 //go:embed operator/main.go
 var operatorSource []byte
 
-// buildOperator builds the embedded operator program and returns its path. Each version of Gyre caches its own.
+// buildOperator builds the operator, an embedded helper program that sends a scenario's requests to the
+// controllers' API, and returns its path. Inside the sandbox it only returns the path, since the program was built
+// before the sandbox was entered.
 func buildOperator() (string, error) {
+	// The overlay's cache directory is specific to this version of Gyre, so the operator goes there too.
 	list, err := overlay.Cached()
 	if err != nil {
 		return "", err

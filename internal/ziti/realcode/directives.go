@@ -71,7 +71,8 @@ func (s *translator) restart(d *plan.Directive) {
 	s.addFault(&crash)
 }
 
-// addFault passes a host or link fault on to the program scenario, with group names expanded to hosts.
+// addFault copies a host or link fault of the model's scenario into the scenario for the real programs, with group
+// names expanded to hosts.
 func (s *translator) addFault(d *plan.Directive) {
 	step := *d
 	step.Count = 0 // programs are killed at once
@@ -100,14 +101,16 @@ func (s *translator) forEachPair(d *plan.Directive, visit func(service, router s
 	}
 }
 
-// startHosting translates host and bind. It adds the bind policy, and first updates the router's own config if the
-// number of terminators changes.
+// startHosting translates the directives "host" and "bind" into API requests that make routers host a service. For
+// each pair it adds a bind policy, after updating the router's own config if the number of terminators changes. If
+// the scenario uses access policies, "host" also grants access.
 func (s *translator) startHosting(d *plan.Directive) {
 	if s.usesAccessPolicies() && d.Verb == "host" {
 		s.setAllowed(d, true)
 	}
 	s.forEachPair(d, func(service, router string) {
 		key, servers := policyName(service, router), max(1, d.Count)
+		// own is the number of terminators in the router's private config, or 0 if it uses the shared one.
 		if own := s.own[key]; own != 0 && own != servers {
 			s.own[key] = servers
 			s.touchConfig(d, key, servers)

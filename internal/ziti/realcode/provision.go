@@ -60,6 +60,7 @@ func (p *provisioner) provision() (string, error) {
 		return "", err
 	}
 	cached := filepath.Join(root, fmt.Sprintf("%x", sum.Sum(nil)[:8]))
+	// Touching the directory both tests for a cache hit and marks the cluster as recently used.
 	if now := time.Now(); os.Chtimes(cached, now, now) == nil {
 		return cached, nil
 	}
@@ -69,6 +70,7 @@ func (p *provisioner) provision() (string, error) {
 	defer os.RemoveAll(p.dir)
 	steps := []func() error{p.createPKI, p.formCluster, p.enrollRouters, p.finish}
 	for i, step := range steps {
+		// Each step runs on a simulated day of its own, and all of them before the scenario starts.
 		p.daysBefore = len(steps) - i
 		if err := step(); err != nil {
 			return "", fmt.Errorf("provisioning the cluster: %w", err)
@@ -167,6 +169,7 @@ const (
 func (p *provisioner) formCluster() error {
 	groups, joined := p.controllerGroups(), sim.Time(joinAt)
 	agent := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
+	// Run both spellings of the init command, since each release knows only one.
 	for i, command := range []string{"controller", "cluster"} { // its name in older releases, and in newer ones
 		groups = append(groups, program.Group{
 			Names: []string{fmt.Sprint("init", i)}, Client: true, At: sim.Time(initAt),
@@ -191,6 +194,7 @@ func (p *provisioner) formCluster() error {
 	groups = append(groups, program.Group{
 		Names: []string{"operator"}, At: joined.Add(orderAt), Command: p.operatorCommand(p.controllers[:1]),
 	})
+	// Run until all have joined, plus a margin and 200 ms for each request of the operator.
 	return p.simulate(joined.Sub(0)+2*orderAt+sim.Duration(len(p.setup))*200*sim.Millisecond, groups...)
 }
 
@@ -220,8 +224,9 @@ func (p *provisioner) enrollCommand() string {
 	return p.ziti + " router enroll router.yml --jwt token --keyAlg EC"
 }
 
-// enrollRouters gives each router its token and configuration, and enrolls it to obtain its certificates. The
-// controllers compact their raft logs meanwhile; see withLogCompaction.
+// enrollRouters gives each router its token and configuration, and enrolls it to obtain its certificates. Unless
+// there are spares (controllers that join later), the controllers are also configured to compact their raft logs
+// during this step.
 func (p *provisioner) enrollRouters() error {
 	if len(p.spares) == 0 { // a joining spare would be sent a snapshot, on which v1.0.0 panics and v2.1.0 loops
 		for i, c := range p.controllers {
@@ -248,8 +253,9 @@ func (p *provisioner) enrollRouters() error {
 // namesFile has the names of services and routers, by id.
 const namesFile = "names.json"
 
-// finish saves the names of services and routers, deletes the event logs of the setup and the CA's directory, and
-// restores normal log compaction.
+// finish is the last step of provisioning a cluster. It saves the ids and names of the entities created during
+// setup, then deletes the setup's event logs so that a run starts with empty ones. It also restores the
+// controllers' normal log compaction and deletes the CA's directory.
 func (p *provisioner) finish() error {
 	type named struct {
 		ID   string `json:"id"`

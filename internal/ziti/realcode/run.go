@@ -121,6 +121,7 @@ func (s *translator) links() (list []program.Link) {
 		for _, a := range s.resolve([]string{l.From}) {
 			for _, b := range s.resolve([]string{l.To}) {
 				own := program.Link{Latency: l.Latency, Jitter: l.Jitter}
+				// A negative jitter means that the scenario gives none for this link.
 				if own.Jitter < 0 {
 					own.Jitter = params.Jitter
 				}
@@ -131,6 +132,7 @@ func (s *translator) links() (list []program.Link) {
 			}
 		}
 	}
+	// Visit each unordered pair once. names[0] is unused, since node ids start at 1.
 	for i, a := range s.names[1:] {
 		for _, b := range s.names[2+i:] {
 			forward, known := overrides[pair{a, b}]
@@ -159,6 +161,7 @@ func (s *Stage) run(observers []sim.Observer[program.Message]) (*Outcome, error)
 	}
 	var logs []string
 	for _, host := range s.Plan.Hosts() {
+		// Hosts named ctl1, ctl2 and so on are the controllers.
 		if plan.Serial(host, "ctl") > 0 {
 			logs = append(logs, filepath.Join(s.Plan.Keep, host, eventsFile))
 		}

@@ -78,10 +78,12 @@ var (
 	inner   = regexp.MustCompile(`, in .*` + program.CalledFrom)
 )
 
-// Fails returns the worst failure that the real code shows and the model does not, or else a terminator that only
-// one side has at the end. The result's Kind is empty if there is neither.
+// Fails compares a run of the real code with the model's run of the same scenario. It returns the first of these
+// that applies: a real process failed, the real code violates a property that the model does not, or a terminator
+// exists on only one side at the end. The result's Kind is empty if none applies.
 func (p *Pair) Fails() Failure {
 	if v := p.Code.Violation; v != nil {
+		// Strip the details and numbers that vary between runs, so that equal failures get the same kind.
 		kind := inner.ReplaceAllString(message.ReplaceAllString(v.Text, "$1"), ", in ")
 		kind = numbers.ReplaceAllString(kind, "N")
 		return Failure{v.Property + ": " + kind, v.Property, v.String()}
@@ -157,6 +159,7 @@ func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 		}
 	}
 	slices.Sort(config.Without)
+	// Consecutive seeds share one cluster layout, so that the provisioned cluster can be reused.
 	config.Cluster = max(1, seed-seed%seedsPerCluster)
 	p := generate.Plan(seed, config)
 	p.Settings = slices.DeleteFunc(p.Settings, func(s plan.Setting) bool { return !appliesToRealCode(s) })
@@ -178,6 +181,7 @@ func (s *Search) Run(ctx context.Context) error {
 	defer cancel()
 	known := slices.Clone(s.Known)
 	s.tally = Tally{}
+	// The hunt calls Play on the workers, and Take with each result in seed order.
 	h := harness.Hunt[seedResult]{Count: s.Count, Play: s.runSeed}
 	h.Take = func(_ uint64, r seedResult) (more bool) {
 		var limit sim.Limit
@@ -280,11 +284,13 @@ func (s *Search) shrink(ctx context.Context, p *plan.Plan, fails Failure) *Findi
 	search.Drop(func(p *plan.Plan) int { return len(p.Links) }, func(p *plan.Plan, from, to int) {
 		p.Links = slices.Delete(p.Links, from, to)
 	})
+	// The last service is never dropped, so that one remains.
 	search.Drop(func(p *plan.Plan) int { return len(p.Services) - 1 }, func(p *plan.Plan, from, to int) {
 		p.Services = slices.Delete(p.Services, from, to)
 	})
 	search.Numbers(harness.Roundings)
 	found.Story = search.Best
+	// Replace the scenario's description by the failure and its kind, which Kinds reads back.
 	found.Story.Story = []string{cmp.Or(found.Story.Name, "found") + ": " + found.Fails.Text, kindPrefix + fails.Kind}
 	return found
 }
@@ -298,7 +304,8 @@ func (f *Finding) Save(dir string) (string, error) {
 	return path, errors.Join(os.MkdirAll(dir, 0o777), safefile.Replace(path, f.Story.String()))
 }
 
-// Kinds returns the failure kinds of the findings saved in dir, for Search.Known.
+// Kinds returns the kinds of failure that earlier searches saved in dir, so that a new search does not report them
+// again. Each saved scenario names its kind in a comment line.
 func Kinds(dir string) (kinds []string, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "code-*.txt"))
 	for _, file := range files {

@@ -35,8 +35,9 @@ type change struct {
 	method string
 }
 
-// readWorld reads and checks the event logs of a run of the given length. names, if not nil, is JSON with the ids
-// and names of services and routers.
+// readWorld reads the controllers' event logs of a run of the given length. It returns the history of creates and
+// deletes for each service and host, and the problems that the oscillation detector finds. names, if not nil, is
+// JSON with the ids and names of services and routers.
 func readWorld(logs []string, length sim.Duration, names []byte) (*World, error) {
 	w := &World{Judge: oscillation.New(), changes: map[oscillation.Place][]change{}}
 	if names != nil {
@@ -128,8 +129,8 @@ func (w *World) Wrong() (stories []Story) {
 	return stories
 }
 
-// Sum summarizes the run in a few words: how many terminators spin and the worst of them, or else the numbers of
-// creates and deletes.
+// Sum summarizes the run in a few words. If terminators spin (are created and deleted over and over), it gives
+// their number and the worst case. Otherwise it gives the numbers of creates and deletes.
 func (w *World) Sum() string {
 	spins, worst := 0, oscillation.Finding{}
 	for i := range w.Found {
@@ -146,8 +147,9 @@ func (w *World) Sum() string {
 	return fmt.Sprintf("converged: %d created, %d deleted", w.Judge.Seen.Creates, w.Judge.Seen.Deletes)
 }
 
-// Differences returns, for each terminator, the first change in which the model and the code differ. Similar
-// differences on one router are merged, and terminators that oscillate on both sides are ignored.
+// Differences compares the terminator histories of the model and the real code. For each place (a service on a
+// host) it describes the first create or delete in which they differ. Similar differences on one router are
+// merged, and places that oscillate on both sides are ignored.
 func Differences(model, code *World) (stories []Story) {
 	places := slices.Collect(maps.Keys(model.changes))
 	for at := range code.changes {

@@ -11,28 +11,29 @@ import (
 	"gyre/scenarios/play"
 )
 
-// compareWithRecording sets the status by comparing the replay, now, with the recorded entry, and adds lines that
-// explain any difference. For a drifted file, the last line is the hint to use --update.
-func (r *File) compareWithRecording(e *corpusfile.Entry, now *corpusfile.Replayed) {
-	drift := e.Drift(now)
+// compareWithRecording sets r.Status by comparing a replay with the saved failure e, and adds lines that explain
+// any difference. A file has drifted if it still fails but details have changed; its last line is then the hint to
+// use --update.
+func (r *File) compareWithRecording(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
+	drift := e.Drift(replayed)
 	switch {
-	case now.Fault != nil && e.Property != verdict.Fault:
+	case replayed.Fault != nil && e.Property != verdict.Fault:
 		r.Status = Faulty
-		r.addText("event %d: %s", now.Events, now.Fault.Text)
-	case !now.Violated && now.Limit != nil:
+		r.addText("event %d: %s", replayed.Events, replayed.Fault.Text)
+	case !replayed.Violated && replayed.Limit != nil:
 		r.Status = Unknown
-		r.addText("%s", now.Limit.Error())
-	case !now.Violated:
+		r.addText("%s", replayed.Limit.Error())
+	case !replayed.Violated:
 		r.Status = Lost
-		r.addText("%s was violated (%s), now: %s", e.Property, strings.TrimSpace(e.Rung+" "+e.Class), now.Why)
-		r.addText("%s", explainLostViolation(e, now))
-		r.reportFirstDifference(e, now)
+		r.addText("%s was violated (%s), now: %s", e.Property, strings.TrimSpace(e.Rung+" "+e.Class), replayed.Why)
+		r.addText("%s", explainLostViolation(e, replayed))
+		r.reportFirstDifference(e, replayed)
 	case len(drift) > 0:
 		r.Status = Drifted
 		for _, d := range drift {
 			r.addText("%s", d)
 		}
-		r.reportFirstDifference(e, now)
+		r.reportFirstDifference(e, replayed)
 		r.addText("accept it with: gyre replay --update %s", cli.Quote(r.File))
 	default:
 		r.Status = AsRecorded
@@ -51,8 +52,8 @@ func explainLostViolation(e *corpusfile.Entry, now *corpusfile.Replayed) string 
 }
 
 // reportFirstDifference traces the replay and reports the first line that differs from the recorded trace.
-func (r *File) reportFirstDifference(e *corpusfile.Entry, now *corpusfile.Replayed) {
-	lines, _, err := corpus.Trace(now.Outcome, e.Property, play.Options{})
+func (r *File) reportFirstDifference(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
+	lines, _, err := corpus.Trace(replayed.Outcome, e.Property, play.Options{})
 	if err != nil {
 		r.addText("%v", err)
 		return
@@ -75,16 +76,16 @@ func (r *File) reportFirstDifference(e *corpusfile.Entry, now *corpusfile.Replay
 	}
 }
 
-// updateFile rewrites a drifted corpus file with the result of the replay. It leaves the file alone if the entry
-// does not accept that result, as with weaker evidence.
-func (r *File) updateFile(e *corpusfile.Entry, now *corpusfile.Replayed) {
-	if err := e.Accept(now); err != nil {
+// updateFile rewrites a saved failure whose details have changed with the result of its replay. It leaves the file
+// alone if e.Accept rejects that result, for example because the evidence is weaker.
+func (r *File) updateFile(e *corpusfile.Entry, replayed *corpusfile.Replayed) {
+	if err := e.Accept(replayed); err != nil {
 		r.addText("not accepted: %v", err)
 		return
 	}
 	r.Text = r.Text[:max(0, len(r.Text)-1)] // the last line is the hint to update
 	var err error
-	if e.Trace, _, err = corpus.Trace(now.Outcome, e.Property, play.Options{}); err == nil {
+	if e.Trace, _, err = corpus.Trace(replayed.Outcome, e.Property, play.Options{}); err == nil {
 		err = safefile.Replace(r.File, e.String())
 	}
 	if err != nil {
@@ -107,13 +108,13 @@ func (r *File) replayStale(old *corpusfile.StaleError) {
 		return
 	}
 	r.addText("%d of %s still apply, those before it", old.Applied, cli.Plural(old.Of, "directive"))
-	now, err := e.Replay(play.Options{})
+	replayed, err := e.Replay(play.Options{})
 	switch {
 	case err != nil:
 		r.addText("they cannot be run: %v", err)
-	case now.Violated:
-		r.addText("they violate %s anyway (%s): %s", e.Property, now.Now.Rung, now.Why)
+	case replayed.Violated:
+		r.addText("they violate %s anyway (%s): %s", e.Property, replayed.Now.Rung, replayed.Why)
 	default:
-		r.addText("their result is: %s %s", e.Property, now.Why)
+		r.addText("their result is: %s %s", e.Property, replayed.Why)
 	}
 }

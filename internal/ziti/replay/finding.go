@@ -10,7 +10,8 @@ import (
 	"gyre/internal/ziti/report/fuzzreport"
 )
 
-// Buckets reads the corpora of --known and maps each bucket in them to the path of one file that has it.
+// Buckets reads the saved failures in dirs, the directories given with --known. It maps each bucket (kind of
+// failure) to the path of one file of that kind.
 func Buckets(dirs []string) (map[verdict.Bucket]string, error) {
 	paths, err := corpus.Find(dirs)
 	if err != nil {

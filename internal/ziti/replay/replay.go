@@ -87,20 +87,20 @@ func Run(path string, update bool) (r File) {
 		return r
 	}
 	r.copyHeader(e)
-	now, err := e.Replay(play.Options{})
+	rerun, err := e.Replay(play.Options{})
 	if err != nil {
 		r.Status = Unreadable
 		r.addText("%v", err)
 		return r
 	}
-	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", now.Digest), now.Events, now.Virtual.Milliseconds()
-	for _, s := range now.Skipped {
+	r.Digest, r.Events, r.VirtualMS = fmt.Sprintf("%016x", rerun.Digest), rerun.Events, rerun.Virtual.Milliseconds()
+	for _, s := range rerun.Skipped {
 		r.addText("not carried out: %s", s)
 	}
-	r.compareWithRecording(e, now)
-	r.diagram = campaign.Diagram(now.Outcome, e.Property)
+	r.compareWithRecording(e, rerun)
+	r.diagram = campaign.Diagram(rerun.Outcome, e.Property)
 	if r.Status == Drifted && update {
-		r.updateFile(e, now)
+		r.updateFile(e, rerun)
 	}
 	return r
 }

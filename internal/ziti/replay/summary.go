@@ -18,14 +18,15 @@ type Summary struct {
 // TableMax is the number of files up to which all are listed. If there are more, only those that changed are listed.
 const TableMax = 200
 
-// Add counts one result. It adds a row to the table if the result needs attention, or if all is set.
-func (s *Summary) Add(r File, all bool) {
+// Add counts the result of replaying one file. It adds a row to the table if the result needs attention, or if
+// listAll is set.
+func (s *Summary) Add(r File, listAll bool) {
 	if s.counts == nil {
 		s.counts = map[string]int{}
 		s.rows = [][]string{{"result", "algorithm", "violates", "evidence", "digest", "file"}}
 	}
 	s.counts[r.Status]++
-	if fine := r.Status == AsRecorded || r.Status == Known; !fine || all {
+	if fine := r.Status == AsRecorded || r.Status == Known; !fine || listAll {
 		s.rows = append(s.rows, []string{r.Status, r.Algorithm, r.Property, r.Rung, r.Digest, r.File})
 	}
 	if len(r.Text) > 0 {
@@ -36,6 +37,7 @@ func (s *Summary) Add(r File, all bool) {
 // Print writes the table of results, the explanation of each file that has one, and the number of files with each
 // status.
 func (s *Summary) Print(w io.Writer, color bool) {
+	// The header is faint. A status is green if it is fine, and bold red otherwise.
 	paintCell := func(row, column int, cell string) string {
 		switch {
 		case row == 0:

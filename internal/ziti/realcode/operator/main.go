@@ -95,12 +95,14 @@ func (o *operator) sendWithRetry(order *Order) error {
 	for start := time.Now(); ; time.Sleep(retryDelay) {
 		controller := o.controllers[o.tries%len(o.controllers)]
 		err := o.execute(controller, order)
+		// Fine is the text of an error that counts as success.
 		if err != nil && order.Fine != "" && strings.Contains(err.Error(), order.Fine) {
 			return nil
 		}
 		if err == nil || errors.As(err, &rejectedError{}) || time.Since(start) > retryTimeout {
 			return err
 		}
+		// The session may be the cause of the failure, so log in again next time.
 		delete(o.tokens, controller)
 		o.tries++
 	}
@@ -129,6 +131,7 @@ func (o *operator) execute(controller string, order *Order) error {
 	if err != nil {
 		return err
 	}
+	// The path is TYPE/NAME or TYPE?FILTER, and kind is its TYPE.
 	kind, _, _ := strings.Cut(strings.Replace(order.Path, "?", "/", 1), "/")
 	for _, entity := range all {
 		if order.Save != "" {

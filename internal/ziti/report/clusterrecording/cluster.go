@@ -77,17 +77,17 @@ func RecordCluster(cfg *model.Config, detail recording.Detail) *Cluster {
 		wrong:   newWrong(cfg), processes: map[sim.NodeID]loadReporter{}}
 }
 
-// updateView applies a change to the view of the whole cluster, and updates the tracks for the leader and for the
-// number of wrong terminators.
+// updateView applies change to the view of the whole cluster. It then updates two tracks (values recorded over
+// time): the leader, and the number of missing or surplus terminators.
 func (r *Cluster) updateView(change func(v *view.View)) {
 	v := r.wrong.view
-	led := v.Leader
+	oldLeader := v.Leader
 	change(v)
 	r.wrong.sample()
 	switch {
 	case v.Leader.Node == 0:
 		r.leader.Set(v.Now, "")
-	case v.Leader != led:
+	case v.Leader != oldLeader:
 		r.leader.Set(v.Now, fmt.Sprintf("%s, term %d", r.names.Nodes[v.Leader.Node], v.Leader.Term))
 	}
 }
@@ -125,13 +125,16 @@ func termIDs(m *model.Msg) []model.TermID {
 	return []model.TermID{m.Term}
 }
 
-// Effect implements sim.Observer. It records the effect with its logical cause, which may differ from the input of
-// the step, and updates the tracks of the host.
+// Effect records one effect of a node for the debugger's timeline (it implements sim.Observer), and updates the
+// recorded state of that node. A note or a message is linked to its logical cause, which may differ from the input
+// that the node was handling.
 func (r *Cluster) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
+	// Clients' lookups are not recorded.
 	if s.Step == r.lookup {
 		return
 	}
 	m := &e.Msg
+	// Events.Effect reads the cause from CauseOfStep, so override that entry for this one call.
 	usual := r.CauseOfStep[s.Step]
 	if e.Kind == sim.Note || e.Kind == sim.Send {
 		r.CauseOfStep[s.Step] = r.logicalCause(s, m)
@@ -159,6 +162,7 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	switch m.Kind {
 	case model.NoteApplied:
 		e, ok := m.Body.(*model.Entry)
+		// Only the create or delete of a single terminator is traced back to a request.
 		if !ok || e.Verb > model.DeleteTerm {
 			return cause
 		}
@@ -174,8 +178,8 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 	return cause
 }
 
-// recordNote updates the tracks of a host from one of its notes: its terminators, its leader, its control channels
-// and the services that it should host.
+// recordNote updates the recorded state of a host from a note that it emitted: its terminators, its leader, its
+// control channels, or the services that it should host.
 func (r *Cluster) recordNote(s sim.Stamp, m *model.Msg) {
 	peer := r.names.Nodes[m.Peer]
 	switch m.Kind {
@@ -229,14 +233,16 @@ func (r *Cluster) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-// recordApply applies a log entry to one controller's copy of the registry, and records its new log index and the
-// rows that it created or deleted. A row that the controller's gossip store still lists stays.
+// recordApply applies a raft log entry to one controller's copy of the terminator table, and records the new log
+// index and the terminators created or deleted. A deleted terminator remains visible while the controller's gossip
+// store still lists it.
 func (r *Cluster) recordApply(s sim.Stamp, m *model.Msg) {
 	log := r.logs[s.Node]
 	if log == nil {
 		log = ledger.New()
 		r.logs[s.Node] = log
 	}
+	// Apply returns nil if the note brings no new entry.
 	if log.Apply(m) == nil {
 		return
 	}
@@ -256,8 +262,8 @@ func (r *Cluster) recordApply(s sim.Stamp, m *model.Msg) {
 // row is the state of a terminator that a controller has in its database.
 const row = "row"
 
-// recordRestore records that a controller replaced its database with a snapshot. It gains the snapshot's rows and
-// loses all others, except those in its gossip store.
+// recordRestore records that a controller replaced its database with a snapshot. The controller gains the
+// snapshot's terminators and loses all others, except those that its gossip store still lists (r.shown).
 func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 	rows, ok := m.Body.(*model.Rows)
 	if !ok {
@@ -279,14 +285,15 @@ func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 	}
 }
 
-// recordExit clears the tracks of everything that a process kept in memory. A controller's database and log index
-// are on disk and stay.
+// recordExit records that a process ended, by clearing the recorded state that it kept in memory. A controller's
+// database and log index are on disk and stay.
 func (r *Cluster) recordExit(at sim.Time, node sim.NodeID) {
 	delete(r.processes, node)
 	if r.last.Node == node {
 		r.last = sim.Stamp{}
 	}
 	for b, h := range r.places {
+		// A router forgets its own terminators.
 		if b.host == node && b.place.Router == node {
 			h.terms = h.terms[:0]
 			h.track.Set(at, "")
@@ -300,8 +307,9 @@ func (r *Cluster) recordExit(at sim.Time, node sim.NodeID) {
 	}
 }
 
-// setTerminator records the state of a terminator at one host, in the track of its place. An empty state or
-// "absent" removes the terminator from the track.
+// setTerminator records the state of terminator term as host sees it. Each host has one track (a value over time)
+// per place (a router's slot for a service), which lists all terminators in that place. An empty state or "absent"
+// removes the terminator from the list.
 func (r *Cluster) setTerminator(at sim.Time, host sim.NodeID, place ledger.Place, term model.TermID, state string) {
 	b := termKey{host: host, place: place}
 	h := r.places[b]
@@ -341,8 +349,9 @@ func Place(names *model.Names, p ledger.Place) string {
 	return service + " on " + names.Nodes[p.Router]
 }
 
-// Run returns the recording up to end. The cluster-wide tracks come first. Then come the terminators by place,
-// each as its router sees it and then as the controllers do, and last the other state of each host.
+// Run returns the recording up to end, with its tracks (values over time) in display order. The cluster-wide
+// tracks come first. Then come the terminators by router and service, each as its router sees it and then as the
+// controllers do. The other state of each host is last.
 func (r *Cluster) Run(end sim.Time) *recording.Run {
 	run := r.Events.Run(end)
 	r.rate.end()
@@ -353,6 +362,7 @@ func (r *Cluster) Run(end sim.Time) *recording.Run {
 		places = append(places, b)
 	}
 	slices.SortFunc(places, func(a, b termKey) int {
+		// own is 0 for the router's own view and 1 for a controller's, so the router sorts first.
 		own := func(x termKey) int { return min(1, int(x.host^x.place.Router)) }
 		return cmp.Or(cmp.Compare(a.place.Router, b.place.Router), cmp.Compare(a.place.Service, b.place.Service),
 			cmp.Compare(a.place.Index, b.place.Index), cmp.Compare(own(a), own(b)), cmp.Compare(a.host, b.host))

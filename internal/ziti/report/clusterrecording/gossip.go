@@ -10,8 +10,8 @@ import (
 	"gyre/sim"
 )
 
-// recordGossipNote records a note on a controller's gossip store: its number of tombstones, or a terminator that
-// it now lists or hides. A listed terminator is drawn like a row.
+// recordGossipNote records a change of a controller's gossip store: its number of tombstones, or a terminator that
+// it now lists or hides. A listed terminator is drawn like one in the controller's database.
 func (r *Cluster) recordGossipNote(s sim.Stamp, m *model.Msg) {
 	if m.Kind == model.NoteStore {
 		r.setState(s.At, s.Node, "tombstones", strconv.FormatUint(m.Index, 10))

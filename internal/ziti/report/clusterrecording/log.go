@@ -80,8 +80,9 @@ func (l *Log) controller(name string) *recording.Track {
 	return l.state[name]
 }
 
-// recordTerminator records an event about a terminator of one of the selected places. Every controller logs the
-// same create or delete, so only the first one counts.
+// recordTerminator records a log event about a terminator, if its place (service, router and host) is among those
+// selected for display. Every controller logs the same create or delete, so only the first one counts. l.rows has
+// the terminators that exist now, and l.known all that were ever seen.
 func (l *Log) recordTerminator(at sim.Time, e *eventlog.Event) {
 	place := oscillation.Place{Service: e.Terminator.Service, Router: e.Terminator.Router,
 		Host: cmp.Or(e.Terminator.Host, e.Terminator.Router)}
@@ -125,12 +126,12 @@ func (l *Log) value(place oscillation.Place) string {
 	return strings.Join(ids, ", ")
 }
 
-// addEvent appends an event of host, addressed to another host unless to is empty. Beyond logEvents, events are
-// only counted.
-func (l *Log) addEvent(at sim.Time, host, to, text string) {
+// addEvent appends an event that happened on host. If receiver is not empty, the event is drawn as a message to
+// that host. Once the recording has logEvents events, further ones are only counted.
+func (l *Log) addEvent(at sim.Time, host, receiver, text string) {
 	e := recording.Event{At: at, Node: l.host(host), Cause: -1, Mark: '~', Text: text}
-	if to != "" {
-		e.To = l.host(to)
+	if receiver != "" {
+		e.To = l.host(receiver)
 	}
 	l.run.Busy[e.Node][recording.Slot(at, l.run.End)]++
 	if len(l.run.Events) == logEvents {

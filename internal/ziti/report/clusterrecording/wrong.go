@@ -28,13 +28,14 @@ func newWrong(cfg *model.Config) *wrongCounter {
 	return w
 }
 
-// recount updates the total after a change of one place. A wanted place without a row counts as one, and so does
-// each row beyond what the policies allow.
+// recount updates the number of missing or surplus terminators after a change in one place (a router's slot for a
+// service). w.places keeps each place's share of the total, w.count.
 func (w *wrongCounter) recount(place int32) {
 	for int(place) >= len(w.places) {
 		w.places = append(w.places, 0)
 	}
 	p := &w.view.Places[place]
+	// Rows are the terminators that exist for this place. Unless the place is unwanted, one of them is allowed.
 	n := len(p.Rows)
 	switch {
 	case p.Want == ledger.Wanted && n == 0:

@@ -46,8 +46,9 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 	return r
 }
 
-// Judged returns the table rows for the model's or the real code's side of a run, labelled name: one for each
-// problem, or a single row with the number of creates and deletes if there is none.
+// Judged returns the table rows that report the checks of one run, by the model or by the real code. There is a
+// row for each problem, or a single row with the number of creates and deletes if there is none. name labels the
+// first row.
 func Judged(name string, w *realcode.World) (rows [][]string) {
 	for _, s := range w.Wrong() {
 		rows = append(rows, []string{name, s.Property, s.Status.String(), s.String()})

@@ -122,9 +122,9 @@ func (x *eventLogger) applied(s sim.Stamp, c *controller, m *model.Msg) {
 	}
 }
 
-// recordChange stores in slot the terminators that the raft log entry with this index has just created and
-// deleted, and updates the table of existing terminators. The leader logs them from slot when it applies that
-// entry, which may be later.
+// recordChange saves in slot which terminators the raft log entry with this index has just created and deleted,
+// and updates the table of existing terminators. The changes are saved because they are logged only when the
+// leader applies the entry, which may be later.
 func (x *eventLogger) recordChange(slot *change, index uint64) {
 	*slot = change{index: index, created: slot.created[:0], deleted: slot.deleted[:0]}
 	for _, f := range x.ledger.Facts() {

@@ -27,6 +27,7 @@ func (x *eventLogger) logEvent(at sim.Time, c *controller, e eventlog.Event) {
 		return
 	}
 	e.Time = begin.Add(time.Duration(at) * time.Microsecond)
+	// Releases before 1.4 use an older format, which does not name the controller.
 	before := c.release < model.Ziti140Pre
 	if !before {
 		e.Controller = x.name(c.node)
@@ -81,6 +82,7 @@ func (x *eventLogger) terminatorEvent(kind eventlog.Kind, r ledger.Row) eventlog
 		Service: x.names.Services[r.Service], Router: x.name(r.Router), Host: x.name(r.Router), Binding: "tunnel",
 		Precedence: "default",
 	}
+	// Indexes from SDKIndex on denote terminators that SDK programs host.
 	if r.Index >= model.SDKIndex {
 		t.Binding, t.Host = "edge", fmt.Sprintf("sdk%d", r.Index-model.SDKIndex+1)
 	}
@@ -89,14 +91,14 @@ func (x *eventLogger) terminatorEvent(kind eventlog.Kind, r ledger.Row) eventlog
 	}
 }
 
-// logEntry writes to the event log of leader c what the raft log entry e changed, as one transaction: the
-// terminators that it created and deleted (listed in did), and an operator's edit, if it is one.
-func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, did *change) {
+// logEntry writes the effects of raft log entry e to the event log of leader c, as one transaction. The effects
+// are the terminators that applied lists as created and deleted, and the operator's edit, if e is one.
+func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, applied *change) {
 	var list []eventlog.Event
-	for _, r := range did.created {
+	for _, r := range applied.created {
 		list = append(list, x.terminatorEvent(eventlog.Created, r))
 	}
-	for _, r := range did.deleted {
+	for _, r := range applied.deleted {
 		list = append(list, x.terminatorEvent(eventlog.Deleted, r))
 	}
 	if edit, ok := x.editEvent(e); ok {
@@ -105,7 +107,7 @@ func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, did *
 	for i := range list {
 		x.setAuthor(c, e, &list[i])
 	}
-	x.logTransaction(at, c, did.index, list)
+	x.logTransaction(at, c, applied.index, list)
 }
 
 // logTransaction logs the changes of one transaction and then a commit event for each. Releases before 2.1.0 also
@@ -159,23 +161,23 @@ func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 
 // setAuthor fills in the author, source and method of an event as OpenZiti would, depending on whether the
 // operator, an SDK program, a router or a controller submitted the entry.
-func (x *eventLogger) setAuthor(c *controller, e *model.Entry, to *eventlog.Event) {
-	to.Source = "ctrl.channel"
+func (x *eventLogger) setAuthor(c *controller, e *model.Entry, event *eventlog.Event) {
+	event.Source = "ctrl.channel"
 	switch {
 	case e.Origin == model.ByOperator:
-		to.Author = eventlog.Author{Type: "identity", ID: "admin", Name: "Default Admin"}
-		to.Source, to.Method = "rest", map[eventlog.Kind]string{
-			eventlog.Created: "POST", eventlog.Updated: "PATCH", eventlog.Deleted: "DELETE"}[to.Kind]
-	case e.Origin == model.ByRouter && to.Terminator.Binding == "edge" && to.Kind == eventlog.Created:
-		to.Author = eventlog.Author{Type: "identity", ID: to.Terminator.Host, Name: to.Terminator.Host}
-		to.Method = "create.terminator"
+		event.Author = eventlog.Author{Type: "identity", ID: "admin", Name: "Default Admin"}
+		event.Source, event.Method = "rest", map[eventlog.Kind]string{
+			eventlog.Created: "POST", eventlog.Updated: "PATCH", eventlog.Deleted: "DELETE"}[event.Kind]
+	case e.Origin == model.ByRouter && event.Terminator.Binding == "edge" && event.Kind == eventlog.Created:
+		event.Author = eventlog.Author{Type: "identity", ID: event.Terminator.Host, Name: event.Terminator.Host}
+		event.Method = "create.terminator"
 	case e.Origin == model.ByRouter:
-		to.Author = eventlog.Author{Type: "router", ID: x.name(e.Router), Name: x.name(e.Router)}
-		to.Method = methodOf(e.Verb, c.release)
+		event.Author = eventlog.Author{Type: "router", ID: x.name(e.Router), Name: x.name(e.Router)}
+		event.Method = methodOf(e.Verb, c.release)
 	case c.release < model.Ziti140:
-		to.Author.Type, to.Source = "unattributed", "unattributed"
+		event.Author.Type, event.Source = "unattributed", "unattributed"
 	default:
-		to.Author = eventlog.Author{Type: "controller", Name: x.name(e.Source)}
+		event.Author = eventlog.Author{Type: "controller", Name: x.name(e.Source)}
 	}
 }
 

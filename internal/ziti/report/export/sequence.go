@@ -48,6 +48,7 @@ func Sequence(d *verdict.Dispute) string {
 		left, right := x(from), x(to)
 		write(min(left, right)+8, text)
 		y += 8
+		// tip is the horizontal offset from the arrow's point to its barbs.
 		tip := 7
 		if right > left {
 			tip = -7

@@ -35,6 +35,8 @@ type format struct {
 // finishFunc completes the files when all runs are over.
 type finishFunc func(runs []runreport.Run) error
 
+// formats lists the formats of --export, each with its name, the kind of path it takes, its help text and its
+// writer.
 func formats() []format {
 	return []format{
 		{"events", "DIR", "the event log of each controller, for gyre check", toDirectory},
@@ -57,11 +59,11 @@ func Usage() string {
 	return text
 }
 
-// Watch implements --export. For each FORMAT=PATH in wanted it adds observers to the runs in all. It returns a
-// function that completes the files after the runs.
-func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish finishFunc, err error) {
-	var last []finishFunc
-	for _, w := range wanted {
+// Watch implements --export. For each FORMAT=PATH in exports it adds observers to every element of runOptions. It
+// returns a function that completes the files after the runs.
+func Watch(exports []string, p *plan.Plan, runOptions []play.Options) (finish finishFunc, err error) {
+	var finishers []finishFunc
+	for _, w := range exports {
 		name, path, _ := strings.Cut(w, "=")
 		have := formats()
 		at := slices.IndexFunc(have, func(f format) bool { return f.name == name })
@@ -71,14 +73,14 @@ func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish finishFunc
 		case path == "":
 			return nil, cli.Usage("--export %s: write %s=%s", w, name, have[at].to)
 		}
-		done, err := have[at].watch(path, p, all)
+		done, err := have[at].watch(path, p, runOptions)
 		if err != nil {
 			return nil, cli.Usage("--export: %w", err)
 		}
-		last = append(last, done)
+		finishers = append(finishers, done)
 	}
 	return func(runs []runreport.Run) error {
-		for _, done := range last {
+		for _, done := range finishers {
 			if err := done(runs); err != nil {
 				return cli.Usage("--export: %w", err)
 			}
@@ -87,15 +89,15 @@ func Watch(wanted []string, p *plan.Plan, all []play.Options) (finish finishFunc
 	}, nil
 }
 
-// toDirectory writes the event log of each controller to a file in dir. If there are several runs, each gets a
-// subdirectory.
-func toDirectory(dir string, p *plan.Plan, all []play.Options) (finishFunc, error) {
+// toDirectory adds an observer to each run that writes every controller's event log to a file in dir. If there are
+// several runs, each gets a subdirectory. The returned function flushes and closes the files.
+func toDirectory(dir string, p *plan.Plan, runOptions []play.Options) (finishFunc, error) {
 	var files []*os.File
 	var buffers []*bufio.Writer
-	for i := range all {
+	for i := range runOptions {
 		own := dir
-		if len(all) > 1 {
-			own = filepath.Join(dir, all[i].Algorithm.Label())
+		if len(runOptions) > 1 {
+			own = filepath.Join(dir, runOptions[i].Algorithm.Label())
 		}
 		if err := os.MkdirAll(own, 0o755); err != nil {
 			return nil, err
@@ -112,7 +114,7 @@ func toDirectory(dir string, p *plan.Plan, all []play.Options) (finishFunc, erro
 			}
 		}
 		write := func(controller sim.NodeID, line []byte) { _, _ = logs[controller].Write(line) }
-		all[i].Observers = append(all[i].Observers, Events(p, all[i].Algorithm.Release, write))
+		runOptions[i].Observers = append(runOptions[i].Observers, Events(p, runOptions[i].Algorithm.Release, write))
 	}
 	return func([]runreport.Run) error {
 		var errs []error
@@ -158,8 +160,8 @@ func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan
 	}
 }
 
-// spinDiagram turns a drawing function into an export format that draws the first spin of any run whose cycle is
-// known. It is an error if there is none.
+// spinDiagram turns a drawing function into an export format. The export draws one cycle (a Dispute) of the first
+// spin, that is, of a terminator that is created and deleted over and over. It fails if no run has such a cycle.
 func spinDiagram(draw func(*verdict.Dispute) string) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
 	return func(path string, _ *plan.Plan, _ []play.Options) (finishFunc, error) {
 		return func(runs []runreport.Run) error {

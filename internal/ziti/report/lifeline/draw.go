@@ -46,8 +46,9 @@ type picture struct {
 	from, until sim.Time // the time range that is shown
 }
 
-// Draw returns an SVG with the runs of one scenario below each other on a common time axis. It shows the busiest
-// places of each run and the faults of the first run.
+// Draw returns an SVG with the runs of one scenario below each other on a common time axis. Each bar is a place (a
+// router's slot for a service) and shows when it had a terminator. Only the busiest places of each run are drawn,
+// and only the faults of the first run.
 func Draw(title string, names *model.Names, runs []Run) string {
 	p := &picture{}
 	p.from, p.until = visibleRange(runs)
@@ -75,8 +76,8 @@ func Draw(title string, names *model.Names, runs []Run) string {
 `, width, y+42, style, html.EscapeString(title), width-1, y+41, html.EscapeString(title), p)
 }
 
-// drawLifetimes draws the bar of one place at height y, with a box for each lifetime of its terminator, and labels
-// it with the number of creates.
+// drawLifetimes draws a bar at height y with a box for each period in which a terminator existed, and labels the
+// bar with the number of creates.
 func (p *picture) drawLifetimes(y int, lives []*Life) {
 	p.rect("gap", y, lives[0].From, p.until)
 	for _, l := range lives {
@@ -162,9 +163,9 @@ func (p *picture) x(t sim.Time) float64 {
 
 func tenths(x float64) float64 { return float64(int64(x*10+0.5)) / 10 }
 
-// visibleRange returns the time range to draw, which normally runs from the start to a little after the last
-// change. A long spin would look like a solid block at that scale. It then zooms in on the first 24 lifetimes of
-// the busiest place that are at least half as dense as they ever get.
+// visibleRange returns the time range to draw, normally from the start to a little after the last change. A
+// terminator that is created and deleted very often would look like a solid block at that scale. In that case the
+// range zooms in on 24 of its lifetimes, where the rapid churn begins.
 func visibleRange(runs []Run) (from, until sim.Time) {
 	const shownLifetimes = 24
 	var busiest []*Life
@@ -188,6 +189,7 @@ func visibleRange(runs []Run) (from, until sim.Time) {
 		return 0, until
 	}
 	span := func(i int) sim.Duration { return busiest[i+shownLifetimes].Until.Sub(busiest[i].Until) }
+	// Find the shortest window of shownLifetimes lifetimes, then the first one that is at most twice as long.
 	least := span(0)
 	for i := range len(busiest) - shownLifetimes - 1 {
 		least = min(least, span(i))

@@ -38,8 +38,9 @@ func NewRecorder() *Recorder {
 // Input implements sim.Observer.
 func (r *Recorder) Input(sim.Stamp, *sim.Input[model.Msg]) {}
 
-// Effect implements sim.Observer. A terminator's lifetime begins when the log or the first gossip store has it,
-// and ends when none of them has it any more.
+// Effect tracks the lifetimes of terminators (it implements sim.Observer). A terminator can be held by the raft
+// log and by each controller's gossip store. Its lifetime begins with the first holder and ends when the last one
+// releases it.
 func (r *Recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; {
 	case e.Kind == sim.Exit:
@@ -49,6 +50,7 @@ func (r *Recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		r.hold(s.At, s.Node, m.Term, ledger.Place{Router: m.Router, Service: m.Service, Index: m.N})
 	case m.Kind == model.NoteHidden:
 		r.release(s.At, s.Node, m.Term)
+	// Apply returns nil for an entry that it has seen before, so each entry counts once.
 	case m.Kind == model.NoteApplied && r.log.Apply(m) != nil:
 		for _, f := range r.log.Facts() {
 			switch f.Kind {

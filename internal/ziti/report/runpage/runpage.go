@@ -60,10 +60,11 @@ func Of(outcomes []runreport.Run, repeat string) *page.Report {
 // eventsKept is how many events of a long run a page has about. More would make it larger than 2 MiB.
 const eventsKept = 80_000
 
-// chooseDetail decides which events of a run to record so that about most are kept. A short run keeps all. A long
-// one keeps those that follow its start, each directive, and each step that leads to a violation.
-func chooseDetail(o *play.Outcome, most int) recording.Detail {
-	if o.Events < 2*uint64(most) { // about every second one is shown
+// chooseDetail decides which events of a run to record, so that about maxEvents are kept. A short run keeps
+// everything. A long run keeps the events just after its start, after each directive, and after each step that
+// leads to a violation.
+func chooseDetail(o *play.Outcome, maxEvents int) recording.Detail {
+	if o.Events < 2*uint64(maxEvents) { // about every second one is shown
 		return recording.Detail{}
 	}
 	points := []sim.Time{0}
@@ -80,7 +81,7 @@ func chooseDetail(o *play.Outcome, most int) recording.Detail {
 	}
 	slices.Sort(points)
 	points = slices.Compact(points)
-	return recording.Detail{After: points, Each: max(1, most/len(points)), End: sim.Time(o.Virtual)}
+	return recording.Detail{After: points, Each: max(1, maxEvents/len(points)), End: sim.Time(o.Virtual)}
 }
 
 // selectVerdicts returns the verdicts to show for a run: all that are violated or unknown, or else the passing
@@ -93,6 +94,7 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 			list = append(list, pageVerdict(o, v))
 		}
 	}
+	// Order: violated, unknown, the passing verdict on the named property, all other passing ones.
 	rank := func(v page.Verdict) int {
 		if v.Status == "holds" && v.Property != property {
 			return 3
@@ -100,6 +102,7 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 		return slices.Index([]string{"violated", "unknown", "holds"}, v.Status)
 	}
 	slices.SortStableFunc(list, func(a, b page.Verdict) int { return rank(a) - rank(b) })
+	// end is the index of the first passing verdict, or -1 if none passes.
 	end := slices.IndexFunc(list, func(v page.Verdict) bool { return v.Status == "holds" })
 	switch {
 	case o.Fault != nil:
@@ -114,8 +117,9 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	return list
 }
 
-// pageVerdict converts a verdict for the HTML report. A violation includes its evidence and the steps that led to
-// it, oldest first; for a spin these are one cycle.
+// pageVerdict converts a verdict for the HTML report. A violation includes its kind of evidence (Rung) and the
+// steps that led to it, oldest first. For a terminator that is created and deleted in an endless loop, the steps
+// are one cycle of that loop.
 func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(),
 		At: v.At, Period: v.Period,
@@ -124,6 +128,7 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 		p.Period = v.Length / sim.Duration(v.Creates)
 	}
 	p.Text, p.More = v.Sentence().What, v.Sentence().More
+	// The verdict is about a specific terminator.
 	if v.Subject.Router != 0 {
 		p.Subject = clusterrecording.Place(o.Names, ledger.Place{
 			Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index,
@@ -135,6 +140,7 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	if v.Rung != verdict.None {
 		p.Rung, p.Proof = v.Rung.String(), v.Rung.Proof()
 	}
+	// A Dispute describes one cycle of the loop, as the turns that the nodes take.
 	if d := v.Dispute; d != nil {
 		for i := range d.Turns {
 			p.Steps = append(p.Steps, page.Step{At: d.Turns[i].At, Text: d.Turns[i].Words(o.Names)})

@@ -17,6 +17,7 @@ import (
 func (r *Report) printClientFault() {
 	runs := slices.Clone(r.Runs)
 	for _, v := range r.Versions {
+		// Off is the index of the version's run without ha.enabled.
 		runs = append(runs, r.all()[v.Off])
 	}
 	for _, o := range slices.Backward(runs) {

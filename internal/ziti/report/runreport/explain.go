@@ -41,6 +41,7 @@ func (r *Report) printChains() {
 // caused it, newest first.
 func (r *Report) printChain(o Run, v *verdict.Verdict) {
 	subject := ""
+	// Name the terminator and the step, if the violation has them.
 	if v.Subject.Router != 0 {
 		subject = ", " + play.Subject(o.Names, v.Subject)
 	}
@@ -103,6 +104,7 @@ func wrapText(line string, room int) []string {
 	var lines []string
 	for len([]rune(line)) > room {
 		cut := strings.LastIndex(line[:room], " ")
+		// Give up if there is no space to break at, or only one near the start.
 		if cut <= 12 {
 			break
 		}

@@ -36,7 +36,8 @@ func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 }
 
 // printSummary prints one line for each outcome with the versions that have it. Unless the report is verbose, it
-// then describes the failures, or the passing runs if nothing fails, and one cycle of the first spin.
+// then describes the failures, or the passing runs if nothing fails. If a terminator is created and deleted in an
+// endless loop, it also prints one cycle of the loop.
 func (r *Report) printSummary() {
 	groups := r.groupByOutcome()
 	subject, width := "", 0
@@ -47,6 +48,7 @@ func (r *Report) printSummary() {
 		width = max(width, len(g.Words))
 	}
 	for i, g := range groups {
+		// ANSI colours: green for a pass, bold red for a failure, yellow if not known.
 		color := "32"
 		if g.Fails {
 			color = "1;31"
@@ -196,9 +198,9 @@ func (r *Report) printGroup(g *runGroup) {
 	}
 }
 
-// printFixed prints a note for OpenZiti versions that may do better than their simulated run: they have fixed a
-// bug that the model still has, and that bug breaks a property that the run violated. Versions with the same fixed
-// bugs share a note.
+// printFixed warns that some OpenZiti versions may do better than their simulated runs. That is so if a version
+// has fixed a bug that the model still has, and the run violated the property that this bug breaks. Versions with
+// the same fixed bugs share one note.
 func (r *Report) printFixed() {
 	groups, spans, order := r.groupByOutcome(), map[string][]string{}, []string{}
 	for _, v := range r.Versions {

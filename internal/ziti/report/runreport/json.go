@@ -132,7 +132,8 @@ type subjectJSON struct {
 }
 
 // printJSON writes one run as a line of JSON. Its overall status is the first that applies of fault,
-// nondeterminism, violated, unknown and holds. A doubt or a limit turns holds into unknown.
+// nondeterminism, violated, unknown and holds. A doubt (a reason to distrust a pass) or an exceeded limit turns
+// holds into unknown.
 func (r *Report) printJSON(o Run, doubts []Doubt) error {
 	j := RunJSON{
 		Schema: Schema, Scenario: r.Plan.Name, Seed: o.Seed.String(), Algorithm: o.Algorithm.Name,
@@ -198,6 +199,7 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	if v.Length > 0 {
 		j.LengthMS = &length
 	}
+	// The violation is about a specific terminator.
 	if v.Subject.Router != 0 {
 		j.Subject = &subjectJSON{
 			Router:  names.Name(sim.Nodes, uint64(v.Subject.Router)),
@@ -209,9 +211,11 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 		}
 	}
 	j.Fairness, j.Factor, j.Forks = v.Fairness, v.Factor, v.Forks
+	// Growth is kept in thousandths.
 	if v.Growth > 0 {
 		j.Growth = json.Number(fmt.Sprintf("%d.%03d", v.Growth/1000, v.Growth%1000))
 	}
+	// Forks counts the reruns with other random numbers, and Escaped those that avoided the violation.
 	if v.Forks > 0 {
 		j.Escaped = &v.Escaped
 	}
@@ -226,7 +230,8 @@ func toVerdictJSON(v *verdict.Verdict, names *model.Names) verdictJSON {
 	return j
 }
 
-// toDisputeJSON converts one cycle of a spin to its JSON form, with node names instead of ids.
+// toDisputeJSON converts d, one cycle of a loop that keeps creating and deleting a terminator, to its JSON form,
+// with node names instead of ids.
 func toDisputeJSON(d *verdict.Dispute, names *model.Names) *disputeJSON {
 	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(), Turns: []turnJSON{}}
 	for i := range d.Turns {

@@ -59,9 +59,10 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 	return list
 }
 
-// latentBugDoubts checks whether the run o passed only by luck. It reruns the scenario with its latent bugs (races
-// that are normally switched off) switched on, and returns a doubt about the first one that breaks a property that
-// o did not violate. It tries all of them together first, so that the usual case takes one rerun.
+// latentBugDoubts checks whether run o passed only by luck. It reruns the scenario with its latent bugs (races
+// that are normally switched off) switched on. It returns a doubt (a warning for the report) about the first bug
+// that breaks a property which o did not violate. All bugs are tried together first, so that the usual case takes
+// one rerun.
 func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	bugs := latentBugs(p, version)
 	if bugs == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {

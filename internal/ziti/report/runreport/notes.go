@@ -58,6 +58,7 @@ func unexplainedReports(p *plan.Plan, tested string) (doubts []Doubt) {
 	}
 	rewritten := facts.Of("login-hangs") // later versions log in in another way
 	for _, c := range clientsIn(p) {
+		// Max, if set, limits the number of terminators that an SDK program keeps.
 		limited := slices.ContainsFunc(p.SDKs, func(s plan.SDKs) bool { return s.Client == c.Name && s.Max > 0 })
 		if limited && len(p.Steps) > 0 && c.Faults.Has(model.CountsChannels) {
 			list = append(list, c.Name+" does not always keep to its number of terminators (sdk-golang#871)")

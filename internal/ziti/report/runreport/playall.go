@@ -18,17 +18,17 @@ import (
 // runMemory is what one run may take before the collector works more often.
 const runMemory = 800 << 20
 
-// PlayAll runs a scenario with each of the options in parallel and yields the explained results in order. If twice
-// is set, it replays each run to check that it is deterministic. Unless GOMEMLIMIT is set, it also sets the
+// PlayAll runs a scenario with each of the options in parallel, and yields the explained results in order. If
+// checkDeterminism is set, each run is repeated and compared. Unless GOMEMLIMIT is set, PlayAll also sets the
 // process's soft memory limit.
-func PlayAll(plan *plan.Plan, all []play.Options, twice bool) iter.Seq[Run] {
+func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) iter.Seq[Run] {
 	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(runMemory * int64(min(len(all), runtime.GOMAXPROCS(0))))
+		debug.SetMemoryLimit(runMemory * int64(min(len(options), runtime.GOMAXPROCS(0))))
 	}
-	return parallel.Each(len(all), func(i int) (r Run) {
-		o, start := all[i], time.Now()
+	return parallel.Each(len(options), func(i int) (r Run) {
+		o, start := options[i], time.Now()
 		r.Outcome, r.Err = play.Run(plan, o)
-		if r.Err == nil && twice {
+		if r.Err == nil && checkDeterminism {
 			r.Diverged = campaign.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 				second := o
 				second.Forks = 0
