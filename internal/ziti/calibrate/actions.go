@@ -20,7 +20,9 @@ func (p *replayer) performAction(e *Event) string {
 	if e.Answer != nil {
 		p.answers = append(p.answers, *e.Answer)
 	}
+	// An action that names no controller means controller 1.
 	ctrl := sim.NodeID(max(e.Controller, 1))
+	// The helpers below set p.failure if they cannot carry the action out.
 	p.failure = ""
 	if e.notUnderstood != "" {
 		return e.notUnderstood
@@ -38,10 +40,10 @@ func (p *replayer) performAction(e *Event) string {
 	return fmt.Sprintf("unknown action %q", e.What)
 }
 
-// performControlAction carries out the scripted action named what on the router's connection to controller ctrl.
-// It returns false if what is not an action of that kind. FORMAT.md defines the actions.
-func (p *replayer) performControlAction(what string, ctrl sim.NodeID, e *Event) bool {
-	switch what {
+// performControlAction carries out a scripted action, such as "connect" or "lose", on the router's connection to
+// controller ctrl. It returns false if actionName is not an action of that kind. FORMAT.md defines the actions.
+func (p *replayer) performControlAction(actionName string, ctrl sim.NodeID, e *Event) bool {
+	switch actionName {
 	case "connect":
 		p.silent[ctrl] = false
 		p.establish(ctrl)
@@ -51,7 +53,7 @@ func (p *replayer) performControlAction(what string, ctrl sim.NodeID, e *Event) 
 		p.lose(ctrl)
 	case "regain", "answer-again":
 		p.silent[ctrl] = false
-		if what == "answer-again" {
+		if actionName == "answer-again" {
 			p.ignoresHeartbeats[ctrl] = false
 		}
 		p.regain(ctrl)
@@ -118,6 +120,7 @@ func (p *replayer) host(service string) {
 	}
 	p.handles = append(p.handles, h)
 	p.callInRouter(func() { p.registry.Host(h.key) })
+	// Look up the terminator id that the registry has just assigned.
 	p.registry.Entries(func(id model.TermID, key hosting.Key, _ model.State) {
 		if key == h.key {
 			h.terminator = id
@@ -125,7 +128,8 @@ func (p *replayer) host(service string) {
 	})
 }
 
-// hostMany hosts n services named 0, 1, ...: all in one step if apart is 0, and otherwise at that interval.
+// hostMany makes the model's router host n services named 0, 1, ...: one per interval, or all in a single step if
+// interval is 0.
 func (p *replayer) hostMany(n int, interval sim.Duration) {
 	if interval > 0 {
 		for i := range n {
@@ -157,6 +161,7 @@ func (p *replayer) performClose(e *Event) {
 			keys = append(keys, h.key)
 		}
 	}
+	// Only some registries implement the batched ways of closing; the others close one key at a time.
 	recorded, ok := p.registry.Registry.(hosting.Recorded)
 	switch {
 	case e.Apart > 0:
@@ -202,6 +207,7 @@ func (p *replayer) closeHandle(h *handle) {
 	}
 	h.closed = true
 	p.callInRouter(func() {
+		// A later handle has taken over this handle's terminator, so an ordinary Close would close the wrong one.
 		if r, ok := p.registry.Registry.(hosting.Recorded); ok && h.replaced {
 			r.CloseReplaced(h.key)
 			return
@@ -213,17 +219,18 @@ func (p *replayer) closeHandle(h *handle) {
 }
 
 // endSession tells the router that the edge session (a client's authorization for one service) of the named
-// service was removed. If over is set, the session has really ended, and later replies of the controllers carry a
-// new one. Otherwise one controller merely did not know it, and replies keep carrying the old one.
-func (p *replayer) endSession(name string, over bool) {
+// service was removed. If reallyEnded is set, later replies of the controllers carry a new session. Otherwise one
+// controller merely did not know the session, and replies keep carrying the old one.
+func (p *replayer) endSession(name string, reallyEnded bool) {
 	i := slices.IndexFunc(p.handles, func(h *handle) bool { return h.service == name })
 	if i < 0 {
 		return
 	}
 	service := p.handles[i].key.Service
 	old := p.session(service)
-	if over {
+	if reallyEnded {
 		p.endedSessions[service]++
 	}
+	// The notice comes from controller 1.
 	p.callInRouter(func() { p.registry.SessionsRemoved(1, []model.Token{old}) })
 }

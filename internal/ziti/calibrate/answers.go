@@ -72,6 +72,7 @@ func (a *Answer) appliesTo(kind string, k int, ms float64, waiting int) bool {
 // OpenZiti may order the requests and replies of one instant differently from the model, so in nondeterministic
 // timelines their order is randomized.
 func (p *replayer) answerByRules(kind string, reply func(with string)) {
+	// At random, try again after the other events of this instant.
 	if p.deferRequest() {
 		p.runAt(p.now, func() { p.answerByRules(kind, reply) })
 		return
@@ -94,6 +95,7 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 		p.runAt(when, func() { p.waiting-- })
 	}
 	p.runAt(when, func() {
+		// p.writer is set only in nondeterministic timelines.
 		if p.writer != nil && p.writer.chance.Chance(1, 2) { // the order of answers within an instant is chance, too
 			p.runAt(p.now, func() { reply(rule.With) })
 			return
@@ -103,8 +105,8 @@ func (p *replayer) answerByRules(kind string, reply func(with string)) {
 }
 
 // replyCode converts the recorded word for a reply into the code and flags that the model's controllers send.
-func replyCode(with string) (model.Code, model.Flags) {
-	switch with {
+func replyCode(word string) (model.Code, model.Flags) {
+	switch word {
 	case withOK:
 		return model.OK, 0
 	case withBusy:

@@ -70,6 +70,7 @@ func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 	if s.sdk {
 		cfg.SDKs = []sim.NodeID{host}
 	}
+	// Names are indexed by node id, and id 0 is unused.
 	names := []string{""}
 	for c := sim.NodeID(1); c <= ctrlMax; c++ {
 		cfg.Controllers = append(cfg.Controllers, c)
@@ -88,6 +89,7 @@ func newBench(cfg *model.Config, sdk router.SDKMaker) *bench {
 		conns: map[sim.ConnID]sim.NodeID{}, acceptsDials: map[sim.NodeID]bool{}, dials: map[sim.NodeID]model.Msg{},
 		closedByScript: map[sim.NodeID]bool{},
 	}
+	// Find which of the router's work queues (lanes) is its general worker pool.
 	for i, l := range router.Lanes(&cfg.Params) {
 		if l.Name == "tasks" {
 			b.tasks = sim.LaneID(i)

@@ -43,14 +43,14 @@ type Fate struct {
 // storySeeds is how many seeds the story of a cluster is run with.
 const storySeeds = 20
 
-// Compare checks the model against a recording of a real cluster. It runs story, a scenario that describes the
-// incident, with storySeeds seeds. It groups the recorded services of each router by their Counts, and pairs each
-// group with the closest Counts of the corresponding router in any run. They agree if they are within the
-// tolerance of Counts.distance.
-func Compare(recorded []Life, story *plan.Plan, a model.Algorithm) ([]Fate, error) {
+// Compare checks the model against the terminator lifetimes recorded in a real cluster. It simulates the scenario,
+// which describes the incident, with several seeds. Each service at each router is summarized as Counts
+// (creations, deletions, longest gap). For each distinct recorded Counts of a router, Compare returns a Fate with
+// the closest Counts that the corresponding simulated router had in any run, and whether the two agree.
+func Compare(recorded []Life, scenario *plan.Plan, a model.Algorithm) ([]Fate, error) {
 	var simulated []Life
 	for n := range storySeeds {
-		lives, err := simulateLives(story, a, sim.Seed(n+1))
+		lives, err := simulateLives(scenario, a, sim.Seed(n+1))
 		if err != nil {
 			return nil, err
 		}
@@ -62,6 +62,7 @@ func Compare(recorded []Life, story *plan.Plan, a model.Algorithm) ([]Fate, erro
 		router := counterpart(name, i)
 		for _, counts := range slices.SortedFunc(maps.Keys(recordedCounts[name]), compareCounts) {
 			fate := Fate{Router: name, Services: recordedCounts[name][counts], Recorded: counts, Verdict: Differed}
+			// -1 means no candidate yet. A distance of 0 means equal within the tolerance.
 			minDistance := -1
 			for _, model := range slices.SortedFunc(maps.Keys(modelCounts[router]), compareCounts) {
 				if distance := counts.distance(model); minDistance < 0 || distance < minDistance {
@@ -106,17 +107,17 @@ func (c Counts) distance(model Counts) int {
 func countByRouter(lives []Life) map[string]map[Counts]int {
 	services := map[[2]string][]Life{}
 	for _, l := range lives {
-		at := [2]string{l.Router, l.Service}
-		services[at] = append(services[at], l)
+		routerAndService := [2]string{l.Router, l.Service}
+		services[routerAndService] = append(services[routerAndService], l)
 	}
-	all := map[string]map[Counts]int{}
-	for at, lives := range services {
-		if all[at[0]] == nil {
-			all[at[0]] = map[Counts]int{}
+	histograms := map[string]map[Counts]int{}
+	for routerAndService, lives := range services {
+		if histograms[routerAndService[0]] == nil {
+			histograms[routerAndService[0]] = map[Counts]int{}
 		}
-		all[at[0]][summarizeService(lives)]++
+		histograms[routerAndService[0]][summarizeService(lives)]++
 	}
-	return all
+	return histograms
 }
 
 // summarizeService counts the creations and deletions of the terminators of one service at one router, and finds
@@ -127,6 +128,7 @@ func summarizeService(lives []Life) Counts {
 	coveredUntil := lives[0].Deleted // up to when there was a terminator
 	for _, l := range lives {
 		if l.Created > coveredUntil {
+			// Absent is the longest gap, rounded to whole seconds.
 			c.Absent = max(c.Absent, int((l.Created.Sub(coveredUntil)+sim.Second/2)/sim.Second))
 		}
 		coveredUntil = max(coveredUntil, l.Deleted)

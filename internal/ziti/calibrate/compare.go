@@ -87,6 +87,7 @@ func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
 	kinds := slices.Clone(recorded)
 	for i := range p.modelEvents {
 		kind := p.modelEvents[i].Event
+		// suite.always lists the kinds that recordings of this OpenZiti version normally include.
 		if slices.Contains(p.suite.always, kind) && !slices.Contains(kinds, kind) && !p.timeline.omitsKind(kind) {
 			kinds = append(kinds, kind)
 		}
@@ -105,13 +106,16 @@ func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
 // the ranges that the model produced over many seeds.
 func (p *replayer) compareKind(k *Kind, runs *modelRanges) {
 	switch {
+	// These kinds were already checked one by one during the replay.
 	case slices.Contains([]string{action, "create-reply", "remove-reply", "validate-sent", "validate-reply", "inspect",
 		"sample", "summary", "note"}, k.Event):
 		p.collectOutcomes(k, runs)
+	// Every known kind has a phrase for reports.
 	case eventPhrases[k.Event] == "":
 		k.addUnchecked(k.Recorded, fmt.Sprintf("unknown event kind %q", k.Event))
 	case p.timeline.Determinism == exact:
 		p.compareExact(k)
+	// The replay stopped at an action that it could not perform, so totals are not comparable.
 	case p.failedAction >= 0:
 		k.addUnchecked(k.Recorded, p.afterFailureReason())
 	case p.timeline.Determinism == aggregate:
@@ -184,6 +188,7 @@ func matches(want, have *Event) bool {
 // any order. What is left on either side is a difference, except for events of the model in the last millisecond,
 // which the recording may have cut off. Events from a failed action on are unchecked.
 func (p *replayer) compareExact(k *Kind) {
+	// limit is the millisecond at which comparing stops. p.failedAction is -1 if all actions were performed.
 	limit := int64(1) << 62
 	if p.failedAction >= 0 {
 		limit = int64(p.timeline.Events[p.failedAction].Ms)
@@ -205,6 +210,7 @@ func (p *replayer) compareExact(k *Kind) {
 			have = append(have, e)
 		}
 	}
+	// Remove the matching pairs from both lists.
 	want = slices.DeleteFunc(want, func(w *Event) bool {
 		i := slices.IndexFunc(have, func(h *Event) bool { return int64(h.Ms) == int64(w.Ms) && matches(w, h) })
 		if i >= 0 {
@@ -247,6 +253,7 @@ func (p *replayer) compareCountsPerMs(k *Kind) {
 			k.Agreed++
 		}
 	}
+	// What remains in counts are events that only the model has. The recording may end within its last millisecond.
 	delete(counts, p.timeline.end())
 	for ms, n := range counts {
 		for range n {

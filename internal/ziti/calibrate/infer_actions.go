@@ -154,6 +154,7 @@ func (u *actionInferrer) inferFromEvent(e *Event) {
 // terminators, unless another event of that instant explains it. The controller that gets the next create request
 // must have become the leader or, if its channel was closed, have connected again.
 func (u *actionInferrer) inferLeaderChange(e *Event) {
+	// The first event that fits one of the cases decides.
 	for i := range u.timeline.Events {
 		other := &u.timeline.Events[i]
 		switch {
@@ -161,6 +162,7 @@ func (u *actionInferrer) inferLeaderChange(e *Event) {
 			u.leads = true
 			u.add(Event{Ms: e.Ms, What: "lead", Controller: other.Controller})
 			return
+		// Something else at that instant, or the router's start, already explains the pass.
 		case other.Ms == e.Ms && (other.Event == action || other.Event == "ctrl-event") || e.Ms == 0:
 			return
 		case other.Ms > e.Ms && other.Event == createSent && other.Controller > 0:
@@ -213,6 +215,8 @@ func (u *actionInferrer) inferFromStateChange(e *Event) {
 		cause.Service = e.Term
 		u.requireAction(cause, "unbind")
 	case "channel closed":
+		// One closed channel changes the state of many terminators. Leave the action counted as unmatched, so that the
+		// later changes do not add it again.
 		if u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)] == 0 {
 			u.requireAction(cause, "close-sdk")
 			u.unmatchedActions[actionKey(e.Ms, "close-sdk", 0)]++

@@ -13,13 +13,16 @@ import (
 // takes nothing for true that does not explain every recorded event to the millisecond.
 
 // searchReplies guesses how requests were answered when a recording shows only the effects of the replies. An
-// interpretation is a set of such guesses, best is the initial one, and run replays the timeline under one. For
-// each kind of request it tries all candidate reply rules and greedily keeps the one whose first difference from
-// the recording comes latest. It returns the first result that agrees with the recording, or else that of the
-// initial interpretation.
+// interpretation is a set of such guesses; bestGuess is the one to start from, and run replays the timeline under
+// a given one.
+//
+// For each kind of request, the search tries all candidate reply rules and greedily keeps the rule whose first
+// difference from the recording comes latest. It returns the first result that agrees with the recording, or else
+// the result of the starting interpretation.
 func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, error),
-	best interpretation) (Result, error) {
-	base, p, err := run(best)
+	bestGuess interpretation) (Result, error) {
+	// If the script itself cannot be replayed (failedAction >= 0), no guess can help.
+	base, p, err := run(bestGuess)
 	if err != nil || p.failedAction >= 0 {
 		return base, err
 	}
@@ -29,7 +32,7 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		if t.has(kind+"-reply") || t.hasRules(kind) || kind != toInspect && len(p.requests[kind]) == 0 {
 			continue
 		}
-		start, candidates := best, t.inspectCandidates()
+		start, candidates := bestGuess, t.inspectCandidates()
 		if kind != toInspect {
 			candidates = t.replyCandidates(kind, p.requests[kind][0].at)
 			if t.Determinism == varies { // each costs many seeds, so try only a few plain successes
@@ -45,7 +48,7 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 				return r, err
 			}
 			if r.firstDifferenceMs() > result.firstDifferenceMs() {
-				result, best = r, guess
+				result, bestGuess = r, guess
 			}
 		}
 	}
@@ -89,6 +92,7 @@ func (c candidate) applyTo(r *interpretation, kind string) {
 // whether the SDK still listens. Either it never answered, or it said yes at the time of one of the next three
 // recorded events. The list is empty if no such request was recorded.
 func (t *Timeline) inspectCandidates() (list []candidate) {
+	// asked is the time of the first inspect request; it is infinite until that request is found.
 	asked := math.Inf(1)
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -106,18 +110,20 @@ func (t *Timeline) inspectCandidates() (list []candidate) {
 // longestQueue is how many requests a controller lets wait at most before it refuses others.
 const longestQueue = 32
 
-// replyCandidates lists plausible ways in which requests of a kind, the first sent at from, were answered: not at
+// replyCandidates lists plausible ways in which the recording's create or remove requests were answered: not at
 // all, all alike, failing at first and then succeeding, or one at a time from a queue with or without a bound.
-// Each is tried with the round trips of guessRoundTrips.
-func (t *Timeline) replyCandidates(kind string, from sim.Time) []candidate {
+// Each way is combined with the round-trip times that guessRoundTrips proposes.
+func (t *Timeline) replyCandidates(kind string, firstSentAt sim.Time) []candidate {
 	list := []candidate{{{To: kind, With: withNothing}}}
-	trips := t.guessRoundTrips(kind, from)
+	trips := t.guessRoundTrips(kind, firstSentAt)
 	for i, tripMs := range trips {
 		for _, with := range []string{withBusy, withFailed, withOK, withStartOver} {
+			// "Start over" makes the router close the SDK's bind, so it is plausible only if that was recorded.
 			if with != withStartOver || t.has("to-sdk", "StateClosed") {
 				list = append(list, candidate{{To: kind, With: with, RoundTrip: tripMs}})
 			}
 		}
+		// Busy until the rate limiter last shrank its window, and successful from then on.
 		list = append(list, candidate{{To: kind, With: withOK, RoundTrip: tripMs},
 			{To: kind, With: withBusy, RoundTrip: tripMs, Until: t.lastShrink()}})
 		if i > 2 { // the many variants below are tried only with the three likeliest round trips
@@ -172,15 +178,14 @@ func (t *Timeline) shortestResend(kind string) (soonest float64) {
 	return soonest
 }
 
-// initialFailureRules returns candidate reply rules of the form "the first n requests fail", each with a round
-// trip of took milliseconds. It estimates n from traces that failures leave in the recording: a failed remove is
-// logged, an unanswered create makes a slot of the router's rate limiter expire, and every windowStep busy replies
-// shrink the limiter's window.
-func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer) {
+// initialFailureRules returns candidate reply rules of the form "the first n requests fail". It estimates n from
+// traces that failures leave in the recording: a failed remove is logged, an unanswered create makes a slot of the
+// router's rate limiter expire, and every windowStep busy replies shrink the limiter's window.
+func (t *Timeline) initialFailureRules(kind string, roundTripMs float64) (list []Answer) {
 	add := func(n int, answers ...string) {
 		for _, with := range answers {
 			if n > 0 {
-				list = append(list, Answer{To: kind, With: with, RoundTrip: took, First: n})
+				list = append(list, Answer{To: kind, With: with, RoundTrip: roundTripMs, First: n})
 			}
 		}
 	}
@@ -201,11 +206,11 @@ func (t *Timeline) initialFailureRules(kind string, took float64) (list []Answer
 	return list
 }
 
-// guessRoundTrips returns plausible round-trip times, in milliseconds, for requests of a kind whose replies were
-// not recorded. The first request was sent at from. Visible effects of replies tend to come at multiples of the
-// round trip, so the guesses are: the greatest common divisor of the effects' delays, the delay of the first
-// effect, the shortest time to a resend, and fractions of the divisor, since not every reply has a visible effect.
-func (t *Timeline) guessRoundTrips(kind string, from sim.Time) (trips []float64) {
+// guessRoundTrips returns plausible round-trip times, in milliseconds, for requests whose replies were not
+// recorded. Visible effects of replies tend to come at multiples of the round trip after firstSentAt. So the
+// guesses are: the greatest common divisor of the effects' delays, the delay of the first effect, the shortest
+// time to a resend, and fractions of the divisor, since not every reply has a visible effect.
+func (t *Timeline) guessRoundTrips(kind string, firstSentAt sim.Time) (trips []float64) {
 	gcd, first := int64(0), int64(0)
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -214,7 +219,7 @@ func (t *Timeline) guessRoundTrips(kind string, from sim.Time) (trips []float64)
 		effect := e.succeeded() == kind || strings.HasPrefix(e.Event, kind) ||
 			kind == toCreate && e.Event == "to-sdk" && e.What != "ConnInspectRequest" ||
 			e.Event == "limiter-window" && !t.hasAt(e.Ms, "limiter-expired", "")
-		if ms := int64(e.Ms) - from.Milliseconds(); effect && ms > 0 {
+		if ms := int64(e.Ms) - firstSentAt.Milliseconds(); effect && ms > 0 {
 			if first == 0 {
 				first = ms
 			}

@@ -41,6 +41,7 @@ func (p *replayer) handleNote(m model.Msg) {
 	case model.NoteGaveUp:
 		p.logEvent(m.Term, Event{Event: "give-up"})
 	case model.NoteWindow:
+		// The rate limiter's window has a new size. Terminator id 0 means that the event concerns none.
 		p.logEvent(0, Event{Event: "limiter-window", Count: int(m.N)})
 	}
 }
@@ -63,6 +64,7 @@ func (p *replayer) prepareStep() {
 // observeStep runs after each step of the router and logs two events that show only as changes of its state: it
 // began a pass to re-create its terminators, or slots of its rate limiter expired.
 func (p *replayer) observeStep() {
+	// Passing reports whether such a pass is under way; not every registry has the method.
 	r, ok := p.registry.Registry.(interface{ Passing() bool })
 	passing := ok && r.Passing()
 	if passing && !p.passing {
@@ -88,6 +90,7 @@ func (p *replayer) snapshot() map[string]any {
 		"sent": len(p.requests[toCreate]), "creates": len(p.requests[toCreate]), "removes": len(p.requests[toRemove]),
 	}
 	for _, s := range p.states {
+		// Count only the states that have a counter above: establishing and established.
 		if n, counted := values[stateNames[s]].(int); counted {
 			values[stateNames[s]] = n + 1
 		}
@@ -128,6 +131,7 @@ func (p *replayer) compareInternals(i int) outcome {
 		have, known := values[name]
 		switch {
 		case known:
+		// From here on, the model has no value of that name, as when it does not have the terminator.
 		case field == "created" || field == "closed":
 			if fmt.Sprint(recorded[term+".closed"]) == "true" {
 				return unchecked("the model keeps nothing of a terminator that was closed and swept")

@@ -49,10 +49,15 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 			list = append(list, r)
 		}
 	}
+	// Did dials to an unreachable controller fail at once?
 	addVariants(!first.refuses && t.has(action, "regain", "answer-again"), func(r *interpretation) { r.refuses = true })
+	// Did the first worker start only after all jobs of its instant were queued?
 	addVariants(s.legacy || t.Determinism == varies && t.has(removeSent), func(r *interpretation) { r.lateWorker = true })
+	// Did an action come last in its millisecond?
 	addVariants(true, func(r *interpretation) { r.lateActions = true })
+	// Did controllers connect in the order of their numbers, rather than in the file's order?
 	addVariants(!slices.Equal(t.eventOrder(false), t.eventOrder(true)), func(r *interpretation) { r.inTurn = true })
+	// Were there terminators that the recording does not name?
 	addVariants(len(t.terminatorNames(true)) > len(t.terminatorNames(false)), func(r *interpretation) { r.unnamed = true })
 	return list
 }
@@ -101,6 +106,7 @@ func (t *Timeline) inferInspectReplies() []Answer {
 			asked = -1
 		case e.Event == "to-sdk" && e.What == "ConnInspectRequest" && asked < 0:
 			asked = e.Ms
+		// canonicalReason maps both OpenZiti's logged words and the model's codes to one comparable wording.
 		case canonicalReason(e.Why, 0) == canonicalReason("", model.WhyNotListening) && asked >= 0:
 			answer.With, answer.RoundTrip = withFailed, e.Ms-asked
 			return []Answer{answer}

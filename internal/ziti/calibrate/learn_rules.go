@@ -45,15 +45,17 @@ func (t *Timeline) exchanges(kind string) []exchange {
 	return list
 }
 
-// inferReply sets the reply of the newest request about e's terminator to with, as event e implies. It returns the
-// round trip in milliseconds, or 0 if no such request is unanswered.
-func inferReply(list []exchange, e *Event, with string) float64 {
+// inferReply fills in a reply that was not recorded but that event e implies. It stores the reply in the newest
+// request about e's terminator, and returns that request's round trip in milliseconds. It returns 0 if there is no
+// such request or it has a reply already.
+func inferReply(list []exchange, e *Event, reply string) float64 {
 	for i := range slices.Backward(list) {
+		// x.term is a comma-separated list; the added commas keep T1 from matching T10.
 		if x := &list[i]; e.Term != "" && strings.Contains(x.term+",", e.Term+",") {
 			if x.reply != withNothing {
 				return 0
 			}
-			x.took, x.reply = e.Ms-x.sent, with
+			x.took, x.reply = e.Ms-x.sent, reply
 			return x.took
 		}
 	}

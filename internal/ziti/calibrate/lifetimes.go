@@ -89,6 +89,7 @@ func ParseTruth(name, text string) ([]Life, error) {
 	by := deleted + 1 + slices.Index(table.Head[deleted+1:], "by")
 	var lives []Life
 	for _, row := range table.Rows {
+		// Given is the number of cells that the line really has.
 		if row.Given <= max(service, router, created) {
 			return nil, fmt.Errorf("%s:%d: %d columns, the first line has %d", name, row.Line, row.Given, len(table.Head))
 		}

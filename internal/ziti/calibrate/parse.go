@@ -22,11 +22,13 @@ type parser struct {
 
 // Parse reads a file of timelines. An error says file:line, what is wrong and what to write instead.
 func Parse(name string, text []byte) (*File, error) {
+	// Drop a UTF-8 byte order mark.
 	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
 	p := &parser{name: name, text: text, d: json.NewDecoder(bytes.NewReader(text))}
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, fmt.Errorf("%s is empty: write %s", name, shape)
 	}
+	// Check the syntax of the whole file first, so that the code below meets only valid JSON.
 	var whole json.RawMessage
 	if err := json.Unmarshal(text, &whole); err != nil {
 		var bad *json.SyntaxError
@@ -57,6 +59,7 @@ func Parse(name string, text []byte) (*File, error) {
 				return err
 			})
 		default:
+			// Skip the value of an unknown key.
 			return p.readValue(&whole, key)
 		}
 		return nil
@@ -98,12 +101,12 @@ func (p *parser) line(at int) int {
 	return 1 + p.lines
 }
 
-// readObject reads a JSON object and calls visit for each key; visit must consume the value. what names the object
-// in errors.
-func (p *parser) readObject(what string, visit func(key string) error) error {
+// readObject reads a JSON object and calls visit for each key; visit must consume the value. Error messages refer
+// to the object by label.
+func (p *parser) readObject(label string, visit func(key string) error) error {
 	at := p.offset()
 	if t, _ := p.d.Token(); t != json.Delim('{') {
-		return p.errorf(at, "%s: want an object, have %v", what, t)
+		return p.errorf(at, "%s: want an object, have %v", label, t)
 	}
 	for p.d.More() {
 		key, err := p.d.Token()
@@ -118,12 +121,12 @@ func (p *parser) readObject(what string, visit func(key string) error) error {
 	return err
 }
 
-// readList reads a JSON array and calls visit for each element; visit must consume it. what names the array in
-// errors.
-func (p *parser) readList(what string, visit func() error) error {
+// readList reads a JSON array and calls visit for each element; visit must consume the element. Error messages
+// refer to the array by label.
+func (p *parser) readList(label string, visit func() error) error {
 	at := p.offset()
 	if t, _ := p.d.Token(); t != json.Delim('[') {
-		return p.errorf(at, "%s: want a list, have %v", what, t)
+		return p.errorf(at, "%s: want a list, have %v", label, t)
 	}
 	for p.d.More() {
 		if err := visit(); err != nil {
@@ -134,16 +137,16 @@ func (p *parser) readList(what string, visit func() error) error {
 	return err
 }
 
-// readValue decodes the next JSON value into into. An error has the line at which the value starts.
-func (p *parser) readValue(into any, what string) error {
+// readValue decodes the next JSON value into dst. An error gives label and the line at which the value starts.
+func (p *parser) readValue(dst any, label string) error {
 	at := p.offset()
-	err := p.d.Decode(into)
+	err := p.d.Decode(dst)
 	var wrong *json.UnmarshalTypeError
 	if errors.As(err, &wrong) {
-		return p.errorf(at, "%s: %q is a %s, want %s", what, wrong.Field, wrong.Value, wrong.Type)
+		return p.errorf(at, "%s: %q is a %s, want %s", label, wrong.Field, wrong.Value, wrong.Type)
 	}
 	if err != nil {
-		return p.errorf(at, "%s: %v", what, err)
+		return p.errorf(at, "%s: %v", label, err)
 	}
 	return nil
 }
@@ -177,12 +180,12 @@ func (p *parser) readTimeline() (Timeline, error) {
 				return err
 			})
 		}
-		into := members[key]
-		if into == nil {
-			into = &json.RawMessage{}
+		dst := members[key]
+		if dst == nil {
+			dst = &json.RawMessage{}
 			t.unknown = append(t.unknown, key)
 		}
-		return p.readValue(into, key)
+		return p.readValue(dst, key)
 	})
 	if err != nil {
 		return t, err
@@ -203,6 +206,7 @@ func (p *parser) readTimeline() (Timeline, error) {
 // field makes an action impossible to replay; in any other event it is only listed as ignored.
 func (p *parser) readEvent(t *Timeline) (Event, error) {
 	at := p.offset()
+	// Ms stays NaN if the event has no "ms" field, which validate rejects.
 	e := Event{Ms: math.NaN(), Line: p.line(at)}
 	var err error
 	if e.notUnderstood, err = p.readLenient(&e, "event of "+t.Name); err != nil {

@@ -85,6 +85,7 @@ func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 			strconv.Itoa(k.Unjudged), strings.Join(k.Why, "; ")})
 	}
 	b.WriteString(cli.LayOut(rows, cli.Width(cli.Unlimited), nil))
+	// Supposed counts the timelines that agree only under an assumption about something unrecorded.
 	fmt.Fprintf(&b, "\n%d agree without any supposition, %d only with one about what the recording leaves open\n",
 		sum.Agreed-sum.Supposed, sum.Supposed)
 	fmt.Fprintf(&b, "%d of %d timelines agree, %d of them to the millisecond; %d differ, %d could not be judged\n",

@@ -45,6 +45,7 @@ const pausesMax = 32
 // measureEvents computes the statistics of the events of a kind before a given millisecond: their number, the most
 // in one millisecond, the first and last time, and the first pausesMax gaps between them.
 func measureEvents(events []Event, kind string, before int64) eventStats {
+	// stats is a map, and howMany, peak, first and last are its constant keys.
 	stats, countInMs, previousMs := eventStats{howMany: 0, peak: 0}, 0.0, math.NaN()
 	for i := range events {
 		ms := events[i].Ms
@@ -79,6 +80,7 @@ type modelRanges struct {
 // timeline is open-ended, again a minute later.
 func sampleSeeds(t *Timeline, newReplay func(seed sim.Seed) *replayer) *modelRanges {
 	runs := &modelRanges{kinds: map[string]map[string]*valueRange{}, observations: map[int]map[string][]any{}}
+	// Run at least spreadMin seeds, and up to spreadSeeds while the budget of simulated events (spreadWork) lasts.
 	for work := 0; runs.seeds < spreadMin || runs.seeds < spreadSeeds && work < spreadWork; runs.seeds++ {
 		p := newReplay(sim.Seed(runs.seeds))
 		p.replayToEnd()
@@ -156,6 +158,7 @@ func (p *replayer) compareWithRanges(k *Kind, runs *modelRanges) {
 			}
 		}
 	}
+	// With few services, the first gaps between events must also be in range, without a margin.
 	for n := 1; n <= pausesMax && !manyServices; n++ {
 		name := fmt.Sprint("pause ", n)
 		if s := ranges[name]; s != nil && recorded[name] > 0 && !s.allows(recorded[name], 0) {

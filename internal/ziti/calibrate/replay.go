@@ -46,6 +46,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 			if n == 0 && seed == 0 {
 				first = r
 			}
+			// p.seq is the number of events that this attempt scheduled.
 			work += p.seq
 		}
 		if seed > 0 {
@@ -61,18 +62,19 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	return first, nil
 }
 
-// noteAssumptions lists in r.Supposed each way in which the interpretation how differs from the likeliest one, and
-// whether another seed was needed.
-func (r *Result) noteAssumptions(how, likeliest interpretation, seed sim.Seed) {
+// noteAssumptions lists in r.Supposed what had to be assumed to reproduce a recording. An interpretation is a set
+// of guesses about what the recording leaves open. Each guess in which the used interpretation departs from the
+// likeliest one is listed, and so is the need for a seed other than 0.
+func (r *Result) noteAssumptions(used, likeliest interpretation, seed sim.Seed) {
 	for _, s := range []struct {
 		differs bool
 		what    string
 	}{
-		{how.refuses != likeliest.refuses, "that dials to a controller that is away fail at once"},
-		{how.lateWorker != likeliest.lateWorker, "that the first worker starts after all jobs of its instant"},
-		{how.lateActions != likeliest.lateActions, "that an action comes last in its millisecond"},
-		{how.inTurn != likeliest.inTurn, "that controllers connect in the order of their numbers"},
-		{how.unnamed != likeliest.unnamed, "terminators that the recording does not name"},
+		{used.refuses != likeliest.refuses, "that dials to a controller that is away fail at once"},
+		{used.lateWorker != likeliest.lateWorker, "that the first worker starts after all jobs of its instant"},
+		{used.lateActions != likeliest.lateActions, "that an action comes last in its millisecond"},
+		{used.inTurn != likeliest.inTurn, "that controllers connect in the order of their numbers"},
+		{used.unnamed != likeliest.unnamed, "terminators that the recording does not name"},
 		{seed > 0, "which of several equal things chance has chosen"},
 	} {
 		if s.differs {
@@ -109,6 +111,7 @@ func replayOnce(t *Timeline, s suite, params model.Params, seed sim.Seed,
 		}
 	}
 	r.setVerdict()
+	// An action of the script could not be performed, so the rest is unchecked and the timeline cannot agree.
 	if p.failedAction >= 0 {
 		r.Why = fmt.Sprintf("only up to %v ms: %s", t.Events[p.failedAction].Ms, p.failure)
 		if r.Verdict == Agreed {

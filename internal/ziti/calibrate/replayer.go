@@ -72,6 +72,7 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 		endedSessions: map[model.ServiceID]uint32{}, unusedNames: t.terminatorNames(interp.unnamed),
 		answers: slices.Clone(interp.answers), replied: map[string]map[int]bool{}, numbers: map[string]map[int]bool{},
 	}
+	// deferRequest and isLate randomize the order of events within an instant. Seed 0 makes no random choice in them.
 	order := seed.Stream("order")
 	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
 	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
@@ -161,6 +162,7 @@ func (p *replayer) scheduleEvent(i int, e *Event) {
 		p.runAt(when.Add(lookLate), recordOutcome(func() outcome { return p.compareValidationReply(i) }))
 	case "inspect", "sample", "summary", "note":
 		p.runAt(when, recordOutcome(func() outcome { return p.compareInternals(i) }))
+		// Compare again slightly later, since the recorded time is imprecise. One agreement is enough.
 		p.runAt(when.Add(lookLate), recordOutcome(func() outcome { return p.compareInternals(i) }))
 	}
 }
@@ -174,16 +176,17 @@ func (p *replayer) logEvent(term model.TermID, e Event) {
 	p.modelEvents = append(p.modelEvents, e)
 }
 
-// terminatorNames returns the terminator names of the recording in numerical order. With unnamed it also fills the
-// gaps, adding T1 if only T2 is named.
-func (t *Timeline) terminatorNames(unnamed bool) (names []string) {
+// terminatorNames returns the terminator names of the recording (T1, T2, ...) in numerical order. If fillGaps is
+// set, it also adds the skipped numbers, such as T1 if only T2 is named.
+func (t *Timeline) terminatorNames(fillGaps bool) (names []string) {
 	for i := range t.Events {
 		names = append(names, splitNames(t.Events[i].Term)...)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, "T") })
+	// Shorter names first, so that T2 comes before T10.
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
 	names = slices.Compact(names)
-	for n := 0; unnamed && n < len(names) && n < crowdMax; n++ {
+	for n := 0; fillGaps && n < len(names) && n < crowdMax; n++ {
 		if name := fmt.Sprint("T", n+1); names[n] != name {
 			names = slices.Insert(names, n, name)
 		}

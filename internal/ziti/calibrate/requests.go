@@ -47,6 +47,7 @@ func (p *replayer) handleRequest(kind string, to sim.NodeID, m model.Msg) {
 	if kind == toRemove && p.suite.legacy && !r.stale() {
 		p.logFailure(r)
 	}
+	// others holds the reply that is assumed for requests whose success the recording does not show.
 	other, supposed := p.interp.others[kind]
 	switch {
 	case p.replied[kind][r.number]: // its recorded reply is already scheduled
@@ -127,16 +128,17 @@ func (p *replayer) deliverImpliedSuccess(kind, term string) {
 	}
 }
 
-// deliverReply answers the router's create or remove request r with the result named by with (ok, busy, ...). The
-// reply is always logged, but is lost if the connection has changed since the request or the controller is silent.
-func (p *replayer) deliverReply(kind string, r *request, with string) {
+// deliverReply answers the router's create or remove request r with the given result (ok, busy, ...). The reply is
+// always logged, but does not reach the router if the connection has changed since the request or the controller
+// is silent.
+func (p *replayer) deliverReply(kind string, r *request, result string) {
 	late := r.answered
 	r.answered = true
-	p.logEvent(0, Event{Event: kind + "-reply", Request: r.number, What: with})
+	p.logEvent(0, Event{Event: kind + "-reply", Request: r.number, What: result})
 	if p.conn(r.ctrl) != r.conn || p.silent[r.ctrl] {
 		return
 	}
-	code, flags := replyCode(with)
+	code, flags := replyCode(result)
 	if kind == toCreate {
 		p.deliver(r.ctrl, model.Msg{
 			Kind: model.CreateReply, Req: r.m.Req, Term: r.m.Term, Code: code, Flags: flags, Token: p.session(r.m.Service),
@@ -148,6 +150,7 @@ func (p *replayer) deliverReply(kind string, r *request, with string) {
 		p.logEvent(r.m.Term, Event{Event: "remove-failed"})
 	}
 	p.deliver(r.ctrl, model.Msg{Kind: model.RemoveReply, Req: r.m.Req, Term: r.m.Term, Body: r.m.Body, Code: code})
+	// r.then continues a sequence of removes that waits for this reply.
 	if r.then != nil {
 		r.then()
 	}

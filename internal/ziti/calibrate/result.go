@@ -202,6 +202,7 @@ func (e *Event) String() string {
 	add(e.Controller > 0 && e.Request > 0, "to c%d", e.Controller)
 	add(e.Controller > 0 && e.Request == 0, "c%d", e.Controller)
 	add(e.Event == "limiter-window", "%d", e.Count)
+	// For a change of state, What has the form "old->new".
 	from, to, both := strings.Cut(e.What, "->")
 	add(both, "from %s", from)
 	add(both, "to %s", to)

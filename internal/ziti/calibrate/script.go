@@ -17,6 +17,7 @@ func (p *replayer) describeScript() string {
 	var done, parts []string
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
+		// Actions at time 0 are only setup, and those without What only change how requests are answered.
 		if e.Event != action || e.Ms == 0 || e.What == "" {
 			continue
 		}

@@ -76,8 +76,9 @@ func (e sdkEnvironment) Decided(ticket uint64, valid, decided bool) {
 	e.router.Decided(ticket, valid, decided)
 }
 
-// Tell implements hosting.SDKEnv. The scripted SDK receives the message at once: it is logged, a close ends the
-// bind, and an inspect is answered by the script's rules.
+// Tell delivers a message from the router to the scripted SDK, implementing hosting.SDKEnv. The message arrives at
+// once and is logged. A close message ends the SDK's bind (its request to host a service), and an inspect request
+// (does the SDK still listen?) is answered by the script's reply rules.
 func (e sdkEnvironment) Tell(conn sim.ConnID, m model.Msg) model.Code {
 	p := e.s.p
 	told := func(what string) { p.logEvent(0, Event{Event: "to-sdk", What: what}) }
@@ -160,11 +161,13 @@ func (s *sdkSide) bind(service, listener string, stale bool) {
 		serial -= 3
 	}
 	s.binds = append(s.binds, bindOf{s.conn, service, serial, true})
+	// tookOver is set again, during Bind below, if this bind replaces an existing terminator.
 	s.tookOver = false
 	id := uint64(0)
 	for _, c := range listener { // any number will do that is the same for the same name
 		id = id*31 + uint64(c)
 	}
+	// The service's id is the position of its first bind, counted from 1.
 	number := slices.IndexFunc(s.binds, func(b bindOf) bool { return b.service == service }) + 1
 	s.p.callInRouter(func() {
 		s.Bind(hosting.Bind{

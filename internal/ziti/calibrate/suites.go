@@ -14,6 +14,7 @@ type suite struct {
 
 // suites lists the recorded versions of OpenZiti's code for which the model has a counterpart.
 func suites() []suite {
+	// head and before are the kinds of events that recordings always include, for current and for legacy code.
 	head := []string{
 		createSent, removeSent, state, "limiter-expired", "create-not-sent", "remove-failed", "ctrl-event", "give-up",
 	}

@@ -97,9 +97,9 @@ func (t *Timeline) hasAt(ms float64, kind, what string) bool {
 // replies reports whether replies were recorded. A request without one then got none.
 func (t *Timeline) replies() bool { return t.has("create-reply") || t.has("remove-reply") }
 
-// eventOrder returns the indexes of the events in the order in which to schedule them. That is the file's order,
-// except that with inTurn the connects of a millisecond come first, sorted by controller.
-func (t *Timeline) eventOrder(inTurn bool) []int {
+// eventOrder returns the indexes of the events in the order in which to schedule them. That is the file's order.
+// If connectsFirst is set, the connect actions of each millisecond are moved to its front, sorted by controller.
+func (t *Timeline) eventOrder(connectsFirst bool) []int {
 	order := make([]int, len(t.Events))
 	for i := range order {
 		order[i] = i
@@ -110,7 +110,7 @@ func (t *Timeline) eventOrder(inTurn bool) []int {
 		}
 		return ctrlMax + 1
 	}
-	if inTurn {
+	if connectsFirst {
 		slices.SortStableFunc(order, func(a, b int) int {
 			x, y := &t.Events[a], &t.Events[b]
 			return cmp.Or(cmp.Compare(x.Ms, y.Ms), cmp.Compare(rank(x), rank(y)))

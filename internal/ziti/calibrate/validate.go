@@ -24,6 +24,7 @@ func (p *replayer) sendValidation(i int) outcome {
 			if term == 0 {
 				term = model.TermID(1 + len(list.Checks)) // an id that no real terminator has
 			}
+			// The marker's value is arbitrary.
 			list.Checks = append(list.Checks, model.Check{Term: term, Marker: 7})
 		}
 	}
@@ -113,10 +114,12 @@ func (p *replayer) removeUnknown(ids []model.TermID, sleep sim.Duration) {
 			Kind: model.RemoveRequest, Req: env.NextReq(), Router: env.Self(), Body: &model.TermList{Terms: ids[:n]},
 		})
 	})
+	// No new request was observed, so the send failed.
 	if len(p.requests[toRemove]) == before {
 		p.runAt(p.now.Add(sleep), func() { p.removeUnknown(ids, min(2*sleep, sim.Minute)) })
 		return
 	}
+	// Go on to the next batch only once, on the reply or on the timeout, whichever comes first.
 	next := false
 	then := func() {
 		if !next {

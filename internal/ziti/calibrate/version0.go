@@ -77,6 +77,7 @@ func (e *Event) extractArguments(text string) (phrase string) {
 // returns an empty string if the word should stay as it is.
 func (e *Event) parseArgument(word string) string {
 	key, value, _ := strings.Cut(word, "=")
+	// n is the number in a word such as c2 (a controller), T1 (a terminator), #3 (a request) or 5 (a count).
 	switch n, err := strconv.Atoi(strings.TrimLeft(word, "cT#")); {
 	case key == "count":
 		e.Count, _ = strconv.Atoi(value)
@@ -180,6 +181,7 @@ func (e *Event) parseAction(phrase string, args *Event) {
 	if e.Count == 0 && e.What != "" {
 		e.Count = min(args.Count, crowdMax)
 	}
+	// In a close action, Request is the number of the hosted service's handle.
 	if phrase == "close called" || phrase == "close the first handle" {
 		e.Request = 1
 	}
@@ -188,15 +190,15 @@ func (e *Event) parseAction(phrase string, args *Event) {
 	}
 }
 
-// parseReply maps the recorded text of a reply to one of the with constants, or to an empty string. A router
-// treats all failures alike except busy and start over.
-func parseReply(with string) string {
-	switch first, _, _ := strings.Cut(with, " "); {
-	case slices.Contains([]string{"Success", "ok"}, first), with == "(create notification)":
+// parseReply maps the recorded text of a controller's reply to withOK, withBusy, withStartOver or withFailed, or
+// to "" if the text is unknown. A router treats all failures alike except busy and start over.
+func parseReply(text string) string {
+	switch first, _, _ := strings.Cut(text, " "); {
+	case slices.Contains([]string{"Success", "ok"}, first), text == "(create notification)":
 		return withOK
 	case slices.Contains([]string{"FailedBusy", "busy"}, first):
 		return withBusy
-	case strings.HasSuffix(with, "StartOver"):
+	case strings.HasSuffix(text, "StartOver"):
 		return withStartOver
 	case strings.HasPrefix(first, "Failed"), strings.HasPrefix(first, "failed"):
 		return withFailed
@@ -247,6 +249,7 @@ func parseInternals(text string) map[string]any {
 			prefix = word + "."
 		}
 	}
+	// The fixed phrases have forms such as "all creates: 3" and "after close: registry empty".
 	before, last, _ := strings.Cut(text, ": ")
 	for _, empty := range []string{"registry empty", "map empty"} {
 		if last == empty || text == empty {

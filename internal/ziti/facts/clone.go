@@ -50,6 +50,7 @@ func (c Clone) Read(commits []string) (*Repository, error) {
 	if err != nil {
 		return nil, err
 	}
+	// r.Day is how recent the clone is: the date of its newest tag or of HEAD. ISO dates compare as strings.
 	r.Day = max(r.Day, strings.TrimSpace(head))
 	if r.Tags == nil {
 		return nil, fmt.Errorf("%s: %s has no tags of versions", c.Name, c.Dir)

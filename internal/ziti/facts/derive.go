@@ -41,6 +41,7 @@ func Derive() (*Derived, error) {
 // the model uses. References of the form @ID in notes are replaced by the affected versions of that fact.
 func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 	d := deriver{rows, up}
+	// Leave out ziti's own entries: they only serve to map versions of its edge module.
 	programsOnly := func(b facts.Build) bool { return b.Program == "ziti" }
 	all := &Derived{Builds: slices.DeleteFunc(slices.Clone(up.Builds), programsOnly), Read: map[string]facts.Reading{},
 		Tags: map[string][]string{}}
@@ -49,6 +50,7 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Entries marked "model" are differences between versions other than bugs, and are not published as facts.
 		if rows[i].In != "model" {
 			all.Facts = append(all.Facts, f)
 		}
@@ -76,6 +78,7 @@ func deriveFrom(rows []Row, up *Upstream) (*Derived, error) {
 		}
 		read := facts.Reading{Newest: r.Tags[len(r.Tags)-1], Day: r.Day, Lines: strings.Join(r.Lines, " ")}
 		for _, tag := range r.Tags {
+			// A tag with a hyphen is a pre-release.
 			if !strings.Contains(tag, "-") {
 				read.Stable = tag
 			}
@@ -181,14 +184,17 @@ func (d *deriver) buildFact(r *Row) (facts.Fact, error) {
 	if err != nil {
 		return f, err
 	}
+	// edge was merged into ziti, and its bugs are stated in versions of ziti.
 	if f.In == "edge" {
 		f.In = "ziti"
 	}
 	repository := d.repository(r)
 	f.Ranges = repository.ranges(affected)
+	// The oldest known version is affected, so the range has no known start.
 	if len(f.Ranges) > 0 && affected[0] {
 		f.Ranges[0].First = ""
 	}
+	// The bug is open if the newest version has it.
 	f.Open = affected[len(affected)-1]
 	for i := 1; i < len(affected); i++ {
 		if affected[i-1] && !affected[i] && fixed[i] {
@@ -272,6 +278,7 @@ func (d *deriver) releases() []facts.Release {
 	bugsByTag := make([][]string, len(repository.Tags))
 	for i := range d.rows {
 		r := &d.rows[i]
+		// Keep only entries of the table that concern ziti or edge, and that have a bug's id or are marked "model".
 		if repositoryOf(r.In) != "ziti" && r.In != "edge" || r.In != "model" && !bug.MatchString(r.ID) {
 			continue
 		}

@@ -78,6 +78,7 @@ func (c Clone) Find(names []Name, tags []string) (map[string]Tags, error) {
 	}
 	var messages []Name
 	for _, n := range names {
+		// A name without files is a log message. Commands and settings exist only in the ziti repository.
 		if n.Files == nil {
 			messages = append(messages, n)
 		} else if c.Name != "ziti" {

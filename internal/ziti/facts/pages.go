@@ -35,10 +35,11 @@ func (d *Derived) Page(text string) (string, error) {
 	return text, wrong
 }
 
-// versionStatement generates the text for one marker in a page. head is the label before the text, and what is the
-// content of the marker: "read" for the newest known version, or a list of fact ids.
-func (d *Derived) versionStatement(head, what string) (string, error) {
-	if what == "read" {
+// versionStatement generates the statement about OpenZiti versions that belongs at a marker in a documentation
+// page. The marker is either "read", for the newest known version, or a list of bug ids (each optionally as
+// LABEL=ID), for the versions that have those bugs. labelBefore is the page's text that introduces the statement.
+func (d *Derived) versionStatement(labelBefore, marker string) (string, error) {
+	if marker == "read" {
 		r := d.Read["ziti"]
 		newest := "up to " + r.Stable
 		if r.Newest != r.Stable {
@@ -46,7 +47,7 @@ func (d *Derived) versionStatement(head, what string) (string, error) {
 		}
 		return newest + ", as of " + day(r.Day) + ".", nil
 	}
-	ids := strings.Split(what, ", ")
+	ids := strings.Split(marker, ", ")
 	var parts []string
 	for _, id := range ids {
 		label, id, labelled := strings.Cut(id, "=")
@@ -58,7 +59,7 @@ func (d *Derived) versionStatement(head, what string) (string, error) {
 			return "", fmt.Errorf("facts.table has no %s", id)
 		}
 		text := f.Versions()
-		if strings.HasPrefix(head, "*") { // a page about what is not fixed
+		if strings.HasPrefix(labelBefore, "*") { // a page about what is not fixed
 			text = f.Span() + "."
 		}
 		if f.In != "ziti" {

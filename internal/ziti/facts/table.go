@@ -58,6 +58,8 @@ func parseRows(text string) ([]Row, error) {
 		}
 		r := Row{ID: f[0], In: f[1], Issue: f[2], Evidence: f[6], Notes: f[7]}
 		r.Introduced, r.Fixed = commits(f[3]), commits(f[4])
+		// Columns 3 and 4 list the introducing and the fixing commits. "?" means not known, and a leading "-" that the
+		// bug was always there.
 		r.Unknown = f[3] == "?" || f[4] == "?"
 		r.Always = strings.HasPrefix(f[3], "-")
 		for _, part := range commits(f[5]) {

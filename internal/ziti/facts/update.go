@@ -24,6 +24,7 @@ func Update(clones []Clone) (notes []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+	// An unreadable upstream.table is tolerable only if every repository is about to be read again.
 	up, err := Read()
 	if err != nil && len(clones) < len(Repositories()) {
 		return nil, err
@@ -67,6 +68,7 @@ func Update(clones []Clone) (notes []string, err error) {
 	if err := os.WriteFile("internal/ziti/facts/upstream.table", []byte(up.String()), 0o644); err != nil {
 		return nil, err
 	}
+	// Rewrite the generated files that are out of date.
 	_, err = d.Write(".", true)
 	return notes, errors.Join(err, up.Unfound(names))
 }

@@ -68,6 +68,7 @@ func parseUpstream(text string) (*Upstream, error) {
 			r.Tags = append(r.Tags, f[2:]...)
 		case f[0] == "lines":
 			r.Lines = f[2:]
+		// The line lists the versions that contain a commit or a name, which f[2] identifies.
 		case r.sets()[f[0]] != nil:
 			set, err := r.parseRanges(f[3:])
 			if err != nil {
@@ -152,6 +153,7 @@ func (u *Upstream) String() string {
 	}
 	b.WriteString("\n")
 	for i, build := range u.Builds {
+		// Start a new line for each program, and at every eighth entry to keep lines short.
 		if i == 0 || u.Builds[i-1].Program != build.Program || i%8 == 0 {
 			if i > 0 {
 				b.WriteString("\n")

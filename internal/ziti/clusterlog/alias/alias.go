@@ -44,9 +44,11 @@ func (n *Names) Hide(e *eventlog.Event) {
 	e.Controller, e.File = n.Word("controller", e.Controller), n.Word("file", e.File)
 	t.Service, t.Router = n.Word("service", t.Service), n.Word("router", t.Router)
 	t.Instance = n.Word("instance", t.Instance)
+	// Called is the service's name, where Service may be its id. Both get the same alias.
 	if t.Called != "" {
 		t.Called = t.Service
 	}
+	// AnyProgram is a placeholder for an unknown host, not a real name.
 	if t.Host != eventlog.AnyProgram {
 		t.Host = n.Word("identity", t.Host)
 	}

@@ -23,6 +23,7 @@ func knownBugsText(findings []oscillation.Finding) string {
 		}
 		bug, similarity := known.Nearest(&findings[i])
 		if bug == nil {
+			// The empty name stands for "no match", so that this too is mentioned only once.
 			bug = &known.Bug{}
 		}
 		if mentioned[bug.Name] {
@@ -33,6 +34,7 @@ func knownBugsText(findings []oscillation.Finding) string {
 			fmt.Fprintf(&b, "\n%s looks like no known bug.\n", findings[i].Names)
 			continue
 		}
+		// bug.Like names other bugs that look the same in a log.
 		names := strings.Join(append([]string{bug.Name}, bug.Like...), " or ")
 		text := fmt.Sprintf("%s looks like %s (%d%%): %s", findings[i].Names, names, similarity, bug.Why)
 		writeAdvice(&b, text, bug, 0)

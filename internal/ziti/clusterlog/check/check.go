@@ -51,6 +51,7 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 	switch {
 	case err != nil:
 		return err
+	// --reproduce or --html is set, and the input cannot be read again.
 	case c.Reproduce+c.HTML != "" && (c.Follow || slices.Contains(paths, "-")):
 		return cli.Usage("--reproduce and --html read the log twice: they need complete files")
 	case c.Anonymous && c.Follow:
@@ -85,6 +86,7 @@ func (c *command) newDetector() (*oscillation.Detector, error) {
 func (c *command) checkOnce(w, errs io.Writer, stdin io.Reader, args []string, detector *oscillation.Detector) error {
 	log := eventlog.Open(args, stdin)
 	err := c.analyse(log, detector)
+	// Jumbled means out of order but sortable. Again reopens the log with sorting, and the detector starts afresh.
 	if err == nil && log.Jumbled() {
 		log = log.Again()
 		if detector, err = c.newDetector(); err == nil {
@@ -135,6 +137,7 @@ func (c *command) analyse(log *eventlog.Log, detector *oscillation.Detector) err
 		c.aliases.Hide(e)
 		detector.Add(e)
 	}
+	// Set the names under which the files appear in messages.
 	log.Show(c.displayName)
 	for _, f := range log.Files {
 		if c.Anonymous {
@@ -168,6 +171,7 @@ func printWarnings(errs io.Writer, log *eventlog.Log) (events uint64) {
 		events += f.Events
 		printFileWarnings(errs, f)
 		switch {
+		// The file has events, or the warnings above already explain why not.
 		case f.Err != nil || f.Events > 0 || f.Lost():
 		case f.Ordinary: // a program's text log, not an event log
 			fmt.Fprintf(errs, "gyre: %s does not mention terminators\n%s", eventlog.Clean(f.Title()),

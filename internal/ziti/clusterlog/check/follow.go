@@ -126,10 +126,11 @@ func (c *command) formatNotice(n monitor.Notice) string {
 		return string(line) + "\n"
 	}
 	var what string
-	switch spins := n.Finding.Oscillates(); {
-	case spins && n.Rest:
+	// n.Rest is set if the alarm was cleared rather than raised.
+	switch oscillates := n.Finding.Oscillates(); {
+	case oscillates && n.Rest:
 		what = "stopped oscillating"
-	case spins:
+	case oscillates:
 		what = "oscillates"
 	case n.Rest:
 		what = "recovered"

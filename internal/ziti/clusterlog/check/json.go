@@ -126,11 +126,13 @@ func toFindingJSON(f *oscillation.Finding) findingJSON {
 		Deletes: map[string]uint64{}, Causes: map[string]uint64{}, Before: f.Before.String(), Text: f.Text(),
 	}
 	if f.Verdict.Status == verdict.Violated {
+		// The rung is the strength of the evidence for the violation.
 		o.Rung = f.Verdict.Rung.String()
 		if bug, near := known.Nearest(f); bug != nil {
 			o.Bug, o.Near = bug.Name, near
 		}
 	}
+	// Nearest matches oscillations; Explain gives the likely cause of a missing or orphaned terminator.
 	if bug := known.Explain(f); bug != nil {
 		o.Bug = bug.Name
 	}
@@ -167,9 +169,11 @@ func printJSON(w io.Writer, detector *oscillation.Detector, findings []oscillati
 			summary.Unread = append(summary.Unread, unreadJSON{File: f.Title(), Reason: safefile.Reason(f.Err).Error()})
 		}
 	}
+	// Missing lists the intervals for which the leading controller's log was not supplied.
 	for _, m := range detector.Missing() {
 		summary.Missing = append(summary.Missing, missingJSON{m.Leader, m.From, m.To})
 	}
+	// Clues are known diagnostic messages that were found in text logs.
 	for _, c := range detector.Clues() {
 		summary.Clues = append(summary.Clues, toClueJSON(&c))
 	}

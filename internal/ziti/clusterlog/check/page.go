@@ -26,6 +26,7 @@ const placesShown = 100
 func (c *command) writePage(
 	args []string, detector *oscillation.Detector, findings []oscillation.Finding, read *eventlog.Log,
 ) error {
+	// places maps the ids of each place to show to its display names.
 	places := map[oscillation.Place]oscillation.Place{}
 	run := page.Run{Name: "a real cluster"}
 	for i := range findings {
@@ -39,6 +40,7 @@ func (c *command) writePage(
 			Subject: f.Names.String(), Text: eventlog.Clean(f.Text()), At: f.Verdict.At, Period: f.Verdict.Period,
 			Length: f.Verdict.Length,
 		}
+		// The rung is the strength of the evidence for the violation.
 		if f.Verdict.Status == verdict.Violated && f.Verdict.Rung != verdict.None {
 			v.Rung, v.Proof = f.Verdict.Rung.String(), "nobody changed anything, and the log would show it"
 		}

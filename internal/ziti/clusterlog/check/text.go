@@ -25,6 +25,7 @@ const (
 // terminators, explained replacements, diagnostic messages, gaps in the logs, and totals.
 func (c *command) textReport(detector *oscillation.Detector, findings []oscillation.Finding, log *eventlog.Log) string {
 	var b strings.Builder
+	// spins are oscillations (a terminator created and deleted over and over) that have no known cause.
 	var spins, nonSpins, explained []oscillation.Finding
 	for _, f := range findings {
 		switch {
@@ -36,6 +37,7 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 			spins = append(spins, f)
 		}
 	}
+	// Lacks means that the problem had not ended when the log did.
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.Lacks() })
 	explanations := cluesText(detector)
 	switch {
@@ -97,20 +99,21 @@ func flappingText(j *oscillation.Detector) string {
 
 // noOscillationText returns the headline for a log without an oscillation. If the log cannot rule one out, the
 // headline says why.
-func noOscillationText(j *oscillation.Detector, log *eventlog.Log) string {
+func noOscillationText(detector *oscillation.Detector, log *eventlog.Log) string {
 	switch {
 	case log.Lost():
 		return "It is not known whether a terminator oscillates: events could not be read."
-	case j.Ordinary() && j.Seen.Creates+j.Seen.Deletes > 0: // there are only text logs, no event logs
+	case detector.Ordinary() && detector.Seen.Creates+detector.Seen.Deletes > 0: // only text logs, no event logs
 		return "No terminator oscillates in these text logs, but they do not show everything."
-	case !j.Shows():
+	case !detector.Shows():
 		return "The log does not show what happens to terminators."
-	case len(j.Missing()) > 0:
+	case len(detector.Missing()) > 0:
 		return "It is not known whether a terminator oscillates: a log is missing."
-	case j.Short():
+	case detector.Short():
 		return fmt.Sprintf("The log covers only %s, so it does not say whether a terminator oscillates.",
-			j.To.Sub(j.From).Round(time.Millisecond))
-	case j.Doubted():
+			detector.To.Sub(detector.From).Round(time.Millisecond))
+	// Diagnostic messages near the end of the log hint at a missing terminator.
+	case detector.Doubted():
 		return "It is not known whether each service has its terminator: the log ends with messages that suggest " +
 			"otherwise. None oscillates."
 	default:
@@ -118,49 +121,51 @@ func noOscillationText(j *oscillation.Detector, log *eventlog.Log) string {
 	}
 }
 
-// unreadText lists the places where events could not be read and why, or returns "".
+// unreadText lists the files and lines where events could not be read, and why. It returns "" if everything was
+// read.
 func unreadText(log *eventlog.Log) string {
-	var places []string
+	var locations []string
 	for _, f := range log.Files {
 		if f.Err != nil {
-			places = append(places, fmt.Sprintf("%s: %s", f.Title(), safefile.Reason(f.Err)))
+			locations = append(locations, fmt.Sprintf("%s: %s", f.Title(), safefile.Reason(f.Err)))
 		}
 		for _, b := range f.Bad {
 			if b.Lost {
-				places = append(places, fmt.Sprintf("%s:%d: %s (%s)", f.Title(), b.First, b.Reason,
+				locations = append(locations, fmt.Sprintf("%s:%d: %s (%s)", f.Title(), b.First, b.Reason,
 					cli.Plural(int(b.Lines), "line")))
 			}
 		}
 	}
-	if places == nil {
+	if locations == nil {
 		return ""
 	}
-	return "Not read: " + strings.Join(places, "; ") + "."
+	return "Not read: " + strings.Join(locations, "; ") + "."
 }
 
 // missingLogsText returns advice on which further logs the user must supply for a verdict, or "" if none are
 // needed. Only the leading controller logs changes of terminators, so the log of every leader is required.
-func missingLogsText(j *oscillation.Detector) string {
-	if j.Ordinary() { // there are only text logs, no event logs
+func missingLogsText(detector *oscillation.Detector) string {
+	if detector.Ordinary() { // there are only text logs, no event logs
 		return "A program's text log shows only its own actions. The controllers' event logs show more, including " +
 			"who changes what: gyre check --print-config."
 	}
 	during := func(m oscillation.Blind) string {
-		return fmt.Sprintf("between %s and %s", m.From.Format(j.Layout()), m.To.Format(j.Layout()))
+		return fmt.Sprintf("between %s and %s", m.From.Format(detector.Layout()), m.To.Format(detector.Layout()))
 	}
 	var logs []string
-	for _, m := range j.Missing() {
+	for _, m := range detector.Missing() {
 		logs = append(logs, fmt.Sprintf("that of %s, which led %s", m.Leader, during(m)))
 	}
-	quiet := j.Quiet()
+	// quiet is a long interval in which the leader's log is present but has no line.
+	quiet := detector.Quiet()
 	switch {
 	case logs != nil:
 		return "Only the controller that leads the cluster writes what happens to terminators. Give this log, too: " +
 			strings.Join(logs, "; ") + "."
-	case quiet.Leader != "" && j.Shows():
+	case quiet.Leader != "" && detector.Shows():
 		return fmt.Sprintf("%s led the cluster, but its log has no line %s. Either nothing happened to terminators, or a "+
 			"part of that log is missing.", quiet.Leader, during(quiet))
-	case !j.Shows():
+	case !detector.Shows():
 		return "Only the controller that leads a cluster writes what happens to terminators. " +
 			"Give the logs of all controllers."
 	default:
@@ -207,19 +212,19 @@ func (c *command) writeFindings(b *strings.Builder, findings []oscillation.Findi
 }
 
 // totalsText summarizes what was read: lines, files, time span, creates and deletes, and the files without events.
-func totalsText(j *oscillation.Detector, log *eventlog.Log) string {
+func totalsText(detector *oscillation.Detector, log *eventlog.Log) string {
 	lines := uint64(0)
 	for _, f := range log.Files {
 		lines += f.Lines
 	}
 	text := fmt.Sprintf("%s in %s", cli.Plural(int(lines), "line"), cli.Plural(len(log.Files), "file"))
-	if !j.From.IsZero() {
-		during := fmt.Sprintf("from %s to %s UTC", j.From.Format(time.DateTime), j.To.Format(time.DateTime))
-		if eventlog.Undated(j.To) {
+	if !detector.From.IsZero() {
+		during := fmt.Sprintf("from %s to %s UTC", detector.From.Format(time.DateTime), detector.To.Format(time.DateTime))
+		if eventlog.Undated(detector.To) {
 			during = "without dates, so times count from the start of the program"
 		}
-		text += fmt.Sprintf(", %s: %s, %s", during, cli.Plural(int(j.Seen.Creates), "create"),
-			cli.Plural(int(j.Seen.Deletes), "delete"))
+		text += fmt.Sprintf(", %s: %s, %s", during, cli.Plural(int(detector.Seen.Creates), "create"),
+			cli.Plural(int(detector.Seen.Deletes), "delete"))
 	}
 	if n := len(log.Passed); n > 0 { // files that were skipped because they are not logs
 		names := log.Passed
@@ -235,6 +240,7 @@ func totalsText(j *oscillation.Detector, log *eventlog.Log) string {
 // from start to end; the lighter a block, the longer there was no terminator in its time slot.
 func drawTimelines(detector *oscillation.Detector, findings []oscillation.Finding, width int) string {
 	var places []oscillation.Place
+	// A Comb is a histogram of outage time over the log; DarkBetween sums it over an interval.
 	histograms := map[oscillation.Place][]oscillation.Comb{}
 	nameWidth := 0
 	for _, f := range findings {

@@ -83,6 +83,7 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if m == nil {
 		return at
 	}
+	// Without a date, the text before the uptime tells which program wrote the line. Each program has its own clock.
 	clock := c.clockFor("")
 	if at.IsZero() {
 		clock = c.clockFor(string(head[:bytes.Index(head, m[0])]))
@@ -92,6 +93,7 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 	if m := startedAt.FindSubmatch(line); m != nil && at.IsZero() {
 		at = parsePrefixTime(m[1])
 	}
+	// Update the estimate of when the program started.
 	switch start := at.Add(-uptimeNow); {
 	case at.IsZero() && uptimeNow < clock.last-time.Second && !c.lastUndated.IsZero(): // a new or restarted program
 		clock.start = c.lastUndated.Add(-uptimeNow)
@@ -124,6 +126,7 @@ func parsePrefixTime(head []byte) time.Time {
 	}
 	now := time.Now()
 	at = at.AddDate(now.Year(), 0, 0)
+	// Allow one day for time zones before concluding that the date is from last year.
 	if at.After(now.AddDate(0, 0, 1)) {
 		at = at.AddDate(-1, 0, 0)
 	}

@@ -134,6 +134,7 @@ func (d *decoder) readField(name string) {
 	case "entityType":
 		d.Entity = d.readString()
 		d.skip = (d.Entity == "apiSessions" || d.Entity == "sessions") && d.timestamp != "" && d.namespace != ""
+	// The final state takes precedence, so it must not be overwritten if it came first.
 	case "initialState":
 		if d.final {
 			d.SkipRecursive()
@@ -293,8 +294,10 @@ func (d *decoder) finish() (Event, error) {
 		e.Time, err = time.Time{}, ErrInvalid
 	}
 	switch {
+	// d.skip means that decoding stopped early because the rest of the line is irrelevant.
 	case d.event == "" && !d.skip && d.namespace == "entityChange":
 		return Event{}, fmt.Errorf("%w: it has no type", ErrInvalid)
+	// Of an irrelevant event, such as a client's session for dialing, only time and controller are kept.
 	case e.Kind == Ignored || d.dialSession:
 		return Event{Time: e.Time, Controller: e.Controller}, nil
 	case err != nil:

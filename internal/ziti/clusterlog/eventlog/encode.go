@@ -12,6 +12,7 @@ func (e *Event) Append(b []byte, legacy bool) []byte {
 	if e.Kind == Ignored || int(e.Kind) >= len(forms) {
 		return b
 	}
+	// forms has the namespace, legacy namespace (before) and event type that OpenZiti writes for each kind.
 	f := forms[e.Kind]
 	if legacy {
 		f.namespace = f.before

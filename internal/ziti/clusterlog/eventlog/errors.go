@@ -50,6 +50,8 @@ func excerpt(line []byte) string {
 	if bytes.Contains(line, []byte(`msg="`)) || bytes.Contains(line, []byte(`"msg":`)) {
 		text = messageText(line)
 	}
+	// The message starts after the preamble, at a panic's prefix, or after a field list ending in "]} ", whichever is
+	// last.
 	text = text[max(len(preamble.FindString(text)), strings.Index(text, panicPrefix), strings.LastIndex(text, "]} ")+1):]
 	text, _, _ = strings.Cut(strings.TrimPrefix(text, "} "), `\n"`) // in docker's files
 	if m := errorField.FindSubmatch(line); m != nil {

@@ -86,6 +86,7 @@ const (
 func (f *File) open(stdin io.Reader) error {
 	raw := stdin
 	f.close = func() {}
+	// file stays or becomes nil if the text is not read straight from a file, because seeking is then impossible.
 	var file *os.File
 	if f.Name != "-" {
 		var err error
@@ -167,6 +168,7 @@ func (f *File) readLine() (event, more bool) {
 		f.finish()
 		return false, false
 	}
+	// A line that is longer than the buffer arrives in chunks; f.line says where in the line this chunk is.
 	f.line = lineInfo{
 		continuation: f.line.hasMore,
 		hasMore:      errors.Is(err, bufio.ErrBufferFull),
@@ -207,6 +209,7 @@ func (f *File) updateResumeOffset() {
 // and as a text log, and queues the events that it finds. A line without any is counted as bad.
 func (f *File) scanLine(line []byte) {
 	switch {
+	// f.table is the CSV format, known once a header line has been seen.
 	case f.table == nil:
 		f.table = parseCSVHeader(line)
 		if f.table != nil {

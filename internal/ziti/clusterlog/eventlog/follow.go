@@ -53,6 +53,7 @@ func (l *Log) addRotated(name string) {
 		return
 	}
 	stem := strings.TrimSuffix(name, filepath.Ext(name))
+	// Replace glob characters in the name by "?", so that each matches just one character.
 	files, _ := filepath.Glob(strings.NewReplacer("*", "?", "[", "?").Replace(stem) + "*")
 	for _, other := range files {
 		if other == name || l.follow.unchanged(other) {
@@ -64,6 +65,7 @@ func (l *Log) addRotated(name string) {
 		}
 		f.close()
 		if _, known := l.follow.Read[f.first]; known {
+			// The call of unchanged above recorded the file's state. Forget that, or addFile would skip the file.
 			delete(l.follow.states, other)
 			l.addFile(other, true)
 		}

@@ -135,6 +135,7 @@ func (l *Log) addFile(name string, fromDir bool) {
 	}
 	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() { // a pipe cannot be read twice
 		f.close()
+		// Keep only the first event's time, which positions the file in the merge.
 		*f = File{Name: name, follow: l.follow, next: Event{Time: f.next.Time}}
 	}
 	l.mergeHeap = append(l.mergeHeap, f)
@@ -219,6 +220,7 @@ func (r *dedupSet) isDuplicate(e *Event) bool {
 	if e.Index == 0 {
 		id = e.Change
 	}
+	// To save memory, only a hash of id, index and kind is stored.
 	change := maphash.String(r.seed, id) + maphash.Comparable(r.seed, e.Index<<2|uint64(e.Kind))
 	if _, known := r.current[change]; known {
 		return true
@@ -226,10 +228,12 @@ func (r *dedupSet) isDuplicate(e *Event) bool {
 	if _, known := r.old[change]; known {
 		return true
 	}
+	// Two generations of hashes bound the memory: when the current one is full, the old one is dropped.
 	if r.current == nil || len(r.current) == recentMax {
 		r.current, r.old = make(map[uint64]struct{}, recentMax), r.current
 	}
 	r.current[change] = struct{}{}
+	// Count changes that arrive after one with a higher index, for a warning about clocks.
 	if e.Index > 0 && e.Index < r.index {
 		r.late++
 	}

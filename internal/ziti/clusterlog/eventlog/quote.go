@@ -71,6 +71,7 @@ func Clean(text string) string {
 // unescape decodes the contents of a CSV or backslash-quoted string. If they are not valid in JSON, it decodes
 // only escaped quotes and backslashes.
 func unescape(text []byte, quote quoting) []byte {
+	// CSV escapes a quote by doubling it.
 	if quote == doubled {
 		return bytes.ReplaceAll(text, []byte(`""`), []byte(`"`))
 	}
@@ -93,6 +94,7 @@ func unescape(text []byte, quote quoting) []byte {
 // any other list, and for one that is too short to be an event.
 func decodeByteArray(list []byte) []byte {
 	const shortest = 60 // of an event
+	// The list must begin with a digit or a space.
 	if len(list) < shortest || list[0] < '0' && list[0] != ' ' || list[0] > '9' {
 		return nil
 	}

@@ -78,6 +78,7 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 	}
 	if begins && f.inProgress() {
 		line = f.stripLinePrefix(line)
+		// A CSV field may span lines, so one that holds no event yet is not taken as truncated.
 		quoted := f.quote == doubled && !bytes.Contains(f.buf, namespace)
 		if f.quote != unquoted && !quoted && bytes.Contains(line, namespace) {
 			f.reset() // the line before this one was cut off
@@ -130,6 +131,7 @@ func (f *scanner) scanOutside() {
 	case bytes.HasPrefix(next, []byte(`""`)), len(next) == 0 && f.begin > 0 && f.buf[f.begin-1] == '"':
 		f.quote = doubled
 	default:
+		// Remember the text before the brace: a log collector may repeat it on the object's further lines.
 		f.prefix = f.prefix[:0]
 		if f.begin < prefixMax {
 			f.prefix = append(f.prefix, f.buf[:f.begin]...)
@@ -208,6 +210,7 @@ func (f *scanner) endString(end int) {
 		f.collectInner()
 		return
 	}
+	// A short string may turn out to be a key, when a colon follows.
 	if len(text) < 64 {
 		f.lastString = string(text)
 	}
@@ -280,6 +283,7 @@ func (f *scanner) reset() {
 			f.lost = append(f.lost, lostEvent{ErrBroken, o.line})
 		}
 	}
+	// No open object was an event, but the text may still hold a fragment of one.
 	if len(f.lost) == before && eventRemnant.Match(f.buf) {
 		f.lost = append(f.lost, lostEvent{ErrBroken, f.line})
 	}
@@ -300,6 +304,7 @@ func (f *scanner) compact() {
 		}
 		f.open = f.open[1:]
 	}
+	// keep is the offset of the first byte that is still needed.
 	keep := f.pos
 	if f.quote != unquoted {
 		keep = f.begin

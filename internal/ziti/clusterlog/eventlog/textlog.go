@@ -63,6 +63,8 @@ func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	s.isZiti = s.isZiti || fromZiti
 	events = s.extractEvents(line)
 	if len(events) == 0 {
+		// This line gives the program's start time. Parsing it sets the clock for later lines, which may have only an
+		// uptime.
 		if bytes.Contains(line, []byte("starting at (")) {
 			s.clock.lineTime(line)
 		}
@@ -71,6 +73,7 @@ func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 	}
 	at := s.clock.lineTime(line)
 	for i := range events {
+		// Spoken marks an event as coming from a text log rather than an event log.
 		events[i].Time, events[i].Spoken = at, true
 	}
 	return events, true
@@ -81,6 +84,7 @@ func (s *textParser) parseLine(line []byte) (events []Event, fromZiti bool) {
 func (s *textParser) joinPretty(line []byte) []byte {
 	part := bytes.TrimSpace(line)
 	begins := len(part) == 1 && part[0] == '{'
+	// s.object holds the lines joined so far. Give up on an object that grows too long.
 	if len(s.object) == 0 && !begins || len(s.object) > objectMax {
 		s.object = s.object[:0]
 		return line
@@ -162,6 +166,7 @@ func (s *textParser) terminatorEvents(line []byte) (events []Event) {
 	}
 	e.Entity = Terminators
 	inLine := func(part []byte) bool { return bytes.Contains(line, part) }
+	// Unless the router's built-in tunneler wrote the line, it does not say which program hosts the service.
 	if e.Kind == TerminatorCreated && !slices.ContainsFunc(tunnelerMarkers, inLine) {
 		t.Host = AnyProgram
 	}
@@ -189,6 +194,7 @@ func fieldValue(line []byte, names ...string) string {
 			}
 			inWord := at > 0 && (rest[at-1] == '_' || unicode.IsLetter(rune(rest[at-1])) || unicode.IsDigit(rune(rest[at-1])))
 			rest = rest[at+len(name):]
+			// f[0] is what comes between name and value, and f[1] has the characters that end the value.
 			for _, f := range fieldSyntaxes {
 				if text, ok := bytes.CutPrefix(rest, []byte(f[0])); ok && !inWord {
 					if end := bytes.IndexAny(text, f[1]); end >= 0 {

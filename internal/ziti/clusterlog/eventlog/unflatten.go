@@ -42,6 +42,7 @@ func unflatten(parts map[string]any) []byte {
 	whole := map[string]any{}
 	for name, value := range parts {
 		name, ok := strings.CutPrefix(name, prefix)
+		// Some log stores wrap every value in a list. Only peers really is one.
 		if list, isList := value.([]any); isList && len(list) == 1 && name != "peers" {
 			value = list[0]
 		}

@@ -50,6 +50,7 @@ func detectWrapping(text []byte) *wrapping {
 	lines := slices.Collect(bytes.Lines(text))
 	w := &wrapping{}
 	if len(lines) > 0 {
+		// A quotation mark such as "> " counts only if every line starts with it.
 		w.mark = quoteMarks.Find(lines[0])
 	}
 	if slices.ContainsFunc(lines, func(line []byte) bool { return !bytes.HasPrefix(line, w.mark) }) {
@@ -71,6 +72,7 @@ func detectWrapping(text []byte) *wrapping {
 		return nil
 	}
 	wrapped, full, others := w.classifyLines(lines)
+	// Wrapping is hard (at a fixed column, even within words) if most wrapped lines fill the width.
 	w.hard = full*2 > wrapped
 	if wrapped <= others*10 {
 		return nil

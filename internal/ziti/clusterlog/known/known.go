@@ -59,6 +59,7 @@ func PatternOf(f *oscillation.Finding) Pattern {
 		Period: Span(f.Period), Length: Span(f.To.Sub(f.From)), Going: f.Going, IDs: "new", Before: f.Before.String(),
 	}
 	switch {
+	// Twins are two processes with one identity. Otherwise IDs says whether the terminator's id is reused.
 	case f.Twins:
 		p.IDs = "twins"
 	case f.IDs == 1:

@@ -146,6 +146,8 @@ func (c *Cause) Versions() string {
 		f := facts.Of(id)
 		text := f.Versions()
 		switch {
+		// Label the versions with the bug's issue if there are several bugs, or else with the program unless it is
+		// ziti.
 		case len(c.Facts) > 1 && f.Issue != "none":
 			text = f.Issue + ": " + text
 		case f.In != "ziti":
@@ -172,6 +174,7 @@ func (m *Message) Left(version string, occurrences func(text string) Said) []Cau
 	var remaining []Cause
 	for _, c := range m.Causes {
 		s := occurrences(m.Text)
+		// Again marks a cause that makes the message repeat; Shown lists other messages that confirm the cause.
 		repeats := c.Again && s.Times >= repeatMin && s.For >= repeatSpan
 		if repeats || slices.ContainsFunc(c.Shown, func(text string) bool { return occurrences(text).Times > 0 }) {
 			remaining = append(remaining, c)

@@ -28,13 +28,14 @@ func NewSearch(texts []string) *Search {
 	return s
 }
 
-// In returns the lowest index, not below from, of a text that line contains, or -1.
-func (s *Search) In(line []byte, from int) int {
+// In searches line for all of s.texts in one pass. It returns the lowest index in s.texts, not below minIndex, of
+// a text that line contains, or -1 if there is none.
+func (s *Search) In(line []byte, minIndex int) int {
 	found := len(s.texts)
 	for i := range len(line) - 3 {
 		// Walk the chain of texts whose first four bytes hash like those at i. n is a text's index plus one.
 		for n := s.first[hash(line[i:])]; n > 0; n = s.next[n-1] {
-			if int(n) <= found && int(n) > from && bytes.HasPrefix(line[i:], []byte(s.texts[n-1])) {
+			if int(n) <= found && int(n) > minIndex && bytes.HasPrefix(line[i:], []byte(s.texts[n-1])) {
 				found = int(n) - 1
 			}
 		}

@@ -91,6 +91,7 @@ func (m *Monitor) Tick() {
 // notices sorted by name. m.lock must be held.
 func (m *Monitor) evaluate(now time.Time) {
 	since := m.evaluatedAt.Add(-evaluateEvery) // clocks differ, so events may come late
+	// Time went backwards, so consider all oscillations rather than only recent ones.
 	if now.Before(m.evaluatedAt) {
 		since = time.Time{}
 	}
@@ -117,6 +118,7 @@ func (m *Monitor) evaluate(now time.Time) {
 		if hasEnded(&f, now) {
 			delete(m.alarms, a)
 			f.Going = false
+			// Rest marks the notice of a cleared alarm.
 			notices = append(notices, Notice{At: now, Rest: true, Finding: f})
 		}
 	}

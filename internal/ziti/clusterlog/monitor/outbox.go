@@ -96,11 +96,13 @@ func (t *Outbox) Save(m *Monitor, read map[uint64]int64) {
 			cli.Terminate(cli.ClosedPipe)
 		}
 		if writeErr != nil {
+			// Keep the unwritten part of the line for the retry.
 			t.trimFirst(line[n:])
 			err = writeErr
 			break
 		}
 		io.WriteString(marks, printedMark)
+		// Nothing is left of the line, so drop it from the pending ones.
 		t.trimFirst("")
 	}
 	t.warn(err)

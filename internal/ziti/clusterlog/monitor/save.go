@@ -65,6 +65,7 @@ func (m *Monitor) Load(text []byte) (read map[uint64]int64, pending []string, er
 	for i := range s.Findings {
 		m.alarms[s.Alarms[i]] = m.detector.Dated(s.Findings[i])
 	}
+	// Where the detector still has the finding of a restored alarm, prefer that up-to-date version.
 	current := []iter.Seq[oscillation.Finding]{m.detector.Oscillating(time.Time{}), m.detector.Wrong(m.detector.To)}
 	for _, findings := range current {
 		for f := range findings {

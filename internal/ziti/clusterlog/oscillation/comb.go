@@ -12,31 +12,32 @@ type Comb struct {
 
 const combParts = 128
 
-// add adds the outage between from and to to the histogram, spread over the time buckets that it overlaps. Part is
-// the length of a bucket, and Dark holds the outage time in each. Buckets are widened first if the outage would
-// not fit.
-func (c *Comb) add(from, to time.Time) {
+// add records an outage from start to end in the histogram, spread over the time buckets that the outage overlaps.
+// c.Part is the length of a bucket (0 before the first call), and c.Dark holds the outage time in each. Buckets
+// are widened first if the outage would not fit.
+func (c *Comb) add(start, end time.Time) {
 	if c.Part == 0 {
-		c.Start, c.Part = from, time.Millisecond
+		c.Start, c.Part = start, time.Millisecond
 	}
-	for to.Sub(c.Start) >= combParts*c.Part {
+	for end.Sub(c.Start) >= combParts*c.Part {
 		c.widen()
 	}
-	for from.Before(to) {
-		i := max(0, int(from.Sub(c.Start)/c.Part))
+	for start.Before(end) {
+		i := max(0, int(start.Sub(c.Start)/c.Part))
 		for i >= len(c.Dark) {
 			c.Dark = append(c.Dark, 0)
 		}
 		until := c.Start.Add(time.Duration(i+1) * c.Part)
-		if until.After(to) {
-			until = to
+		if until.After(end) {
+			until = end
 		}
-		c.Dark[i] += until.Sub(from)
-		from = until
+		c.Dark[i] += until.Sub(start)
+		start = until
 	}
 }
 
-// widen doubles the bucket length by merging adjacent buckets.
+// widen lets the histogram cover twice as much time, by merging adjacent buckets. c.Dark holds the outage time in
+// each bucket, and c.Part is the length of a bucket.
 func (c *Comb) widen() {
 	n := (len(c.Dark) + 1) / 2
 	for i := range n {

@@ -90,6 +90,7 @@ func (j *Detector) Add(e *eventlog.Event) {
 	}
 	j.Leaders.observe(e)
 	j.Hosts.observe(e)
+	// j.Seen records which kinds of events the log has, which limits what can be concluded from it.
 	j.Seen.Changes = j.Seen.Changes || e.Replicated()
 	j.Seen.Spoken = j.Seen.Spoken || e.Spoken
 	switch e.Kind {
@@ -144,6 +145,7 @@ func (j *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 	if j.Seen.Terminators || e.Spoken && j.Seen.Events {
 		return
 	}
+	// j.Rows holds the existing terminators by id.
 	if r := j.Rows[e.ID]; r != nil && e.Spoken { // other programs use the service's name, or omit it
 		t := &e.Terminator
 		t.Service, t.Router, t.Host = r.Place.Service, r.Place.Router, r.Place.Host
@@ -159,6 +161,7 @@ func (j *Detector) applySecondary(e *eventlog.Event, kind eventlog.Kind) {
 // routerEvent records that a router connected to a controller or disconnected. Either can explain a later cycle.
 func (j *Detector) routerEvent(router string, e *eventlog.Event) {
 	j.Seen.Routers = true
+	// About holds, for each entity, the latest events that may explain a change of its terminators.
 	a := j.Outside.About[router]
 	if a == nil { // it has no terminators yet
 		a = &entityEvents{}
@@ -228,6 +231,7 @@ func (j *Detector) evictIdlePlaces() {
 	before := j.Outside.About
 	j.Outside.About = map[string]*entityEvents{}
 	for at, p := range j.Places {
+		// p.Rows is the number of terminators there, and j.To the time of the newest event.
 		if p.Rows == 0 && j.To.Sub(p.LastSeen) > forgetAfter {
 			j.closeSeries(p)
 			delete(j.Places, at)
@@ -299,9 +303,11 @@ func (j *Detector) onDelete(p *placeState, e *eventlog.Event) {
 		if i := p.indexOfID(e.ID); i >= 0 { // another controller said so already
 			return
 		}
+		// The terminator was created before the log began. Count it now, to balance the decrement below.
 		deleted = &terminator{Place: p.Place}
 		p.Rows++
 	}
+	// false means that the problem is no longer going on: this delete ends it.
 	j.addFindingIf(j.checkOrphan(p, deleted, e.Time, false))
 	j.addFindingIf(j.checkForeignDelete(p, e))
 	j.Seen.Deletes++

@@ -94,6 +94,8 @@ func (j *Detector) addFinding(f Finding) {
 func (j *Detector) Oscillating(since time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		for _, p := range j.Places {
+			// p.Spin is a terminator's current series of delete-and-create cycles; Proven means that it counts as an
+			// oscillation.
 			if p.Spin == nil || !p.Spin.Proven || p.Spin.To.Before(since) {
 				continue
 			}
@@ -111,6 +113,7 @@ func (j *Detector) findingFor(p *placeState, r *series) Finding {
 	f := Finding{
 		layout: j.Layout(), Place: p.Place, Names: p.Names, From: r.From, To: r.To, Turns: r.Turns, Creates: r.Creates,
 		Period: cmp.Or(r.Periods.median(), r.mean()), Dark: r.Dark, // a log may have whole seconds
+		// The series is still going on if the log ends within two mean periods of its last cycle.
 		Going: j.To.Sub(r.To) <= 2*r.mean(), IDs: len(r.IDs), Twins: r.showsTwins(),
 		Deletes: map[Deleter]uint64{}, Causes: map[CauseKind]uint64{}, Before: r.Before, Who: r.Who, Comb: r.Comb,
 		Version: j.Hosts.Version,
@@ -125,6 +128,7 @@ func (j *Detector) findingFor(p *placeState, r *series) Finding {
 			f.Causes[CauseKind(kind)] = n
 		}
 	}
+	// If two routers share one identity (Twins), list the machines that they connect from.
 	if machines := j.Outside.About[p.Router].Machines; f.Twins && len(machines) > 1 {
 		f.Machines = slices.Sorted(slices.Values(machines))
 	}
@@ -155,6 +159,7 @@ const manualCycleMin = 2 * time.Second
 // (f.Twins). Text logs never show edits.
 func (j *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
 	f.Hidden = omittedKinds(j.Seen.Edits && !fromTextLog, j.Seen.Routers)
+	// If host and router differ, an application hosts the service through an SDK.
 	if by := f.mainDeleter(); f.Host != f.Router && (by == ByRouter || by == ByHost) {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
 	}
@@ -186,12 +191,14 @@ func (r *series) showsTwins() bool {
 	return r.Denied >= denialsToProve
 }
 
-// Findings marks the end of the log, closes all open series and returns the findings, worst first.
+// Findings marks the end of the log and returns all findings, worst first. It first closes each series of
+// delete-and-create cycles that is still open, which may add findings.
 func (j *Detector) Findings() []Finding {
 	for _, p := range j.Places {
 		j.closeSeries(p)
 	}
 	j.ended = true
+	// Add the terminators that are still missing or orphaned at the end of the log.
 	for f := range j.Wrong(j.To) {
 		j.addFinding(f)
 	}
@@ -248,6 +255,7 @@ func (j *Detector) Status() verdict.Status {
 			status = verdict.Unknown
 		}
 	}
+	// The log ends with diagnostic messages that hint at a missing terminator.
 	if j.Doubted() {
 		return verdict.Unknown
 	}

@@ -55,6 +55,7 @@ func (h *hostState) observe(e *eventlog.Event) {
 	case eventlog.HostOffline:
 		h.Seen = true
 		setBounded(h.Offline, e.ID, e.Time)
+	// A client reached the service, so earlier failed dials no longer count.
 	case eventlog.CircuitCreated:
 		delete(h.Refused, service)
 	case eventlog.TerminatorOnline:
@@ -71,6 +72,7 @@ func (h *hostState) observe(e *eventlog.Event) {
 		if e.SDK != "" {
 			setBounded(h.SDK, e.ID, e.SDK)
 		}
+	// If the deleted entity is a service, its failed dials no longer matter.
 	case eventlog.Deleted:
 		delete(h.Refused, e.ID)
 	}
@@ -167,6 +169,7 @@ func (j *Detector) viewAt(now time.Time) *clusterView {
 		s.hosted[Place{Service: r.Place.Service, Host: r.Place.Host}]++
 	}
 	for _, p := range j.Places {
+		// p has no terminator left (Rows), and its last gap is the latest delete that no create has followed.
 		if n := len(p.Gaps); n > 0 && p.Rows == 0 {
 			s.deletes[slotOf(p, &p.Gaps[n-1])]++
 		}
@@ -178,6 +181,7 @@ func (j *Detector) viewAt(now time.Time) *clusterView {
 // host or move to another router explains that. p is the state of its service, router and host. If the log cannot
 // settle the matter, the verdict is unknown and Hidden says what the log lacks.
 func (j *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Finding, found bool) {
+	// sdk is set if an application hosts the service, rather than the router itself.
 	sdk := p.Host != p.Router
 	since := g.At.Add(-missingMax)
 	if !sdk { // a router may learn late of an edit
@@ -202,6 +206,7 @@ func (j *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Fi
 	if g.Spoken && f.Refused == 0 && !f.Inspected() { // a delete in a text log alone proves too little
 		return f, false
 	}
+	// Deletes at the same router in this and the two adjacent time slots count as one burst.
 	slot := slotOf(p, g)
 	next, prev := slot, slot
 	next.slot++
@@ -239,6 +244,7 @@ func (j *Detector) yieldUnserved(s *clusterView, reported map[string]bool, yield
 		if cause == noneOnline {
 			j.addOfflineRouters(&f, a.Controller)
 		}
+		// The attempts come from a text log and are old, so the service may have recovered unseen.
 		if a.Spoken && s.now.Sub(a.To) > hostMax {
 			f.Hidden = []string{"whether it has got one since then"}
 			f.markUnknown()

@@ -47,6 +47,7 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 		l.updateQuiet(e.Time)
 		l.endSilence(e.Time)
 		l.Now, l.Since = leader, e.Time
+		// The new leader has logged nothing lately, even allowing for clock skew (clocksMax).
 		if e.Time.Sub(l.Heard[leader]) > clocksMax {
 			l.Silent = e.Time
 		}
@@ -110,6 +111,7 @@ func (j *Detector) Quiet() Blind {
 // Missing returns an interval for each controller that led while its log is missing, oldest first.
 func (j *Detector) Missing() []Blind {
 	last := j.Leaders
+	// last is a copy, and gets its own map, so that closing the open interval below does not change the detector.
 	last.Blind = map[string]Blind{}
 	for id, b := range j.Leaders.Blind {
 		last.Blind[id] = b

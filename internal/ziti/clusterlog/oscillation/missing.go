@@ -43,6 +43,8 @@ func (j *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 			continue
 		}
 		if connected.After(old.Created) || sdk {
+			// An SDK host may run several listeners on purpose, so it is doubtful unless the host has come back online
+			// since.
 			old.Orphaned, old.Doubtful = e.Time, sdk && !j.Hosts.Back[p.Host].After(old.Created)
 		}
 	}
@@ -117,6 +119,7 @@ func (j *Detector) Wrong(now time.Time) iter.Seq[Finding] {
 	return func(yield func(Finding) bool) {
 		s, reported := j.viewAt(now), map[string]bool{}
 		for _, p := range j.Places {
+			// Each gap is a deleted terminator that has not been replaced.
 			for i := range p.Gaps {
 				g := &p.Gaps[i]
 				// After an edit the router may no longer host the service, and the operator deleted what was left.

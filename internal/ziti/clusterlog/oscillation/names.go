@@ -41,6 +41,7 @@ func (j *Detector) Name(list []byte) error {
 func (j *Detector) loadTableNames(list string) (found bool) {
 	for line := range strings.Lines(list) {
 		cells := strings.FieldsFunc(line, func(r rune) bool { return r == '│' || r == '|' })
+		// A line of a table starts with a vertical bar.
 		if len(cells) < 2 || !strings.ContainsAny(line[:min(len(line), 4)], "│|") {
 			continue
 		}

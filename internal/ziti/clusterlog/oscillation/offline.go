@@ -31,6 +31,7 @@ func (j *Detector) updateConnection(router string, events *entityEvents, e *even
 		return
 	}
 	for _, p := range j.Places {
+		// p.Rows is the number of terminators that the service has at this router.
 		if p.Router == router && p.Rows > 0 {
 			j.Hosts.clearRefusals(p.Service, e.Controller)
 		}
@@ -71,6 +72,7 @@ func (j *Detector) addOfflineRouters(f *Finding, asked string) {
 		if since.After(last) {
 			last = since
 		}
+		// The router is connected to another controller, so the report must name the one that clients asked.
 		if elsewhere {
 			f.Asked = cmp.Or(j.Names[asked], asked)
 		}

@@ -118,7 +118,9 @@ func (r *series) add(cyc cycle) *series {
 	r.To, r.Last = cyc.Back, cyc
 	r.By[cyc.Gap.By]++
 	r.Causes[cyc.Why.Kind]++
+	// Dark is the time without any terminator, and Comb (below) is its histogram over time.
 	r.Dark += cyc.Dark
+	// The router denied knowing the terminator and yet created it again: a sign of two processes with one identity.
 	if cyc.Denied {
 		r.Denied++
 	}
@@ -168,6 +170,7 @@ func (s *sample) add(d time.Duration) {
 		s.Skip--
 		return
 	}
+	// The sample is full: drop every second duration, and keep half as many from now on.
 	if len(s.Kept) == sampleSize {
 		for i := range sampleSize / 2 {
 			s.Kept[i] = s.Kept[2*i]

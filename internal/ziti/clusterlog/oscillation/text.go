@@ -10,7 +10,8 @@ import (
 	"gyre/checker/verdict"
 )
 
-// String names the place: "svc1 at er1", or "web of host7 at er1" if an SDK hosts the service.
+// String says where a terminator is, by service, host and router: "svc1 at er1" if the router hosts the service
+// itself, or "web of host7 at er1" if an SDK does. Unknown parts are left out.
 func (p Place) String() string {
 	switch {
 	case p.Router == "" && p.Host == "":
@@ -26,6 +27,7 @@ func (p Place) String() string {
 
 // Text says what happened, how often, since when and why. Times are in UTC.
 func (f *Finding) Text() string {
+	// NoSpin is the property that no terminator is created and deleted over and over.
 	if f.Verdict.Property != NoSpin {
 		return f.nonSpinText()
 	}
@@ -42,10 +44,12 @@ func (f *Finding) Text() string {
 		return text + ", by two processes with one identity, which connect from " + strings.Join(f.Machines, " and ")
 	case f.Twins:
 		return text + ", by two processes with one identity"
+	// Hidden lists possible causes that the log would not show.
 	case f.Oscillates() && f.Hidden != nil:
 		return text + ", " + f.deleterText() + ", too fast for an external cause"
 	case f.Oscillates():
 		return text + ", " + f.deleterText() + ", and nobody changed anything"
+	// Causes[Nothing] counts the cycles that no event explains.
 	case f.Verdict.Status == verdict.Holds && f.Causes[Nothing] > 0:
 		return text + ", " + f.deleterText() + ", and the log has no reason; too few times to call it an oscillation"
 	case f.Causes[Nothing] > 0:
@@ -105,6 +109,7 @@ func (f *Finding) causesText() string {
 	var list []string
 	for _, kind := range kinds {
 		n, words := f.Causes[kind], causeWords[kind]
+		// words holds the singular and the plural.
 		list = append(list, fmt.Sprintf("%d %s", n, words[min(n, 2)-1]))
 	}
 	text := "after " + strings.Join(list, ", ")

@@ -11,6 +11,7 @@ func (f *Finding) nonSpinText() string {
 	from, to, length := f.From.Format(f.layout), f.To.Format(f.layout), formatDuration(f.To.Sub(f.From))
 	who := cmp.Or(f.Who, "an operator")
 	switch {
+	// OwnDelete is the property that a router deletes only its own terminators.
 	case f.Verdict.Property == OwnDelete:
 		return fmt.Sprintf("deleted at %s by %s, which is another router", from, f.Who)
 	case f.Failure == BindRefused:
@@ -23,6 +24,7 @@ func (f *Finding) nonSpinText() string {
 		return f.missingText(from, who)
 	case f.Verdict.Property == NoMissing:
 		return fmt.Sprintf("no terminator for %s until %s, because %s had deleted it", length, to, who)
+	// What remains are orphaned terminators. Going means that the problem lasts until the end of the log.
 	case f.Going:
 		return fmt.Sprintf("an old terminator is left beside the new one of %s", from) + f.omissionsText()
 	default:
@@ -38,6 +40,7 @@ func (f *Finding) missingText(from, who string) string {
 		by = [...]string{ByRouter: "its router", ByHost: "its program or its router", ByController: "a controller",
 			ByUnknown: "somebody"}[f.mainDeleter()]
 	}
+	// The router hosts the service itself.
 	if f.Host == f.Router {
 		back = "the router has not created it again"
 	}
@@ -62,6 +65,7 @@ func (f *Finding) offlineText(since string) string {
 	if len(f.Away) == 1 {
 		is = "is"
 	}
+	// Asked names the controller that clients used. It is set only if a router is still connected to another one.
 	if f.Asked != "" {
 		return fmt.Sprintf("its terminators exist, but %s %s not connected to %s since %s", routers, is, f.Asked, since)
 	}

@@ -49,11 +49,14 @@ func (l *Log) search() (*Result, error) {
 		triggers = append(triggers, fmt.Sprintf("break %s<->ctl%d", router, i+1))
 	}
 	triggers = append(triggers, "restart "+router)
+	// The finding is a fast create-and-delete loop, whose period depends on the latency to the leader. Start with a
+	// short latency, which tuneLatency refines.
 	if d.spins() && l.finding.Period < time.Second {
 		d.leaderLatency = latencyFar / timesFarther
 	}
 	var first *Result
 	for _, a := range l.releases() {
+		// This is the second release, the known bug's. Name that bug in the scenario's comment.
 		if first != nil {
 			bug, _ := known.Nearest(l.finding)
 			d.bug = bug.Name
@@ -114,9 +117,11 @@ func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
 		return sim.Duration(d.log.finding.Period.Microseconds()) - r.verdict().Period
 	}
 	for range tries {
+		// 0 means that the scenario sets no latency, so there is nothing to tune.
 		if d.leaderLatency == 0 {
 			break
 		}
+		// Round down to 100 µs, to keep the scenario readable.
 		d.leaderLatency = max(d.leaderLatency+periodError(best)/trips, sim.Millisecond) / 100 * 100
 		r, err := d.run(a)
 		if err != nil {

@@ -44,6 +44,7 @@ func (d *draft) text() string {
 		b.WriteString(d.serviceLines(service))
 	}
 	b.WriteString("seed 1\n")
+	// If a latency was chosen, put the leader close to the routers and the other controllers far away.
 	if d.leaderLatency > 0 && len(l.controllers) > 1 {
 		fmt.Fprintf(&b, "link controllers<->routers latency=%s\n", max(timesFarther*d.leaderLatency, latencyFar))
 		fmt.Fprintf(&b, "link %s<->routers latency=%s\n", d.nodeName(l.leaderAtOnset()), d.leaderLatency)
@@ -123,6 +124,7 @@ func (d *draft) timeline() []step {
 	if l.first.After(begin) {
 		begin = l.first
 	}
+	// since converts a time of the log to scenario time. Nothing may come before the election at 1 s.
 	since := func(t time.Time) sim.Duration {
 		return max(sim.Duration(t.Sub(begin).Milliseconds())*sim.Millisecond, 2*sim.Second)
 	}
