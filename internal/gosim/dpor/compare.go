@@ -19,6 +19,7 @@ func CrossCheck(run Runner, maxRuns int) (distinct int, finished bool, err error
 	if err != nil {
 		return 0, false, err
 	}
+	// Both maps hold one schedule for each class of equivalent interleavings.
 	byBound, err := collectClasses(newBoundedSearch(math.MaxInt), run, maxRuns)
 	finished = err == nil
 	if !finished && !errors.Is(err, ErrTooMany) {

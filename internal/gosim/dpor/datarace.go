@@ -47,10 +47,12 @@ func (t Access) words(yield func(address uint64, bytes uint8) bool) {
 // race of a run is reported.
 func (hb *happensBefore) checkDataRace(th *thread, access Access) {
 	for word, bytes := range access.words {
+		// Reads and Writes, the two lowest Ops, are the atomic accesses to a variable.
 		u := memoryUse{
 			thread: th.index, bytes: bytes, writes: access.isWrite(), atomic: access.Op <= Writes,
 			epoch: th.syncClock.get(th.index), pc: access.PC,
 		}
+		// same becomes the index of the earlier use that u replaces, if there is one.
 		uses, same := hb.uses[word], -1
 		for i, earlier := range uses {
 			conflicts := earlier.bytes&u.bytes != 0 && (earlier.writes || u.writes) && !(earlier.atomic && u.atomic)
@@ -83,6 +85,7 @@ func SameBehavior(a, b *Run) bool {
 func (p *Point) signature() (kinds []uint64) {
 	var places []uint64
 	for _, t := range p.Accesses {
+		// Only plain reads and writes have a program counter.
 		if t.PC == 0 {
 			kinds = append(kinds, uint64(t.Op))
 		} else {
@@ -100,6 +103,7 @@ type WrittenMemory map[uint64]uint8
 // Add adds the bytes that r wrote at addresses less than below. It reports whether r read a byte that an earlier
 // run had written, without writing it first.
 func (m WrittenMemory) Add(r *Run, below uint64) (read bool) {
+	// own holds the bytes that r itself has written so far.
 	own := WrittenMemory{}
 	for i := range r.Points {
 		for _, t := range r.Points[i].Accesses {
@@ -107,6 +111,7 @@ func (m WrittenMemory) Add(r *Run, below uint64) (read bool) {
 				continue
 			}
 			for word, bytes := range t.words {
+				// Everything but a plain write may read: an atomic write can be a swap or an addition.
 				read = read || t.Op != WritesPlain && m[word]&bytes&^own[word] != 0
 				if t.isWrite() {
 					own[word] |= bytes

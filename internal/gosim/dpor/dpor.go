@@ -68,6 +68,9 @@ func (d *dporSearch) runNext(run Runner) (*Run, []Switch, error) {
 // extendPath pushes a node for each point of a run beyond the current path, and computes its sleep set. All cases of a
 // select go into the backtrack set. It stops at the first point whose default choice is asleep, because the rest of the
 // run is equivalent to one that is explored elsewhere. It returns the index of that point, or the number of points.
+//
+// A choice is asleep if running it here would only repeat an explored interleaving. The backtrack set holds the
+// choices that the search must still try.
 func (d *dporSearch) extendPath(hb *happensBefore) int {
 	points := hb.run.Points
 	for i := len(d.path); i < len(points); i++ {
@@ -78,6 +81,7 @@ func (d *dporSearch) extendPath(hb *happensBefore) int {
 			for k := range n.backtrack {
 				n.backtrack[k] = true
 			}
+			// This run has taken choice 0, the default.
 			n.done[0] = true
 			continue
 		}
@@ -131,6 +135,7 @@ func (d *dporSearch) inSleepSet(hb *happensBefore, point, choice int) bool {
 		return false
 	}
 	accesses := hb.steps[hb.stepOfPoint[point]+next].accesses
+	// Walk back through the earlier steps, for as long as the next step of g commutes with them.
 	for s := hb.stepOfPoint[point] - 1; s >= 0; s-- {
 		n := d.path[hb.steps[s].point]
 		if hb.steps[s].goroutine == g || dependent(hb.steps[s].accesses, accesses, g) {
@@ -154,6 +159,7 @@ func initials(hb *happensBefore, r race) (goroutines []uint32) {
 	firstStep := map[int]int{} // the first step in v of each thread
 	for i := r.earlier + 1; i <= r.later; i++ {
 		s := &hb.steps[i]
+		// clock.get(t) > s means that step s of thread t happens before the clock's event.
 		afterEarlier := i < r.later && s.clock.get(earlierThread) > r.earlier
 		if afterEarlier && r.laterClock.get(s.thread) > i {
 			return nil

@@ -110,6 +110,7 @@ func analyze(r *Run) *happensBefore {
 		}
 		hb.stepOfPoint = append(hb.stepOfPoint, len(hb.steps)-1)
 		s := &hb.steps[len(hb.steps)-1]
+		// Grow the thread's clock to include its own component, and set that to the current step.
 		th.clock.join(make(vectorClock, th.index+1))
 		th.clock[th.index] = int32(len(hb.steps))
 		for _, access := range p.Accesses {
@@ -121,6 +122,7 @@ func analyze(r *Run) *happensBefore {
 		s.clock = slices.Clone(th.clock)
 	}
 	hb.class = hb.accessHashSum
+	// A failing run never shares its class with a passing one.
 	if r.Failed {
 		hb.class++
 	}
@@ -131,6 +133,8 @@ func analyze(r *Run) *happensBefore {
 // addPendingRaces finds the races of operations that were still disabled when the run ended, as in a deadlock. A
 // goroutine that never got its mutex could have taken it before the holder did, so each such operation gets a
 // final step of its own.
+//
+// An operation is disabled while it would block.
 func (hb *happensBefore) addPendingRaces() {
 	for i := range hb.steps {
 		g := hb.steps[i].goroutine
@@ -161,6 +165,7 @@ func (hb *happensBefore) stateHash(p *Point) uint64 {
 	if p.Kind == SelectPoint {
 		h = mix(h ^ hb.thread(p.Goroutine).name)
 	}
+	// At a select the choices are cases and not goroutines, so they are left out.
 	for _, g := range p.Choices {
 		if p.Kind != SelectPoint {
 			h = mix(h ^ hb.thread(g).name)
@@ -184,6 +189,7 @@ func (hb *happensBefore) addAccess(th *thread, a Access) {
 		return
 	case Starts, Wakes:
 		other := hb.thread(uint32(a.Object))
+		// Give a new goroutine a name that is the same in equivalent runs. N is 1 if a timer started it.
 		if a.Op == Starts && a.N == 1 {
 			hb.timerStarts++
 			other.name = mix(hb.timeAdvances<<32 | hb.timerStarts)
@@ -210,6 +216,7 @@ func (hb *happensBefore) addAccess(th *thread, a Access) {
 		hb.checkDataRace(th, a)
 		return
 	}
+	// Note any use of a socket, because it makes the search incomplete.
 	hb.Sockets = hb.Sockets || a.Op == Writes && a.N == Socket
 	hb.findRaces(th, a)
 	hb.addSyncAccess(th, a)
@@ -221,6 +228,7 @@ func (hb *happensBefore) addAccess(th *thread, a Access) {
 // equivalent runs.
 func (hb *happensBefore) addSyncAccess(th *thread, t Access) {
 	o, currentStep := hb.object(t.Object), len(hb.steps)-1
+	// previous is the index of this thread's last access of the same kind, which t replaces, or -1.
 	previous := slices.IndexFunc(o.last, func(a pastAccess) bool { return a.thread == th.index && a.Op == t.Op })
 	predecessors := uint64(0)
 	for op := range numOps {
@@ -263,6 +271,7 @@ func (hb *happensBefore) object(address uint64) *object {
 func (hb *happensBefore) findRaces(th *thread, t Access) {
 	o := hb.object(t.Object)
 	candidates := o.last
+	// A Lock also competes with each TryLock that may have acquired the mutex.
 	if t.Op == Locks {
 		candidates = append(slices.Clip(candidates), o.tryLocks...)
 	}
@@ -272,6 +281,7 @@ func (hb *happensBefore) findRaces(th *thread, t Access) {
 		}
 		if reversible(a.Access, t) {
 			hb.races = append(hb.races, race{a.step, len(hb.steps) - 1, slices.Clone(th.clock)})
+			// Note the races that make the search incomplete: on files, and of a WaitGroup's Add.
 			hb.Files = hb.Files || t.Op <= Writes && t.N == File
 			hb.WaitGroupReused = hb.WaitGroupReused || t.Op == Adds
 		}
@@ -293,6 +303,7 @@ func (o *object) record(i int, a pastAccess) {
 	case a.Op == Unlocks:
 		o.locked = false
 	case a.Op == Writes && !o.locked:
+		// A TryLock is recorded as a write. On an unlocked mutex it may have acquired the lock.
 		o.tryLocks = append(o.tryLocks, a)
 	}
 	if i >= 0 {
@@ -310,6 +321,7 @@ func dependent(earlier, later []Access, g uint32) bool {
 			return true
 		}
 		for _, y := range later {
+			// From Starts on, the Ops do not refer to a shared object.
 			if x.Object == y.Object && x.Op < Starts && y.Op < Starts && !independent(x, y) {
 				return true
 			}

@@ -40,6 +40,9 @@ type strategy interface {
 //  4. DPOR again, from where it stopped.
 //
 // A data race ends the search after the first phase, because the reduction is unsound for a test that has one.
+//
+// A switch is a scheduling choice other than the default. DPOR (dynamic partial-order reduction) skips schedules that
+// only reorder independent operations.
 func Search(run Runner, outOfTime func() bool) (*Result, error) {
 	s := &searcher{Result: Result{Bound: -1}, run: run, outOfTime: outOfTime, classes: map[uint64]bool{}}
 	unpruned, bounded, unbounded := newBoundedSearch(1), newBoundedSearch(preemptionBound), &dporSearch{}
@@ -93,10 +96,12 @@ func (s *searcher) runPhase(st strategy, phaseDone func() bool) bool {
 			s.err = err
 			return false
 		case run == nil:
+			// No schedule is left. That completes the search, unless a bound cut some off.
 			s.Complete = !isBounded || !bounded.truncated
 			return !s.Complete
 		}
 		s.addRun(run)
+		// Record up to how many switches all schedules have run, and the progress at the next depth.
 		if isBounded && bounded.completedDepth() >= s.Bound {
 			s.Bound, s.NextPercent = bounded.completedDepth(), 100*bounded.done/len(bounded.current)%100
 		}

@@ -23,6 +23,8 @@ type Run struct {
 func (b *SharedMem) AttachBatch(c *exec.Cmd, configs []RunConfig) {
 	b.Attach(c, configs[0])
 	b.set(offRuns, uint64(len(configs)))
+	// Each run has six 64-bit words: seed, preemption probability (scaled by 2^32), modes, start time, and two
+	// results.
 	for i, o := range configs {
 		at := offList + runSize*i
 		b.set(at, o.Seed)

@@ -35,7 +35,10 @@ func (s Switch) Selects() bool { return s.Next&caseBit != 0 }
 
 // StartRunner starts c, which must run a test any number of times, and waits until it asks for its first schedule.
 // config has the seed and the modes of all runs.
+//
+// The Runner lets a search run the test under one schedule after another, all in one process.
 func (b *SharedMem) StartRunner(c *exec.Cmd, config RunConfig) (*Runner, error) {
+	// The two processes pass control back and forth over this socket pair.
 	gate, childEnd, err := newHandoffPair()
 	if err != nil {
 		return nil, err
@@ -44,7 +47,9 @@ func (b *SharedMem) StartRunner(c *exec.Cmd, config RunConfig) (*Runner, error) 
 	config.Replay = true
 	b.Attach(c, config)
 	c.ExtraFiles = append(c.ExtraFiles, childEnd)
+	// Tell the child the descriptor of its end. Extra files are numbered from 3.
 	b.set(offDriverFD, uint64(2+len(c.ExtraFiles)))
+	// The number of runs is unlimited in practice.
 	b.set(offRuns, 1<<40)
 	if err := c.Start(); err != nil {
 		gate.close()
@@ -108,10 +113,12 @@ func parseEventLog(log []byte, schedule []dpor.Switch) (r dpor.Run) {
 	for _, s := range schedule {
 		chosen[[2]uint32{s.Goroutine, s.Operation}] = s.Next
 	}
+	// The log consists of 32-bit words. An event's first word has its type in the low byte and its kind above.
 	for at, end := 0, len(log)/4; at < end; {
 		kind := word(at) >> 8
 		switch word(at) & typeMask {
 		case choice:
+			// The goroutine and its operation count follow, then the alternatives, ended by 0.
 			p := dpor.Point{Kind: dpor.Kind(kind)}
 			if at+3 > end {
 				return r
@@ -129,6 +136,7 @@ func parseEventLog(log []byte, schedule []dpor.Switch) (r dpor.Run) {
 			}
 			r.Points = append(r.Points, p)
 		case access:
+			// N follows, then the object and the program counter in two words each.
 			const disabled = 1 << 7
 			if at+accessWords > end {
 				return r

@@ -57,6 +57,8 @@ func (d *JoinListener) Claim(pid int) {
 // Admit creates the Wire for a waiting process and configures its run, starting at the virtual time now with a
 // wall clock that is off by skew. The process stays blocked until Wire.Enter sends it the paths of the two shared
 // memory files.
+//
+// A Wire is the shared memory and socket through which the simulator talks to one process.
 func (d *JoinListener) Admit(
 	pid int, b *SharedMem, config RunConfig, now time.Time, skew time.Duration,
 ) (*Wire, error) {
@@ -69,6 +71,7 @@ func (d *JoinListener) Admit(
 	b.configure(config)
 	w.set(wireNow, uint64(now.UnixNano()))
 	w.set(wireSkew, uint64(skew))
+	// The process has not inherited the files, so it must open them through /proc.
 	for _, f := range []*os.File{b.file, file} {
 		var path [64]byte
 		copy(path[:], fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), f.Fd()))

@@ -115,6 +115,7 @@ func Write(dir string) (string, error) {
 	if env[2] != "linux" || env[3] != "amd64" && env[3] != "arm64" {
 		return "", fmt.Errorf("real programs can be simulated on linux/amd64 and linux/arm64, not on %s/%s", env[2], env[3])
 	}
+	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
 	if strings.HasPrefix(goroot, env[4]+string(filepath.Separator)) {
 		if goroot, err = linkToolchain(dir, goroot); err != nil {
 			return "", err
@@ -157,6 +158,9 @@ type file struct{ name, text string }
 
 // patchedFiles returns the files of goroot with the edits applied, followed by the new files from _std with the
 // revision filled in. The error lists every edit that does not apply.
+//
+// The directory _std is embedded in this package. The revision is a hash by which CheckBinary recognises programs
+// built with it.
 func patchedFiles(goroot string) ([]file, error) {
 	var files []file
 	var errs []error
@@ -232,6 +236,7 @@ func fileContains(file, needle string) (bool, error) {
 		case err != nil:
 			return false, err
 		}
+		// Keep the end of this chunk, in case needle straddles two chunks.
 		kept = copy(chunk, text[max(0, len(text)-len(needle)):])
 	}
 }

@@ -14,6 +14,7 @@ import (
 func TreeState(pid int) (text string, busy bool) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, after, ok := bytes.Cut(stat, []byte(") ")) // skip the command name, which may contain spaces
+	// after[0] is the state: Z zombie, X dead, R running, D waiting for the disk.
 	if err != nil || !ok || after[0] == 'Z' || after[0] == 'X' {
 		return "", false
 	}

@@ -219,12 +219,14 @@ func (b *SharedMem) Attach(c *exec.Cmd, o RunConfig) {
 func (b *SharedMem) configure(config RunConfig) {
 	clear(b.mem[:offList])
 	b.set(offSeed, config.Seed)
+	// The probability is stored as a fraction of 2^32.
 	b.set(offPreemptProb, uint64(config.PreemptProb*(1<<32)))
 	b.set(offModes, uint64(config.Modes))
 	if config.Replay {
 		b.set(offReplay, 1)
 	}
 	if config.Trace {
+		// This word is 1 plus the length of the trace; 0 turns tracing off.
 		b.set(offTraceLen, 1)
 	}
 	if !config.StandaloneStart.IsZero() {
@@ -235,6 +237,8 @@ func (b *SharedMem) configure(config RunConfig) {
 
 // writeSchedule writes the switches to replay, sorted by goroutine and operation, because the runtime looks them
 // up by binary search. Switches beyond listMax are dropped.
+//
+// A switch is a scheduling choice other than the default.
 func (b *SharedMem) writeSchedule(switches []Switch) {
 	list := slices.SortedFunc(slices.Values(switches), func(a, b Switch) int {
 		return cmp.Or(cmp.Compare(a.Goroutine, b.Goroutine), cmp.Compare(a.Operation, b.Operation))
@@ -257,6 +261,9 @@ func (b *SharedMem) Hash() uint64 { return b.word(offHash) }
 
 // Record decodes what the last process recorded: its switches, their descriptions, and its notes without
 // duplicates. It is valid however the process ended.
+//
+// A switch is a scheduling choice other than the default. The notes name what the process needed that is not
+// simulated.
 func (b *SharedMem) Record() Record {
 	made := b.word(offRecordLen)
 	r := Record{
@@ -267,6 +274,7 @@ func (b *SharedMem) Record() Record {
 		r.Switches = append(r.Switches, Switch{word(0), word(1), word(2), word(3)})
 	}
 	for line := range strings.Lines(string(b.mem[offLog:][:min(b.word(offLogLen), 1<<20)])) {
+		// A line describes the two goroutines of a switch, in five columns each.
 		if f := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); len(f) == 10 {
 			r.Stops = append(r.Stops, Stop{parseGoroutine(f[:5]), parseGoroutine(f[5:])})
 		}

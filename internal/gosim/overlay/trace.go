@@ -36,6 +36,7 @@ const (
 // Trace parses what the goroutines of the last process did, or returns nil if its configuration did not ask for a
 // trace. A trace that outgrows the shared memory is cut off.
 func (b *SharedMem) Trace() (steps []Step) {
+	// This word is 1 plus the length of the trace, or 0 if tracing is off.
 	if b.word(offTraceLen) == 0 {
 		return nil
 	}
@@ -46,11 +47,13 @@ func (b *SharedMem) Trace() (steps []Step) {
 		}
 		s := Step{Event: Event(f[0]), Number: f[1], ID: f[2]}
 		s.Object, _ = strconv.ParseUint(f[3], 10, 64)
+		// The fifth column is either a duration or the reason for a wait.
 		if n, err := strconv.ParseInt(f[4], 10, 64); err == nil {
 			s.After = time.Duration(n)
 		} else {
 			s.Why = f[4]
 		}
+		// The last column lists the source positions on the goroutine's stack.
 		if f[5] != "" {
 			s.At = strings.Split(f[5], "\v")
 		}

@@ -202,6 +202,9 @@ func Redirect(tag string, from uint32) string {
 }
 
 // NewWire creates the shared memory and the handoff socket for one process.
+//
+// The simulator and the process exchange messages through the memory, and pass control back and forth over the
+// socket, so that only one of them runs at a time.
 func NewWire() (*Wire, error) {
 	file, mem, err := newSharedFile("gyre-wire", wireSize)
 	if err != nil {
@@ -222,6 +225,8 @@ func (w *Wire) Start(c *exec.Cmd, now time.Time, skew time.Duration) error {
 	w.set(wireNow, uint64(now.UnixNano()))
 	w.set(wireSkew, uint64(skew))
 	c.ExtraFiles = append(c.ExtraFiles, w.file, w.childEnd)
+	// Extra files get the descriptors from 3 on. GYRE_WIRE names the shared memory, and GYRE_TURNS the socket over
+	// which control is passed.
 	last := 2 + len(c.ExtraFiles)
 	c.Env = append(c.Environ(), fmt.Sprintf("GYRE_WIRE=%d", last-1), fmt.Sprintf("GYRE_TURNS=%d", last))
 	err := c.Start()
@@ -278,6 +283,7 @@ var (
 func (w *Wire) Wait() (bool, error) {
 	var first, last time.Duration // the program's CPU time at the first and at the latest timeout
 	for since := time.Now(); ; {
+		// ours means that the program handed control back; again, that the wait timed out or was interrupted.
 		ours, again := w.handoff.wait()
 		if !again {
 			return ours, nil

@@ -30,6 +30,8 @@ func Instrumented(list string, memoryDirs ...string) (functions string, flags []
 
 // writeOverlay stores the patched files in dir together with two overlay files: functions.json with all of them,
 // and overlay.json without atomicFiles. The latter is written last, so its existence shows that dir is complete.
+//
+// atomicFiles turn atomic operations into function calls, and compile only in instrumented builds.
 func writeOverlay(dir, goroot string, files []file) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err

@@ -37,6 +37,7 @@ func Refused(err error) error { return fmt.Errorf("%s: %w", advice, err) }
 // all its processes end and its temporary files are removed. The user, other files and terminal output are
 // unchanged, but the terminal gives no input.
 func Enter() error {
+	// The variable is unset outside the sandbox, "1" in a new sandbox, and "entered" once that is set up.
 	if os.Getenv(marker) == "" {
 		return reexecInside()
 	}
@@ -97,6 +98,7 @@ func reexecInside() error {
 	signal.Reset()
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGUSR1,
 		syscall.SIGUSR2)
+	// The child is killed when the thread that started it ends, so keep this thread.
 	runtime.LockOSThread()
 	if err := cmd.Start(); err != nil { // the directory is removed when this process ends
 		return Refused(err)
@@ -143,6 +145,7 @@ func makeScratchDir() (string, error) {
 	if err != nil {
 		return "", err
 	}
+	// The script waits for EOF and then tries up to five times, since dying processes may still create files.
 	const remove = `read -r end; for again in 1 2 3 4 5; do rm -rf "$0" && break; sleep 0.1; done`
 	cmd := exec.Command("/bin/sh", "-c", remove, dir)
 	cmd.Stdin, cmd.SysProcAttr = ends, &syscall.SysProcAttr{Setsid: true} // Ctrl-C does not reach it
@@ -209,6 +212,8 @@ func raiseLoopback() error {
 }
 
 // checkIsolated returns an error if any network interface other than loopback is up, so that a packet could leave.
+//
+// It guards against a process that has the sandbox's environment variable (marker) but is not in a sandbox.
 func checkIsolated() error {
 	all, err := net.Interfaces()
 	if err != nil {

@@ -214,6 +214,7 @@ func gyreLookupAddr(address string) ([]string, error) {
 // On failure it closes fd.
 func gyreOpenSocket(ctx context.Context, fd *netFD, laddr, raddr sockaddr,
 	control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
+	// gyreEnter turns preemption off until this function returns.
 	defer gyreEnter().Unlock()
 	to := raddr
 	if raddr == nil {
@@ -252,6 +253,7 @@ func gyreNewSocket() *gyreSocket { return &gyreSocket{change: sync.Cond{L: gyreN
 // gyreAccept waits for the next connection of a listener and wraps it in a netFD with a real, unconnected
 // descriptor. If no descriptor is available the connection stays in the backlog, as on Linux.
 func gyreAccept(fd *netFD) (*netFD, error) {
+	// gyreEnter turns preemption off until this function returns.
 	defer gyreEnter().Unlock()
 	s, err := fd.gyre.accept()
 	if err != nil {
@@ -290,6 +292,7 @@ func gyreWriteBuffers(s *gyreSocket, v *Buffers) (int64, error) {
 func gyreDispatch(b []byte) {
 	defer gyreEnter().Unlock()
 	for len(b) > 0 {
+		// A record has a 16-byte header: its kind, the length of its body, and the connection's ID.
 		kind, conn := byteorder.LEUint32(b), byteorder.LEUint64(b[8:])
 		end := 16 + byteorder.LEUint32(b[4:])
 		body := b[16:end]
@@ -300,6 +303,7 @@ func gyreDispatch(b []byte) {
 		case gyreDatagram:
 			gyreHandleDatagram(body)
 		case gyreUp, gyreRefused, gyreNoAnswer:
+			// These answer a dial, which the tag's number identifies.
 			tag := gyreParseTag(body)
 			s := gyreNet.dials[tag.number]
 			delete(gyreNet.dials, tag.number)
@@ -326,6 +330,8 @@ func gyreDispatch(b []byte) {
 // gyreHandleIncoming puts a connection from another process into the backlog of the matching listener and confirms
 // it to the dialler. It hangs up if there is no listener or its backlog is full. Source port 0 marks a Unix
 // socket.
+//
+// The tag holds the dialler's host and source port, and the port that it dialled.
 func gyreHandleIncoming(conn uint64, tag gyreTag) {
 	localIP, remoteIP := gyreHostIP(gyreNet.self), gyreHostIP(tag.host)
 	if tag.localhost {
@@ -335,6 +341,7 @@ func gyreHandleIncoming(conn uint64, tag gyreTag) {
 	if l == nil && tag.localhost {
 		l = gyreNet.listeners.find(IPv6loopback, int(tag.port), int(tag.source))
 	}
+	// For a Unix socket, the port field identifies the listener.
 	if tag.source == 0 {
 		l = gyreUnixByID(tag.port)
 	}

@@ -13,6 +13,7 @@ func (s *gyreSocket) listen(fd *netFD, at sockaddr) error {
 	if a, ok := at.(*TCPAddr); ok {
 		err := gyreNet.listeners.bind(s, fd, gyreBindIP(a.IP, fd.family), a.Port)
 		if err == nil {
+			// Remember the port for good, so that a later dial to it is not mistaken for one to an external service.
 			gyreNet.listened = append(gyreNet.listened, s.local.(*TCPAddr).Port)
 			s.announce(gyreListen)
 		}
@@ -67,6 +68,7 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	if !gyreIsLocalIP(local.IP) {
 		return os.NewSyscallError("bind", syscall.EADDRNOTAVAIL)
 	}
+	// A local port that is in use can be taken only with SO_REUSEPORT.
 	if share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort); share == 0 &&
 		local.Port != 0 && gyrePortUsers[s.protocol()][local.Port] != 0 {
 		return os.NewSyscallError("bind", syscall.EADDRINUSE)
@@ -78,6 +80,7 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 	s.local, s.remote = local, &TCPAddr{IP: ip, Port: a.Port}
 	if ip.IsLoopback() || ip.Equal(self) {
 		l := gyreNet.listeners.find(ip, a.Port, local.Port)
+		// Siblings are other simulated processes on this host.
 		if l == nil && ip.IsLoopback() && (len(gyreNet.hosts) > 1 || gyreHasSiblings()) {
 			return s.connectRemote(ctx, gyreTag{port: uint16(a.Port), source: uint16(local.Port), localhost: true})
 		}
@@ -89,6 +92,7 @@ func (s *gyreSocket) dialTCP(ctx context.Context, fd *netFD, from, to sockaddr) 
 		}
 		return s.connectLocal(ctx, l)
 	}
+	// Hosts are numbered from 1.
 	for host := range gyreNet.hosts {
 		if n := uint32(host + 1); ip.Equal(gyreHostIP(n)) {
 			return s.connectRemote(ctx, gyreTag{host: n, port: uint16(a.Port), source: uint16(local.Port)})
@@ -108,6 +112,7 @@ func (s *gyreSocket) connectLocal(ctx context.Context, l *gyreSocket) error {
 	if l == nil || l.closed {
 		return os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	}
+	// Create the listener's end of the connection, with the addresses swapped.
 	s.peer, s.open = gyreNewSocket(), true
 	s.peer.peer, s.peer.open, s.peer.local, s.peer.remote = s, true, s.remote, s.local
 	l.backlog = append(l.backlog, s.peer)
@@ -150,6 +155,7 @@ func (s *gyreSocket) awaitRetry(ctx context.Context, try int) error {
 	if try == tries {
 		return os.NewSyscallError("connect", syscall.ETIMEDOUT)
 	}
+	// Both the end of ctx and the timer wake the loop below.
 	defer context.AfterFunc(ctx, s.change.Broadcast)()
 	pause := time.Second << try
 	defer time.AfterFunc(pause, s.change.Broadcast).Stop()
@@ -162,10 +168,13 @@ func (s *gyreSocket) awaitRetry(ctx context.Context, try int) error {
 // connectRemote dials another process through the simulator and waits until the connection is open or refused, or
 // ctx is done. It retries dials that time out, as happens during a partition or when the listener's backlog is
 // full.
+//
+// The tag names the destination host and port, and the source port.
 func (s *gyreSocket) connectRemote(ctx context.Context, tag gyreTag) error {
 	stop := context.AfterFunc(ctx, s.change.Broadcast)
 	defer stop()
 	for try := range gyreDialTries {
+		// Each try gets a new number, by which the simulator's answer finds s, and starts from a clean state.
 		gyreNet.dialled++
 		s.conn = 0
 		tag.number = gyreNet.dialled

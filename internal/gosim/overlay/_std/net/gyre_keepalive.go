@@ -15,6 +15,7 @@ var gyreDefaultKeepAlive = gyreKeepAlive{1, 15, 15, 9, 0}
 // probes, if they have changed. established is true for the call that completes the connection's setup; earlier
 // calls are ignored.
 func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
+	// conn is 0 unless the connection goes through the simulator.
 	if s.conn == 0 || !established && s.keepAlive == (gyreKeepAlive{}) {
 		return
 	}
@@ -28,6 +29,7 @@ func (s *gyreSocket) syncKeepAlive(fd *netFD, established bool) {
 		value, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, option[0], option[1])
 		current[i] = uint32(value)
 	}
+	// A new connection with the default options need not be reported.
 	if current != s.keepAlive && (!established || current != gyreDefaultKeepAlive) && gyreWholeProgram() {
 		const keeps = 27 // overlay.SetKeepAlive
 		b := make([]byte, 4*len(current))

@@ -77,6 +77,7 @@ func (p gyrePorts) find(ip IP, port, source int) *gyreSocket {
 	isIPv4 := ip.To4() != nil
 	for _, at := range []IP{ip, IPv4zero, IPv6unspecified} {
 		all := p[gyreAddrKey(at, port)]
+		// IPv6 traffic cannot reach an IPv4 socket, but IPv4 traffic reaches an IPv6 socket unless that is IPv6-only.
 		if len(all) == 0 || !isIPv4 && at.To4() != nil {
 			continue
 		}
@@ -90,8 +91,10 @@ func (p gyrePorts) find(ip IP, port, source int) *gyreSocket {
 // bind binds s to a local address, with an ephemeral port if port is 0. It fails as Linux does if the address is
 // not this host's or overlaps with another socket's, unless both allow reuse.
 func (p gyrePorts) bind(s *gyreSocket, fd *netFD, ip IP, port int) error {
+	// The networks "tcp6" and "udp6" accept no IPv4 traffic.
 	s.only6 = ip.To4() == nil && fd.net[len(fd.net)-1] == '6'
 	share, _ := syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, gyreReusePort)
+	// For UDP, SO_REUSEADDR allows sharing a port too.
 	if s.datagrams && share == 0 {
 		share, _ = syscall.GetsockoptInt(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR)
 	}

@@ -19,6 +19,7 @@ func gyreRawIO(s *gyreSocket, write bool, f func(fd uintptr) bool) error {
 		if s.closed {
 			return errClosed
 		}
+		// Deadline 1 is for writing and 0 for reading. Replays of failures that an earlier release saved ignore both.
 		if (write && s.expired(1) || !write && s.expired(0)) && !gyreLegacyHost() {
 			return os.ErrDeadlineExceeded
 		}
@@ -71,6 +72,7 @@ func (l *gyreRawPair) release(reuse bool) {
 // read it first fills the pair with the received data, and afterwards drains it to learn how much f consumed. For
 // a write it sends what f wrote.
 func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
+	// As an optimisation, reads on a simulated host reuse a socket pair, provided that it is left empty.
 	reuse := !write && !s.eof && gyreWholeProgram() && !gyreStandalone() && !gyreLegacyHost()
 	raw, err := gyreGetPair(reuse)
 	if err != nil {
@@ -79,6 +81,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 	empty := false // f may panic
 	defer func() { raw.release(reuse && empty) }()
 	pair, buffer := raw.pair, raw.buffer
+	// offered counts the bytes that f can read. gyreBufferRaw offers them from memory, without a real write.
 	offered := 0
 	if reuse && gyreBufferRaw(pair, s.in) {
 		offered = len(s.in)
@@ -103,6 +106,7 @@ func (s *gyreSocket) rawStreamIO(write bool, f func(fd uintptr) bool) (done bool
 		}
 		empty = true
 		s.setBuffer(s.in[offered-left:])
+		// Let the peer send as many more bytes as f consumed.
 		s.credit(offered - left)
 		return done, nil
 	}

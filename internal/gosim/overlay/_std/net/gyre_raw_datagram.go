@@ -29,6 +29,9 @@ var gyreDummyFD uintptr
 // rawDatagramIO calls f, the callback of a RawConn's Read or Write, once with the dummy descriptor. For a read it
 // offers the oldest queued datagram in gyreMailbox and dequeues it if f received it. For a write it sends what f
 // left there.
+//
+// The runtime intercepts system calls on the dummy descriptor and serves them from gyreMailbox, a buffer for one
+// datagram.
 func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bool, err error) {
 	if gyreDummyFD == 0 {
 		ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_DGRAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
@@ -46,6 +49,7 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 	done = f(gyreDummyFD)
 	switch {
 	case !m.done:
+		// f neither received nor sent a datagram.
 	case m.ready:
 		s.queuedBytes -= gyreTrueSize(s.packets[0].data)
 		s.packets = s.packets[1:]
@@ -72,8 +76,10 @@ func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controls 
 		if byteorder.LEUint32(c[8:]) == udp && byteorder.LEUint32(c[12:]) == segment {
 			size = int(byteorder.LEUint16(c[header:]))
 		}
+		// Control messages are aligned to 8 bytes.
 		c = c[min(len(c), (length+7)&^7):]
 	}
+	// The loop runs at least once, because an empty datagram is sent too.
 	for first := true; first || n < len(b); first = false {
 		sent, err := s.sendTo(b[n:min(len(b), n+size)], to)
 		n += sent

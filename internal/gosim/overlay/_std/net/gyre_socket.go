@@ -75,6 +75,7 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 			return
 		}
 		s.setBuffer(append(s.in, body...))
+		// Each record takes a fixed share of the peer's flow-control window besides its data. Return that share now.
 		s.credit(gyreRecordCost)
 	case gyreFin:
 		s.eof, s.peerClosed = true, true
@@ -82,6 +83,7 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 			s.hangUp()
 		}
 	case gyreCredit:
+		// The peer has consumed this many bytes, which frees room in the window.
 		s.inFlight -= int(byteorder.LEUint32(body))
 	case gyreReset:
 		s.handleReset()
@@ -96,6 +98,7 @@ func (s *gyreSocket) handleRecord(kind uint32, body []byte) {
 	case gyreNoAnswer:
 		s.markGone(syscall.ETIMEDOUT)
 	case gyreDown:
+		// The peer program is gone. As with TCP, the next write still appears to succeed.
 		if !s.gone && s.inFlight >= gyreWindow { // the peer left data unread
 			s.handleReset()
 		}
@@ -218,6 +221,7 @@ func (s *gyreSocket) read(p []byte) (int, error) {
 		case len(p) == 0:
 			return 0, nil
 		case s.expired(0):
+			// The read deadline has passed.
 			return 0, os.ErrDeadlineExceeded
 		case len(s.in) > 0:
 			n := copy(p, s.in)
@@ -255,11 +259,13 @@ func (s *gyreSocket) write(p []byte) (int, error) {
 		case s.gone, s.finSent:
 			return done, syscall.EPIPE
 		case s.expired(1):
+			// The write deadline has passed.
 			return done, os.ErrDeadlineExceeded
 		case done == len(p):
 			return done, nil
 		case s.inFlight < gyreWindow:
 			n := min(gyreWindow-s.inFlight, len(p)-done)
+			// Each record takes a fixed share of the window besides its data.
 			s.inFlight += n + gyreRecordCost
 			s.sendToPeer(gyreData, p[done:done+n])
 			done += n
@@ -309,6 +315,7 @@ func (s *gyreSocket) close(fd *netFD) {
 	case s.datagrams:
 		s.unbind(gyreNet.packets)
 	case s.remote == nil:
+		// s is a listener.
 		s.unbind(gyreNet.listeners)
 		for _, waiting := range s.backlog {
 			waiting.reset()
@@ -350,6 +357,7 @@ func (s *gyreSocket) accept() (*gyreSocket, error) {
 		case s.closed:
 			return nil, errClosed
 		case s.expired(0):
+			// Accepting obeys the read deadline.
 			return nil, os.ErrDeadlineExceeded
 		case len(s.backlog) > 0:
 			c := s.backlog[0]

@@ -33,6 +33,7 @@ func (s *gyreSocket) bindDatagram(fd *netFD, local, remote sockaddr) error {
 			r = &UDPAddr{IP: IPv4(127, 0, 0, 1), Port: r.Port}
 		}
 		s.remote = r
+		// Connecting fixes the local address of a wildcard socket.
 		if at.IP.IsUnspecified() {
 			at.IP = gyreSourceIP(r.IP)
 		}
@@ -73,6 +74,7 @@ func (s *gyreSocket) awaitPacket() (p gyrePacket, err error) {
 		case len(s.packets) > 0:
 			p = s.packets[0]
 			s.packets = s.packets[1:]
+			// As in Linux, a datagram takes more of the receive buffer than its length.
 			s.queuedBytes -= gyreTrueSize(p.data)
 			return p, nil
 		}
@@ -133,6 +135,7 @@ func (s *gyreSocket) sendTo(b []byte, to netip.AddrPort) (int, error) {
 		case other != nil && other.acceptsFrom(localIP, source):
 			other.enqueueOrDrop(netip.AddrPortFrom(from.Unmap(), uint16(source)), b)
 		case other == nil && gyreSiblingListens(gyreUDPBit|uint64(to.Port())):
+			// Another simulated process on this host has the port.
 			tag := gyreTag{host: gyreNet.self, port: to.Port(), source: uint16(source)}
 			if ip.IsLoopback() {
 				tag.number = gyreLoopback
@@ -164,6 +167,7 @@ const gyreDatagramMax = 1<<16 - 1 - 20 - 8
 // that sent the datagram.
 func gyreHandleDatagram(body []byte) {
 	tag := gyreParseTag(body)
+	// Source port 0 marks a Unix datagram, whose port field identifies the socket.
 	if tag.source == 0 {
 		if s := gyreUnixByID(tag.port); s != nil {
 			s.enqueue(gyrePacket{data: append([]byte(nil), body[gyreTagSize:]...)})
@@ -175,6 +179,7 @@ func gyreHandleDatagram(body []byte) {
 		localIP, remoteIP = IPv4(127, 0, 0, 1), IPv4(127, 0, 0, 1)
 	}
 	s := gyreNet.packets.find(localIP, int(tag.port), int(tag.source))
+	// In a datagram record, tag.localhost marks the answer "port unreachable".
 	switch {
 	case s != nil && tag.localhost:
 		s.portUnreachable(remoteIP, int(tag.source))

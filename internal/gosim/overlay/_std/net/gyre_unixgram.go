@@ -43,6 +43,7 @@ func (s *gyreSocket) sendToUnix(call string, b []byte, to *UnixAddr) (int, error
 		case to == nil:
 			return 0, os.NewSyscallError(call, syscall.ENOTCONN)
 		case s.expired(1):
+			// The write deadline has passed.
 			return 0, os.ErrDeadlineExceeded
 		}
 		other, file, err := gyreResolveUnix(to.Name, true)
@@ -50,6 +51,7 @@ func (s *gyreSocket) sendToUnix(call string, b []byte, to *UnixAddr) (int, error
 		case err != nil:
 			return 0, os.NewSyscallError(call, err)
 		case other == nil:
+			// The receiver is in another process. The low bits of its inode serve as the port.
 			tag := gyreTag{host: gyreNet.self, port: uint16(file)}
 			gyreSend(gyreDatagram, 0, append(tag.bytes(), b...))
 			return len(b), nil

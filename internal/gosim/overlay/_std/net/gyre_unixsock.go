@@ -17,6 +17,7 @@ func gyreUnixInode(name string) (uint64, error) {
 		for i := 1; i < len(name); i++ {
 			hash = (hash ^ uint64(name[i])) * 0x100000001b3
 		}
+		// The top bit sets hashes apart from real inodes.
 		return hash | 1<<63, nil
 	}
 	var file syscall.Stat_t
@@ -80,6 +81,7 @@ func gyreResolveUnix(name string, datagrams bool) (s *gyreSocket, file uint64, e
 	case s != nil:
 		return s, 0, nil
 	case gyreUnixByInode(file, !datagrams) != nil && !gyreIsAbstract(name):
+		// The name is bound to a socket of the other type.
 		return nil, 0, syscall.EPROTOTYPE
 	case gyreSiblingListens(gyreUnixPort(file)):
 		return nil, file, nil
@@ -104,6 +106,7 @@ func gyreSiblingListens(port uint64) bool {
 // dialUnix connects s to a Unix stream socket: directly if this process listens on it, and otherwise through the
 // simulator. As on Linux, a full backlog fails at once with EAGAIN.
 func (s *gyreSocket) dialUnix(ctx context.Context, fd *netFD, from, to *UnixAddr) error {
+	// "@" is how Go shows an unnamed Unix socket.
 	s.local, s.remote = &UnixAddr{Net: fd.net, Name: "@"}, to
 	if from != nil {
 		if err := s.bindUnixName(fd, from); err != nil {
@@ -120,5 +123,6 @@ func (s *gyreSocket) dialUnix(ctx context.Context, fd *netFD, from, to *UnixAddr
 		s.remote = l.local
 		return s.connectLocal(ctx, l)
 	}
+	// The listener is in another process. The low bits of its inode serve as the port.
 	return s.connectRemote(ctx, gyreTag{host: gyreNet.self, port: uint16(file), localhost: true})
 }

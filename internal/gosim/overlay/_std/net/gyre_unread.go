@@ -20,6 +20,8 @@ func (s *gyreSocket) setBuffer(data []byte) {
 // markUnread adds s to the shared list of connections with unread data, or removes it by moving the last entry
 // into its slot.
 func (s *gyreSocket) markUnread(on bool) {
+	// unreadSlot is 1 plus the index of s in the list, or 0. gyreSetUnread mirrors an entry in the memory that the
+	// simulator reads.
 	switch n := len(gyreUnreadSockets); {
 	case on && s.unreadSlot == 0:
 		gyreUnreadSockets, s.unreadSlot = append(gyreUnreadSockets, s), n+1

@@ -38,6 +38,7 @@ func gyreAwaitChild(handle uintptr) {
 		})
 	}
 	_ = fd.Close()
+	// Tell the runtime that there is one child fewer to wait for.
 	gyreCountChildren(-1)
 }
 
@@ -86,6 +87,7 @@ func gyreMtimeSlot(seen []gyreMtime, inode uint64, mtime int64) *gyreMtime {
 //
 //go:norace
 func gyreStoreMtime(inode uint64, mtime, offset int64) {
+	// t.seen is a hash table with open addressing, in which inode 0 marks a free slot.
 	t := &gyreMtimes
 	if 2*t.n >= len(t.seen) {
 		grown := make([]gyreMtime, max(64, 2*len(t.seen)))
@@ -125,11 +127,14 @@ func init() {
 // written during the run without getting a virtual timestamp, for example by a child process, appears modified at
 // the moment when the program first sees that version.
 //
+// A whole program is a process that runs entirely in virtual time.
+//
 //go:norace
 func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 	if !gyreWholeProgram() {
 		return mtime
 	}
+	// Earlier releases consumed a random number here, so replays of their failures must too.
 	gyreLegacyStat()
 	if inode == 0 {
 		return mtime
@@ -140,6 +145,7 @@ func gyreVirtualMtime(mtime time.Time, inode uint64) time.Time {
 	}
 	if len(t.seen) == 0 || gyreMtimeSlot(t.seen, inode, nanos).inode == 0 {
 		offset := time.Now().UnixNano() - gyreRunStart()
+		// A file from more than a second before the program began keeps its age.
 		if age := t.began - nanos; age > 1e9 {
 			offset = -age
 		}

@@ -110,6 +110,9 @@ type gyreSched struct {
 // before any package is initialised. Without shared memory the process is not simulated, although it may still get
 // real-time delays.
 func gyreInit() {
+	// GYRE_JOIN is the socket through which a child process joins a simulation. The next three are descriptors, or
+	// negative if unset: the scheduler's shared memory (BOARD), the messages to and from the simulator (WIRE), and
+	// the socket for passing control (TURNS).
 	gyreEnv.join = gyreTakeEnv("GYRE_JOIN") // child processes must not inherit these variables
 	fd := gyreAtoi(gyreTakeEnv("GYRE_BOARD"))
 	gyreEnv.wire, gyreEnv.handoff = gyreAtoi(gyreTakeEnv("GYRE_WIRE")), gyreAtoi(gyreTakeEnv("GYRE_TURNS"))
@@ -135,6 +138,9 @@ func gyreInit() {
 // gyreOpenBubble turns on the deterministic scheduler for a new bubble and gives the run token to the caller.
 // While any bubble is open the collector stops the world, because concurrent marking and sweeping depend on
 // timing.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. Only the goroutine that holds the
+// run token may run.
 func gyreOpenBubble(b *synctestBubble) {
 	if gyre.shared == nil {
 		return
@@ -179,6 +185,7 @@ func gyreInitGoroutine(gp, creator *g) {
 		if gyreExhaustive() {
 			gyreLogWake(gyreOpStart, gp)
 		}
+		// A replay remembers the position of the go statement, for its report.
 		if gyre.shared.replay != 0 {
 			gp.gyreCreatedAt = gyreFrame{}
 			if gyreUserFrames(creator, 1) > 0 {
@@ -192,6 +199,9 @@ func gyreInitGoroutine(gp, creator *g) {
 // gyreEnqueue intercepts runqput for gp, which has just become runnable. If another goroutine holds the run token,
 // it appends gp to the bubble's run queue and returns true. Otherwise gp takes the token, and the caller must put
 // it on Go's own run queue. It returns false for goroutines outside simulated bubbles.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. Only the goroutine that holds the
+// run token may run.
 func gyreEnqueue(gp *g) bool {
 	b := gp.bubble
 	if b == nil || !b.gyre.on {
@@ -199,6 +209,7 @@ func gyreEnqueue(gp *g) bool {
 	}
 	d := &b.gyre
 	lock(&d.mu)
+	// gp no longer counts as blocked. Reset its kind of wait to the default.
 	d.blocked[gp.gyreWaitKind]--
 	gp.gyreWaitKind = gyreWaitBubble
 	if gyreExhaustive() && gp != b.root && d.running.ptr() != gp {
@@ -216,6 +227,9 @@ func gyreEnqueue(gp *g) bool {
 
 // gyreYield moves gp, which stays runnable, to the end of its bubble's run queue and passes the run token on. It
 // serves both Gosched and preemption. It returns false, and does nothing, if gp is not in a simulated bubble.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. Only the goroutine that holds the
+// run token may run.
 func gyreYield(gp *g) bool {
 	b := gp.bubble
 	if b == nil || !b.gyre.on {
@@ -227,6 +241,7 @@ func gyreYield(gp *g) bool {
 		throw("gyre: a goroutine without the turn yields")
 	}
 	d.push(gp)
+	// preemptTo is 0 unless a preemption is pending.
 	d.preempted.voluntary = d.preemptTo == 0
 	unlock(&d.mu)
 	b.gyrePassToken(gp)
@@ -236,6 +251,8 @@ func gyreYield(gp *g) bool {
 // gyreReleaseToken passes the run token on after its holder gp has blocked, or has exited (waitReasonZero). A
 // goroutine that waits for the runtime itself, such as for the collector, keeps the token: those waits depend on
 // timing and must not affect the interleaving.
+//
+// Only the goroutine that holds the run token may run.
 func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 	if b == nil || !b.gyre.on || b.gyre.running.ptr() != gp {
 		return
@@ -247,7 +264,9 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 	case why.isMutexWait():
 		waits = gyreWaitLock
 	case why == waitReasonZero, why.isIdleInSynctest(), why.isChanWait(), why.isSyncWait(), why == waitReasonSemacquire:
+		// gp has exited, or waits for another goroutine or a timer.
 	default:
+		// gp waits for the runtime and keeps the token.
 		return
 	}
 	if gyreTracing() {
@@ -261,6 +280,9 @@ func gyreReleaseToken(b *synctestBubble, gp *g, why waitReason) {
 // gyrePassToken passes the run token from gp to the next goroutine, adds the choice to the schedule's hash, and
 // records it if it is not the default. If no goroutine is runnable, the bubble is idle: it then wakes the caller
 // of synctest.Wait or else the root, which advances virtual time.
+//
+// Only the goroutine that holds the run token may run. The root is the goroutine that advances the bubble's virtual
+// clock and fires its timers.
 func (b *synctestBubble) gyrePassToken(gp *g) {
 	d := &b.gyre
 	gyre.shared.progress++
@@ -274,6 +296,7 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	} else if gyreExhaustive() {
 		next = d.takeNextEnabled(gp)
 	} else if d.n > 0 {
+		// i is the queue index that a preemption has chosen, or -1 if gp stopped by itself.
 		i := d.preemptTo - 1
 		if i < 0 {
 			gp.gyreOps++
@@ -298,6 +321,7 @@ func (b *synctestBubble) gyrePassToken(gp *g) {
 	}
 	lock(&b.mu)
 	b.active++
+	// Timers that are already due must fire before synctest.Wait returns.
 	wake := b.root
 	if w := b.timers.wakeTime(); b.waiter != nil && !(w > 0 && w <= b.now) {
 		wake = b.waiter
@@ -315,6 +339,7 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 		if i := d.likelyLockHolder(); i >= 0 {
 			return i
 		}
+		// In FIFO mode the head of the queue runs next, except with the probability of a preemption.
 		if fallback == 0 && shared.modes&gyreModeFIFO != 0 && d.random.next()>>32 >= shared.preemptProb {
 			return 0
 		}
@@ -331,6 +356,9 @@ func (d *gyreSched) pickNext(gp *g, fallback int) int {
 
 // gyreLookupSwitch returns the next field of the switch that the replayed schedule lists for gp's current
 // operation, or 0 if there is none. The list is sorted, so this is a binary search.
+//
+// A switch is a scheduling choice other than the default. Its next field encodes that choice, usually as the ID of
+// the goroutine to run.
 func gyreLookupSwitch(shared *gyreSharedMem, gp *g) uint32 {
 	from, to := uint64(0), shared.listLen
 	for from < to {

@@ -41,6 +41,8 @@ func (b *gyreSharedMem) run(i uint64) *gyreRun {
 // search it loads the next run's seed and modes, and resets the random streams, goroutine IDs, hash and wall clock
 // to the baseline that it saved before the first run.
 //
+// A batch runs a test with many seeds in one process. An exhaustive search runs a test under all its interleavings.
+//
 //go:linkname gyreBeginRun
 func gyreBeginRun() {
 	shared, gp := gyre.shared, getg()
@@ -54,10 +56,13 @@ func gyreBeginRun() {
 	if shared.runs == 0 || shared.runsDone == shared.runs {
 		return
 	}
+	// In an exhaustive search the parent process sends each schedule over this socket.
 	if shared.driverFD != 0 {
 		gyreAwaitSchedule()
 	}
 	base, b := &gyreBaseline, gyreHost.bubble
+	// Save the baseline. Random streams and the clock are saved as offsets from their initial values, so that they
+	// can be applied to another seed.
 	if shared.runsDone == 0 {
 		base.random = gp.gyreRandom - gyreStream(gyreMix(shared.seed))
 		if b != nil {
@@ -107,12 +112,14 @@ func gyreEndRun(failed uint32) bool {
 		gyreStopLog()
 	}
 	leaks := gyreStandalone() && shared.modes&gyreModeLeaks != 0 && failed == gyreBaseline.failed && gyreCheckLeaks()
+	// shared.failed is 1 for a failed run, and 2 if the process cannot be reused either.
 	if failed > gyreBaseline.failed {
 		shared.failed = 1
 	}
 	if leaks {
 		shared.failed = 2
 	}
+	// A batch of seeds stores a result for each run. An exhaustive search (driverFD != 0) only counts the run.
 	if shared.driverFD == 0 && shared.runs > 0 && shared.runsDone < shared.runs {
 		r := shared.run(shared.runsDone)
 		r.hash = hash
@@ -123,6 +130,7 @@ func gyreEndRun(failed uint32) bool {
 	} else if shared.driverFD != 0 {
 		shared.runsDone++
 	}
+	// Remember the failures so far, including the one that the caller will add for a leak.
 	gyreBaseline.failed = failed
 	if leaks {
 		gyreBaseline.failed++

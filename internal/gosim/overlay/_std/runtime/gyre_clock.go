@@ -26,6 +26,9 @@ func gyreJitter(span uint64) int64 {
 // gyreTick advances virtual time by some nanoseconds whenever a whole program reads the clock. The simulator is
 // not told, so a simulated host's program gets ahead of it by gyreHost.lead. That lead never shrinks, or a second
 // would seem short to the program, and it grows ever more slowly, or the hosts' clocks would drift apart.
+//
+// A whole program is a process that runs entirely in virtual time. A standalone program runs in virtual time on its
+// own, without a simulator.
 func gyreTick() {
 	b := getg().bubble
 	switch {
@@ -37,6 +40,7 @@ func gyreTick() {
 	default:
 		const part = 16
 		most := 1000 + int64(gyre.shared.seed>>32%1000) // nanoseconds; programs use the last digits as random numbers
+		// Each reading adds 1 or 2 ns, plus a sixteenth of what the lead still lacks of most.
 		tick := 1 + gyreJitter(2) + max(0, most-gyreHost.lead)/part
 		gyreHost.lead += tick
 		b.now += tick
@@ -75,6 +79,8 @@ func gyreChargeSyscall(ns int64) {
 // advances its clock at once. A simulated host's program must stay in step with the simulator, so it accumulates
 // the time and sleeps when enough is owed.
 //
+// A standalone program runs in virtual time on its own, without a simulator.
+//
 //go:linkname gyreChargeTime
 func gyreChargeTime(ns int64) {
 	const minSleep = 100_000 // nanoseconds
@@ -84,6 +90,7 @@ func gyreChargeTime(ns int64) {
 		h.bubble.now += ns
 	default:
 		h.owed += ns
+		// Sleep only where the goroutine may be descheduled, and outside critical sections.
 		if h.owed >= minSleep && gyreCanPreempt(gp) && gp.gyreCritical == 0 {
 			ns, h.owed = h.owed, 0
 			timeSleep(ns)
@@ -104,6 +111,9 @@ func gyreWakeLatency() int64 {
 // gyreChargeSwitch advances a standalone program's virtual time by a microsecond at each context switch. If a
 // timer is then due while goroutines are runnable, it hands the run token to the root, which fires the timer, and
 // returns true. Otherwise a test that keeps working until a deadline would never end, since it is never idle.
+//
+// A standalone program runs in virtual time on its own, without a simulator. Only the goroutine that holds the run
+// token may run. The root is the goroutine that advances the bubble's virtual clock and fires its timers.
 func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 	const switchCost = 1000 // nanoseconds
 	d := &b.gyre
@@ -111,6 +121,7 @@ func (b *synctestBubble) gyreChargeSwitch(gp *g) bool {
 		return false
 	}
 	b.now += switchCost
+	// d.n counts the runnable goroutines, and due is 0 if there is no timer.
 	if due := b.timers.wakeTime(); d.n == 0 || due == 0 || due > b.now {
 		return false
 	}

@@ -76,6 +76,9 @@ func gyreRawSyscall(trap, p, size, name, nameSize uintptr) (result, errno uintpt
 
 // emulate performs one of the read, write, recv and send system calls on m, after converting the arguments to a
 // msghdr. Only one datagram is transferred per use of the mailbox; further calls fail with EAGAIN.
+//
+// m is the mailbox: a buffer for one datagram, shared with the simulated socket. trap is the number of the system
+// call.
 func (m *gyreRawDatagram) emulate(trap, p, size, name, nameSize uintptr) (result, errno uintptr) {
 	const eagain, einval = 11, 22
 	part := gyreIovec{unsafe.Pointer(p), uint64(size)}
@@ -110,6 +113,7 @@ func (m *gyreRawDatagram) emulate(trap, p, size, name, nameSize uintptr) (result
 		result = m.send(h)
 	}
 	m.done = true
+	// These calls return the number of messages, and store each one's length in its header.
 	if trap == gyreCallRecvmmsg || trap == gyreCallSendmmsg {
 		h.size = uint32(result)
 		return 1, 0
@@ -120,6 +124,7 @@ func (m *gyreRawDatagram) emulate(trap, p, size, name, nameSize uintptr) (result
 // receive copies the datagram and its sender's address to the buffers that h describes and returns the number of
 // bytes copied.
 func (m *gyreRawDatagram) receive(h *gyreMsghdr) (size uintptr) {
+	// These are AF_INET and the size of a sockaddr_in.
 	const inet, length = 2, 16
 	for _, part := range unsafe.Slice(h.parts, h.count) {
 		n := min(uintptr(part.size), uintptr(m.size)-size)
@@ -145,6 +150,7 @@ func (m *gyreRawDatagram) send(h *gyreMsghdr) (size uintptr) {
 		size += n
 	}
 	m.size = int(size)
+	// The name of a msghdr is the destination address. A connected socket may omit it.
 	m.named = h.name != nil && h.nameSize > 0
 	if m.named {
 		m.port = uint16(h.name.port[0])<<8 | uint16(h.name.port[1])

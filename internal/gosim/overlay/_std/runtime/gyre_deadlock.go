@@ -6,6 +6,9 @@ package runtime
 // gyreCheckStuck is called by the root whenever the bubble is idle. It aborts a standalone test after an hour of
 // virtual time, or after ten minutes if it was idle very often. In any bubble it also checks periodically for a
 // goroutine that has been waiting for a lock since the previous check.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
+// advances the bubble's virtual clock and fires its timers. A standalone test is one whose whole process is a bubble.
 func gyreCheckStuck(b *synctestBubble) {
 	const often, minute = 1 << 20, 60_000_000_000
 	d := &b.gyre

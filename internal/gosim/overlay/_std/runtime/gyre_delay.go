@@ -19,6 +19,7 @@ func gyreMaybeDelay(gp *g) bool {
 	} else if shared.modes&(gyreModeDelay|gyreModePause) != 0 {
 		delay = gyrePickDelay(gp)
 	}
+	// A delay is encoded as gyreDelayBit, optionally gyrePauseBit, and a number of microseconds.
 	if delay&gyreDelayBit == 0 {
 		return false
 	}
@@ -48,11 +49,13 @@ func gyrePickDelay(gp *g) uint32 {
 		longest   = 14 // up to 16 ms
 	)
 	shared, d := gyre.shared, &gp.bubble.gyre
+	// The seed selects how rare delays are: one in 4, 32 or 512 operations.
 	oneIn := [...]uint64{4, 32, 512}[shared.seed/5%3]
 	if gp.gyreOps == 1 { // many tests assume that a new goroutine has already started
 		oneIn = 4
 	}
 	hash := gyreMix(shared.seed ^ uint64(gp.gyreID)<<32 ^ uint64(gp.gyreOps))
+	// Two seeds in three delay some goroutines repeatedly instead.
 	if shared.modes&gyreModeDelay != 0 && shared.seed%3 != 2 {
 		return gyrePickLag(gp, hash)
 	}
@@ -60,8 +63,10 @@ func gyrePickDelay(gp *g) uint32 {
 		return 0
 	}
 	d.delays++
+	// The length in microseconds is random on a logarithmic scale.
 	span := uint32(1) << (hash >> 32 % longest)
 	delay := gyreDelayBit | span + uint32(hash>>48)%span
+	// Pause the whole process if only pauses are enabled, and half of the time if both kinds are.
 	if shared.modes&gyreModeDelay == 0 || shared.modes&gyreModePause != 0 && hash>>16&1 == 0 {
 		delay |= gyrePauseBit
 	}
@@ -79,6 +84,7 @@ func gyrePickLag(gp *g, hash uint64) uint32 {
 		spans  = 9          // up to 8 ms
 	)
 	seed, b := gyre.shared.seed, gp.bubble
+	// The seed selects how rare delays are. Goroutine 1 starts the test and is never delayed.
 	d, oneIn := &b.gyre, [...]uint64{2, 8, 32}[seed/5%3]
 	if gp.gyreID == 1 || hash%oneIn != 0 || d.totalLag > budget+(b.now-d.testStart)/share {
 		return 0
@@ -89,6 +95,7 @@ func gyrePickLag(gp *g, hash uint64) uint32 {
 		!isTest && gyreMix(seed^uint64(gp.gyreID))&1 != 0 {
 		return 0
 	}
+	// The length is random on a logarithmic scale.
 	span := uint32(1) << (least + hash>>32%spans)
 	micros := span + uint32(hash>>48)%span
 	d.totalLag += int64(micros) * 1000

@@ -26,6 +26,7 @@ func gyreDescribeGoroutine(gp *g) {
 	gyreWritePos(gp.gyreCreatedAt)
 	gyreWrite("\t")
 	for i := range n {
+		// The separator is empty before the first frame.
 		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWrite(frames[i].function.text())
 	}

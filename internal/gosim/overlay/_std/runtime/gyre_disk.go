@@ -53,6 +53,7 @@ func gyreJournalWrite(inode uint64, offset int64, p, n uintptr) {
 func gyreCountDiskOp() {
 	const powerLost = 2 // a value of gyreWire.full
 	w := gyreHost.wire
+	// powerLossIn is the number of operations until the power fails, or 0 if no failure is pending.
 	if w.powerLossIn == 0 {
 		return
 	}

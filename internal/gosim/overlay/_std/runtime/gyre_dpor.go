@@ -85,8 +85,11 @@ func gyreStackBounds() (low, high uintptr) { gp := getg(); return gp.stack.lo, g
 
 // gyreLogWord appends a word to the event log while recording is on. If the log is full and the run has had a
 // choice, it marks the log as overflowed, so that the driver does not claim to have covered all interleavings.
+//
+// The driver is the process that started this one and reads its results.
 func gyreLogWord(w uint32) {
 	b := gyre.shared
+	// logState is 1 while recording, and 2 after an overflow.
 	if b.logState != 1 {
 		return
 	}
@@ -102,10 +105,15 @@ func gyreLogWord(w uint32) {
 }
 
 // gyreLogAccess appends an access event to the log. Unlike gyreAccess it is not a scheduling point.
+//
+// An access is an operation op on a shared object, which the search for interleavings analyses later. n is a detail
+// that depends on op, such as a size.
 func gyreLogAccess(op, n uint32, object, pc uintptr) {
+	// After synchronisation, plain accesses that were already logged must be logged again.
 	if op != gyreOpReadPlain && op != gyreOpWritePlain {
 		gyreDPOR.epoch++
 	}
+	// A plain write, a start, a wake-up or an idle moment shows that the test is not in a spin loop.
 	if op >= gyreOpWritePlain && op <= gyreOpIdle {
 		gyreDPOR.sinceProgress = 0
 	}
@@ -125,6 +133,7 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 		return
 	}
 	gp := getg()
+	// gyreSkipAccess has asked to ignore this one access.
 	if gyreDPOR.skipNext.ptr() == gp {
 		gyreDPOR.skipNext = 0
 		return
@@ -142,6 +151,7 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 	if gyreCanPreempt(gp) {
 		gp.gyreAwaitEnabled(uintptr(object), op)
 	}
+	// For WaitGroup.Done, log the counter before the call.
 	if op == gyreOpDone {
 		n = int(gyreWaitGroupCount(uintptr(object)))
 	}
@@ -151,6 +161,8 @@ func gyreAccess(object unsafe.Pointer, op uint32, n int) {
 // gyreAwaitEnabled returns when gp is scheduled to perform op on object. If op would block, gp yields until it is
 // enabled. Otherwise, if another goroutine is enabled, this is a choice point at which gp may be preempted. It
 // also detects spin loops, which have infinitely many interleavings.
+//
+// An operation is enabled if it would not block.
 func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) {
 	const spinLimit, nap = 4_999, 1_000_000 // a prime, so that a loop yields at each of its operations in turn
 	d, e := &gp.bubble.gyre, &gyreDPOR
@@ -170,6 +182,7 @@ func (gp *g) gyreAwaitEnabled(object uintptr, op uint32) {
 	case d.anyOtherEnabled(gp):
 		gp.gyreOps++
 		d.logChoice(gyreChoicePreempt, gp)
+		// -1 means that gp continues. preemptTo is 1 plus the queue index of the goroutine to run instead.
 		if i := d.pickNext(gp, -1); i >= 0 {
 			d.preemptTo = i + 1
 			mcall(gosched_m)
@@ -227,13 +240,18 @@ func (d *gyreSched) logChoice(kind uint32, gp *g) {
 		}
 	}
 	gyreDPOR.hadChoice = gyreDPOR.hadChoice || choices > 1
+	// 0 ends the list of goroutines.
 	gyreLogWord(0)
 }
 
 // takeNextEnabled dequeues the goroutine that runs after gp in an exhaustive search, or returns nil if none is
 // enabled. Unless a preemption has already chosen it, this is a choice point. A goroutine that yields is waiting
 // for something, so it continues only if no other can.
+//
+// An exhaustive search runs a test under all its interleavings. A goroutine is enabled if its next operation would
+// not block.
 func (d *gyreSched) takeNextEnabled(gp *g) (next *g) {
+	// i is the queue index that a preemption has chosen, or -1.
 	i, byDefault := d.preemptTo-1, gp
 	if i < 0 {
 		gp.gyreOps++
@@ -277,6 +295,7 @@ func gyreChooseCase(scases []scase, order []uint16, nsends int) {
 			continue
 		}
 		gyreLogAccess(gyreOpWrite, 0, uintptr(unsafe.Pointer(c)), 0)
+		// The first nsends cases are sends, and the rest are receives.
 		isReady := c.closed != 0 || c.recvq.gyreHasWaiter() || c.qcount < c.dataqsiz
 		if i >= nsends {
 			isReady = c.closed != 0 || c.sendq.gyreHasWaiter() || c.qcount > 0

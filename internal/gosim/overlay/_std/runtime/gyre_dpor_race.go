@@ -34,6 +34,7 @@ func gyreLogPlain(p unsafe.Pointer, size uintptr, op uint32) {
 		return
 	}
 	access := gyrePlainAccess{object, size, op, gyreDPOR.epoch}
+	// gyreRecentAccesses is a direct-mapped cache. An entry stops matching when synchronisation advances the epoch.
 	seen := &gyreRecentAccesses[(object/4+uintptr(op))%uintptr(len(gyreRecentAccesses))]
 	if *seen == access {
 		return

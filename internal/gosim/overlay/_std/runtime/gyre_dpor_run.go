@@ -12,12 +12,15 @@ func gyreStartLog() {
 	if !gyreLogging {
 		gyreDPOR = gyreDPORState{epoch: gyreDPOR.epoch + 1}
 	}
+	// driverFD is the socket to the process that runs the search. logState goes from 0 (not started) to 1
+	// (recording).
 	if shared := gyre.shared; gyreExhaustive() && shared.driverFD != 0 && shared.logState == 0 {
 		shared.logLen, shared.logState, gyreLogging = 0, 1, true
 		id := getg().gyreID
 		if id == 0 { // it is in no bubble, and will open one
 			id = 1 << 28
 		}
+		// The log begins with a scheduling point whose only choice is this goroutine.
 		gyreLogForced(id)
 	}
 }
@@ -37,6 +40,8 @@ func gyreAwaitSchedule() {
 
 // gyreStopLog ends the event log of a run, after giving goroutines that are still enabled a few chances to run.
 // Disabled goroutines then attempt their operations and block, so that the leak check sees them.
+//
+// A goroutine is enabled if its next operation would not block.
 func gyreStopLog() {
 	const maxRounds = 8
 	for i, b := 0, gyreHost.bubble; i < maxRounds && b != nil && b.gyre.anyOtherEnabled(getg()); i++ {
@@ -44,6 +49,7 @@ func gyreStopLog() {
 	}
 	gyreLogging = false
 	if b := gyreHost.bubble; b != nil {
+		// The state goes from recording (1) to finished (3). An overflow (2) stays visible.
 		if gyre.shared.logState == 1 {
 			gyre.shared.logState = 3
 		}

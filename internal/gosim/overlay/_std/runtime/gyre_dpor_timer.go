@@ -69,6 +69,8 @@ func gyreNoteShortWait(ns int64) {
 
 // gyreDetachTied reports whether several timers are due by now. If so, it advances virtual time to now and
 // detaches those whose firing can be observed, so that the search covers every order in which they fire.
+//
+// A detached timer is fired by a goroutine of its own, which the search for interleavings schedules like any other.
 func (b *synctestBubble) gyreDetachTied(now int64) bool {
 	var tied []*timer
 	for _, w := range b.timers.heap {
@@ -93,6 +95,7 @@ func (b *synctestBubble) gyreDetachTied(now int64) bool {
 func (t *timer) gyreDetach() {
 	b := getg().bubble
 	t.lock()
+	// Mark t as a zombie, so that adjust removes it from the heap.
 	if t.state&(timerHeaped|timerZombie) == timerHeaped {
 		t.state |= timerZombie
 		t.ts.zombies.Add(1)
@@ -106,6 +109,9 @@ func (t *timer) gyreDetach() {
 
 // gyreFireDetached is the goroutine of a detached timer. After a scheduling point it fires the timer, unless that
 // has been stopped or reset meanwhile.
+//
+// A detached timer has been taken out of the timer heap, so that its firing can be interleaved with other goroutines.
+// p is the timer.
 func gyreFireDetached(p unsafe.Pointer) {
 	t, b := (*timer)(p), getg().bubble
 	t.gyreAccess()

@@ -8,6 +8,8 @@ import "unsafe"
 // gyreLogWake logs the happens-before edge by which gp was started or woken, as op says. The cause is the holder
 // of the run token: an ordinary goroutine, the root if a timer fired, or nobody if synctest.Wait returns.
 func gyreLogWake(op uint32, gp *g) {
+	// The token's holder is the one goroutine that may run. The argument 1 below marks a wake-up by a timer or by
+	// idleness.
 	switch by := gp.bubble.gyre.running.ptr(); by {
 	case nil: // synctest.Wait returns
 		gyreLogAccess(gyreOpIdle, 0, 0, 0)
@@ -73,6 +75,8 @@ func gyreNoteSpin() { gyreNoteIncomplete("it waits in a loop") }
 
 // gyreNoteIncomplete tells the driver why the search cannot cover all interleavings of this test, with the running
 // goroutine's position in user code. Only the first reason is kept.
+//
+// The driver is the process that started this one and reads its results.
 func gyreNoteIncomplete(why string) {
 	if !gyreLogging || gyre.shared.notesLen > 0 {
 		return
@@ -97,6 +101,9 @@ func gyreNoteIncomplete(why string) {
 // timer's deadline, or 0. If goroutines are disabled and no timer can help them, it lets them attempt their
 // operations, so that they block and a deadlock is reported as usual. Otherwise it logs the idle moment and
 // detaches timers that are due together. It returns true if the caller must not advance time itself.
+//
+// An exhaustive search runs a test under all its interleavings. The root is the goroutine that advances the bubble's
+// virtual clock and fires its timers. A goroutine is enabled if its next operation would not block.
 func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	d := &b.gyre
 	if d.blocked[gyreWaitIO] > 0 {
@@ -112,6 +119,7 @@ func (b *synctestBubble) gyreExhaustiveIdle(due int64) bool {
 	case due == 0 || b.done || gyreExternal.children > 0:
 		return false
 	case b != gyreHost.bubble:
+		// In a bubble that the test opened itself, the caller holds b.mu.
 		unlock(&b.mu)
 		defer lock(&b.mu)
 	case due > b.now:

@@ -35,6 +35,9 @@ func gyreSeesAllSyscalls() bool { return !iscgo && !raceenabled && !gyreHasSibli
 // gyreAwaitExternal waits in real time while goroutines of a test's idle bubble are blocked on real I/O, or on a
 // lock that a goroutine outside may release. It reports whether one became runnable; if not, the caller advances
 // virtual time. The caller is the bubble's root and holds b.mu.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
+// advances the bubble's virtual clock and fires its timers.
 func gyreAwaitExternal(b *synctestBubble) bool {
 	const pause, maxPauses = 50_000, 40_000 // nanoseconds; the limit is for locks, whose owner may be in the bubble
 	d := &b.gyre
@@ -46,6 +49,7 @@ func gyreAwaitExternal(b *synctestBubble) bool {
 	}
 	unlock(&b.mu)
 	gyreCheckStuck(b)
+	// d.n counts the runnable goroutines.
 	for i := 0; d.n == 0 && (d.blocked[gyreWaitIO] > 0 || i < maxPauses && gyreOutsidersActive()); i++ {
 		if !gyreWakeOneIO() {
 			notetsleepg(&gyreExternal.rest, pause)
@@ -85,6 +89,7 @@ func gyreWakeOneIO() bool {
 		o.polling = 0
 		netpollAdjustWaiters(delta)
 		for !list.empty() {
+			// Goroutines outside the simulation need no order and are woken at once.
 			if gp := list.pop(); gp.bubble != nil {
 				o.ready.push(gp)
 			} else {
@@ -115,6 +120,9 @@ func gyreSuppressNetpoll(delay int64) bool {
 // that makes many without blocking is busy-waiting, and would keep the run token forever. So every 10,000 checks
 // it yields or, in a whole program, sleeps for a growing span of virtual time.
 //
+// Only the goroutine that holds the run token may run. A whole program is a process that runs entirely in virtual
+// time.
+//
 //go:linkname gyreCountPoll
 func gyreCountPoll() {
 	const spinLimit = 10_000
@@ -130,6 +138,7 @@ func gyreCountPoll() {
 	gyreNoteSpin()
 	if gyreWholeProgram() {
 		gyreHost.sleep(int64(polls) * 10)
+		// Sleeping has reset the count. Restore it, so that the next sleep is longer.
 		gp.gyrePolls = polls
 	} else {
 		Gosched()

@@ -17,6 +17,7 @@ func gyreCheckLeaks() bool {
 	if !gyreAnyLeftBehind(_Gwaiting) {
 		return false
 	}
+	// A goroutine that last blocked in the second half of the wait is still working, as in a loop on a ticker.
 	isActive := func(gp *g) bool { return gyreLeftBehind(gp, _Gwaiting) && gp.gyreBlockedAt > ended+settle/2 }
 	if gyre.shared.modes&gyreModeActiveLeaks != 0 && gyreAnyGoroutine(isActive) {
 		gyrePrintLeaks("these goroutines still work", isActive)
@@ -25,6 +26,7 @@ func gyreCheckLeaks() bool {
 	if gyreHost.bubble.gyre.blocked[gyreWaitLock] > 0 { // the lock may merely be held for a long time
 		timeSleep(5 * settle)
 	}
+	// The collector's leak detection ignores synctest's wait reasons, so show it the ordinary ones for now.
 	gyreSwapWaitReasons(true)
 	goroutineLeakGC()
 	isLeaked := func(gp *g) bool {

@@ -12,9 +12,11 @@ func gyreFinePoint() {
 	case gyre.shared == nil:
 		gyreMaybeRealDelay()
 	case gyreExhaustive() && gyre.shared.modes&gyreModeAllSync == 0:
+		// A search of all interleavings has its own scheduling points, in gyreAccess.
 	case gyre.shared.modes&gyreModeAllSync == 0:
 		gyreCountSpin()
 	case gyreLegacy():
+		// A failure that an earlier release saved is replayed without the back-off of gyreSchedPoint.
 		gyreMaybePreempt(gyre.shared.preemptProb)
 	default:
 		gyreSchedPoint()
@@ -104,13 +106,16 @@ func gyreMaybePreempt(prob uint64) {
 	if shared.modes != 0 && gp.gyreCritical == 0 && gyreMaybeDelay(gp) {
 		return
 	}
+	// d.n counts the other runnable goroutines.
 	if d.n == 0 || shared.replay == 0 && d.random.next()>>32 >= prob {
 		return
 	}
+	// gp was resumed because it may hold a spin lock, so let it go on this once.
 	if d.preempted.spared.ptr() == gp {
 		d.preempted.spared = 0
 		return
 	}
+	// i is the queue index of the goroutine to run instead, or -1 if gp continues.
 	if i := d.pickNext(gp, -1); i >= 0 && gp.gyreCritical == 0 {
 		if gyreStandalone() && shared.replay == 0 {
 			d.preempted.push(gp)

@@ -23,6 +23,8 @@ const gyrePlainBit = 1 << 31
 // gyreMemoryPoint is the scheduling point at a plain access that gyrePickMemoryPoint selected: it preempts gp if
 // another goroutine is runnable. After very many accesses gp yields instead, because it may be spinning on a plain
 // variable.
+//
+// A plain access is a read or write of memory without synchronisation.
 func gyreMemoryPoint(gp *g) {
 	if gyre.shared == nil {
 		return
@@ -39,6 +41,7 @@ func gyreMemoryPoint(gp *g) {
 	if d.n == 0 {
 		return
 	}
+	// Schedules identify this point by the count of plain accesses, so that replaces the operation count for now.
 	gp.gyreOps = gyrePlainBit | gp.gyreAccesses
 	if i := d.pickNext(gp, -1); i >= 0 {
 		d.preemptTo = i + 1
@@ -50,6 +53,8 @@ func gyreMemoryPoint(gp *g) {
 // gyrePickMemoryPoint sets gp.gyreNextPoint to the next plain access at which gp is preempted or yields. A replay takes
 // it from the schedule. Otherwise the distance is random on a logarithmic scale, because some bugs need two
 // preemptions close together and others one late in a long loop.
+//
+// A plain access is a read or write of memory without synchronisation. Each goroutine counts its own.
 func gyrePickMemoryPoint(gp *g) {
 	shared, n := gyre.shared, gp.gyreAccesses
 	stop := uint32(0)
@@ -70,7 +75,11 @@ func gyrePickMemoryPoint(gp *g) {
 
 // gyreListedMemoryPoint returns the number of gp's next plain access at which the replayed schedule lists a
 // switch, or 0 if there is none.
+//
+// A plain access is a read or write of memory without synchronisation. A switch is a scheduling choice other than the
+// default.
 func gyreListedMemoryPoint(shared *gyreSharedMem, gp *g) uint32 {
+	// Binary search: the list is sorted by goroutine and operation, and gyrePlainBit sorts plain accesses last.
 	from, to := uint64(0), shared.listLen
 	for from < to {
 		i := (from + to) / 2

@@ -96,7 +96,12 @@ func gyreSimulated() bool {
 // gyreOpenProgramBubble puts the main goroutine into a new bubble and starts that bubble's root, if the process is
 // a simulated host's program or a standalone one. It runs before user packages are initialised, so all their
 // goroutines are in the bubble.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. The root is the goroutine that
+// advances the bubble's virtual clock and fires its timers. A standalone program runs in virtual time on its own,
+// without a simulator.
 func gyreOpenProgramBubble() {
+	// The wire is the memory shared with the simulator. A standalone program gets a private one.
 	var w *gyreWire
 	if fd := gyreEnv.wire; fd >= 0 {
 		w = gyreMapWire(fd)
@@ -105,6 +110,7 @@ func gyreOpenProgramBubble() {
 	} else {
 		return
 	}
+	// The two goroutines are the main one and the root.
 	b := &synctestBubble{id: bubbleGen.Add(1), total: 2, running: 2, main: getg()}
 	lockInit(&b.mu, lockRankSynctest)
 	lockInit(&b.timers.mu, lockRankTimers)
@@ -183,6 +189,9 @@ func gyreAtoi(text string) int32 {
 // gyreRoot is the root goroutine of a whole program's bubble, and is woken whenever no other goroutine is
 // runnable. It delivers real I/O if any is ready. Otherwise it advances virtual time, by itself or through the
 // simulator, and fires the timers that are due.
+//
+// A bubble is a group of goroutines with a virtual clock, as in testing/synctest. A whole program is a process that
+// runs entirely in virtual time.
 func gyreRoot(b *synctestBubble) {
 	gp := getg()
 	gp.bubble = b
@@ -203,6 +212,7 @@ func gyreRoot(b *synctestBubble) {
 		} else if due := b.timers.wakeTime(); (due == 0 || due > b.now) && !gyreRunAhead(due) {
 			gyreSyncWithSimulator(b, due)
 		}
+		// As in synctestRun, timers run on the system stack without a current goroutine.
 		systemstack(func() {
 			curg := gp.m.curg
 			gp.m.curg = nil
@@ -217,10 +227,12 @@ func gyreRoot(b *synctestBubble) {
 func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 	w := gyreHost.wire
 	w.due = gyreWakeTime(due)
+	// Without a system call the program cannot have printed anything, so the simulator need not look for output.
 	if !gyreMadeSyscall && gyreSeesAllSyscalls() {
 		w.silent = 1
 	}
 	gyreHandOff()
+	// The simulator has consumed the outgoing messages. The program's clock stays ahead of the simulator's by lead.
 	w.outLen, b.now, gyreHost.soonRead, gyreMadeSyscall = 0, max(b.now, w.now+gyreHost.lead), 0, false
 	if w.signal != 0 {
 		gyreDeliverSignal(uint32(w.signal))
@@ -235,10 +247,14 @@ func gyreSyncWithSimulator(b *synctestBubble, due int64) {
 // and reports whether it could. That is safe before wire.horizon, up to which the simulator guarantees that
 // nothing else wakes the program; sending a message lowers the horizon to its earliest answer. A record marks the
 // jump, so that the simulator can later tell when each message was sent.
+//
+// due is the next timer's deadline, or 0. An announced message is one that the simulator has put into wire.soon in
+// advance, with its arrival time.
 func gyreRunAhead(due int64) bool {
 	const ranAhead = 19     // overlay.RanAhead
 	const maxSent = 1 << 11 // bytes sent; if the program ran ahead for longer, it would seem stuck
 	w, b := gyreHost.wire, gyreHost.bubble
+	// The program has sent something since the last jump. lead is how far its clock is ahead of the simulator's.
 	if w.outLen > gyreHost.sentBefore {
 		w.horizon = min(w.horizon, b.now-gyreHost.lead+w.minRoundTrip)
 	}
@@ -311,6 +327,9 @@ func gyreSysmonDelay(delay uint32) uint32 {
 // gyreSend appends a record about connection conn to the messages for the simulator. A standalone program has no
 // simulator, and only notes for the driver that it listened on a port or needed something that is not simulated.
 //
+// A standalone program runs in virtual time on its own, without a simulator. The driver is the process that started
+// this one and reads its results.
+//
 //go:linkname gyreSend
 func gyreSend(kind uint32, conn uint64, body []byte) {
 	const hangUp, unsupported, listens = 2, 3, 17 // overlay.HangUp, overlay.Unsupported, overlay.Listens
@@ -324,6 +343,7 @@ func gyreSend(kind uint32, conn uint64, body []byte) {
 		return
 	}
 	w := gyreHost.wire
+	// A horizon of 0 keeps the program from advancing its clock without asking the simulator.
 	if kind == hangUp { // the messages in soon may no longer arrive
 		w.horizon = 0
 	}

@@ -30,6 +30,7 @@ func gyreMaybeRealDelay() {
 		spans  = 11         // up to a millisecond
 	)
 	state, gp := &gyreRealDelays, getg()
+	// One call in oneIn is delayed; 0 turns delays off.
 	if state.oneIn == 0 || gp.goid == 1 || gp != gp.m.curg || gp.m.p == 0 || !canPreemptM(gp.m) {
 		return
 	}

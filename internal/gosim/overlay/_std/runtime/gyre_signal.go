@@ -4,6 +4,9 @@ import _ "unsafe" // for go:linkname
 
 // gyreSignalRecv replaces signal_recv in a whole program: it returns the next pending signal. It waits by parking
 // the goroutine and not in a system call, so that the bubble can become idle.
+//
+// A whole program is a process that runs entirely in virtual time. It can advance its clock only when all goroutines
+// of its bubble are blocked.
 func gyreSignalRecv() uint32 {
 	for {
 		for s := range uint32(_NSIG) {

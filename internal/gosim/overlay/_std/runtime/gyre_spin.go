@@ -28,6 +28,7 @@ func (s *gyrePreempted) push(gp *g) {
 // otherwise returns -1.
 func (d *gyreSched) likelyLockHolder() int {
 	const near = 64 // it is near the end of the queue unless it has run since
+	// s is a stack of the s.n goroutines that were preempted last.
 	s := &d.preempted
 	if !s.voluntary || s.n == 0 || d.random.below(2) == 0 {
 		return -1
@@ -56,6 +57,7 @@ func gyreCountSpin() {
 	if !gyreCanPreempt(gp) || gp.gyreCritical > 0 || gyreWholeProgram() && !gyreStandalone() {
 		return
 	}
+	// progress changes at every context switch, which restarts the count.
 	if s.turn != gyre.shared.progress {
 		s.turn, s.calls = gyre.shared.progress, 0
 	}

@@ -24,17 +24,22 @@ func gyrePrivateWire() *gyreWire {
 // gyreAdvanceTime advances a standalone program's virtual time to its next timer. The root calls it when no
 // goroutine is runnable. Without a timer it waits briefly for real I/O, or reports a deadlock if no goroutine
 // waits for any.
+//
+// A standalone program runs in virtual time on its own, without a simulator. The root is the goroutine that drives
+// its clock.
 func gyreAdvanceTime(b *synctestBubble) {
 	const pause = 50_000 // nanoseconds
 	gyre.shared.progress++
 	gyreCheckStuck(b)
 	switch due := b.timers.wakeTime(); {
 	case gyreExhaustive() && b.gyreExhaustiveIdle(due):
+		// The search for interleavings has dealt with this idle moment.
 	case due > b.now:
 		if !gyreAwaitChildren(b, due-b.now) {
 			b.now = due + gyreWakeLatency()
 		}
 	case due > 0:
+		// A timer is already due, and the caller fires it.
 	case b.gyre.blocked[gyreWaitIO] > 0:
 		notetsleepg(&gyreExternal.rest, pause)
 	default:
@@ -58,6 +63,7 @@ func gyreCountChildren(delta int) {
 // exit or output made a goroutine runnable, and then advances virtual time by about the time waited.
 func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
 	const pause, step = 50_000, 50_000_000 // nanoseconds
+	// gyreLegacy is true when replaying a failure that an earlier release saved, whose behaviour must be kept.
 	if gyreExternal.children <= 0 || gyreLegacy() && b.gyre.blocked[gyreWaitIO] == 0 {
 		return false
 	}
@@ -77,6 +83,8 @@ func gyreAwaitChildren(b *synctestBubble, timeout int64) bool {
 
 // gyreGOMAXPROCS implements GOMAXPROCS in a simulated process, which really uses one P. A standalone program is
 // told that it has several and reads back the value it set, because tests expect both.
+//
+// A standalone program runs in virtual time on its own, without a simulator.
 func gyreGOMAXPROCS(n int) int {
 	if !gyreStandalone() {
 		return 1

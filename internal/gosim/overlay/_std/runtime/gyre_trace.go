@@ -31,6 +31,7 @@ func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string)
 	if !gyreTracing() {
 		return
 	}
+	// While this is set, gyreWrite appends to the trace.
 	gyre.tracing = true
 	gyreWrite(event)
 	gyreWrite("\t")
@@ -55,6 +56,7 @@ func gyreTraceStep(event string, gp *g, object uint64, detail int64, why string)
 	}
 	gyreWrite("\t")
 	for i := range n {
+		// The separator is empty before the first frame.
 		gyreWrite(gyreFrameSep[:min(i, 1)])
 		gyreWritePos(gyre.frames[i])
 	}
@@ -99,10 +101,14 @@ func gyreTraceTimerFire(t *timer, b *synctestBubble) {
 // virtual time up, so that the test behaves the same whatever ran before it in this process. A legacy replay skips
 // this.
 //
+// The hash is that of the scheduling choices so far. A legacy replay reproduces a failure that an earlier release
+// saved.
+//
 //go:linkname gyreBeginTest
 func gyreBeginTest() {
 	const granule = 100_000_000 // nanoseconds: more than the seed can delay what comes before
 	shared, gp := gyre.shared, getg()
+	// A legacy replay lacks gyreModeClock.
 	if shared == nil || shared.modes&gyreModeClock == 0 {
 		return
 	}

@@ -66,6 +66,8 @@ func gyreKill(pid int, signal Signal) error {
 		real, _, _ := RawSyscall(SYS_GETPID, 0, 0, 0)
 		RawSyscall(SYS_KILL, real, uintptr(signal), 0)
 	}
+	// 0 and -self address this process's group, so the other members get the signal too. Signal 0 only tests that the
+	// target exists.
 	if self := gyreGetpid(); pid == self || pid == -self || pid == 0 {
 		if pid != self {
 			gyreSignalSibling(-self, signal)
@@ -79,6 +81,7 @@ func gyreKill(pid int, signal Signal) error {
 	case gyreSignalSibling(pid, signal):
 		return nil
 	case real != pid:
+		// The target is an unsimulated child, which the kernel knows by its real PID.
 		pid = real
 	case !gyreStandalone():
 		return ESRCH
@@ -118,11 +121,15 @@ func gyreSyscallCost(trap, r1 uintptr) int64 {
 // gyreAfterSyscall runs after every Syscall and Syscall6, once the stack may grow again. Calls on the file system
 // are scheduling points. In a whole program it also journals changes to the disk, reports syncs and output to the
 // simulator, and charges the call's virtual time.
+//
+// A whole program is a process that runs entirely in virtual time. trap is the number of the call, a1 to a5 are its
+// arguments, and r1 is its result.
 func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	switch trap { // other goroutines may use the same files
 	case SYS_OPENAT, SYS_MKDIRAT, SYS_UNLINKAT, SYS_LINKAT, SYS_SYMLINKAT, SYS_RENAMEAT, gyreFstatat, SYS_FTRUNCATE:
 		gyreFinePoint()
 	}
+	// gyreInjectError refused this call, but could not report that, because the stack could not grow.
 	if gyreRefusedNetwork {
 		gyreRefusedNetwork = false
 		gyreRefuse("sockets of the program's own system calls")
@@ -131,10 +138,12 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 		return
 	}
 	defer gyreChargeSyscall(gyreSyscallCost(trap, r1)) // deferred, because it may yield
+	// A failed call has no effect, except for a failed sync, which loses data.
 	if err != 0 && (err != EIO || trap != SYS_FSYNC && trap != SYS_FDATASYNC) {
 		return
 	}
 	if gyreJournaling() {
+		// The descriptor is mmap's fifth argument.
 		if trap == SYS_MMAP {
 			a1 = a5
 		}
@@ -158,6 +167,7 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 			gyreNoteOutput()
 			return
 		}
+		// With O_DSYNC each write is also a sync.
 		if flags, err := fcntl(int(a1), F_GETFL, 0); err == nil && flags&O_DSYNC != 0 {
 			gyreAfterFsync(a1, 0)
 		}

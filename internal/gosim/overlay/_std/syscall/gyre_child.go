@@ -38,6 +38,7 @@ func gyreChildAttr(attr *ProcAttr) *ProcAttr {
 	}
 	child := *attr
 	child.Env = nil
+	// Drop all GYRE_ variables. Those that the child needs are added below.
 	for _, e := range attr.Env {
 		if len(e) < 5 || e[:5] != "GYRE_" && e[:5] != "PATH=" {
 			child.Env = append(child.Env, e)
@@ -58,6 +59,7 @@ func gyreChildAttr(attr *ProcAttr) *ProcAttr {
 // environment with which that rejoins the simulation. A file that cannot be executed fails as it would in
 // execve(2).
 func gyrePrepareExec(program string, env []string) ([]string, error) {
+	// Without a simulator there is nothing to rejoin.
 	if gyreStandalone() {
 		return nil, gyreRefuseChild(program)
 	}
@@ -71,6 +73,7 @@ func gyrePrepareExec(program string, env []string) ([]string, error) {
 	if Fstat(fd, &file) != nil || file.Mode&S_IFMT != S_IFREG || Access(program, executable) != nil {
 		return nil, EACCES
 	}
+	// The answer 0 means no.
 	if gyreQuery(gyreExec, uint64(fd), nil) == 0 {
 		return nil, gyreRefuse("the program " + program + " in place of this one")
 	}
@@ -88,6 +91,8 @@ const gyreExec = 29 // overlay.Exec
 
 // gyreRegisterChild reports a new child process to the simulator and returns its virtual PID. A standalone program
 // only counts its children, which keep their real PIDs.
+//
+// A standalone program runs in virtual time on its own, without a simulator.
 func gyreRegisterChild(pid int) int {
 	const child = 25 // overlay.Child
 	if !gyreWholeProgram() {
@@ -97,6 +102,7 @@ func gyreRegisterChild(pid int) int {
 		gyreCountChildren(1)
 		return pid
 	}
+	// The simulator answers with the child's offset from the first virtual PID.
 	virtual := gyrePid + int(gyreQuery(child, uint64(pid), nil))
 	gyrePids[virtual] = pid
 	return virtual
@@ -146,15 +152,18 @@ func gyreSleep(ns int64)
 // polls in virtual time until the child has exited, without reaping it, because blocking in the kernel would stop
 // the simulation.
 func gyreAwaitExit(pid, options int) int {
+	// These are P_PID, WEXITED and WNOWAIT; kind 0 is P_ALL.
 	const process, exited, keep = 1, 4, 0x01000000
 	kind, real := process, gyreRealPid(pid)
 	if pid == -1 { // any child
 		kind = 0
 	}
+	// Poll only for children on a simulated host, whose virtual PIDs differ from their real ones.
 	for (real != pid || pid == -1 && gyreWholeProgram() && !gyreStandalone()) && options&WNOHANG == 0 {
 		var info [16]uint64
 		_, _, err := RawSyscall6(SYS_WAITID, uintptr(kind), uintptr(real), uintptr(unsafe.Pointer(&info)),
 			exited|keep|WNOHANG, 0, 0)
+		// The kernel fills in info only once a child has exited.
 		if err != 0 || info[0] != 0 {
 			break
 		}

@@ -98,6 +98,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 	switch trap {
 	case SYS_CLOSE, SYS_FSTAT, gyreFstatat:
 		gyreStampFiles()
+		// Save the inode for gyreJournalSyscall, which runs when the descriptor is already closed.
 		if trap == SYS_CLOSE && gyreAnyTruncated && gyreIsDiskFile(a1) {
 			gyreClosingInode = gyreStatBuf.Ino
 		}
@@ -131,6 +132,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 			return ENOSPC
 		}
 	case SYS_OPENAT:
+		// a3 holds the flags. A read-only disk refuses only opens that would create or write a regular file.
 		if faults&gyreReadOnly == 0 || a3&(O_WRONLY|O_RDWR|O_CREAT|O_TRUNC) == 0 {
 			return 0
 		}
@@ -140,6 +142,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 		}
 		return EROFS
 	case SYS_MKDIRAT:
+		// If the path exists, the real call fails with EEXIST instead.
 		if faults&gyreReadOnly != 0 && !gyreStatAt(a1, (*byte)(unsafe.Pointer(a2)), 0) {
 			return EROFS
 		}
@@ -153,6 +156,8 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 
 // gyreWouldGrow reports whether a write or fallocate(2) would extend the file, and so fails on a full disk. The
 // caller must just have called gyreIsDiskFile on fd.
+//
+// a2 to a4 are the call's arguments: a3 and a4 are offset and length for fallocate, and length and offset for pwrite.
 //
 //go:nosplit
 //go:norace
@@ -212,6 +217,9 @@ func (p *gyrePath) save(dirfd, text uintptr) {
 // rewrites results that must be deterministic or corrupted by a fault, notes modified files, journals written
 // data, and saves the paths that gyreJournalSyscall needs.
 //
+// trap is the number of the call, a1 to a4 are its arguments, and r1 is its result. The journal tells the simulator
+// of each change to the disk, so that it can simulate a power loss.
+//
 //go:nosplit
 //go:norace
 func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
@@ -227,6 +235,7 @@ func gyreAfterSuccess(trap, a1, a2, a3, a4, r1 uintptr) {
 			gyreFillRandom(a2, r1)
 		}
 		if gyreDiskFaults()&gyreBitRot != 0 && r1 > 0 && gyreIsDiskFile(a1) {
+			// pread has the offset as an argument; read has already moved the file's offset past the data.
 			at := int64(a4)
 			if trap == SYS_READ {
 				at = gyreOffset(a1) - int64(r1)

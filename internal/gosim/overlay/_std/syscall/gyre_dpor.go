@@ -33,6 +33,9 @@ func gyreSyscallPoint(trap uintptr, a1, a2, a3, a4, a5, a6 *uintptr) {
 
 // gyreAccessFiles announces a system call to the exhaustive search as a read or a write of gyreFiles. Writes to
 // the standard streams are ignored.
+//
+// An exhaustive search runs a test under all its interleavings. It treats the whole file system as one shared object,
+// gyreFiles. a1 is the call's first argument.
 func gyreAccessFiles(trap, a1 uintptr) {
 	const stderr, reads, writes, files = 2, 0, 1, 2
 	switch trap {

@@ -113,6 +113,8 @@ func gyreHidden(path string) bool {
 		"/proc/self/sched", "/proc/self/numa_maps",
 	} {
 		if stringslite.HasPrefix(path, start) {
+			// Hide nothing in a program without a simulator, or when replaying a failure that an earlier release
+			// saved.
 			return !gyreStandalone() && !gyreLegacyHost()
 		}
 	}

@@ -24,8 +24,12 @@ var gyreMappedFiles = map[uint64]bool{}
 // gyreJournalSyscall tells the simulator how a successful system call changed directory entries or file sizes.
 // Plain writes were already journaled by gyreAfterSuccess. For changes that it cannot describe, it has the simulator
 // reread the file.
+//
+// trap is the number of the call, a1 to a4 are its arguments, and r1 is its result.
 func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 	const shared, writable, clone, cloneRange = 1, 2, 0x40049409, 0x4020940d
+	// gyreAfterSuccess has saved the call's paths. The second argument of appendEntry says whether the entry exists
+	// now.
 	from, to := &gyreSavedPaths[0], &gyreSavedPaths[1]
 	switch trap {
 	case SYS_OPENAT:
@@ -58,6 +62,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 		if !gyreIsDiskFile(a1) {
 			return
 		}
+		// Modes beyond FALLOC_FL_KEEP_SIZE, such as punching a hole, can change the contents.
 		if trap == SYS_FALLOCATE && a2 > 1 {
 			gyreJournalRescan(gyreStatBuf.Ino)
 			return
@@ -72,6 +77,7 @@ func gyreJournalSyscall(trap, a1, a2, a3, a4, r1 uintptr) {
 			gyreJournalOpaque(a1)
 		}
 	case SYS_MMAP:
+		// Writes to a shared mapping are invisible here, so the file is reread when it is synced.
 		if a3&writable != 0 && a4&shared != 0 && gyreIsDiskFile(a1) {
 			gyreMappedFiles[gyreStatBuf.Ino] = true
 		}
@@ -107,6 +113,7 @@ func gyreAppendUint64(b []byte, n uint64) []byte {
 // directory and the file, the mode, and the name. The file's inode is 0 if it does not exist. It overwrites p.
 func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 	const noFollow = 0x100
+	// Find the last element of the NUL-terminated path, ignoring trailing slashes.
 	end := 0
 	for p.text[end] != 0 {
 		end++
@@ -124,6 +131,7 @@ func (p *gyrePath) appendEntry(b []byte, exists bool) []byte {
 	if exists && gyreStatAt(p.dirfd, &p.text[0], noFollow) {
 		inode, mode = gyreStatBuf.Ino, uint64(gyreStatBuf.Mode)
 	}
+	// Cut the path down to its directory. dir stays 0 unless that is on the simulated disk.
 	p.text[start] = 0
 	if start == 0 {
 		p.text[0], p.text[1] = '.', 0

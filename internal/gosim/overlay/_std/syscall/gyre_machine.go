@@ -46,6 +46,7 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 	}
 	switch now := gyreClockNow(); trap {
 	case SYS_CLOCK_GETTIME:
+		// These are IDs of clocks. The wall clocks report now, and the CPU-time clocks 0.
 		const realtime, processor, thread, coarse, international = 0, 2, 3, 5, 11
 		switch a1 {
 		case realtime, coarse, international:
@@ -69,6 +70,7 @@ func gyreFakeResult(trap, a1, a2, r1 uintptr) uintptr {
 		if a1 != 0 {
 			*(*Tms)(unsafe.Pointer(a1)) = Tms{}
 		}
+		// times(2) returns the time since boot in ticks of 10 ms.
 		return uintptr((now - gyreBooted*1e9) / 1e7)
 	case SYS_STATFS, SYS_FSTATFS:
 		s := (*Statfs_t)(unsafe.Pointer(a2))
@@ -109,6 +111,7 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 		return path
 	}
 	const proc = "/proc/"
+	// Parse /proc/PID by hand, because the stack must not grow here.
 	from, pid := 0, 0
 	for from < len(proc) && at(from) == proc[from] {
 		from++
@@ -117,6 +120,7 @@ func gyreRewritePath(trap, path uintptr) uintptr {
 		pid = 10*pid + int(at(from)-'0')
 	}
 	to := copy(s.text[:], "/proc/self")
+	// Any other path is copied whole, over the "/proc/self".
 	if pid != gyreGetpid() || at(from) != '/' && at(from) != 0 {
 		from, to = 0, 0
 	}
@@ -139,6 +143,7 @@ func gyreOpenSimulated() int {
 		return -1
 	}
 	path := string(s.text[:s.size])
+	// Through this special path a program reports its assertions.
 	if path == gyreAssertsAt {
 		return gyreOpenAsserts()
 	}

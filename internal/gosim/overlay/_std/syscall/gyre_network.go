@@ -12,6 +12,7 @@ var gyreRefusedNetwork bool
 //go:norace
 func gyreUsesRealNetwork(trap, fd, a2, a5 uintptr) bool {
 	const domain = 39 // SO_DOMAIN
+	// Calls on this descriptor are emulated and never reach the network.
 	if fd == gyreDummyFD && fd != 0 {
 		return false
 	}

@@ -37,6 +37,7 @@ func gyreMarkModified(fd uintptr, wrote bool) {
 	if gyreIsOutput(fd) || !gyreVirtualMtimes() {
 		return
 	}
+	// Find fd among the files that await a timestamp, or add it. A full table is flushed first.
 	i := 0
 	for i < t.n && t.fds[i] != fd {
 		i++
@@ -72,6 +73,7 @@ func gyreStampFiles() {
 	}
 	now := gyreClockNow()
 	const omit = 1<<30 - 2 // UTIME_OMIT
+	// gyreTimes holds the access time and then the modification time.
 	gyreTimes[1] = Timespec{Sec: now / 1e9, Nsec: now % 1e9}
 	for i := range t.n {
 		gyreTimes[0] = gyreTimes[1]
