@@ -23,8 +23,8 @@ func (agree) verdict(c *Checker, e *endState) verdict.Verdict {
 	}), "everything established has its row")
 }
 
-// missingRowReason says why a terminator that its router considers established has no usable row (database record) on
-// the leader. It returns an empty string if the terminator is not established or its row is in order.
+// missingRowReason says why a terminator that its router considers established has no usable row (database record)
+// on the leader. It returns an empty string if the terminator is not established or its row is in order.
 func (c *Checker) missingRowReason(t *view.Term) string {
 	switch {
 	case t.State != model.Established:
@@ -37,7 +37,7 @@ func (c *Checker) missingRowReason(t *view.Term) string {
 	case c.view.Places[t.Place].Owner != t.Host:
 		return "has a row of another router"
 	}
-	// The row is in the log, but the leader has not applied the entry that created it yet.
+	// The row is in the log, but the leader has not yet applied the entry that created it (log index t.Created).
 	if p := c.members.member(c.view.Leader.Node); p != nil && p.checked && p.applied < t.Created {
 		return "has no row on the leader"
 	}

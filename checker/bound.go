@@ -39,21 +39,22 @@ func (c *Checker) AtRest() bool {
 // Converged reports whether the rows are the desired ones at present.
 func (c *Checker) Converged() bool { return c.view.Wrong == 0 }
 
-// longestSingleWait returns the longest of the timeouts that Reaction adds up. A system that has been idle for
-// longer has no timer left that could wake it. With SDKs, or with individual bugs or fixes switched on, it is at
-// least the lifetime of an API session. Up to v1.2.0 it is infinite, because the raft timeouts are so short that a
-// leader can be lost by chance at any time.
-func longestSingleWait(cfg *model.Config, quiet sim.Time) sim.Duration {
+// longestSingleWait returns how long the system must be idle before no timer is left that could wake it: the
+// longest of the timeouts that Reaction adds up. With SDKs, or with individual bugs or fixes switched on, that is
+// at least the lifetime of an API session. Up to OpenZiti v1.2.0 the result is infinite, because the raft timeouts
+// are so short that a leader can be lost by chance at any time.
+func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 	// Such a short heartbeat timeout identifies the releases up to v1.2.0.
 	if cfg.Params.RaftHeartbeat < 2*sim.Second {
 		return sim.Duration(sim.Never)
 	}
 	wait := sim.Duration(0)
+	// Bugs and Cured are the bugs and the fixes that are switched on individually.
 	if len(cfg.SDKs) > 0 || cfg.Bugs != 0 || cfg.Cured != 0 {
 		wait = model.APISessionTimeout
 	}
 	for _, release := range append([]model.Release{cfg.Release}, cfg.Others...) {
-		for _, p := range reactionTimeouts(cfg, release, quiet) {
+		for _, p := range reactionTimeouts(cfg, release, lastEvent) {
 			wait = max(wait, p.span)
 		}
 	}
@@ -83,14 +84,15 @@ func maxOverReleases(cfg *model.Config, parts func(model.Release) []boundTerm) B
 }
 
 // reactionTimeouts lists the timeouts of a release that can expire one after another in reaction to a single
-// outside event, such as detecting a dead connection, redialing, electing a leader and retrying. quiet is the time
-// of the last outside event, which limits how far a backoff can have grown.
-func reactionTimeouts(cfg *model.Config, release model.Release, quiet sim.Time) []boundTerm {
+// outside event (a fault or a command), such as detecting a dead connection, redialing, electing a leader and
+// retrying. Their sum bounds how long the system may take to recover. lastEvent is the time of the last outside
+// event, which limits how far a backoff can have grown.
+func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Time) []boundTerm {
 	p := &cfg.Params
 	noticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
-	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, 50, sim.Duration(quiet)+noticed)
+	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, 50, sim.Duration(lastEvent)+noticed)
 	if release >= model.Ziti210 { // grouped channels
-		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, 0, sim.Duration(quiet)+noticed))
+		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, 0, sim.Duration(lastEvent)+noticed))
 	}
 	parts := []boundTerm{
 		{"silence noticed", noticed},
@@ -105,6 +107,7 @@ func reactionTimeouts(cfg *model.Config, release model.Release, quiet sim.Time) 
 	} else {
 		parts = append(parts, boundTerm{"subscription", p.LeaseTime + p.LeaseCheck + p.LeaseSilent})
 	}
+	// The idealized algorithm only retries and audits; it has none of the timers below.
 	if cfg.Release == model.Ideal {
 		return append(parts, boundTerm{"ask again", p.RequestTimeout + model.IdealRetry},
 			boundTerm{"audit", model.IdealAudit})
@@ -119,7 +122,7 @@ func reactionTimeouts(cfg *model.Config, release model.Release, quiet sim.Time) 
 			boundTerm{"operation guard", p.OperationGuard},
 			boundTerm{"retry scan", p.RetryAge + p.Scan})
 	} else {
-		tried := sim.Duration(quiet) + sumTerms(parts).Length
+		tried := sim.Duration(lastEvent) + sumTerms(parts).Length
 		parts = append(parts, boundTerm{"retry", p.CreatedWait + maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, tried)})
 	}
 	if release == model.ZitiGossip {

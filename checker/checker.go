@@ -91,9 +91,9 @@ func Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Close, sim.Reply, sim.Note, sim.Exit, sim.Refused}}
 }
 
-// Input observes the input with which a node begins a step (see sim.Observer). It records the cause of every step and
-// skips background traffic. A step without a cause is an outside event, such as an operator's command, and restarts the
-// quiet phase (the time since the last outside event), unless it is a lookup.
+// Input observes the input with which a node begins a step (see sim.Observer). It records the cause of every step,
+// and passes on the inputs that matter to the properties. An outside event, such as an operator's command,
+// restarts the quiet phase (the time since the last outside event).
 func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.trackConvergence()
 	c.now, c.view.Now = s.At, s.At
@@ -101,8 +101,10 @@ func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Kind != sim.Expire && in.Kind != sim.Work && (in.Kind != sim.Deliver || !isBackground(in.Msg.Kind)) {
 		c.handleInput(s, in)
 	} else {
+		// For timers, internal work and background traffic, the linearizability check only advances its clock.
 		c.linear.Pass(s)
 	}
+	// Cause is the step that led to this one; 0 means that the input came from outside the system.
 	if s.Cause == 0 && (in.Kind != sim.Command || in.Msg.Kind != model.OpLookup) { // a read disturbs nothing
 		c.restartQuietPhase(s.At)
 	}
@@ -145,14 +147,17 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if in.Msg.Kind == model.OpMember {
 			c.members.changeMembership(&in.Msg)
 		}
+		// Root numbers the outside event that issued the command.
 		c.countCause(s.Root)
 	}
 }
 
-// handleDelivery dispatches the arrival of a request or reply. It also records the step in which a router first
-// learns that its create succeeded, for the causal analysis of spins.
+// handleDelivery tells the properties that a request or reply has arrived. It also records the step in which a
+// router first learns that its create succeeded, so that a later delete of the terminator can be traced back to
+// that reply.
 func (c *Checker) handleDelivery(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if in.Msg.Kind == model.CreateReply && in.Msg.Code == model.OK {
+		// answer is the step in which the first such reply arrived, or 0.
 		if t := c.row(in.Msg.Term); t != nil && c.history(t).answer == 0 {
 			c.history(t).answer = s.Step
 		}
@@ -221,6 +226,7 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 	case model.NoteChannel:
 		c.view.Channel(s.Node, m)
 	case model.NoteListener:
+		// A program opened or closed a listener. If that changes which terminators should exist, it is an outside event.
 		if c.view.Listen(s.Node, m) {
 			c.restartQuietPhase(s.At)
 		}
@@ -267,6 +273,7 @@ func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	if e.Kind() == sim.Started {
 		firstStart = setBit(&c.started, uint32(e.Node))
 	}
+	// Report.Causes counts disturbances, and the first start of a node is not one.
 	if !firstStart {
 		c.countCause(e.Root)
 	}
@@ -278,6 +285,7 @@ func (c *Checker) handleExit(node sim.NodeID) {
 	c.lastActivity = c.steps.newest + 1 // a crash comes between two steps
 	c.dispatch(event{kind: died, stamp: sim.Stamp{At: c.now, Node: node}})
 	for i := range c.histories {
+		// queued is a delete that a controller has decided on but not applied.
 		if c.histories[i].queued.node == node {
 			c.histories[i].queued = queuedDelete{}
 		}
@@ -295,8 +303,9 @@ func (c *Checker) Settle(now sim.Time) {
 	c.updateDeadlines()
 }
 
-// restartQuietPhase handles an outside event. The quiet phase begins anew, so all evidence that depends on it is
-// discarded and the deadlines are recomputed.
+// restartQuietPhase handles an outside event, such as a fault or a command. Liveness is checked only in the quiet
+// phase, the time since the last such event. So the evidence collected so far is discarded and the deadlines are
+// recomputed.
 func (c *Checker) restartQuietPhase(at sim.Time) {
 	c.outsideEvents++
 	c.quietSince = at
@@ -334,10 +343,12 @@ func setBit(set *[]uint64, n uint32) bool {
 	return fresh
 }
 
-// trackConvergence records when the cluster first converged in this quiet phase, and since when it has diverged.
-// It must run between two events, when all effects of the first are known.
+// trackConvergence records when the cluster first reached the desired state after the last outside event
+// (convergedAt), and since when it has been out of that state (divergedAt). Call it between two events, when all
+// effects of the first are known.
 func (c *Checker) trackConvergence() {
 	switch {
+	// Wrong counts the terminators of connected routers that are not in the desired state.
 	case c.view.Wrong == 0:
 		c.divergedAt = sim.Never
 		if c.convergedAt == sim.Never && c.view.Connected > 0 {

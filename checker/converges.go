@@ -16,10 +16,10 @@ func (converges) about() verdict.Property {
 		Why: "once nothing comes from outside, the registry reaches the desired set within a computed bound"}
 }
 
-// verdict reports whether the cluster converged within the bound after the last outside event. If it never
-// converged, the verdict has the strongest evidence available: a repeating state (lasso), a state that repeats
-// given the same random numbers (adversarial lasso), or a missed deadline. A run that ended before the bound is
-// unknown.
+// verdict reports whether the cluster reached the desired state within the time allowed (e.Bound) after the last
+// outside event, such as a fault. If it never did, the verdict has the strongest evidence available: a repeating
+// state (lasso), a state that repeats given the same random numbers (adversarial lasso), or a missed deadline. The
+// verdict is unknown if the run ended before the deadline.
 func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
@@ -51,13 +51,16 @@ func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 	case !c.lasso.loop.Held && quietFor < bound.Length:
 		return c.tooShortVerdict(e.Report, "not yet in the desired set: "+joinFindings(e.wrong))
 	}
+	// The cluster never converged. Rung is the kind of evidence.
 	v := verdict.Verdict{Status: verdict.Violated, At: c.quietSince}
 	never := fmt.Sprintf("some terminator was always wrong in the %s after the last outside event", formatSpan(quietFor))
 	switch {
+	// The state recurred with no random draw in between.
 	case c.lasso.loop.Held:
 		v.Rung = verdict.Lasso
 		v.Text = fmt.Sprintf("the state of the whole world repeats every %s with no random choice in between, and some "+
 			"terminator is always wrong (%s)", formatSpan(c.lasso.loop.Period), periodsText(c.lasso.loop.Confirmed))
+	// The state recurred, but with random draws in between.
 	case c.lasso.chance.Times > 0:
 		v.Rung, v.Fairness = verdict.AdversarialLasso, c.describeFairness(&c.lasso.chance)
 		v.Say(verdict.Sentence{What: never, More: v.Fairness})

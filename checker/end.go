@@ -45,9 +45,9 @@ const (
 	problemSeveral  = "several-rows"
 )
 
-// Finish returns the report on the run up to now, with one verdict for each property. A missed deadline is
-// reported as unknown if the cluster has lost its quorum, since nothing can be written then. Finish may be called
-// again after the run has continued.
+// Finish returns the report on the run so far, with one verdict for each property. A missed deadline is reported
+// as unknown if the cluster has lost its quorum, since nothing can be written then. Finish may be called again
+// after the run has continued.
 func (c *Checker) Finish(now sim.Time) Report {
 	c.trackConvergence()
 	c.now = max(c.now, now)
@@ -66,11 +66,13 @@ func (c *Checker) Finish(now sim.Time) Report {
 		}
 	}
 	for i := range c.view.Routers {
+		// Nothing is expected of a router that is down or disconnected.
 		if !c.view.Routers[i].Connected() {
 			r.Exempt = append(r.Exempt, c.view.Routers[i].Node)
 		}
 	}
 	slices.Sort(r.Exempt)
+	// Dark lists the services that some clients cannot reach.
 	r.Dark = c.view.Dark()
 	for _, p := range c.list {
 		v := p.verdict(c, e)
@@ -94,9 +96,10 @@ func (c *Checker) lostQuorum(now sim.Time, r *Report) bool {
 	return c.settled && l.Node == 0 && l.Term != 0 && now.Sub(l.Lost) > r.Bound.Length
 }
 
-// collectEndState classifies the places (a router's slots for terminators) of connected routers as wrong, missing,
-// duplicated or orphaned, and fills in the counters of the report. It skips places whose hosting program is paused,
-// since nothing is expected of them.
+// collectEndState compares each place (a router's slot for one terminator) with the desired state at the end of a
+// run. It lists the places that are wrong, lack a hosted database row, have several rows, or have a row that the
+// router does not host. It also fills in the counters of the report. Nothing is expected of disconnected routers
+// and paused programs, so their places are skipped.
 func (c *Checker) collectEndState() *endState {
 	e := &endState{order: c.sortedPlaces()}
 	unhosted := c.unhostedRows(e.order)
@@ -157,11 +160,12 @@ func (c *Checker) sortedPlaces() []int32 {
 	return order
 }
 
-// unhostedRows returns the database rows that their router does not host although it is connected. They are sorted by
-// the position of their place (a router's slot for one terminator) in order, and then by id.
-func (c *Checker) unhostedRows(order []int32) []*view.Term {
-	rank := make([]int32, len(order))
-	for n, i := range order {
+// unhostedRows returns the database rows of terminators that their connected router does not host. sortedPlaces
+// lists the indexes of all places (a router's slots for terminators); the result follows that order, and then the
+// order of ids.
+func (c *Checker) unhostedRows(sortedPlaces []int32) []*view.Term {
+	rank := make([]int32, len(sortedPlaces))
+	for n, i := range sortedPlaces {
 		rank[i] = int32(n)
 	}
 	var list []*view.Term
@@ -225,8 +229,8 @@ func joinFindings(list []finding) string {
 	return joinFirstFew(all)
 }
 
-// trivialVerdict returns a verdict and true if a liveness property cannot be checked, because the run has no
-// terminators, no connected router with terminators, or no quiet phase (the time since the last outside event).
+// trivialVerdict returns a verdict and true if a liveness property cannot be checked: the run has no terminators,
+// no router with terminators is connected, or faults and commands never stopped (c.settled is false).
 func (c *Checker) trivialVerdict(e *endState) (verdict.Verdict, bool) {
 	switch {
 	case len(c.view.Places) == 0:
@@ -248,31 +252,33 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 	return v
 }
 
-// endStateVerdict returns the verdict for a property that must hold at the end of the run. subjects counts what was
-// checked, and found lists what breaks the property, which the adjective what describes. A finding is a violation only
-// if the quiet phase (the time since the last outside event) lasted as long as the bound. none is the text if there was
-// nothing to check.
-func (c *Checker) endStateVerdict(e *endState, subjects int, found []finding, what, none string) verdict.Verdict {
-	if v, done := c.trivialVerdict(e); done && (v.Status == verdict.NotJudged || subjects > 0) {
+// endStateVerdict returns the verdict for a property that must hold at the end of the run. numChecked counts the
+// terminators that were checked, and findings lists those that break the property. adjective describes them, as in
+// "2 missing". They are a violation only if the system has had enough time (e.Bound) since the last outside event,
+// such as a fault. emptyText is the verdict's text if there was nothing to check.
+func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
+	adjective, emptyText string) verdict.Verdict {
+	// If there is nothing to check, say so rather than "unknown".
+	if v, done := c.trivialVerdict(e); done && (v.Status == verdict.NotJudged || numChecked > 0) {
 		return v
 	}
-	if subjects == 0 {
-		return verdict.Verdict{Status: verdict.NotJudged, Text: none}
+	if numChecked == 0 {
+		return verdict.Verdict{Status: verdict.NotJudged, Text: emptyText}
 	}
 	quietFor := c.now.Sub(c.quietSince)
-	if len(found) == 0 {
+	if len(findings) == 0 {
 		return verdict.Verdict{Status: verdict.Holds,
 			Text: fmt.Sprintf("none at the end, %s after the last outside event", formatSpan(quietFor))}
 	}
 	if quietFor < e.Bound.Length {
-		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d %s so far: %s", len(found), what, joinFindings(found)))
+		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d %s so far: %s", len(findings), adjective, joinFindings(findings)))
 	}
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Deadline, At: c.quietSince.Add(e.Bound.Length),
-		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(found), what, formatSpan(quietFor),
-			joinFindings(found)),
+		Text: fmt.Sprintf("%d %s %s after the last outside event: %s", len(findings), adjective, formatSpan(quietFor),
+			joinFindings(findings)),
 	}
-	c.setSubject(&v, found)
+	c.setSubject(&v, findings)
 	return v
 }
 

@@ -22,9 +22,9 @@ type transient struct {
 	step    uint64       // in which it began, if no terminator is concerned
 }
 
-// findEntryProblems applies a check to every registry entry of the connected routers, in order of router and id,
-// and returns the problems. The check returns a description, which is empty if the entry is fine, and when the
-// problem began.
+// findEntryProblems calls check for every terminator in the registry of a connected router, in order of router and
+// id, and returns the problems found. check returns a description, which is empty if the terminator is fine, and
+// the time at which the problem began.
 func (c *Checker) findEntryProblems(check func(t *view.Term) (text string, since sim.Time)) []transient {
 	var terms []*view.Term
 	for i := range c.view.Terms {
@@ -68,10 +68,11 @@ func (c *Checker) newTransient(t *view.Term, since sim.Time, text string) transi
 	return problem
 }
 
-// transientVerdict returns the verdict for states that must not outlast the bound. The property is violated if one of
-// them has, and unknown if some remain in a quiet phase (the time since the last outside event) that was too short to
-// tell. none is the text if found is empty.
-func (c *Checker) transientVerdict(e *endState, found []transient, none string) verdict.Verdict {
+// transientVerdict returns the verdict for problems that may occur but must not last, such as a half-created
+// terminator. The property is violated if one has lasted for e.Bound, the time allowed for recovery. It is unknown
+// if some remain and less than that time has passed since the last outside event. holdsText is the verdict's text
+// if there are no problems.
+func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText string) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
@@ -81,8 +82,8 @@ func (c *Checker) transientVerdict(e *endState, found []transient, none string) 
 	bound := &e.Bound
 	var first *transient
 	texts, since := []string{}, c.now
-	for i := range found {
-		problem := &found[i]
+	for i := range problems {
+		problem := &problems[i]
 		if c.now.Sub(problem.since) < bound.Length {
 			continue
 		}
@@ -107,12 +108,12 @@ func (c *Checker) transientVerdict(e *endState, found []transient, none string) 
 			v.Subject, v.Evidence.Want = c.subject(first.place, first.term), c.view.Places[first.place].Want
 		}
 		return v
-	case len(found) > 0 && c.now.Sub(c.quietSince) < bound.Length:
-		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d so far: %s %s", len(found), found[0].name, found[0].text))
-	case len(found) > 0:
+	case len(problems) > 0 && c.now.Sub(c.quietSince) < bound.Length:
+		return c.tooShortVerdict(e.Report, fmt.Sprintf("%d so far: %s %s", len(problems), problems[0].name, problems[0].text))
+	case len(problems) > 0:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"%d at the end, none for as long as the bound of %s", len(found),
+			"%d at the end, none for as long as the bound of %s", len(problems),
 			formatSpan(bound.Length))}
 	}
-	return verdict.Verdict{Status: verdict.Holds, Text: none}
+	return verdict.Verdict{Status: verdict.Holds, Text: holdsText}
 }

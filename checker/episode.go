@@ -55,6 +55,7 @@ type sample struct {
 // add offers the next duration of a series to the sample. Only every (stride+1)th duration is kept, and a full sample
 // is thinned to half its size, so memory stays constant.
 func (s *sample) add(d sim.Duration) {
+	// skip is how many durations to drop before the next one is kept.
 	if s.skip > 0 {
 		s.skip--
 		return
@@ -103,9 +104,9 @@ func median(spans []sim.Duration) sim.Duration {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// describe says how often and how fast a terminator spun (was created and deleted over and over), for how long, and how
-// the spin ended. wrong reports whether the terminator is now in another state than the desired one.
-func (e *episode) describe(c *Checker, wrong bool) string {
+// describe says how often and how fast a terminator spun (was created and deleted over and over), for how long,
+// and how the spin ended. endedWrong is set if the terminator is not in the desired state at the end.
+func (e *episode) describe(c *Checker, endedWrong bool) string {
 	text := "deleted " + times(e.deletes) + " and created again " + times(e.creates)
 	if e.creates == e.deletes {
 		text = "created and deleted " + times(e.deletes) + " each"
@@ -130,17 +131,20 @@ func (e *episode) describe(c *Checker, wrong bool) string {
 		text += ", then it stopped"
 	default:
 		text += ", then it stopped by itself"
-		if wrong {
+		if endedWrong {
 			text += ", and not in the desired set"
 		}
 	}
 	return text
 }
 
-// describeCause explains why the deletes of a spin cannot be blamed on an outside event: either the preceding
-// create caused them, or they came after all reactions must have ended.
+// describeCause explains why the deletes of a terminator that is created and deleted over and over cannot be
+// blamed on an outside event, such as a fault. Either the preceding create caused each delete, or the delete came
+// after all reactions to outside events must have ended.
 func (e *episode) describeCause() string {
 	switch {
+	// late counts the deletes that came too late to be reactions to an outside event. indirect counts those that the
+	// create caused, but not through its reply.
 	case e.late == e.deletes:
 		return "no outside event was left that could have caused it"
 	case e.late == 0 && e.indirect == 0:

@@ -58,9 +58,9 @@ func (g *gossipState) attributeOutage(v verdict.Verdict, x *outages) verdict.Ver
 	return v
 }
 
-// handleVisibility handles a controller's note that its gossip store now lists a terminator, or no longer does. It
-// measures the propagation delay. The first controller to list a terminator creates its database row, and the last one
-// to drop it deletes the row.
+// handleVisibility handles a controller's report that its gossip store now lists a terminator, or no longer does,
+// and measures the propagation delay. With gossip, a terminator counts as created when the first controller lists
+// it, and as deleted when the last one drops it.
 func (c *Checker) handleVisibility(s sim.Stamp, m *model.Msg) {
 	// Live means that a router is establishing the terminator or has established it.
 	if i := c.view.Term(m.Term); m.Kind == model.NoteShown && i >= 0 && c.view.Terms[i].Live {
@@ -79,6 +79,8 @@ func (c *Checker) handleVisibility(s sim.Stamp, m *model.Msg) {
 		c.handleDelete(s, e, &f)
 	} else if f.Kind == ledger.Created {
 		c.handleCreate(s, &f)
+		// If this step also applied a log entry, a policy made the terminator visible. Later events are then caused by that
+		// entry, so forget this step as a possible cause of a delete.
 		if s.Step == c.gossip.applied { // a policy has uncovered it: what follows comes from the log, not from this row
 			c.history(c.row(m.Term)).knownCount = 0
 		}
@@ -109,6 +111,7 @@ func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !c.settled || s.At <= c.deadline || news {
 		return
 	}
+	// The arguments -1 and 0 mean that no particular terminator is concerned.
 	if first := g.late.record(s, router, -1, 0); first {
 		g.lateKind = in.Msg.Kind
 	}
@@ -123,12 +126,13 @@ func (c *Checker) storesQuiescent() bool {
 	return dead == 0 && c.view.Gossip.Apart == sim.Never
 }
 
-// stormVerdict returns the verdict of no-storm for gossip traffic: changes and digests must stop within the bound
-// after the last outside event.
+// stormVerdict checks that gossip traffic dies down, as part of the property no-storm. Changes and digests must
+// stop within the time allowed (e.Bound) after the last outside event, such as a fault.
 func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
 	switch quietFor := c.now.Sub(c.quietSince); {
 	case !c.settled:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
+	// g.late records the messages that arrived after the deadline.
 	case g.late.found:
 		v := g.late.verdict(c, verdict.Deadline)
 		v.Problem = g.lateKind.String()

@@ -60,9 +60,9 @@ func (l *lasso) requestState(place int32) {
 	l.wants, l.place = true, place
 }
 
-// observe looks for a livelock: it compares the hash of the world's state, if one was requested, with the earlier
-// hashes, and records a loop if the state has recurred. A recurrence with random draws in between is kept as weaker
-// evidence. event and draws count the events and random numbers so far.
+// observe looks for a livelock. If a hash of the world's state was requested, it compares hash with the earlier
+// ones and records a loop if the state has recurred. A recurrence with random draws in between is kept as weaker
+// evidence (l.chance). event and draws count the events and random numbers so far.
 func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	if !l.wants {
 		return
@@ -106,8 +106,8 @@ func (l *lasso) countRefuted(before bool) {
 	}
 }
 
-// describeFairness describes a loop that depends on random numbers: which kinds of draws it contains, and that
-// only a fair choice among their outcomes ends it.
+// describeFairness describes a livelock that continues only while its random draws repeat. The text names the
+// kinds of draws that the configuration has, and says that a fair choice among their outcomes ends the loop.
 func (c *Checker) describeFairness(a *chanceLoop) string {
 	p := &c.cfg.Params
 	kinds := []string{}

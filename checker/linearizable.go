@@ -46,6 +46,7 @@ func answerVerdict(f *linear.Finding) verdict.Verdict {
 		v.Status, v.At, v.Step = verdict.Violated, f.At, f.Step
 		v.Subject = verdict.Subject{Router: f.About.Router, Service: f.About.Service, Index: f.About.Index,
 			Term: f.About.Term}
+		// The explanation starts where the log changed to what the answer says or, if that is not known, at the answer.
 		v.Evidence = verdict.Evidence{Kind: verdict.OfAnswer, Step: f.LogStep, Term: f.About.Term}
 		if f.LogStep == 0 {
 			v.Evidence.Step = f.Step

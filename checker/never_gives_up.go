@@ -31,6 +31,7 @@ func (x *neverGivesUp) follow(c *Checker, e *event) {
 func (x *neverGivesUp) verdict(c *Checker, _ *endState) verdict.Verdict {
 	b := &x.violation
 	switch {
+	// refused means that policies did not allow the terminator when the router gave up.
 	case b.found && x.refused:
 		return b.witnessVerdict(c, fmt.Sprintf("%s gave up %s, because no edge-router policy lets it host; "+
 			"when the policy comes, nothing is left that would try again", c.nodeName(b.node), c.termName(b.term)))

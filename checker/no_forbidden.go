@@ -28,6 +28,8 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 		x.forbidden = map[model.TermID]bool{}
 	}
 	if was, seen := x.forbidden[e.term.ID]; was || !seen {
+		// Created is 0 if the row came by gossip, not from the log. Tolerated means that the service is bound to the
+		// router, but policies forbid creating the row.
 		x.forbidden[e.term.ID] = e.term.Created == 0 && c.view.Places[e.place].Want == ledger.Tolerated
 	}
 }
@@ -38,6 +40,7 @@ func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
 	subjects, found := 0, []finding(nil)
 	for _, i := range e.order {
 		p := &c.view.Places[i]
+		// Tolerated means that the service is bound to the router, but policies forbid creating the row.
 		if p.Want != ledger.Tolerated || !c.view.Routers[p.Owner].Connected() {
 			continue
 		}

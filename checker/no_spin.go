@@ -85,9 +85,10 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	}
 }
 
-// countCycle handles the delete of a terminator's database row that should exist. The delete completes a
-// create-and-delete cycle if the row's own create caused it, or if it comes too late to be a reaction to an outside
-// event. Any other delete ends the episode, the current series of cycles. Enough consecutive cycles prove a spin.
+// countCycle looks for a spin: a terminator that is created and deleted over and over. It handles the delete of a
+// database row that should exist. The delete completes a cycle if the row's own create caused it, or if it comes
+// too late to be a reaction to an outside event, such as a fault. Any other delete ends the episode, the current
+// series of cycles. Enough consecutive cycles prove a spin.
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	late := c.settled && s.At > c.reactionsEnd
 	state := x.stateOf(t.Place)
@@ -118,6 +119,7 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 	case !history.causality.byAnswer:
 		current.indirect++
 	}
+	// The row was created before the previous cycle ended.
 	if history.created <= state.ended {
 		return // a second row of the same cycle
 	}
@@ -137,6 +139,7 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 		state.cycle = c.undoEvidence(s, t, verdict.RowDeleted)
 		state.cycle.Before, state.cycle.Row = before, row
 	}
+	// A causal path through a periodic timer may be a coincidence, so the proof then needs one more cycle.
 	state.viaTicker = state.viaTicker || history.causality.viaTicker && !late
 	if state.proves(cyclesBusy) || c.settled && state.proves(cyclesQuiet) {
 		current.proven = true
@@ -172,10 +175,12 @@ func (p *spinState) proves(cycles uint64) bool {
 	return p.cycles >= cycles
 }
 
-// recordCreate counts a create of a terminator that is in a series of create-and-delete cycles. It samples the time
-// since the previous create and its ratio to the period before, which shows whether the spin is slowing down.
+// recordCreate counts a create of a terminator that is being created and deleted over and over. It samples the
+// time since the previous create, and the ratio of that period to the one before (in thousandths), which shows
+// whether the cycles are slowing down.
 func (p *spinState) recordCreate(at sim.Time) {
 	e := &p.now
+	// A series begins with its first delete.
 	if e.deletes == 0 {
 		return
 	}
@@ -222,6 +227,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 			continue
 		}
 		others++
+		// Held means that the state of the world repeats; claimed is the terminator at whose creates it does.
 		thisLoops := c.lasso.loop.Held && c.lasso.claimed == i
 		worstLoops := c.lasso.loop.Held && c.lasso.claimed == worstPlace
 		if worst == nil || thisLoops || e.deletes > worst.deletes && !worstLoops {
@@ -248,6 +254,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
 			"so it never ends (%s)", formatSpan(l.Period), periodsText(l.Confirmed))
 	}
+	// chance is a recurrence of the state that had random draws in between.
 	if a := &c.lasso.chance; a.Times > 0 && a.place == worstPlace && v.Rung != verdict.Lasso {
 		v.Fairness = c.describeFairness(a)
 		v.Remark("%s", v.Fairness)

@@ -60,8 +60,9 @@ func (*noStorm) about() verdict.Property {
 			"requests than its limiter allows, and none once all has come to rest"}
 }
 
-// follow passes requests, replies and binds to the rate meters and the retry-loop detector. It also measures the
-// lowest message latency, from which maxRate follows.
+// follow watches for request storms. It passes each request, reply and bind (a program's request to host a
+// service) to the rate meters and to the detector of retry loops. It also measures the lowest message latency,
+// which limits how fast a well-behaved router can send (see maxRate).
 func (x *noStorm) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
@@ -84,6 +85,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 		if e.msg.Kind == model.ValidateRequest {
 			return
 		}
+		// The cause of an arrival is the step that sent the message.
 		if from := c.steps.find(e.stamp.Cause); from != nil {
 			x.fastest = min(x.fastest, e.stamp.At.Sub(from.at))
 		}
@@ -96,6 +98,7 @@ func (x *noStorm) follow(c *Checker, e *event) {
 // restart resets the meters for a new quiet phase (the time since the last outside event), keeping their totals and the
 // highest rate seen so far.
 func (x *noStorm) restart() {
+	// No request was counted since the last reset.
 	if !x.counted {
 		return
 	}
@@ -109,13 +112,15 @@ func (x *noStorm) restart() {
 	}
 }
 
-// handleRequest counts a create or remove request of a router. A create that the policies do not allow is rightly
-// retried for ever, so it is checked for tight loops but not metered.
+// handleRequest checks a router's create or remove request for a tight retry loop, and counts it toward the
+// router's request rate. A create that the policies forbid is not counted, because the router is right to retry it
+// for ever.
 func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 	r := c.view.Router(s.Node)
 	if r < 0 {
 		return
 	}
+	// place identifies the terminator by router, service and index; -1 means unknown.
 	kind, place := requestOf(m), int32(-1)
 	x.loops.handleRequest(c, s, m)
 	if kind == removeRequest {
@@ -175,7 +180,8 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 }
 
 // requestVerdict checks the routers' requests for three kinds of storm, in this order: a tight retry loop, a rate
-// above what the limiter allows, and requests after the deadline. It also adds their number to the report.
+// above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
+// requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	busiest, last := -1, sim.Time(0)
 	for i := range x.meters {
@@ -189,6 +195,7 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 		}
 	}
 	switch {
+	// A tight retry loop was found.
 	case x.loops.worst.found:
 		return x.loops.verdict(c)
 	case e.Requests == 0:
@@ -211,19 +218,21 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	return x.lateVerdict(c, e.Report, last, busiest)
 }
 
-// lateVerdict checks that requests stopped by the deadline. last is the time of the latest request, and most is the
-// index of the busiest meter, or -1. The verdict is unknown if the quiet phase (the time since the last outside event)
-// was too short and requests were still sent in its second half.
-func (x *noStorm) lateVerdict(c *Checker, r *Report, last sim.Time, most int) verdict.Verdict {
+// lateVerdict checks that routers stopped sending requests within the time allowed (r.Bound) after the last
+// outside event, such as a fault. busiestMeter is an index into x.meters, or -1. The verdict is unknown if the run
+// ended before that deadline and lastRequest falls in the second half of the time since the event.
+func (x *noStorm) lateVerdict(c *Checker, r *Report, lastRequest sim.Time, busiestMeter int) verdict.Verdict {
 	if !c.settled {
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	}
 	for i := range x.meters {
 		m := &x.meters[i]
+		// m.late records the requests that were sent after the deadline.
 		if !m.late.found {
 			continue
 		}
 		v := m.late.verdict(c, verdict.Deadline)
+		// The terminator is not known, so name only the router.
 		if m.late.place < 0 {
 			v.Subject = c.sender(i)
 		}
@@ -234,13 +243,13 @@ func (x *noStorm) lateVerdict(c *Checker, r *Report, last sim.Time, most int) ve
 		return withBound(&r.Bound, v)
 	}
 	quietFor := c.now.Sub(c.quietSince)
-	if quietFor < r.Bound.Length && last > c.quietSince.Add(quietFor/2) {
-		return c.tooShortVerdict(r, "requests were still being sent at "+formatTime(last))
+	if quietFor < r.Bound.Length && lastRequest > c.quietSince.Add(quietFor/2) {
+		return c.tooShortVerdict(r, "requests were still being sent at "+formatTime(lastRequest))
 	}
 	text := "no request after the last outside event"
-	if most >= 0 {
-		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(last),
-			x.meters[most].most)
+	if busiestMeter >= 0 {
+		text = fmt.Sprintf("the last request came at %s, the most in one second was %d", formatTime(lastRequest),
+			x.meters[busiestMeter].most)
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }

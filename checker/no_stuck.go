@@ -119,6 +119,7 @@ func (x *noStuck) unanswered(c *Checker) []transient {
 			continue
 		}
 		for p, q := range x.validationsOf(c, int32(i)) {
+			// A slot without a connection holds no open request.
 			if q.conn != 0 {
 				list = append(list, transient{since: max(q.at, c.quietSince), step: q.step, problem: "unanswered", place: -1,
 					text: "owes " + c.nodeName(c.members.list[p].node) + " an answer to its validation", name: c.nodeName(r.Node)})

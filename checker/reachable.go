@@ -45,9 +45,9 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 	}
 }
 
-// verdict compares the longest outage of any service with the limit. With reachable-within every outage counts.
-// Without it, only outages that no fault explains count, and those of a controller that never reconnected to the
-// routers.
+// verdict checks that no service was unreachable for too long. If the scenario sets the parameter
+// reachable-within, every outage is compared with that limit. Otherwise only two kinds of outage count: those that
+// no fault explains, and those of a controller that never reconnected to the routers.
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	var all, avoidable, disconnected outages
 	// Lamps has the reachability of each service. Late returns the outages that no fault explains, and Estranged those
@@ -66,6 +66,7 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
 			"hosted anything"}
+	// within is 0 if the scenario does not set reachable-within.
 	case within > 0 && all.worst.Span > within:
 		return c.outageVerdict(&all, within, "")
 	case within == 0 && avoidable.worst.Span > defaultOutageLimit:
@@ -81,36 +82,38 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }
 
-// outageVerdict returns the violation for an outage longer than within. why is appended to its text.
-func (c *Checker) outageVerdict(x *outages, within sim.Duration, why string) verdict.Verdict {
-	who, o := c.affectedClients(x, within)
+// outageVerdict returns the violation for a service that clients could not reach for longer than limit. suffix is
+// appended to the verdict's text.
+func (c *Checker) outageVerdict(x *outages, limit sim.Duration, suffix string) verdict.Verdict {
+	who, o := c.affectedClients(x, limit)
 	lasts := o.From.Add(o.Span) >= c.now
 	text := fmt.Sprintf("%s could not reach %s for %s, from %s", who,
 		c.names.Name(model.ClassService, uint64(x.service)), formatSpan(o.Span), formatTime(o.From))
 	if lasts {
 		text += " to the end"
 	}
-	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: o.From.Add(within), Length: o.Span,
-		Going: lasts, Text: text + why,
+	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: o.From.Add(limit), Length: o.Span,
+		Going: lasts, Text: text + suffix,
 		Subject: verdict.Subject{Router: c.firstRouter(x.service), Service: x.service}}
 	return c.gossip.attributeOutage(v, x)
 }
 
-// affectedClients names the clients whose outage exceeded within and returns the outage to report. If the clients
-// of every controller were affected, that is the shortest of their outages; otherwise it is the longest.
-func (c *Checker) affectedClients(x *outages, within sim.Duration) (who string, of view.Outage) {
+// affectedClients names the clients that could not reach a service for longer than limit, and returns the outage
+// to report. x has one outage for the clients of each controller. If all of them exceed limit, the shortest is
+// reported, because every client suffered that much. Otherwise the longest is.
+func (c *Checker) affectedClients(x *outages, limit sim.Duration) (who string, of view.Outage) {
 	var names []string
-	least := x.worst
+	shortest := x.worst
 	for _, o := range x.list {
-		if o.Span > within {
+		if o.Span > limit {
 			names = append(names, c.nodeName(o.At))
-			if o.Span < least.Span {
-				least = o
+			if o.Span < shortest.Span {
+				shortest = o
 			}
 		}
 	}
 	if len(names) == len(c.cfg.Controllers) {
-		return "clients", least
+		return "clients", shortest
 	}
 	return "clients that ask " + strings.Join(names, " or "), x.worst
 }

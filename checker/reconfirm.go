@@ -23,26 +23,26 @@ func isOpenDeadline(v *verdict.Verdict) bool {
 	return v.Status == verdict.Violated && v.Rung == verdict.Deadline && !v.Over
 }
 
-// Reconfirm updates the missed deadlines from later, the report of the same run after it has continued to factor
-// times the bound. A missed deadline stays a violation, but its verdict now says whether the system is stuck or
-// was only slow.
-func (r *Report) Reconfirm(factor uint64, later *Report) {
+// Reconfirm tells a stuck system from a slow one. laterReport is the report of the same run after it has continued
+// to factor times the time allowed for recovery (the bound). Each missed deadline in r stays a violation, but gets
+// a remark on whether the problem was still there.
+func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		if !isOpenDeadline(v) {
 			continue
 		}
-		still := later.Verdicts[i].Status == verdict.Violated
+		still := laterReport.Verdicts[i].Status == verdict.Violated
 		switch v.Property {
 		case "converges":
-			still = later.convergedAt == sim.Never
+			still = laterReport.convergedAt == sim.Never
 		case "no-storm": // the violation stays; the question is whether more requests came
-			w := &later.Verdicts[i]
+			w := &laterReport.Verdicts[i]
 			still, v.Breaches = w.Breaches > v.Breaches, w.Breaches
 		}
 		switch {
 		// Quiet is the time of the last outside event.
-		case later.Quiet != r.Quiet:
+		case laterReport.Quiet != r.Quiet:
 			v.Over = true
 			v.Remark("not reconfirmed: something came from outside later")
 		// This is the first reconfirmation; later ones extend its remark.
@@ -83,6 +83,7 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 		if v.Status != verdict.Violated {
 			continue
 		}
+		// A fork is one rerun. It escapes if it does not violate the property.
 		v.Forks, v.Escaped = runs, runs-violated[i]
 		if v.Escaped > 0 {
 			v.Remark("%d of %d forks with other delays and durations escape", v.Escaped, runs)

@@ -64,7 +64,8 @@ func (*replicated) about() verdict.Property {
 		Why: "every live controller applies the same entries with the same results, and catches up"}
 }
 
-// follow checks each applied entry and restored snapshot, and includes the genesis entries in the checksum.
+// follow compares each entry that a controller applies, and each snapshot that it restores, with the log. Entries
+// that precede the run (genesis) only update the checksum that snapshots are compared with.
 func (x *replicated) follow(c *Checker, e *event) {
 	switch e.kind {
 	case applied:
@@ -105,6 +106,7 @@ func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, e *mod
 	// The controller has not applied the entry that precedes this one.
 	case firstApply.prev > ctl.applied:
 		x.recordDivergence(s, skippedEntry, firstApply.entry)
+	// mayRepeat is set after a restart or a snapshot.
 	case note.Index <= ctl.applied && !ctl.mayRepeat:
 		x.recordDivergence(s, reappliedEntry, e)
 	}
@@ -151,8 +153,8 @@ func (x *replicated) recordDivergence(s sim.Stamp, how divergence, e *model.Entr
 	return true
 }
 
-// laggingSince returns when the oldest entry that a controller lacks was first applied elsewhere, or Never if it
-// has caught up.
+// laggingSince returns since when controller p has lagged behind the log, whose last index is newest. That is when
+// another controller first applied the oldest entry that p lacks. It returns Never if p has caught up.
 func (x *replicated) laggingSince(p *member, newest uint64) sim.Time {
 	since := sim.Never
 	for index := newest; index > p.applied; {
@@ -181,6 +183,7 @@ func (x *replicated) describeSnapshots() string {
 // member may lag behind the log for as long as the bound during the quiet phase (the time since the last outside
 // event).
 func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
+	// A divergence is a proof by itself (a witness), so no deadline applies.
 	if b := &x.violation; b.found {
 		v := b.verdict(c, verdict.Witness)
 		v.Text = fmt.Sprintf("%s %s, at %s", c.nodeName(b.node), divergenceText[x.how], formatTime(b.at))

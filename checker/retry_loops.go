@@ -62,8 +62,9 @@ func eachTerm(m *model.Msg, visit func(id model.TermID)) {
 	visit(m.Term)
 }
 
-// handleReply updates the retry streak of each terminator in a reply. Success ends its streaks, a failure starts
-// or extends one, and any other code, such as busy, resets it.
+// handleReply updates the retry streak (the series of refusals that were retried without a pause) of each
+// terminator in a reply. Success ends its create and remove streaks, and a failure starts or extends one. Any
+// other code, such as busy, ends the streak of this request.
 func (l *retryLoops) handleReply(s sim.Stamp, m *model.Msg) {
 	eachTerm(m, func(id model.TermID) {
 		a := requestKey{term: id, kind: requestOf(m)}
@@ -104,6 +105,7 @@ func (l *retryLoops) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 		if !l.recordRetry(c, s, a) {
 			return
 		}
+		// place identifies the terminator by router, service and index; -1 means unknown.
 		place := int32(-1)
 		if i := c.view.Term(id); i >= 0 {
 			place = c.view.Terms[i].EntryPlace
@@ -133,9 +135,9 @@ func (l *retryLoops) handleUnbind(c *Checker, e *event) {
 	}
 }
 
-// recordRetry extends the streak of a refused request and reports whether it is now a tight loop: longer than a
-// request timeout, with more retries than maxRetries allows. A retry after a pause ends the streak. The longest
-// loop is kept for the verdict.
+// recordRetry counts a retry in the streak of a refused request, the series of retries that came without a pause.
+// It reports whether the streak is now a tight loop: longer than a request timeout, with more retries than
+// maxRetries allows. The loop with the most retries is kept for the verdict.
 func (l *retryLoops) recordRetry(c *Checker, s sim.Stamp, key requestKey) bool {
 	streak := l.open[key]
 	if streak == nil {
@@ -176,6 +178,7 @@ func (c *Checker) controllers() uint64 { return uint64(len(c.cfg.Controllers) + 
 func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
 	v := l.worst.verdict(c, verdict.Witness)
 	length := l.to.Sub(l.from)
+	// l.what identifies the request: a router's create or remove, or a program's bind (its request to host).
 	who, what := c.nodeName(l.what.term.Router()),
 		fmt.Sprintf("the %s request for %s", l.what.kind, c.termName(l.what.term))
 	if l.what.kind == bindRequest {

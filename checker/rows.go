@@ -34,6 +34,7 @@ func (c *Checker) handleApply(s sim.Stamp, m *model.Msg) {
 	c.linear.Applied(s, m, nil)
 	c.dispatch(event{kind: applied, stamp: s, msg: m, index: before})
 	if e, ok := m.Body.(*model.Entry); ok && e.Verb == model.CreateTerm {
+		// t.Created is the log index of the row's create; an id may have been created more than once.
 		if t := c.row(e.Term); t != nil && t.Created == m.Index {
 			c.history(t).addKnown(s.Step)
 		}
@@ -57,8 +58,9 @@ func (c *Checker) applyFacts(s sim.Stamp, e *model.Entry) {
 	}
 }
 
-// handleCreate adds a terminator's new database row to the view, starts its history, and notifies the properties. If
-// the row should not exist, for example because it is a duplicate, they are told that first.
+// handleCreate adds a terminator's new database row to the cluster state and dispatches rowCreated to the
+// properties. If the row should not exist, for example because it is a duplicate, it dispatches placeWentWrong
+// first.
 func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	i, wentWrong := c.view.Create(&f.Row)
 	if i < 0 {
@@ -66,6 +68,7 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 	}
 	t := &c.view.Terms[i]
 	history := c.history(t)
+	// The history lets a later delete be traced back to this create.
 	*history = rowHistory{undo: undo{createdAt: s.At, created: s.Step, outsides: c.outsideEvents}}
 	history.addKnown(s.Step)
 	c.creates++
@@ -99,8 +102,8 @@ func (c *Checker) handleDelete(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
 }
 
 // handleEntryState handles a router's report that a terminator in its registry changed state. If the router stops
-// hosting a terminator that has a database row, it has decided to undo the create, which is recorded for the analysis
-// of spins.
+// hosting a terminator that has a database row, that step is recorded as the decision to delete the row. The
+// record is used to detect terminators that are created and deleted over and over.
 func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 	c.gossip.changed = s.At
 	c.dispatch(event{kind: entryNoted, stamp: s, msg: m})
@@ -110,12 +113,14 @@ func (c *Checker) handleEntryState(s sim.Stamp, m *model.Msg) {
 		return
 	}
 	t := &c.view.Terms[i]
+	// Live means that the router was establishing the terminator or had established it.
 	if t.Row && t.Live && m.State != model.Establishing && m.State != model.Established {
 		c.recordUndo(s, t, verdict.DroppedEntry)
 	}
 	if m.State == model.Establishing && t.State != model.Establishing {
 		c.establishAttempts++
 	}
+	// Enter reports whether the change took the terminator out of the desired state.
 	if c.view.Enter(i, s, m) {
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.EntryLeft})
 	}

@@ -68,6 +68,7 @@ func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
 			return slot.sum, true
 		}
 	}
+	// No entry precedes index. The initial checksum is valid only if no entry has been forgotten.
 	return x.base, index == 0 && newest < logSize
 }
 

@@ -37,10 +37,12 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 		return
 	}
 	history := c.history(e.term)
+	// history.outsides is the number of outside events at the create; none may have come since.
 	byCreate := e.how != verdict.RowAppeared && history.causality.byCreate && history.outsides == c.outsideEvents
 	if history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place) {
 		byCreate = false
 	}
+	// Until reactionsEnd, the change may still be a reaction to an outside event.
 	if !byCreate && (!c.settled || e.stamp.At <= c.reactionsEnd) {
 		return
 	}
@@ -56,6 +58,7 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 		return v
 	}
 	if !x.found {
+		// e.right counts the terminators that should exist and are in order at the end.
 		if e.right == 0 && c.convergedAt == sim.Never {
 			return verdict.Verdict{Status: verdict.NotJudged, Text: "nothing was ever right that could have gone wrong"}
 		}

@@ -46,8 +46,9 @@ const (
 	gotRemoveReply
 )
 
-// add records a step in the ring buffer: its time, the distance to its cause, and whether it was a timer or a
-// request or reply about a terminator.
+// add records a step (one node handling one input) in the ring buffer, so that causes can be followed backwards
+// later. It keeps the step's time, the distance to the step that caused it (0 if none did), and whether the input
+// was a timer or a request or reply about a terminator.
 func (x *steps) add(s sim.Stamp, in *sim.Input[model.Msg]) {
 	at := s.Step % stepsSize
 	if at >= uint64(len(x.ring)) {
@@ -137,13 +138,12 @@ type causality struct {
 	viaTicker bool // a timer that may be a ticker lies in between
 }
 
-// traceToCreate follows the causes of a step backwards and reports whether they lead to a step in which the database
-// row was created or became known. Causes are older than their effects, so the walk ends at the step that created the
-// row.
+// traceToCreate reports whether the create of a terminator's database row caused the given step. It follows causes
+// backwards, looking for the step in which the router got the reply to the create (u.answer) or a controller
+// applied it (u.known). Causes are older than their effects, so the walk ends at u.created.
 //
-// At a reply about another row, the walk continues at the request for that reply. It skips the packets and applies
-// in between, because entries are applied one after another and each apply seems to be caused by the one before
-// it.
+// At a reply about another row, the walk jumps to the request for that reply. Log entries are applied one after
+// another, so each apply in between would wrongly seem to be caused by the one before it.
 func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality {
 	viaTicker := false
 	for n := 0; n < walkMax && step >= u.created && step != 0; n++ {

@@ -38,8 +38,8 @@ func (x *storeRests) follow(_ *Checker, e *event) {
 	}
 }
 
-// verdict checks that the gossip stores become quiescent: restsWithin after the last change, none may accept
-// entries or hold tombstones.
+// verdict checks that the controllers' gossip stores become quiescent. Once restsWithin has passed since the last
+// outside event or change of a terminator, no store may accept entries or hold tombstones.
 func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	at, tombstones := c.view.Tombstones()
 	quietFor := c.now.Sub(x.changed)
@@ -51,6 +51,7 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	text := fmt.Sprintf("%s, and a store last took an entry at %s", has, formatTime(x.taken))
 	bound := "; both must be over after " + formatSpan(restsWithin)
 	switch {
+	// taken is when a store last accepted an entry, and x.late records those accepted too late.
 	case x.taken == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no store ever took an entry"}
 	case !c.settled:

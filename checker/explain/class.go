@@ -61,8 +61,9 @@ func (s *cycleStep) refusal() (throttled, failed bool) {
 	return false, false
 }
 
-// classify names the kind of feedback loop behind one cycle of a spin, and gives the reason in a sentence. The
-// first class whose symptoms the cycle shows wins; if it shows none, the class is unfollowed.
+// classify names the kind of feedback loop behind a spin (a terminator that is created and deleted over and over),
+// and gives the reason in a sentence. It looks at one cycle, and returns the first class whose symptoms the cycle
+// shows, or the class "unfollowed" (cause not found).
 func (r *Recording) classify(spinCycle *cycle) (class, why string) {
 	decision, signs := &spinCycle.steps[0], spinCycle.symptoms()
 	who, owner := r.node(decision.node), spinCycle.Owner

@@ -22,14 +22,15 @@ type cycleStep struct {
 	acts []*act
 }
 
-// cycleOf reconstructs one cycle of a spin. It follows causes backwards from the decision to undo a database row to the
-// previous cycle's decision, and on to the message that one was based on. From the apply of a log entry it jumps to the
-// request for it, and it omits steps that only relay something.
+// cycleOf reconstructs one cycle of a spin (a terminator that is created and deleted over and over). It follows
+// causes backwards from the decision to delete a database row to the previous cycle's decision, and then to the
+// message that prompted the earlier decision. From the apply of a log entry it jumps to the request for that
+// entry. Steps that only relay something are omitted.
 func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 	c := &cycle{Undo: u}
 	// u.Decided and u.Before are the steps with this cycle's decision and the previous one; u.Term and u.Row are the
-	// terminators that they undid. about is the terminator that the walk is following.
-	about := u.Term
+	// terminators that they undid. followed is the terminator that the walk is following.
+	followed := u.Term
 	for n := u.Decided; ; {
 		s := r.step(n)
 		// Go past the previous decision only if the walk has hit it, and only on the node that made it.
@@ -38,19 +39,20 @@ func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 		}
 		c.closed = c.closed || n == u.Before
 		if s.input == sim.Deliver && s.term != 0 {
-			about = s.term
+			followed = s.term
 		}
 		next := uint64(s.cause)
 		visited := cycleStep{step: s, n: n}
 		for a := range r.actsOf(n) {
+			// Keep what the node did: skip received messages and changes of policy, which have no kind.
 			if a.received || a.kind == 0 {
 				continue
 			}
 			if a.term == u.Term || a.term == u.Row || a.term == 0 {
 				visited.acts = append(visited.acts, a)
 			}
-			if a.kind == model.NoteApplied && a.term == about {
-				if asked := r.requestArrival(about, a.entry.Verb, n, 0); asked != 0 && asked >= u.Before {
+			if a.kind == model.NoteApplied && a.term == followed {
+				if asked := r.requestArrival(followed, a.entry.Verb, n, 0); asked != 0 && asked >= u.Before {
 					next = asked
 				}
 			}
@@ -78,6 +80,7 @@ func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	for i := len(t.steps) - 1; i >= 0; i-- {
 		r.appendTurn(d, t, &t.steps[i])
 	}
+	// In a closed cycle the walk has reached the previous cycle's decision.
 	if last := len(d.Turns) - 1; t.closed && last > 0 && d.Turns[last].Node == d.Turns[0].Node {
 		// The last turn is the first one, a cycle later. What the node got is whole there.
 		d.Turns[0].Read, d.Turns[0].From = cmp.Or(d.Turns[last].Read, d.Turns[0].Read), d.Turns[last].From
@@ -87,9 +90,9 @@ func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	return d
 }
 
-// appendTurn adds a step to d, the explanation of a spin's cycle. Consecutive steps of one node are merged into one
-// turn, which says what the node read and then did. A turn shows the first input that the node read, but prefers a
-// refusal, which the explanation may refer to.
+// appendTurn adds a step to d, the explanation of why a terminator is created and deleted over and over.
+// Consecutive steps of one node are merged into one turn, which says what the node read and then did. A turn shows
+// the first input that the node read, but prefers a refusal, because the explanation may refer to it.
 func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleStep) {
 	read, did := r.describeRead(s), r.deeds(spinCycle, s)
 	last := len(d.Turns) - 1
@@ -116,8 +119,9 @@ func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleSte
 	d.Turns = append(d.Turns, p)
 }
 
-// describeRead describes the input of a step, for the explanation of a spin's cycle. It returns an empty string for
-// timers, raft traffic and tasks within a process, which carry no news.
+// describeRead describes the input of a step, such as "create-reply rtr1#1 ok", for the explanation of a
+// create-and-delete cycle. It returns an empty string for timers, raft traffic and tasks within a process, which
+// tell the node nothing new.
 func (r *Recording) describeRead(s *cycleStep) string {
 	switch s.input {
 	case sim.Deliver:
@@ -149,8 +153,9 @@ func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 	return list
 }
 
-// describeAct puts into words something that a node did to a terminator during one cycle of a spin. It returns the zero
-// Deed for actions that the explanation omits. Aside marks those that another action implies.
+// describeAct puts into words something that a node did to a terminator during create-and-delete cycle t. It
+// returns the zero Deed for actions that the explanation omits. Deed.Aside marks minor actions that another action
+// implies.
 func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
 	id := r.term(cmp.Or(a.term, t.Term))
 	switch a.kind {
@@ -172,6 +177,7 @@ func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
 		return verdict.Deed{What: "found", Term: id, Rest: " not hosted and queued its delete"}
 	case model.NoteState:
 		state := fmt.Sprintf(" %s (%s)", a.state, a.code)
+		// The previous cycle used the same terminator id, so there is no need to name it.
 		if t.Row == t.Term {
 			return verdict.Deed{What: "made it" + state, Aside: true}
 		}

@@ -74,14 +74,15 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 		}
 	}
 	for i := range v.Chain {
+		// If the checker named no step, use the newest one in the chain.
 		if v.Step == 0 {
 			v.Step = v.Chain[i].Step
 		}
 	}
 }
 
-// causalChain returns step n and all the steps that led to it, newest first. If a router gave up in step n, the
-// first link says so.
+// causalChain returns step n and the steps that led to it, newest first, as part of the explanation of a
+// violation. If a router abandoned a terminator in step n, the first link says so.
 func (r *Recording) causalChain(n uint64, term model.TermID) chain {
 	var c chain
 	for s := r.step(n); s != nil; s = r.step(n) {
@@ -112,6 +113,7 @@ func (r *Recording) undoChain(u *verdict.Undo) chain {
 		c.add(r, u.Applied, actDeleted, u.Term)
 	case verdict.RowAppeared:
 		c.add(r, u.Applied, actCreated, u.Term)
+		// A row that should not exist has no decision to undo it.
 		n = 0
 	}
 	// If no decision is known, start at the cause of the step that went wrong.
@@ -122,6 +124,7 @@ func (r *Recording) undoChain(u *verdict.Undo) chain {
 	for s := r.step(n); s != nil; s = r.step(n) {
 		applied := r.appliedCreate(n, u)
 		switch {
+		// The decision keeps its own label.
 		case what != actNone:
 		case n == answer:
 			what = actAnswered
@@ -142,6 +145,7 @@ func (r *Recording) undoChain(u *verdict.Undo) chain {
 func (r *Recording) firstAnswerStep(u *verdict.Undo) uint64 {
 	first := uint64(0)
 	for _, a := range r.actsBefore(u.Term, r.acts.count) {
+		// The actions come newest first, so stop at the create. Step 0 marks a crash, which is not a step.
 		if uint64(a.step) <= u.Created && a.step != 0 {
 			break
 		}

@@ -11,10 +11,11 @@ func (r *Recording) hasRow(id model.TermID) bool {
 	return i >= 0 && r.view.Terms[i].Row
 }
 
-// recordVisibility records that a gossip store lists or hides a terminator, as if it had applied a create or a
-// delete. changed means that it was the first store to list it, or the last to hide it.
-func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, changed bool) {
-	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, changed: changed, what: actDeleted,
+// recordVisibility records that a controller's gossip store lists or hides a terminator, as if the controller had
+// applied a create or a delete. firstOrLast is set if it was the first store to list the terminator, or the last
+// to hide it.
+func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, firstOrLast bool) {
+	a := act{kind: model.NoteApplied, code: model.OK, term: m.Term, changed: firstOrLast, what: actDeleted,
 		place: ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}}
 	a.entry, _ = m.Body.(*model.Entry)
 	switch {
@@ -22,9 +23,9 @@ func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, changed bool) {
 	case a.entry == nil:
 		a.what, a.entry = actCreated, &model.Entry{Verb: model.CreateTerm, Origin: model.ByRouter, Term: m.Term}
 		r.beginLifetime(m.Term)
-	case changed && a.entry.Origin == model.ByOperator:
+	case firstOrLast && a.entry.Origin == model.ByOperator:
 		a.what = actOperatorDeleted
-	case changed && a.entry.Origin == model.ByValidation:
+	case firstOrLast && a.entry.Origin == model.ByValidation:
 		a.what = actValidationDeleted
 	}
 	r.add(s, a)

@@ -29,8 +29,8 @@ func (r *Recording) act(n uint64) *act {
 	return a
 }
 
-// actsOf iterates over the acts of step n in the order in which they happened. It yields nothing if the step is no
-// longer in the recording.
+// actsOf iterates over the acts (what the node did or learned about terminators) of step n, in the order in which
+// they happened. It yields nothing if the step is no longer in the recording.
 func (r *Recording) actsOf(n uint64) iter.Seq[*act] {
 	return func(yield func(*act) bool) {
 		from := r.step(n)
@@ -73,5 +73,6 @@ func (r *Recording) appliedIndex(n uint64, node sim.NodeID) uint64 {
 			return uint64(v.index)
 		}
 	}
+	// No apply is recorded, so the controller has only the entries that precede the run.
 	return uint64(len(r.cfg.Genesis))
 }

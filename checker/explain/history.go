@@ -31,8 +31,9 @@ func asksOrAnswers(d actKind) bool {
 		d == actQueued || d == actGaveUp
 }
 
-// rowHistory collects the acts that explain the final state of one terminator id: its create, the last change of
-// its entry, the last request or reply about it, and the decision that made it unwanted or deleted it.
+// rowHistory collects the recorded actions that explain the final state of one terminator id: its create, its last
+// change in the router's registry, the last request or reply about it, and the policy change or delete that ended
+// it. want is what the policies ask for at the end.
 func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 	var s history
 	row, exists := r.view.Log.Row(id)
@@ -41,6 +42,7 @@ func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
 		if want == ledger.Unwanted {
 			s.add(r.latestDecision(row.Place))
 		}
+		// row.Place is the router, service and index of the row.
 		if said := r.latestActivity(row.Place); said != nil && said.term == id {
 			s.add(said)
 		}
@@ -76,7 +78,7 @@ func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
 // latestAct returns the latest recorded action of a matching kind on a terminator id, or nil. Ids can be reused, so it
 // looks back only to when the id last came into use. Of the applies of a log entry only the first counts, since the
 // others change nothing.
-func (r *Recording) latestAct(id model.TermID, kind func(actKind) bool) *act {
+func (r *Recording) latestAct(id model.TermID, matches func(actKind) bool) *act {
 	since, ok := r.since[id]
 	if !ok {
 		return nil
@@ -85,7 +87,7 @@ func (r *Recording) latestAct(id model.TermID, kind func(actKind) bool) *act {
 		if n < since {
 			break
 		}
-		if kind(a.what) && (a.kind != model.NoteApplied || a.changed) {
+		if matches(a.what) && (a.kind != model.NoteApplied || a.changed) {
 			return a
 		}
 	}
@@ -216,6 +218,7 @@ func (r *Recording) addHistory(v *verdict.Verdict, s history) {
 	if len(path) < 2 {
 		return
 	}
+	// The path is newest first, so its last link is the root cause.
 	first := &path[len(path)-1]
 	var root string
 	if first.what == actOutside {

@@ -49,6 +49,7 @@ func (r *Recording) pathTo(a *act) chain {
 	c := chain{{step: last, n: first, what: a.what, term: a.term, code: a.code}}
 	// about is the terminator that the walk is following, and next the step to visit.
 	about, next := a.term, r.requestStep(a)
+	// The caller has not said what the step did, so look it up.
 	if a.what == actNone {
 		c[0].what, next = r.actionInStep(first, a.term, about)
 	}
@@ -85,9 +86,9 @@ func (r *Recording) pathTo(a *act) chain {
 	return c
 }
 
-// requestStep returns the step that asked for an applied log entry: the delivery of a router's request, the
-// validation that queued the delete, or the operator's command. It returns 0 if the act changed nothing or no
-// request is recorded.
+// requestStep returns the step that asked for the log entry whose apply a records: the delivery of a router's
+// request, the validation that queued the delete, or the operator's command. It returns 0 if the apply changed
+// nothing or no request is recorded.
 func (r *Recording) requestStep(a *act) uint64 {
 	if !a.changed {
 		return 0
@@ -122,30 +123,31 @@ func (r *Recording) requestArrival(id model.TermID, verb model.Verb, before uint
 	})
 }
 
-// latestStep returns the latest step before the given one with a matching act about a terminator, or 0 if there is
-// none.
-func (r *Recording) latestStep(id model.TermID, before uint64, kind func(*act) bool) uint64 {
-	from := r.step(before)
+// latestStep returns the latest step earlier than beforeStep in which a node did or learned something about
+// terminator id that satisfies matches. It returns 0 if there is none.
+func (r *Recording) latestStep(id model.TermID, beforeStep uint64, matches func(*act) bool) uint64 {
+	from := r.step(beforeStep)
 	if from == nil {
 		return 0
 	}
 	for _, a := range r.actsBefore(id, uint64(from.acts)) {
-		if a.step != 0 && kind(a) {
+		if a.step != 0 && matches(a) {
 			return uint64(a.step)
 		}
 	}
 	return 0
 }
 
-// predecessor returns the step that precedes step n on the causal path of terminator id. Usually that is its cause. But
-// if a worker sent the request only because it had finished with another database row, it is the step that gave the
-// worker this row.
-func (r *Recording) predecessor(n uint64, what actKind, id model.TermID) uint64 {
+// predecessor returns the step that precedes step n in the explanation of what happened to terminator id. action
+// is what step n did to the terminator. Usually the result is the step's cause. But a router's worker sends its
+// next request when the reply about another terminator arrives, and that reply explains nothing. In that case the
+// result is the step that queued the request.
+func (r *Recording) predecessor(n uint64, action actKind, id model.TermID) uint64 {
 	s := r.step(n)
 	if s.isReplyAboutOther(id) {
 		// began is the state into which the router put the terminator when it queued the request.
 		began := model.Absent
-		switch what {
+		switch action {
 		case actAskedCreate:
 			began = model.Establishing
 		case actAsked:
@@ -190,26 +192,28 @@ func (r *Recording) onlyRelays(s *step, id model.TermID) bool {
 			return s.term != 0 && s.term != id
 		}
 	case sim.Expire:
+		// A controller's timers below TimerEnd belong to raft.
 		return !r.isRouter(s.node) && s.timer < raftlog.TimerEnd
 	}
 	return false
 }
 
-// actionInStep returns what step n did to terminator id. about is the terminator that the causal path is following
-// at this point, which may be another one. If the step applied an entry about that one, requestedAt is the step in
-// which the request for the entry arrived.
-func (r *Recording) actionInStep(n uint64, id, about model.TermID) (what actKind, requestedAt uint64) {
+// actionInStep returns what step n did to terminator id, for a walk backwards along causes. followedID is the
+// terminator that the walk is currently following, which may differ from id. If the step applied a log entry about
+// followedID, requestedAt is the step in which the request for that entry arrived.
+func (r *Recording) actionInStep(n uint64, id, followedID model.TermID) (what actKind, requestedAt uint64) {
 	for a := range r.actsOf(n) {
 		if a.term == 0 {
 			continue
 		}
-		if a.kind == model.NoteApplied && a.term == about {
-			requestedAt = r.requestArrival(about, a.entry.Verb, n, 0)
+		if a.kind == model.NoteApplied && a.term == followedID {
+			requestedAt = r.requestArrival(followedID, a.entry.Verb, n, 0)
 		}
 		if a.term != id {
 			continue
 		}
 		switch {
+		// Of several changes to the router's registry, report the first, unless one dropped the terminator.
 		case a.kind == model.NoteState:
 			if what == actNone || a.what == actDropped {
 				what = a.what

@@ -102,8 +102,8 @@ func (r *Recording) Interest() sim.Interest {
 	return sim.Interest{Effects: []sim.EffectKind{sim.Send, sim.Note, sim.Exit}}
 }
 
-// Input implements sim.Observer. It records every step with its cause, and an act for each operator command and
-// for each create or remove request or reply that arrives.
+// Input implements sim.Observer. It records every step with its cause. For operator commands, and for create and
+// remove requests and replies, it also records which terminators they concern.
 func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	r.view.Input(s, in)
@@ -111,6 +111,7 @@ func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		acts: uint32(r.acts.count), node: s.Node, timer: in.Timer, input: in.Kind, kind: m.Kind, code: m.Code}))
 	switch in.Kind {
 	case sim.Command:
+		// Root numbers the outside event that issued the command.
 		if int(s.Root) < len(r.events) {
 			r.events[s.Root].kind = m.Kind
 		}
@@ -159,12 +160,13 @@ func (r *Recording) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-// recordNote passes a node's note to the view and records it as an act if it concerns a terminator. It compares
-// the view before and after to tell whether this node was the first to make the change.
+// recordNote passes a note (a node's report about its own state) to r.view, the state of the cluster, and records
+// it if it concerns a terminator. Comparing the view before and after tells whether this node was the first to
+// make the change.
 func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m, index := &e.Msg, r.view.Log.Index()
 	// Noted returns -1 for a change of a router's registry that the view ignores.
-	counts := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
+	tracked := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
 	had := r.hasRow(m.Term)
 	r.view.Effect(s, e)
 	switch m.Kind {
@@ -176,7 +178,7 @@ func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case model.NoteRestore:
 		r.versions.add(version{uint32(s.Step), uint32(m.Index), s.Node})
 	case model.NoteState:
-		if counts {
+		if tracked {
 			r.recordEntryState(s, m)
 		}
 	case model.NoteWhy, model.NoteGaveUp, model.NoteValidation, model.NoteSession:
@@ -201,6 +203,7 @@ func (r *Recording) recordMessage(s sim.Stamp, m *model.Msg, received bool) {
 		}
 		a.place = ledger.Place{Router: router, Service: m.Service, Index: m.N}
 	}
+	// A batch lists its terminators in the body.
 	list, ok := m.Body.(*model.TermList)
 	if !ok || m.Term != 0 {
 		r.addWithPlace(s, a)
@@ -228,11 +231,12 @@ func (r *Recording) placeOf(id model.TermID) ledger.Place {
 	return ledger.Place{}
 }
 
-// recordApply records that a controller applied a log entry. For the first controller to do so it records what the
-// entry changed; for the others, one act without effect for each terminator that the entry creates or deletes.
-func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, first bool) {
+// recordApply records that a controller applied a log entry. For the first controller to do so, it records what
+// the entry changed. A later apply changes nothing but can still cause other steps, so it is recorded once for
+// each terminator that the entry creates or deletes.
+func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, isFirstApply bool) {
 	e, ok := m.Body.(*model.Entry)
-	if first {
+	if isFirstApply {
 		r.recordChanges(s, e, m.Code)
 		return
 	}
@@ -252,8 +256,9 @@ func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, first bool) {
 	}
 }
 
-// recordChanges records an act for each change that log entry e made when it was first applied. A delete is
-// attributed to the operator or to a validation if one of them asked for it.
+// recordChanges records an act (an action on a terminator) for each change that log entry e made when it was first
+// applied. A delete is attributed to the operator, or to a controller's validation of a router's terminators, if
+// one of them asked for it.
 func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) {
 	for _, f := range r.view.Log.Facts() {
 		a := act{kind: model.NoteApplied, code: code, term: f.Row.Term, place: f.Row.Place, index: uint32(r.view.Log.Index()),

@@ -128,6 +128,7 @@ func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if list, ok := m.Body.(*model.CheckList); ok {
 			g.reading.Checked += uint64(len(list.Checks))
 		}
+	// The log has grown, so this effect was the first apply of an entry.
 	case g.view.Log.Index() != index:
 		g.countEntry(m.Body.(*model.Entry))
 	}
@@ -239,6 +240,7 @@ func (g *Gauge) keepLongest(longest *Span, since sim.Time, router sim.NodeID, se
 // Read returns the metrics up to now. Intervals that are still open count until now, but stay open, so the run can
 // continue.
 func (g *Gauge) Read(now sim.Time) Reading {
+	// The open intervals are added to g.reading below, which is restored at the end.
 	kept := g.reading
 	g.view.Now = now
 	all := slices.SortedFunc(maps.Values(g.all), func(a, b *service) int {
@@ -251,6 +253,7 @@ func (g *Gauge) Read(now sim.Time) Reading {
 				g.keepLongest(&g.reading.Orphan, g.orphans[g.view.Terms[t].ID], x.router, x.id)
 			}
 		}
+		// Dark is the longest time for which clients could not reach a service on a router.
 		g.keepLongest(&g.reading.Dark, x.unreachableSince, x.router, x.id)
 	}
 	r := g.reading

@@ -87,9 +87,9 @@ func (h *hosting) service(s model.ServiceID) *register {
 	return r
 }
 
-// currentPosition returns the record of a service's state after the log entry at index, appending one unless the entry
-// has done so already. Each service keeps a window of such records, called positions. When the window is full, its
-// older half is checked and dropped.
+// currentPosition returns the record of service s's state after the log entry at index, creating the record if
+// needed. Lookups are checked against these records. Each service keeps only a window of them; when the window is
+// full, its older half is checked and dropped.
 func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *change {
 	r := h.service(s)
 	c := &r.window[len(r.window)-1]
@@ -108,13 +108,14 @@ func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *ch
 	return c
 }
 
-// countRow updates a service's number of terminators after one was created (by is 1) or deleted (by is -1). An
-// operator's delete entitles the number to fall once (a down) and, because the terminator may still be wanted, to rise
-// once (an up).
-func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, by int64) {
+// countRow updates a service's number of terminators after terminator x was created (delta is 1) or deleted (delta
+// is -1). Lookups may see that number change only as often as the operator's actions justify, which r.credit
+// counts. An operator's delete justifies one decrement and, because the router may create the terminator again,
+// one increment.
+func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, delta int64) {
 	r := h.service(x.service)
-	r.count += by
-	if by < 0 && e.Origin == model.ByOperator {
+	r.count += delta
+	if delta < 0 && e.Origin == model.ByOperator {
 		r.credit.ups++
 		r.credit.downs++
 		if j.record != nil {
@@ -122,7 +123,8 @@ func (h *hosting) countRow(j *Judge, e *model.Entry, x *key, by int64) {
 		}
 	}
 	c := h.currentPosition(j, x.service, j.index)
-	c.term, c.came = x.id, by > 0
+	// Remember which terminator changed the number, for the text of a violation.
+	c.term, c.came = x.id, delta > 0
 }
 
 // applyPolicy credits a service with the increments (ups) and decrements (downs) of its number of terminators that a
@@ -143,9 +145,9 @@ func (h *hosting) applyPolicy(j *Judge, f *ledger.Fact) {
 	}
 }
 
-// changeWant handles a change of what the policies want of one terminator. It moves the terminator between the counts
-// of wanted and tolerated ones, and credits the increment (up) or decrement (down) that lookups may see as a result.
-// Nobody creates a terminator that is only tolerated, and it may stay or go.
+// changeWant handles a change of what the policies want of one terminator. It updates the service's counts of
+// wanted terminators (which must exist) and tolerated ones (which nobody may create, but which may stay). It also
+// adds to r.credit the increment or decrement of the number of terminators that lookups may see as a result.
 func (r *register) changeWant(from, to ledger.Want) {
 	if from == to {
 		return
@@ -216,7 +218,7 @@ func (j *Judge) finishClientOp(s sim.Stamp, e *sim.Effect[model.Msg]) {
 // checkLookup checks a controller's answer to a lookup: m.N, the number of terminators of the service, must be what the
 // log says at m.Index, the index that the controller had applied. It records the read with that state of the service,
 // for checkPosition. A read from a state that is no longer remembered is only counted.
-func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
+func (h *hosting) checkLookup(j *Judge, c *call, controllerID sim.NodeID, m *model.Msg) {
 	service := h.service(c.service)
 	n := len(service.window) - 1
 	for n >= 0 && service.window[n].index > m.Index {
@@ -229,52 +231,56 @@ func (h *hosting) checkLookup(j *Judge, c *call, by sim.NodeID, m *model.Msg) {
 	j.tick()
 	h.reads++
 	state := &service.window[n]
+	// h.relaxed collects the answers that are wrong even if stale reads are allowed.
 	if m.N != uint16(state.count) {
 		h.relaxed.add(j.step, state.logStep, j.at, About{Service: c.service}, func() string {
 			return fmt.Sprintf("%s: %s answered %d at %s, from index %d, where the log has %d", j.service(c.service),
-				j.node(by), m.N, point(j.at), m.Index, state.count)
+				j.node(controllerID), m.N, point(j.at), m.Index, state.count)
 		})
 		return
 	}
 	if state.reads == 0 {
-		state.by, state.from, state.when, state.step = by, m.Index, j.at, j.step
+		state.by, state.from, state.when, state.step = controllerID, m.Index, j.at, j.step
 	}
 	state.reads++
 	state.last = max(state.last, c.at)
-	h.checkStrict(j, c, service, state, by, service.first+uint64(n))
+	h.checkStrict(j, c, service, state, controllerID, service.first+uint64(n))
 	if j.record != nil {
 		// A stale read is allowed, so date its call back to when the state that it saw ended.
 		from := c.seq
 		if n+1 < len(service.window) {
 			from = min(from, service.window[n+1].seq)
 		}
-		j.record.lookup(j, c.service, by, m, from, service.first+uint64(n))
+		j.record.lookup(j, c.service, controllerID, m, from, service.first+uint64(n))
 	}
 }
 
-// checkStrict checks a read against strict linearizability: it must reflect everything that was written or read before
-// it began. Failures are reported but are no violation. state is the state that was read, and at is its
-// sequence number.
-func (h *hosting) checkStrict(j *Judge, c *call, service *register, state *change, by sim.NodeID, at uint64) {
+// checkStrict checks a lookup against strict linearizability: it must reflect everything that was written or read
+// before it began. Failures are counted for the report but are no violation, because controllers may serve stale
+// reads. state is the state of the service that the lookup saw, and stateNumber its position in the service's
+// history.
+func (h *hosting) checkStrict(j *Judge, c *call, service *register, state *change, controllerID sim.NodeID,
+	stateNumber uint64) {
 	// c.floor is the newest state that any client had seen. It is as of the call only if c.prompt is set.
-	stale := c.prompt && at < c.floor
+	stale := c.prompt && stateNumber < c.floor
 	// With no write under way and no optional terminator, the count must be exactly the wanted one.
 	unlikeWrite := !stale && service.writes == 0 && service.tolerated == 0 && state.count != service.wanted
 	if stale {
 		h.stale++
 	}
 	if unlikeWrite {
+		// The answer differs from what the operator's completed writes ask for.
 		h.early++
 	}
 	if stale || unlikeWrite {
 		h.strict.add(j.step, state.logStep, j.at, About{Service: c.service}, func() string {
 			if stale {
 				return fmt.Sprintf("%s answered %d at %s from index %d, older than what a client had read before",
-					j.node(by), state.count, point(j.at), state.index)
+					j.node(controllerID), state.count, point(j.at), state.index)
 			}
-			return fmt.Sprintf("%s answered %d at %s, where %d was written", j.node(by), state.count, point(j.at),
+			return fmt.Sprintf("%s answered %d at %s, where %d was written", j.node(controllerID), state.count, point(j.at),
 				service.wanted)
 		})
 	}
-	service.floor = max(service.floor, at)
+	service.floor = max(service.floor, stateNumber)
 }

@@ -104,13 +104,14 @@ func (k *keys) retire(i int32) {
 	k.retired = append(k.retired, retired{x.id, x.index})
 }
 
-// forgetRetired frees the memory of retired terminator ids (those without a database row or an open operation) whose
-// last change every controller has applied; least is the lowest applied index. Ids that came back into use are kept. If
-// too many are waiting, the oldest are removed regardless.
-func (k *keys) forgetRetired(least uint64) {
+// forgetRetired frees the memory of retired terminator ids, those without a database row or an open operation. An
+// id is kept until every controller has applied its last change, because until then a stale answer about it can
+// arrive. minApplied is the lowest log index that the controllers have applied. Ids that came back into use are
+// kept. If too many ids are waiting, the oldest are removed regardless.
+func (k *keys) forgetRetired(minApplied uint64) {
 	for k.head < len(k.retired) {
 		oldest := k.retired[k.head]
-		if oldest.index > least && len(k.retired)-k.head < retiredMax {
+		if oldest.index > minApplied && len(k.retired)-k.head < retiredMax {
 			break
 		}
 		k.head++

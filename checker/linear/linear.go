@@ -187,8 +187,9 @@ func relevant(kind model.Kind) bool {
 	return false
 }
 
-// handleAnswer checks an answer that arrived at a router, together with the log index that its sender had applied
-// when it sent it.
+// handleAnswer passes a controller's message that arrived at a router to the consistency check for its kind. It
+// attaches the log index that the controller had applied when it sent the message, or noIndex if that is not
+// known.
 func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	a := answer{by: in.From, at: s.At, index: noIndex, m: &in.Msg}
 	if index, ok := j.wires.arrive(in.Conn); ok {
@@ -205,8 +206,8 @@ func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Effect implements sim.Observer. It opens an operation for each request that a router sends, stamps each
-// controller's answer with its applied index, and checks replies to clients.
+// Effect implements sim.Observer. It starts tracking each request that a router sends, remembers the log index
+// from which each controller's answer is sent, and checks replies to clients.
 func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
 	switch e.Kind {
@@ -285,7 +286,8 @@ func (j *Judge) processEnded(node sim.NodeID) {
 	}
 }
 
-// Applied handles a controller's note that it applied an entry. facts is what the entry changed, if no controller had
+// Applied handles a controller's report that it applied a log entry. It tracks each controller's applied index,
+// and passes new entries to the linearizability checks. facts is what the entry changed, if no controller had
 // applied it before.
 func (j *Judge) Applied(s sim.Stamp, m *model.Msg, facts []ledger.Fact) {
 	e, ok := m.Body.(*model.Entry)

@@ -110,6 +110,7 @@ func registryStep(s state, o *Op, reading Reading) (bool, state) {
 			s.version ^= 1
 		}
 		return true, s
+	// The operation wrote to the log, so it must have changed whether the terminator exists.
 	case o.Position != 0:
 		return present != makes, state{version: s.version ^ 1}
 	default:
@@ -154,6 +155,7 @@ func (o *Op) describe() string {
 	default:
 		what += ": " + o.Code.String()
 	}
+	// Position numbers the operation's write among the changes of the terminator; 0 means no write.
 	if o.Position != 0 {
 		return fmt.Sprintf("%s (change %d of the row)", what, o.Position)
 	}
@@ -174,6 +176,7 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 		if !o.Known && (o.Act == Get || o.Act == Lookup || reading == Ordered && o.Act < Get && o.Position == 0) {
 			continue
 		}
+		// A write cannot take effect before its log entry was applied.
 		if reading == Ordered && o.Position != 0 {
 			o.Call = max(o.Call, o.Effect)
 		}
@@ -256,6 +259,7 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 	ops, clients := h.operations(Ordered)
 	_, info := porcupine.CheckOperationsVerbose(m, ops, 0)
 	var notes []porcupine.Annotation
+	// Find the time span of the history. An operation that never returned has a Return of MaxInt64.
 	from, to := int64(math.MaxInt64), int64(0)
 	for _, o := range ops {
 		from, to = min(from, o.Call), max(to, o.Call)
@@ -285,6 +289,7 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 			Details: text + " at " + point(x.When)})
 	}
 	info.AddAnnotations(notes)
+	// Drawing runs the specification again, which must not fail for lack of budget.
 	m.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
 	return porcupine.Visualize(m, info, w)
 }

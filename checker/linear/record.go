@@ -179,14 +179,15 @@ func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bo
 	h.Ops = append(h.Ops, op)
 }
 
-// addInternalWrite records a write that belongs to no open operation: a controller's, the operator's, or one of a
-// router whose request was given up as lost. It returns when the controller that submitted it has applied it, if
-// ever.
+// addInternalWrite records a create or delete of terminator x that no open request of a router accounts for: a
+// controller's, the operator's, or one whose request was given up as lost. The operation stays pending until
+// Recorder.returned completes it, which may never happen.
 func (r *Recorder) addInternalWrite(j *Judge, x *key, e *model.Entry, v verb) {
 	h := r.term(x.id)
 	if h == nil {
 		return
 	}
+	// x.now is the version of the terminator that this write produced. A Return of MaxInt64 means "not yet".
 	op := Op{Client: e.Source, Act: Create, Position: uint64(x.now), Call: j.seq, Effect: j.seq, Return: math.MaxInt64,
 		CallAt: j.at}
 	if v == remove {
@@ -227,6 +228,7 @@ func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, c credit) {
 	}{{Up, c.ups}, {Down, c.downs}} {
 		for range min(x.n, unitsMax) {
 			if h := r.service(s); h != nil {
+				// Mark the history as incomplete if some operations are left out.
 				h.Cut = h.Cut || x.n > unitsMax
 				h.Ops = append(h.Ops, Op{Act: x.act, At: at, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
 			}
@@ -234,24 +236,26 @@ func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, c credit) {
 	}
 }
 
-// lookup records a lookup of service s that controller by answered with the count m.N. from is the logical time of the
-// call, and at numbers the state of the service that was read. It skips a lookup if that controller's previous answer
-// came from the same state.
-func (r *Recorder) lookup(j *Judge, s model.ServiceID, by sim.NodeID, m *model.Msg, from int64, at uint64) {
+// lookup records, for porcupine's linearizability check, that a controller answered a lookup of service s with m.N
+// terminators. callTime is on the logical clock, and stateNumber identifies the state of the service that was
+// read. To keep the history short, it skips a lookup if that controller's previous answer came from the same
+// state.
+func (r *Recorder) lookup(j *Judge, s model.ServiceID, controllerID sim.NodeID, m *model.Msg, callTime int64,
+	stateNumber uint64) {
 	h := r.service(s)
 	if h == nil {
 		return
 	}
 	for i := len(h.Ops) - 1; i >= 0; i-- {
-		if o := &h.Ops[i]; o.Act == Lookup && o.Client == by {
-			if o.At == at {
+		if o := &h.Ops[i]; o.Act == Lookup && o.Client == controllerID {
+			if o.At == stateNumber {
 				return
 			}
 			break
 		}
 	}
-	h.Ops = append(h.Ops, Op{Client: by, Act: Lookup, Known: true, At: at, Count: int64(m.N), Call: from, Return: j.seq,
-		CallAt: j.at})
+	h.Ops = append(h.Ops, Op{Client: controllerID, Act: Lookup, Known: true, At: stateNumber, Count: int64(m.N),
+		Call: callTime, Return: j.seq, CallAt: j.at})
 }
 
 // leader records a change of leader.

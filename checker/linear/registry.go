@@ -39,14 +39,15 @@ func found(v verb, floor uint32) uint32 {
 	return floor + 1
 }
 
-// admit reports whether a successful answer about a terminator id is linearizable. A position numbers the creates and
-// deletes of the id in the log. own is the position that the operation wrote, or 0; floor is the highest position that
-// a completed operation had seen when this one was called. The answer is legal if its position is in the log by now,
-// and then raises the id's floor.
-func (p *witness) admit(v verb, own, floor uint32) bool {
-	at := own
-	if own == 0 {
-		at = found(v, floor)
+// admit reports whether a successful answer about a terminator id is linearizable. The creates and deletes of the
+// id in the log are numbered, and p.now is the latest number. written is the number of the operation's own write,
+// or 0. seenAtCall is the highest number that a completed operation had seen when this one was called. The answer
+// is legal if the state that it reports is in the log by now. Later operations must then see at least that state
+// (p.floor).
+func (p *witness) admit(v verb, written, seenAtCall uint32) bool {
+	at := written
+	if written == 0 {
+		at = found(v, seenAtCall)
 	}
 	if at > p.now {
 		return false
@@ -159,6 +160,7 @@ func (j *Judge) connectionLost(node sim.NodeID, conn sim.ConnID) {
 	}
 	r := &j.routers[j.routerIndex[node]]
 	for n := 0; n < len(r.open); n++ {
+		// lose removes the n-th element, so the same index is visited again.
 		if j.keys.ops[r.open[n]].conn == conn {
 			j.lose(r, n)
 			n--
@@ -206,6 +208,7 @@ func (j *Judge) handleReply(r *client, a *answer) {
 		}
 		j.tick()
 		j.outcomes.judged++
+		// admit reports whether the answer fits the order of the log.
 		if !term.admit(op.verb, op.own, op.floor) {
 			about := About{term.router, term.service, term.n, term.id}
 			j.registryViolation.add(j.step, 0, a.at, about, func() string { return j.describeNonlinearizable(r, op, term, a) })
@@ -285,6 +288,7 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	if j.record != nil && owner == 0 {
 		j.record.addInternalWrite(j, term, e, v)
 	}
+	// A router's write without an open operation counts as a lost request that took effect.
 	if e.Origin != model.ByRouter {
 		return
 	}
@@ -301,6 +305,7 @@ func (j *Judge) ownDelete(index uint64, e *model.Entry) {
 		if !ok {
 			return
 		}
+		// If this entry made the id's latest change, operations that start from now on must see that change (floor).
 		if x := &j.keys.list[i]; x.index == index {
 			j.tick()
 			x.floor = max(x.floor, x.now)

@@ -8,10 +8,11 @@ import (
 	"gyre/sim"
 )
 
-// Finish returns the results for linearizability and for the session guarantees. From due on, every write of the
-// operator must have taken effect; due is sim.Never if there is no deadline. Finish may be called again after the run
-// has continued. A recording ends with the first call.
-func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
+// Finish returns the results for linearizability and for the session guarantees. Operations that are still open
+// count as having an unknown outcome. By deadline every write of the operator must have taken effect; sim.Never
+// means no deadline. Finish may be called again after the run has continued, but the history for porcupine ends
+// with the first call.
+func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	// Restore the counters afterwards, so that the run can continue.
 	settled, kept := j.outcomes, j.hosting.relaxed
 	defer func() { j.outcomes, j.hosting.relaxed = settled, kept }()
@@ -22,7 +23,7 @@ func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
 	}
 	j.record = nil
 	h := &j.hosting
-	h.finish(j, due)
+	h.finish(j, deadline)
 	answers := Finding{
 		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
 		Stale: h.stale + h.early,
@@ -46,8 +47,8 @@ func (j *Judge) Finish(due sim.Time) (linearizable, sessions Finding) {
 	return answers, reads
 }
 
-// summarize describes the result for both registers: the first violation, or how many answers were checked and
-// which could not be.
+// summarize describes the result of the linearizability check of terminators and service lookups: the first
+// violation or, if there is none, how many answers were checked and how many could not be.
 func (j *Judge) summarize(l *Finding, first *violation) verdict.Sentence {
 	h := &j.hosting
 	if l.Judged == 0 {
@@ -67,6 +68,7 @@ func (j *Judge) summarize(l *Finding, first *violation) verdict.Sentence {
 	if h.tooOld > 0 {
 		s.Remark("%d lookups came from an index too old to judge", h.tooOld)
 	}
+	// h.strict collects lookups that only strict linearizability forbids. They are no violation.
 	if h.strict.count > 0 {
 		s.Remark("%d lookups fit only because changes take time, the first: %s",
 			h.stale+h.early, h.strict.text)

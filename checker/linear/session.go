@@ -128,11 +128,12 @@ func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 	}
 }
 
-// checkRowRead checks the session guarantees for an answer about a database row; success and not-found are reads of it.
-// The answer is compared with what the router knew when it asked, so what it is told in the meantime does not make the
-// answer stale.
+// checkRowRead checks the session guarantees (read your writes, monotonic reads) for a controller's answer about a
+// terminator. The answer must not come from an older log index than what the router knew when it asked (op.seen).
+// What the router is told in the meantime does not make the answer stale.
 func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 	s := &j.session
+	// Remember the session token that came with a create, for checkSessionsGone.
 	if a.m.Token != 0 && op.verb == create && a.index != noIndex {
 		s.granted(&s.routers[j.routerIndex[r.node]], a, term)
 	}
@@ -158,7 +159,8 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 	}
 }
 
-// describeStaleRead describes the violation: what the router knew, and the older answer.
+// describeStaleRead describes a violation of the session guarantees: what the router already knew of a terminator
+// (o.seen), and the answer a, which came from an older log index.
 func (j *Judge) describeStaleRead(r *client, o *operation, a *answer) string {
 	known, id := &o.seen, j.keys.list[o.key].id
 	did := "was told by " + j.node(known.by) + " of " + j.id(id)
@@ -189,8 +191,9 @@ func (s *session) granted(t *routerSession, a *answer, x *key) {
 	}
 }
 
-// checkSessionsGone checks a controller's claim that some session tokens do not exist. One controller makes a
-// token, and nothing ever ends it. Another controller that denies the token answers from state that it never had.
+// checkSessionsGone checks a controller's claim that some session tokens do not exist. A token is issued by one
+// controller and never revoked. So it is a violation of the session guarantees if a router is told by one
+// controller that a token from another does not exist.
 func (j *Judge) checkSessionsGone(r *client, a *answer) {
 	list, ok := a.m.Body.(*model.TokenList)
 	if !ok {
@@ -229,8 +232,9 @@ func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
 	return text
 }
 
-// checkPolicyRead handles a message about what a router may host. A complete list is a read, and must not be older
-// than what the router knew when it asked. An incremental change only adds to what the router knows.
+// checkPolicyRead checks that a router's view of the policies (what it may host) never goes back in time. A
+// complete list must not come from an older log index than what the router knew when it asked. An incremental
+// change (ChangeSet) is not checked, and only adds to what the router knows.
 func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	s := &j.session
 	known := &s.routers[j.routerIndex[r.node]]

@@ -16,9 +16,9 @@ type sweep struct {
 }
 
 // admit reports whether count, the number of terminators that a lookup saw, can be explained by at most limit.ups
-// increments and limit.downs decrements since the start. w.spent keeps the fewest of each that explain the lookups so
-// far. Whatever can follow a larger pair can also follow the smallest, so no search is needed. If nothing explains
-// count, the base is shifted to match it, so that each further change back and forth counts.
+// increments and limit.downs decrements since the start. w.spent keeps the fewest of each that explain the lookups
+// so far. The fewest leave the most room for later lookups, so no search is needed. After a violation, w.base is
+// shifted to match count, so that only a further unexplained change is reported again.
 func (w *sweep) admit(count int64, limit credit) bool {
 	d := count - w.base
 	// Find the smallest pair, not below w.spent, whose difference is d.
@@ -41,6 +41,7 @@ func (h *hosting) checkPosition(j *Judge, s model.ServiceID, r *register, x *cha
 	}
 	if !r.sweep.admit(x.count, x.credit) {
 		about := About{Service: s, Term: x.term}
+		// x.term is the terminator whose create or delete led to this state. Its id may be forgotten by now.
 		if k := j.keys.find(x.term); k != nil {
 			about.Router, about.Index = k.router, k.n
 		} else {
@@ -54,6 +55,7 @@ func (h *hosting) checkPosition(j *Judge, s model.ServiceID, r *register, x *cha
 // describeContradiction describes two answers to lookups whose difference no change by the operator explains.
 func (j *Judge) describeContradiction(s model.ServiceID, w *sweep, x *change) string {
 	text := j.service(s) + ": "
+	// w.before is the previous state that a lookup read, if there was one.
 	if w.any {
 		text += fmt.Sprintf("%s answered %d at %s, from index %d; ", j.node(w.before.by), w.before.count,
 			point(w.before.when), w.before.from)
@@ -70,9 +72,10 @@ func (j *Judge) describeContradiction(s model.ServiceID, w *sweep, x *change) st
 	return text
 }
 
-// finish checks the lookups in the remembered states of each service at the end of a run. It leaves the states as they
-// are, so it can be called again. A lookup at or after the deadline due must see every terminator that is wanted.
-func (h *hosting) finish(j *Judge, due sim.Time) {
+// finish checks the lookups in the remembered states of each service at the end of a run. It leaves the states as
+// they are, so it can be called again. A lookup at or after deadline must see every terminator that the policies
+// ask for.
+func (h *hosting) finish(j *Judge, deadline sim.Time) {
 	for s := range h.services {
 		r := &h.services[s]
 		kept := r.sweep
@@ -85,12 +88,12 @@ func (h *hosting) finish(j *Judge, due sim.Time) {
 		}
 		latest := &r.window[len(r.window)-1]
 		// latest.last is the time of the last lookup. Tolerated terminators may exist or not.
-		if latest.reads == 0 || latest.last < due || latest.count >= r.wanted && latest.count <= r.wanted+r.tolerated {
+		if latest.reads == 0 || latest.last < deadline || latest.count >= r.wanted && latest.count <= r.wanted+r.tolerated {
 			continue
 		}
 		h.relaxed.add(latest.step, latest.logStep, latest.last, About{Service: model.ServiceID(s)}, func() string {
 			return fmt.Sprintf("%s: the answer is still %d at %s, where %d was written, past the bound of converge, at %s",
-				j.service(model.ServiceID(s)), latest.count, point(latest.last), r.wanted, point(due))
+				j.service(model.ServiceID(s)), latest.count, point(latest.last), r.wanted, point(deadline))
 		})
 	}
 }

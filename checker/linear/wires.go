@@ -56,6 +56,7 @@ func (w *wires) depart(id sim.ConnID, index uint64) {
 	if x == nil {
 		return
 	}
+	// Reuse the consumed front of the queue instead of growing it.
 	if x.head > 0 && len(x.behind) == cap(x.behind) {
 		n := copy(x.behind, x.behind[x.head:])
 		x.behind, x.head = x.behind[:n], 0

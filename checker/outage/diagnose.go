@@ -47,6 +47,7 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 			}
 			switch {
 			case p.Service != s || p.Want == ledger.Unwanted:
+			// The terminator is in order, so the problem is on the path to it.
 			case p.Hosted > 0 && (w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)):
 				x.Hosts = append(x.Hosts, w.diagnosePath(p, blind))
 			case !w.view.Routers[p.Owner].Up:
@@ -63,31 +64,33 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 	return list
 }
 
-// diagnosePath explains why clients cannot reach a terminator that exists and is hosted. blind lists the
-// controllers whose clients fail. One of them may lack a control channel to the router or not list the terminator;
-// otherwise a link is broken or a process is paused.
-func (w *Watch) diagnosePath(of *view.Place, blind []sim.NodeID) Obstacle {
-	at := w.node(of.Router)
-	who := at
-	o := Obstacle{Host: at, Since: w.connectedChanged[of.Owner]}
-	if since := w.view.DarkSince(of.Service); since != sim.Never {
+// diagnosePath explains why clients cannot reach target, a terminator that exists and is hosted. failingCtls lists
+// the controllers whose clients fail. Such a controller may lack a control channel to the router or may not list
+// the terminator. Otherwise a link is broken or a process is paused.
+func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obstacle {
+	routerName := w.node(target.Router)
+	who := routerName
+	o := Obstacle{Host: routerName, Since: w.connectedChanged[target.Owner]}
+	if since := w.view.DarkSince(target.Service); since != sim.Never {
 		o.Since = since
 	}
-	o.Why, o.Ends = "nothing passes between "+at+" and the client's controller, or "+at+" hangs", "restart "+at
-	if host, sdk := w.view.SDKs.Host(of.Index); sdk {
+	// Why describes the obstacle, and Ends is the remedy. More specific findings below replace both.
+	o.Why, o.Ends = "nothing passes between "+routerName+" and the client's controller, or "+routerName+" hangs",
+		"restart "+routerName
+	if host, sdk := w.view.SDKs.Host(target.Index); sdk {
 		who = w.node(host)
-		o.Host, o.Ends = who+" at "+at, "restart "+who+", or "+o.Ends
-		o.Why = "nothing passes from the client's controller over " + at + " to " + who + ", or one of them hangs"
+		o.Host, o.Ends = who+" at "+routerName, "restart "+who+", or "+o.Ends
+		o.Why = "nothing passes from the client's controller over " + routerName + " to " + who + ", or one of them hangs"
 	}
 	var lines []string
-	for _, ctl := range blind {
-		if !w.view.Routers[of.Owner].To(ctl) {
-			lines = append(lines, at+"->"+w.node(ctl))
-			o.Why = w.node(ctl) + ", which the client asks, has no control channel to " + at
+	for _, ctl := range failingCtls {
+		if !w.view.Routers[target.Owner].To(ctl) {
+			lines = append(lines, routerName+"->"+w.node(ctl))
+			o.Why = w.node(ctl) + ", which the client asks, has no control channel to " + routerName
 			o.Ends = "connect " + strings.Join(lines, ",")
-		} else if w.view.Withholds(ctl, of) {
+		} else if w.view.Withholds(ctl, target) {
 			o.Why, o.Ends = w.node(ctl)+", which the client asks, does not show the terminator", "restart "+who
-			o.Since = max(o.Since, w.place(w.view.Place(of.Owner, of.Service, of.Index)).since)
+			o.Since = max(o.Since, w.place(w.view.Place(target.Owner, target.Service, target.Index)).since)
 		}
 	}
 	o.Cause = o.Why
@@ -96,87 +99,90 @@ func (w *Watch) diagnosePath(of *view.Place, blind []sim.NodeID) Obstacle {
 
 func (w *Watch) node(id sim.NodeID) string { return w.cfg.Names.Name(sim.Nodes, uint64(id)) }
 
-// diagnoseHost explains why a router has no working terminator for a service, and suggests a remedy (Obstacle.Ends). of
-// and p are the state and the history of that terminator. The cases are ordered so that the obstacle that must be
-// removed first is the one reported.
-func (w *Watch) diagnoseHost(of *view.Place, p *place) (o Obstacle) {
-	host, sdk := w.view.SDKs.Host(of.Index)
-	at, service := w.node(of.Router), w.cfg.Names.Name(model.ClassService, uint64(of.Service))
-	o = Obstacle{Host: at, Since: p.since}
-	who := at
+// diagnoseHost explains why a router has no working terminator for a service, and suggests a remedy
+// (Obstacle.Ends). state and history describe that terminator. The cases are ordered so that the obstacle that
+// must be removed first is the one reported.
+func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
+	host, sdk := w.view.SDKs.Host(state.Index)
+	routerName, service := w.node(state.Router), w.cfg.Names.Name(model.ClassService, uint64(state.Service))
+	o = Obstacle{Host: routerName, Since: history.since}
+	who := routerName
 	if sdk {
 		who = w.node(host)
-		o.Host = who + " at " + at
+		o.Host = who + " at " + routerName
 	}
 	defer func() {
 		if o.Cause == "" {
 			o.Cause = o.Why
 		}
 	}()
-	r := &w.view.Routers[of.Owner]
+	r := &w.view.Routers[state.Owner]
 	ended, gaveUp := w.ended[host]
 	switch {
-	case p.want == ledger.Tolerated:
+	// The service is bound to the host, but policies forbid creating its terminator.
+	case history.want == ledger.Tolerated:
 		o.Why = "no edge-router policy and service-edge-router policy let " + who + " host it"
 		o.Ends = "allow " + service + " on " + who
 	case !r.Up:
-		o.Why, o.Ends = at+" is down", "start "+at
+		o.Why, o.Ends = routerName+" is down", "start "+routerName
 	case w.view.Hangs(r.Node):
-		o.Why, o.Since, o.Ends = at+" hangs", w.connectedChanged[of.Owner], "resume "+at
+		o.Why, o.Since, o.Ends = routerName+" hangs", w.connectedChanged[state.Owner], "resume "+routerName
 	case !r.Connected():
-		o.Why, o.Since = at+" has no control channel to any controller", w.connectedChanged[of.Owner]
-		o.Ends = "a controller that " + at + " knows and reaches"
+		o.Why, o.Since = routerName+" has no control channel to any controller", w.connectedChanged[state.Owner]
+		o.Ends = "a controller that " + routerName + " knows and reaches"
 	case sdk && gaveUp:
 		o.Why, o.Since = "its SDK has closed the listener ("+zitiErrorText(ended.code)+"), and the application goes on",
 			ended.since
 		o.Ends = "listen " + who + ", or restart " + who
-	case p.gaveUp != sim.Never:
-		o.Why, o.Since = at+" has given up after too many failures", p.gaveUp
-		o.Ends = "touch " + service + ", or restart " + at
-	case p.refused.times > 0:
-		o.Why = fmt.Sprintf("refused %s with %q, last by %s at %s", times(p.refused.times), zitiErrorText(p.refused.code),
-			w.node(p.refused.by), p.refused.at.Clock())
-		o.Since, o.Cause = p.refused.since, zitiErrorText(p.refused.code)
+	case history.gaveUp != sim.Never:
+		o.Why, o.Since = routerName+" has given up after too many failures", history.gaveUp
+		o.Ends = "touch " + service + ", or restart " + routerName
+	case history.refused.times > 0:
+		o.Why = fmt.Sprintf("refused %s with %q, last by %s at %s", times(history.refused.times),
+			zitiErrorText(history.refused.code), w.node(history.refused.by), history.refused.at.Clock())
+		o.Since, o.Cause = history.refused.since, zitiErrorText(history.refused.code)
+	// The last list of routers that a controller sent to the program was empty.
 	case sdk && w.listed[host].by != 0 && !w.listed[host].nonEmpty:
 		l := w.listed[host]
 		o.Why, o.Since = w.node(l.by)+", which it asks, lists none of its routers", l.since
 		if !r.To(l.by) {
 			o.Why += ": they are not connected to " + w.node(l.by)
-			o.Ends = "connect " + at + "->" + w.node(l.by)
+			o.Ends = "connect " + routerName + "->" + w.node(l.by)
 		}
 	default:
-		o.Since = max(p.since, p.lost)
-		w.diagnoseUnrefused(of, sdk, who, &o)
+		o.Since = max(history.since, history.lost)
+		w.diagnoseUnrefused(state, sdk, who, &o)
 	}
 	return o
 }
 
-// diagnoseUnrefused fills in o for a terminator that is missing although no request for it was refused. It compares the
-// router's registry entry with the controllers' database rows to see who is out of date. who is the program that hosts
-// the service if sdk is set, and otherwise the router.
-func (w *Watch) diagnoseUnrefused(of *view.Place, sdk bool, who string, o *Obstacle) {
-	row, at := len(of.Rows) > 0, w.node(of.Router)
+// diagnoseUnrefused fills in the reason (o.Why) and the remedy (o.Ends) for a terminator that is missing although
+// no request for it was refused. It compares the router's registry entry with the controllers' database rows to
+// see which is out of date. hostName names the program that hosts the service if sdk is set, and otherwise the
+// router.
+func (w *Watch) diagnoseUnrefused(target *view.Place, sdk bool, hostName string, o *Obstacle) {
+	row, routerName := len(target.Rows) > 0, w.node(target.Router)
 	term := slices.IndexFunc(w.view.Terms, func(t view.Term) bool {
-		return t.Live && t.EntryPlace >= 0 && &w.view.Places[t.EntryPlace] == of
+		return t.Live && t.EntryPlace >= 0 && &w.view.Places[t.EntryPlace] == target
 	})
 	switch entry := term >= 0; {
 	case entry && !row && w.view.Gossip == nil && w.view.Terms[term].State == model.Established:
-		o.Why, o.Ends = at+" believes that it has a terminator, and the controllers have none", "restart "+who
+		o.Why, o.Ends = routerName+" believes that it has a terminator, and the controllers have none", "restart "+hostName
 		if !sdk {
-			o.Ends = "touch " + w.cfg.Names.Name(model.ClassService, uint64(of.Service)) + ", or " + o.Ends
+			o.Ends = "touch " + w.cfg.Names.Name(model.ClassService, uint64(target.Service)) + ", or " + o.Ends
 		}
 		o.Since = max(o.Since, w.view.Terms[term].Gone)
 	case row && !entry:
-		o.Why, o.Ends = "there is a terminator, but "+at+" does not know it", "restart "+who
+		o.Why, o.Ends = "there is a terminator, but "+routerName+" does not know it", "restart "+hostName
 	case entry && w.view.Gossip != nil:
-		o.Why, o.Ends = at+" has a terminator that no controller shows", "restart "+who
+		o.Why, o.Ends = routerName+" has a terminator that no controller shows", "restart "+hostName
 	case entry:
-		o.Why = at + " has asked for a terminator and waits for the answer"
+		o.Why = routerName + " has asked for a terminator and waits for the answer"
 	case sdk:
-		o.Why, o.Ends = who+" does not ask "+at+" to host it, and believes that all is well", "restart "+who
+		o.Why, o.Ends = hostName+" does not ask "+routerName+" to host it, and believes that all is well", "restart "+hostName
 	default:
-		o.Why = at + " does not know that it should host it"
-		o.Ends = "touch-identity " + at + ", or restart " + at + ", or wipe " + at
+		o.Why = routerName + " does not know that it should host it"
+		o.Ends = "touch-identity " + routerName + ", or restart " + routerName + ", or wipe " + routerName
 	}
 }
 

@@ -109,8 +109,9 @@ func (t *Turn) Words(names *model.Names) string {
 	return text
 }
 
-// Mermaid returns the dispute as the source of a Mermaid sequence diagram, with one loop that is labelled with its
-// class. A dispute is one cycle of a spin, told as the turns in which nodes read and write.
+// Mermaid returns the source of a Mermaid sequence diagram of d. A Dispute is one cycle of a terminator that is
+// created and deleted over and over, as a list of turns in which nodes read and write. The diagram has one loop,
+// labelled with the kind of feedback (d.Class).
 func (d *Dispute) Mermaid() string {
 	var b strings.Builder
 	b.WriteString("sequenceDiagram\n")
@@ -132,20 +133,20 @@ func (d *Dispute) Mermaid() string {
 	return b.String()
 }
 
-// Each walks the turns of a spin's cycle in the order of a sequence diagram. It calls did for what a node did in its
-// turn, and told for the message that leads to the next turn. If the cycle is closed, the last turn leads back to the
-// first.
-func (d *Dispute) Each(did func(party, text string), told func(from, to, text string)) {
+// Each walks one create-and-delete cycle of a terminator in the order of a sequence diagram. It calls onAction for
+// what a node did in its turn, and onMessage for the message that leads to the next turn. If the cycle is closed,
+// the last turn leads back to the first.
+func (d *Dispute) Each(onAction func(party, text string), onMessage func(from, to, text string)) {
 	for i := range d.Turns {
 		t := &d.Turns[i]
 		if len(t.Wrote) > 0 {
-			did(t.Party, strings.Join(t.Wrote, ", "))
+			onAction(t.Party, strings.Join(t.Wrote, ", "))
 		}
 		if i == len(d.Turns)-1 && !d.Closed {
 			break
 		}
 		next := &d.Turns[(i+1)%len(d.Turns)]
-		told(t.Party, next.Party, cmp.Or(next.Read, "the log"))
+		onMessage(t.Party, next.Party, cmp.Or(next.Read, "the log"))
 	}
 }
 

@@ -106,10 +106,10 @@ func (v *View) applyFact(f ledger.Fact) {
 	}
 }
 
-// Create adds a terminator's database row and returns its index in Terms. It returns -1 if the row's router is not part
-// of the cluster, or if gossip has delivered the row already. departed reports whether the row took its place (router,
-// service and index) out of the desired state.
-func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
+// Create adds a terminator's database row and returns its index in Terms. It returns -1 if the row's router is not
+// part of the cluster, or if gossip has delivered the row already. wentWrong reports whether the row took its
+// place (router, service and index) out of the desired state, as a duplicate does.
+func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
 	r := v.Router(row.Router)
 	if r < 0 {
 		return -1, false
@@ -120,6 +120,7 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 		term = v.newTerm(row.Term)
 	}
 	t, p := &v.Terms[term], &v.Places[at]
+	// The row is known already, but more controllers may list it now.
 	if t.Row {
 		v.placeChanged(t.Place)
 		return -1, false
@@ -129,6 +130,7 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 	if v.Hosts(t) {
 		p.Hosted++
 	}
+	// A new row means that the router has no longer given up.
 	p.Newest, p.GaveUp = t.ID, false
 	p.Creates++
 	right := !p.Wrong
@@ -138,7 +140,7 @@ func (v *View) Create(row *ledger.Row) (term int32, departed bool) {
 
 // Delete removes the database row of Terms[term], unless a gossip store still lists it. It reports whether that made
 // its place (a router's slot for one terminator) go from right to wrong.
-func (v *View) Delete(term int32) (departed bool) {
+func (v *View) Delete(term int32) (wentWrong bool) {
 	t := &v.Terms[term]
 	if !t.Row {
 		return false
@@ -168,6 +170,7 @@ func (v *View) Rule(f *ledger.Fact) (known bool) {
 		v.restartCalm()
 	}
 	if r := v.Router(f.Row.Router); r >= 0 {
+		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
 		for n := range max(f.Was.Count, f.Now.Count) {
 			v.updateWant(v.Place(r, f.Row.Service, n))
 		}
@@ -190,6 +193,7 @@ func (v *View) Noted(node sim.NodeID, m *model.Msg) int32 {
 	}
 	i := v.Term(m.Term)
 	if i < 0 {
+		// An unknown id that is being dropped needs no record.
 		if m.State == model.Absent {
 			return -1
 		}
@@ -212,9 +216,10 @@ func (v *View) host(node sim.NodeID, m *model.Msg) int32 {
 	return v.Router(node)
 }
 
-// Enter records the new state of a router's registry entry. term is what Noted returned. It reports whether that made
-// the place (a router's slot for one terminator) of the database row go from right to wrong.
-func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
+// Enter records the new state of a terminator in a router's registry, as reported in m. term is the terminator's
+// index in Terms (see Noted). Enter reports whether the change took the terminator out of the desired state, for
+// example by leaving its database row unhosted.
+func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 	host, t := v.host(s.Node, m), &v.Terms[term]
 	t.State, t.Since = m.State, s.At
 	if m.State == model.Deleting {
@@ -223,18 +228,18 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (departed bool) {
 	if m.Service != 0 {
 		t.EntryPlace = v.Place(host, m.Service, m.N)
 	}
-	departed = v.setEntry(t, host, m.State)
+	wentWrong = v.setEntry(t, host, m.State)
 	v.forget(term)
-	return departed
+	return wentWrong
 }
 
-// setEntry records that terminator t is in state to in the registry of router host. If that changes whether its
-// database row is hosted, it updates the row's place (router, service and index), and reports whether the place has
-// thereby left the desired state.
-func (v *View) setEntry(t *Term, host int32, to model.State) (departed bool) {
+// setEntry records the state of terminator t in the registry of router host. If that changes whether its database
+// row is hosted, it updates the counters of the row's place (router, service and index). It reports whether the
+// place has thereby left the desired state.
+func (v *View) setEntry(t *Term, host int32, state model.State) (wentWrong bool) {
 	was := v.Hosts(t)
-	t.Host, t.Entry = host, to != model.Absent
-	t.Live = to == model.Establishing || to == model.Established
+	t.Host, t.Entry = host, state != model.Absent
+	t.Live = state == model.Establishing || state == model.Established
 	now := v.Hosts(t)
 	if was == now {
 		return false
@@ -293,6 +298,7 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 		if at >= 0 && (m.Aux == 0 || m.Aux >= r.channels[at].epoch) {
 			r.channels = slices.Delete(r.channels, at, at+1)
 		}
+	// The channel has opened again, with a new epoch.
 	case at >= 0:
 		r.channels[at].epoch = m.Aux
 	default:
@@ -305,14 +311,14 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	v.updateConnected(r, before)
 }
 
-// updateConnected updates the totals if a router has connected or disconnected; before is whether it was connected.
-// Only the wrong places (a router's slots for terminators) of connected routers count in View.Wrong.
-func (v *View) updateConnected(r *Router, before bool) {
+// updateConnected updates the cluster's totals if router r has connected or disconnected. View.Wrong counts the
+// terminators that are not in the desired state, but only those of connected routers.
+func (v *View) updateConnected(r *Router, wasConnected bool) {
 	switch after := r.Connected(); {
-	case after && !before:
+	case after && !wasConnected:
 		v.Connected++
 		v.Wrong += r.Wrong
-	case before && !after:
+	case wasConnected && !after:
 		v.Connected--
 		v.Wrong -= r.Wrong
 	default:

@@ -68,6 +68,7 @@ func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	if m.Kind == model.NoteShown {
 		x.place = ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}
 	}
+	// g.differ counts the terminators that only some controllers list. x.at is the set of those that list this one.
 	g.differ -= g.disagreement(x.at)
 	x.at.put(v.net.bitOf(node), m.Kind == model.NoteShown)
 	g.differ += g.disagreement(x.at)

@@ -178,6 +178,7 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		lasts = m.Flags&model.On != 0
 	default:
 	}
+	// Even a command that does not last restarts the time since the last disturbance.
 	v.setFault(fault{kindOf(m.Kind), node, 0}, lasts)
 }
 
@@ -270,9 +271,9 @@ func (v *View) answers(p *Place) bool {
 	return !ok || !v.net.hung[host] && v.net.carries(host, p.Router)
 }
 
-// Estranged returns the current outages of a service that are due to a missing connection. In each, the controller
-// is connected to no router that should host the service, although such a router knows the controller and could
-// connect to it.
+// Estranged returns the current outages of service s that are due to a missing connection, at most one for each
+// controller. Such a controller is connected to no router that should host the service, although one of those
+// routers knows the controller and could connect to it.
 func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 	// x is the reachability of the service through the k-th controller. Bit k of r.knows is set if router r knows that
 	// controller.

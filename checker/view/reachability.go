@@ -96,6 +96,7 @@ func (v *View) lamp(s model.ServiceID) *Lamp {
 func (v *View) updateReachability(i int32) {
 	p := &v.Places[i]
 	r := &v.Routers[p.Owner]
+	// Keep the deprecated fields of Lamp (a service's reachability state) up to date.
 	v.updateDeprecated(p, r)
 	var now placeRoutes
 	if p.Want == ledger.Wanted && r.Up {
@@ -145,9 +146,11 @@ func (v *View) updateOutageTimers(state *route, k int) {
 		state.outageSince = since(outage, v.Now)
 	}
 	state.wasReachable = state.wasReachable || state.reachable > 0
+	// The initial outage lasts until the service is reached for the first time.
 	state.booting = outage && !state.wasReachable && (state.booting || v.Now < sim.Time(bootTime))
 	avoidable := outage && state.connected > 0 && !state.booting
 	if was := state.avoidableSince != sim.Never; was != avoidable {
+		// Count only the time since calmSince, from when there was a leader and no fault or outside event.
 		state.longestAvoidable.keepLonger(max(state.avoidableSince, v.net.calmSince), v.Now)
 		state.avoidableSince = since(avoidable, v.Now)
 	}

@@ -157,6 +157,7 @@ func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 
 	v.Places = append(v.Places, Place{Place: at, Owner: router})
 	v.byPlace[at] = i
 	v.Routers[router].places = append(v.Routers[router].places, i)
+	// Indexes from SDKIndex on belong to programs that host through an SDK.
 	if index >= model.SDKIndex {
 		for int(index-model.SDKIndex) >= len(v.byIndex) {
 			v.byIndex = append(v.byIndex, nil)
@@ -214,6 +215,7 @@ func (v *View) placeChanged(i int32) {
 func (v *View) recount(i int32) {
 	v.placeChanged(i)
 	p := &v.Places[i]
+	// Stalled means that the program which should host the terminator is paused, so nothing is expected of it.
 	wrong := !p.right() && !v.Stalled(p)
 	if wrong == p.Wrong {
 		return
