@@ -33,6 +33,7 @@ func testNames(files []*ast.File) (names []string) {
 			if !ok || f.Recv != nil || f.Type.Params.NumFields() != 1 || f.Type.Results.NumFields() != 0 {
 				continue
 			}
+			// The only parameter must be a *testing.T or a *testing.F.
 			pointer, _ := f.Type.Params.List[0].Type.(*ast.StarExpr)
 			if pointer == nil {
 				continue
@@ -65,9 +66,10 @@ func hasTestPrefix(name, prefix string) bool {
 	return ok && (rest == "" || !unicode.IsLower(first))
 }
 
-// bubbleOpeners returns the top-level names in the files that may open a testing/synctest bubble: those that use
-// one of the given packages, directly or through other declarations. It compares names without type information,
-// so it may return too many; runUnseeded corrects that.
+// bubbleOpeners returns the top-level names in the files that may call testing/synctest, and so open a bubble (a group
+// of goroutines with a fake clock). These are the declarations that use one of the given packages, directly or through
+// other declarations. Names are compared without type information, so the result may be too large; the first run of a
+// test corrects that.
 func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool {
 	uses := map[string]map[string]bool{} // names that a declaration uses, by its own name
 	opens := map[string]bool{}
@@ -94,6 +96,7 @@ func bubbleOpeners(files []*ast.File, packages map[string]bool) map[string]bool 
 			}
 		}
 	}
+	// Propagate to the users of each such name until nothing changes.
 	for changed := true; changed; {
 		changed = false
 		for declared, names := range uses {

@@ -78,6 +78,7 @@ func listPackages(patterns, flags []string) ([]*Package, error) {
 		if slices.Contains(p.Imports, "testing/synctest") && p.ForTest == "" {
 			synctest[p.ImportPath] = true
 		}
+		// Skip mere dependencies, the variants that go list adds for tests (ForTest), and packages without tests.
 		if p.DepOnly || p.ForTest != "" || len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
 			continue
 		}
@@ -88,6 +89,7 @@ func listPackages(patterns, flags []string) ([]*Package, error) {
 		pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
 			return strings.HasPrefix(path, "github.com/onsi/ginkgo")
 		})
+		// go list uses this path for a package that was given as a list of files.
 		if p.ImportPath == "command-line-arguments" {
 			pkg.Args = patterns
 		} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
@@ -100,13 +102,15 @@ func listPackages(patterns, flags []string) ([]*Package, error) {
 	}
 }
 
-// buildTests compiles the test binaries with the overlay into dir, with as few go commands as possible, and sets
-// Package.binary. It returns the errors of the packages that do not build, whose binary stays empty.
+// buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
+// overlayFile describes the patched standard library that makes them deterministic. It returns the errors of the
+// packages that do not build, whose binary stays empty.
 func buildTests(packages []*Package, overlayFile, dir string, flags []string) (broken []error) {
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
 	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
 	for _, p := range packages {
+		// Put the package into the first numbered directory in which its binary's name is still free.
 		for n := 0; p.binary == ""; n++ {
 			outDir := filepath.Join(dir, fmt.Sprint(n))
 			if !slices.ContainsFunc(sets[outDir], func(o *Package) bool { return o.executable() == p.executable() }) {
@@ -135,9 +139,9 @@ func buildTests(packages []*Package, overlayFile, dir string, flags []string) (b
 	return broken
 }
 
-// instrumentedModules returns the directories of the packages' modules, relative to the working directory. Plain
-// memory accesses are instrumented in these modules. With -race it returns none, because the race detector needs
-// the same compiler hooks.
+// instrumentedModules returns the directories of the packages' modules, relative to the working directory. The compiler
+// instruments plain memory accesses in these modules, so that the scheduler can preempt there. With -race the result is
+// empty, because the race detector needs the same compiler hooks.
 func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 	here, err := os.Getwd()
 	if err != nil || slices.Contains(flags, "-race") {
@@ -162,8 +166,9 @@ func (p *Package) executable() string {
 	return name + ".test"
 }
 
-// selectTests returns the package's tests that match run and do not match skip, which are patterns as for go test.
-// A skip pattern with a slash concerns subtests and is left to the test binary. It also sets p.testNames.
+// selectTests returns the package's tests that go test would select with the given -run and -skip patterns. A -skip
+// pattern with a slash concerns subtests and is left to the test binary. As a side effect, p.testNames is set to the
+// names of all tests.
 func (p *Package) selectTests(run, skip string) (tests []Test, err error) {
 	files, err := parseFiles(p.testFiles)
 	if err != nil {
@@ -178,6 +183,7 @@ func (p *Package) selectTests(run, skip string) (tests []Test, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("-skip %s: %w", skip, err)
 	}
+	// A test that does not use testing/synctest has its whole process simulated.
 	opens := bubbleOpeners(files, p.synctest)
 	p.testNames = testNames(files)
 	for _, name := range p.testNames {

@@ -31,6 +31,7 @@ func (p *Package) describeDataRace(pcs [2]uint64) string {
 		positions = append(positions, fmt.Sprintf("%s:%d", p.displayPath(file), line))
 		written, names = append(written, w...), append(names, n)
 	}
+	// Of the variables that either line assigns to, keep those that both lines mention.
 	written = slices.DeleteFunc(written, func(v string) bool {
 		return slices.ContainsFunc(names, func(n []string) bool { return !slices.Contains(n, lastName(v)) })
 	})

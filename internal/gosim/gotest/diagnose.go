@@ -56,7 +56,9 @@ var (
 		`dial (tcp|udp)\S* .*(connection refused|i/o timeout|no route to host)`)
 )
 
-// diagnose classifies the output of a test process that failed.
+// diagnose classifies the output of a test process that failed. The symptom in the result lets callers tell whether two
+// runs fail in the same way. It is the first crash message with its numbers masked, or else the position of the first
+// error.
 func diagnose(output string) diagnosis {
 	d := diagnosis{
 		symptom:        "failed",
@@ -120,7 +122,8 @@ type note struct {
 
 var notePosition = regexp.MustCompile(`^(.*?) at (.+\.go:\d+)$`)
 
-// parseNote classifies a line that gyreRefuse or gyreBeyond in the overlay's runtime has recorded.
+// parseNote classifies a line in which the patched Go runtime reports something that it cannot simulate or explore, and
+// splits off the source position. The lines come from gyreRefuse and gyreBeyond in package overlay.
 func parseNote(line string) note {
 	n := note{text: line}
 	if m := notePosition.FindStringSubmatch(line); m != nil {

@@ -60,12 +60,14 @@ func (e *Exhaustive) Proven() bool { return e.Obstacle == nil && e.Complete }
 // String says what the search has shown, or why it could not finish.
 func (e *Exhaustive) String() string {
 	switch {
+	// The test polls, so the search finished only under the assumption that yielding is fair.
 	case e.fairInterleavings > 0:
 		return fmt.Sprintf("%v; if every yield lets another goroutine run, %s", e.Obstacle, allPass(e.fairInterleavings))
 	case e.Obstacle != nil:
 		return e.Obstacle.Error()
 	case e.Complete:
 		return allPass(e.Distinct)
+	// e.Bound is the number of preemptions up to which all schedules were run; negative if none was.
 	case e.Bound < 0:
 		return "no time was left for the search"
 	}
@@ -111,9 +113,10 @@ func (w *worker) exploreAll(t Test, outOfTime func() bool) (*Exhaustive, *failed
 	return e, failed
 }
 
-// explore runs dpor.Search on a test with some extra modes. It first uses one process for all runs, and starts over
-// with a process for each run if the runs turn out to influence each other. A failing schedule counts only if it also
-// fails in a new process.
+// explore searches the interleavings of a test with dynamic partial-order reduction (DPOR), adding modes to the
+// scheduler's options. It returns the result and a failing run, if it finds one. It first uses one process for all
+// runs, and starts over with a process for each run if the runs turn out to influence each other. A failing schedule
+// counts only if it also fails in a new process.
 func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*Exhaustive, *failedRun) {
 	for isolated := false; ; isolated = true {
 		r := w.newScheduleRunner(t, isolated, modes)
@@ -142,8 +145,9 @@ func (w *worker) explore(t Test, modes overlay.Modes, outOfTime func() bool) (*E
 	}
 }
 
-// obstacle returns the reason why even a finished search may have missed interleavings, or nil. That is either a gap
-// that the search observed, or a way of building the package that keeps accesses from being recorded.
+// obstacle returns the reason why even a finished exhaustive search may have missed interleavings, or nil. The reason
+// is either in gaps, the interactions between goroutines that the search saw but cannot reorder, or is a way of
+// building the package that keeps accesses from being recorded.
 func (p *Package) obstacle(gaps dpor.Gaps) error {
 	switch {
 	case gaps.Sockets:
@@ -172,9 +176,11 @@ func (s *search) exhaustiveJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		perTest = s.For / 2 * time.Duration(min(s.Workers, len(s.tests))) / time.Duration(len(s.tests))
 	}
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(s.tests))}
+	// Play runs job n on some worker, and Take merges its result into the search.
 	h.Play = func(n uint64) *jobResult {
 		t := s.tests[n]
 		r := &jobResult{test: t.Test}
+		// A closed test has already failed or been skipped.
 		if t.closed.Load() || !t.isRepeatable() {
 			r.test.Exhaustive = &Exhaustive{Obstacle: errSeedsOnly}
 			return r

@@ -32,8 +32,9 @@ func (w *worker) newScheduleRunner(t Test, isolated bool, modes overlay.Modes) *
 	return &scheduleRunner{worker: w, test: t, config: schedule, isolated: isolated}
 }
 
-// run implements dpor.Runner. It returns errStateSurvives if a run in a shared process reads a global variable
-// that an earlier run wrote; the caller then starts over with isolated runs.
+// run runs the test under one schedule for the exhaustive search; it is a dpor.Runner. It returns errStateSurvives if a
+// run in a shared process reads a global variable that an earlier run wrote. The caller then starts over with a process
+// for each run.
 func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 	// Global variables lie below this address. Heap addresses are reused, so a match there would prove nothing.
 	const globalsEnd = 1 << 32
@@ -43,14 +44,15 @@ func (r *scheduleRunner) run(schedule []dpor.Switch) (*dpor.Run, error) {
 		}
 	}
 	run, err := r.runOnce(schedule)
+	// Add records this run's writes, and reports whether the run read what an earlier one wrote.
 	if err == nil && !r.isolated && r.written.Add(run, globalsEnd) {
 		return nil, errStateSurvives
 	}
 	return run, err
 }
 
-// checkRepeatable runs the default schedule twice in a new process. It returns errStateSurvives unless the second
-// run behaves like the first and reads nothing that the first wrote.
+// checkRepeatable tests whether many runs can share a process, by running the default schedule twice in a new one. It
+// returns errStateSurvives unless the second run behaves like the first and reads nothing that the first wrote.
 func (r *scheduleRunner) checkRepeatable() (err error) {
 	var runs [2]*dpor.Run
 	r.written = dpor.WrittenMemory{}
@@ -58,6 +60,7 @@ func (r *scheduleRunner) checkRepeatable() (err error) {
 		if runs[i], err = r.runOnce(nil); err != nil && i == 0 {
 			return err
 		}
+		// Add records this run's writes, and reports whether the run read what an earlier one wrote, at any address.
 		if err != nil || runs[i].Failed || r.written.Add(runs[i], math.MaxUint64) {
 			return errStateSurvives
 		}
@@ -83,6 +86,7 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	}
 	round := r.process.Run(schedule, timeout)
 	r.worker.runs.Add(1)
+	// The test process lists in shared memory what it could not simulate. round.Whole is false if its log overflowed.
 	missing := r.worker.board.Record().Unsupported
 	r.partial = len(missing) > 0 || !round.Whole
 	if round.ProcessLost || r.isolated {
@@ -102,8 +106,8 @@ func (r *scheduleRunner) runOnce(schedule []dpor.Switch) (*dpor.Run, error) {
 	return &round.Run, nil
 }
 
-// startProcess starts the test binary in the mode in which it asks for a schedule before each run. It holds the
-// package's directory until stopProcess is called.
+// startProcess starts the test binary so that it repeats the test indefinitely and asks for a schedule before each run.
+// It holds a lock on the package's directory, usually a shared one, until stopProcess is called.
 func (r *scheduleRunner) startProcess() error {
 	const times, grace = "1000000000", 2 * time.Second
 	_, unlock := r.test.Package.lockDir(false)

@@ -60,6 +60,7 @@ func (f *Failure) Blocked() (rows []Row) {
 	}
 	_, stacks := splitStacks(f.Output)
 	for _, s := range stacks {
+		// The goroutine is not blocked on anything worth reporting.
 		if s.reason == waitOther {
 			continue
 		}
@@ -95,9 +96,10 @@ type Trigger struct {
 	Origin Location // the go statement that started the goroutine
 }
 
-// Triggers describes the switches of the shrunk schedule, in the order in which they happened. The delays of a
-// goroutine that is delayed many times are merged into one trigger.
+// Triggers describes the scheduling decisions that the failure needs: the switches of the shrunk schedule, in the order
+// in which they happened. The delays of a goroutine that is delayed many times are merged into one trigger.
 func (f *Failure) Triggers() (triggers []Trigger) {
+	// repeated has an entry only for goroutines with many delays. f.Stops[i] says where switch i happened.
 	repeated := f.repeatedDelays()
 	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()
@@ -112,9 +114,9 @@ func (f *Failure) Triggers() (triggers []Trigger) {
 	return triggers
 }
 
-// describeSwitch returns the trigger for one switch. stop says where its two goroutines were. A preemption or a delay
-// is shown at the goroutine that stopped. If that goroutine blocked or exited anyway, what matters is which one ran
-// next, so the switch is shown there.
+// describeSwitch explains to the user one departure s from the default schedule. stop says where the goroutine that
+// stopped and the one that ran next were. A preemption or a delay is shown at the goroutine that stopped. If that
+// goroutine blocked or exited anyway, the switch is shown at the one that ran next.
 func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 	delay, wholeProcess := s.Delay()
 	switch {
@@ -128,14 +130,16 @@ func (f *Failure) describeSwitch(s overlay.Switch, stop overlay.Stop) Trigger {
 		return f.newTrigger(Reordering, stop.Next, "runs first when several timers are due")
 	case len(stop.Stopped.Frames) == 0:
 		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" exits")
+	// s.Instead would run by default. If that is not the goroutine that was running, the latter has blocked.
 	case s.Instead != s.Goroutine:
 		return f.newTrigger(Reordering, stop.Next, "runs next when "+goroutineName(stop.Stopped.ID)+" blocks")
 	}
 	return f.newTrigger(Preemption, stop.Stopped, "")
 }
 
-// newTrigger returns a trigger at the innermost frame of g that is in the module under test or, failing that, at its
-// innermost frame. A goroutine that has not started yet is shown at its go statement.
+// newTrigger returns the report entry for a scheduling decision that the failure needs, located at the innermost frame
+// of g that is in the module under test or, failing that, at g's innermost frame. A goroutine that has not started yet
+// is shown at its go statement.
 func (f *Failure) newTrigger(kind TriggerKind, g overlay.Goroutine, note string) Trigger {
 	p := f.Package
 	t := Trigger{Kind: kind, Row: Row{Who: goroutineName(g.ID), Note: note}}
@@ -170,6 +174,7 @@ type delaySum struct {
 // repeatedDelays returns, by goroutine ID, the sums for the goroutines that are delayed too often to list every delay.
 func (f *Failure) repeatedDelays() map[string]*delaySum {
 	const maxListed = 3
+	// f.Stops[i] says which goroutine switch i stopped, and where.
 	sums := map[string]*delaySum{}
 	for i, stop := range f.Stops[:min(len(f.Stops), len(f.Switches))] {
 		delay, wholeProcess := f.Switches[i].Delay()

@@ -94,6 +94,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 		return nil, err
 	}
 	for i := range c.Workers {
+		// Each worker talks to its test processes through its own shared memory.
 		b, err := overlay.NewSharedMem()
 		if err != nil {
 			return nil, err
@@ -110,6 +111,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	}
 	s.Searched = time.Since(s.started)
 	for _, t := range s.tests {
+		// A closed test has already been counted as failed or skipped. A ready one has passed its first run.
 		t.Test = t.current()
 		t.Nondeterministic, t.Seeds, t.Took = t.nondeterministic.Load(), t.completed, t.took
 		switch {
@@ -124,8 +126,9 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	return &s.Result, ctx.Err()
 }
 
-// runStages takes all tests through the stages of the search. Tests whose first run did not fit into their share of the
-// time get another try with the time that the others have left.
+// runStages takes all tests through the stages of the search: saved and default schedules, the exhaustive search if
+// s.All is set, and random seeds. Tests whose first run did not fit into their share of the time get another try with
+// the time that the others have left.
 func (s *search) runStages(ctx context.Context) {
 	parallel.Run(ctx, s.initialJobs(ctx, s.tests), s.Workers)
 	if s.All && !s.stopEarly() {
@@ -139,6 +142,7 @@ func (s *search) runStages(ctx context.Context) {
 		parallel.Run(ctx, s.initialJobs(ctx, unfinished), s.Workers)
 		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
 	}
+	// A test that was switched from simulated to real time starts its seeds over.
 	for s.restarted.Load() && !s.stopEarly() {
 		s.restarted.Store(false)
 		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
@@ -198,14 +202,16 @@ func (s *search) acquireWorker(deadline time.Time) (*worker, func()) {
 	return w, func() { s.idle <- w }
 }
 
-// initialJobs returns one job for each test, which runs its saved schedules and the default schedule. Each job
-// gets only a share of the remaining time, so that one slow test cannot starve the others.
+// initialJobs returns one job for each test, which runs the test's saved schedules and the default schedule. Play runs
+// a job, and Take merges its result. Each job gets only a share of the remaining time, so that one slow test cannot
+// starve the others.
 func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{Count: uint64(len(tests))}
 	h.Play = func(n uint64) *jobResult {
 		w, release := s.acquireWorker(s.deadline())
 		defer release()
 		start := time.Now()
+		// Share the remaining time among this test and those that have not started yet.
 		w.deadline = s.shareDeadline(len(tests) - int(n))
 		if w.outOfTime() {
 			return &jobResult{test: tests[n].Test, outOfTime: true}
@@ -216,14 +222,16 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 	}
 	h.Take = func(n uint64, r *jobResult) bool {
 		t := tests[n]
+		// A test that finished its first runs in time is ready to be run with seeds.
 		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
 		return s.collect(ctx, h, t, r)
 	}
 	return h
 }
 
-// seedJobs returns jobs that each run one test with a batch of seeds, until the seeds or the time are used up. If
-// a failure turns out to be an artifact of the simulation, the test moves to real time instead of failing.
+// seedJobs returns jobs that each run one test with a batch of seeds, until the seeds or the time are used up. Play
+// runs a job, and Take merges its result. If a failure turns out to be an artifact of the simulation, the test does not
+// fail, and runs with the real clock and scheduler from then on.
 func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	h := &harness.Hunt[*jobResult]{}
 	h.Play = func(uint64) *jobResult {
@@ -255,8 +263,9 @@ func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 	return h
 }
 
-// collect merges the result of a job into the state of its test, and closes the test if it was skipped or failed.
-// It reports whether the search should continue. The Hunt serializes its calls.
+// collect merges the result r of a job into the state t of its test. A test that was skipped or failed is closed, which
+// means that it gets no more jobs and later results are ignored. collect reports whether the search should continue.
+// The job queue h never calls it concurrently.
 func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, r *jobResult) bool {
 	if r.needsIsolation {
 		t.isolated.Store(true)
@@ -288,11 +297,13 @@ func (s *search) reportFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 	s.Failed++
 	seeds, took, test, first := t.completed, t.took, r.test, r.failure
 	var f *Failure
+	// The first function runs on a worker, without a deadline. The second runs afterwards.
 	h.After(func() {
 		w, release := s.acquireWorker(time.Time{})
 		defer release()
 		now := time.Now()
 		end := now.Add(s.Shrink)
+		// If the search has a time limit (s.For), shrinking gets only this test's share of it.
 		if limit := s.shareDeadline(len(s.tests)); s.For > 0 && end.After(limit) {
 			end = limit
 			if soon := now.Add(minShrinkTime); end.Before(soon) {
@@ -303,6 +314,7 @@ func (s *search) reportFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 		f.Seeds, f.Took = seeds, took
 		w.recordTraces(test, f)
 		f.Sampled, f.Failing = w.failureRate(ctx, test, end)
+		// A fixed schedule that came neither from a file nor from the exhaustive search is the default one.
 		f.ByDefault = first.schedule.Replay && first.file == "" && !f.FoundExhaustively()
 		f.SavedTo = first.file
 		if f.SavedTo == "" && !f.ByDefault && test.After == "" && !test.RealTime {

@@ -61,8 +61,8 @@ const (
 	nativeUnknown                    // it does not build or did not finish
 )
 
-// runUnderGoTest runs a test without the overlay: first alone and, if it fails alone, after the tests that precede
-// it. It returns the verdict and, unless the test passes, a line that says what went wrong.
+// runUnderGoTest runs a test as plain go test would, without simulation: first alone and, if it fails alone, after the
+// tests that precede it. It returns the verdict and, unless the test passes, a line that says what went wrong.
 func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, string) {
 	done := w.reporter.startActivity("compiling for go test, to see whether " + t.Name + " fails there")
 	binary, err := t.Package.buildNative()
@@ -70,6 +70,7 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	if err != nil {
 		return nativeUnknown, err.Error()
 	}
+	// Lock exclusively, so that no other test of the package runs meanwhile.
 	_, unlock := t.Package.lockDir(true)
 	defer unlock()
 	alone, err := w.runBinary(t, binary, timeout)
@@ -80,6 +81,7 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 		return nativeUnknown, fmt.Sprintf("go test did not finish within %s; raise --timeout", timeout)
 	case networkError.MatchString(alone):
 		return nativeNeedsNetwork, firstError(alone)
+	// Earlier tests cannot be added if they ran already, if only subtests are selected, or if there are none.
 	case t.After != "" || t.Sub != "" || t.earlierTests() == "":
 		return nativeFails, firstError(alone)
 	}
@@ -94,8 +96,9 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	return nativeFails, firstError(alone)
 }
 
-// runBinary runs a test in real time, with the flags and environment of go test plus env. It returns the output, and an
-// error as described at newOutcome. At the timeout the process is asked for its stacks, and killed a second later.
+// runBinary runs a test in real time, with the flags and environment of go test plus env, and returns its output. The
+// error is nil for success, an *exec.ExitError if the process failed by itself, and otherwise the reason why it was
+// stopped or did not start. At the timeout the process is asked for its stacks, and killed a second later.
 func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...string) (output string, err error) {
 	limit := timeout
 	if !w.deadline.IsZero() {

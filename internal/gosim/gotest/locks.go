@@ -17,8 +17,9 @@ type lockRequest struct {
 // A lockTable maps each goroutine to its lock requests, oldest first.
 type lockTable map[string][]lockRequest
 
-// apply updates the table with one step of a trace. If the step requests a lock that the goroutine does not hold
-// yet, it returns that request and true.
+// apply updates the table of each goroutine's locks with one step of a trace, in which s.Number is the goroutine and
+// s.Object the lock. If the step requests a lock that the goroutine does not hold yet, apply returns that request and
+// true.
 func (h lockTable) apply(s overlay.Step) (request lockRequest, ok bool) {
 	switch s.Event {
 	case overlay.EventLock, overlay.EventRLock:
@@ -62,6 +63,7 @@ type lockWait struct{ waiter, holder lockRequest }
 // lockWaits replays the lock operations of a trace, and returns the goroutines that are blocked on a held lock at its
 // end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
 func lockWaits(steps []overlay.Step) map[string]lockWait {
+	// Both are keyed by s.Number, the goroutine. A goroutine's next step ends its wait.
 	h, waits := lockTable{}, map[string]lockRequest{}
 	for _, s := range steps {
 		h.apply(s)
@@ -70,6 +72,7 @@ func lockWaits(steps []overlay.Step) map[string]lockWait {
 			waits[s.Number] = own[len(own)-1]
 		}
 	}
+	// The holder is another goroutine that has requested the same lock and is not waiting for it.
 	blocked := map[string]lockWait{}
 	for waiter, wanted := range waits {
 		for g, all := range h {
@@ -114,6 +117,7 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 		if !ok {
 			continue
 		}
+		// These are the locks that the goroutine held before this request, which is the last entry.
 		all := h[s.Number][:len(h[s.Number])-1]
 		for i, held := range all {
 			now := nestedLock{held: held, requested: requested}
@@ -123,6 +127,8 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 				}
 			}
 			e := lockEdge{held.lock, requested.lock}
+			// Check each ordered pair once. A lock that another goroutine releases (handed off) causes no such
+			// deadlock.
 			if _, known := edges[e]; known || handedOff[held.lock] {
 				continue
 			}

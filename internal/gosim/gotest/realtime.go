@@ -17,6 +17,7 @@ import (
 // runInRealTime runs a test once with the real clock, sockets and scheduler. The seed only injects short delays.
 // No other test of the package runs meanwhile, because they may use the same ports.
 func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outcome {
+	// Lock the package's directory exclusively.
 	_, unlock := t.Package.lockDir(true)
 	defer unlock()
 	w.runs.Add(1)
@@ -26,6 +27,7 @@ func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outco
 		if w.outOfTime() {
 			return Outcome{outOfTime: true}
 		}
+		// The process was stopped by a signal. Drop the register dump that came with its stacks.
 		output = registers.ReplaceAllString(output, "")
 	}
 	o := t.newOutcome(output, err)
@@ -36,13 +38,15 @@ func (w *worker) runInRealTime(t Test, seed uint64, timeout time.Duration) Outco
 // registers matches the signal and register dump that a process prints along with its stacks.
 var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)
 
-// tryRealTime reruns in real time a test that failed in virtual time with outcome o. If it passes there, it
-// returns a result that moves the test to real time. Otherwise, or if real time cannot help, it returns nil.
+// tryRealTime reruns, with the real clock and scheduler, a test that failed in simulation with outcome o. If the test
+// passes there, tryRealTime returns a result that marks it to run in real time from now on. Otherwise, or if real time
+// cannot help, it returns nil.
 func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	if o.isDefiniteBug(t) || o.needsRemoteHost() {
 		return nil
 	}
 	t.RealTime, t.RealTimeReason = true, o.simulationProblem(t)
+	// Leaks are not checked in real time.
 	t.AlwaysLeaks, t.Leaked = false, nil
 	if again := w.runInRealTime(t, 0, w.realTimeLimit(o)); !again.Failed {
 		return &jobResult{test: t, outOfTime: again.outOfTime}
@@ -89,6 +93,7 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 	case o.stopped(): // Go's own scheduler would have preempted the loop
 		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
 	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
+		// The same seed without any switches must pass, and the failing schedule must fail, three times in a row.
 		without := overlay.RunConfig{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Replay: true}
 		for range 3 {
 			if w.run(t, without).Failed || !w.run(t, r.schedule).Failed {

@@ -44,9 +44,9 @@ func (t Test) seededSchedule(seed uint64) overlay.RunConfig {
 	return o
 }
 
-// leakModes returns the modes that say which leaked goroutines make the test fail. In a bubble, package synctest checks
-// that itself. If the test always leaks goroutines, only one that waits for a lock counts, and none counts if the usual
-// leaks wait for locks too.
+// leakModes returns the runtime options that say which leaked goroutines make the test fail; 0 means none. A test that
+// uses testing/synctest needs none, because that package checks for leaks itself. If the test always leaks goroutines,
+// only one that waits for a lock counts, and none counts if the usual leaks wait for locks too.
 func (t Test) leakModes() overlay.Modes {
 	switch {
 	case !t.WholeProcess || slices.ContainsFunc(t.Leaked, func(l Leak) bool { return l.reason == waitLock }):
@@ -71,6 +71,7 @@ var legacyEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // then.
 func startTime(o overlay.RunConfig) time.Time {
 	const mix, day, monthEndOdds = 0x9e3779b97f4a7c15, 24 * time.Hour, 32
+	// Hash the seed, so that consecutive seeds give unrelated times.
 	z := (o.Seed + 1) * mix
 	z = (z ^ z>>32) * mix
 	if o.Modes&overlay.CurrentClock == 0 { // an earlier release saved the schedule

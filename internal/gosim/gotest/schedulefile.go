@@ -30,9 +30,11 @@ const maxSavedSwitches = 300
 // f.SavedTo. The file is named by a hash of its content, and uses the oldest format that can express it.
 func (f *Failure) save() error {
 	s := f.Schedule
+	// A schedule that is too long to list is saved as the seed that generates it.
 	if len(s.Switches) > maxSavedSwitches {
 		s = f.original
 	}
+	// formats[1] is version 2 of the file format. Only version 3 can name subtests.
 	format := formats[1]
 	s.Sub = f.Test.Sub
 	if s.Sub != "" {
@@ -80,6 +82,7 @@ func parseSchedule(text string) (s Schedule, err error) {
 		return s, fmt.Errorf("1: missing header %q: not a schedule, or from another version of Gyre", formats[1])
 	}
 	for i, line := range lines[1:] {
+		// A line is a keyword followed by numbers. Only the seed has 64 bits.
 		words, bits := strings.Fields(line), 32
 		if strings.HasPrefix(line, "seed ") {
 			bits = 64
@@ -100,6 +103,7 @@ func parseSchedule(text string) (s Schedule, err error) {
 			s.Seed = numbers[0]
 		case !bad && words[0] == "modes" && len(numbers) == 1:
 			s.Modes = overlay.Modes(numbers[0])
+		// "drawn" means that the switches are not listed, but generated from the seed.
 		case !bad && words[0] == "drawn" && len(numbers) == 0:
 			s.FromSeed = true
 		case !bad && words[0] == "switch" && len(numbers) == 3:

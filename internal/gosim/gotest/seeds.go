@@ -29,9 +29,9 @@ type failedRun struct {
 	outcome  Outcome
 }
 
-// runSeeds runs a test with n seeds starting at from, and stops at the first failure. If the test allows it, one
-// process runs the whole batch. A seed that fails there is repeated in a process of its own. If it passes then, or
-// the batch depends on earlier runs in another way, all seeds are run again in separate processes.
+// runSeeds runs a test with n consecutive seeds, and stops at the first failure. If the test allows it, one process
+// runs the whole batch. A seed that fails there is repeated in a process of its own. If it passes then, or if runs turn
+// out to influence each other, all seeds are run again in separate processes.
 func (w *worker) runSeeds(ctx context.Context, t *testState, from, n uint64) *jobResult {
 	test := t.current()
 	r := &jobResult{test: test}
@@ -42,6 +42,8 @@ func (w *worker) runSeeds(ctx context.Context, t *testState, from, n uint64) *jo
 			return r
 		}
 		if batch == batchFirstDiffers {
+			// Only the first run in a process differs, as with one-time initialization. That needs isolated runs only
+			// once.
 			alreadyHandled := t.firstRunDiffers.Swap(true)
 			if alreadyHandled {
 				return r
@@ -60,6 +62,7 @@ func (w *worker) runSeeds(ctx context.Context, t *testState, from, n uint64) *jo
 			r.needsIsolation = true
 		}
 	}
+	// Run each seed w.repeat times, each in its own process. Repetitions with different hashes show nondeterminism.
 	hash := uint64(0)
 	for i := uint64(0); i < n*uint64(w.repeat) && ctx.Err() == nil; i++ {
 		schedule := t.seededSchedule(from + i/uint64(w.repeat))
@@ -68,6 +71,7 @@ func (w *worker) runSeeds(ctx context.Context, t *testState, from, n uint64) *jo
 			break
 		}
 		r.seeds = i/uint64(w.repeat) + 1
+		// Count down the seeds that still need their own process.
 		t.isolatedSeeds.Add(-1)
 		if o.Failed {
 			r.failure = &failedRun{schedule, "", o}
@@ -105,8 +109,9 @@ const (
 	batchFirstDiffers                    // the runs depend only on whether they are the first in their process
 )
 
-// runBatched runs n seeds in as few processes as possible. It returns how many passed, which is n unless one
-// failed or time ran out, and whether sharing a process changed the runs.
+// runBatched runs n consecutive seeds in as few processes as possible. It returns how many passed, which is n unless
+// one failed or time ran out, and whether sharing a process changed the runs. A failure counts as such a change until
+// the caller has repeated it alone.
 func (w *worker) runBatched(t Test, from, n uint64) (passed uint64, result batchResult) {
 	for passed < n {
 		runs := w.runInOneProcess(t, from+passed, n-passed)
@@ -153,6 +158,7 @@ func (w *worker) runInOneProcess(t Test, from, n uint64) []overlay.Run {
 	}
 	c, _ := w.testCommand(t, "-test.failfast", "-test.count", fmt.Sprint(len(schedules)))
 	w.board.AttachBatch(c, schedules)
+	// A shared lock on the package's directory suffices.
 	_, unlock := t.Package.lockDir(false)
 	defer unlock()
 	_ = w.supervise(c) // the caller repeats a failing seed in its own process

@@ -68,9 +68,9 @@ type Failure struct {
 	lockWaits    map[string]lockWait // by goroutine ID, at the end of the failing run
 }
 
-// shrink searches for the schedule with the fewest switches that fails with the same symptom, until outOfTime
-// reports true. It removes switches from the original schedule, and then from a few sparser ones. Finally it
-// replays the result to check that it is reproducible.
+// shrink searches for the schedule with the fewest switches (departures from the default scheduling choice) that fails
+// in the same way as r, until outOfTime reports true. It removes switches from the original schedule, and then from a
+// few schedules with fewer preemptions. Finally it replays the result to check that it is reproducible.
 func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	first := r.outcome
 	f := &Failure{
@@ -100,6 +100,7 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 		}
 	}
 	f.Reproducible = true
+	// Replay twice, or only once if time has run out.
 	for i := 0; i < 2 && (i == 0 || !outOfTime()); i++ {
 		again := w.run(t, f.runConfig())
 		f.Reproducible = f.Reproducible && again.Hash == f.Hash && again.symptom == symptom
@@ -107,8 +108,9 @@ func (w *worker) shrink(t Test, r *failedRun, outOfTime func() bool) *Failure {
 	return f
 }
 
-// removeSwitches removes from f's schedule every switch that the symptom does not need: first in chunks, and then
-// one at a time with the roles of two goroutines swapped. It updates f.Schedule and f.Outcome.
+// removeSwitches removes from f's schedule every switch (departure from the default scheduling choice) without which
+// the test still fails with the given symptom: first in chunks, and then one at a time with the roles of two goroutines
+// swapped. It updates f.Schedule and f.Outcome.
 func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime func() bool) {
 	search := harness.Search[*Schedule]{
 		Best: &f.Schedule,
@@ -129,6 +131,7 @@ func (w *worker) removeSwitches(t Test, f *Failure, symptom string, outOfTime fu
 		s.Switches = append(s.Switches[:from], s.Switches[to:]...)
 	})
 	for i := len(search.Best.Switches) - 1; i >= 0; i-- {
+		// A successful try may have shortened the schedule by more than one switch.
 		if i < len(search.Best.Switches) {
 			search.Try(func(s *Schedule) { s.Switches = dropAndSwap(s.Switches, i) })
 		}
@@ -151,6 +154,7 @@ func (w *worker) findSparserFailure(
 			if o.symptom != symptom {
 				continue
 			}
+			// The failure counts only if its recorded switches reproduce it.
 			f.Schedule = Schedule{Seed: seed, Modes: modes, Switches: o.Switches}
 			o = w.run(t, f.runConfig())
 			if o.symptom == symptom {
@@ -170,6 +174,7 @@ func (w *worker) findSparserFailure(
 // which of them goes first.
 func dropAndSwap(switches []overlay.Switch, i int) []overlay.Switch {
 	a, b := switches[i].Next, switches[i].Instead
+	// A delay chooses no goroutine, so there is nothing to swap.
 	if d, _ := switches[i].Delay(); d > 0 {
 		return slices.Delete(slices.Clone(switches), i, i+1)
 	}

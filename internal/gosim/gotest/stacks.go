@@ -41,6 +41,7 @@ func splitStacks(output string) (text string, stacks []stack) {
 			continue
 		}
 		s := stack{ids: []string{m[1]}, state: stateDetails.ReplaceAllString(m[2], "")}
+		// Each frame has two lines: the function, and its position after a tab.
 		for i++; i+1 < len(lines) && strings.HasPrefix(lines[i+1], "\t"); i += 2 {
 			s.addFrame(lines[i], lines[i+1])
 		}
@@ -97,8 +98,8 @@ func (f frame) hasPrefix(prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(f.function, p) })
 }
 
-// format prints the stack with one line for each frame, and leaves out the frames of the runtime and of the simulated
-// network.
+// format returns the stack as text with one line for each frame, with paths relative to the working directory. It
+// leaves out the frames of the runtime and of the simulated network.
 func (s *stack) format(p *Package) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s [%s]:\n", s.goroutines(), s.state)

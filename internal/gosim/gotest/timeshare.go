@@ -16,9 +16,10 @@ type timeShare struct {
 	took      time.Duration // the time that all workers have spent on it
 }
 
-// nextSeeds picks the test that has the fewest workers and has used the least time, and assigns it n seeds
-// starting at from. A batch should take about half a second, and grows at most eightfold over the seeds completed
-// so far. The test is nil when no seeds or no time are left.
+// nextSeeds picks the test that has the fewest workers and has used the least time, and assigns it a batch of n
+// consecutive seeds. A batch should take about half a second, and grows at most eightfold over the seeds completed so
+// far. The test is nil when no seeds or no time are left. s.For limits the time and s.Count the seeds per test; 0 means
+// no limit.
 func (s *search) nextSeeds() (t *testState, from, n uint64) {
 	const batchTime, firstBatch, maxGrowth = 500 * time.Millisecond, 25, 8
 	s.mu.Lock()
@@ -27,6 +28,7 @@ func (s *search) nextSeeds() (t *testState, from, n uint64) {
 		return nil, 0, 0
 	}
 	for _, candidate := range s.tests {
+		// Skip tests that have failed or were skipped, have not finished their first run, or have had all their seeds.
 		if candidate.closed.Load() || !candidate.ready || s.Count > 0 && candidate.assigned == s.Count {
 			continue
 		}
@@ -95,8 +97,9 @@ func (s *search) recordUsage(r *jobResult) {
 	r.state.took += r.took
 }
 
-// minSeeds returns the number of seeds that every test still open has completed. Tests in real time get fewer
-// seeds, so they count only if there are no others.
+// minSeeds returns the number of seeds that every remaining test has completed, leaving out tests that failed, were
+// skipped or have not finished their first run. Tests in real time get fewer seeds, so they count only if there are no
+// others.
 func (s *search) minSeeds() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

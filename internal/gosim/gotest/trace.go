@@ -49,11 +49,12 @@ func (e event) row(side Side) Row {
 	return r
 }
 
-// recordTraces replays a failure with tracing on, and then looks for a similar schedule that passes, to compare the
-// two. That is the same schedule without one of its last switches or, if it has no switches, that of one of the first
-// seeds. It records nothing if the replay does not reproduce the failure.
+// recordTraces replays a failure with tracing on, and then traces a similar schedule that passes, so that the report
+// can compare the two. The similar schedule is the failing one without one of its last switches or, if it has no
+// switches, that of one of the first seeds. Nothing is recorded if the replay does not reproduce the failure.
 func (w *worker) recordTraces(t Test, f *Failure) {
 	const tries = 8
+	// The schedule is known only by its seed, so there is no list of switches to replay.
 	if f.FromSeed {
 		return
 	}
@@ -62,6 +63,7 @@ func (w *worker) recordTraces(t Test, f *Failure) {
 	if o := w.run(t, schedule); o.symptom != f.symptom {
 		return
 	}
+	// The test process has left its trace in the worker's shared memory.
 	steps := w.board.Trace()
 	f.lockWaits, f.failingTrace = lockWaits(steps), t.Package.events(steps)
 	for i := len(f.Switches) - 1; i >= max(0, len(f.Switches)-tries); i-- {
@@ -103,6 +105,7 @@ func (p *Package) events(steps []overlay.Step) (trace []event) {
 		case s.Event == overlay.EventDuration:
 			nextTimeout[s.Number] = s.After
 			continue
+		// The runtime records the exit of a goroutine as blocking without a reason.
 		case s.Event == overlay.EventBlock && s.Why == "":
 			e.kind = eventExit
 		case own < 0:
@@ -145,6 +148,7 @@ func (f *Failure) Divergence() (rows []Row) {
 	}
 	listBlocked := len(f.Blocked()) == 0 // otherwise the report has them already
 	failing, passing := pathsByGoroutine(f.failingTrace), pathsByGoroutine(f.passingTrace)
+	// Both are keyed by goroutine. position is the index of its next event in its own path.
 	position, reported := map[string]int{}, map[string]bool{}
 	for _, e := range f.failingTrace {
 		if e.kind == eventTimer || reported[e.number] || len(rows) >= maxRows {
@@ -192,6 +196,7 @@ func (f *Failure) earlyTimer() []Row {
 			firings[e.action] = append(firings[e.action], i)
 		}
 	}
+	// done holds what the failing run has executed so far.
 	done := map[event]bool{}
 	for _, e := range f.failingTrace {
 		done[event{action: e.action, number: e.number}] = true
@@ -235,6 +240,7 @@ func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
 	}
 	here := failing[i].row(FailingRun)
 	if failing[i].action == passing[i].action {
+		// The operations are equal, so only a goroutine that blocks here for good is a difference.
 		if !listBlocked || !failing[i].blocks || i+1 < len(failing) || i+1 == len(passing) {
 			return nil
 		}
@@ -242,6 +248,7 @@ func divergeAt(failing, passing []event, i int, listBlocked bool) []Row {
 		i++
 	}
 	there := passing[i].row(PassingRun)
+	// The second row does not repeat the goroutine's name.
 	there.Who = ""
 	return []Row{here, there}
 }

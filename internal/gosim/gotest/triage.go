@@ -29,9 +29,10 @@ const (
 	BadScheduleFile                     // one of its saved schedules cannot be read
 )
 
-// runInitial runs a test with its saved schedules and the default schedule, and triages it if it fails. If the
-// test turns out to depend on the tests before it, it starts over and runs those first.
+// runInitial runs a test with its saved schedules and the default schedule and, if it fails, finds out why. If the test
+// turns out to depend on the tests before it, runInitial starts over and runs those first.
 func (w *worker) runInitial(t Test) *jobResult {
+	// With true, a run is stopped early if the test appears to need real time.
 	r := w.runUnseeded(t, true)
 	if r.skipped != nil && r.skipped.Reason == NeedsEarlierTests {
 		t.After = t.earlierTests()
@@ -78,11 +79,13 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 		return w.confirmAlone(t, t.defaultSchedule(), o, verbose)
 	}
 	o := runDefault()
+	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
 	if !t.WholeProcess && o.Bubbles == 0 && !o.outOfTime { // bubbleOpeners guessed wrong
 		t.WholeProcess = true
 		start = time.Now()
 		o = runDefault()
 	}
+	// If three seeds fail as well, the leak does not depend on the schedule, and is tolerated.
 	if !t.failOnLeak && o.onlyLeaked() && w.holdsForSeeds(t, 3, 0, func(o *Outcome) bool { return o.Failed }) {
 		t.AlwaysLeaks = true
 		t.Leaked = t.Package.parseLeaks(o.Output)
@@ -112,6 +115,7 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	if r := w.tryRealTime(t, o); r != nil {
 		return r
 	}
+	// The run was cut short to try real time, which did not help. Simulate it again, this time to its end.
 	if o.stoppedAsSlow() {
 		return w.runUnseeded(t, false)
 	}
@@ -126,8 +130,9 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 // schedule usually has workers that nobody stops, which is not treated as a failure.
 func (o *Outcome) onlyLeaked() bool { return o.crash == crashLeak }
 
-// holdsForSeeds reports whether a predicate holds for the outcomes of seeds 1 to seeds, run without the given
-// modes. After the first three seeds it gives up early, and reports true, if the test is slow.
+// holdsForSeeds runs a test with the given number of seeds, starting at 1, and reports whether predicate holds for
+// every outcome. The scheduler options in the parameter without are turned off. If the test is slow, holdsForSeeds
+// stops after at least three seeds and reports true.
 func (w *worker) holdsForSeeds(t Test, seeds uint64, without overlay.Modes, predicate func(*Outcome) bool) bool {
 	const budget = 2 * time.Second
 	start := time.Now()

@@ -106,10 +106,11 @@ func (w *worker) run(t Test, o overlay.RunConfig, args ...string) Outcome {
 	return out
 }
 
-// confirmAlone repeats a failed run while no other test of the package runs, because concurrent tests may have
-// used the same files. If the test passes then, the package's tests run one at a time from turns on. Any other
-// outcome is returned unchanged.
+// confirmAlone repeats a failed run, whose outcome is out, while no other test of the package runs, because concurrent
+// tests may have used the same files. If the test passes then, the package's tests run one at a time from now on. Any
+// other outcome is returned unchanged.
 func (w *worker) confirmAlone(t Test, o overlay.RunConfig, out Outcome, args ...string) Outcome {
+	// Do not repeat a run that was alone already, or was stopped because the test appears to need real time.
 	if !out.Failed || out.alone || out.stopped() && out.mayTalkToChild() || out.stoppedAsSlow() {
 		return out
 	}
@@ -133,8 +134,8 @@ func (p *Package) lockDir(alone bool) (bool, func()) {
 	return false, p.dirLock.RUnlock
 }
 
-// runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller holds the
-// package's directory.
+// runProcess starts the test binary under a schedule, waits for it and classifies the result. The caller must hold the
+// lock on the package's directory.
 func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) Outcome {
 	if t.WholeProcess {
 		schedule.StandaloneStart = startTime(schedule)
@@ -147,6 +148,7 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 		return Outcome{outOfTime: true}
 	}
 	o := t.newOutcome(output.String(), err)
+	// usedAfterEnd means that a goroutine used its testing.T after the test had completed.
 	if o.usedAfterEnd && schedule.Modes&overlay.CheckLeaks != 0 {
 		// The leak check keeps goroutines running that would have ended with the process, so it may have caused this.
 		schedule.Modes &^= overlay.CheckLeaks
@@ -159,9 +161,10 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	return o
 }
 
-// testCommand returns the command that runs a test, and the buffer that receives its output. In a bubble, subtests
-// run one at a time under the timeout of package testing. A test whose whole process is simulated gets no such
-// timeout, which would fire in virtual time; watch enforces it instead.
+// testCommand returns the command that runs a test with the extra arguments in more, and the buffer that receives its
+// output. For a test that uses testing/synctest, subtests run one at a time under the timeout of package testing. A
+// test whose whole process is simulated gets no such timeout, which would fire in virtual time; the worker's watchdog
+// enforces it instead.
 func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer) {
 	parallel, timeout := "1", w.timeout.String()
 	if t.WholeProcess {
@@ -227,6 +230,7 @@ func (w *worker) supervise(c *exec.Cmd) error {
 	go func() {
 		defer close(watchDone)
 		stopReason = w.watch(c.Process.Pid, start, exited)
+		// These reasons are not hangs, so the stacks are of no interest.
 		if errors.Is(stopReason, errOutOfTime) || errors.Is(stopReason, errChildSockets) || errors.Is(stopReason, errSlow) {
 			_ = c.Process.Kill()
 		} else if stopReason != nil {
@@ -239,6 +243,7 @@ func (w *worker) supervise(c *exec.Cmd) error {
 	err := c.Wait()
 	close(exited)
 	<-watchDone
+	// If the test started child processes, kill those that it left behind.
 	if w.board.Uses().Has(overlay.UsedChild) {
 		killProcessGroup(c.Process.Pid)
 	}
@@ -265,6 +270,7 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 			return nil
 		case <-tick.C:
 		}
+		// turns counts the scheduling steps of the process so far. While it grows, the test makes progress.
 		turns, cpu := w.board.Progress(), overlay.CPUTime(pid)
 		took := cpu - cpuAtLastTick
 		if wall := time.Since(lastTick); took < wall/20 { // the process is idle, not merely short of CPU
@@ -274,6 +280,7 @@ func (w *worker) watch(pid int, start time.Time, exited chan bool) error {
 		switch {
 		case w.outOfTime():
 			return errOutOfTime
+		// A probing run is stopped early if the test appears to need real time.
 		case w.probing && spent > stallLimit/4 && w.board.Uses().Has(overlay.UsesChild|overlay.UsedPort):
 			return errChildSockets
 		case spent > w.timeout:

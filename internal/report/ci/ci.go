@@ -133,6 +133,7 @@ func (r *Report) Sorted() []*Case { return r.casesWhere(func(*Case) bool { retur
 // Outcome summarizes the report in one line by counting the cases of each status, as in "2 new, 1 known".
 func (r *Report) Outcome() string {
 	n := r.counts()
+	// The results of Go tests are worded differently.
 	if r.Tests {
 		return testsOutcome(n)
 	}

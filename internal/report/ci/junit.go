@@ -53,9 +53,9 @@ type (
 	}
 )
 
-// JUnit renders a report as JUnit XML, with a suite for each algorithm and a test case for each case. New and
-// changed violations are failures, known violations and skipped checks are skipped, and a case without a verdict
-// is an error.
+// JUnit renders a report as JUnit XML, with a suite for each algorithm under test (or each package, for Go tests) and a
+// test case for each result. New and changed violations are failures, known violations and skipped checks are skipped,
+// and a result without a verdict is an error.
 func JUnit(r *Report) string {
 	all := junitSuites{Name: r.Tool, Time: seconds(r.Wall)}
 	for _, name := range suiteNames(r) {
@@ -69,6 +69,7 @@ func JUnit(r *Report) string {
 		for i := range r.Cases {
 			if c := &r.Cases[i]; suiteOf(c) == name {
 				j := toJUnitCase(c)
+				// For Go tests, Bucket.Class holds the name of the test.
 				if r.Tests {
 					j.Name, j.Class = sanitize(c.Bucket.Class), sanitize(name)
 				}
@@ -89,8 +90,8 @@ func JUnit(r *Report) string {
 	return xml.Header + string(text) + "\n"
 }
 
-// noticeSuite returns a suite with one test case for each notice of the report, so that CI systems also show
-// problems of the command itself.
+// noticeSuite returns a suite with one test case for each notice of the report. A notice is a problem of the command
+// itself, such as an interruption, which CI systems would otherwise not show.
 func noticeSuite(r *Report) junitSuite {
 	s := junitSuite{Name: r.Tool, Timestamp: junitTimestamp(r.Start), Time: seconds(0)}
 	for _, n := range r.Notices {
@@ -150,8 +151,9 @@ func className(suite string) string {
 	return "gyre." + strings.NewReplacer(".", "_", " ", "_").Replace(suite)
 }
 
-// toJUnitCase converts a case to a JUnit test case, whose result element depends on the status. A replayed file
-// has its path in the name, since several files can share a bucket.
+// toJUnitCase converts one result of a report to a JUnit test case, whose result element depends on the status. The
+// result of replaying a saved scenario has the file's path in its name, since several files can show the same kind of
+// violation.
 func toJUnitCase(c *Case) junitCase {
 	j := junitCase{
 		Name: sanitize(c.Name()), Class: className(suiteOf(c)), File: sanitize(c.File), Line: c.First, Time: seconds(c.Wall),
@@ -170,6 +172,7 @@ func toJUnitCase(c *Case) junitCase {
 	switch c.Status {
 	case Changed, New:
 		j.Failure = result
+	// There is no verdict, for example because of an internal error.
 	case Bad:
 		j.Error = result
 	case Known, LeftOut:

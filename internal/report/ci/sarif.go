@@ -108,10 +108,10 @@ type (
 	}
 )
 
-// SARIF renders a report as a SARIF 2.1.0 log with one run. Each property is a rule, and each bucket is a result
-// that is located at the scenario in its corpus file. The fingerprint depends only on the bucket, so code scanning
-// shows one alert however often the violation is found. New findings are errors and known ones are notes. The log
-// has no automationDetails, so that the uploader can choose the category.
+// SARIF renders a report as a SARIF 2.1.0 log with one run. Each property is a rule. Each bucket (a group of equivalent
+// violations) is a result, located at the saved scenario that reproduces it. The fingerprint depends only on the
+// bucket, so code scanning shows one alert however often the violation is found. New findings are errors and known ones
+// are notes. The log has no automationDetails, so that the uploader can choose the category.
 func SARIF(r *Report, properties []Rule) string {
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
@@ -131,6 +131,7 @@ func SARIF(r *Report, properties []Rule) string {
 		}
 		inv.Notices = append(inv.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
 	}
+	// Statuses are ordered best first, so this omits the cases that hold or were skipped.
 	cases := r.casesWhere(func(c *Case) bool { return c.Status > LeftOut })
 	if left := len(cases) - resultsMax; left > 0 {
 		cases = cases[:resultsMax]
@@ -139,6 +140,8 @@ func SARIF(r *Report, properties []Rule) string {
 	}
 	for _, c := range cases {
 		result := toSARIFResult(c, run.Tool.Driver.Rules)
+		// If the user named the source line to blame, the alert points there and the scenario becomes a related
+		// location.
 		if r.Cause != nil && c.Status == New {
 			result.Related, result.Locations = result.Locations, []sarifLocation{sarifAt(r.Cause.File, r.Cause.Line, 0)}
 		}
@@ -156,8 +159,8 @@ func SARIF(r *Report, properties []Rule) string {
 	return string(text) + "\n"
 }
 
-// sarifRules returns a SARIF rule for each property, followed by the rules for internal errors and for outdated
-// corpus files. toSARIFResult relies on the latter being last.
+// sarifRules returns a SARIF rule for each property, followed by one for internal errors and one for saved scenarios
+// (corpus files) that no longer give their recorded result. toSARIFResult relies on that rule being last.
 func sarifRules(properties []Rule) []sarifRule {
 	all := append(slices.Clone(properties),
 		Rule{ruleFault, "An assertion of Gyre's own failed: no verdict of that run counts."},
@@ -204,8 +207,9 @@ func Fingerprint(c *Case) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// toSARIFResult converts a case to a SARIF result. Its rule is the violated property, or the corpus rule if a
-// replay has changed or no rule matches. Known and recorded violations are only notes.
+// toSARIFResult converts a case to a SARIF result. Its rule is the violated property. If replaying a saved scenario
+// gave another result than recorded, or no rule matches, it is ruleCorpus, the last of rules. Violations that were
+// known before are only notes.
 func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
 	rule := c.Bucket.Property
 	if c.Status == Changed || rule == "" {
@@ -261,6 +265,7 @@ func sarifMessage(c *Case) sarifText {
 		parts = append(parts, c.Text)
 	}
 	parts = append(parts, c.More...)
+	// Rung is the kind of evidence for the violation, and Class its kind of cause.
 	if proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class); proof != "" && c.Detail == "" {
 		parts = append(parts, "Evidence: "+proof+".")
 	}

@@ -59,6 +59,7 @@ func Summary(r *Report) string {
 	if omitted > 0 {
 		fmt.Fprintf(&p.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", omitted)
 	}
+	// Statuses are ordered best first. These are the skipped checks and known violations, which do not fail the job.
 	known := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
 	if len(known) > 0 {
 		p.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(known)))
@@ -90,6 +91,7 @@ func writeTable(p *boundedWriter, r *Report, cases []*Case) {
 	p.add(head)
 	for i, c := range cases {
 		if i == rowsMax || !p.add(row(c)) {
+			// Pad the row with empty cells. head has two lines, each with one bar more than there are columns.
 			p.add(fmt.Sprintf("| … | %d more |%s\n", len(cases)-i, strings.Repeat(" |", strings.Count(head, "|")/2-3)))
 			break
 		}
@@ -135,6 +137,7 @@ func (r *Report) renderDetails(c *Case) string {
 	var b strings.Builder
 	name := strings.TrimSpace(c.Bucket.String())
 	if r.Tests {
+		// For Go tests, Class holds the name of the test and Algorithm its package.
 		name = c.Bucket.Class + " (" + c.Bucket.Algorithm + ")"
 	}
 	if name == "" {
@@ -158,6 +161,7 @@ func (r *Report) renderDetails(c *Case) string {
 	}
 	if c.Seed != "" {
 		fmt.Fprintf(&b, "seed %s", escapeMarkdown(c.Seed))
+		// c.Drawn is the scenario's size before shrinking, or 0 if that is unknown.
 		if c.Drawn > 0 {
 			fmt.Fprintf(&b, ", shrunk from %d to %d directives", c.Drawn, c.Size)
 		}

@@ -79,6 +79,7 @@ func Sequence(trace []string) string {
 		at, node, mark, direction, peer := m[1], m[2], m[3], m[5], m[6]
 		text := escapeMermaid(at + " " + strings.TrimSpace(m[4]))
 		switch {
+		// The mark > is a send, ~ a state change and ! a fault. A recipient that begins with "the" is not a node.
 		case mark == ">" && direction == "to" && peer != "the":
 			lines = append(lines, fmt.Sprintf("  %s->>%s: %s\n", node, peer, text))
 			arrows++

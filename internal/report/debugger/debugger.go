@@ -58,8 +58,10 @@ func (s *Screen) Key(key string) {
 		s.moveTo(0)
 	case "end", "G":
 		s.moveTo(len(s.Run.Events) - 1)
+	// Show the state of the next host. Host 0 stands for the host of the selected event.
 	case "tab":
 		s.host = (s.host + 1) % sim.NodeID(len(s.Run.Hosts))
+	// Jump to the event that caused the selected one. Its index is -1 if there is none.
 	case "c":
 		if cause := s.Run.Events[s.cursor].Cause; cause >= 0 {
 			s.moveTo(cause)

@@ -16,6 +16,7 @@ type PlayPrograms func(*program.Plan, ...sim.Observer[program.Message]) (*progra
 // state of a host is the last line "state TEXT" that its program has printed.
 func RecordPrograms(p *program.Plan, runPrograms PlayPrograms) (*Screen, error) {
 	names := p.Cast()
+	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
 	r := recording.Record(slices.Concat([]string{""}, names), names, program.Words(), recording.Detail{})
 	b := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {

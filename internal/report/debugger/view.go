@@ -14,13 +14,14 @@ func (s *Screen) eventRows() int { return max(1, s.Height-4-s.stateRows()) }
 // stateRows returns the number of lines that are reserved for the state of a host.
 func (s *Screen) stateRows() int { return min(max(s.Height/3, 1), 16) }
 
-// String renders the whole screen: the title, the lane headings, the events around the cursor, the state and the
-// footer. No line is longer than Width.
+// String renders the whole screen: the title, a heading for each host's column (its lane), the events around the
+// cursor, the state and the footer. No line is longer than Width.
 func (s *Screen) String() string {
 	e := &s.Run.Events[s.cursor]
 	lines := []string{fmt.Sprintf("%s  %s  event %d of %d", s.Title, e.At.Clock(), s.cursor+1, len(s.Run.Events))}
 	lane := s.laneWidth()
 	head := strings.Repeat(" ", clockWidth)
+	// Host 0 is the outside world, which has no lane.
 	for _, name := range s.Run.Hosts[1:] {
 		head += fmt.Sprintf("%-*.*s", lane, lane-1, name)
 	}
@@ -40,12 +41,13 @@ func (s *Screen) String() string {
 	for i := range lines {
 		lines[i] = truncate(lines[i], s.Width)
 	}
+	// Show the selected event in reverse video. The title and the headings take the first two lines.
 	lines[2+s.cursor-first] = "\x1b[7m" + lines[2+s.cursor-first] + "\x1b[0m" // the cursor
 	return strings.Join(lines, "\n")
 }
 
-// footerLines returns the bottom of the screen: the search prompt, the key help, or the note. A long note wraps
-// onto several lines, but never takes more than the rows for events.
+// footerLines returns the bottom of the screen: the search prompt, the key help, or the feedback on the last key
+// (s.note). Long feedback wraps onto several lines, but never takes more than the rows for events.
 func (s *Screen) footerLines() []string {
 	switch {
 	case s.typing:
@@ -76,13 +78,15 @@ func (s *Screen) laneWidth() int {
 	return min(max((s.Width/2-clockWidth)/max(1, len(s.Run.Hosts)-1), 2), laneMax)
 }
 
-// renderEvent returns the line for event i: its time, an "o" in the lane of its host, and its text. A message also
-// gets an arrow to the receiver's lane, which ends in "x" if the message was lost.
+// renderEvent returns the line for event i: its time, an "o" in the column (lane) of its host, and its text. A message
+// also gets an arrow to the receiver's lane, which ends in "x" if the message was lost.
 func (s *Screen) renderEvent(i, laneWidth int) string {
 	e := &s.Run.Events[i]
 	row := []rune(strings.Repeat("|"+strings.Repeat(" ", laneWidth-1), len(s.Run.Hosts)-1))
+	// Node 0 is the outside world, which has no lane.
 	if e.Node > 0 {
 		from := int(e.Node-1) * laneWidth
+		// Only a message has an arrival time, e.Until.
 		if e.To > 0 && e.Until > 0 {
 			to := int(e.To-1) * laneWidth
 			for x := min(from, to); x <= max(from, to); x++ {
@@ -111,9 +115,11 @@ func (s *Screen) renderEvent(i, laneWidth int) string {
 func (s *Screen) renderState() []string {
 	e := &s.Run.Events[s.cursor]
 	host := s.host
+	// No host is selected, so show the host of the event, or the first host for an external event.
 	if host == 0 {
 		host = max(e.Node, 1)
 	}
+	// A track is a value that changes over time. beliefs collects what the selected host knows at this time.
 	var faults, beliefs []string
 	for _, t := range s.Run.Tracks {
 		value := t.Value(e.At)

@@ -82,6 +82,7 @@ func (c *Cases) Held() [][2]string {
 		if result.Status != ci.Holds {
 			continue
 		}
+		// For a case that holds, the name is that of its property.
 		what := result.Name()
 		at := slices.IndexFunc(all, func(h [2]string) bool { return h[0] == result.Bucket.Algorithm })
 		if at < 0 {

@@ -89,9 +89,9 @@ func encodeRuns(p *Report) (string, error) {
 	return text.String(), nil
 }
 
-// initialWindow returns the time range that the charts show when the page opens. In order of preference, that is
-// one cycle of a spin, the steps that led to the first violation, the period in which terminators changed, or the
-// whole run.
+// initialWindow returns the time range that the charts show when the page opens. In order of preference, that is one
+// cycle of a violation that repeats forever, the steps that led to the first violation, the period in which terminators
+// (the records of which router hosts a service) changed, or the whole run.
 func initialWindow(runs []Run) (from, to sim.Time) {
 	var firstViolation *Verdict
 	for i := range runs {
@@ -101,6 +101,7 @@ func initialWindow(runs []Run) (from, to sim.Time) {
 			if v.Status != evidence.Violated.String() {
 				continue
 			}
+			// Only a violation that repeats has a period.
 			if v.Period > 0 {
 				return v.cycleWindow()
 			}
@@ -137,7 +138,8 @@ func (v *Verdict) cycleWindow() (from, to sim.Time) {
 	return from.Add(-length / 5), from.Add(length + length*2/5)
 }
 
-// expandTraceText spells out the terse trace lines for process starts and refusals. Other lines are unchanged.
+// expandTraceText rewords two terse kinds of trace lines for the HTML report: "boot life N", the Nth start of a
+// process, and "why X", with which a node explains a refusal. Other lines are unchanged.
 func expandTraceText(text string) string {
 	if life, ok := strings.CutPrefix(text, "boot life "); ok {
 		if life == "1" {
@@ -151,7 +153,8 @@ func expandTraceText(text string) string {
 	return text
 }
 
-// encodeRun converts one run to the compact form that the scripts read, with its strings interned.
+// encodeRun converts one run to the compact form that the report's JavaScript reads. Each distinct string is stored
+// once in Words, and referred to by its index.
 func encodeRun(r *Run) runData {
 	d := runData{Name: r.Name, End: r.Playback.End, Verdicts: []verdictData{}, Tracks: []trackData{},
 		LeftOut: r.Playback.LeftOut, Busy: r.Playback.Busy}
@@ -179,6 +182,7 @@ func (w *stringTable) encodeEvents(events []recording.Event) eventData {
 	var marks []byte
 	for i := range events {
 		e := &events[i]
+		// took is the transit time of a message, -1 if it was lost, and 0 for other events. A cause of 0 means none.
 		took, cause := sim.Duration(0), 0
 		switch {
 		case e.Until == sim.Never:
@@ -216,8 +220,9 @@ func (w *stringTable) intern(text string) int {
 	return n
 }
 
-// encodeTrack converts a track to its compact form. Times become deltas. So do the values if all of them are
-// numbers, and otherwise they are interned.
+// encodeTrack converts a track (a value that changes over time) to the compact form that the report's JavaScript reads.
+// Times become deltas. So do the values if all of them are numbers; otherwise they become indices into the string
+// table.
 func (w *stringTable) encodeTrack(t *recording.Track) trackData {
 	d := trackData{Kind: string(t.Kind), Host: w.intern(t.Host), About: w.intern(t.About), At: []sim.Duration{},
 		Value: []int{}}

@@ -63,8 +63,8 @@ type Trend struct {
 	New, Gone   []ci.First
 }
 
-// Trend compares the campaign with the earlier one: their coverage after the same number of seeds, and the buckets
-// that only one of them found.
+// Trend compares this fuzzing campaign with the earlier one: their coverage after the same number of seeds, and the
+// kinds of violations (buckets) that only one of them found.
 func (c *Cases) Trend() Trend {
 	n := min(len(c.History.Reached), len(c.Earlier.Reached))
 	lacks := func(h *ci.History) func(ci.First) bool {

@@ -9,10 +9,12 @@ import (
 	"gyre/internal/report/ci"
 )
 
-// CI adds the result of a search to a CI report and returns the report. It adds one failed case for the finding f,
-// saved in file, or one passed case per property if f is nil.
+// CI adds the result of a search on scenario p to a CI report and returns the report. It adds one failed case for the
+// finding f, which is saved in file, or one passed case per property if f is nil. plans says in words how many
+// scenarios were run.
 func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans string) *ci.Report {
 	report.Facts = [][2]string{{"ran", plans}}
+	// Each element is a property's name and its description.
 	for _, e := range p.Properties() {
 		report.Rules = append(report.Rules, ci.Rule{ID: e[0], Text: e[1]})
 		if f == nil {
@@ -24,6 +26,7 @@ func CI(report *ci.Report, p *program.Plan, f *program.Finding, file, plans stri
 		return report
 	}
 	v := f.Violation
+	// A property that the scenario does not list comes from the program itself.
 	if !slices.ContainsFunc(report.Rules, func(r ci.Rule) bool { return r.ID == v.Property }) {
 		report.Rules = append(report.Rules, ci.Rule{ID: v.Property, Text: "An assertion in the program."})
 	}

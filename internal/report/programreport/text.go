@@ -63,12 +63,13 @@ func Unmet(w io.Writer, s *program.Search) {
 	}
 }
 
-// Recovered prints, for each power loss, how many disk states were tried and from which of them the programs
-// failed to recover. It reports whether there was any such failure.
+// Recovered prints, for each simulated power loss, how many disk states (choices of which unsynced writes survive) were
+// tried, and from which of them the programs failed to recover. It reports whether there was any such failure.
 func Recovered(w io.Writer, all []program.Recovery) (failed bool) {
 	const shown = 10
 	for _, r := range all {
 		fmt.Fprintf(w, "%s  %s", r.What, cli.Plural(r.Tried, "disk state"))
+		// The power loss was also postponed, by up to r.After disk operations.
 		if r.After > 0 {
 			fmt.Fprintf(w, ", up to %s later", cli.Plural(r.After, "operation"))
 		}

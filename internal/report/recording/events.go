@@ -55,6 +55,8 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	for uint64(len(r.CauseOfStep)) <= s.Step {
 		r.CauseOfStep = append(r.CauseOfStep, -1)
 	}
+	// cause is an index into the recorded events, or -1. A step that no other step caused (s.Cause is 0) goes back to
+	// the external event s.Root.
 	cause := r.CauseOfStep[s.Cause]
 	if s.Cause == 0 && int(s.Root) < len(r.roots) {
 		cause = r.roots[s.Root]
@@ -68,6 +70,7 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	case in.Kind == sim.Deliver:
 		w := sendKey{s.Cause, in.Conn, s.Node}
 		if sent := r.inFlight[w]; len(sent) > 0 {
+			// The index is -1 if the send was not recorded.
 			if sent[0] >= 0 {
 				r.Recorded.Events[sent[0]].Until = s.At
 				cause = sent[0]
@@ -77,6 +80,7 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 				delete(r.inFlight, w)
 			}
 		}
+	// The tracer has set r.line, so it does not hide this input.
 	case r.line != nil:
 		cause = r.addEvent(s.Node, in.From, cause)
 	}
@@ -89,6 +93,7 @@ func (r *Events[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
 	to := cmp.Or(e.Peer, r.tracer.Peer(s.Node, e.Conn))
 	r.line = nil
 	r.tracer.Effect(s, e)
+	// addEvent records the line that the tracer has just put into r.line. index stays -1 if it adds no event.
 	before, index := len(r.Recorded.Events), -1
 	r.addEvent(s.Node, to, r.CauseOfStep[s.Step])
 	if len(r.Recorded.Events) > before {
@@ -121,6 +126,7 @@ func (r *Events[M]) Event(at sim.Time, e sim.Outside) {
 		r.roots = append(r.roots, -1)
 	}
 	if r.line != nil {
+		// Remember the event as the cause of the steps that it triggers. It has no cause itself (-1).
 		r.roots[e.Root] = r.addEvent(e.Node, e.Peer, -1)
 	}
 	if value, ok := faultValues[e.Kind()]; ok {
@@ -142,13 +148,14 @@ func (r *Events[M]) addEvent(node, to sim.NodeID, cause int) int {
 // Slot returns the index of the time slot that contains at, in a run that lasts until end.
 func Slot(at, end sim.Time) int64 { return min(int64(at)*Slots/int64(end+1), Slots-1) }
 
-// shouldKeep reports whether an event is to be recorded. In a sampled run, each time in detail.After adds
-// detail.Each events to the budget, and events beyond the budget are only counted.
+// shouldKeep reports whether an event is to be recorded. All are if detail.Each is 0. Otherwise the run is sampled:
+// each time in detail.After adds detail.Each events to the budget, and events beyond the budget are only counted.
 func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	d := &r.detail
 	if d.Each == 0 {
 		return true
 	}
+	// The host's activity histogram counts dropped events too.
 	r.Recorded.Busy[node][Slot(at, d.End)]++
 	for len(d.After) > 0 && d.After[0] <= at {
 		d.After, r.budget = d.After[1:], r.budget+d.Each
@@ -187,10 +194,11 @@ func (r *Events[M]) setFaultState(at sim.Time, f faultTarget, value string) {
 	t.Set(at, value)
 }
 
-// Run finishes the recording of a run that lasted until end, and returns it. It appends the tracks of faults in a
-// deterministic order, so it must be called only once.
+// Run finishes the recording of a run that lasted until end, and returns it. It appends the fault history (track) of
+// each process and link in a deterministic order, so it must be called only once.
 func (r *Events[M]) Run(end sim.Time) *Run {
 	r.Recorded.End = end
+	// All events were kept, so fill in the activity histogram now. A sampled run has done that as it went.
 	if r.detail.Each == 0 {
 		for i := range r.Recorded.Events {
 			e := &r.Recorded.Events[i]

@@ -98,9 +98,10 @@ func (c *Files) writeAll(r *ci.Report) error {
 	return errors.Join(failed...)
 }
 
-// Finish writes the report files when a command ends. end is the command's error, or nil, and exitCode is the exit code
-// that the reports record for it. Finish returns end if all files were written. A file that cannot be written turns the
-// outcome into bad usage, unless the outcome is an internal error, nondeterminism or an interruption.
+// Finish writes the report files when a command ends. The parameter end is the command's error, or nil, and exitCode is
+// the exit code that the reports record. If all files were written, Finish returns the command's error unchanged.
+// Otherwise it returns a usage error, unless the command ended with an internal error, nondeterminism or an
+// interruption, which take precedence.
 func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
 	outcome, cause := cli.OutcomeOf(end)
 	if cause != nil {

@@ -25,6 +25,7 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result, failures []*gotest.F
 	if n := r.InRealTime(); n > 0 {
 		report.Facts = append(report.Facts, [2]string{"tests in real time, which may have fewer seeds", fmt.Sprint(n)})
 	}
+	// A bucket identifies a case. For Go tests its fields Algorithm and Class hold the package and the test.
 	bucket := func(t gotest.Test) evidence.Bucket {
 		return evidence.Bucket{Algorithm: t.Package.Path, Property: AnyOrder, Class: t.Name}
 	}

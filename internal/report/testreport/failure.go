@@ -70,6 +70,7 @@ func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
 	if rows := f.Blocked(); len(rows) > 0 {
 		all = append(all, paragraph{"Blocked goroutines:", rows})
 	}
+	// None of the random schedules that were sampled to measure the failure rate failed.
 	if f.Failing == 0 && f.Sampled > 0 {
 		which := "This"
 		if f.SavedTo != "" {
@@ -84,6 +85,7 @@ func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
 	if !f.Reproducible && !f.FromSeed {
 		add("A replay ran differently: the test depends on something that the seed does not control.")
 	}
+	// f.After names the earlier tests that had to run first.
 	if f.After != "" {
 		add("It %s", needsEarlierTests)
 	}
@@ -93,8 +95,9 @@ func explain(f *gotest.Failure, verbose bool) (all []paragraph) {
 	return all
 }
 
-// explainCause says what makes the test fail. That is usually a table of the triggers in the shrunk schedule. If there
-// are none, it is a sentence about what else may be responsible.
+// explainCause says what makes the test fail. That is usually a table of triggers: the preemptions, delays and other
+// scheduling decisions that remain after shrinking. If there are none, it is a sentence about what else may be
+// responsible.
 func explainCause(f *gotest.Failure, verbose bool) paragraph {
 	const noPreemption = "It needs no preemption"
 	triggers := f.Triggers()
@@ -118,8 +121,8 @@ func explainCause(f *gotest.Failure, verbose bool) paragraph {
 		f.StartTime().Format("2006-01-02 15:04:05.000"))}
 }
 
-// listTriggers returns the table of triggers. Without verbose it has only the last eight. With verbose it has all, each
-// with its caller and the go statement of its goroutine.
+// listTriggers returns a table of the scheduling decisions that trigger a failure. Without verbose it has only the last
+// eight. With verbose it has all, each with its caller and the go statement of its goroutine.
 func listTriggers(triggers []gotest.Trigger, verbose bool) paragraph {
 	const maxListed = 8
 	p := paragraph{text: countTriggers(triggers) + " trigger it:"}
@@ -150,7 +153,8 @@ var (
 	numberWords = [...]string{1: "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"}
 )
 
-// countTriggers counts at least one trigger by kind, as in "Two preemptions and one delay".
+// countTriggers summarizes the scheduling decisions that trigger a failure by kind, as in "Two preemptions and one
+// delay". triggers must not be empty.
 func countTriggers(triggers []gotest.Trigger) string {
 	var counts [len(triggerNouns)]int
 	for _, t := range triggers {
@@ -163,6 +167,7 @@ func countTriggers(triggers []gotest.Trigger) string {
 		}
 		part := cli.Plural(n, triggerNouns[kind])
 		if n < len(numberWords) {
+			// Spell out the single digit with which part begins.
 			part = numberWords[n] + part[1:]
 		}
 		parts = append(parts, part)
@@ -206,9 +211,11 @@ func (c *Command) reproduceCommand(f *gotest.Failure) string {
 	if c.Leaks {
 		words = append(words, "--leaks")
 	}
+	// Only a pattern that skips subtests matters, since the command names a single test.
 	if strings.Contains(c.Skip, "/") {
 		words = append(words, "-skip", c.Skip)
 	}
+	// In real time a seed does not always reproduce the failure, so repeat the run.
 	if f.RealTime {
 		words = append(words, "--count", "20")
 	}

@@ -19,8 +19,8 @@ type Command struct {
 	Args                  []string // the arguments for the test binaries
 }
 
-// Rest prints everything that follows the failures: the verdicts of --all, notes and warnings about tests that did not
-// fail, and the summary.
+// Rest prints everything that follows the failures in the output of gyre test: the verdicts of the exhaustive search
+// (--all), notes and warnings about tests that did not fail, and the summary.
 func (c *Command) Rest(w io.Writer, r *gotest.Result) {
 	printExhaustive(w, r)
 	if c.Verbose {
@@ -106,7 +106,8 @@ func missedBugs(r *gotest.Result) string {
 	return s
 }
 
-// printExhaustive prints the verdict of --all for each test that passed, and then what such a verdict does not cover.
+// printExhaustive prints the verdict of the exhaustive search (--all) for each test that passed, and then what such a
+// verdict does not cover.
 func printExhaustive(w io.Writer, r *gotest.Result) {
 	const indent = len("INCOMPLETE ")
 	searched := false
@@ -146,6 +147,7 @@ const needsEarlierTests = "fails when run alone, also under go test -run, so the
 // printFallbacks names the tests that passed only in real time or after other tests, and says why.
 func printFallbacks(w io.Writer, r *gotest.Result) {
 	for _, t := range r.Passed {
+		// t.After names the earlier tests that had to run first.
 		if t.After != "" {
 			paragraph{text: fmt.Sprintf("%s (%s) %s", t.Name, t.Package.Path, needsEarlierTests)}.print(w, 0)
 		}

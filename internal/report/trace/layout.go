@@ -11,13 +11,13 @@ import (
 // textWidth is the width of the text column. A longer text moves the last column to the right.
 const textWidth = 48
 
-// writeLine formats and writes one line of the trace, unless the filters exclude it. It first writes the pending
-// line of the timer that started the step, if any. far describes the peer and may be empty. If Options.Lines is
-// set, the line goes there unformatted.
+// writeLine formats and writes one line of the trace, unless the filters exclude it. mark is the symbol for the kind of
+// event, and far describes the peer or is empty. If Options.Lines is set, the line goes there unformatted.
 func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, far string) {
 	if !t.selected(at, node) {
 		return
 	}
+	// The line for a timer is held back until its step has a visible effect, which is now.
 	if timer := t.pendingTimer; timer != nil {
 		t.pendingTimer = nil
 		timer()
@@ -27,6 +27,7 @@ func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, far
 		return
 	}
 	name := t.name(node)
+	// Node 0 is the outside world.
 	if node == 0 {
 		name = ""
 	}
@@ -68,7 +69,8 @@ func colored(head []byte, mark byte, rest []byte) []byte {
 	return fmt.Appendf(nil, "\x1b[2m%s\x1b[0m\x1b[%sm%s\x1b[0m", head, color, rest)
 }
 
-// Marks returns Legend as comment lines of at most width characters, broken only between marks.
+// Marks returns the legend of a trace, which explains the symbol for each kind of line, as comment lines of at most
+// width characters. Lines are broken only between entries.
 func Marks(width int) string {
 	lines := []string{"#"}
 	for i, mark := range strings.Split(Legend, "  ") {

@@ -94,12 +94,14 @@ type connEnd struct {
 func Trace[M sim.Canonical](w io.Writer, o Options, words Words[M]) *Tracer[M] {
 	t := &Tracer[M]{opts: o, words: words, w: bufio.NewWriterSize(w, 1<<16), canon: sim.NewText(o.Names),
 		peers: map[connEnd]sim.NodeID{}}
+	// No end of the time window was given.
 	if t.opts.To == 0 {
 		t.opts.To = sim.Never
 	}
 	for id := range o.Hosts {
 		t.nameWidth = max(t.nameWidth, utf8.RuneCountInString(t.name(sim.NodeID(id+1))))
 	}
+	// Asker is what the trace calls the receiver of a reply.
 	if t.words.Asker == "" {
 		t.words.Asker = "whoever asked"
 	}
@@ -145,10 +147,12 @@ func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 		t.writeLine(s.At, s.Node, received, "disconnected", "by "+peer)
 	case sim.DialFailed:
 		t.writeLine(s.At, s.Node, refused, "dial failed", "to "+peer)
+	// The node's queue of tasks (its lane) had no room for this one.
 	case sim.Overflow:
 		t.writeLine(s.At, s.Node, refused, "lane full: "+t.format(in.Msg), "")
 	case sim.Expire:
 		text := "timer " + strconv.FormatUint(uint64(in.Timer), 10)
+		// Hold the line back, so that the timer is shown only if its step has a visible effect.
 		if t.opts.Inner && !t.opts.All {
 			t.pendingTimer = func() { t.writeLine(s.At, s.Node, inner, text, "") }
 			return
@@ -162,6 +166,7 @@ func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 // Effect implements sim.Observer. It writes the line for one effect of a step. Storage, timers and tasks are
 // noise, which is hidden by default.
 func (t *Tracer[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
+	// Forget the peer only after the line below has named it.
 	if e.Kind == sim.Close {
 		defer delete(t.peers, connEnd{s.Node, e.Conn})
 	}
@@ -185,6 +190,7 @@ func (t *Tracer[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
 		t.writeMessage(s, changed, e.Msg, "")
 	case sim.Exit:
 		text := "exit"
+		// e.After is the delay until the restart, and is negative if there is none.
 		if e.After >= 0 {
 			text += ", back in " + e.After.String()
 		}
@@ -232,7 +238,8 @@ func (t *Tracer[M]) Event(at sim.Time, e sim.Outside) {
 	t.writeLine(at, e.Node, outside, e.Name+faultArgument(e), far)
 }
 
-// faultArgument formats the parameter of a fault, such as " by=2s". It returns "" for faults that have none.
+// faultArgument formats the parameter of a fault for the trace, such as " by=2s" for a slow link or a skewed clock. A
+// duration of 0 ends such a fault. The result is "" for faults without a parameter.
 func faultArgument(e sim.Outside) string {
 	switch {
 	case e.Kind() == sim.CrashArmed:
