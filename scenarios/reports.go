@@ -48,9 +48,9 @@ func Reports() []Report {
 	return list
 }
 
-// resolveVersions fills in In and Mended, a version with the reported bug and one with its fix, from the fact that
-// causes it. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of the SDK client that the
-// scenario names.
+// resolveVersions fills in r.In, a version that has the reported bug, and r.Mended, a version with the fix. It takes
+// them from the bug's entry in package facts. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of
+// the SDK client that the scenario names.
 func (r *Report) resolveVersions() {
 	text, err := files.ReadFile("reports/" + r.Name + ".txt")
 	sim.Assert(err == nil, "embedded report: %v", err)

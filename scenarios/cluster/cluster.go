@@ -31,8 +31,9 @@ type Cluster struct {
 	noTunneler          []bool         // routers whose tunneler flag is off
 }
 
-// New returns a cluster in which every node runs config's release and the first config.Voters controllers vote.
-// The caller must set World and Timeline.
+// New returns the object that starts a simulated OpenZiti cluster and applies a scenario's directives to it. At first
+// every node runs config's release and the first config.Voters controllers vote. The caller must set World and
+// Timeline.
 func New(config *model.Config) *Cluster {
 	nodes := len(config.Names.Nodes)
 	c := &Cluster{
@@ -62,6 +63,7 @@ func (c *Cluster) Open(manual bool) {
 		c.Start(id)
 	}
 	for _, id := range c.config.Routers {
+		// The list told holds the controllers that a router is configured with.
 		if !manual {
 			c.told[id] = slices.Clone(c.config.Controllers)
 		}
@@ -87,8 +89,8 @@ func (c *Cluster) Leader() sim.NodeID {
 	return 0
 }
 
-// Attend reacts to what the observer saw in the last event: it configures processes that have just started, and
-// passes replies on to the operator. It must be called after every event, because an observer may not change the
+// Attend reacts to what the observer saw in the last event: it configures processes that have just started, and passes
+// replies on to the simulated operator. It must be called after every event, because an observer may not change the
 // world itself.
 func (c *Cluster) Attend() {
 	if !c.watch.hasPending {
@@ -124,6 +126,7 @@ func (c *Cluster) Settle() { c.SettleWithout(nil) }
 // their links in force. It heals links first, then completes an upgrade, then repairs and starts each node, and finally
 // ends faults that have no host.
 func (c *Cluster) SettleWithout(broken []sim.NodeID) {
+	// Only link faults have a Peer.
 	c.Timeline.End(func(t harness.Target) bool {
 		return t.Peer != 0 && !slices.Contains(broken, t.Peer) && !slices.Contains(broken, t.Host)
 	})
@@ -133,6 +136,7 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 			continue
 		}
 		c.Timeline.End(func(t harness.Target) bool { return t.Host == id && !slices.Contains(broken, t.Peer) })
+		// Controllers outside the raft cluster are not started.
 		if !c.isController(id) || c.isMember(id) {
 			c.Start(id)
 		}
@@ -143,10 +147,10 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 	})
 }
 
-// dropNonMembers makes a router forget controllers outside the cluster, as an operator would. Such a controller
-// gets no updates, so a router that relies on it could never converge. This covers controllers that the router was
-// told of while they were not members and, if it was told to forget every member, those that have left, since
-// nobody else can tell it.
+// dropNonMembers makes a router forget controllers that are outside the raft cluster, as an operator would. Such a
+// controller gets no updates, so a router that relies on it could never converge. The router forgets each non-member
+// that it was told of while that was no member. A router that has forgotten every member also forgets the controllers
+// that have left, since no member can tell it about them.
 func (c *Cluster) dropNonMembers(router sim.NodeID) {
 	// alone means that the router was told to forget every current member.
 	alone := len(c.forgotten[router]) > 0
@@ -166,8 +170,9 @@ func (c *Cluster) dropNonMembers(router sim.NodeID) {
 	}
 }
 
-// setEndpoint adds a controller to a router's endpoints (on) or removes it. A removed controller is not learned
-// from other controllers either. It returns why that changes nothing, or an empty string.
+// setEndpoint adds a controller to the ones that a router connects to, or removes it if the last argument is false. The
+// router does not learn of a removed controller from other controllers either. The result is the reason why nothing
+// changed, or "" on success.
 func (c *Cluster) setEndpoint(router, ctl sim.NodeID, on bool) string {
 	// Move ctl from the known to the forgotten controllers, or the other way if on is set.
 	from, to := &c.told[router], &c.forgotten[router]
@@ -178,6 +183,7 @@ func (c *Cluster) setEndpoint(router, ctl sim.NodeID, on bool) string {
 	if slices.Contains(*to, ctl) {
 		return why + c.config.Names.Nodes[ctl]
 	}
+	// Remember this, so that dropNonMembers can undo it when the faults end.
 	if on && !c.isMember(ctl) {
 		c.wronglyTold[router] = append(c.wronglyTold[router], ctl)
 	}

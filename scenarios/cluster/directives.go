@@ -47,7 +47,8 @@ func writeAction(verb model.Verb) func(*Cluster, *directive, target) string {
 	}
 }
 
-// endpointDirectives returns the directives that change which controllers a router knows.
+// endpointDirectives returns the directives that change which controllers a router knows. Each On function returns why
+// it changed nothing, or "" on success.
 func endpointDirectives() []row {
 	return []row{
 		{
@@ -68,7 +69,8 @@ func endpointDirectives() []row {
 }
 
 // policyDirectives returns the directives with which the operator grants and revokes the policies for hosting a
-// service.
+// service. Hosting needs two: a service policy (bind) and edge-router policies (allow). Declares marks the directives
+// that may name a new service.
 func policyDirectives() []row {
 	return []row{
 		{
@@ -107,7 +109,8 @@ func policyDirectives() []row {
 	}
 }
 
-// editDirectives returns the directives with which the operator edits services, identities and terminators.
+// editDirectives returns the directives with which the operator edits services, identities and terminators (the records
+// that say which router hosts a service). Each On function returns why it changed nothing, or "" on success.
 func editDirectives() []row {
 	return []row{
 		{
@@ -155,7 +158,8 @@ func editDirectives() []row {
 	}
 }
 
-// clientDirectives returns the directives with which clients look up or dial a service.
+// clientDirectives returns the directives with which clients look up or dial a service. Each On function returns why it
+// did nothing, or "" on success.
 func clientDirectives() []row {
 	ask := func(c *Cluster, id sim.NodeID, service uint64) string {
 		if !c.Up(id) {
@@ -177,6 +181,7 @@ func clientDirectives() []row {
 				if !c.Up(t.Host) {
 					return "is down"
 				}
+				// Remember the operation, so that a failed call is reported.
 				c.calls[c.Invoke(t.Host, model.Msg{Kind: model.OpCall, Service: model.ServiceID(t.Service)})] = true
 				return ""
 			},
@@ -195,8 +200,9 @@ func clientDirectives() []row {
 	}
 }
 
-// processDirectives returns the process and disk faults that are specific to OpenZiti, beyond those of
-// harness.Faults.
+// processDirectives returns the process and disk faults that are specific to OpenZiti, beyond those of harness.Faults.
+// Each On function returns why it changed nothing, or "" on success. Starts makes the timeline start the host again
+// after the downtime.
 func processDirectives() []row {
 	restart := func(c *Cluster, t target) string {
 		if c.isSpare(t.Host) {
@@ -233,6 +239,7 @@ func processDirectives() []row {
 			Text:  "A restart as this release or version of OpenZiti, from the same disk; or a downgrade.",
 			On: func(c *Cluster, d *directive, t target) string {
 				why := restart(c, t)
+				// Run only selects the release for the next start.
 				if why == "" {
 					c.Run(t.Host, d.Word)
 				}
@@ -266,8 +273,9 @@ func processDirectives() []row {
 	}
 }
 
-// raftDirectives returns the directives that affect the controllers' raft cluster: membership, leadership and the
-// log.
+// raftDirectives returns the directives that affect the controllers' raft cluster: membership, leadership and the log.
+// On applies a directive and returns why it changed nothing, or "". End undoes it, and Boot applies it again to a
+// restarted process.
 func raftDirectives() []row {
 	return []row{
 		{
@@ -320,8 +328,8 @@ func raftDirectives() []row {
 	}
 }
 
-// sdkDirectives returns the directives for processes that host through an SDK. The faults of any process apply to
-// them as well.
+// sdkDirectives returns the directives for processes that host a service through an OpenZiti SDK. The faults of any
+// process apply to them as well.
 func sdkDirectives() []row {
 	return []row{
 		{

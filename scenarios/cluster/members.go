@@ -19,8 +19,8 @@ func (c *Cluster) isSpare(id sim.NodeID) bool {
 	return c.isController(id) && int(id) > len(c.config.Controllers) && !c.joined[id]
 }
 
-// join starts a controller if it is down and has the operator add it to the raft cluster. It returns why that
-// changes nothing, or an empty string.
+// join starts a controller if it is down and has the operator add it to the raft cluster. The result is the reason why
+// nothing changed, or "" on success.
 func (c *Cluster) join(id sim.NodeID, voter bool) string {
 	if c.isMember(id) && c.voter[id] == voter {
 		if voter {
@@ -35,6 +35,7 @@ func (c *Cluster) join(id sim.NodeID, voter bool) string {
 	}
 	c.joined[id], c.left[id], c.voter[id] = true, false, voter
 	c.Start(id)
+	// The empty subject is the queue for requests that concern no particular service.
 	c.enqueue(subject{}, "join of "+c.config.Names.Nodes[id], msg)
 	return ""
 }
@@ -49,8 +50,8 @@ func (c *Cluster) leave(id sim.NodeID) string {
 	return ""
 }
 
-// transfer asks the leader to hand leadership to controller id, or to any if id is 0. It returns why that changes
-// nothing, or an empty string. Without a leader the directive is recorded as skipped.
+// transfer asks the leader to hand leadership to controller id, or to any if id is 0. The result is the reason why the
+// controller cannot take over, or "". Without a leader the directive is recorded as skipped.
 func (c *Cluster) transfer(id sim.NodeID) string {
 	leader := c.Leader()
 	switch {

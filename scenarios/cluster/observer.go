@@ -39,8 +39,9 @@ func (w *clusterObserver) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	}
 }
 
-// Effect implements sim.Observer. It queues replies for Attend, feeds notes to the raft monitor, and tracks the
-// leader and which SDK processes listen.
+// Effect watches what nodes do (see sim.Observer). It queues replies to client operations for Attend to handle. It
+// passes notes, with which nodes report state changes, to the raft monitor, and uses them to track the leader and which
+// SDK processes listen.
 func (w *clusterObserver) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
 	case sim.Reply:

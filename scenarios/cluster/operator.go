@@ -48,9 +48,9 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 	}
 }
 
-// sendRequest sends the oldest queued request for key to a controller and schedules a timeout check. If no
-// controller is usable it retries later. After OperatorPatience it records the request as skipped and moves on to
-// the next.
+// sendRequest sends the simulated operator's oldest queued request for key (a service and router) to a controller and
+// schedules a timeout check. If no controller is usable it retries later. After OperatorPatience it records the request
+// as skipped and moves on to the next.
 func (c *Cluster) sendRequest(key subject) {
 	first := &c.operator.queues[key][0]
 	if c.Now().Sub(first.since) > OperatorPatience {
@@ -76,8 +76,8 @@ func (c *Cluster) sendRequest(key subject) {
 	c.Timeline.Add(attempt.call.Add(retryEvery), func() { c.checkTimeout(attempt.op) })
 }
 
-// pickController returns the controller for attempt n, or 0 if none is running. Even attempts go to the leader if
-// there is one; the others rotate through the running members.
+// pickController returns the controller to which the operator sends attempt n of a request, or 0 if none is running.
+// Even attempts go to the leader if there is one; the others rotate through the running members.
 func (c *Cluster) pickController(n int) sim.NodeID {
 	usable := func(id sim.NodeID) bool { return c.Up(id) && !c.Paused(id) }
 	if id := c.Leader(); id != 0 && usable(id) && n%2 == 0 {
@@ -110,6 +110,7 @@ func (c *Cluster) takeInflight(op sim.OpID) (inflightRequest, bool) {
 // checkTimeout resends an unanswered request if its controller has crashed or ReplyPatience has passed. Otherwise
 // it checks again after retryEvery.
 func (c *Cluster) checkTimeout(op sim.OpID) {
+	// The request is no longer in flight if it has been answered.
 	p, ok := c.takeInflight(op)
 	if !ok {
 		return
@@ -127,6 +128,7 @@ func (c *Cluster) checkTimeout(op sim.OpID) {
 // handleReply handles the reply to an operation. After success or a permanent refusal the operator moves on to its
 // next request; after any other error it retries, at most once per retryEvery.
 func (c *Cluster) handleReply(op sim.OpID) {
+	// This was a client's dial, not a request of the operator.
 	if c.calls[op] {
 		c.reportFailedCall(op)
 		return
@@ -140,6 +142,7 @@ func (c *Cluster) handleReply(op sim.OpID) {
 	case model.OK, model.WaitIndexTimeout: // the latter was written, but the controller has not applied it yet
 		c.finishRequest(attempt.key)
 	case model.NotFound, model.Duplicate, model.Mismatch, model.InvalidService, model.AccessDenied, model.Failed:
+		// The refusal is permanent, so the policies may differ from what the scenario asked for.
 		c.policies.unsure[attempt.key] = true
 		c.Timeline.Skip(c.operator.queues[attempt.key][0].what, result.Code.String())
 		c.finishRequest(attempt.key)

@@ -95,10 +95,10 @@ func (c *Cluster) toggle(key subject) {
 	c.host(key, max(1, c.policies.last[key]))
 }
 
-// setTunnelerFlag removes a router's tunneler flag or sets it again. OpenZiti deletes the router's identity with the
-// flag and makes a new one later (controller/db/edge_router_store.go, HEAD). The policies that concern all routers then
-// apply again. The services are removed and added one by one, as by any other directive. Directives about the router's
-// services in the meantime take effect when the flag is set again.
+// setTunnelerFlag sets or removes the flag that lets a router host services itself. It returns why nothing changed, or
+// "". OpenZiti deletes the router's identity with the flag, and creates a new one when the flag returns
+// (controller/db/edge_router_store.go, HEAD). The router's services are therefore unbound or bound again, one by one.
+// Directives about them in the meantime take effect when the flag returns.
 func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	switch plain := c.noTunneler[router]; {
 	case plain && !on:
@@ -106,6 +106,7 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	case !plain && on:
 		return "has the tunneler flag"
 	}
+	// Clear the mark for now, so that the writes below are not held back.
 	c.noTunneler[router] = false
 	verb := model.DropIdentity
 	if on {
@@ -113,6 +114,7 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	}
 	c.write(model.Entry{Verb: verb, Router: router})
 	for s := model.ServiceID(1); int(s) < len(c.config.Names.Services); s++ {
+		// The number of terminators that the router should have for the service; 0 if it does not host it.
 		n := c.policies.hosted[subject{s, router}]
 		switch {
 		case n == 0:

@@ -39,11 +39,12 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 	c.running[id] = &config
 }
 
-// finishUpgrade ends an upgrade of the controllers that is half done: as long as two of them run different releases
-// nothing can be written. All become the newest release that one of them runs.
+// finishUpgrade completes a partial upgrade of the controllers, because the cluster refuses writes while they run
+// different releases. Every controller is switched to the newest release that a member runs.
 func (c *Cluster) finishUpgrade() {
 	newest := c.config
 	for id := sim.NodeID(1); c.isController(id); id++ {
+		// Also replace the initial candidate if no member runs it any more.
 		if r := c.running[id]; c.isMember(id) && (newerVersion(r, newest) || !c.anyMemberRuns(newest)) {
 			newest = r
 		}

@@ -67,6 +67,7 @@ func (c *Cluster) restartControllers() {
 // asOf returns, for each subject whose policies changed after at, the policies that it had at that time, sorted by
 // service and router.
 func (p *policies) asOf(at sim.Time) []policyChange {
+	// Each history entry holds the policies before a change, so the earliest change after the given time wins.
 	then := map[subject]policyChange{}
 	for _, x := range slices.Backward(p.history) {
 		if x.at <= at {

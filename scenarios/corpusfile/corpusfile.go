@@ -54,6 +54,7 @@ func New(o *play.Outcome, b verdict.Bucket, how string) (*Entry, error) {
 	}
 	p := o.Plan.Clone()
 	p.Seed, p.Expect = o.Seed, nil
+	// Rung is the kind of evidence, Class the cause, and Digest the hash of the run.
 	e := &Entry{
 		Name: p.Name, Version: Version, Algorithm: b.Algorithm, Seed: o.Seed.String(), Property: b.Property,
 		Rung: b.Rung, Class: b.Class, Digest: o.Digest, Found: oneLine(how), Why: oneLine(found.Why(b.Property)), Plan: p,
@@ -127,6 +128,7 @@ func (e *Entry) String() string {
 		for _, more := range lines[1:] {
 			fmt.Fprintf(&b, "%*s%s\n", keyWidth, "", more)
 		}
+		// The digest is not a text field; its line follows that of the class.
 		if h.key == "class" {
 			fmt.Fprintf(&b, "%-*s%016x\n", keyWidth, digestKey, e.Digest)
 		}
@@ -149,7 +151,9 @@ type field struct {
 	multiline bool // it may take several lines
 }
 
-// headerFields returns the text fields in the order of the file; the digest comes after class.
+// headerFields returns the text fields of a corpus file's header in file order. The two booleans say whether a field is
+// required and whether it may span several lines. The digest is a number, so callers handle it separately, after
+// "class".
 func (e *Entry) headerFields() []field {
 	return []field{
 		{"algorithm", &e.Algorithm, true, false},
@@ -195,6 +199,7 @@ type Replayed struct {
 // Replay runs the entry's scenario again, with the entry's algorithm unless o names another, and reports whether
 // the saved property is still violated. An error means that the scenario cannot be run.
 func (e *Entry) Replay(o play.Options) (*Replayed, error) {
+	// The options name no algorithm.
 	if o.Algorithm.Release == 0 {
 		a, err := plan.Algorithm(e.Algorithm)
 		if err != nil {
@@ -209,6 +214,7 @@ func (e *Entry) Replay(o play.Options) (*Replayed, error) {
 	explained := out.Explain(e.Property)
 	out = explained.Outcome
 	r := &Replayed{Outcome: out}
+	// Each bucket describes one violation: its property, evidence and cause.
 	for _, b := range explained.Buckets {
 		if b.Property == e.Property {
 			r.Violated, r.Now = true, b
@@ -226,7 +232,8 @@ func (e *Entry) Replay(o play.Options) (*Replayed, error) {
 	return r, nil
 }
 
-// Drift lists how a replay differs from the saved entry in evidence, causal class and digest, one line each.
+// Drift lists how a replay differs from the saved entry in the kind of evidence (rung), the cause (class) and the hash
+// of the run (digest), one line each.
 func (e *Entry) Drift(r *Replayed) []string {
 	var list []string
 	add := func(key, was, is string) {

@@ -74,6 +74,7 @@ type entryReader struct {
 func (r *entryReader) splitLines(text string) {
 	const prefixChars = " \t>"
 	r.lines = strings.Split(strings.TrimRight(text, prefixChars+"\r\n"), "\n")
+	// Make r.top the index of the first line that is not empty.
 	for strings.TrimSpace(r.lines[r.top]) == "" {
 		r.top++
 	}
@@ -131,6 +132,7 @@ func (r *entryReader) readHeader() error {
 		if err := r.readField(h.key, h.value, h.multiline); err != nil {
 			return err
 		}
+		// The digest is a number and not among the text fields. Its line follows that of the class.
 		if h.key != "class" {
 			continue
 		}
@@ -210,8 +212,9 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 	return plan, nil
 }
 
-// staleError wraps the parse error err in a *StaleError. It parses ever longer prefixes of the timeline, each
-// followed by the settle line, and stores the longest valid one in the entry so that it can still be replayed.
+// staleError wraps err, the reason why a saved scenario no longer parses, in a *StaleError. So that the entry can still
+// be replayed in part, it stores the longest prefix of the timeline that parses when followed by the settle line. The
+// scenario's lines begin at the given index in the file.
 func (r *entryReader) staleError(lines []string, at int, err error) error {
 	var steps []int // indexes of the timeline
 	settle := len(lines)
@@ -266,13 +269,15 @@ func (r *entryReader) validateHeader() error {
 	if err := checkProperty(e.Property); err != nil {
 		return r.errorf(r.top+4, "violates: %v", err)
 	}
+	// The rung is the kind of evidence, which a failed assertion (Fault) lacks. An unknown name parses as None.
 	if e.Property != verdict.Fault && parseRung(e.Rung) == verdict.None && e.Rung != verdict.None.String() {
 		return r.errorf(r.top+5, "rung: unknown rung %q", e.Rung)
 	}
 	return nil
 }
 
-// checkProperty returns an error unless name is a property of the checker or verdict.Fault.
+// checkProperty returns an error unless name is a property of the checker or verdict.Fault, which stands for a failed
+// assertion.
 func checkProperty(name string) error {
 	names := []string{verdict.Fault}
 	for _, p := range checker.AllProperties() {

@@ -8,9 +8,10 @@ import (
 	"gyre/sim"
 )
 
-// Choose adapts a scenario for ziti-gossip. It picks a random answer to each design question that the scenario
-// leaves open, adds a drain directive to one scenario in eight, and lengthens the settle phase so that tombstones
-// can expire.
+// Choose returns a copy of a scenario adapted to ziti-gossip, the design in which terminators spread by gossip. It
+// picks a random value for each design option that the scenario does not set, and adds a drain directive to one
+// scenario in eight. It also lengthens the fault-free end of the run, so that records of deletions (tombstones) can
+// expire.
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	q, s := *p, seed.Stream("design")
 	q.Settings = slices.Clone(p.Settings)
@@ -30,8 +31,8 @@ func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
 	return &q
 }
 
-// addDrain adds a directive with which the operator drains (gives the precedence "failed" to) the terminators of a
-// random initially hosted service, at a random time before the settle phase.
+// addDrain adds a directive that drains the terminators of a random, initially hosted service on one router, so that
+// calls go to others. It happens at a random time before the fault-free end of the run.
 func addDrain(p *plan.Plan, s *sim.Stream) {
 	var all []plan.Directive
 	add := func(service string, router sim.NodeID, _ int) {
@@ -40,6 +41,7 @@ func addDrain(p *plan.Plan, s *sim.Stream) {
 		all = append(all, plan.Directive{Verb: "drain", Service: service, Nodes: []string{on}})
 	}
 	p.EachHosted(add)
+	// For an SDK process, use the first router through which it hosts.
 	p.EachSDK(func(line *plan.SDKs, _ sim.NodeID) { add(line.Service, p.Resolve(line.Via, 0)[0], 1) })
 	if len(all) == 0 {
 		return

@@ -174,8 +174,9 @@ func (s *Scout) router(id sim.NodeID) *routerState {
 	return nil
 }
 
-// handleRouterNote updates a router's state from one of its notes and records the resulting transitions. A
-// registry change affects one terminator; a change of leader or channel affects all of the router's.
+// handleRouterNote updates the coverage state of a router from a note, its report of a state change, and records the
+// resulting transitions. A change in its registry affects one terminator. A change of the leader that it believes in,
+// or of a connection to a controller, affects all of its terminators.
 func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.NoteState:
@@ -207,11 +208,14 @@ func (s *Scout) setLeader(id sim.NodeID, term uint64) {
 }
 
 // handleApplied updates the terminators' database rows and policies from a log entry, the first time that any
-// controller applies it, and records the resulting transitions for coverage.
+// controller applies it, and records the resulting transitions for coverage. A terminator is the record that a router
+// hosts a service.
 func (s *Scout) handleApplied(m *model.Msg) {
+	// The result is nil if the entry brings nothing new.
 	if s.log.Apply(m) == nil {
 		return
 	}
+	// Facts lists what the entry changed.
 	for _, f := range s.log.Facts() {
 		r := s.router(f.Row.Router)
 		if r == nil {
@@ -225,6 +229,7 @@ func (s *Scout) handleApplied(m *model.Msg) {
 			s.recordTransition(r, k)
 		case ledger.Deleted:
 			s.removeRow(f.Row.Term)
+		// A policy set how many terminators the router should have.
 		case ledger.Ruled:
 			s.setBound(r, f.Row.Service, f.Now.Count)
 		}
@@ -284,9 +289,9 @@ func (s *Scout) recordTransition(r *routerState, k *terminatorState) {
 	k.abstract = now
 }
 
-// abstractState encodes a terminator's situation as a mixed-radix number below states. The digits are its registry
-// state, its rows, whether it is wanted, the router's channels, and the leader that the router follows; the
-// constants rowStates, channelStates and leaderStates list their values.
+// abstractState encodes a terminator's situation as one small number, for measuring coverage. The number is
+// mixed-radix, and its digits are: the state in the router's registry, the database rows, whether a policy asks for the
+// terminator, the router's connections to controllers, and the leader that the router believes in.
 func (s *Scout) abstractState(r *routerState, term *terminatorState) int {
 	// 0: no database row; 1: one, with the id that the router has; 2: one, with another id; 3: several.
 	row := 0

@@ -44,6 +44,7 @@ func (d *Distribution) Add(p *plan.Plan) {
 		services += max(1, p.Services[i].Count)
 	}
 	d.Controllers[p.Controllers+p.Spares]++
+	// The numbers are the upper bounds of the first three size classes.
 	d.Routers[sizeClass(p.Routers, 1, 5, 20)]++
 	d.Services[sizeClass(services, 1, 10, 50)]++
 	d.Steps[sizeClass(len(p.Steps), 0, 5, 15)]++
@@ -121,8 +122,8 @@ func (d *Distribution) String() string {
 	return b.String() + "\n"
 }
 
-// writeShares writes a row labelled what with each name and its percentage of all scenarios, sorted by name and
-// wrapped at 118 columns.
+// writeShares writes one labelled table row that gives, for each name in counts, its percentage of all scenarios,
+// sorted by name and wrapped at 118 columns.
 func (d *Distribution) writeShares(b *strings.Builder, what string, counts map[string]int) {
 	fmt.Fprintf(b, "\n%-12s", what)
 	width := 13

@@ -51,11 +51,11 @@ func clampLimit(n, most int) int {
 	return n
 }
 
-// Plan generates a scenario from a seed. Its timeline consists of episodes (Config.Cards), such as a crash
-// followed by a restart. Plan first picks a random subset of the kinds of episodes (swarm testing: omitting
-// features finds more bugs), then shuffles them and adds them one by one. Several controllers, slow links and
-// frequent changes of one service are favored, because the spin was reported under them. The settle phase is long
-// enough for every release.
+// Plan generates a scenario from a seed. Its timeline consists of episodes (Config.Cards), such as a crash followed by
+// a restart. Plan first picks a random subset of the kinds of episodes (swarm testing: omitting features finds more
+// bugs), then shuffles them and adds them one by one. Several controllers, slow links and frequent changes of one
+// service are favored, because users saw terminators being created and deleted endlessly under those conditions. The
+// fault-free end of the run (the settle phase) is long enough for every release.
 func Plan(seed sim.Seed, c Config) *plan.Plan {
 	c = c.withDefaults()
 	g := &generator{config: c, swarm: seed.Stream("swarm"), rng: seed.Stream("plan"), tried: map[string]int{}}
@@ -78,14 +78,16 @@ func Plan(seed sim.Seed, c Config) *plan.Plan {
 	p := g.plan
 	p.Sort()
 	p.Settle = settleDuration(p, c.Settle)
+	// Print and parse the scenario, to validate it and to return exactly what a saved file would give.
 	text := p.String()
 	q, err := plan.Parse(p.Name, text)
 	sim.Assert(err == nil, "seed %s: what was generated is no plan: %v\n%s", seed, err, text)
 	return q
 }
 
-// generateTopology picks the numbers of controllers, voters, spares and routers, and the services that are hosted
-// from the start. Small clusters are the most likely, and routers times services stays within genRows.
+// generateTopology picks the numbers of controllers, voters, spares and routers, and the services that are hosted from
+// the start. Small clusters are the most likely, and routers times services stays within genRows, the cap on generated
+// terminators.
 func (g *generator) generateTopology(s sim.Stream) {
 	p, c := g.plan, g.config
 	// The arguments are pairs of a number of controllers and its weight; three is the most likely.
@@ -200,8 +202,9 @@ func tunableParams() []struct {
 	}
 }
 
-// generateSettings picks the network's latencies, up to three non-default model parameters, and the header flags
-// connect manual and shuffle. It sets maxDelay to match the latencies.
+// generateSettings picks the network's latencies, up to three non-default model parameters, whether routers must be
+// told of controllers explicitly (Manual), and whether simultaneous events are shuffled. It also sets g.maxDelay, its
+// estimate of the longest message delay.
 func (g *generator) generateSettings(s sim.Stream) {
 	p := g.plan
 	set := func(name string, value string) {
@@ -242,14 +245,16 @@ func (g *generator) generateSettings(s sim.Stream) {
 		g.maxDelay = max(g.maxDelay, mesh+mesh/10)
 	}
 	p.Manual = s.Chance(1, 7)
+	// A positive Depth asks for a priority schedule, which always shuffles.
 	p.Shuffle = g.config.Depth > 0 || s.Chance(1, 6)
 }
 
 // addPrioritySchedule turns the scenario into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every
-// direction of every link gets a latency of its own, which decides the order of messages that race. At each change
-// point one link becomes the slowest.
+// direction of every link gets a latency of its own, which decides the order of messages that race. At each of
+// Config.Depth random times, one link becomes the slowest.
 func (g *generator) addPrioritySchedule(s sim.Stream) {
 	p := g.plan
+	// Skip large clusters, which have too many links.
 	if p.Controllers*p.Routers > 60 {
 		return
 	}

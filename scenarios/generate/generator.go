@@ -72,6 +72,7 @@ const (
 // true, unless that would make some directive impossible to execute: two episodes change one node at once, a directive
 // needs a leader when there may be none, or a write of the operator could time out.
 func (g *generator) commit(d *draft) bool {
+	// Merge the constraints into a copy, so that a rejected draft leaves no trace.
 	all := g.constraints
 	all.busy = append(slices.Clip(all.busy), d.busy...)
 	all.alive = append(slices.Clip(all.alive), d.alive...)
@@ -80,9 +81,11 @@ func (g *generator) commit(d *draft) bool {
 	all.noWrites = append(slices.Clip(all.noWrites), d.noWrites...)
 	all.absent = append(slices.Clip(all.absent), d.absent...)
 	all.writes = append(slices.Clip(all.writes), d.writes...)
+	// A node that one episode disturbs (busy) must not be disturbed or needed (alive) by another.
 	if anyOverlap(g.constraints.busy, d.busy) || anyOverlap(all.alive, d.busy) || anyOverlap(g.constraints.busy, d.alive) {
 		return false
 	}
+	// Check that the draft takes no leader from earlier directives, and that they take none from the draft.
 	before := append(slices.Clip(g.constraints.noWrites), g.leaderlessSpans(g.constraints.absent)...)
 	noWrites := append(slices.Clip(all.noWrites), g.leaderlessSpans(all.absent)...)
 	if !leaderPresent(g.constraints.needLeader, all.unsureLeader, noWrites) ||
@@ -125,9 +128,11 @@ func anyOverlap(have, want []span) bool {
 // writeSucceeds reports whether a write is sure to complete despite the spans in which nothing can be written. A
 // single write may be delayed past them by up to waitMax; a series of writes must not overlap any.
 func writeSucceeds(a operatorWrite, noWrites []span) bool {
+	// This is a series of writes, each of which takes a.work.
 	if a.to > a.from {
 		return !anyOverlap(noWrites, []span{{from: a.from, to: a.to.Add(a.work)}})
 	}
+	// Postpone a single write past every span that it overlaps.
 	at := a.from
 	for moved := true; moved; {
 		moved = false
@@ -159,6 +164,7 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 				back = min(back, b.to)
 			}
 		}
+		// No majority is left.
 		if gone > (voters-1)/2 {
 			leaderless = append(leaderless, span{from: a.from, to: back.Add(electionMax)})
 		}
@@ -166,7 +172,8 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 	return leaderless
 }
 
-// chooseTimeRange draws the length of the timeline and reserves the time that the cluster needs to start.
+// chooseTimeRange picks the interval g.from to g.to in which directives are placed. It also records that, during the
+// first election, there may be no leader and nothing can be written.
 func (g *generator) chooseTimeRange() {
 	g.to = sim.Time([]sim.Duration{1, 2, 2, 3, 5, 10, 20}[g.rng.Below(7)] * sim.Minute)
 	g.from = sim.Time(30 * sim.Second)
@@ -180,8 +187,9 @@ func (g *generator) chooseTimeRange() {
 	}
 }
 
-// addInitialConnects adds connect directives for a scenario with connect manual. Routers learn of the first
-// controller at time 0, and of each other one with probability 3/4, up to 20 seconds apart.
+// addInitialConnects adds connect directives for a scenario in which routers do not know the controllers from the
+// start. Routers learn of the first controller at time 0, and of each other one with probability 3/4, up to 20 seconds
+// apart.
 func (g *generator) addInitialConnects() {
 	p := g.plan
 	at := sim.Time(0)

@@ -9,7 +9,7 @@ import (
 
 // Mutate returns a valid scenario that differs from p in one to four ways: it drops, repeats, moves or changes
 // directives, or copies some from the other scenario. Half of the time it has a new seed. Some directives may have no
-// effect when they are run. what is the name of the new scenario.
+// effect when they are run. The last argument names the new scenario.
 func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 	s := seed.Stream("mutate")
 	const attempts = 20
@@ -26,6 +26,7 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 			mutateOnce(q, other, &s)
 		}
 		q.Sort()
+		// Keep the fault-free end of the run after the last directive, and long enough for every release.
 		if q.SettleAt > 0 {
 			q.SettleAt = max(q.SettleAt, settleStart(q))
 		}
@@ -106,6 +107,7 @@ func retarget(p *plan.Plan, d *plan.Directive, s *sim.Stream) {
 		switch {
 		case plan.IsRouter(name):
 			return routerName(int(s.Below(uint64(p.Routers))))
+		// The name is a controller's, such as ctl2.
 		case plan.Serial(name, "ctl") > 0:
 			return controllerName(int(s.Below(uint64(p.Controllers))))
 		}
@@ -121,9 +123,9 @@ func retarget(p *plan.Plan, d *plan.Directive, s *sim.Stream) {
 	}
 }
 
-// spliceFrom is the crossover mutation: it copies up to four consecutive directives from other into p, shifted by
-// up to 20 seconds. Nodes that p lacks, and the services of directives that declare none, are replaced by random
-// ones of p.
+// spliceFrom is the crossover mutation: it copies up to four consecutive directives from another scenario into p,
+// shifted by up to 20 seconds. Nodes that p lacks are replaced by random ones of p. So is a directive's service, unless
+// the directive may introduce a new one.
 func spliceFrom(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 	if other == nil || len(other.Steps) == 0 {
 		return
@@ -140,6 +142,7 @@ func spliceFrom(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 	for _, d := range other.Steps[from:min(len(other.Steps), from+1+int(s.Below(4)))] {
 		d.Nodes, d.Pairs = slices.Clone(d.Nodes), slices.Clone(d.Pairs)
 		fit := func(name string) string {
+			// Keep a name that p knows.
 			if p.Node(name) > 0 || plan.IsGroup(name) {
 				return name
 			}

@@ -77,6 +77,7 @@ func partitionEpisode(g *generator) *draft {
 	d := &draft{}
 	d.add(at, "cut", func(s *plan.Directive) { s.Groups = [][]string{sides[0], sides[1]} })
 	d.add(at.Add(length), "heal", func(s *plan.Directive) {
+		// A heal without groups heals every link.
 		if g.chance(1, 2) {
 			s.Groups = [][]string{slices.Clone(sides[0]), slices.Clone(sides[1])}
 		}
@@ -93,8 +94,8 @@ func partitionEpisode(g *generator) *draft {
 	return d
 }
 
-// slowEpisode adds latency to one link for a while: up to a second between controllers, and up to six seconds
-// otherwise.
+// slowEpisode returns directives that add latency to one link for a while: up to a second between controllers, and up
+// to six seconds otherwise.
 func slowEpisode(g *generator) *draft {
 	a, b := g.pickLink()
 	by := g.pickMillis(20, 100, 500, 1000)
@@ -106,11 +107,13 @@ func slowEpisode(g *generator) *draft {
 	pairs := []plan.Pair{{From: g.name(a), To: g.name(b), Both: g.chance(1, 2)}}
 	d := &draft{}
 	d.add(at, "slow", func(s *plan.Directive) { s.Pairs, s.Span = pairs, by })
+	// End the delay with a "slow" of 0s, or with a "heal".
 	if g.chance(1, 2) {
 		d.add(at.Add(length), "slow", func(s *plan.Directive) { s.Pairs = slices.Clone(pairs) })
 	} else {
 		d.heal(g, at.Add(length), pairs)
 	}
+	// A fault between two controllers may change the leader; record that for other episodes.
 	d.betweenControllers(g, a, b, at, at.Add(length))
 	return d
 }
@@ -128,7 +131,8 @@ func stallEpisode(g *generator) *draft {
 	return d
 }
 
-// breakEpisode applies verb, break or half-open, to one link or to the links of all routers with one controller.
+// breakEpisode returns a directive that breaks the connections of one link, or those of all routers with one
+// controller. verb is "break" (both ends notice) or "half-open" (only one does).
 func (g *generator) breakEpisode(verb string) *draft {
 	a, b := g.pickLink()
 	at := g.pickTime(0)
@@ -139,13 +143,15 @@ func (g *generator) breakEpisode(verb string) *draft {
 	}
 	d := &draft{}
 	d.add(at, verb, func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
+	// A fault between two controllers may change the leader; record that for other episodes.
 	if !wide {
 		d.betweenControllers(g, a, b, at, at)
 	}
 	return d
 }
 
-// flapEpisode breaks the connection between a router and a controller two to seven times at a fixed interval.
+// flapEpisode returns directives that break the connection between a router and a controller two to seven times at a
+// fixed interval.
 func flapEpisode(g *generator) *draft {
 	router, ctl := g.pickRouter(), g.pickController()
 	gap := g.pickMillis(500, 2000, 6000, 15_000)

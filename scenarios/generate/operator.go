@@ -8,7 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// operatorEpisodes returns the episodes in which the operator or a client acts and nothing fails.
+// operatorEpisodes returns the kinds of episodes (groups of related directives) in which the operator or a client acts
+// and nothing fails. Each has a name, a weight for the random choice, and a generator.
 func operatorEpisodes() []episode {
 	return []episode{
 		{"toggle", 3, toggleEpisode},
@@ -46,8 +47,8 @@ func (g *generator) writeLatency() sim.Duration {
 	return 8*g.maxDelay + 50*sim.Millisecond
 }
 
-// toggleEpisode has the operator retire and host a service alternately for up to 90 seconds, slowly enough for
-// each write to complete.
+// toggleEpisode returns a directive with which the operator alternately removes and restores a service for up to 90
+// seconds, slowly enough for each write to complete.
 func toggleEpisode(g *generator) *draft {
 	service, on := g.pickService()
 	every := max(g.pickMillis(200, 1000, 2000, 5000, 15_000), 4*g.writeLatency())
@@ -56,15 +57,17 @@ func toggleEpisode(g *generator) *draft {
 		length = most
 	}
 	at := g.pickTime(length)
+	// Start after the first election.
 	at = max(at, sim.Time(electionMax)+1)
 	d := &draft{}
 	until := at.Add(length)
 	d.add(at, "toggle", func(s *plan.Directive) { s.Service, s.Nodes, s.Span, s.Until = service, on, every, until })
+	// Record the writes, so that other episodes do not block them.
 	d.writes = []operatorWrite{{at, until, writeMax}}
 	return d
 }
 
-// blinkEpisode retires a service and soon hosts it again, or the other way round.
+// blinkEpisode returns directives that stop hosting a service (retire) and soon host it again, or the other way round.
 func blinkEpisode(g *generator) *draft {
 	service, on := g.pickService()
 	gap := g.pickMillis(0, 5, 50, 300, 1000, 3000, 20_000)
@@ -92,7 +95,8 @@ func (g *generator) pickTerminatorCount() int {
 	return 1 + int(g.rng.Below(3))
 }
 
-// hostEpisode hosts a new service, and sometimes removes it again.
+// hostEpisode returns directives that host a new service on random routers and, half of the time, later remove its
+// policies or its terminators.
 func hostEpisode(g *generator) *draft {
 	g.newServices++
 	name := "new" + strconv.Itoa(g.newServices)
@@ -108,8 +112,8 @@ func hostEpisode(g *generator) *draft {
 	return d
 }
 
-// splitPolicyEpisode writes the two policies of a new service one after the other, in either order: bind makes the
-// routers try to host it, and allow lets controllers create its terminators.
+// splitPolicyEpisode returns directives that write the two policies of a new service one after the other, in either
+// order: bind makes the routers try to host it, and allow lets controllers create its terminators.
 func splitPolicyEpisode(g *generator) *draft {
 	g.newServices++
 	name := "new" + strconv.Itoa(g.newServices)
@@ -127,8 +131,8 @@ func splitPolicyEpisode(g *generator) *draft {
 	return d
 }
 
-// denyEpisode revokes a service's edge-router policies, half of the time deletes its terminators too, and restores
-// the policies later.
+// denyEpisode returns directives that revoke the policies that let routers create a service's terminators (deny), and
+// restore them later (allow). Half of the time the existing terminators are deleted too.
 func denyEpisode(g *generator) *draft {
 	service, on := g.pickService()
 	gap := g.pickMillis(1000, 10_000, 60_000)
@@ -171,7 +175,7 @@ func lookupEpisode(g *generator) *draft {
 	return d
 }
 
-// reconnectEpisode lets routers forget a controller and learn of it again.
+// reconnectEpisode returns directives that make one router, or all, forget a controller and learn of it again.
 func reconnectEpisode(g *generator) *draft {
 	from := g.name(g.pickRouter())
 	if g.chance(1, 3) {

@@ -22,8 +22,9 @@ func allEpisodes() []episode {
 }
 
 // chooseEpisodes returns the episodes (groups of related directives, such as a crash and its restart) to add to this
-// scenario. For swarm testing it enables each kind with a probability that is itself random (toggle is always enabled),
-// shuffles as many copies of each as its weight says, and keeps at most Config.Cards.
+// scenario. Omitting features finds more bugs (swarm testing), so it enables each kind with a probability that is
+// itself random (toggle is always enabled), shuffles as many copies of each as its weight says, and keeps at most
+// Config.Cards.
 func (g *generator) chooseEpisodes() []episode {
 	var chosen []episode
 	rare := 1 + g.swarm.Below(4) // from one in two to one in five
@@ -98,7 +99,8 @@ func (d *draft) addForNodes(at sim.Time, verb string, names ...string) {
 	d.add(at, verb, func(s *plan.Directive) { s.Nodes = names })
 }
 
-// processEpisodes returns the episodes that inject faults into processes or change the raft cluster.
+// processEpisodes returns the kinds of episodes (groups of related directives) that inject faults into processes or
+// change the raft cluster. Each has a name, a weight for the random choice, and a generator.
 func processEpisodes() []episode {
 	return []episode{
 		{"crash", 2, func(g *generator) *draft { return g.crashEpisode(0) }},
@@ -129,13 +131,14 @@ func (g *generator) crashEpisode(after int) *draft {
 	if after > 0 {
 		down = max(down, 15*sim.Second) // the next step may be a heartbeat away
 	}
+	// Record the downtime, so that other episodes avoid it.
 	d.markDown(g, ids, at, at.Add(down))
 	d.addForNodes(at.Add(down), "start", g.names(ids)...)
 	return d
 }
 
-// crashLeaderEpisode kills whichever controller leads, half of the time in the middle of a step, and starts it
-// again later.
+// crashLeaderEpisode returns directives that kill whichever controller leads, half of the time in the middle of a step,
+// and start it again later.
 func crashLeaderEpisode(g *generator) *draft {
 	down := g.pickMillis(1000, 10_000, 60_000)
 	at := g.pickTime(down)
@@ -148,6 +151,7 @@ func crashLeaderEpisode(g *generator) *draft {
 			s.Count = 1 + int(g.rng.Below(8))
 		}
 	})
+	// It is not known yet which controller will lead, so start them all, and record that any one may be down.
 	d.addForNodes(at.Add(down), "start", plan.GroupControllers)
 	d.anyControllersDown(g, at, at.Add(down), 1)
 	return d
@@ -174,10 +178,12 @@ func (d *draft) anyControllersDown(g *generator, from, to sim.Time, n int) {
 	d.unsureLeader = append(d.unsureLeader, span{0, from, to.Add(electionMax)})
 }
 
-// restartEpisode restarts one process, some, or many, as OpenZiti's chaos tests do.
+// restartEpisode returns a directive that restarts one process, some, or many, as OpenZiti's chaos tests do.
 func restartEpisode(g *generator) *draft {
 	ids := g.pickNodes()
 	if g.chance(1, 4) {
+		// Pick many instead: about half of the routers, and up to three controllers. Router IDs follow those of
+		// controllers and spares.
 		ids = nil
 		for i := range g.plan.Routers {
 			if len(ids) < 20 && g.chance(1, 2) {
@@ -201,7 +207,7 @@ func restartEpisode(g *generator) *draft {
 	return d
 }
 
-// pauseEpisode pauses random processes or the current leader, and resumes them later.
+// pauseEpisode returns directives that pause random processes or the current leader, and resume them later.
 func pauseEpisode(g *generator) *draft {
 	ids := g.pickNodes()
 	length := g.pickMillis(500, 2000, 6000, 15_000, 60_000)
@@ -212,6 +218,7 @@ func pauseEpisode(g *generator) *draft {
 		names = []string{plan.GroupLeader}
 		d.needLeader = []sim.Time{at}
 		d.addForNodes(at, "pause", names...)
+		// It is not known yet which controller will lead, so record that any one may be down, and resume them all.
 		d.anyControllersDown(g, at, at.Add(length), 1)
 		d.addForNodes(at.Add(length), "resume", g.allControllers()...)
 		return d
@@ -231,8 +238,8 @@ func wipeEpisode(g *generator) *draft {
 	return d
 }
 
-// skewEpisode sets the clocks of some nodes ahead or back for a while. Either jump of a controller's clock may
-// cause an election.
+// skewEpisode returns directives that set the clocks of some nodes ahead or back for a while. Either jump of a
+// controller's clock may cause an election.
 func skewEpisode(g *generator) *draft {
 	ids := g.pickNodes()
 	by := g.pickMillis(100, 500, 2000, 10_000, 60_000)
@@ -252,14 +259,15 @@ func skewEpisode(g *generator) *draft {
 	return d
 }
 
-// overloadEpisode slows some nodes down by a factor of 2 to 100 for a while. Above 5, a controller may lose its
-// leadership.
+// overloadEpisode returns directives that slow some nodes down by a factor of 2 to 100 for a while. Above 5, a
+// controller may lose its leadership.
 func overloadEpisode(g *generator) *draft {
 	ids := g.pickNodes()
 	factor := []int{2, 5, 20, 100}[g.rng.Below(4)]
 	length := g.pickMillis(5000, 30_000, 120_000)
 	at := g.pickTime(length)
 	d := &draft{}
+	// Count is the factor, and 1 restores normal speed.
 	d.add(at, "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), factor })
 	d.add(at.Add(length), "overload", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), 1 })
 	if g.isController(ids[0]) && factor > 5 {
@@ -268,11 +276,12 @@ func overloadEpisode(g *generator) *draft {
 	return d
 }
 
-// lagEpisode makes one or two controllers apply log entries late for a while. No write is scheduled until they
-// have caught up.
+// lagEpisode returns directives that make one or two controllers apply log entries late for a while. No write is
+// scheduled until they have caught up.
 func lagEpisode(g *generator) *draft {
 	ids := []sim.NodeID{g.pickController()}
 	if g.chance(1, 3) {
+		// Add the next controller, unless there is only one.
 		ids = append(ids, ids[0]%sim.NodeID(g.plan.Controllers)+1)
 		ids = slices.Compact(ids)
 	}
@@ -280,6 +289,7 @@ func lagEpisode(g *generator) *draft {
 	length := g.pickMillis(5000, 20_000, 60_000, 180_000)
 	at := g.pickTime(length)
 	d := &draft{}
+	// Span is the delay, and 0 ends it.
 	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
 	d.add(at.Add(length), "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), 0 })
 	// Constrain other episodes: the controllers must be running at both directives. Node 0 stands for the cluster.
@@ -303,7 +313,8 @@ func readOnlyEpisode(g *generator) *draft {
 	return d
 }
 
-// transferEpisode has the leader hand over, to a random voter or to any.
+// transferEpisode returns a directive that makes the raft leader hand over leadership, to a random voter or to one of
+// its own choice.
 func transferEpisode(g *generator) *draft {
 	at := g.pickTime(0)
 	d := &draft{}
@@ -327,12 +338,14 @@ func electEpisode(g *generator) *draft {
 	return d
 }
 
-// membershipEpisode has a spare controller join or a voter leave. At most one leaves per scenario, and only out of
-// three or more voters, so that a majority remains. It returns nil if neither is possible.
+// membershipEpisode returns a directive with which a spare controller joins the raft cluster or a voter leaves it. At
+// most one leaves per scenario, and only out of three or more voters, so that a majority remains. It returns nil if
+// neither is possible.
 func membershipEpisode(g *generator) *draft {
 	p := g.plan
 	at := g.pickTime(0)
 	d := &draft{}
+	// A membership change is a write, which other episodes must not block.
 	d.writes = []operatorWrite{{at, at, 500 * sim.Millisecond}}
 	// tried["join"] counts the spares that have been used.
 	if g.tried["join"] < p.Spares && (g.chance(1, 2) || g.memberLeaves || p.Voters < 3) {

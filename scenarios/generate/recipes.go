@@ -5,8 +5,8 @@ import (
 	"gyre/sim"
 )
 
-// recipes returns the episodes that combine several faults into a situation that OpenZiti's code is likely to
-// mishandle.
+// recipes returns the kinds of episodes (groups of related directives) that combine several faults into a situation
+// that OpenZiti's code is likely to mishandle. Each has a name, a weight for the random choice, and a generator.
 func recipes() []episode {
 	return []episode{
 		{"spin", 2, spinRecipe},
@@ -34,8 +34,8 @@ func spinRecipe(g *generator) *draft {
 	return d
 }
 
-// upgradeRecipe retires a service just before the cluster becomes read-only for some minutes, as it does during an
-// upgrade.
+// upgradeRecipe returns directives that stop hosting a service (retire) just before the cluster becomes read-only for
+// some minutes, as it does during an upgrade.
 func upgradeRecipe(g *generator) *draft {
 	service, on := g.pickService()
 	length := g.pickMillis(120_000, 300_000)
@@ -53,8 +53,9 @@ func upgradeRecipe(g *generator) *draft {
 	return d
 }
 
-// routerThenLeader restarts or wipes a router and then crashes the leader, possibly before it has validated the
-// terminators that the router left behind. It needs three voters.
+// routerThenLeader returns directives that restart or wipe a router and then crash the leader, possibly before the
+// leader has checked which of the router's old terminators are still valid. It returns nil with fewer than three
+// voters.
 func routerThenLeader(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
@@ -70,13 +71,14 @@ func routerThenLeader(g *generator) *draft {
 	d.addForNodes(at, verb, g.name(router))
 	d.busy = []span{{router, at, at.Add(3 * sim.Second)}}
 	d.addForNodes(crash, "crash", plan.GroupLeader)
+	// It is not known yet which controller will lead, so start them all.
 	d.addForNodes(crash.Add(down), "start", plan.GroupControllers)
 	d.anyControllersDown(g, crash, crash.Add(down), 1)
 	return d
 }
 
-// frozenLeader pauses the leader while a service is retired and hosted again, so that it resumes as a stale
-// leader. It needs three voters.
+// frozenLeader returns directives that pause the leader while a service is removed (retire) and hosted again, so that
+// it resumes as a stale leader. It returns nil with fewer than three voters.
 func frozenLeader(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
@@ -90,13 +92,14 @@ func frozenLeader(g *generator) *draft {
 	d.addWrite(at, "retire", service, on)
 	d.addWrite(freeze.Add(g.pickMillis(0, 100, 2000)), "host", service, on)
 	d.addForNodes(freeze, "pause", plan.GroupLeader)
+	// It is not known yet which controller will lead, so resume them all.
 	d.addForNodes(freeze.Add(length), "resume", g.allControllers()...)
 	d.anyControllersDown(g, freeze, freeze.Add(length), 1)
 	return d
 }
 
-// coldStart crashes a controller, or partitions it from the routers, within the first three seconds, and brings it
-// back soon after.
+// coldStart returns directives that crash a controller, or partition it from the routers, within the first three
+// seconds of a run, and bring it back soon after.
 func coldStart(g *generator) *draft {
 	id := g.pickController()
 	at := sim.Time(g.pickMillis(20, 200, 1000, 3000))
@@ -111,13 +114,15 @@ func coldStart(g *generator) *draft {
 	}
 	pair := plan.Pair{From: name, To: plan.GroupRouters, Both: true}
 	d.add(at, "cut", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
+	// A partition alone leaves connections open, so break them too.
 	d.add(at, "break", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
 	d.add(back, "heal", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
 	return d
 }
 
-// laggingPolicy retires and hosts a service while a follower applies the log late, so that routers can read stale
-// policies from it. It first forces an election, in order to know a follower. It needs three voters.
+// laggingPolicy returns directives that remove (retire) and host a service while a follower applies the log late, so
+// that routers can read stale policies from that follower. An election is forced first, so that it is known who
+// follows. It returns nil with fewer than three voters.
 func laggingPolicy(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
@@ -135,6 +140,7 @@ func laggingPolicy(g *generator) *draft {
 	d.add(writeAt, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	d.add(writeAt.Add(g.pickMillis(100, 1000, 5000)), "host", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
 	end := at.Add(by + 10*sim.Second)
+	// A lag without a duration ends the lag.
 	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
 	// Constrain other episodes: both controllers keep running, and there is a leader except during the election. Node 0
 	// stands for the cluster.
@@ -145,8 +151,8 @@ func laggingPolicy(g *generator) *draft {
 	return d
 }
 
-// followersOnly partitions a router from the leader, so that it reaches only followers. Half of the time a service
-// changes meanwhile.
+// followersOnly returns directives that partition a router from the leader, so that it reaches only followers. Half of
+// the time a service changes meanwhile.
 func followersOnly(g *generator) *draft {
 	router := g.name(g.pickRouter())
 	length := g.pickMillis(10_000, 45_000, 180_000)
@@ -158,11 +164,12 @@ func followersOnly(g *generator) *draft {
 		service, on := g.pickService()
 		d.addWrite(at.Add(g.pickMillis(100, 3000)), []string{"delete", "retire"}[g.rng.Below(2)], service, on)
 	}
+	// A heal without operands heals every link.
 	d.add(at.Add(length), "heal", func(s *plan.Directive) {})
 	return d
 }
 
-// rollingRecipe restarts one controller after the other.
+// rollingRecipe returns directives for a rolling restart of up to five controllers, one after the other.
 func rollingRecipe(g *generator) *draft {
 	gap := g.pickMillis(5000, 20_000, 60_000)
 	n := min(g.plan.Controllers, 5)

@@ -9,8 +9,8 @@ import (
 
 // Processes with SDKs have a random stream of their own. So the rest of a scenario is the same with and without them.
 
-// addSDKs adds an sdk line and up to four faults of its processes to one scenario in five, if Config.SDKs allows
-// it.
+// addSDKs adds, to one scenario in five, processes that host a service through an OpenZiti SDK, and up to four faults
+// of those processes. It does nothing unless Config.SDKs is set.
 func (g *generator) addSDKs(s sim.Stream) {
 	if !g.config.SDKs || !s.Chance(1, 5) {
 		return
@@ -23,6 +23,7 @@ func (g *generator) addSDKs(s sim.Stream) {
 	p.SDKs = append(p.SDKs, line)
 	for range 1 + s.Below(4) {
 		for range sdkEpisodeTries {
+			// Try again if the fault conflicts with earlier directives.
 			if g.commit(g.sdkEpisode(&s)) {
 				break
 			}

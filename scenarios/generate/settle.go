@@ -9,9 +9,9 @@ import (
 	"gyre/sim"
 )
 
-// settleDuration returns how long the settle phase must be for every property to get a verdict. That is the time
-// for which the operator may still retry, plus the checker's bound for convergence, rounded down to minutes, plus
-// two minutes. release is the one that will run the scenario; 0 takes the maximum over all.
+// settleDuration returns how long the settle phase (the fault-free end of a run) must be for every property to get a
+// verdict. That is the time for which the operator may still retry, plus the checker's bound for convergence, rounded
+// down to minutes, plus two minutes. release is the one that will run the scenario; 0 takes the maximum over all.
 func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	params := model.DefaultParams()
 	for _, s := range p.Settings {
@@ -45,7 +45,8 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	return (length+tail)/sim.Minute*sim.Minute + 2*sim.Minute
 }
 
-// settleStart returns the latest time at which the settle phase can start: when the last directive has ended.
+// settleStart returns the latest time at which the settle phase (the fault-free end of a run) can start: when the last
+// directive has ended.
 func settleStart(p *plan.Plan) sim.Time {
 	settle := p.SettleAt
 	for i := range p.Steps {

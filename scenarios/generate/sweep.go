@@ -77,6 +77,7 @@ func (s *Survey) Sites() []Site {
 // answers from a recently changed database, it also records one for a stale read.
 func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 	s.finishStep()
+	// Note whether the node has already taken a step at this very time.
 	s.stamp, s.repeatedInstant = stamp, s.steps[stamp.Node] == stamp.At
 	s.steps[stamp.Node] = stamp.At
 	if in.Kind != sim.Deliver || stamp.At > s.until {
@@ -182,12 +183,15 @@ func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 	if seed != 0 {
 		q.Seed = seed
 	}
+	// Inject the fault one microsecond before the step that it should hit.
 	before := max(0, s.At-1)
 	switch s.Kind {
 	case CrashPoint:
 		q.Steps = append(q.Steps, plan.Directive{At: before, Verb: "crash", Nodes: []string{node}, Count: s.After},
 			plan.Directive{At: s.At.Add(sweepDown), Verb: "start", Nodes: []string{node}})
 	case StaleRead:
+		// Delay the controller's log from before its last change until after the read. The second directive ends the
+		// lag.
 		q.Steps = append(q.Steps, plan.Directive{At: max(0, s.Since.Add(-sweepLead)), Verb: "lag", Nodes: []string{node},
 			Span: s.At.Sub(s.Since) + sweepLag},
 			plan.Directive{At: s.At.Add(sweepLag), Verb: "lag", Nodes: []string{node}})
@@ -196,6 +200,7 @@ func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
 			Pairs: []plan.Pair{{From: names.Nodes[s.Peer], To: node, Both: true}}})
 	}
 	q.Sort()
+	// Keep the fault-free end of the run after the last directive, and long enough for every release.
 	if q.SettleAt > 0 {
 		q.SettleAt = max(q.SettleAt, settleStart(q))
 	}

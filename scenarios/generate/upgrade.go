@@ -18,9 +18,9 @@ func (g *generator) maybeAddUpgrade(s sim.Stream) {
 	}
 }
 
-// upgradeEpisode upgrades the controllers one by one, then all routers: OpenZiti asks for that order. Nothing can be
-// written in between. A spare controller would join with the old release and stop all writes again, so scenarios with
-// spares are not upgraded.
+// upgradeEpisode returns directives that upgrade the controllers one by one, then all routers: OpenZiti asks for that
+// order. Nothing can be written in between. A spare controller would join with the old release and stop all writes
+// again, so scenarios with spares are not upgraded.
 func upgradeEpisode(g *generator) *draft {
 	if g.plan.Spares > 0 {
 		return nil
@@ -41,6 +41,7 @@ func upgradeEpisode(g *generator) *draft {
 		routers = append(routers, sim.NodeID(1+g.plan.Controllers+i))
 	}
 	become(at.Add(length), []string{plan.GroupRouters}, routers)
+	// Keep the writes of other episodes out of the upgrade. Node 0 stands for the cluster.
 	d.noWrites = append(d.noWrites, span{0, at, at.Add(length + electionMax)})
 	return d
 }

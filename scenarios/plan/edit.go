@@ -47,8 +47,8 @@ func (p *Plan) DropControllers(from, to int) {
 	p.renameNodes(func(name string) string { return renumber(name, "ctl", from, to) })
 }
 
-// DropSDKs removes the sdk lines p.SDKs[from:to], and every mention of their processes. The processes after them get
-// lower numbers.
+// DropSDKs removes the sdk lines p.SDKs[from:to], and every mention of their processes. Later processes are renumbered
+// to close the gap.
 func (p *Plan) DropSDKs(from, to int) {
 	// A line can declare several processes. Those numbered first+1 to last are removed.
 	first, last := 0, 0
@@ -74,8 +74,8 @@ func renumber(name, stem string, from, to int) string {
 	return stem + strconv.Itoa(n-(to-from))
 }
 
-// renameNodes applies name to every node that the scenario mentions. An empty result means that the node was
-// removed: lines that are left without nodes are deleted, and so is a partition with fewer than two sides.
+// renameNodes applies a renaming function to every node that the scenario mentions. An empty result means that the node
+// was removed: lines that are left without nodes are deleted, and so is a partition with fewer than two sides.
 func (p *Plan) renameNodes(name func(string) string) {
 	p.Services = filterMap(p.Services, func(s *Service) bool {
 		s.On = renameAll(s.On, name)
@@ -110,6 +110,7 @@ func (p *Plan) renameNodes(name func(string) string) {
 		if sides > 0 && len(d.Groups) < 2 {
 			return false
 		}
+		// Keep a directive that never named nodes, or that still names some.
 		return operandsBefore == 0 || len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
 	})
 }

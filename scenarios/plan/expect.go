@@ -52,9 +52,9 @@ func splitVerdictLine(line string) (algorithm, text string) {
 	return line, strings.TrimSpace(text)
 }
 
-// Update replaces expectations in the text of a scenario. got returns the new lines for a property, which replace the
-// lines of the same algorithms. Comments, the lines of other algorithms, and the kind of line ends stay. A missing line
-// ---- is added.
+// Update rewrites the expected verdicts in the text of a scenario. The callback returns the new lines for a property,
+// and each replaces the old line of the same algorithm. Comments, other algorithms' lines and the style of line endings
+// are kept. The "----" separator below an expect line is added if it is missing.
 func Update(text string, got func(property string) []Line) string {
 	end := "\n"
 	if strings.Contains(text, "\r\n") {
@@ -87,6 +87,7 @@ func Update(text string, got func(property string) []Line) string {
 			algorithm, rest := splitVerdictLine(lines[i])
 			old = append(old, Line{Algorithm: algorithm, Text: rest})
 		}
+		// Let the outer loop see the line that ended the block.
 		i--
 		block := formatVerdictLines(mergeLines(old, got(property)))
 		out = append(out, strings.Split(strings.TrimSuffix(block, "\n"), "\n")...)

@@ -4,13 +4,14 @@ import (
 	"gyre/sim"
 )
 
-// EachHosted calls visit for each service and router that the header pairs up, in the order of the text, with the
-// number of terminators that the router should create. With each=N, the services of a line are dealt round-robin
-// to its routers.
+// EachHosted calls visit for each service and router that hosts it at the start of the scenario, with the number of
+// terminators that the router should create. If a line limits how many services each router hosts (Each), its services
+// are dealt round-robin.
 func (p *Plan) EachHosted(visit func(service string, router sim.NodeID, count int)) {
 	for i := range p.Services {
 		s := &p.Services[i]
 		names := s.Names()
+		// The 0 says that there is no leader yet.
 		for k, router := range p.Resolve(s.On, 0) {
 			if s.Each == 0 {
 				for _, name := range names {
@@ -60,13 +61,15 @@ func (p *Plan) Resolve(names []string, leader sim.NodeID) []sim.NodeID {
 	return ids
 }
 
-// ServicesOf returns the names of the services that a name stands for: one service, or the whole family.
+// ServicesOf returns the names of the services that a name stands for: one service, or, for the group "services", all
+// the numbered ones (svc1 to svcN).
 func (p *Plan) ServicesOf(name string) []string {
 	if name != GroupServices {
 		return []string{name}
 	}
 	var names []string
 	for i := range p.Services {
+		// Only the line that declares numbered services has a Count.
 		if s := &p.Services[i]; s.Count > 0 {
 			names = append(names, s.Names()...)
 		}

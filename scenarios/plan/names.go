@@ -12,8 +12,8 @@ import (
 // nameChecker implements harness.Nouns: it validates the operands of a directive against the nodes of a scenario.
 type nameChecker struct{ *Plan }
 
-// Wrong returns why word cannot stand for the placeholder noun of a usage (such as ROUTERS or RELEASE), or an
-// empty string if it can.
+// Wrong validates one operand of a directive. noun is the kind expected, such as ROUTERS or RELEASE. The result
+// explains why word is not of that kind, or is "" if word is valid.
 func (n nameChecker) Wrong(noun, word string) string {
 	router, sdk := IsRouter(word) || word == GroupRouters, isSDK(word)
 	ok, what := true, ""
@@ -38,6 +38,7 @@ func (n nameChecker) Wrong(noun, word string) string {
 	switch {
 	case strings.ContainsAny(word, "<>"):
 		return "expected nodes, not the link " + word
+	// No node has this name.
 	case n.Node(word) == 0 && !IsGroup(word):
 		return fmt.Sprintf("unknown node %q (%s)", word, n.listCandidates(noun))
 	case !ok:
@@ -46,7 +47,8 @@ func (n nameChecker) Wrong(noun, word string) string {
 	return ""
 }
 
-// listCandidates lists, for an error message, the nodes that may stand for the placeholder noun.
+// listCandidates lists, for an error message, the nodes that are of the kind noun, such as ROUTERS or CTLS
+// (controllers).
 func (n nameChecker) listCandidates(noun string) string {
 	p := n.Plan
 	names, controllers := p.Names().Nodes[1:], p.Controllers+p.Spares

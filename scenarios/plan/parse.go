@@ -127,6 +127,7 @@ func (p *parser) parseLine(line string) {
 	continuesBlock := line != "" && !startsExpect // of a block of expectations
 	switch {
 	case strings.HasPrefix(line, "```"): // copied out of a page together with what is around the scenario
+	// The fence is the "----" line between an expect line and its verdicts.
 	case isFence(line) && p.section != inFence:
 		p.errorf("expect", "%s comes once, directly below expect", fence)
 	case p.section == inFence && continuesBlock:
@@ -138,6 +139,7 @@ func (p *parser) parseLine(line string) {
 	case line[0] == '#':
 		p.parseComment(line)
 	default:
+		// The first directive ends the description (Story).
 		if p.section < inHead {
 			if len(p.plan.Story) == 0 {
 				p.errorf("description", "a scenario starts with a description in # comment lines")
@@ -189,6 +191,7 @@ func (p *parser) parseDirective(words []string) {
 		}
 	}
 	verb, args := harness.CanonicalVerb(words[0]), words[1:]
+	// A verb is either a timed directive (form) or a header line.
 	form, header := Form(verb), (*headerLine)(nil)
 	if form == nil || verb == "connect" && !timed && p.section != inTimeline { // connect is in both
 		form, header = nil, p.findHeaderLine(verb)
@@ -245,8 +248,8 @@ func (p *parser) checkComplete() {
 	}
 }
 
-// parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline. at is 0 if the line has no
-// time.
+// parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline with a fault-free phase. Nodes
+// listed in without= stay broken. The time is 0 if the line has no time.
 func (p *parser) parseSettle(at sim.Time, args []string) {
 	p.checkUnique("settle", "settle", "settle")
 	p.sawSettle, p.section = true, afterSettle
@@ -297,6 +300,7 @@ func (p *parser) parseExpect(timed bool, args []string) {
 		p.checkUnique("expect", "expect "+name, name)
 		p.checkProperty(name)
 		p.plan.Expect = append(p.plan.Expect, Expectation{Property: name, Line: p.line})
+		// A "----" line comes next.
 		p.section = inFence
 	}
 }

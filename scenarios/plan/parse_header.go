@@ -65,6 +65,7 @@ func (p *parser) readCluster(args []string) {
 		return
 	}
 	c := p.plan
+	// The last three arguments are the minimum, the maximum, and the value if the option is absent.
 	c.Controllers = p.parseCount("cluster", "controllers", o["controllers"], 1, ControllersMax, 0)
 	c.Routers = p.parseCount("cluster", "routers", o["routers"], 1, RoutersMax, 0)
 	c.Spares = p.parseCount("cluster", "spares", o["spares"], 0, ControllersMax, 0)
@@ -87,6 +88,7 @@ func (p *parser) readService(args []string) {
 	if !ok || s.On == nil {
 		return
 	}
+	// The last three arguments are the minimum, the maximum, and the value if the option is absent.
 	s.Terminators = p.parseCount("service", "terminators", o["terminators"], 1, harness.CountMax, 0)
 	p.plan.Services = append(p.plan.Services, s)
 	p.checkTerminatorLimit("service")
@@ -101,6 +103,7 @@ func (p *parser) readServices(args []string) {
 	}
 	p.checkUnique("services", "services", "services")
 	before := len(p.errs)
+	// The last three arguments of parseCount are the minimum, the maximum, and the value if absent.
 	s := Service{Count: p.parseCount("services", "number", args[0], 1, ServicesMax, 0)}
 	s.On = p.parseNodes("services", args[2], "ROUTERS")
 	o, ok := p.parseOptions("services", args[3:], "each", "terminators")
@@ -216,6 +219,7 @@ func (p *parser) readLink(args []string) {
 		p.errorf("link", "latency= is missing (write link ctl1<->rtr1 latency=70ms jitter=5ms)")
 		return
 	}
+	// A jitter of -1 means the default.
 	l := LinkSetting{Pair: pair, Latency: p.parseDuration("link", "latency", o["latency"]), Jitter: -1}
 	if o["jitter"] != "" {
 		l.Jitter = p.parseDuration("link", "jitter", o["jitter"])

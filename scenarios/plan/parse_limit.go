@@ -27,9 +27,11 @@ func (p *parser) checkWorkLimits(d *Directive, usage harness.Usage) {
 		requests *= p.plan.serviceCount(d.Service)
 	case strings.HasPrefix(d.Verb, "tunneler"): // it affects every service of the router
 		requests *= 1 + p.services
+	// Other directives write no policies.
 	case !strings.HasPrefix(d.Verb, "touch"):
 		return
 	}
+	// Count is the number of terminators for each node and service.
 	if n := requests * d.Count; n > HostedMax {
 		p.errorf(d.Verb, "%d terminators are too many (at most %d)", n, HostedMax)
 		return

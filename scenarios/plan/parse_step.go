@@ -32,6 +32,7 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	if !form.Usage.Has("ROUTER->ROUTER") { // written like a link, but it is none
 		p.checkLinks(&d)
 	}
+	// No earlier line has declared the service.
 	if d.Service != "" && p.seen["service "+d.Service] == 0 {
 		p.newOrUnknownService(&d, form.Declares)
 	}
@@ -41,7 +42,9 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	p.plan.Steps = append(p.plan.Steps, d)
 }
 
-// newOrUnknownService handles a service that no line above has named. Only some directives may declare one.
+// newOrUnknownService handles a directive whose service no earlier line has declared. If the directive may introduce a
+// service (the second argument), the service is declared; otherwise an error is recorded. The group "services" is valid
+// only if the header has a services line.
 func (p *parser) newOrUnknownService(d *Directive, declares bool) {
 	switch {
 	case d.Service == GroupServices:

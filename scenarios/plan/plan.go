@@ -156,7 +156,8 @@ func (s *Service) Names() []string {
 // Family is the first part of the names that a services line declares.
 const Family = "svc"
 
-// Node returns the id of a node by its name, or 0.
+// Node returns the ID of the node with a name such as ctl1, rtr2 or sdk3, or 0 if the scenario has no such node. IDs
+// count from 1: controllers, then routers, then SDK processes. Serial extracts the number from the name.
 func (p *Plan) Node(name string) sim.NodeID {
 	if n := Serial(name, "ctl"); n >= 1 && n <= p.Controllers+p.Spares {
 		return sim.NodeID(n)

@@ -50,6 +50,7 @@ func (p *Plan) printHeader(b *strings.Builder) {
 	b.WriteByte('\n')
 	for i := range p.Services {
 		s := &p.Services[i]
+		// A line declares either one named service or Count numbered ones.
 		if s.Count == 0 {
 			fmt.Fprintf(b, "service %s on %s", s.Name, harness.Join(s.On))
 		} else {
@@ -72,6 +73,7 @@ func (p *Plan) printHeader(b *strings.Builder) {
 	}
 	for _, l := range p.Links {
 		fmt.Fprintf(b, "link %s latency=%s", l.Pair, l.Latency)
+		// A negative jitter means the default.
 		if l.Jitter >= 0 {
 			fmt.Fprintf(b, " jitter=%s", l.Jitter)
 		}

@@ -109,9 +109,11 @@ func (p *parser) readSDK(args []string) {
 	if !ok || s.Via == nil {
 		return
 	}
+	// No earlier line has declared the service.
 	if p.seen["service "+s.Service] == 0 {
 		p.declareService("sdk", s.Service)
 	}
+	// The last three arguments are the minimum, the maximum, and the value if the option is absent.
 	s.Count = p.parseCount("sdk", "x", o["x"], 1, SDKsMax, 0)
 	s.Max = p.parseCount("sdk", "max", o["max"], 1, RoutersMax, 0)
 	s.Legacy = o["legacy"]

@@ -15,6 +15,7 @@ func (p *parser) readVersion(args []string) {
 		return
 	}
 	v := Version{Nodes: p.parseNodes("version", args[0], "NODES"), Release: args[1]}
+	// If the nodes are nil, parseNodes has reported the error already.
 	if why := (nameChecker{p.plan}).Wrong("RELEASE", v.Release); v.Nodes == nil || why != "" {
 		if v.Nodes != nil {
 			p.errorf("version", "%s", why)
@@ -47,8 +48,8 @@ func (p *Plan) Members(names []string) []sim.NodeID {
 	return ids
 }
 
-// OwnVersion returns the version of the first controller if the scenario names one for every controller and router.
-// Then it makes no difference which one is under test.
+// OwnVersion returns the release of the first controller if the scenario pins every controller and router to a release,
+// and otherwise "". Such a scenario runs the same whichever release is under test.
 func (p *Plan) OwnVersion() string {
 	first, named := "", 0
 	for _, v := range p.Versions {
@@ -65,8 +66,9 @@ func (p *Plan) OwnVersion() string {
 	return first
 }
 
-// OtherReleases returns, in ascending order, the releases that nodes run besides under, the release under test: those
-// that version lines and upgrades name, and those whose tunneler (a router's hosting code) is used.
+// OtherReleases returns, in ascending order, the releases whose code runs in the scenario, except the given release
+// under test. They come from version lines and upgrade directives. A router's hosting code (tunneler) may be that of
+// another release, which counts too.
 func (p *Plan) OtherReleases(under model.Release, params *model.Params) []model.Release {
 	var list []model.Release
 	add := func(name string) {

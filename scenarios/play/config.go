@@ -65,9 +65,9 @@ func initialPolicies(p *plan.Plan, services map[string]model.ServiceID) []model.
 	return entries
 }
 
-// sdkHosts returns the configuration of each SDK process, in node order. Before ziti-2.1.0 a lone controller
-// stores their sessions itself and is thus their Issuer; in a cluster, sessions are signed and any controller can
-// verify them.
+// sdkHosts returns the configuration of each process that hosts a service through an SDK, in node order. Before
+// OpenZiti 2.1.0, a lone controller stores the processes' sessions itself, and is recorded as their Issuer. Otherwise
+// sessions are signed and any controller can verify them, so Issuer is 0 unless the scenario names one (Legacy).
 func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.Release) []model.SDKHost {
 	var hosts []model.SDKHost
 	silentAWhile, silentForever := findSilentFaults(p)

@@ -108,7 +108,7 @@ func (o *Outcome) withExplained(explained []verdict.Verdict) *Outcome {
 }
 
 // Violated returns the names of the violated properties, in the order of checker.Properties. A run that ended with a
-// fault has only verdict.Fault.
+// failed assertion has only verdict.Fault.
 func (o *Outcome) Violated() []string {
 	if o.Fault != nil {
 		return []string{verdict.Fault}
@@ -140,14 +140,15 @@ func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg],
 	o.replay(observer, enough, false, nil)
 }
 
-// replay reproduces the outcome's run without the checker, for a new observer, and stops early once enough returns
-// true. If digest is set it returns the run's digest. A non-nil remedy is an extra directive, executed at the end
-// of the scenario, after which the run continues for remedyWatched. A replay that diverges is an assertion
-// failure.
+// replay runs the outcome's scenario again, without the checker and with a new observer. The run stops early once the
+// callback enough returns true. The run's hash is computed and returned only if digest is set. A non-nil remedy is an
+// extra directive, executed at the end of the scenario, after which the run continues for remedyWatched. A replay that
+// diverges is an assertion failure.
 func (o *Outcome) replay(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
 	remedy *plan.Directive) uint64 {
 	options := o.options
 	options.Seed, options.NoChecks, options.NoDigest, options.After = &o.Seed, true, !digest, nil
+	// The simplified raft model (Lean) would give another hash.
 	options.Lean = options.Lean && !digest
 	options.Measure, options.Record, options.Reconfirm, options.Enough = false, false, false, enough
 	r := newRunner(o.Plan, options, o.params)

@@ -52,9 +52,10 @@ func (h *heartbeatSkip) due(now sim.Time) bool {
 	return !h.muted && now.Sub(h.lastActivity) > h.idleNeeded
 }
 
-// Input watches for activity, which delays the muting of heartbeats or shows that it came too early (see sim.Observer).
-// Any input counts other than a timer, deferred work, a delivery or a routine connection. It also remembers the last
-// step that ran with heartbeats.
+// Input watches for activity on behalf of the optimization that turns off (mutes) heartbeats in an idle cluster.
+// Activity postpones the muting, or shows that it came too early. Timers, finished tasks, deliveries and routine
+// connections do not count as activity. Input also remembers the last step that ran with heartbeats. It implements
+// sim.Observer.
 func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	if !h.muted {
 		h.lastFullStep = s.Step
@@ -121,9 +122,9 @@ func rerunWithHeartbeats(p *plan.Plan, o Options) (*Outcome, error) {
 	return Run(p, o)
 }
 
-// maybeSkipHeartbeats is called after each event once the timeline is over. The first call starts observing for
-// idleness. When the cluster has been idle long enough, has a leader and has converged, it mutes the heartbeat
-// timers of all controllers and routers.
+// maybeSkipHeartbeats saves simulation time by turning off heartbeats in an idle cluster. It is called after each event
+// once the timeline is over. The first call starts observing for idleness. When the cluster has been idle long enough,
+// has a leader and has converged, it mutes the heartbeat timers of all controllers and routers.
 func (r *runner) maybeSkipHeartbeats() {
 	if r.skipPending {
 		r.skipPending = false

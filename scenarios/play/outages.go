@@ -10,6 +10,7 @@ import (
 // all. It replays the run to find the causes, and again for each suggested remedy, to report whether that really
 // helps.
 func Outages(o *Outcome) []outage.Service {
+	// Dark lists the unreachable services. A run that ended at a failed assertion or a limit is not explained.
 	if len(o.Report.Dark) == 0 || o.Fault != nil || o.Limit != nil {
 		return nil
 	}

@@ -43,15 +43,18 @@ func Run(p *plan.Plan, o Options) (*Outcome, error) {
 	if o.Algorithm.Release == 0 {
 		return nil, errors.New("no algorithm: name one of those listed")
 	}
+	// Refuse a scenario that this algorithm does not support.
 	if err := p.Plays(o.Algorithm); err != nil {
 		return nil, err
 	}
 	r := newRunner(p, o, params)
 	r.fault = r.catchFault(r.run)
+	// Heartbeats were turned off to save time, but the cluster was not idle after all.
 	if r.skipWasUnsound() {
 		return rerunWithHeartbeats(p, o)
 	}
 	outcome := r.outcome()
+	// Rerun with other network delays, to see how much the violation depends on timing.
 	if o.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
 		if err := runForks(outcome, o, o.Forks); err != nil {
 			return nil, err
@@ -118,11 +121,13 @@ func newRunner(p *plan.Plan, o Options, params model.Params) *runner {
 		seed = *o.Seed
 	}
 	r := &runner{plan: p, options: o, config: buildConfig(p, o.Algorithm, params, seed)}
+	// Switch on the suspected bugs that the options assume.
 	o.Supposed.apply(r.config)
 	r.config.LeanRaft, r.skipPending = o.Lean, o.maySkipHeartbeats()
 	r.cluster = cluster.New(r.config)
 	for _, v := range p.Versions {
 		for _, id := range p.Members(v.Nodes) {
+			// This only selects the release that the node will start with.
 			r.cluster.Run(id, v.Release)
 		}
 	}
@@ -188,8 +193,8 @@ type NodeObserver interface {
 	Booted(self sim.NodeID, process sim.Node[model.Msg])
 }
 
-// wrapBoot wraps a host's boot function so that each new process is shown to every NodeObserver. Under an explicit
-// schedule it also wraps controllers in instantApplier.
+// wrapBoot wraps a host's boot function so that each new process is shown to every NodeObserver. When a scheduler
+// dictates the order of events, it also wraps each controller in an instantApplier.
 func (r *runner) wrapBoot(self sim.NodeID, boot func(uint32) sim.Node[model.Msg]) func(uint32) sim.Node[model.Msg] {
 	return func(life uint32) sim.Node[model.Msg] {
 		process := boot(life)
@@ -236,8 +241,8 @@ func (c resolver) Services(name string) []uint64 {
 // meshQueue is the send queue between controllers. TCP and raft's pipeline hold far more than a control channel.
 const meshQueue = sim.QueueMax
 
-// setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines.
-// link has the defaults.
+// setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines. The
+// argument holds the default settings.
 func (r *runner) setLinks(link sim.Link) {
 	mesh := link
 	mesh.Queue = meshQueue
@@ -255,6 +260,7 @@ func (r *runner) setLinks(link sim.Link) {
 				special.Queue = meshQueue
 			}
 			special.Latency = l.Latency
+			// A negative jitter means the default.
 			if l.Jitter >= 0 {
 				special.Jitter = l.Jitter
 			}
@@ -263,8 +269,8 @@ func (r *runner) setLinks(link sim.Link) {
 	}
 }
 
-// run executes the scenario: it builds the world, schedules the directives and the settle phase, simulates to the
-// end, and collects the digest and the checker's verdicts.
+// run executes the scenario: it builds the world, schedules the directives and the fault-free settle phase after them,
+// simulates to the end, and collects the digest and the checker's verdicts.
 func (r *runner) run() {
 	r.buildWorld()
 	r.timeline.Add(0, func() { r.cluster.Open(r.plan.Manual) })
@@ -273,6 +279,7 @@ func (r *runner) run() {
 		settle = max(settle, r.timeline.Direct(&r.plan.Steps[i]))
 	}
 	r.timeline.Add(settle, r.beginSettle)
+	// A forked run switches to other random delays partway through.
 	if f := r.options.Fork; f != nil {
 		r.timeline.Add(f.At, func() { r.cluster.Reseed(f.Seed) })
 	}
@@ -335,6 +342,7 @@ func (r *runner) runUntil(end sim.Time) {
 // whether the run should continue.
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend()
+	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock.
 	if r.settling && r.checker != nil && r.checker.WantsState() && !r.scheduler.active() {
 		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
 	}

@@ -5,13 +5,15 @@ import (
 	"gyre/sim"
 )
 
-// reconfirm continues a run that missed a deadline, up to 4 and to 16 times the deadline, and asks the checker again.
-// If a limit ends the run first, the verdicts say that they are not reconfirmed.
+// reconfirm tells a slow system from a stuck one. If the run missed its deadline for converging, reconfirm continues it
+// to 4 and then 16 times the allowed time and checks again. If a limit ends the run first, the verdicts are marked as
+// unconfirmed.
 func (r *runner) reconfirm() {
 	for _, factor := range [...]uint64{4, 16} {
 		if !r.report.Reconfirms() {
 			return
 		}
+		// Quiet is the time of the last external event, and Bound.Length the time allowed for converging.
 		target := r.report.Quiet.Add(r.report.Bound.Length * sim.Duration(factor))
 		if target > r.cluster.Now() {
 			r.runUntil(target)

@@ -17,8 +17,9 @@ const remedyWatched = 45 * sim.Minute
 // helps is said of a remedy that lasts.
 const helps = "(played: helps)"
 
-// tryRemedyList tests each remedy for service s in ends, a list joined by ", or " with the mildest first, and
-// returns the list with each result appended. It stops before wiping a disk if a milder remedy has helped.
+// tryRemedyList tests suggested remedies for an outage of service s. The text lists them mildest first, joined by ", or
+// ". The result is the same list with the outcome after each remedy. Wiping a disk is left out if a milder remedy has
+// helped.
 func (o *Outcome) tryRemedyList(s model.ServiceID, ends string) string {
 	var list []string
 	helped := false
@@ -45,6 +46,7 @@ func (o *Outcome) tryRemedy(s model.ServiceID, remedy string) string {
 	if err != nil || len(p.Steps) != len(q.Steps)+1 {
 		return "(not played)"
 	}
+	// Move the parsed directive to the time at which the original run ended.
 	at, step := sim.Time(0).Add(o.Virtual), &p.Steps[len(q.Steps)]
 	step.At = at
 	var watcher *remedyWatcher
@@ -65,9 +67,11 @@ type remedyWatcher struct {
 	relapsedAt  sim.Time // relapsedAt is when it became unreachable again, or sim.Never.
 }
 
-// newRemedyWatcher returns an observer of the reachability of service s from time after on.
+// newRemedyWatcher returns an observer that tells whether a remedy ends an outage of service s. From the given time on,
+// it records when the service first becomes reachable, and when it first becomes unreachable again.
 func newRemedyWatcher(cfg *model.Config, s model.ServiceID, after sim.Time) *remedyWatcher {
 	x := &remedyWatcher{View: view.New(cfg), service: s, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
+	// Start from the log entries that precede the run.
 	for i := range cfg.Genesis {
 		x.Begin(&cfg.Genesis[i])
 	}

@@ -79,8 +79,9 @@ func (o *Order) String() string {
 	return strings.Join(words, ",")
 }
 
-// ParseOrder parses a schedule as String prints it: "plain", or switches such as 12m1,40c2, each made of a point,
-// the letter of a SwitchKind and a number.
+// ParseOrder parses a schedule as Order.String prints it. "plain" is the default schedule. Any other is a list of
+// deviations from it (switches), such as 12m1,40c2. Each has the number of a scheduling point, a letter for the kind of
+// deviation, and that kind's argument.
 func ParseOrder(text string) (*Order, error) {
 	o := &Order{}
 	if text == plainOrder {
@@ -138,9 +139,9 @@ func scheduleWindow(p *plan.Plan, last sim.Time) Window {
 // is, because timing changes once the window ends.
 func (h *scheduler) active() bool { return h != nil && h.cluster.Now() <= h.Until }
 
-// chooseMove is called at each scheduling point with the host of each enabled move. It returns the index of the
-// move to take, 0 by default, or -1 if it crashed a host instead. A schedule may crash one process. A switch that
-// is impossible at its point stays in remaining with all later ones, and mismatchError reports it.
+// chooseMove picks the next event at a scheduling point, given the host of each event that may happen next (a move). It
+// returns the index of the move, 0 by default, or -1 if it crashed a host instead. A schedule may crash one process. A
+// requested deviation that is impossible stays in h.remaining with all later ones, for mismatchError to report.
 func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 	c, p := h.cluster, &h.point
 	if c.Now() < h.From || c.Now() >= h.Until {

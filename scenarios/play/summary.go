@@ -23,6 +23,7 @@ func Summary(o *Outcome, property string) string {
 		return formatSummary(v.Status.String(), v.Rung.String()+"  "+violationDetails(o, &v))
 	case o.Limit != nil:
 		return formatSummary(verdict.Unknown.String(), o.Limit.Error())
+	// The report has no verdict on this property.
 	case v.Status == 0:
 		return formatSummary(verdict.NotJudged.String(), "")
 	case v.Status == verdict.Unknown:
@@ -51,6 +52,7 @@ func violationDetails(o *Outcome, v *verdict.Verdict) string {
 	// The state of the whole world repeats, so the spin never ends.
 	case v.Rung == verdict.Lasso:
 		return fmt.Sprintf("period %s, for ever", v.Period)
+	// The creates and deletes repeat, but are not proven to go on for ever.
 	case v.Period > 0:
 		end := "ends after"
 		if v.Going {
@@ -64,8 +66,8 @@ func violationDetails(o *Outcome, v *verdict.Verdict) string {
 	return fmt.Sprintf("%s since %s", Subject(o.Names, v.Subject), roundDuration(v.At.Sub(0)))
 }
 
-// Subject renders the terminator that a verdict is about: rtr1 web, rtr1 web/2 for one after the first, or
-// rtr1 web of sdk1.
+// Subject names the terminator (a router's record of hosting a service) that a verdict is about. Examples are "rtr1
+// web", "rtr1 web/2" if it is not the router's first for the service, and "rtr1 web of sdk1" if an SDK process owns it.
 func Subject(names *model.Names, s verdict.Subject) string {
 	if s.Router == 0 {
 		return "nobody"

@@ -56,8 +56,9 @@ func (s *shrinker) shrinkPairs(i int) {
 	}
 }
 
-// shrinkHeader tries to remove settings, link lines, pinned versions, shuffle and connect manual, and then to
-// round the durations that remain.
+// shrinkHeader simplifies the header of a failing scenario, keeping each change with which it still fails. It tries to
+// remove settings, link lines, pinned versions and the Shuffle and Manual flags, and then to round the durations that
+// remain.
 func (s *shrinker) shrinkHeader() {
 	s.Drop(func(p *plan.Plan) int { return len(p.Settings) }, func(p *plan.Plan, from, to int) {
 		p.Settings = slices.Delete(p.Settings, from, to)

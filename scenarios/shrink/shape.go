@@ -32,8 +32,8 @@ func (s *shrinker) shrinkControllers() {
 	}
 }
 
-// shrinkServices tries to remove individually named services together with their directives, and then to shrink
-// each remaining service line.
+// shrinkServices tries to remove individually named services together with their directives, and then to shrink each
+// remaining service line. A change is kept only if the scenario still fails.
 func (s *shrinker) shrinkServices() {
 	s.Drop(func(p *plan.Plan) int { return len(namedServices(p)) }, func(p *plan.Plan, from, to int) {
 		for _, name := range namedServices(p)[from:to] {
@@ -41,6 +41,7 @@ func (s *shrinker) shrinkServices() {
 		}
 	})
 	for i := len(s.Best.Services) - 1; i >= 0; i-- {
+		// Shrinking one line may have removed others.
 		if i < len(s.Best.Services) {
 			s.shrinkService(i)
 		}
@@ -76,11 +77,12 @@ func (s *shrinker) shrinkService(i int) {
 	}
 }
 
-// namedServices returns the services that are not part of the family svc1, svc2, ... Those that only the timeline
-// mentions come last.
+// namedServices returns the services that have names of their own, unlike the numbered ones (svc1 to svcN). Those that
+// only the timeline mentions come last.
 func namedServices(p *plan.Plan) []string {
 	var list []string
 	add := func(name string) {
+		// Serial is 0 unless the name has the form svcN.
 		if name != "" && name != plan.GroupServices && plan.Serial(name, plan.Family) == 0 && !slices.Contains(list, name) {
 			list = append(list, name)
 		}

@@ -49,6 +49,7 @@ type Stats struct {
 // cannot be run.
 func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	s := &shrinker{options: o}
+	// Make candidates cheap to run: compute no hash, and stop once the cluster has converged.
 	s.runOptions = play.Options{Algorithm: o.Options.Algorithm, Events: o.Options.Events, Heap: o.Options.Heap,
 		NoDigest: true, UntilRest: true, Lean: o.Options.Lean, Hush: o.Options.Hush}
 	s.runOptions.Registry = o.Options.Registry
@@ -68,6 +69,7 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	if err := s.initialize(p); err != nil {
 		return nil, s.stats, err
 	}
+	// Kept counts the accepted changes, so stop after a round that adds none.
 	for before := -1; before != s.stats.Kept && !s.Over(); {
 		before = s.stats.Kept
 		for _, pass := range shrinkPasses() {
@@ -102,9 +104,9 @@ type shrinker struct {
 	stopped    bool
 }
 
-// initialize makes the first candidate, which is p with the options' seed, settings and settle time built in and
-// without expectations. It runs it once to confirm the failure and to get the baseline of events and skipped
-// directives.
+// initialize prepares the shrinker. Its first candidate is p without expectations, and with the seed, settings and
+// settle time of the options built in. One run of that candidate confirms the failure, and gives the numbers of events
+// and skipped directives against which later candidates are compared.
 func (s *shrinker) initialize(p *plan.Plan) error {
 	first := p.Clone()
 	if o := s.options.Options; o.Seed != nil {
@@ -157,9 +159,10 @@ func (s *shrinker) shouldStop() bool {
 // scenario that runs much longer is not simpler.
 const eventsMore = 5_000
 
-// stillFails runs a candidate and reports whether it is acceptable as the new best: it is valid, fails in the same
-// bucket, skips no more directives, does not run much longer, and still passes with Options.Holds. It returns the
-// candidate as parsed from its text, so that what is saved is what was run.
+// stillFails runs a candidate and reports whether it may replace the smallest failing scenario so far. It must be
+// valid, fail with the same property, evidence and cause, skip no more directives, and not run much longer. It must
+// also still pass with the comparison algorithm Options.Holds, if there is one. The candidate is returned as parsed
+// from its text, so that what is saved is what was run.
 func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	parsed, err := plan.Parse(p.Name, p.String())
 	if err != nil {
