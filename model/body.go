@@ -134,8 +134,9 @@ type RowList struct {
 	Rows []Row
 }
 
-// Canon implements sim.Canonical. It writes the rows to a state fingerprint, with generations relative to the
-// newest. A trace shows only their ids.
+// Canon writes a router's terminators to the simulator's state fingerprint. Generations (version counters) are
+// written relative to the highest, so that their growth alone does not make a new state. When c renders a readable
+// trace, only the ids are written.
 func (l *RowList) Canon(c *sim.Canon) {
 	c.Int("rows", int64(len(l.Rows)))
 	newest := uint64(0)

@@ -59,9 +59,10 @@ type BugInfo struct {
 	Reason   string    // if Scenario does not show all of it: why
 }
 
-// ShownIn returns the name of the algorithm in which Scenario reproduces the bug, or "" if there is no scenario.
-// That is the first release with a switch for the bug, with the bug and those in With switched on, or else the
-// first release that always has it.
+// ShownIn returns the name of the simulated algorithm in which the bug's built-in scenario reproduces the bug, or
+// "" if there is no scenario. It is the first OpenZiti release in which the bug can be switched on, as a variant
+// with this bug and its prerequisites (i.With) enabled. If no release has such a switch, it is the first release
+// that always has the bug.
 func (i BugInfo) ShownIn() string {
 	switch {
 	case i.Scenario == "":
@@ -101,9 +102,9 @@ func (i BugInfo) SwitchedIn() string { return joinReleaseNames(i.Releases, "no r
 // AlwaysIn lists the releases that always have the bug. The list may be empty.
 func (i BugInfo) AlwaysIn() string { return joinReleaseNames(i.Inherent, "") }
 
-// joinReleaseNames lists the names of releases, oldest first and separated by commas. It returns none if there are
-// none.
-func joinReleaseNames(releases []Release, none string) string {
+// joinReleaseNames lists the names of releases, oldest first and separated by commas. It returns ifEmpty if there
+// are no releases.
+func joinReleaseNames(releases []Release, ifEmpty string) string {
 	var names []string
 	for _, a := range Algorithms() {
 		if slices.Contains(releases, a.Release) {
@@ -111,7 +112,7 @@ func joinReleaseNames(releases []Release, none string) string {
 		}
 	}
 	if len(names) == 0 {
-		return none
+		return ifEmpty
 	}
 	return strings.Join(names, ", ")
 }
@@ -154,8 +155,8 @@ func (s Bugs) String() string {
 	return strings.Join(names, ",")
 }
 
-// ParseBugs parses bugs separated by commas, as in B24,B26, in upper or lower case. An empty text is the empty set. The
-// error names the word that is not a bug with a switch.
+// ParseBugs parses a comma-separated list of ids of modelled OpenZiti bugs, as in B24,B26, in upper or lower case.
+// An empty text is the empty set. For an unknown id, the error lists the valid ones.
 func ParseBugs(text string) (Bugs, error) {
 	var s Bugs
 	if text == "" {

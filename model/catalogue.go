@@ -2,13 +2,13 @@ package model
 
 import "gyre/model/facts"
 
-// Catalogue returns a row for each known bug of OpenZiti's terminators, in order, with its issue and commits from
-// package facts. A bug without Releases cannot be switched on. The last rows have no number: the retry storm of
-// ziti#4156 and the three parts of its fix.
+// Catalogue returns the table of known bugs in OpenZiti's handling of terminators, with each bug's issue and
+// commits filled in from package facts.
 func Catalogue() []BugInfo {
 	all, rows := facts.All(), baseCatalogue()
 	for i := range rows {
 		id := rows[i].label()
+		// The items with a name in place of a number are one retry storm and its fixes, which all share the fact S11.
 		if rows[i].Name != "" {
 			id = "S11"
 		}
@@ -21,7 +21,9 @@ func Catalogue() []BugInfo {
 	return rows
 }
 
-// baseCatalogue returns the table of known bugs, without the issues and commits that Catalogue adds.
+// baseCatalogue returns the table of known OpenZiti bugs, without the issues and commits that Catalogue adds. Each
+// item gives the wrong assumption behind the bug (Belief), the releases in which it can be switched on (Releases)
+// or is always present (Inherent), and a scenario that reproduces it. See BugInfo for the other fields.
 func baseCatalogue() []BugInfo {
 	var (
 		today    = []Release{Ziti210}

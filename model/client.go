@@ -86,7 +86,7 @@ func ParseClient(text string) (Client, error) {
 			continue
 		}
 		found := Client{Name: text, Kind: c.kind, Tunneler: c.tunneler, Program: c.program()}
-		version := facts.Read(found.Program).Stable // its SDK may be older than the newest
+		version := facts.Read(found.Program).Stable // the default: the program's latest stable version
 		if rest != "" {
 			version = strings.TrimPrefix(rest[1:], "v")
 		}

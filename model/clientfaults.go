@@ -59,8 +59,8 @@ type ClientFaultInfo struct {
 	Lacking   bool   // it is not simulated, or only supposed
 }
 
-// ClientCatalogue returns the known bugs of SDKs and tunnelers. It adds each bug's issue and affected versions,
-// which package facts derives from commits.
+// ClientCatalogue returns the known bugs of OpenZiti's SDKs and tunnelers, with each bug's issue and affected
+// versions filled in from package facts.
 func ClientCatalogue() []ClientFaultInfo {
 	rows, all := baseClientCatalogue(), facts.All()
 	for i := range rows {

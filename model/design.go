@@ -150,7 +150,8 @@ func (s Mends) String() string {
 	return strings.Join(names, "+")
 }
 
-// Set parses a set of fixes: none, all, a list as in reap+marks, or all except some as in all-reap-marks.
+// Set parses a set of optional fixes and stores it in s. The text is "none", "all", names joined by plus signs
+// ("reap+marks"), or "all" followed by names to leave out ("all-reap-marks").
 func (s *Mends) Set(text string) error {
 	names := MendNames()
 	var base, named Mends
@@ -223,8 +224,9 @@ func defaultDesign() Design {
 	return d
 }
 
-// knobs returns the settings of the design ziti-gossip that a user can change by name: one for each open design
-// decision (Question), the set of fixes, and two durations. Each Knob points into d, so setting it changes d.
+// knobs returns the user-settable parameters (knobs) of the gossip-based design: one for each open design decision
+// (Question), one for the set of optional fixes, and two durations. Each Knob points into d, so setting it changes
+// d.
 func (d *Design) knobs() []Knob {
 	const prefix = "ziti-gossip: "
 	var list []Knob

@@ -70,8 +70,8 @@ const (
 	ByCopy              // a policy in an old database file that was put in place: routers are not told
 )
 
-// Canon implements sim.Canonical. It writes the entry to a state fingerprint or trace. A trace omits the fields
-// that are zero.
+// Canon writes a raft log entry to the simulator's state fingerprint, or renders it for a readable trace
+// (c.Rendering). A trace omits the fields that are zero.
 func (e *Entry) Canon(c *sim.Canon) {
 	c.Kind(uint64(e.Verb), e.Verb.String())
 	if e.Term != 0 || !c.Rendering() {

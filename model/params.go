@@ -105,8 +105,8 @@ type Params struct {
 // RaftSnapshots is after how many entries hashicorp/raft compacts its log if OpenZiti does not say.
 const RaftSnapshots = 8192
 
-// Params returns OpenZiti's default timeouts and limits in a release. Older releases differ from DefaultParams
-// only in their raft settings.
+// Params returns OpenZiti's default timeouts and limits in a release (Ziti140 is v1.4.0, and so on). Older
+// releases differ from DefaultParams only in their raft settings.
 func (r Release) Params() Params {
 	p := DefaultParams()
 	if r < Ziti140Pre { // those of the raft library; controllers have their own since 32eddd61c (v1.2.1)

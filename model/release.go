@@ -43,8 +43,9 @@ type Algorithm struct {
 // Label is the name for tables: the version that the user has named, or else the algorithm's name.
 func (a Algorithm) Label() string { return cmp.Or(a.Version, a.Name) }
 
-// Algorithms returns the releases of OpenZiti that are modelled, oldest first, and then Gyre's reference
-// algorithm.
+// Algorithms returns the algorithms that can be simulated: the modelled releases of OpenZiti, oldest first, and
+// then Gyre's own corrected algorithm, "reference". In the descriptions, a spin is a terminator that is created
+// and deleted over and over, and codes such as B24 are ids of bugs in the Catalogue.
 func Algorithms() []Algorithm {
 	return []Algorithm{
 		{
@@ -111,9 +112,9 @@ func Algorithms() []Algorithm {
 	}
 }
 
-// LookupAlgorithm finds an algorithm or a variant by name. The name of a variant begins with its release, followed
-// by +B24 for each bug that is on, -sync for each safeguard (Cure) that is off, and -S11 for each suspected
-// weakness that is fixed. Only the canonical spelling and order are accepted.
+// LookupAlgorithm finds a simulated algorithm, or a variant of one, by name. A variant's name is the algorithm's
+// name followed by modifiers: +B24 switches a modelled bug on, -sync switches a safeguard (Cure) off, and -S11
+// fixes a suspected weakness. Only the canonical spelling and order are accepted.
 func LookupAlgorithm(name string) (Algorithm, bool) {
 	base, found := Algorithm{}, false
 	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm()) {
@@ -140,19 +141,19 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	return variant, err == nil && variant.Name == name
 }
 
-// Variant returns the algorithm with some bugs switched on, safeguards of the reference switched off, and
-// suspected weaknesses fixed, under the name of that variant. The error says which of them the algorithm does not
-// have.
-func (a Algorithm) Variant(bugs Bugs, without Cures, cured Suspects) (Algorithm, error) {
+// Variant returns a modified copy of the algorithm, with the modifications appended to its name. It switches on
+// the given bugs, disables safeguards (only the algorithm "reference" has those), and fixes suspected weaknesses
+// (only ziti-2.1.0 has those). It fails if the algorithm does not support a modification.
+func (a Algorithm) Variant(bugs Bugs, disabled Cures, fixed Suspects) (Algorithm, error) {
 	for _, b := range bugs.List() {
 		if !b.baseInfo().HasSwitch(a.Release) {
 			return a, fmt.Errorf("%s: not a bug of %s (it belongs to %s)", b, a.Name, b.baseInfo().SwitchedIn())
 		}
 	}
-	if without != 0 && a.Release != Reference {
+	if disabled != 0 && a.Release != Reference {
 		return a, fmt.Errorf("%s has no cures to be without (reference has)", a.Name)
 	}
-	if cured != 0 && a.Release != Ziti210 {
+	if fixed != 0 && a.Release != Ziti210 {
 		return a, fmt.Errorf("%s has no suspects to be without (ziti-2.1.0 has)", a.Name)
 	}
 	// Go back to the plain name of the release, and append all differences to it below.
@@ -162,8 +163,8 @@ func (a Algorithm) Variant(bugs Bugs, without Cures, cured Suspects) (Algorithm,
 		}
 	}
 	a.Bugs |= bugs
-	a.Without |= without
-	a.Cured |= cured
+	a.Without |= disabled
+	a.Cured |= fixed
 	for _, b := range a.Bugs.List() {
 		a.Name += "+" + b.String()
 	}

@@ -50,7 +50,7 @@ func mapToRelease(r facts.Release, catalogue []BugInfo) Versions {
 	for i := range catalogue {
 		bug := catalogue[i].Bug
 		if catalogue[i].Name != "" {
-			continue // no version is told apart by it
+			continue // items with a name in place of a number are not tracked by version
 		}
 		if slices.Contains(catalogue[i].Inherent, versions.Release) {
 			inherent = inherent.With(bug)
@@ -97,15 +97,15 @@ func (v Versions) switchableBugs() Bugs {
 	return on
 }
 
-// Differences describes for the user how these OpenZiti versions differ from the model's release that stands for
-// them: the flags that close the gap, and the bugs that no flag can add or remove. set lists the name=value
-// settings to show as --set flags.
-func (v Versions) Differences(set []string) string {
+// Differences describes for the user how these OpenZiti versions differ from the simulated release that stands for
+// them: the command-line flags that close the gap, and the bugs that no flag can add or remove. Each of the
+// settings is a name=value pair, and is shown as a --set flag.
+func (v Versions) Differences(settings []string) string {
 	var parts, flags []string
 	if on := v.switchableBugs(); on != 0 {
 		flags = append(flags, "--bug "+on.String())
 	}
-	for _, s := range set {
+	for _, s := range settings {
 		flags = append(flags, "--set "+s)
 	}
 	if flags != nil {
@@ -123,12 +123,13 @@ func (v Versions) Differences(set []string) string {
 	return strings.Join(parts, "; ")
 }
 
-// ForVersion finds the algorithm that simulates an OpenZiti version, written v1.6.8, 1.6.8 or ziti-1.6.8: the
-// release that represents the version, with the version's further bugs switched on. SettingsOf returns its
-// settings. The note tells the user all of that, and what the model cannot do. For a version that is not in the
-// table, ForVersion returns the algorithm of the version before it, and the note says so. chosen lists the
-// settings, as name=value, that the user has made.
-func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok bool) {
+// ForVersion returns the algorithm that simulates an OpenZiti version, written v1.6.8, 1.6.8 or ziti-1.6.8. It is
+// the modelled release that stands for the version, with the version's additional bugs switched on. An unknown
+// version is treated like the nearest known one. ok is false if name is not a version.
+//
+// The note explains the choice to the user, including the settings that the version implies. It omits those that
+// userSettings, a list of name=value, overrides.
+func ForVersion(name string, userSettings ...string) (a Algorithm, note string, ok bool) {
 	name = "v" + strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
 	wanted := facts.Numbers(name)
 	if wanted == nil {
@@ -136,7 +137,7 @@ func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok boo
 	}
 	versions := versionsContaining(wanted)
 	// Suggest the setting ha only if the user has not chosen it.
-	versions.HA = versions.HA && !hasSetting(chosen, "ha")
+	versions.HA = versions.HA && !hasSetting(userSettings, "ha")
 	a = versions.Algorithm()
 	nearest, known := facts.Known("ziti", name)
 	switch {
@@ -150,8 +151,9 @@ func ForVersion(name string, chosen ...string) (a Algorithm, note string, ok boo
 	default:
 		note = fmt.Sprintf("%s is in no release. It is played as %s: %s", name, nearest, a.Name)
 	}
-	versions.Extra = versions.switchableBugs() // the answer says when what the model lacks matters
-	if d := versions.Differences(SettingsOf(name, chosen...)); d != "" {
+	// Leave bugs that cannot be simulated out of the note. They are reported later, where they matter.
+	versions.Extra = versions.switchableBugs()
+	if d := versions.Differences(SettingsOf(name, userSettings...)); d != "" {
 		note += " (" + d + ")"
 	}
 	if on := versions.switchableBugs(); on != 0 {
@@ -180,8 +182,9 @@ func hasSetting(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(s string) bool { return strings.HasPrefix(s, name+"=") })
 }
 
-// versionsContaining returns the range that contains a version, or else the range before it. For a version older
-// than all ranges it returns the oldest, with the bugs that package facts knows of that version.
+// versionsContaining returns the range of OpenZiti versions that contains the given version, or else the range
+// before it. For a version older than all ranges it returns the oldest range, but with the bugs that the given
+// version had.
 func versionsContaining(version []uint64) Versions {
 	all := facts.Releases()
 	row := all[0]
@@ -191,6 +194,7 @@ func versionsContaining(version []uint64) Versions {
 		}
 	}
 	if slices.Compare(version, facts.Numbers(row.First)) < 0 {
+		// Facts is a space-separated list of the ids of bugs and features. Rebuild it for this version.
 		row.Facts = ""
 		for _, f := range facts.All() {
 			if f.In == "ziti" && f.Had(version) {

@@ -121,8 +121,9 @@ func (s Suspects) List() []Suspect {
 	return list
 }
 
-// ParseWithout parses the value of --without, a list separated by commas: safeguards of the reference to switch
-// off, as in sync,order, or weaknesses of ziti-2.1.0 to fix, as in S11. The error names the unknown word.
+// ParseWithout parses the value of the flag --without, a comma-separated list. Each word is a safeguard of the
+// reference algorithm to switch off (a Cure, such as sync), or a suspected weakness of ziti-2.1.0 to fix (a
+// Suspect, such as S11).
 func ParseWithout(text string) (Cures, Suspects, error) {
 	var cures Cures
 	var suspects Suspects
@@ -144,7 +145,8 @@ func ParseWithout(text string) (Cures, Suspects, error) {
 	return cures, suspects, nil
 }
 
-// parseSuspect parses a word such as S11 or s11. It fails unless the model has a fix for that suspect.
+// parseSuspect parses the id of a suspected weakness, such as S11 or s11. It returns false unless the model has a
+// fix for that weakness.
 func parseSuspect(word string) (Suspect, bool) {
 	digits, ok := strings.CutPrefix(strings.ToUpper(word), "S")
 	n, err := strconv.ParseUint(digits, 10, 6)

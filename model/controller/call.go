@@ -16,17 +16,19 @@ type pendingCall struct {
 	failed  model.Code // how a first terminator has failed
 }
 
-// selectTerminator routes a client's dial to a terminator of the service, other than exclude, whose router is
-// connected (controller/network, selectPath). It tries the database and then the gossip store, and takes the first
-// match where OpenZiti takes the cheapest. If there is none, the dial fails.
-func (c *controller) selectTerminator(call pendingCall, exclude model.TermID) {
+// selectTerminator routes a client's dial to a terminator of the dialled service whose router is connected
+// (selectPath in OpenZiti). It searches the database, then the gossip store, and takes the first match, where
+// OpenZiti takes the cheapest. Without a match, the dial fails. excludedID is a terminator that has already failed
+// for this dial, or 0.
+func (c *controller) selectTerminator(call pendingCall, excludedID model.TermID) {
 	code := cmp.Or(call.failed, model.NotFound) // service has no terminators
+	// There is one channel per router, and conn is 0 if that router is not connected.
 	for i := range c.channels {
 		ch := &c.channels[i]
-		for at := c.db.byRouter[i].first; at != 0; at = c.db.rows[at].next {
-			r := &c.db.rows[at]
+		for slot := c.db.byRouter[i].first; slot != 0; slot = c.db.rows[slot].next {
+			r := &c.db.rows[slot]
 			switch {
-			case r.service != call.service || r.term == exclude:
+			case r.service != call.service || r.term == excludedID:
 			case ch.conn == 0:
 				code = model.NoChannel // service has no online terminators
 			default:
@@ -37,7 +39,7 @@ func (c *controller) selectTerminator(call pendingCall, exclude model.TermID) {
 	}
 	// A router of 0 matches all routers.
 	for _, e := range c.gossipOnlyTerminators(call.service, 0) {
-		if e.Term == exclude {
+		if e.Term == excludedID {
 			continue
 		}
 		if ch := c.channel(e.Owner); ch.conn != 0 {
@@ -46,7 +48,7 @@ func (c *controller) selectTerminator(call pendingCall, exclude model.TermID) {
 		}
 		code = model.NoChannel
 		if c.gossip.Present(e.Owner) {
-			break // it is chosen, and there is no channel for the route
+			break // this router is known by gossip, so it is chosen, but the dial fails without a connection to it
 		}
 	}
 	c.replyToOperator(call.op, model.Msg{Kind: model.OpDone, Code: code})
@@ -60,9 +62,9 @@ func (c *controller) sendRoute(call pendingCall, ch *channel, term model.TermID)
 	c.send(ch, model.Msg{Kind: model.Route, Req: call.req, Term: call.term})
 }
 
-// handleRouteReply completes a client's dial with the router's answer. If the router does not know the terminator,
-// the controller deletes it. After any failure it tries one other terminator (controller/network/routesender.go,
-// handleRouteSend).
+// handleRouteReply completes a client's dial when the router has answered whether it reached the terminator. If
+// the router does not know the terminator, the controller deletes the terminator. After a first failure of any
+// kind, the controller tries one other terminator (handleRouteSend in OpenZiti).
 func (c *controller) handleRouteReply(m *model.Msg) {
 	for i := range c.calls {
 		call := c.calls[i]
@@ -70,6 +72,7 @@ func (c *controller) handleRouteReply(m *model.Msg) {
 			continue
 		}
 		c.calls = append(c.calls[:i], c.calls[i+1:]...)
+		// deleteGossiped deletes from the gossip store. If it returns false, the raft log needs a delete.
 		if m.Code == model.NotFound && !c.deleteGossiped(call) {
 			c.dispatch(&model.Entry{Verb: model.DeleteTerms, Origin: model.ByValidation, Terms: []model.TermID{call.term},
 				Source: c.self}, requester{purpose: forNobody})

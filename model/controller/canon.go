@@ -5,9 +5,9 @@ import (
 	"gyre/sim"
 )
 
-// Canon implements sim.Node: it writes the controller's state fingerprint, by which the simulator detects that a
-// state recurs. It omits the age of things that are too old to matter, so a state that has only grown older counts
-// as the same.
+// Canon implements sim.Node. It writes the controller's state to a fingerprint, by which the simulator detects
+// that a state recurs. Ages that are too high to affect behaviour are omitted, so a state that has only grown
+// older counts as the same.
 func (c *controller) Canon(v *sim.Canon) {
 	v.Kind(uint64(c.release), "controller")
 	v.Flag("read-only", c.forcedReadOnly)
@@ -73,8 +73,8 @@ func (d *db) canon(v *sim.Canon, c *controller) {
 	d.drained.canon(v)
 }
 
-// canonOps writes the writes in progress, oldest first, and the queue of forwarded commands to the state
-// fingerprint.
+// canonOps writes the raft writes in progress, oldest first, and the queue of writes that followers have
+// forwarded, to the state fingerprint by which the simulator detects a recurring state.
 func (c *controller) canonOps(v *sim.Canon) {
 	for _, id := range c.findOps(func(*writeOp) bool { return true }) {
 		o := c.findOp(id)
@@ -99,8 +99,9 @@ func (c *controller) canonOps(v *sim.Canon) {
 	}
 }
 
-// canon writes the limiter to the state fingerprint. The counters matter only modulo 10, the interval at which the
-// window is adjusted. The recent results are packed into bits, and left out of traces.
+// canon writes the adaptive rate limiter to the state fingerprint by which the simulator detects a recurring
+// state. The counters matter only modulo 10, because the limit (window) is adjusted at every tenth result. The
+// ring buffer of recent results is packed into bits, and is left out when v renders a readable trace.
 func (l *limiter) canon(v *sim.Canon) {
 	v.Int("window", l.window)
 	v.Int("taken", l.inFlight)
@@ -145,8 +146,9 @@ func (c *controller) canonMesh(v *sim.Canon) {
 	}
 }
 
-// canonRouters writes each router's data model and, if it is connected, its control channel and subscription to
-// the state fingerprint.
+// canonRouters writes the controller's view of each router to the state fingerprint, by which the simulator
+// detects a recurring state: the history of the router's configuration (its data model) and, if the router is
+// connected, its connection, unsent messages and subscription.
 func (c *controller) canonRouters(v *sim.Canon) {
 	for i := range c.channels {
 		ch := &c.channels[i]
@@ -190,8 +192,9 @@ func (c *controller) canonDeadline(v *sim.Canon, label string, t sim.Time) {
 	v.When(label, t)
 }
 
-// canonValidator writes the validation loop to the state fingerprint: its queued events, the unvalidated rows of
-// each router, and the queued deletes.
+// canonValidator writes the state of the validation loop, which asks routers whether they still host their
+// terminators, to the simulator's state fingerprint: the queued events, each router's unconfirmed terminators, and
+// the queued deletes.
 func (c *controller) canonValidator(v *sim.Canon) {
 	loop := &c.validator
 	v.Flag("awake", loop.awake)

@@ -29,12 +29,12 @@ func (c *controller) isClient(node sim.NodeID) bool {
 	return int(node) < len(c.nodeIndex) && node > 0 && int(c.nodeIndex[node]) > len(c.channels)
 }
 
-// loadClientSessions reads the sessions of SDK hosts from disk after a start. With B47 the policy enforcer checks
-// them once, within a second after the start, finds no policy for any (ziti#4141) and deletes them. In the model
-// that happens before the first router connects.
+// loadClientSessions reads the sessions of applications that host with an SDK from disk after a start. With the
+// modelled bug B47 (ziti#4141), a check at startup finds no policy for any service session and deletes them all.
 func (c *controller) loadClientSessions(disk *sim.Disk[model.Msg]) {
 	for _, slot := range disk.Slots(fileClients) {
 		m, _ := disk.Get(fileClients, slot)
+		// Service is 0 for a login (API session), and set for a session of that service.
 		if m.Service != 0 && c.dropPreUpgradeSession(slot, m) {
 			continue
 		}
@@ -56,19 +56,19 @@ func (c *controller) upgradedToSignedSessions() bool {
 	return c.cfg.From != 0 && !c.cfg.FromSigned && c.cfg.SignsSessions()
 }
 
-// dropPreUpgradeSession marks a saved session as deleted if it dates from before v1.7.0, and reports whether it is
-// deleted. An upgrade deletes such sessions (controller/db/migrations.go), but programs still hold their tokens,
-// which are recorded as malformed because no controller can parse them.
-func (c *controller) dropPreUpgradeSession(slot uint64, m model.Msg) bool {
+// dropPreUpgradeSession reports whether a saved session was deleted by the upgrade to signed session tokens in
+// v1.7.0. At the first start after the upgrade, it marks the record as deleted on disk. Applications still hold
+// the token of such a session, and no controller can parse it, so the token is added to c.malformed.
+func (c *controller) dropPreUpgradeSession(slot uint64, record model.Msg) bool {
 	// A record without flags is neither signed nor deleted yet, so it dates from before the upgrade.
-	if c.upgradedToSignedSessions() && m.Flags == 0 {
-		m.Flags = sessionDeleted
-		c.out.Save(fileClients, slot, m)
+	if c.upgradedToSignedSessions() && record.Flags == 0 {
+		record.Flags = sessionDeleted
+		c.out.Save(fileClients, slot, record)
 	}
-	if m.Flags == sessionDeleted {
-		c.malformed = append(c.malformed, m.Token)
+	if record.Flags == sessionDeleted {
+		c.malformed = append(c.malformed, record.Token)
 	}
-	return m.Flags == sessionDeleted
+	return record.Flags == sessionDeleted
 }
 
 // storesSessionsOf reports whether this controller keeps the sessions of an SDK host in its local database.
@@ -108,22 +108,26 @@ func (c *controller) handleClientMessage(in *sim.Input[model.Msg]) {
 	c.out.Send(in.Conn, answer)
 }
 
-// answerClient fills in the answer to an SDK host's request. A login creates an API session. Every other request
-// needs a valid one. A session request also needs a bind policy: with the flag On it creates a service session,
-// and otherwise refreshes one. Its answer lists the routers that the host can use.
+// answerClient fills in the answer to a management API request of an application (host) that hosts a service with
+// an SDK.
+//
+// A login creates an API session, which every other request needs. A request for a service session also needs a
+// policy that lets the application host the service. The request creates the session if the flag On is set, and
+// otherwise refreshes it. Its answer lists the routers that the application can use.
 func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
-	stored := c.storesSessionsOf(host)
+	storedHere := c.storesSessionsOf(host)
 	if request.Code == model.AskLogin {
-		if stored && c.findClientSession(host, 0) < 0 {
+		if storedHere && c.findClientSession(host, 0) < 0 {
 			c.addClientSession(clientSession{host: host})
 		}
-		if c.cfg.Bugs.Has(model.B54) { // the service sessions belong to the previous API session
+		// With the modelled bug B54, a login discards the service sessions of the previous login.
+		if c.cfg.Bugs.Has(model.B54) {
 			c.clients = slices.DeleteFunc(c.clients, func(s clientSession) bool { return s.host == host && s.service != 0 })
 		}
 		return
 	}
 	// Index is the time from which the API session's timeout runs. Service 0 selects the API session.
-	if c.now.Sub(sim.Time(request.Index)) > model.APISessionTimeout || stored && c.findClientSession(host, 0) < 0 {
+	if c.now.Sub(sim.Time(request.Index)) > model.APISessionTimeout || storedHere && c.findClientSession(host, 0) < 0 {
 		answer.Code = model.Unauthorized
 		return
 	}
@@ -131,12 +135,12 @@ func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 		return
 	}
 	access := c.db.lookupPolicy(host, request.Service)
-	if access.n == 0 {
+	if access.n == 0 { // the policy permits no terminators
 		answer.Code = model.InvalidService
 		return
 	}
 	answer.Token = request.Token
-	if i := c.findClientSession(host, request.Service); stored {
+	if i := c.findClientSession(host, request.Service); storedHere {
 		switch {
 		// A create, and the session exists: reuse its token. Bug B54 returns the new, unstored token instead.
 		case request.Flags&model.On != 0 && i >= 0:
@@ -147,7 +151,7 @@ func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 			c.addClientSession(clientSession{host, request.Service, request.Token})
 		// A refresh of an unknown session fails before ziti-2.1.0, and always if the token cannot be parsed.
 		case !c.hasToken(request.Token) && (c.release < model.Ziti210 || slices.Contains(c.malformed, request.Token)):
-			answer.Code = model.NotFound // later the SDK asks for routers with the session, and nobody looks at that
+			answer.Code = model.NotFound // later releases list the routers without checking the session
 			return
 		}
 	}
@@ -159,8 +163,9 @@ func (c *controller) answerClient(host sim.NodeID, request, answer *model.Msg) {
 // bootTime is how long everything counts as connected at the start of a run, in which all processes boot at once.
 const bootTime = 10 * sim.Second
 
-// usableRouters returns the routers through which an SDK host can bind, as far as they are connected to this
-// controller. During bootTime, and with the fix MendList, disconnected routers are listed too.
+// usableRouters returns the routers that this controller offers to an application for hosting its service: those
+// of the application's configured routers (Via) that are connected. Disconnected routers are listed too at the
+// start of a run (bootTime), and with the optional fix MendList.
 func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
 	candidates, list := c.cfg.Hosted[slices.Index(c.cfg.SDKs, host)].Via, []sim.NodeID(nil)
 	// Bug B53: only the first ten routers are considered, even if they are offline.
@@ -176,7 +181,8 @@ func (c *controller) usableRouters(host sim.NodeID) []sim.NodeID {
 	return list
 }
 
-// endSessions deletes an SDK host's session for a service that it may no longer bind, and tells all routers.
+// endSessions deletes an application's session for a service that the application may no longer host, and tells
+// all routers that the session has ended.
 func (c *controller) endSessions(host sim.NodeID, service model.ServiceID) {
 	i := c.findClientSession(host, service)
 	if i < 0 {
@@ -191,8 +197,9 @@ func (c *controller) endSessions(host sim.NodeID, service model.ServiceID) {
 	}
 }
 
-// validateClientSessions tells a router which of the listed SDK sessions this controller does not know. Until
-// ziti#1936 that includes signed sessions.
+// validateClientSessions answers a router that asks whether the session tokens of its SDK applications are still
+// valid. Tokens that are not stored in this controller are reported as removed, even if another controller has
+// issued them (ziti#1936). If all are known, there is no answer.
 func (c *controller) validateClientSessions(m *model.Msg) {
 	list, ok := m.Body.(*model.TokenList)
 	sim.Assert(ok, "a validation of sessions without tokens")

@@ -154,9 +154,10 @@ func (c *controller) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbo
 	c.out = nil
 }
 
-// boot restores the controller from its disk and starts its components. life counts the starts of the process.
-func (c *controller) boot(life uint32, disk *sim.Disk[model.Msg]) {
-	c.life = life
+// boot restores the controller from its disk and starts its components. bootCount is how often the process has
+// been started.
+func (c *controller) boot(bootCount uint32, disk *sim.Disk[model.Msg]) {
+	c.life = bootCount
 	c.loadDB(disk)
 	c.commands = c.db.applied
 	c.sessions.load(disk)
@@ -164,7 +165,7 @@ func (c *controller) boot(life uint32, disk *sim.Disk[model.Msg]) {
 	c.bootModels()
 	c.bootValidator()
 	c.bootGossip()
-	c.log.Boot(c.now, disk, life, c.out)
+	c.log.Boot(c.now, disk, bootCount, c.out)
 	c.bootMesh() // the log has reported the members by now
 	c.booted = true
 }
@@ -242,7 +243,8 @@ func (c *controller) handleTimer(timer sim.TimerID) {
 	}
 }
 
-// runTask runs a deferred task that a worker of the given lane (a simulated goroutine pool) has picked up.
+// runTask runs a task that the controller has queued earlier with Outbox.Defer. A lane is a simulated goroutine
+// pool, and each lane has its own kind of task.
 func (c *controller) runTask(lane sim.LaneID, m model.Msg) {
 	switch lane {
 	case laneHandlers:
@@ -306,19 +308,18 @@ func (c *controller) handleQueueOverflow(lane sim.LaneID, m model.Msg) {
 	}
 }
 
-// drainCompletions advances the writes that were unblocked during the step: those with an outcome from the log,
-// those whose index was applied, and those that waited for the limiter or a worker. It runs at the end of the
-// step, because the log must not be called while it calls the controller.
+// drainCompletions advances the raft writes that were unblocked during the current simulation step, until none is
+// left. It runs at the end of the step, because the raft log must not be re-entered from its callbacks.
 func (c *controller) drainCompletions() {
 	for {
 		switch {
-		case len(c.outcomes) > 0:
+		case len(c.outcomes) > 0: // raft has reported the results of proposals
 			c.processOutcomes()
-		case len(c.waiters) > 0 && c.waiters[0].index <= c.db.applied:
+		case len(c.waiters) > 0 && c.waiters[0].index <= c.db.applied: // an awaited entry was applied
 			c.wakeIndexWaiters()
-		case c.canAdmitParked():
+		case c.canAdmitParked(): // a write that waits for the rate limiter can go on
 			c.admitParked()
-		case c.forwards.ready():
+		case c.forwards.ready(): // a worker is free for a write that a follower has forwarded
 			c.serveForward()
 		default:
 			return

@@ -7,18 +7,19 @@ import (
 	"gyre/sim"
 )
 
-// handleCreate handles a router's request to create a terminator, by choosing the handler of the modelled OpenZiti
-// release. m.Peer is the application that hosts the terminator with an SDK, or 0 if the router itself does. The
-// handlers only read the database, and leave the write to a later task, submitCreate. In between, the database may
-// change and later requests may overtake this one.
+// handleCreate dispatches a router's request to create a terminator to the handler of the simulated OpenZiti
+// release. m.Peer is the application that hosts the terminator with an SDK, or 0 if the router hosts it. The
+// handlers only read the database and leave the write to a later task, submitCreate, so other requests can
+// overtake this one.
 func (c *controller) handleCreate(m model.Msg) {
 	switch {
-	case c.db.ideal:
+	case c.db.ideal: // the baseline algorithm checks policies only when it applies the write
 		c.submitCreate(m)
 	case c.release == model.Reference:
 		c.createReference(m)
 	case m.Peer != 0 && c.wantsSession(&m) && c.cfg.SignsSessions():
-		c.refuse(&m, model.Unauthorized) // without ha.enabled the router leaves the token of the API session out
+		// An old router omits the token of the API session, which this newer controller requires.
+		c.refuse(&m, model.Unauthorized)
 	case m.Peer != 0 && !c.profile.answersRefusals:
 		c.createForSDK(m)
 	case c.wantsSession(&m):
@@ -52,15 +53,14 @@ func (c *controller) createSilently(m model.Msg) {
 	}
 }
 
-// checkPoliciesSilently reports whether the router may bind the service, and whether service and router may be
-// used together (verifyEdgeRouterAccess; IsAccessToEdgeRouterAllowed), as checked before v1.2. A refusal is only
-// logged, so the router waits for an answer and finally gives up (B08).
+// checkPoliciesSilently reports whether the policies permit the terminator that a router requests. As in OpenZiti
+// before v1.2, a refusal is only logged and never answered, so the router waits and finally gives up (bug B08).
 func (c *controller) checkPoliciesSilently(m *model.Msg) bool {
 	access := c.db.lookupPolicy(m.Router, m.Service)
 	switch {
-	case access.n == 0:
+	case access.n == 0: // the router may host no terminators of this service
 		c.traceRefusal(m, model.InvalidService)
-	case !access.allowed:
+	case !access.allowed: // the edge-router policies do not link the service to this router
 		c.traceRefusal(m, model.AccessDenied)
 	default:
 		return true
@@ -104,9 +104,10 @@ func (c *controller) createReportingFailures(m model.Msg) {
 	c.out.Defer(laneSubmit, m)
 }
 
-// createAtHead handles a request to create a terminator as the newest modelled OpenZiti does
-// (CreateTunnelTerminatorV2, and the handler for SDKs). It checks the session and the policies, and answers every
-// failure. It then answers from the existing database row, if answersFromRow allows that, or schedules the write.
+// createAtHead handles a request to create a terminator as the newest modelled OpenZiti ("head") does. It checks
+// the session and the policies, and refuses the request if either check fails. If the terminator is in the
+// database already, and this controller may rely on that (answersFromRow), it answers at once. Otherwise it
+// schedules the raft write.
 func (c *controller) createAtHead(m model.Msg) {
 	// Peer is set if an application hosts the terminator with an SDK. Only those requests have a session.
 	if m.Peer != 0 && !c.acceptsSession(&m) {
@@ -128,8 +129,8 @@ func (c *controller) createAtHead(m model.Msg) {
 		c.refuseByPolicy(&m, model.AccessDenied)
 		return
 	}
-	if r := c.db.find(m.Term); r != nil && c.answersFromRow(&m) {
-		if !r.matches(&m) {
+	if existing := c.db.find(m.Term); existing != nil && c.answersFromRow(&m) {
+		if !existing.matches(&m) {
 			c.refuse(&m, model.Mismatch)
 			return
 		}
@@ -139,13 +140,13 @@ func (c *controller) createAtHead(m model.Msg) {
 	c.out.Defer(laneSubmit, m)
 }
 
-// createForSDK models CreateTerminatorV2, the handler for terminators of SDK hosts, from v1.0.0 to v1.8.0-pre5
-// (create_terminator_v2.go). It checks the session and the policies, and answers every refusal. Any controller
-// that has the row answers from it, without a write.
+// createForSDK handles a request to create a terminator for an application that hosts with an SDK, as OpenZiti
+// v1.0.0 to v1.8.0-pre5 does (CreateTerminatorV2). It checks the session and the policies. If the terminator is in
+// this controller's database already, it answers at once. Otherwise it schedules the raft write.
 func (c *controller) createForSDK(m model.Msg) {
 	// Peer is the hosting application, and access.n the number of terminators that it may create.
 	access := c.db.lookupPolicy(m.Peer, m.Service)
-	r := c.db.find(m.Term)
+	existing := c.db.find(m.Term)
 	switch {
 	case !c.acceptsSession(&m):
 		c.refuse(&m, model.NotFound)
@@ -153,9 +154,9 @@ func (c *controller) createForSDK(m model.Msg) {
 		c.refuse(&m, model.InvalidService)
 	case !access.allowed:
 		c.refuse(&m, model.AccessDenied)
-	case r == nil:
+	case existing == nil:
 		c.out.Defer(laneSubmit, m)
-	case r.matches(&m):
+	case existing.matches(&m):
 		c.sendCreateReply(&m, model.OK)
 	default:
 		c.refuse(&m, model.Mismatch)
@@ -177,8 +178,9 @@ func (c *controller) answersFromRow(m *model.Msg) bool {
 	return (followersToo || c.log.IsLeader()) && !c.cfg.Bugs.Has(model.B13)
 }
 
-// submitCreate is the second half of the create handler in every release: it writes the terminator to the raft
-// log, or to the gossip store if the request is translated.
+// submitCreate writes a terminator that a router has requested to the raft log, after the request has passed its
+// checks. The router is answered when the write has an outcome. If the controller gossips on behalf of an older
+// router, the terminator goes to the gossip store instead.
 func (c *controller) submitCreate(m model.Msg) {
 	if c.translatesToGossip(&m) {
 		c.translateCreate(&m)
@@ -193,14 +195,14 @@ func (c *controller) submitCreate(m model.Msg) {
 	c.dispatch(e, requester{purpose: forCreate, msg: m})
 }
 
-// finishCreate answers a create request once its write has an outcome. After an error it reads the database again:
-// if there is a matching row, the create has succeeded, even if nothing was submitted. Otherwise the release and
-// the error decide between no answer, busy and failed.
+// finishCreate answers a router's request to create a terminator, once the raft write has ended with the given
+// code. A failed write still counts as a success if the database has a matching terminator. Any other failure is
+// answered with Busy, refused or only logged, depending on the error and the simulated OpenZiti release.
 func (c *controller) finishCreate(from requester, code model.Code) {
 	request := &from.msg
 	// Aux passes the milliseconds spent in the wait pool on to sendCreateReply.
 	request.Aux = uint64(from.waited / sim.Millisecond)
-	if c.db.ideal {
+	if c.db.ideal { // the baseline algorithm, which is not an OpenZiti release
 		c.sendCreateReply(request, idealReplyCode(code))
 		return
 	}
@@ -223,7 +225,7 @@ func (c *controller) finishCreate(from requester, code model.Code) {
 		c.traceRefusal(request, code)
 	case existing != nil:
 		c.refuse(request, model.Mismatch)
-	// Busy makes the router retry. With the fix for S09, so do errors from a change of leader.
+	// Busy makes the router retry. Optional fix number 9 extends that to errors from a change of leader.
 	case c.isRetryable(code), c.cfg.Cured.Has(9) && isTransient(code):
 		c.traceRefusal(request, code)
 		c.sendCreateReply(request, model.Busy)
@@ -276,8 +278,9 @@ func retryHint(why model.Code) model.Flags {
 	}
 }
 
-// sendCreateReply answers a create request. It adds the time waited in the wait pool, a retry hint for SDKs, and
-// the session for routers of v1.0.0, where these apply.
+// sendCreateReply answers a router's request to create a terminator. Where they apply, it adds how long the write
+// has waited for the rate limiter, a retry hint for the application's SDK, and the session that old routers
+// expect.
 func (c *controller) sendCreateReply(m *model.Msg, code model.Code, hints ...model.Flags) {
 	answer := model.Msg{Kind: model.CreateReply, Req: m.Req, Term: m.Term, Code: code}
 	if c.limiter.pool.enabled {

@@ -106,8 +106,9 @@ func (d *db) insert(newRow row) {
 	d.counts[newRow.service]++
 }
 
-// remove deletes the row of a terminator and appends a copy to justDeleted. It returns false if there is no such
-// row.
+// remove deletes a terminator from the database: it unlinks the row from its router's list and frees the slot. A
+// copy goes to justDeleted, so that the deletion can be saved to disk. It returns false if the terminator does not
+// exist.
 func (d *db) remove(term model.TermID) bool {
 	slot := d.rowByTerm[term]
 	if slot == 0 {
@@ -143,14 +144,16 @@ func (d *db) ensureService(s model.ServiceID) {
 	}
 }
 
-// apply is the state machine: it applies a committed entry to the database and returns the entry's own result. A
-// create fails if the id exists. A batch delete ignores unknown ids. A single delete fails if the id is unknown.
+// apply is the raft state machine: it applies a committed entry to the database of terminators and policies, and
+// returns the entry's result. A create fails if the id exists. A batch delete ignores unknown ids, while a single
+// delete fails for an unknown id.
 func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	if index <= d.applied {
 		sim.Fail("entry %d applied after %d", index, d.applied)
 	}
 	d.applied = index
 	d.justDeleted = d.justDeleted[:0]
+	// In the baseline algorithm "ideal", writes must agree with the policies, and a repeated create succeeds.
 	if d.ideal && !d.consistentWithPolicies(e) {
 		return model.AccessDenied
 	}
@@ -226,7 +229,7 @@ func (s *stamp) advance(index uint64) { s.index, s.side = index, s.side^1 }
 // components that the entry concerns: the gossip store, the validation loop, and the routers' data models.
 func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if index <= c.db.applied {
-		return // applied in an earlier life
+		return // applied before the last restart
 	}
 	// Raft's own entries carry no command, and only advance the index.
 	if e == nil {
@@ -248,7 +251,7 @@ func (c *controller) Apply(index, term uint64, e *model.Entry) {
 	if c.gossip != nil && (e.Verb >= model.Bind && e.Verb <= model.Deny || e.Verb == model.Drain) {
 		c.gossip.Review(e.Service)
 	}
-	if c.db.ideal {
+	if c.db.ideal { // the baseline algorithm, which is not an OpenZiti release
 		c.afterIdealApply(index, e)
 		return
 	}

@@ -26,8 +26,9 @@ func (c *controller) isCurrentDeadline(d deadline) bool {
 	return o != nil && o.deadline == d.at && o.stage != stageLog
 }
 
-// timeOutOps fails the pending raft writes whose deadline has passed. The error depends on what each was waiting
-// for: the local apply of its log index, room in the rate limiter (parked), or the leader.
+// timeOutOps fails the pending raft writes whose deadline has passed. The error depends on what the write was
+// waiting for: that this controller applies its entry (stageIndex), room in the rate limiter (stageParked), or the
+// leader.
 func (c *controller) timeOutOps() {
 	for len(c.deadlines) > 0 && c.deadlines[0].at <= c.now {
 		d := c.deadlines.Pop()

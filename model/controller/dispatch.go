@@ -143,19 +143,18 @@ func (c *controller) findOps(match func(o *writeOp) bool) []uint64 {
 	return ids
 }
 
-// dispatch models Dispatch, the only way to write to the log (controller/raft/raft.go, HEAD). A leader proposes
-// the entry, and a follower forwards it. The requester gets the outcome: OK when this controller has applied the
-// entry, NotFound or Duplicate if the entry itself failed, or another error. After LeadershipLost,
-// WaitIndexTimeout, Other and RateLimited the entry may still be applied.
-func (c *controller) dispatch(entry *model.Entry, from requester) {
-	op := c.newOp(entry, from)
+// dispatch starts a write to the raft log (Dispatch in OpenZiti). A leader proposes the entry, and a follower
+// forwards it to the leader. The requester later gets the outcome, which is OK once this controller has applied
+// the entry. After LeadershipLost, WaitIndexTimeout, Other and RateLimited, the entry may still be applied.
+func (c *controller) dispatch(entry *model.Entry, replyTo requester) {
+	op := c.newOp(entry, replyTo)
 	leader := c.log.Leader()
 	switch {
 	case c.readOnly():
 		c.complete(op, model.ReadOnly, 0)
 	case c.log.IsLeader():
 		c.propose(op)
-	case leader == 0 || leader == c.self:
+	case leader == 0 || leader == c.self: // no usable leader is known
 		c.refuseOrPark(op, model.Leaderless)
 	default:
 		c.forwardToLeader(op, leader)
@@ -294,8 +293,9 @@ func (c *controller) processOutcomes() {
 	c.outcomes = c.outcomes[:0]
 }
 
-// complete ends an operation and reports its outcome to the requester. The operation must have released its slot
-// of the limiter, and must not be used afterwards.
+// complete ends a raft write, frees its place in c.ops, and passes the result to the handler for whoever requested
+// the write. index is the log index of the entry, or 0 if it has none. The write must have released its slot of
+// the rate limiter, and op must not be used afterwards.
 func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	if op.holdsSlot {
 		sim.Fail("operation %d ends with its slot taken", op.id)
@@ -306,7 +306,7 @@ func (c *controller) complete(op *writeOp, code model.Code, index uint64) {
 	from := op.requester
 	c.opsFree = append(c.opsFree, uint32(op.id%opSlots))
 	*op = writeOp{}
-	// The purposes up to forRemove are a router's create and remove.
+	// Gyre's reference algorithm has its own answer to a router's request (forCreate and forRemove).
 	if c.release == model.Reference && from.purpose <= forRemove {
 		c.finishReferenceWrite(from, code, index)
 		return

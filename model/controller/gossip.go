@@ -73,9 +73,9 @@ func (g *gossipHost) Policy(e *gossip.Entry) (known, allowed bool) {
 	return has(host) || slices.ContainsFunc(c.cfg.Identities(), has), p.n > 0 && p.allowed
 }
 
-// interceptGossip handles a router's message if it is meant for the gossip store, and reports whether it was. The
-// hello carries the router's epoch. In OpenZiti it is part of the handshake, so gossip begins only with the answer
-// to it.
+// interceptGossip handles a router's message if it concerns the gossip protocol, and reports whether it did.
+// Gossip with a router begins with the router's hello, which says whether the router can gossip and identifies its
+// process by an epoch.
 func (c *controller) interceptGossip(ch *channel, m model.Msg) bool {
 	switch {
 	case m.Kind == model.PeerHello:

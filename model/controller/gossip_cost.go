@@ -9,8 +9,9 @@ import (
 
 // This file has what a controller of ziti-gossip does when an operator changes a precedence (the setting "cost").
 
-// drainTerminators runs the operator's command to give the terminators of a service on a router the precedence
-// "failed". Depending on the design, it asks the owning router to do so, or records it in the raft log.
+// drainTerminators runs an operator's command to drain the gossiped terminators of a service on a router, so that
+// clients choose them last. Depending on the setting Design.Precedence, the controller either asks the router to
+// gossip the change (CostOwner), or writes the change to the raft log.
 func (c *controller) drainTerminators(id sim.OpID, e *model.Entry) {
 	code := model.NotFound
 	switch list := c.gossipOnlyTerminators(e.Service, e.Router); {

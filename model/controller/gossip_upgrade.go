@@ -15,8 +15,9 @@ func (c *controller) validatesRows(ch *channel) bool {
 	return ch.release != model.ZitiGossip || c.params.Design.OldRows == model.OldRowsOwner
 }
 
-// deleteMigratedRows makes the leader delete the database rows of all routers that gossip, even of those that are
-// not connected to it. It runs periodically, and only in the design OldRowsMigration.
+// deleteMigratedRows cleans up after a migration from raft to gossip: the leader deletes from the raft database
+// all terminators of the routers that now publish theirs by gossip. It is called periodically, and acts only with
+// the setting OldRowsMigration.
 func (c *controller) deleteMigratedRows() {
 	if c.params.Design.OldRows != model.OldRowsMigration || !c.leads || c.readOnly() || len(c.db.rowByTerm) == 0 {
 		return

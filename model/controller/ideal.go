@@ -44,8 +44,9 @@ func (d *db) desiredCount(p *policy) uint16 {
 	return p.n
 }
 
-// afterIdealApply runs in the algorithm "ideal" after an entry was applied successfully. It streams changes of
-// policies to the routers, and schedules an audit.
+// afterIdealApply runs after a log entry was applied in "ideal", a baseline algorithm in which the leader itself
+// keeps terminators in line with policies. It sends changes of policies to the routers, and schedules the leader's
+// next comparison (audit).
 func (c *controller) afterIdealApply(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.Allow, model.Deny:
@@ -67,14 +68,15 @@ func (c *controller) scheduleAudit() {
 	}
 }
 
-// reconcileRows is the leader's audit in the algorithm "ideal". It submits creates for missing rows and deletes
-// for surplus ones, one batch at a time, and reschedules itself until rows and policies agree.
+// reconcileRows makes the terminators in the database match the policies. It belongs to "ideal", a baseline
+// algorithm in which the leader itself creates missing terminators and deletes surplus ones. It submits one batch
+// of writes, and schedules itself again until nothing differs.
 func (c *controller) reconcileRows() {
 	c.audit.armed = false
 	if !c.log.IsLeader() {
 		return
 	}
-	if c.audit.open > 0 {
+	if c.audit.open > 0 { // writes of the previous batch are still in progress
 		c.scheduleAudit()
 		return
 	}
@@ -90,8 +92,8 @@ func (c *controller) reconcileRows() {
 	}
 }
 
-// diffAgainstPolicies returns at most limit entries that bring the rows in line with the policies: deletes for
-// rows that no policy wants, and creates for those that are missing.
+// diffAgainstPolicies returns raft entries, at most limit, that make the terminators in the database match the
+// policies: a delete for each terminator that no policy calls for, and a create for each one that is missing.
 func (d *db) diffAgainstPolicies(routers []sim.NodeID, limit int) []model.Entry {
 	var entries []model.Entry
 	for i, router := range routers {

@@ -67,6 +67,7 @@ func TimerWord(timer sim.TimerID) string {
 	case timerRestart:
 		return "restart"
 	}
+	// The gossip store and the raft log each own a range of timer ids.
 	if timer >= timerGossip {
 		return "gossip"
 	}

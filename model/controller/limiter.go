@@ -51,8 +51,9 @@ func (l *limiter) record(good bool) {
 	l.next = (l.next + 1) % len(l.sample)
 }
 
-// release frees a slot, and reports whether the window has changed. Every tenth success grows the window if more
-// than 90% of recent results were good. Every tenth backoff shrinks it if fewer than 90% were.
+// release frees a slot of the adaptive rate limiter, and reports whether the window (the number of writes allowed
+// at once) has changed. Every tenth success grows the window if more than 90% of recent writes were successes.
+// Every tenth backoff (a write that was too slow) shrinks it if fewer than 90% were.
 func (l *limiter) release(result slotResult) bool {
 	l.inFlight--
 	was := l.window
@@ -86,8 +87,8 @@ func (c *controller) Load(report func(what string, n int64)) {
 	report("read-only", readOnly)
 }
 
-// acquireSlot takes a slot of the limiter, and makes sure that the sweep of expired slots is scheduled. It returns
-// false if the window is full.
+// acquireSlot reserves room for one raft write in the rate limiter. It returns false if the limit (window) is
+// reached. It also arms the timer that frees slots which are held too long.
 func (c *controller) acquireSlot() bool {
 	l := &c.limiter
 	if l.inFlight >= l.window {

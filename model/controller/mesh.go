@@ -269,7 +269,8 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 	for i := range c.channels {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
-		if c.cfg.Cured.Has(5) && ch.conn != 0 { // the fix for S05: a new leader validates all rows
+		// With optional fix number 5, a new leader asks each connected router to confirm its terminators.
+		if c.cfg.Cured.Has(5) && ch.conn != 0 {
 			c.out.Defer(laneHandlers, model.Msg{Kind: model.Task, Router: ch.router, Index: uint64(ch.conn)})
 		}
 	}

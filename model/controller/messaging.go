@@ -76,7 +76,7 @@ func (c *controller) bootValidator() {
 		c.validator.toValidate[i] = validationList{position: map[model.TermID]int32{}}
 	}
 	if c.release == model.Reference {
-		return // the reference has no validation
+		return // in Gyre's reference algorithm, routers check their terminators themselves
 	}
 	phase := c.cfg.Seed.Stream("validate/" + c.cfg.Names.Name(sim.Nodes, uint64(c.self)))
 	c.out.Arm(timerValidate, sim.Duration(phase.At(uint64(c.life))%uint64(c.params.ValidateTick)))
@@ -100,6 +100,7 @@ func (c *controller) wakeValidator() {
 // has connected.
 func (c *controller) queueRowsForValidation(m model.Msg) {
 	stored := c.db.router(m.Router)
+	// Gyre's own algorithms, ideal and reference, do not use the validation loop.
 	if stored.count == 0 || c.db.ideal || c.release == model.Reference {
 		return
 	}
@@ -136,13 +137,13 @@ func (c *controller) runValidator() {
 	}
 }
 
-// validateRouter asks a router whether it still hosts its unconfirmed terminators, once they are old enough
-// (Params.ValidateAge). It returns when to look at the router again, which is normally when the oldest one reaches
-// that age.
+// validateRouter asks a router whether it still hosts its unconfirmed terminators that are older than
+// Params.ValidateAge. It returns when the router should be examined again, which is normally when the oldest
+// unconfirmed terminator reaches that age.
 func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Time {
 	// position has an item for each unconfirmed terminator, and checking means that a request awaits its answer.
 	if len(pending.position) > 0 || pending.checking {
-		if c.profile.queuesDeletes {
+		if c.profile.queuesDeletes { // true in newer OpenZiti releases
 			c.validateAtHead(ch, pending)
 		} else {
 			c.validateOld(ch, pending)
@@ -160,8 +161,8 @@ func (c *controller) validateRouter(ch *channel, pending *validationList) sim.Ti
 
 func (c *controller) leaderless() bool { return !c.log.IsLeader() && c.log.Leader() == 0 }
 
-// handleValidatorEvent applies one event to the state of the validation loop, and marks the router that it
-// concerns as due.
+// handleValidatorEvent applies one event to the validation loop, which tracks the terminators that routers have
+// yet to confirm. It also marks the event's router, if any, to be examined in this iteration.
 func (c *controller) handleValidatorEvent(ev *validatorEvent) {
 	var pending *validationList
 	if ev.router != 0 {
@@ -184,7 +185,7 @@ func (c *controller) handleValidatorEvent(ev *validatorEvent) {
 		} else {
 			c.handleOldValidationReply(pending, body, ev.done)
 		}
-	case eventAllValid:
+	case eventAllValid: // a follower of v1.1.8 assumes, without asking, that the router hosts them all
 		pending.reset()
 	case eventDeleted:
 		c.dequeueDeleted(ev.body.(*model.TermList))
@@ -228,8 +229,8 @@ func (r *validationList) reset() {
 	*r = validationList{list: r.list[:0], position: r.position}
 }
 
-// compact removes the gaps that dropped rows have left in the list, and recomputes the positions that refer into
-// it.
+// compact removes the gaps (items with the id 0) that removed terminators have left in the list. It updates the
+// index by id (position), and notes whether the remaining items are out of creation order (unsorted).
 func (r *validationList) compact() {
 	kept, keptFiltered := 0, 0
 	r.head, r.unsorted = 0, false
@@ -300,7 +301,7 @@ func (c *controller) queueValidationJob(ch *channel, r *validationList, body *mo
 // runPoolJob runs a job of the validation loop's worker pool: it deletes a batch of terminators, or sends a
 // validation request.
 func (c *controller) runPoolJob(job model.Msg) {
-	if job.Kind == model.Task {
+	if job.Kind == model.Task { // a batch of deletes
 		list, ok := job.Body.(*model.TermList)
 		sim.Assert(ok, "a batch of deletes without ids")
 		c.deleteBatch(list)

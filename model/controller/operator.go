@@ -15,7 +15,7 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 	case model.OpCall:
 		c.selectTerminator(pendingCall{op: id, service: m.Service}, 0)
 		return
-	case model.OpLookup:
+	case model.OpLookup: // N in the reply counts the service's terminators, in the database and the gossip store
 		done := model.Msg{Kind: model.OpDone, Code: model.OK, Service: m.Service, Index: c.db.applied}
 		if int(m.Service) < len(c.db.counts) {
 			done.N = uint16(c.db.counts[m.Service])
@@ -46,8 +46,9 @@ func (c *controller) handleOperatorCommand(id sim.OpID, m model.Msg) {
 	c.replyToOperator(id, model.Msg{Kind: model.OpDone, Code: code})
 }
 
-// submitOperatorWrite submits a write of the management API. A delete without ids stands for all terminators of
-// the given service or router, or of both, that this controller knows, in the database and in the gossip store.
+// submitOperatorWrite submits an operator's change (a management API call) to the raft log. A delete without ids
+// means all terminators of the entry's service and router. Matching terminators in the gossip store are deleted as
+// well.
 func (c *controller) submitOperatorWrite(id sim.OpID, m model.Msg) {
 	original, ok := m.Body.(*model.Entry)
 	sim.Assert(ok, "an operator's write without an entry")

@@ -90,9 +90,10 @@ func (d *db) modelIndex(router sim.NodeID) uint64 {
 	return index
 }
 
-// desiredServices returns the services that a router may host. If stamp is not 0, it becomes the Index of every service
-// (full states before ziti-1.4.0). Otherwise the Index is the version.
-func (d *db) desiredServices(router sim.NodeID, stamp uint64) *model.DesiredList {
+// desiredServices returns the services that a router may host, each with its number of terminators and its
+// version. An item's Index normally equals its Version. A nonzero indexOverride replaces it, which models old
+// controllers that send every service with the newest log index.
+func (d *db) desiredServices(router sim.NodeID, indexOverride uint64) *model.DesiredList {
 	stored := d.router(router)
 	list := &model.DesiredList{Wanted: make([]model.Wanted, 0, len(stored.policies))}
 	for i := range stored.policies {
@@ -103,8 +104,8 @@ func (d *db) desiredServices(router sim.NodeID, stamp uint64) *model.DesiredList
 		}
 		wanted := model.Wanted{Service: p.service, N: count, Version: d.version(p)}
 		wanted.Index = wanted.Version
-		if stamp != 0 {
-			wanted.Index = stamp
+		if indexOverride != 0 {
+			wanted.Index = indexOverride
 		}
 		list.Wanted = append(list.Wanted, wanted)
 	}

@@ -39,8 +39,8 @@ const (
 	withLead                   // the same, and the leader says that it leads (ziti#3318, controller/settings.go)
 )
 
-// profileOf returns how the controllers of a release behave. A release without a case of its own behaves like the
-// release before it.
+// profileOf returns the feature flags that make the simulated controller behave like a release of OpenZiti. Each
+// case covers a range of releases: Ziti118 is v1.1.8, and so on. The flags are explained in the type profile.
 func profileOf(r model.Release) profile {
 	switch {
 	case r < model.Ziti118:

@@ -55,8 +55,9 @@ func (c *controller) unsubscribe(ch *channel) {
 	c.models[c.nodeIndex[ch.router]-1].sub = subscription{}
 }
 
-// publishModelChange sends an applied change of policies, services or identities to the routers that it concerns.
-// If the change is about an SDK host, it ends revoked sessions and updates the routers' access lists instead.
+// publishModelChange tells routers about an applied log entry that changes a hosting policy, a service or an
+// identity. If the policy is that of an SDK application and not of a router, it ends the application's revoked
+// session and sends the routers a new list of permitted applications.
 func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 	switch e.Verb {
 	case model.Bind, model.Unbind:
@@ -90,8 +91,9 @@ func (c *controller) desiredService(p *policy) model.Wanted {
 	return w
 }
 
-// streamChange appends a change to the bounded history of a router's data model, and sends it: in v1.1.8 if the
-// router is connected, later only if it holds a lease. Routers of v1.0.0 poll instead.
+// streamChange records a change of a router's data model (the services that it may host) in a bounded history.
+// Whether it also sends the change depends on the release: in v1.0.0 routers poll, in v1.1.8 every connected
+// router gets it, and later only routers with a valid subscription do.
 func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	ch := c.channel(router)
 	history := &c.models[c.nodeIndex[router]-1]
@@ -102,7 +104,7 @@ func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	}
 	history.changes = append(history.changes, change)
 	switch lease := &history.sub; {
-	case c.profile.needsSession: // routers ask for their services
+	case c.profile.needsSession: // v1.0.0: nothing is sent
 	case c.profile.pushesModel:
 		change.wanted.Index = change.index
 		c.sendChange(ch, 0, &change)
@@ -112,13 +114,13 @@ func (c *controller) streamChange(router sim.NodeID, change modelChange) {
 	}
 }
 
-// sendChange sends one change of the data model to a router, under the given subscription id. It does nothing if
-// the router is not connected.
-func (c *controller) sendChange(ch *channel, id uint64, change *modelChange) {
+// sendChange sends a router one change of its data model (its identity, and the services that it may host). It
+// does nothing if the router is not connected.
+func (c *controller) sendChange(ch *channel, subscriptionID uint64, change *modelChange) {
 	if ch.conn == 0 {
 		return
 	}
-	m := model.Msg{Kind: model.ChangeSet, Req: id, Index: change.index}
+	m := model.Msg{Kind: model.ChangeSet, Req: subscriptionID, Index: change.index}
 	// Aux carries the index of the previous change, so that the router can detect a gap.
 	if c.profile.namesPrevious || c.profile.pushesModel { // if the model is pushed, routers ignore it
 		m.Aux = change.previous
@@ -139,9 +141,9 @@ func (c *controller) sendChange(ch *channel, id uint64, change *modelChange) {
 }
 
 // sendFullState sends a router its whole data model: the version of its identity (in Aux) and the services that it
-// may host (in Body). In v1.1.8, and with bug B05, each item has the newest applied log index as its version, so
-// the router believes that everything has changed (ziti#2288). Otherwise each has the index of its own last
-// change.
+// may host (in Body). Normally each item has the log index of its own last change. In v1.1.8 (pushesModel), and
+// with the modelled bug B05, all items have the newest log index, so the router wrongly believes that everything
+// has changed (ziti#2288).
 func (c *controller) sendFullState(ch *channel) {
 	history := &c.models[c.nodeIndex[ch.router]-1]
 	state := model.Msg{Kind: model.DataState, Flags: model.Full, Req: history.sub.id, Index: history.index}
@@ -200,10 +202,12 @@ func (c *controller) handleSubscribe(m model.Msg) {
 	}
 }
 
-// syncPushedModel brings a router up to date that has connected (v1.1.8: controller/sync_strats/sync_instant.go). Only
-// a router without a data model gets it in full. Any other gets the changes after its index, without the newest one
-// (ReplayFrom in common/event_cache.go). If its index is not that of a change which this controller remembers, it gets
-// nothing.
+// syncPushedModel sends a newly connected router the changes to its data model (the services that it may host), as
+// OpenZiti v1.1.8 does. routerIndex is the log index of the last change that the router has, or 0 if it needs the
+// full model.
+//
+// Two flaws of that release are modelled on purpose (ReplayFrom in common/event_cache.go). The controller's newest
+// change is never replayed, and a router whose index is not in the history gets nothing.
 func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerIndex uint64) {
 	if routerIndex == 0 {
 		c.sendFullState(ch)
@@ -213,8 +217,8 @@ func (c *controller) syncPushedModel(ch *channel, history *routerModel, routerIn
 	for i := range c.models {
 		newest = max(newest, c.models[i].index)
 	}
-	routerPosition := slices.IndexFunc(history.changes, func(n modelChange) bool { return n.index == routerIndex })
-	for i := routerPosition + 1; routerPosition >= 0 && i < len(history.changes); i++ {
+	lastKnown := slices.IndexFunc(history.changes, func(n modelChange) bool { return n.index == routerIndex })
+	for i := lastKnown + 1; lastKnown >= 0 && i < len(history.changes); i++ {
 		if n := history.changes[i]; n.index < newest {
 			n.wanted.Index = n.index
 			c.sendChange(ch, 0, &n)
@@ -237,7 +241,7 @@ func (c *controller) listServices(m model.Msg) {
 // (common/router_data_model.go, HEAD).
 func (c *controller) accessChanged(host sim.NodeID) {
 	i := slices.Index(c.cfg.SDKs, host)
-	// answersRefusals identifies the releases from v2.0.0-pre1 on. Only their routers check such access.
+	// Routers check these policies only from v2.0.0-pre1 on, the releases that have the flag answersRefusals.
 	if i < 0 || !c.profile.answersRefusals {
 		return
 	}
@@ -251,11 +255,11 @@ func (c *controller) accessChanged(host sim.NodeID) {
 	}
 }
 
-// sendSDKAccess sends a router the list of its SDK hosts that may bind their service. It sends nothing to a router
-// that no SDK host uses.
+// sendSDKAccess tells a router which of the SDK applications that use it are permitted to host their service. It
+// sends nothing to a router that no application uses.
 func (c *controller) sendSDKAccess(ch *channel) {
 	if !c.profile.answersRefusals {
-		return // until v2.0.0-pre1 the data model has no say over SDK hosts
+		return // this flag marks the releases from v2.0.0-pre1 on; older routers do not check such access
 	}
 	list := &model.NodeList{}
 	used := false

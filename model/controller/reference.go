@@ -40,9 +40,9 @@ func (d *db) advanceFence(term model.TermID, gen, index uint64) bool {
 	return true
 }
 
-// upsert applies a create that has a generation (a fencing token). done is false if the caller still has to insert
-// the row. A create that is older than the fence changes nothing. An identical row only gets the new generation,
-// and a different one with the same id is replaced.
+// upsert applies the create of a terminator that has a generation (a fencing token). A create is rejected as Stale
+// if a newer generation was applied for that id. An identical existing terminator is kept. A different one with
+// the same id is removed. done is false if the caller still has to insert the terminator.
 func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 	if !d.advanceFence(e.Term, e.Gen, index) {
 		return true, model.Stale
@@ -73,9 +73,9 @@ func (d *db) removeFenced(index uint64, e *model.Entry) model.Code {
 	return code
 }
 
-// saveFences writes the fences that the log entry at index has changed to disk. A fence is the newest generation
-// seen for a terminator id, by which late, older requests are rejected. After a crash before the commit these
-// records are ignored, and the entry is applied again with the same result.
+// saveFences saves the fences that the log entry at index has changed. A fence is the newest generation seen for a
+// terminator id, and rejects older requests that arrive late. Each record includes index, so that a restart can
+// ignore it if the entry was not committed to disk.
 func (c *controller) saveFences(index uint64, e *model.Entry) {
 	save := func(term model.TermID) {
 		if f, ok := c.db.fences[term]; ok && f.index == index {
@@ -123,7 +123,8 @@ func (f fences) list() []fenced {
 	return all
 }
 
-// canon writes the fences to the state fingerprint. Each generation is relative to the newest of its router, so
+// canon writes the newest generation (fencing token) of each terminator id to the simulator's state fingerprint.
+// The sorted list groups the ids by router. Each generation is written relative to the highest in its group, so
 // that growing generations alone do not make a new state.
 func (f fences) canon(v *sim.Canon) {
 	list := f.list()
@@ -146,9 +147,9 @@ func (c *controller) waitsToCatchUp() bool {
 	return c.db.ideal || c.release == model.Reference && !c.cfg.Without.Has(model.Sync)
 }
 
-// createReference is the create handler of the reference algorithm. It checks access in its own database, even if
-// that is stale, because the router retries a refused request. Everything else is decided when the entry is
-// applied.
+// createReference handles a request to create a terminator in "reference", Gyre's own corrected algorithm. It
+// checks the policies and schedules the raft write. A refusal based on a stale database is harmless, because the
+// router retries.
 func (c *controller) createReference(m model.Msg) {
 	// access.n is the number of terminators that the router may create for the service.
 	access := c.db.lookupPolicy(m.Router, m.Service)
@@ -162,8 +163,9 @@ func (c *controller) createReference(m model.Msg) {
 	}
 }
 
-// removeReference is the remove handler of the reference algorithm. It submits a delete with the request's
-// generations, leaving out ids that belong to another router as far as this controller knows.
+// removeReference handles a request to remove terminators in "reference", Gyre's own corrected algorithm. It skips
+// ids that belong to another router, and submits one delete for the rest. Each id keeps its generation (Gens), a
+// fencing token that stops a late delete from removing a newer terminator.
 func (c *controller) removeReference(m model.Msg) {
 	list, ok := m.Body.(*model.TermList)
 	sim.Assert(ok, "a remove request of the reference without a list")
@@ -184,9 +186,9 @@ func (c *controller) removeReference(m model.Msg) {
 	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
-// finishReferenceWrite answers a create or remove of the reference algorithm with the result of its entry and the
-// log index. It answers Busy if the result is unknown, or if this controller has not applied the entry yet. The
-// router then retries, which is safe because requests are idempotent.
+// finishReferenceWrite answers a router's create or remove request in "reference", Gyre's own corrected algorithm,
+// once the raft write has ended. A successful answer has the entry's log index in Aux. After an unknown result,
+// the answer is Busy and the router retries, which is safe because requests are idempotent.
 func (c *controller) finishReferenceWrite(from requester, code model.Code, index uint64) {
 	request := &from.msg
 	answer := model.Msg{Kind: model.CreateReply, Req: request.Req, Term: request.Term, Code: code, Aux: index}
@@ -207,8 +209,9 @@ func (c *controller) finishReferenceWrite(from requester, code model.Code, index
 	c.reply(request, answer)
 }
 
-// answerAudit answers a router's audit (anti-entropy in the reference algorithm) with the applied index and the
-// router's rows. It omits the rows if their checksum equals the one in the request.
+// answerAudit answers a router's periodic check (audit) that its terminators match the database. The request has a
+// checksum of the router's terminators. If the database gives another checksum, the answer lists them all, so that
+// the router can repair the difference.
 func (c *controller) answerAudit(request model.Msg) {
 	// In the answer, Aux is the index of the router's data model. In the request it is the router's checksum.
 	answer := model.Msg{Kind: model.AuditReply, Code: model.OK, Req: request.Req, Index: c.db.applied,

@@ -6,10 +6,11 @@ import (
 	"gyre/model"
 )
 
-// handleRemove handles a router's request to remove terminators, by the variant for the release or algorithm.
+// handleRemove dispatches a router's request to remove terminators to the handler of the simulated OpenZiti
+// release or algorithm.
 func (c *controller) handleRemove(m model.Msg) {
 	switch {
-	case c.removePanics(&m):
+	case c.removePanics(&m): // a modelled bug crashes the process
 		c.out.Exit(c.params.RestartDown)
 	case c.db.ideal:
 		c.submitRemove(m)
@@ -53,9 +54,9 @@ func (c *controller) removePresent(m model.Msg) {
 	c.submitDeletes(m, terms)
 }
 
-// removeAtHead handles a router's request to remove terminators as the newest modelled OpenZiti does
-// (RemoveTerminators). It drops ids that belong to another router, as far as this controller knows. It keeps
-// unknown ids: their create may be in the log, and then the delete comes after it.
+// removeAtHead handles a router's request to remove terminators as the newest modelled OpenZiti ("head") does. It
+// skips ids that belong to another router. It normally submits a delete even for an unknown id, because the create
+// may be in the raft log but not yet applied.
 func (c *controller) removeAtHead(m model.Msg) {
 	list := model.TermList{Terms: []model.TermID{m.Term}}
 	if several, ok := m.Body.(*model.TermList); ok {
@@ -68,7 +69,7 @@ func (c *controller) removeAtHead(m model.Msg) {
 		// without the row then skips the delete. With bug B24 it skips the delete of every unknown id.
 		createConfirmed := m.Flags&model.On != 0 || c.profile.skipsGone && i < len(list.Made) && list.Made[i]
 		if existing == nil && c.log.IsLeader() && (c.cfg.Bugs.Has(model.B24) || createConfirmed) {
-			continue // B24; or the router knows that there was a row (ziti#4156)
+			continue // assumed to be deleted already (ziti#4156)
 		}
 		// Bug B41: the owner of the terminator is not checked.
 		if id != 0 && (existing == nil || existing.router == m.Router || c.cfg.Bugs.Has(model.B41)) {
@@ -91,31 +92,32 @@ func (c *controller) submitDeletes(m model.Msg, terms []model.TermID) {
 	c.dispatch(e, requester{purpose: forRemove, msg: m})
 }
 
-// finishRemove answers a remove request once its write has an outcome. A single remove passes NotFound on, a batch
-// is answered Busy after a retryable error, and every other error is Failed.
-func (c *controller) finishRemove(a requester, code model.Code) {
+// finishRemove answers a router's request to remove terminators, once the raft write has ended with the given
+// code. The old request for a single terminator may be answered with NotFound. A batch request is answered with
+// Busy if the router should retry. Every other error becomes Failed.
+func (c *controller) finishRemove(origin requester, code model.Code) {
 	switch {
 	case c.db.ideal:
 		code = idealReplyCode(code)
 	case code == model.OK:
-	case c.isSingleRemove(&a.msg) && code == model.NotFound:
-	case !c.isSingleRemove(&a.msg) && c.isRetryable(code):
-		c.traceRefusal(&a.msg, code)
+	case c.isSingleRemove(&origin.msg) && code == model.NotFound:
+	case !c.isSingleRemove(&origin.msg) && c.isRetryable(code):
+		c.traceRefusal(&origin.msg, code)
 		code = model.Busy
 	default:
-		c.traceRefusal(&a.msg, code)
+		c.traceRefusal(&origin.msg, code)
 		code = model.Failed
 	}
-	c.sendRemoveReply(&a.msg, code)
+	c.sendRemoveReply(&origin.msg, code)
 }
 
 func (c *controller) sendRemoveReply(m *model.Msg, code model.Code) {
 	c.reply(m, model.Msg{Kind: model.RemoveReply, Req: m.Req, Term: m.Term, Code: code, Body: m.Body})
 }
 
-// removePanics reports whether a remove request crashes the process (B12, until f31f84934). The handler looked up
-// who asks, and assumed that a client with a session has an API session. In the model an SDK host that may no
-// longer bind has neither; in OpenZiti only the API session was gone. The handler does not look up unknown ids.
+// removePanics reports whether a remove request triggers the modelled bug B12, a crash of the controller.
+// OpenZiti's handler assumed that the application behind a terminator still has an API session (until f31f84934).
+// In the model that session is gone if the application may no longer host the service.
 func (c *controller) removePanics(m *model.Msg) bool {
 	if !c.cfg.Bugs.Has(model.B12) {
 		return false

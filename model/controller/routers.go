@@ -26,9 +26,10 @@ type backlogMsg struct {
 // backlogRetry is the interval at which messages in a backlog are tried again.
 const backlogRetry = 10 * sim.Millisecond
 
-// routerUp handles a new connection of a router (controller/network, controller/handler_ctrl; HEAD). If the router
-// already has a connection that is younger than the churn limit, the new one is refused. An older connection is closed.
-// The new connection then takes its place. From ziti#4196 on it is refused even so.
+// routerUp handles a new connection from a router. If the router is connected already, an existing connection
+// younger than Params.ChurnLimit is kept, and the new one is refused. An older connection is closed and replaced.
+// Releases with profile.refusesSecond (ziti#4196) close the older connection but also refuse the new one, so the
+// router has to dial again.
 func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 	// Bug B42: the controller confuses two connections of one router.
 	if ch.conn != 0 && c.cfg.Bugs.Has(model.B42) {
@@ -36,7 +37,7 @@ func (c *controller) routerUp(ch *channel, conn sim.ConnID) {
 		return
 	}
 	if ch.conn != 0 {
-		// With the fix for S24, a connection that was heard from recently is kept too, whatever its age.
+		// With optional fix number 24, a connection that was heard from recently is kept too, whatever its age.
 		keepExisting := c.now.Sub(ch.since) < c.params.ChurnLimit ||
 			c.cfg.Cured.Has(24) && c.now.Sub(ch.lastHeard) < c.params.CloseSilent
 		if !keepExisting {
@@ -93,9 +94,8 @@ func (c *controller) clearChannel(ch *channel) {
 	c.wakeValidator() // routerChanged: the loop forgets a router that has gone, unless it is back by then
 }
 
-// handleRouterMessage receives a message from a router. It answers heartbeats at once, and defers requests to the
-// handler lane, where they may overtake each other. In a deferred request Index holds the connection, and Aux the
-// original Index.
+// handleRouterMessage receives a message from a router. It answers heartbeats at once. Requests are queued for a
+// simulated goroutine pool (laneHandlers), where they may overtake each other.
 func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.Msg) {
 	if ch.conn != conn {
 		c.handleUnlistedMessage(ch, conn, &m)
@@ -120,6 +120,7 @@ func (c *controller) handleRouterMessage(ch *channel, conn sim.ConnID, m model.M
 		m.Router = ch.router
 		c.out.Defer(laneHandlers, m)
 	default:
+		// The handler needs the connection for its reply. That goes into Index, whose value moves to Aux.
 		m.Router, m.Aux, m.Index = ch.router, m.Index, uint64(conn)
 		c.out.Defer(laneHandlers, m)
 	}
@@ -148,9 +149,9 @@ func (c *controller) send(ch *channel, m model.Msg) {
 	}
 }
 
-// flushBacklogs sends the messages that wait for room in the routers' send queues, and drops those that have
-// waited longer than the request timeout. The algorithm "ideal" drops nothing, nor does ziti-gossip with the fix
-// MendWait.
+// flushBacklogs retries the messages that did not fit into the routers' send queues, and drops those that have
+// waited longer than the request timeout. Nothing is dropped in the baseline algorithm "ideal", or with the
+// optional fix MendWait.
 func (c *controller) flushBacklogs() {
 	neverDrop := c.db.ideal || c.cfg.Mended(model.MendWait)
 	for i := range c.channels {
@@ -171,15 +172,15 @@ func (c *controller) flushBacklogs() {
 	}
 }
 
-// sendInitialAddresses tells a newly connected router which controllers exist (controller/settings.go). The list
-// has a log index as its version: before ziti-1.4.0 that of the newest command, and since then that of the last
-// change of membership. From ziti-1.8.0 on a leader also says that it leads.
+// sendInitialAddresses sends a newly connected router the list of controllers. The list's version (Index) depends
+// on the OpenZiti release: it is the log index of the newest command (byCommand), or of the last membership change
+// (byMembers). With withLead, the message also says whether this controller is the leader.
 func (c *controller) sendInitialAddresses(ch *channel) {
 	switch c.profile.listIndex {
 	case byCommand:
 		m := model.Msg{Kind: model.CtrlAddresses, Index: c.commands, Body: c.members}
 		// From is set if the cluster was upgraded from an older release.
-		if c.cfg.From != 0 && c.cfg.Has("ziti-2692") { // the database of before has no list (ziti#2692)
+		if c.cfg.From != 0 && c.cfg.Has("ziti-2692") { // bug ziti#2692: the old database has no members
 			m.Body, m.Flags = &model.NodeList{}, model.Full
 		}
 		c.send(ch, m)
@@ -220,8 +221,8 @@ func (c *controller) watchSilence(ch *channel) {
 	}
 }
 
-// closeSilentChannels disconnects the routers that have sent nothing for too long, and re-arms the timer for the
-// others.
+// closeSilentChannels disconnects the routers that have sent nothing for too long. For the other connected
+// routers, it arms the timer for the next such check.
 func (c *controller) closeSilentChannels() {
 	for i := range c.channels {
 		ch := &c.channels[i]

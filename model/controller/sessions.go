@@ -134,8 +134,9 @@ func (c *controller) scheduleIdleExpiry(router sim.NodeID) {
 	}
 }
 
-// expireSessions ends the API sessions whose idle timeout has passed (B03), with their edge sessions, and tells
-// their routers.
+// expireSessions ends all sessions of each router whose API session has been idle for too long, tells the router,
+// and arms the timer for the next expiry. Sessions become idle only with the modelled bug B03, in which they get
+// no heartbeats.
 func (c *controller) expireSessions() {
 	for len(c.sessions.idle) > 0 && c.sessions.idle[0].at <= c.now {
 		router := c.sessions.idle[0].router

@@ -88,8 +88,9 @@ func (c *controller) Restore(index uint64, from raftlog.Snapshot) {
 	}
 }
 
-// diskSlots lists every disk slot that may hold a record of a row or a policy, so that installing a snapshot can
-// erase them. That includes deleted genesis rows, and both alternating records of each policy.
+// diskSlots returns the disk keys (slots) of all records of terminators and policies, so that they can be erased
+// before a snapshot is installed. Each policy has two records, side 0 and side 1, which are written in turn for
+// crash safety.
 func (c *controller) diskSlots() (rows, policies []uint64) {
 	d := &c.db
 	for i := 1; i < len(d.rows); i++ {
@@ -120,16 +121,16 @@ func (c *controller) diskSlots() (rows, policies []uint64) {
 	return rows, policies
 }
 
-// installSnapshot replaces the database and its records on disk by a snapshot. rows and policies are the old slots
-// to erase. To be crash-safe it first saves the whole snapshot as one record, and erases that last. A start that
-// finds the record installs the snapshot again.
-func (c *controller) installSnapshot(snap *snapshot, rows, policies []uint64) {
+// installSnapshot replaces the database, in memory and on disk, by a raft snapshot. oldRowKeys and oldPolicyKeys
+// are the disk records to erase. To be crash-safe, it first saves the whole snapshot as one record (slotBase), and
+// erases that record last. If a restart finds the record, the snapshot is installed again.
+func (c *controller) installSnapshot(snap *snapshot, oldRowKeys, oldPolicyKeys []uint64) {
 	database := &c.db
 	c.out.Save(fileMeta, slotBase, model.Msg{Kind: model.Record, Index: snap.applied, Body: snap})
-	for _, slot := range rows {
+	for _, slot := range oldRowKeys {
 		c.out.Erase(fileRows, slot)
 	}
-	for _, slot := range policies {
+	for _, slot := range oldPolicyKeys {
 		c.out.Erase(filePolicies, slot)
 	}
 	database.init(c.cfg.Identities(), c.nodeIndex)

@@ -104,7 +104,9 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 		case model.Bind, model.Unbind, model.Allow, model.Deny:
 			p := d.lookupPolicy(e.Router, e.Service)
 			c.savePolicy(e.Router, &p, index)
-			if e.Origin == model.ByCopy { // over both records
+			// A policy has two records (sides), and the newer one wins on restart. A policy from a restored
+			// backup counts as old, so it must overwrite both.
+			if e.Origin == model.ByCopy {
 				c.saveBinding(e.Router, &p)
 				p.bindStamp.side ^= 1
 				c.saveBinding(e.Router, &p)
@@ -130,7 +132,9 @@ func (c *controller) persist(index uint64, e *model.Entry, code model.Code) {
 // that it was deleted, so that record must stay.
 func (d *db) fromGenesis(term model.TermID) bool { return !d.full && d.genesis[term] }
 
-// savePolicy saves the parts of a policy that index has changed. If index is 0, it saves all of it.
+// savePolicy saves the parts of a router's policy that the log entry at index has changed, or both parts if index
+// is 0. One part is how many terminators the router may host (the binding), and the other is whether access is
+// allowed. Each part's stamp has the log index of its last change.
 func (c *controller) savePolicy(router sim.NodeID, p *policy, index uint64) {
 	if index == 0 || p.bindStamp.index == index {
 		c.saveBinding(router, p)
@@ -150,8 +154,9 @@ func (c *controller) saveStamp(kind uint64, router sim.NodeID, service model.Ser
 		Kind: model.Record, Router: router, Service: service, Index: s.index})
 }
 
-// loadDB restores the database from disk as of the last commit, or finishes installing a snapshot that a crash
-// interrupted. The records on disk add to the entries of cfg.Genesis, unless a snapshot has replaced those.
+// loadDB restores the database from disk as of the last commit, or finishes installing a snapshot that a crash has
+// interrupted. The records on disk are changes on top of the run's initial entries (cfg.Genesis), unless a
+// snapshot has replaced the whole state.
 func (c *controller) loadDB(disk *sim.Disk[model.Msg]) {
 	d := &c.db
 	if base, ok := disk.Get(fileMeta, slotBase); ok {
@@ -189,9 +194,9 @@ func (d *db) applyGenesis(genesis []model.Entry) {
 	d.justDeleted = d.justDeleted[:0]
 }
 
-// loadRows merges the rows on disk with those from the genesis, ignoring creates and deletes that were not
-// committed before the crash. It reinserts all rows in the order of their creation, and erases leftover records of
-// deleted rows.
+// loadRows restores the terminators after a restart. It merges the records on disk into the run's initial
+// terminators (the genesis), which are already in d. Creates and deletes with a log index above d.applied were not
+// committed before the crash, and are ignored.
 func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 	var live []row
 	for _, slot := range disk.Slots(fileRows) {
@@ -201,6 +206,8 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 		if r.index > d.applied {
 			continue // not committed: the entry will be applied again
 		}
+		// deleted is the log index of the delete, or 0. The record of a deleted initial terminator must stay on
+		// disk, or the next restart would bring the terminator back.
 		if deleted == 0 || deleted > d.applied {
 			live = append(live, r)
 		} else if !d.fromGenesis(r.term) {
@@ -212,6 +219,7 @@ func (d *db) loadRows(disk *sim.Disk[model.Msg], out *sim.Outbox[model.Msg]) {
 			live = append(live, d.rows[i])
 		}
 	}
+	// Remove and reinsert everything, so that each router's list is in the order of creation.
 	for i := range live {
 		d.remove(live[i].term)
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // validateAtHead asks a router whether it still hosts its unconfirmed terminators that are old enough, unless such
-// a request is in progress. It models sendTerminatorValidationRequest from ziti-1.4.0-pre on.
+// a request is in progress. This is the variant of OpenZiti from v1.4.0-pre to the newest revision ("head").
 func (c *controller) validateAtHead(ch *channel, pending *validationList) {
 	if ch.conn == 0 {
 		pending.reset() // the rows are added again when the router connects
@@ -90,14 +90,15 @@ func (c *controller) queueDelete(router sim.NodeID, k *model.Check) {
 	c.out.Note(model.Msg{Kind: model.NoteValidation, Term: k.Term, Router: router, Aux: k.Marker})
 }
 
-// processQueuedDeletes starts deleting the next batch of terminators that their routers say they do not host,
-// unless a batch is in progress and has not timed out (DeleteGuard). Like OpenZiti's function of this name, it
-// does not check whether a terminator was created again since the router answered.
+// processQueuedDeletes starts deleting the next batch of terminators that their routers say they do not host. It
+// does nothing while an earlier batch is in progress and younger than Params.DeleteGuard. Like OpenZiti, it does
+// not check whether a terminator was created again after the router's answer.
 func (c *controller) processQueuedDeletes() {
 	loop := &c.validator
 	if loop.deleting && c.now.Sub(loop.deletingSince) < c.params.DeleteGuard {
 		return
 	}
+	// Drop the queued terminators that have been deleted in some other way.
 	for _, term := range loop.deletes.maybeGone {
 		if c.db.find(term) == nil {
 			loop.deletes.drop(term)
@@ -120,8 +121,8 @@ func (c *controller) deleteBatch(list *model.TermList) {
 	c.dispatch(e, a)
 }
 
-// finishDeleteBatch reports the outcome of a batch of deletes to the validation loop. After an error the ids stay
-// queued for its next iteration.
+// finishDeleteBatch tells the validation loop the outcome of a raft write that deletes terminators which their
+// routers no longer host. After an error the ids stay queued for the loop's next iteration.
 func (c *controller) finishDeleteBatch(a requester, code model.Code) {
 	// Old releases have no queue: they delete first, and then pass the router's reply on to the loop.
 	if !c.profile.queuesDeletes {

@@ -26,13 +26,14 @@ func (c *controller) newWaitPool() waitPool {
 	return waitPool{enabled: c.cfg.Crowded(), rng: c.cfg.Seed.Stream("crowd/" + name)}
 }
 
-// refuseOrPark fails a write that cannot be submitted now. If the wait pool is enabled and the router would only
-// be told to retry, it parks the write in the pool instead.
-func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
+// refuseOrPark handles a raft write that cannot be submitted now, for the given reason. Normally the write fails.
+// In a very large cluster, simulating every retry would be too slow. So there, a create that the router would
+// retry at once waits in a pool (is parked) instead.
+func (c *controller) refuseOrPark(o *writeOp, reason model.Code) {
 	e := o.entry
-	routerRetries := e.Verb == model.CreateTerm && !e.Term.SDK() && c.profile.answersFailures && c.isRetryable(why)
+	routerRetries := e.Verb == model.CreateTerm && !e.Term.SDK() && c.profile.answersFailures && c.isRetryable(reason)
 	if !c.limiter.pool.enabled || !routerRetries {
-		c.complete(o, why, 0)
+		c.complete(o, reason, 0)
 		return
 	}
 	// While a write is parked, its index field holds its position in the pool.
@@ -40,11 +41,12 @@ func (c *controller) refuseOrPark(o *writeOp, why model.Code) {
 	c.limiter.pool.ops = append(c.limiter.pool.ops, o.id)
 	c.setDeadline(o, maxPoolWait)
 	if o.requester.purpose == forForward {
-		c.forwards.working-- // a refusal frees the worker
+		c.forwards.working-- // free the worker of a forwarded write, as the real refusal would
 	}
 }
 
-// unpark removes an operation from the wait pool, and records how long it has waited.
+// unpark removes a raft write from the pool in which it has waited for the rate limiter, and records how long it
+// has waited.
 func (c *controller) unpark(o *writeOp) {
 	list := c.limiter.pool.ops
 	// Move the last operation into the freed position. The index field of a parked operation is its position.
@@ -54,7 +56,7 @@ func (c *controller) unpark(o *writeOp) {
 	o.requester.waited = c.now.Sub(o.since)
 	o.stage, o.index = stageFree, 0
 	if o.requester.purpose == forForward {
-		c.forwards.working++
+		c.forwards.working++ // a follower's write gave up its worker while it waited, and now takes one again
 	}
 }
 

@@ -80,10 +80,11 @@ const (
 	epochBits  = 16                // of an epoch that are random; the others are milliseconds
 )
 
-// NewOwner starts the gossip of a router process. now is the time on its wall clock, from which the epoch and the
-// first canary number are derived.
-func NewOwner(cfg *model.Config, self sim.NodeID, now sim.Time, draw sim.Stream, host Router) *Owner {
-	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, rng: draw,
+// NewOwner returns the component that gossips a router's terminators to the controllers, and arms its periodic
+// timers. The router's wall clock (now) determines the epoch, which tells this process from earlier ones, and the
+// number of the first heartbeat (canary).
+func NewOwner(cfg *model.Config, self sim.NodeID, now sim.Time, rng sim.Stream, host Router) *Owner {
+	o := &Owner{host: host, self: cfg.Identity(self), design: &cfg.Params.Design, rng: rng,
 		canaryNumber: uint64(wallClock + now.Sub(0)/sim.Millisecond), logged: map[model.TermID]bool{},
 		canariesLeft: canariesAfterEvent}
 	o.epoch = o.canaryNumber<<epochBits | o.rng.Below(1<<epochBits)
@@ -106,7 +107,8 @@ func (o *Owner) arm(timer uint32, after sim.Duration) {
 	}
 }
 
-// Expire handles a timer that the Owner has armed through Router.Arm.
+// Expire handles an expired timer of the Owner, the part of a router that gossips the router's terminators to the
+// controllers.
 func (o *Owner) Expire(timer uint32) {
 	o.armed[timer] = false
 	switch timer {
@@ -116,12 +118,12 @@ func (o *Owner) Expire(timer uint32) {
 		o.sendChanges()
 	case replyTimer:
 		o.deliverReplies()
-	case refusalTimer:
+	case refusalTimer: // refusals that were held back to slow down retries are now due
 		o.replies, o.refusals = append(o.replies, o.refusals...), nil
 		o.deliverReplies()
-	case blockedTimer:
+	case blockedTimer: // messages that did not fit into a send queue
 		o.retryBlocked()
-	case canaryTimer:
+	case canaryTimer: // a canary is the router's heartbeat
 		o.sendCanary()
 	case refreshTimer:
 		o.arm(timer, refreshEvery)
@@ -151,12 +153,12 @@ func (o *Owner) target() sim.NodeID {
 	return o.host.Subscription()
 }
 
-// assignVersions gives each terminator that has changed since it was last gossiped (dirty) its next version, and
-// schedules the send. In OpenZiti another goroutine sends the changes (router/link/link_registry.go), so the
-// router may answer a controller's digest in between.
+// assignVersions gives a new version to each hosted terminator that has changed since it was last gossiped
+// (dirty), and schedules the send. The send is a separate step because OpenZiti does it on another goroutine, so
+// other messages can be handled in between.
 func (o *Owner) assignVersions() {
 	if o.target() == 0 {
-		return // until a controller connects, or the next refresh
+		return // no controller can receive gossip; this runs again when one connects, and periodically
 	}
 	for _, t := range o.terms {
 		if t.dirty && t.hosted {
@@ -169,9 +171,9 @@ func (o *Owner) assignVersions() {
 }
 
 // sendChanges gossips this router's changes: the terminators that have a new version, and tombstones for those
-// that it no longer hosts. They go to the target controller, and to those that have fallen behind (stale). If the
-// send fails, it retries later. A change counts as done once it has left the router (NotifyLinks,
-// NotifyLinkFault); there is no acknowledgement.
+// that it no longer hosts. They go to one controller (the target), and also to controllers that have fallen behind
+// (stale). If the send to the target fails, it is retried later. A change counts as done once it is sent; there is
+// no acknowledgement.
 func (o *Owner) sendChanges() {
 	var changes []Entry
 	for _, term := range o.terms {
@@ -233,10 +235,9 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// answerDigest repairs a controller's view of this router, given its digest: the ids and versions that it has
-// (handleDigest). It sends the entries that the digest lacks or has in an older version, and a new tombstone for
-// each id that the router does not host. Only with the fix MendOutbid does a hosted entry get a new version when a
-// newer version or a tombstone has superseded it.
+// answerDigest repairs a controller's copy of this router's terminators. digest lists the ids and versions that
+// the controller has. The router sends the entries that are missing or outdated there, and a tombstone for each
+// listed id that it does not host.
 func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	theirs := make(map[model.TermID]Entry, len(digest))
 	for _, e := range digest {
@@ -249,6 +250,7 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 		}
 		e := theirs[own.Term]
 		superseded := e.Version > own.Version || e.Version == own.Version && e.Dead
+		// Version 0 means never sent. With the optional fix MendOutbid, a superseded entry gets a higher version too.
 		if own.Version == 0 || superseded && o.design.Mends.Has(model.MendOutbid) {
 			own.Version = o.nextVersion()
 		}
@@ -263,7 +265,7 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 		}
 		repairs = append(repairs, o.tombstone(e))
 		if found {
-			o.terms[i].Version = 0
+			o.terms[i].Version = 0 // it no longer counts as published
 		}
 	}
 	if len(repairs) > 0 {
@@ -272,8 +274,8 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	o.afterSend(repairs)
 }
 
-// Canon implements sim.Canonical. It writes the Owner's counters, terminators and view of the controllers to the
-// state fingerprint.
+// Canon writes the router's gossip state to a fingerprint, by which the simulator detects a recurring state: its
+// counters, its terminators, and what it knows of each controller. The strings only label the values.
 func (o *Owner) Canon(c *sim.Canon) {
 	for _, n := range [...]uint64{o.clock, o.maxSent, o.canaryNumber, o.rng.Drawn()} {
 		c.Int("", int64(n))

@@ -9,9 +9,9 @@ import (
 
 // This file has how an Owner follows the registries of its router, and answers them. The branch has no code for this.
 
-// Noted is told when a terminator changes state in one of the router's hosting registries, and schedules gossip
-// about it if needed. A terminator is published while it is establishing or established, and gets a tombstone when
-// it leaves these states.
+// Noted is called when a terminator changes state on this router, and schedules gossip about the change if needed.
+// A terminator is published while it is Establishing or Established, and gets a tombstone when it leaves those
+// states.
 func (o *Owner) Noted(m *model.Msg) {
 	hosted := m.State == model.Establishing || m.State == model.Established
 	i, found := o.find(m.Term)
@@ -28,9 +28,9 @@ func (o *Owner) Noted(m *model.Msg) {
 	o.arm(stampTimer, handOver)
 }
 
-// Request intercepts a registry's request to create or remove a terminator, and reports whether gossip handles it
-// alone. It returns false if the request has to go to the raft log: a create while some controller does not
-// gossip, and the remove of a terminator that was created then.
+// Request intercepts this router's request to create or remove a terminator, and reports whether gossip handles
+// the request alone. It returns false if the request must also go to the controllers' raft log. That is the case
+// for a create while some controller cannot gossip, and for the remove of a terminator that was created that way.
 func (o *Owner) Request(m *model.Msg) bool {
 	if m.Kind == model.RemoveRequest {
 		ids := []model.TermID{m.Term}
@@ -93,8 +93,9 @@ func (o *Owner) maybeAckCreate(t *ownedTerm) {
 	}
 }
 
-// mayAck reports whether a terminator has spread far enough to tell its program that it is hosted. Design.Told
-// sets the bar: known locally, sent, stored by one controller, or stored by all usable ones.
+// mayAck reports whether a terminator has spread far enough that its create may be acknowledged. The setting
+// Design.Told says how far: known to this router (ToldLocal), sent to a controller (ToldSent), stored by one
+// controller (ToldStored), or stored by all reachable controllers.
 func (o *Owner) mayAck(t *ownedTerm) bool {
 	switch o.design.Told {
 	case model.ToldLocal:

@@ -78,14 +78,15 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 	}
 }
 
-// refresh is the router's periodic repair (gossipRefresher). It asks controllers for a digest, the list of what
-// they have of this router, and retries the changes that were not sent or not confirmed. It asks a controller that
-// it has just switched to, one that has just fallen behind, and for a while after a change all of them.
+// refresh is the router's periodic gossip repair. It retries the changes that were not sent or not confirmed, and
+// asks controllers for a digest: the list of this router's terminators that they have. A controller is asked if
+// the router has just switched to it, or if it has just fallen behind. For a while after a change, all controllers
+// are asked.
 func (o *Owner) refresh() {
 	// Ask all controllers at every askEvery-th refresh, as long as the last change is recent.
 	askAll := o.refreshes == 0 && o.digestRefreshes > 0
 	o.refreshes, o.digestRefreshes = (o.refreshes+1)%askEvery, max(0, o.digestRefreshes-1)
-	current := o.host.Subscription()
+	current := o.host.Subscription() // the controller that the router now uses, or 0
 	if current == 0 {
 		return
 	}
@@ -94,7 +95,7 @@ func (o *Owner) refresh() {
 	if switched {
 		o.resumeCanaries()
 	}
-	newest := o.ctrl(current).reported
+	newest := o.ctrl(current).reported // number of the latest heartbeat that this controller has received
 	for i := range o.ctrls {
 		ctrl := &o.ctrls[i]
 		usable, wasStale := o.host.Usable(ctrl.node), ctrl.stale

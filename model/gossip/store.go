@@ -59,10 +59,11 @@ const (
 	reapTimer
 )
 
-// NewStore starts the empty store of a controller process, and arms its periodic timers. In a run all processes
-// boot at once, unlike real ones, so at the first start the tickers get a random phase.
-func NewStore(cfg *model.Config, self sim.NodeID, life uint32, draw sim.Stream, host Controller) *Store {
-	s := &Store{host: host, self: self, design: &cfg.Params.Design, rng: draw,
+// NewStore returns the empty store in which a controller keeps gossiped terminators, and arms its periodic timers.
+// Simulated processes all boot at the same instant, unlike real ones, so on the first boot the timers get a random
+// phase.
+func NewStore(cfg *model.Config, self sim.NodeID, life uint32, rng sim.Stream, host Controller) *Store {
+	s := &Store{host: host, self: self, design: &cfg.Params.Design, rng: rng,
 		single: len(cfg.Controllers)+len(cfg.Spares) == 1, owners: make([]routerState, len(cfg.Routers))}
 	for i, id := range cfg.Routers {
 		s.owners[i].router = id
@@ -75,11 +76,12 @@ func NewStore(cfg *model.Config, self sim.NodeID, life uint32, draw sim.Stream, 
 	host.Arm(CheckTimer, s.rng.Between(0, CheckEvery))
 	host.Arm(roundTimer, RoundEvery-age%RoundEvery)
 	host.Arm(reapTimer, ReapEvery-age%ReapEvery)
-	s.noteSize(0)
+	s.noteSize(0) // report the empty store to the simulation's checker
 	return s
 }
 
-// Expire handles one of the Store's periodic timers, and re-arms it.
+// Expire runs one of the gossip store's periodic jobs and re-arms its timer: the check for missed changes of
+// routers, the anti-entropy exchange with another controller, or the removal of old tombstones.
 func (s *Store) Expire(timer uint32) {
 	switch timer {
 	case CheckTimer:
@@ -112,9 +114,9 @@ func (o *routerState) appendTo(list []Entry) []Entry {
 	return list
 }
 
-// merge merges entries into the store, where the higher version wins, and returns those that were new
-// (applyEntryLocked). A tombstone's age counts from its arrival. With the fix MendReap, a repair does not bring
-// back the tombstone of a key that is gone.
+// merge adds gossiped entries to the store and returns those that it accepted. Of two entries for one terminator,
+// the higher version wins. With the optional fix MendReap, a repair does not reinsert a tombstone that this store
+// no longer has.
 func (s *Store) merge(list []Entry, repair bool) (accepted []Entry) {
 	for _, e := range list {
 		s.clock = max(s.clock, e.Version)
@@ -132,7 +134,7 @@ func (s *Store) merge(list []Entry, repair bool) (accepted []Entry) {
 			owner.entries = slices.Insert(owner.entries, i, storedEntry{})
 		}
 		stored := &owner.entries[i]
-		if e.Dead && found { // a tombstone has only the key
+		if e.Dead && found { // a tombstone carries only the id, so keep the other fields of the old entry
 			e.Service, e.N = stored.Service, stored.N
 		}
 		stored.Entry, stored.reapable, owner.maxVersion = e, false, max(owner.maxVersion, e.Version)
@@ -196,8 +198,8 @@ func (s *Store) deleteBeforeEpoch(o *routerState, epoch uint64) {
 	}
 }
 
-// reapTombstones removes the tombstones that already existed at its previous run, and marks the others for the
-// next one.
+// reapTombstones garbage-collects tombstones in two phases. Each call removes the tombstones that the previous
+// call marked as reapable, and marks the current ones. So a tombstone lives for at least one full period.
 func (s *Store) reapTombstones() {
 	if s.tombstones == 0 {
 		return

@@ -10,9 +10,9 @@ import (
 // This file has what clients and operators get from a Store. The branch has no code for this: model.Design has the
 // choices.
 
-// updateVisibility decides whether clients see a gossiped terminator, and reports a change to the checker. It is
-// visible if it is no tombstone, its service is known, the policies allow it (unless the design trusts the
-// router), and no other application holds its instance id.
+// updateVisibility decides whether clients can see a gossiped terminator, and emits an event for the simulation's
+// checker if that has changed. A terminator is visible if it is not deleted (Dead), its service is known, the
+// policies allow it (unless checking them is left to the router), and no other application uses its instance id.
 func (s *Store) updateVisibility(stored *storedEntry) {
 	shown := false
 	if !stored.Dead {
@@ -44,9 +44,9 @@ func (s *Store) instanceTaken(h *storedEntry) bool {
 	return slices.ContainsFunc(s.Shown(h.Service, 0), func(e Entry) bool { return e.N >= model.SDKIndex && e.N != h.N })
 }
 
-// updatePrecedence decides whether clients see a terminator with the precedence "failed", and reports a change to
-// the checker. That is the case if an operator has drained it, which either the gossiped entry or the database
-// records.
+// updatePrecedence updates whether a visible terminator has OpenZiti's precedence "failed", with which clients
+// choose it last, and emits an event for the simulation's checker if that has changed. A terminator has that
+// precedence if an operator has drained it, according to the gossiped entry or the controller's database.
 func (s *Store) updatePrecedence(stored *storedEntry) {
 	failed := stored.shown && (stored.Drained || s.host.Drained(stored.Term))
 	if failed == stored.failed {
@@ -71,8 +71,9 @@ func (s *Store) AskToDrain(list []Entry) model.Code {
 	return model.OK
 }
 
-// Review re-evaluates the entries of a service after the raft log has changed its policies or precedences. 0 is
-// every service. Whether visibility is re-evaluated too depends on Design.Unknown and Design.Allowed.
+// Review re-evaluates the gossiped terminators of a service, or of all services if service is 0, after the raft
+// log has changed policies or drained terminators. Each terminator's precedence is updated. Whether its visibility
+// to clients is updated too depends on the settings Design.Unknown and Design.Allowed.
 func (s *Store) Review(service model.ServiceID) {
 	retryUnknown, recheckPolicy := s.design.Unknown == model.UnknownKeep, s.design.Allowed == model.AllowedRead
 	for i := range s.owners {
@@ -91,21 +92,21 @@ func (s *Store) Review(service model.ServiceID) {
 	}
 }
 
-// Shown returns the entries of a service on a router that clients see, those with the precedence "failed" last. A
-// service or router of 0 matches all.
+// Shown returns the gossiped terminators that clients can see for a service on a router. A service or router of 0
+// matches all. Terminators that an operator has drained (precedence "failed") come last.
 func (s *Store) Shown(service model.ServiceID, router sim.NodeID) (list []Entry) {
 	var failed []Entry
 	for i := range s.owners {
 		if router != 0 && s.owners[i].router != router {
 			continue
 		}
-		for _, h := range s.owners[i].entries {
+		for _, stored := range s.owners[i].entries {
 			switch {
-			case !h.shown || service != 0 && h.Service != service:
-			case h.failed:
-				failed = append(failed, h.Entry)
+			case !stored.shown || service != 0 && stored.Service != service:
+			case stored.failed:
+				failed = append(failed, stored.Entry)
 			default:
-				list = append(list, h.Entry)
+				list = append(list, stored.Entry)
 			}
 		}
 	}

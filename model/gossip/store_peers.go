@@ -46,9 +46,9 @@ func (s *Store) PeersChanged() {
 	}
 }
 
-// antiEntropyRound sends the hash of each router's entries to a random peer, which answers with the entries where
-// they differ (controller/gossip/anti_entropy.go). The branch means to take its peers in turn, but their list
-// comes from a map each time (PeerIds in mesh.go).
+// antiEntropyRound sends a random other controller one hash for each router, which covers that router's entries.
+// The peer answers with its entries for the routers whose hashes differ. The peer is random because OpenZiti takes
+// it from a map (PeerIds in mesh.go). s.hashes caches the hashes until an entry changes.
 func (s *Store) antiEntropyRound() {
 	peers := s.host.Peers()
 	if len(peers) == 0 {
@@ -63,9 +63,9 @@ func (s *Store) antiEntropyRound() {
 	s.host.Send(peers[s.rng.Below(uint64(len(peers)))], model.Msg{Kind: model.GossipRound, Body: s.hashes})
 }
 
-// FromPeer handles a gossip message from another controller. It merges entries and canaries without forwarding
-// them, and answers an anti-entropy round with the entries of each router whose hash differs
-// (controller/gossip/handlers.go).
+// FromPeer handles a gossip message from another controller. It merges terminator entries and routers' heartbeats
+// (canaries), without forwarding them. It answers an anti-entropy request (GossipRound) with the entries of each
+// router whose hash differs from the peer's.
 func (s *Store) FromPeer(peer sim.NodeID, m *model.Msg) {
 	switch m.Kind {
 	case model.GossipChange, model.GossipRepair:

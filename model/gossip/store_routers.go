@@ -31,10 +31,10 @@ func (w *stalenessCheck) canon(c *sim.Canon) {
 	}
 }
 
-// RouterUp handles a router that has connected. epoch identifies its process: if it is new, the entries of earlier
-// processes are deleted. The router also gets a digest, the list of its entries here, so that it can repair them.
-// OpenZiti does the two on different goroutines (controller/handler_ctrl/bind.go, accept.go), so their order is
-// random.
+// RouterUp handles a router that has connected. epoch identifies the router's process. A new epoch means a
+// restart, so the entries of earlier processes are deleted. The router is also sent a digest, the list of its
+// entries in this store, so that it can correct them. OpenZiti deletes and sends on different goroutines, so the
+// order is random here.
 func (s *Store) RouterUp(router sim.NodeID, epoch uint64) {
 	owner, digestFirst := s.stateOf(router), s.rng.Chance(1, 2)
 	owner.staleness = stalenessCheck{connected: true}
@@ -59,8 +59,9 @@ func (s *Store) RouterDown(router sim.NodeID) {
 	o.staleness = stalenessCheck{}
 }
 
-// FromRouter handles a gossip message from a router (controller/handler_ctrl/gossip.go). It forwards new entries
-// and canaries to the peers, and answers a digest request if the router's hash differs from its own.
+// FromRouter handles a gossip message from a router. It stores new terminator entries and heartbeats (canaries),
+// and forwards them to the other controllers. If the router asks for a digest, the list of its entries in this
+// store, it gets one only if their hashes differ.
 func (s *Store) FromRouter(router sim.NodeID, m *model.Msg) {
 	switch owner := s.stateOf(router); m.Kind {
 	case model.GossipChange:
@@ -100,12 +101,12 @@ func (s *Store) confirm(o *routerState, list []Entry) {
 }
 
 // mergeCanary stores a canary (a router's numbered heartbeat) if it is newer than the known one, and reports
-// whether it was (controller/network/canary_gossip.go). A new epoch means that the router has restarted, so the
-// entries of its earlier processes are deleted. A canary's number counts as a version, so it lifts the clock far
-// above the versions of routers.
+// whether it was. A higher epoch means that the router has restarted, so the entries of its earlier processes are
+// deleted.
 func (s *Store) mergeCanary(incoming canary) bool {
 	owner := s.stateOf(incoming.owner)
 	previous := owner.canary
+	// As in OpenZiti, canary numbers advance the same logical clock as the versions of entries.
 	s.clock = max(s.clock, incoming.number)
 	if incoming.number <= previous.number {
 		return false
@@ -137,7 +138,7 @@ func (s *Store) checkStaleness(owner *routerState) {
 		return
 	}
 	s.reportCanary(owner)
-	if canary.number == 0 {
+	if canary.number == 0 { // no canary has arrived yet
 		return
 	}
 	check.cooldown = max(0, check.cooldown-1)

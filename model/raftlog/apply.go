@@ -21,8 +21,8 @@ func (l *replica) enqueueCommitted(entries []*raftpb.Entry) {
 	l.queue = append(l.queue, entries...)
 }
 
-// setApplyTimer computes when the next committed entry is to be applied, after the simulated cost and lag, and
-// arms the timer for that. If no entry is waiting, it cancels the timer.
+// setApplyTimer arms the timer for applying the next committed entry. The entry is due ApplyCost plus an injected
+// lag after it reached the front of the queue (l.applyAt). If no entry is waiting, the timer is cancelled.
 func (l *replica) setApplyTimer() {
 	if len(l.queue) == 0 {
 		if l.applyDue > l.now && l.applyDue != sim.Never {
@@ -73,8 +73,8 @@ func (l *replica) ackApplied(entries []*raftpb.Entry) {
 	l.applyResp.Entries = nil
 }
 
-// applyEntry applies one committed entry to the host's state machine. Entries must come in index order. If this
-// member proposed the entry since its last restart, it also reports the proposal as successful.
+// applyEntry applies one committed raft entry to the state machine (l.host). Entries must come in index order. If
+// the current process of this member (l.life) proposed the entry, it also reports that the proposal has succeeded.
 func (l *replica) applyEntry(e *raftpb.Entry) {
 	index := e.GetIndex()
 	if index != l.disk.applied+1 {
@@ -112,9 +112,9 @@ func (l *replica) completeProposal(t Ticket, index uint64) {
 	}
 }
 
-// applyConfChange applies a committed membership change, and reports whether it was new. It saves the membership
-// before the host saves the applied index. If the process crashes in between, the entry is applied again, without
-// effect.
+// applyConfChange applies a committed membership change, and reports whether it was new. The membership is saved
+// before the state machine saves its applied index. After a crash between the two, the entry is applied again and
+// recognized as old.
 func (l *replica) applyConfChange(e *raftpb.Entry) bool {
 	if e.GetIndex() <= l.disk.conf.index {
 		return false

@@ -56,8 +56,9 @@ func (l *replica) Canon(c *sim.Canon) {
 	c.When("caught-up", l.tickedUntil)
 }
 
-// canonLeader adds the state that only a leader has to the fingerprint: pending proposals, membership changes, and
-// the replication progress of each member.
+// canonLeader adds the state that only a raft leader has to the fingerprint by which the simulator detects a
+// recurring state: pending proposals, membership changes, and each member's replication progress. The strings only
+// label the values.
 func (l *replica) canonLeader(c *sim.Canon) {
 	l.leaveIdle()
 	last := l.disk.last()

@@ -44,12 +44,12 @@ func (l *replica) checkLeadership() model.Code {
 	return model.OK
 }
 
-// Elect forces this member to start an election, unless it leads. It campaigns like the target of a leadership
-// transfer: without a pre-vote, and with a request that overrides the voters' leader lease. Otherwise a healthy
-// leader would win every such election.
+// Elect forces this member to start an election, unless it is the leader. A follower sends itself MsgTimeoutNow,
+// as in a leadership transfer. That skips the pre-vote and overrides the leader's lease, without which the other
+// members would refuse to vote while the leader is healthy.
 func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.now, l.out = now, out
-	if l.leadTerm == 0 {
+	if l.leadTerm == 0 { // not the leader
 		l.replayTicks()
 		if l.role == raft.StateFollower {
 			from := uint64(l.self)
@@ -62,18 +62,17 @@ func (l *replica) Elect(now sim.Time, out *sim.Outbox[model.Msg]) {
 	l.processAll()
 }
 
-// Transfer implements Log. It starts a leadership transfer to the given voter or, if to is 0, to the voter with
-// the longest matching log. It returns Other if the target is this member or not a voter, or if there is no other
-// voter.
-func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Msg]) model.Code {
+// Transfer starts a leadership transfer to the voter preferred or, if that is 0, to the voter with the longest
+// matching log. It returns an error code if this member does not lead, or if there is no such voter.
+func (l *replica) Transfer(now sim.Time, preferred sim.NodeID, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
 	if code := l.checkLeadership(); code != model.OK {
 		return code
 	}
-	l.leaveIdle()
+	l.leaveIdle() // an idle leader bypasses the raft engine, which has to catch up first
 	target, match := uint64(0), uint64(0)
 	l.node.WithProgress(func(id uint64, typ raft.ProgressType, p tracker.Progress) {
-		if id == uint64(l.self) || typ == raft.ProgressTypeLearner || to != 0 && id != uint64(to) {
+		if id == uint64(l.self) || typ == raft.ProgressTypeLearner || preferred != 0 && id != uint64(preferred) {
 			return
 		}
 		if target == 0 || p.Match > match {
@@ -91,9 +90,9 @@ func (l *replica) Transfer(now sim.Time, to sim.NodeID, out *sim.Outbox[model.Ms
 	return model.OK
 }
 
-// Member asks the leader to change the membership: node joins (as a learner, if that is set) or leaves. Only one
-// change at a time is possible. The next one waits, as in hashicorp/raft, and is dropped if this member stops
-// leading. It returns the error code Other if no voter would be left.
+// Member requests a membership change on the leader: node is added if join is true (as a non-voter if learner is
+// true), and removed otherwise. Raft allows one change at a time, so the change is queued; it is lost if this
+// member stops leading. Member returns the error code Other if no voter would be left.
 func (l *replica) Member(now sim.Time, node sim.NodeID, join, learner bool, out *sim.Outbox[model.Msg]) model.Code {
 	l.now, l.out = now, out
 	if code := l.checkLeadership(); code != model.OK {
@@ -103,7 +102,7 @@ func (l *replica) Member(now sim.Time, node sim.NodeID, join, learner bool, out 
 	if l.removesLastVoter(c) {
 		return model.Other
 	}
-	l.leaveIdle()
+	l.leaveIdle() // an idle leader bypasses the raft engine, which has to catch up first
 	l.changes = append(l.changes, c)
 	l.processAll()
 	return model.OK

@@ -11,9 +11,9 @@ import (
 // write through a follower takes much longer than one through the leader, unless others write, too. A commit notice is
 // a MsgApp that only conveys the commit index. A leader keeps the newest one for each member until it is due.
 
-// deferCommitNotice holds back a MsgApp that has no entries and only conveys the commit index, and reports whether
-// it did. hashicorp/raft sends such a message only after one to two CommitTimeouts without entries. A MsgApp with
-// entries supersedes the notice that is waiting.
+// deferCommitNotice holds back a commit notice, a MsgApp without entries that only announces the commit index, and
+// reports whether it did. This imitates hashicorp/raft, which sends one only after a random one to two
+// CommitTimeouts without entries. A MsgApp with entries cancels the waiting notice.
 func (l *replica) deferCommitNotice(m *raftpb.Message) bool {
 	timeout := l.cfg.Params.CommitTimeout
 	if timeout == 0 || m.GetType() != raftpb.MsgApp {
@@ -54,7 +54,7 @@ func (l *replica) armCommitNoticeTimer() {
 
 // sendDueCommitNotices sends the deferred commit notices whose time has come, and sets the timer for the rest.
 func (l *replica) sendDueCommitNotices() {
-	if l.leadTerm == 0 {
+	if l.leadTerm == 0 { // no longer the leader
 		return
 	}
 	for i := range l.peers {

@@ -178,7 +178,7 @@ func (l *replica) loadEntries(disk *sim.Disk[model.Msg], indexes []uint64) {
 		// The record has the entry's term in Aux, and the hash of the log up to it (the chain hash) in Req.
 		record, _ := disk.Get(fileEntries, index)
 		if n == 0 {
-			store.erased = index
+			store.erased = index // no entry below this index is on disk
 			if index != store.base+1 {
 				store.base, store.baseTerm, store.baseHash = index, record.Aux, record.Req
 				continue

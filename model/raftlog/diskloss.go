@@ -51,9 +51,9 @@ func (l *replica) maybeResumeVoting(m *raftpb.Message) {
 	}
 }
 
-// resetProgress makes this leader forget the match index of a member that has lost its log. The engine resets it
-// only for a member that joins, so the member is removed and added again, in this leader's view only. In between
-// the quorum may be smaller, and must not commit anything. If it could, the leader steps down instead.
+// resetProgress makes this leader forget how much of the log a member has, after the member has lost its disk. The
+// raft engine resets that only for a joining member, so the member is removed and added again, in this leader's
+// view only. If the smaller quorum in between could wrongly commit an entry, the leader steps down instead.
 func (l *replica) resetProgress(id uint64) {
 	// With an even number of voters, removing one shrinks the quorum. Two quorum checks in a row force a step-down,
 	// because the first clears the record of who was active.

@@ -20,8 +20,9 @@ type idleLeader struct {
 	quorumChecked bool      // a quorum check has passed while the leader was idle
 }
 
-// maybeEnterIdle puts the leader on the idle fast path if there is nothing to replicate: the whole log is
-// committed and applied, every member has it, and no membership change or transfer is pending.
+// maybeEnterIdle switches the leader to idle mode, an optimization in which it resends cached heartbeats without
+// calling the raft engine. It does so only if there is nothing to replicate: the whole log is committed and
+// applied, every member has it, and no membership change or leadership transfer is pending.
 func (l *replica) maybeEnterIdle() {
 	last := l.disk.last()
 	l.idle.on = l.committed == last && l.disk.applied == last && len(l.changes) == 0 && l.checkLeadership() == model.OK
@@ -36,12 +37,14 @@ func (l *replica) maybeEnterIdle() {
 			to.active = p.RecentActive
 		}
 	})
+	// Remember where the engine's clock stopped, so that leaveIdle can replay the missed ticks.
 	l.idle.startTicks, l.idle.quorumChecked = l.ticks, false
 }
 
-// idleTick performs a leader's tick on the idle fast path: it checks the quorum once per lease and resends the
-// cached heartbeats. It returns false if the engine has to do the tick, because the leader is not idle or lacks a
-// quorum.
+// idleTick handles a leader's tick in idle mode, an optimization that bypasses the raft engine while there is
+// nothing to replicate. It resends the cached heartbeats, and on the last tick of each lease period checks that a
+// quorum has answered. It returns false if the engine must handle the tick, because the leader is not idle or has
+// no quorum.
 func (l *replica) idleTick() bool {
 	if !l.idle.on {
 		return false

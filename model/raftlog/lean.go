@@ -78,17 +78,17 @@ func (n *leanRaft) isVoter(id uint64) bool {
 
 // hasQuorum reports whether pred holds for more than half of the voters. Learners do not count.
 func (n *leanRaft) hasQuorum(pred func(s *leanMember) bool) bool {
-	margin := 0
+	yesMinusNo := 0
 	for i := range n.members {
 		switch s := &n.members[i]; {
 		case s.IsLearner:
 		case pred(s):
-			margin++
+			yesMinusNo++
 		default:
-			margin--
+			yesMinusNo--
 		}
 	}
-	return margin > 0
+	return yesMinusNo > 0
 }
 
 // stableIndex returns the index of the last entry that is on the disk and stays there.
@@ -155,8 +155,8 @@ func (n *leanRaft) becomeRole(role raft.StateType, term, lead uint64) {
 	n.role, n.lead, n.electionElapsed, n.leadTransferee = role, lead, 0, raft.None
 }
 
-// Step implements engine. It advances the state machine by one message, which comes from another member or from
-// the local storage. Responses from nodes that are not members are dropped.
+// Step advances the raft state machine by one message from another member or from the local storage, like Step in
+// etcd's raft. Responses from nodes that are not members are dropped.
 func (n *leanRaft) Step(m *raftpb.Message) error {
 	kind := m.GetType()
 	switch kind {
@@ -179,8 +179,8 @@ func (n *leanRaft) Step(m *raftpb.Message) error {
 }
 
 // checkTerm applies raft's term rules to a message, and reports whether the message should be processed. A message
-// of an older term is dropped. One of a newer term makes this member a follower in that term, except for
-// pre-votes, and for vote requests that arrive during the current leader's lease.
+// of an older term is dropped. A message of a newer term makes this member a follower in that term. The exceptions
+// are pre-votes, which change no term, and vote requests during the current leader's lease, which are dropped.
 func (n *leanRaft) checkTerm(m *raftpb.Message) bool {
 	kind, term := m.GetType(), m.GetTerm()
 	switch {
@@ -220,15 +220,15 @@ func (n *leanRaft) stepRequest(m *raftpb.Message) {
 
 // stepResponse handles a member's response that has passed checkTerm. It ignores responses to requests that were
 // sent in an earlier role.
-func (n *leanRaft) stepResponse(s *leanMember, m *raftpb.Message) {
+func (n *leanRaft) stepResponse(sender *leanMember, m *raftpb.Message) {
 	switch kind := m.GetType(); {
 	case n.role == raft.StateLeader && kind == raftpb.MsgAppResp:
-		n.handleAppendResponse(s, m)
+		n.handleAppendResponse(sender, m)
 	case n.role == raft.StateLeader && kind == raftpb.MsgHeartbeatResp:
-		n.handleHeartbeatResponse(s)
+		n.handleHeartbeatResponse(sender)
 	case n.role == raft.StateCandidate && kind == raftpb.MsgVoteResp,
 		n.role == raft.StatePreCandidate && kind == raftpb.MsgPreVoteResp:
-		n.poll(s, !m.GetReject())
+		n.poll(sender, !m.GetReject())
 	}
 }
 

@@ -117,19 +117,20 @@ func (n *leanRaft) handleVoteRequest(m *raftpb.Message) {
 
 // poll records a member's vote, of which only the first counts, and tallies the election. Winning a pre-election
 // starts the real one, winning that makes this member the leader, and losing either makes it a follower.
-func (n *leanRaft) poll(s *leanMember, granted bool) {
-	if s.vote == votePending {
-		s.vote = voteRejected
+func (n *leanRaft) poll(voter *leanMember, granted bool) {
+	if voter.vote == votePending {
+		voter.vote = voteRejected
 		if granted {
-			s.vote = voteGranted
+			voter.vote = voteGranted
 		}
 	}
-	switch won := n.hasQuorum(func(s *leanMember) bool { return s.vote == voteGranted }); {
+	// The election is lost once the members that have not rejected this candidate are no longer a quorum.
+	switch won := n.hasQuorum(func(voter *leanMember) bool { return voter.vote == voteGranted }); {
 	case won && n.role == raft.StatePreCandidate:
 		n.campaign(campaignElection)
 	case won:
 		n.becomeLeader()
-	case !n.hasQuorum(func(s *leanMember) bool { return s.vote != voteRejected }):
+	case !n.hasQuorum(func(voter *leanMember) bool { return voter.vote != voteRejected }):
 		n.becomeRole(raft.StateFollower, n.term, raft.None)
 	}
 }

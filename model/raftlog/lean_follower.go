@@ -29,7 +29,7 @@ func (n *leanRaft) stepFollower(m *raftpb.Message) {
 func (n *leanRaft) handleAppendEntries(m *raftpb.Message) {
 	resp, prevIndex := n.send(raftpb.MsgAppResp, n.lead), m.GetIndex()
 	switch {
-	case prevIndex < n.committed:
+	case prevIndex < n.committed: // an outdated message: report what is committed here
 		resp.index = n.committed
 	case !n.matchTerm(prevIndex, m.GetLogTerm()):
 		resp.index, resp.reject = prevIndex, true

@@ -140,6 +140,7 @@ func (n *leanRaft) handleAppendResponse(member *leanMember, m *raftpb.Message) {
 		n.handleAppendRejection(member, m)
 		return
 	}
+	// Go on only if the response raises the member's match index, or confirms that index during probing.
 	if !member.MaybeUpdate(index) && (member.Match != index || member.State != tracker.StateProbe) {
 		return // a stale response
 	}
@@ -149,7 +150,7 @@ func (n *leanRaft) handleAppendResponse(member *leanMember, m *raftpb.Message) {
 	case member.State == tracker.StateProbe:
 		member.BecomeReplicate()
 	case member.Match >= n.disk.base: // it was waiting for a snapshot, but can now be served from the log
-		member.BecomeProbe()
+		member.BecomeProbe() // as in etcd's raft, the way out of the snapshot state leads through probing
 		member.BecomeReplicate()
 	}
 	isPeer := member.id != n.self
@@ -229,6 +230,7 @@ func (n *leanRaft) Tick() {
 	}
 	for i := range n.members {
 		if member := &n.members[i]; n.role == raft.StateLeader && member.id != n.self {
+			// Never announce a commit index beyond the entries that the member is known to have.
 			commit := min(member.Match, n.committed)
 			n.send(raftpb.MsgHeartbeat, member.id).commit = commit
 			member.SentCommit(commit)

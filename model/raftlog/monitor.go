@@ -121,9 +121,9 @@ func (v *Monitor) checkAgreement(node sim.NodeID, m *model.Msg) {
 	}
 }
 
-// checkElection records that a node leads a term, and checks election safety and leader completeness. A node may
-// learn late that it was elected, when a later term has already committed entries without it. Raft guarantees
-// nothing about the log of such a leader.
+// checkElection records that a node has become the leader of a term, and checks two raft invariants: no other node
+// has led that term (election safety), and the node's log has the highest entry that any member has applied
+// (leader completeness).
 func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 	other, ok := v.leaders[term]
 	sim.Assert(!ok || other == node, "raft: election safety: node %d leads term %d, so did node %d", node, term, other)
@@ -203,16 +203,16 @@ func (e *logTail) last() uint64 {
 	return e.first + uint64(len(e.ids)) - 1
 }
 
-// truncateAndAppend makes m the entry at index, and the last of the log. If index is not contiguous with the known
-// entries, as after a snapshot, they are forgotten. Old entries are dropped to bound memory.
-func (e *logTail) truncateAndAppend(index uint64, m entryID) {
+// truncateAndAppend makes entry the last of the log, at the given index. If index is not contiguous with the known
+// entries, as after a snapshot, the known entries are forgotten. Old entries are dropped to bound memory.
+func (e *logTail) truncateAndAppend(index uint64, entry entryID) {
 	switch {
 	case len(e.ids) == 0 || index < e.first || index > e.last()+1:
 		e.first, e.ids = index, e.ids[:0]
 	default:
 		e.ids = e.ids[:index-e.first]
 	}
-	e.ids = append(e.ids, m)
+	e.ids = append(e.ids, entry)
 	if n := len(e.ids); n >= 2*windowMin {
 		e.first += uint64(n - windowMin)
 		e.ids = append([]entryID(nil), e.ids[n-windowMin:]...)

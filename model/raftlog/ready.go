@@ -38,9 +38,9 @@ func (l *replica) drainReady() {
 	l.disk.outgoing = l.disk.outgoing[:0]
 }
 
-// handleReady handles one Ready of the engine. The order keeps a crash safe: it saves the hard state, snapshot and
-// entries, then sends messages, then calls the host, then acknowledges the writes to the engine, and last queues
-// the committed entries.
+// handleReady handles one batch of output (Ready) of the raft engine. For crash safety it saves the hard state,
+// snapshot and entries before it sends messages. It then notifies the state machine (the host), acknowledges the
+// writes to the engine, and queues the committed entries to be applied.
 func (l *replica) handleReady(rd *raft.Ready) {
 	term, vote := l.disk.term, l.disk.vote
 	if !raft.IsEmptyHardState(rd.HardState) {
@@ -53,6 +53,8 @@ func (l *replica) handleReady(rd *raft.Ready) {
 	if len(rd.Entries) > 0 {
 		l.saveEntries(rd.Entries)
 	}
+	// The engine addresses storage work to two local pseudo-nodes. The append request carries the responses that
+	// may be delivered only after the write.
 	var appended, committed *raftpb.Message
 	for _, m := range rd.Messages {
 		switch m.GetTo() {
@@ -140,8 +142,9 @@ func (l *replica) startLeading() {
 	l.out.Arm(timerTick, Tick)
 }
 
-// stopLeading ends this member's leadership of the given term. Its pending proposals fail with LeadershipLost,
-// which means that their outcome is unknown: the next leader may still commit them.
+// stopLeading ends this member's leadership of the given term, and restarts its election timeout as a follower.
+// Queued membership changes are dropped. Pending proposals fail with LeadershipLost, which means that their
+// outcome is unknown: the next leader may still commit them.
 func (l *replica) stopLeading(term uint64) {
 	l.out.Disarm(timerTick)
 	l.out.Note(model.Msg{Kind: model.NoteLeader, Index: term})
@@ -156,8 +159,9 @@ func (l *replica) stopLeading(term uint64) {
 	}
 }
 
-// send passes a message for another member to the host, unless it is a commit notice that has to wait. It attaches
-// the host's state to a snapshot, and caches heartbeats for the idle fast path.
+// send sends a raft message to another member. A message that only announces a new commit index may be delayed, as
+// in hashicorp/raft. A snapshot message gets the state machine's data attached. Heartbeats are also cached, so
+// that an idle leader can resend them cheaply.
 func (l *replica) send(m *raftpb.Message) {
 	if l.deferCommitNotice(m) {
 		return

@@ -81,20 +81,20 @@ func New(self sim.NodeID, cfg *model.Config, host Host) Log {
 	return &replica{self: self, cfg: cfg, host: host}
 }
 
-// Boot implements Log. It loads the log from disk, brings the host up to date and starts as a follower. If the
-// disk is empty, an initial member starts with a configuration entry after the genesis, in term 1, as if the
-// cluster had been bootstrapped. Any other node waits until a leader adds it.
-func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], life uint32, out *sim.Outbox[model.Msg]) {
-	l.now, l.out, l.life = now, out, life
+// Boot loads the raft log from disk, brings the state machine up to date, and starts as a follower. bootCount is
+// how often the process has been started. With an empty disk, a founding member bootstraps the cluster's initial
+// configuration, and any other node waits until a leader adds it.
+func (l *replica) Boot(now sim.Time, disk *sim.Disk[model.Msg], bootCount uint32, out *sim.Outbox[model.Msg]) {
+	l.now, l.out, l.life = now, out, bootCount
 	l.disk = &storage{host: l.host, digest: sim.NewDigest()}
 	l.applyDue = sim.Never
-	stream := "raft/" + l.cfg.Names.Name(sim.Nodes, uint64(l.self)) + "/" + strconv.FormatUint(uint64(life), 10)
+	stream := "raft/" + l.cfg.Names.Name(sim.Nodes, uint64(l.self)) + "/" + strconv.FormatUint(uint64(bootCount), 10)
 	l.electionClock.rng, l.delays = l.cfg.Seed.Stream(stream), l.cfg.Seed.Stream(stream+"/news")
 	snap, hasLog := l.loadFromDisk(disk)
 	if !hasLog && l.isInitialMember() {
 		snap, hasLog = l.bootstrap(), true
 		// An empty disk after a restart means that the disk was lost, so voting is unsafe until the log has caught up.
-		if life > 1 {
+		if bootCount > 1 {
 			l.noVoteUntil = now.Add(noVoteMax)
 		}
 	}
@@ -123,8 +123,8 @@ func (l *replica) isInitialMember() bool {
 	return false
 }
 
-// bootstrap creates and saves the initial snapshot of a new cluster. It covers the genesis entries and, after
-// them, one entry for the initial membership.
+// bootstrap creates and saves the initial snapshot of a new cluster. The snapshot covers the run's initial entries
+// (cfg.Genesis) and one more entry for the initial membership, in which the first cfg.Voters controllers vote.
 func (l *replica) bootstrap() snapshot {
 	conf := membership{index: uint64(len(l.cfg.Genesis)) + 1}
 	for i, id := range l.cfg.Controllers {
@@ -226,8 +226,9 @@ func (l *replica) isPlainHeartbeat(m *raftpb.Message) bool {
 		m.Context == nil
 }
 
-// answerHeartbeat responds to a heartbeat for which isPlainHeartbeat holds, as the engine would. It reuses the
-// response packet while the leader and term stay the same.
+// answerHeartbeat is a fast path by which a follower answers a heartbeat that tells it nothing new, without
+// calling the raft engine. It restarts the election timeout, and reuses the response packet while the leader and
+// the term stay the same.
 func (l *replica) answerHeartbeat(m *raftpb.Message) {
 	l.tickedUntil = l.now
 	l.resetHeartbeatTimeout()
@@ -250,7 +251,7 @@ func (l *replica) Expire(now sim.Time, timer sim.TimerID, out *sim.Outbox[model.
 	switch timer {
 	case timerTick:
 		l.tickLeader()
-		if l.idle.on {
+		if l.idle.on { // an idle leader has bypassed the raft engine, so there is no output to process
 			return true
 		}
 	case timerElection:

@@ -78,14 +78,14 @@ func (l *replica) armElectionTimer() {
 	l.out.Arm(timerElection, l.armed.Sub(l.now))
 }
 
-// maybeCampaign handles the election timer: it starts an election if the deadline has really passed. It reports
-// whether it called the engine.
+// maybeCampaign handles the election timer, and reports whether it tried to start an election. Messages from the
+// leader move the deadline without re-arming the timer, so the timer may fire before the deadline has passed.
 func (l *replica) maybeCampaign() bool {
 	l.armed = 0
 	if l.deadline != sim.Never && l.deadline.Sub(l.now) > 2*max(l.cfg.Params.RaftHeartbeat, l.cfg.Params.RaftElection) {
 		l.resetHeartbeatTimeout() // the deadline is far ahead, so the clock was set back
 	}
-	if l.leadTerm != 0 || l.now < l.deadline {
+	if l.leadTerm != 0 || l.now < l.deadline { // leadTerm is nonzero on a leader
 		return false
 	}
 	l.replayTicks()
