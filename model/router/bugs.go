@@ -79,9 +79,10 @@ func (r *Router) runDelayedActions() {
 	r.armDelayedTimer()
 }
 
-// maybeStartTunneler starts the tunneler when the first control channel has connected. With B25 the start takes a
-// moment, and meanwhile the router denies every terminator. With Params.StartLook it starts when the router next
-// polls for a channel (startControlPlane in router/router.go, 804f55abb).
+// maybeStartTunneler starts the tunneler, the part of the router that hosts services, when the first controller
+// has connected. Later calls do nothing. Bug B25 delays the start by a fixed time. If Params.StartLook is set, the
+// router notices the connection only by polling at that interval (startControlPlane in router/router.go,
+// 804f55abb).
 func (r *Router) maybeStartTunneler() {
 	switch {
 	case r.started || r.starting:
@@ -136,6 +137,7 @@ func (r *Router) canonBugs(c *sim.Canon) {
 		c.Int("waiting", int64(len(r.deferredValidations)))
 	}
 	for i := range r.channels {
+		// refused: the controller is never dialed again. readerAsleep: its messages pile up in asleepBacklog.
 		if ch := &r.channels[i]; ch.refused || ch.readerAsleep {
 			c.Node("refused", ch.ctrl)
 			c.Flag("unattended", ch.readerAsleep)

@@ -76,9 +76,9 @@ func (r *Router) connect(ctrl sim.NodeID) {
 	}
 }
 
-// removeController closes the channel to a controller and stops redialing it. notify says whether the registry is
-// told. It is if the operator has asked for the removal. It is not if a list of controllers lacks this one,
-// because that event (Removed) wakes only the subscription.
+// removeController closes the channel to a controller and stops redialing it. With notify, the hosting registry
+// gets the event Disconnected. Callers set notify for a removal by the operator, but not for a controller that has
+// merely left the list of members, because OpenZiti does not tell the registry of that.
 func (r *Router) removeController(ctrl sim.NodeID, notify bool) {
 	ch := r.channelTo(ctrl)
 	if !ch.wanted() {
@@ -101,8 +101,9 @@ func (r *Router) closeConn(ch *channel) {
 	}
 }
 
-// dropChannel ends the registration of a channel: it discards the backlog, stops the heartbeats and releases those
-// who wait for a reply over it. With notify it also raises the event Disconnected.
+// dropChannel unregisters the channel to a controller: it discards the unsent messages, stops the heartbeats, and
+// fails the requests for which either hosting registry awaits a reply. wasConnected makes it report the lost
+// connection to observers. With notify it also raises the event Disconnected.
 func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
 	if wasConnected {
 		r.noteChannel(ch, false)
@@ -123,7 +124,7 @@ func (r *Router) dropChannel(ch *channel, wasConnected, notify bool) {
 		r.notifyChannelEvent(hosting.Disconnected, ch.ctrl)
 	} else if r.profile.subscribes && r.model.source == ch.ctrl {
 		// Even without the event, the data model must move its subscription away from this controller.
-		r.model.endpointChanged(ch.ctrl) // it hears of every event (endpointsChanged in router/state/manager.go, v1.4.0)
+		r.model.endpointChanged(ch.ctrl) // See endpointsChanged in router/state/manager.go, v1.4.0.
 	}
 }
 
@@ -145,12 +146,14 @@ func (r *Router) handleHello(ch *channel) {
 		} else {
 			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
+		// In some releases, handling the reconnect blocks the goroutine that reads from the channel.
 		r.pauseReading(ch)
 	} else {
 		r.register(ch)
 		ch.heartbeat.begin(r.now)
 		r.scheduleHeartbeatCheck(ch)
 		r.notifyChannelAdded(ch)
+		// Some releases report a first connection as a reconnect as well.
 		if r.profile.reportsFirstTwice {
 			r.notifyChannelEvent(hosting.Reconnected, ch.ctrl)
 		}
@@ -163,10 +166,12 @@ func (r *Router) handleHello(ch *channel) {
 	r.maybeStartTunneler()
 }
 
-// notifyChannelAdded tells the registry of a new channel. OpenZiti starts the listener's goroutine while it sets up the
-// channel, and a moment later the channel counts as connected (Add in router/env/ctrls.go, UnderlayAdded in
-// common/ctrlchan/channel.go, 804f55abb). If the channel leads to the leader and the goroutine is faster, it finds no
-// leader and does nothing (S16). In recordings of a real cluster this happened in 4 of 14 cases.
+// notifyChannelAdded tells the hosting registry of a new channel to a controller.
+//
+// It models a race in OpenZiti (suspected bug S16): the listener's goroutine may run before the channel counts as
+// connected. If the channel leads to the leader, the listener then finds no leader and does nothing. Recordings of
+// a real cluster show this in 4 of 14 cases. See Add in router/env/ctrls.go and UnderlayAdded in
+// common/ctrlchan/channel.go, 804f55abb.
 func (r *Router) notifyChannelAdded(ch *channel) {
 	// In 2 of 7 cases, and unless S16 is fixed, the registry gets the event while the channel does not yet count as
 	// connected.
@@ -185,6 +190,7 @@ func (r *Router) notifyChannelAdded(ch *channel) {
 // dial. Afterwards the channel stays registered and redials, and the registry is notified.
 func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 	ch := r.channelTo(from)
+	// Ignore the end of an earlier connection.
 	if ch.conn != conn {
 		return
 	}
@@ -192,7 +198,7 @@ func (r *Router) handleDisconnect(conn sim.ConnID, from sim.NodeID) {
 	if ch.phase == phaseHandshake {
 		// Bug B43: after a failed handshake the router never dials this controller again.
 		if r.cfg.Bugs.Has(model.B43) {
-			ch.phase, ch.refused = phaseUnwanted, true // stands for the race that the catalogue describes
+			ch.phase, ch.refused = phaseUnwanted, true // OpenZiti gets here by a race; see model.Catalogue.
 			return
 		}
 		r.dialFailed(ch)

@@ -53,13 +53,14 @@ func (r *Router) randomMapStart() int {
 	return first
 }
 
-// pickByMapOrder selects a channel as OpenZiti does, by iterating over a Go map of controllers, so ties depend on
-// the map's random order. replaces reports whether ch beats the choice so far, which may be nil. A random number
-// is used only if the result depends on it.
-func (r *Router) pickByMapOrder(replaces func(ch, current *channel) bool) *channel {
+// pickByMapOrder selects a controller's channel as OpenZiti does, by iterating over a Go map, so ties depend on
+// the random position at which the iteration starts. isBetter reports whether ch beats the choice so far, which
+// may be nil. To avoid needless randomness, every starting position is tried, and one is drawn only if the results
+// differ.
+func (r *Router) pickByMapOrder(isBetter func(ch, current *channel) bool) *channel {
 	iterateFrom := func(first int) (current *channel) {
 		for i := range r.mapEntries {
-			if ch := &r.channels[r.mapEntries[(first+i)%len(r.mapEntries)]]; replaces(ch, current) {
+			if ch := &r.channels[r.mapEntries[(first+i)%len(r.mapEntries)]]; isBetter(ch, current) {
 				current = ch
 			}
 		}
@@ -97,9 +98,9 @@ func (r *Router) bestChannel() (best *channel, unique bool) {
 	return best, unique
 }
 
-// modelUpdateChannel models GetModelUpdateCtrlChannel, which picks the controller that gets writes. A responsive
-// leader always wins. An unresponsive one wins if it comes first in map order, or is better than the choice so
-// far.
+// modelUpdateChannel picks the channel to the controller that gets write requests (OpenZiti's
+// GetModelUpdateCtrlChannel). A responsive leader always wins. An unresponsive leader competes with the others by
+// responsiveness, in random map order, but is never displaced once it is the choice so far.
 func (r *Router) modelUpdateChannel() *channel {
 	leader := r.registeredChannel(r.leader)
 	// With the fix for S01, a leader that is unresponsive or disconnected gets no preference.

@@ -22,6 +22,7 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		ch.gossips, ch.gossipReady = r.gossip != nil && in.Msg.Aux != 0, false
 		r.handleHello(ch)
 	}
+	// The reader can sleep for two reasons: the release blocks it after a reconnect, or bug B33 is injected.
 	if ch.readPausedUntil != sim.Never {
 		ch.unread = append(ch.unread, *in)
 		return
@@ -45,6 +46,7 @@ func (r *Router) dispatchMessage(ch *channel, m *model.Msg) {
 	case model.HeartbeatReply:
 		r.handleHeartbeatReply(ch, m)
 	case model.CreateReply, model.RemoveReply:
+		// In the release with gossip, that layer may keep the reply from the registry.
 		if r.gossip == nil || !r.gossip.Withholds(m) {
 			r.dispatchReply(ch.ctrl, m)
 		}
@@ -113,8 +115,8 @@ func (r *Router) pauseReading(ch *channel) {
 	}
 }
 
-// resumePausedChannels ends the pauses of pauseReading that have expired, and handles the messages that arrived
-// during them.
+// resumePausedChannels resumes reading from each channel whose pause after a reconnect is over, and handles the
+// messages that arrived meanwhile. A channel that is not paused has readPausedUntil set to Never.
 func (r *Router) resumePausedChannels() {
 	for i := range r.channels {
 		ch := &r.channels[i]

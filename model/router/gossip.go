@@ -129,6 +129,7 @@ func (r *Router) canonGossip(c *sim.Canon) {
 		return
 	}
 	for i := range r.channels {
+		// gossips: the controller supports gossip. gossipReady: the gossip handshake with it is complete.
 		c.Flag("gossips", r.channels[i].gossips)
 		c.Flag("shaken", r.channels[i].gossipReady)
 	}

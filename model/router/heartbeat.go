@@ -58,7 +58,8 @@ func (r *Router) sendHeartbeat(ch *channel) bool {
 	return true
 }
 
-// unresponsiveAt reports whether a heartbeat check at time t would find the controller unresponsive.
+// unresponsiveAt reports whether a heartbeat check at time t would find the controller unresponsive: its last
+// reply was too slow, a reply is overdue, or it is disconnected. Bug B21 (ignoresSilence) overlooks the last case.
 func (r *Router) unresponsiveAt(ch *channel, t sim.Time) bool {
 	b := &ch.heartbeat
 	if b.latency > r.params.Unresponsive {

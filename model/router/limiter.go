@@ -97,6 +97,7 @@ func (l *limiter) Success(slot hosting.Slot) {
 	if !ok {
 		return
 	}
+	// In large clusters the simulation skips some refusals that precede a reply. Count those first.
 	l.replaySkippedRefusals(held, false)
 	l.recordOutcome(true)
 	if l.window >= l.max {
@@ -124,9 +125,10 @@ func (l *limiter) Backoff(s hosting.Slot) {
 	l.recordBackoff(h.position)
 }
 
-// recordBackoff records a refused or timed-out operation, and may shrink the window. The old limiter shrinks it to
-// ten below the position at which the slot was taken. The current one shrinks it by 10% at every tenth backoff, if
-// the success rate is below 90%.
+// recordBackoff records a refused or timed-out request, and may shrink the window, the number of requests allowed
+// in flight. position is how many were in flight when this one started. The old limiter (backsOffByPosition)
+// shrinks the window to ten below position. The current one shrinks it by 10% at every tenth backoff, if the
+// recent success rate is below 90%.
 func (l *limiter) recordBackoff(position int64) {
 	l.recordOutcome(false)
 	if l.window <= l.min {
@@ -189,8 +191,8 @@ func (l *limiter) sweep() {
 	l.armSweep()
 }
 
-// Canon writes the limiter to the state fingerprint. The counters matter only by how far they are from the next
-// adjustment of the window.
+// Canon writes the rate limiter to the state fingerprint, by which the simulator detects that a state recurs. The
+// window is adjusted once per windowCheck successes or backoffs, so only the remainders of these counters matter.
 func (l *limiter) Canon(c *sim.Canon) {
 	c.Int("window", l.window)
 	c.Int("successes", int64(l.successes%windowCheck))

@@ -5,9 +5,11 @@ import (
 	"gyre/sim"
 )
 
-// replaySkippedRefusals accounts for the retries that were not simulated because this slot's create waited in the
-// leader's wait pool (see model.Config.Crowded). OpenZiti would have refused the create at once, and the router
-// would have retried each time its loop polled the limiter. Each skipped refusal counts as a backoff.
+// replaySkippedRefusals corrects the rate limiter for a shortcut that simulations of large clusters take (see
+// model.Config.Crowded). A busy OpenZiti leader refuses a create at once, and the router retries again and again.
+// The simulated leader lets the create wait instead. This function estimates how many refusals that wait stands
+// for, and records each as a backoff. held is the request's slot, and refused says whether the final reply was a
+// refusal.
 func (l *limiter) replaySkippedRefusals(held heldSlot, refused bool) {
 	// The reply's N is the number of milliseconds that the create has waited at the leader.
 	reply := l.answer

@@ -84,8 +84,9 @@ func (r *Router) handleServiceList(ch *channel, m *model.Msg) {
 	}
 }
 
-// Canon writes the service poll to the state fingerprint, with versions and tokens relative to the newest. A token
-// is only ever given back to its controller.
+// Canon writes the state of the periodic poll for services to the state fingerprint. The versions of the services,
+// and the update tokens by which controllers tell whether their list has changed, only grow. They are written
+// relative to the newest, so that equivalent states compare equal.
 func (p *poll) Canon(c *sim.Canon) {
 	c.Flag("polling", p.polling)
 	newest := uint64(0)

@@ -37,6 +37,7 @@ func (p *pool) submit(job model.Msg) bool {
 		p.workers = 1
 		p.idle = append(p.idle, p.r.now)
 	}
+	// p.idle has, for each idle worker, the time since when it waits. The one that has waited longest gets the job.
 	if len(p.idle) > 0 {
 		p.idle = append(p.idle[:0], p.idle[1:]...)
 		p.start(job)
@@ -95,14 +96,14 @@ func (p *pool) retireIdle() {
 // counts as gone.
 func (p *pool) Canon(c *sim.Canon) {
 	c.Int("busy", p.busy)
-	n := int64(0)
+	numIdle := int64(0)
 	for _, since := range p.idle {
 		if p.r.now.Sub(since) < poolIdle {
-			n++
+			numIdle++
 		}
 	}
-	c.Int("idle", n)
-	for _, since := range p.idle[int64(len(p.idle))-n:] {
+	c.Int("idle", numIdle)
+	for _, since := range p.idle[int64(len(p.idle))-numIdle:] {
 		c.When("", since)
 	}
 	c.Int("queue", p.waiting())

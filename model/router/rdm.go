@@ -46,8 +46,9 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 		d.stuck = true // the swap and a reader of the model wait for each other
 		return
 	}
+	// After a step back, accept the next list of controllers and leader announcement whatever their versions.
 	if m.Index < d.index && r.profile.tracksLeader {
-		r.listVersion, r.leaderVersion = 0, 0 // the index watchers start over
+		r.listVersion, r.leaderVersion = 0, 0
 	}
 	old, first, identityChanged := d.services, !d.known, identity > d.identity
 	d.known, d.index, d.identity, d.services = true, m.Index, identity, sortedServices(list.Wanted)
@@ -59,9 +60,9 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	d.scheduleSave()
 }
 
-// applyChange applies one incremental change from a controller, and updates the hosted services. It ignores a
-// change that is not newer than the model. If the change names its predecessor and that is missing, the router
-// subscribes again instead.
+// applyChange applies one incremental change of the data model from a controller, and updates the hosted services.
+// It ignores a change that is not newer than the model, or comes from outside the current subscription. If the
+// router notices that it has missed the previous change, it subscribes again instead.
 func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	r := d.r
 	if r.profile.pollsServices || d.stuck || !d.accepts(from, m) || d.index > 0 && m.Index <= d.index {
@@ -121,24 +122,25 @@ func serviceOfChange(m *model.Msg) model.Wanted {
 	return w
 }
 
-// syncTunneler makes the tunneler, the part of the router that hosts services, follow a change from the old list
-// of services to the current one: it closes, restarts and adds services as needed. For the first data model, or
-// after a change of the router's identity, it first closes and adds everything.
-func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool) {
+// syncTunneler updates the hosted services after the data model's list has changed from oldServices to d.services:
+// it closes the services that are gone, restarts those that have changed, and adds the new ones. For the first
+// data model, or after a change of the router's identity, it begins by closing everything and adding all of
+// d.services. It does nothing until the tunneler, which hosts the services, has started.
+func (d *dataModel) syncTunneler(oldServices []model.Wanted, isFirstModel, identityChanged bool) {
 	r := d.r
 	if !r.started {
 		return
 	}
 	r.noteDesiredChanges(d.services)
-	if first || identityChanged {
+	if isFirstModel || identityChanged {
 		r.removeAllServices()
 		r.addServices(d.services)
 	}
-	if first {
+	if isFirstModel {
 		return
 	}
 	lookup := cursor{list: d.services}
-	for _, was := range old {
+	for _, was := range oldServices {
 		svc, ok := lookup.find(was.Service)
 		if !ok {
 			r.removeService(was.Service)
@@ -147,7 +149,7 @@ func (d *dataModel) syncTunneler(old []model.Wanted, first, identityChanged bool
 			r.addService(svc)
 		}
 	}
-	lookup = cursor{list: old}
+	lookup = cursor{list: oldServices}
 	for _, w := range d.services {
 		if _, ok := lookup.find(w.Service); !ok {
 			r.addService(w)
@@ -164,8 +166,9 @@ func (d *dataModel) serviceChanged(a, b model.Wanted) bool {
 	return a.Version != b.Version || a.N != b.N
 }
 
-// Canon writes the data model and its subscription to the state fingerprint, with indexes relative to the model's.
-// Of the saved index it only matters whether it is current.
+// Canon writes the router's data model and its subscription to the state fingerprint. Log indexes only grow, so
+// they are written relative to the model's own index, which lets equivalent states compare equal. For the copy on
+// disk, only whether it is up to date matters.
 func (d *dataModel) Canon(c *sim.Canon) {
 	c.Flag("known", d.known)
 	c.Count("index", d.index, d.index)
@@ -184,6 +187,7 @@ func (d *dataModel) Canon(c *sim.Canon) {
 	}
 	c.Flag("saved", d.saved == d.index)
 	c.Flag("saving", d.saving)
+	// Only injected bugs set these two flags (B37 and B35).
 	if d.stuck {
 		c.Flag("stuck", true)
 	}
@@ -209,9 +213,9 @@ func (d *dataModel) endpointChanged(ctrl sim.NodeID) {
 
 func (d *dataModel) unsubscribe() { d.source, d.lease = 0, 0 }
 
-// checkSubscription renews the subscription or moves it (checkRouterDataModelSubscription). It subscribes again if
-// there is no subscription, if its controller is no longer registered, or if the lease has ended. It moves to another
-// controller if the present one is not connected or silent.
+// checkSubscription keeps the router subscribed to the data model of a working controller (OpenZiti's
+// checkRouterDataModelSubscription). It subscribes again if there is no subscription, its controller is no longer
+// registered, or it has expired. If the controller is disconnected or silent, it switches to a better one, if any.
 func (d *dataModel) checkSubscription() {
 	r := d.r
 	ch := r.registeredChannel(d.source)
@@ -248,26 +252,27 @@ func (d *dataModel) subscribe(ch *channel) {
 	d.expires = r.now.Add(r.params.LeaseTime)
 }
 
-// scheduleSubscriptionCheck arms the lease timer for the first tick of Params.LeaseCheck at which
-// checkSubscription can have an effect. The ticks before it are not simulated.
+// scheduleSubscriptionCheck arms the timer for the next periodic check of the data model's subscription. OpenZiti
+// checks every Params.LeaseCheck. The model skips the checks that cannot have an effect: those before the
+// subscription expires or its controller may look silent.
 func (d *dataModel) scheduleSubscriptionCheck() {
 	r := d.r
 	ch := r.registeredChannel(d.source)
-	var since sim.Time
+	var earliest sim.Time
 	switch {
 	// With heartbeats a connected controller never looks silent, so only the end of the lease matters.
 	case ch != nil && ch.phase == phaseReady && r.sendsHeartbeats():
-		since = d.expires
+		earliest = d.expires
 	case ch != nil && ch.phase == phaseReady:
-		since = min(d.expires, ch.heartbeat.lastContact().Add(r.params.LeaseSilent))
+		earliest = min(d.expires, ch.heartbeat.lastContact().Add(r.params.LeaseSilent))
 	// The subscription's controller is gone, but another is connected: check at the next tick.
 	case r.connections() > 0:
-		since = r.now
+		earliest = r.now
 	default:
-		r.out.Disarm(timerLease) // a channel that comes back is an event
+		r.out.Disarm(timerLease) // No controller is connected. The next connection triggers a check.
 		return
 	}
-	r.armAt(timerLease, tickAfter(r.start, r.params.LeaseCheck, max(r.now, since)))
+	r.armAt(timerLease, tickAfter(r.start, r.params.LeaseCheck, max(r.now, earliest)))
 }
 
 // connections counts the channels that are connected.

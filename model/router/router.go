@@ -102,8 +102,9 @@ func NewWith(cfg *model.Config, self sim.NodeID, maker Maker) *Router {
 	return NewWithSDK(cfg, self, maker, releases.NewSDK)
 }
 
-// NewWithSDK is like New, but takes the constructors of both hosting registries: that of the tunneler and that of
-// the SDKs' terminators.
+// NewWithSDK returns a router with custom hosting registries. maker builds the registry for the services that the
+// router hosts itself, and sdkMaker the one for services that SDKs host. The router gets one channel, not yet
+// connected, for each controller and spare controller, in order of node id.
 func NewWithSDK(cfg *model.Config, self sim.NodeID, maker Maker, sdkMaker SDKMaker) *Router {
 	r := &Router{
 		cfg: cfg, params: &cfg.Params, profile: profileOf(cfg.Release).withBugs(cfg.Bugs), self: self,
@@ -131,7 +132,7 @@ func (r *Router) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mo
 		r.handleInput(in)
 	}
 	for i := 0; i < len(r.runnable); i++ {
-		r.runJob(r.runnable[i]) // may finish and so append the next
+		r.runJob(r.runnable[i]) // A job that finishes appends its worker's next job to r.runnable.
 	}
 	clear(r.runnable)
 	r.runnable = r.runnable[:0]

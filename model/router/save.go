@@ -84,8 +84,8 @@ func (d *dataModel) scheduleSave() {
 	d.r.armAt(timerSave, tickAfter(d.r.start, d.r.params.ModelSaveEvery, d.r.now))
 }
 
-// save saves the data model, with the ids of terminators, if its index has changed. If only the ids have changed,
-// nothing is saved.
+// save writes the data model to disk, together with the registry's cached terminator ids, if the model's index has
+// changed since the last save. A change of the ids alone does not cause a save.
 func (d *dataModel) save() {
 	d.saving = false
 	if d.index == d.saved {

@@ -61,6 +61,7 @@ func (e *edge) boot(r *Router) {
 	e.rng = r.stream("sdk")
 	e.reg = r.sdkMaker(r.cfg.Release, sdkEnv{env{r}})
 	e.reg.Boot()
+	// With this proposed fix, the router pings SDKs and closes the connections of those that do not answer.
 	if r.cfg.Mended(model.MendPing) {
 		e.pings = map[sim.ConnID]int{}
 		r.out.Arm(r.pingTimer(), pingEvery)
@@ -129,6 +130,7 @@ func (e *edge) handleMessage(in *sim.Input[model.Msg]) {
 			e.r.out.Send(in.Conn, model.Msg{Kind: model.SDKClosed, Req: m.Req, Code: model.WhyDenied})
 			return
 		}
+		// Inspect: the SDK answers questions whether it listens. Typed: it does so with the standard message type.
 		e.reg.Bind(hosting.Bind{
 			Host: in.From, Conn: in.Conn, Serial: m.Req, Service: m.Service, Index: m.N, Session: m.Token, Listener: m.Aux,
 			Inspect: m.Flags&model.Inspectable != 0, Typed: m.Flags&model.Full == 0,
@@ -164,9 +166,8 @@ func (e *edge) mayBind(host sim.NodeID) bool {
 	return !e.accessKnown || found
 }
 
-// updateAccess stores the list of SDK hosts that may bind, and closes the terminators of all others
-// (handleBindAccessLost). Before ziti#3908 routers relied on sessions for this, but a session that is a signed
-// token does not end with the access (B48).
+// updateAccess stores a controller's list of the SDK hosts that may bind (host services), and closes the
+// terminators of all other hosts. It models OpenZiti's handleBindAccessLost (ziti#3908).
 func (e *edge) updateAccess(m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	// With bug B48 the router ignores the list.
@@ -199,8 +200,9 @@ func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 	}
 }
 
-// recordVerdict records the result of one check of a validation. After the last one it sends the reply, without
-// the checks that stayed undecided, if the request's connection still exists.
+// recordVerdict records the result for one terminator of a validation, a controller's request to check several.
+// ticket identifies the check, and decided is false if no answer could be found. After the last check it sends the
+// controller the decided results, provided that the request's connection still exists.
 func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 	// A validation owns a range of tickets, one for each of its checks.
 	at := slices.IndexFunc(e.validations, func(v validation) bool {

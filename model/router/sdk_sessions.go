@@ -31,8 +31,10 @@ func (e *edge) notifyReconnect(ch *channel) {
 	}
 }
 
-// validateSessions asks a controller which sessions of SDKs it does not know. With B47 it asks about its own ones only.
-// Before v2.0.0 it asks about all, except for signed ones since ziti#1936.
+// validateSessions sends a controller the sessions that SDKs use on this router, so that the controller can report
+// those that it does not know. With bug B47 it sends only the sessions that this controller has issued. Otherwise
+// it sends all, except that releases after ziti-1.0.0 leave out signed sessions, which no controller stores
+// (ziti#1936).
 func (e *edge) validateSessions(ch *channel) {
 	tokens := e.reg.Sessions(func(host sim.NodeID, session model.Token) bool {
 		if e.hasBug(model.B47) {

@@ -3,8 +3,8 @@ package router
 import "gyre/model"
 
 // handleValidation answers a controller's question which of some terminators this router hosts. While the tunneler
-// is starting the request waits, or with B25 every terminator is denied. The answer uses the connection of the
-// request, and is lost if that has ended.
+// (the part that hosts services) is starting, the request waits; with bug B25 every terminator is denied instead.
+// The answer is lost if the request's connection has ended.
 func (r *Router) handleValidation(task *model.Msg) {
 	asked, ok := task.Body.(*model.CheckList)
 	if !ok {
@@ -22,6 +22,7 @@ func (r *Router) handleValidation(task *model.Msg) {
 	answer := &model.CheckList{Checks: make([]model.Check, len(asked.Checks))}
 	for i, check := range asked.Checks {
 		check.Reason = model.None
+		// Only with bug B25 can the tunneler still be starting here.
 		check.Valid = (!r.starting || r.started) && r.reg.Valid(check.Term)
 		if !check.Valid {
 			check.Reason = model.NotFound

@@ -65,10 +65,11 @@ func (a *api) init(cfg *model.Config, program int, issuer sim.NodeID) {
 
 func (a *api) isController(node sim.NodeID) bool { return node != 0 && slices.Contains(a.ctrls, node) }
 
-// nextRequest returns the SDK's next request to a controller and when it is due: a login, or else the earliest of
-// the API session's renewal and the session refreshes of the listeners. l is the listener of a refresh. at is
-// Never if there is nothing to ask: no listener was ever opened, or a bug has made the SDK hang.
-func (h *Host) nextRequest() (what model.Code, l *listener, at sim.Time) {
+// nextRequest returns the kind of the SDK's next request to a controller, and when it is due. Without a login,
+// that is the login. Otherwise it is the renewal of the API session or the refresh of a listener's session,
+// whichever comes first; l is that listener. The time is Never if no listener was ever opened, or a bug has made
+// the SDK hang.
+func (h *Host) nextRequest() (kind model.Code, l *listener, dueAt sim.Time) {
 	a := &h.api
 	if a.hung {
 		return 0, nil, sim.Never
@@ -79,14 +80,14 @@ func (h *Host) nextRequest() (what model.Code, l *listener, at sim.Time) {
 		}
 		return model.AskLogin, nil, a.retryAt
 	}
-	what, at = model.AskRenewal, a.renewAt
+	kind, dueAt = model.AskRenewal, a.renewAt
 	for i := range h.listeners {
 		// A listener that the SDK has given up (ended) counts only if the application would listen again.
-		if x := &h.listeners[i]; x.open && (!x.ended || h.relistens()) && x.refreshAt < at {
-			what, l, at = model.AskSession, x, x.refreshAt
+		if x := &h.listeners[i]; x.open && (!x.ended || h.relistens()) && x.refreshAt < dueAt {
+			kind, l, dueAt = model.AskSession, x, x.refreshAt
 		}
 	}
-	return what, l, max(at, a.retryAt)
+	return kind, l, max(dueAt, a.retryAt)
 }
 
 // maybeStartRequest starts the next request to a controller if it is due, dialing first if necessary, or else arms
@@ -96,15 +97,16 @@ func (h *Host) maybeStartRequest() {
 	if a.inflight {
 		return
 	}
-	what, l, at := h.nextRequest()
-	if at > h.now {
-		if at < a.askAt {
-			a.askAt = at
-			h.out.Arm(timerAsk, at.Sub(h.now))
+	kind, l, dueAt := h.nextRequest()
+	if dueAt > h.now {
+		// askAt is when the timer is set to fire, or Never.
+		if dueAt < a.askAt {
+			a.askAt = dueAt
+			h.out.Arm(timerAsk, dueAt.Sub(h.now))
 		}
 		return
 	}
-	a.inflight, a.request, a.listener, a.askedAt = true, what, 0, h.now
+	a.inflight, a.request, a.listener, a.askedAt = true, kind, 0, h.now
 	if l != nil {
 		a.listener = l.id
 	}
@@ -245,6 +247,7 @@ func (h *Host) handleReply(m *model.Msg) {
 	}
 	state.refused = sim.Never
 	switch {
+	// A login or renewal has succeeded. since is 0 until the first login.
 	case state.request != model.AskSession:
 		if state.since == 0 {
 			state.first = h.now
@@ -282,7 +285,8 @@ func (h *Host) handleUnauthorized(l *listener) {
 }
 
 // handleServiceGone ends a listener whose service does not exist or may not be hosted, and schedules the next
-// refresh, in case the service comes back. Buggy clients never refresh, or keep binding.
+// refresh of its session, in case the service comes back. The proposed fix MendRelisten refreshes sooner. A client
+// with the bug MissesServices never refreshes, and one with BindsForEver keeps the listener.
 func (h *Host) handleServiceGone(l *listener) {
 	l.lastRefresh, l.refreshAt = h.now, h.now.Add(h.nextRefreshDelay(l))
 	if h.mends.Has(model.MendRelisten) {
@@ -299,13 +303,15 @@ func (h *Host) handleServiceGone(l *listener) {
 	}
 }
 
-// applyRouterList handles a successful session refresh. It stores the session, updates which routers are usable,
-// schedules the next refresh, and creates the binds that are missing. Only sdk-golang and clients with
-// DropsUnlisted forget a router that is no longer listed.
+// applyRouterList handles a controller's reply to a session request, which lists the routers that the listener may
+// use. It stores the session, marks the listed routers as known, schedules the next refresh, and creates the
+// missing binds. Only sdk-golang and clients with the bug DropsUnlisted forget a router that is no longer listed.
 func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 	list, ok := m.Body.(*model.NodeList)
 	sim.Assert(ok, "a session without routers")
-	isRefresh := l.session != 0 && h.plan.Issuer == 0 // LosesRouters is in GetSessionFromJwt (ziti/client.go)
+	// The bug LosesRouters drops the list when a signed session (Issuer 0) is refreshed: see GetSessionFromJwt in
+	// ziti/client.go.
+	isRefresh := l.session != 0 && h.plan.Issuer == 0
 	l.session, l.lastRefresh = m.Token, h.now
 	for i := range h.routers {
 		r := &h.routers[i]
@@ -320,6 +326,7 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 		}
 	}
 	l.refreshAt = h.now.Add(h.nextRefreshDelay(l))
+	// Index is the version of the service.
 	h.maybeReopenListener(l, m.Index)
 	h.makeMoreListeners()
 }
@@ -327,8 +334,9 @@ func (h *Host) applyRouterList(l *listener, m *model.Msg) {
 // relistens reports whether the program listens again after the SDK has ended a listener.
 func (h *Host) relistens() bool { return h.plan.Client.Tunneler || h.mends.Has(model.MendRelisten) }
 
-// maybeReopenListener reopens the main listener if a tunneler sees a new version of its service, or if it had
-// ended and the program listens again. The old binds are closed, except by a client with the bug HostsTwice.
+// maybeReopenListener reopens the program's first listener in two cases: the program is a tunneler and the
+// service's version has changed, or the SDK had ended the listener and the program is one that listens again. The
+// old binds are closed, except by a client with the bug HostsTwice, which keeps them as an extra listener.
 func (h *Host) maybeReopenListener(l *listener, version uint64) {
 	changed := h.plan.Client.Tunneler && l.version != 0 && l.version != version
 	l.version = version

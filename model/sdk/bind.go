@@ -43,8 +43,9 @@ type bind struct {
 	established bool
 }
 
-// makeMoreListeners binds each listener at every chosen router that lacks it, dialing the router first if
-// necessary and respecting backoff. sdk-golang has a function of the same name.
+// makeMoreListeners sends a bind request for each listener to every chosen router at which it is not bound yet. If
+// the router is not connected, it dials first. bindAt and dialAt are the ends of the respective backoffs. The name
+// is that of sdk-golang's function.
 func (h *Host) makeMoreListeners() {
 	h.replaceUnreachableRouters()
 	h.updateNoUsableRouter()
@@ -80,9 +81,9 @@ func (h *Host) replaceUnreachableRouters() {
 	}
 }
 
-// updateNoUsableRouter tracks whether a program with a router limit can reach no router at all. In that case it
-// tells the checker that it wants a terminator at every router. Otherwise no terminator would count as missing
-// while its chosen routers are down and it fails to find the others.
+// updateNoUsableRouter tracks whether a program that binds at only some routers (plan.Max) can reach none at all.
+// While that is so, the checker is told to expect a terminator at every router. Otherwise the checker would miss a
+// program whose chosen routers are down and that fails to find the others.
 func (h *Host) updateNoUsableRouter() {
 	if h.plan.Max == 0 || h.plan.Max >= len(h.routers) || h.listeners[0].session == 0 {
 		return
@@ -114,8 +115,8 @@ func (h *Host) eachMissing(visit func(l *listener, r *router)) {
 	}
 }
 
-// nextBindAttempt returns the earliest time at which makeMoreListeners can dial or bind, or Never if no bind is
-// missing or all wait for some other event.
+// nextBindAttempt returns the earliest time at which the SDK may dial a router or send a bind that is missing. It
+// returns Never if no bind is missing, or all missing ones wait for some other event.
 func (h *Host) nextBindAttempt() sim.Time {
 	next := sim.Never
 	h.eachMissing(func(_ *listener, r *router) {
@@ -124,6 +125,7 @@ func (h *Host) nextBindAttempt() sim.Time {
 			at = r.bindAt
 		}
 		if at <= h.now {
+			// The backoff is over, so the attempt comes with the SDK's next one-second tick.
 			at = nextTickAfter(h.start, tick, h.now)
 		}
 		next = min(next, at)
@@ -234,8 +236,9 @@ func (h *Host) closeChannel(r *router) {
 	}
 }
 
-// handleRouterMessage handles a message from a router: progress or the end of a bind, a heartbeat, a dial, or an
-// inspect. Dials and inspects succeed if the bind that they name still exists.
+// handleRouterMessage handles a message from a router: progress or the end of a bind, a heartbeat, a client's
+// dial, or the question whether the SDK still listens (inspect). A dial or inspect succeeds if the bind that it
+// names still exists.
 func (h *Host) handleRouterMessage(in *sim.Input[model.Msg]) {
 	r := h.routerOf(in.From)
 	if r.conn != in.Conn {

@@ -190,11 +190,11 @@ func (h *Host) endListener(l *listener, why model.Code) {
 // It first reports the routers where it should not, and then, with the flag On, those where it should.
 func (h *Host) noteWanted(l *listener) {
 	m := model.Msg{Kind: model.NoteListener, Service: l.service, N: l.index}
-	for _, on := range []bool{false, true} {
+	for _, expected := range []bool{false, true} {
 		for _, r := range h.routers {
 			m.Peer = r.node
 			// If no router is usable, a terminator counts as wanted at all of them; see updateNoUsableRouter.
-			if (l.open && (r.chosen || h.noUsableRouter)) == on {
+			if (l.open && (r.chosen || h.noUsableRouter)) == expected {
 				h.out.Note(m)
 			}
 		}
@@ -206,12 +206,15 @@ func (h *Host) noteWanted(l *listener) {
 // makes the SDK close its channels.
 func (h *Host) handleTimer(timer sim.TimerID) {
 	switch timer {
+	// Retry the missing binds.
 	case timerTick:
 		h.tickAt = sim.Never
 		h.makeMoreListeners()
+		// Replace the sessions, which a router has reported as ended.
 	case timerStartOver:
 		h.startOverAt = sim.Never
 		h.startOver()
+		// A request to a controller is due. armTimers starts it at the end of this step.
 	case timerAsk:
 		if h.now.Sub(h.api.askAt) > suspendThreshold {
 			h.closeAllChannels()
@@ -223,6 +226,7 @@ func (h *Host) handleTimer(timer sim.TimerID) {
 		h.closeSilent()
 	case timerStart:
 		h.listen()
+		// The controller has not answered in time.
 	case timerAnswer:
 		h.failRequest()
 	case timerLook:

@@ -7,11 +7,11 @@ import (
 
 // The kinds of SDKs differ in what they do when something closes, and in how long they wait.
 
-// handleBindClosed handles a bind that a router has ended.
+// handleBindClosed handles a router's message m that it has ended bind b. The reaction depends on the SDK.
 //
-// sdk-golang binds again at once, with the session that it has. It looks at the session if it has not done so for half
-// a minute, and takes another one after five seconds if the router says that it must. ziti-sdk-c waits a little, and
-// takes a new session. For ziti-sdk-jvm this is the end of the listener.
+// ziti-sdk-jvm ends the listener. ziti-sdk-c backs off and asks for a new session. sdk-golang (the default case)
+// binds again at once with its current session. It refreshes the session unless it has done so within half a
+// minute, and replaces it after five seconds if the router says that it must.
 func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 	l := h.listenerOf(b.listener)
 	if l == nil {
@@ -29,10 +29,12 @@ func (h *Host) handleBindClosed(r *router, b *bind, m *model.Msg) {
 		}
 		// Back off for a random time of up to 1, 2, 4, ... 32 seconds.
 		r.bindAt = h.now.Add(h.capBackoff(h.draw.Between(0, min(sim.Second<<min(r.refusals-1, 5), 32*sim.Second))))
+		// Drop the session, unless it was replaced already. The bug KeepsToken keeps it after an outright refusal.
 		if b.session == l.session && (b.connected || !h.hasBug(model.KeepsToken)) {
 			l.session, l.refreshAt = 0, h.now
 		}
 	default:
+		// This proposed fix waits a second before the next bind.
 		if h.mends.Has(model.MendPause) {
 			r.bindAt = h.now.Add(tick)
 		}
@@ -84,12 +86,12 @@ func (h *Host) redialWait(r *router) sim.Duration {
 // requestBackoff returns how long the SDK waits after a failed request to a controller, given the number of
 // earlier failures in a row. The wait grows exponentially, with the factor and limits of this kind of SDK and
 // request.
-func (h *Host) requestBackoff(what model.Code, failures uint32) sim.Duration {
+func (h *Host) requestBackoff(requestKind model.Code, failures uint32) sim.Duration {
 	if h.plan.Client.Kind == model.CClient {
 		return min(5*sim.Second<<min(failures, 5), 160*sim.Second)
 	}
 	wait, limit := sim.Second, 10*sim.Second
-	if what != model.AskSession {
+	if requestKind != model.AskSession {
 		wait, limit = 5*sim.Second, sim.Minute
 		if h.hasBug(model.WaitsLong) {
 			limit = 5 * sim.Minute
@@ -122,8 +124,10 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	}
 	client, knownBefore := h.plan.Client, l.knownRouters
 	l.knownRouters = known
+	// Max is the number of routers at which the program wants to bind, or 0 for all.
 	tooFew := known < len(h.routers) && (h.plan.Max == 0 || known < h.plan.Max)
 	switch {
+	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
 	case client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew):
 		return refreshTunnelC
 	case client.Kind != model.GoClient:

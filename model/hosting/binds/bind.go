@@ -16,16 +16,18 @@ type closeNotice struct {
 	hint   model.Flags
 }
 
-// Bind handles an SDK's request to host a service: it registers a terminator and queues its creation
-// (processBindV2, findMatchingEvent). If an earlier bind has the same listener id, the new one takes over that
-// terminator instead, with its id, state and requests in flight. The SDK is told at once that the bind is
-// accepted, although the terminator may not exist yet.
+// Bind handles an SDK's request to host a service: it registers a terminator and queues its creation. If an
+// earlier bind has the same listener id, the new bind takes over that terminator instead, with its id, state and
+// requests in flight. The SDK is told at once that the bind is accepted, although the terminator may not exist
+// yet.
+//
+// It models OpenZiti's processBindV2 and findMatchingEvent.
 func (r *registry) Bind(b core.Bind) {
 	// Finish and Turn run the registry's event loop: Finish only if events are waiting, and Turn always.
 	r.Finish()
 	t := &terminator{Bind: b, state: model.Establishing, created: r.env.Now()}
 	tookOver, stale := r.insertOrTakeOver(t)
-	r.Turn() // for the event that asks for a match
+	r.Turn() // In OpenZiti the lookup above is an event, so it wakes the loop.
 	if stale {
 		return
 	}
@@ -47,14 +49,13 @@ func (r *registry) Bind(b core.Bind) {
 }
 
 // insertOrTakeOver puts t into the registry, as a new terminator or in place of an earlier bind of the same
-// listener. It reports whether t took over an existing terminator, and whether t was rejected because a newer bind
-// of the same connection is already there.
+// listener. It reports whether t took over an existing terminator, and whether t was rejected as stale because a
+// newer bind of the same connection is already there.
 //
-// Upstream this seems to give up if the run loop is busy for 100 ms (checkForExistingListenerId in
-// router/xgress_edge/hosted.go, 804f55abb). But the event channel is unbuffered, so the wait begins only when the
-// loop has taken the event, and it handles an event at once.
-func (r *registry) insertOrTakeOver(t *terminator) (taken, stale bool) {
-	if r.env.Bug(model.B15) { // the listener's id is not looked at
+// OpenZiti's timeout of 100 ms for this lookup cannot expire, and is not modeled (checkForExistingListenerId in
+// router/xgress_edge/hosted.go, 804f55abb).
+func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
+	if r.env.Bug(model.B15) { // Bug B15 ignores listener ids, so every bind makes a new terminator.
 		r.put(t)
 		return false, false
 	}
@@ -121,9 +122,10 @@ func (r *registry) Unbind(conn sim.ConnID, serial uint64) {
 // Closed handles the end of an SDK's connection: it queues every terminator of that connection for deletion, and
 // runs the event loop (channelClosedEvent).
 func (r *registry) Closed(conn sim.ConnID) {
+	// This makes evaluateProbes check the connections again.
 	r.channelClosed = true
 	if r.env.Bug(model.B31) {
-		r.Turn() // the run loop finds the channel closed before it is told
+		r.Turn() // With bug B31 the loop runs first, and forgets pending creates without removing them.
 	}
 	// Bug B10: terminators whose create is in flight are forgotten, and never removed.
 	if r.env.Bug(model.B10) {

@@ -5,9 +5,9 @@ import (
 	"gyre/model/hosting/core"
 )
 
-// evaluateDelete sends the terminators that wait for deletion to be removed, in batches of at most RemoveBatch, in
-// order of id. Those that are backing off after a refusal stay in the delete set. If a batch cannot be queued, so
-// do all the remaining ones.
+// evaluateDelete sends remove requests for the terminators in the delete set, in batches of at most RemoveBatch,
+// in order of id. Terminators that are backing off after a refusal stay in the set. If a batch cannot be queued,
+// that batch and all later terminators stay in the set too.
 func (r *registry) evaluateDelete() {
 	waiting := r.deleteSet
 	r.deleteSet = nil
@@ -38,10 +38,10 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
-// prepareDelete reports whether t needs a remove request now: it is Deleting, has not been replaced, and has no
-// recent operation in flight. If so, it clears the active flag.
+// prepareDelete reports whether t needs a remove request now: t is Deleting, no other terminator has taken its id,
+// and it has no recent request in flight. If so, it clears t.active, the mark for a request in flight.
 func (r *registry) prepareDelete(t *terminator) bool {
-	if now := r.current(t.id); t.state != model.Deleting || now != nil && now != t {
+	if current := r.current(t.id); t.state != model.Deleting || current != nil && current != t {
 		return false
 	}
 	if t.active && !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().OperationGuard) {
@@ -65,6 +65,7 @@ func (r *registry) queueDelete(list []*terminator) bool {
 			t.active, ids[i] = true, t.id
 		}
 		if r.QueueDelete(list, ids, 0) {
+			// Only bug B11 sends a second request.
 			r.queueSecondRemove(list)
 			return true
 		}
@@ -76,7 +77,7 @@ func (r *registry) queueDelete(list []*terminator) bool {
 // putBack puts terminators back into the delete set (requeueForDeleteSync).
 func (r *registry) putBack(list []*terminator) {
 	for _, t := range list {
-		if now := r.current(t.id); now == nil || now == t {
+		if current := r.current(t.id); current == nil || current == t {
 			r.setState(t, model.Deleting, model.WhyClose)
 			r.addToDeleteSet(t)
 		}
@@ -96,8 +97,9 @@ func (r *registry) onDeleteResult(j *core.DeleteJob[*terminator], code model.Cod
 	r.End(j)
 }
 
-// finishRemove takes deleted terminators out of the registry. If the registry has a new terminator under one of the
-// ids, that one has just lost its row and is created again.
+// finishRemove takes terminators out of the registry after a controller has deleted them. If a newer terminator
+// has taken one of the ids meanwhile, the delete has hit that successor's database record, so the successor is
+// created again.
 func (r *registry) finishRemove(list []*terminator) {
 	for _, t := range list {
 		t.active = false
@@ -112,5 +114,6 @@ func (r *registry) finishRemove(list []*terminator) {
 			r.Post(core.QueueEstablish, successor, 0)
 		}
 	}
+	// Handle the posted events now.
 	r.Finish()
 }

@@ -58,6 +58,7 @@ func (r *registry) evaluateProbes() {
 	if !r.probesDirty && !r.channelClosed && now <= r.probeAt {
 		return
 	}
+	// Connections need checking only if one has closed since the last scan, or for a new probe.
 	closed := r.channelClosed
 	r.probesDirty, r.channelClosed, r.probeAt = false, false, sim.Never
 	keep := r.probes[:0]
@@ -121,7 +122,7 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 		}
 		// Bug B38: the answer of an SDK that uses another message type is not recognized.
 		if r.env.Bug(model.B38) && !p.t.Typed {
-			break // nobody takes the reply; a validation's waits for any
+			break // The probe stays open. The validations below accept either type.
 		}
 		r.probes = slices.Delete(r.probes, i, i+1)
 		if !listens {
@@ -139,10 +140,12 @@ func (r *registry) Inspected(conn sim.ConnID, _, sequence uint64, listens bool) 
 	r.Turn()
 }
 
-// Validate answers a controller's question whether a terminator is still hosted, by calling env.Decided(ticket,
-// valid, decided) now or later (dialer.InspectTerminator). Right after a create it is enough that the registry has
-// the terminator. Otherwise, and always before ziti#3609, the SDK is asked whether it listens, if it supports that
-// question.
+// Validate answers a controller's question whether a terminator is still hosted. The answer goes to
+// env.Decided(ticket, valid, decided), now or later. Right after a create (postCreate), releases since ziti#3609
+// only check that the registry has the terminator. In all other cases the SDK is asked whether it listens, if it
+// supports that question (t.Inspect).
+//
+// It models OpenZiti's dialer.InspectTerminator.
 func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	t := r.current(id)
 	if t == nil {
@@ -172,10 +175,10 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	}
 }
 
-// finishValidation reports the verdict on a terminator that a controller has asked about, as env.Decided(ticket,
-// valid, decided), now that it is known whether the SDK listens. If it does not, the terminator leaves the
-// registry, and the controller deletes the row. If another bind has taken over the id meanwhile, the verdict is
-// undecided, so the controller asks again.
+// finishValidation answers a controller that has asked whether terminator v.t is valid, now that it is known
+// whether the SDK listens. If the SDK does not listen, the terminator is invalid and leaves the registry. If
+// another bind has taken over the id meanwhile, the answer is "undecided", so the controller asks again. The
+// arguments of env.Decided are ticket, valid and decided.
 func (r *registry) finishValidation(v pendingValidation, listens bool) {
 	switch current := r.current(v.t.id); {
 	case listens:
@@ -206,8 +209,9 @@ func (r *registry) expireValidations() {
 	r.armValidationTimeout()
 }
 
-// Canon implements SDK. It writes the registry's state fingerprint: timers, terminators, sets, and pending
-// notices, probes, validations, passes and removes.
+// Canon writes the registry's state fingerprint, by which the simulator detects that a state recurs. It covers the
+// timers, the terminators, and all pending work: close notices, questions to SDKs (probes), validations,
+// re-creations after a reconnect (passes) and remove requests.
 func (r *registry) Canon(c *sim.Canon) {
 	now := r.env.Now()
 	c.When("minute", core.NextTick(r.boot, now, r.env.Params().Scan))
@@ -268,6 +272,7 @@ func (t *terminator) canon(c *sim.Canon, now sim.Time, p *model.Params) {
 	// The labels only name the values in a rendered state.
 	c.Flag("active", t.active)
 	c.Flag("gone", t.gone)
+	// Only injected bugs set these flags.
 	if t.answered || t.removeTwice || t.idCleared {
 		c.Flag("answered", t.answered)
 		c.Flag("twice", t.removeTwice)

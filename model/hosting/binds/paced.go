@@ -42,9 +42,11 @@ type pendingRemove struct {
 	end   sim.Time // when it is forgotten
 }
 
-// sendRemove asks the leader to remove the terminators without blocking a worker (removeTerminatorsV2 of
-// ziti-next). If there is no controller, no limiter slot or no room to send, it puts them back into the delete set
-// and returns false.
+// sendRemove asks the leader to remove the terminators, without blocking a worker until the reply. If there is no
+// controller, the rate limiter is full or the send fails, it puts the terminators back into the delete set and
+// returns false.
+//
+// It models removeTerminatorsV2 of the release ziti-next.
 func (r *registry) sendRemove(list []*terminator) bool {
 	ctrl := r.env.ModelController()
 	if ctrl == 0 || r.env.Limiter().Full() {
@@ -75,8 +77,9 @@ func (r *registry) sendRemove(list []*terminator) bool {
 	return true
 }
 
-// handleRemoveReply handles the reply to a request of sendRemove and wakes the loop. On failure the terminators
-// back off and return to the delete set. It returns false if the reply matches no pending request.
+// handleRemoveReply handles a controller's reply to a request of sendRemove: it reports the outcome to the rate
+// limiter and runs the event loop. On success the terminators leave the registry. On failure they return to the
+// delete set, to be retried after a backoff. It returns false if the reply matches no pending request.
 func (r *registry) handleRemoveReply(m *model.Msg) bool {
 	i := slices.IndexFunc(r.sent, func(request pendingRemove) bool { return request.req == m.Req })
 	if i < 0 {

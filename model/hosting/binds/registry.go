@@ -133,9 +133,10 @@ func (r *registry) CreateReply(m *model.Msg) {
 // failuresMax is at how many refusals in a row without a retry hint a bind ends.
 const failuresMax = 3
 
-// handleRefusal handles a create that a controller has refused. It ends the bind and tells the SDK if the reply
-// has the hint StartOver, or at the third refusal in a row. Otherwise the periodic scan tries again. If a row
-// exists after all, the controllers' validation will find it.
+// handleRefusal handles a controller's refusal m to create terminator t. If the reply has the flag StartOver (the
+// SDK needs a new session), or this is the third refusal in a row, it drops t and tells the SDK. Otherwise the
+// periodic retry scan tries again. No remove request is sent: if the controller has stored t after all, its
+// validation will find that.
 func (r *registry) handleRefusal(t *terminator, m *model.Msg) {
 	// With bug B30 the first refusal ends the bind.
 	if m.Flags&model.StartOver == 0 && !r.env.Bug(model.B30) {
@@ -268,8 +269,8 @@ func (r *registry) current(id model.TermID) *terminator {
 	return nil
 }
 
-// put stores t in the registry, giving it a new id if it has none. A terminator that had the same id is marked as
-// gone.
+// put stores t in the registry, giving it a new id if it has none. If t replaces a terminator with the same id,
+// the old one is marked as gone. Only an addition is reported to observers.
 func (r *registry) put(t *terminator) {
 	if t.id == 0 {
 		r.serial++
@@ -277,6 +278,7 @@ func (r *registry) put(t *terminator) {
 	}
 	r.addHostCount(t.Host, 1)
 	if old := r.current(t.id); old != nil {
+		// probesDirty makes evaluateProbes drop any open question to the SDK about the old terminator.
 		old.gone, r.probesDirty = true, true
 		r.addHostCount(old.Host, -1)
 		r.terms = insertByID(r.terms, t)

@@ -8,8 +8,9 @@ import (
 	"gyre/sim"
 )
 
-// evaluateSets does the work of one iteration of the event loop: it sends pending creates and deletes, unless the
-// rate limiter is full, then close notices and questions to SDKs, and arms the timers.
+// evaluateSets does the work of one iteration of the event loop. It sends pending creates and deletes, unless the
+// rate limiter is full. Then it sends SDKs the pending close notices and the questions whether they still listen
+// (probes), and arms the timers.
 func (r *registry) evaluateSets() {
 	if !r.env.Limiter().Full() {
 		r.evaluateEstablish()
@@ -68,7 +69,7 @@ func (r *registry) queueEstablish(t *terminator) {
 }
 
 func (r *registry) queueRemove(t *terminator, why model.Code) {
-	if now := r.current(t.id); now == nil || now == t {
+	if current := r.current(t.id); current == nil || current == t {
 		r.deleteAs(r.splitOnClose(t), why)
 	}
 }
@@ -81,7 +82,7 @@ func (r *registry) deleteAs(t *terminator, why model.Code) {
 }
 
 func (r *registry) requeueRemove(t *terminator) {
-	if now := r.current(t.id); now == nil || now == t && t.state == model.Deleting {
+	if current := r.current(t.id); current == nil || current == t && t.state == model.Deleting {
 		r.addToDeleteSet(t)
 	}
 }
@@ -114,7 +115,7 @@ func (r *registry) evaluateEstablish() {
 func (r *registry) sendCreate(t *terminator) bool {
 	if !r.env.Open(t.Conn) {
 		switch {
-		case t.idCleared: // B16: it is nobody's
+		case t.idCleared: // Bug B16: a copy of t is being removed already.
 		// Bug B31: the terminator is forgotten without a remove request.
 		case r.env.Bug(model.B31):
 			r.remove(t, model.WhyChannel)
@@ -131,6 +132,7 @@ func (r *registry) sendCreate(t *terminator) bool {
 	if r.inBackoff(t) {
 		return true
 	}
+	// Slot 0 means that the limiter is full. Failed, below, returns an unused slot.
 	slot := r.env.Limiter().Acquire()
 	if slot == 0 {
 		return false
@@ -146,11 +148,12 @@ func (r *registry) sendCreate(t *terminator) bool {
 	if r.paced {
 		r.env.Limiter().Backoff(t.slot)
 	}
-	t.slot, t.confirmed = slot, false // an earlier slot, still open, is left to the limiter's sweep
+	t.slot, t.confirmed = slot, false // The limiter frees an earlier slot when that times out.
 	if ctrl := r.chooseController(t); ctrl != 0 && r.env.Send(ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: r.idForCreate(t), Service: t.Service, N: t.Index,
 		Router: r.env.Self(), Peer: t.Host, Token: t.Session,
 	}) == model.OK {
+		// This has an effect only with bug B16.
 		r.releaseOrphanSlot(t)
 		return true
 	}
@@ -191,8 +194,9 @@ func (r *registry) scanForRetries() {
 	r.dropExpiredRemoves()
 }
 
-// armTimers arms the scan tick if any work is outstanding, and a poll if work is waiting for the limiter or for a
-// backoff. OpenZiti's tickers run forever; the model skips ticks that would find nothing to do.
+// armTimers arms the timer of the periodic retry scan if any work is outstanding. It also arms a poll if queued
+// work is waiting for the rate limiter or for a backoff. OpenZiti's tickers run forever; the model skips ticks
+// that would find nothing to do.
 func (r *registry) armTimers() {
 	now := r.env.Now()
 	queued := len(r.establishSet) + len(r.deleteSet)
@@ -201,6 +205,7 @@ func (r *registry) armTimers() {
 		if outstanding > 0 {
 			break
 		}
+		// Unsettled means Establishing or Deleting.
 		if core.Unsettled(t.state) {
 			outstanding++
 		}

@@ -87,8 +87,9 @@ func (l *RunLoop[T]) Run(job model.Msg) {
 	l.chooseController(j)
 }
 
-// chooseController picks a controller for the job and sends its request. If none is connected, the job sleeps and
-// tries again, twice as long each time up to sleepMax (S30).
+// chooseController picks a controller for a delete job and sends the job's request. If no controller is
+// registered, the job sleeps and tries again, twice as long each time up to sleepMax. As in OpenZiti, a controller
+// that connects does not cut the sleep short (suspected bug S30).
 func (l *RunLoop[T]) chooseController(j *DeleteJob[T]) {
 	j.ctrl = l.env.AnyController()
 	if j.ctrl != 0 {
@@ -195,9 +196,9 @@ func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 	}
 }
 
-// Retry ends a failed job and puts its terminators back into the delete set. Jobs are goroutines, and those with
-// the same deadline may fail at the same instant. If that is possible, the requeue is deferred to the end of the
-// instant, so that the loop can take them as one batch.
+// Retry ends a failed delete job and queues its terminators for another attempt. If other jobs may fail at the
+// same virtual time, it defers that until they have done so. The event loop then retries them as one batch, as
+// happens with OpenZiti's goroutines.
 func (l *RunLoop[T]) Retry(j *DeleteJob[T]) {
 	j.phase = failed
 	l.failing = append(l.failing, j)

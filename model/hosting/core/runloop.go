@@ -55,13 +55,13 @@ const (
 // FlushTimer is the timer of every run loop. The registry numbers its own timers from 1.
 const FlushTimer uint32 = 0
 
-// NewRunLoop returns a run loop. It calls handle for each event, walk when it has taken enough of them, and over when a
-// controller has answered a delete job: with OK, Busy or Failed. The registry then ends or repeats the job. The timers
-// of the jobs are numbered from timers on.
-func NewRunLoop[T any](env Env, timers uint32, handle func(LoopEvent[T]), walk func(),
-	over func(*DeleteJob[T], model.Code)) RunLoop[T] {
-	return RunLoop[T]{env: env, handle: handle, evaluate: walk, onJobResult: over, flushAt: sim.Never,
-		timers: Timers[DeleteJob[T]]{Base: timers}}
+// NewRunLoop returns the event loop of a registry. The loop calls handle for each event, evaluate after each batch
+// of events, and onJobResult when a delete job has its result: OK, Busy or Failed. The registry then ends or
+// repeats the job. The jobs' timers are numbered from firstTimer on.
+func NewRunLoop[T any](env Env, firstTimer uint32, handle func(LoopEvent[T]), evaluate func(),
+	onJobResult func(*DeleteJob[T], model.Code)) RunLoop[T] {
+	return RunLoop[T]{env: env, handle: handle, evaluate: evaluate, onJobResult: onJobResult, flushAt: sim.Never,
+		timers: Timers[DeleteJob[T]]{Base: firstTimer}}
 }
 
 // Post hands an event to the run loop, which walks the sets once it has taken enough events.
@@ -130,12 +130,12 @@ func (l *RunLoop[T]) Turn() {
 	l.inTurn = false
 }
 
-// requeueFailedJobs ends the delete jobs that have failed at this instant, and posts an event for each of their
-// terminators, so that the event loop retries the deletes.
+// requeueFailedJobs ends the delete jobs that have just failed, and posts a retry event for each of their
+// terminators.
 //
-// The order of the steps reproduces how OpenZiti's goroutines batch these retries. A worker without a next job
-// blocks, so the loop runs at once and finds only that worker's terminators. A worker with a next job sends that
-// request first, so the loop later takes the terminators of several workers together.
+// The calls of Finish, which handles the posted events, reproduce how OpenZiti batches these retries. A worker
+// without a next job blocks, so the event loop runs at once and finds only that worker's terminators. A worker
+// with a next job keeps running, so the loop later takes the terminators of several workers together.
 func (l *RunLoop[T]) requeueFailedJobs() {
 	jobs := l.failing
 	// spare is an empty slice that is kept for its memory.

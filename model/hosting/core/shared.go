@@ -31,11 +31,11 @@ type Timers[T any] struct {
 	free   []uint32
 }
 
-// Of returns the timer number of owner. have is the number that the owner already holds; if it is 0, Of allocates
-// one, reusing a freed number if possible.
-func (t *Timers[T]) Of(owner *T, have uint32) uint32 {
-	if have != 0 {
-		return have
+// Of returns the timer number of owner. If current is not 0, the owner already holds that number and keeps it.
+// Otherwise Of allocates a number, reusing a freed one if possible.
+func (t *Timers[T]) Of(owner *T, current uint32) uint32 {
+	if current != 0 {
+		return current
 	}
 	if n := len(t.free); n > 0 {
 		timer := t.free[n-1]

@@ -101,9 +101,9 @@ func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 // CtrlEvent implements Registry: a controller may have connected.
 func (r *registry) CtrlEvent(core.Event, sim.NodeID) { r.wakeWithin(0) }
 
-// Expire handles the registry's only timer. It brings each terminator's state in line with whether it is wanted,
-// and sends the requests that are due. Host and Close leave this work to the timer, so that a close and a host in
-// one step cancel out.
+// Expire handles the registry's only timer. It starts deleting the terminators that were closed, starts creating
+// those that were hosted, and sends the requests that are due. Host and Close leave this work to the timer, so
+// that a Close and a Host in one step cancel out.
 func (r *registry) Expire(uint32) {
 	r.timerAt = sim.Never
 	r.dropDeleted()
@@ -125,7 +125,8 @@ func (r *registry) dropDeleted() {
 	r.terms = slices.DeleteFunc(r.terms, func(t *term) bool { return t.closed && t.state == model.Absent })
 }
 
-// sendDueRequests sends the requests that are due, up to the window, and arms the timer for the next one.
+// sendDueRequests sends a create or remove request for each terminator that needs one now, keeping at most window
+// requests in flight. It arms the timer for the earliest retry.
 func (r *registry) sendDueRequests() {
 	now, next, inflight := r.env.Now(), sim.Never, 0
 	for _, t := range r.terms {

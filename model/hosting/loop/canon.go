@@ -6,9 +6,8 @@ import (
 	"gyre/sim"
 )
 
-// Canon implements sim.Canonical. It writes the registry's state fingerprint: timers, the reestablish goroutine,
-// terminators, sets, pending events and jobs, and cached ids. It omits what can no longer affect behavior, so that
-// a livelock shows as a recurring state.
+// Canon writes the registry's state fingerprint: timers, terminators, pending work and cached ids. The simulator
+// detects a livelock by a fingerprint that recurs, so whatever can no longer affect behavior is omitted.
 func (r *registry) Canon(c *sim.Canon) {
 	now, p := r.env.Now(), r.env.Params()
 	c.When("minute", core.NextTick(r.boot, now, p.Scan))
@@ -16,6 +15,7 @@ func (r *registry) Canon(c *sim.Canon) {
 	for _, clock := range r.clocks {
 		// Each clock is one of the registry's timers. Those not written here are written with their owners below.
 		if clock < leaderClock || clock == leaderClock && !r.sleeps {
+			// This timer has no fixed time: it waits for room in the rate limiter.
 			if r.due[clock] == whenRoom {
 				c.Int("", -1)
 				continue
@@ -58,8 +58,9 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
-// canonTerm writes one terminator's state fingerprint. It omits the time of the last attempt once that is too old
-// to matter to the operation guard and the scan, and the time of hosting once the settle delay is over.
+// canonTerm writes one terminator's state fingerprint. Times are included only while they can affect behavior, so
+// that an idle state equals itself later: the last attempt while it still holds back a retry, and the end of the
+// initial delay before the create (Settle) until that has passed.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	now, p := r.env.Now(), r.env.Params()
 	c.Ref("", model.ClassTerm, uint64(t.id))

@@ -57,8 +57,9 @@ func (r *registry) armClose() {
 	}
 }
 
-// removeExpiredCloses queues the removal of the terminators that were closed at least Params.Settle ago and not
-// hosted again since, and forgets their cached ids. Only the fix for S31 delays removals in this way.
+// removeExpiredCloses queues the removal of the terminators that were closed at least Params.Settle ago, and
+// forgets their cached ids. Removals are delayed like this only by an optional fix (S31), so that a service that
+// is closed and hosted again at once keeps its terminator.
 func (r *registry) removeExpiredCloses() {
 	due := r.env.Now().Add(-r.env.Params().Settle)
 	for len(r.closing) > 0 && r.closing[0].closedAt <= due {
@@ -72,7 +73,7 @@ func (r *registry) removeExpiredCloses() {
 }
 
 // reopen cancels the delayed removal of the terminator for key, because its service is hosted again. It reports
-// whether there was such a terminator. Only the fix for S31 delays removals.
+// whether there was such a terminator. Removals are delayed only by an optional fix (S31).
 func (r *registry) reopen(key core.Key) bool {
 	i := slices.IndexFunc(r.closing, func(t *term) bool { return t.key == key })
 	if i < 0 {

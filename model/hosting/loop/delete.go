@@ -46,14 +46,14 @@ func (r *registry) evaluateDelete() {
 	}
 }
 
-// prepareDelete reports whether a terminator that waits for deletion needs a remove request now. It does not if it
-// is no longer Deleting, another terminator has taken its id, or a recent request is in flight (active). In the
-// last case OpenZiti drops it from the delete set, and only the periodic scan puts it back (S20).
+// prepareDelete reports whether a terminator that waits for deletion needs a remove request now. The answer is no
+// if t is no longer Deleting, another terminator has taken its id, or a recent request is in flight (t.active). In
+// the last case only the periodic scan queues t again, as in OpenZiti (suspected bug S20).
 func (r *registry) prepareDelete(t *term) bool {
 	if t.state != model.Deleting {
 		return false
 	}
-	if current, free := r.current(t); !current && !free {
+	if registered, idUnused := r.current(t); !registered && !idUnused {
 		return false
 	}
 	if t.active && !t.lastAttemptOlderThan(r.env.Now(), r.env.Params().OperationGuard) {
@@ -63,10 +63,11 @@ func (r *registry) prepareDelete(t *term) bool {
 	return true
 }
 
-// queueDelete marks the terminators as active and submits one delete job for them. If the pool's queue is full, it
-// puts them back into the delete set and returns false.
+// queueDelete submits one delete job for the terminators to the worker pool, and marks them as having a request in
+// flight (active). If the pool's queue is full, it puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*term) bool {
 	allWereEstablished := true
+	// r.listed is a reused buffer for the ids.
 	r.listed = r.listed[:0]
 	for _, t := range list {
 		t.active = true
@@ -82,7 +83,7 @@ func (r *registry) queueDelete(list []*term) bool {
 	}
 	for _, t := range list {
 		// Skip a terminator whose id another one has taken.
-		if current, free := r.current(t); current || free {
+		if registered, idUnused := r.current(t); registered || idUnused {
 			r.setState(t, model.Deleting, model.WhyClose)
 			r.addToDeleteSet(t)
 		}
@@ -100,8 +101,8 @@ func (r *registry) putBackInDeleteSet(t *term) {
 // RemoveReply implements Registry. A success does not wake the loop.
 func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) { r.Reply(m) }
 
-// onDeleteResult handles the result of a delete job. On success its terminators leave the registry. A failure is
-// retried at once, without delay and without limit (S11), unless a fix for that is switched on.
+// onDeleteResult handles the result of a delete job. On success the job's terminators leave the registry. OpenZiti
+// retries a failure at once and without limit (suspected bug S11); two optional fixes delay the retry.
 func (r *registry) onDeleteResult(j *job, code model.Code) {
 	switch {
 	case code == model.OK:

@@ -9,9 +9,9 @@ import (
 // pruneEvery is the period of pruneTerminatorIdCache.
 const pruneEvery = 4 * sim.Hour
 
-// Boot starts the registry with the terminator ids that were saved before the restart, if the release caches ids.
-// It schedules one prune, which later drops the ids that nobody has used since. OpenZiti prunes periodically, but
-// later runs find nothing, because closing a terminator removes its id from the cache.
+// Boot starts the registry with the terminator ids that were saved before the restart, unless the release always
+// makes new ids. It schedules one pruning of the ids that stay unused. OpenZiti prunes periodically, but later
+// runs find nothing, because closing a terminator removes its id from the cache.
 func (r *registry) Boot(idCache map[core.Key]model.TermID) {
 	r.boot = r.env.Now()
 	if r.ids == newIDs {
@@ -50,11 +50,12 @@ func (r *registry) IDCache() map[core.Key]model.TermID {
 	return nil
 }
 
-// cacheKey returns the key under which the id of a terminator is cached. Normally that is key itself. A release
-// that caches one id per service (bug B27) maps all terminators of a service to one index.
+// cacheKey returns the key under which the id of a terminator is cached. Normally that is key itself. Where one id
+// is cached per service (bug B27), all terminators of a service get the same index.
 func (r *registry) cacheKey(key core.Key) core.Key {
 	switch {
 	case r.ids != idPerService:
+		// sleeps is set in releases before ziti-2.1.0.
 	case r.sleeps:
 		// ziti-1.4.0: no terminator has this index, so a later release finds nothing in the saved cache, as in
 		// OpenZiti.

@@ -26,10 +26,12 @@ const (
 	ending             // has decided to end, but running is still set
 )
 
-// CtrlEvent handles a change of a control channel (NotifyOfCtrlChange). It tracks whether the leader is connected,
-// and when the leader or a controller is back after a loss, it starts re-creating the established terminators. In
-// OpenZiti each call runs on its own goroutine and sets the connected flag last, so it can overwrite a concurrent
-// disconnect (S16b).
+// CtrlEvent handles a change of the connection to a controller (OpenZiti's NotifyOfCtrlChange). It tracks in
+// r.connected whether the leader is connected. When a controller is back after the leader was lost, it starts
+// re-creating the established terminators.
+//
+// As in OpenZiti, r.connected is set only a moment later, which can overwrite a concurrent disconnect (suspected
+// bug S16b).
 func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	// Releases before ziti-2.1.0 do this work in a blocking call.
 	if r.sleeps {
@@ -83,10 +85,10 @@ func (r *registry) startPass() {
 	r.armClock(leaderClock, r.env.Params().ReestablishWait)
 }
 
-// resumePass continues the goroutine that re-creates terminators after the leader was lost, at the end of one of
-// its two sleeps. After the first it marks all established terminators as Establishing and sleeps again, so that
-// controllers can validate them. After the second it re-creates those that were not validated, and starts over if
-// that was requested meanwhile.
+// resumePass continues the goroutine that re-creates terminators after the leader was lost. That goroutine sleeps
+// twice. After the first sleep (pausing), it marks all established terminators as Establishing. During the second
+// (delaying), controllers can confirm that they still have them. Then it re-creates the unconfirmed ones, and
+// starts over if that was requested meanwhile.
 func (r *registry) resumePass() {
 	if r.phase == pausing {
 		r.required = false
@@ -106,9 +108,9 @@ func (r *registry) resumePass() {
 	r.startPass()
 }
 
-// markAllEstablishing sets every established terminator back to Establishing, although the cluster may still have
-// it, and returns them. A terminator whose request or reply was lost with the connection is not included; only the
-// scan finds that (S15).
+// markAllEstablishing sets every established terminator back to Establishing after a reconnect, and returns those
+// terminators. A terminator whose create was lost with the connection is still Establishing and is not returned,
+// so it waits for the periodic retry scan (suspected bug S15).
 func (r *registry) markAllEstablishing() []*term {
 	var list []*term
 	for _, t := range r.terms {

@@ -21,9 +21,9 @@ type sleepingPass struct {
 	list []*term  // the terminators it will create again
 }
 
-// handleCtrlEventBlocking handles a change of a control channel as releases before ziti-2.1.0 do
-// (NotifyOfCtrlChange). It starts re-creating all terminators only if a controller reconnects while the leader
-// counts as disconnected. A change of leader does not start that.
+// handleCtrlEventBlocking handles a change of the connection to a controller in releases before ziti-2.1.0
+// (OpenZiti's NotifyOfCtrlChange). If a controller reconnects while the leader counts as disconnected, it starts
+// re-creating all terminators, which blocks the caller for a while. A mere change of leader re-creates nothing.
 func (r *registry) handleCtrlEventBlocking(ev core.Event) {
 	// asleep tells the router until when this call blocks the channel's reader. Never means not at all.
 	r.asleep = sim.Never

@@ -86,6 +86,7 @@ func New(release model.Release, env core.Env) core.Registry {
 	// A Doorman is a router that can wake the registry when the rate limiter has room, which saves polling.
 	doorman, _ := env.(core.Doorman)
 	if release < model.Ziti210 {
+		// The optional bugs and fixes apply only from ziti-2.1.0 on.
 		env = envWithoutSwitches{env}
 	}
 	r := &registry{
@@ -101,6 +102,7 @@ func New(release model.Release, env core.Env) core.Registry {
 		r.ids = idPerService
 	}
 	r.RunLoop = core.NewRunLoop(env, 1+uint32(len(r.clocks)), r.handleEvent, r.evaluateSets, r.onDeleteResult)
+	// AsyncRemove is a fix that is switched on like a bug: workers do not wait for the replies to removes.
 	r.FreesWorkers = env.Bug(model.AsyncRemove)
 	return r
 }
@@ -117,8 +119,10 @@ func (r *registry) armClock(c clock, after sim.Duration) {
 // offers a notification (doorman), it uses that. Otherwise it arms a timer for the next polling tick.
 func (r *registry) armLimiterPoll() {
 	switch every := r.env.Params().LimiterPoll; {
+	// The wake-up is arranged already.
 	case r.due[pollClock] != sim.Never:
 	case r.doorman != nil:
+		// whenRoom marks the timer as armed, without a fixed time.
 		r.due[pollClock] = whenRoom
 		r.doorman.WhenRoom(r.timer(pollClock), r.boot, every)
 	default:
@@ -200,9 +204,10 @@ func (r *registry) CreateReply(_ sim.NodeID, m *model.Msg) {
 	r.Turn()
 }
 
-// Valid answers a controller's question whether this router hosts a terminator (IsTerminatorValid). Every
-// terminator in the registry is valid, even if it is closed or being deleted (S21). The question also counts as
-// proof that it was created, unless the fix for S04 is on.
+// Valid answers a controller's question whether this router hosts a terminator (OpenZiti's IsTerminatorValid).
+// Every terminator in the registry is valid, even one that is being deleted (suspected bug S21). As a side effect
+// the terminator is marked as established, because the question shows that the controller has it. An optional fix
+// (S04) omits that.
 func (r *registry) Valid(id model.TermID) bool {
 	i, found := r.find(id)
 	if !found {
@@ -219,7 +224,8 @@ func (r *registry) Valid(id model.TermID) bool {
 func (r *registry) SessionsRemoved(sim.NodeID, []model.Token) {}
 
 // Expire dispatches an expired timer. Timer 0 belongs to the event loop, the next ones are the registry's own
-// (r.clocks), and all higher ones belong to delete jobs. The cases that do not return then run the event loop.
+// (r.clocks), and all higher ones belong to delete jobs. Cases without a return go on to run the event loop
+// (Turn).
 func (r *registry) Expire(timer uint32) {
 	switch {
 	case timer == core.FlushTimer:
@@ -236,6 +242,7 @@ func (r *registry) Expire(timer uint32) {
 		r.scanForRetries()
 	case pruneClock:
 		r.prune()
+		// The re-creation of terminators after a reconnect goes on. Before ziti-2.1.0 (sleeps) it is a blocking call.
 	case leaderClock:
 		if r.sleeps {
 			r.finishBlockingPasses()
@@ -243,6 +250,7 @@ func (r *registry) Expire(timer uint32) {
 			r.resumePass()
 		}
 		return
+		// The last two timers belong to optional fixes: periodic re-creation (S03) and delayed removal (S31).
 	case auditClock:
 		r.tryReestablish()
 		r.armAudit()
@@ -307,8 +315,9 @@ func (r *registry) current(t *term) (current, free bool) {
 	return false, !found
 }
 
-// setState changes a terminator's state, and reports that to observers if it is still in the registry. If it is
-// queued for creation, it is also added to r.changed, so that the queue drops it if it no longer needs a create.
+// setState changes t's state, and reports the change to observers if t is still in the registry. If t is queued
+// for creation, it is also added to r.changed, from which refreshEstablishSet drops those that no longer need a
+// create.
 func (r *registry) setState(t *term, state model.State, why model.Code) {
 	if t.state == state {
 		return
@@ -316,6 +325,7 @@ func (r *registry) setState(t *term, state model.State, why model.Code) {
 	if !t.gone {
 		r.noteTransition(t, t.state, state, why)
 	}
+	// Any place but outside means that t is queued for creation.
 	if t.place != outside {
 		r.changed = append(r.changed, t)
 	}

@@ -27,7 +27,7 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 	case core.QueueEstablish:
 		r.queueEstablish(t)
 	case core.QueueRemove:
-		if current, free := r.current(t); current || free {
+		if registered, idUnused := r.current(t); registered || idUnused {
 			r.setState(t, model.Deleting, e.Why)
 			r.addToDeleteSet(t)
 		}
@@ -61,7 +61,7 @@ func (r *registry) queueEstablish(t *term) {
 	}
 	t.place = settled
 	i, found := find(r.establishSet, t.id)
-	if found { // the set is a map, too
+	if found { // Like OpenZiti's map, the set has one member per id.
 		r.establishSet[i].place = outside
 		r.establishSet[i] = t
 		return
@@ -75,8 +75,8 @@ func (r *registry) requeueRemove(t *term) {
 	}
 }
 
-// addToDeleteSet clears t's active flag and inserts it into the delete set, replacing a member with the same id,
-// as OpenZiti's map does.
+// addToDeleteSet queues t for deletion, and clears its mark for a request in flight (active). The delete set is
+// sorted by id. Like OpenZiti's map it has one member per id, so t replaces any other with its id.
 func (r *registry) addToDeleteSet(t *term) {
 	t.active = false
 	if t.inDeleteSet {
@@ -126,6 +126,7 @@ func (r *registry) refreshEstablishSet() {
 	for len(r.fresh) > 0 && !r.inSettleWindow(r.fresh[0]) {
 		t := r.fresh[0]
 		r.fresh = r.fresh[1:]
+		// Queueing t again puts it among the ready ones, now that its delay is over.
 		if t.place == settling {
 			r.removeFromEstablishSet(t)
 			r.queueEstablish(t)
@@ -204,13 +205,14 @@ func (r *registry) returnSlots() {
 // tells the caller to stop sending.
 func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	now := r.env.Now()
+	// Failed returns the unused slot without changing the limiter's window.
 	if t.active && !t.lastAttemptOlderThan(now, r.env.Params().OperationGuard) {
 		r.env.Limiter().Failed(slot)
 		return true
 	}
 	r.removeFromEstablishSet(t)
 	t.active, t.tried, t.lastAttempt = true, true, now
-	t.slot = slot // an earlier slot, still open, is left to the limiter's sweep (S27)
+	t.slot = slot // As in OpenZiti, an earlier slot stays taken until it times out (S27).
 	ctrl := r.env.ModelController()
 	if ctrl != 0 && r.env.Send(ctrl, model.Msg{
 		Kind: model.CreateRequest, Req: r.env.NextReq(), Term: t.id, Service: t.key.Service, N: t.key.Index,
@@ -223,15 +225,17 @@ func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 }
 
 // maybeArmSettleClock arms the timer that wakes the event loop for new terminators that are still in their initial
-// delay (settling). OpenZiti does so only if its iteration over a map of both settling and ready terminators has
-// met a settling one. visited is the number of ready ones after which the iteration stopped early, or 0 if it was
-// complete. After an early stop, chance decides whether it had met one.
-func (r *registry) maybeArmSettleClock(visited int) {
+// delay ("settling").
+//
+// OpenZiti arms that timer only if it meets a settling terminator while it iterates over a map of all queued ones.
+// numVisited is how many ready terminators the iteration saw before it stopped early, or 0 if it was complete. For
+// an early stop, the model draws at random whether a settling one came before any of them.
+func (r *registry) maybeArmSettleClock(numVisited int) {
 	if r.settling == 0 || r.due[settleClock] != sim.Never {
 		return
 	}
-	metSettling := visited == 0
-	for i := 0; i < visited && !metSettling; i++ {
+	metSettling := numVisited == 0
+	for i := 0; i < numVisited && !metSettling; i++ {
 		unvisited := len(r.order) - i + r.settling
 		metSettling = r.env.Draw().Chance(uint64(r.settling), uint64(unvisited))
 	}

@@ -7,8 +7,8 @@ import (
 )
 
 // startAudit starts an audit, which compares the router's terminators with a controller's database. It sends a
-// checksum of those that the router believes established, and the controller lists its rows if it disagrees. It
-// also schedules the next audit. With the option reliable, that serves as this one's timeout.
+// checksum of the established terminators, and the controller answers with its list if the checksum differs. It
+// also schedules the next audit, which with the option r.reliable doubles as this audit's timeout.
 func (r *registry) startAudit() {
 	p := r.env.Params()
 	sum, unsettled := uint64(0), false
@@ -20,7 +20,7 @@ func (r *registry) startAudit() {
 		}
 	}
 	if unsettled && !r.reliable {
-		sum = ^sum // whether the others have rows is all that tells what became of them: let there be a list
+		sum = ^sum // Force a mismatch: without retries, only the list shows what became of pending requests.
 	}
 	// r.audit is the id of the outstanding audit request. The checksum travels in Index.
 	r.audit = 0
@@ -33,7 +33,7 @@ func (r *registry) startAudit() {
 		r.scheduleAudit(p.ServicePoll)
 		return
 	}
-	// No answer, or none yet. An answer moves this.
+	// Count the audit as missed in advance. AuditReply resets the count and the timer.
 	r.misses++
 	r.scheduleAudit(p.RequestTimeout + r.jitter(p.RequestTimeout))
 }
@@ -49,7 +49,7 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 // sync, an answer from a controller that lags behind what the router has already seen is ignored.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.sync && r.audit != m.Req {
-		return // with sync, an answer that is late is as good as its index
+		return // The answer is to an earlier audit. With r.sync, the index decides instead.
 	}
 	r.audit = 0
 	p := r.env.Params()
@@ -76,9 +76,11 @@ func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	r.sendQueued()
 }
 
-// reconcile merges the registry's entries with a controller's rows, both sorted by id, starts a repair for each
-// difference, and reports whether it started any. Unknown rows are deleted only if the router knows its services;
-// with the sync cure its list must be at least as new as modelIndex, the controller's.
+// reconcile compares the router's terminators with those in a controller's database (rows), both sorted by id. It
+// starts a repair for each difference, and reports whether it started any.
+//
+// A row that the router does not know is deleted only if the router has its list of services. With the option
+// r.sync, that list must also be at least as new as the controller's, whose version is modelIndex.
 func (r *registry) reconcile(rows []model.Row, modelIndex uint64) bool {
 	index, known := r.desired.Desired()
 	mayDeleteUnknown := known && (!r.sync || index >= modelIndex)
@@ -135,7 +137,7 @@ func (r *registry) reconcileExistingRow(t *entry, row *model.Row) bool {
 	case t.state == model.Deleting || row.Gen < t.gen && t.state == model.Establishing:
 		r.enqueue(t)
 		return true
-	case row.Gen != t.gen: // only another process that takes itself for this router can have done that
+	case row.Gen != t.gen: // Another process with this router's identity wrote the row, so overwrite it.
 		r.raiseGeneration(row.Gen)
 		r.setState(t, model.Established, model.WhyValidated)
 		r.recreate(t)
@@ -164,8 +166,9 @@ func (r *registry) deleteUnknownRow(row *model.Row) {
 	r.enqueue(t)
 }
 
-// Canon writes the registry's state fingerprint: timers, terminators, queues and requests in flight. Generations
-// (the versions of the router's decisions) only grow, so each is written relative to the newest.
+// Canon writes the registry's state fingerprint, by which the simulator detects that a state recurs: timers,
+// terminators, queues and requests in flight. Generations (the version numbers of the router's decisions to host
+// or close) only grow, so each is written relative to the newest.
 func (r *registry) Canon(c *sim.Canon) {
 	for _, at := range []sim.Time{r.flushAt, r.dueAt, r.auditAt} {
 		core.CanonTime(c, "", at)

@@ -85,8 +85,9 @@ func New(env core.Env) core.Registry {
 // Boot implements Registry. Nothing is needed from an earlier life: ids are computed, and generations start above it.
 func (r *registry) Boot(map[core.Key]model.TermID) {}
 
-// Host records the decision to host the terminator for key. The request follows at the end of the instant. It
-// reuses the entry that is hosted already or, with stable ids (idempotent), one that is still being deleted.
+// Host records the decision to host the terminator for key. The request is sent after all other calls at this
+// virtual time. Host reuses the entry that is hosted already. If ids are derived from keys (r.idempotent), it also
+// reuses an entry that is still being deleted.
 func (r *registry) Host(key core.Key) {
 	t := r.hosted[key]
 	if t == nil && r.idempotent {
@@ -208,8 +209,8 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 		return
 	}
 	r.misses = 0
-	if in := r.jitter(r.env.Params().ReestablishWait); r.env.Now().Add(in) < r.auditAt {
-		r.scheduleAudit(in)
+	if delay := r.jitter(r.env.Params().ReestablishWait); r.env.Now().Add(delay) < r.auditAt {
+		r.scheduleAudit(delay)
 	}
 	r.shortenBackoffs()
 }

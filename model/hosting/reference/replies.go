@@ -30,8 +30,9 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 	r.sendQueued()
 }
 
-// finishRequest does the bookkeeping for any reply: it records the log index of a success or the fence of a stale
-// answer, and, if the request is still in flight, ends it and releases its limiter slot.
+// finishRequest does the bookkeeping for any reply of a controller. It remembers the log index of a success. After
+// a rejection as stale, it makes sure that later requests get a higher generation (version number). If the request
+// is still in flight, it ends the request and releases its slot in the rate limiter.
 func (r *registry) finishRequest(m *model.Msg) {
 	// Aux is the log index of a success, or, if the request was stale, the newer generation that the log has.
 	switch m.Code {
@@ -64,10 +65,10 @@ func (r *registry) raiseGeneration(gen uint64) {
 	}
 }
 
-// matchReply returns the entry for id if the reply m confirms its pending create or delete, and otherwise nil.
-// state is the state in which it must be waiting. With the option order, m must answer a request about the newest
-// decision to host or close it. A refusal of the newest request goes to handleRefusal.
-func (r *registry) matchReply(m *model.Msg, id model.TermID, state model.State) *entry {
+// matchReply returns the entry for id if the reply m confirms the entry's pending create or delete, and otherwise
+// nil. The entry must be in wantState. With the option r.order, replies about an earlier decision to host or close
+// are ignored. As a side effect, a refusal of the newest request is passed to handleRefusal.
+func (r *registry) matchReply(m *model.Msg, id model.TermID, wantState model.State) *entry {
 	i, found := r.find(id)
 	if !found {
 		return nil
@@ -75,7 +76,7 @@ func (r *registry) matchReply(m *model.Msg, id model.TermID, state model.State) 
 	t := r.terms[i]
 	switch {
 	// Ignore the reply if a newer decision is pending, or if it predates the first request about the current decision.
-	case t.undecided || t.state != state || r.order && (t.firstReq == 0 || m.Req < t.firstReq):
+	case t.undecided || t.state != wantState || r.order && (t.firstReq == 0 || m.Req < t.firstReq):
 		return nil
 	case m.Code == model.OK:
 		t.req, t.tries, t.retryAt = 0, 0, sim.Never

@@ -56,8 +56,9 @@ func (r *registry) enqueue(t *entry) {
 	r.scheduleFlush()
 }
 
-// popInState pops entries from q until it finds one in the given state, and returns it or nil. An entry whose
-// decision changed while it waited moves to the other queue.
+// popInState pops entries from q until it finds one in the given state, and returns that entry, or nil. An entry
+// that has switched between Establishing and Deleting while it waited moves to the queue for its new state. Other
+// entries are dropped.
 func (r *registry) popInState(q *fifo, state model.State) *entry {
 	for q.len() > 0 {
 		t := q.pop()
@@ -92,8 +93,9 @@ func (r *registry) acquireSlot() (core.Slot, bool) {
 	return s, s != 0
 }
 
-// sendCreate sends the request for the next queued create. Without stable ids (idempotent) a repeated attempt uses
-// a new id. It returns false, leaving the entry in the queue, if the rate limiter has no slot.
+// sendCreate sends the request for the next queued create, if there is one. Unless ids are derived from keys
+// (r.idempotent), a repeated attempt uses a new id. It returns false, leaving the entry in the queue, only if the
+// rate limiter is full.
 func (r *registry) sendCreate() bool {
 	t := r.popInState(&r.creates, model.Establishing)
 	if t == nil {
@@ -147,6 +149,7 @@ func (r *registry) sendRemoves() bool {
 	for t != nil {
 		terms = append(terms, t)
 		body.Terms = append(body.Terms, t.id)
+		// The generations let the controller reject a remove that a newer decision has overtaken.
 		if r.order {
 			body.Gens = append(body.Gens, t.gen)
 		}
@@ -163,8 +166,9 @@ func (r *registry) sendRemoves() bool {
 	return true
 }
 
-// send sends request m for the entries and reports whether it was sent. With the reliability cure it also tracks
-// the request for a timeout or, if sending fails, schedules a retry.
+// send sends request m, which is about the given terminators, to a controller, and reports whether it was sent. If
+// not, it releases the rate limiter's slot. With the option r.reliable, a sent request is tracked for a timeout,
+// and an unsent one is retried after a backoff.
 func (r *registry) send(terms []*entry, m model.Msg, slot core.Slot) bool {
 	ctrl := r.chooseController(terms[0].tries)
 	code := model.NoChannel
@@ -216,8 +220,9 @@ func (r *registry) jitter(span sim.Duration) sim.Duration {
 	return sim.Duration(r.env.Draw().Below(uint64(span) + 1))
 }
 
-// shortenBackoffs resets every backoff and moves its retry to a random time within ReestablishWait, because the
-// cause of the failures may be gone.
+// shortenBackoffs brings pending retries forward after a controller has connected, because the cause of the
+// failures may be gone. It resets each backoff, and moves each retry to a random time within ReestablishWait if
+// that is earlier.
 func (r *registry) shortenBackoffs() {
 	for _, t := range r.terms {
 		if t.retryAt == sim.Never {
@@ -248,6 +253,7 @@ func (r *registry) handleDue() {
 		}
 	}
 	for len(r.retries) > 0 && r.retries[0].at <= now {
+		// A retry whose time differs from the entry's has been rescheduled or canceled.
 		if due := r.retries.Pop(); due.t.retryAt == due.at {
 			due.t.retryAt = sim.Never
 			r.enqueue(due.t)
@@ -255,7 +261,8 @@ func (r *registry) handleDue() {
 	}
 }
 
-// armDue arms the timer for the earliest request timeout or end of a backoff, discarding stale retries on the way.
+// armDue arms the timer for the earliest request timeout or retry. It first discards retries from the top of the
+// heap that have been rescheduled or canceled, which shows in a time that differs from their entry's.
 func (r *registry) armDue() {
 	for len(r.retries) > 0 && r.retries[0].t.retryAt != r.retries[0].at {
 		r.retries.Pop()

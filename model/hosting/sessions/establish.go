@@ -95,9 +95,9 @@ func (r *registry) endCreatedWait(f *fiber) {
 	r.retryOrGiveUp(f)
 }
 
-// retryOrGiveUp handles a failed create attempt with exponential backoff and jitter, unless the terminator was
-// closed. When all attempts together would take longer than 15 minutes, the router gives the terminator up, and
-// only a reconnect of some controller starts over (B08).
+// retryOrGiveUp handles a failed create attempt of the simulated goroutine f. Unless the terminator was closed, f
+// tries again after an exponential backoff with jitter. If all attempts together would take longer than
+// RetryTotal, f gives up, and only a reconnect of some controller starts over (OpenZiti's bug B08).
 func (r *registry) retryOrGiveUp(f *fiber) {
 	if f.t.closed {
 		r.endFiber(f)

@@ -135,8 +135,9 @@ func (r *registry) sweep() {
 	})
 }
 
-// Canon implements sim.Canonical. It writes the registry's state fingerprint: timers, queued calls, terminators,
-// fibers, sessions and the runner.
+// Canon writes the registry's state fingerprint, by which the simulator detects that a state recurs: timers,
+// queued calls, terminators, simulated goroutines (fibers), sessions, and the progress of re-creating terminators
+// after a reconnect.
 func (r *registry) Canon(c *sim.Canon) {
 	c.When("minute", core.NextTick(r.boot, r.env.Now(), r.env.Params().StaleSweep))
 	for _, at := range []sim.Time{r.callAt, r.resumeAt, r.sweepAt} {
@@ -170,7 +171,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 }
 
-// canonTerm writes the state fingerprint of one terminator.
+// canonTerm writes the identity and flags of one terminator to the state fingerprint, by which the simulator
+// detects that a state recurs.
 func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Ref("", model.ClassTerm, uint64(t.id))
 	c.Ref("", model.ClassService, uint64(t.key.Service))
@@ -179,6 +181,7 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Flag("created", t.created)
 	c.Flag("closed", t.closed)
 	if r.tracksSessions {
+		// onClose is what happens first when t is closed: its session listener is dropped, or an extra removal is sent.
 		c.Int("on-close", int64(t.onClose.kind))
 		c.Ref("", model.ClassToken, uint64(t.onClose.token))
 	} else {
@@ -189,7 +192,8 @@ func (r *registry) canonTerm(c *sim.Canon, t *term) {
 	c.Int("removing", int64(t.removing))
 }
 
-// canonFiber writes the state fingerprint of one fiber, with only the times that its stage uses.
+// canonFiber writes the state fingerprint of the simulated goroutine f. It includes only the times that matter at
+// the point where f is blocked (its stage), so that stale times do not hide a recurring state.
 func (r *registry) canonFiber(c *sim.Canon, f *fiber) {
 	r.canonTerm(c, f.t)
 	c.Int("what", int64(f.kind))

@@ -167,7 +167,8 @@ func (r *registry) RemoveReply(_ sim.NodeID, m *model.Msg) {
 	}
 }
 
-// Expire implements Registry. It dispatches one of the registry's own timers, or else that of a fiber.
+// Expire dispatches an expired timer to its handler. Timers without a case here belong to simulated goroutines
+// (fibers).
 func (r *registry) Expire(timer uint32) {
 	switch timer {
 	case callTimer:

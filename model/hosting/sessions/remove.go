@@ -15,6 +15,7 @@ func (r *registry) close(key core.Key) {
 	}
 	t.closed = true
 	delete(r.hosted, key)
+	// A periodic sweep takes closed terminators out of the registry.
 	r.sweepLater()
 	// In releases without sessions, the close callback of a created terminator sends a removal of its own first.
 	kind := remove
@@ -47,43 +48,46 @@ func (r *registry) startRemove(f *fiber, why model.Code) {
 	r.sendRemove(f)
 }
 
-// sendRemove sends the fiber's remove request and waits for the reply until its deadline. If the channel's queue
-// is full it polls for room; any other send error ends the removal without a retry.
+// sendRemove sends the remove request of the simulated goroutine f, which then waits for the reply until its
+// deadline. If the channel's queue is full, f polls for room. Any other send error ends the removal without a
+// retry.
 func (r *registry) sendRemove(f *fiber) {
-	left := f.deadline.Sub(r.env.Now())
+	timeLeft := f.deadline.Sub(r.env.Now())
 	m := model.Msg{Kind: model.RemoveRequest, Req: r.env.NextReq(), Term: f.t.id, Router: r.env.Self()}
 	switch r.env.Send(f.ctrl, m) {
 	case model.OK:
 		f.req = m.Req
 		r.replies[f.req] = f
-		r.block(f, replying, left)
+		r.block(f, replying, timeLeft)
 	case model.TooBusy:
-		r.block(f, sending, min(core.SendPoll, left))
+		r.block(f, sending, min(core.SendPoll, timeLeft))
 	default:
 		r.finishRemove(f)
 	}
 }
 
-// finishRemove continues the simulated goroutine f after its request to remove a terminator has succeeded or
-// failed. If f is the callback of an ended session, it re-creates the terminator. In releases without sessions the
-// callback belongs to a close, and a second removal follows. When a close is finished, the queued calls to host or
-// close go on.
+// finishRemove continues the simulated goroutine f after its request to remove a terminator has ended,
+// successfully or not. What follows depends on why f removed the terminator: f is either a callback, normally for
+// the end of the terminator's session, or a plain close.
 func (r *registry) finishRemove(f *fiber) {
 	r.disarm(f)
 	delete(r.replies, f.req)
 	f.t.removing--
 	if f.kind == callback {
 		f.t.created = false
+		// In releases without sessions the callback is part of a close, which then sends its own, second removal.
 		if !r.tracksSessions {
 			f.kind = remove
 			r.startRemove(f, model.WhyClose)
 			return
 		}
+		// The terminator's session has ended, so create the terminator anew.
 		r.noteState(f.t, model.WhySession)
 		r.endFiber(f)
 		r.spawn(r.newFiber(establish, f.t))
 		return
 	}
+	// The close is complete, so the calls to host or close that waited for it can run.
 	r.noteState(f.t, model.WhyClose)
 	r.endFiber(f)
 	r.caller = nil

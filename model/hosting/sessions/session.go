@@ -76,6 +76,7 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 		// Releases without sessions use the close callback to remove the terminator a second time.
 		return onClose{kind: removeToo}
 	}
+	// No controller stores sessions with bearer tokens, so this release does not track them.
 	if r.exemptsBearers && r.env.Params().BearerTokens > 0 {
 		return onClose{kind: nothing}
 	}
@@ -95,22 +96,23 @@ func (r *registry) addSessionListener(token model.Token, t *term) onClose {
 	return onClose{kind: forgetSession, token: token, serial: r.lastListener}
 }
 
-// removeSessionListener unregisters a closed terminator from the end of its session. closing names the session
-// and the listener, and is used only once. If the session is unknown by now, OpenZiti remembers it as just ended.
-func (r *registry) removeSessionListener(closing *onClose) {
-	if closing.kind != forgetSession {
+// removeSessionListener removes the listener that would re-create a terminator when its session ends, because the
+// terminator was closed. registration names the session and the listener, and is cleared so that a second call
+// does nothing. If the session is unknown by now, it is recorded as just ended, as in OpenZiti.
+func (r *registry) removeSessionListener(registration *onClose) {
+	if registration.kind != forgetSession {
 		return
 	}
-	closing.kind = nothing
-	i, found := r.findSession(closing.token)
+	registration.kind = nothing
+	i, found := r.findSession(registration.token)
 	if !found {
-		r.markEnded(closing.token)
+		r.markEnded(registration.token)
 		return
 	}
 	s := &r.sessions[i]
 	// OpenZiti increments the count where it should decrement it (bug B50).
 	s.uses++
-	s.listeners = slices.DeleteFunc(s.listeners, func(l listener) bool { return l.serial == closing.serial })
+	s.listeners = slices.DeleteFunc(s.listeners, func(l listener) bool { return l.serial == registration.serial })
 }
 
 // SessionsRemoved handles a controller's report that it does not know these sessions (RemoveEdgeSession). It marks
@@ -196,8 +198,9 @@ func (r *registry) forgotten(s endedSession) bool {
 	return span > 0 && r.env.Now() >= core.NextTick(r.boot, s.at.Add(span-1), heartbeatEvery)
 }
 
-// canonSessions writes the fingerprint of the session state. Ended sessions that the router has forgotten are
-// omitted.
+// canonSessions writes the session state to the state fingerprint: each service's latest session, the live
+// sessions with their listeners, the ended sessions that the router still remembers, and the scheduled
+// validations.
 func (r *registry) canonSessions(c *sim.Canon) {
 	s := &r.sessionState
 	for _, service := range slices.Sorted(maps.Keys(s.bound)) {
@@ -219,6 +222,7 @@ func (r *registry) canonSessions(c *sim.Canon) {
 			continue
 		}
 		c.Ref("removed", model.ClassToken, uint64(ended.token))
+		// With 0, ended sessions are remembered forever, so the time does not matter.
 		if r.env.Params().RecentlyRemoved > 0 {
 			c.When("at", ended.at)
 		}
