@@ -175,20 +175,20 @@ func (p *Package) selectTests(run, skip string) (tests []Test, err error) {
 		return nil, err
 	}
 	top, subtests, _ := strings.Cut(run, "/")
-	match, err := regexp.Compile(top)
+	runPattern, err := regexp.Compile(top)
 	if err != nil {
 		return nil, fmt.Errorf("-run %s: %w", run, err)
 	}
-	without, err := regexp.Compile(skip)
+	skipPattern, err := regexp.Compile(skip)
 	if err != nil {
 		return nil, fmt.Errorf("-skip %s: %w", skip, err)
 	}
 	// A test that does not use testing/synctest has its whole process simulated.
-	opens := bubbleOpeners(files, p.synctest)
+	usesSynctest := bubbleOpeners(files, p.synctest)
 	p.testNames = testNames(files)
 	for _, name := range p.testNames {
-		if match.MatchString(name) && (skip == "" || strings.Contains(skip, "/") || !without.MatchString(name)) {
-			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, WholeProcess: !opens[name]})
+		if runPattern.MatchString(name) && (skip == "" || strings.Contains(skip, "/") || !skipPattern.MatchString(name)) {
+			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, WholeProcess: !usesSynctest[name]})
 		}
 	}
 	return tests, nil

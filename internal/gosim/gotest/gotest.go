@@ -306,8 +306,8 @@ func (s *search) reportFailure(ctx context.Context, h *harness.Hunt[*jobResult],
 		// If the search has a time limit (s.For), shrinking gets only this test's share of it.
 		if limit := s.shareDeadline(len(s.tests)); s.For > 0 && end.After(limit) {
 			end = limit
-			if soon := now.Add(minShrinkTime); end.Before(soon) {
-				end = soon
+			if earliestEnd := now.Add(minShrinkTime); end.Before(earliestEnd) {
+				end = earliestEnd
 			}
 		}
 		f = w.shrink(test, first, func() bool { return time.Now().After(end) || ctx.Err() != nil })

@@ -64,21 +64,21 @@ type lockWait struct{ waiter, holder lockRequest }
 // end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
 func lockWaits(steps []overlay.Step) map[string]lockWait {
 	// Both are keyed by s.Number, the goroutine. A goroutine's next step ends its wait.
-	h, waits := lockTable{}, map[string]lockRequest{}
+	locks, waits := lockTable{}, map[string]lockRequest{}
 	for _, s := range steps {
-		h.apply(s)
+		locks.apply(s)
 		delete(waits, s.Number)
-		if own := h[s.Number]; s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
+		if own := locks[s.Number]; s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
 			waits[s.Number] = own[len(own)-1]
 		}
 	}
 	// The holder is another goroutine that has requested the same lock and is not waiting for it.
 	blocked := map[string]lockWait{}
-	for waiter, wanted := range waits {
-		for g, all := range h {
+	for waiter, request := range waits {
+		for g, all := range locks {
 			for _, o := range all {
-				if o.lock == wanted.lock && g != waiter && waits[g].lock != o.lock {
-					blocked[wanted.goroutine] = lockWait{waiter: wanted, holder: o}
+				if o.lock == request.lock && g != waiter && waits[g].lock != o.lock {
+					blocked[request.goroutine] = lockWait{waiter: request, holder: o}
 				}
 			}
 		}
@@ -111,19 +111,19 @@ func (l LockInversion) Rows() []Row {
 // concurrently can deadlock, unless a third lock excludes that or both only read. Only locks that are acquired in
 // the module under test are reported.
 func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversion) {
-	h, edges, handedOff := lockTable{}, map[lockEdge]nestedLock{}, handedOffLocks(steps)
+	locks, edges, handedOff := lockTable{}, map[lockEdge]nestedLock{}, handedOffLocks(steps)
 	for _, s := range steps {
-		requested, ok := h.apply(s)
+		requested, ok := locks.apply(s)
 		if !ok {
 			continue
 		}
 		// These are the locks that the goroutine held before this request, which is the last entry.
-		all := h[s.Number][:len(h[s.Number])-1]
-		for i, held := range all {
-			now := nestedLock{held: held, requested: requested}
-			for k, o := range all {
+		heldLocks := locks[s.Number][:len(locks[s.Number])-1]
+		for i, held := range heldLocks {
+			nested := nestedLock{held: held, requested: requested}
+			for k, o := range heldLocks {
 				if k != i {
-					now.others = append(now.others, o.lock)
+					nested.others = append(nested.others, o.lock)
 				}
 			}
 			e := lockEdge{held.lock, requested.lock}
@@ -132,9 +132,9 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 			if _, known := edges[e]; known || handedOff[held.lock] {
 				continue
 			}
-			edges[e] = now
+			edges[e] = nested
 			reverse, ok := edges[lockEdge{requested.lock, held.lock}]
-			if ok && reverse.canDeadlock(now) && reverse.inModule(p) && now.inModule(p) {
+			if ok && reverse.canDeadlock(nested) && reverse.inModule(p) && nested.inModule(p) {
 				inversions = append(inversions, LockInversion{
 					p.locate(reverse.held.at), p.locate(reverse.requested.at), p.locate(held.at), p.locate(requested.at),
 				})
@@ -147,14 +147,14 @@ func (p *Package) lockInversions(steps []overlay.Step) (inversions []LockInversi
 // handedOffLocks returns the locks that one goroutine acquires and another releases. The goroutine that acquired
 // such a lock can block without preventing its release, so it causes no lock order deadlock.
 func handedOffLocks(steps []overlay.Step) map[uint64]bool {
-	h, handedOff := lockTable{}, map[uint64]bool{}
+	locks, handedOff := lockTable{}, map[uint64]bool{}
 	for _, s := range steps {
-		if s.Event == overlay.EventUnlock && h.find(s.Number, s.Object) < 0 {
-			for g := range h {
-				handedOff[s.Object] = handedOff[s.Object] || h.find(g, s.Object) >= 0
+		if s.Event == overlay.EventUnlock && locks.find(s.Number, s.Object) < 0 {
+			for g := range locks {
+				handedOff[s.Object] = handedOff[s.Object] || locks.find(g, s.Object) >= 0
 			}
 		}
-		h.apply(s)
+		locks.apply(s)
 	}
 	return handedOff
 }

@@ -94,9 +94,9 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 		return errors.Is(o.stopReason, errSpins) && o.othersRunnable
 	case o.Uses.Has(overlay.UsedChild): // a child runs in real time, so the switches must decide the result every time
 		// The same seed without any switches must pass, and the failing schedule must fail, three times in a row.
-		without := overlay.RunConfig{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Replay: true}
+		noSwitches := overlay.RunConfig{Seed: r.schedule.Seed, Modes: r.schedule.Modes, Replay: true}
 		for range 3 {
-			if w.run(t, without).Failed || !w.run(t, r.schedule).Failed {
+			if w.run(t, noSwitches).Failed || !w.run(t, r.schedule).Failed {
 				return true
 			}
 		}

@@ -177,8 +177,8 @@ func (t *testState) canBatch() bool {
 // end, but gets at least two seconds. Each seed has its own process, so that runs are independent.
 func (w *worker) failureRate(ctx context.Context, t Test, end time.Time) (sampled, failing uint64) {
 	const maxSeeds, minTime = 50, 2 * time.Second
-	if soon := time.Now().Add(minTime); end.Before(soon) {
-		end = soon
+	if earliestEnd := time.Now().Add(minTime); end.Before(earliestEnd) {
+		end = earliestEnd
 	}
 	for sampled < maxSeeds && ctx.Err() == nil && time.Now().Before(end) {
 		sampled++

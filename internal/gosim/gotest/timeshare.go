@@ -75,11 +75,11 @@ func (s *search) shareDeadline(tests int) time.Time {
 
 // moveToRealTime replaces a test by its real-time version, which starts again from the first seed. Only the first
 // call for a test has an effect.
-func (s *search) moveToRealTime(t *testState, to Test) {
+func (s *search) moveToRealTime(t *testState, realTimeTest Test) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if t.moved.Load() == nil {
-		t.moved.Store(&to)
+		t.moved.Store(&realTimeTest)
 		t.assigned, t.completed = 0, 0
 		s.restarted.Store(true)
 	}

@@ -131,14 +131,14 @@ func (w *worker) triage(t Test, first *failedRun) *jobResult {
 func (o *Outcome) onlyLeaked() bool { return o.crash == crashLeak }
 
 // holdsForSeeds runs a test with the given number of seeds, starting at 1, and reports whether predicate holds for
-// every outcome. The scheduler options in the parameter without are turned off. If the test is slow, holdsForSeeds
-// stops after at least three seeds and reports true.
-func (w *worker) holdsForSeeds(t Test, seeds uint64, without overlay.Modes, predicate func(*Outcome) bool) bool {
+// every outcome. The scheduler options in disabledModes are turned off. If the test is slow, holdsForSeeds stops after
+// at least three seeds and reports true.
+func (w *worker) holdsForSeeds(t Test, seeds uint64, disabledModes overlay.Modes, predicate func(*Outcome) bool) bool {
 	const budget = 2 * time.Second
 	start := time.Now()
 	for seed := uint64(1); seed <= min(seeds, 3) || seed <= seeds && time.Since(start) < budget; seed++ {
 		schedule := t.seededSchedule(seed)
-		schedule.Modes &^= without
+		schedule.Modes &^= disabledModes
 		if again := w.run(t, schedule); !predicate(&again) {
 			return false
 		}

@@ -161,11 +161,11 @@ func (w *worker) runProcess(t Test, schedule overlay.RunConfig, args ...string) 
 	return o
 }
 
-// testCommand returns the command that runs a test with the extra arguments in more, and the buffer that receives its
-// output. For a test that uses testing/synctest, subtests run one at a time under the timeout of package testing. A
-// test whose whole process is simulated gets no such timeout, which would fire in virtual time; the worker's watchdog
-// enforces it instead.
-func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer) {
+// testCommand returns the command that runs a test with extraArgs, and the buffer that receives its output. For a test
+// that uses testing/synctest, subtests run one at a time under the timeout of package testing. A test whose whole
+// process is simulated gets no such timeout, which would fire in virtual time; the worker's watchdog enforces it
+// instead.
+func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBuffer) {
 	parallel, timeout := "1", w.timeout.String()
 	if t.WholeProcess {
 		parallel, timeout = "8", "0"
@@ -177,7 +177,7 @@ func (w *worker) testCommand(t Test, more ...string) (*exec.Cmd, *limitedBuffer)
 	if !t.Package.ginkgo {
 		args = append(args, "-test.parallel", parallel)
 	}
-	c := exec.Command(t.Package.binary, slices.Concat(args, more, w.args)...)
+	c := exec.Command(t.Package.binary, slices.Concat(args, extraArgs, w.args)...)
 	c.Dir = t.Package.Dir
 	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
 	if t.WholeProcess {

@@ -41,10 +41,10 @@ func (w *world) colocated(h *host) []sim.NodeID {
 // child built by Gyre joins the simulation once it connects. Any other child runs natively and is tracked in
 // p.nativeChildren.
 func (p *process) registerChild(pid int) int {
-	w, home := p.world, p.host.machine
-	home.children++
-	if home.children > maxChildren {
-		abortRun("starting programs", fmt.Errorf("%s has started more than %d", home.name, maxChildren))
+	w, machine := p.world, p.host.machine
+	machine.children++
+	if machine.children > maxChildren {
+		abortRun("starting programs", fmt.Errorf("%s has started more than %d", machine.name, maxChildren))
 	}
 	p.wire.SetProcessIndex(p.number(), p.host.parent)
 	// Children are watched through /proc, whose process IDs must therefore be the same as ours.
@@ -55,11 +55,11 @@ func (p *process) registerChild(pid int) int {
 	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; time.Sleep(50 * time.Microsecond) {
 		if slices.Contains(w.door.Pending(), pid) {
 			w.addChildHost(p, pid)
-			return home.children
+			return machine.children
 		}
 	}
 	p.nativeChildren, p.childSnapshot = append(p.nativeChildren, pid), ""
-	return home.children
+	return machine.children
 }
 
 // number returns the number of the program on its machine. The main program is 0.
@@ -88,21 +88,21 @@ func (w *world) isSimulated(pid int) bool {
 // programs on that machine.
 func (w *world) addChildHost(p *process, pid int) {
 	w.door.Claim(pid)
-	home := p.host.machine
-	name := fmt.Sprint(home.name, "/", home.children)
+	machine := p.host.machine
+	name := fmt.Sprint(machine.name, "/", machine.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
 	group := Group{Command: filepath.Base(exe), Client: true}
-	h := &host{name: home.name, machine: home, children: home.children, group: group}
+	h := &host{name: machine.name, machine: machine, children: machine.children, group: group}
 	// h.parent is offset by one, because 0 means no parent.
 	h.parent, h.pid = 1+p.number(), pid
 	w.hosts = append(w.hosts, h)
 	stream := w.plan.Seed.Stream("program/" + name)
 	// The simulator calls this function each time the node boots; life counts the boots.
 	h.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
-		order := w.plan.runConfig(stream.At(uint64(life)))
-		if !h.adoptExecProcess(order) {
+		config := w.plan.runConfig(stream.At(uint64(life)))
+		if !h.adoptExecProcess(config) {
 			osProcess, _ := os.FindProcess(pid)
-			h.proc = w.newProcess(h, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, order)
+			h.proc = w.newProcess(h, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, config)
 			h.proc.joins = true
 		}
 		return h.proc
@@ -112,20 +112,20 @@ func (w *world) addChildHost(p *process, pid int) {
 			break
 		}
 		link, both := defaultLink, []sim.NodeID{h.id, other.id}
-		if other.machine == home {
+		if other.machine == machine {
 			link.Latency, link.Jitter = localLatency, 0
 		}
-		if known, ok := w.links[[2]sim.NodeID{home.id, other.machine.id}]; ok {
+		if known, ok := w.links[[2]sim.NodeID{machine.id, other.machine.id}]; ok {
 			link = known
 		}
 		w.SetLink(both[0], both[1], link)
 		w.SetLink(both[1], both[0], link)
-		if w.separated(home.id, other.machine.id) {
+		if w.separated(machine.id, other.machine.id) {
 			w.Cut(both[0], both[1])
 			w.Cut(both[1], both[0])
 		}
 	}
-	w.traceEvent("starts "+h.group.Command, home.id)
+	w.traceEvent("starts "+h.group.Command, machine.id)
 	w.timeline.Add(w.Now(), func() { w.Start(h.id) })
 }
 
@@ -205,16 +205,16 @@ func (p *process) killNativeChildren() {
 	p.nativeChildren = nil
 }
 
-// findListener looks for a running program other than caller that listens on port. It searches the machine with the ID
-// 'at' or, if that ID is 0, the caller's machine and then all others. On success both results are the listener.
-// Otherwise found is 0 and fallback is some other program, to which a dial can be sent in order to be refused.
-func (w *world) findListener(caller *process, at sim.NodeID, port uint64) (found, fallback sim.NodeID) {
-	fallback = at
+// findListener looks for a running program other than caller that listens on port. It searches the given machine or, if
+// machineID is 0, the caller's machine and then all others. On success both results are the listener. Otherwise found
+// is 0 and fallback is some other program, to which a dial can be sent in order to be refused.
+func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64) (found, fallback sim.NodeID) {
+	fallback = machineID
 	// The first pass covers the caller's machine, and the second (nil) covers every machine.
 	for _, home := range []*host{caller.host.machine, nil} {
 		for _, h := range w.hosts {
 			switch {
-			case h.proc == caller || home != nil && h.machine != home || at != 0 && h.machine.id != at:
+			case h.proc == caller || home != nil && h.machine != home || machineID != 0 && h.machine.id != machineID:
 			case w.Up(h.id) && h.proc.ports[port]:
 				return h.id, h.id
 			case fallback == 0 || fallback == caller.host.id:

@@ -60,9 +60,9 @@ func (d *disk) crashStates() [][]persisted {
 		}
 	}
 	more := add(prefix(0, persistedNone))
-	for _, one := range d.dirtyFiles() {
-		more = more && add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == one) }) &&
-			add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != one) })
+	for _, dirty := range d.dirtyFiles() {
+		more = more && add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == dirty) }) &&
+			add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != dirty) })
 	}
 	for omitted := 0; omitted < n && more; omitted++ {
 		more = add(func(i int) persisted {

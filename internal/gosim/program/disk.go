@@ -49,13 +49,12 @@ func (w *world) normalizeModTimes(h *host) {
 	})
 }
 
-// copyFiles copies the directories and regular files of a source tree (from) to a destination (to). A missing source is
-// not an error.
-func copyFiles(to, from string) error {
-	return filepath.WalkDir(from, func(name string, e fs.DirEntry, err error) error {
-		at := filepath.Join(to, strings.TrimPrefix(name, from))
+// copyFiles copies the directories and regular files below srcDir into dstDir. A missing srcDir is not an error.
+func copyFiles(dstDir, srcDir string) error {
+	return filepath.WalkDir(srcDir, func(name string, e fs.DirEntry, err error) error {
+		at := filepath.Join(dstDir, strings.TrimPrefix(name, srcDir))
 		switch {
-		case errors.Is(err, fs.ErrNotExist) && name == from:
+		case errors.Is(err, fs.ErrNotExist) && name == srcDir:
 			return nil
 		case err != nil:
 			return err
@@ -68,14 +67,14 @@ func copyFiles(to, from string) error {
 	})
 }
 
-// copyFile copies the contents of a source file (from) to a destination file (to), which it creates or truncates.
-func copyFile(to, from string) error {
-	r, err := os.Open(from)
+// copyFile creates or truncates the file dst, and copies the contents of src into it.
+func copyFile(dst, src string) error {
+	r, err := os.Open(src)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
-	w, err := os.Create(to)
+	w, err := os.Create(dst)
 	if err != nil {
 		return err
 	}

@@ -37,10 +37,9 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 	out.Exit(0)
 }
 
-// adoptExecProcess lets a booting host take over the OS process in which its previous program called exec, with the
-// runtime configuration in order. It reports false if there is no such process, in which case the caller must start
-// one.
-func (h *host) adoptExecProcess(order overlay.RunConfig) bool {
+// adoptExecProcess lets a booting host take over the OS process in which its previous program called exec. It reports
+// false if there is no such process, in which case the caller must start one.
+func (h *host) adoptExecProcess(config overlay.RunConfig) bool {
 	old := h.execing
 	h.execing = nil
 	if old == nil || old.wire == nil { // killed meanwhile
@@ -50,7 +49,7 @@ func (h *host) adoptExecProcess(order overlay.RunConfig) bool {
 	old.wire.Close()
 	old.board.Close()
 	old.wire = nil
-	p := old.world.newProcess(h, old.cmd, order)
+	p := old.world.newProcess(h, old.cmd, config)
 	p.stdin, p.needsStdin, p.every = old.stdin, old.needsStdin, old.every
 	p.nativeChildren, p.joins = old.nativeChildren, true
 	h.proc = p

@@ -140,33 +140,33 @@ func certStartDate(line string) (first time.Time) {
 // function of that goroutine. The outermost function is the same in every stack dump; the other may vary.
 const CalledFrom = ", called from "
 
-// describeFailure explains the failure of the host's program with the best evidence available: its panic, the
-// function it was running, or its last line of output. how is the exit status.
-func (h *host) describeFailure(how string) string {
+// describeFailure explains the failure of the host's program with the best evidence available: its panic message
+// (h.fatal), the innermost and outermost functions of the goroutine that was running, or its last line of output.
+func (h *host) describeFailure(exitStatus string) string {
 	switch {
 	case h.fatal != "" && h.innerFunc != "":
 		return h.fatal + ", in " + h.innerFunc
 	case h.innerFunc != "" && h.innerFunc != h.outerFunc:
-		return how + ", in " + h.innerFunc + CalledFrom + h.outerFunc
+		return exitStatus + ", in " + h.innerFunc + CalledFrom + h.outerFunc
 	case h.innerFunc != "":
-		return how + ", in " + h.innerFunc
+		return exitStatus + ", in " + h.innerFunc
 	case h.fatal != "":
 		return h.fatal
 	case h.lastLine != "":
-		return how + "; last output: " + h.lastLine
+		return exitStatus + "; last output: " + h.lastLine
 	}
-	return how
+	return exitStatus
 }
 
 // rememberOutput keeps the last non-blank line of output for failure reports. For an "expect succeeds" command it
 // also keeps a few lines before that.
 func (h *host) rememberOutput(line string) {
-	const most = 10
+	const maxLines = 10
 	if strings.TrimSpace(line) == "" {
 		return
 	}
 	if h.check != nil && h.lastLine != "" {
-		h.earlierLines = append(h.earlierLines[max(0, len(h.earlierLines)-most+1):], h.lastLine)
+		h.earlierLines = append(h.earlierLines[max(0, len(h.earlierLines)-maxLines+1):], h.lastLine)
 	}
 	h.lastLine = line
 }
@@ -216,10 +216,10 @@ func (h *host) parseStackLine(line string) {
 	}
 }
 
-// checkExit decides whether the exit of a program violates a property; how is its exit status, for the report.
-// Tests and "expect succeeds" commands must succeed. Clients may fail. A server may fail only in response to
-// SIGTERM, or without a panic if it will be restarted.
-func (w *world) checkExit(h *host, how string) {
+// checkExit decides whether the exit of a program violates a property; exitStatus is the text for the report. Tests and
+// "expect succeeds" commands must succeed. Clients may fail. A server may fail only in response to SIGTERM, or without
+// a panic if it will be restarted.
+func (w *world) checkExit(h *host, exitStatus string) {
 	// A program that exits without having been signaled is done, and is not restarted when the faults end.
 	h.finished = h.stopRequests == 0
 	exit := h.proc.exit
@@ -230,19 +230,19 @@ func (w *world) checkExit(h *host, how string) {
 	switch {
 	case h.group.Test && success:
 	case h.group.Test:
-		w.violate(testPasses, h.name, h.describeFailure(how))
+		w.violate(testPasses, h.name, h.describeFailure(exitStatus))
 	case h.check != nil:
 		w.satisfied[*h.check] = success
 		if !success {
-			w.violate(h.check.String(), h.name, h.describeFailure(how), h.earlierLines...)
+			w.violate(h.check.String(), h.name, h.describeFailure(exitStatus), h.earlierLines...)
 		}
 	case h.group.Client || success || h.stopRequests > 0 && exit == exitTerminated:
 	case h.stopRequests > 1 && h.fatal == "" && exit == exitError: // many servers exit at once on a second signal
 	// The server will be restarted. The failure counts only if it is still down at the end of the run.
 	case h.group.Every > 0 && h.fatal == "" && exit == exitError:
-		h.lastFailure = h.describeFailure(how)
+		h.lastFailure = h.describeFailure(exitStatus)
 	default:
-		w.violate(Failed, h.name, h.describeFailure(how))
+		w.violate(Failed, h.name, h.describeFailure(exitStatus))
 	}
 }
 

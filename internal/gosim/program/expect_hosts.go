@@ -103,22 +103,22 @@ func (w *world) stopClients() error {
 		return nil
 	}
 	w.finalChecks = true
-	var busy []sim.NodeID
+	var stopping []sim.NodeID
 	for _, h := range w.hosts {
 		if w.Up(h.id) && h.isPureClient() {
-			busy = append(busy, h.id)
+			stopping = append(stopping, h.id)
 			// Cancel the client's periodic restart, and send SIGTERM (15).
 			h.proc.every = 0
 			w.Command(h.id, Message{Signal, "15"})
 		}
 	}
 	restarts := func(g Group) bool { return g.Client && g.Every > 0 } // such a client may have ended a moment ago
-	if len(busy) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
+	if len(stopping) == 0 && !slices.ContainsFunc(w.plan.Groups, restarts) {
 		return nil
 	}
-	anyRunning := func() bool { return w.noViolation() && slices.ContainsFunc(busy, w.Up) }
+	anyRunning := func() bool { return w.noViolation() && slices.ContainsFunc(stopping, w.Up) }
 	_, err := w.timeline.Advance(w.Now().Add(grace), anyRunning)
-	for _, id := range busy {
+	for _, id := range stopping {
 		if w.Up(id) && err == nil {
 			w.Crash(id)
 		}

@@ -62,11 +62,11 @@ func (s *Search) faultTargets() (names []string) {
 // faults begin near a hotspot: an event such as a file sync or an election, seen in a run without faults. Most of the
 // rest begin soon after another fault starts or ends, because programs usually survive isolated faults.
 func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.Time {
-	const soon = 10 * sim.Millisecond << 9 // all orders of magnitude up to here are equally likely
+	const maxGap = 10 * sim.Millisecond << 9 // all orders of magnitude up to here are equally likely
 	// Faults begin between s.ready, when the programs have finished their setup, and span.
 	span := s.span()
 	if len(s.hotspots) > 0 && rng.Chance(1, 3) {
-		return min(max(s.hotspots.pickNear(rng, soon), s.ready), sim.Time(span))
+		return min(max(s.hotspots.pickNear(rng, maxGap), s.ready), sim.Time(span))
 	}
 	if len(others) == 0 || rng.Chance(1, 4) {
 		return max(sim.Time(harness.RoundDown(rng.Between(0, span))), s.ready)
@@ -75,7 +75,7 @@ func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.
 	if rng.Chance(1, 2) {
 		near.At = near.At.Add(near.For)
 	}
-	return min(near.At.Add(harness.RoundDown(rng.Between(0, soon>>rng.Below(10)))), sim.Time(span))
+	return min(near.At.Add(harness.RoundDown(rng.Between(0, maxGap>>rng.Below(10)))), sim.Time(span))
 }
 
 // generateFault fills in d with a random fault whose syntax is u. victims are the hosts that faults may hit. One end of

@@ -127,19 +127,19 @@ func (d *disk) durablePath(f *file) string {
 	return filepath.Join(d.durableDir, f.data)
 }
 
-// link makes an entry of directory f refer to the given file, or removes the entry if that file is nil. It changes only
-// what the program sees, not what would survive a power loss.
-func (f *file) link(name string, to *file) {
+// link points name in directory f at target, or removes the name if target is nil. It changes only what the program
+// sees, not what would survive a power loss.
+func (f *file) link(name string, target *file) {
 	if was := f.names[name]; was != nil {
 		was.links--
 	}
-	if to == nil {
+	if target == nil {
 		delete(f.names, name)
 		return
 	}
-	f.names[name] = to
-	to.links++
-	to.parent, to.name = f, name
+	f.names[name] = target
+	target.links++
+	target.parent, target.name = f, name
 }
 
 // path returns the current or last path of f, relative to the host's directory.

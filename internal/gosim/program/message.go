@@ -115,20 +115,19 @@ func excerpt(data []byte, limit int) string {
 }
 
 // appendInputRecords encodes an input from the simulator as the records that the program's runtime reads, and appends
-// them to b. The last parameter is the number of the sending machine. Inputs without a record, such as timers, leave b
-// unchanged.
-func appendInputRecords(b []byte, in *sim.Input[Message], from uint32) []byte {
+// them to b. sender is the number of the sending machine. Inputs without a record, such as timers, leave b unchanged.
+func appendInputRecords(b []byte, in *sim.Input[Message], sender uint32) []byte {
 	conn := uint64(in.Conn)
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Records:
 		return append(b, in.Msg.Text...)
 	// A message without a connection is a datagram.
 	case in.Kind == sim.Deliver && in.Conn == 0:
-		return overlay.AppendRecord(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, from))
+		return overlay.AppendRecord(b, overlay.Datagram, 0, overlay.Redirect(in.Msg.Text, sender))
 	case in.Kind == sim.Deliver:
 		return append(b, in.Msg.Text...)
 	case in.Kind == sim.Up && in.Accepted:
-		return overlay.AppendRecord(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, from))
+		return overlay.AppendRecord(b, overlay.Accepted, conn, overlay.Redirect(in.Msg.Text, sender))
 	case in.Kind == sim.Up:
 		return overlay.AppendRecord(b, overlay.Up, conn, in.Msg.Text)
 	// in.Network means that the network caused the event, and not the peer.

@@ -187,11 +187,11 @@ func (p *Plan) parseExpect(rest string) error {
 			err = Expectation{kind, text}.checkGroupCount(r.NumSubexp())
 		}
 	default:
-		var have []string
+		var usages []string
 		for _, e := range Expectations() {
-			have = append(have, e[0])
+			usages = append(usages, e[0])
 		}
-		err = fmt.Errorf("expect: write one of: %s", strings.Join(have, ", "))
+		err = fmt.Errorf("expect: write one of: %s", strings.Join(usages, ", "))
 	}
 	p.Expect = append(p.Expect, Expectation{kind, text})
 	return err
@@ -202,11 +202,11 @@ func (p *Plan) parseExpect(rest string) error {
 func (p *Plan) parseStep(n int, when string, words []string) error {
 	at, err := sim.ParseDuration(when)
 	if err != nil || len(words) == 0 {
-		var have []string
+		var keywords []string
 		for _, h := range declarations() {
-			have = append(have, h.verb())
+			keywords = append(keywords, h.verb())
 		}
-		return fmt.Errorf("%q is neither a time (write 5s crash n1) nor one of: %s", when, strings.Join(have, ", "))
+		return fmt.Errorf("%q is neither a time (write 5s crash n1) nor one of: %s", when, strings.Join(keywords, ", "))
 	}
 	d := harness.Directive{At: sim.Time(at), Line: n}
 	if err := p.parseDirective(&d, words); err != nil {
@@ -228,15 +228,15 @@ func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
 	all, verb := directiveTable(), harness.CanonicalVerb(words[0])
 	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
 	if i < 0 {
-		var have []string
+		var knownVerbs []string
 		for _, r := range all {
-			have = append(have, r.Usage.Verb())
+			knownVerbs = append(knownVerbs, r.Usage.Verb())
 		}
-		like := suggestVerb(words[0], have)
-		if like != "" {
-			like = "did you mean " + like + "? "
+		suggestion := suggestVerb(words[0], knownVerbs)
+		if suggestion != "" {
+			suggestion = "did you mean " + suggestion + "? "
 		}
-		return fmt.Errorf("unknown directive %q (%shave %s)", words[0], like, strings.Join(have, ", "))
+		return fmt.Errorf("unknown directive %q (%shave %s)", words[0], suggestion, strings.Join(knownVerbs, ", "))
 	}
 	d.Verb = verb
 	if err := all[i].Usage.Read(d, words[1:], nouns{p.Hosts(), p.Roles}); err != nil {

@@ -66,10 +66,10 @@ type process struct {
 }
 
 // newProcess returns a process, not yet started, that will run cmd on h.
-func (w *world) newProcess(h *host, cmd *exec.Cmd, order overlay.RunConfig) *process {
+func (w *world) newProcess(h *host, cmd *exec.Cmd, config overlay.RunConfig) *process {
 	return &process{
 		world: w, host: h, disk: h.machine.disk, output: &h.machine.output, asserts: &h.machine.asserts,
-		cmd: cmd, config: order, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
+		cmd: cmd, config: config, began: w.Now(), ports: map[uint64]bool{}, unixSockets: map[uint64]uint16{},
 	}
 }
 

@@ -51,9 +51,9 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			}
 		case overlay.SetKeepAlive:
 			if f := p.peer(conn); f != nil {
-				on, idle, span, times, most := overlay.ParseKeepAlive(body)
-				f.noKeepAlive, f.probes, f.userTimeout = !on, times, sim.Duration(most)*sim.Millisecond
-				f.idle, f.interval = sim.Duration(idle)*sim.Second, sim.Duration(span)*sim.Second
+				on, idle, interval, probes, timeoutMillis := overlay.ParseKeepAlive(body)
+				f.noKeepAlive, f.probes, f.userTimeout = !on, probes, sim.Duration(timeoutMillis)*sim.Millisecond
+				f.idle, f.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
 			}
 		case overlay.HangUp:
 			p.removePeer(conn)

@@ -36,12 +36,12 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 	p.cmd.Stdout, p.cmd.Stderr = p.output.file, p.output.file
 	*p.asserts = output{}
 	if p.needsStdin {
-		input, typed, err := overlay.StdinPipe()
+		readEnd, writeEnd, err := overlay.StdinPipe()
 		if err != nil {
 			return err
 		}
-		defer input.Close()
-		p.cmd.Stdin, p.stdin = input, typed
+		defer readEnd.Close()
+		p.cmd.Stdin, p.stdin = readEnd, writeEnd
 	}
 	p.board.Attach(p.cmd, p.config)
 	// Make os.Args[0] the same on every machine, except in scenarios saved by an earlier release (legacy).

@@ -2,10 +2,10 @@ package program
 
 import "slices"
 
-// suggestVerb returns the directive that the user probably intended by an unknown word: one for which the word is
-// a common synonym, or one that is a single typo away. It returns "" if none of those in have fits.
-func suggestVerb(word string, have []string) string {
-	for verb, others := range map[string][]string{
+// suggestVerb returns the directive that the user probably intended by an unknown word: one for which the word is a
+// common synonym, or one that is a single typo away. It returns "" if none of knownVerbs fits.
+func suggestVerb(word string, knownVerbs []string) string {
+	for verb, synonyms := range map[string][]string{
 		"crash":      {"kill", "kill9", "sigkill", "die", "restart", "reboot", "fail"},
 		"unplug":     {"poweroff", "power-off", "powerfail", "power-loss"},
 		"stop":       {"terminate", "term", "sigterm", "shutdown", "quit", "end"},
@@ -20,11 +20,11 @@ func suggestVerb(word string, have []string) string {
 		"wrong-bits": {"corrupt", "bitrot", "flip"},
 		"tell":       {"type", "send", "say"},
 	} {
-		if slices.Contains(others, word) && slices.Contains(have, verb) {
+		if slices.Contains(synonyms, word) && slices.Contains(knownVerbs, verb) {
 			return verb
 		}
 	}
-	for _, verb := range have {
+	for _, verb := range knownVerbs {
 		if oneTypoApart(word, verb) {
 			return verb
 		}

@@ -103,23 +103,23 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 	return true
 }
 
-// markHalfOpen records that the first host (told) has dropped its connections to the second (untold). The second finds
-// out only when it next sends data or a keep-alive probe. Connections whose dial has not yet completed there are noted
-// in w.halfOpenConns, and are marked when they open.
-func (w *world) markHalfOpen(told, untold sim.NodeID) {
-	if p := w.hosts[told-1].proc; p != nil && p.wire != nil {
+// markHalfOpen records that the host dropper has dropped its connections to the host unaware, which finds out only when
+// it next sends data or a keep-alive probe. Connections whose dial has not yet completed there are noted in
+// w.halfOpenConns, and are marked when they open.
+func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
+	if p := w.hosts[dropper-1].proc; p != nil && p.wire != nil {
 		for _, f := range p.peers {
-			if f.host == untold { // its dial may not have completed yet
+			if f.host == unaware { // its dial may not have completed yet
 				w.halfOpenConns[f.conn] = true
 			}
 		}
 	}
-	p := w.hosts[untold-1].proc
+	p := w.hosts[unaware-1].proc
 	if p == nil || p.wire == nil {
 		return
 	}
 	for _, f := range p.peers {
-		if f.host == told && !f.forgotten {
+		if f.host == dropper && !f.forgotten {
 			p.markForgotten(f)
 		}
 	}
@@ -143,43 +143,43 @@ func (p *process) removePeer(conn uint64) {
 // retransmission if the peer is unreachable, or causes a reset after one round trip if the peer has forgotten the
 // connection. Data sent to a paused program is marked as unread.
 func (p *process) noteSend(conn uint64) {
-	f := p.peer(conn)
-	if f != nil && !f.unreachable && p.world.Paused(f.host) {
-		if back := p.world.hosts[f.host-1].proc.peer(conn); back != nil {
-			back.hasUnread = true
+	peer := p.peer(conn)
+	if peer != nil && !peer.unreachable && p.world.Paused(peer.host) {
+		if remoteEnd := p.world.hosts[peer.host-1].proc.peer(conn); remoteEnd != nil {
+			remoteEnd.hasUnread = true
 		}
 	}
 	// Nothing more happens if the connection is healthy, or if earlier data is unacknowledged already.
-	if f == nil || !f.unreachable && !f.forgotten || f.firstUnacked != 0 {
+	if peer == nil || !peer.unreachable && !peer.forgotten || peer.firstUnacked != 0 {
 		return
 	}
-	f.firstUnacked = p.world.Now()
-	if f.unreachable {
-		p.scheduleRetry(f)
+	peer.firstUnacked = p.world.Now()
+	if peer.unreachable {
+		p.scheduleRetry(peer)
 		return
 	}
 	_, roundTrip, _ := p.world.Horizon()
-	p.runAt(f.firstUnacked.Add(roundTrip), func() { p.breakConnection(f, "") })
+	p.runAt(peer.firstUnacked.Add(roundTrip), func() { p.breakConnection(peer, "") })
 }
 
 // scheduleRetry schedules the next retransmission or keep-alive probe. Retries continue until the peer is
 // reachable again, which resets the connection if the peer has forgotten it, or until the connection times out.
-func (p *process) scheduleRetry(f *tcpPeer) {
-	since, sent := f.since, f.firstUnacked
-	at, last := f.nextRetry(p.world.Now())
+func (p *process) scheduleRetry(peer *tcpPeer) {
+	since, sent := peer.since, peer.firstUnacked
+	at, givesUp := peer.nextRetry(p.world.Now())
 	if at == sim.Never {
 		return
 	}
 	p.runAt(at, func() {
 		switch {
-		case f.since != since || f.firstUnacked != sent: // a newer retry timer has taken over
-		case !f.unreachable && f.forgotten:
-			p.breakConnection(f, "")
-		case !f.unreachable:
-		case last:
-			p.breakConnection(f, "timeout")
+		case peer.since != since || peer.firstUnacked != sent: // a newer retry timer has taken over
+		case !peer.unreachable && peer.forgotten:
+			p.breakConnection(peer, "")
+		case !peer.unreachable:
+		case givesUp:
+			p.breakConnection(peer, "timeout")
 		default:
-			p.scheduleRetry(f)
+			p.scheduleRetry(peer)
 		}
 	})
 }
@@ -195,20 +195,20 @@ func (p *process) runAt(at sim.Time, do func()) {
 
 // breakConnection tells the program that a connection is broken; why is "timeout", or empty for a reset. The other
 // end finds out when it next sends something.
-func (p *process) breakConnection(f *tcpPeer, why string) {
-	if p.peer(f.conn) != f {
+func (p *process) breakConnection(peer *tcpPeer, why string) {
+	if p.peer(peer.conn) != peer {
 		return
 	}
-	p.removePeer(f.conn)
+	p.removePeer(peer.conn)
 	// To the other end, this program is now a peer that has forgotten the connection.
 	for _, h := range p.world.hosts {
 		if h.proc != nil && h.proc != p {
-			if other := h.proc.peer(f.conn); other != nil {
+			if other := h.proc.peer(peer.conn); other != nil {
 				other.forgotten = true
 			}
 		}
 	}
-	p.deliverRecords(string(overlay.AppendRecord(nil, overlay.Broken, f.conn, why)))
+	p.deliverRecords(string(overlay.AppendRecord(nil, overlay.Broken, peer.conn, why)))
 }
 
 // deliverRecords sends the program records that come from its simulated operating system, not from another
@@ -228,16 +228,16 @@ func (w *world) setUnreachable(a, b sim.NodeID, unreachable bool) {
 		if p == nil || p.wire == nil {
 			continue
 		}
-		for _, f := range p.peers {
-			if f.host != pair[1] || f.unreachable == unreachable {
+		for _, peer := range p.peers {
+			if peer.host != pair[1] || peer.unreachable == unreachable {
 				continue
 			}
-			f.unreachable = unreachable
+			peer.unreachable = unreachable
 			if unreachable {
-				f.since, f.firstUnacked = w.Now(), 0
-				p.scheduleRetry(f)
-			} else if !f.forgotten {
-				f.firstUnacked = 0
+				peer.since, peer.firstUnacked = w.Now(), 0
+				p.scheduleRetry(peer)
+			} else if !peer.forgotten {
+				peer.firstUnacked = 0
 			}
 		}
 	}

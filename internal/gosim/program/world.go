@@ -100,7 +100,7 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
-	// Pin takes effect now, and the function that it returns undoes it.
+	// Keep this run and its processes on one CPU until Run returns. They work in lockstep, which is faster there.
 	defer overlay.Pin()()
 	dir, err := os.MkdirTemp(scratchDir(), "gyre-run")
 	if err != nil {
@@ -331,8 +331,8 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 		w.wakeColocated(h)
 		w.clearRoles(e.Node)
 	case sim.Paused:
-		if life := w.hosts[e.Node-1].proc; life != nil {
-			life.paused = true
+		if proc := w.hosts[e.Node-1].proc; proc != nil {
+			proc.paused = true
 		}
 	case sim.LinkCut, sim.LinkMended:
 		w.cuts[[2]sim.NodeID{e.Node, e.Peer}] = e.Kind() == sim.LinkCut

@@ -45,29 +45,29 @@ func Shrunk(w io.Writer, f *program.Finding, to string) {
 // Unmet prints what a search left unchecked: inconclusive runs, and assertions of the programs that no run
 // satisfied.
 func Unmet(w io.Writer, s *program.Search) {
-	const shown = 5
+	const maxShown = 5
 	for i, line := range s.Unjudged {
-		if i == shown {
-			fmt.Fprintf(w, "note: and %d more\n", len(s.Unjudged)-shown)
+		if i == maxShown {
+			fmt.Fprintf(w, "note: and %d more\n", len(s.Unjudged)-maxShown)
 			break
 		}
 		fmt.Fprintln(w, "note:", line)
 	}
-	all := s.Unmet()
-	if len(all) == 0 {
+	unmet := s.Unmet()
+	if len(unmet) == 0 {
 		return
 	}
 	fmt.Fprintln(w, "\nNo run satisfied these assertions, so the cases they describe are untested:")
-	for _, a := range all {
+	for _, a := range unmet {
 		fmt.Fprintf(w, "  %s  %s\n", a, a.Place)
 	}
 }
 
 // Recovered prints, for each simulated power loss, how many disk states (choices of which unsynced writes survive) were
 // tried, and from which of them the programs failed to recover. It reports whether there was any such failure.
-func Recovered(w io.Writer, all []program.Recovery) (failed bool) {
-	const shown = 10
-	for _, r := range all {
+func Recovered(w io.Writer, recoveries []program.Recovery) (failed bool) {
+	const maxShown = 10
+	for _, r := range recoveries {
 		fmt.Fprintf(w, "%s  %s", r.What, cli.Plural(r.Tried, "disk state"))
 		// The power loss was also postponed, by up to r.After disk operations.
 		if r.After > 0 {
@@ -83,8 +83,8 @@ func Recovered(w io.Writer, all []program.Recovery) (failed bool) {
 		failed = true
 		fmt.Fprintf(w, ": the programs do not recover from %d\n", len(r.Failed))
 		for i, f := range r.Failed {
-			if i == shown {
-				fmt.Fprintf(w, "  and %d more\n", len(r.Failed)-shown)
+			if i == maxShown {
+				fmt.Fprintf(w, "  and %d more\n", len(r.Failed)-maxShown)
 				break
 			}
 			fmt.Fprintf(w, "  after=%d state=%d  %s  %s\n", f.After, f.State, f.Proven(), f.Violation)

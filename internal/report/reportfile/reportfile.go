@@ -98,12 +98,11 @@ func (c *Files) writeAll(r *ci.Report) error {
 	return errors.Join(failed...)
 }
 
-// Finish writes the report files when a command ends. The parameter end is the command's error, or nil, and exitCode is
-// the exit code that the reports record. If all files were written, Finish returns the command's error unchanged.
-// Otherwise it returns a usage error, unless the command ended with an internal error, nondeterminism or an
-// interruption, which take precedence.
-func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
-	outcome, cause := cli.OutcomeOf(end)
+// Finish writes the report files when a command ends with cmdErr, which may be nil. exitCode is the exit code that the
+// reports record. If all files were written, Finish returns cmdErr. Otherwise it returns a usage error, unless the
+// command ended with an internal error, nondeterminism or an interruption, which take precedence.
+func (c *Files) Finish(r *ci.Report, cmdErr error, exitCode int) error {
+	outcome, cause := cli.OutcomeOf(cmdErr)
 	if cause != nil {
 		r.Notices = append(r.Notices, ci.Notice{Error: true, Text: cause.Error()})
 	}
@@ -113,7 +112,7 @@ func (c *Files) Finish(r *ci.Report, end error, exitCode int) error {
 	}
 	err := c.writeAll(r)
 	if err == nil {
-		return end
+		return cmdErr
 	}
 	if outcome != cli.InternalError && outcome != cli.Nondeterministic && outcome != cli.Interrupted {
 		outcome = cli.BadUsage
