@@ -71,12 +71,12 @@ func (t *Transcript) addLine(text string) {
 		t.lines = append(t.lines, text)
 		return
 	}
-	one := ""
+	firstRunLine := ""
 	if t.count <= len(t.first.lines) {
-		one = t.first.lines[t.count-1]
+		firstRunLine = t.first.lines[t.count-1]
 	}
-	if one != text {
-		t.diff = &Difference{t.count, one, text}
+	if firstRunLine != text {
+		t.diff = &Difference{t.count, firstRunLine, text}
 	}
 }
 

@@ -135,7 +135,7 @@ func (t *Timeline[W]) end(verbs []string, at Target) string {
 
 // endAll ends the active faults that have one of the verbs and whose target the predicate accepts, in the order of
 // t.rows and oldest first. It reports whether any of them was still in force.
-func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (ended bool) {
+func (t *Timeline[W]) endAll(verbs []string, matches func(Target) bool) (ended bool) {
 	if len(t.active) == 0 {
 		return false
 	}
@@ -145,7 +145,7 @@ func (t *Timeline[W]) endAll(verbs []string, on func(Target) bool) (ended bool) 
 		}
 		// Search again after each stop, which removes entries from t.active.
 		for k := 0; k >= 0; {
-			k = slices.IndexFunc(t.active, func(l activeFault) bool { return l.row == i && on(l.at) })
+			k = slices.IndexFunc(t.active, func(l activeFault) bool { return l.row == i && matches(l.at) })
 			if k >= 0 {
 				ended = t.current(i, t.active[k].at) != nil || ended
 				t.stop(i, t.active[k].at)
@@ -168,25 +168,25 @@ func (t *Timeline[W]) stop(row int, at Target) {
 // took down restarts.
 func (t *Timeline[W]) expire(d *Directive) {
 	for k := 0; k < len(t.active); {
-		l := t.active[k]
-		if l.d != d {
+		fault := t.active[k]
+		if fault.d != d {
 			k++
 			continue
 		}
 		t.active = slices.Delete(t.active, k, k+1)
 		// The row defines how this kind of fault begins (On) and ends (End).
-		row := &t.rows[l.row]
-		other := t.current(l.row, l.at)
+		row := &t.rows[fault.row]
+		other := t.current(fault.row, fault.at)
 		switch {
 		case other == nil:
 			if row.End != nil {
-				row.End(t.world, l.at)
+				row.End(t.world, fault.at)
 			}
 			if row.Starts {
-				t.world.Start(l.at.Host)
+				t.world.Start(fault.at.Host)
 			}
 		case other.Span != d.Span || other.Count != d.Count:
-			row.On(t.world, other, l.at)
+			row.On(t.world, other, fault.at)
 		}
 	}
 }

@@ -68,13 +68,13 @@ const (
 )
 
 // Act records an action, identified by label, for livelock detection. While the run is believed to loop (l.Held), each
-// period must repeat the same actions and end on time, or the belief is dropped. The last argument marks real work,
-// which distinguishes a livelock from an idle world, whose state recurs too.
-func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
+// period must repeat the same actions and end on time, or the belief is dropped. The flag isWork marks real work, which
+// distinguishes a livelock from an idle world, whose state recurs too.
+func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 	// Update the rolling hash of all labels.
 	l.sum = l.sum*factor + label + 1
 	l.actions++
-	if counts {
+	if isWork {
 		l.counted++
 	}
 	l.newest = at
@@ -96,9 +96,9 @@ func (l *Loop) Act(at sim.Time, label uint64, counts bool) {
 // See looks for a livelock: it records the hash of the current state and, if that state was seen before, describes the
 // recurrence. If no random number was drawn in between, the run is from then on believed to loop (l.Held). Otherwise it
 // may have repeated only by chance.
-func (l *Loop) See(hash uint64, here Mark) (back Return) {
+func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.Held || l.Refuted {
-		return back
+		return repeat
 	}
 	if l.seen == nil {
 		l.seen, l.round = make([]visit, maxStates), l.round+1
@@ -107,17 +107,17 @@ func (l *Loop) See(hash uint64, here Mark) (back Return) {
 	v := &l.seen[hash%maxStates]
 	if v.round == l.round && v.hash == hash {
 		if l.counted == v.work {
-			return back // nothing was done: it never went away
+			return repeat // no work since the last visit: the world is idle, not in a livelock
 		}
 		if here.At > v.here.At {
-			back = Return{v.returns + 1, v.here, here.At.Sub(v.here.At), l.actions - v.actions, here.Draws - v.here.Draws}
+			repeat = Return{v.returns + 1, v.here, here.At.Sub(v.here.At), l.actions - v.actions, here.Draws - v.here.Draws}
 		}
-		if back.Times > 0 && back.Draws == 0 {
+		if repeat.Times > 0 && repeat.Draws == 0 {
 			l.claimLoop(hash, here, v)
 		}
 	}
-	*v = visit{hash, l.round, here, l.actions, l.counted, l.sum, back.Times}
-	return back
+	*v = visit{hash, l.round, here, l.actions, l.counted, l.sum, repeat.Times}
+	return repeat
 }
 
 // claimLoop asserts that the world cycles from v to here, and computes the hash of actions that each further

@@ -11,20 +11,20 @@ import (
 
 // Options parses key=value words into a map. Every key must be among the allowed keys, have a value, and occur at most
 // once.
-func Options(words []string, have ...string) (map[string]string, error) {
+func Options(words []string, allowedKeys ...string) (map[string]string, error) {
 	values := map[string]string{}
 	for _, w := range words {
 		key, value, ok := strings.Cut(w, "=")
-		known := slices.Contains(have, key)
+		known := slices.Contains(allowedKeys, key)
 		switch {
-		case !ok && len(have) == 0:
+		case !ok && len(allowedKeys) == 0:
 			return nil, fmt.Errorf("unexpected %q", w)
 		case !ok:
-			return nil, fmt.Errorf("unexpected %q (options are written %s=...)", w, strings.Join(have, "=..., "))
-		case !known && len(have) == 0:
+			return nil, fmt.Errorf("unexpected %q (options are written %s=...)", w, strings.Join(allowedKeys, "=..., "))
+		case !known && len(allowedKeys) == 0:
 			return nil, fmt.Errorf("unknown option %q (this directive has no options)", key)
 		case !known:
-			return nil, fmt.Errorf("unknown option %q (have %s)", key, strings.Join(have, ", "))
+			return nil, fmt.Errorf("unknown option %q (have %s)", key, strings.Join(allowedKeys, ", "))
 		case values[key] != "":
 			return nil, fmt.Errorf("%s is given twice", key)
 		case value == "":

@@ -59,25 +59,25 @@ func gapBefore(steps []Directive, i int) sim.Duration {
 }
 
 // shrinkGap shortens the pause before directive i to a round value with which the scenario still fails. The callback
-// moves directive i and all later ones earlier. If no shorter pause keeps the failure, shrinkGap tries rounding up to a
-// whole millisecond.
-func (s *Search[P]) shrinkGap(i int, earlier func(p P, i int, by sim.Duration)) {
+// shiftEarlier moves directive i and all later ones earlier. If no shorter pause keeps the failure, shrinkGap tries
+// rounding up to a whole millisecond.
+func (s *Search[P]) shrinkGap(i int, shiftEarlier func(p P, i int, by sim.Duration)) {
 	gap := gapBefore(*s.Steps(s.Best), i)
 	for _, d := range Spans() {
 		if d >= gap {
 			break
 		}
-		if s.Try(func(p P) { earlier(p, i, gap-d) }) {
+		if s.Try(func(p P) { shiftEarlier(p, i, gap-d) }) {
 			return
 		}
 	}
 	for _, d := range Roundings(gap) {
-		if s.Try(func(p P) { earlier(p, i, gap-d) }) {
+		if s.Try(func(p P) { shiftEarlier(p, i, gap-d) }) {
 			return
 		}
 	}
 	if up := (gap + sim.Millisecond - 1) / sim.Millisecond * sim.Millisecond; up > gap { // round up to a whole millisecond
-		s.Try(func(p P) { earlier(p, i, gap-up) })
+		s.Try(func(p P) { shiftEarlier(p, i, gap-up) })
 	}
 }
 
@@ -86,14 +86,14 @@ func (s *Search[P]) shrinkGap(i int, earlier func(p P, i int, by sim.Duration)) 
 func (s *Search[P]) shrinkRepetitions(i int) {
 	d := (*s.Steps(s.Best))[i]
 	// Span is the period of repetition.
-	turns := int(d.Until.Sub(d.At) / max(1, d.Span))
+	repetitions := int(d.Until.Sub(d.At) / max(1, d.Span))
 	until := func(n int) func(p P) {
 		return func(p P) { (*s.Steps(p))[i].Until = d.At.Add(sim.Duration(n) * d.Span) }
 	}
-	for _, n := range Below(turns) {
+	for _, n := range Below(repetitions) {
 		if s.Try(until(n)) {
 			return
 		}
 	}
-	s.Try(until(turns))
+	s.Try(until(repetitions))
 }

@@ -91,8 +91,8 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 		return
 	}
 	// Store the message as the input that the receiver will get.
-	slot, g := w.allocPayload()
-	g.in.Kind, g.in.From, g.in.Conn, g.in.Msg = Deliver, h.id, id, *msg
+	slot, stored := w.allocPayload()
+	stored.in.Kind, stored.in.From, stored.in.Conn, stored.in.Msg = Deliver, h.id, id, *msg
 	p := queuedMsg{payload: slot, cause: w.cause, root: w.root}
 	if c.ends[i].blocked() {
 		c.ends[i].queue.push(p)

@@ -13,10 +13,10 @@ type Arrival[M Canonical] struct {
 // that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) {
 	here := w.stamp.Node
-	from, to := dialTimeout, dialTimeout // the least that a message takes
+	minIn, minOut := dialTimeout, dialTimeout // the least that a message takes
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
 		if id != here {
-			from, to = min(from, w.linkStateOf(id, here).Latency), min(to, w.linkStateOf(here, id).Latency)
+			minIn, minOut = min(minIn, w.linkStateOf(id, here).Latency), min(minOut, w.linkStateOf(here, id).Latency)
 		}
 	}
 	until = w.limit
@@ -31,7 +31,7 @@ func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) 
 			until = min(until, at)
 		// An event elsewhere can affect this host only through a message.
 		default:
-			until = min(until, at.Add(from))
+			until = min(until, at.Add(minIn))
 		}
 	})
 	sortEvents(w.coming)
@@ -40,7 +40,7 @@ func (w *World[M]) Horizon() (until Time, answer Duration, coming []Arrival[M]) 
 			coming = append(coming, Arrival[M]{At: e.at, Conn: in.Conn, Msg: in.Msg})
 		}
 	}
-	return until, min(from+to, dialTimeout), coming
+	return until, min(minIn+minOut, dialTimeout), coming
 }
 
 // delivers reports whether event e will deliver a message to its host, provided that the host keeps the connection

@@ -94,7 +94,7 @@ func (w *World[M]) applyEffects(h *host[M]) {
 	if h.crashAfter > 0 {
 		limit = min(limit, h.crashAfter-1)
 	}
-	exit, down := false, Duration(0)
+	exit, downtime := false, Duration(0)
 	for i := range w.out.effects[:limit] {
 		e := &w.out.effects[i]
 		if !w.cfg.NoDigest {
@@ -104,7 +104,7 @@ func (w *World[M]) applyEffects(h *host[M]) {
 			o.Effect(w.stamp, e)
 		}
 		if e.Kind == Exit {
-			exit, down = true, e.After
+			exit, downtime = true, e.After
 			break
 		}
 		w.applyEffect(h, e)
@@ -116,11 +116,11 @@ func (w *World[M]) applyEffects(h *host[M]) {
 	case exit:
 		w.killProcess(h)
 		// A negative downtime means that the process stays down.
-		if down < 0 {
+		if downtime < 0 {
 			return
 		}
 		h.selfRestarts = true
-		w.schedule(w.now.Add(down), evRestart, h.id, w.storePayload(Input[M]{}, h.life), sourceOuter|uint64(h.id))
+		w.schedule(w.now.Add(downtime), evRestart, h.id, w.storePayload(Input[M]{}, h.life), sourceOuter|uint64(h.id))
 	default:
 		w.scheduleWakeup(h)
 	}

@@ -51,16 +51,16 @@ func (w *World[M]) Observe(o Observer[M]) { w.ObserveOnly(o, Interest{}) }
 
 // ObserveOnly adds an observer that sees all external events, but only the kinds of inputs and effects that the
 // Interest lists. An empty list means all kinds. Filtering here saves a call per event.
-func (w *World[M]) ObserveOnly(o Observer[M], in Interest) {
+func (w *World[M]) ObserveOnly(o Observer[M], interest Interest) {
 	x := &w.observers
 	x.all = append(x.all, o)
 	for kind := range x.inputs {
-		if len(in.Inputs) == 0 || slices.Contains(in.Inputs, InputKind(kind)) {
+		if len(interest.Inputs) == 0 || slices.Contains(interest.Inputs, InputKind(kind)) {
 			x.inputs[kind] = append(x.inputs[kind], o)
 		}
 	}
 	for kind := range x.effects {
-		if len(in.Effects) == 0 || slices.Contains(in.Effects, EffectKind(kind)) {
+		if len(interest.Effects) == 0 || slices.Contains(interest.Effects, EffectKind(kind)) {
 			x.effects[kind] = append(x.effects[kind], o)
 		}
 	}

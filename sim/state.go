@@ -102,15 +102,15 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 func (w *World[M]) visitConns(c *Canon) {
 	living := []connKey{}
 	for i := range w.conns {
-		if k := &w.conns[i]; k.ends[0].state != endClosed || k.ends[1].state != endClosed {
-			living = append(living, connKey{k.ends[0].node, k.ends[1].node, k.id})
+		if connection := &w.conns[i]; connection.ends[0].state != endClosed || connection.ends[1].state != endClosed {
+			living = append(living, connKey{connection.ends[0].node, connection.ends[1].node, connection.id})
 		}
 	}
 	sortEnds(living)
 	for _, l := range living {
-		k := w.findConn(l.id)
-		for i := range k.ends {
-			e := &k.ends[i]
+		connection := w.findConn(l.id)
+		for i := range connection.ends {
+			e := &connection.ends[i]
 			c.Node("end", e.node)
 			c.Int("state", int64(e.state))
 			c.Flag("stalled", e.stalled)
@@ -146,14 +146,14 @@ func (w *World[M]) isStale(e *event) bool {
 	if e.payload < 0 {
 		return false
 	}
-	g := &w.payloads[e.payload]
+	stored := &w.payloads[e.payload]
 	switch e.kind {
 	case evArrive:
-		return w.findConn(g.in.Conn) == nil
+		return w.findConn(stored.in.Conn) == nil
 	case evInput, evWork:
 		h := w.hosts[e.host]
 		// The field life says which start of the host the input is for; 0 means any.
-		return !h.up || g.life != 0 && g.life != h.life
+		return !h.up || stored.life != 0 && stored.life != h.life
 	default:
 		return false
 	}

@@ -84,10 +84,10 @@ func (w *wheel) link(i int32) {
 
 // nextUsedSlot returns the first non-empty slot of a level whose index is at least the given one, and whether there is
 // one. It searches a two-level bitmap: w.used has a bit per slot, and w.words a bit per nonzero word of w.used.
-func (w *wheel) nextUsedSlot(level int, from uint64) (uint64, bool) {
-	word := from / 64
-	if set := w.used[level][word] >> (from % 64); set != 0 {
-		return from + uint64(bits.TrailingZeros64(set)), true
+func (w *wheel) nextUsedSlot(level int, firstSlot uint64) (uint64, bool) {
+	word := firstSlot / 64
+	if set := w.used[level][word] >> (firstSlot % 64); set != 0 {
+		return firstSlot + uint64(bits.TrailingZeros64(set)), true
 	}
 	// Nothing is left in this word, so find the next nonzero one.
 	later := w.words[level] &^ (1<<(word+1) - 1)

@@ -131,17 +131,17 @@ func (b *Bed[M]) populate(c *Config, build func(*Bed[M])) {
 
 // checkName panics if name, that of a new host or operation, is already taken or could not be written in a plan. The
 // first argument is "host" or "operation", for the message and to choose which names to compare.
-func (b *Bed[M]) checkName(what, name string) {
+func (b *Bed[M]) checkName(kind, name string) {
 	for _, r := range name {
 		ok := r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
-		sim.Assert(ok, "%s %q: a name may contain only letters, digits, dots and dashes", what, name)
+		sim.Assert(ok, "%s %q: a name may contain only letters, digits, dots and dashes", kind, name)
 	}
-	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name must be one non-empty word", what, name)
+	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name must be one non-empty word", kind, name)
 	for _, h := range b.hosts {
-		sim.Assert(what != "host" || h.name != name, "host %s already exists", name)
+		sim.Assert(kind != "host" || h.name != name, "host %s already exists", name)
 	}
 	for _, o := range b.ops {
-		sim.Assert(what == "host" || o.name != name, "operation %s already exists", name)
+		sim.Assert(kind == "host" || o.name != name, "operation %s already exists", name)
 	}
 }
 

@@ -118,6 +118,7 @@ func (p *Plan) parseLine(words []string, find usageLookup, nouns harness.Nouns) 
 		return fmt.Errorf("a directive is missing after %s", words[0])
 	}
 	d := harness.Directive{At: sim.Time(at), Verb: words[1]}
+	// The second result is the exclusive bound on an operation's argument, or 0 for a fault.
 	usage, below, err := find(d.Verb)
 	if err == nil {
 		err = usage.Read(&d, words[2:], nouns)

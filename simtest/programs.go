@@ -45,7 +45,7 @@ const bodyTimeout = 10 * sim.Minute
 // call to TestPrograms. If this machine cannot simulate programs, the test is skipped with the reason.
 func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	t.Helper()
-	faults := c.Faults // nil means more to programs
+	faults := c.Faults // keep nil, which enables more kinds of faults here than withDefaults would
 	c.Seeds, c.Settle, c.Budget = cmp.Or(c.Seeds, 10), cmp.Or(c.Settle, 30*sim.Second), cmp.Or(c.Budget, 50)
 	if err := seedflag.Apply(&c.First, &c.Seeds); err != nil {
 		t.Fatal(err)
@@ -75,6 +75,7 @@ func baseScenario(c *Config, test, hosts, dir string) (*program.Plan, error) {
 	for _, a := range testArgs(test) {
 		command += " '" + a + "'"
 	}
+	// The scenario lasts for the test host's two settle periods, plus the time allowed for the test's body.
 	p, err := program.Parse(filepath.Join(here, "hosts"), fmt.Sprintf("%s\ntest test runs %s\nsettle %s", hosts, command,
 		2*c.Settle+bodyTimeout))
 	if err == nil {
@@ -92,6 +93,7 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Simulation needs the overlay, a patched Go runtime.
 	if _, err := overlay.Cached(); err != nil {
 		t.Skip("cannot simulate programs:", err)
 	}
@@ -102,6 +104,7 @@ func buildAndSearch(t testing.TB, c *Config, hosts string) {
 	if err := program.Go(".", compileTest...); err != nil {
 		t.Fatal(err)
 	}
+	// Run this test binary again. The environment variable makes it perform the search.
 	cmd := sandbox.Command("/proc/self/exe", testArgs(t.Name())...)
 	cmd.Env = append(cmd.Env, roleVariable+"="+dir)
 	runtime.LockOSThread()
@@ -160,13 +163,14 @@ func searchAndExit(test string, c *Config, hosts, dir string) {
 	os.Exit(code) //tidy:ok passes on the status of the sandboxed process
 }
 
-// searchPrograms runs generated plans until one fails, and returns a summary. The error is either the formatted
-// finding, with the end of its trace, or the reason why there is no verdict.
+// searchPrograms runs generated plans (schedules of faults and operations) until one fails, and returns a summary. The
+// error is either the formatted finding, with the end of its trace, or the reason why there is no verdict.
 func searchPrograms(test string, c *Config, hosts, dir string) (report string, err error) {
 	p, err := baseScenario(c, test, hosts, dir)
 	if err != nil {
 		return "", err
 	}
+	// The test host itself is immune to faults.
 	s := program.Search{
 		Base: p, First: c.First, Count: uint64(c.Seeds), Workers: runtime.NumCPU(), Shrink: time.Hour, Budget: c.Budget,
 		Faults: c.Faults, Immune: append(c.Immune, "test"), Directives: c.Directives, Span: c.Span, Longest: c.Longest,
@@ -183,6 +187,7 @@ func searchPrograms(test string, c *Config, hosts, dir string) (report string, e
 		At: found.Violation.At, Event: found.Events, Digest: found.Digest, From: found.From, Plays: found.Plays,
 		Repeat: seedflag.Command(test, found.Plan.Seed),
 	}
+	// Rerun the shrunk plan to collect the last lines of its trace.
 	lines := &tail{limit: c.Tail}
 	names := found.Plan.Cast()
 	trace := trace.Trace(lines, trace.Options{Names: names, Hosts: len(names)}, program.Words())

@@ -53,15 +53,17 @@ type Finding struct {
 // String renders the finding as Test prints it.
 func (f *Finding) String() string { return f.format(f.Plan.String(), len(f.Plan.Steps)) }
 
-// format renders the failure message: the violation, the given text of the shrunk plan, which has steps
-// directives, the end of the trace, and the command that reproduces it.
+// format renders the failure message: the violation, the shrunk plan, the end of the trace, and the command that
+// reproduces the failure. The arguments are the text of the shrunk plan and its number of directives.
 func (f *Finding) format(plan string, steps int) string {
 	var b strings.Builder
+	// The rung is the kind of evidence for the violation, such as a missed deadline.
 	rung := ""
 	if f.Rung != "" {
 		rung = " (" + f.Rung + ")"
 	}
 	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, rung, f.Text)
+	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck {
 		fmt.Fprintf(&b, "at %s, event %d, digest %016x; %s shrunk to %d in %s\n", f.At, f.Event, f.Digest,
 			plural(f.From, "directive"), steps, plural(f.Plays, "run"))

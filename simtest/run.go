@@ -43,9 +43,9 @@ type outcome struct {
 // same reports whether two runs of a plan were the same.
 func (o *outcome) same(as *outcome) bool { return o.digest == as.digest && o.state == as.state }
 
-// runInline builds a world and runs a plan in the calling goroutine, turning a panic into a violation. It
-// increments events after each event, for the watchdog. If watch is not nil, it is called before the run, and its
-// result afterwards.
+// runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
+// panic into a violation. It counts finished events in the given counter, so that a watchdog can detect a hang. If
+// watch is not nil, it is called before the run, and the function that it returns is called afterwards.
 func runInline[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), watch func(*Bed[M]) func(),
 	events *atomic.Uint64) (o *outcome) {
 	b := newBed[M](c, p)
@@ -111,6 +111,7 @@ func (r *runner[M]) run() {
 	}
 	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
 	end := sim.Time(0)
+	// Add the actions that the test scheduled itself, then the plan's. The variable end tracks the last of them.
 	for _, a := range r.bed.scheduled {
 		r.timeline.Add(a.at, a.do)
 		end = max(end, a.at)
@@ -158,6 +159,7 @@ func (r *runner[M]) checkLiveness() {
 	n := len(r.bed.eventually)
 	r.current, r.lastError, r.failures = make([]error, n), make([]error, n), make([]int, n)
 	due, end := quiet.Add(r.c.Settle), quiet.Add(2*r.c.Settle)
+	// The result is false if the verdict is known already.
 	if !r.runChecked(due) {
 		return
 	}
@@ -170,6 +172,7 @@ func (r *runner[M]) checkLiveness() {
 	}
 	r.pastDeadline = true
 	if r.runChecked(end) {
+		// The world has converged if no events are pending.
 		r.o.converged = r.bed.Pending() == 0
 	}
 }
@@ -181,8 +184,8 @@ func (r *runner[M]) runChecked(to sim.Time) bool {
 	return r.advance(to, func() bool { return r.checkInvariants() && r.evalEventually() && r.checkForCycle() })
 }
 
-// evalEventually evaluates and records each Eventually check. A failure is a violation only after the deadline; it
-// then returns false.
+// evalEventually evaluates each Eventually check and records the result. Before the deadline, a failed check is only
+// counted. After the deadline it is recorded as a violation, and evalEventually returns false.
 func (r *runner[M]) evalEventually() bool {
 	for i, s := range r.bed.eventually {
 		r.current[i] = s.holds()
@@ -206,13 +209,15 @@ func (r *runner[M]) evalEventually() bool {
 // that keep state.
 func (r *runner[M]) checkForCycle() bool {
 	here := harness.Mark{At: r.bed.Now(), Events: r.bed.Events(), Draws: r.bed.Draws(), Counts: r.failures}
+	// The state has not been proven to repeat.
 	if !r.loop.Closed(r.bed.State(), here) {
 		return true
 	}
 	r.o.looped = true
 	if r.bed.canonCheck != nil {
-		return true // it shall be seen whether that is true
+		return true // keep running, to check that the state fingerprints are complete
 	}
+	// Again marks the start of the last cycle. Count the events and failed checks since then.
 	events := int(here.Events - r.loop.Again.Events)
 	for i, s := range r.bed.eventually {
 		failed := r.failures[i] - r.loop.Again.Counts[i]

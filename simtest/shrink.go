@@ -34,7 +34,8 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 	return s.Best, runs
 }
 
-// tryOneDirection tries to restrict each two-way link fault to one direction.
+// tryOneDirection is a shrinking step. It tries to restrict each two-way link fault that has a duration to one
+// direction, and keeps the change if the plan still fails.
 func tryOneDirection(s *harness.Search[*Plan]) {
 	for i, d := range s.Best.Steps {
 		if len(d.Pairs) == 0 || !d.Pairs[0].Both || d.For == 0 {

@@ -39,6 +39,7 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 		plan *Plan
 		*violation
 	}
+	// The hunt calls Play to run plan n, and then Take with the result, until Take returns false.
 	h := harness.Hunt[run]{Count: uint64(c.Seeds)}
 	h.Play = func(n uint64) run {
 		p, v := planForSeed(&c, c.First+sim.Seed(n), build)
@@ -71,7 +72,9 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 	if err != nil {
 		return nil, err
 	}
+	// A negative budget turns shrinking off.
 	c.Budget = -1
+	// The last argument also checks that a second run is identical.
 	if v := checkPlan(&c, p, build, &Report{}, true); v != nil {
 		return buildFinding(&c, p, v, build), nil
 	}
@@ -109,7 +112,7 @@ func tryPopulate[M sim.Canonical](c *Config, b *Bed[M], build func(*Bed[M])) (ok
 
 // checkPlan runs a plan, adds its statistics to r, and returns its violation or nil. If twice is set and the run
 // passes, it also checks that a second run is identical and, if the run ended because its state recurred, that the
-// Canon methods are complete.
+// nodes' Canon methods, which fingerprint their state, omit nothing.
 func checkPlan[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), r *Report, twice bool) *violation {
 	o := runOnce(c, p, build, nil)
 	r.Events += o.events
@@ -132,8 +135,9 @@ func checkPlan[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]), r *Repo
 	return nil
 }
 
-// findIncompleteCanon runs a plan to its end, even if the state recurs, and looks for two steps of a node that
-// differ although their canonical state and input were equal. It describes the first such pair, or returns "".
+// findIncompleteCanon checks that the nodes' Canon methods, which fingerprint their state, omit nothing. It runs a plan
+// to its end, even if the state recurs, and looks for two steps of a node that differ although fingerprint and input
+// were equal. It describes the first such pair, or returns "".
 func findIncompleteCanon[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M])) string {
 	var hosts []hostInfo
 	steps := samestate.New[M]()
@@ -150,8 +154,8 @@ func findIncompleteCanon[M sim.Canonical](c *Config, p *Plan, build func(*Bed[M]
 }
 
 // buildFinding shrinks a failing plan, reruns the result with tracing, and returns the finding. The rerun also
-// validates the failure: it becomes a Determinism finding if it does not reproduce, and an Incomplete finding if
-// it rests on a Canon method that omits state.
+// validates the failure: it becomes a Determinism finding if it does not reproduce, and an Incomplete finding if it
+// rests on a state fingerprint (a node's Canon method) that omits something.
 func buildFinding[M sim.Canonical](c *Config, p *Plan, v *violation, build func(*Bed[M])) *Finding {
 	f := &Finding{Seed: p.Seed, From: len(p.Steps), Plan: p, Property: v.property, Text: v.text, Stack: v.stack}
 	if v.property == Stuck {
@@ -183,6 +187,7 @@ func buildFinding[M sim.Canonical](c *Config, p *Plan, v *violation, build func(
 	default:
 		v = o.violation
 		f.Rung, f.Text, f.Stack = v.rung, v.text, v.stack
+		// A livelock is only proven if the fingerprints are complete.
 		if o.looped {
 			if text := findIncompleteCanon(c, f.Plan, build); text != "" {
 				f.Property, f.Rung, f.Text = Incomplete, "", text

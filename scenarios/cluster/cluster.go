@@ -170,21 +170,21 @@ func (c *Cluster) dropNonMembers(router sim.NodeID) {
 	}
 }
 
-// setEndpoint adds a controller to the ones that a router connects to, or removes it if the last argument is false. The
-// router does not learn of a removed controller from other controllers either. The result is the reason why nothing
-// changed, or "" on success.
-func (c *Cluster) setEndpoint(router, ctl sim.NodeID, on bool) string {
+// setEndpoint adds a controller to the ones that a router connects to, or removes it if add is false. The router does
+// not learn of a removed controller from other controllers either. The result is the reason why nothing changed, or ""
+// on success.
+func (c *Cluster) setEndpoint(router, ctl sim.NodeID, add bool) string {
 	// Move ctl from the known to the forgotten controllers, or the other way if on is set.
 	from, to := &c.told[router], &c.forgotten[router]
 	kind, why := model.OpDisconnect, "has forgotten "
-	if on {
+	if add {
 		from, to, kind, why = to, from, model.OpConnect, "knows "
 	}
 	if slices.Contains(*to, ctl) {
 		return why + c.config.Names.Nodes[ctl]
 	}
 	// Remember this, so that dropNonMembers can undo it when the faults end.
-	if on && !c.isMember(ctl) {
+	if add && !c.isMember(ctl) {
 		c.wronglyTold[router] = append(c.wronglyTold[router], ctl)
 	}
 	*from = without(*from, ctl)

@@ -100,10 +100,10 @@ func (c *Cluster) toggle(key subject) {
 // (controller/db/edge_router_store.go, HEAD). The router's services are therefore unbound or bound again, one by one.
 // Directives about them in the meantime take effect when the flag returns.
 func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
-	switch plain := c.noTunneler[router]; {
-	case plain && !on:
+	switch lacksFlag := c.noTunneler[router]; {
+	case lacksFlag && !on:
 		return "has no tunneler flag"
-	case !plain && on:
+	case !lacksFlag && on:
 		return "has the tunneler flag"
 	}
 	// Clear the mark for now, so that the writes below are not held back.

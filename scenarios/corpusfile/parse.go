@@ -154,9 +154,9 @@ func (r *entryReader) readHeader() error {
 	return nil
 }
 
-// readField reads the next line, which must begin with key, into value. If prose is set, indented lines that
-// follow continue the value.
-func (r *entryReader) readField(key string, value *string, prose bool) error {
+// readField reads the next line, which must begin with key, into value. If multiline is set, indented lines that follow
+// continue the value.
+func (r *entryReader) readField(key string, value *string, multiline bool) error {
 	line := ""
 	if r.next < len(r.lines) {
 		line = r.lines[r.next]
@@ -171,7 +171,7 @@ func (r *entryReader) readField(key string, value *string, prose bool) error {
 	}
 	r.next++
 	*value = oneLine(rest)
-	for prose && r.next < len(r.lines) && strings.TrimLeft(r.lines[r.next], " \t") != r.lines[r.next] {
+	for multiline && r.next < len(r.lines) && strings.TrimLeft(r.lines[r.next], " \t") != r.lines[r.next] {
 		*value = oneLine(*value + " " + r.lines[r.next])
 		r.next++
 	}
@@ -214,8 +214,8 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 
 // staleError wraps err, the reason why a saved scenario no longer parses, in a *StaleError. So that the entry can still
 // be replayed in part, it stores the longest prefix of the timeline that parses when followed by the settle line. The
-// scenario's lines begin at the given index in the file.
-func (r *entryReader) staleError(lines []string, at int, err error) error {
+// scenario's lines begin at index firstLine in the file.
+func (r *entryReader) staleError(lines []string, firstLine int, err error) error {
 	var steps []int // indexes of the timeline
 	settle := len(lines)
 	for i, line := range lines {
@@ -237,7 +237,7 @@ func (r *entryReader) staleError(lines []string, at int, err error) error {
 		if n < len(steps) {
 			end = steps[n]
 		}
-		plan, err := r.parseScenarioAt(append(append([]string{}, lines[:end]...), lines[settle:]...), at)
+		plan, err := r.parseScenarioAt(append(append([]string{}, lines[:end]...), lines[settle:]...), firstLine)
 		if err != nil {
 			break
 		}

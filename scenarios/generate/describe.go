@@ -124,8 +124,8 @@ func (d *Distribution) String() string {
 
 // writeShares writes one labelled table row that gives, for each name in counts, its percentage of all scenarios,
 // sorted by name and wrapped at 118 columns.
-func (d *Distribution) writeShares(b *strings.Builder, what string, counts map[string]int) {
-	fmt.Fprintf(b, "\n%-12s", what)
+func (d *Distribution) writeShares(b *strings.Builder, label string, counts map[string]int) {
+	fmt.Fprintf(b, "\n%-12s", label)
 	width := 13
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		word := name + ": " + d.percent(counts[name])

@@ -258,7 +258,7 @@ func (g *generator) addPrioritySchedule(s sim.Stream) {
 	if p.Controllers*p.Routers > 60 {
 		return
 	}
-	const rank = 7 * sim.Millisecond
+	const latencyStep = 7 * sim.Millisecond
 	p.Links = p.Links[:0]
 	p.Settings = append(removeSettings(p.Settings, "latency", "jitter"), plan.Setting{Name: "jitter", Value: "0s"})
 	var pairs []plan.Pair
@@ -273,18 +273,18 @@ func (g *generator) addPrioritySchedule(s sim.Stream) {
 				plan.Pair{From: routerName(k), To: controllerName(i)})
 		}
 	}
-	// Shuffle the links, and give each one rank more latency than the one before.
+	// Shuffle the links, and give each latencyStep more latency than the one before.
 	for i := range pairs {
 		k := i + int(s.Below(uint64(len(pairs)-i)))
 		pairs[i], pairs[k] = pairs[k], pairs[i]
-		p.Links = append(p.Links, plan.LinkSetting{Pair: pairs[i], Latency: sim.Millisecond + sim.Duration(i)*rank})
+		p.Links = append(p.Links, plan.LinkSetting{Pair: pairs[i], Latency: sim.Millisecond + sim.Duration(i)*latencyStep})
 	}
 	if g.config.FaultFree {
 		return // a link that becomes slow is a fault
 	}
 	for range g.config.Depth {
 		at := sim.Time(s.Between(0, sim.Duration(g.to)))
-		by := rank * sim.Duration(len(pairs)+int(s.Below(uint64(len(pairs)))))
+		by := latencyStep * sim.Duration(len(pairs)+int(s.Below(uint64(len(pairs)))))
 		p.Steps = append(p.Steps, plan.Directive{
 			At: roundTime(&s, at), Verb: "slow", Pairs: []plan.Pair{pairs[s.Below(uint64(len(pairs)))]}, Span: by,
 		})

@@ -127,22 +127,22 @@ func anyOverlap(have, want []span) bool {
 
 // writeSucceeds reports whether a write is sure to complete despite the spans in which nothing can be written. A
 // single write may be delayed past them by up to waitMax; a series of writes must not overlap any.
-func writeSucceeds(a operatorWrite, noWrites []span) bool {
-	// This is a series of writes, each of which takes a.work.
-	if a.to > a.from {
-		return !anyOverlap(noWrites, []span{{from: a.from, to: a.to.Add(a.work)}})
+func writeSucceeds(write operatorWrite, noWrites []span) bool {
+	// This is a series of writes, each of which takes write.work.
+	if write.to > write.from {
+		return !anyOverlap(noWrites, []span{{from: write.from, to: write.to.Add(write.work)}})
 	}
 	// Postpone a single write past every span that it overlaps.
-	at := a.from
+	at := write.from
 	for moved := true; moved; {
 		moved = false
 		for _, w := range noWrites {
-			if w.from <= at.Add(a.work) && at <= w.to {
+			if w.from <= at.Add(write.work) && at <= w.to {
 				at, moved = w.to+1, true
 			}
 		}
 	}
-	return at.Sub(a.from) <= waitMax
+	return at.Sub(write.from) <= waitMax
 }
 
 // leaderlessSpans returns when the cluster may have no leader: while too few voters are up, and for a while after any

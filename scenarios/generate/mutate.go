@@ -9,16 +9,16 @@ import (
 
 // Mutate returns a valid scenario that differs from p in one to four ways: it drops, repeats, moves or changes
 // directives, or copies some from the other scenario. Half of the time it has a new seed. Some directives may have no
-// effect when they are run. The last argument names the new scenario.
-func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
+// effect when they are run. The result is called newName.
+func Mutate(p, other *plan.Plan, seed sim.Seed, newName string) *plan.Plan {
 	s := seed.Stream("mutate")
 	const attempts = 20
 	for range attempts {
 		// Mutations can make a scenario invalid. If all attempts do, only the seed changes.
 		q := p.Clone()
-		q.Name = what
+		q.Name = newName
 		q.Expect = nil
-		q.Story = []string{what + ": from " + p.Name + " by seed " + seed.String() + "."}
+		q.Story = []string{newName + ": from " + p.Name + " by seed " + seed.String() + "."}
 		if s.Chance(1, 2) {
 			q.Seed = seed
 		}
@@ -31,7 +31,7 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, what string) *plan.Plan {
 			q.SettleAt = max(q.SettleAt, settleStart(q))
 		}
 		q.Settle = max(settleDuration(q, 0), 1)
-		if r, err := plan.Parse(what, q.String()); err == nil {
+		if r, err := plan.Parse(newName, q.String()); err == nil {
 			return r
 		}
 	}

@@ -54,10 +54,10 @@ func (g *generator) chooseEpisodes() []episode {
 // addEpisode adds a random instance of an episode (a group of related directives) to the scenario. It tries up to six
 // times to find one that does not conflict with the earlier episodes and has no directive of Config.Without, and
 // otherwise skips the episode.
-func (g *generator) addEpisode(c episode) {
+func (g *generator) addEpisode(kind episode) {
 	const attempts = 6
 	for range attempts {
-		d := c.generate(g)
+		d := kind.generate(g)
 		if d == nil {
 			return
 		}
@@ -65,7 +65,7 @@ func (g *generator) addEpisode(c episode) {
 			continue
 		}
 		if g.commit(d) {
-			g.episodeNames = append(g.episodeNames, c.name)
+			g.episodeNames = append(g.episodeNames, kind.name)
 			return
 		}
 	}

@@ -22,14 +22,14 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	const tail = cluster.OperatorPatience + cluster.ReplyPatience
 	quiet := settleStart(p).Add(tail)
 	// The bound grows with the number of terminators that the scenario can create.
-	rows := 0
-	p.EachHosted(func(_ string, _ sim.NodeID, count int) { rows += count })
+	terminators := 0
+	p.EachHosted(func(_ string, _ sim.NodeID, count int) { terminators += count })
 	for i := range p.Steps {
 		if d := &p.Steps[i]; plan.Form(d.Verb).Usage.Has("terminators=") {
-			rows += max(1, d.Count) * len(p.Resolve(d.Nodes, 0))
+			terminators += max(1, d.Count) * len(p.Resolve(d.Nodes, 0))
 		}
 	}
-	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) { rows += len(p.Resolve(s.Via, 0)) })
+	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) { terminators += len(p.Resolve(s.Via, 0)) })
 	length := sim.Duration(0)
 	releases := []model.Release{release}
 	if release == 0 {
@@ -40,7 +40,7 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	}
 	for _, release := range releases {
 		cfg := &model.Config{Release: release, Others: p.OtherReleases(release, &params), Params: params}
-		length = max(length, checker.Converge(cfg, quiet, rows).Length)
+		length = max(length, checker.Converge(cfg, quiet, terminators).Length)
 	}
 	return (length+tail)/sim.Minute*sim.Minute + 2*sim.Minute
 }

@@ -76,35 +76,35 @@ func renumber(name, stem string, from, to int) string {
 
 // renameNodes applies a renaming function to every node that the scenario mentions. An empty result means that the node
 // was removed: lines that are left without nodes are deleted, and so is a partition with fewer than two sides.
-func (p *Plan) renameNodes(name func(string) string) {
+func (p *Plan) renameNodes(rename func(string) string) {
 	p.Services = filterMap(p.Services, func(s *Service) bool {
-		s.On = renameAll(s.On, name)
+		s.On = renameAll(s.On, rename)
 		return len(s.On) > 0
 	})
 	p.Versions = filterMap(p.Versions, func(v *Version) bool {
-		v.Nodes = renameAll(v.Nodes, name)
+		v.Nodes = renameAll(v.Nodes, rename)
 		return len(v.Nodes) > 0
 	})
 	p.Twins = filterMap(p.Twins, func(t *[2]string) bool {
-		t[0], t[1] = name(t[0]), name(t[1])
+		t[0], t[1] = rename(t[0]), rename(t[1])
 		return t[0] != "" && t[1] != ""
 	})
-	p.renameVia(name)
-	p.Broken = renameAll(p.Broken, name)
+	p.renameVia(rename)
+	p.Broken = renameAll(p.Broken, rename)
 	p.Links = filterMap(p.Links, func(l *LinkSetting) bool {
-		l.From, l.To = name(l.From), name(l.To)
+		l.From, l.To = rename(l.From), rename(l.To)
 		return l.From != "" && l.To != ""
 	})
 	p.Steps = filterMap(p.Steps, func(d *Directive) bool {
 		operandsBefore := len(d.Nodes) + len(d.Pairs) + len(d.Groups)
 		sides := len(d.Groups)
-		d.Nodes = renameAll(d.Nodes, name)
+		d.Nodes = renameAll(d.Nodes, rename)
 		d.Pairs = filterMap(d.Pairs, func(a *Pair) bool {
-			a.From, a.To = name(a.From), name(a.To)
+			a.From, a.To = rename(a.From), rename(a.To)
 			return a.From != "" && a.To != ""
 		})
 		d.Groups = filterMap(d.Groups, func(side *[]string) bool {
-			*side = renameAll(*side, name)
+			*side = renameAll(*side, rename)
 			return len(*side) > 0
 		})
 		if sides > 0 && len(d.Groups) < 2 {

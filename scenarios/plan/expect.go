@@ -55,7 +55,7 @@ func splitVerdictLine(line string) (algorithm, text string) {
 // Update rewrites the expected verdicts in the text of a scenario. The callback returns the new lines for a property,
 // and each replaces the old line of the same algorithm. Comments, other algorithms' lines and the style of line endings
 // are kept. The "----" separator below an expect line is added if it is missing.
-func Update(text string, got func(property string) []Line) string {
+func Update(text string, newLines func(property string) []Line) string {
 	end := "\n"
 	if strings.Contains(text, "\r\n") {
 		end = "\r\n"
@@ -89,7 +89,7 @@ func Update(text string, got func(property string) []Line) string {
 		}
 		// Let the outer loop see the line that ended the block.
 		i--
-		block := formatVerdictLines(mergeLines(old, got(property)))
+		block := formatVerdictLines(mergeLines(old, newLines(property)))
 		out = append(out, strings.Split(strings.TrimSuffix(block, "\n"), "\n")...)
 	}
 	return strings.Join(out, end)

@@ -69,14 +69,14 @@ func (p *Plan) OwnVersion() string {
 // OtherReleases returns, in ascending order, the releases whose code runs in the scenario, except the given release
 // under test. They come from version lines and upgrade directives. A router's hosting code (tunneler) may be that of
 // another release, which counts too.
-func (p *Plan) OtherReleases(under model.Release, params *model.Params) []model.Release {
+func (p *Plan) OtherReleases(underTest model.Release, params *model.Params) []model.Release {
 	var list []model.Release
 	add := func(name string) {
 		if a, _, ok := model.RunAs(name); ok {
 			list = append(list, a.Release, params.Tunneler(a.Release))
 		}
 	}
-	list = append(list, params.Tunneler(under))
+	list = append(list, params.Tunneler(underTest))
 	for _, v := range p.Versions {
 		add(v.Release)
 	}
@@ -86,7 +86,7 @@ func (p *Plan) OtherReleases(under model.Release, params *model.Params) []model.
 		}
 	}
 	slices.Sort(list)
-	return slices.DeleteFunc(slices.Compact(list), func(r model.Release) bool { return r == under })
+	return slices.DeleteFunc(slices.Compact(list), func(r model.Release) bool { return r == underTest })
 }
 
 // NamesVersions reports whether some node runs a version of OpenZiti, and not only a release of the model.

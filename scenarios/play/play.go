@@ -243,8 +243,8 @@ const meshQueue = sim.QueueMax
 
 // setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines. The
 // argument holds the default settings.
-func (r *runner) setLinks(link sim.Link) {
-	mesh := link
+func (r *runner) setLinks(defaults sim.Link) {
+	mesh := defaults
 	mesh.Queue = meshQueue
 	for a := range r.plan.Controllers + r.plan.Spares {
 		for b := range r.plan.Controllers + r.plan.Spares {
@@ -255,7 +255,7 @@ func (r *runner) setLinks(link sim.Link) {
 	}
 	for _, l := range r.plan.Links {
 		r.timeline.EachPair([]plan.Pair{l.Pair}, func(from, to sim.NodeID) {
-			special := link
+			special := defaults
 			if r.plan.IsController(from) && r.plan.IsController(to) {
 				special.Queue = meshQueue
 			}

@@ -20,10 +20,10 @@ const helps = "(played: helps)"
 // tryRemedyList tests suggested remedies for an outage of service s. The text lists them mildest first, joined by ", or
 // ". The result is the same list with the outcome after each remedy. Wiping a disk is left out if a milder remedy has
 // helped.
-func (o *Outcome) tryRemedyList(s model.ServiceID, ends string) string {
+func (o *Outcome) tryRemedyList(s model.ServiceID, remedies string) string {
 	var list []string
 	helped := false
-	for remedy := range strings.SplitSeq(ends, ", or ") {
+	for remedy := range strings.SplitSeq(remedies, ", or ") {
 		if helped && strings.HasPrefix(remedy, "wipe ") {
 			break
 		}
