@@ -56,7 +56,7 @@ func TestCampaignResumesAfterFullDisk(t *testing.T) {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 	if _, stderr, code := gyreRun(t, append(fuzz, disk, "--resume")...); code != exitBadUsage ||
-		!strings.Contains(stderr, "(leave out --resume)") {
+		!strings.Contains(stderr, "(omit --resume)") {
 		t.Errorf("exit code %d, %s", code, stderr)
 	}
 
