@@ -4,17 +4,20 @@
 //
 // It draws mutants uniformly from all places in the committed product code, and tests them in a temporary clone. To
 // avoid a compilation for each mutant, it compiles all of them into the code at once, each behind a switch (mutant
-// schemata; Untch, Offutt and Harrold, 1993). A run with all switches off must pass, and records which tests reach
-// which mutant. Each mutant then runs against those tests only. The patched standard library cannot import the switch,
-// so its mutants are compiled one by one.
+// schemata; Untch, Offutt and Harrold, 1993). To avoid a run of the tests for each mutant, it runs them once, with all
+// mutants on that have not been caught yet. Only a test that fails is repeated: first without mutants, then with each
+// mutant that it reaches. A mutant is caught if a test passes without it and fails with it alone.
 //
-// A mutant that does not change the program's behaviour counts as a survivor, so the score is a lower bound.
+// A mutant that does not change the program's behaviour counts as a survivor, and so does one whose effect another
+// mutant hides. The score is therefore a lower bound.
 package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"os/signal"
@@ -26,7 +29,7 @@ func main() {
 	minimum := flag.Int("min", 0, "fail if fewer than this `percent` of the mutants are caught")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := measure(ctx, *n, *seed, *minimum)
+	err := measure(ctx, os.Stdout, ".", *n, *seed, *minimum)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutate:", err)
@@ -34,17 +37,18 @@ func main() {
 	}
 }
 
-// measure tests a sample of n mutants and prints a line for each, then the share that was caught.
-func measure(ctx context.Context, n int, seed uint64, minimum int) error {
+// measure tests a sample of n mutants of the repository in the directory repo. It prints each mutant as it is caught,
+// then the survivors and the share that was caught.
+func measure(ctx context.Context, out io.Writer, repo string, n int, seed uint64, minimum int) error {
 	if n < 1 {
 		return fmt.Errorf("-n is %d: want at least one mutant", n)
 	}
-	dir, err := os.MkdirTemp("", "gyre-mutate-")
+	dir, err := os.MkdirTemp("", "mutate")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	w, err := newWorkspace(ctx, dir)
+	w, err := newWorkspace(ctx, repo, dir)
 	if err != nil {
 		return err
 	}
@@ -52,23 +56,21 @@ func measure(ctx context.Context, n int, seed uint64, minimum int) error {
 	if err != nil {
 		return err
 	}
+	if len(all) == 0 {
+		return errors.New("no committed Go code to mutate: run this in the root of the repository")
+	}
 	mutants := sample(all, n, rand.New(rand.NewPCG(seed, 0)))
-	fmt.Printf("%d of %d possible mutants, seed %d\n", len(mutants), len(all), seed)
-	if err := w.prepare(ctx, mutants); err != nil {
+	fmt.Fprintf(out, "%d of %d possible mutants, seed %d\n", len(mutants), len(all), seed)
+	if err := w.insertSwitches(ctx, mutants); err != nil {
 		return err
 	}
-	caught := 0
-	for id, m := range mutants {
-		result, err := w.test(ctx, id, m)
-		if err != nil {
-			return err
-		}
-		if result.caughtBy != "" {
-			caught++
-		}
-		fmt.Printf("%s\n    %s\n", m, result)
+	t := newTrial(w, out, mutants)
+	if err := t.runSuites(ctx); err != nil {
+		return err
 	}
-	fmt.Printf("caught %d of %d (%d%%)\n", caught, len(mutants), 100*caught/len(mutants))
+	t.printSurvivors()
+	caught := len(mutants) - len(t.alive)
+	fmt.Fprintf(out, "caught %d of %d (%d%%)\n", caught, len(mutants), 100*caught/len(mutants))
 	if 100*caught < minimum*len(mutants) {
 		return fmt.Errorf("fewer than %d%% were caught", minimum)
 	}

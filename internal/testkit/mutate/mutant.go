@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 )
@@ -26,6 +27,14 @@ func (m mutant) String() string {
 		text += "(deleted)"
 	}
 	return strings.Join(strings.Fields(text), " ")
+}
+
+// pkg returns the directory of the package that the mutant is compiled into, or embedded in.
+func (m mutant) pkg() string {
+	if inStandardLibrary(m.file) {
+		return overlayDir
+	}
+	return path.Dir(m.file)
 }
 
 // guarded returns code that behaves as the mutant if the expression on is true, and as the original otherwise.
@@ -131,11 +140,18 @@ func withSwitches(name string, source []byte, mutants []mutant) (string, error) 
 	}
 	// Replacing from the end keeps the offsets of the earlier mutants valid.
 	slices.SortFunc(ids, func(a, b int) int { return mutants[b].start - mutants[a].start })
+	// The runtime contains the switch of the standard library, and cannot import itself.
+	isOn, importDecl := "mutantswitch.On(%d)", `; import "gyre/`+switchDir+`"`
+	if path.Dir(name) == runtimeDir {
+		isOn, importDecl = "On(%d)", ""
+	} else if inStandardLibrary(name) {
+		importDecl = `; import mutantswitch "runtime"`
+	}
 	text := string(source)
 	for _, id := range ids {
 		m := mutants[id]
-		text = text[:m.start] + m.guarded(fmt.Sprintf("mutantswitch.On(%d)", id)) + text[m.end:]
+		text = text[:m.start] + m.guarded(fmt.Sprintf(isOn, id)) + text[m.end:]
 	}
 	at := fset.Position(file.Name.End()).Offset
-	return text[:at] + `; import "gyre/` + switchDir + `"` + text[at:], nil
+	return text[:at] + importDecl + text[at:], nil
 }

@@ -1,0 +1,8 @@
+//go:build !unix
+
+package main
+
+import "os/exec"
+
+// cancelWithChildren does nothing on systems without process groups.
+func cancelWithChildren(*exec.Cmd) {}

@@ -1,0 +1,80 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+// Each function has exactly one mutant.
+const smallProduct = `package p
+
+func Checked(n int) bool   { return n < 1 }
+func Unchecked(n int) bool { return n < 2 }
+func Unreached(n int) bool { return n < 3 }
+func Crashes(n int) bool   { return n < 4 }
+func Broken(n int) bool    { return n < 5 }
+`
+
+const smallTests = `package p
+
+import "testing"
+
+func TestChecks(t *testing.T) {
+	t.Parallel()
+	t.Run("sub", func(t *testing.T) {
+		if Unchecked(2); Checked(1) {
+			t.Fail()
+		}
+	})
+}
+
+func TestPanics(t *testing.T) {
+	if Crashes(4) {
+		panic("crash")
+	}
+}
+
+func TestAlwaysFails(t *testing.T) { t.Error(Broken(5)) }
+`
+
+func TestOnlyAMutantThatAloneBreaksAPassingTestIsCaught(t *testing.T) {
+	repo := t.TempDir()
+	if err := os.CopyFS(repo, fstest.MapFS{
+		"go.mod":      {Data: []byte("module gyre\n\ngo 1.26\n")},
+		"p/p.go":      {Data: []byte(smallProduct)},
+		"p/p_test.go": {Data: []byte(smallTests)},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+	commit := "git init -q && git add . && git -c user.name=a -c user.email=a -c commit.gpgsign=false commit -qm p"
+	if _, err := outputLines(t.Context(), repo, "sh", "-c", commit); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	err := measure(t.Context(), &out, repo, 50, 1, 41)
+	if err == nil || err.Error() != "fewer than 41% were caught" {
+		t.Errorf("got the error %v, want one about the minimum", err)
+	}
+	for _, want := range []string{
+		"5 of 5 possible mutants, seed 1\n",
+		"n < 1 => n <= 1\n    caught by TestChecks of p\n",
+		"n < 2 => n <= 2\n    SURVIVED\n",
+		"n < 3 => n <= 3\n    SURVIVED: no test reaches it\n",
+		"n < 4 => n <= 4\n    caught by TestPanics of p\n",
+		"n < 5 => n <= 5\n    SURVIVED\n",
+		"ignoring TestAlwaysFails of p: it fails without a mutant\n",
+		"caught 2 of 5 (40%)\n",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("missing %q in:\n%s", want, &out)
+		}
+	}
+}
