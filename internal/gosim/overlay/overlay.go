@@ -245,7 +245,7 @@ func fileContains(file, needle string) (bool, error) {
 func editedFiles() []string {
 	var names []string
 	seen := map[string]bool{}
-	for _, e := range slices.Concat(edits, dporEdits) {
+	for _, e := range slices.Concat(edits, dporEdits, inputEdits) {
 		if !seen[e.file] {
 			seen[e.file] = true
 			names = append(names, e.file)
@@ -264,7 +264,7 @@ func applyEdits(name, text string) (string, error) {
 	}
 	insertions := map[int]string{} // insertions by offset
 	var errs []error
-	for _, e := range slices.Concat(edits, dporEdits) {
+	for _, e := range slices.Concat(edits, dporEdits, inputEdits) {
 		if e.file != name {
 			continue
 		}

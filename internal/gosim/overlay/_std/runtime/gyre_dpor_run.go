@@ -23,6 +23,11 @@ func gyreStartLog() {
 	}
 }
 
+// gyreAtSearchEnd is set by package testing, and called before the process of an exhaustive search exits.
+//
+//go:linkname gyreAtSearchEnd
+var gyreAtSearchEnd func()
+
 // gyreAwaitSchedule tells the driver that the process is ready for a run and blocks until the next schedule is in
 // the shared memory. It exits when the driver closes the socket.
 func gyreAwaitSchedule() {
@@ -31,6 +36,7 @@ func gyreAwaitSchedule() {
 	fd := shared.driverFD
 	write1(uintptr(fd), noescape(unsafe.Pointer(&one)), 1)
 	if read(int32(fd), noescape(unsafe.Pointer(&one)), 1) != 1 {
+		gyreAtSearchEnd()
 		exit(0)
 	}
 	shared.logLen, shared.failed, shared.logState = 0, 0, gyreLogNotStarted

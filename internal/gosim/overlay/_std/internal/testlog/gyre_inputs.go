@@ -1,0 +1,7 @@
+package testlog
+
+import _ "unsafe" // for go:linkname
+
+//go:linkname gyreNoteInput runtime.gyreNoteInput
+//go:noescape
+func gyreNoteInput(kind, name string)
