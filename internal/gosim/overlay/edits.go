@@ -164,7 +164,8 @@ var otherEdits = []edit{
 		"if gyreWholeProgram() && !gyreStandalone() { return gyreGetppid() };"},
 	{"syscall/zsyscall_linux_amd64.go", "Kill", "", "if gyreWholeProgram() { return gyreKill(pid, sig) };"},
 	{"syscall/zsyscall_linux_arm64.go", "Kill", "", "if gyreWholeProgram() { return gyreKill(pid, sig) };"},
-	{"syscall/exec_unix.go", "forkExec", "argv0p, err := BytePtrFromString(argv0)", "attr = gyreChildAttr(attr);"},
+	{"syscall/exec_unix.go", "forkExec", "argv0p, err := BytePtrFromString(argv0)",
+		"argv0, attr = gyrePrepareChild(argv0), gyreChildAttr(attr);"},
 	{"syscall/exec_unix.go", "forkExec", "return pid, nil", "pid = gyreRegisterChild(pid);"},
 	{"syscall/syscall_linux.go", "Wait4", "", "defer gyreToVirtualPid(&wpid); pid = gyreAwaitExit(pid, options);"},
 	{"os/pidfd_linux.go", "checkPidfd", "", "if gyreWholeProgram() { return nil };"}, // its real PID differs

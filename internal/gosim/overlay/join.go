@@ -96,6 +96,15 @@ func (w *Wire) SetProcessIndex(number, parent int) {
 	w.set(wireParent, uint64(parent))
 }
 
+// SetNativeChildren tells the program whether its host has processes that are not simulated. If so, it hands over
+// control after each system call that may wake one of them.
+func (w *Wire) SetNativeChildren(exist bool) {
+	w.set(wireHasNative, 0)
+	if exist {
+		w.set(wireHasNative, 1)
+	}
+}
+
 // Answer sets the reply to a record that the program waits on, such as Child.
 func (w *Wire) Answer(n int) { w.set(wireReply, uint64(n)) }
 

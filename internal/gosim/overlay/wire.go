@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -47,6 +48,7 @@ const (
 	wireParent
 	wirePortOffset
 	wireSilent
+	wireHasNative
 
 	wireIn     = 8 * 24
 	wireOut    = wireIn + 1<<20
@@ -268,8 +270,9 @@ func (w *Wire) PowerLost() bool { return w.word(wireFull) == 2 }
 
 // SetTimeout limits how long Wait waits for a program that keeps computing or is blocked in the kernel.
 func (w *Wire) SetTimeout(d time.Duration) error {
+	const cancelPoll = 100 * time.Millisecond // how often Wait looks at its context
 	w.timeout = d
-	return w.handoff.setTimeout(d)
+	return w.handoff.setTimeout(min(d, cancelPoll))
 }
 
 // Wait returns these if the program neither ends nor waits for time or for messages.
@@ -280,14 +283,17 @@ var (
 
 // Wait blocks until the program is idle and hands control back. It returns false if the process has exited. With a
 // timeout it watches the process's CPU time, and returns ErrAsleep if that stands still for a whole timeout or
-// ErrStuck if it grows by as much.
-func (w *Wire) Wait() (bool, error) {
+// ErrStuck if it grows by as much. It then also returns the error of ctx once that has ended.
+func (w *Wire) Wait(ctx context.Context) (bool, error) {
 	var first, last time.Duration // the program's CPU time at the first and at the latest timeout
 	for since := time.Now(); ; {
 		// ours means that the program handed control back; again, that the wait timed out or was interrupted.
 		ours, again := w.handoff.wait()
 		if !again {
 			return ours, nil
+		}
+		if err := ctx.Err(); err != nil {
+			return true, err
 		}
 		if w.timeout == 0 || time.Since(since) < w.timeout {
 			continue

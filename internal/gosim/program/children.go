@@ -1,7 +1,6 @@
 package program
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,14 +9,18 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/proctree"
 	"gyre/sim"
 )
 
 // A program may start child processes. Those built by Gyre are simulated too: each gets a kernel host, but shares its
-// parent's machine and address. All others are native children, which run in real time while virtual time is frozen.
+// parent's machine and address. All others are native children, see native.go.
 
 // localLatency is the latency of messages between programs on the same host.
 const localLatency = 20 * sim.Microsecond
+
+// joinPoll is how often the simulator looks whether a new program has connected.
+const joinPoll = 50 * time.Microsecond
 
 // maxChildren limits how many child processes one host may start.
 const maxChildren = 5000
@@ -38,8 +41,7 @@ func (w *world) colocated(h *host) []sim.NodeID {
 }
 
 // registerChild records that p has started the OS process pid, and returns the child's number on this machine. A
-// child built by Gyre joins the simulation once it connects. Any other child runs natively and is tracked in
-// p.nativeChildren.
+// child built by Gyre joins the simulation once it connects. Any other child runs natively until it blocks.
 func (p *process) registerChild(pid int) int {
 	w, machine := p.world, p.host.machine
 	machine.children++
@@ -47,19 +49,20 @@ func (p *process) registerChild(pid int) int {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", machine.name, maxChildren))
 	}
 	p.wire.SetProcessIndex(p.number(), p.host.parent)
-	// Children are watched through /proc, whose process IDs must therefore be the same as ours.
-	if self, _ := os.Readlink("/proc/self"); self != fmt.Sprint(os.Getpid()) {
-		abortRun("starting a program", errors.New("/proc belongs to another PID namespace, so Gyre cannot monitor it"))
+	if err := proctree.Available(); err != nil {
+		abortRun("starting a program", err)
 	}
+	number := machine.children
 	// Wait until the child has connected to the simulator's listener (w.door), or turns out to be native.
-	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; time.Sleep(50 * time.Microsecond) {
+	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; proctree.Pause(joinPoll) {
+		w.abortIfCanceled()
 		if slices.Contains(w.door.Pending(), pid) {
 			w.addChildHost(p, pid)
-			return machine.children
+			return number
 		}
 	}
-	p.nativeChildren, p.childSnapshot = append(p.nativeChildren, pid), ""
-	return machine.children
+	p.awaitNativeChildren()
+	return number
 }
 
 // number returns the number of the program on its machine. The main program is 0.
@@ -136,49 +139,16 @@ func (w *world) wakeColocated(h *host) {
 		return
 	}
 	w.timeline.Add(w.Now(), func() {
-		for _, id := range w.colocated(h) {
+		others := w.colocated(h)
+		if h.hasNativeChildren() { // a shell may have started its next command when h ended
+			w.syncNativeChildren(h.machine)
+		}
+		for _, id := range others {
 			if id != h.id && w.Up(id) {
 				w.Command(id, Message{Kind: Records})
 			}
 		}
 	})
-}
-
-// awaitNativeChildren waits in real time, while virtual time is frozen, until all native children of p (those that run
-// outside the simulation) are idle or have exited. Programs built by Gyre that these children started join the
-// simulation. It reports whether the children's state changed since the last call, in which case p may be able to make
-// progress.
-func (p *process) awaitNativeChildren() (changed bool) {
-	snapshot := func() (text string, busy bool) {
-		for _, pid := range p.nativeChildren {
-			doing, works := overlay.TreeState(pid)
-			text, busy = text+doing+"\n", busy || works
-		}
-		return text, busy
-	}
-	for began := time.Now(); len(p.nativeChildren) > 0 && time.Since(began) < stepTimeout; {
-		before, busy := snapshot()
-		time.Sleep(time.Millisecond)
-		now, _ := snapshot()
-		if busy || now != before {
-			continue
-		}
-		for _, pid := range p.world.door.Pending() { // a shell has started it, for instance
-			p.host.machine.children++
-			p.world.addChildHost(p, pid)
-		}
-		changed, p.childSnapshot = now != p.childSnapshot, now
-		p.nativeChildren = slices.DeleteFunc(p.nativeChildren, func(pid int) bool {
-			text, _ := overlay.TreeState(pid)
-			// An empty state means that the child and its descendants have ended.
-			if text == "" {
-				overlay.AwaitExit(pid, stepTimeout)
-			}
-			return text == ""
-		})
-		return changed
-	}
-	return false
 }
 
 // killChildren crashes all simulated children when the main program of a machine has ended, as a container does.
@@ -191,18 +161,6 @@ func (w *world) killChildren(h *host) {
 			w.timeline.Add(w.Now(), func() { w.Crash(id) })
 		}
 	}
-}
-
-// killNativeChildren kills the children of p that run outside the simulation, and their descendants.
-func (p *process) killNativeChildren() {
-	for _, first := range p.nativeChildren {
-		for _, pid := range overlay.ProcessTree(first) {
-			if other, err := os.FindProcess(pid); err == nil {
-				_ = other.Kill()
-			}
-		}
-	}
-	p.nativeChildren = nil
 }
 
 // findListener looks for a running program other than caller that listens on port. It searches the given machine or, if

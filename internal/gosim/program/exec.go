@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/proctree"
 	"gyre/sim"
 )
 
@@ -24,8 +25,9 @@ func (p *process) prepareExec(file int) bool {
 // for the next boot to adopt. If the process dies or never connects, it counts as exited.
 func (p *process) finishExec(out *sim.Outbox[Message]) {
 	door, pid := p.world.door, p.cmd.Process.Pid
-	for began := time.Now(); !door.IsWaiting(pid); time.Sleep(50 * time.Microsecond) {
-		if text, _ := overlay.TreeState(pid); text == "" || time.Since(began) > stepTimeout {
+	for began := time.Now(); !door.IsWaiting(pid); proctree.Pause(joinPoll) {
+		p.world.abortIfCanceled()
+		if state, ok := proctree.Find(pid); !ok || state.Exited || time.Since(began) > stepTimeout {
 			p.handleExit(out, "")
 			return
 		}
@@ -51,7 +53,7 @@ func (h *host) adoptExecProcess(config overlay.RunConfig) bool {
 	old.wire = nil
 	p := old.world.newProcess(h, old.cmd, config)
 	p.stdin, p.needsStdin, p.every = old.stdin, old.needsStdin, old.every
-	p.nativeChildren, p.joins = old.nativeChildren, true
+	p.joins = true
 	h.proc = p
 	return true
 }

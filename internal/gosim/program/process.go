@@ -28,26 +28,24 @@ var lookahead = true
 // process is one execution of a program, from boot to exit. The OS process is blocked whenever Step is not
 // running.
 type process struct {
-	world          *world
-	host           *host
-	cmd            *exec.Cmd
-	config         overlay.RunConfig
-	board          *overlay.SharedMem
-	wire           *overlay.Wire
-	output         *output
-	asserts        *output
-	stdin          *os.File // write end of the program's standard input; nil if unused
-	disk           *disk    // nil if nothing is ever lost
-	ports          map[uint64]bool
-	unixSockets    map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
-	peers          []*tcpPeer        // the remote ends of its connections
-	began          sim.Time          // when it started
-	needsStdin     bool              // the plan may send it lines of input
-	joins          bool              // the OS process already exists: it is a child, or has called exec
-	execs          bool              // it is about to exec another simulated program
-	nativeChildren []int             // PIDs of children that run outside the simulation
-	childSnapshot  string            // their state at the last check
-	every          sim.Duration      // restart period, measured from began; 0 means no restart
+	world       *world
+	host        *host
+	cmd         *exec.Cmd
+	config      overlay.RunConfig
+	board       *overlay.SharedMem
+	wire        *overlay.Wire
+	output      *output
+	asserts     *output
+	stdin       *os.File // write end of the program's standard input; nil if unused
+	disk        *disk    // nil if nothing is ever lost
+	ports       map[uint64]bool
+	unixSockets map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
+	peers       []*tcpPeer        // the remote ends of its connections
+	began       sim.Time          // when it started
+	needsStdin  bool              // the plan may send it lines of input
+	joins       bool              // the OS process already exists: it is a child, or has called exec
+	execs       bool              // it is about to exec another simulated program
+	every       sim.Duration      // restart period, measured from began; 0 means no restart
 
 	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
 	armed      time.Time // when its timer is due
@@ -55,6 +53,8 @@ type process struct {
 	earlyInput []byte    // records delivered in advance, for lookahead
 	signal     syscall.Signal
 	exit       exitReason // set when it has ended
+	// nativeChildrenRan is set until the program has had a look at the signals that native children may have sent.
+	nativeChildrenRan bool
 
 	// The program may be ahead: it has done the next steps already, see sim.World.Horizon.
 	ahead      bool
@@ -106,17 +106,15 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		p.input = p.input[:0] // it received this input in advance
 	default:
 		p.grantLookahead()
-		p.wire.Resume(now, skew, p.signal, p.input)
+		p.resume(now, skew, p.signal, p.input)
 		p.input, p.signal = p.input[:0], 0
 	}
 	for {
-		if p.world.ctx.Err() != nil {
-			panic(systemError{errCanceled})
-		}
 		if !p.ahead {
-			p.alive, p.err = p.wire.Wait()
+			p.alive, p.err = p.wire.Wait(p.world.ctx)
 			p.applied = 0
 		}
+		p.world.abortIfCanceled()
 		sent, due, full := p.wire.Sent()
 		var next time.Time
 		next, p.ahead = p.applyRecords(sent[p.applied:], out)
@@ -143,9 +141,8 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		case !p.alive:
 			p.handleExit(out, "")
 			return
-		// The program can continue at once: it stopped for a full send buffer, or a child has made progress.
-		case full || p.awaitNativeChildren():
-			p.wire.Resume(now, skew, 0, nil)
+		case p.continuesAtOnce(full):
+			p.resume(now, skew, 0, nil)
 			continue
 		}
 		p.armTimer(now, due, out)
@@ -156,6 +153,29 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		return
 	}
 }
+
+// resume hands control to the program.
+func (p *process) resume(now time.Time, skew time.Duration, signal syscall.Signal, records []byte) {
+	p.wire.SetNativeChildren(p.host.hasNativeChildren())
+	p.wire.Resume(now, skew, signal, records)
+}
+
+// continuesAtOnce reports whether a program that has handed over control has more to do in this step. flushed means
+// that it is not idle, and only waits for the simulator to apply its records and for its native children to block.
+func (p *process) continuesAtOnce(flushed bool) bool {
+	if flushed && p.host.hasNativeChildren() {
+		p.awaitNativeChildren()
+	}
+	if flushed {
+		return true
+	}
+	maySeeSignal := p.nativeChildrenRan
+	p.nativeChildrenRan = false
+	return maySeeSignal
+}
+
+// isRunning reports whether the OS process has started and has not ended. p may be nil.
+func (p *process) isRunning() bool { return p != nil && p.wire != nil && p.cmd.Process != nil }
 
 // grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
 // saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
@@ -189,8 +209,7 @@ func (p *process) grantLookahead() {
 func (p *process) queueInput(in *sim.Input[Message]) bool {
 	switch {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
-		_ = p.stdin.SetWriteDeadline(time.Now().Add(stepTimeout))
-		_, _ = p.stdin.WriteString(in.Msg.Text + "\n") // fails if it has not read the last 64 kB
+		writeWithoutBlocking(p.stdin, in.Msg.Text+"\n") // fails if it has not read the last 64 kB
 	case in.Kind == sim.Command && in.Msg.Kind == Signal:
 		n, _ := strconv.Atoi(in.Msg.Text)
 		p.signal = syscall.Signal(n)
@@ -274,24 +293,25 @@ func (p *process) kill() {
 	}
 }
 
-// release frees the resources of a process that has ended, and kills its children that run outside the simulation. It
-// also records what the rest of the run depends on: connections with unread data, the host's clock and file times.
+// release frees the resources of a process that has ended. It also records what the rest of the run depends on:
+// connections with unread data, the host's clock and file times.
 func (p *process) release() {
 	p.recordUnreadConns()
 	p.host.machine.stopped = p.host.clock(p.world)
 	p.wire.Close()
 	p.board.Close()
-	p.killNativeChildren()
-	p.world.normalizeModTimes(p.host.machine)
-	// Only a machine's main program closes these files, which its child processes share.
-	if p.host.pid == 0 {
-		p.output.file.Close()
-		p.asserts.file.Close()
-	}
+	p.wire = nil
 	if p.stdin != nil {
 		p.stdin.Close()
 	}
-	p.wire = nil
+	if p.host == p.host.machine {
+		p.world.killNativeChildren(p.host)
+		p.output.file.Close() // child processes share these two files
+		p.asserts.file.Close()
+	} else {
+		p.world.awaitIdle(p.host.machine) // its parent gets SIGCHLD and, if it is native, reacts
+	}
+	p.world.normalizeModTimes(p.host.machine)
 }
 
 // Canon implements sim.Node. A program's memory is opaque, so the hash of its scheduling decisions stands in for

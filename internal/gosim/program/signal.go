@@ -3,10 +3,10 @@ package program
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"syscall"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/proctree"
 )
 
 // sendSignal implements kill(2) for another process, or a process group, on p's machine. Simulated processes get
@@ -14,12 +14,11 @@ import (
 // reports whether there was a recipient.
 func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
-	simulated := map[int]bool{}
 	// The caller marks a process group by setting GroupBit in pid.
 	group := int64(pid)&overlay.GroupBit != 0
 	pid = p.realPID(int(int64(pid) &^ overlay.GroupBit))
 	if group {
-		pid = cmp.Or(overlay.ProcessGroup(pid), pid)
+		pid = cmp.Or(processGroup(pid), pid)
 	}
 	for _, id := range w.colocated(p.host) {
 		h, osPID := w.hosts[id-1], 0
@@ -31,8 +30,7 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 		default:
 			continue
 		}
-		simulated[osPID] = true
-		if h == p.host || !group && osPID != pid || group && overlay.ProcessGroup(osPID) != pid {
+		if h == p.host || !group && osPID != pid || group && processGroup(osPID) != pid {
 			continue
 		}
 		found = true
@@ -52,17 +50,19 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 			}
 		})
 	}
-	for _, first := range p.nativeChildren {
-		for _, other := range overlay.ProcessTree(first) {
-			if group && !simulated[other] && overlay.ProcessGroup(other) == pid {
-				found = true
-				if process, err := os.FindProcess(other); err == nil {
-					_ = process.Signal(syscall.Signal(signal))
-				}
-			}
+	for _, other := range p.host.machine.native {
+		if group && !other.Exited && processGroup(other.PID) == pid {
+			found = true
+			other.Signal(syscall.Signal(signal))
 		}
 	}
 	return found
+}
+
+// processGroup returns the ID of a process's group, or 0 if the process no longer exists.
+func processGroup(pid int) int {
+	p, _ := proctree.Find(pid)
+	return p.Group
 }
 
 const sigKill, sigCont, sigStop = 9, 18, 19 // SIGKILL, SIGCONT, SIGSTOP

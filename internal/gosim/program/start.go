@@ -67,6 +67,7 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 // configureWire passes the settings of the machine to the program: ephemeral ports, disk journaling and disk
 // faults.
 func (p *process) configureWire() {
+	p.wire.SetNativeChildren(p.host.hasNativeChildren())
 	p.wire.SkipPorts(p.host.machine.portOffset)
 	if p.disk != nil {
 		p.wire.WatchFiles()

@@ -17,6 +17,7 @@ import (
 	"gyre/harness"
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/proctree"
 	"gyre/sim"
 )
 
@@ -60,13 +61,14 @@ type world struct {
 // a machine.
 type host struct {
 	name             string
-	id               sim.NodeID // the kernel's ID
-	number           sim.NodeID // the ID that users and programs see, see Plan.Cast
-	machine          *host      // the host itself or, for a child process, its machine
-	children         int        // children started on this machine; for a child, its own number
-	parent           int        // 1 + the number of the parent program; 0 if there is none
-	pid              int        // the OS process ID of a child; 0 for a machine
-	execing          *process   // a process that has called exec and awaits its next life
+	id               sim.NodeID         // the kernel's ID
+	number           sim.NodeID         // the ID that users and programs see, see Plan.Cast
+	machine          *host              // the host itself or, for a child process, its machine
+	children         int                // children started on this machine; for a child, its own number
+	parent           int                // 1 + the number of the parent program; 0 if there is none
+	pid              int                // the OS process ID of a child; 0 for a machine
+	execing          *process           // a process that has called exec and awaits its next life
+	native           []proctree.Process // of a machine: its processes that are not simulated, when it was last idle
 	output           output
 	asserts          output
 	group            Group
@@ -107,6 +109,13 @@ func abortRun(doing string, err error) { panic(systemError{fmt.Errorf("%s: %w", 
 
 // errCanceled is the error of a run whose context ended before it did.
 var errCanceled = errors.New("the run was canceled")
+
+// abortIfCanceled ends the run if its context has ended. Every wait in real time calls it.
+func (w *world) abortIfCanceled() {
+	if w.ctx.Err() != nil {
+		panic(systemError{errCanceled})
+	}
+}
 
 // Run executes a plan in a temporary directory and stops at the first violation or, if the plan records a cause, at the
 // first with that symptom. All processes are killed before it returns. An error means that there is no verdict; if it

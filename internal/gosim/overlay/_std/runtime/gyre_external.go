@@ -88,6 +88,9 @@ func gyreWakeOneIO() bool {
 		list, delta := netpoll(0) // in reverse order of readiness
 		o.polling = 0
 		netpollAdjustWaiters(delta)
+		if gyreHasSiblings() && !gyreLegacy() {
+			list = gyreSortReady(list)
+		}
 		for !list.empty() {
 			// Goroutines outside the simulation need no order and are woken at once.
 			if gp := list.pop(); gp.bubble != nil {

@@ -130,6 +130,41 @@ func gyreNotePipeIO() {
 	}
 }
 
+// gyreHasNativeChildren reports whether the host has processes that are not simulated.
+//
+//go:linkname gyreHasNativeChildren
+func gyreHasNativeChildren() bool { return gyreHost.wire != nil && gyreHost.wire.hasNative != 0 }
+
+// gyreAwaitNativeChildren waits until all processes of the host that are not simulated are blocked. They may unblock
+// simulated ones meanwhile, which the simulator then has to wake.
+//
+//go:linkname gyreAwaitNativeChildren
+func gyreAwaitNativeChildren() {
+	if gyreHasNativeChildren() {
+		gyreNotePipeIO()
+		gyreFlush()
+	}
+}
+
+// gyreSortReady orders goroutines whose I/O is ready, youngest first. The kernel's order is not deterministic if a
+// process of several threads has exited: whether its pidfd or its pipes are ready first depends on which thread ends
+// last.
+func gyreSortReady(list gList) (sorted gList) {
+	for !list.empty() {
+		oldest, rest := list.pop(), gList{}
+		for !list.empty() {
+			gp := list.pop()
+			if gp.goid < oldest.goid {
+				gp, oldest = oldest, gp
+			}
+			rest.push(gp)
+		}
+		sorted.push(oldest)
+		list = rest
+	}
+	return sorted
+}
+
 // gyreSleep is time.Sleep for packages that cannot import time.
 //
 //go:linkname gyreSleep
@@ -139,7 +174,10 @@ func gyreSleep(ns int64) { timeSleep(ns) }
 // and then exits. Shell scripts find such a link first in their PATH; the real command would sleep in real time.
 // In any other process it does nothing.
 func gyreMaybeActAsSleep() {
-	if !gyreEnv.joined || len(argslice) < 2 || argslice[0] != "sleep" {
+	if !gyreEnv.joined || len(argslice) < 2 {
+		return
+	}
+	if name := argslice[0]; name != "sleep" && name != "/bin/sleep" && name != "/usr/bin/sleep" {
 		return
 	}
 	seconds, nanos, scale, dot := int64(0), int64(0), int64(1_000_000_000), false
@@ -156,6 +194,10 @@ func gyreMaybeActAsSleep() {
 			seconds, nanos = 60*seconds, 60*nanos
 		case c == 'h':
 			seconds, nanos = 3600*seconds, 3600*nanos
+		case c == 'd':
+			seconds, nanos = 86400*seconds, 86400*nanos
+		case c == 'i': // infinity
+			seconds = 100 * 365 * 86400
 		}
 	}
 	timeSleep(seconds*1_000_000_000 + nanos)

@@ -40,7 +40,8 @@ type gyreWire struct {
 	parent       uint64 // in: 1 plus the index of the parent process, or 0
 	portOffset   uint64 // in: the offset of the first ephemeral port
 	silent       uint64 // out: 1 if the program cannot have printed anything since it was resumed
-	_            [3]uint64
+	hasNative    uint64 // in: 1 if the host has processes that are not simulated
+	_            [2]uint64
 	in           [gyreWireIn]byte
 	out          [gyreWireOut]byte
 	soon         [gyreWireSoon]byte // in: future messages, each wrapped in a record with its arrival time

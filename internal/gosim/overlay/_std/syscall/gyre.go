@@ -87,6 +87,7 @@ func gyreKill(pid int, signal Signal) error {
 		return ESRCH
 	}
 	_, _, err := RawSyscall(SYS_KILL, uintptr(pid), uintptr(signal), 0)
+	gyreAwaitNativeChildren()
 	return gyreErrnoErr(err)
 }
 
@@ -152,6 +153,9 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	switch trap {
 	case SYS_READ, SYS_WRITE, SYS_CLOSE, SYS_READV, SYS_WRITEV:
 		gyreNotePipeIO()
+	}
+	if gyreHasNativeChildren() && gyreMayWakeOthers(trap, a1) {
+		gyreAwaitNativeChildren()
 	}
 	switch trap {
 	case SYS_MKDIRAT, SYS_RENAMEAT: // programs name files by the time, and expect that the next has another name

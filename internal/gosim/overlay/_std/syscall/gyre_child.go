@@ -26,6 +26,43 @@ func gyreHasSiblings() bool
 //go:linkname gyreNotePipeIO runtime.gyreNotePipeIO
 func gyreNotePipeIO()
 
+//go:linkname gyreHasNativeChildren runtime.gyreHasNativeChildren
+func gyreHasNativeChildren() bool
+
+//go:linkname gyreAwaitNativeChildren runtime.gyreAwaitNativeChildren
+func gyreAwaitNativeChildren()
+
+// gyreMayWakeOthers reports whether a successful system call may have unblocked another process. fd is its first
+// argument.
+func gyreMayWakeOthers(trap, fd uintptr) bool {
+	const pidfdSendSignal, seekCurrent = 424, 1
+	switch trap {
+	case SYS_READ, SYS_WRITE, SYS_READV, SYS_WRITEV:
+		_, _, err := RawSyscall6(SYS_LSEEK, fd, 0, seekCurrent, 0, 0, 0)
+		return err == ESPIPE // nobody blocks on a regular file
+	case SYS_CLOSE, SYS_OPENAT, SYS_FLOCK, SYS_SPLICE, pidfdSendSignal: // opening a FIFO unblocks its other end
+		return true
+	}
+	return false
+}
+
+// gyrePrepareChild returns the executable to start in place of path. On a simulated host that is the simulator's
+// replacement for sleep(1), since the real one would end at a different virtual time in each run. It also makes the
+// host's main program adopt orphans, as the first process of a container does, so that the simulator finds them.
+func gyrePrepareChild(path string) string {
+	const setChildSubreaper = 36
+	if !gyreWholeProgram() || gyreStandalone() {
+		return path
+	}
+	if gyreProcIndex() == 0 {
+		RawSyscall6(SYS_PRCTL, setChildSubreaper, 1, 0, 0, 0, 0)
+	}
+	if (path == "/bin/sleep" || path == "/usr/bin/sleep") && !gyreLegacyHost() {
+		return gyreJoinPath() + ".tools/sleep"
+	}
+	return path
+}
+
 // gyrePids maps the virtual PIDs of this process's children to their real ones.
 var gyrePids = map[int]int{}
 
@@ -133,7 +170,9 @@ func gyreSignalSibling(pid int, signal Signal) bool {
 	if pid < 0 {
 		to |= group
 	}
-	return gyreHasSiblings() && gyreQuery(signals, uint64(to), gyreAppendUint64(nil, uint64(signal))) != 0
+	found := gyreHasSiblings() && gyreQuery(signals, uint64(to), gyreAppendUint64(nil, uint64(signal))) != 0
+	gyreAwaitNativeChildren() // a group may have native members
+	return found
 }
 
 // gyreToVirtualPid replaces a child's real PID with its virtual one.

@@ -90,6 +90,11 @@ func gyreHardwareFile(path string) string {
 			"Private_Dirty:" + kB + "Swap: 0 kB\n"
 	case "/proc/net/dev", "/proc/self/net/dev":
 		return devices + "    lo:" + none + "  eth0:" + none
+	case "/proc/net/route", "/proc/self/net/route":
+		// Addresses are little-endian. The network is 10.0.0.0/8, and the gateway 10.255.255.254, which no host has.
+		return "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n" +
+			"eth0\t00000000\tFEFFFF0A\t0003\t0\t0\t0\t00000000\t0\t0\t0\n" +
+			"eth0\t0000000A\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n"
 	case "/proc/net/netstat", "/proc/self/net/netstat":
 		return "TcpExt: SyncookiesSent ListenOverflows ListenDrops\nTcpExt: 0 0 0\nIpExt: InOctets OutOctets\nIpExt: 0 0\n"
 	case "/proc/net/snmp", "/proc/self/net/snmp":

@@ -116,6 +116,7 @@ func begin(c *exec.Cmd) *bufio.Reader {
 func family(args []string) {
 	parents := map[string]func(){
 		"talks": familyTalks, "ends": familyEnds, "late": familyIsLate, "shells": familyShells, "reaps": familyReaps,
+		"races": familyRaces,
 	}
 	if parent := parents[args[0]]; parent != nil {
 		parent()

@@ -25,7 +25,7 @@ func main() {
 		"shows": shows, "figures": figures, "web": web, "addresses": addresses, "limits": limits, "hurries": hurry,
 		"rests": rests, "kernel": kernel, "starts": starts, "draws": draws,
 		"descriptor": descriptor, "reads": reads, "whisper": whisper, "reserve": reserve, "anywhere": anywhere,
-		"quorum": quorum, "echo": echo, "prints": prints,
+		"quorum": quorum, "echo": echo, "prints": prints, "route": route, "daemon": daemon, "busy-child": busyChild,
 	}
 	parts[os.Args[1]](os.Args[2:])
 }

@@ -1,0 +1,8 @@
+//go:build !linux
+
+package proctree
+
+import "time"
+
+// Pause lets other processes run for about d.
+func Pause(d time.Duration) { time.Sleep(d) }
