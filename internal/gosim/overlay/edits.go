@@ -10,7 +10,7 @@ type edit struct {
 	insert string
 }
 
-// edits and dporEdits are all changes to existing files. The functions that they call are in the new files under _std.
+// edits are the main changes to existing files; editsFor has all. The functions that they call are under _std.
 var edits = append(pointEdits(), otherEdits...)
 
 var otherEdits = []edit{

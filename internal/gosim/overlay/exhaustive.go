@@ -39,30 +39,33 @@ func (s Switch) Selects() bool { return s.Next&caseBit != 0 }
 //
 // The Runner lets a search run the test under one schedule after another, all in one process.
 func (b *SharedMem) StartRunner(c *exec.Cmd, config RunConfig) (*Runner, error) {
-	// The two processes pass control back and forth over this socket pair.
-	gate, childEnd, err := newHandoffPair()
+	handoff, childFDs, childFiles, err := connectRunner(c)
 	if err != nil {
 		return nil, err
 	}
-	defer childEnd.Close()
 	config.Replay = true
 	b.Attach(c, config)
-	c.ExtraFiles = append(c.ExtraFiles, childEnd)
-	// Tell the child the descriptor of its end. Extra files are numbered from 3.
-	b.set(offDriverFD, uint64(2+len(c.ExtraFiles)))
+	b.set(offDriverFD, childFDs)
 	// The number of runs is unlimited in practice.
 	b.set(offRuns, 1<<40)
-	if err := c.Start(); err != nil {
-		gate.close()
+	err = c.Start()
+	for _, f := range childFiles { // otherwise the exit of the process would go unnoticed
+		f.Close()
+	}
+	if err != nil {
+		handoff.close()
 		return nil, err
 	}
-	r := &Runner{b, gate}
+	r := &Runner{b, handoff}
 	if !r.awaitReady(time.Minute) {
-		gate.close()
+		handoff.close()
 		return nil, errors.New("the test ended before it began")
 	}
 	return r, nil
 }
+
+// packDriverFDs encodes the descriptors on which a Runner's process reads and writes, for gyreAwaitSchedule.
+func packDriverFDs(read, write uint32) uint64 { return uint64(write)<<32 | uint64(read) }
 
 // awaitReady waits until the process asks for its next schedule. It returns false if the process exits or the
 // timeout passes first.
@@ -185,10 +188,10 @@ var uninstrumented = []string{
 func FullyInstrumented(list string) (functions string, flags []string) {
 	const off = "=-d=ssa/intrinsics/off"
 	functions, _ = Instrumented(list)
-	flags = []string{"-gcflags=all" + off + " -msan"}
+	flags = []string{"-gcflags=all" + off + " " + memoryFlag()}
 	for _, pattern := range uninstrumented {
 		flags = append(flags, "-gcflags="+pattern+"=")
 	}
 	// Package sort swaps elements through reflectlite.
-	return functions, append(flags, "-gcflags=sync/atomic"+off, "-gcflags=internal/reflectlite=-msan")
+	return functions, append(flags, "-gcflags=sync/atomic"+off, "-gcflags=internal/reflectlite="+memoryFlag())
 }

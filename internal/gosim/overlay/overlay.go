@@ -24,6 +24,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -81,6 +82,10 @@ func CgoHint(problems string) string {
 // supportedVersions are the Go releases with which the overlay has been tested, oldest first.
 var supportedVersions = []string{"go1.26", "go1.27"}
 
+// supportedPlatforms are those for which the overlay builds. For windows/arm64 the compiler cannot instrument memory
+// accesses.
+var supportedPlatforms = []string{"linux/amd64", "linux/arm64", "darwin/amd64", "darwin/arm64", "windows/amd64"}
+
 // anyVersionEnv is the environment variable that allows newer releases too.
 const anyVersionEnv = "GYRE_ANY_GO"
 
@@ -108,20 +113,20 @@ func Write(dir string) (string, error) {
 		return "", fmt.Errorf("go env: %w (is go in the PATH?)", err)
 	}
 	env := strings.Split(strings.TrimSpace(string(out)), "\n")
-	goroot, version := env[0], env[1]
+	goroot, version, goos, goarch, moduleCache := env[0], env[1], env[2], env[3], env[4]
 	if err := checkGoVersion(version); err != nil {
 		return "", err
 	}
-	if env[2] != "linux" || env[3] != "amd64" && env[3] != "arm64" {
-		return "", fmt.Errorf("real programs can be simulated on linux/amd64 and linux/arm64, not on %s/%s", env[2], env[3])
+	if platform := goos + "/" + goarch; !slices.Contains(supportedPlatforms, platform) {
+		return "", fmt.Errorf("Gyre supports %s, but not %s", strings.Join(supportedPlatforms, ", "), platform)
 	}
 	// The go command refuses to overlay files in the module cache, where downloaded toolchains are.
-	if strings.HasPrefix(goroot, env[4]+string(filepath.Separator)) {
+	if strings.HasPrefix(goroot, moduleCache+string(filepath.Separator)) {
 		if goroot, err = linkToolchain(dir, goroot); err != nil {
 			return "", err
 		}
 	}
-	files, err := patchedFiles(goroot)
+	files, err := patchedFiles(goroot, goos)
 	if err != nil {
 		return "", fmt.Errorf("the standard library of %s is not as expected: %w", version, err)
 	}
@@ -147,7 +152,7 @@ func linkToolchain(dir, goroot string) (string, error) {
 		return "", err
 	}
 	if err := os.Symlink(goroot, link); err != nil && !errors.Is(err, fs.ErrExist) {
-		return "", err
+		return "", fmt.Errorf("Gyre needs a symbolic link to a Go that was downloaded (install that version instead): %w", err)
 	}
 	path := filepath.Join(link, "bin") + string(filepath.ListSeparator) + os.Getenv("PATH")
 	return link, errors.Join(os.Setenv("GOROOT", link), os.Setenv("GOTOOLCHAIN", "local"), os.Setenv("PATH", path))
@@ -156,20 +161,21 @@ func linkToolchain(dir, goroot string) (string, error) {
 // A file is a changed or new file of the standard library. Its name is relative to GOROOT/src.
 type file struct{ name, text string }
 
-// patchedFiles returns the files of goroot with the edits applied, followed by the new files from _std with the
-// revision filled in. The error lists every edit that does not apply.
+// patchedFiles returns the files of goroot with the edits for goos applied, followed by the new files from _std with
+// the revision filled in. The error lists every edit that does not apply.
 //
 // The directory _std is embedded in this package. The revision is a hash by which CheckBinary recognises programs
 // built with it.
-func patchedFiles(goroot string) ([]file, error) {
+func patchedFiles(goroot, goos string) ([]file, error) {
 	var files []file
 	var errs []error
-	for _, name := range editedFiles() {
+	all := editsFor(goos)
+	for _, name := range editedFiles(all) {
 		text, err := os.ReadFile(filepath.Join(goroot, "src", name))
 		if err != nil {
 			return nil, err
 		}
-		patched, err := applyEdits(name, string(text))
+		patched, err := applyEdits(all, name, string(text))
 		errs = append(errs, err)
 		files = append(files, file{name, patched})
 	}
@@ -185,13 +191,17 @@ func patchedFiles(goroot string) ([]file, error) {
 	return files, errors.Join(append(errs, err)...)
 }
 
-// revision returns a hash of all files under _std. It is compiled into simulated programs, because their shared
+var notForLinux = regexp.MustCompile(`_(darwin|windows|other)\.go$`)
+
+// revision returns a hash of Linux's files under _std. It is compiled into simulated programs, because their shared
 // memory protocol works only with a Gyre that has the same files.
 var revision = sync.OnceValue(func() string {
 	sum := sha256.New()
 	_ = fs.WalkDir(stdFiles, "_std", func(name string, d fs.DirEntry, err error) error {
-		text, _ := stdFiles.ReadFile(name)
-		sum.Write(text)
+		if !notForLinux.MatchString(name) {
+			text, _ := stdFiles.ReadFile(name)
+			sum.Write(text)
+		}
 		return err
 	})
 	return fmt.Sprintf("%x", sum.Sum(nil)[:8])
@@ -242,10 +252,10 @@ func fileContains(file, needle string) (bool, error) {
 }
 
 // editedFiles returns the names of the files that have edits, without duplicates.
-func editedFiles() []string {
+func editedFiles(all []edit) []string {
 	var names []string
 	seen := map[string]bool{}
-	for _, e := range slices.Concat(edits, dporEdits, inputEdits) {
+	for _, e := range all {
 		if !seen[e.file] {
 			seen[e.file] = true
 			names = append(names, e.file)
@@ -256,7 +266,7 @@ func editedFiles() []string {
 
 // applyEdits returns text, the source of the named standard library file, with its edits inserted. Edits at the
 // same position keep the order of the table. An edit that does not match exactly once is an error.
-func applyEdits(name, text string) (string, error) {
+func applyEdits(all []edit, name, text string) (string, error) {
 	set := token.NewFileSet()
 	tree, err := parser.ParseFile(set, path.Base(name), text, parser.SkipObjectResolution)
 	if err != nil {
@@ -264,7 +274,7 @@ func applyEdits(name, text string) (string, error) {
 	}
 	insertions := map[int]string{} // insertions by offset
 	var errs []error
-	for _, e := range slices.Concat(edits, dporEdits, inputEdits) {
+	for _, e := range all {
 		if e.file != name {
 			continue
 		}

@@ -209,25 +209,6 @@ func AnonymousFile(name string) (*os.File, error) {
 	return f, os.Remove(f.Name())
 }
 
-// newSharedFile creates an unlinked file of the given size and maps it. Another process can share the memory by
-// mapping the same file.
-func newSharedFile(name string, size int) (*os.File, []byte, error) {
-	f, err := AnonymousFile(name)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := f.Truncate(int64(size)); err != nil {
-		f.Close()
-		return nil, nil, err
-	}
-	mem, err := mapShared(f, size)
-	if err != nil {
-		f.Close()
-		return nil, nil, fmt.Errorf("mapping memory for a simulated process: %w", err)
-	}
-	return f, mem, nil
-}
-
 // Close releases the memory.
 func (b *SharedMem) Close() {
 	unmap(b.mem)
@@ -241,8 +222,7 @@ func (b *SharedMem) Attach(c *exec.Cmd, o RunConfig) {
 	if !o.StandaloneStart.IsZero() {
 		c.Env = append(c.Environ(), "GYRE_HOST=gyre", "GYRE_HOSTS=gyre")
 	}
-	c.ExtraFiles = append(c.ExtraFiles, b.file)
-	c.Env = append(c.Environ(), fmt.Sprintf("GYRE_BOARD=%d", 2+len(c.ExtraFiles)), "GOMAXPROCS=1")
+	c.Env = append(c.Environ(), fmt.Sprintf("GYRE_BOARD=%d", inherit(c, b.file)), "GOMAXPROCS=1")
 }
 
 // configure clears what an earlier process left in the header and writes the configuration for a new one.

@@ -3,23 +3,82 @@ package overlay
 import (
 	"debug/elf"
 	"debug/gosym"
+	"debug/macho"
+	"debug/pe"
 	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"slices"
 )
 
-// Symbols reads the table that maps program counters to source lines from a Go executable.
+// textStart is the address of a program's first instruction in the event logs of macOS and Windows. It must match
+// gyreTextStart in _std/runtime/gyre_dpor_log.go.
+const textStart = 1 << 22
+
+var errNoLineTable = errors.New("it has no line table of Go")
+
+// Symbols reads the table that maps program counters to source lines from a Go executable for this system.
 func Symbols(program string) (*gosym.Table, error) {
-	f, err := elf.Open(program)
+	f, err := os.Open(program)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // it was only read
+	defer f.Close()
+	read := elfLineTable
+	switch runtime.GOOS {
+	case "darwin":
+		read = machoLineTable
+	case "windows":
+		read = peLineTable
+	}
+	lines, err := read(f)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", program, err)
+	}
+	return gosym.NewTable(nil, lines)
+}
+
+func elfLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
+	f, err := elf.NewFile(r)
+	if err != nil {
+		return nil, err
+	}
 	lines, text := f.Section(".gopclntab"), f.Section(".text")
 	if lines == nil || text == nil {
-		return nil, errors.New(program + " is no Go program")
+		return nil, errNoLineTable
 	}
 	data, err := lines.Data()
+	return gosym.NewLineTable(data, text.Addr), err
+}
+
+func machoLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
+	f, err := macho.NewFile(r)
 	if err != nil {
 		return nil, err
 	}
-	return gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
+	lines := f.Section("__gopclntab")
+	if lines == nil {
+		return nil, errNoLineTable
+	}
+	data, err := lines.Data()
+	return gosym.NewLineTable(data, textStart), err
+}
+
+// peLineTable finds the table by its symbol, because it has no section of its own in this format.
+func peLineTable(r io.ReaderAt) (*gosym.LineTable, error) {
+	f, err := pe.NewFile(r)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(f.Symbols, func(s *pe.Symbol) bool { return s.Name == "runtime.pclntab" })
+	if i < 0 {
+		return nil, errNoLineTable
+	}
+	data, err := f.Sections[f.Symbols[i].SectionNumber-1].Data()
+	if err != nil {
+		return nil, err
+	}
+	return gosym.NewLineTable(data[f.Symbols[i].Value:], textStart), nil
 }

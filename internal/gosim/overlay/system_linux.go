@@ -4,23 +4,13 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"os/exec"
 	"runtime"
 	"sync/atomic"
 	"syscall"
 	"time"
 	"unsafe"
 )
-
-// StackDumpSignal makes a simulated program print the stacks of its goroutines. Off Linux it is only a
-// placeholder.
-const StackDumpSignal = syscall.SIGSYS
-
-// mapShared maps a file into memory.
-func mapShared(f *os.File, size int) ([]byte, error) {
-	return syscall.Mmap(int(f.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
-}
-
-func unmap(mem []byte) { _ = syscall.Munmap(mem) }
 
 // dieWithParent returns the attributes with which Linux kills a process when the thread that started it ends.
 func dieWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
@@ -37,6 +27,17 @@ func newHandoffPair() (handoffSocket, *os.File, error) {
 		return 0, nil, os.NewSyscallError("socketpair", err)
 	}
 	return handoffSocket(ends[0]), os.NewFile(uintptr(ends[1]), "turns"), nil
+}
+
+// connectRunner sets up c to inherit the other end of a new handoff socket. The caller must close childFiles once c has
+// started. childFDs is the value for gyreSharedMem.driverFD.
+func connectRunner(c *exec.Cmd) (handoff handoffSocket, childFDs uint64, childFiles []*os.File, err error) {
+	handoff, childEnd, err := newHandoffPair()
+	if err != nil {
+		return 0, 0, nil, err
+	}
+	fd := inherit(c, childEnd)
+	return handoff, packDriverFDs(fd, fd), []*os.File{childEnd}, nil
 }
 
 // listen creates a non-blocking Unix socket at path, on which other processes establish handoff sockets.
@@ -71,7 +72,7 @@ func (g handoffSocket) send(b []byte) bool {
 }
 
 // AwaitExit blocks until a process can be reaped or the timeout has passed. It polls a pidfd, because the state in
-// /proc shows the exit slightly before wait4 does. Off Linux it does nothing.
+// /proc shows the exit slightly before wait4 does.
 func AwaitExit(pid int, timeout time.Duration) {
 	const open, readable = 434, 1 // pidfd_open(2) is not in package syscall
 	fd, _, err := syscall.Syscall(open, uintptr(pid), 0, 0)
@@ -102,7 +103,7 @@ func CPUTime(pid int) time.Duration {
 }
 
 // StdinPipe returns a pipe for the standard input of a simulated program. It is non-blocking, so a read parks only
-// one goroutine. It needs Linux.
+// one goroutine.
 func StdinPipe() (input, keyboard *os.File, err error) {
 	var ends [2]int
 	if err := syscall.Pipe2(ends[:], syscall.O_CLOEXEC|syscall.O_NONBLOCK); err != nil {
@@ -147,8 +148,7 @@ func Inode(info fs.FileInfo) uint64 { return info.Sys().(*syscall.Stat_t).Ino }
 var pinned atomic.Uint32
 
 // Pin binds the calling goroutine's thread, and the processes that it starts, to one CPU until unpin is called.
-// Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs. Off Linux it
-// does nothing.
+// Processes that run in lockstep are twice as fast on one CPU. Successive callers get different CPUs.
 func Pin() (unpin func()) {
 	runtime.LockOSThread()
 	var all, one [16]uint64                           // a bit for each processor

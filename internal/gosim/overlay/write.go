@@ -1,11 +1,13 @@
 package overlay
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 )
 
@@ -18,14 +20,23 @@ var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
 // calls the functions in gyre_atomic.go. list is the result of Write.
 //
 // In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
-// are compiled with -msan, which inserts a call before each access.
+// are compiled with a flag that inserts a call before each access.
 func Instrumented(list string, memoryDirs ...string) (functions string, flags []string) {
 	const off = "=-d=ssa/intrinsics/off"
 	flags = []string{"-gcflags=all" + off, "-gcflags=std=", "-gcflags=sync/atomic" + off}
 	for _, dir := range memoryDirs {
-		flags = append(flags, "-gcflags="+dir+"/..."+off+" -msan")
+		flags = append(flags, "-gcflags="+dir+"/..."+off+" "+memoryFlag())
 	}
 	return filepath.Join(filepath.Dir(list), "functions.json"), flags
+}
+
+// memoryFlag returns the compiler flag that inserts a call before each plain memory access. The compiler has -msan,
+// which inserts fewer other calls, only for Linux.
+func memoryFlag() string {
+	if cmp.Or(os.Getenv("GOOS"), runtime.GOOS) == "linux" {
+		return "-msan"
+	}
+	return "-race"
 }
 
 // writeOverlay stores the patched files in dir together with two overlay files: functions.json with all of them,

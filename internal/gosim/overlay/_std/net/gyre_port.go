@@ -127,8 +127,6 @@ func gyreIsLocalIP(ip IP) bool {
 	return ip.IsUnspecified() || ip.IsLoopback() || ip.Equal(gyreHostIP(gyreNet.self))
 }
 
-const gyreReusePort = 15 // SO_REUSEPORT
-
 // overlaps reports whether s, bound to ip, and other, bound to otherIP, could both match the same packet if their
 // ports were equal.
 func (s *gyreSocket) overlaps(ip IP, other *gyreSocket, otherIP IP) bool {

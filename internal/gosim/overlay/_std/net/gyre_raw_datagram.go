@@ -1,7 +1,8 @@
+//go:build linux
+
 package net
 
 import (
-	"internal/byteorder"
 	"net/netip"
 	"syscall"
 	_ "unsafe" // for go:linkname
@@ -61,31 +62,4 @@ func (s *gyreSocket) rawDatagramIO(write bool, f func(fd uintptr) bool) (done bo
 		_, _, err = s.sendMsg(m.data[:m.size], m.control[:], to)
 	}
 	return done, err
-}
-
-// sendMsg sends b as one datagram, or as several if the control message has a UDP_SEGMENT size (segmentation
-// offload). Other control messages are ignored.
-func (s *gyreSocket) sendMsg(b, control []byte, to netip.AddrPort) (n, controls int, err error) {
-	size := max(1, len(b))
-	const header, udp, segment = 16, 17, 103 // struct cmsghdr, SOL_UDP, UDP_SEGMENT
-	for c := control; len(c) >= header; {
-		length := int(byteorder.LEUint64(c))
-		if length < header || length > len(c) {
-			break
-		}
-		if byteorder.LEUint32(c[8:]) == udp && byteorder.LEUint32(c[12:]) == segment {
-			size = int(byteorder.LEUint16(c[header:]))
-		}
-		// Control messages are aligned to 8 bytes.
-		c = c[min(len(c), (length+7)&^7):]
-	}
-	// The loop runs at least once, because an empty datagram is sent too.
-	for first := true; first || n < len(b); first = false {
-		sent, err := s.sendTo(b[n:min(len(b), n+size)], to)
-		n += sent
-		if err != nil {
-			return n, 0, err
-		}
-	}
-	return n, len(control), nil
 }

@@ -343,12 +343,6 @@ func (s *gyreSocket) unbind(ports gyrePorts) {
 	s.announce(gyreUnlisten)
 }
 
-// lingersZero reports whether SetLinger(0) was called, which makes close reset the connection.
-func lingersZero(fd *netFD) bool {
-	linger, err := syscall.GetsockoptIPMreq(fd.pfd.Sysfd, syscall.SOL_SOCKET, syscall.SO_LINGER) // of the same size
-	return err == nil && linger.Multiaddr != [4]byte{} && linger.Interface == [4]byte{}
-}
-
 // accept dequeues the oldest connection from the backlog. It blocks until there is one, the listener is closed or
 // the deadline passes.
 func (s *gyreSocket) accept() (*gyreSocket, error) {

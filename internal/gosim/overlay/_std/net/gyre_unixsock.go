@@ -10,7 +10,7 @@ import (
 // by any name, rename or remove the file, and listen again. An abstract name, which begins with @, has no file.
 
 // gyreUnixInode returns the number that identifies a Unix socket's name in all processes of the host: the inode of
-// its file, or a hash of an abstract name. A file that is no socket gives ECONNREFUSED.
+// its file, or a hash of an abstract name.
 func gyreUnixInode(name string) (uint64, error) {
 	if gyreIsAbstract(name) {
 		hash := uint64(len(name)) // of FNV-1a
@@ -20,14 +20,7 @@ func gyreUnixInode(name string) (uint64, error) {
 		// The top bit sets hashes apart from real inodes.
 		return hash | 1<<63, nil
 	}
-	var file syscall.Stat_t
-	if err := syscall.Stat(name, &file); err != nil {
-		return 0, err
-	}
-	if file.Mode&syscall.S_IFMT != syscall.S_IFSOCK {
-		return 0, syscall.ECONNREFUSED
-	}
-	return file.Ino, nil
+	return gyreSocketFileInode(name)
 }
 
 func gyreIsAbstract(name string) bool { return name != "" && (name[0] == '@' || name[0] == 0) }

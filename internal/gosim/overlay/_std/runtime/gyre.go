@@ -38,7 +38,7 @@ type gyreSharedMem struct {
 	runsDone    uint64 // out: how many of these runs have finished
 	finalHash   uint64 // out: the hash when the test ended; the process runs a little longer
 	traceLen    uint64 // in: 1 to enable the trace; out: 1 plus its length
-	driverFD    uint64 // in: the socket on which to wait for each schedule of an exhaustive search, or 0
+	driverFD    uint64 // in: where to wait for each schedule of an exhaustive search, see gyreAwaitSchedule, or 0
 	failed      uint64 // out, with that socket: 1 if the run failed, 2 if the process cannot be reused either
 	logState    uint64 // out: the state of the event log: 1 recording, 2 overflowed, 3 finished
 	uses        uint64 // out: the real resources that were used, see gyreUsedChild
@@ -131,12 +131,10 @@ func gyreInit() {
 		gyreInitRealDelays(gyreAtoi(gyreTakeEnv("GYRE_JOSTLE")))
 		return
 	}
-	const mapShared = 1
-	mem, err := mmap(nil, unsafe.Sizeof(gyreSharedMem{}), _PROT_READ|_PROT_WRITE, mapShared, fd, 0)
-	if err != 0 {
+	mem := gyreMapShared(fd, unsafe.Sizeof(gyreSharedMem{}))
+	if mem == nil {
 		throw("gyre: cannot map the shared memory")
 	}
-	closefd(fd)
 	gyre.shared = (*gyreSharedMem)(mem)
 	gyreHost.sleep = timeSleep
 	// Without mixing, related seeds could yield the same stream, shifted by one position.

@@ -106,8 +106,21 @@ func gyreLogAccess(op, n uint32, object, pc uintptr) {
 		shape = gyreShape(object)
 		gyreDPOR.epoch++
 	}
+	pc = gyrePortablePC(pc)
 	gyreLogWords(gyreEventAccess|op<<8, n, uint32(object), uint32(object>>32), uint32(pc), uint32(pc>>32), shape)
 }
+
+// gyrePortablePC returns a program counter that is the same in each process. macOS and Windows load a program at a
+// random address, so there it counts from gyreTextStart. An unknown program counter is 0, and stays so.
+func gyrePortablePC(pc uintptr) uintptr {
+	if GOOS == "linux" || pc == 0 {
+		return pc
+	}
+	return pc - firstmoduledata.text + gyreTextStart
+}
+
+// gyreTextStart must match textStart in package overlay.
+const gyreTextStart = 1 << 22
 
 // gyreShape returns a number that an object has in every run, although its address changes: a hash of the size of its
 // allocation and its offset there. It is 0 for all objects that have no such number.

@@ -33,9 +33,10 @@ var gyreAtSearchEnd func()
 func gyreAwaitSchedule() {
 	var one [1]byte
 	shared := gyre.shared
-	fd := shared.driverFD
-	write1(uintptr(fd), noescape(unsafe.Pointer(&one)), 1)
-	if read(int32(fd), noescape(unsafe.Pointer(&one)), 1) != 1 {
+	// The word holds two descriptors, which are the same if the connection is a socket.
+	toDriver, fromDriver := uintptr(shared.driverFD>>32), int32(shared.driverFD)
+	write1(toDriver, noescape(unsafe.Pointer(&one)), 1)
+	if !gyreAwaitByte(fromDriver) {
 		gyreAtSearchEnd()
 		exit(0)
 	}

@@ -1,10 +1,6 @@
 package runtime
 
-import (
-	"internal/goarch"
-	"internal/runtime/syscall/linux"
-	"unsafe"
-)
+import _ "unsafe" // for go:linkname
 
 // A simulated program may start others. Each child joins the simulation by connecting to the socket that GYRE_JOIN
 // names and receives its own gyreSharedMem and gyreWire. The connection then serves as its handoff socket.
@@ -16,17 +12,6 @@ var gyreEnv struct {
 	joined        bool   // this process was started by another simulated program
 }
 
-const (
-	gyreCallFcntl   = 72*goarch.IsAmd64 + 25*goarch.IsArm64
-	gyreCallSocket  = 41*goarch.IsAmd64 + 198*goarch.IsArm64
-	gyreCallConnect = 42*goarch.IsAmd64 + 203*goarch.IsArm64
-	gyreCallOpenat  = 257*goarch.IsAmd64 + 56*goarch.IsArm64
-
-	gyreGetStatus, gyreSetStatus, gyreSetFlags = 3, 4, 2
-	gyreCloseOnExec                            = 1
-	gyreNonblock                               = 0x800
-)
-
 // gyreTakeEnv removes a variable from the environment, and returns its value.
 func gyreTakeEnv(name string) string {
 	for i, e := range envs {
@@ -36,51 +21,6 @@ func gyreTakeEnv(name string) string {
 		}
 	}
 	return ""
-}
-
-// gyreJoin connects a child process to the simulator, waits to be admitted, and opens the two shared memory files
-// whose paths it receives. It returns the descriptor of the gyreSharedMem. If the simulator is gone it exits, because
-// the program must not run unsimulated.
-func gyreJoin() int32 {
-	const unix, packets, fdcwd, readWrite = 1, 5, -100, 2
-	for fd := range uintptr(3) { // inherited pipes must block only a goroutine, not the process
-		flags, _, err := linux.Syscall6(gyreCallFcntl, fd, gyreGetStatus, 0, 0, 0, 0)
-		if err == 0 && !gyreIsSeekable(int32(fd)) {
-			linux.Syscall6(gyreCallFcntl, fd, gyreSetStatus, flags|gyreNonblock, 0, 0, 0)
-		}
-	}
-	var address struct {
-		family uint16
-		path   [108]byte
-	}
-	address.family = unix
-	copy(address.path[:len(address.path)-1], gyreEnv.join)
-	s, _, err := linux.Syscall6(gyreCallSocket, unix, packets, 0, 0, 0, 0)
-	if err == 0 {
-		_, _, err = linux.Syscall6(gyreCallConnect, s, uintptr(unsafe.Pointer(&address)), unsafe.Sizeof(address), 0, 0, 0)
-	}
-	var paths [2][64]byte // of the gyreSharedMem and the gyreWire
-	const size = int32(unsafe.Sizeof(paths))
-	if err != 0 || read(int32(s), noescape(unsafe.Pointer(&paths)), size) != size {
-		exit(3) // the simulator is gone
-	}
-	var fds [2]uintptr
-	for i := range paths {
-		at := fdcwd
-		fds[i], _, err = linux.Syscall6(gyreCallOpenat, uintptr(at), uintptr(unsafe.Pointer(&paths[i])), readWrite, 0, 0, 0)
-		if err != 0 {
-			exit(3)
-		}
-	}
-	gyreEnv.handoff, gyreEnv.wire, gyreEnv.joined = int32(s), int32(fds[1]), true
-	return int32(fds[0])
-}
-
-// gyreIsSeekable reports whether fd can seek, as a regular file can. Such a descriptor is always ready.
-func gyreIsSeekable(fd int32) bool {
-	const seek, current = 8*goarch.IsAmd64 + 62*goarch.IsArm64, 1
-	_, _, err := linux.Syscall6(seek, uintptr(fd), 0, current, 0, 0, 0)
-	return err == 0
 }
 
 // gyreQuery sends a message to the simulator and waits for its reply.

@@ -3,8 +3,7 @@ package runtime
 import (
 	"internal/byteorder"
 	"internal/runtime/sys"
-	"internal/runtime/syscall/linux"
-	"unsafe"
+	_ "unsafe" // for go:linkname
 )
 
 // This file runs a whole program as one synctest bubble.
@@ -129,20 +128,6 @@ func gyreOpenProgramBubble() {
 	gyreHost.wire, gyreHost.bubble = w, b
 	gyreResetMetrics()
 	gyreMaybeActAsSleep()
-}
-
-// gyreMapWire maps the memory shared with the simulator and keeps child processes from inheriting the handoff
-// socket. overlay.Built searches binaries for the error message here, so that text must stay.
-func gyreMapWire(fd int32) *gyreWire {
-	const mapShared = 1
-	p, err := mmap(nil, unsafe.Sizeof(gyreWire{}), _PROT_READ|_PROT_WRITE, mapShared, fd, 0)
-	if err != 0 {
-		throw("gyre: cannot map the wire of version GYRE-VERSION") // package overlay substitutes the version
-	}
-	closefd(fd)
-	gyreHost.handoff = gyreEnv.handoff
-	linux.Syscall6(gyreCallFcntl, uintptr(gyreHost.handoff), gyreSetFlags, gyreCloseOnExec, 0, 0, 0)
-	return (*gyreWire)(p)
 }
 
 // gyreHandOffThread wakes next, the thread of a locked goroutine, and parks the current one. Unlike startlockedm
@@ -294,21 +279,6 @@ func gyreRunAhead(due int64) bool {
 func gyreNoteOutput() {
 	if gyreHost.wire != nil {
 		gyreHost.wire.horizon, gyreMadeSyscall = 0, true
-	}
-}
-
-// gyreHandOff lets the simulator run and blocks until it resumes this process. It uses raw system calls that Go's
-// scheduler does not see, because no other goroutine may run meanwhile. It exits if the simulator is gone.
-func gyreHandOff() {
-	var turn byte
-	p := noescape(unsafe.Pointer(&turn))
-	write1(uintptr(gyreHost.handoff), p, 1)
-	n := read(gyreHost.handoff, p, 1)
-	for n == -_EINTR {
-		n = read(gyreHost.handoff, p, 1)
-	}
-	if n != 1 {
-		exit(3) // the simulator is gone
 	}
 }
 

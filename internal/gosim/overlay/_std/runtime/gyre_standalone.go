@@ -12,8 +12,8 @@ func gyreStandalone() bool { return gyre.shared != nil && gyre.shared.startTime 
 
 // gyrePrivateWire allocates a gyreWire for a standalone program, which has no simulator to share one with.
 func gyrePrivateWire() *gyreWire {
-	p, err := mmap(nil, unsafe.Sizeof(gyreWire{}), _PROT_READ|_PROT_WRITE, _MAP_ANON|_MAP_PRIVATE, -1, 0)
-	if err != 0 {
+	p := sysAllocOS(unsafe.Sizeof(gyreWire{}), "gyre")
+	if p == nil {
 		throw("gyre: no memory")
 	}
 	w := (*gyreWire)(p)

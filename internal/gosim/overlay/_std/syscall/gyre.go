@@ -1,12 +1,8 @@
+//go:build linux
+
 package syscall
 
-import (
-	errorspkg "errors"
-	_ "unsafe" // for go:linkname
-)
-
-//go:linkname gyreWholeProgram runtime.gyreWholeProgram
-func gyreWholeProgram() bool
+import _ "unsafe" // for go:linkname
 
 //go:linkname gyreStandalone runtime.gyreStandalone
 func gyreStandalone() bool
@@ -23,25 +19,8 @@ func gyreChargeTime(ns int64)
 //go:linkname gyreChargeSyscall runtime.gyreChargeSyscall
 func gyreChargeSyscall(ns int64)
 
-//go:linkname gyreSend runtime.gyreSend
-func gyreSend(kind uint32, conn uint64, body []byte)
-
 //go:linkname gyreDeliverSignal runtime.gyreDeliverSignal
 func gyreDeliverSignal(signal uint32)
-
-// gyreRefuse reports to the simulator that what is not simulated, and returns an error that says so.
-//
-//go:linkname gyreRefuse
-func gyreRefuse(what string) error {
-	const unknown = 3 // overlay.Unsupported
-	if gyreWholeProgram() {
-		gyreSend(unknown, 0, []byte(what))
-	}
-	return errorspkg.New("gyre does not simulate " + what)
-}
-
-//go:linkname gyreRefuseChild
-func gyreRefuseChild(name string) error { return gyreRefuse("the child process " + name) }
 
 // gyrePid is the virtual PID of a host's first process. It is above Linux's maximum, so a system call that is
 // given it cannot reach a real process.
@@ -107,9 +86,6 @@ func gyreRawSyscall(trap, p, size, name, nameSize uintptr) (result uintptr, err 
 //go:linkname gyreDummyFD
 var gyreDummyFD uintptr
 
-//go:linkname gyreSimulated runtime.gyreSimulated
-func gyreSimulated() bool
-
 // gyreSyscallCost returns the virtual duration, in nanoseconds, of a system call that returned r1.
 func gyreSyscallCost(trap, r1 uintptr) int64 {
 	const call, bytes = 1000, 4 // nanoseconds per call, and bytes transferred per nanosecond
@@ -133,7 +109,7 @@ func gyreAfterSyscall(trap, a1, a2, a3, a4, a5, r1 uintptr, err Errno) {
 	// gyreInjectError refused this call, but could not report that, because the stack could not grow.
 	if gyreRefusedNetwork {
 		gyreRefusedNetwork = false
-		gyreRefuse("sockets of the program's own system calls")
+		gyreReportRawNetwork()
 	}
 	if !gyreWholeProgram() {
 		return

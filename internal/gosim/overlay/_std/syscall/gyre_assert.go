@@ -1,3 +1,5 @@
+//go:build linux
+
 package syscall
 
 // A program's own assertions are written to a file of the simulator, not to the simulated disk.

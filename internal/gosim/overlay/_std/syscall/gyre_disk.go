@@ -1,3 +1,5 @@
+//go:build linux
+
 package syscall
 
 import "unsafe"
@@ -113,7 +115,7 @@ func gyreInjectError(trap, a1, a2, a3, a4, a5 uintptr) Errno {
 			gyreClosingInode = gyreStatBuf.Ino
 		}
 	case SYS_BIND, SYS_CONNECT, SYS_LISTEN, SYS_SENDTO, SYS_SENDMSG, gyreSendmmsg:
-		if gyreWholeProgram() && !gyreStandalone() && gyreUsesRealNetwork(trap, a1, a2, a5) {
+		if gyreForbidsRawNetwork() && gyreUsesRealNetwork(trap, a1, a2, a5) {
 			gyreRefusedNetwork = true
 			return EPERM
 		}

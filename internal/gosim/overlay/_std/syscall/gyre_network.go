@@ -1,9 +1,26 @@
+//go:build linux
+
 package syscall
 
 import "unsafe"
 
 // gyreRefusedNetwork is set when the current system call was refused because of gyreUsesRealNetwork.
 var gyreRefusedNetwork bool
+
+// gyreForbidsRawNetwork reports whether the program's own system calls must not use the real network.
+//
+//go:nosplit
+//go:norace
+func gyreForbidsRawNetwork() bool { return gyreOffline || gyreWholeProgram() && !gyreStandalone() }
+
+// gyreReportRawNetwork tells the driver that such a call has been refused.
+func gyreReportRawNetwork() {
+	if gyreOffline {
+		gyreRefuseOffline(gyreRawNetwork)
+	} else {
+		gyreRefuse(gyreRawNetwork)
+	}
+}
 
 // gyreUsesRealNetwork reports whether a socket system call would use the real IP network. Binding to port 0 is
 // allowed, because package net probes for IPv6 support that way; it makes none of the other calls.

@@ -1,0 +1,5 @@
+package net
+
+import "syscall"
+
+const gyreReusePort = syscall.SO_REUSEPORT

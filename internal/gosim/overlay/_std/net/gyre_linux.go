@@ -1,0 +1,3 @@
+package net
+
+const gyreReusePort = 15 // SO_REUSEPORT
