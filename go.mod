@@ -15,6 +15,7 @@ require (
 	github.com/spf13/pflag v1.0.9 // cobra's flags, for their errors
 	go.etcd.io/raft/v3 v3.7.0 // the controllers' log; pinned, for its determinism rests on what it does
 	go.opentelemetry.io/proto/otlp v1.9.0 // tests: a reader of exported traces
+	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
 	golang.org/x/text v0.40.0 // event logs in UTF-16, as PowerShell writes them
 	google.golang.org/protobuf v1.36.11 // raft's messages
@@ -48,7 +49,6 @@ require (
 	github.com/xeipuuv/gojsonschema v1.2.0 // indirect
 	github.com/xo/terminfo v1.0.0 // indirect
 	golang.org/x/sync v0.22.0 // indirect
-	golang.org/x/sys v0.50.0 // indirect
 )
 
 tool gyre/cmd/gyre

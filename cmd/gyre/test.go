@@ -13,7 +13,6 @@ import (
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
-	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 )
@@ -31,6 +30,7 @@ type testFlags struct {
 	verbose  bool
 	count    int
 	leaks    bool
+	network  bool
 	all      bool
 	timeout  time.Duration
 	shard    string
@@ -105,6 +105,7 @@ Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a packa
 		"print the trace of each finding, known ones too, and list the tests that pass")
 	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed")
 	flags.BoolVar(&f.leaks, "leaks", false, "fail a test that always leaks goroutines that are blocked forever")
+	flags.BoolVar(&f.network, "network", false, networkUsage)
 	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic\n"+
 		"operations and timers (model checking), with one seed's\nrandom values and without scheduling delays")
 	for _, name := range buildFlags {
@@ -232,9 +233,6 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
-	if err := sandbox.Supported(); err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
 	progress, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
 	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
 	err = gotest.Fetch(c)
@@ -242,9 +240,11 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if err := sandbox.Enter(); err != nil {
+	cleanup, err := isolateTests(cmd.ErrOrStderr(), f.network)
+	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
+	defer cleanup()
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
 	defer stop()
 	c.Found = func(failure *gotest.Failure) {
@@ -299,5 +299,8 @@ func (f *testFlags) outcome(r *gotest.Result, err error) error {
 }
 
 func (f *testFlags) reporter() *testreport.Command {
-	return &testreport.Command{Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args}
+	return &testreport.Command{
+		Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args,
+		Network: f.network,
+	}
 }

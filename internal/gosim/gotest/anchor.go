@@ -184,6 +184,7 @@ var runtimeOperations = [][2]string{
 	{"runtime.chansend", "send"}, {"runtime.chanrecv", "receive"}, {"runtime.select", "select"},
 	{"runtime.closechan", "close"}, {"runtime.chanlen", "len"}, {"runtime.newproc", "go"},
 	{"runtime.msanread", "read"}, {"runtime.msanwrite", "write"}, {"runtime.msanmove", "copy"},
+	{"runtime.raceread", "read"}, {"runtime.racewrite", "write"},
 	{"runtime.mapIter", "range"}, {"runtime.map", "map"}, {"runtime.makemap", "map"}, {"runtime.rand", "map"},
 	{"runtime.gyreAtomic", "atomic"},
 }

@@ -12,6 +12,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -174,6 +175,9 @@ func (p *Package) executable() string {
 	name := path.Base(p.Path)
 	if regexp.MustCompile(`^v[0-9]+$`).MatchString(name) && name != p.Path {
 		name = path.Base(path.Dir(p.Path))
+	}
+	if runtime.GOOS == "windows" {
+		return name + ".test.exe"
 	}
 	return name + ".test"
 }

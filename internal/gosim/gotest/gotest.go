@@ -317,8 +317,10 @@ func (s *search) vetFailures(w *worker, t *testState, r *jobResult) {
 	}
 	for _, failure := range r.seedFailures {
 		if confirmed := w.confirmFailure(r.test, failure); confirmed.failure == nil {
-			r.seedFailures = nil
-			s.moveToRealTime(t, confirmed.test)
+			r.seedFailures, r.skipped = nil, confirmed.skipped
+			if confirmed.test.RealTime {
+				s.moveToRealTime(t, confirmed.test)
+			}
 			return
 		}
 	}
@@ -332,8 +334,10 @@ func (s *search) collect(ctx context.Context, h *harness.Hunt[*jobResult], t *te
 	}
 	switch {
 	case r.skipped != nil:
+		if !t.closed.Load() { // several jobs of one test may find a reason
+			s.Skipped = append(s.Skipped, *r.skipped)
+		}
 		t.closed.Store(true)
-		s.Skipped = append(s.Skipped, *r.skipped)
 	default:
 		for _, replay := range r.replays {
 			s.recordReplay(ctx, h, t, replay)

@@ -27,8 +27,15 @@ type nativeBinary struct {
 	interrupted <-chan struct{} // closing it stops the build
 }
 
-// buildNative builds the package's tests without the overlay, once, and returns the path of the binary.
+// buildNative builds the package's tests without the overlay, once, and returns the path of the binary. Offline, only
+// the overlay keeps a test from the network. So the usual binary stands in, which behaves as go test's in real time.
 func (p *Package) buildNative() (string, error) {
+	if sandbox.Offline() {
+		if dependency := p.cgoDependency(); dependency != "" {
+			return "", fmt.Errorf("it builds %s with cgo, and needs --network without a sandbox", dependency)
+		}
+		return p.binary, nil
+	}
 	o := &p.native
 	o.build.Do(func() {
 		o.file = p.binary + ".ordinary"
@@ -55,6 +62,7 @@ func runUntil(c *exec.Cmd, interrupted <-chan struct{}) error {
 		return err
 	case <-interrupted:
 		killProcessGroup(c.Process.Pid)
+		_ = c.Process.Kill() // Windows has no groups
 		return <-exited
 	}
 }
@@ -80,6 +88,7 @@ const (
 	nativeFails                      // it fails both alone and after the earlier tests
 	nativeNeedsEarlier               // it fails alone, and passes after the earlier tests
 	nativeNeedsNetwork               // it fails because it needs a network
+	nativeRefused                    // it fails because it runs offline, which says nothing about its failure in simulation
 	nativeUnknown                    // it does not build or did not finish
 )
 
@@ -96,9 +105,12 @@ func (w *worker) runUnderGoTest(t Test, timeout time.Duration) (nativeVerdict, s
 	_, unlock := t.Package.lockDir(true)
 	defer unlock()
 	alone, err := w.runBinary(t, binary, timeout)
+	alone, refused := overlay.CutRefusal(alone)
 	switch {
 	case err == nil:
 		return nativePasses, ""
+	case refused != "":
+		return nativeRefused, refused
 	case !exitedByItself(err):
 		return nativeUnknown, fmt.Sprintf("go test did not finish within %s; raise --timeout", timeout)
 	case networkError.MatchString(alone):
@@ -130,7 +142,7 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 		"-test.paniconexit0", "-test.timeout=10m0s", "-test.run=" + t.runPattern(),
 	}, w.args)...)
 	c.Dir = t.Package.Dir
-	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, "TMPDIR=" + sandbox.Temporary()}, env)
+	c.Env = slices.Concat(os.Environ(), []string{"PWD=" + c.Dir, sandbox.TempEnv + "=" + sandbox.Temporary()}, env)
 	c.SysProcAttr = ownProcessGroup()
 	c.WaitDelay = time.Second // a child of the test may hold its output open
 	out := &limitedBuffer{}

@@ -41,9 +41,12 @@ func (p *Package) locate(at string) Location {
 }
 
 // inModule reports whether a position is in the module under test.
-func (p *Package) inModule(at string) bool { return strings.HasPrefix(p.absPath(at), p.ModuleDir+"/") }
+func (p *Package) inModule(at string) bool {
+	return strings.HasPrefix(p.absPath(at), p.ModuleDir+string(filepath.Separator))
+}
 
-// absPath undoes -trimpath for a position in the module under test. It returns other positions unchanged.
+// absPath undoes -trimpath for a position in the module under test. The result has this system's separators,
+// whereas a binary reports slashes everywhere.
 func (p *Package) absPath(at string) string {
 	if rest, ok := strings.CutPrefix(at, p.Path+"/"); ok && p.Path != "" {
 		return filepath.Join(p.Dir, rest)
@@ -51,7 +54,7 @@ func (p *Package) absPath(at string) string {
 	if rest, ok := strings.CutPrefix(at, p.modulePath+"/"); ok && p.modulePath != "" {
 		return filepath.Join(p.ModuleDir, rest)
 	}
-	return at
+	return filepath.FromSlash(at)
 }
 
 // displayPath returns a path or position in a form that a terminal can open: relative to the working directory if it is
@@ -82,5 +85,5 @@ func (p *Package) rewritePaths(output string) string {
 	if p.workDir == "" {
 		return output
 	}
-	return regexp.MustCompile(`(^|\s)`+regexp.QuoteMeta(p.workDir+"/")).ReplaceAllString(output, "$1")
+	return regexp.MustCompile(`(^|\s)`+regexp.QuoteMeta(filepath.ToSlash(p.workDir)+"/")).ReplaceAllString(output, "$1")
 }

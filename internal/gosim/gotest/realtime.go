@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
 )
 
 // A test that cannot be simulated runs in real time, with the machine's clock, sockets and scheduler. A seed then only
@@ -56,9 +57,14 @@ var registers = regexp.MustCompile(`(?m)^(SIG\w+: .*|PC=.*|\w+ +0x[0-9a-f]+)\n`)
 
 // tryRealTime reruns, with the real clock and scheduler, a test that failed in simulation with outcome o. If the test
 // passes there, tryRealTime returns a result that marks it to run in real time from now on. Otherwise, or if real time
-// cannot help, it returns nil.
+// cannot help, it returns nil. Offline, such a test is skipped instead.
 func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
-	if o.isDefiniteBug(t) || o.needsRemoteHost() {
+	switch {
+	case o.isDefiniteBug(t):
+		return nil
+	case sandbox.Offline():
+		return w.skipIfNeedsRealMachine(t, o)
+	case o.needsRemoteHost() && !sandbox.HasNetwork():
 		return nil
 	}
 	t.RealTime, t.RealTimeReason = true, o.simulationProblem(t)
@@ -70,7 +76,31 @@ func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	return nil
 }
 
-// needsRemoteHost reports whether the test addressed another host, which the sandbox rules out in real time too.
+// skipIfNeedsRealMachine is tryRealTime for a search that runs offline. It returns a result that skips the test if there
+// is evidence that the failure o is no fault of the test: it was refused something, or it passes in real time. That one
+// run is offline too. Without evidence it returns nil, so that a broken test never goes unnoticed.
+func (w *worker) skipIfNeedsRealMachine(t Test, o *Outcome) *jobResult {
+	skip := func(needs string) *jobResult {
+		return &jobResult{test: t, skipped: &SkippedTest{t, NeedsRealMachine, printable(needs)}}
+	}
+	switch {
+	case o.refused != "":
+		return skip(o.refused)
+	case len(o.Unsupported) > 0:
+		return skip(strings.Join(o.Unsupported, ", "))
+	}
+	switch again := w.runInRealTime(t, 0, w.realTimeLimit(o)); {
+	case again.outOfTime:
+		return &jobResult{test: t, outOfTime: true}
+	case !again.Failed:
+		return skip("real time (" + o.simulationProblem(t) + ")")
+	case again.refused != "" && networkError.MatchString(o.Output): // a bubble does not note what it could not reach
+		return skip(again.refused)
+	}
+	return nil
+}
+
+// needsRemoteHost reports whether the test addressed another host.
 func (o *Outcome) needsRemoteHost() bool {
 	return slices.ContainsFunc(o.notes, func(n note) bool { return n.kind == noteRemoteHost })
 }
@@ -104,6 +134,8 @@ func (w *worker) mayBeArtifact(t Test, r *failedRun) bool {
 	switch o := &r.outcome; {
 	case t.RealTime:
 		return false
+	case o.refused != "":
+		return true
 	case o.longSocketPath: // the temporary directory has a longer name under Gyre
 		return true
 	case o.stopped(): // Go's own scheduler would have preempted the loop

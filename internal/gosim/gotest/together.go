@@ -144,6 +144,9 @@ func (w *worker) failsAmongAll(t Test) bool {
 	defer unlock()
 	t.Together = t.Package.selected
 	output, err := w.runBinary(t, binary, w.timeout)
+	if _, refused := overlay.CutRefusal(output); refused != "" { // it may have failed only because it ran offline
+		return false
+	}
 	return err != nil && exitedByItself(err) && (t.reportedFailure(output) || diagnose(output).crash != noCrash)
 }
 

@@ -31,6 +31,7 @@ const (
 	NeedsEarlierTests                   // it fails alone, and passes after the tests before it
 	Inconclusive                        // it fails under every schedule, and go test gave no clear answer
 	BadScheduleFile                     // one of its saved schedules cannot be read
+	NeedsRealMachine                    // it needs real time, a real socket or a child process, and there is no sandbox
 )
 
 // runInitial runs a test with the default schedule and, if it fails, finds out why. If the test turns out to depend on
@@ -188,6 +189,8 @@ func (w *worker) classifyConstantFailure(t Test, o *Outcome) *SkippedTest {
 	}
 	detail = t.Package.rewritePaths(detail)
 	switch verdict {
+	case nativeRefused: // nothing suggests that the simulation is at fault
+		return nil
 	case nativeFails:
 		return &SkippedTest{t, FailsUnderGoTest, detail}
 	case nativeNeedsEarlier:

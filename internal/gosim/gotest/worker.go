@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
 )
 
 // A Test is a test function, fuzz test or example, together with what the search has learned about it.
@@ -55,6 +56,7 @@ type Outcome struct {
 	symptom string
 
 	notes      []note // Record.Missing, classified
+	refused    string // what the process was refused because it ran offline, or empty
 	stopReason error  // why Gyre stopped the process or could not start it; nil if it exited by itself
 	exitErr    error  // how the process exited, if it failed without reporting a failure of the test
 	alone      bool   // no other test of the package ran at the same time
@@ -68,7 +70,8 @@ func (o *Outcome) stopped() bool { return o.stopReason != nil }
 // if the process failed by itself, and otherwise the reason why it was stopped.
 func (t Test) newOutcome(output string, err error) Outcome {
 	output, failureStacks := overlay.CutFailureStacks(output)
-	o := Outcome{Output: verboseLines.ReplaceAllString(output, "")}
+	output, refused := overlay.CutRefusal(output)
+	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), refused: refused}
 	if err == nil || t.onlyEarlierFailed(o.Output) {
 		return o
 	}
@@ -206,7 +209,7 @@ func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBu
 	c.Dir = t.Package.Dir
 	c.Env = append(os.Environ(), "PWD="+c.Dir, gorace+os.Getenv("GORACE"), "GOTRACEBACK=all", "GINKGO_NO_COLOR=1")
 	if t.WholeProcess {
-		c.Env = append(c.Env, "TMPDIR="+w.resetTempDir(),
+		c.Env = append(c.Env, sandbox.TempEnv+"="+w.resetTempDir(),
 			"GODEBUG="+strings.TrimPrefix(os.Getenv("GODEBUG")+",netdns=go", ","))
 	}
 	c.SysProcAttr = ownProcessGroup()

@@ -67,7 +67,7 @@ func implementedFuncs(t *testing.T, path string) map[string]bool {
 	works := map[string]bool{}
 	for _, name := range p.GoFiles {
 		text, _ := os.ReadFile(filepath.Join(p.Dir, name))
-		with, err := applyEdits(path+"/"+name, string(text))
+		with, err := applyEdits(editsFor("linux"), path+"/"+name, string(text))
 		if err != nil {
 			t.Fatal(err)
 		}

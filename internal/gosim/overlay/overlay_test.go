@@ -54,10 +54,7 @@ func TestEditIsInsertedAtItsAnchor(t *testing.T) {
 		{"t.f", "x.c++", "t.f has 0 places"},
 		{"t.g", "", "t.g has 0 places"},
 	} {
-		saved := edits
-		edits = []edit{{"p.go", c.within, c.before, "HERE"}}
-		got, err := applyEdits("p.go", file)
-		edits = saved
+		got, err := applyEdits([]edit{{"p.go", c.within, c.before, "HERE"}}, "p.go", file)
 		if err != nil {
 			got = err.Error()
 		}

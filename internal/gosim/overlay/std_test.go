@@ -18,13 +18,13 @@ import (
 // compiles every patched package, and the files that only instrumented builds or the other architecture use.
 func TestPatchedLibraryCompiles(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("the overlay needs Linux")
+		t.Skip(".ci/cross compiles the overlay for other systems")
 	}
 	list, err := Write(overlayDir(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := patchedFiles(goroot(t))
+	files, err := patchedFiles(goroot(t), "linux")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,13 +50,22 @@ func TestPatchedLibraryCompiles(t *testing.T) {
 	}
 }
 
+// Compiling for macOS and Windows takes too long for this suite, but a row whose anchor has moved shows at once.
+func TestEditsApplyForOtherSystems(t *testing.T) {
+	for _, goos := range []string{"darwin", "windows"} {
+		if _, err := patchedFiles(goroot(t), goos); err != nil {
+			t.Errorf("%s: %v", goos, err)
+		}
+	}
+}
+
 // linkname matches a directive that refers to one of Gyre's symbols in another package.
 var linkname = regexp.MustCompile(`(?m)^//go:linkname \w+ (\S+\.gyre\w*)$`)
 
 // The compiler does not check the target of a linkname. For a misspelled function the linker complains only if it is
 // called, and a misspelled variable silently becomes a second one.
 func TestLinknamesHaveTargets(t *testing.T) {
-	files, err := patchedFiles(goroot(t))
+	files, err := patchedFiles(goroot(t), "linux")
 	if err != nil {
 		t.Fatal(err)
 	}

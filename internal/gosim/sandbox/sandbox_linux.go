@@ -1,5 +1,7 @@
 // Package sandbox re-executes the current command in its own Linux network, PID and mount namespaces. The network
 // has only loopback, so no packet leaves the machine, and all processes in the sandbox end with the command.
+//
+// Real programs need the sandbox. Tests can do without it: see [Forgo].
 package sandbox
 
 import (
@@ -10,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
@@ -45,7 +46,7 @@ func Enter() error {
 		if err := checkIsolated(); err != nil { // before anything is mounted: somebody may have set the marker by hand
 			return err
 		}
-		if err := errors.Join(raiseLoopback(), mountPrivateProc(), mountPrivateTemp()); err != nil {
+		if err := setUp(); err != nil {
 			return Refused(err)
 		}
 		if err := os.Setenv(marker, "entered"); err != nil {
@@ -53,6 +54,17 @@ func Enter() error {
 		}
 	}
 	return checkIsolated()
+}
+
+// setUp prepares the new namespaces of this process. It mounts nothing once a step has failed, because the mounts might
+// propagate out of the sandbox.
+func setUp() error {
+	for _, step := range []func() error{raiseLoopback, mountPrivateProc, mountPrivateTemp} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Supported returns nil on Linux. Elsewhere it returns an error that says what to do instead.
@@ -122,37 +134,6 @@ func reexecInside() error {
 	}
 	os.Exit(status.ExitStatus()) //tidy:ok passes on the status of the sandboxed process
 	return nil
-}
-
-// scratchEnv is the environment variable that names the sandbox's directory for temporary files.
-const scratchEnv = "GYRE_SCRATCH"
-
-// Temporary returns the user's directory for temporary files outside the sandbox.
-func Temporary() string {
-	if dir := os.Getenv(scratchEnv); dir != "" {
-		return filepath.Dir(dir)
-	}
-	return os.TempDir()
-}
-
-// makeScratchDir creates a temporary directory that is removed even if this process is killed. A detached shell
-// does that when it reads EOF from a pipe that only this process holds open.
-func makeScratchDir() (string, error) {
-	var pipe [2]int // the write end stays open until this process ends
-	if err := syscall.Pipe2(pipe[:], syscall.O_CLOEXEC); err != nil {
-		return "", os.NewSyscallError("pipe", err)
-	}
-	ends := os.NewFile(uintptr(pipe[0]), "end")
-	defer ends.Close()
-	dir, err := os.MkdirTemp("", "gyre")
-	if err != nil {
-		return "", err
-	}
-	// The script waits for EOF and then tries up to five times, since dying processes may still create files.
-	const remove = `read -r end; for again in 1 2 3 4 5; do rm -rf "$0" && break; sleep 0.1; done`
-	cmd := exec.Command("/bin/sh", "-c", remove, dir)
-	cmd.Stdin, cmd.SysProcAttr = ends, &syscall.SysProcAttr{Setsid: true} // Ctrl-C does not reach it
-	return dir, cmd.Start()
 }
 
 // Capabilities, see capabilities(7).

@@ -3,6 +3,7 @@
 package sandbox
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"runtime"
@@ -28,8 +29,8 @@ func Enter() error { return Supported() }
 // Supported returns nil on Linux. Elsewhere it returns an error that says what to do instead.
 func Supported() error { return unsupportedOSError(runtime.GOOS, os.Args[1:]) }
 
+// Available returns an error that says in a few words why there is no sandbox.
+func Available() error { return errors.New("only Linux has one") }
+
 // Inside reports false: there is no sandbox.
 func Inside() bool { return false }
-
-// Temporary returns the user's directory for temporary files outside the sandbox.
-func Temporary() string { return os.TempDir() }

@@ -24,6 +24,10 @@ func TestMain(m *testing.M) {
 	if part == "" {
 		os.Exit(m.Run())
 	}
+	if part == "available" {
+		printAvailability(os.Args[1])
+		return
+	}
 	if err := Enter(); err != nil {
 		fmt.Println("refused:", err)
 		os.Exit(2)

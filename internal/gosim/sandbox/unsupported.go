@@ -17,7 +17,7 @@ func unsupportedOSError(system string, args []string) error {
 	}
 	const docker = `docker run --rm -it --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined` +
 		` -v "$PWD:/src" -w /src`
-	return fmt.Errorf(`Gyre simulates real programs and tests only on Linux, and this is %s.
+	return fmt.Errorf(`Gyre simulates real programs only on Linux, and this is %s.
 To use a container, run this in the directory of your go.mod:
 %s golang:1.26 go tool gyre %s`,
 		system, docker, strings.Join(quoted, " "))

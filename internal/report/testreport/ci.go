@@ -91,6 +91,7 @@ var skipReasons = map[gotest.SkipReason]string{
 	gotest.FailsUnderGoTest: "it also fails under plain go test",
 	gotest.BadScheduleFile:  "a saved schedule cannot be read",
 	gotest.NeedsUnavailable: "it needs something that the sandbox lacks",
+	gotest.NeedsRealMachine: "it needs real time, a real socket or a child process, and there is no sandbox",
 	gotest.FailsOnlyInGyre:  "it passes under go test, but fails here under every schedule",
 	gotest.Inconclusive:     "it fails here under every schedule, and go test was inconclusive",
 }

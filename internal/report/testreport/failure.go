@@ -224,6 +224,9 @@ func (c *Command) reproduceCommand(f *gotest.Failure) string {
 	if c.Leaks {
 		words = append(words, "--leaks")
 	}
+	if c.Network {
+		words = append(words, "--network")
+	}
 	if f.Finding.State == finding.Known { // otherwise it is only listed
 		words = append(words, "-v")
 	}

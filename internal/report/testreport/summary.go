@@ -18,6 +18,7 @@ import (
 // A Command holds the flags of gyre test that affect what is printed or how a failure is reproduced.
 type Command struct {
 	Verbose, Short, Leaks bool
+	Network               bool
 	Skip                  string
 	Args                  []string // the arguments for the test binaries
 }
@@ -215,6 +216,8 @@ func printSkipped(w io.Writer, r *gotest.Result) {
 		case gotest.NeedsUnavailable:
 			printLines(w, "%s was skipped: it needs %s, which the sandbox lacks. Start it in the test, or use --skip",
 				name, t.Detail)
+		case gotest.NeedsRealMachine:
+			printLines(w, "%s was skipped: it needs %s. Without a sandbox, only --network allows that", name, t.Detail)
 		case gotest.FailsOnlyInGyre:
 			printLines(w, "%s was skipped: it passes under go test, but fails here under every schedule: %s", name, t.Detail)
 		case gotest.BadScheduleFile:
