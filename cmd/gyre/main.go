@@ -33,14 +33,13 @@ func main() {
 // gyre runs one command line, prints its error, if any, and returns the exit code.
 func gyre(args []string, stdout, stderr io.Writer) int {
 	cmd := rootCommand(stdout)
-	if len(args) > 0 && args[0] == "test" {
-		args = translateGoTestFlags(args)
-	} else {
-		args = expandSingleDashFlags(cmd, args)
-	}
-	cmd.SetArgs(args)
 	cmd.SetErr(stderr)
-	outcome, err := cli.OutcomeOf(cmd.Execute())
+	args, err := translateFlags(cmd, args)
+	if err == nil {
+		cmd.SetArgs(args)
+		err = cmd.Execute()
+	}
+	outcome, err := cli.OutcomeOf(err)
 	if err != nil {
 		for line := range strings.Lines(err.Error()) { // only a file with several errors gives several lines
 			fmt.Fprintf(stderr, "gyre: %s\n", strings.TrimSpace(line))
@@ -174,7 +173,7 @@ func runCommandGroup(cmd *cobra.Command, args []string) error {
 }
 
 // explainFlagError turns an error from parsing flags into a usage error that says what to do: the expected form of
-// an invalid value, the replacement for an unsupported flag of go test, or the closest known flag.
+// an invalid value, or the closest known flag.
 func explainFlagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
@@ -188,9 +187,6 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 			cmp.Or(form, "another value"), cmd.CommandPath())
 	case !errors.As(err, &unknown):
 		return cli.Usage("%w (see %s --help)", err, cmd.CommandPath())
-	case cmd.Name() == "test" && unsupportedTestFlags[unknown.GetSpecifiedName()] != "":
-		name := unknown.GetSpecifiedName()
-		return cli.Usage("gyre test has no -%s: %s", name, unsupportedTestFlags[name])
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })

@@ -1,19 +1,23 @@
 package main
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"gyre/internal/cli"
 	"gyre/internal/finding"
 	"gyre/internal/gosim/gotest"
-	"gyre/internal/report/reportfile"
 	"gyre/internal/report/testreport"
 )
 
@@ -38,20 +42,14 @@ type testFlags struct {
 	timing   finding.TimingPolicy
 	json     bool
 	args     []string // for the test binaries
-	build    map[string]*string
 	ci       ciFlags
-}
 
-// buildFlags are the flags with values that go to go build.
-var buildFlags = []string{"asmflags", "gcflags", "ldflags", "mod", "modfile", "pgo", "tags"}
+	dir, list, shuffle, color string
+	fullPath                  bool
+	programs                  int      // -p
+	ownFlags                  []string // the words of the command line that belong to the tests, before -args
 
-const useGoTest = "use go test for that"
-
-// unsupportedTestFlags maps the flags of go test that gyre test lacks to advice on what to do instead.
-var unsupportedTestFlags = map[string]string{
-	"bench": useGoTest, "benchtime": useGoTest, "benchmem": useGoTest, "coverprofile": useGoTest,
-	"fuzz": useGoTest, "list": useGoTest, "cpu": "tests always run on one CPU here", "parallel": "use -j N",
-	"p": "use -j N", "shuffle": "most seeds run each test alone", "vet": "use go vet",
+	coverMode, coverPackages, coverProfile, outputDir string
 }
 
 // Without --seeds and --for, a test gets up to defaultTestSeeds, as far as its package's CPU time allows.
@@ -61,8 +59,11 @@ const (
 )
 
 // testCommand returns the command gyre test, which runs Go tests under many schedules.
-func testCommand() *cobra.Command {
-	f := testFlags{timing: finding.TimingFail, build: map[string]*string{}}
+func testCommand() *cobra.Command { return new(testFlags).command() }
+
+// command returns a command gyre test that stores its flags in f.
+func (f *testFlags) command() *cobra.Command {
+	f.timing = finding.TimingFail
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...]",
 		Short: "Run your Go tests under many goroutine schedules",
@@ -73,12 +74,15 @@ failure, prints them, and saves the schedule under testdata/gyre in the package.
 Failures with the same cause are one finding, and the run ends with a list of them. A finding that is new or still
 failing fails the run. One that is known, because it was accepted, does not, and nor does one that is fixed or stale.
 
-Packages are named as for go test. The flags of go test that are listed below work with one dash, too. Everything after
--args is passed to the test binary.
+Packages, flags and GOFLAGS follow the rules of go test, so one dash is enough, and your tests' own flags go after the
+packages or after -args. Build flags such as -tags, -mod and -trimpath work, too. A flag of go test that makes no sense
+here is refused with the reason; docs/go-test.md lists them all. A package that has passed is (cached) until its code,
+its flags or its inputs change.
 
 Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a package does not build, 130 interrupted.`,
 		Example: `  gyre test ./...
   gyre test -run TestCache --seeds 1..10000 ./cache
+  gyre test -json -coverprofile cover.out ./...
   gyre test --for 10m --timing=warn ./...
   gyre test --accept 'found before Gyre was a gate' ./...`,
 		Args: cobra.ArbitraryArgs,
@@ -90,70 +94,88 @@ Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a packa
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings of this run as known, for this `REASON`")
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
-	flags.BoolVar(&f.json, "json", false, "print the results at the end, as go test -json does, with the findings")
+	flags.BoolVar(&f.json, "json", false, "print the events of go test -json, and one for each finding")
 	flags.DurationVar(&f.duration, "for", 0, "try seeds for this long, as in 10m, not counting the build")
 	flags.IntVarP(&f.workers, "workers", "j", runtime.NumCPU(), "number of tests to run in parallel")
 	flags.StringVar(&f.run, "run", "", "run only tests that match this regular expression")
 	flags.StringVar(&f.skip, "skip", "", "skip tests that match this regular expression")
 	flags.BoolVar(&f.short, "short", false, "pass -test.short to the tests")
 	flags.BoolVar(&f.race, "race", false, "enable the race detector; needs a C compiler")
-	flags.BoolVar(&f.cover, "cover", false, "build with coverage counters, as go test -cover does; no report is printed")
 	flags.DurationVar(&f.timeout, "timeout", time.Minute,
-		"stop a single run after this time; while it computes, only its CPU time counts")
+		"stop a single run after this time; while it computes, only its CPU time counts; 0 means no limit")
 	flags.BoolVar(&f.failFast, "failfast", false, "stop at the first finding that fails the run")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false,
-		"print the trace of each finding, known ones too, and list the tests that pass")
-	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed")
+		"print the trace of each finding, known ones too, and the log of each test")
+	flags.IntVar(&f.count, "count", 1, "run each test `N` times with each seed, and do not use the cache")
 	flags.BoolVar(&f.leaks, "leaks", false, "fail a test that always leaks goroutines that are blocked forever")
 	flags.BoolVar(&f.network, "network", false, networkUsage)
 	flags.BoolVar(&f.all, "all", false, "first run every interleaving of locks, channels, select, atomic\n"+
 		"operations and timers (model checking), with one seed's\nrandom values and without scheduling delays")
-	for _, name := range buildFlags {
-		f.build[name] = flags.String(name, "", "as for go build")
-	}
+	f.registerGoFlags(cmd.Flags())
 	f.ci.register(cmd)
 	return cmd
 }
 
-// translateGoTestFlags rewrites arguments in the style of go test for cobra: long flags get a second dash, and
-// -args becomes --.
-func translateGoTestFlags(args []string) []string {
-	out := make([]string, 0, len(args))
-	for i, a := range args {
-		name, _, _ := strings.Cut(strings.TrimPrefix(a, "-"), "=")
-		switch {
-		case a == "-args" || a == "--args":
-			return append(append(out, "--"), args[i+1:]...)
-		case len(name) > 1 && a[0] == '-' && a[1] != '-' && name[1] > '9': // A digit begins a value, as in -j4.
-			a = "-" + a
-		}
-		out = append(out, a)
+// registerGoFlags adds the flags of go test that do not concern the search.
+func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
+	flags.StringVarP(&f.dir, "directory", "C", "", "change to `DIR` first")
+	flags.StringVar(&f.list, "list", "", "only list the tests that match this regular expression")
+	flags.StringVar(&f.shuffle, "shuffle", "off", "shuffle the tests that run together: off, on or a number")
+	flags.BoolVar(&f.fullPath, "fullpath", false, "print absolute paths")
+	flags.StringVar(&f.color, "color", "auto", "use colours: auto, always or never")
+	flags.BoolVar(&f.cover, "cover", false, "report the coverage of all schedules together")
+	flags.StringVar(&f.coverProfile, "coverprofile", "", "write that coverage to `FILE`, for go tool cover")
+	flags.StringVar(&f.coverMode, "covermode", "", "as for go test: set, count or atomic")
+	flags.StringVar(&f.coverPackages, "coverpkg", "", "measure the coverage of the packages that match these `PATTERNS`")
+
+	// These are too many for the help, and docs/go-test.md has them.
+	hidden := pflag.NewFlagSet("", pflag.ContinueOnError)
+	hidden.StringVar(&f.outputDir, "outputdir", "", "")
+	hidden.IntVar(&f.programs, "p", 0, "")
+	hidden.StringArrayVar(&f.ownFlags, ownFlagOfTests, nil, "")
+	for _, name := range append(goFlagNames(buildValue, buildSwitch), "gcflags", "vet") {
+		hidden.String(name, "", "")
 	}
-	return out
+	for _, name := range goFlagNames(buildSwitch) {
+		hidden.Lookup(name).NoOptDefVal = "true"
+	}
+	hidden.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
+	flags.AddFlagSet(hidden)
 }
 
 // config validates the flags and converts them to the configuration of the test runner. args holds the package
 // patterns and, after --, the arguments for the test binaries.
 func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, error) {
+	const noLimit = 365 * 24 * time.Hour
+	if cmd.Flags().Changed("p") && !cmd.Flags().Changed("workers") {
+		f.workers = min(f.programs, workersMax)
+	}
 	c := &gotest.Config{
-		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: f.timeout, First: 1,
+		Patterns: args, Run: f.run, For: f.duration, Workers: f.workers, Timeout: cmp.Or(f.timeout, noLimit), First: 1,
 		Shrink: 30 * time.Second, FailFast: f.failFast, Skip: f.skip, Repeat: f.count, Leaks: f.leaks, All: f.all,
 		Timing: f.timing, Accept: f.accept, ExplainKnown: f.verbose,
+		FullPaths: f.fullPath || f.dir != "", KeepLogs: f.verbose || f.json, CheckArgs: len(f.ownFlags) > 0,
 	}
+	f.args = f.ownFlags
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
-		c.Patterns, f.args = args[:dash], args[dash:]
-		c.Args = f.args
+		c.Patterns, f.args = args[:dash], slices.Concat(f.ownFlags, args[dash:])
+	}
+	// Like go test, Gyre uses the cache only for packages that are named, and never with -count.
+	if cache, err := os.UserCacheDir(); err == nil && len(c.Patterns) > 0 && !cmd.Flags().Changed("count") {
+		c.CacheDir = filepath.Join(cache, "gyre", "results")
 	}
 	if len(c.Patterns) == 0 {
 		c.Patterns = []string{"."}
 	}
 	switch {
+	case cmd.Flags().Changed("p") && f.programs < 1:
+		return nil, cli.Usage("-p %d: write a number from 1", f.programs)
 	case f.workers < 1 || f.workers > workersMax:
 		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
 		return nil, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
-	case f.timeout <= 0:
-		return nil, cli.Usage("--timeout %s: write a positive duration, as in 1m", f.timeout)
+	case f.timeout < 0:
+		return nil, cli.Usage("--timeout %s: write a positive duration, as in 1m, or 0 for no limit", f.timeout)
 	}
 	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
 		return nil, cli.Usage("--accept: %w", err)
@@ -166,27 +188,64 @@ func (f *testFlags) config(cmd *cobra.Command, args []string) (*gotest.Config, e
 			return nil, cli.Usage("--%s %s: %w", flag, text, err)
 		}
 	}
-	for _, name := range buildFlags {
-		if value := *f.build[name]; value != "" {
-			c.Build = append(c.Build, "-"+name+"="+value)
+	if err := f.setBuildFlags(cmd, c); err != nil {
+		return nil, err
+	}
+	return c, f.setBinaryFlags(c)
+}
+
+// setBuildFlags stores the flags for the go command in c.
+func (f *testFlags) setBuildFlags(cmd *cobra.Command, c *gotest.Config) error {
+	for pattern := range strings.SplitSeq(f.coverPackages, ",") {
+		if pattern == "all" || pattern == "std" {
+			return cli.Usage("-coverpkg %s: Gyre patches the standard library, and cannot measure its coverage; "+
+				"write -coverpkg=./...", pattern)
+		}
+	}
+	for _, name := range append(goFlagNames(buildValue, buildSwitch), "gcflags", "covermode", "coverpkg") {
+		if flag := cmd.Flags().Lookup(name); flag.Changed {
+			c.Build = append(c.Build, "-"+name+"="+flag.Value.String())
 		}
 	}
 	if f.race {
 		c.Build = append(c.Build, "-race")
 	}
-	if f.cover {
+	if f.cover || f.coverMode != "" || f.coverPackages != "" || f.coverProfile != "" {
 		c.Build = append(c.Build, "-cover")
 	}
-	if f.verbose {
-		c.Args = append([]string{"-test.v"}, c.Args...)
+	return nil
+}
+
+// setBinaryFlags stores the arguments for the test binaries in c.
+func (f *testFlags) setBinaryFlags(c *gotest.Config) error {
+	if strings.Contains(f.skip, "/") {
+		c.Args = append(c.Args, "-test.skip", f.skip)
 	}
 	if f.short {
-		c.Args = append([]string{"-test.short"}, c.Args...)
+		c.Args = append(c.Args, "-test.short")
 	}
-	if strings.Contains(f.skip, "/") {
-		c.Args = append([]string{"-test.skip", f.skip}, c.Args...)
+	if f.verbose {
+		c.Args = append(c.Args, "-test.v")
 	}
-	return c, nil
+	if f.shuffle != "off" {
+		seed, err := strconv.ParseInt(f.shuffle, 10, 64)
+		if f.shuffle == "on" {
+			seed = time.Now().UnixNano()
+		} else if err != nil {
+			return cli.Usage("-shuffle %s: write off, on or a number", f.shuffle)
+		}
+		c.Shuffle, c.Args = &seed, append(c.Args, fmt.Sprint("-test.shuffle=", seed))
+	}
+	c.Args = append(c.Args, f.args...)
+	return nil
+}
+
+// coverFile returns the path of the coverage profile, or "" if none is wanted.
+func (f *testFlags) coverFile() string {
+	if f.coverProfile == "" || filepath.IsAbs(f.coverProfile) {
+		return f.coverProfile
+	}
+	return filepath.Join(f.outputDir, f.coverProfile)
 }
 
 // selectSeeds stores in c which seeds the tests get, according to --seeds, --for and --shard. A shard is a range of
@@ -223,84 +282,11 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	return nil
 }
 
-// runTests builds and runs the tests, prints each failure as soon as it is found, and writes the report files. It
-// downloads dependencies before it enters the sandbox, which has no network. Running no test at all is an error.
-func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
-	c, err := f.config(cmd, args)
-	if err != nil {
-		return err
-	}
-	if err := f.ci.Check(); err != nil {
-		return err
-	}
-	progress, start := cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
-	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
-	err = gotest.Fetch(c)
-	progress.Clear()
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	cleanup, err := isolateTests(cmd.ErrOrStderr(), f.network)
-	if err != nil {
-		return cli.Exit(cli.BadUsage, err)
-	}
-	defer cleanup()
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
-	defer stop()
-	c.Found = func(failure *gotest.Failure) {
-		if !f.json {
-			progress.Clear()
-			f.reporter().Failure(cmd.OutOrStdout(), failure)
-		}
-	}
-	r, err := gotest.Run(ctx, c)
-	progress.Clear()
-	if r == nil {
-		if ctx.Err() != nil {
-			return cli.Exit(cli.Interrupted, nil)
-		}
-		return cli.Exit(cli.BadUsage, err)
-	}
-	if f.json {
-		err = errors.Join(err, f.reporter().JSON(cmd.OutOrStdout(), r))
-	} else {
-		f.reporter().Rest(cmd.OutOrStdout(), r)
-	}
-	end := f.outcome(r, err)
-	if ctx.Err() != nil {
-		end = cli.Exit(cli.Interrupted, nil)
-	}
-	report := reportfile.New("gyre test", start)
-	f.reporter().Fill(report, r)
-	return f.ci.Finish(report, end)
-}
-
-// outcome returns how a search ends that had the result r and the error err.
-func (f *testFlags) outcome(r *gotest.Result, err error) error {
-	switch {
-	case err != nil:
-		return cli.Exit(cli.BadUsage, err)
-	case r.AcceptErr != nil:
-		return cli.Exit(cli.BadUsage, fmt.Errorf("--accept: %w", r.AcceptErr))
-	case len(r.Broken) > 0:
-		return cli.Exit(cli.BadUsage, nil)
-	case r.Fails():
-		return cli.Exit(cli.Violated, nil)
-	case r.Tests() > 0: // The remaining cases explain why no test ran.
-		return nil
-	case len(r.Skipped) > 0:
-		return cli.Exit(cli.BadUsage, errors.New("no test was run"))
-	case f.run != "":
-		return cli.Exit(cli.BadUsage, fmt.Errorf("no test in these packages matches -run %s", cli.Quote(f.run)))
-	case f.skip != "":
-		return cli.Exit(cli.BadUsage, fmt.Errorf("-skip %s leaves no test", cli.Quote(f.skip)))
-	}
-	return cli.Exit(cli.BadUsage, errors.New("these packages have no tests"))
-}
-
-func (f *testFlags) reporter() *testreport.Command {
+// reporter returns what prints the results of the search with the configuration c.
+func (f *testFlags) reporter(c *gotest.Config) (*testreport.Command, error) {
+	color, err := cli.Colorful(f.color)
 	return &testreport.Command{
-		Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args,
-		Network: f.network,
-	}
+		Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args, Network: f.network,
+		Dir: f.dir, Shuffle: c.Shuffle, CoverPackages: f.coverPackages, Accepts: f.accept != "", Color: color && !f.json,
+	}, err
 }

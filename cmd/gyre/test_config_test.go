@@ -1,82 +1,161 @@
 package main
 
 import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"gyre/internal/gosim/gotest"
 )
 
-func TestGoTestFlagsGetASecondDash(t *testing.T) {
-	for args, want := range map[string]string{
-		"test -run X -v -j4 ./a":  "test --run X -v -j4 ./a",
-		"test -count=2 --race -":  "test --count=2 --race -",
-		"test -j=4 -j9 -mod=mod":  "test -j=4 -j9 --mod=mod",
-		"test -short -args -flag": "test --short -- -flag",
-		"test --args -a -args":    "test -- -a -args",
+// parseTestFlags returns the configuration for the arguments of gyre test, and what it has made of GOFLAGS.
+func parseTestFlags(t *testing.T, goFlags string, args ...string) (*gotest.Config, *goEnvironment) {
+	t.Helper()
+	f, env := &testFlags{}, &goEnvironment{}
+	cmd := f.command()
+	translated, err := translateGoTestFlags(cmd, args)
+	if err == nil {
+		err = cmd.ParseFlags(translated)
+	}
+	if err != nil {
+		t.Fatalf("%q: %v", args, err)
+	}
+	env.applyGoFlags(cmd, goFlags)
+	c, err := f.config(cmd, cmd.Flags().Args())
+	if err != nil {
+		t.Fatalf("%q: %v", args, err)
+	}
+	return c, env
+}
+
+func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
+	type config = gotest.Config
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		t.Skip(err)
+	}
+	cache = filepath.Join(cache, "gyre", "results")
+	seeds := func(first, count uint64) func(*config) {
+		return func(c *config) { c.First, c.Count, c.Budget = first, count, 0 }
+	}
+	words := func(text string) []string { return strings.Split(text, " ") }
+	for args, change := range map[string]func(*config){
+		"-vet off -shuffle=off":      func(*config) {},
+		"-seeds 5..7":                seeds(5, 3),
+		"--seeds=11..20 -shard 1/3":  seeds(11, 4),
+		"--seeds 11..20 --shard 3/3": seeds(18, 3),
+		"--shard 3/3":                func(c *config) { c.First = 2_000_000_000_001 },
+		"--for 1h -j7":               func(c *config) { c.For, c.Workers, c.Count, c.Budget = time.Hour, 7, 0, 0 },
+		"-p 3":                       func(c *config) { c.Workers = 3 },
+		"-p 3 -j=5":                  func(c *config) { c.Workers = 5 },
+		"--accept why -timing warn":  func(c *config) { c.Accept, c.Timing = "why", "warn" },
+		"-timeout 0":                 func(c *config) { c.Timeout = 365 * 24 * time.Hour },
+		"-json -fullpath":            func(c *config) { c.KeepLogs, c.FullPaths = true, true },
+		"-covermode count":           func(c *config) { c.Build = words("-covermode=count -cover") },
+		"-coverprofile c":            func(c *config) { c.Build = words("-cover") },
+		"-shuffle 7":                 func(c *config) { c.Shuffle, c.Args = new(int64(7)), words("-test.shuffle=7") },
+		"./a -test.run A ./b":        func(c *config) { c.Patterns, c.Run, c.CacheDir = words("./a ./b"), "A", cache },
+		"./a -count=1":               func(c *config) { c.Patterns = words("./a") },
+		"-update":                    func(c *config) { c.Args, c.CheckArgs = words("-update"), true },
+		"-- -x":                      func(c *config) { c.Args = words("-x") },
+
+		"-race -trimpath -tags x -ldflags -s": func(c *config) {
+			c.Build = words("-ldflags=-s -tags=x -trimpath=true -race")
+		},
+		"-skip B -failfast --leaks -all": func(c *config) { c.Skip, c.FailFast, c.Leaks, c.All = "B", true, true, true },
+		"-v -short -skip A/b -args -x -args": func(c *config) {
+			c.ExplainKnown, c.KeepLogs = true, true
+			c.Skip, c.Args = "A/b", words("-test.skip A/b -test.short -test.v -x -args")
+		},
+		". -db x --own=1 -count 2 -args -v": func(c *config) {
+			c.Args, c.CheckArgs, c.Repeat = words("-db x --own=1 -v"), true, 2
+		},
 	} {
-		if have := strings.Join(translateGoTestFlags(strings.Fields(args)), " "); have != want {
-			t.Errorf("%s: have %q, want %q", args, have, want)
+		want, _ := parseTestFlags(t, "")
+		change(want)
+		if have, _ := parseTestFlags(t, "", words(args)...); !reflect.DeepEqual(have, want) {
+			t.Errorf("%s:\nhave %+v\nwant %+v", args, have, want)
+		}
+	}
+	c, _ := parseTestFlags(t, "")
+	if !slices.Equal(c.Patterns, words(".")) || c.First != 1 || c.Count != 2000 || c.Timeout != time.Minute ||
+		c.Budget != 30*time.Second || c.CacheDir != "" {
+		t.Errorf("the defaults are %+v", c)
+	}
+}
+
+func TestGOFLAGSAreDefaults(t *testing.T) {
+	const goFlags = `-short -run=A --race -json -mod=mod '-ldflags=-s -w' -u -cpu=2 -vet=off -count=x -count=1` + "\n"
+	have, env := parseTestFlags(t, goFlags, "-run", "B", ".")
+	if want, _ := parseTestFlags(t, "", strings.Fields("-short -run B -race -json -count 1 .")...); !reflect.DeepEqual(have, want) {
+		t.Errorf("have %+v\nwant %+v", have, want)
+	}
+	t.Setenv("GOFLAGS", "before")
+	_ = env.during(func() error {
+		if left := os.Getenv("GOFLAGS"); left != "-mod=mod '-ldflags=-s -w' -u " {
+			t.Errorf("the go command gets %q", left)
+		}
+		return nil
+	})
+	if len(env.warnings) != 2 || !strings.HasPrefix(env.warnings[0], "-cpu in GOFLAGS is ignored: Gyre runs one") ||
+		os.Getenv("GOFLAGS") != "before" {
+		t.Errorf("warnings %q, GOFLAGS afterwards %q", env.warnings, os.Getenv("GOFLAGS"))
+	}
+}
+
+func TestEveryFlagOfGoTestWorksOrIsRefused(t *testing.T) {
+	cmd := testCommand()
+	var documented []string
+	for _, topic := range []string{"test", "testflag", "build"} {
+		help, err := exec.Command("go", "help", topic).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`(?m)^\t-(\w+)`).FindAllStringSubmatch(string(help), -1) {
+			documented = append(documented, m[1])
+			row, known := lookupGoFlag(m[1], "")
+			_, err := translateGoTestFlags(cmd, []string{".", "-" + m[1], "1"})
+			switch {
+			case !known:
+				t.Errorf("goFlags lacks -%s of go help %s", m[1], topic)
+			case row.use == refused && (err == nil || !strings.Contains(err.Error(), row.note)):
+				t.Errorf("-%s is not refused with its reason: %v", m[1], err)
+			case row.use != refused && m[1] != "args" && (err != nil || lookupFlag(cmd, m[1]) == nil):
+				t.Errorf("-%s is not defined: %v", m[1], err)
+			}
+		}
+	}
+	for _, name := range goFlagNames(implemented, buildValue, buildSwitch, refused) {
+		if name, _, _ := strings.Cut(name, "="); !slices.Contains(documented, name) {
+			t.Errorf("the go command has no -%s", name)
 		}
 	}
 }
 
-func TestTestFlagsBecomeTheRunnersConfig(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		args  string
-		flags func(*testFlags)
-		want  func(*gotest.Config)
-	}{
-		{"defaults", "", func(*testFlags) {}, func(*gotest.Config) {}},
-		{"seeds", "./a ./b", func(f *testFlags) { f.seeds = "5..7" }, func(c *gotest.Config) {
-			c.Patterns, c.First, c.Count, c.Budget = []string{"./a", "./b"}, 5, 3, 0
-		}},
-		{"duration", "", func(f *testFlags) { f.duration, f.workers = time.Hour, workersMax }, func(c *gotest.Config) {
-			c.For, c.Workers, c.Count, c.Budget = time.Hour, workersMax, 0, 0
-		}},
-		{"first shard", "", func(f *testFlags) { f.seeds, f.shard = "11..20", "1/3" }, func(c *gotest.Config) {
-			c.First, c.Count, c.Budget = 11, 4, 0
-		}},
-		{"last shard", "", func(f *testFlags) { f.seeds, f.shard = "11..20", "3/3" }, func(c *gotest.Config) {
-			c.First, c.Count, c.Budget = 18, 3, 0
-		}},
-		{"open shard", "", func(f *testFlags) { f.shard = "3/3" }, func(c *gotest.Config) { c.First = 2_000_000_000_001 }},
-		{"findings", "", func(f *testFlags) { f.accept, f.timing = "why", "warn" }, func(c *gotest.Config) {
-			c.Accept, c.Timing = "why", "warn"
-		}},
-		{"build", "", func(f *testFlags) { *f.build["tags"], f.race = "x", true }, func(c *gotest.Config) {
-			c.Build = []string{"-tags=x", "-race"}
-		}},
-		{"cover", "", func(f *testFlags) { f.cover = true }, func(c *gotest.Config) { c.Build = []string{"-cover"} }},
-		{"switches", "", func(f *testFlags) { f.run, f.skip, f.failFast, f.leaks, f.all = "A", "B", true, true, true },
-			func(c *gotest.Config) { c.Run, c.Skip, c.FailFast, c.Leaks, c.All = "A", "B", true, true, true }},
-		{"arguments", "-- -x", func(f *testFlags) { f.verbose, f.short, f.skip = true, true, "A/b" },
-			func(c *gotest.Config) {
-				c.ExplainKnown = true
-				c.Skip, c.Args = "A/b", []string{"-test.skip", "A/b", "-test.short", "-test.v", "-x"}
-			}},
-	} {
-		f := &testFlags{workers: 1, timeout: time.Minute, count: 2, build: map[string]*string{}}
-		for _, name := range buildFlags {
-			f.build[name] = new(string)
-		}
-		c.flags(f)
-		want := &gotest.Config{
-			Patterns: []string{"."}, Workers: 1, Timeout: time.Minute, Repeat: 2, First: 1, Count: 2000,
-			Shrink: 30 * time.Second, Budget: 30 * time.Second,
-		}
-		c.want(want)
-		cmd := &cobra.Command{}
-		if err := cmd.Flags().Parse(strings.Fields(c.args)); err != nil {
-			t.Fatal(err)
-		}
-		if have, err := f.config(cmd, cmd.Flags().Args()); err != nil || !reflect.DeepEqual(have, want) {
-			t.Errorf("%s: %v\nhave %+v\nwant %+v", c.name, err, have, want)
+// With -update, this test rewrites the tables.
+func TestGoTestPageListsEveryFlag(t *testing.T) {
+	const page = "../../docs/go-test.md"
+	works, refusals := "| flag | here |\n|---|---|\n", "| refused | because |\n|---|---|\n"
+	for _, row := range goFlags {
+		line := fmt.Sprintf("| `-%s` | %s |\n", strings.ReplaceAll(row.names, " ", "`, `-"), row.note)
+		if row.use == refused {
+			refusals += line
+		} else {
+			works += line
 		}
 	}
+	text, err := os.ReadFile(page)
+	before, rest, _ := strings.Cut(string(text), "<!-- flags -->\n")
+	_, after, found := strings.Cut(rest, "<!-- end of flags -->\n")
+	if err != nil || !found {
+		t.Fatal("the page has no place for the tables:", err)
+	}
+	golden(t, page, before+"<!-- flags -->\n"+works+"\n"+refusals+"<!-- end of flags -->\n"+after)
 }

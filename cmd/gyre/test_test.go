@@ -32,7 +32,9 @@ func TestSchedulesPageShowsRealOutput(t *testing.T) {
 	if c.ProcessState.ExitCode() != exitViolated {
 		t.Fatalf("%v\n%s%s", err, out, err.(*exec.ExitError).Stderr)
 	}
-	have := "$ gyre test -run TestOnce\n" + regexp.MustCompile(`\(\d+ runs, .*\)`).ReplaceAllString(string(out), "(...)")
+	have := "$ gyre test -run TestOnce\n" + applyMasks(string(out), []mask{
+		{`\(\d+ runs, .*\)`, "(...)"}, {`(FAIL\ttoy\t).*`, "${1}0.412s"},
+	})
 	text, err := os.ReadFile(document)
 	if err != nil {
 		t.Fatal(err)
@@ -63,12 +65,22 @@ func TestTestCommandRejectsBadFlags(t *testing.T) {
 		"test ./there-is-no-such":       "directory not found",
 		"test -run=( -short -v=true":    "--run (: error parsing regexp",
 		"test -tag x":                   `unknown flag "--tag"`,
-		"test -coverprofile=c":          "gyre test has no -coverprofile: use go test for that",
+		"test -test.bench=.":            "gyre test has no -bench: computing takes no virtual time",
+		"test . -vet all":               "gyre test has no -vet: Gyre never runs go vet",
+		"test --seed 1..2":              "did you mean --seeds?",
+		"test -update ./a":              "flags of your tests go after the packages",
+		"test -shuffle=maybe":           "write off, on or a number",
+		"test -coverpkg=./...,all":      "cannot measure its coverage",
+		"test -coverprofile=no/such/c":  "-coverprofile: ",
+		"test -C no-such":               "-C: chdir ",
+		"test -list (":                  "--list (: error parsing regexp",
+		"test -color=red":               `unknown --color "red"`,
+		"test -run":                     "flag needs an argument",
 		"test --accept=":                "--accept: the reason is empty",
 		"test --timing=maybe":           "write fail, warn or off",
 		"test --shard 3/2":              `--shard "3/2": write i/n`,
 		"test --shard 1/3 --seeds 1..2": "cannot be divided among 3 shards",
-		"test -p 4":                     "gyre test has no -p: use -j N",
+		"test -p 0":                     "-p 0: write a number from 1",
 	} {
 		stdout, stderr, code := gyreRun(t, strings.Fields(args)...)
 		if code != exitBadUsage || stdout != "" || !strings.Contains(stderr, want) {

@@ -210,4 +210,5 @@ var runtimeMasks = []mask{
 	{`,"words":.*`, "..."},
 	{`("wall_ms":)\d+`, "${1}WALL"},
 	{` Try --for 1m\.`, ""},
+	{`(?m)^((?:ok  |FAIL)\t\S+\t|--- [A-Z]+: \S+ \()[0-9.]+s`, "${1}WALL"},
 }

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,14 +23,14 @@ import (
 	"gyre/internal/gosim/overlay"
 )
 
-// A Package is a Go package with tests.
+// A Package is a Go package that the user has named.
 type Package struct {
 	Path, Dir  string
 	Args       []string // what names the package on a command line: its directory, its import path or its files
 	ModuleDir  string   // the root directory of its module
 	modulePath string
 	Flags      []string // the build flags
-	workDir    string   // the directory to which printed paths are relative
+	workDir    string   // the directory to which printed paths are relative; empty if they are absolute
 	testFiles  []string
 	testNames  []string        // all its tests, in the order in which go test runs them
 	selected   []string        // those that -run and -skip select
@@ -37,7 +38,13 @@ type Package struct {
 	synctest   map[string]bool // testing/synctest and the packages that import it
 	ginkgo     bool            // its tests import Ginkgo, which refuses some flags of go test
 	binary     string          // the test binary with the overlay; empty if it does not build
+	buildErr   error           // why it does not build
 	native     nativeBinary
+
+	coverage  *Profile    // of all runs; nil without -cover
+	cacheFile string      // its entry in the cache, which need not exist; empty if the cache is not used
+	cached    *cacheEntry // the content of that file, if it is up to date
+	inputs    *inputLog   // what its tests read; nil unless a new entry may be written
 
 	fullBinary   string // the test binary for an exhaustive search, see buildFully; empty if there is none
 	fullBuildErr error  // why there is none, although it is needed
@@ -57,11 +64,11 @@ func Fetch(c *Config) error {
 	return err
 }
 
-// listPackages returns the packages that match the patterns and have tests. It lists their dependencies too, to
-// learn which of them import testing/synctest.
-func listPackages(ctx context.Context, patterns, flags []string) ([]*Package, error) {
-	const fields = "-json=ImportPath,Dir,DepOnly,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module"
-	out, err := goCommand(ctx, slices.Concat([]string{"list", "-test", "-deps", fields}, flags, patterns))
+// listPackages returns the packages that match c.Patterns, in the order of go test. It lists their dependencies too,
+// to learn which of them import testing/synctest.
+func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
+	const fields = "-json=ImportPath,Dir,Match,ForTest,Imports,TestImports,XTestImports,TestGoFiles,XTestGoFiles,Module"
+	out, err := goCommand(ctx, slices.Concat([]string{"list", "-test", "-deps", fields}, c.Build, c.Patterns))
 	if err != nil {
 		return nil, err
 	}
@@ -70,11 +77,12 @@ func listPackages(ctx context.Context, patterns, flags []string) ([]*Package, er
 		return nil, err
 	}
 	var packages []*Package
+	patternIndex := map[*Package]int{}
 	synctest := map[string]bool{"testing/synctest": true} // and packages that use it
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
 		var p struct {
 			ImportPath, Dir, ForTest           string
-			DepOnly                            bool
+			Match                              []string
 			Imports, TestGoFiles, XTestGoFiles []string
 			TestImports, XTestImports          []string
 			Module                             struct {
@@ -83,6 +91,9 @@ func listPackages(ctx context.Context, patterns, flags []string) ([]*Package, er
 			}
 		}
 		if err := d.Decode(&p); errors.Is(err, io.EOF) {
+			slices.SortFunc(packages, func(a, b *Package) int {
+				return cmp.Or(cmp.Compare(patternIndex[a], patternIndex[b]), cmp.Compare(a.Path, b.Path))
+			})
 			return packages, nil
 		} else if err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
@@ -90,21 +101,25 @@ func listPackages(ctx context.Context, patterns, flags []string) ([]*Package, er
 		if slices.Contains(p.Imports, "testing/synctest") && p.ForTest == "" {
 			synctest[p.ImportPath] = true
 		}
-		// Skip mere dependencies, the variants that go list adds for tests (ForTest), and packages without tests.
-		if p.DepOnly || p.ForTest != "" || len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
+		// Skip mere dependencies, and the packages that go list adds for tests.
+		if len(p.Match) == 0 || p.ForTest != "" {
 			continue
 		}
 		pkg := &Package{
 			Path: p.ImportPath, Args: []string{p.ImportPath}, Dir: p.Dir, ModuleDir: p.Module.Dir, modulePath: p.Module.Path,
-			Flags: flags, synctest: synctest, workDir: workDir,
+			Flags: c.Build, synctest: synctest, workDir: workDir,
 		}
+		if c.FullPaths {
+			pkg.workDir = ""
+		}
+		patternIndex[pkg] = slices.Index(c.Patterns, p.Match[0])
 		pkg.native.interrupted = ctx.Done()
 		pkg.ginkgo = slices.ContainsFunc(slices.Concat(p.TestImports, p.XTestImports), func(path string) bool {
 			return strings.HasPrefix(path, "github.com/onsi/ginkgo")
 		})
 		// go list uses this path for a package that was given as a list of files.
 		if p.ImportPath == "command-line-arguments" {
-			pkg.Args = patterns
+			pkg.Args = c.Patterns
 		} else if rel, err := filepath.Rel(workDir, p.Dir); err == nil && p.Module.Main && filepath.IsLocal(rel) {
 			pkg.Args = []string{strings.TrimSuffix("./"+filepath.ToSlash(rel), "/.")}
 		}
@@ -116,9 +131,9 @@ func listPackages(ctx context.Context, patterns, flags []string) ([]*Package, er
 }
 
 // buildTests compiles the test binaries into dir, with as few go commands as possible, and sets Package.binary.
-// overlayFile describes the patched standard library that makes them deterministic. It returns the errors of the
-// packages that do not build, whose binary stays empty.
-func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string) (broken []error) {
+// overlayFile describes the patched standard library that makes them deterministic. A package that does not build
+// gets a buildErr instead.
+func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string) {
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
 	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
@@ -145,11 +160,10 @@ func buildTests(ctx context.Context, packages []*Package, overlayFile, dir strin
 		}
 		for _, p := range set { // one broken package fails the whole command, so build each alone
 			if _, err := goCommand(ctx, slices.Concat(args, []string{"-o", p.binary}, p.Args)); err != nil {
-				p.binary, broken = "", append(broken, err)
+				p.binary, p.buildErr = "", err
 			}
 		}
 	}
-	return broken
 }
 
 // instrumentedModules returns the directories of the packages' modules, relative to the working directory. The compiler
@@ -180,37 +194,6 @@ func (p *Package) executable() string {
 		return name + ".test.exe"
 	}
 	return name + ".test"
-}
-
-// selectTests returns the package's tests that go test would select with the given -run and -skip patterns. A -skip
-// pattern with a slash concerns subtests and is left to the test binary. As a side effect, it sets p.testNames,
-// p.selected and p.skipped.
-func (p *Package) selectTests(run, skip string) (tests []Test, err error) {
-	files, err := parseFiles(p.testFiles)
-	if err != nil {
-		return nil, err
-	}
-	top, subtests, _ := strings.Cut(run, "/")
-	runPattern, err := regexp.Compile(top)
-	if err != nil {
-		return nil, fmt.Errorf("-run %s: %w", run, err)
-	}
-	skipPattern, err := regexp.Compile(skip)
-	if err != nil {
-		return nil, fmt.Errorf("-skip %s: %w", skip, err)
-	}
-	// A test that does not use testing/synctest has its whole process simulated.
-	usesSynctest := bubbleOpeners(files, p.synctest)
-	p.testNames = testNames(files)
-	for _, name := range p.testNames {
-		if skip != "" && !strings.Contains(skip, "/") && skipPattern.MatchString(name) {
-			p.skipped = append(p.skipped, name)
-		} else if runPattern.MatchString(name) {
-			p.selected = append(p.selected, name)
-			tests = append(tests, Test{Package: p, Name: name, Sub: subtests, WholeProcess: !usesSynctest[name]})
-		}
-	}
-	return tests, nil
 }
 
 // goCommand runs the go command and returns its standard output. If it fails, the error holds its standard error.

@@ -43,8 +43,9 @@ var (
 	blockedForever = regexp.MustCompile(
 		`(?m)^(fatal error: all goroutines are asleep|goroutine leak: |(panic|fatal error): deadlock)`)
 
-	// verboseLines matches the progress lines that -test.v adds to the output.
-	verboseLines = regexp.MustCompile(`(?m)^(=== (RUN|PAUSE|CONT|NAME)|--- PASS:) .*\n`)
+	// verboseLines matches the lines that -test.v, -test.shuffle and -cover add to the output.
+	verboseLines = regexp.MustCompile(
+		`(?m)^((=== (RUN|PAUSE|CONT|NAME)|--- PASS:|-test\.shuffle) .*|coverage: .*statements.*)\n`)
 
 	// networkError matches the errors of a test that needs a network other than loopback, which the sandbox lacks.
 	networkError = regexp.MustCompile(`network is unreachable|no such host|server misbehaving|name resolution|` +

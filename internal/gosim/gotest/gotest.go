@@ -43,12 +43,20 @@ type Config struct {
 	All      bool          // search the interleavings of each test exhaustively before running seeds
 	Leaks    bool          // a goroutine leak is a failure even if it occurs under every schedule
 
+	Shuffle   *int64 // the value of -test.shuffle among Args, or nil
+	CheckArgs bool   // Run fails with an UndefinedFlagError if the tests of a package do not accept Args
+	FullPaths bool   // printed paths are absolute
+	KeepLogs  bool   // keep what Test.Log returns
+	CacheDir  string // where the results of packages are cached; empty if they are not
+
 	Timing       finding.TimingPolicy // what becomes of failures that need a delay
 	Accept       string               // if set, the reason with which all findings are accepted at the end
 	ExplainKnown bool                 // trace the findings that are accepted, and pass them to Found
 
-	Show  func(Progress) // receives progress reports; it may be nil
-	Found func(*Failure) // receives one failure for each cause; calls of Show and Found never overlap
+	// Calls of these functions never overlap.
+	Show    func(Progress) // receives progress reports; it may be nil
+	Started func(Test)     // is called before the first run of a test, perhaps more than once; it may be nil
+	Found   func(*Failure) // receives one failure for each cause
 
 	skipFullBuild bool // spares a test of this package the second compilation of the standard library that All needs
 }
@@ -59,9 +67,11 @@ type search struct {
 	Result
 	findingLog
 	idle      chan *worker // the workers that have no job
+	listed    []*Package   // all that match the patterns
 	tests     []*testState
 	groups    []*testState  // see together.go
 	hints     []hint        // guarded by mu
+	began     time.Time     // when Run was called
 	started   time.Time     // when the build had finished
 	runs      atomic.Uint64 // counts the runs of all workers
 	published atomic.Int64  // counts the findings that have been reported
@@ -85,6 +95,7 @@ type testState struct {
 
 	files     []*scheduleFile // its saved schedules
 	filesErr  error           // why some of them cannot be read
+	replays   []replay        // what became of them
 	sightings sync.Map        // the set of its sightings
 	causes    []string        // the IDs of its findings; filled in at the end
 }
@@ -102,8 +113,8 @@ func (t *testState) current() Test {
 // is canceled during the search, it returns the result so far together with the context's error.
 func Run(ctx context.Context, c *Config) (*Result, error) {
 	s := &search{Config: c, idle: make(chan *worker, c.Workers), reporter: progressReporter{show: c.Show}}
-	start := time.Now()
-	defer func() { s.Wall = time.Since(start) }()
+	s.began = time.Now()
+	defer func() { s.Wall = time.Since(s.began) }()
 	dir, err := os.MkdirTemp("", "gyre-test")
 	if err != nil {
 		return nil, err
@@ -124,6 +135,12 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 			reporter: &s.reporter, firstSeed: c.First, seedCount: c.Count,
 		}
 	}
+	if s.CheckArgs {
+		if err := s.checkArgs(); err != nil {
+			return nil, err
+		}
+	}
+	s.loadCache(ctx)
 	s.started, s.cpuAtStart = time.Now(), overlay.CPUTime(os.Getpid())
 	s.loadFindings()
 	if len(s.tests) > 0 {
@@ -132,10 +149,15 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 			s.reportProgress()
 		})
 		s.runStages(ctx)
+		s.restoreCached(ctx)
 		stop()
 	}
 	s.Searched = time.Since(s.started)
+	s.collectCoverage()
 	s.summarize()
+	if ctx.Err() == nil && !s.stopEarly() {
+		s.storeCache()
+	}
 	return &s.Result, ctx.Err()
 }
 
@@ -143,7 +165,7 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 // s.All is set, and random seeds. Tests whose first run did not fit into their share of the time get another try with
 // the time that the others have left.
 func (s *search) runStages(ctx context.Context) {
-	parallel.Run(ctx, s.initialJobs(ctx, s.tests), s.Workers)
+	s.startTests(ctx)
 	if s.All && !s.stopEarly() {
 		parallel.Run(ctx, s.exhaustiveJobs(ctx), s.Workers)
 	}
@@ -154,11 +176,19 @@ func (s *search) runStages(ctx context.Context) {
 	recordReversals := s.reverseRaces(ctx)
 	s.runAllSeeds(ctx)
 	recordReversals()
-	unfinished := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.ready || t.closed.Load() })
-	if len(unfinished) > 0 && !s.stopEarly() {
-		parallel.Run(ctx, s.initialJobs(ctx, unfinished), s.Workers)
+	if !s.stopEarly() && s.startTests(ctx) > 0 {
 		s.runAllSeeds(ctx)
 	}
+}
+
+// startTests runs the default and the saved schedules of the open tests that have not completed them, and returns the
+// number of these tests.
+func (s *search) startTests(ctx context.Context) int {
+	tests := slices.DeleteFunc(slices.Clone(s.tests), func(t *testState) bool { return t.ready || t.closed.Load() })
+	if len(tests) > 0 { // to the queue, a count of 0 means no limit
+		parallel.Run(ctx, s.initialJobs(ctx, tests), s.Workers)
+	}
+	return len(tests)
 }
 
 // runAllSeeds runs seeds until no test wants more.
@@ -178,7 +208,7 @@ func (s *search) runAllSeeds(ctx context.Context) {
 // that does not build is recorded in s.Broken, and its tests are dropped.
 func (s *search) prepare(ctx context.Context, dir string) error {
 	s.reporter.report(Progress{Activity: "looking for tests"})
-	packages, err := listPackages(ctx, s.Patterns, s.Build)
+	packages, err := listPackages(ctx, s.Config)
 	if err != nil {
 		return err
 	}
@@ -188,7 +218,10 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 	}
 	var toBuild []*Package
 	for _, p := range packages {
-		tests, err := p.selectTests(s.Run, s.Skip)
+		if slices.Contains(s.Build, "-cover") {
+			p.coverage = &Profile{}
+		}
+		tests, err := p.selectTests(s.Config)
 		if err != nil {
 			return err
 		}
@@ -201,8 +234,13 @@ func (s *search) prepare(ctx context.Context, dir string) error {
 		}
 	}
 	defer s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")()
-	s.Broken = buildTests(ctx, toBuild, overlayFile, dir, s.Build)
+	s.listed = packages
+	buildTests(ctx, toBuild, overlayFile, dir, s.Build)
+	coverUntested(ctx, packages, dir, s.Build)
 	for _, p := range toBuild {
+		if p.buildErr != nil {
+			s.Broken = append(s.Broken, p.buildErr)
+		}
 		if s.All && !s.skipFullBuild {
 			p.buildFully(ctx, overlayFile)
 		}
@@ -254,7 +292,11 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 		if w.outOfTime() {
 			return &jobResult{test: t.Test, outOfTime: true}
 		}
+		s.announce(t.Test)
 		r := w.runInitial(t.Test, t.files)
+		if !s.KeepLogs && !r.test.MatchedNothing() {
+			r.test.log = ""
+		}
 		r.took = time.Since(start)
 		return r
 	}
@@ -265,6 +307,7 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 		// A test that finished its first runs in time is ready to be run with seeds.
 		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
 		t.firstSteps, t.cpu, t.assigned, t.completed = r.firstSteps, r.cpu, r.seeds, r.seeds
+		t.replays = r.replays
 		s.mu.Unlock()
 		return s.collect(ctx, h, t, r)
 	}

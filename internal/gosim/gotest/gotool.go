@@ -147,6 +147,8 @@ func (w *worker) runBinary(t Test, binary string, timeout time.Duration, env ...
 	c.WaitDelay = time.Second // a child of the test may hold its output open
 	out := &limitedBuffer{}
 	c.Stdout, c.Stderr = out, out
+	w.coverage.attach(c, t.Package, w.number)
+	t.Package.inputs.addUnknown()
 	if err := c.Start(); err != nil {
 		return "", err
 	}

@@ -30,6 +30,15 @@ func (r *progressReporter) report(p Progress) {
 	}
 }
 
+// announce tells Config.Started that a test is about to run.
+func (s *search) announce(t Test) {
+	if s.Started != nil {
+		s.reporter.Lock()
+		defer s.reporter.Unlock()
+		s.Started(t)
+	}
+}
+
 // everySecond calls report once a second, until the returned function is called.
 func everySecond(report func()) (done func()) {
 	stop := make(chan bool)

@@ -7,8 +7,9 @@ import (
 
 // A Result summarizes a search.
 type Result struct {
-	Findings  []Finding // in the order of reports
-	AcceptErr error     // why some findings could not be accepted
+	Packages  []PackageResult // in the order of go test
+	Findings  []Finding       // in the order of reports
+	AcceptErr error           // why some findings could not be accepted
 
 	Failed      int           // the number of tests with a finding that fails the run
 	Tolerated   int           // the number of other tests with a finding, which is known or only a warning
@@ -16,7 +17,7 @@ type Result struct {
 	Skipped     []SkippedTest // the tests that were not run with seeds
 	Separations []Separation  // the packages whose tests could not be searched together
 	Broken      []error       // one error for each package that does not build
-	NotReached  int           // the number of tests for which no time was left
+	NotReached  []Test        // the tests for which no time was left
 	CutByTime   []Test        // the tests whose seeds were limited by the CPU time of Config.Budget, and not by steps
 
 	Seeds     uint64        // the least number of seeds that a passing test has completed
@@ -24,6 +25,26 @@ type Result struct {
 	Runs      uint64        // the number of runs, including those for shrinking
 	Wall      time.Duration // the duration of Run
 	Searched  time.Duration // the part of Wall after the build
+}
+
+// A PackageResult has what a Result says about a package as a whole.
+type PackageResult struct {
+	*Package
+	HasTestFiles bool
+	Selected     []string // the tests that -run and -skip select, in the order of go test
+	BuildErr     error
+	Cached       bool     // the results of its tests are those of an earlier search
+	Coverage     *Profile // nil without -cover, or if no process has written a profile
+}
+
+func (p *Package) result() PackageResult {
+	r := PackageResult{
+		Package: p, HasTestFiles: len(p.testFiles) > 0, Selected: p.selected, BuildErr: p.buildErr, Cached: p.cached != nil,
+	}
+	if p.coverage != nil && !p.coverage.isEmpty() {
+		r.Coverage = p.coverage
+	}
+	return r
 }
 
 // summarize fills in s.Result at the end of the search.
@@ -43,7 +64,7 @@ func (s *search) summarize() {
 		case t.ready:
 			s.Passed = append(s.Passed, t.Test)
 		default:
-			s.NotReached++
+			s.NotReached = append(s.NotReached, t.Test)
 		}
 		if s.wasCutByTime(t) {
 			s.CutByTime = append(s.CutByTime, t.Test)
@@ -51,6 +72,9 @@ func (s *search) summarize() {
 	}
 	s.Seeds, s.MostSeeds = s.seedRange()
 	s.Runs = s.runs.Load()
+	for _, p := range s.listed {
+		s.Packages = append(s.Packages, p.result())
+	}
 }
 
 // Fails reports whether the search has found something that the user has to fix: a finding that fails the run, a test
@@ -65,6 +89,11 @@ func (r *Result) Tests() int { return r.Failed + r.Tolerated + len(r.Passed) }
 
 // Leaking returns the number of tests that passed although they leak goroutines under every schedule.
 func (r *Result) Leaking() int { return r.countPassed(func(t Test) bool { return t.AlwaysLeaks }) }
+
+// Cached returns the number of tests that passed in an earlier search, and were not run again.
+func (r *Result) Cached() int {
+	return r.countPassed(func(t Test) bool { return t.Package.cached != nil })
+}
 
 // InRealTime returns the number of tests that passed in real time.
 func (r *Result) InRealTime() int { return r.countPassed(func(t Test) bool { return t.RealTime }) }

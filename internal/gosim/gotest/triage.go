@@ -70,6 +70,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 		w.probing = false
 		cpu, steps = w.cpu-cpuBefore, w.steps-stepsBefore
 		if !o.Failed || o.onlyLeaked() {
+			t.log = o.verbose
 			t.LockInversions = t.Package.lockInversions(w.board.Trace())
 		}
 		return w.confirmAlone(t, t.defaultSchedule(), o, verbose)

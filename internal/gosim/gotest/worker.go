@@ -34,6 +34,7 @@ type Test struct {
 	LockInversions   []LockInversion // seen under the default schedule
 	Nondeterministic bool            // the same seed gave different runs
 	Exhaustive       *Exhaustive     // the result of the exhaustive search; nil without Config.All
+	log              string          // the output under the default schedule, if that passed; see Log
 
 	Seeds uint64        // the number of seeds that it has completed
 	Took  time.Duration // the time that workers have spent on it
@@ -55,6 +56,7 @@ type Outcome struct {
 	// the first. It is empty if the run did not fail.
 	symptom string
 
+	verbose    string // Output with the lines that -test.v adds
 	notes      []note // Record.Missing, classified
 	refused    string // what the process was refused because it ran offline, or empty
 	stopReason error  // why Gyre stopped the process or could not start it; nil if it exited by itself
@@ -71,7 +73,7 @@ func (o *Outcome) stopped() bool { return o.stopReason != nil }
 func (t Test) newOutcome(output string, err error) Outcome {
 	output, failureStacks := overlay.CutFailureStacks(output)
 	output, refused := overlay.CutRefusal(output)
-	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), refused: refused}
+	o := Outcome{Output: verboseLines.ReplaceAllString(output, ""), verbose: output, refused: refused}
 	if err == nil || t.onlyEarlierFailed(o.Output) {
 		return o
 	}
@@ -104,6 +106,7 @@ type worker struct {
 	deadline time.Time      // when to stop any run; zero for never
 	runs     *atomic.Uint64 // counts the runs of all workers
 	reporter *progressReporter
+	coverage coverageSlot
 	probing  bool // stop a run early if the test appears to need real time
 
 	firstSeed, seedCount uint64 // as Config.First and Config.Count
@@ -216,6 +219,8 @@ func (w *worker) testCommand(t Test, extraArgs ...string) (*exec.Cmd, *limitedBu
 	c.WaitDelay = time.Second // a child of the test may hold its output open
 	out := &limitedBuffer{}
 	c.Stdout, c.Stderr = out, out
+	w.coverage.attach(c, t.Package, w.number)
+	t.Package.inputs.attach(c)
 	return c, out
 }
 

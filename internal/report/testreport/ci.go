@@ -60,7 +60,7 @@ func (c *Command) findingCase(found gotest.Finding) ci.Case {
 	if f := found.Failure; f != nil {
 		f.Finding = found.Finding // it may have been accepted since it was reported
 		result.Seed, result.Runs, result.File = fmt.Sprint(f.Seed), f.Sampled, filepath.ToSlash(f.SavedTo)
-		result.Text, result.More = headerAndMessages(f), explanationLines(f)
+		result.Text, result.More = headerAndMessages(f, false), explanationLines(f)
 		result.Plan = f.UnsavedText
 		if file, line := f.Site(); result.File == "" && len(found.Files) == 0 { // code scanning needs a location
 			result.File, result.First = filepath.ToSlash(file), line

@@ -15,7 +15,7 @@ import (
 // reproduces it. The trace follows with -v, and tracebacks come last.
 func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 	const maxStacks = 8
-	fmt.Fprintln(w, headerAndMessages(f))
+	fmt.Fprintln(w, headerAndMessages(f, c.Color))
 	for _, p := range explain(f, c.Verbose) {
 		p.print(w, 4)
 	}
@@ -40,7 +40,7 @@ func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 // headerAndMessages returns the "--- FAIL" line and what the test printed. A failure that does not fail the run has
 // KNOWN or WARN there. The line has the failure rate or, if none of the sampled seeds failed, the origin
 // of the failing schedule.
-func headerAndMessages(f *gotest.Failure) string {
+func headerAndMessages(f *gotest.Failure, color bool) string {
 	rate := fmt.Sprintf("%d of %s", f.Failing, cli.Plural(int(f.Sampled), "schedule"))
 	if f.Failing == 0 {
 		rate = scheduleOrigin(f)
@@ -52,7 +52,8 @@ func headerAndMessages(f *gotest.Failure) string {
 	case f.Finding.IsWarning():
 		verdict = "WARN"
 	}
-	return strings.TrimSuffix(fmt.Sprintf("--- %s: %s (%s)\n%s", verdict, f.Name, rate, f.Messages()), "\n")
+	header := fmt.Sprintf("--- %s: %s (%s)\n", paint(color, verdict), f.Name, rate)
+	return strings.TrimSuffix(header+f.Messages(), "\n")
 }
 
 // scheduleOrigin says where the failing schedule came from.
@@ -217,7 +218,14 @@ func printTrace(w io.Writer, rows []gotest.Row) {
 // reproduceCommand returns the command line that reproduces a failure, with every flag that affects the run. It names
 // the seed only if no saved or default schedule fails.
 func (c *Command) reproduceCommand(f *gotest.Failure) string {
-	words := append([]string{"gyre", "test"}, f.Package.Flags...)
+	words := []string{"gyre", "test"}
+	if c.Dir != "" {
+		words = append(words, "-C", c.Dir)
+	}
+	words = append(words, f.Package.Flags...)
+	if c.Shuffle != nil {
+		words = append(words, fmt.Sprint("-shuffle=", *c.Shuffle))
+	}
 	if c.Short {
 		words = append(words, "-short")
 	}

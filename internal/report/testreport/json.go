@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,124 +11,191 @@ import (
 	"gyre/internal/gosim/gotest"
 )
 
-// A testEvent is a line of go test -json; see go doc cmd/test2json. Programs that read those ignore Finding.
+// A testEvent is a line of go test -json; see go doc cmd/test2json and go help buildjson. Programs that read those
+// ignore Finding.
 type testEvent struct {
-	Time    time.Time
-	Action  string
-	Package string           `json:",omitempty"`
-	Test    string           `json:",omitempty"`
-	Elapsed float64          `json:",omitempty"` // in seconds
-	Output  string           `json:",omitempty"`
-	Finding *finding.Finding `json:",omitempty"`
+	Time        time.Time `json:",omitzero"`
+	Action      gotest.Action
+	Package     string           `json:",omitempty"`
+	Test        string           `json:",omitempty"`
+	Elapsed     *float64         `json:",omitempty"` // in seconds
+	Output      string           `json:",omitempty"`
+	FailedBuild string           `json:",omitempty"`
+	ImportPath  string           `json:",omitempty"` // in the place of Package, for the events of a build
+	Finding     *finding.Finding `json:",omitempty"`
 }
 
-// A testVerdict is the result of one test, in the terms of go test.
-type testVerdict struct {
-	gotest.Test
-	action string // pass, fail or skip
-	output string
+// The actions that concern only packages.
+const (
+	actionStart       gotest.Action = "start"
+	actionBuildOutput gotest.Action = "build-output"
+	actionBuildFail   gotest.Action = "build-fail"
+)
+
+// An EventStream writes the events of go test -json while a search goes on. A test begins with its first run, and fails
+// as soon as a finding is explained. It can pass only when the search has ended, because until then the failure of
+// any other test may lead to one of its own.
+type EventStream struct {
+	command *Command
+	encoder *json.Encoder
+	err     error // the first error of a write
+
+	started map[*gotest.Package]bool
+	running map[testID]time.Time // since when
+	failed  map[testID]bool
 }
 
-// JSON writes the result of a search as go test -json does. Each finding is an output event of a package, with the
-// field Finding. The text of Rest is the last output of the last package.
-func (c *Command) JSON(w io.Writer, r *gotest.Result) error {
-	verdicts := c.verdicts(r)
-	var packages []*gotest.Package
-	for _, v := range verdicts {
-		if !slices.Contains(packages, v.Package) {
-			packages = append(packages, v.Package)
-		}
+// NewEventStream returns a stream that writes to w. The command must not ask for colours.
+func (c *Command) NewEventStream(w io.Writer) *EventStream {
+	return &EventStream{
+		command: c, encoder: json.NewEncoder(w),
+		started: map[*gotest.Package]bool{}, running: map[testID]time.Time{}, failed: map[testID]bool{},
 	}
-	var events []testEvent
-	addOutput := func(e testEvent, text string) {
-		for line := range strings.Lines(text) {
-			e.Action, e.Output = "output", line
-			events = append(events, e)
-		}
+}
+
+func (s *EventStream) write(e testEvent) {
+	if s.err == nil {
+		s.err = s.encoder.Encode(e)
 	}
-	var rest strings.Builder
-	c.Rest(&rest, r)
+}
+
+// emit writes an event of a package, after its start event if that is still missing.
+func (s *EventStream) emit(p *gotest.Package, e testEvent) {
+	s.start(p)
+	e.Time, e.Package = time.Now(), p.Path
+	s.write(e)
+}
+
+func (s *EventStream) start(p *gotest.Package) {
+	if s.started[p] {
+		return
+	}
+	s.started[p] = true
+	s.write(testEvent{Time: time.Now(), Action: actionStart, Package: p.Path})
+	if seed := s.command.Shuffle; seed != nil {
+		s.output(p, "", fmt.Sprintln("-test.shuffle", *seed))
+	}
+}
+
+// output writes an event for each line of text. test is empty for the output of the package itself.
+func (s *EventStream) output(p *gotest.Package, test, text string) {
+	for line := range strings.Lines(text) {
+		s.emit(p, testEvent{Action: gotest.ActionOutput, Test: test, Output: line})
+	}
+}
+
+// logLine writes the events for a line of go test -v, in the order that cmd/test2json has.
+func (s *EventStream) logLine(p *gotest.Package, line gotest.LogLine, took time.Duration) {
+	switch {
+	case line.Action == gotest.ActionOutput:
+		s.output(p, line.Test, line.Text)
+	case line.Action.IsVerdict():
+		s.output(p, line.Test, strings.TrimLeft(line.Text, " "))
+		s.emit(p, testEvent{Action: line.Action, Test: line.Test, Elapsed: seconds(took)})
+	default:
+		s.emit(p, testEvent{Action: line.Action, Test: line.Test})
+		s.output(p, line.Test, line.Text)
+	}
+}
+
+func seconds(d time.Duration) *float64 { return new(float64(d.Milliseconds()) / 1000) }
+
+// Started reports that a test runs, unless that is known already.
+func (s *EventStream) Started(t gotest.Test) {
+	if _, running := s.running[idOf(t)]; !running && !s.failed[idOf(t)] {
+		s.run(t.Package, t.Name)
+	}
+}
+
+func (s *EventStream) run(p *gotest.Package, test string) {
+	s.running[testID{p, test}] = time.Now()
+	s.logLine(p, gotest.LogLine{Test: test, Action: gotest.ActionRun, Text: runLine(test)}, 0)
+}
+
+// Found explains a failure in the output of its test. A test that has failed before runs and fails again, as it would
+// with go test -count.
+func (s *EventStream) Found(f *gotest.Failure) {
+	var text strings.Builder
+	s.command.Failure(&text, f)
+	id := idOf(f.Test)
+	if !f.Finding.Fails || s.command.Accepts { // the test may still pass
+		owner := f.Name
+		if s.failed[id] {
+			owner = ""
+		}
+		s.output(f.Package, owner, text.String())
+		return
+	}
+	if _, running := s.running[id]; !running {
+		s.run(f.Package, f.Name)
+	}
+	for _, subtest := range f.FailedSubtests() {
+		s.run(f.Package, subtest.Test)
+		s.logLine(f.Package, subtest, 0)
+	}
+	s.output(f.Package, f.Name, text.String())
+	s.emit(f.Package, testEvent{Action: gotest.ActionFail, Test: f.Name, Elapsed: seconds(time.Since(s.running[id]))})
+	delete(s.running, id)
+	s.failed[id] = true
+}
+
+// Finish ends all tests and packages, and returns the first error of the stream. Each finding is an output event of a
+// package, with the field Finding. Gyre's notes and summary are output of the last package.
+func (s *EventStream) Finish(r *gotest.Result) error {
+	packages := s.command.verdicts(r)
 	for i, p := range packages {
-		events = append(events, testEvent{Action: "start", Package: p.Path})
-		end := testEvent{Action: "pass", Package: p.Path}
-		for _, v := range verdicts {
-			if v.Package != p {
-				continue
+		end := testEvent{Action: p.action(), Elapsed: seconds(p.elapsed())}
+		if p.BuildErr != nil {
+			for line := range strings.Lines(p.BuildErr.Error() + "\n") {
+				s.write(testEvent{ImportPath: p.Path, Action: actionBuildOutput, Output: line})
 			}
-			events = append(events, testEvent{Action: "run", Package: p.Path, Test: v.Name})
-			addOutput(testEvent{Package: p.Path, Test: v.Name}, v.output)
-			events = append(events, testEvent{Action: v.action, Package: p.Path, Test: v.Name, Elapsed: v.Took.Seconds()})
-			end.Elapsed += v.Took.Seconds()
-			if v.action == "fail" {
-				end.Action = "fail"
-			}
+			s.write(testEvent{ImportPath: p.Path, Action: actionBuildFail})
+			end.FailedBuild = p.Path
 		}
-		events = append(events, c.findingEvents(r, p)...)
+		for _, t := range p.tests {
+			s.finishTest(t)
+		}
+		s.writeFindings(r, p.Package)
+		s.output(p.Package, "", s.command.packageLine(&p))
 		if i == len(packages)-1 {
-			addOutput(testEvent{Package: p.Path}, rest.String())
+			var text strings.Builder
+			s.command.printNotes(&text, r)
+			printSummary(&text, r)
+			s.output(p.Package, "", text.String())
 		}
-		events = append(events, end)
+		s.emit(p.Package, end)
 	}
-	if len(packages) == 0 {
-		addOutput(testEvent{}, rest.String())
-	}
-	encoder, now := json.NewEncoder(w), time.Now()
-	for _, e := range events {
-		e.Time = now
-		if err := encoder.Encode(e); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.err
 }
 
-// findingEvents returns an event for each finding whose first test is in p.
-func (c *Command) findingEvents(r *gotest.Result, p *gotest.Package) (events []testEvent) {
+func (s *EventStream) finishTest(t *testVerdict) {
+	if s.failed[idOf(t.Test)] {
+		return
+	}
+	s.Started(t.Test)
+	for _, line := range t.body() {
+		s.logLine(t.Package, line, 0)
+	}
+	s.logLine(t.Package, gotest.LogLine{Test: t.Name, Action: t.action, Text: t.line(false)}, t.Took)
+}
+
+// writeFindings writes an event for each finding whose first test is in p.
+func (s *EventStream) writeFindings(r *gotest.Result, p *gotest.Package) {
 	for _, f := range r.Findings {
 		if f.Tests[0].Package == p {
-			described := c.withCommand(f)
-			events = append(events, testEvent{
-				Action: "output", Package: p.Path, Output: fmt.Sprintf("%s: %s\n", f.State, f.Title()), Finding: &described,
+			s.emit(p, testEvent{
+				Action: gotest.ActionOutput, Output: fmt.Sprintf("%s: %s\n", f.State, f.Title()),
+				Finding: new(s.command.withCommand(f)),
 			})
 		}
 	}
-	return events
 }
 
-// verdicts returns the result of each test. A finding is explained in the output of one of its tests.
-func (c *Command) verdicts(r *gotest.Result) (all []testVerdict) {
-	for _, f := range r.Findings {
-		if f.Failure == nil {
-			continue
-		}
-		for _, t := range f.Tests {
-			i := slices.IndexFunc(all, func(v testVerdict) bool { return isSameTest(v.Test, t) })
-			if i < 0 {
-				i, all = len(all), append(all, testVerdict{Test: t, action: "pass"})
-			}
-			if f.Fails {
-				all[i].action = "fail"
-			}
-			var text strings.Builder
-			if isSameTest(t, f.Failure.Test) && f.State != finding.Known {
-				c.Failure(&text, f.Failure)
-			} else {
-				fmt.Fprintf(&text, "    %s: %s\n", f.State, f.Title())
-			}
-			all[i].output += text.String()
-		}
+// List writes the events of go test -json -list, and returns the first error of the stream.
+func (s *EventStream) List(packages []gotest.PackageResult) error {
+	for _, p := range packages {
+		s.output(p.Package, "", listing(p))
+		s.emit(p.Package, testEvent{Action: (&packageVerdict{PackageResult: p}).action(), Elapsed: seconds(0)})
 	}
-	for _, t := range r.Skipped {
-		v := testVerdict{t.Test, "skip", strings.TrimSuffix(skipReasons[t.Reason]+": "+t.Detail, ": ") + "\n"}
-		if t.Fails() {
-			v.action = "fail"
-		}
-		all = append(all, v)
-	}
-	for _, t := range r.Passed {
-		all = append(all, testVerdict{Test: t, action: "pass"})
-	}
-	return all
+	return s.err
 }
-
-func isSameTest(a, b gotest.Test) bool { return a.Package == b.Package && a.Name == b.Name }

@@ -21,20 +21,34 @@ type Command struct {
 	Network               bool
 	Skip                  string
 	Args                  []string // the arguments for the test binaries
+
+	Dir           string // the value of -C
+	Shuffle       *int64 // the seed of -shuffle, or nil
+	CoverPackages string // the value of -coverpkg
+	Accepts       bool   // the findings are accepted at the end, so a test that fails now will pass
+	Color         bool
 }
 
-// Rest prints everything that follows the failures in the output of gyre test: the verdicts of the exhaustive search
-// (--all), notes and warnings about tests that did not fail, the summary, and the list of findings.
+// Rest prints everything that follows the failures in the output of gyre test: notes about tests that did not fail,
+// the line of each package, the summary, and the list of findings.
 func (c *Command) Rest(w io.Writer, r *gotest.Result) {
-	printExhaustive(w, r)
-	if c.Verbose {
-		printPassed(w, r)
-	}
+	c.printNotes(w, r)
+	c.printPackages(w, r)
+	printSummary(w, r)
+}
+
+// printNotes prints the verdicts of the exhaustive search (--all), and warnings about tests that did not fail.
+func (c *Command) printNotes(w io.Writer, r *gotest.Result) {
+	c.printExhaustive(w, r)
 	printFallbacks(w, r)
 	printSkipped(w, r)
 	printLeaks(w, r)
 	printLockInversions(w, r)
 	printStale(w, r)
+}
+
+// printSummary prints the totals, what the search may have missed, and the list of findings.
+func printSummary(w io.Writer, r *gotest.Result) {
 	if s := summary(r); s != "" {
 		printLines(w, "%s", s)
 	}
@@ -78,7 +92,7 @@ func summary(r *gotest.Result) string {
 	if n := len(r.Broken); n > 0 {
 		broken = cli.Plural(n, "package") + " failed to build"
 	}
-	if r.Tests()+len(r.Skipped)+r.NotReached == 0 {
+	if r.Tests()+len(r.Skipped)+len(r.NotReached) == 0 {
 		return broken
 	}
 	s := cli.Plural(r.Tests(), "test") + " run"
@@ -99,8 +113,8 @@ func summary(r *gotest.Result) string {
 	}{
 		{r.Tolerated, "with known findings or warnings"},
 		{native, "failing under plain go test"}, {skipped, "skipped"}, {len(r.Skipped) - skipped - native, "skipped by Gyre"},
-		{r.InRealTime(), "in real time"}, {r.NotReached, "not reached in time"}, {r.Leaking(), "leaked goroutines"},
-		{r.Nondeterministic(), "ran differently with the same seed"},
+		{r.InRealTime(), "in real time"}, {len(r.NotReached), "not reached in time"}, {r.Leaking(), "leaked goroutines"},
+		{r.Nondeterministic(), "ran differently with the same seed"}, {r.Cached(), "cached"},
 	} {
 		if count.n > 0 {
 			s += fmt.Sprintf(", %d %s", count.n, count.text)
@@ -148,7 +162,7 @@ func missedBugs(r *gotest.Result) string {
 
 // printExhaustive prints the verdict of the exhaustive search (--all) for each test that passed, and then what such a
 // verdict does not cover.
-func printExhaustive(w io.Writer, r *gotest.Result) {
+func (c *Command) printExhaustive(w io.Writer, r *gotest.Result) {
 	const indent = len("INCOMPLETE ")
 	searched := false
 	for _, t := range r.Passed {
@@ -160,25 +174,12 @@ func printExhaustive(w io.Writer, r *gotest.Result) {
 			verdict = "ok"
 		}
 		text := t.Name + ": " + t.Exhaustive.String()
-		fmt.Fprintf(w, "%-*s%s", indent, verdict, cli.Hang(text, cli.Width(cli.PageWidth), indent))
+		padding := strings.Repeat(" ", indent-len(verdict))
+		fmt.Fprint(w, paint(c.Color, verdict), padding, cli.Hang(text, cli.Width(cli.PageWidth), indent))
 		searched = true
 	}
 	if searched {
 		printLines(w, "Exhaustive over interleavings only: random values and delays were sampled.")
-	}
-}
-
-// printPassed lists the tests that passed, for -v.
-func printPassed(w io.Writer, r *gotest.Result) {
-	for _, t := range r.Passed {
-		caveats := ""
-		if t.AlwaysLeaks {
-			caveats = ", but it leaks goroutines"
-		}
-		if t.Nondeterministic {
-			caveats += ", but it ran differently with the same seed"
-		}
-		fmt.Fprintf(w, "--- PASS: %s (%s)%s\n", t.Name, t.Package.Path, caveats)
 	}
 }
 
@@ -202,12 +203,9 @@ func printFallbacks(w io.Writer, r *gotest.Result) {
 	}
 }
 
-// printSkipped prints the build errors, and one line for each test that Gyre did not run with seeds, with the reason. A
-// test that skips itself gets no line.
+// printSkipped prints one line for each test that Gyre did not run with seeds, with the reason. A test that skips
+// itself gets no line.
 func printSkipped(w io.Writer, r *gotest.Result) {
-	for _, err := range r.Broken {
-		fmt.Fprintln(w, err)
-	}
 	for _, t := range r.Skipped {
 		name := fmt.Sprintf("%s (%s)", t.Name, t.Package.Path)
 		switch t.Reason {

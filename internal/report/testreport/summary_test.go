@@ -71,7 +71,7 @@ func TestMissedBugsAfterLongSearch(t *testing.T) {
 // Only a finished search without an obstacle is "ok", and the verdicts come with what they do not cover.
 func TestExhaustiveVerdicts(t *testing.T) {
 	var b strings.Builder
-	printExhaustive(&b, &gotest.Result{Passed: []gotest.Test{
+	new(Command).printExhaustive(&b, &gotest.Result{Passed: []gotest.Test{
 		{Name: "TestA", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true, Distinct: 40}}},
 		{Name: "TestB", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Bound: 1, NextPercent: 60, Runs: 900}}},
 		{Name: "TestC", Exhaustive: &gotest.Exhaustive{Result: dpor.Result{Complete: true}, Obstacle: errors.New("why")}},

@@ -79,23 +79,33 @@ func TestTraceStartsNearTheFirstDifferenceAndIsCut(t *testing.T) {
 
 func TestRestNamesCaveatsOfPassingTests(t *testing.T) {
 	p := &gotest.Package{Path: "p"}
+	broken := errors.New("q does not build")
 	r := &gotest.Result{
+		Packages: []gotest.PackageResult{
+			{Package: p, HasTestFiles: true, Selected: []string{"TestA", "TestC"}},
+			{Package: &gotest.Package{Path: "q"}, HasTestFiles: true, BuildErr: broken},
+		},
 		Passed: []gotest.Test{
 			{Package: p, Name: "TestA", AlwaysLeaks: true, Nondeterministic: true},
 			{Package: p, Name: "TestB", After: "TestA"},
 			{Package: p, Name: "TestC", RealTime: true, RealTimeReason: "why", Seeds: 1},
 		},
-		Broken: []error{errors.New("q does not build")}, NotReached: 2,
+		Broken: []error{broken}, NotReached: []gotest.Test{{Package: p, Name: "TestD"}, {Package: p, Name: "TestE"}},
 	}
 	var b strings.Builder
 	(&Command{Verbose: true}).Rest(&b, r)
-	const want = `--- PASS: TestA (p), but it leaks goroutines, but it ran differently with the same seed
---- PASS: TestB (p)
---- PASS: TestC (p)
-TestB (p) fails when run alone, also under go test -run, so the tests before
+	const want = `TestB (p) fails when run alone, also under go test -run, so the tests before
   it were run first.
 TestC (p) passed with 1 seed in real time. It fails in virtual time: why
+=== RUN   TestA
+    gyre: passed with 0 seeds, but it leaks goroutines, but it ran differently with the same seed
+--- PASS: TestA (0.00s)
+=== RUN   TestC
+    gyre: passed with 1 seed in real time
+--- PASS: TestC (0.00s)
+ok  	p	0.000s [2 tests not reached]
 q does not build
+FAIL	q [build failed]
 3 tests run, some only with the default schedule: 0 failed, 1 in real time, 2 not reached in time, ` +
 		"1 leaked goroutines, 1 ran differently with the same seed, 1 package failed to build (0 runs, 0s)\n"
 	if b.String() != want {

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"gyre/internal/cli"
+)
+
+// A goEnvironment is the working directory and the value of GOFLAGS with which gyre test runs the go command.
+type goEnvironment struct {
+	dir      string   // absolute; empty for the present one
+	goFlags  []string // the words of GOFLAGS that are left for the go command
+	changed  bool     // they differ from the user's
+	warnings []string // about the words that are ignored
+}
+
+// goFlagsWord matches a word of GOFLAGS, which has spaces only if it is quoted as a whole.
+var goFlagsWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
+
+// readEnvironment interprets -C, -p and GOFLAGS. It sets the flags of cmd for which GOFLAGS has a default.
+func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) {
+	env := &goEnvironment{}
+	if f.dir != "" {
+		var err error
+		if env.dir, err = filepath.Abs(f.dir); err != nil {
+			return nil, cli.Usage("-C %s: %w", f.dir, err)
+		}
+	}
+	// The go command also knows what go env -w has stored. If it cannot run, the next step says why.
+	out, _ := exec.Command("go", "env", "GOFLAGS").Output()
+	env.applyGoFlags(cmd, string(out))
+	if cmd.Flags().Changed("p") {
+		env.goFlags, env.changed = append(env.goFlags, fmt.Sprint("-p=", f.programs)), true
+	}
+	return env, nil
+}
+
+// applyGoFlags goes through the words of GOFLAGS. Gyre takes those that it implements, since flags such as -json would
+// confuse the go commands that it runs, and ignores those that it refuses. The others are left to the go command.
+func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
+	onCommandLine := map[string]bool{}
+	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
+	for _, word := range goFlagsWord.FindAllString(text, -1) {
+		arg := word
+		if len(word) > 1 && strings.ContainsAny(word[:1], `"'`) {
+			arg = word[1 : len(word)-1]
+		}
+		if !isFlag(arg) { // the go command will complain
+			env.goFlags = append(env.goFlags, word)
+			continue
+		}
+		name, value, hasValue := splitFlag(arg)
+		row, known := lookupGoFlag(name, value)
+		flag := lookupFlag(cmd, name)
+		switch {
+		case known && row.use == refused:
+			env.warnings = append(env.warnings, fmt.Sprintf("-%s in GOFLAGS is ignored: %s", name, row.note))
+		case !known || row.use != implemented || flag == nil || name == "C":
+			env.goFlags = append(env.goFlags, word)
+			continue
+		case !onCommandLine[flag.Name]:
+			if !hasValue {
+				value = flag.NoOptDefVal
+			}
+			if cmd.Flags().Set(flag.Name, value) != nil {
+				env.warnings = append(env.warnings, fmt.Sprintf("%s in GOFLAGS is ignored: its value is not valid", arg))
+			}
+		}
+		env.changed = true
+	}
+}
+
+// during calls work in the environment, and then restores that of the process. The sandbox starts the command anew,
+// which must find the directory and the variables with which the user has started it.
+func (env *goEnvironment) during(work func() error) error {
+	if env.dir != "" {
+		before, err := os.Getwd()
+		if err := errors.Join(err, os.Chdir(env.dir)); err != nil {
+			return cli.Usage("-C: %w", err)
+		}
+		defer func() { _ = os.Chdir(before) }() // if it is gone, later errors say so
+		defer setenv("PWD", env.dir)()
+	}
+	if env.changed {
+		// An empty value would bring back that of go env -w.
+		defer setenv("GOFLAGS", strings.Join(env.goFlags, " ")+" ")()
+	}
+	return work()
+}
+
+// setenv sets an environment variable, and returns the function that restores it. Only an invalid name could fail.
+func setenv(name, value string) (restore func()) {
+	before, wasSet := os.LookupEnv(name)
+	_ = os.Setenv(name, value)
+	if !wasSet {
+		return func() { _ = os.Unsetenv(name) }
+	}
+	return func() { _ = os.Setenv(name, before) }
+}

@@ -1,0 +1,169 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/report/reportfile"
+	"gyre/internal/report/testreport"
+	"gyre/internal/safefile"
+)
+
+// runTests carries out gyre test. It downloads dependencies before it enters the sandbox, which has no network.
+func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
+	start := time.Now()
+	env, err := f.readEnvironment(cmd)
+	if err != nil {
+		return err
+	}
+	c, err := f.config(cmd, args)
+	if err != nil {
+		return err
+	}
+	reporter, err := f.reporter(c)
+	if err != nil {
+		return err
+	}
+	if f.list != "" {
+		return env.during(func() error { return f.listTests(cmd.OutOrStdout(), c, reporter) })
+	}
+	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
+	err = env.during(func() error { return f.prepare(c) })
+	progress.Clear()
+	if err != nil {
+		return err
+	}
+	cleanup, err := isolateTests(cmd.ErrOrStderr(), f.network)
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	defer cleanup()
+	for _, warning := range env.warnings {
+		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: warning: %s\n", warning)
+	}
+	return env.during(func() error {
+		r, end := f.search(cmd, c, reporter, progress)
+		if r == nil {
+			return end
+		}
+		report := reportfile.New("gyre test", start)
+		reporter.Fill(report, r)
+		return f.ci.Finish(report, end)
+	})
+}
+
+// prepare checks that the output files can be written, and downloads the modules that the tests need.
+func (f *testFlags) prepare(c *gotest.Config) error {
+	if err := f.ci.Check(); err != nil {
+		return err
+	}
+	if err := reportfile.Writable([][2]string{{"-coverprofile", f.coverFile()}}); err != nil {
+		return err
+	}
+	if err := gotest.Fetch(c); err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	return nil
+}
+
+// search builds and runs the tests, prints each failure as soon as it is found and the rest at the end, and writes the
+// coverage profile. It returns the result, which is nil if the tests could not start, and how the command ends.
+func (f *testFlags) search(
+	cmd *cobra.Command, c *gotest.Config, reporter *testreport.Command, progress *cli.Live,
+) (r *gotest.Result, end error) {
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
+	defer stop()
+	out := clearingWriter{cmd.OutOrStdout(), progress}
+	c.Found = func(failure *gotest.Failure) { reporter.Failure(out, failure) }
+	events := reporter.NewEventStream(out)
+	if f.json {
+		c.Started, c.Found = events.Started, events.Found
+	} else if c.Shuffle != nil {
+		fmt.Fprintln(out, "-test.shuffle", *c.Shuffle)
+	}
+	r, err := gotest.Run(ctx, c)
+	progress.Clear()
+	undefined, isUndefinedFlag := errors.AsType[*gotest.UndefinedFlagError](err)
+	switch {
+	case r == nil && ctx.Err() != nil:
+		return nil, cli.Exit(cli.Interrupted, nil)
+	case isUndefinedFlag:
+		return nil, cli.Usage("%w%s", err, suggestTestFlag(cmd, undefined.Flag, "see gyre test --help"))
+	case r == nil:
+		return nil, cli.Exit(cli.BadUsage, err)
+	case f.json:
+		err = errors.Join(err, events.Finish(r))
+	default:
+		reporter.Rest(cmd.OutOrStdout(), r)
+	}
+	if f.coverProfile != "" {
+		err = errors.Join(err, safefile.Replace(f.coverFile(), r.Coverage().String()))
+	}
+	if ctx.Err() != nil {
+		return r, cli.Exit(cli.Interrupted, nil)
+	}
+	return r, f.outcome(r, err)
+}
+
+// A clearingWriter erases the progress line before each write, because both may go to one terminal.
+type clearingWriter struct {
+	out      io.Writer
+	progress *cli.Live
+}
+
+func (w clearingWriter) Write(p []byte) (int, error) {
+	w.progress.Clear()
+	return w.out.Write(p)
+}
+
+// outcome returns how a search ends that had the result r and the error err. Running no test at all is an error.
+func (f *testFlags) outcome(r *gotest.Result, err error) error {
+	ranSomething := r.Failed+r.Tolerated > 0 ||
+		slices.ContainsFunc(r.Passed, func(t gotest.Test) bool { return !t.MatchedNothing() })
+	switch {
+	case err != nil:
+		return cli.Exit(cli.BadUsage, err)
+	case r.AcceptErr != nil:
+		return cli.Exit(cli.BadUsage, fmt.Errorf("--accept: %w", r.AcceptErr))
+	case len(r.Broken) > 0:
+		return cli.Exit(cli.BadUsage, nil)
+	case r.Fails():
+		return cli.Exit(cli.Violated, nil)
+	case ranSomething: // The remaining cases explain why no test ran.
+		return nil
+	case len(r.Skipped) > 0:
+		return cli.Exit(cli.BadUsage, errors.New("no test was run"))
+	case f.run != "":
+		return cli.Exit(cli.BadUsage, fmt.Errorf("no test in these packages matches -run %s", cli.Quote(f.run)))
+	case f.skip != "":
+		return cli.Exit(cli.BadUsage, fmt.Errorf("-skip %s leaves no test", cli.Quote(f.skip)))
+	}
+	return cli.Exit(cli.BadUsage, errors.New("these packages have no tests"))
+}
+
+// listTests carries out gyre test -list.
+func (f *testFlags) listTests(out io.Writer, c *gotest.Config, reporter *testreport.Command) error {
+	pattern, err := regexp.Compile(f.list)
+	if err != nil {
+		return cli.Usage("--list %s: %w", f.list, err)
+	}
+	packages, err := gotest.List(context.Background(), c, pattern)
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	if f.json {
+		return reporter.NewEventStream(out).List(packages)
+	}
+	reporter.List(out, packages)
+	return nil
+}

@@ -1,0 +1,272 @@
+package gotest
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/parallel"
+	"gyre/internal/safefile"
+)
+
+// A search is deterministic, so it need not be repeated for a package whose binary, configuration, saved schedules and
+// inputs are unchanged. An entry of the cache is named by a hash of the first three, and lists the inputs (inputs.go).
+//
+// A cached result must not hide a failure. So a package is cached only if nothing failed in it, not even in a known
+// way, and if a second search could not get further: see isCacheable.
+
+// cacheLife is how long an entry is kept. The date is part of its name, so it is of no use after a day.
+const cacheLife = 48 * time.Hour
+
+// A cacheEntry is the result of the search in one package.
+type cacheEntry struct {
+	Inputs       []overlay.Input
+	InputsDigest string
+	Tests        map[string]cachedTest // by name
+	Coverage     string
+}
+
+// A cachedTest is a test that has passed or was skipped. It repeats the fields of Test that JSON would leave out.
+type cachedTest struct {
+	Test
+	RawLog      string
+	LeakReasons []waitReason // of Test.Leaked
+	Quick       bool
+	Skipped     bool
+	SkipReason  SkipReason
+	SkipDetail  string
+	Replays     []passedReplay
+}
+
+// A passedReplay is the result of a saved schedule that has not reproduced its failure.
+type passedReplay struct {
+	File    string
+	Verdict replayVerdict
+	Detail  string
+}
+
+// usesCache reports whether the results of the search may be cached. With a time limit, as the exhaustive search has
+// too, they depend on the speed of the machine.
+func (c *Config) usesCache() bool { return c.CacheDir != "" && c.For == 0 && !c.All }
+
+// loadCache looks up each package. It closes the tests of those that it finds, so that the stages pass over them, and
+// makes the others log their inputs. Without a usable cache, all tests just run.
+func (s *search) loadCache(ctx context.Context) {
+	if !s.usesCache() {
+		return
+	}
+	common, err := s.describeSearch(ctx)
+	if err != nil {
+		return
+	}
+	for _, p := range s.packages() {
+		key, err := p.cacheKey(common)
+		if err != nil {
+			continue
+		}
+		p.cacheFile = filepath.Join(s.CacheDir, key)
+		p.cached = readCacheEntry(p.cacheFile)
+		if p.cached == nil {
+			p.inputs = newInputLog(p)
+		}
+	}
+	for _, t := range s.tests {
+		t.closed.Store(t.Package.cached != nil)
+	}
+}
+
+// describeSearch returns a text that changes with everything that decides results and is the same for all packages.
+func (s *search) describeSearch(ctx context.Context) (string, error) {
+	gyre, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	h := sha256.New()
+	goCache, goErr := goCommand(ctx, []string{"env", "GOCACHE"})
+	if err := errors.Join(goErr, copyFile(h, gyre)); err != nil {
+		return "", err
+	}
+	// The file has the time of the last go clean -testcache, if there was one.
+	cleaned, _ := os.ReadFile(filepath.Join(strings.TrimSpace(string(goCache)), "testexpire.txt"))
+	// Tests start at a time that depends on today's date.
+	fmt.Fprintln(h, cleaned, overlay.Modes(0).WithDay(today()), sandbox.Inside(), sandbox.Offline())
+
+	// All fields count, including those that are added later, except for these and the callbacks.
+	config := *s.Config
+	config.Patterns, config.Workers = nil, 0
+	for field, value := range reflect.ValueOf(config).Fields() {
+		if field.IsExported() && value.Kind() != reflect.Func {
+			if err := json.NewEncoder(h).Encode(value.Interface()); err != nil {
+				return "", err
+			}
+		}
+	}
+	return fmt.Sprintf("%x", h.Sum(nil)), nil
+}
+
+// cacheKey returns the name of the package's entry. search is the result of describeSearch.
+func (p *Package) cacheKey(search string) (string, error) {
+	h := sha256.New()
+	fmt.Fprintf(h, "%s %q %q %q\n", search, p.Path, p.Dir, p.workDir)
+	if err := errors.Join(copyFile(h, p.binary), p.describeSchedules(h)); err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%x", h.Sum(nil)), nil
+}
+
+// describeSchedules writes the names and the contents of the package's saved schedules.
+func (p *Package) describeSchedules(w io.Writer) error {
+	return fs.WalkDir(os.DirFS(p.scheduleRoot()), ".", func(name string, d fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if err != nil || d.IsDir() {
+			return err
+		}
+		fmt.Fprintf(w, "\x00%q\n", name)
+		return copyFile(w, filepath.Join(p.scheduleRoot(), name))
+	})
+}
+
+// readCacheEntry returns the entry in a file, or nil if there is none, it is damaged, or one of its inputs has changed.
+func readCacheEntry(file string) *cacheEntry {
+	var entry cacheEntry
+	text, err := os.ReadFile(file)
+	if err != nil || json.Unmarshal(text, &entry) != nil || readInputState(entry.Inputs).digest != entry.InputsDigest {
+		return nil
+	}
+	return &entry
+}
+
+// restoreCached gives the tests of the cached packages their results. It is called after the stages, because the
+// failures of other packages may have left hints, which these tests must try like all others.
+func (s *search) restoreCached(ctx context.Context) {
+	for _, t := range s.tests {
+		if t.Package.cached != nil {
+			s.restoreTest(t, t.Package.cached.Tests[t.Name])
+		}
+	}
+	for _, p := range s.packages() {
+		if p.cached != nil && p.coverage != nil {
+			p.coverage.merge(p.cached.Coverage)
+		}
+	}
+	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
+		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	}
+}
+
+func (s *search) restoreTest(t *testState, saved cachedTest) {
+	saved.Package, saved.log, saved.failOnLeak = t.Package, saved.RawLog, t.failOnLeak
+	for i, reason := range saved.LeakReasons {
+		saved.Leaked[i].reason = reason
+	}
+	s.mu.Lock()
+	t.Test, t.quick, t.ready = saved.Test, saved.Quick, true
+	t.completed, t.assigned = saved.Seeds, s.Count // it wants no more seeds
+	s.mu.Unlock()
+	t.closed.Store(saved.Skipped)
+	if saved.Skipped {
+		s.Skipped = append(s.Skipped, SkippedTest{Test: t.Test, Reason: saved.SkipReason, Detail: saved.SkipDetail})
+	}
+	for _, r := range saved.Replays {
+		for _, file := range t.files {
+			if file.Path == r.File {
+				s.recordPassedReplay(t, file, r)
+			}
+		}
+	}
+}
+
+// recordPassedReplay enters a cached replay into the findings, as if it had just been run.
+func (s *search) recordPassedReplay(t *testState, file *scheduleFile, r passedReplay) {
+	result := replayResult{verdict: r.Verdict, test: t.Test, detail: r.Detail}
+	// Only a replay that fails needs a queue, for its investigation.
+	s.recordReplay(context.Background(), nil, t, replay{replayResult: result, file: file})
+}
+
+// storeCache writes an entry for each package that may have one, after a search that ran to its end. An error only
+// means that the next search runs the tests again.
+func (s *search) storeCache() {
+	for _, p := range s.packages() {
+		if p.inputs == nil || !s.isCacheable(p) {
+			continue
+		}
+		inputs, known := p.inputs.resolve()
+		state := readInputState(inputs)
+		// If a file has changed during the search, the tests may have seen its earlier content.
+		if !known || state.lastChange.After(s.began) {
+			continue
+		}
+		entry := cacheEntry{Inputs: inputs, InputsDigest: state.digest, Tests: map[string]cachedTest{}}
+		for _, t := range s.tests {
+			if t.Package == p {
+				entry.Tests[t.Name] = s.toCached(t)
+			}
+		}
+		if p.coverage != nil && !p.coverage.isEmpty() {
+			entry.Coverage = p.coverage.String()
+		}
+		if text, err := json.Marshal(entry); err == nil && os.MkdirAll(s.CacheDir, 0o777) == nil {
+			_ = safefile.Replace(p.cacheFile, string(text))
+		}
+	}
+	if s.usesCache() {
+		trimCache(s.CacheDir)
+	}
+}
+
+// isCacheable reports whether no run has failed in a package, and another search would make the same runs.
+func (s *search) isCacheable(p *Package) bool {
+	inPackage := func(t *testState) bool { return t.Package == p }
+	for _, symptom := range s.symptoms {
+		if slices.ContainsFunc(symptom.tests, inPackage) {
+			return false
+		}
+	}
+	mayDiffer := func(t *testState) bool {
+		return inPackage(t) && (t.nondeterministic.Load() || !t.ready || s.wasCutByTime(t))
+	}
+	return !slices.ContainsFunc(slices.Concat(s.tests, s.groups), mayDiffer) &&
+		!slices.ContainsFunc(s.Skipped, func(t SkippedTest) bool { return t.Package == p && t.Fails() }) &&
+		!slices.ContainsFunc(s.Separations, func(x Separation) bool { return x.Package == p })
+}
+
+func (s *search) toCached(t *testState) cachedTest {
+	saved := cachedTest{Test: t.Test, RawLog: t.log, Quick: t.quick}
+	saved.Package = nil
+	for _, leak := range t.Leaked {
+		saved.LeakReasons = append(saved.LeakReasons, leak.reason)
+	}
+	for _, skipped := range s.Skipped {
+		if skipped.Package == t.Package && skipped.Name == t.Name {
+			saved.Skipped, saved.SkipReason, saved.SkipDetail = true, skipped.Reason, skipped.Detail
+		}
+	}
+	for _, r := range t.replays {
+		saved.Replays = append(saved.Replays, passedReplay{r.file.Path, r.verdict, r.detail})
+	}
+	return saved
+}
+
+// trimCache removes the entries that are older than cacheLife.
+func trimCache(dir string) {
+	entries, _ := os.ReadDir(dir) // there may be no cache yet
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > cacheLife {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
+	}
+}

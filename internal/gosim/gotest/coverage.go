@@ -1,0 +1,172 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// With -cover, each test process writes a profile of its runs when it ends, and the search adds these up. As under go
+// test, a process that crashes writes none.
+
+// A Profile says how often each block of statements has been executed. It is safe for concurrent use.
+type Profile struct {
+	mu     sync.Mutex
+	mode   string            // set, count or atomic; empty until something is merged
+	blocks map[string]*block // by their place, as in example.com/p/a.go:3.14,5.2
+}
+
+type block struct {
+	statements int
+	count      uint64
+}
+
+// merge adds a profile in the text format of go test -coverprofile. It ignores a last line that was cut off because its
+// process was killed.
+func (p *Profile) merge(text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.blocks == nil {
+		p.blocks = map[string]*block{}
+	}
+	for line := range strings.Lines(text[:strings.LastIndexByte(text, '\n')+1]) {
+		rest, last := cutLastWord(strings.TrimSuffix(line, "\n"))
+		if rest == "mode:" {
+			p.mode = last
+			continue
+		}
+		place, size := cutLastWord(rest)
+		statements, sizeErr := strconv.Atoi(size)
+		count, countErr := strconv.ParseUint(last, 10, 64)
+		if sizeErr != nil || countErr != nil {
+			continue
+		}
+		b := p.blocks[place]
+		if b == nil {
+			b = &block{statements: statements}
+			p.blocks[strings.Clone(place)] = b
+		}
+		b.count += count
+		if p.mode == "set" {
+			b.count = min(b.count, 1)
+		}
+	}
+}
+
+func cutLastWord(text string) (rest, word string) {
+	space := strings.LastIndexByte(text, ' ')
+	return text[:max(space, 0)], text[space+1:]
+}
+
+// String returns the profile in the format of go test -coverprofile, which go tool cover reads.
+func (p *Profile) String() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var b strings.Builder
+	fmt.Fprintf(&b, "mode: %s\n", cmp.Or(p.mode, "set"))
+	for _, place := range slices.Sorted(maps.Keys(p.blocks)) {
+		fmt.Fprintf(&b, "%s %d %d\n", place, p.blocks[place].statements, p.blocks[place].count)
+	}
+	return b.String()
+}
+
+// Statements returns how many statements have been executed, and how many there are.
+func (p *Profile) Statements() (covered, all int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, b := range p.blocks {
+		all += b.statements
+		if b.count > 0 {
+			covered += b.statements
+		}
+	}
+	return covered, all
+}
+
+// isEmpty reports whether nothing has been merged into the profile.
+func (p *Profile) isEmpty() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.mode == ""
+}
+
+// A coverageSlot is the file to which the test processes of one worker write their profiles, one after the other.
+type coverageSlot struct {
+	file    string
+	pending *Profile // where the content of the file belongs; nil if it has been collected
+}
+
+// attach makes c write its profile to the slot. The previous process that was attached must have ended.
+func (s *coverageSlot) attach(c *exec.Cmd, p *Package, worker int) {
+	s.collect()
+	if p.coverage != nil {
+		s.file, s.pending = fmt.Sprintf("%s.cover%d", p.binary, worker), p.coverage
+		c.Args = slices.Insert(c.Args, 1, "-test.coverprofile="+s.file)
+	}
+}
+
+// collect merges the profile of the last process, if it has written one.
+func (s *coverageSlot) collect() {
+	if s.pending == nil {
+		return
+	}
+	if text, err := os.ReadFile(s.file); err == nil {
+		s.pending.merge(string(text))
+		_ = os.Remove(s.file) // the directory is Gyre's own
+	}
+	s.pending = nil
+}
+
+// collectCoverage completes the profiles of the packages once no test runs any more.
+func (s *search) collectCoverage() {
+	for range s.Workers {
+		w := <-s.idle
+		w.coverage.collect()
+		s.idle <- w
+	}
+}
+
+// coverUntested fills in the profiles of the packages without test files, whose statements go test counts as not
+// covered. Only the go command knows their blocks. It runs none of their code. dir is for temporary files.
+func coverUntested(ctx context.Context, packages []*Package, dir string, flags []string) {
+	file := filepath.Join(dir, "untested.cover")
+	args := slices.Concat([]string{"test", "-vet=off", "-coverprofile=" + file}, flags)
+	untested := map[string]*Package{}
+	for _, p := range packages {
+		if len(p.testFiles) == 0 && p.coverage != nil {
+			untested[p.Path], args = p, append(args, p.Args...)
+		}
+	}
+	if len(untested) == 0 {
+		return
+	}
+	// A package that does not compile is missing from the file, and is then reported without a figure.
+	_, _ = goCommand(ctx, args)
+	text, _ := os.ReadFile(file)
+	mode, blocks, _ := strings.Cut(string(text), "\n")
+	for line := range strings.Lines(blocks) {
+		if p := untested[path.Dir(line)]; p != nil {
+			p.coverage.merge(mode + "\n" + line)
+		}
+	}
+}
+
+// Coverage returns the sum of the profiles of all packages.
+func (r *Result) Coverage() *Profile {
+	sum := &Profile{}
+	for _, p := range r.Packages {
+		if p.Coverage != nil {
+			sum.merge(p.Coverage.String())
+		}
+	}
+	return sum
+}

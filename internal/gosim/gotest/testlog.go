@@ -1,0 +1,100 @@
+package gotest
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// An Action says what a line of go test -v means. The values are those of go test -json.
+type Action string
+
+// The actions of tests.
+const (
+	ActionRun    Action = "run"
+	ActionPause  Action = "pause"
+	ActionCont   Action = "cont"
+	ActionOutput Action = "output"
+	ActionPass   Action = "pass"
+	ActionSkip   Action = "skip"
+	ActionFail   Action = "fail"
+)
+
+// IsVerdict reports whether the action ends a test.
+func (a Action) IsVerdict() bool { return a == ActionPass || a == ActionSkip || a == ActionFail }
+
+// A LogLine is a line that go test -v prints for a test or one of its subtests.
+type LogLine struct {
+	Test   string // the full name, as in TestA/b
+	Action Action
+	Text   string // with its line break
+}
+
+var (
+	progressLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME) +(\S*)\n`)
+	verdictLine  = regexp.MustCompile(`^ *--- (PASS|SKIP|FAIL): (\S+) \(.*\)\n`)
+	// unfinishedLine matches output without a line break, and the start of the line of package testing that follows it.
+	unfinishedLine = regexp.MustCompile(`(?m)^(\S.*?)((?:=== [A-Z]+ +|--- [A-Z]+: )(?:Test|Fuzz|Example))`)
+)
+
+// Log returns what the test and its subtests printed under the default schedule, if it passed or skipped itself there
+// and Config.KeepLogs is set. The lines with which the test itself begins and ends are left out.
+func (t Test) Log() (lines []LogLine) {
+	text := unfinishedLine.ReplaceAllString(t.Package.rewritePaths(printable(t.log)), "$1\n$2")
+	current, ended := "", false // current is the test to which other output belongs
+	for text := range strings.Lines(text) {
+		line := LogLine{current, ActionOutput, text}
+		if m := progressLine.FindStringSubmatch(text); m != nil {
+			current, line.Test = m[2], m[2]
+			if m[1] == "NAME" { // LogLine.Test says the same
+				continue
+			}
+			line.Action = Action(strings.ToLower(m[1]))
+		} else if m := verdictLine.FindStringSubmatch(text); m != nil && t.includes(m[2]) {
+			line.Test, line.Action = m[2], Action(strings.ToLower(m[1]))
+		}
+		switch {
+		case line.Test == t.Name && line.Action != ActionOutput:
+			ended = ended || line.Action.IsVerdict()
+		// Only the verdicts of its subtests follow that of the test. The rest is from TestMain or the leak check.
+		case t.includes(line.Test) && (!ended || line.Action.IsVerdict()):
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// includes reports whether name is that of the test or of one of its subtests.
+func (t Test) includes(name string) bool {
+	return name == t.Name || strings.HasPrefix(name, t.Name+"/")
+}
+
+// MatchedNothing reports whether -run has asked for subtests that the test does not have.
+func (t Test) MatchedNothing() bool {
+	return t.Sub != "" && strings.Contains(t.log, "testing: warning: no tests to run\n")
+}
+
+// FailedSubtests returns the verdicts of the subtests that have failed, each before that of its parent.
+func (f *Failure) FailedSubtests() (lines []LogLine) {
+	for text := range strings.Lines(printable(f.Output)) {
+		m := verdictLine.FindStringSubmatch(text)
+		if m != nil && m[1] == "FAIL" && strings.HasPrefix(m[2], f.Name+"/") {
+			lines = append(lines, LogLine{m[2], ActionFail, text})
+		}
+	}
+	slices.Reverse(lines)
+	return lines
+}
+
+// Declaration returns the file, as it is printed, and the line at which the test is declared. If there is no such
+// function, as when a saved schedule has outlived its test, the file is empty.
+func (t Test) Declaration() (file string, line int) {
+	for _, file := range t.Package.testFiles {
+		for _, f := range t.Package.source(file).functions {
+			if f.name == t.Name {
+				return t.Package.displayPath(file), f.first
+			}
+		}
+	}
+	return "", 0
+}

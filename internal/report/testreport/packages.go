@@ -1,0 +1,251 @@
+package testreport
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
+)
+
+// This file states the results of tests and packages in the words and the layout of go test, which tools parse.
+
+// A testID tells the tests of a search apart.
+type testID struct {
+	pkg  *gotest.Package
+	name string
+}
+
+func idOf(t gotest.Test) testID { return testID{t.Package, t.Name} }
+
+// A testVerdict is the result of one test.
+type testVerdict struct {
+	gotest.Test
+	action gotest.Action // pass, fail or skip
+	notes  []string      // what Gyre has to say about it, one line each
+	// showsLog is set unless the test had a finding, whose explanation has the output of a more relevant run.
+	showsLog bool
+}
+
+// A packageVerdict is the result of one package.
+type packageVerdict struct {
+	gotest.PackageResult
+	tests      []*testVerdict // in the order of go test
+	notReached int
+	statements int // the number to which its coverage refers
+}
+
+// verdicts returns the results of all packages and their tests.
+func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
+	tests := testVerdicts(r)
+	_, statementsOfAll := r.Coverage().Statements()
+	for _, p := range r.Packages {
+		v := packageVerdict{PackageResult: p, statements: statementsOfAll}
+		if p.Coverage != nil && (c.CoverPackages == "" || !p.HasTestFiles) {
+			_, v.statements = p.Coverage.Statements()
+		}
+		for _, name := range p.Selected {
+			if t := tests[testID{p.Package, name}]; t != nil {
+				v.tests = append(v.tests, t)
+			}
+		}
+		for _, t := range r.NotReached {
+			if t.Package == p.Package {
+				v.notReached++
+			}
+		}
+		all = append(all, v)
+	}
+	return all
+}
+
+func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
+	all := map[testID]*testVerdict{}
+	for _, t := range r.Passed {
+		all[idOf(t)] = &testVerdict{t, gotest.ActionPass, []string{describePass(t)}, true}
+	}
+	for _, t := range r.NotReached {
+		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip, notes: []string{"the search ended before its turn"}}
+	}
+	for _, t := range r.Skipped {
+		v := &testVerdict{Test: t.Test, action: gotest.ActionSkip, showsLog: t.Reason == gotest.SkipsItself}
+		if !v.showsLog {
+			v.notes = []string{strings.TrimSuffix(skipReasons[t.Reason]+": "+t.Detail, ": ")}
+		}
+		if t.Fails() {
+			v.action = gotest.ActionFail
+		}
+		all[idOf(t.Test)] = v
+	}
+	for _, f := range r.Findings {
+		if f.Failure == nil {
+			continue
+		}
+		for _, t := range f.Tests {
+			if all[idOf(t)] == nil {
+				all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass}
+			}
+			v := all[idOf(t)]
+			v.notes = append(v.notes, fmt.Sprintf("%s: %s", f.State, f.Title()))
+			if f.Fails {
+				v.action = gotest.ActionFail
+			}
+		}
+	}
+	return all
+}
+
+// describePass says how thoroughly a test that passed was searched, and what else was noticed.
+func describePass(t gotest.Test) string {
+	text := "passed with " + cli.Plural(int(t.Seeds), "seed")
+	if t.RealTime {
+		text += " in real time"
+	}
+	if t.AlwaysLeaks {
+		text += ", but it leaks goroutines"
+	}
+	if t.Nondeterministic {
+		text += ", but it ran differently with the same seed"
+	}
+	return text
+}
+
+// body returns what go test -v prints for the test between its first line and its verdict, and the verdicts of its
+// subtests.
+func (v *testVerdict) body() (lines []gotest.LogLine) {
+	if v.showsLog {
+		lines = v.Log()
+	}
+	for _, note := range v.notes {
+		lines = append(lines, gotest.LogLine{Test: v.Name, Action: gotest.ActionOutput, Text: "    gyre: " + note + "\n"})
+	}
+	return lines
+}
+
+func runLine(test string) string { return "=== RUN   " + test + "\n" }
+
+// line returns the verdict as go test -v prints it. The time is that of all runs of the test.
+func (v *testVerdict) line(color bool) string {
+	word := paint(color, strings.ToUpper(string(v.action)))
+	return fmt.Sprintf("--- %s: %s (%.2fs)\n", word, v.Name, v.Took.Seconds())
+}
+
+func (p *packageVerdict) action() gotest.Action {
+	fails := func(t *testVerdict) bool { return t.action == gotest.ActionFail }
+	switch {
+	case p.BuildErr != nil || slices.ContainsFunc(p.tests, fails):
+		return gotest.ActionFail
+	case !p.HasTestFiles:
+		return gotest.ActionSkip
+	}
+	return gotest.ActionPass
+}
+
+// elapsed returns the time that workers have spent on the package's tests.
+func (p *packageVerdict) elapsed() (sum time.Duration) {
+	for _, t := range p.tests {
+		sum += t.Took
+	}
+	return sum
+}
+
+// packageLine returns the line with which go test ends the output of a package.
+func (c *Command) packageLine(p *packageVerdict) string {
+	took := fmt.Sprintf("%.3fs", p.elapsed().Seconds())
+	switch {
+	case p.BuildErr != nil:
+		return paint(c.Color, "FAIL") + "\t" + p.Path + " [build failed]\n"
+	case p.action() == gotest.ActionFail:
+		return paint(c.Color, "FAIL") + "\t" + p.Path + "\t" + took + c.coverageSuffix(p) + "\n"
+	case !p.HasTestFiles && p.Coverage != nil:
+		return "\t" + p.Path + "\t" + c.coverageSuffix(p) + "\n"
+	case !p.HasTestFiles:
+		return "?   \t" + p.Path + "\t[no test files]\n"
+	case p.Cached:
+		took = "(cached)"
+	}
+	line := paint(c.Color, "ok") + "  \t" + p.Path + "\t" + took + c.coverageSuffix(p)
+	switch {
+	case p.notReached > 0:
+		line += " [" + cli.Plural(p.notReached, "test") + " not reached]"
+	case !slices.ContainsFunc(p.tests, func(t *testVerdict) bool { return !t.MatchedNothing() }):
+		line += " [no tests to run]"
+	}
+	return line + "\n"
+}
+
+func (c *Command) coverageSuffix(p *packageVerdict) string {
+	switch {
+	case p.Coverage == nil:
+		return ""
+	case p.statements == 0:
+		return "\tcoverage: [no statements]"
+	}
+	covered, _ := p.Coverage.Statements()
+	text := fmt.Sprintf("\tcoverage: %.1f%% of statements", 100*float64(covered)/float64(p.statements))
+	if c.CoverPackages != "" && p.HasTestFiles {
+		text += " in " + strings.ReplaceAll(c.CoverPackages, ",", ", ")
+	}
+	return text
+}
+
+// printPackages prints the line of each package. With -v, the logs and verdicts of its tests precede it.
+func (c *Command) printPackages(w io.Writer, r *gotest.Result) {
+	for _, p := range c.verdicts(r) {
+		if p.BuildErr != nil {
+			fmt.Fprintln(w, p.BuildErr)
+		}
+		if c.Verbose {
+			for _, t := range p.tests {
+				c.printTest(w, t)
+			}
+		}
+		fmt.Fprint(w, c.packageLine(&p))
+	}
+}
+
+// printTest prints a test as go test -v does, where the verdicts of subtests follow that of the test.
+func (c *Command) printTest(w io.Writer, t *testVerdict) {
+	verdicts := t.line(c.Color)
+	fmt.Fprint(w, runLine(t.Name))
+	current := t.Name
+	for _, line := range t.body() {
+		switch {
+		case line.Action.IsVerdict():
+			verdicts += line.Text
+			continue
+		case line.Action == gotest.ActionOutput && line.Test != current:
+			fmt.Fprintf(w, "=== NAME  %s\n", line.Test)
+		}
+		fmt.Fprint(w, line.Text)
+		current = line.Test
+	}
+	fmt.Fprint(w, verdicts)
+}
+
+// List prints the names of the selected tests of each package, as go test -list does.
+func (c *Command) List(w io.Writer, packages []gotest.PackageResult) {
+	for _, p := range packages {
+		fmt.Fprint(w, listing(p))
+	}
+}
+
+func listing(p gotest.PackageResult) string {
+	if !p.HasTestFiles {
+		return "?   \t" + p.Path + "\t[no test files]\n"
+	}
+	return strings.Join(append(slices.Clone(p.Selected), "ok  \t"+p.Path+"\t0.000s\n"), "\n")
+}
+
+var verdictColors = map[string]string{
+	"ok": cli.Green, "PASS": cli.Green, "FAIL": cli.BoldRed,
+	"SKIP": cli.Yellow, "KNOWN": cli.Yellow, "WARN": cli.Yellow, "INCOMPLETE": cli.Yellow,
+}
+
+// paint gives a verdict such as FAIL its colour, if color is set.
+func paint(color bool, verdict string) string {
+	return cli.Paint(color, verdictColors[verdict], verdict)
+}
