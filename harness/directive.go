@@ -20,6 +20,7 @@ type Directive struct {
 	Service string
 	Count   int          // after=, x=, terminators=, or the number of an operation
 	State   int          // state=
+	Times   int          // times=
 	Span    sim.Duration // by=, down=, every=
 	For     sim.Duration // for=: it ends after this long; 0 is when something else ends it
 	Until   sim.Time     // until=

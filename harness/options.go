@@ -67,6 +67,8 @@ func (d *Directive) setOption(key, value string, signed bool) (err error) {
 	switch key {
 	case "after", "x", "terminators":
 		d.Count, err = Count(key, value, 1, CountMax)
+	case "times":
+		d.Times, err = Count(key, value, 1, CountMax)
 	case "state":
 		d.State, err = Count(key, value, 0, CountMax)
 	case "until":

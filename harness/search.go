@@ -132,6 +132,7 @@ func (s *Search[P]) Numbers(plainer func(sim.Duration) []sim.Duration) {
 		step := func(p P) *Directive { return &(*s.Steps(p))[i] }
 		s.Lower(func(p P) *int { return &step(p).Count })
 		s.Lower(func(p P) *int { return &step(p).State })
+		s.Lower(func(p P) *int { return &step(p).Times })
 		s.Round(func(p P) *sim.Duration { return &step(p).Span }, plainer)
 		s.Round(func(p P) *sim.Duration { return &step(p).For }, plainer)
 	}

@@ -102,6 +102,11 @@ func (d *Directive) formatOption(key string, required bool) string {
 			return strconv.Itoa(d.Count)
 		}
 		return ""
+	case "times":
+		if d.Times != 0 {
+			return strconv.Itoa(d.Times)
+		}
+		return ""
 	case "state":
 		if d.State != 0 {
 			return strconv.Itoa(d.State)
