@@ -82,6 +82,8 @@ type Words[M sim.Canonical] struct {
 	IsNoise       func(m *M) bool                // reports messages that are omitted unless Options.All is set
 	Reword        func(m *M, text string) string // rewrites the canonical line of a message for people
 	ReplyReceiver string                         // what the trace calls the receiver of a reply; empty is its name
+
+	CommandsMayBeNoise bool // IsNoise applies to commands from outside, too
 }
 
 // connEnd is one end of a connection.
@@ -131,7 +133,11 @@ func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	case sim.Deliver:
 		t.writeMessage(s, markReceived, in.Msg, "from "+peer)
 	case sim.Command:
-		t.writeLine(s.At, s.Node, markOutside, t.format(in.Msg), "")
+		if t.words.CommandsMayBeNoise {
+			t.writeMessage(s, markOutside, in.Msg, "")
+		} else {
+			t.writeLine(s.At, s.Node, markOutside, t.format(in.Msg), "")
+		}
 	case sim.Up:
 		if in.Accepted {
 			t.writeLine(s.At, s.Node, markReceived, "accepted", "from "+peer)
