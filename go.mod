@@ -15,6 +15,7 @@ require (
 	github.com/spf13/pflag v1.0.9 // cobra's flags, for their errors
 	go.etcd.io/raft/v3 v3.7.0 // the controllers' log; pinned, for its determinism rests on what it does
 	go.opentelemetry.io/proto/otlp v1.9.0 // tests: a reader of exported traces
+	go.yaml.in/yaml/v3 v3.0.4 // the manifests of Kubernetes scenarios, with their line numbers
 	golang.org/x/sys v0.50.0 // on Windows, ends test processes with gyre test
 	golang.org/x/term v0.47.0 // is it a terminal, and how wide
 	golang.org/x/text v0.40.0 // event logs in UTF-16, as PowerShell writes them

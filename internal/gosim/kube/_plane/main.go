@@ -1,0 +1,175 @@
+// Command control-plane is a Kubernetes cluster in one process: etcd, the API server, the garbage collector, the
+// controllers of workloads, and a kubelet that runs nothing. It applies the user's manifests, reports each write, and
+// injects faults on command. The checks are in the simulator; package protocol defines how the two talk.
+//
+// Gyre carries these sources and builds them on first use, as a module of their own. See build.go in the directory
+// above.
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+
+	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
+
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/gosim/kube/proxy"
+)
+
+// internalAddress is where the clients within this process reach the proxy.
+const internalAddress = "127.0.0.1:8080"
+
+// installedFile exists once Setup.Install has been applied. It survives a crash, as the data of etcd does.
+const installedFile = "installed"
+
+func main() {
+	silenceKubernetes()
+	log.SetFlags(0)
+	log.Fatal("control plane: ", run(context.Background()))
+}
+
+// silenceKubernetes drops all that Kubernetes logs, except the message with which it exits. Even a healthy API server
+// logs errors while it starts.
+func silenceKubernetes() {
+	flags := flag.NewFlagSet("klog", flag.ExitOnError)
+	klog.InitFlags(flags)
+	_ = flags.Parse([]string{"-logtostderr=false", "-stderrthreshold=FATAL"}) // it exits on an error
+	klog.SetOutput(io.Discard)
+}
+
+// run starts the cluster and obeys the simulator's commands. It returns only if something fails.
+func run(ctx context.Context) error {
+	var setup protocol.Setup
+	text, err := os.ReadFile(protocol.SetupFile)
+	if err == nil {
+		err = json.Unmarshal(text, &setup)
+	}
+	if err != nil {
+		return err
+	}
+	// At the first start, early clients wait in the backlog. After a crash they are refused until the server is back.
+	_, err = os.Stat(installedFile)
+	isFirstStart := err != nil
+	listen := sync.OnceValues(func() (net.Listener, error) { return net.Listen("tcp", ":"+protocol.APIPort) })
+	if isFirstStart {
+		_, _ = listen() // the error is returned again below
+	}
+	if err := startEtcd(); err != nil {
+		return fmt.Errorf("etcd: %w", err)
+	}
+	api, err := startAPIServer(ctx, &setup)
+	if err != nil {
+		return fmt.Errorf("API server: %w", err)
+	}
+	p := proxy.New(api, report)
+	if err := serveInternalClients(p); err != nil {
+		return err
+	}
+	if err := forwardWebhooks(&setup); err != nil {
+		return err
+	}
+	u, err := newUser()
+	if err != nil {
+		return err
+	}
+	if isFirstStart {
+		if !u.install(ctx, setup.Install) {
+			select {} // the simulator ends the run when it reads the failure
+		}
+		if err := os.WriteFile(installedFile, nil, 0o666); err != nil {
+			return err
+		}
+	}
+	if err := startControllers(ctx); err != nil {
+		return fmt.Errorf("controllers: %w", err)
+	}
+	listener, err := listen()
+	if err != nil {
+		return err
+	}
+	go serveHosts(listener, p, &setup)
+	report(protocol.Record{Ready: true})
+	return obey(ctx, p, u, &setup)
+}
+
+// report prints a record. It does so with a single write, so that concurrent records do not mix.
+func report(r protocol.Record) {
+	if err := json.NewEncoder(os.Stdout).Encode(r); err != nil {
+		log.Fatal("control plane: ", err)
+	}
+}
+
+// serveHosts serves the API to the other hosts, which it tells apart by their addresses.
+func serveHosts(listener net.Listener, p *proxy.Proxy, setup *protocol.Setup) {
+	server := &http.Server{ErrorLog: log.New(io.Discard, "", 0)} // killed clients leave handshakes unfinished
+	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		address, _, _ := net.SplitHostPort(r.RemoteAddr)
+		p.Serve(w, r, setup.Clients[address])
+	})
+	log.Fatal("control plane: ", server.ServeTLS(listener, protocol.CertFile, protocol.KeyFile))
+}
+
+// userAgent is the name of the client that applies the user's manifests.
+const userAgent = "user"
+
+// serveInternalClients serves the API to the controllers and the user, which it tells apart by their user agents.
+func serveInternalClients(p *proxy.Proxy) error {
+	listener, err := net.Listen("tcp", internalAddress)
+	if err != nil {
+		return err
+	}
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		writer := protocol.Writer{Name: r.UserAgent(), Role: protocol.Cluster}
+		if writer.Name == userAgent {
+			writer.Role = protocol.User
+		}
+		p.Serve(w, r, writer)
+	})
+	go func() { log.Fatal("control plane: ", http.Serve(listener, handler)) }()
+	return nil
+}
+
+// clientConfig returns the configuration of a client within this process, whose writes are reported under name.
+func clientConfig(name string) *rest.Config {
+	const unlimited = -1
+	return &rest.Config{
+		Host: "http://" + internalAddress, UserAgent: name, QPS: unlimited, DisableCompression: true,
+		WarningHandler: rest.NoWarnings{},
+	}
+}
+
+// obey carries out the commands on standard input.
+func obey(ctx context.Context, p *proxy.Proxy, u *user, setup *protocol.Setup) error {
+	lines := bufio.NewScanner(os.Stdin)
+	for lines.Scan() {
+		var c protocol.Command
+		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
+			return err
+		}
+		switch {
+		case c.Apply != "":
+			go u.perform(ctx, setup.Sources[c.Apply], u.apply)
+		case c.Delete != "":
+			go u.perform(ctx, setup.Sources[c.Delete], u.delete)
+		case c.Touch != "":
+			go p.Touch(c.Touch)
+		case c.Watch != nil:
+			p.SetWatchFault(*c.Watch)
+		case c.Arm != nil:
+			p.Arm(*c.Arm)
+		case c.Disarm:
+			p.Disarm()
+		}
+	}
+	return fmt.Errorf("standard input has ended: %v", lines.Err())
+}

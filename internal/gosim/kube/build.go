@@ -1,0 +1,161 @@
+package kube
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"embed"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/safefile"
+)
+
+// The version of Kubernetes that _plane/go.mod.txt requires.
+const (
+	Version      = "1.37"
+	patchVersion = Version + ".2"
+)
+
+// The go command ignores a directory whose name begins with an underscore, and cannot embed one that has a go.mod.
+//
+//go:embed _plane/*.go _plane/*.txt protocol/protocol.go proxy/proxy.go proxy/request.go proxy/watch.go
+var embedded embed.FS
+
+// moduleFiles returns the files of the control plane's module, by path. That module is named like Gyre's, so that the
+// packages which both have keep their import paths.
+var moduleFiles = sync.OnceValue(func() map[string]string {
+	files := map[string]string{}
+	names, _ := fs.Glob(embedded, "*/*") // the pattern is valid
+	for _, name := range names {
+		text, _ := embedded.ReadFile(name) // it has just been listed
+		if inRoot, ok := strings.CutPrefix(name, "_plane/"); ok {
+			files[strings.TrimSuffix(inRoot, ".txt")] = string(text)
+		} else {
+			files["internal/gosim/kube/"+name] = string(text)
+		}
+	}
+	return files
+})
+
+// ControlPlane returns the path of the control plane's executable in the user's cache, whether or not it has been
+// built. The path changes with the sources.
+func ControlPlane() (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("there is no place for the control plane of Kubernetes: %w", err)
+	}
+	sum, files := sha256.New(), moduleFiles()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		fmt.Fprintf(sum, "%s %d %s", name, len(files[name]), files[name])
+	}
+	return filepath.Join(cache, "gyre", fmt.Sprintf("kubernetes-%s-%x", Version, sum.Sum(nil)[:8]), "control-plane"), nil
+}
+
+// BuildControlPlane builds the control plane unless the cache has it, and shows its progress on w. It may download
+// modules, so it must be called outside the sandbox. An interrupted build loses nothing, since Go's build cache keeps
+// the compiled packages.
+func BuildControlPlane(w io.Writer) error {
+	executable, err := ControlPlane()
+	if err != nil || overlay.CheckBinary(executable) == nil {
+		return err
+	}
+	if err := build(w, executable); err != nil {
+		return fmt.Errorf("building the control plane of Kubernetes: %w", err)
+	}
+	return nil
+}
+
+func build(w io.Writer, executable string) error {
+	overlayFile, err := overlay.Cached()
+	if err != nil {
+		return err
+	}
+	dir := filepath.Dir(executable)
+	for name, text := range moduleFiles() {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return err
+		}
+		if err := safefile.Replace(path, text); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(w, "Building the control plane of Kubernetes %s, once. From an empty Go cache, this takes\n"+
+		"about 20 CPU minutes. After Ctrl-C, the next command continues it.\n", patchVersion)
+	live := cli.NewLive(w, true)
+	defer live.Clear()
+	goCommand := func(verb string, onLine func(string), args ...string) (string, error) {
+		c := exec.Command("go", slices.Concat([]string{verb, "-overlay", overlayFile, "-mod=readonly", "-buildvcs=false"},
+			args, []string{"."})...)
+		stdout, stderr := &bytes.Buffer{}, &lineWriter{onLine: onLine}
+		c.Dir, c.Stdout, c.Stderr = dir, stdout, stderr
+		if err := overlay.Go(c); err != nil {
+			return "", fmt.Errorf("go %s in %s: %w\n%s", verb, dir, err, strings.Join(stderr.problems, "\n"))
+		}
+		return stdout.String(), nil
+	}
+	showDownload := func(line string) { live.Show(func() string { return line }) }
+	stale, err := goCommand("list", showDownload, "-deps", "-f", "{{if .Stale}}{{.ImportPath}}{{end}}")
+	if err != nil {
+		return err
+	}
+	total, done, began := len(strings.Fields(stale)), 0, time.Now()
+	showPackage := func(string) {
+		done++
+		share := min(1, float64(done)/float64(max(1, total)))
+		live.Show(func() string {
+			return fmt.Sprintf("%s  %d of %d packages  %s", cli.Bar(share), done, total, cli.Wall(time.Since(began)))
+		})
+	}
+	// Another process may be building or running the same file, so it appears all at once.
+	unfinished := fmt.Sprintf("%s.%d", executable, os.Getpid())
+	defer func() { _ = os.Remove(unfinished) }()
+	if _, err := goCommand("build", showPackage, "-v", "-ldflags", linkerFlags(), "-o", unfinished); err != nil {
+		return err
+	}
+	return os.Rename(unfinished, executable)
+}
+
+// linkerFlags omit the debugging information, which takes longest to link, and set the version that the server reports.
+func linkerFlags() string {
+	const set = " -X k8s.io/component-base/version."
+	major, minor, _ := strings.Cut(Version, ".")
+	return "-w" + set + "gitVersion=v" + patchVersion + set + "gitMajor=" + major + set + "gitMinor=" + minor
+}
+
+// A lineWriter receives the standard error of the go command. It passes on the lines that show progress, which are
+// downloads and the names of packages, and keeps the others.
+type lineWriter struct {
+	onLine   func(string)
+	problems []string
+	partial  []byte
+}
+
+func (w *lineWriter) Write(data []byte) (int, error) {
+	w.partial = append(w.partial, data...)
+	for {
+		line, rest, complete := bytes.Cut(w.partial, []byte("\n"))
+		if !complete {
+			return len(data), nil
+		}
+		w.partial = rest
+		if download, ok := strings.CutPrefix(string(line), "go: downloading "); ok {
+			w.onLine("downloading " + download)
+		} else if !bytes.ContainsAny(line, " \t") {
+			w.onLine(string(line))
+		} else {
+			w.problems = append(w.problems, string(line))
+		}
+	}
+}

@@ -1,0 +1,307 @@
+// Package kube has what Gyre knows about Kubernetes: it reads manifests, builds the control plane, checks the writes of
+// an operator, and places faults by the operator's API traffic. Package program runs the scenarios.
+//
+// Nothing here imports Kubernetes. The control plane is a separate program, whose sources are in the directory _plane.
+// It reports each write (see package protocol), and a Checker derives every verdict from those reports.
+package kube
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"gyre/harness/evidence"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// The properties that a Checker checks.
+const (
+	Converges       = "converges"
+	DeletionsFinish = "deletions finish"
+	NoExtraChildren = "no extra children"
+	SameEndState    = "ends as without faults"
+	NoStaleUndo     = "no stale write undoes a newer one"
+	Authorized      = "the operator is authorized"
+)
+
+// Properties returns the name and description of each property.
+func Properties() [][2]string {
+	return [][2]string{
+		{Converges, "When the user and the faults leave the cluster alone, the writes stop."},
+		{DeletionsFinish, "No deleted object still waits for a finalizer at the end."},
+		{NoExtraChildren, "No object ever has more children than it has in runs without faults."},
+		{SameEndState, "The objects end up as they do in runs without faults."},
+		{NoStaleUndo, "The operator never reverts a change that it has not seen yet."},
+		{Authorized, "RBAC denies no request of the operator."},
+	}
+}
+
+// A Violation is a failed check.
+type Violation struct {
+	Property string
+	Evidence evidence.Rung
+	Class    string   // the kind of failure, without anything that varies between its occurrences
+	Text     string   // names the object, the field and the writers
+	Writes   []*Write // the writes that show it, oldest first
+	Notes    []string // further evidence
+	// Runaway is set if the operator writes as fast as it can, so that going on would only burn CPU time.
+	Runaway bool
+}
+
+// An Ignore exempts some objects, or some of their fields, from the checks.
+type Ignore struct {
+	Resource string // or protocol.AllResources
+	Field    string // a path, which includes the paths below it; empty for the whole object
+}
+
+func (i Ignore) covers(resource, path string) bool {
+	below, hasPrefix := strings.CutPrefix(path, i.Field)
+	isBelow := hasPrefix && (below == "" || below[0] == '.' || below[0] == '[')
+	return (i.Resource == resource || i.Resource == protocol.AllResources) && isBelow
+}
+
+// A Checker follows one run of a cluster. Its caller passes it the records of the control plane in order.
+type Checker struct {
+	Writes []*Write // all so far
+
+	ignores   []Ignore
+	reference *Reference // nil in a run without faults, or if such runs fail
+	objects   map[protocol.Object]*object
+	deleted   map[protocol.Object]bool // the names that an object has had and lost
+	generated generatedNames
+	activity  activity
+	summary   Summary
+	refusals  []refusal // the operator's failed requests, other than those that a fault has struck
+	// errorsInjected is set once a write fault has struck. The operator then has reasons of its own to change its mind.
+	errorsInjected bool
+}
+
+// An object is the latest version of an object that exists.
+type object struct {
+	header
+	id protocol.Object
+	// family is the object's name in reports that compare runs. Objects with generated names share it, as in pods/a-*.
+	family      string
+	fields      fields
+	revision    uint64
+	creation    *Write
+	replaces    bool              // an earlier object had the same name
+	deletion    *Write            // the write that made it wait for finalizers, or nil
+	lastWrites  map[string]*Write // by path, the write that last set or removed the field
+	fingerprint uint64            // its share of activity.state
+}
+
+type refusal struct {
+	at sim.Time
+	*protocol.Request
+}
+
+// NewChecker returns a checker for a run that has not begun. Without a reference, it skips the checks that compare the
+// run with others.
+func NewChecker(reference *Reference, ignores []Ignore) *Checker {
+	return &Checker{
+		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
+		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
+		summary: Summary{peaks: map[brood]int{}, transitions: map[transition]bool{}},
+	}
+}
+
+// isIgnored reports whether a field is exempt from the checks. The empty path stands for the object as a whole.
+func (c *Checker) isIgnored(resource, path string) bool {
+	return path == touchPath || slices.ContainsFunc(c.ignores, func(i Ignore) bool { return i.covers(resource, path) })
+}
+
+// Store records a write and returns the violations that it completes. The write is nil if the record is no news.
+func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, error) {
+	w, old := &Write{At: at, Writer: s.Writer, Object: s.Object}, c.objects[s.Object]
+	var now *object
+	if s.Content != nil {
+		h, f, err := parseObject(s.Content)
+		if err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", s.Object, err)
+		}
+		now = &object{header: h, id: s.Object, fields: f, revision: s.Revision}
+	}
+	switch {
+	case now == nil && old == nil, now != nil && now.fields[leaderPath] != "":
+		return nil, nil, nil
+	case now == nil:
+		w.Effect, w.family = Deletes, old.family
+	case old == nil || old.Metadata.UID != now.Metadata.UID:
+		c.beginLife(now, w)
+	case now.revision <= old.revision: // concurrent writes may be reported out of order
+		return nil, nil, nil
+	default:
+		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, now.fields)
+		now.family, now.creation, now.replaces = old.family, old.creation, old.replaces
+		now.deletion, now.lastWrites = old.deletion, old.lastWrites
+	}
+	undo := c.checkUndo(w, old, s)
+	c.commit(w, old, now)
+	violations := []*Violation{undo, c.checkChildren(w, now), c.noteActivity(w)}
+	return w, slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil }), nil
+}
+
+// beginLife completes a new object and the write that creates it.
+func (c *Checker) beginLife(o *object, w *Write) {
+	named := o.id
+	if prefix := o.Metadata.GenerateName; prefix != "" && strings.HasPrefix(o.id.Name, prefix) {
+		named.Name = c.generated.mask(prefix) + "*"
+		c.generated[o.id.Name] = named.Name
+	} else {
+		named.Name = c.generated.mask(named.Name)
+	}
+	o.family, o.creation, o.replaces, o.lastWrites = named.String(), w, c.deleted[o.id], map[string]*Write{}
+	w.Effect, w.family = Creates, o.family
+}
+
+// commit replaces the old version of an object by the new one. Either may be nil.
+func (c *Checker) commit(w *Write, old, now *object) {
+	c.Writes = append(c.Writes, w)
+	if old != nil {
+		c.activity.state -= old.fingerprint
+	}
+	if now == nil {
+		delete(c.objects, w.Object)
+		c.deleted[w.Object] = true
+		return
+	}
+	for _, change := range w.Changes {
+		now.lastWrites[change.Path] = w
+	}
+	w.Terminating = now.Metadata.DeletionTimestamp != ""
+	if w.Terminating && now.deletion == nil {
+		now.deletion = w
+	}
+	now.fingerprint = c.fingerprint(now)
+	c.activity.state += now.fingerprint
+	c.objects[w.Object] = now
+}
+
+// writeOf returns the write that gave a field its present value.
+func (o *object) writeOf(path string) *Write {
+	if w := o.lastWrites[path]; w != nil {
+		return w
+	}
+	return o.creation
+}
+
+// Request records a request of the operator. It returns a violation if RBAC has denied it, and otherwise nil.
+func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
+	switch {
+	case r.Denied && c.isIgnored(r.Resource, ""):
+	case r.Denied:
+		class := fmt.Sprintf("may not %s %s", r.Verb, r.Target())
+		return &Violation{
+			Property: Authorized, Evidence: evidence.Witness, Class: class,
+			Text: fmt.Sprintf("%s %s (API group %q): add that to its role", r.Writer, class, r.Group),
+		}
+	case r.Fault != nil:
+		c.errorsInjected = true
+		c.Disturb(at)
+	default:
+		c.summary.requests = append(c.summary.requests, timedRequest{at, r.Target(), r.Verb, r.Code})
+		if r.Code >= http.StatusBadRequest {
+			c.refusals = append(c.refusals, refusal{at, r})
+		}
+	}
+	return nil
+}
+
+// Watched records that the operator watches a resource.
+func (c *Checker) Watched(resource string) {
+	if !slices.Contains(c.summary.watched, resource) {
+		c.summary.watched = append(c.summary.watched, resource)
+	}
+}
+
+// OperatorHasWritten reports whether the operator has sent any write request. If not, the run has tested nothing.
+func (c *Checker) OperatorHasWritten() bool { return len(c.summary.requests) > 0 || c.errorsInjected }
+
+// sortedObjects returns the objects that are not ignored, ordered by name.
+func (c *Checker) sortedObjects() []*object {
+	list := slices.SortedFunc(maps.Values(c.objects), func(a, b *object) int {
+		return strings.Compare(a.id.String()+" "+a.id.Group, b.id.String()+" "+b.id.Group)
+	})
+	return slices.DeleteFunc(list, func(o *object) bool { return c.isIgnored(o.id.Resource, "") })
+}
+
+// ProbePaths returns the URL paths of the objects that the user or the operator has created. The probe touches them.
+func (c *Checker) ProbePaths() (paths []string) {
+	for _, o := range c.sortedObjects() {
+		if o.creation.Writer.Role == protocol.Cluster {
+			continue
+		}
+		path := "/apis/" + o.APIVersion
+		if o.id.Group == "" {
+			path = "/api/" + o.APIVersion
+		}
+		if o.id.Namespace != "" {
+			path += "/namespaces/" + o.id.Namespace
+		}
+		paths = append(paths, path+"/"+o.id.Resource+"/"+o.id.Name)
+	}
+	return paths
+}
+
+// CheckEndState returns what is wrong with the objects as they are now, or nil. An unfinished deletion comes first,
+// because it makes the state differ, too.
+func (c *Checker) CheckEndState(now sim.Time) *Violation {
+	for _, o := range c.sortedObjects() {
+		if o.deletion == nil {
+			continue
+		}
+		finalizers := strings.Join(slices.Sorted(slices.Values(o.Metadata.Finalizers)), ", ")
+		waits := "waits for the finalizer " + finalizers
+		if finalizers == "" { // a namespace waits for its content
+			waits = "exists"
+		}
+		return &Violation{
+			Property: DeletionsFinish, Evidence: evidence.Deadline, Class: o.id.Resource + " " + waits,
+			Text:   fmt.Sprintf("%s was deleted %s ago, and still %s", o.id, roughly(now.Sub(o.deletion.At)), waits),
+			Writes: c.lastWritesSince(o.deletion), Notes: c.describeLastRefusal(o.deletion.At),
+		}
+	}
+	if c.reference == nil {
+		return nil
+	}
+	return c.compareEndState()
+}
+
+// maxShownWrites is how many writes a violation quotes.
+const maxShownWrites = 12
+
+// lastWritesSince returns a write and those that follow it. If they are too many, it omits some after the first.
+func (c *Checker) lastWritesSince(first *Write) []*Write {
+	later := c.Writes[slices.Index(c.Writes, first)+1:]
+	return append([]*Write{first}, later[max(0, len(later)-maxShownWrites+1):]...)
+}
+
+// describeLastRefusal quotes the operator's last failed request since a time, if there is one.
+func (c *Checker) describeLastRefusal(since sim.Time) []string {
+	if len(c.refusals) == 0 || c.refusals[len(c.refusals)-1].at < since {
+		return nil
+	}
+	last, count := c.refusals[len(c.refusals)-1], 0
+	for _, r := range c.refusals {
+		if r.at >= since && r.Object == last.Object && r.Verb == last.Verb && r.Code == last.Code {
+			count++
+		}
+	}
+	text := fmt.Sprintf("%s  %s", last.at.Clock(), DescribeRequest(last.Request))
+	if count > 1 {
+		text += fmt.Sprintf(" (%d times)", count)
+	}
+	return []string{text}
+}
+
+// roughly rounds a duration down to milliseconds or, from ten seconds on, to seconds.
+func roughly(d sim.Duration) sim.Duration {
+	if d >= 10*sim.Second {
+		return d / sim.Second * sim.Second
+	}
+	return d / sim.Millisecond * sim.Millisecond
+}

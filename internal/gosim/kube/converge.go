@@ -1,0 +1,220 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gyre/harness"
+	"gyre/harness/evidence"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// QuietPeriod is how long no write must happen for a cluster to count as converged.
+const QuietPeriod = 10 * sim.Second
+
+// A hot loop makes hundreds of writes per CPU second, so it is stopped by counts and not by virtual time.
+const (
+	maxRecurrences    = 20   // returns of all objects to one state
+	maxOperatorWrites = 1000 // in one burst
+)
+
+// activity tracks the current burst: the writes since the last pause, and since the last input from outside.
+type activity struct {
+	burst          []*Write
+	operatorWrites int      // in burst
+	lastAt         sim.Time // of the last write or input
+	state          uint64   // the sum of the fingerprints of all objects
+	states         harness.Loop
+}
+
+func (a *activity) beginBurst() {
+	a.burst, a.operatorWrites = nil, 0
+	a.states.Reset()
+}
+
+// Disturb records an input from outside, such as a fault. Writes that follow it are a reaction, and no loop so far.
+func (c *Checker) Disturb(at sim.Time) {
+	c.activity.beginBurst()
+	c.activity.lastAt = at
+}
+
+// IsQuiet reports whether nothing has been written or disturbed for QuietPeriod.
+func (c *Checker) IsQuiet(now sim.Time) bool { return now.Sub(c.activity.lastAt) >= QuietPeriod }
+
+// fingerprint hashes an object without what the cluster chooses anew each time that an object is created.
+func (c *Checker) fingerprint(o *object) uint64 {
+	if c.isIgnored(o.id.Resource, "") {
+		return 0
+	}
+	sum := sim.HashString(o.family)
+	for path, value := range o.fields {
+		if c.isIgnored(o.id.Resource, path) {
+			continue
+		}
+		if path == deletionPath || o.writeOf(path).Writer.Role == protocol.Cluster {
+			value = maskTimes(value)
+		}
+		sum += sim.HashString(c.generated.mask(o.family + path + "=" + value))
+	}
+	return sum
+}
+
+// relevantChanges returns the changes of a write that are not ignored.
+func (c *Checker) relevantChanges(w *Write) []Change {
+	return slices.DeleteFunc(slices.Clone(w.Changes), func(ch Change) bool {
+		return c.isIgnored(w.Object.Resource, ch.Path)
+	})
+}
+
+// noteActivity adds a write to the current burst. It returns a violation if that has become a hot loop.
+func (c *Checker) noteActivity(w *Write) *Violation {
+	a := &c.activity
+	onlyIgnoredFields := len(w.Changes) > 0 && len(c.relevantChanges(w)) == 0
+	switch {
+	case w.Writer.Role == protocol.User || w.Writer.Role == protocol.Injector:
+		c.Disturb(w.At)
+		return nil
+	case onlyIgnoredFields || c.isIgnored(w.Object.Resource, ""):
+		return nil
+	case c.IsQuiet(w.At):
+		a.beginBurst()
+	}
+	a.burst, a.lastAt = append(a.burst, w), w.At
+	if w.Writer.Role == protocol.Operator {
+		a.operatorWrites++
+	}
+	// The operator's memory is opaque, so each write is assumed to follow a random choice. A recurring state is therefore
+	// no proof that the loop goes on for ever.
+	a.states.Act(w.At, 0, true)
+	back := a.states.See(a.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
+	switch {
+	case back.Times >= maxRecurrences:
+		v := c.describeBurst()
+		v.Evidence, v.Runaway = evidence.AdversarialLasso, true
+		v.Writes = a.burst[len(a.burst)-int(back.Actions):][:min(int(back.Actions), maxShownWrites)]
+		v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
+			"last after %s", back.Times, roughly(back.Period))}
+		return v
+	case a.operatorWrites >= maxOperatorWrites:
+		v := c.CheckConverged(w.At)
+		v.Runaway = true
+		return v
+	}
+	return nil
+}
+
+// CheckConverged returns a violation that describes what is still being written, or nil if the cluster is quiet.
+func (c *Checker) CheckConverged(now sim.Time) *Violation {
+	burst := c.activity.burst
+	if c.IsQuiet(now) || len(burst) == 0 {
+		return nil
+	}
+	v := c.describeBurst()
+	v.Notes = []string{fmt.Sprintf("%d writes in %s without a pause of %s; whether they would ever stop is not known",
+		len(burst), roughly(now.Sub(burst[0].At)), QuietPeriod)}
+	return v
+}
+
+// describeBurst names the object that was written most in the second half of the burst, what keeps changing in it, and
+// who does that. The first half may have writes that lead up to the loop.
+func (c *Checker) describeBurst() *Violation {
+	recent := c.activity.burst[len(c.activity.burst)/2:]
+	family := busiestFamily(recent)
+	own := slices.DeleteFunc(slices.Clone(recent), func(w *Write) bool { return w.family != family })
+	last := own[len(own)-1]
+	v := &Violation{Property: Converges, Evidence: evidence.Deadline, Writes: lastCycle(recent, last)}
+	creators, deleters := writersOf(own, Creates), writersOf(own, Deletes)
+	what := ""
+	switch {
+	case creators != "" && deleters != "":
+		v.Class = "is created and deleted"
+		what = fmt.Sprintf("is created by %s and deleted by %s, again and again", creators, deleters)
+	case creators != "":
+		v.Class = "multiplies"
+		what = fmt.Sprintf("multiplies: %s keeps creating more", creators)
+	default:
+		v.Class, what = c.describeUpdates(own)
+	}
+	v.Class, v.Text = last.Object.Resource+" "+v.Class, family+" "+what
+	return v
+}
+
+// busiestFamily returns the objects that the operator writes most or, if it writes none, that anybody does.
+func busiestFamily(writes []*Write) string {
+	byOperator, byAnybody := map[string]int{}, map[string]int{}
+	for _, w := range writes {
+		byAnybody[w.family]++
+		if w.Writer.Role == protocol.Operator {
+			byOperator[w.family]++
+		}
+	}
+	return slices.MaxFunc(slices.Sorted(maps.Keys(byAnybody)), func(a, b string) int {
+		return cmp.Or(cmp.Compare(byOperator[a], byOperator[b]), cmp.Compare(byAnybody[a], byAnybody[b]))
+	})
+}
+
+// writersOf lists the writers of the writes that have an effect.
+func writersOf(writes []*Write, effect Effect) string {
+	var names []string
+	for _, w := range writes {
+		if w.Effect == effect && !slices.Contains(names, w.Writer.Name) {
+			names = append(names, w.Writer.Name)
+		}
+	}
+	return strings.Join(names, " and ")
+}
+
+// describeUpdates explains a series of updates of one object by the field that changes most often. Of equally busy
+// fields it prefers one that flips, since a timestamp usually changes only because of that.
+func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
+	values := map[string][]string{} // by path, each with its writer
+	for _, w := range writes {
+		for _, change := range c.relevantChanges(w) {
+			values[change.Path] = append(values[change.Path], fmt.Sprintf("%s (%s)", showValue(change.To), w.Writer.Name))
+		}
+	}
+	if len(values) == 0 {
+		return "is rewritten", "is rewritten with the same content by " + cmp.Or(writersOf(writes, Updates), "nobody")
+	}
+	distinct := func(path string) []string { return slices.Compact(slices.Sorted(slices.Values(values[path]))) }
+	path := slices.MaxFunc(slices.Sorted(maps.Keys(values)), func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(values[a]), len(values[b])), cmp.Compare(len(distinct(b)), len(distinct(a))))
+	})
+	const maxValues = 4
+	if seen := distinct(path); len(seen) <= maxValues && len(seen) < len(values[path]) {
+		return path + " flips", fmt.Sprintf("%s flips: %s", path, strings.Join(seen, " <-> "))
+	}
+	latest := values[path][max(0, len(values[path])-2):]
+	return path + " is always new", fmt.Sprintf("%s is always new: %s, ...", path, strings.Join(latest, ", "))
+}
+
+// lastCycle returns the writes up to last, from just after the previous write of the same kind.
+func lastCycle(writes []*Write, last *Write) []*Write {
+	end := slices.Index(writes, last)
+	sameChange := func(a, b Change) bool { return a.Path == b.Path && maskTimes(a.To) == maskTimes(b.To) }
+	begin := max(0, end-1) // two writes show a value that is always new
+	for i := end - 1; i >= 0; i-- {
+		w := writes[i]
+		if w.family == last.family && w.Effect == last.Effect && slices.EqualFunc(w.Changes, last.Changes, sameChange) {
+			begin = min(begin, i+1)
+			break
+		}
+	}
+	return writes[begin : end+1][:min(end+1-begin, maxShownWrites)]
+}
+
+// PeriodicWrite returns the operator's last write since a time, or nil. In a cluster that is quiet, such a write comes
+// from a timer.
+func (c *Checker) PeriodicWrite(since sim.Time) *Write {
+	for _, w := range slices.Backward(c.Writes) {
+		isRelevant := w.Effect != Updates || len(c.relevantChanges(w)) > 0
+		if w.At >= since && w.Writer.Role == protocol.Operator && isRelevant && !c.isIgnored(w.Object.Resource, "") {
+			return w
+		}
+	}
+	return nil
+}

@@ -1,0 +1,171 @@
+package kube
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/internal/gosim/kube/protocol"
+)
+
+// fields is an object as a flat map from paths, such as .status.conditions[Ready].reason, to values that are not empty.
+type fields map[string]string
+
+// header has the parts of an object that the checks interpret.
+type header struct {
+	APIVersion string
+	Metadata   struct {
+		UID, GenerateName, DeletionTimestamp string
+		Generation                           int64
+		Finalizers                           []string
+		OwnerReferences                      []struct{ Kind, Name, UID string }
+	}
+}
+
+// Paths that the checks treat specially.
+const (
+	deletionPath = ".metadata.deletionTimestamp"
+	touchPath    = ".metadata.annotations." + protocol.TouchAnnotation
+	// leaderPath is where old versions of client-go keep the leader's lease, in a ConfigMap or in Endpoints.
+	leaderPath = ".metadata.annotations.control-plane.alpha.kubernetes.io/leader"
+)
+
+// parseObject returns the header and the fields of an object. The fields lack its identity, and what the server changes
+// with every write.
+func parseObject(content []byte) (h header, f fields, err error) {
+	var tree map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(content))
+	decoder.UseNumber()
+	if err := decoder.Decode(&tree); err != nil {
+		return h, nil, err
+	}
+	delete(tree, "apiVersion")
+	delete(tree, "kind")
+	metadata, _ := tree["metadata"].(map[string]any)
+	for _, key := range []string{
+		"name", "namespace", "uid", "creationTimestamp", "resourceVersion", "generation", "managedFields", "finalizers",
+		"deletionGracePeriodSeconds",
+	} {
+		delete(metadata, key)
+	}
+	f = fields{}
+	f.add("", tree)
+	err = json.Unmarshal(content, &h)
+	// Finalizers are a set. Their order depends on which controller came first.
+	for _, name := range h.Metadata.Finalizers {
+		f[".metadata.finalizers["+name+"]"] = "set"
+	}
+	return h, f, err
+}
+
+func (f fields) add(path string, value any) {
+	switch value := value.(type) {
+	case nil:
+	case map[string]any:
+		for key, element := range value {
+			f.add(path+"."+key, element)
+		}
+	case []any:
+		for i, key := range listKeys(value) {
+			f.add(path+"["+key+"]", value[i])
+		}
+	case string:
+		if value == "" {
+			value = `""`
+		}
+		f[path] = value
+	default:
+		f[path] = fmt.Sprint(value)
+	}
+}
+
+// listKeys returns what identifies the elements of a list: their names or types if these are unique, as with containers
+// and conditions, and otherwise their indexes.
+func listKeys(list []any) []string {
+	keys := make([]string, len(list))
+	for _, field := range []string{"name", "type"} {
+		distinct := map[string]bool{}
+		for i, element := range list {
+			object, _ := element.(map[string]any)
+			keys[i], _ = object[field].(string)
+			distinct[keys[i]] = true
+		}
+		if len(distinct) == len(list) && !distinct[""] {
+			return keys
+		}
+	}
+	for i := range keys {
+		keys[i] = strconv.Itoa(i)
+	}
+	return keys
+}
+
+// A Change is a new value of a field. An absent field has the empty value.
+type Change struct{ Path, From, To string }
+
+func (c Change) String() string { return c.Path + " " + showValue(c.From) + " -> " + showValue(c.To) }
+
+// changes returns the differences between two versions of an object, ordered by path.
+func changes(before, after fields) (list []Change) {
+	for _, path := range unionOfKeys(before, after) {
+		if before[path] != after[path] {
+			list = append(list, Change{path, before[path], after[path]})
+		}
+	}
+	return list
+}
+
+// unionOfKeys returns the keys of two maps, sorted.
+func unionOfKeys[V any](a, b map[string]V) []string {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// showValue formats the value of a field for one line of a report.
+func showValue(value string) string {
+	const maxRunes = 48
+	if value == "" {
+		return "(none)"
+	}
+	if runes := []rune(value); len(runes) > maxRunes {
+		value = string(runes[:maxRunes]) + "..."
+	}
+	if strings.ContainsAny(value, " \t\r\n") {
+		return strconv.Quote(value)
+	}
+	return value
+}
+
+var (
+	timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?`)
+	// assigned matches what the cluster assigns at random: UIDs, and the addresses of services and pods.
+	assigned = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\b10\.(96|244)\.\d+\.\d+`)
+	// nameLike matches a word that may be the name of an object.
+	nameLike = regexp.MustCompile(`[a-z0-9][a-z0-9-]{5,}`)
+)
+
+// maskTimes replaces the timestamps in a text.
+func maskTimes(text string) string { return timestamp.ReplaceAllString(text, "<time>") }
+
+// generatedNames maps each name that the server has generated to its prefix followed by an asterisk.
+type generatedNames map[string]string
+
+// mask replaces the identifiers in a text that differ between runs for no fault of the operator.
+func (g generatedNames) mask(text string) string {
+	text = assigned.ReplaceAllString(text, "<id>")
+	if len(g) == 0 {
+		return text
+	}
+	return nameLike.ReplaceAllStringFunc(text, func(word string) string {
+		if masked, ok := g[word]; ok {
+			return masked
+		}
+		return word
+	})
+}

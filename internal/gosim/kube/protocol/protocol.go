@@ -1,0 +1,170 @@
+// Package protocol defines what the simulator and the Kubernetes control plane say to each other. The simulator leaves
+// a Setup in the control plane's directory and writes a Command per line to its standard input. The control plane
+// prints a Record per line. All three are JSON.
+//
+// This package is compiled into both programs, so it imports only the standard library.
+package protocol
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+)
+
+// Files in the working directory of the control plane.
+const (
+	SetupFile = "setup.json"
+	CertFile  = "tls.crt"
+	KeyFile   = "tls.key"
+)
+
+// Ports of the simulated cluster.
+const (
+	APIPort     = "6443" // of the API server
+	WebhookPort = "9443" // of the operator's webhook server, as controller-runtime has it by default
+)
+
+// Setup configures the control plane.
+type Setup struct {
+	Full    bool                  // run the watch cache, OpenAPI, and priority and fairness, too
+	Clients map[string]Writer     // by IP address
+	Install []Manifest            // applied before any request of a client is served
+	Sources map[string][]Manifest // what Apply and Delete commands can name
+	// OperatorUser is the user name under which RBAC authorizes the operator. If it is empty, everything is allowed.
+	OperatorUser string
+}
+
+// A Manifest is one object of a YAML file.
+type Manifest struct {
+	File             string
+	Line             int
+	DefaultNamespace string // for a namespaced object that names none
+	Object           json.RawMessage
+}
+
+// A Writer is a client of the API server.
+type Writer struct {
+	Name string
+	Role Role
+}
+
+// A Role says on whose behalf a Writer acts.
+type Role string
+
+// The roles of writers.
+const (
+	Operator Role = "operator" // the program under test
+	User     Role = "user"     // the scenario's apply and delete, and its other programs
+	Cluster  Role = "cluster"  // the controllers of Kubernetes
+	Injector Role = "injector" // Gyre, when it touches an object
+)
+
+// TouchAnnotation is the annotation that Gyre changes to give an object a new resource version.
+const TouchAnnotation = "gyre.test/touched"
+
+// A Command is an instruction to the control plane. Exactly one field is set.
+type Command struct {
+	Apply  string      `json:",omitempty"` // a key of Setup.Sources; a Done or a Failure answers it
+	Delete string      `json:",omitempty"` // likewise
+	Touch  string      `json:",omitempty"` // the URL path of an object
+	Watch  *WatchFault `json:",omitempty"`
+	Arm    *WriteFault `json:",omitempty"`
+	Disarm bool        `json:",omitempty"` // drop the write faults that have not struck
+}
+
+// AllResources stands for every resource in a fault.
+const AllResources = "all"
+
+// A WatchFault sets how the operator's watches of a resource behave from now on.
+type WatchFault struct {
+	Resource string
+	Delay    time.Duration // of each event
+	// Silent watches deliver nothing. When that ends, they are closed and cannot be resumed (410 Gone).
+	Silent bool
+}
+
+// A WriteFault strikes some of the operator's next write requests.
+type WriteFault struct {
+	ID       int
+	Kind     FaultKind
+	Resource string // as Request.Target returns it, or AllResources
+	Skip     int    // how many matching requests pass first
+	Times    int    // how many it strikes then
+}
+
+// A FaultKind is what a WriteFault does to a request. Its value is the verb in a scenario.
+type FaultKind string
+
+// The kinds of write faults.
+const (
+	Conflict    FaultKind = "conflict"     // somebody else changes the object first
+	Reject      FaultKind = "reject"       // the request fails with 500 and has no effect
+	LoseReply   FaultKind = "lose-reply"   // the request takes effect, but fails with 504
+	CrashWriter FaultKind = "crash-writer" // the request takes effect, and its sender is killed before the reply
+)
+
+// A Record is an event in the control plane. Exactly one field is set.
+type Record struct {
+	Ready   bool     `json:",omitempty"` // the API server serves, and Setup.Install has been applied
+	Done    bool     `json:",omitempty"` // an Apply or Delete has succeeded
+	Failure *Failure `json:",omitempty"`
+	Stored  *Stored  `json:",omitempty"`
+	Request *Request `json:",omitempty"`
+	Watched string   `json:",omitempty"` // a resource that the operator watches for the first time
+	Leader  string   `json:",omitempty"` // the replica that has taken a lease over
+}
+
+// A Failure says why a manifest could not be applied or deleted.
+type Failure struct {
+	File     string
+	Line     int
+	Field    string // the path of the offending field, if the server names one
+	Message  string
+	Retrying bool // the control plane tries again, since the reason may pass
+}
+
+// An Object identifies an object of the API.
+type Object struct {
+	Group     string `json:",omitempty"`
+	Resource  string // the plural, such as pods
+	Namespace string `json:",omitempty"`
+	Name      string `json:",omitempty"`
+}
+
+// String returns the object's name as people write it: pods/a in the default namespace, and otherwise pods/shop/a.
+func (o Object) String() string {
+	name := o.Resource
+	if o.Namespace != "" && o.Namespace != "default" {
+		name += "/" + o.Namespace
+	}
+	return strings.TrimSuffix(name+"/"+o.Name, "/")
+}
+
+// Stored is a write that has reached etcd.
+type Stored struct {
+	Object
+	Writer   Writer
+	Revision uint64          `json:",omitempty"` // 0 for a deletion
+	Content  json.RawMessage `json:",omitempty"` // the new object; empty for a deletion
+	// Behind is the age of the oldest change of this resource that a watch fault has kept from the writer, or 0.
+	Behind time.Duration `json:",omitempty"`
+}
+
+// A Request is a write request of the operator, or any of its requests that was forbidden.
+type Request struct {
+	Object
+	Subresource string `json:",omitempty"`
+	Verb        string
+	Writer      string
+	Code        int         // the HTTP status that the writer gets
+	Message     string      `json:",omitempty"` // of a refusal
+	Denied      bool        `json:",omitempty"` // RBAC has refused it
+	Fault       *WriteFault `json:",omitempty"` // that has struck it
+}
+
+// Target returns the resource and subresource of the request, as in widgets/status.
+func (r *Request) Target() string { return strings.TrimSuffix(r.Resource+"/"+r.Subresource, "/") }
+
+// IsBookkeeping reports whether a resource changes all the time in a cluster that has converged. Writes to it are
+// neither logged nor struck by faults.
+func IsBookkeeping(resource string) bool { return resource == "events" || resource == "leases" }

@@ -1,0 +1,292 @@
+package kube
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gyre/harness/evidence"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// A Summary is what a run without faults teaches about an operator.
+type Summary struct {
+	peaks       map[brood]int // the most children at any time
+	transitions map[transition]bool
+	end         snapshot
+	requests    []timedRequest // the operator's write requests
+	watched     []string       // resources, in the order in which the operator began to watch them
+	writes      []*Write
+}
+
+type timedRequest struct {
+	at           sim.Time
+	target, verb string
+	code         int
+}
+
+// Summary returns the summary of the run so far.
+func (c *Checker) Summary() *Summary {
+	s := c.summary
+	s.end, s.writes = c.snapshot(), c.Writes
+	return &s
+}
+
+// A Reference is what several runs without faults, and with the same workload, have in common. Whatever differs among
+// them is left to chance, and so it may differ in a run with faults, too.
+type Reference struct {
+	peaks       map[brood]int
+	transitions map[transition]bool
+	ends        []snapshot
+}
+
+// NewReference returns the reference of one or more runs.
+func NewReference(runs []*Summary) *Reference {
+	r := &Reference{peaks: map[brood]int{}, transitions: map[transition]bool{}}
+	for _, s := range runs {
+		for b, n := range s.peaks {
+			r.peaks[b] = max(r.peaks[b], n)
+		}
+		maps.Copy(r.transitions, s.transitions)
+		r.ends = append(r.ends, s.end)
+	}
+	return r
+}
+
+// A brood is the objects of one resource that the operator has created for one parent. The parent is their first owner
+// or, if they have none, the prefix of their generated names.
+type brood struct{ resource, namespace, parent string }
+
+// broodOf returns the brood of an object and the UID of its owner. It reports false if the object belongs to none.
+func (c *Checker) broodOf(o *object) (b brood, ownerUID string, ok bool) {
+	b = brood{resource: o.id.Resource, namespace: o.id.Namespace}
+	if owners := o.Metadata.OwnerReferences; len(owners) > 0 {
+		b.parent, ownerUID = owners[0].Kind+" "+c.generated.mask(owners[0].Name), owners[0].UID
+	} else if o.Metadata.GenerateName != "" {
+		b.parent = "the prefix " + c.generated.mask(o.Metadata.GenerateName)
+	}
+	return b, ownerUID, b.parent != "" && o.creation.Writer.Role == protocol.Operator && o.deletion == nil
+}
+
+// checkChildren returns a violation if w creates a child too many. o is the object after w.
+func (c *Checker) checkChildren(w *Write, o *object) *Violation {
+	if w.Effect != Creates || c.isIgnored(w.Object.Resource, "") {
+		return nil
+	}
+	b, owner, ok := c.broodOf(o)
+	if !ok {
+		return nil
+	}
+	var creations []*Write
+	for _, other := range c.objects {
+		if otherBrood, otherOwner, ok := c.broodOf(other); ok && otherBrood == b && otherOwner == owner {
+			creations = append(creations, other.creation)
+		}
+	}
+	c.summary.peaks[b] = max(c.summary.peaks[b], len(creations))
+	// A kind of child that exists only after faults, such as a repair job, has no limit.
+	if c.reference == nil || c.reference.peaks[b] == 0 || len(creations) <= c.reference.peaks[b] {
+		return nil
+	}
+	slices.SortFunc(creations, func(a, b *Write) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Object.Name, b.Object.Name))
+	})
+	return &Violation{
+		Property: NoExtraChildren, Evidence: evidence.Witness, Class: b.resource,
+		Text: fmt.Sprintf("%s created %s, so %s has %d %s; without faults it never has more than %d", w.Writer.Name, w.Object,
+			b.parent, len(creations), b.resource, c.reference.peaks[b]),
+		Writes: creations[max(0, len(creations)-maxShownWrites):],
+	}
+}
+
+// A snapshot has the objects that the user or the operator has created, by family, in a form that is comparable between
+// runs. The objects of the cluster's own controllers depend on which intermediate states these happened to see.
+type snapshot map[string]*familyState
+
+type familyState struct {
+	resource string
+	members  []*object
+	values   map[string]string // by masked path, the distinct masked values of all members
+	writes   map[string]*Write // by masked path, a write that has set or removed the field
+}
+
+func (f *familyState) size() int {
+	if f == nil {
+		return 0
+	}
+	return len(f.members)
+}
+
+// setByCluster reports whether one of the cluster's controllers wrote a field last.
+func (f *familyState) setByCluster(path string) bool {
+	return f.writes[path] != nil && f.writes[path].Writer.Role == protocol.Cluster
+}
+
+func (c *Checker) snapshot() snapshot {
+	s := snapshot{}
+	for _, o := range c.sortedObjects() {
+		if o.creation.Writer.Role == protocol.Cluster {
+			continue
+		}
+		if s[o.family] == nil {
+			s[o.family] = &familyState{resource: o.id.Resource}
+		}
+		s[o.family].members = append(s[o.family].members, o)
+	}
+	for _, f := range s {
+		f.values, f.writes = map[string]string{}, map[string]*Write{}
+		values := map[string][]string{}
+		for _, o := range f.members {
+			for _, path := range slices.Sorted(maps.Keys(o.lastWrites)) {
+				f.writes[c.generated.mask(path)] = o.lastWrites[path]
+			}
+			for path, value := range o.fields {
+				if !c.isIgnored(f.resource, path) {
+					masked := c.generated.mask(path)
+					values[masked] = append(values[masked], c.comparableValue(o, path, value))
+				}
+			}
+		}
+		for path, list := range values {
+			f.values[path] = strings.Join(slices.Compact(slices.Sorted(slices.Values(list))), " and ")
+		}
+	}
+	return s
+}
+
+// comparableValue returns the value of a field without what depends on how many writes the run has had, or when.
+func (c *Checker) comparableValue(o *object, path, value string) string {
+	switch lower := strings.ToLower(path); {
+	case strings.HasSuffix(lower, ".observedgeneration") && value == strconv.FormatInt(o.Metadata.Generation, 10):
+		return "<current>"
+	case strings.HasSuffix(lower, ".observedgeneration"):
+		return "<outdated>"
+	case strings.HasSuffix(lower, "generation") || strings.HasSuffix(lower, "resourceversion"):
+		return "<version>"
+	}
+	return maskTimes(c.generated.mask(value))
+}
+
+// agreed returns the value that all runs of the reference have at their end. It reports false if they differ.
+func agreed[T comparable](r *Reference, get func(snapshot) T) (T, bool) {
+	first := get(r.ends[0])
+	return first, !slices.ContainsFunc(r.ends, func(s snapshot) bool { return get(s) != first })
+}
+
+// A difference is one way in which the end of a run differs from the reference.
+type difference struct {
+	class, text string
+	write       *Write // the last one that concerns it, or nil
+}
+
+// compareEndState returns a violation if the objects differ from those of the reference, and otherwise nil.
+func (c *Checker) compareEndState() *Violation {
+	now := c.snapshot()
+	found := c.compareObjects(now)
+	for _, family := range slices.Sorted(maps.Keys(now)) {
+		found = append(found, c.compareFields(family, now[family])...)
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	v := &Violation{Property: SameEndState, Evidence: evidence.Deadline, Class: found[0].class, Text: found[0].text}
+	since := sim.Time(0)
+	if w := found[0].write; w != nil {
+		v.Writes, since = c.lastWritesSince(w), w.At
+	}
+	v.Notes = c.describeLastRefusal(since)
+	const maxOthers = 4
+	for _, d := range found[1:min(len(found), 1+maxOthers)] {
+		v.Notes = append(v.Notes, "also: "+d.text)
+	}
+	if more := len(found) - 1 - maxOthers; more > 0 {
+		v.Notes = append(v.Notes, fmt.Sprintf("and %d more differences", more))
+	}
+	return v
+}
+
+// compareObjects returns the objects that are missing or left over. Where names differ even between runs without
+// faults, as when the operator makes them up, it compares only the number of objects of that resource.
+func (c *Checker) compareObjects(now snapshot) (found []difference) {
+	known := snapshot{}
+	for _, end := range c.reference.ends {
+		maps.Copy(known, end)
+	}
+	hasRandomNames := map[string]bool{}
+	for family, f := range known {
+		if _, ok := agreed(c.reference, func(s snapshot) int { return s[family].size() }); !ok {
+			hasRandomNames[f.resource] = true
+		}
+	}
+	for _, resource := range slices.Sorted(maps.Keys(hasRandomNames)) {
+		want, ok := agreed(c.reference, func(s snapshot) int { return s.count(resource) })
+		if have := now.count(resource); ok && have != want {
+			text := fmt.Sprintf("there are %d %s; without faults there are %d", have, resource, want)
+			found = append(found, difference{class: resource + " differ in number", text: text})
+		}
+	}
+	for _, family := range unionOfKeys(known, now) {
+		resource := cmp.Or(now[family], known[family]).resource
+		have, want := now[family].size(), known[family].size()
+		switch {
+		case have == want || hasRandomNames[resource]:
+		case have == 0:
+			found = append(found, difference{resource + " is missing", family + " is missing; without faults it exists",
+				c.lastWriteOf(family)})
+		case want == 0:
+			creation := now[family].members[0].creation
+			text := fmt.Sprintf("%s, created by %s, is left over; without faults it does not exist", family,
+				creation.Writer.Name)
+			found = append(found, difference{resource + " is left over", text, creation})
+		default:
+			text := fmt.Sprintf("there are %d of %s; without faults there are %d", have, family, want)
+			found = append(found, difference{resource + " differ in number", text, c.lastWriteOf(family)})
+		}
+	}
+	return found
+}
+
+func (s snapshot) count(resource string) (n int) {
+	for _, f := range s {
+		if f.resource == resource {
+			n += f.size()
+		}
+	}
+	return n
+}
+
+// lastWriteOf returns the last write to an object of a family, or nil.
+func (c *Checker) lastWriteOf(family string) *Write {
+	for _, w := range slices.Backward(c.Writes) {
+		if w.family == family {
+			return w
+		}
+	}
+	return nil
+}
+
+// compareFields returns the fields of a family that have one value in all runs of the reference, and another now.
+func (c *Checker) compareFields(family string, now *familyState) (found []difference) {
+	if slices.ContainsFunc(c.reference.ends, func(s snapshot) bool { return s[family].size() != now.size() }) {
+		return nil
+	}
+	first := c.reference.ends[0][family]
+	for _, path := range unionOfKeys(first.values, now.values) {
+		want, ok := agreed(c.reference, func(s snapshot) string { return s[family].values[path] })
+		if !ok || now.values[path] == want || now.setByCluster(path) || first.setByCluster(path) {
+			continue
+		}
+		d := difference{class: now.resource + " " + path, write: cmp.Or(now.writes[path], now.members[0].creation)}
+		have := "is not set"
+		if value := now.values[path]; value != "" {
+			have = fmt.Sprintf("is %s, as %s wrote it", showValue(value), d.write.Writer.Name)
+		}
+		d.text = fmt.Sprintf("%s %s %s; without faults it is %s", family, path, have, showValue(want))
+		found = append(found, d)
+	}
+	return found
+}

@@ -1,0 +1,60 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+
+	"gyre/harness/evidence"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// A transition is a change that the operator makes to objects of a resource. A deletion has the empty Change.
+type transition struct {
+	resource string
+	Change
+}
+
+// checkUndo returns a violation if the operator's write w reverts a write that a watch fault has kept from it. old is
+// the object before w. An operator that enforces a value reverts changes whether it has seen them or not, so what it
+// also does in runs without faults is no violation.
+func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violation {
+	if w.Writer.Role != protocol.Operator || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
+		return nil
+	}
+	// The event of a write is queued for the watches within microseconds of its report.
+	unseenFrom := w.At.Add(-sim.Duration(s.Behind.Microseconds()) - sim.Millisecond)
+	isUnseen := func(newer *Write) bool {
+		isOwn := newer.Writer.Role == protocol.Operator
+		return c.reference != nil && s.Behind > 0 && newer.At >= unseenFrom && !(isOwn && c.errorsInjected)
+	}
+	violation := func(newer *Write, class, deed string) *Violation {
+		return &Violation{
+			Property: NoStaleUndo, Evidence: evidence.Witness, Class: w.Object.Resource + " " + class,
+			Text: fmt.Sprintf("%s %s, while its watch had not yet shown it the write of %s from %s earlier", w.Writer.Name, deed,
+				newer.Writer.Name, roughly(w.At.Sub(newer.At))),
+			Writes: []*Write{newer, w},
+		}
+	}
+	isDeletion := w.Effect == Deletes && old.deletion == nil || w.marksForDeletion()
+	if isDeletion && old.replaces {
+		t := transition{resource: w.Object.Resource}
+		c.summary.transitions[t] = true
+		if isUnseen(old.creation) && !c.reference.transitions[t] {
+			return violation(old.creation, "is deleted", fmt.Sprintf("deleted %s in place of its predecessor", w.Object))
+		}
+	}
+	for _, change := range c.relevantChanges(w) {
+		mask := func(text string) string { return maskTimes(c.generated.mask(text)) }
+		t := transition{w.Object.Resource, Change{mask(change.Path), mask(change.From), mask(change.To)}}
+		c.summary.transitions[t] = true
+		newer := old.writeOf(change.Path)
+		reverts := slices.Contains(newer.Changes, Change{change.Path, change.To, change.From})
+		if reverts && isUnseen(newer) && !c.reference.transitions[t] {
+			deed := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
+				showValue(change.To))
+			return violation(newer, change.Path+" is reverted", deed)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,176 @@
+package kube
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// Names that scenarios of a cluster have without declaring them.
+const (
+	Host   = "kube"   // runs the control plane
+	Leader = "leader" // the replica that holds the lease or, without leader election, that wrote last
+)
+
+// The verbs of the directives that only scenarios of a cluster have, besides the values of protocol.FaultKind.
+const (
+	Apply       = "apply"
+	Delete      = "delete"
+	LateWatch   = "late-watch"
+	ExpireWatch = "expire-watch"
+)
+
+// A Trial is a timeline to run: the workload up to some step, and faults.
+//
+// A later step of the workload often repairs or deletes what a fault has broken. So the trial of a single fault ends
+// with the step during which the fault strikes.
+type Trial struct{ Workload, Faults []harness.Directive }
+
+// Steps returns the directives of the trial in order. A fault comes before the workload of the same time.
+func (t Trial) Steps() []harness.Directive {
+	steps := slices.Concat(t.Faults, t.Workload)
+	slices.SortStableFunc(steps, func(a, b harness.Directive) int { return cmp.Compare(a.At, b.At) })
+	return steps
+}
+
+// Parameters of the faults in a sweep.
+const (
+	maxWritesPerStage = 8 // to one resource; later ones repeat what the first few do
+	burstLength       = 5 // requests in a row; retry.DefaultRetry of client-go gives up after as many
+	watchDelay        = 2 * sim.Second
+	outage            = 5 * sim.Second
+)
+
+// A stage is the time from one step of the workload to the next.
+type stage struct {
+	begin, end sim.Time
+	workload   []harness.Directive // up to and including those at begin
+}
+
+func (s stage) contains(at sim.Time) bool { return s.begin <= at && at < s.end }
+
+// stagesOf returns the stages of a workload. The operator's start is one, too, unless the workload begins at once.
+func stagesOf(workload []harness.Directive) []stage {
+	stages := []stage{{end: sim.Never}}
+	for i, d := range workload {
+		if last := &stages[len(stages)-1]; d.At > last.begin {
+			last.end = d.At
+			stages = append(stages, stage{begin: d.At, end: sim.Never})
+		}
+		stages[len(stages)-1].workload = workload[:i+1]
+	}
+	return stages
+}
+
+// Sweep returns a trial for each single fault that the traffic of a run without faults offers. The trials without any
+// fault come first, and then those whose kind of fault finds the most bugs.
+func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
+	stages := stagesOf(workload)
+	for _, s := range stages[:len(stages)-1] {
+		if len(s.workload) > 0 {
+			trials = append(trials, Trial{Workload: s.workload})
+		}
+	}
+	for _, faultsOf := range []func(stage) []harness.Directive{
+		run.watchFaults(harness.Directive{Verb: LateWatch, Span: watchDelay, For: 2 * outage}),
+		run.writeFaults(protocol.CrashWriter, 1), run.writeFaults(protocol.Conflict, burstLength),
+		run.writeFaults(protocol.Reject, 1), run.writeFaults(protocol.LoseReply, 1), hostFaults,
+		run.watchFaults(harness.Directive{Verb: ExpireWatch, For: outage}),
+	} {
+		for _, s := range stages {
+			for _, d := range faultsOf(s) {
+				d.At += s.begin
+				trials = append(trials, Trial{s.workload, []harness.Directive{d}})
+			}
+		}
+	}
+	return trials
+}
+
+// watchFaults returns a function that lists a fault for each watched resource that changes in a stage.
+func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.Directive {
+	return func(s stage) (faults []harness.Directive) {
+		for _, resource := range run.watched {
+			changes := func(w *Write) bool { return w.Object.Resource == resource && s.contains(w.At) }
+			if len(s.workload) > 0 && slices.ContainsFunc(run.writes, changes) {
+				fault.Word = resource
+				faults = append(faults, fault)
+			}
+		}
+		return faults
+	}
+}
+
+// writeFaults returns a function that lists a fault for each write request of the operator in a stage.
+func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) []harness.Directive {
+	return func(s stage) (faults []harness.Directive) {
+		earlier := map[string]int{} // by target
+		for _, r := range run.requests {
+			if !s.contains(r.at) {
+				continue
+			}
+			d := harness.Directive{Verb: string(kind), Word: r.target, Count: earlier[r.target]}
+			if times > 1 {
+				d.Times = times
+			}
+			earlier[r.target]++
+			applies := kind != protocol.Conflict || r.verb == "update" || r.verb == "patch"
+			if applies && r.code < http.StatusBadRequest && d.Count < maxWritesPerStage {
+				faults = append(faults, d)
+			}
+		}
+		return faults
+	}
+}
+
+// hostFaults lists the faults of hosts in a stage, with times relative to its beginning. The leader is away when the
+// user acts, so that its successor finds only the result. The API server restarts while the operator reacts.
+func hostFaults(s stage) []harness.Directive {
+	if len(s.workload) == 0 {
+		return nil
+	}
+	return []harness.Directive{
+		{Verb: "crash", Nodes: []string{Leader}, For: outage},
+		{Verb: "crash", Nodes: []string{Host}, For: outage, At: sim.Time(10 * sim.Millisecond)},
+	}
+}
+
+// Combine returns a trial with a few of the faults of a sweep, which may last longer or strike more often than there.
+// Its workload ends with the last stage that has a fault, or at random later.
+func Combine(rng *sim.Stream, workload []harness.Directive, sweep []Trial) Trial {
+	const minFaults, maxFaults = 2, 5
+	var t Trial
+	singles := slices.DeleteFunc(slices.Clone(sweep), func(t Trial) bool { return len(t.Faults) == 0 })
+	if len(singles) == 0 || rng.Chance(1, 2) {
+		t.Workload = workload
+	}
+	for range min(len(singles), minFaults+int(rng.Below(maxFaults-minFaults+1))) {
+		single := singles[rng.Below(uint64(len(singles)))]
+		if len(single.Workload) > len(t.Workload) {
+			t.Workload = single.Workload
+		}
+		t.Faults = append(t.Faults, vary(rng, single.Faults[0]))
+	}
+	return t
+}
+
+// vary returns a fault with other parameters. Long faults reach into the next stage.
+func vary(rng *sim.Stream, d harness.Directive) harness.Directive {
+	between := func(low, high sim.Duration) sim.Duration { return harness.RoundDown(rng.Between(low, high)) }
+	switch d.Verb {
+	case LateWatch:
+		d.Span, d.For = between(10*sim.Millisecond, 8*sim.Second>>rng.Below(6)), between(sim.Second, 30*sim.Second)
+	case ExpireWatch:
+		d.For = between(sim.Second, 30*sim.Second)
+	case "crash":
+		d.At, d.For = d.At.Add(between(0, 4*sim.Second>>rng.Below(10))), between(sim.Second, 20*sim.Second)
+	case string(protocol.CrashWriter):
+	default:
+		d.Times = []int{0, 0, 2, burstLength, 2 * burstLength}[rng.Below(5)]
+	}
+	return d
+}

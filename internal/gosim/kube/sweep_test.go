@@ -1,0 +1,78 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+func exampleSweep(t *testing.T) (workload []harness.Directive, sweep []Trial) {
+	workload = []harness.Directive{
+		{At: sim.Time(10 * sim.Second), Verb: Apply, Word: "a.yaml"},
+		{At: sim.Time(30 * sim.Second), Verb: Delete, Word: "a.yaml"},
+	}
+	s := newScript(t, nil)
+	request := func(verb, resource string, code int) {
+		s.Request(s.now, &protocol.Request{Object: protocol.Object{Resource: resource}, Verb: verb, Code: code})
+	}
+	s.Watched("pods")
+	s.Watched("secrets")
+	s.now = workload[0].At
+	s.put("op1", "pods/a", `{}`)
+	request("create", "pods", 201)
+	request("create", "pods", 409)
+	request("update", "pods", 200)
+	s.now = workload[1].At
+	request("delete", "pods", 200)
+	return workload, Sweep(workload, s.Summary())
+}
+
+func TestSweepStrikesEachSuccessfulWriteAndEndsWithItsStage(t *testing.T) {
+	_, sweep := exampleSweep(t)
+	var got []string
+	for _, trial := range sweep {
+		text := fmt.Sprint(len(trial.Workload), " steps")
+		for _, d := range trial.Faults {
+			text += fmt.Sprintf(", %s %s %s%s after=%d", d.At, d.Verb, d.Word, harness.Join(d.Nodes), d.Count)
+		}
+		got = append(got, text)
+	}
+	want := []string{
+		"1 steps", "1 steps, 10s late-watch pods after=0",
+		"1 steps, 10s crash-writer pods after=0", "1 steps, 10s crash-writer pods after=2",
+		"2 steps, 30s crash-writer pods after=0", "1 steps, 10s conflict pods after=2",
+		"1 steps, 10s reject pods after=0", "1 steps, 10s reject pods after=2", "2 steps, 30s reject pods after=0",
+		"1 steps, 10s lose-reply pods after=0", "1 steps, 10s lose-reply pods after=2",
+		"2 steps, 30s lose-reply pods after=0",
+		"1 steps, 10s crash leader after=0", "1 steps, 10s10ms crash kube after=0",
+		"2 steps, 30s crash leader after=0", "2 steps, 30s10ms crash kube after=0",
+		"1 steps, 10s expire-watch pods after=0",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got  %q\nwant %q", got, want)
+	}
+	if steps := sweep[1].Steps(); steps[0].Verb != LateWatch {
+		t.Errorf("the fault comes after the step that it should strike: %v", steps)
+	}
+}
+
+func TestCombinationHasTheWorkloadThatItsFaultsStrike(t *testing.T) {
+	workload, sweep := exampleSweep(t)
+	lengths := map[int]bool{}
+	for seed := range sim.Seed(200) {
+		rng := seed.Stream("plan")
+		trial := Combine(&rng, workload, sweep)
+		lengths[len(trial.Workload)] = true
+		late := slices.ContainsFunc(trial.Faults, func(d harness.Directive) bool { return d.At >= workload[1].At })
+		if len(trial.Faults) < 2 || late && len(trial.Workload) < 2 {
+			t.Fatalf("seed %s: %v", seed, trial)
+		}
+	}
+	if !lengths[1] || !lengths[2] {
+		t.Errorf("the workloads have only the lengths %v", lengths)
+	}
+}
