@@ -63,7 +63,8 @@ var files embed.FS
 
 // scripts are in the order in which the page needs them.
 var scripts = []string{
-	"copy.js", "libraries.js", "data.js", "timeline.js", "lives.js", "hosts.js", "curves.js", "moment.js", "main.js",
+	"copy.js", "libraries.js", "data.js", "timeline.js", "lives.js", "objects.js", "hosts.js", "curves.js", "moment.js",
+	"main.js",
 }
 
 // Write writes the report as one HTML file, with its styles, scripts and data inlined.

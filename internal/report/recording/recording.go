@@ -86,6 +86,7 @@ const (
 	Link       Kind = "link"       // empty while it carries messages; cut or stalled
 	Leader     Kind = "leader"     // of the cluster, and its term
 	Terminator Kind = "terminator" // what the host knows of a terminator
+	Object     Kind = "object"     // of Kubernetes: "STATE (ROLE): TEXT", its state and the last write to it
 	Curve      Kind = "curve"      // a number of the whole cluster
 	Belief     Kind = "belief"     // anything else that the host knows
 )

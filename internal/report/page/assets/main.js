@@ -10,6 +10,7 @@ class Viewer {
     this.line = new Timeline(byId("pictures"), Math.max(...runs.map((run) => run.end)));
     this.line.show(...show);
     this.lives = runs.map((run) => new Lives(this.part("lives", run), run, this.line));
+    this.objects = runs.map((run) => new Objects(this.part("objects", run), run, this.line, (at) => this.visit(run, at)));
     this.hosts = runs.map((run) => new Hosts(this.part("hosts", run), run, this.line));
     this.curves = curvesOf(runs).map(([title, curves]) => new Curve(byId("curves"), title, curves, runs, this.line));
     this.hosts.forEach((hosts) => (hosts.chosen = (event, at) => this.go(hosts.run, event, at)));
@@ -17,8 +18,9 @@ class Viewer {
     this.moment.go = (run, event) => this.go(run, event);
     this.moment.run = runs[0];
     byId("lives").hidden = this.lives.every((lives) => !lives.places.size);
+    byId("objects").hidden = this.objects.every((objects) => !objects.all.length);
     const range = { draw: () => (byId("range").textContent = `From ${clock(this.line.from)} to ${clock(this.line.to)}`) };
-    this.line.pictures.push(new Overview(byId("overview"), this.lives, this.line), ...this.lives, ...this.hosts, ...this.curves, range);
+    this.line.pictures.push(new Overview(byId("overview"), this.lives, this.line), ...this.lives, ...this.objects, ...this.hosts, ...this.curves, range);
     if (runs.length > 1) this.compare();
     this.line.draw();
     for (const [id, action] of Object.entries(this.actions())) byId(id).addEventListener("click", action);
@@ -141,6 +143,7 @@ class Viewer {
   // find shows the terminators and events whose names or texts contain a word.
   find(text) {
     for (const lives of this.lives) lives.find(text);
+    for (const objects of this.objects) objects.find(text);
     for (const hosts of this.hosts) hosts.find(text);
     this.line.draw();
   }

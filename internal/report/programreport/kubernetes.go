@@ -1,0 +1,30 @@
+package programreport
+
+import (
+	"fmt"
+
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/report/recording"
+)
+
+// ObjectTracks returns the life of each object of a cluster, in the order of their first writes.
+func ObjectTracks(writes []*kube.Write) (tracks []*recording.Track) {
+	byObject := map[protocol.Object]*recording.Track{}
+	for _, w := range writes {
+		t := byObject[w.Object]
+		if t == nil {
+			t = &recording.Track{Kind: recording.Object, About: w.Object.String()}
+			byObject[w.Object], tracks = t, append(tracks, t)
+		}
+		state := "exists"
+		if w.Effect == kube.Deletes {
+			state = "gone"
+		} else if w.Terminating {
+			state = "terminating"
+		}
+		// Track.Set would drop a write that repeats the previous one.
+		t.Changes = append(t.Changes, recording.Change{At: w.At, Value: fmt.Sprintf("%s (%s): %s", state, w.Writer.Role, w)})
+	}
+	return tracks
+}
