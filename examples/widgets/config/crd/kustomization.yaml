@@ -1,0 +1,4 @@
+resources:
+- bases/example.com_widgets.yaml
+
+patches:

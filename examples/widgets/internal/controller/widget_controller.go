@@ -1,0 +1,166 @@
+// Package controller has the reconcilers of the operator.
+package controller
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	widgetsv1 "gyre/examples/widgets/api/v1"
+)
+
+const (
+	finalizer   = "example.com/inventory"
+	widgetLabel = "widget"
+)
+
+// WidgetReconciler gives each Widget its pods, a service, and a ConfigMap that is its entry in the inventory.
+type WidgetReconciler struct {
+	client.Client
+	Bug Bug
+}
+
+// SetupWithManager registers the reconciler.
+func (r *WidgetReconciler) SetupWithManager(mgr ctrl.Manager) error {
+	var filters []predicate.Predicate
+	if r.Bug == Status {
+		filters = append(filters, predicate.GenerationChangedPredicate{})
+	}
+	return ctrl.NewControllerManagedBy(mgr).For(&widgetsv1.Widget{}, builder.WithPredicates(filters...)).
+		Owns(&corev1.Pod{}).Owns(&corev1.Service{}).Owns(&corev1.ConfigMap{}).Complete(r)
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (r *WidgetReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	w := &widgetsv1.Widget{}
+	if err := r.Get(ctx, req.NamespacedName, w); err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	if !w.DeletionTimestamp.IsZero() {
+		return ctrl.Result{}, r.finalize(ctx, w)
+	}
+	if controllerutil.AddFinalizer(w, finalizer) {
+		if err := r.Update(ctx, w); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
+	for _, step := range []func(context.Context, *widgetsv1.Widget) error{
+		r.reconcileInventory, r.reconcileService, r.reconcilePods, r.reconcileStatus,
+	} {
+		if err := step(ctx, w); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
+	return ctrl.Result{}, nil
+}
+
+// childOf returns the name and labels of an object that belongs to a Widget.
+func childOf(w *widgetsv1.Widget) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: w.Namespace, Name: w.Name, Labels: map[string]string{widgetLabel: w.Name}}
+}
+
+// finalize takes a Widget out of the inventory before it goes. The garbage collector deletes its other children.
+func (r *WidgetReconciler) finalize(ctx context.Context, w *widgetsv1.Widget) error {
+	err := r.Delete(ctx, &corev1.ConfigMap{ObjectMeta: childOf(w)})
+	if r.Bug != Finalizer {
+		err = client.IgnoreNotFound(err)
+	}
+	if err != nil || !controllerutil.RemoveFinalizer(w, finalizer) {
+		return err
+	}
+	return client.IgnoreNotFound(r.Update(ctx, w))
+}
+
+func (r *WidgetReconciler) reconcileInventory(ctx context.Context, w *widgetsv1.Widget) error {
+	entry := &corev1.ConfigMap{ObjectMeta: childOf(w)}
+	_, err := controllerutil.CreateOrUpdate(ctx, r, entry, func() error {
+		if r.Bug == Fight {
+			entry.Labels = childOf(w).Labels
+		}
+		return ctrl.SetControllerReference(w, entry, r.Scheme())
+	})
+	return err
+}
+
+func (r *WidgetReconciler) reconcileService(ctx context.Context, w *widgetsv1.Widget) error {
+	want := &corev1.Service{ObjectMeta: childOf(w)}
+	want.Spec.Selector, want.Spec.Ports = want.Labels, []corev1.ServicePort{{Port: 80}}
+	if err := ctrl.SetControllerReference(w, want, r.Scheme()); err != nil {
+		return err
+	}
+	have := &corev1.Service{}
+	err := r.Get(ctx, client.ObjectKeyFromObject(want), have)
+	switch {
+	case apierrors.IsNotFound(err):
+		return client.IgnoreAlreadyExists(r.Create(ctx, want))
+	case err == nil && r.Bug == Default && !slices.Equal(have.Spec.Ports, want.Spec.Ports):
+		return client.IgnoreNotFound(r.Delete(ctx, have))
+	}
+	return err
+}
+
+func (r *WidgetReconciler) podsOf(ctx context.Context, w *widgetsv1.Widget) ([]corev1.Pod, error) {
+	var list corev1.PodList
+	err := r.List(ctx, &list, client.InNamespace(w.Namespace), client.MatchingLabels{widgetLabel: w.Name})
+	return list.Items, err
+}
+
+// reconcilePods creates the missing pods and deletes the others. The cache may lack a pod that exists, but its name is
+// fixed, so the server refuses to create it again.
+func (r *WidgetReconciler) reconcilePods(ctx context.Context, w *widgetsv1.Widget) error {
+	surplus, err := r.podsOf(ctx, w)
+	if err != nil {
+		return err
+	}
+	for i := range w.Spec.Replicas {
+		pod := &corev1.Pod{ObjectMeta: childOf(w)}
+		pod.Name, pod.Spec.Containers = fmt.Sprint(w.Name, "-", i), []corev1.Container{{Name: "main", Image: w.Spec.Image}}
+		if r.Bug == Twice {
+			pod.Name, pod.GenerateName = "", w.Name+"-"
+		}
+		matches := func(have corev1.Pod) bool { return have.Name == pod.Name || r.Bug == Twice }
+		if at := slices.IndexFunc(surplus, matches); at >= 0 {
+			surplus = slices.Delete(surplus, at, at+1)
+			continue
+		}
+		if err := ctrl.SetControllerReference(w, pod, r.Scheme()); err != nil {
+			return err
+		}
+		if err := r.Create(ctx, pod); client.IgnoreAlreadyExists(err) != nil {
+			return err
+		}
+	}
+	for _, pod := range surplus {
+		if err := r.Delete(ctx, &pod); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *WidgetReconciler) reconcileStatus(ctx context.Context, w *widgetsv1.Widget) error {
+	pods, err := r.podsOf(ctx, w)
+	if err != nil {
+		return err
+	}
+	ready := len(slices.DeleteFunc(pods, func(p corev1.Pod) bool { return p.Status.Phase != corev1.PodRunning }))
+	isCurrent := w.Status.ObservedGeneration == w.Generation && w.Status.ReadyReplicas == ready
+	if isCurrent && r.Bug != Timestamp {
+		return nil
+	}
+	w.Status = widgetsv1.WidgetStatus{ObservedGeneration: w.Generation, ReadyReplicas: ready, LastUpdateTime: metav1.Now()}
+	err = r.Status().Update(ctx, w)
+	if r.Bug == Status && apierrors.IsConflict(err) {
+		return nil
+	}
+	return err
+}
