@@ -208,6 +208,7 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	if f.full {
 		words = program.Whole()
 	}
+	words = p.HideTraffic(words)
 	text := trace.Trace(w, show, words)
 	if err := sandbox.Enter(); err != nil { // before anything is printed, since the command begins again inside
 		return cli.Exit(cli.BadUsage, err)

@@ -184,6 +184,9 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
+	if err := buildControlPlaneFor(files); err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}

@@ -24,12 +24,13 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string,
 		return nil, err
 	}
 	names := p.Cast()
-	r := recording.Record(slices.Concat([]string{""}, names), names, program.Words(), recording.Detail{})
+	r := recording.Record(slices.Concat([]string{""}, names), names, p.HideTraffic(program.Words()), recording.Detail{})
 	o, err := runPrograms(p, append(observers, r)...)
 	if err != nil {
 		return nil, err
 	}
 	playback := r.Finish(sim.Time(o.Virtual))
+	playback.Tracks = append(playback.Tracks, programreport.ObjectTracks(o.Writes)...)
 	result := page.Verdict{Status: "holds", Text: "all is as expected"}
 	switch v := o.Violation; {
 	case v != nil:

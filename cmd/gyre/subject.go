@@ -66,6 +66,9 @@ func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
 	}
 	if program.Real(file.Text) {
 		p, err := program.Parse(file.Name, file.Text)
+		if err == nil {
+			err = buildControlPlane(p)
+		}
 		if err != nil {
 			return nil, cli.Exit(cli.BadUsage, err)
 		}

@@ -56,6 +56,9 @@ func (w *world) recordActivity(h *host, line string) {
 // elections, near which faults are likely to expose bugs. Unless the caller sets s.Span, the period in
 // which faults begin, runBaseline fits that period to the clients' activity.
 func (s *Search) runBaseline(ctx context.Context) trial {
+	if s.Base.HasCluster() {
+		return s.runClusterBaseline(ctx)
+	}
 	p := s.Base.clone()
 	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
 	p.baseline = &baselineEvents{last: map[string]sim.Time{}}
@@ -99,7 +102,12 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 }
 
 // hasTimeline reports whether the scenario has faults or operations of its own.
-func (p *Plan) hasTimeline() bool { return len(p.Steps)+len(p.Without) > 0 }
+func (p *Plan) hasTimeline() bool {
+	if p.HasCluster() { // its baseline run has the workload, and nothing else
+		return p.hasFaults()
+	}
+	return len(p.Steps)+len(p.Without) > 0
+}
 
 // pickNear returns a random time at most soon before or after a random hotspot.
 func (m hotspots) pickNear(rng *sim.Stream, soon sim.Duration) sim.Time {

@@ -238,6 +238,9 @@ func (t trial) doubt() string {
 // neighbor returns the i-th plan around p. All have the faults of p, in the same order. Every second one has another
 // seed, and in all but the first few of these the faults are shifted in time, by between milliseconds and seconds.
 func (p *Plan) neighbor(i int) *Plan {
+	if p.HasCluster() {
+		return p.clusterNeighbor(i)
+	}
 	const unshifted, maxShift = 8, 8 * sim.Second
 	near, rng := p.clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
 	reseeded := i%2 == 1 || len(p.Steps) == 0

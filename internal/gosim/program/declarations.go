@@ -26,7 +26,8 @@ func (h declaration) verb() string {
 // hasVerbatimText reports whether the line contains commands, paths or regular expressions, which must not be
 // normalized.
 func (h declaration) hasVerbatimText() bool {
-	return !slices.Contains([]string{"link", "seed", "date", "disk", "clock", "settle", "faults", "down"}, h.verb())
+	normalized := []string{"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "kubernetes", "ignore"}
+	return !slices.Contains(normalized, h.verb())
 }
 
 // declarations returns the syntax, help text and parser of every scenario line that is not part of the timeline.
@@ -36,7 +37,7 @@ func declarations() []declaration {
 		h.read = func(p *Plan, rest string) error { return p.parseGroup(h.verb(), usage, rest) }
 		return h
 	}
-	return []declaration{
+	return append([]declaration{
 		group("host NODES [at TIME] [every SPAN] runs COMMAND",
 			"Servers. Exiting with an error is a failure, unless every restarts them."),
 		group("client NODES [at TIME] [every SPAN] runs COMMAND", "Programs that may fail. With every, they are restarted."),
@@ -78,7 +79,7 @@ func declarations() []declaration {
 		{"scenario PATH", "In a saved finding: the scenario in which it was found, and beside which its programs are.",
 			(*Plan).parseOrigin},
 		{"expect", "", (*Plan).parseExpect}, // see Expectations
-	}
+	}, clusterDeclarations()...)
 }
 
 func (p *Plan) parseFiles(dir string) error {
@@ -100,7 +101,7 @@ func Directives() [][2]string {
 	for _, e := range Expectations() {
 		all = append(all, [2]string{"expect " + e[0], e[1]})
 	}
-	for _, r := range directiveTable() {
+	for _, r := range allDirectives() {
 		all = append(all, [2]string{string(r.Usage), r.Text})
 	}
 	return all

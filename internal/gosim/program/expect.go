@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gyre/internal/gosim/kube"
 	"gyre/sim"
 )
 
@@ -45,6 +46,9 @@ func Expectations() [][2]string {
 // Properties returns the name and description of each property that a run of the plan can violate.
 func (p *Plan) Properties() [][2]string {
 	all := [][2]string{{Failed, "No server crashes or exits with an error by itself."}}
+	if p.HasCluster() {
+		all = append(all, kube.Properties()...)
+	}
 	if p.hasTest() {
 		all = append(all, [2]string{testPasses, "The test program exits with 0 in time."})
 	}

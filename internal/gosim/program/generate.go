@@ -15,6 +15,9 @@ const maxGeneratedDiskState = 30
 // generatePlan returns the base scenario with random faults and operations, determined by seed. It first disables
 // each kind of fault with probability 1/2 (swarm testing), because omitting some kinds exposes different bugs.
 func (s *Search) generatePlan(seed sim.Seed) *Plan {
+	if s.Base.HasCluster() {
+		return s.generateClusterPlan(seed)
+	}
 	rng := seed.Stream("plan")
 	plan := s.Base.clone()
 	plan.Seed, plan.Steps, plan.Without = seed, nil, s.Base.pickHostsToLeaveDown(seed)

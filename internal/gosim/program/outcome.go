@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"gyre/internal/gosim/history"
+	"gyre/internal/gosim/kube"
 	"gyre/sim"
 )
 
@@ -28,6 +29,9 @@ type Outcome struct {
 
 	Answered history.Share    // of the operations in the history
 	History  *history.History `json:"-"` // only with Plan.KeepHistory
+	Writes   []*kube.Write    `json:"-"` // to the objects of a cluster
+
+	summary *kube.Summary // of a cluster that has converged without faults; otherwise nil
 
 	cutShort        bool // the run stopped before its end
 	matchedTooEarly bool // "expect says" failed only because its line came before the last fault

@@ -41,7 +41,9 @@ func (p *process) collectOutput(out *sim.Outbox[Message]) {
 		if w.outputSize > maxOutputSize {
 			panic(systemError{outputLimitError{p.host.name}})
 		}
-		out.Note(Message{Output, line})
+		if line, ok := w.translateOutput(p.host, line); ok {
+			out.Note(Message{Output, line})
+		}
 	})
 	p.asserts.readLines(func(line string) {
 		if w.filterSDKRecord(line) {

@@ -25,6 +25,7 @@ func Real(text string) bool {
 		case words[0] == "cluster" || words[0] == "service" || words[0] == "services":
 			return false
 		case slices.Contains([]string{"host", "client", "test", "role", "files", "date", "disk", "clock"}, words[0]),
+			words[0] == "kubernetes",
 			len(words) > 3 && words[2] == "runs": // the first word has a typing mistake
 			return true
 		}
@@ -281,12 +282,14 @@ func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
 	if len(words) == 0 {
 		return errors.New("no directive (write crash n1)")
 	}
-	all, verb := directiveTable(), harness.CanonicalVerb(words[0])
+	all, verb := allDirectives(), harness.CanonicalVerb(words[0])
 	i := slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
 	if i < 0 {
 		var knownVerbs []string
 		for _, r := range all {
-			knownVerbs = append(knownVerbs, r.Usage.Verb())
+			if p.HasCluster() || !isClusterVerb(r.Usage.Verb()) {
+				knownVerbs = append(knownVerbs, r.Usage.Verb())
+			}
 		}
 		suggestion := suggestVerb(words[0], knownVerbs)
 		if suggestion != "" {
@@ -295,10 +298,10 @@ func (p *Plan) parseDirective(d *harness.Directive, words []string) error {
 		return fmt.Errorf("unknown directive %q (%shave %s)", words[0], suggestion, strings.Join(knownVerbs, ", "))
 	}
 	d.Verb = verb
-	if err := all[i].Usage.Read(d, words[1:], nouns{p.Hosts(), p.Roles}); err != nil {
+	if err := all[i].Usage.Read(d, words[1:], nouns{p.Hosts(), p.roles()}); err != nil {
 		return fmt.Errorf("%s: %w", words[0], err)
 	}
-	return nil
+	return p.checkClusterDirective(d)
 }
 
 // splitCommand splits a command into leading KEY=VALUE variables and the words of the program and its arguments.

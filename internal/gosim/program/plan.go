@@ -50,6 +50,7 @@ type Plan struct {
 	laterComments []string // the comments that are not in Story
 
 	collectAll       bool            // a run continues past all violations
+	isReferenceRun   bool            // runs with faults will be compared with this one; see clusterReference
 	checked          bool            // checkPrograms has succeeded
 	programsVersion  string          // what describePrograms returned then
 	baseline         *baselineEvents // collects event times from the run; nil except in a baseline run
@@ -69,6 +70,9 @@ type Group struct {
 	Test   bool         // as a client, but the run ends with it, and it must not fail
 	At     sim.Time     // when it starts
 	Every  sim.Duration // time from one start to the next, or longer if it still runs; 0: it starts once
+
+	cluster  *clusterSpec // set if the group is the control plane of Kubernetes
+	operator bool         // the hosts are replicas of a Kubernetes operator
 }
 
 // Link says how long messages take between two hosts.
@@ -169,6 +173,10 @@ func (p *Plan) Timeline() string {
 func (g Group) String() string {
 	text := "host "
 	switch {
+	case g.cluster != nil:
+		return g.cluster.String()
+	case g.operator:
+		return g.operatorLine()
 	case g.Test:
 		text = "test "
 	case g.Client:
@@ -264,6 +272,6 @@ func directiveTable() []harness.Row[*world] {
 
 // directiveFor returns the table entry for verb, which must exist.
 func directiveFor(verb string) harness.Row[*world] {
-	all := directiveTable()
+	all := allDirectives()
 	return all[slices.IndexFunc(all, func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })]
 }

@@ -183,7 +183,8 @@ func (p *process) isRunning() bool { return p != nil && p.wire != nil && p.cmd.P
 // time.
 func (p *process) grantLookahead() {
 	w := p.world
-	if w.runningTests > 0 || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
+	injectsFaults := w.runningTests > 0 || w.cluster != nil
+	if injectsFaults || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
 		p.wire.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
 		return
 	}

@@ -27,7 +27,7 @@ const faultsUsage = "faults KINDS [on NODES] [from TIME] [until TIME]"
 
 // faultFamily returns the verbs that a word of a faults line stands for. It reports false for an unknown word.
 func faultFamily(word string) (verbs []string, known bool) {
-	for _, r := range directiveTable() {
+	for _, r := range allDirectives() {
 		if standsFor(word, r.Usage) {
 			verbs = append(verbs, r.Usage.Verb())
 		}
@@ -43,7 +43,9 @@ func standsFor(word string, u harness.Usage) bool {
 }
 
 // isFault reports whether a search can generate directives with this verb.
-func isFault(verb string) bool { return !endsFault(verb) && verb != "tell" && verb != "upgrade" }
+func isFault(verb string) bool {
+	return !endsFault(verb) && verb != "tell" && verb != "upgrade" && !isClusterWorkload(verb)
+}
 
 // parseFaults parses the rest of a faults line and adds the rule to p.
 func (p *Plan) parseFaults(rest string) error {
@@ -55,6 +57,7 @@ func (p *Plan) parseFaults(rest string) error {
 	for _, kind := range rule.Kinds {
 		if _, known := faultFamily(kind); !known {
 			usual, _ := faultFamily("default")
+			usual = slices.DeleteFunc(usual, func(verb string) bool { return isClusterVerb(verb) && !p.HasCluster() })
 			return fmt.Errorf("faults: unknown kind %q (have network, default, none, %s, and the disk faults of: "+
 				"gyre list faults)", kind, strings.Join(usual, ", "))
 		}
@@ -73,7 +76,7 @@ func (p *Plan) parseFaults(rest string) error {
 
 func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
 	if keyword == "on" {
-		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.Roles})
+		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.roles()})
 		return err
 	}
 	at, err := harness.Span(keyword, value)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gyre/harness"
+	"gyre/internal/gosim/kube"
 	"gyre/internal/parallel"
 	"gyre/sim"
 )
@@ -41,6 +42,7 @@ type Search struct {
 	histories historyTotals
 	hotspots  hotspots                        // learned from the baseline run
 	ready     sim.Time                        // when the programs completed their setup; faults begin later
+	sweep     []kube.Trial                    // the single faults of a cluster, learned from the baseline run
 	runPlan   func(p *Plan) (*Outcome, error) // replaces RunContext in tests
 }
 

@@ -73,7 +73,9 @@ func (f *Finding) validCandidates() func(*Plan) bool {
 	if f.Plan.isLiveness(f.Violation.Property) {
 		workload = len(f.Plan.workload())
 	}
-	return func(p *Plan) bool { return (!promised || p.keepsPromise()) && len(p.workload()) >= workload }
+	return func(p *Plan) bool {
+		return (!promised || p.keepsPromise()) && len(p.workload()) >= workload && f.Plan.keepsClusterWorkload(p)
+	}
 }
 
 // simplifyKinds tries to replace each fault by one of a simpler kind.

@@ -68,7 +68,9 @@ func formatDirective(d *harness.Directive) string {
 
 // isWorkload reports whether a directive is input that the scenario gives its programs. A search keeps that in every
 // plan, and does not count it as a fault. A test program is different: its input is generated.
-func (p *Plan) isWorkload(d harness.Directive) bool { return d.Verb == "tell" && !p.hasTest() }
+func (p *Plan) isWorkload(d harness.Directive) bool {
+	return d.Verb == "tell" && !p.hasTest() || isClusterWorkload(d.Verb)
+}
 
 // workload returns the directives for which isWorkload is true.
 func (p *Plan) workload() []harness.Directive {

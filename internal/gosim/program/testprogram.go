@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gyre/harness"
+	"gyre/internal/gosim/kube"
 	"gyre/sim"
 )
 
@@ -88,7 +89,7 @@ func (w *world) writeStdin(id sim.NodeID, line string) string {
 func (p *Plan) mayUse(verb, host string) bool {
 	return slices.ContainsFunc(p.Steps, func(d harness.Directive) bool {
 		return d.Verb == verb && (host == "" || slices.Contains(d.Nodes, host))
-	}) || p.hasTest()
+	}) || p.hasTest() || verb == "tell" && host == kube.Host && p.HasCluster()
 }
 
 // hasDirective reports whether the plan has a directive.

@@ -53,6 +53,7 @@ type world struct {
 	health              health
 	powerLosses         []powerLoss
 
+	cluster   *clusterRun // nil unless the plan has a kubernetes line
 	history   historyRecorder
 	observers []sim.Observer[Message]
 }
@@ -129,6 +130,10 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
+	reference, err := p.clusterReference(ctx)
+	if err != nil {
+		return nil, err
+	}
 	// Keep this run and its processes on one CPU until Run returns. They work in lockstep, which is faster there.
 	defer overlay.Pin()()
 	storage, err := hostfs.Storage()
@@ -141,6 +146,9 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	w := newWorld(ctx, p, dir, observers)
+	if w.cluster, err = newClusterRun(w, reference); err != nil {
+		return nil, err
+	}
 	// Child processes connect to this listener to join the simulation.
 	if w.door, err = overlay.NewJoinListener(w.joinPath()); err != nil {
 		return nil, err
@@ -240,7 +248,7 @@ func (w *world) run() error {
 	for _, r := range p.Roles {
 		w.roles[r.Name] = 0
 	}
-	w.timeline = harness.New(w, w.watchFaults(directiveTable()), resolver{cast, w.roles})
+	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{cast, w.roles})
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
 			id := w.addMachine(&host{name: name, group: g})
@@ -272,7 +280,12 @@ func (w *world) run() error {
 	if w.runningTests > 0 {
 		keepRunning = func() bool { return w.running() && w.runningTests > 0 }
 	}
-	_, err := w.timeline.Advance(end.Add(p.Settle), keepRunning)
+	var err error
+	if w.cluster != nil {
+		err = w.cluster.finish(end)
+	} else {
+		_, err = w.timeline.Advance(end.Add(p.Settle), keepRunning)
+	}
 	// Report the directives that had no effect.
 	w.outcome.Idle = append(w.timeline.Idle, w.timeline.Skipped...)
 	w.outcome.Unjudged = append(w.outcome.Unjudged, p.disabledAsserts...)
@@ -333,7 +346,7 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
 		fill := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
 			historyPlaceholder, historyFile)
-		argv, env := make([]string, len(args)), environment(h.name, names)
+		argv, env := make([]string, len(args)), append(environment(h.name, names), w.joinCluster(h)...)
 		for i := range args {
 			argv[i] = fill.Replace(args[i])
 		}

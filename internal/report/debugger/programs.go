@@ -17,7 +17,7 @@ type ProgramRunner func(*program.Plan, ...sim.Observer[program.Message]) (*progr
 func RecordPrograms(p *program.Plan, runPrograms ProgramRunner) (*Screen, error) {
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
-	r := recording.Record(slices.Concat([]string{""}, names), names, program.Words(), recording.Detail{})
+	r := recording.Record(slices.Concat([]string{""}, names), names, p.HideTraffic(program.Words()), recording.Detail{})
 	b := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {
 		b.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}

@@ -90,6 +90,9 @@ func AddNotes(r *program.Result, c *program.Campaign, interrupted bool) {
 	if answered := c.Answered(); answered.Calls > 0 {
 		r.Notes = append(r.Notes, answered.String())
 	}
+	if note := c.SweepNote(r.Seeds); note != "" {
+		r.Notes = append(r.Notes, note)
+	}
 	if r.Resumed > 0 {
 		r.Notes = append(r.Notes, "resumed after "+cli.Plural(int(r.Resumed), "run"))
 	}

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"os"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/program"
+	"gyre/internal/gosim/sandbox"
+)
+
+// buildControlPlane builds the control plane of Kubernetes if the plan needs it and the cache lacks it. A command that
+// has started again in the sandbox has done that already.
+func buildControlPlane(p *program.Plan) error {
+	if sandbox.Inside() || !p.HasCluster() {
+		return nil
+	}
+	if err := sandbox.Supported(); err != nil {
+		return err
+	}
+	return p.BuildControlPlane(os.Stderr)
+}
+
+// buildControlPlaneFor is buildControlPlane for saved findings. It skips those that cannot be read, which their replay
+// reports.
+func buildControlPlaneFor(files []string) error {
+	for _, path := range files {
+		saved, err := finding.Read(path)
+		if err != nil {
+			continue
+		}
+		if p, err := program.Parse(path, saved.Body); err == nil && p.HasCluster() {
+			return buildControlPlane(p)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,273 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/report/trace"
+	"gyre/sim"
+)
+
+// A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
+// This file has its lines. The run is in kubernetes_run.go, and the search for faults in kubernetes_search.go.
+
+// A clusterSpec is what the kubernetes and ignore lines of a scenario declare. The copies of a plan share it.
+type clusterSpec struct {
+	full    bool
+	install []string // paths of the manifests that exist from the start
+	ignores []kube.Ignore
+
+	mu         sync.Mutex
+	manifests  map[string][]kube.Manifest // by path
+	references map[string]*referenceRuns  // by workload
+}
+
+// Timing of a cluster's scenario.
+const (
+	defaultClusterSettle = 2 * sim.Minute
+	operatorStart        = sim.Time(3 * sim.Second) // the control plane is ready by then
+	operatorRestart      = 10 * sim.Second          // the first step of a kubelet's back-off
+)
+
+const (
+	kubernetesUsage = "kubernetes " + kube.Version + " [full] [with PATHS]"
+	operatorUsage   = "operator NODES [at TIME] runs COMMAND"
+	ignoreUsage     = "ignore RESOURCE [FIELD]"
+)
+
+// clusterDeclarations returns the lines without a time that scenarios of a cluster have.
+func clusterDeclarations() []declaration {
+	return []declaration{
+		{kubernetesUsage, "Runs a real control plane on the host kube, and installs the manifests at these paths.",
+			(*Plan).parseKubernetes},
+		{operatorUsage, "Replicas of a Kubernetes operator. They are restarted when they exit.", (*Plan).parseOperator},
+		{ignoreUsage, "Exempts objects of Kubernetes, or one of their fields, from the checks.", (*Plan).parseIgnore},
+	}
+}
+
+// cluster returns the plan's cluster, or nil if it has no kubernetes line.
+func (p *Plan) cluster() *clusterSpec {
+	for i := range p.Groups {
+		if c := p.Groups[i].cluster; c != nil {
+			return c
+		}
+	}
+	return nil
+}
+
+// HasCluster reports whether the plan runs a Kubernetes cluster.
+func (p *Plan) HasCluster() bool { return p.cluster() != nil }
+
+var errNoCluster = errors.New("it needs a cluster (begin with: kubernetes " + kube.Version + " with config/crd)")
+
+func (p *Plan) parseKubernetes(rest string) error {
+	c := &clusterSpec{manifests: map[string][]kube.Manifest{}, references: map[string]*referenceRuns{}}
+	head, paths, hasPaths := strings.Cut(rest, " with ")
+	version, mode, _ := strings.Cut(head, " ")
+	c.full = mode == "full"
+	if hasPaths {
+		c.install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
+	}
+	executable, err := kube.ControlPlane()
+	if slices.Contains(p.Hosts(), kube.Host) {
+		return fmt.Errorf("kubernetes: there is a host named %s already", kube.Host)
+	}
+	// The group is added even if the line has a mistake, so that the lines after it get no errors of their own. The
+	// garbage collector would otherwise take a quarter of a short run.
+	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: `GOGC=400 "` + executable + `"`, cluster: c})
+	if p.Settle == 0 {
+		p.Settle = defaultClusterSettle
+	}
+	switch {
+	case err != nil:
+		return err
+	case version == "" || mode != "" && !c.full:
+		return errors.New("kubernetes: write " + kubernetesUsage)
+	case strings.TrimPrefix(version, "v") != kube.Version:
+		return fmt.Errorf("kubernetes: this release of Gyre has version %s, and not %s", kube.Version, version)
+	}
+	_, err = c.load(p.Dir, c.install...)
+	return err
+}
+
+// String formats the cluster as lines of a scenario.
+func (c *clusterSpec) String() string {
+	text := "kubernetes " + kube.Version
+	if c.full {
+		text += " full"
+	}
+	if len(c.install) > 0 {
+		text += " with " + strings.Join(c.install, ",")
+	}
+	for _, i := range c.ignores {
+		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
+	}
+	return text
+}
+
+// load returns the manifests at some paths, which are relative to dir. It reads each path once.
+func (c *clusterSpec) load(dir string, paths ...string) (all []kube.Manifest, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, path := range paths {
+		if c.manifests[path] == nil {
+			if c.manifests[path], err = kube.LoadManifests(dir, path); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, c.manifests[path]...)
+	}
+	return all, nil
+}
+
+func (p *Plan) parseOperator(rest string) error {
+	if err := p.parseGroup("operator", operatorUsage, rest); err != nil {
+		return err
+	}
+	g := &p.Groups[len(p.Groups)-1]
+	hasPeriod := g.Every > 0
+	g.Client, g.operator, g.Every = false, true, operatorRestart
+	if g.At == 0 {
+		g.At = operatorStart
+	}
+	switch {
+	case hasPeriod:
+		return errors.New("operator: write " + operatorUsage)
+	case slices.Contains(g.Names, kube.Leader):
+		return fmt.Errorf("operator: the name %s is taken", kube.Leader)
+	case !p.HasCluster():
+		return fmt.Errorf("operator: %w", errNoCluster)
+	}
+	return nil
+}
+
+// operatorLine formats a group of replicas as a line of a scenario.
+func (g Group) operatorLine() string {
+	start := ""
+	if g.At != operatorStart {
+		start = " at " + g.At.String()
+	}
+	return "operator " + harness.Join(g.Names) + start + " runs " + g.Command
+}
+
+// operators returns the names of the operator's replicas.
+func (p *Plan) operators() (names []string) {
+	for _, g := range p.Groups {
+		if g.operator {
+			names = append(names, g.Names...)
+		}
+	}
+	return names
+}
+
+func (p *Plan) parseIgnore(rest string) error {
+	words := append(strings.Fields(rest), "")
+	switch {
+	case len(words) < 2 || len(words) > 3 || !isResourceName(words[0]) || words[1] != "" && words[1][0] != '.':
+		return errors.New("ignore: write " + ignoreUsage + ", as in ignore widgets .status.lastSync")
+	case !p.HasCluster():
+		return fmt.Errorf("ignore: %w", errNoCluster)
+	}
+	c := p.cluster()
+	c.ignores = append(c.ignores, kube.Ignore{Resource: words[0], Field: words[1]})
+	return nil
+}
+
+// isResourceName reports whether a word could be the plural name of a resource.
+func isResourceName(word string) bool {
+	return word != "" && strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+}
+
+// roles returns the roles that directives may name.
+func (p *Plan) roles() []Role {
+	if p.HasCluster() {
+		return append(slices.Clip(p.Roles), Role{Name: kube.Leader})
+	}
+	return p.Roles
+}
+
+// allDirectives returns the directives of directiveTable, followed by those that only scenarios of a cluster have.
+func allDirectives() []harness.Row[*world] { return append(directiveTable(), clusterDirectives()...) }
+
+// clusterDirectives returns the workload of a cluster, and the faults of its API server.
+func clusterDirectives() []harness.Row[*world] {
+	type on = func(*world, *harness.Directive, harness.Target) string
+	row := func(verb, operands, text string, do func(*clusterRun, *harness.Directive) string) harness.Row[*world] {
+		var apply on = func(w *world, d *harness.Directive, _ harness.Target) string { return do(w.cluster, d) }
+		return harness.Row[*world]{Usage: harness.Usage("TIME " + verb + " " + operands), Text: text, On: apply}
+	}
+	const someWrites = "WORD [after=N] [times=N]"
+	return []harness.Row[*world]{
+		row(kube.Apply, "WORD", "Applies the manifests in this file or directory to the cluster.", (*clusterRun).enqueue),
+		row(kube.Delete, "WORD", "Deletes the objects of these manifests from the cluster.", (*clusterRun).enqueue),
+		row(kube.LateWatch, "WORD by=SPAN for=SPAN", "Delays the operator's watch events of this resource, or of all.",
+			(*clusterRun).disturbWatches),
+		row(kube.ExpireWatch, "WORD for=SPAN", "The operator misses the events of this resource, and then gets 410 Gone.",
+			(*clusterRun).disturbWatches),
+		row(string(protocol.Conflict), someWrites,
+			"Somebody changes the object just before the operator's next update of this resource.", (*clusterRun).arm),
+		row(string(protocol.Reject), someWrites, "The operator's next write to this resource fails with 500.",
+			(*clusterRun).arm),
+		row(string(protocol.LoseReply), someWrites,
+			"The operator's next write to this resource takes effect, but fails with 504.", (*clusterRun).arm),
+		row(string(protocol.CrashWriter), "WORD [after=N]",
+			"Kills the operator after its next write to this resource, before the reply.", (*clusterRun).arm),
+	}
+}
+
+func isClusterVerb(verb string) bool {
+	return slices.ContainsFunc(clusterDirectives(), func(r harness.Row[*world]) bool { return r.Usage.Verb() == verb })
+}
+
+func isClusterWorkload(verb string) bool { return verb == kube.Apply || verb == kube.Delete }
+
+// checkClusterDirective returns what is wrong with a directive that has the right syntax, if it is one of a cluster.
+func (p *Plan) checkClusterDirective(d *harness.Directive) error {
+	resource, subresource, hasSubresource := strings.Cut(d.Word, "/")
+	isOfWatches := d.Verb == kube.LateWatch || d.Verb == kube.ExpireWatch
+	switch {
+	case !isClusterVerb(d.Verb):
+	case !p.HasCluster():
+		return fmt.Errorf("%s: %w", d.Verb, errNoCluster)
+	case isClusterWorkload(d.Verb):
+		_, err := p.cluster().load(p.Dir, d.Word)
+		return err
+	case !isResourceName(resource) || hasSubresource && (isOfWatches || !isResourceName(subresource)):
+		return fmt.Errorf("%s: %q is no resource (write its plural in lowercase, as in pods, or all)", d.Verb, d.Word)
+	}
+	return nil
+}
+
+// BuildControlPlane builds the control plane if the plan has a cluster and the cache lacks it, and shows the progress
+// on w. It must be called outside the sandbox. The build is long, so the plan's own programs are checked first.
+func (p *Plan) BuildControlPlane(w io.Writer) error {
+	if !p.HasCluster() {
+		return nil
+	}
+	if len(p.operators()) == 0 {
+		return fmt.Errorf("%s has no operator (write operator op1,op2 runs ./manager --leader-elect)", p.Name)
+	}
+	own := p.clone()
+	own.Groups = slices.DeleteFunc(own.Groups, func(g Group) bool { return g.cluster != nil })
+	if err := own.checkPrograms(); err != nil {
+		return err
+	}
+	return kube.BuildControlPlane(w)
+}
+
+// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control plane
+// repeat the directives, so both count as noise. The control plane's line for each write stands in their place.
+func (p *Plan) HideTraffic(words trace.Words[Message]) trace.Words[Message] {
+	if p.HasCluster() {
+		words.IsNoise = func(m *Message) bool { return m.Kind == Records || m.Kind == Typed }
+		words.CommandsMayBeNoise = true
+	}
+	return words
+}

@@ -1,0 +1,250 @@
+package program
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// A clusterRun is the state of a cluster in one run. It turns directives into commands for the control plane, and
+// passes the records that this prints to a checker.
+type clusterRun struct {
+	*clusterSpec
+	world        *world
+	checker      *kube.Checker
+	hasReference bool
+	account      kube.Account
+	setup        []byte // the control plane's protocol.SetupFile
+	allManifests []kube.Manifest
+
+	ready       bool                 // the control plane serves
+	queue       []*harness.Directive // the workload that is due and not done, oldest first
+	busy        bool                 // the control plane is working on queue[0]
+	obstacle    *protocol.Failure    // why queue[0] has failed so far, or nil
+	watchFaults []*harness.Directive // those in force
+	armed       []*harness.Directive // all write faults so far, by ID; nil once one has struck
+	watched     map[string]bool      // by resource
+	hasLease    bool                 // some replica has held a lease
+	lastFault   sim.Time             // when a write fault last struck
+	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
+}
+
+// newClusterRun returns the state of the world's cluster, or nil if it has none.
+func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
+	declared := w.plan.cluster()
+	if declared == nil {
+		return nil, nil
+	}
+	c := &clusterRun{
+		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores), hasReference: reference != nil,
+		watched: map[string]bool{protocol.AllResources: true},
+	}
+	w.roles[kube.Leader] = 0
+	if replicas := w.plan.operators(); len(replicas) > 0 {
+		c.setLeader(replicas[0])
+	}
+	return c, c.prepare()
+}
+
+func (c *clusterRun) hostID(name string) sim.NodeID {
+	return sim.NodeID(slices.Index(c.world.plan.Hosts(), name) + 1)
+}
+
+func (c *clusterRun) setLeader(name string) { c.world.roles[kube.Leader] = c.hostID(name) }
+
+// send gives the control plane a command. It returns why that is impossible, or "".
+func (c *clusterRun) send(command protocol.Command) string {
+	line, _ := json.Marshal(command) // it has only strings and numbers
+	if c.world.writeStdin(c.hostID(kube.Host), string(line)) != "" {
+		return "the control plane is down"
+	}
+	return ""
+}
+
+// soon does something once the present step of a program has ended.
+func (c *clusterRun) soon(do func()) { c.world.timeline.Add(c.world.Now(), do) }
+
+func (c *clusterRun) trace(text string) { c.world.traceEvent(text, c.hostID(kube.Host)) }
+
+// enqueue carries out an apply or a delete, once the control plane has done the earlier ones.
+func (c *clusterRun) enqueue(d *harness.Directive) string {
+	c.queue = append(c.queue, d)
+	c.sendWorkload()
+	return ""
+}
+
+func (c *clusterRun) sendWorkload() {
+	if !c.ready || c.busy || len(c.queue) == 0 {
+		return
+	}
+	d := c.queue[0]
+	command := protocol.Command{Apply: d.Word}
+	if d.Verb == kube.Delete {
+		command = protocol.Command{Delete: d.Word}
+	}
+	c.trace(formatDirective(d))
+	c.busy = c.send(command) == ""
+	c.checker.Disturb(c.world.Now())
+}
+
+// disturbWatches begins a fault of watches, and schedules its end.
+func (c *clusterRun) disturbWatches(d *harness.Directive) string {
+	c.trace(formatDirective(d))
+	c.watchFaults = append(c.watchFaults, d)
+	c.world.timeline.Add(c.world.Now().Add(d.For), func() {
+		c.trace(d.Verb + " " + d.Word + " ends")
+		c.watchFaults = slices.DeleteFunc(c.watchFaults, func(other *harness.Directive) bool { return other == d })
+		c.sendWatchFault(d.Word)
+		if !c.watched[d.Word] {
+			c.world.timeline.Skip(formatDirective(d), "the operator does not watch "+d.Word)
+		}
+	})
+	c.sendWatchFault(d.Word)
+	return ""
+}
+
+// sendWatchFault tells the control plane the combined effect of the faults of a resource's watches.
+func (c *clusterRun) sendWatchFault(resource string) {
+	f := protocol.WatchFault{Resource: resource}
+	for _, d := range c.watchFaults {
+		if d.Word == resource {
+			f.Delay, f.Silent = max(f.Delay, time.Duration(d.Span)*time.Microsecond), f.Silent || d.Verb == kube.ExpireWatch
+		}
+	}
+	c.send(protocol.Command{Watch: &f}) // a control plane that is down gets it when it is ready
+	c.checker.Disturb(c.world.Now())
+}
+
+// arm makes a write fault wait for its request. A crash of the control plane disarms it.
+func (c *clusterRun) arm(d *harness.Directive) string {
+	f := protocol.WriteFault{
+		ID: len(c.armed), Kind: protocol.FaultKind(d.Verb), Resource: d.Word, Skip: d.Count, Times: max(d.Times, 1),
+	}
+	why := c.send(protocol.Command{Arm: &f})
+	if why == "" {
+		c.trace(formatDirective(d))
+		c.armed = append(c.armed, d)
+	}
+	return why
+}
+
+// translateOutput returns the line that stands in the trace for a line that a host has printed, and reports whether
+// there is one. It interprets the records of a control plane, and leaves all other lines as they are.
+func (w *world) translateOutput(h *host, line string) (string, bool) {
+	if h.group.cluster == nil || !strings.HasPrefix(line, "{") {
+		return line, true
+	}
+	var r protocol.Record
+	err := json.Unmarshal([]byte(line), &r)
+	if err == nil {
+		line, err = w.cluster.handleRecord(&r)
+	} else if len(line) == maxLineSize {
+		err = fmt.Errorf("an object is larger than the limit of %d kB", maxLineSize>>10)
+	}
+	if err != nil {
+		panic(systemError{err})
+	}
+	return line, line != ""
+}
+
+// handleRecord reacts to a record of the control plane. It returns a line for the trace, or "".
+func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
+	switch {
+	case r.Ready:
+		c.ready = true
+		c.soon(func() {
+			for _, d := range c.watchFaults {
+				c.sendWatchFault(d.Word)
+			}
+			c.sendWorkload()
+		})
+		return "the control plane is ready", nil
+	case r.Done:
+		c.queue, c.busy, c.obstacle = c.queue[1:], false, nil
+		c.soon(c.sendWorkload)
+	case r.Failure != nil:
+		return c.handleFailure(r.Failure)
+	case r.Stored != nil:
+		write, violations, err := c.checker.Store(c.world.Now(), r.Stored)
+		for _, v := range violations {
+			c.violate(v)
+		}
+		if write != nil {
+			return write.String(), err
+		}
+		return "", err
+	case r.Request != nil:
+		return c.handleRequest(r.Request), nil
+	case r.Watched != "":
+		c.watched[r.Watched] = true
+		c.checker.Watched(r.Watched)
+	case r.Leader != "":
+		c.hasLease = true
+		c.setLeader(r.Leader)
+		return r.Leader + " holds the lease", nil
+	}
+	return "", nil
+}
+
+// handleFailure deals with a manifest that the server has refused. Without faults, that is a mistake in the scenario.
+// With faults it may be a matter of timing, and the run goes on with the workload stuck.
+func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
+	err := kube.Explain(f, c.allManifests)
+	if !f.Retrying && (!c.ready || !c.world.plan.hasFaults()) {
+		return "", err
+	}
+	isRepeated := c.obstacle != nil && *c.obstacle == *f
+	c.obstacle = f
+	if isRepeated {
+		return "", nil
+	}
+	return err.Error(), nil
+}
+
+// writerDowntime is how long a replica stays down after crash-writer.
+const writerDowntime = 5 * sim.Second
+
+// handleRequest reacts to a request of the operator. It returns a line for the trace if the request has failed.
+func (c *clusterRun) handleRequest(r *protocol.Request) string {
+	now := c.world.Now()
+	c.violate(c.checker.Request(now, r))
+	if !c.hasLease {
+		c.setLeader(r.Writer)
+	}
+	if r.Fault != nil {
+		c.armed[r.Fault.ID], c.lastFault = nil, now
+	}
+	if r.Fault != nil && r.Fault.Kind == protocol.CrashWriter {
+		c.world.timeline.Direct(&harness.Directive{At: now, Verb: "crash", Nodes: []string{r.Writer}, For: writerDowntime})
+	}
+	if r.Fault == nil && r.Code < http.StatusBadRequest {
+		return ""
+	}
+	return kube.DescribeRequest(r)
+}
+
+// violate records a violation of one of the cluster's checks. It does nothing if v is nil.
+func (c *clusterRun) violate(v *kube.Violation) {
+	if v == nil {
+		return
+	}
+	own := &Violation{Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class}
+	for _, write := range v.Writes {
+		own.Because = append(own.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
+		own.Involved = append(own.Involved, Moment{kube.Host, write.At})
+	}
+	own.Because = append(own.Because, v.Notes...)
+	c.world.record(own)
+	c.world.stopped = c.world.stopped || v.Runaway
+}
+
+// hasFaults reports whether the plan has a directive other than its workload.
+func (p *Plan) hasFaults() bool { return len(p.faultKinds()) > 0 }

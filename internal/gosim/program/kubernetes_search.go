@@ -1,0 +1,162 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/gosim/kube"
+	"gyre/sim"
+)
+
+// referenceSeeds is the number of runs without faults that a run with faults is compared with. They have the seeds from
+// 1 on, whatever the seed of that run, so that one reference serves a whole campaign.
+const referenceSeeds = 3
+
+// referenceRuns are the runs of one workload without faults.
+type referenceRuns struct {
+	sync.Mutex
+	finished  bool
+	summaries []*kube.Summary // nil if one of the runs has no verdict, or a violation that prevents a comparison
+}
+
+// clusterReference returns the reference for a run of the plan. It is nil if the plan has no cluster or no faults, or if
+// its workload fails even without faults.
+func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
+	if !p.HasCluster() || !p.hasFaults() {
+		return nil, nil
+	}
+	summaries, err := p.runWithoutFaults(ctx)
+	if summaries == nil {
+		return nil, err
+	}
+	return kube.NewReference(summaries), nil
+}
+
+// runWithoutFaults returns the summaries of the reference runs of the plan's workload, which it performs only once.
+func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
+	c, bare := p.cluster(), p.seeking("")
+	bare.Seed, bare.Steps, bare.Without, bare.Expect, bare.Keep = 0, p.workload(), nil, nil, ""
+	bare.isReferenceRun, bare.collectAll = true, true
+	c.mu.Lock()
+	runs := c.references[bare.Timeline()]
+	if runs == nil {
+		runs = &referenceRuns{}
+		c.references[bare.Timeline()] = runs
+	}
+	c.mu.Unlock()
+
+	runs.Lock()
+	defer runs.Unlock()
+	for !runs.finished {
+		// Each run has another date and time of day, so that times in any format are seen to vary.
+		n := len(runs.summaries)
+		bare.Seed, bare.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*(25*time.Hour+61*time.Second))
+		o, err := RunContext(ctx, bare)
+		switch {
+		case err != nil && !errors.As(err, new(sim.Limit)):
+			return nil, err
+		case err != nil || o.summary == nil:
+			runs.summaries, runs.finished = nil, true
+		default:
+			runs.summaries = append(runs.summaries, o.summary)
+			runs.finished = len(runs.summaries) == referenceSeeds
+		}
+	}
+	return runs.summaries, nil
+}
+
+// runClusterBaseline runs the workload of a cluster without faults, and returns that trial. It derives the sweep from
+// the traffic of the first reference run, so that a seed means the same faults in every shard.
+func (s *Search) runClusterBaseline(ctx context.Context) trial {
+	p := s.Base.clone()
+	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
+	t := s.try(ctx, p)
+	if t.err == nil && t.Violation == nil && t.Undecided != "" {
+		t.err = errors.New(t.Undecided)
+	}
+	if t.err != nil {
+		return t
+	}
+	summary := t.summary
+	if p.Seed != 1 {
+		var summaries []*kube.Summary
+		summaries, t.err = p.runWithoutFaults(ctx)
+		summary = append(summaries, nil)[0]
+	}
+	// If the workload fails even without faults, only its first steps are left to try.
+	if summary == nil {
+		summary = &kube.Summary{}
+	}
+	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(t kube.Trial) bool {
+		return slices.ContainsFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+	})
+	return t
+}
+
+// generateClusterPlan returns the plan of a seed. The seeds from 1 on sweep the single faults. They all run with the
+// seed of the run from which those were derived, and so are the same as it until the fault strikes. Later seeds combine
+// faults at random.
+func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
+	plan := s.Base.clone()
+	if seed >= 1 && seed <= sim.Seed(len(s.sweep)) {
+		plan.Seed, plan.Steps, plan.Without = 1, s.sweep[seed-1].Steps(), nil
+		return plan
+	}
+	rng := seed.Stream("plan")
+	t := kube.Combine(&rng, s.Base.workload(), s.sweep)
+	// Pauses, partitions and skewed clocks can leave two replicas in charge, which few operators promise to survive. So
+	// the general faults are injected only if the scenario names them.
+	if kinds := s.injectableFaults(); len(s.Base.FaultRules) > 0 && len(kinds) > 0 && rng.Chance(1, 2) {
+		kind := kinds[rng.Below(uint64(len(kinds)))]
+		d := harness.Directive{At: s.pickStartTime(&rng, t.Steps())}
+		s.generateFault(&rng, &d, kind.usage, s.Base.Hosts(), kind.victims)
+		kind.rule.confine(&rng, &d, s.span())
+		t.Faults = append(t.Faults, d)
+	}
+	t.Faults = slices.DeleteFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+	plan.Seed, plan.Steps, plan.Without = seed, t.Steps(), nil
+	return plan
+}
+
+// SweepNote says how far a campaign on a cluster has come with its single faults, after the given number of seeds. It
+// is empty for other campaigns.
+func (c *Campaign) SweepNote(seeds uint64) string {
+	size := uint64(len(c.sweep))
+	switch {
+	case size == 0:
+		return ""
+	case c.First != 1 || c.Shard.Count > 1:
+		return fmt.Sprintf("seeds 1 to %d are the sweep of single faults; later ones combine faults", size)
+	case seeds < size:
+		return fmt.Sprintf("the sweep of single faults stopped after %d of %d runs; finish it with --seeds %d..%d", seeds,
+			size, seeds+1, size)
+	}
+	return fmt.Sprintf("the sweep of single faults is complete (%d runs), and %d more runs combined faults", size,
+		seeds-size)
+}
+
+// clusterNeighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with
+// the clock, but a change in the operator may add or remove a write. So besides the seed, the number of the write varies.
+func (p *Plan) clusterNeighbor(i int) *Plan {
+	near := p.clone()
+	near.Seed += sim.Seed(i + 1)
+	shift := []int{0, 1, 0, -1, 0, 2}[i%6]
+	for k := range near.Steps {
+		if d := &near.Steps[k]; isClusterVerb(d.Verb) && directiveFor(d.Verb).Usage.Has("after=") {
+			d.Count = max(0, d.Count+shift)
+		}
+	}
+	return near
+}
+
+// keepsClusterWorkload reports whether a smaller plan has the workload of p, if that runs a cluster. Each other
+// workload would need reference runs of its own.
+func (p *Plan) keepsClusterWorkload(smaller *Plan) bool {
+	same := func(a, b harness.Directive) bool { return a.At == b.At && a.Verb == b.Verb && a.Word == b.Word }
+	return !p.HasCluster() || slices.EqualFunc(p.workload(), smaller.workload(), same)
+}

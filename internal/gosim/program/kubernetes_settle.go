@@ -1,0 +1,150 @@
+package program
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/kube"
+	"gyre/internal/gosim/kube/protocol"
+	"gyre/sim"
+)
+
+// Periods at the end of a cluster's run.
+const (
+	// failoverTime is how long a new leader may take to begin its work. With the defaults of client-go, a lease expires
+	// after 15 seconds, and candidates try every 2.
+	failoverTime = 20 * sim.Second
+	// armedTime is how long after the timeline a write fault may still strike.
+	armedTime = 30 * sim.Second
+	// loopTime is how long writes must go on without a pause to count as a loop.
+	loopTime = 3 * kube.QuietPeriod
+	// probeDelay makes each turn of a loop take more than the second to which Kubernetes rounds its timestamps.
+	probeDelay = 1100 * time.Millisecond
+)
+
+// finish runs a cluster through its timeline, which is over at end, and lets it settle. It then checks the objects.
+func (c *clusterRun) finish(end sim.Time) error {
+	w := c.world
+	defer func() { w.outcome.Writes = c.checker.Writes }()
+	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
+	err := c.advanceUntil(func() bool {
+		isOverdue := w.Now() >= max(end, c.lastFault).Add(w.plan.Settle)
+		return isOverdue || w.Now() > end && c.hasRecovered()
+	})
+	if err != nil || !w.running() {
+		return err
+	}
+	for _, d := range c.armed {
+		if d != nil {
+			w.timeline.Skip(formatDirective(d), "the operator made no such write")
+		}
+	}
+	// An operator that keeps failing is reported as such, and explains whatever else is wrong.
+	hasFailed := func(h *host) bool { return h.lastFailure != nil }
+	if slices.ContainsFunc(w.hosts, hasFailed) {
+		return nil
+	}
+	if converged, err := c.awaitConvergence(""); !converged {
+		return err
+	}
+	return c.checkEnd()
+}
+
+// advanceUntil runs the world until done reports true, which it asks once per virtual second, or until the run stops.
+func (c *clusterRun) advanceUntil(done func() bool) error {
+	w := c.world
+	for w.running() && !done() {
+		if _, err := w.timeline.Advance(w.Now().Add(sim.Second), w.running); err != nil {
+			return err
+		}
+		for _, h := range w.hosts {
+			isPartOfCluster := h.group.operator || h.group.cluster != nil
+			hasRestarted := w.Life(h.id) > 1 && w.Now().Sub(h.proc.began) <= sim.Second
+			if isPartOfCluster && w.Life(h.id) > 0 && (!w.Up(h.id) || hasRestarted) {
+				c.lastDown = w.Now()
+			}
+		}
+	}
+	return nil
+}
+
+// hasRecovered reports whether a run with faults may end before its settle time, which saves most of its cost. The
+// objects must be as they are at the end of runs without faults, and a new leader must have had time to change that.
+func (c *clusterRun) hasRecovered() bool {
+	w := c.world
+	hasFailedOver := c.lastDown == 0 || w.Now().Sub(c.lastDown) >= failoverTime
+	return c.hasReference && len(w.plan.Expect) == 0 && len(c.queue) == 0 && hasFailedOver &&
+		c.checker.IsQuiet(w.Now()) && c.checker.CheckEndState(w.Now()) == nil
+}
+
+// awaitConvergence waits for a pause in the writes, and reports whether there is one. If not, it records a violation
+// whose text ends with circumstance.
+func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
+	w := c.world
+	limit := w.Now().Add(loopTime)
+	err := c.advanceUntil(func() bool { return c.checker.IsQuiet(w.Now()) || w.Now() >= limit })
+	if err != nil || !w.running() {
+		return false, err
+	}
+	v := c.checker.CheckConverged(w.Now())
+	if v != nil {
+		v.Text += circumstance
+		c.violate(v)
+	}
+	return v == nil, nil
+}
+
+// checkEnd checks the objects of a cluster that has converged. Without faults, the probe follows.
+func (c *clusterRun) checkEnd() error {
+	w, o := c.world, &c.world.outcome
+	v := c.checker.CheckEndState(w.Now())
+	switch isStuck := len(c.queue) > 0; {
+	// An apply waits for the deletion of its predecessor, so that may be why the workload is stuck.
+	case v != nil && (!isStuck || v.Property == kube.DeletionsFinish):
+		c.violate(v)
+		return nil
+	case isStuck && c.obstacle != nil && !w.plan.hasFaults():
+		return kube.Explain(c.obstacle, c.allManifests)
+	case isStuck && c.obstacle != nil:
+		o.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
+		return nil
+	case isStuck || !c.ready:
+		o.Undecided = "the workload is not done, since the control plane was not ready in time"
+		return nil
+	case w.plan.hasFaults():
+		return nil
+	case !c.checker.OperatorHasWritten():
+		replica := w.hosts[w.roles[kube.Leader]-1]
+		o.Undecided = fmt.Sprintf("the operator wrote nothing; last output of %s: %.300q", replica.name, replica.lastLine)
+		return nil
+	}
+	o.summary = c.checker.Summary()
+	if w.plan.isReferenceRun {
+		return nil
+	}
+	if write := c.checker.PeriodicWrite(w.Now().Add(-w.plan.Settle / 2)); write != nil {
+		o.Unjudged = append(o.Unjudged, fmt.Sprintf("writes with pauses of %s or more are not taken for a loop: %s  %s",
+			kube.QuietPeriod, write.At.Clock(), write))
+	}
+	return c.probe()
+}
+
+// probe looks for loops that a fast cluster hides. An operator that writes the time into a status reacts to its own
+// write, but within the same second its next write changes nothing, and the loop ends. So the probe makes the operator
+// look at each object again while its watches are more than a second late.
+func (c *clusterRun) probe() error {
+	paths := c.checker.ProbePaths()
+	if len(paths) == 0 {
+		return nil
+	}
+	c.trace(fmt.Sprintf("probe: watches are %s late, and each object is touched", probeDelay))
+	c.send(protocol.Command{Watch: &protocol.WatchFault{Resource: protocol.AllResources, Delay: probeDelay}})
+	c.checker.Disturb(c.world.Now())
+	for _, path := range paths {
+		c.send(protocol.Command{Touch: path})
+	}
+	_, err := c.awaitConvergence(fmt.Sprintf(" (while watches are %s late)", probeDelay))
+	c.send(protocol.Command{Watch: &protocol.WatchFault{Resource: protocol.AllResources}})
+	return err
+}
