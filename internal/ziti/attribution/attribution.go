@@ -8,6 +8,8 @@
 //   - its code has acted in the run, and
 //   - with the fix, the property also holds for the neighbouring seeds.
 //
+// If no fix suffices alone, a set of fixes that does is reduced, one fix at a time, to those that are needed.
+//
 // A bug that was switched on, as in ziti-2.1.0+B24, is fixed by switching it off. The release is not documented to have
 // it, so it is a regression. What no fix removes is unexplained.
 package attribution
@@ -128,29 +130,41 @@ func (e *experiment) failsForMostNeighbours(property string) bool {
 	return 2*failures >= neighbours
 }
 
-// fixesThatRemove returns a smallest set of fixes that removes the violation, or the empty set if there is none. It
-// begins with all fixes at once, because that one run rules out those whose code the scenario does not reach.
+// fixesThatRemove returns the fixes of a smallest set that removes the violation, as far as their bugs can break the
+// property. It returns the empty set if there is no such set. The first trial has many fixes at once, because that one
+// run rules out those whose code the scenario does not reach.
 func (e *experiment) fixesThatRemove(property string) model.Suspects {
 	candidates := e.available(fixesFor(property))
 	if candidates == 0 {
 		return 0
 	}
-	all := e.allFixes()
 	var acted model.Suspects
-	if e.holds(property, all) {
+	if all := e.allFixes(); e.holds(property, all) {
 		acted = e.trial(all).FixesRan & candidates
 	}
 	if fix, ok := e.singleFix(property, acted); ok {
 		return fix
 	}
-	if acted != 0 && e.holdsForAllSeeds(property, all) {
-		if fixes := e.withoutNeedlessFixes(property, acted); e.holds(property, trialKey{fixes: fixes}) {
+	for _, start := range e.fixSets(property) {
+		if !e.holdsForAllSeeds(property, start) {
+			continue
+		}
+		if fixes := e.neededFixes(property, start.fixes) & candidates; fixes != 0 {
 			return fixes
 		}
 	}
-	// One fix may have kept another from acting, or have made things worse.
+	// Another fix may have made things worse in all of these sets.
 	fix, _ := e.singleFix(property, candidates&^acted)
 	return fix
+}
+
+// fixSets returns trials with ever more fixes: those for the property, those for all violations of the run, and all
+// that there are. More is not always better, since a fix can avoid the situation in which another would act. But less
+// is not always enough, since a fix can lead the run to a bug that the release would not have met.
+func (e *experiment) fixSets(property string) []trialKey {
+	return slices.Compact([]trialKey{
+		{fixes: e.available(fixesFor(property))}, e.allFixes(), {fixes: e.available(everyFix())},
+	})
 }
 
 // singleFix returns the first of the candidates that removes the violation on its own, as a set of one.
@@ -164,15 +178,45 @@ func (e *experiment) singleFix(property string, candidates model.Suspects) (fix 
 	return 0, false
 }
 
-// withoutNeedlessFixes drops the fixes without which the property still holds, the broadest first.
-func (e *experiment) withoutNeedlessFixes(property string, fixes model.Suspects) model.Suspects {
-	for _, s := range slices.Backward(inOrderOfPreference(fixes)) {
-		fewer := fixes &^ model.Suspects(0).With(s)
-		if fewer != 0 && e.holds(property, trialKey{fixes: fewer}) {
-			fixes = fewer
+// neededFixes returns those of the fixes that act and without which the property no longer holds. It must hold with
+// all of them. A fix that has not acted stays on, because it may take over when another one is dropped.
+func (e *experiment) neededFixes(property string, fixes model.Suspects) model.Suspects {
+	var needed model.Suspects
+	for {
+		acted := e.trial(trialKey{fixes: fixes}).FixesRan & fixes
+		untried := acted &^ needed
+		if untried == 0 {
+			return acted
+		}
+		next := leastPreferred(untried, property)
+		if e.holds(property, trialKey{fixes: fixes &^ next}) {
+			fixes &^= next
+		} else {
+			needed |= next
 		}
 	}
-	return fixes
+}
+
+// leastPreferred returns the fix that should be dropped first, as a set of one: the broadest of those whose bug cannot
+// break the property, or else the broadest of all.
+func leastPreferred(fixes model.Suspects, property string) model.Suspects {
+	if unrelated := fixes &^ fixesFor(property); unrelated != 0 {
+		fixes = unrelated
+	}
+	list := inOrderOfPreference(fixes)
+	return model.Suspects(0).With(list[len(list)-1])
+}
+
+// holdsWithSomeFixSet returns the first of the property's fixSets with which the property holds for all seeds, if the
+// other changes of key are made, too.
+func (e *experiment) holdsWithSomeFixSet(property string, key trialKey) (found trialKey, ok bool) {
+	for _, set := range e.fixSets(property) {
+		key.fixes = set.fixes
+		if e.holdsForAllSeeds(property, key) {
+			return key, true
+		}
+	}
+	return trialKey{}, false
 }
 
 // holdsForAllSeeds reports whether the property holds in a trial, for the seed of the violation and its neighbours.

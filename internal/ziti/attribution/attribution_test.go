@@ -136,6 +136,23 @@ func TestTwoBugsOfOneScenarioAreBothFound(t *testing.T) {
 	}
 }
 
+// In each of these scenarios, some fix avoids the situation in which a needed one would act.
+func TestFixThatAnotherFixMasksIsFound(t *testing.T) {
+	for _, c := range []struct{ name, steps, want string }{
+		{"with the saved ids of S06, no create is refused",
+			"4m read-only on\n4m15s restart rtr1 down=30s\n6m read-only off\n11m delete web on rtr1\n",
+			"converges=S03 no-missing=S03 agree=S03 reachable=S03 reachable=S09"},
+		{"with the retries of S33, no validation establishes anything",
+			"1m touch web\n1m4s deny web on rtr1\n1m4s delete web on rtr1\n1m5s allow web on rtr1\n",
+			"converges=S03 converges=S04 no-missing=S03 no-missing=S04 agree=S03 agree=S04 reachable=S03 reachable=S33"},
+	} {
+		got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+c.steps+"settle 30m\n")
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
 func TestGapAfterAnEditBelongsToS31(t *testing.T) {
 	got := attribute(t, "ziti-2.1.0", header+"service web on rtr1\nseed 1\n\n"+
 		"50s watch web every=500ms until=1m10s\n1m touch web\nsettle 30m\n")
@@ -190,6 +207,7 @@ func TestGuardsAgainstShiftedTiming(t *testing.T) {
 		{"the fix did not act", s06, 0, 3, verdict.Holds, "[]"},
 		{"the last neighbour disagrees", s06, s06, 2, verdict.Holds, "[]"},
 		{"the verdict is unknown", s06, s06, 3, verdict.Unknown, "[]"},
+		{"a fix needs one whose bug cannot break the property", s06 | s37, s06 | s37, 3, verdict.Holds, "[S06]"},
 		{"the bug cannot break the property", s37, s37, 3, verdict.Holds, "[]"},
 	} {
 		failed := outcome(verdict.Violated, 0)

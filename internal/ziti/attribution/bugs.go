@@ -72,6 +72,13 @@ func fixesFor(properties ...string) (fixes model.Suspects) {
 	return fixes
 }
 
+func everyFix() (fixes model.Suspects) {
+	for _, s := range suspects {
+		fixes = fixes.With(s.id)
+	}
+	return fixes
+}
+
 func inOrderOfPreference(fixes model.Suspects) (list []model.Suspect) {
 	for _, s := range suspects {
 		if fixes.Has(s.id) {

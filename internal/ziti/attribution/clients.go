@@ -6,13 +6,17 @@ import "gyre/model"
 // program's version is documented to have are simulated, so all of them are known. The bugs of the release are fixed
 // in these trials, because they have been ruled out as the only cause.
 func (e *experiment) clientFaults(property string) (names []string) {
-	key := e.allFixes()
+	var key trialKey
 	for _, program := range e.failed.Plan.SDKs {
 		if client, err := model.ParseClient(program.Client); err == nil {
 			key.clientFixes |= client.Faults
 		}
 	}
-	if key.clientFixes == 0 || !e.holdsForAllSeeds(property, key) {
+	if key.clientFixes == 0 {
+		return nil
+	}
+	key, ok := e.holdsWithSomeFixSet(property, key)
+	if !ok {
 		return nil
 	}
 	for _, row := range model.ClientCatalogue() {

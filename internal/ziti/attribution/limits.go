@@ -52,9 +52,10 @@ func mostTerminatorsOfOneRouter(p *plan.Plan) (most int) {
 // in its trials, because they have been ruled out as the only cause.
 func (e *experiment) designLimits(property string) []string {
 	for _, limit := range limits {
-		key := e.allFixes()
-		key.lifted = limit
-		if limit.property == property && limit.isReached(e.failed.Plan) && e.holdsForAllSeeds(property, key) {
+		if limit.property != property || !limit.isReached(e.failed.Plan) {
+			continue
+		}
+		if _, ok := e.holdsWithSomeFixSet(property, trialKey{lifted: limit}); ok {
 			return []string{limit.Name}
 		}
 	}
