@@ -62,7 +62,8 @@
 // A router reads replicated state when a controller tells it that a row exists or not, sends a complete list of what
 // to host, or says that a session is gone. Each answer has the newest log index that the controller had applied. That
 // index must not be older than the newest change of the same object that the router knew when it asked, because it had
-// written the change or been told of it. A session ends when the router's process ends.
+// written the change or been told of it. If the log has confirmed a create as a duplicate, the answer has the index of
+// that entry. A session ends when the router's process ends.
 //
 // The reference algorithm numbers its decisions and ignores answers about old ones. Such answers are not reads.
 //

@@ -37,6 +37,8 @@ type operation struct {
 	call   sim.Time
 	seq    int64
 	effect int64
+
+	confirmedAt uint64 // the log index at which a create found that its row exists, or 0; see rowConfirmed
 }
 
 // keys has the ids that matter: ids with a row, ids with an operation under way, and ids about which a controller may

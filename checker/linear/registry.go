@@ -253,6 +253,21 @@ func (j *Judge) rowCreated(e *model.Entry, f *ledger.Fact) {
 	j.hosting.countRow(j, e, x, 1)
 }
 
+// rowConfirmed handles a router's create whose row exists already. The controller that submitted it gets this result
+// from the leader, however far its own database is behind. So its answer is as new as the entry.
+func (j *Judge) rowConfirmed(e *model.Entry) {
+	k := &j.keys
+	i, ok := k.at[e.Term]
+	if !ok {
+		return
+	}
+	for n := k.list[i].first; n != 0; n = k.ops[n-1].next {
+		if o := &k.ops[n-1]; o.verb == create && o.peer == e.Source {
+			o.confirmedAt = j.index
+		}
+	}
+}
+
 // rowDeleted handles a row that was deleted.
 func (j *Judge) rowDeleted(e *model.Entry, f *ledger.Fact) {
 	i := j.keys.findOrAdd(f.Row.Term)

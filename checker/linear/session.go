@@ -142,7 +142,7 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 		return
 	}
 	s.reads++
-	if a.index < op.seen.index {
+	if max(a.index, op.confirmedAt) < op.seen.index {
 		about := About{term.router, term.service, term.n, term.id}
 		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, op, a) })
 		return
