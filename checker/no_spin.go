@@ -25,6 +25,7 @@ type noSpin struct {
 	spins         []*spinState // by place; nil until the terminator first undoes itself
 	busiestPlace  int32        // the place with most cycles in this quiet phase, or -1
 	busiestCycles uint64
+	churn         churn
 }
 
 func (*noSpin) about() verdict.Property {
@@ -69,6 +70,7 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
 		x.busiestPlace, x.busiestCycles = noPlace, 0
+		x.churn.reset()
 	case rowCreated:
 		if p := x.stateOf(e.place); p != nil {
 			p.recordCreate(e.stamp.At)
@@ -80,6 +82,7 @@ func (x *noSpin) follow(c *Checker, e *event) {
 	case rowDeleted:
 		if c.view.Places[e.place].Want == ledger.Wanted {
 			x.countCycle(c, e.stamp, e.term)
+			x.churn.recordDelete(e.place, e.stamp.At)
 		}
 		c.lasso.recordAction(e.stamp.At, e.place, true)
 	}
@@ -228,6 +231,9 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	}
 	worst, worstPlace, spinning := x.worstSpin(c, end.sortedPlaces)
 	if worst == nil {
+		if v, undecided := x.churn.verdict(c, end.sortedPlaces); undecided {
+			return v
+		}
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"%s and %s, and no terminator kept undoing itself", count(c.creates, "create"), count(c.deletes, "delete"))}
 	}

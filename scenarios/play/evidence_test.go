@@ -1,0 +1,52 @@
+package play_test
+
+import (
+	"testing"
+
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/plantest"
+	"gyre/scenarios/play"
+)
+
+// The router deletes its terminator at each renewal of its subscription. No create causes that, so only a delete after
+// the end of all reactions proves the spin.
+func TestChurnAtTheEndOfAShortRunIsNotKnownToHold(t *testing.T) {
+	for settle, want := range map[string]verdict.Status{"25m": verdict.Unknown, "3h": verdict.Violated} {
+		p := plantest.Parse(t, "# churn.\n\ncluster controllers=1 routers=1\nservice web on rtr1\nseed 1\n\nsettle "+settle+"\n")
+		o := plantest.Play(t, p, "ziti-2.1.0+B05+B06", play.Options{Lean: true, NoDigest: true})
+		if v := o.Report.Verdict("no-spin"); v.Status != want {
+			t.Errorf("settle %s: %s (%s), want %s", settle, v.Status, v.Text, want)
+		}
+	}
+}
+
+// ctl2 is thirty seconds behind when the router repeats a create there. It forwards the create, the leader answers that
+// the row exists, and ctl2 passes that on.
+func TestCreateThatTheLogConfirmsIsNoStaleRead(t *testing.T) {
+	p := plantest.Parse(t, `# a duplicate create at a follower that lags.
+
+cluster controllers=3 routers=1
+service web on rtr1
+seed 4
+
+0s       disconnect rtr1->ctl3
+1s       elect ctl1
+31s      toggle web on rtr1 every=580ms until=37s380ms
+35s700ms crash leader
+36s700ms start ctl1
+36s790ms elect ctl1
+40s90ms  crash leader
+47s90ms  lag ctl2 by=30s
+47s90ms  delete web on rtr1
+47s90ms  break rtr1<->ctl2
+52s390ms cut ctl2->rtr1
+54s590ms crash leader
+56s50ms  heal ctl2->rtr1
+57s50ms  start controllers
+1m27s50ms settle 1s
+`)
+	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("session-reads"); v.Status != verdict.Holds {
+		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
