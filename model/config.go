@@ -80,6 +80,14 @@ func (c *Config) Identities() []sim.NodeID { return slices.Concat(c.Routers, c.S
 // brought B55.
 func (c *Config) SignsSessions() bool { return c.Release >= Ziti210 || c.Bugs.Has(B55) }
 
+// ClosesExpiredLogins reports whether the channels of a program end when its login expires. Routers close those of
+// signed logins (CheckConnections in router/state/manager.go, since 31450b371). Older routers do not, and the model
+// does not have what ends other logins. The program's side of the model does the closing, since only it knows of
+// renewals.
+func (c *Config) ClosesExpiredLogins(program SDKHost) bool {
+	return c.Release >= Ziti210 && program.Issuer == 0
+}
+
 // Crowded reports whether the cluster has more routers than the leader's rate limiter has slots. If all of them
 // create terminators at once, OpenZiti refuses most requests, and the routers retry at once: a thousand routers
 // that want ten terminators each send two million requests. In such a cluster (a "crowd") the model counts the

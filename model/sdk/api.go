@@ -101,6 +101,9 @@ func (h *Host) maybeStartRequest() {
 	}
 	kind, l, dueAt := h.nextRequest()
 	if dueAt > h.now {
+		if end := h.loginEnd(); end > h.now {
+			dueAt = min(dueAt, end) // the timer also ends the channels of a login that was not renewed
+		}
 		if dueAt < a.requestTimerAt {
 			a.requestTimerAt = dueAt
 			h.out.Arm(timerRequest, dueAt.Sub(h.now))
@@ -229,17 +232,6 @@ func (h *Host) applyRequestFailureBugs(requester *listener) {
 	}
 }
 
-// logOut gives the API session up. With the next one, all channels to routers are made anew.
-func (h *Host) logOut() {
-	h.api.loggedIn = false
-	for i := range h.routers {
-		h.closeChannel(&h.routers[i])
-	}
-	for i := range h.listeners {
-		h.listeners[i].session = 0
-	}
-}
-
 // handleReply handles a controller's reply to the current request: a login or renewal extends the API session, and
 // a session refresh updates or ends its listener.
 func (h *Host) handleReply(m *model.Msg) {
@@ -266,25 +258,6 @@ func (h *Host) handleReply(m *model.Msg) {
 		h.handleServiceGone(l)
 	default:
 		h.applyRouterList(l, m)
-	}
-}
-
-// handleUnauthorized reacts to an expired API session by logging in again at once. Buggy clients keep retrying
-// with the old session, forever or for a day.
-func (h *Host) handleUnauthorized(l *listener) {
-	a := &h.api
-	if a.refusedSince == sim.Never {
-		a.refusedSince = h.now
-	}
-	switch {
-	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(a.refusedSince) < daylong:
-		a.retryAt = h.now.Add(refreshTunnelGo)
-		if l != nil {
-			l.refreshAt = a.retryAt
-		}
-	default:
-		h.logOut()
-		a.retryAt = h.now
 	}
 }
 

@@ -97,8 +97,12 @@ func (h *Host) updateNoUsableRouter() {
 
 // eachMissing calls visit for each pair of an active listener and a router at which it should be bound but is not.
 // It skips routers that are unknown, given up, being dialed or not chosen, and listeners without a session.
-// sdk-golang also skips a listener while a refresh of its session is due.
+// sdk-golang also skips a listener while a refresh of its session is due. Nothing is visited after the login has
+// ended, because routers refuse its connections.
 func (h *Host) eachMissing(visit func(l *listener, r *router)) {
+	if h.loginEnded() {
+		return
+	}
 	for i := range h.listeners {
 		l := &h.listeners[i]
 		awaitsRefresh := h.isGoSDK() && l.refreshAt <= h.now

@@ -5,8 +5,8 @@
 // Its rules are those of sdk-golang, ziti-sdk-c or ziti-sdk-jvm, and model.ClientCatalogue has the bugs of their
 // versions. A program never asks whether its terminator exists: it reacts to channels and binds that close.
 //
-// Files: host.go has the process and its listeners, api.go its requests to controllers, bind.go its channels and
-// binds, kinds.go the differences between SDKs, and probe.go the detection of silent channels.
+// Files: host.go has the process and its listeners, api.go its requests to controllers, login.go the end of a login,
+// bind.go its channels and binds, kinds.go the differences between SDKs, and probe.go the detection of silent channels.
 package sdk
 
 import (
@@ -62,6 +62,8 @@ type Host struct {
 	retryBindsAt    sim.Time
 	bindCheckAt     sim.Time
 
+	closesExpiredLogin bool // see model.Config.ClosesExpiredLogins
+
 	startOverAt sim.Time // when it asks for another session; Never: the one it has is good, as far as it knows
 }
 
@@ -85,7 +87,7 @@ func New(cfg *model.Config, self sim.NodeID) sim.Node[model.Msg] {
 	h := &Host{self: self, bugs: cfg.Bugs, names: cfg.Names, retryBindsAt: sim.Never, bindCheckAt: sim.Never,
 		startOverAt: sim.Never}
 	h.config, h.fixes = cfg.Program(i)
-	h.applies = cfg.Applies
+	h.applies, h.closesExpiredLogin = cfg.Applies, cfg.ClosesExpiredLogins(h.config)
 	h.api.init(cfg, i, h.config.Issuer)
 	for k, node := range h.config.Via {
 		h.routers = append(h.routers, router{node: node, chosen: h.bindsEverywhere() || k < h.config.Max})
@@ -115,6 +117,9 @@ func (h *Host) Step(now sim.Time, in *sim.Input[model.Msg], out *sim.Outbox[mode
 		h.handleRouterDown(in)
 	case in.Kind == sim.Deliver:
 		h.handleRouterMessage(in)
+	}
+	if h.loginEnded() {
+		h.closeAllChannels()
 	}
 	h.armTimers()
 	h.out = nil
@@ -253,7 +258,7 @@ func (h *Host) handleTimer(timer sim.TimerID) {
 	}
 }
 
-// closeAllChannels closes the channels of a process that has slept.
+// closeAllChannels closes the channels of a process that has slept, or whose login has expired.
 func (h *Host) closeAllChannels() {
 	for i := range h.routers {
 		h.closeChannel(&h.routers[i])

@@ -1,0 +1,47 @@
+package sdk
+
+import (
+	"gyre/model"
+	"gyre/sim"
+)
+
+// loginEnd returns the first instant at which the login has expired and no router serves it any more. It returns Never
+// if there is no login, or if its channels outlive it: see model.Config.ClosesExpiredLogins.
+func (h *Host) loginEnd() sim.Time {
+	if !h.api.loggedIn || !h.closesExpiredLogin {
+		return sim.Never
+	}
+	return h.api.renewedAt.Add(model.APISessionTimeout + 1)
+}
+
+func (h *Host) loginEnded() bool { return h.now >= h.loginEnd() }
+
+// handleUnauthorized reacts to an expired API session by logging in again at once. Buggy clients keep retrying
+// with the old session, forever or for a day.
+func (h *Host) handleUnauthorized(l *listener) {
+	a := &h.api
+	if a.refusedSince == sim.Never {
+		a.refusedSince = h.now
+	}
+	switch {
+	case h.hasBug(model.NoLogin), h.hasBug(model.WaitsADay) && h.now.Sub(a.refusedSince) < daylong:
+		a.retryAt = h.now.Add(refreshTunnelGo)
+		if l != nil {
+			l.refreshAt = a.retryAt
+		}
+	default:
+		h.logOut()
+		a.retryAt = h.now
+	}
+}
+
+// logOut gives the API session up. With the next one, all channels to routers are made anew.
+func (h *Host) logOut() {
+	h.api.loggedIn = false
+	for i := range h.routers {
+		h.closeChannel(&h.routers[i])
+	}
+	for i := range h.listeners {
+		h.listeners[i].session = 0
+	}
+}
