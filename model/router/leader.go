@@ -109,5 +109,6 @@ func (r *Router) updateLeader(leader sim.NodeID) {
 	}
 	r.leader = leader
 	r.out.Note(model.Msg{Kind: model.NoteFollows, Peer: leader})
+	r.limiter.reopenForNewLeader()
 	r.notifyChannelEvent(hosting.LeaderChanged, leader)
 }

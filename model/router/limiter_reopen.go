@@ -35,3 +35,12 @@ func (l *limiter) reopenIfSaturated(held heldSlot) bool {
 	l.resize(l.max)
 	return true
 }
+
+// reopenForNewLeader opens the window of the reference fully. The refusals that have shrunk it came from another
+// leader, or from a cluster without one, so they say nothing about the load of this one.
+func (l *limiter) reopenForNewLeader() {
+	if l.r.cfg.Release == model.Reference && l.window < l.max {
+		l.saturation = saturation{}
+		l.resize(l.max)
+	}
+}

@@ -225,10 +225,10 @@ func (r *registry) jitter(span sim.Duration) sim.Duration {
 // that is earlier.
 func (r *registry) shortenBackoffs() {
 	for _, t := range r.terms {
+		t.failures = 0 // also of those that wait for a slot or an answer, whose next pause would be long otherwise
 		if t.retryAt == sim.Never {
 			continue
 		}
-		t.failures = 0
 		if at := r.env.Now().Add(r.jitter(r.env.Params().ReestablishWait)); at < t.retryAt {
 			t.retryAt = at
 			r.retries.Push(retry{at, t})
