@@ -16,16 +16,14 @@ import (
 )
 
 // collect merges the result of the n-th seed into the campaign: it updates coverage and totals, records new
-// findings and appends the seed to the journal (the progress log used to resume). A scenario that reached new
-// coverage joins the pool of scenarios to mutate. collect is called in seed order, which keeps the result
-// independent of the number of workers.
+// findings and appends the seed to the journal (the progress log used to resume). collect is called in seed
+// order, which keeps the result independent of the number of workers.
 func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) error {
 	if seedRuns.err != nil {
 		return seedRuns.err
 	}
 	res := r.result
 	record := seedRecord{Seed: seedRuns.seed, Plays: len(seedRuns.runs)}
-	newCoverage := false
 	var saveErr error
 	for i, run := range seedRuns.runs {
 		o := run.outcome
@@ -44,7 +42,6 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 			if r.coverage[i].Add(transition) {
 				// One number encodes both the algorithm's index and the transition.
 				record.New = append(record.New, i*generate.Transitions+transition)
-				newCoverage = true
 			}
 		})
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
@@ -59,7 +56,7 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 			saveErr = errors.Join(saveErr, r.handleViolation(ctx, seedRuns, witness, v))
 		}
 	}
-	if newCoverage {
+	if record.isWorthMutating() {
 		r.pool = append(r.pool, seedRuns.plan)
 	}
 	r.addTotals(&record, seedRuns.plan)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gyre/internal/cli"
 	"gyre/internal/safefile"
 	"gyre/internal/ziti/attribution"
 	"gyre/model"
@@ -256,9 +257,9 @@ func checkOverwritable(path string, text []byte) error {
 	if err != nil || j.Ended || j.Seeds == 0 {
 		return nil
 	}
-	return fmt.Errorf("corpus %s: an unfinished campaign is here, with %d seeds done: gyre fuzz %s\n"+
+	return fmt.Errorf("corpus %s: an unfinished campaign is here, with %s done: gyre fuzz %s\n"+
 		"to resume it, run: gyre fuzz --resume --corpus %s\nto start over, remove %s", filepath.Dir(j.Path),
-		j.Seeds, strings.Join(j.Flags, " "), filepath.Dir(j.Path), j.Path)
+		cli.Plural(j.Seeds, "seed"), strings.Join(j.Flags, " "), filepath.Dir(j.Path), j.Path)
 }
 
 // journalPath names the journal of a shard.

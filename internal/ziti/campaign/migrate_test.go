@@ -65,7 +65,7 @@ func TestResumeReportsFindingThatIsFixed(t *testing.T) {
 	}
 }
 
-// TestParseLegacyHeader reads how journals before version 3 say what a campaign plays.
+// TestParseLegacyHeader reads how journals before version 3 say what a campaign runs.
 func TestParseLegacyHeader(t *testing.T) {
 	for text, want := range map[string]header{
 		"a,not b from 0x10 shard 2/8 sweep scenario leader crash:0cfdb208a193b26a limits 0,0,0,0 without cut,slow fault-free " +

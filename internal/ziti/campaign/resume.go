@@ -117,7 +117,7 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 				r.coverage[a].Add(t % generate.Transitions)
 			}
 		}
-		if len(record.New) > 0 {
+		if record.isWorthMutating() {
 			r.pool = append(r.pool, p)
 		}
 		for _, v := range record.Violations {

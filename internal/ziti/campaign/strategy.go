@@ -19,6 +19,15 @@ type pool []*plan.Plan
 // poolMax is the maximum size of the pool. The newest scenarios stay.
 const poolMax = 256
 
+// poolEventsMax is the most events that the runs of a scenario in the pool may take on average. It is about fifteen
+// times the median. Without it, the mutations of one request storm can take most of a campaign's time.
+const poolEventsMax = 100_000
+
+// isWorthMutating reports whether the scenario of a seed joins the pool: it has reached new coverage, and is cheap.
+func (r *seedRecord) isWorthMutating() bool {
+	return len(r.New) > 0 && r.Events <= uint64(r.Plays)*poolEventsMax
+}
+
 // priorityDepth is the number of points at which the priority strategy changes latencies (the depth in PCT).
 const priorityDepth = 3
 
