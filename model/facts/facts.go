@@ -148,17 +148,17 @@ func joinWithAnd(parts []string) string {
 
 // Pair returns the newest version that has the bug and the next one that fixes it, preferring stable versions to
 // prereleases. The second result is empty if no version fixes it.
-func (f *Fact) Pair() (has, mended string) {
+func (f *Fact) Pair() (has, fixed string) {
 	stable := func(version string) bool { return !strings.Contains(version, "-") }
 	for tag := range strings.FieldsSeq(Tags(f.In)) {
 		switch {
 		case f.Has(tag) && (stable(tag) || has == "" || !stable(has)):
-			has, mended = tag, ""
-		case has != "" && !f.Has(tag) && f.fixedBy(tag) && (mended == "" || !stable(mended) && stable(tag)):
-			mended = tag
+			has, fixed = tag, ""
+		case has != "" && !f.Has(tag) && f.fixedBy(tag) && (fixed == "" || !stable(fixed) && stable(tag)):
+			fixed = tag
 		}
 	}
-	return has, mended
+	return has, fixed
 }
 
 // Last returns the newest stable version that has it.

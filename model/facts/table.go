@@ -398,7 +398,7 @@ func All() []Fact {
 			Ranges: []Range{{"", "v1.2.0"}},
 			Fixed:  []string{"v1.2.1"},
 			Source: "until 32eddd61c (v1.2.1), in mesh.go:Peer.HandleClose; " +
-				"be11c8bf5 mended a part",
+				"be11c8bf5 fixed a part",
 		},
 		{
 			ID: "B52", In: "sdk-golang", Issue: "none", Evidence: "text", Open: true,

@@ -112,7 +112,7 @@ var sdkPins = []struct {
 	program, sdk, file string
 	line               *regexp.Regexp
 }{
-	{"ziti", "edge", "go.mod", regexp.MustCompile(`github.com/openziti/edge (v[\w.-]+)`)},
+	{"ziti", "edge", "go.mod", regexp.MustCompile(`/openziti/edge (v[\w.-]+)`)},
 	{"ziti-tunnel", "sdk-golang", "go.mod", goSDK},
 	{"ziti-sdk-py", "ziti-sdk-c", "setup.cfg", regexp.MustCompile(`ziti_sdk_version = ([\w.-]+)`)},
 	{"zrok", "sdk-golang", "go.mod", goSDK},
@@ -120,7 +120,7 @@ var sdkPins = []struct {
 		regexp.MustCompile(`(?i)set\(ZITI_SDK(?:_C_BRANCH|_VERSION)\s+"(v?[\w.-]+)"`)},
 }
 
-var goSDK = regexp.MustCompile(`github.com/openziti/sdk-golang(?:/v\d+)? (v[\w.-]+)`)
+var goSDK = regexp.MustCompile(`/openziti/sdk-golang(?:/v\d+)? (v[\w.-]+)`)
 
 // Builds finds the SDK version that each release of the clone's programs is built with, by searching its build
 // file at every tag. It returns only the releases in which that version changes.

@@ -25,7 +25,7 @@ type Row struct {
 	Code              []string // where the behaviour is, each as FILE:FUNCTION
 	Evidence, Notes   string
 	Always            bool // the first version that was read has it
-	Unknown           bool // nobody has looked who brought or mended it
+	Unknown           bool // nobody has looked which commits introduced or fixed it
 }
 
 // Part is a commit that fixed a part of a bug.

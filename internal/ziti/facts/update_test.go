@@ -105,7 +105,7 @@ func exemptMessages() string {
 func TestUpdateDerivesTablesAndPagesFromClones(t *testing.T) {
 	const fix = "Keep the terminator on reconnect"
 	pins := func(edge, sdk string) string {
-		return "github.com/openziti/edge " + edge + "\ngithub.com/openziti/sdk-golang" + sdk + "\n"
+		return "example.com/openziti/edge " + edge + "\nexample.com/openziti/sdk-golang" + sdk + "\n"
 	}
 	edge, e := makeClone(t, "edge", []testCommit{
 		{0, "2023-01-01", "Begin", "v0.1.0", "", ""},
