@@ -126,7 +126,7 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 		o.Why = "no edge-router policy and service-edge-router policy let " + who + " host it"
 		o.Ends = "allow " + service + " on " + who
 	case !r.Up:
-		o.Why, o.Ends = routerName+" is down", "start "+routerName
+		o.Why, o.Since, o.Ends = routerName+" is down", max(history.since, history.droppedAt), "start "+routerName
 	case w.view.Hangs(r.Node):
 		o.Why, o.Since, o.Ends = routerName+" hangs", w.connectedChanged[state.Owner], "resume "+routerName
 	case !r.Connected():

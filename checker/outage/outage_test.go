@@ -87,7 +87,7 @@ func TestObstacleAndItsStartTime(t *testing.T) {
 			t.note(10*second, rtr, model.Msg{Kind: model.NoteState, Term: 7, Service: web, State: model.Established})
 			t.note(15*second, rtr, model.Msg{Kind: model.NoteState, Term: 7, Service: web, State: model.Absent})
 		}},
-		{"rtr1 is down", 0, func(t *tale) { t.Event(11*second, sim.Outside{Name: string(sim.Crashed), Node: rtr}) }},
+		{"rtr1 is down", 11 * second, func(t *tale) { t.Event(11*second, sim.Outside{Name: string(sim.Crashed), Node: rtr}) }},
 		{"rtr1 has no control channel", 20 * second, func(t *tale) {
 			t.note(20*second, rtr, model.Msg{Kind: model.NoteChannel, Peer: ctl})
 		}},

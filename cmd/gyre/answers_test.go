@@ -26,13 +26,13 @@ func TestRunAnswersForVersionsAndClients(t *testing.T) {
 		{"a race is no certainty", "two-dials", "run -a 2.0.3 --json", exitInconclusive, `"status":"unknown","doubts":`},
 		{"a race that is mended", "two-dials", "run -a 2.1.0-pre2", exitOK, "converges"},
 		{"a race in the scenario's version", one + "service web on rtr1;version all 2.0.3;2m half-open rtr1->ctl1;" +
-			"4m host db on rtr1", "run -a 1.0.0", exitInconclusive, "not known with all at 2.0.3"},
+			"4m host db on rtr1", "run -a 1.0.0", exitInconclusive, "not known: v2.0.3 has a race"},
 		{"a race of the SDK", "dead-session", "run -a 2.0.2", exitViolated, "sdk-golang has a race (B52)"},
 		{"a login without OIDC", one + "sdk web via rtr1 client=c" + lost, "run -a 1.6.12", exitInconclusive, "has no OIDC"},
 		{"older than the model", one + "service web on rtr1;0s retire web on rtr1", "run -a 0.30.4 --json",
 			exitInconclusive, "is older"},
 		{"a dead channel", one + "service web on rtr1;2m half-open ctl1->rtr1", "run -a 2.0.3", exitViolated,
-			"restart rtr1 (played: helps)"},
+			"restart rtr1 (simulated: helps)"},
 		{"a call", one + "sdk web via rtr1;2m call web at ctl1", "trace -a 2.0.3 --from 2m", exitOK, "op-done ok"},
 		{"a call over a dead line", one + "sdk web via rtr1;1m cut sdk1<->rtr1 for=5m;2m call web at ctl1",
 			"trace -a 2.0.3 --from 2m5s --to 2m6s", exitOK, "op-done timeout"},
@@ -55,7 +55,7 @@ func TestRunAnswersForVersionsAndClients(t *testing.T) {
 		{"a refused renewal does not hang", one + "sdk web via rtr1 client=ziti-sdk-c-1.18.4;29m crash ctl1 for=2m;" +
 			"1h5m restart rtr1", "run -a 2.0.3", exitOK, "converges"},
 		{"zrok stays where it went", five + " client=zrok;5m crash rtr1 for=2m", "run -a 2.0.3", exitOK, " 2 creates"},
-		{"a restored database", "ziti-3021", "run -a 1.6.12", exitViolated, "wipe rtr1 (played: helps)"},
+		{"a restored database", "ziti-3021", "run -a 1.6.12", exitViolated, "wipe rtr1 (simulated: helps)"},
 		{"an empty endpoints file", one + "service web on rtr1;version all 1.2.2;1m upgrade ctl1,rtr1 1.3.1;" +
 			"5m upgrade ctl1 1.3.2;6m restart rtr1", "run", exitViolated, "no control channel"},
 		{"a report without a cause", one + "sdk web via rtr1 client=ziti-edge-tunnel-1.11.1", "run -a 2.0.0", exitInconclusive,

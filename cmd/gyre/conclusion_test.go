@@ -13,6 +13,7 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		router      = "cluster controllers=3 routers=1\nservice web on rtr1\n"
 		tunneler    = "cluster controllers=3 routers=1\nsdk web via rtr1 client=ziti-edge-tunnel-"
 		cutOff      = "10m cut sdk1<->ctl1,sdk1<->ctl2,sdk1<->ctl3 for=40m\n"
+		election    = "5m pause leader for=5s\n5m touch web\n"
 		settle      = "settle 45m\n"
 		noRouter    = router + "5m crash rtr1\nsettle 45m without=rtr1\n"
 		expectation = "expect no-spin\n----\nziti-2.1.0 holds\n"
@@ -36,7 +37,8 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		{"one controller is cut off", router + "5m cut ctl3 | ctl1,ctl2,rtr1\nsettle 45m without=ctl3\n", "2.0.3", exitOK, noReason},
 		{"a service that was retired", router + "5m retire web on rtr1\n" + settle, "2.0.3", exitOK, noReason},
 
-		{"a login that stays expired", tunneler + "1.18.1\n" + cutOff + settle, "2.0.3", exitInconclusive,
+		{"a login that stays expired", tunneler + "1.18.1\n" + cutOff + settle, "2.0.3", exitViolated, noReason},
+		{"the same at an older router", tunneler + "1.18.1\n" + cutOff + settle, "1.6.20", exitInconclusive,
 			"not known: a program's login expires"},
 		{"a program that logs in again", "cluster controllers=3 routers=1\nsdk web via rtr1\n" + cutOff + settle, "2.0.3", exitOK, noReason},
 		{"events that can change places", router + "5m delete web on rtr1\n6m break rtr1<->leader\n" + settle, "2.1.0-pre2",
@@ -45,6 +47,13 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 			exitOK, noReason},
 		{"one of two programs that stays down", "cluster controllers=1 routers=1\nsdk web via rtr1 x=2\n5m crash sdk2\n" +
 			"settle 45m without=sdk2\n", "2.0.3", exitOK, noReason},
+		{"a limit that a slower election exceeds", router + "seed 1\nset reachable-within=5s\n" + election + settle, "2.1.0-pre2",
+			exitInconclusive, "not known: real elections can take"},
+		{"a limit that it keeps", router + "seed 1\nset reachable-within=20s\n" + election + settle, "2.1.0-pre2", exitOK, noReason},
+		{"a leader that dies in a router's first second", "cluster controllers=3 routers=1\nservices 5 on rtr1\nseed 5\n1s elect ctl1\n" +
+			"1m restart rtr1 down=1s\n1m1.9s crash ctl1\n2m leave ctl1\n" + settle, "2.1.0-pre2", exitInconclusive,
+			"not known: a real router hosts nothing in its first second"},
+		{"a restart without that", router + "1m restart rtr1 down=1s\n" + settle, "2.1.0-pre2", exitOK, noReason},
 		{"a restore before its command", router + "20m restore ctl1 by=5m\n" + settle, "1.3.3", exitInconclusive,
 			"not known: this version has no command"},
 		{"a tunneler at a router of the report", tunneler + "1.18.1\n" + settle, "2.0.0", exitInconclusive,
@@ -55,6 +64,9 @@ func TestLastLineAgreesWithTheExitCode(t *testing.T) {
 		last := strings.Join(strings.Fields(paragraphs[len(paragraphs)-1]), " ")
 		if code != c.code || !strings.Contains(last, c.end) {
 			t.Errorf("%s: exit code %d, want %d and %q at the end\n%s%s", c.name, code, c.code, c.end, stdout, stderr)
+		}
+		if strings.Count(stdout, "not known") > 1 {
+			t.Errorf("%s: it says twice that the result is not known\n%s", c.name, stdout)
 		}
 	}
 }

@@ -25,8 +25,8 @@ func TestUnknownVersionOrClientIsInconclusive(t *testing.T) {
 		want              string
 	}{
 		{"testdata/quiet.txt", "2.0.3", exitOK, "converges  v2.0.3"},
-		{"testdata/quiet.txt", "2.0.8", exitInconclusive, "Run as OpenZiti v2.0.3, it converges. But v2.0.8 is newer"},
-		{"testdata/quiet.txt", "2.1.0", exitInconclusive, "not known  v2.1.0"},
+		{"testdata/quiet.txt", "2.0.8", exitInconclusive, "Run as OpenZiti v2.0.3, it converges."},
+		{"testdata/quiet.txt", "2.1.0", exitInconclusive, "not known: v2.1.0 is newer"},
 		{scenario("sdk-golang-1.9.0"), "2.0.3", exitOK, "converges"},
 		{scenario("sdk-golang-9.9.9"), "2.0.3", exitInconclusive, "sdk-golang-9.9.9 is newer"},
 		{"sdk-golang-813", "1.6.8", exitViolated, "with sdk-golang-1.2.8 no-storm holds. sdk-golang-1.2.7 goes on binding"},

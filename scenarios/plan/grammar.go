@@ -96,7 +96,7 @@ func headerLines() []headerLine {
 			Text: "Routers are told of controllers by connect directives, and by those they reach; not of all at the start."},
 			(*parser).readManual},
 		{Help{Usage: "shuffle",
-			Text:   "Events of one instant come in an order drawn from the seed, instead of first come, first served.",
+			Text:   "Events of one instant come in an order that the seed chooses, instead of first come, first served.",
 			Reason: "it is for generated plans: what a person writes down has an order"}, (*parser).readShuffle},
 		{Help{Usage: "[TIME] settle SPAN [without=NODES]",
 			Text: "Ends every fault and half an upgrade, brings everything up, and judges after at most this long. " +

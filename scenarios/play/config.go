@@ -117,11 +117,23 @@ type Supposed struct {
 	Bugs        model.Bugs
 	LegacyLogin bool               // model.LegacyLoginHangs
 	Mended      model.ClientFaults // the opposite: no client has these
+
+	// SlowElections makes followers as slow to miss their leader as those of hashicorp/raft can be. They look at
+	// intervals of one to two timeouts, and so may take three. In the model they take at most two.
+	SlowElections bool
+	// SlowStart makes a starting router look for its first channel once a second, as OpenZiti's does.
+	SlowStart bool
 }
 
 func (s Supposed) apply(c *model.Config) {
 	c.Supposed = s.Bugs
 	c.Suppose(s.Version)
+	if s.SlowElections {
+		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
+	}
+	if s.SlowStart && c.Params.StartLook == 0 {
+		c.Params.StartLook = sim.Second
+	}
 	for i := range c.Hosted {
 		c.Hosted[i].Client.Faults &^= s.Mended
 		if h := &c.Hosted[i]; s.LegacyLogin && h.Issuer != 0 && h.Client.Faults.Has(model.LegacyLoginHangs) {

@@ -6,6 +6,7 @@ import (
 
 	"gyre/internal/ziti/plantest"
 	"gyre/scenarios/play"
+	"gyre/sim"
 )
 
 // TestOutagesNameCauseAndRemedy: what keeps clients from a service is named in OpenZiti's words, with what would end
@@ -45,13 +46,24 @@ func TestOutagesNameCauseAndRemedy(t *testing.T) {
 	}
 }
 
+func TestOutageOfAStoppedRouterBeginsWhenItStops(t *testing.T) {
+	for _, verb := range []string{"crash", "pause"} {
+		p := plantest.Parse(t, "# a router stops.\n\ncluster controllers=1 routers=1\nservice db on rtr1\nseed 1\n\n5m "+verb+
+			" rtr1\nsettle 45m without=rtr1\n")
+		got := play.Outages(plantest.Play(t, p, "ziti-2.1.0", play.Options{}))
+		if len(got) != 1 || len(got[0].Hosts) != 1 || got[0].Hosts[0].Since != sim.Time(5*sim.Minute) {
+			t.Errorf("%s: got %+v, want one outage since 5m", verb, got)
+		}
+	}
+}
+
 // TestRemediesAreTestedByReplay: what should end an outage is run, and the text says what came of it.
 func TestRemediesAreTestedByReplay(t *testing.T) {
 	for _, c := range []struct{ algorithm, lines, want string }{
-		{"ziti-2.1.0+B38", "sdk db via rtr1 client=sdk-golang-1.5.3\n", "restart sdk1 (played: helps for 10m"},
+		{"ziti-2.1.0+B38", "sdk db via rtr1 client=sdk-golang-1.5.3\n", "restart sdk1 (simulated: helps for 10m"},
 		{"ziti-2.1.0", "service db on rtr1\nseed 1\n\n5m deny db on rtr1\n6m restart rtr1",
-			"allow db on rtr1 (played: helps)"},
-		{"ziti-2.1.0", "service db on rtr1\nseed 1\n\n5m disconnect rtr1->controllers", "(not played)"},
+			"allow db on rtr1 (simulated: helps)"},
+		{"ziti-2.1.0", "service db on rtr1\nseed 1\n\n5m disconnect rtr1->controllers", "(not simulated)"},
 	} {
 		p := plantest.Parse(t, "# out of reach.\n\ncluster controllers=1 routers=1\n"+c.lines+"\nsettle 45m\n")
 		got := play.Outages(plantest.Play(t, p, c.algorithm, play.Options{}))

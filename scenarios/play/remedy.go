@@ -15,10 +15,10 @@ import (
 const remedyWatchTime = 45 * sim.Minute
 
 // remedyHelps is said of a remedy that lasts.
-const remedyHelps = "(played: helps)"
+const remedyHelps = "(simulated: helps)"
 
 // tryRemedyList tests suggested remedies for an outage of service s. The text lists them mildest first, joined by ", or
-// ". The result is the same list with the outcome after each remedy. Wiping a disk is left out if a milder remedy has
+// ". The result is the same list with the outcome after each remedy. Wiping a disk is skipped if a milder remedy has
 // helped.
 func (o *Outcome) tryRemedyList(s model.ServiceID, remedies string) string {
 	var list []string
@@ -44,7 +44,7 @@ func (o *Outcome) tryRemedy(s model.ServiceID, remedy string) string {
 	line := fmt.Sprintf("\n%s %s\nsettle ", sim.Duration(last), remedy)
 	p, err := plan.Parse(q.Name, strings.Replace(q.String(), "\nsettle ", line, 1))
 	if err != nil || len(p.Steps) != len(q.Steps)+1 {
-		return "(not played)"
+		return "(not simulated)"
 	}
 	// Move the parsed directive to the time at which the original run ended.
 	at, step := sim.Time(0).Add(o.Virtual), &p.Steps[len(q.Steps)]
@@ -91,14 +91,14 @@ func newRemedyWatcher(cfg *model.Config, s model.ServiceID, after sim.Time) *rem
 func (x *remedyWatcher) text(end sim.Time) string {
 	switch {
 	case x.recoveredAt == sim.Never:
-		return "(played: does not help)"
+		return "(simulated: does not help)"
 	case x.relapsedAt < end:
-		return fmt.Sprintf("(played: helps for %s)", x.relapsedAt.Sub(x.recoveredAt)/sim.Second*sim.Second)
+		return fmt.Sprintf("(simulated: helps for %s)", x.relapsedAt.Sub(x.recoveredAt)/sim.Second*sim.Second)
 	}
 	return remedyHelps
 }
 
-// tryRemedies says of each remedy what came of it when it was run.
+// tryRemedies simulates the remedies of each outage, and records their results.
 func tryRemedies(o *Outcome, list []outage.Service) {
 	for i := range list {
 		for k := range list[i].Hosts[:min(len(list[i].Hosts), remediesMax)] {

@@ -245,7 +245,7 @@ func (p *Printer) printUnsaved(r *campaign.Result) {
 	}
 }
 
-// Resume returns the command line that resumes the campaign in a corpus folder.
+// Resume returns the command line that resumes the campaign in a corpus directory.
 func Resume(dir string) string {
 	if dir == corpus.Dir {
 		return "gyre fuzz --resume"

@@ -59,6 +59,19 @@ func (r *Report) outageDoubts(run int) []Doubt {
 	return []Doubt{{"as written", why, []string{"reachable"}}}
 }
 
+// soleDoubt returns the whole result of a report that has one run, which passes but for one doubt. The last lines say
+// this, so the summary need not. For any other report it returns "".
+func (r *Report) soleDoubt() string {
+	if len(r.all()) != 1 || r.Versions != nil || r.Update || !r.Sound() || len(r.doubts(0)) != 1 {
+		return ""
+	}
+	doubt, summary := r.doubts(0)[0], Summarize(r.Runs[0].Outcome, r.mainProperty())
+	if _, why := r.conclude(); why != doubt.Why || summary.Fails || r.unjudgedOutage(0) != nil {
+		return ""
+	}
+	return fmt.Sprintf("%s. Run %s, it %s.", doubt.Why, doubt.Played, summary.Words)
+}
+
 // printDoubts prints each distinct doubt (a reason to distrust a run's result) once: what was simulated, its
 // result, and why that may not apply. groups are the runs grouped by outcome. When all versions are compared, only
 // the newest run of each group is considered.

@@ -23,18 +23,22 @@ type gap struct {
 type situation struct {
 	plan     *plan.Plan
 	outcome  *play.Outcome
+	tested   string   // the version under test
 	versions []string // of OpenZiti
 	clients  []model.Client
 }
 
 var hostingProperties = []string{"converges", "no-missing", "reachable"}
 
+// timedProperties are those that a delay of a few seconds can change.
+var timedProperties = []string{"converges", "no-missing", "no-orphan", "no-duplicate", "reachable"}
+
 // gaps lists what the model lacks and a scenario can ask for. The test of this file has the reports that no scenario
 // can touch, each with the reason.
 var gaps = []gap{{
 	reports: []string{"ziti-sdk-c#965"},
-	why: "a program's login expires and is not renewed. Its SDK or its router then closes the connection, which the " +
-		"model keeps open",
+	why: "a program's login expires and is not renewed. Its SDK may then close the connection, which the model keeps " +
+		"open unless the router checks when logins expire",
 	breaks: hostingProperties, touches: (*situation).keepsExpiredLogin,
 }, {
 	reports: []string{"ziti#4369"},
@@ -99,6 +103,19 @@ var gaps = []gap{{
 		return s.has("B38") && s.hasCClient(func(model.Client) bool { return true }) && s.outcome.Virtual > 12*sim.Minute
 	},
 }, {
+	why:    "real elections can take half as long again as those of the model, and with such elections the run fails",
+	breaks: timedProperties,
+	touches: func(s *situation) bool {
+		mayElect := s.plan.Controllers > 1 && slices.ContainsFunc(s.plan.Steps, s.involvesController)
+		return mayElect && s.failsSupposing(play.Supposed{SlowElections: true})
+	},
+}, {
+	why:    "a real router hosts nothing in its first second, and with that second (set start-look=1s) the run fails",
+	breaks: timedProperties,
+	touches: func(s *situation) bool {
+		return slices.ContainsFunc(s.plan.Steps, s.startsRouter) && s.failsSupposing(play.Supposed{SlowStart: true})
+	},
+}, {
 	why:     "what a busy leader refuses in a cluster of more than 250 routers is counted, and not simulated one by one",
 	breaks:  []string{"no-storm"},
 	touches: func(s *situation) bool { return s.plan.Routers > 250 },
@@ -107,7 +124,7 @@ var gaps = []gap{{
 // gapDoubts returns a doubt for each gap that a run touches. tested is the version under test. A run without a real
 // version has none, because it claims nothing about OpenZiti.
 func gapDoubts(p *plan.Plan, o *play.Outcome, tested string) (doubts []Doubt) {
-	s := &situation{p, o, versionsIn(p, tested), clientsIn(p)}
+	s := &situation{p, o, tested, versionsIn(p, tested), clientsIn(p)}
 	for _, g := range gaps {
 		if s.versions != nil && g.touches(s) {
 			doubts = append(doubts, Doubt{"in the model", g.why, g.breaks})
@@ -143,6 +160,23 @@ func (s *situation) restartsController(after sim.Duration) bool {
 	})
 }
 
+// startsRouter reports whether a directive starts the process of a router.
+func (s *situation) startsRouter(d plan.Directive) bool {
+	starts := slices.Contains([]string{"start", "restart", "crash", "wipe", "upgrade"}, d.Verb)
+	isRouter := func(id sim.NodeID) bool { return !s.plan.IsController(id) && !s.plan.IsSDK(id) }
+	return starts && slices.ContainsFunc(s.plan.Members(d.Nodes), isRouter)
+}
+
+// failsSupposing reports whether a second run, under an assumption, violates one of timedProperties that the first
+// does not.
+func (s *situation) failsSupposing(assumption play.Supposed) bool {
+	assumption.Version = s.tested
+	again, err := s.outcome.Supposing(assumption)
+	return err == nil && slices.ContainsFunc(timedProperties, func(property string) bool {
+		return again.Breaks(property) && !s.outcome.Breaks(property)
+	})
+}
+
 // reliesOnReconnectEvents reports whether a terminator that an operator has deleted comes back only because a
 // connection to a controller breaks later. The router then connects again at once, so that the two events can change
 // places (ziti#4369). The effect is that of no break at all, which a second run tries.
@@ -163,16 +197,23 @@ func (s *situation) reliesOnReconnectEvents() bool {
 	return err == nil && slices.Contains(again.Violated(), "no-missing")
 }
 
-// keepsExpiredLogin reports whether the run ends with a program that has not renewed its login in time. One that logs
-// in again makes all its connections anew, in the model too, so only a login that stays expired changes a verdict.
+// keepsExpiredLogin reports whether the run ends with a program that has not renewed its login in time, and whose
+// connections the model keeps open. One that logs in again makes all its connections anew, in the model too, so only
+// a login that stays expired changes a verdict.
 func (s *situation) keepsExpiredLogin() bool {
 	if len(s.plan.SDKs) == 0 || len(s.plan.Steps) == 0 {
 		return false
 	}
 	logins := &loginWatch{asked: map[sim.NodeID]model.Code{}, renewed: map[sim.NodeID]sim.Time{}}
-	play.Watch(s.outcome, func(*model.Config) sim.Observer[model.Msg] { return logins }, nil)
-	for _, at := range logins.renewed {
-		if sim.Time(s.outcome.Virtual).Sub(at) > model.APISessionTimeout {
+	var cfg *model.Config
+	play.Watch(s.outcome, func(c *model.Config) sim.Observer[model.Msg] {
+		cfg = c
+		return logins
+	}, nil)
+	for i, node := range cfg.SDKs {
+		at, loggedIn := logins.renewed[node]
+		expired := loggedIn && sim.Time(s.outcome.Virtual).Sub(at) > model.APISessionTimeout
+		if expired && !cfg.ClosesExpiredLogins(cfg.Hosted[i]) {
 			return true
 		}
 	}

@@ -40,6 +40,25 @@ func (r *Report) WithVersions(all []play.Options) (more []play.Options) {
 // endless loop, it also prints one cycle of the loop.
 func (r *Report) printSummary() {
 	groups := r.groupByOutcome()
+	if r.soleDoubt() == "" {
+		r.printOutcomes(groups)
+		r.printDoubts(groups)
+	}
+	if r.Verbose {
+		return
+	}
+	for _, g := range groups {
+		if g.Fails || !groups[0].Fails {
+			r.printGroup(g)
+		}
+	}
+	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 {
+		r.printCycle(groups[i])
+	}
+}
+
+// printOutcomes prints one line for each group of runs: its outcome and its versions.
+func (r *Report) printOutcomes(groups []*runGroup) {
 	subject, width := "", 0
 	if r.Versions != nil {
 		subject = "OpenZiti "
@@ -62,18 +81,6 @@ func (r *Report) printSummary() {
 			cli.Hang(r.withPinned(r.describeVersions(g)), cli.Width(cli.PageWidth), len(subject)+width+2))
 	}
 	io.WriteString(r.W, "\n")
-	r.printDoubts(groups)
-	if r.Verbose {
-		return
-	}
-	for _, g := range groups {
-		if g.Fails || !groups[0].Fails {
-			r.printGroup(g)
-		}
-	}
-	if i := slices.IndexFunc(groups, func(g *runGroup) bool { return g.Main.Dispute != nil }); i >= 0 {
-		r.printCycle(groups[i])
-	}
 }
 
 // groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that

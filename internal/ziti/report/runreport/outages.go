@@ -41,8 +41,8 @@ func (r *Report) outageStories() []*outageStory {
 			}
 			// The remedy is tried only for the first services. If it works in one run and not in another, these differ.
 			story := byCauses[causes]
-			if played := remediesPlayed(&s); story != nil && played != "" && played != remediesPlayed(&story.example) {
-				causes += played
+			if results := remedyResults(&s); story != nil && results != "" && results != remedyResults(&story.example) {
+				causes += results
 				story = byCauses[causes]
 			}
 			if story == nil {
@@ -58,8 +58,8 @@ func (r *Report) outageStories() []*outageStory {
 	return stories
 }
 
-// remediesPlayed returns what came of the remedies that were tried for a service, or "" if none was.
-func remediesPlayed(s *outage.Service) (text string) {
+// remedyResults returns the results of the remedies that were tried for a service, or "" if none was.
+func remedyResults(s *outage.Service) (text string) {
 	for _, h := range s.Hosts {
 		text += h.Played
 	}

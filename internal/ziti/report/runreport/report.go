@@ -116,7 +116,7 @@ func (r *Report) printConclusion() {
 	switch outcome, why := r.conclude(); {
 	case !r.Sound(): // Exit reports it
 	case outcome == cli.Inconclusive && !r.Update:
-		text := cli.Hang(notKnown+": "+why, cli.Width(cli.PageWidth), 2)
+		text := cli.Hang(notKnown+": "+cmp.Or(r.soleDoubt(), why), cli.Width(cli.PageWidth), 2)
 		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, "33", notKnown), 1))
 	case r.checksExpectations():
 		r.printExpected()
