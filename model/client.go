@@ -81,19 +81,21 @@ func ParseClient(text string) (Client, error) {
 	for _, c := range clientNames() {
 		names = append(names, c.name)
 		rest, ok := strings.CutPrefix(text, c.name)
-		// The text must be this client's name, alone or followed by a dash and a version.
-		if !ok || rest != "" && rest[0] != '-' {
+		written, hasVersion := strings.CutPrefix(rest, "-")
+		if namesClient := ok && (rest == "" || hasVersion); !namesClient {
 			continue
 		}
 		found := Client{Name: text, Kind: c.kind, Tunneler: c.tunneler, Program: c.program()}
 		version := facts.Read(found.Program).Stable // the default: the program's latest stable version
-		if rest != "" {
-			version = strings.TrimPrefix(rest[1:], "v")
+		if hasVersion {
+			version = strings.TrimPrefix(written, "v")
+			if facts.Numbers(version) == nil {
+				return found, fmt.Errorf("%s: %q is no version (write %s-1.2.7)", text, written, c.name)
+			}
 		}
-		if rest != "" && facts.Numbers(version) == nil {
-			return found, fmt.Errorf("%s: %q is no version (write %s-1.2.7)", text, rest[1:], c.name)
-		}
-		found.Version, found.Faults, found.Max = version, faultsOf(found.Program, version), c.defaultMaxRouters(version)
+		found.Version = version
+		found.Faults = faultsOf(found.Program, version)
+		found.Max = c.defaultMaxRouters(version)
 		return found, nil
 	}
 	return Client{}, fmt.Errorf("unknown client %q (have %s, each with or without a version, as in sdk-golang-1.2.7)",

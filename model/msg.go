@@ -241,17 +241,17 @@ type Msg struct {
 	Kind    Kind
 	Code    Code
 	Flags   Flags
-	From    State // NoteState
-	State   State // NoteState
-	N       uint16
+	From    State  // in a NoteState, the terminator's state before the change
+	State   State  // in a NoteState, the terminator's state after the change
+	N       uint16 // a small number, usually the terminator's index among those of its service on the router
 	Service ServiceID
 	Router  sim.NodeID
-	Peer    sim.NodeID
-	Term    TermID
-	Token   Token
-	Req     uint64
-	Index   uint64
-	Aux     uint64
+	Peer    sim.NodeID // another node that the message is about, such as the leader or the host of an SDK
+	Term    TermID     // a terminator, not a raft term
+	Token   Token      // a session
+	Req     uint64     // pairs a reply with its request
+	Index   uint64     // usually an index of the raft log; indexLabels names the exceptions
+	Aux     uint64     // a second number, whose meaning depends on Kind; auxLabels names it for each kind
 	Body    Body
 }
 

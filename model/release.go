@@ -120,7 +120,8 @@ func LookupAlgorithm(name string) (Algorithm, bool) {
 	for _, a := range append(Algorithms(), NextAlgorithm(), GossipAlgorithm(), IdealAlgorithm()) {
 		rest, ok := strings.CutPrefix(name, a.Name)
 		// Take the longest name that fits, so that ziti-1.4.0-pre is not read as a variant of ziti-1.4.0.
-		if ok && (rest == "" || rest[0] == '+' || rest[0] == '-') && len(a.Name) > len(base.Name) {
+		fits := ok && (rest == "" || rest[0] == '+' || rest[0] == '-')
+		if fits && len(a.Name) > len(base.Name) {
 			base, found = a, true
 		}
 	}

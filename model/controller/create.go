@@ -8,9 +8,8 @@ import (
 )
 
 // handleCreate dispatches a router's request to create a terminator to the handler of the simulated OpenZiti
-// release. The
-// handlers only read the database and leave the write to a later task, submitCreate, so other requests can
-// overtake this one.
+// release. The handlers only read the database and leave the write to a later task, submitCreate, so other requests
+// can overtake this one.
 func (c *controller) handleCreate(m model.Msg) {
 	switch {
 	case c.db.ideal: // the baseline algorithm checks policies only when it applies the write
@@ -94,7 +93,8 @@ func (c *controller) createReportingFailures(m model.Msg) {
 	// The leader may always answer from its database. Until 10f4ad046 (v1.6.6) a follower does so too, although a
 	// delete of the row may be on its way (bug B26), unless the parameter LeaderConfirms forbids it.
 	followersConfirm := c.profile.trustsOwnRow && c.params.LeaderConfirms == 0
-	if r := c.db.find(m.Term); r != nil && (followersConfirm || c.log.IsLeader()) {
+	mayAnswerFromRow := followersConfirm || c.log.IsLeader()
+	if r := c.db.find(m.Term); r != nil && mayAnswerFromRow {
 		c.answerFromRow(&m, r)
 		return
 	}

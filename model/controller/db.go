@@ -96,7 +96,7 @@ func (d *db) find(term model.TermID) *row {
 
 // insert adds a row to the end of its router's list and to the indexes. It reuses a free slot if there is one.
 func (d *db) insert(newRow row) {
-	// d.free heads a linked list of unused slots in d.rows. Slot 0 stands for none.
+	// d.firstFreeSlot heads a linked list of unused slots in d.rows. Slot 0 stands for none.
 	slot := d.firstFreeSlot
 	if slot != 0 {
 		d.firstFreeSlot = d.rows[slot].next
@@ -174,7 +174,7 @@ func (d *db) apply(now sim.Time, index uint64, e *model.Entry) model.Code {
 	case model.CreateTerm:
 		return d.create(now, index, e)
 	case model.DeleteTerms:
-		if len(e.Gens) > 0 {
+		if hasFencingTokens := len(e.Gens) > 0; hasFencingTokens {
 			return d.removeFenced(index, e)
 		}
 		for _, term := range e.Terms {

@@ -209,8 +209,8 @@ func (c *controller) forwardToLeader(op *writeOp, leader sim.NodeID) {
 // until this controller has applied the entry.
 func (c *controller) handleForwardReply(conn sim.ConnID, m model.Msg) {
 	o := c.findOp(m.Req)
-	if o == nil || o.stage != stageReply || o.conn != conn {
-		return // too late
+	if awaitsThisReply := o != nil && o.stage == stageReply && o.conn == conn; !awaitsThisReply {
+		return // The write has ended meanwhile, or was forwarded again.
 	}
 	millisInWaitPool := sim.Duration(m.N)
 	o.requester.waited = millisInWaitPool * sim.Millisecond
@@ -274,9 +274,10 @@ func (c *controller) processOutcomes() {
 		if op == nil {
 			continue
 		}
+		leadershipChanged := result.code == model.LeadershipLost || result.code == model.TransferInProgress ||
+			result.code == model.Leaderless
 		switch {
-		case result.code == model.LeadershipLost || result.code == model.TransferInProgress ||
-			result.code == model.Leaderless:
+		case leadershipChanged:
 			c.releaseSlot(op, slotFailed)
 		case c.now.Sub(op.submittedAt) > c.params.RaftApply:
 			c.releaseSlot(op, slotBackoff)

@@ -57,6 +57,7 @@ func (l *limiter) record(good bool) {
 func (l *limiter) release(result slotResult) bool {
 	l.inFlight--
 	was := l.window
+	// The window grows by 2% and shrinks by 10%, in either case by at least one.
 	switch result {
 	case slotSuccess:
 		l.record(true)

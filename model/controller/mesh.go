@@ -166,9 +166,11 @@ func (c *controller) peerUp(node sim.NodeID, conn sim.ConnID, dialedByPeer bool)
 		c.out.Close(p.conn)
 		c.peerDown(node, p.conn)
 	}
-	p.conn, p.outbound, p.backoff, p.lastHeard = conn, !dialedByPeer, 0, c.now
+	p.conn, p.outbound = conn, !dialedByPeer
+	p.backoff, p.lastHeard = 0, c.now
 	c.out.Send(conn, model.Msg{Kind: model.PeerHello, Aux: c.version()})
-	for _, id := range c.findOps(func(o *writeOp) bool { return o.stage == stagePeer && o.peer == node }) {
+	waitsForThisPeer := func(o *writeOp) bool { return o.stage == stagePeer && o.peer == node }
+	for _, id := range c.findOps(waitsForThisPeer) {
 		c.forwardToLeader(c.findOp(id), node)
 	}
 }
@@ -257,7 +259,7 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 		c.knownLeader = leader
 		c.out.Note(model.Msg{Kind: model.NoteFollows, Peer: leader})
 	}
-	if leader != c.self || c.isLeader {
+	if justElected := leader == c.self && !c.isLeader; !justElected {
 		return
 	}
 	c.isLeader = true
@@ -268,7 +270,8 @@ func (c *controller) LeaderChanged(leader sim.NodeID, _ uint64) {
 	for i := range c.channels {
 		ch := &c.channels[i]
 		c.send(ch, model.Msg{Kind: model.LeaderIs, Peer: c.self})
-		if ch.connected() && c.db.router(ch.router).count > 0 && c.applies(fixValidateOnElection) {
+		canValidate := ch.connected() && c.db.router(ch.router).count > 0
+		if canValidate && c.applies(fixValidateOnElection) {
 			c.scheduleRowValidation(ch)
 		}
 	}

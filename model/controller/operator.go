@@ -95,7 +95,8 @@ func (c *controller) findRows(service model.ServiceID, router sim.NodeID, since 
 			continue
 		}
 		for r := range c.db.rowsOf(&c.db.byRouter[i]) {
-			if (service == anyService || r.service == service) && r.createdAt >= since {
+			matchesService := service == anyService || r.service == service
+			if matchesService && r.createdAt >= since {
 				terms = append(terms, r.term)
 			}
 		}

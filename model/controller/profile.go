@@ -125,7 +125,9 @@ func (c *controller) hasHandler(m *model.Msg) bool {
 	case model.ListServices, model.Authenticate:
 		return c.release < model.Ziti210
 	case model.Subscribe:
-		return c.release >= model.Ziti140Pre && sender != model.Ziti118 || c.profile.pushesModel
+		// A controller that pushes the data model uses the request to learn which version the router has.
+		bothUseSubscriptions := c.release >= model.Ziti140Pre && sender != model.Ziti118
+		return bothUseSubscriptions || c.profile.pushesModel
 	default:
 		return true
 	}

@@ -72,7 +72,7 @@ func (c *controller) publishModelChange(index uint64, e *model.Entry) {
 		if p := c.db.lookupPolicy(e.Router, e.Service); p.bindStamp.index == index {
 			c.streamChange(e.Router, modelChange{index: index, wanted: c.desiredService(&p)})
 		}
-	// A service was edited: tell each router that may host it .
+	// A service was edited: tell each router that may host it.
 	case model.Touch:
 		for _, router := range c.cfg.Routers {
 			if p := c.db.lookupPolicy(router, e.Service); p.mayHost() {

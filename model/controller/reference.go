@@ -51,8 +51,7 @@ func (d *db) upsert(index uint64, e *model.Entry) (done bool, code model.Code) {
 	if r == nil {
 		return false, model.OK
 	}
-	// n is the terminator's number among those of its service on the router.
-	if r.service == e.Service && r.router == e.Router && r.ordinal == e.N {
+	if identical := r.service == e.Service && r.router == e.Router && r.ordinal == e.N; identical {
 		return true, model.OK
 	}
 	d.remove(e.Term)

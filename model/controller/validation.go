@@ -41,7 +41,8 @@ func (c *controller) applySourceOrLeaderRule(pending *validationList) {
 	pending.filtered = len(pending.list)
 	// Only gaps are left, so empty the list.
 	if len(pending.position) == 0 {
-		pending.list, pending.filtered, pending.head, pending.unsorted = pending.list[:0], 0, 0, false
+		pending.list = pending.list[:0]
+		pending.filtered, pending.head, pending.unsorted = 0, 0, false
 	}
 }
 
@@ -65,8 +66,11 @@ func (c *controller) handleValidationReply(router sim.NodeID, pending *validatio
 	for i := range body.Checks {
 		answer := &body.Checks[i]
 		at, ok := pending.position[answer.Term]
-		stale := ok && answer.Marker != 0 && answer.Marker != pending.list[at].marker && !c.has(bugIgnoresMarker)
-		if !ok || stale {
+		if !ok {
+			continue
+		}
+		stale := answer.Marker != 0 && answer.Marker != pending.list[at].marker // An answer may have no marker.
+		if stale && !c.has(bugIgnoresMarker) {
 			continue
 		}
 		if !answer.Valid {

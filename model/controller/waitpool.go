@@ -31,7 +31,8 @@ func (c *controller) newWaitPool() waitPool {
 // retry at once waits in a pool (is parked) instead.
 func (c *controller) refuseOrPark(o *writeOp, reason model.Code) {
 	e := o.entry
-	routerRetries := e.Verb == model.CreateTerm && !e.Term.SDK() && c.profile.answersFailures && c.isRetryable(reason)
+	createsRoutersOwn := e.Verb == model.CreateTerm && !e.Term.SDK()
+	routerRetries := createsRoutersOwn && c.profile.answersFailures && c.isRetryable(reason)
 	if !c.limiter.pool.enabled || !routerRetries {
 		c.complete(o, reason, noIndex)
 		return

@@ -179,7 +179,7 @@ func (o *Owner) sendChanges() {
 	for _, term := range o.terms {
 		if !term.hosted {
 			changes = append(changes, o.tombstone(term.Entry))
-		} else if term.nextVersion != 0 {
+		} else if hasNewVersion := term.nextVersion != 0; hasNewVersion {
 			e := term.Entry
 			e.Version = term.nextVersion
 			changes = append(changes, e)
@@ -189,7 +189,7 @@ func (o *Owner) sendChanges() {
 		return
 	}
 	to, m := o.gossipTarget(), entriesMsg(model.GossipChange, changes)
-	if to == 0 || o.host.Send(to, m) != model.OK {
+	if noTarget := to == 0; noTarget || o.host.Send(to, m) != model.OK {
 		o.arm(versionTimer, retryAfter)
 		return
 	}
@@ -241,7 +241,8 @@ func (o *Owner) Take(from sim.NodeID, m *model.Msg) {
 func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 	theirs := make(map[model.TermID]Entry, len(digest))
 	for _, e := range digest {
-		theirs[e.Term], o.maxVersion = e, max(o.maxVersion, e.Version)
+		theirs[e.Term] = e
+		o.maxVersion = max(o.maxVersion, e.Version)
 	}
 	var repairs []Entry
 	for _, own := range o.terms {
@@ -251,7 +252,9 @@ func (o *Owner) answerDigest(to sim.NodeID, digest []Entry) {
 		e := theirs[own.Term]
 		superseded := e.Version > own.Version || e.Version == own.Version && e.Dead
 		neverSent := own.Version == 0
-		if neverSent || superseded && o.design.Mends.Has(model.MendOutbid) {
+		// With the optional fix MendOutbid, the router overrules a newer entry with a still newer one.
+		outbids := superseded && o.design.Mends.Has(model.MendOutbid)
+		if neverSent || outbids {
 			own.Version = o.nextVersion()
 		}
 		if e.Version < own.Version {

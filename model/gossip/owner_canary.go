@@ -64,7 +64,7 @@ func (o *Owner) sendCanary() {
 	}
 }
 
-// handleCanaryReport records the number  of the newest canary, or heartbeat, that a controller has of
+// handleCanaryReport records the number of the newest canary, or heartbeat, that a controller has of
 // this router.  With the fix MendRecount, a router whose clock was set back
 // continues from the reported number.
 func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
@@ -86,7 +86,8 @@ func (o *Owner) handleCanaryReport(from sim.NodeID, m *model.Msg) {
 func (o *Owner) refresh() {
 	// Ask all controllers at every refreshesPerDigestRequest-th refresh, as long as the last change is recent.
 	askAll := o.refreshes == 0 && o.digestRefreshes > 0
-	o.refreshes, o.digestRefreshes = (o.refreshes+1)%refreshesPerDigestRequest, max(0, o.digestRefreshes-1)
+	o.refreshes = (o.refreshes + 1) % refreshesPerDigestRequest
+	o.digestRefreshes = max(0, o.digestRefreshes-1)
 	current := o.host.Subscription() // the controller that the router now uses, or 0
 	if current == 0 {
 		return

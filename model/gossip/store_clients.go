@@ -18,7 +18,8 @@ func (s *Store) updateVisibility(stored *storedEntry) {
 	if !stored.Dead {
 		known, allowed := s.host.Policy(&stored.Entry)
 		stored.serviceUnknown = !known
-		shown = known && (allowed || s.design.Allowed == model.AllowedRouter) && !s.instanceTaken(stored)
+		permitted := allowed || s.design.Allowed == model.AllowedRouter
+		shown = known && permitted && !s.instanceTaken(stored)
 	}
 	defer s.updatePrecedence(stored)
 	if shown == stored.visible {
@@ -105,8 +106,9 @@ func (s *Store) Shown(service model.ServiceID, router sim.NodeID) (list []Entry)
 			continue
 		}
 		for _, stored := range s.owners[i].entries {
+			matchesService := service == matchAll || stored.Service == service
 			switch {
-			case !stored.visible || service != matchAll && stored.Service != service:
+			case !stored.visible || !matchesService:
 			case stored.drained:
 				failed = append(failed, stored.Entry)
 			default:

@@ -74,7 +74,7 @@ func (l *replica) ackApplied(entries []*raftpb.Entry) {
 }
 
 // applyEntry applies one committed raft entry to the state machine (l.host). Entries must come in index order. If
-// the current process of this member  proposed the entry, it also reports that the proposal has succeeded.
+// the current process of this member proposed the entry, it also reports that the proposal has succeeded.
 func (l *replica) applyEntry(e *raftpb.Entry) {
 	index := e.GetIndex()
 	if index != l.disk.applied+1 {

@@ -115,7 +115,8 @@ func (l *replica) removesLastVoter(c confChange) bool {
 // maybeProposeConfChange proposes the next queued membership change, and reports whether it did. Raft allows one
 // change at a time, so it waits until the previous one is applied. It drops changes that would leave no voter.
 func (l *replica) maybeProposeConfChange() bool {
-	for len(l.queuedConfChanges) > 0 && l.disk.applied >= l.pendingConfIndex && l.checkLeadership() == model.OK {
+	previousApplied := l.disk.applied >= l.pendingConfIndex
+	for len(l.queuedConfChanges) > 0 && previousApplied && l.checkLeadership() == model.OK {
 		c := l.queuedConfChanges[0]
 		l.queuedConfChanges = append(l.queuedConfChanges[:0], l.queuedConfChanges[1:]...)
 		if l.removesLastVoter(c) {

@@ -184,18 +184,22 @@ func (n *leanRaft) Step(m *raftpb.Message) error {
 // are pre-votes, which change no term, and vote requests during the current leader's lease, which are dropped.
 func (n *leanRaft) checkTerm(m *raftpb.Message) bool {
 	kind, term := m.GetType(), m.GetTerm()
+	isLocal := term == 0 // The replica's messages to itself have no term.
+	requestsVote := kind == raftpb.MsgVote || kind == raftpb.MsgPreVote
 	switch {
-	case term == n.term || term == 0: // 0: from the replica itself
-	case term < n.term: // the answer tells a deposed leader, or a candidate that is behind, of the newer term
+	case term == n.term || isLocal:
+	case term < n.term:
+		// The answer tells a deposed leader, or a candidate that is behind, of the newer term.
 		if kind == raftpb.MsgApp || kind == raftpb.MsgHeartbeat {
 			n.send(raftpb.MsgAppResp, m.GetFrom())
 		} else if kind == raftpb.MsgPreVote {
 			n.send(raftpb.MsgPreVoteResp, m.GetFrom()).reject = true
 		}
 		return false
-	case (kind == raftpb.MsgVote || kind == raftpb.MsgPreVote) && n.inLease(m):
+	case requestsVote && n.inLease(m):
 		return false
-	case kind == raftpb.MsgPreVote, kind == raftpb.MsgPreVoteResp && !m.GetReject(): // about a term that may never come
+	case kind == raftpb.MsgPreVote, kind == raftpb.MsgPreVoteResp && !m.GetReject():
+		// A pre-vote and its grant carry a future term, which may never begin.
 	default:
 		n.becomeRole(raft.StateFollower, term, raft.None)
 	}

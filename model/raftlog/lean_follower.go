@@ -59,7 +59,8 @@ func (n *leanRaft) restore(s *raftpb.Snapshot) {
 	case n.matchTerm(index, meta.GetTerm()):
 		n.commitTo(index)
 	default:
-		n.snapshot, n.committed, n.applying, n.applied = s, index, index, index
+		n.snapshot = s
+		n.committed, n.applying, n.applied = index, index, index
 		n.setMembers(voters, learners)
 	}
 }

@@ -90,7 +90,8 @@ func (n *leanRaft) maybeSendAppend(member *leanMember, sendIfEmpty bool) bool {
 		return false
 	}
 	msg := n.send(raftpb.MsgApp, member.id)
-	msg.index, msg.logTerm, msg.commit, msg.Entries = member.Next-1, logTerm, n.committed, entries
+	msg.index, msg.logTerm = member.Next-1, logTerm // These identify the entry that precedes the new ones.
+	msg.commit, msg.Entries = n.committed, entries
 	member.SentEntries(len(entries), 0)
 	member.SentCommit(n.committed)
 	return true
@@ -155,13 +156,14 @@ func (n *leanRaft) handleAppendResponse(member *leanMember, m *raftpb.Message) {
 		member.BecomeReplicate()
 	}
 	isPeer := member.id != n.self
+	const evenIfEmpty, onlyWithEntries = true, false
 	if n.maybeCommit() {
-		n.bcastAppend(true)
+		n.bcastAppend(evenIfEmpty)
 	} else if isPeer && member.CanBumpCommit(n.committed) {
-		n.maybeSendAppend(member, true)
+		n.maybeSendAppend(member, evenIfEmpty)
 	}
 	for more := isPeer; more; {
-		more = n.maybeSendAppend(member, false)
+		more = n.maybeSendAppend(member, onlyWithEntries)
 	}
 	if member.id == n.leadTransferee && member.Match == n.lastIndex() {
 		n.send(raftpb.MsgTimeoutNow, member.id)

@@ -143,8 +143,8 @@ func (v *Monitor) checkElection(node sim.NodeID, term uint64) {
 		"raft: leader completeness: node %d leads term %d with a log up to %d, %d is committed",
 		node, term, log.last(), v.maxApplied)
 	record, have := v.slots.recordAt(v.maxApplied), log.at(v.maxApplied)
-	if record == nil || have.term == 0 {
-		return // it was compacted: a snapshot covers it, which has only applied entries
+	if compacted := have.term == 0; record == nil || compacted {
+		return // A snapshot covers the entry, and snapshots contain only applied entries.
 	}
 	sim.Assert(have.term == record.term,
 		"raft: leader completeness: node %d leads term %d with index %d of term %d, committed is term %d",
@@ -208,11 +208,10 @@ func (e *logTail) last() uint64 {
 // truncateAndAppend makes entry the last of the log, at the given index. If index is not contiguous with the known
 // entries, as after a snapshot, the known entries are forgotten. Old entries are dropped to bound memory.
 func (e *logTail) truncateAndAppend(index uint64, entry entryID) {
-	switch {
-	case len(e.ids) == 0 || index < e.first || index > e.last()+1:
-		e.first, e.ids = index, e.ids[:0]
-	default:
+	if contiguous := len(e.ids) > 0 && e.first <= index && index <= e.last()+1; contiguous {
 		e.ids = e.ids[:index-e.first]
+	} else {
+		e.first, e.ids = index, e.ids[:0]
 	}
 	e.ids = append(e.ids, entry)
 	if n := len(e.ids); n >= 2*windowMin {

@@ -180,7 +180,8 @@ func (l *replica) Receive(now sim.Time, from sim.NodeID, p *Packet, out *sim.Out
 		l.answerHeartbeat(m)
 		return
 	}
-	if l.idle.active && m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.leadTerm {
+	answersOwnHeartbeat := m.GetType() == raftpb.MsgHeartbeatResp && m.GetTerm() == l.leadTerm
+	if l.idle.active && answersOwnHeartbeat {
 		if p := l.peer(m.GetFrom()); p != nil {
 			p.lastContact, p.active = now, true
 		}

@@ -114,7 +114,10 @@ func (r *Router) modelUpdateChannel() *channel {
 		return leader
 	}
 	return r.pickByMapOrder(func(ch, current *channel) bool {
-		return current == nil || current != leader && r.isMoreResponsive(ch, current)
+		if current == nil {
+			return true
+		}
+		return current != leader && r.isMoreResponsive(ch, current)
 	})
 }
 

@@ -24,7 +24,7 @@ func (r *Router) handleMessage(in *sim.Input[model.Msg]) {
 		r.handleHello(ch)
 	}
 	// The reader can sleep for two reasons: the release blocks it after a reconnect, or bug B33 is injected.
-	if ch.readPausedUntil != sim.Never {
+	if readPaused := ch.readPausedUntil != sim.Never; readPaused {
 		ch.unread = append(ch.unread, *in)
 		return
 	}

@@ -99,8 +99,9 @@ func (l *limiter) Success(slot hosting.Slot) {
 		return
 	}
 	// In large clusters the simulation skips some refusals that precede a reply. Count those first.
-	l.replaySkippedRefusals(held, false)
-	l.recordOutcome(true)
+	const refused, succeeded = false, true
+	l.replaySkippedRefusals(held, refused)
+	l.recordOutcome(succeeded)
 	if l.window >= l.max {
 		return
 	}

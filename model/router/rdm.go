@@ -33,12 +33,13 @@ type dataModel struct {
 func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	r := d.r
 	list, ok := m.Body.(*model.DesiredList)
-	if !ok || r.profile.pollsServices || d.deadlocked || !d.accepts(from, m) {
+	takesUpdates := !r.profile.pollsServices && !d.deadlocked
+	if !ok || !takesUpdates || !d.accepts(from, m) {
 		return
 	}
-	modelVersion, identity := m.Index, m.Aux
+	modelVersion, identityVersion := m.Index, m.Aux
 	if r.profile.comparesIndex {
-		identity = max(identity, modelVersion) // a full state gives every entity its own index
+		identityVersion = max(identityVersion, modelVersion) // a full state gives every entity its own index
 	}
 	if d.loaded && r.has(bugModelSwapDeadlocks) {
 		d.deadlocked = true // the swap and a reader of the model wait for each other
@@ -48,8 +49,11 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 	if modelVersion < d.index && r.profile.tracksLeader {
 		r.listVersion, r.leaderVersion = 0, 0
 	}
-	old, first, identityChanged := d.services, !d.loaded, identity > d.identityIndex
-	d.loaded, d.index, d.identityIndex, d.services = true, modelVersion, identity, sortedServices(list.Wanted)
+	old, first := d.services, !d.loaded
+	identityChanged := identityVersion > d.identityIndex
+	d.loaded = true
+	d.index, d.identityIndex = modelVersion, identityVersion
+	d.services = sortedServices(list.Wanted)
 	if d.ignoresServices {
 		d.services = nil
 	}
@@ -62,7 +66,8 @@ func (d *dataModel) applyFullState(from sim.NodeID, m *model.Msg) {
 // router notices that it has missed the previous change, it subscribes again instead.
 func (d *dataModel) applyChange(from sim.NodeID, m *model.Msg) {
 	alreadyApplied := d.index > 0 && m.Index <= d.index
-	if d.r.profile.pollsServices || d.deadlocked || !d.accepts(from, m) || alreadyApplied {
+	takesUpdates := !d.r.profile.pollsServices && !d.deadlocked
+	if !takesUpdates || !d.accepts(from, m) || alreadyApplied {
 		return
 	}
 	previousIndex := m.Aux

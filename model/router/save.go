@@ -57,8 +57,10 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 	s, ok := m.Body.(*savedModel)
 	sim.Assert(ok, "router %d: the record of the data model has no body", d.r.self)
 	if s.owner == d.r.cfg.Identity(d.r.self) { // otherwise the disk is a clone, and only the ids are used
-		// The record's Index is the version of the model, and Aux that of the router's identity.
-		d.loaded, d.index, d.identityIndex, d.savedIndex = true, m.Index, m.Aux, m.Index
+		modelVersion, identityVersion := m.Index, m.Aux
+		d.loaded = true
+		d.index, d.savedIndex = modelVersion, modelVersion
+		d.identityIndex = identityVersion
 		d.services = slices.Clone(s.services)
 	}
 	if s.lacksTimeline && d.r.profile.subscribes {

@@ -201,7 +201,8 @@ func (e *edge) startValidation(task *model.Msg, asked []model.Check) {
 		if check.Term.SDK() {
 			e.registry.Validate(check.Term, task.Flags&model.PostCreate != 0, ticket)
 		} else {
-			e.recordVerdict(ticket, e.r.registry.Valid(check.Term), true)
+			const decided = true // The router can answer for its own terminators at once.
+			e.recordVerdict(ticket, e.r.registry.Valid(check.Term), decided)
 		}
 	}
 }
@@ -217,7 +218,8 @@ func (e *edge) recordVerdict(ticket uint64, valid, decided bool) {
 	sim.Assert(at >= 0, "router %d: no validation has ticket %d", e.r.self, ticket)
 	v := &e.validations[at]
 	i := ticket - v.firstTicket
-	v.answer[i].Valid, v.answer[i].Reason, v.decided[i] = valid, model.None, decided
+	v.decided[i] = decided
+	v.answer[i].Valid, v.answer[i].Reason = valid, model.None
 	if !valid {
 		v.answer[i].Reason = model.NotFound
 	}

@@ -135,6 +135,7 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	client, knownBefore := h.config.Client, l.knownRouters
 	l.knownRouters = known
 	tooFew := known < len(h.routers) && (h.bindsEverywhere() || known < h.config.Max)
+	keepsLooking := known < 2 || known != knownBefore || h.hasBug(model.CountsChannels)
 	switch {
 	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
 	case client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew):
@@ -143,7 +144,7 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 		return refreshTunnelGo
 	case known == 0:
 		return h.rng.Between(32*sim.Second, 56*sim.Second)
-	case tooFew && (known < 2 || known != knownBefore || h.hasBug(model.CountsChannels)):
+	case tooFew && keepsLooking:
 		l.shortRefreshes = min(l.shortRefreshes+1, 10)
 		return h.rng.Between(15*sim.Second*sim.Duration(l.shortRefreshes), 45*sim.Second*sim.Duration(l.shortRefreshes))
 	case client.Tunneler:

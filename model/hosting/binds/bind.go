@@ -69,8 +69,9 @@ func (r *registry) insertOrTakeOver(t *terminator) (tookOver, stale bool) {
 		}
 	}
 	for _, old := range sameListener {
-		if old.Conn == t.Conn && old.Serial == t.Serial && old.state != model.Deleting {
-			return true, false // the same bind once more
+		sameBind := old.Conn == t.Conn && old.Serial == t.Serial
+		if sameBind && old.state != model.Deleting {
+			return true, false
 		}
 	}
 	for _, old := range sameListener {

@@ -158,7 +158,8 @@ func (r *registry) Validate(id model.TermID, postCreate bool, ticket uint64) {
 	// That a controller asks about the terminator proves that it was created.
 	r.Post(core.MarkEstablished, t, model.WhyValidated)
 	r.Turn()
-	if askSDK := t.Inspect && !(postCreate && r.inspectsAfterCreate); !askSDK {
+	registrySuffices := postCreate && r.inspectsAfterCreate
+	if !t.Inspect || registrySuffices {
 		r.answerValidation(ticket, true)
 		return
 	}
@@ -182,7 +183,7 @@ func (r *registry) answerValidation(ticket uint64, valid bool) { r.env.Decided(t
 // leaveUndecided ends a validation without an answer, so that the controller asks again.
 func (r *registry) leaveUndecided(ticket uint64) { r.env.Decided(ticket, true, false) }
 
-// finishValidation answers a controller that has asked whether terminator v.t is valid, now that it is known
+// finishValidation answers a controller that has asked whether terminator v.term is valid, now that it is known
 // whether the SDK listens. If the SDK does not listen, the terminator is invalid and leaves the registry. If
 // another bind has taken over the id meanwhile, the answer is "undecided", so the controller asks again.
 func (r *registry) finishValidation(v pendingValidation, listens bool) {

@@ -167,6 +167,8 @@ func (r *registry) abandonCreate(t *terminator) {
 	}
 }
 
+// sendCreateRequest asks a controller to create t. It reports false if there is no controller to ask, or if the
+// request could not be sent.
 func (r *registry) sendCreateRequest(t *terminator) (sent bool) {
 	ctrl := r.chooseController(t)
 	if ctrl == 0 {

@@ -190,7 +190,8 @@ func (l *RunLoop[T]) failJob(j *DeleteJob[T]) {
 func (l *RunLoop[T]) ChannelClosed(ctrl sim.NodeID) {
 	var lost []*DeleteJob[T]
 	for _, j := range l.jobs {
-		if (j.phase == waiting || j.phase == sendBlocked) && j.ctrl == ctrl {
+		usesChannel := j.phase == waiting || j.phase == sendBlocked
+		if usesChannel && j.ctrl == ctrl {
 			l.env.Disarm(j.timer)
 			j.deadline = l.env.Now() // all fail at the same instant
 			lost = append(lost, j)

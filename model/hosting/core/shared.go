@@ -71,9 +71,11 @@ func (t *Timers[T]) Give(timer uint32) {
 // If several goroutines post at the same instant, the loop takes anything from one event to all of them, depending
 // on the interleaving.
 type Intake struct {
-	rng          *sim.Stream
-	tenths       uint64 // tenths: how probable it is that the loop's next look finds another event
-	singleSender bool   // one goroutine posts all events: pace is then how often the loop takes one or three and not two
+	rng *sim.Stream
+	// tenths is a probability in tenths: that the loop finds yet another event or, with singleSender, that it deviates
+	// from taking two.
+	tenths       uint64
+	singleSender bool // one goroutine posts all events
 }
 
 // Row returns the Intake for events that one goroutine posts in a row, as it was recorded.
@@ -87,8 +89,9 @@ func Crowd(draw *sim.Stream, goroutines int) Intake {
 	return Intake{draw, draw.Below(11), false}
 }
 
-// Enough reports whether the loop should evaluate its sets now that it has taken this many events. Except for the
-// zero Intake, the answer is random.
+// Enough reports whether a registry's run loop, which has taken this many events from its channel, stops taking more
+// and processes them. The zero Intake always takes two. With several senders the loop goes on with a fixed
+// probability. With a single sender it usually takes two, and sometimes one or three.
 func (in Intake) Enough(events int) bool {
 	if in.rng == nil {
 		return events == 2

@@ -24,7 +24,7 @@ func (r *registry) Canon(c *sim.Canon) {
 	for _, t := range r.terms {
 		r.canonTerm(c, t)
 	}
-	// a terminator that shares its id can be in the establish set and not in the registry
+	// A terminator that shares its id with another can be in the establish set although it is not in the registry.
 	if r.blocksOnReconnect && r.ids != newIDs {
 		c.Int("establish-set", int64(len(r.establishSet)))
 		for _, t := range r.establishSet {
@@ -39,8 +39,8 @@ func (r *registry) Canon(c *sim.Canon) {
 	}
 	r.CanonJobs(c, func(t *term) { r.canonTermRef(c, t) })
 	for _, key := range core.SortedKeys(r.idCache) {
-		// Otherwise the cached id is that of the hosted terminator, which was written above.
-		if r.hosted[key] == nil || r.blocksOnReconnect || r.ids == idPerService {
+		// If the cached id must be that of the hosted terminator, it was written above.
+		if mayDiffer := r.hosted[key] == nil || r.blocksOnReconnect || r.ids == idPerService; mayDiffer {
 			c.Ref("cached", model.ClassTerm, uint64(r.idCache[key]))
 			c.Ref("", model.ClassService, uint64(key.Service))
 			c.Int("", int64(key.Index))

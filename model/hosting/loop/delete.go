@@ -47,7 +47,7 @@ func (r *registry) evaluateDelete() {
 }
 
 // prepareDelete reports whether a terminator that waits for deletion needs a remove request now. The answer is no
-// if t is no longer Deleting, another terminator has taken its id, or a recent request is in flight . In
+// if t is no longer Deleting, another terminator has taken its id, or a recent request is in flight. In
 // the last case only the periodic scan queues t again, as in OpenZiti (suspected bug S20).
 func (r *registry) prepareDelete(t *term) bool {
 	if t.state != model.Deleting {
@@ -64,7 +64,7 @@ func (r *registry) prepareDelete(t *term) bool {
 }
 
 // queueDelete submits one delete job for the terminators to the worker pool, and marks them as having a request in
-// flight . If the pool's queue is full, it puts them back into the delete set and returns false.
+// flight. If the pool's queue is full, it puts them back into the delete set and returns false.
 func (r *registry) queueDelete(list []*term) bool {
 	allWereEstablished := true
 	r.idBuffer = r.idBuffer[:0]

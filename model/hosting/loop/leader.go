@@ -41,7 +41,8 @@ func (r *registry) CtrlEvent(ev core.Event, _ sim.NodeID) {
 	if ev == core.Disconnected && r.env.Cured(fixResendLostCreates) {
 		r.resendInflightCreates()
 	}
-	if (ev == core.Added || ev == core.Reconnected) && r.env.Cured(fixWakeRemovesOnConnect) {
+	connected := ev == core.Added || ev == core.Reconnected
+	if connected && r.env.Cured(fixWakeRemovesOnConnect) {
 		r.WakeJobs()
 	}
 	switch leaderConnected := r.env.LeaderConnected(); {

@@ -45,8 +45,9 @@ func (r *registry) handleEvent(e core.LoopEvent[*term]) {
 // queueEstablish queues a terminator that is Establishing for creation. A newly hosted one first has to wait for
 // some seconds (settling), and is only counted here. Any other goes into establishSet, which is sorted by id.
 func (r *registry) queueEstablish(t *term) {
-	// Releases before ziti-2.1.0  even queue a terminator that has left the registry.
-	if t.state != model.Establishing || t.unregistered && !r.blocksOnReconnect {
+	// Releases before ziti-2.1.0 (blocksOnReconnect) even queue a terminator that has left the registry.
+	skipsUnregistered := t.unregistered && !r.blocksOnReconnect
+	if t.state != model.Establishing || skipsUnregistered {
 		return
 	}
 	t.requestInFlight = false
@@ -74,7 +75,7 @@ func (r *registry) requeueRemove(t *term) {
 	}
 }
 
-// addToDeleteSet queues t for deletion, and clears its mark for a request in flight . The delete set is
+// addToDeleteSet queues t for deletion, and clears its mark for a request in flight. The delete set is
 // sorted by id. Like OpenZiti's map it has one member per id, so t replaces any other with its id.
 func (r *registry) addToDeleteSet(t *term) {
 	t.requestInFlight = false
@@ -201,7 +202,7 @@ func (r *registry) returnSlots() {
 }
 
 // sendCreate asks a controller to create terminator t, using the given slot of the rate limiter, unless a recent
-// request is in flight . If the request cannot be sent, t is queued again and the result is false, which
+// request is in flight. If the request cannot be sent, t is queued again and the result is false, which
 // tells the caller to stop sending.
 func (r *registry) sendCreate(t *term, slot core.Slot) bool {
 	now := r.env.Now()

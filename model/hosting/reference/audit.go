@@ -48,7 +48,7 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 
 // AuditReply handles a controller's answer to an audit, the periodic comparison of terminators. If it lists rows,
 // the registry repairs the differences. The next audit is scheduled, sooner if something differed. With the option
-// // rejectsStale, an answer from a controller that lags behind what the router has already seen is ignored.
+// rejectsStale, an answer from a controller that lags behind what the router has already seen is ignored.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.rejectsStale && r.auditReq != m.Req {
 		return // The answer is to an earlier audit. With r.rejectsStale, the index decides instead.
@@ -135,8 +135,9 @@ func (r *registry) reconcileExistingRow(t *entry, row *model.Row) bool {
 	if r.inProgress(t) {
 		return false
 	}
+	createNotApplied := t.state == model.Establishing && row.Gen < t.gen
 	switch {
-	case t.state == model.Deleting || row.Gen < t.gen && t.state == model.Establishing:
+	case t.state == model.Deleting || createNotApplied:
 		r.enqueue(t)
 		return true
 	case row.Gen != t.gen: // Another process with this router's identity wrote the row, so overwrite it.
