@@ -90,13 +90,15 @@ func maxOverReleases(cfg *model.Config, parts func(model.Release) []boundTerm) B
 // event, which limits how far a backoff can have grown.
 func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Time) []boundTerm {
 	p := &cfg.Params
-	noticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
-	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, 50, sim.Duration(lastEvent)+noticed)
-	if release >= model.Ziti210 { // grouped channels
-		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, 0, sim.Duration(lastEvent)+noticed))
+	silenceNoticed := p.HeartbeatEvery + p.HeartbeatCheck + p.CloseSilent
+	dialingFor := sim.Duration(lastEvent) + silenceNoticed
+	const dialJitterPercent, noJitter = 50, 0
+	redial := dialTimeout + p.RedialDelay + maxBackoff(p.DialFirst, p.DialMax, dialJitterPercent, dialingFor)
+	if groupsChannels := release >= model.Ziti210; groupsChannels {
+		redial = max(redial, dialTimeout+maxBackoff(p.GroupRedialMin, p.GroupRedialMax, noJitter, dialingFor))
 	}
 	parts := []boundTerm{
-		{"silence noticed", noticed},
+		{"silence noticed", silenceNoticed},
 		{"redial", redial},
 		{"restart after a snapshot", p.RestartSelf + p.RestartDown},
 		{"election", 2*p.RaftHeartbeat + 2*p.RaftElection},
@@ -123,8 +125,9 @@ func reactionTimeouts(cfg *model.Config, release model.Release, lastEvent sim.Ti
 			boundTerm{"operation guard", p.OperationGuard},
 			boundTerm{"retry scan", p.RetryAge + p.Scan})
 	} else {
-		tried := sim.Duration(lastEvent) + sumTerms(parts).Length
-		parts = append(parts, boundTerm{"retry", p.CreatedWait + maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, tried)})
+		retryingFor := sim.Duration(lastEvent) + sumTerms(parts).Length
+		backoff := maxBackoff(p.RetryFirst, p.RetryMax, p.RetryJitter, retryingFor)
+		parts = append(parts, boundTerm{"retry", p.CreatedWait + backoff})
 	}
 	if release == model.ZitiGossip {
 		return append(parts, boundTerm{"three digests", 3 * (gossip.Suspicion + gossip.Cooldown) * gossip.CheckEvery})

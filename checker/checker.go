@@ -82,7 +82,8 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 		c.applyFacts(sim.Stamp{}, &cfg.Genesis[i])
 	}
 	// What the genesis entries did does not count as work of the run.
-	c.creates, c.deletes, c.noops, c.view.Needed = 0, 0, 0, c.view.Lacking()
+	c.creates, c.deletes, c.noops = 0, 0, 0
+	c.view.Needed = c.view.Lacking()
 	return c
 }
 
@@ -99,7 +100,8 @@ func (c *Checker) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	c.now, c.view.Now = s.At, s.At
 	c.steps.add(s, in)
 	background := in.Kind == sim.Deliver && isBackground(in.Msg.Kind)
-	if !background && in.Kind != sim.Expire && in.Kind != sim.Work {
+	internal := in.Kind == sim.Expire || in.Kind == sim.Work
+	if !background && !internal {
 		c.handleInput(s, in)
 	} else {
 		// For timers, internal work and background traffic, the linearizability check only advances its clock.

@@ -36,7 +36,8 @@ func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 // it took too long, or if the cluster then left that state for as long as the bound.
 func (c *Checker) convergedVerdict(e *endState) verdict.Verdict {
 	bound, took := &e.Bound, c.convergedAt.Sub(c.quietSince)
-	relapsed := c.divergedAt != sim.Never && c.now.Sub(c.divergedAt) >= bound.Length && len(e.wrong) > 0
+	divergedForLong := c.divergedAt != sim.Never && c.now.Sub(c.divergedAt) >= bound.Length
+	relapsed := divergedForLong && len(e.wrong) > 0
 	switch {
 	case relapsed:
 		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: c.divergedAt.Add(bound.Length)}

@@ -132,7 +132,9 @@ func (c *Checker) collectEndState() *endState {
 	return e
 }
 
-// addPlace counts place i, and lists it among the missing, duplicate and wrong ones as applicable.
+// addPlace counts place i (a router's slot for one terminator of a service) at the end of a run. It lists the place as
+// missing if it lacks a wanted terminator, as a duplicate if it has several rows, and as wrong if it differs from the
+// desired state in any way.
 func (e *endState) addPlace(i int32, place *view.Place, name func(int32) string) {
 	e.checkedPlaces++
 	if place.Want == ledger.Wanted {
@@ -268,9 +270,11 @@ func (c *Checker) tooShortVerdict(r *Report, found string) verdict.Verdict {
 // such as a fault. emptyText is the verdict's text if there was nothing to check.
 func (c *Checker) endStateVerdict(e *endState, numChecked int, findings []finding,
 	adjective, emptyText string) verdict.Verdict {
-	// If there is nothing to check, say so rather than "unknown".
-	if v, done := c.trivialVerdict(e); done && (v.Status == verdict.NotJudged || numChecked > 0) {
-		return v
+	if v, done := c.trivialVerdict(e); done {
+		// If there is nothing to check, say so rather than "unknown".
+		if v.Status == verdict.NotJudged || numChecked > 0 {
+			return v
+		}
 	}
 	if numChecked == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: emptyText}

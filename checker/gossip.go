@@ -110,7 +110,7 @@ func (c *Checker) handleStoreNote(s sim.Stamp, m *model.Msg) {
 // design and do not get here.
 func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
 	g, router := &c.gossip, max(s.Node, in.From) // routers come after controllers
-	if c.view.Router(router) < 0 {
+	if betweenControllers := c.view.Router(router) < 0; betweenControllers {
 		return
 	}
 	g.messages++

@@ -47,12 +47,15 @@ func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
 		p := &c.view.Places[i]
 		for _, row := range p.Rows {
 			t := &c.view.Terms[row]
-			at, ok := x.drained[t.ID]
-			if !ok || !c.view.Hosts(t) || !c.view.Routers[p.Owner].Connected() {
+			drainedAt, wasDrained := x.drained[t.ID]
+			if !wasDrained {
+				continue
+			}
+			if stillHosted := c.view.Hosts(t) && c.view.Routers[p.Owner].Connected(); !stillHosted {
 				continue
 			}
 			subjects++
-			lost := func(n sim.NodeID) bool { return c.view.Shows(n, t.ID) && !slices.Contains(at, n) }
+			lost := func(n sim.NodeID) bool { return c.view.Shows(n, t.ID) && !slices.Contains(drainedAt, n) }
 			if slices.ContainsFunc(stores, lost) {
 				found = append(found, finding{i, t.ID, c.placeName(i) + " " + c.termName(t.ID), "lost-cost"})
 			}

@@ -68,7 +68,7 @@ func (l *lasso) requestState(place int32) {
 
 // observe looks for a livelock. If a hash of the world's state was requested, it compares hash with the earlier
 // ones and records a loop if the state has recurred. A recurrence with random draws in between is kept as weaker
-// evidence . event and draws count the events and random numbers so far.
+// evidence. event and draws count the events and random numbers so far.
 func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	if !l.wantsState {
 		return
@@ -78,9 +78,10 @@ func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	// Hashing is expensive, so double the distance between probes after every probeEvery of them.
 	l.skip = 1<<min(l.probes/probeEvery, rareMax) - 1
 	recurrence := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
+	recurred, recurredBefore := recurrence.Times > 0, l.randomLoop.Times > 0
 	if l.found() {
 		l.loopPlace = l.probedPlace
-	} else if recurrence.Times > 0 && l.randomLoop.Times == 0 {
+	} else if recurred && !recurredBefore {
 		l.randomLoop = chanceLoop{recurrence, l.probedPlace}
 	}
 }

@@ -179,14 +179,15 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 // above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
 // requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
-	busiest, last := -1, sim.Time(0)
+	busiest, last := -1, sim.Time(0) // the meter with the highest peak, if any, and the time of the last request
 	for i := range x.meters {
 		m := &x.meters[i]
 		e.Requests += m.total
 		if m.total > 0 {
 			last = max(last, m.lastAt)
 		}
-		if m.count > 0 && (busiest < 0 || m.peak > x.meters[busiest].peak) {
+		higherPeak := busiest < 0 || m.peak > x.meters[busiest].peak
+		if m.count > 0 && higherPeak {
 			busiest = i
 		}
 	}

@@ -34,9 +34,10 @@ func (*noStuck) about() verdict.Property {
 func (x *noStuck) follow(c *Checker, e *event) {
 	switch e.kind {
 	case messageArrived:
-		r, p := c.view.Router(e.stamp.Node), c.members.position(e.peer)
-		if e.msg.Kind == model.ValidateRequest && r >= 0 && p >= 0 {
-			x.validationsOf(c, r)[p] = openValidation{e.conn, e.stamp.At, e.stamp.Step}
+		router, controller := c.view.Router(e.stamp.Node), c.members.position(e.peer)
+		fromControllerToRouter := router >= 0 && controller >= 0
+		if e.msg.Kind == model.ValidateRequest && fromControllerToRouter {
+			x.validationsOf(c, router)[controller] = openValidation{e.conn, e.stamp.At, e.stamp.Step}
 		}
 	case validationClosed:
 		if r := c.view.Router(e.stamp.Node); r >= 0 {

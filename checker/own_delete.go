@@ -21,7 +21,10 @@ func (*ownDelete) about() verdict.Property {
 // follow checks each delete that a router asked for, and records a violation if the deleted terminator belongs to
 // another router.
 func (x *ownDelete) follow(c *Checker, e *event) {
-	if e.kind != rowDeleting || e.entry.Origin != model.ByRouter || e.entry.Router == 0 { // 0: nobody knows who asked
+	if e.kind != rowDeleting || e.entry.Origin != model.ByRouter {
+		return
+	}
+	if requesterKnown := e.entry.Router != 0; !requesterKnown {
 		return
 	}
 	x.checked++

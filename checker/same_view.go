@@ -52,15 +52,14 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	x.measure(c)
 	v := verdict.Verdict{Status: verdict.Holds,
 		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
-	// t is a terminator that only some controllers list, or nil if they agree now.
-	t, lacking := c.view.Disputed()
-	if t != nil {
+	disputed, lacking := c.view.Disputed() // nil if all controllers list the same terminators now
+	if disputed != nil {
 		var names []string
 		for _, id := range lacking {
 			names = append(names, c.nodeName(id))
 		}
 		v.Status = verdict.Unknown
-		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.placeName(t.Place), c.termName(t.ID),
+		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.placeName(disputed.Place), c.termName(disputed.ID),
 			strings.Join(names, ", "))
 	}
 	v.Text += "; they may for " + formatSpan(sameWithin)
@@ -68,9 +67,9 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 		return v
 	}
 	v.Status, v.Rung, v.At = verdict.Violated, verdict.Deadline, x.from.Add(sameWithin)
-	v.Problem, v.Over = problemLate, t == nil
-	if t != nil {
-		v.Problem, v.Subject = "differs", c.subject(t.Place, t.ID)
+	v.Problem, v.Over = problemLate, disputed == nil
+	if disputed != nil {
+		v.Problem, v.Subject = "differs", c.subject(disputed.Place, disputed.ID)
 	}
 	return v
 }

@@ -112,7 +112,8 @@ func (c *Checker) describeSnapshotDiff(index uint64, list *model.Rows) (model.Te
 		r := &list.Rows[i]
 		has[r.Term] = true
 		row, ok := c.view.Log.Row(r.Term)
-		if ok && row.Created <= index && row.Place != (ledger.Place{Router: r.Router, Service: r.Service, Index: r.N}) {
+		inLogAtIndex := ok && row.Created <= index
+		if inLogAtIndex && row.Place != (ledger.Place{Router: r.Router, Service: r.Service, Index: r.N}) {
 			return r.Term, "it has another row under the id"
 		}
 	}

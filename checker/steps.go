@@ -146,14 +146,15 @@ type causality struct {
 }
 
 // traceToCreate reports whether the create of a terminator's database row caused the given step. It follows causes
-// backwards, looking for the step in which the router got the reply to the create  or a controller
-// applied it . Causes are older than their effects, so the walk ends at the create.
+// backwards, looking for the step in which the router got the reply to the create, or a controller
+// applied it. Causes are older than their effects, so the walk ends at the create.
 //
 // At a reply about another row, the walk jumps to the request for that reply. Log entries are applied one after
 // another, so each apply in between would wrongly seem to be caused by the one before it.
 func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality {
 	viaTicker := false
-	for n := 0; n < walkMax && step >= u.createStep && step != 0; n++ {
+	earliest := max(1, u.createStep) // Step 0 stands for the outside world.
+	for n := 0; n < walkMax && step >= earliest; n++ {
 		if step == u.replyStep {
 			return causality{byCreate: true, byAnswer: true, viaTicker: viaTicker}
 		}
@@ -166,12 +167,13 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 			break
 		}
 		isReply := record.kind == gotCreateReply || record.kind == gotRemoveReply
-		if isReply && record.term != noTerm && record.term != row {
+		aboutOtherRow := record.term != noTerm && record.term != row
+		if isReply && aboutOtherRow {
 			asked := gotCreateRequest
 			if record.kind == gotRemoveReply {
 				asked = gotRemoveRequest
 			}
-			step = x.findRequest(step, max(1, u.createStep), asked, record.term)
+			step = x.findRequest(step, earliest, asked, record.term)
 			continue
 		}
 		cause := record.cause(step)

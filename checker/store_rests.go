@@ -50,14 +50,16 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	}
 	text := fmt.Sprintf("%s, and a store last took an entry at %s", has, formatTime(x.lastAcceptedAt))
 	bound := "; both must be over after " + formatSpan(restsWithin)
+	tombstonesOverdue := tombstones > 0 && quietFor > restsWithin
 	switch {
 	case x.lastAcceptedAt == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no store ever took an entry"}
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
-	case x.acceptedLate.found || tombstones > 0 && quietFor > restsWithin:
+	case x.acceptedLate.found || tombstonesOverdue:
+		quiescentNow := tombstones == 0 && c.now.Sub(x.lastAcceptedAt) > gossip.ReapEvery
 		return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: x.lastChangeAt.Add(restsWithin),
-			Problem: "restless", Over: tombstones == 0 && c.now.Sub(x.lastAcceptedAt) > gossip.ReapEvery, Text: text + bound}
+			Problem: "restless", Over: quiescentNow, Text: text + bound}
 	case tombstones > 0:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "settle too short: " + text + bound}
 	}

@@ -12,7 +12,7 @@ type appendLog[T any] struct {
 const blockSize = 1 << 11
 
 // add appends an item and returns its index. When it starts a new block, it frees the oldest one that is not
-// needed to keep max items.
+// needed to keep minKept items.
 func (t *appendLog[T]) add(item T) uint64 {
 	n := t.count
 	if n%blockSize == 0 {

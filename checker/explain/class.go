@@ -34,7 +34,8 @@ func (t *cycle) symptoms() symptoms {
 	for i := range t.steps {
 		s := &t.steps[i]
 		for _, a := range s.acts {
-			if a.kind == model.NoteSession || a.kind == model.NoteState && a.code == model.WhySession {
+			changedForSession := a.kind == model.NoteState && a.code == model.WhySession
+			if a.kind == model.NoteSession || changedForSession {
 				found.sessionGone = true
 			}
 		}

@@ -39,7 +39,8 @@ func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
 		// Go past the previous decision only if the walk has hit it, and only on the node that made it.
 		pastPrevious := n < u.Before
 		onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
-		if pastPrevious && (!c.reachesPrevious || onOtherNode) {
+		mayGoPast := c.reachesPrevious && !onOtherNode
+		if pastPrevious && !mayGoPast {
 			return c
 		}
 		c.reachesPrevious = c.reachesPrevious || n == u.Before
@@ -86,9 +87,10 @@ func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
 	for i := len(t.steps) - 1; i >= 0; i-- {
 		r.appendTurn(d, t, &t.steps[i])
 	}
-	// In a closed cycle the walk has reached the previous cycle's decision.
-	if last := len(d.Turns) - 1; t.reachesPrevious && last > 0 && d.Turns[last].Node == d.Turns[0].Node {
-		// The last turn is the first one, a cycle later. What the node got is whole there.
+	last := len(d.Turns) - 1
+	endsWhereItBegan := last > 0 && d.Turns[last].Node == d.Turns[0].Node
+	if d.Closed && endsWhereItBegan {
+		// The last turn repeats the first, one cycle later. Keep only its input, which the first turn may lack.
 		d.Turns[0].Read, d.Turns[0].From = cmp.Or(d.Turns[last].Read, d.Turns[0].Read), d.Turns[last].From
 		d.Turns = d.Turns[:last]
 	}

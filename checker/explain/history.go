@@ -88,7 +88,8 @@ func (r *Recording) latestAct(id model.TermID, matches func(actKind) bool) *act 
 		if n < since {
 			break
 		}
-		if matches(a.action) && (a.kind != model.NoteApplied || a.firstApply) {
+		repeatedApply := a.kind == model.NoteApplied && !a.firstApply
+		if matches(a.action) && !repeatedApply {
 			return a
 		}
 	}
@@ -154,9 +155,8 @@ func isDelete(d actKind) bool {
 // add adds acts, each once. It ignores nil.
 func (s *history) add(acts ...*act) {
 	for _, a := range acts {
-		if a != nil && !slices.ContainsFunc(*s, func(o *act) bool {
-			return o.step == a.step && o.at == a.at && o.action == a.action && o.term == a.term
-		}) {
+		same := func(o *act) bool { return o.step == a.step && o.at == a.at && o.action == a.action && o.term == a.term }
+		if a != nil && !slices.ContainsFunc(*s, same) {
 			*s = append(*s, a)
 		}
 	}
@@ -166,6 +166,7 @@ func (s *history) add(acts ...*act) {
 // the newest remain.
 func (s history) sorted() history {
 	slices.SortStableFunc(s, func(a, b *act) int {
+		// An outside event has step 0, which the subtraction wraps around to the highest number.
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.step-1, b.step-1), cmp.Compare(a.action, b.action))
 	})
 	return s[max(0, len(s)-historyMax):]
@@ -194,8 +195,7 @@ func (r *Recording) mergeChains(s history) []verdict.Link {
 			switch {
 			case at < 0:
 				all = append(all, l)
-			// A description has the form "trigger: action", so one without a colon names no action.
-			case all[at].Action == "" || l.Action != "" && !strings.Contains(all[at].What, ": "):
+			case isMoreInformative(l, all[at]):
 				all[at].What, all[at].Action = l.What, l.Action
 			case all[at].Cause == 0:
 				all[at].Cause = l.Cause
@@ -206,6 +206,12 @@ func (r *Recording) mergeChains(s history) []verdict.Link {
 		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(b.Step, a.Step))
 	})
 	return all
+}
+
+// isMoreInformative reports whether link a describes a step at least as well as b, which describes the same step.
+func isMoreInformative(a, b verdict.Link) bool {
+	describesAction := strings.Contains(b.What, ": ") // A description has the form "trigger: action".
+	return b.Action == "" || a.Action != "" && !describesAction
 }
 
 // addHistory appends two remarks to a verdict: the actions in s, which led to a terminator's final state, and the root

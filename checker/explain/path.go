@@ -24,9 +24,10 @@ type chain []link
 // add appends a step, unless the chain already has one of the same kind: repeated attempts are reported once.
 func (c *chain) add(r *Recording, n uint64, what actKind, term model.TermID) {
 	s := r.step(n)
-	if s == nil || slices.ContainsFunc(*c, func(l link) bool {
+	sameKind := func(l link) bool {
 		return l.action == what && l.node == s.node && l.input == s.input && l.kind == s.kind && l.timer == s.timer
-	}) {
+	}
+	if s == nil || slices.ContainsFunc(*c, sameKind) {
 		return
 	}
 	*c = append(*c, link{step: s, stepNumber: n, action: what, term: term})
@@ -77,8 +78,9 @@ func (r *Recording) pathTo(a *act) chain {
 			next = r.predecessor(n, what, a.term)
 		}
 	}
-	if last.cause != 0 || last.input == sim.Boot || last.input == sim.Command {
-		return c // the recording does not go back further, or the step itself came from outside
+	causeForgotten, isOutsideEvent := last.cause != 0, last.input == sim.Boot || last.input == sim.Command
+	if causeForgotten || isOutsideEvent {
+		return c
 	}
 	if e := r.event(last.root); e != nil {
 		c = append(c, link{step: &step{at: e.at, node: e.node, root: last.root}, action: actOutside})

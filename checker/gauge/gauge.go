@@ -158,7 +158,8 @@ func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
 	for _, f := range g.view.Log.Facts() {
 		changed = changed || f.Kind == ledger.Created || f.Kind == ledger.Deleted || f.Kind == ledger.Ruled
-		if since, ok := g.orphans[f.Row.Term]; ok && f.Kind == ledger.Deleted && !g.view.Gossiped(f.Row.Term) {
+		since, wasOrphan := g.orphans[f.Row.Term]
+		if wasOrphan && f.Kind == ledger.Deleted && !g.view.Gossiped(f.Row.Term) {
 			g.keepLongest(&g.reading.Orphan, since, f.Row.Router, f.Row.Service)
 			delete(g.orphans, f.Row.Term)
 		}

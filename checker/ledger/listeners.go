@@ -24,17 +24,17 @@ type listener struct {
 // Listen handles a process's note that it has opened or closed a listener at a router (model.NoteListener). It returns
 // the place (a router's slot for one terminator) that the listener is for.
 func (l *Listeners) Listen(host sim.NodeID, m *model.Msg) Place {
-	at, router, opened := int(m.N-model.SDKIndex), m.Peer, m.Flags&model.On != 0
-	for at >= len(l.byIndex) {
+	sdk, router, opened := int(m.N-model.SDKIndex), m.Peer, m.Flags&model.On != 0
+	for sdk >= len(l.byIndex) {
 		l.byIndex = append(l.byIndex, listener{})
 	}
-	x := &l.byIndex[at]
-	x.host = host
-	switch i := slices.Index(x.open, router); {
+	state := &l.byIndex[sdk]
+	state.host = host
+	switch i := slices.Index(state.open, router); {
 	case opened && i < 0:
-		x.open = append(x.open, router)
+		state.open = append(state.open, router)
 	case !opened && i >= 0:
-		x.open = slices.Delete(x.open, i, i+1)
+		state.open = slices.Delete(state.open, i, i+1)
 	}
 	return Place{Router: router, Service: m.Service, Index: m.N}
 }

@@ -104,7 +104,9 @@ func (h *hosting) currentPosition(j *Judge, s model.ServiceID, index uint64) *ch
 		r.window = append(r.window, change{})
 		c = &r.window[len(r.window)-1]
 	}
-	c.index, c.at, c.seq, c.count, c.credit, c.logStep = index, j.at, j.seq, r.count, r.credit, j.step
+	c.index, c.logStep = index, j.step
+	c.at, c.seq = j.at, j.seq
+	c.count, c.credit = r.count, r.credit
 	return c
 }
 
@@ -240,7 +242,9 @@ func (h *hosting) checkLookup(j *Judge, c *call, controllerID sim.NodeID, m *mod
 		return
 	}
 	if state.reads == 0 {
-		state.by, state.from, state.when, state.step = controllerID, m.Index, j.at, j.step
+		// Keep the first read as the example for a violation.
+		state.by, state.from = controllerID, m.Index
+		state.when, state.step = j.at, j.step
 	}
 	state.reads++
 	state.last = max(state.last, c.at)

@@ -172,11 +172,13 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 	list := slices.Clone(h.Ops)
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
 	clients := []sim.NodeID{}
-	lanes := []int64{}
+	lastReturn := []int64{}
 	var out []porcupine.Operation
 	for _, o := range list {
 		// If the order of the log is given, also skip lost creates and removes that are not in the log.
-		if !o.Known && (o.Act == Get || o.Act == Lookup || reading == Ordered && o.Act < Get && o.Position == 0) {
+		isRead, isWrite := o.Act == Get || o.Act == Lookup, o.Act < Get
+		neverApplied := reading == Ordered && isWrite && o.Position == 0
+		if !o.Known && (isRead || neverApplied) {
 			continue
 		}
 		// A write cannot take effect before its log entry was applied.
@@ -186,15 +188,15 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 		if o.Return < o.Call {
 			o.Return = o.Call
 		}
-		// Give overlapping operations of one client separate porcupine clients. lanes has the last return of each.
+		// Give overlapping operations of one client separate porcupine clients: find one that is free by now.
 		n := 0
-		for n < len(clients) && (clients[n] != o.Client || lanes[n] >= o.Call) {
+		for n < len(clients) && (clients[n] != o.Client || lastReturn[n] >= o.Call) {
 			n++
 		}
 		if n == len(clients) {
-			clients, lanes = append(clients, o.Client), append(lanes, 0)
+			clients, lastReturn = append(clients, o.Client), append(lastReturn, 0)
 		}
-		lanes[n] = o.Return
+		lastReturn[n] = o.Return
 		out = append(out, porcupine.Operation{ClientId: n, Input: o, Call: o.Call, Output: o, Return: o.Return,
 			Metadata: o.CallAt})
 	}

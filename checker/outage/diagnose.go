@@ -20,13 +20,14 @@ type Service struct {
 
 // Obstacle is what keeps one host from hosting the service.
 type Obstacle struct {
-	Host  string // who should host it: rtr1, or sdk1 at rtr1
-	Why   string
-	Cause string // the same without times and counts, to compare
+	Host  string // who should host the service, as in "rtr1" or "sdk1 at rtr1"
+	Why   string // what keeps it from doing so
+	Cause string // Why without times and counts, so that obstacles can be compared
 	Since sim.Time
-	Ends  string // what should end it; empty: it ends by itself
+	Ends  string // the remedy, usually a directive; empty if the obstacle goes away by itself
 
-	// Played is Ends with the outcome of simulating it, or empty if that was not tried. The caller fills it in.
+	// Played is the remedy together with the result of simulating it, or empty if that was not tried. The caller
+	// fills it in.
 	Played string
 }
 
@@ -39,7 +40,7 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 	var list []Service
 	for _, s := range services {
 		service, failingCtls := Service{Service: s, Says: "has no terminators"}, w.view.Blind(s)
-		var down []Obstacle // a router that is up, and hosts nothing, says more
+		var down []Obstacle // These come last, because a router that is up and hosts nothing is more surprising.
 		for i := range w.view.Places {
 			p := &w.view.Places[i]
 			// With gossip, a controller may not list a terminator although it is hosted.
@@ -47,10 +48,13 @@ func (w *Watch) Explain(services []model.ServiceID) []Service {
 			if p.Service == s && len(p.Rows) > 0 && !withheld {
 				service.Says = "has no online terminators"
 			}
+			if p.Service != s || p.Want == ledger.Unwanted {
+				continue
+			}
+			looksConnected := w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)
 			switch {
-			case p.Service != s || p.Want == ledger.Unwanted:
+			case p.Hosted > 0 && looksConnected:
 				// The terminator is in order, so the problem is on the path to it.
-			case p.Hosted > 0 && (w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)):
 				service.Hosts = append(service.Hosts, w.diagnosePath(p, failingCtls))
 			case !w.view.Routers[p.Owner].Up:
 				down = append(down, w.diagnoseHost(p, w.place(int32(i))))
@@ -169,8 +173,10 @@ func (w *Watch) diagnoseUnrefused(target *view.Place, sdk bool, hostName string,
 	term := slices.IndexFunc(w.view.Terms, func(t view.Term) bool {
 		return t.Live && t.EntryPlace >= 0 && &w.view.Places[t.EntryPlace] == target
 	})
-	switch inRegistry := term >= 0; {
-	case inRegistry && !hasRow && w.view.Gossip == nil && w.view.Terms[term].State == model.Established:
+	inRegistry := term >= 0
+	believedEstablished := inRegistry && w.view.Terms[term].State == model.Established
+	switch {
+	case believedEstablished && !hasRow && w.view.Gossip == nil:
 		o.Why, o.Ends = routerName+" believes that it has a terminator, and the controllers have none", "restart "+hostName
 		if !sdk {
 			o.Ends = "touch " + w.cfg.Names.Name(model.ClassService, uint64(target.Service)) + ", or " + o.Ends

@@ -112,15 +112,16 @@ func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 // their reasons, when an entry was lost, and when a router or an SDK gave up.
 func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	m := &e.Msg
-	note := model.Kind(0)
+	var note model.Kind // stays zero if the effect is not a note
 	if e.Kind == sim.Note {
 		note = m.Kind
 	}
-	if note == model.NoteListener && m.Code != 0 { // the application does not know that its SDK has closed it
+	// A code means that the SDK has closed the listener, which the application does not notice.
+	if note == model.NoteListener && m.Code != model.None {
 		w.closedBySDK[s.Node] = refusal{code: m.Code, since: s.At}
 		return
 	}
-	entry := w.entry(m.Term)
+	entry := w.entry(m.Term) // Look it up before the view is updated, which may drop it.
 	w.trackConnection(s.Node, func() { w.view.Effect(s, e) })
 	switch {
 	case e.Kind == sim.Exit:

@@ -90,8 +90,8 @@ func (d *Dispute) Words(names *model.Names) []string {
 	return lines
 }
 
-// Words describes a turn in one sentence: what the node received and from whom, how far it had applied the log,
-// and what it did.
+// Words describes a turn (one node's step in a chain of causes) in one sentence: what the node received and from
+// whom, how far it had applied the log, and what it did. Parts that are not known are omitted.
 func (t *Turn) Words(names *model.Names) string {
 	text := t.Party
 	if t.Read != "" {

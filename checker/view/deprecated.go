@@ -8,7 +8,8 @@ import (
 // updateDeprecated maintains Place.Able and the deprecated fields of Lamp after a change of a place or of its router.
 // They count a service as reachable while any router with a control channel hosts it, whatever faults are in force.
 func (v *View) updateDeprecated(p *Place, r *Router) {
-	served, able := p.Hosted > 0 && r.Up && len(r.channels) > 0, p.Want == ledger.Wanted && r.Up
+	served := p.Hosted > 0 && r.Up && len(r.channels) > 0
+	able := p.Want == ledger.Wanted && r.Up // The router could host it.
 	if served == p.served && able == p.Able {
 		return
 	}
@@ -17,7 +18,7 @@ func (v *View) updateDeprecated(p *Place, r *Router) {
 	l.Able += oneIf(able) - oneIf(p.Able)
 	p.served, p.Able = served, able
 	l.Worst = l.Outage(v.Now)
-	if l.hosted == 0 && l.Able > 0 {
+	if inOutage := l.hosted == 0 && l.Able > 0; inOutage {
 		l.Since = min(l.Since, v.Now)
 	} else {
 		l.Since = sim.Never

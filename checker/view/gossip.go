@@ -144,12 +144,13 @@ func (v *View) markJoined(node, peer sim.NodeID) {
 func (v *View) updateStores(running controllers) {
 	g := v.Gossip
 	g.joined &= v.net.members
-	asked := running & v.serving & g.joined
+	serving := running & v.serving & g.joined // the stores that answer clients
 	members := cmp.Or(v.serving, v.net.members)
-	if running == g.running && asked == g.serving && members == g.members {
+	if unchanged := running == g.running && serving == g.serving && members == g.members; unchanged {
 		return
 	}
-	g.running, g.serving, g.members, g.disputed = running, asked, members, 0
+	g.running, g.serving, g.members = running, serving, members
+	g.disputed = 0
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
 		x := g.copies[id]
 		x.listedAt &= running

@@ -144,7 +144,8 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 	// A clock jump can delay timers by as much as the size of the jump.
 	case sim.Skewed:
 		staysInForce = e.Span != 0
-		net.skewEnds = max(net.skewEnds, at.Add(max(e.Span-net.clockSkew[e.Node], net.clockSkew[e.Node]-e.Span)))
+		jump := e.Span - net.clockSkew[e.Node]
+		net.skewEnds = max(net.skewEnds, at.Add(max(jump, -jump)))
 		net.clockSkew[e.Node] = e.Span
 	case sim.Crashed:
 		net.ctlCrashed = net.ctlCrashed || net.bitOf(e.Node) != 0
@@ -285,7 +286,8 @@ func (v *View) Estranged(s model.ServiceID) (list []Outage) {
 			shouldHost := p.Service == s && p.routes.expected != 0
 			return shouldHost && r.known.has(k) && !v.net.paused[r.Node] && v.net.canConnect(r.Node, ctl)
 		}
-		if route.outageSince != sim.Never && route.connected == 0 && slices.ContainsFunc(v.Places, couldConnect) {
+		inOutage := route.outageSince != sim.Never
+		if inOutage && route.connected == 0 && slices.ContainsFunc(v.Places, couldConnect) {
 			list = append(list, Outage{From: route.outageSince, Span: v.Now.Sub(route.outageSince), At: ctl})
 		}
 	}

@@ -145,7 +145,8 @@ func (v *View) updateOutageTimers(state *route, k int) {
 	}
 	state.wasReachable = state.wasReachable || state.reachable > 0
 	// The initial outage lasts until the service is reached for the first time.
-	state.booting = outage && !state.wasReachable && (state.booting || v.Now < sim.Time(bootTime))
+	beganAtBoot := state.booting || v.Now < sim.Time(bootTime)
+	state.booting = outage && beganAtBoot && !state.wasReachable
 	avoidable := outage && state.connected > 0 && !state.booting
 	if was := state.avoidableSince != sim.Never; was != avoidable {
 		// Count only the time since calmSince, from when there was a leader and no fault or outside event.
