@@ -9,16 +9,16 @@ import (
 
 // Report is something that a user of OpenZiti has reported.
 type Report struct {
-	Name     string // of its scenario, as in gyre run ziti-4011; empty if there is none
-	Issues   string // ziti#4011, zrok#1259
-	Said     string // what the user saw
-	Fact     string // what causes it, in package facts, from which the versions follow
-	In       string // a version that has it: of OpenZiti, or of the client that the scenario names
-	Mended   string // Mended is a version with the fix; it is empty if there is none yet.
-	Also     string // another cause that the version which fixes it still has
-	Played   string // the version of OpenZiti that the scenario is run in, if its text names In
-	Property string // that is violated
-	Left     string // without a scenario: what Gyre leaves out
+	Name     string // the name of its scenario, as in gyre run ziti-4011; empty if there is none
+	Issues   string // the issues that describe it, as in "ziti#4011, zrok#1259"
+	Said     string // the symptom, as the user reported it
+	Fact     string // the ID of its cause in package facts, from which In and Mended follow
+	In       string // a version that has the bug: of OpenZiti, or of the client that the scenario names
+	Mended   string // a version with the fix; empty if there is none yet
+	Also     string // the ID of a second cause, which the fixed version still has
+	Played   string // the version of OpenZiti to simulate, if the scenario's text names the faulty version itself
+	Property string // the property that the scenario violates
+	Left     string // why there is no scenario, if there is none
 }
 
 // Client reports whether the text of the scenario names the version that has the fault: that of a client, or of an
@@ -34,7 +34,7 @@ func Reports() []Report {
 	for line := range strings.Lines(string(text)) {
 		columns := strings.Split(strings.TrimSpace(line), " | ")
 		switch {
-		case line[0] == '#':
+		case line[0] == '#': // a comment
 		case len(columns) == 6:
 			scenario, issues, symptom, causes, version, property := columns[0], columns[1], columns[2], columns[3],
 				columns[4], columns[5]

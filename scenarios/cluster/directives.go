@@ -311,7 +311,10 @@ func raftDirectives() []row {
 		{
 			Usage: "TIME join CTL [non-voter]",
 			Text:  "The controller starts if it is down and becomes a member.",
-			On:    func(c *Cluster, d *directive, t target) string { return c.join(t.Host, d.Word == "") },
+			On: func(c *Cluster, d *directive, t target) string {
+				isVoter := d.Word != "non-voter"
+				return c.join(t.Host, isVoter)
+			},
 		},
 		{
 			Usage: "TIME leave CTL",

@@ -47,8 +47,11 @@ func (c *Cluster) Run(id sim.NodeID, release string) {
 func (c *Cluster) finishUpgrade() {
 	newest := c.config
 	for id := sim.NodeID(1); c.isController(id); id++ {
+		if !c.isMember(id) {
+			continue
+		}
 		// Also replace the initial candidate if no member runs it any more.
-		if r := c.nextConfig[id]; c.isMember(id) && (newerVersion(r, newest) || !c.anyMemberRuns(newest)) {
+		if r := c.nextConfig[id]; newerVersion(r, newest) || !c.anyMemberRuns(newest) {
 			newest = r
 		}
 	}

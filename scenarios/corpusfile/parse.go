@@ -188,9 +188,11 @@ func (r *entryReader) readHeader() error {
 	return nil
 }
 
+// readDigest reads the line with the hash of the recorded run, which has 16 hexadecimal digits.
 func (r *entryReader) readDigest() error {
+	const multiline = false
 	digits := ""
-	if err := r.readField(digestKey, &digits, false); err != nil {
+	if err := r.readField(digestKey, &digits, multiline); err != nil {
 		return err
 	}
 	digest, err := strconv.ParseUint(digits, 16, 64)
@@ -219,7 +221,8 @@ func (r *entryReader) readField(key string, value *string, multiline bool) error
 	}
 	r.next++
 	*value = oneLine(rest)
-	for multiline && r.next < len(r.lines) && strings.TrimLeft(r.lines[r.next], " \t") != r.lines[r.next] {
+	indented := func(line string) bool { return strings.TrimLeft(line, " \t") != line }
+	for multiline && r.next < len(r.lines) && indented(r.lines[r.next]) {
 		*value = oneLine(*value + " " + r.lines[r.next])
 		r.next++
 	}
@@ -293,7 +296,7 @@ func findTimeline(lines []string) (steps []int, settle int) {
 		words := strings.Fields(line)
 		switch {
 		case len(words) == 0:
-		case words[0] == "settle" || len(words) > 1 && words[1] == "settle":
+		case slices.Contains(words[:min(2, len(words))], "settle"): // A time may precede it.
 			return steps, i
 		case '0' <= words[0][0] && words[0][0] <= '9':
 			steps = append(steps, i)

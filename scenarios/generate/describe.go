@@ -54,7 +54,7 @@ func (d *Distribution) Add(p *plan.Plan) {
 	if p.Controllers > 1 {
 		d.Several++
 	}
-	if seen["toggle"] || seen["retire"] && seen["host"] {
+	if togglesByHand := seen["retire"] && seen["host"]; seen["toggle"] || togglesByHand {
 		d.Toggles++
 	}
 }

@@ -93,6 +93,7 @@ func (g *generator) generateTopology(s sim.Stream) {
 	weights := []int{1: 2, 2: 4, 3: 9, 4: 1, 5: 4, 6: 1, 7: 2, 8: 1, 9: 1} // by number of controllers
 	p.Controllers = min(c.Controllers, pickWeighted(&s, weights))
 	p.Voters = p.Controllers
+	// Sometimes make some controllers non-voters, leaving at least two voters.
 	if p.Controllers > 2 && s.Chance(1, 8) {
 		p.Voters = p.Controllers - 1 - int(s.Below(uint64(p.Controllers-2)))
 	}

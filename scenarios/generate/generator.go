@@ -174,7 +174,8 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 		// Count the voters that are absent when a begins, and find when the first of them returns.
 		gone, firstReturn := 0, a.to
 		for _, b := range absent {
-			if b.from <= a.from && a.from <= b.to && int(b.node) <= g.plan.Voters {
+			isVoter, absentThen := int(b.node) <= g.plan.Voters, b.from <= a.from && a.from <= b.to
+			if isVoter && absentThen {
 				gone++
 				firstReturn = min(firstReturn, b.to)
 			}

@@ -44,7 +44,8 @@ func Mutate(p, other *plan.Plan, seed sim.Seed, newName string) *plan.Plan {
 // rescales or retargets one of p's own.
 func mutateOnce(p *plan.Plan, other *plan.Plan, s *sim.Stream) {
 	n := uint64(len(p.Steps))
-	if n == 0 || n < 40 && s.Chance(1, 4) {
+	const maxStepsToGrow = 40
+	if splice := n == 0 || n < maxStepsToGrow && s.Chance(1, 4); splice {
 		spliceFrom(p, other, s)
 		return
 	}

@@ -352,7 +352,8 @@ func membershipEpisode(g *generator) *draft {
 	// A membership change is a write, which other episodes must not block.
 	d.writes = []operatorWrite{{at, at, 500 * sim.Millisecond}}
 	canLeave := !g.memberLeaves && p.Voters >= 3
-	if g.sparesJoined < p.Spares && (g.chance(1, 2) || !canLeave) {
+	canJoin := g.sparesJoined < p.Spares
+	if canJoin && (g.chance(1, 2) || !canLeave) {
 		name := controllerName(p.Controllers + g.sparesJoined)
 		g.sparesJoined++
 		d.add(at, "join", func(s *plan.Directive) {

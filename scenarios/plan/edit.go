@@ -9,9 +9,17 @@ import (
 // Clone returns a copy that shares no memory with the scenario.
 func (p *Plan) Clone() *Plan {
 	c := *p
-	c.Story, c.Settings = slices.Clone(p.Story), slices.Clone(p.Settings)
-	c.Links, c.Services, c.Steps = slices.Clone(p.Links), slices.Clone(p.Services), slices.Clone(p.Steps)
-	c.Versions, c.Twins, c.SDKs = slices.Clone(p.Versions), slices.Clone(p.Twins), slices.Clone(p.SDKs)
+	c.Story = slices.Clone(p.Story)
+	c.Settings = slices.Clone(p.Settings)
+	c.Links = slices.Clone(p.Links)
+	c.Services = slices.Clone(p.Services)
+	c.Steps = slices.Clone(p.Steps)
+	c.Versions = slices.Clone(p.Versions)
+	c.Twins = slices.Clone(p.Twins)
+	c.SDKs = slices.Clone(p.SDKs)
+	for i := range c.SDKs {
+		c.SDKs[i].Via = slices.Clone(c.SDKs[i].Via)
+	}
 	for i := range c.Versions {
 		c.Versions[i].Nodes = slices.Clone(c.Versions[i].Nodes)
 	}

@@ -53,7 +53,7 @@ func findIllegalChar(text string) (int, string) {
 		switch {
 		case r == '\n':
 			line++
-		case r == '\t' || r == '\r' && strings.HasPrefix(text[i:], "\r\n"):
+		case r == '\t', strings.HasPrefix(text[i:], "\r\n"):
 		case r == utf8.RuneError && !strings.HasPrefix(text[i:], string(utf8.RuneError)):
 			return line, "invalid UTF-8 (save the file as UTF-8)"
 		case unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r):

@@ -87,7 +87,7 @@ func (p *parser) checkLinkExists(verb string, pair Pair) bool {
 	for leader := 1; leader <= p.plan.Controllers+p.plan.Spares; leader++ {
 		from := p.plan.Resolve([]string{pair.From}, sim.NodeID(leader))
 		to := p.plan.Resolve([]string{pair.To}, sim.NodeID(leader))
-		if len(from) > 1 || len(to) > 1 || from[0] != to[0] {
+		if sameNode := len(from) <= 1 && len(to) <= 1 && from[0] == to[0]; !sameNode {
 			return true
 		}
 	}

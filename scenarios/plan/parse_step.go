@@ -9,16 +9,16 @@ import (
 
 // parseStep parses and validates the arguments of a timed directive, and appends it to the timeline.
 func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
-	before := len(p.errs)
+	errorsBefore := len(p.errs)
 	d := Directive{At: at, Verb: form.Usage.Verb(), Line: p.line}
 	p.checkTime(d.Verb, at)
 	if err := form.Usage.Read(&d, args, nameChecker{p.plan}); err != nil {
-		if d.Verb == "join" && d.Nodes == nil && p.plan.Spares == 0 {
+		if joinsUnknownNode := d.Verb == "join" && d.Nodes == nil; joinsUnknownNode && p.plan.Spares == 0 {
 			err = fmt.Errorf("%w; spares=1 in the cluster line adds one that can join", err)
 		}
 		p.errorf(d.Verb, "%v", err)
 	}
-	if len(p.errs) > before {
+	if len(p.errs) > errorsBefore {
 		return
 	}
 	if form.Usage.Has("until=") && d.Until < d.At {
@@ -35,7 +35,7 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 	if d.Service != "" && !p.isDeclared(d.Service) {
 		p.newOrUnknownService(&d, form.Declares)
 	}
-	if len(p.errs) == before {
+	if len(p.errs) == errorsBefore {
 		p.checkWorkLimits(&d, form.Usage)
 	}
 	p.plan.Steps = append(p.plan.Steps, d)

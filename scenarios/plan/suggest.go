@@ -77,7 +77,7 @@ func (p *parser) joinNodeLists(words []string) []string {
 		list, endsWithComma := strings.CutSuffix(words[i], ",")
 		next, _, _ := strings.Cut(words[i+1], ",")
 		last := list[strings.LastIndexByte(list, ',')+1:]
-		if endsWithComma || isNode(last) && isNode(next) {
+		if bothNodes := isNode(last) && isNode(next); endsWithComma || bothNodes {
 			words[i] = list + "," + words[i+1]
 			words = slices.Delete(words, i+1, i+2)
 		}

@@ -36,10 +36,12 @@ func (p *parser) readVersion(args []string) {
 func (p *Plan) Members(names []string) []sim.NodeID {
 	var ids []sim.NodeID
 	for id := sim.NodeID(1); int(id) <= p.Controllers+p.Spares+p.Routers; id++ {
+		ownGroup := GroupRouters
+		if p.IsController(id) {
+			ownGroup = GroupControllers
+		}
 		for _, name := range names {
-			inGroup := name == GroupAll || name == GroupControllers && p.IsController(id) ||
-				name == GroupRouters && !p.IsController(id)
-			if inGroup || p.Node(name) == id {
+			if name == GroupAll || name == ownGroup || p.Node(name) == id {
 				ids = append(ids, id)
 				break
 			}

@@ -81,14 +81,16 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 	p.EachSDK(func(s *plan.SDKs, _ sim.NodeID) {
 		client := model.Client{Max: model.MaxTerminators}
 		if s.Client != "" {
-			client, _ = model.ParseClient(s.Client) // it was read before
+			client, _ = model.ParseClient(s.Client) // The parser has validated it.
 		}
 		via, maxTerminators := p.Resolve(s.Via, 0), cmp.Or(s.Max, client.Max)
-		// Probes enables latency probes, which are simulated only where they can matter; see findSilentFaults.
+		// Latency probes are simulated only where they can matter; see findSilentFaults.
+		canSwitchRouter := maxTerminators < len(via)
+		needsProbes := silentForever || silentAWhile && canSwitchRouter
 		hosts = append(hosts, model.SDKHost{
 			Service: services[s.Service], Index: model.SDKIndex + uint16(len(hosts)), Via: via,
 			Issuer: max(p.Node(s.Legacy), loneIssuer), Client: client, Max: maxTerminators,
-			Probes: silentForever || silentAWhile && maxTerminators < len(via),
+			Probes: needsProbes,
 		})
 	})
 	return hosts

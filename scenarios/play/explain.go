@@ -59,10 +59,12 @@ func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
 	r.through = max(1, explain.Through(verdicts))
 	needsMostOfRun := r.through > o.Events/4*3
 	wantDigest := o.options.LateDigest && o.Digest == 0 && !o.endedEarly && needsMostOfRun
-	digest = o.replay(func(cfg *model.Config) sim.Observer[model.Msg] {
+	record := func(cfg *model.Config) sim.Observer[model.Msg] {
 		r.Recording = explain.Record(cfg)
 		return &r
-	}, func() bool { return !wantDigest && r.complete() }, wantDigest, nil)
+	}
+	enough := func() bool { return !wantDigest && r.complete() }
+	digest = o.replay(record, enough, wantDigest, nil)
 	r.Explain(verdicts)
 	return digest
 }
@@ -148,10 +150,12 @@ func Watch(o *Outcome, observer func(cfg *model.Config) sim.Observer[model.Msg],
 func (o *Outcome) replay(observer func(cfg *model.Config) sim.Observer[model.Msg], enough func() bool, digest bool,
 	remedy *plan.Directive) uint64 {
 	options := o.options
-	options.Seed, options.NoChecks, options.NoDigest, options.After = &o.Seed, true, !digest, nil
+	options.Seed, options.NoDigest = &o.Seed, !digest
+	options.NoChecks = true
+	options.After, options.Enough = nil, enough
 	// The simplified raft model (Lean) would give another hash.
 	options.Lean = options.Lean && !digest
-	options.Measure, options.Record, options.Reconfirm, options.Enough = false, false, false, enough
+	options.Measure, options.Record, options.Reconfirm = false, false, false
 	r := newRunner(o.Plan, options, o.params)
 	r.remedy = remedy
 	r.options.Observers = []sim.Observer[model.Msg]{observer(r.config)}

@@ -356,7 +356,8 @@ func (r *runner) runUntil(end sim.Time) {
 func (r *runner) afterEvent() bool {
 	r.cluster.Attend()
 	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock.
-	if r.settling && r.checker != nil && r.checker.WantsState() && !r.scheduler.active() {
+	wantsState := r.settling && r.checker != nil && r.checker.WantsState()
+	if wantsState && !r.scheduler.active() {
 		r.checker.State(r.cluster.Now(), r.cluster.Events(), r.cluster.State(), r.cluster.Draws())
 	}
 	if r.options.After != nil {
@@ -365,21 +366,26 @@ func (r *runner) afterEvent() bool {
 	if r.settling && r.options.endsEarly() && r.timeline.Over() {
 		r.maybeSkipHeartbeats()
 		// Stop if only heartbeats can follow, or if muting them was premature and the run must be repeated.
-		r.stoppedIdle = r.checker.AtRest() || r.skip != nil && r.skip.invalidated
+		mutedTooEarly := r.skip != nil && r.skip.invalidated
+		r.stoppedIdle = r.checker.AtRest() || mutedTooEarly
 	}
-	return !r.stoppedIdle && (r.options.Enough == nil || !r.options.Enough())
+	if r.stoppedIdle {
+		return false
+	}
+	return r.options.Enough == nil || !r.options.Enough()
 }
 
 // outcome collects the result of the finished run. After a failed assertion, digest, events and time are those at
 // the failure.
 func (r *runner) outcome() *Outcome {
+	heartbeatsMuted := r.skip != nil && r.skip.muted
 	o := &Outcome{
 		Plan: r.plan, Algorithm: r.options.Algorithm, Seed: r.config.Seed, Report: r.report, Names: r.config.Names,
 		Limit: r.limit, Fault: r.fault, Recorder: r.recorder, Reading: r.reading, Window: r.window,
 		Digest: r.final.digest, Events: r.final.events, Virtual: r.final.virtual, FixesRan: *r.config.FixesRan,
-		options: r.options, endedEarly: r.stoppedIdle || r.skip != nil && r.skip.muted, params: r.config.Params,
+		options: r.options, endedEarly: r.stoppedIdle || heartbeatsMuted, params: r.config.Params,
 	}
-	o.options.Memory = nil // another run may have it from here on
+	o.options.Memory = nil // Another run may reuse that memory, so a replay must not.
 	if r.timeline != nil {
 		o.Skipped, o.Idle = r.timeline.Skipped, r.timeline.Idle
 	}

@@ -149,7 +149,7 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 		return 0
 	}
 	p.Number, p.Moves, p.Victims = p.Number+1, moves, p.Victims[:0]
-	if mayCrash := h.crashHash == 0 && c.Now() < h.Crashes; mayCrash {
+	if hasCrashed := h.crashHash != 0; !hasCrashed && c.Now() < h.Crashes {
 		for id := sim.NodeID(1); int(id) <= c.Hosts(); id++ {
 			if c.Up(id) {
 				p.Victims = append(p.Victims, id)
@@ -160,7 +160,8 @@ func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
 		visit(*p)
 	}
 	// Apply the switches (deviations from the default schedule) for this point.
-	for ; move != noMove && len(h.remaining) > 0 && h.remaining[0].Point == p.Number; h.remaining = h.remaining[1:] {
+	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == p.Number }
+	for ; move != noMove && switchIsDue(); h.remaining = h.remaining[1:] {
 		switch s := h.remaining[0]; {
 		case s.Kind == OtherMove && s.N < len(moves):
 			move = s.N

@@ -180,8 +180,10 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	}
 	run := s.runOptions
 	// Limit the candidate's events, unless the original run already ended at a limit.
-	if most := s.bestEvents + s.bestEvents/4 + eventSlack; !s.originalHitLimit && (run.Events == 0 || most < run.Events) {
-		run.Events = most
+	limit := s.bestEvents + s.bestEvents/4 + eventSlack
+	tighter := run.Events == 0 || limit < run.Events
+	if tighter && !s.originalHitLimit {
+		run.Events = limit
 	}
 	o, err := s.options.run(parsed, run)
 	if err != nil {
