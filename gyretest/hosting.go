@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gyre/checker/verdict"
+	"gyre/internal/cli"
 	"gyre/internal/report/trace"
 	"gyre/internal/testkit/failfile"
 	"gyre/internal/testkit/seedflag"
@@ -77,7 +78,8 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	if !session.Searching() {
 		return
 	}
-	r, err := s.run(!seedflag.Given(), func(out *play.Outcome, seed sim.Seed) bool {
+	withBuiltin := !seedflag.Given()
+	r, err := s.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
 		t.Helper()
 		command := ""
 		if generated := seed != 0; generated {
@@ -100,7 +102,8 @@ func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
 		return nil, err
 	}
 	var found *HostingFinding
-	r, err := s.run(true, func(out *play.Outcome, seed sim.Seed) bool {
+	const withBuiltin = true
+	r, err := s.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
 		if violated := s.untolerated(out); len(violated) > 0 {
 			found = &HostingFinding{Bucket: out.Explain(violated[0]).Buckets[0], Plan: out.Plan, Seed: seed}
 		}
@@ -191,7 +194,7 @@ func (f *HostingFinding) shrinkAndTrace(o play.Options, budget int) error {
 
 // String renders the report in one line.
 func (r *HostingReport) String() string {
-	return fmt.Sprintf("%d scenarios, %d seeds, %d events", r.Scenarios, r.Seeds, r.Events)
+	return fmt.Sprintf("%s, %s, %d events", cli.Plural(r.Scenarios, "scenario"), cli.Plural(r.Seeds, "seed"), r.Events)
 }
 
 // String renders the finding as TestHosting prints it.
@@ -203,13 +206,9 @@ func (f *HostingFinding) String() string {
 		where = "scenario " + f.Plan.Name
 	}
 	fmt.Fprintf(&b, "%s, %s: %s\n", where, f.Bucket, f.Text)
-	// From is the number of directives before shrinking.
-	noun := "directives"
-	if f.From == 1 {
-		noun = "directive"
-	}
 	indented := strings.ReplaceAll(strings.TrimSuffix(f.Plan.String(), "\n"), "\n", "\n    ")
-	fmt.Fprintf(&b, "%d %s shrunk to %d\n\n    %s\n", f.From, noun, len(f.Plan.Steps), indented)
+	before, after := f.From, len(f.Plan.Steps)
+	fmt.Fprintf(&b, "%s shrunk to %d\n\n    %s\n", cli.Plural(before, "directive"), after, indented)
 	fmt.Fprintf(&b, "\n# %s\n%s\n", trace.Legend, strings.Join(f.Trace, "\n"))
 	if f.Repeat != "" {
 		fmt.Fprintf(&b, "\nreproduce: %s\n", f.Repeat)

@@ -46,7 +46,8 @@ func (s savedScenario) Vary(rng *sim.Stream) failfile.Scenario {
 	return savedScenario{s.search, variant}
 }
 
-// result lists the violations of an outcome that are not tolerated. seed is as in HostingFinding.
+// result lists the violations of a run that the user does not tolerate, each with a function that explains it on
+// demand. seed is the seed from which the scenario was generated, or 0 for a built-in or saved one.
 func (s *hostingSearch) result(out *play.Outcome, seed sim.Seed) failfile.Result {
 	r := failfile.Result{Doubt: func(cause string) string { return doubt(out, cause) }}
 	violated := s.untolerated(out)
@@ -85,12 +86,14 @@ func occurrence(b verdict.Bucket) finding.Occurrence {
 func doubt(out *play.Outcome, cause string) string {
 	property, _, _ := strings.Cut(cause, ":")
 	holds := func(v verdict.Verdict) bool { return v.Property == property && v.Status == verdict.Holds }
+	// A scenario that was written by hand has no cause, and a crash of the model is not a property with a verdict.
+	needsVerdict := cause != "" && property != verdict.Fault
 	switch {
 	case out.Fault != nil || out.Limit != nil:
 		return "the run ended early"
 	case len(out.Skipped) > 0:
 		return "a directive was skipped: " + out.Skipped[0]
-	case cause != "" && property != verdict.Fault && !slices.ContainsFunc(out.Report.Verdicts, holds):
+	case needsVerdict && !slices.ContainsFunc(out.Report.Verdicts, holds):
 		return "the run does not show that " + property + " holds"
 	}
 	return ""

@@ -59,11 +59,7 @@ const rangeMin = 4
 func Join(names []string) string {
 	var words []string
 	for i := 0; i < len(names); {
-		stem, first := splitNumberSuffix(names[i])
-		n := 1
-		for first > 0 && i+n < len(names) && names[i+n] == stem+strconv.Itoa(first+n) {
-			n++
-		}
+		n := consecutiveNames(names[i:])
 		if n < rangeMin {
 			words = append(words, names[i])
 			i++
@@ -73,6 +69,20 @@ func Join(names []string) string {
 		i += n
 	}
 	return strings.Join(words, ",")
+}
+
+// consecutiveNames returns how many names at the start of the list are numbered consecutively, as n2, n3, n4 are. The
+// first name always counts.
+func consecutiveNames(names []string) int {
+	stem, first := splitNumberSuffix(names[0])
+	if hasNumber := first > 0; !hasNumber {
+		return 1
+	}
+	n := 1
+	for n < len(names) && names[n] == stem+strconv.Itoa(first+n) {
+		n++
+	}
+	return n
 }
 
 // splitNumberSuffix returns the stem of a name and the number at its end; 0 if it has none.

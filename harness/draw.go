@@ -7,16 +7,18 @@ import "gyre/sim"
 // duration exceeds longest.
 func DrawFault(s *sim.Stream, d *Directive, u Usage, hosts, victims []string, longest sim.Duration) {
 	d.Verb = u.Verb()
-	lasts := u.Has("for=")
+	hasDuration := u.Has("for=")
 	if u.Links() {
 		from := s.Below(uint64(len(hosts)))
+		// Choose among the other hosts, so that the link does not join a host to itself.
 		to := (from + 1 + s.Below(uint64(len(hosts)-1))) % uint64(len(hosts))
-		both := u.Has("A<->B") || lasts && s.Chance(1, 2)
+		// Some faults always affect both directions. One that has a duration does so half of the time.
+		both := u.Has("A<->B") || hasDuration && s.Chance(1, 2)
 		d.Pairs = []Pair{{From: hosts[from], To: hosts[to], Both: both}}
 	} else {
 		d.Nodes = []string{victims[s.Below(uint64(len(victims)))]}
 	}
-	if lasts {
+	if hasDuration {
 		d.For = randomSpan(s, longest)
 	}
 	switch {
@@ -30,7 +32,8 @@ func DrawFault(s *sim.Stream, d *Directive, u Usage, hosts, victims []string, lo
 		d.Count = 2 << s.Below(8)
 	case u.Has("by=SPAN"):
 		d.Span = randomSpan(s, longest/2)
-	case u.Has("by="): // or back
+		// The duration is signed, as that of a clock skew is.
+	case u.Has("by="):
 		d.Span = randomSpan(s, longest)
 		if s.Chance(1, 2) {
 			d.Span = -d.Span

@@ -15,7 +15,9 @@ import (
 func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	row := &t.rows[rowIndex]
 	toEnd := row.endedVerbs(d)
-	if hasTargets := len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0; len(toEnd) > 0 && !hasTargets { // end them everywhere
+	endsFaults := len(toEnd) > 0
+	hasTargets := len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
+	if endsFaults && !hasTargets { // A bare "heal" applies everywhere.
 		if !t.endAll(toEnd, func(Target) bool { return true }) {
 			t.recordIdle(row, d, noChange)
 		}
@@ -34,13 +36,14 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 		}
 		// The reason why nothing changed stays empty if something did.
 		whyUnchanged := ""
-		if len(toEnd) > 0 {
+		if endsFaults {
 			whyUnchanged = t.end(toEnd, at)
 		} else {
 			whyUnchanged = t.begin(rowIndex, d, at)
 		}
 		changed = changed || whyUnchanged == ""
-		if whyUnchanged == "" || whyUnchanged == noChange || serviceGroup {
+		hasSpecificReason := whyUnchanged != "" && whyUnchanged != noChange
+		if !hasSpecificReason || serviceGroup {
 			continue
 		}
 		if whom := t.explicitName(d, at); whom != "" {
@@ -68,19 +71,24 @@ func (t *Timeline[W]) recordIdle(row *Row[W], d *Directive, why string) {
 	t.Idle = append(t.Idle, fmt.Sprintf("%s %s: %s", t.world.Now(), row.Usage.Print(d), why))
 }
 
-// begin applies a directive to one target and tracks the fault if it must be ended later. Setting a level that is
-// already in force does nothing. It returns why nothing changed, or "".
-func (t *Timeline[W]) begin(i int, d *Directive, at Target) string {
+// begin applies a directive, whose verb t.rows[i] defines, to one target. It tracks the fault if it must be ended
+// later. It returns why nothing changed, or "" if something did.
+func (t *Timeline[W]) begin(i int, d *Directive, at Target) (whyUnchanged string) {
 	row := &t.rows[i]
-	timed, why := row.duration(d) > 0, noChange
+	// Setting a level, such as a delay or a clock skew, to the value that it has already does nothing.
 	last := t.current(i, at)
-	if alreadyInForce := row.Level && last != nil && last.Span == d.Span && last.Count == d.Count; !alreadyInForce {
-		why = row.On(t.world, d, at)
+	sameParameters := last != nil && last.Span == d.Span && last.Count == d.Count
+	whyUnchanged = noChange
+	if !row.Level || !sameParameters {
+		whyUnchanged = row.On(t.world, d, at)
 	}
-	if timed || why == "" && row.End != nil {
+	// A fault with a duration is tracked even if it changed nothing, because it may outlast the one in force.
+	timed := row.duration(d) > 0
+	needsUndoing := whyUnchanged == "" && row.End != nil
+	if timed || needsUndoing {
 		t.trackActive(activeFault{row: i, directive: d, target: at}, timed)
 	}
-	return why
+	return whyUnchanged
 }
 
 // duration returns how long the effect of a directive lasts; 0 means until something else ends it.

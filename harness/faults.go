@@ -23,7 +23,8 @@ func hostFaults[W World]() []Row[W] {
 				return ""
 			},
 			End: func(w W, t Target) {
-				if w.Up(t.Host) && w.Life(t.Host) == t.Life { // CrashAfter waits for a step that never came
+				// If the same process still runs, CrashAfter is waiting for a step that never came.
+				if w.Up(t.Host) && w.Life(t.Host) == t.Life {
 					w.Crash(t.Host)
 				}
 			},

@@ -53,7 +53,7 @@ func (h *Hunt[R]) Stop() { h.stopped = true }
 // Next returns the next job of a search, preferring follow-up work on earlier results to running a new scenario. If
 // there is no job, the second result reports whether one may become available when a running job finishes.
 func (h *Hunt[R]) Next() (job Job, more bool) {
-	h.issued = max(h.issued, h.Taken)
+	h.issued = max(h.issued, h.Taken) // A resumed search begins after the results that it has already.
 	// A job has two parts: the outer function does the work, and the function that it returns records the result.
 	for _, a := range h.followUps {
 		if !a.started {
@@ -65,7 +65,7 @@ func (h *Hunt[R]) Next() (job Job, more bool) {
 		}
 	}
 	n := h.issued
-	exhausted := h.Count > 0 && n >= h.Count
+	exhausted := h.Count > 0 && n >= h.Count // a count of 0 means no limit
 	tooFarAhead := n/Epoch > h.Taken/Epoch+1 // scenarios run at most one batch ahead of the consumed results
 	if h.stopped || exhausted || tooFarAhead {
 		return nil, h.running > 0

@@ -13,25 +13,25 @@ import (
 type Loop struct {
 	Held      bool         // a state recurred without a random choice, and no later period differed
 	From      Mark         // start of the first period
-	Again     Mark         // and of the second
-	Period    sim.Duration // of one repetition
-	Hash      uint64       // of the state that came back
-	Confirmed uint64       // further periods that went alike
-	Refuted   bool         // a claim turned out wrong
+	Again     Mark         // start of the second period
+	Period    sim.Duration // length of one repetition
+	Hash      uint64       // hash of the state that recurred
+	Confirmed uint64       // number of further periods that had the same actions
+	Refuted   bool         // a later period differed, so the claim of a loop was wrong
 
-	seen         []visit // by hash; a newer one replaces an older
-	generation   uint64  // of visits: those of earlier ones were forgotten
+	seen         []visit // indexed by hash; a newer visit replaces an older one
+	generation   uint64  // visits of earlier generations count as forgotten
 	actions      uint64
-	workActions  uint64   // actions for which counts was true
-	actionHash   uint64   // polynomial hash of all actions, so that two periods can be compared
-	lastActionAt sim.Time // action
+	workActions  uint64 // actions for which isWork was true
+	actionHash   uint64 // polynomial hash of all actions, so that two periods can be compared
+	lastActionAt sim.Time
 
-	periodActions     uint64   // actions of a period
-	periodHash        uint64   // their hash
-	periodFactor      uint64   // factor to the power of length
-	hashAtPeriodStart uint64   // sum at the start of the period being watched
-	periodEndsAt      sim.Time // when that period ends
-	periodEndAction   uint64   // and after which action
+	periodActions     uint64   // number of actions in a period
+	periodHash        uint64   // hash of the actions of a period
+	periodFactor      uint64   // factor to the power of periodActions
+	hashAtPeriodStart uint64   // actionHash at the start of the period being verified
+	periodEndsAt      sim.Time // when that period must end
+	periodEndAction   uint64   // the value of actions at which it must end
 }
 
 // Mark is a moment at which a state was seen.
@@ -77,20 +77,26 @@ func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 		l.workActions++
 	}
 	l.lastActionAt = at
-	switch {
-	case !l.Held:
-	case at > l.periodEndsAt:
-		l.refute() // the period ended without all of its actions
-	// The period is not complete yet.
-	case l.actions < l.periodEndAction:
-	// The period ended on time, and the hash of its actions is the expected one.
-	case at == l.periodEndsAt && l.actionHash-l.hashAtPeriodStart*l.periodFactor == l.periodHash:
-		l.Confirmed++
-		l.hashAtPeriodStart, l.periodEndsAt, l.periodEndAction = l.actionHash, l.periodEndsAt.Add(l.Period),
-			l.periodEndAction+l.periodActions
-	default:
-		l.refute()
+	if !l.Held {
+		return
 	}
+	if at > l.periodEndsAt {
+		l.refute() // The period ended without all of its actions.
+		return
+	}
+	if l.actions < l.periodEndAction {
+		return // The period is not complete yet.
+	}
+	// The hash is a polynomial, so subtracting the scaled hash of the earlier actions leaves that of this period.
+	hashOfPeriod := l.actionHash - l.hashAtPeriodStart*l.periodFactor
+	if at != l.periodEndsAt || hashOfPeriod != l.periodHash {
+		l.refute()
+		return
+	}
+	l.Confirmed++
+	l.hashAtPeriodStart = l.actionHash
+	l.periodEndsAt = l.periodEndsAt.Add(l.Period)
+	l.periodEndAction += l.periodActions
 }
 
 // See looks for a livelock: it records the hash of the current state and, if that state was seen before, describes the
@@ -112,11 +118,12 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 			repeat = Return{Times: v.returns + 1, From: v.mark, Period: here.At.Sub(v.mark.At),
 				Actions: l.actions - v.actions, Draws: here.Draws - v.mark.Draws}
 		}
-		if repeat.Times > 0 && repeat.Draws == 0 {
+		if recurredWithoutChance := repeat.Times > 0 && repeat.Draws == 0; recurredWithoutChance {
 			l.claimLoop(hash, here, v)
 		}
 	}
-	*v = visit{hash, l.generation, here, l.actions, l.workActions, l.actionHash, repeat.Times}
+	*v = visit{hash: hash, generation: l.generation, mark: here, returns: repeat.Times,
+		actions: l.actions, workActions: l.workActions, actionHash: l.actionHash}
 	return repeat
 }
 

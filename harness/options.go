@@ -49,12 +49,13 @@ func (u Usage) parseOptions(d *Directive, options, words []string) error {
 	for i, option := range options {
 		value := values[keys[i]]
 		if value == "" {
-			if option[0] != '[' {
+			if required := option[0] != '['; required {
 				return fmt.Errorf("%s= is missing (write %s)", keys[i], u)
 			}
 			continue
 		}
-		if err := d.setOption(keys[i], value, strings.HasSuffix(option, "=[-]SPAN")); err != nil {
+		signed := strings.HasSuffix(option, "=[-]SPAN")
+		if err := d.setOption(keys[i], value, signed); err != nil {
 			return err
 		}
 	}

@@ -143,7 +143,9 @@ func Names(noun, list string, nouns Nouns) ([]string, error) {
 		}
 		seen[name] = true
 	}
-	if plural := strings.HasSuffix(noun, "S"); !plural && (len(names) > 1 || nouns.Several(names[0])) {
+	takesOne := !strings.HasSuffix(noun, "S")
+	namesSeveral := len(names) > 1 || nouns.Several(names[0])
+	if takesOne && namesSeveral {
 		return nil, fmt.Errorf("it takes one name, not %s", list)
 	}
 	return names, nil
@@ -153,10 +155,12 @@ func Names(noun, list string, nouns Nouns) ([]string, error) {
 func expandRange(noun, from, to string, nouns Nouns) (names []string, err error) {
 	stem, first := splitNumberSuffix(from)
 	otherStem, last := splitNumberSuffix(to)
-	if first == 0 || stem != otherStem || last <= first {
+	ascending := 0 < first && first < last // a name without a number gives 0
+	if stem != otherStem || !ascending {
 		return nil, fmt.Errorf("bad range %q (write n1..n4)", from+".."+to)
 	}
-	for _, end := range []string{from, to} { // first, as the range may be far too long to expand
+	// Validate the ends first, because a mistyped range may be far too long to expand.
+	for _, end := range []string{from, to} {
 		if why := nouns.Wrong(noun, end); why != "" {
 			return nil, errors.New(why)
 		}

@@ -76,8 +76,8 @@ func (s *Search[P]) shrinkGap(i int, shiftEarlier func(p P, i int, by sim.Durati
 			return
 		}
 	}
-	if up := (gap + sim.Millisecond - 1) / sim.Millisecond * sim.Millisecond; up > gap { // round up to a whole millisecond
-		s.Try(func(p P) { shiftEarlier(p, i, gap-up) })
+	if roundedUp := (gap + sim.Millisecond - 1) / sim.Millisecond * sim.Millisecond; roundedUp > gap {
+		s.Try(func(p P) { shiftEarlier(p, i, gap-roundedUp) })
 	}
 }
 
@@ -90,6 +90,7 @@ func (s *Search[P]) shrinkRepetitions(i int) {
 	until := func(n int) func(p P) {
 		return func(p P) { (*s.Steps(p))[i].Until = d.At.Add(sim.Duration(n) * period) }
 	}
+	// Below lists some smaller counts, smallest first.
 	for _, n := range Below(repetitions) {
 		if s.Try(until(n)) {
 			return

@@ -43,7 +43,8 @@ func (t *Timeline[W]) EachPair(pairs []Pair, visit func(from, to sim.NodeID)) {
 		several := t.resolver.Several(pair.From) || t.resolver.Several(pair.To)
 		for _, a := range t.resolver.Hosts([]string{pair.From}) {
 			for _, b := range t.resolver.Hosts([]string{pair.To}) {
-				if a == b || several && !t.resolver.Linked(a, b) {
+				unlinkedMembers := several && !t.resolver.Linked(a, b)
+				if a == b || unlinkedMembers {
 					continue
 				}
 				visit(a, b)

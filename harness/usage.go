@@ -57,6 +57,7 @@ func (u Usage) Print(d *Directive) string {
 		}
 	}
 	forms, options := u.forms()
+	// The first form gives the operands. The only second form lists the sides of a partition, which follow below.
 	for _, token := range forms[0] {
 		optional := strings.HasPrefix(token, "[")
 		token = strings.Trim(token, "[]")
@@ -86,7 +87,8 @@ func (u Usage) Print(d *Directive) string {
 	add(strings.Join(groups, " | "))
 	for _, option := range options {
 		key, _, _ := strings.Cut(strings.TrimPrefix(option, "["), "=")
-		if value := d.formatOption(key, option[0] != '['); value != "" {
+		required := option[0] != '['
+		if value := d.formatOption(key, required); value != "" {
 			add(key + "=" + value)
 		}
 	}

@@ -15,21 +15,23 @@ func Words(line string) []string {
 	if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
 		words = words[:i]
 	}
-	for i := 0; i+1 < len(words); i++ {
-		for i+1 < len(words) && (strings.HasSuffix(words[i], "->") || startsWithArrow(words[i+1])) {
-			words[i] += words[i+1]
-			words = slices.Delete(words, i+1, i+2)
-		}
-		if i+1 == len(words) {
-			break
-		}
-		number := words[i][strings.LastIndexByte(words[i], '=')+1:] // as in for=1 min
-		if isNumber := number != "" && strings.Trim(number, "0123456789.") == ""; isNumber && sim.IsUnit(words[i+1]) {
-			words[i] += words[i+1]
-			words = slices.Delete(words, i+1, i+2)
+	var joined []string
+	for _, word := range words {
+		if last := len(joined) - 1; last >= 0 && continuesWord(joined[last], word) {
+			joined[last] += word
+		} else {
+			joined = append(joined, word)
 		}
 	}
-	return words
+	return joined
+}
+
+// continuesWord reports whether next is the rest of a link or a duration that begins with word.
+func continuesWord(word, next string) bool {
+	splitLink := strings.HasSuffix(word, "->") || startsWithArrow(next)
+	value := word[strings.LastIndexByte(word, '=')+1:] // as in for=1 min
+	isNumber := value != "" && strings.Trim(value, "0123456789.") == ""
+	return splitLink || isNumber && sim.IsUnit(next)
 }
 
 // asciiPunctuation replaces typographic arrows, dashes and ellipses by their ASCII forms, and removes curly

@@ -32,7 +32,8 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	}
 	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
 	if cut || h.paused || !h.up {
-		at, timesOut := request.dialedAt.Add(dialTimeout), cut || h.up // only a host that is down refuses
+		timesOut := cut || h.up // only a host that is down refuses
+		at := request.dialedAt.Add(dialTimeout)
 		if !timesOut {
 			at = w.now.Add(w.delay(w.link(h.id, dialer.id)))
 		}
@@ -57,10 +58,11 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 	i := w.connFree[len(w.connFree)-1]
 	w.connFree = w.connFree[:len(w.connFree)-1]
 	c := &w.conns[i]
-	c.id += connGeneration
+	c.id += connGeneration // The slot is reused, so make the IDs of its earlier connections invalid.
 	for k, node := range [2]NodeID{dialer, acceptor} {
 		e := &c.ends[k]
-		e.node, e.state, e.stalled, e.lastArrival = node, endOpening, false, 0
+		e.node, e.state = node, endOpening
+		e.stalled, e.lastArrival = false, 0
 	}
 	c.ends[dialerEnd].link, c.ends[acceptorEnd].link = w.link(dialer, acceptor), w.link(acceptor, dialer)
 	c.ends[acceptorEnd].state = endOpen

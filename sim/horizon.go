@@ -12,7 +12,8 @@ type Arrival[M Canonical] struct {
 // minRoundTrip. If the host closes a connection, the listed messages on that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arrival[M]) {
 	here := w.stamp.Node
-	minIn, minOut := dialTimeout, dialTimeout // the least that a message takes
+	// Find the lowest latency of the links to and from this host. A failed dial is an input too, hence the upper bound.
+	minIn, minOut := dialTimeout, dialTimeout
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
 		if id != here {
 			minIn, minOut = min(minIn, w.linkStateOf(id, here).Latency), min(minOut, w.linkStateOf(here, id).Latency)

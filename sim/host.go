@@ -53,7 +53,8 @@ func (h *host[M]) runs(life uint32) bool { return h.up && h.life == life }
 // killProcess ends the host's process. Its memory, timers, worker pools (lanes), events held back by a pause, and
 // connections are lost; the disk remains.
 func (w *World[M]) killProcess(h *host[M]) {
-	h.up, h.paused, h.node, h.crashAfter = false, false, nil, 0
+	h.up, h.paused = false, false
+	h.node, h.crashAfter = nil, 0
 	h.timers.clear()
 	for i := range h.lanes {
 		h.lanes[i].clear()
@@ -77,8 +78,7 @@ func (w *World[M]) stepAndApply(h *host[M], in *Input[M]) {
 // showing it to the observers. The node's effects are left in w.out.
 func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 	w.step++
-	s := &w.stamp
-	s.Step, s.Cause, s.Root, s.At, s.Node = w.step, w.cause, w.root, w.now, h.id
+	w.stamp = Stamp{Step: w.step, Cause: w.cause, Root: w.root, At: w.now, Node: h.id}
 	// Whatever the node does now is caused by this step.
 	w.cause = w.step
 	if !w.cfg.NoDigest {
@@ -107,6 +107,7 @@ func (w *World[M]) applyEffects(h *host[M]) {
 		if !w.cfg.NoDigest {
 			w.digestEffect(e)
 		}
+		// Refused is the last kind. An invalid kind beyond it is reported by applyEffect.
 		for _, o := range w.observers.effects[min(e.Kind, Refused)] {
 			o.Effect(w.stamp, e)
 		}

@@ -57,7 +57,7 @@ func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
 	// get different sources.
 	source := laneSource(h.id, id)
 	if l.Workers != 1 {
-		source |= l.stream.n << 16
+		source |= l.stream.n << 16 // The stream's position differs for each task that drew a duration.
 	}
 	w.enqueue(&e, source)
 }

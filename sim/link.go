@@ -102,7 +102,8 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	}
 	for range copies {
 		i := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
-		// The last argument gives each copy its own source, so that shuffling may reorder them.
-		w.schedule(w.now.Add(w.delay(l)), evInput, peer, i, sourceOuter|w.seq<<16)
+		// Events of one source keep their order. Each copy gets its own source, so that shuffling may reorder them.
+		source := sourceOuter | w.seq<<16
+		w.schedule(w.now.Add(w.delay(l)), evInput, peer, i, source)
 	}
 }

@@ -145,6 +145,7 @@ func (o *Outbox[M]) next(kind EffectKind) *Effect[M] {
 // Send puts m into the send queue of conn. It reports false, and sends nothing, if the queue is full or
 // this end of the connection is closed.
 func (o *Outbox[M]) Send(conn ConnID, m M) bool {
+	// The room in a queue does not yet reflect this step's messages, so they are counted for the connection in use.
 	if conn != o.conn {
 		o.recountSends(conn)
 	}

@@ -14,7 +14,8 @@ func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	d.fold(uint64(h.id)<<32 | uint64(in.Kind)<<16 | uint64(in.Lane))
 	d.fold(uint64(in.From)<<32 | uint64(in.Timer))
 	d.fold(uint64(in.Conn))
-	if in.Kind == Up && in.Accepted { // the tag is in the digest since the dial
+	// The message of an accepted connection is the dialer's, which was hashed when it dialed.
+	if in.Kind == Up && in.Accepted {
 		var none M
 		none.Canon(d)
 		return
@@ -150,7 +151,8 @@ func (w *World[M]) isStale(e *event) bool {
 		return w.findConn(stored.in.Conn) == nil
 	case evInput, evWork:
 		h := w.hosts[e.host]
-		return !h.up || stored.life != anyLife && stored.life != h.life
+		forEarlierProcess := stored.life != anyLife && stored.life != h.life
+		return !h.up || forEarlierProcess
 	default:
 		return false
 	}

@@ -107,7 +107,8 @@ func (s *Steering[M]) resetCounters() {
 // push inserts an event in order of time, and assigns the FIFO within which it may not be reordered: one per host
 // and kind of event, subdivided by connection for messages and by content for dials and tasks.
 func (s *Steering[M]) push(e event) {
-	n, key := steered{event: e, payloadHash: s.hashPayload(e.payload)}, uint64(0)
+	n := steered{event: e, payloadHash: s.hashPayload(e.payload)}
+	var key uint64 // distinguishes the FIFOs of one host and kind
 	switch e.kind {
 	case evArrive:
 		key = uint64(s.w.payloads[e.payload].in.Conn)
@@ -129,7 +130,8 @@ func (s *Steering[M]) push(e event) {
 // latency while they are steered, so an endless exchange would otherwise keep time from advancing.
 func (s *Steering[M]) limitBurst(e *event) {
 	w := s.w
-	if w.cause == 0 { // it was sent earlier, and a fault has held it up
+	// Outside a step, the message is one that was sent earlier and that a fault has held back.
+	if inStep := w.cause != 0; !inStep {
 		return
 	}
 	s.resetCounters()
@@ -196,10 +198,10 @@ func (s *Steering[M]) collectMoves() (index int, forced bool) {
 		if s.needsNoChoice(&e.event) {
 			return i, true
 		}
-		at, taken := slices.BinarySearchFunc(s.moves, e.fifo, func(m int, line uint64) int {
-			return cmp.Compare(s.events[m].fifo, line)
+		at, fifoHasMove := slices.BinarySearchFunc(s.moves, e.fifo, func(m int, fifo uint64) int {
+			return cmp.Compare(s.events[m].fifo, fifo)
 		})
-		if !taken {
+		if !fifoHasMove {
 			s.moves, s.hosts = slices.Insert(s.moves, at, i), slices.Insert(s.hosts, at, e.host)
 		}
 	}
@@ -223,7 +225,8 @@ func (s *Steering[M]) needsNoChoice(e *event) bool {
 		receiver, sender := &c.ends[i], &c.ends[1-i]
 		return receiver.state == endClosed || sender.blocked()
 	}
-	return w.payloads[e.payload].in.Kind == Boot
+	startsProcess := w.payloads[e.payload].in.Kind == Boot
+	return startsProcess
 }
 
 // pending returns what is in flight, in an order that is the same in equal states. Timers stand for wake-ups.

@@ -122,29 +122,30 @@ func ParseDuration(s string) (Duration, error) {
 	if s == "" {
 		return bad("it is empty (write 40ms, 5s, 1m30s)")
 	}
+	inNumber := func(r rune) bool { return '0' <= r && r <= '9' || r == '.' }
 	var sum Duration
 	for rest := s; rest != ""; {
-		n := strings.IndexFunc(rest, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
-		if n == 0 {
+		numberLen := strings.IndexFunc(rest, func(r rune) bool { return !inNumber(r) })
+		if numberLen == 0 {
 			return bad("it needs a number before each unit (write 40ms, 5s, 1m30s)")
 		}
-		if n < 0 {
+		if numberLen < 0 {
 			return bad("it lacks a unit (h, m, s, ms, us)")
 		}
-		if rest[n] == ',' {
+		if rest[numberLen] == ',' {
 			return bad("a fraction has a point: write " + strings.ReplaceAll(s, ",", "."))
 		}
-		number := rest[:n]
-		rest = rest[n:]
-		end := strings.IndexFunc(rest, func(r rune) bool { return r >= '0' && r <= '9' || r == '.' })
-		if end < 0 {
-			end = len(rest)
+		number := rest[:numberLen]
+		rest = rest[numberLen:]
+		unitLen := strings.IndexFunc(rest, inNumber)
+		if unitLen < 0 {
+			unitLen = len(rest)
 		}
-		part, err := scaleDecimal(number, rest[:end])
+		part, err := scaleDecimal(number, rest[:unitLen])
 		if err != nil {
 			return bad(err.Error())
 		}
-		rest = rest[end:]
+		rest = rest[unitLen:]
 		sum += part
 		if sum > durationMax {
 			return bad("it is longer than ten years")

@@ -59,7 +59,7 @@ func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 	e.cause, e.root = cause, root
 	if !e.isArmed() {
 		t.heap = append(t.heap, alarm{})
-		e.pos = int32(len(t.heap))
+		e.pos = int32(len(t.heap)) // Positions count from 1, so that the zero entry is disarmed.
 	}
 	t.sift(e.heapIndex(), alarm{due, t.armCount, id})
 }
@@ -89,7 +89,8 @@ func (t *timers) sift(i int, a alarm) {
 	heap, entries := t.heap, t.entries
 	move := func(from int) {
 		heap[i] = heap[from]
-		entries[heap[i].id].pos, i = int32(i)+1, from
+		entries[heap[i].id].pos = int32(i) + 1 // pos counts from 1
+		i = from
 	}
 	for i > 0 && a.before(&heap[(i-1)>>1]) {
 		move((i - 1) >> 1)
@@ -143,14 +144,15 @@ func (w *World[M]) handleWakeup(h *host[M], e *event) {
 	if len(t.heap) == 0 {
 		return
 	}
-	if id := t.heap[0].id; t.heap[0].due <= w.now {
-		first := &t.entries[id]
-		t.disarm(id)
-		w.cause, w.root = first.cause, first.root
-		w.expired = Input[M]{}
-		w.expired.Kind, w.expired.Timer = Expire, id
-		w.stepAndApply(h, &w.expired)
+	earliest := t.heap[0]
+	if earliest.due > w.now {
+		w.scheduleWakeup(h)
 		return
 	}
-	w.scheduleWakeup(h)
+	// The step is caused by the one that armed the timer.
+	w.cause, w.root = t.entries[earliest.id].cause, t.entries[earliest.id].root
+	t.disarm(earliest.id)
+	w.expired = Input[M]{} // a field, so that it is not allocated for each timer
+	w.expired.Kind, w.expired.Timer = Expire, earliest.id
+	w.stepAndApply(h, &w.expired)
 }

@@ -114,7 +114,9 @@ func (w *wheel) vacate(level int, slot uint64) {
 func (w *wheel) pop(limit Time) (event, bool) {
 	for w.count > 0 {
 		level, slot := w.first()
-		if list := w.heads[level][slot]; level == 0 || list.first == list.last { // the list needs no sorting
+		list := w.heads[level][slot]
+		// All events in a slot of level 0 have the same time.
+		if sorted := level == 0 || list.first == list.last; sorted {
 			at := w.node(list.first).at
 			if at > limit {
 				break

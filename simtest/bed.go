@@ -68,7 +68,8 @@ func (b *Bed[M]) AddHost(name string, lanes []sim.Lane, boot func(life uint32) s
 		}
 		return boot(life)
 	})
-	b.hosts = append(b.hosts, hostInfo{name, id, len(lanes) > 0})
+	hasLanes := len(lanes) > 0
+	b.hosts = append(b.hosts, hostInfo{name, id, hasLanes})
 	return id
 }
 
@@ -135,7 +136,8 @@ func (b *Bed[M]) populate(c *Config, build func(*Bed[M])) {
 // first argument is "host" or "operation", for the message and to choose which names to compare.
 func (b *Bed[M]) checkName(kind, name string) {
 	for _, r := range name {
-		ok := r == '-' || r == '.' || r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+		isLetter, isDigit := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z', '0' <= r && r <= '9'
+		ok := isLetter || isDigit || r == '.' || r == '-'
 		sim.Assert(ok, "%s %q: a name may contain only letters, digits, dots and dashes", kind, name)
 	}
 	sim.Assert(name != "" && !strings.Contains(name, "->"), "%s %q: a name must be one non-empty word", kind, name)

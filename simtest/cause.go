@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"regexp"
 	"runtime"
 	"slices"
@@ -48,7 +49,10 @@ func classOf(d *directive) (class faultClass, ok bool) {
 	case "pause", "slow", "overload":
 		return classDelay, true
 	}
-	return classNetwork, isLoss(d)
+	if isLoss(d) {
+		return classNetwork, true
+	}
+	return "", false
 }
 
 // faultClasses returns the classes of the faults in a plan, sorted.
@@ -87,8 +91,8 @@ func (v *violation) dependsOnFaults() bool {
 	return !slices.Contains([]string{Determinism, Incomplete, Stuck, Limit}, v.property)
 }
 
-// dropNeedlessClasses removes each class of faults without which p still fails like v. This takes a few runs, where
-// shrinking takes hundreds, so it can be done for every failure.
+// dropNeedlessClasses removes from p each class of faults (all crashes, all delays and so on) without which it still
+// has the violation v. This takes a few runs, where shrinking takes hundreds, so it can be done for every failure.
 func (s *subject[M]) dropNeedlessClasses(p *Plan, v *violation) *Plan {
 	if !v.dependsOnFaults() {
 		return p
@@ -124,12 +128,14 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 	}
 	// Timers start afresh when a crash or a pause ends, so the run may as well begin there.
 	for _, d := range slices.Backward(p.Steps) {
+		// All classes but the network's affect the timers of a host.
 		if class, isFault := classOf(&d); isFault && class != classNetwork {
 			if variant := p.without(class).beginningAt(d.At.Add(d.For)); s.failsLike(variant, v) {
 				return variant, true
 			}
 		}
 	}
+	// Otherwise move the remaining faults to random times.
 	lost := s.runOnce(p, s.runUntil(v)).lost
 	rng := p.Seed.Stream("retime")
 	for attempt := range retimeAttempts {
@@ -153,7 +159,9 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 	return nil, false
 }
 
-// occurrence names the failure v of a plan that has no needless class of faults.
+// occurrence identifies the violation v by its symptom and the classes of faults that it needs, which must be exactly
+// those of p. Failures with the same identity are one finding. It also ranks crashes, and failures that need only
+// delays.
 func occurrence(p *Plan, v *violation) finding.Occurrence {
 	o := finding.Occurrence{Cause: v.symptom}
 	if v.property == Panic || v.property == Stuck {
@@ -165,14 +173,11 @@ func occurrence(p *Plan, v *violation) finding.Occurrence {
 		return o
 	}
 	classes := p.faultClasses()
-	needs := []string{"no fault"}
-	if len(classes) > 0 {
-		needs = nil
-	}
+	var needs []string
 	for _, class := range classes {
 		needs = append(needs, string(class))
 	}
-	o.Cause += " (needs: " + strings.Join(needs, ", ") + ")"
+	o.Cause += " (needs: " + cmp.Or(strings.Join(needs, ", "), "no fault") + ")"
 	if o.Rank != finding.Crash && slices.Equal(classes, []faultClass{classDelay}) {
 		o.Rank, o.Delay = finding.Timing, p.longestDelay()
 	}

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -37,48 +38,37 @@ type Config struct {
 	Dir string
 }
 
-// withDefaults returns a copy of c in which each unset field has its documented default. A nil Faults becomes
-// every kind except wipe, and except lose if the first seed is named.
+// withDefaults returns a copy of c in which each unset field has its documented default.
 func (c Config) withDefaults() Config {
-	namesSeed := c.First != 0
-	orInt := func(v *int, usual int) {
-		if *v == 0 {
-			*v = usual
-		}
-	}
-	orSpan := func(v *sim.Duration, usual sim.Duration) {
-		if *v == 0 {
-			*v = usual
-		}
-	}
-	if c.First == 0 {
-		c.First = 1
-	}
-	if c.Patience == 0 {
-		c.Patience = time.Minute
-	}
-	if c.Events == 0 {
-		c.Events = 1_000_000
-	}
 	if c.Faults == nil {
-		for _, k := range faultKinds() {
-			if verb := k.Usage.Verb(); verb != "wipe" {
-				c.Faults = append(c.Faults, verb)
-			}
-		}
-		if !namesSeed {
-			c.Faults = append(c.Faults, loseVerb)
+		c.Faults = c.defaultFaults()
+	}
+	c.First = cmp.Or(c.First, 1)
+	c.Patience = cmp.Or(c.Patience, time.Minute)
+	c.Events = cmp.Or(c.Events, 1_000_000)
+	c.Seeds = cmp.Or(c.Seeds, 100)
+	c.Directives = cmp.Or(c.Directives, 12)
+	c.Tail = cmp.Or(c.Tail, 24)
+	c.Budget = cmp.Or(c.Budget, 500)
+	c.Span = cmp.Or(c.Span, sim.Minute)
+	c.Longest = cmp.Or(c.Longest, c.Span/2)
+	c.Settle = cmp.Or(c.Settle, 2*sim.Minute)
+	c.Link.Latency = cmp.Or(c.Link.Latency, 5*sim.Millisecond)
+	return c
+}
+
+// defaultFaults returns every kind of fault except wipe. If the user has named a seed, lose is omitted as well, so that
+// the seed stands for exactly one plan.
+func (c Config) defaultFaults() (verbs []string) {
+	for _, k := range faultKinds() {
+		if verb := k.Usage.Verb(); verb != "wipe" {
+			verbs = append(verbs, verb)
 		}
 	}
-	orInt(&c.Seeds, 100)
-	orInt(&c.Directives, 12)
-	orInt(&c.Tail, 24)
-	orInt(&c.Budget, 500)
-	orSpan(&c.Span, sim.Minute)
-	orSpan(&c.Longest, c.Span/2)
-	orSpan(&c.Settle, 2*sim.Minute)
-	orSpan(&c.Link.Latency, 5*sim.Millisecond)
-	return c
+	if namesSeed := c.First != 0; !namesSeed {
+		verbs = append(verbs, loseVerb)
+	}
+	return verbs
 }
 
 // faultKind is the syntax and behaviour of one kind of fault.

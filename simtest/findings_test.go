@@ -288,7 +288,7 @@ func TestNamedSeedsLoseDatagramsOnlyOnRequest(t *testing.T) {
 	if command == nil {
 		t.Fatal("no seed fails by losing a datagram")
 	}
-	buggy.test(t, t.TempDir(), "gyre.seed", command[1]).expect(t, false, "1 seeds")
+	buggy.test(t, t.TempDir(), "gyre.seed", command[1]).expect(t, false, "1 seed,")
 	buggy.test(t, t.TempDir(), "gyre.seed", command[1], "gyre.lose", "true").expect(t, true, lostReply)
 	for _, c := range []simtest.Config{{First: 1, Seeds: 5}, {Faults: []string{"crash"}, Seeds: 5}} {
 		if r := simtest.Run(c, volumes{}.build); r.Lossy != 0 {

@@ -14,6 +14,7 @@ import (
 func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 	p := &Plan{Seed: seed}
 	s := seed.Stream("plan")
+	// Unless the test sets the jitter itself, half of the plans get one or four times the latency.
 	if c.Link.Jitter == 0 && s.Chance(1, 2) {
 		p.Jitter = c.Link.Latency * sim.Duration(1+3*s.Below(2))
 	}
@@ -26,7 +27,8 @@ func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 	for i := range n {
 		s := seed.Stream(fmt.Sprintf("plan/%d", i))
 		d := harness.Directive{At: sim.Time(harness.RoundDown(s.Between(0, c.Span)))}
-		if len(faults) == 0 || len(ops) > 0 && s.Chance(1, 2) {
+		// If both kinds are available, operations and faults are equally likely.
+		if isOp := len(faults) == 0 || len(ops) > 0 && s.Chance(1, 2); isOp {
 			o := ops[s.Below(uint64(len(ops)))]
 			// An operation gets a random argument below its bound.
 			d.Verb, d.Count = o.name, int(s.Below(uint64(o.below)))

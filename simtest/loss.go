@@ -64,6 +64,7 @@ type lossyNetwork[M sim.Canonical] struct {
 	lost       []datagramKind
 }
 
+// newLossyNetwork makes the world of b drop the datagrams that the lose directives of p select.
 func newLossyNetwork[M sim.Canonical](b *Bed[M], p *Plan) *lossyNetwork[M] {
 	n := &lossyNetwork[M]{bed: b}
 	hosts := b.hostNames()
@@ -104,8 +105,10 @@ func (n *lossyNetwork[M]) loses(from, to sim.NodeID, msg M) (lost bool) {
 	}
 	for i := range n.losses {
 		l := &n.losses[i]
-		expired := n.ended || l.For > 0 && now >= l.At.Add(l.For)
-		if now >= l.At && !expired && slices.Contains(l.links, on) {
+		timedOut := l.For > 0 && now >= l.At.Add(l.For)
+		inForce := now >= l.At && !timedOut && !n.ended
+		if inForce && slices.Contains(l.links, on) {
+			// A directive lets l.Count datagrams pass, and loses the next one.
 			lost = lost || l.seen == l.Count
 			l.seen++
 		}
@@ -184,6 +187,7 @@ func lossOf(victim datagram, earlier []datagram, hosts []string) harness.Directi
 		At: victim.at - victim.at%sim.Time(sim.Millisecond), Verb: loseVerb, For: lossWindow,
 		Pairs: []harness.Pair{{From: hosts[victim.from-1], To: hosts[victim.to-1]}},
 	}
+	// The directive begins at a whole millisecond, and must let the datagrams between then and the victim pass.
 	for _, other := range earlier {
 		if other.link == victim.link && other.at >= d.At {
 			d.Count = min(d.Count+1, harness.CountMax)

@@ -34,7 +34,8 @@ func (p *Plan) String() string {
 	for i := range p.Steps {
 		d := &p.Steps[i]
 		usage := opUsage(d.Verb)
-		if k, ok := findFault(d.Verb); ok && (d.Verb != loseVerb || isLoss(d)) {
+		isOpNamedLose := d.Verb == loseVerb && !isLoss(d)
+		if k, ok := findFault(d.Verb); ok && !isOpNamedLose {
 			usage = k.Usage
 		}
 		fmt.Fprintf(&b, "%-8s %s\n", d.At, usage.Print(d))
@@ -137,8 +138,9 @@ func (p *Plan) parseLine(words []string, findOp opLookup, nouns harness.Nouns) (
 // parseDirective parses a fault or an operation into d.
 func parseDirective(d *harness.Directive, verb string, operands []string, findOp opLookup, nouns harness.Nouns) error {
 	fault, isFault := findFault(harness.CanonicalVerb(verb))
-	// An operation may have the name of these two faults, which never take a number.
-	if verb == loseVerb || verb != harness.CanonicalVerb(verb) {
+	// A test may have an operation named "lose", or named like the synonym of a fault ("partition"). The operand tells
+	// them apart: that of an operation is a number.
+	if isSynonym := verb != harness.CanonicalVerb(verb); verb == loseVerb || isSynonym {
 		_, err := strconv.Atoi(strings.Join(operands, " "))
 		isFault = err != nil
 	}

@@ -37,7 +37,8 @@ type finishedReplay failfile.Result
 func (r finishedReplay) Run() failfile.Result               { return failfile.Result(r) }
 func (r finishedReplay) Vary(*sim.Stream) failfile.Scenario { return r }
 
-// record passes the results of the campaign on to the session. copies is as stageFindings returns it.
+// record passes the results of the campaign, which ran in another process, on to the test's session. The campaign
+// replayed temporary copies of the saved findings; copies maps the path of each original to that of its copy.
 func (r *searchReport) record(session *failfile.Session, copies map[string]string) {
 	isCopy := map[string]bool{}
 	for _, path := range copies {
@@ -47,13 +48,15 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 		wasSaved := slices.ContainsFunc(f.Files, func(path string) bool { return isCopy[path] })
 		switch {
 		case !f.State.Occurred() || isCopy[f.ShownBy]:
-		// The failure may come from the search around a saved scenario, which no seed reproduces.
+			// The results of replays are passed on below.
 		case wasSaved:
+			// The failure may come from the search around a saved scenario, which no seed reproduces.
 			session.Record(f.result(), "")
 		case session.Searching():
 			session.Record(f.result(), seedflag.Command(session.Test, f.Seed))
 		}
 	}
+	const variants = 0 // The campaign has tried variants of each saved scenario already.
 	session.Replay(func(file finding.Saved) (failfile.Scenario, error) {
 		i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, copies[file.Path]) })
 		if i < 0 {
@@ -68,7 +71,7 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 			doubt = cmp.Or(doubt, "its run does not show that the failure is gone")
 		}
 		return finishedReplay{Doubt: func(string) string { return doubt }}, nil
-	}, 0)
+	}, variants)
 }
 
 // result returns a finding that has occurred as the result of a run.

@@ -13,14 +13,14 @@ import (
 
 // Report is the result of a search.
 type Report struct {
-	Seeds   int          // seeds run
-	Events  uint64       // simulated events
-	Virtual sim.Duration // virtual time
-	Resting int          // runs that provably converged
-	Twice   int          // runs that were repeated with the same result
-	Lossy   int          // runs that repeated the plan of a seed with some datagrams lost
-	Drawn   map[string]int
-	Finding *Finding // the first one; nil if there is none
+	Seeds   int            // seeds run
+	Events  uint64         // simulated events
+	Virtual sim.Duration   // virtual time
+	Resting int            // runs that provably converged
+	Twice   int            // runs that were repeated with the same result
+	Lossy   int            // runs that repeated the plan of a seed with some datagrams lost
+	Drawn   map[string]int // how often each kind of fault and operation was injected, by its verb
+	Finding *Finding       // the first one; nil if there is none
 }
 
 // String formats the report in two lines: totals, and how often each fault and operation was injected. The second
@@ -34,8 +34,8 @@ func (r *Report) String() string {
 	if r.Lossy > 0 {
 		lossy = fmt.Sprintf(", %d rerun with lost datagrams", r.Lossy)
 	}
-	return fmt.Sprintf("%d seeds, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s",
-		r.Seeds, r.Events, r.Virtual, r.Resting, r.Twice, lossy, strings.Join(drawn, ", "))
+	return fmt.Sprintf("%s, %d events in %s of virtual time, %d converged, %d run twice%s\ninjected: %s",
+		cli.Plural(r.Seeds, "seed"), r.Events, r.Virtual, r.Resting, r.Twice, lossy, strings.Join(drawn, ", "))
 }
 
 // Finding is a plan that makes a check fail.
@@ -72,7 +72,7 @@ func (f *Finding) format(plan string, steps int) string {
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck {
 		fmt.Fprintf(&b, "at %s, event %d, digest %016x", f.At, f.Event, f.Digest)
-		if f.Plays > 0 {
+		if wasShrunk := f.Plays > 0; wasShrunk {
 			fmt.Fprintf(&b, "; %s shrunk to %d in %s", cli.Plural(f.From, "directive"), steps, cli.Plural(f.Plays, "run"))
 		}
 		b.WriteByte('\n')

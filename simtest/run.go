@@ -220,7 +220,10 @@ func (r *runner[M]) checkInvariants() bool {
 	defer r.events.Add(1)
 	for i, a := range r.bed.always {
 		err := a.holds()
-		if err == nil || err.Error() != "" && err.Error() == r.invariantErrors[i] {
+		if err == nil {
+			continue
+		}
+		if alreadyRecorded := err.Error() != "" && err.Error() == r.invariantErrors[i]; alreadyRecorded {
 			continue
 		}
 		r.invariantErrors[i] = err.Error()
@@ -239,8 +242,7 @@ func (r *runner[M]) checkLiveness() {
 	r.current, r.lastError, r.failures = make([]error, n), make([]error, n), make([]int, n)
 	r.violated = make([]bool, n)
 	due, end := quiet.Add(r.c.Settle), quiet.Add(2*r.c.Settle)
-	// The result is false if the verdict is known already.
-	if !r.runChecked(due) {
+	if undecided := r.runChecked(due); !undecided {
 		return
 	}
 	for i, err := range r.current {

@@ -102,14 +102,14 @@ func explanation(f *Finding, v *violation) failfile.Explanation {
 // "" if it does. The cause is empty for a plan that was written by hand.
 func (o *outcome) doubt(cause string) string {
 	isCause := func(property string) bool { return cause == property || causeBegins(cause, property+":") }
-	wasPanic := causeBegins(cause, Panic+" in ")
+	namesCheck := cause != "" && !causeBegins(cause, Panic+" in ")
 	properties := slices.Concat(o.checks, []string{Determinism, Incomplete, Stuck, Limit})
 	switch {
 	case o.stopped:
 		return "the run ended early: " + o.last().symptom
 	case slices.ContainsFunc(o.violations, func(v *violation) bool { return isCause(v.property) }):
 		return "the same check fails in another way"
-	case cause != "" && !wasPanic && !slices.ContainsFunc(properties, isCause):
+	case namesCheck && !slices.ContainsFunc(properties, isCause):
 		return "the test no longer has the check that failed"
 	case len(o.missed) > 0:
 		return "a directive had no effect: " + o.missed[0]

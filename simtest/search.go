@@ -28,7 +28,7 @@ func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
 	for n := range s.c.Seeds {
 		seed := s.c.First + sim.Seed(n)
 		b, v := s.inspect(seed)
-		if v != nil {
+		if cannotBuildWorld := v != nil; cannotBuildWorld {
 			if !visit(&Plan{Seed: seed}, &outcome{violations: []*violation{v}, stopped: true}) {
 				return r
 			}
@@ -115,7 +115,8 @@ func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	}
 	// A livelock is proven only if the fingerprints are complete.
 	isLivelock := func(v *violation) bool { return v.rung == evidence.Lasso.String() }
-	if o.looped && (options.twice || slices.ContainsFunc(o.violations, isLivelock)) {
+	verifyFingerprints := options.twice || slices.ContainsFunc(o.violations, isLivelock)
+	if o.looped && verifyFingerprints {
 		if text := s.findIncompleteCanon(p); text != "" {
 			o.violations = slices.DeleteFunc(o.violations, isLivelock)
 			o.stopWith(builtinViolation(Incomplete, text))

@@ -38,7 +38,8 @@ func shrinkPlan[M sim.Canonical](p *Plan, b *Bed[M], budget int, fails func(p *P
 // direction, and keeps the change if the plan still fails.
 func tryOneDirection(s *harness.Search[*Plan]) {
 	for i, d := range s.Best.Steps {
-		if len(d.Pairs) == 0 || !d.Pairs[0].Both || d.For == 0 {
+		twoWay := len(d.Pairs) > 0 && d.Pairs[0].Both
+		if !twoWay || d.For == 0 {
 			continue
 		}
 		there := harness.Pair{From: d.Pairs[0].From, To: d.Pairs[0].To}

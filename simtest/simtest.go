@@ -89,7 +89,11 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 		return nil, nil
 	}
 	recorded := slices.IndexFunc(o.violations, func(v *violation) bool { return causeBegins(record.Cause, v.symptom) })
-	return s.explain(p, o.violations[max(recorded, 0)], 0), nil
+	const noShrinking = 0
+	if recorded < 0 {
+		return s.explain(p, o.violations[0], noShrinking), nil
+	}
+	return s.explain(p, o.violations[recorded], noShrinking), nil
 }
 
 // A subject is what is tested: a configuration and a way to build its world.
