@@ -57,6 +57,7 @@ func (n *Candidate) Step(now sim.Time, in *sim.Input[Msg], out *sim.Outbox[Msg])
 func (n *Candidate) handleReply(now sim.Time, m *Msg, out *sim.Outbox[Msg]) {
 	switch m.Kind {
 	case Got:
+		// A lease expires when it has not changed for a while by this candidate's own clock.
 		if n.lease != *m {
 			n.lease, n.seen = *m, now
 		}

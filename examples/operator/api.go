@@ -37,7 +37,8 @@ type change struct {
 	at     time.Time
 }
 
-// serve runs an API server with the file in the working directory.
+// serve runs a minimal Kubernetes API server for pods, whose watches report each change after lag. It restores its
+// state from a log of changes in the working directory.
 func serve(lag time.Duration) error {
 	file, err := os.OpenFile("changes.json", os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {
@@ -64,19 +65,21 @@ func serve(lag time.Duration) error {
 	}))
 }
 
-// watch tells of all changes after a version, and of those to come.
+// watch streams all changes after the requested version, including future ones. A client that asks for the initial
+// events gets all changes from the beginning, and a bookmark when it has caught up.
 func (a *api) watch(w http.ResponseWriter, r *http.Request) {
 	version, _ := strconv.Atoi(r.FormValue("resourceVersion"))
-	now := -1
-	if r.FormValue("sendInitialEvents") == "true" { // from the beginning, and then say that this was all until now
+	wantsInitialEvents, current := r.FormValue("sendInitialEvents") == "true", 0
+	if wantsInitialEvents {
 		a.mu.Lock()
-		version, now = 0, len(a.changes)
+		version, current = 0, len(a.changes)
 		a.mu.Unlock()
 	}
 	for send := json.NewEncoder(w); ; version++ {
-		if version == now {
+		if wantsInitialEvents && version == current {
 			mark := &corev1.Pod{TypeMeta: kind, ObjectMeta: metav1.ObjectMeta{
-				ResourceVersion: strconv.Itoa(now), Annotations: map[string]string{metav1.InitialEventsAnnotationKey: "true"},
+				ResourceVersion: strconv.Itoa(current),
+				Annotations:     map[string]string{metav1.InitialEventsAnnotationKey: "true"},
 			}}
 			_ = send.Encode(change{Type: watch.Bookmark, Object: mark})
 		}
@@ -99,6 +102,7 @@ func (a *api) after(version int) change {
 	return a.changes[version]
 }
 
+// create adds the pod in the request, unless one with its name exists.
 func (a *api) create(w http.ResponseWriter, r *http.Request) {
 	pod := &corev1.Pod{}
 	if err := json.NewDecoder(r.Body).Decode(pod); err != nil {
@@ -135,7 +139,7 @@ func (a *api) delete(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// change keeps a change, and answers with the pod.
+// change saves a change of a pod to disk, applies it, wakes the watches, and answers with the pod.
 func (a *api) change(w http.ResponseWriter, what watch.EventType, pod *corev1.Pod) {
 	pod.ResourceVersion = strconv.Itoa(len(a.changes) + 1)
 	c := change{what, pod, time.Now()}

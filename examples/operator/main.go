@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
+// main runs the API server, the operator, or a check that the pod exists.
 func main() {
 	lag := flag.Duration("lag", 2*time.Second, "the API server tells of a change so much later")
 	look := flag.Bool("look", false, "the operator looks at a pod before it deletes it")
@@ -27,7 +28,7 @@ func main() {
 		err = serve(*lag)
 	case "run":
 		err = operate(ctx, client, *look)
-	case "check": // that the database has its pod
+	case "check":
 		_, err = client.CoreV1().Pods("default").Get(ctx, "db", metav1.GetOptions{})
 	default:
 		err = errors.New("usage: operator [-lag TIME] api, operator [-look] run, or operator check")

@@ -26,8 +26,8 @@ type operator struct {
 	look  bool               // at a pod before it is deleted
 }
 
-// operate runs an operator as most are written: an informer fills a cache and a work queue, and a worker compares the
-// cache with what shall be.
+// operate runs a typical operator: an informer fills a cache and a work queue, and a worker reconciles the cache with
+// the desired state, which is one pod named db. With look it reads a pod before it deletes it.
 func operate(ctx context.Context, client kubernetes.Interface, look bool) error {
 	factory := informers.NewSharedInformerFactory(client, 0)
 	pods := factory.Core().V1().Pods()
@@ -49,13 +49,14 @@ func operate(ctx context.Context, client kubernetes.Interface, look bool) error 
 			queue.AddRateLimited(name)
 		} else {
 			queue.Forget(name)
-			queue.AddAfter(name, time.Second) // to see whether it is well
+			queue.AddAfter(name, time.Second) // Check again periodically.
 		}
 		queue.Done(name)
 	}
 }
 
-// reconcile creates the pod if there is none.
+// reconcile creates the pod if the cache has none. If the server has one nevertheless, it is taken for a leftover and
+// removed.
 func (o *operator) reconcile(ctx context.Context, name string) error {
 	if _, err := o.cache.Pods("default").Get(name); err == nil {
 		return nil
@@ -73,7 +74,8 @@ func (o *operator) reconcile(ctx context.Context, name string) error {
 	return err
 }
 
-// remove deletes a pod that is in the way: an old one, which the cache does not know. Later a new one is created.
+// remove deletes a pod that exists although the cache does not have it. With o.look it first reads the pod from the
+// server, and keeps it if it has the right image: the cache may just be stale.
 func (o *operator) remove(ctx context.Context, name string) error {
 	if o.look {
 		pod, err := o.pods.Get(ctx, name, metav1.GetOptions{})

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// client reads and writes at random for a while. It prints each call and each return, which Gyre judges: the history of
-// all clients must be linearizable. What came of a call without a return is unknown.
+// client reads and writes at random for the given time. It prints each call and each return, from which Gyre checks
+// that the history of all clients is linearizable. A call without a return has an unknown outcome.
 func client(servers []string, span time.Duration) {
 	conns := map[string]net.Conn{}
 	for end := time.Now().Add(span); time.Now().Before(end); {
@@ -22,7 +22,7 @@ func client(servers []string, span time.Duration) {
 		for _, i := range rand.Perm(len(servers)) {
 			reply, err := ask(conns, servers[i], request)
 			if err != nil || strings.HasPrefix(reply, "error ") {
-				break // perhaps it was done, perhaps not
+				break // The outcome is unknown, so a retry could apply the request twice.
 			}
 			if value, ok := strings.CutPrefix(reply, "ok"); ok {
 				fmt.Println("return", strings.TrimSpace(value))
@@ -33,7 +33,8 @@ func client(servers []string, span time.Duration) {
 	}
 }
 
-// ask sends a request over the connection to a server, and opens it if there is none.
+// ask sends a request to a server and returns its reply. It dials if conns has no connection to the server. A failed
+// dial is not an error, because the request has certainly not been executed.
 func ask(conns map[string]net.Conn, server, request string) (reply string, err error) {
 	c := conns[server]
 	if c == nil {
@@ -53,7 +54,7 @@ func ask(conns map[string]net.Conn, server, request string) (reply string, err e
 	return strings.TrimSpace(reply), err
 }
 
-// insist asks the servers until one of them has done it. It gives up after ten seconds.
+// insist sends a request to each server in turn until one replies ok. It reports false if none has after ten seconds.
 func insist(servers []string, request string) bool {
 	conns := map[string]net.Conn{}
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {

@@ -9,6 +9,7 @@ import (
 	"time"
 )
 
+// main runs a server, a client that reads and writes at random, or a single request.
 func main() {
 	verify := flag.Bool("verify", false, "before a get, the leader makes sure that it leads and knows all writes")
 	peers := flag.String("peers", "n1,n2,n3", "the names of all servers")

@@ -50,14 +50,14 @@ func (s *store) Restore(r io.ReadCloser) error {
 	return err
 }
 
-// verify returns nil if this server leads and its values are those of all writes so far. To ask the others whether it
-// leads is not enough: a new leader may still have to apply the last writes.
+// verify returns nil if this server is the leader and has applied all committed writes, so that a read is linearizable.
+// Confirming the leadership is not enough: a new leader may still have to apply the writes of earlier terms.
 func (s *store) verify(r *raft.Raft) error {
 	term := r.CurrentTerm()
 	s.mu.Lock()
-	ready := s.term == term
+	caughtUp := s.term == term
 	s.mu.Unlock()
-	if !ready {
+	if !caughtUp {
 		if err := r.Barrier(time.Second).Error(); err != nil {
 			return err
 		}
@@ -122,7 +122,7 @@ func serve(peers []string, verify bool) error {
 	}
 }
 
-// join starts raft with the files in the working directory.
+// join starts raft, with its log and snapshots in the working directory. The first start bootstraps the cluster.
 func join(name string, peers []string, s *store) (*raft.Raft, error) {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(name)
@@ -155,7 +155,8 @@ func join(name string, peers []string, s *store) (*raft.Raft, error) {
 	return raft.NewRaft(config, s, logs, logs, snapshots, transport)
 }
 
-// answer does what a client asks for: get KEY, put KEY VALUE, or move SERVER, which then leads.
+// answer executes a client's request and returns the reply. The requests are get KEY, put KEY VALUE, and move SERVER,
+// which transfers the leadership.
 func answer(r *raft.Raft, s *store, request string, verify bool) string {
 	verb, rest, _ := strings.Cut(request, " ")
 	if r.State() != raft.Leader {
