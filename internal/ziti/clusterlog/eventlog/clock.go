@@ -94,10 +94,12 @@ func (c *timeParser) parseLine(line []byte) time.Time {
 		at = parsePrefixTime(m[1])
 	}
 	// Update the estimate of when the program started.
+	hasDate, restarted := !at.IsZero(), uptimeNow < clock.last-time.Second // A new program counts as restarted.
 	switch start := at.Add(-uptimeNow); {
-	case at.IsZero() && uptimeNow < clock.last-time.Second && !c.lastUndated.IsZero(): // a new or restarted program
+	case !hasDate && restarted && !c.lastUndated.IsZero():
 		clock.start = c.lastUndated.Add(-uptimeNow)
-	case !at.IsZero() && start.Sub(clock.start).Abs() > 2*time.Second: // journald's prefix has only whole seconds
+	// Small differences are ignored, because journald's prefix has only whole seconds.
+	case hasDate && start.Sub(clock.start).Abs() > 2*time.Second:
 		clock.start = start
 	}
 	clock.last = uptimeNow

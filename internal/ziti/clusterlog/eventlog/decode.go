@@ -125,15 +125,15 @@ func (d *decoder) readField(name string) {
 		d.Controller = d.readString()
 	case "eventType", "event_type":
 		d.event = d.readString()
-		d.skip = d.timestamp != "" && d.namespace != "" && d.namespace != "entityChange" &&
-			kindOf(d.namespace, d.event) == Ignored
+		d.skip = d.hasHeader() && d.namespace != "entityChange" && kindOf(d.namespace, d.event) == Ignored
 	case "eventId":
 		d.Change = d.readString()
 	case "metadata":
 		d.readObject(d.readMetadataField)
 	case "entityType":
 		d.Entity = d.readString()
-		d.skip = (d.Entity == "apiSessions" || d.Entity == "sessions") && d.timestamp != "" && d.namespace != ""
+		isSession := d.Entity == "apiSessions" || d.Entity == "sessions"
+		d.skip = isSession && d.hasHeader()
 	// The final state takes precedence, so it must not be overwritten if it came first.
 	case "initialState":
 		if d.final {
@@ -148,6 +148,9 @@ func (d *decoder) readField(name string) {
 		d.readEventField(name)
 	}
 }
+
+// hasHeader reports whether the fields that every event needs have been read.
+func (d *decoder) hasHeader() bool { return d.timestamp != "" && d.namespace != "" }
 
 // readEventField reads a top-level field of an event other than an entity change, and skips unknown fields.
 func (d *decoder) readEventField(name string) {
@@ -324,7 +327,9 @@ func (d *decoder) finish() (Event, error) {
 		e.ID = "" // it lists all members
 	}
 	t := &e.Terminator
-	if e.Entity != "" && e.ID == "" || e.Entity == Terminators && (t.Service == "" || t.Router == "") {
+	lacksID := e.Entity != "" && e.ID == ""
+	lacksPlace := e.Entity == Terminators && (t.Service == "" || t.Router == "")
+	if lacksID || lacksPlace {
 		return Event{}, fmt.Errorf("%w: %s does not say what it is about", ErrInvalid, e.Kind)
 	}
 	return *e, nil
@@ -355,7 +360,8 @@ func isRelevantNamespace(namespace string) bool { return namespaces[namespace] }
 func kindOf(namespace, event string) Kind {
 	for i := range forms {
 		f := &forms[i]
-		if i > 0 && f.event == event && (f.namespace == namespace || f.before == namespace) {
+		inNamespace := f.namespace == namespace || f.before == namespace
+		if Kind(i) != Ignored && inNamespace && f.event == event {
 			return Kind(i)
 		}
 	}

@@ -64,7 +64,7 @@ type unknownLines struct {
 func (u *unknownLines) add(line []byte, held bool) {
 	u.seen++
 	isError := u.errors < quotedMax && errorSigns.In(line, 0) >= 0
-	if !isError && u.seen > pasteMax || !utf8.Valid(line) {
+	if worthKeeping := isError || u.seen <= pasteMax; !worthKeeping || !utf8.Valid(line) {
 		return
 	}
 	l := unknownLine{text: excerpt(line), severity: unmarked, held: held}

@@ -15,8 +15,8 @@ import (
 type Event struct {
 	Kind       Kind
 	Time       time.Time
-	Controller string // that wrote the line; before ziti 1.4 only some lines name it
-	File       string // that the line is in
+	Controller string // the controller that wrote the line; before ziti 1.4 only some lines name it
+	File       string // the file that contains the line
 	Change     string // eventId: the same for a change and its Committed line
 	Index      uint64 // position in the raft log, the same at all controllers; 0 before ziti 1.3
 
@@ -32,9 +32,9 @@ type Event struct {
 	Type   string // of a service policy: Bind or Dial
 
 	Terminator Terminator // of events about terminators and circuits
-	Cause      string     // why a circuit failed: NO_TERMINATORS; of a clue its message
-	Quote      string     // of a clue: the line, if it has a reason
-	Writer     Writer     // of a clue: the program that wrote the file, if an earlier line says so
+	Cause      string     // why a circuit failed, as in NO_TERMINATORS, or the key of a Clue's message
+	Quote      string     // for a Clue whose message ends with a reason, an excerpt of the line
+	Writer     Writer     // for a Clue, the program that wrote the file, if an earlier line says so
 	SDK        string     // of an identity: the SDK that it uses, with its version
 	Address    string     // of Connected: where the connection comes from
 	Spoken     bool       // it comes from a text log, which omits most fields

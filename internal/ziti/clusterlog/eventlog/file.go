@@ -163,7 +163,8 @@ func (f *File) readLine() (event, more bool) {
 		return true, true
 	}
 	line, err := f.lines.ReadSlice('\n')
-	if len(line) == 0 || f.follow != nil && errors.Is(err, io.EOF) { // the rest of the line will come
+	stillBeingWritten := f.follow != nil && errors.Is(err, io.EOF)
+	if len(line) == 0 || stillBeingWritten {
 		if !errors.Is(err, io.EOF) {
 			f.Err = err
 		}
@@ -233,7 +234,8 @@ func (f *File) UnknownLines() []string {
 // updateResumeOffset marks the current offset as a safe place to resume, unless an event is queued or only partly
 // read.
 func (f *File) updateResumeOffset() {
-	if len(f.pending) == 0 && (f.scanner == nil || len(f.scanner.found) == 0 && !f.scanner.inEvent()) {
+	queued := len(f.pending) > 0 || f.scanner != nil && len(f.scanner.found) > 0
+	if !queued && !f.scanner.inEvent() {
 		f.resumeOffset = f.offset
 	}
 }
@@ -259,12 +261,13 @@ func (f *File) scanLine(line []byte) {
 			f.scanner = &scanner{}
 		}
 		f.scanner.line = f.Lines
-		f.scanner.feed(line, !f.line.continuation, !f.line.hasMore)
+		beginsLine, endsLine := !f.line.continuation, !f.line.hasMore
+		f.scanner.feed(line, beginsLine, endsLine)
 		f.line.hadEvent = f.line.hadEvent || len(f.scanner.found)+len(f.scanner.lost) > 0
 		f.countLost()
 	}
 	isZiti := false
-	if !f.line.continuation && !f.line.hadEvent && !f.line.hasMore {
+	if wholeLine := !f.line.continuation && !f.line.hasMore; wholeLine && !f.line.hadEvent {
 		f.pending, isZiti = f.text.parseLine(line)
 		f.Ordinary = f.Ordinary || isZiti
 	}
@@ -279,13 +282,13 @@ func (f *File) scanLine(line []byte) {
 // classify explains why a line yielded no event, and reports whether one may have been lost. It returns nil if the
 // line is harmless or an event may still be completed. suspect is the result of mayHoldEvent, and isZiti means
 // that an OpenZiti program wrote the line.
-func (p *lineInfo) classify(line []byte, suspect, isZiti bool, finder *scanner) (reason error, lost bool) {
+func (p *lineInfo) classify(line []byte, suspect, isZiti bool, s *scanner) (reason error, lost bool) {
 	switch {
 	case p.unterminated && bytes.HasPrefix(bytes.TrimSpace(line), []byte("{")): // the rest had not been written yet
 		return nil, false
-	case suspect && !finder.inEvent() && eventRemnant.Match(line):
+	case suspect && !s.inEvent() && eventRemnant.Match(line):
 		return ErrForm, true
-	case finder.inProgress():
+	case s.inProgress():
 		return nil, false
 	case p.continuation:
 		return ErrLong, false

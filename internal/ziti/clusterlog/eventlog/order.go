@@ -19,7 +19,11 @@ func (o *orderStats) add(e *Event) {
 		return
 	}
 	o.changes++
-	if e.Index > 0 && o.index > 0 && e.Index < o.index || (e.Index == 0 || o.index == 0) && e.Time.Before(o.time) {
+	older := e.Time.Before(o.time)
+	if bothIndexed := e.Index > 0 && o.index > 0; bothIndexed {
+		older = e.Index < o.index
+	}
+	if older {
 		o.backwards++
 	}
 	o.index, o.time = e.Index, e.Time

@@ -80,22 +80,17 @@ func unescape(text []byte, quote quoting) []byte {
 	if json.Unmarshal(quoted, &s) == nil {
 		return []byte(s)
 	}
-	var b []byte // a text with escapes that JSON does not have
-	for i := 0; i < len(text); i++ {
-		if text[i] == '\\' && i+1 < len(text) && (text[i+1] == '"' || text[i+1] == '\\') {
-			i++
-		}
-		b = append(b, text[i])
-	}
-	return b
+	return []byte(strings.NewReplacer(`\"`, `"`, `\\`, `\`).Replace(string(text)))
 }
 
 // decodeByteArray decodes text that is written as a list of byte values, as journalctl does. It returns nil for
 // any other list, and for one that is too short to be an event.
 func decodeByteArray(list []byte) []byte {
 	const shortest = 60 // of an event
-	// The list must begin with a digit or a space.
-	if len(list) < shortest || list[0] < '0' && list[0] != ' ' || list[0] > '9' {
+	if len(list) < shortest {
+		return nil
+	}
+	if isDigit := '0' <= list[0] && list[0] <= '9'; !isDigit && list[0] != ' ' {
 		return nil
 	}
 	var text []byte
@@ -124,20 +119,21 @@ func fromBase64(text []byte) []byte {
 // first line.
 func (f *scanner) stripLinePrefix(line []byte) []byte {
 	prefixWords := bytes.Fields(f.prefix)
-	if len(prefixWords) == 0 || !bytes.HasSuffix(f.prefix, []byte(" ")) && !bytes.HasSuffix(f.prefix, []byte("\t")) {
+	endsInSpace := bytes.HasSuffix(f.prefix, []byte(" ")) || bytes.HasSuffix(f.prefix, []byte("\t"))
+	if len(prefixWords) == 0 || !endsInSpace {
 		return line
 	}
-	rest, same := line, false
+	rest, sharesWord := line, false
 	for _, word := range prefixWords {
 		rest = bytes.TrimLeft(rest, " \t")
 		end := bytes.IndexAny(rest, " \t")
 		if end < 0 {
 			return line
 		}
-		same = same || bytes.Equal(rest[:end], word)
+		sharesWord = sharesWord || bytes.Equal(rest[:end], word)
 		rest = rest[end:]
 	}
-	if !same && len(line)-len(rest)+1 != len(f.prefix) {
+	if sameLength := len(line)-len(rest)+1 == len(f.prefix); !sharesWord && !sameLength {
 		return line
 	}
 	return rest[1:]

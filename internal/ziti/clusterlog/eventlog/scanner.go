@@ -79,8 +79,9 @@ func (f *scanner) feed(line []byte, begins, ends bool) {
 	if begins && f.inProgress() {
 		line = f.stripLinePrefix(line)
 		// A CSV field may span lines, so one that holds no event yet is not taken as truncated.
-		quoted := f.quote == doubled && !bytes.Contains(f.buf, namespace)
-		if f.quote != unquoted && !quoted && bytes.Contains(line, namespace) {
+		inMultilineField := f.quote == doubled && !bytes.Contains(f.buf, namespace)
+		stringLeftOpen := f.quote != unquoted && !inMultilineField
+		if stringLeftOpen && bytes.Contains(line, namespace) {
 			f.reset() // the line before this one was cut off
 		}
 	}
@@ -125,10 +126,11 @@ func (f *scanner) scanOutside() {
 	f.begin = f.pos + i
 	f.pos = f.begin + 1
 	next := bytes.TrimLeft(f.buf[f.pos:], " \t")
+	beginsMultilineField := len(next) == 0 && f.begin > 0 && f.buf[f.begin-1] == '"' // as in a CSV line that ends in "{
 	switch {
 	case bytes.HasPrefix(next, []byte(`\`)):
 		f.quote = backslash
-	case bytes.HasPrefix(next, []byte(`""`)), len(next) == 0 && f.begin > 0 && f.buf[f.begin-1] == '"':
+	case bytes.HasPrefix(next, []byte(`""`)), beginsMultilineField:
 		f.quote = doubled
 	default:
 		// Remember the text before the brace: a log collector may repeat it on the object's further lines.
@@ -183,12 +185,13 @@ func (f *scanner) scanString() bool {
 		return true
 	}
 	f.pos += i + 1
-	quote, more := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
+	isQuote, more := f.buf[f.pos-1] == '"', f.pos < len(f.buf)
+	csvEscape := f.quote == doubled && isQuote && more && f.buf[f.pos] == '"'
+	backslashEscape := f.quote != doubled && !isQuote && more
 	switch {
-	// An escape sequence ("" in CSV, a backslash otherwise): skip its second character.
-	case quote && f.quote == doubled && more && f.buf[f.pos] == '"', !quote && f.quote != doubled && more:
-		f.pos++
-	case quote:
+	case csvEscape || backslashEscape:
+		f.pos++ // Skip the escaped character.
+	case isQuote:
 		f.endString(f.pos - 1)
 	case f.quote != doubled: // the input ends with a backslash: read it again when there is more
 		f.pos--
@@ -211,16 +214,18 @@ func (f *scanner) endString(end int) {
 		return
 	}
 	// A short string may turn out to be a key, when a colon follows.
-	if len(text) < 64 {
+	mayBeKey := len(text) < 64
+	if mayBeKey {
 		f.lastString = string(text)
 	}
+	continuesEarlierRecord := f.key != "" && f.innerKey == f.key && f.inner.inProgress()
 	switch {
-	case bytes.HasSuffix(text, namespace) && len(text) < 64 && len(f.open) > 0:
+	case mayBeKey && bytes.HasSuffix(text, namespace) && len(f.open) > 0:
 		if o := &f.open[len(f.open)-1]; !o.event {
 			o.event = true
 			f.openEvents++
 		}
-	case bytes.Contains(text, namespace), f.key != "" && f.inner.inProgress() && f.innerKey == f.key:
+	case bytes.Contains(text, namespace), continuesEarlierRecord:
 		f.scanNested(unescape(text, quote))
 	case bytes.HasPrefix(text, base64Event):
 		f.scanNested(fromBase64(text))
@@ -287,8 +292,9 @@ func (f *scanner) reset() {
 	if len(f.lost) == before && eventRemnant.Match(f.buf) {
 		f.lost = append(f.lost, lostEvent{ErrBroken, f.line})
 	}
-	f.open, f.openEvents, f.quote = f.open[:0], 0, unquoted
-	f.buf, f.pos, f.begin, f.arrayStart = f.buf[:0], 0, 0, 0
+	f.open, f.openEvents = f.open[:0], 0
+	f.buf, f.quote = f.buf[:0], unquoted
+	f.pos, f.begin, f.arrayStart = 0, 0, 0
 }
 
 // compact drops the input that is no longer needed. To bound memory, it stops tracking objects longer than

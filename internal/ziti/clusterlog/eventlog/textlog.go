@@ -34,7 +34,7 @@ var (
 
 // fieldSyntaxes lists the separators between a field's name and value, each with the characters that end the
 // value.
-var fieldSyntaxes = [...][2]string{{"=[", "]"}, {`":"`, `"`}, {`="`, `"`}, {"=", " \t\"["}}
+var fieldSyntaxes = [...]struct{ separator, endChars string }{{"=[", "]"}, {`":"`, `"`}, {`="`, `"`}, {"=", " \t\"["}}
 
 // tunnelerMarkers occur in the messages about terminators that a router hosts itself.
 var tunnelerMarkers = [][]byte{[]byte("unnelTerminator"), []byte("tunnel_terminator"), []byte("edge_tunnel")}
@@ -175,8 +175,8 @@ func (s *textParser) findClue(line []byte, isZiti bool) []Event {
 func (s *textParser) joinPretty(line []byte) []byte {
 	part := bytes.TrimSpace(line)
 	begins := len(part) == 1 && part[0] == '{'
-	// s.object holds the lines joined so far. Give up on an object that grows too long.
-	if len(s.object) == 0 && !begins || len(s.object) > objectMax {
+	inObject := begins || len(s.object) > 0 // s.object holds the lines joined so far.
+	if !inObject || len(s.object) > objectMax {
 		s.object = s.object[:0]
 		return line
 	}
@@ -276,12 +276,11 @@ func fieldValue(line []byte, names ...string) string {
 			if at < 0 {
 				break
 			}
-			inWord := at > 0 && (rest[at-1] == '_' || unicode.IsLetter(rune(rest[at-1])) || unicode.IsDigit(rune(rest[at-1])))
+			inWord := at > 0 && isWordChar(rune(rest[at-1]))
 			rest = rest[at+len(name):]
-			// f[0] is what comes between name and value, and f[1] has the characters that end the value.
-			for _, f := range fieldSyntaxes {
-				if text, ok := bytes.CutPrefix(rest, []byte(f[0])); ok && !inWord {
-					if end := bytes.IndexAny(text, f[1]); end >= 0 {
+			for _, syntax := range fieldSyntaxes {
+				if text, ok := bytes.CutPrefix(rest, []byte(syntax.separator)); ok && !inWord {
+					if end := bytes.IndexAny(text, syntax.endChars); end >= 0 {
 						text = text[:end]
 					}
 					return string(text)
@@ -291,6 +290,8 @@ func fieldValue(line []byte, names ...string) string {
 	}
 	return ""
 }
+
+func isWordChar(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) }
 
 // messageText returns a log line's message without its fields, for JSON, logfmt and OpenZiti's console format.
 func messageText(line []byte) string {

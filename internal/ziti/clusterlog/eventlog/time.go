@@ -12,7 +12,7 @@ var looseTime = regexp.MustCompile(
 	`^(\d{4})[-/](\d\d)[-/](\d\d)[Tt_ ]+(\d\d:\d\d:\d\d)(?:[.,](\d+))? *(?:([Zz]|UTC|GMT)|([+-]\d\d):?(\d\d)?)?$`)
 
 // unixTime matches a time as a number since 1970, as PowerShell writes it, too.
-var unixTime = regexp.MustCompile(`^(?:\\?/Date\()?(\d{10,19})(?:\.\d+)?(?:[+-]\d{4})?(?:\)\\?/)?$`)
+var unixTime = regexp.MustCompile(`^(?:\\?/Date\()?(\d{10,19})(?:\.(\d+))?(?:[+-]\d{4})?(?:\)\\?/)?$`)
 
 // parseTime parses RFC 3339, as controllers write it, and the formats of exported logs: looser dates, Unix time in
 // any unit from seconds to nanoseconds, and Kibana's format.
@@ -30,11 +30,9 @@ func parseTime(text string) (time.Time, error) {
 		return time.Parse(time.RFC3339, m[1]+"-"+m[2]+"-"+m[3]+"T"+m[4]+"."+(m[5]+"0")+zone)
 	}
 	if m := unixTime.FindStringSubmatch(text); m != nil {
-		n, _ := strconv.ParseInt(m[1], 10, 64)
-		for unit := len(m[1]); unit < 19; unit++ { // pad to 19 digits, which are nanoseconds
-			n *= 10
-		}
-		return time.Unix(0, n), nil
+		const digits = 19 // A time in nanoseconds has this many, so padding converts from any unit.
+		nanoseconds, err := strconv.ParseInt((m[1] + m[2] + strings.Repeat("0", digits))[:digits], 10, 64)
+		return time.Unix(0, nanoseconds), err
 	}
 	return time.Parse("Jan 2, 2006 @ 15:04:05", text) // Kibana
 }

@@ -31,8 +31,9 @@ func unflatten(parts map[string]any) []byte {
 	for name, value := range parts {
 		before, isNamespace := strings.CutSuffix(name, "namespace")
 		text := strings.Trim(fmt.Sprint(value), "[]")
-		if isNamespace && (before == "" || strings.HasSuffix(before, ".")) &&
-			(isRelevantNamespace(text) || ignoredNamespaces[text]) {
+		isNamespace = isNamespace && (before == "" || strings.HasSuffix(before, "."))
+		belongsToZiti := isRelevantNamespace(text) || ignoredNamespaces[text]
+		if isNamespace && belongsToZiti {
 			prefix, found = before, true
 		}
 	}
@@ -111,10 +112,11 @@ func (t *csvFormat) rowToJSON(line []byte) []byte {
 	parts := map[string]any{}
 	for i, value := range row {
 		name := t.columns[i]
-		number := strings.HasSuffix(name, "raft_index") || strings.HasSuffix(name, "cost")
+		isNumber := strings.HasSuffix(name, "raft_index") || strings.HasSuffix(name, "cost")
+		mayBeJSON := isNumber || strings.HasPrefix(value, "{")
 		switch {
 		case value == "" || value == "-" || value == "null":
-		case (number || value[0] == '{') && json.Valid([]byte(value)):
+		case mayBeJSON && json.Valid([]byte(value)):
 			parts[name] = json.RawMessage(value)
 		default:
 			parts[name] = value

@@ -146,8 +146,9 @@ func (u *unwrapper) readLine() {
 		u.err = err
 	}
 	line := u.stripMarks(part)
-	if u.previous != nil && u.isContinuation(u.previous, line) && len(u.joined) < lineMax {
-		if !u.hard || utf8.RuneCount(u.previous) < u.width {
+	continues := u.previous != nil && u.isContinuation(u.previous, line)
+	if continues && len(u.joined) < lineMax {
+		if wordWasSplit := u.hard && utf8.RuneCount(u.previous) >= u.width; !wordWasSplit {
 			u.joined = append(u.joined, ' ')
 		}
 	} else if u.previous != nil {

@@ -17,13 +17,14 @@ type Clue struct {
 	Times    uint64
 	From, To time.Time
 	Layout   string           // in which to format its times
-	Sure     string           // what it means in any case
-	Versions message.Versions // that the log shows
+	Sure     string           // what the message means, whichever cause it has
+	Versions message.Versions // the versions of programs that the log shows
 
 	message.Explanation
 }
 
-// Clues returns the messages that the log has, the most frequent first.
+// Clues returns the known diagnostic messages in the text logs, the most frequent first. Each comes with the causes
+// that fit the versions in the log and the other messages around it.
 func (d *Detector) Clues() (all []Clue) {
 	for text, a := range d.Hosts.Clues {
 		if m := message.Of(text); m != nil {
@@ -70,7 +71,8 @@ func (c *Clue) Precedes(began time.Time) bool {
 // from..to.
 func (d *Detector) occurrences(text string, from, to time.Time) (s message.Said) {
 	for key, a := range d.Hosts.Clues {
-		if strings.HasPrefix(key, text) && !a.To.Before(from) && !a.From.After(to) {
+		overlaps := !a.To.Before(from) && !a.From.After(to)
+		if overlaps && strings.HasPrefix(key, text) {
 			s.Times += a.Times
 			s.For = max(s.For, a.To.Sub(a.From))
 		}

@@ -88,7 +88,7 @@ func (d *Detector) Add(e *eventlog.Event) {
 		d.Seen.Events = true
 		d.dropTextLogState()
 	}
-	if d.From.IsZero() || eventlog.Undated(d.From) && !eventlog.Undated(e.Time) {
+	if firstWithDate := eventlog.Undated(d.From) && !eventlog.Undated(e.Time); d.From.IsZero() || firstWithDate {
 		d.From = e.Time
 	}
 	if e.Time.After(d.To) {
@@ -266,7 +266,8 @@ func (d *Detector) onCreate(p *placeState, e *eventlog.Event) {
 	p.Creates++
 	d.refreshNames(p)
 	d.markSuperseded(p, e)
-	d.Hosts.clearAttempts(p.Place, true)
+	d.Hosts.clearBindRequests(p.Place)
+	delete(d.Hosts.Refused, p.Service) // Clients can reach the service again.
 	created := &terminator{Place: p.Place, Created: e.Time, Since: e.Time, Instance: e.Terminator.Instance}
 	if deleted, ok := p.takeGap(e.ID); ok {
 		d.addFindingIf(d.checkOperatorDelete(p, &deleted, e.Time, resolved))
@@ -290,7 +291,7 @@ func (d *Detector) explainCycle(p *placeState, deleted *gap, e *eventlog.Event) 
 	if !cyc.Denied {
 		cyc.Why = d.Outside.causeOf(p, deleted)
 	}
-	if !p.oscillating() { // note what may be setting an oscillation off
+	if !p.oscillating() { // Record what may be the trigger of a new oscillation.
 		cyc.Before = d.Outside.latestAfter(p, deleted.At.Add(-triggerWindow)).Kind
 	}
 	unexplainedSoFar := deleted.Row.Unasked
@@ -321,7 +322,7 @@ func (d *Detector) onDelete(p *placeState, e *eventlog.Event) {
 	d.addFindingIf(d.checkOrphan(p, deleted, e.Time, resolved))
 	d.addFindingIf(d.checkForeignDelete(p, e))
 	d.Seen.Deletes++
-	d.Hosts.clearAttempts(p.Place, false)
+	d.Hosts.clearBindRequests(p.Place)
 	delete(d.Rows, e.ID)
 	by := deleterOf(e)
 	p.Rows--

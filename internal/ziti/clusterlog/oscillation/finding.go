@@ -75,10 +75,9 @@ const findingsMax = 10_000
 
 // reportSeries turns a finished series into a finding, unless it is too short to matter. r may be nil.
 func (d *Detector) reportSeries(p *placeState, r *series) {
-	if r == nil || !r.Proven && r.Turns < cyclesShown {
-		return
+	if r != nil && (r.Proven || r.Turns >= cyclesShown) {
+		d.addFinding(d.findingFor(p, r))
 	}
-	d.addFinding(d.findingFor(p, r))
 }
 
 // addFinding stores a finding. Beyond findingsMax it drops the less severe half.
@@ -157,7 +156,8 @@ const manualCycleMin = 2 * time.Second
 // (f.Twins). Text logs never show edits.
 func (d *Detector) classifySpin(f *Finding, fromTextLog bool) (verdict.Status, verdict.Rung) {
 	f.Hidden = omittedKinds(d.Seen.Edits && !fromTextLog, d.Seen.Routers)
-	if by := f.mainDeleter(); f.hostedBySDK() && (by == ByRouter || by == ByHost) {
+	by := f.mainDeleter()
+	if mayBeUnbind := by == ByRouter || by == ByHost; f.hostedBySDK() && mayBeUnbind {
 		f.Hidden = append(f.Hidden, "when the application stops and starts to listen")
 	}
 	if f.Host == eventlog.AnyProgram && !f.Twins { // several may have started again, one after the other
@@ -239,7 +239,8 @@ func (d *Detector) OnlyTextLogs() bool { return d.Seen.Spoken && !d.Seen.Changes
 // enough to show a problem.
 func (d *Detector) Status() verdict.Status {
 	status := verdict.Holds
-	if !d.ShowsTerminators() || len(d.MissingLeaderLogs()) > 0 || d.OnlyTextLogs() || d.TooShort() {
+	complete := d.ShowsTerminators() && !d.OnlyTextLogs() && len(d.MissingLeaderLogs()) == 0
+	if !complete || d.TooShort() {
 		status = verdict.Unknown
 	}
 	for i := range d.findings {

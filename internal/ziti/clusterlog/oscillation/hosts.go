@@ -81,15 +81,10 @@ func (h *hostState) observe(e *eventlog.Event) {
 	}
 }
 
-// clearAttempts is called when a terminator is created or deleted at p. It forgets the host's pending bind
-// requests and, on a create, the failed dials of the service.
-func (h *hostState) clearAttempts(p Place, created bool) {
-	if len(h.Asked) > 0 {
-		delete(h.Asked, Place{Service: p.Service, Host: p.Host})
-	}
-	if created {
-		delete(h.Refused, p.Service)
-	}
+// clearBindRequests forgets the pending requests of p's host to host p's service. It is called when a terminator is
+// created or deleted at p.
+func (h *hostState) clearBindRequests(p Place) {
+	delete(h.Asked, Place{Service: p.Service, Host: p.Host})
 }
 
 // setBounded sets m[key] unless m has reached hostEntriesMax entries.
@@ -112,10 +107,11 @@ func countAttempt[K comparable](m map[K]*attempts, key K, e *eventlog.Event) {
 	if a.Writer != e.Writer {
 		a.Writer = eventlog.Writer{}
 	}
-	if a.Times > 0 && e.Spoken && e.Time.Sub(a.To) < echoMax {
-		return // controller, router and client write the same
+	if isEcho := e.Spoken && a.Times > 0 && e.Time.Sub(a.To) < echoMax; isEcho {
+		return
 	}
-	a.To, a.Cause, a.Controller, a.Quote, a.Spoken = e.Time, e.Cause, e.Controller, e.Quote, e.Spoken
+	a.To, a.Controller = e.Time, e.Controller
+	a.Cause, a.Quote, a.Spoken = e.Cause, e.Quote, e.Spoken
 	a.Times++
 }
 
@@ -190,6 +186,7 @@ func (d *Detector) viewAt(now time.Time) *clusterView {
 // settle the matter, the verdict is unknown and Hidden says what the log lacks.
 func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Finding, found bool) {
 	sdk, recent := p.hostedBySDK(), view.now.Sub(g.At) <= hostRecoveryMax
+	// When the log has ended, a recent delete at an SDK is reported below as not known.
 	mayComeBack := recent && !(d.ended && sdk)
 	if !p.empty() || mayComeBack || d.absenceExplained(p, g, view) {
 		return f, false
@@ -202,7 +199,8 @@ func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Fi
 	if r := d.Hosts.Refused[p.Service]; r != nil && r.To.After(g.At) {
 		f.Refused, f.Failure = r.Times, r.Cause
 	}
-	if g.Spoken && f.Refused == 0 && !f.FitsFailedInspection() { // a delete in a text log alone proves too little
+	corroborated := f.Refused > 0 || f.FitsFailedInspection()
+	if fromTextLog := g.Spoken; fromTextLog && !corroborated { // A text log does not show whether the service was deleted.
 		return f, false
 	}
 	switch {
@@ -234,7 +232,8 @@ func (d *Detector) absenceExplained(p *placeState, g *gap, view *clusterView) bo
 	_, hostOffline := d.Hosts.Offline[p.Host]
 	byOperator := g.By == ByOperator && g.Tunnel // checkOperatorDelete covers this
 	movedToOtherRouter := view.hosted[Place{Service: p.Service, Host: p.Host}] > 0
-	return byOperator || movedToOtherRouter || p.hostedBySDK() && hostOffline || d.Outside.editedSince(p, since)
+	programStopped := p.hostedBySDK() && hostOffline
+	return byOperator || movedToOtherRouter || programStopped || d.Outside.editedSince(p, since)
 }
 
 // inBurst reports whether many places at p's router lost their last terminator in the time slot of g or next to it.
@@ -269,7 +268,8 @@ func (d *Detector) yieldUnserved(s *clusterView, reported map[string]bool, yield
 	}
 	for service, a := range d.Hosts.Refused {
 		// The client may have asked for another instance, or a text log may be in another time zone.
-		hasTerminator := served[service] && (a.Cause == noTerminators || a.Spoken && d.Seen.Events)
+		otherInstance, otherTimeZone := a.Cause == noTerminators, a.Spoken && d.Seen.Events
+		hasTerminator := served[service] && (otherInstance || otherTimeZone)
 		if reported[service] || hasTerminator {
 			continue
 		}

@@ -61,12 +61,14 @@ func (l *leaderTracker) observe(e *eventlog.Event) {
 	if e.Controller != "" {
 		l.Heard[e.Controller] = e.Time
 	}
+	// The leader's own log is not needed if the lines do not name their controller, or if followers log changes too.
+	followersSuffice := e.Controller == "" || e.Time.Sub(l.Silent) > clockSkewMax
 	switch {
 	case l.Silent.IsZero():
 	case e.Controller == l.Now:
 		l.endSilence(e.Time)
-	case e.Replicated() && (e.Controller == "" || e.Time.Sub(l.Silent) > clockSkewMax):
-		l.Silent = time.Time{} // lines do not say who wrote them, or every controller writes all changes
+	case e.Replicated() && followersSuffice:
+		l.Silent = time.Time{}
 	}
 }
 

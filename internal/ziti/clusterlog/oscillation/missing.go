@@ -35,13 +35,14 @@ const tunnel = "tunnel"
 // from before the router reconnected or, for an SDK host, from any time. It does nothing if the id is reused or an
 // edit may explain an additional terminator.
 func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
-	connected, sdk := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
-	since := connected
+	routerConnectedAt, sdk := d.Outside.About[p.Router].Connect.At, p.hostedBySDK()
+	since := routerConnectedAt
 	if sdk {
 		since = e.Time.Add(-missingMax)
 	}
 	hosted, fromTextLog := sdk || e.Terminator.Binding == tunnel, e.Spoken
-	if !hosted || fromTextLog || p.knowsID(e.ID) || d.Outside.editedSince(p, since) {
+	mayBeAdditional := p.knowsID(e.ID) || d.Outside.editedSince(p, since)
+	if !hosted || fromTextLog || mayBeAdditional {
 		return
 	}
 	for _, u := range p.Used {
@@ -49,7 +50,7 @@ func (d *Detector) markSuperseded(p *placeState, e *eventlog.Event) {
 		if old == nil || !old.Orphaned.IsZero() || old.Instance != e.Terminator.Instance {
 			continue
 		}
-		if connected.After(old.Created) || sdk {
+		if routerConnectedAt.After(old.Created) || sdk {
 			// An SDK host may run several listeners on purpose, so it is doubtful unless the host has come back online
 			// since.
 			old.Orphaned, old.Doubtful = e.Time, sdk && !d.Hosts.Back[p.Host].After(old.Created)

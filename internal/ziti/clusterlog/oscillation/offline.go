@@ -60,7 +60,8 @@ func (d *Detector) addOfflineRouters(f *Finding, asked string) {
 	for _, p := range d.Places {
 		name := cmp.Or(d.Names[p.Router], p.Router)
 		a := d.Outside.About[p.Router]
-		if p.Service != f.Service || p.empty() || a == nil || slices.Contains(f.Away, name) {
+		hasTerminator := p.Service == f.Service && !p.empty()
+		if !hasTerminator || a == nil || slices.Contains(f.Away, name) {
 			continue
 		}
 		since, away, elsewhere := a.disconnectedFrom(asked)

@@ -38,7 +38,8 @@ type hostedService struct{ service, router, host string }
 
 // An incident is something in the log that a directive can reproduce.
 type incident struct {
-	// lost (what's connection to at), gone (controller what), touch, touch-identity, delete or elect
+	// verb is lost (the connection of the router subject to the controller at), gone (the controller subject), touch,
+	// touch-identity, delete (the terminators of the service subject on the router at) or elect.
 	verb    string
 	subject string
 	at      string
@@ -143,8 +144,9 @@ func addUnique(list *[]string, name string) {
 // placesMax. Services hosted by an SDK are kept only if the finding concerns one, because not every release of the
 // model supports them.
 func (l *Log) addHost(p hostedService) {
-	sdk, wanted := p.host != p.router, l.finding.Host != l.finding.Router
-	if sdk && !wanted || p.router != l.finding.Router && len(l.hosts) >= placesMax || slices.Contains(l.hosts, p) {
+	needlessSDK := p.host != p.router && l.finding.Host == l.finding.Router
+	overLimit := p.router != l.finding.Router && len(l.hosts) >= placesMax
+	if needlessSDK || overLimit || slices.Contains(l.hosts, p) {
 		return
 	}
 	l.hosts = append(l.hosts, p)

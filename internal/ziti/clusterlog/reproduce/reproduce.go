@@ -43,12 +43,6 @@ func (l *Log) Scenario() (*Result, error) {
 // the property, it returns the first.
 func (l *Log) search() (*Result, error) {
 	d := &draft{log: l}
-	router := d.nodeName(l.finding.Router)
-	triggers := []string{""}
-	for i := range l.controllers {
-		triggers = append(triggers, fmt.Sprintf("break %s<->ctl%d", router, i+1))
-	}
-	triggers = append(triggers, "restart "+router)
 	// The finding is a fast create-and-delete loop, whose period depends on the latency to the leader. Start with a
 	// short latency, which tuneLatency refines.
 	if d.spins() && l.finding.Period < time.Second {
@@ -61,7 +55,7 @@ func (l *Log) search() (*Result, error) {
 			bug, _ := known.Nearest(l.finding)
 			d.bug = bug.Name
 		}
-		for _, d.trigger = range triggers {
+		for _, d.trigger = range d.triggers() {
 			r, err := d.run(a)
 			if err != nil {
 				return nil, err
@@ -77,11 +71,22 @@ func (l *Log) search() (*Result, error) {
 	return first, nil
 }
 
+// triggers returns the faults that the search adds to the log, in the order in which it tries them. The first is none.
+func (d *draft) triggers() []string {
+	router := d.nodeName(d.log.finding.Router)
+	triggers := []string{""}
+	for i := range d.log.controllers {
+		triggers = append(triggers, fmt.Sprintf("break %s<->ctl%d", router, i+1))
+	}
+	return append(triggers, "restart "+router)
+}
+
 // releases returns the releases to try: the cluster's own, then that of the most similar known bug. ziti-2.1.0
 // stands in for an unknown version, and for one whose model lacks the SDKs that the finding needs.
 func (l *Log) releases() []model.Algorithm {
 	a, _, ok := model.ForVersion(l.version)
-	if !ok || l.finding.Host != l.finding.Router && a.Release < model.Ziti210 {
+	lacksSDKs := l.finding.Host != l.finding.Router && a.Release < model.Ziti210
+	if !ok || lacksSDKs {
 		a, _ = model.LookupAlgorithm("ziti-2.1.0")
 	}
 	list := []model.Algorithm{a}
@@ -127,7 +132,8 @@ func (d *draft) tuneLatency(a model.Algorithm, best *Result) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !r.Violated() || max(periodError(r), -periodError(r)) >= max(periodError(best), -periodError(best)) {
+		abs := func(d sim.Duration) sim.Duration { return max(d, -d) }
+		if closer := abs(periodError(r)) < abs(periodError(best)); !r.Violated() || !closer {
 			break
 		}
 		best = r

@@ -150,35 +150,40 @@ const outageMin = time.Second
 func (d *draft) directiveFor(inc *incident) string {
 	downtime := inc.end.Sub(inc.when)
 	span := sim.Duration(max(downtime, outageMin).Milliseconds()) * sim.Millisecond
-	what, at := d.nodeName(inc.subject), d.nodeName(inc.at)
+	node, at := d.nodeName(inc.subject), d.nodeName(inc.at)
 	switch inc.verb {
 	case "lost": // a router lost its connection to a controller
-		switch {
 		// Twins (two routers with one identity) disconnect each other in the scenario, too.
-		case d.log.finding.Twins && inc.subject == d.log.finding.Router || what == "" || at == "" || inc.end.IsZero():
+		arisesByItself := d.log.finding.Twins && inc.subject == d.log.finding.Router
+		inScenario := node != "" && at != ""
+		switch {
+		case arisesByItself || !inScenario || inc.end.IsZero():
 			return ""
 		case downtime < outageMin:
-			return "break " + what + "<->" + at
+			return "break " + node + "<->" + at
 		default:
-			return fmt.Sprintf("cut %s<->%s for=%s", what, at, span)
+			return fmt.Sprintf("cut %s<->%s for=%s", node, at, span)
 		}
 	case "gone": // a controller left the cluster
-		if what == "" || inc.end.IsZero() || downtime < outageMin {
+		if node == "" || inc.end.IsZero() || downtime < outageMin {
 			return ""
 		}
-		return fmt.Sprintf("crash %s for=%s", what, span)
+		return fmt.Sprintf("crash %s for=%s", node, span)
 	case "touch": // a service was edited
 		if !slices.Contains(d.log.services, inc.subject) {
 			return ""
 		}
 		return "touch " + d.serviceName(inc.subject)
 	case "delete":
-		return "delete " + d.serviceName(inc.subject) + " on " + at
-	default: // elect, touch-identity
-		if what == "" {
+		if !slices.Contains(d.log.services, inc.subject) || at == "" {
 			return ""
 		}
-		return inc.verb + " " + what
+		return "delete " + d.serviceName(inc.subject) + " on " + at
+	default: // elect, touch-identity
+		if node == "" {
+			return ""
+		}
+		return inc.verb + " " + node
 	}
 }
 
