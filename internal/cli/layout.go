@@ -19,7 +19,8 @@ func Align(rows [][]string, color func(row, column int, cell string) string) str
 			if color != nil {
 				shown = color(r, i, cell)
 			}
-			if cell != "" { // no spaces at the end of a line
+			// Padding is written only before a cell, so that no line ends in spaces.
+			if cell != "" {
 				b.WriteString(strings.Repeat(" ", pad) + shown)
 				pad = 0
 			}
@@ -59,6 +60,7 @@ func LayOut(rows [][]string, width int, color func(row, column int, cell string)
 	colWidths := columnWidths(rows)
 	last := len(colWidths) - 1
 	const gap, indent = 2, 4
+	// Count how many of the columns before the last fit, and how much room they leave.
 	fitting, room := 0, width
 	for fitting < last && colWidths[fitting] <= room {
 		room -= colWidths[fitting] + gap

@@ -21,7 +21,7 @@ func Printable(line string) string {
 	for line != "" {
 		r, size := utf8.DecodeRuneInString(line)
 		switch {
-		case r == utf8.RuneError && size == 1:
+		case r == utf8.RuneError && size == 1: // not UTF-8
 			fmt.Fprintf(&b, `\x%02x`, line[0])
 		case isUnsafe(r):
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))

@@ -38,7 +38,7 @@ func NewLive(w io.Writer, log bool) *Live {
 // called. The text consists of parts that are two spaces apart. Parts that do not fit on the terminal are dropped
 // from the end.
 func (l *Live) Show(line func() string) {
-	if l.interval == 0 || time.Since(l.lastShown) < l.interval {
+	if disabled := l.interval == 0; disabled || time.Since(l.lastShown) < l.interval {
 		return
 	}
 	l.lastShown = time.Now()
@@ -95,7 +95,7 @@ func (l *Live) IsTerminal() bool { return l.tty }
 // Watch shows a progress bar with the remaining time until stop is called. It polls share, the fraction of the
 // work that is done, from another goroutine. stop waits until the bar is cleared.
 func (l *Live) Watch(share func() float64) (stop func()) {
-	l.lastShown = time.Now().Add(time.Second) // most runs end before anybody waits
+	l.lastShown = time.Now().Add(time.Second) // Show nothing for a second, so that short runs get no bar.
 	start, done, stopped := time.Now(), make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)

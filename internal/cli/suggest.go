@@ -63,7 +63,9 @@ func editDistance(a, b string) int {
 			if a[i] == b[j] {
 				cost = 0
 			}
-			diagonal, row[j+1] = row[j+1], min(diagonal+cost, row[j]+1, row[j+1]+1)
+			substitute, insert, remove := diagonal+cost, row[j]+1, row[j+1]+1
+			diagonal = row[j+1]
+			row[j+1] = min(substitute, insert, remove)
 		}
 	}
 	return row[len(b)]

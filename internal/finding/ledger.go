@@ -124,6 +124,7 @@ func (l *Ledger) Observe(o Occurrence) (first bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	e := l.entryFor(o.Cause)
+	// Of all occurrences, the report shows the one that is easiest to reproduce.
 	first = e.easiest == nil
 	if first || compareOccurrences(&o, e.easiest) <= 0 {
 		e.easiest = &o
@@ -176,6 +177,7 @@ func (l *Ledger) Lookup(cause string) (f Finding, ok bool) {
 	return l.lookup(oneLine(cause))
 }
 
+// lookup returns the finding with the given cause, if it has occurred or was replayed. The caller must hold l.mu.
 func (l *Ledger) lookup(cause string) (f Finding, ok bool) {
 	e := l.entries[cause]
 	if e == nil {

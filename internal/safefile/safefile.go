@@ -44,7 +44,9 @@ func writeAtomically(path, text string, mode fs.FileMode, publish func(temp, pat
 			return err
 		}
 		err = publish(temp, path)
-		if gone := errors.Is(os.Remove(temp), fs.ErrNotExist); err == nil || !gone {
+		// After a link, or an error, the temporary name still exists.
+		tempWasGone := errors.Is(os.Remove(temp), fs.ErrNotExist)
+		if err == nil || !tempWasGone {
 			return err
 		}
 	}

@@ -28,8 +28,9 @@ const separators = "\t;,|"
 // headMax is how many lines of titles and notes may stand above the names of the columns.
 const headMax = 20
 
-// ReadTable finds the line that names all columns in need, and reads what is below it. Titles may be above it, and
-// empty lines anywhere. Tabs, semicolons, commas or upright lines are between the columns.
+// ReadTable parses a table whose columns are separated by tabs, semicolons, commas or vertical bars. Its header is the
+// first line that has all the columns named in need, ignoring case and spaces. Lines above the header, such as a title,
+// and empty lines are skipped.
 func ReadTable(text string, need ...string) (*Table, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, errors.New("it is empty")
@@ -45,7 +46,8 @@ func ReadTable(text string, need ...string) (*Table, error) {
 			for i := range head {
 				head[i] = strings.ToLower(strings.Join(strings.Fields(strings.Trim(head[i], `"' `)), ""))
 			}
-			if !slices.ContainsFunc(need, func(column string) bool { return !slices.Contains(head, column) }) {
+			missing := func(column string) bool { return !slices.Contains(head, column) }
+			if !slices.ContainsFunc(need, missing) {
 				t := &Table{Head: head}
 				return t, t.read(below, above+1, separator)
 			}
@@ -62,7 +64,7 @@ func reader(text string, separator rune) *csv.Reader {
 	return r
 }
 
-// read reads the rows, which begin below so many lines.
+// read parses the rows in text. above is the number of lines that precede text in the file, for Row.Line.
 func (t *Table) read(text string, above int, separator rune) error {
 	r := reader(text, separator)
 	for {
@@ -78,7 +80,8 @@ func (t *Table) read(text string, above int, separator rune) error {
 		for i, cell := range cells {
 			row.Cells[i] = strings.TrimSpace(cell)
 		}
-		if strings.Trim(strings.Join(row.Cells, ""), "-:=+` ") != "" { // no empty line, nor one that is drawn
+		// Skip empty lines, and horizontal rules and code fences as Markdown has them.
+		if hasContent := strings.Trim(strings.Join(row.Cells, ""), "-:=+` ") != ""; hasContent {
 			t.Rows = append(t.Rows, row)
 		}
 	}

@@ -75,24 +75,24 @@ func readAtMost(path string, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(text, limit))
 }
 
-// Decode returns a text as UTF-8 without a byte-order mark. It may be UTF-16, as Windows PowerShell writes it. What is
-// in no known encoding stays as it is. Blank lines at the end, which some editors add, are left out.
+// Decode converts the content of a text file to UTF-8 without a byte-order mark. It recognises UTF-16, which Windows
+// PowerShell writes, and leaves unknown encodings unchanged. It removes blank lines at the end.
 func Decode(data []byte) string {
 	if wide := Wide(data[:min(4, len(data))]); wide != nil {
 		data, _ = wide.Bytes(data)
 	}
 	text := strings.TrimPrefix(string(data), "\ufeff")
-	if !strings.Contains(text, "\n") { // the line ends of old Macs
+	if !strings.Contains(text, "\n") { // Old Macs end lines with a carriage return alone.
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
-	if end := strings.TrimRight(text, " \t\r\n"); end != "" && strings.Contains(text[len(end):], "\n") {
-		return end + "\n"
+	if content := strings.TrimRight(text, " \t\r\n"); content != "" && strings.Contains(text[len(content):], "\n") {
+		return content + "\n"
 	}
 	return text
 }
 
-// Wide returns a decoder if a text that begins so is in UTF-16, with a byte-order mark or without. It returns nil for
-// any other text.
+// Wide returns a UTF-16 decoder if the first four bytes of a file show that encoding, and nil otherwise. Without a
+// byte-order mark it recognises two ASCII characters, each of which has one zero byte.
 func Wide(first []byte) *encoding.Decoder {
 	little, big := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
 	switch {

@@ -28,6 +28,7 @@ func (s *Screen) String() string {
 	}
 	lines = append(lines, head)
 	foot := s.footerLines()
+	// A footer of more than one line takes rows from the events. The cursor stays in the middle where possible.
 	rows := max(1, s.eventRows()+1-len(foot))
 	first := max(0, min(s.cursor-rows/2, len(s.Run.Events)-rows))
 	for i := first; i < first+rows; i++ {

@@ -63,8 +63,8 @@ type eventData struct {
 // cannot be mistaken for markup.
 func encodeRuns(p *Report) (string, error) {
 	data := struct {
-		Start int64      `json:"start"` // microseconds since 1970; 0: the times are those of a simulation
-		Show  []sim.Time `json:"show"`  // the time to show first: its begin and its end
+		Start int64      `json:"start"` // microseconds since 1970, or 0 if the times are virtual
+		Show  []sim.Time `json:"show"`  // start and end of the range that is shown first
 		Runs  []runData  `json:"runs"`
 	}{}
 	from, to := initialWindow(p.Runs)
@@ -197,9 +197,12 @@ func (w *stringTable) encodeEvents(events []recording.Event) eventData {
 		if e.Cause != recording.NoEvent {
 			cause = i - e.Cause
 		}
-		d.At, d.Took = append(d.At, e.At.Sub(last)), append(d.Took, took)
-		d.Node, d.To = append(d.Node, e.Node), append(d.To, e.To)
-		d.Cause, d.Text = append(d.Cause, cause), append(d.Text, w.intern(expandTraceText(e.Text)))
+		d.At = append(d.At, e.At.Sub(last))
+		d.Took = append(d.Took, took)
+		d.Node = append(d.Node, e.Node)
+		d.To = append(d.To, e.To)
+		d.Cause = append(d.Cause, cause)
+		d.Text = append(d.Text, w.intern(expandTraceText(e.Text)))
 		marks = append(marks, e.Mark)
 		last = e.At
 	}

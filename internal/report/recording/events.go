@@ -61,10 +61,11 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 		cause = r.externalEvents[s.Root]
 	}
 
+	// The tracer leaves the text of the event in r.line, where addEvent finds it.
 	r.line = nil
 	r.tracer.Input(s, in)
 	if in.Kind == sim.Boot {
-		r.setFaultState(s.At, faultTarget{node: s.Node}, "")
+		r.setFaultState(s.At, faultTarget{node: s.Node}, "") // The host is no longer down.
 	}
 	if in.Kind != sim.Deliver {
 		cause = r.addEvent(s.Node, in.From, cause)
@@ -92,6 +93,7 @@ func (r *Events[M]) takeInFlight(key sendKey) int {
 // counts as lost until Input sees its delivery.
 func (r *Events[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
 	to := cmp.Or(e.Peer, r.tracer.Peer(s.Node, e.Conn))
+	// The tracer leaves the text of the event in r.line, where addEvent finds it. Hidden effects add no event.
 	r.line = nil
 	r.tracer.Effect(s, e)
 	before, index := len(r.Recorded.Events), NoEvent
@@ -125,7 +127,7 @@ func (r *Events[M]) Event(at sim.Time, e sim.Outside) {
 	for len(r.externalEvents) <= int(e.Root) {
 		r.externalEvents = append(r.externalEvents, NoEvent)
 	}
-	if r.line != nil {
+	if traced := r.line != nil; traced {
 		r.externalEvents[e.Root] = r.addEvent(e.Node, e.Peer, NoEvent)
 	}
 	if value, ok := faultValues[e.Kind()]; ok {
@@ -148,7 +150,7 @@ func (r *Events[M]) addEvent(node, to sim.NodeID, cause int) int {
 func Slot(at, end sim.Time) int64 { return min(int64(at)*Slots/int64(end+1), Slots-1) }
 
 // shouldKeep reports whether an event is to be recorded. In a sampled run, each time in detail.After adds
-// detail.Each events to the budget, and events beyond the budget are only counted.
+// detail.EventsEach events to the budget, and events beyond the budget are only counted.
 func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	d := &r.detail
 	if !d.sampled() {

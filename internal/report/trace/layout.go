@@ -12,7 +12,7 @@ import (
 const textWidth = 48
 
 // writeLine formats and writes one line of the trace, unless the filters exclude it. mark is the symbol for the kind of
-// event, and peer describes the other end or is empty. If Options.Lines is set, the line goes there unformatted.
+// event, and peer describes the other end or is empty. If Options.OnLine is set, it gets the line unformatted.
 func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, peer string) {
 	if !t.selected(at, node) {
 		return

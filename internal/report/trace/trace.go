@@ -123,7 +123,7 @@ func (t *Tracer[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	case sim.Down:
 		delete(t.peers, connEnd{s.Node, in.Conn})
 	}
-	if !t.selected(s.At, s.Node) { // text costs more than the run
+	if !t.selected(s.At, s.Node) { // Return early, because formatting costs more than simulating.
 		return
 	}
 	peer := t.name(in.From)

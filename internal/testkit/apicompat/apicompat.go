@@ -13,7 +13,8 @@ import (
 	"strings"
 )
 
-// Program returns the program for some packages. It is still to be formatted.
+// Program returns the unformatted source of a Go file that uses every exported name of the packages. If that file still
+// compiles against a later revision, the API is compatible.
 func Program(packages []*types.Package) []byte {
 	p := &printer{used: map[*types.Package]bool{}}
 	for _, pkg := range packages {
@@ -56,7 +57,8 @@ func (p *printer) qualifier(pkg *types.Package) string {
 
 func (p *printer) typeString(t types.Type) string { return types.TypeString(t, p.qualifier) }
 
-// printObject prints the uses of one name.
+// printObject prints declarations that compile only while an exported constant, variable, function or type keeps its
+// type.
 func (p *printer) printObject(o types.Object) {
 	name := p.qualifier(o.Pkg()) + "." + o.Name()
 	switch o := o.(type) {
@@ -107,15 +109,16 @@ func (p *printer) typeParams(list *types.TypeParamList) (head, args string) {
 	return "[" + strings.Join(heads, ", ") + "]", "[" + strings.Join(uses, ", ") + "]"
 }
 
-// printType prints the uses of a type: its underlying type, its fields and its methods.
+// printType prints a function that compiles only while a type keeps its underlying type, fields and methods. For an
+// alias, the function converts it to the type that it stands for.
 func (p *printer) printType(name string, o *types.TypeName) {
-	named, ok := types.Unalias(o.Type()).(*types.Named)
+	named, isNamed := types.Unalias(o.Type()).(*types.Named)
 	if alias, isAlias := o.Type().(*types.Alias); isAlias && alias.TypeParams() != nil {
 		head, args := p.typeParams(alias.TypeParams())
 		fmt.Fprintf(&p.body, "\nfunc _%s(x %s) %s { return x }\n", head, name+args, p.typeString(types.Unalias(alias)))
 		return
 	}
-	if !ok || o.IsAlias() {
+	if !isNamed || o.IsAlias() {
 		fmt.Fprintf(&p.body, "\nfunc _(x %s) %s { return x }\n", name, p.typeString(types.Unalias(o.Type())))
 		return
 	}
@@ -124,16 +127,16 @@ func (p *printer) printType(name string, o *types.TypeName) {
 	if args != "" {
 		named = instantiateWithOwnParams(named)
 	}
-	under, isStruct := named.Underlying().(*types.Struct)
-	face, isInterface := named.Underlying().(*types.Interface)
-	if isInterface && !face.IsMethodSet() {
+	structType, isStruct := named.Underlying().(*types.Struct)
+	interfaceType, isInterface := named.Underlying().(*types.Interface)
+	if isConstraint := isInterface && !interfaceType.IsMethodSet(); isConstraint {
 		fmt.Fprintf(&p.body, "\nfunc _[X %s]() {}\n", name)
 		return
 	}
 	fmt.Fprintf(&p.body, "\nfunc _%s(x *%s) {\n", head, name)
 	switch {
 	case isStruct:
-		for f := range under.Fields() {
+		for f := range structType.Fields() {
 			if f.Exported() && !hasUnexportedPart(f.Type()) {
 				fmt.Fprintf(&p.body, "\tvar _ *%s = &x.%s\n", p.typeString(f.Type()), f.Name())
 			}
@@ -165,12 +168,14 @@ func instantiateWithOwnParams(generic *types.Named) *types.Named {
 func (p *printer) printMethods(name string, named *types.Named) {
 	values := types.NewMethodSet(named)
 	for m := range types.NewMethodSet(types.NewPointer(named)).Methods() {
-		if !m.Obj().Exported() || len(m.Index()) > 1 && named.Underlying().(*types.Struct).Field(m.Index()[0]).Exported() {
+		promoted := len(m.Index()) > 1
+		fromExportedField := promoted && named.Underlying().(*types.Struct).Field(m.Index()[0]).Exported()
+		if !m.Obj().Exported() || fromExportedField {
 			continue
 		}
 		var receiver types.Type = named
 		expression := name
-		if values.Lookup(m.Obj().Pkg(), m.Obj().Name()) == nil {
+		if needsPointer := values.Lookup(m.Obj().Pkg(), m.Obj().Name()) == nil; needsPointer {
 			receiver, expression = types.NewPointer(named), "(*"+name+")"
 		}
 		p.printValue("\t", expression+"."+m.Obj().Name(), plainSignature(m.Type().(*types.Signature), receiver))

@@ -167,7 +167,8 @@ func (s *Session) recordReplay(file finding.Saved, result Result) (reproduced bo
 		f.Subject, f.File, f.Command = s.Test, file.Path, s.replayCommand(file.Path)
 		s.ledger.Reproduced(file, f.Occurrence)
 		if first && s.wantsDetails(f.Occurrence) {
-			s.print(f.Cause, f.Explain(false).Details, "replayed "+file.Path, f.Command)
+			const shrink = false // The saved scenario is small already.
+			s.print(f.Cause, f.Explain(shrink).Details, "replayed "+file.Path, f.Command)
 		}
 	}
 	s.Record(result, "")
@@ -193,18 +194,20 @@ func (s *Session) Record(result Result, command string) {
 	s.t.Helper()
 	s.halt = cmp.Or(s.halt, result.Halt)
 	for _, f := range result.Failures {
-		if s.added >= MaxNew || s.settle(f.Occurrence) {
+		if s.added >= MaxNew || s.recordWithoutDetails(f.Occurrence) {
 			continue
 		}
-		if e := f.Explain(true); !s.settle(e.Occurrence) {
+		// Shrinking may show that the failure has another cause, which may have been seen.
+		const shrink = true
+		if e := f.Explain(shrink); !s.recordWithoutDetails(e.Occurrence) {
 			e.Subject, e.Command = s.Test, command
 			s.report(e)
 		}
 	}
 }
 
-// settle deals with a failure that needs no explanation, and reports whether this is one.
-func (s *Session) settle(o finding.Occurrence) bool {
+// recordWithoutDetails records a failure that needs no explanation, and reports whether o is one.
+func (s *Session) recordWithoutDetails(o finding.Occurrence) bool {
 	if s.occurred(o.Cause) {
 		return true
 	}
@@ -249,7 +252,8 @@ func (s *Session) report(e Explanation) {
 		s.added++
 	}
 	// With a single seed the saved files have not been replayed, so there is no reason to add another.
-	if f.State == finding.Known || f.State == finding.StillFailing && s.OneSeed {
+	savedButNotReplayed := f.State == finding.StillFailing && s.OneSeed
+	if f.State == finding.Known || savedButNotReplayed {
 		s.print(e.Cause, e.Details, "saved before in "+strings.Join(f.Files, ", "), e.Command)
 		return
 	}

@@ -27,7 +27,7 @@ func Found(t *testing.T, mistake string, property func(*rapid.T)) {
 		var result recordingTB
 		rapid.Check(&result, property)
 		if !result.failed {
-			t.Fatalf("nothing is said against it: %s", result.text)
+			t.Fatalf("rapid found no counterexample: %s", result.text)
 		}
 		line, _, _ := strings.Cut(result.text, "\n")
 		t.Log(line)

@@ -32,7 +32,8 @@ func (p *replayer) performAction(e *Event) string {
 	if !performed {
 		performed = p.performHostingAction(e)
 	}
-	if performed || e.Answer != nil || e.Dials != "" {
+	changesRules := e.Answer != nil || e.Dials != ""
+	if performed || changesRules {
 		return p.failure
 	}
 	return fmt.Sprintf("unknown action %q", e.What)
@@ -79,7 +80,7 @@ func (p *replayer) performHostingAction(e *Event) bool {
 	switch e.What {
 	case "host":
 		if e.Service != "" {
-			p.sdkHostID(e.Service)
+			p.hostService(e.Service)
 		} else {
 			p.hostMany(e.Count, msToDuration(e.IntervalMs))
 		}
@@ -93,19 +94,19 @@ func (p *replayer) performHostingAction(e *Event) bool {
 	return true
 }
 
-// handle is what the script got for a service that it hosts.
+// A handle is the result of one call that hosts a service. The script closes the service through it.
 type handle struct {
 	service    string
 	terminator model.TermID
 	key        hosting.Key
 	closed     bool
-	replaced   bool // by a later handle of the service, which has its id
+	replaced   bool // a later handle of the service has taken over its terminator id
 }
 
-// sdkHostID makes the model's router host a service, and records a handle by which the script can close it later.
+// hostService makes the model's router host a service, and records a handle by which the script can close it later.
 // Hosting a service twice gives a second handle. In the current release it reuses the first one's terminator id
 // and replaces it; in legacy releases each handle has its own terminator.
-func (p *replayer) sdkHostID(service string) {
+func (p *replayer) hostService(service string) {
 	h := &handle{service: service, key: hosting.Key{Service: model.ServiceID(len(p.handles) + 1)}}
 	for _, old := range p.handles {
 		if old.service == service {
@@ -131,7 +132,7 @@ func (p *replayer) sdkHostID(service string) {
 func (p *replayer) hostMany(n int, interval sim.Duration) {
 	if interval > 0 {
 		for i := range n {
-			p.runAt(p.now.Add(interval*sim.Duration(i)), func() { p.sdkHostID(strconv.Itoa(i)) })
+			p.runAt(p.now.Add(interval*sim.Duration(i)), func() { p.hostService(strconv.Itoa(i)) })
 		}
 		return
 	}

@@ -7,16 +7,16 @@ import (
 	"gyre/model"
 )
 
-// Answer is a rule how requests are answered. Of several rules that fit a request, the newest counts. Times are in
+// An Answer is a rule for how requests are answered. If several rules fit a request, the newest applies. Times are in
 // milliseconds.
 type Answer struct {
 	To         string  `json:"to,omitempty"`         // create, remove or inspect; empty is create and remove
 	With       string  `json:"with"`                 // ok, busy, failed, start-over or nothing
 	From       float64 `json:"from,omitempty"`       // only requests sent from then on
 	Until      float64 `json:"until,omitempty"`      // only requests sent before; 0 is all
-	First      int     `json:"first,omitempty"`      // only so many requests; 0 is all
-	Every      int     `json:"every,omitempty"`      // only every so-manieth request; 0 is each
-	MinWaiting int     `json:"over,omitempty"`       // only requests that find so many waiting for their turn
+	First      int     `json:"first,omitempty"`      // only the first n requests; 0 is all
+	Every      int     `json:"every,omitempty"`      // only every n-th request; 0 is each
+	MinWaiting int     `json:"over,omitempty"`       // only requests that find at least n others queued
 	Queue      bool    `json:"queue,omitempty"`      // one request at a time
 	RoundTrip  float64 `json:"round_trip,omitempty"` // from the request, or from its turn, to the answer
 }
@@ -66,7 +66,8 @@ func (a *Answer) unconditional() bool {
 	return a.From+a.Until == 0 && a.First+a.Every+a.MinWaiting == 0
 }
 
-// appliesTo reports whether a rule is for the k-th request of a kind, sent at ms when so many were waiting.
+// appliesTo reports whether the rule applies to the k-th request of a kind, given when it was sent and how many
+// requests were waiting then.
 func (a *Answer) appliesTo(kind string, k int, ms float64, waiting int) bool {
 	inWindow := ms >= a.From && (a.Until == 0 || ms < a.Until)
 	selected := (a.First == 0 || k <= a.First) && (a.Every == 0 || k%a.Every == 0)

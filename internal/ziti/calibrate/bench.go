@@ -2,6 +2,7 @@ package calibrate
 
 import (
 	"container/heap"
+	"strconv"
 
 	"gyre/model"
 	"gyre/model/hosting"
@@ -74,7 +75,7 @@ func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 	names := []string{""}
 	for c := sim.NodeID(1); c <= ctrlMax; c++ {
 		cfg.Controllers = append(cfg.Controllers, c)
-		names = append(names, "c"+string(rune('0'+c)))
+		names = append(names, "c"+strconv.Itoa(int(c)))
 	}
 	cfg.Names = &model.Names{Nodes: append(names, "router", "sdk")}
 	cfg.Params.CtrlEventMax = 0 // listeners run at once: the recordings have no other order
@@ -85,8 +86,9 @@ func routerConfig(s suite, params model.Params, seed sim.Seed) *model.Config {
 // call it. The caller sets the hooks and then calls boot.
 func newBench(cfg *model.Config, sdk router.SDKMaker) *bench {
 	b := &bench{
-		timers: map[sim.TimerID]int{}, queueCapacity: int(cfg.Params.SendQueue) + 1, // the writer takes one at once
-		conns: map[sim.ConnID]sim.NodeID{}, acceptsDials: map[sim.NodeID]bool{}, dials: map[sim.NodeID]model.Msg{},
+		timers:        map[sim.TimerID]int{},
+		queueCapacity: int(cfg.Params.SendQueue) + 1, // The writer takes one message at once.
+		conns:         map[sim.ConnID]sim.NodeID{}, acceptsDials: map[sim.NodeID]bool{}, dials: map[sim.NodeID]model.Msg{},
 		closedByScript: map[sim.NodeID]bool{},
 	}
 	// Find which of the router's work queues (lanes) is its general worker pool.
@@ -123,8 +125,8 @@ func (b *bench) Room(conn sim.ConnID) int {
 // steps of the router.
 type writer struct {
 	chance          sim.Stream
-	pace            uint64 // between two sends it takes a message in so many of ten cases
-	maxBetweenSteps uint64 // between two steps it takes so many at most
+	pace            uint64 // the probability, in tenths, that it removes a message between two sends
+	maxBetweenSteps uint64 // the most messages that it removes between two steps
 	at              sim.Time
 	queue           int // messages waiting
 	sent            int // in this step

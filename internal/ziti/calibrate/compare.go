@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// outcome is what became of one event that is checked by itself. The zero value was not reached.
+// An outcome is the result of checking one recorded event. The zero value means that the replay did not reach it.
 type outcome struct {
 	verdict Verdict
-	have    string // of the model
-	why     string // it was not checked
+	have    string // what the model did instead, if it differs
+	why     string // why the event was not checked, if it was not
 }
 
 var agreed = outcome{verdict: Agreed}
@@ -65,8 +65,8 @@ func (t *Timeline) omitsKind(kind string) bool {
 	case state, "remove-failed": // a change of state comes with each request, and a remove that fails is sent again
 		return true
 	case "limiter-expired": // that happens to the slot of a request whose answer did not come
-		return hasEvent(action, "lose", "disconnect", "silence") ||
-			t.count("create-reply")+t.count("remove-reply") < t.count(createSent)+t.count(removeSent)
+		replies, requests := t.count("create-reply")+t.count("remove-reply"), t.count(createSent)+t.count(removeSent)
+		return replies < requests || hasEvent(action, "lose", "disconnect", "silence")
 	case createSent:
 		return !t.has("create-reply") && hasEvent(state, toCreate)
 	case removeSent:
@@ -88,7 +88,10 @@ func (p *replayer) compareAllKinds(runs *modelRanges) (all []Kind) {
 	kinds := slices.Clone(recorded)
 	for i := range p.modelEvents {
 		kind := p.modelEvents[i].Event
-		if slices.Contains(p.suite.alwaysRecorded, kind) && !slices.Contains(kinds, kind) && !p.timeline.omitsKind(kind) {
+		if slices.Contains(kinds, kind) {
+			continue
+		}
+		if slices.Contains(p.suite.alwaysRecorded, kind) && !p.timeline.omitsKind(kind) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -139,7 +142,8 @@ func (p *replayer) collectOutcomes(k *Kind, runs *modelRanges) {
 		}
 		result, reached := p.outcomes[i]
 		// In a nondeterministic recording, internal values only have to fit some seed of the model.
-		if result.verdict == Differed && p.timeline.Determinism == varies && e.Internals != nil {
+		mayFitOtherSeed := p.timeline.Determinism == varies && e.Internals != nil
+		if result.verdict == Differed && mayFitOtherSeed {
 			result = runs.compareInternals(i, e)
 		}
 		switch {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// This file adds to a script what it leaves out and the events show: a state that changed because a service was hosted
-// shows that it was hosted.
+// This file adds the actions that a script omits but its events imply. For example, if a terminator changed its state
+// because a service was hosted, the script must have hosted that service.
 
 // normalize prepares a parsed timeline for replay. It parses the free text of version 0 into fields, and inserts
 // the actions that the script omits but its events imply.
@@ -42,15 +42,15 @@ func (t *Timeline) normalize(version int) {
 // actionInferrer walks a timeline and collects the actions that its events imply but its script lacks.
 type actionInferrer struct {
 	timeline         *Timeline
-	unmatchedActions map[string]int  // actions of an instant, less those that events have shown
+	unmatchedActions map[string]int  // by actionKey: the script's actions that no event has accounted for yet
 	unreachable      map[int]bool    // controllers that were lost or silent
 	scriptHosts      bool            // the script says what was hosted
-	scriptCloses     bool            // and what was closed
+	scriptCloses     bool            // the script says what was closed
 	liveTerminators  map[string]bool // terminators that were created and not removed
 	closed           map[int]bool    // controllers whose channel was closed for good
-	hadLeader        bool            // somebody has led
+	hadLeader        bool            // some controller has been the leader
 	lastHeartbeat    map[int]float64 // when each controller received its last heartbeat
-	failuresInRow    int             // creates in a row
+	failuresInRow    int             // consecutive creates that failed
 	added            []Event
 }
 
@@ -197,7 +197,9 @@ func (u *actionInferrer) inferSilence() {
 		latest = max(latest, ms)
 	}
 	for c := range ctrlMax + 1 {
-		if ms, beats := u.lastHeartbeat[c]; beats && !u.unreachable[c] && latest-ms >= heartbeatIntervalMs {
+		ms, hadHeartbeats := u.lastHeartbeat[c]
+		stoppedEarly := hadHeartbeats && latest-ms >= heartbeatIntervalMs
+		if stoppedEarly && !u.unreachable[c] {
 			u.add(Event{Ms: ms + heartbeatIntervalMs/2, What: "silence", Controller: c})
 		}
 	}
@@ -250,12 +252,15 @@ func (u *actionInferrer) inferInitialState() {
 		e := &t.Events[i]
 		if c := e.Controller; c > 0 && !known[c] {
 			known[c] = true
-			if e.Event != action || e.What != "connect" {
+			if connects := e.Event == action && e.What == "connect"; !connects {
 				connected = append(connected, c)
 			}
 		}
-		hosted = hosted || e.Event == action && (e.What == "host" || e.What == "bind")
-		if e.Event == action && strings.HasPrefix(e.What, "close") {
+		if e.Event != action {
+			continue
+		}
+		hosted = hosted || e.What == "host" || e.What == "bind"
+		if strings.HasPrefix(e.What, "close") {
 			closed += e.Count
 		}
 	}

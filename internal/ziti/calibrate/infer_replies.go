@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// This file finds out how requests were answered if a recording has no replies to them, but shows their effects. It
-// takes nothing for true that does not explain every recorded event to the millisecond.
+// This file infers how requests were answered if a recording shows only the effects of the replies. A guess is accepted
+// only if it explains every recorded event to the millisecond.
 
 // searchReplies guesses how requests were answered when a recording shows only the effects of the replies. An
 // interpretation is a set of such guesses; bestGuess is the one to start from, and run replays the timeline under
@@ -26,7 +26,8 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 		return base, err
 	}
 	result := base
-	for _, kind := range []string{toInspect, toCreate, toRemove, toCreate} { // a remove may have come before the creates
+	// Creates are tried twice, because the first difference may have been due to an earlier remove.
+	for _, kind := range []string{toInspect, toCreate, toRemove, toCreate} {
 		repliesKnown := t.has(kind+"-reply") || t.hasRules(kind)
 		noneSent := kind != toInspect && len(p.requests[kind]) == 0
 		if repliesKnown || noneSent {
@@ -58,7 +59,7 @@ func searchReplies(t *Timeline, run func(r interpretation) (Result, *replayer, e
 // variesCandidatesMax is how many answers are tried if a recording depends on chance.
 const variesCandidatesMax = 4
 
-// firstDifferenceMs is when model and recording part.
+// firstDifferenceMs returns when the model first differs from the recording, or infinity if it never does.
 func (r *Result) firstDifferenceMs() float64 {
 	if first, _ := r.FirstDifference(); first != nil {
 		return first.Ms
@@ -162,19 +163,21 @@ const removesMax = 16
 // shortestResend returns the shortest time, in milliseconds, between two recorded requests of a kind for the same
 // terminators, or 0 if none was repeated. Some routers resend as soon as a request is refused, so this time is a
 // good guess at the round trip.
-func (t *Timeline) shortestResend(kind string) (soonest float64) {
+func (t *Timeline) shortestResend(kind string) (shortest float64) {
 	lastSentMs := map[string]float64{}
 	for i := range t.Events {
 		e := &t.Events[i]
 		if e.Event != kind+"-sent" {
 			continue
 		}
-		if ms, isResend := lastSentMs[e.Term]; isResend && (soonest == 0 || e.Ms-ms < soonest) {
-			soonest = e.Ms - ms
+		previousMs, isResend := lastSentMs[e.Term]
+		gap := e.Ms - previousMs
+		if isResend && (shortest == 0 || gap < shortest) {
+			shortest = gap
 		}
 		lastSentMs[e.Term] = e.Ms
 	}
-	return soonest
+	return shortest
 }
 
 // initialFailureRules returns candidate reply rules of the form "the first n requests fail". It estimates n from

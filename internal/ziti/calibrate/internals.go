@@ -13,7 +13,7 @@ import (
 	"gyre/sim"
 )
 
-// This file looks inside the model's router: at what it notes, and at what it holds.
+// This file observes the model's router: the notes that it emits, and its internal state.
 
 // handleNote translates a note (a diagnostic message of the model's router) into the event that OpenZiti would
 // have logged, and appends it to the model's event log. It also keeps p.states, the state of each terminator,
@@ -96,9 +96,11 @@ func (p *replayer) snapshot() map[string]any {
 	}
 	for c := sim.NodeID(ctrlMax); c > 0; c-- {
 		s := p.router.Control(c)
-		for _, prefix := range []string{fmt.Sprintf("c%d.", c), ""} { // c1 comes last, so the bare names are its
-			values[prefix+"unresponsive"], values[prefix+"connected"], values[prefix+"registered"] =
-				s.Unresponsive, s.Connected, s.Registered
+		// A name without a prefix refers to c1, which this loop visits last.
+		for _, prefix := range []string{fmt.Sprintf("c%d.", c), ""} {
+			values[prefix+"unresponsive"] = s.Unresponsive
+			values[prefix+"connected"] = s.Connected
+			values[prefix+"registered"] = s.Registered
 			values[prefix+"latency"] = fmt.Sprintf("%dms", s.Latency.Milliseconds())
 		}
 	}

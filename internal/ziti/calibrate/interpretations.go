@@ -8,7 +8,7 @@ import (
 
 // interpretation is one way to fill in what a timeline leaves open.
 type interpretation struct {
-	answers        []Answer          // of the controllers, until the script says otherwise
+	answers        []Answer          // the controllers' reply rules, until the script says otherwise
 	successImplied map[string]bool   // kinds of requests that succeed when a state shows it
 	fallbackReply  map[string]Answer // how those requests are answered that no state shows
 	successAssumed map[string]bool   // kinds of requests that succeed because nothing says otherwise
@@ -54,7 +54,8 @@ func (t *Timeline) interpretations(s suite) []interpretation {
 	addVariants(!first.dialsRefused && t.has(action, "regain", "answer-again"),
 		func(r *interpretation) { r.dialsRefused = true })
 	// Did the first worker start only after all jobs of its instant were queued?
-	addVariants(s.legacy || t.Determinism == varies && t.has(removeSent), func(r *interpretation) { r.lateWorker = true })
+	removesRace := t.Determinism == varies && t.has(removeSent)
+	addVariants(s.legacy || removesRace, func(r *interpretation) { r.lateWorker = true })
 	// Did an action come last in its millisecond?
 	addVariants(true, func(r *interpretation) { r.lateActions = true })
 	// Did controllers connect in the order of their numbers, rather than in the file's order?
@@ -87,8 +88,8 @@ func (t *Timeline) inferReplyPolicy(kind string, s suite, r *interpretation) {
 		return
 	}
 	// By default all requests are assumed to succeed.
-	r.answers, r.successAssumed[kind] = append(r.answers,
-		Answer{To: kind, With: withOK, RoundTrip: defaultRoundTripMs}), true
+	r.answers = append(r.answers, Answer{To: kind, With: withOK, RoundTrip: defaultRoundTripMs})
+	r.successAssumed[kind] = true
 }
 
 // hasRules reports whether the script says how requests of a kind are answered.

@@ -86,8 +86,9 @@ func ParseTruth(name, text string) ([]Life, error) {
 	}
 	column := func(name string) int { return slices.Index(table.Head, name) }
 	service, router, created, deleted := column("service"), column("router"), column("created"), column("deleted")
-	// Only a "by" column to the right of "deleted" counts. Without one, by equals deleted.
+	// Only a "by" column to the right of "deleted" counts.
 	by := deleted + 1 + slices.Index(table.Head[deleted+1:], "by")
+	hasBy := by > deleted
 	var lives []Life
 	for _, row := range table.Rows {
 		// Given is the number of cells that the line really has.
@@ -101,7 +102,7 @@ func ParseTruth(name, text string) ([]Life, error) {
 		l.Created, err = parseTime(row.Cells[created])
 		if end := row.Cells[deleted]; err == nil && end != "" {
 			l.Deleted, err = parseTime(end)
-			l.ByController = by > deleted && !strings.HasPrefix(row.Cells[by], "router")
+			l.ByController = hasBy && !strings.HasPrefix(row.Cells[by], "router")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", name, row.Line, err)
@@ -111,7 +112,8 @@ func ParseTruth(name, text string) ([]Life, error) {
 	return lives, nil
 }
 
-// parseTime reads a time of day, with or without its date. Spreadsheets leave out the letters T and Z.
+// parseTime reads a time of day, with or without its date. It also accepts the forms without the letters T and Z that
+// spreadsheets write.
 func parseTime(text string) (sim.Time, error) {
 	at, err := time.Time{}, error(nil)
 	for _, form := range []string{time.RFC3339Nano, "15:04:05Z", "15:04:05", "2006-01-02T15:04:05", "2006-01-02 15:04:05",

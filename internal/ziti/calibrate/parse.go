@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// parser reads a file and knows where in it it is.
+// A parser reads a file of timelines, and tracks its position for error messages.
 type parser struct {
 	name    string
 	text    []byte
 	decoder *json.Decoder
 	events  int
 
-	counted, lines int // so many line ends are before that offset
+	counted, lines int // a cache for the method line: text[:counted] has this many lines
 }
 
 // Parse reads a file of timelines. An error says file:line, what is wrong and what to write instead.
@@ -36,7 +36,7 @@ func Parse(name string, text []byte) (*File, error) {
 		return nil, p.errorf(int(bad.Offset), "not JSON: %v (a file of timelines is one JSON object)", err)
 	}
 	f := &File{Name: name}
-	scripts := false
+	sawScripts := false
 	p.decoder.DisallowUnknownFields()
 	err := p.readObject("the file", func(key string) error {
 		switch key {
@@ -52,7 +52,7 @@ func Parse(name string, text []byte) (*File, error) {
 			_, err := p.readLenient(&f.Meta, "meta")
 			return err
 		case "scripts":
-			scripts = true
+			sawScripts = true
 			return p.readList("scripts", func() error {
 				t, err := p.readTimeline()
 				f.Timelines = append(f.Timelines, t)
@@ -67,7 +67,7 @@ func Parse(name string, text []byte) (*File, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !scripts:
+	case !sawScripts:
 		return nil, p.errorf(0, `no "scripts": write %s`, shape)
 	case len(f.Timelines) == 0:
 		return nil, p.errorf(0, `"scripts" is empty: there is nothing to compare`)

@@ -67,7 +67,7 @@ func (c *Printer) writeJSON(w io.Writer, file *File, results []Result,
 // formatText renders a table of timelines (unless Brief is set), a table of event kinds, and the totals.
 func (c *Printer) formatText(file *File, results []Result, sum Summary) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %d timelines", file.Name, sum.Timelines)
+	fmt.Fprintf(&b, "%s: %s", file.Name, cli.Plural(sum.Timelines, "timeline"))
 	if file.Meta.Head != "" {
 		fmt.Fprintf(&b, ", recorded from %s", file.Meta.Head)
 	}

@@ -9,8 +9,8 @@ import (
 	"gyre/sim"
 )
 
-// rangeSeedsMax is under how many seeds a timeline that depends on chance is replayed, and rangeSeedsMin under how
-// many at least: a long one is replayed until the model has done rangeEventBudget things.
+// A nondeterministic timeline is replayed with rangeSeedsMin to rangeSeedsMax seeds. Above the minimum, sampling stops
+// when the model has simulated rangeEventBudget events.
 const (
 	rangeSeedsMax    = 100
 	rangeSeedsMin    = 12
@@ -39,7 +39,7 @@ const (
 	statLastMs  = "last ms"
 )
 
-// pausesMax is how many pauses between events are compared one by one. More events than that are a crowd.
+// pausesMax is how many pauses between events are compared one by one.
 const pausesMax = 32
 
 // measureEvents computes the statistics of the events of a kind before a given millisecond: their number, the most
@@ -79,7 +79,9 @@ type modelRanges struct {
 // timeline is open-ended, again a minute later.
 func sampleSeeds(t *Timeline, newReplay func(seed sim.Seed) *replayer) *modelRanges {
 	runs := &modelRanges{kinds: map[string]map[string]*valueRange{}, observations: map[int]map[string][]any{}}
-	for work := 0; runs.seeds < rangeSeedsMin || runs.seeds < rangeSeedsMax && work < rangeEventBudget; runs.seeds++ {
+	work := 0
+	withinBudget := func() bool { return runs.seeds < rangeSeedsMax && work < rangeEventBudget }
+	for ; runs.seeds < rangeSeedsMin || withinBudget(); runs.seeds++ {
 		p := newReplay(sim.Seed(runs.seeds))
 		p.replayToEnd()
 		runs.addRun(p, t.end())

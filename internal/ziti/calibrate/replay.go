@@ -11,9 +11,9 @@ import (
 // Replay runs one timeline and compares. The error is a failed assertion of Gyre's own, a sim.Fault.
 func Replay(t *Timeline) (Result, error) { return replayWithParams(t, model.DefaultParams()) }
 
-// exactSeeds is under how many seeds an exact timeline is replayed at most, if the model does not do
-// exactEventBudget things before. Five recorded runs may be equal although one of several equal controllers was
-// chosen by chance in each.
+// An exact timeline that differs is replayed with up to exactSeeds seeds, or until the model has simulated
+// exactEventBudget events. The recorded runs may all have been equal by chance, although the code chooses at random
+// among equally good controllers.
 const (
 	exactSeeds       = 64
 	exactEventBudget = 200_000
@@ -62,7 +62,7 @@ func replayWithParams(t *Timeline, params model.Params) (Result, error) {
 	return first, nil
 }
 
-// noteAssumptions lists in r.Supposed what had to be assumed to reproduce a recording. An interpretation is a set
+// noteAssumptions lists in r.Assumptions what had to be assumed to reproduce a recording. An interpretation is a set
 // of guesses about what the recording leaves open. Each guess in which the used interpretation departs from the
 // likeliest one is listed, and so is the need for a seed other than 0.
 func (r *Result) noteAssumptions(used, likeliest interpretation, seed sim.Seed) {

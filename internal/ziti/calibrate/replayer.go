@@ -83,13 +83,14 @@ func newReplayer(t *Timeline, s suite, params model.Params, seed sim.Seed, inter
 	p.deferRequest = func() bool { return t.Determinism != exact && seed != 0 && order.Chance(1, 2) }
 	p.isLate = func() bool { return interp.lateActions && (seed == 0 || order.Chance(1, 2)) }
 	p.bench = newBench(routerConfig(s, params, seed), p.sdkMaker())
-	p.onSend, p.onNote, p.beforeStep, p.afterStep = p.handleSend, p.handleNote, p.prepareStep, p.observeStep
+	p.onSend, p.onNote = p.handleSend, p.handleNote
+	p.beforeStep, p.afterStep = p.prepareStep, p.observeStep
 	p.onRefusal = func(ctrl sim.NodeID) { p.logEvent(noTerminator, Event{Event: "dial-failed", Controller: int(ctrl)}) }
 	if t.Determinism == varies {
 		p.writer = newWriter(seed.Stream("writer"))
 	}
-	// When a queue is full depends on how its goroutine is scheduled. If all runs were the same, it was never full, or the
-	// goroutine never ran in between.
+	// Whether a send queue fills up depends on scheduling. In a repeatable recording without a refused send it never
+	// did, so make it practically unbounded.
 	if t.Determinism != varies && !t.has("create-not-sent") {
 		p.queueCapacity = 1 << 30
 	}
@@ -130,9 +131,8 @@ func (p *replayer) maybeDelay(do func()) func() {
 	return do
 }
 
-// endOfMs is how far into its millisecond a look is taken: everything else of that millisecond is done by then. What
-// is seen inside the router is looked at in the place it has in the recording, too: where in its millisecond it was
-// taken is not known, so it agrees if it is true at either.
+// endOfMs is the offset of the last instant of a millisecond. A recording does not say when in its millisecond an
+// internal value was read, so the value is compared at both ends, and agrees if it matches at either.
 const endOfMs = sim.Millisecond - 1
 
 // scheduleEvent schedules what the replay must do for recorded event i: perform an action, deliver a recorded or

@@ -66,7 +66,8 @@ func (p *replayer) replyUnlessSuccessRecorded(kind string, r *request, terms str
 	for i := range p.timeline.Events {
 		e := &p.timeline.Events[i]
 		sameTerminator := e.Term != "" && msToTime(e.Ms) >= p.now && strings.Contains(terms+",", e.Term+",")
-		if sameTerminator && e.succeededRequest() == kind && (sendsRecorded || msToTime(e.Ms) <= replyAt) {
+		mayAnswerThisRequest := sendsRecorded || msToTime(e.Ms) <= replyAt
+		if sameTerminator && e.succeededRequest() == kind && mayAnswerThisRequest {
 			return
 		}
 		if sameTerminator && e.Event == kind+"-sent" && msToTime(e.Ms) > p.now {
@@ -93,7 +94,8 @@ func (p *replayer) matchRequestNumber(kind string, e *Event) int {
 	}
 	for i := range p.timeline.Events {
 		want := &p.timeline.Events[i]
-		if want.Event == e.Event && int64(want.Ms) == p.now.Milliseconds() && matches(want, e) && !taken[want.Request] {
+		sameKindAndTime := want.Event == e.Event && int64(want.Ms) == p.now.Milliseconds()
+		if sameKindAndTime && matches(want, e) && !taken[want.Request] {
 			taken[want.Request] = true
 			return want.Request
 		}
@@ -145,7 +147,8 @@ func (p *replayer) deliverReply(kind string, r *request, result string) {
 		return
 	}
 	// A legacy release logs a refused remove, unless it has timed out already or a validation caused it.
-	if p.suite.legacy && code != model.OK && !timedOut && !r.causedByValidation() {
+	logsRefusal := p.suite.legacy && !timedOut && !r.causedByValidation()
+	if code != model.OK && logsRefusal {
 		p.logEvent(r.msg.Term, Event{Event: "remove-failed"})
 	}
 	p.deliver(r.ctrl, model.Msg{Kind: model.RemoveReply, Req: r.msg.Req, Term: r.msg.Term, Body: r.msg.Body, Code: code})

@@ -54,14 +54,14 @@ func (p *replayer) describeScript() string {
 // recorded, as inferred from state changes, by assumption, or by up to three reply rules, newest first. It is
 // empty if the router sent no such request.
 func (p *replayer) describeReplies(kind string) string {
-	other, supposed := p.interp.fallbackReply[kind]
+	fallback, hasFallback := p.interp.fallbackReply[kind]
 	switch {
 	case len(p.requests[kind]) == 0:
 		return ""
 	case p.timeline.has(kind + "-reply"):
 		return "answered as recorded"
-	case supposed:
-		return other.String() + " until a state shows success"
+	case hasFallback:
+		return fallback.String() + " until a state shows success"
 	case p.interp.successImplied[kind]:
 		if slices.ContainsFunc(p.timeline.Events, func(e Event) bool { return e.succeededRequest() == kind }) {
 			return "ok when a state shows success"
@@ -73,7 +73,7 @@ func (p *replayer) describeReplies(kind string) string {
 	}
 	var rules []string
 	for i := range slices.Backward(p.answers) {
-		if a := &p.answers[i]; (a.To == "" || a.To == kind) && len(rules) < 3 {
+		if a := &p.answers[i]; a.covers(kind) && len(rules) < 3 {
 			rules = append(rules, a.String())
 			if a.unconditional() { // it hides older rules
 				break

@@ -132,7 +132,8 @@ func (s *sdkSide) performAction(e *Event) bool {
 		}
 	case "unbind":
 		for i := len(s.binds) - 1; i >= 0; i-- {
-			if b := &s.binds[i]; b.open && (b.service == e.Service || e.Service == "") {
+			b := &s.binds[i]
+			if matches := e.Service == "" || b.service == e.Service; b.open && matches {
 				b.open = false
 				s.replayer.callInRouter(func() { s.Unbind(b.conn, b.serial) })
 				break

@@ -14,16 +14,16 @@ type suite struct {
 
 // suites lists the recorded versions of OpenZiti's code for which the model has a counterpart.
 func suites() []suite {
-	// head and before are the kinds of events that recordings always include, for current and for legacy code.
-	head := []string{
+	// These are the kinds of events that recordings always include, for current and for legacy code.
+	current := []string{
 		createSent, removeSent, state, "limiter-expired", "create-not-sent", "remove-failed", "ctrl-event", "give-up",
 	}
-	before := []string{createSent, removeSent, state, "give-up"}
+	legacy := []string{createSent, removeSent, state, "give-up"}
 	return []suite{
-		{name: "tunnel-HEAD", release: model.Ziti210, alwaysRecorded: append(head, "reestablish-begin")},
-		{name: "sdk-hosted-HEAD", release: model.Ziti210, sdk: true, alwaysRecorded: append(head, "to-sdk")},
-		{name: "tunnel-V2-094542732", release: model.Ziti118, legacy: true, alwaysRecorded: before},
-		{name: "tunnel-1.0.0", release: model.Ziti100, legacy: true, alwaysRecorded: before},
+		{name: "tunnel-HEAD", release: model.Ziti210, alwaysRecorded: append(current, "reestablish-begin")},
+		{name: "sdk-hosted-HEAD", release: model.Ziti210, sdk: true, alwaysRecorded: append(current, "to-sdk")},
+		{name: "tunnel-V2-094542732", release: model.Ziti118, legacy: true, alwaysRecorded: legacy},
+		{name: "tunnel-1.0.0", release: model.Ziti100, legacy: true, alwaysRecorded: legacy},
 	}
 }
 

@@ -37,14 +37,14 @@ type Timeline struct {
 type Event struct {
 	Ms         float64 `json:"ms"`                   // virtual time since the registry started
 	Event      string  `json:"event"`                // its kind
-	What       string  `json:"what,omitempty"`       // is done, is answered or happened; "from->to" of a state
+	What       string  `json:"what,omitempty"`       // the action, the reply, or a change of state as "from->to"
 	Controller int     `json:"controller,omitempty"` // 1 to 9
 	Service    string  `json:"service,omitempty"`
 	Listener   string  `json:"listener,omitempty"` // of a bind
 	Replaces   bool    `json:"replaces,omitempty"` // a bind takes the place of another
 	Term       string  `json:"term,omitempty"`     // T1; of removes also T1,T2
 	Request    int     `json:"request,omitempty"`  // the number of a create or remove, from 1
-	Why        string  `json:"why,omitempty"`      // a state changed
+	Why        string  `json:"why,omitempty"`      // the reason for a change of state
 	Count      int     `json:"count,omitempty"`    // services, terminators, or the size of the limiter's window
 	IntervalMs float64 `json:"apart,omitempty"`    // between services, or since a silent controller answered
 

@@ -86,7 +86,8 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 	var times []sim.Time
 	for i := range o.Report.Verdicts {
 		v := &o.Report.Verdicts[i]
-		if v.Status == verdict.Violated && (!v.Advisory || o.Plan.Expects(v.Property)) {
+		relevant := !v.Advisory || o.Plan.Expects(v.Property)
+		if v.Status == verdict.Violated && relevant {
 			list = append(list, Failed{Property: v.Property, Rung: v.Rung.String()})
 			times = append(times, v.At)
 		}
@@ -97,7 +98,7 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 	_, err := play.Run(o.Plan, play.Options{Algorithm: o.Algorithm, NoChecks: true, NoDigest: true,
 		After: func(w play.World) {
 			for i := range list {
-				if list[i].Event == 0 && w.Now() >= times[i] {
+				if located := list[i].Event != 0; !located && w.Now() >= times[i] {
 					list[i].Event = w.Events()
 				}
 			}

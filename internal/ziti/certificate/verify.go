@@ -192,7 +192,7 @@ func (c *Certificate) checkLimits(periods int) error {
 }
 
 // afterEvent is called after each event of a replay. The certificate's loop starts at event number cert.Event and
-// repeats every cert.Events events. At each such boundary, until w.want periods are recorded, afterEvent takes a
+// repeats every cert.Events events. At each such boundary, until enough periods are recorded, afterEvent takes a
 // snapshot that ends the current period and starts the next.
 func (w *recorder) afterEvent(world play.World) {
 	n := world.Events()

@@ -100,7 +100,7 @@ func Search(c *Config) (*Result, error) {
 	if hosts := len(c.Plan.Names().Nodes) - 1; hosts > HostsMax {
 		return nil, fmt.Errorf("%s has %d hosts: exhaustive search supports at most %d", c.Plan.Name, hosts, HostsMax)
 	}
-	var defaultSchedule *branch
+	var defaultSchedule *branch // It has no switch. Level n consists of the schedules with n switches.
 	s := &search{
 		Config: c, Result: Result{CompleteLevel: noLevel}, futures: map[uint64]uint64{},
 		nextLevel: []*branch{defaultSchedule},
@@ -115,8 +115,10 @@ func Search(c *Config) (*Result, error) {
 			}
 		}
 	}
-	err := s.confirm(nil) // also run with the seed's delays, which may cause a failure that reordering cannot
-	s.Exhaustive, s.NextLevelPercent = s.Failure == nil && s.UnknownReason == "", 0
+	// Also run without a schedule, with the seed's delays, which may cause a failure that reordering cannot.
+	err := s.confirm(nil)
+	s.Exhaustive = s.Failure == nil && s.UnknownReason == ""
+	s.NextLevelPercent = 0
 	return new(s.Result), err
 }
 
@@ -140,9 +142,13 @@ func (s *search) sampleRevisit() bool {
 func (s *search) runSchedule(b *branch) (bool, error) {
 	r := &run{search: s, branch: b}
 	opts := s.Options
-	opts.Order, opts.Enough, opts.Observers = b.order(), r.shouldStop, []sim.Observer[model.Msg]{r}
+	opts.Order = b.order()
 	opts.Order.Visit = r.atChoicePoint
-	opts.NoDigest, opts.UntilRest, opts.Heap, opts.Memory = true, true, true, &s.memory
+	opts.Enough = r.shouldStop
+	opts.Observers = []sim.Observer[model.Msg]{r}
+	// The shortcuts: compute no digest, stop at convergence, use the simpler event queue, and reuse allocations.
+	opts.NoDigest, opts.UntilRest, opts.Heap = true, true, true
+	opts.Memory = &s.memory
 	if s.NewWatcher != nil {
 		r.watcher = s.NewWatcher()
 		opts.Observers = append(opts.Observers, r.watcher)
@@ -158,7 +164,8 @@ func (s *search) runSchedule(b *branch) (bool, error) {
 	s.Runs++
 	failed, undecided := len(failedProperties(out)) > 0, !r.pruned && unknownReason(out) != ""
 	if failed || undecided {
-		if err := s.confirm(b.order()); err != nil || s.Order != nil {
+		err := s.confirm(b.order())
+		if confirmed := s.Order != nil; err != nil || confirmed {
 			return false, err
 		}
 	}

@@ -50,7 +50,7 @@ type releaseReport struct {
 }
 
 // Run model-checks the scenario with each of the releases that can run it, and prints the results. The returned
-// error carries the exit code of the worst result.
+// error carries the worst of their outcomes.
 func (c Command) Run(releases []play.Options) error {
 	if c.TimeLimit <= 0 {
 		return cli.Usage("--for %s: give a duration above 0, as in 1m", c.TimeLimit)
@@ -71,8 +71,8 @@ func (c Command) Run(releases []play.Options) error {
 		if err := c.printResult(o, r); err != nil {
 			return err
 		}
-		_, _, code := r.status()
-		last, occurred[code] = r, true
+		_, _, outcome := r.status()
+		last, occurred[outcome] = r, true
 		compared += r.Compared
 	}
 	if last == nil {
@@ -116,7 +116,7 @@ func (c Command) printResult(o play.Options, r *Result) error {
 	}
 	text := fmt.Sprintf("%-*s%s", indent, mark,
 		cli.Hang(report.Algorithm+": "+report.Text, cli.Width(cli.PageWidth), indent))
-	if r.Failure != nil || r.Diverged || r.UnknownReason != "" {
+	if endedBySchedule := r.Failure != nil || r.Diverged || r.UnknownReason != ""; endedBySchedule {
 		report.Replay = c.CommandLine(o)
 		if r.Order != nil {
 			report.Replay += " --order " + r.Order.String()
@@ -147,8 +147,8 @@ func (r *Result) status() (mark, word string, code cli.Outcome) {
 }
 
 // String describes in one sentence what failed, or how much of the state space passed. Schedules are explored by
-// their number of switches (deviations from the default order); r.Switches is the highest number that was
-// completed.
+// their number of switches (deviations from the default order); r.CompleteLevel is the highest number
+// that was completed.
 func (r *Result) String() string {
 	counts := fmt.Sprintf("(%s, %s)", cli.Plural(r.States, "state"), cli.Plural(r.Runs, "run"))
 	switch {

@@ -52,13 +52,15 @@ type stateVisit struct{ state, checksum uint64 }
 // skipped; later ones are recorded as states. If the step that follows is explored for the first time and may
 // crash, crashPoint is set so that Effect queues the crashes within that step.
 func (r *run) atChoicePoint(p play.Point) {
-	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0
+	r.crashPoint, r.effects, r.lastDurable = 0, 0, 0 // A new step begins.
 	if r.noCrashes {
 		p.Victims = nil
 	}
-	move, last := 0, r.branch
+	move := 0        // the default choice
+	last := r.branch // the last switch; nil in the default schedule
+	beforeLastSwitch := last != nil && p.Number < last.Point
 	switch {
-	case r.revisited != nil || last != nil && p.Number < last.Point: // explored before
+	case r.revisited != nil || beforeLastSwitch:
 		return
 	case last != nil && p.Number == last.Point:
 		if isCrash := last.Kind != play.OtherMove; isCrash {
@@ -86,7 +88,7 @@ func (r *run) visitState(p play.Point) bool {
 	r.pastLastSwitch, r.Window = true, p.Window
 	for i := range r.processes {
 		if p := &r.processes[i]; p.node != nil && !r.canonOnly {
-			if p.memoryHash == 0 {
+			if cached := p.memoryHash != 0; !cached {
 				p.memoryHash = r.hasher.hash(p.node)
 			}
 			v.state += p.memoryHash
@@ -158,7 +160,9 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	r.effects++
 	switch e.Kind {
 	case sim.Send, sim.Datagram, sim.Save, sim.Erase, sim.Reply:
-		if r.crashPoint > 0 && r.lastDurable > 0 { // a crash after the last durable effect equals one at the next point
+		// Queue a crash after the previous durable effect. One after the step's last equals one at the next point.
+		stepMayCrash, followsDurableEffect := r.crashPoint > 0, r.lastDurable > 0
+		if stepMayCrash && followsDurableEffect {
 			r.enqueue(r.crashPoint, play.CrashWithin, r.lastDurable)
 		}
 		r.lastDurable = r.effects
@@ -169,7 +173,9 @@ func (r *run) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		}
 	default:
 	}
-	if r.pastLastSwitch && (e.Kind == sim.Note || s.At.Sub(r.Until) < checksumSpan) {
+	// To save time, only notes are hashed once the explored window has been over for a while.
+	nearWindow := s.At.Sub(r.Until) < checksumSpan
+	if r.pastLastSwitch && (e.Kind == sim.Note || nearWindow) {
 		r.checksum += r.hashEffect(s, e)
 	}
 }

@@ -201,8 +201,13 @@ func (r *Router) bestController() sim.NodeID {
 		if !c.Registered {
 			continue
 		}
-		if b := r.Ctrls[found]; found == 0 || c.Connected && !b.Connected ||
-			c.Connected == b.Connected && c.Latency < b.Latency {
+		if found == 0 {
+			found = id
+		}
+		best := r.Ctrls[found]
+		betterConnected := c.Connected && !best.Connected
+		faster := c.Connected == best.Connected && c.Latency < best.Latency
+		if betterConnected || faster {
 			found = id
 		}
 	}

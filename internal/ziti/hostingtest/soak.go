@@ -10,22 +10,23 @@ import (
 // actions and gives random replies, or none. For another half hour there is a leader and every request succeeds,
 // so that the registry can converge. everyMinute, unless nil, is called once a minute.
 func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
-	draw := seed.Stream("soak")
-	r.Limit.Window = 1 + int(draw.Below(8))
+	rng := seed.Stream("soak")
+	r.Limit.Window = 1 + int(rng.Below(8))
 	healthy := false
-	r.Answer = func(w Request) {
-		after := draw.Between(sim.Millisecond, sim.Second)
-		code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, 0}[draw.Below(6)]
+	r.Answer = func(request Request) {
+		after := rng.Between(sim.Millisecond, sim.Second)
+		const noAnswer = 0
+		code := []model.Code{model.OK, model.OK, model.OK, model.Busy, model.Failed, noAnswer}[rng.Below(6)]
 		if healthy {
 			code = model.OK
 		}
 		creates, removes := len(r.Creates), len(r.Removes)
 		r.When(r.now.Add(after), func() {
 			switch {
-			case code == 0: // no answer
-			case w.Msg.Kind == model.CreateRequest:
+			case code == noAnswer:
+			case request.Msg.Kind == model.CreateRequest:
 				r.CreateReply(creates, code)
-			case w.Msg.Kind == model.RemoveRequest:
+			case request.Msg.Kind == model.RemoveRequest:
 				r.RemoveReply(removes, code)
 			}
 		})
@@ -35,7 +36,7 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 	// One action in every 15 seconds for half an hour. At takes milliseconds.
 	const actions = 120
 	for i := range actions {
-		r.At(float64(i)*15000+float64(draw.Below(15000)), func() { r.randomAction(&draw, hosted) })
+		r.At(float64(i)*15000+float64(rng.Below(15000)), func() { r.randomAction(&rng, hosted) })
 	}
 	r.At(actions*15000, func() {
 		healthy = true
@@ -52,10 +53,10 @@ func (r *Router) Soak(seed sim.Seed, everyMinute func()) {
 
 // randomAction hosts or closes a random service, changes the leader, connects or disconnects a controller, or
 // validates all terminators. hosted tracks what is hosted.
-func (r *Router) randomAction(draw *sim.Stream, hosted map[core.Key]bool) {
-	key := core.Key{Service: model.ServiceID(1 + draw.Below(6)), Index: uint16(draw.Below(2))}
-	ctrl := sim.NodeID(1 + draw.Below(3))
-	switch draw.Below(9) {
+func (r *Router) randomAction(rng *sim.Stream, hosted map[core.Key]bool) {
+	key := core.Key{Service: model.ServiceID(1 + rng.Below(6)), Index: uint16(rng.Below(2))}
+	ctrl := sim.NodeID(1 + rng.Below(3))
+	switch rng.Below(9) {
 	case 0, 1:
 		if !hosted[key] {
 			r.Reg.Host(key)

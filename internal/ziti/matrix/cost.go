@@ -31,7 +31,9 @@ func (c *cost) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	if e.Kind == sim.Send {
 		c.countMessage(m)
 	}
-	if e.Kind == sim.Note && m.Kind == model.NoteApplied && m.Index > c.lastIndex {
+	isApply := e.Kind == sim.Note && m.Kind == model.NoteApplied
+	if isApply && m.Index > c.lastIndex {
+		// What the operator writes is the same for every algorithm.
 		if entry, ok := m.Body.(*model.Entry); ok && entry.Origin != model.ByOperator {
 			c.lastIndex = m.Index
 			c.entries++
@@ -39,6 +41,8 @@ func (c *cost) Effect(_ sim.Stamp, e *sim.Effect[model.Msg]) {
 	}
 }
 
+// countMessage counts requests and checks, and the terminators that they and their replies name. It ignores messages
+// that are not about terminators.
 func (c *cost) countMessage(m *model.Msg) {
 	switch m.Kind {
 	case model.CreateRequest, model.RemoveRequest:

@@ -140,53 +140,56 @@ func readFiles(t testing.TB, pattern ...string) []string {
 // Plan generates a random valid scenario for a rapid property test, with a header, up to 12 directives and
 // expectations.
 func Plan(t *rapid.T) *plan.Plan {
-	n := func(low, high int, label string) int { return rapid.IntRange(low, high).Draw(t, label) }
-	span := func(label string) sim.Duration { return sim.Duration(n(1, int(sim.Hour), label)) }
-	p := &plan.Plan{Name: "drawn", Story: []string{"a story"}, Controllers: n(1, 5, "controllers"),
-		Routers: n(1, 12, "routers"),
-		Spares:  n(0, 2, "spares"), Seed: sim.Seed(rapid.Uint64().Draw(t, "seed")), Manual: rapid.Bool().Draw(t, "manual")}
-	p.Voters = n(1, p.Controllers, "voters")
+	drawInt := func(low, high int, label string) int { return rapid.IntRange(low, high).Draw(t, label) }
+	drawSpan := func(label string) sim.Duration { return sim.Duration(drawInt(1, int(sim.Hour), label)) }
+	p := &plan.Plan{Name: "drawn", Story: []string{"a story"},
+		Controllers: drawInt(1, 5, "controllers"),
+		Routers:     drawInt(1, 12, "routers"),
+		Spares:      drawInt(0, 2, "spares"),
+		Seed:        sim.Seed(rapid.Uint64().Draw(t, "seed")),
+		Manual:      rapid.Bool().Draw(t, "manual")}
+	p.Voters = drawInt(1, p.Controllers, "voters")
 	if rapid.Bool().Draw(t, "more") {
 		p.Story = append(p.Story, "", "  and more")
 	}
 	routers := func() []string { return drawNodes(t, p, "rtr") }
-	for i := range n(0, 3, "services") {
+	for i := range drawInt(0, 3, "services") {
 		p.Services = append(p.Services, plan.Service{Name: fmt.Sprint("s-", i), On: routers(),
-			Terminators: n(0, 3, "terminators")})
+			Terminators: drawInt(0, 3, "terminators")})
 	}
 	if rapid.Bool().Draw(t, "family") {
-		p.Services = append(p.Services, plan.Service{Count: 9, On: []string{"routers"}, Each: n(0, 9, "each")})
+		p.Services = append(p.Services, plan.Service{Count: 9, On: []string{"routers"}, Each: drawInt(0, 9, "each")})
 	}
-	for i := range n(0, 2, "sdks") {
-		p.SDKs = append(p.SDKs, plan.SDKs{Service: fmt.Sprint("e-", i), Via: routers(), Count: n(0, 3, "x")})
+	for i := range drawInt(0, 2, "sdks") {
+		p.SDKs = append(p.SDKs, plan.SDKs{Service: fmt.Sprint("e-", i), Via: routers(), Count: drawInt(0, 3, "x")})
 	}
 	params := model.DefaultParams()
 	for _, k := range params.Knobs() {
-		if n(0, 9, "set") == 0 {
+		if drawInt(0, 9, "set") == 0 {
 			p.Settings = append(p.Settings, plan.Setting{Name: k.Name, Value: k.Value()})
 		}
 	}
 	if rapid.Bool().Draw(t, "link") {
 		near := plan.Pair{From: "ctl1", To: "routers", Both: rapid.Bool().Draw(t, "both")}
 		far := plan.Pair{From: "controllers", To: "rtr1"}
-		p.Links = append(p.Links, plan.LinkSetting{Pair: near, Latency: span("latency"), Jitter: -1},
-			plan.LinkSetting{Pair: far, Latency: span("latency"), Jitter: span("jitter")})
+		p.Links = append(p.Links, plan.LinkSetting{Pair: near, Latency: drawSpan("latency"), Jitter: -1},
+			plan.LinkSetting{Pair: far, Latency: drawSpan("latency"), Jitter: drawSpan("jitter")})
 	}
 	if rapid.Bool().Draw(t, "version") {
 		p.Versions = []plan.Version{{Nodes: []string{"ctl1"}, Release: "ziti-1.4.0"},
 			{Nodes: []string{"routers"}, Release: "ziti-2.1.0"}}
 	}
 	at := sim.Time(0)
-	for range n(0, 12, "steps") {
-		at += sim.Time(n(0, int(sim.Minute), "gap"))
+	for range drawInt(0, 12, "steps") {
+		at += sim.Time(drawInt(0, int(sim.Minute), "gap"))
 		p.Steps = append(p.Steps, Step(t, p, at))
 	}
-	p.Settle = span("settle")
+	p.Settle = drawSpan("settle")
 	if rapid.Bool().Draw(t, "late") {
 		p.SettleAt = at + 1
 	}
 	for _, property := range checker.Properties() {
-		if n(0, 3, "expect") == 0 {
+		if drawInt(0, 3, "expect") == 0 {
 			e := plan.Expectation{Property: property.Name}
 			for _, a := range model.Algorithms() {
 				e.Lines = append(e.Lines, plan.Line{Algorithm: a.Name, Text: "holds     churn 0.0"})
@@ -218,11 +221,11 @@ func Step(t *rapid.T, p *plan.Plan, at sim.Time) plan.Directive {
 	var usages []string
 	for _, d := range plan.Directives() {
 		_, usage, timed := strings.Cut(d.Usage, "TIME ")
-		// Keep the timed directives for which p has what they need: a named service, SDKs, or two routers.
-		services := len(p.Services) > 0 && p.Services[0].Count == 0
-		sdks := strings.Contains(usage, "SDKS") && len(p.SDKs) == 0
-		if !d.Head && timed && (services || !strings.Contains(usage, "SERVICE")) && !sdks &&
-			(p.Routers > 1 || !strings.Contains(usage, "ROUTER->ROUTER")) {
+		lacksService := strings.Contains(usage, "SERVICE") && (len(p.Services) == 0 || p.Services[0].Count != 0)
+		lacksSDKs := strings.Contains(usage, "SDKS") && len(p.SDKs) == 0
+		lacksSecondRouter := strings.Contains(usage, "ROUTER->ROUTER") && p.Routers <= 1
+		applicable := !lacksService && !lacksSDKs && !lacksSecondRouter
+		if timed && !d.Head && applicable {
 			usages = append(usages, strings.Split(usage, " or ")...)
 		}
 	}

@@ -176,7 +176,7 @@ const (
 // formCluster starts the controllers, initializes the first, adds the others one at a time, and then has the
 // operator create the initial entities.
 func (p *provisioner) formCluster() error {
-	groups, joined := p.controllerGroups(), sim.Time(joinAt)
+	groups, nextJoinAt := p.controllerGroups(), sim.Time(joinAt)
 	agent := fmt.Sprintf(" --tcp-addr %s:%d", p.controllers[0], portAgent)
 	// Run both spellings of the init command, since each release knows only one.
 	for i, command := range []string{"controller", "cluster"} { // its name in older releases, and in newer ones
@@ -187,10 +187,10 @@ func (p *provisioner) formCluster() error {
 	}
 	for _, c := range p.controllers[1:] {
 		groups = append(groups, program.Group{
-			Names: []string{"join-" + c}, At: joined,
+			Names: []string{"join-" + c}, At: nextJoinAt,
 			Command: fmt.Sprintf("%s agent cluster add tls:%s:%d%s", p.ziti, c, portControl, agent),
 		})
-		joined = joined.Add(joinAt)
+		nextJoinAt = nextJoinAt.Add(joinAt)
 	}
 	for i, c := range p.allControllers() {
 		if err := p.writeFile(c, "controller.yml", controllerConfig(c, i == 0)); err != nil {
@@ -201,10 +201,10 @@ func (p *provisioner) formCluster() error {
 		return err
 	}
 	groups = append(groups, program.Group{
-		Names: []string{"operator"}, At: joined.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
+		Names: []string{"operator"}, At: nextJoinAt.Add(operatorDelay), Command: p.operatorCommand(p.controllers[:1]),
 	})
 	const timePerRequest = 200 * sim.Millisecond
-	return p.simulate(joined.Sub(0)+2*operatorDelay+sim.Duration(len(p.setup))*timePerRequest, groups...)
+	return p.simulate(nextJoinAt.Sub(0)+2*operatorDelay+sim.Duration(len(p.setup))*timePerRequest, groups...)
 }
 
 // operatorCommand returns the command line of an operator that talks to the given controllers.

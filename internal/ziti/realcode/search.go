@@ -178,11 +178,12 @@ func (s *Search) generatePlan(seed sim.Seed) *plan.Plan {
 // Run runs generated scenarios until the seeds or the time run out, or Found ends the search. The first scenario
 // with each new kind of failure is shrunk and reported; later ones are only counted.
 func (s *Search) Run(ctx context.Context) error {
-	if s.runPlan == nil {
+	if s.runPlan == nil { // Tests replace it.
 		s.runPlan = s.runInTempDir
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	// The time limit ends the search for new failures, but not the shrinking of one that was found.
 	timed, cancel := ctx, context.CancelFunc(func() {})
 	if s.TimeLimit > 0 {
 		timed, cancel = context.WithTimeout(ctx, s.TimeLimit)
@@ -211,7 +212,7 @@ func (s *Search) Run(ctx context.Context) error {
 				t.KnownFailures++
 			}
 		})
-		if failure.Kind != "" && !seenBefore {
+		if failed := failure.Kind != ""; failed && !seenBefore {
 			known = append(known, failure.Kind)
 			h.After(func() { s.shrinkAndReport(ctx, stop, r.scenario, failure) }, func() {
 				if ctx.Err() != nil {

@@ -127,7 +127,8 @@ func (s *translator) settleTime() sim.Duration {
 // assignConfigs determines the initial number of terminators of each service. If the routers of a service need
 // different numbers, each gets a config of its own.
 func (s *translator) assignConfigs() {
-	each := func(visit func(service, router string, count int)) {
+	// eachHosting visits what routers host at the start, and what later directives make them host.
+	eachHosting := func(visit func(service, router string, count int)) {
 		s.source.EachHosted(func(service string, router sim.NodeID, count int) { visit(service, s.names[router], count) })
 		for i := range s.source.Steps {
 			if d := &s.source.Steps[i]; d.Verb == "host" || d.Verb == "bind" {
@@ -135,14 +136,14 @@ func (s *translator) assignConfigs() {
 			}
 		}
 	}
-	differ := map[string]bool{}
-	each(func(service, _ string, count int) {
+	countsDiffer := map[string]bool{}
+	eachHosting(func(service, _ string, count int) {
 		first := cmp.Or(s.sharedConfigSize[service], count)
 		s.sharedConfigSize[service] = first
-		differ[service] = differ[service] || count != first
+		countsDiffer[service] = countsDiffer[service] || count != first
 	})
-	each(func(service, router string, count int) {
-		if key := policyName(service, router); differ[service] && s.ownConfigSize[key] == 0 {
+	eachHosting(func(service, router string, count int) {
+		if key := policyName(service, router); countsDiffer[service] && s.ownConfigSize[key] == 0 {
 			s.ownConfigSize[key] = count
 			s.configs = append(s.configs, createRouterConfig(service, router, count)...)
 		}

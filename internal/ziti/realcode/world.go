@@ -47,7 +47,8 @@ func readWorld(logs []string, length sim.Duration, names []byte) (*World, error)
 	}
 	for e := range eventlog.Open(logs, nil).Events() {
 		w.Detector.Add(e)
-		if e.Entity != eventlog.Terminators || e.Kind != eventlog.Created && e.Kind != eventlog.Deleted {
+		createdOrDeleted := e.Kind == eventlog.Created || e.Kind == eventlog.Deleted
+		if e.Entity != eventlog.Terminators || !createdOrDeleted {
 			continue
 		}
 		name := func(id string) string { return cmp.Or(w.Detector.Names[id], id) }
@@ -161,7 +162,10 @@ func Differences(model, code *World) (remarks []Remark) {
 	divergences := map[oscillation.Place]divergence{}
 	for _, place := range places {
 		p, differs := firstDivergence(model.changes[place], code.changes[place])
-		if !differs || model.oscillates(place) && code.oscillates(place) {
+		if !differs {
+			continue
+		}
+		if model.oscillates(place) && code.oscillates(place) {
 			continue
 		}
 		divergences[place] = p.kind()

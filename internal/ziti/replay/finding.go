@@ -44,8 +44,8 @@ func LoadKnown(dirs []string) (*corpus.Known, error) {
 	return known, nil
 }
 
-// examine finds out what the life cycle needs to know of a replay: the cause of its violation or, if there is none,
-// the result of a search around it.
+// examine determines whether the file's finding still occurs, and why. If the replay has lost its violation, it first
+// searches similar runs for one. It stores the violation, with the known bug that causes it, in r.violation.
 func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 	failing := replayed.Outcome
 	if r.Status == Lost {
@@ -61,7 +61,8 @@ func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 	}
 	r.violation = &attribution.Violation{Bucket: r.bucket()}
 	// Attribution takes several runs. A file of a switched-on bug needs it only to be compared with other files.
-	if attribution.Covers(failing.Algorithm) && (o.Known != nil || failing.Algorithm.Bugs == 0) {
+	needsAttribution := o.Known != nil || failing.Algorithm.Bugs == 0
+	if attribution.Covers(failing.Algorithm) && needsAttribution {
 		_, violations := attribution.Violations(failing, []string{r.Property}, play.Run)
 		r.violation = &violations[0]
 	}
@@ -70,7 +71,7 @@ func (r *File) examine(replayed *corpusfile.Replayed, o Options) {
 // Classify gives the file's finding its state, and accepts it if o asks for that. With o.Known, a file that still
 // violates its property gets the status New or Known. Calls must not be concurrent.
 func (r *File) Classify(o Options) error {
-	if r.entry == nil {
+	if unreadable := r.entry == nil; unreadable {
 		return nil
 	}
 	r.saved = finding.Saved{Path: r.File, Record: corpus.Record(r.entry)}
@@ -87,7 +88,7 @@ func (r *File) Classify(o Options) error {
 	r.finding, _ = ledger.Lookup(r.saved.Cause)
 	r.State, r.Cause, r.Reason = r.finding.State, r.finding.Cause, r.finding.Reason
 	r.saved.Accepted = r.Reason
-	if o.Known != nil && (r.Status == AsRecorded || r.Status == Drifted) {
+	if stillViolated := r.Status == AsRecorded || r.Status == Drifted; o.Known != nil && stillViolated {
 		r.Status = string(r.State)
 	}
 	return err

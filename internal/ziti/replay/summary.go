@@ -45,13 +45,13 @@ func (s *Summary) Print(w io.Writer, color bool) {
 	paintCell := func(row, column int, cell string) string {
 		switch {
 		case row == 0:
-			return cli.Paint(color, "2", cell)
+			return cli.Paint(color, cli.Dim, cell)
 		case column != 0:
 			return cell
 		case cell == AsRecorded || cell == Updated || cell == Known:
-			return cli.Paint(color, "32", cell)
+			return cli.Paint(color, cli.Green, cell)
 		}
-		return cli.Paint(color, "1;31", cell)
+		return cli.Paint(color, cli.BoldRed, cell)
 	}
 	if len(s.rows) > 1 {
 		fmt.Fprintf(w, "%s\n", cli.LayOut(s.rows, cli.Width(cli.Unlimited), paintCell))

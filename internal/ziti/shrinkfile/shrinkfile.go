@@ -62,6 +62,7 @@ func (s *Job) Run(w, errs io.Writer) error {
 	}
 	safefile.SweepFile(s.To)
 	s.from = len(s.Plan.Steps)
+	// This line goes into the saved file, so that resume can recognise a file that belongs to this job.
 	s.origin = fmt.Sprintf(originPrefix+"%s from the scenario with the digest %016x.", s.Options.Algorithm.Name,
 		sim.HashString(fmt.Sprint(s.Plan.WithoutExpectations(), s.Options.Set, s.Options.Seed)))
 	fmt.Fprintf(w, "shrinking %s for %s\n", s.Plan.Name, s.Bucket)
@@ -79,7 +80,8 @@ func (s *Job) Run(w, errs io.Writer) error {
 		Stop: func() bool { return saveErr != nil || ctx.Err() != nil },
 		Progress: func(tried, kept int, p *plan.Plan) {
 			live.Show(func() string {
-				return fmt.Sprintf("%d runs  %d steps  %s left", tried, kept, cli.Plural(len(p.Steps), "directive"))
+				return fmt.Sprintf("%s  %s  %s left", cli.Plural(tried, "run"), cli.Plural(kept, "step"),
+					cli.Plural(len(p.Steps), "directive"))
 			})
 			saveErr = s.save(p)
 		},
@@ -99,8 +101,8 @@ func (s *Job) Run(w, errs io.Writer) error {
 	case !stats.Complete:
 		end = "the budget is used up: the same command resumes"
 	}
-	fmt.Fprintf(w, "%s became %d, %d runs, %d events, %s; %s\nsaved to %s\n\n%s", cli.Plural(stats.From, "directive"),
-		stats.To, stats.Tried, stats.Events, cli.Wall(time.Since(start)), end, s.To, best)
+	fmt.Fprintf(w, "%s became %d, %s, %d events, %s; %s\nsaved to %s\n\n%s", cli.Plural(stats.From, "directive"),
+		stats.To, cli.Plural(stats.Tried, "run"), stats.Events, cli.Wall(time.Since(start)), end, s.To, best)
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
 	}

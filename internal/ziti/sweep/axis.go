@@ -34,6 +34,7 @@ func ParseAxis(text string, maxValues int) (Axis, error) {
 	from, err1 := strconv.Atoi(first)
 	to, err2 := strconv.Atoi(last)
 	format := strconv.Itoa
+	// If the ends are not plain numbers, they must be durations.
 	if err1 != nil || err2 != nil {
 		d1, err1 := sim.ParseDuration(first)
 		d2, err2 := sim.ParseDuration(last)

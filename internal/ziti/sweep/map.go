@@ -16,10 +16,12 @@ func gridStep(n int) int {
 
 // Explore computes a result for every point of several two-dimensional maps while evaluating few of them. It
 // evaluates a coarse grid and then, repeatedly, every point whose neighbour has a different result, until each
-// boundary has been evaluated from both sides. evaluate processes a batch of points, passes each result to got,
-// and returns false to end the search. A point that was never evaluated gets the result of the nearest grid point.
+// boundary has been evaluated from both sides. A point that was never evaluated gets the result of the nearest
+// grid point.
+//
+// The callback evaluate processes a batch of points, passes each result to record, and returns false to end the search.
 func Explore[R comparable](
-	maps, columns, rows int, evaluate func(points []Point, got func(Point, R)) bool,
+	maps, columns, rows int, evaluate func(points []Point, record func(Point, R)) bool,
 ) map[Point]R {
 	stepX, stepY := gridStep(columns), gridStep(rows)
 	points, results := allPoints(maps, columns, rows), map[Point]R{}

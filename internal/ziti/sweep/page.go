@@ -20,7 +20,7 @@ func Report(path, output string) error {
 		return err
 	}
 	canceled, stop := context.WithCancel(context.Background())
-	stop() // with a canceled context, Play uses only the saved points
+	stop() // With a canceled context, Run uses only the saved points.
 	marks, err := s.Run(canceled, cli.NewLive(nil, false))
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func (s *Map) WriteHTML(path string, marks map[Point]byte, command string) error
 				}
 				cell.Text += ": " + known[pointKey{name, column, row}].describe(s.Seeds)
 				used[cell.Kind] = true
-				if cell.Kind != "" && !slices.Contains(failing, name) {
+				if fails := cell.Kind != ""; fails && !slices.Contains(failing, name) {
 					failing = append(failing, name)
 				}
 				release.Cells = append(release.Cells, cell)

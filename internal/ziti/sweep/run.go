@@ -67,7 +67,8 @@ func New(p *plan.Plan, head Head, all []play.Options, settings []string) (*Map, 
 	for _, o := range all {
 		if p.Plays(o.Algorithm) == nil { // this release can run the scenario
 			o.Set, o.NoDigest = nil, true
-			s.options, s.Algorithms = append(s.options, o), append(s.Algorithms, o.Algorithm.Name)
+			s.options = append(s.options, o)
+			s.Algorithms = append(s.Algorithms, o.Algorithm.Name)
 		}
 	}
 	if len(s.options) == 0 {

@@ -95,10 +95,14 @@ func (o *operator) sendWithRetry(order *Order) error {
 	for start := time.Now(); ; time.Sleep(retryDelay) {
 		controller := o.controllers[o.tries%len(o.controllers)]
 		err := o.execute(controller, order)
-		if err != nil && order.AcceptedError != "" && strings.Contains(err.Error(), order.AcceptedError) {
+		if err == nil {
 			return nil
 		}
-		if err == nil || errors.As(err, &rejectedError{}) || time.Since(start) > retryTimeout {
+		// An earlier attempt may have succeeded, so that this one fails with, say, "already exists".
+		if order.AcceptedError != "" && strings.Contains(err.Error(), order.AcceptedError) {
+			return nil
+		}
+		if errors.As(err, &rejectedError{}) || time.Since(start) > retryTimeout {
 			return err
 		}
 		// The session may be the cause of the failure, so log in again next time.
