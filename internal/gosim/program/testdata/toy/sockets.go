@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -333,7 +334,7 @@ func sockets(args []string) {
 		}
 	}
 	host, _, _ := net.SplitHostPort(args[0])
-	for _, a := range append(alone, more...) {
+	for _, a := range slices.Concat(alone, more, datagramCases) {
 		a.run(calls{a.name}, host)
 	}
 }
