@@ -1,0 +1,243 @@
+package runreport
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/checker"
+	"gyre/checker/gauge"
+	"gyre/checker/linear"
+	"gyre/checker/verdict"
+	"gyre/internal/ziti/plantest"
+	"gyre/model"
+	"gyre/scenarios/plan"
+	"gyre/scenarios/play"
+	"gyre/sim"
+)
+
+// craftedRun returns a run of an algorithm of the model that has these verdicts. Its node 2 is rtr1, its service 1 web.
+func craftedRun(t *testing.T, algorithm string, verdicts ...verdict.Verdict) Run {
+	return Run{Outcome: &play.Outcome{
+		Algorithm: plantest.Algorithm(t, algorithm),
+		Names:     &model.Names{Nodes: []string{"", "ctl1", "rtr1"}, Services: []string{"", "web"}},
+		Report:    checker.Report{Verdicts: verdicts},
+	}}
+}
+
+func reportOf(runs ...Run) *Report {
+	return &Report{Plan: &plan.Plan{Name: "crafted"}, Runs: runs,
+		Command: func(*sim.Seed, ...model.Algorithm) string { return "gyre run" }}
+}
+
+// wantPrinted compares the lines that print writes to r with want. It ignores empty lines and the widths of columns.
+func wantPrinted(t *testing.T, r *Report, print func(), want ...string) {
+	t.Helper()
+	var out strings.Builder
+	r.W = &out
+	print()
+	var have []string
+	for line := range strings.Lines(out.String()) {
+		if words := strings.Fields(line); len(words) > 0 {
+			have = append(have, strings.Join(words, " "))
+		}
+	}
+	if diff := cmp.Diff(want, have); diff != "" {
+		t.Errorf("-want +have\n%s", diff)
+	}
+}
+
+func TestEachCaveatIsPrintedOnceWithTheRunsThatHaveIt(t *testing.T) {
+	old, middle, recent := craftedRun(t, "ziti-1.0.0"), craftedRun(t, "ziti-1.4.0"), craftedRun(t, "ziti-2.1.0")
+	old.Skipped = []string{"line 3"}
+	old.Idle, middle.Idle, recent.Idle = []string{"line 4"}, []string{"line 5"}, []string{"line 4"}
+	middle.Porcupine, recent.Porcupine = linear.Undecided, linear.Illegal
+	r := reportOf(old, middle, recent)
+	r.Verbose = true // Otherwise the report also warns that these runs have no verdicts.
+	r.skippedRuns = "ziti-gossip: it has no log"
+	wantPrinted(t, r, r.printCaveats,
+		"skipped ziti-1.0.0: line 3",
+		"idle ziti-1.0.0, ziti-2.1.0: line 4",
+		"idle ziti-1.4.0: line 5",
+		"checked ziti-1.4.0: porcupine ran out of budget, so only Gyre's own checker",
+		"says that the history is not linearizable",
+		"checked ziti-2.1.0: porcupine confirms that the history is not linearizable",
+		"skipped ziti-gossip: it has no log")
+}
+
+func TestRunWithNothingToCheckSaysHowManyPropertiesThatAffects(t *testing.T) {
+	const why = "nothing is hosted"
+	run := craftedRun(t, "ziti-1.0.0",
+		verdict.Verdict{Property: "converges", Status: verdict.NotJudged, Text: why},
+		verdict.Verdict{Property: "no-spin", Status: verdict.NotJudged, Text: why},
+		verdict.Verdict{Property: "no-storm", Status: verdict.NotJudged, Text: "for another reason"},
+		verdict.Verdict{Property: "no-orphan", Status: verdict.Holds, Text: why})
+	r := reportOf(run)
+	wantPrinted(t, r, r.printCaveats,
+		"unjudged ziti-1.0.0: 2 of 4 properties, because nothing is hosted (-v shows", "them)")
+	run.Report.Verdicts[0].Status = verdict.Holds
+	wantPrinted(t, r, r.printCaveats)
+}
+
+func TestCycleLeavesOutAsidesAndIsBounded(t *testing.T) {
+	turn := func(second int, party string, did ...verdict.Deed) verdict.Turn {
+		return verdict.Turn{At: sim.Time(sim.Duration(second) * sim.Second), Party: party, Did: did}
+	}
+	cycle := func(turns ...verdict.Turn) *runGroup {
+		return &runGroup{name: "1.1.0", Result: Result{Main: verdict.Verdict{Dispute: &verdict.Dispute{Turns: turns}}}}
+	}
+	asks := verdict.Deed{What: "asked for", Term: "rtr1#1"}
+	aside := verdict.Deed{What: "answered about", Term: "rtr1#9", Aside: true}
+	r := reportOf()
+	const title = "One cycle of the spin in 1.1.0:"
+
+	g := cycle(turn(1, "rtr1", asks, aside, verdict.Deed{What: "waited"}), turn(2, "ctl1", aside))
+	wantPrinted(t, r, func() { r.printCycle(g) }, title, "1.000s rtr1 asked for the terminator, waited")
+
+	g = cycle(turn(1, "rtr1", asks), turn(2, "ctl1", verdict.Deed{What: "deleted", Term: "rtr1#2"}))
+	wantPrinted(t, r, func() { r.printCycle(g) }, title, "1.000s rtr1 asked for rtr1#1", "2.000s ctl1 deleted rtr1#2")
+
+	g = cycle(slices.Repeat([]verdict.Turn{turn(1, "rtr1", asks)}, 20)...)
+	eight := slices.Repeat([]string{"1.000s rtr1 asked for the terminator"}, 8)
+	wantPrinted(t, r, func() { r.printCycle(g) }, append([]string{title}, eight...)...)
+}
+
+func TestWrapText(t *testing.T) {
+	const words = "aaaa bbbb cccc dddd eeee ffff gggg hhhh iiii jjjj kkkk llll mmmm nnnn oooo pppp"
+	for _, c := range []struct {
+		line string
+		room int
+		want []string
+	}{
+		{words[:39], 39, []string{words[:39]}},
+		// The lines after the first have 11 columns less, for their indentation.
+		{words[:69], 40, []string{words[:39], words[40:69]}},
+		{words[:74], 40, []string{words[:39], words[40:64], words[65:74]}},
+		{"see " + strings.Repeat("x", 50), 40, []string{"see " + strings.Repeat("x", 50)}},
+	} {
+		if have := wrapText(c.line, c.room); !slices.Equal(have, c.want) {
+			t.Errorf("%q in %d columns: %q, want %q", c.line, c.room, have, c.want)
+		}
+	}
+}
+
+func TestJSONOfAViolationHasItsEvidence(t *testing.T) {
+	run := craftedRun(t, "ziti-1.0.0", verdict.Verdict{
+		Property: "no-spin", Status: verdict.Violated, Rung: verdict.Deadline, At: sim.Time(3 * sim.Second),
+		Period: 2 * sim.Second, Length: sim.Minute, Growth: 1050, Forks: 4, Factor: 16, Step: 7, Creates: 5, Deletes: 6,
+		Subject: verdict.Subject{Router: 2, Service: 1, Index: 3, Term: 2<<48 | 1<<32 | 9},
+		Chain:   []verdict.Link{{Step: 7, Cause: 6, At: sim.Time(sim.Second), Node: 1, What: "it wrote", Action: "created"}},
+	}, verdict.Verdict{Property: "converges", Status: verdict.Violated, Rung: verdict.Deadline},
+		verdict.Verdict{Property: "no-storm", Status: verdict.Holds, At: 1, Period: sim.Second, Step: 7})
+	for i, want := range []string{
+		`{"status":"violated","rung":"deadline","at_ms":3000,"step":7,"period_ms":2000,"length_ms":60000,"growth":1.050,` +
+			`"reconfirmed":16,"forks":4,"escaped":0,"creates":5,"deletes":6,` +
+			`"subject":{"router":"rtr1","service":"web","index":3,"term":"rtr1#9"},"text":"",` +
+			`"chain":[{"step":7,"cause":6,"at_ms":1000,"node":"ctl1","what":"it wrote","action":"created"}]}`,
+		`{"status":"violated","rung":"deadline","at_ms":0,"text":""}`,
+		`{"status":"holds","text":""}`,
+	} {
+		encoded, err := json.Marshal(toVerdictJSON(&run.Report.Verdicts[i], run.Names))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if have := "{" + string(encoded[strings.Index(string(encoded), `"status"`):]); have != want {
+			t.Errorf("have %s\nwant %s", have, want)
+		}
+	}
+}
+
+func TestDoubtTurnsOnlyThePropertiesThatItConcernsUnknown(t *testing.T) {
+	about := func(properties ...string) []Doubt { return []Doubt{{Played: "so", Why: "why", Breaks: properties}} }
+	for _, c := range []struct {
+		converges verdict.Status
+		doubts    []Doubt
+		want      string // the statuses of the run, of converges and of no-spin
+	}{
+		{verdict.Holds, nil, "holds holds holds"},
+		{verdict.Holds, about(), "unknown unknown unknown"},
+		{verdict.Holds, about("no-spin"), "unknown holds unknown"},
+		{verdict.Violated, about(), "violated violated unknown"},
+	} {
+		run := craftedRun(t, "ziti-1.0.0", verdict.Verdict{Property: "converges", Status: c.converges},
+			verdict.Verdict{Property: "no-spin", Status: verdict.Holds})
+		var out strings.Builder
+		r := reportOf(run)
+		r.W = &out
+		var j RunJSON
+		if err := r.printJSON(run, c.doubts); err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal([]byte(out.String()), &j); err != nil {
+			t.Fatal(err)
+		}
+		have := fmt.Sprint(j.Status, " ", j.Verdicts[0].Status, " ", j.Verdicts[1].Status)
+		if have != c.want || len(j.Doubts) != len(c.doubts) {
+			t.Errorf("%s with doubts %v: %s and doubts %q, want %s", c.converges, c.doubts, have, j.Doubts, c.want)
+		}
+	}
+}
+
+func TestNumbersAreRoundedForDisplay(t *testing.T) {
+	for n, want := range map[uint64]string{0: "0.0", 49: "0.0", 50: "0.1", 1949: "1.9", 1950: "2.0", 12345: "12.3"} {
+		if have := thousandths(n); have != want {
+			t.Errorf("%d thousandths: %s, want %s", n, have, want)
+		}
+	}
+	for ms, want := range map[sim.Duration]string{99: "99ms", 199: "100ms", 2399: "2s300ms"} {
+		if have := formatSpan(gauge.Span{Length: ms * sim.Millisecond}); have != want {
+			t.Errorf("%d ms: %s, want %s", ms, have, want)
+		}
+	}
+}
+
+func TestRaceThatWouldBreakAPassingRunIsADoubt(t *testing.T) {
+	// By its description, two-dials fails only with B42, which v2.1.0-pre2 has fixed.
+	for _, c := range []struct{ scenario, version, race string }{
+		{"two-dials", "v2.0.3", "v2.0.3 has a race (B42, ziti#4196)"},
+		{"two-dials", "v2.1.0-pre2", ""},
+	} {
+		p := plantest.Builtin(t, c.scenario)
+		algorithm, _, _ := model.ForVersion(c.version)
+		o, err := play.Run(p, play.Options{Algorithm: algorithm})
+		if err != nil {
+			t.Fatal(err)
+		}
+		race := ""
+		for _, doubt := range latentBugDoubts(p, o, c.version) {
+			race, _, _ = strings.Cut(doubt.Why, ": ")
+			if !slices.Contains(doubt.Breaks, "no-missing") {
+				t.Errorf("%s in %s: the race breaks only %v", c.scenario, c.version, doubt.Breaks)
+			}
+		}
+		if race != c.race {
+			t.Errorf("%s in %s: the doubt is %q, want %q", c.scenario, c.version, race, c.race)
+		}
+		if doubts := latentBugDoubts(p, o, ""); doubts != nil {
+			t.Errorf("%s without a real version has doubts: %v", c.scenario, doubts)
+		}
+	}
+}
+
+func TestLatentBugsOfClients(t *testing.T) {
+	for client, want := range map[string][]string{"sdk-golang": {"B52"}, "ziti-sdk-c": {"legacy login"}} {
+		p := plantest.Parse(t, "# test: a client\ncluster controllers=1 routers=1\nsdk web via rtr1 client="+client+"\nsettle 1m\n")
+		var have []string
+		for _, bug := range latentBugs(p, "v2.1.0-pre2") {
+			switch {
+			case !strings.HasPrefix(bug.says, client):
+			case bug.LegacyLogin:
+				have = append(have, "legacy login")
+			default:
+				have = append(have, bug.Bugs.String())
+			}
+		}
+		if !slices.Equal(have, want) {
+			t.Errorf("%s has the latent bugs %q, want %q", client, have, want)
+		}
+	}
+}
