@@ -123,6 +123,17 @@ var otherEdits = []edit{
 	{"testing/testing.go", "runTests", "ok = ok && !t.Failed()",
 		"if gyreEndRun(numFailed.Load()) { numFailed.Add(1); ok = false };"},
 
+	// A test binary can replay a schedule by itself. It must not pass then, and -v must not change the run.
+	{"runtime/proc.go", "schedinit", "if procresize(procs) != nil {",
+		"if gyreWillReplay() { procs, sched.customGOMAXPROCS = 1, true };"},
+	{"runtime/proc.go", "main", "", "gyreInitReplay();"},
+	{"runtime/proc.go", "os_beforeExit", "", "gyreEndReplay(exitCode);"},
+	{"runtime/panic.go", "startpanic_m", "", "gyreCheckReplay(false);"},
+	{"testing/testing.go", "M.Run", `if *shuffle != "off" {`, "if !m.gyreConfigureReplay() { m.exitCode = 2; return };"},
+	{"testing/testing.go", "T.report", "", "t.gyreFailUnlessReplayed();"},
+	{"testing/testing.go", "chattyPrinter.Updatef", "", "if gyreHideFromReplay() { defer gyreShowToReplay() };"},
+	{"testing/testing.go", "chattyPrinter.Printf", "", "if gyreHideFromReplay() { defer gyreShowToReplay() };"},
+
 	// The output of a test does not tell its errors from its logs.
 	{"testing/testing.go", "common.Fail", "", "gyreReportFailure(c);"},
 

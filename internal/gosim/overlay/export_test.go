@@ -58,10 +58,10 @@ func Switchable(t *testing.T) (list string, rows map[int]string) {
 
 // testedElsewhere matches the insertions that change nothing in the toys, because they need other modes or an old go
 // line: the scheduling points that only an exhaustive search or AllPoints has, pools that drop items, and overdue
-// timers. Package gotest tests them.
+// timers. Package gotest tests them, and those for a schedule that is compiled into a test binary.
 var testedElsewhere = regexp.MustCompile(
 	`gyreExtraPoint|gyreIsUserPool|gyreCountMeasurement|t\.isFake|^gyre(Read|Write)\(\w+\);$|^defer gyreWrite|` +
-		`^if gyreExhaustive\(\) { t\.|^rw\.gyreAccess|^gyreLegacyPoint`)
+		`^if gyreExhaustive\(\) { t\.|^rw\.gyreAccess|^gyreLegacyPoint|gyre\w*Replay`)
 
 const switches = `
 var gyreOff int32

@@ -135,7 +135,12 @@ func gyreInit() {
 	if mem == nil {
 		throw("gyre: cannot map the shared memory")
 	}
-	gyre.shared = (*gyreSharedMem)(mem)
+	gyreUseSharedMem((*gyreSharedMem)(mem))
+}
+
+// gyreUseSharedMem makes the process a simulated one, with the configuration in shared.
+func gyreUseSharedMem(shared *gyreSharedMem) {
+	gyre.shared = shared
 	gyreHost.sleep = timeSleep
 	// Without mixing, related seeds could yield the same stream, shifted by one position.
 	getg().gyreRandom = gyreStream(gyreMix(gyre.shared.seed))

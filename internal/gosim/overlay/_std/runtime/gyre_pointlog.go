@@ -91,8 +91,13 @@ func gyreCountDraw(gp *g) {
 }
 
 // gyreLogPoint appends a point to the log, with the stack of gp, which must be stopped or the caller. When the log is
-// full it drops this point and all later ones.
+// full it drops this point and all later ones. A process that replays a schedule by itself keeps no log, and looks for
+// its steps among the points instead.
 func gyreLogPoint(kind string, goroutine, operation uint32, gp *g, value uint64) {
+	if gyreReplayState.active {
+		systemstack(func() { gyreMatchPoint(kind, goroutine, operation, gp, value) })
+		return
+	}
 	if gyre.shared.traceLen > gyreTraceMax-gyreStackLineMax {
 		return
 	}
