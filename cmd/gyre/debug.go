@@ -5,50 +5,85 @@ import (
 	"cmp"
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/report/debugger"
 	"gyre/internal/ziti/report/runpage"
 	"gyre/scenarios/play"
 )
 
-// debugCommand returns the command gyre debug, which steps through a recorded run in the terminal.
+// debugCommand returns the command gyre debug, which opens the schedule of a test in Delve, or steps through the
+// recorded run of a scenario in the terminal.
 func debugCommand() *cobra.Command {
 	var f overrides
+	var schedule scheduleFlags
 	cmd := &cobra.Command{
-		Use:   "debug SCENARIO",
-		Short: "Step forwards and backwards through a run in the terminal",
-		Long: `Debug runs a scenario or a corpus file and shows the run event by event: a lane for each host, messages as
+		Use:   "debug SCHEDULE | SCENARIO",
+		Short: "Open a test's failure in Delve, or step through a scenario",
+		Long: `With a schedule that gyre test has saved, debug runs the test under that schedule in Delve. It stops in your
+code just before each preemption, and before the failure. With --listen, an editor can attach instead. With --settings,
+it prints how go test, and so an editor's "run test" and "debug test", replays the schedule. Arguments after -- are
+passed to the test binary. The exit code is 3 if the schedule no longer fails.
+
+With a scenario or a corpus file, debug shows the run event by event: a lane for each host, messages as
 arrows, and the state of a host at the cursor. The state of a real program is the last "state TEXT" that it printed.
 
 Keys: ` + debugger.Help + `.`,
-		Example: `  gyre debug leader-spin
+		Example: `  gyre debug testdata/gyre/TestOnce/5d17f8ec578cd81b
+  gyre debug --settings vscode testdata/gyre/TestOnce/5d17f8ec578cd81b
+  gyre debug leader-spin
   gyre debug FINDING.trace`,
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			names, testArgs := args, []string(nil)
+			if dash := cmd.ArgsLenAtDash(); dash > 0 {
+				names, testArgs = args[:dash], args[dash:]
+			}
+			if err := os.Chdir(cmp.Or(schedule.dir, ".")); err != nil {
+				return cli.Usage("-C: %w", err)
+			}
+			if len(names) == 1 && gotest.IsScheduleFile(names[0]) {
+				return schedule.debugSchedule(cmd, names[0], testArgs)
+			}
 			if len(args) != 1 {
-				return cli.Usage("gyre debug needs one scenario: a file, or a name from: gyre list scenarios")
+				return cli.Usage("gyre debug needs one schedule or scenario: a file, or a name from: gyre list scenarios")
 			}
-			terminal := term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
-			if !terminal && !sandbox.Inside() {
-				return cli.Usage("gyre debug needs a terminal (gyre trace prints the same events)")
-			}
-			s, err := openSubject(args[0], &f, false)
-			if err != nil {
-				return err
-			}
-			return s.debug(cmd, &f)
+			return debugScenario(cmd, args[0], &f)
 		},
 	}
 	f.register(cmd, "")
+	schedule.register(cmd)
 	cmd.Flags().Lookup("algorithm").Usage = "release to run (default: the oldest, or that of the corpus file)"
 	return cmd
+}
+
+// debugScenario opens the run of a scenario in the terminal debugger.
+func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
+	s, err := openSubject(name, f, false)
+	if err != nil && strings.Contains(filepath.ToSlash(name), "testdata/gyre/") {
+		return cli.Usage("%s is no saved schedule: gyre test prints the file of each failure", name)
+	}
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(scheduleFlagNames, cmd.Flags().Changed); i >= 0 {
+		return cli.Usage("--%s is for the saved schedule of a test, and %s is none", scheduleFlagNames[i], name)
+	}
+	terminal := term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
+	if !terminal && !sandbox.Inside() {
+		return cli.Usage("gyre debug needs a terminal (gyre trace prints the same events)")
+	}
+	return s.debug(cmd, f)
 }
 
 // debug runs the scenario in one release of the model and opens the recording in the terminal debugger.
@@ -74,7 +109,10 @@ func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
 // debug runs the real programs and opens the recording in the terminal debugger. The programs must run in the sandbox,
 // where the terminal gives no input. So debug starts the same command line again in the sandbox, and that child process
 // sends the recording back as JSON on its standard output.
-func (ps *programsSubject) debug(*cobra.Command, *overrides) error {
+func (ps *programsSubject) debug(cmd *cobra.Command, _ *overrides) error {
+	if err := applyProgramFlags(cmd, ps.plan, "seed"); err != nil {
+		return err
+	}
 	if sandbox.Inside() {
 		screen, err := debugger.RecordPrograms(ps.plan, runPrograms)
 		if err != nil {

@@ -114,6 +114,7 @@ Every failure can be reproduced from its seed.
 	root.AddCommand(runCommand(), traceCommand(), verifyCommand(), matrixCommand(), calibrateCommand(), listCommand())
 	root.AddCommand(fuzzCommand(), replayCommand(), shrinkCommand(), corpusCommand(), checkCommand())
 	root.AddCommand(buildCommand(), testCommand(), reportCommand(), sweepCommand(), debugCommand(), versionCommand())
+	root.AddCommand(toolexecCommand())
 	groupCommands(root)
 	width := cli.Width(cli.PageWidth)
 	wrapHelp(root, width)

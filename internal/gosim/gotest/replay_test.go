@@ -251,12 +251,6 @@ func TestReplayVerdicts(t *testing.T) {
 	}
 }
 
-// stillFails reports whether a search would list the saved finding as still failing.
-func (r replay) stillFails() bool {
-	cause := cmp.Or(r.newCause, r.file.Cause)
-	return r.verdict == replayReproduced && r.failure.outcome.symptom == strings.TrimSuffix(cause, needsDelay)
-}
-
 // TestAcceptedFindingSurvivesRenaming checks that a finding stays known when its function is renamed and its line is
 // edited, and that its file then has the new cause.
 func TestAcceptedFindingSurvivesRenaming(t *testing.T) {

@@ -21,6 +21,7 @@ func (c *Command) Failure(w io.Writer, f *gotest.Failure) {
 	}
 	printFile(w, f)
 	fmt.Fprintf(w, "    Reproduce: %s\n", c.reproduceCommand(f))
+	c.printDebugCommand(w, f)
 	if c.Verbose {
 		printTrace(w, f.Trace())
 	} else if f.HasTrace() {

@@ -77,7 +77,7 @@ func TestRareFailureNamesItsSchedule(t *testing.T) {
 		"": {"--- FAIL: TestA (seed 77)\n    a_test.go:3: wrong\n    This schedule fails; 50 random schedules passed.\n",
 			"    Reproduce: gyre test --seeds 77..77 -run '^TestA$' ./pool\n"},
 		"file": {"--- FAIL: TestA (saved schedule)\n", "    The saved schedule fails; 50 random schedules passed.\n",
-			"    Reproduce: gyre test -run '^TestA$' ./pool\n"},
+			"    Reproduce: gyre test -run '^TestA$' ./pool\n    Debug: gyre debug file\n"},
 	} {
 		f.SavedTo, f.Replayed = savedTo, savedTo != ""
 		var b strings.Builder

@@ -1,0 +1,261 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/delve"
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/replayenv"
+	"gyre/internal/gosim/sandbox"
+	"gyre/internal/report/testreport"
+)
+
+// scheduleFlags holds the flags of gyre debug that apply to the saved schedule of a test.
+type scheduleFlags struct {
+	dir      string
+	listen   string
+	settings string
+	network  bool
+	short    bool
+	race     bool
+	skip     string
+	build    map[string]*string
+}
+
+// scheduleFlagNames are the names of the flags in scheduleFlags.
+var scheduleFlagNames = append([]string{"directory", "listen", "settings", "network", "short", "race", "skip"},
+	testreport.DebugBuildFlags...)
+
+var settingsForms = []string{"shell", "vscode", "goland"}
+
+func (f *scheduleFlags) register(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVarP(&f.dir, "directory", "C", "", "change to `DIR` first")
+	flags.StringVar(&f.listen, "listen", "", "run Delve without a terminal, for an editor to attach to this `ADDRESS`, "+
+		"as in 127.0.0.1:2345")
+	flags.StringVar(&f.settings, "settings", "", "print the settings with which go test replays the schedule, in this "+
+		"`FORM`: shell, vscode or goland")
+	flags.BoolVar(&f.network, "network", false, "let the test open real sockets and start processes")
+	flags.BoolVar(&f.short, "short", false, "as for gyre test")
+	flags.BoolVar(&f.race, "race", false, "as for gyre test")
+	flags.StringVar(&f.skip, "skip", "", "as for gyre test")
+	f.build = map[string]*string{}
+	for _, name := range testreport.DebugBuildFlags {
+		f.build[name] = flags.String(name, "", "as for gyre test")
+	}
+}
+
+// config validates the flags, and returns the configuration for a schedule file. args are for the test binary.
+func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (*gotest.ReplayConfig, error) {
+	if err := allowOnlyFlags(cmd, "is for scenarios, and "+file+" is a schedule", scheduleFlagNames); err != nil {
+		return nil, err
+	}
+	switch printsSettings := cmd.Flags().Changed("settings"); {
+	case printsSettings && !slices.Contains(settingsForms, f.settings):
+		return nil, cli.Usage("--settings %s: write shell, vscode or goland", f.settings)
+	case printsSettings && f.listen != "":
+		return nil, cli.Usage("--settings starts no debugger, so it cannot be combined with --listen")
+	}
+	if _, _, err := net.SplitHostPort(f.listen); err != nil && cmd.Flags().Changed("listen") {
+		return nil, cli.Usage("--listen %s: write a host and a port, as in 127.0.0.1:2345", f.listen)
+	}
+	c := &gotest.ReplayConfig{File: file}
+	for _, name := range testreport.DebugBuildFlags {
+		if value := *f.build[name]; value != "" {
+			c.Build = append(c.Build, "-"+name+"="+value)
+		}
+	}
+	if f.race {
+		c.Build = append(c.Build, "-race")
+	}
+	if f.short {
+		c.Args = append(c.Args, "-test.short")
+	}
+	if f.skip != "" {
+		c.Args = append(c.Args, "-test.skip="+f.skip)
+	}
+	c.Args = append(c.Args, args...)
+	return c, nil
+}
+
+// debugSchedule prepares the replay of a saved schedule, and opens it in Delve or prints its settings. It does not
+// enter the sandbox, in which neither the terminal nor an editor could reach Delve.
+func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []string) error {
+	c, err := f.config(cmd, file, args)
+	if err != nil {
+		return err
+	}
+	dlv, err := delve.Find()
+	if err != nil && f.settings == "" {
+		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\n--settings shell replays the schedule without it", err))
+	}
+	network := sandbox.NoNetwork
+	if f.network {
+		network = sandbox.RealNetwork
+	}
+	cleanup, err := sandbox.Forgo(network)
+	if err != nil {
+		return cli.Exit(cli.BadUsage, err)
+	}
+	defer cleanup()
+	if c.Dir, err = os.MkdirTemp("", "debug"); err != nil { // cleanup removes it
+		return cli.Exit(cli.BadUsage, err)
+	}
+	signal.Reset(os.Interrupt, syscall.SIGTERM) // they would end the process, and leave Delve behind
+	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
+	r, err := gotest.PrepareReplay(ctx, c)
+	progress.Clear()
+	if err != nil {
+		return debugOutcome(ctx, err)
+	}
+	for _, note := range replayNotes(r) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: note: %s\n", note)
+	}
+	if f.settings != "" {
+		return debugOutcome(ctx, f.printSettings(cmd, r))
+	}
+	return f.runDelve(ctx, cmd, dlv, r)
+}
+
+// debugOutcome returns how the command ends after an error, or nil if err is.
+func debugOutcome(ctx context.Context, err error) error {
+	_, notReproduced := errors.AsType[*gotest.NotReproducedError](err)
+	switch {
+	case ctx.Err() != nil:
+		return cli.Exit(cli.Interrupted, nil)
+	case notReproduced:
+		return cli.Exit(cli.Inconclusive, err)
+	case err != nil:
+		return cli.Exit(cli.BadUsage, err)
+	}
+	return nil
+}
+
+// replayNotes returns the ways in which a replay falls short of the usual.
+func replayNotes(r *gotest.Replay) (notes []string) {
+	if r.Optimized {
+		notes = append(notes, "the failure needs optimized code, so a debugger may not show all variables")
+	}
+	if r.Numbered {
+		notes = append(notes, "the run is so long that its steps are known only by number: a debugger cannot stop at them, "+
+			"and any edit may break the replay")
+	}
+	if !r.Verbose {
+		notes = append(notes, "the failure does not occur with -v or -json, which editors may pass")
+	}
+	return notes
+}
+
+// printSettings prints the settings in one of the settingsForms. What to do with them goes to standard error, so that
+// the output can be piped.
+func (f *scheduleFlags) printSettings(cmd *cobra.Command, r *gotest.Replay) error {
+	build := replayenv.Build{
+		Overlay: r.Overlay, Flags: r.BuildFlags, Env: r.Env, Dir: f.dir, Test: r.Name, Package: r.Package.Args,
+	}
+	if f.settings == "shell" {
+		fmt.Fprint(cmd.OutOrStdout(), build.Shell())
+		return nil
+	}
+	gyre, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	goflags, err := exec.Command("go", "env", "GOFLAGS").Output()
+	if err != nil {
+		return fmt.Errorf("go env: %w", err)
+	}
+	env, err := build.EditorEnv(gyre, strings.TrimSpace(string(goflags)))
+	if err != nil {
+		return err
+	}
+	where, text := "Add this to .vscode/settings.json", replayenv.VSCode(env)
+	if f.settings == "goland" {
+		where, text = "Paste this into Environment in the test's run configuration", replayenv.GoLand(env)
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "%s.\nThen run or debug %s. Remove it when you are done.\n\n", where, r.Name)
+	fmt.Fprint(cmd.OutOrStdout(), text)
+	return nil
+}
+
+// runDelve runs a replay under Delve, in the terminal or as a server.
+func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv string, r *gotest.Replay) error {
+	program := &delve.Program{Delve: dlv, Binary: r.Binary, Dir: r.Package.Dir, Args: []string{"-test.paniconexit0"}}
+	if r.Verbose { // t.Log then prints at once
+		program.Args = append(program.Args, "-test.v")
+	}
+	stops := delve.Stops{FailsAt: r.FailsAt, BeginsAt: r.BeginsAt}
+	for _, stop := range r.Stops {
+		stops.Steps = append(stops.Steps, stop.Step)
+	}
+	breakpoints, inUserCode, err := program.Breakpoints(ctx, stops)
+	if err != nil {
+		return debugOutcome(ctx, err)
+	}
+	out := cmd.OutOrStdout()
+	printStops(out, r)
+	if !inUserCode {
+		fmt.Fprintln(out, "A line that runs very often stops in the standard library instead. Use stack and frame there.")
+	}
+	if f.listen != "" {
+		return debugOutcome(ctx, program.Serve(ctx, f.listen, breakpoints, out, func(address string) {
+			fmt.Fprintf(out, "Delve listens at %s. Attach your editor, or press Ctrl-C to end it.\n", address)
+		}))
+	}
+	fmt.Fprintln(out)
+	// In Delve's terminal, Ctrl-C only halts the test.
+	session, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM)
+	defer stop()
+	return debugOutcome(session, program.Interact(session, breakpoints))
+}
+
+// printStops tells the user where the debugger will stop.
+func printStops(w io.Writer, r *gotest.Replay) {
+	if len(r.Stops) == 0 && r.FailsAt == "" {
+		fmt.Fprintf(w, "Delve stops at the start of %s.\n", r.Name)
+		return
+	}
+	fmt.Fprintf(w, "Delve stops %s just before:\n", r.Name)
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, stop := range r.Stops {
+		fmt.Fprintf(table, "  the %s\t%s\t%s\n", stop.What, stop.Position, stop.Code)
+	}
+	if r.FailsAt != "" {
+		fmt.Fprintf(table, "  the failure\t%s\t%s\n", r.Failure.Position, r.Failure.Code)
+	}
+	_ = table.Flush() // w ends the process if it cannot write
+}
+
+// toolexecCommand returns the hidden command that the go command runs in the place of its tools, if it has the settings
+// for an editor.
+func toolexecCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: replayenv.ToolexecCommand + " RULES TOOL [ARGUMENT...]", Hidden: true, DisableFlagParsing: true,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) < 2 {
+				return cli.Usage("gyre toolexec is run by the go command (see gyre debug --help)")
+			}
+			err := replayenv.Toolexec(args[0], args[1], args[2:], cmd.OutOrStdout(), cmd.ErrOrStderr())
+			if _, toolFailed := errors.AsType[*exec.ExitError](err); toolFailed { // the tool has said why
+				return cli.Exit(cli.BadUsage, nil)
+			}
+			return debugOutcome(cmd.Context(), err)
+		},
+	}
+}

@@ -1,0 +1,265 @@
+package delve
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// A step of a schedule is made deep inside the runtime, where the user sees none of their variables and cannot step.
+// The debugger should stop just before, at the call in the user's code that leads there. But that call may run many
+// times, and only what follows shows which time it is. So two hidden runs look ahead: the first finds the calls, and
+// the second the last arrival at each before its step. The replay is deterministic, so the counters of the goroutine at
+// that arrival are a condition that identifies it in any later run.
+
+// These names are those of the patched runtime; see gyre_debug_steps.go in package overlay.
+const (
+	stepFunction = "runtime.gyreAtStep"
+	failFunction = "testing.(*common).Fail"
+)
+
+var (
+	stepValues = []string{
+		"runtime.gyreLastStep.index", "runtime.gyreLastStep.goroutine", "runtime.gyreLastStep.returnPC",
+	}
+	counters = []string{"runtime.curg.gyreID", "runtime.curg.gyreOps", "runtime.curg.gyreAccesses"}
+)
+
+// maxArrivals limits how often a breakpoint may be hit on the way to a stop. Delve takes milliseconds for each hit,
+// even if the condition is false.
+const maxArrivals = 1000
+
+// Stops says where a debugger is to stop.
+type Stops struct {
+	Steps    []int  // the indexes of steps of the replay
+	FailsAt  string // the position of the failure, or empty
+	BeginsAt string // the position of the test function, which is the stop if there is no other
+}
+
+// An arrival is a hit of the breakpoint at an instruction.
+type arrival struct {
+	address  uint64
+	counters []uint64 // the first is the goroutine
+	sequence int      // its position among all arrivals
+}
+
+// A sourceLine is a line at which a breakpoint can be set.
+type sourceLine struct {
+	position  string
+	addresses []uint64 // of that breakpoint; none if Delve refuses it
+}
+
+// A call is a call in the user's code that leads to a step.
+type call struct {
+	address uint64
+	line    sourceLine
+}
+
+// A stop is an arrival at which the debugger is to stop, and the location of the breakpoint that sees it.
+type stop struct {
+	*arrival
+	location string
+}
+
+// A lookahead holds what the hidden runs find out.
+type lookahead struct {
+	*server
+	calls       map[int]call // by step
+	failureLine sourceLine
+
+	arrivals []*arrival     // of the second run, so far
+	hits     map[uint64]int // their number for each address
+
+	beforeStep    map[int]*stop // nil for a step that was made, but whose arrival is not known
+	beforeFailure *stop
+}
+
+// Breakpoints returns the breakpoints that stop the program at each of the stops. inUserCode is false if one of them
+// had to be set in the standard library, because the program passes its line too often.
+func (p *Program) Breakpoints(ctx context.Context, stops Stops) (list []Breakpoint, inUserCode bool, err error) {
+	if len(stops.Steps) == 0 && stops.FailsAt == "" {
+		return []Breakpoint{{Name: "start", Location: stops.BeginsAt}}, true, nil
+	}
+	s, err := p.serve(ctx, io.Discard, "--listen", "127.0.0.1:0")
+	if err != nil {
+		return nil, false, err
+	}
+	defer s.kill()
+	l := &lookahead{server: s, calls: map[int]call{}, hits: map[uint64]int{}, beforeStep: map[int]*stop{}}
+	if stops.FailsAt != "" {
+		l.failureLine = l.lineAt(stops.FailsAt)
+	}
+	if err := l.findCalls(stops.Steps); err != nil {
+		return nil, false, fmt.Errorf("dlv: %w", err)
+	}
+	if err := l.findArrivals(); err != nil {
+		return nil, false, fmt.Errorf("dlv: %w", err)
+	}
+	list, inUserCode = l.breakpoints(stops)
+	return list, inUserCode, nil
+}
+
+func (l *lookahead) lineAt(position string) sourceLine {
+	addresses, _ := l.addresses(position) // Delve refuses a line on which no statement begins
+	return sourceLine{position, addresses}
+}
+
+var errDiverged = errors.New("the test does not follow the schedule under the debugger")
+
+// findCalls runs the program up to the last of the steps, fills in l.calls, and restarts it.
+func (l *lookahead) findCalls(steps []int) error {
+	if len(steps) == 0 {
+		return nil
+	}
+	id, err := l.setBreakpoint(Breakpoint{Location: stepFunction}, stepValues...)
+	if err != nil {
+		return err
+	}
+	for len(l.calls) < len(steps) {
+		h, err := l.resume()
+		if h == nil {
+			return cmp.Or(err, errDiverged)
+		}
+		if step, returnPC := int(h.values[0]), h.values[2]; slices.Contains(steps, step) {
+			at, err := l.callBefore(returnPC)
+			if err != nil {
+				return err
+			}
+			l.calls[step] = call{at.PC, l.lineAt(fmt.Sprintf("%s:%d", at.File, at.Line))}
+		}
+	}
+	return errors.Join(l.clearBreakpoint(id), l.restart())
+}
+
+// findArrivals runs the program until it has filled in l.beforeStep and l.beforeFailure, or the program ends.
+func (l *lookahead) findArrivals() error {
+	addresses := slices.Clone(l.failureLine.addresses)
+	for _, c := range l.calls {
+		addresses = append(append(addresses, c.address), c.line.addresses...)
+	}
+	atStep, stepErr := l.setBreakpoint(Breakpoint{Location: stepFunction}, stepValues...)
+	atFail, failErr := l.setBreakpoint(Breakpoint{Location: failFunction})
+	watched, err := l.watch(addresses)
+	err = errors.Join(stepErr, failErr, err)
+	for err == nil && (l.beforeFailure == nil || len(l.beforeStep) < len(l.calls)) {
+		var h *hit
+		h, err = l.resume()
+		if (h == nil || h.breakpoint == atFail) && l.beforeFailure == nil {
+			if a := l.lastArrival(l.arrivals, l.failureLine.addresses); a != nil {
+				l.beforeFailure = &stop{a, l.failureLine.position}
+			}
+		}
+		if h == nil {
+			break
+		}
+		if address, isArrival := watched[h.breakpoint]; isArrival {
+			l.arrivals = append(l.arrivals, &arrival{address, h.values, len(l.arrivals)})
+			l.hits[address]++
+			if l.hits[address] == maxArrivals {
+				err = l.clearBreakpoint(h.breakpoint)
+			}
+		} else if h.breakpoint == atStep {
+			step, goroutine := int(h.values[0]), h.values[1]
+			if c, isStop := l.calls[step]; isStop {
+				l.beforeStep[step] = l.stopBefore(c, goroutine)
+			}
+		}
+	}
+	return err
+}
+
+// lastArrival returns the last of some arrivals that is at one of the addresses. It returns nil if there is none, or if
+// later ones may have been missed.
+func (l *lookahead) lastArrival(among []*arrival, addresses []uint64) *arrival {
+	if slices.ContainsFunc(addresses, func(address uint64) bool { return l.hits[address] == maxArrivals }) {
+		return nil
+	}
+	for _, a := range slices.Backward(among) {
+		if slices.Contains(addresses, a.address) {
+			return a
+		}
+	}
+	return nil
+}
+
+// stopBefore returns the stop before the call that a goroutine is now in, or nil if that is not known.
+//
+// It prefers the start of the call's line, because Delve forgets a breakpoint at an address when the user restarts the
+// program. That will not do if the line has made the call before, as the condition of a loop does.
+func (l *lookahead) stopBefore(c call, goroutine uint64) *stop {
+	own := slices.DeleteFunc(slices.Clone(l.arrivals), func(a *arrival) bool { return a.counters[0] != goroutine })
+	atCall := l.lastArrival(own, []uint64{c.address})
+	if atCall == nil {
+		return nil
+	}
+	before := slices.Index(own, atCall)
+	atLine := l.lastArrival(own[:before+1], c.line.addresses)
+	previousCall := l.lastArrival(own[:before], []uint64{c.address})
+	if atLine != nil && (previousCall == nil || previousCall.sequence < atLine.sequence) {
+		return &stop{atLine, c.line.position}
+	}
+	return &stop{atCall, locationOf(c.address)}
+}
+
+// watch sets a breakpoint that reads the counters at each of the addresses, and returns the address for each ID.
+func (l *lookahead) watch(addresses []uint64) (map[int]uint64, error) {
+	slices.Sort(addresses)
+	watched := map[int]uint64{}
+	for _, address := range slices.Compact(addresses) {
+		id, err := l.setBreakpoint(Breakpoint{Location: locationOf(address)}, counters...)
+		if err != nil {
+			return nil, err
+		}
+		watched[id] = address
+	}
+	return watched, nil
+}
+
+func locationOf(address uint64) string { return fmt.Sprintf("*%#x", address) }
+
+// breakpoints turns the arrivals into breakpoints.
+func (l *lookahead) breakpoints(stops Stops) (list []Breakpoint, inUserCode bool) {
+	// Delve allows one breakpoint at an address, so stops at the same one share it.
+	add := func(b Breakpoint) {
+		if i := slices.IndexFunc(list, func(other Breakpoint) bool { return other.Location == b.Location }); i >= 0 {
+			list[i].Condition += " || " + b.Condition
+		} else {
+			list = append(list, b)
+		}
+	}
+	inUserCode, lastSequence := true, 0
+	for n, step := range stops.Steps {
+		name := fmt.Sprintf("step%d", n+1)
+		if a := l.beforeStep[step]; a != nil {
+			add(Breakpoint{name, a.location, a.condition()})
+			lastSequence = max(lastSequence, a.sequence)
+		} else {
+			add(Breakpoint{name, stepFunction, fmt.Sprintf("%s == %d", stepValues[0], step)})
+			inUserCode = false
+		}
+	}
+	switch a := l.beforeFailure; {
+	case stops.FailsAt == "":
+	case a == nil:
+		add(Breakpoint{Name: "failure", Location: failFunction})
+		inUserCode = false
+	// In a deadlock, a goroutine may block at its line before the steps are made. That stop would only confuse.
+	case a.sequence > lastSequence || len(stops.Steps) == 0:
+		add(Breakpoint{"failure", a.location, a.condition()})
+	}
+	return list, inUserCode
+}
+
+// condition returns the expression that is true at this arrival. It is also true at earlier ones if the goroutine has
+// done nothing in between that another could notice.
+func (a *arrival) condition() string {
+	terms := make([]string, len(counters))
+	for i, name := range counters {
+		terms[i] = fmt.Sprintf("%s == %d", name, a.counters[i])
+	}
+	return strings.Join(terms, " && ")
+}

@@ -1,0 +1,105 @@
+// Package delve runs a test binary that replays a schedule under the debugger Delve, with breakpoints in the user's
+// code at the steps of the schedule and at the failure.
+package delve
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// ErrNotInstalled is the error of Find.
+var ErrNotInstalled = errors.New("Delve is not installed: go install github.com/go-delve/delve/cmd/dlv@latest")
+
+// Find returns the path of dlv. It looks in the PATH and then where go install, and so VS Code, puts programs.
+func Find() (string, error) {
+	candidates := []string{"dlv"}
+	if out, err := exec.Command("go", "env", "GOBIN", "GOPATH").Output(); err == nil {
+		gobin, gopath, _ := strings.Cut(strings.TrimRight(string(out), "\n"), "\n")
+		if gobin != "" {
+			candidates = append(candidates, filepath.Join(gobin, "dlv"))
+		}
+		for _, dir := range filepath.SplitList(gopath) {
+			candidates = append(candidates, filepath.Join(dir, "bin", "dlv"))
+		}
+	}
+	for _, name := range candidates {
+		if path, err := exec.LookPath(name); err == nil {
+			return path, nil
+		}
+	}
+	return "", ErrNotInstalled
+}
+
+// A Program is a test binary into which an overlay.Replay is compiled.
+type Program struct {
+	Delve  string // the path of dlv
+	Binary string
+	Dir    string // its working directory
+	Args   []string
+}
+
+// A Breakpoint is a breakpoint in Delve's syntax.
+type Breakpoint struct {
+	Name      string
+	Location  string
+	Condition string // empty for none
+}
+
+// execArgs returns the arguments with which dlv starts the program.
+func (p *Program) execArgs(flags []string) []string {
+	return slices.Concat([]string{"exec", "--wd", p.Dir}, flags, []string{p.Binary, "--"}, p.Args)
+}
+
+// Interact runs the program up to its first breakpoint in Delve's terminal client, which has this process's standard
+// input and output. It returns when the user quits or ctx is canceled. It writes a script next to the binary.
+func (p *Program) Interact(ctx context.Context, breakpoints []Breakpoint) error {
+	var script strings.Builder
+	for _, b := range breakpoints {
+		fmt.Fprintf(&script, "break %s %s\n", b.Name, b.Location)
+		if b.Condition != "" {
+			fmt.Fprintf(&script, "condition %s %s\n", b.Name, b.Condition)
+		}
+	}
+	script.WriteString("continue\n")
+	file := p.Binary + ".dlv"
+	if err := os.WriteFile(file, []byte(script.String()), 0o666); err != nil {
+		return err
+	}
+	// Without a terminal, the commands come from a pipe.
+	c := exec.CommandContext(ctx, p.Delve, p.execArgs([]string{"--init", file, "--allow-non-terminal-interactive"})...)
+	c.Stdin, c.Stdout, c.Stderr = os.Stdin, os.Stdout, os.Stderr
+	if err := c.Run(); err != nil {
+		return fmt.Errorf("dlv: %w", err)
+	}
+	return nil
+}
+
+// Serve runs the program in a headless Delve that listens at an address, for clients of JSON-RPC or of the Debug
+// Adapter Protocol. Editors resume a program when they attach, so it waits at its start, with the breakpoints set.
+// Serve then calls ready with the actual address, and returns when a client ends Delve or ctx is canceled.
+func (p *Program) Serve(
+	ctx context.Context, address string, breakpoints []Breakpoint, out io.Writer, ready func(address string),
+) error {
+	s, err := p.serve(ctx, out, "--listen", address, "--accept-multiclient")
+	if err != nil {
+		return err
+	}
+	for _, b := range breakpoints {
+		if _, err := s.setBreakpoint(b); err != nil {
+			s.kill()
+			return fmt.Errorf("setting the breakpoint %s: %w", b.Name, err)
+		}
+	}
+	if err := s.Close(); err != nil {
+		return err
+	}
+	ready(s.address)
+	return s.wait()
+}

@@ -1,0 +1,301 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"gyre/internal/finding"
+	"gyre/internal/gosim/overlay"
+)
+
+// This file prepares a test binary that replays a saved schedule by itself, for go test and for debuggers. It follows
+// the schedule as a search does, compiles the run that failed into the binary, and checks that the binary fails alike.
+
+// A ReplayConfig says which saved schedule to prepare, and how its test is built and run.
+type ReplayConfig struct {
+	File  string   // the schedule file, in testdata/gyre/TEST of its package
+	Build []string // as in Config
+	Args  []string // as in Config
+	Dir   string   // a temporary directory for binaries
+	Show  func(Progress)
+}
+
+// A Replay is a saved schedule that is ready to be replayed without Gyre.
+type Replay struct {
+	Test
+	Binary string // the test binary, which needs no arguments; it is in ReplayConfig.Dir
+
+	// The go command builds such a binary with these settings, which stay valid after Gyre has exited.
+	Overlay    string   // the value of -overlay; other files may be stored in its directory
+	BuildFlags []string // the other flags
+	Env        []string
+
+	Stops     []ReplayStop // in chronological order
+	FailsAt   string       // the absolute position of the failure; empty if it is not in the module under test
+	Failure   Location     // the same position for display
+	BeginsAt  string       // the absolute position of the test function
+	Optimized bool         // the failure occurs only if the module is compiled with optimizations
+	Numbered  bool         // the run is too long for steps, so there are no Stops, and any edit may break the replay
+	Verbose   bool         // the failure also occurs with -test.v
+}
+
+// A NotReproducedError says why a saved schedule could not be prepared, although nothing is wrong with the file or the
+// build.
+type NotReproducedError struct{ File, Reason string }
+
+func (e *NotReproducedError) Error() string { return e.File + ": " + e.Reason }
+
+// IsScheduleFile reports whether a file is a saved schedule of a test, of any version.
+func IsScheduleFile(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // reading would drain a pipe
+		return false
+	}
+	saved, err := finding.Read(path)
+	return err == nil && scheduleHeader.MatchString(saved.Body)
+}
+
+var scheduleHeader = regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(headerPrefix))
+
+// A preparer is one call of PrepareReplay in progress.
+type preparer struct {
+	*ReplayConfig
+	file        *scheduleFile
+	absFile     string
+	packageDir  string
+	packageName string
+	modulePath  string
+	testName    string
+	worker      *worker
+}
+
+// PrepareReplay builds a test binary that reproduces the failure of a saved schedule by itself. It changes no file of
+// the module, not even a schedule that is outdated.
+func PrepareReplay(ctx context.Context, c *ReplayConfig) (*Replay, error) {
+	p := &preparer{ReplayConfig: c}
+	if err := p.locate(ctx); err != nil {
+		return nil, err
+	}
+	board, err := overlay.NewSharedMem()
+	if err != nil {
+		return nil, err
+	}
+	defer board.Close()
+	p.worker = &worker{
+		board: board, timeout: time.Minute, args: c.Args, repeat: 1, runs: new(atomic.Uint64),
+		overBudget: func(time.Duration) bool { return ctx.Err() != nil },
+	}
+	// A debugger shows variables reliably only without optimizations. But that changes the plain memory accesses, by
+	// whose number some schedules know their switches.
+	r, err := p.prepare(ctx, false)
+	if _, notReproduced := errors.AsType[*NotReproducedError](err); notReproduced && ctx.Err() == nil {
+		r, err = p.prepare(ctx, true)
+	}
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	return r, err
+}
+
+// locate reads the schedule file, and finds its test and package from its path.
+func (p *preparer) locate(ctx context.Context) error {
+	saved, err := finding.Read(p.File)
+	if err != nil {
+		return err
+	}
+	schedule, err := parseSchedule(saved.Body)
+	if err != nil {
+		return fmt.Errorf("%s:%w", p.File, err)
+	}
+	p.file = &scheduleFile{saved, schedule}
+	if p.absFile, err = filepath.Abs(p.File); err != nil {
+		return err
+	}
+	testDir := filepath.Dir(p.absFile)
+	p.testName, p.packageDir = filepath.Base(testDir), filepath.Dir(filepath.Dir(filepath.Dir(testDir)))
+	if testDir != filepath.Join(p.packageDir, "testdata", "gyre", p.testName) {
+		return fmt.Errorf("%s names no test: move it to testdata/gyre/TEST in the directory of the test's package", p.File)
+	}
+	if strings.HasPrefix(p.file.Cause, kindRace) && !slices.Contains(p.Build, "-race") {
+		p.Build = append(slices.Clip(p.Build), "-race")
+	}
+	out, err := goCommand(ctx, slices.Concat([]string{"list", "-f", "{{.Name}} {{with .Module}}{{.Path}}{{end}}"},
+		p.Build, []string{p.packageDir}))
+	p.packageName, p.modulePath, _ = strings.Cut(strings.TrimSpace(string(out)), " ")
+	return err
+}
+
+// prepare is PrepareReplay for one way of compiling the module.
+func (p *preparer) prepare(ctx context.Context, optimized bool) (*Replay, error) {
+	overlayFile, err := overlay.Cached()
+	if err != nil {
+		return nil, err
+	}
+	baseOverlay, flags := overlay.ForDebugging(overlayFile, p.modulePath, slices.Contains(p.Build, "-race"), optimized)
+	flags = append(flags, p.Build...)
+	t, err := p.build(ctx, flags)
+	if err != nil {
+		return nil, err
+	}
+	defer (&progressReporter{show: p.Show}).startActivity("following the schedule")()
+	t, failure, err := p.follow(t)
+	if err != nil {
+		return nil, err
+	}
+	pkg, at := t.Package, failure.outcome.described().at
+	r := &Replay{
+		Test: t, Binary: filepath.Join(p.Dir, pkg.executable()), BuildFlags: flags, Env: overlay.BuildSettings(flags),
+		BeginsAt: pkg.positionOfTest(t.Name), Optimized: optimized,
+	}
+	if at != "" {
+		r.FailsAt, r.Failure = pkg.absPath(at), pkg.locate(at)
+	}
+	numbered := p.numberedReplay(t, failure.schedule)
+	candidates := []*overlay.Replay{&numbered}
+	if failure.schedule.Replay {
+		if placed, stops, ok := p.worker.placeSteps(t, numbered); ok {
+			candidates, r.Stops = []*overlay.Replay{placed, &numbered}, stops
+		}
+	}
+	for _, candidate := range candidates {
+		if candidate == &numbered {
+			r.Numbered, r.Stops = true, nil
+		}
+		// Only a run tells whether the failure comes before package testing reports the test's result.
+		for _, failsInTest := range []bool{true, false} {
+			candidate.FailsInTest = failsInTest
+			if err := p.compile(ctx, r, candidate, baseOverlay); err != nil {
+				return nil, err
+			}
+			if p.reproduces(r, candidate, failure.outcome.symptom) {
+				r.Verbose = p.reproduces(r, candidate, failure.outcome.symptom, "-test.v")
+				return r, nil
+			}
+		}
+	}
+	return nil, &NotReproducedError{p.File, "the schedule fails, but not in the same way each time"}
+}
+
+// build compiles the test with the given flags.
+func (p *preparer) build(ctx context.Context, flags []string) (Test, error) {
+	s := &search{
+		Config:   &Config{Patterns: []string{p.packageDir}, Build: flags, Run: "^" + regexp.QuoteMeta(p.testName) + "$"},
+		reporter: progressReporter{show: p.Show},
+	}
+	if err := errors.Join(s.prepare(ctx, p.Dir), errors.Join(s.Broken...)); err != nil {
+		return Test{}, err
+	}
+	if len(s.tests) == 0 {
+		return Test{}, fmt.Errorf("%s: its package has no test %s. If you have renamed the test, rename the directory "+
+			"too. If it is behind a build tag, name that with -tags", p.File, printable(p.testName))
+	}
+	return s.tests[0].Test, nil
+}
+
+// follow replays the schedule as a search does. It returns the run that shows the saved failure, and the test as it had
+// to be run for that.
+func (p *preparer) follow(t Test) (Test, *failedRun, error) {
+	r := p.worker.replayFile(t, p.file)
+	// The file does not say whether the test needs those before it. If so, it fails differently without them.
+	if !r.stillFails() && r.failure != nil && t.earlierTests() != "" {
+		t.After = t.earlierTests()
+		if after := p.worker.replayFile(t, p.file); after.stillFails() {
+			r = after
+		}
+	}
+	const refresh = ". Run gyre test: it saves a new schedule if the test can still fail"
+	reason := "the schedule is stale: " + r.detail + refresh
+	switch {
+	case r.stillFails():
+		r.test.focus = r.failure.outcome.symptom
+		return r.test, r.failure, nil
+	case r.failure != nil && r.failure.outcome.refused != "":
+		reason = "the test needs " + r.failure.outcome.refused + ". Add --network to allow that"
+	case r.failure != nil:
+		reason = "the test fails in another way: " + r.failure.outcome.symptom + refresh
+	case r.verdict == replayPasses:
+		reason = "the failure is fixed: the schedule " + strings.TrimPrefix(r.detail, "it ")
+	case r.detail == "":
+		reason = "the test cannot be simulated. Debug it with dlv test"
+	}
+	return t, nil, &NotReproducedError{p.File, reason}
+}
+
+// stillFails reports whether a search would list the saved finding as still failing. A file of an early release has no
+// cause, and stands for any failure.
+func (r replay) stillFails() bool {
+	cause := strings.TrimSuffix(cmp.Or(r.newCause, r.file.Cause), needsDelay)
+	return r.verdict == replayReproduced && (cause == "" || finding.ID(r.failure.outcome.symptom) == finding.ID(cause))
+}
+
+// numberedReplay returns the replay that lists the switches of a schedule by number.
+func (p *preparer) numberedReplay(t Test, schedule overlay.RunConfig) overlay.Replay {
+	parallel := "1" // as in testCommand
+	if t.WholeProcess {
+		schedule.StandaloneStart, parallel = startTime(schedule), "8"
+	}
+	r := overlay.Replay{File: p.absFile, Test: t.Name, Args: p.Args, Config: schedule, Flags: [][2]string{
+		{"test.run", t.runPattern()}, {"test.benchtime", "100x"},
+		{"test.timeout", "0"}, // it would fire in virtual time, or at a breakpoint
+		{"test.count", "1"}, {"test.cpu", ""},
+	}}
+	if !slices.ContainsFunc(p.Args, func(arg string) bool { return strings.Contains(arg, "-test.shuffle") }) {
+		r.Flags = append(r.Flags, [2]string{"test.shuffle", "off"})
+	}
+	if !t.Package.ginkgo {
+		r.Flags = append(r.Flags, [2]string{"test.parallel", parallel})
+	}
+	return r
+}
+
+// compile builds r.Binary with a replay, and sets r.Overlay. The overlay's path depends only on that of the schedule
+// file, so the settings in an editor stay valid when the replay is prepared again.
+func (p *preparer) compile(ctx context.Context, r *Replay, replay *overlay.Replay, baseOverlay string) error {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return err
+	}
+	hash := sha256.Sum256([]byte(p.absFile))
+	dir := filepath.Join(cache, "gyre", "replay", fmt.Sprintf("%x", hash[:6]))
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return err
+	}
+	if r.Overlay, err = replay.Write(dir, baseOverlay, r.Package.Dir, p.packageName); err != nil {
+		return err
+	}
+	args := []string{"test", "-c", "-vet=off", "-overlay", r.Overlay, "-o", r.Binary}
+	_, err = goCommand(ctx, slices.Concat(args, r.BuildFlags, []string{r.Package.Path}))
+	return err
+}
+
+// reproduces reports whether r.Binary, into which replay is compiled, fails with the given symptom. It gets shared
+// memory only for the watchdog and for the stacks of its failures, and takes the schedule from itself.
+func (p *preparer) reproduces(r *Replay, replay *overlay.Replay, symptom string, args ...string) bool {
+	c, output := p.worker.testCommand(r.Test)
+	c.Path, c.Args = r.Binary, append([]string{r.Binary, "-test.paniconexit0"}, args...)
+	p.worker.board.Attach(c, overlay.RunConfig{StandaloneStart: replay.Config.StandaloneStart})
+	err := p.worker.supervise(c)
+	o := r.newOutcome(output.String(), err)
+	return o.symptom == symptom && !overlay.ReplayDiverged(o.Output)
+}
+
+// positionOfTest returns the absolute position at which a test function is declared.
+func (p *Package) positionOfTest(name string) string {
+	for _, file := range p.testFiles {
+		for _, f := range p.source(file).functions {
+			if f.name == name {
+				return fmt.Sprintf("%s:%d", file, f.first)
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,54 @@
+package testreport
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gyre/internal/cli"
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/gosim/overlay"
+)
+
+// DebugBuildFlags are the build flags with values that gyre debug has. The others do not change what a test does.
+var DebugBuildFlags = []string{"gcflags", "ldflags", "mod", "modfile", "tags"}
+
+// printDebugCommand prints the command that opens a failure in a debugger. That needs a saved schedule, which a run in
+// real time does not have.
+func (c *Command) printDebugCommand(w io.Writer, f *gotest.Failure) {
+	if f.SavedTo == "" || f.RealTime {
+		return
+	}
+	words := []string{"gyre", "debug"}
+	if c.Dir != "" {
+		words = append(words, "-C", c.Dir)
+	}
+	for _, flag := range f.Package.Flags {
+		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "-"), "=")
+		if name == "race" || slices.Contains(DebugBuildFlags, name) {
+			words = append(words, flag)
+		}
+	}
+	if c.Short {
+		words = append(words, "-short")
+	}
+	if strings.Contains(c.Skip, "/") {
+		words = append(words, "-skip", c.Skip)
+	}
+	if c.Network || f.Uses.Has(overlay.UsedChild) { // gyre debug has no sandbox for it
+		words = append(words, "--network")
+	}
+	words = append(words, f.SavedTo)
+	args := c.Args
+	if c.Shuffle != nil && len(f.Together) > 0 {
+		args = append([]string{fmt.Sprint("-test.shuffle=", *c.Shuffle)}, args...)
+	}
+	if len(args) > 0 {
+		words = append(append(words, "--"), args...)
+	}
+	for i, word := range words {
+		words[i] = cli.Quote(word)
+	}
+	fmt.Fprintf(w, "    Debug: %s\n", strings.Join(words, " "))
+}
