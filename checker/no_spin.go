@@ -64,7 +64,7 @@ func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
 }
 
 // follow counts the create-and-delete cycles of each terminator, and passes creates and deletes to c.lasso, which looks
-// for a repeating state of the world. Once the terminator with the most cycles  has two of them after the last
+// for a repeating state of the world. Once the terminator with the most cycles has two of them after the last
 // outside event, each of its creates requests a state hash.
 func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.kind {
@@ -278,7 +278,9 @@ func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPla
 			continue
 		}
 		spinning++
-		if worst == nil || c.lasso.foundAt(i) || e.deletes > worst.deletes && !c.lasso.foundAt(worstPlace) {
+		if worst == nil || c.lasso.foundAt(i) {
+			worst, worstPlace = e, i
+		} else if worstIsLivelock := c.lasso.foundAt(worstPlace); !worstIsLivelock && e.deletes > worst.deletes {
 			worst, worstPlace = e, i
 		}
 	}

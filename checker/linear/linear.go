@@ -335,11 +335,13 @@ func (j *Judge) applyEntry(e *model.Entry, code model.Code, facts []ledger.Fact)
 			j.hosting.applyPolicy(j, f)
 		}
 	}
-	if e.Origin == model.ByRouter && e.Verb == model.CreateTerm && code == model.Duplicate {
+	routerCreates := e.Origin == model.ByRouter && e.Verb == model.CreateTerm
+	if routerCreates && code == model.Duplicate {
 		j.rowConfirmed(e)
 	}
 	// The verbs from Bind on, except Nothing and Drain, change policies or services.
-	if e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain && code != model.AccessDenied {
+	changesPolicy := e.Verb >= model.Bind && e.Verb != model.Nothing && e.Verb != model.Drain
+	if changesPolicy && code != model.AccessDenied {
 		j.session.policy(j, j.index, e)
 	}
 }

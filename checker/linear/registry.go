@@ -194,14 +194,14 @@ func (j *Judge) handleReply(r *client, a *answer) {
 	}
 	for n := 0; n < len(r.open); n++ {
 		op := &j.keys.ops[r.open[n]]
-		// Skip operations of other requests, and those that were sent to another controller.
-		if op.req != a.m.Req || op.verb != v || op.peer != 0 && a.by != op.peer {
+		sameRequest := op.req == a.m.Req && op.verb == v
+		sentElsewhere := op.peer != 0 && op.peer != a.by // The peer is 0 if it is not known.
+		if !sameRequest || sentElsewhere {
 			continue
 		}
 		term := &j.keys.list[op.key]
 		code := a.m.Code
-		// Only success is definite, or "not found" for a remove.
-		if code != model.OK && (op.verb == create || code != model.NotFound) {
+		if definite := code == model.OK || op.verb != create && code == model.NotFound; !definite {
 			j.lose(r, n)
 			n--
 			continue

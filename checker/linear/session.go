@@ -137,8 +137,8 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 	if a.m.Token != 0 && op.verb == create && a.index != noIndex {
 		s.granted(&s.routers[j.routerIndex[r.node]], a, term)
 	}
-	// Skip answers from an unknown log index, and answers that the router ignores because it has made a newer decision.
-	if a.index == noIndex || j.ordered && op.gen < term.asked {
+	superseded := j.ordered && op.gen < term.asked // The router ignores the answer, as it has made a newer decision.
+	if a.index == noIndex || superseded {
 		return
 	}
 	s.reads++
@@ -153,9 +153,8 @@ func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
 		index = term.before
 	}
 	if index >= term.seen.index && index <= a.index {
-		term.seen = lastTold{index: index, by: a.by, at: a.at,
-			mine: op.own != 0 || term.seen.mine && index == term.seen.index,
-			verb: op.verb}
+		ownWrite := op.own != 0 || term.seen.mine && index == term.seen.index
+		term.seen = lastTold{index: index, by: a.by, at: a.at, mine: ownWrite, verb: op.verb}
 	}
 }
 

@@ -18,8 +18,8 @@ import (
 func (r *Router) handleControllerList(from sim.NodeID, m *model.Msg) {
 	fromLeader, version := m.Flags&model.IsLeader != 0, m.Index
 	newer := r.listVersion == 0 || r.listVersion < version
-	// Releases that do not track the leader accept every list of a leader, however old.
-	if newer || fromLeader && !r.profile.tracksLeader {
+	acceptsAnyAge := fromLeader && !r.profile.tracksLeader // as in releases that do not track the leader
+	if newer || acceptsAnyAge {
 		list, _ := m.Body.(*model.NodeList)
 		if list == nil || len(list.Nodes) == 0 {
 			r.handleEmptyList(m)

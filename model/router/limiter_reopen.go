@@ -24,12 +24,15 @@ func (l *limiter) reopenIfSaturated(held heldSlot) bool {
 	const promptly = 1 * sim.Second
 	cfg, now, s := l.r.cfg, l.r.now, &l.saturation
 	wasFull := held.position >= l.window-1
-	if !wasFull || !s.ongoing || held.at.Sub(s.last) > promptly {
+	if continues := wasFull && s.ongoing && held.at.Sub(s.last) <= promptly; !continues {
 		*s = saturation{ongoing: wasFull, first: now}
 	}
 	s.last = now
-	if now.Sub(s.first) < reopenAfter || cfg.Release != model.Reference && !l.r.applies(fixReopenWindow) {
+	if now.Sub(s.first) < reopenAfter {
 		return false
+	}
+	if cfg.Release != model.Reference && !l.r.applies(fixReopenWindow) {
+		return false // Without the fix, OpenZiti does not reopen the window.
 	}
 	*s = saturation{}
 	l.resize(l.max)

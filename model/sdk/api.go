@@ -110,7 +110,9 @@ func (h *Host) maybeStartRequest() {
 		}
 		return
 	}
-	a.inflight, a.requestKind, a.listenerID, a.requestSentAt = true, kind, 0, h.now
+	a.inflight = true
+	a.requestKind, a.requestSentAt = kind, h.now
+	a.listenerID = 0 // Only the refresh of a session belongs to a listener.
 	if l != nil {
 		a.listenerID = l.id
 	}
@@ -161,16 +163,17 @@ func (h *Host) listenerOf(id uint64) *listener {
 // request, a failed dial or lost connection fails it, and a matching reply completes it. Stale events are ignored.
 func (h *Host) handleControllerInput(in *sim.Input[model.Msg]) {
 	a := &h.api
+	answersCurrentDial := func() bool { return a.inflight && a.conn == 0 && in.From == a.ctrls[a.ctrlIndex] }
 	switch in.Kind {
 	case sim.Up:
-		if !a.inflight || a.conn != 0 || in.From != a.ctrls[a.ctrlIndex] {
+		if !answersCurrentDial() {
 			h.out.Close(in.Conn)
 			return
 		}
 		a.conn = in.Conn
 		h.sendRequest()
 	case sim.DialFailed:
-		if a.inflight && a.conn == 0 && in.From == a.ctrls[a.ctrlIndex] {
+		if answersCurrentDial() {
 			h.failRequest()
 		}
 	case sim.Down:

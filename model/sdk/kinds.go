@@ -136,9 +136,10 @@ func (h *Host) nextRefreshDelay(l *listener) sim.Duration {
 	l.knownRouters = known
 	tooFew := known < len(h.routers) && (h.bindsEverywhere() || known < h.config.Max)
 	keepsLooking := known < 2 || known != knownBefore || h.hasBug(model.CountsChannels)
+	pollsOften := client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew
 	switch {
 	// The first two cases are fixed intervals for the C and JVM SDKs. All others are sdk-golang.
-	case client.Kind == model.CClient && (client.Tunneler || h.hasBug(model.DropsUnlisted) || tooFew):
+	case client.Kind == model.CClient && pollsOften:
 		return refreshTunnelC
 	case client.Kind != model.GoClient:
 		return refreshTunnelGo

@@ -87,7 +87,7 @@ func (e *explainer) clueBehind(f *oscillation.Finding) *oscillation.Clue {
 		return nil
 	}
 	preferences := [][]message.Impact{{message.OnHosting, message.OnRouter}, {message.Consequence}}
-	if f.Offline() {
+	if f.Offline() { // The terminator exists, so only a problem of its router explains the finding.
 		preferences = [][]message.Impact{{message.OnRouter}}
 	}
 	for _, impacts := range preferences {
@@ -114,8 +114,9 @@ func (e *explainer) cluesText() string {
 	return b.String()
 }
 
-// writeClue explains a message after the words in lead, unless its causes have all been mentioned. It states a cause
-// as a fact only if the sources show no other.
+// writeClue explains a diagnostic message of the log (a clue), in a paragraph that begins with lead. It writes nothing
+// if the message or all of its causes have been explained already. The wording follows c.Basis, the strength of the
+// evidence: a cause is stated as a fact only if OpenZiti's sources show no other.
 func (e *explainer) writeClue(b *strings.Builder, c *oscillation.Clue, lead string) {
 	isMentioned := func(cause message.Cause) bool { return c.Basis != message.Excluded && e.mentioned[cause.Why] }
 	causes := slices.DeleteFunc(slices.Clone(c.Causes), isMentioned)

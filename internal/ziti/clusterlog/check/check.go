@@ -48,11 +48,12 @@ func Run(o Options, paths []string, stdin io.Reader, w, errs io.Writer) error {
 		c.aliases = alias.New()
 	}
 	detector, err := c.newDetector()
+	readsTwice := c.Reproduce != "" || c.HTML != ""
+	isStream := c.Follow || slices.Contains(paths, "-")
 	switch {
 	case err != nil:
 		return err
-	// --reproduce or --html is set, and the input cannot be read again.
-	case c.Reproduce+c.HTML != "" && (c.Follow || slices.Contains(paths, "-")):
+	case readsTwice && isStream:
 		return cli.Usage("--reproduce and --html read the log twice: they need complete files")
 	case c.Anonymous && c.Follow:
 		return cli.Usage("--anonymous cannot be combined with --follow")

@@ -60,12 +60,12 @@ func followFiles(
 			}
 		}
 		for _, f := range log.Files {
-			switch {
-			case f.Err == nil:
-			case warned[f.Err.Error()], !first && errors.Is(f.Err, fs.ErrNotExist): // it is being rotated
-				continue
-			default:
-				warned[f.Err.Error()] = true // report each error only once
+			if f.Err != nil {
+				isBeingRotated := !first && errors.Is(f.Err, fs.ErrNotExist)
+				if isBeingRotated || warned[f.Err.Error()] {
+					continue
+				}
+				warned[f.Err.Error()] = true
 			}
 			printFileWarnings(errs, f)
 		}

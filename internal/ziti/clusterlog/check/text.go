@@ -37,7 +37,6 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 			spins = append(spins, f)
 		}
 	}
-	// Lacks means that the problem had not ended when the log did.
 	stillWrong := slices.ContainsFunc(nonSpins, func(f oscillation.Finding) bool { return f.StillMissingOrOrphaned() })
 	explainer := newExplainer(detector)
 	likelyCauses := explainer.likelyCausesText(nonSpins) // first, because it takes the messages that explain a finding
@@ -45,10 +44,12 @@ func (c *command) textReport(detector *oscillation.Detector, findings []oscillat
 	if explanations != "" && slices.ContainsFunc(log.Files, func(f *eventlog.File) bool { return f.Unnamed }) {
 		explanations = "\nThe text does not name OpenZiti. If one of its programs wrote it:\n" + explanations
 	}
+	hasChanges := detector.Seen.Creates+detector.Seen.Deletes > 0
+	onlyMessages := explanations != "" && len(findings) == 0 && !hasChanges && !log.Lost()
 	switch {
 	case len(spins) > 0 || stillWrong:
 		// The findings themselves are the headline.
-	case explanations != "" && len(findings) == 0 && detector.Seen.Creates+detector.Seen.Deletes == 0 && !log.Lost():
+	case onlyMessages:
 		// The log has nothing but diagnostic messages, so they come first.
 		b.WriteString(strings.TrimPrefix(explanations, "\n"))
 		explanations = ""

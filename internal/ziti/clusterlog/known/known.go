@@ -69,7 +69,7 @@ func PatternOf(f *oscillation.Finding) Pattern {
 		p.IDs = "same"
 	}
 	most := uint64(0)
-	for _, d := range slices.Sorted(maps.Keys(f.Deletes)) { // always the same one of two that are equal
+	for _, d := range slices.Sorted(maps.Keys(f.Deletes)) { // The order breaks ties.
 		if n := f.Deletes[d]; n > most {
 			most, p.Deleter = n, d.String()
 		}

@@ -147,7 +147,8 @@ func (c *Cause) confirmed(text string, log Evidence) bool {
 	return repeats || slices.ContainsFunc(c.Shown, func(other string) bool { return log.Occurrences(other).Times > 0 })
 }
 
-// whyRuledOut says why the log cannot have this cause, or returns "" if it can.
+// whyRuledOut says why the log cannot have this cause, or returns "" if it can. A cause needs one of its bugs (c.Facts)
+// in each program that they belong to, so it is ruled out if some program has none of them.
 func (c *Cause) whyRuledOut(log Evidence) string {
 	if c.Partial {
 		return ""

@@ -78,7 +78,9 @@ func Find(line []byte, isZiti bool) (m *Message, key string) {
 	for i := allTexts.In(line, 0); i >= 0; i = allTexts.In(line, i+1) {
 		for _, m := range rows[i] {
 			// A message that other programs write too counts only if the log or the line points to OpenZiti.
-			if m.By == Anybody && !isZiti || m.By == System && !zitiUnit.Match(line) {
+			inForeignLog := m.By == Anybody && !isZiti
+			aboutOtherUnit := m.By == System && !zitiUnit.Match(line)
+			if inForeignLog || aboutOtherUnit {
 				continue
 			}
 			if len(m.With) == 0 {

@@ -35,8 +35,9 @@ func (s *Search) In(line []byte, minIndex int) int {
 	for i := range len(line) - 3 {
 		// Walk the chain of texts whose first four bytes hash like those at i. n is a text's index plus one.
 		for n := s.first[hash(line[i:])]; n > 0; n = s.next[n-1] {
-			if int(n) <= found && int(n) > minIndex && bytes.HasPrefix(line[i:], []byte(s.texts[n-1])) {
-				found = int(n) - 1
+			index := int(n) - 1
+			if minIndex <= index && index < found && bytes.HasPrefix(line[i:], []byte(s.texts[index])) {
+				found = index
 			}
 		}
 	}

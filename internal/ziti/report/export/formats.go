@@ -86,11 +86,11 @@ func Perfetto(w io.Writer, run *recording.Run) error {
 		if e.Arrived() {
 			received := sent
 			received.Time, received.Process, received.Kind = e.ArrivedAt, int(e.To), "received"
-			arrowStart, arrowEnd := sent, received
-			arrowStart.Phase, arrowStart.Length, arrowStart.ID, arrowStart.Name, arrowStart.Kind = phaseArrowStart, 0, i+1,
-				"message", "message"
-			arrowEnd.Phase, arrowEnd.Length, arrowEnd.ID, arrowEnd.Name, arrowEnd.Kind, arrowEnd.Bind = phaseArrowEnd, 0, i+1,
-				"message", "message", "e"
+			arrow := traceEvent{ID: i + 1, Name: "message", Kind: "message"}
+			arrowStart, arrowEnd := arrow, arrow
+			arrowStart.Phase, arrowStart.Time, arrowStart.Process = phaseArrowStart, sent.Time, sent.Process
+			arrowEnd.Phase, arrowEnd.Time, arrowEnd.Process = phaseArrowEnd, received.Time, received.Process
+			arrowEnd.Bind = "e" // The arrow ends at the enclosing slice, rather than at the next one.
 			all = append(all, received, arrowStart, arrowEnd)
 		}
 	}

@@ -199,7 +199,9 @@ func (p *Printer) printFindings(r *campaign.Result) {
 	unshrunk := 0
 	for _, f := range r.Findings {
 		b, size := f.Labelled(), fmt.Sprint(len(f.Plan.Steps))
-		if !f.Gone && !f.Shrunk && f.Accepted == "" && f.File != "" && p.Config.Shrink >= 0 {
+		openAndSaved := !f.Gone && f.Accepted == "" && f.File != ""
+		shrinkingIsOn := p.Config.Shrink >= 0
+		if openAndSaved && shrinkingIsOn && !f.Shrunk {
 			size += " not shrunk"
 			unshrunk++
 		}
