@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"maps"
 	"slices"
 
 	"gyre/internal/gosim/overlay"
@@ -63,27 +64,47 @@ type lockWait struct{ waiter, holder lockRequest }
 // lockWaits replays the lock operations of a trace, and returns the goroutines that are blocked on a held lock at its
 // end, by their ID in tracebacks. A goroutine that has requested a lock holds it, unless it is still blocked on it.
 func lockWaits(steps []overlay.Step) map[string]lockWait {
-	// Both are keyed by s.Number, the goroutine. A goroutine's next step ends its wait.
-	locks, waits := lockTable{}, map[string]lockRequest{}
+	// All are keyed by s.Number, the goroutine. A goroutine's next step ends its wait.
+	locks, latest, waits := lockTable{}, map[string]lockRequest{}, map[string]lockRequest{}
+	heldAlready := map[string]bool{} // the latest request is for a lock that the goroutine holds
 	for _, s := range steps {
-		locks.apply(s)
+		if request, isNew := locks.apply(s); s.Event == overlay.EventLock || s.Event == overlay.EventRLock {
+			latest[s.Number], heldAlready[s.Number] = request, !isNew
+		}
 		delete(waits, s.Number)
-		if own := locks[s.Number]; s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(own) > 0 {
-			waits[s.Number] = own[len(own)-1]
+		if s.Event == overlay.EventBlock && parseWaitReason(s.Why) == waitLock && len(locks[s.Number]) > 0 {
+			waits[s.Number] = latest[s.Number]
 		}
 	}
-	// The holder is another goroutine that has requested the same lock and is not waiting for it.
-	blocked := map[string]lockWait{}
+	blocked, goroutines := map[string]lockWait{}, slices.Sorted(maps.Keys(locks))
 	for waiter, request := range waits {
-		for g, all := range locks {
-			for _, o := range all {
-				if o.lock == request.lock && g != waiter && waits[g].lock != o.lock {
-					blocked[request.goroutine] = lockWait{waiter: request, holder: o}
+		// The holder is a goroutine that has requested the same lock, and is not still waiting with that request.
+		for _, g := range goroutines {
+			if i := locks.find(g, request.lock); i >= 0 && (waits[g].lock != request.lock || heldAlready[g]) {
+				blocked[request.goroutine] = lockWait{waiter: request, holder: locks[g][i]}
+				if g == waiter {
+					break
 				}
 			}
 		}
 	}
 	return blocked
+}
+
+// hasLockCycle reports whether, at the end of a trace, a goroutine waits for a lock that it holds, or whose holder
+// waits for it, directly or through others.
+func hasLockCycle(steps []overlay.Step) bool {
+	waits := lockWaits(steps)
+	for g := range waits {
+		// A chain of waiting goroutines that is longer than their number contains a cycle.
+		for range len(waits) {
+			g = waits[g].holder.goroutine
+		}
+		if _, stillWaiting := waits[g]; stillWaiting {
+			return true
+		}
+	}
+	return false
 }
 
 // A lockEdge is an edge of the lock order graph: a goroutine requested one lock while it held another.

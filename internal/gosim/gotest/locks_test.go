@@ -63,3 +63,22 @@ func TestLockWaitsNameTheHolder(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestLockCyclesAreRecognized(t *testing.T) {
+	for trace, want := range map[string]bool{
+		"8 asks a, 9 asks b, 8 asks b, 8 waits, 9 asks a, 9 waits":                              true,
+		"7 asks c, 8 asks a, 9 asks b, 8 asks b, 8 waits, 9 asks c, 9 waits, 7 asks a, 7 waits": true,
+		"8 asks a, 8 asks b, 8 asks a, 8 waits":                                                 true,
+		"8 reads a, 9 asks a, 9 waits, 8 reads a, 8 waits":                                      true,
+		"8 asks a, 9 asks b, 9 asks a, 9 waits, 7 asks b, 7 waits":                              false,
+		"8 asks a, 8 asks a, 8 waits, 9 frees a, 8 does a":                                      false,
+	} {
+		var lines []string
+		for line := range strings.SplitSeq(trace, ", ") {
+			lines = append(lines, line+" x.go:1")
+		}
+		if got := hasLockCycle(parseSteps(lines...)); got != want {
+			t.Errorf("%s: %v", trace, got)
+		}
+	}
+}
