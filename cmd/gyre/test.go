@@ -52,12 +52,6 @@ type testFlags struct {
 	coverMode, coverPackages, coverProfile, outputDir string
 }
 
-// Without --seeds and --for, a test gets up to defaultTestSeeds, as far as its package's CPU time allows.
-const (
-	defaultTestSeeds  = 2000
-	defaultTestBudget = 30 * time.Second
-)
-
 // testCommand returns the command gyre test, which runs Go tests under many schedules.
 func testCommand() *cobra.Command { return new(testFlags).command() }
 
@@ -90,7 +84,7 @@ Exit codes: 0 nothing fails, 1 a finding or a test fails, 2 bad usage or a packa
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds to run, A..B inclusive (default: up to %d for each test, "+
-		"within %s of CPU time for each package)", defaultTestSeeds, defaultTestBudget))
+		"within %s of CPU time for each package)", gotest.DefaultSeeds, gotest.DefaultBudget))
 	flags.StringVar(&f.shard, "shard", "", "run only the i-th of n shards of the seeds: i/n, i from 1")
 	flags.StringVar(&f.accept, "accept", "", "mark the findings of this run as known, for this `REASON`")
 	flags.Var(&f.timing, "timing", "what becomes of failures that need a delay")
@@ -263,7 +257,7 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 	if f.seeds == "" {
 		c.First += shard * shardDistance
 		if f.duration == 0 {
-			c.Count, c.Budget = defaultTestSeeds, defaultTestBudget
+			c.Count, c.Budget = gotest.DefaultSeeds, gotest.DefaultBudget
 		}
 		return nil
 	}

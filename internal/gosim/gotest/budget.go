@@ -13,6 +13,12 @@ import (
 // by the runtime, so a test gets the same seeds on a fast and on a slow machine, and with any number of workers. CPU
 // time is only the backstop, for code that computes much between two steps. The result names the tests that it has cut.
 
+// The Config.Count and Config.Budget of a search for which the user has named neither seeds nor a duration.
+const (
+	DefaultSeeds  = 2000
+	DefaultBudget = 30 * time.Second
+)
+
 // The costs of a run, in steps. A step is one scheduling point with the code that leads to it. The others are roughly
 // in proportion to their CPU time.
 const (
@@ -61,11 +67,12 @@ func (w *worker) chargeCPU(p *Package, c *exec.Cmd) {
 
 // stepsPerSeed estimates the cost of one more seed in a shared process.
 func (t *testState) stepsPerSeed() uint64 {
-	if t.completed == 0 {
+	seeds := t.completed + t.previewed
+	if seeds == 0 {
 		return max(t.firstSteps, 1)
 	}
 	inProcesses := min(t.steps, t.freshSeeds*t.Package.processSteps())
-	return max((t.steps-inProcesses)/t.completed, t.firstSteps, 1)
+	return max((t.steps-inProcesses)/seeds, t.firstSteps, 1)
 }
 
 // hasAllowance reports whether the budget allows a test another seed, provided that its package has CPU time left.

@@ -12,13 +12,14 @@ func spendBudget(s *search, stepTime time.Duration) {
 		s.allot()
 		for job, ok := s.nextSeeds(); ok; job, ok = s.nextSeeds() {
 			steps := job.n*job.test.firstSteps + processSteps
-			if job.fresh {
+			if job.kind == freshSeeds {
 				steps += (job.n - 1) * processSteps
 			}
 			took := time.Duration(steps) * stepTime
 			job.test.Package.cpu.Add(int64(took))
 			s.recordUsage(&jobResult{
-				state: job.test, test: job.test.Test, seeds: job.n, steps: steps, shared: !job.fresh, took: took, cpu: took,
+				state: job.test, kind: job.kind, test: job.test.Test, seeds: job.n, steps: steps, took: took, cpu: took,
+				shared: job.kind == sharedSeeds || job.kind == previewSeeds, leftovers: leftoverNone,
 			})
 		}
 	}
@@ -73,5 +74,36 @@ func TestLongSearchKeepsUsingFreshProcesses(t *testing.T) {
 	spendBudget(s, 1)
 	if share := float64(small.freshSeeds*processSteps) / float64(small.steps); share < 0.2 || share > 0.3 {
 		t.Errorf("fresh processes had %.2f of the effort", share)
+	}
+}
+
+func TestOnlyFreshSeedsCountIfStateIsLeftBehind(t *testing.T) {
+	for _, c := range []struct {
+		budget               time.Duration
+		completed, previewed uint64
+	}{
+		{0, 2000, 0},
+		{30 * time.Second, 420, 2000}, // the previews leave 19 million of ampleSteps
+	} {
+		s, small, _ := newBudgetSearch(c.budget)
+		s.tests, small.leftovers = s.tests[:1], leftoverPossible
+		spendBudget(s, 1)
+		if small.completed != c.completed || small.freshSeeds != c.completed || small.previewed != c.previewed {
+			t.Errorf("budget %v: %+v", c.budget, small.timeShare)
+		}
+	}
+}
+
+func TestSeedsAfterAFailureAreNotLost(t *testing.T) {
+	s, small, _ := newBudgetSearch(0)
+	s.tests, s.Count = s.tests[:1], 10
+	job, _ := s.nextSeeds()
+	rest := seedJob{test: small, kind: job.kind, from: 4, n: 7}
+	s.recordUsage(&jobResult{state: small, kind: job.kind, test: small.Test, seeds: 3, rest: &rest})
+	if next, ok := s.nextSeeds(); job.n != 10 || !ok || next.from != 4 || next.n != 7 {
+		t.Errorf("after %+v comes %+v", job, next)
+	}
+	if next, ok := s.nextSeeds(); ok {
+		t.Errorf("one job too many: %+v", next)
 	}
 }

@@ -25,6 +25,7 @@ type diagnosis struct {
 	DataRace       bool // the race detector reported a data race
 	syncMisuse     bool // concurrent map writes, a send on a closed channel, an unlock of an unlocked mutex or the like
 	blockedForever bool // goroutines wait forever, possibly for something that is not simulated, such as a finalizer
+	lockCycle      bool // some of them wait for each other's locks; known only for the default schedule
 	othersRunnable bool // the stacks show a goroutine that is runnable or asleep
 	usedAfterEnd   bool // a goroutine used its testing.T after the test had completed
 	longSocketPath bool // the path of a Unix socket was too long

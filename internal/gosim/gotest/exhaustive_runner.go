@@ -13,6 +13,7 @@ type scheduleRunner struct {
 	worker   *worker
 	test     Test
 	config   overlay.RunConfig // the seed and the modes of all runs
+	env      []string          // additions to the environment of its processes
 	isolated bool              // each run gets its own process
 	partial  bool              // the record of the last run is incomplete
 
@@ -111,6 +112,7 @@ func (r *scheduleRunner) startProcess() error {
 	const times, grace = "1000000000", 2 * time.Second
 	_, unlock := r.test.Package.lockDir(false)
 	c, _ := r.worker.testCommand(r.test, "-test.count", times)
+	c.Env = append(c.Env, r.env...)
 	if r.config.Modes&overlay.LogLibraries != 0 {
 		c.Path = r.test.Package.fullBinary
 	}

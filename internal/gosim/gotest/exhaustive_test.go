@@ -117,6 +117,16 @@ func checkVerdict(t *testing.T, w *worker, test Test) {
 	}
 }
 
+// cpuTime returns the CPU time of this process and of its children that have exited.
+func cpuTime() (used time.Duration) {
+	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+		var u syscall.Rusage
+		_ = syscall.Getrusage(who, &u) // it fails only for wrong arguments
+		used += time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	return used
+}
+
 // TestEveryOf explores the tests of the module given by -gyre.every for one second of CPU time each, logs the
 // verdicts, and cross-checks DPOR against the bounded search. Tests that panic are not cross-checked, because a
 // panic ends the run before the other goroutines have made their accesses.
@@ -125,16 +135,11 @@ func TestEveryOf(t *testing.T) {
 		t.Skip("it needs -gyre.every")
 	}
 	s, p := buildModule(t, *everyOf, true)
-	used := func() time.Duration {
-		var u syscall.Rusage
-		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-		return time.Duration(u.Utime.Nano()+u.Stime.Nano()) + childCPUTime()
-	}
 	counts := map[string]int{}
 	for _, test := range s.tests {
 		p.deadline = time.Now().Add(time.Minute)
-		end := used() + time.Second
-		e, failed := p.exploreAll(test.Test, func() bool { return used() > end })
+		end := cpuTime() + time.Second
+		e, failed := p.exploreAll(test.Test, func() bool { return cpuTime() > end })
 		mark, text := "unsupported", e.String()
 		if e.Proven() {
 			mark = "ok"
@@ -143,7 +148,7 @@ func TestEveryOf(t *testing.T) {
 		}
 		if failed != nil {
 			mark, text = "FAIL", failed.outcome.symptom
-		} else if mark == "ok" && used() > end {
+		} else if mark == "ok" && cpuTime() > end {
 			mark = "ok, later"
 		}
 		counts[mark]++

@@ -12,12 +12,12 @@ import (
 
 // Seeds preempt blindly, so they rarely hit a bug that needs two or three particular orders among thousands of steps.
 // This stage uses feedback instead: it records which operations race in a run, and reverses them (dpor.Sample).
+// It also starves the goroutines of a test that has long loops (starve.go).
 
 const (
 	feedbackShare   = 10 // the stage may use one part in so many of the budget, or of the time limit
 	feedbackMinRuns = 8  // a test that cannot afford so many runs is left to the seeds
 	feedbackMaxRuns = 48 // for each default budget, so that a longer search goes deeper
-	feedbackBudget  = 30 * time.Second
 
 	recordedStepCost = 10               // recording and analyzing a step, in the steps of budget.go
 	feedbackTimeout  = 10 * time.Second // for each default budget; it ends the stage for a test that hangs or computes
@@ -28,7 +28,7 @@ const (
 // seed finds as well has a better trace.
 func (s *search) reverseRaces(ctx context.Context) (record func()) {
 	budget := max(s.Budget, s.For)
-	if s.All || budget == 0 {
+	if s.All || budget == 0 || s.stopEarly() {
 		return func() {}
 	}
 	testsOf := map[*Package]uint64{}
@@ -43,7 +43,12 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		if s.For > 0 { // a time limit is for all packages together
 			sharers = uint64(len(s.tests))
 		}
-		return s.reverseRacesOf(ctx, t, budget, uint64(budget.Seconds()*stepsPerSecond)/feedbackShare/sharers)
+		allowance := uint64(budget.Seconds()*stepsPerSecond) / feedbackShare / sharers
+		r := s.reverseRacesOf(ctx, t, budget, allowance)
+		if r.failure == nil {
+			r.failure = s.starveGoroutines(t, allowance)
+		}
+		return r
 	}
 	h.Take = func(_ uint64, r *jobResult) bool {
 		if r.failure != nil {
@@ -52,7 +57,7 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		return true
 	}
 	parallel.Run(ctx, h, s.Workers)
-	return func() {
+	record = func() {
 		if len(failed) == 0 || s.stopEarly() {
 			return
 		}
@@ -61,6 +66,11 @@ func (s *search) reverseRaces(ctx context.Context) (record func()) {
 		h.Take = func(_ uint64, r *jobResult) bool { return r.state.current().RealTime || s.collect(ctx, h, r.state, r) }
 		parallel.Run(ctx, h, s.Workers)
 	}
+	if s.FailFast { // the user wants the first failure, not the best trace
+		record()
+		return func() {}
+	}
+	return record
 }
 
 // reverseRacesOf samples the races of one test, for at most allowance steps.
@@ -70,7 +80,7 @@ func (s *search) reverseRacesOf(ctx context.Context, t *testState, budget time.D
 	if !canRecord || t.Package.processSteps()+feedbackMinRuns*t.firstSteps > allowance {
 		return r
 	}
-	scale := max(1, int(budget/feedbackBudget))
+	scale := max(1, int(budget/DefaultBudget))
 	deadline := time.Now().Add(time.Duration(scale) * feedbackTimeout)
 	if s.For > 0 && s.deadline().Before(deadline) {
 		deadline = s.deadline()

@@ -36,6 +36,8 @@ type findingLog struct {
 	// a delay by then.
 	heldBack []*Failure
 	failing  bool // some finding will fail the run
+
+	divertFailure func(*Outcome) // if set, it receives the failed runs, which then become no findings; for benchmarks
 }
 
 // A symptomState says where a symptom has occurred, and how far it has been investigated.
@@ -146,6 +148,10 @@ func (s *search) recordNotReproduced(t Test, file *scheduleFile, result finding.
 // one. That is so for the symptom of a saved schedule, for a new one, and for one that was seen only with delays so
 // far.
 func (s *search) recordFailure(ctx context.Context, h *harness.Hunt[*jobResult], t *testState, test Test, r failedRun) {
+	if s.divertFailure != nil {
+		s.divertFailure(&r.outcome)
+		return
+	}
 	for _, sym := range r.outcome.symptoms {
 		run := r
 		if sym.name != r.outcome.symptom {

@@ -4,10 +4,11 @@
 //
 // [Run] takes each test through these stages: the default schedule and the saved ones, with triage of tests that
 // always fail (triage.go); the exhaustive search, if requested (exhaustive.go); and seeds (seeds.go; schedule.go
-// defines what a seed means, and budget.go how many a test gets). Failed runs are grouped into findings (symptom.go,
-// findings.go). One run of each is shrunk (shrink.go, delays.go), explained (explain.go, trace.go) and saved
-// (schedulefile.go), and its switches are tried in the other tests (hints.go). Some seeds run the tests of a package
-// together (together.go). Text that a test process prints is classified in one place, diagnose.go.
+// defines what a seed means, budget.go how many a test gets, and leftover.go which share a process). Failed runs are
+// grouped into findings (symptom.go, findings.go). One run of each is shrunk (shrink.go, delays.go), explained
+// (explain.go, trace.go) and saved (schedulefile.go), and its switches are tried in the other tests (hints.go). Some
+// seeds run the tests of a package together (together.go). Text that a test process prints is classified in one place,
+// diagnose.go.
 package gotest
 
 import (
@@ -72,6 +73,7 @@ type search struct {
 	groups    []*testState  // see together.go
 	hints     []hint        // guarded by mu
 	began     time.Time     // when Run was called
+	opening   bool          // see runOpeningSeeds; guarded by mu
 	started   time.Time     // when the build had finished
 	runs      atomic.Uint64 // counts the runs of all workers
 	published atomic.Int64  // counts the findings that have been reported
@@ -91,6 +93,7 @@ type testState struct {
 	firstRunDiffers  atomic.Bool          // the first run in a process differs from later ones
 	quick            bool                 // a run takes less than a second
 	moved            atomic.Pointer[Test] // the real-time version of the test, once a seed has shown that it needs one
+	starvation       []overlay.Switch     // see starvationDelays
 	timeShare
 
 	files     []*scheduleFile // its saved schedules
@@ -123,6 +126,12 @@ func Run(ctx context.Context, c *Config) (*Result, error) {
 	if err := s.prepare(ctx, dir); err != nil {
 		return nil, err
 	}
+	return s.runTests(ctx)
+}
+
+// runTests is the part of Run after the build.
+func (s *search) runTests(ctx context.Context) (*Result, error) {
+	c := s.Config
 	for i := range c.Workers {
 		// Each worker talks to its test processes through its own shared memory.
 		b, err := overlay.NewSharedMem()
@@ -173,10 +182,13 @@ func (s *search) runStages(ctx context.Context) {
 	if len(s.groups) > 0 && !s.stopEarly() {
 		parallel.Run(ctx, s.groupJobs(ctx), s.Workers)
 	}
+	s.allot()
+	s.runOpeningSeeds(ctx)
 	recordReversals := s.reverseRaces(ctx)
 	s.runAllSeeds(ctx)
 	recordReversals()
 	if !s.stopEarly() && s.startTests(ctx) > 0 {
+		s.allot()
 		s.runAllSeeds(ctx)
 	}
 }
@@ -189,19 +201,6 @@ func (s *search) startTests(ctx context.Context) int {
 		parallel.Run(ctx, s.initialJobs(ctx, tests), s.Workers)
 	}
 	return len(tests)
-}
-
-// runAllSeeds runs seeds until no test wants more.
-func (s *search) runAllSeeds(ctx context.Context) {
-	const allotments = 3
-	for range allotments {
-		s.allot()
-		// A queue stops as soon as it has a worker too many. A test that was busy then, or has moved to real time, may
-		// want more seeds.
-		for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
-			parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
-		}
-	}
 }
 
 // prepare lists the packages, selects their tests into s.tests, and builds the test binaries in dir. A package
@@ -308,6 +307,7 @@ func (s *search) initialJobs(ctx context.Context, tests []*testState) *harness.H
 		t.Test, t.quick, t.ready, t.took = r.test, r.quick, !r.outOfTime, r.took
 		t.firstSteps, t.cpu, t.assigned, t.completed = r.firstSteps, r.cpu, r.seeds, r.seeds
 		t.replays = r.replays
+		t.starvation = r.starvation
 		s.mu.Unlock()
 		return s.collect(ctx, h, t, r)
 	}
@@ -327,17 +327,12 @@ func (s *search) seedJobs(ctx context.Context) *harness.Hunt[*jobResult] {
 		w, release := s.acquireWorker(t, s.deadline())
 		defer release()
 		start := time.Now()
-		var r *jobResult
-		if len(job.hints) > 0 {
-			r = w.tryHints(t, job.hints)
-		} else {
+		if job.kind != applyHints { // hints may also use the CPU time that is reserved for investigations
 			w.overBudget = func(running time.Duration) bool { return s.exceedsBudget(t.Package, running) }
-			before := w.cpu
-			r = w.runSeeds(ctx, job)
-			r.cpu = w.cpu - before
 		}
+		r := w.runJob(ctx, job)
 		s.vetFailures(w, t, r)
-		r.state, r.took = t, time.Since(start)
+		r.took = time.Since(start)
 		s.recordUsage(r) // not in Take, which waits for all earlier jobs
 		return r
 	}

@@ -21,6 +21,7 @@ type Failure struct {
 	Reproducible bool            // replaying Schedule gave the same interleaving and symptom
 	ByDefault    bool            // the default schedule fails, so reproducing the failure needs no seed
 	Hinted       bool            // it was found by trying the place at which another test fails, and not by a seed
+	Starved      bool            // it was found by delaying the start of a goroutine, and not by a seed
 
 	SavedTo    string // the file that holds the schedule, or empty
 	NewlySaved bool   // this search wrote that file
@@ -97,7 +98,7 @@ func (s *search) investigate(ctx context.Context, w *worker, t Test, r *failedRu
 		t = s.asMember(t)
 	}
 	f := w.shrink(t, r, outOfTime)
-	f.file, f.outdated, f.Hinted = r.file, r.outdated, r.hinted
+	f.file, f.outdated, f.Hinted, f.Starved = r.file, r.outdated, r.hinted, r.starved
 	// A fixed schedule that came neither from a file nor from the exhaustive search is the default one.
 	f.ByDefault = r.schedule.Replay && len(r.schedule.Switches) == 0 && r.file == nil && !f.FoundExhaustively()
 	if alreadySaved := r.file != nil && !r.outdated && finding.ID(r.file.Cause) == finding.ID(f.Cause()); !alreadySaved {

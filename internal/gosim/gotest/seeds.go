@@ -13,24 +13,31 @@ import (
 // A jobResult is the result of one job of the search, which runs one test one or more times.
 type jobResult struct {
 	state            *testState
-	test             Test          // the test, updated with what the job has learned
-	seeds            uint64        // the number of seeds that were completed
-	steps            uint64        // their cost; see budget.go
-	shared           bool          // they shared processes
-	took             time.Duration // the duration of the job
-	cpu              time.Duration // the CPU time of its seeds, or of its run under the default schedule
-	skipped          *SkippedTest  // set if the test must be skipped; it takes precedence over failures
-	failure          *failedRun    // set if the job ended with a run that failed
-	seedFailures     []*failedRun  // the seeds that failed in a way that the test had not shown before
-	replays          []replay      // what became of the saved schedules
-	hangs            bool          // the watchdog had to stop a run, which ends the job
-	nondeterministic bool          // the same seed gave different runs
-	outOfTime        bool          // the deadline passed before the job could finish
+	kind             jobKind
+	leftovers        leftoverVerdict // the result of a probe
+	test             Test            // the test, updated with what the job has learned
+	seeds            uint64          // the number of seeds that were completed
+	steps            uint64          // their cost; see budget.go
+	shared           bool            // they shared processes
+	took             time.Duration   // the duration of the job
+	cpu              time.Duration   // the CPU time of its seeds, or of its run under the default schedule
+	skipped          *SkippedTest    // set if the test must be skipped; it takes precedence over failures
+	failure          *failedRun      // set if the job ended with a run that failed
+	seedFailures     []*failedRun    // the seeds that failed in a way that the test had not shown before
+	rest             *seedJob        // the seeds that the job has left undone, so that its failures are reported at once
+	replays          []replay        // what became of the saved schedules
+	hangs            bool            // the watchdog had to stop a run, which ends the job
+	nondeterministic bool            // the same seed gave different runs
+	outOfTime        bool            // the deadline passed before the job could finish
 
 	// These describe the run under the default schedule.
 	quick      bool // it took less than a second of CPU time
 	firstSteps uint64
+	starvation []overlay.Switch // see starvationDelays
 }
+
+// hasNews reports whether the job has found something that should not wait for its remaining seeds.
+func (r *jobResult) hasNews() bool { return r.hangs || len(r.seedFailures) > 0 }
 
 // A failedRun is a run of a test that failed, with what is needed to repeat it.
 type failedRun struct {
@@ -39,6 +46,7 @@ type failedRun struct {
 	file     *scheduleFile // the file from which the schedule was loaded, if any
 	outdated bool          // that file needs to be refreshed
 	hinted   bool          // the schedule came from a hint
+	starved  bool          // it came from starveGoroutines
 }
 
 // A sighting is a symptom that a test has shown, with or without delays. A seed that only repeats one is of no
@@ -67,12 +75,31 @@ func (t *testState) addFailure(r *jobResult, schedule overlay.RunConfig, o Outco
 	r.hangs = r.hangs || o.stopped()
 }
 
-// runSeeds runs the seeds of a job, and goes on past those that fail. If the job allows it, they share processes. If
-// runs then turn out to influence each other, all seeds are run again in separate processes.
+// runJob does a job of any kind.
+func (w *worker) runJob(ctx context.Context, job seedJob) (r *jobResult) {
+	before := w.cpu
+	switch job.kind {
+	case applyHints:
+		r = w.tryHints(job.test, job.hints)
+	case probeState:
+		r = w.probeLeftovers(job.test)
+	default:
+		r = w.runSeeds(ctx, job)
+		r.cpu = w.cpu - before
+		if len(r.seedFailures) > 0 && r.seeds < job.n && !r.hangs {
+			r.rest = &seedJob{test: job.test, kind: job.kind, from: job.from + r.seeds, n: job.n - r.seeds}
+		}
+	}
+	r.state, r.kind = job.test, job.kind
+	return r
+}
+
+// runSeeds runs the seeds of a job until one fails in a new way. If the job allows it, they share processes. If runs
+// then turn out to influence each other, all seeds are run again in separate processes.
 func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 	t := job.test
 	r := &jobResult{test: t.current()}
-	if !job.fresh && job.n >= minBatch && w.repeat == 1 {
+	if job.kind == previewSeeds || job.kind == sharedSeeds && job.n >= minBatch && t.canBatch() {
 		batch := w.runBatched(ctx, job, r)
 		if batch == batchFirstDiffers {
 			t.firstRunDiffers.Store(true)
@@ -83,8 +110,11 @@ func (w *worker) runSeeds(ctx context.Context, job seedJob) *jobResult {
 		}
 		t.isolated.Store(true)
 		r.seeds = 0
+		if job.kind == previewSeeds { // these seeds will get their own processes anyway
+			return r
+		}
 	}
-	for ; r.seeds < job.n && !r.hangs && ctx.Err() == nil; r.seeds++ {
+	for ; r.seeds < job.n && !r.hasNews() && ctx.Err() == nil; r.seeds++ {
 		if !w.runFresh(t, job.from+r.seeds, r) {
 			break
 		}
@@ -134,7 +164,7 @@ const (
 // process of its own.
 func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batchResult {
 	test := r.test
-	for r.seeds < job.n && !r.hangs && ctx.Err() == nil && !w.outOfTime() {
+	for r.seeds < job.n && !r.hasNews() && ctx.Err() == nil && !w.outOfTime() {
 		before, wanted := w.steps, job.n-r.seeds
 		// A failure ends the process. Preparing thousands of runs for each would then cost more than running them.
 		if r.seeds > 0 {
@@ -145,7 +175,7 @@ func (w *worker) runBatched(ctx context.Context, job seedJob, r *jobResult) batc
 		switch {
 		case last.outOfTime:
 			return batchMatches
-		case r.seeds == job.n && passed > 1:
+		case r.seeds == job.n && passed > 1 && job.kind != previewSeeds:
 			before = w.steps
 			result := w.checkBatch(test, job.from+job.n-1, last.Hash)
 			r.steps += w.steps - before
@@ -215,10 +245,4 @@ func (w *worker) runInOneProcess(t Test, from, n uint64) (passed uint64, last Ou
 		last = t.newOutcome(output.String(), err)
 	}
 	return passed, last
-}
-
-// canBatch reports whether one process may run many seeds of the test.
-func (t *testState) canBatch() bool {
-	return t.isRepeatable() && t.quick && t.After == "" && !t.current().RealTime &&
-		!t.isolated.Load()
 }

@@ -4,20 +4,9 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 )
-
-// cpuTime returns the CPU time of this process and of its children that have exited.
-func cpuTime() (used time.Duration) {
-	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
-		var u syscall.Rusage
-		_ = syscall.Getrusage(who, &u) // it fails only for wrong arguments
-		used += time.Duration(u.Utime.Nano() + u.Stime.Nano())
-	}
-	return used
-}
 
 // BenchmarkSmallTests measures schedules per second of CPU time, for Gyre and for synctest with the race detector.
 // Builds are not counted.

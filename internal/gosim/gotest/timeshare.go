@@ -2,10 +2,12 @@ package gotest
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/parallel"
 )
 
 // A timeShare counts the seeds, the steps and the time that a test has had. The search uses it to share them fairly.
@@ -19,6 +21,9 @@ type timeShare struct {
 	seedTime  time.Duration // the part of that which went into its seeds
 	cpu       time.Duration // the CPU time of its default schedule and its seeds
 
+	resumable   []seedJob // the remainders of jobs that ended at a failure; their seeds count as assigned
+	leftovers   leftoverVerdict
+	previewed   uint64 // the number of seeds that were assigned as previewSeeds
 	freshSeeds  uint64 // the number of seeds that were assigned a process of their own
 	steps       uint64 // the cost of the completed seeds; see budget.go
 	sharedSteps uint64 // the part of that which was spent in processes that ran many seeds
@@ -28,12 +33,52 @@ type timeShare struct {
 	slowed      bool   // a batch was made smaller because it would have taken too long
 }
 
-// A seedJob is a range of seeds for a test, or hints in their place.
+// A seedJob is a range of seeds for a test, or other work in their place.
 type seedJob struct {
 	test    *testState
+	kind    jobKind
 	from, n uint64
-	fresh   bool // each seed gets a process of its own
 	hints   []hint
+}
+
+// runAllSeeds runs seeds until no test wants more. The caller has allotted the budget. What the small tests leave of it
+// is allotted again.
+func (s *search) runAllSeeds(ctx context.Context) {
+	const reallotments = 2
+	s.runAllottedSeeds(ctx)
+	for range reallotments {
+		s.allot()
+		s.runAllottedSeeds(ctx)
+	}
+}
+
+func (s *search) runAllottedSeeds(ctx context.Context) {
+	// A queue stops as soon as it has a worker too many. A test that was busy then, or has moved to real time, may want
+	// more seeds.
+	for ctx.Err() == nil && !s.stopEarly() && s.seedsRemain() {
+		parallel.Run(ctx, s.seedJobs(ctx), s.Workers)
+	}
+}
+
+// runOpeningSeeds runs the first seeds of each test, which find most bugs for less than reversing races costs. It
+// changes only when a seed is run, and not which ones are.
+func (s *search) runOpeningSeeds(ctx context.Context) {
+	setOpening := func(on bool) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.opening = on
+	}
+	if s.Budget > 0 {
+		setOpening(true)
+		s.runAllottedSeeds(ctx)
+		setOpening(false)
+	}
+}
+
+// hasHadOpening reports whether runOpeningSeeds is running and is done with a test. The caller holds s.mu.
+func (s *search) hasHadOpening(t *testState) bool {
+	const budgetShare = 10
+	return s.opening && (t.assigned+t.previewed >= ampleSeeds || s.cpuUsed(t.Package) > s.Budget/budgetShare)
 }
 
 // nextSeeds picks the test that has the fewest workers and has used the least time, and assigns it its next seeds. It
@@ -55,24 +100,41 @@ func (s *search) nextSeeds() (job seedJob, ok bool) {
 		return job, false
 	}
 	t.running++
+	return s.assignJob(t), true
+}
+
+// assignJob returns the next job of a test that has work. The caller holds s.mu.
+func (s *search) assignJob(t *testState) seedJob {
 	if hints := s.untriedHints(t); len(hints) > 0 {
 		t.hintsTried += len(hints)
-		return seedJob{test: t, hints: hints}, true
+		return seedJob{test: t, kind: applyHints, hints: hints}
 	}
-	job = seedJob{test: t, from: s.First + t.assigned, fresh: !t.canBatch() || s.needsFreshProcess(t)}
-	if job.fresh {
-		job.n = s.freshJobSize(t)
-	} else {
-		job.n = s.batchSize(t)
+	if len(t.resumable) > 0 {
+		job := t.resumable[0]
+		t.resumable = t.resumable[1:]
+		return job
 	}
-	if s.Count > 0 {
-		job.n = min(job.n, s.seedLimit(t)-t.assigned)
+	job := seedJob{test: t, kind: s.nextJobKind(t)}
+	// take gives the job up to n of the seeds that follow those which a counter has counted.
+	take := func(counter *uint64, n uint64) {
+		if s.Count > 0 {
+			n = min(n, s.seedLimit(t)-*counter)
+		}
+		job.from, job.n = s.First+*counter, n
+		*counter += n
 	}
-	if job.fresh {
+	switch job.kind {
+	case probeState:
+		t.leftovers = leftoverProbing
+	case previewSeeds:
+		take(&t.previewed, s.batchSize(t, t.previewed))
+	case freshSeeds:
+		take(&t.assigned, s.freshJobSize(t))
 		t.freshSeeds += job.n
+	default:
+		take(&t.assigned, s.batchSize(t, t.completed))
 	}
-	t.assigned += job.n
-	return job, true
+	return job
 }
 
 // compareTurns orders tests by whose turn it is. Among those that have not had any seeds, the quickest goes first.
@@ -86,14 +148,17 @@ func (t *testState) usage() time.Duration {
 }
 
 // hasWork reports whether a test can get another job. The caller holds s.mu.
-func (s *search) hasWork(t *testState) bool { return s.wantsSeeds(t) || len(s.untriedHints(t)) > 0 }
+func (s *search) hasWork(t *testState) bool {
+	return !s.hasHadOpening(t) && (s.wantsSeeds(t) || len(s.untriedHints(t)) > 0)
+}
 
 // wantsSeeds reports whether a test has finished its first run, and has seeds and time left. The caller holds s.mu.
 func (s *search) wantsSeeds(t *testState) bool {
-	if t.closed.Load() || !t.ready || s.Count > 0 && t.assigned >= s.seedLimit(t) {
+	if t.closed.Load() || !t.ready || s.isPastDeadline() || s.exceedsBudget(t.Package, 0) {
 		return false
 	}
-	return !s.isPastDeadline() && (s.Budget == 0 || t.hasAllowance() && !s.exceedsBudget(t.Package, 0))
+	hasMore := s.Count == 0 || t.assigned < s.seedLimit(t)
+	return len(t.resumable) > 0 || hasMore && (s.Budget == 0 || t.hasAllowance())
 }
 
 func (s *search) isPastDeadline() bool { return s.For > 0 && time.Now().After(s.deadline()) }
@@ -105,32 +170,13 @@ func (s *search) seedsRemain() bool {
 	return slices.ContainsFunc(slices.Concat(s.tests, s.groups), s.hasWork)
 }
 
-// needsFreshProcess reports whether the next seed of a test should get a process of its own, although it could share
-// one.
-//
-// What one run leaves in a global variable can hide a bug from all later runs of its process, without changing their
-// interleavings. So some of the first seeds run in fresh processes, and after them a quarter of the effort goes there.
-func (s *search) needsFreshProcess(t *testState) bool {
-	quota := uint64(30)
-	if t.firstRunDiffers.Load() { // it runs one-time initialization, which needs its share of schedules too
-		quota = 100
-	}
-	spent := t.freshSeeds * t.Package.processSteps()
-	if s.Budget > 0 {
-		// A budget may be too small for many processes, and shared ones get further with it. So those go first.
-		if t.completed < ampleSeeds && t.sharedSteps < t.allowance/2 {
-			return false
-		}
-		quota = min(quota, t.allowance/4/t.Package.processSteps())
-	}
-	return t.freshSeeds < quota || 3*spent < t.sharedSteps
-}
-
 // batchTime is about how long a job should take, so that the tests take turns.
 const batchTime = 500 * time.Millisecond
 
 // timePerSeed returns the mean CPU time of the test's runs so far.
-func (t *testState) timePerSeed() time.Duration { return max(t.cpu/time.Duration(t.completed+1), 1) }
+func (t *testState) timePerSeed() time.Duration {
+	return max(t.cpu/time.Duration(t.completed+t.previewed+1), 1)
+}
 
 // freshJobSize returns the number of seeds for the next job of a test, if each gets a process of its own.
 func (s *search) freshJobSize(t *testState) uint64 {
@@ -146,14 +192,18 @@ func (s *search) freshJobSize(t *testState) uint64 {
 }
 
 // batchSize returns the number of seeds that the next process of a test should run. A batch should take about half a
-// second, and grows at most eightfold over the seeds completed so far.
-func (s *search) batchSize(t *testState) uint64 {
+// second, and grows at most eightfold over the number of seeds so far.
+func (s *search) batchSize(t *testState, soFar uint64) uint64 {
 	const batchSteps, firstBatch, maxGrowth = 2_000_000, 25, 8
-	n := min(max(firstBatch, maxGrowth*t.completed), overlay.RunsMax)
+	n := min(max(firstBatch, maxGrowth*soFar), overlay.RunsMax)
 	if s.Budget == 0 {
 		return min(n, max(uint64(batchTime/t.timePerSeed()), 1))
 	}
-	return t.limitByTime(min(n, max(min(batchSteps, t.allowance-t.steps)/t.stepsPerSeed(), 1)))
+	left := t.allowance - t.steps
+	if t.leftovers == leftoverPossible { // the other half is for the seeds that count
+		left /= 2
+	}
+	return t.limitByTime(min(n, max(min(batchSteps, left)/t.stepsPerSeed(), 1)))
 }
 
 // limitByTime reduces a number of seeds that would take far longer than batchTime. Steps say nothing about a test that
@@ -182,7 +232,7 @@ func (s *search) moveToRealTime(t *testState, realTimeTest Test) {
 	defer s.mu.Unlock()
 	if t.moved.Load() == nil {
 		t.moved.Store(&realTimeTest)
-		t.assigned, t.completed = 0, 0
+		t.assigned, t.completed, t.resumable = 0, 0, nil
 	}
 }
 
@@ -193,8 +243,16 @@ func (s *search) recordUsage(r *jobResult) {
 	defer s.mu.Unlock()
 	t := r.state
 	t.running--
+	if r.kind == probeState {
+		t.leftovers = r.leftovers
+	}
 	if r.test.RealTime == t.current().RealTime {
-		t.completed += r.seeds
+		if r.kind != previewSeeds {
+			t.completed += r.seeds
+		}
+		if r.rest != nil {
+			t.resumable = append(t.resumable, *r.rest)
+		}
 	}
 	t.took += r.took
 	t.cpu += r.cpu

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"gyre/internal/gosim/overlay"
 )
 
 // A SkippedTest is a test that is not run with seeds, because its result does not depend on the schedule.
@@ -61,6 +63,7 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 	const verbose = "-test.v" // makes the output say whether the test skips itself
 	var cpu time.Duration
 	var steps uint64
+	var starvation []overlay.Switch
 	runDefault := func() Outcome {
 		schedule := t.defaultSchedule()
 		schedule.Trace = true
@@ -71,9 +74,14 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 		cpu, steps = w.cpu-cpuBefore, w.steps-stepsBefore
 		if !o.Failed || o.onlyLeaked() {
 			t.log = o.verbose
-			t.LockInversions = t.Package.lockInversions(w.board.Trace())
+			trace := w.board.Trace()
+			t.LockInversions = t.Package.lockInversions(trace)
+			starvation = t.Package.starvationDelays(trace, w.board.Points())
 		}
-		return w.confirmAlone(t, t.defaultSchedule(), o, verbose)
+		lockCycle := o.blockedForever && !o.onlyLeaked() && hasLockCycle(w.board.Trace())
+		o = w.confirmAlone(t, t.defaultSchedule(), o, verbose)
+		o.lockCycle = lockCycle && o.blockedForever
+		return o
 	}
 	o := runDefault()
 	// The source suggested that the test uses testing/synctest, but it did not. Simulate its whole process instead.
@@ -92,6 +100,9 @@ func (w *worker) runUnseeded(t Test, probing bool) *jobResult {
 		r.skipped = &SkippedTest{t, SkipsItself, ""}
 	case o.Failed:
 		r = w.triage(t, &failedRun{schedule: t.defaultSchedule(), outcome: o})
+	}
+	if t.WholeProcess { // a bubble gets no delays
+		r.starvation = starvation
 	}
 	r.quick, r.firstSteps, r.cpu = cpu < time.Second, steps-min(steps, t.Package.processSteps()), cpu
 	return r
@@ -120,7 +131,8 @@ func (w *worker) leaksWithSeeds(t Test, usual []Leak) (always bool, passed uint6
 // plain go test.
 func (w *worker) triage(t Test, first *failedRun) *jobResult {
 	o := &first.outcome
-	if !o.stopped() && !w.failsWithEverySeed(t) {
+	isReportedAnyway := o.isDefiniteBug(t) && len(o.Unsupported) == 0
+	if !o.stopped() && (isReportedAnyway || !w.failsWithEverySeed(t)) {
 		return w.confirmFailure(t, first)
 	}
 	if r := w.tryRealTime(t, o); r != nil {
@@ -160,9 +172,9 @@ func (w *worker) failsWithEverySeed(t Test) bool {
 func (o *Outcome) mayHangEverywhere() bool { return o.blockedForever && !o.mayTalkToChild() }
 
 // isDefiniteBug reports whether the failure is a bug even if it occurs under every schedule, whatever go test
-// says: a data race, misuse of a channel or of package sync, or a leak with --leaks.
+// says: a data race, misuse of a channel or of package sync, a cycle of locks, or a leak with --leaks.
 func (o *Outcome) isDefiniteBug(t Test) bool {
-	return o.DataRace || o.syncMisuse || t.failOnLeak && o.onlyLeaked()
+	return o.DataRace || o.syncMisuse || o.lockCycle || t.failOnLeak && o.onlyLeaked()
 }
 
 // realTimeLimit returns how long to wait in real time for a test that failed in virtual time. The limit is short

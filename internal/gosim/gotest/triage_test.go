@@ -118,3 +118,31 @@ func TestLong(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 }
+
+// A test that deadlocks under every schedule is not excused by passing in real time, if locks form the cycle.
+func TestLockCycleIsNoArtifact(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "example.com/cycle", map[string]string{"cycle_test.go": `package cycle
+
+import (
+	"sync"
+	"testing"
+	"time"
+)
+
+func TestRelock(t *testing.T) {
+	var mu sync.Mutex
+	mu.Lock()
+	start := time.Now()
+	for i := 0; i < 1e8; i++ {
+	}
+	if time.Since(start) < 5*time.Millisecond {
+		mu.Lock()
+	}
+}
+`})
+	tests, w := buildPackage(t, Config{})
+	if r := w.runInitial(tests[0], nil); r.failure == nil || r.skipped != nil || r.test.RealTime {
+		t.Errorf("failure %v, skipped %v, real time %v", r.failure != nil, r.skipped, r.test.RealTime)
+	}
+}

@@ -66,6 +66,8 @@ func scheduleOrigin(f *gotest.Failure) string {
 		return "saved schedule"
 	case f.Hinted:
 		return "tried where another test fails"
+	case f.Starved:
+		return "found by starting a goroutine late"
 	case f.FoundExhaustively():
 		return "found by reversing races"
 	}

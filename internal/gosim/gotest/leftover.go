@@ -1,0 +1,114 @@
+package gotest
+
+import (
+	"gyre/internal/gosim/dpor"
+	"gyre/internal/gosim/overlay"
+)
+
+// Starting a process costs as much as a hundred runs of a small test, so seeds share processes. But what one run leaves
+// in a global variable can hide a bug from all later ones, without changing their interleavings. This file decides
+// which seeds get a process of their own.
+//
+// Before its seeds share a process, a test is probed for such state. If it may have some, a seed counts only once it
+// has had its own process. The probe sees only the default schedule, so the other tests get some fresh processes too.
+
+// A leftoverVerdict says whether the runs of a test leave state behind that could hide a bug.
+type leftoverVerdict int
+
+const (
+	leftoverUnknown leftoverVerdict = iota
+	leftoverProbing                 // a job is finding out
+	leftoverNone
+	leftoverPossible
+)
+
+// A jobKind says what a job does with its test.
+type jobKind int
+
+const (
+	sharedSeeds  jobKind = iota // run seeds in as few processes as possible
+	freshSeeds                  // run each seed in a process of its own
+	previewSeeds                // like sharedSeeds, but a seed that passes does not count
+	probeState                  // call probeLeftovers
+	applyHints
+)
+
+// nextJobKind returns how the next seeds of a test should run, or that it must be probed first. The caller holds s.mu.
+func (s *search) nextJobKind(t *testState) jobKind {
+	switch {
+	case !t.canBatch() || s.Repeat > 1 || t.leftovers == leftoverProbing:
+		return freshSeeds
+	case t.leftovers == leftoverPossible && s.wantsPreview(t):
+		return previewSeeds
+	case t.leftovers == leftoverPossible || s.isDueFreshProcess(t):
+		return freshSeeds
+	case t.leftovers == leftoverUnknown:
+		return probeState
+	}
+	return sharedSeeds
+}
+
+// canBatch reports whether one process may run many seeds of the test. That would gain little for a test whose run
+// costs far more than its process.
+func (t *testState) canBatch() bool {
+	isLight := t.quick && t.firstSteps < 10*t.Package.processSteps()
+	return isLight && t.isRepeatable() && t.After == "" && !t.current().RealTime && !t.isolated.Load()
+}
+
+// wantsPreview reports whether a test that leaves state behind should run seeds in a shared process all the same. Most
+// bugs do not depend on that state, and are found far sooner there. So half of a limited effort goes into such seeds.
+func (s *search) wantsPreview(t *testState) bool {
+	freshCost := t.Package.processSteps() + t.firstSteps
+	savesLittle := t.previewed > 0 && t.sharedSteps/t.previewed > freshCost/2
+	switch {
+	case savesLittle || s.Count > 0 && t.previewed >= s.seedLimit(t):
+		return false
+	case s.Budget > 0:
+		return t.sharedSteps < min(t.allowance, ampleSteps)/2
+	}
+	return s.For > 0 && t.sharedSteps < t.steps/2
+}
+
+// isDueFreshProcess reports whether the next seed of a test should get a process of its own, although it is not known
+// to need one. Some of the first seeds do, and after them a quarter of the effort goes there.
+func (s *search) isDueFreshProcess(t *testState) bool {
+	quota := uint64(30)
+	if t.firstRunDiffers.Load() { // it runs one-time initialization, which needs its share of schedules too
+		quota = 100
+	}
+	spent := t.freshSeeds * t.Package.processSteps()
+	if s.Budget > 0 {
+		// A budget may be too small for many processes, and shared ones get further with it. So those go first.
+		if t.completed < ampleSeeds && t.sharedSteps < t.allowance/2 {
+			return false
+		}
+		quota = min(quota, t.allowance/4/t.Package.processSteps())
+	}
+	return t.freshSeeds < quota || 3*spent < t.sharedSteps
+}
+
+// probeLeftovers records two runs of a test in one process, and compares them. If that cannot be done, the test is
+// assumed to leave state behind.
+func (w *worker) probeLeftovers(t *testState) *jobResult {
+	r := &jobResult{test: t.current(), leftovers: leftoverPossible, steps: t.Package.processSteps()}
+	runner := w.newScheduleRunner(r.test, overlay.FairYield)
+	// An address that the collector has freed and reused would look like an object that has survived.
+	runner.env = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
+	defer runner.stopProcess()
+	record := func() (*dpor.Run, error) {
+		r.steps += 2 * t.firstSteps
+		run, err := runner.runOnce(nil)
+		if err == nil && run.Failed {
+			return nil, dpor.ErrNondeterministic // it has passed the default schedule before
+		}
+		return run, err
+	}
+	first, err := record()
+	if err != nil {
+		return r
+	}
+	if mayHide, err := dpor.MayHideRace(first, record); err == nil && !mayHide {
+		r.leftovers = leftoverNone
+	}
+	return r
+}

@@ -1,0 +1,149 @@
+package gotest
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// Each Hidden test fails if one goroutine looks for something before another has stored it, which it cannot notice once
+// an earlier run has. The Clean tests leave nothing behind that could have this effect.
+const leftoverTests = `package leftover
+
+import (
+	"encoding/json"
+	"expvar"
+	"mime"
+	"os"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+func announceEarly(t *testing.T, set func(), isSet func() bool) {
+	var wg sync.WaitGroup
+	ready := make(chan bool)
+	wg.Go(func() {
+		if <-ready; !isSet() {
+			t.Error("ready, but not set")
+		}
+	})
+	wg.Go(func() { close(ready); set() })
+	wg.Wait()
+}
+
+func withLock(t *testing.T, mu *sync.Mutex, m map[string]bool) {
+	announceEarly(t, func() { mu.Lock(); m["x"] = true; mu.Unlock() },
+		func() bool { mu.Lock(); defer mu.Unlock(); return m["x"] })
+}
+
+var (
+	mu      sync.Mutex
+	names   = map[string]bool{}
+	codecs  sync.Map
+	flag    atomic.Bool
+	tokens  = make(chan bool, 10_000)
+	visited = expvar.NewMap("visited")
+)
+
+func TestHiddenByMap(t *testing.T)          { withLock(t, &mu, names) }
+func TestHiddenUnderNewMutex(t *testing.T)  { withLock(t, new(sync.Mutex), names) }
+func TestHiddenByAtomic(t *testing.T)       { announceEarly(t, func() { flag.Store(true) }, flag.Load) }
+func TestHiddenByChannel(t *testing.T) {
+	announceEarly(t, func() { tokens <- true }, func() bool { return len(tokens) > 0 })
+}
+func TestHiddenBySyncMap(t *testing.T) {
+	announceEarly(t, func() { codecs.Store(1, 1) }, func() bool { _, ok := codecs.Load(1); return ok })
+}
+func TestHiddenByEnvironment(t *testing.T) {
+	announceEarly(t, func() { os.Setenv("LEFT", "x") }, func() bool { return os.Getenv("LEFT") != "" })
+}
+func TestHiddenByLibraryTable(t *testing.T) {
+	announceEarly(t, func() { mime.AddExtensionType(".left", "a/b") }, func() bool { return mime.TypeByExtension(".left") != "" })
+}
+func TestHiddenByLibraryObject(t *testing.T) {
+	announceEarly(t, func() { visited.Add("x", 1) }, func() bool { return visited.Get("x") != nil })
+}
+func TestHiddenByFile(t *testing.T) {
+	name := os.TempDir() + "/left"
+	announceEarly(t, func() { os.WriteFile(name, nil, 0o666) }, func() bool { _, err := os.Stat(name); return err == nil })
+}
+
+func TestCleanLocalState(t *testing.T) { withLock(t, new(sync.Mutex), map[string]bool{}) }
+func TestCleanCache(t *testing.T) {
+	json.Marshal(struct{ A int }{})
+	withLock(t, new(sync.Mutex), map[string]bool{})
+}
+func TestCleanWithoutRaces(t *testing.T) {
+	for range 2 {
+		t.Run("", func(*testing.T) { mu.Lock(); names["y"] = !names["y"]; mu.Unlock() })
+	}
+}
+`
+
+func TestProbeFindsStateThatCouldHideABug(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "example.com/leftover", map[string]string{"leftover_test.go": leftoverTests})
+	tests, w := buildPackage(t, Config{})
+	for _, test := range tests {
+		if o := w.run(test, test.defaultSchedule()); o.Failed {
+			t.Errorf("%s fails without a preemption:\n%s", test.Name, o.Output)
+		}
+		want := leftoverNone
+		if strings.HasPrefix(test.Name, "TestHidden") {
+			want = leftoverPossible
+		}
+		if got := w.probeLeftovers(&testState{Test: test}).leftovers; got != want {
+			t.Errorf("%s: verdict %d, want %d", test.Name, got, want)
+		}
+	}
+}
+
+// In rareHiddenTest, few seeds look too early, and no process but a fresh one can notice. Every run has the same steps
+// whatever the environment holds.
+const rareHiddenTest = `package rare
+
+import (
+	"math/rand"
+	"os"
+	"sync"
+	"testing"
+)
+
+func TestRare(t *testing.T) {
+	unlucky := rand.Intn(20) == 0
+	var wg sync.WaitGroup
+	wg.Go(func() { os.Setenv("LEFT", "x") })
+	wg.Go(func() {
+		if os.Getenv("LEFT") == "" && unlucky {
+			t.Error("too early")
+		}
+	})
+	wg.Wait()
+}
+`
+
+// A range of seeds fails if one of its seeds fails alone, also if that is not among the first.
+func TestEarlierRunsDoNotHideABug(t *testing.T) {
+	endToEnd(t)
+	enterModule(t, "example.com/rare", map[string]string{"rare_test.go": rareHiddenTest})
+	tests, w := buildPackage(t, Config{})
+	const passing, lastSeed = 45, 2000 // more than the seeds that any test runs in fresh processes
+	first, seed := uint64(1), uint64(1)
+	for ; seed < lastSeed; seed++ {
+		if !w.run(tests[0], tests[0].seededSchedule(seed)).Failed {
+			continue
+		}
+		if seed-first >= passing {
+			break
+		}
+		first = seed + 1
+	}
+	s := &search{
+		Config: &Config{First: first, Count: seed - first + 3, Workers: 1, Timeout: time.Minute, Found: func(*Failure) {}},
+		idle:   make(chan *worker, 1), tests: []*testState{{Test: tests[0]}},
+	}
+	if r, err := s.runTests(t.Context()); err != nil || r.Failed != 1 {
+		t.Errorf("seed %d fails alone, but not among those from %d on: %v", seed, first, err)
+	}
+}
