@@ -19,6 +19,7 @@ gyre-test:
     GYRE: https://git.example.com/you/gyre.git
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # the first run compiles the standard library
     GOMODCACHE: $CI_PROJECT_DIR/.cache/mod
+    GOTOOLCHAIN: auto # lets go.mod select the toolchain, which the image forbids
   cache:
     key: gyre-test
     paths: [.cache]
@@ -32,5 +33,7 @@ gyre-test:
     paths:
       - gyre.xml
       - "**/testdata/gyre/**" # schedules that failed, to be committed
+    exclude:
+      - ".cache/**/*"
     reports:
       junit: gyre.xml

@@ -135,6 +135,9 @@ func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
 // gets a buildErr instead.
 func buildTests(ctx context.Context, packages []*Package, overlayFile, dir string, flags []string) {
 	overlayJSON, overlayFlags := overlay.Instrumented(overlayFile, instrumentedModules(packages, flags)...)
+	if dir, ok := moduleCacheInProject(ctx, packages); ok { // a seed must mean the same wherever the dependencies are
+		overlayFlags = append(overlayFlags, overlay.ExceptBelow(dir))
+	}
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-overlay", overlayJSON}, overlayFlags, flags)
 	sets := map[string][]*Package{} // by output directory; the binaries in one must have distinct names
 	for _, p := range packages {
@@ -182,6 +185,24 @@ func instrumentedModules(packages []*Package, flags []string) (dirs []string) {
 		}
 	}
 	return dirs
+}
+
+// moduleCacheInProject returns the module cache, relative to the working directory, if it is inside the module of one
+// of the packages. That is where GitLab's jobs must keep it.
+func moduleCacheInProject(ctx context.Context, packages []*Package) (dir string, ok bool) {
+	out, goErr := goCommand(ctx, []string{"env", "GOMODCACHE"})
+	cache := strings.TrimSpace(string(out))
+	here, hereErr := os.Getwd()
+	dir, relErr := filepath.Rel(here, cache)
+	holdsCache := func(p *Package) bool { return isBelow(cache, p.ModuleDir) }
+	ok = errors.Join(goErr, hereErr, relErr) == nil && slices.ContainsFunc(packages, holdsCache)
+	return "./" + filepath.ToSlash(dir), ok
+}
+
+// isBelow reports whether an absolute path is dir or lies in it.
+func isBelow(path, dir string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
 }
 
 // executable returns the name that go test gives the binary of the package's tests.

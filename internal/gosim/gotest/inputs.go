@@ -77,12 +77,9 @@ func isFileInput(in overlay.Input) bool {
 
 // isVolatile reports whether a path is outside the module, and is a temporary file or one that the kernel provides.
 func (l *inputLog) isVolatile(path string) bool {
-	isBelow := func(dir string) bool {
-		rel, err := filepath.Rel(dir, path)
-		return err == nil && filepath.IsLocal(rel)
-	}
-	return filepath.IsAbs(path) && !isBelow(cmp.Or(l.pkg.ModuleDir, l.pkg.Dir)) &&
-		slices.ContainsFunc([]string{os.TempDir(), "/dev", "/proc", "/sys"}, isBelow)
+	holdsPath := func(dir string) bool { return isBelow(path, dir) }
+	return filepath.IsAbs(path) && !holdsPath(cmp.Or(l.pkg.ModuleDir, l.pkg.Dir)) &&
+		slices.ContainsFunc([]string{os.TempDir(), "/dev", "/proc", "/sys"}, holdsPath)
 }
 
 // resolve returns the inputs, sorted and with absolute paths, or false if they are not known. No process may be

@@ -147,7 +147,9 @@ func Write(dir string) (string, error) {
 // refuses to replace files in that cache. It changes this process's environment so that all later go commands use
 // the link.
 func linkToolchain(dir, goroot string) (string, error) {
-	link := filepath.Join(dir, filepath.Base(goroot))
+	// The name depends on the target, so that a link is never left pointing to a module cache that has moved.
+	target := sha256.Sum256([]byte(goroot))
+	link := filepath.Join(dir, fmt.Sprintf("%s-%x", filepath.Base(goroot), target[:4]))
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err
 	}

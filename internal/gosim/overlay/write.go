@@ -15,6 +15,9 @@ import (
 // instrumented builds, so the basic overlay leaves them out.
 var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
 
+// noIntrinsics follows the pattern in a value of -gcflags.
+const noIntrinsics = "=-d=ssa/intrinsics/off"
+
 // Instrumented returns the overlay file and the go build flags for a build in which atomic operations are
 // scheduling points. The flags turn off the compiler's intrinsics outside the standard library, so that user code
 // calls the functions in gyre_atomic.go. list is the result of Write.
@@ -22,13 +25,19 @@ var atomicFiles = []string{"runtime/gyre_atomic.go", "sync/atomic/asm.s"}
 // In the packages below the relative directories memoryDirs, plain memory accesses are scheduling points too. They
 // are compiled with a flag that inserts a call before each access.
 func Instrumented(list string, memoryDirs ...string) (functions string, flags []string) {
-	const off = "=-d=ssa/intrinsics/off"
-	flags = []string{"-gcflags=all" + off, "-gcflags=std=", "-gcflags=sync/atomic" + off}
+	flags = []string{"-gcflags=all" + noIntrinsics}
 	for _, dir := range memoryDirs {
-		flags = append(flags, "-gcflags="+dir+"/..."+off+" "+memoryFlag())
+		flags = append(flags, "-gcflags="+dir+"/..."+noIntrinsics+" "+memoryFlag())
 	}
+	// The last pattern that matches wins. A toolchain that go.mod selects can be below one of memoryDirs, if a CI job
+	// keeps its caches in the project.
+	flags = append(flags, "-gcflags=std=", "-gcflags=sync/atomic"+noIntrinsics)
 	return filepath.Join(filepath.Dir(list), "functions.json"), flags
 }
+
+// ExceptBelow returns a flag to add to those of Instrumented. It exempts the packages below a relative directory from
+// the instrumentation of plain memory accesses.
+func ExceptBelow(dir string) string { return "-gcflags=" + dir + "/..." + noIntrinsics }
 
 // memoryFlag returns the compiler flag that inserts a call before each plain memory access. The compiler has -msan,
 // which inserts fewer other calls, only for Linux.
