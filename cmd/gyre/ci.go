@@ -2,6 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,7 +17,10 @@ import (
 )
 
 // ciFlags name the report files for CI systems.
-type ciFlags struct{ reportfile.Files }
+type ciFlags struct {
+	reportfile.Files
+	cmd *cobra.Command // the command that has registered the flags, or nil
+}
 
 // register adds the flags of all report files, including --html.
 func (c *ciFlags) register(cmd *cobra.Command) {
@@ -26,9 +32,10 @@ func (c *ciFlags) register(cmd *cobra.Command) {
 // as "with --code: ".
 func (c *ciFlags) registerCIFiles(cmd *cobra.Command, when string) {
 	f := cmd.Flags()
+	c.cmd = cmd
 	f.StringVar(&c.JUnit, "junit", "", when+"write JUnit XML to this file, for any CI system")
 	f.StringVar(&c.SARIF, "sarif", "", when+"write SARIF 2.1.0 to this file, for code scanning")
-	f.StringVar(&c.Cause, "sarif-at", "", when+"where new alerts point, as `FILE:LINE` (default: the failing scenario). "+
+	f.StringVar(&c.Cause, "sarif-at", "", when+"where new alerts point, as `FILE:LINE` (default: what fails). "+
 		"Pull requests show only alerts on lines that they change")
 	f.StringVar(&c.Summary, "summary", "", when+"write Markdown with Mermaid to this file, for the summary of a job")
 }
@@ -43,9 +50,24 @@ func replayReport(start time.Time, files int) *ci.Report {
 // Finish writes the requested report files at the end of a command whose result is end, and returns the command's
 // final error.
 func (c *ciFlags) Finish(report *ci.Report, end error) error {
-	c.Rules = allRules()
+	c.Rules, report.Home = allRules(), c.homeFile()
 	outcome, _ := cli.OutcomeOf(end)
 	return c.Files.Finish(report, end, exitCode(outcome))
+}
+
+// homeFile returns the file to which alerts point that have none of their own: the scenario if the command line names
+// one, or else a file that most repositories have. It returns "" if none of them exists.
+func (c *ciFlags) homeFile() string {
+	names := []string{"go.mod", "README.md"}
+	if c.cmd != nil {
+		names = slices.Concat(c.cmd.Flags().Args(), names)
+	}
+	for _, name := range names {
+		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+			return filepath.ToSlash(filepath.Clean(name))
+		}
+	}
+	return ""
 }
 
 // allRules returns the SARIF rules of Go tests and of the model.

@@ -94,7 +94,7 @@ func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 // reportCampaign replays the findings in dirs[0] and writes a report on them, including the campaign's history if
 // the directory has a journal. A second directory is an earlier campaign to compare with.
 func (f *reportFlags) reportCampaign(cmd *cobra.Command, dirs []string) error {
-	r := replayFlags{color: "auto", ci: ciFlags{reportfile.Files{HTML: f.output}}}
+	r := replayFlags{color: "auto", ci: ciFlags{Files: reportfile.Files{HTML: f.output}}}
 	var err error
 	if r.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
 		return cli.Usage("%w", err)

@@ -279,8 +279,10 @@ func (f *testFlags) selectSeeds(c *gotest.Config) error {
 // reporter returns what prints the results of the search with the configuration c.
 func (f *testFlags) reporter(c *gotest.Config) (*testreport.Command, error) {
 	color, err := cli.Colorful(f.color)
+	root, _ := os.Getwd() // without it, absolute paths stay as they are
 	return &testreport.Command{
 		Verbose: f.verbose, Short: f.short, Leaks: f.leaks, Skip: f.skip, Args: f.args, Network: f.network,
-		Dir: f.dir, Shuffle: c.Shuffle, CoverPackages: f.coverPackages, Accepts: f.accept != "", Color: color && !f.json,
+		Root: root, Dir: f.dir,
+		Shuffle: c.Shuffle, CoverPackages: f.coverPackages, Accepts: f.accept != "", Color: color && !f.json,
 	}, err
 }

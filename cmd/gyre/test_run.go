@@ -7,6 +7,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,23 +37,25 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	if f.list != "" {
 		return env.during(func() error { return f.listTests(cmd.OutOrStdout(), c, reporter) })
 	}
-	progress := cli.NewLive(cmd.ErrOrStderr(), true)
+	// With -json, progress is shown only on a terminal, because gotestsum takes each line of standard error for an error.
+	progress := cli.NewLive(cmd.ErrOrStderr(), !f.json)
 	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
 	err = env.during(func() error { return f.prepare(c) })
 	progress.Clear()
 	if err != nil {
 		return err
 	}
-	cleanup, err := isolateTests(cmd.ErrOrStderr(), f.network)
+	var notices strings.Builder
+	cleanup, err := isolateTests(&notices, f.network)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
 	defer cleanup()
 	for _, warning := range env.warnings {
-		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: warning: %s\n", warning)
+		fmt.Fprintf(&notices, "gyre: warning: %s\n", warning)
 	}
 	return env.during(func() error {
-		r, end := f.search(cmd, c, reporter, progress)
+		r, end := f.search(cmd, c, reporter, progress, notices.String())
 		if r == nil {
 			return end
 		}
@@ -76,20 +79,25 @@ func (f *testFlags) prepare(c *gotest.Config) error {
 	return nil
 }
 
-// search builds and runs the tests, prints each failure as soon as it is found and the rest at the end, and writes the
-// coverage profile. It returns the result, which is nil if the tests could not start, and how the command ends.
+// search builds and runs the tests. It prints the notices first, each failure as soon as it is found and the rest at
+// the end, and writes the coverage profile. It returns the result, which is nil if the tests could not start, and how
+// the command ends.
 func (f *testFlags) search(
-	cmd *cobra.Command, c *gotest.Config, reporter *testreport.Command, progress *cli.Live,
+	cmd *cobra.Command, c *gotest.Config, reporter *testreport.Command, progress *cli.Live, notices string,
 ) (r *gotest.Result, end error) {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
 	defer stop()
 	out := clearingWriter{cmd.OutOrStdout(), progress}
-	c.Found = func(failure *gotest.Failure) { reporter.Failure(out, failure) }
 	events := reporter.NewEventStream(out)
 	if f.json {
+		events.Notify(notices)
 		c.Started, c.Found = events.Started, events.Found
-	} else if c.Shuffle != nil {
-		fmt.Fprintln(out, "-test.shuffle", *c.Shuffle)
+	} else {
+		fmt.Fprint(cmd.ErrOrStderr(), notices)
+		if c.Shuffle != nil {
+			fmt.Fprintln(out, "-test.shuffle", *c.Shuffle)
+		}
+		c.Found = func(failure *gotest.Failure) { reporter.Failure(out, failure) }
 	}
 	r, err := gotest.Run(ctx, c)
 	progress.Clear()

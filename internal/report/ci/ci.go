@@ -70,6 +70,11 @@ type Case struct {
 	Diagram string   // Mermaid diagram of the dispute or the trace
 	Repeat  string   // command that reproduces the result
 	Wall    time.Duration
+
+	// These are for Go tests, and may be nil.
+	Source     *Place // the line at which the test fails or, if that is not known, at which it is declared
+	Traces     *Traces
+	Exhaustive *Exhaustive
 }
 
 // Name returns the stable name of a case, which consists of the property, the evidence and the causal class.
@@ -92,6 +97,7 @@ type Report struct {
 	Wall    time.Duration
 	Exit    int    // exit code
 	Cause   *Place // the change that is to blame for what is new, if the caller knows it
+	Home    string // a file of the repository, such as the scenario, for alerts that have no file of their own
 	Tests   bool   // the cases are Go tests: the class of a bucket is the test, and its algorithm the package
 }
 

@@ -159,7 +159,7 @@ func TestSARIFResultsHaveRuleLocationAndLevel(t *testing.T) {
 			places = append(places, fmt.Sprintf("%s:%d", *p.ArtifactLocation.URI, *p.Region.StartLine))
 		}
 	}
-	want := "corpus/half.trace:1 found/a%20b%23.trace:11 file:///tmp/x.trace:1 corpus/k.trace:1 corpus/r.trace:11"
+	want := "corpus/half.trace:1 found/a%20b%23.trace:11 .:1 file:///tmp/x.trace:1 corpus/k.trace:1 corpus/r.trace:11"
 	if got := strings.Join(places, " "); got != want {
 		t.Errorf("places %s, want %s", got, want)
 	}

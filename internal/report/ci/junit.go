@@ -31,20 +31,24 @@ type (
 		Properties []junitProperty `xml:"properties>property,omitempty"`
 		Cases      []junitCase     `xml:"testcase"`
 	}
+	junitProperties struct {
+		List []junitProperty `xml:"property"`
+	}
 	junitProperty struct {
 		Name  string `xml:"name,attr"`
 		Value string `xml:"value,attr"`
 	}
 	junitCase struct {
-		Name    string       `xml:"name,attr"`
-		Class   string       `xml:"classname,attr"`
-		File    string       `xml:"file,attr,omitempty"`
-		Line    int          `xml:"line,attr,omitempty"`
-		Time    string       `xml:"time,attr"`
-		Failure *junitResult `xml:"failure"`
-		Error   *junitResult `xml:"error"`
-		Skipped *junitResult `xml:"skipped"`
-		Out     string       `xml:"system-out,omitempty"`
+		Name       string           `xml:"name,attr"`
+		Class      string           `xml:"classname,attr"`
+		File       string           `xml:"file,attr,omitempty"`
+		Line       int              `xml:"line,attr,omitempty"`
+		Time       string           `xml:"time,attr"`
+		Properties *junitProperties `xml:"properties"`
+		Failure    *junitResult     `xml:"failure"`
+		Error      *junitResult     `xml:"error"`
+		Skipped    *junitResult     `xml:"skipped"`
+		Out        string           `xml:"system-out,omitempty"`
 	}
 	junitResult struct {
 		Message string `xml:"message,attr"`
@@ -55,7 +59,8 @@ type (
 
 // JUnit renders a report as JUnit XML, with a suite for each algorithm under test (or each package, for Go tests) and a
 // test case for each result. What fails the job is a failure, and a result without a verdict is an error. A fixed
-// finding passes. Other findings and skipped checks are skipped.
+// finding passes. Other findings and skipped checks are skipped. A test that was searched exhaustively has the
+// property "exhaustive", with the value "complete" or "incomplete".
 func JUnit(r *Report) string {
 	all := junitSuites{Name: r.Tool, Time: seconds(r.Wall)}
 	for _, name := range suiteNames(r) {
@@ -174,6 +179,12 @@ func toJUnitCase(c *Case) junitCase {
 	}
 	if c.Status == Recorded || c.Status == Changed || c.Bucket.Property == "" { // in a replay each file is a case
 		j.Name = sanitize(strings.TrimSpace(j.Name + " " + c.File))
+	}
+	if c.File == "" && c.Source != nil {
+		j.File, j.Line = sanitize(c.Source.File), c.Source.Line
+	}
+	if e := c.Exhaustive; e != nil {
+		j.Properties, j.Out = &junitProperties{[]junitProperty{{"exhaustive", e.Verdict()}}}, sanitize(e.String())
 	}
 	message := c.Label()
 	if c.Text != "" {

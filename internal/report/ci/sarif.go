@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -87,7 +88,7 @@ type (
 		Suppressions []sarifSuppression `json:"suppressions,omitempty"`
 		Baseline     string             `json:"baselineState"`
 		Message      sarifText          `json:"message"`
-		Locations    []sarifLocation    `json:"locations,omitempty"`
+		Locations    []sarifLocation    `json:"locations"`
 		Related      []sarifLocation    `json:"relatedLocations,omitempty"`
 		Occurrences  uint64             `json:"occurrenceCount,omitempty"`
 		Fingerprints map[string]string  `json:"fingerprints"`
@@ -150,12 +151,10 @@ func SARIF(r *Report, properties []Rule) string {
 			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", left, resultsMax)}})
 	}
 	for _, c := range cases {
-		result := toSARIFResult(c, run.Tool.Driver.Rules)
-		// If the user named the source line to blame, the alert points there and the scenario becomes a related
-		// location.
-		if r.Cause != nil && c.Status == New {
-			result.Related, result.Locations = result.Locations, []sarifLocation{sarifAt(r.Cause.File, r.Cause.Line, 0)}
-		}
+		result := toSARIFResult(r, c, run.Tool.Driver.Rules)
+		// Code scanning shows only the first location.
+		locations := sarifLocations(r, c)
+		result.Locations, result.Related = locations[:1], locations[1:]
 		run.Results = append(run.Results, result)
 	}
 	run.Invocations = []sarifInvocation{inv}
@@ -221,7 +220,7 @@ func Fingerprint(c *Case) string {
 // toSARIFResult converts a case to a SARIF result. Its rule is the violated property. If replaying a saved scenario
 // gave another result than recorded, or no rule matches, it is ruleCorpus, the last of rules. Violations that were
 // known before are only notes.
-func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
+func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 	rule := c.Bucket.Property
 	if c.Status == Changed || rule == "" {
 		rule = ruleCorpus
@@ -232,7 +231,7 @@ func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
 	}
 	fingerprint := Fingerprint(c)
 	s := sarifResult{
-		Rule: rule, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(c),
+		Rule: rule, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(r, c),
 		Occurrences: c.Runs, Fingerprints: map[string]string{"gyreBucket/v1": fingerprint},
 		Partial: map[string]string{"primaryLocationLineHash": fingerprint + ":1"},
 		Bag:     map[string]any{"algorithm": c.Bucket.Algorithm, "rung": c.Bucket.Rung, "class": c.Bucket.Class},
@@ -249,10 +248,26 @@ func toSARIFResult(c *Case, rules []sarifRule) sarifResult {
 	if c.Repeat != "" {
 		s.Bag["repeat"] = sanitize(c.Repeat)
 	}
-	if c.File != "" {
-		s.Locations = []sarifLocation{sarifAt(c.File, c.First, c.Last)}
-	}
 	return s
+}
+
+// sarifLocations returns the places that a case concerns, the best for an alert first: the line that the user has named
+// as the cause of what is new, the line of a test, and the saved scenario or schedule. There is at least one, because
+// code scanning rejects the whole file if a result has none.
+func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
+	if r.Cause != nil && c.Status == New {
+		all = append(all, sarifAt(r.Cause.File, r.Cause.Line, 0))
+	}
+	if c.Source != nil {
+		all = append(all, sarifAt(c.Source.File, c.Source.Line, 0))
+	}
+	if c.File != "" {
+		all = append(all, sarifAt(c.File, c.First, c.Last))
+	}
+	if len(all) == 0 {
+		all = append(all, sarifAt(cmp.Or(r.Home, "."), 1, 0))
+	}
+	return all
 }
 
 // describeFinding adds the state of a finding to its result, and identifies the result by the finding's cause.
@@ -285,10 +300,10 @@ func sarifAt(file string, first, last int) sarifLocation {
 
 // sarifMessage returns the message of a result. Its first sentence stands alone as a summary, and the explanation,
 // the evidence and the command to reproduce follow.
-func sarifMessage(c *Case) sarifText {
+func sarifMessage(r *Report, c *Case) sarifText {
 	text := fmt.Sprintf("%s violates %s.", c.Bucket.Algorithm, c.Bucket.Property)
 	if c.Detail != "" {
-		text = fmt.Sprintf("%s: %s.", c.File, c.Detail)
+		text = fmt.Sprintf("%s: %s.", cmp.Or(c.File, c.Bucket.Class), c.Detail)
 	}
 	if c.Finding != nil {
 		text = c.Label() + ": " + c.Finding.Title()
@@ -298,8 +313,8 @@ func sarifMessage(c *Case) sarifText {
 		parts = append(parts, c.Text)
 	}
 	parts = slices.Concat(parts, c.Remarks(), c.More)
-	// Rung is the kind of evidence for the violation, and Class its kind of cause.
-	if proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class); proof != "" && c.Detail == "" {
+	// Rung is the kind of evidence for the violation, and Class its kind of cause. For a Go test, Class is its name.
+	if proof := strings.TrimSpace(c.Bucket.Rung + " " + c.Bucket.Class); proof != "" && c.Detail == "" && !r.Tests {
 		parts = append(parts, "Evidence: "+proof+".")
 	}
 	if c.Repeat != "" {

@@ -71,6 +71,7 @@ func Summary(r *Report) string {
 		}
 		p.add("</details>\n\n")
 	}
+	writeIncomplete(p, r)
 	writeFacts(p, r)
 	return p.b.String()
 }

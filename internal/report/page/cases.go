@@ -94,11 +94,25 @@ func (c *Cases) Held() [][2]string {
 	return all
 }
 
-// WriteCases writes the HTML report of a campaign, a replay or a run of Go tests: the violations by property, the
-// campaign's progress, and the properties that hold.
+// Passed returns the cases that hold.
+func (c *Cases) Passed() []*ci.Case {
+	return slices.DeleteFunc(c.Sorted(), func(x *ci.Case) bool { return x.Status != ci.Holds })
+}
+
+// HasExhaustive reports whether some test was searched exhaustively.
+func (c *Cases) HasExhaustive() bool {
+	return slices.ContainsFunc(c.Report.Cases, func(x ci.Case) bool { return x.Exhaustive != nil })
+}
+
+// WriteCases writes the HTML report of a campaign or a replay: the violations by property, the campaign's progress, and
+// the properties that hold. That of Go tests has each failing schedule beside a passing one, and the tests that pass.
 func WriteCases(w io.Writer, c *Cases) error {
 	style, code := readAsset("style.css"), readAsset("copy.js")
-	return layout.ExecuteTemplate(w, "cases.html", struct {
+	name := "cases.html"
+	if c.Tests {
+		name = "tests.html"
+	}
+	return layout.ExecuteTemplate(w, name, struct {
 		*Cases
 		Title, Policy string
 		Style         template.CSS

@@ -1,6 +1,7 @@
 package testreport
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -38,6 +39,7 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	for _, a := range r.Skipped {
 		skipped := ci.Case{
 			Bucket: bucket(a.Test), Status: ci.LeftOut, Detail: skipReasons[a.Reason], Text: a.Detail, Wall: a.Took,
+			Source: c.place(a.Declaration()),
 		}
 		if a.Fails() {
 			skipped.Status = ci.New
@@ -45,8 +47,38 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 		report.Cases = append(report.Cases, skipped)
 	}
 	for _, t := range r.Passed {
-		report.Cases = append(report.Cases, ci.Case{Bucket: bucket(t), Status: ci.Holds, Runs: t.Seeds, Wall: t.Took})
+		passed := ci.Case{Bucket: bucket(t), Status: ci.Holds, Runs: t.Seeds, Wall: t.Took}
+		if t.Exhaustive != nil {
+			passed.Exhaustive = &ci.Exhaustive{Complete: t.Exhaustive.Proven(), Text: t.Exhaustive.String()}
+		}
+		report.Cases = append(report.Cases, passed)
 	}
+	for _, t := range r.NotReached {
+		report.Cases = append(report.Cases, ci.Case{Bucket: bucket(t), Status: ci.LeftOut, Detail: notReached})
+	}
+	// Otherwise a package that does not build would only be missing from a report that looks green.
+	for _, err := range r.Broken {
+		report.Notices = append(report.Notices, ci.Notice{Error: true, Text: err.Error()})
+	}
+}
+
+// notReached says why a test has no result.
+const notReached = "the search ended before its turn"
+
+// place returns a line of a file as reports name it, or nil if the file is empty.
+func (c *Command) place(file string, line int) *ci.Place {
+	if file == "" {
+		return nil
+	}
+	return &ci.Place{File: c.reportPath(file), Line: line}
+}
+
+// reportPath undoes -fullpath for a file below c.Root, because CI systems know only the paths of the repository.
+func (c *Command) reportPath(file string) string {
+	if rel, err := filepath.Rel(c.Root, file); err == nil && filepath.IsAbs(file) && filepath.IsLocal(rel) {
+		file = rel
+	}
+	return filepath.ToSlash(file)
 }
 
 // bucket identifies the case of a test. For Go tests the fields Algorithm and Class hold the package and the test.
@@ -57,14 +89,13 @@ func bucket(t gotest.Test) evidence.Bucket {
 // findingCase returns the case of a finding. It belongs to the first of the finding's tests, and names the others.
 func (c *Command) findingCase(found gotest.Finding) ci.Case {
 	result := ci.Case{Bucket: bucket(found.Tests[0]), Wall: found.Tests[0].Took}
+	result.Source = c.place(found.Tests[0].Declaration())
 	if f := found.Failure; f != nil {
 		f.Finding = found.Finding // it may have been accepted since it was reported
-		result.Seed, result.Runs, result.File = fmt.Sprint(f.Seed), f.Sampled, filepath.ToSlash(f.SavedTo)
+		result.Seed, result.Runs, result.File = fmt.Sprint(f.Seed), f.Sampled, f.SavedTo
 		result.Text, result.More = headerAndMessages(f, false), explanationLines(f)
-		result.Plan = f.UnsavedText
-		if file, line := f.Site(); result.File == "" && len(found.Files) == 0 { // code scanning needs a location
-			result.File, result.First = filepath.ToSlash(file), line
-		}
+		result.Plan, result.Traces = f.UnsavedText, sideBySide(f.Trace(), f.Triggers())
+		result.Source = cmp.Or(c.place(f.Site()), result.Source)
 	} else if found.Detail != "" {
 		result.More = []string{found.Detail}
 	}
@@ -72,6 +103,7 @@ func (c *Command) findingCase(found gotest.Finding) ci.Case {
 		result.More = append(result.More, "All its tests: "+strings.Join(found.Subjects, ", "))
 	}
 	result.SetFinding(c.withCommand(found))
+	result.File = c.reportPath(result.File)
 	return result
 }
 

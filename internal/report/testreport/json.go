@@ -38,7 +38,8 @@ const (
 type EventStream struct {
 	command *Command
 	encoder *json.Encoder
-	err     error // the first error of a write
+	err     error  // the first error of a write
+	notices string // they become output of the first package
 
 	started map[*gotest.Package]bool
 	running map[testID]time.Time // since when
@@ -52,6 +53,9 @@ func (c *Command) NewEventStream(w io.Writer) *EventStream {
 		started: map[*gotest.Package]bool{}, running: map[testID]time.Time{}, failed: map[testID]bool{},
 	}
 }
+
+// Notify adds text that concerns the whole search to the stream. It must be called before the first event.
+func (s *EventStream) Notify(text string) { s.notices += text }
 
 func (s *EventStream) write(e testEvent) {
 	if s.err == nil {
@@ -72,6 +76,8 @@ func (s *EventStream) start(p *gotest.Package) {
 	}
 	s.started[p] = true
 	s.write(testEvent{Time: time.Now(), Action: actionStart, Package: p.Path})
+	s.output(p, "", s.notices)
+	s.notices = ""
 	if seed := s.command.Shuffle; seed != nil {
 		s.output(p, "", fmt.Sprintln("-test.shuffle", *seed))
 	}
@@ -131,6 +137,7 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	}
 	for _, subtest := range f.FailedSubtests() {
 		s.run(f.Package, subtest.Test)
+		s.output(f.Package, subtest.Test, "    gyre: the output of "+f.Name+" explains the failure\n")
 		s.logLine(f.Package, subtest, 0)
 	}
 	s.output(f.Package, f.Name, text.String())
@@ -156,6 +163,9 @@ func (s *EventStream) Finish(r *gotest.Result) error {
 			s.finishTest(t)
 		}
 		s.writeFindings(r, p.Package)
+		if p.Coverage != nil && p.HasTestFiles { // tparse takes the figure from this line of the test binary
+			s.output(p.Package, "", strings.TrimPrefix(s.command.coverageSuffix(&p), "\t")+"\n")
+		}
 		s.output(p.Package, "", s.command.packageLine(&p))
 		if i == len(packages)-1 {
 			var text strings.Builder

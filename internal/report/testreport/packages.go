@@ -68,7 +68,7 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 		all[idOf(t)] = &testVerdict{t, gotest.ActionPass, []string{describePass(t)}, true}
 	}
 	for _, t := range r.NotReached {
-		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip, notes: []string{"the search ended before its turn"}}
+		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip, notes: []string{notReached}}
 	}
 	for _, t := range r.Skipped {
 		v := &testVerdict{Test: t.Test, action: gotest.ActionSkip, showsLog: t.Reason == gotest.SkipsItself}
@@ -138,7 +138,7 @@ func (p *packageVerdict) action() gotest.Action {
 	switch {
 	case p.BuildErr != nil || slices.ContainsFunc(p.tests, fails):
 		return gotest.ActionFail
-	case !p.HasTestFiles:
+	case !p.HasTestFiles && p.Coverage == nil:
 		return gotest.ActionSkip
 	}
 	return gotest.ActionPass

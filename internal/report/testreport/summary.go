@@ -22,6 +22,7 @@ type Command struct {
 	Skip                  string
 	Args                  []string // the arguments for the test binaries
 
+	Root          string // the directory in which the user has started Gyre; paths in CI reports are relative to it
 	Dir           string // the value of -C
 	Shuffle       *int64 // the seed of -shuffle, or nil
 	CoverPackages string // the value of -coverpkg

@@ -21,7 +21,8 @@ import (
 func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Time) *ci.Report {
 	r := reportfile.New("gyre run --code", start)
 	r.Facts = [][2]string{
-		{"version", ziti.Version}, {"seed", both.Seed.String()}, {"virtual time", both.Code.Virtual.String()},
+		{"OpenZiti version", ziti.Version}, {"seed", both.Seed.String()},
+		{"virtual time", both.Code.Virtual.String()},
 	}
 	add := func(status ci.Status, property, text string) {
 		r.Cases = append(r.Cases, ci.Case{

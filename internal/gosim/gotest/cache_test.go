@@ -1,0 +1,206 @@
+package gotest
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"gyre/internal/testkit/longtest"
+)
+
+// readingTests reads each of its inputs in another way. It fails if the file named "init" says so.
+const readingTests = `package a
+
+import (
+	"math/rand"
+	"os"
+	"testing"
+)
+
+var atInit, _ = os.ReadFile("data/init")
+
+func TestMain(m *testing.M) {
+	os.Getenv("IN_MAIN")
+	m.Run()
+}
+
+func TestReads(t *testing.T) {
+	if string(atInit) == "fail" {
+		t.Fatal("told to fail")
+	}
+	if rand.Intn(8) == 0 && !testing.Verbose() { // the default schedule runs with -test.v
+		os.ReadFile("data/rare")
+		os.LookupEnv("RARE")
+	}
+	os.WriteFile(t.TempDir()+"/scratch", nil, 0o666)
+	os.Stat("data/missing")
+	os.ReadDir("listed")
+	root, _ := os.OpenRoot("rooted")
+	root.ReadFile("sub/file")
+	root.Close()
+	t.Chdir("other")
+	os.ReadFile("file")
+}
+
+func TestLeaks(t *testing.T) { go func() { <-make(chan int) }() }
+
+func TestSkips(t *testing.T) { t.Skip("why") }
+`
+
+// runCached runs some packages with a cache and a number of seeds.
+func runCached(t *testing.T, cache string, seeds uint64, patterns ...string) *Result {
+	t.Helper()
+	r, err := Run(t.Context(), &Config{
+		Patterns: patterns, First: 1, Count: seeds, Workers: 2, Timeout: time.Minute, Shrink: time.Minute,
+		CacheDir: cache, KeepLogs: true, Found: func(*Failure) {},
+	})
+	if err != nil || len(r.Broken) > 0 {
+		t.Fatal(err, r)
+	}
+	return r
+}
+
+// rewrite changes the content of a file, and keeps its modification time if it had one.
+func rewrite(name, text string) error {
+	before, statErr := os.Stat(name)
+	if err := os.WriteFile(name, []byte(text), 0o666); err != nil || statErr != nil {
+		return err
+	}
+	return os.Chtimes(name, before.ModTime(), before.ModTime())
+}
+
+func TestCachedResultLastsUntilAnInputChanges(t *testing.T) {
+	endToEnd(t)
+	cache := t.TempDir()
+	enterModule(t, "a", map[string]string{
+		"a_test.go": readingTests, "data/init": "pass", "data/rare": "old", "data/unread": "old", "listed/file": "old",
+		"other/file": "old", "rooted/sub/file": "old",
+		"testdata/gyre/TestReads/saved": "cause: failure in a.TestReads: gone\ngyre.schedule/2\nseed 7\nmodes 9\n",
+	})
+	first, second := runCached(t, cache, 40, "."), runCached(t, cache, 40, ".")
+	p := second.Packages[0]
+	if first.Packages[0].Cached || !p.Cached || second.Runs > 0 {
+		t.Fatalf("cached at first: %v; then: %v, with %d runs", first.Packages[0].Cached, p.Cached, second.Runs)
+	}
+	for _, r := range []*Result{first, second} {
+		leaks, _ := r.Leaks()
+		if len(r.Passed) != 2 || r.Seeds != 40 || len(leaks) != 1 || leaks[0].reason != waitReceive ||
+			len(r.Skipped) != 1 || len(r.Skipped[0].Log()) != 1 ||
+			len(r.Findings) != 1 || r.Findings[0].State != first.Findings[0].State {
+			t.Errorf("cached: %v, result: %+v", r.Packages[0].Cached, r)
+		}
+	}
+	state := func() string {
+		key, err := p.cacheKey("")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return key + readInputState(p.cached.Inputs).digest
+	}
+	p.binary = "a_test.go" // the real one is gone, and any file will do
+	for _, change := range []struct {
+		name    string
+		matters bool
+	}{
+		{"data/unread", false}, {"$UNREAD", false},
+		{"data/rare", true}, {"data/missing", true}, {"listed/new", true}, {"other/file", true}, {"rooted/sub/file", true},
+		{"$IN_MAIN", true}, {"$RARE", true}, {"$TZ", true}, {"testdata/gyre/TestReads/new", true},
+	} {
+		before := state()
+		if change.name[0] == '$' {
+			t.Setenv(change.name[1:], "Europe/Oslo")
+		} else if err := rewrite(change.name, "new"); err != nil {
+			t.Fatal(err)
+		}
+		if changed := state() != before; changed != change.matters {
+			t.Errorf("after a change of %s, the result is out of date: %v", change.name, changed)
+		}
+	}
+}
+
+func TestCacheHidesNoFailure(t *testing.T) {
+	endToEnd(t)
+	longtest.Only(t, "it links many binaries")
+	cache := t.TempDir()
+	test := func(imports, body string) string {
+		return "package a\nimport (\"testing\"; " + imports + ")\nfunc TestA(t *testing.T) { " + body + " }\n"
+	}
+	enterModule(t, "m", map[string]string{
+		"reads/a_test.go": test(`"os"`, `if text, _ := os.ReadFile("file"); string(text) == "fail" { panic("sync: no") }`),
+		"reads/file":      "pass",
+		"child/a_test.go": test(`"os/exec"`, `exec.Command("true").Run()`),
+		"edits/a_test.go": test(`"os"`, `os.ReadFile("file"); os.WriteFile("file", nil, 0o666)`),
+	})
+	runCached(t, cache, 2, "./...")
+	if entries, _ := os.ReadDir(cache); len(entries) != 1 {
+		t.Fatalf("%d packages were cached, want only the one that reads a file", len(entries))
+	}
+	if err := rewrite("reads/file", "fail"); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if r := runCached(t, cache, 2, "./reads"); !r.Fails() || r.Packages[0].Cached {
+			t.Errorf("after the input has changed: %+v", r)
+		}
+		if err := os.RemoveAll("reads/testdata"); err != nil { // the saved schedule must not be what expires the entry
+			t.Fatal(err)
+		}
+	}
+}
+
+// A preemption that breaks one package is tried in the others, and the cache must not get in the way.
+func TestCachedPackageTriesHints(t *testing.T) {
+	endToEnd(t)
+	longtest.Only(t, "it links three binaries")
+	cache := t.TempDir()
+	test := func(tries string) string {
+		return "package a\nimport (\"testing\"; \"m/lib\")\n" +
+			"func TestA(t *testing.T) { for range " + tries + " { if lib.Two() != 2 { t.Fatal(" + tries + ") } } }\n"
+	}
+	enterModule(t, "m", map[string]string{"once/a_test.go": test("1"), "often/a_test.go": test("200"), "lib/lib.go": `
+package lib
+
+import ("sync"; "sync/atomic")
+
+func Two() int32 {
+	var n atomic.Int32
+	var all sync.WaitGroup
+	for range 2 {
+		all.Go(func() {
+			old := n.Load()
+			n.Store(old + 1)
+		})
+	}
+	all.Wait()
+	return n.Load()
+}`})
+	if r := runCached(t, cache, 1, "./once"); r.Fails() {
+		t.Fatal("the first seed finds the bug without a hint")
+	}
+	r := runCached(t, cache, 1, "./once", "./often")
+	hinted := slices.ContainsFunc(r.Findings, func(f Finding) bool {
+		return f.Failure.Hinted && f.Failure.Package.Path == "m/once"
+	})
+	if !r.Packages[0].Cached || !hinted {
+		t.Errorf("cached: %v, findings: %+v", r.Packages[0].Cached, r.Findings)
+	}
+}
+
+func TestDamagedAndOldEntriesAreNotUsed(t *testing.T) {
+	dir := t.TempDir()
+	damaged, old := filepath.Join(dir, "damaged"), filepath.Join(dir, "old")
+	longAgo := time.Now().Add(-2 * cacheLife)
+	if err := errors.Join(rewrite(damaged, `{"Inputs":`), rewrite(old, "{}"), os.Chtimes(old, longAgo, longAgo)); err != nil {
+		t.Fatal(err)
+	}
+	if readCacheEntry(damaged) != nil || readCacheEntry(old) != nil {
+		t.Error("an entry without the digest of its inputs was accepted")
+	}
+	trimCache(dir)
+	if entries, _ := os.ReadDir(dir); len(entries) != 1 || entries[0].Name() != "damaged" {
+		t.Errorf("after trimming: %v", entries)
+	}
+}

@@ -1,0 +1,51 @@
+package testreport
+
+import (
+	"cmp"
+	"slices"
+
+	"gyre/internal/gosim/gotest"
+	"gyre/internal/report/ci"
+)
+
+// sideBySide lays out a merged trace in two columns, from shortly before the first difference. It returns nil if there
+// is no trace.
+func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
+	const context, maxRows = 20, 400
+	if len(trace) == 0 {
+		return nil
+	}
+	rows := make([]ci.TraceRow, len(trace))
+	var failing []*ci.Step
+	for i, r := range trace {
+		step := ci.Step{Who: r.Who, Position: r.Position, Code: r.Code, Note: r.Note}
+		if r.Side != gotest.PassingRun {
+			rows[i].Failing = new(step)
+			failing = append(failing, rows[i].Failing)
+		}
+		if r.Side != gotest.FailingRun {
+			rows[i].Passing = new(step)
+		}
+	}
+	for _, t := range triggers {
+		markTrigger(failing, t)
+	}
+	firstDifference := slices.IndexFunc(trace, func(r gotest.Row) bool { return r.Side != gotest.Both })
+	before := max(firstDifference-context, 0)
+	after := max(len(rows)-before-maxRows, 0)
+	return &ci.Traces{Compared: firstDifference >= 0, Rows: rows[before : len(rows)-after], Before: before, After: after}
+}
+
+// markTrigger marks the step at which a preemption or a delay stops its goroutine. A trigger names only a line. So if
+// the goroutine's turn ends at that line more than once, the step is not known, and none is marked.
+func markTrigger(steps []*ci.Step, t gotest.Trigger) {
+	var candidates []*ci.Step
+	for i, s := range steps[:max(len(steps)-1, 0)] {
+		if s.Who == t.Who && s.Position == t.Position && steps[i+1].Who != s.Who {
+			candidates = append(candidates, s)
+		}
+	}
+	if len(candidates) == 1 && (t.Kind == gotest.Preemption || t.Kind == gotest.Delay) {
+		candidates[0].Trigger = cmp.Or(t.Note, "preempted here")
+	}
+}
