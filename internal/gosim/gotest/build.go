@@ -64,6 +64,51 @@ func Fetch(c *Config) error {
 	return err
 }
 
+// prepare lists the packages, selects their tests into s.tests, and builds the test binaries in dir. A package
+// that does not build is recorded in s.Broken, and its tests are dropped.
+func (s *search) prepare(ctx context.Context, dir string) error {
+	s.reporter.report(Progress{Activity: "looking for tests"})
+	packages, err := listPackages(ctx, s.Config)
+	if err != nil {
+		return err
+	}
+	overlayFile, err := overlay.Cached()
+	if err != nil {
+		return err
+	}
+	var toBuild []*Package
+	for _, p := range packages {
+		if slices.Contains(s.Build, "-cover") {
+			p.coverage = &Profile{}
+		}
+		tests, err := p.selectTests(s.Config)
+		if err != nil {
+			return err
+		}
+		for _, t := range tests {
+			t.failOnLeak = s.Config.Leaks
+			s.tests = append(s.tests, &testState{Test: t})
+		}
+		if len(tests) > 0 {
+			toBuild = append(toBuild, p)
+		}
+	}
+	defer s.reporter.startActivity("compiling the tests; the first run also compiles the standard library")()
+	s.listed = packages
+	buildTests(ctx, toBuild, overlayFile, dir, s.Build)
+	coverUntested(ctx, packages, dir, s.Build)
+	for _, p := range toBuild {
+		if p.buildErr != nil {
+			s.Broken = append(s.Broken, p.buildErr)
+		}
+		if s.All && !s.skipFullBuild {
+			p.buildFully(ctx, overlayFile)
+		}
+	}
+	s.tests = slices.DeleteFunc(s.tests, func(t *testState) bool { return t.Package.binary == "" })
+	return ctx.Err()
+}
+
 // listPackages returns the packages that match c.Patterns, in the order of go test. It lists their dependencies too,
 // to learn which of them import testing/synctest.
 func listPackages(ctx context.Context, c *Config) ([]*Package, error) {
