@@ -297,6 +297,7 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 	} else {
 		r.closeChannel(m.Peer, epoch)
 	}
+	v.trackNonMemberChannel(node, m.Peer, r.To(m.Peer))
 	v.updateSeenBy(i)
 	v.updateConnected(r, before)
 }

@@ -175,6 +175,9 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		joins := m.Flags&model.On != 0
 		net.members.put(net.bitOf(m.Peer), joins)
 		v.updateServingControllers()
+		if joins {
+			v.endNonMemberChannels(m.Peer)
+		}
 	case model.OpLag:
 		applyDelay := m.Aux
 		staysInForce = applyDelay > 0

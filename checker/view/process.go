@@ -38,6 +38,7 @@ func (v *View) Crash(node sim.NodeID) {
 	if at < 0 {
 		return
 	}
+	v.endNonMemberChannels(node)
 	r := &v.Routers[at]
 	before := r.Connected()
 	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0

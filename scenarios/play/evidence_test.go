@@ -1,6 +1,7 @@
 package play_test
 
 import (
+	"fmt"
 	"testing"
 
 	"gyre/checker/verdict"
@@ -48,5 +49,28 @@ seed 4
 	o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Lean: true, NoDigest: true})
 	if v := o.Report.Verdict("session-reads"); v.Status != verdict.Holds {
 		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
+
+// The router takes its policies from a controller that has left the cluster, in some of these seeds.
+func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
+	const start = "# a controller that has left.\n\ncluster controllers=2 routers=1\nservices 2 on rtr1\nseed %d\n\n" +
+		"6m22s leave ctl1\n6m24s disconnect rtr1->ctl1\n7m24s connect rtr1->ctl1\n"
+	const deletion = "9m delete svc1 on rtr1\n12m settle 1s\n" // the release does not create it again (S03)
+	for _, c := range []struct {
+		steps string
+		want  verdict.Status
+	}{
+		{"10m8s toggle svc2 on rtr1 every=2s until=10m30s\n12m8s settle 1s\n", verdict.Holds},
+		{"8m disconnect rtr1->ctl1\n" + deletion, verdict.Violated},
+		{"8m join ctl1\n" + deletion, verdict.Violated},
+	} {
+		for seed := 3; seed <= 4; seed++ {
+			p := plantest.Parse(t, fmt.Sprintf(start, seed)+c.steps)
+			o := plantest.Play(t, p, "ziti-2.1.0", play.Options{Lean: true, NoDigest: true})
+			if v := o.Report.Verdict("reachable"); v.Status != c.want {
+				t.Errorf("%s (%s), want %s:\n%s", v.Status, v.Text, c.want, p)
+			}
+		}
 	}
 }
