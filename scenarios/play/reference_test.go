@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"gyre/checker/verdict"
 	"gyre/internal/ziti/plantest"
 	"gyre/model"
 	"gyre/scenarios/play"
@@ -56,5 +57,18 @@ func TestReferenceIsNoSlowerThanTheNewestRelease(t *testing.T) {
 			}
 			t.Log(controllers, steps, reference/seeds, release/seeds)
 		}
+	}
+}
+
+// Each controller that connects resets the reference's backoff. A create that the policies forbid must pause anyway.
+func TestReferencePausesAfterARefusalWhileControllersConnect(t *testing.T) {
+	scenario := "# connections come and go.\n\ncluster controllers=2 routers=1\nservice web on rtr1\nseed 1\nset latency=100ms\n\n" +
+		"1s elect ctl1\n1m bind db on rtr1\n"
+	for at := 61 * sim.Second; at < 100*sim.Second; at += 1200 * sim.Millisecond {
+		scenario += fmt.Sprintf("%s disconnect rtr1->ctl2\n%s connect rtr1->ctl2\n", at, at+sim.Millisecond)
+	}
+	o := plantest.Play(t, plantest.Parse(t, scenario+"settle 30m\n"), "reference", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("no-storm"); v.Status == verdict.Violated {
+		t.Error(v.Text)
 	}
 }

@@ -183,6 +183,9 @@ func (r *registry) Canon(c *sim.Canon) {
 	c.Int("terms", int64(len(r.terms)))
 	for _, t := range r.terms {
 		t.canon(c, newest)
+		if t.notBefore > r.env.Now() {
+			c.When("not-before", t.notBefore)
+		}
 	}
 	for _, q := range [...]*fifo{&r.creates, &r.removes} {
 		c.Int("queue", int64(q.len()))

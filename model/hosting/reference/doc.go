@@ -36,6 +36,7 @@
 // decision never waits for the answer to an older one, and only the answer to the newest one counts. After a timeout
 // or a failure it repeats: after 250 ms, then twice as long each time, up to 30 s, half of it random. When a
 // controller connects or begins to lead, all waiting ends within a second. A new leader also opens the window.
+// Only a refusal, unlike busy, is always followed by a pause of a fifth of the timeout.
 //
 // It audits about every 15 s, and within a second after a controller connects or begins to lead. It ignores answers
 // that are older than what it has seen, and leaves alone what it is working on. It removes a terminator that it does

@@ -44,6 +44,7 @@ type entry struct {
 	firstReq   uint64   // first request about that decision; 0: none was sent
 	req        uint64   // newest request; 0: none is under way
 	retryAt    sim.Time // retryAt is when the backoff ends, or Never.
+	notBefore  sim.Time // no retry comes earlier, even if the backoff is cut short; see refusalPause
 	failures   int      // how many in a row have failed
 	createSent bool     // a create with this id may have been sent
 	closed     bool     // the newest decision is to delete it
@@ -162,6 +163,7 @@ func (r *registry) nextGeneration() uint64 {
 // startGeneration gives t a new generation and forgets its requests and backoff, so that replies to earlier
 // decisions are ignored.
 func (r *registry) startGeneration(t *entry) {
+	t.notBefore = 0
 	t.gen, t.firstReq, t.req, t.failures, t.retryAt = r.nextGeneration(), 0, 0, 0, sim.Never
 }
 

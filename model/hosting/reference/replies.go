@@ -96,7 +96,15 @@ func (r *registry) handleRefusal(t *entry, m *model.Msg) {
 	if m.Code == model.Stale {
 		r.startGeneration(t)
 	}
-	if r.reliable {
-		r.backOff(t)
+	if !r.reliable {
+		return
 	}
+	if m.Code == model.Failed {
+		t.notBefore = r.env.Now().Add(r.refusalPause())
+	}
+	r.backOff(t)
 }
+
+// refusalPause is the least pause after a controller has refused a request for good, and not just as busy. Each
+// controller that connects resets the backoff, so without it a series of connections would cause a tight retry loop.
+func (r *registry) refusalPause() sim.Duration { return r.env.Params().RequestTimeout / 5 }

@@ -211,7 +211,7 @@ func (r *registry) backOff(t *entry) {
 	span := min(backoffFirst<<min(t.failures, 16), backoffMax)
 	t.failures++
 	t.req = 0
-	t.retryAt = r.env.Now().Add(span/2 + r.jitter(span/2))
+	t.retryAt = max(t.notBefore, r.env.Now().Add(span/2+r.jitter(span/2)))
 	r.retries.Push(retry{t.retryAt, t})
 }
 
@@ -229,7 +229,7 @@ func (r *registry) shortenBackoffs() {
 		if t.retryAt == sim.Never {
 			continue
 		}
-		if at := r.env.Now().Add(r.jitter(r.env.Params().ReestablishWait)); at < t.retryAt {
+		if at := max(t.notBefore, r.env.Now().Add(r.jitter(r.env.Params().ReestablishWait))); at < t.retryAt {
 			t.retryAt = at
 			r.retries.Push(retry{at, t})
 		}
