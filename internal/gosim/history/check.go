@@ -46,7 +46,7 @@ func Models() []Model {
 			[]string{"get KEY", "put KEY VALUE...", "cas KEY OLD NEW", "delete KEY", "append KEY VALUE..."}, checkRegisters},
 		{"set", "[within=SPAN]", "Reads of a set have all elements that were added, and no others.",
 			[]string{"add KEY ELEMENT", "members KEY"}, checkSets},
-		{"counter", "[within=SPAN]", "Reads of a counter have each increment once.",
+		{"counter", "[within=SPAN]", "Reads of a counter have each increment once, and are linearizable.",
 			[]string{"incr KEY NUMBER", "count KEY"}, checkCounters},
 		{"queue", "[fifo] [at-least-once] [within=SPAN]", "A queue loses, repeats and invents no element.",
 			[]string{"enqueue KEY ELEMENT", "dequeue KEY"}, checkQueues},

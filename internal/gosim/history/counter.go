@@ -39,36 +39,49 @@ func parseCounterOp(o *Op) (c counterOp, err error) {
 }
 
 // checkCounters checks that each read lies between the least and the greatest sum that the increments allow, as
-// Jepsen's counter checker does. A counter that only grows must also never be seen to shrink.
+// Jepsen's counter checker does. Unless the counter is eventually consistent, its history must also be linearizable.
+// The cheaper checks come first, because they explain a violation better.
 func checkCounters(c *Checker, ops []*Op) (Result, error) {
-	var first *Violation
+	var result Result
 	evidence := false
 	for _, ofKey := range groupByKey(ops) {
-		var increments, reads []counterOp
+		var effective, increments, reads []counterOp
 		for _, o := range ofKey {
 			parsed, err := parseCounterOp(o)
 			if err != nil {
 				return Result{}, err
 			}
-			if o.Verb == verbIncr && o.Status != Aborted {
+			mayAdd := o.Verb == verbIncr && o.Status != Aborted
+			if mayAdd {
 				increments = append(increments, parsed)
 			}
 			if parsed.isRead {
 				reads = append(reads, parsed)
 			}
+			if mayAdd || parsed.isRead {
+				effective = append(effective, parsed)
+			}
 		}
 		slices.SortFunc(reads, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
 		v, tested := checkBounds(c, increments, reads)
-		first, evidence = earlier(first, v), evidence || tested
 		onlyGrows := !slices.ContainsFunc(increments, func(o counterOp) bool { return o.delta < 0 })
 		if onlyGrows && c.within == 0 {
-			first = earlier(first, checkGrowth(reads))
+			v = earlier(v, checkGrowth(reads))
 		}
+		if v == nil && c.within == 0 {
+			var gaveUpAt *Op
+			v, gaveUpAt = checkOrder(effective)
+			if gaveUpAt != nil {
+				result.Note = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the bounds "+
+					"of its reads were checked", gaveUpAt.Args[0], gaveUpAt.Return.At)
+			}
+		}
+		result.Violation, evidence = earlier(result.Violation, v), evidence || tested
 	}
-	if first == nil && !evidence {
+	if result.Violation == nil && !evidence {
 		return c.noEvidence(verbCount), nil
 	}
-	return Result{Violation: first}, nil
+	return result, nil
 }
 
 // prefixSums returns the sums of the positive and of the negative deltas among the first i increments, for each i.

@@ -68,6 +68,8 @@ func TestVerdicts(t *testing.T) {
 		{"counter", "a incr n 2 = | b incr n 3 | c count n = 5 | c count n = 2", "after the counter had reached 5"},
 		{"counter", "a incr n 1 | b incr n 1 | a = 1 | b = 1", "two increments both returned 1"},
 		{"counter", "a incr n 2 = | b incr n 3 = aborted | c count n = 5", "add up to at most 2"},
+		{"counter", "a incr n 2 = | b incr n 3 | c count n = 4", "returned 4, which no order of the operations explains"},
+		{"counter", "a incr n 1 = | b incr n -1 | c count n = 0 | c count n = 1", "no order of the operations explains"},
 		{"counter within=2s", "a incr n 2 = | c count n = 0 | c count n = 2", "holds"},
 		{"counter", "a incr n 1e3 =", "must be an integer"},
 

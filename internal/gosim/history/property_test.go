@@ -67,6 +67,40 @@ func TestRegistersAgreeWithBruteForce(t *testing.T) {
 	}
 }
 
+func TestCountersAgreeWithBruteForce(t *testing.T) {
+	mixedCalls := choose(1, "incr x 2", "incr x 2", "incr x -2", "incr x 4", "incr x 0", "incr x -1", "count x", "count x")
+	for i, w := range []workload{counterCalls, signedCalls, mixedCalls} {
+		violated := 0
+		for seed := range uint64(700) {
+			h := smallHistory(seed, w, 8)
+			want := !hasOrder(store{}, h.Ops, true)
+			if r := mustCheck(t, "counter", h); (r.Violation != nil) != want || r.Note != "" {
+				t.Fatalf("workload %d, seed %d: %+v for\n%s", i, seed, r, h)
+			}
+			if want {
+				violated++
+			}
+		}
+		if violated < 70 || violated > 630 {
+			t.Errorf("workload %d: %d histories are not linearizable, which tests only one side", i, violated)
+		}
+	}
+}
+
+// Whether a read is a sum of unanswered increments is the subset sum problem.
+func TestCounterThatIsTooHardSaysSo(t *testing.T) {
+	h := &History{}
+	for i := range 40 {
+		h.Record(Client{ID: i}, 0, fmt.Sprint("call incr x ", 2000+2*i))
+	}
+	for _, line := range []string{"call incr x 2", "return", "call count x", "return 40001"} {
+		h.Record(Client{ID: 40}, 0, line)
+	}
+	if r := mustCheck(t, "counter", h); r.Violation != nil || !strings.Contains(r.Note, "only the bounds") {
+		t.Errorf("%+v", r)
+	}
+}
+
 // These checkers ask for less than an order of all operations. They must never object to a history that has one, and
 // should object to most that have none.
 func TestCheckersAreSoundAgainstBruteForce(t *testing.T) {
@@ -75,8 +109,8 @@ func TestCheckersAreSoundAgainstBruteForce(t *testing.T) {
 		workload workload
 		realTime bool
 	}{
-		{"set", setCalls, true}, {"counter", counterCalls, true}, {"counter", signedCalls, true},
-		{"queue fifo", queueCalls, true}, {"serializable", txnCalls, false}, {"strict-serializable", txnCalls, true},
+		{"set", setCalls, true}, {"queue fifo", queueCalls, true}, {"serializable", txnCalls, false},
+		{"strict-serializable", txnCalls, true},
 	} {
 		wrong, found := 0, 0
 		for seed := range uint64(500) {
@@ -93,7 +127,7 @@ func TestCheckersAreSoundAgainstBruteForce(t *testing.T) {
 			}
 		}
 		t.Logf("%s: found %d of %d", c.expect, found, wrong)
-		if wrong < 40 || found < wrong/2 {
+		if wrong < 40 || found < wrong*3/4 {
 			t.Errorf("%s: found %d of %d wrong histories", c.expect, found, wrong)
 		}
 	}
@@ -143,6 +177,7 @@ func TestPlantedBugsAreFoundAndNamed(t *testing.T) {
 		{"counter", signedCalls, correct, nil},
 		{"counter", counterCalls, sometimes(11, forgetful), []string{"count too low", classLostUpdate}},
 		{"counter", counterCalls, sometimes(11, twice), []string{"count too high"}},
+		{"counter", signedCalls, sometimes(101, forgetful), []string{"count too low", "count too high", "impossible count"}},
 		{"queue fifo", queueCalls, correct, nil},
 		{"queue", choose(1, "enqueue x N", "dequeue x", "dequeue x"), sometimes(11, forgetful),
 			[]string{"missing element", classDuplicate}},
@@ -193,7 +228,7 @@ func BenchmarkCheck(b *testing.B) {
 					return s.execute(call)
 				}, 1000, false}.run(1)
 				for b.Loop() {
-					if r := mustCheck(b, c.expect, h); r.Unknown != "" || (r.Violation != nil) != broken {
+					if r := mustCheck(b, c.expect, h); r.Unknown+r.Note != "" || (r.Violation != nil) != broken {
 						b.Fatalf("%+v", r)
 					}
 				}
