@@ -3,7 +3,6 @@
 package proctree
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -21,10 +20,11 @@ type Process struct {
 	PID, Parent, Group int
 	Exited             bool // it is a zombie
 
-	busy      bool          // one of its threads is runnable or waits for the disk
-	threads   int           // includes a main thread that has ended before the others
-	startTime string        // tells it from a later process with the same PID
-	cpuTime   time.Duration // grows whenever one of its threads runs
+	busy        bool // one of its threads is runnable or waits for the disk
+	hasChildren bool
+	threads     int           // includes a main thread that has ended before the others
+	startTime   string        // tells it from a later process with the same PID
+	cpuTime     time.Duration // grows whenever one of its threads runs
 }
 
 // Available returns an error if the other functions of this package cannot work.
@@ -41,8 +41,8 @@ func Find(pid int) (Process, bool) { return readStat(pid, fmt.Sprintf("/proc/%d/
 // readStat parses the stat file of a process or of one of its threads; see proc_pid_stat(5).
 func readStat(pid int, path string) (Process, bool) {
 	const state, parent, group, threads, startTime = 0, 1, 2, 17, 19 // of the fields after the command's name
-	stat, _ := os.ReadFile(path)
-	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:])) // the name may contain any character
+	stat := readFile(path)
+	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:]) // the name may contain any character
 	if len(fields) <= startTime {
 		return Process{}, false
 	}
@@ -56,25 +56,37 @@ func readStat(pid int, path string) (Process, bool) {
 
 // List returns a process and its descendants. Each process comes before its children, and the children of one thread
 // are in the order in which it started them. Unlike the order of PIDs, that does not depend on who won a race.
-func List(pid int) []Process {
+func List(pid int) []Process { return appendTree(nil, pid, nil) }
+
+// appendTree appends to tree what List returns. earlier is an earlier result, which saves work.
+func appendTree(tree []Process, pid int, earlier []Process) []Process {
+	cpuTime := overlay.CPUTime(pid)
 	p, ok := Find(pid)
 	if !ok {
-		return nil
+		return tree
 	}
-	p.cpuTime = overlay.CPUTime(pid)
-	var descendants []Process
+	p.cpuTime = cpuTime
+	// A process without descendants gets children only by running.
+	mayHaveChildren := !slices.ContainsFunc(earlier, func(e Process) bool {
+		return e.PID == pid && e.cpuTime == cpuTime && !e.busy && !e.hasChildren
+	})
+	var children []string
 	for _, dir := range p.threadDirs() {
 		if p.threads > 1 {
 			thread, _ := readStat(pid, dir+"/stat")
 			p.busy = p.busy || thread.busy
 		}
-		children, _ := os.ReadFile(dir + "/children")
-		for child := range strings.FieldsSeq(string(children)) {
-			childPID, _ := strconv.Atoi(child)
-			descendants = append(descendants, List(childPID)...)
+		if mayHaveChildren {
+			children = append(children, strings.Fields(readFile(dir+"/children"))...)
 		}
 	}
-	return append([]Process{p}, descendants...)
+	p.hasChildren = len(children) > 0
+	tree = append(tree, p)
+	for _, child := range children {
+		childPID, _ := strconv.Atoi(child)
+		tree = appendTree(tree, childPID, earlier)
+	}
+	return tree
 }
 
 // threadDirs returns the directories of p's threads in /proc, oldest first.
@@ -96,20 +108,35 @@ func (p Process) threadDirs() (dirs []string) {
 }
 
 // AwaitIdle waits until a process and all its descendants are blocked or have exited, and returns them as List does.
-// It fails only if ctx ends first, and then returns the processes as they are.
+// earlier is its last result for this process, or nil. It fails only if ctx ends first, and then returns the processes
+// as they are.
 //
-// One pass over /proc is not atomic: a process that was seen blocked may be woken by another, which blocks before it is
-// seen. So two passes must agree, also in the CPU time of each process. No process has then run between the two.
-func AwaitIdle(ctx context.Context, pid int) ([]Process, error) {
+// A pass over /proc is not atomic: a process that was seen blocked may be woken by another, which blocks before it is
+// seen. So a pass counts only if no process has used any CPU time from before its beginning until after its end.
+func AwaitIdle(ctx context.Context, pid int, earlier []Process) ([]Process, error) {
 	const firstPause, longestPause = 20 * time.Microsecond, 2 * time.Millisecond
+	tree := earlier
 	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
 		Pause(pause)
-		tree := List(pid)
-		if !slices.ContainsFunc(tree, func(p Process) bool { return p.busy }) && slices.Equal(tree, List(pid)) {
+		before := cpuTimes(tree)
+		tree = appendTree(nil, pid, tree)
+		if !slices.ContainsFunc(tree, func(p Process) bool { return p.busy }) && slices.Equal(before, cpuTimes(tree)) {
 			return tree, nil
 		}
 	}
 	return List(pid), ctx.Err()
+}
+
+type usage struct {
+	pid     int
+	cpuTime time.Duration
+}
+
+func cpuTimes(tree []Process) (all []usage) {
+	for _, p := range tree {
+		all = append(all, usage{p.PID, overlay.CPUTime(p.PID)})
+	}
+	return all
 }
 
 // Signal sends a signal to p, unless p is gone.

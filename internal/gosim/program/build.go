@@ -22,7 +22,7 @@ import (
 func (p *Plan) Build(flags ...string) error {
 	for _, name := range p.programNames() {
 		dir := filepath.Join(p.Dir, name)
-		if i, err := os.Stat(dir); filepath.IsAbs(name) || err != nil || !i.IsDir() {
+		if i, err := os.Stat(dir); filepath.IsAbs(name) || err != nil || !i.IsDir() || p.serverKind(name) != nil {
 			continue
 		}
 		if err := Go(dir, slices.Concat([]string{"build", "-o", p.executable(name)}, flags, []string{"."})...); err != nil {
@@ -84,15 +84,20 @@ func (p *Plan) programNames() []string {
 	return names
 }
 
-// checkPrograms verifies that every program was built by Gyre, since any other would run outside the simulation.
-// It also detects use of the Antithesis SDK. Success is cached.
+// checkPrograms verifies that every program was built by Gyre, or is a real server that is installed. It also
+// detects use of the Antithesis SDK. Success is cached.
 func (p *Plan) checkPrograms() error {
 	if p.checked {
 		return nil
 	}
-	var errs []error
+	errs := []error{p.checkServerArguments()}
 	p.disabledAsserts = nil
 	for _, name := range p.programNames() {
+		if kind := p.serverKind(name); kind != nil {
+			_, err := p.locateServer(name, kind)
+			errs = append(errs, err)
+			continue
+		}
 		errs = append(errs, checkProgram(p.executable(name)))
 		linked, remedy := usesSDK(p.executable(name))
 		p.hasSDK = p.hasSDK || linked
@@ -125,7 +130,7 @@ func checkProgram(path string) error {
 	info, missing := os.Stat(path)
 	if _, notGo := buildinfo.ReadFile(path); missing == nil && info.Mode().IsRegular() && notGo != nil {
 		return fmt.Errorf("%s is not a Go program, so Gyre cannot simulate it: replace it by one that you build with "+
-			"gyre build, such as a fake of this server", path)
+			"gyre build, such as a fake of this server (only postgres and redis-server can run as they are)", path)
 	}
 	return err
 }
@@ -133,6 +138,10 @@ func checkProgram(path string) error {
 // executable returns the path of the executable for a program name. A package directory maps to the file that
 // Build writes to p.Bin.
 func (p *Plan) executable(name string) string {
+	if kind := p.serverKind(name); kind != nil {
+		path, _ := p.locateServer(name, kind) // validated by checkPrograms
+		return path
+	}
 	path := p.path(name)
 	if i, err := os.Stat(path); p.Bin != "" && err == nil && i.IsDir() {
 		return filepath.Join(p.Bin, "bin"+strings.ReplaceAll(path, string(filepath.Separator), "_"))

@@ -72,7 +72,7 @@ func (p *project) run(plan *Plan) (*Outcome, error) {
 			w.violate("expect never BAD", "n1", fmt.Sprintf("%s %s of n%d", b.message, plan.Seed, 1+plan.Seed%3))
 		}
 	}
-	w.chooseViolation()
+	w.outcome.chooseViolation(w.plan.Cause.Symptom)
 	return &w.outcome, nil
 }
 

@@ -89,8 +89,8 @@ func diskFaults() []harness.Row[*world] {
 	announce := func(w *world, id sim.NodeID, what string) {
 		w.traceEvent(what, id)
 		for _, other := range w.colocated(w.hosts[id-1]) {
-			if w.Up(other) {
-				w.hosts[other-1].proc.sendDiskFaults()
+			if p := w.hosts[other-1].proc; w.Up(other) && p.wire != nil {
+				p.sendDiskFaults()
 			}
 		}
 	}
@@ -100,6 +100,9 @@ func diskFaults() []harness.Row[*world] {
 		Usage: "TIME slow-disk NODES by=SPAN [for=SPAN]",
 		Text:  "Each sync of a file takes this long; 0s ends the fault.",
 		On: func(w *world, d *harness.Directive, t harness.Target) string {
+			if w.hosts[t.Host-1].hasRealDisk() {
+				return realDisk
+			}
 			w.hosts[t.Host-1].syncDelay = d.Span
 			announce(w, t.Host, "slow-disk by="+d.Span.String())
 			return ""
@@ -125,6 +128,9 @@ func diskFaults() []harness.Row[*world] {
 		all = append(all, harness.Row[*world]{
 			Usage: harness.Usage("TIME " + f.verb + " NODES [for=SPAN]"), Text: f.text, Level: true,
 			On: func(w *world, _ *harness.Directive, t harness.Target) string {
+				if w.hosts[t.Host-1].hasRealDisk() {
+					return realDisk
+				}
 				w.hosts[t.Host-1].faults |= f.fault
 				announce(w, t.Host, f.verb)
 				return ""

@@ -1,8 +1,13 @@
 package program
 
 import (
+	"cmp"
 	"os"
 	"syscall"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/sim"
 )
 
 // exitReason classifies how a process ended. Verdicts depend on it, not on the text in the trace.
@@ -29,4 +34,73 @@ func classifyExit(state *os.ProcessState) exitReason {
 		return exitTerminated
 	}
 	return exitOther
+}
+
+// handleExit reaps the OS process, emits its remaining output and exit status, and schedules a restart if the host
+// has one. A non-empty why replaces the exit status when Gyre itself had to stop the program.
+func (p *process) handleExit(out *sim.Outbox[Message], why string) {
+	killTimer := time.AfterFunc(stepTimeout, func() { _ = p.cmd.Process.Kill() })
+	_ = p.cmd.Wait() // its state says how it ended
+	killTimer.Stop()
+	p.collectOutput(out)
+	// Emit a last line that lacks its newline.
+	if len(p.output.line) > 0 {
+		out.Note(Message{Output, string(p.output.line)})
+		p.output.line = nil
+	}
+	if p.host.pid != 0 {
+		overlay.AwaitExit(p.host.pid, stepTimeout)
+		why = cmp.Or(why, "ended") // only its parent learns the exit status
+	} else if why == "" {
+		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
+	}
+	out.Note(Message{Exit, why})
+	// p.every is the restart period. Exit takes the delay until the restart, or -1 for no restart.
+	if p.every > 0 {
+		out.Exit(max(0, p.began.Add(p.every).Sub(p.world.Now())))
+	} else {
+		out.Exit(-1)
+	}
+	p.release()
+	p.world.killChildren(p.host)
+	p.world.wakeColocated(p.host)
+}
+
+// kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
+func (p *process) kill() {
+	if p.isRunning() {
+		_ = p.cmd.Process.Kill()
+		_ = p.cmd.Wait()
+		if p.host.pid != 0 {
+			overlay.AwaitExit(p.host.pid, stepTimeout)
+		}
+	}
+	if p.holdsResources() {
+		p.release()
+	}
+}
+
+// release frees the resources of a process that has ended. It also records what the rest of the run depends on:
+// connections with unread data, the host's clock and file times.
+func (p *process) release() {
+	p.recordUnreadConns()
+	p.host.machine.stopped = p.host.clock(p.world)
+	if p.server != nil {
+		p.server.Close()
+	} else {
+		p.wire.Close()
+		p.board.Close()
+	}
+	p.wire, p.server = nil, nil
+	if p.stdin != nil {
+		p.stdin.Close()
+	}
+	if p.host == p.host.machine {
+		p.world.killNativeChildren(p.host)
+		p.output.file.Close() // child processes share these two files
+		p.asserts.file.Close()
+	} else {
+		p.world.awaitIdle(p.host.machine) // its parent gets SIGCHLD and, if it is native, reacts
+	}
+	p.world.normalizeModTimes(p.host.machine)
 }

@@ -34,8 +34,12 @@ func (w *world) openFileSystem(h *host) {
 // installShellTools creates a directory of commands that shells use in place of the system's. Its only entry,
 // sleep, links to a simulated program, any of which can sleep in virtual time.
 func (w *world) installShellTools(h *host) error {
-	_, args, _ := splitCommand(w.plan.Groups[0].Command)
-	program, err := filepath.Abs(w.plan.executable(args[0]))
+	names := w.plan.programNames()
+	simulated := slices.IndexFunc(names, func(name string) bool { return w.plan.serverKind(name) == nil })
+	if simulated < 0 {
+		return nil
+	}
+	program, err := filepath.Abs(w.plan.executable(names[simulated]))
 	dir := h.fs.Own + joinSocket + ".tools"
 	return errors.Join(err, os.Mkdir(dir, 0o777), os.Symlink(program, filepath.Join(dir, "sleep")))
 }

@@ -38,8 +38,9 @@ func (w *world) awaitIdle(machine *host) {
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, nativeTimeout)
 	defer cancel()
-	tree, err := proctree.AwaitIdle(ctx, machine.proc.cmd.Process.Pid)
-	machine.native = slices.DeleteFunc(tree, func(p proctree.Process) bool { return w.hostOf(machine, p.PID) != nil })
+	tree, err := proctree.AwaitIdle(ctx, machine.proc.cmd.Process.Pid, machine.processes)
+	isSimulated := func(p proctree.Process) bool { return w.hostOf(machine, p.PID) != nil }
+	machine.processes, machine.native = tree, slices.DeleteFunc(slices.Clone(tree), isSimulated)
 	w.abortIfCanceled()
 	if err != nil {
 		panic(systemError{busyError{machine.name}})

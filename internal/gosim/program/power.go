@@ -34,7 +34,7 @@ func unplugDirective() harness.Row[*world] {
 			case h.poweredOff:
 				return "has no power"
 			// d.Count is the N of after=N.
-			case d.Count > 0 && w.Up(t.Host):
+			case d.Count > 0 && w.Up(t.Host) && !h.hasRealDisk():
 				h.pendingPowerLoss = d
 				h.proc.wire.LosePowerAfter(d.Count)
 			default:
@@ -60,6 +60,9 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	h.pendingPowerLoss = nil
 	w.traceEvent("unplug", id)
 	w.powerOff(id)
+	if h.hasRealDisk() {
+		return
+	}
 	if err := h.disk.writeback(); err != nil {
 		abortRun("writing back old data", err)
 	}

@@ -7,7 +7,6 @@
 package program
 
 import (
-	"cmp"
 	"os"
 	"os/exec"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
 
@@ -33,7 +33,8 @@ type process struct {
 	cmd         *exec.Cmd
 	config      overlay.RunConfig
 	board       *overlay.SharedMem
-	wire        *overlay.Wire
+	wire        *overlay.Wire  // nil unless a simulated program is running
+	server      *server.Server // nil unless a real server is running
 	output      *output
 	asserts     *output
 	stdin       *os.File // write end of the program's standard input; nil if unused
@@ -87,10 +88,8 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 	switch {
 	case p.poweredOff: // the kernel has not processed the power loss yet
 		return
-	// Clients stay down during the final checks, and some hosts from the end of the faults on. A negative delay means no
-	// restart.
-	case in.Kind == sim.Boot && (p.world.finalChecks && p.host.isPureClient() || p.world.staysDown(p.host)):
-		out.Exit(-1)
+	case in.Kind == sim.Boot && p.mustStayDown():
+		out.Exit(-1) // a negative delay means no restart
 		return
 	case in.Kind == sim.Boot:
 		name := p.cmd.Args[0] // as the scenario has it
@@ -174,8 +173,17 @@ func (p *process) continuesAtOnce(flushed bool) bool {
 	return maySeeSignal
 }
 
+// mustStayDown reports whether the program may not start. Clients stay down during the final checks, and some hosts
+// from the end of the faults on.
+func (p *process) mustStayDown() bool {
+	return p.world.finalChecks && p.host.isPureClient() || p.world.staysDown(p.host)
+}
+
 // isRunning reports whether the OS process has started and has not ended. p may be nil.
-func (p *process) isRunning() bool { return p != nil && p.wire != nil && p.cmd.Process != nil }
+func (p *process) isRunning() bool { return p.holdsResources() && p.cmd.Process != nil }
+
+// holdsResources reports whether release has yet to be called. p may be nil.
+func (p *process) holdsResources() bool { return p != nil && (p.wire != nil || p.server != nil) }
 
 // grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
 // saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
@@ -248,71 +256,6 @@ func (p *process) armTimer(now, due time.Time, out *sim.Outbox[Message]) {
 		out.Arm(programTimer, sim.Duration((due.Sub(now)+time.Microsecond-1)/time.Microsecond))
 	}
 	p.armed = due
-}
-
-// handleExit reaps the OS process, emits its remaining output and exit status, and schedules a restart if the host
-// has one. A non-empty why replaces the exit status when Gyre itself had to stop the program.
-func (p *process) handleExit(out *sim.Outbox[Message], why string) {
-	killTimer := time.AfterFunc(stepTimeout, func() { _ = p.cmd.Process.Kill() })
-	_ = p.cmd.Wait() // its state says how it ended
-	killTimer.Stop()
-	p.collectOutput(out)
-	// Emit a last line that lacks its newline.
-	if len(p.output.line) > 0 {
-		out.Note(Message{Output, string(p.output.line)})
-		p.output.line = nil
-	}
-	if p.host.pid != 0 {
-		overlay.AwaitExit(p.host.pid, stepTimeout)
-		why = cmp.Or(why, "ended") // only its parent learns the exit status
-	} else if why == "" {
-		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
-	}
-	out.Note(Message{Exit, why})
-	// p.every is the restart period. Exit takes the delay until the restart, or -1 for no restart.
-	if p.every > 0 {
-		out.Exit(max(0, p.began.Add(p.every).Sub(p.world.Now())))
-	} else {
-		out.Exit(-1)
-	}
-	p.release()
-	p.world.killChildren(p.host)
-	p.world.wakeColocated(p.host)
-}
-
-// kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
-func (p *process) kill() {
-	if p != nil && p.wire != nil {
-		if p.cmd.Process != nil { // it has started
-			_ = p.cmd.Process.Kill()
-			_ = p.cmd.Wait()
-			if p.host.pid != 0 {
-				overlay.AwaitExit(p.host.pid, stepTimeout)
-			}
-		}
-		p.release()
-	}
-}
-
-// release frees the resources of a process that has ended. It also records what the rest of the run depends on:
-// connections with unread data, the host's clock and file times.
-func (p *process) release() {
-	p.recordUnreadConns()
-	p.host.machine.stopped = p.host.clock(p.world)
-	p.wire.Close()
-	p.board.Close()
-	p.wire = nil
-	if p.stdin != nil {
-		p.stdin.Close()
-	}
-	if p.host == p.host.machine {
-		p.world.killNativeChildren(p.host)
-		p.output.file.Close() // child processes share these two files
-		p.asserts.file.Close()
-	} else {
-		p.world.awaitIdle(p.host.machine) // its parent gets SIGCHLD and, if it is native, reacts
-	}
-	p.world.normalizeModTimes(p.host.machine)
 }
 
 // Canon implements sim.Node. A program's memory is opaque, so the hash of its scheduling decisions stands in for

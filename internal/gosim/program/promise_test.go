@@ -195,7 +195,7 @@ func TestSearchKeepsWhatTheScenarioTellsItsPrograms(t *testing.T) {
 			if !plan.hasDirective("tell") || plan.hasDirective("pause") {
 				w.violate("expect each n1 says done", "n1", "never printed a matching line")
 			}
-			w.chooseViolation()
+			w.outcome.chooseViolation(w.plan.Cause.Symptom)
 			return &w.outcome, nil
 		}
 	})

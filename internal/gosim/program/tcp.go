@@ -107,7 +107,7 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 // it next sends data or a keep-alive probe. Connections whose dial has not yet completed there are noted in
 // w.halfOpenConns, and are marked when they open.
 func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
-	if p := w.hosts[dropper-1].proc; p != nil && p.wire != nil {
+	if p := w.hosts[dropper-1].proc; p.isRunning() {
 		for _, f := range p.peers {
 			if f.host == unaware { // its dial may not have completed yet
 				w.halfOpenConns[f.conn] = true
@@ -115,7 +115,7 @@ func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
 		}
 	}
 	p := w.hosts[unaware-1].proc
-	if p == nil || p.wire == nil {
+	if !p.isRunning() {
 		return
 	}
 	for _, f := range p.peers {
@@ -187,7 +187,7 @@ func (p *process) scheduleRetry(peer *tcpPeer) {
 // runAt schedules do for the given time. It is skipped if the process has ended by then.
 func (p *process) runAt(at sim.Time, do func()) {
 	p.world.timeline.Add(at, func() {
-		if p.wire != nil {
+		if p.isRunning() {
 			do()
 		}
 	})
@@ -225,7 +225,7 @@ func (p *process) id() sim.NodeID { return p.host.id }
 func (w *world) setUnreachable(a, b sim.NodeID, unreachable bool) {
 	for _, pair := range [][2]sim.NodeID{{a, b}, {b, a}} {
 		p := w.hosts[pair[0]-1].proc
-		if p == nil || p.wire == nil {
+		if !p.isRunning() {
 			continue
 		}
 		for _, peer := range p.peers {
@@ -296,8 +296,10 @@ func (p *process) recordUnreadConns() {
 	if p.world.plan.legacy() || p.poweredOff || p.host.machine.poweredOff {
 		return
 	}
-	for _, conn := range p.wire.Unread() {
-		p.world.unread[conn] = true
+	if p.wire != nil { // a real server reads all that it gets
+		for _, conn := range p.wire.Unread() {
+			p.world.unread[conn] = true
+		}
 	}
 	for _, f := range p.peers {
 		if f.hasUnread {

@@ -81,10 +81,9 @@ func (p *Plan) isLiveness(property string) bool {
 	})
 }
 
-// chooseViolation sets the verdict of a finished run: the violation that the plan records, or else the first.
-func (w *world) chooseViolation() {
-	o := &w.outcome
-	o.Violation = o.violationWith(w.plan.Cause.Symptom)
+// chooseViolation sets the verdict of a finished run: the violation with the given symptom, or else the first.
+func (o *Outcome) chooseViolation(symptom string) {
+	o.Violation = o.violationWith(symptom)
 	if o.Violation == nil && len(o.Violations) > 0 {
 		o.Violation = o.Violations[0]
 	}

@@ -18,6 +18,7 @@ import (
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/overlay"
 	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/server"
 	"gyre/sim"
 )
 
@@ -69,10 +70,12 @@ type host struct {
 	parent           int                // 1 + the number of the parent program; 0 if there is none
 	pid              int                // the OS process ID of a child; 0 for a machine
 	execing          *process           // a process that has called exec and awaits its next life
-	native           []proctree.Process // of a machine: its processes that are not simulated, when it was last idle
+	processes        []proctree.Process // of a machine, when it was last idle
+	native           []proctree.Process // those of them that are not simulated
 	output           output
 	asserts          output
 	group            Group
+	serverKind       *server.Kind       // nil unless it runs a real server
 	check            *Expectation       // the "expect succeeds" that this host runs, if any
 	proc             *process           // the latest process
 	fs               *hostfs.Root       // nil for a child process, which uses that of its machine
@@ -126,7 +129,22 @@ func Run(p *Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
 }
 
 // RunContext is like Run, but gives up when ctx ends.
-func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]) (o *Outcome, err error) {
+func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]) (*Outcome, error) {
+	o, err := runOnce(ctx, p, observers)
+	if err != nil || !p.hasRealServers() {
+		return o, err
+	}
+	o.Unjudged = append(o.Unjudged, describeRealServers())
+	if o.Violation != nil {
+		if err := o.confirm(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	return o, nil
+}
+
+// runOnce is RunContext without the second run that confirms a violation.
+func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o *Outcome, err error) {
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
 	}
@@ -163,7 +181,7 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 	if keepErr != nil {
 		return nil, keepErr
 	}
-	w.chooseViolation()
+	w.outcome.chooseViolation(p.Cause.Symptom)
 	w.summarizeHistory()
 	w.outcome.cutShort = err != nil || !w.running()
 	w.outcome.Digest, w.outcome.Events, w.outcome.Virtual = w.Digest(), w.Events(), w.Now().Sub(0)
@@ -333,7 +351,8 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	h.machine, h.number = h, sim.NodeID(slices.Index(w.plan.Cast(), h.name)+1)
 	w.hosts = append(w.hosts, h)
 	w.openFileSystem(h)
-	if w.plan.mayUse("unplug", "") || w.plan.baseline != nil {
+	h.serverKind = w.plan.groupServer(h.group)
+	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
 		h.disk = &disk{
 			liveDir: h.home(), durableDir: filepath.Join(w.dir, h.name+"+synced"), fs: h.fs,
 			strict: w.plan.Disk == strict, noWriteback: w.plan.legacy(), clock: w.Now,
@@ -372,6 +391,9 @@ func (w *world) addMachine(h *host) sim.NodeID {
 		cmd.SysProcAttr = h.fs.Confine()
 		h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
 		h.proc.every, h.proc.needsStdin, h.children = h.group.Every, h.group.Test || w.plan.mayUse("tell", h.name), 0
+		if kind := w.plan.serverKind(argv[0]); kind != nil {
+			return serverNode{h.proc, kind}
+		}
 		return h.proc
 	})
 	return h.id

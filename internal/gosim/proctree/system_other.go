@@ -6,3 +6,6 @@ import "time"
 
 // Pause lets other processes run for about d.
 func Pause(d time.Duration) { time.Sleep(d) }
+
+// readFile returns nothing off Linux, where there is no /proc.
+func readFile(string) string { return "" }

@@ -1,0 +1,169 @@
+package program
+
+import (
+	"context"
+	"debug/buildinfo"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/server"
+	"gyre/sim"
+)
+
+// A host may run the real Postgres or Redis in place of a simulated program; see package server. It takes part in the
+// simulated network like any other host, but Gyre controls neither its scheduling nor its disk.
+
+// serverKind returns the kind of real server that a program of the scenario is, or nil if it is to be simulated. A Go
+// program is simulated whatever its name is, since it may be a fake of that server.
+func (p *Plan) serverKind(program string) *server.Kind {
+	kind := server.KindOf(program)
+	if kind == nil {
+		return nil
+	}
+	if p.isFile(program) {
+		if _, notGo := buildinfo.ReadFile(p.path(program)); notGo == nil {
+			return nil
+		}
+		return kind
+	}
+	if isBareName := program == filepath.Base(program); isBareName {
+		return kind
+	}
+	return nil
+}
+
+func (p *Plan) isFile(name string) bool {
+	info, err := os.Stat(p.path(name))
+	return err == nil && info.Mode().IsRegular()
+}
+
+// locateServer returns the executable of a real server: the file that the scenario names, or else the installed one.
+func (p *Plan) locateServer(program string, kind *server.Kind) (string, error) {
+	if p.isFile(program) {
+		return filepath.Abs(p.path(program))
+	}
+	return kind.Locate(program)
+}
+
+// groupServer returns the kind of real server that the hosts of a group run, or nil.
+func (p *Plan) groupServer(g Group) *server.Kind {
+	_, args, _ := splitCommand(g.Command) // validated by Parse
+	return p.serverKind(args[0])
+}
+
+func (p *Plan) hasRealServers() bool {
+	return slices.ContainsFunc(p.Groups, func(g Group) bool { return p.groupServer(g) != nil })
+}
+
+// checkServerArguments returns an error if a real server cannot be started with the arguments that the plan gives it.
+func (p *Plan) checkServerArguments() (err error) {
+	for _, g := range p.Groups {
+		if kind := p.groupServer(g); kind != nil {
+			_, args, _ := splitCommand(g.Command)
+			err = errors.Join(err, kind.CheckArguments(args[1:]))
+		}
+	}
+	return err
+}
+
+// describeRealServers returns the note that tells the user what a verdict about real servers is worth.
+func describeRealServers() string {
+	const confirmed = "; a violation counts only if a second run shows it too"
+	if err := server.WhyRealClock(); err != nil {
+		return fmt.Sprintf("real servers have a real disk and, because %v, the real clock: their keys and leases do not "+
+			"expire in virtual time%s", err, confirmed)
+	}
+	return "real servers have a real disk and real scheduling" + confirmed
+}
+
+// confirm runs the plan of a failed run again, and removes from its outcome the violations that do not recur. If none
+// is left, the run has no verdict.
+func (o *Outcome) confirm(ctx context.Context, p *Plan) error {
+	again := p.clone()
+	again.Keep, again.baseline = "", nil
+	second, err := runOnce(ctx, again, nil)
+	if err != nil {
+		return err
+	}
+	o.keepViolationsOf(second)
+	o.chooseViolation(p.Cause.Symptom)
+	return nil
+}
+
+func (o *Outcome) keepViolationsOf(second *Outcome) {
+	first := o.Violations[0]
+	o.Violations = slices.DeleteFunc(o.Violations, func(v *Violation) bool {
+		return second.violationWith(v.symptom) == nil
+	})
+	if len(o.Violations) == 0 {
+		o.Undecided = fmt.Sprintf("one run violated %q (%s), but a second run did not", first.Property, first)
+	}
+}
+
+// A serverNode is one life of a real server, as the kernel sees it.
+type serverNode struct {
+	*process
+	kind *server.Kind
+}
+
+// Step implements sim.Node, as process.Step does for a simulated program.
+func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
+	p, w := n.process, n.world
+	now := p.host.clock(w).Add(time.Duration(local.Sub(w.Now())) * time.Microsecond)
+	ctx, cancel := context.WithTimeout(w.ctx, nativeTimeout)
+	defer cancel()
+	switch {
+	case in.Kind == sim.Boot && p.mustStayDown():
+		out.Exit(-1)
+		return
+	case in.Kind == sim.Boot:
+		if err := n.start(ctx, now); err != nil {
+			w.abortIfCanceled()
+			abortRun("starting "+n.kind.Name+" on "+p.host.name, err)
+		}
+	case !p.queueInput(in):
+		out.Arm(resumeTimer, 0)
+		return
+	}
+	did, err := p.server.Step(ctx, server.Input{
+		Now: now, Records: p.input, Tick: in.Kind == sim.Expire, Stop: p.signal != 0,
+	})
+	p.input, p.signal = p.input[:0], 0
+	w.abortIfCanceled()
+	if errors.Is(err, context.DeadlineExceeded) {
+		panic(systemError{busyError{p.host.name}})
+	} else if err != nil {
+		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
+	}
+	p.applyRecords(did.Records, out)
+	p.collectOutput(out)
+	if did.Exited {
+		p.handleExit(out, "")
+		return
+	}
+	// A tick that is due sooner stays, or steady traffic would postpone it for ever.
+	if due := w.clock().Add(did.NextTick); did.NextTick > 0 && (p.armed.IsZero() || due.Before(p.armed)) {
+		p.armTimer(w.clock(), due, out)
+	}
+}
+
+func (n serverNode) start(ctx context.Context, now time.Time) (err error) {
+	*n.output = output{}
+	if n.output.file, err = overlay.AnonymousFile("gyre-output"); err != nil {
+		return err
+	}
+	n.cmd.Stdout, n.cmd.Stderr = n.output.file, n.output.file
+	n.server, err = n.kind.Start(ctx, n.cmd, n.host.fs, now, n.config.Seed)
+	return err
+}
+
+// hasRealDisk reports whether Gyre cannot inject faults into the host's disk.
+func (h *host) hasRealDisk() bool { return h.serverKind != nil }
+
+// realDisk is why a disk fault has no effect on a real server.
+const realDisk = "has a real disk"

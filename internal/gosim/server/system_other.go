@@ -1,0 +1,20 @@
+//go:build !linux
+
+package server
+
+import (
+	"errors"
+	"syscall"
+)
+
+// Servers run only on Linux. These declarations let the package compile elsewhere.
+
+func isolate(attr *syscall.SysProcAttr) *syscall.SysProcAttr { return attr }
+
+type socket int
+
+func dialUnix(string) (socket, error)  { return 0, errors.ErrUnsupported }
+func (socket) write([]byte) int        { return 0 }
+func (socket) read(int) ([]byte, bool) { return nil, true }
+func (socket) closeWrite()             {}
+func (socket) close()                  {}
