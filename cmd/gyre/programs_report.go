@@ -45,6 +45,7 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string,
 	case o.Unknown() != "":
 		result = page.Verdict{Status: verdict.Unknown.String(), Text: o.Unknown()}
 	}
+	result.More = programreport.Caveats(o)
 	return o, runpage.Save(path, &page.Report{
 		Title: p.Name, Story: "real programs in virtual time", Command: reproduce,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},

@@ -12,6 +12,16 @@ import (
 // maxSteps is how many of the marked events the page lists under its verdict. These are the latest ones.
 const maxSteps = 30
 
+// Caveats returns what a reader must know about a verdict: the share of the operations that it rests on, and what the
+// run could not check.
+func Caveats(o *program.Outcome) string {
+	notes := o.Unjudged
+	if o.Answered.Calls > 0 {
+		notes = append([]string{o.Answered.String()}, notes...)
+	}
+	return strings.Join(notes, "; ")
+}
+
 // Mark points the verdict of a page at the events of a run that are involved in a violation: what the hosts printed or
 // suffered at the moments that it names. If it names none, as when something failed to happen, that is the last event
 // before it.

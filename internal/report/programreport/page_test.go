@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"gyre/internal/gosim/history"
 	"gyre/internal/gosim/program"
 	"gyre/internal/report/page"
 	"gyre/internal/report/recording"
@@ -24,5 +25,15 @@ func TestPageMarksTheOperationsInvolved(t *testing.T) {
 	Mark(&silent, &program.Violation{At: 7}, run)
 	if !slices.Equal(silent.Marked, []int{3}) {
 		t.Errorf("without a host, marked %v", silent.Marked)
+	}
+}
+
+func TestPageSaysHowManyOperationsWereAnswered(t *testing.T) {
+	o := &program.Outcome{Answered: history.Share{Calls: 4, Completed: 3}, Unjudged: []string{"only writes completed"}}
+	if got, want := Caveats(o), "3 of 4 operations answered (75%); only writes completed"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := Caveats(&program.Outcome{}); got != "" {
+		t.Errorf("without a history: %q", got)
 	}
 }
