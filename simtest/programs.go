@@ -38,7 +38,7 @@ const scenarioName = "hosts"
 const bodyTimeout = 10 * sim.Minute
 
 // TestPrograms tests a cluster of ordinary Go programs under simulation. hosts declares what they run, in the
-// syntax of docs/programs.md. A program may be given as the directory of its package: "host n1,n2,n3 runs .
+// syntax of docs/program-scenarios.md. A program may be the directory of its package: "host n1,n2,n3 runs .
 // serve".
 //
 // body runs as one more host of the cluster. It reaches the others by name, its time is virtual, and it may inject

@@ -32,8 +32,8 @@ start it by hand. Its clock, its network and the schedule of its goroutines are 
 
 The first build compiles the standard library, which takes a few minutes. Programs are built without cgo.
 
-A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/programs.md lists all
-directives. For example:
+A scenario is a text file beside the program. Hosts find each other by name. Gyre's docs/program-scenarios.md
+lists all directives. For example:
 
   host n1,n2,n3 runs ./kv serve --name {host}
   client c1 runs ./kv put a 1

@@ -162,19 +162,22 @@ func Properties() []Item {
 	return items
 }
 
-// listDirectives lists the directives of scenarios: those for the model, and then those that only real programs
-// have.
+// listDirectives lists the directives of scenarios: those for real programs, and then those that only the model of
+// OpenZiti has. What is in both languages, with the same form and meaning, has no label.
 func listDirectives() []Item {
 	var items []Item
-	for _, d := range plan.Directives() {
-		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: d.Text})
-	}
-	for _, d := range program.Directives() { // many are those of the model
+	modelOnly := plan.Directives()
+	for _, d := range program.Directives() {
 		usage, text := d[0], d[1]
-		if !slices.ContainsFunc(items, func(i Item) bool { return i.Form == usage && i.Text == text }) {
-			verb := strings.Fields(strings.TrimPrefix(usage, "TIME "))[0]
-			items = append(items, Item{Name: verb, Form: usage, Text: "Real programs. " + text})
+		if i := slices.IndexFunc(modelOnly, func(h plan.Help) bool { return h.Usage == usage && h.Text == text }); i >= 0 {
+			modelOnly = slices.Delete(modelOnly, i, i+1)
+		} else {
+			text = "Real programs. " + text
 		}
+		items = append(items, Item{Name: strings.Fields(strings.TrimPrefix(usage, "TIME "))[0], Form: usage, Text: text})
+	}
+	for _, d := range modelOnly {
+		items = append(items, Item{Name: d.Verb, Form: d.Usage, Text: "OpenZiti. " + d.Text})
 	}
 	return items
 }
