@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// runShop takes about one order a second for a while. It tells Gyre about each in the form that "expect set" reads: once
-// the order is committed, its mail belongs to the set of those that must be sent.
+// runShop takes about one order a second for a while. It tells Gyre about each in the form that "expect set" reads:
+// once the order is committed, its mail belongs to the set of those that must be sent.
 func runShop(db *sql.DB) {
 	const orders = 10
 	shop, _ := os.Hostname()

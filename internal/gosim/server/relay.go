@@ -70,7 +70,8 @@ func (s *Server) accept(id, port uint64) {
 // encode returns the form that overlay.ParseKeepAlive reads.
 func (k keepAlive) encode() (b []byte) {
 	const enabled, noUserTimeout = 1, 0
-	for _, word := range []int{enabled, int(k.idle / time.Second), int(k.interval / time.Second), k.probes, noUserTimeout} {
+	idle, interval := int(k.idle/time.Second), int(k.interval/time.Second)
+	for _, word := range []int{enabled, idle, interval, k.probes, noUserTimeout} {
 		b = binary.LittleEndian.AppendUint32(b, uint32(word))
 	}
 	return b

@@ -1,0 +1,54 @@
+package program
+
+import (
+	"time"
+
+	"gyre/harness"
+	"gyre/internal/gosim/hostfs"
+	"gyre/internal/gosim/overlay"
+	"gyre/internal/gosim/proctree"
+	"gyre/internal/gosim/server"
+	"gyre/sim"
+)
+
+// host is a kernel host that runs one program. It is either a machine of the scenario, or a child process on such
+// a machine.
+type host struct {
+	name             string
+	id               sim.NodeID         // the kernel's ID
+	number           sim.NodeID         // the ID that users and programs see, see Plan.Cast
+	machine          *host              // the host itself or, for a child process, its machine
+	children         int                // children started on this machine; for a child, its own number
+	parent           int                // 1 + the number of the parent program; 0 if there is none
+	pid              int                // the OS process ID of a child; 0 for a machine
+	execing          *process           // a process that has called exec and awaits its next life
+	processes        []proctree.Process // of a machine, when it was last idle
+	native           []proctree.Process // those of them that are not simulated
+	output           output
+	asserts          output
+	group            Group
+	serverKind       *server.Kind       // nil unless it runs a real server
+	check            *Expectation       // the "expect succeeds" that this host runs, if any
+	proc             *process           // the latest process
+	fs               *hostfs.Root       // nil for a child process, which uses that of its machine
+	disk             *disk              // nil if nothing is ever lost
+	poweredOff       bool               // it has lost power and not restarted yet
+	pendingPowerLoss *harness.Directive // an unplug that waits for its Nth disk operation
+	faults           overlay.DiskFault
+	syncDelay        sim.Duration  // duration of a sync
+	program          string        // replaces the group's program after an upgrade
+	stopRequests     int           // signals sent to the current process
+	clockOffset      time.Duration // how far its clock is ahead of the kernel's
+	stopped          time.Time     // its clock's reading when a program last ended
+	portOffset       uint32        // ephemeral ports to skip
+	exited           bool          // the command of an "expect succeeds" has ended
+	finished         bool          // the program exited without being asked to
+	lastFailure      *ExitReason   // why it exited, if it is waiting to restart
+	state            string        // the program's latest "state" line
+	fatal            string        // the latest panic
+	lastLine         string        // the latest non-blank line of output
+	earlierLines     []string      // output before lastLine, kept for checks only
+	inRunningStack   bool          // the output is inside the stack of a running goroutine
+	innerFunc        string        // the function that failed
+	outerFunc        string        // the outermost function of that goroutine
+}
