@@ -91,8 +91,9 @@ func encodeRuns(p *Report) (string, error) {
 }
 
 // initialWindow returns the time range that the charts show when the page opens. In order of preference, that is one
-// cycle of a violation that repeats forever, the steps that led to the first violation, the period in which terminators
-// (the records of which router hosts a service) changed, or the whole run.
+// cycle of a violation that repeats forever, the period in which objects of Kubernetes were written, the steps that led
+// to the first violation, the period in which terminators (the records of which router hosts a service) changed, or the
+// whole run.
 func initialWindow(runs []Run) (from, to sim.Time) {
 	var firstViolation *Verdict
 	for i := range runs {
@@ -110,6 +111,10 @@ func initialWindow(runs []Run) (from, to sim.Time) {
 			}
 		}
 	}
+	if first, last, ok := objectWrites(runs); ok {
+		margin := max(sim.Millisecond, last.Sub(first)/10)
+		return first.Add(-margin), last.Add(margin)
+	}
 	if firstViolation != nil && len(firstViolation.Steps) > 0 {
 		from = min(firstViolation.Steps[0].At, firstViolation.At)
 		margin := max(sim.Second, firstViolation.At.Sub(from)/10)
@@ -119,6 +124,19 @@ func initialWindow(runs []Run) (from, to sim.Time) {
 		to = last.Add(last.Sub(0)/4 + sim.Second)
 	}
 	return 0, to
+}
+
+// objectWrites returns the times of the first and the last write to an object of Kubernetes, and whether there is one.
+func objectWrites(runs []Run) (first, last sim.Time, ok bool) {
+	first = sim.Never
+	for i := range runs {
+		for _, t := range runs[i].Playback.Tracks {
+			if n := len(t.Changes); n > 0 && t.Kind == recording.Object {
+				first, last, ok = min(first, t.Changes[0].At), max(last, t.Changes[n-1].At), true
+			}
+		}
+	}
+	return first, last, ok
 }
 
 // lastTerminatorChange returns when a terminator last changed in any of the runs, or 0 if none did.

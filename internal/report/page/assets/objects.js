@@ -55,6 +55,8 @@ class Objects {
       const count = track.at.length;
       b.ctx.fillStyle = b.color("text");
       b.ctx.fillText(`${track.about}: ${count} ${count === 1 ? "write" : "writes"}`, 0, y + 9);
+      b.ctx.fillStyle = b.color("line");
+      b.ctx.fillRect(labels, y + 24, this.line.width - labels, 1);
       this.drawLife(b, track, y + 18);
     });
     moment(b, this.line, height);
