@@ -132,6 +132,10 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		w.Effect, w.family = Deletes, old.family
 	case old == nil || old.Metadata.UID != now.Metadata.UID:
 		c.beginLife(now, w)
+		if !s.Created { // the API server has made the object at its start, so its earlier content is not known
+			server := protocol.Writer{Name: "apiserver", Role: protocol.Cluster}
+			w.Effect, now.creation = Updates, &Write{Writer: server, Object: s.Object, Effect: Creates}
+		}
 	case now.revision <= old.revision: // concurrent writes may be reported out of order
 		return nil, nil, nil
 	default:
@@ -218,8 +222,11 @@ func (c *Checker) Watched(resource string) {
 	}
 }
 
-// OperatorHasWritten reports whether the operator has sent any write request. If not, the run has tested nothing.
-func (c *Checker) OperatorHasWritten() bool { return len(c.summary.requests) > 0 || c.errorsInjected }
+// OperatorHasReacted reports whether the operator has sent a write request since the workload began. If not,
+// the run has tested nothing.
+func (c *Checker) OperatorHasReacted(workloadStart sim.Time) bool {
+	return slices.ContainsFunc(c.summary.requests, func(r timedRequest) bool { return r.at >= workloadStart })
+}
 
 // sortedObjects returns the objects that are not ignored, ordered by name.
 func (c *Checker) sortedObjects() []*object {
@@ -262,7 +269,8 @@ func (c *Checker) CheckEndState(now sim.Time) *Violation {
 		return &Violation{
 			Property: DeletionsFinish, Evidence: evidence.Deadline, Class: o.id.Resource + " " + waits,
 			Text:   fmt.Sprintf("%s was deleted %s ago, and still %s", o.id, roughly(now.Sub(o.deletion.At)), waits),
-			Writes: c.lastWritesSince(o.deletion), Notes: c.describeLastRefusal(o.deletion.At),
+			Writes: c.lastWritesSince(o.deletion, func(w *Write) bool { return w.Writer.Role != protocol.Cluster }),
+			Notes:  c.describeLastRefusal(o.deletion.At),
 		}
 	}
 	if c.reference == nil {
@@ -274,9 +282,11 @@ func (c *Checker) CheckEndState(now sim.Time) *Violation {
 // maxShownWrites is how many writes a violation quotes.
 const maxShownWrites = 12
 
-// lastWritesSince returns a write and those that follow it. If they are too many, it omits some after the first.
-func (c *Checker) lastWritesSince(first *Write) []*Write {
-	later := c.Writes[slices.Index(c.Writes, first)+1:]
+// lastWritesSince returns a write and the relevant ones that follow it. If they are too many, it omits some after the
+// first.
+func (c *Checker) lastWritesSince(first *Write, isRelevant func(*Write) bool) []*Write {
+	later := slices.Clone(c.Writes[slices.Index(c.Writes, first)+1:])
+	later = slices.DeleteFunc(later, func(w *Write) bool { return !isRelevant(w) })
 	return append([]*Write{first}, later[max(0, len(later)-maxShownWrites+1):]...)
 }
 

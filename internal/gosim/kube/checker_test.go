@@ -51,6 +51,7 @@ func (s *script) store(writer, name string, content map[string]any) *Write {
 		delete(s.uids, record.Object)
 	} else {
 		if s.uids[record.Object] == "" {
+			record.Created = record.Resource != "namespaces"
 			s.uids[record.Object] = fmt.Sprintf("%08d-0000-0000-0000-000000000000", s.revision)
 		}
 		metadata, _ := content["metadata"].(map[string]any)
@@ -113,6 +114,23 @@ func TestWriteNamesItsChangedFields(t *testing.T) {
 	if got != want {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
+}
+
+func TestLongValuesAreShownWhereTheyDiffer(t *testing.T) {
+	common := strings.Repeat("é", 60)
+	if got, want := (Change{".a", common + "1", common + "2"}).String(), ".a ...éééééééééééé1 -> ...éééééééééééé2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLoopIsExplainedByAFieldThatTheOperatorWrites(t *testing.T) {
+	s := newScript(t, nil)
+	for i := range maxRecurrences + 2 {
+		for n, writer := range []string{"op1", "kubelet", "kubelet", "kubelet"} {
+			s.put(writer, "pods/a", `{'spec':{'x':%d},'status':{'n':%d}}`, i%2, n%3)
+		}
+	}
+	wantViolation(t, s.CheckConverged(s.now), "converges: pods/a .spec.x flips: 0 (op1) <-> 1 (op1)")
 }
 
 func TestFightIsReportedWithFieldWritersAndOneCycle(t *testing.T) {
@@ -241,12 +259,17 @@ func TestEndStateIsComparedWithoutWhatChanceDecides(t *testing.T) {
 	}{
 		{func(*script) {}, ""},
 		{func(s *script) { s.put("op1", "widgets/a", widget, 5, 5, 2, 7) }, ""},
+		{func(s *script) { s.put("op1", "namespaces/default", `{}`) }, ""}, // it was there before
 		{func(s *script) { s.put("kubelet", "replicasets/old", `{}`) }, ""},
 		{func(s *script) { s.put("kubelet", "services/a", `{'status':{'x':1}}`) }, ""},
 		{func(s *script) { s.put("op2", "widgets/a", widget, 1, 1, 1, 7) },
 			"widgets/a .status.ready is 1, as op2 wrote it; without faults it is 2"},
 		{func(s *script) { s.put("user", "widgets/a", widget, 2, 1, 2, 7) },
 			"widgets/a .status.observedGeneration is <outdated>, as op1 wrote it; without faults it is <current>"},
+		{func(s *script) {
+			s.put("op1", "widgets/a", `{'metadata':{'generation':1},'status':{'observedGeneration':1}}`)
+		},
+			"widgets/a .status.pod is not set; without faults it is a-*"},
 		{func(s *script) { s.remove("op1", "services/a") }, "services/a is missing; without faults it exists"},
 		{func(s *script) { s.put("op1", "services/b", `{}`) },
 			"services/b, created by op1, is left over; without faults it does not exist"},

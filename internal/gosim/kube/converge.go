@@ -171,10 +171,20 @@ func writersOf(writes []*Write, effect Effect) string {
 // describeUpdates explains a series of updates of one object by the field that changes most often. Of equally busy
 // fields it prefers one that flips, since a timestamp usually changes only because of that.
 func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
+	// The status of a Deployment may change more often than the field with which the operator keeps it busy.
+	byOthers := func(w *Write) bool { return w.Writer.Role != protocol.Operator }
+	operatorPaths := map[string]bool{}
+	for _, w := range slices.DeleteFunc(slices.Clone(writes), byOthers) {
+		for _, change := range c.relevantChanges(w) {
+			operatorPaths[change.Path] = true
+		}
+	}
 	values := map[string][]string{} // by path, each with its writer
 	for _, w := range writes {
 		for _, change := range c.relevantChanges(w) {
-			values[change.Path] = append(values[change.Path], fmt.Sprintf("%s (%s)", showValue(change.To), w.Writer.Name))
+			if _, to := showDifference(change.From, change.To); len(operatorPaths) == 0 || operatorPaths[change.Path] {
+				values[change.Path] = append(values[change.Path], fmt.Sprintf("%s (%s)", to, w.Writer.Name))
+			}
 		}
 	}
 	if len(values) == 0 {

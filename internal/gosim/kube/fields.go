@@ -108,7 +108,10 @@ func listKeys(list []any) []string {
 // A Change is a new value of a field. An absent field has the empty value.
 type Change struct{ Path, From, To string }
 
-func (c Change) String() string { return c.Path + " " + showValue(c.From) + " -> " + showValue(c.To) }
+func (c Change) String() string {
+	from, to := showDifference(c.From, c.To)
+	return c.Path + " " + from + " -> " + to
+}
 
 // changes returns the differences between two versions of an object, ordered by path.
 func changes(before, after fields) (list []Change) {
@@ -127,9 +130,24 @@ func unionOfKeys[V any](a, b map[string]V) []string {
 	return slices.Compact(keys)
 }
 
+// maxRunes is how much of a value a report shows.
+const maxRunes = 48
+
+// showDifference formats two values of a field. If they are long, it leaves out most of their common beginning.
+func showDifference(a, b string) (string, string) {
+	const context = 12
+	first, second, common := []rune(a), []rune(b), 0
+	for common < min(len(first), len(second)) && first[common] == second[common] {
+		common++
+	}
+	if common > 2*context && max(len(first), len(second)) > maxRunes {
+		a, b = "..."+string(first[common-context:]), "..."+string(second[common-context:])
+	}
+	return showValue(a), showValue(b)
+}
+
 // showValue formats the value of a field for one line of a report.
 func showValue(value string) string {
-	const maxRunes = 48
 	if value == "" {
 		return "(none)"
 	}
@@ -150,8 +168,10 @@ var (
 	nameLike = regexp.MustCompile(`[a-z0-9][a-z0-9-]{5,}`)
 )
 
+const maskedTime = "<time>"
+
 // maskTimes replaces the timestamps in a text.
-func maskTimes(text string) string { return timestamp.ReplaceAllString(text, "<time>") }
+func maskTimes(text string) string { return timestamp.ReplaceAllString(text, maskedTime) }
 
 // generatedNames maps each name that the server has generated to its prefix followed by an asterisk.
 type generatedNames map[string]string

@@ -251,9 +251,12 @@ func (m *Manifest) text(path string) string {
 var schemaPath = regexp.MustCompile(`(?:: |errors:\s+)(\.[^\s:]+): `)
 
 // Explain returns the error for a manifest that the API server has refused. It names the line of the offending field if
-// that is known. The manifest is one of the given ones.
+// that is known.
 func Explain(f *protocol.Failure, manifests []Manifest) error {
 	i := slices.IndexFunc(manifests, func(m Manifest) bool { return m.File == f.File && m.Line == f.Line })
+	if i < 0 {
+		return errors.New("the API server refuses an object of Gyre's own: " + f.Message)
+	}
 	field := f.Field
 	if match := schemaPath.FindStringSubmatch(f.Message); field == "" && match != nil {
 		field = match[1]

@@ -36,6 +36,14 @@ func (c *Checker) Summary() *Summary {
 	return &s
 }
 
+// LastWrite returns the time of the run's last write, or 0.
+func (s *Summary) LastWrite() sim.Time {
+	if len(s.writes) == 0 {
+		return 0
+	}
+	return s.writes[len(s.writes)-1].At
+}
+
 // A Reference is what several runs without faults, and with the same workload, have in common. Whatever differs among
 // them is left to chance, and so it may differ in a run with faults, too.
 type Reference struct {
@@ -196,7 +204,8 @@ func (c *Checker) compareEndState() *Violation {
 	v := &Violation{Property: SameEndState, Evidence: evidence.Deadline, Class: found[0].class, Text: found[0].text}
 	since := sim.Time(0)
 	if w := found[0].write; w != nil {
-		v.Writes, since = c.lastWritesSince(w), w.At
+		v.Writes = c.lastWritesSince(w, func(later *Write) bool { return later.family == w.family })
+		since = w.At
 	}
 	v.Notes = c.describeLastRefusal(since)
 	const maxOthers = 4
@@ -275,18 +284,25 @@ func (c *Checker) compareFields(family string, now *familyState) (found []differ
 		return nil
 	}
 	first := c.reference.ends[0][family]
+	var ofTimes []difference // they accompany the difference that matters, so they come last
 	for _, path := range unionOfKeys(first.values, now.values) {
 		want, ok := agreed(c.reference, func(s snapshot) string { return s[family].values[path] })
 		if !ok || now.values[path] == want || now.setByCluster(path) || first.setByCluster(path) {
 			continue
 		}
 		d := difference{class: now.resource + " " + path, write: cmp.Or(now.writes[path], now.members[0].creation)}
-		have := "is not set"
-		if value := now.values[path]; value != "" {
-			have = fmt.Sprintf("is %s, as %s wrote it", showValue(value), d.write.Writer.Name)
+		actual, expected := showDifference(now.values[path], want)
+		if now.values[path] == "" {
+			actual = "not set"
+		} else {
+			actual += ", as " + d.write.Writer.Name + " wrote it"
 		}
-		d.text = fmt.Sprintf("%s %s %s; without faults it is %s", family, path, have, showValue(want))
-		found = append(found, d)
+		d.text = fmt.Sprintf("%s %s is %s; without faults it is %s", family, path, actual, expected)
+		if want == maskedTime || now.values[path] == maskedTime {
+			ofTimes = append(ofTimes, d)
+		} else {
+			found = append(found, d)
+		}
 	}
-	return found
+	return append(found, ofTimes...)
 }

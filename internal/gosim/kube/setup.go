@@ -51,6 +51,16 @@ func Encode(manifests []Manifest, defaultNamespace string) (list []protocol.Mani
 	return list
 }
 
+// Padding returns manifests that only use up resource versions, which then differ from those of a run with other
+// padding. Operators copy such versions into annotations, for example to restart pods when a ConfigMap changes.
+func Padding(count int) (list []protocol.Manifest) {
+	const lease = `{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "gyre-padding-%d"}}`
+	for i := range count {
+		list = append(list, protocol.Manifest{DefaultNamespace: "kube-node-lease", Object: fmt.Appendf(nil, lease, i)})
+	}
+	return list
+}
+
 // certificate returns the self-signed certificate of every server in the simulated cluster, and its key. Both are the
 // same in all runs, and protect nothing.
 var certificate = sync.OnceValues(func() (cert, key []byte) {
@@ -99,9 +109,9 @@ func (a Account) HomeFiles() map[string][]byte {
 	}
 }
 
-// PodFiles returns the files that Kubernetes gives a pod, with paths relative to /var/run.
+// PodFiles returns the files that Kubernetes gives a pod, by their absolute paths.
 func (a Account) PodFiles() map[string][]byte {
-	const dir = "secrets/kubernetes.io/serviceaccount/"
+	const dir = "/var/run/secrets/kubernetes.io/serviceaccount/"
 	cert, _ := certificate()
 	return map[string][]byte{dir + "token": []byte("gyre"), dir + "ca.crt": cert, dir + "namespace": []byte(a.Namespace)}
 }

@@ -19,7 +19,7 @@ type transition struct {
 // the object before w. An operator that enforces a value reverts changes whether it has seen them or not, so what it
 // also does in runs without faults is no violation.
 func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violation {
-	if w.Writer.Role != protocol.Operator || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
+	if w.Writer.Role != protocol.Operator || old == nil || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
 		return nil
 	}
 	// The event of a write is queued for the watches within microseconds of its report.

@@ -26,7 +26,9 @@ func (h declaration) verb() string {
 // hasVerbatimText reports whether the line contains commands, paths or regular expressions, which must not be
 // normalized.
 func (h declaration) hasVerbatimText() bool {
-	normalized := []string{"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "kubernetes", "ignore"}
+	normalized := []string{
+		"link", "seed", "date", "disk", "clock", "settle", "faults", "down", "kubernetes", "ignore", "copy",
+	}
 	return !slices.Contains(normalized, h.verb())
 }
 

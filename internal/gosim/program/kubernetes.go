@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -18,16 +19,20 @@ import (
 // A scenario with a kubernetes line has a host that runs the control plane of a cluster, and replicas of an operator.
 // This file has its lines. The run is in kubernetes_run.go, and the search for faults in kubernetes_search.go.
 
-// A clusterSpec is what the kubernetes and ignore lines of a scenario declare. The copies of a plan share it.
+// A clusterSpec is what the kubernetes, ignore and copy lines of a scenario declare. The copies of a plan share it.
 type clusterSpec struct {
 	full    bool
 	install []string // paths of the manifests that exist from the start
 	ignores []kube.Ignore
+	copies  []imageCopy
 
 	mu         sync.Mutex
 	manifests  map[string][]kube.Manifest // by path
 	references map[string]*referenceRuns  // by workload
 }
+
+// An imageCopy is a file or directory that the operator's container image has.
+type imageCopy struct{ source, target string }
 
 // Timing of a cluster's scenario.
 const (
@@ -40,6 +45,7 @@ const (
 	kubernetesUsage = "kubernetes " + kube.Version + " [full] [with PATHS]"
 	operatorUsage   = "operator NODES [at TIME] runs COMMAND"
 	ignoreUsage     = "ignore RESOURCE [FIELD]"
+	copyUsage       = "copy PATH /PATH"
 )
 
 // clusterDeclarations returns the lines without a time that scenarios of a cluster have.
@@ -49,6 +55,8 @@ func clusterDeclarations() []declaration {
 			(*Plan).parseKubernetes},
 		{operatorUsage, "Replicas of a Kubernetes operator. They are restarted when they exit.", (*Plan).parseOperator},
 		{ignoreUsage, "Exempts objects of Kubernetes, or one of their fields, from the checks.", (*Plan).parseIgnore},
+		{copyUsage, "Gives the operator a file or directory at an absolute path, as COPY in its Dockerfile does.",
+			(*Plan).parseCopy},
 	}
 }
 
@@ -109,6 +117,9 @@ func (c *clusterSpec) String() string {
 	for _, i := range c.ignores {
 		text += strings.TrimRight("\nignore "+i.Resource+" "+i.Field, " ")
 	}
+	for _, image := range c.copies {
+		text += "\ncopy " + image.source + " " + image.target
+	}
 	return text
 }
 
@@ -116,13 +127,13 @@ func (c *clusterSpec) String() string {
 func (c *clusterSpec) load(dir string, paths ...string) (all []kube.Manifest, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, path := range paths {
-		if c.manifests[path] == nil {
-			if c.manifests[path], err = kube.LoadManifests(dir, path); err != nil {
+	for _, name := range paths {
+		if c.manifests[name] == nil {
+			if c.manifests[name], err = kube.LoadManifests(dir, name); err != nil {
 				return nil, err
 			}
 		}
-		all = append(all, c.manifests[path]...)
+		all = append(all, c.manifests[name]...)
 	}
 	return all, nil
 }
@@ -178,6 +189,20 @@ func (p *Plan) parseIgnore(rest string) error {
 	c := p.cluster()
 	c.ignores = append(c.ignores, kube.Ignore{Resource: words[0], Field: words[1]})
 	return nil
+}
+
+func (p *Plan) parseCopy(rest string) error {
+	words := strings.Fields(rest)
+	switch {
+	case len(words) != 2 || !path.IsAbs(words[1]):
+		return errors.New("copy: write " + copyUsage + ", as in copy config/templates /templates")
+	case !p.HasCluster():
+		return fmt.Errorf("copy: %w", errNoCluster)
+	}
+	c := p.cluster()
+	c.copies = append(c.copies, imageCopy{words[0], words[1]})
+	_, err := p.readImageFiles()
+	return err
 }
 
 // isResourceName reports whether a word could be the plural name of a resource.
@@ -262,8 +287,8 @@ func (p *Plan) BuildControlPlane(w io.Writer) error {
 	return kube.BuildControlPlane(w)
 }
 
-// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control plane
-// repeat the directives, so both count as noise. The control plane's line for each write stands in their place.
+// HideTraffic returns words for the plan's trace. In a cluster, messages are encrypted and commands to the control
+// plane repeat the directives, so both count as noise. The line for each write stands in their place.
 func (p *Plan) HideTraffic(words trace.Words[Message]) trace.Words[Message] {
 	if p.HasCluster() {
 		words.IsNoise = func(m *Message) bool { return m.Kind == Records || m.Kind == Typed }

@@ -1,9 +1,11 @@
 package program
 
 import (
+	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -12,6 +14,7 @@ import (
 	"gyre/internal/gosim/hostfs"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
+	"gyre/internal/safefile"
 )
 
 // joinCluster gives a host that is about to start the files with which it runs or reaches the cluster, and returns the
@@ -33,26 +36,81 @@ func (w *world) joinCluster(h *host) (env []string) {
 	if h.group.cluster != nil {
 		return nil
 	}
-	// /var/run is usually an absolute link, which would lead out of the host's root.
-	run, err := filepath.EvalSymlinks("/var/run")
-	if err != nil {
-		run = "/var/run"
+	if h.group.operator {
+		if err := w.writeFiles(h.fs.Path, c.imageFiles); err != nil {
+			abortRun("copy: preparing the files of "+h.name, err)
+		}
 	}
 	const noPodFiles = "hosts cannot write to /var/run here, so they have a kubeconfig but no in-cluster configuration"
-	if w.writeFiles(h.fs.Path+run, c.account.PodFiles()) != nil && !slices.Contains(w.outcome.Unjudged, noPodFiles) {
+	err := w.writeFiles(h.fs.Path, followLinks(c.account.PodFiles()))
+	if err != nil && !slices.Contains(w.outcome.Unjudged, noPodFiles) {
 		w.outcome.Unjudged = append(w.outcome.Unjudged, noPodFiles)
 	}
 	return c.account.Environment(h.name, hostfs.Home)
 }
 
-// writeFiles writes files below a directory. Their times are the same in each run.
-func (w *world) writeFiles(dir string, files map[string][]byte) (err error) {
+// followLinks returns files under the paths to which the machine's symbolic links lead. A host has the same links, and
+// /var/run usually is one.
+func followLinks(files map[string][]byte) map[string][]byte {
+	resolved := map[string][]byte{}
 	for name, content := range files {
-		path := filepath.Join(dir, name)
-		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, content, 0o666),
-			os.Chtimes(path, w.plan.Date, w.plan.Date))
+		existing, missing := filepath.Dir(name), filepath.Base(name)
+		for !exists(existing) {
+			existing, missing = filepath.Dir(existing), filepath.Join(filepath.Base(existing), missing)
+		}
+		if target, err := filepath.EvalSymlinks(existing); err == nil {
+			existing = target
+		}
+		resolved[filepath.Join(existing, missing)] = content
 	}
-	return err
+	return resolved
+}
+
+// writeFiles writes files below a directory, out of which no symbolic link can lead. Their times are the same in each
+// run.
+func (w *world) writeFiles(dir string, files map[string][]byte) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		path := filepath.Join(".", name)
+		err := cmp.Or(root.MkdirAll(filepath.Dir(path), 0o777), root.WriteFile(path, files[name], 0o666),
+			root.Chtimes(path, w.plan.Date, w.plan.Date))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maxImageSize limits the files of all copy lines, which each replica holds in memory.
+const maxImageSize = 64 << 20
+
+// readImageFiles returns the files that the plan's copy lines give the operator, by their absolute paths.
+func (p *Plan) readImageFiles() (map[string][]byte, error) {
+	files, size := map[string][]byte{}, int64(0)
+	for _, image := range p.cluster().copies {
+		source, err := filepath.EvalSymlinks(p.path(image.source))
+		if err == nil {
+			err = filepath.Walk(source, func(name string, info fs.FileInfo, err error) error {
+				if err != nil || !info.Mode().IsRegular() {
+					return err
+				}
+				size += info.Size()
+				if size > maxImageSize {
+					return fmt.Errorf("the files have more than %d MB", maxImageSize>>20)
+				}
+				files[filepath.Join(image.target, name[len(source):])], err = os.ReadFile(name)
+				return err
+			})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("copy %s: %w", image.source, safefile.Bare(err))
+		}
+	}
+	return followLinks(files), nil
 }
 
 // prepare reads the manifests of the run, and encodes the configuration of its control plane.
@@ -62,10 +120,17 @@ func (c *clusterRun) prepare() error {
 	if err != nil {
 		return err
 	}
+	if c.imageFiles, err = p.readImageFiles(); err != nil {
+		return err
+	}
 	c.account, c.allManifests = kube.AccountOf(install), install
 	setup := protocol.Setup{
 		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
 		Clients: map[string]protocol.Writer{}, Sources: map[string][]protocol.Manifest{},
+	}
+	if p.isReferenceRun { // the first one, with seed 1, is the same as the runs of the sweep
+		const versionsPerSeed = 3
+		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)
 	}
 	for _, d := range p.Steps {
 		if !isClusterWorkload(d.Verb) {

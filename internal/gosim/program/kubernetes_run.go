@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,7 @@ type clusterRun struct {
 	account      kube.Account
 	setup        []byte // the control plane's protocol.SetupFile
 	allManifests []kube.Manifest
+	imageFiles   map[string][]byte // of the operator's replicas, by absolute path
 
 	ready       bool                 // the control plane serves
 	queue       []*harness.Directive // the workload that is due and not done, oldest first
@@ -32,6 +34,7 @@ type clusterRun struct {
 	watchFaults []*harness.Directive // those in force
 	armed       []*harness.Directive // all write faults so far, by ID; nil once one has struck
 	watched     map[string]bool      // by resource
+	lastError   string               // the operator's last line of output that logs an error
 	hasLease    bool                 // some replica has held a lease
 	lastFault   sim.Time             // when a write fault last struck
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
@@ -44,8 +47,8 @@ func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 		return nil, nil
 	}
 	c := &clusterRun{
-		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores), hasReference: reference != nil,
-		watched: map[string]bool{protocol.AllResources: true},
+		clusterSpec: declared, world: w, checker: kube.NewChecker(reference, declared.ignores),
+		hasReference: reference != nil, watched: map[string]bool{protocol.AllResources: true},
 	}
 	w.roles[kube.Leader] = 0
 	if replicas := w.plan.operators(); len(replicas) > 0 {
@@ -136,9 +139,15 @@ func (c *clusterRun) arm(d *harness.Directive) string {
 	return why
 }
 
+// loggedError matches a line of level error from zap, logrus, slog or klog.
+var loggedError = regexp.MustCompile(`\tERROR\t|(?i:level"?[:=]"?error)|^E\d{4} `)
+
 // translateOutput returns the line that stands in the trace for a line that a host has printed, and reports whether
 // there is one. It interprets the records of a control plane, and leaves all other lines as they are.
 func (w *world) translateOutput(h *host, line string) (string, bool) {
+	if h.group.operator && loggedError.MatchString(line) {
+		w.cluster.lastError = line
+	}
 	if h.group.cluster == nil || !strings.HasPrefix(line, "{") {
 		return line, true
 	}

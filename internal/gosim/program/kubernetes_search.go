@@ -24,8 +24,8 @@ type referenceRuns struct {
 	summaries []*kube.Summary // nil if one of the runs has no verdict, or a violation that prevents a comparison
 }
 
-// clusterReference returns the reference for a run of the plan. It is nil if the plan has no cluster or no faults, or if
-// its workload fails even without faults.
+// clusterReference returns the reference for a run of the plan. It is nil if the plan has no cluster or no faults, or
+// if its workload fails even without faults.
 func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 	if !p.HasCluster() || !p.hasFaults() {
 		return nil, nil
@@ -56,6 +56,11 @@ func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
 		// Each run has another date and time of day, so that times in any format are seen to vary.
 		n := len(runs.summaries)
 		bare.Seed, bare.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*(25*time.Hour+61*time.Second))
+		// The first run has shown when the writes end, and idle time is most of the cost of a run.
+		if n > 0 && len(bare.Steps) > 0 {
+			busy := max(0, runs.summaries[0].LastWrite().Sub(bare.Steps[len(bare.Steps)-1].At))
+			bare.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
+		}
 		o, err := RunContext(ctx, bare)
 		switch {
 		case err != nil && !errors.As(err, new(sim.Limit)):
@@ -86,11 +91,14 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	if p.Seed != 1 {
 		var summaries []*kube.Summary
 		summaries, t.err = p.runWithoutFaults(ctx)
-		summary = append(summaries, nil)[0]
+		summary = nil
+		if summaries != nil {
+			summary = summaries[0]
+		}
 	}
-	// If the workload fails even without faults, only its first steps are left to try.
 	if summary == nil {
 		summary = &kube.Summary{}
+		s.Unjudged = append(s.Unjudged, "the workload fails without faults, so no fault was placed by its traffic")
 	}
 	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(t kube.Trial) bool {
 		return slices.ContainsFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
@@ -141,7 +149,7 @@ func (c *Campaign) SweepNote(seeds uint64) string {
 }
 
 // clusterNeighbor returns the i-th plan around that of a cluster. Faults that are placed by traffic do not move with
-// the clock, but a change in the operator may add or remove a write. So besides the seed, the number of the write varies.
+// the clock, but a change in the operator may add or remove a write. So the number of the write varies, too.
 func (p *Plan) clusterNeighbor(i int) *Plan {
 	near := p.clone()
 	near.Seed += sim.Seed(i + 1)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"gyre/internal/cli"
 	"gyre/internal/gosim/kube"
 	"gyre/internal/gosim/kube/protocol"
 	"gyre/sim"
@@ -112,11 +113,16 @@ func (c *clusterRun) checkEnd() error {
 	case isStuck || !c.ready:
 		o.Undecided = "the workload is not done, since the control plane was not ready in time"
 		return nil
+	case w.plan.hasFaults() && !c.hasReference:
+		o.Unjudged = append(o.Unjudged, "the run was not compared with runs without faults, since these do not pass")
+		return nil
 	case w.plan.hasFaults():
 		return nil
-	case !c.checker.OperatorHasWritten():
-		replica := w.hosts[w.roles[kube.Leader]-1]
-		o.Undecided = fmt.Sprintf("the operator wrote nothing; last output of %s: %.300q", replica.name, replica.lastLine)
+	case !c.checker.OperatorHasReacted(w.plan.workloadStart()):
+		o.Undecided = "the operator wrote nothing in response to the workload"
+		if c.lastError != "" {
+			o.Undecided += fmt.Sprintf("; its last error is: %.1000s", cli.Printable(c.lastError))
+		}
 		return nil
 	}
 	o.summary = c.checker.Summary()
@@ -128,6 +134,14 @@ func (c *clusterRun) checkEnd() error {
 			kube.QuietPeriod, write.At.Clock(), write))
 	}
 	return c.probe()
+}
+
+// workloadStart returns the time of the plan's first apply or delete, or 0 if it has none.
+func (p *Plan) workloadStart() sim.Time {
+	if workload := p.workload(); len(workload) > 0 {
+		return workload[0].At
+	}
+	return 0
 }
 
 // probe looks for loops that a fast cluster hides. An operator that writes the time into a status reacts to its own

@@ -32,6 +32,7 @@ func TestClusterScenarioIsPrintedAsItIsParsed(t *testing.T) {
 	const text = `kubernetes 1.37 full with crd.yaml,a.yaml
 ignore widgets .status.lastSync
 ignore events
+copy a.yaml /etc/a.yaml
 operator op1,op2 runs ./manager --leader-elect
 operator other at 20s runs ./other
 faults conflict,crash
@@ -67,6 +68,8 @@ func TestMistakesInAClusterScenarioAreExplained(t *testing.T) {
 		clusterHead + "1s expire-watch pods/status for=1s\n": `"pods/status" is no resource`,
 		clusterHead + "ignore widgets status\n":              "operator.txt:3: ignore: write ignore RESOURCE [FIELD]",
 		clusterHead + "operator leader runs ./manager\n":     "the name leader is taken",
+		clusterHead + "copy gone /gone\n":                    "operator.txt:3: copy gone: ",
+		clusterHead + "copy a.yaml a.yaml\n":                 "operator.txt:3: copy: write copy PATH /PATH",
 		clusterHead + "kubernetes 1.37\n":                    "there is a host named kube already",
 		"host a runs ./a\n1s crash leader\nsettle 1s\n":      "operator.txt:2: crash: ",
 		clusterHead + "operator b every 1s runs ./manager\n": "operator: write operator NODES [at TIME] runs",
@@ -135,5 +138,19 @@ func TestShrinkingAndNeighborsKeepTheWorkloadOfACluster(t *testing.T) {
 		if near := p.neighbor(i); !p.keepsClusterWorkload(near) || near.Seed == p.Seed {
 			t.Errorf("neighbor %d is:\n%s", i, near.Timeline())
 		}
+	}
+}
+
+func TestFilesOfAHostCannotLeaveItsRoot(t *testing.T) {
+	root, outside := t.TempDir(), t.TempDir()
+	if err := os.Symlink(outside, filepath.Join(root, "link")); err != nil {
+		t.Skip("this system has no symbolic links:", err)
+	}
+	w := &world{plan: &Plan{Date: defaultDate}}
+	if err := w.writeFiles(root, map[string][]byte{"/a/b": nil}); err != nil || !exists(filepath.Join(root, "a", "b")) {
+		t.Errorf("a plain file was not written: %v", err)
+	}
+	if err := w.writeFiles(root, map[string][]byte{"/link/b": nil}); err == nil || exists(filepath.Join(outside, "b")) {
+		t.Errorf("a file was written through a link; the error is %v", err)
 	}
 }

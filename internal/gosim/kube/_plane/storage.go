@@ -45,15 +45,15 @@ func (o reportingOptions) GetRESTOptions(r schema.GroupResource, example runtime
 // bootstrap objects, are left out.
 type reportingStorage struct {
 	storage.Interface
-	resource  schema.GroupResource
-	codec     runtime.Codec
-	revisions sync.Map // by key, the revision that was last reported
+	resource schema.GroupResource
+	codec    runtime.Codec
+	reported sync.Map // the keys of the objects that clients have written
 }
 
 func (s *reportingStorage) Create(ctx context.Context, key string, object, out runtime.Object, ttl uint64) error {
 	err := s.Interface.Create(ctx, key, object, out, ttl)
 	if err == nil {
-		s.reportPut(ctx, key, out)
+		s.reportPut(ctx, key, out, true)
 	}
 	return err
 }
@@ -61,11 +61,21 @@ func (s *reportingStorage) Create(ctx context.Context, key string, object, out r
 func (s *reportingStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
 	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object,
 ) error {
-	err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, update, cached)
-	if err == nil {
-		s.reportPut(ctx, key, out)
+	// Server-side apply creates objects by updating one that has no revision.
+	var oldRevision uint64
+	observe := func(old runtime.Object, response storage.ResponseMeta) (runtime.Object, *uint64, error) {
+		oldRevision = response.ResourceVersion
+		return update(old, response)
 	}
-	return err
+	err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, observe, cached)
+	if err != nil {
+		return err
+	}
+	// An update that changes nothing keeps the revision, and is no write.
+	if revision, _ := s.Versioner().ObjectResourceVersion(out); revision != oldRevision {
+		s.reportPut(ctx, key, out, oldRevision == 0)
+	}
+	return nil
 }
 
 func (s *reportingStorage) Delete(ctx context.Context, key string, out runtime.Object,
@@ -77,24 +87,22 @@ func (s *reportingStorage) Delete(ctx context.Context, key string, out runtime.O
 		return err
 	}
 	// The server itself deletes the objects of a definition that is deleted.
-	_, wasReported := s.revisions.LoadAndDelete(key)
+	_, wasReported := s.reported.LoadAndDelete(key)
 	if stored, byClient := s.describe(ctx, out); byClient || wasReported {
 		report(protocol.Record{Stored: stored})
 	}
 	return nil
 }
 
-// reportPut reports the creation or update of an object. An update that changes nothing keeps the revision, and is no
-// write.
-func (s *reportingStorage) reportPut(ctx context.Context, key string, object runtime.Object) {
+// reportPut reports the creation or update of an object.
+func (s *reportingStorage) reportPut(ctx context.Context, key string, object runtime.Object, created bool) {
 	stored, byClient := s.describe(ctx, object)
 	if !byClient {
 		return
 	}
 	stored.Revision, _ = s.Versioner().ObjectResourceVersion(object) // the storage has just set it
-	if previous, _ := s.revisions.Swap(key, stored.Revision); previous == stored.Revision {
-		return
-	}
+	stored.Created = created
+	s.reported.Store(key, true)
 	var err error
 	if stored.Content, err = s.toJSON(object); err != nil {
 		log.Fatalf("control plane: encoding %s: %v", stored.Object, err)

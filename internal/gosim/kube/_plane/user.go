@@ -174,7 +174,8 @@ func (u *user) ensureNamespace(ctx context.Context, name string) error {
 // delete is kubectl delete --wait=false --ignore-not-found. A command is repeated if the control plane crashes during
 // it, so the object may be gone already.
 func (u *user) delete(ctx context.Context, r dynamic.ResourceInterface, object *unstructured.Unstructured) error {
-	err := r.Delete(ctx, object.GetName(), metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
+	options := metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)}
+	err := r.Delete(ctx, object.GetName(), options)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

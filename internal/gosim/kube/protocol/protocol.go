@@ -144,6 +144,7 @@ func (o Object) String() string {
 type Stored struct {
 	Object
 	Writer   Writer
+	Created  bool            `json:",omitempty"` // the object did not exist before
 	Revision uint64          `json:",omitempty"` // 0 for a deletion
 	Content  json.RawMessage `json:",omitempty"` // the new object; empty for a deletion
 	// Behind is the age of the oldest change of this resource that a watch fault has kept from the writer, or 0.
