@@ -253,8 +253,10 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
 			"so it never ends (%s)", formatSpan(l.Period), periodsText(l.Confirmed))
 	}
-	if a := &c.lasso.randomLoop; a.Times > 0 && a.place == worstPlace && v.Rung != verdict.Lasso {
-		v.Fairness = c.describeFairness(a)
+	// If the state recurred only with random choices in between, say which of them would have to repeat for ever.
+	random := &c.lasso.randomLoop
+	if recurredByChance := random.Times > 0 && random.place == worstPlace; recurredByChance && v.Rung != verdict.Lasso {
+		v.Fairness = c.describeFairness(random)
 		v.Remark("%s", v.Fairness)
 	}
 	if others := spinning - 1; others == 1 {

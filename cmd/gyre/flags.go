@@ -35,7 +35,8 @@ func expandSingleDashFlags(root *cobra.Command, args []string) []string {
 			return append(out, args[i:]...)
 		}
 		name, _, _ := strings.Cut(strings.TrimPrefix(a, "-"), "=")
-		if len(name) > 1 && a[0] == '-' && a[1] != '-' && cmd.Flags().Lookup(name) != nil {
+		hasOneDash := strings.HasPrefix(a, "-") && !strings.HasPrefix(a, "--")
+		if hasOneDash && len(name) > 1 && cmd.Flags().Lookup(name) != nil {
 			a = "-" + a
 		}
 		out = append(out, a)

@@ -30,7 +30,7 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 		return c, cli.Usage("--accept: %w", err)
 	}
 	if f.noShrink {
-		c.Shrink = -1
+		c.Shrink = -1 // A negative budget turns shrinking off.
 	}
 	var err error
 	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
@@ -86,12 +86,14 @@ func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) 
 // algorithms from the journal instead, unless the command line overrides them, because built-in scenarios and
 // default algorithms change between versions of Gyre.
 func (f *fuzzFlags) loadScenarioAndAlgorithms(c *campaign.Config) (err error) {
-	if f.earlier != nil && !f.asked["algorithm"] && !f.asked["bug"] && !f.asked["without"] {
+	resumes := f.earlier != nil
+	choosesAlgorithms := f.asked["algorithm"] || f.asked["bug"] || f.asked["without"]
+	if resumes && !choosesAlgorithms {
 		if c.Algorithms, err = f.earlier.Algorithms(); err != nil {
 			return cli.Usage("--resume: %w", err)
 		}
 	}
-	if f.earlier != nil && !f.asked["scenario"] {
+	if resumes && !f.asked["scenario"] {
 		if c.Scenario, err = f.earlier.Scenario(); err != nil || c.Scenario != nil {
 			return err
 		}
@@ -256,7 +258,8 @@ func (f *fuzzFlags) setJournaledFlags(cmd *cobra.Command, flags []string, journa
 		if !valued {
 			value = "true"
 		}
-		if given[name] || name == "seed" && given["seeds"] || name == "seeds" && given["seed"] {
+		seedsOverridden := (name == "seed" || name == "seeds") && (given["seed"] || given["seeds"])
+		if given[name] || seedsOverridden {
 			continue
 		}
 		if err := cmd.Flags().Set(name, value); err != nil {

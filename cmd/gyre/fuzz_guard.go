@@ -36,7 +36,8 @@ func checkModelIsIntended(cmd *cobra.Command) error {
 		}
 	}
 	text, err := os.ReadFile("go.mod")
-	if err == nil && !strings.Contains(string(text), "openziti") && !strings.HasPrefix(string(text), "module gyre") {
+	isZitiOrGyre := strings.Contains(string(text), "openziti") || strings.HasPrefix(string(text), "module gyre")
+	if err == nil && !isZitiOrGyre {
 		fmt.Fprintf(cmd.ErrOrStderr(), "note: this runs the model of OpenZiti, not the programs in this directory. "+
 			"These need a\nscenario: gyre fuzz SCENARIO\n")
 	}

@@ -67,7 +67,8 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 			refused = err
 		}
 	}
-	if refused != nil && (len(variants) == 0 || cmd.Flags().Changed("algorithm") && v.algorithm != "all") {
+	namedByUser := cmd.Flags().Changed("algorithm") && v.algorithm != "all"
+	if refused != nil && (len(variants) == 0 || namedByUser) {
 		return nil, cli.Usage("--bug, --without: %w", refused)
 	}
 	return variants, nil
@@ -215,7 +216,8 @@ func (o *overrides) parse(file scenarios.File) (*plan.Plan, error) {
 	options := p.Options()
 	for _, s := range o.set {
 		name, value, ok := strings.Cut(s, "=")
-		if !ok || slices.Contains(settingNames(), name) || !slices.Contains(options, name) {
+		isOption := slices.Contains(options, name) && !slices.Contains(settingNames(), name)
+		if !ok || !isOption {
 			continue
 		}
 		if p, err = p.With(name, value); err != nil {

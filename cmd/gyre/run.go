@@ -189,7 +189,9 @@ func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, all []play.O
 	}
 	all = r.Playable(all)
 	for i := range all {
-		all[i].Reconfirm, all[i].Record, all[i].Measure, all[i].Forks = true, f.linearHTML != "", f.measure, f.forks
+		all[i].Reconfirm = true
+		all[i].Record = f.linearHTML != ""
+		all[i].Measure, all[i].Forks = f.measure, f.forks
 	}
 	var recorders []*lifeline.Recorder
 	if f.svg != "" {
@@ -219,7 +221,8 @@ func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, all []play.O
 // results in r.Others.
 func (f *runFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
 	algorithms := len(all)
-	if !f.json && f.algorithm == "all" && len(f.bugs)+len(f.without) == 0 && len(all) > 1 {
+	allReleasesUnchanged := f.algorithm == "all" && len(f.bugs) == 0 && len(f.without) == 0
+	if allReleasesUnchanged && !f.json && len(all) > 1 {
 		all = append(all, r.WithVersions(all)...)
 	}
 	stop := showProgress(cmd.ErrOrStderr(), r.Plan, all)

@@ -146,7 +146,8 @@ func (f *shrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 	}
 	defer showProgress(cmd.ErrOrStderr(), job.Plan, all)()
 	for _, o := range all {
-		if len(all) > 1 && job.Plan.Plays(o.Algorithm) != nil {
+		// A release that cannot run the scenario is skipped, unless it is the only one. Then Run says why.
+		if canRun := job.Plan.Plays(o.Algorithm) == nil; !canRun && len(all) > 1 {
 			continue
 		}
 		out, err := play.Run(job.Plan, o)

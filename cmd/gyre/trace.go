@@ -171,7 +171,7 @@ func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []s
 	if f.at == "" && cmd.Flags().Changed("near") {
 		return o, cli.Usage("--near: give --at too")
 	}
-	if f.at != "" && f.from+f.to != "" {
+	if f.at != "" && (f.from != "" || f.to != "") {
 		return o, cli.Usage("--at cannot be combined with --from and --to (omit them, or use --near)")
 	}
 	if f.at != "" {

@@ -121,7 +121,9 @@ func canonEntry(c *sim.Canon, e *raftpb.Entry, index, term uint64) {
 	}
 }
 
-// canonSnapshot writes the metadata of the snapshot in message m to a state fingerprint.
+// canonSnapshot writes the snapshot s of the message m to a state fingerprint. Count takes a counter and the base that
+// is subtracted from it, so that states are equal if they differ only in how far the log has advanced: the index is
+// ignored, and the term counts relative to the message's. The data goes only into the digest of the run.
 func canonSnapshot(c *sim.Canon, s *raftpb.Snapshot, m *raftpb.Message) {
 	meta := s.GetMetadata()
 	c.Count("", meta.GetIndex(), meta.GetIndex())

@@ -220,9 +220,8 @@ func (r *Report) printFixed() {
 	for _, v := range r.Versions {
 		var bugs []string
 		for _, b := range v.Fixed.List() {
-			if slices.ContainsFunc(groups, func(g *runGroup) bool {
-				return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property)
-			}) {
+			mayShowBug := func(g *runGroup) bool { return slices.Contains(g.runs, v.Off) && g.violates(b.Info().Property) }
+			if slices.ContainsFunc(groups, mayShowBug) {
 				bugs = append(bugs, b.String())
 			}
 		}
