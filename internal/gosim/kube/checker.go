@@ -105,7 +105,8 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 	return &Checker{
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
-		summary: Summary{peaks: map[brood]int{}, transitions: map[transition]bool{}},
+		activity: activity{objectWrites: map[protocol.Object]int{}},
+		summary:  Summary{peaks: map[brood]int{}, transitions: map[transition]bool{}},
 	}
 }
 
@@ -140,12 +141,16 @@ func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, 
 		return nil, nil, nil
 	default:
 		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, now.fields)
+		if len(w.Changes) == 0 {
+			w.Changes = changes(old.ownership(), now.ownership())
+		}
 		now.family, now.creation, now.replaces = old.family, old.creation, old.replaces
 		now.deletion, now.lastWrites = old.deletion, old.lastWrites
 	}
 	undo := c.checkUndo(w, old, s)
+	stateBefore := c.activity.state
 	c.commit(w, old, now)
-	violations := []*Violation{undo, c.checkChildren(w, now), c.noteActivity(w)}
+	violations := []*Violation{undo, c.checkChildren(w, now), c.noteActivity(w, c.activity.state != stateBefore)}
 	return w, slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil }), nil
 }
 

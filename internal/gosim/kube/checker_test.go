@@ -110,7 +110,7 @@ func TestWriteNamesItsChangedFields(t *testing.T) {
 	}
 	got := s.put("op1", "widgets/a", widget, 2, old, ready).String()
 	want := "op1 updates widgets/a: .status.conditions[Ready].status False -> True, " +
-		".status.at 2026-01-01T00:00:01Z -> 2026-01-01T00:00:02Z"
+		".status.conditions[order] Ready,Old -> Old,Ready, .status.at 2026-01-01T00:00:01Z -> 2026-01-01T00:00:02Z"
 	if got != want {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
@@ -131,6 +131,32 @@ func TestLoopIsExplainedByAFieldThatTheOperatorWrites(t *testing.T) {
 		}
 	}
 	wantViolation(t, s.CheckConverged(s.now), "converges: pods/a .spec.x flips: 0 (op1) <-> 1 (op1)")
+}
+
+func TestReorderedListIsAChangeButNoOtherEndState(t *testing.T) {
+	const pod = `{'spec':{'env':[{'name':'%s'},{'name':'%s'}]}}`
+	s := newScript(t, referenceOf(t, func(s *script, _ int) { s.put("op1", "pods/a", pod, "A", "B") }))
+	s.put("op1", "pods/a", pod, "A", "B")
+	got := s.put("op1", "pods/a", pod, "B", "A").String()
+	if want := "op1 updates pods/a: .spec.env[order] A,B -> B,A"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	wantViolation(t, s.CheckEndState(s.now), "")
+	if got := s.put("op1", "pods/a", pod, "B", "C").String(); strings.Contains(got, "[order]") {
+		t.Errorf("another element counts as another order: %s", got)
+	}
+}
+
+func TestWritesThatChangeOnlyOwnershipAreNoRecurrence(t *testing.T) {
+	s := newScript(t, nil)
+	for i := range maxObjectWrites {
+		wantViolation(t, s.first(), "")
+		s.put("op1", "widgets/a", `{'metadata':{'managedFields':[{'manager':'m','fieldsV1':%d}]}}`, i%2)
+	}
+	wantViolation(t, s.first(), "converges: widgets/a .metadata.managedFields[m].fields flips: 0 (op1) <-> 1 (op1)")
+	if got := s.first().Evidence; got != evidence.Deadline {
+		t.Errorf("the evidence is %s", got)
+	}
 }
 
 func TestFightIsReportedWithFieldWritersAndOneCycle(t *testing.T) {

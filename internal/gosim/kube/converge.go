@@ -20,19 +20,21 @@ const QuietPeriod = 10 * sim.Second
 const (
 	maxRecurrences    = 20   // returns of all objects to one state
 	maxOperatorWrites = 1000 // in one burst
+	maxObjectWrites   = 200  // of the operator to one object, in one burst
 )
 
 // activity tracks the current burst: the writes since the last pause, and since the last input from outside.
 type activity struct {
 	burst          []*Write
-	operatorWrites int      // in burst
-	lastAt         sim.Time // of the last write or input
-	state          uint64   // the sum of the fingerprints of all objects
+	operatorWrites int                     // in burst
+	objectWrites   map[protocol.Object]int // of the operator, in burst
+	lastAt         sim.Time                // of the last write or input
+	state          uint64                  // the sum of the fingerprints of all objects
 	states         harness.Loop
 }
 
 func (a *activity) beginBurst() {
-	a.burst, a.operatorWrites = nil, 0
+	a.burst, a.operatorWrites, a.objectWrites = nil, 0, map[protocol.Object]int{}
 	a.states.Reset()
 }
 
@@ -71,7 +73,7 @@ func (c *Checker) relevantChanges(w *Write) []Change {
 }
 
 // noteActivity adds a write to the current burst. It returns a violation if that has become a hot loop.
-func (c *Checker) noteActivity(w *Write) *Violation {
+func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 	a := &c.activity
 	onlyIgnoredFields := len(w.Changes) > 0 && len(c.relevantChanges(w)) == 0
 	switch {
@@ -86,11 +88,15 @@ func (c *Checker) noteActivity(w *Write) *Violation {
 	a.burst, a.lastAt = append(a.burst, w), w.At
 	if w.Writer.Role == protocol.Operator {
 		a.operatorWrites++
+		a.objectWrites[w.Object]++
 	}
 	// The operator's memory is opaque, so each write is assumed to follow a random choice. A recurring state is therefore
 	// no proof that the loop goes on for ever.
 	a.states.Act(w.At, 0, true)
-	back := a.states.See(a.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
+	var back harness.Return
+	if changesState { // a state that was never left has not recurred
+		back = a.states.See(a.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
+	}
 	switch {
 	case back.Times >= maxRecurrences:
 		v := c.describeBurst()
@@ -99,7 +105,7 @@ func (c *Checker) noteActivity(w *Write) *Violation {
 		v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
 			"last after %s", back.Times, roughly(back.Period))}
 		return v
-	case a.operatorWrites >= maxOperatorWrites:
+	case a.operatorWrites >= maxOperatorWrites || a.objectWrites[w.Object] >= maxObjectWrites:
 		v := c.CheckConverged(w.At)
 		v.Runaway = true
 		return v

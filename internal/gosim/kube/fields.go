@@ -24,13 +24,31 @@ type header struct {
 		Generation                           int64
 		Finalizers                           []string
 		OwnerReferences                      []struct{ Kind, Name, UID string }
+		ManagedFields                        []struct {
+			Manager, Subresource, Time string
+			FieldsV1                   json.RawMessage
+		}
 	}
+}
+
+// ownership returns who manages which fields of an object, and since when. That changes with most writes, so it is
+// shown only if nothing else does.
+func (h *header) ownership() fields {
+	f := fields{}
+	for _, entry := range h.Metadata.ManagedFields {
+		path := ownershipPath + "[" + strings.TrimSuffix(entry.Manager+"/"+entry.Subresource, "/") + "]"
+		f[path+".time"], f[path+".fields"] = entry.Time, string(entry.FieldsV1)
+	}
+	return f
 }
 
 // Paths that the checks treat specially.
 const (
-	deletionPath = ".metadata.deletionTimestamp"
-	touchPath    = ".metadata.annotations." + protocol.TouchAnnotation
+	deletionPath  = ".metadata.deletionTimestamp"
+	ownershipPath = ".metadata.managedFields"
+	// orderSuffix ends the path of a field that has the keys of a list's elements, in order.
+	orderSuffix = "[order]"
+	touchPath   = ".metadata.annotations." + protocol.TouchAnnotation
 	// leaderPath is where old versions of client-go keep the leader's lease, in a ConfigMap or in Endpoints.
 	leaderPath = ".metadata.annotations.control-plane.alpha.kubernetes.io/leader"
 )
@@ -71,8 +89,12 @@ func (f fields) add(path string, value any) {
 			f.add(path+"."+key, element)
 		}
 	case []any:
-		for i, key := range listKeys(value) {
+		keys := listKeys(value)
+		for i, key := range keys {
 			f.add(path+"["+key+"]", value[i])
+		}
+		if len(keys) > 1 {
+			f[path+orderSuffix] = strings.Join(keys, ",")
 		}
 	case string:
 		if value == "" {
@@ -116,11 +138,22 @@ func (c Change) String() string {
 // changes returns the differences between two versions of an object, ordered by path.
 func changes(before, after fields) (list []Change) {
 	for _, path := range unionOfKeys(before, after) {
-		if before[path] != after[path] {
-			list = append(list, Change{path, before[path], after[path]})
+		c := Change{path, before[path], after[path]}
+		if c.From != c.To && (!strings.HasSuffix(path, orderSuffix) || c.isPermutation()) {
+			list = append(list, c)
 		}
 	}
 	return list
+}
+
+// isPermutation reports whether the order of a list has changed, and not its elements.
+func (c Change) isPermutation() bool {
+	return slices.Equal(slices.Sorted(strings.SplitSeq(c.From, ",")), slices.Sorted(strings.SplitSeq(c.To, ",")))
+}
+
+// isIncidental reports whether a field can keep a loop going, but is no part of the state that runs must agree on.
+func isIncidental(path string) bool {
+	return strings.HasSuffix(path, orderSuffix) || strings.HasPrefix(path, ownershipPath)
 }
 
 // unionOfKeys returns the keys of two maps, sorted.

@@ -153,7 +153,7 @@ func (c *Checker) snapshot() snapshot {
 				f.writes[c.generated.mask(path)] = o.lastWrites[path]
 			}
 			for path, value := range o.fields {
-				if !c.isIgnored(f.resource, path) {
+				if !c.isIgnored(f.resource, path) && !isIncidental(path) {
 					masked := c.generated.mask(path)
 					values[masked] = append(values[masked], c.comparableValue(o, path, value))
 				}

@@ -50,7 +50,7 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 		c.summary.transitions[t] = true
 		newer := old.writeOf(change.Path)
 		reverts := slices.Contains(newer.Changes, Change{change.Path, change.To, change.From})
-		if reverts && isUnseen(newer) && !c.reference.transitions[t] {
+		if reverts && !isIncidental(change.Path) && isUnseen(newer) && !c.reference.transitions[t] {
 			deed := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
 				showValue(change.To))
 			return violation(newer, change.Path+" is reverted", deed)
