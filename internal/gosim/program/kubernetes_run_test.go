@@ -1,0 +1,77 @@
+package program
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gyre/internal/gosim/kube"
+	"gyre/internal/report/trace"
+	"gyre/sim"
+)
+
+// TestClusterRunsWithAFakeControlPlane covers the simulator's side of a cluster. .ci/kubernetes runs the real one.
+func TestClusterRunsWithAFakeControlPlane(t *testing.T) {
+	needSandbox(t)
+	fake := filepath.Join(t.TempDir(), "fakecluster")
+	if err := Go("testdata/fakecluster", "build", "-ldflags=-w", "-o", fake); err != nil {
+		t.Fatal(err)
+	}
+	planOf := func(t *testing.T, timeline string) *Plan {
+		p, err := parseCluster(t, "kubernetes 1.37\ncopy a.yaml /gyre-test/a.yaml\noperator op1,op2 runs "+fake+
+			" /gyre-test/a.yaml /var/run/secrets/kubernetes.io/serviceaccount/namespace\n"+timeline)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.Groups[0].Command = fake
+		return p
+	}
+
+	t.Run("hosts get their files, and a writer is killed", func(t *testing.T) {
+		p, text := planOf(t, "10s crash-writer pods\n10s apply a.yaml\n"), &strings.Builder{}
+		tracer := trace.Trace(text, trace.Options{Names: p.Cast()}, p.HideTraffic(Words()))
+		o, err := Run(p, tracer)
+		if err != nil || tracer.Flush() != nil || o.Violation != nil || o.Unknown() != "" || len(o.Idle) > 0 {
+			t.Fatalf("got %+v and the error %v", o, err)
+		}
+		got := strings.Join(strings.Fields(text.String()), " ")
+		want := []string{"| {apiVersio <nil>", "| apiVersion <nil>", "| op2 creates pods/a-00000", "op2 ! crash"}
+		if len(o.Unjudged) == 0 { // otherwise this system lets no host write to /var/run
+			want = append(want, "| default <nil>")
+		}
+		for _, line := range want {
+			if !strings.Contains(got, line) {
+				t.Errorf("the trace lacks %q:\n%s", line, text)
+			}
+		}
+		if strings.Contains(got, "typed") || o.Virtual >= p.Settle {
+			t.Errorf("the trace has commands, or the run of %s has not ended early:\n%s", o.Virtual, text)
+		}
+	})
+
+	t.Run("the sweep finds a child too many", func(t *testing.T) {
+		s := Search{Base: planOf(t, "10s apply a.yaml\n"), First: 1, Count: 1, Workers: 1, Played: func(int, sim.Duration) {}}
+		f, err := s.Run(context.Background())
+		if err != nil || f == nil {
+			t.Fatalf("got %v and the error %v", f, err)
+		}
+		if f.Violation.Property != kube.NoExtraChildren || !slices.Equal(f.Cause().Faults, []string{kube.LateWatch}) {
+			t.Errorf("found:\n%s", f.Text())
+		}
+	})
+
+	t.Run("an operator that does nothing has no verdict", func(t *testing.T) {
+		if o, err := Run(planOf(t, "")); err != nil || !strings.Contains(o.Unknown(), "the operator wrote nothing") {
+			t.Errorf("got %+v and the error %v", o, err)
+		}
+	})
+
+	t.Run("a refused manifest is an error", func(t *testing.T) {
+		_, err := Run(planOf(t, "1s apply crd.yaml\n"))
+		if want := "crd.yaml:1: the API server refuses A a: no"; err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	})
+}

@@ -1,0 +1,51 @@
+// Command fakecluster stands in for the control plane of Kubernetes, which takes too long to build for a test. With an
+// argument it is an operator that only prints what it was given.
+//
+// The fake speaks for the operator, too: it answers each apply with a pod, and with a second one if watches are late.
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"os"
+	"time"
+
+	"gyre/internal/gosim/kube/protocol"
+)
+
+func main() {
+	if len(os.Args) > 1 {
+		for _, name := range append(os.Args[1:], os.Getenv("KUBECONFIG")) {
+			text, err := os.ReadFile(name)
+			fmt.Printf("%.10s %v\n", text, err)
+		}
+		time.Sleep(time.Hour)
+	}
+	report := func(r protocol.Record) { _ = json.NewEncoder(os.Stdout).Encode(r) }
+	report(protocol.Record{Ready: true})
+	report(protocol.Record{Watched: "pods"})
+	pods, fault := 1, (*protocol.WriteFault)(nil)
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		var c protocol.Command
+		_ = json.Unmarshal(lines.Bytes(), &c)
+		switch {
+		case c.Watch != nil && c.Watch.Delay > 0:
+			pods = 2
+		case c.Arm != nil:
+			fault = c.Arm
+		case c.Apply == "crd.yaml":
+			report(protocol.Record{Failure: &protocol.Failure{File: c.Apply, Line: 1, Message: "no"}})
+		case c.Apply != "":
+			for i := range pods {
+				pod := protocol.Object{Resource: "pods", Name: fmt.Sprint("a-0000", i)}
+				report(protocol.Record{Stored: &protocol.Stored{
+					Object: pod, Writer: protocol.Writer{Name: "op2", Role: protocol.Operator}, Created: true, Revision: 1,
+					Content: json.RawMessage(`{"metadata": {"uid": "u", "generateName": "a-"}}`),
+				}})
+				report(protocol.Record{Request: &protocol.Request{Object: pod, Verb: "create", Writer: "op2", Fault: fault}})
+			}
+			report(protocol.Record{Done: true})
+		}
+	}
+}
