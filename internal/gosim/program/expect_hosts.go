@@ -82,9 +82,16 @@ func (w *world) countMatchedHosts(e Expectation, names []string) (n int) {
 
 // earlyMatchHint returns a hint for a failed "expect says" whose line was printed, but before the last fault
 // ended. The hint suggests the "each" or "some" form that would accept it. It is empty if nobody printed the line.
+//
+// A search has made sure that the expectation holds without faults. What it finds after that is a failure to recover,
+// which the weaker form would only hide.
 func (w *world) earlyMatchHint(e Expectation) string {
+	foundBySearch := w.plan.Cause.Symptom != "" || w.plan.collectAll && w.plan.baseline == nil
 	for _, h := range w.hosts {
 		if at, said := w.lastMatch[e][h.name]; said {
+			if foundBySearch {
+				return fmt.Sprintf(", but %s did at %s", h.name, at)
+			}
 			kind, names := kindSome, h.machine.group.Names
 			if w.countMatchedHosts(e, names) == len(names) {
 				kind = kindEach

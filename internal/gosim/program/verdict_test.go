@@ -64,3 +64,14 @@ func TestPlansWithoutVerdict(t *testing.T) {
 		t.Errorf("have %v, %v, %q", f, err, u)
 	}
 }
+
+func TestFindingDoesNotSuggestAWeakerExpectation(t *testing.T) {
+	const scenario = "client c runs ./toy says ok\n1s pause c for=1s\nsettle 1s\nexpect says ok\n"
+	for cause, suggests := range map[string]bool{"": true, "cause: expect says ok [faults: pause]\n": false} {
+		o, _ := runScenario(t, toy(t), cause+scenario)
+		text := o.Violation.Text
+		if !strings.Contains(text, "but c did") || strings.Contains(text, "expect each") != suggests {
+			t.Errorf("%q: %s", cause, text)
+		}
+	}
+}
