@@ -72,8 +72,8 @@ func (c *Checker) Finish(now sim.Time) Report {
 		v := p.verdict(c, e)
 		v.Property = p.about().Name
 		missedDeadline := v.Status == verdict.Violated && v.Rung == verdict.Deadline
-		// Losing the quorum does not excuse a controller that lags behind the log.
-		if missedDeadline && v.Property != "replicated" && c.lostQuorum(now, r) {
+		// This also excuses a controller that lags, because only a leader can tell it what has been committed.
+		if missedDeadline && c.lostQuorum(now, r) {
 			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Text: fmt.Sprintf(
 				"nobody has led for the last %s, since %s, "+
 					"so nothing could be written", formatSpan(now.Sub(c.view.Leader.Lost)), formatTime(c.view.Leader.Lost))}

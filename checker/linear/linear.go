@@ -222,10 +222,15 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			t := &j.session.routers[j.routerIndex[s.Node]]
 			t.askedPolicies(m.Req)
 			if m.Kind == model.Subscribe {
-				t.lease = m.Req
+				t.lease, t.unsubscribed = m.Req, false
 			}
 		case relevant(m.Kind) && j.is(s.Node, controller):
 			j.wires.depart(e.Conn, j.applied[s.Node])
+		}
+	case sim.Refused:
+		// The router has given up its subscription, and ignores its updates, even if it cannot ask for the next one.
+		if m.Kind == model.Subscribe && j.is(s.Node, router) {
+			j.session.routers[j.routerIndex[s.Node]].unsubscribed = true
 		}
 	case sim.Close:
 		j.connectionLost(s.Node, e.Conn)

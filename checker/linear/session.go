@@ -39,6 +39,8 @@ type routerSession struct {
 	lease    uint64    // its newest subscription; 0 if there is none
 	asks     []inquiry // open questions for its policies, the newest last
 	tokens   []grant
+
+	unsubscribed bool // its newest request for a subscription could not be sent
 }
 
 // inquiry is a router's question for everything it may host, and what it knew when it asked.
@@ -110,6 +112,7 @@ func (s *session) init(routers int) { s.routers = make([]routerSession, routers)
 func (j *Judge) endSession(r *client) {
 	t := &j.session.routers[j.routerIndex[r.node]]
 	t.seen, t.lease, t.asks, t.tokens = lastTold{}, 0, t.asks[:0], t.tokens[:0]
+	t.unsubscribed = false
 	for i := range j.keys.list {
 		if x := &j.keys.list[i]; x.router == r.node {
 			x.seen = lastTold{}
@@ -237,7 +240,8 @@ func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
 func (j *Judge) checkPolicyRead(r *client, a *answer) {
 	s := &j.session
 	known := &s.routers[j.routerIndex[r.node]]
-	if a.m.Kind != model.ServiceList && known.lease != 0 && a.m.Req != known.lease {
+	replaced := known.unsubscribed || known.lease != 0 && a.m.Req != known.lease
+	if a.m.Kind != model.ServiceList && replaced {
 		return // of a subscription that was replaced, which the router ignores (except with B34; no-missing finds that)
 	}
 	index := a.index

@@ -74,3 +74,52 @@ func TestChannelToANonMemberExcusesAnOutageOnlyWhileItLasts(t *testing.T) {
 		}
 	}
 }
+
+// The leader of two voters removes itself and dies before the others know that this is committed.
+func TestLagWithoutAQuorumIsNoViolation(t *testing.T) {
+	p := plantest.Parse(t, `# the quorum is lost for good.
+
+cluster controllers=3 routers=1 voters=2
+seed 1
+set latency=50ms
+set jitter=20ms
+
+0s       restart ctl1,ctl2 down=200ms
+32s      host web on rtr1
+32s150ms leave ctl2
+33s150ms crash ctl2
+settle 20m
+`)
+	o := plantest.Play(t, p, "reference", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("replicated"); v.Status != verdict.Unknown {
+		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
+
+// The router drops its subscription for one that finds the send queue full. It ignores the updates that still come.
+func TestUpdatesOfADroppedSubscriptionAreNoReads(t *testing.T) {
+	p := plantest.Parse(t, `# a subscription that cannot be sent.
+
+cluster controllers=3 routers=2
+services 15 on rtr2 terminators=3
+seed 5113413
+set latency=400ms
+set jitter=400ms
+link ctl1<->routers latency=140ms jitter=14ms
+link ctl2<->routers latency=5ms jitter=500us
+link ctl3<->routers latency=5ms jitter=500us
+
+17s      toggle svc7 on rtr2 every=5s until=1m7s
+29s970ms toggle svc2 on rtr2 every=20s until=55s770ms
+29s970ms toggle svc4 on rtr2 every=20s until=55s770ms
+29s970ms toggle svc3 on routers every=20s until=55s770ms
+32s970ms toggle svc13 on rtr2 every=8s600ms until=1m15s970ms
+38s270ms pause rtr2
+1m8s270ms crash leader
+1m18s270ms settle 1s
+`)
+	o := plantest.Play(t, p, "reference", play.Options{Lean: true, NoDigest: true})
+	if v := o.Report.Verdict("session-reads"); v.Status != verdict.Holds {
+		t.Errorf("%s: %s", v.Status, v.Text)
+	}
+}
