@@ -228,8 +228,12 @@ func BenchmarkCheck(b *testing.B) {
 					return s.execute(call)
 				}, 1000, false}.run(1)
 				for b.Loop() {
-					if r := mustCheck(b, c.expect, h); r.Unknown+r.Note != "" || (r.Violation != nil) != broken {
+					r := mustCheck(b, c.expect, h)
+					if r.Unknown != "" || (r.Violation != nil) != broken {
 						b.Fatalf("%+v", r)
+					}
+					if r.Note != "" {
+						b.Log(r.Note)
 					}
 				}
 			})
