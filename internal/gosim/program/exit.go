@@ -68,16 +68,17 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 
 // kill ends the process with SIGKILL and releases its resources. It does nothing if p is nil or has already ended.
 func (p *process) kill() {
-	if p.isRunning() {
+	if !p.isRunning() {
+		return
+	}
+	if p.cmd.Process != nil { // starting it has not failed
 		_ = p.cmd.Process.Kill()
 		_ = p.cmd.Wait()
 		if p.host.pid != 0 {
 			overlay.AwaitExit(p.host.pid, stepTimeout)
 		}
 	}
-	if p.holdsResources() {
-		p.release()
-	}
+	p.release()
 }
 
 // release frees the resources of a process that has ended. It also records what the rest of the run depends on:

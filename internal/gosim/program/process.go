@@ -179,11 +179,8 @@ func (p *process) mustStayDown() bool {
 	return p.world.finalChecks && p.host.isPureClient() || p.world.staysDown(p.host)
 }
 
-// isRunning reports whether the OS process has started and has not ended. p may be nil.
-func (p *process) isRunning() bool { return p.holdsResources() && p.cmd.Process != nil }
-
-// holdsResources reports whether release has yet to be called. p may be nil.
-func (p *process) holdsResources() bool { return p != nil && (p.wire != nil || p.server != nil) }
+// isRunning reports whether the process has begun to start and has not been released. p may be nil.
+func (p *process) isRunning() bool { return p != nil && (p.wire != nil || p.server != nil) }
 
 // grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
 // saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
