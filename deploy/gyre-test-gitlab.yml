@@ -2,8 +2,8 @@
 # pipeline. The job is red if a finding is new or still failing. Put it into .gitlab-ci.yml, and the address of your
 # copy of Gyre below.
 #
-# Gyre runs tests in namespaces of its own. The runners of gitlab.com allow them. Your own runner needs, in config.toml
-# below [runners.docker]: cap_add = ["SYS_ADMIN", "NET_ADMIN"] and
+# Without namespaces, Gyre skips the tests that need real time or a child process. The runners of gitlab.com allow them.
+# Your own runner needs, in config.toml below [runners.docker]: cap_add = ["SYS_ADMIN", "NET_ADMIN"] and
 # security_opt = ["apparmor:unconfined", "seccomp:unconfined"].
 gyre-test:
   image: golang:1.26

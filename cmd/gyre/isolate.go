@@ -23,8 +23,8 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 		return func() {}, sandbox.Enter()
 	}
 	const width = 80
-	notice := fmt.Sprintf("gyre: running without a sandbox (%v). The schedules are the same, but tests that need real "+
-		"time, a real socket or a child process are skipped. --network runs them too.", reason)
+	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
+		"child process are skipped; --network runs them too.", reason)
 	fmt.Fprintln(stderr, strings.Join(cli.Wrap(notice, width), "\n"))
 	return sandbox.Forgo(sandbox.NoNetwork)
 }
