@@ -56,5 +56,11 @@ func CPUTime(pid int) time.Duration {
 	duration := func(t syscall.Filetime) time.Duration {
 		return (time.Duration(t.HighDateTime)<<32 | time.Duration(t.LowDateTime)) * 100 * time.Nanosecond
 	}
-	return duration(kernel) + duration(user)
+	used := duration(kernel) + duration(user)
+	if pid == os.Getpid() {
+		return used
+	}
+	// Wine answers with the caller's times for any process, and a new test would seem to have been spinning for long. A
+	// test runs on one CPU, so it cannot have used more than its age.
+	return min(used, time.Since(time.Unix(0, created.Nanoseconds())))
 }
