@@ -88,7 +88,7 @@ const (
 	nativeFails                      // it fails both alone and after the earlier tests
 	nativeNeedsEarlier               // it fails alone, and passes after the earlier tests
 	nativeNeedsNetwork               // it fails because it needs a network
-	nativeRefused                    // it fails because it runs offline, which says nothing about its failure in simulation
+	nativeRefused                    // it fails because it runs offline, which does not explain its failure in simulation
 	nativeUnknown                    // it does not build or did not finish
 )
 

@@ -76,8 +76,8 @@ func (w *worker) tryRealTime(t Test, o *Outcome) *jobResult {
 	return nil
 }
 
-// skipIfNeedsRealMachine is tryRealTime for a search that runs offline. It returns a result that skips the test if there
-// is evidence that the failure o is no fault of the test: it was refused something, or it passes in real time. That one
+// skipIfNeedsRealMachine is tryRealTime for an offline search. It returns a result that skips the test if there is
+// evidence that the failure o is no fault of the test: it was refused something, or it passes in real time. That one
 // run is offline too. Without evidence it returns nil, so that a broken test never goes unnoticed.
 func (w *worker) skipIfNeedsRealMachine(t Test, o *Outcome) *jobResult {
 	skip := func(needs string) *jobResult {

@@ -154,7 +154,7 @@ func linkToolchain(dir, goroot string) (string, error) {
 		return "", err
 	}
 	if err := os.Symlink(goroot, link); err != nil && !errors.Is(err, fs.ErrExist) {
-		return "", fmt.Errorf("Gyre needs a symbolic link to a Go that was downloaded (install that version instead): %w", err)
+		return "", fmt.Errorf("Gyre needs a symbolic link to a downloaded Go (or install that version): %w", err)
 	}
 	path := filepath.Join(link, "bin") + string(filepath.ListSeparator) + os.Getenv("PATH")
 	return link, errors.Join(os.Setenv("GOROOT", link), os.Setenv("GOTOOLCHAIN", "local"), os.Setenv("PATH", path))
