@@ -92,8 +92,8 @@ func (m *mutant) anew(key hosting.Key) {
 	m.Registry.Host(key)
 }
 
-// play runs one or two controllers and a router with such a registry, and returns the checker's report.
-func play(t *testing.T, services int, params func(p *model.Params), plant func(m *mutant),
+// runMutant runs one or two controllers and a router with such a registry, and returns the checker's report.
+func runMutant(t *testing.T, services int, params func(p *model.Params), plant func(m *mutant),
 	span sim.Duration) (checker.Report, *model.Names) {
 	t.Helper()
 	const ctl1, ctl2, rtr1 sim.NodeID = 1, 2, 3
@@ -210,7 +210,7 @@ func TestDisputesInRuns(t *testing.T) {
 		}},
 	} {
 		t.Run(x.class, func(t *testing.T) {
-			r, names := play(t, x.services, x.params, x.plant, 25*sim.Minute)
+			r, names := runMutant(t, x.services, x.params, x.plant, 25*sim.Minute)
 			v := r.Verdict("no-spin")
 			if v.Status != Violated || v.Dispute == nil {
 				t.Fatalf("%v: %s", v.Status, v.Text)
@@ -231,7 +231,7 @@ func TestDisputesInRuns(t *testing.T) {
 			}
 		})
 	}
-	r, _ := play(t, 2, nil, func(*mutant) {}, 25*sim.Minute)
+	r, _ := runMutant(t, 2, nil, func(*mutant) {}, 25*sim.Minute)
 	if v := r.Verdict("no-spin"); v.Status != Holds {
 		t.Errorf("without a mistake: %s", v.Text)
 	}
@@ -245,7 +245,7 @@ func TestDampedInRun(t *testing.T) {
 		low  uint64
 		high uint64
 	}{{100, 1900, 2050}, {50, 1400, 1550}, {0, 0, 0}} {
-		r, _ := play(t, 1, nil, func(m *mutant) {
+		r, _ := runMutant(t, 1, nil, func(m *mutant) {
 			m.wait = 5 * sim.Second
 			m.onOK = func(m *mutant, _ hosting.Key) { m.later() }
 			m.onTick = func(m *mutant) {

@@ -1,0 +1,20 @@
+package facts_test
+
+import (
+	"fmt"
+
+	"gyre/model/facts"
+)
+
+// A fact knows which versions have a bug. B01 is the spin of ziti#1936.
+func Example() {
+	spin := facts.Of("B01")
+	fmt.Println(spin.Issue)
+	for _, version := range []string{"v1.0.0", "v1.4.0"} {
+		fmt.Println(version, spin.Has(version))
+	}
+	// Output:
+	// ziti#1936
+	// v1.0.0 true
+	// v1.4.0 false
+}
