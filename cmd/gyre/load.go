@@ -4,8 +4,10 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
+	"gyre/docs"
 	"gyre/internal/cli"
 	"gyre/internal/textfile"
 	"gyre/internal/ziti/report/lists"
@@ -93,13 +95,17 @@ func isProse(text string) bool {
 	return others >= 3 && others > directives
 }
 
-// readScenarioFile returns the text of a scenario file or of standard input. If no such file exists and path looks
-// like a name, the error suggests the closest built-in scenario.
+// readScenarioFile returns the text of a scenario file or of standard input. If no such file exists, path may
+// name a scenario of the manual, as Gyre's advice does. If it looks like a name instead, the error suggests the closest
+// built-in scenario.
 func readScenarioFile(path string) (string, error) {
 	if path == standardInput {
 		return readFile("scenario", path, maxScenarioSize, "give one that is shorter")
 	}
 	_, err := os.Stat(path)
+	if text, ok := docs.Scenario(filepath.ToSlash(path)); ok && errors.Is(err, fs.ErrNotExist) {
+		return text, nil
+	}
 	if text := lists.Reported(path); text != "" && errors.Is(err, fs.ErrNotExist) {
 		return "", cli.Usage("%s", text)
 	}

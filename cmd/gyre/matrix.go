@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"gyre/docs"
 	"gyre/internal/cli"
 	"gyre/internal/gosim/sandbox"
 	"gyre/internal/ziti/matrix"
@@ -197,6 +198,8 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 			if files, err = filepath.Glob(filepath.Join(name, "*.txt")); err != nil || len(files) == 0 {
 				return nil, cli.Usage("%s: there is no scenario in this directory (their names end with .txt)", name)
 			}
+		} else if inManual := docs.ScenariosIn(filepath.ToSlash(name)); len(inManual) > 0 {
+			files = inManual
 		}
 		for _, file := range files {
 			p, err := loadScenario(file)
