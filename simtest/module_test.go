@@ -11,7 +11,7 @@ import (
 )
 
 // TestDocumentedExampleWorksInAnotherModule follows docs/own-controller.md in a module of its own. The module depends
-// on Gyre as the page says, and the example must pass. With the mistake that the page describes, it must fail with the
+// on Gyre as docs/install.md says, and the example must pass. With the mistake that the page describes, it must fail with the
 // finding that the page shows.
 func TestDocumentedExampleWorksInAnotherModule(t *testing.T) {
 	longtest.Only(t, "it builds a module")

@@ -1,0 +1,234 @@
+package main
+
+import (
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gyre/internal/testkit/longtest"
+)
+
+// A documentedCommand is a command line that a page tells its reader to type: a line of an sh block, a line after the
+// prompt "$ ", or any other code that begins with gyre, go test or go run.
+type documentedCommand struct {
+	line string
+	// dir is where the command is typed, relative to the root. A comment <!-- in: DIR --> sets it for the rest of a page.
+	dir string
+	// needs is what CI lacks to run the command. A comment <!-- needs: WHAT --> sets it for its own paragraph, or for the
+	// block below it. <!-- page needs: WHAT --> sets it for the rest of a page.
+	needs string
+}
+
+var (
+	directoryMark = regexp.MustCompile(`<!-- in: (.*?) -->`)
+	needsMark     = regexp.MustCompile(`<!-- (page )?needs: (.*?) -->`)
+	// A section is a fenced block with the comments directly above it, a row of a table, or a paragraph.
+	pageSection = regexp.MustCompile("(?m)(?:^ *<!--.*-->\n)*^ *```(\\w*)\n((?s).*?)^ *```$|^\\|.*|(?:^ *[^\\s|].*\n?)+")
+	inlineCode  = regexp.MustCompile("`([^`]+)`")
+	commandLine = regexp.MustCompile(`^(cd \S+ && )?(\w+=\S+ )*(gyre |go test |go run )`)
+	// A placeholder is a word in capitals. The name of a variable is none.
+	placeholder = regexp.MustCompile(`(^|[ =/.])([A-Z]{3,}|N)($|[ ./'])| \.\.\.( |$)`)
+)
+
+// commandsOf returns the commands of a Markdown page, in their order.
+func commandsOf(page string) (commands []documentedCommand) {
+	dir, pageNeeds := ".", ""
+	for _, section := range pageSection.FindAllStringSubmatch(page, -1) {
+		text, language, block := section[0], section[1], strings.ReplaceAll(section[2], "\\\n", "")
+		if mark := directoryMark.FindStringSubmatch(text); mark != nil {
+			dir = mark[1]
+		}
+		needs := pageNeeds
+		if mark := needsMark.FindStringSubmatch(text); mark != nil {
+			needs = mark[2]
+			if mark[1] != "" {
+				pageNeeds = needs
+			}
+		}
+		add := func(line string) {
+			commands = append(commands, documentedCommand{strings.Join(strings.Fields(line), " "), dir, needs})
+		}
+		for line := range strings.Lines(block) {
+			line = strings.TrimSpace(line)
+			typed, hasPrompt := strings.CutPrefix(line, "$ ")
+			isShellCode := language == "sh" && line != "" && !strings.HasPrefix(line, "#")
+			if hasPrompt || isShellCode || commandLine.MatchString(line) {
+				add(typed)
+			}
+		}
+		if block != "" {
+			continue
+		}
+		for _, code := range inlineCode.FindAllStringSubmatch(text, -1) {
+			if commandLine.MatchString(strings.ReplaceAll(code[1], "\n", " ")) {
+				add(code[1])
+			}
+		}
+	}
+	return commands
+}
+
+// isSynopsis reports whether a line only names a command or shows its form, so that nobody types it as it stands: it
+// has a placeholder, or it has no operand, as in "gyre fuzz" and "go test -race".
+func isSynopsis(line string) bool {
+	words := strings.Fields(line)
+	isOperand := func(word string) bool { return !strings.HasPrefix(word, "-") }
+	return placeholder.MatchString(line) || !slices.ContainsFunc(words[min(2, len(words)):], isOperand)
+}
+
+// pagesWithCommands changes to the root of the repository and returns the manual and the other pages for users.
+func pagesWithCommands(t *testing.T) []string {
+	pages := documents(t)
+	examples, err := filepath.Glob("examples/*/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Concat(pages, examples, []string{"CONTRIBUTING.md", "corpus/README.md"})
+}
+
+func readCommands(t *testing.T, page string) []documentedCommand {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return commandsOf(string(text))
+}
+
+func TestCommandsOfFindsEachForm(t *testing.T) {
+	page := "Type `gyre run a.txt`, not `ls`, and then `gyre fuzz\na.txt`.\n\n" +
+		"<!-- needs: a cluster -->\n```sh\n# a comment\ngyre check \\\n  x.log\n\ngo vet\n```\n\n" +
+		"<!-- in: examples/cache -->\n```text\n$ gyre test\nok `gyre list`\n```\n\n" +
+		"| a | `go test ./...` <!-- needs: time --> |\n| b | `cd x && gyre build .` |\n\n" +
+		"<!-- page needs: Linux -->\nType\n\n`gyre list bugs`\n"
+	want := []documentedCommand{
+		{"gyre run a.txt", ".", ""}, {"gyre fuzz a.txt", ".", ""},
+		{"gyre check x.log", ".", "a cluster"}, {"go vet", ".", "a cluster"},
+		{"gyre test", "examples/cache", ""},
+		{"go test ./...", "examples/cache", "time"}, {"cd x && gyre build .", "examples/cache", ""},
+		{"gyre list bugs", "examples/cache", "Linux"},
+	}
+	if diff := cmp.Diff(want, commandsOf(page), cmp.AllowUnexported(documentedCommand{})); diff != "" {
+		t.Error(diff)
+	}
+	for line, want := range map[string]bool{
+		"gyre fuzz": true, "go test -race": true, "gyre run FILE --update": true, "gyre report corpus/NAME.trace": true,
+		"gyre list faults": false, "gyre run docs/gossip/T2.txt": false, "GYRE_ANY_GO=1 go test ./sim": false,
+	} {
+		if got := isSynopsis(line); got != want {
+			t.Errorf("isSynopsis(%q) = %v", line, got)
+		}
+	}
+}
+
+// TestDocumentedCommandsAndFlagsExist checks every gyre command that a page mentions, also those that cannot be run.
+func TestDocumentedCommandsAndFlagsExist(t *testing.T) {
+	invocation := regexp.MustCompile(`(?:^|&& |\| |\()gyre ([^|&)#]*)`)
+	checked := 0
+	for _, page := range pagesWithCommands(t) {
+		for _, documented := range readCommands(t, page) {
+			for _, found := range invocation.FindAllStringSubmatch(documented.line, -1) {
+				checked++
+				if word := unknownWord(strings.Fields(found[1])); word != "" {
+					t.Errorf("%s: %s: there is no %s", page, documented.line, word)
+				}
+			}
+		}
+	}
+	if checked < 100 {
+		t.Errorf("the pages have only %d commands: has their form changed?", checked)
+	}
+	for line, want := range map[string]string{"fizz": "fizz", "fuzz --far 1m": "--far", "corpus merge --help": ""} {
+		if got := unknownWord(strings.Fields(line)); got != want {
+			t.Errorf("gyre %s: unknown word %q, want %q", line, got, want)
+		}
+	}
+}
+
+// unknownWord returns the first command or long flag of a command line that gyre does not have, or "".
+func unknownWord(args []string) string {
+	root := rootCommand(io.Discard)
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	command, rest, _ := root.Find(args)
+	if command == root && !strings.HasPrefix(args[0], "-") && !placeholder.MatchString(args[0]) {
+		return args[0]
+	}
+	command.InitDefaultHelpFlag()
+	command.InitDefaultVersionFlag()
+	for _, word := range rest {
+		name, isLongFlag := strings.CutPrefix(word, "--")
+		name, _, _ = strings.Cut(name, "=")
+		if isLongFlag && name != "" && command.Flag(name) == nil {
+			return word
+		}
+	}
+	return ""
+}
+
+// shellPrelude makes gyre and go test succeed if they reach a verdict, or if they are still at work after ten seconds.
+// Builds get the time that they need, because the commands after them use their results.
+const shellPrelude = `set -o pipefail
+gyre() {
+	local limit=10
+	[ "$1" = build ] && limit=0
+	timeout --preserve-status --signal INT --kill-after 60 $limit gyre "$@"
+	case $? in 0 | 1 | 3 | 130 | 141) ;; *) return 2 ;; esac
+}
+go() {
+	case $1 in
+	test) command go test -exec "$LIMITED" "${@:2}" ;;
+	run) command go run -exec "$LIMITED" "${@:2}" ;;
+	*) command go "$@" ;;
+	esac
+}
+`
+
+// limitedExec is the script through which the go command runs a test or a program.
+const limitedExec = `#!/bin/sh
+timeout 10 "$@"
+code=$?
+[ $code -eq 124 ] || exit $code
+`
+
+// TestDocumentedCommandsRun types the commands of each page, in their order, into a copy of the repository. It omits
+// synopses, what is marked as needing something that CI lacks, and the commands that run this test.
+func TestDocumentedCommandsRun(t *testing.T) {
+	longtest.Only(t, "it runs over a hundred commands")
+	pages := pagesWithCommands(t)
+	root, limited := t.TempDir(), filepath.Join(t.TempDir(), "limited")
+	if err := os.CopyFS(root, os.DirFS(".")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(limited, []byte(limitedExec), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	env := append(os.Environ(), "LIMITED="+limited, "TMPDIR="+t.TempDir(),
+		"PATH="+filepath.Dir(binary)+string(os.PathListSeparator)+os.Getenv("PATH"))
+	done := map[documentedCommand]bool{{line: "go test ./...", dir: "."}: true}
+	for _, page := range pages {
+		t.Run(page, func(t *testing.T) {
+			for _, documented := range readCommands(t, page) {
+				if done[documented] || documented.needs != "" || isSynopsis(documented.line) {
+					continue
+				}
+				done[documented] = true
+				shell := exec.Command("bash", "-c", shellPrelude+documented.line)
+				shell.Dir, shell.Env = filepath.Join(root, documented.dir), env
+				output, err := shell.CombinedOutput()
+				t.Log(documented.line)
+				ranNothing := strings.Contains(string(output), "no tests to run") &&
+					!strings.Contains(documented.line, "-bench")
+				if err != nil || ranNothing {
+					t.Errorf("%s: %v\n%s", documented.line, err, output[max(0, len(output)-1000):])
+				}
+			}
+		})
+	}
+}
