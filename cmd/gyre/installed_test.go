@@ -58,7 +58,7 @@ func TestAFileOnDiskHidesTheScenarioOfTheManual(t *testing.T) {
 	if file, err := findScenario(name); err != nil || file.Text != own {
 		t.Errorf("findScenario(%q) = %q, %v", name, file.Text, err)
 	}
-	if _, err := findScenario("docs/suspects/S99.txt"); err == nil {
+	if _, err := findScenario(name + ".gone"); err == nil {
 		t.Error("found a scenario that exists nowhere")
 	}
 }
