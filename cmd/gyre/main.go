@@ -94,13 +94,13 @@ func rootCommand(stdout io.Writer) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "gyre",
 		Short: "Deterministic simulation testing for Go",
-		Long: `Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs and a model of OpenZiti
-in virtual time, controls the schedule of goroutines, and injects faults that it generates or that you write down.
-Every failure can be reproduced from its seed.
+		Long: `Gyre is a deterministic simulation testing tool for Go. It runs Go tests, Go programs, Kubernetes
+operators and a model of OpenZiti in virtual time, controls the schedule of goroutines, and injects faults that it
+generates or that you write down. Every failure can be reproduced from its seed.
 
 ` + exitText,
 		Example: `  gyre test ./...      find a goroutine schedule that fails a test
-  gyre fuzz SCENARIO   find faults that break a service (see gyre build)
+  gyre fuzz SCENARIO   find faults that break a service or an operator
   gyre run             run a known OpenZiti bug in every version
   gyre check LOGS      find terminators that flap in a real cluster`,
 		Version:       cli.Version(),

@@ -39,7 +39,13 @@ lists all directives. For example:
   client c1 runs ./kv put a 1
   10s crash n1 for=4s
   settle 1m
-  expect succeeds ./kv get a`,
+  expect succeeds ./kv get a
+
+A Kubernetes operator runs against the real API server, and needs no expectation (docs/operators.md):
+
+  kubernetes 1.37 with config/crd
+  operator op1,op2 runs ./manager --leader-elect
+  10s apply config/samples/a.yaml`,
 		Example: `  gyre build -o kv .
   gyre run SCENARIO
   gyre fuzz SCENARIO`,

@@ -208,19 +208,22 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	return path + " is always new", fmt.Sprintf("%s is always new: %s, ...", path, strings.Join(latest, ", "))
 }
 
-// lastCycle returns the writes up to last, from just after the previous write of the same kind.
+// lastCycle returns one cycle of a loop: the writes up to last, from just after the previous write that made the same
+// changes to the same object. It returns at least two writes if there are so many, and at most maxShownWrites.
 func lastCycle(writes []*Write, last *Write) []*Write {
 	end := slices.Index(writes, last)
 	sameChange := func(a, b Change) bool { return a.Path == b.Path && maskTimes(a.To) == maskTimes(b.To) }
 	begin := max(0, end-1) // two writes show a value that is always new
 	for i := end - 1; i >= 0; i-- {
 		w := writes[i]
-		if w.family == last.family && w.Effect == last.Effect && slices.EqualFunc(w.Changes, last.Changes, sameChange) {
+		sameTarget := w.family == last.family && w.Effect == last.Effect
+		if sameTarget && slices.EqualFunc(w.Changes, last.Changes, sameChange) {
 			begin = min(begin, i+1)
 			break
 		}
 	}
-	return writes[begin : end+1][:min(end+1-begin, maxShownWrites)]
+	cycle := writes[begin : end+1]
+	return cycle[:min(len(cycle), maxShownWrites)]
 }
 
 // PeriodicWrite returns the operator's last write since a time, or nil. In a cluster that is quiet, such a write comes

@@ -16,9 +16,11 @@ func unsupportedOSError(system string, args []string) error {
 		}
 	}
 	const docker = `docker run --rm -it --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined` +
-		` -v "$PWD:/src" -w /src`
+		` -v "$PWD:/src" -w /src -v CLONE:/gyre golang:1.26` +
+		` sh -c 'go install -C /gyre -buildvcs=false ./cmd/gyre && gyre "$@"' sh`
 	return fmt.Errorf(`Gyre simulates real programs only on Linux, and this is %s.
-To use a container, run this in the directory of your go.mod:
-%s golang:1.26 go tool gyre %s`,
+To use a container, run this in the directory of your go.mod, with the path of
+a clone of Gyre for CLONE:
+%s %s`,
 		system, docker, strings.Join(quoted, " "))
 }
