@@ -47,7 +47,7 @@ func (s *savedModel) Canon(c *sim.Canon) {
 // load reads the data model from disk after a start, and returns the terminator ids that were saved with it. From
 // a disk that was cloned from another router it uses only the ids.
 func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID {
-	if disk == nil || d.r.profile.pollsServices {
+	if disk == nil || d.r.profile.pollsServices { // A release that polls for its services has no data model to save.
 		return nil
 	}
 	m, ok := disk.Get(fileModel, slotModel)
@@ -64,7 +64,9 @@ func (d *dataModel) load(disk *sim.Disk[model.Msg]) map[hosting.Key]model.TermID
 		d.services = slices.Clone(s.services)
 	}
 	if s.lacksTimeline && d.r.profile.subscribes {
-		d.index, d.savedIndex = 0, 0 // the controllers do not know its timeline, so they send the full model
+		// A subscription names the history (OpenZiti's timeline) in which its index counts. A file of an older release has
+		// none, so the controllers send the full model.
+		d.index, d.savedIndex = 0, 0
 	}
 	if len(s.cache) == 0 {
 		return nil

@@ -55,11 +55,11 @@ func (w *worker) trySwitches(t Test, f *Failure, switches []overlay.Switch) bool
 	return true
 }
 
-// replaceDelays looks for a schedule with preemptions in the place of the delays of f, and reports whether it has made
-// one the schedule of f.
+// replaceDelays tries to reproduce f with preemptions instead of its delays, because a failure that needs no delay must
+// not be reported as a timing assumption. If that succeeds, it gives f the new schedule and returns true.
 //
 // It steers a run towards the interleaving of the failing one. Starting from the default schedule, it finds the first
-// point that another goroutine reaches than in the failing run, adds the switch that corrects this, and runs again.
+// point at which the two runs execute different goroutines, adds the switch that corrects this, and runs again.
 // That ends when the test fails, or when the goroutine that should run cannot, because it waits for time to pass.
 func (w *worker) replaceDelays(t Test, f *Failure, outOfTime func() bool) bool {
 	const maxSwitches = 40

@@ -65,14 +65,15 @@ func caseOf(f finding.Finding, r *program.Reproducer) ci.Case {
 	return c
 }
 
-// propertyOf returns the property that a finding violates or, if it no longer occurs, that its cause begins with.
+// propertyOf returns the property that a finding violates. A saved finding that no longer occurs has no violation. Its
+// property is then the one with the longest name that the text of its cause begins with.
 func propertyOf(r *program.Reproducer) (property string) {
-	if r.Outcome != nil {
+	if stillOccurs := r.Outcome != nil; stillOccurs {
 		return r.Violation.Property
 	}
 	for _, p := range r.Plan.Properties() {
-		if strings.HasPrefix(r.Cause, p[0]) && len(p[0]) > len(property) {
-			property = p[0]
+		if name := p[0]; strings.HasPrefix(r.Cause, name) && len(name) > len(property) {
+			property = name
 		}
 	}
 	if property == "" {

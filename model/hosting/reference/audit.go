@@ -47,8 +47,9 @@ func (r *registry) scheduleAudit(span sim.Duration) {
 }
 
 // AuditReply handles a controller's answer to an audit, the periodic comparison of terminators. If it lists rows,
-// the registry repairs the differences. The next audit is scheduled, sooner if something differed. With the option
-// rejectsStale, an answer from a controller that lags behind what the router has already seen is ignored.
+// the registry repairs the differences and audits again soon. Otherwise, only the cure "reliability" schedules the next
+// audit here. With the cure "sync" (rejectsStale), an answer from a controller that lags behind what the router has
+// already seen is ignored.
 func (r *registry) AuditReply(_ sim.NodeID, m *model.Msg) {
 	if !r.rejectsStale && r.auditReq != m.Req {
 		return // The answer is to an earlier audit. With r.rejectsStale, the index decides instead.

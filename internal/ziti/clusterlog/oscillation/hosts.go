@@ -212,7 +212,8 @@ func (d *Detector) checkVanished(p *placeState, g *gap, view *clusterView) (f Fi
 		f.Hidden = []string{"who edits services and policies"}
 	case !sdk && d.Outside.editedSince(p, d.From): // it may have gone for an edit that is older than the terminator
 		f.Hidden = []string{"whether the router shall host the service"}
-	case !sdk || f.FitsFailedInspection() || view.inBurst(p, g): // certain
+	case !sdk || f.FitsFailedInspection() || view.inBurst(p, g):
+		// Only a program that stops listening could still explain the delete, and these cases rule that out.
 		return f, true
 	case d.Hosts.Seen:
 		f.Hidden = []string{"whether the program has stopped to listen"}

@@ -115,7 +115,7 @@ func (p *picture) drawFaults(y int, names *model.Names, events []Event) {
 	}
 }
 
-// drawAxis draws the time axis at height y, with the largest tick spacing that gives at least four intervals.
+// drawAxis draws the time axis at height y, with the smallest tick spacing that gives fewer than four whole intervals.
 func (p *picture) drawAxis(y int) {
 	span := p.until.Sub(p.from)
 	step := tickSpacings[len(tickSpacings)-1]
