@@ -1,6 +1,6 @@
-# Runs the Go tests of your repository under many schedules: five minutes for each pull request, an hour at night. The
-# job is red if a finding is new or still failing. Put this file into .github/workflows, and the address of your copy
-# of Gyre below.
+# Runs the Go tests of your repository under many schedules. A pull request gets the default search, which is the same
+# each time, so that only its own change turns it red. Each night gets an hour of new seeds. The job is red if a finding
+# is new or still failing. Put this file into .github/workflows, and the address of your copy of Gyre below.
 name: gyre-test
 
 on:
@@ -18,7 +18,7 @@ concurrency:
 
 env:
   GYRE: https://git.example.com/you/gyre.git
-  GYRE_FOR: ${{ github.event_name == 'pull_request' && '5m' || '1h' }}
+  GYRE_FOR: ${{ github.event_name != 'pull_request' && '1h' || '' }}
 
 jobs:
   test:
@@ -50,9 +50,9 @@ jobs:
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run the tests
         run: |
-          first=${GITHUB_RUN_NUMBER}000000 # each run has seeds of its own
-          "$(go env GOPATH)/bin/gyre" test --timing=warn --for "$GYRE_FOR" --seeds "$first..$((first + 999999))" \
-            --junit gyre.xml --summary gyre.md ./...
+          first=${GITHUB_RUN_NUMBER}000000 # each night has seeds of its own
+          "$(go env GOPATH)/bin/gyre" test --timing=warn --junit gyre.xml --summary gyre.md \
+            ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
       - name: Summary
         if: always()
         run: cat gyre.md >>"$GITHUB_STEP_SUMMARY"

@@ -1,6 +1,6 @@
-# Runs the Go tests of your repository under many schedules: five minutes for each merge request, an hour in a scheduled
-# pipeline. The job is red if a finding is new or still failing. Put it into .gitlab-ci.yml, and the address of your
-# copy of Gyre below.
+# Runs the Go tests of your repository under many schedules. A merge request gets the default search, which is the same
+# each time, so that only its own change turns it red. A scheduled pipeline gets an hour of new seeds. The job is red if
+# a finding is new or still failing. Put it into .gitlab-ci.yml, and the address of your copy of Gyre below.
 #
 # Without namespaces, Gyre skips the tests that need real time or a child process. The runners of gitlab.com allow them.
 # Your own runner needs, in config.toml below [runners.docker]: cap_add = ["SYS_ADMIN", "NET_ADMIN"] and
@@ -10,8 +10,6 @@ gyre-test:
   timeout: 90 minutes
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-      variables:
-        GYRE_FOR: 5m
     - if: $CI_PIPELINE_SOURCE == "schedule"
       variables:
         GYRE_FOR: 1h
@@ -26,8 +24,8 @@ gyre-test:
   script:
     - git clone --quiet --depth 1 "$GYRE" /tmp/gyre
     - (cd /tmp/gyre && go install ./cmd/gyre)
-    - first=${CI_PIPELINE_IID}000000 # each pipeline has seeds of its own
-    - gyre test --timing=warn --for "$GYRE_FOR" --seeds "$first..$((first + 999999))" --junit gyre.xml ./...
+    - first=${CI_PIPELINE_IID}000000 # each scheduled pipeline has seeds of its own
+    - gyre test --timing=warn --junit gyre.xml ${GYRE_FOR:+--for "$GYRE_FOR" --seeds "$first..$((first + 999999))"} ./...
   artifacts:
     when: always
     paths:
