@@ -1,5 +1,5 @@
-# Runs the Go tests of your repository under many schedules. A pull request gets the default search, which is the same
-# each time, so that only its own change turns it red. Each night gets an hour of new seeds. The job is red if a finding
+# Runs the Go tests of your repository under many schedules. A pull request gets the default search, with the same seeds
+# each time, so that old bugs do not turn it red. Each night gets an hour of new seeds. The job is red if a finding
 # is new or still failing. Put this file into .github/workflows, and the address of your copy of Gyre below.
 name: gyre-test
 

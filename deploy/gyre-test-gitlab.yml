@@ -1,5 +1,5 @@
-# Runs the Go tests of your repository under many schedules. A merge request gets the default search, which is the same
-# each time, so that only its own change turns it red. A scheduled pipeline gets an hour of new seeds. The job is red if
+# Runs the Go tests of your repository under many schedules. A merge request gets the default search, with the same seeds
+# each time, so that old bugs do not turn it red. A scheduled pipeline gets an hour of new seeds. The job is red if
 # a finding is new or still failing. Put it into .gitlab-ci.yml, and the address of your copy of Gyre below.
 #
 # Without namespaces, Gyre skips the tests that need real time or a child process. The runners of gitlab.com allow them.
