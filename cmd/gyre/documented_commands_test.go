@@ -202,7 +202,11 @@ code=$?
 func TestDocumentedCommandsRun(t *testing.T) {
 	longtest.Only(t, "it runs over a hundred commands")
 	pages := pagesWithCommands(t)
-	root, limited := t.TempDir(), filepath.Join(t.TempDir(), "limited")
+	root, bin := t.TempDir(), t.TempDir()
+	if output, err := exec.Command("go", "build", "-o", bin, "./cmd/gyre").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	limited := filepath.Join(bin, "limited")
 	if err := os.CopyFS(root, os.DirFS(".")); err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +214,7 @@ func TestDocumentedCommandsRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	env := append(os.Environ(), "LIMITED="+limited, "TMPDIR="+t.TempDir(),
-		"PATH="+filepath.Dir(binary)+string(os.PathListSeparator)+os.Getenv("PATH"))
+		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	done := map[documentedCommand]bool{{line: "go test ./...", dir: "."}: true}
 	for _, page := range pages {
 		t.Run(page, func(t *testing.T) {
@@ -219,6 +223,10 @@ func TestDocumentedCommandsRun(t *testing.T) {
 					continue
 				}
 				done[documented] = true
+				// The time limit leaves campaigns unfinished, and the journal of one would make Gyre refuse the next.
+				if err := os.RemoveAll(filepath.Join(root, "corpus", "campaign.journal")); err != nil {
+					t.Fatal(err)
+				}
 				shell := exec.Command("bash", "-c", shellPrelude+documented.line)
 				shell.Dir, shell.Env = filepath.Join(root, documented.dir), env
 				output, err := shell.CombinedOutput()
