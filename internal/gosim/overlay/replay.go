@@ -166,12 +166,13 @@ func ReplayDiverged(output string) bool {
 // patched system calls would need more stack than the linker allows.
 func ForDebugging(list, modulePath string, race, optimized bool) (functions string, flags []string) {
 	functions, flags = Instrumented(list, modulePath)
-	last := &flags[len(flags)-1]
+	isForModule := func(flag string) bool { return strings.HasPrefix(flag, "-gcflags="+modulePath+"/...=") }
+	module := &flags[slices.IndexFunc(flags, isForModule)]
 	if race { // the race detector needs the same compiler hooks as the scheduling points at plain accesses
-		*last = strings.TrimSuffix(*last, " "+memoryFlag())
+		*module = strings.TrimSuffix(*module, " "+memoryFlag())
 	}
 	if !optimized {
-		*last += " -N -l"
+		*module += " -N -l"
 	}
 	return functions, flags
 }
