@@ -29,12 +29,14 @@ func (c *Checker) missingRowReason(t *view.Term) string {
 	case t.State != model.Established:
 		return ""
 	case c.view.Gossip != nil && t.EntryPlace != noPlace && c.createForbidden(t.EntryPlace):
-		return "" // nobody tells the router that controllers hide it
+		return "" // With gossip, controllers hide a terminator that policies forbid, and nobody tells the router.
 	case !t.Row:
 		return "has no row"
 	case c.view.Places[t.Place].Owner != t.Host:
 		return "has a row of another router"
 	}
+
+	// The row is in the log, but the leader may not have applied that entry yet.
 	leader, createIndex := c.members.member(c.view.Leader.Node), t.Created
 	if leader != nil && leader.joined && leader.applied < createIndex {
 		return "has no row on the leader"

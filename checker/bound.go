@@ -55,8 +55,8 @@ func longestSingleWait(cfg *model.Config, lastEvent sim.Time) sim.Duration {
 		wait = model.APISessionTimeout
 	}
 	for _, release := range append([]model.Release{cfg.Release}, cfg.Others...) {
-		for _, p := range reactionTimeouts(cfg, release, lastEvent) {
-			wait = max(wait, p.span)
+		for _, timeout := range reactionTimeouts(cfg, release, lastEvent) {
+			wait = max(wait, timeout.span)
 		}
 	}
 	return wait

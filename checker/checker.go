@@ -26,9 +26,9 @@ type Checker struct {
 	gossip     gossipState
 	linear     *linear.Judge
 	properties []property
-	followers  []follower // followers are the properties in list that receive events.
+	followers  []follower // followers are the properties that receive events.
 	event      event      // event is the event that is being dispatched.
-	spin       *noSpin    // also in the list; other properties ask it
+	spin       *noSpin    // spin is also in properties; other properties consult it.
 
 	faultsOver    bool
 	now           sim.Time // now is the time of the latest event.
@@ -56,7 +56,7 @@ type Checker struct {
 func New(cfg *model.Config) *Checker { return NewIn(new(Memory), cfg) }
 
 // NewIn returns a checker for one run of cfg that reuses m, the memory of a checker whose run has ended. It creates the
-// properties and applies cfg.Genesis, the log entries that precede the run.
+// properties to check, and applies cfg.Genesis, the log entries that precede the run.
 func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c := &Checker{cfg: cfg, names: cfg.Names, reactionsEnd: sim.Never, deadline: sim.Never, convergedAt: sim.Never,
 		divergedAt: sim.Never, steps: steps{Memory: m}}
@@ -66,6 +66,8 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 	c.linear = linear.New(cfg)
 	c.view = view.New(cfg)
 	c.members.init(cfg)
+
+	// A property that implements follower also receives the events of the run.
 	c.properties = properties(c)
 	if cfg.Gossips() {
 		c.properties = append(c.properties, gossipProperties()...)
@@ -76,6 +78,7 @@ func NewIn(m *Memory, cfg *model.Config) *Checker {
 			c.followers = append(c.followers, f)
 		}
 	}
+
 	for i := range cfg.Genesis {
 		c.view.Log.Begin(&cfg.Genesis[i])
 		c.dispatch(event{kind: genesisApplied})
@@ -129,8 +132,8 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 		c.lastActivity, c.lastBusy = s.Step, s.At
 		c.view.Boot(s.Node)
 		c.members.setRunning(s.Node, true)
-		if p := c.members.member(s.Node); p != nil {
-			p.booted = s.At
+		if controller := c.members.member(s.Node); controller != nil {
+			controller.booted = s.At
 		}
 	case sim.Deliver:
 		switch in.Msg.Kind {
@@ -142,10 +145,11 @@ func (c *Checker) handleInput(s sim.Stamp, in *sim.Input[model.Msg]) {
 			c.dispatch(event{kind: bindClosed, stamp: s, msg: &in.Msg, conn: in.Conn, peer: in.From})
 		}
 	case sim.Down:
+		// A validation request that came over the lost connection cannot be answered any more.
 		c.dispatch(event{kind: validationClosed, stamp: s, conn: in.Conn})
 	case sim.Command:
 		if in.Msg.Kind == model.OpLookup {
-			return
+			return // A read does not count as a disturbance.
 		}
 		if in.Msg.Kind == model.OpMember {
 			c.members.changeMembership(&in.Msg)
@@ -188,14 +192,17 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
 	case sim.Send:
 		switch m.Kind {
+		// A validation (a controller asks a router which terminators it hosts) is open until the router answers it, tries to,
+		// or closes the connection.
 		case model.ValidateReply:
-			c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn}) // the question is answered
+			c.dispatch(event{kind: validationClosed, stamp: s, conn: e.Conn})
 		case model.CreateRequest:
 			c.dispatch(event{kind: requestSent, stamp: s, msg: m})
 		case model.SDKBind:
 			c.dispatch(event{kind: bindSent, stamp: s, msg: m, conn: e.Conn})
 		case model.RemoveRequest:
 			c.dispatch(event{kind: requestSent, stamp: s, msg: m})
+			// Remember this step as the decision to delete each terminator, so that its cause can be traced.
 			eachTerm(m, func(id model.TermID) { c.recordUndoByID(s, id, verdict.AskedRemove) })
 		}
 	case sim.Close:
@@ -213,22 +220,22 @@ func (c *Checker) handleEffect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 
 // handleNote updates the cluster state from a note, which is a node's report about its internal state, and
 // dispatches the matching event to the properties.
-func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
-	switch m.Kind {
+func (c *Checker) handleNote(s sim.Stamp, note *model.Msg) {
+	switch note.Kind {
 	case model.NoteState:
-		c.handleEntryState(s, m)
+		c.handleEntryState(s, note)
 	// An operator's precedence "failed" (drained) was set on a terminator, or cleared.
 	case model.NoteDrained:
-		c.dispatch(event{kind: precedenceChanged, stamp: s, msg: m})
+		c.dispatch(event{kind: precedenceChanged, stamp: s, msg: note})
 	case model.NoteShown, model.NoteHidden:
-		c.handleVisibility(s, m)
+		c.handleVisibility(s, note)
 	case model.NoteStore:
-		c.handleStoreNote(s, m)
+		c.handleStoreNote(s, note)
 	case model.NoteChannel:
-		c.view.Channel(s.Node, m)
+		c.view.Channel(s.Node, note)
 	case model.NoteListener:
 		// A listener that changes which terminators should exist counts as an outside event.
-		if changed := c.view.Listen(s.Node, m); changed {
+		if changed := c.view.Listen(s.Node, note); changed {
 			c.restartQuietPhase(s.At)
 		}
 	case model.NoteWhy, model.NoteSession:
@@ -236,29 +243,29 @@ func (c *Checker) handleNote(s sim.Stamp, m *model.Msg) {
 	// A controller found that the router does not host the terminator, and queued the delete of its row.
 	case model.NoteValidation:
 		c.lastActivity = s.Step
-		c.recordUndoByID(s, m.Term, verdict.QueuedDelete)
-		if t := c.row(m.Term); t != nil && c.history(t).queuedDelete.step == 0 {
+		c.recordUndoByID(s, note.Term, verdict.QueuedDelete)
+		if t := c.row(note.Term); t != nil && c.history(t).queuedDelete.step == 0 {
 			c.history(t).queuedDelete = queuedDelete{s.Step, s.At, s.Node}
 		}
 	case model.NoteGaveUp:
-		if p := c.view.GiveUp(s.Node, m); p >= 0 {
-			c.dispatch(event{kind: gaveUp, stamp: s, msg: m, place: p})
+		if place := c.view.GiveUp(s.Node, note); place >= 0 {
+			c.dispatch(event{kind: gaveUp, stamp: s, msg: note, place: place})
 		}
-	// The router repeated a refused create m.N times, which the model did not simulate one by one.
+	// The router repeated a refused create note.N times, which the model did not simulate one by one.
 	case model.NoteRefused:
-		c.dispatch(event{kind: refusalsSkipped, stamp: s, msg: m})
+		c.dispatch(event{kind: refusalsSkipped, stamp: s, msg: note})
 	case model.NoteLeader:
-		c.view.Lead(s, m)
+		c.view.Lead(s, note)
 	case model.NoteRestore:
-		c.members.restored(s.Node, m.Index)
-		c.dispatch(event{kind: restored, stamp: s, msg: m})
+		c.members.restored(s.Node, note.Index)
+		c.dispatch(event{kind: restored, stamp: s, msg: note})
 	}
 }
 
 // Event observes an outside event, such as an injected fault (see sim.Observer). It updates the cluster state and
 // restarts the quiet phase, the time since the last outside event. It ignores the restart of a process that exited by
-// itself, because that is the system's own doing. Commands count when they arrive (see Input), because lookups disturb
-// nothing.
+// itself, because that is the system's own doing. It also ignores commands and clients' operations: Input handles those
+// when they arrive, and can then tell a harmless lookup from a change.
 func (c *Checker) Event(at sim.Time, e sim.Outside) {
 	c.linear.Event(at, e)
 	if e.Kind() == sim.Restarted || e.Kind() == sim.Commanded || e.Kind() == sim.Invoked {

@@ -17,16 +17,17 @@ func (converges) about() verdict.Property {
 }
 
 // verdict reports whether the cluster reached the desired state within the time allowed (e.Bound) after the last
-// outside event, such as a fault.  The
-// verdict is unknown if the run ended before the deadline.
+// outside event, such as a fault. The verdict is unknown if the run ended before that deadline, unless a livelock
+// proves that the cluster would never converge.
 func (converges) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
 	}
+	livelock := c.lasso.found()
 	switch {
 	case c.convergedAt != sim.Never:
 		return c.convergedVerdict(e)
-	case !c.lasso.found() && c.quietFor() < e.Bound.Length:
+	case !livelock && c.quietFor() < e.Bound.Length:
 		return c.tooShortVerdict(e.Report, "not yet in the desired set: "+joinFindings(e.wrong))
 	}
 	return c.neverConvergedVerdict(e)
@@ -63,7 +64,8 @@ func (c *Checker) convergedVerdict(e *endState) verdict.Verdict {
 func (c *Checker) neverConvergedVerdict(e *endState) verdict.Verdict {
 	bound, quietFor := &e.Bound, c.quietFor()
 	v := verdict.Verdict{Status: verdict.Violated, At: c.quietSince}
-	never := fmt.Sprintf("some terminator was always wrong in the %s after the last outside event", formatSpan(quietFor))
+	alwaysWrong := fmt.Sprintf("some terminator was always wrong in the %s after the last outside event",
+		formatSpan(quietFor))
 	switch {
 	// The state recurred with no random draw in between.
 	case c.lasso.found():
@@ -73,9 +75,9 @@ func (c *Checker) neverConvergedVerdict(e *endState) verdict.Verdict {
 	// The state recurred, but with random draws in between.
 	case c.lasso.randomLoop.Times > 0:
 		v.Rung, v.Fairness = verdict.AdversarialLasso, c.describeFairness(&c.lasso.randomLoop)
-		v.Say(verdict.Sentence{What: never, More: v.Fairness})
+		v.Say(verdict.Sentence{What: alwaysWrong, More: v.Fairness})
 	default:
-		v.Rung, v.At, v.Text = verdict.Deadline, c.quietSince.Add(bound.Length), never
+		v.Rung, v.At, v.Text = verdict.Deadline, c.quietSince.Add(bound.Length), alwaysWrong
 		if len(e.wrong) > 0 {
 			v.Text += ": " + joinFindings(e.wrong)
 		}

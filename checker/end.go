@@ -53,34 +53,35 @@ func (c *Checker) Finish(now sim.Time) Report {
 	c.now = max(c.now, now)
 	c.view.Now = c.now
 	c.lasso.close(now)
-	e := c.collectEndState()
-	r := e.Report
-	ops := r.Creates + r.Deletes
+	end := c.collectEndState()
+	report := end.Report
+	ops := report.Creates + report.Deletes
 	// Churn and Waste are operations per outside event, in thousandths. Waste omits those that policies asked for.
-	r.Churn = ops * 1000 / max(1, r.Causes)
-	r.Waste = (max(ops, r.Needed) - r.Needed) * 1000 / max(1, r.Causes)
-	r.Worst, r.WorstOps = c.busiestTerminator(e.sortedPlaces)
+	report.Churn = ops * 1000 / max(1, report.Causes)
+	report.Waste = (max(ops, report.Needed) - report.Needed) * 1000 / max(1, report.Causes)
+	report.Worst, report.WorstOps = c.busiestTerminator(end.sortedPlaces)
+
 	for i := range c.view.Routers {
 		// Nothing is expected of a router that is down or disconnected.
 		if !c.view.Routers[i].Connected() {
-			r.Exempt = append(r.Exempt, c.view.Routers[i].Node)
+			report.Exempt = append(report.Exempt, c.view.Routers[i].Node)
 		}
 	}
-	slices.Sort(r.Exempt)
-	r.Dark = c.view.Dark()
-	for _, p := range c.properties {
-		v := p.verdict(c, e)
-		v.Property = p.about().Name
+	slices.Sort(report.Exempt)
+	report.Dark = c.view.Dark() // the services that some clients cannot reach
+	for _, property := range c.properties {
+		v := property.verdict(c, end)
+		v.Property = property.about().Name
 		missedDeadline := v.Status == verdict.Violated && v.Rung == verdict.Deadline
 		// This also excuses a controller that lags, because only a leader can tell it what has been committed.
-		if missedDeadline && c.lostQuorum(now, r) {
+		if missedDeadline && c.lostQuorum(now, report) {
 			v = verdict.Verdict{Property: v.Property, Status: verdict.Unknown, Text: fmt.Sprintf(
 				"nobody has led for the last %s, since %s, "+
 					"so nothing could be written", formatSpan(now.Sub(c.view.Leader.Lost)), formatTime(c.view.Leader.Lost))}
 		}
-		r.Verdicts = append(r.Verdicts, v)
+		report.Verdicts = append(report.Verdicts, v)
 	}
-	return *r
+	return *report
 }
 
 // busiestTerminator returns the first of the places with the most creates and deletes, and their number.
@@ -114,14 +115,14 @@ func (c *Checker) collectEndState() *endState {
 			continue
 		}
 		e.addPlace(i, place, c.placeName)
-		// unhosted is sorted like e.order, so the rows of this place are at its front.
+		// unhosted is sorted like e.sortedPlaces, so the rows of this place are at its front.
 		for ; len(unhosted) > 0 && unhosted[0].Place == i; unhosted = unhosted[1:] {
-			what := problemUnhosted
+			problem := problemUnhosted
 			if place.Want == ledger.Unwanted {
-				what = problemUnwanted
+				problem = problemUnwanted
 			}
 			id := unhosted[0].ID
-			e.orphans = append(e.orphans, finding{i, id, c.placeName(i) + " " + c.termName(id), what})
+			e.orphans = append(e.orphans, finding{i, id, c.placeName(i) + " " + c.termName(id), problem})
 		}
 	}
 	e.Report = &Report{
@@ -135,7 +136,7 @@ func (c *Checker) collectEndState() *endState {
 // addPlace counts place i (a router's slot for one terminator of a service) at the end of a run. It lists the place as
 // missing if it lacks a wanted terminator, as a duplicate if it has several rows, and as wrong if it differs from the
 // desired state in any way.
-func (e *endState) addPlace(i int32, place *view.Place, name func(int32) string) {
+func (e *endState) addPlace(i int32, place *view.Place, placeName func(int32) string) {
 	e.checkedPlaces++
 	if place.Want == ledger.Wanted {
 		e.wanted++
@@ -143,18 +144,18 @@ func (e *endState) addPlace(i int32, place *view.Place, name func(int32) string)
 			e.wantedAndRight++
 		}
 		if place.Hosted == 0 {
-			e.missing = append(e.missing, finding{i, noTerm, name(i) + gaveUpText(place), problemCode(place)})
+			e.missing = append(e.missing, finding{i, noTerm, placeName(i) + gaveUpText(place), problemCode(place)})
 		}
 	}
 	if place.Creates > 0 || len(place.Rows) > 0 {
 		e.withRows++
 	}
 	if len(place.Rows) > 1 {
-		text := fmt.Sprintf("%s (%d rows)", name(i), len(place.Rows))
+		text := fmt.Sprintf("%s (%d rows)", placeName(i), len(place.Rows))
 		e.duplicates = append(e.duplicates, finding{i, noTerm, text, problemSeveral})
 	}
 	if place.Wrong {
-		e.wrong = append(e.wrong, finding{i, noTerm, name(i) + " " + describeProblem(place), problemCode(place)})
+		e.wrong = append(e.wrong, finding{i, noTerm, placeName(i) + " " + describeProblem(place), problemCode(place)})
 	}
 }
 
@@ -177,14 +178,14 @@ func (c *Checker) sortedPlaces() []int32 {
 // order of ids.
 func (c *Checker) unhostedRows(sortedPlaces []int32) []*view.Term {
 	rank := make([]int32, len(sortedPlaces))
-	for n, i := range sortedPlaces {
-		rank[i] = int32(n)
+	for position, index := range sortedPlaces {
+		rank[index] = int32(position)
 	}
 	var list []*view.Term
-	for i := range c.view.Terms {
-		t := &c.view.Terms[i]
-		if t.Row && !c.view.Hosts(t) && c.routerConnected(t.Place) {
-			list = append(list, t)
+	for index := range c.view.Terms {
+		term := &c.view.Terms[index]
+		if term.Row && !c.view.Hosts(term) && c.routerConnected(term.Place) {
+			list = append(list, term)
 		}
 	}
 	slices.SortFunc(list, func(a, b *view.Term) int {

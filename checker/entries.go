@@ -80,31 +80,35 @@ func (c *Checker) transientVerdict(e *endState, problems []transient, holdsText 
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever tried to establish a terminator"}
 	}
 	bound := &e.Bound
-	var first *transient
-	texts, since := []string{}, c.now
+
+	// Find the problems that have lasted for the whole bound, and when the earliest of them began.
+	var firstOverdue *transient
+	overdueTexts, since := []string{}, c.now
 	for i := range problems {
 		problem := &problems[i]
 		if c.now.Sub(problem.since) < bound.Length {
 			continue
 		}
-		if first == nil {
-			first = problem
+		if firstOverdue == nil {
+			firstOverdue = problem
 		}
 		since = min(since, problem.since)
-		texts = append(texts, problem.name+" "+problem.text)
+		overdueTexts = append(overdueTexts, problem.name+" "+problem.text)
 	}
+
 	switch {
-	case first != nil:
+	case firstOverdue != nil:
 		v := withBound(bound, verdict.Verdict{
-			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: first.problem,
-			Text: fmt.Sprintf("%d for the last %s: %s", len(texts), formatSpan(c.now.Sub(since)), joinFirstFew(texts))})
-		if isUnansweredValidation := first.term == noTerm; isUnansweredValidation {
-			v.Step, v.Evidence = first.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: first.step}
+			Status: verdict.Violated, Rung: verdict.Deadline, At: since.Add(bound.Length), Problem: firstOverdue.problem,
+			Text: fmt.Sprintf("%d for the last %s: %s", len(overdueTexts), formatSpan(c.now.Sub(since)),
+				joinFirstFew(overdueTexts))})
+		if isUnansweredValidation := firstOverdue.term == noTerm; isUnansweredValidation {
+			v.Step, v.Evidence = firstOverdue.step, verdict.Evidence{Kind: verdict.OfAnswer, Step: firstOverdue.step}
 			return v
 		}
-		v.Evidence = verdict.Evidence{Kind: verdict.AtEnd, Step: c.lastActivity, Term: first.term}
-		if first.place != noPlace {
-			v.Subject, v.Evidence.Want = c.subject(first.place, first.term), c.view.Places[first.place].Want
+		v.Evidence = verdict.Evidence{Kind: verdict.AtEnd, Step: c.lastActivity, Term: firstOverdue.term}
+		if firstOverdue.place != noPlace {
+			v.Subject, v.Evidence.Want = c.subject(firstOverdue.place, firstOverdue.term), c.view.Places[firstOverdue.place].Want
 		}
 		return v
 	case len(problems) > 0 && c.quietFor() < bound.Length:

@@ -111,16 +111,21 @@ func (e *episode) describe(c *Checker, endedWrong bool) string {
 	if e.creates == e.deletes {
 		text = "created and deleted " + times(e.deletes) + " each"
 	}
+
+	// Compare the time between two creates early and late in the spin.
 	first, last := e.periods.growth()
-	switch slowsDown := last > first+first/2; {
+	slowsDown := last > first+first/2
+	switch {
 	case slowsDown:
 		text += fmt.Sprintf(", at first every %s, at last every %s", formatSpan(first), formatSpan(last))
 		if ratio := e.growthRatio(); ratio > 0 {
-			text += fmt.Sprintf(" (damped: each period is %s times the one before)", decimal(int64(ratio+5)/10, 100))
+			hundredths := int64(ratio+5) / 10 // ratio is in thousandths
+			text += fmt.Sprintf(" (damped: each period is %s times the one before)", decimal(hundredths, 100))
 		}
 	case e.creates > 1:
 		text += ", every " + formatSpan(e.periods.median())
 	}
+
 	text += fmt.Sprintf(", from %s for %s", formatTime(e.firstDelete), formatSpan(e.lastChange.Sub(e.firstDelete)))
 	switch {
 	case e.stillGoing(c.now):

@@ -58,30 +58,31 @@ func (g *gossipState) attributeOutage(v verdict.Verdict, x *outages) verdict.Ver
 	return v
 }
 
-// handleVisibility handles a controller's report that its gossip store now lists a terminator, or no longer does,
-// and measures the propagation delay. With gossip, a terminator counts as created when the first controller lists
-// it, and as deleted when the last one drops it.
-func (c *Checker) handleVisibility(s sim.Stamp, m *model.Msg) {
-	if m.Kind == model.NoteShown {
-		c.measureGossipDelay(s, m)
+// handleVisibility handles a controller's report that its gossip store now lists a terminator, or no longer does, and
+// measures the propagation delay. With gossip, a terminator counts as created when the first controller lists it, and
+// as deleted when the last one drops it.
+func (c *Checker) handleVisibility(s sim.Stamp, note *model.Msg) {
+	if note.Kind == model.NoteShown {
+		c.measureGossipDelay(s, note)
 	}
-	c.dispatch(event{kind: visibilityChanging, stamp: s, msg: m})
-	f := c.view.Show(s.Node, m)
+	c.dispatch(event{kind: visibilityChanging, stamp: s, msg: note})
+	change := c.view.Show(s.Node, note)
 	// When a store hides a terminator, the body says who made the tombstone.
-	if e, ok := m.Body.(*model.Entry); ok && f.Kind == ledger.Deleted {
-		c.handleDelete(s, e, &f)
-	} else if f.Kind == ledger.Created {
-		c.handleCreate(s, &f)
+	if tombstone, ok := note.Body.(*model.Entry); ok && change.Kind == ledger.Deleted {
+		c.handleDelete(s, tombstone, &change)
+	} else if change.Kind == ledger.Created {
+		c.handleCreate(s, &change)
 		// If this step also applied a log entry, a policy made the terminator visible. Later events are then caused by that
 		// entry, so forget this step as a possible cause of a delete.
 		if s.Step == c.gossip.lastApplyStep {
-			c.history(c.row(m.Term)).numCreateSteps = 0
+			c.history(c.row(note.Term)).numCreateSteps = 0
 		}
 	}
 }
 
-// measureGossipDelay records how long after its router a controller has learned of a terminator, if the router is
-// still establishing it or has established it.
+// measureGossipDelay handles the note m that a controller has begun to list a terminator. It records how long after the
+// terminator's router the controller has learned of it. A terminator that the router is neither establishing nor has
+// established is ignored.
 func (c *Checker) measureGossipDelay(s sim.Stamp, m *model.Msg) {
 	i := c.view.Term(m.Term)
 	if i < 0 || !c.view.Terms[i].Live {
@@ -89,8 +90,10 @@ func (c *Checker) measureGossipDelay(s sim.Stamp, m *model.Msg) {
 	}
 	t := &c.view.Terms[i]
 	if t.State == model.Established {
+		// The time before the controller started does not count.
 		c.gossip.lag = max(c.gossip.lag, s.At.Sub(max(t.Since, c.members.member(s.Node).booted)))
 	}
+	// Remember a late arrival, so that an outage which ends now can be blamed on gossip.
 	if s.At.Sub(t.Since) > maxInFlight {
 		c.gossip.overdue[appearance{m.Service, s.At}] = true
 	}
@@ -105,11 +108,11 @@ func (c *Checker) handleStoreNote(s sim.Stamp, m *model.Msg) {
 	}
 }
 
-// countGossip counts a change or digest between a router and a controller, and records a violation if it arrives
-// after the deadline without a recent change to explain it. Canaries and anti-entropy rounds go on for ever by
-// design and do not get here.
+// countGossip counts a gossip message (a change or a digest) between a router and a controller. It records a violation
+// if the message arrives after the deadline for convergence, and no recent change of a router's terminators explains
+// it. Periodic gossip, which goes on for ever by design, is not passed to this function.
 func (c *Checker) countGossip(s sim.Stamp, in *sim.Input[model.Msg]) {
-	g, router := &c.gossip, max(s.Node, in.From) // routers come after controllers
+	g, router := &c.gossip, max(s.Node, in.From) // Routers have higher node IDs than controllers.
 	if betweenControllers := c.view.Router(router) < 0; betweenControllers {
 		return
 	}
@@ -136,7 +139,9 @@ func (c *Checker) storesQuiescent() bool {
 // stormVerdict checks that gossip traffic dies down, as part of the property no-storm. Changes and digests must
 // stop within the time allowed (e.Bound) after the last outside event, such as a fault.
 func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
-	switch quietFor := c.quietFor(); {
+	quietFor := c.quietFor()
+	sentRecently := g.lastMessageAt > c.quietSince.Add(quietFor/2) // in the second half of the time since the event
+	switch {
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case g.afterDeadline.found:
@@ -147,8 +152,8 @@ func (g *gossipState) stormVerdict(c *Checker, e *endState) verdict.Verdict {
 			formatTime(g.afterDeadline.at),
 			c.nodeName(g.afterDeadline.node), formatTime(g.lastMessageAt))
 		return v
-	// digests are a minute apart
-	case quietFor < e.Bound.Length+sim.Minute && g.lastMessageAt > c.quietSince.Add(quietFor/2):
+		// Digests are a minute apart, so a late one shows only if the run lasts a minute beyond the deadline.
+	case quietFor < e.Bound.Length+sim.Minute && sentRecently:
 		return c.tooShortVerdict(e.Report, "digests or changes were still being sent at "+formatTime(g.lastMessageAt))
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: "the last digest or change came at " + formatTime(g.lastMessageAt)}

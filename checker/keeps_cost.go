@@ -8,8 +8,8 @@ import (
 	"gyre/sim"
 )
 
-// keepsCost finds terminators that have lost the precedence which an operator gave them. Today it lasts as long as the
-// row. So a terminator with a new id starts without it.
+// keepsCost finds terminators that have lost the precedence which an operator gave them. Without gossip it lasts as
+// long as the row. So a terminator with a new id starts without it.
 type keepsCost struct {
 	drained map[model.TermID][]sim.NodeID // what was ever shown as drained, and the controllers that still do
 }
@@ -27,8 +27,8 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 		return
 	}
 	id, node := e.msg.Term, e.stamp.Node
-	if at, ok := x.drained[id]; ok {
-		x.drained[id] = slices.DeleteFunc(at, func(n sim.NodeID) bool { return n == node })
+	if controllers, ok := x.drained[id]; ok {
+		x.drained[id] = slices.DeleteFunc(controllers, func(n sim.NodeID) bool { return n == node })
 	}
 	if nowDrained := e.kind == precedenceChanged && e.msg.Flags&model.On != 0; nowDrained {
 		if x.drained == nil {
@@ -41,27 +41,27 @@ func (x *keepsCost) follow(_ *Checker, e *event) {
 // verdict reports hosted terminators that an operator once drained (gave the precedence "failed") and that some
 // controller now lists without that precedence.
 func (x *keepsCost) verdict(c *Checker, e *endState) verdict.Verdict {
-	subjects, found := 0, []finding(nil)
-	stores, _ := c.view.Stores()
+	checked, findings := 0, []finding(nil)
+	controllers, _ := c.view.Stores()
 	for _, i := range e.sortedPlaces {
-		p := &c.view.Places[i]
-		for _, row := range p.Rows {
-			t := &c.view.Terms[row]
-			drainedAt, wasDrained := x.drained[t.ID]
+		place := &c.view.Places[i]
+		for _, row := range place.Rows {
+			term := &c.view.Terms[row]
+			drainedAt, wasDrained := x.drained[term.ID]
 			if !wasDrained {
 				continue
 			}
-			if stillHosted := c.view.Hosts(t) && c.view.Routers[p.Owner].Connected(); !stillHosted {
+			if stillHosted := c.view.Hosts(term) && c.view.Routers[place.Owner].Connected(); !stillHosted {
 				continue
 			}
-			subjects++
-			lost := func(n sim.NodeID) bool { return c.view.Shows(n, t.ID) && !slices.Contains(drainedAt, n) }
-			if slices.ContainsFunc(stores, lost) {
-				found = append(found, finding{i, t.ID, c.placeName(i) + " " + c.termName(t.ID), "lost-cost"})
+			checked++
+			lostPrecedence := func(n sim.NodeID) bool { return c.view.Shows(n, term.ID) && !slices.Contains(drainedAt, n) }
+			if slices.ContainsFunc(controllers, lostPrecedence) {
+				findings = append(findings, finding{i, term.ID, c.placeName(i) + " " + c.termName(term.ID), "lost-cost"})
 			}
 		}
 	}
-	v := c.endStateVerdict(e, subjects, found, "no longer drained", "no terminator that an operator drained is hosted")
-	v.Evidence = verdict.Evidence{} // no create or delete has led to it
+	v := c.endStateVerdict(e, checked, findings, "no longer drained", "no terminator that an operator drained is hosted")
+	v.Evidence = verdict.Evidence{} // There is no create or delete whose cause could be traced.
 	return v
 }

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	probeEvery = 1 << 8 // after every so many probes without a result, the checker probes half as often
-	rareMax    = 12     // but at least once in 2^rareMax creates
+	probesPerDoubling = 1 << 8 // after every so many probes without a result, the checker probes half as often
+	maxDoublings      = 12     // but at least once in 2^maxDoublings creates
 )
 
 // lasso looks for a state of the world that repeats. It compares hashes of canonical state, in which times are
@@ -75,8 +75,8 @@ func (l *lasso) observe(now sim.Time, event, hash, draws uint64) {
 	}
 	l.wantsState = false
 	l.probes++
-	// Hashing is expensive, so double the distance between probes after every probeEvery of them.
-	l.skip = 1<<min(l.probes/probeEvery, rareMax) - 1
+	// Hashing is expensive, so double the distance between probes after every probesPerDoubling of them.
+	l.skip = 1<<min(l.probes/probesPerDoubling, maxDoublings) - 1
 	recurrence := l.loop.See(hash, harness.Mark{At: now, Events: event, Draws: draws})
 	recurred, recurredBefore := recurrence.Times > 0, l.randomLoop.Times > 0
 	if l.found() {
@@ -111,27 +111,28 @@ func (l *lasso) countRefuted(before bool) {
 	}
 }
 
-// describeFairness describes a livelock that continues only while its random draws repeat. The text names the
-// kinds of draws that the configuration has, and says that a fair choice among their outcomes ends the loop.
-func (c *Checker) describeFairness(a *chanceLoop) string {
-	p := &c.cfg.Params
+// describeFairness describes a livelock that continues only while its random draws (such as message delays) come out
+// the same each time. The text lists the kinds of randomness that the configuration has, and says that fair randomness
+// ends the loop eventually.
+func (c *Checker) describeFairness(loop *chanceLoop) string {
+	params := &c.cfg.Params
 	kinds := []string{}
-	if p.Jitter > 0 {
-		kinds = append(kinds, "message delays (jitter "+formatSpan(p.Jitter)+")")
+	if params.Jitter > 0 {
+		kinds = append(kinds, "message delays (jitter "+formatSpan(params.Jitter)+")")
 	}
-	if p.HandlerMax > p.HandlerMin {
-		kinds = append(kinds, "handler times ("+formatSpan(p.HandlerMin)+" to "+formatSpan(p.HandlerMax)+")")
+	if params.HandlerMax > params.HandlerMin {
+		kinds = append(kinds, "handler times ("+formatSpan(params.HandlerMin)+" to "+formatSpan(params.HandlerMax)+")")
 	}
-	if p.CtrlEventMax > 0 {
-		kinds = append(kinds, "delays of channel events (up to "+formatSpan(p.CtrlEventMax)+")")
+	if params.CtrlEventMax > 0 {
+		kinds = append(kinds, "delays of channel events (up to "+formatSpan(params.CtrlEventMax)+")")
 	}
-	of := ""
+	kindsText := ""
 	if len(kinds) > 0 {
-		of = ", of " + strings.Join(kinds, ", ")
+		kindsText = ", of " + strings.Join(kinds, ", ")
 	}
 	return fmt.Sprintf("the state of the whole world came back after %s with %d draws in between%s: whoever may choose "+
-		"them keeps it going for ever, and only a chance that is fair to every outcome ends it", formatSpan(a.Period),
-		a.Draws, of)
+		"them keeps it going for ever, and only a chance that is fair to every outcome ends it", formatSpan(loop.Period),
+		loop.Draws, kindsText)
 }
 
 func periodsText(periods uint64) string {

@@ -36,22 +36,22 @@ func (c *Checker) convergenceDue(e *endState) sim.Time {
 }
 
 // answerVerdict converts a result of the linearizability or session check into an advisory verdict, which does not fail
-// the run. The verdict has no Rung (strength of evidence), because two answers that contradict each other are the whole
-// proof.
-func answerVerdict(f *linear.Finding) verdict.Verdict {
+// the run. A violation comes with the terminator concerned, and with the step at which the search for its root cause
+// begins.
+func answerVerdict(finding *linear.Finding) verdict.Verdict {
 	v := verdict.Verdict{Status: verdict.Holds, Advisory: true}
-	v.Say(f.Parts)
+	v.Say(finding.Parts)
 	switch {
-	case f.Violated():
-		v.Status, v.At, v.Step = verdict.Violated, f.At, f.Step
-		v.Subject = verdict.Subject{Router: f.About.Router, Service: f.About.Service, Index: f.About.Index,
-			Term: f.About.Term}
+	case finding.Violated():
+		v.Status, v.At, v.Step = verdict.Violated, finding.At, finding.Step
+		v.Subject = verdict.Subject{Router: finding.About.Router, Service: finding.About.Service, Index: finding.About.Index,
+			Term: finding.About.Term}
 		// The explanation starts where the log changed to what the answer says or, if that is not known, at the answer.
-		v.Evidence = verdict.Evidence{Kind: verdict.OfAnswer, Step: f.LogStep, Term: f.About.Term}
-		if f.LogStep == 0 {
-			v.Evidence.Step = f.Step
+		v.Evidence = verdict.Evidence{Kind: verdict.OfAnswer, Step: finding.LogStep, Term: finding.About.Term}
+		if finding.LogStep == 0 {
+			v.Evidence.Step = finding.Step
 		}
-	case f.Judged == 0:
+	case finding.Judged == 0: // There was no answer to check.
 		v.Status = verdict.NotJudged
 	}
 	return v

@@ -25,13 +25,15 @@ type members struct {
 // init lists the initial controllers and then the spares, all with the genesis entries applied, and indexes them
 // by node. A spare is not checked until it has applied an entry.
 func (m *members) init(cfg *model.Config) {
-	base := uint64(len(cfg.Genesis))
+	genesisIndex := uint64(len(cfg.Genesis))
 	for _, id := range cfg.Controllers {
-		m.list = append(m.list, member{node: id, joined: true, applied: base})
+		m.list = append(m.list, member{node: id, joined: true, applied: genesisIndex})
 	}
 	for _, id := range cfg.Spares {
-		m.list = append(m.list, member{node: id, applied: base})
+		m.list = append(m.list, member{node: id, applied: genesisIndex})
 	}
+
+	// byNode holds positions plus one, so that zero means "not a controller".
 	for i := range m.list {
 		for int(m.list[i].node) >= len(m.byNode) {
 			m.byNode = append(m.byNode, 0)

@@ -29,15 +29,15 @@ func (x *neverGivesUp) follow(c *Checker, e *event) {
 // verdict reports the first terminator that a router abandoned while its service was still bound, and says whether
 // a missing policy was the reason.
 func (x *neverGivesUp) verdict(c *Checker, _ *endState) verdict.Verdict {
-	b := &x.violation
+	first := &x.violation
 	switch {
-	case b.found && x.policyWasMissing:
-		return b.witnessVerdict(c, fmt.Sprintf("%s gave up %s, because no edge-router policy lets it host; "+
-			"when the policy comes, nothing is left that would try again", c.nodeName(b.node), c.termName(b.term)))
-	case b.found:
-		return b.witnessVerdict(c, fmt.Sprintf("%s gave up %s, which it should still host, "+
+	case first.found && x.policyWasMissing:
+		return first.witnessVerdict(c, fmt.Sprintf("%s gave up %s, because no edge-router policy lets it host; "+
+			"when the policy comes, nothing is left that would try again", c.nodeName(first.node), c.termName(first.term)))
+	case first.found:
+		return first.witnessVerdict(c, fmt.Sprintf("%s gave up %s, which it should still host, "+
 			"and nothing is left that would try again",
-			c.nodeName(b.node), c.termName(b.term)))
+			c.nodeName(first.node), c.termName(first.term)))
 	case c.establishAttempts == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever tried to establish a terminator"}
 	}

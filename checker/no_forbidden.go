@@ -5,8 +5,8 @@ import (
 	"gyre/model"
 )
 
-// noForbidden finds terminators that stores show although edge-router policies forbid them. Today a controller refuses
-// to create those. One that was there before the policy may stay, as today.
+// noForbidden finds terminators that stores show although edge-router policies forbid them. Without gossip, a
+// controller refuses to create those. One that was there before the policy may stay, with or without gossip.
 type noForbidden struct {
 	// forbidden says whether policies forbade the terminator every time that its row appeared.
 	forbidden map[model.TermID]bool
@@ -26,7 +26,7 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 	if x.forbidden == nil {
 		x.forbidden = map[model.TermID]bool{}
 	}
-	if was, seen := x.forbidden[e.term.ID]; was || !seen {
+	if wasForbidden, seen := x.forbidden[e.term.ID]; wasForbidden || !seen {
 		cameByGossip := e.term.Created == 0 // it has no log index
 		x.forbidden[e.term.ID] = cameByGossip && c.createForbidden(e.place)
 	}
@@ -35,20 +35,20 @@ func (x *noForbidden) follow(c *Checker, e *event) {
 // verdict reports the database rows of connected routers that policies forbade when they appeared and still forbid at
 // the end.
 func (x *noForbidden) verdict(c *Checker, e *endState) verdict.Verdict {
-	subjects, found := 0, []finding(nil)
+	checked, findings := 0, []finding(nil)
 	for _, i := range e.sortedPlaces {
-		p := &c.view.Places[i]
+		place := &c.view.Places[i]
 		if !c.createForbidden(i) || !c.routerConnected(i) {
 			continue
 		}
-		subjects++
-		for _, row := range p.Rows {
+		checked++
+		for _, row := range place.Rows {
 			if id := c.view.Terms[row].ID; x.forbidden[id] {
-				found = append(found, finding{i, id, c.placeName(i) + " " + c.termName(id), "forbidden-row"})
+				findings = append(findings, finding{i, id, c.placeName(i) + " " + c.termName(id), "forbidden-row"})
 			}
 		}
 	}
-	v := c.endStateVerdict(e, subjects, found, "forbidden", "policies forbid nothing that a connected router hosts")
-	v.Evidence = verdict.Evidence{} // nothing has led to it: nobody has looked
+	v := c.endStateVerdict(e, checked, findings, "forbidden", "policies forbid nothing that a connected router hosts")
+	v.Evidence = verdict.Evidence{} // The cause is a missing check, so there is no step to trace.
 	return v
 }

@@ -63,19 +63,20 @@ func (x *noSpin) undoneThisPhase(c *Checker, place int32) bool {
 	return p != nil && p.outsideEventsSeen == c.outsideEvents && p.cycles > 0
 }
 
-// follow counts the create-and-delete cycles of each terminator, and passes creates and deletes to c.lasso, which looks
-// for a repeating state of the world. Once the terminator with the most cycles has two of them after the last
-// outside event, each of its creates requests a state hash.
+// follow looks for spins: terminators that are created and deleted over and over. It counts the create-and-delete
+// cycles of each terminator, and passes creates and deletes to c.lasso, the livelock detector. Hashing the state of the
+// world for that detector is expensive, so it is requested only at the creates of the terminator with the most cycles,
+// and only once faults are over.
 func (x *noSpin) follow(c *Checker, e *event) {
 	switch e.kind {
 	case outsideEvent:
 		x.busiestPlace, x.busiestCycles = noPlace, 0
 		x.churn.reset()
 	case rowCreated:
-		if p := x.stateOf(e.place); p != nil {
-			p.recordCreate(e.stamp.At)
+		if state := x.stateOf(e.place); state != nil {
+			state.recordCreate(e.stamp.At)
 		}
-		c.lasso.recordAction(e.stamp.At, e.place, false)
+		c.lasso.recordAction(e.stamp.At, e.place, false /* deleted */)
 		if c.faultsOver && e.place == x.busiestPlace && x.busiestCycles >= cyclesToProveQuiet {
 			c.lasso.requestState(e.place)
 		}
@@ -84,7 +85,7 @@ func (x *noSpin) follow(c *Checker, e *event) {
 			x.countCycle(c, e.stamp, e.term)
 			x.churn.recordDelete(e.place, e.stamp.At)
 		}
-		c.lasso.recordAction(e.stamp.At, e.place, true)
+		c.lasso.recordAction(e.stamp.At, e.place, true /* deleted */)
 	}
 }
 
@@ -93,15 +94,16 @@ func (x *noSpin) follow(c *Checker, e *event) {
 // too late to be a reaction to an outside event, such as a fault. Any other delete ends the episode, the current
 // series of cycles. Enough consecutive cycles prove a spin.
 func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
-	late := c.faultsOver && s.At > c.reactionsEnd
+	tooLateForReaction := c.faultsOver && s.At > c.reactionsEnd
 	state := x.stateOf(t.Place)
 	history := c.history(t)
-	if !history.causality.byCreate && !late {
+	if !history.causality.byCreate && !tooLateForReaction {
 		if state != nil {
 			state.endEpisode()
 		}
 		return
 	}
+
 	state = x.ensureState(t.Place)
 	state.recordDelete(c, s, t)
 	if secondRowOfSameCycle := history.createStep <= state.lastCycleEnd; secondRowOfSameCycle {
@@ -114,9 +116,10 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 		state.outsideEventsSeen, state.cycles, state.viaTicker = c.outsideEvents, 0, false
 	}
 	// An outside event between the create and the delete may be the real cause.
-	if history.outsideEventsAtCreate != c.outsideEvents && !late {
+	if history.outsideEventsAtCreate != c.outsideEvents && !tooLateForReaction {
 		return
 	}
+
 	state.cycles++
 	// Keep the first cycle that follows another one as the example for the explanation.
 	if hasExample := state.exampleCycle.Decided != 0; !hasExample && state.cycles >= cyclesToProveQuiet {
@@ -124,9 +127,10 @@ func (x *noSpin) countCycle(c *Checker, s sim.Stamp, t *view.Term) {
 		state.exampleCycle.Before, state.exampleCycle.Row = prevDecision, prevRow
 	}
 	// A causal path through a periodic timer may be a coincidence, so the proof then needs one more cycle.
-	if history.causality.viaTicker && !late {
+	if history.causality.viaTicker && !tooLateForReaction {
 		state.viaTicker = true
 	}
+	// Fewer cycles suffice once no more faults will be injected.
 	if state.proves(cyclesToProveBusy) || c.faultsOver && state.proves(cyclesToProveQuiet) {
 		state.current.proven = true
 	}
@@ -193,22 +197,22 @@ func (p *spinState) proves(cycles uint64) bool {
 // time since the previous create, and the ratio of that period to the one before (in thousandths), which shows
 // whether the cycles are slowing down.
 func (p *spinState) recordCreate(at sim.Time) {
-	e := &p.current
+	series := &p.current
 	// A series begins with its first delete.
-	if e.deletes == 0 {
+	if series.deletes == 0 {
 		return
 	}
-	e.creates++
-	if e.creates > 1 {
-		e.longestPeriod = max(e.longestPeriod, at.Sub(e.lastCreate))
-		period := at.Sub(e.lastCreate)
-		e.periods.add(period)
-		if e.lastPeriod > 0 {
-			e.ratios.add(period * 1000 / e.lastPeriod)
+	series.creates++
+	if series.creates > 1 {
+		series.longestPeriod = max(series.longestPeriod, at.Sub(series.lastCreate))
+		period := at.Sub(series.lastCreate)
+		series.periods.add(period)
+		if series.lastPeriod > 0 {
+			series.ratios.add(period * 1000 / series.lastPeriod)
 		}
-		e.lastPeriod = period
+		series.lastPeriod = period
 	}
-	e.lastCreate, e.lastChange = at, at
+	series.lastCreate, series.lastChange = at, at
 }
 
 // worstEpisode returns the worst episode of the terminator. settled tells whether the quiet phase has begun.
@@ -223,8 +227,9 @@ func (p *spinState) worstEpisode(settled bool, outsides uint64) *episode {
 }
 
 // verdict reports the worst proven spin (a terminator that is created and deleted over and over): the one with a
-// repeating state of the world if there is one, else the one with the most deletes. The evidence is Closure (each
-// create causes the next delete), or Lasso if the state repeats, which means that the spin never ends.
+// repeating state of the world if there is one, else the one with the most deletes. The strength of the evidence (Rung)
+// is Closure if each create causes the next delete, or Lasso if the state repeats, which means that the spin never
+// ends.
 func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	if len(end.sortedPlaces) == 0 {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no terminator was ever wanted or created"}
@@ -237,6 +242,7 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"%s and %s, and no terminator kept undoing itself", count(c.creates, "create"), count(c.deletes, "delete"))}
 	}
+
 	v := verdict.Verdict{
 		Status: verdict.Violated, Rung: verdict.Closure, At: worst.firstDelete, Period: worst.periods.median(),
 		Length: worst.lastChange.Sub(worst.firstDelete), Creates: worst.creates, Deletes: worst.deletes,
@@ -246,12 +252,16 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	}
 	v.Say(verdict.Sentence{Who: c.placeName(worstPlace), What: worst.describe(c, c.view.Places[worstPlace].Wrong)})
 	v.Remark("%s", worst.describeCause())
-	if l := &c.lasso.loop; c.lasso.foundAt(worstPlace) {
-		v.Rung, v.Period = verdict.Lasso, l.Period
-		v.Loop = &verdict.Loop{At: l.From.At, Period: l.Period, Event: l.From.Events, Events: l.Again.Events - l.From.Events,
-			State: l.Hash, Confirmed: l.Confirmed}
+
+	// If the state of the world recurred during this spin, it is a proven livelock.
+	if c.lasso.foundAt(worstPlace) {
+		loop := &c.lasso.loop
+		v.Rung, v.Period = verdict.Lasso, loop.Period
+		v.Loop = &verdict.Loop{At: loop.From.At, Period: loop.Period, Event: loop.From.Events,
+			Events: loop.Again.Events - loop.From.Events,
+			State:  loop.Hash, Confirmed: loop.Confirmed}
 		v.Remark("the state of the whole world repeats every %s with no random choice in between, "+
-			"so it never ends (%s)", formatSpan(l.Period), periodsText(l.Confirmed))
+			"so it never ends (%s)", formatSpan(loop.Period), periodsText(loop.Confirmed))
 	}
 	// If the state recurred only with random choices in between, say which of them would have to repeat for ever.
 	random := &c.lasso.randomLoop
@@ -267,23 +277,24 @@ func (x *noSpin) verdict(c *Checker, end *endState) verdict.Verdict {
 	return v
 }
 
-// worstSpin returns the proven spin that is a livelock, or else the one with the most deletes, and its place. It also
-// returns how many of the places have a proven spin; worst is nil if none has.
+// worstSpin picks the spin (a terminator that is created and deleted over and over) to report, among those of the given
+// places. It prefers the one that is a proven livelock, and otherwise takes the one with the most deletes. spinning is
+// the number of places with a proven spin; worst is nil if there is none.
 func (x *noSpin) worstSpin(c *Checker, places []int32) (worst *episode, worstPlace int32, spinning int) {
-	for _, i := range places {
-		state := x.stateOf(i)
+	for _, place := range places {
+		state := x.stateOf(place)
 		if state == nil {
 			continue
 		}
-		e := state.worstEpisode(c.faultsOver, c.outsideEvents)
-		if !e.proven {
+		spin := state.worstEpisode(c.faultsOver, c.outsideEvents)
+		if !spin.proven {
 			continue
 		}
 		spinning++
-		if worst == nil || c.lasso.foundAt(i) {
-			worst, worstPlace = e, i
-		} else if worstIsLivelock := c.lasso.foundAt(worstPlace); !worstIsLivelock && e.deletes > worst.deletes {
-			worst, worstPlace = e, i
+		if worst == nil || c.lasso.foundAt(place) {
+			worst, worstPlace = spin, place
+		} else if worstIsLivelock := c.lasso.foundAt(worstPlace); !worstIsLivelock && spin.deletes > worst.deletes {
+			worst, worstPlace = spin, place
 		}
 	}
 	return worst, worstPlace, spinning

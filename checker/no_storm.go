@@ -114,8 +114,8 @@ func (x *noStorm) restart() {
 // router's request rate. A create that the policies forbid is not counted, because the router is right to retry it
 // for ever.
 func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
-	r := c.view.Router(s.Node)
-	if r < 0 {
+	router := c.view.Router(s.Node)
+	if router < 0 {
 		return
 	}
 	kind, place := requestOf(m), noPlace
@@ -125,7 +125,7 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 			place = c.view.Terms[i].Place
 		}
 	} else {
-		place = c.view.Place(r, m.Service, m.N)
+		place = c.view.Place(router, m.Service, m.N)
 		if c.createForbidden(place) {
 			return
 		}
@@ -133,8 +133,8 @@ func (x *noStorm) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 	x.count(c, s, kind, 1, place, m.Term)
 }
 
-// count adds n requests to the router's meter, updates its peak per second, and records a violation if they were
-// sent after the deadline for convergence.
+// count adds n requests to the meter of the router that sent them in step s, and updates its peak per second. It
+// records a violation, about the given place and terminator, if they were sent after the deadline for convergence.
 func (x *noStorm) count(c *Checker, s sim.Stamp, kind request, n uint64, place int32, term model.TermID) {
 	if x.meters == nil {
 		x.meters = make([]meter, len(c.view.Routers)*int(routerRequestKinds))
@@ -179,15 +179,15 @@ func (x *noStorm) verdict(c *Checker, e *endState) verdict.Verdict {
 // above what the rate limiter allows, and requests after the deadline for convergence. It also adds the number of
 // requests to the report.
 func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
-	busiest, last := -1, sim.Time(0) // the meter with the highest peak, if any, and the time of the last request
+	busiest, lastRequest := -1, sim.Time(0) // the meter with the highest peak, if any, and the time of the last request
 	for i := range x.meters {
 		m := &x.meters[i]
 		e.Requests += m.total
 		if m.total > 0 {
-			last = max(last, m.lastAt)
+			lastRequest = max(lastRequest, m.lastAt)
 		}
 		higherPeak := busiest < 0 || m.peak > x.meters[busiest].peak
-		if m.count > 0 && higherPeak {
+		if usedSinceLastEvent := m.count > 0; usedSinceLastEvent && higherPeak {
 			busiest = i
 		}
 	}
@@ -197,27 +197,29 @@ func (x *noStorm) requestVerdict(c *Checker, e *endState) verdict.Verdict {
 	case e.Requests == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router ever sent a request"}
 	}
-	// peakMeter is the index of the meter with the peak; it encodes the router and the kind of request.
-	peak, at, peakMeter := x.peak, x.peakAt, x.peakMeter
+
+	// The meters were reset at the last outside event, and x.peak is the highest rate before it. Take the higher of
+	// the two. The index of a meter encodes its router and its kind of request.
+	peak, peakAt, peakMeter := x.peak, x.peakAt, x.peakMeter
 	if busiest >= 0 && x.meters[busiest].peak > peak {
-		peak, at, peakMeter = x.meters[busiest].peak, x.meters[busiest].peakAt, busiest
+		peak, peakAt, peakMeter = x.meters[busiest].peak, x.meters[busiest].peakAt, busiest
 	}
 	if peak > x.maxRate(c) {
-		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: at, Subject: c.sender(peakMeter),
+		v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Witness, At: peakAt, Subject: c.sender(peakMeter),
 			Text: fmt.Sprintf("%s sent %d %s requests in one second, at %s", c.nodeName(c.sender(peakMeter).Router), peak,
-				request(peakMeter%int(routerRequestKinds)), formatTime(at))}
+				request(peakMeter%int(routerRequestKinds)), formatTime(peakAt))}
 		v.Remark("its limiter allows %d: window %d, pool %d and %d terminators, each free again after a round trip of %s "+
 			"at the earliest", x.maxRate(c), c.cfg.Params.WindowMax, c.cfg.Params.PoolWorkers, len(c.view.Places),
 			formatSpan(2*x.minLatency))
 		return v
 	}
-	return x.lateVerdict(c, e.Report, last, busiest)
+	return x.lateVerdict(c, e.Report, lastRequest, busiest)
 }
 
-// lateVerdict checks that routers stopped sending requests within the time allowed (r.Bound) after the last
+// lateVerdict checks that routers stopped sending requests within the time allowed (report.Bound) after the last
 // outside event, such as a fault. busiestMeter is an index into x.meters, or -1. The verdict is unknown if the run
 // ended before that deadline and lastRequest falls in the second half of the time since the event.
-func (x *noStorm) lateVerdict(c *Checker, r *Report, lastRequest sim.Time, busiestMeter int) verdict.Verdict {
+func (x *noStorm) lateVerdict(c *Checker, report *Report, lastRequest sim.Time, busiestMeter int) verdict.Verdict {
 	if !c.faultsOver {
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	}
@@ -233,13 +235,13 @@ func (x *noStorm) lateVerdict(c *Checker, r *Report, lastRequest sim.Time, busie
 		}
 		v.Text = fmt.Sprintf("%s sent %d %s requests more than %s after the last outside event, the first at %s and the "+
 			"newest at %s", c.nodeName(m.afterDeadline.node), m.afterDeadline.count, request(i%int(routerRequestKinds)),
-			formatSpan(r.Bound.Length),
+			formatSpan(report.Bound.Length),
 			formatTime(m.afterDeadline.at), formatTime(m.lastAt))
-		return withBound(&r.Bound, v)
+		return withBound(&report.Bound, v)
 	}
 	quietFor := c.quietFor()
-	if quietFor < r.Bound.Length && lastRequest > c.quietSince.Add(quietFor/2) {
-		return c.tooShortVerdict(r, "requests were still being sent at "+formatTime(lastRequest))
+	if quietFor < report.Bound.Length && lastRequest > c.quietSince.Add(quietFor/2) {
+		return c.tooShortVerdict(report, "requests were still being sent at "+formatTime(lastRequest))
 	}
 	text := "no request after the last outside event"
 	if busiestMeter >= 0 {

@@ -41,10 +41,10 @@ func (x *noStuck) follow(c *Checker, e *event) {
 		}
 	case validationClosed:
 		if r := c.view.Router(e.stamp.Node); r >= 0 {
-			list := x.validationsOf(c, r)
-			for i := range list {
-				if list[i].conn == e.conn {
-					list[i] = openValidation{}
+			validations := x.validationsOf(c, r)
+			for i := range validations {
+				if validations[i].conn == e.conn {
+					validations[i] = openValidation{}
 				}
 			}
 		}
@@ -92,21 +92,21 @@ func (c *Checker) pendingOperation(t *view.Term) (string, sim.Time) {
 	return "", 0 // nothing, or a create that the policies do not allow
 }
 
-// queuedDeletes returns the deletes that controllers have queued and not applied, by id. Before ziti-2.1.0 a
-// controller queues no deletes: it runs them at once or not at all.
+// queuedDeletes returns the deletes of terminators that controllers have queued and not yet applied, sorted by
+// terminator id. Before OpenZiti 2.1.0 there are none: a controller deletes at once or not at all.
 func (c *Checker) queuedDeletes() []transient {
 	var list []transient
 	for i := range c.view.Terms {
 		t := &c.view.Terms[i]
 		if t.Row && c.history(t).queuedDelete.step != 0 && c.cfg.Release >= model.Ziti210 {
-			q := &c.history(t).queuedDelete
+			queued := &c.history(t).queuedDelete
 			// A controller that has left the cluster has no work to finish. If the row is wrong, no-orphan says so.
-			if by := c.members.member(q.node); by != nil && by.left {
+			if controller := c.members.member(queued.node); controller != nil && controller.left {
 				continue
 			}
-			l := c.newTransient(t, q.at, "queued for deletion by "+c.nodeName(q.node))
-			l.problem = "queued"
-			list = append(list, l)
+			pending := c.newTransient(t, queued.at, "queued for deletion by "+c.nodeName(queued.node))
+			pending.problem = "queued"
+			list = append(list, pending)
 		}
 	}
 	slices.SortFunc(list, func(a, b transient) int { return cmp.Compare(a.term, b.term) })
@@ -118,14 +118,16 @@ func (c *Checker) queuedDeletes() []transient {
 func (x *noStuck) unanswered(c *Checker) []transient {
 	var list []transient
 	for i := range c.view.Routers {
-		r := &c.view.Routers[i]
-		if !r.Connected() {
+		router := &c.view.Routers[i]
+		if !router.Connected() {
 			continue
 		}
-		for p, q := range x.validationsOf(c, int32(i)) {
-			if q.conn != 0 {
-				list = append(list, transient{since: max(q.at, c.quietSince), step: q.step, problem: "unanswered", place: noPlace,
-					text: "owes " + c.nodeName(c.members.list[p].node) + " an answer to its validation", name: c.nodeName(r.Node)})
+		for controller, validation := range x.validationsOf(c, int32(i)) {
+			if isOpen := validation.conn != 0; isOpen {
+				list = append(list, transient{since: max(validation.at, c.quietSince), step: validation.step,
+					problem: "unanswered", place: noPlace,
+					text: "owes " + c.nodeName(c.members.list[controller].node) + " an answer to its validation",
+					name: c.nodeName(router.Node)})
 			}
 		}
 	}

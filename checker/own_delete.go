@@ -38,12 +38,12 @@ func (x *ownDelete) follow(c *Checker, e *event) {
 
 // verdict reports the first database row that was deleted at the request of a router other than its owner.
 func (x *ownDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
-	b := &x.violation
+	first := &x.violation
 	switch {
-	case b.found:
-		return b.witnessVerdict(c, fmt.Sprintf("%s had asked for the delete of %s, a row of %s", c.nodeName(b.node),
-			c.termName(b.term),
-			c.nodeName(c.view.Places[b.place].Router)))
+	case first.found:
+		return first.witnessVerdict(c, fmt.Sprintf("%s had asked for the delete of %s, a row of %s", c.nodeName(first.node),
+			c.termName(first.term),
+			c.nodeName(c.view.Places[first.place].Router)))
 	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete was applied that a router had asked for"}
 	}

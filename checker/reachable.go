@@ -49,26 +49,28 @@ func (x *outages) add(s model.ServiceID, list []view.Outage) {
 // reachable-within, every outage is compared with that limit. Otherwise only two kinds of outage count: those that
 // no fault explains, and those of a controller that never reconnected to the routers.
 func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
+	// Find the worst outage of each kind. Lamps has the reachability state of each service.
 	var all, avoidable, disconnected outages
 	for i := range c.view.Lamps {
-		s := model.ServiceID(i)
+		service := model.ServiceID(i)
 		reachability := &c.view.Lamps[i]
 		if !reachability.Wanted() {
 			continue
 		}
-		all.add(s, reachability.Outages(c.now))
-		avoidable.add(s, c.view.Late(s))
-		disconnected.add(s, c.view.Estranged(s))
+		all.add(service, reachability.Outages(c.now))
+		avoidable.add(service, c.view.Late(service))         // no fault was in force
+		disconnected.add(service, c.view.Estranged(service)) // a controller has no connection to the routers
 	}
-	within := c.cfg.Params.ReachableWithin
-	hasLimit := within > 0
+
+	limit := c.cfg.Params.ReachableWithin
+	hasLimit := limit > 0
 	neverReconnected := disconnected.found && c.now.Sub(max(c.quietSince, disconnected.worst.From)) >= e.Bound.Length
 	switch {
 	case !all.found:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no router that was up, and knew a controller, should have " +
 			"hosted anything"}
-	case hasLimit && all.worst.Span > within:
-		return c.outageVerdict(&all, within, "")
+	case hasLimit && all.worst.Span > limit:
+		return c.outageVerdict(&all, limit, "")
 	case !hasLimit && avoidable.worst.Span > defaultOutageLimit:
 		return c.outageVerdict(&avoidable, defaultOutageLimit, ", and nothing stood in the way")
 	case !hasLimit && neverReconnected:
@@ -84,38 +86,38 @@ func (reachable) verdict(c *Checker, e *endState) verdict.Verdict {
 
 // outageVerdict returns the violation for a service that clients could not reach for longer than limit. suffix is
 // appended to the verdict's text.
-func (c *Checker) outageVerdict(x *outages, limit sim.Duration, suffix string) verdict.Verdict {
-	who, o := c.affectedClients(x, limit)
-	lastsToEnd := o.From.Add(o.Span) >= c.now
+func (c *Checker) outageVerdict(serviceOutages *outages, limit sim.Duration, suffix string) verdict.Verdict {
+	who, outage := c.affectedClients(serviceOutages, limit)
+	lastsToEnd := outage.From.Add(outage.Span) >= c.now
 	text := fmt.Sprintf("%s could not reach %s for %s, from %s", who,
-		c.names.Name(model.ClassService, uint64(x.service)), formatSpan(o.Span), formatTime(o.From))
+		c.names.Name(model.ClassService, uint64(serviceOutages.service)), formatSpan(outage.Span), formatTime(outage.From))
 	if lastsToEnd {
 		text += " to the end"
 	}
-	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: o.From.Add(limit), Length: o.Span,
+	v := verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: outage.From.Add(limit), Length: outage.Span,
 		Going: lastsToEnd, Text: text + suffix,
-		Subject: verdict.Subject{Router: c.firstRouter(x.service), Service: x.service}}
-	return c.gossip.attributeOutage(v, x)
+		Subject: verdict.Subject{Router: c.firstRouter(serviceOutages.service), Service: serviceOutages.service}}
+	return c.gossip.attributeOutage(v, serviceOutages)
 }
 
 // affectedClients names the clients that could not reach a service for longer than limit, and returns the outage
-// to report. x has one outage for the clients of each controller. If all of them exceed limit, the shortest is
-// reported, because every client suffered that much. Otherwise the longest is.
-func (c *Checker) affectedClients(x *outages, limit sim.Duration) (who string, of view.Outage) {
+// to report. serviceOutages has one outage for the clients of each controller. If all of them exceed limit, the
+// shortest is reported, because every client suffered that much. Otherwise the longest is.
+func (c *Checker) affectedClients(serviceOutages *outages, limit sim.Duration) (who string, reported view.Outage) {
 	var names []string
-	shortest := x.worst
-	for _, o := range x.list {
-		if o.Span > limit {
-			names = append(names, c.nodeName(o.At))
-			if o.Span < shortest.Span {
-				shortest = o
+	shortest := serviceOutages.worst
+	for _, outage := range serviceOutages.list {
+		if outage.Span > limit {
+			names = append(names, c.nodeName(outage.At)) // At is the controller.
+			if outage.Span < shortest.Span {
+				shortest = outage
 			}
 		}
 	}
 	if len(names) == len(c.cfg.Controllers) {
 		return "clients", shortest
 	}
-	return "clients that ask " + strings.Join(names, " or "), x.worst
+	return "clients that ask " + strings.Join(names, " or "), serviceOutages.worst
 }
 
 // firstRouter returns a router that should host a service.

@@ -36,11 +36,13 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 		switch v.Property {
 		case "converges":
 			stillViolated = laterReport.convergedAt == sim.Never
-		case "no-storm": // the violation stays; the question is whether more requests came
-			w := &laterReport.Verdicts[i]
-			stillViolated, v.Breaches = w.Breaches > v.Breaches, w.Breaches
+		case "no-storm": // A late request remains a violation, so ask whether more of them (Breaches) have come.
+			later := &laterReport.Verdicts[i]
+			stillViolated, v.Breaches = later.Breaches > v.Breaches, later.Breaches
 		}
-		switch disturbedAgain := laterReport.Quiet != r.Quiet; {
+
+		disturbedAgain := laterReport.Quiet != r.Quiet // Quiet is the time of the last outside event.
+		switch {
 		case disturbedAgain:
 			v.Over = true
 			v.Remark("not reconfirmed: something came from outside later")
@@ -50,9 +52,9 @@ func (r *Report) Reconfirm(factor uint64, laterReport *Report) {
 			v.Remark("still so at %d times the bound", factor)
 		case stillViolated:
 			v.Factor = factor
-			s := v.Sentence()
-			s.More += fmt.Sprintf(" and at %d times", factor)
-			v.Say(s)
+			sentence := v.Sentence()
+			sentence.More += fmt.Sprintf(" and at %d times", factor)
+			v.Say(sentence)
 		default:
 			v.Over = true
 			v.Remark("slow, not stuck: at %d times the bound it was over", factor)
@@ -88,8 +90,9 @@ func (r *Report) Forked(runs uint64, violated []uint64) {
 			v.Remark("%d of %d forks with other delays and durations escape", v.Escaped, runs)
 			continue
 		}
+		maxEscapePerMille := min(1000, 3000/runs) // the rule of three
 		v.Remark("0 of %d forks with other delays and durations escape: fewer than %s%% do, at 95%%", runs,
-			decimal(int64(min(1000, 3000/runs)), 10))
+			decimal(int64(maxEscapePerMille), 10))
 		if isOpenDeadline(v) {
 			v.Rung = verdict.Statistical
 		}

@@ -83,31 +83,35 @@ func (x *replicated) follow(c *Checker, e *event) {
 // checkApply compares an entry that a controller applied with the first apply of that index. Content and result
 // must match, no entry may be skipped, and none may be applied twice except after a restart or a snapshot. newest
 // is the highest index that any controller had applied before.
-func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, e *model.Entry, newest uint64) {
-	first := note.Index > newest
-	if first {
-		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: e}, c.view.Log.Facts())
+func (x *replicated) checkApply(c *Checker, s sim.Stamp, note *model.Msg, entry *model.Entry, newest uint64) {
+	isNewEntry := note.Index > newest
+	if isNewEntry {
+		x.add(logRecord{index: note.Index, prev: newest, at: s.At, code: note.Code, entry: entry}, c.view.Log.Facts())
 	}
 	ctl := c.members.member(s.Node)
 	if ctl == nil {
 		return
 	}
 	firstApply := x.find(note.Index)
+
+	// Check the content and the result.
 	switch {
 	case firstApply == nil:
 		ctl.applied, ctl.joined = max(ctl.applied, note.Index), true
 		return // too old to compare
 	case firstApply.code != note.Code:
-		x.recordDivergence(s, differentResult, e)
-	case !equalEntries(firstApply.entry, e):
-		x.recordDivergence(s, differentEntry, e)
+		x.recordDivergence(s, differentResult, entry)
+	case !equalEntries(firstApply.entry, entry):
+		x.recordDivergence(s, differentEntry, entry)
 	}
+
+	// Check the order.
 	switch {
 	// The controller has not applied the entry that precedes this one.
 	case firstApply.prev > ctl.applied:
 		x.recordDivergence(s, skippedEntry, firstApply.entry)
 	case note.Index <= ctl.applied && !ctl.mayReapply:
-		x.recordDivergence(s, reappliedEntry, e)
+		x.recordDivergence(s, reappliedEntry, entry)
 	}
 	ctl.applied, ctl.mayReapply, ctl.joined = note.Index, false, true
 }
@@ -152,16 +156,16 @@ func (x *replicated) recordDivergence(s sim.Stamp, how divergence, e *model.Entr
 	return true
 }
 
-// laggingSince returns since when controller p has lagged behind the log, whose last index is newest. That is when
-// another controller first applied the oldest entry that p lacks. It returns Never if p has caught up.
-func (x *replicated) laggingSince(p *member, newest uint64) sim.Time {
+// laggingSince returns since when controller ctl has lagged behind the log, whose last index is newest. That is when
+// another controller first applied the oldest entry that ctl lacks. It returns Never if ctl has caught up.
+func (x *replicated) laggingSince(ctl *member, newest uint64) sim.Time {
 	since := sim.Never
-	for index := newest; index > p.applied; {
-		slot := x.find(index)
-		if slot == nil {
+	for index := newest; index > ctl.applied; {
+		record := x.find(index)
+		if record == nil {
 			return min(since, 0) // for longer than the log remembers
 		}
-		since, index = slot.at, slot.prev
+		since, index = record.at, record.prev
 	}
 	return since
 }
@@ -183,28 +187,28 @@ func (x *replicated) describeSnapshots() string {
 // event).
 func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 	// A divergence is a proof by itself (a witness), so no deadline applies.
-	if b := &x.violation; b.found {
-		v := b.verdict(c, verdict.Witness)
-		v.Text = fmt.Sprintf("%s %s, at %s", c.nodeName(b.node), divergenceText[x.divergence], formatTime(b.at))
-		if b.term != 0 {
-			v.Text += ": " + c.termName(b.term)
+	if first := &x.violation; first.found {
+		v := first.verdict(c, verdict.Witness)
+		v.Text = fmt.Sprintf("%s %s, at %s", c.nodeName(first.node), divergenceText[x.divergence], formatTime(first.at))
+		if first.term != 0 {
+			v.Text += ": " + c.termName(first.term)
 		}
 		if x.divergence == badSnapshot {
 			v.Remark("%s", x.difference)
 		}
 		return v
 	}
-	newest, base := c.view.Log.Index(), uint64(len(c.cfg.Genesis))
+	newest, genesisIndex := c.view.Log.Index(), uint64(len(c.cfg.Genesis))
 	live, lagging, laggingSince := x.laggards(c)
 	lasted := c.now.Sub(min(laggingSince, c.now))
 	switch {
-	case live < 2 || newest == base:
+	case live < 2 || newest == genesisIndex:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no two live members had an entry to apply"}
 	case !c.faultsOver:
 		return verdict.Verdict{Status: verdict.Unknown, Text: "the run had no quiet phase"}
 	case len(lagging) == 0:
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
-			"%d live members applied the same %d entries%s", live, newest-base,
+			"%d live members applied the same %d entries%s", live, newest-genesisIndex,
 			x.describeSnapshots())}
 	case lasted >= e.Bound.Length:
 		return withBound(&e.Bound, verdict.Verdict{
@@ -218,8 +222,9 @@ func (x *replicated) verdict(c *Checker, e *endState) verdict.Verdict {
 		formatSpan(lasted))}
 }
 
-// laggards counts the live members, and returns the names of those that lag behind the log, and since when the first
-// of them has lagged in the quiet phase.
+// laggards counts the controllers that are running members of the cluster, and returns the names of those that have not
+// applied the whole log. earliest is when the first of them fell behind, but not before the last outside event; it is
+// Never if none lags.
 func (x *replicated) laggards(c *Checker) (live int, names []string, earliest sim.Time) {
 	earliest = sim.Never
 	for i := range c.members.list {

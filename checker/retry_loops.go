@@ -67,28 +67,28 @@ func eachTerm(m *model.Msg, visit func(id model.TermID)) {
 // other code, such as busy, ends the streak of this request.
 func (l *retryLoops) handleReply(s sim.Stamp, m *model.Msg) {
 	eachTerm(m, func(id model.TermID) {
-		a := requestKey{term: id, kind: requestOf(m)}
+		key := requestKey{term: id, kind: requestOf(m)}
 		switch m.Code {
 		case model.OK:
-			l.end(id) // what comes next is about another state of things
+			l.end(id) // The next request for this terminator is not a retry.
 		case model.Failed:
-			l.recordRefusal(s, a, 0)
+			l.recordRefusal(s, key, 0)
 		default:
-			delete(l.streaks, a)
+			delete(l.streaks, key)
 		}
 	})
 }
 
 // recordRefusal starts or extends the streak of a request. by is the router that refused a bind, or 0.
-func (l *retryLoops) recordRefusal(s sim.Stamp, a requestKey, by sim.NodeID) {
+func (l *retryLoops) recordRefusal(s sim.Stamp, key requestKey, by sim.NodeID) {
 	if l.streaks == nil {
 		l.streaks = map[requestKey]*refusalStreak{}
 	}
-	if o := l.streaks[a]; o != nil {
-		o.lastRefusal, o.awaitsRetry = s.At, true
+	if streak := l.streaks[key]; streak != nil {
+		streak.lastRefusal, streak.awaitsRetry = s.At, true
 		return
 	}
-	l.streaks[a] = &refusalStreak{router: by, firstRefusal: s.At, lastRefusal: s.At, awaitsRetry: true}
+	l.streaks[key] = &refusalStreak{router: by, firstRefusal: s.At, lastRefusal: s.At, awaitsRetry: true}
 }
 
 // minBackoff returns the shortest wait before a retry that counts as backing off.
@@ -101,8 +101,8 @@ func (l *retryLoops) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 		return
 	}
 	eachTerm(m, func(id model.TermID) {
-		a := requestKey{term: id, kind: requestOf(m)}
-		if !l.recordRetry(c, s, a) {
+		key := requestKey{term: id, kind: requestOf(m)}
+		if !l.recordRetry(c, s, key) {
 			return
 		}
 		place := noPlace
@@ -115,9 +115,9 @@ func (l *retryLoops) handleRequest(c *Checker, s sim.Stamp, m *model.Msg) {
 
 // handleBind records a violation if a program's bind request is part of a tight retry loop.
 func (l *retryLoops) handleBind(c *Checker, e *event) {
-	a := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
-	if l.recordRetry(c, e.stamp, a) {
-		l.refusingRouter = l.streaks[a].router
+	key := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
+	if l.recordRetry(c, e.stamp, key) {
+		l.refusingRouter = l.streaks[key].router
 		l.firstLoop.record(e.stamp, e.stamp.Node, c.view.Place(c.view.Router(l.refusingRouter), e.msg.Service, e.msg.N), 0)
 	}
 }
@@ -125,12 +125,12 @@ func (l *retryLoops) handleBind(c *Checker, e *event) {
 // handleUnbind counts the end of a bind as a refusal, unless the program replaced it. A bind that lasted a request
 // timeout resets the streak.
 func (l *retryLoops) handleUnbind(c *Checker, e *event) {
-	a := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
-	if o := l.streaks[a]; o != nil && e.stamp.At.Sub(o.lastRetry) >= c.cfg.Params.RequestTimeout {
-		delete(l.streaks, a)
+	key := requestKey{kind: bindRequest, host: e.stamp.Node, conn: e.conn}
+	if streak := l.streaks[key]; streak != nil && e.stamp.At.Sub(streak.lastRetry) >= c.cfg.Params.RequestTimeout {
+		delete(l.streaks, key)
 	}
 	if e.msg.Code != model.WhyNewer {
-		l.recordRefusal(e.stamp, a, e.peer)
+		l.recordRefusal(e.stamp, key, e.peer)
 	}
 }
 
@@ -149,7 +149,8 @@ func (l *retryLoops) recordRetry(c *Checker, s sim.Stamp, key requestKey) bool {
 	}
 	streak.awaitsRetry, streak.lastRetry = false, s.At
 	streak.retries++
-	if span := s.At.Sub(streak.firstRefusal); span < c.cfg.Params.RequestTimeout || streak.retries <= c.maxRetries(span) {
+	span := s.At.Sub(streak.firstRefusal)
+	if span < c.cfg.Params.RequestTimeout || streak.retries <= c.maxRetries(span) {
 		return false
 	}
 	if streak.retries > l.longestRetries {
@@ -173,7 +174,8 @@ func (c *Checker) maxRetries(span sim.Duration) uint64 {
 // controllers returns how many controllers a router can ask.
 func (c *Checker) controllers() uint64 { return uint64(len(c.cfg.Controllers) + len(c.cfg.Spares)) }
 
-// verdict describes the longest tight retry loop and how many retries would have been acceptable.
+// verdict returns the violation for a tight retry loop, in which a router or a program repeated a refused request
+// without backing off. The text describes the longest such loop, and how many retries would have been acceptable.
 func (l *retryLoops) verdict(c *Checker) verdict.Verdict {
 	v := l.firstLoop.verdict(c, verdict.Witness)
 	length := l.longestTo.Sub(l.longestFrom)

@@ -20,22 +20,21 @@ type queuedDelete struct {
 // handleApply handles a controller's note that it applied a log entry. The first controller to apply an entry
 // changes the state of the cluster. When another controller applies a create, its step is recorded as one more
 // possible cause of a later delete.
-func (c *Checker) handleApply(s sim.Stamp, m *model.Msg) {
-	before := c.view.Log.Index()
+func (c *Checker) handleApply(s sim.Stamp, note *model.Msg) {
+	prevIndex := c.view.Log.Index()
 	c.gossip.lastApplyStep = s.Step
 	// Apply returns nil if another controller has applied the entry before.
-	e := c.view.Log.Apply(m)
-	if e != nil {
-		c.linear.Applied(s, m, c.view.Log.Facts())
-		c.dispatch(event{kind: applied, stamp: s, msg: m, index: before})
-		c.applyFacts(s, e)
+	if newEntry := c.view.Log.Apply(note); newEntry != nil {
+		c.linear.Applied(s, note, c.view.Log.Facts())
+		c.dispatch(event{kind: applied, stamp: s, msg: note, index: prevIndex})
+		c.applyFacts(s, newEntry)
 		return
 	}
-	c.linear.Applied(s, m, nil)
-	c.dispatch(event{kind: applied, stamp: s, msg: m, index: before})
-	if e, ok := m.Body.(*model.Entry); ok && e.Verb == model.CreateTerm {
+	c.linear.Applied(s, note, nil)
+	c.dispatch(event{kind: applied, stamp: s, msg: note, index: prevIndex})
+	if e, ok := note.Body.(*model.Entry); ok && e.Verb == model.CreateTerm {
 		// t.Created is the log index of the row's create; an id may have been created more than once.
-		if t := c.row(e.Term); t != nil && t.Created == m.Index {
+		if t := c.row(e.Term); t != nil && t.Created == note.Index {
 			c.history(t).addCreateStep(s.Step)
 		}
 	}
@@ -80,25 +79,25 @@ func (c *Checker) handleCreate(s sim.Stamp, f *ledger.Fact) {
 
 // handleDelete removes a database row from the view and notifies the properties before and after. A row that a gossip
 // store still lists stays. An operator's delete counts as an outside event.
-func (c *Checker) handleDelete(s sim.Stamp, e *model.Entry, f *ledger.Fact) {
-	t := c.row(f.Row.Term)
+func (c *Checker) handleDelete(s sim.Stamp, entry *model.Entry, fact *ledger.Fact) {
+	t := c.row(fact.Row.Term)
 	if t == nil {
 		return // the row's router is not part of this cluster
 	}
 	if c.view.Gossiped(t.ID) {
-		c.view.Delete(t.At) // fewer controllers may show it
+		c.view.Delete(t.At) // This keeps the row, and only updates through which controllers it is reachable.
 		return
 	}
-	if e.Origin == model.ByOperator {
-		c.restartQuietPhase(s.At) // like a policy, it takes effect some time after the command
+	if entry.Origin == model.ByOperator {
+		c.restartQuietPhase(s.At) // The delete takes effect only now, some time after the command.
 	}
-	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: e})
+	c.dispatch(event{kind: rowDeleting, stamp: s, term: t, place: t.Place, entry: entry})
 	wentWrong := c.view.Delete(t.At)
 	c.deletes++
 	if wentWrong {
 		c.dispatch(event{kind: placeWentWrong, stamp: s, term: t, place: t.Place, how: verdict.RowDeleted})
 	}
-	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: e})
+	c.dispatch(event{kind: rowDeleted, stamp: s, term: t, place: t.Place, entry: entry})
 }
 
 // handleEntryState handles a router's report that a terminator in its registry changed state. If the router stops

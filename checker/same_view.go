@@ -15,13 +15,13 @@ type sameView struct {
 	from    sim.Time
 }
 
-// sameWithin is how long they may differ. A round asks one peer by chance, so no time is certain to be enough.
-const sameWithin = 20 * gossip.RoundEvery
+// maxDisagreement is how long they may differ. A round asks one peer by chance, so no time is certain to be enough.
+const maxDisagreement = 20 * gossip.RoundEvery
 
 func (*sameView) about() verdict.Property {
 	return verdict.Property{Name: "same-view", Mode: verdict.Quiet,
 		Why: "with gossip, once nothing comes from outside, all controllers show the same terminators within " +
-			formatSpan(sameWithin)}
+			formatSpan(maxDisagreement)}
 }
 
 func (x *sameView) follow(c *Checker, e *event) {
@@ -40,8 +40,8 @@ func (x *sameView) measure(c *Checker) {
 }
 
 // verdict checks eventual consistency: in the quiet phase (the time since the last outside event), connected
-// controllers may list different terminators for at most sameWithin. If they still differ at the end but not yet for
-// that long, the verdict is unknown.
+// controllers may list different terminators for at most maxDisagreement. If they still differ at the end but not yet
+// for that long, the verdict is unknown.
 func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	if v, done := c.trivialVerdict(e); done {
 		return v
@@ -49,7 +49,7 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 	if stores, meshed := c.view.Stores(); len(stores) < 2 || !meshed {
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "it takes several controllers that gossip with each other"}
 	}
-	x.measure(c)
+	x.measure(c) // Include a disagreement that is still going on.
 	v := verdict.Verdict{Status: verdict.Holds,
 		Text: fmt.Sprintf("controllers differed for %s after the last outside event", formatSpan(x.longest))}
 	disputed, lacking := c.view.Disputed() // nil if all controllers list the same terminators now
@@ -62,11 +62,13 @@ func (x *sameView) verdict(c *Checker, e *endState) verdict.Verdict {
 		v.Text += fmt.Sprintf(", and still do: %s %s is missing at %s", c.placeName(disputed.Place), c.termName(disputed.ID),
 			strings.Join(names, ", "))
 	}
-	v.Text += "; they may for " + formatSpan(sameWithin)
-	if x.longest <= sameWithin {
+	v.Text += "; they may for " + formatSpan(maxDisagreement)
+	if x.longest <= maxDisagreement {
 		return v
 	}
-	v.Status, v.Rung, v.At = verdict.Violated, verdict.Deadline, x.from.Add(sameWithin)
+
+	// The controllers disagreed for too long. Over records that they have come to agree since.
+	v.Status, v.Rung, v.At = verdict.Violated, verdict.Deadline, x.from.Add(maxDisagreement)
 	v.Problem, v.Over = problemLate, disputed == nil
 	if disputed != nil {
 		v.Problem, v.Subject = "differs", c.subject(disputed.Place, disputed.ID)

@@ -44,15 +44,15 @@ func mixBits(v uint64) uint64 {
 // made.
 func (x *replicated) updateSum(facts []ledger.Fact) {
 	for i := range facts {
-		f := &facts[i]
-		r := &f.Row
-		switch f.Kind {
+		fact := &facts[i]
+		row := &fact.Row
+		switch fact.Kind {
 		case ledger.Created:
-			x.sum += rowSum(r.Term, r.Service, r.Router, r.Index)
+			x.sum += rowSum(row.Term, row.Service, row.Router, row.Index)
 		case ledger.Deleted:
-			x.sum -= rowSum(r.Term, r.Service, r.Router, r.Index)
-		case ledger.Ruled:
-			x.sum += ruleSum(r.Router, r.Service, f.Now) - ruleSum(r.Router, r.Service, f.Was)
+			x.sum -= rowSum(row.Term, row.Service, row.Router, row.Index)
+		case ledger.Ruled: // A policy was replaced.
+			x.sum += ruleSum(row.Router, row.Service, fact.Now) - ruleSum(row.Router, row.Service, fact.Was)
 		}
 	}
 }
@@ -72,59 +72,61 @@ func (x *replicated) sumAt(index, newest uint64) (uint64, bool) {
 	return x.initialSum, index == 0 && newest < logSize
 }
 
-// checkSnapshot compares the checksum of a database that a controller restored from a snapshot with the checksum
-// of the log at the snapshot's index, and records a divergence if they differ.
-func (x *replicated) checkSnapshot(c *Checker, s sim.Stamp, n *model.Msg) {
-	list, ok := n.Body.(*model.Rows)
+// checkSnapshot compares the checksum of a database that a controller restored from a snapshot with the checksum of the
+// log at the snapshot's index, and records a divergence if they differ. A snapshot that is older than the log entries
+// remembered is only counted.
+func (x *replicated) checkSnapshot(c *Checker, s sim.Stamp, note *model.Msg) {
+	snapshot, ok := note.Body.(*model.Rows)
 	if !ok {
 		return
 	}
-	want, ok := x.sumAt(n.Index, c.view.Log.Index())
+	want, ok := x.sumAt(note.Index, c.view.Log.Index())
 	if !ok {
 		x.notCompared++
 		return
 	}
 	x.compared++
 	have := uint64(0)
-	for i := range list.Rows {
-		r := &list.Rows[i]
+	for i := range snapshot.Rows {
+		r := &snapshot.Rows[i]
 		have += rowSum(r.Term, r.Service, r.Router, r.N)
 	}
-	for i := range list.Rules {
-		r := &list.Rules[i]
+	for i := range snapshot.Rules {
+		r := &snapshot.Rules[i]
 		have += ruleSum(r.Router, r.Service, ledger.Rule{Count: r.N, Allowed: r.Allowed})
 	}
 	if have == want {
 		return
 	}
-	id, what := c.describeSnapshotDiff(n.Index, list)
+	id, difference := c.describeSnapshotDiff(note.Index, snapshot)
 	if x.recordDivergence(s, badSnapshot, &model.Entry{Term: id}) {
-		x.difference = what
+		x.difference = difference
 	}
 }
 
 // describeSnapshotDiff finds a row in which a restored database differs from the log as of index, and describes
 // the difference. Rows that were deleted after the snapshot are no longer known, so it may only be able to give
 // the size of the database.
-func (c *Checker) describeSnapshotDiff(index uint64, list *model.Rows) (model.TermID, string) {
-	has := make(map[model.TermID]bool, len(list.Rows))
-	for i := range list.Rows {
-		r := &list.Rows[i]
-		has[r.Term] = true
+func (c *Checker) describeSnapshotDiff(index uint64, snapshot *model.Rows) (model.TermID, string) {
+	inSnapshot := make(map[model.TermID]bool, len(snapshot.Rows))
+	for i := range snapshot.Rows {
+		r := &snapshot.Rows[i]
+		inSnapshot[r.Term] = true
 		row, ok := c.view.Log.Row(r.Term)
 		inLogAtIndex := ok && row.Created <= index
 		if inLogAtIndex && row.Place != (ledger.Place{Router: r.Router, Service: r.Service, Index: r.N}) {
 			return r.Term, "it has another row under the id"
 		}
 	}
-	lost := []model.TermID{}
+	missing := []model.TermID{}
 	for i := range c.view.Terms {
-		if t := &c.view.Terms[i]; t.Row && t.Created <= index && !has[t.ID] {
-			lost = append(lost, t.ID)
+		if t := &c.view.Terms[i]; t.Row && t.Created <= index && !inSnapshot[t.ID] {
+			missing = append(missing, t.ID)
 		}
 	}
-	if len(lost) > 0 {
-		return slices.Min(lost), fmt.Sprintf("it lacks %s that the log has", count(uint64(len(lost)), "row"))
+	if len(missing) > 0 {
+		return slices.Min(missing), fmt.Sprintf("it lacks %s that the log has", count(uint64(len(missing)), "row"))
 	}
-	return 0, fmt.Sprintf("it has %s and %s", count(uint64(len(list.Rows)), "row"), count(uint64(len(list.Rules)), "rule"))
+	return 0, fmt.Sprintf("it has %s and %s", count(uint64(len(snapshot.Rows)), "row"),
+		count(uint64(len(snapshot.Rules)), "rule"))
 }

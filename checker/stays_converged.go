@@ -24,10 +24,9 @@ func (*staysConverged) about() verdict.Property {
 		Why: "a terminator that is right does not go wrong without a cause from outside"}
 }
 
-// follow records the first terminator of a connected router that leaves the desired state without an outside cause:
-// either its own create led to that, or all reactions to the last outside event must be over. A periodic timer may have
-// been armed by an unrelated step, so a causal path through one counts only if the terminator has undone its own create
-// before.
+// follow records the first terminator of a connected router that leaves the desired state with no fault or command to
+// blame. That is the case if its own create set off the change, or if the last outside event is so long ago that all
+// reactions to it must be over. A new outside event discards the record.
 func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.kind == outsideEvent {
 		x.found = false
@@ -36,9 +35,12 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	if e.kind != placeWentWrong || x.found || !c.routerConnected(e.place) {
 		return
 	}
+
 	history := c.history(e.term)
 	undisturbed := history.outsideEventsAtCreate == c.outsideEvents // no outside event since the create
 	byCreate := e.how != verdict.RowAppeared && history.causality.byCreate && undisturbed
+	// A periodic timer may have been armed by an unrelated step. So a chain of causes through one counts only if this
+	// terminator's create has led to its delete before.
 	if history.causality.viaTicker && !c.spin.undoneThisPhase(c, e.place) {
 		byCreate = false
 	}
@@ -46,6 +48,7 @@ func (x *staysConverged) follow(c *Checker, e *event) {
 	if !byCreate && mayBeReaction {
 		return
 	}
+
 	*x = staysConverged{found: true, byCreate: byCreate, byAnswer: history.causality.byAnswer, place: e.place,
 		at:        e.stamp.At,
 		createdAt: history.createdAt, undo: c.undoEvidence(e.stamp, e.term, e.how)}
@@ -64,6 +67,8 @@ func (x *staysConverged) verdict(c *Checker, e *endState) verdict.Verdict {
 		return verdict.Verdict{Status: verdict.Holds, Text: fmt.Sprintf(
 			"nothing went wrong without a cause in the %s after the last outside event", formatSpan(c.quietFor()))}
 	}
+
+	// Say what happened, what caused it, and when.
 	how := "its row was deleted"
 	switch x.undo.How {
 	case verdict.EntryLeft:

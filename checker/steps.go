@@ -123,7 +123,7 @@ type undo struct {
 	createStep            uint64   // step in which the first controller applied the create
 	outsideEventsAtCreate uint64   // outside events before that
 	createSteps           [knownMax]uint64
-	numCreateSteps        int    // entries of known in use, oldest first
+	numCreateSteps        int    // entries of createSteps in use, oldest first
 	replyStep             uint64 // step in which the router first got its answer
 	decisionStep          uint64
 	by                    verdict.Decision
@@ -151,14 +151,14 @@ type causality struct {
 //
 // At a reply about another row, the walk jumps to the request for that reply. Log entries are applied one after
 // another, so each apply in between would wrongly seem to be caused by the one before it.
-func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality {
+func (x *steps) traceToCreate(step uint64, row model.TermID, history *undo) causality {
 	viaTicker := false
-	earliest := max(1, u.createStep) // Step 0 stands for the outside world.
-	for n := 0; n < walkMax && step >= earliest; n++ {
-		if step == u.replyStep {
+	earliest := max(1, history.createStep) // Step 0 stands for the outside world.
+	for hops := 0; hops < walkMax && step >= earliest; hops++ {
+		if step == history.replyStep {
 			return causality{byCreate: true, byAnswer: true, viaTicker: viaTicker}
 		}
-		if slices.Contains(u.createSteps[:u.numCreateSteps], step) {
+		if slices.Contains(history.createSteps[:history.numCreateSteps], step) {
 			return causality{byCreate: true, viaTicker: viaTicker}
 		}
 		record := x.find(step)
@@ -169,11 +169,11 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 		isReply := record.kind == gotCreateReply || record.kind == gotRemoveReply
 		aboutOtherRow := record.term != noTerm && record.term != row
 		if isReply && aboutOtherRow {
-			asked := gotCreateRequest
+			requestKind := gotCreateRequest
 			if record.kind == gotRemoveReply {
-				asked = gotRemoveRequest
+				requestKind = gotRemoveRequest
 			}
-			step = x.findRequest(step, earliest, asked, record.term)
+			step = x.findRequest(step, earliest, requestKind, record.term)
 			continue
 		}
 		cause := record.cause(step)
@@ -191,11 +191,11 @@ func (x *steps) traceToCreate(step uint64, row model.TermID, u *undo) causality 
 // about a database row, or 0 if none is remembered.
 func (x *steps) findRequest(step, oldest uint64, kind stepKind, id model.TermID) uint64 {
 	for step--; step >= oldest; step-- {
-		f := x.find(step)
-		if f == nil {
+		record := x.find(step)
+		if record == nil {
 			return 0
 		}
-		if f.kind == kind && f.term == id {
+		if record.kind == kind && record.term == id {
 			return step
 		}
 	}

@@ -16,7 +16,7 @@ type storeRests struct {
 }
 
 // restsWithin is the time for controllers to agree, and then the longest life of a tombstone.
-const restsWithin = sameWithin + 2*gossip.ReapEvery
+const restsWithin = maxDisagreement + 2*gossip.ReapEvery
 
 func (*storeRests) about() verdict.Property {
 	return verdict.Property{Name: "store-rests", Mode: verdict.AtRest,
@@ -41,15 +41,16 @@ func (x *storeRests) follow(_ *Checker, e *event) {
 // verdict checks that the controllers' gossip stores become quiescent. Once restsWithin has passed since the last
 // outside event or change of a terminator, no store may accept entries or hold tombstones.
 func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
-	at, tombstones := c.view.Tombstones()
+	controller, tombstones := c.view.Tombstones()
 	quietFor := c.now.Sub(x.lastChangeAt)
-	has := "no tombstone is left"
+	tombstonesText := "no tombstone is left"
 	if tombstones > 0 {
-		has = fmt.Sprintf("%s has %s %s after the last change", c.nodeName(at), count(tombstones, "tombstone"),
+		tombstonesText = fmt.Sprintf("%s has %s %s after the last change", c.nodeName(controller),
+			count(tombstones, "tombstone"),
 			formatSpan(quietFor))
 	}
-	text := fmt.Sprintf("%s, and a store last took an entry at %s", has, formatTime(x.lastAcceptedAt))
-	bound := "; both must be over after " + formatSpan(restsWithin)
+	text := fmt.Sprintf("%s, and a store last took an entry at %s", tombstonesText, formatTime(x.lastAcceptedAt))
+	boundText := "; both must be over after " + formatSpan(restsWithin)
 	tombstonesOverdue := tombstones > 0 && quietFor > restsWithin
 	switch {
 	case x.lastAcceptedAt == 0:
@@ -59,9 +60,9 @@ func (x *storeRests) verdict(c *Checker, _ *endState) verdict.Verdict {
 	case x.acceptedLate.found || tombstonesOverdue:
 		quiescentNow := tombstones == 0 && c.now.Sub(x.lastAcceptedAt) > gossip.ReapEvery
 		return verdict.Verdict{Status: verdict.Violated, Rung: verdict.Deadline, At: x.lastChangeAt.Add(restsWithin),
-			Problem: "restless", Over: quiescentNow, Text: text + bound}
+			Problem: "restless", Over: quiescentNow, Text: text + boundText}
 	case tombstones > 0:
-		return verdict.Verdict{Status: verdict.Unknown, Text: "settle too short: " + text + bound}
+		return verdict.Verdict{Status: verdict.Unknown, Text: "settle too short: " + text + boundText}
 	}
 	return verdict.Verdict{Status: verdict.Holds, Text: text}
 }

@@ -20,7 +20,8 @@ func formatSpan(d sim.Duration) string {
 	case d < sim.Millisecond:
 		return strconv.FormatInt(int64(d), 10) + "us"
 	case d < sim.Second:
-		return decimal(int64(d)/100, 10) + "ms"
+		const tenthOfMillisecond = sim.Millisecond / 10
+		return decimal(int64(d/tenthOfMillisecond), 10) + "ms"
 	case d < sim.Minute:
 		return decimal(int64(d/sim.Millisecond), 1000) + "s"
 	case d < sim.Hour:

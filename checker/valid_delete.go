@@ -34,17 +34,20 @@ func (x *validDelete) follow(c *Checker, e *event) {
 	}
 }
 
-// verdict reports the first database row that a validation, or with gossip a tombstone, deleted while its router hosted
-// it and the policies wanted it.
+// verdict reports the first terminator that a controller deleted although its router hosted it and the policies wanted
+// it. Such a delete comes from a validation (the controller asks the router whether it hosts the terminator) or, with
+// gossip, from a tombstone.
 func (x *validDelete) verdict(c *Checker, _ *endState) verdict.Verdict {
-	b := &x.violation
-	switch cameByGossip := b.undo.Index == 0 && c.view.Gossip != nil; {
-	case b.found && cameByGossip:
-		return b.witnessVerdict(c, fmt.Sprintf("a tombstone that %s had made ended %s, although %s hosted and wanted it",
-			c.nodeName(b.node), c.termName(b.term), c.nodeName(c.view.Places[b.place].Router)))
-	case b.found:
-		return b.witnessVerdict(c, fmt.Sprintf("%s deleted %s after a validation, although %s hosted and wanted it "+
-			"when the delete was applied", c.nodeName(b.node), c.termName(b.term), c.nodeName(c.view.Places[b.place].Router)))
+	first := &x.violation
+	cameByGossip := first.undo.Index == 0 && c.view.Gossip != nil // Its create has no log index.
+	switch {
+	case first.found && cameByGossip:
+		return first.witnessVerdict(c, fmt.Sprintf("a tombstone that %s had made ended %s, although %s hosted and wanted it",
+			c.nodeName(first.node), c.termName(first.term), c.nodeName(c.view.Places[first.place].Router)))
+	case first.found:
+		return first.witnessVerdict(c, fmt.Sprintf("%s deleted %s after a validation, although %s hosted and wanted it "+
+			"when the delete was applied", c.nodeName(first.node), c.termName(first.term),
+			c.nodeName(c.view.Places[first.place].Router)))
 	case x.checked == 0:
 		return verdict.Verdict{Status: verdict.NotJudged, Text: "no delete after a validation was applied"}
 	}

@@ -77,6 +77,7 @@ func actKindOf(m *model.Msg, received bool) actKind {
 	case model.CreateReply, model.RemoveReply:
 		switch {
 		case !received:
+			return actNone
 		case m.Kind == model.CreateReply && m.Code == model.OK:
 			return actCreateConfirmed
 		case m.Kind == model.RemoveReply && (m.Code == model.OK || m.Code == model.NotFound):

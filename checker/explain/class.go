@@ -29,10 +29,10 @@ type symptoms struct {
 
 // symptoms scans the steps of a spin's cycle for the features by which classify tells the kinds of spin apart. A spin
 // is a terminator that is created and deleted over and over.
-func (t *cycle) symptoms() symptoms {
+func (c *cycle) symptoms() symptoms {
 	found := symptoms{}
-	for i := range t.steps {
-		s := &t.steps[i]
+	for i := range c.steps {
+		s := &c.steps[i]
 		for _, a := range s.acts {
 			changedForSession := a.kind == model.NoteState && a.code == model.WhySession
 			if a.kind == model.NoteSession || changedForSession {
@@ -42,7 +42,8 @@ func (t *cycle) symptoms() symptoms {
 		throttled, failed := s.refusal()
 		found.throttled, found.failed = found.throttled || throttled, found.failed || failed
 		createSucceeded := s.input == sim.Deliver && s.kind == model.CreateReply && s.code == model.OK
-		if createSucceeded && (s.term == t.Term || s.term == t.Row) {
+		// Term and Row are the terminators that this cycle and the previous one deleted.
+		if createSucceeded && (s.term == c.Term || s.term == c.Row) {
 			found.createAnswered = true
 		}
 	}
@@ -70,11 +71,11 @@ func (s *cycleStep) refusal() (throttled, failed bool) {
 func (r *Recording) classify(spinCycle *cycle) (class, why string) {
 	decision, signs := &spinCycle.steps[0], spinCycle.symptoms()
 	who, owner := r.node(decision.node), spinCycle.Owner
-	version := r.appliedIndex(decision.stepNumber, decision.node)
+	appliedIndex := r.appliedIndex(decision.stepNumber, decision.node)
 	switch {
 	// A controller queued the delete before it had applied the create, whose log index is spinCycle.Index.
-	case spinCycle.By == verdict.QueuedDelete && version < spinCycle.Index:
-		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, version)
+	case spinCycle.By == verdict.QueuedDelete && appliedIndex < spinCycle.Index:
+		return staleRevert, fmt.Sprintf("%s undoes index %d as of index %d", who, spinCycle.Index, appliedIndex)
 	case signs.sessionGone:
 		return staleRevert, fmt.Sprintf("%s undoes index %d because of news that is older than it", who, spinCycle.Index)
 	case decision.node != owner:

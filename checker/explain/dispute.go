@@ -26,107 +26,116 @@ type cycleStep struct {
 // causes backwards from the decision to delete a database row to the previous cycle's decision, and then to the
 // message that prompted the earlier decision. From the apply of a log entry it jumps to the request for that
 // entry. Steps that only relay something are omitted.
-func (r *Recording) cycleOf(u *verdict.Undo) *cycle {
-	c := &cycle{Undo: u}
-	// u.Decided and u.Before are the steps with this cycle's decision and the previous one; u.Term and u.Row are the
-	// terminators that they undid. followed is the terminator that the walk is following.
-	followed := u.Term
-	for n := u.Decided; ; {
-		s := r.step(n)
+func (r *Recording) cycleOf(undo *verdict.Undo) *cycle {
+	c := &cycle{Undo: undo}
+	// undo.Decided and undo.Before are the steps with this cycle's decision and the previous one; undo.Term and undo.Row
+	// are the terminators that they undid. followed is the terminator that the walk is following.
+	followed := undo.Term
+	for stepNumber := undo.Decided; ; {
+		s := r.step(stepNumber)
 		if s == nil {
 			return c
 		}
 		// Go past the previous decision only if the walk has hit it, and only on the node that made it.
-		pastPrevious := n < u.Before
+		pastPrevious := stepNumber < undo.Before
 		onOtherNode := len(c.steps) > 0 && s.node != c.steps[len(c.steps)-1].node
 		mayGoPast := c.reachesPrevious && !onOtherNode
 		if pastPrevious && !mayGoPast {
 			return c
 		}
-		c.reachesPrevious = c.reachesPrevious || n == u.Before
+		c.reachesPrevious = c.reachesPrevious || stepNumber == undo.Before
 		if s.input == sim.Deliver && s.term != 0 {
 			followed = s.term
 		}
+
+		// Collect what the node did in this step, and choose the step to visit next.
 		next := uint64(s.cause)
-		visited := cycleStep{step: s, stepNumber: n}
-		for a := range r.actsOf(n) {
+		visited := cycleStep{step: s, stepNumber: stepNumber}
+		for a := range r.actsOf(stepNumber) {
 			// Keep what the node did: skip received messages and changes of policy, which have no kind.
 			if a.received || a.kind == 0 {
 				continue
 			}
-			if a.term == u.Term || a.term == u.Row || a.term == 0 {
+			if a.term == undo.Term || a.term == undo.Row || a.term == 0 {
 				visited.acts = append(visited.acts, a)
 			}
 			if a.kind == model.NoteApplied && a.term == followed {
-				if asked := r.requestArrival(followed, a.entry.Verb, n, anyController); asked != 0 && asked >= u.Before {
-					next = asked
+				requestedAt := r.requestArrival(followed, a.entry.Verb, stepNumber, anyController)
+				if requestedAt != 0 && requestedAt >= undo.Before {
+					next = requestedAt
 				}
 			}
 		}
-		isEndpoint := n == u.Before || len(c.steps) == 0
-		isRelay := r.onlyRelays(s, u.Term) && r.onlyRelays(s, u.Row)
+
+		isEndpoint := stepNumber == undo.Before || len(c.steps) == 0
+		isRelay := r.onlyRelays(s, undo.Term) && r.onlyRelays(s, undo.Row)
 		if isEndpoint || len(visited.acts) > 0 || !isRelay {
 			c.steps = append(c.steps, visited)
 		}
 		if c.reachesPrevious && pastPrevious && s.input == sim.Deliver {
 			return c
 		}
-		n = next
+		stepNumber = next
 	}
 }
 
-// buildDispute explains one create-and-delete cycle of a spinning terminator as a Dispute: a sequence of turns, each of
-// which says what a node read and then wrote, and the kind of feedback loop that they form. It returns nil if the cycle
-// is no longer in the recording.
-func (r *Recording) buildDispute(u *verdict.Undo) *verdict.Dispute {
-	t := r.cycleOf(u)
-	if len(t.steps) == 0 {
+// buildDispute explains one cycle of a terminator that is created and deleted over and over. The result (a Dispute) is
+// a sequence of turns, each of which says what one node received and then did, and the kind of feedback loop that they
+// form. It returns nil if the cycle is no longer in the recording.
+func (r *Recording) buildDispute(undo *verdict.Undo) *verdict.Dispute {
+	spinCycle := r.cycleOf(undo)
+	if len(spinCycle.steps) == 0 {
 		return nil
 	}
-	d := &verdict.Dispute{Closed: t.reachesPrevious}
-	for i := len(t.steps) - 1; i >= 0; i-- {
-		r.appendTurn(d, t, &t.steps[i])
+	dispute := &verdict.Dispute{Closed: spinCycle.reachesPrevious}
+	// The steps are newest first, and the turns oldest first.
+	for i := len(spinCycle.steps) - 1; i >= 0; i-- {
+		r.appendTurn(dispute, spinCycle, &spinCycle.steps[i])
 	}
-	last := len(d.Turns) - 1
-	endsWhereItBegan := last > 0 && d.Turns[last].Node == d.Turns[0].Node
-	if d.Closed && endsWhereItBegan {
+	last := len(dispute.Turns) - 1
+	endsWhereItBegan := last > 0 && dispute.Turns[last].Node == dispute.Turns[0].Node
+	if dispute.Closed && endsWhereItBegan {
 		// The last turn repeats the first, one cycle later. Keep only its input, which the first turn may lack.
-		d.Turns[0].Read, d.Turns[0].From = cmp.Or(d.Turns[last].Read, d.Turns[0].Read), d.Turns[last].From
-		d.Turns = d.Turns[:last]
+		first, repeated := &dispute.Turns[0], &dispute.Turns[last]
+		first.Read, first.From = cmp.Or(repeated.Read, first.Read), repeated.From
+		dispute.Turns = dispute.Turns[:last]
 	}
-	d.Class, d.Why = r.classify(t)
-	return d
+	dispute.Class, dispute.Why = r.classify(spinCycle)
+	return dispute
 }
 
 // appendTurn adds a step to d, the explanation of why a terminator is created and deleted over and over.
 // Consecutive steps of one node are merged into one turn, which says what the node read and then did. A turn shows
 // the first input that the node read, but prefers a refusal, because the explanation may refer to it.
 func (r *Recording) appendTurn(d *verdict.Dispute, spinCycle *cycle, s *cycleStep) {
-	read, did := r.describeRead(s), r.deeds(spinCycle, s)
+	read, actions := r.describeRead(s), r.deeds(spinCycle, s)
 	last := len(d.Turns) - 1
 	if last >= 0 && d.Turns[last].Node == s.node {
-		p := &d.Turns[last]
-		p.At = s.at
+		turn := &d.Turns[last]
+		turn.At = s.at
 		throttled, failed := s.refusal()
-		if isRefusal := read != "" && (throttled || failed); isRefusal || p.Read == "" {
-			p.Read = read
+		if isRefusal := read != "" && (throttled || failed); isRefusal || turn.Read == "" {
+			turn.Read = read
 		}
-		p.Add(did)
+		turn.Add(actions)
 		return
 	}
-	if read == "" && len(did) == 0 && last >= 0 {
+	if read == "" && len(actions) == 0 && last >= 0 {
 		return // the node only passed something on
 	}
-	p := verdict.Turn{At: s.at, Node: s.node, Party: r.node(s.node), Read: read,
+
+	// Another node acts, so a new turn begins. Its input came from the previous turn or, for the first, from the node of
+	// the step's cause.
+	turn := verdict.Turn{At: s.at, Node: s.node, Party: r.node(s.node), Read: read,
 		Version: r.appliedIndex(s.stepNumber, s.node),
 		Wrote:   []string{}}
-	p.Add(did)
+	turn.Add(actions)
 	if last >= 0 {
-		p.From = d.Turns[last].Node
+		turn.From = d.Turns[last].Node
 	} else if from := r.step(uint64(s.cause)); from != nil && from.node != s.node {
-		p.From = from.node
+		turn.From = from.node
 	}
-	d.Turns = append(d.Turns, p)
+	d.Turns = append(d.Turns, turn)
 }
 
 // describeRead describes the input of a step, such as "create-reply rtr1#1 ok", for the explanation of a
@@ -163,11 +172,11 @@ func (r *Recording) deeds(t *cycle, s *cycleStep) (list []verdict.Deed) {
 	return list
 }
 
-// describeAct puts into words something that a node did to a terminator during create-and-delete cycle t. It
+// describeAct puts into words something that a node did to a terminator during a create-and-delete cycle. It
 // returns the zero Deed for actions that the explanation omits. Deed.Aside marks minor actions that another action
 // implies.
-func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
-	id := r.term(cmp.Or(a.term, t.Term))
+func (r *Recording) describeAct(spinCycle *cycle, a *act) verdict.Deed {
+	id := r.term(cmp.Or(a.term, spinCycle.Term))
 	switch a.kind {
 	case model.CreateRequest:
 		return verdict.Deed{What: "asked to create", Term: id}
@@ -188,7 +197,7 @@ func (r *Recording) describeAct(t *cycle, a *act) verdict.Deed {
 	case model.NoteState:
 		state := fmt.Sprintf(" %s (%s)", a.state, a.code)
 		// The previous cycle used the same terminator id, so there is no need to name it.
-		if t.Row == t.Term {
+		if spinCycle.Row == spinCycle.Term {
 			return verdict.Deed{What: "made it" + state, Aside: true}
 		}
 		return verdict.Deed{What: "made", Term: id, Rest: state}

@@ -46,31 +46,33 @@ func (r *Recording) Steps() uint64 { return r.steps.count - 1 }
 // explainVerdict builds the causal chain of one violation, starting from the kind of evidence that the checker left: a
 // forbidden step, a wrong answer, an undone database row, or a wrong final state.
 func (r *Recording) explainVerdict(v *verdict.Verdict) {
-	switch e := &v.Evidence; e.Kind {
+	switch evidence := &v.Evidence; evidence.Kind {
 	case verdict.AtStep:
-		v.Chain = r.links(r.causalChain(e.Step, e.Term))
+		v.Chain = r.links(r.causalChain(evidence.Step, evidence.Term))
 	case verdict.OfAnswer:
-		v.Chain = r.links(r.pathTo(&act{step: uint32(e.Step), term: e.Term}))
+		v.Chain = r.links(r.pathTo(&act{step: uint32(evidence.Step), term: evidence.Term}))
 		for i := range v.Chain {
 			v.Chain[i].Action = "" // an answer does nothing to the terminator
 		}
 	case verdict.OfUndo:
-		v.Chain = r.links(r.undoChain(&e.Undo))
-		if e.Cycle.Decided != 0 {
-			v.Dispute = r.buildDispute(&e.Cycle)
+		v.Chain = r.links(r.undoChain(&evidence.Undo))
+		if evidence.Cycle.Decided != 0 {
+			v.Dispute = r.buildDispute(&evidence.Cycle)
 		}
-	// e.Term is the terminator id that is wrong. Without one, explain the subject's place (router, service and index).
+	// evidence.Term is the terminator id that is wrong. Without one, explain the subject's place (router, service and
+	// index).
 	case verdict.AtEnd:
-		var s history
-		if e.Term != 0 {
-			s = r.rowHistory(e.Term, e.Want)
+		var acts history
+		if evidence.Term != 0 {
+			acts = r.rowHistory(evidence.Term, evidence.Want)
 		} else {
-			s = r.placeHistory(ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index},
-				e.Want)
+			acts = r.placeHistory(ledger.Place{Router: v.Subject.Router, Service: v.Subject.Service, Index: v.Subject.Index},
+				evidence.Want)
 		}
-		v.Chain, v.Class = r.mergeChains(s), s.class()
-		if v.Property != "converges" { // other properties explain the rows
-			r.addHistory(v, s)
+		v.Chain, v.Class = r.mergeChains(acts), acts.class()
+		// "converges" leaves the history to the verdicts of the more specific properties.
+		if v.Property != "converges" {
+			r.addHistory(v, acts)
 		}
 	}
 	for i := range v.Chain {
@@ -86,13 +88,13 @@ func (r *Recording) explainVerdict(v *verdict.Verdict) {
 func (r *Recording) causalChain(n uint64, term model.TermID) chain {
 	var c chain
 	for s := r.step(n); s != nil; s = r.step(n) {
-		what := actNone
+		action := actNone
 		for a := range r.actsOf(n) {
 			if len(c) == 0 && a.action == actGaveUp {
-				what = actGaveUp
+				action = actGaveUp
 			}
 		}
-		c.add(r, n, what, term)
+		c.add(r, n, action, term)
 		n = uint64(s.cause)
 	}
 	return c
@@ -105,37 +107,39 @@ var decisions = [...]actKind{ //tidy:ok constant table
 
 // undoChain returns the causal chain of how a terminator's create was undone, newest step first: the step that undid
 // it, the decision to do so, and the steps that led to the decision from the create, or from another beginning.
-func (r *Recording) undoChain(u *verdict.Undo) chain {
+func (r *Recording) undoChain(undo *verdict.Undo) chain {
 	var c chain
-	n, what := u.Decided, decisions[u.By]
-	switch u.How {
+	stepNumber, action := undo.Decided, decisions[undo.By]
+	switch undo.How {
 	case verdict.RowDeleted:
-		c.add(r, u.Applied, actDeleted, u.Term)
+		c.add(r, undo.Applied, actDeleted, undo.Term)
 	case verdict.RowAppeared:
-		c.add(r, u.Applied, actCreated, u.Term)
+		c.add(r, undo.Applied, actCreated, undo.Term)
 		// A row that should not exist has no decision to undo it.
-		n = 0
+		stepNumber = 0
 	}
 	// If no decision is known, start at the cause of the step that went wrong.
-	if s := r.step(u.Applied); n == 0 && s != nil {
-		n, what = uint64(s.cause), actNone
+	if s := r.step(undo.Applied); stepNumber == 0 && s != nil {
+		stepNumber, action = uint64(s.cause), actNone
 	}
-	answer := r.firstAnswerStep(u)
-	for s := r.step(n); s != nil; s = r.step(n) {
-		applied := r.appliedCreate(n, u)
+
+	// Follow the causes back to the create: to a controller's apply of it, or to the reply that the router got.
+	replyStep := r.firstAnswerStep(undo)
+	for s := r.step(stepNumber); s != nil; s = r.step(stepNumber) {
+		appliedCreate := r.appliedCreate(stepNumber, undo)
 		switch {
 		// The decision keeps its own label.
-		case what != actNone:
-		case n == answer:
-			what = actCreateConfirmed
-		case applied:
-			what = actCreated
+		case action != actNone:
+		case stepNumber == replyStep:
+			action = actCreateConfirmed
+		case appliedCreate:
+			action = actCreated
 		}
-		c.add(r, n, what, u.Term)
-		if n == answer || applied {
+		c.add(r, stepNumber, action, undo.Term)
+		if stepNumber == replyStep || appliedCreate {
 			break
 		}
-		n, what = uint64(s.cause), actNone
+		stepNumber, action = uint64(s.cause), actNone
 	}
 	return c
 }

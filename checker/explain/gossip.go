@@ -29,5 +29,5 @@ func (r *Recording) recordVisibility(s sim.Stamp, m *model.Msg, firstOrLast bool
 		a.action = actValidationDeleted
 	}
 	r.add(s, a)
-	r.endLifetime(m.Term)
+	r.endLifetimeIfGone(m.Term)
 }

@@ -11,14 +11,14 @@ import (
 	"gyre/sim"
 )
 
-// historyMax is how many acts a story has at most.
+// historyMax is how many acts a history has at most.
 const historyMax = 6
 
 // history is the list of acts that explain the final state of a terminator, or of one of its rows: the newest acts
 // about it, oldest first.
 type history []*act
 
-// Groups of acts that a story looks for.
+// Groups of acts that a history looks for.
 
 func isCreate(d actKind) bool { return d == actCreated }
 
@@ -36,44 +36,44 @@ func isRequestOrReply(d actKind) bool {
 // change in the router's registry, the last request or reply about it, and the policy change or delete that ended
 // it. want is what the policies ask for at the end.
 func (r *Recording) rowHistory(id model.TermID, want ledger.Want) history {
-	var s history
+	var acts history
 	row, exists := r.view.Log.Row(id)
 	if exists {
-		s.add(r.latestAct(id, isCreate))
+		acts.add(r.latestAct(id, isCreate))
 		if want == ledger.Unwanted {
-			s.add(r.latestDecision(row.Place))
+			acts.add(r.latestDecision(row.Place))
 		}
 		if activity := r.latestActivity(row.Place); activity != nil && activity.term == id {
-			s.add(activity)
+			acts.add(activity)
 		}
 	}
-	s.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
+	acts.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
 	if p := r.placeOf(id); !exists && p != (ledger.Place{}) {
-		s.add(r.latestDecision(p))
+		acts.add(r.latestDecision(p))
 	}
-	return s.sorted()
+	return acts.sorted()
 }
 
 // placeHistory collects the acts that explain the final state of a place (a router's slot for one terminator): those
 // about each of its database rows and, if a row is missing or unwanted or the router hosts none of them, the latest
 // decision and the latest message about the place.
 func (r *Recording) placeHistory(p ledger.Place, want ledger.Want) history {
-	var s history
+	var acts history
 	rows := r.view.Log.Rows(p)
 	hosted := false
 	for _, id := range rows {
-		s.add(r.latestAct(id, isCreate))
+		acts.add(r.latestAct(id, isCreate))
 		if i := r.view.Term(id); i >= 0 && r.view.Hosts(&r.view.Terms[i]) {
 			hosted = true
 			continue
 		}
-		s.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
+		acts.add(r.latestAct(id, isEntryChange), r.latestAct(id, isRequestOrReply))
 	}
 	wantedButNotHosted := want == ledger.Wanted && !hosted
 	if len(rows) == 0 || want == ledger.Unwanted || wantedButNotHosted {
-		s.add(r.latestDecision(p), r.latestActivity(p))
+		acts.add(r.latestDecision(p), r.latestActivity(p))
 	}
-	return s.sorted()
+	return acts.sorted()
 }
 
 // latestAct returns the latest recorded action of a matching kind on a terminator id, or nil. Ids can be reused, so it
@@ -111,11 +111,12 @@ func (r *Recording) latestActivity(p ledger.Place) *act {
 	return nil
 }
 
-// latestDecision returns the latest act that deleted a database row of a place (a router's slot for one terminator) or
-// changed whether the policies want it, or nil. A policy change is returned as a copy whose kind is actWanted or
-// actUnwanted.
+// latestDecision returns the latest recorded action that decided the fate of place p (a router's slot for one
+// terminator): the delete of one of its database rows, or a change of policy that made it wanted or unwanted. It
+// returns nil if there is none. A change of policy is returned as a copy, labelled actWanted or actUnwanted.
 func (r *Recording) latestDecision(p ledger.Place) *act {
-	policyPlace := ledger.Place{Router: p.Router, Service: p.Service} // the router or SDK host that the policy names
+	// The policy for a program with an SDK names that program instead of the router, and binds one terminator.
+	policyPlace := ledger.Place{Router: p.Router, Service: p.Service}
 	index := p.Index
 	if host, ok := r.view.SDKs.Host(index); ok {
 		policyPlace.Router, index = host, 0
@@ -126,7 +127,7 @@ func (r *Recording) latestDecision(p ledger.Place) *act {
 			break
 		}
 		if !a.firstApply {
-			continue
+			continue // It did not change the database.
 		}
 		switch {
 		case a.place == p && isDelete(a.action):
@@ -137,12 +138,12 @@ func (r *Recording) latestDecision(p ledger.Place) *act {
 			if was == now {
 				continue
 			}
-			ruled := *a
-			ruled.action = actUnwanted
+			labelled := *a
+			labelled.action = actUnwanted
 			if now == ledger.Wanted {
-				ruled.action = actWanted
+				labelled.action = actWanted
 			}
-			return &ruled
+			return &labelled
 		}
 	}
 	return nil
@@ -183,29 +184,29 @@ func (s history) class() string {
 	return strings.Join(list, ">")
 }
 
-// mergeChains merges the causal paths to all actions in s into one chain, newest first. A step on several paths appears
-// once, with its most informative description.
-func (r *Recording) mergeChains(s history) []verdict.Link {
-	var all []verdict.Link
-	for _, a := range s {
-		for _, l := range r.links(r.pathTo(a)) {
-			at := slices.IndexFunc(all, func(o verdict.Link) bool {
-				return o.Step == l.Step && o.At == l.At && o.Node == l.Node
+// mergeChains merges the causal paths to all actions in acts into one chain, newest first. A step on several paths
+// appears once, with its most informative description.
+func (r *Recording) mergeChains(acts history) []verdict.Link {
+	var merged []verdict.Link
+	for _, a := range acts {
+		for _, next := range r.links(r.pathTo(a)) {
+			i := slices.IndexFunc(merged, func(o verdict.Link) bool {
+				return o.Step == next.Step && o.At == next.At && o.Node == next.Node
 			})
 			switch {
-			case at < 0:
-				all = append(all, l)
-			case isMoreInformative(l, all[at]):
-				all[at].What, all[at].Action = l.What, l.Action
-			case all[at].Cause == 0:
-				all[at].Cause = l.Cause
+			case i < 0:
+				merged = append(merged, next)
+			case isMoreInformative(next, merged[i]):
+				merged[i].What, merged[i].Action = next.What, next.Action
+			case merged[i].Cause == 0:
+				merged[i].Cause = next.Cause
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b verdict.Link) int {
+	slices.SortStableFunc(merged, func(a, b verdict.Link) int {
 		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(b.Step, a.Step))
 	})
-	return all
+	return merged
 }
 
 // isMoreInformative reports whether link a describes a step at least as well as b, which describes the same step.
@@ -214,28 +215,28 @@ func isMoreInformative(a, b verdict.Link) bool {
 	return b.Action == "" || a.Action != "" && !describesAction
 }
 
-// addHistory appends two remarks to a verdict: the actions in s, which led to a terminator's final state, and the root
-// cause of the last of them.
-func (r *Recording) addHistory(v *verdict.Verdict, s history) {
-	if len(s) == 0 {
+// addHistory appends two remarks to a verdict: the actions in acts, which led to a terminator's final state, and the
+// root cause of the last of them.
+func (r *Recording) addHistory(v *verdict.Verdict, acts history) {
+	if len(acts) == 0 {
 		return
 	}
-	parts := make([]string, len(s))
-	for i, a := range s {
+	parts := make([]string, len(acts))
+	for i, a := range acts {
 		parts[i] = r.actText(a) + " at " + a.at.Clock()
 	}
 	v.Remark("how: %s", strings.Join(parts, ", "))
-	path := r.pathTo(s[len(s)-1])
+	path := r.pathTo(acts[len(acts)-1])
 	if len(path) < 2 {
 		return
 	}
 	// The path is newest first, so its last link is the root cause.
-	first := &path[len(path)-1]
+	rootLink := &path[len(path)-1]
 	var root string
-	if first.action == actOutside {
-		root = r.eventText(r.event(first.root))
+	if rootLink.action == actOutside {
+		root = r.eventText(r.event(rootLink.root))
 	} else {
-		root = r.name(sim.Nodes, uint64(first.node)) + ": " + r.linkText(first)
+		root = r.name(sim.Nodes, uint64(rootLink.node)) + ": " + r.linkText(rootLink)
 	}
-	v.Remark("the last of it goes back to %s, at %s", root, first.at.Clock())
+	v.Remark("the last of it goes back to %s, at %s", root, rootLink.at.Clock())
 }

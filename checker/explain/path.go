@@ -33,57 +33,60 @@ func (c *chain) add(r *Recording, n uint64, what actKind, term model.TermID) {
 	*c = append(*c, link{step: s, stepNumber: n, action: what, term: term})
 }
 
-// pathTo returns the steps that led to an act, newest first. The last one is the outside event that began them.
+// pathTo returns the chain of steps that led to the recorded action a, newest first. The chain ends at the outside
+// event (a fault or a command) that began it, at a periodic timer, or where the recording ends.
 //
-// Steps that only pass something on are left out. Raft ships entries in batches, so the packets that delivered an
-// entry may have been sent because of another one: from the apply of an entry, the path continues at the request for
-// it. A worker handles one row after another: if it sent a request after finishing another row, the path continues at
-// the step that gave it this row. A timer armed by its own previous expiry is the system's own doing, so the path ends
-// there.
+// Steps that only pass something on are left out. The walk usually goes from a step to its cause, with two
+// exceptions. From the apply of a log entry it jumps to the request for that entry, because raft ships entries in
+// batches and the packet may have been sent for another one. From a request that a worker sent after it had finished
+// another terminator, it jumps to the step that queued the request.
 func (r *Recording) pathTo(a *act) chain {
-	first := uint64(a.step)
-	last := r.step(first)
+	actStep := uint64(a.step)
+	oldest := r.step(actStep)
 	// The action has no step, as with a crash, or its step is no longer recorded.
-	if last == nil {
+	if oldest == nil {
 		return chain{{step: &step{at: a.at, node: a.node, root: a.root}, action: a.action, term: a.term, code: a.code}}
 	}
-	c := chain{{step: last, stepNumber: first, action: a.action, term: a.term, code: a.code}}
-	// about is the terminator that the walk is following, and next the step to visit.
-	about, next := a.term, r.requestStep(a)
+	c := chain{{step: oldest, stepNumber: actStep, action: a.action, term: a.term, code: a.code}}
+	// followed is the terminator that the walk is following, and next the step to visit.
+	followed, next := a.term, r.requestStep(a)
 	// The caller has not said what the step did, so look it up.
 	if a.action == actNone {
-		c[0].action, next = r.actionInStep(first, a.term, about)
+		c[0].action, next = r.actionInStep(actStep, a.term, followed)
 	}
 	if next == 0 {
-		next = r.predecessor(first, c[0].action, a.term)
+		next = r.predecessor(actStep, c[0].action, a.term)
 	}
+
 	for r.step(next) != nil {
 		n := next
-		last = r.step(n)
-		if last.input == sim.Deliver && last.term != 0 {
-			about = last.term
+		oldest = r.step(n)
+		if oldest.input == sim.Deliver && oldest.term != 0 {
+			followed = oldest.term
 		}
-		what, requestedAt := r.actionInStep(n, a.term, about)
-		if what != actNone || !r.onlyRelays(last, a.term) {
-			c.add(r, n, what, a.term)
+		action, requestedAt := r.actionInStep(n, a.term, followed)
+		if action != actNone || !r.onlyRelays(oldest, a.term) {
+			c.add(r, n, action, a.term)
 		}
-		if r.isTicker(last) {
-			if at := &c[len(c)-1]; at.stepNumber == n {
-				at.isTicker = true
+		if r.isTicker(oldest) {
+			if tail := &c[len(c)-1]; tail.stepNumber == n {
+				tail.isTicker = true
 			}
 			return c
 		}
 		next = requestedAt
 		if requestedAt == 0 {
-			next = r.predecessor(n, what, a.term)
+			next = r.predecessor(n, action, a.term)
 		}
 	}
-	causeForgotten, isOutsideEvent := last.cause != 0, last.input == sim.Boot || last.input == sim.Command
+
+	// Add the outside event that caused the oldest step, unless that step is the event itself or has another cause.
+	causeForgotten, isOutsideEvent := oldest.cause != 0, oldest.input == sim.Boot || oldest.input == sim.Command
 	if causeForgotten || isOutsideEvent {
 		return c
 	}
-	if e := r.event(last.root); e != nil {
-		c = append(c, link{step: &step{at: e.at, node: e.node, root: last.root}, action: actOutside})
+	if e := r.event(oldest.root); e != nil {
+		c = append(c, link{step: &step{at: e.at, node: e.node, root: oldest.root}, action: actOutside})
 	}
 	return c
 }
@@ -97,13 +100,13 @@ func (r *Recording) requestStep(a *act) uint64 {
 	}
 	switch a.action {
 	case actOperatorDeleted, actPolicy, actWanted, actUnwanted:
-		e := a.entry
-		return r.latestStep(e.Term, uint64(a.step), func(o *act) bool {
-			return o.action == actCommanded && o.entry.Verb == e.Verb && o.entry.Router == e.Router &&
-				o.entry.Service == e.Service && o.entry.N == e.N
+		entry := a.entry
+		return r.latestStep(entry.Term, uint64(a.step), func(other *act) bool {
+			return other.action == actCommanded && other.entry.Verb == entry.Verb && other.entry.Router == entry.Router &&
+				other.entry.Service == entry.Service && other.entry.N == entry.N
 		})
 	case actValidationDeleted:
-		return r.latestStep(a.term, uint64(a.step), func(o *act) bool { return o.action == actQueued })
+		return r.latestStep(a.term, uint64(a.step), func(other *act) bool { return other.action == actQueued })
 	case actCreated, actDeleted:
 		if n := r.requestArrival(a.term, a.entry.Verb, uint64(a.step), a.entry.Source); n != 0 {
 			return n
@@ -158,9 +161,9 @@ func (r *Recording) predecessor(n uint64, action actKind, id model.TermID) uint6
 			began = model.Deleting
 		}
 		if began != model.Absent {
-			turn := r.latestStep(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == began })
-			if turn != 0 {
-				return turn
+			queuedAt := r.latestStep(id, n, func(a *act) bool { return a.kind == model.NoteState && a.state == began })
+			if queuedAt != 0 {
+				return queuedAt
 			}
 		}
 	}

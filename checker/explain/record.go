@@ -107,23 +107,26 @@ func (r *Recording) Interest() sim.Interest {
 func (r *Recording) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	m := &in.Msg
 	r.view.Input(s, in)
-	x := r.steps.at(r.steps.add(step{at: s.At, term: m.Term, cause: uint32(s.Cause), root: s.Root,
-		firstAct: uint32(r.acts.count), node: s.Node, timer: in.Timer, input: in.Kind, kind: m.Kind, code: m.Code}))
+	stepNumber := r.steps.add(step{at: s.At, term: m.Term, cause: uint32(s.Cause), root: s.Root,
+		firstAct: uint32(r.acts.count), node: s.Node, timer: in.Timer, input: in.Kind, kind: m.Kind, code: m.Code})
+	recorded := r.steps.at(stepNumber)
 	switch in.Kind {
 	case sim.Command:
+		// s.Root is the outside event that issued the command. Only now is its kind known.
 		if int(s.Root) < len(r.events) {
 			r.events[s.Root].kind = m.Kind
 		}
 		if e, ok := m.Body.(*model.Entry); ok {
-			x.verb = e.Verb
+			recorded.verb = e.Verb
 			r.add(s, act{action: actCommanded, term: e.Term, received: true, entry: e})
 		}
 	case sim.Deliver:
 		if !isCreateOrRemove(m.Kind) {
 			return
 		}
+		// A batch of one counts as a message about that terminator.
 		if list, ok := m.Body.(*model.TermList); ok && m.Term == 0 && len(list.Terms) == 1 {
-			x.term = list.Terms[0]
+			recorded.term = list.Terms[0]
 		}
 		r.recordMessage(s, m, true)
 	}
@@ -167,16 +170,16 @@ func (r *Recording) Event(at sim.Time, e sim.Outside) {
 // it if it concerns a terminator. Comparing the view before and after tells whether this node was the first to
 // make the change.
 func (r *Recording) recordNote(s sim.Stamp, e *sim.Effect[model.Msg]) {
-	m, index := &e.Msg, r.view.Log.Index()
+	m, indexBefore := &e.Msg, r.view.Log.Index()
 	tracked := m.Kind == model.NoteState && r.view.Noted(s.Node, m) >= 0
-	had := r.hasRow(m.Term)
+	hadRow := r.hasRow(m.Term)
 	r.view.Effect(s, e)
 	switch m.Kind {
 	case model.NoteShown, model.NoteHidden:
-		r.recordVisibility(s, m, had != r.hasRow(m.Term))
+		r.recordVisibility(s, m, hadRow != r.hasRow(m.Term))
 	case model.NoteApplied:
 		r.appliedIndexes.add(version{uint32(s.Step), uint32(m.Index), s.Node})
-		r.recordApply(s, m, r.view.Log.Index() > index)
+		r.recordApply(s, m, r.view.Log.Index() > indexBefore)
 	case model.NoteRestore:
 		r.appliedIndexes.add(version{uint32(s.Step), uint32(m.Index), s.Node})
 	case model.NoteState:
@@ -252,10 +255,11 @@ func (r *Recording) recordApply(s sim.Stamp, m *model.Msg, isFirstApply bool) {
 	if e.Verb == model.CreateTerm {
 		a.action = actCreated
 	}
-	for _, a.term = range e.Terms {
+	for _, id := range e.Terms {
+		a.term = id
 		r.add(s, a)
 	}
-	if len(e.Terms) == 0 {
+	if len(e.Terms) == 0 { // The entry is not a batch.
 		r.add(s, a)
 	}
 }
@@ -287,7 +291,7 @@ func (r *Recording) recordChanges(s sim.Stamp, e *model.Entry, code model.Code) 
 			a.action = actValidationDeleted
 		}
 		r.add(s, a)
-		r.endLifetime(f.Row.Term)
+		r.endLifetimeIfGone(f.Row.Term)
 	}
 }
 
@@ -298,8 +302,8 @@ func (r *Recording) beginLifetime(id model.TermID) {
 	}
 }
 
-// endLifetime ends the life of a terminator id if it has neither a row nor an entry left.
-func (r *Recording) endLifetime(id model.TermID) {
+// endLifetimeIfGone ends the life of a terminator id if it has neither a row nor an entry left.
+func (r *Recording) endLifetimeIfGone(id model.TermID) {
 	if r.view.Term(id) < 0 {
 		delete(r.lifetimeStart, id)
 	}
@@ -313,7 +317,7 @@ func (r *Recording) recordEntryState(s sim.Stamp, m *model.Msg) {
 	}
 	r.beginLifetime(m.Term)
 	r.add(s, act{action: stateActs[m.State], kind: m.Kind, code: m.Code, state: m.State, term: m.Term, place: place})
-	r.endLifetime(m.Term)
+	r.endLifetimeIfGone(m.Term)
 }
 
 // recordExit records the end of a process. A router loses its registry, so actDied is recorded for each of its
@@ -332,6 +336,6 @@ func (r *Recording) recordExit(s sim.Stamp) {
 	}
 	r.view.Crash(s.Node)
 	for _, id := range ids {
-		r.endLifetime(id)
+		r.endLifetimeIfGone(id)
 	}
 }

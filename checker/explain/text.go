@@ -73,17 +73,17 @@ func (r *Recording) links(c chain) []verdict.Link {
 // linkText formats one link of a causal chain as "trigger: action", or as the trigger alone if the step did
 // nothing to the terminator.
 func (r *Recording) linkText(l *link) string {
-	why := r.inputText(l)
+	trigger := r.inputText(l)
 	if isNodeStep := l.stepNumber != 0; !isNodeStep {
-		why = "before the run"
+		trigger = "before the run"
 		if e := r.event(l.root); e != nil {
-			why = "from outside: " + r.eventText(e)
+			trigger = "from outside: " + r.eventText(e)
 		}
 	}
 	if actWords[l.action] == "" {
-		return why
+		return trigger
 	}
-	text := why + ": " + actWords[l.action]
+	text := trigger + ": " + actWords[l.action]
 	if l.term != 0 {
 		text += " " + r.term(l.term)
 	}

@@ -93,7 +93,7 @@ func (g *Gauge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		return
 	}
 	switch in.Msg.Code {
-	case model.OK:
+	case model.OK: // Successes are not counted.
 	case model.Busy:
 		g.reading.Busy++
 	default:
@@ -104,7 +104,7 @@ func (g *Gauge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 // Effect implements sim.Observer. It counts create, remove and validation requests, including refused creates that
 // were fast-forwarded instead of simulated, and new log entries.
 func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
-	index := g.view.Log.Index()
+	indexBefore := g.view.Log.Index()
 	g.view.Effect(s, e)
 	g.gossip.count(e)
 	m := &e.Msg
@@ -129,7 +129,7 @@ func (g *Gauge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 			g.reading.Checked += uint64(len(list.Checks))
 		}
 	// The log has grown, so this effect was the first apply of an entry.
-	case g.view.Log.Index() != index:
+	case g.view.Log.Index() != indexBefore:
 		g.countEntry(m.Body.(*model.Entry))
 	}
 }
@@ -140,28 +140,28 @@ func (g *Gauge) Event(at sim.Time, e sim.Outside) { g.view.Event(at, e) }
 // countRate adds n requests to the router's count for the current second and updates the peak rate. It ignores
 // other nodes.
 func (g *Gauge) countRate(s sim.Stamp, n uint64) {
-	r := g.view.Router(s.Node)
-	if r < 0 {
+	router := g.view.Router(s.Node)
+	if router < 0 {
 		return
 	}
-	x := &g.seconds[r]
-	if at := int64(s.At) / int64(sim.Second); at != x.at {
-		*x = second{at: at}
+	current := &g.seconds[router]
+	if thisSecond := int64(s.At) / int64(sim.Second); thisSecond != current.at {
+		*current = second{at: thisSecond}
 	}
-	x.count += n
-	g.reading.Peak = max(g.reading.Peak, x.count)
+	current.count += n
+	g.reading.Peak = max(g.reading.Peak, current.count)
 }
 
 // countEntry counts a newly applied log entry about terminators, and whether it changed nothing. If the entry deleted
 // an orphan (a terminator in the database that its router does not host), the orphan's timer is stopped.
 func (g *Gauge) countEntry(e *model.Entry) {
 	changed := false
-	for _, f := range g.view.Log.Facts() {
-		changed = changed || f.Kind == ledger.Created || f.Kind == ledger.Deleted || f.Kind == ledger.Ruled
-		since, wasOrphan := g.orphans[f.Row.Term]
-		if wasOrphan && f.Kind == ledger.Deleted && !g.view.Gossiped(f.Row.Term) {
-			g.keepLongest(&g.reading.Orphan, since, f.Row.Router, f.Row.Service)
-			delete(g.orphans, f.Row.Term)
+	for _, fact := range g.view.Log.Facts() {
+		changed = changed || fact.Kind == ledger.Created || fact.Kind == ledger.Deleted || fact.Kind == ledger.Ruled
+		since, wasOrphan := g.orphans[fact.Row.Term]
+		if wasOrphan && fact.Kind == ledger.Deleted && !g.view.Gossiped(fact.Row.Term) {
+			g.keepLongest(&g.reading.Orphan, since, fact.Row.Router, fact.Row.Service)
+			delete(g.orphans, fact.Row.Term)
 		}
 	}
 	if aboutTerminators := e.Verb <= model.DeleteTerm; aboutTerminators {
@@ -176,6 +176,7 @@ func (g *Gauge) countEntry(e *model.Entry) {
 // wanted terminator without a database row, for each row that its router does not host, and for an outage of the
 // service.
 func (g *Gauge) updateTimers(place int32) {
+	// Start tracking the places that the view has added since the last call.
 	for i := len(g.serviceOf); i <= int(place); i++ {
 		g.addPlace(int32(i))
 	}
@@ -183,14 +184,16 @@ func (g *Gauge) updateTimers(place int32) {
 		g.closeHiddenRows(place)
 	}
 	p, svc := &g.view.Places[place], g.serviceOf[place]
-	g.setTimer(&g.reading.Missing, &g.missing[place], p.Want == ledger.Wanted && len(p.Rows) == 0, svc)
+	isMissing := p.Want == ledger.Wanted && len(p.Rows) == 0
+	g.setTimer(&g.reading.Missing, &g.missing[place], isMissing, svc)
 	for _, i := range p.Rows {
 		t := &g.view.Terms[i]
 		since, ok := g.orphans[t.ID]
 		if !ok {
 			since = sim.Never
 		}
-		g.setTimer(&g.reading.Orphan, &since, !g.view.Hosts(t), svc)
+		isOrphan := !g.view.Hosts(t)
+		g.setTimer(&g.reading.Orphan, &since, isOrphan, svc)
 		g.orphans[t.ID] = since
 	}
 	g.updateOutageTimer(svc)
@@ -206,7 +209,8 @@ func (g *Gauge) updateOutageTimer(svc *service) {
 	}
 	// A program that restarts wants nothing for a moment, which must not reset wasReachable.
 	svc.wasReachable = (svc.wasReachable || reachable) && (wanted || hostedBySDK)
-	g.setTimer(&g.reading.Dark, &svc.unreachableSince, svc.wasReachable && !reachable && wanted, svc)
+	inOutage := svc.wasReachable && !reachable && wanted
+	g.setTimer(&g.reading.Dark, &svc.unreachableSince, inOutage, svc)
 }
 
 // addPlace starts tracking a place. Places must be added in the order of their indexes.
@@ -241,26 +245,34 @@ func (g *Gauge) keepLongest(longest *Span, since sim.Time, router sim.NodeID, se
 	}
 }
 
-// Read returns the metrics up to now. Intervals that are still open count until now, but stay open, so the run can
-// continue.
+// Read returns the metrics of the run up to now. A problem that is still going on, such as a missing terminator, counts
+// as if it ended now. That does not affect later readings, so the run can continue.
 func (g *Gauge) Read(now sim.Time) Reading {
-	// The open intervals are added to g.reading below, which is restored at the end.
-	kept := g.reading
 	g.view.Now = now
-	all := slices.SortedFunc(maps.Values(g.all), func(a, b *service) int {
+	reading := g.reading
+
+	// Sort the services, so that the same one is reported each time if several intervals are equally long.
+	services := slices.SortedFunc(maps.Values(g.all), func(a, b *service) int {
 		return cmp.Or(cmp.Compare(a.router, b.router), cmp.Compare(a.id, b.id))
 	})
-	for _, x := range all {
-		for _, i := range x.places {
-			g.keepLongest(&g.reading.Missing, g.missing[i], x.router, x.id)
-			for _, t := range g.view.Places[i].Rows {
-				g.keepLongest(&g.reading.Orphan, g.orphans[g.view.Terms[t].ID], x.router, x.id)
-			}
-		}
-		// Dark is the longest time for which clients could not reach a service on a router.
-		g.keepLongest(&g.reading.Dark, x.unreachableSince, x.router, x.id)
+	for _, svc := range services {
+		g.addOpenIntervals(&reading, svc)
 	}
-	r := g.reading
-	g.reading, r.Gossip = kept, g.readGossip(now)
-	return r
+	reading.Gossip = g.readGossip(now)
+	return reading
+}
+
+// addOpenIntervals updates the longest intervals in reading with the problems that svc has at present: a wanted
+// terminator is not in the database (Missing), one in the database is not hosted by its router (Orphan), or clients
+// cannot reach the service (Dark).
+func (g *Gauge) addOpenIntervals(reading *Reading, svc *service) {
+	for _, place := range svc.places {
+		missingSince := g.missing[place]
+		g.keepLongest(&reading.Missing, missingSince, svc.router, svc.id)
+		for _, row := range g.view.Places[place].Rows {
+			orphanSince := g.orphans[g.view.Terms[row].ID]
+			g.keepLongest(&reading.Orphan, orphanSince, svc.router, svc.id)
+		}
+	}
+	g.keepLongest(&reading.Dark, svc.unreachableSince, svc.router, svc.id)
 }

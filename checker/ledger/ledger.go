@@ -134,7 +134,8 @@ func (l *Ledger) applyEntry(e *model.Entry, code model.Code) {
 	case model.CreateTerm:
 		l.create(e, code)
 	case model.DeleteTerm:
-		l.delete(e, -1, e.Term, code)
+		const notInBatch = -1
+		l.delete(e, notInBatch, e.Term, code)
 	case model.DeleteTerms:
 		for i, id := range e.Terms {
 			l.delete(e, i, id, code)
@@ -190,7 +191,7 @@ func (l *Ledger) applyPolicy(e *model.Entry) {
 	now := was
 	switch e.Verb {
 	case model.Bind:
-		now.Count = max(e.N, 1)
+		now.Count = max(e.N, 1) // e.N is the number of terminators to host; 0 means one.
 	case model.Unbind:
 		now.Count = 0
 	case model.Allow:

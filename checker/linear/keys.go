@@ -22,21 +22,28 @@ type key struct {
 	seen    lastTold // what its router was last told of it
 }
 
+// inUse reports whether the id must be remembered: its row exists, an operation on it is open, or no completed
+// operation has seen its latest change.
+func (x *key) inUse() bool {
+	rowExists := x.now&1 == 1 // Creates and deletes alternate.
+	return rowExists || x.first != 0 || x.floor != x.now
+}
+
 // operation is a router's request for one id.
 type operation struct {
-	verb   verb
-	key    int32
-	next   int32 // next operation on the same key, plus 1
-	peer   sim.NodeID
-	conn   sim.ConnID
-	req    uint64
-	gen    uint64
-	floor  uint32
-	own    uint32
-	seen   lastTold // what the router had last been told of the id when it asked
-	call   sim.Time
-	seq    int64
-	effect int64
+	verb    verb
+	key     int32
+	next    int32 // next operation on the same key, plus 1
+	peer    sim.NodeID
+	conn    sim.ConnID
+	req     uint64
+	gen     uint64
+	floor   uint32
+	written uint32   // the position that the operation wrote, or 0
+	seen    lastTold // what the router had last been told of the id when it asked
+	call    sim.Time
+	seq     int64
+	effect  int64
 
 	confirmedAt uint64 // the log index at which a create found that its row exists, or 0; see rowConfirmed
 }
@@ -63,8 +70,8 @@ const retiredMax = 1 << 16
 
 func (k *keys) init() { k.at = map[model.TermID]int32{} }
 
-// known marks the present position of every id as known to all.
-func (k *keys) known() {
+// markAllSeen marks the present position of every id as known to all.
+func (k *keys) markAllSeen() {
 	for i := range k.list {
 		k.list[i].floor = k.list[i].now
 	}
@@ -99,7 +106,7 @@ func (k *keys) findOrAdd(id model.TermID) int32 {
 // position and floor start from 0 again.
 func (k *keys) retire(i int32) {
 	x := &k.list[i]
-	if x.now&1 == 1 || x.first != 0 || x.floor != x.now || x.retired {
+	if x.inUse() || x.retired {
 		return
 	}
 	x.retired = true
@@ -123,11 +130,10 @@ func (k *keys) forgetRetired(minApplied uint64) {
 		}
 		term := &k.list[i]
 		term.retired = false
-		// The id is in use if its row exists (an odd number of changes), an operation is open, or no completed
-		// operation has seen its latest change.
-		if term.now&1 == 1 || term.first != 0 || term.floor != term.now {
+		if term.inUse() {
 			continue
 		}
+		// It has changed again since it was queued, so it goes to the back of the queue.
 		if term.index > oldest.index {
 			k.retire(i)
 			continue

@@ -21,7 +21,7 @@ type Judge struct {
 	at                sim.Time
 	step              uint64 // the present step
 	seq               int64  // calls and returns so far: a clock without ties
-	wires             wires
+	connections       connections
 	keys              keys
 	routers           []client
 	hosting           hosting
@@ -69,9 +69,9 @@ func (j *Judge) firstViolation() *violation {
 
 // outcomes counts answers, and what became of operations whose answer was lost.
 type outcomes struct {
-	judged uint64 // answers judged
-	lost   uint64 // operations never answered, or answered with an unknown outcome
-	took   uint64 // those of them that wrote an entry of the log
+	judged     uint64 // answers judged
+	lost       uint64 // operations never answered, or answered with an unknown outcome
+	tookEffect uint64 // those of them that wrote an entry of the log
 }
 
 // About is the subject of a finding; zero fields are not known.
@@ -107,6 +107,8 @@ func New(cfg *model.Config) *Judge {
 		j.names = &model.Names{}
 	}
 	j.keys.init()
+
+	// Fill the tables that are indexed by node ID.
 	for _, ids := range [...][]sim.NodeID{cfg.Controllers, cfg.Spares} {
 		for _, id := range ids {
 			j.routerIndex = grow(j.routerIndex, int(id))
@@ -123,6 +125,8 @@ func New(cfg *model.Config) *Judge {
 	j.applied = make([]uint64, len(j.role))
 	j.booted = make([]bool, len(j.role))
 	j.session.init(len(cfg.Routers))
+
+	// Apply the entries that precede the run.
 	log := ledger.New()
 	for i := range cfg.Genesis {
 		log.Begin(&cfg.Genesis[i])
@@ -132,7 +136,7 @@ func New(cfg *model.Config) *Judge {
 	for i := range j.applied {
 		j.applied[i] = j.index
 	}
-	j.keys.known()
+	j.keys.markAllSeen()
 	return j
 }
 
@@ -145,7 +149,7 @@ func grow[T any](table []T, n int) []T {
 	return table
 }
 
-func (j *Judge) is(node sim.NodeID, r role) bool {
+func (j *Judge) hasRole(node sim.NodeID, r role) bool {
 	return node > 0 && int(node) < len(j.role) && j.role[node] == r
 }
 
@@ -155,15 +159,15 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 	j.Pass(s)
 	switch in.Kind {
 	case sim.Deliver:
-		if relevant(in.Msg.Kind) && j.is(s.Node, router) {
+		if carriesReplicatedState(in.Msg.Kind) && j.hasRole(s.Node, router) {
 			j.handleAnswer(s, in)
 		}
 	case sim.Up:
-		j.wires.up(in.Conn, s.Node, in.From)
+		j.connections.up(in.Conn, s.Node, in.From)
 	case sim.Down:
 		j.connectionLost(s.Node, in.Conn)
 	case sim.Boot:
-		if j.is(s.Node, controller) {
+		if j.hasRole(s.Node, controller) {
 			j.booted[s.Node] = true
 		}
 		j.processEnded(s.Node)
@@ -177,8 +181,8 @@ func (j *Judge) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 // Pass is Input for a step whose input does not matter: a timer, a task or a heartbeat.
 func (j *Judge) Pass(s sim.Stamp) { j.at, j.step = s.At, s.Step }
 
-// relevant reports whether a router reads replicated state from such a message.
-func relevant(kind model.Kind) bool {
+// carriesReplicatedState reports whether a router reads replicated state from such a message.
+func carriesReplicatedState(kind model.Kind) bool {
 	switch kind {
 	case model.CreateReply, model.RemoveReply, model.SessionRemoved, model.ServiceList, model.DataState,
 		model.ChangeSet:
@@ -192,7 +196,7 @@ func relevant(kind model.Kind) bool {
 // known.
 func (j *Judge) handleAnswer(s sim.Stamp, in *sim.Input[model.Msg]) {
 	a := answer{by: in.From, at: s.At, index: noIndex, m: &in.Msg}
-	if index, ok := j.wires.arrive(in.Conn); ok {
+	if index, ok := j.connections.popIndex(in.Conn); ok {
 		a.index = index
 	}
 	r := &j.routers[j.routerIndex[s.Node]]
@@ -215,21 +219,22 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Send:
 		switch {
 		case m.Kind == model.CreateRequest || m.Kind == model.RemoveRequest:
-			if j.is(s.Node, router) {
+			if j.hasRole(s.Node, router) {
 				j.handleRequest(&j.routers[j.routerIndex[s.Node]], e)
 			}
-		case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.is(s.Node, router):
-			t := &j.session.routers[j.routerIndex[s.Node]]
-			t.askedPolicies(m.Req)
+		case (m.Kind == model.Subscribe || m.Kind == model.ListServices) && j.hasRole(s.Node, router):
+			session := &j.session.routers[j.routerIndex[s.Node]]
+			session.askedPolicies(m.Req)
 			if m.Kind == model.Subscribe {
-				t.lease, t.unsubscribed = m.Req, false
+				session.subscription, session.unsubscribed = m.Req, false
 			}
-		case relevant(m.Kind) && j.is(s.Node, controller):
-			j.wires.depart(e.Conn, j.applied[s.Node])
+		case carriesReplicatedState(m.Kind) && j.hasRole(s.Node, controller):
+			j.connections.pushIndex(e.Conn, j.applied[s.Node])
 		}
 	case sim.Refused:
-		// The router has given up its subscription, and ignores its updates, even if it cannot ask for the next one.
-		if m.Kind == model.Subscribe && j.is(s.Node, router) {
+		// The router could not send its request for a new subscription to policies. It ignores the updates of the old
+		// one all the same.
+		if m.Kind == model.Subscribe && j.hasRole(s.Node, router) {
 			j.session.routers[j.routerIndex[s.Node]].unsubscribed = true
 		}
 	case sim.Close:
@@ -241,7 +246,7 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	case sim.Note:
 		switch m.Kind {
 		case model.NoteRestore:
-			if j.is(s.Node, controller) {
+			if j.hasRole(s.Node, controller) {
 				j.applied[s.Node] = max(j.applied[s.Node], m.Index)
 			}
 		case model.NoteLeader:
@@ -258,13 +263,12 @@ func (j *Judge) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 func (j *Judge) Event(at sim.Time, e sim.Outside) {
 	j.at = at
 	switch e.Kind() {
-	case sim.Commanded:
+	case sim.Commanded, sim.Restarted: // These are not faults.
 		return
-	case sim.Invoked:
+	case sim.Invoked: // A client calls an operation.
 		j.hosting.call(at, j.tick())
 		return
-	case sim.Restarted:
-		return
+
 	case sim.Crashed:
 		j.processEnded(e.Node)
 	}
@@ -283,10 +287,10 @@ func (j *Judge) tick() int64 {
 // processEnded handles the end of a process. A router's open operations get an unknown outcome, and its session
 // ends.
 func (j *Judge) processEnded(node sim.NodeID) {
-	if j.is(node, router) {
+	if j.hasRole(node, router) {
 		r := &j.routers[j.routerIndex[node]]
 		for len(r.open) > 0 {
-			j.lose(r, 0)
+			j.closeAsUnknown(r, 0)
 		}
 		j.endSession(r)
 	}
@@ -295,35 +299,36 @@ func (j *Judge) processEnded(node sim.NodeID) {
 // Applied handles a controller's report that it applied a log entry. It tracks each controller's applied index,
 // and passes new entries to the linearizability checks. facts is what the entry changed, if no controller had
 // applied it before.
-func (j *Judge) Applied(s sim.Stamp, m *model.Msg, facts []ledger.Fact) {
-	e, ok := m.Body.(*model.Entry)
-	if !ok || !j.is(s.Node, controller) {
+func (j *Judge) Applied(s sim.Stamp, note *model.Msg, facts []ledger.Fact) {
+	entry, ok := note.Body.(*model.Entry)
+	if !ok || !j.hasRole(s.Node, controller) {
 		return
 	}
-	j.applied[s.Node] = m.Index
-	if m.Index > j.index {
-		j.index = m.Index
+	j.applied[s.Node] = note.Index
+	if note.Index > j.index {
+		j.index = note.Index
 		j.tick()
-		j.applyEntry(e, m.Code, facts)
+		j.applyEntry(entry, note.Code, facts)
 	}
 	// This controller submitted the entry for itself or for the operator, so that operation now returns.
-	if e.Source == s.Node && e.Origin != model.ByRouter {
-		j.ownDelete(m.Index, e)
+	if entry.Source == s.Node && entry.Origin != model.ByRouter {
+		j.finishInternalDelete(note.Index, entry)
 	}
-	if j.record == nil { // a history needs the same positions from beginning to end
+	// Forgetting an id restarts the numbering of its versions, which would corrupt a recorded history.
+	if j.record == nil {
 		j.keys.forgetRetired(j.minApplied())
 	}
 }
 
 // minApplied returns the lowest apply index of the controllers that have started.
 func (j *Judge) minApplied() uint64 {
-	low := j.index
-	for i, b := range j.booted {
-		if b {
-			low = min(low, j.applied[i])
+	lowest := j.index
+	for node, booted := range j.booted {
+		if booted {
+			lowest = min(lowest, j.applied[node])
 		}
 	}
-	return low
+	return lowest
 }
 
 // applyEntry passes each change that a new log entry made to the linearizability checks of terminators and services,

@@ -62,10 +62,17 @@ func hashState(s any) uint64 {
 	return (x.version+1)*0x9e3779b97f4a7c15 ^ uint64(x.count)*0xff51afd7ed558ccd
 }
 
-// spec returns the sequential specification of a register as a porcupine model. Every step is charged to the
-// budget, and fails once that is used up.
+// spec returns the sequential specification of a register (one terminator id, or the number of terminators of one
+// service) as a model for the linearizability checker porcupine. reading says whether the order of the log is given.
+// Every step is charged to the budget, and fails once that is used up.
 func spec(register Register, reading Reading, names *model.Names, b *budget) porcupine.Model {
-	step := map[Register]func(state, *Op, Reading) (bool, state){Registry: registryStep, Hosting: hostingStep}[register]
+	var step func(state, *Op, Reading) (bool, state)
+	switch register {
+	case Registry:
+		step = registryStep
+	case Hosting:
+		step = hostingStep
+	}
 	return porcupine.Model{
 		Init: func() any { return state{} },
 		Step: func(s, in, _ any) (bool, any) {
@@ -83,10 +90,13 @@ func spec(register Register, reading Reading, names *model.Names, b *budget) por
 			if register == Hosting {
 				return fmt.Sprint(x.count)
 			}
-			return map[bool]string{true: "present", false: "absent"}[x.version&1 == 1]
+			if x.version&1 == 1 { // Creates and deletes alternate, so the row exists at odd versions.
+				return "present"
+			}
+			return "absent"
 		},
 		DescribeOperationMetadata: func(m any) string {
-			return "called at " + point(m.(sim.Time))
+			return "called at " + formatTime(m.(sim.Time))
 		},
 	}
 }
@@ -98,23 +108,25 @@ func registryStep(s state, o *Op, reading Reading) (bool, state) {
 	// Creates and deletes alternate, so the terminator exists at odd versions. o.Position is the version that o wrote,
 	// or 0.
 	present := s.version&1 == 1
-	makes := o.Act == Create
+	isCreate := o.Act == Create
 	switch {
 	case o.Act == Get:
 		return present == o.Present, s
 	// The order of the log is given, so writes must come in exactly that order.
 	case reading == Ordered && o.Position != 0:
 		return s.version+1 == o.Position, state{version: o.Position}
+		// The outcome is unknown, so the operation is always legal, and takes effect if there is something to change.
 	case !o.Known:
-		if present != makes {
+		if present != isCreate {
 			s.version ^= 1
 		}
 		return true, s
 	// The operation wrote to the log, so it must have changed whether the terminator exists.
 	case o.Position != 0:
-		return present != makes, state{version: s.version ^ 1}
+		return present != isCreate, state{version: s.version ^ 1}
+		// The operation succeeded without writing, so the terminator must be as requested already.
 	default:
-		return present == makes, s
+		return present == isCreate, s
 	}
 }
 
@@ -134,8 +146,9 @@ func hostingStep(s state, o *Op, reading Reading) (bool, state) {
 	case Down:
 		s.count--
 	default:
-		late := o.overdue && (s.count < o.least || s.count > o.most)
-		return s.count == o.Count && !late, s
+		// A lookup after the deadline for convergence must also see a number that the policies allow.
+		notConverged := o.overdue && (s.count < o.least || s.count > o.most)
+		return s.count == o.Count && !notConverged, s
 	}
 	return true, s
 }
@@ -167,7 +180,7 @@ func (o *Op) describe() string {
 
 // operations converts a history into porcupine's form: sorted, and with a return for every operation. A lost write
 // returns at the end of time, so it may take effect late or, after everything else, never. A lost read says nothing
-// and is left out.
+// and is left out. The second result maps each of porcupine's client IDs to its node.
 func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.NodeID) {
 	list := slices.Clone(h.Ops)
 	slices.SortStableFunc(list, func(a, b Op) int { return cmp.Compare(a.Call, b.Call) })
@@ -189,15 +202,15 @@ func (h *History) operations(reading Reading) ([]porcupine.Operation, []sim.Node
 			o.Return = o.Call
 		}
 		// Give overlapping operations of one client separate porcupine clients: find one that is free by now.
-		n := 0
-		for n < len(clients) && (clients[n] != o.Client || lastReturn[n] >= o.Call) {
-			n++
+		client := 0
+		for client < len(clients) && (clients[client] != o.Client || lastReturn[client] >= o.Call) {
+			client++
 		}
-		if n == len(clients) {
+		if client == len(clients) {
 			clients, lastReturn = append(clients, o.Client), append(lastReturn, 0)
 		}
-		lastReturn[n] = o.Return
-		out = append(out, porcupine.Operation{ClientId: n, Input: o, Call: o.Call, Output: o, Return: o.Return,
+		lastReturn[client] = o.Return
+		out = append(out, porcupine.Operation{ClientId: client, Input: o, Call: o.Call, Output: o, Return: o.Return,
 			Metadata: o.CallAt})
 	}
 	return out, clients
@@ -257,26 +270,27 @@ func (r *Recorder) Check(reading Reading, steps int) (illegal *History, undecide
 // confirms the violation, and Legal if it contradicts it. It is Undecided if porcupine ran out of steps, or if the
 // recording reached one of its limits and so may lack the operations that matter.
 func (r *Recorder) Confirm(about About, steps int) Ruling {
-	complete := true
+	conclusive := true
 	var histories []*History
 	if i, ok := r.terms[about.Term]; ok {
 		histories = append(histories, &r.histories[i])
 	} else if r.full {
-		complete = false
+		conclusive = false
 	}
 	if i, ok := r.services[about.Service]; ok {
 		histories = append(histories, &r.histories[i])
 	} else if r.full {
-		complete = false
+		conclusive = false
 	}
 	for _, h := range histories {
 		ruling := h.Check(Ordered, steps)
+		// A history from which writes were dropped can be illegal although the run was not.
 		if ruling == Illegal && !h.omitsWrites {
 			return Illegal
 		}
-		complete = complete && ruling == Legal && !h.Cut
+		conclusive = conclusive && ruling == Legal && !h.Cut
 	}
-	if complete {
+	if conclusive {
 		return Legal
 	}
 	return Undecided
@@ -288,10 +302,10 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 	if names == nil {
 		names = &model.Names{}
 	}
-	b := &budget{left: Steps}
-	m := spec(h.Register, Ordered, names, b)
+	steps := &budget{left: Steps}
+	specification := spec(h.Register, Ordered, names, steps)
 	ops, clients := h.operations(Ordered)
-	_, info := porcupine.CheckOperationsVerbose(m, ops, 0)
+	_, info := porcupine.CheckOperationsVerbose(specification, ops, 0)
 	var notes []porcupine.Annotation
 	// Find the time span of the history. An operation that never returned has a Return of MaxInt64.
 	from, to := int64(math.MaxInt64), int64(0)
@@ -301,31 +315,32 @@ func (r *Recorder) WriteHTML(w interface{ Write([]byte) (int, error) }, h *Histo
 			to = max(to, o.Return)
 		}
 	}
-	for n, id := range clients {
-		notes = append(notes, porcupine.Annotation{ClientId: n, Start: from, Description: clientName(names, id),
+	// Label the row of each client, and add the faults and changes of leader within the span.
+	for clientID, id := range clients {
+		notes = append(notes, porcupine.Annotation{ClientId: clientID, Start: from, Description: clientName(names, id),
 			Details: "operations of " + clientName(names, id), BackgroundColor: "#eeeeee"})
 	}
-	for _, x := range r.marks {
-		if x.At < from || x.At > to {
+	for _, mark := range r.marks {
+		if mark.At < from || mark.At > to {
 			continue
 		}
-		tag, text := "faults", x.Name
-		if x.Node != 0 {
-			text += " " + names.Name(sim.Nodes, uint64(x.Node))
+		tag, text := "faults", mark.Name
+		if mark.Node != 0 {
+			text += " " + names.Name(sim.Nodes, uint64(mark.Node))
 		}
-		if x.Peer != 0 {
-			text += " " + names.Name(sim.Nodes, uint64(x.Peer))
+		if mark.Peer != 0 {
+			text += " " + names.Name(sim.Nodes, uint64(mark.Peer))
 		}
-		if x.Name == "leads" || x.Name == "leads no more" {
-			tag, text = "leader", names.Name(sim.Nodes, uint64(x.Node))+" "+x.Name
+		if mark.Name == "leads" || mark.Name == "leads no more" {
+			tag, text = "leader", names.Name(sim.Nodes, uint64(mark.Node))+" "+mark.Name
 		}
-		notes = append(notes, porcupine.Annotation{Tag: tag, Start: x.At, Description: text,
-			Details: text + " at " + point(x.When)})
+		notes = append(notes, porcupine.Annotation{Tag: tag, Start: mark.At, Description: text,
+			Details: text + " at " + formatTime(mark.When)})
 	}
 	info.AddAnnotations(notes)
 	// Drawing runs the specification again, which must not fail for lack of budget.
-	m.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
-	return porcupine.Visualize(m, info, w)
+	specification.Step = spec(h.Register, Ordered, names, &budget{left: math.MaxInt}).Step
+	return porcupine.Visualize(specification, info, w)
 }
 
 func clientName(names *model.Names, id sim.NodeID) string {

@@ -97,17 +97,19 @@ type Mark struct {
 	When sim.Time
 }
 
-// Record makes the judge keep a history, which begins with the state before the run. Call it before the run.
+// Record makes j keep a history of operations for porcupine, an independent linearizability checker. Call it before the
+// run.
 func (j *Judge) Record() *Recorder {
 	j.record = &Recorder{terms: map[model.TermID]int{}, services: map[model.ServiceID]int{}}
+	// Record the terminators and policies that exist already as if they had just been written.
 	for i := range j.keys.list {
-		if x := &j.keys.list[i]; x.now > 0 {
-			j.record.addInternalWrite(j, x, &model.Entry{}, create)
+		if initial := &j.keys.list[i]; initial.now > 0 {
+			j.record.addInternalWrite(j, initial, &model.Entry{}, create)
 		}
 	}
 	for s := range j.hosting.services {
-		if x := &j.hosting.services[s]; len(x.window) > 0 {
-			j.record.write(j, model.ServiceID(s), x.window[len(x.window)-1].index, x.credit)
+		if initial := &j.hosting.services[s]; len(initial.window) > 0 {
+			j.record.write(j, model.ServiceID(s), initial.window[len(initial.window)-1].index, initial.credit)
 		}
 	}
 	return j.record
@@ -169,13 +171,14 @@ func (r *Recorder) history(i int) *History {
 // addRouterOp records an operation of a router that has ended. One with an unknown outcome never returns; if it is
 // not in the log, it never took effect.
 func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bool, code model.Code) {
-	x := &j.keys.list[o.key]
-	h := r.term(x.id)
+	term := &j.keys.list[o.key]
+	h := r.term(term.id)
 	if h == nil {
 		return
 	}
-	// o.own is the version of the terminator that the operation wrote, or 0, and o.seq the logical time of its call.
-	op := Op{Client: node, Act: Create, Known: known, Position: uint64(o.own), Code: code, Call: o.seq, Effect: o.effect,
+	// o.written is the version of the terminator that the operation wrote, or 0, and o.seq the logical time of its call.
+	op := Op{Client: node, Act: Create, Known: known, Position: uint64(o.written), Code: code, Call: o.seq,
+		Effect: o.effect,
 		Return: j.seq, CallAt: o.call}
 	if o.verb == remove {
 		op.Act = Remove
@@ -186,16 +189,16 @@ func (r *Recorder) addRouterOp(j *Judge, node sim.NodeID, o *operation, known bo
 	h.Ops = append(h.Ops, op)
 }
 
-// addInternalWrite records a create or delete of terminator x that no open request of a router accounts for: a
+// addInternalWrite records a create or delete of a terminator that no open request of a router accounts for: a
 // controller's, the operator's, or one whose request was given up as lost. The operation stays pending until
 // Recorder.returned completes it, which may never happen.
-func (r *Recorder) addInternalWrite(j *Judge, x *key, e *model.Entry, v verb) {
-	h := r.term(x.id)
+func (r *Recorder) addInternalWrite(j *Judge, term *key, e *model.Entry, v verb) {
+	h := r.term(term.id)
 	if h == nil {
 		return
 	}
-	// x.now is the version of the terminator that this write produced. A Return of MaxInt64 means "not yet".
-	op := Op{Client: e.Source, Act: Create, Position: uint64(x.now), Call: j.seq, Effect: j.seq, Return: math.MaxInt64,
+	// term.now is the version of the terminator that this write produced. A Return of MaxInt64 means "not yet".
+	op := Op{Client: e.Source, Act: Create, Position: uint64(term.now), Call: j.seq, Effect: j.seq, Return: math.MaxInt64,
 		CallAt: j.at}
 	if v == remove {
 		op.Act = Remove
@@ -222,27 +225,26 @@ func (r *Recorder) returned(j *Judge, x *key) {
 
 // write records one operation for each increment (up) and decrement (down) of a service's number of terminators that an
 // operator's write allows. These operations never return, because nobody is told when they have happened.
-func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, c credit) {
+func (r *Recorder) write(j *Judge, s model.ServiceID, index uint64, allowed credit) {
 	reg := j.hosting.service(s)
 	// at is the number of the service's state after the log entry at index, which may be recorded already.
 	at := reg.first + uint64(len(reg.window))
 	if reg.window[len(reg.window)-1].index == index {
 		at--
 	}
-	for _, x := range [...]struct {
-		act Act
-		n   int64
-	}{{Up, c.ups}, {Down, c.downs}} {
-		for range min(x.n, unitsMax) {
+	addOps := func(act Act, count int64) {
+		for range min(count, unitsMax) {
 			if h := r.service(s); h != nil {
 				// Mark the history as incomplete if some operations are left out.
-				if x.n > unitsMax {
+				if count > unitsMax {
 					h.Cut, h.omitsWrites = true, true
 				}
-				h.Ops = append(h.Ops, Op{Act: x.act, At: at, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
+				h.Ops = append(h.Ops, Op{Act: act, At: at, Call: j.seq, Return: math.MaxInt64, CallAt: j.at})
 			}
 		}
 	}
+	addOps(Up, allowed.ups)
+	addOps(Down, allowed.downs)
 }
 
 // lookup records, for porcupine's linearizability check, that a controller answered a lookup of service s with m.N
@@ -267,7 +269,9 @@ func (r *Recorder) lookup(j *Judge, s model.ServiceID, controllerID sim.NodeID, 
 		Call: callTime, Return: j.seq, CallAt: j.at})
 }
 
-// overdueLookup records that the newest state of service s was still being read after the deadline for converging.
+// overdueLookup adds a lookup to the history of service s that reads its newest state after the deadline for
+// convergence. The lookup comes after all other operations, and is legal only if it sees all wanted terminators, and no
+// others except those that the policies tolerate.
 func (r *Recorder) overdueLookup(j *Judge, s model.ServiceID, reg *register) {
 	h := r.service(s)
 	if h == nil {

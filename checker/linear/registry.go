@@ -96,9 +96,10 @@ func (j *Judge) handleRequest(r *client, e *sim.Effect[model.Msg]) {
 func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id model.TermID, gen uint64) {
 	k := &j.keys
 	for len(r.open) > 0 && (len(r.open) >= openMax || j.at.Sub(k.ops[r.open[0]].call) > openAge) {
-		j.lose(r, 0)
+		j.closeAsUnknown(r, 0) // the oldest
 	}
-	at := k.findOrAdd(id)
+
+	keyIndex := k.findOrAdd(id)
 	var slot int32
 	if n := len(k.spare); n > 0 {
 		slot, k.spare = k.spare[n-1], k.spare[:n-1]
@@ -106,12 +107,13 @@ func (j *Judge) openOperation(r *client, e *sim.Effect[model.Msg], v verb, id mo
 		slot = int32(len(k.ops))
 		k.ops = append(k.ops, operation{})
 	}
-	term := &k.list[at]
+	term := &k.list[keyIndex]
 	term.asked = max(term.asked, gen)
 	if v == create {
 		term.service, term.n = e.Msg.Service, e.Msg.N
 	}
-	k.ops[slot] = operation{verb: v, key: at, peer: j.wires.peer(e.Conn, r.node), conn: e.Conn, req: e.Msg.Req, gen: gen,
+	k.ops[slot] = operation{verb: v, key: keyIndex, peer: j.connections.peer(e.Conn, r.node), conn: e.Conn,
+		req: e.Msg.Req, gen: gen,
 		floor: term.floor, seen: term.seen, call: j.at, seq: j.tick()}
 	// Append to the id's linked list of operations. Links are slot numbers plus one, so 0 means none.
 	if term.last == 0 {
@@ -155,21 +157,21 @@ func (j *Judge) closeOperation(r *client, n int) {
 // connectionLost gives up the operations that a router sent over a connection that is gone. Their outcome is
 // unknown.
 func (j *Judge) connectionLost(node sim.NodeID, conn sim.ConnID) {
-	if !j.is(node, router) {
+	if !j.hasRole(node, router) {
 		return
 	}
 	r := &j.routers[j.routerIndex[node]]
 	for n := 0; n < len(r.open); n++ {
-		// lose removes the n-th element, so the same index is visited again.
+		// closeAsUnknown removes the n-th element, so the same index is visited again.
 		if j.keys.ops[r.open[n]].conn == conn {
-			j.lose(r, n)
+			j.closeAsUnknown(r, n)
 			n--
 		}
 	}
 }
 
-// lose ends an operation without a known outcome. It may still take effect later, which the log will show.
-func (j *Judge) lose(r *client, n int) {
+// closeAsUnknown ends an operation without a known outcome. It may still take effect later, which the log will show.
+func (j *Judge) closeAsUnknown(r *client, n int) {
 	j.countUnknown(r.node, &j.keys.ops[r.open[n]])
 	j.closeOperation(r, n)
 }
@@ -177,8 +179,8 @@ func (j *Judge) lose(r *client, n int) {
 // countUnknown counts an operation without a known outcome.
 func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
 	j.outcomes.lost++
-	if o.own != 0 {
-		j.outcomes.took++
+	if o.written != 0 {
+		j.outcomes.tookEffect++
 	}
 	if j.record != nil {
 		j.record.addRouterOp(j, node, o, false, model.None)
@@ -187,59 +189,60 @@ func (j *Judge) countUnknown(node sim.NodeID, o *operation) {
 
 // handleReply ends every operation of the request that a reply answers. A definite answer is checked for
 // linearizability and the session guarantees; any other leaves the outcome unknown.
-func (j *Judge) handleReply(r *client, a *answer) {
+func (j *Judge) handleReply(r *client, reply *answer) {
 	v := create
-	if a.m.Kind == model.RemoveReply {
+	if reply.m.Kind == model.RemoveReply {
 		v = remove
 	}
 	for n := 0; n < len(r.open); n++ {
 		op := &j.keys.ops[r.open[n]]
-		sameRequest := op.req == a.m.Req && op.verb == v
-		sentElsewhere := op.peer != 0 && op.peer != a.by // The peer is 0 if it is not known.
+		sameRequest := op.req == reply.m.Req && op.verb == v
+		sentElsewhere := op.peer != 0 && op.peer != reply.by // The peer is 0 if it is not known.
 		if !sameRequest || sentElsewhere {
 			continue
 		}
 		term := &j.keys.list[op.key]
-		code := a.m.Code
+		code := reply.m.Code
 		if definite := code == model.OK || op.verb != create && code == model.NotFound; !definite {
-			j.lose(r, n)
-			n--
+			j.closeAsUnknown(r, n)
+			n-- // The operation was removed from r.open.
 			continue
 		}
 		j.tick()
 		j.outcomes.judged++
 		// admit reports whether the answer fits the order of the log.
-		if !term.admit(op.verb, op.own, op.floor) {
+		if !term.admit(op.verb, op.written, op.floor) {
 			about := About{term.router, term.service, term.n, term.id}
-			j.registryViolation.add(j.step, 0, a.at, about, func() string { return j.describeNonlinearizable(r, op, term, a) })
+			j.registryViolation.add(j.step, 0, reply.at, about,
+				func() string { return j.describeNonlinearizable(r, op, term, reply) })
 		}
 		if j.record != nil {
 			j.record.addRouterOp(j, r.node, op, true, code)
 		}
-		j.checkRowRead(r, op, term, a)
+		j.checkRowRead(r, op, term, reply)
 		j.closeOperation(r, n)
-		n--
+		n-- // The operation was removed from r.open.
 	}
 }
 
 // describeNonlinearizable says why an answer is not linearizable: what the controller claimed, what the log says,
 // and when the router asked.
-func (j *Judge) describeNonlinearizable(r *client, o *operation, x *key, a *answer) string {
+func (j *Judge) describeNonlinearizable(r *client, op *operation, term *key, reply *answer) string {
 	claim, truth := "exists", "has no row"
-	if o.verb == remove {
+	if op.verb == remove {
 		claim, truth = "is gone", "has a row"
-		if a.m.Code == model.NotFound {
+		if reply.m.Code == model.NotFound {
 			claim = "is not there"
 		}
 	}
-	text := fmt.Sprintf("%s told %s at %s that %s %s, but by the log it %s", j.node(a.by), j.node(r.node),
-		point(a.at), j.id(x.id), claim, truth)
-	if x.index > 0 {
-		text += fmt.Sprintf(" since index %d, at %s,", x.index, point(x.changed))
+	text := fmt.Sprintf("%s told %s at %s that %s %s, but by the log it %s", j.nodeName(reply.by), j.nodeName(r.node),
+		formatTime(reply.at), j.termName(term.id), claim, truth)
+	if term.index > 0 {
+		text += fmt.Sprintf(" since index %d, at %s,", term.index, formatTime(term.changed))
 	}
-	text += fmt.Sprintf(" and %s had asked at %s", j.node(r.node), point(o.call))
-	if a.index != noIndex {
-		text += fmt.Sprintf("; it answered from index %d", a.index)
+	text += fmt.Sprintf(" and %s had asked at %s", j.nodeName(r.node), formatTime(op.call))
+	if reply.index != noIndex {
+		text += fmt.Sprintf("; it answered from index %d", reply.index)
 	}
 	return text
 }
@@ -253,14 +256,16 @@ func (j *Judge) rowCreated(e *model.Entry, f *ledger.Fact) {
 	j.hosting.countRow(j, e, x, 1)
 }
 
-// rowConfirmed handles a router's create whose row exists already. The controller that submitted it gets this result
-// from the leader, however far its own database is behind. So its answer is as new as the entry.
+// rowConfirmed handles a log entry that creates a terminator which exists already. The controller that submitted the
+// entry gets the result from the leader, however far its own database is behind. So its answer to the router is as
+// fresh as the entry, and must not be taken for a stale read.
 func (j *Judge) rowConfirmed(e *model.Entry) {
 	k := &j.keys
 	i, ok := k.at[e.Term]
 	if !ok {
 		return
 	}
+	// Mark the open creates that wait at that controller. Links are slot numbers plus one, so 0 means none.
 	for n := k.list[i].first; n != 0; n = k.ops[n-1].next {
 		if o := &k.ops[n-1]; o.verb == create && o.peer == e.Source {
 			o.confirmedAt = j.index
@@ -283,59 +288,57 @@ func (j *Judge) advancePosition(i int32, e *model.Entry, v verb) {
 	term := &k.list[i]
 	term.now++
 	term.before, term.index, term.changed = term.index, j.index, j.at
-	// owner and the links of the list are slot numbers plus one, so 0 means none.
-	owner := int32(0)
+	// writer and the links of the list are slot numbers plus one, so 0 means none.
+	writer := int32(0)
 	if e.Origin == model.ByRouter {
-		several := false
+		ambiguous := false
 		for n := term.first; n != 0; n = k.ops[n-1].next {
-			if o := &k.ops[n-1]; o.verb == v && o.own == 0 && o.peer == e.Source {
-				several = several || owner != 0
-				owner = n
+			if o := &k.ops[n-1]; o.verb == v && o.written == 0 && o.peer == e.Source {
+				ambiguous = ambiguous || writer != 0
+				writer = n
 			}
 		}
-		if several {
-			owner = 0
+		if ambiguous {
+			writer = 0
 		}
-		if owner != 0 {
-			k.ops[owner-1].own, k.ops[owner-1].effect = term.now, j.seq
+		if writer != 0 {
+			k.ops[writer-1].written, k.ops[writer-1].effect = term.now, j.seq
 		}
 	}
-	if j.record != nil && owner == 0 {
+	if j.record != nil && writer == 0 {
 		j.record.addInternalWrite(j, term, e, v)
 	}
 	// A router's write without an open operation counts as a lost request that took effect.
-	if e.Origin != model.ByRouter {
-		return
-	}
-	if owner == 0 {
-		j.outcomes.took++
+	if e.Origin == model.ByRouter && writer == 0 {
+		j.outcomes.tookEffect++
 	}
 }
 
-// ownDelete handles a delete by a controller or the operator when the controller that submitted it applies it. At that
-// moment the operation returns.
-func (j *Judge) ownDelete(index uint64, e *model.Entry) {
-	returned := func(id model.TermID) {
+// finishInternalDelete ends a delete that a controller or the operator, and not a router, has asked for. No reply is
+// sent for such a delete, so it counts as returned when the controller that submitted log entry e applies it, at the
+// given index.
+func (j *Judge) finishInternalDelete(index uint64, e *model.Entry) {
+	markReturned := func(id model.TermID) {
 		i, ok := j.keys.at[id]
 		if !ok {
 			return
 		}
 		// If this entry made the id's latest change, operations that start from now on must see that change (floor).
-		if x := &j.keys.list[i]; x.index == index {
+		if term := &j.keys.list[i]; term.index == index {
 			j.tick()
-			x.floor = max(x.floor, x.now)
+			term.floor = max(term.floor, term.now)
 			if j.record != nil {
-				j.record.returned(j, x)
+				j.record.returned(j, term)
 			}
 			j.keys.retire(i)
 		}
 	}
 	switch e.Verb {
 	case model.DeleteTerm:
-		returned(e.Term)
+		markReturned(e.Term)
 	case model.DeleteTerms:
 		for _, id := range e.Terms {
-			returned(id)
+			markReturned(id)
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 // with the first call.
 func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	// Restore the counters afterwards, so that the run can continue.
-	settled, kept := j.outcomes, j.hosting.relaxed
-	defer func() { j.outcomes, j.hosting.relaxed = settled, kept }()
+	savedOutcomes, savedViolations := j.outcomes, j.hosting.relaxed
+	defer func() { j.outcomes, j.hosting.relaxed = savedOutcomes, savedViolations }()
 	for i := range j.routers {
 		for _, slot := range j.routers[i].open {
 			j.countUnknown(j.routers[i].node, &j.keys.ops[slot])
@@ -24,14 +24,18 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 	h := &j.hosting
 	h.finish(j, deadline)
 	j.record = nil
+
+	// Linearizability covers the answers about terminators (registry) and the lookups of services (hosting).
 	answers := Finding{
 		Judged: j.outcomes.judged + h.reads, Registry: j.registryViolation.count, Hosting: h.relaxed.count,
-		Stale: h.stale + h.early,
+		Stale: h.stale + h.unlikeWrite,
 	}
 	answers.Count = answers.Registry + answers.Hosting
 	first := j.firstViolation()
 	answers.At, answers.About, answers.Step, answers.LogStep = first.at, first.about, first.step, first.logStep
 	answers.Parts = j.summarize(&answers, first)
+
+	// The session guarantees cover what each router reads.
 	staleReads := &j.session.violations
 	reads := Finding{Judged: j.session.reads, Count: staleReads.count, At: staleReads.at, About: staleReads.about,
 		Step: staleReads.step, LogStep: staleReads.logStep}
@@ -49,31 +53,31 @@ func (j *Judge) Finish(deadline sim.Time) (linearizable, sessions Finding) {
 
 // summarize describes the result of the linearizability check of terminators and service lookups: the first
 // violation or, if there is none, how many answers were checked and how many could not be.
-func (j *Judge) summarize(l *Finding, first *violation) verdict.Sentence {
+func (j *Judge) summarize(result *Finding, first *violation) verdict.Sentence {
 	h := &j.hosting
-	if l.Judged == 0 {
+	if result.Judged == 0 {
 		return verdict.Sentence{What: "no router and no client was answered"}
 	}
-	if l.Count > 0 {
-		return verdict.Sentence{What: first.text, More: more(l.Count-1, first.last, "answer")}
+	if result.Count > 0 {
+		return verdict.Sentence{What: first.text, More: more(result.Count-1, first.last, "answer")}
 	}
 	text := fmt.Sprintf("%d answers about terminators", j.outcomes.judged)
 	if h.reads > 0 {
 		text += fmt.Sprintf(" and %d lookups", h.reads)
 	}
-	s := verdict.Sentence{What: text + " fit the order of the log"}
+	summary := verdict.Sentence{What: text + " fit the order of the log"}
 	if n := j.outcomes.lost; n > 0 {
-		s.Remark("of %d operations with an unknown outcome %d are in it", n, j.outcomes.took)
+		summary.Remark("of %d operations with an unknown outcome %d are in it", n, j.outcomes.tookEffect)
 	}
 	if h.tooOld > 0 {
-		s.Remark("%d lookups came from an index too old to judge", h.tooOld)
+		summary.Remark("%d lookups came from an index too old to judge", h.tooOld)
 	}
 	// h.strict collects lookups that only strict linearizability forbids. They are no violation.
 	if h.strict.count > 0 {
-		s.Remark("%d lookups fit only because changes take time, the first: %s",
-			h.stale+h.early, h.strict.text)
+		summary.Remark("%d lookups fit only because changes take time, the first: %s",
+			h.stale+h.unlikeWrite, h.strict.text)
 	}
-	return s
+	return summary
 }
 
 func more(n uint64, last sim.Time, what string) string {
@@ -81,19 +85,19 @@ func more(n uint64, last sim.Time, what string) string {
 	case 0:
 		return ""
 	case 1:
-		return fmt.Sprintf("one more such %s, at %s", what, point(last))
+		return fmt.Sprintf("one more such %s, at %s", what, formatTime(last))
 	default:
-		return fmt.Sprintf("%d more such %ss until %s", n, what, point(last))
+		return fmt.Sprintf("%d more such %ss until %s", n, what, formatTime(last))
 	}
 }
 
-func (j *Judge) node(id sim.NodeID) string { return j.names.Name(sim.Nodes, uint64(id)) }
+func (j *Judge) nodeName(id sim.NodeID) string { return j.names.Name(sim.Nodes, uint64(id)) }
 
-func (j *Judge) id(id model.TermID) string { return j.names.Name(model.ClassTerm, uint64(id)) }
+func (j *Judge) termName(id model.TermID) string { return j.names.Name(model.ClassTerm, uint64(id)) }
 
-func (j *Judge) service(id model.ServiceID) string {
+func (j *Judge) serviceName(id model.ServiceID) string {
 	return j.names.Name(model.ClassService, uint64(id))
 }
 
-// point renders a moment, as the trace does.
-func point(t sim.Time) string { return t.Clock() }
+// formatTime renders a moment, as the trace does.
+func formatTime(t sim.Time) string { return t.Clock() }

@@ -34,11 +34,11 @@ type session struct {
 
 // routerSession has what one router knows.
 type routerSession struct {
-	policies changes // changes of its policies in the log
-	seen     lastTold
-	lease    uint64    // its newest subscription; 0 if there is none
-	asks     []inquiry // open questions for its policies, the newest last
-	tokens   []grant
+	policies     changes // changes of its policies in the log
+	seen         lastTold
+	subscription uint64    // its newest subscription; 0 if there is none
+	asks         []inquiry // open questions for its policies, the newest last
+	tokens       []grant
 
 	unsubscribed bool // its newest request for a subscription could not be sent
 }
@@ -111,7 +111,7 @@ func (s *session) init(routers int) { s.routers = make([]routerSession, routers)
 // notice that a controller is behind.
 func (j *Judge) endSession(r *client) {
 	t := &j.session.routers[j.routerIndex[r.node]]
-	t.seen, t.lease, t.asks, t.tokens = lastTold{}, 0, t.asks[:0], t.tokens[:0]
+	t.seen, t.subscription, t.asks, t.tokens = lastTold{}, 0, t.asks[:0], t.tokens[:0]
 	t.unsubscribed = false
 	for i := range j.keys.list {
 		if x := &j.keys.list[i]; x.router == r.node {
@@ -123,10 +123,10 @@ func (j *Judge) endSession(r *client) {
 // policy handles a change of what routers are told to host.
 func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 	switch {
-	case e.Verb == model.Allow || e.Verb == model.Deny:
+	case e.Verb == model.Allow || e.Verb == model.Deny: // These do not change what a router is told to host.
 	case e.Router == 0:
 		s.touched.add(index)
-	case j.is(e.Router, router):
+	case j.hasRole(e.Router, router):
 		s.routers[j.routerIndex[e.Router]].policies.add(index)
 	}
 }
@@ -134,51 +134,55 @@ func (s *session) policy(j *Judge, index uint64, e *model.Entry) {
 // checkRowRead checks the session guarantees (read your writes, monotonic reads) for a controller's answer about a
 // terminator. The answer must not come from an older log index than what the router knew when it asked (op.seen).
 // What the router is told in the meantime does not make the answer stale.
-func (j *Judge) checkRowRead(r *client, op *operation, term *key, a *answer) {
+func (j *Judge) checkRowRead(r *client, op *operation, term *key, reply *answer) {
 	s := &j.session
 	// Remember the session token that came with a create, for checkSessionsGone.
-	if a.m.Token != 0 && op.verb == create && a.index != noIndex {
-		s.granted(&s.routers[j.routerIndex[r.node]], a, term)
+	if reply.m.Token != 0 && op.verb == create && reply.index != noIndex {
+		s.granted(&s.routers[j.routerIndex[r.node]], reply, term)
 	}
 	superseded := j.ordered && op.gen < term.asked // The router ignores the answer, as it has made a newer decision.
-	if a.index == noIndex || superseded {
+	if reply.index == noIndex || superseded {
 		return
 	}
 	s.reads++
-	if max(a.index, op.confirmedAt) < op.seen.index {
+	if max(reply.index, op.confirmedAt) < op.seen.index {
 		about := About{term.router, term.service, term.n, term.id}
-		s.violations.add(j.step, 0, a.at, about, func() string { return j.describeStaleRead(r, op, a) })
+		s.violations.add(j.step, 0, reply.at, about, func() string { return j.describeStaleRead(r, op, reply) })
 		return
 	}
 	// The router now knows of the newest change of the id that the answering controller had applied.
 	index := term.index
-	if index > a.index {
+	if index > reply.index {
 		index = term.before
 	}
-	if index >= term.seen.index && index <= a.index {
-		ownWrite := op.own != 0 || term.seen.mine && index == term.seen.index
-		term.seen = lastTold{index: index, by: a.by, at: a.at, mine: ownWrite, verb: op.verb}
+	if index >= term.seen.index && index <= reply.index {
+		ownWrite := op.written != 0 || term.seen.mine && index == term.seen.index
+		term.seen = lastTold{index: index, by: reply.by, at: reply.at, mine: ownWrite, verb: op.verb}
 	}
 }
 
 // describeStaleRead describes a violation of the session guarantees: what the router already knew of a terminator
-// (o.seen), and the answer a, which came from an older log index.
-func (j *Judge) describeStaleRead(r *client, o *operation, a *answer) string {
-	known, id := &o.seen, j.keys.list[o.key].id
-	did := "was told by " + j.node(known.by) + " of " + j.id(id)
+// (op.seen), and the reply, which came from an older log index.
+func (j *Judge) describeStaleRead(r *client, op *operation, reply *answer) string {
+	known, id := &op.seen, j.keys.list[op.key].id
+	did := "was told by " + j.nodeName(known.by) + " of " + j.termName(id)
 	if known.mine {
-		did = map[verb]string{create: "created ", remove: "removed "}[known.verb] + j.id(id) + " through " + j.node(known.by)
+		wrote := "created "
+		if known.verb == remove {
+			wrote = "removed "
+		}
+		did = wrote + j.termName(id) + " through " + j.nodeName(known.by)
 	}
 	said := "that it exists"
-	if o.verb == remove {
+	if op.verb == remove {
 		said = "that it is gone"
 	}
 	kind := "a read went back"
 	if known.mine {
 		kind = "it does not read its own write"
 	}
-	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.node(r.node), did, known.index,
-		point(a.at), j.node(a.by), a.index, said, kind)
+	return fmt.Sprintf("%s %s at index %d; at %s %s answered from index %d %s: %s", j.nodeName(r.node), did, known.index,
+		formatTime(reply.at), j.nodeName(reply.by), reply.index, said, kind)
 }
 
 // granted remembers a token.
@@ -196,8 +200,8 @@ func (s *session) granted(t *routerSession, a *answer, x *key) {
 // checkSessionsGone checks a controller's claim that some session tokens do not exist. A token is issued by one
 // controller and never revoked. So it is a violation of the session guarantees if a router is told by one
 // controller that a token from another does not exist.
-func (j *Judge) checkSessionsGone(r *client, a *answer) {
-	list, ok := a.m.Body.(*model.TokenList)
+func (j *Judge) checkSessionsGone(r *client, claim *answer) {
+	list, ok := claim.m.Body.(*model.TokenList)
 	if !ok {
 		return
 	}
@@ -207,28 +211,29 @@ func (j *Judge) checkSessionsGone(r *client, a *answer) {
 		s.reads++
 		for i := range known.tokens {
 			granted := &known.tokens[i]
-			if granted.token != token || granted.by == a.by {
+			if granted.token != token || granted.by == claim.by {
 				continue
 			}
 			about := About{Router: r.node, Term: granted.term}
-			if x := j.keys.find(granted.term); x != nil {
-				about.Service, about.Index = x.service, x.n
+			if term := j.keys.find(granted.term); term != nil {
+				about.Service, about.Index = term.service, term.n
 			}
-			s.violations.add(j.step, 0, a.at, about, func() string { return j.describeUnsharedToken(r, granted, a) })
+			s.violations.add(j.step, 0, claim.at, about, func() string { return j.describeUnsharedToken(r, granted, claim) })
 		}
 	}
 }
 
 // describeUnsharedToken describes a controller's denial of a session token that another controller had granted.
-func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
-	token := j.names.Name(model.ClassToken, uint64(g.token))
+func (j *Judge) describeUnsharedToken(r *client, granted *grant, denial *answer) string {
+	token := j.names.Name(model.ClassToken, uint64(granted.token))
 	text := fmt.Sprintf("%s created %s through %s at index %d and got session %s with it; at %s %s answered",
-		j.node(r.node), j.id(g.term), j.node(g.by), g.index, token, point(a.at), j.node(a.by))
-	if a.index != noIndex {
-		text += fmt.Sprintf(" from index %d", a.index)
+		j.nodeName(r.node), j.termName(granted.term), j.nodeName(granted.by), granted.index, token, formatTime(denial.at),
+		j.nodeName(denial.by))
+	if denial.index != noIndex {
+		text += fmt.Sprintf(" from index %d", denial.index)
 	}
-	text += " that there is no such session: " + j.node(a.by) + " never had it"
-	if a.index != noIndex && a.index >= g.index {
+	text += " that there is no such session: " + j.nodeName(denial.by) + " never had it"
+	if denial.index != noIndex && denial.index >= granted.index {
 		text += ", for sessions are not in the log (its log was not behind)"
 	}
 	return text
@@ -237,34 +242,37 @@ func (j *Judge) describeUnsharedToken(r *client, g *grant, a *answer) string {
 // checkPolicyRead checks that a router's view of the policies (what it may host) never goes back in time. A
 // complete list must not come from an older log index than what the router knew when it asked. An incremental
 // change (ChangeSet) is not checked, and only adds to what the router knows.
-func (j *Judge) checkPolicyRead(r *client, a *answer) {
+func (j *Judge) checkPolicyRead(r *client, update *answer) {
 	s := &j.session
 	known := &s.routers[j.routerIndex[r.node]]
-	replaced := known.unsubscribed || known.lease != 0 && a.m.Req != known.lease
-	if a.m.Kind != model.ServiceList && replaced {
-		return // of a subscription that was replaced, which the router ignores (except with B34; no-missing finds that)
+	replaced := known.unsubscribed || known.subscription != 0 && update.m.Req != known.subscription
+	if update.m.Kind != model.ServiceList && replaced {
+		// The router ignores the updates of a subscription that it has replaced. If a bug makes it apply them, the
+		// property no-missing finds that.
+		return
 	}
-	index := a.index
-	if a.m.Kind == model.ChangeSet {
-		index = a.m.Index
+	index := update.index
+	if update.m.Kind == model.ChangeSet {
+		index = update.m.Index
 	}
 	if index == noIndex {
 		return
 	}
-	if a.m.Kind != model.ChangeSet {
+	if update.m.Kind != model.ChangeSet {
 		s.reads++
 		// floor returns what the router knew when it sent the request.
-		if seen := known.floor(a.m.Req); index < seen.index {
-			s.violations.add(j.step, 0, a.at, About{Router: r.node}, func() string {
+		if seen := known.floor(update.m.Req); index < seen.index {
+			s.violations.add(j.step, 0, update.at, About{Router: r.node}, func() string {
 				return fmt.Sprintf("%s was told by %s of the policies as of index %d; at %s %s answered from index %d: a read "+
-					"went back", j.node(r.node), j.node(seen.by), seen.index, point(a.at), j.node(a.by), index)
+					"went back", j.nodeName(r.node), j.nodeName(seen.by), seen.index, formatTime(update.at), j.nodeName(update.by),
+					index)
 			})
 			return
 		}
 	}
 	// The router now knows of the newest change of its policies, or of any service, up to index.
-	state := max(known.policies.upTo(index), s.touched.upTo(index))
-	if state >= known.seen.index && state > 0 {
-		known.seen = lastTold{index: state, by: a.by, at: a.at}
+	newestChange := max(known.policies.upTo(index), s.touched.upTo(index))
+	if newestChange >= known.seen.index && newestChange > 0 {
+		known.seen = lastTold{index: newestChange, by: update.by, at: update.at}
 	}
 }

@@ -39,27 +39,29 @@ func (w *Watch) Unreachable() []model.ServiceID { return w.view.Unreachable() }
 func (w *Watch) Explain(services []model.ServiceID) []Service {
 	var list []Service
 	for _, s := range services {
-		service, failingCtls := Service{Service: s, Says: "has no terminators"}, w.view.Blind(s)
-		var down []Obstacle // These come last, because a router that is up and hosts nothing is more surprising.
+		// Says is the error that a client would get from OpenZiti.
+		service := Service{Service: s, Says: "has no terminators"}
+		failingCtls := w.view.Blind(s) // the controllers whose clients cannot reach the service
+		var down []Obstacle            // These come last, because a router that is up and hosts nothing is more surprising.
 		for i := range w.view.Places {
-			p := &w.view.Places[i]
+			target := &w.view.Places[i]
 			// With gossip, a controller may not list a terminator although it is hosted.
-			withheld := p.Hosted > 0 && len(failingCtls) > 0 && w.view.Withholds(failingCtls[0], p)
-			if p.Service == s && len(p.Rows) > 0 && !withheld {
+			withheld := target.Hosted > 0 && len(failingCtls) > 0 && w.view.Withholds(failingCtls[0], target)
+			if target.Service == s && len(target.Rows) > 0 && !withheld {
 				service.Says = "has no online terminators"
 			}
-			if p.Service != s || p.Want == ledger.Unwanted {
+			if target.Service != s || target.Want == ledger.Unwanted {
 				continue
 			}
-			looksConnected := w.view.Routers[p.Owner].Connected() || w.view.Hangs(p.Router)
+			looksConnected := w.view.Routers[target.Owner].Connected() || w.view.Hangs(target.Router)
 			switch {
-			case p.Hosted > 0 && looksConnected:
+			case target.Hosted > 0 && looksConnected:
 				// The terminator is in order, so the problem is on the path to it.
-				service.Hosts = append(service.Hosts, w.diagnosePath(p, failingCtls))
-			case !w.view.Routers[p.Owner].Up:
-				down = append(down, w.diagnoseHost(p, w.place(int32(i))))
+				service.Hosts = append(service.Hosts, w.diagnosePath(target, failingCtls))
+			case !w.view.Routers[target.Owner].Up:
+				down = append(down, w.diagnoseHost(target, w.place(int32(i))))
 			default:
-				service.Hosts = append(service.Hosts, w.diagnoseHost(p, w.place(int32(i))))
+				service.Hosts = append(service.Hosts, w.diagnoseHost(target, w.place(int32(i))))
 			}
 		}
 		service.Hosts = append(service.Hosts, down...)
@@ -88,12 +90,12 @@ func (w *Watch) diagnosePath(target *view.Place, failingCtls []sim.NodeID) Obsta
 		o.Host, o.Ends = who+" at "+routerName, "restart "+who+", or "+o.Ends
 		o.Why = "nothing passes from the client's controller over " + routerName + " to " + who + ", or one of them hangs"
 	}
-	var lines []string
+	var missingChannels []string
 	for _, ctl := range failingCtls {
 		if !w.view.Routers[target.Owner].To(ctl) {
-			lines = append(lines, routerName+"->"+w.node(ctl))
+			missingChannels = append(missingChannels, routerName+"->"+w.node(ctl))
 			o.Why = w.node(ctl) + ", which the client asks, has no control channel to " + routerName
-			o.Ends = "connect " + strings.Join(lines, ",")
+			o.Ends = "connect " + strings.Join(missingChannels, ",")
 		} else if w.view.Withholds(ctl, target) {
 			o.Why, o.Ends = w.node(ctl)+", which the client asks, does not show the terminator", "restart "+who
 			o.Since = max(o.Since, w.place(w.view.Place(target.Owner, target.Service, target.Index)).since)
@@ -117,28 +119,29 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 		who = w.node(host)
 		o.Host = who + " at " + routerName
 	}
+	// Cause is Why without times and counts. Most cases have none to leave out.
 	defer func() {
 		if o.Cause == "" {
 			o.Cause = o.Why
 		}
 	}()
-	r := &w.view.Routers[state.Owner]
-	ended, gaveUp := w.closedBySDK[host]
+	router := &w.view.Routers[state.Owner]
+	closed, listenerClosed := w.closedBySDK[host]
 	switch {
 	// The service is bound to the host, but policies forbid creating its terminator.
 	case history.want == ledger.Tolerated:
 		o.Why = "no edge-router policy and service-edge-router policy let " + who + " host it"
 		o.Ends = "allow " + service + " on " + who
-	case !r.Up:
+	case !router.Up:
 		o.Why, o.Since, o.Ends = routerName+" is down", max(history.since, history.droppedAt), "start "+routerName
-	case w.view.Hangs(r.Node):
+	case w.view.Hangs(router.Node):
 		o.Why, o.Since, o.Ends = routerName+" hangs", w.connectedChanged[state.Owner], "resume "+routerName
-	case !r.Connected():
+	case !router.Connected():
 		o.Why, o.Since = routerName+" has no control channel to any controller", w.connectedChanged[state.Owner]
 		o.Ends = "a controller that " + routerName + " knows and reaches"
-	case sdk && gaveUp:
-		o.Why, o.Since = "its SDK has closed the listener ("+zitiErrorText(ended.code)+"), and the application goes on",
-			ended.since
+	case sdk && listenerClosed:
+		o.Why, o.Since = "its SDK has closed the listener ("+zitiErrorText(closed.code)+"), and the application goes on",
+			closed.since
 		o.Ends = "listen " + who + ", or restart " + who
 	case history.gaveUpAt != sim.Never:
 		o.Why, o.Since = routerName+" has given up after too many failures", history.gaveUpAt
@@ -148,11 +151,11 @@ func (w *Watch) diagnoseHost(state *view.Place, history *place) (o Obstacle) {
 			zitiErrorText(history.refusals.code), w.node(history.refusals.by), history.refusals.at.Clock())
 		o.Since, o.Cause = history.refusals.since, zitiErrorText(history.refusals.code)
 	case sdk && w.routerLists[host].offeredNoRouters():
-		l := w.routerLists[host]
-		o.Why, o.Since = w.node(l.by)+", which it asks, lists none of its routers", l.since
-		if !r.To(l.by) {
-			o.Why += ": they are not connected to " + w.node(l.by)
-			o.Ends = "connect " + routerName + "->" + w.node(l.by)
+		routerList := w.routerLists[host]
+		o.Why, o.Since = w.node(routerList.by)+", which it asks, lists none of its routers", routerList.since
+		if !router.To(routerList.by) {
+			o.Why += ": they are not connected to " + w.node(routerList.by)
+			o.Ends = "connect " + routerName + "->" + w.node(routerList.by)
 		}
 	default:
 		o.Since = max(history.since, history.droppedAt)

@@ -102,9 +102,9 @@ func (w *Watch) recordRouterList(s sim.Stamp, from sim.NodeID, m *model.Msg) {
 	if !ok {
 		return
 	}
-	was, some := w.routerLists[s.Node], len(list.Nodes) > 0
-	if was.by != from || was.nonEmpty != some {
-		w.routerLists[s.Node] = listing{from, s.At, some}
+	previous, nonEmpty := w.routerLists[s.Node], len(list.Nodes) > 0
+	if previous.by != from || previous.nonEmpty != nonEmpty {
+		w.routerLists[s.Node] = listing{from, s.At, nonEmpty}
 	}
 }
 
@@ -135,6 +135,7 @@ func (w *Watch) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 		if entry != nil {
 			entry.droppedAt = s.At
 		}
+		// Once the terminator is established, earlier failures are no obstacle any more.
 		if p := w.entry(m.Term); p != nil && m.State == model.Established {
 			p.refusals, p.gaveUpAt = refusal{}, sim.Never
 		}
@@ -164,7 +165,7 @@ func (w *Watch) Event(at sim.Time, e sim.Outside) {
 	}
 }
 
-// add counts a refusal. One with another reason begins a new row.
+// add counts a refusal. One with another reason begins a new series.
 func (r *refusal) add(code model.Code, by sim.NodeID, at sim.Time) {
 	if r.code != code {
 		*r = refusal{code: code, since: at}

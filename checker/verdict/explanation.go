@@ -146,7 +146,7 @@ func (d *Dispute) Each(onAction func(party, text string), onMessage func(from, t
 			break
 		}
 		next := &d.Turns[(i+1)%len(d.Turns)]
-		onMessage(t.Party, next.Party, cmp.Or(next.Read, "the log"))
+		onMessage(t.Party, next.Party, cmp.Or(next.Read, "the log")) // A turn without a message has read the raft log.
 	}
 }
 

@@ -13,15 +13,15 @@ func (v *View) updateDeprecated(p *Place, r *Router) {
 	if served == p.served && able == p.Able {
 		return
 	}
-	l := v.reachabilityOf(p.Service)
-	l.hosted += oneIf(served) - oneIf(p.served)
-	l.Able += oneIf(able) - oneIf(p.Able)
+	service := v.reachabilityOf(p.Service)
+	service.hosted += oneIf(served) - oneIf(p.served)
+	service.Able += oneIf(able) - oneIf(p.Able)
 	p.served, p.Able = served, able
-	l.Worst = l.Outage(v.Now)
-	if inOutage := l.hosted == 0 && l.Able > 0; inOutage {
-		l.Since = min(l.Since, v.Now)
+	service.Worst = service.Outage(v.Now)
+	if inOutage := service.hosted == 0 && service.Able > 0; inOutage {
+		service.Since = min(service.Since, v.Now)
 	} else {
-		l.Since = sim.Never
+		service.Since = sim.Never
 	}
 }
 

@@ -110,32 +110,32 @@ func (v *View) applyFact(f ledger.Fact) {
 // part of the cluster, or if gossip has delivered the row already. wentWrong reports whether the row took its
 // place (router, service and index) out of the desired state, as a duplicate does.
 func (v *View) Create(row *ledger.Row) (term int32, wentWrong bool) {
-	r := v.Router(row.Router)
-	if r < 0 {
+	router := v.Router(row.Router)
+	if router < 0 {
 		return -1, false
 	}
-	at := v.Place(r, row.Service, row.Index)
+	placeIndex := v.Place(router, row.Service, row.Index)
 	term = v.Term(row.Term)
 	if term < 0 {
 		term = v.newTerm(row.Term)
 	}
-	t, p := &v.Terms[term], &v.Places[at]
+	t, place := &v.Terms[term], &v.Places[placeIndex]
 	// The row is known already, but more controllers may list it now.
 	if t.Row {
 		v.placeChanged(t.Place)
 		return -1, false
 	}
-	t.Row, t.Place, t.Created = true, at, row.Created
-	p.Rows = append(p.Rows, term)
+	t.Row, t.Place, t.Created = true, placeIndex, row.Created
+	place.Rows = append(place.Rows, term)
 	if v.Hosts(t) {
-		p.Hosted++
+		place.Hosted++
 	}
 	// A new row means that the router has no longer given up.
-	p.Newest, p.GaveUp = t.ID, false
-	p.Creates++
-	wasRight := !p.Wrong
-	v.recount(at)
-	return term, wasRight && p.Wrong
+	place.Newest, place.GaveUp = t.ID, false
+	place.Creates++
+	wasRight := !place.Wrong
+	v.updateWrong(placeIndex)
+	return term, wasRight && place.Wrong
 }
 
 // Delete removes the database row of Terms[term], unless a gossip store still lists it. It reports whether that made
@@ -149,37 +149,38 @@ func (v *View) Delete(term int32) (wentWrong bool) {
 		v.placeChanged(t.Place)
 		return false
 	}
-	p := &v.Places[t.Place]
-	at := slices.Index(p.Rows, term)
-	p.Rows = slices.Delete(p.Rows, at, at+1)
+	place := &v.Places[t.Place]
+	at := slices.Index(place.Rows, term)
+	place.Rows = slices.Delete(place.Rows, at, at+1)
 	if v.Hosts(t) {
-		p.Hosted--
+		place.Hosted--
 	}
-	p.Deletes++
+	place.Deletes++
 	t.Row, t.Gone = false, v.Now
-	wasRight := !p.Wrong
-	v.recount(t.Place)
-	v.forget(term)
-	return wasRight && p.Wrong
+	wasRight := !place.Wrong
+	v.updateWrong(t.Place)
+	v.freeIfUnused(term)
+	return wasRight && place.Wrong
 }
 
-// Rule applies a change of policy to the places (a router's slots for terminators) that it affects. It reports whether
-// the policy is about a router or an SDK host of the cluster.
-func (v *View) Rule(f *ledger.Fact) (known bool) {
-	if f.Was != f.Now {
-		v.restartCalm()
+// Rule applies a change of policy (a fact of kind Ruled) to the places, a router's slots for terminators, that it
+// affects. change.Row.Router names the router or the program with an SDK that the policy is about. Rule reports whether
+// that node is part of the cluster.
+func (v *View) Rule(change *ledger.Fact) (known bool) {
+	if change.Was != change.Now {
+		v.restartCalm() // The change is a disturbance, which excuses outages for a while.
 	}
-	if r := v.Router(f.Row.Router); r >= 0 {
+	if r := v.Router(change.Row.Router); r >= 0 {
 		// Count is how many terminators the policy binds; Was and Now are the policy before and after.
-		for n := range max(f.Was.Count, f.Now.Count) {
-			v.updateWant(v.Place(r, f.Row.Service, n))
+		for n := range max(change.Was.Count, change.Now.Count) {
+			v.updateWant(v.Place(r, change.Row.Service, n))
 		}
 		return true
 	}
-	if !slices.Contains(v.SDKs.Hosts, f.Row.Router) {
+	if !slices.Contains(v.SDKs.Hosts, change.Row.Router) {
 		return false
 	}
-	v.updateListenerWants(f.Row.Router)
+	v.updateListenerWants(change.Row.Router)
 	return true
 }
 
@@ -230,7 +231,7 @@ func (v *View) Enter(term int32, s sim.Stamp, m *model.Msg) (wentWrong bool) {
 		t.EntryPlace = v.Place(host, m.Service, m.N)
 	}
 	wentWrong = v.setEntry(t, host, m.State)
-	v.forget(term)
+	v.freeIfUnused(term)
 	return wentWrong
 }
 
@@ -252,7 +253,7 @@ func (v *View) setEntry(t *Term, host int32, state model.State) (wentWrong bool)
 	} else {
 		p.Hosted--
 	}
-	v.recount(t.Place)
+	v.updateWrong(t.Place)
 	return wasRight && p.Wrong
 }
 
@@ -290,16 +291,18 @@ func (v *View) Channel(node sim.NodeID, m *model.Msg) {
 		return
 	}
 	r := &v.Routers[i]
-	before := r.Connected()
-	if opened, epoch := m.Flags&model.On != 0, m.Aux; opened {
+	wasConnected := r.Connected()
+	opened := m.Flags&model.On != 0
+	epoch := m.Aux // tells successive connections to the same controller apart
+	if opened {
 		r.openChannel(m.Peer, epoch)
-		r.learn(v.net.bitOf(m.Peer), true)
+		r.setKnown(v.net.bitOf(m.Peer), true)
 	} else {
 		r.closeChannel(m.Peer, epoch)
 	}
 	v.trackNonMemberChannel(node, m.Peer, r.To(m.Peer))
-	v.updateSeenBy(i)
-	v.updateConnected(r, before)
+	v.updateRoutableFrom(i)
+	v.updateConnected(r, wasConnected)
 }
 
 func (r *Router) channelIndex(ctl sim.NodeID) int {
@@ -324,11 +327,11 @@ func (r *Router) closeChannel(ctl sim.NodeID, epoch uint64) {
 // updateConnected updates the cluster's totals if router r has connected or disconnected. View.Wrong counts the
 // terminators that are not in the desired state, but only those of connected routers.
 func (v *View) updateConnected(r *Router, wasConnected bool) {
-	switch after := r.Connected(); {
-	case after && !wasConnected:
+	switch isConnected := r.Connected(); {
+	case isConnected && !wasConnected:
 		v.Connected++
 		v.Wrong += r.Wrong
-	case wasConnected && !after:
+	case wasConnected && !isConnected:
 		v.Connected--
 		v.Wrong -= r.Wrong
 	default:

@@ -64,35 +64,38 @@ func (g *Gossip) trackDivergence(now sim.Time) {
 // resulting change of the database row, if any, which the caller applies with Create or Delete.
 func (v *View) Show(node sim.NodeID, m *model.Msg) ledger.Fact {
 	g := v.Gossip
-	x := g.copies[m.Term]
+	term := g.copies[m.Term]
 	if m.Kind == model.NoteShown {
-		x.place = ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}
+		term.place = ledger.Place{Router: m.Router, Service: m.Service, Index: m.N}
 	}
-	g.disputed -= g.disagreement(x.listedAt)
-	x.listedAt.put(v.net.bitOf(node), m.Kind == model.NoteShown)
-	g.disputed += g.disagreement(x.listedAt)
+	// g.disputed counts the terminators that only some controllers list. Take this one out, update it, and count it again.
+	g.disputed -= g.disagreement(term.listedAt)
+	term.listedAt.put(v.net.bitOf(node), m.Kind == model.NoteShown)
+	g.disputed += g.disagreement(term.listedAt)
 	g.trackDivergence(v.Now)
-	return v.setCopies(m.Term, x)
+	return v.setCopies(m.Term, term)
 }
 
 // setCopies stores which controllers list a terminator. It returns a Created or Deleted fact if the database row
 // thereby appears or disappears, and otherwise a fact of kind Nothing.
-func (v *View) setCopies(id model.TermID, x copies) ledger.Fact {
-	v.Gossip.copies[id] = x
-	if x.listedAt == 0 {
+func (v *View) setCopies(id model.TermID, term copies) ledger.Fact {
+	v.Gossip.copies[id] = term
+	if term.listedAt == 0 {
 		delete(v.Gossip.copies, id)
 	}
-	f, i := ledger.Fact{Row: ledger.Row{Place: x.place, Term: id}}, v.Term(id)
+	fact := ledger.Fact{Row: ledger.Row{Place: term.place, Term: id}}
+	i := v.Term(id)
 	// A terminator counts as having a database row while the log has it or some controller lists it.
-	switch was, is := i >= 0 && v.Terms[i].Row, v.listing(id) != 0; {
-	case was && is:
+	hadRow, hasRow := i >= 0 && v.Terms[i].Row, v.listing(id) != 0
+	switch {
+	case hadRow && hasRow:
 		v.placeChanged(v.Terms[i].Place)
-	case was:
-		f.Kind = ledger.Deleted
-	case is:
-		f.Kind = ledger.Created
+	case hadRow:
+		fact.Kind = ledger.Deleted
+	case hasRow:
+		fact.Kind = ledger.Created
 	}
-	return f
+	return fact
 }
 
 // listing returns the members that show a terminator. One that hangs shows nothing, unless all do.
@@ -145,6 +148,7 @@ func (v *View) updateStores(running controllers) {
 	g := v.Gossip
 	g.joined &= v.net.members
 	serving := running & v.serving & g.joined // the stores that answer clients
+	// Only the serving controllers count for rows or, if none serves, all members.
 	members := cmp.Or(v.serving, v.net.members)
 	if unchanged := running == g.running && serving == g.serving && members == g.members; unchanged {
 		return
@@ -152,10 +156,10 @@ func (v *View) updateStores(running controllers) {
 	g.running, g.serving, g.members = running, serving, members
 	g.disputed = 0
 	for _, id := range slices.Sorted(maps.Keys(g.copies)) {
-		x := g.copies[id]
-		x.listedAt &= running
-		g.disputed += g.disagreement(x.listedAt)
-		v.applyFact(v.setCopies(id, x))
+		term := g.copies[id]
+		term.listedAt &= running
+		g.disputed += g.disagreement(term.listedAt)
+		v.applyFact(v.setCopies(id, term))
 	}
 	g.trackDivergence(v.Now)
 }

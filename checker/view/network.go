@@ -153,6 +153,7 @@ func (v *View) Outside(at sim.Time, e sim.Outside) {
 		staysInForce = e.Count > 1
 	default:
 	}
+
 	v.setFault(f, staysInForce)
 	if e.Peer != 0 {
 		v.linkChanged(e.Node, e.Peer)
@@ -168,8 +169,8 @@ func (v *View) Told(node sim.NodeID, m *model.Msg) {
 		return
 	case model.OpConnect, model.OpDisconnect:
 		if i := v.Router(node); i >= 0 {
-			v.Routers[i].learn(net.bitOf(m.Peer), m.Kind == model.OpConnect)
-			v.updateSeenBy(i)
+			v.Routers[i].setKnown(net.bitOf(m.Peer), m.Kind == model.OpConnect)
+			v.updateRoutableFrom(i)
 		}
 	case model.OpMember:
 		joins := m.Flags&model.On != 0
@@ -222,14 +223,14 @@ func (v *View) setPaused(node sim.NodeID, paused bool) {
 	switch i := v.Router(node); {
 	case i >= 0:
 		r := &v.Routers[i]
-		before := r.Connected()
+		wasConnected := r.Connected()
 		r.paused = paused
-		v.updateSeenBy(i)
-		v.updateConnected(r, before)
-	case v.net.bitOf(node) != 0:
+		v.updateRoutableFrom(i)
+		v.updateConnected(r, wasConnected)
+	case v.net.bitOf(node) != 0: // a controller
 		v.updateServingControllers()
-	default:
-		v.eachPlaceOf(node, v.recount)
+	default: // a program with an SDK
+		v.eachPlaceOf(node, v.updateWrong)
 	}
 }
 
@@ -249,14 +250,14 @@ func (v *View) Stalled(p *Place) bool {
 func (v *View) linkChanged(a, b sim.NodeID) {
 	for _, node := range []sim.NodeID{a, b} {
 		if i := v.Router(node); i >= 0 {
-			v.updateSeenBy(i)
+			v.updateRoutableFrom(i)
 		}
 	}
 }
 
-// updateSeenBy recomputes which controllers can route a call to a router: those with a control channel over a
+// updateRoutableFrom recomputes which controllers can route a call to a router: those with a control channel over a
 // working link, unless the router is paused.
-func (v *View) updateSeenBy(router int32) {
+func (v *View) updateRoutableFrom(router int32) {
 	r := &v.Routers[router]
 	r.routableFrom = 0
 	for _, c := range r.channels {

@@ -34,20 +34,22 @@ func (v *View) Crash(node sim.NodeID) {
 	if v.SDKs.HangUp(node) {
 		v.updateListenerWants(node)
 	}
-	at := v.Router(node)
-	if at < 0 {
+
+	// The rest concerns only routers.
+	router := v.Router(node)
+	if router < 0 {
 		return
 	}
 	v.endNonMemberChannels(node)
-	r := &v.Routers[at]
-	before := r.Connected()
+	r := &v.Routers[router]
+	wasConnected := r.Connected()
 	r.Up, r.channels, r.routableFrom = false, r.channels[:0], 0
-	v.updateConnected(r, before)
+	v.updateConnected(r, wasConnected)
 	for i := range v.Terms {
-		if t := &v.Terms[i]; t.Entry && t.Host == at {
+		if t := &v.Terms[i]; t.Entry && t.Host == router {
 			t.State = model.Absent
-			v.setEntry(t, at, model.Absent)
-			v.forget(int32(i))
+			v.setEntry(t, router, model.Absent)
+			v.freeIfUnused(int32(i))
 		}
 	}
 	for _, i := range r.places {

@@ -98,6 +98,8 @@ func (v *View) updateReachability(i int32) {
 	r := &v.Routers[p.Owner]
 	// Keep the deprecated fields of Lamp (a service's reachability state) up to date.
 	v.updateDeprecated(p, r)
+
+	// now, was and changed hold bit sets of controllers.
 	var now placeRoutes
 	if p.Want == ledger.Wanted && r.Up {
 		now.expected, now.connected = r.everKnown, r.routableFrom
@@ -112,18 +114,19 @@ func (v *View) updateReachability(i int32) {
 	if now == was {
 		return
 	}
+
 	p.routes = now
-	l := v.reachabilityOf(p.Service)
-	l.wanted = l.wanted || now.expected != 0
+	service := v.reachabilityOf(p.Service)
+	service.wanted = service.wanted || now.expected != 0
 	changed := (now.expected ^ was.expected) | (now.connected ^ was.connected) | (now.reachable ^ was.reachable)
 	// Visit each set bit; k is the index of a controller.
 	for ; changed != 0; changed &= changed - 1 {
 		k := bits.TrailingZeros16(uint16(changed))
-		x := &l.routes()[k]
-		x.expected += bitDelta(was.expected, now.expected, k)
-		x.connected += bitDelta(was.connected, now.connected, k)
-		x.reachable += bitDelta(was.reachable, now.reachable, k)
-		v.updateOutageTimers(x, k)
+		counters := &service.routes()[k]
+		counters.expected += bitDelta(was.expected, now.expected, k)
+		counters.connected += bitDelta(was.connected, now.connected, k)
+		counters.reachable += bitDelta(was.reachable, now.reachable, k)
+		v.updateOutageTimers(counters, k)
 	}
 }
 
@@ -139,7 +142,7 @@ const bootTime = 10 * sim.Second
 // avoidable while such a router is connected, except during the initial start of the cluster.
 func (v *View) updateOutageTimers(state *route, k int) {
 	outage := v.serving.has(k) && state.expected > 0 && state.reachable == 0
-	if was := state.outageSince != sim.Never; was != outage {
+	if wasOutage := state.outageSince != sim.Never; wasOutage != outage {
 		state.longestOutage.keepLonger(state.outageSince, v.Now)
 		state.outageSince = nowOrNever(outage, v.Now)
 	}
@@ -148,7 +151,7 @@ func (v *View) updateOutageTimers(state *route, k int) {
 	beganAtBoot := state.booting || v.Now < sim.Time(bootTime)
 	state.booting = outage && beganAtBoot && !state.wasReachable
 	avoidable := outage && state.connected > 0 && !state.booting
-	if was := state.avoidableSince != sim.Never; was != avoidable {
+	if wasAvoidable := state.avoidableSince != sim.Never; wasAvoidable != avoidable {
 		// Count only the time since calmSince, from when there was a leader and no fault or outside event.
 		state.longestAvoidable.keepLonger(max(state.avoidableSince, v.net.calmSince), v.Now)
 		state.avoidableSince = nowOrNever(avoidable, v.Now)
@@ -244,14 +247,14 @@ func (v *View) Dark() []model.ServiceID {
 	return slices.Compact(list)
 }
 
-// Unreachable returns the services that somebody should host and that no client at all can reach. Unlike Dark, it
-// includes those for which no controller is left to ask.
+// Unreachable returns the services that somebody should host and that no client at all can reach, in ascending order.
+// That includes the case in which no controller is left for clients to ask.
 func (v *View) Unreachable() []model.ServiceID {
 	var list []model.ServiceID
 	for i := range v.Places {
 		p, reached := &v.Places[i], false
-		for k, x := range v.reachabilityOf(p.Service).routes() {
-			reached = reached || v.serving.has(k) && x.reachable > 0
+		for ctl, route := range v.reachabilityOf(p.Service).routes() {
+			reached = reached || v.serving.has(ctl) && route.reachable > 0
 		}
 		if p.Want != ledger.Unwanted && !reached {
 			list = append(list, p.Service)

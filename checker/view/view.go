@@ -68,7 +68,7 @@ func (r *Router) To(ctl sim.NodeID) bool {
 	return slices.ContainsFunc(r.channels, func(c channel) bool { return c.peer == ctl })
 }
 
-func (r *Router) learn(of controllers, known bool) {
+func (r *Router) setKnown(of controllers, known bool) {
 	r.known.put(of, known)
 	r.everKnown |= r.known
 }
@@ -149,14 +149,15 @@ func (v *View) Router(node sim.NodeID) int32 {
 // Place returns the index in Places of a router's index-th terminator for a service. A new place (a router's slot for
 // one terminator) is added, and what the policies want of it is computed.
 func (v *View) Place(router int32, service model.ServiceID, index uint16) int32 {
-	at := ledger.Place{Router: v.Routers[router].Node, Service: service, Index: index}
-	if i, ok := v.byPlace[at]; ok {
+	key := ledger.Place{Router: v.Routers[router].Node, Service: service, Index: index}
+	if i, ok := v.byPlace[key]; ok {
 		return i
 	}
 	i := int32(len(v.Places))
-	v.Places = append(v.Places, Place{Place: at, Owner: router})
-	v.byPlace[at] = i
+	v.Places = append(v.Places, Place{Place: key, Owner: router})
+	v.byPlace[key] = i
 	v.Routers[router].places = append(v.Routers[router].places, i)
+	// Indexes from SDKIndex on belong to programs with SDKs, whose places are also listed by program.
 	if index >= model.SDKIndex {
 		for int(index-model.SDKIndex) >= len(v.sdkPlaces) {
 			v.sdkPlaces = append(v.sdkPlaces, nil)
@@ -190,8 +191,8 @@ func (v *View) newTerm(id model.TermID) int32 {
 	return i
 }
 
-// forget frees the position of a term that has neither a row nor an entry.
-func (v *View) forget(i int32) {
+// freeIfUnused frees the position of a term that has neither a row nor an entry.
+func (v *View) freeIfUnused(i int32) {
 	if t := &v.Terms[i]; !t.Row && !t.Entry {
 		delete(v.byTerm, t.ID)
 		v.freeTerms = append(v.freeTerms, i)
@@ -209,9 +210,9 @@ func (v *View) placeChanged(i int32) {
 	}
 }
 
-// recount re-evaluates whether place i (a router's slot for one terminator) is wrong, that is, not in the desired
+// updateWrong re-evaluates whether place i (a router's slot for one terminator) is wrong, that is, not in the desired
 // state. It updates the counts of wrong places for the router and for the cluster.
-func (v *View) recount(i int32) {
+func (v *View) updateWrong(i int32) {
 	v.placeChanged(i)
 	p := &v.Places[i]
 	wrong := !p.right() && !v.Stalled(p)
@@ -219,14 +220,14 @@ func (v *View) recount(i int32) {
 		return
 	}
 	p.Wrong = wrong
-	by := int64(1)
+	delta := int64(1)
 	if !wrong {
-		by = -1
+		delta = -1
 	}
 	r := &v.Routers[p.Owner]
-	r.Wrong += by
+	r.Wrong += delta
 	if r.Connected() {
-		v.Wrong += by
+		v.Wrong += delta
 	}
 }
 
@@ -243,7 +244,7 @@ func (v *View) updateWant(i int32) (changed bool) {
 		v.Needed++
 	}
 	p.Want = want
-	v.recount(i)
+	v.updateWrong(i)
 	return true
 }
 
