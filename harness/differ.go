@@ -86,15 +86,15 @@ func (t *Transcript) finish() *Difference {
 }
 
 // Differ locates nondeterminism. It calls play, which runs a simulation and writes its trace, up to six times. It
-// compares each trace with the first, returning the first difference or nil. Typical causes are iteration over a map, a
-// real clock, and state shared between runs.
+// compares each trace with the first, and returns the first difference or nil. Typical causes are iteration over a map,
+// a real clock, and state shared between runs.
 func Differ(play func(trace *Transcript) error) (*Difference, error) {
-	const runs = 5
+	const repetitions = 5
 	first := &Transcript{}
 	if err := play(first); err != nil {
 		return nil, err
 	}
-	for range runs {
+	for range repetitions {
 		next := &Transcript{firstRun: first}
 		if err := play(next); err != nil {
 			return nil, err

@@ -9,20 +9,22 @@ import (
 	"gyre/sim"
 )
 
-// execute applies directive d (one line of a scenario) to its targets; t.rows[rowIndex] defines its verb. A
-// directive either begins a fault or ends earlier ones. If d changes nothing on a target that it names explicitly,
-// the reason is recorded in t.Idle. Unchanged members of a group are recorded only if d changes nothing at all.
+// execute applies directive d (one line of a scenario) to its targets, which are hosts, links or services.
+// t.rows[rowIndex] defines its verb. A directive either begins a fault or ends earlier ones. If d changes nothing on a
+// target that it names explicitly, the reason is recorded in t.Idle, to be reported to the user. Unchanged members of a
+// group are recorded only if d changes nothing at all.
 func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	row := &t.rows[rowIndex]
-	toEnd := row.endedVerbs(d)
-	endsFaults := len(toEnd) > 0
+	verbsToEnd := row.endedVerbs(d)
+	endsFaults := len(verbsToEnd) > 0
 	hasTargets := len(d.Nodes)+len(d.Pairs)+len(d.Groups) > 0
 	if endsFaults && !hasTargets { // A bare "heal" applies everywhere.
-		if !t.endAll(toEnd, func(Target) bool { return true }) {
+		if !t.endAll(verbsToEnd, func(Target) bool { return true }) {
 			t.recordIdle(row, d, noChange)
 		}
 		return
 	}
+
 	targets := t.targets(d)
 	if len(targets) == 0 && len(d.Nodes) > 0 {
 		t.Skip(row.Usage.Print(d), "it names nobody at the moment")
@@ -30,23 +32,24 @@ func (t *Timeline[W]) execute(rowIndex int, d *Directive) {
 	}
 	changed, reported := false, false
 	serviceGroup := d.Service != "" && t.resolver.Several(d.Service)
-	for _, at := range targets {
-		if at.Host != 0 {
-			at.Life = t.world.Life(at.Host)
+	for _, target := range targets {
+		if target.Host != 0 {
+			target.Life = t.world.Life(target.Host) // which of the host's successive processes is hit
 		}
 		// The reason why nothing changed stays empty if something did.
 		whyUnchanged := ""
 		if endsFaults {
-			whyUnchanged = t.end(toEnd, at)
+			whyUnchanged = t.end(verbsToEnd, target)
 		} else {
-			whyUnchanged = t.begin(rowIndex, d, at)
+			whyUnchanged = t.begin(rowIndex, d, target)
 		}
 		changed = changed || whyUnchanged == ""
+
 		hasSpecificReason := whyUnchanged != "" && whyUnchanged != noChange
 		if !hasSpecificReason || serviceGroup {
 			continue
 		}
-		if whom := t.explicitName(d, at); whom != "" {
+		if whom := t.explicitName(d, target); whom != "" {
 			reported = true
 			t.recordIdle(row, d, whom+" "+whyUnchanged)
 		}
@@ -71,22 +74,22 @@ func (t *Timeline[W]) recordIdle(row *Row[W], d *Directive, why string) {
 	t.Idle = append(t.Idle, fmt.Sprintf("%s %s: %s", t.world.Now(), row.Usage.Print(d), why))
 }
 
-// begin applies a directive, whose verb t.rows[i] defines, to one target. It tracks the fault if it must be ended
-// later. It returns why nothing changed, or "" if something did.
-func (t *Timeline[W]) begin(i int, d *Directive, at Target) (whyUnchanged string) {
-	row := &t.rows[i]
+// begin applies a directive, whose verb t.rows[rowIndex] defines, to one target. It tracks the fault if it must be
+// ended later. It returns why nothing changed, or "" if something did.
+func (t *Timeline[W]) begin(rowIndex int, d *Directive, target Target) (whyUnchanged string) {
+	row := &t.rows[rowIndex]
 	// Setting a level, such as a delay or a clock skew, to the value that it has already does nothing.
-	last := t.current(i, at)
-	sameParameters := last != nil && last.Span == d.Span && last.Count == d.Count
+	inForce := t.current(rowIndex, target)
+	sameParameters := inForce != nil && inForce.Span == d.Span && inForce.Count == d.Count
 	whyUnchanged = noChange
 	if !row.Level || !sameParameters {
-		whyUnchanged = row.On(t.world, d, at)
+		whyUnchanged = row.On(t.world, d, target)
 	}
 	// A fault with a duration is tracked even if it changed nothing, because it may outlast the one in force.
 	timed := row.duration(d) > 0
 	needsUndoing := whyUnchanged == "" && row.End != nil
 	if timed || needsUndoing {
-		t.trackActive(activeFault{row: i, directive: d, target: at}, timed)
+		t.trackActive(activeFault{row: rowIndex, directive: d, target: target}, timed)
 	}
 	return whyUnchanged
 }
@@ -152,20 +155,20 @@ func (t *Timeline[W]) endAll(verbs []string, matches func(Target) bool) (ended b
 	if len(t.active) == 0 {
 		return false
 	}
-	for i := range t.rows {
-		if !slices.Contains(verbs, t.rows[i].Usage.Verb()) {
+	for row := range t.rows {
+		if !slices.Contains(verbs, t.rows[row].Usage.Verb()) {
 			continue
 		}
 		// Search again after each stop, which removes entries from t.active.
 		for {
-			k := slices.IndexFunc(t.active, func(f activeFault) bool { return f.row == i && matches(f.target) })
+			k := slices.IndexFunc(t.active, func(f activeFault) bool { return f.row == row && matches(f.target) })
 			if k < 0 {
 				break
 			}
-			if t.current(i, t.active[k].target) != nil {
+			if t.current(row, t.active[k].target) != nil {
 				ended = true
 			}
-			t.stop(i, t.active[k].target)
+			t.stop(row, t.active[k].target)
 		}
 	}
 	return ended

@@ -5,7 +5,10 @@ func Faults[W World]() []Row[W] {
 	return append(hostFaults[W](), linkFaults[W]()...)
 }
 
-// hostFaults returns the directives for faults of a single host: crash, pause, resume, clock skew and overload.
+// hostFaults returns the scenario directives for faults of a single host: crash, pause, resume, clock skew and
+// overload. In each row, On injects the fault and returns why it changed nothing, or "" on success. End undoes it.
+// Starts makes a timed fault end with a restart of the host, and Level marks a setting that outlives the host's
+// process.
 func hostFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
@@ -71,8 +74,10 @@ func hostFaults[W World]() []Row[W] {
 	}
 }
 
-// linkFaults returns the directives for network faults: partitions, delays, and stalled, broken or half-open
-// connections.
+// linkFaults returns the scenario directives for network faults: partitions, delays, and stalled, broken or half-open
+// connections. In each row, On injects the fault into the direction from t.Host to t.Peer and returns "" for success,
+// and End undoes it. Ends lists the faults that a repairing directive ends. Level marks a setting, which changes
+// nothing if it is repeated.
 func linkFaults[W World]() []Row[W] {
 	return []Row[W]{
 		{
@@ -118,8 +123,8 @@ func linkFaults[W World]() []Row[W] {
 	}
 }
 
-// Wipe returns the directive that erases the disks of hosts, crashing and restarting those that are running. nodes
-// is the placeholder for its targets in the usage, such as ROUTERS.
+// Wipe returns the scenario directive that erases the disks of hosts, crashing and restarting those that are running.
+// nodes is the placeholder for its targets in the syntax line, such as ROUTERS.
 func Wipe[W World](nodes string) Row[W] {
 	return Row[W]{
 		Usage: Usage("TIME wipe " + nodes + " [for=SPAN]"),
@@ -130,6 +135,7 @@ func Wipe[W World](nodes string) Row[W] {
 				w.Crash(t.Host)
 			}
 			w.Wipe(t.Host)
+			// With for=, the timeline restarts the host when that time is over (see Starts).
 			if up && d.For == 0 {
 				w.Start(t.Host)
 			}

@@ -55,15 +55,19 @@ func (h *Hunt[R]) Stop() { h.stopped = true }
 func (h *Hunt[R]) Next() (job Job, more bool) {
 	h.issued = max(h.issued, h.Taken) // A resumed search begins after the results that it has already.
 	// A job has two parts: the outer function does the work, and the function that it returns records the result.
-	for _, a := range h.followUps {
-		if !a.started {
-			a.started = true
+	for _, work := range h.followUps {
+		if !work.started {
+			work.started = true
 			return h.start(func() func() {
-				a.do()
-				return func() { a.done = true; h.reportFinished() }
+				work.do()
+				return func() {
+					work.done = true
+					h.reportFinished()
+				}
 			}), true
 		}
 	}
+
 	n := h.issued
 	exhausted := h.Count > 0 && n >= h.Count // a count of 0 means no limit
 	tooFarAhead := n/Epoch > h.Taken/Epoch+1 // scenarios run at most one batch ahead of the consumed results

@@ -99,9 +99,10 @@ func (l *Loop) Act(at sim.Time, label uint64, isWork bool) {
 	l.periodEndAction += l.periodActions
 }
 
-// See looks for a livelock: it records the hash of the current state and, if that state was seen before, describes the
-// recurrence. If no random number was drawn in between, the run is from then on believed to loop (l.Held). Otherwise it
-// may have repeated only by chance.
+// See looks for a livelock: it records the hash of the current state, reached at the moment here. If that state was
+// seen before, it describes the recurrence. If no random number was drawn in between, the run is from then on believed
+// to loop (l.Held). Otherwise it may have repeated only by chance. See does nothing while a loop is believed, or after
+// one was refuted.
 func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.Held || l.Refuted {
 		return repeat
@@ -109,20 +110,20 @@ func (l *Loop) See(hash uint64, here Mark) (repeat Return) {
 	if l.seen == nil {
 		l.seen, l.generation = make([]visit, maxStates), l.generation+1
 	}
-	v := &l.seen[hash%maxStates] // the table keeps one state per slot
-	if seenBefore := v.generation == l.generation && v.hash == hash; seenBefore {
-		if l.workActions == v.workActions {
+	previous := &l.seen[hash%maxStates] // the table keeps one state per slot
+	if seenBefore := previous.generation == l.generation && previous.hash == hash; seenBefore {
+		if l.workActions == previous.workActions {
 			return repeat // no work since the last visit: the world is idle, not in a livelock
 		}
-		if here.At > v.mark.At {
-			repeat = Return{Times: v.returns + 1, From: v.mark, Period: here.At.Sub(v.mark.At),
-				Actions: l.actions - v.actions, Draws: here.Draws - v.mark.Draws}
+		if here.At > previous.mark.At {
+			repeat = Return{Times: previous.returns + 1, From: previous.mark, Period: here.At.Sub(previous.mark.At),
+				Actions: l.actions - previous.actions, Draws: here.Draws - previous.mark.Draws}
 		}
 		if recurredWithoutChance := repeat.Times > 0 && repeat.Draws == 0; recurredWithoutChance {
-			l.claimLoop(hash, here, v)
+			l.claimLoop(hash, here, previous)
 		}
 	}
-	*v = visit{hash: hash, generation: l.generation, mark: here, returns: repeat.Times,
+	*previous = visit{hash: hash, generation: l.generation, mark: here, returns: repeat.Times,
 		actions: l.actions, workActions: l.workActions, actionHash: l.actionHash}
 	return repeat
 }

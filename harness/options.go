@@ -74,22 +74,24 @@ func (d *Directive) setOption(key, value string, signed bool) (err error) {
 		d.State, err = Count(key, value, 0, CountMax)
 	case "until":
 		var at sim.Duration
-		if at, err = sim.ParseDuration(value); err != nil {
+		at, err = sim.ParseDuration(value)
+		if err != nil {
 			return fmt.Errorf("%s: %w", key, err)
 		}
 		d.Until = sim.Time(at)
 	case "by":
-		positive, negative := value, false
+		magnitude, negative := value, false
 		if signed {
-			positive, negative = strings.CutPrefix(value, "-")
+			magnitude, negative = strings.CutPrefix(value, "-")
 		}
-		d.Span, err = Span(key, positive)
+		d.Span, err = Span(key, magnitude)
 		if negative {
 			d.Span = -d.Span
 		}
-	default:
+	default: // for, down and every
 		var span sim.Duration
-		if span, err = Span(key, value); err == nil && span == 0 {
+		span, err = Span(key, value)
+		if err == nil && span == 0 {
 			err = fmt.Errorf("%s must be longer than 0s", key)
 		}
 		if key == "for" {

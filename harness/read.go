@@ -28,15 +28,15 @@ type Nouns interface {
 // Read parses the words after the verb into d: first operands, then key=value options. The error says what is
 // wrong and what to write instead.
 func (u Usage) Read(d *Directive, words []string, nouns Nouns) error {
-	n := slices.IndexFunc(words, func(word string) bool { return strings.Contains(word, "=") })
-	if n < 0 {
-		n = len(words)
+	numOperands := slices.IndexFunc(words, func(word string) bool { return strings.Contains(word, "=") })
+	if numOperands < 0 {
+		numOperands = len(words)
 	}
 	forms, options := u.forms()
-	if err := u.parseOperands(d, forms, words[:n], nouns); err != nil {
+	if err := u.parseOperands(d, forms, words[:numOperands], nouns); err != nil {
 		return err
 	}
-	return u.parseOptions(d, options, words[n:])
+	return u.parseOptions(d, options, words[numOperands:])
 }
 
 // parseOperands parses the positional words of a directive into d. forms lists the alternative operand patterns of the
@@ -54,13 +54,13 @@ func (u Usage) parseOperands(d *Directive, forms [][]string, words []string, nou
 		return nil
 	}
 	// Operands in brackets are optional.
-	least := len(forms[0])
+	required := len(forms[0])
 	for _, token := range forms[0] {
 		if token[0] == '[' {
-			least--
+			required--
 		}
 	}
-	if len(words) < least || len(words) > len(forms[0]) {
+	if len(words) < required || len(words) > len(forms[0]) {
 		return fmt.Errorf("write %s", u)
 	}
 	for i, word := range words {
@@ -80,7 +80,8 @@ func (u Usage) parseOperand(d *Directive, token, word string, nouns Nouns) (err 
 	choice := strings.Split(token, "|")
 	switch {
 	case token == "N":
-		if d.Count, err = strconv.Atoi(word); err != nil || d.Count < 0 {
+		d.Count, err = strconv.Atoi(word)
+		if err != nil || d.Count < 0 {
 			return fmt.Errorf("%q is no number (write %s)", word, u)
 		}
 	case token == "SERVICE":
@@ -108,7 +109,7 @@ func (u Usage) parseOperand(d *Directive, token, word string, nouns Nouns) (err 
 		if nouns.Wrong(token, word) != "" {
 			return errors.New(nouns.Wrong(token, word))
 		}
-	default:
+	default: // a placeholder for nodes, such as NODES or CTL
 		d.Nodes, err = Names(token, word, nouns)
 	}
 	return err
@@ -202,7 +203,8 @@ func ReadPair(token, word string, nouns Nouns) (Pair, error) {
 	}
 	// The patterns A->B and A<->B accept any nodes; longer names restrict the kind of node.
 	fromNoun, toNoun, _ := strings.Cut(token, "->")
-	if typed := len(fromNoun) > 1 && !strings.HasSuffix(fromNoun, "<"); !typed {
+	restrictsKinds := len(fromNoun) > 1 && !strings.HasSuffix(fromNoun, "<")
+	if !restrictsKinds {
 		fromNoun, toNoun = "NODES", "NODES"
 	} else if pair.Both {
 		return pair, fmt.Errorf("%s: it has one direction (write %s->%s)", word, pair.From, pair.To)

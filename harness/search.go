@@ -100,8 +100,8 @@ func Roundings(d sim.Duration) []sim.Duration {
 		sim.Hour, 10 * sim.Minute, sim.Minute, 10 * sim.Second, sim.Second, 100 * sim.Millisecond,
 		10 * sim.Millisecond, sim.Millisecond,
 	} {
-		if less := d / unit * unit; less > 0 && less < d && !slices.Contains(list, sign*less) {
-			list = append(list, sign*less)
+		if rounded := d / unit * unit; rounded > 0 && rounded < d && !slices.Contains(list, sign*rounded) {
+			list = append(list, sign*rounded)
 		}
 	}
 	return list

@@ -10,10 +10,12 @@ func Spans() []sim.Duration {
 	}
 }
 
-// Times shrinks the timeline. It first caps all gaps between directives at once, then shortens and rounds each
-// gap, and finally ends repeating directives sooner. Whenever directives move earlier it calls moved, which may be
-// nil, so that the caller can shift whatever follows the last one.
+// Times is the pass of a shrinker that shortens the timeline of a failing scenario, keeping each change with which it
+// still fails. It first caps all gaps between directives at once, then shortens and rounds each gap, and finally ends
+// repeating directives sooner. Whenever directives move earlier it calls moved, which may be nil, so that the caller
+// can shift whatever follows the last one.
 func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
+	// shiftEarlier moves directive i and all later ones.
 	shiftEarlier := func(p P, i int, by sim.Duration) {
 		steps := *s.Steps(p)
 		for k := i; k < len(steps); k++ {
@@ -27,6 +29,7 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 			moved(p, by)
 		}
 	}
+
 	// Spans lists round durations, shortest first. Try keeps a change if the scenario still fails.
 	for _, maxGap := range Spans() {
 		capGaps := func(p P) {
@@ -40,6 +43,7 @@ func (s *Search[P]) Times(moved func(p P, by sim.Duration)) {
 			break
 		}
 	}
+
 	for i := range *s.Steps(s.Best) {
 		s.shrinkGap(i, shiftEarlier)
 	}

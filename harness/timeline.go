@@ -128,18 +128,19 @@ func (t *Timeline[W]) Over() bool { return len(t.scheduled) == 0 }
 // the time of the last of these. A repeating directive that disturbs nothing (Quiet) need not be waited for, so its
 // start time is returned.
 func (t *Timeline[W]) Direct(d *Directive) sim.Time {
-	i := slices.IndexFunc(t.rows, func(r Row[W]) bool { return r.Usage.Verb() == d.Verb })
-	sim.Assert(i >= 0, "there is no directive %s", d.Verb)
-	row := &t.rows[i]
+	rowIndex := slices.IndexFunc(t.rows, func(r Row[W]) bool { return r.Usage.Verb() == d.Verb })
+	sim.Assert(rowIndex >= 0, "there is no directive %s", d.Verb)
+	row := &t.rows[rowIndex]
 	if row.Usage.Has("every=") {
-		t.Add(d.At, func() { t.repeat(i, d, d.At) })
+		t.Add(d.At, func() { t.repeat(rowIndex, d, d.At) })
 		if row.Quiet {
 			return d.At
 		}
-		// Span is the period; round down to the last repetition.
-		return d.At.Add(max(0, d.Until.Sub(d.At)/d.Span*d.Span))
+		period := d.Span
+		laterRepetitions := d.Until.Sub(d.At) / period
+		return d.At.Add(max(0, laterRepetitions*period))
 	}
-	t.Add(d.At, func() { t.execute(i, d) })
+	t.Add(d.At, func() { t.execute(rowIndex, d) })
 	length := row.duration(d)
 	if length > 0 {
 		t.Add(d.At.Add(length), func() { t.expire(d) })
@@ -160,11 +161,11 @@ func (t *Timeline[W]) repeat(i int, d *Directive, at sim.Time) {
 // error is a limit that the world exceeded.
 func (t *Timeline[W]) Advance(end sim.Time, proceed func() bool) (bool, error) {
 	for {
-		to := end
+		limit := end
 		if len(t.scheduled) > 0 {
-			to = min(end, t.scheduled[0].at)
+			limit = min(end, t.scheduled[0].at)
 		}
-		executedEvent, err := t.world.Step(to)
+		executedEvent, err := t.world.Step(limit)
 		switch {
 		case err != nil:
 			return false, err

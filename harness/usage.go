@@ -33,7 +33,8 @@ func (u Usage) Links() bool { return strings.Contains(string(u), "->") }
 func (u Usage) forms() (forms [][]string, options []string) {
 	forms = [][]string{nil}
 	for _, word := range strings.Fields(strings.TrimPrefix(string(u), "TIME ")) {
-		switch last := &forms[len(forms)-1]; {
+		last := &forms[len(forms)-1]
+		switch {
 		case word == "or":
 			forms = append(forms, nil)
 		case strings.Contains(word, "="):
@@ -76,15 +77,17 @@ func (u Usage) Print(d *Directive) string {
 			add(d.Word)
 		case isKeyword(token):
 			add(token)
-		default:
+		default: // a placeholder for nodes
 			add(Join(d.Nodes))
 		}
 	}
+
 	groups := make([]string, len(d.Groups))
 	for i := range d.Groups {
 		groups[i] = Join(d.Groups[i])
 	}
 	add(strings.Join(groups, " | "))
+
 	for _, option := range options {
 		key, _, _ := strings.Cut(strings.TrimPrefix(option, "["), "=")
 		required := option[0] != '['
@@ -118,7 +121,7 @@ func (d *Directive) formatOption(key string, required bool) string {
 		span = sim.Duration(d.Until)
 	case "for":
 		span = d.For
-	default:
+	default: // by, down and every
 		span = d.Span
 	}
 	if span == 0 && !required {

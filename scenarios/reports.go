@@ -36,10 +36,11 @@ func Reports() []Report {
 		switch {
 		case line[0] == '#': // a comment
 		case len(columns) == 6:
-			scenario, issues, symptom, causes, version, property := columns[0], columns[1], columns[2], columns[3],
+			scenario, issues, symptom, factIDs, playedVersion, property := columns[0], columns[1], columns[2], columns[3],
 				columns[4], columns[5]
-			r := Report{Name: scenario, Issues: issues, Said: symptom, Played: strings.Trim(version, "-"), Property: property}
-			r.Fact, r.Also, _ = strings.Cut(causes, " ")
+			r := Report{Name: scenario, Issues: issues, Said: symptom, Played: strings.Trim(playedVersion, "-"),
+				Property: property}
+			r.Fact, r.Also, _ = strings.Cut(factIDs, " ") // the cause of the bug, and perhaps a second one
 			r.resolveVersions()
 			list = append(list, r)
 		case len(columns) == 3:
@@ -50,13 +51,15 @@ func Reports() []Report {
 	return list
 }
 
-// resolveVersions fills in a version that has the reported bug, and one with the fix, from the bug's entry in package
-// facts. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of the scenario's SDK client.
+// resolveVersions fills in r.In, a version that has the reported bug, and r.Mended, one with the fix, from the bug's
+// entry in package facts. They are versions of OpenZiti if the bug is in OpenZiti, and otherwise of the scenario's SDK
+// client.
 func (r *Report) resolveVersions() {
 	text, err := files.ReadFile("reports/" + r.Name + ".txt")
 	sim.Assert(err == nil, "embedded report: %v", err)
+
 	fact := facts.Of(r.Fact)
-	if fact.In != "ziti" {
+	if inClient := fact.In != "ziti"; inClient {
 		r.In, r.Mended = clientVersions(&fact, string(text))
 		return
 	}

@@ -180,12 +180,12 @@ func (c *Canon) Ref(label string, class Class, id uint64) {
 			return
 		}
 		key := ref{class, id}
-		n, ok := c.renamed[key]
+		renumbered, ok := c.renamed[key]
 		if !ok {
-			n = uint64(len(c.renamed)) + 1
-			c.renamed[key] = n
+			renumbered = uint64(len(c.renamed)) + 1
+			c.renamed[key] = renumbered
 		}
-		c.fold(uint64(class)<<56 | n)
+		c.fold(uint64(class)<<56 | renumbered) // The class takes the top byte.
 	case canonText:
 		c.label(label)
 		if c.names == nil {

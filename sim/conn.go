@@ -76,19 +76,19 @@ func (w *World[M]) Room(id ConnID) int {
 	if c == nil {
 		return 0
 	}
-	e := &c.ends[c.end(w.stamp.Node)]
-	if e.state != endOpen {
+	own := &c.ends[c.end(w.stamp.Node)]
+	if own.state != endOpen {
 		return 0
 	}
-	room := e.link.Queue
-	if room == 0 {
-		room = queueDefault
+	capacity := own.link.Queue
+	if capacity == 0 {
+		capacity = queueDefault
 	}
 	// A partition, a stall or earlier messages keep a new message in the queue.
-	if e.blocked() || e.sendQueue.len() > 0 {
-		return room - e.sendQueue.len()
+	if own.blocked() || own.sendQueue.len() > 0 {
+		return capacity - own.sendQueue.len()
 	}
-	return room + 1 // the writer takes one message at once
+	return capacity + 1 // The first message is transmitted at once, and takes no room in the queue.
 }
 
 // send transmits a message from h on a connection, or queues it while that direction is partitioned or stalled. A
@@ -98,19 +98,19 @@ func (w *World[M]) send(h *host[M], id ConnID, msg *M) {
 	if c == nil {
 		return // closed earlier in this step
 	}
-	i := c.end(h.id)
-	if c.ends[i].state != endOpen {
+	sender := c.end(h.id)
+	if c.ends[sender].state != endOpen {
 		return
 	}
 	// Store the message as the input that the receiver will get.
 	slot, stored := w.allocPayload()
 	stored.in.Kind, stored.in.From, stored.in.Conn, stored.in.Msg = Deliver, h.id, id, *msg
-	p := queuedMsg{payload: slot, cause: w.cause, root: w.root}
-	if c.ends[i].blocked() {
-		c.ends[i].sendQueue.push(p)
+	queued := queuedMsg{payload: slot, cause: w.cause, root: w.root}
+	if c.ends[sender].blocked() {
+		c.ends[sender].sendQueue.push(queued)
 		return
 	}
-	w.transmit(c, i, p)
+	w.transmit(c, sender, queued)
 }
 
 // transmit schedules the arrival of a message that leaves end i. It never overtakes an earlier one.
@@ -143,12 +143,12 @@ func (w *World[M]) arrive(h *host[M], e *event) {
 		w.freePayload(e.payload)
 		return
 	}
-	i := c.end(h.id)
-	receiver, sender := &c.ends[i], &c.ends[1-i]
+	receiverEnd := c.end(h.id)
+	receiver, sender := &c.ends[receiverEnd], &c.ends[1-receiverEnd]
 	if sender.blocked() {
 		if kind == Up {
 			w.freePayload(e.payload)
-			w.abandonDial(c, i)
+			w.abandonDial(c, receiverEnd)
 			return
 		}
 		sender.heldInFlight.push(queuedMsg{payload: e.payload, cause: e.cause, root: e.root})

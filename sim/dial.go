@@ -20,8 +20,8 @@ func (w *World[M]) dial(h *host[M], peer NodeID, tag M) {
 	w.schedule(w.now.Add(w.delay(w.link(h.id, peer))), evSyn, peer, i, outerSource(h.id))
 }
 
-// handleSyn handles a connection request that reaches host h. The dial times out if the link is partitioned or h is
-// paused, and is refused if h is down. Otherwise h is told now that the connection is open (an Up input), and the
+// handleSyn handles a connection request (a SYN) that reaches host h. The dial times out if the link is partitioned or
+// h is paused, and is refused if h is down. Otherwise h is told now that the connection is open (an Up input), and the
 // dialer is told after the return trip. A request from a process that has since ended is ignored.
 func (w *World[M]) handleSyn(h *host[M], e *event) {
 	request := w.payloads[e.payload]
@@ -30,17 +30,19 @@ func (w *World[M]) handleSyn(h *host[M], e *event) {
 	if !dialer.runs(request.life) {
 		return
 	}
+
 	cut := w.linkStateOf(dialer.id, h.id).cut || w.linkStateOf(h.id, dialer.id).cut
 	if cut || h.paused || !h.up {
 		timesOut := cut || h.up // only a host that is down refuses
-		at := request.dialedAt.Add(dialTimeout)
+		failsAt := request.dialedAt.Add(dialTimeout)
 		if !timesOut {
-			at = w.now.Add(w.delay(w.link(h.id, dialer.id)))
+			failsAt = w.now.Add(w.delay(w.link(h.id, dialer.id)))
 		}
-		in := Input[M]{Kind: DialFailed, Network: timesOut, From: h.id, Msg: request.in.Msg}
-		w.schedule(max(at, w.now), evInput, dialer.id, w.storePayload(in, dialer.life), outerSource(dialer.id))
+		failure := Input[M]{Kind: DialFailed, Network: timesOut, From: h.id, Msg: request.in.Msg}
+		w.schedule(max(failsAt, w.now), evInput, dialer.id, w.storePayload(failure, dialer.life), outerSource(dialer.id))
 		return
 	}
+
 	c := w.connect(dialer.id, h.id, request.in.Msg)
 	id := c.id
 	w.notify(c, acceptorEnd, Up, request.in.Msg)
@@ -55,9 +57,9 @@ func (w *World[M]) connect(dialer, acceptor NodeID, tag M) *conn[M] {
 		w.conns = append(w.conns, conn[M]{id: ConnID(len(w.conns))})
 		w.connFree = append(w.connFree, int32(len(w.conns)-1))
 	}
-	i := w.connFree[len(w.connFree)-1]
+	slot := w.connFree[len(w.connFree)-1]
 	w.connFree = w.connFree[:len(w.connFree)-1]
-	c := &w.conns[i]
+	c := &w.conns[slot]
 	c.id += connGeneration // The slot is reused, so make the IDs of its earlier connections invalid.
 	for k, node := range [2]NodeID{dialer, acceptor} {
 		e := &c.ends[k]

@@ -17,6 +17,7 @@ func (w *World[M]) recordExternalEvent(e Outside) {
 	if !w.cfg.NoDigest {
 		w.digest.fold(HashString(e.Name))
 		w.digest.fold(uint64(w.now))
+		// Small fields are packed into one word to save hashing steps.
 		w.digest.fold(uint64(e.Node)<<32 | uint64(e.Peer))
 		w.digest.fold(uint64(e.Span) ^ uint64(e.Count)<<48)
 	}
@@ -166,7 +167,7 @@ func (w *World[M]) reportBroken(c *conn[M], i int) {
 		return
 	case endOpening:
 		in = Input[M]{Kind: DialFailed, Network: true, From: in.From, Msg: c.tag}
-	default:
+	default: // An open end gets the Down.
 	}
 	w.schedule(w.now, evInput, e.node, w.storePayload(in, w.hosts[e.node].life), c.source(i))
 }

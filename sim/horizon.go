@@ -7,33 +7,38 @@ type Arrival[M Canonical] struct {
 	Msg  M
 }
 
-// Horizon tells the running host how far ahead it can compute without the simulator. Before until, nothing reaches
-// the host except its own timers and the coming messages. A reply to anything that it sends takes at least
-// minRoundTrip. If the host closes a connection, the listed messages on that connection are not delivered.
+// Horizon tells the host that is taking a step how far ahead it can compute on its own, so that it can skip events
+// instead of simulating each. Before until, nothing reaches the host except its own timers and the messages listed in
+// coming. A reply to anything that it sends takes at least minRoundTrip. If the host closes a connection, the listed
+// messages on that connection are not delivered.
 func (w *World[M]) Horizon() (until Time, minRoundTrip Duration, coming []Arrival[M]) {
-	here := w.stamp.Node
+	self := w.stamp.Node
 	// Find the lowest latency of the links to and from this host. A failed dial is an input too, hence the upper bound.
 	minIn, minOut := dialTimeout, dialTimeout
 	for id := NodeID(1); int(id) < len(w.hosts); id++ {
-		if id != here {
-			minIn, minOut = min(minIn, w.linkStateOf(id, here).Latency), min(minOut, w.linkStateOf(here, id).Latency)
+		if id != self {
+			minIn, minOut = min(minIn, w.linkStateOf(id, self).Latency), min(minOut, w.linkStateOf(self, id).Latency)
 		}
 	}
+
+	// Collect the messages in flight to this host. Any other pending event may lead to an input, and so limits until.
 	until = w.limit
 	w.horizonEvents = w.horizonEvents[:0]
 	w.queue.each(func(e *event) {
 		switch at := e.at; {
 		// The host knows its own timers.
-		case e.host == here && e.kind == evWake:
-		case e.host == here && w.delivers(e):
+		case e.host == self && e.kind == evWake:
+		case e.host == self && w.delivers(e):
 			w.horizonEvents = append(w.horizonEvents, *e)
-		case e.host == here, e.kind == evSyn: // a dial may take so long that it has failed when it arrives
+			// A dial, even to another host, may take so long that its failure is reported as soon as it arrives.
+		case e.host == self, e.kind == evSyn:
 			until = min(until, at)
 		// An event elsewhere can affect this host only through a message.
 		default:
 			until = min(until, at.Add(minIn))
 		}
 	})
+
 	sortEvents(w.horizonEvents)
 	for _, e := range w.horizonEvents {
 		if in := &w.payloads[e.payload].in; e.at < until {

@@ -96,13 +96,13 @@ func (w *World[M]) stepNode(h *host[M], in *Input[M]) {
 // run's hash and showing it to the observers. It stops at an Exit effect or at the crash point set by CrashAfter, and
 // then ends the process. After Exit it also schedules the restart.
 func (w *World[M]) applyEffects(h *host[M]) {
-	limit := len(w.out.effects)
+	numToApply := len(w.out.effects)
 	if crashArmed := h.crashAfter > 0; crashArmed {
 		effectsBeforeCrash := h.crashAfter - 1
-		limit = min(limit, effectsBeforeCrash)
+		numToApply = min(numToApply, effectsBeforeCrash)
 	}
-	exit, downtime := false, Duration(0)
-	for i := range w.out.effects[:limit] {
+	exited, downtime := false, Duration(0)
+	for i := range w.out.effects[:numToApply] {
 		e := &w.out.effects[i]
 		if !w.cfg.NoDigest {
 			w.digestEffect(e)
@@ -112,16 +112,17 @@ func (w *World[M]) applyEffects(h *host[M]) {
 			o.Effect(w.stamp, e)
 		}
 		if e.Kind == Exit {
-			exit, downtime = true, e.After
+			exited, downtime = true, e.After
 			break
 		}
 		w.applyEffect(h, e)
 	}
+
 	switch {
 	case h.crashAfter > 0:
 		w.recordExternal(Crashed, h.id, 0)
 		w.killProcess(h)
-	case exit:
+	case exited:
 		w.killProcess(h)
 		if staysDown := downtime < 0; staysDown {
 			return

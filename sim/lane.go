@@ -26,38 +26,38 @@ func (w *World[M]) deferTask(h *host[M], id LaneID, msg M) {
 	if int(id) >= len(h.lanes) {
 		Fail("host %s has no lane %d", h.name, id)
 	}
-	l := &h.lanes[id]
-	workerFree := l.Workers == 0 || l.busy < l.Workers // 0 is unlimited
-	queueFull := l.Queue > 0 && l.waiting.len() >= l.Queue
+	pool := &h.lanes[id]
+	workerFree := pool.Workers == 0 || pool.busy < pool.Workers // 0 is unlimited
+	queueFull := pool.Queue > 0 && pool.waiting.len() >= pool.Queue
 	switch {
 	case workerFree:
 		w.startTask(h, id, task[M]{msg: msg, cause: w.cause, root: w.root})
 	case queueFull:
-		i := w.storePayload(Input[M]{Kind: Overflow, Lane: id, Msg: msg}, h.life)
-		w.schedule(w.now, evInput, h.id, i, laneSource(h.id, id))
+		slot := w.storePayload(Input[M]{Kind: Overflow, Lane: id, Msg: msg}, h.life)
+		w.schedule(w.now, evInput, h.id, slot, laneSource(h.id, id))
 	default:
-		l.waiting.push(task[M]{msg: msg, cause: w.cause, root: w.root})
+		pool.waiting.push(task[M]{msg: msg, cause: w.cause, root: w.root})
 	}
 }
 
 // startTask occupies a worker of a worker pool (lane) and schedules the end of the task after a random duration, scaled
 // by the host's overload factor.
 func (w *World[M]) startTask(h *host[M], id LaneID, t task[M]) {
-	l := &h.lanes[id]
-	l.busy++
-	takes := l.Min
-	if l.Max > l.Min {
-		takes = l.stream.Between(l.Min, l.Max)
+	pool := &h.lanes[id]
+	pool.busy++
+	duration := pool.Min
+	if pool.Max > pool.Min {
+		duration = pool.stream.Between(pool.Min, pool.Max)
 		w.draws++
 	}
-	takes *= h.slowdown
-	i := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
-	e := event{at: w.now.Add(takes), cause: t.cause, root: t.root, host: h.id, payload: i, kind: evWork, lane: id}
+	duration *= h.slowdown
+	slot := w.storePayload(Input[M]{Kind: Work, Lane: id, Msg: t.msg}, h.life)
+	e := event{at: w.now.Add(duration), cause: t.cause, root: t.root, host: h.id, payload: slot, kind: evWork, lane: id}
 	// Simultaneous events of one source are never shuffled. Tasks of several workers may finish in any order, so they
 	// get different sources.
 	source := laneSource(h.id, id)
-	if l.Workers != 1 {
-		source |= l.stream.n << 16 // The stream's position differs for each task that drew a duration.
+	if pool.Workers != 1 {
+		source |= pool.stream.n << 16 // The stream's position differs for each task that drew a duration.
 	}
 	w.enqueue(&e, source)
 }
@@ -69,13 +69,13 @@ func (w *World[M]) finishTask(h *host[M], e *event) {
 		w.freePayload(e.payload)
 		return
 	}
-	l := &h.lanes[e.lane]
-	if l.busy <= 0 {
-		Fail("host %s: lane %s finished more than it began", h.name, l.Name)
+	pool := &h.lanes[e.lane]
+	if pool.busy <= 0 {
+		Fail("host %s: lane %s finished more than it began", h.name, pool.Name)
 	}
-	l.busy--
-	if l.waiting.len() > 0 {
-		w.startTask(h, e.lane, l.waiting.pop())
+	pool.busy--
+	if pool.waiting.len() > 0 {
+		w.startTask(h, e.lane, pool.waiting.pop())
 	}
 	w.deliver(h, e.payload)
 }

@@ -81,6 +81,7 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 	if l.cut {
 		return
 	}
+	// The caller may choose datagrams to lose; see LoseDatagrams.
 	if w.loses != nil && w.loses(h.id, peer, msg) {
 		// The step's remaining effects still descend from the step's own root cause.
 		root := w.root
@@ -101,9 +102,9 @@ func (w *World[M]) sendDatagram(h *host[M], peer NodeID, msg M) {
 		}
 	}
 	for range copies {
-		i := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
+		slot := w.storePayload(Input[M]{Kind: Deliver, From: h.id, Msg: msg}, anyLife)
 		// Events of one source keep their order. Each copy gets its own source, so that shuffling may reorder them.
 		source := sourceOuter | w.seq<<16
-		w.schedule(w.now.Add(w.delay(l)), evInput, peer, i, source)
+		w.schedule(w.now.Add(w.delay(l)), evInput, peer, slot, source)
 	}
 }

@@ -52,16 +52,16 @@ func (w *World[M]) Observe(o Observer[M]) { w.ObserveOnly(o, Interest{}) }
 // ObserveOnly adds an observer that sees all external events, but only the kinds of inputs and effects that the
 // Interest lists. An empty list means all kinds. Filtering here saves a call per event.
 func (w *World[M]) ObserveOnly(o Observer[M], interest Interest) {
-	x := &w.observers
-	x.all = append(x.all, o)
-	for kind := range x.inputs {
+	lists := &w.observers
+	lists.all = append(lists.all, o)
+	for kind := range lists.inputs {
 		if len(interest.Inputs) == 0 || slices.Contains(interest.Inputs, InputKind(kind)) {
-			x.inputs[kind] = append(x.inputs[kind], o)
+			lists.inputs[kind] = append(lists.inputs[kind], o)
 		}
 	}
-	for kind := range x.effects {
+	for kind := range lists.effects {
 		if len(interest.Effects) == 0 || slices.Contains(interest.Effects, EffectKind(kind)) {
-			x.effects[kind] = append(x.effects[kind], o)
+			lists.effects[kind] = append(lists.effects[kind], o)
 		}
 	}
 }

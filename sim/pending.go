@@ -97,6 +97,6 @@ func (p *pending) switchToSmall() {
 		p.small[i], _ = p.large.pop(Never)
 	}
 	if w, ok := p.large.(*wheel); ok {
-		w.base = 0 // it has run ahead of the world
+		w.base = 0 // Draining the wheel has advanced its time beyond that of the world.
 	}
 }

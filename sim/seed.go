@@ -15,8 +15,9 @@ type Seed uint64
 // ParseSeed reads a seed: decimal, hexadecimal with 0x, or a commit hash of 40 hex digits, of which the
 // low 64 bits count.
 func ParseSeed(s string) (Seed, error) {
-	if hash := strings.ToLower(s); len(hash) == 40 && strings.Trim(hash, "0123456789abcdef") == "" {
-		n, err := strconv.ParseUint(hash[24:], 16, 64)
+	const commitHashDigits, seedDigits = 40, 16 // hexadecimal
+	if hash := strings.ToLower(s); len(hash) == commitHashDigits && strings.Trim(hash, "0123456789abcdef") == "" {
+		n, err := strconv.ParseUint(hash[commitHashDigits-seedDigits:], 16, 64)
 		return Seed(n), err
 	}
 	digits, base := s, 10

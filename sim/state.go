@@ -17,7 +17,7 @@ func (w *World[M]) digestInput(h *host[M], in *Input[M]) {
 	// The message of an accepted connection is the dialer's, which was hashed when it dialed.
 	if in.Kind == Up && in.Accepted {
 		var none M
-		none.Canon(d)
+		none.Canon(d) // Canon adds a message's fields to the hash.
 		return
 	}
 	in.Msg.Canon(d)
@@ -100,26 +100,26 @@ func (w *World[M]) visitHost(c *Canon, h *host[M]) {
 // visitConns adds the live connections and their waiting messages to the state fingerprint c. They are ordered by their
 // endpoints, because connection IDs depend on history.
 func (w *World[M]) visitConns(c *Canon) {
-	living := []connKey{}
+	live := []connKey{}
 	for i := range w.conns {
 		if connection := &w.conns[i]; !connection.closed() {
-			living = append(living, connKey{connection.ends[0].node, connection.ends[1].node, connection.id})
+			live = append(live, connKey{connection.ends[0].node, connection.ends[1].node, connection.id})
 		}
 	}
-	sortEnds(living)
-	for _, l := range living {
-		connection := w.findConn(l.id)
+	sortEnds(live)
+	for _, key := range live {
+		connection := w.findConn(key.id)
 		for i := range connection.ends {
-			e := &connection.ends[i]
-			c.Node("end", e.node)
-			c.Int("state", int64(e.state))
-			c.Flag("stalled", e.stalled)
-			c.Int("held", int64(e.heldInFlight.len()))
-			for n := range e.heldInFlight.len() {
-				w.payloads[e.heldInFlight.at(n).payload].in.Msg.Canon(c)
+			end := &connection.ends[i]
+			c.Node("end", end.node)
+			c.Int("state", int64(end.state))
+			c.Flag("stalled", end.stalled)
+			c.Int("held", int64(end.heldInFlight.len()))
+			for n := range end.heldInFlight.len() {
+				w.payloads[end.heldInFlight.at(n).payload].in.Msg.Canon(c)
 			}
-			for n := range e.sendQueue.len() {
-				w.payloads[e.sendQueue.at(n).payload].in.Msg.Canon(c)
+			for n := range end.sendQueue.len() {
+				w.payloads[end.sendQueue.at(n).payload].in.Msg.Canon(c)
 			}
 		}
 	}

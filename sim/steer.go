@@ -48,9 +48,9 @@ func (w *World[M]) Steer(choose func(moves []NodeID) int) *Steering[M] {
 	Assert(w.seq == 0 && !w.shuffle, "only a new world that is not shuffled can be steered")
 	s := &Steering[M]{w: w, choose: choose, queue: w.queue, sentByLink: make([]int, len(w.hosts)*len(w.hosts))}
 	// Save and zero the delays of links and worker pools, so that only choose orders events. Release restores them.
-	for _, t := range w.linkStates {
-		s.links = append(s.links, t.Link)
-		t.Latency, t.Jitter = 0, 0
+	for _, state := range w.linkStates {
+		s.links = append(s.links, state.Link)
+		state.Latency, state.Jitter = 0, 0
 	}
 	for _, h := range w.hosts[1:] {
 		for i := range h.lanes {
@@ -107,27 +107,29 @@ func (s *Steering[M]) resetCounters() {
 // push inserts an event in order of time, and assigns the FIFO within which it may not be reordered: one per host
 // and kind of event, subdivided by connection for messages and by content for dials and tasks.
 func (s *Steering[M]) push(e event) {
-	n := steered{event: e, payloadHash: s.hashPayload(e.payload)}
+	entry := steered{event: e, payloadHash: s.hashPayload(e.payload)}
 	var key uint64 // distinguishes the FIFOs of one host and kind
 	switch e.kind {
 	case evArrive:
 		key = uint64(s.w.payloads[e.payload].in.Conn)
-		s.limitBurst(&n.event)
+		s.limitBurst(&entry.event)
 	case evSyn, evWork:
-		key = n.payloadHash
-	default:
+		key = entry.payloadHash
+	default: // All other events of one kind share a FIFO.
 	}
 	// Pack host, kind and a hash of the key into the FIFO's ID.
-	n.fifo = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(key)>>20
+	entry.fifo = uint64(e.host)<<48 | uint64(e.kind)<<44 | scramble(key)>>20
+
 	i := len(s.events)
-	for i > 0 && s.events[i-1].at > n.at {
+	for i > 0 && s.events[i-1].at > entry.at {
 		i--
 	}
-	s.events = slices.Insert(s.events, i, n)
+	s.events = slices.Insert(s.events, i, entry)
 }
 
-// limitBurst delays a message if its link has already carried the maximum number (burst) in this instant. Links have no
-// latency while they are steered, so an endless exchange would otherwise keep time from advancing.
+// limitBurst delays the arrival e of a message if its link has already carried maxBurst messages in this instant. Links
+// have no latency while a model checker steers the order of events, so an endless exchange would otherwise keep time
+// from advancing.
 func (s *Steering[M]) limitBurst(e *event) {
 	w := s.w
 	// Outside a step, the message is one that was sent earlier and that a fault has held back.
@@ -146,10 +148,12 @@ func (s *Steering[M]) limitBurst(e *event) {
 	}
 }
 
-// pop returns the next event at or before limit. Events that involve no choice go first. Otherwise the callback
-// s.choose picks among the events that are due, and time advances only when there are none.
+// pop returns the next event at or before limit, letting a model checker choose among simultaneous ones. Events that
+// involve no choice go first. Otherwise the callback s.choose picks one of the events that may happen next (s.moves),
+// given their hosts. Time advances only when no event is due.
 func (s *Steering[M]) pop(limit Time) (event, bool) {
-	for w := s.w; ; {
+	w := s.w
+	for {
 		s.resetCounters()
 		if i, forced := s.collectMoves(); forced {
 			return s.remove(i), true
@@ -170,6 +174,7 @@ func (s *Steering[M]) pop(limit Time) (event, bool) {
 			s.returns++
 			return event{}, false
 		}
+		// Nothing is due, so advance to the next event, or to limit.
 		w.now = limit
 		if len(s.events) > 0 {
 			w.now = min(limit, s.events[0].at)
@@ -208,8 +213,8 @@ func (s *Steering[M]) collectMoves() (index int, forced bool) {
 	return 0, false
 }
 
-// needsNoChoice reports whether the order of e is not worth exploring, because it reaches no running process or
-// only starts one.
+// needsNoChoice reports whether a model checker can execute e at once, without exploring other orders. That is so if e
+// is not seen by any running process, or only starts one.
 func (s *Steering[M]) needsNoChoice(e *event) bool {
 	w, h := s.w, s.w.hosts[e.host]
 	switch {

@@ -63,16 +63,16 @@ func (d Duration) String() string {
 		return "0s"
 	}
 	var b strings.Builder
-	u := uint64(d)
+	rest := uint64(d)
 	if d < 0 {
 		b.WriteByte('-')
-		u = -u
+		rest = -rest
 	}
 	for _, unit := range units {
-		if n := u / uint64(unit.size); n > 0 {
+		if n := rest / uint64(unit.size); n > 0 {
 			b.WriteString(strconv.FormatUint(n, 10))
 			b.WriteString(unit.name)
-			u -= n * uint64(unit.size)
+			rest -= n * uint64(unit.size)
 		}
 	}
 	return b.String()
@@ -157,31 +157,32 @@ func ParseDuration(s string) (Duration, error) {
 // scaleDecimal converts a decimal number and a unit, such as "2.5" and "s", to a duration without floating point.
 // It rejects values that are out of range or finer than a microsecond.
 func scaleDecimal(number, unit string) (Duration, error) {
-	size := unitSize(unit)
-	if size == 0 {
+	placeValue := unitSize(unit)
+	if placeValue == 0 {
 		return 0, fmt.Errorf("unknown unit %q (have h, m, s, ms, us)", unit)
 	}
 	whole, fraction, dotted := strings.Cut(number, ".")
 	n, err := strconv.ParseUint(whole, 10, 63)
-	if err != nil || n > uint64(durationMax/size) {
+	if err != nil || n > uint64(durationMax/placeValue) {
 		return 0, fmt.Errorf("%q is no number in range", number)
 	}
-	sum := Duration(n) * size
+	sum := Duration(n) * placeValue
 	if !dotted {
 		return sum, nil
 	}
 	if fraction == "" {
 		return 0, fmt.Errorf("%q ends in a dot", number)
 	}
+	// Each digit is worth a tenth of the one before.
 	for _, digit := range fraction {
 		if digit == '.' {
 			return 0, fmt.Errorf("%q has two dots", number)
 		}
-		if size%10 != 0 && digit != '0' {
+		if placeValue%10 != 0 && digit != '0' {
 			return 0, fmt.Errorf("%q is finer than a microsecond", number+unit)
 		}
-		size /= 10
-		sum += Duration(digit-'0') * size
+		placeValue /= 10
+		sum += Duration(digit-'0') * placeValue
 	}
 	return sum, nil
 }

@@ -51,17 +51,17 @@ func (t *timers) arm(id TimerID, due Time, cause uint64, root uint32) {
 	if uint(id) >= uint(len(t.entries)) {
 		t.grow(id)
 	}
-	e := &t.entries[id]
-	if e.muted {
+	entry := &t.entries[id]
+	if entry.muted {
 		return
 	}
 	t.armCount++ // orders timers that are due at the same time
-	e.cause, e.root = cause, root
-	if !e.isArmed() {
+	entry.cause, entry.root = cause, root
+	if !entry.isArmed() {
 		t.heap = append(t.heap, alarm{})
-		e.pos = int32(len(t.heap)) // Positions count from 1, so that the zero entry is disarmed.
+		entry.pos = int32(len(t.heap)) // Positions count from 1, so that the zero entry is disarmed.
 	}
-	t.sift(e.heapIndex(), alarm{due, t.armCount, id})
+	t.sift(entry.heapIndex(), alarm{due, t.armCount, id})
 }
 
 func (e *timer) isArmed() bool { return e.pos != 0 }
@@ -92,9 +92,11 @@ func (t *timers) sift(i int, a alarm) {
 		entries[heap[i].id].pos = int32(i) + 1 // pos counts from 1
 		i = from
 	}
+	// Sift up: the parent of position i is (i-1)/2.
 	for i > 0 && a.before(&heap[(i-1)>>1]) {
 		move((i - 1) >> 1)
 	}
+	// Sift down.
 	for child := 2*i + 1; child < len(heap); child = 2*i + 1 {
 		if child+1 < len(heap) && heap[child+1].before(&heap[child]) {
 			child++
@@ -122,11 +124,14 @@ func (w *World[M]) Mute(host NodeID, ids ...TimerID) {
 // wake-ups stay in the queue and are recognized by their number.
 func (w *World[M]) scheduleWakeup(h *host[M]) {
 	t := &h.timers
-	if len(t.heap) == 0 || t.wakeAt != 0 && t.wakeAt <= t.heap[0].due {
+	if len(t.heap) == 0 {
 		return
 	}
 	due := t.heap[0].due
-	t.wakeAt = max(due, 1)
+	if scheduled := t.wakeAt != 0; scheduled && t.wakeAt <= due {
+		return
+	}
+	t.wakeAt = max(due, 1) // 0 would mean that none is scheduled.
 	t.lastWakeup++
 	e := event{at: max(due, w.now), host: h.id, payload: noPayload, wakeup: t.lastWakeup, kind: evWake}
 	w.enqueue(&e, sourceTimers|uint64(h.id))

@@ -69,8 +69,9 @@ func (w *wheel) push(e event) {
 func (w *wheel) link(i int32) {
 	at := uint64(w.node(i).at)
 	level := 0
-	if diff := at ^ w.base; diff != 0 {
-		level = (63 - bits.LeadingZeros64(diff)) / wheelBits
+	if differingBits := at ^ w.base; differingBits != 0 {
+		highestBit := 63 - bits.LeadingZeros64(differingBits)
+		level = highestBit / wheelBits
 	}
 	slot := at >> (level * wheelBits) & (wheelSlots - 1)
 	list := &w.heads[level][slot]
@@ -93,7 +94,7 @@ func (w *wheel) nextUsedSlot(level int, firstSlot uint64) (uint64, bool) {
 		return firstSlot + uint64(bits.TrailingZeros64(set)), true
 	}
 	// Nothing is left in this word, so find the next nonzero one.
-	later := w.usedWords[level] &^ (1<<(word+1) - 1)
+	later := w.usedWords[level] &^ (1<<(word+1) - 1) // clears the bits up to and including word
 	if later == 0 {
 		return 0, false
 	}

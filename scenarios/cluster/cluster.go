@@ -48,6 +48,7 @@ func New(config *model.Config) *Cluster {
 	for i := range c.nextConfig {
 		c.nextConfig[i] = config
 	}
+	// Node IDs count from 1, and the controllers come first.
 	for id := range config.Voters {
 		c.voter[id+1] = true
 	}
@@ -151,10 +152,11 @@ func (c *Cluster) SettleWithout(broken []sim.NodeID) {
 // that it was told of while that was no member. A router that has forgotten every member also forgets the controllers
 // that have left, since no member can tell it about them.
 func (c *Cluster) dropNonMembers(router sim.NodeID) {
-	forgotAllMembers := c.forgotAllMembers(router)
-	for ctl := sim.NodeID(1); forgotAllMembers && c.isController(ctl); ctl++ {
-		if c.left[ctl] {
-			c.setEndpoint(router, ctl, false)
+	if c.forgotAllMembers(router) {
+		for ctl := sim.NodeID(1); c.isController(ctl); ctl++ {
+			if c.left[ctl] {
+				c.setEndpoint(router, ctl, false)
+			}
 		}
 	}
 	for _, ctl := range c.nonMemberEndpoints[router] {
@@ -179,9 +181,12 @@ func (c *Cluster) forgotAllMembers(router sim.NodeID) bool {
 // not learn of a removed controller from other controllers either. The result is the reason why nothing changed, or ""
 // on success.
 func (c *Cluster) setEndpoint(router, ctl sim.NodeID, add bool) string {
-	from, to, command, alreadyDone := &c.endpoints[router], &c.forgotten[router], model.OpDisconnect, "has forgotten "
+	// The controller moves from one of the router's two lists to the other.
+	from, to := &c.endpoints[router], &c.forgotten[router]
+	command, alreadyDone := model.OpDisconnect, "has forgotten "
 	if add {
-		from, to, command, alreadyDone = &c.forgotten[router], &c.endpoints[router], model.OpConnect, "knows "
+		from, to = to, from
+		command, alreadyDone = model.OpConnect, "knows "
 	}
 	if slices.Contains(*to, ctl) {
 		return alreadyDone + c.config.Names.Nodes[ctl]

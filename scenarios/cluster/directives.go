@@ -161,7 +161,7 @@ func editDirectives() []row {
 // clientDirectives returns the directives with which clients look up or dial a service. Each On function returns why it
 // did nothing, or "" on success.
 func clientDirectives() []row {
-	ask := func(c *Cluster, id sim.NodeID, service uint64) string {
+	lookUp := func(c *Cluster, id sim.NodeID, service uint64) string {
 		if !c.Up(id) {
 			return "is down"
 		}
@@ -172,7 +172,7 @@ func clientDirectives() []row {
 		{
 			Usage: "TIME lookup SERVICE at CTLS",
 			Text:  "A client asks controllers which terminators there are, once.",
-			On:    func(c *Cluster, _ *directive, t target) string { return ask(c, t.Host, t.Service) },
+			On:    func(c *Cluster, _ *directive, t target) string { return lookUp(c, t.Host, t.Service) },
 		},
 		{
 			Usage: "TIME call SERVICE at CTLS",
@@ -182,7 +182,8 @@ func clientDirectives() []row {
 					return "is down"
 				}
 				// Remember the operation, so that a failed call is reported.
-				c.clientDials[c.Invoke(t.Host, model.Msg{Kind: model.OpCall, Service: model.ServiceID(t.Service)})] = true
+				op := c.Invoke(t.Host, model.Msg{Kind: model.OpCall, Service: model.ServiceID(t.Service)})
+				c.clientDials[op] = true
 				return ""
 			},
 		},
@@ -191,7 +192,7 @@ func clientDirectives() []row {
 			Text:  "A client asks every controller so, over and over, also in the settle phase.",
 			On: func(c *Cluster, _ *directive, t target) string {
 				for _, id := range c.config.Controllers {
-					ask(c, id, t.Service)
+					lookUp(c, id, t.Service)
 				}
 				return ""
 			},
@@ -204,7 +205,7 @@ func clientDirectives() []row {
 // Each On function returns why it changed nothing, or "" on success. Starts makes the timeline start the host again
 // after the downtime.
 func processDirectives() []row {
-	restart := func(c *Cluster, t target) string {
+	stopForRestart := func(c *Cluster, t target) string {
 		if c.isSpare(t.Host) {
 			return "is a spare (write join)"
 		}
@@ -231,14 +232,14 @@ func processDirectives() []row {
 		{
 			Usage:  "TIME restart NODES [down=SPAN]",
 			Text:   "Kills the processes and starts them again, 1s later unless told.",
-			On:     func(c *Cluster, _ *directive, t target) string { return restart(c, t) },
+			On:     func(c *Cluster, _ *directive, t target) string { return stopForRestart(c, t) },
 			Starts: true,
 		},
 		{
 			Usage: "TIME upgrade NODES RELEASE [down=SPAN]",
 			Text:  "A restart as this release or version of OpenZiti, from the same disk; or a downgrade.",
 			On: func(c *Cluster, d *directive, t target) string {
-				why := restart(c, t)
+				why := stopForRestart(c, t)
 				// Run only selects the release for the next start.
 				if why == "" {
 					c.Run(t.Host, d.Word)
@@ -252,7 +253,9 @@ func processDirectives() []row {
 			Text: "The cluster gets the database of that long ago, and all controllers restart. copied: somebody has put an " +
 				"old file in place, so routers are not told that it is another one.",
 			Reason: "a report does, ziti-3021",
-			On:     func(c *Cluster, d *directive, _ target) string { return c.restore(d.Span, d.Word != "") },
+			On: func(c *Cluster, d *directive, _ target) string {
+				return c.restore(d.Span, d.Word != "" /* copied */)
+			},
 		},
 		harness.Wipe[*Cluster]("ROUTERS"),
 		{

@@ -52,35 +52,35 @@ func (c *Cluster) enqueue(key subject, what string, msg model.Msg) {
 // schedules a timeout check. If no controller is usable it retries later. After OperatorPatience it records the request
 // as skipped and moves on to the next.
 func (c *Cluster) sendRequest(key subject) {
-	first := &c.operator.queues[key][0]
-	if c.Now().Sub(first.queuedAt) > OperatorPatience {
+	req := &c.operator.queues[key][0]
+	if c.Now().Sub(req.queuedAt) > OperatorPatience {
 		// An earlier attempt may still have taken effect.
 		c.policies.uncertain[key] = true
 		why := "given up after " + OperatorPatience.String()
-		if first.lastRefusal != 0 {
-			why += " (" + first.lastRefusal.String() + ")"
+		if req.lastRefusal != 0 {
+			why += " (" + req.lastRefusal.String() + ")"
 		}
-		c.Timeline.Skip(first.description, why)
+		c.Timeline.Skip(req.description, why)
 		c.finishRequest(key)
 		return
 	}
-	node := c.pickController(first.tries)
-	first.tries++
+	node := c.pickController(req.tries)
+	req.tries++
 	if node == 0 {
 		c.Timeline.Add(c.Now().Add(retryEvery), func() { c.sendRequest(key) })
 		return
 	}
 	attempt := inflightRequest{key: key, node: node, bootCount: c.Life(node), sentAt: c.Now()}
-	attempt.op = c.Invoke(node, first.msg)
+	attempt.op = c.Invoke(node, req.msg)
 	c.operator.pending = append(c.operator.pending, attempt)
 	c.Timeline.Add(attempt.sentAt.Add(retryEvery), func() { c.checkTimeout(attempt.op) })
 }
 
-// pickController returns the controller to which the operator sends attempt n of a request, or 0 if none is running.
-// Even attempts go to the leader if there is one; the others rotate through the running members.
-func (c *Cluster) pickController(n int) sim.NodeID {
+// pickController returns the controller to which the operator sends the given attempt of a request, or 0 if none is
+// running. Even attempts go to the leader if there is one; the others rotate through the running members.
+func (c *Cluster) pickController(attempt int) sim.NodeID {
 	usable := func(id sim.NodeID) bool { return c.Up(id) && !c.Paused(id) }
-	if id := c.Leader(); id != 0 && usable(id) && n%2 == 0 {
+	if id := c.Leader(); id != 0 && usable(id) && attempt%2 == 0 {
 		return id
 	}
 	var up []sim.NodeID
@@ -92,7 +92,7 @@ func (c *Cluster) pickController(n int) sim.NodeID {
 	if len(up) == 0 {
 		return 0
 	}
-	return up[n%len(up)]
+	return up[attempt%len(up)]
 }
 
 // takeInflight removes the in-flight request with this id and returns it, if it is still in flight.
@@ -111,17 +111,17 @@ func (c *Cluster) takeInflight(op sim.OpID) (inflightRequest, bool) {
 // it checks again after retryEvery.
 func (c *Cluster) checkTimeout(op sim.OpID) {
 	// The request is no longer in flight if it has been answered.
-	p, ok := c.takeInflight(op)
+	attempt, ok := c.takeInflight(op)
 	if !ok {
 		return
 	}
-	restarted := c.Life(p.node) != p.bootCount
-	lost := !c.Up(p.node) || restarted || c.Now().Sub(p.sentAt) >= ReplyPatience
+	restarted := c.Life(attempt.node) != attempt.bootCount
+	lost := !c.Up(attempt.node) || restarted || c.Now().Sub(attempt.sentAt) >= ReplyPatience
 	if lost {
-		c.sendRequest(p.key)
+		c.sendRequest(attempt.key)
 		return
 	}
-	c.operator.pending = append(c.operator.pending, p)
+	c.operator.pending = append(c.operator.pending, attempt)
 	c.Timeline.Add(c.Now().Add(retryEvery), func() { c.checkTimeout(op) })
 }
 
@@ -147,8 +147,8 @@ func (c *Cluster) handleReply(op sim.OpID) {
 		c.finishRequest(attempt.key)
 	default:
 		c.operator.queues[attempt.key][0].lastRefusal = result.Code
-		c.Timeline.Add(attempt.sentAt.Add(max(retryEvery, c.Now().Sub(attempt.sentAt))),
-			func() { c.sendRequest(attempt.key) })
+		retryAt := attempt.sentAt.Add(max(retryEvery, c.Now().Sub(attempt.sentAt)))
+		c.Timeline.Add(retryAt, func() { c.sendRequest(attempt.key) })
 	}
 }
 

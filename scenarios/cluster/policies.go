@@ -100,7 +100,8 @@ func (c *Cluster) toggle(key subject) {
 // (controller/db/edge_router_store.go, HEAD). The router's services are therefore unbound or bound again, one by one.
 // Directives about them in the meantime take effect when the flag returns.
 func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
-	switch lacksFlag := c.noTunneler[router]; {
+	lacksFlag := c.noTunneler[router]
+	switch {
 	case lacksFlag && !on:
 		return "has no tunneler flag"
 	case !lacksFlag && on:
@@ -116,7 +117,7 @@ func (c *Cluster) setTunnelerFlag(router sim.NodeID, on bool) string {
 	for s := model.ServiceID(1); int(s) < len(c.config.Names.Services); s++ {
 		terminators := c.policies.hosted[subject{s, router}]
 		switch {
-		case terminators == 0:
+		case terminators == 0: // The router does not host this service.
 		case on:
 			c.write(model.Entry{Verb: model.Bind, Service: s, Router: router, N: terminators})
 		default:

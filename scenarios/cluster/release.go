@@ -22,23 +22,25 @@ func (c *Cluster) Running(id sim.NodeID) *model.Config {
 // Run sets the release or OpenZiti version that a node runs from its next start on. The new configuration
 // remembers what the node ran before, because the process may find that release's data on its disk.
 func (c *Cluster) Run(id sim.NodeID, release string) {
-	a, version, ok := model.RunAs(release)
+	algorithm, version, ok := model.RunAs(release)
 	sim.Assert(ok, "there is no release %s", release)
 	config := *c.config
-	for _, setting := range model.SettingsOf(a.Version) {
+	for _, setting := range model.SettingsOf(algorithm.Version) {
 		name, value, _ := strings.Cut(setting, "=")
 		err := config.Params.Set(name, value)
 		sim.Assert(err == nil, "%s: %v", release, err)
 	}
+
 	config.Version, config.From = version, c.nextConfig[id].Release
-	config.Release, config.Bugs, config.Without, config.Cured = a.Release, a.Bugs, a.Without, a.Cured
+	config.Release, config.Bugs = algorithm.Release, algorithm.Bugs
+	config.Without, config.Cured = algorithm.Without, algorithm.Cured
 	// The fixes under test belong to the release, so an upgrade to that release keeps them.
-	if a.Release == c.config.Release && a.Version == "" {
+	if algorithm.Release == c.config.Release && algorithm.Version == "" {
 		config.Cured |= c.config.Cured
 	}
-	config.FromSigned = c.nextConfig[id].SignsSessions()
+	config.FromSigned = c.nextConfig[id].SignsSessions() // whether the previous release issued signed sessions
 	// Switch on the bugs of this version that the run assumes to trigger.
-	config.Suppose(a.Version)
+	config.Suppose(algorithm.Version)
 	c.nextConfig[id] = &config
 }
 
@@ -51,8 +53,8 @@ func (c *Cluster) finishUpgrade() {
 			continue
 		}
 		// Also replace the initial candidate if no member runs it any more.
-		if r := c.nextConfig[id]; newerVersion(r, newest) || !c.anyMemberRuns(newest) {
-			newest = r
+		if running := c.nextConfig[id]; newerVersion(running, newest) || !c.anyMemberRuns(newest) {
+			newest = running
 		}
 	}
 	for id := sim.NodeID(1); c.isController(id); id++ {
@@ -61,7 +63,7 @@ func (c *Cluster) finishUpgrade() {
 		}
 		c.nextConfig[id] = newest
 		if c.Up(id) {
-			c.Crash(id) // Settle starts it
+			c.Crash(id) // The caller starts it again.
 		}
 	}
 }

@@ -17,22 +17,23 @@ type policyChange struct {
 	allowed bool
 }
 
-// restore gives the cluster the database of some time ago (ziti agent controller restore-from-db): the policies are as
-// they were, terminators that are younger are gone, and all controllers restart. Terminators that were deleted since do
-// not come back here: upstream the controllers delete them again as soon as their router connects.
+// restore gives the cluster the database that it had some time ago (ziti agent controller restore-from-db): the
+// policies are as they were, terminators that are younger are gone, and all controllers restart. Terminators that were
+// deleted since do not come back, because OpenZiti's controllers delete them again as soon as their router connects.
+// The result is the reason why nothing changed, or "".
 //
-// With copied, somebody has put an old file in place instead. Then the data model has no new timeline, and its index is
-// lower than what the routers have (ziti#3021).
+// If copied is set, somebody has put an old database file in place instead. Routers are then not told that it is
+// another database, although its index is lower than what they have (ziti#3021).
 func (c *Cluster) restore(ago sim.Duration, copied bool) string {
-	at := c.Now().Add(-ago)
-	if at <= 0 {
+	backupTime := c.Now().Add(-ago)
+	if backupTime <= 0 {
 		return "has no database from before the start"
 	}
-	for _, old := range c.policies.asOf(at) {
+	for _, old := range c.policies.asOf(backupTime) {
 		c.revertPolicies(old, copied)
 	}
-	// Index restricts the delete to the terminators that were created since at.
-	c.enqueue(subject{}, "restore", model.Msg{Kind: model.OpEntry, Index: uint64(at),
+	// Index restricts the delete to the terminators that were created since the backup.
+	c.enqueue(subject{}, "restore", model.Msg{Kind: model.OpEntry, Index: uint64(backupTime),
 		Body: &model.Entry{Verb: model.DeleteTerms}})
 	c.Timeline.Add(c.Now().Add(sim.Second), c.restartControllers)
 	return ""

@@ -47,21 +47,24 @@ const (
 	markEnd     = "-- end --"
 )
 
-// New builds the corpus entry (a saved failure) for outcome o, which must come from a run without Options.Set. b is the
-// bucket (property, evidence and cause) of one of its violations, and how says how it was found. New computes the
-// causal explanation if o lacks it, and checks that the entry can be parsed back. The caller adds the trace.
-func New(o *play.Outcome, b verdict.Bucket, how string) (*Entry, error) {
-	found := o.Explain(b.Property)
-	if !slices.Contains(found.Buckets, b) {
-		return nil, fmt.Errorf("%s: it does not violate %q (%s)", o.Plan.Name, b, verdict.ListBuckets(o.Explain().Buckets))
+// New builds a corpus entry (a saved failure) from the outcome of a run, which must not have used Options.Set. bucket
+// identifies one of its violations by property, evidence and cause, and howFound says how it was found. New computes
+// the causal explanation if the outcome lacks it, and checks that the entry can be parsed back. The caller adds the
+// trace.
+func New(outcome *play.Outcome, bucket verdict.Bucket, howFound string) (*Entry, error) {
+	explained := outcome.Explain(bucket.Property)
+	if !slices.Contains(explained.Buckets, bucket) {
+		return nil, fmt.Errorf("%s: it does not violate %q (%s)", outcome.Plan.Name, bucket,
+			verdict.ListBuckets(outcome.Explain().Buckets))
 	}
-	p := o.Plan.Clone()
-	p.Seed, p.Expect = o.Seed, nil
+	p := outcome.Plan.Clone()
+	p.Seed, p.Expect = outcome.Seed, nil
 	e := &Entry{
-		Name: p.Name, Version: Version, Algorithm: b.Algorithm, Seed: o.Seed.String(), Property: b.Property,
-		Rung: b.Rung, Class: b.Class, Digest: o.Digest, Found: oneLine(how), Why: oneLine(found.Why(b.Property)), Plan: p,
+		Name: p.Name, Version: Version, Algorithm: bucket.Algorithm, Seed: outcome.Seed.String(), Property: bucket.Property,
+		Rung: bucket.Rung, Class: bucket.Class, Digest: outcome.Digest, Found: oneLine(howFound),
+		Why: oneLine(explained.Why(bucket.Property)), Plan: p,
 	}
-	if a, err := plan.Algorithm(b.Algorithm); err == nil {
+	if a, err := plan.Algorithm(bucket.Algorithm); err == nil {
 		e.Bugs = a.Bugs.String()
 	}
 	if e.Found == "" {
@@ -124,20 +127,21 @@ func (e *Entry) String() string {
 		b.WriteString(note + "\n")
 	}
 	fmt.Fprintf(&b, "%s%d\n", corpusMagic, e.Version)
-	for _, h := range e.headerFields() {
-		lines := wrapWords(*h.value, textMax-keyWidth)
-		if !h.multiline {
-			lines = []string{*h.value}
+	for _, f := range e.headerFields() {
+		lines := wrapWords(*f.value, textMax-keyWidth)
+		if !f.multiline {
+			lines = []string{*f.value}
 		}
-		fmt.Fprintf(&b, "%s\n", strings.TrimRight(fmt.Sprintf("%-*s%s", keyWidth, h.key, lines[0]), " "))
+		fmt.Fprintf(&b, "%s\n", strings.TrimRight(fmt.Sprintf("%-*s%s", keyWidth, f.key, lines[0]), " "))
 		for _, more := range lines[1:] {
 			fmt.Fprintf(&b, "%*s%s\n", keyWidth, "", more)
 		}
 		// The digest is not a text field; its line follows that of the class.
-		if h.key == "class" {
+		if f.key == "class" {
 			fmt.Fprintf(&b, "%-*s%016x\n", keyWidth, digestKey, e.Digest)
 		}
 	}
+
 	fmt.Fprintf(&b, "%s\n%s%s\n", markPlan, strings.TrimRight(e.Plan.String(), "\n")+"\n", markTrace)
 	for _, line := range e.Trace {
 		b.WriteString(strings.TrimRight(line, " \t\r\n") + "\n")
@@ -156,7 +160,7 @@ type field struct {
 	multiline bool // it may take several lines
 }
 
-// headerFields returns the text fields of a corpus file's header in file order.  The digest is a number, so
+// headerFields returns the text fields of a corpus file's header in file order. The digest is a number, so
 // callers handle it separately, after "class".
 func (e *Entry) headerFields() []field {
 	return []field{
@@ -200,39 +204,39 @@ type Replayed struct {
 	Why      string         // the text of the verdict
 }
 
-// Replay runs the entry's scenario again, with the entry's algorithm unless o names another, and reports whether
-// the saved property is still violated. An error means that the scenario cannot be run.
-func (e *Entry) Replay(o play.Options) (*Replayed, error) {
-	if unset := o.Algorithm.Release == 0; unset {
+// Replay runs the entry's scenario again, with the entry's algorithm unless the options name another, and reports
+// whether the saved property is still violated. An error means that the scenario cannot be run.
+func (e *Entry) Replay(options play.Options) (*Replayed, error) {
+	if unset := options.Algorithm.Release == 0; unset {
 		a, err := plan.Algorithm(e.Algorithm)
 		if err != nil {
 			return nil, err
 		}
-		o.Algorithm = a
+		options.Algorithm = a
 	}
-	out, err := play.Run(e.Plan, o)
+	out, err := play.Run(e.Plan, options)
 	if err != nil {
 		return nil, err
 	}
 	explained := out.Explain(e.Property)
 	out = explained.Outcome
-	r := &Replayed{Outcome: out}
+	result := &Replayed{Outcome: out}
 	// Each bucket describes one violation: its property, evidence and cause.
 	for _, b := range explained.Buckets {
 		if b.Property == e.Property {
-			r.Violated, r.Now = true, b
+			result.Violated, result.Now = true, b
 		}
 	}
 	switch {
 	// A Fault is a failed assertion of the simulation.
 	case out.Fault != nil && e.Property != verdict.Fault:
-		r.Why = "fault: " + oneLine(out.Fault.Text)
+		result.Why = "fault: " + oneLine(out.Fault.Text)
 	case out.Limit != nil:
-		r.Why = out.Limit.Error()
+		result.Why = out.Limit.Error()
 	default:
-		r.Why = oneLine(out.Why(e.Property))
+		result.Why = oneLine(out.Why(e.Property))
 	}
-	return r, nil
+	return result, nil
 }
 
 // Drift lists how a replay differs from the saved entry in the kind of evidence (rung), the cause (class) and the hash

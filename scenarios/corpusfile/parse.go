@@ -113,7 +113,7 @@ func (r *entryReader) splitLines(text string) {
 	}
 	r.lines[r.firstLine] = strings.TrimLeft(r.lines[r.firstLine], prefixChars)
 	prefix := ""
-	if r.firstLine+1 < len(r.lines) { // the first line may have been copied from its first letter on
+	if r.firstLine+1 < len(r.lines) { // Take the prefix from the second line: a copy may have left out that of the first.
 		second := r.lines[r.firstLine+1]
 		prefix = second[:len(second)-len(strings.TrimLeft(second, prefixChars))]
 	}
@@ -170,19 +170,19 @@ func (r *entryReader) checkEndMarker() error {
 // and checks that no required value is empty.
 func (r *entryReader) readHeader() error {
 	e := r.entry
-	for _, h := range e.headerFields() {
-		if err := r.readField(h.key, h.value, h.multiline); err != nil {
+	for _, f := range e.headerFields() {
+		if err := r.readField(f.key, f.value, f.multiline); err != nil {
 			return err
 		}
-		if h.key == "class" { // the digest is a number, and so not among the text fields
+		if f.key == "class" { // the digest is a number, and so not among the text fields
 			if err := r.readDigest(); err != nil {
 				return err
 			}
 		}
 	}
-	for i, h := range e.headerFields() {
-		if h.required && *h.value == "" {
-			return r.errorf(min(r.firstLine+i+1, len(r.lines)-1), "%s: it is empty", h.key)
+	for i, f := range e.headerFields() {
+		if f.required && *f.value == "" {
+			return r.errorf(min(r.firstLine+i+1, len(r.lines)-1), "%s: it is empty", f.key)
 		}
 	}
 	return nil
@@ -211,13 +211,13 @@ func (r *entryReader) readField(key string, value *string, multiline bool) error
 	if r.next < len(r.lines) {
 		line = r.lines[r.next]
 	}
-	have, rest := line, ""
+	foundKey, rest := line, ""
 	if blank := strings.IndexAny(line, " \t"); blank >= 0 {
-		have, rest = line[:blank], line[blank:]
+		foundKey, rest = line[:blank], line[blank:]
 	}
-	if have != key {
+	if foundKey != key {
 		return r.errorf(min(r.next, len(r.lines)-1), "the key %s must come here, not %q (the order is: "+
-			"algorithm, bugs, seed, violates, rung, class, digest, found, why)", key, have)
+			"algorithm, bugs, seed, violates, rung, class, digest, found, why)", key, foundKey)
 	}
 	r.next++
 	*value = oneLine(rest)
@@ -245,12 +245,12 @@ func (r *entryReader) readScenario() error {
 	if end == len(r.lines) {
 		return r.errorf(end-1, "a line %s must come after the plan", markTrace)
 	}
-	from := r.next
+	start := r.next
 	r.next = end + 1
-	r.addNotes(plan.CommentsBelowDescription(strings.Join(r.lines[from:end], "\n"))...)
-	plan, err := r.parseScenarioAt(r.lines[from:end], from)
+	r.addNotes(plan.CommentsBelowDescription(strings.Join(r.lines[start:end], "\n"))...)
+	plan, err := r.parseScenarioAt(r.lines[start:end], start)
 	if err != nil {
-		return r.staleError(r.lines[from:end], from, err)
+		return r.staleError(r.lines[start:end], start, err)
 	}
 	r.entry.Plan = plan
 	return nil
@@ -270,17 +270,17 @@ func (r *entryReader) parseScenarioAt(lines []string, at int) (*plan.Plan, error
 // be replayed in part, it stores the longest prefix of the timeline that parses when followed by the settle line. The
 // scenario's lines begin at index firstLine in the file.
 func (r *entryReader) staleError(lines []string, firstLine int, err error) error {
-	steps, settle := findTimeline(lines)
-	stale := &StaleError{Err: err, Entry: r.entry, Of: len(steps)}
-	if settle == len(lines) {
+	stepLines, settleLine := findTimeline(lines)
+	stale := &StaleError{Err: err, Entry: r.entry, Of: len(stepLines)}
+	if settleLine == len(lines) {
 		return stale
 	}
-	for n := range len(steps) + 1 {
-		end := settle
-		if n < len(steps) {
-			end = steps[n]
+	for n := range len(stepLines) + 1 {
+		end := settleLine
+		if n < len(stepLines) {
+			end = stepLines[n]
 		}
-		plan, err := r.parseScenarioAt(slices.Concat(lines[:end], lines[settle:]), firstLine)
+		plan, err := r.parseScenarioAt(slices.Concat(lines[:end], lines[settleLine:]), firstLine)
 		if err != nil {
 			break
 		}
@@ -295,10 +295,10 @@ func findTimeline(lines []string) (steps []int, settle int) {
 	for i, line := range lines {
 		words := strings.Fields(line)
 		switch {
-		case len(words) == 0:
+		case len(words) == 0: // an empty line
 		case slices.Contains(words[:min(2, len(words))], "settle"): // A time may precede it.
 			return steps, i
-		case '0' <= words[0][0] && words[0][0] <= '9':
+		case '0' <= words[0][0] && words[0][0] <= '9': // It begins with a time.
 			steps = append(steps, i)
 		}
 	}

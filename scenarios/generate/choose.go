@@ -13,41 +13,42 @@ import (
 // scenario in eight. It also lengthens the fault-free end of the run, so that records of deletions (tombstones) can
 // expire.
 func Choose(p *plan.Plan, seed sim.Seed) *plan.Plan {
-	q, s := *p, seed.Stream("design")
-	q.Settings = slices.Clone(p.Settings)
-	// The first choice of a question is its default; listing it twice makes it more likely.
+	adapted, rng := *p, seed.Stream("design")
+	adapted.Settings = slices.Clone(p.Settings)
+	// A question is a design option. Its first choice is the default; listing it twice makes it more likely.
 	cost := model.Question{Name: "gossip-cost", Choices: []model.Choice{"", "", "10us", "5ms"}}
 	for _, question := range append(new(model.Design).Questions(), cost) {
-		choice := question.Choices[s.Below(uint64(len(question.Choices)))]
+		choice := question.Choices[rng.Below(uint64(len(question.Choices)))]
 		alreadySet := slices.ContainsFunc(p.Settings, func(x plan.Setting) bool { return x.Name == question.Name })
 		if !alreadySet && choice != question.Choices[0] {
-			q.Settings = append(q.Settings, plan.Setting{Name: question.Name, Value: string(choice)})
+			adapted.Settings = append(adapted.Settings, plan.Setting{Name: question.Name, Value: string(choice)})
 		}
 	}
-	if s.Chance(1, 8) {
-		addDrain(&q, &s)
+	if rng.Chance(1, 8) {
+		addDrain(&adapted, &rng)
 	}
-	q.Settle = max(q.Settle, settleDuration(&q, model.ZitiGossip)+5*sim.Minute)
-	return &q
+	adapted.Settle = max(adapted.Settle, settleDuration(&adapted, model.ZitiGossip)+5*sim.Minute)
+	return &adapted
 }
 
 // addDrain adds a directive that drains the terminators of a random, initially hosted service on one router, so that
 // calls go to others. It happens at a random time before the fault-free end of the run.
-func addDrain(p *plan.Plan, s *sim.Stream) {
-	var all []plan.Directive
+func addDrain(p *plan.Plan, rng *sim.Stream) {
+	var candidates []plan.Directive
 	add := func(service string, router sim.NodeID, _ int) {
 		// Node ids count from 1, and routers come after controllers and spares.
 		on := routerName(int(router) - 1 - p.Controllers - p.Spares)
-		all = append(all, plan.Directive{Verb: "drain", Service: service, Nodes: []string{on}})
+		candidates = append(candidates, plan.Directive{Verb: "drain", Service: service, Nodes: []string{on}})
 	}
 	p.EachHosted(add)
 	// For an SDK process, use the first router through which it hosts.
 	p.EachSDK(func(line *plan.SDKs, _ sim.NodeID) { add(line.Service, p.Resolve(line.Via, noLeader)[0], 1) })
-	if len(all) == 0 {
+	if len(candidates) == 0 {
 		return
 	}
-	d := all[s.Below(uint64(len(all)))]
-	d.At = sim.Time(s.Between(0, settleStart(p).Sub(0)) / sim.Millisecond * sim.Millisecond)
-	p.Steps = append(slices.Clone(p.Steps), d)
+	drain := candidates[rng.Below(uint64(len(candidates)))]
+	offset := rng.Between(0, settleStart(p).Sub(0))
+	drain.At = sim.Time(offset / sim.Millisecond * sim.Millisecond) // in whole milliseconds
+	p.Steps = append(slices.Clone(p.Steps), drain)
 	p.Sort()
 }

@@ -134,9 +134,9 @@ func (s *Scout) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 		return
 	}
 	r.channels, r.believedLeader = 0, 0
-	for _, k := range r.terminators {
-		k.entry, k.state = 0, model.Absent
-		s.recordTransition(r, k)
+	for _, term := range r.terminators {
+		term.entry, term.state = 0, model.Absent
+		s.recordTransition(r, term)
 	}
 }
 
@@ -177,23 +177,23 @@ func (s *Scout) router(id sim.NodeID) *routerState {
 // handleRouterNote updates the coverage state of a router from a note, its report of a state change, and records the
 // resulting transitions. A change in its registry affects one terminator. A change of the leader that it believes in,
 // or of a connection to a controller, affects all of its terminators.
-func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, m *model.Msg) {
-	switch m.Kind {
+func (s *Scout) handleRouterNote(r *routerState, id sim.NodeID, note *model.Msg) {
+	switch note.Kind {
 	case model.NoteState:
-		term := s.terminator(r, id, m.Service, m.N)
+		term := s.terminator(r, id, note.Service, note.N)
 		// Ignore the removal of an id that a newer one has replaced.
-		if m.State != model.Absent || term.entry == m.Term {
-			term.entry, term.state = m.Term, m.State
+		if note.State != model.Absent || term.entry == note.Term {
+			term.entry, term.state = note.Term, note.State
 		}
 		s.recordTransition(r, term)
 		return
 	case model.NoteFollows:
-		r.believedLeader = m.Peer
-	case model.NoteChannel:
-		if up := m.Flags&model.On != 0; up {
-			r.channels |= 1 << m.Peer
+		r.believedLeader = note.Peer
+	case model.NoteChannel: // r.channels has one bit for each controller.
+		if up := note.Flags&model.On != 0; up {
+			r.channels |= 1 << note.Peer
 		} else {
-			r.channels &^= 1 << m.Peer
+			r.channels &^= 1 << note.Peer
 		}
 	}
 	s.recordTransitions(r)
@@ -215,22 +215,22 @@ func (s *Scout) handleApplied(m *model.Msg) {
 		return
 	}
 	// Facts lists what the entry changed.
-	for _, f := range s.log.Facts() {
-		r := s.router(f.Row.Router)
+	for _, fact := range s.log.Facts() {
+		r := s.router(fact.Row.Router)
 		if r == nil {
 			continue
 		}
-		switch f.Kind {
+		switch fact.Kind {
 		case ledger.Created:
-			k := s.terminator(r, f.Row.Router, f.Row.Service, f.Row.Index)
-			k.rows = append(k.rows, f.Row.Term)
-			s.byTerm[f.Row.Term] = k
-			s.recordTransition(r, k)
+			term := s.terminator(r, fact.Row.Router, fact.Row.Service, fact.Row.Index)
+			term.rows = append(term.rows, fact.Row.Term)
+			s.byTerm[fact.Row.Term] = term
+			s.recordTransition(r, term)
 		case ledger.Deleted:
-			s.removeRow(f.Row.Term)
+			s.removeRow(fact.Row.Term)
 		// A policy set how many terminators the router should have.
 		case ledger.Ruled:
-			s.setBound(r, f.Row.Service, f.Now.Count)
+			s.setBound(r, fact.Row.Service, fact.Now.Count)
 		}
 	}
 }
@@ -248,15 +248,15 @@ func (s *Scout) setBound(r *routerState, service model.ServiceID, count uint16) 
 
 // removeRow handles the deletion of a terminator's row from the database.
 func (s *Scout) removeRow(term model.TermID) {
-	k := s.byTerm[term]
-	if k == nil {
+	owner := s.byTerm[term]
+	if owner == nil {
 		return
 	}
 	delete(s.byTerm, term)
-	if i := slices.Index(k.rows, term); i >= 0 {
-		k.rows = slices.Delete(k.rows, i, i+1)
+	if i := slices.Index(owner.rows, term); i >= 0 {
+		owner.rows = slices.Delete(owner.rows, i, i+1)
 	}
-	s.recordTransition(s.router(k.router), k)
+	s.recordTransition(s.router(owner.router), owner)
 }
 
 // terminator returns the state of a router's terminator, creating it on first use.

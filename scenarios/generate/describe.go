@@ -125,11 +125,12 @@ func (d *Distribution) String() string {
 // writeShares writes one labelled table row that gives, for each name in counts, its percentage of all scenarios,
 // sorted by name and wrapped at 118 columns.
 func (d *Distribution) writeShares(b *strings.Builder, label string, counts map[string]int) {
+	const maxWidth = 118
 	fmt.Fprintf(b, "\n%-12s", label)
-	width := 13
+	width := 13 // the label and the newline
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		word := name + ": " + d.percent(counts[name])
-		if width+1+len(word) > 118 {
+		if width+1+len(word) > maxWidth {
 			fmt.Fprintf(b, "\n%12s", "")
 			width = 12
 		}

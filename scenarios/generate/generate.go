@@ -57,11 +57,11 @@ func clampLimit(n, most int) int {
 // bugs), then shuffles them and adds them one by one. Several controllers, slow links and frequent changes of one
 // service are favored, because users saw terminators being created and deleted endlessly under those conditions. The
 // fault-free end of the run (the settle phase) is long enough for every release.
-func Plan(seed sim.Seed, c Config) *plan.Plan {
-	c = c.withDefaults()
-	g := &generator{config: c, swarm: seed.Stream("swarm"), rng: seed.Stream("plan")}
+func Plan(seed sim.Seed, config Config) *plan.Plan {
+	config = config.withDefaults()
+	g := &generator{config: config, swarm: seed.Stream("swarm"), rng: seed.Stream("plan")}
 	g.plan = &plan.Plan{Name: "fuzz-" + seed.String(), Seed: seed}
-	g.generateTopology(cmp.Or(c.Cluster, seed).Stream("topology"))
+	g.generateTopology(cmp.Or(config.Cluster, seed).Stream("topology"))
 	g.generateSettings(seed.Stream("settings"))
 	g.chooseTimeRange()
 	g.addSDKs(seed.Stream("sdk"))
@@ -69,65 +69,66 @@ func Plan(seed sim.Seed, c Config) *plan.Plan {
 	for _, e := range episodes {
 		g.addEpisode(e)
 	}
-	if !c.OneRelease && !c.FaultFree {
+	if !config.OneRelease && !config.FaultFree {
 		g.maybeAddUpgrade(seed.Stream("upgrade"))
 	}
-	if c.Depth > 0 {
+	if config.Depth > 0 {
 		g.addPrioritySchedule(seed.Stream("priorities"))
 	}
 	g.writeDescription()
 	p := g.plan
 	p.Sort()
-	p.Settle = settleDuration(p, c.Settle)
+	p.Settle = settleDuration(p, config.Settle)
 	// Print and parse the scenario, to validate it and to return exactly what a saved file would give.
 	text := p.String()
-	q, err := plan.Parse(p.Name, text)
+	parsed, err := plan.Parse(p.Name, text)
 	sim.Assert(err == nil, "seed %s: what was generated is no plan: %v\n%s", seed, err, text)
-	return q
+	return parsed
 }
 
 // generateTopology picks the numbers of controllers, voters, spares and routers, and the services that are hosted from
 // the start. Small clusters are the most likely.
-func (g *generator) generateTopology(s sim.Stream) {
-	p, c := g.plan, g.config
+func (g *generator) generateTopology(rng sim.Stream) {
+	p, limits := g.plan, g.config
 	weights := []int{1: 2, 2: 4, 3: 9, 4: 1, 5: 4, 6: 1, 7: 2, 8: 1, 9: 1} // by number of controllers
-	p.Controllers = min(c.Controllers, pickWeighted(&s, weights))
+	p.Controllers = min(limits.Controllers, pickWeighted(&rng, weights))
 	p.Voters = p.Controllers
 	// Sometimes make some controllers non-voters, leaving at least two voters.
-	if p.Controllers > 2 && s.Chance(1, 8) {
-		p.Voters = p.Controllers - 1 - int(s.Below(uint64(p.Controllers-2)))
+	if p.Controllers > 2 && rng.Chance(1, 8) {
+		p.Voters = p.Controllers - 1 - int(rng.Below(uint64(p.Controllers-2)))
 	}
-	if room := c.Controllers - p.Controllers; room > 0 && s.Chance(1, 3) {
-		p.Spares = min(room, 1+int(s.Below(2)))
+	if room := limits.Controllers - p.Controllers; room > 0 && rng.Chance(1, 3) {
+		p.Spares = min(room, 1+int(rng.Below(2)))
 	}
-	p.Routers = min(c.Routers, g.skewedSize(&s, 1, 1, 2, 2, 3, 3, 6, 15, maxGeneratedRouters))
-	g.generateServices(&s)
+	p.Routers = min(limits.Routers, g.skewedSize(&rng, 1, 1, 2, 2, 3, 3, 6, 15, maxGeneratedRouters))
+	g.generateServices(&rng)
 }
 
 // generateServices picks the services that are hosted from the start. Routers times services stays within
 // maxGeneratedTerminators.
-func (g *generator) generateServices(s *sim.Stream) {
+func (g *generator) generateServices(rng *sim.Stream) {
 	p := g.plan
-	services := min(g.config.Services, g.skewedSize(s, 1, 1, 2, 3, 5, 10, 30, 80, maxGeneratedServices))
+	services := min(g.config.Services, g.skewedSize(rng, 1, 1, 2, 3, 5, 10, 30, 80, maxGeneratedServices))
 	for p.Routers*services > maxGeneratedTerminators {
 		services /= 2
 	}
 	perRouter := 0 // how many of the services every router hosts; 0 means all
-	if services > 1 && p.Routers > 1 && s.Chance(1, 2) {
-		perRouter = 1 + int(s.Below(uint64(services)))
+	if services > 1 && p.Routers > 1 && rng.Chance(1, 2) {
+		perRouter = 1 + int(rng.Below(uint64(services)))
 	}
-	terminators := 0
-	if s.Chance(1, 6) && p.Routers*services < 200 {
-		terminators = 2 + int(s.Below(2))
+	terminators := 0 // for each service and router; 0 means one
+	if rng.Chance(1, 6) && p.Routers*services < 200 {
+		terminators = 2 + int(rng.Below(2))
 	}
 	if services == 1 {
-		p.Services = []plan.Service{{Name: "web", On: g.pickRouters(s), Terminators: terminators}}
+		p.Services = []plan.Service{{Name: "web", On: g.pickRouters(rng), Terminators: terminators}}
 		return
 	}
+	// Declare numbered services (svc1 and so on), and sometimes one more with a name of its own.
 	p.Services = []plan.Service{{Count: services, On: []string{plan.GroupRouters}, Each: perRouter,
 		Terminators: terminators}}
-	if s.Chance(1, 3) {
-		p.Services = append(p.Services, plan.Service{Name: "web", On: g.pickRouters(s)})
+	if rng.Chance(1, 3) {
+		p.Services = append(p.Services, plan.Service{Name: "web", On: g.pickRouters(rng)})
 	}
 }
 
@@ -161,17 +162,17 @@ func pickWeighted(s *sim.Stream, weights []int) int {
 }
 
 // pickRouters returns one random router, the group of all routers, or a random subset of up to four.
-func (g *generator) pickRouters(s *sim.Stream) []string {
+func (g *generator) pickRouters(rng *sim.Stream) []string {
 	n := g.plan.Routers
 	switch {
-	case n == 1 || s.Chance(1, 2):
-		return []string{routerName(int(s.Below(uint64(n))))}
-	case s.Chance(1, 2):
+	case n == 1 || rng.Chance(1, 2):
+		return []string{routerName(int(rng.Below(uint64(n))))}
+	case rng.Chance(1, 2):
 		return []string{plan.GroupRouters}
 	}
 	names := []string{}
 	for i := range n {
-		if len(names) < 4 && s.Chance(2, uint64(n)) {
+		if len(names) < 4 && rng.Chance(2, uint64(n)) {
 			names = append(names, routerName(i))
 		}
 	}
@@ -213,61 +214,63 @@ func tunableParams() []struct {
 // generateSettings picks the network's latencies, up to three non-default model parameters, whether routers must be
 // told of controllers explicitly (Manual), and whether simultaneous events are shuffled. It also sets g.maxDelay, its
 // estimate of the longest message delay.
-func (g *generator) generateSettings(s sim.Stream) {
+func (g *generator) generateSettings(rng sim.Stream) {
 	p := g.plan
 	set := func(name string, value string) {
 		p.Settings = append(p.Settings, plan.Setting{Name: name, Value: value})
 	}
 	g.maxDelay = 12 * sim.Millisecond
-	if s.Chance(2, 5) { // high latency
-		latency := []sim.Duration{50, 100, 150, 250, 400}[s.Below(5)] * sim.Millisecond
-		jitter := latency / sim.Duration([]int{1, 2, 5, 20}[s.Below(4)])
+	if rng.Chance(2, 5) { // high latency
+		latency := []sim.Duration{50, 100, 150, 250, 400}[rng.Below(5)] * sim.Millisecond
+		jitter := latency / sim.Duration([]int{1, 2, 5, 20}[rng.Below(4)])
 		set("latency", latency.String())
 		set("jitter", jitter.String())
 		g.maxDelay = latency + jitter
-	} else if s.Chance(1, 6) {
+	} else if rng.Chance(1, 6) {
 		set("jitter", "0s")
 	}
-	if s.Chance(1, 3) {
-		all := tunableParams()
-		chosen := make([]bool, len(all))
-		for range 1 + s.Below(3) {
-			i := s.Below(uint64(len(all)))
-			if k := all[i]; !chosen[i] {
-				set(k.name, k.values[s.Below(uint64(len(k.values)))])
+	// Sometimes change one to three parameters.
+	if rng.Chance(1, 3) {
+		params := tunableParams()
+		chosen := make([]bool, len(params))
+		for range 1 + rng.Below(3) {
+			i := rng.Below(uint64(len(params)))
+			if param := params[i]; !chosen[i] {
+				set(param.name, param.values[rng.Below(uint64(len(param.values)))])
 				chosen[i] = true
 			}
 		}
 	}
-	g.generateLinks(&s)
-	p.Manual = s.Chance(1, 7)
+	g.generateLinks(&rng)
+	p.Manual = rng.Chance(1, 7)
 	// A positive Depth asks for a priority schedule, which always shuffles.
-	p.Shuffle = g.config.Depth > 0 || s.Chance(1, 6)
+	p.Shuffle = g.config.Depth > 0 || rng.Chance(1, 6)
 }
 
 // generateLinks sometimes gives each controller its own latency to the routers, as if they were on several
 // continents, and sometimes slows the links between controllers.
-func (g *generator) generateLinks(s *sim.Stream) {
+func (g *generator) generateLinks(rng *sim.Stream) {
 	p := g.plan
-	if s.Chance(1, 3) {
+	if rng.Chance(1, 3) {
 		for i := range p.Controllers {
-			latency := []sim.Duration{1, 5, 35, 70, 100, 140, 300}[s.Below(7)] * sim.Millisecond
+			latency := []sim.Duration{1, 5, 35, 70, 100, 140, 300}[rng.Below(7)] * sim.Millisecond
 			pair := plan.Pair{From: controllerName(i), To: plan.GroupRouters, Both: true}
 			p.Links = append(p.Links, plan.LinkSetting{Pair: pair, Latency: latency, Jitter: latency / 10})
 		}
 	}
-	if s.Chance(1, 6) && p.Controllers+p.Spares > 1 {
-		mesh := []sim.Duration{35, 70, 140}[s.Below(3)] * sim.Millisecond
+	if rng.Chance(1, 6) && p.Controllers+p.Spares > 1 {
+		latency := []sim.Duration{35, 70, 140}[rng.Below(3)] * sim.Millisecond
+		jitter := latency / 10
 		pair := plan.Pair{From: plan.GroupControllers, To: plan.GroupControllers, Both: true}
-		p.Links = append(p.Links, plan.LinkSetting{Pair: pair, Latency: mesh, Jitter: mesh / 10})
-		g.maxDelay = max(g.maxDelay, mesh+mesh/10)
+		p.Links = append(p.Links, plan.LinkSetting{Pair: pair, Latency: latency, Jitter: jitter})
+		g.maxDelay = max(g.maxDelay, latency+jitter)
 	}
 }
 
 // addPrioritySchedule turns the scenario into a priority schedule (PCT, Burckhardt et al., ASPLOS 2010). Every
 // direction of every link gets a latency of its own, which decides the order of messages that race. At each of
 // Config.Depth random times, one link becomes the slowest.
-func (g *generator) addPrioritySchedule(s sim.Stream) {
+func (g *generator) addPrioritySchedule(rng sim.Stream) {
 	p := g.plan
 	// Skip large clusters, which have too many links.
 	if p.Controllers*p.Routers > 60 {
@@ -279,7 +282,7 @@ func (g *generator) addPrioritySchedule(s sim.Stream) {
 	pairs := directedLinks(p)
 	// Shuffle the links, and give each latencyStep more latency than the one before.
 	for i := range pairs {
-		k := i + int(s.Below(uint64(len(pairs)-i)))
+		k := i + int(rng.Below(uint64(len(pairs)-i)))
 		pairs[i], pairs[k] = pairs[k], pairs[i]
 		p.Links = append(p.Links, plan.LinkSetting{Pair: pairs[i], Latency: sim.Millisecond + sim.Duration(i)*latencyStep})
 	}
@@ -287,10 +290,11 @@ func (g *generator) addPrioritySchedule(s sim.Stream) {
 		return // a link that becomes slow is a fault
 	}
 	for range g.config.Depth {
-		at := sim.Time(s.Between(0, sim.Duration(g.timelineEnd)))
-		by := latencyStep * sim.Duration(len(pairs)+int(s.Below(uint64(len(pairs)))))
+		at := sim.Time(rng.Between(0, sim.Duration(g.timelineEnd)))
+		// The delay exceeds the spread of all latencies, so this link becomes the slowest.
+		extraDelay := latencyStep * sim.Duration(len(pairs)+int(rng.Below(uint64(len(pairs)))))
 		p.Steps = append(p.Steps, plan.Directive{
-			At: roundTime(&s, at), Verb: "slow", Pairs: []plan.Pair{pairs[s.Below(uint64(len(pairs)))]}, Span: by,
+			At: roundTime(&rng, at), Verb: "slow", Pairs: []plan.Pair{pairs[rng.Below(uint64(len(pairs)))]}, Span: extraDelay,
 		})
 	}
 }

@@ -95,8 +95,8 @@ func (g *generator) commit(d *draft) bool {
 	if !earlierKeepLeader || !draftHasLeader {
 		return false
 	}
-	for _, a := range all.writes {
-		if !writeSucceeds(a, noWrites) {
+	for _, write := range all.writes {
+		if !writeSucceeds(write, noWrites) {
 			return false
 		}
 	}
@@ -168,20 +168,20 @@ func (g *generator) leaderlessSpans(absent []span) []span {
 		voters = max(1, voters-1) // one voter may have left
 	}
 	var leaderless []span
-	for _, a := range absent {
-		leaderless = append(leaderless, span{from: a.from, to: a.from.Add(electionMax)},
-			span{from: a.to, to: a.to.Add(electionMax)})
-		// Count the voters that are absent when a begins, and find when the first of them returns.
-		gone, firstReturn := 0, a.to
-		for _, b := range absent {
-			isVoter, absentThen := int(b.node) <= g.plan.Voters, b.from <= a.from && a.from <= b.to
+	for _, absence := range absent {
+		leaderless = append(leaderless, span{from: absence.from, to: absence.from.Add(electionMax)},
+			span{from: absence.to, to: absence.to.Add(electionMax)})
+		// Count the voters that are absent when this absence begins, and find when the first of them returns.
+		gone, firstReturn := 0, absence.to
+		for _, other := range absent {
+			isVoter, absentThen := int(other.node) <= g.plan.Voters, other.from <= absence.from && absence.from <= other.to
 			if isVoter && absentThen {
 				gone++
-				firstReturn = min(firstReturn, b.to)
+				firstReturn = min(firstReturn, other.to)
 			}
 		}
 		if majorityLost := gone > (voters-1)/2; majorityLost {
-			leaderless = append(leaderless, span{from: a.from, to: firstReturn.Add(electionMax)})
+			leaderless = append(leaderless, span{from: absence.from, to: firstReturn.Add(electionMax)})
 		}
 	}
 	return leaderless
@@ -221,15 +221,16 @@ func (g *generator) addInitialConnects() {
 // pickTime picks a random start for an episode (a group of related directives) of the given length. Half of the time it
 // is shortly after another directive, because faults that come together find more bugs.
 func (g *generator) pickTime(length sim.Duration) sim.Time {
-	last := max(g.timelineStart, g.timelineEnd.Add(-length))
+	latestStart := max(g.timelineStart, g.timelineEnd.Add(-length))
 	if n := len(g.plan.Steps); n > 0 && g.rng.Chance(1, 2) {
 		near := g.plan.Steps[g.rng.Below(uint64(n))].At
-		reach := []sim.Duration{10 * sim.Millisecond, sim.Second, 5 * sim.Second, 40 * sim.Second}[g.rng.Below(4)]
-		if at := near.Add(g.rng.Between(0, reach)); at >= g.timelineStart && at <= last {
-			return at / sim.Time(sim.Millisecond) * sim.Time(sim.Millisecond)
+		maxDistance := []sim.Duration{10 * sim.Millisecond, sim.Second, 5 * sim.Second, 40 * sim.Second}[g.rng.Below(4)]
+		if at := near.Add(g.rng.Between(0, maxDistance)); at >= g.timelineStart && at <= latestStart {
+			return at / sim.Time(sim.Millisecond) * sim.Time(sim.Millisecond) // in whole milliseconds
 		}
 	}
-	return max(g.timelineStart, roundTime(&g.rng, g.timelineStart.Add(g.rng.Between(0, last.Sub(g.timelineStart)))))
+	at := g.timelineStart.Add(g.rng.Between(0, latestStart.Sub(g.timelineStart)))
+	return max(g.timelineStart, roundTime(&g.rng, at))
 }
 
 // roundTime usually rounds a time as people would write it.

@@ -49,8 +49,8 @@ func cutEpisode(g *generator) *draft {
 	return d
 }
 
-// partitionEpisode splits the network into two sides and heals it later. A minority of the voters is on the first
-// side, and some routers reach both. It returns nil if a side would be empty.
+// partitionEpisode returns directives that split the network into two sides and heal it later. The first side has a
+// minority of the voting controllers, and some routers reach both. It returns nil if a side would be empty.
 func partitionEpisode(g *generator) *draft {
 	p := g.plan
 	sides := [2][]string{}
@@ -97,15 +97,15 @@ func partitionEpisode(g *generator) *draft {
 // to six seconds otherwise.
 func slowEpisode(g *generator) *draft {
 	a, b := g.pickLink()
-	by := g.pickMillis(20, 100, 500, 1000)
+	delay := g.pickMillis(20, 100, 500, 1000)
 	if !g.isController(a) || !g.isController(b) {
-		by = g.pickMillis(20, 100, 500, 2000, 6000)
+		delay = g.pickMillis(20, 100, 500, 2000, 6000)
 	}
 	length := g.pickMillis(5000, 30_000, 120_000)
 	at := g.pickTime(length)
 	pairs := []plan.Pair{{From: g.name(a), To: g.name(b), Both: g.chance(1, 2)}}
 	d := &draft{}
-	d.add(at, "slow", func(s *plan.Directive) { s.Pairs, s.Span = pairs, by })
+	d.add(at, "slow", func(s *plan.Directive) { s.Pairs, s.Span = pairs, delay })
 	// End the delay with a "slow" of 0s, or with a "heal".
 	if g.chance(1, 2) {
 		d.add(at.Add(length), "slow", func(s *plan.Directive) { s.Pairs = slices.Clone(pairs) })
@@ -136,14 +136,14 @@ func (g *generator) breakEpisode(verb string) *draft {
 	a, b := g.pickLink()
 	at := g.pickTime(0)
 	pair := plan.Pair{From: g.name(a), To: g.name(b), Both: verb == "break"}
-	wide := g.chance(1, 4)
-	if wide {
+	allRouters := g.chance(1, 4)
+	if allRouters {
 		pair = plan.Pair{From: plan.GroupRouters, To: controllerName(int(g.pickController()) - 1), Both: pair.Both}
 	}
 	d := &draft{}
 	d.add(at, verb, func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
 	// A fault between two controllers may change the leader; record that for other episodes.
-	if !wide {
+	if !allRouters {
 		d.leaderMayChangeIfPeers(g, a, b, at, at)
 	}
 	return d

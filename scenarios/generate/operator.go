@@ -50,18 +50,18 @@ func (g *generator) writeLatency() sim.Duration {
 // toggleEpisode returns a directive with which the operator alternately removes and restores a service for up to 90
 // seconds, slowly enough for each write to complete.
 func toggleEpisode(g *generator) *draft {
-	service, on := g.pickService()
-	every := max(g.pickMillis(200, 1000, 2000, 5000, 15_000), 4*g.writeLatency())
-	length := every * sim.Duration(2+g.rng.Below(20))
-	if most := 90 * sim.Second; length > most {
-		length = most
+	service, routers := g.pickService()
+	period := max(g.pickMillis(200, 1000, 2000, 5000, 15_000), 4*g.writeLatency())
+	length := period * sim.Duration(2+g.rng.Below(20))
+	if maxLength := 90 * sim.Second; length > maxLength {
+		length = maxLength
 	}
 	at := g.pickTime(length)
 	// Start after the first election.
 	at = max(at, sim.Time(electionMax)+1)
 	d := &draft{}
 	until := at.Add(length)
-	d.add(at, "toggle", func(s *plan.Directive) { s.Service, s.Nodes, s.Span, s.Until = service, on, every, until })
+	d.add(at, "toggle", func(s *plan.Directive) { s.Service, s.Nodes, s.Span, s.Until = service, routers, period, until })
 	// Record the writes, so that other episodes do not block them.
 	d.writes = []operatorWrite{{at, until, writeMax}}
 	return d
@@ -69,7 +69,7 @@ func toggleEpisode(g *generator) *draft {
 
 // blinkEpisode returns directives that stop hosting a service (retire) and soon host it again, or the other way round.
 func blinkEpisode(g *generator) *draft {
-	service, on := g.pickService()
+	service, routers := g.pickService()
 	gap := g.pickMillis(0, 5, 50, 300, 1000, 3000, 20_000)
 	at := g.pickTime(gap)
 	d := &draft{}
@@ -78,7 +78,7 @@ func blinkEpisode(g *generator) *draft {
 		slices.Reverse(verbs)
 	}
 	for i, verb := range verbs {
-		d.addWrite(at.Add(sim.Duration(i)*gap), verb, service, on)
+		d.addWrite(at.Add(sim.Duration(i)*gap), verb, service, routers)
 	}
 	// The service may come back with another number of terminators.
 	if verbs[0] == "retire" {
@@ -102,12 +102,13 @@ func hostEpisode(g *generator) *draft {
 	name := "new" + strconv.Itoa(g.newServices)
 	gap := g.pickMillis(50, 1000, 10_000, 60_000)
 	at := g.pickTime(gap)
-	on := g.pickRouters(&g.rng)
+	routers := g.pickRouters(&g.rng)
 	d := &draft{}
-	d.addWrite(at, "host", name, on)
+	d.addWrite(at, "host", name, routers)
 	d.steps[0].Count = g.pickTerminatorCount()
 	if g.chance(1, 2) {
-		d.addWrite(at.Add(gap), []string{"retire", "delete", "deny", "unbind"}[g.rng.Below(4)], name, on)
+		removal := []string{"retire", "delete", "deny", "unbind"}[g.rng.Below(4)]
+		d.addWrite(at.Add(gap), removal, name, routers)
 	}
 	return d
 }
@@ -119,14 +120,14 @@ func splitPolicyEpisode(g *generator) *draft {
 	name := "new" + strconv.Itoa(g.newServices)
 	gap := g.pickMillis(0, 200, 1000, 3000, 30_000)
 	at := g.pickTime(gap)
-	on := g.pickRouters(&g.rng)
+	routers := g.pickRouters(&g.rng)
 	verbs := []string{"bind", "allow"}
 	if g.chance(1, 4) {
 		slices.Reverse(verbs)
 	}
 	d := &draft{}
 	for i, verb := range verbs {
-		d.addWrite(at.Add(sim.Duration(i)*gap), verb, name, on)
+		d.addWrite(at.Add(sim.Duration(i)*gap), verb, name, routers)
 	}
 	return d
 }
@@ -134,15 +135,15 @@ func splitPolicyEpisode(g *generator) *draft {
 // denyEpisode returns directives that revoke the policies that let routers create a service's terminators (deny), and
 // restore them later (allow). Half of the time the existing terminators are deleted too.
 func denyEpisode(g *generator) *draft {
-	service, on := g.pickService()
+	service, routers := g.pickService()
 	gap := g.pickMillis(1000, 10_000, 60_000)
 	at := g.pickTime(gap)
 	d := &draft{}
-	d.addWrite(at, "deny", service, on)
+	d.addWrite(at, "deny", service, routers)
 	if g.chance(1, 2) {
-		d.addWrite(at, "delete", service, on)
+		d.addWrite(at, "delete", service, routers)
 	}
-	d.addWrite(at.Add(gap), "allow", service, on)
+	d.addWrite(at.Add(gap), "allow", service, routers)
 	return d
 }
 
@@ -197,15 +198,15 @@ func massRetireEpisode(g *generator) *draft {
 	if family.Count == 0 || family.Count*g.plan.Routers > 300 {
 		return nil
 	}
-	on := g.pickRouters(&g.rng)
+	routers := g.pickRouters(&g.rng)
 	gap := g.pickMillis(100, 2000, 30_000)
 	at := g.pickTime(gap)
 	d := &draft{}
-	d.addWrite(at, "retire", plan.GroupServices, on)
-	back := plan.GroupServices
+	d.addWrite(at, "retire", plan.GroupServices, routers)
+	hostedAgain := plan.GroupServices
 	if g.chance(1, 2) {
-		back = family.Names()[0]
+		hostedAgain = family.Names()[0]
 	}
-	d.addWrite(at.Add(gap), "host", back, on)
+	d.addWrite(at.Add(gap), "host", hostedAgain, routers)
 	return d
 }

@@ -32,17 +32,18 @@ func (g *generator) chooseEpisodes() []episode {
 	if g.config.FaultFree {
 		all = operatorEpisodes()
 	}
-	for _, c := range all {
-		copies := c.weight
-		if c.name == "toggle" {
+	for _, kind := range all {
+		copies := kind.weight
+		if kind.name == "toggle" {
 			copies += 2
 		} else if !g.swarm.Chance(1, oneIn) {
 			continue
 		}
 		for range copies {
-			chosen = append(chosen, c)
+			chosen = append(chosen, kind)
 		}
 	}
+	// Shuffle.
 	for i := range chosen {
 		k := i + int(g.rng.Below(uint64(len(chosen)-i)))
 		chosen[i], chosen[k] = chosen[k], chosen[i]
@@ -124,24 +125,24 @@ func processEpisodes() []episode {
 // each is killed in the middle of a step, after that many of the step's effects.
 func (g *generator) crashEpisode(afterEffects int) *draft {
 	ids := g.pickNodes()
-	down := g.pickMillis(50, 1000, 5000, 20_000, 60_000, 180_000)
-	at := g.pickTime(down)
+	downtime := g.pickMillis(50, 1000, 5000, 20_000, 60_000, 180_000)
+	at := g.pickTime(downtime)
 	d := &draft{}
 	d.add(at, "crash", func(s *plan.Directive) { s.Nodes, s.Count = g.names(ids), afterEffects })
 	if afterEffects > 0 {
-		down = max(down, 15*sim.Second) // the next step may be a heartbeat away
+		downtime = max(downtime, 15*sim.Second) // the next step may be a heartbeat away
 	}
 	// Record the downtime, so that other episodes avoid it.
-	d.markDown(g, ids, at, at.Add(down))
-	d.addForNodes(at.Add(down), "start", g.names(ids)...)
+	d.markDown(g, ids, at, at.Add(downtime))
+	d.addForNodes(at.Add(downtime), "start", g.names(ids)...)
 	return d
 }
 
 // crashLeaderEpisode returns directives that kill whichever controller leads, half of the time in the middle of a step,
 // and start it again later.
 func crashLeaderEpisode(g *generator) *draft {
-	down := g.pickMillis(1000, 10_000, 60_000)
-	at := g.pickTime(down)
+	downtime := g.pickMillis(1000, 10_000, 60_000)
+	at := g.pickTime(downtime)
 	d := &draft{}
 	d.needLeaderAt = []sim.Time{at}
 	d.add(at, "crash", func(s *plan.Directive) {
@@ -152,8 +153,8 @@ func crashLeaderEpisode(g *generator) *draft {
 		}
 	})
 	// It is not known yet which controller will lead, so start them all, and record that any one may be down.
-	d.addForNodes(at.Add(down), "start", plan.GroupControllers)
-	d.anyControllersDown(g, at, at.Add(down), 1)
+	d.addForNodes(at.Add(downtime), "start", plan.GroupControllers)
+	d.anyControllersDown(g, at, at.Add(downtime), 1)
 	return d
 }
 
@@ -187,11 +188,12 @@ func restartEpisode(g *generator) *draft {
 	if len(ids) == 0 {
 		return nil
 	}
-	down := g.pickMillis(0, 200, 1000, 5000, 30_000)
-	at := g.pickTime(down)
+	downtime := g.pickMillis(0, 200, 1000, 5000, 30_000)
+	at := g.pickTime(downtime)
 	d := &draft{}
-	d.add(at, "restart", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), down })
-	d.markDown(g, ids, at, at.Add(max(down, harness.RestartDown)))
+	d.add(at, "restart", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), downtime })
+	// Record the downtime, so that other episodes avoid it. A downtime of 0 stands for the default.
+	d.markDown(g, ids, at, at.Add(max(downtime, harness.RestartDown)))
 	return d
 }
 
@@ -246,15 +248,15 @@ func wipeEpisode(g *generator) *draft {
 // controller's clock may cause an election.
 func skewEpisode(g *generator) *draft {
 	ids := g.pickNodes()
-	by := g.pickMillis(100, 500, 2000, 10_000, 60_000)
+	offset := g.pickMillis(100, 500, 2000, 10_000, 60_000)
 	if g.chance(1, 2) {
-		by = -by
+		offset = -offset
 	}
 	length := g.pickMillis(5000, 60_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	// Span is the offset of the clocks, and 0 sets them right again.
-	d.add(at, "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
+	d.add(at, "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), offset })
 	d.add(at.Add(length), "skew", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), 0 })
 	if g.isController(ids[0]) {
 		d.leaderMayChange(at, at)
@@ -289,18 +291,18 @@ func lagEpisode(g *generator) *draft {
 		ids = append(ids, ids[0]%sim.NodeID(g.plan.Controllers)+1)
 		ids = slices.Compact(ids)
 	}
-	by := g.pickMillis(20, 100, 500, 3000, 10_000, 30_000)
+	delay := g.pickMillis(20, 100, 500, 3000, 10_000, 30_000)
 	length := g.pickMillis(5000, 20_000, 60_000, 180_000)
 	at := g.pickTime(length)
 	d := &draft{}
 	// Span is the delay, and 0 ends it.
-	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), by })
+	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), delay })
 	d.add(at.Add(length), "lag", func(s *plan.Directive) { s.Nodes, s.Span = g.names(ids), 0 })
 	// Constrain other episodes: the controllers must be running at both directives.
 	for _, id := range ids {
 		d.mustRun = append(d.mustRun, span{id, at, at}, span{id, at.Add(length), at.Add(length)})
 	}
-	d.noWrites = append(d.noWrites, span{wholeCluster, at, at.Add(length + by + electionMax)})
+	d.noWrites = append(d.noWrites, span{wholeCluster, at, at.Add(length + delay + electionMax)})
 	return d
 }
 
@@ -322,7 +324,7 @@ func readOnlyEpisode(g *generator) *draft {
 func transferEpisode(g *generator) *draft {
 	at := g.pickTime(0)
 	d := &draft{}
-	d.needLeaderAt = []sim.Time{at}
+	d.needLeaderAt = []sim.Time{at} // Other episodes must leave a leader in place.
 	d.add(at, "transfer", func(s *plan.Directive) {
 		if g.chance(2, 3) {
 			s.Nodes = []string{controllerName(int(g.rng.Below(uint64(g.plan.Voters))))}
@@ -369,6 +371,7 @@ func membershipEpisode(g *generator) *draft {
 		d.addForNodes(at, "leave", controllerName(int(g.rng.Below(uint64(p.Voters)))))
 		g.memberLeaves = true
 	}
+	// An election may follow, which other episodes must allow for.
 	d.leaderMayChange(at.Add(1*sim.Second), at.Add(40*sim.Second))
 	return d
 }

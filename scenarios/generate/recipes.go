@@ -37,12 +37,12 @@ func spinRecipe(g *generator) *draft {
 // upgradeRecipe returns directives that stop hosting a service (retire) just before the cluster becomes read-only for
 // some minutes, as it does during an upgrade.
 func upgradeRecipe(g *generator) *draft {
-	service, on := g.pickService()
+	service, routers := g.pickService()
 	length := g.pickMillis(120_000, 300_000)
 	at := g.pickTime(length)
 	readOnlyAt := at.Add(g.writeLatency() + g.pickMillis(1, 20, 100))
 	d := &draft{}
-	d.add(at, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
+	d.add(at, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, routers })
 	d.add(readOnlyAt, "read-only", func(s *plan.Directive) { s.Word = "on" })
 	d.add(readOnlyAt.Add(length), "read-only", func(s *plan.Directive) { s.Word = "off" })
 	// Constrain other episodes: the retire must finish before the read-only window, which admits no write and no second
@@ -61,19 +61,20 @@ func routerThenLeader(g *generator) *draft {
 		return nil
 	}
 	router := g.pickRouter()
-	after := g.pickMillis(0, 500, 5000, 20_000, 40_000)
-	down := g.pickMillis(2000, 30_000)
-	at := g.pickTime(after + down)
-	crash := at.Add(after)
+	gap := g.pickMillis(0, 500, 5000, 20_000, 40_000)
+	downtime := g.pickMillis(2000, 30_000)
+	at := g.pickTime(gap + downtime)
+	crashAt := at.Add(gap)
 	d := &draft{}
-	d.needLeaderAt = []sim.Time{crash}
+	d.needLeaderAt = []sim.Time{crashAt}
 	verb := []string{"restart", "wipe"}[g.rng.Below(2)]
 	d.addForNodes(at, verb, g.name(router))
+	// No other episode may disturb the router meanwhile.
 	d.disturbed = []span{{router, at, at.Add(3 * sim.Second)}}
-	d.addForNodes(crash, "crash", plan.GroupLeader)
+	d.addForNodes(crashAt, "crash", plan.GroupLeader)
 	// It is not known yet which controller will lead, so start them all.
-	d.addForNodes(crash.Add(down), "start", plan.GroupControllers)
-	d.anyControllersDown(g, crash, crash.Add(down), 1)
+	d.addForNodes(crashAt.Add(downtime), "start", plan.GroupControllers)
+	d.anyControllersDown(g, crashAt, crashAt.Add(downtime), 1)
 	return d
 }
 
@@ -83,18 +84,18 @@ func frozenLeader(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
 	}
-	service, on := g.pickService()
+	service, routers := g.pickService()
 	length := g.pickMillis(5000, 15_000, 60_000)
 	at := g.pickTime(length + 2*sim.Second)
-	freeze := at.Add(g.pickMillis(0, 20, 500))
+	pauseAt := at.Add(g.pickMillis(0, 20, 500))
 	d := &draft{}
-	d.needLeaderAt = []sim.Time{freeze}
-	d.addWrite(at, "retire", service, on)
-	d.addWrite(freeze.Add(g.pickMillis(0, 100, 2000)), "host", service, on)
-	d.addForNodes(freeze, "pause", plan.GroupLeader)
+	d.needLeaderAt = []sim.Time{pauseAt}
+	d.addWrite(at, "retire", service, routers)
+	d.addWrite(pauseAt.Add(g.pickMillis(0, 100, 2000)), "host", service, routers)
+	d.addForNodes(pauseAt, "pause", plan.GroupLeader)
 	// It is not known yet which controller will lead, so resume them all.
-	d.addForNodes(freeze.Add(length), "resume", g.allControllers()...)
-	d.anyControllersDown(g, freeze, freeze.Add(length), 1)
+	d.addForNodes(pauseAt.Add(length), "resume", g.allControllers()...)
+	d.anyControllersDown(g, pauseAt, pauseAt.Add(length), 1)
 	return d
 }
 
@@ -103,20 +104,20 @@ func frozenLeader(g *generator) *draft {
 func coldStart(g *generator) *draft {
 	id := g.pickController()
 	at := sim.Time(g.pickMillis(20, 200, 1000, 3000))
-	back := at.Add(g.pickMillis(1000, 4000, 10_000))
+	backAt := at.Add(g.pickMillis(1000, 4000, 10_000))
 	d := &draft{}
 	name := g.name(id)
 	if g.chance(1, 2) {
 		d.addForNodes(at, "crash", name)
-		d.addForNodes(back, "start", name)
-		d.markDown(g, []sim.NodeID{id}, at, back)
+		d.addForNodes(backAt, "start", name)
+		d.markDown(g, []sim.NodeID{id}, at, backAt)
 		return d
 	}
 	pair := plan.Pair{From: name, To: plan.GroupRouters, Both: true}
 	d.add(at, "cut", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
 	// A partition alone leaves connections open, so break them too.
 	d.add(at, "break", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
-	d.add(back, "heal", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
+	d.add(backAt, "heal", func(s *plan.Directive) { s.Pairs = []plan.Pair{pair} })
 	return d
 }
 
@@ -127,26 +128,29 @@ func laggingPolicy(g *generator) *draft {
 	if g.plan.Voters < 3 {
 		return nil
 	}
-	service, on := g.pickService()
-	by := g.pickMillis(3000, 10_000, 30_000)
+	service, routers := g.pickService()
+	delay := g.pickMillis(3000, 10_000, 30_000)
 	leader := sim.NodeID(1 + g.rng.Below(uint64(g.plan.Voters)))
-	follower := leader%sim.NodeID(g.plan.Voters) + 1
-	start := g.pickTime(electionMax + by + 10*sim.Second)
-	at := start.Add(electionMax)
+	follower := leader%sim.NodeID(g.plan.Voters) + 1 // the next voter
+	start := g.pickTime(electionMax + delay + 10*sim.Second)
+	lagAt := start.Add(electionMax)
+
 	d := &draft{}
 	d.addForNodes(start, "elect", g.name(leader))
-	d.add(at, "lag", func(s *plan.Directive) { s.Nodes, s.Span = []string{g.name(follower)}, by })
-	writeAt := at.Add(g.pickMillis(0, 500, 2000))
-	d.add(writeAt, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
-	d.add(writeAt.Add(g.pickMillis(100, 1000, 5000)), "host", func(s *plan.Directive) { s.Service, s.Nodes = service, on })
-	end := at.Add(by + 10*sim.Second)
+	d.add(lagAt, "lag", func(s *plan.Directive) { s.Nodes, s.Span = []string{g.name(follower)}, delay })
+	writeAt := lagAt.Add(g.pickMillis(0, 500, 2000))
+	d.add(writeAt, "retire", func(s *plan.Directive) { s.Service, s.Nodes = service, routers })
+	hostAgainAt := writeAt.Add(g.pickMillis(100, 1000, 5000))
+	d.add(hostAgainAt, "host", func(s *plan.Directive) { s.Service, s.Nodes = service, routers })
+	end := lagAt.Add(delay + 10*sim.Second)
 	// A lag without a duration ends the lag.
 	d.add(end, "lag", func(s *plan.Directive) { s.Nodes = []string{g.name(follower)} })
+
 	// Constrain other episodes: both controllers keep running, and there is a leader except during the election.
 	d.mustRun = []span{{leader, start, end}, {follower, start, end}}
-	d.needLeaderAt = []sim.Time{start, at, writeAt, writeAt.Add(5 * sim.Second)}
-	d.maybeLeaderless = []span{{wholeCluster, start + 1, at - 1}}
-	d.noWrites = []span{{wholeCluster, start + 1, at - 1}, {wholeCluster, end.Add(-by), end.Add(by)}}
+	d.needLeaderAt = []sim.Time{start, lagAt, writeAt, writeAt.Add(5 * sim.Second)}
+	d.maybeLeaderless = []span{{wholeCluster, start + 1, lagAt - 1}}
+	d.noWrites = []span{{wholeCluster, start + 1, lagAt - 1}, {wholeCluster, end.Add(-delay), end.Add(delay)}}
 	return d
 }
 
@@ -160,8 +164,8 @@ func followersOnly(g *generator) *draft {
 	d.needLeaderAt = []sim.Time{at}
 	d.add(at, "cut", func(s *plan.Directive) { s.Pairs = []plan.Pair{{From: router, To: plan.GroupLeader, Both: true}} })
 	if g.chance(1, 2) {
-		service, on := g.pickService()
-		d.addWrite(at.Add(g.pickMillis(100, 3000)), []string{"delete", "retire"}[g.rng.Below(2)], service, on)
+		service, routers := g.pickService()
+		d.addWrite(at.Add(g.pickMillis(100, 3000)), []string{"delete", "retire"}[g.rng.Below(2)], service, routers)
 	}
 	// A heal without operands heals every link.
 	d.add(at.Add(length), "heal", func(s *plan.Directive) {})

@@ -11,20 +11,20 @@ import (
 
 // addSDKs adds, to one scenario in five, processes that host a service through an OpenZiti SDK, and up to four faults
 // of those processes. It does nothing unless Config.SDKs is set.
-func (g *generator) addSDKs(s sim.Stream) {
-	if !g.config.SDKs || !s.Chance(1, 5) {
+func (g *generator) addSDKs(rng sim.Stream) {
+	if !g.config.SDKs || !rng.Chance(1, 5) {
 		return
 	}
 	p := g.plan
-	line := plan.SDKs{Service: "edge", Via: g.pickRouters(&s), Count: g.skewedSize(&s, 1, 3, 8, 30)}
-	if s.Chance(1, 3) { // a service that routers host as well
-		line.Service = p.Services[0].Names()[0]
+	hosts := plan.SDKs{Service: "edge", Via: g.pickRouters(&rng), Count: g.skewedSize(&rng, 1, 3, 8, 30)}
+	if rng.Chance(1, 3) { // a service that routers host as well
+		hosts.Service = p.Services[0].Names()[0]
 	}
-	p.SDKs = append(p.SDKs, line)
-	for range 1 + s.Below(4) {
+	p.SDKs = append(p.SDKs, hosts)
+	for range 1 + rng.Below(4) {
 		for range sdkEpisodeTries {
 			// Try again if the fault conflicts with earlier directives.
-			if g.commit(g.sdkEpisode(&s)) {
+			if g.commit(g.sdkEpisode(&rng)) {
 				break
 			}
 		}
@@ -34,18 +34,19 @@ func (g *generator) addSDKs(s sim.Stream) {
 // sdkEpisodeTries is how many episodes are drawn until one does not contradict the scenario.
 const sdkEpisodeTries = 8
 
-// sdkEpisode generates one disturbance of a random SDK process: a restart, crash or pause, a closed or reopened
-// listener, or stalled connections.
-func (g *generator) sdkEpisode(s *sim.Stream) *draft {
+// sdkEpisode returns directives for one disturbance of a random process that hosts through an SDK: a restart, crash or
+// pause, a closed or reopened listener, or stalled connections.
+func (g *generator) sdkEpisode(rng *sim.Stream) *draft {
 	p := g.plan
-	name := "sdk" + strconv.Itoa(1+int(s.Below(uint64(p.SDKCount()))))
-	from := g.timelineStart.Add(s.Between(0, g.timelineEnd.Sub(g.timelineStart)) / sim.Second * sim.Second)
-	length := s.Between(sim.Second, 90*sim.Second) / sim.Second * sim.Second
+	name := "sdk" + strconv.Itoa(1+int(rng.Below(uint64(p.SDKCount()))))
+	// Both are rounded down to whole seconds.
+	from := g.timelineStart.Add(rng.Between(0, g.timelineEnd.Sub(g.timelineStart)) / sim.Second * sim.Second)
+	length := rng.Between(sim.Second, 90*sim.Second) / sim.Second * sim.Second
 	d := &draft{}
 	add := func(at sim.Time, verb string) {
 		d.steps = append(d.steps, plan.Directive{At: at, Verb: verb, Nodes: []string{name}})
 	}
-	switch s.Below(6) {
+	switch rng.Below(6) {
 	case 0:
 		add(from, "restart")
 		length = 2 * sim.Second

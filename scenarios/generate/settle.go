@@ -20,10 +20,10 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 			sim.Fail("%s: set: %v", p.Name, err)
 		}
 	}
-	const tail = cluster.OperatorPatience + cluster.ReplyPatience
-	quiet := settleStart(p).Add(tail)
+	const operatorRetries = cluster.OperatorPatience + cluster.ReplyPatience
+	lastEvent := settleStart(p).Add(operatorRetries)
 	terminators := maxTerminators(p) // the bound grows with their number
-	length := sim.Duration(0)
+	bound := sim.Duration(0)
 	releases := []model.Release{release}
 	if release == anyRelease {
 		releases = releases[:0]
@@ -33,9 +33,9 @@ func settleDuration(p *plan.Plan, release model.Release) sim.Duration {
 	}
 	for _, release := range releases {
 		cfg := &model.Config{Release: release, Others: p.OtherReleases(release, &params), Params: params}
-		length = max(length, checker.Converge(cfg, quiet, terminators).Length)
+		bound = max(bound, checker.Converge(cfg, lastEvent, terminators).Length)
 	}
-	return (length+tail)/sim.Minute*sim.Minute + 2*sim.Minute
+	return (bound+operatorRetries)/sim.Minute*sim.Minute + 2*sim.Minute
 }
 
 // maxTerminators returns an upper bound on the number of terminators that a scenario asks for.

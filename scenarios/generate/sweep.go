@@ -88,7 +88,7 @@ func (s *Survey) Input(stamp sim.Stamp, in *sim.Input[model.Msg]) {
 		if since, ok := s.lastApplyAt[stamp.Node]; ok && stamp.At.Sub(since) <= sweepStale {
 			s.add(Site{Kind: StaleRead, At: stamp.At, Node: stamp.Node, Since: since})
 		}
-		fallthrough
+		fallthrough // Such a message can also be lost.
 	case triggersAction(in.Msg.Kind):
 		s.stepMatters = true
 		s.add(Site{Kind: MissedEvent, At: stamp.At, Node: stamp.Node, Peer: in.From})
@@ -176,35 +176,37 @@ const (
 // Disturb returns a copy of p with one fault injected at s: a crash, a lagging controller or a broken connection. The
 // fault is written as ordinary directives, so the result can be shrunk and saved. A seed of 0 keeps that of p.
 func (s Site) Disturb(p *plan.Plan, seed sim.Seed, name string) *plan.Plan {
-	q := p.Clone()
-	names := q.Names()
+	disturbed := p.Clone()
+	names := disturbed.Names()
 	node := names.Nodes[s.Node]
-	q.Name, q.Expect = name, nil
-	q.Story = []string{name + ": " + p.Name + " with a " + s.Kind.String() + " at " + node + "."}
+	disturbed.Name, disturbed.Expect = name, nil
+	disturbed.Story = []string{name + ": " + p.Name + " with a " + s.Kind.String() + " at " + node + "."}
 	if seed != 0 {
-		q.Seed = seed
+		disturbed.Seed = seed
 	}
 	// Inject the fault one microsecond before the step that it should hit.
 	before := max(0, s.At-1)
 	switch s.Kind {
 	case CrashPoint:
-		q.Steps = append(q.Steps, plan.Directive{At: before, Verb: "crash", Nodes: []string{node}, Count: s.After},
+		disturbed.Steps = append(disturbed.Steps,
+			plan.Directive{At: before, Verb: "crash", Nodes: []string{node}, Count: s.After},
 			plan.Directive{At: s.At.Add(sweepDown), Verb: "start", Nodes: []string{node}})
 	case StaleRead:
 		// Delay the controller's log from before its last change until after the read. The second directive ends the
 		// lag.
-		q.Steps = append(q.Steps, plan.Directive{At: max(0, s.Since.Add(-sweepLead)), Verb: "lag", Nodes: []string{node},
-			Span: s.At.Sub(s.Since) + sweepLag},
+		lagFrom, delay := max(0, s.Since.Add(-sweepLead)), s.At.Sub(s.Since)+sweepLag
+		disturbed.Steps = append(disturbed.Steps,
+			plan.Directive{At: lagFrom, Verb: "lag", Nodes: []string{node}, Span: delay},
 			plan.Directive{At: s.At.Add(sweepLag), Verb: "lag", Nodes: []string{node}})
 	case MissedEvent:
-		q.Steps = append(q.Steps, plan.Directive{At: before, Verb: "break",
+		disturbed.Steps = append(disturbed.Steps, plan.Directive{At: before, Verb: "break",
 			Pairs: []plan.Pair{{From: names.Nodes[s.Peer], To: node, Both: true}}})
 	}
-	q.Sort()
+	disturbed.Sort()
 	// Keep the fault-free end of the run after the last directive, and long enough for every release.
-	if q.SettleAt > 0 {
-		q.SettleAt = max(q.SettleAt, settleStart(q))
+	if disturbed.SettleAt > 0 {
+		disturbed.SettleAt = max(disturbed.SettleAt, settleStart(disturbed))
 	}
-	q.Settle = max(q.Settle, settleDuration(q, anyRelease))
-	return q
+	disturbed.Settle = max(disturbed.Settle, settleDuration(disturbed, anyRelease))
+	return disturbed
 }

@@ -29,18 +29,18 @@ func upgradeEpisode(g *generator) *draft {
 	length := gap * sim.Duration(g.plan.Controllers+1)
 	at := g.pickTime(length)
 	d := &draft{}
-	become := func(at sim.Time, names []string, ids []sim.NodeID) {
+	upgrade := func(at sim.Time, names []string, ids []sim.NodeID) {
 		d.add(at, "upgrade", func(s *plan.Directive) { s.Nodes, s.Word = names, upgradeTo })
 		d.markDown(g, ids, at, at.Add(harness.RestartDown))
 	}
 	for i := range g.plan.Controllers {
-		become(at.Add(gap*sim.Duration(i)), []string{controllerName(i)}, []sim.NodeID{sim.NodeID(i + 1)})
+		upgrade(at.Add(gap*sim.Duration(i)), []string{controllerName(i)}, []sim.NodeID{sim.NodeID(i + 1)})
 	}
 	var routers []sim.NodeID
 	for i := range g.plan.Routers {
 		routers = append(routers, sim.NodeID(1+g.plan.Controllers+i))
 	}
-	become(at.Add(length), []string{plan.GroupRouters}, routers)
+	upgrade(at.Add(length), []string{plan.GroupRouters}, routers)
 	// Keep the writes of other episodes out of the upgrade.
 	d.noWrites = append(d.noWrites, span{wholeCluster, at, at.Add(length + electionMax)})
 	return d

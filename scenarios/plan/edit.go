@@ -107,9 +107,9 @@ func (p *Plan) renameNodes(rename func(string) string) {
 		operandsBefore := len(d.Nodes) + len(d.Pairs) + len(d.Groups)
 		sides := len(d.Groups)
 		d.Nodes = renameAll(d.Nodes, rename)
-		d.Pairs = filterMap(d.Pairs, func(a *Pair) bool {
-			a.From, a.To = rename(a.From), rename(a.To)
-			return a.From != "" && a.To != ""
+		d.Pairs = filterMap(d.Pairs, func(pair *Pair) bool {
+			pair.From, pair.To = rename(pair.From), rename(pair.To)
+			return pair.From != "" && pair.To != ""
 		})
 		d.Groups = filterMap(d.Groups, func(side *[]string) bool {
 			*side = renameAll(*side, rename)

@@ -56,9 +56,9 @@ func splitVerdictLine(line string) (algorithm, text string) {
 // and each replaces the old line of the same algorithm. Comments, other algorithms' lines and the style of line endings
 // are kept. The "----" separator below an expect line is added if it is missing.
 func Update(text string, newLines func(property string) []Line) string {
-	end := "\n"
+	lineEnd := "\n"
 	if strings.Contains(text, "\r\n") {
-		end = "\r\n"
+		lineEnd = "\r\n"
 	}
 	lines := strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 	var out []string
@@ -69,20 +69,21 @@ func Update(text string, newLines func(property string) []Line) string {
 		if !ok {
 			continue
 		}
-		out = append(out, fence)
+		out = append(out, fence) // the "----" line
 		if i+1 < len(lines) && isFence(strings.TrimSpace(lines[i+1])) {
 			i++
 		}
 		old, comments, length := readExpectBlock(lines[i+1:])
 		out = append(out, comments...)
 		i += length
+		// If the next expect line follows at once, separate it with an empty line.
 		if endsAtExpect := i+1 < len(lines) && strings.TrimSpace(lines[i+1]) != ""; endsAtExpect {
 			lines = slices.Insert(lines, i+1, "")
 		}
 		block := formatVerdictLines(mergeLines(old, newLines(property)))
 		out = append(out, strings.Split(strings.TrimSuffix(block, "\n"), "\n")...)
 	}
-	return strings.Join(out, end)
+	return strings.Join(out, lineEnd)
 }
 
 // readExpectBlock reads the lines of an expect block, which ends at an empty line or the next expect line. It returns

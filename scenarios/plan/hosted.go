@@ -9,17 +9,17 @@ import (
 // are dealt round-robin.
 func (p *Plan) EachHosted(visit func(service string, router sim.NodeID, count int)) {
 	for i := range p.Services {
-		s := &p.Services[i]
-		names := s.Names()
-		for k, router := range p.Resolve(s.On, noLeader) {
-			if s.Each == 0 {
+		line := &p.Services[i]
+		names := line.Names()
+		for routerIndex, router := range p.Resolve(line.On, noLeader) {
+			if line.Each == 0 {
 				for _, name := range names {
-					visit(name, router, max(1, s.Terminators))
+					visit(name, router, max(1, line.Terminators))
 				}
 				continue
 			}
-			for j := range s.Each {
-				visit(names[(k*s.Each+j)%len(names)], router, max(1, s.Terminators))
+			for j := range line.Each {
+				visit(names[(routerIndex*line.Each+j)%len(names)], router, max(1, line.Terminators))
 			}
 		}
 	}

@@ -16,7 +16,7 @@ type nameChecker struct{ *Plan }
 // explains why word is not of that kind, or is "" if word is valid.
 func (n nameChecker) Wrong(noun, word string) string {
 	router, sdk := IsRouter(word) || word == GroupRouters, isSDK(word)
-	ok, what := true, ""
+	rightKind, complaint := true, ""
 	switch noun {
 	case "RELEASE":
 		if _, _, ok := model.RunAs(word); ok {
@@ -27,21 +27,21 @@ func (n nameChecker) Wrong(noun, word string) string {
 		}
 		return ""
 	case "ROUTERS", "ROUTER":
-		ok, what = router, "is not a router"
+		rightKind, complaint = router, "is not a router"
 	case "HOSTS":
-		ok, what = router || sdk, "cannot host a service"
+		rightKind, complaint = router || sdk, "cannot host a service"
 	case "SDKS":
-		ok, what = sdk, "is not an SDK process"
+		rightKind, complaint = sdk, "is not an SDK process"
 	case "CTLS", "CTL":
-		ok, what = !router && !sdk && word != GroupAll, "is not a controller"
+		rightKind, complaint = !router && !sdk && word != GroupAll, "is not a controller"
 	}
 	switch {
 	case strings.ContainsAny(word, "<>"):
 		return "expected nodes, not the link " + word
 	case n.Node(word) == 0 && !IsGroup(word):
 		return fmt.Sprintf("unknown node %q (%s)", word, n.listCandidates(noun))
-	case !ok:
-		return fmt.Sprintf("%s %s (%s)", word, what, n.listCandidates(noun))
+	case !rightKind:
+		return fmt.Sprintf("%s %s (%s)", word, complaint, n.listCandidates(noun))
 	}
 	return ""
 }
@@ -50,6 +50,7 @@ func (n nameChecker) Wrong(noun, word string) string {
 // (controllers).
 func (n nameChecker) listCandidates(noun string) string {
 	p := n.Plan
+	// The names are in the order controllers, routers, SDK processes, after an unused first one.
 	names, controllers := p.Names().Nodes[1:], p.Controllers+p.Spares
 	switch noun {
 	case "CTLS", "CTL":

@@ -53,7 +53,7 @@ func findIllegalChar(text string) (int, string) {
 		switch {
 		case r == '\n':
 			line++
-		case r == '\t', strings.HasPrefix(text[i:], "\r\n"):
+		case r == '\t', strings.HasPrefix(text[i:], "\r\n"): // These control characters are allowed.
 		case r == utf8.RuneError && !strings.HasPrefix(text[i:], string(utf8.RuneError)):
 			return line, "invalid UTF-8 (save the file as UTF-8)"
 		case unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r):
@@ -126,7 +126,7 @@ func (p *parser) parseLine(line string) {
 	_, startsExpect := parseExpectLine(line)
 	continuesBlock := line != "" && !startsExpect // of a block of expectations
 	switch {
-	case strings.HasPrefix(line, "```"): // copied out of a page together with what is around the scenario
+	case strings.HasPrefix(line, "```"): // Ignore a Markdown code fence.
 	// The fence is the "----" line between an expect line and its verdicts.
 	case isFence(line) && p.section != inFence:
 		p.errorf("expect", "%s comes once, directly below expect", fence)
@@ -190,6 +190,7 @@ func (p *parser) parseDirective(words []string) {
 			return
 		}
 	}
+
 	verb, args := harness.CanonicalVerb(words[0]), words[1:]
 	// A verb begins either a timed directive (form) or a header line. Only connect can be both.
 	form, header := Form(verb), (*headerLine)(nil)
@@ -197,6 +198,7 @@ func (p *parser) parseDirective(words []string) {
 	if form == nil || isConnectManual {
 		form, header = nil, p.findHeaderLine(verb)
 	}
+
 	switch {
 	case form == nil && header == nil:
 		p.reportUnknownVerb(verb)
@@ -250,7 +252,7 @@ func (p *parser) checkComplete() {
 }
 
 // parseSettle parses "[TIME] settle SPAN [without=NODES]", which ends the timeline with a fault-free phase. Nodes
-// listed in without= stay broken. The time is 0 if the line has no time.
+// listed in without= stay broken. at is 0 if the line has no time.
 func (p *parser) parseSettle(at sim.Time, args []string) {
 	p.checkUnique("settle", "settle", "settle")
 	p.sawSettle, p.section = true, afterSettle
@@ -264,17 +266,17 @@ func (p *parser) parseSettle(at sim.Time, args []string) {
 		p.errorf("settle", "expected one duration (write settle 10m), optionally followed by without=ctl3")
 		return
 	}
-	d, err := sim.ParseDuration(args[0])
+	length, err := sim.ParseDuration(args[0])
 	switch {
 	case err != nil:
 		p.errorf("settle", "%v", err)
-	case d == 0:
+	case length == 0:
 		p.errorf("settle", "the duration must be longer than 0s")
-	case d > settleMax:
-		p.errorf("settle", "%s is too long (at most %s)", d, settleMax)
+	case length > settleMax:
+		p.errorf("settle", "%s is too long (at most %s)", length, settleMax)
 	}
 	p.checkTime("settle", at)
-	p.plan.Settle, p.plan.SettleAt = d, at
+	p.plan.Settle, p.plan.SettleAt = length, at
 }
 
 // checkTime records an error if at is earlier than the previous directive or beyond settleMax. A settle line

@@ -67,16 +67,16 @@ func (p *parser) readCluster(args []string) {
 	if p.abort {
 		return
 	}
-	c := p.plan
-	c.Controllers = p.parseCount("cluster", "controllers", options["controllers"], bounds{1, ControllersMax})
-	c.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, RoutersMax})
-	c.Spares = p.parseCount("cluster", "spares", options["spares"], bounds{0, ControllersMax})
-	if n := c.Controllers + c.Spares; n > ControllersMax && len(p.errs) == errorsBefore {
+	scenario := p.plan
+	scenario.Controllers = p.parseCount("cluster", "controllers", options["controllers"], bounds{1, ControllersMax})
+	scenario.Routers = p.parseCount("cluster", "routers", options["routers"], bounds{1, RoutersMax})
+	scenario.Spares = p.parseCount("cluster", "spares", options["spares"], bounds{0, ControllersMax})
+	if n := scenario.Controllers + scenario.Spares; n > ControllersMax && len(p.errs) == errorsBefore {
 		p.errorf("cluster", "%d controllers are too many (at most %d, spares included)", n, ControllersMax)
 	}
-	c.Voters = c.Controllers
+	scenario.Voters = scenario.Controllers
 	if options["voters"] != "" {
-		c.Voters = p.parseCount("cluster", "voters", options["voters"], bounds{1, c.Controllers})
+		scenario.Voters = p.parseCount("cluster", "voters", options["voters"], bounds{1, scenario.Controllers})
 	}
 	p.abort = len(p.errs) > errorsBefore
 }
@@ -87,14 +87,14 @@ func (p *parser) readService(args []string) {
 		p.errorf("service", "expected a name and routers (write service web on rtr1)")
 		return
 	}
-	s := Service{Name: args[0], On: p.parseNodes("service", args[2], "ROUTERS")}
-	p.declareService("service", s.Name)
-	o, ok := p.parseOptions("service", args[3:], "terminators")
-	if !ok || s.On == nil {
+	service := Service{Name: args[0], On: p.parseNodes("service", args[2], "ROUTERS")}
+	p.declareService("service", service.Name)
+	options, ok := p.parseOptions("service", args[3:], "terminators")
+	if !ok || service.On == nil {
 		return
 	}
-	s.Terminators = p.parseCount("service", "terminators", o["terminators"], bounds{1, harness.CountMax})
-	p.plan.Services = append(p.plan.Services, s)
+	service.Terminators = p.parseCount("service", "terminators", options["terminators"], bounds{1, harness.CountMax})
+	p.plan.Services = append(p.plan.Services, service)
 	p.checkTerminatorLimit("service")
 }
 
@@ -106,17 +106,17 @@ func (p *parser) readServices(args []string) {
 		return
 	}
 	p.checkUnique("services", "services", "services")
-	before := len(p.errs)
-	s := Service{Count: p.parseCount("services", "number", args[0], bounds{1, ServicesMax})}
-	s.On = p.parseNodes("services", args[2], "ROUTERS")
-	o, ok := p.parseOptions("services", args[3:], "each", "terminators")
-	if !ok || len(p.errs) > before {
+	errorsBefore := len(p.errs)
+	line := Service{Count: p.parseCount("services", "number", args[0], bounds{1, ServicesMax})}
+	line.On = p.parseNodes("services", args[2], "ROUTERS")
+	options, ok := p.parseOptions("services", args[3:], "each", "terminators")
+	if !ok || len(p.errs) > errorsBefore {
 		return
 	}
-	s.Each = p.parseCount("services", "each", o["each"], bounds{1, s.Count})
-	s.Terminators = p.parseCount("services", "terminators", o["terminators"], bounds{1, harness.CountMax})
-	p.plan.Services = append(p.plan.Services, s)
-	for _, name := range s.Names() {
+	line.Each = p.parseCount("services", "each", options["each"], bounds{1, line.Count})
+	line.Terminators = p.parseCount("services", "terminators", options["terminators"], bounds{1, harness.CountMax})
+	p.plan.Services = append(p.plan.Services, line)
+	for _, name := range line.Names() {
 		p.declareService("services", name)
 	}
 	p.checkTerminatorLimit("services")
@@ -211,7 +211,7 @@ func (p *parser) readLink(args []string) {
 		p.errorf("link", "%v", err)
 		return
 	}
-	o, ok := p.parseOptions("link", args[1:], "latency", "jitter")
+	options, ok := p.parseOptions("link", args[1:], "latency", "jitter")
 	if !ok {
 		return
 	}
@@ -222,16 +222,16 @@ func (p *parser) readLink(args []string) {
 	if !p.checkLinkExists("link", pair) {
 		return
 	}
-	if o["latency"] == "" {
+	if options["latency"] == "" {
 		p.errorf("link", "latency= is missing (write link ctl1<->rtr1 latency=70ms jitter=5ms)")
 		return
 	}
-	l := LinkSetting{Pair: pair, Latency: p.parseDuration("link", "latency", o["latency"]), Jitter: defaultJitter}
-	if o["jitter"] != "" {
-		l.Jitter = p.parseDuration("link", "jitter", o["jitter"])
+	link := LinkSetting{Pair: pair, Latency: p.parseDuration("link", "latency", options["latency"]), Jitter: defaultJitter}
+	if options["jitter"] != "" {
+		link.Jitter = p.parseDuration("link", "jitter", options["jitter"])
 	}
 	p.checkUnique("link", "link "+pair.String(), pair.String())
-	p.plan.Links = append(p.plan.Links, l)
+	p.plan.Links = append(p.plan.Links, link)
 }
 
 // defaultJitter is the LinkSetting.Jitter of a link that keeps the jitter of the network.
@@ -253,20 +253,22 @@ func (p *parser) readTwin(args []string) {
 		p.errorf("twin", "expected two routers (write twin rtr2 of rtr1)")
 		return
 	}
-	for _, name := range []string{args[0], args[2]} {
+	twin, original := args[0], args[2]
+	for _, name := range []string{twin, original} {
 		if p.parseNodes("twin", name, "ROUTER") == nil {
 			return
 		}
-		for _, t := range p.plan.Twins {
-			if t[0] == name || t[1] == args[0] {
+		for _, pair := range p.plan.Twins {
+			earlierTwin, earlierOriginal := pair[0], pair[1]
+			if earlierTwin == name || earlierOriginal == twin {
 				p.errorf("twin", "%s is a twin already, or has one", name)
 				return
 			}
 		}
 	}
-	if args[0] == args[2] {
-		p.errorf("twin", "%s cannot be its own twin", args[0])
+	if twin == original {
+		p.errorf("twin", "%s cannot be its own twin", twin)
 		return
 	}
-	p.plan.Twins = append(p.plan.Twins, [2]string{args[0], args[2]})
+	p.plan.Twins = append(p.plan.Twins, [2]string{twin, original})
 }

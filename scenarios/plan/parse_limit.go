@@ -72,8 +72,8 @@ func (p *parser) checkLinks(d *Directive) {
 // Since any controller may become the leader, a pair with "leader" is accepted if it is a link for some choice of
 // leader.
 func (p *parser) checkLinkExists(verb string, pair Pair) bool {
-	routers := func(name string) bool { return name == GroupRouters || IsRouter(name) }
-	if routers(pair.From) && routers(pair.To) {
+	namesRouters := func(name string) bool { return name == GroupRouters || IsRouter(name) }
+	if namesRouters(pair.From) && namesRouters(pair.To) {
 		p.errorf(verb, "%s is not a link: routers do not talk to routers", pair)
 		return false
 	}
@@ -100,10 +100,10 @@ func (p *parser) checkLinkExists(verb string, pair Pair) bool {
 func (p *Plan) anyLinkBetween(groups [][]string) bool {
 	for leader := 1; leader <= p.Controllers+p.Spares; leader++ {
 		seen := map[sim.NodeID]bool{}
-		sides, controllers, sdks := 0, 0, 0
-		for _, g := range groups {
+		nonEmptySides, controllers, sdks := 0, 0, 0
+		for _, group := range groups {
 			before := len(seen)
-			for _, id := range p.Resolve(g, sim.NodeID(leader)) {
+			for _, id := range p.Resolve(group, sim.NodeID(leader)) {
 				if !seen[id] && p.IsController(id) {
 					controllers++
 				}
@@ -113,11 +113,11 @@ func (p *Plan) anyLinkBetween(groups [][]string) bool {
 				seen[id] = true
 			}
 			if len(seen) > before {
-				sides++
+				nonEmptySides++
 			}
 		}
 		// Routers have no links to each other, so some side must have a controller or an SDK process.
-		if sides > 1 && controllers+sdks > 0 {
+		if nonEmptySides > 1 && controllers+sdks > 0 {
 			return true
 		}
 	}

@@ -29,7 +29,7 @@ func (p *parser) parseStep(at sim.Time, form *harness.Form, args []string) {
 		p.errorf(d.Verb, "ends too late (at most %s)", settleMax)
 		return
 	}
-	if !form.Usage.Has("ROUTER->ROUTER") { // written like a link, but it is none
+	if !form.Usage.Has("ROUTER->ROUTER") { // The operand of clone is written like a link, but is none.
 		p.checkLinks(&d)
 	}
 	if d.Service != "" && !p.isDeclared(d.Service) {

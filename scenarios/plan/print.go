@@ -113,14 +113,15 @@ func (p *Plan) WithoutExpectations() string {
 	return plain.String()
 }
 
-// CommentsBelowDescription returns the comment lines of a scenario's text that Parse drops.
+// CommentsBelowDescription returns the comment lines of a scenario's text that Parse drops: all but the first block of
+// comments, which is the scenario's description.
 func CommentsBelowDescription(text string) (comments []string) {
 	inDescription, hasBegun := true, false
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		switch {
 		case !strings.HasPrefix(line, "#"):
-			inDescription = inDescription && !hasBegun
+			inDescription = inDescription && !hasBegun // The first other line after a comment ends the description.
 		case inDescription:
 			hasBegun = true
 		default:

@@ -104,32 +104,32 @@ func (p *parser) readSDK(args []string) {
 		p.errorf("sdk", "expected a service and routers (write sdk web via rtr1,rtr2)")
 		return
 	}
-	s := SDKs{Service: args[0], Via: p.parseNodes("sdk", args[2], "ROUTERS")}
-	o, ok := p.parseOptions("sdk", args[3:], "x", "legacy", "client", "max")
-	if !ok || s.Via == nil {
+	line := SDKs{Service: args[0], Via: p.parseNodes("sdk", args[2], "ROUTERS")}
+	options, ok := p.parseOptions("sdk", args[3:], "x", "legacy", "client", "max")
+	if !ok || line.Via == nil {
 		return
 	}
-	if !p.isDeclared(s.Service) {
-		p.declareService("sdk", s.Service)
+	if !p.isDeclared(line.Service) {
+		p.declareService("sdk", line.Service)
 	}
-	s.Count = p.parseCount("sdk", "x", o["x"], bounds{1, SDKsMax})
-	s.Max = p.parseCount("sdk", "max", o["max"], bounds{1, RoutersMax})
-	s.Legacy = o["legacy"]
-	if s.Legacy != "" && p.parseNodes("sdk", s.Legacy, "CTL") == nil {
+	line.Count = p.parseCount("sdk", "x", options["x"], bounds{1, SDKsMax})
+	line.Max = p.parseCount("sdk", "max", options["max"], bounds{1, RoutersMax})
+	line.Legacy = options["legacy"]
+	if line.Legacy != "" && p.parseNodes("sdk", line.Legacy, "CTL") == nil {
 		return
 	}
-	s.Client = o["client"]
-	if s.Client != "" {
-		if _, err := model.ParseClient(s.Client); err != nil {
+	line.Client = options["client"]
+	if line.Client != "" {
+		if _, err := model.ParseClient(line.Client); err != nil {
 			p.errorf("sdk", "client: %v", err)
 			return
 		}
 	}
-	if s.Legacy == GroupLeader {
+	if line.Legacy == GroupLeader {
 		p.errorf("sdk", "legacy: there is no leader at the start: name a controller")
 		return
 	}
-	p.plan.SDKs = append(p.plan.SDKs, s)
+	p.plan.SDKs = append(p.plan.SDKs, line)
 	if n := p.plan.SDKCount(); n > SDKsMax {
 		p.errorf("sdk", "%d processes are too many (at most %d)", n, SDKsMax)
 	}

@@ -60,13 +60,13 @@ func (p *parser) reportUnknownVerb(verb string) {
 		p.errorf(verb, "unknown directive (a line begins with its time, counted from the start: write 10m crash ctl1)")
 		return
 	}
-	var have []string
+	var verbs []string
 	for _, d := range Directives() {
-		if !slices.Contains(have, d.Verb) { // connect is in the header and in the timeline
-			have = append(have, d.Verb)
+		if !slices.Contains(verbs, d.Verb) { // connect is in the header and in the timeline
+			verbs = append(verbs, d.Verb)
 		}
 	}
-	p.errorf(verb, "unknown directive (have %s)", strings.Join(have, ", "))
+	p.errorf(verb, "unknown directive (have %s)", strings.Join(verbs, ", "))
 }
 
 // joinNodeLists merges adjacent node names into one comma-separated word, so that "crash ctl1, ctl2" and "crash
@@ -88,12 +88,12 @@ func (p *parser) joinNodeLists(words []string) []string {
 // checkProperty records an error unless the checker has a property with this name. If the name is a prefix or an
 // extension of a real one, the error suggests that one.
 func (p *parser) checkProperty(name string) {
-	names, like := []string{}, strings.ReplaceAll(name, " ", "-")
+	names, dashed := []string{}, strings.ReplaceAll(name, " ", "-")
 	for _, known := range checker.AllProperties() {
 		if known.Name == name {
 			return
 		}
-		if strings.HasPrefix(like, known.Name) || strings.HasPrefix(known.Name, like) {
+		if strings.HasPrefix(dashed, known.Name) || strings.HasPrefix(known.Name, dashed) {
 			p.errorf("expect", "unknown property %q (write expect %s; see gyre list properties)", name, known.Name)
 			return
 		}

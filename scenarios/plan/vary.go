@@ -35,10 +35,10 @@ func (p *Plan) With(name, value string) (*Plan, error) {
 	if err := params.Set(name, value); err != nil {
 		return nil, err
 	}
-	q := *p
-	q.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s Setting) bool { return s.Name == name })
-	q.Settings = append(q.Settings, Setting{name, value})
-	return &q, nil
+	changed := *p
+	changed.Settings = slices.DeleteFunc(slices.Clone(p.Settings), func(s Setting) bool { return s.Name == name })
+	changed.Settings = append(changed.Settings, Setting{name, value})
+	return &changed, nil
 }
 
 // rewriteOptions returns the scenario's text with each name=old option replaced by name=value(name, old). Comments

@@ -32,7 +32,8 @@ func (p *parser) readVersion(args []string) {
 	p.plan.Versions = append(p.plan.Versions, v)
 }
 
-// Members returns the ids of nodes and groups, ascending. It ignores the group leader, because there is no leader yet.
+// Members returns the IDs of the controllers and routers that names stand for, in ascending order. A name is that of a
+// node or of a group. The group "leader" is ignored, because there is no leader before a run has started.
 func (p *Plan) Members(names []string) []sim.NodeID {
 	var ids []sim.NodeID
 	for id := sim.NodeID(1); int(id) <= p.Controllers+p.Spares+p.Routers; id++ {

@@ -19,16 +19,16 @@ const classMax = 80
 func faultClass(text string) string {
 	text, _, _ = strings.Cut(text, "\n")
 	var b strings.Builder
-	digits := false
+	inNumber := false
 	for _, c := range text {
 		if c >= '0' && c <= '9' {
-			if !digits {
+			if !inNumber {
 				b.WriteByte('N')
 			}
-			digits = true
+			inNumber = true
 			continue
 		}
-		digits = false
+		inNumber = false
 		b.WriteRune(c)
 		if b.Len() >= classMax {
 			break

@@ -30,14 +30,14 @@ func (m Mismatch) Error() string {
 func Mismatches(o *Outcome) []Mismatch {
 	var list []Mismatch
 	for i := range o.Plan.Expect {
-		e := &o.Plan.Expect[i]
-		m := Mismatch{Plan: o.Plan.Name, Line: e.Line, Property: e.Property, Algorithm: o.Algorithm.Name,
-			Got: Summary(o, e.Property)}
-		line, ok := o.Plan.Want(e.Property, o.Algorithm.Name)
+		expectation := &o.Plan.Expect[i]
+		m := Mismatch{Plan: o.Plan.Name, Line: expectation.Line, Property: expectation.Property, Algorithm: o.Algorithm.Name,
+			Got: Summary(o, expectation.Property)}
+		line, ok := o.Plan.Want(expectation.Property, o.Algorithm.Name)
 		if ok {
 			m.Want, m.Line = line.Text, line.Line
 		}
-		wrong, unwritten := ok && !matchesExpectation(m.Got, m.Want), len(e.Lines) == 0
+		wrong, unwritten := ok && !matchesExpectation(m.Got, m.Want), len(expectation.Lines) == 0
 		if wrong || unwritten {
 			list = append(list, m)
 		}

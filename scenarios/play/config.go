@@ -12,22 +12,25 @@ import (
 
 // buildConfig translates a scenario and the algorithm under test into the model's configuration: release, bugs,
 // initial policies and the role of each node.
-func buildConfig(p *plan.Plan, a model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
+func buildConfig(p *plan.Plan, algorithm model.Algorithm, params model.Params, seed sim.Seed) *model.Config {
 	names := p.Names()
 	services := map[string]model.ServiceID{}
 	for id, name := range names.Services {
 		services[name] = model.ServiceID(id)
 	}
 	c := &model.Config{
-		Release: a.Release, Bugs: a.Bugs, Without: a.Without, Cured: a.Cured, Others: p.OtherReleases(a.Release, &params),
+		Release: algorithm.Release, Bugs: algorithm.Bugs, Without: algorithm.Without, Cured: algorithm.Cured,
+		Others: p.OtherReleases(algorithm.Release, &params),
 		Params: params, Seed: seed, Names: names, Voters: p.Voters,
-		FixesRan: new(model.Suspects), Genesis: initialPolicies(p, services), Hosted: sdkHosts(p, services, a.Release),
+		FixesRan: new(model.Suspects), Genesis: initialPolicies(p, services),
+		Hosted: sdkHosts(p, services, algorithm.Release),
 	}
-	if a.Version != "" && p.NamesVersions() {
-		_, c.Version, _ = model.RunAs(a.Version)
+	// The exact version of OpenZiti is set only if the scenario names versions for some of its nodes.
+	if algorithm.Version != "" && p.NamesVersions() {
+		_, c.Version, _ = model.RunAs(algorithm.Version)
 	}
 	assignRoles(c, p)
-	for _, t := range p.Twins {
+	for _, t := range p.Twins { // routers that share an identity
 		c.Twins = append(c.Twins, model.Twin{Node: p.Node(t[0]), Of: p.Node(t[1])})
 	}
 	return c
@@ -96,15 +99,15 @@ func sdkHosts(p *plan.Plan, services map[string]model.ServiceID, release model.R
 	return hosts
 }
 
-// findSilentFaults reports whether the timeline can silence an SDK's connection temporarily, and permanently
-// (half-open). Latency probes are costly to simulate, so they are enabled only where they can affect hosting: when
-// the silence is permanent, or when the process has another router to move to.
+// findSilentFaults reports whether the scenario has faults that can silence an SDK's connection without closing it: for
+// a while (a partition, stall or pause) or for good (a half-open connection to an SDK). An SDK detects those with
+// latency probes. These are costly to simulate, so the caller enables them only where they can affect hosting.
 func findSilentFaults(p *plan.Plan) (awhile, forGood bool) {
-	sdk := func(name string) bool { return strings.HasPrefix(name, "sdk") || name == plan.GroupAll }
+	mayBeSDK := func(name string) bool { return strings.HasPrefix(name, "sdk") || name == plan.GroupAll }
 	for i := range p.Steps {
 		switch d := &p.Steps[i]; d.Verb {
 		case "half-open":
-			forGood = forGood || slices.ContainsFunc(d.Pairs, func(pair plan.Pair) bool { return sdk(pair.To) })
+			forGood = forGood || slices.ContainsFunc(d.Pairs, func(pair plan.Pair) bool { return mayBeSDK(pair.To) })
 		case "cut", "stall", "pause":
 			awhile = true
 		}
@@ -127,6 +130,7 @@ type Supposed struct {
 	SlowStart bool
 }
 
+// apply changes the configuration of a run so that it has the bugs and the slower timing that s assumes.
 func (s Supposed) apply(c *model.Config) {
 	c.Supposed = s.Bugs
 	c.Suppose(s.Version)
@@ -134,12 +138,14 @@ func (s Supposed) apply(c *model.Config) {
 		c.Params.RaftHeartbeat += c.Params.RaftHeartbeat / 2
 	}
 	if s.SlowStart && c.Params.StartLook == 0 {
-		c.Params.StartLook = sim.Second
+		c.Params.StartLook = sim.Second // how often a starting router looks for its first control channel
 	}
 	for i := range c.Hosted {
-		c.Hosted[i].Client.Faults &^= s.Mended
-		if h := &c.Hosted[i]; s.LegacyLogin && h.Issuer != 0 && h.Client.Faults.Has(model.LegacyLoginHangs) {
-			h.Client.Faults |= 1 << model.LoginHangs
+		host := &c.Hosted[i]
+		host.Client.Faults &^= s.Mended // Remove the client bugs that are assumed to be fixed.
+		// This bug shows only with legacy sessions, which one controller (the Issuer) stores.
+		if s.LegacyLogin && host.Issuer != 0 && host.Client.Faults.Has(model.LegacyLoginHangs) {
+			host.Client.Faults |= 1 << model.LoginHangs
 		}
 	}
 }

@@ -22,7 +22,8 @@ func (o *Outcome) CrossCheck() *Outcome {
 		return o
 	}
 	checked := *o
-	checked.Porcupine = o.history().Confirm(linear.About{Service: v.Subject.Service, Term: v.Subject.Term}, linear.Steps)
+	subject := linear.About{Service: v.Subject.Service, Term: v.Subject.Term}
+	checked.Porcupine = o.history().Confirm(subject, linear.Steps)
 	if checked.Porcupine == linear.Legal {
 		checked.Fault = &sim.Fault{Text: "porcupine finds the history linearizable, but Gyre's checker says: " + v.Text}
 	}

@@ -27,45 +27,48 @@ func (o *Outcome) Explain(properties ...string) Explained {
 		b := verdict.Bucket{Property: verdict.Fault, Class: faultClass(o.Fault.Text), Algorithm: o.Algorithm.Name}
 		return Explained{o, []verdict.Bucket{b}}
 	}
-	var wanted []int
+
+	var requested []int // indexes of the verdicts to explain
 	var unexplained []verdict.Verdict
 	for i, v := range o.Report.Verdicts {
 		if v.Status == verdict.Violated && (len(properties) == 0 || slices.Contains(properties, v.Property)) {
-			wanted = append(wanted, i)
+			requested = append(requested, i)
 			if !slices.Contains(o.explained, v.Property) {
 				unexplained = append(unexplained, v)
 			}
 		}
 	}
-	e := Explained{Outcome: o}
+
+	result := Explained{Outcome: o}
 	if len(unexplained) > 0 {
 		digest := o.replayAndExplain(unexplained)
-		e.Outcome = o.withExplained(unexplained)
-		e.Digest = cmp.Or(o.Digest, digest)
+		result.Outcome = o.withExplained(unexplained)
+		result.Digest = cmp.Or(o.Digest, digest)
 	}
-	for _, i := range wanted {
-		v := &e.Report.Verdicts[i]
-		e.Buckets = append(e.Buckets, verdict.Bucket{Property: v.Property, Rung: v.Rung.String(), Class: causalClass(v),
+	for _, i := range requested {
+		v := &result.Report.Verdicts[i]
+		result.Buckets = append(result.Buckets, verdict.Bucket{Property: v.Property, Rung: v.Rung.String(),
+			Class:     causalClass(v),
 			Algorithm: o.Algorithm.Name})
 	}
-	return e
+	return result
 }
 
-// replayAndExplain replays the run up to the last step that the verdicts depend on and fills in their causes. If
-// Options.LateDigest is set and over three quarters of the run are needed anyway, it replays all of it and returns
-// the digest; otherwise it returns 0.
+// replayAndExplain replays the run up to the last step that the verdicts depend on, and fills in their causes. If the
+// run has no hash (digest) yet, Options.LateDigest is set, and over three quarters of the run are needed anyway, it
+// replays all of it and returns the hash. Otherwise it returns 0.
 func (o *Outcome) replayAndExplain(verdicts []verdict.Verdict) (digest uint64) {
-	var r prefixRecording
-	r.through = max(1, explain.Through(verdicts))
-	needsMostOfRun := r.through > o.Events/4*3
+	var recording prefixRecording
+	recording.through = max(1, explain.Through(verdicts))
+	needsMostOfRun := recording.through > o.Events/4*3
 	wantDigest := o.options.LateDigest && o.Digest == 0 && !o.endedEarly && needsMostOfRun
 	record := func(cfg *model.Config) sim.Observer[model.Msg] {
-		r.Recording = explain.Record(cfg)
-		return &r
+		recording.Recording = explain.Record(cfg)
+		return &recording
 	}
-	enough := func() bool { return !wantDigest && r.complete() }
+	enough := func() bool { return !wantDigest && recording.complete() }
 	digest = o.replay(record, enough, wantDigest, nil)
-	r.Explain(verdicts)
+	recording.Explain(verdicts)
 	return digest
 }
 

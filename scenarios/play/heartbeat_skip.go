@@ -63,9 +63,9 @@ func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		h.lastFullStep = s.Step
 	}
 	switch in.Kind {
-	case sim.Expire, sim.Work, sim.Deliver: // what was sent is checked as an effect
+	case sim.Expire, sim.Work, sim.Deliver: // A delivered message was checked when it was sent; see Effect.
 	default:
-		if in.Kind != sim.Up || !isRoutine(&in.Msg) {
+		if routineConnection := in.Kind == sim.Up && isRoutine(&in.Msg); !routineConnection {
 			h.noteActivity(s.At)
 		}
 	}
@@ -74,9 +74,10 @@ func (h *heartbeatSkip) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 // Effect implements sim.Observer.
 func (h *heartbeatSkip) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch e.Kind {
-	case sim.Arm, sim.Disarm, sim.Defer:
+	case sim.Arm, sim.Disarm, sim.Defer: // Timers and tasks are not activity.
 	default:
-		if e.Kind != sim.Send && e.Kind != sim.Dial || !isRoutine(&e.Msg) {
+		isTraffic := e.Kind == sim.Send || e.Kind == sim.Dial
+		if !isTraffic || !isRoutine(&e.Msg) {
 			h.noteActivity(s.At)
 		}
 	}

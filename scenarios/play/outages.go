@@ -10,7 +10,8 @@ import (
 // all. It replays the run to find the causes, and again for each suggested remedy, to report whether that really
 // helps.
 func Outages(o *Outcome) []outage.Service {
-	unreachable, aborted := o.Report.Dark, o.Fault != nil || o.Limit != nil
+	unreachable := o.Report.Dark
+	aborted := o.Fault != nil || o.Limit != nil // by a failed assertion or an exceeded limit
 	if len(unreachable) == 0 || aborted {
 		return nil
 	}

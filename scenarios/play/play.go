@@ -24,14 +24,14 @@ import (
 // Run simulates a scenario with one algorithm and checks its properties. The outcome is immutable, and only
 // Explain, Reproduces and Watch replay the run. A violated property, an exceeded limit and a failed assertion are
 // all outcomes; an error means that the options are invalid.
-func Run(p *plan.Plan, o Options) (*Outcome, error) {
-	params := o.Algorithm.Release.Params()
+func Run(p *plan.Plan, options Options) (*Outcome, error) {
+	params := options.Algorithm.Release.Params()
 	for _, s := range p.Settings {
 		if err := params.Set(s.Name, s.Value); err != nil {
 			return nil, fmt.Errorf("%s: set: %w", p.Name, err)
 		}
 	}
-	for _, s := range o.Set {
+	for _, s := range options.Set {
 		name, value, ok := strings.Cut(s, "=")
 		if !ok {
 			return nil, fmt.Errorf("bad setting %q: write name=value, as in latency=40ms", s)
@@ -40,23 +40,23 @@ func Run(p *plan.Plan, o Options) (*Outcome, error) {
 			return nil, err
 		}
 	}
-	if o.Algorithm.Release == 0 {
+	if options.Algorithm.Release == 0 {
 		return nil, errors.New("no algorithm: name one of those listed")
 	}
 	// Refuse a scenario that this algorithm does not support.
-	if err := p.Plays(o.Algorithm); err != nil {
+	if err := p.Plays(options.Algorithm); err != nil {
 		return nil, err
 	}
-	r := newRunner(p, o, params)
+	r := newRunner(p, options, params)
 	r.fault = r.catchFault(r.run)
 	// Heartbeats were turned off to save time, but the cluster was not idle after all.
 	if r.skipWasUnsound() {
-		return rerunWithHeartbeats(p, o)
+		return rerunWithHeartbeats(p, options)
 	}
 	outcome := r.outcome()
 	// Rerun with other network delays, to see how much the violation depends on timing.
-	if o.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
-		if err := runForks(outcome, o, o.Forks); err != nil {
+	if options.Forks > 0 && r.fault == nil && len(outcome.Violated()) > 0 {
+		if err := runForks(outcome, options, options.Forks); err != nil {
 			return nil, err
 		}
 	}
@@ -72,7 +72,7 @@ func (r *runner) catchFault(f func()) (fault *sim.Fault) {
 	}
 	defer func() {
 		switch v := recover().(type) { //tidy:ok the boundary of a run
-		case nil:
+		case nil: // There was no panic.
 		case sim.Fault:
 			fault = &v
 		case error:
@@ -177,7 +177,7 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 	w.ObserveOnly(r.cluster.Observer(), cluster.Interest())
 	if !r.options.NoChecks {
 		r.checker = checker.NewIn(cmp.Or(r.options.Memory, new(checker.Memory)), r.config)
-		if r.options.Record && !r.config.Gossips() { // its answers do not come from the log
+		if r.options.Record && !r.config.Gossips() { // With gossip there is no log order to check a history against.
 			r.recorder = r.checker.Recorder()
 		}
 		w.ObserveOnly(r.checker, checker.Interest())
@@ -187,11 +187,11 @@ func (r *runner) addObservers(w *sim.World[model.Msg]) {
 		w.Observe(r.gauge)
 	}
 	for _, o := range r.options.Observers {
-		var only sim.Interest
+		var interest sim.Interest
 		if o, ok := o.(interface{ Interest() sim.Interest }); ok {
-			only = o.Interest()
+			interest = o.Interest()
 		}
-		w.ObserveOnly(o, only)
+		w.ObserveOnly(o, interest)
 	}
 }
 
@@ -251,27 +251,27 @@ const meshQueue = sim.QueueMax
 // setLinks gives links between controllers their larger send queue, and then applies the scenario's link lines. The
 // argument holds the default settings.
 func (r *runner) setLinks(defaults sim.Link) {
-	mesh := defaults
-	mesh.Queue = meshQueue
+	betweenControllers := defaults
+	betweenControllers.Queue = meshQueue
 	for a := range r.plan.Controllers + r.plan.Spares {
 		for b := range r.plan.Controllers + r.plan.Spares {
 			if a != b {
-				r.cluster.SetLink(sim.NodeID(a+1), sim.NodeID(b+1), mesh)
+				r.cluster.SetLink(sim.NodeID(a+1), sim.NodeID(b+1), betweenControllers)
 			}
 		}
 	}
-	for _, l := range r.plan.Links {
-		r.timeline.EachPair([]plan.Pair{l.Pair}, func(from, to sim.NodeID) {
-			special := defaults
+	for _, setting := range r.plan.Links {
+		r.timeline.EachPair([]plan.Pair{setting.Pair}, func(from, to sim.NodeID) {
+			link := defaults
 			if r.plan.IsController(from) && r.plan.IsController(to) {
-				special.Queue = meshQueue
+				link.Queue = meshQueue
 			}
-			special.Latency = l.Latency
+			link.Latency = setting.Latency
 			// A negative jitter means the default.
-			if l.Jitter >= 0 {
-				special.Jitter = l.Jitter
+			if setting.Jitter >= 0 {
+				link.Jitter = setting.Jitter
 			}
-			r.cluster.SetLink(from, to, special)
+			r.cluster.SetLink(from, to, link)
 		})
 	}
 }
@@ -281,21 +281,25 @@ func (r *runner) setLinks(defaults sim.Link) {
 func (r *runner) run() {
 	r.buildWorld()
 	r.timeline.Add(0, func() { r.cluster.Open(r.plan.Manual) })
-	settle := r.plan.SettleAt
+	settleAt := r.plan.SettleAt
 	for i := range r.plan.Steps {
-		settle = max(settle, r.timeline.Direct(&r.plan.Steps[i]))
+		endsAt := r.timeline.Direct(&r.plan.Steps[i]) // schedules the directive
+		settleAt = max(settleAt, endsAt)
 	}
-	r.timeline.Add(settle, r.beginSettle)
+	r.timeline.Add(settleAt, r.beginSettle)
 	// A forked run switches to other random delays partway through.
-	if f := r.options.Fork; f != nil {
-		r.timeline.Add(f.At, func() { r.cluster.Reseed(f.Seed) })
+	if fork := r.options.Fork; fork != nil {
+		r.timeline.Add(fork.At, func() { r.cluster.Reseed(fork.Seed) })
 	}
-	end := settle.Add(max(r.plan.Settle, r.options.Settle) + r.installScheduler(settle))
+	// If the options dictate the order of events, the settle phase must be longer.
+	extraSettle := r.installScheduler(settleAt)
+	end := settleAt.Add(max(r.plan.Settle, r.options.Settle) + extraSettle)
 	// A remedy is an extra directive at the end, to test whether it ends an outage.
 	if r.remedy != nil {
 		r.timeline.Direct(r.remedy)
 		end = end.Add(remedyWatchTime)
 	}
+
 	r.runUntil(end)
 	now := r.cluster.Now()
 	// The run stopped early because only heartbeats could follow, so it counts as complete.
@@ -354,7 +358,7 @@ func (r *runner) runUntil(end sim.Time) {
 // afterEvent lets the cluster, the livelock detector and the caller's callbacks react to an event. It reports
 // whether the run should continue.
 func (r *runner) afterEvent() bool {
-	r.cluster.Attend()
+	r.cluster.Attend() // It configures new processes and handles replies to the operator.
 	// Once the faults have ended, give the checker state fingerprints, in which it looks for a livelock.
 	wantsState := r.settling && r.checker != nil && r.checker.WantsState()
 	if wantsState && !r.scheduler.active() {

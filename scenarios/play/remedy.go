@@ -21,39 +21,40 @@ const remedyHelps = "(simulated: helps)"
 // ". The result is the same list with the outcome after each remedy. Wiping a disk is skipped if a milder remedy has
 // helped.
 func (o *Outcome) tryRemedyList(s model.ServiceID, remedies string) string {
-	var list []string
+	var results []string
 	helped := false
 	for remedy := range strings.SplitSeq(remedies, ", or ") {
 		if helped && strings.HasPrefix(remedy, "wipe ") {
 			break
 		}
 		result := o.tryRemedy(s, remedy)
-		list, helped = append(list, remedy+" "+result), helped || result == remedyHelps
+		results, helped = append(results, remedy+" "+result), helped || result == remedyHelps
 	}
-	return strings.Join(list, ", or ")
+	return strings.Join(results, ", or ")
 }
 
 // tryRemedy replays the run with the directive remedy added at its end, and returns a note on whether clients can
-// then reach service s. The remedy is parsed by inserting it into the scenario's text.
-func (o *Outcome) tryRemedy(s model.ServiceID, remedy string) string {
-	q, last := o.Plan.Clone(), sim.Time(0)
-	for i := range q.Steps {
-		last = max(last, q.Steps[i].At)
+// then reach the service. The remedy is parsed by inserting it into the scenario's text.
+func (o *Outcome) tryRemedy(service model.ServiceID, remedy string) string {
+	// Insert the remedy before the settle line. Its time there only has to keep the lines in order.
+	original, lastStepAt := o.Plan.Clone(), sim.Time(0)
+	for i := range original.Steps {
+		lastStepAt = max(lastStepAt, original.Steps[i].At)
 	}
-	q.SettleAt, q.Expect = 0, nil
-	line := fmt.Sprintf("\n%s %s\nsettle ", sim.Duration(last), remedy)
-	p, err := plan.Parse(q.Name, strings.Replace(q.String(), "\nsettle ", line, 1))
-	if err != nil || len(p.Steps) != len(q.Steps)+1 {
+	original.SettleAt, original.Expect = 0, nil
+	line := fmt.Sprintf("\n%s %s\nsettle ", sim.Duration(lastStepAt), remedy)
+	withRemedy, err := plan.Parse(original.Name, strings.Replace(original.String(), "\nsettle ", line, 1))
+	if err != nil || len(withRemedy.Steps) != len(original.Steps)+1 {
 		return "(not simulated)"
 	}
 	// Move the parsed directive to the time at which the original run ended.
-	at, step := sim.Time(0).Add(o.Virtual), &p.Steps[len(q.Steps)]
+	at, step := sim.Time(0).Add(o.Virtual), &withRemedy.Steps[len(original.Steps)]
 	step.At = at
 	var watcher *remedyWatcher
 	o.replay(func(cfg *model.Config) sim.Observer[model.Msg] {
-		watcher = newRemedyWatcher(cfg, s, at)
+		watcher = newRemedyWatcher(cfg, service, at)
 		return watcher
-	}, nil, false, step)
+	}, nil /* enough */, false /* digest */, step)
 	return watcher.text(at.Add(remedyWatchTime))
 }
 
@@ -67,25 +68,25 @@ type remedyWatcher struct {
 	relapsedAt  sim.Time // relapsedAt is when it became unreachable again, or sim.Never.
 }
 
-// newRemedyWatcher returns an observer that tells whether a remedy ends an outage of service s. From the given time on,
+// newRemedyWatcher returns an observer that tells whether a remedy ends an outage of a service. From the given time on,
 // it records when the service first becomes reachable, and when it first becomes unreachable again.
-func newRemedyWatcher(cfg *model.Config, s model.ServiceID, after sim.Time) *remedyWatcher {
-	x := &remedyWatcher{View: view.New(cfg), service: s, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
+func newRemedyWatcher(cfg *model.Config, service model.ServiceID, after sim.Time) *remedyWatcher {
+	w := &remedyWatcher{View: view.New(cfg), service: service, after: after, recoveredAt: sim.Never, relapsedAt: sim.Never}
 	// Start from the log entries that precede the run.
 	for i := range cfg.Genesis {
-		x.Begin(&cfg.Genesis[i])
+		w.Begin(&cfg.Genesis[i])
 	}
-	x.Changed = func(int32) {
+	w.Changed = func(int32) {
 		// Blind lists the controllers whose clients cannot reach the service.
-		switch reached := len(x.Blind(s)) == 0; {
-		case x.Now < x.after:
-		case reached && x.recoveredAt == sim.Never:
-			x.recoveredAt = x.Now
-		case !reached && x.recoveredAt != sim.Never && x.relapsedAt == sim.Never:
-			x.relapsedAt = x.Now
+		switch reached := len(w.Blind(service)) == 0; {
+		case w.Now < w.after: // The remedy has not been applied yet.
+		case reached && w.recoveredAt == sim.Never:
+			w.recoveredAt = w.Now
+		case !reached && w.recoveredAt != sim.Never && w.relapsedAt == sim.Never:
+			w.relapsedAt = w.Now
 		}
 	}
-	return x
+	return w
 }
 
 func (x *remedyWatcher) text(end sim.Time) string {

@@ -144,31 +144,33 @@ func (h *scheduler) active() bool { return h != nil && h.cluster.Now() <= h.Unti
 // process. A requested deviation that is impossible stays in h.remaining with all later ones, for mismatchError to
 // report.
 func (h *scheduler) chooseMove(moves []sim.NodeID) (move int) {
-	c, p := h.cluster, &h.point
+	c, point := h.cluster, &h.point
 	if c.Now() < h.From || c.Now() >= h.Until {
 		return 0
 	}
-	p.Number, p.Moves, p.Victims = p.Number+1, moves, p.Victims[:0]
+	point.Number, point.Moves, point.Victims = point.Number+1, moves, point.Victims[:0]
+	// List the processes that may be crashed at this point.
 	if hasCrashed := h.crashHash != 0; !hasCrashed && c.Now() < h.Crashes {
 		for id := sim.NodeID(1); int(id) <= c.Hosts(); id++ {
 			if c.Up(id) {
-				p.Victims = append(p.Victims, id)
+				point.Victims = append(point.Victims, id)
 			}
 		}
 	}
 	if visit := h.options.Order.Visit; visit != nil {
-		visit(*p)
+		visit(*point)
 	}
+
 	// Apply the switches (deviations from the default schedule) for this point.
-	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == p.Number }
+	switchIsDue := func() bool { return len(h.remaining) > 0 && h.remaining[0].Point == point.Number }
 	for ; move != noMove && switchIsDue(); h.remaining = h.remaining[1:] {
 		switch s := h.remaining[0]; {
 		case s.Kind == OtherMove && s.N < len(moves):
 			move = s.N
-		case s.Kind == CrashHost && slices.Contains(p.Victims, sim.NodeID(s.N)):
+		case s.Kind == CrashHost && slices.Contains(point.Victims, sim.NodeID(s.N)):
 			c.Crash(h.scheduleRestart(sim.NodeID(s.N)))
 			move = noMove
-		case s.Kind == CrashWithin && slices.Contains(p.Victims, moves[move]):
+		case s.Kind == CrashWithin && slices.Contains(point.Victims, moves[move]):
 			c.CrashAfter(h.scheduleRestart(moves[move]), s.N)
 		default:
 			return move

@@ -60,7 +60,8 @@ func violationDetails(o *Outcome, v *verdict.Verdict) string {
 		}
 		return fmt.Sprintf("period %s, %s %s, %s", roundDuration(v.Period), end, roundDuration(v.Length), operations)
 	}
-	if o.Algorithm.Release == model.ZitiGossip && v.Subject.Service == 0 { // about a store, or all of a router
+	// With gossip, a verdict may be about a controller's store or a whole router, and name no terminator.
+	if o.Algorithm.Release == model.ZitiGossip && v.Subject.Service == 0 {
 		return fmt.Sprintf("since %s", roundDuration(v.At.Sub(0)))
 	}
 	return fmt.Sprintf("%s since %s", Subject(o.Names, v.Subject), roundDuration(v.At.Sub(0)))

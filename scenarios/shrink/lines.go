@@ -83,8 +83,8 @@ func (s *shrinker) shrinkHeader() {
 	}
 	for i := range s.Best.Settings {
 		if d, err := sim.ParseDuration(s.Best.Settings[i].Value); err == nil {
-			for _, less := range harness.Roundings(d) {
-				if s.Try(func(p *plan.Plan) { p.Settings[i].Value = less.String() }) {
+			for _, rounded := range harness.Roundings(d) {
+				if s.Try(func(p *plan.Plan) { p.Settings[i].Value = rounded.String() }) {
 					break
 				}
 			}

@@ -66,8 +66,8 @@ func (s *shrinker) shrinkService(i int) {
 	}
 	s.shrinkNodeList(func(p *plan.Plan) *[]string { return &p.Services[i].On })
 	if n := s.Best.Services[i].Terminators; n > 0 {
-		for _, less := range harness.Below(n) {
-			if s.Try(func(p *plan.Plan) { p.Services[i].Terminators = less }) {
+		for _, fewer := range harness.Below(n) {
+			if s.Try(func(p *plan.Plan) { p.Services[i].Terminators = fewer }) {
 				break
 			}
 		}

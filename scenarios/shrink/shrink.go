@@ -64,6 +64,7 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 	if s.options.run == nil {
 		s.options.run = play.Run
 	}
+	// The algorithm may be named by the run options or by the bucket. Fill in whichever lacks it.
 	if s.runOptions.Algorithm.Release == 0 {
 		s.runOptions.Algorithm, _ = model.LookupAlgorithm(o.Bucket.Algorithm)
 	}
@@ -74,8 +75,8 @@ func Plan(p *plan.Plan, o Options) (*plan.Plan, Stats, error) {
 		return nil, s.stats, err
 	}
 	// Kept counts the accepted changes, so stop after a round that adds none.
-	for before := -1; before != s.stats.Kept && !s.Over(); {
-		before = s.stats.Kept
+	for keptBefore := -1; keptBefore != s.stats.Kept && !s.Over(); {
+		keptBefore = s.stats.Kept
 		for _, pass := range shrinkPasses() {
 			pass(s)
 		}
@@ -108,11 +109,11 @@ type shrinker struct {
 	stopped          bool
 }
 
-// initialize prepares the shrinker. One run of p confirms the failure, and gives the numbers of events
-// and skipped directives against which later candidates are compared.
+// initialize prepares the shrinker for the failing scenario p. One run of p confirms that it fails as expected
+// (Options.Bucket), and gives the numbers of events and skipped directives against which later candidates are compared.
 func (s *shrinker) initialize(p *plan.Plan) error {
-	first := s.selfContained(p)
-	parsed, err := plan.Parse(first.Name, first.String())
+	original := s.selfContained(p)
+	parsed, err := plan.Parse(original.Name, original.String())
 	if err != nil {
 		return fmt.Errorf("the plan cannot be shrunk, for it cannot be read back: %w", err)
 	}
@@ -120,17 +121,17 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 	if !s.passesWithBaseline(parsed, s.runOptions) {
 		s.options.Holds = model.Algorithm{}
 	}
-	o, err := s.options.run(parsed, s.runOptions)
+	outcome, err := s.options.run(parsed, s.runOptions)
 	if err != nil {
 		return err
 	}
 	s.stats.Tried++
-	s.stats.Events += o.Events
-	if !play.Reproduces(o, s.options.Bucket) || !s.keeps(o) {
+	s.stats.Events += outcome.Events
+	if !play.Reproduces(outcome, s.options.Bucket) || !s.keeps(outcome) {
 		return fmt.Errorf("%s does not violate %q: there is nothing to shrink for (%s)", p.Name, s.options.Bucket,
-			verdict.ListBuckets(o.Explain().Buckets))
+			verdict.ListBuckets(outcome.Explain().Buckets))
 	}
-	s.bestEvents, s.bestSkipped, s.originalHitLimit = o.Events, len(o.Skipped), o.Limit != nil
+	s.bestEvents, s.bestSkipped, s.originalHitLimit = outcome.Events, len(outcome.Skipped), outcome.Limit != nil
 	s.Search = harness.Search[*plan.Plan]{
 		Best: parsed, Clone: (*plan.Plan).Clone, Fails: s.stillFails, Over: s.shouldStop,
 		Steps: func(p *plan.Plan) *[]plan.Directive { return &p.Steps },
@@ -141,22 +142,23 @@ func (s *shrinker) initialize(p *plan.Plan) error {
 // selfContained returns a copy of p without expectations, with a one-line description, and with the seed, settings
 // and settle time of the options built in.
 func (s *shrinker) selfContained(p *plan.Plan) *plan.Plan {
-	q, options := p.Clone(), &s.options.Options
+	copied, options := p.Clone(), &s.options.Options
 	if options.Seed != nil {
-		q.Seed = *options.Seed
+		copied.Seed = *options.Seed
 	}
-	q.Settle = max(q.Settle, options.Settle)
+	copied.Settle = max(copied.Settle, options.Settle)
 	for _, set := range options.Set {
 		name, value, _ := strings.Cut(set, "=")
-		q.Settings = slices.DeleteFunc(q.Settings, func(old plan.Setting) bool { return old.Name == name })
-		q.Settings = append(q.Settings, plan.Setting{Name: name, Value: value})
+		copied.Settings = slices.DeleteFunc(copied.Settings, func(old plan.Setting) bool { return old.Name == name })
+		copied.Settings = append(copied.Settings, plan.Setting{Name: name, Value: value})
 	}
-	q.Expect = nil
-	q.Story = q.Story[:min(1, len(q.Story))]
-	if len(q.Story) == 0 {
-		q.Story = []string{q.Name + ": a finding."}
+	copied.Expect = nil
+	// Story holds the lines of the description.
+	copied.Story = copied.Story[:min(1, len(copied.Story))]
+	if len(copied.Story) == 0 {
+		copied.Story = []string{copied.Name + ": a finding."}
 	}
-	return q
+	return copied
 }
 
 // shouldStop reports whether shrinking must end.
@@ -178,27 +180,27 @@ func (s *shrinker) stillFails(p *plan.Plan) (*plan.Plan, bool) {
 	if err != nil {
 		return nil, false
 	}
-	run := s.runOptions
+	runOptions := s.runOptions
 	// Limit the candidate's events, unless the original run already ended at a limit.
 	limit := s.bestEvents + s.bestEvents/4 + eventSlack
-	tighter := run.Events == 0 || limit < run.Events
+	tighter := runOptions.Events == 0 || limit < runOptions.Events
 	if tighter && !s.originalHitLimit {
-		run.Events = limit
+		runOptions.Events = limit
 	}
-	o, err := s.options.run(parsed, run)
+	outcome, err := s.options.run(parsed, runOptions)
 	if err != nil {
 		return nil, false
 	}
 	s.stats.Tried++
-	s.stats.Events += o.Events
-	hitNewLimit, skipsMore := o.Limit != nil && !s.originalHitLimit, len(o.Skipped) > s.bestSkipped
-	if hitNewLimit || skipsMore || !play.Reproduces(o, s.options.Bucket) {
+	s.stats.Events += outcome.Events
+	hitNewLimit, skipsMore := outcome.Limit != nil && !s.originalHitLimit, len(outcome.Skipped) > s.bestSkipped
+	if hitNewLimit || skipsMore || !play.Reproduces(outcome, s.options.Bucket) {
 		return nil, false
 	}
-	if !s.passesWithBaseline(parsed, run) || !s.keeps(o) {
+	if !s.passesWithBaseline(parsed, runOptions) || !s.keeps(outcome) {
 		return nil, false
 	}
-	s.bestEvents, s.bestSkipped = o.Events, len(o.Skipped)
+	s.bestEvents, s.bestSkipped = outcome.Events, len(outcome.Skipped)
 	s.stats.Kept++
 	s.stats.To = len(parsed.Steps)
 	if s.options.Progress != nil {
