@@ -144,18 +144,18 @@ func (w *world) filterSDKRecord(line string) bool {
 // checkSDKRecord processes one line that the Antithesis assertion SDK printed on host h. It records when setup
 // completed and which assertions were met, and reports a violation if an assertion failed. Other lines are ignored.
 func (w *world) checkSDKRecord(h *host, line string) {
-	a := parseSDKRecord(line)
+	record := parseSDKRecord(line)
 	switch {
-	case a == nil:
+	case record == nil:
 		return
 	// A record without an assertion announces that the program's setup is complete.
-	case a.Assert == nil:
+	case record.Assert == nil:
 		w.outcome.Ready = min(w.outcome.Ready, w.Now())
 		return
 	}
-	assertion := a.assertion()
+	assertion := record.assertion()
 	w.outcome.Asserts = mergeAssertion(w.outcome.Asserts, assertion)
-	if !a.failed() {
+	if !record.failed() {
 		return
 	}
 	what := "assertion failed"
@@ -165,8 +165,8 @@ func (w *world) checkSDKRecord(h *host, line string) {
 	if assertion.Place != "" {
 		what += " at " + assertion.Place
 	}
-	if d := string(a.Assert.Details); d != "" && d != "null" && d != "{}" {
-		what += ": " + d
+	if details := string(record.Assert.Details); details != "" && details != "null" && details != "{}" {
+		what += ": " + details
 	}
 	w.violate(assertion.String(), h.name, what)
 }
@@ -181,6 +181,8 @@ func usesSDK(program string) (linked bool, remedy string) {
 	return sdkOfBuild(info)
 }
 
+// sdkOfBuild reports whether a build links the Antithesis SDK. If its build tags compile the assertions out, remedy
+// says how to get them.
 func sdkOfBuild(info *buildinfo.BuildInfo) (linked bool, remedy string) {
 	i := slices.IndexFunc(info.Deps, func(d *debug.Module) bool { return d.Path == sdkModule })
 	if i < 0 {
@@ -192,7 +194,7 @@ func sdkOfBuild(info *buildinfo.BuildInfo) (linked bool, remedy string) {
 			tags = strings.Split(s.Value, ",")
 		}
 	}
-	// The SDK comes in two editions, each of which looks at one tag only.
+	// The SDK comes in two editions: one needs a tag to turn assertions on, and the other a tag to turn them off.
 	sdk := cmp.Or(info.Deps[i].Replace, info.Deps[i])
 	switch optIn := strings.Contains(sdk.Path+sdk.Version, "default-no-op"); {
 	case optIn && !slices.Contains(tags, "enable_antithesis_sdk"):

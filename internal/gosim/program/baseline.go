@@ -59,45 +59,47 @@ func (s *Search) runBaseline(ctx context.Context) trial {
 	if s.Base.HasCluster() {
 		return s.runClusterBaseline(ctx)
 	}
-	p := s.Base.clone()
-	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
-	p.baseline = &baselineEvents{last: map[string]sim.Time{}}
+	plan := s.Base.clone()
+	plan.Seed, plan.Steps, plan.Without = s.First, s.Base.workload(), nil
+	plan.baseline = &baselineEvents{last: map[string]sim.Time{}}
 	span := s.span()
-	if !p.hasTest() {
+	if !plan.hasTest() {
 		// A directive without effect delays the settle phase, as faults would.
-		p.Steps = append(p.Steps, harness.Directive{At: sim.Time(max(span, s.Base.minimumSpan())), Verb: "heal"})
+		plan.Steps = append(plan.Steps, harness.Directive{At: sim.Time(max(span, s.Base.minimumSpan())), Verb: "heal"})
 	}
-	t := s.try(ctx, p)
+	t := s.try(ctx, plan)
 	// A run that exceeds a limit of the simulator teaches nothing, but does not end the search.
 	if t.hitLimit() {
-		return trial{Outcome: &Outcome{Ready: sim.Never}, plan: p}
+		return trial{Outcome: &Outcome{Ready: sim.Never}, plan: plan}
 	} else if t.err != nil {
 		return t
 	}
-	r := p.baseline
+
+	events := plan.baseline
 	// ends holds the time of each client's last activity.
 	var ends []sim.Time
-	for _, at := range r.last {
+	for _, at := range events.last {
 		ends = append(ends, at)
 	}
 	slices.Sort(ends)
-	for _, all := range [][]sim.Time{ends, r.syncs, r.votes} {
-		if len(all) > 0 {
-			s.hotspots = append(s.hotspots, all)
+	for _, times := range [][]sim.Time{ends, events.syncs, events.votes} {
+		if len(times) > 0 {
+			s.hotspots = append(s.hotspots, times)
 		}
 	}
+
 	if t.Ready != sim.Never {
 		s.ready = t.Ready
 	}
 	if n := len(ends); s.Span == 0 && n > 0 && !s.Base.hasTest() {
-		const after = 2 * sim.Second // faults shortly after the last request may still matter
-		s.Span = min(span, max(ends[n-1].Sub(0)+after, 5*sim.Second, s.Base.minimumSpan()))
+		const margin = 2 * sim.Second // faults shortly after the last request may still matter
+		s.Span = min(span, max(ends[n-1].Sub(0)+margin, 5*sim.Second, s.Base.minimumSpan()))
 	}
 	// Faults begin only after the setup, so a slow setup extends their period.
 	if s.ready > sim.Time(s.span()) {
 		s.Span = s.ready.Sub(0) + s.span()
 	}
-	p.baseline = nil
+	plan.baseline = nil
 	return t
 }
 

@@ -22,16 +22,20 @@ import (
 func (p *Plan) Build(flags ...string) error {
 	for _, name := range p.programNames() {
 		dir := filepath.Join(p.Dir, name)
-		if i, err := os.Stat(dir); filepath.IsAbs(name) || err != nil || !i.IsDir() || p.serverKind(name) != nil {
+		info, err := os.Stat(dir)
+		isPackageDir := !filepath.IsAbs(name) && err == nil && info.IsDir()
+		if !isPackageDir || p.serverKind(name) != nil {
 			continue
 		}
 		if err := Go(dir, slices.Concat([]string{"build", "-o", p.executable(name)}, flags, []string{"."})...); err != nil {
 			return err
 		}
+
+		// List the program's source files and stat each, so that go test knows of them.
 		const files = `{{if not .Standard}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}{{end}}`
-		c := exec.Command("go", slices.Concat([]string{"list", "-deps", "-f", files}, flags)...)
-		c.Dir = dir
-		out, err := c.Output()
+		list := exec.Command("go", slices.Concat([]string{"list", "-deps", "-f", files}, flags)...)
+		list.Dir = dir
+		out, err := list.Output()
 		if err != nil {
 			return fmt.Errorf("go list in %s: %w", dir, err)
 		}
@@ -84,8 +88,8 @@ func (p *Plan) programNames() []string {
 	return names
 }
 
-// checkPrograms verifies that every program was built by Gyre, or is a real server that is installed. It also
-// detects use of the Antithesis SDK. Success is cached.
+// checkPrograms verifies that every program of the scenario was built by Gyre, or is an installed Postgres or Redis
+// server, which runs unmodified. It also notes whether a program uses the Antithesis assertion SDK. Success is cached.
 func (p *Plan) checkPrograms() error {
 	if p.checked {
 		return nil
@@ -127,8 +131,9 @@ func checkProgram(path string) error {
 	if err == nil {
 		return nil
 	}
-	info, missing := os.Stat(path)
-	if _, notGo := buildinfo.ReadFile(path); missing == nil && info.Mode().IsRegular() && notGo != nil {
+	info, statErr := os.Stat(path)
+	_, buildInfoErr := buildinfo.ReadFile(path)
+	if statErr == nil && info.Mode().IsRegular() && buildInfoErr != nil {
 		return fmt.Errorf("%s is not a Go program, so Gyre cannot simulate it: replace it by one that you build with "+
 			"gyre build, such as a fake of this server (only postgres and redis-server can run as they are)", path)
 	}

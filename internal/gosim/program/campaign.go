@@ -78,13 +78,14 @@ const (
 	maxCauses       = 100
 )
 
-// Run runs the campaign. Canceling ctx ends it early. If there is an error, the result has what was learned until then,
-// or is nil if the campaign could not begin.
+// Run runs the campaign: it replays the saved findings, runs the scenario without faults and as written, and then runs
+// one generated plan per seed. Canceling ctx ends it early. If there is an error, the result has what was learned until
+// then, or is nil if the campaign could not begin.
 func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 	if err := c.Base.checkPrograms(); err != nil {
 		return nil, err
 	}
-	c.Base = c.Base.seeking("")
+	c.Base = c.Base.withTargetSymptom("")
 	c.Base.collectAll = true
 	if err := c.loadFindings(); err != nil {
 		return nil, err
@@ -94,6 +95,8 @@ func (c *Campaign) Run(ctx context.Context) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// The search ends after c.For. Shrinking may take a little longer, or any time if the user has set no limit.
 	searchCtx, endSearch := withLimit(ctx, c.For)
 	defer endSearch()
 	shrinkLimit := c.For + min(c.For/5, maxShrinkGrace)
@@ -125,14 +128,15 @@ type seedTrial struct {
 	attempts attempts
 }
 
-// runSeeds runs the generated plans of the campaign's shard, and records each in the journal once its failures have
-// been triaged.
+// runSeeds generates and runs a plan for each remaining seed of the campaign's shard. The runs are parallel, but their
+// results are taken in the order of the seeds: each failure is attributed to a cause, and the seed is then recorded in
+// the journal, from which an interrupted campaign resumes.
 func (c *Campaign) runSeeds(ctx context.Context) (err error) {
-	h := harness.Hunt[seedTrial]{Count: c.Shard.Size(c.Count), Taken: c.result.Seeds}
-	if h.Taken >= h.Count {
+	loop := harness.Hunt[seedTrial]{Count: c.Shard.Size(c.Count), Taken: c.result.Seeds}
+	if loop.Taken >= loop.Count {
 		return nil
 	}
-	h.Play = func(n uint64) seedTrial {
+	loop.Play = func(n uint64) seedTrial {
 		t := seedTrial{c.try(ctx, c.generatePlan(c.Shard.Seed(c.First, n))), attempts{}}
 		// Triage is sequential, so the runs that it will ask for are done here, in parallel.
 		for _, v := range t.violations() {
@@ -140,7 +144,7 @@ func (c *Campaign) runSeeds(ctx context.Context) (err error) {
 		}
 		return t
 	}
-	h.Take = func(_ uint64, t seedTrial) (more bool) {
+	loop.Take = func(_ uint64, t seedTrial) (more bool) {
 		if t.canceled() {
 			return false
 		}
@@ -156,7 +160,7 @@ func (c *Campaign) runSeeds(ctx context.Context) (err error) {
 		}
 		return err == nil && ctx.Err() == nil
 	}
-	parallel.Run(ctx, &h, c.Workers)
+	parallel.Run(ctx, &loop, c.Workers)
 	return err
 }
 
@@ -167,8 +171,9 @@ func (t trial) violations() []*Violation {
 	return t.Violations
 }
 
-// noteOccurrence remembers that a finding has occurred, after the ledger has been told. It ends the search if this
-// finding is enough.
+// noteOccurrence records the first occurrence of a finding in this campaign, together with its reproducer. It ends the
+// search if there are too many findings, or if the user asked to stop at such a one. c.ledger must know of the
+// occurrence already.
 func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	r.Cause = cause.String()
 	id := finding.ID(r.Cause)
@@ -180,12 +185,13 @@ func (c *Campaign) noteOccurrence(cause Cause, r *Reproducer) {
 	c.occurred = append(c.occurred, cause)
 	c.mu.Unlock()
 	switch f, _ := c.ledger.Lookup(r.Cause); {
-	case c.isReplay():
+	case c.isReplay(): // there is no search to end
 	case len(c.occurred) == maxCauses:
 		c.notef("the search stopped at %d findings; if they are one bug, make its message less variable", maxCauses)
 		c.endSearch()
 	case c.StopAtFirst && f.State == finding.New && !slices.Contains(c.journal.resumedFiles(), r.File):
 		c.endSearch()
+	// The user is waiting for an answer, so look for other findings only a little longer.
 	case c.Casual && f.Fails && c.Accept == "":
 		time.AfterFunc(casualAftermath, c.endSearch)
 	}

@@ -62,8 +62,9 @@ func (p progress) since(before progress) progress {
 	}
 }
 
-// JournaledFlags returns the flags of the campaign on a scenario whose journal is in corpus, and the journal's path. If
-// part is the zero Shard and the corpus has the journal of a single shard, that one is meant.
+// JournaledFlags returns the command-line flags with which an earlier campaign on scenario p was started, and the path
+// of its journal in the directory corpus. If part is the zero Shard and the corpus has the journal of a single shard,
+// that one is meant.
 func JournaledFlags(corpus string, p *Plan, part shard.Shard) (flags []string, path string, err error) {
 	path = filepath.Join(corpus, part.JournalName(p.Name))
 	if part == (shard.Shard{}) && !exists(path) {
@@ -92,30 +93,32 @@ func isShardJournal(file, scenario string) bool {
 	return err == nil && s.JournalName(scenario) == file
 }
 
-// parseJournal returns the lines of a journal up to the first incomplete or damaged one, and their length in bytes.
-func parseJournal(path string, text []byte) (header journalHeader, lines []progress, valid int, err error) {
+// parseJournal parses the JSON lines of a campaign's journal: a header, followed by progress records. It stops at the
+// first incomplete or damaged line, as a killed process leaves one. validBytes is the length of the lines before that.
+func parseJournal(path string, text []byte) (header journalHeader, lines []progress, validBytes int, err error) {
 	for line := range bytes.Lines(text) {
 		var p progress
 		var target any = &p
-		if valid == 0 {
+		isHeader := validBytes == 0
+		if isHeader {
 			target = &header
 		}
 		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(line, target) != nil {
 			break
 		}
-		if valid > 0 {
+		if !isHeader {
 			lines = append(lines, p)
 		}
-		valid += len(line)
+		validBytes += len(line)
 	}
 	if header.Schema != journalSchema {
 		return header, nil, 0, fmt.Errorf("%s is no journal of this version of Gyre (remove it to start over)", path)
 	}
-	return header, lines, valid, nil
+	return header, lines, validBytes, nil
 }
 
-// openJournal claims the journal of the campaign's shard, and either restores the campaign's progress from it or starts
-// it afresh. An unfinished campaign is never overwritten.
+// openJournal opens and locks the file in which the campaign records its progress. With c.Resume it restores that
+// progress, and otherwise it starts the file afresh. An unfinished campaign is never overwritten.
 func (c *Campaign) openJournal() error {
 	if c.Corpus == "" {
 		return nil
@@ -133,10 +136,12 @@ func (c *Campaign) openJournal() error {
 	if err != nil {
 		return fmt.Errorf("corpus %s: %w", path, safefile.Reason(err))
 	}
-	bare := c.Base.clone()
-	bare.Story = nil
-	want := journalHeader{journalSchema, c.Flags, c.First, finding.ID(bare.String())}
-	have, lines, valid, err := parseJournal(path, text)
+
+	// The header identifies the campaign. Editing the scenario's comments does not prevent resuming it.
+	uncommented := c.Base.clone()
+	uncommented.Story = nil
+	want := journalHeader{journalSchema, c.Flags, c.First, finding.ID(uncommented.String())}
+	have, lines, validBytes, err := parseJournal(path, text)
 	unfinished := len(lines) > 0 && !lines[len(lines)-1].Ended
 	switch {
 	case err != nil && (c.Resume || len(text) > 0):
@@ -150,7 +155,7 @@ func (c *Campaign) openJournal() error {
 		return fmt.Errorf("--resume: the scenario or the first seed has changed (remove %s to start over)", path)
 	}
 	c.restore(lines)
-	return file.Truncate(int64(valid))
+	return file.Truncate(int64(validBytes)) // drop a damaged last line
 }
 
 // ResumeCommand returns the shell command that continues the campaign.
@@ -162,6 +167,7 @@ func (c *Campaign) ResumeCommand() string {
 	return command
 }
 
+// restore adds the progress that an interrupted campaign recorded in its journal to this one's totals.
 func (c *Campaign) restore(lines []progress) {
 	for _, p := range lines {
 		c.result.Seeds += p.Seeds

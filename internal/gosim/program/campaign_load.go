@@ -28,8 +28,9 @@ type savedFinding struct {
 	runnable bool // the scenario still has the hosts that the faults name, and allows these faults
 }
 
-// FindSaved returns the files with findings of real programs among paths. It searches directories recursively and
-// ignores the other files in them. A file that is named itself need only be a scenario of real programs.
+// FindSaved returns the sorted paths of the saved findings of real programs among paths. It searches directories
+// recursively and ignores the other files in them. A path that names a file is accepted if the file is any scenario of
+// real programs, even one that is not a finding.
 func FindSaved(paths []string) (files []string, err error) {
 	for _, root := range paths {
 		info, err := os.Stat(root)
@@ -96,7 +97,8 @@ func readSaved(path, dir string) (*savedFinding, error) {
 	return &savedFinding{Saved: saved, plan: p, runnable: true}, err
 }
 
-// loadFindings reads the findings of the scenario: those in c.Known, and those in the corpus or beside the scenario.
+// loadFindings reads the saved findings of the campaign's scenario into c.saved. They come from c.Known, which is only
+// read, and from the corpus or the scenario's own directory. A file that cannot be read is noted in the result.
 func (c *Campaign) loadFindings() error {
 	c.begin()
 	known, err := FindSaved(c.Known)
@@ -109,8 +111,8 @@ func (c *Campaign) loadFindings() error {
 	}
 	own = slices.DeleteFunc(own, func(path string) bool { return slices.Contains(known, path) })
 	for _, path := range slices.Concat(known, own) {
-		s, err := readSaved(path, c.Base.Dir)
-		if s != nil && !c.isOwnFinding(s.plan) {
+		saved, err := readSaved(path, c.Base.Dir)
+		if saved != nil && !c.isOwnFinding(saved.plan) {
 			continue
 		}
 		if err != nil {
@@ -118,10 +120,10 @@ func (c *Campaign) loadFindings() error {
 			continue
 		}
 		if slices.Contains(known, path) {
-			s.markKnown()
+			saved.markKnown()
 		}
-		c.fit(s)
-		c.saved = append(c.saved, s)
+		c.adaptToScenario(saved)
+		c.saved = append(c.saved, saved)
 	}
 	return nil
 }
@@ -134,7 +136,8 @@ func (s *savedFinding) markKnown() {
 	s.readOnly, s.Accepted = true, cmp.Or(s.Accepted, "it is in "+filepath.Dir(s.Path))
 }
 
-// ownFiles returns the findings in the corpus, which it creates if necessary, or else those beside the scenario.
+// ownFiles returns the paths of the findings that earlier campaigns have saved. They are in the corpus directory, which
+// it creates if necessary. Without a corpus they lie beside the scenario, and are named like kv-found-2.txt.
 func (c *Campaign) ownFiles() (files []string, err error) {
 	if c.Corpus != "" {
 		if err := os.MkdirAll(c.Corpus, 0o777); err != nil {
@@ -158,8 +161,9 @@ func (c *Campaign) ownFiles() (files []string, err error) {
 func (c *Campaign) isOwnFinding(p *Plan) bool {
 	scenario := cmp.Or(c.Base.origin, c.Base.file)
 	switch {
-	case p.file == c.Base.file:
+	case p.file == c.Base.file: // p is the scenario itself
 		return false
+	// A finding may name the file in which it was found. Failing that, compare names, and finally contents.
 	case p.origin != "" && exists(p.origin):
 		return sameFile(p.origin, scenario)
 	case p.origin != "" || p.HasFoundName():
@@ -174,29 +178,35 @@ func sameFile(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
-// fit transplants the seed and the faults of a saved finding into the scenario as it is today, which is what the
-// campaign is about, and records whether they still fit.
-func (c *Campaign) fit(s *savedFinding) {
+// adaptToScenario replaces the plan of a saved finding by the current scenario with that finding's seed and faults,
+// since the scenario may have been edited after the finding was saved. If a run of the result could not show whether
+// the finding is fixed, s.misfit says why.
+func (c *Campaign) adaptToScenario(s *savedFinding) {
 	old, p := s.plan, c.Base.clone()
 	p.Seed, p.Steps, p.Without, p.Clock = old.Seed, old.Steps, old.Without, old.Clock
 	p.Cause, p.Accepted, p.collectAll = old.Cause, old.Accepted, false
 	p.Story, p.laterComments, p.hasSeedLine, p.origin = old.Story, old.laterComments, old.hasSeedLine, old.origin
 	p.checked = p.checked && !p.hasDirective("upgrade") // that directive names a further program
 	s.plan = p
+
+	// Parsing the plan's own text validates the host names in its faults.
 	if _, err := parseIn(p.Dir, s.Path, p.String()); err != nil {
 		s.misfit, s.runnable = "its faults name hosts that the scenario no longer has", false
 		return
 	}
-	// The faults that the scenario itself has need no rule, and shrinking may have made them simpler.
-	written := c.Base.faultKinds()
-	for _, kind := range written {
-		written = append(written, simplerKinds[kind])
+
+	// Besides what its rules allow, the scenario allows the kinds of faults in its own timeline, and the simpler kinds
+	// into which shrinking may have turned them.
+	ownKinds := c.Base.faultKinds()
+	for _, kind := range ownKinds {
+		ownKinds = append(ownKinds, simplerKinds[kind])
 	}
-	forbidden := func(d harness.Directive) bool { return !p.allows(d) && !slices.Contains(written, d.Verb) }
+	forbidden := func(d harness.Directive) bool { return !p.allows(d) && !slices.Contains(ownKinds, d.Verb) }
 	if slices.ContainsFunc(p.Steps, forbidden) || !c.Base.mayLeaveDown(p.Without) {
 		s.misfit, s.runnable = "the scenario no longer allows its faults", false
 		return
 	}
+
 	// The scenario may have gained expectations, since these do not change what the programs do.
 	dropped := func(e Expectation) bool { return !slices.Contains(p.Expect, e) }
 	if slices.ContainsFunc(old.Expect, dropped) || old.setup() != p.setup() {

@@ -24,20 +24,20 @@ func (c *Campaign) Replay(ctx context.Context, files []string) (*Result, error) 
 		return nil, fmt.Errorf("--known %w", err)
 	}
 	for i, path := range slices.Concat(known, files) {
-		s, err := readSaved(path, "")
+		saved, err := readSaved(path, "")
 		if err != nil {
 			c.noteFileError(err)
 			continue
 		}
-		if i < len(known) {
-			s.markKnown()
-			if s.Cause != "" { // otherwise only a run can tell which finding this is
-				c.ledger.Register(s.Saved)
+		if isKnown := i < len(known); isKnown {
+			saved.markKnown()
+			if saved.Cause != "" { // otherwise only a run can tell which finding this is
+				c.ledger.Register(saved.Saved)
 				continue
 			}
 		}
-		s.countsAsNew = len(c.Known) > 0 && s.Accepted == ""
-		c.saved = append(c.saved, s)
+		saved.countsAsNew = len(c.Known) > 0 && saved.Accepted == ""
+		c.saved = append(c.saved, saved)
 	}
 	c.replaySaved(ctx)
 	return c.finish(), nil
@@ -46,18 +46,22 @@ func (c *Campaign) Replay(ctx context.Context, files []string) (*Result, error) 
 // isReplay reports whether Replay is running, and not Run.
 func (c *Campaign) isReplay() bool { return c.Base == nil }
 
-// replaySaved runs each saved finding, and then searches around those that passed. That search may take half of the
-// campaign's time.
+// replaySaved runs each saved finding and records those that still fail. For each of the others it runs similar plans,
+// to decide whether the bug is fixed. That may take half of the campaign's time.
 func (c *Campaign) replaySaved(ctx context.Context) {
 	for _, s := range c.saved {
-		s.countsAsNew = s.countsAsNew || s.Accepted == "" && slices.Contains(c.journal.resumedFiles(), s.Path)
+		// What this campaign saved before it was interrupted and resumed is still new to the user.
+		if s.Accepted == "" && slices.Contains(c.journal.resumedFiles(), s.Path) {
+			s.countsAsNew = true
+		}
 		c.symptoms[s.plan.Cause.Symptom] = true
 		if !s.countsAsNew && !s.plan.Cause.Unshrunk {
 			c.ledger.Register(s.Saved)
 		}
 	}
+
 	trials := make([]trial, len(c.saved))
-	c.inOrder(ctx, len(c.saved), func(i int) *Plan { return c.saved[i].planToRun() }, func(i int, t trial) bool {
+	c.runInParallel(ctx, len(c.saved), func(i int) *Plan { return c.saved[i].planToRun() }, func(i int, t trial) bool {
 		trials[i] = t
 		return true
 	})
@@ -66,6 +70,7 @@ func (c *Campaign) replaySaved(ctx context.Context) {
 			c.reproduced(s, trials[i])
 		}
 	}
+
 	ctx, cancel := withLimit(ctx, c.For/2)
 	defer cancel()
 	for i, s := range c.saved {
@@ -83,21 +88,21 @@ func (s *savedFinding) planToRun() *Plan {
 	return s.plan
 }
 
-// inOrder runs n plans in parallel, and passes their trials to take in order until that returns false. It skips plans
-// that are nil.
-func (c *Campaign) inOrder(ctx context.Context, n int, plan func(i int) *Plan, take func(i int, t trial) bool) {
-	if n == 0 { // a Hunt takes that for no limit
+// runInParallel runs n plans in parallel, and passes their trials to take in order until that returns false. It skips
+// plans that are nil.
+func (c *Campaign) runInParallel(ctx context.Context, n int, plan func(i int) *Plan, take func(i int, t trial) bool) {
+	if n == 0 { // to harness.Hunt, a Count of 0 means no limit
 		return
 	}
-	h := harness.Hunt[trial]{Count: uint64(n)}
-	h.Play = func(i uint64) trial {
+	loop := harness.Hunt[trial]{Count: uint64(n)}
+	loop.Play = func(i uint64) trial {
 		if p := plan(int(i)); p != nil {
 			return c.try(ctx, p)
 		}
 		return trial{}
 	}
-	h.Take = func(i uint64, t trial) bool { return t.plan == nil || take(int(i), t) }
-	parallel.Run(ctx, &h, c.Workers)
+	loop.Take = func(i uint64, t trial) bool { return t.plan == nil || take(int(i), t) }
+	parallel.Run(ctx, &loop, c.Workers)
 }
 
 // reproducedBy reports whether a run shows the finding. Any failure does if the file records no cause.
@@ -105,35 +110,39 @@ func (s *savedFinding) reproducedBy(t trial) bool {
 	return t.plan != nil && (t.shows(s.plan.Cause.Symptom) || s.Cause == "" && t.failed())
 }
 
-// reproduced tells the ledger that the run t of a saved finding, or of a plan near it, has failed again.
-func (c *Campaign) reproduced(s *savedFinding, t trial) {
-	r := &Reproducer{Finding: NewFinding(t.plan, t.Outcome), File: s.Path}
-	cause := s.plan.Cause
+// reproduced records that a saved finding has failed again in run t, which is of its own plan or of a variant with
+// another seed or timing. In a campaign it also finishes shrinking the finding, and saves a variant that fails.
+func (c *Campaign) reproduced(saved *savedFinding, t trial) {
+	reproducer := &Reproducer{Finding: NewFinding(t.plan, t.Outcome), File: saved.Path}
+	cause := saved.plan.Cause
 	if cause.Unshrunk && !c.isReplay() {
-		c.finishShrinking(s, r.Finding)
-		cause = r.Finding.Cause()
+		c.finishShrinking(saved, reproducer.Finding)
+		cause = reproducer.Finding.Cause()
 	} else if cause.Symptom == "" {
-		cause = r.Finding.Cause()
+		cause = reproducer.Finding.Cause()
 	}
-	r.Stopped = cause.Unshrunk
-	// The file itself passes, so it would be no use to someone who wants to see the failure.
-	if t.plan != s.plan && !s.readOnly && !c.isReplay() {
+	reproducer.Stopped = cause.Unshrunk
+
+	onlyVariantFails := t.plan != saved.plan
+	// If only a variant fails, the saved file is of no use to someone who wants to see the failure.
+	if onlyVariantFails && !saved.readOnly && !c.isReplay() {
 		var err error
-		r.File, err = c.save(r.Finding)
+		reproducer.File, err = c.save(reproducer.Finding)
 		c.noteFileError(err)
 	}
-	o := occurrenceOf(r, cause)
-	if t.plan != s.plan && r.File == s.Path {
-		o.Command = ""
-		c.notef("%s passes, but fails with this timeline:\n%s", s.Path, t.plan.Timeline())
+	occurrence := occurrenceOf(reproducer, cause)
+	if onlyVariantFails && reproducer.File == saved.Path {
+		occurrence.Command = ""
+		c.notef("%s passes, but fails with this timeline:\n%s", saved.Path, t.plan.Timeline())
 	}
-	s.Cause = cause.String()
-	if s.countsAsNew {
-		c.ledger.Observe(o)
+
+	saved.Cause = cause.String()
+	if saved.countsAsNew {
+		c.ledger.Observe(occurrence)
 	} else {
-		c.ledger.Reproduced(s.Saved, o)
+		c.ledger.Reproduced(saved.Saved, occurrence)
 	}
-	c.noteOccurrence(cause, r)
+	c.noteOccurrence(cause, reproducer)
 }
 
 // finishShrinking continues to shrink a finding that was saved before that was done, and updates its file.
@@ -149,55 +158,61 @@ func (c *Campaign) finishShrinking(s *savedFinding, f *Finding) {
 // neighbors is the number of plans around a saved finding that must pass before it is called fixed.
 const neighbors = 24
 
-// verifyFix decides the state of a saved finding whose own run t did not show it. A change in the programs shifts their
-// timing and their random choices, so the same faults may now just miss the bug. Therefore plans with the same faults
-// at other times and with other seeds are run, too.
-func (c *Campaign) verifyFix(ctx context.Context, s *savedFinding, t trial) {
-	if f, _ := c.ledger.Lookup(s.Cause); f.State != "" && f.State.Occurred() {
+// verifyFix decides whether a saved finding, whose own run t did not show it, is fixed, stale or still failing. A
+// change in the programs shifts their timing and their random choices, so the same faults may just miss the bug.
+// Therefore variants with the same faults at other times and with other seeds are run, too.
+func (c *Campaign) verifyFix(ctx context.Context, saved *savedFinding, t trial) {
+	if f, _ := c.ledger.Lookup(saved.Cause); f.State != "" && f.State.Occurred() {
 		return // another file has shown the same finding
 	}
 	if t.err != nil && !t.canceled() && !t.hitLimit() {
-		c.noteFileError(fmt.Errorf("%s: %w", s.Path, t.err))
+		c.noteFileError(fmt.Errorf("%s: %w", saved.Path, t.err))
 		return
 	}
-	if !s.plan.IsFinding() && !s.plan.HasFoundName() && c.isReplay() {
-		c.noteFileError(fmt.Errorf("%s is a scenario, and no saved finding (run it with: %s)", s.Path, RunCommand(s.Path)))
+	if !saved.plan.IsFinding() && !saved.plan.HasFoundName() && c.isReplay() {
+		c.noteFileError(fmt.Errorf("%s is a scenario, and no saved finding (run it with: %s)", saved.Path,
+			RunCommand(saved.Path)))
 		return
 	}
-	doubt, passed := cmp.Or(s.misfit, t.doubt()), 0
+
+	whyStale, passed := cmp.Or(saved.misfit, t.whyInconclusive()), 0
 	var failure *trial
-	if s.runnable {
-		c.inOrder(ctx, neighbors, s.plan.neighbor, func(_ int, near trial) bool {
-			if s.reproducedBy(near) {
-				failure = &near
-			} else if near.err == nil && near.Unknown() == "" {
+	if saved.runnable {
+		c.runInParallel(ctx, neighbors, saved.plan.neighbor, func(_ int, variant trial) bool {
+			if saved.reproducedBy(variant) {
+				failure = &variant
+			} else if variant.err == nil && variant.Unknown() == "" {
 				passed++
 			}
 			return failure == nil
 		})
 	}
 	if failure != nil {
-		c.reproduced(s, *failure)
+		c.reproduced(saved, *failure)
 		return
 	}
-	if doubt == "" && passed < neighbors {
-		doubt = fmt.Sprintf("only %d of the %d runs around it reached a verdict in time", passed, neighbors)
+
+	// Nothing has failed. That counts as a fix only if every run was conclusive.
+	if whyStale == "" && passed < neighbors {
+		whyStale = fmt.Sprintf("only %d of the %d runs around it reached a verdict in time", passed, neighbors)
 	}
 	result := finding.Passed
-	if doubt != "" {
+	if whyStale != "" {
 		result = finding.Diverged
-		c.notef("%s: %s", s.Path, doubt)
+		c.notef("%s: %s", saved.Path, whyStale)
 	}
-	s.Cause = cmp.Or(s.Cause, "the failure saved in "+filepath.Base(s.Path))
-	c.ledger.NotReproduced(s.Saved, s.plan.ScenarioName(), result)
-	c.result.Reproducers[finding.ID(s.Cause)] = &Reproducer{Finding: &Finding{Plan: s.plan}, Cause: s.Cause, File: s.Path}
-	c.reportOthers(s, t)
+	saved.Cause = cmp.Or(saved.Cause, "the failure saved in "+filepath.Base(saved.Path))
+	c.ledger.NotReproduced(saved.Saved, saved.plan.ScenarioName(), result)
+	c.result.Reproducers[finding.ID(saved.Cause)] = &Reproducer{
+		Finding: &Finding{Plan: saved.plan}, Cause: saved.Cause, File: saved.Path,
+	}
+	c.reportOthers(saved, t)
 }
 
 // reportOthers deals with the violations that the run of a saved finding has shown in place of its own. A campaign
 // shrinks and saves them. A replay only lists them.
-func (c *Campaign) reportOthers(s *savedFinding, t trial) {
-	if t.plan == nil {
+func (c *Campaign) reportOthers(saved *savedFinding, t trial) {
+	if t.plan == nil { // it was not run
 		return
 	}
 	if !c.isReplay() {
@@ -205,21 +220,22 @@ func (c *Campaign) reportOthers(s *savedFinding, t trial) {
 		return
 	}
 	for _, v := range t.violations() {
-		if c.symptoms[v.symptom] {
+		if c.symptoms[v.symptom] { // some finding has this symptom already
 			continue
 		}
 		outcome := *t.Outcome
 		outcome.Violation = v
-		r := &Reproducer{Finding: &Finding{Outcome: &outcome, Plan: t.plan, Stopped: true}}
-		o := occurrenceOf(r, r.Finding.Cause())
-		o.Command = RunCommand(s.Path)
-		c.ledger.Observe(o)
-		c.noteOccurrence(r.Finding.Cause(), r)
+		reproducer := &Reproducer{Finding: &Finding{Outcome: &outcome, Plan: t.plan, Stopped: true}}
+		occurrence := occurrenceOf(reproducer, reproducer.Finding.Cause())
+		occurrence.Command = RunCommand(saved.Path)
+		c.ledger.Observe(occurrence)
+		c.noteOccurrence(reproducer.Finding.Cause(), reproducer)
 	}
 }
 
-// doubt returns why a run without a finding's symptom does not show that the finding is gone, or "" if it does.
-func (t trial) doubt() string {
+// whyInconclusive returns why a run in which a saved finding did not occur is no proof that the bug is fixed, or "" if
+// it is.
+func (t trial) whyInconclusive() string {
 	switch {
 	case t.plan == nil || t.canceled():
 		return "time ran out before it was replayed"
@@ -235,30 +251,35 @@ func (t trial) doubt() string {
 	return ""
 }
 
-// neighbor returns the i-th plan around p. All have the faults of p, in the same order. Every second one has another
-// seed, and in all but the first few of these the faults are shifted in time, by between milliseconds and seconds.
+// neighbor returns the i-th variant of p, for testing whether a bug is fixed or merely missed. All variants have the
+// faults of p in the same order. Every second one has another seed. In all but the first few of those, and in all
+// others, the faults are shifted in time, by between milliseconds and seconds.
 func (p *Plan) neighbor(i int) *Plan {
 	if p.HasCluster() {
 		return p.clusterNeighbor(i)
 	}
-	const unshifted, maxShift = 8, 8 * sim.Second
-	near, rng := p.clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
+	const unshifted, maxShift, magnitudes = 8, 8 * sim.Second, 12
+	variant, rng := p.clone(), (p.Seed + sim.Seed(i)).Stream("neighbor")
 	reseeded := i%2 == 1 || len(p.Steps) == 0
 	if reseeded {
-		near.Seed += sim.Seed(i + 1)
+		variant.Seed += sim.Seed(i + 1)
 	}
 	if reseeded && i < unshifted {
-		return near
+		return variant
 	}
-	reach := maxShift >> (i / 2 % 12)
-	shift, previous := rng.Between(0, 2*reach)-reach, sim.Time(0)
-	for k := range near.Steps {
-		d := &near.Steps[k]
-		d.At = max(previous, d.At.Add((shift+rng.Between(0, reach/4))/sim.Millisecond*sim.Millisecond))
+
+	// Shift all faults together by up to limit, which halves with every second variant, and add some jitter to each.
+	limit := maxShift >> (i / 2 % magnitudes)
+	shift, previous := rng.Between(0, 2*limit)-limit, sim.Time(0)
+	for k := range variant.Steps {
+		d := &variant.Steps[k]
+		offset := shift + rng.Between(0, limit/4)
+		d.At = max(previous, d.At.Add(offset/sim.Millisecond*sim.Millisecond))
 		previous = d.At
 	}
-	if p.keepsPromise() && !near.keepsPromise() {
-		near.Steps, near.Seed = p.Steps, p.Seed+sim.Seed(i+1)
+	// If a fault has left the period in which the scenario allows it, change only the seed.
+	if p.hasOnlyAllowedFaults() && !variant.hasOnlyAllowedFaults() {
+		variant.Steps, variant.Seed = p.Steps, p.Seed+sim.Seed(i+1)
 	}
-	return near
+	return variant
 }

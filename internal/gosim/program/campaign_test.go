@@ -423,7 +423,7 @@ func TestOnlyAGeneratedHeaderSelectsTheOldClock(t *testing.T) {
 		body + "# kv: 5s n1: it ended\n":                                        false,
 		"# kv: 5s n1: it is restarted\nhost n1 runs ./kv\nsettle 1m\n":          false,
 	} {
-		if p, err := Parse("kv.txt", text); err != nil || p.legacy() != old {
+		if p, err := Parse("kv.txt", text); err != nil || p.isFromEarlierRelease() != old {
 			t.Errorf("the old clock should be %t, %v:\n%s", old, err, text)
 		}
 	}
@@ -442,7 +442,7 @@ func TestRunContinuesPastOtherViolations(t *testing.T) {
 	if err != nil || len(o.Violations) != 3 || o.Violation.Text != "BAD lock 1" {
 		t.Fatalf("%+v, %v", o, err)
 	}
-	o, err = Run(p.seeking(o.Violations[1].symptom))
+	o, err = Run(p.withTargetSymptom(o.Violations[1].symptom))
 	if err != nil || o.Violation.Text != `BAD \x1b[2J lease` || o.Virtual != sim.Second {
 		t.Errorf("%+v, %v", o, err)
 	}

@@ -12,8 +12,9 @@ import (
 	"gyre/internal/safefile"
 )
 
-// triage finds the cause of each violation of a run. It reports false if time ran out before that was done, so that the
-// run must be repeated when the campaign is resumed. tried is nil unless the plan was generated from a seed.
+// triage attributes each violation of a run to a cause that has occurred before, or else shrinks and saves it as a new
+// finding. It reports false if time ran out before that was done, so that the run must be repeated when the campaign is
+// resumed. tried caches the results of attribute; it is nil unless the plan was generated from a seed.
 func (c *Campaign) triage(t trial, tried attempts) (complete bool) {
 	generated := tried != nil
 	if !generated {
@@ -61,7 +62,7 @@ func (c *Campaign) attribute(p *Plan, v *Violation, tried attempts) (Cause, bool
 // failsWithOnly reports whether a plan that shows the symptom of cause has all of its kinds of faults and needs no
 // others.
 func (c *Campaign) failsWithOnly(p *Plan, cause Cause) bool {
-	restricted := p.seeking(cause.Symptom).restrictedTo(cause.Faults)
+	restricted := p.withTargetSymptom(cause.Symptom).restrictedTo(cause.Faults)
 	switch {
 	case !slices.Equal(restricted.faultKinds(), cause.Faults):
 		return false
@@ -73,23 +74,25 @@ func (c *Campaign) failsWithOnly(p *Plan, cause Cause) bool {
 
 func (t trial) shows(symptom string) bool { return t.err == nil && t.violationWith(symptom) != nil }
 
-// shrinkAndSave shrinks a failure to learn its cause, and saves it unless that cause has a reproducer that works or is
-// known. It reports false if shrinking was cut short.
+// shrinkAndSave shrinks violation v of run t to learn its cause: its symptom and the kinds of faults that it needs. It
+// saves the result as a finding, unless that cause has occurred already or the user has accepted it. It reports false
+// if time ran out during shrinking.
 func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete bool) {
 	outcome := *t.Outcome
 	outcome.Violation = v
-	f := &Finding{Outcome: &outcome, Plan: t.plan.seeking(v.symptom), From: len(t.plan.Steps), Stopped: true}
+	f := &Finding{Outcome: &outcome, Plan: t.plan.withTargetSymptom(v.symptom), From: len(t.plan.Steps), Stopped: true}
 	if c.Corpus != "" {
 		f.Plan.origin = cmp.Or(f.Plan.origin, f.Plan.file)
 	}
+
 	// A symptom that no finding has is new however shrinking ends. Such a failure is saved at once, in case the process
 	// is killed.
 	isNew := !c.symptoms[v.symptom]
-	draft := ""
+	draftPath := ""
 	if isNew {
-		draft, _ = c.save(f) // the error will recur below
+		draftPath, _ = c.save(f) // the error will recur below
 	}
-	c.reduceInto(f, draft)
+	c.reduceInto(f, draftPath)
 	cause = f.Cause()
 	if f.Stopped && !isNew {
 		c.notef("seed %s fails as a saved finding does, but time ran out before it was clear whether the cause is the same",
@@ -99,22 +102,24 @@ func (c *Campaign) shrinkAndSave(t trial, v *Violation) (cause Cause, complete b
 	if earlier, _ := c.ledger.Lookup(cause.String()); earlier.State != "" && earlier.State.Occurred() {
 		return cause, true
 	}
-	r := &Reproducer{Finding: f}
-	c.ledger.Observe(occurrenceOf(r, cause))
+
+	reproducer := &Reproducer{Finding: f}
+	c.ledger.Observe(occurrenceOf(reproducer, cause))
 	if state, _ := c.ledger.Lookup(cause.String()); state.State == finding.Known {
-		c.noteOccurrence(cause, r)
+		c.noteOccurrence(cause, reproducer)
 		return cause, true
 	}
+
 	var err error
-	r.File, err = c.saveFinal(f, draft)
+	reproducer.File, err = c.saveFinal(f, draftPath)
 	c.noteFileError(err)
 	if err == nil {
-		c.noteFileError(c.journal.append(progress{Saved: filepath.Base(r.File)}))
+		c.noteFileError(c.journal.append(progress{Saved: filepath.Base(reproducer.File)}))
 	}
-	c.ledger.Observe(occurrenceOf(r, cause))
-	c.noteOccurrence(cause, r)
+	c.ledger.Observe(occurrenceOf(reproducer, cause)) // again, to add the file
+	c.noteOccurrence(cause, reproducer)
 	if c.Found != nil {
-		c.Found(r)
+		c.Found(reproducer)
 	}
 	return cause, !f.Stopped
 }
@@ -134,7 +139,8 @@ func (c *Campaign) reduceInto(f *Finding, path string) {
 		}
 	}
 	search.Reduce(c.shrinkCtx, f)
-	// A budget of runs ends at the same plan every time, so that plan's faults are a stable cause.
+	// Only a timeout counts as unfinished. A budget of runs ends at the same plan every time, so the faults of that
+	// plan identify the cause as well as a minimal plan would.
 	f.Stopped = f.Stopped && c.shrinkCtx.Err() != nil
 }
 
@@ -148,7 +154,9 @@ func (c *Campaign) save(f *Finding) (string, error) {
 	return finding.Save(path, f.TextAt(path))
 }
 
-// saveFinal saves a finding whose shrinking has ended, in place of its draft if it has one.
+// saveFinal saves a finding whose shrinking has ended, and returns its path. draft is the file that held it during
+// shrinking, or "". In a corpus a file is named after the finding's cause, which complete shrinking changes, so the
+// draft is then replaced by a file with the right name.
 func (c *Campaign) saveFinal(f *Finding, draft string) (string, error) {
 	keepsName := c.Corpus == "" || f.Stopped
 	if draft != "" && keepsName {

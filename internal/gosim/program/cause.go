@@ -135,6 +135,7 @@ const maxSymptomMessage = 200
 // without the numbers, identifiers and host names in it.
 func (p *Plan) symptomOf(v *Violation) string {
 	message := p.identifyingMessage(v)
+	// Replace each word that varies between runs by N, and then each series of such words by a single N.
 	message = dataWord.ReplaceAllStringFunc(message, func(word string) string {
 		if strings.ContainsFunc(word, unicode.IsDigit) || p.hasSiblings(word) {
 			return "N"
@@ -159,7 +160,8 @@ func (p *Plan) hasSiblings(name string) bool {
 }
 
 // identifyingMessage returns the part of a violation's text that tells one bug from another. It is empty if the
-// property can fail in only one way, and the text merely quotes the values involved.
+// property can fail in only one way, so that the text merely quotes the values involved. That is so for all
+// expectations except "never" and "succeeds".
 func (p *Plan) identifyingMessage(v *Violation) string {
 	if v.Class != "" {
 		return v.Class
@@ -169,8 +171,8 @@ func (p *Plan) identifyingMessage(v *Violation) string {
 		return ""
 	}
 	// The function in which a stuck program was stopped varies, but the one that called it does not.
-	if r := v.Exit; r != nil && r.Panic == "" && r.OuterFunc != "" {
-		return r.Status + ", in " + r.OuterFunc
+	if exit := v.Exit; exit != nil && exit.Panic == "" && exit.OuterFunc != "" {
+		return exit.Status + ", in " + exit.OuterFunc
 	}
 	return v.Text
 }

@@ -48,15 +48,15 @@ func (p *process) registerChild(pid int) int {
 	if machine.children > maxChildren {
 		abortRun("starting programs", fmt.Errorf("%s has started more than %d", machine.name, maxChildren))
 	}
-	p.wire.SetProcessIndex(p.number(), p.host.parent)
+	p.control.SetProcessIndex(p.number(), p.host.parent)
 	if err := proctree.Available(); err != nil {
 		abortRun("starting a program", err)
 	}
 	number := machine.children
-	// Wait until the child has connected to the simulator's listener (w.door), or turns out to be native.
+	// Wait until the child has connected to the simulator's listener, or turns out to be native.
 	for began := time.Now(); w.isSimulated(pid) && time.Since(began) < stepTimeout; proctree.Pause(joinPoll) {
 		w.abortIfCanceled()
-		if slices.Contains(w.door.Pending(), pid) {
+		if slices.Contains(w.joinListener.Pending(), pid) {
 			w.addChildHost(p, pid)
 			return number
 		}
@@ -80,56 +80,59 @@ func (w *world) isSimulated(pid int) bool {
 	if err != nil {
 		return false
 	}
-	if _, known := w.built[name]; !known {
-		w.built[name] = overlay.CheckBinary(exe) == nil
+	if _, known := w.builtByGyre[name]; !known {
+		w.builtByGyre[name] = overlay.CheckBinary(exe) == nil
 	}
-	return w.built[name]
+	return w.builtByGyre[name]
 }
 
 // addChildHost adds a simulator node for pid, a child process of p that has connected to the simulator, and schedules
 // its start. The child inherits the links and partitions of its parent's machine, and has fast local links to the
 // programs on that machine.
 func (w *world) addChildHost(p *process, pid int) {
-	w.door.Claim(pid)
+	w.joinListener.Claim(pid)
 	machine := p.host.machine
 	name := fmt.Sprint(machine.name, "/", machine.children)
 	exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
 	group := Group{Command: filepath.Base(exe), Client: true}
-	h := &host{name: machine.name, machine: machine, children: machine.children, group: group}
-	// h.parent is offset by one, because 0 means no parent.
-	h.parent, h.pid = 1+p.number(), pid
-	w.hosts = append(w.hosts, h)
+	child := &host{name: machine.name, machine: machine, children: machine.children, group: group}
+	// The field parent is offset by one, because 0 means no parent.
+	child.parent, child.pid = 1+p.number(), pid
+	w.hosts = append(w.hosts, child)
+
 	stream := w.plan.Seed.Stream("program/" + name)
 	// The simulator calls this function each time the node boots; life counts the boots.
-	h.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
+	child.id = w.AddHost(name, nil, func(life uint32) sim.Node[Message] {
 		config := w.plan.runConfig(stream.At(uint64(life)))
-		if !h.adoptExecProcess(config) {
+		if !child.adoptExecProcess(config) {
 			osProcess, _ := os.FindProcess(pid)
-			h.proc = w.newProcess(h, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, config)
-			h.proc.joins = true
+			child.proc = w.newProcess(child, &exec.Cmd{Path: exe, Args: []string{exe}, Process: osProcess}, config)
+			child.proc.alreadyStarted = true
 		}
-		return h.proc
+		return child.proc
 	})
+
+	// Link the child to every other host.
 	for _, other := range w.hosts {
-		if other == h {
+		if other == child {
 			break
 		}
-		link, both := defaultLink, []sim.NodeID{h.id, other.id}
+		link := defaultLink
 		if other.machine == machine {
 			link.Latency, link.Jitter = localLatency, 0
 		}
 		if known, ok := w.links[[2]sim.NodeID{machine.id, other.machine.id}]; ok {
 			link = known
 		}
-		w.SetLink(both[0], both[1], link)
-		w.SetLink(both[1], both[0], link)
+		w.SetLink(child.id, other.id, link)
+		w.SetLink(other.id, child.id, link)
 		if w.separated(machine.id, other.machine.id) {
-			w.Cut(both[0], both[1])
-			w.Cut(both[1], both[0])
+			w.Cut(child.id, other.id)
+			w.Cut(other.id, child.id)
 		}
 	}
-	w.traceEvent("starts "+h.group.Command, machine.id)
-	w.timeline.Add(w.Now(), func() { w.Start(h.id) })
+	w.traceEvent("starts "+child.group.Command, machine.id)
+	w.timeline.Add(w.Now(), func() { w.Start(child.id) })
 }
 
 // wakeColocated gives the other programs on h's machine an empty input, so that they recheck what they are blocked
@@ -169,10 +172,13 @@ func (w *world) killChildren(h *host) {
 func (w *world) findListener(caller *process, machineID sim.NodeID, port uint64) (found, fallback sim.NodeID) {
 	fallback = machineID
 	// The first pass covers the caller's machine, and the second (nil) covers every machine.
-	for _, home := range []*host{caller.host.machine, nil} {
+	for _, scope := range []*host{caller.host.machine, nil} {
 		for _, h := range w.hosts {
+			outOfScope := scope != nil && h.machine != scope || machineID != 0 && h.machine.id != machineID
+			if h.proc == caller || outOfScope {
+				continue
+			}
 			switch {
-			case h.proc == caller || home != nil && h.machine != home || machineID != 0 && h.machine.id != machineID:
 			case w.Up(h.id) && h.proc.ports[port]:
 				return h.id, h.id
 			case fallback == 0 || fallback == caller.host.id:
@@ -191,16 +197,16 @@ func (w *world) partitionChildren(from, to sim.NodeID, cut bool) {
 	if a.machine != a || b.machine != b || a.children+b.children == 0 {
 		return
 	}
-	do := w.Mend
+	apply := w.Mend
 	if cut {
-		do = w.Cut
+		apply = w.Cut
 	}
 	w.timeline.Add(w.Now(), func() {
 		for _, x := range w.colocated(a) {
 			for _, y := range w.colocated(b) {
 				// The link between the two main programs has been changed already.
 				if x != from || y != to {
-					do(x, y)
+					apply(x, y)
 				}
 			}
 		}
@@ -214,7 +220,9 @@ type machineObserver struct {
 	to sim.Observer[Message]
 }
 
-func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, itself bool) {
+// visibleID returns the number under which observers see the machine of node id, and whether that node is the machine's
+// main program and not a child process.
+func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, isMain bool) {
 	if id == 0 {
 		return 0, true
 	}
@@ -225,9 +233,8 @@ func (m machineObserver) visibleID(id sim.NodeID) (number sim.NodeID, itself boo
 // Input implements sim.Observer. It forwards the inputs of main programs, with hosts renumbered. Inputs of child
 // processes and empty wake-up commands are hidden.
 func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
-	node, itself := m.visibleID(s.Node)
-	// itself is false for a child process.
-	if !itself || in.Kind == sim.Command && in.Msg == (Message{}) {
+	node, isMain := m.visibleID(s.Node)
+	if !isMain || in.Kind == sim.Command && in.Msg == (Message{}) {
 		return
 	}
 	s.Node = node
@@ -242,9 +249,8 @@ func (m machineObserver) Input(s sim.Stamp, in *sim.Input[Message]) {
 // Effect implements sim.Observer. It forwards the effects of main programs, with hosts renumbered. Of a child
 // process it forwards only the notes, such as output, and not its exit.
 func (m machineObserver) Effect(s sim.Stamp, e *sim.Effect[Message]) {
-	node, itself := m.visibleID(s.Node)
-	// itself is false for a child process.
-	if !itself && (e.Kind != sim.Note || e.Msg.Kind == Exit) {
+	node, isMain := m.visibleID(s.Node)
+	if !isMain && (e.Kind != sim.Note || e.Msg.Kind == Exit) {
 		return
 	}
 	s.Node = node

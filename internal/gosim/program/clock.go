@@ -41,19 +41,20 @@ func (p *Plan) runConfig(seed uint64) overlay.RunConfig {
 // no message appears to arrive before it was sent, provided there are fewer hosts than that latency has
 // microseconds. The old offset is kept if the new one would move the host's clock backwards.
 func (w *world) assignClockOffset(h *host, seed uint64) {
-	// span is the number of possible offsets, one per microsecond of the lowest latency.
-	span := defaultLink.Latency
+	// slots is the number of possible offsets, one per microsecond of the lowest latency.
+	slots := defaultLink.Latency
 	for _, l := range w.plan.Links {
-		span = min(span, l.Latency)
+		slots = min(slots, l.Latency)
 	}
-	const lead = 5 // microseconds that a program gets ahead by looking at the clock
-	span = max(span-lead, sim.Duration(len(w.plan.Cast())))
+	const lead = 5 // microseconds by which reading the clock may advance a program's time
+	slots = max(slots-lead, sim.Duration(len(w.plan.Cast())))
 	// Starting at an offset that the seed selects, take the first one that is free.
-	for i := range uint64(span) {
-		offset := time.Duration(1+(seed>>1+i)%uint64(span)) * time.Microsecond
+	for i := range uint64(slots) {
+		offset := time.Duration(1+(seed>>1+i)%uint64(slots)) * time.Microsecond
 		taken := slices.ContainsFunc(w.hosts, func(other *host) bool { return other != h && other.clockOffset == offset })
 		if !taken {
-			if w.clock().Add(offset).After(h.stopped.Add(lead * time.Microsecond)) {
+			lastReading := h.stopped.Add(lead * time.Microsecond) // by the host's previous program
+			if w.clock().Add(offset).After(lastReading) {
 				h.clockOffset = offset
 			}
 			return

@@ -48,22 +48,24 @@ func (d *disk) crashStates() [][]persisted {
 	}
 	// prefix describes a state in which the first entries persisted fully, the next one as given, and the rest not at
 	// all.
-	prefix := func(most int, then persisted) func(int) persisted {
+	prefix := func(count int, then persisted) func(int) persisted {
 		return func(i int) persisted {
 			switch {
-			case i < most:
+			case i < count:
 				return persistedAll
-			case i == most:
+			case i == count:
 				return then
 			}
 			return persistedNone
 		}
 	}
+
 	more := add(prefix(0, persistedNone))
 	for _, dirty := range d.dirtyFiles() {
 		more = more && add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file == dirty) }) &&
 			add(func(i int) persisted { return d.journal[i].persistedIf(d.journal[i].file != dirty) })
 	}
+
 	for omitted := 0; omitted < n && more; omitted++ {
 		more = add(func(i int) persisted {
 			if i == omitted {
@@ -72,12 +74,15 @@ func (d *disk) crashStates() [][]persisted {
 			return persistedAll
 		})
 	}
-	for most := 0; most < n && more; most++ {
-		more = add(prefix(most, persistedAll)) && add(prefix(most, persistedHead)) && add(prefix(most, persistedTail))
+
+	for count := 0; count < n && more; count++ {
+		more = add(prefix(count, persistedAll)) && add(prefix(count, persistedHead)) && add(prefix(count, persistedTail))
 	}
-	// Bit i of set says whether entry i persisted.
-	for set := 0; set < 1<<min(n, 20) && more; set++ {
-		more = add(func(i int) persisted { return persisted(set >> i & 1) })
+
+	// Bit i of subset says whether entry i persisted.
+	const maxSubsetBits = 20
+	for subset := 0; subset < 1<<min(n, maxSubsetBits) && more; subset++ {
+		more = add(func(i int) persisted { return persisted(subset >> i & 1) })
 	}
 	return all
 }
@@ -107,30 +112,33 @@ func (c *change) persistedIf(data bool) persisted {
 // sectors can be torn. On ext4, metadata persists in order, and a file's data persists before a rename replaces
 // another file with it. Changes to files without a durable name are dropped, since nobody can observe them.
 func (d *disk) normalizeCrashState(parts []persisted) {
-	// First, drop what cannot have persisted. A change without data is metadata; ordered turns false once one is lost.
-	// A value above persistedAll is a torn write. A strict disk, unlike ext4, guarantees no order.
-	ordered, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
+	// First, drop what cannot have persisted. A strict disk, unlike ext4, guarantees no order.
+	metadataIntact, resizeLost := true, map[*file]bool{} // after a lost resize, the file's later data is lost too
 	for i := range d.journal {
 		c := &d.journal[i]
+		isMetadata, isTorn := c.data == nil, parts[i] > persistedAll
 		switch {
-		case c.lost || c.data == nil && !ordered || c.data != nil && resizeLost[c.file]:
+		case c.lost, isMetadata && !metadataIntact, !isMetadata && resizeLost[c.file]:
 			parts[i] = persistedNone
-		case parts[i] > persistedAll && c.tearOffset() == 0:
+		case isTorn && c.tearOffset() == 0:
 			parts[i] = persistedAll
 		}
-		if c.data == nil && parts[i] == persistedNone && !d.strict {
-			ordered, resizeLost[c.file] = false, true
+		if isMetadata && parts[i] == persistedNone && !d.strict {
+			metadataIntact, resizeLost[c.file] = false, true
 		}
 	}
+
+	// Second, add the data that ext4 writes before a rename.
 	for i := range d.journal {
 		if c := &d.journal[i]; parts[i] != persistedNone && !d.strict {
 			for _, e := range c.names {
-				if e.to != nil && e.was != nil { // the system writes the data of a file before it replaces another
+				if e.to != nil && e.was != nil { // one file replaces another
 					d.persistEarlierChanges(parts[:i], e.to)
 				}
 			}
 		}
 	}
+
 	// Finally, drop the changes of files that neither had a durable name nor get one in this state.
 	named := map[*file]bool{}
 	for i := range d.journal {
@@ -166,15 +174,16 @@ func (c *change) tearOffset() int {
 	return 0
 }
 
-// applyPowerLoss persists the given part of each journal entry, discards the rest, and rebuilds the host's
-// directory from the durable state. It returns descriptions of what was lost, for the trace.
+// applyPowerLoss simulates a power loss. It persists parts[i] of entry i of the journal of unsynced changes, discards
+// the rest, and rebuilds the host's directory from the durable state. It returns descriptions of what was lost, for the
+// trace.
 func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 	lostBytes := map[*file]int{}
-	var files []*file // in bytes, in order
-	for i, p := range parts {
+	var damaged []*file // the keys of lostBytes, in order
+	for i, part := range parts {
 		c := &d.journal[i]
 		from, to := 0, len(c.data)
-		switch p {
+		switch part {
 		case persistedNone:
 			to = 0
 		case persistedHead:
@@ -182,25 +191,26 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		case persistedTail:
 			from = c.tearOffset()
 		}
-		if p != persistedNone {
+		if part != persistedNone {
 			err = errors.Join(err, d.persist(c, from, to))
-		} else if c.data == nil {
+		} else if c.data == nil { // a change of metadata
 			lost = append(lost, c.String())
 		}
 		if missing := len(c.data) - (to - from); missing > 0 && c.file.durableLinks > 0 {
 			if lostBytes[c.file] == 0 {
-				files = append(files, c.file)
+				damaged = append(damaged, c.file)
 			}
 			lostBytes[c.file] += missing
 		}
 	}
-	for _, f := range files {
+	for _, f := range damaged {
 		lost = append(lost, fmt.Sprintf("%d bytes of %s", lostBytes[f], f.path()))
 	}
+
 	// The durable state is final now. Keep the modification times, then empty the live directory and restore it.
 	d.journal, d.dirtyBytes = nil, 0
 	for _, f := range d.inodes {
-		if info, err := os.Lstat(d.visible(f.path())); err == nil {
+		if info, err := os.Lstat(d.realPath(f.path())); err == nil {
 			f.time = info.ModTime()
 		}
 	}
@@ -208,8 +218,8 @@ func (d *disk) applyPowerLoss(parts []persisted) (lost []string, err error) {
 		f.links = 0
 	}
 	d.inodes = map[uint64]*file{}
-	list, removeErr := os.ReadDir(d.liveDir)
-	for _, e := range list {
+	entries, removeErr := os.ReadDir(d.liveDir)
+	for _, e := range entries {
 		removeErr = errors.Join(removeErr, os.RemoveAll(filepath.Join(d.liveDir, e.Name())))
 	}
 	return lost, errors.Join(err, removeErr, d.restore(d.root, d.liveDir), d.restoreOutside())
@@ -238,7 +248,7 @@ func (c *change) String() string {
 func (d *disk) restore(f *file, path string) (err error) {
 	switch {
 	case f.links > 0: // it has another name
-		return os.Link(d.visible(f.path()), path)
+		return os.Link(d.realPath(f.path()), path)
 	case f.mode.IsDir():
 		if f != d.root {
 			err = os.Mkdir(path, 0o777)
@@ -253,12 +263,13 @@ func (d *disk) restore(f *file, path string) (err error) {
 		err = os.Symlink(f.data, path)
 	case !f.mode.IsRegular(): // a socket, on which nobody listens any more
 		return nil
-	case f.data == "":
+	case f.data == "": // nothing of its contents is durable
 		err = os.WriteFile(path, nil, 0o600)
 	default:
 		err = copyFile(path, filepath.Join(d.durableDir, f.data))
 	}
-	info, statErr := os.Lstat(d.stored(path))
+
+	info, statErr := os.Lstat(d.ownCopyPath(path))
 	if err = errors.Join(err, statErr); err != nil {
 		return err
 	}

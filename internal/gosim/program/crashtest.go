@@ -45,52 +45,54 @@ func (p *Plan) Recover(limit int, progress func()) ([]Recovery, error) {
 	return all, nil
 }
 
-// exploreCrashStates runs up to limit variants of the power loss at p.Steps[step] and collects the results in r. A
+// exploreCrashStates runs up to limit variants of the power loss at p.Steps[step] and collects the results in result. A
 // variant is a crash point (the disk operation during which the power fails) and a state (which unsynced changes
 // survive). For a batch of crash points it first runs state 0, which reveals how many states each point has, and then
 // the other states. It stops when the program performs no further disk operation.
-func (p *Plan) exploreCrashStates(step, limit int, progress func(), r *Recovery) error {
-	const block = 8 // operations, looked at together to use all cores
-	first := p.Steps[step].Count
-	for r.Tried < limit {
-		r.All = false
-		var states []Failure // still to be tried, in the middle of these operations
-		after := first
-		runPoint := func(k int) runResult { return p.runCrashState(step, first+k, 0) }
-		for o := range parallel.Each(min(block, limit-r.Tried), runPoint) {
+func (p *Plan) exploreCrashStates(step, limit int, progress func(), result *Recovery) error {
+	const batchSize = 8 // crash points that are run in parallel
+	batchStart := p.Steps[step].Count
+	for result.Tried < limit {
+		result.All = false
+		var pending []Failure // the variants of this batch that remain to be run
+		after := batchStart
+		runPoint := func(k int) runResult { return p.runCrashState(step, batchStart+k, 0) }
+		for run := range parallel.Each(min(batchSize, limit-result.Tried), runPoint) {
 			progress()
-			if o.err != nil {
-				return o.err
+			if run.err != nil {
+				return run.err
 			}
-			n, late := o.crashStateCount(step)
+			stateCount, late := run.crashStateCount(step)
 			// late means that the program never reached this disk operation, so all crash points are covered.
-			if late && after > p.Steps[step].Count || n == 0 {
-				r.All = true
+			pastLastOperation := late && after > p.Steps[step].Count
+			if pastLastOperation || stateCount == 0 {
+				result.All = true
 				break
 			}
-			r.add(o, after, 0)
-			for state := 1; state < n; state++ {
-				states = append(states, Failure{After: after, State: state})
+			result.add(run, after, 0)
+			for state := 1; state < stateCount; state++ {
+				pending = append(pending, Failure{After: after, State: state})
 			}
 			after++
 		}
-		total := len(states)
-		states = states[:min(total, limit-r.Tried)]
-		r.All = r.All && len(states) == total
+
+		total := len(pending)
+		pending = pending[:min(total, limit-result.Tried)]
+		result.All = result.All && len(pending) == total
 		k := 0
-		runState := func(k int) runResult { return p.runCrashState(step, states[k].After, states[k].State) }
-		for o := range parallel.Each(len(states), runState) {
+		runState := func(k int) runResult { return p.runCrashState(step, pending[k].After, pending[k].State) }
+		for run := range parallel.Each(len(pending), runState) {
 			progress()
-			if o.err != nil {
-				return o.err
+			if run.err != nil {
+				return run.err
 			}
-			r.add(o, states[k].After, states[k].State)
+			result.add(run, pending[k].After, pending[k].State)
 			k++
 		}
-		if r.All || after == first {
+		if result.All || after == batchStart {
 			break
 		}
-		first = after
+		batchStart = after
 	}
 	return nil
 }

@@ -35,9 +35,9 @@ func (h declaration) hasVerbatimText() bool {
 // declarations returns the syntax, help text and parser of every scenario line that is not part of the timeline.
 func declarations() []declaration {
 	group := func(usage, text string) declaration {
-		h := declaration{usage: usage, text: text}
-		h.read = func(p *Plan, rest string) error { return p.parseGroup(h.verb(), usage, rest) }
-		return h
+		d := declaration{usage: usage, text: text}
+		d.read = func(p *Plan, rest string) error { return p.parseGroup(d.verb(), usage, rest) }
+		return d
 	}
 	return append([]declaration{
 		group("host NODES [at TIME] [every SPAN] runs COMMAND",
@@ -95,9 +95,9 @@ func (p *Plan) parseFiles(dir string) error {
 // Directives returns the usage and description of every kind of line that a scenario can contain, for help output.
 func Directives() [][2]string {
 	var all [][2]string
-	for _, h := range declarations() {
-		if h.text != "" {
-			all = append(all, [2]string{h.usage, h.text})
+	for _, d := range declarations() {
+		if d.text != "" {
+			all = append(all, [2]string{d.usage, d.text})
 		}
 	}
 	for _, e := range Expectations() {

@@ -25,20 +25,20 @@ func declaredAssertions(program string) (all []Assertion) {
 		if err != nil || !bytes.Contains(text, []byte(sdkModule+"/assert")) {
 			continue
 		}
-		files := token.NewFileSet()
-		tree, err := parser.ParseFile(files, file, text, parser.SkipObjectResolution)
+		fset := token.NewFileSet()
+		tree, err := parser.ParseFile(fset, file, text, parser.SkipObjectResolution)
 		if err != nil {
 			continue
 		}
-		name := "assert"
-		for _, i := range tree.Imports {
-			if i.Name != nil && i.Path.Value == strconv.Quote(sdkModule+"/assert") {
-				name = i.Name.Name
+		importName := "assert"
+		for _, spec := range tree.Imports {
+			if spec.Name != nil && spec.Path.Value == strconv.Quote(sdkModule+"/assert") {
+				importName = spec.Name.Name
 			}
 		}
 		ast.Inspect(tree, func(n ast.Node) bool {
-			if a, ok := parseAssertCall(n, name); ok {
-				at := files.Position(n.Pos())
+			if a, ok := parseAssertCall(n, importName); ok {
+				at := fset.Position(n.Pos())
 				a.Place = fmt.Sprintf("%s:%d", path.Join(path.Base(path.Dir(file)), path.Base(file)), at.Line)
 				all = append(all, a)
 			}
@@ -55,22 +55,22 @@ func parseAssertCall(n ast.Node, name string) (a Assertion, ok bool) {
 	if !ok {
 		return a, false
 	}
-	f, ok := call.Fun.(*ast.SelectorExpr)
+	selector, ok := call.Fun.(*ast.SelectorExpr)
 	if !ok {
 		return a, false
 	}
-	if of, ok := f.X.(*ast.Ident); !ok || of.Name != name {
+	if pkg, ok := selector.X.(*ast.Ident); !ok || pkg.Name != name {
 		return a, false
 	}
 	for _, kind := range []string{"AlwaysOrUnreachable", "Always", "Sometimes", "Reachable", "Unreachable"} {
-		if strings.HasPrefix(f.Sel.Name, kind) {
+		if strings.HasPrefix(selector.Sel.Name, kind) {
 			a.Kind = kind
 			break
 		}
 	}
 	for _, arg := range call.Args {
-		if text, ok := arg.(*ast.BasicLit); ok && text.Kind == token.STRING && a.Kind != "" {
-			a.Message, _ = strconv.Unquote(text.Value)
+		if literal, ok := arg.(*ast.BasicLit); ok && literal.Kind == token.STRING && a.Kind != "" {
+			a.Message, _ = strconv.Unquote(literal.Value)
 			return a, true
 		}
 	}

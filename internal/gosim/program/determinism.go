@@ -68,6 +68,8 @@ func (l *RunLog) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 // Event implements sim.Observer.
 func (*RunLog) Event(sim.Time, sim.Outside) {}
 
+// add appends an event to the log of a first run. In the log of a second run it compares the event with the one at the
+// same position in the first, and keeps only the earliest that differs.
 func (l *RunLog) add(e loggedEvent) {
 	switch {
 	case l.differ != nil || l.size > maxLogSize:
@@ -94,21 +96,21 @@ func (l *RunLog) format(e *loggedEvent) string {
 // Again checks determinism by running the plan of the log a second time. first is the outcome of the logged run. It
 // returns "" if the digests match, and otherwise says where the two runs part.
 func (l *RunLog) Again(p *Plan, first *Outcome) (string, error) {
-	next := &RunLog{names: l.names, first: l}
-	second, err := Run(p, next)
+	secondLog := &RunLog{names: l.names, first: l}
+	second, err := Run(p, secondLog)
 	if err != nil || second.Digest == first.Digest {
 		return "", err
 	}
 	var expected *loggedEvent
-	if next.count < len(l.events) {
-		expected = &l.events[next.count]
+	if secondLog.count < len(l.events) {
+		expected = &l.events[secondLog.count]
 	}
-	if expected == nil && next.differ == nil {
+	if expected == nil && secondLog.differ == nil {
 		return fmt.Sprintf("  the first %d events of the hosts' main programs are the same;\n"+
-			"  the difference comes later, or is in a child process or in the schedule of goroutines", next.count), nil
+			"  the difference comes later, or is in a child process or in the schedule of goroutines", secondLog.count), nil
 	}
-	d := harness.Difference{One: l.format(expected), Other: l.format(next.differ)}
-	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, next.count), nil
+	d := harness.Difference{One: l.format(expected), Other: l.format(secondLog.differ)}
+	return fmt.Sprintf("%s\n  The %d events before are the same.", &d, secondLog.count), nil
 }
 
 // Again is like RunLog.Again for a first run that was not logged. If a second run differs from it, Again compares that

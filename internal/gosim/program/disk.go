@@ -42,8 +42,11 @@ func (w *world) normalizeModTimes(h *host) {
 			return nil // removed or unreadable
 		}
 		info, err := e.Info()
-		if err == nil && info.Mode()&fs.ModeSymlink == 0 && info.ModTime().After(w.began.Add(-time.Second)) &&
-			info.ModTime().Before(time.Now().Add(time.Second)) {
+		if err != nil || info.Mode()&fs.ModeSymlink != 0 {
+			return nil
+		}
+		modified := info.ModTime()
+		if modified.After(w.began.Add(-time.Second)) && modified.Before(time.Now().Add(time.Second)) {
 			_ = os.Chtimes(name, now, now)
 		}
 		return nil
@@ -53,16 +56,16 @@ func (w *world) normalizeModTimes(h *host) {
 // copyFiles copies the directories and regular files below srcDir into dstDir. A missing srcDir is not an error.
 func copyFiles(dstDir, srcDir string) error {
 	return filepath.WalkDir(srcDir, func(name string, e fs.DirEntry, err error) error {
-		at := filepath.Join(dstDir, strings.TrimPrefix(name, srcDir))
+		dst := filepath.Join(dstDir, strings.TrimPrefix(name, srcDir))
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && name == srcDir:
 			return nil
 		case err != nil:
 			return err
 		case e.IsDir():
-			return os.MkdirAll(at, 0o777)
+			return os.MkdirAll(dst, 0o777)
 		case e.Type().IsRegular():
-			return copyFile(at, name)
+			return copyFile(dst, name)
 		}
 		return nil
 	})
@@ -89,7 +92,7 @@ func diskFaults() []harness.Row[*world] {
 	announce := func(w *world, id sim.NodeID, what string) {
 		w.traceEvent(what, id)
 		for _, other := range w.colocated(w.hosts[id-1]) {
-			if p := w.hosts[other-1].proc; w.Up(other) && p.wire != nil {
+			if p := w.hosts[other-1].proc; w.Up(other) && p.control != nil {
 				p.sendDiskFaults()
 			}
 		}
@@ -114,8 +117,8 @@ func diskFaults() []harness.Row[*world] {
 		Level: true,
 	}}
 	for _, f := range []struct {
-		verb, text, over string
-		fault            overlay.DiskFault
+		verb, text, endText string
+		fault               overlay.DiskFault
 	}{
 		{"full-disk", "Their disks are full: no file can grow.", "room on the disk", overlay.DiskFull},
 		{"read-only-disk", "Their disks are read-only (EROFS).", "the disk can be written", overlay.ReadOnly},
@@ -137,7 +140,7 @@ func diskFaults() []harness.Row[*world] {
 			},
 			End: func(w *world, t harness.Target) {
 				w.hosts[t.Host-1].faults &^= f.fault
-				announce(w, t.Host, f.over)
+				announce(w, t.Host, f.endText)
 			},
 		})
 	}

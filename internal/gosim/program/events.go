@@ -29,9 +29,9 @@ func (w *world) Event(_ sim.Time, e sim.Outside) {
 		w.cuts[[2]sim.NodeID{e.Node, e.Peer}] = e.Kind() == sim.LinkCut
 		w.partitionChildren(e.Node, e.Peer, e.Kind() == sim.LinkCut)
 		w.setUnreachable(e.Node, e.Peer, w.separated(e.Node, e.Peer))
-	// One end has dropped its connections. Scenarios saved by an earlier release (legacy) run without this model.
+	// One end has dropped its connections. Scenarios saved by an earlier release run without this model.
 	case sim.HalfOpened:
-		if !w.plan.legacy() {
+		if !w.plan.isFromEarlierRelease() {
 			w.markHalfOpen(e.Node, e.Peer)
 		}
 	case sim.Started:

@@ -21,18 +21,18 @@ func (p *process) prepareExec(file int) bool {
 }
 
 // finishExec handles a process that called exec, which the simulator models as an immediate restart of the host. It
-// waits for the new program to connect to the simulator's listener (door), and leaves the OS process in host.execing
+// waits for the new program to connect to the simulator's listener, and leaves the OS process in host.execing
 // for the next boot to adopt. If the process dies or never connects, it counts as exited.
 func (p *process) finishExec(out *sim.Outbox[Message]) {
-	door, pid := p.world.door, p.cmd.Process.Pid
-	for began := time.Now(); !door.IsWaiting(pid); proctree.Pause(joinPoll) {
+	listener, pid := p.world.joinListener, p.cmd.Process.Pid
+	for began := time.Now(); !listener.IsWaiting(pid); proctree.Pause(joinPoll) {
 		p.world.abortIfCanceled()
 		if state, ok := proctree.Find(pid); !ok || state.Exited || time.Since(began) > stepTimeout {
 			p.handleExit(out, "")
 			return
 		}
 	}
-	door.Claim(pid)
+	listener.Claim(pid)
 	p.collectOutput(out)
 	p.host.execing = p
 	// The argument is the delay until the restart.
@@ -44,16 +44,16 @@ func (p *process) finishExec(out *sim.Outbox[Message]) {
 func (h *host) adoptExecProcess(config overlay.RunConfig) bool {
 	old := h.execing
 	h.execing = nil
-	if old == nil || old.wire == nil { // killed meanwhile
+	if old == nil || old.control == nil { // killed meanwhile
 		return false
 	}
-	// The new program gets its own channel to the simulator (wire) and its own shared memory (board).
-	old.wire.Close()
-	old.board.Close()
-	old.wire = nil
+	// The new program gets its own channel to the simulator and its own shared memory.
+	old.control.Close()
+	old.sharedMem.Close()
+	old.control = nil
 	p := old.world.newProcess(h, old.cmd, config)
-	p.stdin, p.needsStdin, p.every = old.stdin, old.needsStdin, old.every
-	p.joins = true
+	p.stdin, p.needsStdin, p.restartPeriod = old.stdin, old.needsStdin, old.restartPeriod
+	p.alreadyStarted = true
 	h.proc = p
 	return true
 }
@@ -61,10 +61,10 @@ func (h *host) adoptExecProcess(config overlay.RunConfig) bool {
 // join attaches an OS process that is already running to the simulation: a child of a simulated program, or the
 // result of an exec.
 func (p *process) join(now time.Time, skew time.Duration) (err error) {
-	if p.wire, err = p.world.door.Admit(p.cmd.Process.Pid, p.board, p.config, now, skew); err != nil {
+	if p.control, err = p.world.joinListener.Admit(p.cmd.Process.Pid, p.sharedMem, p.config, now, skew); err != nil {
 		return err
 	}
-	p.wire.SetProcessIndex(p.number(), p.host.parent)
-	p.configureWire()
-	return errors.Join(p.wire.Enter(), p.wire.SetTimeout(stepTimeout))
+	p.control.SetProcessIndex(p.number(), p.host.parent)
+	p.sendMachineSettings()
+	return errors.Join(p.control.Enter(), p.control.SetTimeout(stepTimeout))
 }

@@ -48,16 +48,16 @@ func (p *process) handleExit(out *sim.Outbox[Message], why string) {
 		out.Note(Message{Output, string(p.output.line)})
 		p.output.line = nil
 	}
-	if p.host.pid != 0 {
+	if isChild := p.host.pid != 0; isChild {
 		overlay.AwaitExit(p.host.pid, stepTimeout)
 		why = cmp.Or(why, "ended") // only its parent learns the exit status
 	} else if why == "" {
 		why, p.exit = p.cmd.ProcessState.String(), classifyExit(p.cmd.ProcessState)
 	}
 	out.Note(Message{Exit, why})
-	// p.every is the restart period. Exit takes the delay until the restart, or -1 for no restart.
-	if p.every > 0 {
-		out.Exit(max(0, p.began.Add(p.every).Sub(p.world.Now())))
+	// Exit takes the delay until the restart, or -1 for no restart.
+	if p.restartPeriod > 0 {
+		out.Exit(max(0, p.began.Add(p.restartPeriod).Sub(p.world.Now())))
 	} else {
 		out.Exit(-1)
 	}
@@ -74,7 +74,7 @@ func (p *process) kill() {
 	if p.cmd.Process != nil { // starting it has not failed
 		_ = p.cmd.Process.Kill()
 		_ = p.cmd.Wait()
-		if p.host.pid != 0 {
+		if p.host.pid != 0 { // a program has started it, so Wait cannot wait for it
 			overlay.AwaitExit(p.host.pid, stepTimeout)
 		}
 	}
@@ -89,19 +89,19 @@ func (p *process) release() {
 	if p.server != nil {
 		p.server.Close()
 	} else {
-		p.wire.Close()
-		p.board.Close()
+		p.control.Close()
+		p.sharedMem.Close()
 	}
-	p.wire, p.server = nil, nil
+	p.control, p.server = nil, nil
 	if p.stdin != nil {
 		p.stdin.Close()
 	}
-	if p.host == p.host.machine {
+	if isMainProgram := p.host == p.host.machine; isMainProgram {
 		p.world.killNativeChildren(p.host)
 		p.output.file.Close() // child processes share these two files
 		p.asserts.file.Close()
 	} else {
-		p.world.awaitIdle(p.host.machine) // its parent gets SIGCHLD and, if it is native, reacts
+		p.world.awaitIdle(p.host.machine) // let a parent that is not simulated react to its SIGCHLD
 	}
 	p.world.normalizeModTimes(p.host.machine)
 }

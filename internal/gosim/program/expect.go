@@ -54,8 +54,9 @@ func (p *Plan) Properties() [][2]string {
 	}
 	for _, e := range p.Expect {
 		for _, known := range Expectations() {
-			if verb, _, _ := strings.Cut(known[0], " "); verb == e.Kind {
-				all = append(all, [2]string{e.String(), known[1]})
+			usage, description := known[0], known[1]
+			if verb, _, _ := strings.Cut(usage, " "); verb == e.Kind {
+				all = append(all, [2]string{e.String(), description})
 			}
 		}
 	}
@@ -100,12 +101,12 @@ func (w *world) Effect(s sim.Stamp, e *sim.Effect[Message]) {
 		w.assignRoles(h.machine.id, text)
 		w.matchOutput(h, text)
 		w.checkSDKRecord(h, text) // the program may send SDK output to stdout
-		if first := certStartDate(text); first.After(w.plan.Date) {
-			w.recordMissing(h, "its certificate is not valid yet: write date "+first.AddDate(0, 0, 1).Format(time.DateOnly))
+		if validFrom := certStartDate(text); validFrom.After(w.plan.Date) {
+			w.recordMissing(h, "its certificate is not valid yet: write date "+validFrom.AddDate(0, 0, 1).Format(time.DateOnly))
 		}
 	case Asserts:
 		w.checkSDKRecord(h, text)
-	case Missing:
+	case Missing: // the program needed something that is not simulated
 		w.recordMissing(h, e.Msg.String())
 	case Exit:
 		w.clearRoles(s.Node)
@@ -191,8 +192,12 @@ func (h *host) parseStackLine(line string) {
 	}
 	path, rest, _ := strings.Cut(line, ".")
 	// A function line looks like example.com/pkg.Func(args). A line that begins with a tab is a source position.
-	if end := strings.LastIndex(line, "("); end > 0 && (path == "main" || strings.Contains(rest, "/")) && line[0] != '\t' {
-		h.outerFunc, _, _ = strings.Cut(line[strings.LastIndex(line[:end], "/")+1:end], ".gowrap") // of a go statement
+	end := strings.LastIndex(line, "(")
+	isFunction := end > 0 && line[0] != '\t'
+	isOwnCode := path == "main" || strings.Contains(rest, "/")
+	if isFunction && isOwnCode {
+		function := line[strings.LastIndex(line[:end], "/")+1 : end]
+		h.outerFunc, _, _ = strings.Cut(function, ".gowrap") // the compiler's wrapper for a go statement
 		h.innerFunc = cmp.Or(h.innerFunc, h.outerFunc)
 	}
 }
@@ -209,15 +214,16 @@ func (w *world) checkExit(h *host, exitStatus string) {
 		w.runningTests--
 	}
 	switch {
-	case h.group.Test && success:
+	case h.group.Test && success: // the test has passed
 	case h.group.Test:
 		w.violateByExit(testPasses, h, h.exitReason(exitStatus))
-	case h.check != nil:
+	case h.check != nil: // the command of an "expect succeeds"
 		h.exited = true
 		if !success {
 			w.violateByExit(h.check.String(), h, h.exitReason(exitStatus), h.earlierLines...)
 		}
-	case h.group.Client || success || h.stopRequests > 0 && exit == exitTerminated:
+	case h.group.Client || success: // no server has failed
+	case h.stopRequests > 0 && exit == exitTerminated: // it was asked to stop
 	case h.stopRequests > 1 && h.fatal == "" && exit == exitError: // many servers exit at once on a second signal
 	// The server will be restarted. The failure counts only if it is still down at the end of the run.
 	case h.group.Every > 0 && h.fatal == "" && exit == exitError:
@@ -247,6 +253,7 @@ func (w *world) runFinalChecks() error {
 			}
 		}
 	}
+
 	if err := w.stopClients(); err != nil {
 		return err
 	}
@@ -263,19 +270,29 @@ func (w *world) runFinalChecks() error {
 		case e.isAboutHistory():
 			w.checkHistory(e)
 		case e.Kind == kindSucceeds:
-			id := w.addMachine(&host{name: fmt.Sprint("check", i+1), check: &e, group: Group{Command: e.Text, Client: true}})
-			if err := w.provideHistory(w.hosts[id-1]); err != nil {
+			if err := w.runCheckCommand(fmt.Sprint("check", i+1), e); err != nil {
 				return err
-			}
-			w.Start(id)
-			waiting := func() bool { return w.running() && !w.hosts[id-1].exited }
-			if _, err := w.timeline.Advance(w.Now().Add(w.plan.Settle), waiting); err != nil {
-				return err
-			}
-			if !w.hosts[id-1].exited {
-				w.violate(e.String(), w.hosts[id-1].name, "did not exit within "+w.plan.Settle.String())
 			}
 		}
+	}
+	return nil
+}
+
+// runCheckCommand runs the command of an "expect succeeds" on a new host with the given name. It is a violation if the
+// command does not exit within the settle period. Its exit status is checked by checkExit.
+func (w *world) runCheckCommand(name string, e Expectation) error {
+	h := &host{name: name, check: &e, group: Group{Command: e.Text, Client: true}}
+	id := w.addMachine(h)
+	if err := w.provideHistory(h); err != nil {
+		return err
+	}
+	w.Start(id)
+	waiting := func() bool { return w.running() && !h.exited }
+	if _, err := w.timeline.Advance(w.Now().Add(w.plan.Settle), waiting); err != nil {
+		return err
+	}
+	if !h.exited {
+		w.violate(e.String(), h.name, "did not exit within "+w.plan.Settle.String())
 	}
 	return nil
 }

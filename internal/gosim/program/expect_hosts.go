@@ -109,8 +109,8 @@ func (w *world) earlyMatchHint(e Expectation) string {
 func (w *world) stopClients() error {
 	const grace, drain = 10 * sim.Second, sim.Second // for clients to exit, then for servers to finish
 	isCommand := func(e Expectation) bool { return e.Kind == kindSucceeds }
-	// Scenarios saved by an earlier release (legacy) reproduce only if their clients keep running.
-	if w.runningTests > 0 || w.plan.legacy() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
+	// Scenarios saved by an earlier release reproduce only if their clients keep running.
+	if w.runningTests > 0 || w.plan.isFromEarlierRelease() || !slices.ContainsFunc(w.plan.Expect, isCommand) {
 		return nil
 	}
 	w.finalChecks = true
@@ -119,7 +119,7 @@ func (w *world) stopClients() error {
 		if w.Up(h.id) && h.isPureClient() {
 			stopping = append(stopping, h.id)
 			// Cancel the client's periodic restart, and send SIGTERM (15).
-			h.proc.every = 0
+			h.proc.restartPeriod = 0
 			w.Command(h.id, Message{Signal, "15"})
 		}
 	}
@@ -143,13 +143,14 @@ func (w *world) stopClients() error {
 // isPureClient reports whether h runs an ordinary client that serves nothing, so that it can be stopped before the
 // final checks. A UDP socket on an ephemeral port does not count as serving.
 func (h *host) isPureClient() bool {
-	// A key of h.proc.ports has the port number in its low 16 bits, and the bit datagrams set for UDP.
-	const ports, datagrams = 1 << 16, 1 << 17
+	// A key of h.proc.ports has the port number in its low 16 bits, and udpBit set for UDP.
+	const portRange, udpBit = 1 << 16, 1 << 17
 	if !h.group.Client || h.group.Test || h.check != nil || h.machine != h {
 		return false
 	}
 	for port, open := range h.proc.ports {
-		if open && (port&datagrams == 0 || port%ports < firstEphemeralPort) {
+		isEphemeralUDP := port&udpBit != 0 && port%portRange >= firstEphemeralPort
+		if open && !isEphemeralUDP {
 			return false
 		}
 	}

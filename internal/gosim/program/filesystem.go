@@ -16,7 +16,8 @@ const joinSocket = hostfs.Private + "/join"
 // joinPath returns the real path of the socket through which child processes join the run.
 func (w *world) joinPath() string { return filepath.Join(w.dir, "join") }
 
-// openFileSystem gives a machine its own file system, and adds to it what the simulator needs there.
+// openFileSystem gives a machine its own file system. It adds the socket through which child processes join the
+// simulation, and the commands that replace the system's in a shell.
 func (w *world) openFileSystem(h *host) {
 	var err error
 	if h.fs, err = hostfs.Open(w.plan.programsVersion, []string{w.plan.Dir}); err != nil {
@@ -26,6 +27,7 @@ func (w *world) openFileSystem(h *host) {
 		abortRun("preparing the files of "+h.name, err)
 	}
 	const noOverlays = "this system has no overlay mounts, so hosts can write only to their working directories"
+	// Warn, once, if the system's directories could not be overlaid and so are read-only.
 	if slices.Contains(h.fs.Shared, "/usr") && !slices.Contains(w.outcome.Unjudged, noOverlays) {
 		w.outcome.Unjudged = append(w.outcome.Unjudged, noOverlays)
 	}

@@ -27,12 +27,14 @@ func (s *Search) generatePlan(seed sim.Seed) *Plan {
 		plan.Steps = s.Base.workload()
 		return plan
 	}
-	for range 1 + rng.Below(uint64(cmp.Or(s.Directives, 32))) {
+	const defaultMaxDirectives = 32
+	for range 1 + rng.Below(uint64(cmp.Or(s.Directives, defaultMaxDirectives))) {
 		d := harness.Directive{At: s.pickStartTime(&rng, plan.Steps)}
-		if len(kinds) == 0 || len(s.ops) > 0 && rng.Chance(1, 2) {
+		isOperation := len(kinds) == 0 || len(s.ops) > 0 && rng.Chance(1, 2)
+		if isOperation {
 			// Ask a test program to perform one of the operations that it offers, with a random argument.
-			o := s.ops[rng.Below(uint64(len(s.ops)))]
-			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{o.Host}, o.Name, int(rng.Below(uint64(o.Below)))
+			op := s.ops[rng.Below(uint64(len(s.ops)))]
+			d.Verb, d.Nodes, d.Word, d.Count = "tell", []string{op.Host}, op.Name, int(rng.Below(uint64(op.Below)))
 		} else {
 			kind := kinds[rng.Below(uint64(len(kinds)))]
 			s.generateFault(&rng, &d, kind.usage, hosts, kind.victims)
@@ -64,14 +66,15 @@ func (s *Search) injectableFaults() (kinds []faultKind) {
 		if rule.Hosts != nil {
 			victims = slices.DeleteFunc(slices.Clone(rule.Hosts), s.isImmune)
 		}
-		for _, r := range directiveTable() {
+		for _, directive := range directiveTable() {
 			hasTarget := len(victims) > 0
-			if r.Usage.Links() {
+			// A fault of a link needs two hosts. If the rule lists hosts, one of them must be a possible victim.
+			if directive.Usage.Links() {
 				hasTarget = len(s.Base.Hosts()) > 1 && (hasTarget || rule.Hosts == nil)
 			}
-			verb := r.Usage.Verb()
-			if hasTarget && rule.hasKind(r.Usage) && (s.Faults == nil || slices.Contains(s.Faults, verb)) {
-				kinds = append(kinds, faultKind{r.Usage, victims, rule})
+			verb := directive.Usage.Verb()
+			if hasTarget && rule.hasKind(directive.Usage) && (s.Faults == nil || slices.Contains(s.Faults, verb)) {
+				kinds = append(kinds, faultKind{directive.Usage, victims, rule})
 			}
 		}
 	}
@@ -94,10 +97,10 @@ func (s *Search) isImmune(host string) bool { return slices.Contains(s.Immune, h
 func (s *Search) faultTargets() (names []string) {
 	for _, g := range s.Base.Groups {
 		for _, name := range g.Names {
-			hits := func(d harness.Directive) bool {
+			hitsHost := func(d harness.Directive) bool {
 				return (d.Verb == "pause" || d.Verb == "crash") && slices.Contains(d.Nodes, name)
 			}
-			if !g.Client || !g.Test && slices.ContainsFunc(s.Base.Steps, hits) {
+			if !g.Client || !g.Test && slices.ContainsFunc(s.Base.Steps, hitsHost) {
 				names = append(names, name)
 			}
 		}
@@ -121,11 +124,11 @@ func (s *Search) pickStartTime(rng *sim.Stream, others []harness.Directive) sim.
 	if len(others) == 0 || rng.Chance(1, 4) {
 		return max(sim.Time(harness.RoundDown(rng.Between(0, span))), s.ready)
 	}
-	near := others[rng.Below(uint64(len(others)))]
+	other := others[rng.Below(uint64(len(others)))]
 	if rng.Chance(1, 2) {
-		near.At = near.At.Add(near.For)
+		other.At = other.At.Add(other.For)
 	}
-	return min(near.At.Add(harness.RoundDown(rng.Between(0, maxGap>>rng.Below(10)))), sim.Time(span))
+	return min(other.At.Add(harness.RoundDown(rng.Between(0, maxGap>>rng.Below(10)))), sim.Time(span))
 }
 
 // generateFault fills in d with a random fault whose syntax is u. victims are the hosts that faults may hit. One end of
@@ -135,7 +138,7 @@ func (s *Search) generateFault(rng *sim.Stream, d *harness.Directive, u harness.
 	longest := cmp.Or(s.Longest, s.span()/4)
 	harness.DrawFault(rng, d, u, hosts, victims, longest)
 	maybeLengthen(rng, &d.For, longest)
-	if u.Has("by=SPAN") { // a delay, and not a clock
+	if u.Has("by=SPAN") { // Span is a delay here, and a clock's offset otherwise
 		maybeLengthen(rng, &d.Span, longest/2)
 	} else {
 		maybeLengthen(rng, &d.Span, longest)

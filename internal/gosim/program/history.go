@@ -23,8 +23,8 @@ const (
 type historyRecorder struct {
 	history.History
 	clientIDs map[*process]int
-	// doubtful has the last line of each server that began with "call" but may be a log message.
-	doubtful map[*process]printedLine
+	// tentative has the last line of each server that began with "call" but may be a log message.
+	tentative map[*process]printedLine
 }
 
 type printedLine struct {
@@ -69,68 +69,71 @@ func (p *Plan) hasOwnChecker() bool {
 	})
 }
 
-// recordHistory adds a line of output to the history, if it is a call or a return and something will check it.
+// recordHistory adds a line that h printed to the history of operations, if the line begins with "call" or "return" and
+// the scenario checks that history. A process counts as a client from its first call on.
 func (w *world) recordHistory(h *host, at sim.Time, line string) {
 	if !history.IsEvent(line) {
 		return
 	}
-	r, builtin := &w.history, len(w.plan.models()) > 0
-	if !builtin && !w.plan.hasOwnChecker() {
+	recorder, hasModel := &w.history, len(w.plan.models()) > 0
+	if !hasModel && !w.plan.hasOwnChecker() {
 		return
 	}
-	if r.clientIDs == nil {
-		r.clientIDs, r.doubtful = map[*process]int{}, map[*process]printedLine{}
+	if recorder.clientIDs == nil {
+		recorder.clientIDs, recorder.tentative = map[*process]int{}, map[*process]printedLine{}
 	}
-	id, isClient := r.clientIDs[h.proc]
+	id, isClient := recorder.clientIDs[h.proc]
 	if !isClient {
-		id = len(r.clientIDs)
+		id = len(recorder.clientIDs)
 	}
 	client, isCall := history.Client{ID: id, Name: h.name}, strings.Fields(line)[0] == "call"
-	earlier, hasDoubtful := r.doubtful[h.proc]
+	tentative, hasTentative := recorder.tentative[h.proc]
 	switch {
-	case isClient:
-	// A server may log "call to n2 failed". Its unknown operation counts as one only once it has a return.
-	case isCall && builtin && !h.group.Client && !history.IsKnownCall(line):
-		r.doubtful[h.proc] = printedLine{at, line}
+	case isClient: // all its lines count
+	// A server may log "call to n2 failed". So its call of an unknown operation is held back until a return follows.
+	case isCall && hasModel && !h.group.Client && !history.IsKnownCall(line):
+		recorder.tentative[h.proc] = printedLine{at, line}
 		return
-	case !isCall && !hasDoubtful:
+	case !isCall && !hasTentative: // a return without any call
 		return
-	case !isCall:
-		r.Record(client, earlier.at, earlier.text)
+	case !isCall: // the line that was held back was a call after all
+		recorder.Record(client, tentative.at, tentative.text)
 	}
-	r.clientIDs[h.proc] = id
-	r.Record(client, at, line)
+	recorder.clientIDs[h.proc] = id
+	recorder.Record(client, at, line)
 }
 
-// checkHistory evaluates an expectation about the history at the end of a run.
+// checkHistory checks the clients' recorded operations against the consistency model that e names, at the end of a run.
+// It records a violation or, in the outcome, why there is no verdict.
 func (w *world) checkHistory(e Expectation) {
-	h, o := &w.history.History, &w.outcome
+	recorded, outcome := &w.history.History, &w.outcome
 	checker, _ := e.checker() // validated by Parse
 	checker.FaultsEnd = w.faultsEnd
 	var result history.Result
-	err := h.Validate(w.plan.models()...)
+	err := recorded.Validate(w.plan.models()...)
 	if err == nil {
-		result, err = checker.Check(h)
+		result, err = checker.Check(recorded)
 	}
 	switch v := result.Violation; {
-	case err != nil:
-		o.Tangled = cmp.Or(o.Tangled, cli.Printable(err.Error()))
-	case result.Unknown != "":
-		o.Undecided = cmp.Or(o.Undecided, e.String()+": "+cli.Printable(result.Unknown))
-	case v == nil && result.Note != "":
-		o.Unjudged = append(o.Unjudged, e.String()+": "+result.Note)
-	case v == nil:
-	// The history may be wrong and not the system. Scenarios saved by an earlier release (legacy) keep their violation,
+	case err != nil: // the clients' lines cannot be interpreted
+		outcome.Tangled = cmp.Or(outcome.Tangled, cli.Printable(err.Error()))
+	case result.Unknown != "": // the checker has no verdict
+		outcome.Undecided = cmp.Or(outcome.Undecided, e.String()+": "+cli.Printable(result.Unknown))
+	case v == nil && result.Note != "": // the model holds, with a caveat
+		outcome.Unjudged = append(outcome.Unjudged, e.String()+": "+result.Note)
+	case v == nil: // the model holds
+	// The history may be wrong and not the system. Scenarios saved by an earlier release keep their violation,
 	// so that they still reproduce.
-	case h.StrayReturn != "" && !w.plan.legacy():
-		o.Tangled = h.StrayReturn + " printed a return with no call pending\nA client must run one operation at a time."
+	case recorded.StrayReturn != "" && !w.plan.isFromEarlierRelease():
+		outcome.Tangled = recorded.StrayReturn +
+			" printed a return with no call pending\nA client must run one operation at a time."
 	default:
 		violation := &Violation{Property: e.String(), Host: v.Op.Client.Name, Text: v.Text, Because: v.Lines, Class: v.Class}
 		for _, op := range v.Ops {
 			violation.Involved = append(violation.Involved, Moment{op.Client.Name, op.Call.At},
 				Moment{op.Client.Name, op.Return.At})
 		}
-		w.record(violation)
+		w.recordViolation(violation)
 		violation.At = v.Op.Return.At
 	}
 }
@@ -143,7 +146,8 @@ func (w *world) summarizeHistory() {
 	}
 }
 
-// provideHistory writes the history into the directory of a host whose command asks for it.
+// provideHistory writes the clients' recorded operations as JSON into the directory of h, if its command has the
+// placeholder for that file. If the history is malformed or has no completed operation, the run gets no verdict.
 func (w *world) provideHistory(h *host) error {
 	if !strings.Contains(h.group.Command, historyPlaceholder) {
 		return nil

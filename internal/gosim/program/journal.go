@@ -162,7 +162,8 @@ func (d *disk) applyRecord(kind overlay.Kind, inode uint64, body []byte) error {
 	case kind == overlay.Synced:
 		return d.sync(func(c *change) bool { return d.coveredBySync(c, f) })
 	case kind == overlay.Wrote:
-		return d.journalChange(change{file: f, offset: int64(binary.LittleEndian.Uint64(body)), data: slices.Clone(body[8:])})
+		offset, data := int64(binary.LittleEndian.Uint64(body)), body[8:]
+		return d.journalChange(change{file: f, offset: offset, data: slices.Clone(data)})
 	case kind == overlay.Resized:
 		switch size := int64(binary.LittleEndian.Uint64(body)); {
 		// This special size reports that the file is being closed.
@@ -203,37 +204,42 @@ func (d *disk) coveredBySync(c *change, f *file) bool {
 func (d *disk) journalNames(body []byte) {
 	var c change
 	for len(body) > 0 {
-		var e overlay.Entry
-		e, body = overlay.NextEntry(body)
-		dir := d.inodes[e.Dir]
-		if isOutside(e.Name) {
+		var entry overlay.Entry
+		entry, body = overlay.NextEntry(body)
+		dir := d.inodes[entry.Dir]
+		if isOutside(entry.Name) { // of the host's working directory
 			var unlinked *file
 			if len(c.names) > 0 {
 				unlinked = c.names[0].was
 			}
-			dir, e = d.resolveOutside(e, unlinked)
+			dir, entry = d.resolveOutside(entry, unlinked)
 		}
-		to := d.inodes[e.Inode]
-		// Skip directories that the model does not track, and entries that have not changed.
-		if dir == nil || dir.names == nil || dir.names[e.Name] == to && (to != nil || e.Inode == 0) {
+		target := d.inodes[entry.Inode]
+		if dir == nil || dir.names == nil { // a directory that the model does not track
 			continue
 		}
-		moved := len(c.names) > 0 && c.names[0].was == to
-		if e.Inode != 0 && !moved && (to == nil || to.links == 0) {
-			to = &file{mode: e.Mode}
-			if e.Mode.IsDir() {
-				to.durableNames, to.names = map[string]*file{}, map[string]*file{}
-			} else if e.Mode&fs.ModeSymlink != 0 {
-				to.data, _ = os.Readlink(filepath.Join(d.visible(dir.path()), e.Name)) // fails if it is gone already
+		isRemoval := entry.Inode == 0
+		if unchanged := dir.names[entry.Name] == target && (target != nil || isRemoval); unchanged {
+			continue
+		}
+
+		moved := len(c.names) > 0 && c.names[0].was == target
+		isNewFile := !isRemoval && !moved && (target == nil || target.links == 0)
+		if isNewFile {
+			target = &file{mode: entry.Mode}
+			if entry.Mode.IsDir() {
+				target.durableNames, target.names = map[string]*file{}, map[string]*file{}
+			} else if entry.Mode&fs.ModeSymlink != 0 {
+				target.data, _ = os.Readlink(filepath.Join(d.realPath(dir.path()), entry.Name)) // fails if it is gone already
 			}
-			d.inodes[e.Inode] = to
+			d.inodes[entry.Inode] = target
 		}
-		c.names = append(c.names, dirUpdate{dir, e.Name, to, dir.names[e.Name]})
+		c.names = append(c.names, dirUpdate{dir, entry.Name, target, dir.names[entry.Name]})
 		// When a file replaces another, ext4 writes its data before the rename.
-		if to != nil && dir.names[e.Name] != nil {
-			d.orderBeforeCommit(to)
+		if target != nil && dir.names[entry.Name] != nil {
+			d.orderBeforeCommit(target)
 		}
-		dir.link(e.Name, to)
+		dir.link(entry.Name, target)
 	}
 	c.when = d.clock()
 	if len(c.names) > 0 {
@@ -331,7 +337,8 @@ func (d *disk) journalDiff(f *file) error {
 		}
 		return c.file == f
 	})
-	live, err := os.Open(d.visible(f.path()))
+
+	live, err := os.Open(d.realPath(f.path()))
 	if errors.Is(err, fs.ErrNotExist) { // the program has it open still, but nobody will find it again
 		return nil
 	} else if err != nil {
@@ -343,18 +350,19 @@ func (d *disk) journalDiff(f *file) error {
 		return err
 	}
 	defer durable.Close()
-	const page = 4096
-	var a, b [page]byte
-	for at := int64(0); ; at += page {
-		n, err := io.ReadFull(live, a[:])
-		before, _ := io.ReadFull(durable, b[:])
-		if n > 0 && !bytes.Equal(a[:n], b[:before]) {
-			err = errors.Join(err, d.journalChange(change{file: f, offset: at, data: slices.Clone(a[:n])}))
+
+	const pageSize = 4096
+	var livePage, durablePage [pageSize]byte
+	for offset := int64(0); ; offset += pageSize {
+		liveLen, err := io.ReadFull(live, livePage[:])
+		durableLen, _ := io.ReadFull(durable, durablePage[:])
+		if liveLen > 0 && !bytes.Equal(livePage[:liveLen], durablePage[:durableLen]) {
+			err = errors.Join(err, d.journalChange(change{file: f, offset: offset, data: slices.Clone(livePage[:liveLen])}))
 		}
 		switch {
 		case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF):
 			f.size = -1 // so that the size counts as changed
-			return d.journalChange(change{file: f, size: at + int64(n)})
+			return d.journalChange(change{file: f, size: offset + int64(liveLen)})
 		case err != nil:
 			return err
 		}

@@ -75,33 +75,35 @@ func (p *Plan) HasCluster() bool { return p.cluster() != nil }
 
 var errNoCluster = errors.New("it needs a cluster (begin with: kubernetes " + kube.Version + " with config/crd)")
 
+// parseKubernetes parses the rest of a kubernetes line, "VERSION [full] [with PATHS]". It adds the host that runs the
+// control plane to p, and loads the manifests at the paths.
 func (p *Plan) parseKubernetes(rest string) error {
-	c := &clusterSpec{manifests: map[string][]kube.Manifest{}, references: map[string]*referenceRuns{}}
+	cluster := &clusterSpec{manifests: map[string][]kube.Manifest{}, references: map[string]*referenceRuns{}}
 	head, paths, hasPaths := strings.Cut(rest, " with ")
 	version, mode, _ := strings.Cut(head, " ")
-	c.full = mode == "full"
+	cluster.full = mode == "full"
 	if hasPaths {
-		c.install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
+		cluster.install = strings.FieldsFunc(paths, func(r rune) bool { return r == ',' || r == ' ' })
 	}
 	executable, err := kube.ControlPlane()
 	if slices.Contains(p.Hosts(), kube.Host) {
 		return fmt.Errorf("kubernetes: there is a host named %s already", kube.Host)
 	}
-	// The group is added even if the line has a mistake, so that the lines after it get no errors of their own. The
-	// garbage collector would otherwise take a quarter of a short run.
-	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: `GOGC=400 "` + executable + `"`, cluster: c})
+	command := `GOGC=400 "` + executable + `"` // by default, garbage collection takes a quarter of a short run
+	// The group is added even if the line has a mistake, so that the lines after it get no errors of their own.
+	p.Groups = append(p.Groups, Group{Names: []string{kube.Host}, Command: command, cluster: cluster})
 	if p.Settle == 0 {
 		p.Settle = defaultClusterSettle
 	}
 	switch {
 	case err != nil:
 		return err
-	case version == "" || mode != "" && !c.full:
+	case version == "" || mode != "" && !cluster.full:
 		return errors.New("kubernetes: write " + kubernetesUsage)
 	case strings.TrimPrefix(version, "v") != kube.Version:
 		return fmt.Errorf("kubernetes: this release of Gyre has version %s, and not %s", kube.Version, version)
 	}
-	_, err = c.load(p.Dir, c.install...)
+	_, err = cluster.load(p.Dir, cluster.install...)
 	return err
 }
 
@@ -138,6 +140,8 @@ func (c *clusterSpec) load(dir string, paths ...string) (all []kube.Manifest, er
 	return all, nil
 }
 
+// parseOperator parses the rest of an operator line, "NODES [at TIME] runs COMMAND", and adds the replicas to p. They
+// are servers that start once the control plane is ready, and are restarted at a fixed period if they exit.
 func (p *Plan) parseOperator(rest string) error {
 	if err := p.parseGroup("operator", operatorUsage, rest); err != nil {
 		return err
@@ -178,19 +182,30 @@ func (p *Plan) operators() (names []string) {
 	return names
 }
 
+// parseIgnore parses the rest of an ignore line, "RESOURCE [FIELD]", which exempts Kubernetes objects or one of their
+// fields from the checks. A field begins with a dot.
 func (p *Plan) parseIgnore(rest string) error {
-	words := append(strings.Fields(rest), "")
+	words := strings.Fields(rest)
+	var resource, field string
+	if len(words) > 0 {
+		resource = words[0]
+	}
+	if len(words) > 1 {
+		field = words[1]
+	}
 	switch {
-	case len(words) < 2 || len(words) > 3 || !isResourceName(words[0]) || words[1] != "" && words[1][0] != '.':
+	case len(words) > 2, !isResourceName(resource), field != "" && field[0] != '.':
 		return errors.New("ignore: write " + ignoreUsage + ", as in ignore widgets .status.lastSync")
 	case !p.HasCluster():
 		return fmt.Errorf("ignore: %w", errNoCluster)
 	}
 	c := p.cluster()
-	c.ignores = append(c.ignores, kube.Ignore{Resource: words[0], Field: words[1]})
+	c.ignores = append(c.ignores, kube.Ignore{Resource: resource, Field: field})
 	return nil
 }
 
+// parseCopy parses the rest of a copy line, "PATH /PATH", which gives the operator's replicas a file or directory. It
+// reads the files at once, so that an error names this line.
 func (p *Plan) parseCopy(rest string) error {
 	words := strings.Fields(rest)
 	switch {
@@ -221,7 +236,8 @@ func (p *Plan) roles() []Role {
 // allDirectives returns the directives of directiveTable, followed by those that only scenarios of a cluster have.
 func allDirectives() []harness.Row[*world] { return append(directiveTable(), clusterDirectives()...) }
 
-// clusterDirectives returns the workload of a cluster, and the faults of its API server.
+// clusterDirectives returns the timed directives that only Kubernetes scenarios have: those that apply and delete
+// manifests, and the faults of the operator's watches and writes.
 func clusterDirectives() []harness.Row[*world] {
 	type on = func(*world, *harness.Directive, harness.Target) string
 	row := func(verb, operands, text string, do func(*clusterRun, *harness.Directive) string) harness.Row[*world] {
@@ -253,18 +269,19 @@ func isClusterVerb(verb string) bool {
 
 func isClusterWorkload(verb string) bool { return verb == kube.Apply || verb == kube.Delete }
 
-// checkClusterDirective returns what is wrong with a directive that has the right syntax, if it is one of a cluster.
+// checkClusterDirective validates the operand of a parsed directive of a Kubernetes scenario: the manifests of an apply
+// or a delete must load, and a fault must name a resource. It accepts all other directives.
 func (p *Plan) checkClusterDirective(d *harness.Directive) error {
 	resource, subresource, hasSubresource := strings.Cut(d.Word, "/")
-	isOfWatches := d.Verb == kube.LateWatch || d.Verb == kube.ExpireWatch
+	isWatchFault := d.Verb == kube.LateWatch || d.Verb == kube.ExpireWatch
 	switch {
-	case !isClusterVerb(d.Verb):
+	case !isClusterVerb(d.Verb): // nothing to check
 	case !p.HasCluster():
 		return fmt.Errorf("%s: %w", d.Verb, errNoCluster)
 	case isClusterWorkload(d.Verb):
 		_, err := p.cluster().load(p.Dir, d.Word)
 		return err
-	case !isResourceName(resource) || hasSubresource && (isOfWatches || !isResourceName(subresource)):
+	case !isResourceName(resource) || hasSubresource && (isWatchFault || !isResourceName(subresource)):
 		return fmt.Errorf("%s: %q is no resource (write its plural in lowercase, as in pods, or all)", d.Verb, d.Word)
 	}
 	return nil
@@ -279,9 +296,9 @@ func (p *Plan) BuildControlPlane(w io.Writer) error {
 	if len(p.operators()) == 0 {
 		return fmt.Errorf("%s has no operator (write operator op1,op2 runs ./manager --leader-elect)", p.Name)
 	}
-	own := p.clone()
-	own.Groups = slices.DeleteFunc(own.Groups, func(g Group) bool { return g.cluster != nil })
-	if err := own.checkPrograms(); err != nil {
+	userOnly := p.clone()
+	userOnly.Groups = slices.DeleteFunc(userOnly.Groups, func(g Group) bool { return g.cluster != nil })
+	if err := userOnly.checkPrograms(); err != nil {
 		return err
 	}
 	return kube.BuildControlPlane(w)

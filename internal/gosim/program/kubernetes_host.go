@@ -25,17 +25,19 @@ func (w *world) joinCluster(h *host) (env []string) {
 		return nil
 	}
 	files := c.account.HomeFiles()
-	if h.group.cluster != nil {
-		c.ready, c.busy = false, false
+	isControlPlane := h.group.cluster != nil
+	if isControlPlane {
+		c.ready, c.busy = false, false // it starts afresh
 		files = kube.ServerFiles()
 		files[protocol.SetupFile] = c.setup
 	}
 	if err := w.writeFiles(h.home(), files); err != nil {
 		abortRun("preparing the files of "+h.name, err)
 	}
-	if h.group.cluster != nil {
+	if isControlPlane {
 		return nil
 	}
+
 	if h.group.operator {
 		if err := w.writeFiles(h.fs.Path, c.imageFiles); err != nil {
 			abortRun("copy: preparing the files of "+h.name, err)
@@ -49,8 +51,9 @@ func (w *world) joinCluster(h *host) (env []string) {
 	return c.account.Environment(h.name, hostfs.Home)
 }
 
-// followLinks returns files under the paths to which the machine's symbolic links lead. A host has the same links, and
-// /var/run usually is one.
+// followLinks returns the same files, keyed by their paths after resolving this machine's symbolic links, such as
+// /var/run. A simulated host has the same links. The files need not exist: only the longest existing prefix of each
+// directory is resolved.
 func followLinks(files map[string][]byte) map[string][]byte {
 	resolved := map[string][]byte{}
 	for name, content := range files {
@@ -113,7 +116,8 @@ func (p *Plan) readImageFiles() (map[string][]byte, error) {
 	return followLinks(files), nil
 }
 
-// prepare reads the manifests of the run, and encodes the configuration of its control plane.
+// prepare loads the manifests and files that a run of a Kubernetes scenario needs, and encodes the configuration of its
+// control plane in c.setup.
 func (c *clusterRun) prepare() error {
 	p := c.world.plan
 	install, err := c.load(p.Dir, c.install...)
@@ -128,10 +132,14 @@ func (c *clusterRun) prepare() error {
 		Full: c.full, Install: kube.Encode(install, c.account.Namespace), OperatorUser: c.account.User,
 		Clients: map[string]protocol.Writer{}, Sources: map[string][]protocol.Manifest{},
 	}
-	if p.isReferenceRun { // the first one, with seed 1, is the same as the runs of the sweep
+	// The runs without faults get different resource versions, so that these are not taken for part of the expected end
+	// state. Seed 1 gets no padding, and so matches the runs with a single fault.
+	if p.isReferenceRun {
 		const versionsPerSeed = 3
 		setup.Install = append(setup.Install, kube.Padding(versionsPerSeed*int(p.Seed-1))...)
 	}
+
+	// Include the manifests that the timeline applies or deletes.
 	for _, d := range p.Steps {
 		if !isClusterWorkload(d.Verb) {
 			continue
@@ -140,8 +148,11 @@ func (c *clusterRun) prepare() error {
 		if err != nil {
 			return err
 		}
-		setup.Sources[d.Word], c.allManifests = kube.Encode(manifests, "default"), append(c.allManifests, manifests...)
+		setup.Sources[d.Word] = kube.Encode(manifests, "default")
+		c.allManifests = append(c.allManifests, manifests...)
 	}
+
+	// The control plane recognizes its clients by address. Hosts are numbered from 10.0.0.1 on.
 	address := netip.AddrFrom4([4]byte{10, 0, 0, 0})
 	for _, name := range p.Cast() {
 		address = address.Next()

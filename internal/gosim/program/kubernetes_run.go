@@ -40,7 +40,8 @@ type clusterRun struct {
 	lastDown    sim.Time             // when a replica or the control plane was last seen down, other than at its start
 }
 
-// newClusterRun returns the state of the world's cluster, or nil if it has none.
+// newClusterRun returns the state of the Kubernetes cluster for a run in w, or nil if the scenario has no cluster.
+// reference is what runs without faults did, for comparison; it may be nil. The first replica starts out as the leader.
 func newClusterRun(w *world, reference *kube.Reference) (*clusterRun, error) {
 	declared := w.plan.cluster()
 	if declared == nil {
@@ -84,6 +85,8 @@ func (c *clusterRun) enqueue(d *harness.Directive) string {
 	return ""
 }
 
+// sendWorkload sends the oldest pending apply or delete to the control plane, if that is ready and has finished the
+// previous one. The directive stays in the queue until the control plane reports that it is done.
 func (c *clusterRun) sendWorkload() {
 	if !c.ready || c.busy || len(c.queue) == 0 {
 		return
@@ -98,7 +101,8 @@ func (c *clusterRun) sendWorkload() {
 	c.checker.Disturb(c.world.Now())
 }
 
-// disturbWatches begins a fault of watches, and schedules its end.
+// disturbWatches begins a fault that delays or drops the operator's watch events for the resource d.Word, and schedules
+// its end. It returns "", which tells the timeline that the directive took effect.
 func (c *clusterRun) disturbWatches(d *harness.Directive) string {
 	c.trace(formatDirective(d))
 	c.watchFaults = append(c.watchFaults, d)
@@ -126,7 +130,8 @@ func (c *clusterRun) sendWatchFault(resource string) {
 	c.checker.Disturb(c.world.Now())
 }
 
-// arm makes a write fault wait for its request. A crash of the control plane disarms it.
+// arm tells the control plane to apply a fault to coming write requests of the operator. It returns why that is
+// impossible, or "". A crash of the control plane cancels the fault.
 func (c *clusterRun) arm(d *harness.Directive) string {
 	f := protocol.WriteFault{
 		ID: len(c.armed), Kind: protocol.FaultKind(d.Verb), Resource: d.Word, Skip: d.Count, Times: max(d.Times, 1),
@@ -142,8 +147,9 @@ func (c *clusterRun) arm(d *harness.Directive) string {
 // loggedError matches a line of level error from zap, logrus, slog or klog.
 var loggedError = regexp.MustCompile(`\tERROR\t|(?i:level"?[:=]"?error)|^E\d{4} `)
 
-// translateOutput returns the line that stands in the trace for a line that a host has printed, and reports whether
-// there is one. It interprets the records of a control plane, and leaves all other lines as they are.
+// translateOutput returns what the trace shows for a line that h has printed, and false if it shows nothing. The
+// control plane of Kubernetes prints JSON records, which are handled here and replaced by a readable line. All other
+// output is unchanged. An operator's last logged error is remembered for reports.
 func (w *world) translateOutput(h *host, line string) (string, bool) {
 	if h.group.operator && loggedError.MatchString(line) {
 		w.cluster.lastError = line
@@ -164,7 +170,8 @@ func (w *world) translateOutput(h *host, line string) (string, bool) {
 	return line, line != ""
 }
 
-// handleRecord reacts to a record of the control plane. It returns a line for the trace, or "".
+// handleRecord updates the run with one event that the control plane of Kubernetes has reported. It returns a line for
+// the trace, or "".
 func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 	switch {
 	case r.Ready:
@@ -176,12 +183,12 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 			c.sendWorkload()
 		})
 		return "the control plane is ready", nil
-	case r.Done:
+	case r.Done: // an apply or a delete has succeeded
 		c.queue, c.busy, c.obstacle = c.queue[1:], false, nil
 		c.soon(c.sendWorkload)
 	case r.Failure != nil:
 		return c.handleFailure(r.Failure)
-	case r.Stored != nil:
+	case r.Stored != nil: // a write has reached etcd
 		write, violations, err := c.checker.Store(c.world.Now(), r.Stored)
 		for _, v := range violations {
 			c.violate(v)
@@ -203,8 +210,9 @@ func (c *clusterRun) handleRecord(r *protocol.Record) (string, error) {
 	return "", nil
 }
 
-// handleFailure deals with a manifest that the server has refused. Without faults, that is a mistake in the scenario.
-// With faults it may be a matter of timing, and the run goes on with the workload stuck.
+// handleFailure handles a manifest that the API server has refused. If the refusal is final and no fault can explain
+// it, the scenario has a mistake, which is returned as an error. Otherwise the run goes on, and the result is a line
+// for the trace, or "" if the same failure was reported last time.
 func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 	err := kube.Explain(f, c.allManifests)
 	if !f.Retrying && (!c.ready || !c.world.plan.hasFaults()) {
@@ -221,10 +229,12 @@ func (c *clusterRun) handleFailure(f *protocol.Failure) (string, error) {
 // writerDowntime is how long a replica stays down after crash-writer.
 const writerDowntime = 5 * sim.Second
 
-// handleRequest reacts to a request of the operator. It returns a line for the trace if the request has failed.
+// handleRequest passes an API request of the operator to the checker, and notes the injected fault that struck it, if
+// any. It returns a line for the trace if the request was struck or has failed, and otherwise "".
 func (c *clusterRun) handleRequest(r *protocol.Request) string {
 	now := c.world.Now()
 	c.violate(c.checker.Request(now, r))
+	// Without leader election, the replica that wrote last counts as the leader.
 	if !c.hasLease {
 		c.setLeader(r.Writer)
 	}
@@ -245,13 +255,13 @@ func (c *clusterRun) violate(v *kube.Violation) {
 	if v == nil {
 		return
 	}
-	own := &Violation{Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class}
+	violation := &Violation{Property: v.Property, Rung: v.Evidence.String(), Host: kube.Host, Text: v.Text, Class: v.Class}
 	for _, write := range v.Writes {
-		own.Because = append(own.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
-		own.Involved = append(own.Involved, Moment{kube.Host, write.At})
+		violation.Because = append(violation.Because, fmt.Sprintf("%s  %s", write.At.Clock(), write))
+		violation.Involved = append(violation.Involved, Moment{kube.Host, write.At})
 	}
-	own.Because = append(own.Because, v.Notes...)
-	c.world.record(own)
+	violation.Because = append(violation.Because, v.Notes...)
+	c.world.recordViolation(violation)
 	c.world.stopped = c.world.stopped || v.Runaway
 }
 

@@ -37,46 +37,49 @@ func (p *Plan) clusterReference(ctx context.Context) (*kube.Reference, error) {
 	return kube.NewReference(summaries), nil
 }
 
-// runWithoutFaults returns the summaries of the reference runs of the plan's workload, which it performs only once.
+// runWithoutFaults runs the plan's applies and deletes without any fault, with several seeds, and returns a summary of
+// each run. Runs with faults are compared with these. The result is cached per workload. It is nil if one of the runs
+// yields no summary.
 func (p *Plan) runWithoutFaults(ctx context.Context) ([]*kube.Summary, error) {
-	c, bare := p.cluster(), p.seeking("")
-	bare.Seed, bare.Steps, bare.Without, bare.Expect, bare.Keep = 0, p.workload(), nil, nil, ""
-	bare.isReferenceRun, bare.collectAll = true, true
-	c.mu.Lock()
-	runs := c.references[bare.Timeline()]
+	cluster, faultless := p.cluster(), p.withTargetSymptom("")
+	faultless.Seed, faultless.Steps, faultless.Without, faultless.Expect, faultless.Keep = 0, p.workload(), nil, nil, ""
+	faultless.isReferenceRun, faultless.collectAll = true, true
+	cluster.mu.Lock()
+	runs := cluster.references[faultless.Timeline()]
 	if runs == nil {
 		runs = &referenceRuns{}
-		c.references[bare.Timeline()] = runs
+		cluster.references[faultless.Timeline()] = runs
 	}
-	c.mu.Unlock()
+	cluster.mu.Unlock()
 
 	runs.Lock()
 	defer runs.Unlock()
 	for !runs.finished {
 		// Each run has another date and time of day, so that times in any format are seen to vary.
 		n := len(runs.summaries)
-		bare.Seed, bare.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*(25*time.Hour+61*time.Second))
+		faultless.Seed, faultless.Date = sim.Seed(n+1), p.Date.Add(time.Duration(n)*(25*time.Hour+61*time.Second))
 		// The first run has shown when the writes end, and idle time is most of the cost of a run.
-		if n > 0 && len(bare.Steps) > 0 {
-			busy := max(0, runs.summaries[0].LastWrite().Sub(bare.Steps[len(bare.Steps)-1].At))
-			bare.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
+		if n > 0 && len(faultless.Steps) > 0 {
+			busy := max(0, runs.summaries[0].LastWrite().Sub(faultless.Steps[len(faultless.Steps)-1].At))
+			faultless.Settle = min(p.Settle, 2*busy+kube.QuietPeriod)
 		}
-		o, err := RunContext(ctx, bare)
+		outcome, err := RunContext(ctx, faultless)
 		switch {
 		case err != nil && !errors.As(err, new(sim.Limit)):
 			return nil, err
-		case err != nil || o.summary == nil:
+		case err != nil || outcome.summary == nil:
 			runs.summaries, runs.finished = nil, true
 		default:
-			runs.summaries = append(runs.summaries, o.summary)
+			runs.summaries = append(runs.summaries, outcome.summary)
 			runs.finished = len(runs.summaries) == referenceSeeds
 		}
 	}
 	return runs.summaries, nil
 }
 
-// runClusterBaseline runs the workload of a cluster without faults, and returns that trial. It derives the sweep from
-// the traffic of the first reference run, so that a seed means the same faults in every shard.
+// runClusterBaseline runs a Kubernetes scenario without faults, and returns that run. It also sets s.sweep, the list of
+// single faults to try, which is derived from the operator's API traffic. That traffic is always taken from a run with
+// seed 1, so that a seed means the same faults in every shard of a campaign.
 func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	p := s.Base.clone()
 	p.Seed, p.Steps, p.Without = s.First, s.Base.workload(), nil
@@ -87,6 +90,7 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 	if t.err != nil {
 		return t
 	}
+
 	summary := t.summary
 	if p.Seed != 1 {
 		var summaries []*kube.Summary
@@ -100,45 +104,47 @@ func (s *Search) runClusterBaseline(ctx context.Context) trial {
 		summary = &kube.Summary{}
 		s.Unjudged = append(s.Unjudged, "the workload fails without faults, so no fault was placed by its traffic")
 	}
+	// Keep only the faults that the scenario allows.
 	s.sweep = slices.DeleteFunc(kube.Sweep(p.Steps, summary), func(t kube.Trial) bool {
 		return slices.ContainsFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
 	})
 	return t
 }
 
-// generateClusterPlan returns the plan of a seed. The seeds from 1 on sweep the single faults. They all run with the
-// seed of the run from which those were derived, and so are the same as it until the fault strikes. Later seeds combine
-// faults at random.
+// generateClusterPlan returns the plan for a seed of a Kubernetes scenario. Seeds 1 to len(s.sweep) each try one entry
+// of s.sweep, the list of single faults. They all run with seed 1, like the run from which that list was derived, and
+// so match it until the fault strikes. Later seeds combine several faults at random.
 func (s *Search) generateClusterPlan(seed sim.Seed) *Plan {
 	plan := s.Base.clone()
 	if seed >= 1 && seed <= sim.Seed(len(s.sweep)) {
 		plan.Seed, plan.Steps, plan.Without = 1, s.sweep[seed-1].Steps(), nil
 		return plan
 	}
+
 	rng := seed.Stream("plan")
-	t := kube.Combine(&rng, s.Base.workload(), s.sweep)
+	combined := kube.Combine(&rng, s.Base.workload(), s.sweep)
 	// Pauses, partitions and skewed clocks can leave two replicas in charge, which few operators promise to survive. So
 	// the general faults are injected only if the scenario names them.
 	if kinds := s.injectableFaults(); len(s.Base.FaultRules) > 0 && len(kinds) > 0 && rng.Chance(1, 2) {
 		kind := kinds[rng.Below(uint64(len(kinds)))]
-		d := harness.Directive{At: s.pickStartTime(&rng, t.Steps())}
+		d := harness.Directive{At: s.pickStartTime(&rng, combined.Steps())}
 		s.generateFault(&rng, &d, kind.usage, s.Base.Hosts(), kind.victims)
 		kind.rule.confine(&rng, &d, s.span())
-		t.Faults = append(t.Faults, d)
+		combined.Faults = append(combined.Faults, d)
 	}
-	t.Faults = slices.DeleteFunc(t.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
-	plan.Seed, plan.Steps, plan.Without = seed, t.Steps(), nil
+	combined.Faults = slices.DeleteFunc(combined.Faults, func(d harness.Directive) bool { return !s.Base.allows(d) })
+	plan.Seed, plan.Steps, plan.Without = seed, combined.Steps(), nil
 	return plan
 }
 
-// SweepNote says how far a campaign on a cluster has come with its single faults, after the given number of seeds. It
-// is empty for other campaigns.
+// SweepNote returns a progress note for a campaign on a Kubernetes cluster that has finished the given number of seeds.
+// Such a campaign first tries each single fault (the sweep), and then combinations. For other campaigns it returns "".
 func (c *Campaign) SweepNote(seeds uint64) string {
 	size := uint64(len(c.sweep))
 	switch {
 	case size == 0:
 		return ""
-	case c.First != 1 || c.Shard.Count > 1:
+	case c.First != 1 || c.Shard.Count > 1: // this campaign runs only some of the seeds
 		return fmt.Sprintf("seeds 1 to %d are the sweep of single faults; later ones combine faults", size)
 	case seeds < size:
 		return fmt.Sprintf("the sweep of single faults stopped after %d of %d runs; finish it with --seeds %d..%d", seeds,

@@ -24,10 +24,12 @@ const (
 	probeDelay = 1100 * time.Millisecond
 )
 
-// finish runs a cluster through its timeline, which is over at end, and lets it settle. It then checks the objects.
+// finish runs a Kubernetes scenario through its timeline, which is over at end, and then until the cluster has
+// recovered or the settle time is up. It then checks that the writes have stopped, and checks the objects.
 func (c *clusterRun) finish(end sim.Time) error {
 	w := c.world
 	defer func() { w.outcome.Writes = c.checker.Writes }()
+	// Cancel the write faults that are still waiting for their request some time after the end.
 	w.timeline.Add(end.Add(armedTime), func() { c.send(protocol.Command{Disarm: true}) })
 	err := c.advanceUntil(func() bool {
 		isOverdue := w.Now() >= max(end, c.lastFault).Add(w.plan.Settle)
@@ -36,6 +38,8 @@ func (c *clusterRun) finish(end sim.Time) error {
 	if err != nil || !w.running() {
 		return err
 	}
+
+	// Report the write faults that never struck.
 	for _, d := range c.armed {
 		if d != nil {
 			w.timeline.Skip(formatDirective(d), "the operator made no such write")
@@ -52,7 +56,8 @@ func (c *clusterRun) finish(end sim.Time) error {
 	return c.checkEnd()
 }
 
-// advanceUntil runs the world until done reports true, which it asks once per virtual second, or until the run stops.
+// advanceUntil runs the world in steps of one virtual second, until done reports true or the run stops. It records in
+// c.lastDown when the control plane or a replica of the operator was last down.
 func (c *clusterRun) advanceUntil(done func() bool) error {
 	w := c.world
 	for w.running() && !done() {
@@ -61,6 +66,7 @@ func (c *clusterRun) advanceUntil(done func() bool) error {
 		}
 		for _, h := range w.hosts {
 			isPartOfCluster := h.group.operator || h.group.cluster != nil
+			// Life counts how often a host has started.
 			hasRestarted := w.Life(h.id) > 1 && w.Now().Sub(h.proc.began) <= sim.Second
 			if isPartOfCluster && w.Life(h.id) > 0 && (!w.Up(h.id) || hasRestarted) {
 				c.lastDown = w.Now()
@@ -79,8 +85,8 @@ func (c *clusterRun) hasRecovered() bool {
 		c.checker.IsQuiet(w.Now()) && c.checker.CheckEndState(w.Now()) == nil
 }
 
-// awaitConvergence waits for a pause in the writes, and reports whether there is one. If not, it records a violation
-// whose text ends with circumstance.
+// awaitConvergence runs the cluster until its writes pause, for at most loopTime, and reports whether they did. If not,
+// it records a violation, with circumstance appended to its text.
 func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	w := c.world
 	limit := w.Now().Add(loopTime)
@@ -96,10 +102,14 @@ func (c *clusterRun) awaitConvergence(circumstance string) (bool, error) {
 	return v == nil, nil
 }
 
-// checkEnd checks the objects of a cluster that has converged. Without faults, the probe follows.
+// checkEnd checks the objects of a Kubernetes cluster whose writes have stopped. It records a violation, or why the run
+// has no verdict. A run without faults that passes is then summarized for comparison with other runs, and probed for
+// update loops that need slow watches to show.
 func (c *clusterRun) checkEnd() error {
-	w, o := c.world, &c.world.outcome
+	w, outcome := c.world, &c.world.outcome
 	v := c.checker.CheckEndState(w.Now())
+	// The workload is stuck if an apply or a delete is still pending. c.obstacle is the API server's last refusal of
+	// it.
 	switch isStuck := len(c.queue) > 0; {
 	// An apply waits for the deletion of its predecessor, so that may be why the workload is stuck.
 	case v != nil && (!isStuck || v.Property == kube.DeletionsFinish):
@@ -108,30 +118,32 @@ func (c *clusterRun) checkEnd() error {
 	case isStuck && c.obstacle != nil && !w.plan.hasFaults():
 		return kube.Explain(c.obstacle, c.allManifests)
 	case isStuck && c.obstacle != nil:
-		o.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
+		outcome.Undecided = "the workload is stuck: " + kube.Explain(c.obstacle, c.allManifests).Error()
 		return nil
 	case isStuck || !c.ready:
-		o.Undecided = "the workload is not done, since the control plane was not ready in time"
+		outcome.Undecided = "the workload is not done, since the control plane was not ready in time"
 		return nil
 	case w.plan.hasFaults() && !c.hasReference:
-		o.Unjudged = append(o.Unjudged, "the run was not compared with runs without faults, since these do not pass")
+		outcome.Unjudged = append(outcome.Unjudged,
+			"the run was not compared with runs without faults, since these do not pass")
 		return nil
 	case w.plan.hasFaults():
 		return nil
 	case !c.checker.OperatorHasReacted(w.plan.workloadStart()):
-		o.Undecided = "the operator wrote nothing in response to the workload"
+		outcome.Undecided = "the operator wrote nothing in response to the workload"
 		if c.lastError != "" {
-			o.Undecided += fmt.Sprintf("; its last error is: %.1000s", cli.Printable(c.lastError))
+			outcome.Undecided += fmt.Sprintf("; its last error is: %.1000s", cli.Printable(c.lastError))
 		}
 		return nil
 	}
-	o.summary = c.checker.Summary()
+
+	outcome.summary = c.checker.Summary()
 	if w.plan.isReferenceRun {
 		return nil
 	}
 	if write := c.checker.PeriodicWrite(w.Now().Add(-w.plan.Settle / 2)); write != nil {
-		o.Unjudged = append(o.Unjudged, fmt.Sprintf("writes with pauses of %s or more are not taken for a loop: %s  %s",
-			kube.QuietPeriod, write.At.Clock(), write))
+		outcome.Unjudged = append(outcome.Unjudged, fmt.Sprintf(
+			"writes with pauses of %s or more are not taken for a loop: %s  %s", kube.QuietPeriod, write.At.Clock(), write))
 	}
 	return c.probe()
 }

@@ -60,23 +60,23 @@ func (m Message) format(limit int) string {
 	case Signal:
 		return "signal " + m.Text
 	case Packet:
-		data := m.Text[overlay.TagSize:]
-		return fmt.Sprintf("datagram of %d bytes%s", len(data), excerpt([]byte(data), limit))
+		dataSize := m.Text[overlay.TagSize:]
+		return fmt.Sprintf("datagram of %d bytes%s", len(dataSize), excerpt([]byte(dataSize), limit))
 	}
 	// The remaining kind is traffic on a connection: list its control records, and sum up its data.
-	data := 0
-	var first []byte
+	dataSize := 0
+	var dataStart []byte
 	words := []string{}
-	for b := []byte(m.Text); len(b) >= overlay.HeaderSize; {
+	for rest := []byte(m.Text); len(rest) >= overlay.HeaderSize; {
 		var kind overlay.Kind
 		var body []byte
-		kind, _, body, b = overlay.NextRecord(b)
+		kind, _, body, rest = overlay.NextRecord(rest)
 		switch kind {
 		case overlay.Data:
-			if len(first) < limit {
-				first = append(first, body...)
+			if len(dataStart) < limit {
+				dataStart = append(dataStart, body...)
 			}
-			data += len(body)
+			dataSize += len(body)
 		case overlay.Fin:
 			words = append(words, "end")
 		case overlay.Reset:
@@ -89,8 +89,8 @@ func (m Message) format(limit int) string {
 			words = append(words, "nobody answers")
 		}
 	}
-	if data > 0 {
-		words = append(words, fmt.Sprintf("%d bytes%s", data, excerpt(first, limit)))
+	if dataSize > 0 {
+		words = append(words, fmt.Sprintf("%d bytes%s", dataSize, excerpt(dataStart, limit)))
 	}
 	return strings.Join(words, ", ")
 }
@@ -106,8 +106,9 @@ func excerpt(data []byte, limit int) string {
 		}
 	}
 	text := strconv.QuoteToASCII(string(start))
+	looksBinary := unprintable > len(start)/4
 	switch {
-	case unprintable > len(start)/4 && limit < math.MaxInt:
+	case looksBinary && limit < math.MaxInt:
 		return ""
 	case len(data) > limit:
 		return " " + text + "..."

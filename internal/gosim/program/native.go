@@ -30,8 +30,8 @@ func (e busyError) Error() string {
 
 func (busyError) Unwrap() error { return sim.Limit{} }
 
-// awaitIdle waits in real time, while virtual time is frozen, until all processes of a machine are blocked. It updates
-// machine.native.
+// awaitIdle waits in real time, while virtual time is frozen, until all OS processes of a machine are blocked. It
+// records them in machine.processes, and those that are not simulated, such as a shell, in machine.native.
 func (w *world) awaitIdle(machine *host) {
 	if !machine.proc.isRunning() {
 		return
@@ -70,37 +70,39 @@ func (p *process) awaitNativeChildren() {
 	p.nativeChildrenRan = true
 }
 
-// syncNativeChildren waits until a machine is idle, and then admits to the simulation the programs built by Gyre that
-// its native children have started, as a shell does.
+// syncNativeChildren waits until all processes of a machine are blocked. A native process, which is one that Gyre does
+// not simulate, such as a shell, may meanwhile have started programs built by Gyre. Each of those joins the simulation
+// as a child of its nearest simulated ancestor, and is removed from machine.native.
 func (w *world) syncNativeChildren(machine *host) {
 	w.awaitIdle(machine)
-	pending := w.door.Pending()
-	var native []proctree.Process
-	starter := map[int]*host{} // of each native process, its nearest ancestor that is simulated
+	waitingToJoin := w.joinListener.Pending()
+	var stillNative []proctree.Process
+	simulatedAncestor := map[int]*host{} // by process ID
 	for _, p := range machine.native {
-		starter[p.PID] = starter[p.Parent]
+		simulatedAncestor[p.PID] = simulatedAncestor[p.Parent]
 		if h := w.hostOf(machine, p.Parent); h != nil {
-			starter[p.PID] = h
+			simulatedAncestor[p.PID] = h
 		}
-		if parent := starter[p.PID]; parent != nil && !p.Exited && slices.Contains(pending, p.PID) {
+		parent := simulatedAncestor[p.PID]
+		if parent != nil && !p.Exited && slices.Contains(waitingToJoin, p.PID) {
 			w.normalizeModTimes(machine) // the new program cannot tell the native children's files from older ones
 			machine.children++
 			w.addChildHost(parent.proc, p.PID)
 		} else {
-			native = append(native, p)
+			stillNative = append(stillNative, p)
 		}
 	}
-	machine.native = native
+	machine.native = stillNative
 }
 
 // killNativeChildren kills all processes on a machine that are not simulated.
 func (w *world) killNativeChildren(machine *host) {
-	for _, known := range machine.native {
-		tree := proctree.List(known.PID) // a real timer may have made it start others meanwhile
-		if !known.Kill() {
+	for _, child := range machine.native {
+		descendants := proctree.List(child.PID) // a real timer may have made it start others meanwhile
+		if !child.Kill() {
 			continue
 		}
-		for _, p := range tree {
+		for _, p := range descendants {
 			if w.hostOf(machine, p.PID) == nil {
 				p.Kill()
 			}

@@ -37,7 +37,7 @@ type output struct {
 func (p *process) collectOutput(out *sim.Outbox[Message]) {
 	w := p.world
 	p.output.readLines(func(line string) {
-		w.outputSize += len(line) + 1
+		w.outputSize += len(line) + len("\n")
 		if w.outputSize > maxOutputSize {
 			panic(systemError{outputLimitError{p.host.name}})
 		}
@@ -52,14 +52,14 @@ func (p *process) collectOutput(out *sim.Outbox[Message]) {
 	})
 }
 
-// readLines calls visit for each complete line written since the last call. An unfinished line is kept for later. Each
-// byte is looked at once, so the time is linear in the output.
+// readLines calls visit for each complete line written since the last call. An unfinished line is kept for later, and
+// one longer than maxLineSize is split. The memory of what has been read is given back from time to time.
 func (o *output) readLines(visit func(line string)) {
-	var b [4096]byte
+	var buffer [4096]byte
 	for o.file != nil {
-		n, err := o.file.ReadAt(b[:], o.read)
+		n, err := o.file.ReadAt(buffer[:], o.read)
 		o.read += int64(n)
-		for part := range bytes.Lines(b[:n]) {
+		for part := range bytes.Lines(buffer[:n]) {
 			text, complete := bytes.CutSuffix(part, []byte("\n"))
 			o.line = append(o.line, text...)
 			if len(o.line) > maxLineSize {

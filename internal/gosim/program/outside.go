@@ -28,8 +28,9 @@ func newDir() *file {
 	return &file{mode: os.ModeDir | 0o755, names: map[string]*file{}, durableNames: map[string]*file{}}
 }
 
-// resolveOutside prepares the model for an entry whose name is an absolute path. It returns the entry's directory, and
-// the entry with its plain name. previous is the file that the same change has just unlinked, if any.
+// resolveOutside prepares the disk model for a changed directory entry outside the host's working directory, whose name
+// is an absolute path. It returns the entry's directory, and the entry with only its base name. previous is the file
+// that the same change has just unlinked, if any.
 func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.Entry) {
 	dir := d.outsideDir(path.Dir(e.Name))
 	if e.Dir != 0 {
@@ -37,7 +38,8 @@ func (d *disk) resolveOutside(e overlay.Entry, previous *file) (*file, overlay.E
 	}
 	e.Name = path.Base(e.Name)
 	d.adopt(dir, e.Name)
-	// Opening a file of the machine for writing, or renaming it, makes a copy with an inode that the model has not seen.
+	// Writing to or renaming a file of the real machine gives the host its own copy, with an inode that the model has
+	// not seen. Map that inode to the file that was copied.
 	copied := previous
 	if copied == nil {
 		copied = dir.names[e.Name]
@@ -62,7 +64,8 @@ func (d *disk) outsideDir(name string) *file {
 	return parent.names[base]
 }
 
-// adopt adds the machine's file with the given name in dir to the model, unless that was done before.
+// adopt looks up name in dir on the real machine and, if such a file exists, adds it to the disk model as durable. It
+// does nothing if the name was looked up before, or if dir is not a directory of the real machine.
 func (d *disk) adopt(dir *file, name string) {
 	if _, seen := dir.original[name]; seen || dir.original == nil {
 		return
@@ -86,8 +89,8 @@ func (d *disk) adopt(dir *file, name string) {
 	dir.linkDurably(name, f)
 }
 
-// restoreOutside makes the host's files outside its working directory those that are durable. It reverts them to the
-// machine's, and then repeats the changes that have survived.
+// restoreOutside rebuilds the host's files outside its working directory after a power loss. It reverts them to those
+// of the real machine, and then repeats the changes that were durable.
 func (d *disk) restoreOutside() error {
 	if d.fs == nil {
 		return nil
@@ -101,11 +104,13 @@ func (d *disk) restoreOutside() error {
 	return d.restoreMachineDir(d.outside, d.fs.Path)
 }
 
-// restoreMachineDir applies the durable changes to one of the machine's directories, which is at the given path.
-func (d *disk) restoreMachineDir(dir *file, at string) (err error) {
+// restoreMachineDir repeats, after a power loss, the host's durable changes to a directory that also exists on the real
+// machine. The directory is at dirPath, and has just been reverted to its original contents.
+func (d *disk) restoreMachineDir(dir *file, dirPath string) (err error) {
+	// Remove the original entries that the host has durably deleted or replaced.
 	for name, f := range dir.original {
 		if f != nil && dir.durableNames[name] != f {
-			err = errors.Join(err, hostfs.RemoveAll(path.Join(at, name)))
+			err = errors.Join(err, hostfs.RemoveAll(path.Join(dirPath, name)))
 		}
 	}
 	dir.names = map[string]*file{}
@@ -113,14 +118,14 @@ func (d *disk) restoreMachineDir(dir *file, at string) (err error) {
 		f := dir.durableNames[name]
 		switch isOriginal := f == dir.original[name]; {
 		case isOriginal && f.mode.IsDir():
-			err = errors.Join(err, d.restoreMachineDir(f, path.Join(at, name)))
-		case isOriginal && f.untouched:
+			err = errors.Join(err, d.restoreMachineDir(f, path.Join(dirPath, name)))
+		case isOriginal && f.untouched: // it is as it should be
 		default:
-			err = errors.Join(err, hostfs.RemoveAll(path.Join(at, name)), d.restore(f, path.Join(at, name)))
+			err = errors.Join(err, hostfs.RemoveAll(path.Join(dirPath, name)), d.restore(f, path.Join(dirPath, name)))
 		}
 		dir.link(name, f)
 	}
-	if info, missing := os.Lstat(d.stored(at)); missing == nil {
+	if info, statErr := os.Lstat(d.ownCopyPath(dirPath)); statErr == nil {
 		d.inodes[overlay.Inode(info)] = dir
 	}
 	return err
@@ -141,16 +146,16 @@ func (f *file) path() string {
 	return path.Join(f.parent.path(), f.name)
 }
 
-// visible returns the real path at which the simulator sees a path of the model as the host does.
-func (d *disk) visible(name string) string {
+// realPath returns the real path at which the simulator sees a path of the model as the host does.
+func (d *disk) realPath(name string) string {
 	if isOutside(name) {
 		return d.fs.Path + name
 	}
 	return path.Join(d.liveDir, name)
 }
 
-// stored returns where the host's own copy is of the file at a path that visible returned.
-func (d *disk) stored(visible string) string {
+// ownCopyPath returns where the host's own copy is of the file at a path that realPath returned.
+func (d *disk) ownCopyPath(visible string) string {
 	if d.fs != nil && strings.HasPrefix(visible, d.fs.Path) {
 		return d.fs.Own + visible[len(d.fs.Path):]
 	}

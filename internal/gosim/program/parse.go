@@ -21,7 +21,7 @@ func Real(text string) bool {
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
 		switch {
-		case len(words) == 0 || words[0][0] == '#':
+		case len(words) == 0 || words[0][0] == '#': // a blank line or a comment
 		case words[0] == "cluster" || words[0] == "service" || words[0] == "services":
 			return false
 		case slices.Contains([]string{"host", "client", "test", "role", "files", "date", "disk", "clock"}, words[0]),
@@ -48,7 +48,8 @@ func isScenarioLine(line string) bool {
 // clock line, gets "clock stands" so that it still reproduces.
 func Parse(path, text string) (*Plan, error) { return parseIn("", path, text) }
 
-// parseIn is Parse for a scenario whose programs are in dir. If dir is empty, they are where the scenario says.
+// parseIn parses the text of a scenario or a saved finding, whose file is path. Its programs are in dir or, if dir is
+// empty, where the scenario says. The error has one line per mistake, and the plan has what could be parsed.
 func parseIn(dir, path, text string) (*Plan, error) {
 	file, err := filepath.Abs(path)
 	if err != nil {
@@ -67,11 +68,12 @@ func parseIn(dir, path, text string) (*Plan, error) {
 			errs = append(errs, fmt.Errorf("%s:%d: %w", path, i+1, err))
 		}
 	}
+	// A finding without a clock line was saved by an earlier release, in which time stood still while programs ran.
 	if p.Clock == "" && slices.ContainsFunc(p.Story, p.isGeneratedHeader) {
 		p.Clock = clockStands
 	}
 	switch {
-	case len(errs) > 0:
+	case len(errs) > 0: // a faulty line may be the one that seems to be missing
 	case len(p.Groups) == 0:
 		errs = append(errs, fmt.Errorf("%s: no host (write host n1 runs ./server)", path))
 	case p.Settle == 0:
@@ -87,13 +89,13 @@ func (p *Plan) parseLine(n int, line string) error {
 	if blank := strings.IndexAny(line, " \t"); blank >= 0 {
 		verb, rest = line[:blank], line[blank+1:]
 	}
-	for _, h := range declarations() {
-		if verb == h.verb() {
-			if !h.hasVerbatimText() {
+	for _, decl := range declarations() {
+		if verb == decl.verb() {
+			if !decl.hasVerbatimText() {
 				p.keepTrailingComment(line)
 				rest = strings.Join(harness.Words(rest), " ")
 			}
-			return h.read(p, strings.TrimSpace(rest))
+			return decl.read(p, strings.TrimSpace(rest))
 		}
 	}
 	switch {
@@ -125,10 +127,11 @@ var runsWord = regexp.MustCompile(`\sruns\s`)
 // the group to p.
 func (p *Plan) parseGroup(verb, usage, rest string) error {
 	parts := runsWord.Split(rest, 2)
-	head, command, ok := parts[0], parts[len(parts)-1], len(parts) == 2
+	head, command, hasRuns := parts[0], parts[len(parts)-1], len(parts) == 2
 	words := strings.Fields(head)
 	// The words before "runs" are the names and then pairs of keyword and value. A test line has only the name.
-	if !ok || len(words)%2 != 1 || strings.TrimSpace(command) == "" || verb == "test" && len(words) != 1 {
+	validHead := len(words)%2 == 1 && (verb != "test" || len(words) == 1)
+	if !hasRuns || !validHead || strings.TrimSpace(command) == "" {
 		return fmt.Errorf("%s: write %s", verb, usage)
 	}
 	if len(p.Hosts())+countNames(words[0]) > maxHosts {
@@ -140,14 +143,14 @@ func (p *Plan) parseGroup(verb, usage, rest string) error {
 	}
 	g := Group{Names: names, Command: strings.TrimSpace(command), Client: verb != "host", Test: verb == "test"}
 	for i := 1; i < len(words); i += 2 {
-		d, err := harness.Span(words[i], words[i+1])
+		duration, err := harness.Span(words[i], words[i+1])
 		switch {
 		case err != nil:
 			return err
 		case words[i] == "at":
-			g.At = sim.Time(d)
-		case words[i] == "every" && d > 0:
-			g.Every = d
+			g.At = sim.Time(duration)
+		case words[i] == "every" && duration > 0:
+			g.Every = duration
 		default:
 			return fmt.Errorf("%s: write %s", verb, usage)
 		}
@@ -207,20 +210,20 @@ func (p *Plan) parseLink(rest string) error {
 	if err != nil {
 		return err
 	}
-	o, err := harness.Options(words[1:], "latency", "jitter")
+	options, err := harness.Options(words[1:], "latency", "jitter")
 	if err != nil {
 		return err
 	}
-	l := Link{Pair: pair}
-	if l.Latency, err = harness.Span("latency", o["latency"]); err != nil {
+	link := Link{Pair: pair}
+	if link.Latency, err = harness.Span("latency", options["latency"]); err != nil {
 		return err
 	}
-	if o["jitter"] != "" {
-		if l.Jitter, err = harness.Span("jitter", o["jitter"]); err != nil {
+	if options["jitter"] != "" {
+		if link.Jitter, err = harness.Span("jitter", options["jitter"]); err != nil {
 			return err
 		}
 	}
-	p.Links = append(p.Links, l)
+	p.Links = append(p.Links, link)
 	return nil
 }
 
@@ -260,8 +263,8 @@ func (p *Plan) parseStep(n int, when string, words []string) error {
 	at, err := sim.ParseDuration(when)
 	if err != nil || len(words) == 0 {
 		var keywords []string
-		for _, h := range declarations() {
-			keywords = append(keywords, h.verb())
+		for _, decl := range declarations() {
+			keywords = append(keywords, decl.verb())
 		}
 		return fmt.Errorf("%q is neither a time (write 5s crash n1) nor one of: %s", when, strings.Join(keywords, ", "))
 	}

@@ -104,7 +104,7 @@ func (p *Plan) Hosts() harness.Cast {
 // String formats the plan as a scenario file, which Parse reads back.
 func (p *Plan) String() string {
 	var b strings.Builder
-	for _, line := range p.Story {
+	for _, line := range p.Story { // the leading comments
 		fmt.Fprintln(&b, strings.TrimSpace("# "+line))
 	}
 	if len(p.Story) > 0 {
@@ -192,9 +192,9 @@ func (g Group) String() string {
 	return text + " runs " + g.Command
 }
 
-// legacy reports whether the plan is a finding saved by an earlier release. To reproduce, such a plan needs that
-// release's behaviour of half-open connections, killed programs, disks and clients.
-func (p *Plan) legacy() bool { return p.Clock == clockStands }
+// isFromEarlierRelease reports whether the plan is a finding saved by an earlier release. To reproduce, such a plan
+// needs that release's behaviour of half-open connections, killed programs, disks and clients.
+func (p *Plan) isFromEarlierRelease() bool { return p.Clock == clockStands }
 
 // Like reports whether two plans have the same hosts and expectations.
 func (p *Plan) Like(other *Plan) bool {
@@ -217,7 +217,7 @@ func (p *Plan) clone() *Plan {
 // on the order.
 func directiveTable() []harness.Row[*world] {
 	all := slices.DeleteFunc(harness.Faults[*world](), func(r harness.Row[*world]) bool {
-		return r.Usage.Verb() == "overload" // their work takes no time
+		return r.Usage.Verb() == "overload" // the work of real programs takes no virtual time
 	})
 	for i := range all {
 		if all[i].Usage.Verb() == "crash" {

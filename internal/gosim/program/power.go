@@ -36,7 +36,7 @@ func unplugDirective() harness.Row[*world] {
 			// d.Count is the N of after=N.
 			case d.Count > 0 && w.Up(t.Host) && !h.hasRealDisk():
 				h.pendingPowerLoss = d
-				h.proc.wire.LosePowerAfter(d.Count)
+				h.proc.control.LosePowerAfter(d.Count)
 			default:
 				w.losePower(t.Host, d, false)
 			}
@@ -55,7 +55,6 @@ func unplugDirective() harness.Row[*world] {
 // the power; d.State selects which unsynced changes survive anyway, and 0 means none. The flag late is set if d was to
 // strike during a disk operation that never came.
 func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
-	const maxLines = 20 // lines about what is lost
 	h := w.hosts[id-1]
 	h.pendingPowerLoss = nil
 	w.traceEvent("unplug", id)
@@ -66,14 +65,17 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	if err := h.disk.writeback(); err != nil {
 		abortRun("writing back old data", err)
 	}
+
+	// parts says how much of each unsynced change survives. By default nothing does.
 	parts := make([]persisted, len(h.disk.journal))
 	if w.plan.countCrashStates || d.State > 0 {
-		all := h.disk.crashStates()
-		parts = all[min(d.State, len(all)-1)]
-		if d.State >= len(all) {
-			w.timeline.Skip(unplugDirective().Usage.Print(d), fmt.Sprintf("%s has only disk states 0 to %d", h.name, len(all)-1))
+		states := h.disk.crashStates()
+		parts = states[min(d.State, len(states)-1)]
+		if d.State >= len(states) {
+			why := fmt.Sprintf("%s has only disk states 0 to %d", h.name, len(states)-1)
+			w.timeline.Skip(unplugDirective().Usage.Print(d), why)
 		}
-		w.outcome.Losses = append(w.outcome.Losses, Loss{w.plan.stepIndex(d), h.name, len(all), late})
+		w.outcome.Losses = append(w.outcome.Losses, Loss{w.plan.stepIndex(d), h.name, len(states), late})
 	}
 	lost, err := h.disk.applyPowerLoss(parts)
 	if err != nil {
@@ -82,7 +84,15 @@ func (w *world) losePower(id sim.NodeID, d *harness.Directive, late bool) {
 	if len(h.disk.adopted) > 0 { // restoring files has changed the machine's directories
 		w.normalizeModTimes(h)
 	}
-	seen := map[string]bool{} // or a file that is replaced often would hide all others
+	w.reportLostData(h, id, lost)
+}
+
+// reportLostData traces what host h, whose node is id, has lost with its power, and remembers it for the report of a
+// later violation.
+func (w *world) reportLostData(h *host, id sim.NodeID, lost []string) {
+	const maxLines = 20
+	// Drop duplicates, or a file that is replaced often would hide all others.
+	seen := map[string]bool{}
 	lost = slices.DeleteFunc(lost, func(what string) bool {
 		duplicate := seen[what]
 		seen[what] = true

@@ -28,28 +28,28 @@ var lookahead = true
 // process is one execution of a program, from boot to exit. The OS process is blocked whenever Step is not
 // running.
 type process struct {
-	world       *world
-	host        *host
-	cmd         *exec.Cmd
-	config      overlay.RunConfig
-	board       *overlay.SharedMem
-	wire        *overlay.Wire  // nil unless a simulated program is running
-	server      *server.Server // nil unless a real server is running
-	output      *output
-	asserts     *output
-	stdin       *os.File // write end of the program's standard input; nil if unused
-	disk        *disk    // nil if nothing is ever lost
-	ports       map[uint64]bool
-	unixSockets map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
-	peers       []*tcpPeer        // the remote ends of its connections
-	began       sim.Time          // when it started
-	needsStdin  bool              // the plan may send it lines of input
-	joins       bool              // the OS process already exists: it is a child, or has called exec
-	execs       bool              // it is about to exec another simulated program
-	every       sim.Duration      // restart period, measured from began; 0 means no restart
+	world          *world
+	host           *host
+	cmd            *exec.Cmd
+	config         overlay.RunConfig
+	sharedMem      *overlay.SharedMem
+	control        *overlay.Wire  // the channel to a running simulated program; otherwise nil
+	server         *server.Server // nil unless a real server is running
+	output         *output
+	asserts        *output
+	stdin          *os.File // write end of the program's standard input; nil if unused
+	disk           *disk    // nil if nothing is ever lost
+	ports          map[uint64]bool
+	unixSockets    map[uint64]uint16 // for each Unix socket it listens on, the program's own number for it
+	peers          []*tcpPeer        // the remote ends of its connections
+	began          sim.Time          // when it started
+	needsStdin     bool              // the plan may send it lines of input
+	alreadyStarted bool              // the OS process already exists: it is a child, or has called exec
+	execs          bool              // it is about to exec another simulated program
+	restartPeriod  sim.Duration      // measured from began; 0 means no restart
 
 	paused     bool      // it is paused, or has just been resumed and is collecting its inputs
-	armed      time.Time // when its timer is due
+	timerDue   time.Time // when its timer is due
 	input      []byte    // records for the program
 	earlyInput []byte    // records delivered in advance, for lookahead
 	signal     syscall.Signal
@@ -108,24 +108,26 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 		p.resume(now, skew, p.signal, p.input)
 		p.input, p.signal = p.input[:0], 0
 	}
+
+	// Apply what the program has done, and resume it for as long as it has more to do in this step.
 	for {
 		if !p.ahead {
-			p.alive, p.err = p.wire.Wait(p.world.ctx)
+			p.alive, p.err = p.control.Wait(p.world.ctx)
 			p.applied = 0
 		}
 		p.world.abortIfCanceled()
-		sent, due, full := p.wire.Sent()
+		sent, due, flushed := p.control.Sent()
 		var next time.Time
 		next, p.ahead = p.applyRecords(sent[p.applied:], out)
 		if p.ahead {
 			p.armTimer(now, next, out)
 			return
 		}
-		if !p.wire.Silent() {
+		if !p.control.Silent() {
 			p.collectOutput(out)
 		}
 		switch {
-		case p.wire.PowerLost():
+		case p.control.PowerLost():
 			p.poweredOff = true
 			p.runAt(p.world.Now(), func() { p.world.losePower(p.id(), p.host.pendingPowerLoss, false) })
 			return
@@ -134,19 +136,19 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 			_ = p.cmd.Process.Signal(overlay.StackDumpSignal)
 			p.handleExit(out, "stuck: "+p.err.Error())
 			return
-		case !p.alive && p.execs:
+		case !p.alive && p.execs: // it has replaced itself with another program
 			p.finishExec(out)
 			return
 		case !p.alive:
 			p.handleExit(out, "")
 			return
-		case p.continuesAtOnce(full):
+		case p.continuesAtOnce(flushed):
 			p.resume(now, skew, 0, nil)
 			continue
 		}
 		p.armTimer(now, due, out)
 		// The program used a pipe, on which another process of this machine may be blocked.
-		if p.wire.Piped() {
+		if p.control.Piped() {
 			p.world.wakeColocated(p.host)
 		}
 		return
@@ -155,12 +157,13 @@ func (p *process) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[M
 
 // resume hands control to the program.
 func (p *process) resume(now time.Time, skew time.Duration, signal syscall.Signal, records []byte) {
-	p.wire.SetNativeChildren(p.host.hasNativeChildren())
-	p.wire.Resume(now, skew, signal, records)
+	p.control.SetNativeChildren(p.host.hasNativeChildren())
+	p.control.Resume(now, skew, signal, records)
 }
 
-// continuesAtOnce reports whether a program that has handed over control has more to do in this step. flushed means
-// that it is not idle, and only waits for the simulator to apply its records and for its native children to block.
+// continuesAtOnce reports whether a program that has handed control to the simulator must be resumed within the same
+// step. That is so if it is not idle but only waits for its records to be applied (flushed), or if child processes that
+// are not simulated have run, since they may have sent it a signal.
 func (p *process) continuesAtOnce(flushed bool) bool {
 	if flushed && p.host.hasNativeChildren() {
 		p.awaitNativeChildren()
@@ -180,7 +183,7 @@ func (p *process) mustStayDown() bool {
 }
 
 // isRunning reports whether the process has begun to start and has not been released. p may be nil.
-func (p *process) isRunning() bool { return p != nil && (p.wire != nil || p.server != nil) }
+func (p *process) isRunning() bool { return p != nil && (p.control != nil || p.server != nil) }
 
 // grantLookahead lets the program run ahead of the simulator for as long as nothing unforeseen can reach it, which
 // saves context switches. It passes on the messages that will arrive until then. No lookahead is granted while a test
@@ -190,7 +193,7 @@ func (p *process) grantLookahead() {
 	w := p.world
 	injectsFaults := w.runningTests > 0 || w.cluster != nil
 	if injectsFaults || !lookahead || p.host.pendingPowerLoss != nil || p.host.machine.children > 0 {
-		p.wire.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
+		p.control.AllowRunAhead(p.host.clock(w), 0, nil) // revokes the previous grant
 		return
 	}
 	// Before the time until, only the messages in coming can reach the program.
@@ -206,7 +209,7 @@ func (p *process) grantLookahead() {
 		p.earlyInput = overlay.AppendRecord(p.earlyInput, overlay.RanAhead,
 			uint64(w.date(m.At).Add(offset).UnixNano()), m.Msg.Text)
 	}
-	p.wire.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
+	p.control.AllowRunAhead(w.date(until).Add(offset), time.Duration(roundTrip)*time.Microsecond, p.earlyInput)
 }
 
 // queueInput buffers an input from the simulator for the program, and reports whether the program may run now. After a
@@ -217,15 +220,15 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 	case in.Kind == sim.Command && in.Msg.Kind == Typed:
 		writeWithoutBlocking(p.stdin, in.Msg.Text+"\n") // fails if it has not read the last 64 kB
 	case in.Kind == sim.Command && in.Msg.Kind == Signal:
-		n, _ := strconv.Atoi(in.Msg.Text)
-		p.signal = syscall.Signal(n)
+		number, _ := strconv.Atoi(in.Msg.Text)
+		p.signal = syscall.Signal(number)
 	case in.Kind == sim.Expire && in.Timer == programTimer:
-		p.armed = time.Time{}
+		p.timerDue = time.Time{}
 	// The only other timer, resumeTimer, fires when all held-back inputs have been collected.
 	case in.Kind == sim.Expire:
 		p.paused = false
-		for _, f := range p.peers {
-			f.hasUnread = false
+		for _, peer := range p.peers {
+			peer.hasUnread = false
 		}
 	}
 	// The peer exited with unread data, for which Linux sends a reset.
@@ -246,13 +249,13 @@ func (p *process) queueInput(in *sim.Input[Message]) bool {
 // it.
 func (p *process) armTimer(now, due time.Time, out *sim.Outbox[Message]) {
 	switch {
-	case due.Equal(p.armed):
+	case due.Equal(p.timerDue):
 	case due.IsZero():
 		out.Disarm(programTimer)
 	default:
 		out.Arm(programTimer, sim.Duration((due.Sub(now)+time.Microsecond-1)/time.Microsecond))
 	}
-	p.armed = due
+	p.timerDue = due
 }
 
 // Canon implements sim.Node. A program's memory is opaque, so the hash of its scheduling decisions stands in for
@@ -261,7 +264,7 @@ func (p *process) Canon(c *sim.Canon) {
 	switch {
 	case p.ahead:
 		c.Int("schedule", int64(p.schedule))
-	case p.wire != nil:
-		c.Int("schedule", int64(p.board.Hash()))
+	case p.control != nil:
+		c.Int("schedule", int64(p.sharedMem.Hash()))
 	}
 }

@@ -31,7 +31,7 @@ type progressRule struct {
 	Quorum
 }
 
-// parseProgress parses the text of an "expect progress".
+// parseProgress parses the text of an "expect progress" line: "within SPAN while N of NODES [says REGEXP]".
 func (p *Plan) parseProgress(text string) (r progressRule, err error) {
 	condition, pattern, _ := strings.Cut(text, " says ")
 	words := harness.Words(condition)
@@ -74,25 +74,27 @@ type activeFault struct {
 	host, peer sim.NodeID
 }
 
-// watchFaults returns the directives with hooks that keep w.health up to date, if an expectation needs that.
+// watchFaults wraps the functions that begin and end each kind of fault in rows, so that w.health records which hosts
+// and links have a fault, and when one last began or ended. Only "expect progress" needs that; without it, rows is
+// returned unchanged.
 func (w *world) watchFaults(rows []harness.Row[*world]) []harness.Row[*world] {
 	if !slices.ContainsFunc(w.plan.Expect, func(e Expectation) bool { return e.Kind == kindProgress }) {
 		return rows
 	}
 	w.health = health{active: map[activeFault]bool{}, disturbed: map[place]sim.Time{}}
 	for i, row := range rows {
-		verb, lasts := row.Usage.Verb(), row.End != nil || row.Starts
+		verb, hasDuration := row.Usage.Verb(), row.End != nil || row.Starts
 		if !isFault(verb) {
 			continue
 		}
 		rows[i].On = func(w *world, d *harness.Directive, t harness.Target) string {
 			w.health.disturbed[placeOf(t.Host, t.Peer)] = w.Now()
-			if lasts {
+			if hasDuration {
 				w.health.active[activeFault{verb, t.Host, t.Peer}] = true
 			}
 			return row.On(w, d, t)
 		}
-		if !lasts {
+		if !hasDuration {
 			continue
 		}
 		rows[i].End = func(w *world, t harness.Target) {
@@ -124,9 +126,10 @@ func (w *world) healthySince(h *host, since sim.Time) bool {
 	return (runs || isPeriodicClient) && w.health.calmSince(placeOf(h.id, 0), since)
 }
 
-// healthyQuorum returns hosts that have been healthy and connected to each other since a time, as many as q asks for,
-// or nil. Progress also needs the hosts outside q, such as the clients, so these must have been healthy and connected
-// to the quorum too. Clients that have finished do not count, but if all have, nobody asks for progress.
+// healthyQuorum returns the names of q.Size of the hosts in q that have been healthy and connected to each other since
+// the given time, or nil if there are no such hosts. Progress also needs the hosts outside q, such as the clients, so
+// these must have been healthy and connected to the quorum too. Clients that have finished are exempt, but if all have,
+// nobody asks for progress and the result is nil.
 func (w *world) healthyQuorum(q Quorum, since sim.Time) []string {
 	var candidates, others []*host
 	clients, finishedClients := 0, 0
@@ -150,6 +153,8 @@ func (w *world) healthyQuorum(q Quorum, since sim.Time) []string {
 	if clients > 0 && finishedClients == clients {
 		return nil
 	}
+
+	// Try each subset of the right size. Bit i of subset stands for candidates[i].
 	for subset := range uint(1) << len(candidates) {
 		if bits.OnesCount(subset) != q.Size {
 			continue
@@ -179,24 +184,25 @@ func (w *world) connectedSince(candidates []*host, subset uint, others []*host, 
 	return names
 }
 
-// watchProgress checks an "expect progress" from now until the given time: whenever its deadline has passed, and from
-// then on ten times per period.
+// watchProgress schedules the checks of an "expect progress" from now until the given time. It is violated if no
+// matching line was printed for the rule's period, although a quorum of hosts was healthy throughout. A check is due
+// one period after the latest match, and from then on ten times per period.
 func (w *world) watchProgress(e Expectation, until sim.Time) {
 	rule, _ := w.plan.parseProgress(e.Text) // validated by Parse
 	var check func()
 	check = func() {
-		since, latest := w.Now().Add(-rule.within), sim.Time(0)
+		since, lastMatch := w.Now().Add(-rule.within), sim.Time(0)
 		for _, at := range w.lastMatch[e] {
-			latest = max(latest, at)
+			lastMatch = max(lastMatch, at)
 		}
 		quorum := w.healthyQuorum(rule.Quorum, since)
-		if latest <= since && quorum != nil {
-			w.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s had no fault for %s", latest,
+		if lastMatch <= since && quorum != nil {
+			w.violate(e.String(), "", fmt.Sprintf("no progress since %s, although %s had no fault for %s", lastMatch,
 				harness.Join(quorum), rule.within))
 			w.outcome.Violation.Rung = evidence.Deadline.String()
 			return
 		}
-		if next := max(latest.Add(rule.within), w.Now().Add(rule.within/10)); next <= until {
+		if next := max(lastMatch.Add(rule.within), w.Now().Add(rule.within/10)); next <= until {
 			w.timeline.Add(next, check)
 		}
 	}

@@ -47,7 +47,8 @@ func isFault(verb string) bool {
 	return !endsFault(verb) && verb != "tell" && verb != "upgrade" && !isClusterWorkload(verb)
 }
 
-// parseFaults parses the rest of a faults line and adds the rule to p.
+// parseFaults parses the rest of a faults line, "KINDS [on NODES] [from TIME] [until TIME]", which limits the faults
+// that a search may inject. It adds the rule to p.
 func (p *Plan) parseFaults(rest string) error {
 	words := strings.Fields(strings.ReplaceAll(rest, ", ", ","))
 	if len(words)%2 != 1 {
@@ -74,6 +75,7 @@ func (p *Plan) parseFaults(rest string) error {
 	return nil
 }
 
+// parseClause parses one clause of a faults line into r: "on NODES", "from TIME" or "until TIME".
 func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
 	if keyword == "on" {
 		r.Hosts, err = harness.Names("NODES", value, nouns{p.Hosts(), p.roles()})
@@ -93,6 +95,7 @@ func (r *FaultRule) parseClause(p *Plan, keyword, value string) (err error) {
 	return err
 }
 
+// String formats the rule as a faults line of a scenario.
 func (r FaultRule) String() string {
 	text := "faults " + strings.Join(r.Kinds, ",")
 	if r.Hosts != nil {
@@ -137,8 +140,8 @@ func (p *Plan) allows(d harness.Directive) bool {
 		slices.ContainsFunc(p.FaultRules, func(r FaultRule) bool { return r.allows(d) })
 }
 
-// keepsPromise reports whether all faults of the plan are allowed.
-func (p *Plan) keepsPromise() bool {
+// hasOnlyAllowedFaults reports whether all faults of the plan are allowed.
+func (p *Plan) hasOnlyAllowedFaults() bool {
 	return !slices.ContainsFunc(p.Steps, func(d harness.Directive) bool { return !p.allows(d) })
 }
 
@@ -177,7 +180,8 @@ func (p *Plan) parseDown(rest string) error {
 // stayDownKind is the kind of fault, in a cause, of a plan that leaves hosts down.
 const stayDownKind = "stay-down"
 
-// pickHostsToLeaveDown returns the hosts that stay down in the generated plan of a seed. Half of the plans have none.
+// pickHostsToLeaveDown returns the hosts that are not restarted after the faults in the plan generated from seed. Each
+// "down N of NODES" line of the scenario contributes, with probability 1/2, between one and N of its hosts.
 func (p *Plan) pickHostsToLeaveDown(seed sim.Seed) (down []string) {
 	rng := seed.Stream("down")
 	for _, q := range p.MayStayDown {

@@ -81,12 +81,12 @@ func (w *world) recordState(h *host, state string) {
 	if w.Now() < w.faultsEnd || len(w.quiescence) == 0 {
 		return
 	}
-	var all strings.Builder
+	var combined strings.Builder
 	for _, h := range w.hosts {
-		fmt.Fprintf(&all, "%q ", h.state)
+		fmt.Fprintf(&combined, "%q ", h.state)
 	}
-	for _, r := range w.quiescence {
-		r.addState(w.Now(), all.String())
+	for _, check := range w.quiescence {
+		check.addState(w.Now(), combined.String())
 	}
 }
 
@@ -94,12 +94,13 @@ func (w *world) recordState(h *host, state string) {
 // The expectation holds if no matching line appears during a second such period. Otherwise it is violated, and the run
 // continues for up to 16 periods to find out whether this is a livelock, or the lines stop late, or they never stop.
 func (w *world) checkQuiescence(e Expectation) error {
-	r, late := w.quiescence[e], false
-	for _, factor := range []sim.Duration{2, 4, 16} {
-		before := r.lines
-		_, err := w.timeline.Advance(w.faultsEnd.Add(factor*w.plan.Settle), func() bool {
-			late = late || r.lines > before
-			return w.running() && (!late || r.loop == nil)
+	check := w.quiescence[e]
+	late := false // a matching line has come after the settle period
+	for _, periods := range []sim.Duration{2, 4, 16} {
+		linesBefore := check.lines
+		_, err := w.timeline.Advance(w.faultsEnd.Add(periods*w.plan.Settle), func() bool {
+			late = late || check.lines > linesBefore
+			return w.running() && (!late || check.loop == nil)
 		})
 		switch {
 		case err != nil:
@@ -107,18 +108,18 @@ func (w *world) checkQuiescence(e Expectation) error {
 		case !w.running() || !late:
 			return nil
 		// The programs' reported state keeps recurring, which is a livelock.
-		case r.loop != nil:
-			w.violateQuiescence(e, evidence.AdversarialLasso, r.loop.String())
+		case check.loop != nil:
+			w.violateQuiescence(e, evidence.AdversarialLasso, check.loop.String())
 			return nil
-		case r.lines == before:
+		case check.lines == linesBefore:
 			w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf("%q: such lines stopped, but not within %s",
-				r.latest[len(r.latest)-1], w.plan.Settle))
+				check.latest[len(check.latest)-1], w.plan.Settle))
 			return nil
 		}
 	}
 	w.violateQuiescence(e, evidence.Deadline, fmt.Sprintf(
 		"%q: %d such lines since the last fault, and they had not stopped after 16 times %s",
-		r.latest[len(r.latest)-1], r.lines, w.plan.Settle))
+		check.latest[len(check.latest)-1], check.lines, w.plan.Settle))
 	return nil
 }
 

@@ -12,17 +12,17 @@ import (
 // its queries. Consecutive records for one connection become one message. If the program ran ahead, applyRecords
 // stops at the end of the current step and returns ahead true and the time of its next timer.
 func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.Time, ahead bool) {
-	all := len(sent)
+	total := len(sent)
 	for len(sent) > 0 {
-		// conn is the record's numeric argument. Depending on kind it is a connection, port, inode, PID or time.
-		kind, conn, body, rest := overlay.NextRecord(sent)
+		// Depending on kind, arg is a connection, port, inode, PID or time.
+		kind, arg, body, rest := overlay.NextRecord(sent)
 		switch kind {
 		case overlay.Dial:
 			p.dial(body, out)
 		case overlay.Listen, overlay.Unlisten:
-			p.ports[conn] = kind == overlay.Listen
+			p.ports[arg] = kind == overlay.Listen
 			if file := overlay.UnixID(body); file != 0 {
-				p.unixSockets[conn] = file
+				p.unixSockets[arg] = file
 			}
 		case overlay.Datagram:
 			p.sendDatagram(body, out)
@@ -30,52 +30,52 @@ func (p *process) applyRecords(sent []byte, out *sim.Outbox[Message]) (due time.
 			if r := p.world.plan.baseline; r != nil && kind == overlay.Synced {
 				r.syncs = appendHotspot(r.syncs, p.world.Now())
 			}
-			if err := p.disk.applyRecord(kind, conn, body); err != nil {
+			if err := p.disk.applyRecord(kind, arg, body); err != nil {
 				abortRun("updating the disk journal", err)
 			}
 		case overlay.Child:
-			p.wire.Answer(p.registerChild(int(conn)))
+			p.control.Answer(p.registerChild(int(arg)))
 		case overlay.FindListener:
-			p.wire.Answer(0)
-			if found, _ := p.world.findListener(p, p.host.machine.id, conn); found != 0 {
-				p.wire.Answer(1)
+			p.control.Answer(0)
+			if found, _ := p.world.findListener(p, p.host.machine.id, arg); found != 0 {
+				p.control.Answer(1)
 			}
 		case overlay.Exec:
-			p.wire.Answer(0)
-			if p.prepareExec(int(conn)) {
-				p.wire.Answer(1)
+			p.control.Answer(0)
+			if p.prepareExec(int(arg)) {
+				p.control.Answer(1)
 			}
 		case overlay.SendSignal:
-			if p.sendSignal(int(conn), int(binary.LittleEndian.Uint64(body))) {
-				p.wire.Answer(1)
+			if p.sendSignal(int(arg), int(binary.LittleEndian.Uint64(body))) {
+				p.control.Answer(1)
 			}
 		case overlay.SetKeepAlive:
-			if f := p.peer(conn); f != nil {
+			if peer := p.peer(arg); peer != nil {
 				on, idle, interval, probes, timeoutMillis := overlay.ParseKeepAlive(body)
-				f.noKeepAlive, f.probes, f.userTimeout = !on, probes, sim.Duration(timeoutMillis)*sim.Millisecond
-				f.idle, f.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
+				peer.noKeepAlive, peer.probes, peer.userTimeout = !on, probes, sim.Duration(timeoutMillis)*sim.Millisecond
+				peer.idle, peer.interval = sim.Duration(idle)*sim.Second, sim.Duration(interval)*sim.Second
 			}
 		case overlay.HangUp:
-			p.removePeer(conn)
-			out.Close(sim.ConnID(conn))
+			p.removePeer(arg)
+			out.Close(sim.ConnID(arg))
 		case overlay.RanAhead:
 			p.schedule = binary.LittleEndian.Uint64(body)
-			p.applied += all - len(rest)
-			return overlay.TimerDeadline(conn), true
+			p.applied += total - len(rest)
+			return overlay.TimerDeadline(arg), true
 		case overlay.Unsupported:
 			out.Note(Message{Missing, string(body)})
 		default:
 			// This record is traffic on a connection. Take along the following ones for the same connection.
 			for len(rest) > 0 {
 				kind, other, _, after := overlay.NextRecord(rest)
-				if other != conn || kind < overlay.Open || kind > overlay.Reset {
+				if other != arg || kind < overlay.Open || kind > overlay.Reset {
 					break
 				}
 				rest = after
 			}
-			p.noteSend(conn)
+			p.noteSend(arg)
 			text := string(sent[:len(sent)-len(rest)])
-			out.Send(sim.ConnID(conn), Message{Text: text}) // refused if it is closed; windows are smaller than queues
+			out.Send(sim.ConnID(arg), Message{Text: text}) // refused if it is closed; windows are smaller than queues
 		}
 		sent = rest
 	}
@@ -117,8 +117,8 @@ func (p *process) sendDatagram(body []byte, out *sim.Outbox[Message]) {
 	if !w.Up(to) && !w.separated(p.id(), to) {
 		// Of the simulator's lookahead, only the round-trip time is needed.
 		_, roundTrip, _ := w.Horizon()
-		back := overlay.PortUnreachable(body)
-		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(back) })
+		unreachable := overlay.PortUnreachable(body)
+		p.runAt(w.Now().Add(roundTrip), func() { p.deliverRecords(unreachable) })
 		return
 	}
 	out.Datagram(to, Message{Packet, string(body)})

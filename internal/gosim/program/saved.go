@@ -19,7 +19,9 @@ import (
 // Text formats the finding as a scenario file that lies beside its programs.
 func (f *Finding) Text() string { return f.TextAt(filepath.Join(f.Plan.Dir, f.Plan.Name)) }
 
-// TextAt formats the finding as the scenario file at path.
+// TextAt formats the finding as a scenario file that is to be saved at path. The file begins with people's notes and a
+// description of the violation. If it is not in the directory of its programs, it names the original scenario, beside
+// which they are found.
 func (f *Finding) TextAt(path string) string {
 	p := f.Plan.clone()
 	p.Clock = cmp.Or(p.Clock, clockMoves)
@@ -37,21 +39,23 @@ func (f *Finding) TextAt(path string) string {
 // NewFinding returns the finding, not yet shrunk, of a scenario file whose run had the outcome o. It keeps what people
 // have written into the file: their comments, and the reason for accepting it if it still shows the same bug.
 func NewFinding(p *Plan, o *Outcome) *Finding {
-	f := &Finding{Outcome: o, Plan: p.seeking(o.Violation.symptom), From: len(p.Steps)}
+	f := &Finding{Outcome: o, Plan: p.withTargetSymptom(o.Violation.symptom), From: len(p.Steps)}
 	if p.Cause.Symptom == "" || p.Cause.Symptom == o.Violation.symptom {
 		f.Accepted, f.shrunkBefore = p.Accepted, p.Cause.Symptom != "" && !p.Cause.Unshrunk
 	}
+	// Keep the comments that Gyre did not generate from the violation.
 	for _, comment := range slices.Concat(p.Story, p.laterComments) {
-		explains := func(line string) bool { return strings.TrimSpace(line) == comment }
-		if !p.isGeneratedHeader(comment) && !slices.ContainsFunc(o.Violation.Because, explains) {
+		isComment := func(line string) bool { return strings.TrimSpace(line) == comment }
+		if !p.isGeneratedHeader(comment) && !slices.ContainsFunc(o.Violation.Because, isComment) {
 			f.Notes = append(f.Notes, comment)
 		}
 	}
 	return f
 }
 
-// seeking returns a copy of the plan whose run continues past other violations until one has the given symptom.
-func (p *Plan) seeking(symptom string) *Plan {
+// withTargetSymptom returns a copy of the plan whose run continues past other violations until one has the given
+// symptom.
+func (p *Plan) withTargetSymptom(symptom string) *Plan {
 	c := p.clone()
 	c.Cause, c.collectAll = Cause{Symptom: symptom}, false
 	return c
@@ -88,7 +92,7 @@ func (p *Plan) IsFinding() bool {
 }
 
 // commentOutTitle turns the lines of prose above a finding's header into comments. People add such a title when they
-// paste a finding into a message or a ticket.
+// paste a finding into a message or a bug report.
 func commentOutTitle(lines []string) {
 	for i, line := range lines {
 		comment, isComment := strings.CutPrefix(strings.TrimSpace(line), "# ")

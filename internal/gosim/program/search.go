@@ -111,7 +111,7 @@ func (t trial) canceled() bool { return errors.Is(t.err, errCanceled) }
 // Run runs plans until one fails, and returns it shrunk, or nil if none fails. The result does not depend on the
 // number of workers.
 func (s *Search) Run(ctx context.Context) (*Finding, error) {
-	timed, cancel := withLimit(ctx, s.For)
+	searchCtx, cancel := withLimit(ctx, s.For)
 	defer cancel()
 	var found *Finding
 	proceed := func(t trial) bool {
@@ -120,14 +120,15 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 		}
 		return found == nil
 	}
-	err := s.runInitialPlans(timed, proceed)
+	err := s.runInitialPlans(searchCtx, proceed)
 	if found != nil {
 		s.Played(1, found.Virtual)
 	} else if err == nil {
 		virtual := sim.Duration(0)
-		h := harness.Hunt[trial]{Count: s.Count}
-		h.Play = func(n uint64) trial { return s.try(timed, s.generatePlan(s.First+sim.Seed(n))) }
-		h.Take = func(n uint64, t trial) (more bool) {
+		// Plans run in parallel (Play), and their results are taken in the order of the seeds (Take).
+		loop := harness.Hunt[trial]{Count: s.Count}
+		loop.Play = func(n uint64) trial { return s.try(searchCtx, s.generatePlan(s.First+sim.Seed(n))) }
+		loop.Take = func(n uint64, t trial) (more bool) {
 			if t.canceled() {
 				return false
 			}
@@ -138,7 +139,7 @@ func (s *Search) Run(ctx context.Context) (*Finding, error) {
 			s.Played(int(n)+1, virtual)
 			return proceed(t)
 		}
-		parallel.Run(timed, &h, s.Workers)
+		parallel.Run(searchCtx, &loop, s.Workers)
 	}
 	if found != nil {
 		s.Reduce(ctx, found)
@@ -208,7 +209,7 @@ func (s *Search) tally(t trial) error {
 		return nil
 	case t.err != nil:
 		return t.err
-	case t.Violation != nil:
+	case t.Violation != nil: // the run has a verdict
 	// The calls and returns that the clients printed cannot be matched.
 	case t.Tangled != "":
 		return fmt.Errorf("seed %s: %s", t.plan.Seed, t.Tangled)

@@ -18,7 +18,8 @@ import (
 // A host may run the real Postgres or Redis in place of a simulated program; see package server. It takes part in the
 // simulated network like any other host, but Gyre controls neither its scheduling nor its disk.
 
-// serverKind returns the kind of real server that a program of the scenario is, or nil if it is to be simulated. A Go
+// serverKind returns which real server, Postgres or Redis, a program of the scenario is, or nil if it is to be
+// simulated. A real server is a file that is not a Go program, or a bare name that stands for the installed one. A Go
 // program is simulated whatever its name is, since it may be a fake of that server.
 func (p *Plan) serverKind(program string) *server.Kind {
 	kind := server.KindOf(program)
@@ -26,7 +27,7 @@ func (p *Plan) serverKind(program string) *server.Kind {
 		return nil
 	}
 	if p.isFile(program) {
-		if _, notGo := buildinfo.ReadFile(p.path(program)); notGo == nil {
+		if _, err := buildinfo.ReadFile(p.path(program)); err == nil { // a Go program
 			return nil
 		}
 		return kind
@@ -111,7 +112,8 @@ type serverNode struct {
 	kind *server.Kind
 }
 
-// Step implements sim.Node, as process.Step does for a simulated program.
+// Step implements sim.Node for a real Postgres or Redis. It starts the server at boot, passes it the input, and turns
+// what the server then sends and prints into effects of the simulation.
 func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox[Message]) {
 	p, w := n.process, n.world
 	now := p.host.clock(w).Add(time.Duration(local.Sub(w.Now())) * time.Microsecond)
@@ -119,18 +121,20 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 	defer cancel()
 	switch {
 	case in.Kind == sim.Boot && p.mustStayDown():
-		out.Exit(-1)
+		out.Exit(-1) // a negative delay means no restart
 		return
 	case in.Kind == sim.Boot:
 		if err := n.start(ctx, now); err != nil {
 			w.abortIfCanceled()
 			abortRun("starting "+n.kind.Name+" on "+p.host.name, err)
 		}
+	// The server is resuming from a pause, and first collects all inputs that were held back.
 	case !p.queueInput(in):
 		out.Arm(resumeTimer, 0)
 		return
 	}
-	did, err := p.server.Step(ctx, server.Input{
+
+	result, err := p.server.Step(ctx, server.Input{
 		Now: now, Records: p.input, Tick: in.Kind == sim.Expire, Stop: p.signal != 0,
 	})
 	p.input, p.signal = p.input[:0], 0
@@ -140,14 +144,14 @@ func (n serverNode) Step(local sim.Time, in *sim.Input[Message], out *sim.Outbox
 	} else if err != nil {
 		abortRun("running "+n.kind.Name+" on "+p.host.name, err)
 	}
-	p.applyRecords(did.Records, out)
+	p.applyRecords(result.Records, out)
 	p.collectOutput(out)
-	if did.Exited {
+	if result.Exited {
 		p.handleExit(out, "")
 		return
 	}
-	// A tick that is due sooner stays, or steady traffic would postpone it for ever.
-	if due := w.clock().Add(did.NextTick); did.NextTick > 0 && (p.armed.IsZero() || due.Before(p.armed)) {
+	// Schedule the server's next tick. One that is due sooner stays, or steady traffic would postpone it for ever.
+	if due := w.clock().Add(result.NextTick); result.NextTick > 0 && (p.timerDue.IsZero() || due.Before(p.timerDue)) {
 		p.armTimer(w.clock(), due, out)
 	}
 }

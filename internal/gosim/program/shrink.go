@@ -14,9 +14,9 @@ import (
 // state where another fault triggers the bug, and a different seed may get there without them.
 const reseedAttempts = 4
 
-// Reduce shrinks the plan of f, in place, while it still violates the same property or, if the plan seeks a symptom,
-// still shows that. It repeatedly drops directives and simplifies numbers and times, until nothing changes or the time
-// or run budget is used up.
+// Reduce shrinks the plan of f in place. A smaller plan must violate the same property and, if the plan records a
+// symptom, show that too. Reduce repeatedly drops directives and simplifies numbers and times, until nothing changes or
+// the budget of time or runs is used up.
 func (s *Search) Reduce(ctx context.Context, f *Finding) {
 	property, symptom, began := f.Violation.Property, f.Plan.Cause.Symptom, time.Now()
 	f.Stopped = true
@@ -43,6 +43,8 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 			return p, fails
 		},
 	}
+
+	// Repeat all steps until a round leaves the plan unchanged.
 	for before := ""; before != search.Best.String() && !outOfBudget(); {
 		before = search.Best.String()
 		search.DropSteps()
@@ -69,12 +71,12 @@ func (s *Search) Reduce(ctx context.Context, f *Finding) {
 // validCandidates returns a predicate for the plans to which f may be shrunk. A plan that has only allowed faults stays
 // so. A failure to make progress keeps its workload, because programs that are asked nothing would fail trivially.
 func (f *Finding) validCandidates() func(*Plan) bool {
-	promised, workload := f.Plan.keepsPromise(), 0
+	wasAllowed, workload := f.Plan.hasOnlyAllowedFaults(), 0
 	if f.Plan.isLiveness(f.Violation.Property) {
 		workload = len(f.Plan.workload())
 	}
 	return func(p *Plan) bool {
-		return (!promised || p.keepsPromise()) && len(p.workload()) >= workload && f.Plan.keepsClusterWorkload(p)
+		return (!wasAllowed || p.hasOnlyAllowedFaults()) && len(p.workload()) >= workload && f.Plan.keepsClusterWorkload(p)
 	}
 }
 

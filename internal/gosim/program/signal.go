@@ -10,7 +10,7 @@ import (
 )
 
 // sendSignal implements kill(2) for another process, or a process group, on p's machine. Simulated processes get
-// the signal as a kernel event, so that delivery is deterministic. Native members of a group get a real signal. It
+// the signal as a kernel event, so that delivery is deterministic. Other members of a group get a real signal. It
 // reports whether there was a recipient.
 func (p *process) sendSignal(pid, signal int) (found bool) {
 	w := p.world
@@ -30,7 +30,10 @@ func (p *process) sendSignal(pid, signal int) (found bool) {
 		default:
 			continue
 		}
-		if h == p.host || !group && osPID != pid || group && processGroup(osPID) != pid {
+		if h == p.host {
+			continue
+		}
+		if isRecipient := !group && osPID == pid || group && processGroup(osPID) == pid; !isRecipient {
 			continue
 		}
 		found = true

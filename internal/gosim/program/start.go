@@ -19,16 +19,17 @@ const programDirFD = 30
 // output and assertions. A process that already exists is attached instead.
 func (p *process) start(now time.Time, skew time.Duration) error {
 	var err error
-	if p.board, err = overlay.NewSharedMem(); err != nil {
+	if p.sharedMem, err = overlay.NewSharedMem(); err != nil {
 		return err
 	}
 	// The process exists already: it is a child process, or has called exec.
-	if p.joins {
+	if p.alreadyStarted {
 		return p.join(now, skew)
 	}
-	if p.wire, err = overlay.NewWire(); err != nil {
+	if p.control, err = overlay.NewWire(); err != nil {
 		return err
 	}
+
 	*p.output = output{}
 	if p.output.file, err = overlay.AnonymousFile("gyre-output"); err != nil {
 		return err
@@ -43,9 +44,10 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		defer readEnd.Close()
 		p.cmd.Stdin, p.stdin = readEnd, writeEnd
 	}
-	p.board.Attach(p.cmd, p.config)
-	// Make os.Args[0] the same on every machine, except in scenarios saved by an earlier release (legacy).
-	if !p.world.plan.legacy() {
+	p.sharedMem.Attach(p.cmd, p.config)
+
+	// Make os.Args[0] the same on every machine, except in scenarios saved by an earlier release.
+	if !p.world.plan.isFromEarlierRelease() {
 		dir, err := p.host.openProgramDir(p.cmd.Path)
 		if err != nil {
 			return err
@@ -60,17 +62,17 @@ func (p *process) start(now time.Time, skew time.Duration) error {
 		}
 		p.inheritFile(p.asserts.file, sdkOutputFD)
 	}
-	p.configureWire()
-	return errors.Join(p.wire.Start(p.cmd, now, skew), p.wire.SetTimeout(stepTimeout))
+	p.sendMachineSettings()
+	return errors.Join(p.control.Start(p.cmd, now, skew), p.control.SetTimeout(stepTimeout))
 }
 
-// configureWire passes the settings of the machine to the program: ephemeral ports, disk journaling and disk
+// sendMachineSettings passes the settings of the machine to the program: ephemeral ports, disk journaling and disk
 // faults.
-func (p *process) configureWire() {
-	p.wire.SetNativeChildren(p.host.hasNativeChildren())
-	p.wire.SkipPorts(p.host.machine.portOffset)
+func (p *process) sendMachineSettings() {
+	p.control.SetNativeChildren(p.host.hasNativeChildren())
+	p.control.SkipPorts(p.host.machine.portOffset)
 	if p.disk != nil {
-		p.wire.WatchFiles()
+		p.control.WatchFiles()
 	}
 	p.sendDiskFaults()
 }
@@ -78,7 +80,7 @@ func (p *process) configureWire() {
 // sendDiskFaults tells the program the current faults and sync delay of its disk.
 func (p *process) sendDiskFaults() {
 	home := p.host.machine
-	p.wire.SetDiskFaults(home.faults, time.Duration(home.syncDelay)*time.Microsecond)
+	p.control.SetDiskFaults(home.faults, time.Duration(home.syncDelay)*time.Microsecond)
 }
 
 // inheritFile makes the program inherit file as descriptor at, which must be higher than all that were assigned

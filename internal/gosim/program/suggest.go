@@ -35,6 +35,7 @@ func suggestVerb(word string, knownVerbs []string) string {
 // oneTypoApart reports whether a and b differ by exactly one insertion, deletion, substitution or swap of adjacent
 // letters.
 func oneTypoApart(a, b string) bool {
+	// Skip the common prefix, so that the typo is at the first letter.
 	start := 0
 	for start < min(len(a), len(b)) && a[start] == b[start] {
 		start++
@@ -48,5 +49,7 @@ func oneTypoApart(a, b string) bool {
 	case len(a) != len(b) || a == "":
 		return false
 	}
-	return a[1:] == b[1:] || len(a) > 1 && a[0] == b[1] && a[1] == b[0] && a[2:] == b[2:]
+	substituted := a[1:] == b[1:]
+	swapped := len(a) > 1 && a[0] == b[1] && a[1] == b[0] && a[2:] == b[2:]
+	return substituted || swapped
 }

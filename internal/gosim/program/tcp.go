@@ -86,15 +86,15 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 	conn := uint64(in.Conn)
 	switch in.Kind {
 	case sim.Up:
-		f := &tcpPeer{
+		peer := &tcpPeer{
 			conn: conn, host: in.From, idle: keepAliveInterval, interval: keepAliveInterval, probes: keepAliveProbes,
 		}
-		p.peers = append(p.peers, f)
+		p.peers = append(p.peers, peer)
 		if p.world.halfOpenConns[conn] {
-			p.markForgotten(f)
+			p.markForgotten(peer)
 		}
 	case sim.Down:
-		if f := p.peer(conn); f != nil && f.forgotten && !in.Network {
+		if peer := p.peer(conn); peer != nil && peer.forgotten && !in.Network {
 			return false
 		}
 		p.removePeer(conn)
@@ -108,9 +108,9 @@ func (p *process) trackConnection(in *sim.Input[Message]) bool {
 // w.halfOpenConns, and are marked when they open.
 func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
 	if p := w.hosts[dropper-1].proc; p.isRunning() {
-		for _, f := range p.peers {
-			if f.host == unaware { // its dial may not have completed yet
-				w.halfOpenConns[f.conn] = true
+		for _, peer := range p.peers {
+			if peer.host == unaware { // its dial may not have completed yet
+				w.halfOpenConns[peer.conn] = true
 			}
 		}
 	}
@@ -118,9 +118,9 @@ func (w *world) markHalfOpen(dropper, unaware sim.NodeID) {
 	if !p.isRunning() {
 		return
 	}
-	for _, f := range p.peers {
-		if f.host == dropper && !f.forgotten {
-			p.markForgotten(f)
+	for _, peer := range p.peers {
+		if peer.host == dropper && !peer.forgotten {
+			p.markForgotten(peer)
 		}
 	}
 }
@@ -175,7 +175,7 @@ func (p *process) scheduleRetry(peer *tcpPeer) {
 		case peer.since != since || peer.firstUnacked != sent: // a newer retry timer has taken over
 		case !peer.unreachable && peer.forgotten:
 			p.breakConnection(peer, "")
-		case !peer.unreachable:
+		case !peer.unreachable: // the connection has recovered
 		case givesUp:
 			p.breakConnection(peer, "timeout")
 		default:
@@ -224,12 +224,13 @@ func (p *process) id() sim.NodeID { return p.host.id }
 // retry timers, or as reachable again.
 func (w *world) setUnreachable(a, b sim.NodeID, unreachable bool) {
 	for _, pair := range [][2]sim.NodeID{{a, b}, {b, a}} {
-		p := w.hosts[pair[0]-1].proc
+		local, remote := pair[0], pair[1]
+		p := w.hosts[local-1].proc
 		if !p.isRunning() {
 			continue
 		}
 		for _, peer := range p.peers {
-			if peer.host != pair[1] || peer.unreachable == unreachable {
+			if peer.host != remote || peer.unreachable == unreachable {
 				continue
 			}
 			peer.unreachable = unreachable
@@ -253,8 +254,8 @@ func (w *world) powerOff(id sim.NodeID) {
 			continue
 		}
 		w.setUnreachable(id, other, true)
-		for _, f := range h.proc.peers {
-			f.forgotten = f.forgotten || f.host == id
+		for _, peer := range h.proc.peers {
+			peer.forgotten = peer.forgotten || peer.host == id
 		}
 	}
 	w.Crash(id)
@@ -293,17 +294,17 @@ func (p *process) tryDial(to sim.NodeID, tag []byte) bool {
 // recordUnreadConns records which connections of an exiting program have unread data. Linux resets those instead
 // of closing them in order.
 func (p *process) recordUnreadConns() {
-	if p.world.plan.legacy() || p.poweredOff || p.host.machine.poweredOff {
+	if p.world.plan.isFromEarlierRelease() || p.poweredOff || p.host.machine.poweredOff {
 		return
 	}
-	if p.wire != nil { // a real server reads all that it gets
-		for _, conn := range p.wire.Unread() {
+	if p.control != nil { // a real server reads all that it gets
+		for _, conn := range p.control.Unread() {
 			p.world.unread[conn] = true
 		}
 	}
-	for _, f := range p.peers {
-		if f.hasUnread {
-			p.world.unread[f.conn] = true
+	for _, peer := range p.peers {
+		if peer.hasUnread {
+			p.world.unread[peer.conn] = true
 		}
 	}
 }

@@ -14,7 +14,7 @@ func TestHalfOpenIsRememberedUntilDialCompletes(t *testing.T) {
 	const hit, later = sim.ConnID(7), sim.ConnID(8)
 	w := &world{World: sim.New[Message](sim.Config{}), halfOpenConns: map[uint64]bool{}}
 	w.timeline = harness.New(w, nil, harness.Cast{"server", "client"})
-	server, client := &process{world: w, wire: &overlay.Wire{}}, &process{world: w, wire: &overlay.Wire{}}
+	server, client := &process{world: w, control: &overlay.Wire{}}, &process{world: w, control: &overlay.Wire{}}
 	w.hosts = []*host{{proc: server}, {proc: client}}
 
 	server.trackConnection(&sim.Input[Message]{Kind: sim.Up, Accepted: true, Conn: hit, From: 2})

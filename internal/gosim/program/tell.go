@@ -25,15 +25,20 @@ func isJSONTell(d *harness.Directive) bool {
 	return d.Verb == "tell" && d.Count == 0 && strings.IndexAny(d.Word, `{["`) == 0 && json.Valid([]byte(d.Word))
 }
 
-// parseTimedLine parses line n of a scenario, which is a timed directive.
+// parseTimedLine parses line n of a scenario, a timed directive such as "5s crash n1", and adds it to p. A tell
+// directive may end with JSON, which the parser of directives cannot read. The JSON is replaced by a placeholder for
+// parsing, and put back afterwards.
 func (p *Plan) parseTimedLine(n int, line string) error {
-	m := tellJSON.FindStringSubmatch(line)
-	isJSON := m != nil && json.Valid([]byte(m[3]))
-	if isJSON && len(m[3]) > maxTellSize {
-		return fmt.Errorf("tell: the line has %d bytes, and the limit is %d", len(m[3]), maxTellSize)
+	var head, payload string // both are empty unless the line is a tell with something that begins like JSON
+	if m := tellJSON.FindStringSubmatch(line); m != nil {
+		head, payload = m[1]+m[2], m[3]
+	}
+	isJSON := payload != "" && json.Valid([]byte(payload))
+	if isJSON && len(payload) > maxTellSize {
+		return fmt.Errorf("tell: the line has %d bytes, and the limit is %d", len(payload), maxTellSize)
 	}
 	if isJSON {
-		line = m[1] + m[2] + " json 0"
+		line = head + " json 0"
 	}
 	p.keepTrailingComment(line)
 	words := harness.Words(line)
@@ -41,11 +46,11 @@ func (p *Plan) parseTimedLine(n int, line string) error {
 		return errors.New("write a time and a directive, as in 5s crash n1")
 	}
 	err := p.parseStep(n, words[0], words[1:])
-	if err != nil && m != nil && !isJSON {
-		return fmt.Errorf("tell: invalid JSON: %w", json.Unmarshal([]byte(m[3]), new(any)))
+	if err != nil && payload != "" && !isJSON {
+		return fmt.Errorf("tell: invalid JSON: %w", json.Unmarshal([]byte(payload), new(any)))
 	}
 	if err == nil && isJSON {
-		p.Steps[len(p.Steps)-1].Word = m[3]
+		p.Steps[len(p.Steps)-1].Word = payload
 	}
 	return err
 }

@@ -18,19 +18,19 @@ const maxEventsAfterViolation = 1_000_000
 
 // violate records a violation and leaves it in w.outcome.Violation, where the caller may complete it.
 func (w *world) violate(property, host, text string, because ...string) {
-	w.record(&Violation{Property: property, Host: host, Text: text, Because: because})
+	w.recordViolation(&Violation{Property: property, Host: host, Text: text, Because: because})
 }
 
 // violateByExit records that the exit of h's program violates a property.
 func (w *world) violateByExit(property string, h *host, reason *ExitReason, because ...string) {
-	w.record(&Violation{Property: property, Host: h.name, Text: reason.String(), Because: because, Exit: reason})
+	w.recordViolation(&Violation{Property: property, Host: h.name, Text: reason.String(), Because: because, Exit: reason})
 }
 
-// record adds v, which happens now, to the run's violations and decides whether the run stops. It ignores a violation
-// that comes too late, repeats a symptom or follows from an earlier one.
-func (w *world) record(v *Violation) {
-	o := &w.outcome
-	o.Violation = v
+// recordViolation adds v, which happens now, to the run's violations and decides whether the run stops. It ignores a
+// violation that comes too late, repeats a symptom or follows from an earlier one.
+func (w *world) recordViolation(v *Violation) {
+	outcome := &w.outcome
+	outcome.Violation = v // even if it is ignored, since callers complete it there
 	if !w.running() {
 		return
 	}
@@ -39,17 +39,18 @@ func (w *world) record(v *Violation) {
 		v.Because[i] = cli.Printable(line)
 	}
 	v.symptom = w.plan.symptomOf(v)
-	if o.violationWith(v.symptom) != nil || slices.ContainsFunc(o.Violations, w.plan.explains(v)) {
+	if outcome.violationWith(v.symptom) != nil || slices.ContainsFunc(outcome.Violations, w.plan.explains(v)) {
 		return
 	}
-	if len(o.Violations) == 0 {
+	if len(outcome.Violations) == 0 {
 		w.firstViolationEvent = w.Events()
 	}
+	// Data that a power loss has dropped may explain the violation.
 	for _, loss := range w.latestPowerLosses() {
 		v.Because, v.Involved = append(v.Because, loss.text), append(v.Involved, loss.Moment)
 	}
-	o.Violations = append(o.Violations, v)
-	w.stopped = w.plan.stopsAt(v) || len(o.Violations) == maxViolations
+	outcome.Violations = append(outcome.Violations, v)
+	w.stopped = w.plan.stopsAt(v) || len(outcome.Violations) == maxViolations
 }
 
 // running reports whether the run goes on, as far as violations are concerned.

@@ -40,8 +40,8 @@ type world struct {
 	unread        map[uint64]bool        // connections that had unread data when their program ended
 	halfOpenConns map[uint64]bool        // connections that one end has dropped
 	links         map[[2]sim.NodeID]sim.Link
-	door          *overlay.JoinListener // admits child processes to the simulation
-	built         map[string]bool       // by path: whether an executable was built by Gyre
+	joinListener  *overlay.JoinListener // admits child processes to the simulation
+	builtByGyre   map[string]bool       // by path: whether an executable was built by Gyre
 	roles         map[string]sim.NodeID // the current holder of each role; 0 is nobody
 	outcome       Outcome
 
@@ -99,7 +99,8 @@ func RunContext(ctx context.Context, p *Plan, observers ...sim.Observer[Message]
 	return o, nil
 }
 
-// runOnce is RunContext without the second run that confirms a violation.
+// runOnce runs a plan once, in a temporary directory, and returns its outcome. It kills all processes before it
+// returns. An error means that the run has no verdict.
 func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o *Outcome, err error) {
 	if err := p.checkPrograms(); err != nil {
 		return nil, err
@@ -110,6 +111,7 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 	}
 	// Keep this run and its processes on one CPU until Run returns. They work in lockstep, which is faster there.
 	defer overlay.Pin()()
+
 	storage, err := hostfs.Storage()
 	if err != nil {
 		return nil, err
@@ -124,10 +126,11 @@ func runOnce(ctx context.Context, p *Plan, observers []sim.Observer[Message]) (o
 		return nil, err
 	}
 	// Child processes connect to this listener to join the simulation.
-	if w.door, err = overlay.NewJoinListener(w.joinPath()); err != nil {
+	if w.joinListener, err = overlay.NewJoinListener(w.joinPath()); err != nil {
 		return nil, err
 	}
-	defer w.door.Close()
+	defer w.joinListener.Close()
+
 	err = w.runUntilAborted()
 	keepErr := w.shutDown()
 	// What prevents a run from reaching its end does not undo the violations before that.
@@ -152,7 +155,7 @@ func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer
 		cuts:  map[[2]sim.NodeID]bool{},
 		roles: map[string]sim.NodeID{}, quiescence: map[Expectation]*quiescenceCheck{},
 		claims: map[Expectation]map[string]claim{}, links: map[[2]sim.NodeID]sim.Link{},
-		built: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
+		builtByGyre: map[string]bool{}, unread: map[uint64]bool{}, halfOpenConns: map[uint64]bool{},
 	}
 	for _, e := range p.Expect {
 		if e.hasPattern() {
@@ -176,8 +179,8 @@ func newWorld(ctx context.Context, p *Plan, dir string, observers []sim.Observer
 func (w *world) runUntilAborted() (err error) {
 	defer func() {
 		switch v := recover().(type) {
-		case nil:
-		case sim.Fault:
+		case nil: // there was no panic
+		case sim.Fault: // an assertion of the simulator has failed
 			err = v
 		case systemError:
 			err = v.error
@@ -218,11 +221,11 @@ func (p *Plan) path(name string) string {
 // run starts the hosts, executes the timeline, ends all faults and restarts servers that are down. It then lets
 // the programs settle, or waits for the test programs to exit, and runs the final checks.
 func (w *world) run() error {
-	p, cast := w.plan, w.plan.Hosts()
+	p, hostNames := w.plan, w.plan.Hosts()
 	for _, r := range p.Roles {
 		w.roles[r.Name] = 0
 	}
-	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{cast, w.roles})
+	w.timeline = harness.New(w, w.watchFaults(allDirectives()), resolver{hostNames, w.roles})
 	for _, g := range p.Groups {
 		for _, name := range g.Names {
 			id := w.addMachine(&host{name: name, group: g})
@@ -232,6 +235,7 @@ func (w *world) run() error {
 			w.timeline.Add(g.At, func() { w.Start(id) })
 		}
 	}
+
 	for _, l := range p.Links {
 		w.timeline.EachPair([]harness.Pair{l.Pair}, func(from, to sim.NodeID) {
 			link := sim.Link{Latency: l.Latency, Jitter: l.Jitter, Queue: defaultLink.Queue}
@@ -239,6 +243,7 @@ func (w *world) run() error {
 			w.SetLink(from, to, link)
 		})
 	}
+
 	// Schedule all directives. end is when the last of them is over.
 	end := sim.Time(0)
 	for i := range p.Steps {
@@ -250,6 +255,7 @@ func (w *world) run() error {
 			w.watchProgress(e, end.Add(p.Settle))
 		}
 	}
+
 	keepRunning := w.running
 	if w.runningTests > 0 {
 		keepRunning = func() bool { return w.running() && w.runningTests > 0 }
@@ -300,9 +306,9 @@ func (w *world) date(t sim.Time) time.Time {
 	return w.plan.Date.Add(time.Duration(t) * time.Microsecond)
 }
 
-// addMachine registers a host with the kernel and creates its directory. Each time the host boots, the callback
-// expands the command's placeholders, resets the per-process state and prepares a process seeded by the host's
-// name and boot count. A disk model is created only if the run needs one.
+// addMachine registers a host with the simulator and creates its file system. It gets a model of unsynced data only if
+// the run may need one. Each time the host boots, a new process is prepared, which is seeded by the host's name and
+// boot count.
 func (w *world) addMachine(h *host) sim.NodeID {
 	h.machine, h.number = h, sim.NodeID(slices.Index(w.plan.Cast(), h.name)+1)
 	w.hosts = append(w.hosts, h)
@@ -311,42 +317,48 @@ func (w *world) addMachine(h *host) sim.NodeID {
 	if !h.hasRealDisk() && (w.plan.mayUse("unplug", "") || w.plan.baseline != nil) {
 		h.disk = &disk{
 			liveDir: h.home(), durableDir: filepath.Join(w.dir, h.name+"+synced"), fs: h.fs,
-			strict: w.plan.Disk == strict, noWriteback: w.plan.legacy(), clock: w.Now,
+			strict: w.plan.Disk == strict, noWriteback: w.plan.isFromEarlierRelease(), clock: w.Now,
 		}
 	}
 	w.resetDisk(h)
+
 	vars, args, _ := splitCommand(h.group.Command) // validated by Parse
-	names := w.plan.Cast()
+	hostNames := w.plan.Cast()
 	stream := w.plan.Seed.Stream("program/" + h.name)
 	h.id = w.AddHost(h.name, nil, func(life uint32) sim.Node[Message] {
-		fill := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
+		// Build the command line and the environment. life counts the boots of the host.
+		placeholders := strings.NewReplacer("{host}", h.name, "{n}", strconv.Itoa(int(life)), "{dir}", w.plan.Dir,
 			historyPlaceholder, historyFile)
-		argv, env := make([]string, len(args)), append(environment(h.name, names), w.joinCluster(h)...)
+		argv, env := make([]string, len(args)), append(environment(h.name, hostNames), w.joinCluster(h)...)
 		for i := range args {
-			argv[i] = fill.Replace(args[i])
+			argv[i] = placeholders.Replace(args[i])
 		}
 		argv[0] = cmp.Or(h.program, argv[0])
 		if w.plan.hasSDK {
 			env = append(env, sdkOutputEnv)
 		}
 		for i := range vars {
-			env = append(env, fill.Replace(vars[i]))
+			env = append(env, placeholders.Replace(vars[i]))
 		}
+
+		// After an exec, the new program continues in the old process.
 		seed := stream.At(uint64(life))
 		if h.adoptExecProcess(w.plan.runConfig(seed)) {
 			return h.proc
 		}
-		if !w.plan.legacy() {
+		if !w.plan.isFromEarlierRelease() {
 			w.assignClockOffset(h, seed)
 			h.portOffset = uint32(seed >> 16)
 		}
+
+		// Forget what was known about the previous process.
 		h.stopRequests, h.finished, h.fatal, h.lastLine, h.state = 0, false, "", "", ""
 		h.inRunningStack, h.innerFunc, h.outerFunc, h.lastFailure, h.pendingPowerLoss = false, "", "", nil, nil
 		env = append(env, "GYRE_JOIN="+joinSocket)
 		cmd := &exec.Cmd{Path: w.plan.executable(argv[0]), Args: argv, Dir: hostfs.Home, Env: env}
 		cmd.SysProcAttr = h.fs.Confine()
 		h.proc = w.newProcess(h, cmd, w.plan.runConfig(seed))
-		h.proc.every, h.proc.needsStdin, h.children = h.group.Every, h.group.Test || w.plan.mayUse("tell", h.name), 0
+		h.proc.restartPeriod, h.proc.needsStdin, h.children = h.group.Every, h.group.Test || w.plan.mayUse("tell", h.name), 0
 		if kind := w.plan.serverKind(argv[0]); kind != nil {
 			return serverNode{h.proc, kind}
 		}
