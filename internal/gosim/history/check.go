@@ -90,7 +90,8 @@ type Checker struct {
 	fifo, atLeastOnce bool
 }
 
-// NewChecker returns a checker for the model with the given options, which are separated by spaces.
+// NewChecker returns a checker for the model with the given options, which are separated by spaces. An option is valid
+// if the model's usage, m.Options, lists it in brackets.
 func (m Model) NewChecker(options string) (*Checker, error) {
 	c := &Checker{Model: m}
 	for _, word := range strings.Fields(options) {
@@ -133,7 +134,8 @@ type Violation struct {
 // maxListed is the number of operations that a violation lists.
 const maxListed = 12
 
-// newViolation returns the violation that op revealed by contradicting others.
+// newViolation returns the violation that op revealed by contradicting others. It lists the operations in the order of
+// their calls, and omits the earliest from the text if there are more than maxListed.
 func newViolation(class, text string, op *Op, others ...*Op) *Violation {
 	ops := append([]*Op{op}, others...)
 	slices.SortFunc(ops, func(a, b *Op) int { return cmp.Compare(a.Call.Line, b.Call.Line) })
@@ -170,14 +172,17 @@ func (h *History) Validate(models ...Model) error {
 	return nil
 }
 
+// validateCall returns an error unless one of the models has the operation o, with that number of arguments. If there
+// are no models, every operation is valid.
 func validateCall(o *Op, models []Model) error {
 	for _, m := range models {
 		usage, ok := m.usageOf(o.Verb)
 		if !ok {
 			continue
 		}
-		want := strings.Count(usage, " ")
-		if len(o.Args) < want || len(o.Args) > want && !strings.HasSuffix(usage, "...") {
+		wantArgs := strings.Count(usage, " ")
+		isVariadic := strings.HasSuffix(usage, "...")
+		if len(o.Args) < wantArgs || len(o.Args) > wantArgs && !isVariadic {
 			return o.errorf("write call %s", usage)
 		}
 		return nil
@@ -185,6 +190,8 @@ func validateCall(o *Op, models []Model) error {
 	if len(models) == 0 {
 		return nil
 	}
+
+	// None of the given models has the operation. Suggest one that does, or else list what they have.
 	for _, m := range Models() {
 		if _, ok := m.usageOf(o.Verb); ok {
 			return o.errorf("no expectation of the scenario checks this operation (expect %s would)", m.Name)

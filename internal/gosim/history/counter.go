@@ -18,21 +18,23 @@ type counterOp struct {
 	isRead bool
 }
 
+// parseCounterOp parses "incr KEY NUMBER" or "count KEY" with its result. A completed operation counts as a read of the
+// counter unless it is an increment that was merely acknowledged.
 func parseCounterOp(o *Op) (c counterOp, err error) {
 	c.Op = o
-	want := "return NUMBER"
+	resultUsage := "return NUMBER"
 	if o.Verb == verbIncr {
 		c.delta, err = strconv.ParseInt(o.Args[1], 10, 64)
 		if err != nil || c.delta > maxIncrement || c.delta < -maxIncrement {
 			return c, o.errorf("the increment must be an integer of at most 12 digits")
 		}
-		want = "return, or return NUMBER with the new value, or return aborted"
+		resultUsage = "return, or return NUMBER with the new value, or return aborted"
 	}
 	acknowledged := o.Verb == verbIncr && o.checkAcknowledgment() == nil
 	c.isRead = o.Status == Completed && !acknowledged
 	if c.isRead {
 		if c.value, err = strconv.ParseInt(o.Result, 10, 64); err != nil {
-			return c, o.resultError(want)
+			return c, o.resultError(resultUsage)
 		}
 	}
 	return c, nil
@@ -43,9 +45,9 @@ func parseCounterOp(o *Op) (c counterOp, err error) {
 // The cheaper checks come first, because they explain a violation better.
 func checkCounters(c *Checker, ops []*Op) (Result, error) {
 	var result Result
-	evidence := false
+	anyTested := false
 	for _, ofKey := range groupByKey(ops) {
-		var effective, increments, reads []counterOp
+		var ordered, increments, reads []counterOp // ordered has both kinds, in the order of their calls
 		for _, o := range ofKey {
 			parsed, err := parseCounterOp(o)
 			if err != nil {
@@ -59,26 +61,28 @@ func checkCounters(c *Checker, ops []*Op) (Result, error) {
 				reads = append(reads, parsed)
 			}
 			if mayAdd || parsed.isRead {
-				effective = append(effective, parsed)
+				ordered = append(ordered, parsed)
 			}
 		}
+
 		slices.SortFunc(reads, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
 		v, tested := checkBounds(c, increments, reads)
 		onlyGrows := !slices.ContainsFunc(increments, func(o counterOp) bool { return o.delta < 0 })
+		// c.within is 0 unless the counter is eventually consistent.
 		if onlyGrows && c.within == 0 {
 			v = earlier(v, checkGrowth(reads))
 		}
 		if v == nil && c.within == 0 {
 			var gaveUpAt *Op
-			v, gaveUpAt = checkOrder(effective)
+			v, gaveUpAt = checkOrder(ordered)
 			if gaveUpAt != nil {
 				result.Note = fmt.Sprintf("too many operations on %s overlap or are unanswered, so from %s on only the bounds "+
 					"of its reads were checked", gaveUpAt.Args[0], gaveUpAt.Return.At)
 			}
 		}
-		result.Violation, evidence = earlier(result.Violation, v), evidence || tested
+		result.Violation, anyTested = earlier(result.Violation, v), anyTested || tested
 	}
-	if result.Violation == nil && !evidence {
+	if result.Violation == nil && !anyTested {
 		return c.noEvidence(verbCount), nil
 	}
 	return result, nil
@@ -93,14 +97,16 @@ func prefixSums(increments []counterOp) (up, down []int64) {
 	return up, down
 }
 
-// checkBounds returns the first read that no subset of the increments comes up or down to. The increments are in the
-// order of their calls. tested reports whether some read had to include one.
+// checkBounds returns a violation for the first read of a counter that is below the least or above the greatest sum
+// that the increments allow. called has the increments in the order of their calls. tested reports whether some read
+// had to include an increment.
 func checkBounds(c *Checker, called, reads []counterOp) (v *Violation, tested bool) {
 	acknowledged := slices.DeleteFunc(slices.Clone(called), func(o counterOp) bool { return o.Status != Completed })
 	slices.SortFunc(acknowledged, func(a, b counterOp) int { return byReturn(a.Op, b.Op) })
 	calledUp, calledDown := prefixSums(called)
 	certainUp, certainDown := prefixSums(acknowledged)
 	for _, r := range reads {
+		// The read must include acknowledged[:certain], and may include called[:possible].
 		certain := c.countVisible(len(acknowledged), func(i int) Moment { return acknowledged[i].Return }, r.Op)
 		possible := sort.Search(len(called), func(i int) bool { return called[i].Call.Line > r.Return.Line })
 		// An increment that returns the new value is certain to include itself.
@@ -135,11 +141,12 @@ func checkGrowth(reads []counterOp) *Violation {
 	greatest := make([]counterOp, len(reads)) // among the reads up to each index
 	reachedBy := map[int64]*Op{}
 	for i, r := range reads {
-		before := sort.Search(i, func(k int) bool { return reads[k].Return.Line > r.Call.Line })
-		if before > 0 && r.value-r.delta < greatest[before-1].value {
-			g := greatest[before-1]
-			text := fmt.Sprintf("%s returned %d, after the counter had reached %d", r.call(), r.value, g.value)
-			return newViolation("count too low", text, r.Op, g.Op)
+		// reads[:preceding] returned before r was called. An increment has seen the value without its own delta.
+		preceding := sort.Search(i, func(k int) bool { return reads[k].Return.Line > r.Call.Line })
+		if preceding > 0 && r.value-r.delta < greatest[preceding-1].value {
+			highest := greatest[preceding-1]
+			text := fmt.Sprintf("%s returned %d, after the counter had reached %d", r.call(), r.value, highest.value)
+			return newViolation("count too low", text, r.Op, highest.Op)
 		}
 		if other := reachedBy[r.value]; other != nil && r.delta > 0 {
 			return newViolation(classLostUpdate, fmt.Sprintf("two increments both returned %d", r.value), r.Op, other)

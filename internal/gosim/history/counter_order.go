@@ -36,25 +36,27 @@ type counterSearch struct {
 	stepsLeft int
 }
 
-// checkOrder returns the first read that no order of a counter's operations explains. These are in the order of their
-// calls, and none is aborted. If the search runs out of steps, gaveUpAt is the operation that it had reached.
+// checkOrder checks that the operations on a counter are linearizable, and returns a violation for the first read that
+// no order of them explains. ops is in the order of the calls, and has no aborted operation. If the search runs out of
+// steps, gaveUpAt is the operation that it had reached.
 func checkOrder(ops []counterOp) (v *Violation, gaveUpAt *Op) {
-	s := counterSearch{possible: []configuration{{}}, stepsLeft: counterSteps + counterStepsPerOp*len(ops)}
+	search := counterSearch{possible: []configuration{{}}, stepsLeft: counterSteps + counterStepsPerOp*len(ops)}
 	var recent []*Op // the last read that has returned, and the increments since
-	for len(ops) > 0 || len(s.pending) > 0 && s.pending[0].Status == Completed {
-		if len(ops) > 0 && (len(s.pending) == 0 || ops[0].Call.Line < s.pending[0].Return.Line) {
-			s.call(ops[0])
+	// Handle the calls and returns in the order in which they happened. Unanswered operations stay pending for ever.
+	for len(ops) > 0 || len(search.pending) > 0 && search.pending[0].Status == Completed {
+		if len(ops) > 0 && (len(search.pending) == 0 || ops[0].Call.Line < search.pending[0].Return.Line) {
+			search.call(ops[0])
 			ops = ops[1:]
 			continue
 		}
-		o := s.pending[0]
-		s.completeFirst()
+		o := search.pending[0]
+		search.completeFirst()
 		switch {
-		case s.stepsLeft < 0:
+		case search.stepsLeft < 0:
 			return nil, o.Op
-		case len(s.possible) == 0:
+		case len(search.possible) == 0:
 			others := recent
-			for _, concurrent := range s.pending {
+			for _, concurrent := range search.pending {
 				others = append(others, concurrent.Op)
 			}
 			text := fmt.Sprintf("%s returned %d, which no order of the operations explains", o.call(), o.value)
@@ -103,8 +105,9 @@ type visit struct {
 	justified bool
 }
 
-// explore applies pending operations to c in all orders that matter, until the first one has taken effect. justified
-// means that each increment applied so far was needed for some result. Any other can as well take effect later.
+// explore applies pending operations of a counter to configuration c in all orders that matter, until the first pending
+// one has taken effect, and keeps the resulting configurations. justified means that each increment applied so far was
+// needed to explain some read. An increment that is not needed can as well take effect later.
 func (e *expansion) explore(c configuration, justified bool) {
 	if e.visited[visit{c, justified}] || e.stepsLeft < 0 {
 		return
@@ -131,7 +134,7 @@ func (e *expansion) explore(c configuration, justified bool) {
 	var tried []int64
 	for i, o := range e.pending {
 		switch {
-		case !c.lacks(i):
+		case !c.lacks(i): // it has taken effect already
 		case o.isRead && o.value == c.value+o.delta:
 			e.explore(c.with(i, o), true)
 		case !o.isRead && !slices.Contains(tried, o.delta):
@@ -143,7 +146,8 @@ func (e *expansion) explore(c configuration, justified bool) {
 	}
 }
 
-// mayReachRead reports whether the increments that c lacks may lead to the result of a read that it lacks.
+// mayReachRead reports whether some pending read that has not taken effect in c returned a value that the remaining
+// increments could reach from c.value. It compares only the bounds.
 func (e *expansion) mayReachRead(c configuration) bool {
 	least, most := c.value, c.value
 	for i, o := range e.pending {

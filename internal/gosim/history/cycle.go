@@ -34,14 +34,16 @@ func (s *cycleSearch) follow(vertex int, e edge) (next int, ok bool) {
 // quadratic time.
 const maxCycleStarts = 32
 
-// shortCycle returns a short cycle, or nil if there is none. The first txns nodes of the graph are transactions, and
-// the edges of the result lead from one of those to the next.
+// shortCycle returns a short cycle of g that obeys the rule, or nil if there is none. The first txns nodes of the graph
+// are transactions, and the edges of the result lead from one of those to the next. It tries a limited number of
+// starting points, so the cycle need not be the shortest.
 func shortCycle(g txnGraph, txns int, rule cycleRule) (shortest []edge) {
 	s := &cycleSearch{cycleRule: rule, graph: g}
 	sizes := s.findComponents()
 	starts := 0
+	// The search has two vertices for each node. No cycle is shorter than two edges.
 	for vertex := 0; vertex < 2*txns && starts < maxCycleStarts && len(shortest) != 2; vertex++ {
-		if sizes[s.component[vertex]] == 1 {
+		if sizes[s.component[vertex]] == 1 { // it is on no cycle
 			continue
 		}
 		starts++
@@ -55,7 +57,7 @@ func shortCycle(g txnGraph, txns int, rule cycleRule) (shortest []edge) {
 // findComponents numbers the strongly connected components with Tarjan's algorithm, and returns their sizes. It keeps
 // its own stack of calls, since a path can be as long as the history.
 func (s *cycleSearch) findComponents() (sizes []int) {
-	n := 2 * len(s.graph)
+	n := 2 * len(s.graph) // vertices 2*i and 2*i+1 belong to node i
 	s.component = make([]int, n)
 	index, lowlink, onStack := make([]int, n), make([]int, n), make([]bool, n) // index counts from 1
 	type call struct{ vertex, nextEdge int }
@@ -74,6 +76,7 @@ func (s *cycleSearch) findComponents() (sizes []int) {
 		for len(calls) > 0 {
 			c := &calls[len(calls)-1]
 			v := c.vertex
+			// Follow the next edge of v, if there is one.
 			if edges := s.graph[v/2]; c.nextEdge < len(edges) {
 				w, ok := s.follow(v, edges[c.nextEdge])
 				c.nextEdge++
@@ -84,11 +87,13 @@ func (s *cycleSearch) findComponents() (sizes []int) {
 				}
 				continue
 			}
+			// All edges of v are done, so return to its caller.
 			calls = calls[:len(calls)-1]
 			if len(calls) > 0 {
 				caller := calls[len(calls)-1].vertex
 				lowlink[caller] = min(lowlink[caller], lowlink[v])
 			}
+			// If v is the root of a component, that consists of v and all above it on the stack.
 			if lowlink[v] == index[v] {
 				sizes = append(sizes, 0)
 				for onStack[v] {
@@ -102,7 +107,9 @@ func (s *cycleSearch) findComponents() (sizes []int) {
 	return sizes
 }
 
-// shortestThrough returns the cycle through a vertex that has the fewest transactions. The vertex must lie on a cycle.
+// shortestThrough returns the cycle through vertex start that has the fewest transactions. The vertex must lie on a
+// cycle. Vertex v belongs to node v/2 of the graph, which is a transaction or a junction. A junction only bundles edges
+// between transactions, and does not appear in the result.
 func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 	type arrival struct {
 		from int
@@ -134,13 +141,15 @@ func (s *cycleSearch) shortestThrough(start int) (cycle []edge) {
 			break
 		}
 	}
+
+	// Walk back from start to start, merging each path through junctions into one edge.
 	for v := start; v != start || cycle == nil; {
-		a := reached[v]
-		target := a.by.to
-		for a.by.kind == onward {
-			a = reached[a.from]
+		step := reached[v]
+		target := step.by.to
+		for step.by.kind == onward {
+			step = reached[step.from]
 		}
-		cycle, v = append(cycle, edge{target, a.by.kind, a.by.list}), a.from
+		cycle, v = append(cycle, edge{target, step.by.kind, step.by.list}), step.from
 	}
 	slices.Reverse(cycle)
 	return cycle

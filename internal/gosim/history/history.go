@@ -195,7 +195,7 @@ func (o *Op) String() string {
 	switch {
 	case o.Status == Aborted:
 		what += " was aborted"
-	case o.Status == Unanswered, o.Verb == verbPut:
+	case o.Status == Unanswered, o.Verb == verbPut: // there is no result to show
 	case o.Verb == verbGet:
 		what += fmt.Sprintf(" returned %q", abbreviate(o.Result))
 	case o.Result != "":

@@ -29,27 +29,31 @@ type queue struct {
 	dequeuedLast  []*queueElement // the one whose dequeue was called last; nil if none was dequeued
 }
 
+// checkQueues checks the operations on each queue, and returns the violation that was revealed first. There is no
+// verdict if no dequeue completed. Elements that never came out are only noted, since they may still be in the queue.
 func checkQueues(c *Checker, ops []*Op) (Result, error) {
-	var r Result
-	evidence, undrained := false, 0
+	var result Result
+	anyDequeued, undrained := false, 0
 	for _, ofKey := range groupByKey(ops) {
 		q, err := newQueue(c, ofKey)
 		if err != nil {
 			return Result{}, err
 		}
-		r.Violation = earlier(r.Violation, q.firstViolation())
-		evidence = evidence || len(q.dequeues) > 0
+		result.Violation = earlier(result.Violation, q.firstViolation())
+		anyDequeued = anyDequeued || len(q.dequeues) > 0
 		undrained += q.neverDequeued[len(q.acknowledged)]
 	}
-	if !evidence {
-		r.Unknown = "no dequeue operation completed"
-	} else if undrained > 0 && r.Violation == nil {
-		r.Note = fmt.Sprintf("%d of the enqueued elements never came out, and the history does not show whether they "+
+	if !anyDequeued {
+		result.Unknown = "no dequeue operation completed"
+	} else if undrained > 0 && result.Violation == nil {
+		result.Note = fmt.Sprintf("%d of the enqueued elements never came out, and the history does not show whether they "+
 			"are lost (dequeue until the queue is empty)", undrained)
 	}
-	return r, nil
+	return result, nil
 }
 
+// newQueue indexes the operations on one queue, which are in the order of their calls. It returns an error if an
+// enqueue is malformed.
 func newQueue(c *Checker, ops []*Op) (*queue, error) {
 	q := &queue{Checker: c, elements: map[string]*queueElement{}}
 	for _, o := range ops {
@@ -64,11 +68,16 @@ func newQueue(c *Checker, ops []*Op) (*queue, error) {
 			q.unanswered = append(q.unanswered, o)
 		}
 	}
+
+	// Match each element with the first dequeue that returned it.
 	for _, o := range q.dequeues {
 		if e := q.elements[o.Result]; e != nil && e.dequeue == nil {
 			e.dequeue = o
 		}
 	}
+
+	// For each prefix of the acknowledged elements, count those that were never dequeued, and find the one whose
+	// dequeue was called last.
 	slices.SortFunc(q.acknowledged, func(a, b *queueElement) int { return byReturn(a.enqueue, b.enqueue) })
 	q.neverDequeued, q.dequeuedLast = []int{0}, []*queueElement{nil}
 	for i, e := range q.acknowledged {
@@ -83,6 +92,8 @@ func newQueue(c *Checker, ops []*Op) (*queue, error) {
 	return q, nil
 }
 
+// addEnqueue records the element of "enqueue KEY ELEMENT". Elements must be unique, except that an aborted enqueue,
+// which had no effect, may have the same element as another.
 func (q *queue) addEnqueue(o *Op) error {
 	name := o.Args[1]
 	if !isElement(name) {
@@ -102,6 +113,7 @@ func (q *queue) addEnqueue(o *Op) error {
 	return o.checkAcknowledgment()
 }
 
+// firstViolation checks the completed dequeues in the order of their returns, and returns the first violation or nil.
 func (q *queue) firstViolation() *Violation {
 	for _, o := range slices.SortedFunc(slices.Values(q.dequeues), byReturn) {
 		if v := q.checkDequeue(o); v != nil {
@@ -111,10 +123,14 @@ func (q *queue) firstViolation() *Violation {
 	return nil
 }
 
+// checkDequeue checks the result of a completed dequeue, and returns a violation or nil. An empty result is wrong if an
+// element must have been waiting. An element is wrong if it was not enqueued, was delivered before, or, in a FIFO
+// queue, has overtaken another.
 func (q *queue) checkDequeue(o *Op) *Violation {
 	acknowledgedAt := func(i int) Moment { return q.acknowledged[i].enqueue.Return }
 	if foundEmpty := o.Result == ""; foundEmpty {
-		if waiting, ops := q.stillWaiting(q.countVisible(len(q.acknowledged), acknowledgedAt, o), o); waiting != "" {
+		visible := q.countVisible(len(q.acknowledged), acknowledgedAt, o)
+		if waiting, ops := q.stillWaiting(visible, o); waiting != "" {
 			return newViolation("missing element", fmt.Sprintf("%s found nothing, but %s", o.call(), waiting), o, ops...)
 		}
 		return nil
@@ -132,6 +148,8 @@ func (q *queue) checkDequeue(o *Op) *Violation {
 	case !q.fifo:
 		return nil
 	}
+
+	// The elements that were acknowledged before e's enqueue was called must have left the queue first.
 	ahead := sort.Search(len(q.acknowledged), func(i int) bool { return acknowledgedAt(i).Line > e.enqueue.Call.Line })
 	if waiting, ops := q.stillWaiting(ahead, o); waiting != "" {
 		return newViolation("out of order", returned+", but ahead of it "+waiting, o, append(ops, e.enqueue)...)
@@ -139,9 +157,11 @@ func (q *queue) checkDequeue(o *Op) *Violation {
 	return nil
 }
 
-// stillWaiting finds out whether one of the first n acknowledged elements was in the queue until o returned, whatever
-// the unanswered dequeues did. If so, it says which, and returns the operations that show it.
+// stillWaiting finds out whether one of the first n acknowledged elements must have been in the queue until dequeue o
+// returned, whatever the dequeues without an answer did. If so, it describes that element and returns the operations
+// that prove it. Otherwise the description is empty.
 func (q *queue) stillWaiting(n int, o *Op) (description string, ops []*Op) {
+	// Each unanswered dequeue that was called before o returned may have taken one element.
 	unanswered := sort.Search(len(q.unanswered), func(i int) bool { return q.unanswered[i].Call.Line > o.Return.Line })
 	// If elements may be delivered again, an unanswered dequeue may have taken even one that came out later.
 	excused := q.atLeastOnce && unanswered > 0

@@ -18,6 +18,8 @@ type registerOp struct {
 	refused  bool   // a cas answered that the value was another
 }
 
+// parseRegisterOp extracts the value that an operation on a register writes, and the value that it expects to find. It
+// returns an error if the result is not one that such an operation can have.
 func parseRegisterOp(o *Op) (*registerOp, error) {
 	r := &registerOp{Op: o}
 	unquote := func(word string) string {
@@ -30,7 +32,7 @@ func parseRegisterOp(o *Op) (*registerOp, error) {
 	case verbGet:
 		r.expected = o.Result
 	case verbPut:
-		// Whatever follows the return of a put has always been ignored.
+		// The result of a put is ignored.
 		r.written = strings.Join(o.Args[1:], " ")
 	case verbCAS:
 		r.expected, r.written = unquote(o.Args[1]), unquote(o.Args[2])
@@ -38,7 +40,7 @@ func parseRegisterOp(o *Op) (*registerOp, error) {
 		if swapped := o.Result == "ok" || o.Result == "true"; o.Status == Completed && !swapped && !r.refused {
 			return nil, o.resultError("return ok, or return fail if the value was not " + o.Args[1])
 		}
-	default:
+	default: // append, or delete, which writes the empty value
 		r.written = strings.Join(o.Args[1:], " ")
 		return r, o.checkAcknowledgment()
 	}
@@ -66,6 +68,7 @@ func checkRegisters(_ *Checker, ops []*Op) (Result, error) {
 			if err != nil {
 				return Result{}, err
 			}
+			// Aborted operations and unanswered reads have no effect and show nothing.
 			if o.Status == Completed || o.Status == Unanswered && r.writes() {
 				parsed = append(parsed, r)
 			}
@@ -110,7 +113,9 @@ type step struct {
 	optional bool
 }
 
-// apply returns the state after a step, and whether the step's result is possible.
+// apply is the sequential specification of a register. It returns the state after operation o in state s, and whether
+// the result that o returned is possible in s. In a state of kind anyValue the value is unknown, so that every result
+// is possible.
 func (r *register) apply(s registerState, o step) (next registerState, possible bool) {
 	equal := s.kind == exactValue && s.value == o.expected
 	switch {
@@ -118,15 +123,16 @@ func (r *register) apply(s registerState, o step) (next registerState, possible 
 		return r.stateOf(o.written), true
 	case o.Verb == verbAppend && s.kind == exactValue:
 		return r.stateOf(s.value + o.written), true
-	case o.Verb == verbAppend:
+	case o.Verb == verbAppend: // an unknown value stays unknown
 		return s, true
 	case o.Verb == verbGet:
 		return registerState{value: o.expected}, equal || s.kind == anyValue
-	case o.refused:
+	case o.refused: // a cas that found another value
 		return s, !equal
-	case o.optional && !equal:
+	case o.optional && !equal: // a cas that need not have succeeded
 		return s, true
 	}
+	// What remains is a cas that succeeded.
 	return r.stateOf(o.written), equal || s.kind == anyValue
 }
 
@@ -186,30 +192,32 @@ func (w *window) relevantOps() []*registerOp {
 	})
 }
 
-// linearize searches for a linearization of a window.
+// linearize searches for a linearization of a window, which is a part of a register's history.
 //
-// Each optional write doubles the search, and most are never observed. Such a write can explain nothing but a refused
-// cas. So the search first does without them, and then without them and the refusals that they could explain. Only if
-// the first search fails and the second succeeds does it need all operations.
+// A write is optional if it may not have taken effect within the window. Each such write doubles the search, and most
+// are never observed, so they can explain nothing but a refused cas. The search therefore first does without them, and
+// then without them and the refusals that they could explain. Only if the first search fails and the second succeeds
+// does it need all operations.
 func (r *register) linearize(w window) ([]step, porcupine.CheckResult) {
 	all := w.relevantOps()
 	observed := observationsOf(all, r.observed.appends)
-	firstUnseen := never.Line
-	seen := slices.DeleteFunc(slices.Clone(all), func(o *registerOp) bool {
+	firstUnseen := never.Line // the earliest call of an optional write that nobody observed
+	withoutUnseen := slices.DeleteFunc(slices.Clone(all), func(o *registerOp) bool {
 		unseen := w.isOptional(o) && !observed.mayShow(o)
 		if unseen {
 			firstUnseen = min(firstUnseen, o.Call.Line)
 		}
 		return unseen
 	})
-	order, result := r.search(w, seen)
-	relaxed := slices.DeleteFunc(slices.Clone(seen), func(o *registerOp) bool {
+	order, result := r.search(w, withoutUnseen)
+
+	withoutRefusals := slices.DeleteFunc(slices.Clone(withoutUnseen), func(o *registerOp) bool {
 		return o.refused && o.Return.Line > firstUnseen
 	})
-	if result != porcupine.Illegal || len(relaxed) == len(seen) {
+	if result != porcupine.Illegal || len(withoutRefusals) == len(withoutUnseen) {
 		return order, result
 	}
-	if _, result := r.search(w, relaxed); result == porcupine.Illegal {
+	if _, result := r.search(w, withoutRefusals); result == porcupine.Illegal {
 		return nil, result
 	}
 	return r.search(w, all)
@@ -218,7 +226,8 @@ func (r *register) linearize(w window) ([]step, porcupine.CheckResult) {
 // maxSearchSteps bounds one search in steps instead of time, so that the verdict does not depend on the machine.
 const maxSearchSteps = 5_000_000
 
-// search runs Porcupine on some operations of a window.
+// search runs the linearizability checker Porcupine on ops, starting from the initial state of window w. It returns a
+// linearization if there is one. The result is Unknown if the budget of steps runs out.
 func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckResult) {
 	if len(ops) == 0 {
 		return nil, porcupine.Ok
@@ -232,6 +241,7 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 			input[i].Return = int64(never.Line)
 		}
 	}
+
 	// A searchState carries the steps that led to it, which is cheaper than asking Porcupine for them.
 	type searchState struct {
 		registerState
@@ -262,6 +272,8 @@ func (r *register) search(w window, ops []*registerOp) ([]step, porcupine.CheckR
 	case !legal:
 		return nil, porcupine.Illegal
 	}
+
+	// The last state that Porcupine reached is the end of the linearization.
 	var order []step
 	for s := latest; s.last != nil; s = s.previous {
 		order = append(order, *s.last)

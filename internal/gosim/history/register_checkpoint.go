@@ -44,7 +44,10 @@ func (r *register) lineBefore(i int) int {
 	return r.ops[i].Call.Line - 1
 }
 
-// check returns the first violation. decided is false if it has found none because a search ran out of steps.
+// check checks that the register's history is linearizable, and returns the first violation. To bound memory it adds
+// size operations at a time, and continues from a checkpoint: the state after a linearization of the earlier ones. A
+// checkpoint is only a guess, so after a failure check goes back to ever earlier ones. decided is false if it has found
+// no violation because a search ran out of steps.
 func (r *register) check(size int) (v *Violation, decided bool) {
 	checkpoints := []checkpoint{{}}
 	for end := 0; end < len(r.ops); {
@@ -56,10 +59,12 @@ func (r *register) check(size int) (v *Violation, decided bool) {
 			w := window{ops: slices.Concat(from.left, r.ops[from.next:end]), until: until, initial: from.state}
 			order, result := r.linearize(w)
 			if result == porcupine.Ok {
-				checkpoints = append(checkpoints[:i+1], r.advance(w, order, end, r.lineBefore(max(0, end-size/4))))
+				horizon := r.lineBefore(max(0, end-size/4)) // the order of the last quarter stays open
+				checkpoints = append(checkpoints[:i+1], r.advance(w, order, end, horizon))
 				break
 			}
-			// A shorter part of a window that is too hard may still be provably wrong.
+			// Going further back is pointless if there is no earlier checkpoint, if the search is too hard already, or
+			// if these operations fail whatever came before them. Even then, a shorter part may be provably wrong.
 			suffix := r.suffix(from.next, until)
 			if i == 0 || result == porcupine.Unknown || r.isIllegal(suffix) {
 				v := r.explain(suffix)
@@ -70,8 +75,9 @@ func (r *register) check(size int) (v *Violation, decided bool) {
 	return nil, true
 }
 
-// advance returns the checkpoint after the beginning of a linearization of w, which has the operations before end. It
-// keeps no operation that returned after the line horizon, since later results may yet call for another order of those.
+// advance returns the checkpoint from which the search continues after window w, whose linearization is order and which
+// has the operations before index end. The checkpoint commits to a prefix of order. That prefix has no operation that
+// returned after the line horizon, since later results may yet call for another order of those.
 func (r *register) advance(w window, order []step, end, horizon int) checkpoint {
 	keep := slices.IndexFunc(order, func(o step) bool { return o.Status == Completed && o.Return.Line > horizon })
 	if keep < 0 {
@@ -84,7 +90,9 @@ func (r *register) advance(w window, order []step, end, horizon int) checkpoint 
 	state, used := w.initial, map[*registerOp]bool{}
 	for i, o := range order[:keep] {
 		next, _ := r.apply(state, o)
-		if needless := o.optional && (next == state || order[i+1].overwrites() && !order[i+1].optional); !needless {
+		// An optional write that changes nothing, or is overwritten at once, stays available to explain a later read.
+		needless := o.optional && (next == state || order[i+1].overwrites() && !order[i+1].optional)
+		if !needless {
 			state, used[o.registerOp] = next, true
 		}
 	}
@@ -106,31 +114,34 @@ func (r *register) isIllegal(w window) bool {
 	return result == porcupine.Illegal
 }
 
-// explain narrows a window down to a few operations that have no linearization. It returns nil if it cannot prove that
-// any part of the window has none.
+// explain narrows a window of a register's history down to a few operations that have no linearization, and returns
+// them as a violation. It returns nil if it cannot prove that any part of the window has none. Each of its two phases
+// gets a new budget of search steps.
 func (r *register) explain(w window) *Violation {
 	r.maxSteps = r.steps + 4*maxSearchSteps
-	answers := slices.DeleteFunc(w.relevantOps(), w.isOptional)
-	slices.SortFunc(answers, func(a, b *registerOp) int { return byReturn(a.Op, b.Op) })
-	// The shortest prefix that is not known to have a linearization ends with answer n.
+	completed := slices.DeleteFunc(w.relevantOps(), w.isOptional)
+	slices.SortFunc(completed, func(a, b *registerOp) int { return byReturn(a.Op, b.Op) })
+	// Find the shortest prefix that is not known to have a linearization. It ends with the return of completed[n].
 	results := map[int]porcupine.CheckResult{}
-	n := sort.Search(len(answers), func(n int) bool {
-		w.until = answers[n].Return.Line
+	n := sort.Search(len(completed), func(n int) bool {
+		w.until = completed[n].Return.Line
 		_, results[n] = r.linearize(w)
 		return results[n] != porcupine.Ok
 	})
 	if results[n] != porcupine.Illegal {
 		return nil
 	}
-	bad := answers[n]
-	w.until = bad.Return.Line
+
+	// Drop the operations that the contradiction does not need.
+	culprit := completed[n]
+	w.until = culprit.Return.Line
 	r.maxSteps = r.steps + maxSearchSteps
-	w = r.dropNeedless(r.shortestSuffix(w, bad), bad)
+	w = r.dropNeedless(r.shortestSuffix(w, culprit), culprit)
 	var ops []*Op
 	for _, o := range slices.Concat(w.ops, r.earlierWriters(w)) {
 		ops = append(ops, o.Op)
 	}
-	return newViolation("", bad.notLinearizable(), bad.Op, ops...)
+	return newViolation("", culprit.notLinearizable(), culprit.Op, ops...)
 }
 
 // shortestSuffix returns a short end of w that has no linearization either. It tries ever longer ones.
@@ -144,8 +155,9 @@ func (r *register) shortestSuffix(w window, bad *registerOp) window {
 	return w
 }
 
-// dropNeedless removes operations from a window that has no linearization, in chunks of decreasing size as delta
-// debugging does, for as long as that stays so.
+// dropNeedless shrinks a window that has no linearization. It removes chunks of operations of decreasing size, as delta
+// debugging does, for as long as the rest has no linearization either. It keeps bad, the operation that revealed the
+// violation, and any write that may explain the result of an operation that is kept.
 func (r *register) dropNeedless(w window, bad *registerOp) window {
 	w.ops = w.relevantOps()
 	for before := len(w.ops) + 1; len(w.ops) < before; {
@@ -155,7 +167,8 @@ func (r *register) dropNeedless(w window, bad *registerOp) window {
 				from := max(0, to-size)
 				fewer := w
 				fewer.ops = slices.Concat(w.ops[:from], w.ops[to:])
-				if !slices.Contains(w.ops[from:to], bad) && !r.mayExplain(w.ops[from:to], fewer.ops) && r.isIllegal(fewer) {
+				dropped := w.ops[from:to]
+				if !slices.Contains(dropped, bad) && !r.mayExplain(dropped, fewer.ops) && r.isIllegal(fewer) {
 					w = fewer
 				}
 			}

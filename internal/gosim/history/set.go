@@ -28,18 +28,20 @@ func checkSets(c *Checker, ops []*Op) (Result, error) {
 		}
 	}
 	var first *Violation
-	evidence := false
+	anyTested := false
 	for _, ofKey := range groupByKey(ops) {
 		v, tested := checkSet(c, ofKey)
-		first, evidence = earlier(first, v), evidence || tested
+		first, anyTested = earlier(first, v), anyTested || tested
 	}
-	if first == nil && !evidence {
+	if first == nil && !anyTested {
 		return c.noEvidence(verbMembers), nil
 	}
 	return Result{Violation: first}, nil
 }
 
-// checkSet returns the first violation of one set. tested reports whether some read had to contain an element.
+// checkSet returns the first violation among the operations on one set. A read must contain only elements that were
+// added, and every element that an earlier operation has shown to be in the set. tested reports whether some read had
+// to contain an element.
 func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 	elements := map[string]*setElement{}
 	var completed []*Op
@@ -54,8 +56,11 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 			elements[o.Args[1]] = &setElement{name: o.Args[1], add: o}
 		}
 	}
+
 	slices.SortFunc(completed, byReturn)
-	var known []*setElement // in the order of their witnesses' returns
+	// known has the elements that are known to be in the set, in the order in which that became known. The witness of an
+	// element is the add or the read whose return showed it.
+	var known []*setElement
 	learn := func(e *setElement, witness *Op) {
 		if e.witness == nil {
 			e.witness, known = witness, append(known, e)
@@ -74,8 +79,9 @@ func checkSet(c *Checker, ops []*Op) (v *Violation, tested bool) {
 			e.lastRead = o
 			learn(e, o)
 		}
-		// All but one of these are in the read, so the loop takes no longer than parsing it did.
-		for _, e := range known[:c.countVisible(len(known), func(i int) Moment { return known[i].witness.Return }, o)] {
+		// The loop ends at the first element that the read lacks, so it takes no longer than parsing the read did.
+		required := c.countVisible(len(known), func(i int) Moment { return known[i].witness.Return }, o)
+		for _, e := range known[:required] {
 			tested = true
 			if e.lastRead != o {
 				text := fmt.Sprintf("%s lacks %s, which was in the set at %s", o.call(), e.name, e.witness.Return.At)

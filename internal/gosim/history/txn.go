@@ -63,6 +63,8 @@ type txnHistory struct {
 	byKey map[string]*list
 }
 
+// check checks that a history of transactions satisfies the isolation level. It looks first for reads that no level
+// allows, then for lost updates, and then for cycles of dependencies. Without a completed read there is no verdict.
 func (level isolation) check(_ *Checker, ops []*Op) (Result, error) {
 	h, err := parseTxns(ops)
 	if err != nil {
@@ -81,6 +83,8 @@ func (level isolation) check(_ *Checker, ops []*Op) (Result, error) {
 	return Result{Violation: v}, nil
 }
 
+// parseTxns parses each operation as a transaction of appends and reads, and links each element that was read to the
+// transaction that appended it.
 func parseTxns(ops []*Op) (*txnHistory, error) {
 	h := &txnHistory{byKey: map[string]*list{}}
 	for i, o := range ops {
@@ -129,6 +133,8 @@ func (h *txnHistory) list(key string) *list {
 	return h.byKey[key]
 }
 
+// addAppend adds to t a step that appends the named element to l. It returns an error if the name is invalid, or if the
+// list gets that element twice from transactions that were not aborted.
 func (t *txn) addAppend(l *list, name string) error {
 	if !isElement(name) {
 		return t.errorf("%v", errBadElement)
@@ -204,13 +210,13 @@ func (h *txnHistory) eachRead(visit func(t *txn, step int) *Violation) *Violatio
 	return nil
 }
 
-// checkReads looks for the anomalies that no isolation level allows and that need no graph. If there are none, it has
-// found the order of each list.
+// checkReads looks for the anomalies that no isolation level allows and that need no dependency graph. All reads of a
+// list must be prefixes of one sequence. If there is no anomaly, each list's order is that sequence afterwards.
 func (h *txnHistory) checkReads() *Violation {
 	return h.eachRead(func(t *txn, step int) *Violation {
-		s := t.steps[step]
-		l, common := s.list, min(len(s.read), len(s.list.order))
-		for i, e := range s.read {
+		readStep := t.steps[step]
+		l, common := readStep.list, min(len(readStep.read), len(readStep.list.order))
+		for i, e := range readStep.read {
 			if v := checkOrigin(t, l, e); v != nil {
 				return v
 			}
@@ -220,7 +226,8 @@ func (h *txnHistory) checkReads() *Violation {
 				return newViolation("incompatible order", text, t.Op, l.readBy.Op, e.writer.Op, l.order[i].writer.Op)
 			}
 		}
-		for _, e := range s.read[common:] {
+		// The rest of the read extends the known order.
+		for _, e := range readStep.read[common:] {
 			switch {
 			case e.ordered:
 				return newViolation(classDuplicate, readHas(l, e)+" twice", t.Op, e.writer.Op)
@@ -229,8 +236,8 @@ func (h *txnHistory) checkReads() *Violation {
 			}
 			e.ordered, e.writer.committed = true, true
 		}
-		if l.readBy == nil || len(s.read) > len(l.order) {
-			l.order, l.readBy = s.read, t
+		if l.readBy == nil || len(readStep.read) > len(l.order) {
+			l.order, l.readBy = readStep.read, t
 		}
 		return t.checkOwnWrites(step)
 	})
@@ -260,8 +267,9 @@ func (t *txn) othersPart(step int) []*listElement {
 	return read
 }
 
-// checkOwnWrites checks how a read ends: with all that the reader has appended so far, and before that with the last
-// append of another transaction.
+// checkOwnWrites checks the end of the list that a read step of t returned. The list must end with all that t has
+// appended to it so far. The element before those must be the last that its own transaction appended, or else t has
+// seen an intermediate state.
 func (t *txn) checkOwnWrites(step int) *Violation {
 	s, others := t.steps[step], t.othersPart(step)
 	var lastOwn *listElement

@@ -41,7 +41,8 @@ func (g *txnGraph) add(from, to int, kind dependency, l *list) {
 	}
 }
 
-// dependencies returns the graph of the dependencies that the reads prove.
+// dependencies returns the graph of the write-write, write-read and read-write dependencies between transactions that
+// the reads prove. For each list it has a junction, an extra node that leads to all committed appends that nobody read.
 func (h *txnHistory) dependencies() txnGraph {
 	g := make(txnGraph, len(h.txns))
 	// An append that committed but is in no read comes after all that are. The order among such appends is unknown.
@@ -62,6 +63,8 @@ func (h *txnHistory) dependencies() txnGraph {
 			}
 		}
 	}
+
+	// A read comes after the last append that it saw, and before the first that it did not see.
 	linkedDirectly := map[*list]bool{}
 	h.eachRead(func(t *txn, step int) *Violation {
 		l, length := t.steps[step].list, len(t.steps[step].read)
@@ -86,21 +89,22 @@ func (h *txnHistory) dependencies() txnGraph {
 	return g
 }
 
-// addRealTime adds the order of time: a chain of junctions, one for each return.
+// addRealTime adds edges to g so that each transaction precedes those that were called after it returned. To keep their
+// number linear, they go through a chain of extra nodes (junctions), one for each return in order of time.
 func (h *txnHistory) addRealTime(g *txnGraph) {
 	completed := slices.DeleteFunc(slices.Clone(h.txns), func(t *txn) bool { return t.Status != Completed })
 	slices.SortFunc(completed, func(a, b *txn) int { return byReturn(a.Op, b.Op) })
-	first := len(*g)
+	firstJunction := len(*g)
 	for i, t := range completed {
 		g.add(t.node, g.addJunction(), realTime, nil)
 		if i > 0 {
-			g.add(first+i-1, first+i, onward, nil)
+			g.add(firstJunction+i-1, firstJunction+i, onward, nil)
 		}
 	}
 	for _, t := range h.txns {
-		before := sort.Search(len(completed), func(i int) bool { return completed[i].Return.Line > t.Call.Line })
-		if t.committed && before > 0 {
-			g.add(first+before-1, t.node, onward, nil)
+		returnedBefore := sort.Search(len(completed), func(i int) bool { return completed[i].Return.Line > t.Call.Line })
+		if t.committed && returnedBefore > 0 {
+			g.add(firstJunction+returnedBefore-1, t.node, onward, nil)
 		}
 	}
 }
@@ -128,7 +132,8 @@ func (h *txnHistory) findCycle(level isolation) *Violation {
 	return nil
 }
 
-// describeCycle returns the violation for a cycle, in which each edge starts where the one before it ends.
+// describeCycle returns the violation for a cycle of dependencies, in which each edge starts where the one before it
+// ends. The violation lists the transactions as T1, T2 and so on, and then why each precedes the next.
 func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 	cycle = joinWriteChains(cycle)
 	// Begin with the transaction that was called first.
@@ -147,6 +152,7 @@ func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 	from := h.txns[cycle[len(cycle)-1].to]
 	for i, e := range cycle {
 		v.Ops = append(v.Ops, from.Op)
+		// The transaction that returned last is the one that revealed the violation.
 		if from.Status == Completed && (v.Op == nil || from.Return.Line > v.Op.Return.Line) {
 			v.Op = from.Op
 		}
@@ -168,13 +174,15 @@ func (h *txnHistory) describeCycle(cycle []edge, rule cycleRule) *Violation {
 	return v
 }
 
-// joinWriteChains leaves out the transactions that a cycle passes only on its way along one list. A read that misses
-// one append misses all later ones, too.
+// joinWriteChains shortens a cycle of dependencies for a report. It merges each write-write edge into the edge before
+// it, if that is a write-write or read-write edge of the same list. The merged edge is true as well: whatever precedes
+// one append to a list precedes all later ones.
 func joinWriteChains(cycle []edge) []edge {
 	continues := func(i int) bool {
 		e, before := cycle[i], cycle[(i+len(cycle)-1)%len(cycle)]
 		return e.kind == writeWrite && e.list == before.list && (before.kind == writeWrite || before.kind == readWrite)
 	}
+	// Begin at an edge that is not merged into its predecessor.
 	start := 0
 	for start < len(cycle) && continues(start) {
 		start++

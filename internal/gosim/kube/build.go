@@ -76,6 +76,8 @@ func BuildControlPlane(w io.Writer) error {
 	return nil
 }
 
+// build writes the embedded sources of the control plane into the directory of executable, and compiles them there with
+// Gyre's standard library overlay. It shows the progress on w.
 func build(w io.Writer, executable string) error {
 	overlayFile, err := overlay.Cached()
 	if err != nil {
@@ -91,10 +93,11 @@ func build(w io.Writer, executable string) error {
 			return err
 		}
 	}
+
 	fmt.Fprintf(w, "Building the control plane of Kubernetes %s, once. From an empty Go cache, this takes\n"+
 		"about 20 CPU minutes. After Ctrl-C, the next command continues it.\n", patchVersion)
-	live := cli.NewLive(w, true)
-	defer live.Clear()
+	statusLine := cli.NewLive(w, true)
+	defer statusLine.Clear()
 	goCommand := func(verb string, onLine func(string), args ...string) (string, error) {
 		c := exec.Command("go", slices.Concat([]string{verb, "-overlay", overlayFile, "-mod=readonly", "-buildvcs=false"},
 			args, []string{"."})...)
@@ -105,7 +108,9 @@ func build(w io.Writer, executable string) error {
 		}
 		return stdout.String(), nil
 	}
-	showDownload := func(line string) { live.Show(func() string { return line }) }
+
+	// Listing the stale packages downloads the modules, and gives the total for the progress bar.
+	showDownload := func(line string) { statusLine.Show(func() string { return line }) }
 	stale, err := goCommand("list", showDownload, "-deps", "-f", "{{if .Stale}}{{.ImportPath}}{{end}}")
 	if err != nil {
 		return err
@@ -114,7 +119,7 @@ func build(w io.Writer, executable string) error {
 	showPackage := func(string) {
 		done++
 		share := min(1, float64(done)/float64(max(1, total)))
-		live.Show(func() string {
+		statusLine.Show(func() string {
 			return fmt.Sprintf("%s  %d of %d packages  %s", cli.Bar(share), done, total, cli.Wall(time.Since(began)))
 		})
 	}
@@ -142,6 +147,8 @@ type lineWriter struct {
 	partial  []byte
 }
 
+// Write implements io.Writer. It passes each complete line that shows progress to onLine, and keeps the others in
+// problems.
 func (w *lineWriter) Write(data []byte) (int, error) {
 	w.partial = append(w.partial, data...)
 	for {
@@ -152,7 +159,7 @@ func (w *lineWriter) Write(data []byte) (int, error) {
 		w.partial = rest
 		if download, ok := strings.CutPrefix(string(line), "go: downloading "); ok {
 			w.onLine("downloading " + download)
-		} else if !bytes.ContainsAny(line, " \t") {
+		} else if !bytes.ContainsAny(line, " \t") { // the import path of a package
 			w.onLine(string(line))
 		} else {
 			w.problems = append(w.problems, string(line))

@@ -106,7 +106,7 @@ func NewChecker(reference *Reference, ignores []Ignore) *Checker {
 		reference: reference, ignores: ignores, objects: map[protocol.Object]*object{},
 		deleted: map[protocol.Object]bool{}, generated: generatedNames{},
 		activity: activity{objectWrites: map[protocol.Object]int{}},
-		summary:  Summary{peaks: map[brood]int{}, transitions: map[transition]bool{}},
+		summary:  Summary{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}},
 	}
 }
 
@@ -115,47 +115,51 @@ func (c *Checker) isIgnored(resource, path string) bool {
 	return path == touchPath || slices.ContainsFunc(c.ignores, func(i Ignore) bool { return i.covers(resource, path) })
 }
 
-// Store records a write and returns the violations that it completes. The write is nil if the record is no news.
+// Store records a write that the control plane has reported, and returns it with the violations that it reveals. The
+// returned write is nil if the report is ignored.
 func (c *Checker) Store(at sim.Time, s *protocol.Stored) (*Write, []*Violation, error) {
 	w, old := &Write{At: at, Writer: s.Writer, Object: s.Object}, c.objects[s.Object]
-	var now *object
+	var updated *object
 	if s.Content != nil {
-		h, f, err := parseObject(s.Content)
+		meta, content, err := parseObject(s.Content)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", s.Object, err)
 		}
-		now = &object{header: h, id: s.Object, fields: f, revision: s.Revision}
+		updated = &object{header: meta, id: s.Object, fields: content, revision: s.Revision}
 	}
 	switch {
-	case now == nil && old == nil, now != nil && now.fields[leaderPath] != "":
+	case updated == nil && old == nil: // the deletion of an unknown object
 		return nil, nil, nil
-	case now == nil:
+	case updated != nil && updated.fields[leaderPath] != "": // the lock of a leader election changes all the time
+		return nil, nil, nil
+	case updated == nil:
 		w.Effect, w.family = Deletes, old.family
-	case old == nil || old.Metadata.UID != now.Metadata.UID:
-		c.beginLife(now, w)
+	case old == nil || old.Metadata.UID != updated.Metadata.UID:
+		c.initCreated(updated, w)
 		if !s.Created { // the API server has made the object at its start, so its earlier content is not known
 			server := protocol.Writer{Name: "apiserver", Role: protocol.Cluster}
-			w.Effect, now.creation = Updates, &Write{Writer: server, Object: s.Object, Effect: Creates}
+			w.Effect, updated.creation = Updates, &Write{Writer: server, Object: s.Object, Effect: Creates}
 		}
-	case now.revision <= old.revision: // concurrent writes may be reported out of order
+	case updated.revision <= old.revision: // concurrent writes may be reported out of order
 		return nil, nil, nil
 	default:
-		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, now.fields)
+		w.Effect, w.family, w.Changes = Updates, old.family, changes(old.fields, updated.fields)
 		if len(w.Changes) == 0 {
-			w.Changes = changes(old.ownership(), now.ownership())
+			w.Changes = changes(old.ownership(), updated.ownership())
 		}
-		now.family, now.creation, now.replaces = old.family, old.creation, old.replaces
-		now.deletion, now.lastWrites = old.deletion, old.lastWrites
+		updated.family, updated.creation, updated.replaces = old.family, old.creation, old.replaces
+		updated.deletion, updated.lastWrites = old.deletion, old.lastWrites
 	}
+
 	undo := c.checkUndo(w, old, s)
 	stateBefore := c.activity.state
-	c.commit(w, old, now)
-	violations := []*Violation{undo, c.checkChildren(w, now), c.noteActivity(w, c.activity.state != stateBefore)}
+	c.commit(w, old, updated)
+	violations := []*Violation{undo, c.checkChildren(w, updated), c.noteActivity(w, c.activity.state != stateBefore)}
 	return w, slices.DeleteFunc(violations, func(v *Violation) bool { return v == nil }), nil
 }
 
-// beginLife completes a new object and the write that creates it.
-func (c *Checker) beginLife(o *object, w *Write) {
+// initCreated completes a new object and the write that creates it.
+func (c *Checker) initCreated(o *object, w *Write) {
 	named := o.id
 	if prefix := o.Metadata.GenerateName; prefix != "" && strings.HasPrefix(o.id.Name, prefix) {
 		named.Name = c.generated.mask(prefix) + "*"
@@ -167,27 +171,29 @@ func (c *Checker) beginLife(o *object, w *Write) {
 	w.Effect, w.family = Creates, o.family
 }
 
-// commit replaces the old version of an object by the new one. Either may be nil.
-func (c *Checker) commit(w *Write, old, now *object) {
+// commit appends w to the log of writes, and replaces the old version of its object by the updated one. old is nil for
+// a creation, and updated for a deletion. It keeps the fingerprint of the whole cluster, which is the sum of those of
+// its objects, up to date.
+func (c *Checker) commit(w *Write, old, updated *object) {
 	c.Writes = append(c.Writes, w)
 	if old != nil {
 		c.activity.state -= old.fingerprint
 	}
-	if now == nil {
+	if updated == nil {
 		delete(c.objects, w.Object)
 		c.deleted[w.Object] = true
 		return
 	}
 	for _, change := range w.Changes {
-		now.lastWrites[change.Path] = w
+		updated.lastWrites[change.Path] = w
 	}
-	w.Terminating = now.Metadata.DeletionTimestamp != ""
-	if w.Terminating && now.deletion == nil {
-		now.deletion = w
+	w.Terminating = updated.Metadata.DeletionTimestamp != ""
+	if w.Terminating && updated.deletion == nil {
+		updated.deletion = w
 	}
-	now.fingerprint = c.fingerprint(now)
-	c.activity.state += now.fingerprint
-	c.objects[w.Object] = now
+	updated.fingerprint = c.fingerprint(updated)
+	c.activity.state += updated.fingerprint
+	c.objects[w.Object] = updated
 }
 
 // writeOf returns the write that gave a field its present value.
@@ -198,17 +204,18 @@ func (o *object) writeOf(path string) *Write {
 	return o.creation
 }
 
-// Request records a request of the operator. It returns a violation if RBAC has denied it, and otherwise nil.
+// Request records an API request of the operator, for placing faults and for reports. It returns a violation if RBAC
+// has denied the request, and otherwise nil.
 func (c *Checker) Request(at sim.Time, r *protocol.Request) *Violation {
 	switch {
-	case r.Denied && c.isIgnored(r.Resource, ""):
+	case r.Denied && c.isIgnored(r.Resource, ""): // the scenario exempts this resource
 	case r.Denied:
 		class := fmt.Sprintf("may not %s %s", r.Verb, r.Target())
 		return &Violation{
 			Property: Authorized, Evidence: evidence.Witness, Class: class,
 			Text: fmt.Sprintf("%s %s (API group %q): add that to its role", r.Writer, class, r.Group),
 		}
-	case r.Fault != nil:
+	case r.Fault != nil: // an injected fault has struck the request
 		c.errorsInjected = true
 		c.Disturb(at)
 	default:
@@ -241,7 +248,8 @@ func (c *Checker) sortedObjects() []*object {
 	return slices.DeleteFunc(list, func(o *object) bool { return c.isIgnored(o.id.Resource, "") })
 }
 
-// ProbePaths returns the URL paths of the objects that the user or the operator has created. The probe touches them.
+// ProbePaths returns the URL paths of the objects that the user or the operator has created, as opposed to the
+// cluster's own controllers. At the end of a run each of them is touched, to make the operator reconcile it again.
 func (c *Checker) ProbePaths() (paths []string) {
 	for _, o := range c.sortedObjects() {
 		if o.creation.Writer.Role == protocol.Cluster {
@@ -259,8 +267,9 @@ func (c *Checker) ProbePaths() (paths []string) {
 	return paths
 }
 
-// CheckEndState returns what is wrong with the objects as they are now, or nil. An unfinished deletion comes first,
-// because it makes the state differ, too.
+// CheckEndState returns a violation if a deleted object still exists, or if the objects differ from those at the end of
+// runs without faults. Otherwise it returns nil. An unfinished deletion comes first, because it makes the state differ,
+// too.
 func (c *Checker) CheckEndState(now sim.Time) *Violation {
 	for _, o := range c.sortedObjects() {
 		if o.deletion == nil {
@@ -295,7 +304,8 @@ func (c *Checker) lastWritesSince(first *Write, isRelevant func(*Write) bool) []
 	return append([]*Write{first}, later[max(0, len(later)-maxShownWrites+1):]...)
 }
 
-// describeLastRefusal quotes the operator's last failed request since a time, if there is one.
+// describeLastRefusal returns a note that quotes the operator's last failed request, and says how often it has failed
+// in that way since the given time. It returns nil if no request has failed since then.
 func (c *Checker) describeLastRefusal(since sim.Time) []string {
 	if len(c.refusals) == 0 || c.refusals[len(c.refusals)-1].at < since {
 		return nil

@@ -47,7 +47,9 @@ func (c *Checker) Disturb(at sim.Time) {
 // IsQuiet reports whether nothing has been written or disturbed for QuietPeriod.
 func (c *Checker) IsQuiet(now sim.Time) bool { return now.Sub(c.activity.lastAt) >= QuietPeriod }
 
-// fingerprint hashes an object without what the cluster chooses anew each time that an object is created.
+// fingerprint hashes the fields of an object, so that a recurring state can be recognized. It leaves out ignored
+// fields, and masks what the cluster chooses anew each time: generated names, IDs, addresses and its own timestamps.
+// The hashes of the fields are added, so their order does not matter.
 func (c *Checker) fingerprint(o *object) uint64 {
 	if c.isIgnored(o.id.Resource, "") {
 		return 0
@@ -72,9 +74,11 @@ func (c *Checker) relevantChanges(w *Write) []Change {
 	})
 }
 
-// noteActivity adds a write to the current burst. It returns a violation if that has become a hot loop.
+// noteActivity adds a write to the current burst, which is the writes since the last pause or input from outside. It
+// returns a violation if the burst has become a hot loop: the objects keep returning to the same state, or the operator
+// has written too often. changesState says whether the write changed the cluster's fingerprint.
 func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
-	a := &c.activity
+	current := &c.activity
 	onlyIgnoredFields := len(w.Changes) > 0 && len(c.relevantChanges(w)) == 0
 	switch {
 	case w.Writer.Role == protocol.User || w.Writer.Role == protocol.Injector:
@@ -83,29 +87,30 @@ func (c *Checker) noteActivity(w *Write, changesState bool) *Violation {
 	case onlyIgnoredFields || c.isIgnored(w.Object.Resource, ""):
 		return nil
 	case c.IsQuiet(w.At):
-		a.beginBurst()
+		current.beginBurst()
 	}
-	a.burst, a.lastAt = append(a.burst, w), w.At
+	current.burst, current.lastAt = append(current.burst, w), w.At
 	if w.Writer.Role == protocol.Operator {
-		a.operatorWrites++
-		a.objectWrites[w.Object]++
+		current.operatorWrites++
+		current.objectWrites[w.Object]++
 	}
 	// The operator's memory is opaque, so each write is assumed to follow a random choice. A recurring state is therefore
 	// no proof that the loop goes on for ever.
-	a.states.Act(w.At, 0, true)
-	var back harness.Return
+	current.states.Act(w.At, 0, true)
+	var recurrence harness.Return
 	if changesState { // a state that was never left has not recurred
-		back = a.states.See(a.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
+		recurrence = current.states.See(current.state, harness.Mark{At: w.At, Draws: uint64(len(c.Writes))})
 	}
 	switch {
-	case back.Times >= maxRecurrences:
+	case recurrence.Times >= maxRecurrences:
 		v := c.describeBurst()
 		v.Evidence, v.Runaway = evidence.AdversarialLasso, true
-		v.Writes = a.burst[len(a.burst)-int(back.Actions):][:min(int(back.Actions), maxShownWrites)]
+		cycle := current.burst[len(current.burst)-int(recurrence.Actions):]
+		v.Writes = cycle[:min(len(cycle), maxShownWrites)]
 		v.Notes = []string{fmt.Sprintf("livelock, unless chance ends it: all objects returned to the same state %d times, "+
-			"last after %s", back.Times, roughly(back.Period))}
+			"last after %s", recurrence.Times, roughly(recurrence.Period))}
 		return v
-	case a.operatorWrites >= maxOperatorWrites || a.objectWrites[w.Object] >= maxObjectWrites:
+	case current.operatorWrites >= maxOperatorWrites || current.objectWrites[w.Object] >= maxObjectWrites:
 		v := c.CheckConverged(w.At)
 		v.Runaway = true
 		return v
@@ -125,15 +130,16 @@ func (c *Checker) CheckConverged(now sim.Time) *Violation {
 	return v
 }
 
-// describeBurst names the object that was written most in the second half of the burst, what keeps changing in it, and
-// who does that. The first half may have writes that lead up to the loop.
+// describeBurst returns the violation for a series of writes that does not stop. It names the object that was written
+// most in the second half of the series, what keeps changing in it, and who does that. The first half may have writes
+// that only lead up to the loop. Objects whose names were generated from one prefix (a family) count as one.
 func (c *Checker) describeBurst() *Violation {
 	recent := c.activity.burst[len(c.activity.burst)/2:]
 	family := busiestFamily(recent)
-	own := slices.DeleteFunc(slices.Clone(recent), func(w *Write) bool { return w.family != family })
-	last := own[len(own)-1]
+	ofFamily := slices.DeleteFunc(slices.Clone(recent), func(w *Write) bool { return w.family != family })
+	last := ofFamily[len(ofFamily)-1]
 	v := &Violation{Property: Converges, Evidence: evidence.Deadline, Writes: lastCycle(recent, last)}
-	creators, deleters := writersOf(own, Creates), writersOf(own, Deletes)
+	creators, deleters := writersOf(ofFamily, Creates), writersOf(ofFamily, Deletes)
 	what := ""
 	switch {
 	case creators != "" && deleters != "":
@@ -143,13 +149,14 @@ func (c *Checker) describeBurst() *Violation {
 		v.Class = "multiplies"
 		what = fmt.Sprintf("multiplies: %s keeps creating more", creators)
 	default:
-		v.Class, what = c.describeUpdates(own)
+		v.Class, what = c.describeUpdates(ofFamily)
 	}
 	v.Class, v.Text = last.Object.Resource+" "+v.Class, family+" "+what
 	return v
 }
 
-// busiestFamily returns the objects that the operator writes most or, if it writes none, that anybody does.
+// busiestFamily returns the name of the object that the operator writes most or, if it writes none, that anybody does.
+// Objects whose names were generated from one prefix share a name (their family), such as pods/a-*.
 func busiestFamily(writes []*Write) string {
 	byOperator, byAnybody := map[string]int{}, map[string]int{}
 	for _, w := range writes {
@@ -174,10 +181,12 @@ func writersOf(writes []*Write, effect Effect) string {
 	return strings.Join(names, " and ")
 }
 
-// describeUpdates explains a series of updates of one object by the field that changes most often. Of equally busy
-// fields it prefers one that flips, since a timestamp usually changes only because of that.
+// describeUpdates explains a series of updates of one object by the field that changes most often, and says whether
+// that flips between a few values or is always new. Of equally busy fields it prefers the one with fewer values, since
+// a timestamp usually changes only because another field flips. class is text without the values.
 func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
-	// The status of a Deployment may change more often than the field with which the operator keeps it busy.
+	// If the operator changes any fields, consider only those. The status of a Deployment may change more often than
+	// the field with which the operator keeps it busy.
 	byOthers := func(w *Write) bool { return w.Writer.Role != protocol.Operator }
 	operatorPaths := map[string]bool{}
 	for _, w := range slices.DeleteFunc(slices.Clone(writes), byOthers) {
@@ -185,6 +194,7 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 			operatorPaths[change.Path] = true
 		}
 	}
+
 	values := map[string][]string{} // by path, each with its writer
 	for _, w := range writes {
 		for _, change := range c.relevantChanges(w) {
@@ -196,6 +206,7 @@ func (c *Checker) describeUpdates(writes []*Write) (class, text string) {
 	if len(values) == 0 {
 		return "is rewritten", "is rewritten with the same content by " + cmp.Or(writersOf(writes, Updates), "nobody")
 	}
+
 	distinct := func(path string) []string { return slices.Compact(slices.Sorted(slices.Values(values[path]))) }
 	path := slices.MaxFunc(slices.Sorted(maps.Keys(values)), func(a, b string) int {
 		return cmp.Or(cmp.Compare(len(values[a]), len(values[b])), cmp.Compare(len(distinct(b)), len(distinct(a))))

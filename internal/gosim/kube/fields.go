@@ -53,8 +53,8 @@ const (
 	leaderPath = ".metadata.annotations.control-plane.alpha.kubernetes.io/leader"
 )
 
-// parseObject returns the header and the fields of an object. The fields lack its identity, and what the server changes
-// with every write.
+// parseObject parses the JSON of a Kubernetes object into its header and a flat map of its fields. The map omits the
+// object's identity, and what the server changes with every write.
 func parseObject(content []byte) (h header, f fields, err error) {
 	var tree map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(content))
@@ -81,9 +81,11 @@ func parseObject(content []byte) (h header, f fields, err error) {
 	return h, f, err
 }
 
+// add flattens a decoded JSON value into f, with one entry for each scalar below path. Elements of lists are keyed as
+// listKeys says, and the order of those keys is an entry of its own.
 func (f fields) add(path string, value any) {
 	switch value := value.(type) {
-	case nil:
+	case nil: // null is the same as absent
 	case map[string]any:
 		for key, element := range value {
 			f.add(path+"."+key, element)
@@ -98,7 +100,7 @@ func (f fields) add(path string, value any) {
 		}
 	case string:
 		if value == "" {
-			value = `""`
+			value = `""` // the empty value would mean that the field is absent
 		}
 		f[path] = value
 	default:

@@ -65,6 +65,9 @@ func (l *loader) locate(path string) string {
 
 var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 
+// loadPath loads the Kubernetes objects in a file or a directory. A directory with a kustomization stands for the
+// resources that this lists, and any other for all YAML and JSON files below it that are not hidden. depth counts the
+// directories and kustomizations that have led here.
 func (l *loader) loadPath(path string, depth int) error {
 	info, err := os.Stat(l.locate(path))
 	switch {
@@ -102,6 +105,7 @@ func (l *loader) loadKustomization(file string, depth int) error {
 		if root.Kind != yaml.MappingNode {
 			return fmt.Errorf("%s:%d: this is no kustomization", file, root.Line)
 		}
+		// The content of a mapping alternates between keys and values.
 		for i := 0; i < len(root.Content); i += 2 {
 			key, value := root.Content[i], root.Content[i+1]
 			switch {
@@ -154,7 +158,8 @@ func yamlError(file string, defaultLine int, err error) error {
 	return fmt.Errorf("%s:%s: bad YAML: %s", file, cmp.Or(m[1], strconv.Itoa(defaultLine)), m[2])
 }
 
-// addObject adds a document, or each of its items if it is a list.
+// addObject validates a YAML document as a Kubernetes object, converts it to JSON and adds it to l.manifests. If the
+// document is a list of objects, it adds each item.
 func (l *loader) addObject(file string, node *yaml.Node) error {
 	if node.Kind != yaml.MappingNode {
 		return fmt.Errorf("%s:%d: this is no Kubernetes object (it needs apiVersion, kind and metadata)", file, node.Line)
@@ -199,7 +204,7 @@ var oldBooleans = map[string]string{
 // dates are strings, and yes and no are booleans.
 func resolveAsKubectl(node *yaml.Node) {
 	for i, n := range node.Content {
-		isKey, isPlain := node.Kind == yaml.MappingNode && i%2 == 0, n.Style == 0
+		isKey, isPlain := node.Kind == yaml.MappingNode && i%2 == 0, n.Style == 0 // plain means without quotes
 		switch boolean := oldBooleans[strings.ToLower(n.Value)]; {
 		case n.Kind != yaml.ScalarNode:
 			resolveAsKubectl(n)

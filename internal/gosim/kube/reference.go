@@ -15,7 +15,7 @@ import (
 
 // A Summary is what a run without faults teaches about an operator.
 type Summary struct {
-	peaks       map[brood]int // the most children at any time
+	peaks       map[siblingGroup]int // the most children at any time
 	transitions map[transition]bool
 	end         snapshot
 	requests    []timedRequest // the operator's write requests
@@ -47,14 +47,14 @@ func (s *Summary) LastWrite() sim.Time {
 // A Reference is what several runs without faults, and with the same workload, have in common. Whatever differs among
 // them is left to chance, and so it may differ in a run with faults, too.
 type Reference struct {
-	peaks       map[brood]int
+	peaks       map[siblingGroup]int
 	transitions map[transition]bool
 	ends        []snapshot
 }
 
 // NewReference returns the reference of one or more runs.
 func NewReference(runs []*Summary) *Reference {
-	r := &Reference{peaks: map[brood]int{}, transitions: map[transition]bool{}}
+	r := &Reference{peaks: map[siblingGroup]int{}, transitions: map[transition]bool{}}
 	for _, s := range runs {
 		for b, n := range s.peaks {
 			r.peaks[b] = max(r.peaks[b], n)
@@ -65,13 +65,14 @@ func NewReference(runs []*Summary) *Reference {
 	return r
 }
 
-// A brood is the objects of one resource that the operator has created for one parent. The parent is their first owner
-// or, if they have none, the prefix of their generated names.
-type brood struct{ resource, namespace, parent string }
+// A siblingGroup is the objects of one resource that the operator has created for one parent. The parent is their first
+// owner or, if they have none, the prefix of their generated names.
+type siblingGroup struct{ resource, namespace, parent string }
 
-// broodOf returns the brood of an object and the UID of its owner. It reports false if the object belongs to none.
-func (c *Checker) broodOf(o *object) (b brood, ownerUID string, ok bool) {
-	b = brood{resource: o.id.Resource, namespace: o.id.Namespace}
+// siblingGroupOf returns the siblingGroup of an object and the UID of its owner. It reports false if the object belongs
+// to none.
+func (c *Checker) siblingGroupOf(o *object) (b siblingGroup, ownerUID string, ok bool) {
+	b = siblingGroup{resource: o.id.Resource, namespace: o.id.Namespace}
 	if owners := o.Metadata.OwnerReferences; len(owners) > 0 {
 		b.parent, ownerUID = owners[0].Kind+" "+c.generated.mask(owners[0].Name), owners[0].UID
 	} else if o.Metadata.GenerateName != "" {
@@ -80,33 +81,35 @@ func (c *Checker) broodOf(o *object) (b brood, ownerUID string, ok bool) {
 	return b, ownerUID, b.parent != "" && o.creation.Writer.Role == protocol.Operator && o.deletion == nil
 }
 
-// checkChildren returns a violation if w creates a child too many. o is the object after w.
+// checkChildren returns a violation if write w creates an object whose parent then has more children of that resource
+// than it ever has in runs without faults. o is the object after w. It also records the highest number of such children
+// in this run.
 func (c *Checker) checkChildren(w *Write, o *object) *Violation {
 	if w.Effect != Creates || c.isIgnored(w.Object.Resource, "") {
 		return nil
 	}
-	b, owner, ok := c.broodOf(o)
+	group, owner, ok := c.siblingGroupOf(o)
 	if !ok {
 		return nil
 	}
 	var creations []*Write
 	for _, other := range c.objects {
-		if otherBrood, otherOwner, ok := c.broodOf(other); ok && otherBrood == b && otherOwner == owner {
+		if otherGroup, otherOwner, ok := c.siblingGroupOf(other); ok && otherGroup == group && otherOwner == owner {
 			creations = append(creations, other.creation)
 		}
 	}
-	c.summary.peaks[b] = max(c.summary.peaks[b], len(creations))
+	c.summary.peaks[group] = max(c.summary.peaks[group], len(creations))
 	// A kind of child that exists only after faults, such as a repair job, has no limit.
-	if c.reference == nil || c.reference.peaks[b] == 0 || len(creations) <= c.reference.peaks[b] {
+	if c.reference == nil || c.reference.peaks[group] == 0 || len(creations) <= c.reference.peaks[group] {
 		return nil
 	}
 	slices.SortFunc(creations, func(a, b *Write) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Object.Name, b.Object.Name))
 	})
 	return &Violation{
-		Property: NoExtraChildren, Evidence: evidence.Witness, Class: b.resource,
+		Property: NoExtraChildren, Evidence: evidence.Witness, Class: group.resource,
 		Text: fmt.Sprintf("%s created %s, so %s has %d %s; without faults it never has more than %d", w.Writer.Name, w.Object,
-			b.parent, len(creations), b.resource, c.reference.peaks[b]),
+			group.parent, len(creations), group.resource, c.reference.peaks[group]),
 		Writes: creations[max(0, len(creations)-maxShownWrites):],
 	}
 }
@@ -134,36 +137,41 @@ func (f *familyState) setByCluster(path string) bool {
 	return f.writes[path] != nil && f.writes[path].Writer.Role == protocol.Cluster
 }
 
+// snapshot returns the objects that the user or the operator has created, in a form that can be compared between runs.
+// Objects whose names were generated from one prefix are grouped as one family, and values that differ by chance, such
+// as IDs and timestamps, are masked.
 func (c *Checker) snapshot() snapshot {
-	s := snapshot{}
+	families := snapshot{}
 	for _, o := range c.sortedObjects() {
 		if o.creation.Writer.Role == protocol.Cluster {
 			continue
 		}
-		if s[o.family] == nil {
-			s[o.family] = &familyState{resource: o.id.Resource}
+		if families[o.family] == nil {
+			families[o.family] = &familyState{resource: o.id.Resource}
 		}
-		s[o.family].members = append(s[o.family].members, o)
+		families[o.family].members = append(families[o.family].members, o)
 	}
-	for _, f := range s {
-		f.values, f.writes = map[string]string{}, map[string]*Write{}
+
+	// For each field of a family, collect the distinct values that its members have.
+	for _, family := range families {
+		family.values, family.writes = map[string]string{}, map[string]*Write{}
 		values := map[string][]string{}
-		for _, o := range f.members {
+		for _, o := range family.members {
 			for _, path := range slices.Sorted(maps.Keys(o.lastWrites)) {
-				f.writes[c.generated.mask(path)] = o.lastWrites[path]
+				family.writes[c.generated.mask(path)] = o.lastWrites[path]
 			}
 			for path, value := range o.fields {
-				if !c.isIgnored(f.resource, path) && !isIncidental(path) {
+				if !c.isIgnored(family.resource, path) && !isIncidental(path) {
 					masked := c.generated.mask(path)
 					values[masked] = append(values[masked], c.comparableValue(o, path, value))
 				}
 			}
 		}
 		for path, list := range values {
-			f.values[path] = strings.Join(slices.Compact(slices.Sorted(slices.Values(list))), " and ")
+			family.values[path] = strings.Join(slices.Compact(slices.Sorted(slices.Values(list))), " and ")
 		}
 	}
-	return s
+	return families
 }
 
 // comparableValue returns the value of a field without what depends on how many writes the run has had, or when.
@@ -191,7 +199,8 @@ type difference struct {
 	write       *Write // the last one that concerns it, or nil
 }
 
-// compareEndState returns a violation if the objects differ from those of the reference, and otherwise nil.
+// compareEndState compares the objects with those at the end of runs without faults (the reference). If they differ, it
+// returns a violation that describes the first difference and mentions a few others. Otherwise it returns nil.
 func (c *Checker) compareEndState() *Violation {
 	now := c.snapshot()
 	found := c.compareObjects(now)
@@ -218,8 +227,9 @@ func (c *Checker) compareEndState() *Violation {
 	return v
 }
 
-// compareObjects returns the objects that are missing or left over. Where names differ even between runs without
-// faults, as when the operator makes them up, it compares only the number of objects of that resource.
+// compareObjects returns the objects that are missing from now, or left over in it, compared with the end of runs
+// without faults (the reference). Where names differ even between those runs, as when the operator makes them up, it
+// compares only the number of objects of that resource.
 func (c *Checker) compareObjects(now snapshot) (found []difference) {
 	known := snapshot{}
 	for _, end := range c.reference.ends {
@@ -231,6 +241,7 @@ func (c *Checker) compareObjects(now snapshot) (found []difference) {
 			hasRandomNames[f.resource] = true
 		}
 	}
+
 	for _, resource := range slices.Sorted(maps.Keys(hasRandomNames)) {
 		want, ok := agreed(c.reference, func(s snapshot) int { return s.count(resource) })
 		if have := now.count(resource); ok && have != want {
@@ -238,11 +249,12 @@ func (c *Checker) compareObjects(now snapshot) (found []difference) {
 			found = append(found, difference{class: resource + " differ in number", text: text})
 		}
 	}
+
 	for _, family := range unionOfKeys(known, now) {
 		resource := cmp.Or(now[family], known[family]).resource
 		have, want := now[family].size(), known[family].size()
 		switch {
-		case have == want || hasRandomNames[resource]:
+		case have == want || hasRandomNames[resource]: // no difference, or one that was counted above
 		case have == 0:
 			found = append(found, difference{resource + " is missing", family + " is missing; without faults it exists",
 				c.lastWriteOf(family)})
@@ -278,7 +290,9 @@ func (c *Checker) lastWriteOf(family string) *Write {
 	return nil
 }
 
-// compareFields returns the fields of a family that have one value in all runs of the reference, and another now.
+// compareFields returns the fields of an object, or of a family of objects with generated names, that have one value at
+// the end of all runs without faults, and another now. It skips fields that the cluster's own controllers wrote, and
+// families whose size differs, which compareObjects deals with.
 func (c *Checker) compareFields(family string, now *familyState) (found []difference) {
 	if slices.ContainsFunc(c.reference.ends, func(s snapshot) bool { return s[family].size() != now.size() }) {
 		return nil

@@ -15,9 +15,10 @@ type transition struct {
 	Change
 }
 
-// checkUndo returns a violation if the operator's write w reverts a write that a watch fault has kept from it. old is
-// the object before w. An operator that enforces a value reverts changes whether it has seen them or not, so what it
-// also does in runs without faults is no violation.
+// checkUndo returns a violation if the operator's write w reverts a write that it has not seen, because a fault has
+// delayed or dropped the watch event. old is the object before w, and s.Behind is the age of the oldest such event. An
+// operator that enforces a value reverts changes whether it has seen them or not, so a change that it also makes in
+// runs without faults is no violation. checkUndo records the changes of this run for that comparison.
 func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violation {
 	if w.Writer.Role != protocol.Operator || old == nil || w.Effect == Creates || c.isIgnored(w.Object.Resource, "") {
 		return nil
@@ -28,32 +29,36 @@ func (c *Checker) checkUndo(w *Write, old *object, s *protocol.Stored) *Violatio
 		isOwn := newer.Writer.Role == protocol.Operator
 		return c.reference != nil && s.Behind > 0 && newer.At >= unseenFrom && !(isOwn && c.errorsInjected)
 	}
-	violation := func(newer *Write, class, deed string) *Violation {
+	violation := func(newer *Write, class, action string) *Violation {
 		return &Violation{
 			Property: NoStaleUndo, Evidence: evidence.Witness, Class: w.Object.Resource + " " + class,
-			Text: fmt.Sprintf("%s %s, while its watch had not yet shown it the write of %s from %s earlier", w.Writer.Name, deed,
-				newer.Writer.Name, roughly(w.At.Sub(newer.At))),
+			Text: fmt.Sprintf("%s %s, while its watch had not yet shown it the write of %s from %s earlier", w.Writer.Name,
+				action, newer.Writer.Name, roughly(w.At.Sub(newer.At))),
 			Writes: []*Write{newer, w},
 		}
 	}
+
+	// The operator may delete a new object, taking it for an earlier one of the same name.
 	isDeletion := w.Effect == Deletes && old.deletion == nil || w.marksForDeletion()
 	if isDeletion && old.replaces {
-		t := transition{resource: w.Object.Resource}
-		c.summary.transitions[t] = true
-		if isUnseen(old.creation) && !c.reference.transitions[t] {
+		made := transition{resource: w.Object.Resource}
+		c.summary.transitions[made] = true
+		if isUnseen(old.creation) && !c.reference.transitions[made] {
 			return violation(old.creation, "is deleted", fmt.Sprintf("deleted %s in place of its predecessor", w.Object))
 		}
 	}
+
+	// Or it may set a field back to the value that it had before the unseen write.
 	for _, change := range c.relevantChanges(w) {
 		mask := func(text string) string { return maskTimes(c.generated.mask(text)) }
-		t := transition{w.Object.Resource, Change{mask(change.Path), mask(change.From), mask(change.To)}}
-		c.summary.transitions[t] = true
+		made := transition{w.Object.Resource, Change{mask(change.Path), mask(change.From), mask(change.To)}}
+		c.summary.transitions[made] = true
 		newer := old.writeOf(change.Path)
 		reverts := slices.Contains(newer.Changes, Change{change.Path, change.To, change.From})
-		if reverts && !isIncidental(change.Path) && isUnseen(newer) && !c.reference.transitions[t] {
-			deed := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
+		if reverts && !isIncidental(change.Path) && isUnseen(newer) && !c.reference.transitions[made] {
+			action := fmt.Sprintf("set %s %s back from %s to %s", w.Object, change.Path, showValue(change.From),
 				showValue(change.To))
-			return violation(newer, change.Path+" is reverted", deed)
+			return violation(newer, change.Path+" is reverted", action)
 		}
 	}
 	return nil

@@ -66,10 +66,12 @@ func stagesOf(workload []harness.Directive) []stage {
 	return stages
 }
 
-// Sweep returns a trial for each single fault that the traffic of a run without faults offers. The trials without any
-// fault come first, and then those whose kind of fault finds the most bugs.
+// Sweep returns the timelines with which to test an operator systematically. Each has the workload up to some step and
+// at most one fault, which is placed by the API traffic of a run without faults. The timelines without any fault come
+// first, and then those whose kind of fault finds the most bugs.
 func Sweep(workload []harness.Directive, run *Summary) (trials []Trial) {
 	stages := stagesOf(workload)
+	// A stage is the time from one step of the workload to the next. The whole workload has been run already.
 	for _, s := range stages[:len(stages)-1] {
 		if len(s.workload) > 0 {
 			trials = append(trials, Trial{Workload: s.workload})
@@ -105,7 +107,9 @@ func (run *Summary) watchFaults(fault harness.Directive) func(stage) []harness.D
 	}
 }
 
-// writeFaults returns a function that lists a fault for each write request of the operator in a stage.
+// writeFaults returns a function that lists a fault of the given kind for each write request that the operator made
+// successfully during one step of the workload (a stage). A fault selects its request by the number of earlier ones to
+// the same resource, and hits times requests in a row.
 func (run *Summary) writeFaults(kind protocol.FaultKind, times int) func(stage) []harness.Directive {
 	return func(s stage) (faults []harness.Directive) {
 		earlier := map[string]int{} // by target
@@ -139,8 +143,9 @@ func hostFaults(s stage) []harness.Directive {
 	}
 }
 
-// Combine returns a trial with a few of the faults of a sweep, which may last longer or strike more often than there.
-// Its workload ends with the last stage that has a fault, or at random later.
+// Combine returns a timeline with a few random faults out of sweep, the list of single faults. They may last longer or
+// strike more often than there. Half of the time it has the whole workload, and otherwise only the steps that its
+// faults need.
 func Combine(rng *sim.Stream, workload []harness.Directive, sweep []Trial) Trial {
 	const minFaults, maxFaults = 2, 5
 	var t Trial
@@ -158,7 +163,8 @@ func Combine(rng *sim.Stream, workload []harness.Directive, sweep []Trial) Trial
 	return t
 }
 
-// vary returns a fault with other parameters. Long faults reach into the next stage.
+// vary returns fault d with a random duration, delay or number of repetitions, as far as its kind has one. A long fault
+// may reach into the next step of the workload. Shifting a limit right by a random amount makes short times likelier.
 func vary(rng *sim.Stream, d harness.Directive) harness.Directive {
 	between := func(low, high sim.Duration) sim.Duration { return harness.RoundDown(rng.Between(low, high)) }
 	switch d.Verb {
@@ -168,9 +174,10 @@ func vary(rng *sim.Stream, d harness.Directive) harness.Directive {
 		d.For = between(sim.Second, 30*sim.Second)
 	case "crash":
 		d.At, d.For = d.At.Add(between(0, 4*sim.Second>>rng.Below(10))), between(sim.Second, 20*sim.Second)
-	case string(protocol.CrashWriter):
-	default:
-		d.Times = []int{0, 0, 2, burstLength, 2 * burstLength}[rng.Below(5)]
+	case string(protocol.CrashWriter): // it has nothing to vary
+	default: // another fault of writes
+		repetitions := []int{0, 0, 2, burstLength, 2 * burstLength} // 0 is the default, once
+		d.Times = repetitions[rng.Below(uint64(len(repetitions)))]
 	}
 	return d
 }

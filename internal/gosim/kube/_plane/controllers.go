@@ -58,6 +58,8 @@ func startControllers(ctx context.Context) error {
 	return nil
 }
 
+// startGarbageCollector starts the garbage collector of Kubernetes, which deletes objects whose owners are gone. The
+// caller closes started once it has started the shared informers.
 func startGarbageCollector(ctx context.Context, shared informers.SharedInformerFactory, started chan struct{}) error {
 	const name, workers, noResync = "garbage-collector", 2, 0
 	mapper, err := newMapper(clientConfig(name))

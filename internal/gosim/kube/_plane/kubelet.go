@@ -31,7 +31,8 @@ func startKubelet(ctx context.Context, pods cache.SharedIndexInformer) error {
 	return err
 }
 
-// startPod sets the status of a pod that is still pending.
+// startPod marks a pending pod as running and ready, and gives it an address, as a kubelet would. It does nothing if
+// the pod has been started or replaced since it was created.
 func startPod(ctx context.Context, client kubernetes.Interface, created *corev1.Pod) error {
 	pods := client.CoreV1().Pods(created.Namespace)
 	pod, err := pods.Get(ctx, created.Name, metav1.GetOptions{})

@@ -148,7 +148,8 @@ func clientConfig(name string) *rest.Config {
 	}
 }
 
-// obey carries out the commands on standard input.
+// obey carries out the simulator's commands, one line of JSON each, from standard input. They apply or delete
+// manifests, or inject faults. It returns only with an error.
 func obey(ctx context.Context, p *proxy.Proxy, u *user, setup *protocol.Setup) error {
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {

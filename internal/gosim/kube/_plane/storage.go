@@ -25,6 +25,8 @@ import (
 // the stored object known.
 type reportingOptions struct{ generic.RESTOptionsGetter }
 
+// GetRESTOptions returns the storage options of a resource, with a decorator that wraps its storage in a
+// reportingStorage. Events and leases, which change all the time, are not wrapped.
 func (o reportingOptions) GetRESTOptions(r schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	options, err := o.RESTOptionsGetter.GetRESTOptions(r, example)
 	if err != nil || protocol.IsBookkeeping(r.Resource) {
@@ -58,6 +60,8 @@ func (s *reportingStorage) Create(ctx context.Context, key string, object, out r
 	return err
 }
 
+// GuaranteedUpdate implements storage.Interface. It performs the update and, if that has changed or created the object,
+// reports the write to the simulator.
 func (s *reportingStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
 	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object,
 ) error {
@@ -78,6 +82,8 @@ func (s *reportingStorage) GuaranteedUpdate(ctx context.Context, key string, out
 	return nil
 }
 
+// Delete implements storage.Interface. It deletes the object and reports that to the simulator, if a client asked for
+// the deletion or has ever written the object.
 func (s *reportingStorage) Delete(ctx context.Context, key string, out runtime.Object,
 	preconditions *storage.Preconditions, validate storage.ValidateObjectFunc, cached runtime.Object,
 	options storage.DeleteOptions,
@@ -86,7 +92,7 @@ func (s *reportingStorage) Delete(ctx context.Context, key string, out runtime.O
 	if err != nil {
 		return err
 	}
-	// The server itself deletes the objects of a definition that is deleted.
+	// The server itself deletes the objects of a CustomResourceDefinition that is deleted.
 	_, wasReported := s.reported.LoadAndDelete(key)
 	if stored, byClient := s.describe(ctx, out); byClient || wasReported {
 		report(protocol.Record{Stored: stored})
@@ -94,7 +100,8 @@ func (s *reportingStorage) Delete(ctx context.Context, key string, out runtime.O
 	return nil
 }
 
-// reportPut reports the creation or update of an object.
+// reportPut reports the creation or update of an object to the simulator, with the object's new content. It ignores
+// writes that the API server makes by itself.
 func (s *reportingStorage) reportPut(ctx context.Context, key string, object runtime.Object, created bool) {
 	stored, byClient := s.describe(ctx, object)
 	if !byClient {

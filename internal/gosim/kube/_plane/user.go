@@ -66,8 +66,8 @@ func (u *user) install(ctx context.Context, manifests []protocol.Manifest) bool 
 // unknownKindPatience is how often a manifest of an unknown kind is tried. The operator may still be installing it.
 const unknownKindPatience = 10
 
-// performEach does an action on each manifest in order, until it succeeds. It reports a failure and returns false as
-// soon as the server refuses one for good.
+// performEach applies or deletes each manifest in order, retrying once per second after a transient error. It reports
+// each failure to the simulator, and returns false as soon as the server refuses a manifest for good.
 func (u *user) performEach(ctx context.Context, manifests []protocol.Manifest, do action) bool {
 	for _, m := range manifests {
 		for attempt := 1; ; attempt++ {
@@ -155,6 +155,8 @@ func (u *user) apply(ctx context.Context, r dynamic.ResourceInterface, object *u
 	return err
 }
 
+// ensureNamespace creates the named namespace if it does not exist. If it is being deleted, the error wraps
+// errTerminating, so that the caller tries again later.
 func (u *user) ensureNamespace(ctx context.Context, name string) error {
 	if name == "" || name == metav1.NamespaceDefault {
 		return nil

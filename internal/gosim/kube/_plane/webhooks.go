@@ -67,6 +67,8 @@ func forwardWebhooks(setup *protocol.Setup) error {
 	return nil
 }
 
+// forward copies data in both directions between a connection from the API server and the webhook port of the first
+// replica that can be reached. If none can, it just closes the connection.
 func forward(server net.Conn, replicas []string) {
 	defer server.Close()
 	for _, address := range replicas {

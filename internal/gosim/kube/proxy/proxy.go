@@ -89,7 +89,9 @@ func (p *Proxy) Serve(w http.ResponseWriter, r *http.Request, writer protocol.Wr
 	}
 }
 
-// serveQuietly handles a request that is reported only if RBAC denies it, or if it makes its sender the leader.
+// serveQuietly passes on a request of the operator that no fault applies to, such as a read. It reports the request
+// only if RBAC denies it. A successful write of a lease by another replica than before is reported as a change of
+// leader.
 func (p *Proxy) serveQuietly(w http.ResponseWriter, r *http.Request, request protocol.Request) {
 	reply := httptest.NewRecorder()
 	p.api.ServeHTTP(reply, r)
@@ -113,14 +115,16 @@ func (p *Proxy) reportDenial(request protocol.Request, code int, body []byte) {
 	}
 }
 
-// serveWrite handles a write request, which an armed fault may strike.
+// serveWrite passes on a write request of the operator, and reports it to the simulator. If a pending fault selects the
+// request, it makes it conflict, rejects it, loses its reply, or withholds the reply until the sender is killed.
 func (p *Proxy) serveWrite(w http.ResponseWriter, r *http.Request, request protocol.Request) {
 	request.Fault = p.takeFault(&request)
 	kind := protocol.FaultKind("")
 	if request.Fault != nil {
 		kind = request.Fault.Kind
 	}
-	// A made-up 409 would accuse operators that rightly wait for the event that follows every real conflict.
+	// Cause a real conflict by changing the object first. A made-up 409 would accuse operators that rightly wait for
+	// the event that follows every real conflict.
 	if kind == protocol.Conflict {
 		p.Touch(strings.TrimSuffix(r.URL.Path, "/"+request.Subresource))
 	}
@@ -157,14 +161,15 @@ func (p *Proxy) Disarm() {
 	p.armed = nil
 }
 
-// takeFault counts a request against each armed fault, and returns the first one that strikes it, or nil.
+// takeFault counts a write request against each pending fault, and returns a copy of the first one that applies to it,
+// or nil. A fault lets Skip matching requests pass, applies to the next Times, and is then removed.
 func (p *Proxy) takeFault(r *protocol.Request) (striking *protocol.WriteFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, f := range p.armed {
 		canConflict := r.Verb == "update" || r.Verb == "patch"
 		switch {
-		case f.Resource != protocol.AllResources && f.Resource != r.Target():
+		case f.Resource != protocol.AllResources && f.Resource != r.Target(): // the fault is for another resource
 		case f.Skip > 0:
 			f.Skip--
 		case striking == nil && (canConflict || f.Kind != protocol.Conflict):

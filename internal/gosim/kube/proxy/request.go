@@ -23,10 +23,11 @@ func parseRequest(r *http.Request) (request protocol.Request, isResource bool) {
 	default:
 		return request, false
 	}
+	// The subresources status and finalize belong to the namespace itself, and are not resources within it.
 	if len(parts) > 2 && parts[0] == "namespaces" && parts[2] != "status" && parts[2] != "finalize" {
 		request.Namespace, parts = parts[1], parts[2:]
 	}
-	parts = append(parts, "", "")
+	parts = append(parts, "", "") // the name and the subresource are optional
 	request.Resource, request.Name, request.Subresource = parts[0], parts[1], parts[2]
 	request.Verb = verbs[r.Method]
 	isWatch, _ := strconv.ParseBool(r.URL.Query().Get("watch"))

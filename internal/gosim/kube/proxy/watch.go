@@ -53,8 +53,9 @@ func (p *Proxy) faultOf(resource string) protocol.WatchFault {
 	return protocol.WatchFault{Delay: max(own.Delay, all.Delay), Silent: own.Silent || all.Silent}
 }
 
-// behind returns the age of the oldest event that a fault has kept from a viewer, or 0 if there is none. Reading from
-// the server brings a viewer up to date, whatever its watches do.
+// behind returns how stale a replica's view of a resource is: the age of the oldest watch event that a fault has
+// dropped or is delaying, or 0 if there is none. A direct read from the server brings the replica up to date, whatever
+// its watches do.
 func (p *Proxy) behind(v viewer) (age time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -72,7 +73,9 @@ func (p *Proxy) behind(v viewer) (age time.Duration) {
 	return min(age, time.Since(p.lastRead[v]))
 }
 
-// serveWatch streams the events of a watch to the operator, each when it is due.
+// serveWatch serves a watch request of the operator. The API server writes its events into a queue, from which they go
+// to the client when they are due, so that a fault can delay or drop them. A request that resumes a watch that has
+// missed events gets 410 Gone.
 func (p *Proxy) serveWatch(client http.ResponseWriter, r *http.Request, request protocol.Request) {
 	w := &watch{ResponseWriter: client, viewer: viewer{request.Writer, request.Resource}, proxy: p}
 	w.ctx, w.end = context.WithCancel(r.Context())
@@ -162,7 +165,8 @@ func (w *watch) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-// Flush queues what the server has written, or drops it if the watch is silent.
+// Flush implements http.Flusher. It queues what the API server has written since the last flush, with the delay of the
+// current fault. If a fault drops events, this and all later events of the watch are dropped.
 func (w *watch) Flush() {
 	now := time.Now()
 	c := chunk{data: w.unflushed, written: now, due: now}
