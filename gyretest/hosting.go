@@ -68,52 +68,53 @@ func TestHosting(t testing.TB, h Hosting, maker router.Maker) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := newHostingSearch(h, maker)
+	search, err := newHostingSearch(h, maker)
 	if err != nil {
 		t.Fatal(err)
 	}
 	session := failfile.Open(t, options)
 	defer session.Close()
-	session.Replay(s.parseSaved, variantsPerFinding)
+	session.Replay(search.parseSaved, variantsPerFinding)
 	if !session.Searching() {
 		return
 	}
 	withBuiltin := !seedflag.Given()
-	r, err := s.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
+	report, err := search.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
 		t.Helper()
 		command := ""
 		if generated := seed != 0; generated {
 			command = seedflag.Command(t.Name(), seed)
 		}
-		session.Record(s.result(out, seed), command)
+		session.Record(search.result(out, seed), command)
 		return session.Searching()
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Log(r)
+	t.Log(report)
 }
 
-// RunHosting is like TestHosting, but stops at the first violation and returns a report instead of failing a test. It
-// neither reads nor writes files. It returns an error if the release does not exist.
+// RunHosting tests your own hosting registry, the part of an OpenZiti router that creates and deletes terminators, on
+// the built-in scenarios and on generated ones. Unlike TestHosting, it stops at the first violation, returns a report
+// instead of failing a test, and neither reads nor writes files. It returns an error if the release does not exist.
 func RunHosting(h Hosting, maker router.Maker) (*HostingReport, error) {
-	s, err := newHostingSearch(h, maker)
+	search, err := newHostingSearch(h, maker)
 	if err != nil {
 		return nil, err
 	}
 	var found *HostingFinding
 	const withBuiltin = true
-	r, err := s.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
-		if violated := s.untolerated(out); len(violated) > 0 {
+	report, err := search.run(withBuiltin, func(out *play.Outcome, seed sim.Seed) bool {
+		if violated := search.untolerated(out); len(violated) > 0 {
 			found = &HostingFinding{Bucket: out.Explain(violated[0]).Buckets[0], Plan: out.Plan, Seed: seed}
 		}
 		return found == nil
 	})
 	if err != nil || found == nil {
-		return r, err
+		return report, err
 	}
-	r.Finding = found
-	return r, found.shrinkAndTrace(s.options, s.Budget)
+	report.Finding = found
+	return report, found.shrinkAndTrace(search.options, search.Budget)
 }
 
 // A hostingSearch is a Hosting with its defaults filled in, and the options with which its scenarios run.

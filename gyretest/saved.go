@@ -54,6 +54,7 @@ func (s *hostingSearch) result(out *play.Outcome, seed sim.Seed) failfile.Result
 	if len(violated) == 0 {
 		return r
 	}
+	// A bucket groups the violations of one property that look alike.
 	for _, bucket := range out.Explain(violated...).Buckets {
 		o := occurrence(bucket)
 		explain := func(shrink bool) failfile.Explanation {
@@ -81,8 +82,8 @@ func occurrence(b verdict.Bucket) finding.Occurrence {
 	return finding.Occurrence{Cause: strings.TrimSuffix(b.Property+": "+state, ": ")}
 }
 
-// doubt says why the outcome of a saved scenario does not show that the finding with the given cause is gone, or
-// returns "" if it does.
+// doubt says why the outcome of a saved scenario does not prove that the finding with the given cause is fixed, or
+// returns "" if it does. A cause begins with the name of the violated property.
 func doubt(out *play.Outcome, cause string) string {
 	property, _, _ := strings.Cut(cause, ":")
 	holds := func(v verdict.Verdict) bool { return v.Property == property && v.Status == verdict.Holds }

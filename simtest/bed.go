@@ -132,8 +132,8 @@ func (b *Bed[M]) populate(c *Config, build func(*Bed[M])) {
 	sim.Assert(err == nil, "%v", err)
 }
 
-// checkName panics if name, that of a new host or operation, is already taken or could not be written in a plan. The
-// first argument is "host" or "operation", for the message and to choose which names to compare.
+// checkName panics if the name of a new host or operation is already taken, or could not be written in a plan. kind is
+// "host" or "operation".
 func (b *Bed[M]) checkName(kind, name string) {
 	for _, r := range name {
 		isLetter, isDigit := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z', '0' <= r && r <= '9'

@@ -98,15 +98,15 @@ func (s *subject[M]) dropNeedlessClasses(p *Plan, v *violation) *Plan {
 		return p
 	}
 	for _, class := range p.faultClasses() {
-		without := p.without(class)
-		if s.failsLike(without, v) {
-			return s.dropNeedlessClasses(without, v)
+		reduced := p.without(class)
+		if s.failsLike(reduced, v) {
+			return s.dropNeedlessClasses(reduced, v)
 		}
 		// A fault may matter only because it makes the run last longer. A heal after the last fault does that, too.
-		if without.end() < p.end() {
-			without.Steps = append(without.Steps, directive{At: p.end(), Verb: "heal"})
-			if s.failsLike(without, v) {
-				return s.dropNeedlessClasses(without, v)
+		if reduced.end() < p.end() {
+			reduced.Steps = append(reduced.Steps, directive{At: p.end(), Verb: "heal"})
+			if s.failsLike(reduced, v) {
+				return s.dropNeedlessClasses(reduced, v)
 			}
 		}
 	}
@@ -116,8 +116,9 @@ func (s *subject[M]) dropNeedlessClasses(p *Plan, v *violation) *Plan {
 // retimeAttempts is the number of variants of a plan that are tried in place of one class of faults.
 const retimeAttempts = 24
 
-// retimeWithoutAClass looks for a plan that fails like v, and has the faults of p except for one class, at other times.
-// A crash or a pause often does nothing but shift a timer, so that the decisive fault hits the right moment.
+// retimeWithoutAClass looks for a plan that still has violation v, but lacks one of p's classes of faults (all crashes,
+// all delays and so on) and has the others at different times. A crash or a pause often does nothing but shift a timer,
+// so that the decisive fault hits the right moment.
 //
 // It never drops the only class, and loses only datagrams like those that p loses. A wider search would find other
 // bugs with the same symptom, and take this one for them.
@@ -146,7 +147,7 @@ func (s *subject[M]) retimeWithoutAClass(p *Plan, v *violation) (retimed *Plan, 
 				variant = variant.beginningAt(p.Steps[0].At)
 			}
 			if keepTimes := attempt < 2; !keepTimes {
-				variant.Steps = failfile.VarySteps(&rng, variant.Steps, s.c.Longest)
+				variant.Steps = failfile.VarySteps(&rng, variant.Steps, s.config.Longest)
 			}
 			if class != classNetwork && len(lost) > 0 {
 				s.aimLosses(variant, lost, &rng)
@@ -240,16 +241,18 @@ var closureSuffix = regexp.MustCompile(`\.func\d.*`)
 func panickingFunction() string {
 	callers := make([]uintptr, 64)
 	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
-	belowPanic := false
+	// The stack begins with the deferred call and runtime.gopanic. The first frame of the user's after those has
+	// panicked.
+	pastGopanic := false
 	for frame, more := frames.Next(); more; frame, more = frames.Next() {
 		name := frame.Function
-		library := slices.ContainsFunc([]string{"runtime.", "internal/", "gyre/sim."}, func(prefix string) bool {
+		isLibrary := slices.ContainsFunc([]string{"runtime.", "internal/", "gyre/sim."}, func(prefix string) bool {
 			return strings.HasPrefix(name, prefix)
 		})
-		if belowPanic && !library {
+		if pastGopanic && !isLibrary {
 			return closureSuffix.ReplaceAllString(name[strings.LastIndex(name, "/")+1:], "")
 		}
-		belowPanic = belowPanic || name == "runtime.gopanic"
+		pastGopanic = pastGopanic || name == "runtime.gopanic"
 	}
 	return "an unknown function"
 }

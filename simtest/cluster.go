@@ -73,20 +73,21 @@ func (k *Cluster) run(settle sim.Duration) {
 			}
 		}
 	}
+
 	// The two periods differ in the evidence of a failure: a missed deadline, or a check that passed and then failed
 	// again (Closure).
-	for _, rung := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
+	for _, failureKind := range []evidence.Rung{evidence.Deadline, evidence.Closure} {
 		for end := time.Now().Add(time.Duration(settle) * time.Microsecond); time.Now().Before(end); <-ticker.C {
 			k.checkInvariants()
-			if rung == evidence.Closure {
-				k.requireConverged(rung, "the check had passed, then failed again without a fault")
+			if failureKind == evidence.Closure {
+				k.requireConverged(failureKind, "the check had passed, then failed again without a fault")
 				continue
 			}
-			for _, s := range k.eventually {
-				_ = s.holds() // there is still time
+			for _, liveness := range k.eventually {
+				_ = liveness.holds() // there is still time
 			}
 		}
-		k.requireConverged(rung, settle.String()+" after the last fault had ended")
+		k.requireConverged(failureKind, settle.String()+" after the last fault had ended")
 	}
 }
 

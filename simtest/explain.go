@@ -14,7 +14,7 @@ func (s *subject[M]) shrink(p *Plan, v *violation, budget int) (*Plan, int) {
 	if budget <= 0 || v.property == Stuck {
 		return p, 0
 	}
-	b, buildPanic := s.inspect(p.Seed)
+	b, buildPanic := s.buildWorld(p.Seed)
 	if buildPanic != nil {
 		return p, 0
 	}
@@ -35,12 +35,12 @@ func (s *subject[M]) failsLike(p *Plan, v *violation) bool {
 // matches reports whether got, which may be nil, is the same failure as want. A search that stops at its first
 // failure need not tell the failures of one check apart.
 func (s *subject[M]) matches(got, want *violation) bool {
-	return got != nil && got.property == want.property && (!s.pastFailures || got.symptom == want.symptom)
+	return got != nil && got.property == want.property && (!s.continuesAfterFailure || got.symptom == want.symptom)
 }
 
 // runUntil returns the options for a run that is to end with the failure v.
 func (s *subject[M]) runUntil(v *violation) runOptions[M] {
-	return runOptions[M]{stopAt: func(got *violation) bool { return !s.pastFailures || s.matches(got, v) }}
+	return runOptions[M]{stopAt: func(got *violation) bool { return !s.continuesAfterFailure || s.matches(got, v) }}
 }
 
 // describe reruns a failing plan with tracing, and returns the finding. The rerun also validates the failure: it
@@ -51,22 +51,22 @@ func (s *subject[M]) describe(p *Plan, v *violation) *Finding {
 	if v.property == Stuck {
 		return f
 	}
-	tracer, observe := traceTail[M](s.c.Tail)
+	tracer, observe := traceTail[M](s.config.Tail)
 	options := s.runUntil(v)
 	options.watch = observe
-	o := s.runOnce(p, options)
-	f.At, f.Event, f.Digest, f.Trace = o.at, o.events, o.digest, tracer.last()
-	switch again := o.last(); {
+	rerun := s.runOnce(p, options)
+	f.At, f.Event, f.Digest, f.Trace = rerun.at, rerun.events, rerun.digest, tracer.last()
+	switch repeated := rerun.last(); {
 	case v.property == Determinism:
 		f.Text = s.describeDivergence(p)
 	case v.property == Incomplete:
 		f.Text = s.findIncompleteCanon(p)
-	case !s.matches(again, v):
+	case !s.matches(repeated, v):
 		f.Property, f.Text = Determinism, "the failure ("+v.property+": "+v.text+") did not reproduce"
 	default:
-		f.Rung, f.Text, f.Stack = again.rung, again.text, again.stack
+		f.Rung, f.Text, f.Stack = repeated.rung, repeated.text, repeated.stack
 		// A livelock is only proven if the fingerprints are complete.
-		if o.looped {
+		if rerun.looped {
 			if text := s.findIncompleteCanon(p); text != "" {
 				f.Property, f.Rung, f.Text = Incomplete, "", text
 			}

@@ -13,28 +13,28 @@ import (
 // its own random stream.
 func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 	p := &Plan{Seed: seed}
-	s := seed.Stream("plan")
+	rng := seed.Stream("plan")
 	// Unless the test sets the jitter itself, half of the plans get one or four times the latency.
-	if c.Link.Jitter == 0 && s.Chance(1, 2) {
-		p.Jitter = c.Link.Latency * sim.Duration(1+3*s.Below(2))
+	if c.Link.Jitter == 0 && rng.Chance(1, 2) {
+		p.Jitter = c.Link.Latency * sim.Duration(1+3*rng.Below(2))
 	}
-	p.Shuffle = s.Chance(1, 2)
-	faults, ops := pickFeatures(c, b, &s)
+	p.Shuffle = rng.Chance(1, 2)
+	faults, ops := pickFeatures(c, b, &rng)
 	if len(faults)+len(ops) == 0 {
 		return p
 	}
-	n := 1 + int(s.Below(uint64(c.Directives)))
+	n := 1 + int(rng.Below(uint64(c.Directives)))
 	for i := range n {
-		s := seed.Stream(fmt.Sprintf("plan/%d", i))
-		d := harness.Directive{At: sim.Time(harness.RoundDown(s.Between(0, c.Span)))}
+		rng := seed.Stream(fmt.Sprintf("plan/%d", i))
+		d := harness.Directive{At: sim.Time(harness.RoundDown(rng.Between(0, c.Span)))}
 		// If both kinds are available, operations and faults are equally likely.
-		if isOp := len(faults) == 0 || len(ops) > 0 && s.Chance(1, 2); isOp {
-			o := ops[s.Below(uint64(len(ops)))]
+		if isOp := len(faults) == 0 || len(ops) > 0 && rng.Chance(1, 2); isOp {
+			operation := ops[rng.Below(uint64(len(ops)))]
 			// An operation gets a random argument below its bound.
-			d.Verb, d.Count = o.name, int(s.Below(uint64(o.below)))
+			d.Verb, d.Count = operation.name, int(rng.Below(uint64(operation.below)))
 		} else {
-			k := faults[s.Below(uint64(len(faults)))]
-			harness.DrawFault(&s, &d, k.Usage, b.hostNames(), faultTargets(c, b, k), c.Longest)
+			kind := faults[rng.Below(uint64(len(faults)))]
+			harness.DrawFault(&rng, &d, kind.Usage, b.hostNames(), faultTargets(c, b, kind), c.Longest)
 		}
 		p.Steps = append(p.Steps, d)
 	}
@@ -43,19 +43,19 @@ func generatePlan[M sim.Canonical](c *Config, b *Bed[M], seed sim.Seed) *Plan {
 }
 
 // pickFeatures chooses a random subset of the enabled faults that have a possible target, and of the operations.
-func pickFeatures[M sim.Canonical](c *Config, b *Bed[M], s *sim.Stream) (faults []faultKind, ops []op) {
-	for _, k := range faultKinds() {
+func pickFeatures[M sim.Canonical](c *Config, b *Bed[M], rng *sim.Stream) (faults []faultKind, ops []op) {
+	for _, kind := range faultKinds() {
 		// A link fault needs two hosts, and a host fault needs a host that it may hit.
 		possible := len(b.hosts) > 1
-		if !k.Usage.Links() {
-			possible = len(faultTargets(c, b, k)) > 0
+		if !kind.Usage.Links() {
+			possible = len(faultTargets(c, b, kind)) > 0
 		}
-		if possible && slices.Contains(c.Faults, k.Usage.Verb()) && s.Chance(1, 2) {
-			faults = append(faults, k)
+		if possible && slices.Contains(c.Faults, kind.Usage.Verb()) && rng.Chance(1, 2) {
+			faults = append(faults, kind)
 		}
 	}
 	for _, o := range b.ops {
-		if s.Chance(3, 4) {
+		if rng.Chance(3, 4) {
 			ops = append(ops, o)
 		}
 	}

@@ -99,22 +99,22 @@ func (n *lossyNetwork[M]) endLosses() { n.ended = true }
 
 // loses is called for each datagram, and reports whether it is lost.
 func (n *lossyNetwork[M]) loses(from, to sim.NodeID, msg M) (lost bool) {
-	now, on := n.bed.Now(), link{from, to}
+	now, path := n.bed.Now(), link{from, to}
 	if n.recording && now <= n.lastRecord && len(n.sent) < maxRecordedDatagrams {
-		n.sent = append(n.sent, datagram{kindOf(on, msg), now})
+		n.sent = append(n.sent, datagram{kindOf(path, msg), now})
 	}
 	for i := range n.losses {
-		l := &n.losses[i]
-		timedOut := l.For > 0 && now >= l.At.Add(l.For)
-		inForce := now >= l.At && !timedOut && !n.ended
-		if inForce && slices.Contains(l.links, on) {
+		loss := &n.losses[i]
+		timedOut := loss.For > 0 && now >= loss.At.Add(loss.For)
+		inForce := now >= loss.At && !timedOut && !n.ended
+		if inForce && slices.Contains(loss.links, path) {
 			// A directive lets l.Count datagrams pass, and loses the next one.
-			lost = lost || l.seen == l.Count
-			l.seen++
+			lost = lost || loss.seen == loss.Count
+			loss.seen++
 		}
 	}
 	if lost {
-		n.lost = append(n.lost, kindOf(on, msg))
+		n.lost = append(n.lost, kindOf(path, msg))
 	}
 	return lost
 }
@@ -136,7 +136,8 @@ func (n *lossyNetwork[M]) missed() (lines []string) {
 }
 
 // withLosses returns a copy of p that loses one to three of the datagrams that its run has sent. It first picks a kind
-// of datagram and then one of that kind, so that a rare reply is as likely to be lost as one of many heartbeats.
+// of datagram (same link and content) and then one of that kind, so that a rare reply is as likely to be lost as one of
+// many heartbeats.
 func withLosses(p *Plan, sent []datagram, hosts []string) *Plan {
 	kinds, indexes := groupByKind(sent)
 	rng := p.Seed.Stream("plan/lose")
@@ -154,7 +155,7 @@ func withLosses(p *Plan, sent []datagram, hosts []string) *Plan {
 // loss changes what is sent after it, so each is chosen from a run with the earlier ones.
 func (s *subject[M]) aimLosses(p *Plan, kinds []datagramKind, rng *sim.Stream) {
 	p.Steps = slices.DeleteFunc(p.Steps, func(d harness.Directive) bool { return isLoss(&d) })
-	b, _ := s.inspect(p.Seed)
+	b, _ := s.buildWorld(p.Seed)
 	for _, kind := range kinds {
 		sent := s.runOnce(p, runOptions[M]{recordDatagrams: true}).datagrams
 		if _, indexes := groupByKind(sent); len(indexes[kind]) > 0 {

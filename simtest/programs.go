@@ -57,15 +57,17 @@ func TestPrograms(t testing.TB, c Config, hosts string, body func(*Cluster)) {
 	}
 	c = c.withDefaults()
 	c.Faults = faults
+	// The test runs in several processes. The one that go test starts has no role. It starts the process that searches,
+	// whose role is a directory, and that runs the test as a simulated host for each plan.
 	switch role := os.Getenv(roleVariable); role {
 	case roleHost:
-		k := &Cluster{}
-		body(k)
-		k.run(c.Settle)
+		cluster := &Cluster{}
+		body(cluster)
+		cluster.run(c.Settle)
 	case roleInventory:
-		k := &Cluster{}
-		body(k)
-		k.listChecks()
+		cluster := &Cluster{}
+		body(cluster)
+		cluster.listChecks()
 	case "":
 		buildAndSearch(t, &c, hosts)
 	default:

@@ -37,8 +37,9 @@ type finishedReplay failfile.Result
 func (r finishedReplay) Run() failfile.Result               { return failfile.Result(r) }
 func (r finishedReplay) Vary(*sim.Stream) failfile.Scenario { return r }
 
-// record passes the results of the campaign, which ran in another process, on to the test's session. The campaign
-// replayed temporary copies of the saved findings; copies maps the path of each original to that of its copy.
+// record passes the findings of the search, which ran in another process, on to session, which saves and reports the
+// findings of the test. The search replayed temporary copies of the saved findings; copies maps the path of each
+// original to that of its copy.
 func (r *searchReport) record(session *failfile.Session, copies map[string]string) {
 	isCopy := map[string]bool{}
 	for _, path := range copies {
@@ -56,6 +57,7 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 			session.Record(f.result(), seedflag.Command(session.Test, f.Seed))
 		}
 	}
+
 	const variants = 0 // The campaign has tried variants of each saved scenario already.
 	session.Replay(func(file finding.Saved) (failfile.Scenario, error) {
 		i := slices.IndexFunc(r.Findings, func(f reportedFinding) bool { return slices.Contains(f.Files, copies[file.Path]) })
@@ -66,11 +68,12 @@ func (r *searchReport) record(session *failfile.Session, copies map[string]strin
 		if f.ShownBy == copies[file.Path] {
 			return finishedReplay(f.result()), nil
 		}
-		doubt := f.Doubt
+		whyStale := f.Doubt
 		if f.State != finding.Fixed {
-			doubt = cmp.Or(doubt, "its run does not show that the failure is gone")
+			whyStale = cmp.Or(whyStale, "its run does not show that the failure is gone")
 		}
-		return finishedReplay{Doubt: func(string) string { return doubt }}, nil
+		// The copy passed. Doubt says why that does not prove a fix, or returns "" if it does.
+		return finishedReplay{Doubt: func(string) string { return whyStale }}, nil
 	}, variants)
 }
 

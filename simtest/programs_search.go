@@ -60,7 +60,8 @@ func searchAndExit(test string, c *Config, hosts, dir string) {
 	os.Exit(0) //tidy:ok the rest of the test must not run in this process
 }
 
-// search runs the campaign and fills in the report.
+// search replays the saved findings of a test of real programs, runs its generated plans, and fills in the report with
+// the totals and findings. dir has the executables and the copies of the saved findings.
 func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 	base, err := baseScenario(c, test, hosts, dir, roleHost)
 	if err != nil {
@@ -75,6 +76,7 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 	if result == nil {
 		return searchErr
 	}
+
 	r.Totals = fmt.Sprintf("%s in %s of virtual time", cli.Plural(int(result.Seeds), "plan"), result.Virtual)
 	r.Notes = slices.Concat(result.Notes, campaign.Unjudged)
 	if answered := campaign.Answered(); answered.Calls > 0 {
@@ -86,6 +88,7 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 	if why := campaign.Undecided(); why != "" && searchErr == nil {
 		searchErr = errors.New("no run had a verdict: " + why)
 	}
+
 	for _, f := range result.Findings {
 		reported, reproducer := reportedFinding{Finding: f}, result.Reproducers[f.ID]
 		switch {
@@ -94,6 +97,7 @@ func (r *searchReport) search(test string, c *Config, hosts, dir string) error {
 			reported.Timeline = timelineOf(reproducer.Plan)
 			reported.Details = describeProgramFailure(reproducer.Finding, c.Tail)
 		case f.State == finding.Fixed:
+			// A finding also stops failing if the test has lost its operation or check, which is no fix.
 			reported.Doubt = missingFromTest(c, test, hosts, dir, reproducer)
 		}
 		r.Findings = append(r.Findings, reported)
@@ -123,34 +127,37 @@ func describeProgramFailure(found *program.Finding, tailLines int) string {
 	return f.format(found.Plan.Timeline(), len(found.Plan.Steps))
 }
 
-// missingFromTest says which operation or check of a saved finding the test no longer has, or returns "". The campaign
-// cannot tell, because the test host ignores an unknown operation, and mentions a check only when it fails.
+// missingFromTest says which operation or check of a saved finding the test no longer has, or returns "". It runs the
+// test once in a mode that only lists them. A replay cannot tell, because the test host ignores an unknown operation,
+// and mentions a check only when it fails.
 func missingFromTest(c *Config, test, hosts, dir string, saved *program.Reproducer) string {
 	p, err := baseScenario(c, test, hosts, dir, roleInventory)
 	if err != nil {
 		return err.Error()
 	}
-	o, err := program.Run(p)
+	inventory, err := program.Run(p)
 	if err != nil {
 		return err.Error()
 	}
 	for _, d := range saved.Plan.Steps {
 		offers := func(op program.Op) bool { return op.Name == d.Word && d.Count < op.Below }
-		if d.Verb == "tell" && slices.Contains(d.Nodes, "test") && !slices.ContainsFunc(o.Ops, offers) {
+		if d.Verb == "tell" && slices.Contains(d.Nodes, "test") && !slices.ContainsFunc(inventory.Ops, offers) {
 			return fmt.Sprintf("the test no longer has the operation %s %d", d.Word, d.Count)
 		}
 	}
+
+	// Collect the names of all that can fail: built-in properties, the test's checks, and the programs' assertions.
 	var properties []string
 	for _, property := range p.Properties() {
 		properties = append(properties, property[0])
 	}
-	for _, op := range o.Ops {
+	for _, op := range inventory.Ops {
 		if encoded, ok := strings.CutPrefix(op.Name, checkPrefix); ok {
 			name, _ := hex.DecodeString(encoded)
 			properties = append(properties, string(name))
 		}
 	}
-	for _, a := range o.Asserts {
+	for _, a := range inventory.Asserts {
 		properties = append(properties, a.String())
 	}
 	isCause := func(property string) bool { return causeBegins(saved.Cause, property) }

@@ -63,12 +63,11 @@ func (f *Finding) String() string { return f.format(f.Plan.String(), len(f.Plan.
 // reproduces the failure. The arguments are the text of the shrunk plan and its number of directives.
 func (f *Finding) format(plan string, steps int) string {
 	var b strings.Builder
-	// The rung is the kind of evidence for the violation, such as a missed deadline.
-	rung := ""
-	if f.Rung != "" {
-		rung = " (" + f.Rung + ")"
+	evidence := ""
+	if f.Rung != "" { // the kind of evidence for the violation, such as a missed deadline
+		evidence = " (" + f.Rung + ")"
 	}
-	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, rung, f.Text)
+	fmt.Fprintf(&b, "seed %s, %s%s: %s\n", f.Seed, f.Property, evidence, f.Text)
 	// A run that hung is neither shrunk nor rerun, so it has no such details.
 	if f.Property != Stuck {
 		fmt.Fprintf(&b, "at %s, event %d, digest %016x", f.At, f.Event, f.Digest)

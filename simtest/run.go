@@ -73,7 +73,7 @@ func (o *outcome) last() *violation {
 // runOptions adapt a run to its purpose.
 type runOptions[M sim.Canonical] struct {
 	// stopAt reports whether a failed check ends the run. Otherwise the run continues, to show what else fails. If it
-	// is nil, subject.pastFailures decides.
+	// is nil, subject.continuesAfterFailure decides.
 	stopAt func(*violation) bool
 	// watch, if not nil, is called before the run, and the function that it returns is called afterwards.
 	watch           func(*Bed[M]) func()
@@ -83,16 +83,16 @@ type runOptions[M sim.Canonical] struct {
 // runInline builds a world and runs a plan (a schedule of faults and operations) in the calling goroutine, turning a
 // panic into a violation. It counts finished events in the given counter, so that a watchdog can detect a hang.
 func runInline[M sim.Canonical](s *subject[M], p *Plan, options runOptions[M], events *atomic.Uint64) (o *outcome) {
-	b := newBed[M](s.c, p)
+	b := newBed[M](s.config, p)
 	o = &outcome{}
-	r := &runner[M]{runOptions: options, c: s.c, bed: b, plan: p, o: o, events: events}
+	r := &runner[M]{runOptions: options, config: s.config, bed: b, plan: p, outcome: o, events: events}
 	defer func() {
 		if v := recover(); v != nil {
 			o.stopWith(panicViolation(v, b.hostNames()))
 		}
 		o.digest, o.events, o.at = b.Digest(), b.Events(), b.Now()
 	}()
-	b.populate(s.c, s.build)
+	b.populate(s.config, s.build)
 	if options.watch != nil {
 		defer options.watch(b)()
 	}
@@ -126,10 +126,10 @@ func newBed[M sim.Canonical](c *Config, p *Plan) *Bed[M] {
 // runner holds the state of one run of a plan.
 type runner[M sim.Canonical] struct {
 	runOptions[M]
-	c        *Config
+	config   *Config
 	bed      *Bed[M]
 	plan     *Plan
-	o        *outcome
+	outcome  *outcome
 	loop     harness.Loop
 	timeline *harness.Timeline[*Bed[M]]
 
@@ -149,18 +149,19 @@ type runner[M sim.Canonical] struct {
 func (r *runner[M]) run() {
 	network := newLossyNetwork(r.bed, r.plan)
 	if r.recordDatagrams {
-		network.recordUntil(sim.Time(r.c.Span))
+		network.recordUntil(sim.Time(r.config.Span))
 	}
 	r.invariantErrors = make([]string, len(r.bed.always))
 	for _, h := range r.bed.hosts {
 		r.bed.Start(h.id)
 	}
+
 	r.timeline = harness.New(r.bed, r.bed.directives(), r.bed.hostNames())
 	end := sim.Time(0)
 	// Add the actions that the test scheduled itself, then the plan's. The variable end tracks the last of them.
-	for _, a := range r.bed.scheduled {
-		r.timeline.Add(a.at, a.do)
-		end = max(end, a.at)
+	for _, call := range r.bed.scheduled {
+		r.timeline.Add(call.at, call.do)
+		end = max(end, call.at)
 	}
 	for i := range r.plan.Steps {
 		if d := &r.plan.Steps[i]; !isLoss(d) {
@@ -175,32 +176,34 @@ func (r *runner[M]) run() {
 			r.bed.Start(h.id)
 		}
 	})
+
 	if r.advance(end, r.checkInvariants) && len(r.bed.eventually) > 0 {
 		r.checkLiveness()
 	}
-	r.o.datagrams, r.o.lost, r.o.missed = network.sent, network.lost, network.missed()
+	r.outcome.datagrams, r.outcome.lost, r.outcome.missed = network.sent, network.lost, network.missed()
 	for _, c := range slices.Concat(r.bed.always, r.bed.eventually) {
-		r.o.checks = append(r.o.checks, c.name)
+		r.outcome.checks = append(r.outcome.checks, c.name)
 	}
 }
 
 // maxViolations bounds the violations that one run records, in case a check keeps failing with new words.
 const maxViolations = 32
 
-// violate records that a check failed with err, and reports whether the run continues. remark follows the error in
-// the message.
-func (r *runner[M]) violate(name string, rung evidence.Rung, err error, remark string) (proceed bool) {
+// violate records that the named check failed with err, and reports whether the run continues. kind is the evidence for
+// the failure, such as a missed deadline, and remark follows the error in the message. A run that continues records
+// each symptom only once.
+func (r *runner[M]) violate(name string, kind evidence.Rung, err error, remark string) (proceed bool) {
 	v := &violation{
-		property: name, rung: rung.String(), text: err.Error() + remark,
+		property: name, rung: kind.String(), text: err.Error() + remark,
 		symptom: name + ": " + withoutData(err.Error(), r.bed.hostNames()),
 	}
 	if r.stopAt(v) {
-		r.o.stopWith(v)
+		r.outcome.stopWith(v)
 		return false
 	}
-	repeated := slices.ContainsFunc(r.o.violations, func(old *violation) bool { return old.symptom == v.symptom })
-	if !repeated && len(r.o.violations) < maxViolations {
-		r.o.violations = append(r.o.violations, v)
+	repeated := slices.ContainsFunc(r.outcome.violations, func(old *violation) bool { return old.symptom == v.symptom })
+	if !repeated && len(r.outcome.violations) < maxViolations {
+		r.outcome.violations = append(r.outcome.violations, v)
 	}
 	return true
 }
@@ -210,7 +213,7 @@ func (r *runner[M]) violate(name string, rung evidence.Rung, err error, remark s
 func (r *runner[M]) advance(to sim.Time, afterEvent func() bool) bool {
 	on, err := r.timeline.Advance(to, afterEvent)
 	if err != nil {
-		r.o.stopWith(builtinViolation(Limit, err.Error()+": raise Config.Events, or look for a runaway loop"))
+		r.outcome.stopWith(builtinViolation(Limit, err.Error()+": raise Config.Events, or look for a runaway loop"))
 	}
 	return on
 }
@@ -237,17 +240,17 @@ func (r *runner[M]) checkInvariants() bool {
 // checkLiveness runs the world after the faults have ended. Every Eventually check must become true within
 // Config.Settle, and then stay true for as long again. The run ends early if its state recurs.
 func (r *runner[M]) checkLiveness() {
-	quiet := r.bed.Now()
+	faultsEnd := r.bed.Now()
 	n := len(r.bed.eventually)
 	r.current, r.lastError, r.failures = make([]error, n), make([]error, n), make([]int, n)
 	r.violated = make([]bool, n)
-	due, end := quiet.Add(r.c.Settle), quiet.Add(2*r.c.Settle)
-	if undecided := r.runChecked(due); !undecided {
+	deadline, end := faultsEnd.Add(r.config.Settle), faultsEnd.Add(2*r.config.Settle)
+	if undecided := r.runChecked(deadline); !undecided {
 		return
 	}
 	for i, err := range r.current {
 		r.violated[i] = err != nil
-		remark := fmt.Sprintf(", %s after the last fault had ended", r.c.Settle)
+		remark := fmt.Sprintf(", %s after the last fault had ended", r.config.Settle)
 		if err != nil && !r.violate(r.bed.eventually[i].name, evidence.Deadline, err, remark) {
 			return
 		}
@@ -255,7 +258,7 @@ func (r *runner[M]) checkLiveness() {
 	r.pastDeadline = true
 	if r.runChecked(end) {
 		// The world has converged if no events are pending.
-		r.o.converged = r.bed.Pending() == 0 && len(r.o.violations) == 0
+		r.outcome.converged = r.bed.Pending() == 0 && len(r.outcome.violations) == 0
 	}
 }
 
@@ -297,13 +300,13 @@ func (r *runner[M]) checkForCycle() bool {
 	if !r.loop.Closed(r.bed.State(), here) {
 		return true
 	}
-	r.o.looped = true
+	r.outcome.looped = true
 	if r.bed.canonCheck != nil {
 		return true // keep running, to check that the state fingerprints are complete
 	}
 	// Again marks the start of the last cycle. Count the events and failed checks since then.
 	events := int(here.Events - r.loop.Again.Events)
-	for i, s := range r.bed.eventually {
+	for i, liveness := range r.bed.eventually {
 		failed := r.failures[i] - r.loop.Again.Counts[i]
 		if failed == 0 || r.violated[i] {
 			continue
@@ -315,10 +318,10 @@ func (r *runner[M]) checkForCycle() bool {
 		remark := fmt.Sprintf(
 			", %s: livelock: from %s on the same state recurs every %s (%s), with no randomness or external input",
 			how, r.loop.From.At, r.loop.Period, cli.Plural(events, "event"))
-		if !r.violate(s.name, evidence.Lasso, r.lastError[i], remark) {
+		if !r.violate(liveness.name, evidence.Lasso, r.lastError[i], remark) {
 			return false
 		}
 	}
-	r.o.converged = len(r.o.violations) == 0
+	r.outcome.converged = len(r.outcome.violations) == 0
 	return false
 }

@@ -23,10 +23,11 @@ func (p savedPlan[M]) Run() failfile.Result {
 	return p.subject.result(p.plan, p.subject.check(p.plan, checkOptions{twice: true}))
 }
 
-// Vary changes the times of the plan, which datagrams it loses, and often its seed.
+// Vary returns a random variant of the saved plan, to test whether its bug is fixed or merely missed. It changes the
+// times of the directives, which datagrams are lost, and often the seed.
 func (p savedPlan[M]) Vary(rng *sim.Stream) failfile.Scenario {
 	variant := p.plan.clone()
-	variant.Steps = failfile.VarySteps(rng, variant.Steps, p.subject.c.Longest)
+	variant.Steps = failfile.VarySteps(rng, variant.Steps, p.subject.config.Longest)
 	for i := range variant.Steps {
 		if d := &variant.Steps[i]; isLoss(d) && rng.Chance(1, 2) {
 			d.Count, d.For = int(rng.Below(uint64(d.Count)+3)), lossWindow
@@ -42,7 +43,9 @@ func (p savedPlan[M]) Vary(rng *sim.Stream) failfile.Scenario {
 	return savedPlan[M]{p.subject, variant}
 }
 
-// result finds the causes of the violations in the outcome of a plan.
+// result converts the outcome of plan p for the code that saves and reports findings. It identifies each violation by
+// the classes of faults that it needs, which takes a few more runs. The expensive shrinking is left to the Explain
+// function, which is called on demand.
 func (s *subject[M]) result(p *Plan, o *outcome) failfile.Result {
 	r := failfile.Result{Doubt: o.doubt}
 	for _, v := range o.violations {
@@ -63,11 +66,12 @@ func (s *subject[M]) result(p *Plan, o *outcome) failfile.Result {
 	return r
 }
 
-// shrinkAndExplain shrinks the failure v of plan p. essential is p without the classes of faults that v does not need.
+// shrinkAndExplain shrinks plan p while it still has violation v, and describes the result. essential is p without the
+// classes of faults (crashes, delays and so on) that v does not need.
 func (s *subject[M]) shrinkAndExplain(p, essential *Plan, v *violation) failfile.Explanation {
 	runs := 0
 	minimize := func(p *Plan) *Plan {
-		small, n := s.shrink(p, v, s.c.Budget)
+		small, n := s.shrink(p, v, s.config.Budget)
 		runs += n
 		return s.dropNeedlessClasses(small, v)
 	}
@@ -77,6 +81,7 @@ func (s *subject[M]) shrinkAndExplain(p, essential *Plan, v *violation) failfile
 	if slices.ContainsFunc(small.faultClasses(), func(c faultClass) bool { return !slices.Contains(needed, c) }) {
 		small = minimize(essential)
 	}
+	// Try to do without further classes of faults, by moving the remaining faults in time.
 	for {
 		retimed, ok := s.retimeWithoutAClass(small, v)
 		if !ok {
@@ -98,7 +103,7 @@ func explanation(f *Finding, v *violation) failfile.Explanation {
 	return failfile.Explanation{Occurrence: occurrence(f.Plan, v), Scenario: f.Plan.String(), Details: f.String()}
 }
 
-// doubt says why this outcome of a saved plan does not show that the finding with the given cause is gone, or returns
+// doubt says why this outcome of a saved plan does not prove that the finding with the given cause is fixed, or returns
 // "" if it does. The cause is empty for a plan that was written by hand.
 func (o *outcome) doubt(cause string) string {
 	isCause := func(property string) bool { return cause == property || causeBegins(cause, property+":") }

@@ -17,42 +17,46 @@ const determinismCheckEvery = 8
 // failure is thus found with the plan of a seed if possible, which the seed alone reproduces.
 const lossBatch = 1000
 
-// search runs the plan of each seed, and the same plans with lost datagrams. It calls visit with each outcome, until
-// that returns false.
+// search generates and runs the plan of each seed. If a run sends datagrams and their loss is enabled, it also runs
+// that plan with some of them lost, in batches after the plain plans. It calls visit with each outcome, until that
+// returns false.
 func (s *subject[M]) search(visit func(*Plan, *outcome) (more bool)) *Report {
 	if s.t != nil {
 		s.t.Helper()
 	}
-	r := &Report{Drawn: map[string]int{}}
+	report := &Report{Drawn: map[string]int{}}
 	var lossy []*Plan
-	for n := range s.c.Seeds {
-		seed := s.c.First + sim.Seed(n)
-		b, v := s.inspect(seed)
+	for n := range s.config.Seeds {
+		seed := s.config.First + sim.Seed(n)
+		b, v := s.buildWorld(seed)
 		if cannotBuildWorld := v != nil; cannotBuildWorld {
 			if !visit(&Plan{Seed: seed}, &outcome{violations: []*violation{v}, stopped: true}) {
-				return r
+				return report
 			}
 			continue
 		}
-		p := generatePlan(s.c, b, seed)
-		options := checkOptions{twice: n%determinismCheckEvery == 0, recordDatagrams: slices.Contains(s.c.Faults, loseVerb)}
+		p := generatePlan(s.config, b, seed)
+		options := checkOptions{
+			twice:           n%determinismCheckEvery == 0,
+			recordDatagrams: slices.Contains(s.config.Faults, loseVerb),
+		}
 		o := s.check(p, options)
-		r.addSeed(p, o, options.twice)
+		report.addSeed(p, o, options.twice)
 		if !visit(p, o) {
-			return r
+			return report
 		}
 		if len(o.datagrams) > 0 {
 			lossy = append(lossy, withLosses(p, o.datagrams, b.hostNames()))
 		}
 		if len(lossy) == lossBatch {
-			if !s.searchLossy(lossy, r, visit) {
-				return r
+			if !s.searchLossy(lossy, report, visit) {
+				return report
 			}
 			lossy = nil
 		}
 	}
-	s.searchLossy(lossy, r, visit)
-	return r
+	s.searchLossy(lossy, report, visit)
+	return report
 }
 
 // searchLossy runs plans that lose datagrams, and reports whether the search continues.
@@ -103,7 +107,8 @@ type checkOptions struct {
 	recordDatagrams bool
 }
 
-// check runs a plan. The violations of the outcome include those that only further runs can show.
+// check runs a plan and returns its outcome. Further runs may add a violation: that a second run differs from the
+// first, or that a node's state fingerprint (its Canon method) is incomplete, so that a recurring state proves nothing.
 func (s *subject[M]) check(p *Plan, options checkOptions) *outcome {
 	o := s.runOnce(p, runOptions[M]{recordDatagrams: options.recordDatagrams})
 	if o.stopped {

@@ -30,9 +30,9 @@ func Test[M sim.Canonical](t testing.TB, c Config, build func(*Bed[M])) {
 	if *loseFlag {
 		c.Faults = append(slices.Clone(c.Faults), loseVerb)
 	}
-	s := &subject[M]{c: &c, build: build, pastFailures: true, t: t}
+	s := &subject[M]{config: &c, build: build, continuesAfterFailure: true, t: t}
 	// A world that cannot be built is a mistake in the test, and there is no scenario worth saving.
-	if _, v := s.inspect(c.First); v != nil {
+	if _, v := s.buildWorld(c.First); v != nil {
 		f := s.explain(&Plan{Seed: c.First}, v, 0)
 		f.Repeat = seedflag.Command(t.Name(), c.First)
 		t.Error(f)
@@ -61,7 +61,7 @@ const variantsPerFinding = 100
 // files. It runs one plan per seed until a check fails or the seeds are used up.
 func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 	c = c.withDefaults()
-	s := &subject[M]{c: &c, build: build}
+	s := &subject[M]{config: &c, build: build}
 	var found *Finding
 	r := s.search(func(p *Plan, o *outcome) bool {
 		if v := o.last(); v != nil {
@@ -79,7 +79,7 @@ func Run[M sim.Canonical](c Config, build func(*Bed[M])) *Report {
 func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Finding, error) {
 	c = c.withDefaults()
 	record, _ := finding.Split(plan)
-	s := &subject[M]{c: &c, build: build, pastFailures: record.Cause != ""}
+	s := &subject[M]{config: &c, build: build, continuesAfterFailure: record.Cause != ""}
 	p, err := s.parse(plan)
 	if err != nil {
 		return nil, err
@@ -98,23 +98,23 @@ func Replay[M sim.Canonical](c Config, plan string, build func(*Bed[M])) (*Findi
 
 // A subject is what is tested: a configuration and a way to build its world.
 type subject[M sim.Canonical] struct {
-	c     *Config
-	build func(*Bed[M])
-	// pastFailures makes a run continue after a check has failed, so that one failure cannot hide another.
-	pastFailures bool
-	t            testing.TB // nil outside of Test
+	config *Config
+	build  func(*Bed[M])
+	// continuesAfterFailure makes a run continue after a check has failed, so that one failure cannot hide another.
+	continuesAfterFailure bool
+	t                     testing.TB // nil outside of Test
 }
 
-// inspect builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
+// buildWorld builds the world of a seed without running it, to learn its hosts and operations. If building panics, it
 // returns the panic as a violation.
-func (s *subject[M]) inspect(seed sim.Seed) (b *Bed[M], v *violation) {
-	b = newBed[M](s.c, &Plan{Seed: seed})
+func (s *subject[M]) buildWorld(seed sim.Seed) (b *Bed[M], v *violation) {
+	b = newBed[M](s.config, &Plan{Seed: seed})
 	defer func() {
 		if value := recover(); value != nil {
 			v = panicViolation(value, b.hostNames())
 		}
 	}()
-	b.populate(s.c, s.build)
+	b.populate(s.config, s.build)
 	return b, nil
 }
 
@@ -125,7 +125,7 @@ func (s *subject[M]) parse(text string) (*Plan, error) {
 	if p, err := ParsePlan(text); err == nil {
 		seed = p.Seed
 	}
-	b, v := s.inspect(seed)
+	b, v := s.buildWorld(seed)
 	if v != nil {
 		return nil, fmt.Errorf("cannot build the world of seed %s: %s", seed, v.text)
 	}

@@ -16,7 +16,7 @@ const watchdogTicks = 20
 // returns a Stuck violation with that goroutine's stack, and leaks the goroutine, which cannot be stopped.
 func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 	if options.stopAt == nil {
-		options.stopAt = func(*violation) bool { return !s.pastFailures }
+		options.stopAt = func(*violation) bool { return !s.continuesAfterFailure }
 	}
 	var events atomic.Uint64
 	done := make(chan *outcome, 1)
@@ -25,9 +25,9 @@ func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 		defer func() { done <- o }()
 		o = runInline(s, p, options, &events)
 	}()
-	clock := time.NewTicker(s.c.Patience / watchdogTicks)
-	defer clock.Stop()
-	before, idleTicks := uint64(0), 0
+	ticker := time.NewTicker(s.config.Patience / watchdogTicks)
+	defer ticker.Stop()
+	lastCount, idleTicks := uint64(0), 0
 	for {
 		select {
 		case o := <-done:
@@ -35,17 +35,17 @@ func (s *subject[M]) runOnce(p *Plan, options runOptions[M]) *outcome {
 				runtime.Goexit()
 			}
 			return o
-		case <-clock.C:
-			now := events.Load()
+		case <-ticker.C:
+			count := events.Load()
 			idleTicks++
-			if now != before {
-				before, idleTicks = now, 0
+			if count != lastCount {
+				lastCount, idleTicks = count, 0
 			}
 			if idleTicks >= watchdogTicks {
-				text := fmt.Sprintf("a step, or a check after it, did not return within %s", s.c.Patience)
+				text := fmt.Sprintf("a step, or a check after it, did not return within %s", s.config.Patience)
 				v := builtinViolation(Stuck, text)
 				v.stack = stackOf("simtest.runInline")
-				return &outcome{violations: []*violation{v}, stopped: true, events: now}
+				return &outcome{violations: []*violation{v}, stopped: true, events: count}
 			}
 		}
 	}

@@ -82,9 +82,9 @@ func (l *Ledger) Register(s Saved) {
 	e.files = addSorted(e.files, s.Path)
 }
 
-// Reproduced records that replaying s, or searching around it, failed as o describes. If s records another cause, the
-// failure is a finding of its own, and does not inherit the acceptance of s. Since it may have cut the run short, s
-// then counts as Diverged.
+// Reproduced records that replaying the saved reproducer s, or a variant of it, failed as o describes. If s records
+// another cause, the failure is a finding of its own, and does not inherit the acceptance of s. Since it may have cut
+// the run short, the replay then proves nothing about s, and counts as Diverged.
 func (l *Ledger) Reproduced(s Saved, o Occurrence) {
 	if s.Cause != "" && oneLine(s.Cause) != oneLine(o.Cause) {
 		l.NotReproduced(s, o.Subject, Diverged)
@@ -99,8 +99,8 @@ func (l *Ledger) Reproduced(s Saved, o Occurrence) {
 	l.Observe(o)
 }
 
-// NotReproduced records that neither replaying s in the given test or scenario nor searching around it showed its
-// finding.
+// NotReproduced records that neither replaying the saved reproducer s in the given test or scenario, nor running
+// variants of it, showed its finding. result says whether that proves a fix.
 func (l *Ledger) NotReproduced(s Saved, subject string, result Replay) {
 	s.Cause = cmp.Or(s.Cause, "the failure saved in "+s.Path)
 	l.Register(s)
@@ -151,7 +151,8 @@ func addSorted(set []string, name string) []string {
 	return slices.Insert(set, at, name)
 }
 
-// state returns the state of the finding. It has none if it neither occurred nor was replayed.
+// state derives the state of a finding from what the command has learned about it. ok is false if the finding neither
+// occurred nor was replayed.
 func (e *entry) state() (s State, ok bool) {
 	occurred := e.easiest != nil
 	switch {

@@ -29,11 +29,11 @@ func List(findings []Finding, width int) string {
 	if len(findings) == 0 {
 		return ""
 	}
-	column := 0
+	stateWidth := 0
 	for _, f := range findings {
-		column = max(column, len(f.State))
+		stateWidth = max(stateWidth, len(f.State))
 	}
-	indent := strings.Repeat(" ", column+4)
+	indent := strings.Repeat(" ", stateWidth+4) // the column of states has two spaces on each side
 	var b strings.Builder
 	fmt.Fprintf(&b, "Findings: %s\n", Count(findings))
 	for _, f := range findings {
@@ -44,7 +44,7 @@ func List(findings []Finding, width int) string {
 		if len(f.Files) > 0 {
 			lines = append(lines, describeFiles(f.Files))
 		}
-		fmt.Fprintf(&b, "  %-*s  %s\n", column, f.State, strings.Join(lines, "\n"+indent))
+		fmt.Fprintf(&b, "  %-*s  %s\n", stateWidth, f.State, strings.Join(lines, "\n"+indent))
 	}
 	return b.String()
 }
@@ -74,7 +74,7 @@ func (f *Finding) Remarks() (remarks []string) {
 	case Stale:
 		remarks = append(remarks, "its reproducer no longer fits the code, and a search around it found nothing; "+
 			"whether it is fixed is not known")
-	case New, StillFailing:
+	case New, StillFailing: // these need no explanation
 	}
 	return remarks
 }
