@@ -85,8 +85,8 @@ func loadTimelines(args []string) (*calibrate.File, error) {
 	return file, nil
 }
 
-// compareTimelines replays the timelines in the model and prints the comparison. The outcome is a violation if any
-// of them differs.
+// compareTimelines replays in the model the timelines that were recorded from OpenZiti's router code, and prints the
+// comparison. The outcome is a violation if the model differs from any of them.
 func (c *calibrateFlags) compareTimelines(w io.Writer, file *calibrate.File) error {
 	results, err := calibrate.ReplayAll(file)
 	if err != nil {
@@ -105,14 +105,14 @@ func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if len(args) == 0 {
 		return cli.Usage("--story: name the recording, too (gyre calibrate events.log --story %s)", c.story)
 	}
-	lives, err := calibrate.ReadLives(args[0])
+	lifetimes, err := calibrate.ReadLives(args[0])
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if len(lives) == 0 {
+	if len(lifetimes) == 0 {
 		return cli.Usage("%s has no terminators: give the event logs of the controllers, or a table of terminators", args[0])
 	}
-	story, err := loadScenario(c.story)
+	scenario, err := loadScenario(c.story)
 	if err != nil {
 		return err
 	}
@@ -120,11 +120,11 @@ func (c *calibrateFlags) compareCluster(w io.Writer, args []string) error {
 	if err != nil {
 		return err
 	}
-	fates, err := calibrate.Compare(lives, story, algorithm)
+	comparison, err := calibrate.Compare(lifetimes, scenario, algorithm)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	same, err := c.Fates(w, fates)
+	same, err := c.Fates(w, comparison)
 	if err == nil && !same {
 		err = cli.Exit(cli.Violated, nil)
 	}

@@ -11,8 +11,8 @@ import (
 
 // checkCommand returns the command gyre check, which looks for faulty terminators in the logs of a real cluster.
 func checkCommand() *cobra.Command {
-	o := check.Options{}
-	config := false
+	options := check.Options{}
+	printConfig := false
 	cmd := &cobra.Command{
 		Use:   "check PATH...",
 		Short: "Find terminators that flap or are missing in a cluster's logs",
@@ -38,31 +38,32 @@ read, 3 inconclusive (the log does not say enough).`,
   gyre check /var/lib/ziti-controller/events.log --follow --listen :9469 --state /var/lib/gyre/state`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			w := cmd.OutOrStdout()
-			if config {
+			if printConfig {
 				_, err := io.WriteString(w, eventsConfig)
 				return err
 			}
 			if len(args) == 0 {
 				return cli.Usage("gyre check needs logs: files, directories or - (see gyre check --help)")
 			}
-			if out, ok := w.(checkedStdout); ok && o.Follow {
-				w = out.file // a full disk does not end the program
+			if out, ok := w.(checkedStdout); ok && options.Follow {
+				w = out.file // Bypass the wrapper, which would end a long-running monitor when the disk is full.
 			}
-			return check.Run(o, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
+			return check.Run(options, args, cmd.InOrStdin(), w, cmd.ErrOrStderr())
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.JSON, "json", false, "print one JSON object per finding, then one with the totals")
-	f.BoolVar(&o.All, "all", false, "all findings, not only the first ten")
-	f.StringVar(&o.Names, "names", "", "a `FILE` with ids and names, as ziti edge list services -j prints them")
-	f.BoolVarP(&o.Follow, "follow", "f", false, "wait for more lines at the end of the log")
-	f.StringVar(&o.Listen, "listen", "", "with --follow: serve /metrics for Prometheus and /healthz at this `ADDRESS`, "+
-		"as in :9469; without a host, only this machine reaches it")
-	f.StringVar(&o.State, "state", "", "with --follow: a `FILE` to resume from after a restart")
-	f.StringVar(&o.Reproduce, "reproduce", "", "a `FILE` for a scenario in which the model does the same, for gyre run")
-	f.StringVar(&o.HTML, "html", "", "a `FILE` for an HTML report of the findings")
-	f.BoolVar(&o.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, to share the output")
-	f.BoolVar(&config, "print-config", false, "print what a controller's configuration needs, and read nothing")
+	f.BoolVar(&options.JSON, "json", false, "print one JSON object per finding, then one with the totals")
+	f.BoolVar(&options.All, "all", false, "all findings, not only the first ten")
+	f.StringVar(&options.Names, "names", "", "a `FILE` with ids and names, as ziti edge list services -j prints them")
+	f.BoolVarP(&options.Follow, "follow", "f", false, "wait for more lines at the end of the log")
+	f.StringVar(&options.Listen, "listen", "", "with --follow: serve /metrics for Prometheus and /healthz at this "+
+		"`ADDRESS`, as in :9469; without a host, only this machine reaches it")
+	f.StringVar(&options.State, "state", "", "with --follow: a `FILE` to resume from after a restart")
+	f.StringVar(&options.Reproduce, "reproduce", "",
+		"a `FILE` for a scenario in which the model does the same, for gyre run")
+	f.StringVar(&options.HTML, "html", "", "a `FILE` for an HTML report of the findings")
+	f.BoolVar(&options.Anonymous, "anonymous", false, "replace all names, ids, addresses and files, to share the output")
+	f.BoolVar(&printConfig, "print-config", false, "print what a controller's configuration needs, and read nothing")
 	return cmd
 }
 

@@ -19,14 +19,14 @@ func registerCompletion(cmd *cobra.Command, flag string, f cobra.CompletionFunc)
 // completeAlgorithms completes the last name in a comma-separated list of algorithms. It offers "all" only as the
 // first name.
 func completeAlgorithms(_ *cobra.Command, _ []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	done := typed[:strings.LastIndexByte(typed, ',')+1]
+	earlierNames := typed[:strings.LastIndexByte(typed, ',')+1]
 	names := algorithmNames()
-	if done == "" {
+	if earlierNames == "" {
 		names = append(names, "all")
 	}
 	var offers []cobra.Completion
 	for _, name := range names {
-		offers = append(offers, done+name)
+		offers = append(offers, earlierNames+name)
 	}
 	return offers, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
@@ -43,7 +43,8 @@ func completeBugs(*cobra.Command, []string, string) ([]cobra.Completion, cobra.S
 	return offers, cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeCures offers the values of --without: the cures of the reference, and the suspected weaknesses of ziti-2.1.0.
+// completeCures offers the values of --without. These are the cures (the mechanisms with which the reference algorithm
+// avoids failures) and the suspected weaknesses of ziti-2.1.0.
 func completeCures(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var offers []cobra.Completion
 	for _, c := range model.AllCures.List() {

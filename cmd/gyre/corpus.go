@@ -50,14 +50,15 @@ func readCorpus(args []string, errs io.Writer) (files []corpus.File, unreadable 
 }
 
 // unreadableError returns the final error of a command that skipped unreadable files, or nil if it skipped none.
-func unreadableError(bad int) error {
-	if bad > 0 {
-		return cli.Exit(cli.BadUsage, fmt.Errorf("%s could not be read", cli.Plural(bad, "file")))
+func unreadableError(unreadable int) error {
+	if unreadable > 0 {
+		return cli.Exit(cli.BadUsage, fmt.Errorf("%s could not be read", cli.Plural(unreadable, "file")))
 	}
 	return nil
 }
 
-// statsCommand returns the command gyre corpus stats, which counts the files in each bucket.
+// statsCommand returns the command gyre corpus stats, which counts the saved failures in each bucket. A bucket is a
+// group of failures of the same kind.
 func statsCommand() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
@@ -67,23 +68,24 @@ func statsCommand() *cobra.Command {
   gyre corpus stats shard-1 shard-2 --json`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			files, bad, err := readCorpus(args, cmd.ErrOrStderr())
+			files, unreadable, err := readCorpus(args, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
 			if err := corpus.Stats(cmd.OutOrStdout(), files, asJSON); err != nil {
 				return err
 			}
-			return unreadableError(bad)
+			return unreadableError(unreadable)
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per bucket and line, schema "+corpus.StatsSchema)
 	return cmd
 }
 
-// minimiseCommand returns the command gyre corpus minimise, which keeps only the smallest file of each bucket.
+// minimiseCommand returns the command gyre corpus minimise, which keeps only the smallest file of each bucket (a group
+// of saved failures of the same kind).
 func minimiseCommand() *cobra.Command {
-	dry := false
+	dryRun := false
 	cmd := &cobra.Command{
 		Use:   "minimise [PATH...]",
 		Short: "Delete corpus files whose bucket has a smaller file",
@@ -93,17 +95,17 @@ If that file no longer violates its property, it stays for you to inspect, and t
   gyre corpus minimise corpus`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			files, bad, err := readCorpus(args, cmd.ErrOrStderr())
+			files, unreadable, err := readCorpus(args, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
-			if err := corpus.Minimise(cmd.OutOrStdout(), files, dry); err != nil {
+			if err := corpus.Minimise(cmd.OutOrStdout(), files, dryRun); err != nil {
 				return err
 			}
-			return unreadableError(bad)
+			return unreadableError(unreadable)
 		},
 	}
-	cmd.Flags().BoolVarP(&dry, "dry-run", "n", false, "only print what would be deleted")
+	cmd.Flags().BoolVarP(&dryRun, "dry-run", "n", false, "only print what would be deleted")
 	return cmd
 }
 
@@ -123,14 +125,14 @@ files.`,
 			if len(args) == 0 {
 				return cli.Usage("gyre corpus merge needs directories or files to merge (see gyre corpus merge --help)")
 			}
-			files, bad, err := readCorpus(args, cmd.ErrOrStderr())
+			files, unreadable, err := readCorpus(args, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
 			if err := corpus.Merge(cmd.OutOrStdout(), into, files); err != nil {
 				return err
 			}
-			return unreadableError(bad)
+			return unreadableError(unreadable)
 		},
 	}
 	cmd.Flags().StringVar(&into, "into", corpus.Dir, "directory to merge into; it is created if necessary")

@@ -70,6 +70,7 @@ Keys: ` + debugger.Help + `.`,
 // debugScenario opens the run of a scenario in the terminal debugger.
 func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
 	s, err := openSubject(name, f, false)
+	// A path under testdata/gyre was meant as a test's schedule, so an error about scenarios would mislead.
 	if err != nil && strings.Contains(filepath.ToSlash(name), "testdata/gyre/") {
 		return cli.Usage("%s is no saved schedule: gyre test prints the file of each failure", name)
 	}
@@ -79,6 +80,8 @@ func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
 	if i := slices.IndexFunc(scheduleFlagNames, cmd.Flags().Changed); i >= 0 {
 		return cli.Usage("--%s is for the saved schedule of a test, and %s is none", scheduleFlagNames[i], name)
 	}
+
+	// The child process that records real programs in the sandbox needs no terminal.
 	terminal := term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 	if !terminal && !sandbox.Inside() {
 		return cli.Usage("gyre debug needs a terminal (gyre trace prints the same events)")
@@ -88,17 +91,16 @@ func debugScenario(cmd *cobra.Command, name string, f *overrides) error {
 
 // debug runs the scenario in one release of the model and opens the recording in the terminal debugger.
 func (s *modelSubject) debug(cmd *cobra.Command, f *overrides) error {
-	p := s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.runOptions(cmd)
+	runOptions, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	if len(all) != 1 {
+	if len(runOptions) != 1 {
 		return cli.Usage("--algorithm %s: the debugger shows one release", f.algorithm)
 	}
-	stop := showProgress(cmd.ErrOrStderr(), p, all)
-	out, err := play.Run(p, all[0])
+	stop := showProgress(cmd.ErrOrStderr(), s.plan, runOptions)
+	out, err := play.Run(s.plan, runOptions[0])
 	stop()
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)

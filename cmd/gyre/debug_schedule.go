@@ -42,6 +42,7 @@ var scheduleFlagNames = append([]string{"directory", "listen", "settings", "netw
 
 var settingsForms = []string{"shell", "vscode", "goland"}
 
+// register adds the flags to cmd.
 func (f *scheduleFlags) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVarP(&f.dir, "directory", "C", "", "change to `DIR` first")
@@ -73,29 +74,29 @@ func (f *scheduleFlags) config(cmd *cobra.Command, file string, args []string) (
 	if _, _, err := net.SplitHostPort(f.listen); err != nil && cmd.Flags().Changed("listen") {
 		return nil, cli.Usage("--listen %s: write a host and a port, as in 127.0.0.1:2345", f.listen)
 	}
-	c := &gotest.ReplayConfig{File: file}
+	replay := &gotest.ReplayConfig{File: file}
 	for _, name := range testreport.DebugBuildFlags {
 		if value := *f.build[name]; value != "" {
-			c.Build = append(c.Build, "-"+name+"="+value)
+			replay.Build = append(replay.Build, "-"+name+"="+value)
 		}
 	}
 	if f.race {
-		c.Build = append(c.Build, "-race")
+		replay.Build = append(replay.Build, "-race")
 	}
 	if f.short {
-		c.Args = append(c.Args, "-test.short")
+		replay.Args = append(replay.Args, "-test.short")
 	}
 	if f.skip != "" {
-		c.Args = append(c.Args, "-test.skip="+f.skip)
+		replay.Args = append(replay.Args, "-test.skip="+f.skip)
 	}
-	c.Args = append(c.Args, args...)
-	return c, nil
+	replay.Args = append(replay.Args, args...)
+	return replay, nil
 }
 
 // debugSchedule prepares the replay of a saved schedule, and opens it in Delve or prints its settings. It does not
 // enter the sandbox, in which neither the terminal nor an editor could reach Delve.
 func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []string) error {
-	c, err := f.config(cmd, file, args)
+	config, err := f.config(cmd, file, args)
 	if err != nil {
 		return err
 	}
@@ -103,6 +104,7 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 	if err != nil && f.settings == "" {
 		return cli.Exit(cli.BadUsage, fmt.Errorf("%w\n--settings shell replays the schedule without it", err))
 	}
+
 	network := sandbox.NoNetwork
 	if f.network {
 		network = sandbox.RealNetwork
@@ -112,29 +114,32 @@ func (f *scheduleFlags) debugSchedule(cmd *cobra.Command, file string, args []st
 		return cli.Exit(cli.BadUsage, err)
 	}
 	defer cleanup()
-	if c.Dir, err = os.MkdirTemp("", "debug"); err != nil { // cleanup removes it
+	if config.Dir, err = os.MkdirTemp("", "debug"); err != nil { // cleanup removes it
 		return cli.Exit(cli.BadUsage, err)
 	}
+
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // they would end the process, and leave Delve behind
 	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	progress := cli.NewLive(cmd.ErrOrStderr(), true)
-	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
-	r, err := gotest.PrepareReplay(ctx, c)
+	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
+	replay, err := gotest.PrepareReplay(ctx, config)
 	progress.Clear()
 	if err != nil {
 		return debugOutcome(ctx, err)
 	}
-	for _, note := range replayNotes(r) {
+
+	for _, note := range replayNotes(replay) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: note: %s\n", note)
 	}
 	if f.settings != "" {
-		return debugOutcome(ctx, f.printSettings(cmd, r))
+		return debugOutcome(ctx, f.printSettings(cmd, replay))
 	}
-	return f.runDelve(ctx, cmd, dlv, r)
+	return f.runDelve(ctx, cmd, dlv, replay)
 }
 
-// debugOutcome returns how the command ends after an error, or nil if err is.
+// debugOutcome gives err the outcome that decides the exit code of gyre debug. It returns nil if err is nil and the
+// command was not interrupted.
 func debugOutcome(ctx context.Context, err error) error {
 	_, notReproduced := errors.AsType[*gotest.NotReproducedError](err)
 	switch {
@@ -148,7 +153,7 @@ func debugOutcome(ctx context.Context, err error) error {
 	return nil
 }
 
-// replayNotes returns the ways in which a replay falls short of the usual.
+// replayNotes returns a note for the user about each limitation of debugging this replay.
 func replayNotes(r *gotest.Replay) (notes []string) {
 	if r.Optimized {
 		notes = append(notes, "the failure needs optimized code, so a debugger may not show all variables")
@@ -163,11 +168,12 @@ func replayNotes(r *gotest.Replay) (notes []string) {
 	return notes
 }
 
-// printSettings prints the settings in one of the settingsForms. What to do with them goes to standard error, so that
-// the output can be piped.
-func (f *scheduleFlags) printSettings(cmd *cobra.Command, r *gotest.Replay) error {
+// printSettings prints the settings with which go test replays the schedule, for a shell, VS Code or GoLand. The
+// instructions go to standard error, so that the output can be piped.
+func (f *scheduleFlags) printSettings(cmd *cobra.Command, replay *gotest.Replay) error {
 	build := replayenv.Build{
-		Overlay: r.Overlay, Flags: r.BuildFlags, Env: r.Env, Dir: f.dir, Test: r.Name, Package: r.Package.Args,
+		Overlay: replay.Overlay, Flags: replay.BuildFlags, Env: replay.Env, Dir: f.dir,
+		Test: replay.Name, Package: replay.Package.Args,
 	}
 	if f.settings == "shell" {
 		fmt.Fprint(cmd.OutOrStdout(), build.Shell())
@@ -185,23 +191,26 @@ func (f *scheduleFlags) printSettings(cmd *cobra.Command, r *gotest.Replay) erro
 	if err != nil {
 		return err
 	}
-	where, text := "Add this to .vscode/settings.json", replayenv.VSCode(env)
+	instruction, text := "Add this to .vscode/settings.json", replayenv.VSCode(env)
 	if f.settings == "goland" {
-		where, text = "Paste this into Environment in the test's run configuration", replayenv.GoLand(env)
+		instruction, text = "Paste this into Environment in the test's run configuration", replayenv.GoLand(env)
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "%s.\nThen run or debug %s. Remove it when you are done.\n\n", where, r.Name)
+	fmt.Fprintf(cmd.ErrOrStderr(), "%s.\nThen run or debug %s. Remove it when you are done.\n\n", instruction, replay.Name)
 	fmt.Fprint(cmd.OutOrStdout(), text)
 	return nil
 }
 
-// runDelve runs a replay under Delve, in the terminal or as a server.
-func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv string, r *gotest.Replay) error {
-	program := &delve.Program{Delve: dlv, Binary: r.Binary, Dir: r.Package.Dir, Args: []string{"-test.paniconexit0"}}
-	if r.Verbose { // t.Log then prints at once
+// runDelve runs the replay of a failing test under Delve, with breakpoints before each step that triggers the failure
+// and before the failure itself. Delve runs in the terminal or, with --listen, as a server. dlv is its path.
+func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv string, replay *gotest.Replay) error {
+	program := &delve.Program{
+		Delve: dlv, Binary: replay.Binary, Dir: replay.Package.Dir, Args: []string{"-test.paniconexit0"},
+	}
+	if replay.Verbose { // t.Log then prints at once
 		program.Args = append(program.Args, "-test.v")
 	}
-	stops := delve.Stops{FailsAt: r.FailsAt, BeginsAt: r.BeginsAt}
-	for _, stop := range r.Stops {
+	stops := delve.Stops{FailsAt: replay.FailsAt, BeginsAt: replay.BeginsAt}
+	for _, stop := range replay.Stops {
 		stops.Steps = append(stops.Steps, stop.Step)
 	}
 	breakpoints, inUserCode, err := program.Breakpoints(ctx, stops)
@@ -209,7 +218,7 @@ func (f *scheduleFlags) runDelve(ctx context.Context, cmd *cobra.Command, dlv st
 		return debugOutcome(ctx, err)
 	}
 	out := cmd.OutOrStdout()
-	printStops(out, r)
+	printStops(out, replay)
 	if !inUserCode {
 		fmt.Fprintln(out, "A line that runs very often stops in the standard library instead. Use stack and frame there.")
 	}
@@ -242,8 +251,8 @@ func printStops(w io.Writer, r *gotest.Replay) {
 	_ = table.Flush() // w ends the process if it cannot write
 }
 
-// toolexecCommand returns the hidden command that the go command runs in the place of its tools, if it has the settings
-// for an editor.
+// toolexecCommand returns the hidden command gyre toolexec. The editor settings that gyre debug --settings prints make
+// the go command run each of its tools through this command, with the flag -toolexec.
 func toolexecCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: replayenv.ToolexecCommand + " RULES TOOL [ARGUMENT...]", Hidden: true, DisableFlagParsing: true,

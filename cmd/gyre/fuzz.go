@@ -164,11 +164,11 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 			return err
 		}
 	}
-	c, err := f.campaignConfig(cmd)
+	config, err := f.campaignConfig(cmd)
 	if err != nil {
 		return err
 	}
-	c.Flags = journaledFlags(cmd)
+	config.Flags = journaledFlags(cmd)
 	color, err := cli.Colorful(f.color)
 	if err != nil {
 		return err
@@ -176,41 +176,43 @@ func (s *modelSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
-	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(c.Corpus))
+
+	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", fuzzreport.Saved(config.Corpus))
 	defer stop()
 	start := time.Now()
-	p := &fuzzreport.Printer{
-		Config: &c, Color: color, JSON: f.json, Verbose: f.verbose, Newest: f.current,
+	printer := &fuzzreport.Printer{
+		Config: &config, Color: color, JSON: f.json, Verbose: f.verbose, Newest: f.current,
 		Variant: len(f.bugs)+len(f.without) > 0, Out: cmd.OutOrStdout(), Live: cli.NewLive(cmd.ErrOrStderr(), true),
 	}
-	c.Progress = p.Progress
-	c.Found = p.Found
-	c.Note = func(text string) {
-		p.Live.Clear()
+	config.Progress = printer.Progress
+	config.Found = printer.Found
+	config.Note = func(text string) {
+		printer.Live.Clear()
 		fmt.Fprintf(cmd.ErrOrStderr(), "gyre: %s\n", text)
 	}
 	if !f.json {
-		p.Head()
+		printer.Head()
 	}
-	r, err := campaign.Run(ctx, c)
-	p.Live.Clear()
-	if r == nil {
+	result, err := campaign.Run(ctx, config)
+	printer.Live.Clear()
+	if result == nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	end := fuzzreport.Exit(r)
+
+	exitErr := fuzzreport.Exit(result)
 	if errors.As(err, new(sim.Fault)) {
-		end = cli.Exit(cli.InternalError, err)
+		exitErr = cli.Exit(cli.InternalError, err)
 	} else if err != nil { // findings until then are still printed
-		end = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
+		exitErr = cli.Exit(cli.BadUsage, fmt.Errorf("%w\nthe campaign ended early: resume it with %s", err,
 			fuzzreport.Resume(f.corpus)))
 	}
 	if !f.json {
-		p.Summary(r)
-	} else if err := p.Encode(r); err != nil {
+		printer.Summary(result)
+	} else if err := printer.Encode(result); err != nil {
 		return err
 	}
 	if f.ci.HTML != "" {
-		f.ci.History, _ = campaign.ReadHistory(c.Corpus) // it has just been written
+		f.ci.History, _ = campaign.ReadHistory(config.Corpus) // it has just been written
 	}
-	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), r, &c), end)
+	return f.ci.Finish(fuzzreport.CI(reportfile.New("gyre fuzz", start), result, &config), exitErr)
 }

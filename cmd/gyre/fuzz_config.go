@@ -22,64 +22,65 @@ const workersMax = 1024
 
 // campaignConfig validates the flags and returns the configuration of a campaign on the model.
 func (f *fuzzFlags) campaignConfig(cmd *cobra.Command) (campaign.Config, error) {
-	c := campaign.Config{
+	config := campaign.Config{
 		First: 1, For: f.duration, Workers: f.workers, Strategy: f.strategy, Corpus: f.corpus, Resume: f.resume,
 		StopFirst: f.stopAtFirst, Known: f.known, Twice: true, Accept: f.accept,
 	}
 	if err := finding.CheckReason(f.accept); err != nil && cmd.Flags().Changed("accept") {
-		return c, cli.Usage("--accept: %w", err)
+		return config, cli.Usage("--accept: %w", err)
 	}
 	if f.noShrink {
-		c.Shrink = -1 // A negative budget turns shrinking off.
+		config.Shrink = -1 // A negative budget turns shrinking off.
 	}
 	var err error
+	// With --known only the releases that can still change run by default. A new campaign says so in its header.
 	if len(f.known) > 0 && !cmd.Flags().Changed("algorithm") {
 		f.algorithm, f.current = maintainedAlgorithms(), f.earlier == nil
 	}
-	if c.Algorithms, err = f.algorithms(cmd); err != nil {
-		return c, err
+	if config.Algorithms, err = f.algorithms(cmd); err != nil {
+		return config, err
 	}
-	if err := f.resolveSettings(cmd, &c); err != nil {
-		return c, err
+	if err := f.resolveSettings(cmd, &config); err != nil {
+		return config, err
 	}
-	if err := f.parseHolds(&c); err != nil {
-		return c, err
+	if err := f.parseHolds(&config); err != nil {
+		return config, err
 	}
-	if err := f.loadScenarioAndAlgorithms(&c); err != nil {
-		return c, err
+	if err := f.loadScenarioAndAlgorithms(&config); err != nil {
+		return config, err
 	}
-	var names []string
-	known := false
+
+	var strategies []string
 	for _, s := range campaign.Strategies() {
-		names = append(names, s[0])
-		known = known || s[0] == f.strategy
+		strategies = append(strategies, s[0])
 	}
 	switch {
-	case !known:
-		return c, cli.Usage("unknown --strategy %q%s", f.strategy, cli.Hint(f.strategy, names))
+	case !slices.Contains(strategies, f.strategy):
+		return config, cli.Usage("unknown --strategy %q%s", f.strategy, cli.Hint(f.strategy, strategies))
 	case f.workers < 1 || f.workers > workersMax:
-		return c, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
+		return config, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.duration < 0 || cmd.Flags().Changed("for") && f.duration == 0:
-		return c, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
+		return config, cli.Usage("--for %s: write a positive duration, as in 10m", f.duration)
 	case f.faultFree && f.scenario != "":
-		return c, cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
+		return config, cli.Usage("--fault-free applies only to generated scenarios: omit --scenario")
 	case f.corpus == "":
-		return c, cli.Usage("--corpus is empty: name a directory")
+		return config, cli.Usage("--corpus is empty: name a directory")
 	case f.seeds != "" && f.seed != "":
-		return c, cli.Usage("--seed and --seeds: give one of them")
+		return config, cli.Usage("--seed and --seeds: give one of them")
 	case f.strategy == "sweep" && f.scenario != "" && f.seeds == "" && f.duration == 0:
 		// Try each fault once, with no time limit.
 	case f.seeds == "" && f.duration == 0:
-		c.For = defaultFuzzTime
+		config.For = defaultFuzzTime
 	}
 	if err := f.checkLeaveOut(); err != nil {
-		return c, err
+		return config, err
 	}
-	c.Generate.Without, c.Generate.FaultFree = f.leaveOut, f.faultFree
-	if len(c.Algorithms) == 1 && c.Algorithms[0].Release == model.Ideal {
-		c.Generate.Settle = model.Ideal
+	config.Generate.Without, config.Generate.FaultFree = f.leaveOut, f.faultFree
+	// If only the ideal algorithm runs, the time that a generated scenario allows for converging is chosen to suit it.
+	if len(config.Algorithms) == 1 && config.Algorithms[0].Release == model.Ideal {
+		config.Generate.Settle = model.Ideal
 	}
-	return c, f.parseSeedFlags(&c)
+	return config, f.parseSeedFlags(&config)
 }
 
 // loadScenarioAndAlgorithms loads the scenario of --scenario into c. A resumed campaign takes its scenario and
@@ -122,9 +123,10 @@ func (f *fuzzFlags) resolveSettings(cmd *cobra.Command, c *campaign.Config) (err
 	if !cmd.Flags().Changed("algorithm") || f.algorithm == "all" {
 		return nil
 	}
-	typed := f.set
+	// c.Set has the settings that the versions imply, followed by those of --set.
+	implied := c.Set[:len(c.Set)-len(f.set)]
 	err = cmd.Flags().Set("algorithm", strings.Join(names, ","))
-	for _, s := range c.Set[:len(c.Set)-len(typed)] {
+	for _, s := range implied {
 		err = errors.Join(err, cmd.Flags().Set("set", s))
 	}
 	return err
@@ -163,18 +165,18 @@ func (f *fuzzFlags) parseSeedFlags(c *campaign.Config) (err error) {
 	return err
 }
 
-// checkLeaveOut checks that --leave-out names only directives of the timeline, which are those that can be
-// generated.
+// checkLeaveOut checks that --leave-out names only directives that can be generated. These are the timed steps of a
+// scenario, as opposed to the directives of its head, which describe the cluster.
 func (f *fuzzFlags) checkLeaveOut() error {
-	var have []string
-	for _, h := range plan.Directives() {
-		if !h.Head {
-			have = append(have, h.Verb)
+	var timedVerbs []string
+	for _, directive := range plan.Directives() {
+		if !directive.Head {
+			timedVerbs = append(timedVerbs, directive.Verb)
 		}
 	}
 	for _, verb := range f.leaveOut {
-		if !slices.Contains(have, verb) {
-			return cli.Usage("--leave-out: unknown directive %q%s", verb, cli.Hint(verb, have))
+		if !slices.Contains(timedVerbs, verb) {
+			return cli.Usage("--leave-out: unknown directive %q%s", verb, cli.Hint(verb, timedVerbs))
 		}
 	}
 	return nil
@@ -182,31 +184,32 @@ func (f *fuzzFlags) checkLeaveOut() error {
 
 // parseSeedRange parses the inclusive range A..B of --seeds into the first seed and the number of seeds.
 func parseSeedRange(text string) (first sim.Seed, count uint64, err error) {
-	a, b, ok := strings.Cut(text, "..")
+	firstText, lastText, ok := strings.Cut(text, "..")
 	if !ok {
 		return 0, 0, cli.Usage("--seeds %q: write the first and the last, as in 1..1000", text)
 	}
-	first, err = sim.ParseSeed(a)
+	first, err = sim.ParseSeed(firstText)
 	if err != nil {
 		return 0, 0, cli.Usage("--seeds %q: %w", text, err)
 	}
-	last, err := sim.ParseSeed(b)
+	last, err := sim.ParseSeed(lastText)
 	if err != nil {
 		return 0, 0, cli.Usage("--seeds %q: %w", text, err)
 	}
 	if last < first {
-		return 0, 0, cli.Usage("--seeds %q: the last seed is less than the first (write %s..%s)", text, b, a)
+		return 0, 0, cli.Usage("--seeds %q: the last seed is less than the first (write %s..%s)", text, lastText, firstText)
 	}
+	// The count overflows to 0 for the range of all seeds, and 0 would mean no limit.
 	return first, max(1, uint64(last-first)+1), nil
 }
 
 // parseShard parses the value i/n of --shard, where i counts from 1.
 func parseShard(text string) (i, n int, err error) {
-	a, b, _ := strings.Cut(text, "/")
-	i, errI := strconv.Atoi(a)
-	n, errN := strconv.Atoi(b)
-	const most = 100_000
-	if errI != nil || errN != nil || n < 1 || n > most || i < 1 || i > n {
+	indexText, countText, _ := strings.Cut(text, "/")
+	i, errI := strconv.Atoi(indexText)
+	n, errN := strconv.Atoi(countText)
+	const maxShards = 100_000
+	if errI != nil || errN != nil || n < 1 || n > maxShards || i < 1 || i > n {
 		return 0, 0, cli.Usage("--shard %q: write i/n with i from 1 to n, as in 2/8", text)
 	}
 	return i, n, nil
@@ -254,8 +257,8 @@ func (f *fuzzFlags) setJournaledFlags(cmd *cobra.Command, flags []string, journa
 	cmd.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = true })
 	f.asked = given
 	for _, flag := range flags {
-		name, value, valued := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
-		if !valued {
+		name, value, hasValue := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		if !hasValue {
 			value = "true"
 		}
 		seedsOverridden := (name == "seed" || name == "seeds") && (given["seed"] || given["seeds"])

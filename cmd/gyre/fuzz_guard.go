@@ -21,8 +21,8 @@ import (
 func checkModelIsIntended(cmd *cobra.Command) error {
 	intended := false
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		shared := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept"}
-		intended = intended || !slices.Contains(shared, f.Name)
+		alsoForPrograms := []string{"for", "seeds", "seed", "workers", "junit", "sarif", "summary", "accept"}
+		intended = intended || !slices.Contains(alsoForPrograms, f.Name)
 	})
 	if _, err := os.Stat("corpus"); intended || err == nil {
 		return nil

@@ -18,13 +18,13 @@ func isolateTests(stderr io.Writer, allowNetwork bool) (cleanup func(), err erro
 	if allowNetwork {
 		return sandbox.Forgo(sandbox.RealNetwork)
 	}
-	reason := sandbox.Available()
-	if reason == nil {
+	whyUnavailable := sandbox.Available()
+	if whyUnavailable == nil {
 		return func() {}, sandbox.Enter()
 	}
 	const width = 80
 	notice := fmt.Sprintf("gyre: running without a sandbox (%v). Tests that need real time, a real socket or a "+
-		"child process are skipped; --network runs them too.", reason)
+		"child process are skipped; --network runs them too.", whyUnavailable)
 	fmt.Fprintln(stderr, strings.Join(cli.Wrap(notice, width), "\n"))
 	return sandbox.Forgo(sandbox.NoNetwork)
 }

@@ -20,8 +20,8 @@ func buildControlPlane(p *program.Plan) error {
 	return p.BuildControlPlane(os.Stderr)
 }
 
-// buildControlPlaneFor is buildControlPlane for saved findings. It skips those that cannot be read, which their replay
-// reports.
+// buildControlPlaneFor builds the control plane of Kubernetes if one of the saved findings in files needs it. It skips
+// files that cannot be read, because replaying them reports the error.
 func buildControlPlaneFor(files []string) error {
 	for _, path := range files {
 		saved, err := finding.Read(path)

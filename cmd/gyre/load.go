@@ -95,9 +95,9 @@ func isProse(text string) bool {
 	return others >= 3 && others > directives
 }
 
-// readScenarioFile returns the text of a scenario file or of standard input. If no such file exists, path may
-// name a scenario of the manual, as Gyre's advice does. If it looks like a name instead, the error suggests the closest
-// built-in scenario.
+// readScenarioFile returns the text of a scenario file or of standard input. If no such file exists, path may name a
+// scenario in Gyre's embedded documentation. Failing that, the error says what is known about an issue of OpenZiti with
+// that name, or suggests the closest built-in scenario.
 func readScenarioFile(path string) (string, error) {
 	if path == standardInput {
 		return readFile("scenario", path, maxScenarioSize, "give one that is shorter")

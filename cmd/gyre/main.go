@@ -75,14 +75,14 @@ func isClosedPipe(err error) bool {
 
 // groupCommands puts the commands under headings in the root help. Commands without a group are listed last.
 func groupCommands(root *cobra.Command) {
-	for _, g := range [][2]string{
+	for _, group := range []struct{ title, commands string }{
 		{"Your Go code:", "test build"}, {"Scenarios, of your programs or of OpenZiti:", "run fuzz shrink"},
 		{"Inspect a run:", "trace debug report"}, {"OpenZiti:", "check calibrate matrix sweep replay corpus verify"},
 	} {
-		root.AddGroup(&cobra.Group{ID: g[0], Title: g[0]})
-		for name := range strings.FieldsSeq(g[1]) {
+		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
+		for name := range strings.FieldsSeq(group.commands) {
 			if c, _, err := root.Find([]string{name}); err == nil {
-				c.GroupID = g[0]
+				c.GroupID = group.title
 			}
 		}
 	}
@@ -180,10 +180,11 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 	var invalid *pflag.InvalidValueError
 	switch {
 	case errors.As(err, &invalid):
-		form := map[string]string{
+		formByType := map[string]string{
 			"int": "a whole number", "uint64": "a whole number from 0", "duration": "a duration, as in 10m",
 			"bool": "true or false", "fail|warn|off": "fail, warn or off",
-		}[invalid.GetFlag().Value.Type()]
+		}
+		form := formByType[invalid.GetFlag().Value.Type()]
 		return cli.Usage("--%s %s: write %s (see %s --help)", invalid.GetFlag().Name, invalid.GetValue(),
 			cmp.Or(form, "another value"), cmd.CommandPath())
 	case !errors.As(err, &unknown):

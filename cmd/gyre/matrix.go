@@ -26,8 +26,8 @@ const samplesMax = 10_000
 
 // matrixCommand returns the command gyre matrix, which compares releases across scenarios, with its subcommands.
 func matrixCommand() *cobra.Command {
-	m := &matrix.Releases{}
-	var color, named string
+	releases := &matrix.Releases{}
+	var color, algorithms string
 	var bugs bool
 	cmd := &cobra.Command{
 		Use:   "matrix [SCENARIO...]",
@@ -51,35 +51,35 @@ Exit codes: 0 the matrix was made, whatever it shows; 2 bad usage; 4 internal er
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var err error
-			if m.Color, err = cli.Colorful(color); err != nil {
+			if releases.Color, err = cli.Colorful(color); err != nil {
 				return err
 			}
-			if named != "all" {
-				m.Algorithms, err = parseAlgorithms(named, m.Set, cmd.ErrOrStderr())
+			if algorithms != "all" {
+				releases.Algorithms, err = parseAlgorithms(algorithms, releases.Set, cmd.ErrOrStderr())
 			}
-			if err = cmp.Or(err, checkSettings(m.Set)); err != nil {
+			if err = cmp.Or(err, checkSettings(releases.Set)); err != nil {
 				return err
 			}
-			m.Out, m.Live = cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false)
+			releases.Out, releases.Live = cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), false)
 			switch {
 			case bugs && len(args) > 0:
 				return cli.Usage("--bugs runs the scenarios that trigger the bugs: omit %s", args[0])
 			case bugs:
-				return matrix.Bugs(m.Out, m.Color)
-			case m.Seeds < 1 || m.Seeds > samplesMax:
-				return cli.Usage("--seeds %d: write a number from 1 to %d", m.Seeds, samplesMax)
+				return matrix.Bugs(releases.Out, releases.Color)
+			case releases.Seeds < 1 || releases.Seeds > samplesMax:
+				return cli.Usage("--seeds %d: write a number from 1 to %d", releases.Seeds, samplesMax)
 			}
 			plans, err := loadScenarios(args)
 			if err != nil {
 				return err
 			}
-			return m.Print(plans)
+			return releases.Print(plans)
 		},
 	}
-	cmd.Flags().IntVar(&m.Seeds, "seeds", matrixSeeds, "number of seeds to run, starting at 1")
-	cmd.Flags().StringVarP(&named, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
-	cmd.Flags().StringArrayVar(&m.Set, "set", nil, "change a setting, as in mends=all; may be repeated")
-	cmd.Flags().BoolVar(&m.Long, "long", false, "name every violated property, a line per release")
+	cmd.Flags().IntVar(&releases.Seeds, "seeds", matrixSeeds, "number of seeds to run, starting at 1")
+	cmd.Flags().StringVarP(&algorithms, "algorithm", "a", "all", "algorithms to run: NAME[,NAME] or all")
+	cmd.Flags().StringArrayVar(&releases.Set, "set", nil, "change a setting, as in mends=all; may be repeated")
+	cmd.Flags().BoolVar(&releases.Long, "long", false, "name every violated property, a line per release")
 	cmd.Flags().StringVar(&color, "color", "auto", "auto, always or never")
 	cmd.Flags().BoolVar(&bugs, "bugs", false, "bugs by properties instead of scenarios by releases")
 	registerCompletion(cmd, "color", cobra.FixedCompletions(cli.Colors, cobra.ShellCompDirectiveNoFileComp))
@@ -124,7 +124,8 @@ Exit codes: 0 the table was made, whatever it shows; 4 internal error; 130 inter
 	}
 }
 
-// curesCommand returns the command gyre matrix cures, which shows the effect of each cure of the reference.
+// curesCommand returns the command gyre matrix cures. A cure is one of the mechanisms with which the reference
+// algorithm avoids a spin (an endless loop of creates and deletes). The command shows the effect of switching each off.
 func curesCommand() *cobra.Command {
 	var seeds int
 	cmd := &cobra.Command{
@@ -206,11 +207,11 @@ func measuredRows(names []string) ([]matrix.Row, error) {
 			if err != nil {
 				return nil, err
 			}
-			all, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
+			algorithms, err := parseAlgorithms(defaultAlgorithms(p, "ziti-2.1.0"), nil, io.Discard)
 			if err != nil {
 				return nil, err
 			}
-			for _, a := range all {
+			for _, a := range algorithms {
 				if err := p.Plays(a); err != nil {
 					return nil, cli.Usage("%s: %w", file, err)
 				}

@@ -39,8 +39,9 @@ func (v *algorithmFlags) register(cmd *cobra.Command, algorithms string) {
 	registerCompletion(cmd, "without", completeCures)
 }
 
-// algorithms returns the algorithms that --algorithm names, with --bug and --without applied. A release to which
-// those flags do not apply is skipped. That is an error if the user named the release, or if no release is left.
+// algorithms returns the releases of the model that --algorithm names, with the bugs of --bug switched on and the
+// mechanisms of --without switched off. A release to which those flags do not apply is skipped. That is an error if the
+// user named the release, or if no release is left.
 func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, error) {
 	chosen, err := parseAlgorithms(v.algorithm, v.set, cmd.ErrOrStderr())
 	if err != nil {
@@ -58,40 +59,41 @@ func (v *algorithmFlags) algorithms(cmd *cobra.Command) ([]model.Algorithm, erro
 		return chosen, nil
 	}
 	var variants []model.Algorithm
-	var refused error
+	var firstErr error
 	for _, a := range chosen {
-		changed, err := a.Variant(bugs, without, cured)
+		variant, err := a.Variant(bugs, without, cured)
 		if err == nil {
-			variants = append(variants, changed)
-		} else if refused == nil {
-			refused = err
+			variants = append(variants, variant)
+		} else if firstErr == nil {
+			firstErr = err
 		}
 	}
 	namedByUser := cmd.Flags().Changed("algorithm") && v.algorithm != "all"
-	if refused != nil && (len(variants) == 0 || namedByUser) {
-		return nil, cli.Usage("--bug, --without: %w", refused)
+	if firstErr != nil && (len(variants) == 0 || namedByUser) {
+		return nil, cli.Usage("--bug, --without: %w", firstErr)
 	}
 	return variants, nil
 }
 
-// defaultAlgorithms returns the default of --algorithm for a scenario. If the expectations name exactly one
-// algorithm, or any variant, it returns the names that they use. If there are none and the scenario fixes its own
-// version, as those from gyre check do, it returns that version. Otherwise it returns fallback.
+// defaultAlgorithms returns the default of --algorithm for a scenario. If the scenario's expectations name exactly one
+// algorithm, or any variant (a release with extra bugs or fixes), it returns the names that they use. If there are no
+// expectations and the scenario fixes its own version, as those from gyre check do, it returns that version. Otherwise
+// it returns fallback.
 func defaultAlgorithms(plan *plan.Plan, fallback string) string {
 	var names []string
-	variants := false
+	namesVariant := false
 	for i := range plan.Expect {
 		for _, l := range plan.Expect[i].Lines {
 			if !slices.Contains(names, l.Algorithm) {
 				names = append(names, l.Algorithm)
-				variants = variants || !slices.Contains(algorithmNames(), l.Algorithm)
+				namesVariant = namesVariant || !slices.Contains(algorithmNames(), l.Algorithm)
 			}
 		}
 	}
 	if own := plan.OwnVersion(); own != "" && names == nil {
 		return own
 	}
-	if !variants && len(names) != 1 {
+	if !namesVariant && len(names) != 1 {
 		return fallback
 	}
 	return strings.Join(names, ",")
@@ -108,10 +110,11 @@ func parseAlgorithms(list string, set []string, notes io.Writer) ([]model.Algori
 		}
 		name = strings.TrimSpace(name)
 		a, ok := model.LookupAlgorithm(name)
-		if !ok {
+		if !ok { // It may be a version of OpenZiti.
 			note := ""
 			a, note, ok = model.ForVersion(name, set...)
 			version := strings.TrimPrefix(strings.TrimPrefix(name, "ziti-"), "v")
+			// Around returns the neighbours of a version that was never released, and nil for any other.
 			if near := runreport.Around(version, model.Older); ok && near != nil {
 				return nil, cli.Usage("--algorithm: there is no OpenZiti %s (the nearest are %s)", version,
 					strings.Join(near, " and "))
@@ -271,11 +274,13 @@ func (o *overrides) runOptions(cmd *cobra.Command) ([]play.Options, error) {
 	if cmd.Flags().Changed("events") && o.events == 0 {
 		return nil, cli.Usage("--events 0: write a number from 1")
 	}
-	var all []play.Options
+	var options []play.Options
 	for _, a := range algorithms {
-		all = append(all, play.Options{Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events, Order: o.order})
+		options = append(options, play.Options{
+			Algorithm: a, Seed: seed, Set: o.settingsOf(a), Events: o.events, Order: o.order,
+		})
 	}
-	return all, nil
+	return options, nil
 }
 
 func settingNames() []string {

@@ -119,52 +119,54 @@ func (s *programsSubject) run(cmd *cobra.Command, f *runFlags) error {
 		return err
 	}
 	p.KeepHistory = f.history != ""
-	var o *program.Outcome
+	var outcome *program.Outcome
 	var observers []sim.Observer[program.Message]
-	log := program.NewRunLog(p)
+	runLog := program.NewRunLog(p)
 	if f.twice {
-		observers = append(observers, log)
+		observers = append(observers, runLog)
 	}
 	if f.html == "" {
-		o, err = runPrograms(p, observers...)
+		outcome, err = runPrograms(p, observers...)
 	} else {
-		o, err = runProgramsWithReport(p, f.html, s.runCommand(), observers...)
+		outcome, err = runProgramsWithReport(p, f.html, s.runCommand(), observers...)
 	}
 	if err != nil {
 		return err
 	}
 	if f.twice {
-		where, err := log.Again(p, o)
+		divergence, err := runLog.Again(p, outcome)
 		if err != nil {
 			return err
 		}
-		if where != "" {
+		if divergence != "" {
 			return cli.Exit(cli.Nondeterministic,
-				fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name,
-					p.Seed, where))
+				fmt.Errorf("nondeterminism: two runs of %s, seed %s, diverge here:\n%s", p.Name, p.Seed, divergence))
 		}
 	}
+
+	// Note the unsupported features that the programs used, the directives without effect, and what was not checked.
 	w := cmd.OutOrStdout()
-	for _, line := range slices.Concat(o.Missing, o.Idle, o.Unjudged) {
+	for _, line := range slices.Concat(outcome.Missing, outcome.Idle, outcome.Unjudged) {
 		fmt.Fprintln(w, "note:", line)
 	}
-	if err := programreport.History(w, o, f.history); err != nil {
+	if err := programreport.History(w, outcome, f.history); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if v := o.Violation; v != nil {
+	if v := outcome.Violation; v != nil {
 		fmt.Fprintf(w, "%s  violated  %s\n  %s\n", p.Name, v.Proven(), v)
 		programreport.Because(w, v)
-		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", o.Digest, program.QuotePath(s.name), p.Seed)
+		fmt.Fprintf(w, "  digest %016x; see: gyre trace %s --seed %s\n", outcome.Digest, program.QuotePath(s.name), p.Seed)
 		if f.diskStates > 0 {
 			fmt.Fprintln(w, "  --disk-states: no other state was tried, since this one already fails")
 		}
 		return cli.Exit(cli.Violated, nil)
 	}
-	if why := o.Unknown(); why != "" {
+	if why := outcome.Unknown(); why != "" {
 		fmt.Fprintf(w, "%s  unknown  %s\n", p.Name, why)
 		return cli.Exit(cli.Inconclusive, nil)
 	}
-	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n", p.Name, o.Virtual, o.Events, p.Seed, o.Digest)
+	fmt.Fprintf(w, "%s  holds  %s in %d events, seed %s, digest %016x\n",
+		p.Name, outcome.Virtual, outcome.Events, p.Seed, outcome.Digest)
 	if cmd.Flags().Changed("disk-states") {
 		return checkCrashRecovery(cmd, p, f.diskStates)
 	}
@@ -203,34 +205,34 @@ func (s *programsSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	if err := applyProgramFlags(cmd, p, allowed...); err != nil {
 		return err
 	}
-	names := p.Cast()
-	show, err := f.traceOptions(cmd, names, names)
+	hosts := p.Cast()
+	options, err := f.traceOptions(cmd, hosts, hosts)
 	if err != nil {
 		return err
 	}
-	show.Hosts, show.OnPastEnd = len(names), nil
+	options.Hosts, options.OnPastEnd = len(hosts), nil // Real programs run to the end, even with --to.
 	w := cmd.OutOrStdout()
-	words := program.Words()
+	format := program.Words()
 	if f.full {
-		words = program.Whole()
+		format = program.Whole()
 	}
-	words = p.HideTraffic(words)
-	text := trace.Trace(w, show, words)
+	format = p.HideTraffic(format)
+	tracer := trace.Trace(w, options, format)
 	if err := sandbox.Enter(); err != nil { // before anything is printed, since the command begins again inside
 		return cli.Exit(cli.BadUsage, err)
 	}
 	fmt.Fprintf(w, "# %s  seed %s\n%s\n", p.Name, p.Seed, trace.LegendComment(cli.Width(cli.Unlimited)))
-	o, err := runPrograms(p, text)
+	outcome, err := runPrograms(p, tracer)
 	if err != nil {
 		return err
 	}
-	if err := text.Flush(); err != nil {
+	if err := tracer.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "# %s, %d events, digest %016x\n", o.Virtual, o.Events, o.Digest)
-	if o.Violation != nil {
-		fmt.Fprintf(w, "# violated: %s: %s\n", o.Violation.Proven(), o.Violation)
-		for _, line := range o.Violation.Because {
+	fmt.Fprintf(w, "# %s, %d events, digest %016x\n", outcome.Virtual, outcome.Events, outcome.Digest)
+	if outcome.Violation != nil {
+		fmt.Fprintf(w, "# violated: %s: %s\n", outcome.Violation.Proven(), outcome.Violation)
+		for _, line := range outcome.Violation.Because {
 			fmt.Fprintln(w, "#  ", line)
 		}
 	}

@@ -14,17 +14,18 @@ func checkCrashRecovery(cmd *cobra.Command, p *program.Plan, maxStates int) erro
 	if maxStates < 1 || maxStates > program.StatesMax {
 		return cli.Usage("--disk-states %d: write a number from 1 to %d", maxStates, program.StatesMax)
 	}
-	l := cli.NewLive(cmd.ErrOrStderr(), true)
+	progress := cli.NewLive(cmd.ErrOrStderr(), true)
 	runs := 0
-	all, err := p.Recover(maxStates, func() {
+	recoveries, err := p.Recover(maxStates, func() {
 		runs++
-		l.Show(func() string { return cli.Plural(runs, "state") + " checked" })
+		progress.Show(func() string { return cli.Plural(runs, "state") + " checked" })
 	})
-	l.Clear()
+	progress.Clear()
 	if err != nil {
 		return classifyRunError(err)
 	}
-	if programreport.Recovered(cmd.OutOrStdout(), all) {
+	anyFailed := programreport.Recovered(cmd.OutOrStdout(), recoveries)
+	if anyFailed {
 		return cli.Exit(cli.Violated, nil)
 	}
 	return nil

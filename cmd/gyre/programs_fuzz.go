@@ -105,40 +105,51 @@ func (s *programsSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "saving what was found", "what was found is saved")
 	defer stop()
-	p := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
-	c.Progress, c.Smaller, c.Found = p.Progress, p.Shrinking, p.Found
-	r, err := c.Run(ctx)
-	p.Live.Clear()
-	if r == nil {
+	printer := programreport.NewPrinter(cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), f.json)
+	c.Progress, c.Smaller, c.Found = printer.Progress, printer.Shrinking, printer.Found
+	result, err := c.Run(ctx)
+	printer.Live.Clear()
+	if result == nil {
 		return classifyRunError(err)
 	}
-	programreport.AddNotes(r, c, ctx.Err() != nil)
-	unknown := ""
-	if r.Starved {
-		unknown = "no run ended in time: give more with --for, or shorten the scenario"
-	} else if why := c.Undecided(); why != "" {
-		unknown = "no run had a verdict: " + why
-	} else if len(c.Missing) > 0 {
-		unknown = (&program.Outcome{Missing: c.Missing}).Unknown()
+	programreport.AddNotes(result, c, ctx.Err() != nil)
+
+	unknown := whyInconclusive(c, result)
+	exitErr := programsExit(ctx, result, err, unknown != "")
+	if ctx.Err() != nil && err == nil && c.Corpus != "" { // The exit code must show that there is something to resume.
+		exitErr = cli.Exit(cli.Interrupted, errors.Join(result.FileErrors...))
 	}
-	end := programsExit(ctx, r, err, unknown != "")
-	if ctx.Err() != nil && err == nil && c.Corpus != "" { // whoever started it must learn that it has to be resumed
-		end = cli.Exit(cli.Interrupted, errors.Join(r.FileErrors...))
-	}
-	outcome, _ := cli.OutcomeOf(end)
-	if err := p.Campaign(c, r, outcome, unknown); err != nil {
+	outcome, _ := cli.OutcomeOf(exitErr)
+	if err := printer.Campaign(c, result, outcome, unknown); err != nil {
 		return err
 	}
-	report, searched := reportfile.New("gyre fuzz", p.Start), s.plan
-	report.Facts = [][2]string{{"ran", p.Totals(r)}}
-	if r.Starved || err != nil {
+
+	// The CI report lists the properties of the searched scenario as passing, unless the search did not get far enough.
+	report, searched := reportfile.New("gyre fuzz", printer.Start), s.plan
+	report.Facts = [][2]string{{"ran", printer.Totals(result)}}
+	if result.Starved || err != nil {
 		searched = nil
 	}
-	return f.ci.Finish(programreport.CI(report, searched, r), end)
+	return f.ci.Finish(programreport.CI(report, searched, result), exitErr)
 }
 
-// programsExit returns how a campaign or a replay ends that has the result r and the error err. A finding that fails it
-// comes first, since that is what the user must hear of, even if its file could not be written.
+// whyInconclusive says why a campaign without findings would prove nothing. It returns "" if there is no such reason.
+func whyInconclusive(c *program.Campaign, result *program.Result) string {
+	if result.Starved {
+		return "no run ended in time: give more with --for, or shorten the scenario"
+	}
+	if why := c.Undecided(); why != "" {
+		return "no run had a verdict: " + why
+	}
+	if len(c.Missing) > 0 { // The programs used features that are not simulated.
+		return (&program.Outcome{Missing: c.Missing}).Unknown()
+	}
+	return ""
+}
+
+// programsExit returns the error that sets the exit code of a campaign or a replay of real programs, or nil for
+// success. err is the error of the run itself. A failing finding takes precedence over an error in writing files, since
+// the user must hear of the finding even if it could not be saved.
 func programsExit(ctx context.Context, r *program.Result, err error, inconclusive bool) error {
 	fileErr := errors.Join(r.FileErrors...)
 	switch {
@@ -167,10 +178,11 @@ func findProgramFindings(paths []string) ([]string, error) {
 	if len(files) == 0 {
 		return nil, nil
 	}
-	others, _ := corpus.Find(paths)
-	if i := slices.IndexFunc(others, func(path string) bool { return strings.HasSuffix(path, corpus.Extension) }); i >= 0 {
+	corpusFiles, _ := corpus.Find(paths)
+	isOfModel := func(path string) bool { return strings.HasSuffix(path, corpus.Extension) }
+	if i := slices.IndexFunc(corpusFiles, isOfModel); i >= 0 {
 		return nil, cli.Usage("%s is a finding of real programs, and %s one of the model: replay them separately",
-			files[0], others[i])
+			files[0], corpusFiles[i])
 	}
 	return files, nil
 }
@@ -194,19 +206,19 @@ func (f *replayFlags) replayPrograms(cmd *cobra.Command, files []string) error {
 	defer stop()
 	start := time.Now()
 	c := program.Campaign{Search: program.Search{Workers: runtime.GOMAXPROCS(0)}, Known: f.known}
-	r, err := c.Replay(ctx, files)
+	result, err := c.Replay(ctx, files)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	end := programsExit(ctx, r, nil, false)
+	exitErr := programsExit(ctx, result, nil, false)
 	if f.json {
-		outcome, _ := cli.OutcomeOf(end)
-		err = programreport.JSON(cmd.OutOrStdout(), r, outcome, time.Since(start))
+		outcome, _ := cli.OutcomeOf(exitErr)
+		err = programreport.JSON(cmd.OutOrStdout(), result, outcome, time.Since(start))
 	} else {
-		_, err = fmt.Fprint(cmd.OutOrStdout(), programreport.Findings(r))
+		_, err = fmt.Fprint(cmd.OutOrStdout(), programreport.Findings(result))
 	}
 	if err != nil {
 		return err
 	}
-	return f.ci.Finish(programreport.CI(replayReport(start, len(files)), nil, r), end)
+	return f.ci.Finish(programreport.CI(replayReport(start, len(files)), nil, result), exitErr)
 }

@@ -23,30 +23,34 @@ func runProgramsWithReport(p *program.Plan, path, reproduce string,
 	if err := reportfile.Writable([][2]string{{"the page", path}}); err != nil {
 		return nil, err
 	}
-	names := p.Cast()
-	r := recording.Record(slices.Concat([]string{""}, names), names, p.HideTraffic(program.Words()), recording.Detail{})
-	o, err := runPrograms(p, append(observers, r)...)
+	hosts := p.Cast()
+	// Node IDs begin at 1, so the list of names begins with an empty one. The zero Detail keeps all events.
+	namesByID := slices.Concat([]string{""}, hosts)
+	recorder := recording.Record(namesByID, hosts, p.HideTraffic(program.Words()), recording.Detail{})
+	outcome, err := runPrograms(p, append(observers, recorder)...)
 	if err != nil {
 		return nil, err
 	}
-	playback := r.Finish(sim.Time(o.Virtual))
-	playback.Tracks = append(playback.Tracks, programreport.ObjectTracks(o.Writes)...)
+	playback := recorder.Finish(sim.Time(outcome.Virtual))
+	playback.Tracks = append(playback.Tracks, programreport.ObjectTracks(outcome.Writes)...)
+
 	result := page.Verdict{Status: "holds", Text: "all is as expected"}
-	switch v := o.Violation; {
+	switch v := outcome.Violation; {
 	case v != nil:
 		result = page.Verdict{Status: "violated", Property: v.Property, Subject: v.Host, Text: v.Text, At: v.At,
 			Rung: v.Rung}
 		programreport.Mark(&result, v, playback)
+		// A rung is a kind of evidence. The violation has only its name, so look up what it proves.
 		for rung := verdict.None; rung <= verdict.Witness; rung++ {
 			if rung.String() == v.Rung {
 				result.Proof = rung.Proof()
 			}
 		}
-	case o.Unknown() != "":
-		result = page.Verdict{Status: verdict.Unknown.String(), Text: o.Unknown()}
+	case outcome.Unknown() != "":
+		result = page.Verdict{Status: verdict.Unknown.String(), Text: outcome.Unknown()}
 	}
-	result.More = programreport.Caveats(o)
-	return o, runpage.Save(path, &page.Report{
+	result.More = programreport.Caveats(outcome)
+	return outcome, runpage.Save(path, &page.Report{
 		Title: p.Name, Story: "real programs in virtual time", Command: reproduce,
 		Runs: []page.Run{{Name: "seed " + p.Seed.String(), Verdicts: []page.Verdict{result},
 			Playback: playback}},

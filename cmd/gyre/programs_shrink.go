@@ -31,6 +31,7 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 	}
 	w, progress := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true)
 	originalSteps := len(p.Steps)
+	// Resume from the output of an earlier invocation, but never overwrite an unrelated file.
 	if text, err := os.ReadFile(outPath); err == nil && outPath != path {
 		earlier, err := program.Parse(outPath, string(text))
 		if err != nil || !earlier.Like(p) || isOtherFinding(earlier, p) {
@@ -38,20 +39,23 @@ func (ps *programsSubject) shrink(cmd *cobra.Command, f *shrinkFlags) error {
 		}
 		p = earlier
 	}
-	o, err := runPrograms(p)
+
+	// Check that the scenario fails, and in the way that it records, if it records one.
+	outcome, err := runPrograms(p)
 	if err != nil {
 		return err
 	}
-	if o.Violation == nil {
+	if outcome.Violation == nil {
 		return cli.Usage("%s violates nothing with seed %s: there is nothing to shrink", p.Name, p.Seed)
 	}
-	found := program.NewFinding(p, o)
+	found := program.NewFinding(p, outcome)
 	found.From = originalSteps
 	if recorded := p.Cause.Symptom; recorded != "" && recorded != found.Cause().Symptom {
 		return cli.Usage("%s no longer shows the failure that it records, but this one: %s\n"+
-			"To shrink that, copy the file without its cause line.", path, o.Violation)
+			"To shrink that, copy the file without its cause line.", path, outcome.Violation)
 	}
-	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, o.Violation.Proven())
+
+	fmt.Fprintf(w, "shrinking %s for %s\n", p.Name, outcome.Violation.Proven())
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "the best so far is saved", "the best so far is saved")
 	defer stop()
 	var saveErr error

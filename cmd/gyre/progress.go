@@ -27,23 +27,24 @@ func (c *progressClock) Interest() sim.Interest {
 const largeCluster = 500
 
 // showProgress shows one progress bar for all runs of a scenario, based on how much virtual time they have
-// covered. It adds an observer to each element of all, and returns a function that removes the bar.
-func showProgress(w io.Writer, plan *plan.Plan, all []play.Options) (stop func()) {
+// covered. It adds an observer to each element of runs, and returns a function that removes the bar.
+func showProgress(w io.Writer, plan *plan.Plan, runs []play.Options) (stop func()) {
 	large := plan.Routers >= largeCluster
-	l := cli.NewLive(w, large)
-	if !l.IsTerminal() && !large {
+	live := cli.NewLive(w, large)
+	if !live.IsTerminal() && !large {
 		return func() {}
 	}
+	// A run lasts until its last step has ended, plus the time that the cluster gets to converge.
 	end := plan.SettleAt
 	for i := range plan.Steps {
 		end = max(end, plan.Steps[i].At, plan.Steps[i].Until)
 	}
-	total := float64(end.Add(plan.Settle)) * float64(len(all))
-	clocks := make([]progressClock, len(all))
-	for i := range all {
-		all[i].Observers = append(all[i].Observers, &clocks[i])
+	total := float64(end.Add(plan.Settle)) * float64(len(runs))
+	clocks := make([]progressClock, len(runs))
+	for i := range runs {
+		runs[i].Observers = append(runs[i].Observers, &clocks[i])
 	}
-	return l.Watch(func() float64 {
+	return live.Watch(func() float64 {
 		share := 0.0
 		for i := range clocks {
 			share += float64(clocks[i].now.Load()) / total

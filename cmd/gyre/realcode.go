@@ -49,49 +49,52 @@ func (s realCodeSubject) run(cmd *cobra.Command, f *runFlags) error {
 	if err := errors.Join(allowOnlyFlags(cmd, "cannot be combined with --code", allowed), f.code.ci.Check()); err != nil {
 		return err
 	}
-	ziti, err := realcode.BuildAll(f.code.paths)
+	binaries, err := realcode.BuildAll(f.code.paths)
 	if err != nil {
 		return cli.Usage("--code: %w", err)
 	}
 	if err := sandbox.Enter(); err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if err := f.defaultToReleaseOf(cmd, ziti); err != nil {
+
+	if err := f.defaultToReleaseOf(cmd, binaries); err != nil {
 		return err
 	}
-	all, err := f.runOptions(cmd)
+	options, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	if len(all) != 1 {
+	if len(options) != 1 {
 		return cli.Usage("--code: the code is compared with one release of the model, as in -a ziti-2.1.0")
 	}
-	all[0].Set = f.settings() // Only --set applies: the real code has its own version's settings.
+	options[0].Set = f.settings() // Only --set applies: the real code has its own version's settings.
 	dir, remove, err := f.code.workDir()
 	if err != nil {
 		return cli.Usage("--keep: %w", err)
 	}
 	defer remove()
 	start := time.Now()
-	both, err := f.runModelAndCode(cmd, p, all[0], ziti, dir)
+	both, err := f.runModelAndCode(cmd, p, options[0], binaries, dir)
 	if err != nil {
 		return err
 	}
-	out, real := cmd.OutOrStdout(), both.Code
+
+	out, code := cmd.OutOrStdout(), both.Code
 	fmt.Fprintf(out, "%s: %s\n\n", p.Name, runreport.Headline(p))
 	rows := [][]string{{"", "property", "verdict", "what happened"}}
-	rows = append(rows, codereport.VerdictRows("model, "+all[0].Algorithm.Name, both.Model)...)
-	rows = append(rows, codereport.VerdictRows("code, "+ziti.Version, real.World)...)
+	rows = append(rows, codereport.VerdictRows("model, "+options[0].Algorithm.Name, both.Model)...)
+	rows = append(rows, codereport.VerdictRows("code, "+binaries.Version, code.World)...)
 	io.WriteString(out, cli.LayOut(rows, cli.Width(cli.PageWidth), nil))
-	codereport.Notes(out, realcode.Differences(both.Model, real.World), real)
-	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", real.Virtual, cli.Wall(time.Since(start)),
-		both.Seed, real.Digest)
-	var end error
-	violated := real.Violation != nil || real.Detector.Status() == verdict.Violated
-	if violated || both.Failure().Kind != "" {
-		end = cli.Exit(cli.Violated, nil)
+	codereport.Notes(out, realcode.Differences(both.Model, code.World), code)
+	fmt.Fprintf(out, "\n%s of virtual time in %s, seed %s, digest %016x\n", code.Virtual, cli.Wall(time.Since(start)),
+		both.Seed, code.Digest)
+	var exitErr error
+	violated := code.Violation != nil || code.Detector.Status() == verdict.Violated
+	differsFromModel := both.Failure().Kind != ""
+	if violated || differsFromModel {
+		exitErr = cli.Exit(cli.Violated, nil)
 	}
-	return f.code.ci.Finish(codereport.CI(p, both, ziti, start), end)
+	return f.code.ci.Finish(codereport.CI(p, both, binaries, start), exitErr)
 }
 
 // defaultToReleaseOf sets the algorithm to the release of the model that represents the version of the real code,
@@ -126,20 +129,21 @@ func (f *codeFlags) workDir() (dir string, remove func(), err error) {
 // and reports nondeterminism if the two runs differ.
 func (f *runFlags) runModelAndCode(cmd *cobra.Command, p *plan.Plan, o play.Options, ziti realcode.Program,
 	dir string) (*realcode.Pair, error) {
-	l := cli.NewLive(cmd.ErrOrStderr(), false)
-	defer l.Clear()
-	both, err := realcode.RunBoth(p, o, ziti, dir, &programProgress{live: l})
+	progress := cli.NewLive(cmd.ErrOrStderr(), false)
+	defer progress.Clear()
+	both, err := realcode.RunBoth(p, o, ziti, dir, &programProgress{live: progress})
 	if err != nil {
 		return nil, classifyRunError(err)
 	}
 	if !f.twice {
 		return both, nil
 	}
-	where, err := program.Again(both.Stage.Plan, both.Code.Outcome, &programProgress{live: l})
-	if err != nil || where == "" {
+	divergence, err := program.Again(both.Stage.Plan, both.Code.Outcome, &programProgress{live: progress})
+	if err != nil || divergence == "" {
 		return both, err
 	}
-	return nil, cli.Exit(cli.Nondeterministic, fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", where))
+	return nil, cli.Exit(cli.Nondeterministic,
+		fmt.Errorf("nondeterminism: two runs of the code diverge here:\n%s", divergence))
 }
 
 // programProgress is an observer that shows how much virtual time a run of real programs has covered.

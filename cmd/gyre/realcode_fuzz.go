@@ -25,34 +25,35 @@ func (f *fuzzFlags) registerCode(cmd *cobra.Command) {
 // fuzz searches for generated scenarios in which OpenZiti's real code and the model differ, and saves each new kind of
 // difference to the corpus.
 func (realCodeSubject) fuzz(cmd *cobra.Command, f *fuzzFlags) error {
-	s, err := f.codeSearch(cmd)
+	search, err := f.codeSearch(cmd)
 	if err != nil {
 		return err
 	}
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current runs", "what was found is saved")
 	defer stop()
 	out, progress, start := cmd.OutOrStdout(), cli.NewLive(cmd.ErrOrStderr(), true), time.Now()
-	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", s.Ziti.Version, s.FirstSeed, describeBudget(s),
-		cli.Plural(len(s.KnownKinds), "failure"), f.corpus)
-	var last realcode.Tally
+	fmt.Fprintf(out, "%s from seed %s, %s; %s known in %s\n", search.Ziti.Version, search.FirstSeed,
+		describeBudget(search), cli.Plural(len(search.KnownKinds), "failure"), f.corpus)
+
+	var lastTally realcode.Tally
 	newFindings := 0
 	totals := func(t realcode.Tally) string {
 		return fmt.Sprintf("%s  %d new, %d known  %s simulated in %s  %s for shrinking",
 			cli.Plural(t.Scenarios, "scenario"), newFindings, t.KnownFailures, t.Virtual/sim.Second*sim.Second,
 			cli.Wall(time.Since(start)), cli.Plural(t.ShrinkRuns, "run"))
 	}
-	s.OnProgress = func(t realcode.Tally) {
-		last = t
+	search.OnProgress = func(t realcode.Tally) {
+		lastTally = t
 		progress.Show(func() string { return totals(t) })
 	}
-	s.OnFinding = func(found *realcode.Finding) (bool, error) {
+	search.OnFinding = func(found *realcode.Finding) (keepSearching bool, err error) {
 		newFindings++
 		progress.Clear()
 		return !f.stopAtFirst, f.saveCodeFinding(out, found)
 	}
-	err = s.Run(ctx)
+	err = search.Run(ctx)
 	progress.Clear()
-	fmt.Fprintln(out, totals(last))
+	fmt.Fprintln(out, totals(lastTally))
 	switch {
 	case err != nil:
 		return classifyRunError(err)
@@ -94,41 +95,41 @@ func (f *fuzzFlags) codeSearch(cmd *cobra.Command) (*realcode.Search, error) {
 	if err := allowOnlyFlags(cmd, "cannot be combined with --code", allowed); err != nil {
 		return nil, err
 	}
-	s := &realcode.Search{FirstSeed: 1, TimeLimit: f.duration, ShrinkLimit: codeShrinkTime, Workers: f.workers}
+	search := &realcode.Search{FirstSeed: 1, TimeLimit: f.duration, ShrinkLimit: codeShrinkTime, Workers: f.workers}
 	var err error
 	switch {
 	case f.workers < 1 || f.workers > workersMax:
 		return nil, cli.Usage("--workers %d: write a number from 1 to %d", f.workers, workersMax)
 	case f.seeds != "":
-		s.FirstSeed, s.Count, err = parseSeedRange(f.seeds)
+		search.FirstSeed, search.Count, err = parseSeedRange(f.seeds)
 	case f.seed != "":
-		s.FirstSeed, err = sim.ParseSeed(f.seed)
+		search.FirstSeed, err = sim.ParseSeed(f.seed)
 	}
 	if err != nil {
 		return nil, cli.Usage("%w", err)
 	}
-	if s.TimeLimit == 0 && s.Count == 0 {
-		s.TimeLimit = defaultFuzzTime
+	if search.TimeLimit == 0 && search.Count == 0 {
+		search.TimeLimit = defaultFuzzTime
 	}
 	if f.noShrink {
-		s.ShrinkLimit = 0
+		search.ShrinkLimit = 0
 	}
-	if s.KnownKinds, err = realcode.SavedKinds(f.corpus); err != nil {
+	if search.KnownKinds, err = realcode.SavedKinds(f.corpus); err != nil {
 		return nil, cli.Usage("--corpus: %w", err)
 	}
-	if s.Ziti, err = realcode.BuildAll(f.code); err != nil {
+	if search.Ziti, err = realcode.BuildAll(f.code); err != nil {
 		return nil, cli.Usage("--code: %w", err)
 	}
 	if err := sandbox.Enter(); err != nil {
 		return nil, cli.Exit(cli.BadUsage, err)
 	}
-	if err := f.algorithmFlags.defaultToReleaseOf(cmd, s.Ziti); err != nil {
+	if err := f.algorithmFlags.defaultToReleaseOf(cmd, search.Ziti); err != nil {
 		return nil, err
 	}
 	algorithms, err := f.algorithms(cmd)
 	if err != nil {
 		return nil, err
 	}
-	s.Model = play.Options{Algorithm: algorithms[0]}
-	return s, nil
+	search.Model = play.Options{Algorithm: algorithms[0]}
+	return search, nil
 }

@@ -116,37 +116,41 @@ func (f *replayFlags) run(cmd *cobra.Command, args []string) error {
 	if err := f.ci.Check(); err != nil {
 		return err
 	}
+
 	out, start, live := cmd.OutOrStdout(), time.Now(), cli.NewLive(cmd.ErrOrStderr(), false)
-	var sum replay.Summary
+	var summary replay.Summary
 	var cases []ci.Case
 	var acceptErr error
 	done := 0
-	for r := range parallel.Each(len(files), func(i int) replay.File { return replay.Run(files[i], options) }) {
-		acceptErr = errors.Join(acceptErr, r.Classify(options))
+	replayFile := func(i int) replay.File { return replay.Run(files[i], options) }
+	for result := range parallel.Each(len(files), replayFile) {
+		// Classify decides whether the finding is new or known. With --accept it also rewrites the file, which can fail.
+		acceptErr = errors.Join(acceptErr, result.Classify(options))
 		done++
 		live.Show(func() string {
 			return fmt.Sprintf("%s  %d of %s", cli.Bar(float64(done)/float64(len(files))), done, cli.Plural(len(files), "file"))
 		})
 		if f.ci.Asked() {
-			cases = append(cases, r.Case())
+			cases = append(cases, result.Case())
 		}
 		if f.json {
-			if err := r.JSON(out); err != nil {
+			if err := result.JSON(out); err != nil {
 				return err
 			}
 		}
-		sum.Add(r, f.verbose || len(files) <= replay.TableMax)
+		listEveryFile := f.verbose || len(files) <= replay.TableMax
+		summary.Add(result, listEveryFile)
 	}
 	live.Clear()
 	if !f.json {
-		sum.Print(out, color)
+		summary.Print(out, color)
 	}
 	report := replayReport(start, len(files))
 	report.Cases = cases
 	if acceptErr != nil {
 		return f.ci.Finish(report, cli.Usage("--accept: %w", acceptErr))
 	}
-	return f.ci.Finish(report, sum.Exit())
+	return f.ci.Finish(report, summary.Exit())
 }
 
 // options checks the flags that concern the given files, and reads the corpora of --known.

@@ -69,7 +69,7 @@ how the campaign's coverage grew. Given a second directory, it compares the two 
 // report runs the scenario in the chosen releases of the model and writes one HTML report about all those runs.
 func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.runOptions(cmd)
+	options, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
@@ -77,14 +77,14 @@ func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 		return err
 	}
 	var outcomes []runreport.Run
-	for run := range runreport.PlayAll(s.plan, all, false) {
+	for run := range runreport.PlayAll(s.plan, options, false) {
 		if run.Err != nil {
 			return cli.Exit(cli.BadUsage, run.Err)
 		}
 		outcomes = append(outcomes, run)
 	}
-	repeat := f.reproduceCommand("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
-	if err := runpage.Save(f.output, runpage.Build(outcomes, repeat)); err != nil {
+	reproduce := f.reproduceCommand("run", s.name, &outcomes[0].Seed, runreport.AlgorithmsOf(outcomes)...)
+	if err := runpage.Save(f.output, runpage.Build(outcomes, reproduce)); err != nil {
 		return err
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "written to %s\n", f.output)
@@ -94,34 +94,34 @@ func (s *modelSubject) report(cmd *cobra.Command, f *reportFlags) error {
 // reportCampaign replays the findings in dirs[0] and writes a report on them, including the campaign's history if
 // the directory has a journal. A second directory is an earlier campaign to compare with.
 func (f *reportFlags) reportCampaign(cmd *cobra.Command, dirs []string) error {
-	r := replayFlags{color: "auto", ci: ciFlags{Files: reportfile.Files{HTML: f.output}}}
+	replayer := replayFlags{color: "auto", ci: ciFlags{Files: reportfile.Files{HTML: f.output}}}
 	var err error
-	if r.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
+	if replayer.ci.History, err = campaign.ReadHistory(dirs[0]); err != nil {
 		return cli.Usage("%w", err)
 	}
 	if len(dirs) > 1 {
-		if r.ci.Earlier, err = campaign.ReadHistory(dirs[1]); err != nil {
+		if replayer.ci.Earlier, err = campaign.ReadHistory(dirs[1]); err != nil {
 			return cli.Usage("%w", err)
 		}
-		if r.ci.History == nil || r.ci.Earlier == nil {
+		if replayer.ci.History == nil || replayer.ci.Earlier == nil {
 			return cli.Usage("gyre report %s %s: one of them has no campaign (gyre fuzz --corpus leaves its journal there)",
 				dirs[0], dirs[1])
 		}
 	}
-	return r.run(cmd, dirs[:1])
+	return replayer.run(cmd, dirs[:1])
 }
 
 // report replays the corpus file in the release that it records, and writes the HTML report of that run.
 func (s savedFailure) report(_ *cobra.Command, f *reportFlags) error {
 	path := string(s)
-	e, err := corpus.Read(path)
+	entry, err := corpus.Read(path)
 	if err != nil {
 		return cli.Usage("%w", err)
 	}
-	now, err := e.Replay(play.Options{})
+	replayed, err := entry.Replay(play.Options{})
 	if err != nil {
 		return cli.Usage("%s: %w", path, err)
 	}
-	runs := []runreport.Run{{Outcome: now.Explain().Outcome}}
+	runs := []runreport.Run{{Outcome: replayed.Explain().Outcome}}
 	return runpage.Save(f.output, runpage.Build(runs, "gyre replay "+cli.Quote(path)))
 }

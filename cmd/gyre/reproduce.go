@@ -12,9 +12,10 @@ import (
 
 // reproduceCommand returns the command line that reproduces the runs of these algorithms, including all overrides.
 // Algorithms whose versions imply different settings get separate commands, joined by semicolons.
-func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, all ...model.Algorithm) string {
+func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, algorithms ...model.Algorithm) string {
+	// Group the algorithms by their settings: those in names[i] all need sets[i].
 	var names, sets [][]string
-	for _, a := range all {
+	for _, a := range algorithms {
 		set := model.SettingsOf(a.Version, o.set...)
 		i := slices.IndexFunc(sets, func(s []string) bool { return slices.Equal(s, set) })
 		if i < 0 {
@@ -25,7 +26,7 @@ func (o *overrides) reproduceCommand(verb, scenario string, seed *sim.Seed, all 
 			names[i] = append(names[i], a.Name)
 		}
 	}
-	if len(all) == 0 {
+	if len(algorithms) == 0 {
 		return o.commandLine(verb, scenario, seed, nil, nil)
 	}
 	var lines []string

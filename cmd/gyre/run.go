@@ -143,28 +143,28 @@ func (s *modelSubject) run(cmd *cobra.Command, f *runFlags) error {
 	}
 	if !cmd.Flags().Changed("algorithm") && len(f.bugs)+len(f.without) == 0 {
 		f.algorithm = defaultAlgorithms(plan, f.algorithm)
-		// A corpus file of a variant, such as ziti-2.1.0+B24, shows its violation in no release.
+		// A failure that was saved for a variant, such as ziti-2.1.0+B24, occurs in no release, so run that variant.
 		isRecorded := func(a model.Algorithm) bool { return a.Name == s.release }
 		if s.recorded != "" && !slices.ContainsFunc(model.Algorithms(), isRecorded) {
 			f.algorithm = s.release
 		}
 	}
-	all, err := f.runOptions(cmd)
+	options, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
 	if f.exhaustive {
-		c := f.search
-		c.Plan, c.JSON, c.Out, c.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
-		c.CommandLine = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
-		return c.Run(all)
+		search := f.search
+		search.Plan, search.JSON, search.Out, search.Err = plan, f.json, cmd.OutOrStdout(), cmd.ErrOrStderr()
+		search.CommandLine = func(o play.Options) string { return f.reproduceCommand("run", scenario, o.Seed, o.Algorithm) }
+		return search.Run(options)
 	}
-	return f.runAndCheck(cmd, s, all)
+	return f.runAndCheck(cmd, s, options)
 }
 
-// runAndCheck runs the scenario once for each element of all, writes the requested files and prints the verdicts.
+// runAndCheck runs the scenario once for each element of runs, writes the requested files and prints the verdicts.
 // The returned error carries the outcome of the command.
-func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, all []play.Options) error {
+func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, runs []play.Options) error {
 	scenario, plan := s.name, s.plan
 	color, err := cli.Colorful(f.color)
 	if err != nil {
@@ -178,49 +178,53 @@ func (f *runFlags) runAndCheck(cmd *cobra.Command, s *modelSubject, all []play.O
 	if err := f.checkOutputFlags(); err != nil {
 		return err
 	}
-	r := &runreport.Report{
+
+	report := &runreport.Report{
 		Plan: plan, Scenario: scenario, Set: f.set, Settings: f.settingsOf, Forks: f.forks > 0, Update: f.update,
 		Recorded: s.recorded,
-		Plain:    !f.anyGiven(cmd) && f.forks == 0, AsWritten: !f.changesRun(cmd, all) && f.forks == 0,
+		Plain:    !f.anyGiven(cmd) && f.forks == 0, AsWritten: !f.changesRun(cmd, runs) && f.forks == 0,
 		W: cmd.OutOrStdout(), Chosen: f.algorithm, Color: color, Verbose: f.verbose, JSON: f.json,
-		Command: func(seed *sim.Seed, all ...model.Algorithm) string {
-			return f.reproduceCommand("run", scenario, seed, all...)
+		Command: func(seed *sim.Seed, algorithms ...model.Algorithm) string {
+			return f.reproduceCommand("run", scenario, seed, algorithms...)
 		},
 	}
-	all = r.Playable(all)
-	for i := range all {
-		all[i].Reconfirm = true
-		all[i].Record = f.linearHTML != ""
-		all[i].Measure, all[i].Forks = f.measure, f.forks
+
+	// Drop the releases that cannot run the scenario, and make the others record what the flags ask for.
+	runs = report.Playable(runs)
+	for i := range runs {
+		runs[i].Reconfirm = true // Check that a missed deadline is also missed with a much longer one.
+		runs[i].Record = f.linearHTML != ""
+		runs[i].Measure, runs[i].Forks = f.measure, f.forks
 	}
 	var recorders []*lifeline.Recorder
 	if f.svg != "" {
-		recorders = addLifelineRecorders(all)
+		recorders = addLifelineRecorders(runs)
 	}
-	finish, err := export.Watch(f.export, plan, all)
+	finishExports, err := export.Watch(f.export, plan, runs)
 	if err != nil {
 		return err
 	}
-	if err := f.executeRuns(cmd, r, all); err != nil {
+	if err := f.executeRuns(cmd, report, runs); err != nil {
 		return err
 	}
+
 	// Write the files before printing: the program ends when the reader of its output closes the pipe.
-	notes, err := f.writeFiles(scenario, r, recorders)
-	err = errors.Join(err, finish(r.Runs))
-	if err := errors.Join(r.Print(notes), err); err != nil {
+	notes, err := f.writeFiles(scenario, report, recorders)
+	err = errors.Join(err, finishExports(report.Runs))
+	if err := errors.Join(report.Print(notes), err); err != nil {
 		return err
 	}
-	if f.update && r.Sound() { // The expectations have just been rewritten to match the results.
+	if f.update && report.Sound() { // The expectations have just been rewritten to match the results.
 		return nil
 	}
-	return r.Exit()
+	return report.Exit()
 }
 
 // executeRuns runs the scenario with each element of all and stores the results in r.Runs. If the user asked for
 // all releases as text, it also runs the OpenZiti versions that differ from those releases, and stores their
 // results in r.Others.
 func (f *runFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []play.Options) error {
-	algorithms := len(all)
+	requested := len(all)
 	allReleasesUnchanged := f.algorithm == "all" && len(f.bugs) == 0 && len(f.without) == 0
 	if allReleasesUnchanged && !f.json && len(all) > 1 {
 		all = append(all, r.WithVersions(all)...)
@@ -233,7 +237,7 @@ func (f *runFlags) executeRuns(cmd *cobra.Command, r *runreport.Report, all []pl
 		}
 		r.Add(run)
 	}
-	r.Runs, r.Others = r.Runs[:algorithms:algorithms], r.Runs[algorithms:]
+	r.Runs, r.Others = r.Runs[:requested:requested], r.Runs[requested:]
 	return nil
 }
 

@@ -140,23 +140,24 @@ func (f *shrinkFlags) findViolation(cmd *cobra.Command, job *shrinkfile.Job) err
 	if f.algorithm == "" {
 		f.algorithm = defaultAlgorithms(job.Plan, "all")
 	}
-	all, err := f.runOptions(cmd)
+	releases, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	defer showProgress(cmd.ErrOrStderr(), job.Plan, all)()
-	for _, o := range all {
+	defer showProgress(cmd.ErrOrStderr(), job.Plan, releases)()
+	for _, options := range releases {
 		// A release that cannot run the scenario is skipped, unless it is the only one. Then Run says why.
-		if canRun := job.Plan.Plays(o.Algorithm) == nil; !canRun && len(all) > 1 {
+		if canRun := job.Plan.Plays(options.Algorithm) == nil; !canRun && len(releases) > 1 {
 			continue
 		}
-		out, err := play.Run(job.Plan, o)
+		out, err := play.Run(job.Plan, options)
 		if err != nil {
 			return cli.Exit(cli.BadUsage, err)
 		}
 		for _, property := range out.Violated() {
 			if f.property == "" || f.property == property {
-				job.Options, job.Bucket = o, out.Explain(property).Buckets[0]
+				// The bucket is the kind of violation: its property, its evidence and the class of its cause.
+				job.Options, job.Bucket = options, out.Explain(property).Buckets[0]
 				return nil
 			}
 		}

@@ -79,6 +79,7 @@ func loadSubject(name string, o *overrides, withCode bool) (subject, error) {
 		return nil, err
 	}
 	m := &modelSubject{name: name, plan: p, text: file.Text, release: defaultRelease(p)}
+	// A saved failure also says in which release it violated which property.
 	if failure, err := corpusfile.Parse(file.Name, file.Text); err == nil {
 		m.release, m.recorded = failure.Algorithm, failure.Property
 	}

@@ -72,14 +72,15 @@ Exit codes: 0 the map was made, whatever it shows; 2 bad usage; 4 internal error
 	return cmd
 }
 
-// run runs the sweep, resuming from --output if that file exists, and then saves and prints the map. An
-// interrupted sweep is always saved, to a new file if necessary, so that it can be resumed.
+// run runs the scenario at each point of a grid of parameter values, and then saves and prints the map of the verdicts.
+// It resumes from --output if that file exists. An interrupted sweep is always saved, to a new file if necessary, so
+// that it can be resumed.
 func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	p, err := f.load(scenario)
 	if err != nil {
 		return err
 	}
-	s, err := f.newMap(cmd, p)
+	grid, err := f.newMap(cmd, p)
 	if err != nil {
 		return err
 	}
@@ -90,17 +91,19 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 	if err := reportfile.Writable([][2]string{{"--output", f.output}, {"--csv", f.csv}, {"--html", f.html}}); err != nil {
 		return err
 	}
-	if err := s.Resume(f.output); err != nil {
+	if err := grid.Resume(f.output); err != nil {
 		return err
 	}
+
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current points and saving the map",
 		"the finished points are in the file, if --output names one")
 	defer stop()
-	marks, err := s.Run(ctx, cli.NewLive(cmd.ErrOrStderr(), false))
-	s.Close()
+	marks, err := grid.Run(ctx, cli.NewLive(cmd.ErrOrStderr(), false))
+	grid.Close()
 	if err != nil {
 		return err
 	}
+
 	if ctx.Err() != nil && f.output == "" {
 		file, err := os.CreateTemp(".", "sweep-*.json")
 		if err != nil {
@@ -109,14 +112,15 @@ func (f *sweepFlags) run(cmd *cobra.Command, scenario string) error {
 		f.output = file.Name()
 		file.Close()
 	}
-	repeat := reportfile.New("", time.Now()).Command
-	if err := errors.Join(s.Save(f.output), s.WriteCSV(f.csv), s.WriteHTML(f.html, marks, repeat)); err != nil {
+	commandLine := reportfile.New("", time.Now()).Command
+	err = errors.Join(grid.Save(f.output), grid.WriteCSV(f.csv), grid.WriteHTML(f.html, marks, commandLine))
+	if err != nil {
 		return err
 	}
 	if f.json {
-		fmt.Fprint(cmd.OutOrStdout(), s.JSONLines())
+		fmt.Fprint(cmd.OutOrStdout(), grid.JSONLines())
 	} else {
-		s.Print(cmd.OutOrStdout(), marks, cli.Width(cli.PageWidth), color)
+		grid.Print(cmd.OutOrStdout(), marks, cli.Width(cli.PageWidth), color)
 	}
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, fmt.Errorf("interrupted: the same command with --output %s resumes",
@@ -154,6 +158,7 @@ func (f *sweepFlags) newMap(cmd *cobra.Command, p *plan.Plan) (*sweep.Map, error
 			return nil, cli.Usage("--set %s: %w", s, err)
 		}
 	}
+	// Without --y, the map has a single row.
 	head := sweep.Head{Text: p.WithoutExpectations(), Seeds: f.seeds, Y: sweep.Axis{Values: []string{""}}}
 	if head.X, err = sweep.ParseAxis(f.x, f.columns); err != nil {
 		return nil, cli.Usage("--x %w", err)

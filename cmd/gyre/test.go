@@ -130,6 +130,7 @@ func (f *testFlags) registerGoFlags(flags *pflag.FlagSet) {
 	for _, name := range append(goFlagNames(buildValue, buildSwitch), "gcflags", "vet") {
 		hidden.String(name, "", "")
 	}
+	// Let switches such as -trimpath stand without a value.
 	for _, name := range goFlagNames(buildSwitch) {
 		hidden.Lookup(name).NoOptDefVal = "true"
 	}
@@ -212,6 +213,7 @@ func (f *testFlags) setBuildFlags(cmd *cobra.Command, c *gotest.Config) error {
 
 // setBinaryFlags stores the arguments for the test binaries in c.
 func (f *testFlags) setBinaryFlags(c *gotest.Config) error {
+	// Gyre selects the top-level tests itself. Only the test binary can skip subtests.
 	if strings.Contains(f.skip, "/") {
 		c.Args = append(c.Args, "-test.skip", f.skip)
 	}

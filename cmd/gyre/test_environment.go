@@ -44,14 +44,15 @@ func (f *testFlags) readEnvironment(cmd *cobra.Command) (*goEnvironment, error) 
 	return env, nil
 }
 
-// applyGoFlags goes through the words of GOFLAGS. Gyre takes those that it implements, since flags such as -json would
-// confuse the go commands that it runs, and ignores those that it refuses. The others are left to the go command.
+// applyGoFlags goes through the words in text, the value of GOFLAGS. A flag that Gyre implements is set on cmd, unless
+// the command line overrides it, and is removed from GOFLAGS, since flags such as -json would confuse the go commands
+// that Gyre runs. A flag that Gyre refuses is removed with a warning. All other words stay in env.goFlags.
 func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 	onCommandLine := map[string]bool{}
 	cmd.Flags().Visit(func(f *pflag.Flag) { onCommandLine[f.Name] = true })
 	for _, word := range goFlagsWord.FindAllString(text, -1) {
 		arg := word
-		if len(word) > 1 && strings.ContainsAny(word[:1], `"'`) {
+		if quoted := len(word) > 1 && strings.ContainsAny(word[:1], `"'`); quoted {
 			arg = word[1 : len(word)-1]
 		}
 		if !isFlag(arg) { // the go command will complain
@@ -75,12 +76,13 @@ func (env *goEnvironment) applyGoFlags(cmd *cobra.Command, text string) {
 				env.warnings = append(env.warnings, fmt.Sprintf("%s in GOFLAGS is ignored: its value is not valid", arg))
 			}
 		}
-		env.changed = true
+		env.changed = true // The word was removed.
 	}
 }
 
-// during calls work in the environment, and then restores that of the process. The sandbox starts the command anew,
-// which must find the directory and the variables with which the user has started it.
+// during calls work with the working directory and the GOFLAGS of env, and then restores those of the process. That is
+// necessary because entering the sandbox starts the command again, and it must then find the directory and the
+// variables with which the user has started it.
 func (env *goEnvironment) during(work func() error) error {
 	if env.dir != "" {
 		before, err := os.Getwd()

@@ -119,32 +119,35 @@ var attachedWorkers = regexp.MustCompile(`^-j\d+$`)
 // plain words after it. Before the packages it is an error instead, because it would swallow them.
 func translateGoTestFlags(cmd *cobra.Command, args []string) (out []string, err error) {
 	cmd.InitDefaultHelpFlag()
-	var sawPackage, sawOwnFlag bool
+	var sawPackage, sawFlagOfTests bool
 	for len(args) > 0 {
 		arg := args[0]
 		args = args[1:]
 		switch {
 		case arg == "-args" || arg == "--args" || arg == "--":
 			return slices.Concat(out, []string{"--"}, args), nil
-		case !isFlag(arg) && sawOwnFlag:
+		case !isFlag(arg) && sawFlagOfTests:
 			out = append(out, "--"+ownFlagOfTests+"="+arg)
 			continue
-		case !isFlag(arg) || attachedWorkers.MatchString(arg):
+		case !isFlag(arg) || attachedWorkers.MatchString(arg): // a package, or a flag such as -j4
 			out, sawPackage = append(out, arg), sawPackage || !isFlag(arg)
 			continue
 		}
 		name, value, hasValue := splitFlag(arg)
 		flag := lookupFlag(cmd, name)
-		if flag != nil && flag.NoOptDefVal == "" && !hasValue && len(args) > 0 {
+		needsValue := flag != nil && flag.NoOptDefVal == ""
+		if needsValue && !hasValue && len(args) > 0 {
 			value, hasValue, args = args[0], true, args[1:]
 		}
 		if row, _ := lookupGoFlag(name, value); row.use == refused {
 			return nil, cli.Usage("gyre test has no -%s: %s", name, row.note)
 		}
-		couldBeOwn := sawPackage || !strings.HasPrefix(arg, "--") && (len(args) == 0 || isFlag(args[0]))
+		// Before the packages, an unknown flag goes to the tests only if it has one dash and no package follows it.
+		noWordFollows := len(args) == 0 || isFlag(args[0])
+		mayBelongToTests := sawPackage || !strings.HasPrefix(arg, "--") && noWordFollows
 		switch {
-		case flag == nil && couldBeOwn:
-			out, sawOwnFlag = append(out, "--"+ownFlagOfTests+"="+arg), true
+		case flag == nil && mayBelongToTests:
+			out, sawFlagOfTests = append(out, "--"+ownFlagOfTests+"="+arg), true
 		case flag == nil:
 			return nil, cli.Usage("unknown flag %q for gyre test%s", "--"+name,
 				suggestTestFlag(cmd, name, "flags of your tests go after the packages"))

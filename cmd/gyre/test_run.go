@@ -26,25 +26,28 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c, err := f.config(cmd, args)
+	config, err := f.config(cmd, args)
 	if err != nil {
 		return err
 	}
-	reporter, err := f.reporter(c)
+	reporter, err := f.reporter(config)
 	if err != nil {
 		return err
 	}
 	if f.list != "" {
-		return env.during(func() error { return f.listTests(cmd.OutOrStdout(), c, reporter) })
+		return env.during(func() error { return f.listTests(cmd.OutOrStdout(), config, reporter) })
 	}
+
 	// With -json, progress is shown only on a terminal, because gotestsum takes each line of standard error for an error.
 	progress := cli.NewLive(cmd.ErrOrStderr(), !f.json)
-	c.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
-	err = env.during(func() error { return f.prepare(c) })
+	config.Show = func(p gotest.Progress) { progress.Show(func() string { return testreport.Progress(p) }) }
+	err = env.during(func() error { return f.prepare(config) })
 	progress.Clear()
 	if err != nil {
 		return err
 	}
+
+	// Collect the notices, because with -json they go into the event stream instead of standard error.
 	var notices strings.Builder
 	cleanup, err := isolateTests(&notices, f.network)
 	if err != nil {
@@ -55,13 +58,13 @@ func (f *testFlags) runTests(cmd *cobra.Command, args []string) error {
 		fmt.Fprintf(&notices, "gyre: warning: %s\n", warning)
 	}
 	return env.during(func() error {
-		r, end := f.search(cmd, c, reporter, progress, notices.String())
-		if r == nil {
-			return end
+		result, exitErr := f.search(cmd, config, reporter, progress, notices.String())
+		if result == nil {
+			return exitErr
 		}
 		report := reportfile.New("gyre test", start)
-		reporter.Fill(report, r)
-		return f.ci.Finish(report, end)
+		reporter.Fill(report, result)
+		return f.ci.Finish(report, exitErr)
 	})
 }
 
@@ -79,12 +82,12 @@ func (f *testFlags) prepare(c *gotest.Config) error {
 	return nil
 }
 
-// search builds and runs the tests. It prints the notices first, each failure as soon as it is found and the rest at
-// the end, and writes the coverage profile. It returns the result, which is nil if the tests could not start, and how
-// the command ends.
+// search builds the tests and runs them under many schedules. It prints the notices first, each failure as soon as it
+// is found and the summary at the end, and writes the coverage profile. It returns the result, which is nil if the
+// tests could not start, and the error that sets the exit code.
 func (f *testFlags) search(
 	cmd *cobra.Command, c *gotest.Config, reporter *testreport.Command, progress *cli.Live, notices string,
-) (r *gotest.Result, end error) {
+) (r *gotest.Result, exitErr error) {
 	ctx, stop := cli.Interruptible(cmd.ErrOrStderr(), "finishing the current tests", "what was found is saved")
 	defer stop()
 	out := clearingWriter{cmd.OutOrStdout(), progress}
@@ -134,7 +137,8 @@ func (w clearingWriter) Write(p []byte) (int, error) {
 	return w.out.Write(p)
 }
 
-// outcome returns how a search ends that had the result r and the error err. Running no test at all is an error.
+// outcome returns the error that sets the exit code of gyre test, given the result and the error of the search, or nil
+// for success. Running no test at all is an error.
 func (f *testFlags) outcome(r *gotest.Result, err error) error {
 	ranSomething := r.Failed+r.Tolerated > 0 ||
 		slices.ContainsFunc(r.Passed, func(t gotest.Test) bool { return !t.MatchedNothing() })

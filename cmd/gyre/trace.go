@@ -82,37 +82,37 @@ Hidden without --all: ` + clustertrace.Noise + `.`,
 func (s *modelSubject) trace(cmd *cobra.Command, f *traceFlags) error {
 	scenario, plan := s.name, s.plan
 	f.algorithm = cmp.Or(f.algorithm, s.release)
-	all, err := f.runOptions(cmd)
+	releases, err := f.runOptions(cmd)
 	if err != nil {
 		return err
 	}
-	if len(all) != 1 {
+	if len(releases) != 1 {
 		return cli.Usage("--algorithm %s: a trace shows one algorithm (have: %s)", f.algorithm,
 			strings.Join(algorithmNames(), ", "))
 	}
-	options := all[0]
+	options := releases[0]
 	names := plan.Names()
-	show, err := f.traceOptions(cmd, names, names.Nodes[1:])
+	traceOptions, err := f.traceOptions(cmd, names, names.Nodes[1:]) // Node 0 is the outside world.
 	if err != nil {
 		return err
 	}
-	text := clustertrace.New(cmd.OutOrStdout(), show)
+	tracer := clustertrace.New(cmd.OutOrStdout(), traceOptions)
 	seed := plan.Seed
 	if options.Seed != nil {
 		seed = *options.Seed
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "# %s  %s  seed %s\n%s\n", plan.Name, options.Algorithm.Name, seed,
 		trace.LegendComment(cli.Width(cli.Unlimited)))
-	options.Observers = []sim.Observer[model.Msg]{text}
+	options.Observers = []sim.Observer[model.Msg]{tracer}
 	options.NoChecks = true
 	out, err := runUntilTraceEnds(plan, options)
 	if err != nil {
 		return cli.Exit(cli.BadUsage, err)
 	}
-	if err := text.Flush(); err != nil {
+	if err := tracer.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "# %s\n", f.summary(text, out))
+	fmt.Fprintf(cmd.OutOrStdout(), "# %s\n", f.summary(tracer, out))
 	if out != nil && out.Fault != nil {
 		return runreport.FaultError(out, f.reproduceCommand("trace", scenario, &seed, options.Algorithm))
 	}
@@ -156,6 +156,8 @@ func (f *traceFlags) traceOptions(cmd *cobra.Command, names sim.Namer, nodes []s
 			return o, cli.Usage("--grep: %w", err)
 		}
 	}
+
+	// The time window is given either by --from and --to, or by --at and --near.
 	var from, to, at, near sim.Duration
 	for _, t := range []struct {
 		flag, text string

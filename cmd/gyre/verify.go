@@ -73,16 +73,16 @@ func verifyCertificate(w io.Writer, path string) error {
 // writeCertificate writes a certificate for the first livelock that one of the runs has proven, so that gyre
 // verify can check it independently. It returns a note for the user, also if there is no livelock.
 func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
-	for _, o := range r.Runs {
-		for i := range o.Report.Verdicts {
-			loop := o.Report.Verdicts[i].Loop
-			if loop == nil || o.Fault != nil {
+	for _, run := range r.Runs {
+		for i := range run.Report.Verdicts {
+			loop := run.Report.Verdicts[i].Loop
+			if loop == nil || run.Fault != nil {
 				continue
 			}
 			c := &certificate.Certificate{
-				Name: o.Plan.Name, Algorithm: o.Algorithm.Name, Seed: o.Seed, Set: f.settingsOf(o.Algorithm),
+				Name: run.Plan.Name, Algorithm: run.Algorithm.Name, Seed: run.Seed, Set: f.settingsOf(run.Algorithm),
 				Event: loop.Event, Events: loop.Events, At: loop.At, Period: loop.Period, State: loop.State,
-				Plan: o.Plan.WithoutExpectations(),
+				Plan: run.Plan.WithoutExpectations(),
 			}
 			if err := certificate.Make(c); err != nil {
 				return "", cli.Exit(cli.InternalError, fmt.Errorf("internal error: the certificate: %w", err))
@@ -90,7 +90,7 @@ func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
 			if err := safefile.Replace(f.certificate, c.String()); err != nil {
 				return "", cli.Usage("--certificate: %w", err)
 			}
-			return fmt.Sprintf("certificate of %s written to %s; check it with: gyre verify %s", o.Algorithm.Name,
+			return fmt.Sprintf("certificate of %s written to %s; check it with: gyre verify %s", run.Algorithm.Name,
 				f.certificate, cli.Quote(f.certificate)), nil
 		}
 	}
@@ -100,19 +100,19 @@ func (f *runFlags) writeCertificate(r *runreport.Report) (string, error) {
 // writeLinearHTML writes porcupine's visualization of the first history in the runs that is not linearizable. It
 // returns a note for the user, also if there is no such history.
 func (f *runFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
-	undecided, unrecorded := 0, ""
-	for _, o := range outcomes {
-		if o.Recorder == nil {
-			unrecorded = "; runs with gossip are not recorded"
+	undecided, gossipNote := 0, ""
+	for _, run := range outcomes {
+		if run.Recorder == nil {
+			gossipNote = "; runs with gossip are not recorded"
 			continue
 		}
-		counterexample, unknown := o.Recorder.Check(linear.Ordered, linear.Steps)
+		counterexample, unknown := run.Recorder.Check(linear.Ordered, linear.Steps)
 		undecided += unknown
 		if counterexample == nil {
 			continue
 		}
 		var page strings.Builder
-		err := o.Recorder.WriteHTML(&page, counterexample, o.Names)
+		err := run.Recorder.WriteHTML(&page, counterexample, run.Names)
 		if err == nil {
 			err = safefile.Replace(f.linearHTML, page.String())
 		}
@@ -120,11 +120,11 @@ func (f *runFlags) writeLinearHTML(outcomes []runreport.Run) (string, error) {
 			return "", cli.Usage("--linear-html: %w", err)
 		}
 		return fmt.Sprintf("%s has %d operations on %s in %s that are not linearizable", f.linearHTML,
-			len(counterexample.Ops), counterexample.Name(o.Names), o.Algorithm.Name), nil
+			len(counterexample.Ops), counterexample.Name(run.Names), run.Algorithm.Name), nil
 	}
 	text := "--linear-html: every recorded history is linearizable; nothing was written"
 	if undecided > 0 {
 		text += fmt.Sprintf(" (%d are undecided)", undecided)
 	}
-	return text + unrecorded, nil
+	return text + gossipNote, nil
 }

@@ -72,13 +72,15 @@ func LayOut(rows [][]string, width int, color func(row, column int, cell string)
 	case fitting == last && room >= max(minTextWidth, longestWord(rows, last)):
 		return Align(wrapLastColumn(rows, room), color)
 	}
+
+	// Align the columns that fit, and wrap the remaining cells of each row below it.
 	fitting = max(fitting, 1)
-	short := make([][]string, len(rows))
+	fittingCells := make([][]string, len(rows))
 	for i, row := range rows {
-		short[i] = row[:fitting]
+		fittingCells[i] = row[:fitting]
 	}
 	var b strings.Builder
-	for i, line := range strings.Split(strings.TrimSuffix(Align(short, color), "\n"), "\n") {
+	for i, line := range strings.Split(strings.TrimSuffix(Align(fittingCells, color), "\n"), "\n") {
 		b.WriteString(line + "\n")
 		for _, text := range Wrap(strings.Join(rows[i][fitting:], " "), max(width-indent, minWrapWidth)) {
 			if text != "" {

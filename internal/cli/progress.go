@@ -26,6 +26,7 @@ type Live struct {
 // if log is set, and otherwise not at all.
 func NewLive(w io.Writer, log bool) *Live {
 	l := &Live{w: w, lastShown: time.Now()}
+	// A dumb terminal cannot rewrite a line, so it is treated like a file.
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb" {
 		l.tty, l.interval = true, 200*time.Millisecond
 	} else if log {

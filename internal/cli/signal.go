@@ -44,10 +44,10 @@ var interrupt = func() {
 	Terminate(Interrupted)
 }
 
-// Interruptible returns a context that the first Ctrl-C or SIGTERM cancels, and a function that stops listening
-// for signals. A second signal ends the process. first and second are printed to w at the respective signal, to
-// say what happens to the work in progress.
-func Interruptible(w io.Writer, first, second string) (context.Context, func()) {
+// Interruptible returns a context that the first Ctrl-C or SIGTERM cancels, and a function that stops listening for
+// signals. A second signal ends the process. The two messages are printed to w at the respective signal, to say what
+// happens to the work in progress.
+func Interruptible(w io.Writer, firstMessage, secondMessage string) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	signal.Reset(os.Interrupt, syscall.SIGTERM) // HandleSignals would otherwise end the program at the first Ctrl-C
 	signals := make(chan os.Signal, 2)
@@ -56,10 +56,10 @@ func Interruptible(w io.Writer, first, second string) (context.Context, func()) 
 		if _, ok := <-signals; !ok {
 			return
 		}
-		fmt.Fprintf(w, "\ngyre: interrupted: %s (again to stop at once)\n", first)
+		fmt.Fprintf(w, "\ngyre: interrupted: %s (again to stop at once)\n", firstMessage)
 		cancel()
 		if _, ok := <-signals; ok {
-			fmt.Fprintf(w, "gyre: stopped: %s\n", second)
+			fmt.Fprintf(w, "gyre: stopped: %s\n", secondMessage)
 			safefile.FinishWrites()
 			Terminate(Interrupted)
 		}

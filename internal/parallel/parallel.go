@@ -17,9 +17,9 @@ type Hunt interface {
 	Stop()
 }
 
-// Run executes the jobs of h on that many goroutines until none is left. Jobs run concurrently, but calls of h and
-// the functions that finish the jobs are serialized. When ctx is canceled, Run starts no new runs and finishes the
-// jobs in progress.
+// Run executes the jobs of the search h on the given number of goroutines until none is left. A job returns a function
+// that delivers its result. Jobs run concurrently, but those functions and all calls of h are serialized. When ctx is
+// canceled, Run stops the search and finishes the jobs in progress.
 func Run(ctx context.Context, h Hunt, workers int) {
 	var mutex sync.Mutex // guards h, and so serializes its callbacks
 	jobFinished := sync.NewCond(&mutex)
@@ -33,7 +33,7 @@ func Run(ctx context.Context, h Hunt, workers int) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		for job, more := next(); job != nil || more; job, more = next() {
-			if job == nil {
+			if job == nil { // There is no job now, but one that is running may lead to another.
 				jobFinished.Wait()
 				continue
 			}
@@ -57,8 +57,9 @@ func Each[T any](n int, do func(i int) T) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		workers := runtime.GOMAXPROCS(0)
 		results, stopped := make(chan T, 4*workers), make(chan struct{})
-		h := harness.Hunt[T]{Count: uint64(n), Play: func(i uint64) T { return do(int(i)) }}
-		h.Take = func(_ uint64, r T) (more bool) {
+		// A Hunt calls Play for each index on a worker, and Take with the results in order of index.
+		hunt := harness.Hunt[T]{Count: uint64(n), Play: func(i uint64) T { return do(int(i)) }}
+		hunt.Take = func(_ uint64, r T) (more bool) {
 			select {
 			case results <- r:
 				return true
@@ -71,7 +72,7 @@ func Each[T any](n int, do func(i int) T) iter.Seq[T] {
 		}
 		go func() {
 			defer close(results)
-			Run(context.Background(), &h, min(n, workers))
+			Run(context.Background(), &hunt, min(n, workers))
 		}()
 		defer close(stopped)
 		for r := range results {

@@ -17,8 +17,8 @@ func Create(path, text string) error {
 	return writeAtomically(path, text, 0o644, os.Link) // fails if another process has taken the name meanwhile
 }
 
-// Replace writes a file atomically, whether it exists or not. It keeps the permissions of the file, and follows a link.
-// It writes directly to anything that is not a regular file, such as a pipe or a device.
+// Replace writes a file atomically, whether it exists or not. It keeps the permissions of the file, and follows a
+// symbolic link. It writes directly to anything that is not a regular file, such as a pipe or a device.
 func Replace(path, text string) error {
 	mode := fs.FileMode(0o644)
 	if info, err := os.Stat(path); err == nil {

@@ -35,8 +35,8 @@ func ReadTable(text string, need ...string) (*Table, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, errors.New("it is empty")
 	}
-	rest, above := text, 0
-	for ; above < headMax && rest != ""; above++ {
+	rest, linesAbove := text, 0
+	for ; linesAbove < headMax && rest != ""; linesAbove++ {
 		line, below, _ := strings.Cut(rest, "\n")
 		for _, separator := range separators {
 			head, err := reader(line, separator).Read()
@@ -49,7 +49,7 @@ func ReadTable(text string, need ...string) (*Table, error) {
 			missing := func(column string) bool { return !slices.Contains(head, column) }
 			if !slices.ContainsFunc(need, missing) {
 				t := &Table{Head: head}
-				return t, t.read(below, above+1, separator)
+				return t, t.read(below, linesAbove+1, separator)
 			}
 		}
 		rest = below

@@ -65,7 +65,8 @@ func readAtMost(path string, limit int64) ([]byte, error) {
 		return nil, ErrFolder
 	}
 	var text io.Reader = bufio.NewReader(f)
-	if magic, _ := text.(*bufio.Reader).Peek(2); string(magic) == "\x1f\x8b" {
+	const gzipMagic = "\x1f\x8b"
+	if magic, _ := text.(*bufio.Reader).Peek(len(gzipMagic)); string(magic) == gzipMagic {
 		unpacked, err := gzip.NewReader(text)
 		if err != nil {
 			return nil, err
@@ -78,8 +79,8 @@ func readAtMost(path string, limit int64) ([]byte, error) {
 // Decode converts the content of a text file to UTF-8 without a byte-order mark. It recognises UTF-16, which Windows
 // PowerShell writes, and leaves unknown encodings unchanged. It removes blank lines at the end.
 func Decode(data []byte) string {
-	if wide := Wide(data[:min(4, len(data))]); wide != nil {
-		data, _ = wide.Bytes(data)
+	if utf16Decoder := Wide(data[:min(4, len(data))]); utf16Decoder != nil {
+		data, _ = utf16Decoder.Bytes(data)
 	}
 	text := strings.TrimPrefix(string(data), "\ufeff")
 	if !strings.Contains(text, "\n") { // Old Macs end lines with a carriage return alone.

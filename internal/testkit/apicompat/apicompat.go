@@ -65,14 +65,14 @@ func (p *printer) printObject(o types.Object) {
 	case *types.Const, *types.Var:
 		p.printValue("", name, o.Type())
 	case *types.Func:
-		s := o.Signature()
-		if s.TypeParams() == nil {
-			p.printValue("", name, plainSignature(s, nil))
+		signature := o.Signature()
+		if signature.TypeParams() == nil {
+			p.printValue("", name, plainSignature(signature, nil))
 			return
 		}
-		head, args := p.typeParams(s.TypeParams())
-		fmt.Fprintf(&p.body, "\nfunc _%s() {\n", head)
-		p.printValue("\t", name+args, plainSignature(s, nil))
+		paramDecls, typeArgs := p.typeParams(signature.TypeParams())
+		fmt.Fprintf(&p.body, "\nfunc _%s() {\n", paramDecls)
+		p.printValue("\t", name+typeArgs, plainSignature(signature, nil))
 		p.body.WriteString("}\n")
 	case *types.TypeName:
 		p.printType(name, o)
@@ -114,17 +114,19 @@ func (p *printer) typeParams(list *types.TypeParamList) (head, args string) {
 func (p *printer) printType(name string, o *types.TypeName) {
 	named, isNamed := types.Unalias(o.Type()).(*types.Named)
 	if alias, isAlias := o.Type().(*types.Alias); isAlias && alias.TypeParams() != nil {
-		head, args := p.typeParams(alias.TypeParams())
-		fmt.Fprintf(&p.body, "\nfunc _%s(x %s) %s { return x }\n", head, name+args, p.typeString(types.Unalias(alias)))
+		paramDecls, typeArgs := p.typeParams(alias.TypeParams())
+		target := p.typeString(types.Unalias(alias))
+		fmt.Fprintf(&p.body, "\nfunc _%s(x %s) %s { return x }\n", paramDecls, name+typeArgs, target)
 		return
 	}
 	if !isNamed || o.IsAlias() {
 		fmt.Fprintf(&p.body, "\nfunc _(x %s) %s { return x }\n", name, p.typeString(types.Unalias(o.Type())))
 		return
 	}
-	head, args := p.typeParams(named.TypeParams())
-	name += args
-	if args != "" {
+
+	paramDecls, typeArgs := p.typeParams(named.TypeParams())
+	name += typeArgs
+	if typeArgs != "" {
 		named = instantiateWithOwnParams(named)
 	}
 	structType, isStruct := named.Underlying().(*types.Struct)
@@ -133,7 +135,7 @@ func (p *printer) printType(name string, o *types.TypeName) {
 		fmt.Fprintf(&p.body, "\nfunc _[X %s]() {}\n", name)
 		return
 	}
-	fmt.Fprintf(&p.body, "\nfunc _%s(x *%s) {\n", head, name)
+	fmt.Fprintf(&p.body, "\nfunc _%s(x *%s) {\n", paramDecls, name)
 	switch {
 	case isStruct:
 		for f := range structType.Fields() {
@@ -141,7 +143,7 @@ func (p *printer) printType(name string, o *types.TypeName) {
 				fmt.Fprintf(&p.body, "\tvar _ *%s = &x.%s\n", p.typeString(f.Type()), f.Name())
 			}
 		}
-	case !hasUnexportedPart(named.Underlying()):
+	case !hasUnexportedPart(named.Underlying()): // Convert to the underlying type and back.
 		u := p.typeString(named.Underlying())
 		fmt.Fprintf(&p.body, "\tvar y %s = %s(*x)\n\t*x = %s(y)\n", u, u, name)
 	}
@@ -164,9 +166,10 @@ func instantiateWithOwnParams(generic *types.Named) *types.Named {
 	return t.(*types.Named)
 }
 
-// printMethods prints the uses of the methods of a type, without those of its exported embedded fields.
+// printMethods prints a declaration for each exported method of a type, which compiles only while the method keeps its
+// signature. It skips the methods that are promoted from exported embedded fields.
 func (p *printer) printMethods(name string, named *types.Named) {
-	values := types.NewMethodSet(named)
+	valueMethods := types.NewMethodSet(named)
 	for m := range types.NewMethodSet(types.NewPointer(named)).Methods() {
 		promoted := len(m.Index()) > 1
 		fromExportedField := promoted && named.Underlying().(*types.Struct).Field(m.Index()[0]).Exported()
@@ -175,7 +178,7 @@ func (p *printer) printMethods(name string, named *types.Named) {
 		}
 		var receiver types.Type = named
 		expression := name
-		if needsPointer := values.Lookup(m.Obj().Pkg(), m.Obj().Name()) == nil; needsPointer {
+		if needsPointer := valueMethods.Lookup(m.Obj().Pkg(), m.Obj().Name()) == nil; needsPointer {
 			receiver, expression = types.NewPointer(named), "(*"+name+")"
 		}
 		p.printValue("\t", expression+"."+m.Obj().Name(), plainSignature(m.Type().(*types.Signature), receiver))

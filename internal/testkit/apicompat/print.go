@@ -40,32 +40,33 @@ func run(w io.Writer, patterns []string) error {
 	return err
 }
 
-// load returns the packages that the patterns match.
+// load returns the type information of the packages that the patterns match. It reads it from the compiler's export
+// data, which go list -export locates.
 func load(patterns []string) ([]*types.Package, error) {
-	list := func(args ...string) ([]string, error) {
+	goList := func(args ...string) ([]string, error) {
 		cmd := exec.Command("go", append(append([]string{"list"}, args...), patterns...)...)
 		cmd.Stderr = os.Stderr
 		out, err := cmd.Output()
 		return strings.Fields(string(out)), err
 	}
-	names, err := list()
+	names, err := goList()
 	if err != nil {
 		return nil, err
 	}
-	files, err := list("-export", "-deps", "-f", "{{if .Export}}{{.ImportPath}} {{.Export}}{{end}}")
+	pathsAndFiles, err := goList("-export", "-deps", "-f", "{{if .Export}}{{.ImportPath}} {{.Export}}{{end}}")
 	if err != nil {
 		return nil, err
 	}
 	exports := map[string]string{}
-	for pair := range slices.Chunk(files, 2) {
+	for pair := range slices.Chunk(pathsAndFiles, 2) {
 		exports[pair[0]] = pair[1]
 	}
-	from := importer.ForCompiler(token.NewFileSet(), "gc", func(name string) (io.ReadCloser, error) {
+	packageImporter := importer.ForCompiler(token.NewFileSet(), "gc", func(name string) (io.ReadCloser, error) {
 		return os.Open(exports[name])
 	})
 	var packages []*types.Package
 	for _, name := range names {
-		p, err := from.Import(name)
+		p, err := packageImporter.Import(name)
 		if err != nil {
 			return nil, err
 		}

@@ -93,14 +93,15 @@ func (s *Session) Searching() bool { return s.ReplayOnly == "" && s.canContinue(
 
 func (s *Session) canContinue() bool { return s.halt == "" && s.added < MaxNew }
 
-// Replay runs the saved scenarios, and up to variants scenarios around each one whose finding does not occur. parse
-// returns an error if a file does not fit the test any more.
+// Replay runs the failures that earlier executions of the test have saved. If one does not occur again, Replay also
+// runs up to variants copies of its scenario with slightly different timing. If none of them fails either, the finding
+// is fixed, or stale if the runs are inconclusive. parse returns an error if a file does not fit the test any more.
 func (s *Session) Replay(parse func(finding.Saved) (Scenario, error), variants int) {
 	s.t.Helper()
 	type candidate struct {
 		file     finding.Saved
 		scenario Scenario
-		doubt    string
+		doubt    string // why its run is no evidence that the finding is gone, or empty
 	}
 	// All files are replayed before any search, so that a finding with several files is shown by one that reproduces.
 	var passing []candidate
@@ -119,7 +120,7 @@ func (s *Session) Replay(parse func(finding.Saved) (Scenario, error), variants i
 	for _, c := range passing {
 		complete := s.searchAround(c.file, c.scenario, variants)
 		switch {
-		case s.occurred(c.file.Cause):
+		case s.occurred(c.file.Cause): // A variant or another file has reproduced it.
 		case c.doubt != "":
 			s.markStale(c.file, c.doubt)
 		case !complete:
@@ -163,10 +164,10 @@ func (s *Session) recordReplay(file finding.Saved, result Result) (reproduced bo
 	})
 	if own >= 0 {
 		f := result.Failures[own]
-		first := !s.occurred(f.Cause)
+		firstOccurrence := !s.occurred(f.Cause)
 		f.Subject, f.File, f.Command = s.Test, file.Path, s.replayCommand(file.Path)
 		s.ledger.Reproduced(file, f.Occurrence)
-		if first && s.wantsDetails(f.Occurrence) {
+		if firstOccurrence && s.wantsDetails(f.Occurrence) {
 			const shrink = false // The saved scenario is small already.
 			s.print(f.Cause, f.Explain(shrink).Details, "replayed "+file.Path, f.Command)
 		}
@@ -175,7 +176,8 @@ func (s *Session) recordReplay(file finding.Saved, result Result) (reproduced bo
 	return own >= 0
 }
 
-// searchAround runs variants of a saved scenario until its finding occurs. It reports whether it ran all of them.
+// searchAround runs up to variants copies of a saved scenario with slightly different timing, and stops early if its
+// failure occurs again or the search must end. It reports whether it ran all of them.
 func (s *Session) searchAround(file finding.Saved, scenario Scenario, variants int) (complete bool) {
 	s.t.Helper()
 	rng := sim.Seed(sim.HashString(file.Cause)).Stream("around")
@@ -206,7 +208,8 @@ func (s *Session) Record(result Result, command string) {
 	}
 }
 
-// recordWithoutDetails records a failure that needs no explanation, and reports whether o is one.
+// recordWithoutDetails handles a failure that need not be shrunk and printed, because its cause has occurred before or
+// the user does not want its details. It returns false, and records nothing, for any other failure.
 func (s *Session) recordWithoutDetails(o finding.Occurrence) bool {
 	if s.occurred(o.Cause) {
 		return true

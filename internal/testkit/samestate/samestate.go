@@ -69,44 +69,49 @@ func (n *node[M]) Step(now sim.Time, in *sim.Input[M], out *sim.Outbox[M]) {
 		n.Node.Step(now, in, out)
 		return
 	}
-	c := sim.NewState(now)
-	n.canon(c)
-	c.Int("", int64(n.id))
-	c.Int("", int64(in.Kind)<<32|int64(in.Lane)<<16|int64(in.Timer))
-	c.Node("", in.From)
-	c.Flag("", in.Accepted)
-	c.Flag("", in.Network)
-	c.Ref("", operations, uint64(in.Op))
-	c.Ref("", connections, uint64(in.Conn))
-	in.Msg.Canon(c)
-	before := c.Sum()
-	first := len(out.Effects())
+
+	// Hash the state and the input. The kind, the lane and the timer are packed into one number.
+	hash := sim.NewState(now)
+	n.canon(hash)
+	hash.Int("", int64(n.id))
+	hash.Int("", int64(in.Kind)<<32|int64(in.Lane)<<16|int64(in.Timer))
+	hash.Node("", in.From)
+	hash.Flag("", in.Accepted)
+	hash.Flag("", in.Network)
+	hash.Ref("", operations, uint64(in.Op))
+	hash.Ref("", connections, uint64(in.Conn))
+	in.Msg.Canon(hash)
+	before := hash.Sum()
+
+	// Take the step, and add its effects and the new state to the same hash.
+	earlierEffects := len(out.Effects())
 	n.Node.Step(now, in, out)
-	for i := range out.Effects()[first:] {
-		e := &out.Effects()[first+i]
+	for i := range out.Effects()[earlierEffects:] {
+		e := &out.Effects()[earlierEffects+i]
 		switch e.Kind {
 		case sim.Refused:
 			return // what the node does then depends on the network, too
-		case sim.Send, sim.Dial, sim.Close, sim.Arm, sim.Disarm, sim.Reply, sim.Defer, sim.Exit:
+		case sim.Send, sim.Dial, sim.Close, sim.Arm, sim.Disarm, sim.Reply, sim.Defer, sim.Exit: // These are hashed.
 		default:
 			continue // saves and notes follow from the new state
 		}
-		c.Int("", int64(e.Kind)<<32|int64(e.Lane)<<16|int64(e.Timer))
-		c.Node("", e.Peer)
-		c.Int("", int64(e.After))
-		c.Ref("", operations, uint64(e.Op))
-		c.Ref("", connections, uint64(e.Conn))
-		e.Msg.Canon(c)
+		hash.Int("", int64(e.Kind)<<32|int64(e.Lane)<<16|int64(e.Timer))
+		hash.Node("", e.Peer)
+		hash.Int("", int64(e.After))
+		hash.Ref("", operations, uint64(e.Op))
+		hash.Ref("", connections, uint64(e.Conn))
+		e.Msg.Canon(hash)
 	}
-	n.canon(c)
+	n.canon(hash)
+
 	s := n.steps
-	was, known := s.seen[before]
+	earlier, known := s.seen[before]
 	if !known {
-		s.seen[before] = stepResult{c.Sum(), now}
+		s.seen[before] = stepResult{hash.Sum(), now}
 		return
 	}
 	s.Repeated++
-	if was.sum != c.Sum() && len(s.Differed) < maxDifferences {
-		s.Differed = append(s.Differed, Difference{n.id, was.at, now, in.Kind})
+	if earlier.sum != hash.Sum() && len(s.Differed) < maxDifferences {
+		s.Differed = append(s.Differed, Difference{n.id, earlier.at, now, in.Kind})
 	}
 }
