@@ -157,15 +157,15 @@ func (r *Report) Sorted() []*Case { return r.casesWhere(func(*Case) bool { retur
 
 // Outcome summarizes the report in one line by counting the cases of each status, as in "2 new, 1 known".
 func (r *Report) Outcome() string {
-	n := r.counts()
+	counts := r.counts()
 	// The results of Go tests are worded differently.
 	if r.Tests {
-		return testsOutcome(n)
+		return testsOutcome(counts)
 	}
 	var parts []string
 	for _, s := range []Status{New, StillFailing, Changed, Bad, Warning, Known, Recorded, Stale, Fixed, LeftOut} {
-		if n[s] > 0 {
-			parts = append(parts, describeCount(n[s], s))
+		if counts[s] > 0 {
+			parts = append(parts, describeCount(counts[s], s))
 		}
 	}
 	if len(parts) == 0 {

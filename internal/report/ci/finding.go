@@ -6,8 +6,9 @@ import (
 	"gyre/internal/finding"
 )
 
-// SetFinding makes c the case of a finding. Its status, its fingerprint and the remarks on it then come from the life
-// cycle, and so agree with the terminal. Text, File and Repeat are filled in if they are still empty.
+// SetFinding makes c the report entry of a finding (a failure that Gyre tracks from one invocation to the next). The
+// entry's status, fingerprint and remarks then follow the finding's state, and so agree with the terminal output. Text,
+// File and Repeat are filled in if they are still empty.
 func (c *Case) SetFinding(f finding.Finding) {
 	c.Finding, c.Status = &f, statusOf(&f)
 	if c.Text == "" {
@@ -31,7 +32,7 @@ func statusOf(f *finding.Finding) Status {
 	}[f.State]
 }
 
-// Label returns the result of the case in a few words. For a finding these begin with its state.
+// Label returns the result of the case in a few words. For a finding these begin with its state, such as new or known.
 func (c *Case) Label() string {
 	if c.Finding == nil {
 		if c.Detail != "" {

@@ -64,33 +64,33 @@ type (
 func JUnit(r *Report) string {
 	all := junitSuites{Name: r.Tool, Time: seconds(r.Wall)}
 	for _, name := range suiteNames(r) {
-		s := junitSuite{Name: name, Timestamp: junitTimestamp(r.Start)}
-		s.Properties = append(s.Properties, junitProperty{"version", r.Version},
+		suite := junitSuite{Name: name, Timestamp: junitTimestamp(r.Start)}
+		suite.Properties = append(suite.Properties, junitProperty{"version", r.Version},
 			junitProperty{"command", sanitize(r.Command)})
 		for _, f := range r.Facts {
-			s.Properties = append(s.Properties, junitProperty{sanitize(f[0]), sanitize(f[1])})
+			suite.Properties = append(suite.Properties, junitProperty{sanitize(f[0]), sanitize(f[1])})
 		}
 		var wall time.Duration
 		for i := range r.Cases {
 			if c := &r.Cases[i]; suiteOf(c) == name {
-				j := toJUnitCase(c)
+				testCase := toJUnitCase(c)
 				// For Go tests, Bucket.Class holds the name of the test.
 				if r.Tests {
-					j.Name, j.Class = sanitize(c.Bucket.Class), sanitize(name)
+					testCase.Name, testCase.Class = sanitize(c.Bucket.Class), sanitize(name)
 				}
 				// CI systems show only one of several test cases with the same name.
 				if c.Finding != nil && sharesBucket(r, c) {
-					j.Name += " [" + c.Finding.ID + "]"
+					testCase.Name += " [" + c.Finding.ID + "]"
 				}
-				s.add(j)
+				suite.add(testCase)
 				wall += c.Wall
 			}
 		}
-		s.Time = seconds(wall)
-		all.add(s)
+		suite.Time = seconds(wall)
+		all.add(suite)
 	}
-	if s := noticeSuite(r); len(s.Cases) > 0 {
-		all.add(s)
+	if suite := noticeSuite(r); len(suite.Cases) > 0 {
+		all.add(suite)
 	}
 	text, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil { // cannot happen: everything here has a form in XML
@@ -112,17 +112,17 @@ func sharesBucket(r *Report, c *Case) bool {
 // noticeSuite returns a suite with one test case for each notice of the report. A notice is a problem of the command
 // itself, such as an interruption, which CI systems would otherwise not show.
 func noticeSuite(r *Report) junitSuite {
-	s := junitSuite{Name: r.Tool, Timestamp: junitTimestamp(r.Start), Time: seconds(0)}
-	for _, n := range r.Notices {
+	suite := junitSuite{Name: r.Tool, Timestamp: junitTimestamp(r.Start), Time: seconds(0)}
+	for _, notice := range r.Notices {
 		c := junitCase{Name: "the command itself", Class: className(r.Tool), Time: seconds(0)}
-		if n.Error {
-			c.Error = &junitResult{Message: sanitize(n.Text), Type: "gyre"}
+		if notice.Error {
+			c.Error = &junitResult{Message: sanitize(notice.Text), Type: "gyre"}
 		} else {
-			c.Out = sanitize(n.Text)
+			c.Out = sanitize(notice.Text)
 		}
-		s.add(c)
+		suite.add(c)
 	}
-	return s
+	return suite
 }
 
 func (s *junitSuites) add(suite junitSuite) {
@@ -174,17 +174,18 @@ func className(suite string) string {
 // result of replaying a saved scenario has the file's path in its name, since several files can show the same kind of
 // violation.
 func toJUnitCase(c *Case) junitCase {
-	j := junitCase{
+	testCase := junitCase{
 		Name: sanitize(c.Name()), Class: className(suiteOf(c)), File: sanitize(c.File), Line: c.First, Time: seconds(c.Wall),
 	}
 	if c.Status == Recorded || c.Status == Changed || c.Bucket.Property == "" { // in a replay each file is a case
-		j.Name = sanitize(strings.TrimSpace(j.Name + " " + c.File))
+		testCase.Name = sanitize(strings.TrimSpace(testCase.Name + " " + c.File))
 	}
 	if c.File == "" && c.Source != nil {
-		j.File, j.Line = sanitize(c.Source.File), c.Source.Line
+		testCase.File, testCase.Line = sanitize(c.Source.File), c.Source.Line
 	}
 	if e := c.Exhaustive; e != nil {
-		j.Properties, j.Out = &junitProperties{[]junitProperty{{"exhaustive", e.Verdict()}}}, sanitize(e.String())
+		testCase.Properties = &junitProperties{[]junitProperty{{"exhaustive", e.Verdict()}}}
+		testCase.Out = sanitize(e.String())
 	}
 	message := c.Label()
 	if c.Text != "" {
@@ -193,20 +194,20 @@ func toJUnitCase(c *Case) junitCase {
 	result := &junitResult{Message: sanitize(message), Type: sanitize(c.Bucket.Property), Text: sanitize(c.plainText())}
 	switch c.Status {
 	case Changed, StillFailing, New:
-		j.Failure = result
+		testCase.Failure = result
 	// There is no verdict, for example because of an internal error.
 	case Bad:
-		j.Error = result
+		testCase.Error = result
 	case Known, Warning, Stale, LeftOut:
 		result.Text, result.Type = "", ""
-		j.Skipped = result
-		j.Out = sanitize(strings.Join(c.Remarks(), "\n"))
+		testCase.Skipped = result
+		testCase.Out = sanitize(strings.Join(c.Remarks(), "\n"))
 	case Fixed:
-		j.Out = result.Message
+		testCase.Out = result.Message
 	case Recorded:
-		j.Out = sanitize(c.Text)
+		testCase.Out = sanitize(c.Text)
 	}
-	return j
+	return testCase
 }
 
 // plainText returns the full description of a case as plain text: its identity, the command that reproduces it,

@@ -127,28 +127,29 @@ func SARIF(r *Report, properties []Rule) string {
 		}},
 		Language: language, Newlines: []string{"\r\n", "\n"}, Columns: "unicodeCodePoints", Results: []sarifResult{},
 	}
-	inv := sarifInvocation{Successful: true, Exit: r.Exit, Command: sanitize(r.Command)}
+	invocation := sarifInvocation{Successful: true, Exit: r.Exit, Command: sanitize(r.Command)}
 	if !r.Start.IsZero() {
-		inv.Start = r.Start.UTC().Format(time.RFC3339)
-		inv.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
+		invocation.Start = r.Start.UTC().Format(time.RFC3339)
+		invocation.End = r.Start.Add(r.Wall).UTC().Format(time.RFC3339)
 	}
 	for _, n := range r.Notices {
 		level := "note"
 		if n.Error {
-			level, inv.Successful = "error", false
+			level, invocation.Successful = "error", false
 		}
-		inv.Notices = append(inv.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
+		invocation.Notices = append(invocation.Notices, sarifNotice{level, sarifText{Text: sanitize(n.Text)}})
 	}
 	// Code scanning closes an alert when its result is absent, so a fixed finding is only a notification.
 	for _, c := range r.casesWhere(func(c *Case) bool { return c.Status == Fixed }) {
-		inv.Notices = append(inv.Notices, sarifNotice{"note", sarifText{Text: sanitize(c.Label() + ": " + c.Text)}})
+		message := sarifText{Text: sanitize(c.Label() + ": " + c.Text)}
+		invocation.Notices = append(invocation.Notices, sarifNotice{"note", message})
 	}
 	// Statuses are ordered best first, so this omits the cases that hold, were skipped or are fixed.
 	cases := r.casesWhere(func(c *Case) bool { return c.Status > Fixed })
-	if left := len(cases) - resultsMax; left > 0 {
+	if excess := len(cases) - resultsMax; excess > 0 {
 		cases = cases[:resultsMax]
-		inv.Notices = append(inv.Notices, sarifNotice{"warning",
-			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", left, resultsMax)}})
+		invocation.Notices = append(invocation.Notices, sarifNotice{"warning",
+			sarifText{Text: fmt.Sprintf("%d more results are omitted: code scanning takes %d", excess, resultsMax)}})
 	}
 	for _, c := range cases {
 		result := toSARIFResult(r, c, run.Tool.Driver.Rules)
@@ -157,7 +158,7 @@ func SARIF(r *Report, properties []Rule) string {
 		result.Locations, result.Related = locations[:1], locations[1:]
 		run.Results = append(run.Results, result)
 	}
-	run.Invocations = []sarifInvocation{inv}
+	run.Invocations = []sarifInvocation{invocation}
 	log := sarifLog{
 		Schema:  "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json",
 		Version: "2.1.0", Runs: []sarifRun{run},
@@ -176,18 +177,18 @@ func sarifRules(properties []Rule) []sarifRule {
 		Rule{ruleFault, "An assertion of Gyre's own failed: no verdict of that run counts."},
 		Rule{ruleCorpus, "Replaying a corpus file does not give the recorded result."})
 	var rules []sarifRule
-	for _, p := range all {
-		text := strings.ToUpper(p.Text[:1]) + p.Text[1:]
+	for _, rule := range all {
+		text := strings.ToUpper(rule.Text[:1]) + rule.Text[1:]
 		if !strings.HasSuffix(text, ".") {
 			text += "."
 		}
 		const how = "Each result names the file of a minimal scenario or schedule that violates it, and the command " +
 			"that reproduces the violation."
 		rules = append(rules, sarifRule{
-			ID: p.ID, Name: pascalCase(p.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
+			ID: rule.ID, Name: pascalCase(rule.ID), Short: sarifText{Text: text}, Full: sarifText{Text: text},
 			Help: sarifText{
-				Text:     p.ID + ": " + text + "\n\n" + how,
-				Markdown: "**" + p.ID + "**: " + text + "\n\n" + how,
+				Text:     rule.ID + ": " + text + "\n\n" + how,
+				Markdown: "**" + rule.ID + "**: " + text + "\n\n" + how,
 			},
 			Defaults: sarifLevel{"error"},
 			Bag: map[string]any{
@@ -230,30 +231,31 @@ func toSARIFResult(r *Report, c *Case, rules []sarifRule) sarifResult {
 		rule, index = ruleCorpus, len(rules)-1
 	}
 	fingerprint := Fingerprint(c)
-	s := sarifResult{
+	result := sarifResult{
 		Rule: rule, Index: index, Kind: "fail", Level: "error", Baseline: "new", Message: sarifMessage(r, c),
 		Occurrences: c.Runs, Fingerprints: map[string]string{"gyreBucket/v1": fingerprint},
+		// Code scanning matches alerts across uploads by this key.
 		Partial: map[string]string{"primaryLocationLineHash": fingerprint + ":1"},
 		Bag:     map[string]any{"algorithm": c.Bucket.Algorithm, "rung": c.Bucket.Rung, "class": c.Bucket.Class},
 	}
 	if c.Status == Known || c.Status == Recorded || c.Status == Stale {
-		s.Level, s.Baseline = "note", "unchanged"
+		result.Level, result.Baseline = "note", "unchanged"
 	}
 	if c.Finding != nil {
-		s.describeFinding(c.Finding)
+		result.describeFinding(c.Finding)
 	}
 	if c.Seed != "" {
-		s.Bag["seed"] = c.Seed
+		result.Bag["seed"] = c.Seed
 	}
 	if c.Repeat != "" {
-		s.Bag["repeat"] = sanitize(c.Repeat)
+		result.Bag["repeat"] = sanitize(c.Repeat)
 	}
-	return s
+	return result
 }
 
-// sarifLocations returns the places that a case concerns, the best for an alert first: the line that the user has named
-// as the cause of what is new, the line of a test, and the saved scenario or schedule. There is at least one, because
-// code scanning rejects the whole file if a result has none.
+// sarifLocations returns the places that a case concerns, the most useful for an alert first: for a new finding the
+// line that --sarif-at names, then the line of the test, and then the saved scenario or schedule. There is at least
+// one, because code scanning rejects the whole file if a result has none.
 func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
 	if r.Cause != nil && c.Status == New {
 		all = append(all, sarifAt(r.Cause.File, r.Cause.Line, 0))
@@ -270,7 +272,8 @@ func sarifLocations(r *Report, c *Case) (all []sarifLocation) {
 	return all
 }
 
-// describeFinding adds the state of a finding to its result, and identifies the result by the finding's cause.
+// describeFinding adds to a SARIF result the state of its finding, such as new or known. It derives the result's
+// fingerprints from the finding's cause, and marks a known finding as suppressed.
 func (s *sarifResult) describeFinding(f *finding.Finding) {
 	s.Bag["state"], s.Bag["cause"], s.Bag["rank"] = f.State, f.Cause, f.Rank
 	s.Fingerprints["gyreCause/v1"] = f.ID

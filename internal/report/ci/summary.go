@@ -37,43 +37,45 @@ func (p *boundedWriter) add(block string) bool {
 // Summary renders a report as GitHub Markdown of at most SummaryMax bytes: the outcome, a table of the findings,
 // the scenario and a diagram for each, and the totals. It says how many findings did not fit.
 func Summary(r *Report) string {
-	p := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was omitted
+	w := &boundedWriter{room: SummaryMax - 1000} // room for the line that says what was omitted
 	mark := "✅"
 	if r.failed() {
 		mark = "❌"
 	}
-	p.add(fmt.Sprintf("## %s %s: %s\n\n", mark, r.Tool, r.Outcome()))
+	w.add(fmt.Sprintf("## %s %s: %s\n\n", mark, r.Tool, r.Outcome()))
 	for i, n := range r.Notices {
-		if i == rowsMax || !p.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(truncate(n.Text, textMax)))) {
+		if i == rowsMax || !w.add(fmt.Sprintf("> %s\n\n", escapeMarkdown(truncate(n.Text, textMax)))) {
 			break
 		}
 	}
+
 	failed := r.casesWhere(func(c *Case) bool { return c.Status.Failed() })
-	writeTable(p, r, failed)
+	writeTable(w, r, failed)
 	omitted := 0
 	for _, c := range failed {
-		if omitted > triesMax || !p.add(r.renderDetails(c)) {
+		if omitted > triesMax || !w.add(r.renderDetails(c)) { // A shorter one may still fit after one that did not.
 			omitted++
 		}
 	}
 	if omitted > 0 {
-		fmt.Fprintf(&p.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", omitted)
+		fmt.Fprintf(&w.b, "\n%d findings are omitted, since a summary is limited to 1 MiB: the corpus has them.\n\n", omitted)
 	}
+
 	// Statuses are ordered best first. These are the skipped checks and the findings that do not fail the job.
-	known := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
-	if len(known) > 0 {
-		p.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(known)))
-		writeTable(p, r, known)
-		for _, c := range known[:min(len(known), rowsMax)] {
+	tolerated := r.casesWhere(func(c *Case) bool { return c.Status > Holds && !c.Status.Failed() })
+	if len(tolerated) > 0 {
+		w.add(fmt.Sprintf("<details><summary>%s</summary>\n\n", r.outcomeOf(tolerated)))
+		writeTable(w, r, tolerated)
+		for _, c := range tolerated[:min(len(tolerated), rowsMax)] {
 			if c.Finding != nil {
-				p.add(renderBriefly(c))
+				w.add(renderBriefly(c))
 			}
 		}
-		p.add("</details>\n\n")
+		w.add("</details>\n\n")
 	}
-	writeIncomplete(p, r)
-	writeFacts(p, r)
-	return p.b.String()
+	writeIncomplete(w, r)
+	writeFacts(w, r)
+	return w.b.String()
 }
 
 func (r *Report) outcomeOf(cases []*Case) string {
@@ -86,7 +88,7 @@ func (r *Report) outcomeOf(cases []*Case) string {
 
 // writeTable writes a Markdown table with one row for each case. After rowsMax rows, or when the summary is full,
 // a last row counts the remaining cases.
-func writeTable(p *boundedWriter, r *Report, cases []*Case) {
+func writeTable(w *boundedWriter, r *Report, cases []*Case) {
 	if len(cases) == 0 {
 		return
 	}
@@ -94,15 +96,16 @@ func writeTable(p *boundedWriter, r *Report, cases []*Case) {
 	if r.Tests {
 		head, row = testsHead, (*Case).testsRow
 	}
-	p.add(head)
+	w.add(head)
 	for i, c := range cases {
-		if i == rowsMax || !p.add(row(c)) {
-			// Pad the row with empty cells. head has two lines, each with one bar more than there are columns.
-			p.add(fmt.Sprintf("| … | %d more |%s\n", len(cases)-i, strings.Repeat(" |", strings.Count(head, "|")/2-3)))
+		if i == rowsMax || !w.add(row(c)) {
+			columns := strings.Count(head, "|")/2 - 1 // head has two lines, each with one bar more than there are columns
+			emptyCells := strings.Repeat(" |", columns-2)
+			w.add(fmt.Sprintf("| … | %d more |%s\n", len(cases)-i, emptyCells))
 			break
 		}
 	}
-	p.add("\n")
+	w.add("\n")
 }
 
 const findingsHead = "| | algorithm | violates | evidence | class | runs | directives | file |\n" +
@@ -200,15 +203,15 @@ func writeCodeBlock(b *strings.Builder, language, code string) {
 }
 
 // writeFacts writes the totals of the command as a table.
-func writeFacts(p *boundedWriter, r *Report) {
+func writeFacts(w *boundedWriter, r *Report) {
 	if len(r.Facts) == 0 {
 		return
 	}
-	p.add("| figure | value |\n|---|---|\n")
+	w.add("| figure | value |\n|---|---|\n")
 	for _, f := range r.Facts {
-		p.add(fmt.Sprintf("| %s | %s |\n", tableCell(f[0]), tableCell(f[1])))
+		w.add(fmt.Sprintf("| %s | %s |\n", tableCell(f[0]), tableCell(f[1])))
 	}
-	p.add("\n")
+	w.add("\n")
 }
 
 // markdown escapes characters that have a meaning in Markdown or HTML.

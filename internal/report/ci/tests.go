@@ -15,11 +15,11 @@ func (c *Case) testsRow() string {
 }
 
 // testsOutcome summarizes a run of Go tests in one line, given the number of cases with each status.
-func testsOutcome(n map[Status]int) string {
+func testsOutcome(counts map[Status]int) string {
 	var parts []string
 	for _, s := range []Status{New, StillFailing, Bad, Warning, Known, Stale, Fixed, Holds, LeftOut} {
-		if n[s] > 0 {
-			parts = append(parts, describeCount(n[s], s))
+		if counts[s] > 0 {
+			parts = append(parts, describeCount(counts[s], s))
 		}
 	}
 	if len(parts) == 0 {
@@ -62,17 +62,18 @@ type Step struct {
 }
 
 // writeIncomplete lists the tests that have passed although their exhaustive search did not finish.
-func writeIncomplete(p *boundedWriter, r *Report) {
+func writeIncomplete(w *boundedWriter, r *Report) {
 	cases := r.casesWhere(func(c *Case) bool { return c.Exhaustive != nil && !c.Exhaustive.Complete })
 	if len(cases) == 0 {
 		return
 	}
-	p.add("| test | package | its exhaustive search is incomplete |\n|---|---|---|\n")
+	w.add("| test | package | its exhaustive search is incomplete |\n|---|---|---|\n")
 	for _, c := range cases[:min(len(cases), rowsMax)] {
-		p.add(tableRow(c.Bucket.Class, c.Bucket.Algorithm, c.Exhaustive.Text))
+		// For Go tests, Class holds the name of the test and Algorithm its package.
+		w.add(tableRow(c.Bucket.Class, c.Bucket.Algorithm, c.Exhaustive.Text))
 	}
 	if more := len(cases) - rowsMax; more > 0 {
-		p.add(tableRow("…", "", fmt.Sprint(more, " more")))
+		w.add(tableRow("…", "", fmt.Sprint(more, " more")))
 	}
-	p.add("\n")
+	w.add("\n")
 }

@@ -49,8 +49,8 @@ func sanitize(text string) string {
 	}, strings.ToValidUTF8(text, "\uFFFD"))
 }
 
-// fileURI returns the URI reference of a file for SARIF. A relative path stays relative, so that it means the same
-// on every machine. An absolute path, or one that climbs out of the tree, becomes a file: URI.
+// fileURI returns the URI reference of a file for SARIF. A relative path stays relative, so that it means the same on
+// every machine. An absolute path, the path "..", or one that climbs two or more levels becomes a file: URI.
 func fileURI(file string) string {
 	path := filepath.ToSlash(filepath.Clean(file))
 	if filepath.IsAbs(file) || path == ".." || strings.HasPrefix(path, "../../") {

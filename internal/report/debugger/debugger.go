@@ -111,8 +111,8 @@ func (s *Screen) editSearch(key string) {
 
 func (s *Screen) moveTo(to int) { s.cursor = min(max(to, 0), len(s.Run.Events)-1) }
 
-// findMatch moves the cursor to the next event in the direction step that contains the search
-// text or belongs to a host of that name.
+// findMatch moves the cursor to the nearest event that contains the search text or belongs to a host of that name. step
+// is forward or backward.
 func (s *Screen) findMatch(step int) {
 	for i := s.cursor + step; s.search != "" && i >= 0 && i < len(s.Run.Events); i += step {
 		e := &s.Run.Events[i]
@@ -124,8 +124,8 @@ func (s *Screen) findMatch(step int) {
 	s.feedback = fmt.Sprintf("no further %q", s.search)
 }
 
-// jumpToViolation moves the cursor to the next violation in the direction step, and shows its
-// text. The cursor lands on the first event at or after the time of the violation.
+// jumpToViolation moves the cursor to the nearest violation of a property, and shows its text. step is forward or
+// backward. The cursor lands on the first event at or after the time of the violation.
 func (s *Screen) jumpToViolation(step int) {
 	now := s.Run.Events[s.cursor].At
 	all := slices.Clone(s.Violations)

@@ -17,22 +17,23 @@ type ProgramRunner func(*program.Plan, ...sim.Observer[program.Message]) (*progr
 func RecordPrograms(p *program.Plan, runPrograms ProgramRunner) (*Screen, error) {
 	names := p.Cast()
 	// Node IDs begin at 1, so the list of hosts begins with an empty name. The zero Detail keeps all events.
-	r := recording.Record(slices.Concat([]string{""}, names), names, p.HideTraffic(program.Words()), recording.Detail{})
-	b := &stateObserver{tracks: make([]*recording.Track, len(names))}
+	namesByID := slices.Concat([]string{""}, names)
+	recorder := recording.Record(namesByID, names, p.HideTraffic(program.Words()), recording.Detail{})
+	states := &stateObserver{tracks: make([]*recording.Track, len(names))}
 	for i, name := range names {
-		b.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}
+		states.tracks[i] = &recording.Track{Kind: recording.Belief, Host: name, About: "state"}
 	}
-	o, err := runPrograms(p, r, b)
+	outcome, err := runPrograms(p, recorder, states)
 	if err != nil {
 		return nil, err
 	}
-	recorded := r.Finish(sim.Time(o.Virtual))
-	s := &Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
-	s.Run.Tracks = append(s.Run.Tracks, b.tracks...)
-	if v := o.Violation; v != nil {
-		s.Violations = []Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
+	recorded := recorder.Finish(sim.Time(outcome.Virtual))
+	screen := &Screen{Title: p.Name + "  seed " + p.Seed.String(), Run: recorded, Width: 80, Height: 24}
+	screen.Run.Tracks = append(screen.Run.Tracks, states.tracks...)
+	if v := outcome.Violation; v != nil {
+		screen.Violations = []Violation{{At: v.At, Text: v.Property + ": " + v.Text}}
 	}
-	return s, nil
+	return screen, nil
 }
 
 // stateObserver records the states that programs print, in one track for each host.

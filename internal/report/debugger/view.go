@@ -20,11 +20,11 @@ func (s *Screen) stateRows() int { return min(max(s.Height/3, 1), 16) }
 func (s *Screen) String() string {
 	e := &s.Run.Events[s.cursor]
 	lines := []string{fmt.Sprintf("%s  %s  event %d of %d", s.Title, e.At.Clock(), s.cursor+1, len(s.Run.Events))}
-	lane := s.laneWidth()
+	laneWidth := s.laneWidth()
 	head := strings.Repeat(" ", clockWidth)
 	// Host 0 is the outside world, which has no lane.
 	for _, name := range s.Run.Hosts[1:] {
-		head += fmt.Sprintf("%-*.*s", lane, lane-1, name)
+		head += fmt.Sprintf("%-*.*s", laneWidth, laneWidth-1, name)
 	}
 	lines = append(lines, head)
 	foot := s.footerLines()
@@ -34,7 +34,7 @@ func (s *Screen) String() string {
 	for i := first; i < first+rows; i++ {
 		line := ""
 		if i < len(s.Run.Events) {
-			line = s.renderEvent(i, lane)
+			line = s.renderEvent(i, laneWidth)
 		}
 		lines = append(lines, line)
 	}
@@ -139,12 +139,13 @@ func (s *Screen) renderState() []string {
 	return lines
 }
 
-// stateAt describes the cluster's leader and active faults at a time, and what one host knows then.
+// stateAt describes the cluster at a time. faults lists its leader, followed by the faults of processes and links that
+// are active. beliefs lists the state of one host, such as the terminators that it knows.
 func (s *Screen) stateAt(at sim.Time, host string) (faults, beliefs []string) {
 	for _, t := range s.Run.Tracks {
 		value := t.Value(at)
 		switch {
-		case value == "":
+		case value == "": // The track has nothing to show at this time.
 		case t.Kind == recording.Leader:
 			faults = slices.Insert(faults, 0, "leader "+value)
 		case t.Kind == recording.Process:

@@ -105,7 +105,8 @@ func (c *Cases) HasExhaustive() bool {
 }
 
 // WriteCases writes the HTML report of a campaign or a replay: the violations by property, the campaign's progress, and
-// the properties that hold. That of Go tests has each failing schedule beside a passing one, and the tests that pass.
+// the properties that hold. For Go tests, the report shows each failing schedule beside a passing one, and lists the
+// tests that pass.
 func WriteCases(w io.Writer, c *Cases) error {
 	style, code := readAsset("style.css"), readAsset("copy.js")
 	name := "cases.html"

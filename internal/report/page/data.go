@@ -151,7 +151,7 @@ func lastTerminatorChange(runs []Run) (last sim.Time) {
 	return last
 }
 
-// cycleWindow returns the time range of the cycle of a spin that the page describes, with a margin on both sides.
+// cycleWindow returns the time range of one cycle of a violation that repeats forever, with a margin on both sides.
 func (v *Verdict) cycleWindow() (from, to sim.Time) {
 	from, length := v.At, v.Period
 	if n := len(v.Steps); n > 0 && v.Repeats {
@@ -178,22 +178,23 @@ func expandTraceText(text string) string {
 // encodeRun converts one run to the compact form that the report's JavaScript reads. Each distinct string is stored
 // once in Words, and referred to by its index.
 func encodeRun(r *Run) runData {
-	d := runData{Name: r.Name, End: r.Playback.End, Verdicts: []verdictData{}, Tracks: []trackData{},
+	data := runData{Name: r.Name, End: r.Playback.End, Verdicts: []verdictData{}, Tracks: []trackData{},
 		LeftOut: r.Playback.Dropped, Busy: r.Playback.Activity}
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
-		d.Verdicts = append(d.Verdicts, verdictData{v.Property, v.Status, v.Subject, v.At, v.Period, v.Length, v.Marked})
+		data.Verdicts = append(data.Verdicts,
+			verdictData{v.Property, v.Status, v.Subject, v.At, v.Period, v.Length, v.Marked})
 	}
-	w := stringTable{known: map[string]int{}}
+	words := stringTable{known: map[string]int{}}
 	for _, t := range r.Playback.Tracks {
-		d.Tracks = append(d.Tracks, w.encodeTrack(t))
+		data.Tracks = append(data.Tracks, words.encodeTrack(t))
 	}
 	for _, h := range r.Playback.Hosts {
-		d.Hosts = append(d.Hosts, w.intern(h))
+		data.Hosts = append(data.Hosts, words.intern(h))
 	}
-	d.Events = w.encodeEvents(r.Playback.Events)
-	d.Words = w.list
-	return d
+	data.Events = words.encodeEvents(r.Playback.Events)
+	data.Words = words.list
+	return data
 }
 
 // encodeEvents converts events to columns. Times become deltas, a cause becomes the distance to the causing event,

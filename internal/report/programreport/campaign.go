@@ -49,7 +49,8 @@ func (p *Printer) Found(r *program.Reproducer) {
 	fmt.Fprintln(p.out)
 }
 
-// Campaign prints the end of a campaign. unknown says why it has no verdict, if the outcome is inconclusive.
+// Campaign prints the result of a fuzzing campaign: the verdict with the totals, the assertions that no run satisfied,
+// and the findings. If the outcome is inconclusive, unknown says why.
 func (p *Printer) Campaign(c *program.Campaign, r *program.Result, outcome cli.Outcome, unknown string) error {
 	if p.asJSON {
 		return JSON(p.out, r, outcome, time.Since(p.Start))
@@ -78,8 +79,8 @@ func anyOccurred(findings []finding.Finding) bool {
 	return false
 }
 
-// AddNotes adds to the notes of a result what the campaign left unchecked, and how to continue it if it was
-// interrupted.
+// AddNotes adds notes for the user to the result of a campaign: the unsupported features that the programs used, what
+// could not be checked, how many operations of clients were answered, and how to continue after an interruption.
 func AddNotes(r *program.Result, c *program.Campaign, interrupted bool) {
 	const maxUnjudged = 5
 	r.Notes = append(r.Notes, c.Missing...)

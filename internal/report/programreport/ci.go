@@ -10,8 +10,9 @@ import (
 	"gyre/internal/report/ci"
 )
 
-// CI adds the result of a campaign or a replay to a CI report, and returns the report. Each finding is a case. So is
-// each property of the scenario p that no finding violates; p is nil if no search was done that could vouch for these.
+// CI adds the result of a campaign or a replay to a CI report, and returns the report. Each finding becomes a case, and
+// each property of the scenario p that no finding violates becomes a passing case. p is nil if no search was done, and
+// then no property is reported as passing.
 func CI(report *ci.Report, p *program.Plan, r *program.Result) *ci.Report {
 	violated := map[string]bool{}
 	for _, f := range r.Findings {
@@ -19,6 +20,7 @@ func CI(report *ci.Report, p *program.Plan, r *program.Result) *ci.Report {
 		report.Cases = append(report.Cases, c)
 		violated[c.Bucket.Property] = violated[c.Bucket.Property] || f.State.Occurred()
 		addRules(report, r.Reproducers[f.ID].Plan.Properties())
+		// A property that the scenario does not declare comes from the programs. addRules skips the declared ones.
 		addRules(report, [][2]string{{c.Bucket.Property, "A check in the programs themselves."}})
 	}
 	for _, note := range r.Notes {
@@ -46,8 +48,8 @@ func addRules(report *ci.Report, properties [][2]string) {
 	}
 }
 
-// caseOf returns the case of a finding. Its name depends only on the cause, so it stays the same through the life
-// cycle.
+// caseOf converts a finding, and the scenario r that reproduces it, to a case of a CI report. The case's name depends
+// only on the cause, so it stays the same when the finding becomes known or fixed.
 func caseOf(f finding.Finding, r *program.Reproducer) ci.Case {
 	property := propertyOf(r)
 	class := strings.TrimLeft(strings.TrimPrefix(f.Cause, property), ": ")
@@ -55,11 +57,12 @@ func caseOf(f finding.Finding, r *program.Reproducer) ci.Case {
 		Bucket: evidence.Bucket{Algorithm: r.Plan.ScenarioName(), Property: property, Class: class},
 		Runs:   r.Seeds, Seed: r.Plan.Seed.String(), File: r.File, Size: len(r.Plan.Steps), Drawn: r.From,
 	}
+	// A saved finding that no longer occurs has no outcome.
 	if r.Outcome != nil {
 		c.Text, c.More, c.Plan = r.Violation.String(), r.Violation.Because, r.Text()
 	}
 	if r.File != "" {
-		c.First = 1
+		c.First = 1 // The scenario begins on the first line of the file.
 	}
 	c.SetFinding(f)
 	return c

@@ -9,8 +9,8 @@ import (
 	"gyre/internal/safefile"
 )
 
-// History prints how many operations of a run were answered, since a verdict rests on those alone. If path is not
-// empty, it writes the history there, which the outcome must have.
+// History prints how many of the clients' operations in a run were answered, since a verdict rests on those alone. If
+// path is not empty, it also writes the operations there as JSON. The run must then have kept its history.
 func History(w io.Writer, o *program.Outcome, path string) error {
 	if o.Answered.Calls > 0 {
 		fmt.Fprintln(w, "note:", o.Answered)

@@ -8,7 +8,8 @@ import (
 	"gyre/internal/report/recording"
 )
 
-// ObjectTracks returns the life of each object of a cluster, in the order of their first writes.
+// ObjectTracks returns a track (a value that changes over time) for each Kubernetes object, in the order of their first
+// writes. Each change has the object's state after a write, the role of the writer, and the write itself.
 func ObjectTracks(writes []*kube.Write) (tracks []*recording.Track) {
 	byObject := map[protocol.Object]*recording.Track{}
 	for _, w := range writes {

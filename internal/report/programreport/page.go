@@ -22,23 +22,23 @@ func Caveats(o *program.Outcome) string {
 	return strings.Join(notes, "; ")
 }
 
-// Mark points the verdict of a page at the events of a run that are involved in a violation: what the hosts printed or
-// suffered at the moments that it names. If it names none, as when something failed to happen, that is the last event
-// before it.
+// Mark highlights in the HTML report the events that are involved in violation v, and lists the last maxSteps of them
+// as the steps of the verdict. These are the output, exits and faults of the hosts at the moments that v names. If
+// there are none, as when something failed to happen, Mark highlights the last event up to the violation.
 func Mark(verdict *page.Verdict, v *program.Violation, run *recording.Run) {
 	moments := append(slices.Clone(v.Involved), program.Moment{Host: v.Host, At: v.At})
-	var last []int
+	var fallback []int // at most one element: the last event up to the violation
 	for i, e := range run.Events {
 		isReport := e.Mark == '~' || e.Mark == '!' // output, an exit or a fault; see trace.Legend
 		if isReport && slices.Contains(moments, program.Moment{Host: run.Hosts[e.Node], At: e.At}) {
 			verdict.Marked = append(verdict.Marked, i)
 		}
 		if e.At <= v.At {
-			last = append(last[:0], i)
+			fallback = append(fallback[:0], i)
 		}
 	}
 	if verdict.Marked == nil {
-		verdict.Marked = last
+		verdict.Marked = fallback
 	}
 	for _, i := range verdict.Marked[max(0, len(verdict.Marked)-maxSteps):] {
 		e := &run.Events[i]

@@ -36,8 +36,8 @@ type sendKey struct {
 // faultTarget identifies a process if peer is 0, and otherwise one direction of a link.
 type faultTarget struct{ node, peer sim.NodeID }
 
-// Record returns a recorder for one run. hosts holds the host names, indexed by sim.NodeID, and names resolves the
-// IDs in messages.
+// Record returns a recorder for one run. hosts holds the host names, indexed by sim.NodeID, and names resolves the IDs
+// in messages. words says how messages are formatted, and detail limits how many events are kept.
 func Record[M sim.Canonical](hosts []string, names sim.Namer, words trace.Words[M], detail Detail) *Events[M] {
 	r := &Events[M]{Recorded: &Run{Hosts: hosts}, CauseOfStep: []int{NoEvent}, externalEvents: []int{NoEvent},
 		inFlight: map[sendKey][]int{},
@@ -56,6 +56,7 @@ func (r *Events[M]) Input(s sim.Stamp, in *sim.Input[M]) {
 	for uint64(len(r.CauseOfStep)) <= s.Step {
 		r.CauseOfStep = append(r.CauseOfStep, NoEvent)
 	}
+	// s.Cause is the step that caused this one. If there is none, s.Root identifies the external event that did.
 	cause := r.CauseOfStep[s.Cause]
 	if fromOutside := s.Cause == 0; fromOutside && int(s.Root) < len(r.externalEvents) {
 		cause = r.externalEvents[s.Root]
@@ -106,8 +107,8 @@ func (r *Events[M]) Effect(s sim.Stamp, e *sim.Effect[M]) {
 		if index != NoEvent {
 			r.Recorded.Events[index].ArrivedAt = sim.Never
 		}
-		w := sendKey{s.Step, e.Conn, to}
-		r.inFlight[w] = append(r.inFlight[w], index)
+		key := sendKey{s.Step, e.Conn, to}
+		r.inFlight[key] = append(r.inFlight[key], index)
 	case sim.Exit:
 		r.setFaultState(s.At, faultTarget{node: s.Node}, "down")
 	}
@@ -149,8 +150,8 @@ func (r *Events[M]) addEvent(node, to sim.NodeID, cause int) int {
 // Slot returns the index of the time slot that contains at, in a run that lasts until end.
 func Slot(at, end sim.Time) int64 { return min(int64(at)*Slots/int64(end+1), Slots-1) }
 
-// shouldKeep reports whether an event is to be recorded. In a sampled run, each time in detail.After adds
-// detail.EventsEach events to the budget, and events beyond the budget are only counted.
+// shouldKeep reports whether an event is to be recorded. A long run is sampled: each time in detail.After that passes
+// adds detail.EventsEach events to a budget, and events beyond the budget are only counted.
 func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	d := &r.detail
 	if !d.sampled() {
@@ -170,14 +171,14 @@ func (r *Events[M]) shouldKeep(at sim.Time, node sim.NodeID) bool {
 	return true
 }
 
-// SetSampled sets the value of a track that may change with every event. While events are being dropped, it keeps only
-// the last value in each time slot, so that the track stays small.
+// SetSampled sets the value of a track (a value over time) that may change with every event. While the events of a long
+// run are being dropped, it keeps only the last value in each time slot, so that the track stays small.
 func (r *Events[M]) SetSampled(t *Track, at sim.Time, value string) {
 	dropping := r.detail.sampled() && r.budget == 0
 	if n := len(t.Changes); dropping && n > 0 {
 		last := &t.Changes[n-1]
 		sameSlot := Slot(last.At, r.detail.End) == Slot(at, r.detail.End)
-		if sameSlot && last.At > r.lastKept {
+		if sameSlot && last.At > r.lastKept { // Never overwrite a value that belongs to a recorded event.
 			last.Value = value
 			return
 		}
@@ -208,16 +209,16 @@ func (r *Events[M]) Finish(end sim.Time) *Run {
 			r.Recorded.Activity[e.Node][Slot(e.At, end)]++
 		}
 	}
-	var all []faultTarget
+	var targets []faultTarget
 	for f, t := range r.faults {
 		if len(t.Changes) > 0 {
-			all = append(all, f)
+			targets = append(targets, f)
 		}
 	}
-	slices.SortFunc(all, func(a, b faultTarget) int {
+	slices.SortFunc(targets, func(a, b faultTarget) int {
 		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.peer, b.peer))
 	})
-	for _, f := range all {
+	for _, f := range targets {
 		r.Recorded.Tracks = append(r.Recorded.Tracks, r.faults[f])
 	}
 	return r.Recorded

@@ -26,10 +26,10 @@ type Run struct {
 	Activity [][]uint32 // number of events of each host in each of Slots equal parts of the run
 }
 
-// Slots is the number of parts in Run.Busy.
+// Slots is the number of parts in Run.Activity.
 const Slots = 2000
 
-// Detail limits the recording of a long run to Each events after each of the times in After.
+// Detail limits the recording of a long run to EventsEach events after each of the times in After.
 type Detail struct {
 	After      []sim.Time // ascending
 	EventsEach int        // 0: all events are kept

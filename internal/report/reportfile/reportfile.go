@@ -56,17 +56,17 @@ func (c *Files) parseCause() (*ci.Place, error) {
 // Writable checks that output files can be written and that no two are the same, so that a long run does not fail
 // at its end. Each element is a flag and its path. Empty paths are skipped.
 func Writable(files [][2]string) error {
-	names := map[string]string{}
+	flagByPath := map[string]string{}
 	for _, f := range files {
 		flag, path := f[0], f[1]
 		if path == "" {
 			continue
 		}
 		clean := filepath.Clean(path)
-		if other, taken := names[clean]; taken {
+		if other, taken := flagByPath[clean]; taken {
 			return cli.Usage("%s and %s: both name %s (give each a file of its own)", other, flag, path)
 		}
-		names[clean] = flag
+		flagByPath[clean] = flag
 		if err := safefile.Writable(path); err != nil {
 			return cli.Usage("%s: %w", flag, err)
 		}
@@ -77,25 +77,25 @@ func Writable(files [][2]string) error {
 // writeAll renders and writes each requested report file. A failure does not stop the other files, and all errors
 // are returned together.
 func (c *Files) writeAll(r *ci.Report) error {
-	var failed []error
-	put := func(flag, path string, text func() string) {
+	var errs []error
+	write := func(flag, path string, render func() string) {
 		if path == "" {
 			return
 		}
-		if err := safefile.Replace(path, text()); err != nil {
-			failed = append(failed, fmt.Errorf("%s: %w", flag, err))
+		if err := safefile.Replace(path, render()); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", flag, err))
 		}
 	}
-	put("--junit", c.JUnit, func() string { return ci.JUnit(r) })
-	put("--sarif", c.SARIF, func() string { return ci.SARIF(r, slices.Concat(c.Rules, r.Rules)) })
-	put("--summary", c.Summary, func() string { return ci.Summary(r) })
-	put("--html", c.HTML, func() string {
+	write("--junit", c.JUnit, func() string { return ci.JUnit(r) })
+	write("--sarif", c.SARIF, func() string { return ci.SARIF(r, slices.Concat(c.Rules, r.Rules)) })
+	write("--summary", c.Summary, func() string { return ci.Summary(r) })
+	write("--html", c.HTML, func() string {
 		var b strings.Builder
 		cases := page.Cases{Report: r, Rules: slices.Concat(c.Rules, r.Rules), History: c.History, Earlier: c.Earlier}
-		failed = append(failed, page.WriteCases(&b, &cases))
+		errs = append(errs, page.WriteCases(&b, &cases))
 		return b.String()
 	})
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
 // Finish writes the report files when a command ends with cmdErr, which may be nil. exitCode is the exit code that the

@@ -36,12 +36,12 @@ func (c *Command) Fill(report *ci.Report, r *gotest.Result) {
 	for _, f := range r.Findings {
 		report.Cases = append(report.Cases, c.findingCase(f))
 	}
-	for _, a := range r.Skipped {
+	for _, t := range r.Skipped {
 		skipped := ci.Case{
-			Bucket: bucket(a.Test), Status: ci.LeftOut, Detail: skipReasons[a.Reason], Text: a.Detail, Wall: a.Took,
-			Source: c.place(a.Declaration()),
+			Bucket: bucket(t.Test), Status: ci.LeftOut, Detail: skipReasons[t.Reason], Text: t.Detail, Wall: t.Took,
+			Source: c.place(t.Declaration()),
 		}
-		if a.Fails() {
+		if t.Fails() {
 			skipped.Status = ci.New
 		}
 		report.Cases = append(report.Cases, skipped)
@@ -86,7 +86,8 @@ func bucket(t gotest.Test) evidence.Bucket {
 	return evidence.Bucket{Algorithm: t.Package.Path, Property: AnyOrder, Class: t.Name}
 }
 
-// findingCase returns the case of a finding. It belongs to the first of the finding's tests, and names the others.
+// findingCase converts a finding, which is a failure that may occur in several tests, to a case of a CI report. The
+// case belongs to the first of those tests, and its text names the others.
 func (c *Command) findingCase(found gotest.Finding) ci.Case {
 	result := ci.Case{Bucket: bucket(found.Tests[0]), Wall: found.Tests[0].Took}
 	result.Source = c.place(found.Tests[0].Declaration())
@@ -96,7 +97,7 @@ func (c *Command) findingCase(found gotest.Finding) ci.Case {
 		result.Text, result.More = headerAndMessages(f, false), explanationLines(f)
 		result.Plan, result.Traces = f.UnsavedText, sideBySide(f.Trace(), f.Triggers())
 		result.Source = cmp.Or(c.place(f.Site()), result.Source)
-	} else if found.Detail != "" {
+	} else if found.Detail != "" { // A saved finding did not occur in this run.
 		result.More = []string{found.Detail}
 	}
 	if len(found.Tests) > 1 {

@@ -33,14 +33,16 @@ func (c *Command) printDebugCommand(w io.Writer, f *gotest.Failure) {
 	if c.Short {
 		words = append(words, "-short")
 	}
+	// Only a pattern that skips subtests matters, since the schedule belongs to a single test.
 	if strings.Contains(c.Skip, "/") {
 		words = append(words, "-skip", c.Skip)
 	}
-	if c.Network || f.Uses.Has(overlay.UsedChild) { // gyre debug has no sandbox for it
+	if c.Network || f.Uses.Has(overlay.UsedChild) { // Without a sandbox, a child process needs this flag.
 		words = append(words, "--network")
 	}
 	words = append(words, f.SavedTo)
 	args := c.Args
+	// The order of tests matters only if the failure needs several of them in one process.
 	if c.Shuffle != nil && len(f.Together) > 0 {
 		args = append([]string{fmt.Sprint("-test.shuffle=", *c.Shuffle)}, args...)
 	}

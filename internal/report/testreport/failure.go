@@ -199,7 +199,7 @@ func countTriggers(triggers []gotest.Trigger) string {
 // printTrace prints up to 80 steps of a trace. If it is merged with a passing run, printing starts ten steps before the
 // first difference.
 func printTrace(w io.Writer, rows []gotest.Row) {
-	const context, maxRows = 10, 80
+	const contextRows, maxRows = 10, 80
 	if len(rows) == 0 {
 		return
 	}
@@ -208,7 +208,7 @@ func printTrace(w io.Writer, rows []gotest.Row) {
 	if firstDifference >= 0 {
 		heading += ", merged with that of a passing schedule"
 	}
-	if skipped := firstDifference - context; skipped > 0 {
+	if skipped := firstDifference - contextRows; skipped > 0 {
 		heading += ", after " + cli.Plural(skipped, "common step")
 		rows = rows[skipped:]
 	}

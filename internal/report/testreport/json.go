@@ -70,6 +70,8 @@ func (s *EventStream) emit(p *gotest.Package, e testEvent) {
 	s.write(e)
 }
 
+// start writes the start event of a package, unless it has been written. Pending notices and the seed of -shuffle
+// follow as output of the package.
 func (s *EventStream) start(p *gotest.Package) {
 	if s.started[p] {
 		return
@@ -118,8 +120,9 @@ func (s *EventStream) run(p *gotest.Package, test string) {
 	s.logLine(p, gotest.LogLine{Test: test, Action: gotest.ActionRun, Text: runLine(test)}, 0)
 }
 
-// Found explains a failure in the output of its test. A test that has failed before runs and fails again, as it would
-// with go test -count.
+// Found writes the events for a failure: its explanation as output of the test, and then the test's fail event. A
+// failure that does not fail the run, or is about to be accepted, is only explained. A test that has failed before runs
+// and fails again, as it would with go test -count.
 func (s *EventStream) Found(f *gotest.Failure) {
 	var text strings.Builder
 	s.command.Failure(&text, f)
@@ -127,7 +130,7 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	if !f.Finding.Fails || s.command.Accepts { // the test may still pass
 		owner := f.Name
 		if s.failed[id] {
-			owner = ""
+			owner = "" // The test has ended, so the text becomes output of the package.
 		}
 		s.output(f.Package, owner, text.String())
 		return
@@ -146,8 +149,9 @@ func (s *EventStream) Found(f *gotest.Failure) {
 	s.failed[id] = true
 }
 
-// Finish ends all tests and packages, and returns the first error of the stream. Each finding is an output event of a
-// package, with the field Finding. Gyre's notes and summary are output of the last package.
+// Finish writes the final events of all tests and packages, and returns the first write error of the stream. Each
+// finding becomes an output event of its package, with the field Finding set. Gyre's notes and summary become output of
+// the last package.
 func (s *EventStream) Finish(r *gotest.Result) error {
 	packages := s.command.verdicts(r)
 	for i, p := range packages {

@@ -44,6 +44,7 @@ func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
 	_, statementsOfAll := r.Coverage().Statements()
 	for _, p := range r.Packages {
 		v := packageVerdict{PackageResult: p, statements: statementsOfAll}
+		// With -coverpkg, the coverage of a tested package refers to all measured statements, and otherwise to its own.
 		if p.Coverage != nil && (c.CoverPackages == "" || !p.HasTestFiles) {
 			_, v.statements = p.Coverage.Statements()
 		}
@@ -62,10 +63,12 @@ func (c *Command) verdicts(r *gotest.Result) (all []packageVerdict) {
 	return all
 }
 
+// testVerdicts decides for each test whether go test's format shows it as passed, failed or skipped, and collects
+// Gyre's notes on it. A test with findings fails only if one of them fails the run.
 func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 	all := map[testID]*testVerdict{}
 	for _, t := range r.Passed {
-		all[idOf(t)] = &testVerdict{t, gotest.ActionPass, []string{describePass(t)}, true}
+		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionPass, notes: []string{describePass(t)}, showsLog: true}
 	}
 	for _, t := range r.NotReached {
 		all[idOf(t)] = &testVerdict{Test: t, action: gotest.ActionSkip, notes: []string{notReached}}
@@ -81,7 +84,7 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 		all[idOf(t.Test)] = v
 	}
 	for _, f := range r.Findings {
-		if f.Failure == nil {
+		if f.Failure == nil { // It was saved earlier, and did not occur in this run.
 			continue
 		}
 		for _, t := range f.Tests {
@@ -98,7 +101,7 @@ func testVerdicts(r *gotest.Result) map[testID]*testVerdict {
 	return all
 }
 
-// describePass says how thoroughly a test that passed was searched, and what else was noticed.
+// describePass says with how many seeds a test has passed, and whether it leaks goroutines or is nondeterministic.
 func describePass(t gotest.Test) string {
 	text := "passed with " + cli.Plural(int(t.Seeds), "seed")
 	if t.RealTime {
@@ -177,6 +180,8 @@ func (c *Command) packageLine(p *packageVerdict) string {
 	return line + "\n"
 }
 
+// coverageSuffix returns the coverage that go test appends to the line of a package, beginning with a tab. It returns
+// "" if coverage was not measured.
 func (c *Command) coverageSuffix(p *packageVerdict) string {
 	switch {
 	case p.Coverage == nil:

@@ -96,35 +96,37 @@ func summary(r *gotest.Result) string {
 	if r.Tests()+len(r.Skipped)+len(r.NotReached) == 0 {
 		return broken
 	}
-	s := cli.Plural(r.Tests(), "test") + " run"
+	line := cli.Plural(r.Tests(), "test") + " run"
 	switch {
-	case len(r.Passed) == 0:
+	case len(r.Passed) == 0: // The numbers of seeds are those of the tests that passed.
 	case r.Seeds == 0:
-		s += ", some only with the default schedule"
+		line += ", some only with the default schedule"
 	case r.Seeds < r.MostSeeds:
-		s += fmt.Sprintf(" with %d to %d seeds", r.Seeds, r.MostSeeds)
+		line += fmt.Sprintf(" with %d to %d seeds", r.Seeds, r.MostSeeds)
 	default:
-		s += " with " + cli.Plural(int(r.Seeds), "seed")
+		line += " with " + cli.Plural(int(r.Seeds), "seed")
 	}
-	s += fmt.Sprintf(": %d failed", r.Failed)
-	native, skipped := r.CountSkipped(gotest.FailsUnderGoTest), r.CountSkipped(gotest.SkipsItself)
+	line += fmt.Sprintf(": %d failed", r.Failed)
+	failUnderGoTest, skipThemselves := r.CountSkipped(gotest.FailsUnderGoTest), r.CountSkipped(gotest.SkipsItself)
 	for _, count := range []struct {
 		n    int
 		text string
 	}{
 		{r.Tolerated, "with known findings or warnings"},
-		{native, "failing under plain go test"}, {skipped, "skipped"}, {len(r.Skipped) - skipped - native, "skipped by Gyre"},
+		{failUnderGoTest, "failing under plain go test"},
+		{skipThemselves, "skipped"},
+		{len(r.Skipped) - skipThemselves - failUnderGoTest, "skipped by Gyre"},
 		{r.InRealTime(), "in real time"}, {len(r.NotReached), "not reached in time"}, {r.Leaking(), "leaked goroutines"},
 		{r.Nondeterministic(), "ran differently with the same seed"}, {r.Cached(), "cached"},
 	} {
 		if count.n > 0 {
-			s += fmt.Sprintf(", %d %s", count.n, count.text)
+			line += fmt.Sprintf(", %d %s", count.n, count.text)
 		}
 	}
 	if broken != "" {
-		s += ", " + broken
+		line += ", " + broken
 	}
-	return s + fmt.Sprintf(" (%d runs, %s)", r.Runs, cli.Wall(r.Wall))
+	return line + fmt.Sprintf(" (%d runs, %s)", r.Runs, cli.Wall(r.Wall))
 }
 
 // missedBugs says how rare a bug must be to have escaped the tests that passed. It names the tests for which that does
@@ -136,29 +138,31 @@ func summary(r *gotest.Result) string {
 func missedBugs(r *gotest.Result) string {
 	const minSeeds, maxRatio = 10, 10
 	var exceptions []string
-	least := uint64(math.MaxUint64) // among the other tests
+	fewestSeeds := uint64(math.MaxUint64) // among the other tests
 	fewestFirst := func(a, b gotest.Test) int { return cmp.Compare(a.Seeds, b.Seeds) }
 	for _, t := range slices.SortedStableFunc(slices.Values(r.Passed), fewestFirst) {
-		if t.Seeds < max(minSeeds, r.MostSeeds/maxRatio) || t.RealTime && t.Seeds < r.Seeds {
+		tooFewSeeds := t.Seeds < max(minSeeds, r.MostSeeds/maxRatio)
+		slowedByRealTime := t.RealTime && t.Seeds < r.Seeds
+		if tooFewSeeds || slowedByRealTime {
 			exceptions = append(exceptions, fmt.Sprintf("%s (%d)", t.Name, t.Seeds))
 		} else {
-			least = min(least, t.Seeds)
+			fewestSeeds = min(fewestSeeds, t.Seeds)
 		}
 	}
 	if len(exceptions) == len(r.Passed) {
 		return ""
 	}
-	percent := 300 / float64(least)
+	percent := 300 / float64(fewestSeeds)                         // 3/n, as a percentage
 	scale := math.Pow10(1 - int(math.Floor(math.Log10(percent)))) // rounds to two significant digits
-	s := fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
+	text := fmt.Sprintf("A bug that fewer than %s%% of seeds trigger may have been missed.",
 		strconv.FormatFloat(math.Round(percent*scale)/scale, 'f', -1, 64))
 	if r.Searched < time.Minute/2 {
-		s += " Try --for 1m."
+		text += " Try --for 1m."
 	}
 	if len(exceptions) > 0 {
-		s += "\nFewer seeds, which can miss more: " + cli.Few(exceptions) + "."
+		text += "\nFewer seeds, which can miss more: " + cli.Few(exceptions) + "."
 	}
-	return s
+	return text
 }
 
 // printExhaustive prints the verdict of the exhaustive search (--all) for each test that passed, and then what such a
@@ -231,7 +235,7 @@ func printSkipped(w io.Writer, r *gotest.Result) {
 // maxFindings limits the number of leaks and of lock order inversions that are printed.
 const maxFindings = 20
 
-// printLeaks says where goroutines are blocked that passing tests leak under every schedule.
+// printLeaks warns of goroutines that passing tests leak under every schedule, and shows where they are blocked.
 func printLeaks(w io.Writer, r *gotest.Result) {
 	leaks, tests := r.Leaks()
 	for _, leak := range leaks[:min(len(leaks), maxFindings)] {

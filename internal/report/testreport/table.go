@@ -34,7 +34,7 @@ var sideLabels = [...]string{gotest.Both: "", gotest.FailingRun: "failing", gote
 // follows the code in parentheses, or gets a line of its own if it does not fit there.
 func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 	const minCode = 20
-	gaps := [...]int{2, 2, 3}
+	gaps := [...]int{2, 2, 3} // the spaces after each of the columns before the code
 	cells := func(r gotest.Row) [3]string { return [...]string{r.Who, sideLabels[r.Side], r.Position} }
 	var widths [3]int
 	for _, r := range rows {
@@ -44,21 +44,22 @@ func formatTable(rows []gotest.Row, indent, width int) (lines []string) {
 			}
 		}
 	}
+
 	positionColumn := indent + widths[0] + widths[1]
-	room := width - positionColumn - widths[2]
+	codeWidth := width - positionColumn - widths[2]
 	for _, r := range rows {
 		line := strings.Repeat(" ", indent)
 		for i, cell := range cells(r) {
 			line += fmt.Sprintf("%-*s", widths[i], cell)
 		}
-		code, note := truncate(r.Code, max(room, minCode)), "("+r.Note+")"
+		code, note := truncate(r.Code, max(codeWidth, minCode)), "("+r.Note+")"
 		withNote := strings.TrimLeft(code+"  "+note, " ")
 		switch {
 		case r.Note == "":
 			lines = append(lines, strings.TrimRight(line+code, " "))
-		case r.Location == gotest.Location{}:
+		case r.Location == gotest.Location{}: // The note takes the place of the missing position.
 			lines = append(lines, strings.TrimSuffix(line, strings.Repeat(" ", widths[2]))+note)
-		case utf8.RuneCountInString(withNote) <= room:
+		case utf8.RuneCountInString(withNote) <= codeWidth:
 			lines = append(lines, line+withNote)
 		default:
 			noteColumn := max(indent, min(positionColumn+widths[2], width-len(note)))

@@ -8,10 +8,11 @@ import (
 	"gyre/internal/report/ci"
 )
 
-// sideBySide lays out a merged trace in two columns, from shortly before the first difference. It returns nil if there
-// is no trace.
+// sideBySide splits the merged trace of a failing and a passing run into two columns, and marks the steps that trigger
+// the failure. It keeps up to maxRows rows, from shortly before the first difference. It returns nil if there is no
+// trace.
 func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
-	const context, maxRows = 20, 400
+	const contextRows, maxRows = 20, 400
 	if len(trace) == 0 {
 		return nil
 	}
@@ -31,9 +32,11 @@ func sideBySide(trace []gotest.Row, triggers []gotest.Trigger) *ci.Traces {
 		markTrigger(failing, t)
 	}
 	firstDifference := slices.IndexFunc(trace, func(r gotest.Row) bool { return r.Side != gotest.Both })
-	before := max(firstDifference-context, 0)
-	after := max(len(rows)-before-maxRows, 0)
-	return &ci.Traces{Compared: firstDifference >= 0, Rows: rows[before : len(rows)-after], Before: before, After: after}
+	cutBefore := max(firstDifference-contextRows, 0)
+	cutAfter := max(len(rows)-cutBefore-maxRows, 0)
+	return &ci.Traces{
+		Compared: firstDifference >= 0, Rows: rows[cutBefore : len(rows)-cutAfter], Before: cutBefore, After: cutAfter,
+	}
 }
 
 // markTrigger marks the step at which a preemption or a delay stops its goroutine. A trigger names only a line. So if

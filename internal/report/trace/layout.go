@@ -17,7 +17,8 @@ func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, pee
 	if !t.selected(at, node) {
 		return
 	}
-	if writeTimerLine := t.pendingTimer; writeTimerLine != nil { // the step has a visible effect after all
+	// The line of the timer that began this step was held back until the step had a visible effect.
+	if writeTimerLine := t.pendingTimer; writeTimerLine != nil {
 		t.pendingTimer = nil
 		writeTimerLine()
 	}
@@ -30,7 +31,7 @@ func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, pee
 		name = ""
 	}
 	b := fmt.Appendf(t.line[:0], "%10s  %-*s  ", Clock(at), t.nameWidth, name)
-	head := len(b)
+	headLength := len(b)
 	b = append(b, mark, ' ')
 	b = append(b, text...)
 	if peer != "" {
@@ -46,7 +47,7 @@ func (t *Tracer[M]) writeLine(at sim.Time, node sim.NodeID, mark byte, text, pee
 	}
 	t.Shown++
 	if t.opts.Color {
-		t.write(colored(b[:head], mark, b[head:]))
+		t.write(colored(b[:headLength], mark, b[headLength:]))
 	} else {
 		t.write(b)
 	}
@@ -73,15 +74,15 @@ func colored(head []byte, mark byte, rest []byte) []byte {
 // of at most width characters. Lines are broken only between entries.
 func LegendComment(width int) string {
 	lines := []string{"#"}
-	for i, mark := range strings.Split(Legend, "  ") {
+	for i, entry := range strings.Split(Legend, "  ") {
 		last := &lines[len(lines)-1]
 		switch {
 		case i == 0:
-			*last += " " + mark
-		case len(*last)+2+len(mark) <= width:
-			*last += "  " + mark
+			*last += " " + entry
+		case len(*last)+2+len(entry) <= width:
+			*last += "  " + entry
 		default:
-			lines = append(lines, "# "+mark)
+			lines = append(lines, "# "+entry)
 		}
 	}
 	return strings.Join(lines, "\n")

@@ -79,7 +79,7 @@ type Tracer[M sim.Canonical] struct {
 
 // Words says how the messages of a subject are shown. The zero value shows all messages in their canonical form.
 type Words[M sim.Canonical] struct {
-	IsNoise       func(m *M) bool                // reports messages that are omitted unless Options.All is set
+	IsNoise       func(m *M) bool                // reports messages that are omitted unless Options.ShowNoise is set
 	Reword        func(m *M, text string) string // rewrites the canonical line of a message for people
 	ReplyReceiver string                         // what the trace calls the receiver of a reply; empty is its name
 
@@ -242,7 +242,7 @@ func (t *Tracer[M]) Event(at sim.Time, e sim.Outside) {
 // duration of 0 ends such a fault. The result is "" for faults without a parameter.
 func faultArgument(e sim.Outside) string {
 	switch {
-	case e.Kind() == sim.CrashArmed:
+	case e.Kind() == sim.CrashArmed: // The node will crash after this many effects.
 		return fmt.Sprintf(" effects=%d", e.Count)
 	case e.Kind() == sim.Overloaded:
 		return fmt.Sprintf(" x=%d", e.Count)
@@ -255,7 +255,7 @@ func faultArgument(e sim.Outside) string {
 	}
 }
 
-// writeMessage writes the line for a message or note, and treats it as noise if Words.Noise says so.
+// writeMessage writes the line for a message or note, and treats it as noise if Words.IsNoise says so.
 func (t *Tracer[M]) writeMessage(s sim.Stamp, mark byte, m M, peer string) {
 	if t.words.IsNoise != nil && t.words.IsNoise(&m) {
 		t.writeNoise(s, mark, chatter, func() string { return t.format(m) }, peer)
@@ -268,12 +268,13 @@ func (t *Tracer[M]) writeMessage(s sim.Stamp, mark byte, m M, peer string) {
 type noiseKind int
 
 const (
-	chatter      noiseKind = iota // shown with Options.All
-	internalWork                  // also shown with Options.Inner
+	chatter      noiseKind = iota // shown with Options.ShowNoise
+	internalWork                  // also shown with Options.ShowInternal
 )
 
-// writeNoise handles a line that is hidden by default. It is written with Options.All, or with Options.Inner if it
-// is the node's internal work, and otherwise only counted. text is called only if the line is written.
+// writeNoise handles a line that is hidden by default. It is written with Options.ShowNoise, or with
+// Options.ShowInternal if it is the node's internal work, and otherwise only counted. text is called only if the line
+// is written.
 func (t *Tracer[M]) writeNoise(s sim.Stamp, mark byte, kind noiseKind, text func() string, peer string) {
 	switch {
 	case t.opts.ShowNoise || kind == internalWork && t.opts.ShowInternal:
@@ -283,7 +284,7 @@ func (t *Tracer[M]) writeNoise(s sim.Stamp, mark byte, kind noiseKind, text func
 	}
 }
 
-// selected reports whether the time window and the node filter include a line. It calls Options.Past once the run
+// selected reports whether the time window and the node filter include a line. It calls Options.OnPastEnd once the run
 // is beyond the window.
 func (t *Tracer[M]) selected(at sim.Time, node sim.NodeID) bool {
 	if at > t.opts.To && t.opts.OnPastEnd != nil {

@@ -118,7 +118,7 @@ func termIDs(m *model.Msg) []model.TermID {
 	case *model.TermList:
 		return b.Terms
 	case *model.Entry:
-		if b.Term == 0 {
+		if b.Term == 0 { // The entry is about a batch of terminators, or about none.
 			return b.Terms
 		}
 		return []model.TermID{b.Term}
@@ -168,10 +168,11 @@ func (r *Cluster) logicalCause(s sim.Stamp, m *model.Msg) int {
 		if asked, ok := r.requestEvents[request{e.Verb == model.CreateTerm, ids[0]}]; ok {
 			cause = asked
 		}
+		// The event for this note is about to be appended, so this is its index.
 		r.applyEvents[termKey{host: s.Node, term: ids[0]}] = len(r.Recorded.Events)
 	case model.CreateReply, model.RemoveReply:
 		if asked, ok := r.requestEvents[request{m.Kind == model.CreateReply, ids[0]}]; ok {
-			cause = max(asked, r.applyEvents[termKey{host: s.Node, term: ids[0]}])
+			cause = max(asked, r.applyEvents[termKey{host: s.Node, term: ids[0]}]) // whichever came later
 		}
 	}
 	return cause
@@ -214,6 +215,7 @@ func (r *Cluster) setState(at sim.Time, host sim.NodeID, about, value string) {
 	t := r.beliefs[topic{host, about}]
 	if t == nil {
 		t = &recording.Track{Kind: recording.Belief, Host: r.names.Nodes[host], About: about}
+		// Read-only mode is shown like a fault of the process.
 		if about == readOnly {
 			t.Kind, t.About = recording.Process, ""
 		}
@@ -271,12 +273,13 @@ func (r *Cluster) recordRestore(s sim.Stamp, m *model.Msg) {
 	r.logs[s.Node] = ledger.Restore(m.Index, rows)
 	r.setState(s.At, s.Node, "log index", strconv.FormatUint(m.Index, 10))
 	inSnapshot := map[model.TermID]bool{}
-	for _, x := range rows.Rows {
-		inSnapshot[x.Term] = true
-		r.setTerminator(s.At, s.Node, ledger.Place{Router: x.Router, Service: x.Service, Index: x.N}, x.Term, stateInDatabase)
+	for _, row := range rows.Rows {
+		inSnapshot[row.Term] = true
+		place := ledger.Place{Router: row.Router, Service: row.Service, Index: row.N}
+		r.setTerminator(s.At, s.Node, place, row.Term, stateInDatabase)
 	}
-	for key, h := range r.places {
-		for _, e := range slices.Clone(h.terms) {
+	for key, held := range r.places {
+		for _, e := range slices.Clone(held.terms) {
 			inGossipStore := r.inGossipStore[termKey{host: key.host, place: key.place, term: e.term}]
 			if key.host == s.Node && !inSnapshot[e.term] && !inGossipStore {
 				r.setTerminator(s.At, s.Node, key.place, e.term, "")
@@ -292,15 +295,16 @@ func (r *Cluster) recordExit(at sim.Time, node sim.NodeID) {
 	if r.lastStep.Node == node {
 		r.lastStep = sim.Stamp{}
 	}
-	for b, h := range r.places {
-		if b.host == node && b.isOwnView() {
-			h.terms = h.terms[:0]
-			h.track.Set(at, "")
+	for key, held := range r.places {
+		if key.host == node && key.isOwnView() {
+			held.terms = held.terms[:0]
+			held.track.Set(at, "")
 		}
 	}
+	// A controller's gossip store is in memory, too.
 	r.loseStore(at, node)
-	for b, t := range r.beliefs {
-		if b.host == node && b.about != "log index" {
+	for key, t := range r.beliefs {
+		if key.host == node && key.about != "log index" {
 			t.Set(at, "")
 		}
 	}
@@ -359,8 +363,8 @@ func (r *Cluster) Run(end sim.Time) *recording.Run {
 	for _, key := range slices.SortedFunc(maps.Keys(r.places), compareForDisplay) {
 		run.Tracks = append(run.Tracks, &r.places[key].track)
 	}
-	topics := slices.SortedFunc(maps.Keys(r.beliefs), func(a, key topic) int {
-		return cmp.Or(cmp.Compare(a.host, key.host), cmp.Compare(a.about, key.about))
+	topics := slices.SortedFunc(maps.Keys(r.beliefs), func(a, b topic) int {
+		return cmp.Or(cmp.Compare(a.host, b.host), cmp.Compare(a.about, b.about))
 	})
 	for _, t := range topics {
 		run.Tracks = append(run.Tracks, r.beliefs[t])

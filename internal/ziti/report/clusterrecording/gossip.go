@@ -43,13 +43,13 @@ func (r *Cluster) hide(at sim.Time, key termKey) {
 // that the recording is deterministic.
 func (r *Cluster) loseStore(at sim.Time, node sim.NodeID) {
 	var lost []termKey
-	for b := range r.inGossipStore {
-		if b.host == node {
-			lost = append(lost, b)
+	for key := range r.inGossipStore {
+		if key.host == node {
+			lost = append(lost, key)
 		}
 	}
 	slices.SortFunc(lost, func(a, b termKey) int { return cmp.Compare(a.term, b.term) })
-	for _, b := range lost {
-		r.hide(at, b)
+	for _, key := range lost {
+		r.hide(at, key)
 	}
 }

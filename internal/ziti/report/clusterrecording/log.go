@@ -32,11 +32,11 @@ type Log struct {
 const logEventsMax = 100_000
 
 // RecordLog returns a recorder of the event log that a detector has read. places are those to show, with their names.
-func RecordLog(j *oscillation.Detector, places map[oscillation.Place]oscillation.Place) *Log {
+func RecordLog(detector *oscillation.Detector, places map[oscillation.Place]oscillation.Place) *Log {
 	return &Log{
-		run: &recording.Run{Hosts: []string{""}, End: sim.Time(j.To.Sub(j.From).Microseconds() + 1),
+		run: &recording.Run{Hosts: []string{""}, End: sim.Time(detector.To.Sub(detector.From).Microseconds() + 1),
 			Activity: [][]uint32{nil}},
-		start: j.From, names: j.Names, places: places, tracks: map[oscillation.Place]*recording.Track{},
+		start: detector.From, names: detector.Names, places: places, tracks: map[oscillation.Place]*recording.Track{},
 		existing: map[string]oscillation.Place{}, everSeen: map[string]bool{}, hosts: map[string]sim.NodeID{},
 		leader: recording.Track{Kind: recording.Leader}, state: map[string]*recording.Track{},
 	}
@@ -46,11 +46,13 @@ func RecordLog(j *oscillation.Detector, places map[oscillation.Place]oscillation
 // connections, and leadership and read-only state. Other events are ignored.
 func (l *Log) Add(e *eventlog.Event) {
 	at := max(0, sim.Time(e.Time.Sub(l.start).Microseconds()))
+	// Old releases do not name the controller that writes an event, so the name of the file stands in for it.
 	writer := cmp.Or(e.Controller, strings.TrimSuffix(filepath.Base(e.File), ".log"))
 	switch e.Kind {
 	case eventlog.Created, eventlog.Updated, eventlog.Deleted:
 		if e.Entity != eventlog.Terminators {
-			what := strings.TrimSpace(e.Kind.String()[len("entityChange "):] + " " + e.Entity + " " + cmp.Or(e.Name, e.ID))
+			verb := e.Kind.String()[len("entityChange "):]
+			what := strings.TrimSpace(verb + " " + e.Entity + " " + cmp.Or(e.Name, e.ID))
 			l.addEvent(at, cmp.Or(e.Author.Name, "operator"), "", what)
 			return
 		}

@@ -29,7 +29,7 @@ func newWrongCounter(cfg *model.Config) *wrongCounter {
 }
 
 // recount updates the number of missing or surplus terminators after a change in one place (a router's slot for a
-// service). w.places keeps each place's share of the total, w.count.
+// service). w.countByPlace keeps each place's share of the total, w.count.
 func (w *wrongCounter) recount(place int32) {
 	for int(place) >= len(w.countByPlace) {
 		w.countByPlace = append(w.countByPlace, 0)

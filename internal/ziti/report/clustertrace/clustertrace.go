@@ -13,7 +13,7 @@ import (
 // Text is the trace of an OpenZiti cluster.
 type Text = trace.Tracer[model.Msg]
 
-// Noise describes what the trace of a cluster leaves out unless Options.All is set.
+// Noise describes what the trace of a cluster leaves out unless Options.ShowNoise is set.
 const Noise = "raft packets, heartbeats, polls, log appends, saves, timers and tasks"
 
 // New returns an observer of an OpenZiti cluster that writes to w.
@@ -38,12 +38,12 @@ func noisy(m *model.Msg) bool {
 // shortenRequestID rewrites the request number in the text of a message as a serial number that counts from 1 in
 // each incarnation of a process. After a restart the incarnation comes first, as in req=2.5.
 func shortenRequestID(m *model.Msg, text string) string {
-	life, serial := m.Req>>32, m.Req&0xffffffff
+	incarnation, serial := m.Req>>32, m.Req&0xffffffff
 	switch {
-	case life == 0:
+	case incarnation == 0:
 		return text
-	case life == 1:
+	case incarnation == 1:
 		return strings.Replace(text, fmt.Sprintf("req=%d", m.Req), fmt.Sprintf("req=%d", serial), 1)
 	}
-	return strings.Replace(text, fmt.Sprintf("req=%d", m.Req), fmt.Sprintf("req=%d.%d", life, serial), 1)
+	return strings.Replace(text, fmt.Sprintf("req=%d", m.Req), fmt.Sprintf("req=%d.%d", incarnation, serial), 1)
 }

@@ -16,8 +16,8 @@ import (
 	"gyre/scenarios/plan"
 )
 
-// CI converts a run of real code into a report for CI systems. A violation that the model shows too is reported as
-// known, and any other failure as new.
+// CI converts a run of one scenario on OpenZiti's real code and in the model into a report for CI systems. The first
+// failure that only the real code has is reported as new, and its other violations as known.
 func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Time) *ci.Report {
 	r := reportfile.New("gyre run --code", start)
 	r.Facts = [][2]string{
@@ -34,9 +34,9 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 		}
 	}
 	failure := both.Failure()
-	for _, s := range both.Code.Problems() {
-		if s.Status == verdict.Violated && s.Property != failure.Property {
-			add(ci.Known, s.Property, s.String())
+	for _, problem := range both.Code.Problems() {
+		if problem.Status == verdict.Violated && problem.Property != failure.Property {
+			add(ci.Known, problem.Property, problem.String())
 		}
 	}
 	if failure.Kind != "" {
@@ -51,8 +51,8 @@ func CI(p *plan.Plan, both *realcode.Pair, ziti realcode.Program, start time.Tim
 // row for each problem, or a single row with the number of creates and deletes if there is none. name labels the
 // first row.
 func VerdictRows(name string, w *realcode.World) (rows [][]string) {
-	for _, s := range w.Problems() {
-		rows = append(rows, []string{name, s.Property, s.Status.String(), s.String()})
+	for _, problem := range w.Problems() {
+		rows = append(rows, []string{name, problem.Property, problem.Status.String(), problem.String()})
 		name = ""
 	}
 	if rows == nil {

@@ -111,13 +111,14 @@ func (x *eventLogger) rowsOf(router sim.NodeID) []ledger.Row {
 	return list
 }
 
-// applied handles an entry of the replicated log that a controller has applied.
+// applied handles the note m, with which controller c says that it has applied an entry of the raft log. The first
+// controller to apply an entry determines which terminators it changes. Only the leader writes them to its event log.
 func (x *eventLogger) applied(s sim.Stamp, c *controller, m *model.Msg) {
 	slot := &x.changes[m.Index%changesKept]
-	if e := x.ledger.Apply(m); e != nil {
+	if e := x.ledger.Apply(m); e != nil { // No controller has applied it before.
 		x.recordChange(slot, m.Index)
 	}
-	changeKept := slot.index == m.Index
+	changeKept := slot.index == m.Index // x.changes is a ring buffer, so a later entry may have taken the slot.
 	if e, ok := m.Body.(*model.Entry); ok && c.leads && changeKept {
 		x.logEntry(s.At, c, e, slot)
 	}

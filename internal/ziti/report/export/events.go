@@ -57,6 +57,7 @@ func Events(p *plan.Plan, release model.Release, write Write) sim.Observer[model
 		plan: p, names: p.Names(), release: release, write: write, ledger: ledger.New(),
 		terminators: map[model.TermID]ledger.Row{}, controllers: map[sim.NodeID]*controller{},
 	}
+	// Each node has its own identity, except for a twin: a second process that runs with the keys of another router.
 	for node, name := range x.names.Nodes {
 		x.identities = append(x.identities, sim.NodeID(node))
 		for _, twin := range p.Twins {
@@ -89,7 +90,7 @@ func (x *eventLogger) Input(s sim.Stamp, in *sim.Input[model.Msg]) {
 		if x.plan.IsController(in.From) {
 			x.peerUp(s, c, in.Conn, in.From)
 		} else {
-			c.arriving[in.Conn] = in.From
+			c.arriving[in.Conn] = in.From // It is logged once the controller accepts it.
 		}
 	case sim.Down:
 		x.connectionClosed(s, c, in.Conn)

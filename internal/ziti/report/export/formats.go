@@ -70,9 +70,9 @@ const (
 // the first thread and one thread for each track (a value that changes over time). Messages are drawn as arrows.
 func Perfetto(w io.Writer, run *recording.Run) error {
 	var all []traceEvent
-	hosts := map[string]int{}
+	hostIDs := map[string]int{}
 	for id, name := range run.Hosts {
-		hosts[name] = id
+		hostIDs[name] = id
 		if id == 0 {
 			name = "the cluster"
 		}
@@ -94,8 +94,9 @@ func Perfetto(w io.Writer, run *recording.Run) error {
 			all = append(all, received, arrowStart, arrowEnd)
 		}
 	}
+	// Each value of a track is a slice that lasts until the next change.
 	for i, t := range run.Tracks {
-		host := hosts[t.Host]
+		host := hostIDs[t.Host]
 		all = append(all, traceEvent{Phase: phaseName, Process: host, Thread: i + 1, Name: "thread_name",
 			Args: map[string]string{"name": string(t.Kind) + " " + t.About}})
 		for k, c := range t.Changes {
@@ -135,22 +136,24 @@ func Spans(w io.Writer, run *recording.Run, start time.Time) error {
 		}
 		return hex.EncodeToString(id)
 	}
-	nano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
+	unixNano := func(at sim.Time) string { return strconv.FormatInt(start.UnixNano()+int64(at)*1000, 10) }
 	runID := sha256.Sum256(fmt.Append(nil, start.UnixNano(), run.Hosts, len(run.Events)))
-	spans, roots := make([][]span, len(run.Hosts)), make([]int, len(run.Events))
+	spans, rootCause := make([][]span, len(run.Hosts)), make([]int, len(run.Events)) // by host, and by event
 	for i := range run.Events {
 		e := &run.Events[i]
-		s := span{ID: hexID(8, i), Name: e.Text, Start: nano(e.At), End: nano(e.At)}
+		s := span{ID: hexID(8, i), Name: e.Text, Start: unixNano(e.At), End: unixNano(e.At)}
 		if e.Arrived() {
-			s.End = nano(e.ArrivedAt)
+			s.End = unixNano(e.ArrivedAt)
 		}
-		roots[i] = i
+		rootCause[i] = i
 		if e.Cause != recording.NoEvent {
-			roots[i], s.Parent = roots[e.Cause], hexID(8, e.Cause)
+			rootCause[i], s.Parent = rootCause[e.Cause], hexID(8, e.Cause)
 		}
-		s.Trace = hex.EncodeToString(runID[:8]) + hexID(8, roots[i])
+		s.Trace = hex.EncodeToString(runID[:8]) + hexID(8, rootCause[i])
 		spans[e.Node] = append(spans[e.Node], s)
 	}
+
+	// Each host is a service with its own spans.
 	var resources []object
 	for id, name := range run.Hosts {
 		if id == 0 {

@@ -108,19 +108,20 @@ func (x *eventLogger) logEntry(at sim.Time, c *controller, e *model.Entry, appli
 	x.logTransaction(at, c, applied.index, list)
 }
 
-// logTransaction logs the changes of one transaction and then a commit event for each. Releases before 2.1.0 also
-// log a separate terminator event.
-func (x *eventLogger) logTransaction(at sim.Time, c *controller, index uint64, list []eventlog.Event) {
-	for i := range list {
-		e := &list[i]
+// logTransaction writes the entity changes of one database transaction to the event log of controller c, and then a
+// commit event for each. index is that of the raft entry. Releases before 2.1.0 also log a separate terminator event.
+func (x *eventLogger) logTransaction(at sim.Time, c *controller, index uint64, changes []eventlog.Event) {
+	for i := range changes {
+		e := &changes[i]
 		x.serial++
+		// The id of a change looks like a UUID, but is deterministic.
 		e.Change, e.Version = fmt.Sprintf("%08x-0000-4000-8000-%012x", c.node, x.serial), versionOf(c.release)
 		if c.release >= model.Ziti140Pre {
 			e.Index = index
 		}
 		x.logEvent(at, c, *e)
 	}
-	for _, e := range list {
+	for _, e := range changes {
 		x.logEvent(at, c, eventlog.Event{Kind: eventlog.Committed, Change: e.Change})
 		if e.Entity == eventlog.Terminators && c.release < model.Ziti210 { // ziti 2 no longer says it twice
 			// Map Created to TerminatorCreated and so on; both groups of constants have the same order.
@@ -134,6 +135,9 @@ func (x *eventLogger) logTransaction(at sim.Time, c *controller, index uint64, l
 // for entries about terminators.
 func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 	service, router := x.names.Services[e.Service], x.name(e.Router)
+	identityEvent := func(kind eventlog.Kind) eventlog.Event {
+		return eventlog.Event{Kind: kind, Entity: "identities", ID: router, Name: router}
+	}
 	policy := eventlog.Event{Name: service + " on " + router}
 	policy.ID = policy.Name
 	switch e.Verb {
@@ -143,10 +147,12 @@ func (x *eventLogger) editEvent(e *model.Entry) (eventlog.Event, bool) {
 		policy.Entity = "edgeRouterPolicies"
 	case model.Touch:
 		return eventlog.Event{Kind: eventlog.Updated, Entity: "services", ID: service, Name: service}, true
-	case model.TouchIdentity, model.DropIdentity, model.MakeIdentity:
-		kind := map[model.Verb]eventlog.Kind{model.TouchIdentity: eventlog.Updated, model.DropIdentity: eventlog.Deleted,
-			model.MakeIdentity: eventlog.Created}[e.Verb]
-		return eventlog.Event{Kind: kind, Entity: "identities", ID: router, Name: router}, true
+	case model.TouchIdentity:
+		return identityEvent(eventlog.Updated), true
+	case model.DropIdentity:
+		return identityEvent(eventlog.Deleted), true
+	case model.MakeIdentity:
+		return identityEvent(eventlog.Created), true
 	default:
 		return eventlog.Event{}, false
 	}
@@ -164,8 +170,11 @@ func (x *eventLogger) setAuthor(c *controller, e *model.Entry, event *eventlog.E
 	switch {
 	case e.Origin == model.ByOperator:
 		event.Author = eventlog.Author{Type: "identity", ID: "admin", Name: "Default Admin"}
-		event.Source, event.Method = "rest", map[eventlog.Kind]string{
-			eventlog.Created: "POST", eventlog.Updated: "PATCH", eventlog.Deleted: "DELETE"}[event.Kind]
+		httpMethods := map[eventlog.Kind]string{
+			eventlog.Created: "POST", eventlog.Updated: "PATCH", eventlog.Deleted: "DELETE",
+		}
+		event.Source, event.Method = "rest", httpMethods[event.Kind]
+	// A router creates an "edge" terminator on behalf of the SDK program that hosts it.
 	case e.Origin == model.ByRouter && event.Terminator.Binding == "edge" && event.Kind == eventlog.Created:
 		event.Author = eventlog.Author{Type: "identity", ID: event.Terminator.Host, Name: event.Terminator.Host}
 		event.Method = "create.terminator"

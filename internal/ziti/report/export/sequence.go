@@ -15,7 +15,7 @@ import (
 func Sequence(d *verdict.Dispute) string {
 	const letterWidth, lineHeight = 6.6, 18 // in pixels
 	var parties []string
-	longest := 16
+	longestText := 16
 	columnOf := func(party string) int {
 		if !slices.Contains(parties, party) {
 			parties = append(parties, party)
@@ -25,20 +25,22 @@ func Sequence(d *verdict.Dispute) string {
 	d.Each(func(party, text string) {
 		columnOf(party)
 		for part := range strings.SplitSeq(text, ", ") {
-			longest = max(longest, len(part))
+			longestText = max(longestText, len(part))
 		}
 	}, func(from, to, text string) {
 		columnOf(from)
 		columnOf(to)
-		longest = max(longest, len(text))
+		longestText = max(longestText, len(text))
 	})
-	columnWidth := int(letterWidth*float64(longest)) + 24
+	columnWidth := int(letterWidth*float64(longestText)) + 24
 	x := func(party string) int { return 20 + columnOf(party)*columnWidth }
-	var b strings.Builder
+
+	// The second pass draws from top to bottom. y is the height that it has reached.
+	var body strings.Builder
 	y := 50
 	write := func(x int, text string) {
 		y += lineHeight
-		fmt.Fprintf(&b, `<text x="%d" y="%d">%s</text>`+"\n", x, y, html.EscapeString(text))
+		fmt.Fprintf(&body, `<text x="%d" y="%d">%s</text>`+"\n", x, y, html.EscapeString(text))
 	}
 	d.Each(func(party, text string) {
 		for part := range strings.SplitSeq(text, ", ") {
@@ -48,14 +50,16 @@ func Sequence(d *verdict.Dispute) string {
 		left, right := x(from), x(to)
 		write(min(left, right)+8, text)
 		y += 8
-		barbOffset := 7
+		barbOffset := 7 // from the tip of the arrow to the ends of its head
 		if right > left {
 			barbOffset = -7
 		}
-		fmt.Fprintf(&b, `<path d="M%d %dH%dm%d -4L%d %dl%d 4"/>`+"\n", left, y, right, barbOffset, right, y, barbOffset)
+		fmt.Fprintf(&body, `<path d="M%d %dH%dm%d -4L%d %dl%d 4"/>`+"\n", left, y, right, barbOffset, right, y, barbOffset)
 		y += 6
 	})
 	y += lineHeight
+
+	// Each node gets a heading and a vertical line.
 	var lanes strings.Builder
 	for _, party := range parties {
 		fmt.Fprintf(&lanes, `<text class="party" x="%d" y="40">%s</text><path class="lane" d="M%d 48V%d"/>`+"\n", x(party),
@@ -67,5 +71,5 @@ func Sequence(d *verdict.Dispute) string {
 <rect width="100%%" height="100%%" fill="#fff"/>
 <text x="20" y="18">%s; the cycle repeats</text>
 %s%s</svg>
-`, 20+len(parties)*columnWidth, y+10, html.EscapeString(d.Class), &lanes, &b)
+`, 20+len(parties)*columnWidth, y+10, html.EscapeString(d.Class), &lanes, &body)
 }

@@ -16,6 +16,7 @@ import (
 // clock, computed here from the order of events and messages. The first line is the regular expression with which
 // ShiViz parses the rest.
 func ShiViz(w io.Writer, run *recording.Run) error {
+	// A message has two moments, its send and its arrival. Any other event has one.
 	type moment struct {
 		at        sim.Time
 		event     int
@@ -29,6 +30,7 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 		}
 	}
 	slices.SortStableFunc(moments, func(a, b moment) int { return int(a.at - b.at) })
+
 	clocks, clockAtSend := make([][]int, len(run.Hosts)), map[int][]int{}
 	for i := range clocks {
 		clocks[i] = make([]int, len(run.Hosts))
@@ -40,6 +42,7 @@ func ShiViz(w io.Writer, run *recording.Run) error {
 		host, text := e.Node, e.Text
 		if m.isArrival {
 			host, text = e.To, "got "+e.Text
+			// An arrival merges the sender's clock into that of the receiver.
 			for i, n := range clockAtSend[m.event] {
 				clocks[host][i] = max(clocks[host][i], n)
 			}
@@ -91,6 +94,7 @@ func States(w io.Writer, run *recording.Run) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprint(out, `{"#meta":{"format":"ITF","source":"gyre"},"vars":["time_us","believed"],"states":[`)
 	for i, at := range slices.Compact(times) {
+		// Collect each host's pairs of a name and a value at this time. ITF writes a map as a list of pairs.
 		believed := map[string]list{}
 		var hosts []string
 		for _, t := range tracks {

@@ -63,17 +63,17 @@ func Usage() string {
 // returns a function that completes the files after the runs.
 func Watch(exports []string, p *plan.Plan, runOptions []play.Options) (finish finishFunc, err error) {
 	var finishers []finishFunc
-	for _, w := range exports {
-		name, path, _ := strings.Cut(w, "=")
-		have := formats()
-		at := slices.IndexFunc(have, func(f format) bool { return f.name == name })
+	for _, spec := range exports {
+		name, path, _ := strings.Cut(spec, "=")
+		known := formats()
+		i := slices.IndexFunc(known, func(f format) bool { return f.name == name })
 		switch {
-		case at < 0:
-			return nil, cli.Usage("--export %s: unknown format\n%s", w, Usage())
+		case i < 0:
+			return nil, cli.Usage("--export %s: unknown format\n%s", spec, Usage())
 		case path == "":
-			return nil, cli.Usage("--export %s: write %s=%s", w, name, have[at].pathKind)
+			return nil, cli.Usage("--export %s: write %s=%s", spec, name, known[i].pathKind)
 		}
-		done, err := have[at].watch(path, p, runOptions)
+		done, err := known[i].watch(path, p, runOptions)
 		if err != nil {
 			return nil, cli.Usage("--export: %w", err)
 		}
@@ -133,26 +133,26 @@ func spans(w io.Writer, run *recording.Run) error {
 // toFile turns a writer for recordings into an export format that records each run and then writes it to a file.
 // If there are several runs, the release is added to each file name.
 func toFile(write func(io.Writer, *recording.Run) error) func(string, *plan.Plan, []play.Options) (finishFunc, error) {
-	return func(path string, p *plan.Plan, all []play.Options) (finishFunc, error) {
+	return func(path string, p *plan.Plan, runOptions []play.Options) (finishFunc, error) {
 		if err := safefile.Writable(path); err != nil {
 			return nil, err
 		}
 		var recorders []*clusterrecording.Cluster
-		for i := range all {
+		for i := range runOptions {
 			r := clusterrecording.RecordCluster(&model.Config{Names: p.Names()}, recording.Detail{})
-			all[i].Observers = append(all[i].Observers, sim.Observer[model.Msg](r))
+			runOptions[i].Observers = append(runOptions[i].Observers, sim.Observer[model.Msg](r))
 			recorders = append(recorders, r)
 		}
 		return func(runs []runreport.Run) error {
 			for i, r := range recorders {
 				runPath := path
-				if len(all) > 1 {
+				if len(runOptions) > 1 {
 					extension := filepath.Ext(path)
-					runPath = strings.TrimSuffix(path, extension) + "-" + all[i].Algorithm.Label() + extension
+					runPath = strings.TrimSuffix(path, extension) + "-" + runOptions[i].Algorithm.Label() + extension
 				}
 				var b strings.Builder
-				if err := errors.Join(write(&b, r.Run(sim.Time(runs[i].Virtual))),
-					safefile.Replace(runPath, b.String())); err != nil {
+				writeErr := write(&b, r.Run(sim.Time(runs[i].Virtual)))
+				if err := errors.Join(writeErr, safefile.Replace(runPath, b.String())); err != nil {
 					return err
 				}
 			}

@@ -54,7 +54,8 @@ func CI(report *ci.Report, r *campaign.Result, c *campaign.Config) *ci.Report {
 	return report
 }
 
-// findingCase converts a finding of the campaign into a CI case.
+// findingCase converts a new finding of the campaign into a case of a CI report. It takes the details from the
+// finding's saved file, if there is one.
 func findingCase(f *campaign.Finding) ci.Case {
 	c := ci.Case{Runs: f.Count, File: f.File, Drawn: f.Drawn, Repeat: f.Command(), First: 1}
 	if f.Entry != nil {

@@ -39,29 +39,29 @@ type Printer struct {
 // findings.
 func (p *Printer) Head() {
 	c := p.Config
-	what := "generated scenarios"
+	scenarios := "generated scenarios"
 	if c.Scenario != nil {
-		what = "variations of " + c.Scenario.Name
+		scenarios = "variations of " + c.Scenario.Name
 	}
-	end := ""
+	limit := ""
 	if c.Strategy == "sweep" && c.Scenario != nil {
-		what = "disturbances of " + c.Scenario.Name
-		end = "each once"
+		scenarios = "disturbances of " + c.Scenario.Name
+		limit = "each once"
 	}
 	if c.Count > 0 {
-		end = cli.Plural(int(c.Count), "seed")
+		limit = cli.Plural(int(c.Count), "seed")
 		if c.For > 0 {
-			end += ", at most " + c.For.String()
+			limit += ", at most " + c.For.String()
 		}
 	} else if c.For > 0 {
-		end = c.For.String()
+		limit = c.For.String()
 	}
 	if c.For > 0 && c.Shrink >= 0 {
-		end += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
+		limit += fmt.Sprintf(" and up to %s more for shrinking", cli.Wall(c.Grace()))
 	}
-	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %s", what, c.First, end, c.Strategy,
+	p.printField("fuzz", "%s from seed %s, %s, strategy %s, %s", scenarios, c.First, limit, c.Strategy,
 		cli.Plural(c.Workers, "worker"))
-	if p.Newest && !p.Variant { // A variant exists for only one of the two.
+	if p.Newest && !p.Variant { // With --bug or --without, only one of the two algorithms is left.
 		p.printField("releases", "%s and %s (-a all runs the older releases, too)",
 			c.Algorithms[0].Name, c.Algorithms[1].Name)
 	}
@@ -85,7 +85,8 @@ func (p *Printer) printField(keyword, format string, args ...any) {
 	fmt.Fprintf(p.Out, "%-8s %s", keyword, cli.Hang(fmt.Sprintf(format, args...), cli.Width(cli.Unlimited), 9))
 }
 
-// Found prints a finding as soon as it is made, as JSON or as one line with its bucket, seed, size and file.
+// Found prints a new finding as soon as the campaign reports it, as JSON or as one line with the kind of violation, the
+// seed, the size of the scenario and its file.
 func (p *Printer) Found(f *campaign.Finding) {
 	p.Live.Clear()
 	if p.JSON {
@@ -98,7 +99,8 @@ func (p *Printer) Found(f *campaign.Finding) {
 	text := fmt.Sprintf("%s, seed %s, %s %s", f.Labelled(), f.Seed, cli.Plural(len(f.Plan.Steps), "directive"),
 		cmp.Or(f.File, "not saved"))
 	label := string(finding.New)
-	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color, "1;31", label), cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
+	fmt.Fprintf(p.Out, "%s %s", cli.Paint(p.Color, cli.BoldRed, label),
+		cli.Hang(text, cli.Width(cli.Unlimited), len(label)+1))
 }
 
 // Progress updates the progress line.
@@ -127,14 +129,14 @@ func (p *Printer) progressLine(r *campaign.Result) string {
 	if all > 0 {
 		count += "/" + fmt.Sprint(all)
 	}
-	states := 0
+	transitions := 0
 	for _, n := range r.Coverage {
-		states += n
+		transitions += n
 	}
 	seconds := max(r.Wall.Seconds(), 0.001)
 	return fmt.Sprintf("%s  %s seeds  %.1f runs/s  %s events/s  %s virtual  %d transitions  %d new, %d known",
 		cli.Bar(share), count, float64(r.Plays-p.plays)/seconds, abbreviate(float64(r.Events-p.events)/seconds),
-		hours(r.Virtual), states, len(r.Findings), len(r.Known))
+		hours(r.Virtual), transitions, len(r.Findings), len(r.Known))
 }
 
 // abbreviate renders a large number in few digits.
@@ -213,14 +215,14 @@ func (p *Printer) printFindings(r *campaign.Result) {
 		rows = append(rows, []string{state(k.Cause), fmt.Sprint(k.Count), b.Algorithm, b.Property, b.Rung, "",
 			k.Seed.String(), b.Class, k.File})
 	}
-	if len(rows) == 1 {
-		fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, "32", "nothing is violated"))
+	if len(rows) == 1 { // There is only the heading.
+		fmt.Fprintf(p.Out, "\n%s\n", cli.Paint(p.Color, cli.Green, "nothing is violated"))
 		return
 	}
 	fmt.Fprintf(p.Out, "\n%s", cli.LayOut(rows, cli.Width(cli.Unlimited), func(row, column int, cell string) string {
-		code := "1" // bold
+		code := cli.Bold
 		if row == 0 {
-			code = "2" // faint
+			code = cli.Dim
 		}
 		return cli.Paint(p.Color && (row == 0 || column == 0), code, cell)
 	}))

@@ -79,7 +79,7 @@ func Draw(title string, names *model.Names, runs []Run) string {
 // drawLifetimes draws a bar at height y with a box for each period in which a terminator existed, and labels the
 // bar with the number of creates.
 func (p *picture) drawLifetimes(y int, lives []*Life) {
-	p.rect("gap", y, lives[0].From, p.until)
+	p.rect("gap", y, lives[0].From, p.until) // This background shows between the boxes.
 	for _, l := range lives {
 		p.rect("life", y, l.From, l.Until)
 	}
@@ -123,7 +123,8 @@ func (p *picture) drawAxis(y int) {
 		step = tickSpacings[i]
 	}
 	fmt.Fprintf(p, `<line class="line" x1="%d" x2="%d" y1="%d" y2="%d"/>`+"\n", axisLeft, axisRight, y, y)
-	for t := sim.Time((sim.Duration(p.from) + step - 1) / step * step); t <= p.until; t = t.Add(step) {
+	firstTick := sim.Time((sim.Duration(p.from) + step - 1) / step * step) // p.from, rounded up to a multiple of step
+	for t := firstTick; t <= p.until; t = t.Add(step) {
 		fmt.Fprintf(p, `<line class="line" x1="%g" x2="%g" y1="%d" y2="%d"/>`+"\n", p.x(t), p.x(t), y, y+5)
 		fmt.Fprintf(p, `<text class="small" x="%g" y="%d" text-anchor="middle">%s</text>`+"\n", p.x(t), y+19, t)
 	}
@@ -185,18 +186,18 @@ func visibleRange(runs []Run) (from, until sim.Time) {
 			}
 		}
 	}
-	until += until/4 + 1
+	until += until/4 + 1 // Add a margin, and never return an empty range.
 	if len(busiest) <= 2*shownLifetimes {
 		return 0, until
 	}
 	span := func(i int) sim.Duration { return busiest[i+shownLifetimes].Until.Sub(busiest[i].Until) }
 	// Find the shortest window of shownLifetimes lifetimes, then the first one that is at most twice as long.
-	least := span(0)
+	shortest := span(0)
 	for i := range len(busiest) - shownLifetimes - 1 {
-		least = min(least, span(i))
+		shortest = min(shortest, span(i))
 	}
 	first := 0
-	for span(first) > 2*least {
+	for span(first) > 2*shortest {
 		first++
 	}
 	start := busiest[first].Until

@@ -45,8 +45,8 @@ func (r *Recorder) Effect(s sim.Stamp, e *sim.Effect[model.Msg]) {
 	switch m := &e.Msg; {
 	case e.Kind == sim.Exit:
 		r.releaseAll(s.At, s.Node)
-	case e.Kind != sim.Note:
-	case m.Kind == model.NoteShown:
+	case e.Kind != sim.Note: // Only notes tell of terminators.
+	case m.Kind == model.NoteShown: // A gossip store has begun to list the terminator.
 		r.hold(s.At, s.Node, m.Term, ledger.Place{Router: m.Router, Service: m.Service, Index: m.N})
 	case m.Kind == model.NoteHidden:
 		r.release(s.At, s.Node, m.Term)

@@ -57,19 +57,19 @@ func Print(w io.Writer, items []Item, asJSON bool) error {
 	if asJSON {
 		encoder := json.NewEncoder(w)
 		encoder.SetEscapeHTML(false)
-		for _, i := range items {
-			if err := encoder.Encode(i); err != nil {
+		for _, item := range items {
+			if err := encoder.Encode(item); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 	rows := make([][]string, 0, len(items))
-	for _, i := range items {
-		row := []string{i.Name, i.Form, i.Text}
-		usageHasName := strings.Contains(" "+i.Form+" ", " "+i.Name+" ")
-		if i.Form == "" || usageHasName {
-			row = []string{cmp.Or(i.Form, i.Name), i.Text}
+	for _, item := range items {
+		row := []string{item.Name, item.Form, item.Text}
+		usageHasName := strings.Contains(" "+item.Form+" ", " "+item.Name+" ")
+		if item.Form == "" || usageHasName {
+			row = []string{cmp.Or(item.Form, item.Name), item.Text}
 		}
 		rows = append(rows, row)
 	}
@@ -139,16 +139,16 @@ func listReports() []Item {
 	var items []Item
 	for _, r := range scenarios.Reports() {
 		symptom, fixedIn, notModelled := r.Said, r.Mended, r.Left
-		i := Item{Name: r.Name, Form: r.Issues}
+		item := Item{Name: r.Name, Form: r.Issues}
 		switch {
 		case r.Name == "":
-			i.Name, i.Text = "-", symptom+". Not modelled: "+notModelled
+			item.Name, item.Text = "-", symptom+". Not modelled: "+notModelled
 		case fixedIn == "":
-			i.Text = symptom + ". In " + r.In + ", not fixed"
+			item.Text = symptom + ". In " + r.In + ", not fixed"
 		default:
-			i.Text = symptom + ". In " + r.In + ", fixed in " + fixedIn
+			item.Text = symptom + ". In " + r.In + ", fixed in " + fixedIn
 		}
-		items = append(items, i)
+		items = append(items, item)
 	}
 	return items
 }
@@ -225,11 +225,11 @@ func listBugs() []Item {
 			text += "; " + has + " has it"
 		}
 		switch {
-		case bug.Cure:
+		case bug.Cure: // The entry is no bug, but a part of a fix.
 			text += "; a cure: " + bug.Reason
 		case bug.Scenario == "":
 			text += "; not shown: " + bug.Reason
-		case bug.Rung == catalogue.Score:
+		case bug.Rung == catalogue.Score: // The bug violates no property, but makes a measurement worse.
 			text += fmt.Sprintf("; %s: %s", bug.Scenario, catalogue.Measured(&bug))
 		default:
 			text += fmt.Sprintf("; %s: %s (%s)", bug.Scenario, bug.Property, bug.Rung)

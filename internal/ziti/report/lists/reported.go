@@ -21,16 +21,16 @@ func Reported(name string) string {
 	if m == nil {
 		return ""
 	}
-	about := m[1] + "#" + m[2]
+	id := m[1] + "#" + m[2]
 	for _, r := range scenarios.Reports() {
 		switch {
-		case !slices.Contains(strings.Split(r.Issues, ", "), about):
+		case !slices.Contains(strings.Split(r.Issues, ", "), id): // This report is about other issues.
 		case r.Name != "":
-			return fmt.Sprintf("%s is reproduced by %s (write gyre run %[2]s)", about, r.Name)
+			return fmt.Sprintf("%s is reproduced by %s (write gyre run %[2]s)", id, r.Name)
 		default:
-			return fmt.Sprintf("%s has no scenario. What people saw: %s. What Gyre does not model: %s", about, r.Said,
+			return fmt.Sprintf("%s has no scenario. What people saw: %s. What Gyre does not model: %s", id, r.Said,
 				r.Left)
 		}
 	}
-	return about + " has no scenario yet: docs/scenarios.md writes one from a report, and gyre list scenarios has all"
+	return id + " has no scenario yet: docs/scenarios.md writes one from a report, and gyre list scenarios has all"
 }

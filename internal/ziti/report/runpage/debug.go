@@ -14,18 +14,19 @@ import (
 
 // Record replays a run and returns a debugger screen with its recording and its violations in order of time.
 func Record(o *play.Outcome) *debugger.Screen {
-	var r *clusterrecording.Cluster
+	var recorder *clusterrecording.Cluster
 	play.Watch(o, func(cfg *model.Config) sim.Observer[model.Msg] {
-		r = clusterrecording.RecordCluster(cfg, recording.Detail{})
-		return r
+		recorder = clusterrecording.RecordCluster(cfg, recording.Detail{})
+		return recorder
 	}, nil)
-	s := &debugger.Screen{Title: o.Plan.Name + "  " + o.Algorithm.Name, Run: r.Run(sim.Time(o.Virtual)), Width: 80,
-		Height: 24}
+	screen := &debugger.Screen{
+		Title: o.Plan.Name + "  " + o.Algorithm.Name, Run: recorder.Run(sim.Time(o.Virtual)), Width: 80, Height: 24,
+	}
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && !v.Advisory {
-			s.Violations = append(s.Violations, debugger.Violation{At: v.At, Text: v.Property + ": " + v.Text})
+			screen.Violations = append(screen.Violations, debugger.Violation{At: v.At, Text: v.Property + ": " + v.Text})
 		}
 	}
-	slices.SortStableFunc(s.Violations, func(a, b debugger.Violation) int { return int(a.At - b.At) })
-	return s
+	slices.SortStableFunc(screen.Violations, func(a, b debugger.Violation) int { return int(a.At - b.At) })
+	return screen
 }

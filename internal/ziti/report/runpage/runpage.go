@@ -35,26 +35,26 @@ func Save(path string, p *page.Report) error {
 // reproduces the runs.
 func Build(outcomes []runreport.Run, repeat string) *page.Report {
 	plan := outcomes[0].Plan
-	p := &page.Report{Title: plan.Name, Command: repeat}
+	report := &page.Report{Title: plan.Name, Command: repeat}
 	if len(plan.Story) > 0 {
-		p.Story = runreport.Headline(plan)
+		report.Story = runreport.Headline(plan)
 	}
-	violated := "" // what one run violates and another keeps is worth saying of both
+	violated := "" // the first property that some run violates
 	for _, o := range outcomes {
 		if v := selectVerdicts(o.Outcome, "")[0]; v.Status == verdict.Violated.String() && violated == "" {
 			violated = v.Property
 		}
 	}
 	for _, o := range outcomes {
-		var r *clusterrecording.Cluster
+		var recorder *clusterrecording.Cluster
 		play.Watch(o.Outcome, func(cfg *model.Config) sim.Observer[model.Msg] {
-			r = clusterrecording.RecordCluster(cfg, chooseDetail(o.Outcome, eventsKept/len(outcomes)))
-			return r
+			recorder = clusterrecording.RecordCluster(cfg, chooseDetail(o.Outcome, eventsKept/len(outcomes)))
+			return recorder
 		}, nil)
-		p.Runs = append(p.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: selectVerdicts(o.Outcome, violated),
-			Playback: r.Run(sim.Time(o.Virtual))})
+		report.Runs = append(report.Runs, page.Run{Name: o.Algorithm.Label(), Verdicts: selectVerdicts(o.Outcome, violated),
+			Playback: recorder.Run(sim.Time(o.Virtual))})
 	}
-	return p
+	return report
 }
 
 // eventsKept is how many events of a long run a page has about. More would make it larger than 2 MiB.
@@ -64,7 +64,7 @@ const eventsKept = 80_000
 // everything. A long run keeps the events just after its start, after each directive, and after each step that
 // leads to a violation.
 func chooseDetail(o *play.Outcome, maxEvents int) recording.Detail {
-	if o.Events < 2*uint64(maxEvents) { // about every second one is shown
+	if o.Events < 2*uint64(maxEvents) { // Only about half of the events are recorded; the others are noise.
 		return recording.Detail{}
 	}
 	points := []sim.Time{0}
@@ -111,7 +111,7 @@ func selectVerdicts(o *play.Outcome, property string) []page.Verdict {
 	case len(list) == 0:
 		return []page.Verdict{{Status: verdict.NotJudged.String(), Text: "nothing happens that a property speaks of"}}
 	case firstPassing >= 0:
-		return list[:max(1, firstPassing)]
+		return list[:max(1, firstPassing)] // those that do not pass, or else the first one
 	}
 	return list
 }
@@ -123,7 +123,7 @@ func pageVerdict(o *play.Outcome, v *verdict.Verdict) page.Verdict {
 	p := page.Verdict{Property: v.Property, Why: runreport.Why(v.Property), Status: v.Status.String(),
 		At: v.At, Period: v.Period,
 		Length: v.Length}
-	if v.Period > 0 && v.Creates > 0 { // the period of a lasso may have many creates
+	if v.Period > 0 && v.Creates > 0 { // One period may have many creates, so show the time for one.
 		p.Period = v.Length / sim.Duration(v.Creates)
 	}
 	p.Text, p.More = v.Sentence().What, v.Sentence().More

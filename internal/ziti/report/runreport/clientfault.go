@@ -52,20 +52,18 @@ func (r *Report) diagnoseClients(o Run) []string {
 	}
 	var list []string
 	for _, c := range clientsIn(r.Plan) {
+		fixingSuffices := func(f model.ClientFaultInfo) bool { return holdsWith(c.Name, c.Name, 1<<f.Fault) }
 		newer := newerClients(c)
 		if i := slices.IndexFunc(newer, func(n newerClient) bool { return holdsWith(c.Name, n.name, 0) }); i >= 0 {
-			what := describeCulprits(newer[i].faults, func(f model.ClientFaultInfo) bool {
-				return holdsWith(c.Name, c.Name,
-					1<<f.Fault)
-			})
+			what := describeCulprits(newer[i].faults, fixingSuffices)
 			list = append(list, fmt.Sprintf("with %s %s holds. %s %s", newer[i].name, main.Property, c.Name, what))
 			continue
 		}
 		for _, f := range model.ClientCatalogue() {
 			fact := facts.Of(f.ID)
-			// The client has this bug, no release fixes it, and fixing it would make the property hold.
-			if c.Faults.Has(f.Fault) && !f.Lacking && fact.MendedFor(c.Program, c.Version) == "" &&
-				holdsWith(c.Name, c.Name, 1<<f.Fault) {
+			simulatedInClient := c.Faults.Has(f.Fault) && !f.Lacking
+			unfixedUpstream := simulatedInClient && fact.MendedFor(c.Program, c.Version) == ""
+			if unfixedUpstream && fixingSuffices(f) {
 				list = append(list, fmt.Sprintf("%s %s (%s). Without that %s holds, but no %s up to %s fixes it", c.Name, f.What,
 					f.Issue, main.Property, c.Program, facts.Read(c.Program).Stable))
 			}
@@ -97,7 +95,6 @@ type newerClient struct {
 // newerClients returns the later versions of a client that fix at least one of its bugs, oldest first, each with
 // the bugs that it fixes.
 func newerClients(client model.Client) []newerClient {
-	programLen := len(client.Program)
 	var list []newerClient
 	for _, f := range model.ClientCatalogue() {
 		fact := facts.Of(f.ID)
@@ -116,8 +113,10 @@ func newerClients(client model.Client) []newerClient {
 		}
 		list[i].faults = append(list[i].faults, f)
 	}
+	// A name has the form PROGRAM-VERSION.
+	version := func(c newerClient) string { return c.name[len(client.Program)+1:] }
 	slices.SortFunc(list, func(a, b newerClient) int {
-		return slices.Compare(facts.Numbers(a.name[programLen+1:]), facts.Numbers(b.name[programLen+1:]))
+		return slices.Compare(facts.Numbers(version(a)), facts.Numbers(version(b)))
 	})
 	return list
 }

@@ -67,15 +67,15 @@ func clientsIn(p *plan.Plan) []model.Client {
 // tested is the version under test, or empty.
 func unknownVersionDoubts(p *plan.Plan, tested string) []Doubt {
 	var list []Doubt
-	add := func(program, as, name, version string) {
-		switch nearest, is := facts.Known(program, version); is {
+	add := func(program, label, name, version string) {
+		switch nearest, status := facts.Known(program, version); status {
 		case facts.Newer:
-			list = append(list, Doubt{Played: "as " + as + " " + nearest,
+			list = append(list, Doubt{Played: "as " + label + " " + nearest,
 				Why: fmt.Sprintf("%s is newer than what Gyre knows, of %s", name, facts.Read(program).Day)})
 		case facts.Missing:
-			list = append(list, Doubt{Played: strings.TrimSpace("as " + as + " " + nearest),
+			list = append(list, Doubt{Played: strings.TrimSpace("as " + label + " " + nearest),
 				Why: name + " is no release that Gyre knows"})
-		case facts.Released:
+		case facts.Released: // The model represents this version.
 		}
 	}
 	oldest := facts.Releases()[0].First

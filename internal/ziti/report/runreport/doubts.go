@@ -28,12 +28,12 @@ func (r *Report) version(run int) string {
 // of the model that the run touches, and bugs that strike only by chance. The result is cached, because
 // finding it may take reruns. When all versions are compared, a run that fails anyway is not rerun.
 func (r *Report) doubts(run int) []Doubt {
-	list, ok := r.doubted[run]
-	if ok {
+	list, cached := r.doubted[run]
+	if cached {
 		return list
 	}
-	o, version, about := r.all()[run].Outcome, r.version(run), r.mainProperty()
-	fails := Summarize(o, about).Fails
+	o, version, property := r.all()[run].Outcome, r.version(run), r.mainProperty()
+	fails := Summarize(o, property).Fails
 	list = unknownVersionDoubts(r.Plan, version)
 	if !fails {
 		list = append(list, gapDoubts(r.Plan, o, version)...)
@@ -76,7 +76,7 @@ func (r *Report) soleDoubt() string {
 // result, and why that may not apply. groups are the runs grouped by outcome. When all versions are compared, only
 // the newest run of each group is considered.
 func (r *Report) printDoubts(groups []*runGroup) {
-	about, printed := r.mainProperty(), map[string]bool{}
+	property, printed := r.mainProperty(), map[string]bool{}
 	for _, g := range groups {
 		runs := g.runs
 		if r.Versions != nil {
@@ -84,7 +84,8 @@ func (r *Report) printDoubts(groups []*runGroup) {
 		}
 		for _, run := range runs {
 			for _, d := range r.doubts(run) {
-				text := fmt.Sprintf("Run %s, it %s. But %s.", d.Played, Summarize(r.all()[run].Outcome, about).Words, d.Why)
+				result := Summarize(r.all()[run].Outcome, property).Words
+				text := fmt.Sprintf("Run %s, it %s. But %s.", d.Played, result, d.Why)
 				if !printed[text] {
 					printed[text] = true
 					io.WriteString(r.W, cli.Hang(text, cli.Width(cli.PageWidth), 2))

@@ -43,9 +43,10 @@ func (r *Report) Exit() error {
 	return nil
 }
 
-// conclude returns the outcome of sound runs and, if that is inconclusive, the reason. Both the exit code and the last
-// line come from it. If the scenario's expectations apply, they decide, so an expected violation is a success.
-// Otherwise the verdicts decide, except for advisory ones.
+// conclude returns the outcome of gyre run, apart from internal errors and nondeterminism, and the reason if it is
+// inconclusive. Both the exit code and the last line of the output come from it. If the scenario's expectations apply,
+// they decide, so an expected violation is a success. Otherwise the verdicts decide, except for advisory ones. A pass
+// is inconclusive if there is a doubt about it, such as a version that the model does not represent.
 func (r *Report) conclude() (outcome cli.Outcome, why string) {
 	byExpectations := r.checksExpectations()
 	hasViolation := func(o Run) bool { return firstVerdict(o, verdict.Violated) != nil }
@@ -67,7 +68,7 @@ func (r *Report) conclude() (outcome cli.Outcome, why string) {
 		switch {
 		case len(doubts) > 0:
 			return cli.Inconclusive, doubts[0].Why
-		case byExpectations:
+		case byExpectations: // The expectations are met, so limits and unknown verdicts do not matter.
 		case o.Limit != nil:
 			return cli.Inconclusive, o.Algorithm.Label() + ": " + o.Limit.Error()
 		case unknown != nil:

@@ -49,7 +49,7 @@ func (r *Report) printChain(o Run, v *verdict.Verdict) {
 	if v.Step != 0 {
 		at = fmt.Sprintf(", step %d", v.Step)
 	}
-	name := cli.Paint(r.Color, "1", v.Property)
+	name := cli.Paint(r.Color, cli.Bold, v.Property)
 	text := fmt.Sprintf("%s, %s%s%s: %s", o.Algorithm.Label(), name, subject, at, Why(v.Property))
 	fmt.Fprintf(r.W, "chain    %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
 	var rows [][]string
@@ -79,12 +79,14 @@ func (r *Report) printDisputes() {
 // printDispute prints one cycle of a spin (an endless loop that creates and deletes a terminator): the kind of
 // loop, and what each node read and wrote. With --verbose it adds a Mermaid diagram.
 func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
-	about := play.Subject(o.Names, v.Subject)
-	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), about, cli.Paint(r.Color, "1", d.Class), d.Why)
+	terminator := play.Subject(o.Names, v.Subject)
+	text := fmt.Sprintf("%s, %s, %s: %s", o.Algorithm.Label(), terminator, cli.Paint(r.Color, cli.Bold, d.Class), d.Why)
 	fmt.Fprintf(r.W, "dispute  %s", cli.Hang(text, cli.Width(cli.Unlimited), 9))
 	for _, line := range d.Words(o.Names) {
-		for i, part := range wrapText(line, max(40, min(cli.Width(cli.PageWidth), cli.PageWidth)-11)) {
-			fmt.Fprintf(r.W, "%s%s\n", []string{"  ", "             "}[min(i, 1)], part)
+		indent := "  "
+		for _, part := range wrapText(line, max(40, min(cli.Width(cli.PageWidth), cli.PageWidth)-continuationIndent)) {
+			fmt.Fprintf(r.W, "%s%s\n", indent, part)
+			indent = "  " + strings.Repeat(" ", continuationIndent)
 		}
 	}
 	if d.Closed { // the chain of causes leads back to its start
@@ -98,6 +100,9 @@ func (r *Report) printDispute(o Run, v *verdict.Verdict, d *verdict.Dispute) {
 	fmt.Fprintln(r.W)
 }
 
+// continuationIndent is how much further than the first line printDispute indents the other lines of a sentence.
+const continuationIndent = 11
+
 // wrapText breaks a line between words so that it fits into room columns. Continuation lines get less room,
 // because the caller indents them.
 func wrapText(line string, room int) []string {
@@ -110,7 +115,7 @@ func wrapText(line string, room int) []string {
 		}
 		lines = append(lines, line[:cut])
 		line = strings.TrimLeft(line[cut:], " ")
-		room = max(20, room-11)
+		room = max(20, room-continuationIndent)
 	}
 	return append(lines, line)
 }

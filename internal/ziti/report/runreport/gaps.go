@@ -177,9 +177,10 @@ func (s *situation) failsSupposing(assumption play.Supposed) bool {
 	})
 }
 
-// reliesOnReconnectEvents reports whether a terminator that an operator has deleted comes back only because a
-// connection to a controller breaks later. The router then connects again at once, so that the two events can change
-// places (ziti#4369). The effect is that of no break at all, which a second run tries.
+// reliesOnReconnectEvents reports whether the run depends on an ordering of events that real routers do not guarantee
+// (ziti#4369). That is so if a terminator that an operator has deleted comes back only because a connection to a
+// controller breaks later. A real router may see the reconnect before the disconnect, and then acts as if nothing had
+// broken. So the scenario is run again without those breaks, to see whether the terminator stays missing.
 func (s *situation) reliesOnReconnectEvents() bool {
 	deletion := slices.IndexFunc(s.plan.Steps, func(d plan.Directive) bool { return d.Verb == "delete" })
 	if deletion < 0 || !s.has("ziti-4369") {
@@ -197,9 +198,9 @@ func (s *situation) reliesOnReconnectEvents() bool {
 	return err == nil && slices.Contains(again.Violated(), "no-missing")
 }
 
-// keepsExpiredLogin reports whether the run ends with a program that has not renewed its login in time, and whose
-// connections the model keeps open. One that logs in again makes all its connections anew, in the model too, so only
-// a login that stays expired changes a verdict.
+// keepsExpiredLogin reports whether the run ends with an SDK program whose login has expired, and whose connections the
+// model keeps open although a real SDK may close them. It replays the run to see when logins were renewed. Only the end
+// matters, because a program that logs in again reopens all its connections, in the model too.
 func (s *situation) keepsExpiredLogin() bool {
 	if len(s.plan.SDKs) == 0 || len(s.plan.Steps) == 0 {
 		return false

@@ -67,12 +67,11 @@ func (r *Report) printOutcomes(groups []*runGroup) {
 		width = max(width, len(g.Words))
 	}
 	for i, g := range groups {
-		// ANSI colours: green for a pass, bold red for a failure, yellow if not known.
-		color := "32"
+		color := cli.Green
 		if g.Fails {
-			color = "1;31"
+			color = cli.BoldRed
 		} else if g.Words == notKnown || g.Words == endsInOutage {
-			color = "33"
+			color = cli.Yellow
 		}
 		if i > 0 {
 			subject = strings.Repeat(" ", len(subject))
@@ -86,20 +85,20 @@ func (r *Report) printOutcomes(groups []*runGroup) {
 // groupByOutcome groups the runs by their summary phrase, such as "converges", failures first. A passing run that
 // there is reason to doubt goes into the group "not known". Each group is represented by its newest run.
 func (r *Report) groupByOutcome() []*runGroup {
-	about := r.mainProperty()
-	var fail, hold []*runGroup
+	property := r.mainProperty()
+	var failing, passing []*runGroup
 	add := func(run int, name string) {
-		summary := Summarize(r.all()[run].Outcome, about)
+		summary := Summarize(r.all()[run].Outcome, property)
 		switch {
-		case summary.Fails:
+		case summary.Fails: // A failure keeps its own words.
 		case r.unjudgedOutage(run) != nil:
 			summary.Words = endsInOutage
 		case r.doubts(run) != nil:
 			summary.Words = notKnown
 		}
-		groups := &hold
+		groups := &passing
 		if summary.Fails {
-			groups = &fail
+			groups = &failing
 		}
 		i := slices.IndexFunc(*groups, func(g *runGroup) bool { return g.Words == summary.Words })
 		if i < 0 {
@@ -110,7 +109,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 		g.Result, g.run, g.name, g.runs = summary, run, name, append(g.runs, run)
 	}
 	for i, o := range r.Runs {
-		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, about).Fails {
+		if r.Versions == nil || r.unreleased(i) && Summarize(o.Outcome, property).Fails {
 			add(i, o.Algorithm.Label())
 		}
 	}
@@ -121,7 +120,7 @@ func (r *Report) groupByOutcome() []*runGroup {
 			add(v.Off, v.Name())
 		}
 	}
-	return append(fail, hold...)
+	return append(failing, passing...)
 }
 
 // mainProperty returns the property that the scenario is meant to test, according to its corpus file, its first
@@ -155,12 +154,12 @@ func (r *Report) unreleased(run int) bool {
 // released version.
 func (r *Report) describeVersions(g *runGroup) string {
 	var names []string
-	is := func(run int) bool { return slices.Contains(g.runs, run) }
-	if where := Where(r.Versions, is, g.Fails || g.Words == notKnown); where != "" {
+	inGroup := func(run int) bool { return slices.Contains(g.runs, run) }
+	if where := Where(r.Versions, inGroup, g.Fails || g.Words == notKnown); where != "" {
 		names = append(names, where)
 	}
 	for i, o := range r.Runs {
-		if is(i) && r.unreleased(i) {
+		if inGroup(i) && r.unreleased(i) {
 			names = append(names, o.Algorithm.Label())
 		}
 	}
@@ -170,14 +169,15 @@ func (r *Report) describeVersions(g *runGroup) string {
 // printGroup prints what happened in a group of runs with the same outcome, using its newest run: an internal
 // error, a limit that it hit, or its main verdict. If the report has only one run, every violation is described.
 func (r *Report) printGroup(g *runGroup) {
-	o, room := r.all()[g.run], cli.Width(cli.PageWidth)
-	say := func(text string) { io.WriteString(r.W, cli.Hang(text, room, 2)) }
-	broken := append([]verdict.Verdict{g.Main}, g.Also...)
+	o, width := r.all()[g.run], cli.Width(cli.PageWidth)
+	printWrapped := func(text string) { io.WriteString(r.W, cli.Hang(text, width, 2)) }
+	verdicts := append([]verdict.Verdict{g.Main}, g.Also...)
 	brief := func(v verdict.Verdict) string {
 		if r.Forks { // the result of reruns with other random numbers ends the text, so keep all of it
 			return v.Text
 		}
 		s := v.Sentence()
+		// Name the first terminator of a service simply as "SERVICE on ROUTER".
 		if s.Who != "" && v.Subject.Index == 0 {
 			s.Who = o.Names.Name(model.ClassService, uint64(v.Subject.Service)) + " on " +
 				o.Names.Name(sim.Nodes, uint64(v.Subject.Router))
@@ -186,29 +186,29 @@ func (r *Report) printGroup(g *runGroup) {
 	}
 	switch {
 	case o.Fault != nil:
-		say(g.name + ": " + o.Fault.Text)
+		printWrapped(g.name + ": " + o.Fault.Text)
 		return
 	case o.Limit != nil:
 		text := o.Limit.Error()
 		if o.Limit.Name == "events" {
 			text += " (--events allows more)"
 		}
-		say(g.name + ": " + text)
+		printWrapped(g.name + ": " + text)
 	}
 	switch {
 	case g.Main.Status != verdict.Violated && o.Limit != nil, g.Main.Text == "": // there is nothing to add
 	case len(r.all()) == 1:
-		for _, v := range broken {
-			say(v.Property + ": " + brief(v))
+		for _, v := range verdicts {
+			printWrapped(v.Property + ": " + brief(v))
 		}
 	case g.Main.Status == verdict.Violated:
 		var names []string
-		for _, v := range broken {
+		for _, v := range verdicts {
 			names = append(names, v.Property)
 		}
-		say(g.name + ": " + brief(g.Main) + ". Violates " + strings.Join(names, ", ") + ".")
+		printWrapped(g.name + ": " + brief(g.Main) + ". Violates " + strings.Join(names, ", ") + ".")
 	default:
-		say(g.name + ": " + brief(g.Main))
+		printWrapped(g.name + ": " + brief(g.Main))
 	}
 }
 
@@ -216,7 +216,7 @@ func (r *Report) printGroup(g *runGroup) {
 // has fixed a bug that the model still has, and the run violated the property that this bug breaks. Versions with
 // the same fixed bugs share one note.
 func (r *Report) printFixed() {
-	groups, spans, order := r.groupByOutcome(), map[string][]string{}, []string{}
+	groups, versionsByBugs, order := r.groupByOutcome(), map[string][]string{}, []string{}
 	for _, v := range r.Versions {
 		var bugs []string
 		for _, b := range v.Fixed.List() {
@@ -226,14 +226,15 @@ func (r *Report) printFixed() {
 			}
 		}
 		if key := strings.Join(bugs, ", "); key != "" {
-			if spans[key] == nil {
+			if versionsByBugs[key] == nil {
 				order = append(order, key)
 			}
-			spans[key] = append(spans[key], v.Span())
+			versionsByBugs[key] = append(versionsByBugs[key], v.Span())
 		}
 	}
 	for _, bugs := range order {
-		text := fmt.Sprintf("%s may do better: they have no %s, the model has", strings.Join(spans[bugs], ", "), bugs)
+		versions := strings.Join(versionsByBugs[bugs], ", ")
+		text := fmt.Sprintf("%s may do better: they have no %s, the model has", versions, bugs)
 		fmt.Fprintf(r.W, "note     %s", cli.Hang(text, cli.Width(cli.PageWidth), 9))
 	}
 }
@@ -248,32 +249,33 @@ func (g *runGroup) violates(property string) bool {
 const maxCycleLines = 8
 
 // printCycle prints what each node did in one cycle of a group's spin (an endless loop that creates and deletes a
-// terminator), in at most maxCycleLines lines. Actions marked Aside are left out. If only one terminator is
-// involved, its id is omitted.
+// terminator), in at most maxCycleLines lines. Secondary actions, which are marked Aside, are left out. If only one
+// terminator is involved, its id is omitted.
 func (r *Report) printCycle(g *runGroup) {
-	turns, terms := g.Main.Dispute.Turns, map[string]bool{}
+	// The Dispute is the cycle, and each of its turns is one step of one node.
+	turns, terminators := g.Main.Dispute.Turns, map[string]bool{}
 	for i := range turns {
-		for _, d := range turns[i].Did {
-			if !d.Aside && d.Term != "" {
-				terms[d.Term] = true
+		for _, action := range turns[i].Did {
+			if !action.Aside && action.Term != "" {
+				terminators[action.Term] = true
 			}
 		}
 	}
 	fmt.Fprintf(r.W, "\nOne cycle of the spin in %s:\n", g.name)
 	shown := 0
 	for i := range turns {
-		var did []string
-		for _, d := range turns[i].Did {
-			term := d.Term
-			if len(terms) == 1 {
+		var actions []string
+		for _, action := range turns[i].Did {
+			term := action.Term
+			if len(terminators) == 1 {
 				term = "the terminator"
 			}
-			if !d.Aside {
-				did = append(did, d.Brief(term))
+			if !action.Aside {
+				actions = append(actions, action.Brief(term))
 			}
 		}
-		if len(did) > 0 && shown < maxCycleLines {
-			text := turns[i].Party + " " + strings.Join(did, ", ")
+		if len(actions) > 0 && shown < maxCycleLines {
+			text := turns[i].Party + " " + strings.Join(actions, ", ")
 			fmt.Fprintf(r.W, "  %-10s  %s", trace.Clock(turns[i].At), cli.Hang(text, cli.Width(cli.PageWidth), 14))
 			shown++
 		}

@@ -64,11 +64,13 @@ type obstacleJSON struct {
 func outagesOf(o Run) []outageJSON {
 	var list []outageJSON
 	for _, s := range play.Outages(o.Outcome) {
-		x := outageJSON{Service: o.Names.Services[s.Service], Says: "service " + s.Says}
+		entry := outageJSON{Service: o.Names.Services[s.Service], Says: "service " + s.Says}
 		for _, h := range s.Hosts {
-			x.Hosts = append(x.Hosts, obstacleJSON{h.Host, h.Why, sim.Duration(h.Since).Milliseconds(), h.Ends, h.Played})
+			entry.Hosts = append(entry.Hosts, obstacleJSON{
+				Host: h.Host, Why: h.Why, SinceMS: sim.Duration(h.Since).Milliseconds(), Ends: h.Ends, Played: h.Played,
+			})
 		}
-		list = append(list, x)
+		list = append(list, entry)
 	}
 	return list
 }
@@ -153,7 +155,8 @@ func (r *Report) printJSON(o Run, doubts []Doubt) error {
 		v := &o.Report.Verdicts[i]
 		j.Verdicts = append(j.Verdicts, toVerdictJSON(v, o.Names))
 		j.Verdicts[i].Status = statusWithDoubts(v, doubts).String()
-		if !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown && j.Status == "holds") {
+		worsensStatus := v.Status == verdict.Violated || v.Status == verdict.Unknown && j.Status == "holds"
+		if worsensStatus && !v.Advisory {
 			j.Status = v.Status.String()
 		}
 	}
@@ -236,12 +239,12 @@ func toDisputeJSON(d *verdict.Dispute, names *model.Names) *disputeJSON {
 	j := &disputeJSON{Class: d.Class, Why: d.Why, Closed: d.Closed, Mermaid: d.Mermaid(), Turns: []turnJSON{}}
 	for i := range d.Turns {
 		t := &d.Turns[i]
-		to := turnJSON{AtMS: sim.Duration(t.At).Milliseconds(), Node: t.Party, Read: t.Read, Version: t.Version,
+		turn := turnJSON{AtMS: sim.Duration(t.At).Milliseconds(), Node: t.Party, Read: t.Read, Version: t.Version,
 			Wrote: t.Wrote}
 		if t.From != 0 {
-			to.From = names.Name(sim.Nodes, uint64(t.From))
+			turn.From = names.Name(sim.Nodes, uint64(t.From))
 		}
-		j.Turns = append(j.Turns, to)
+		j.Turns = append(j.Turns, turn)
 	}
 	return j
 }

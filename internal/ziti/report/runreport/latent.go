@@ -28,10 +28,11 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 	var list []latentBug
 	var seen model.Bugs
 	addRace := func(who string, b model.Bug) {
-		if i := b.Info(); i.Race != "" && !seen.Has(b) {
+		if info := b.Info(); info.Race != "" && !seen.Has(b) {
 			seen = seen.With(b)
+			source := strings.TrimSuffix(b.String()+", "+info.Issue, ", none") // A bug may have no upstream issue.
 			list = append(list, latentBug{play.Supposed{Bugs: model.BugsOf(b)},
-				fmt.Sprintf("%s has a race (%s): %s", who, strings.TrimSuffix(b.String()+", "+i.Issue, ", none"), i.Race)})
+				fmt.Sprintf("%s has a race (%s): %s", who, source, info.Race)})
 		}
 	}
 	versions := versionsIn(p, tested)
@@ -39,14 +40,15 @@ func latentBugs(p *plan.Plan, tested string) []latentBug {
 		return nil
 	}
 	for _, version := range versions {
+		// Lacking lists the bugs that the version has and its simulation lacks.
 		for _, b := range model.Lacking(version).List() {
 			addRace(version, b)
 		}
 	}
 	// B52 is a race in some client versions; facts lists which.
-	startOver := facts.Of(model.B52.String())
+	b52 := facts.Of(model.B52.String())
 	for _, c := range clientsIn(p) {
-		if startOver.HasProgram(c.Program, c.Version) {
+		if b52.HasProgram(c.Program, c.Version) {
 			addRace(c.Name, model.B52)
 		}
 		for _, f := range model.ClientCatalogue() {
@@ -68,16 +70,16 @@ func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 	if bugs == nil || o.Fault != nil || o.Limit != nil || len(p.Steps)+len(p.Twins) == 0 {
 		return nil // every latent bug needs some fault or action to trigger it
 	}
-	newlyViolated := func(s play.Supposed) []string {
-		s.Version = version
-		again, err := o.Supposing(s)
-		if err != nil || again.Fault != nil {
+	newlyViolated := func(assumed play.Supposed) []string {
+		assumed.Version = version
+		rerun, err := o.Supposing(assumed)
+		if err != nil || rerun.Fault != nil {
 			return nil
 		}
-		broken := again.Violated()
+		broken := rerun.Violated()
 		// With bug B42 a controller takes a connected router for offline and routes no call to it. No checker
 		// sees that, so any change of the run counts as a violation of "reachable".
-		if s.Bugs.Has(model.B42) && again.Events != o.Events && !slices.Contains(broken, "reachable") {
+		if assumed.Bugs.Has(model.B42) && rerun.Events != o.Events && !slices.Contains(broken, "reachable") {
 			broken = append(broken, "reachable")
 		}
 		return slices.DeleteFunc(broken, func(property string) bool {
@@ -85,15 +87,15 @@ func latentBugDoubts(p *plan.Plan, o *play.Outcome, version string) []Doubt {
 		})
 	}
 	var all play.Supposed
-	for _, s := range bugs {
-		all.Bugs, all.LegacyLogin = all.Bugs|s.Bugs, all.LegacyLogin || s.LegacyLogin
+	for _, assumed := range bugs {
+		all.Bugs, all.LegacyLogin = all.Bugs|assumed.Bugs, all.LegacyLogin || assumed.LegacyLogin
 	}
 	if len(newlyViolated(all)) == 0 { // as in most runs
 		return nil
 	}
-	for _, s := range bugs {
-		if properties := newlyViolated(s.Supposed); len(properties) > 0 {
-			why := s.says + ". That breaks " + strings.Join(properties, ", ")
+	for _, assumed := range bugs {
+		if properties := newlyViolated(assumed.Supposed); len(properties) > 0 {
+			why := assumed.says + ". That breaks " + strings.Join(properties, ", ")
 			return []Doubt{{"without bad luck", why, properties}}
 		}
 	}

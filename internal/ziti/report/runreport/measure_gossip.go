@@ -32,7 +32,7 @@ func (r *Report) printGossip() {
 				fmt.Sprint(g.Digests), fmt.Sprint(g.Tombstones), formatSpan(gauge.Span{Length: g.Apart})})
 		}
 	}
-	if len(rows) == 1 {
+	if len(rows) == 1 { // There is only the heading.
 		return
 	}
 	fmt.Fprintf(r.W, "%s\n%s\n", cli.LayOut(rows, cli.Width(cli.Unlimited), r.paintHead), cli.LayOut([][]string{

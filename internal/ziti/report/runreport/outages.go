@@ -16,12 +16,12 @@ import (
 
 // These limit the explanations of outages, unless the report is verbose.
 const (
-	storiesShown = 3 // different explanations
-	hostsShown   = 3 // of one service
+	groupsShown = 3 // different explanations
+	hostsShown  = 3 // of one service
 )
 
-// An outageStory is one explanation of why clients cannot reach a service, with all services and runs that share it.
-type outageStory struct {
+// An outageGroup is one explanation of why clients cannot reach a service, with all services and runs that share it.
+type outageGroup struct {
 	example    outage.Service
 	exampleFor string // the name of its service
 	services   []string
@@ -29,33 +29,34 @@ type outageStory struct {
 	times      int // pairs of a service and a run
 }
 
-// outageStories groups the outages at the end of all runs by their causes and remedies, the most frequent first.
-func (r *Report) outageStories() []*outageStory {
-	var stories []*outageStory
-	byCauses := map[string]*outageStory{}
+// groupOutages collects the services that clients cannot reach at the end of each run, and groups those that have the
+// same causes and remedies. The most frequent group comes first.
+func (r *Report) groupOutages() []*outageGroup {
+	var groups []*outageGroup
+	byCauses := map[string]*outageGroup{}
 	for _, o := range r.all() {
 		for _, s := range play.Outages(o.Outcome) {
 			name, causes := o.Names.Services[s.Service], s.Says
 			for _, h := range s.Hosts {
 				causes += fmt.Sprintf(" %q %q %q", h.Host, h.Cause, h.Ends)
 			}
-			// The remedy is tried only for the first services. If it works in one run and not in another, these differ.
-			story := byCauses[causes]
-			if results := remedyResults(&s); story != nil && results != "" && results != remedyResults(&story.example) {
+			// Remedies are simulated for some services only. If one has another result here, that makes a separate group.
+			group := byCauses[causes]
+			if results := remedyResults(&s); group != nil && results != "" && results != remedyResults(&group.example) {
 				causes += results
-				story = byCauses[causes]
+				group = byCauses[causes]
 			}
-			if story == nil {
-				story = &outageStory{example: s, exampleFor: name}
-				byCauses[causes], stories = story, append(stories, story)
+			if group == nil {
+				group = &outageGroup{example: s, exampleFor: name}
+				byCauses[causes], groups = group, append(groups, group)
 			}
-			story.services = appendNew(story.services, name)
-			story.algorithms = appendNew(story.algorithms, o.Algorithm.Label())
-			story.times++
+			group.services = appendNew(group.services, name)
+			group.algorithms = appendNew(group.algorithms, o.Algorithm.Label())
+			group.times++
 		}
 	}
-	slices.SortStableFunc(stories, func(a, b *outageStory) int { return b.times - a.times })
-	return stories
+	slices.SortStableFunc(groups, func(a, b *outageGroup) int { return b.times - a.times })
+	return groups
 }
 
 // remedyResults returns the results of the remedies that were tried for a service, or "" if none was.
@@ -76,28 +77,28 @@ func appendNew(list []string, name string) []string {
 // printOutages explains why clients cannot reach a service at the end of a run. Services and runs with the same causes
 // share one explanation.
 func (r *Report) printOutages() {
-	stories := r.outageStories()
-	for i, story := range stories {
-		if i == storiesShown && !r.Verbose {
-			fmt.Fprintf(r.W, "-v explains %s\n", cli.Plural(len(stories)-i, "more outage"))
+	groups := r.groupOutages()
+	for i, group := range groups {
+		if i == groupsShown && !r.Verbose {
+			fmt.Fprintf(r.W, "-v explains %s\n", cli.Plural(len(groups)-i, "more outage"))
 			break
 		}
-		where := "in " + cli.Few(story.algorithms)
-		if story.times < len(story.services)*len(story.algorithms) {
+		where := "in " + cli.Few(group.algorithms)
+		if group.times < len(group.services)*len(group.algorithms) {
 			where += ", though not every service in each"
 		}
-		fmt.Fprintf(r.W, "%s  %s", outageText(story), cli.Hang(where, cli.Width(cli.PageWidth), 4))
+		fmt.Fprintf(r.W, "%s  %s", outageText(group), cli.Hang(where, cli.Width(cli.PageWidth), 4))
 	}
-	if len(stories) > 0 {
+	if len(groups) > 0 {
 		fmt.Fprintln(r.W)
 	}
 }
 
 // outageText formats the error that clients of a service get, and for the first few hosts the obstacle and its
 // remedy.
-func outageText(story *outageStory) string {
-	s := &story.example
-	text := fmt.Sprintf("clients cannot reach %s: service %s %s", cli.Few(story.services), story.exampleFor, s.Says)
+func outageText(group *outageGroup) string {
+	s := &group.example
+	text := fmt.Sprintf("clients cannot reach %s: service %s %s", cli.Few(group.services), group.exampleFor, s.Says)
 	text = cli.Hang(text, cli.Width(cli.PageWidth), 4)
 	for i, h := range s.Hosts {
 		if i == hostsShown {
@@ -114,10 +115,11 @@ func outageText(story *outageStory) string {
 
 // unjudgedOutage returns the services that no client can reach at the end of a run that violates nothing. The
 // properties excuse an outage while a fault lasts, but a run that ends in one is no success, unless the scenario has an
-// expectation for reachable. The result is cached, because it takes a replay.
+// expectation for the property "reachable". The result is cached, because it takes a replay. run is an index into
+// r.all().
 func (r *Report) unjudgedOutage(run int) []string {
-	services, ok := r.outages[run]
-	if ok {
+	services, cached := r.outages[run]
+	if cached {
 		return services
 	}
 	if o := r.all()[run]; r.mayEndInUnjudgedOutage(o) {

@@ -33,7 +33,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 			r.Diverged = campaign.CheckDeterminism(r.Outcome, func(watch sim.Observer[model.Msg]) (*play.Outcome, error) {
 				second := o
 				second.Forks = 0
-				second.Observers = nil // those of the flags have seen the run
+				second.Observers = nil // The caller's observers must see only the first run.
 				if watch != nil {
 					second.Observers = []sim.Observer[model.Msg]{watch}
 				}
@@ -42,6 +42,7 @@ func PlayAll(plan *plan.Plan, options []play.Options, checkDeterminism bool) ite
 		}
 		r.Wall = time.Since(start)
 		if r.Err == nil {
+			// Find the causes of the violations, and let a second checker (porcupine) verify any about linearizability.
 			r.Outcome = r.Explain().CrossCheck()
 		}
 		return r

@@ -89,7 +89,7 @@ func (r *Report) Print(notes []string) error {
 func (r *Report) printText() {
 	if len(r.Plan.Story) > 0 {
 		title := cli.Hang(r.Plan.Name+": "+Headline(r.Plan), cli.Width(cli.PageWidth), 0)
-		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, "1", r.Plan.Name), 1))
+		fmt.Fprintf(r.W, "%s\n", strings.Replace(title, r.Plan.Name, cli.Paint(r.Color, cli.Bold, r.Plan.Name), 1))
 	}
 	r.printSummary()
 	io.WriteString(r.W, "\n")
@@ -117,7 +117,7 @@ func (r *Report) printConclusion() {
 	case !r.Sound(): // Exit reports it
 	case outcome == cli.Inconclusive && !r.Update:
 		text := cli.Hang(notKnown+": "+cmp.Or(r.soleDoubt(), why), cli.Width(cli.PageWidth), 2)
-		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, "33", notKnown), 1))
+		fmt.Fprintf(r.W, "\n%s", strings.Replace(text, notKnown, cli.Paint(r.Color, cli.Yellow, notKnown), 1))
 	case r.checksExpectations():
 		r.printExpected()
 	}
@@ -207,13 +207,13 @@ func (r *Report) uncheckedWarning(o Run) []string {
 	if r.Verbose || o.Fault != nil || convergence.Status != verdict.NotJudged {
 		return nil
 	}
-	n := 0
+	unchecked := 0
 	for i := range o.Report.Verdicts {
 		if v := &o.Report.Verdicts[i]; v.Status == verdict.NotJudged && v.Text == convergence.Text {
-			n++
+			unchecked++
 		}
 	}
-	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", n, len(o.Report.Verdicts),
+	return []string{fmt.Sprintf("%d of %d properties, because %s (-v shows them)", unchecked, len(o.Report.Verdicts),
 		convergence.Text)}
 }
 
@@ -242,20 +242,20 @@ func AlgorithmsOf(runs []Run) (all []model.Algorithm) {
 func (r *Report) printExpected() {
 	mismatches := r.mismatches()
 	if len(mismatches) == 0 {
-		fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, "32", "as expected"))
+		fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Green, "as expected"))
 		return
 	}
-	var blank []string // properties without an expectation so far
+	var withoutExpectation []string
 	mismatched := false
 	for _, m := range mismatches {
 		if m.Want == "" {
-			if !slices.Contains(blank, m.Property) {
-				blank = append(blank, m.Property)
+			if !slices.Contains(withoutExpectation, m.Property) {
+				withoutExpectation = append(withoutExpectation, m.Property)
 			}
 			continue
 		}
 		if !mismatched {
-			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, "31", "not as expected:"))
+			fmt.Fprintf(r.W, "\n%s\n", cli.Paint(r.Color, cli.Red, "not as expected:"))
 			mismatched = true
 		}
 		fmt.Fprintf(r.W, "  %s, %s, line %d\n    want  %s\n    have  %s\n", m.Property, m.Algorithm, m.Line, m.Want, m.Got)
@@ -264,11 +264,21 @@ func (r *Report) printExpected() {
 		fmt.Fprintln(r.W, "\nIf the scenario is unchanged, the model has been corrected since it was written.\n"+
 			"Review the differences, then accept them with: gyre run FILE --update")
 	}
-	if len(blank) > 0 && !r.Update {
+	if len(withoutExpectation) > 0 && !r.Update {
 		fmt.Fprintf(r.W, "\n%s for %s: gyre run FILE --update writes it\n",
-			cli.Paint(r.Color, "33", "nothing is expected yet"), strings.Join(blank, ", "))
+			cli.Paint(r.Color, cli.Yellow, "nothing is expected yet"), strings.Join(withoutExpectation, ", "))
 	}
 }
+
+// The columns of the table of verdicts.
+const (
+	algorithmColumn = iota
+	propertyColumn
+	verdictColumn
+	evidenceColumn
+	whenColumn
+	churnColumn
+)
 
 // verdictRows returns the table rows for one run: every verdict if the report is verbose, and otherwise the
 // violated and unknown ones, or the scenario's main property if all hold. A limit or an internal error gets a row
@@ -285,12 +295,13 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 		// The columns are: algorithm, property, verdict, evidence, when, churn, what happened.
 		row := []string{name, v.Property, statusWithDoubts(v, doubts).String(), "", "", thousandths(o.Report.Churn), v.Text}
 		if v.Status == verdict.Violated {
-			row[4] = trace.Clock(v.At)
+			row[whenColumn] = trace.Clock(v.At)
 			if v.Rung != verdict.None {
-				row[3] = v.Rung.String()
+				row[evidenceColumn] = v.Rung.String()
 			}
 		}
-		if len(r.Plan.Expect) > 0 && v.Property == r.Plan.Expect[0].Property || headline == nil {
+		isMainProperty := len(r.Plan.Expect) > 0 && v.Property == r.Plan.Expect[0].Property
+		if isMainProperty || headline == nil {
 			headline = row
 		}
 		if r.Verbose || !v.Advisory && (v.Status == verdict.Violated || v.Status == verdict.Unknown) {
@@ -307,25 +318,29 @@ func (r *Report) verdictRows(o Run, doubts []Doubt) [][]string {
 		}
 		rows = append(rows, []string{name, "", "unknown", "", "", "", text})
 	}
-	for i := 1; i < len(rows); i++ { // only the first row names the algorithm
-		rows[i][0], rows[i][5] = "", ""
+	for i := 1; i < len(rows); i++ { // Only the first row has what is the same for the whole run.
+		rows[i][algorithmColumn], rows[i][churnColumn] = "", ""
 	}
 	return rows
 }
 
+// paintVerdict colours a cell of the table of verdicts: it dims the heading, and gives each verdict its colour.
 func (r *Report) paintVerdict(row, column int, cell string) string {
 	if row == 0 {
 		return r.paintHead(row, column, cell)
 	}
-	if column != 2 {
+	if column != verdictColumn {
 		return cell
 	}
-	code := map[string]string{"holds": "32", "violated": "1;31", "unknown": "33", "fault": "1;35"}[cell]
+	colors := map[string]string{
+		"holds": cli.Green, "violated": cli.BoldRed, "unknown": cli.Yellow, "fault": cli.BoldMagenta,
+	}
+	code := colors[cell]
 	return cli.Paint(r.Color && code != "", code, cell)
 }
 
 func (r *Report) paintHead(row, _ int, cell string) string {
-	return cli.Paint(r.Color && row == 0, "2", cell)
+	return cli.Paint(r.Color && row == 0, cli.Dim, cell)
 }
 
 // thousandths renders n/1000 with one decimal.

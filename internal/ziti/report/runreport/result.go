@@ -16,27 +16,29 @@ type Result struct {
 	Also  []verdict.Verdict // the other violations
 }
 
-// Summarize sums up a run in a few words, based on the violation that describes it best. about is the property
-// that the scenario is meant to test, or empty; a violation of it comes first, even if it is advisory.
-func Summarize(o *play.Outcome, about string) Result {
+// Summarize sums up a run in a few words, based on the violation that describes it best. mainProperty is the property
+// that the scenario is meant to test, or empty. A violation of it comes first, even if it is advisory and would
+// otherwise be ignored.
+func Summarize(o *play.Outcome, mainProperty string) Result {
 	if o.Fault != nil {
 		return Result{Words: "hits an internal error", Fails: true}
 	}
 	var violations []verdict.Verdict
 	for i := range o.Report.Verdicts {
-		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && (!v.Advisory || v.Property == about) {
+		if v := &o.Report.Verdicts[i]; v.Status == verdict.Violated && (!v.Advisory || v.Property == mainProperty) {
 			violations = append(violations, *v)
 		}
 	}
 	if len(violations) > 0 {
-		slices.SortStableFunc(violations, func(a, b verdict.Verdict) int { return rank(a, about) - rank(b, about) })
+		byRank := func(a, b verdict.Verdict) int { return rank(a, mainProperty) - rank(b, mainProperty) }
+		slices.SortStableFunc(violations, byRank)
 		words := verdict.About(violations[0].Property).Fails
 		if violations[0].Problem == late {
 			words = "converges too late"
 		}
-		return Result{words, true, violations[0], violations[1:]}
+		return Result{Words: words, Fails: true, Main: violations[0], Also: violations[1:]}
 	}
-	main := o.Report.Verdict(cmp.Or(about, "no-spin"))
+	main := o.Report.Verdict(cmp.Or(mainProperty, "no-spin"))
 	convergence := o.Report.Verdict("converges").Status
 	switch {
 	case o.Limit != nil:

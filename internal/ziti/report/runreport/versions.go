@@ -24,11 +24,12 @@ type Version struct {
 func Versions(p *plan.Plan, all []play.Options, set []string, options func(model.Algorithm) play.Options) (
 	versions []Version, more []play.Options,
 ) {
+	// runIndex returns the index of the run for a version, and adds a run to more if no equivalent one is planned.
 	runIndex := func(version string, ha ...string) int {
 		a, _, _ := model.ForVersion(version, slices.Concat(set, ha)...)
 		if len(p.SDKs) == 0 { // ignore bugs that need SDKs, so that more versions share a run
 			a.Bugs &^= model.OnlySDKs()
-			a, _ = a.Variant(0, 0, 0)
+			a, _ = a.Variant(0, 0, 0) // This derives the name from the remaining bugs.
 		}
 		o := options(a)
 		o.Set = slices.Concat(ha, o.Set)
@@ -46,7 +47,8 @@ func Versions(p *plan.Plan, all []play.Options, set []string, options func(model
 	table := model.AllVersions()
 	for i, v := range table {
 		// Skip ranges of pre-releases, except the newest, and versions that cannot run the scenario.
-		if !released(v.First) && !released(v.Last) && i < len(table)-1 || p.Plays(v.Algorithm()) != nil {
+		isOldPreRelease := !released(v.First) && !released(v.Last) && i < len(table)-1
+		if isOldPreRelease || p.Plays(v.Algorithm()) != nil {
 			continue
 		}
 		off := runIndex(v.Last)
@@ -89,12 +91,12 @@ func (v Version) last() string { return strings.TrimPrefix(v.Last, "v") }
 // which only one of the two matches is included only if partly is set.
 func Where(versions []Version, matches func(run int) bool, partly bool) string {
 	var parts []string
-	in := func(v Version) bool {
+	included := func(v Version) bool {
 		return matches(v.Off) && matches(v.On) || partly && (matches(v.Off) || matches(v.On))
 	}
 	for i := 0; i < len(versions); i++ {
 		end := i
-		for end < len(versions) && in(versions[end]) {
+		for end < len(versions) && included(versions[end]) {
 			end++
 		}
 		if end > i {
