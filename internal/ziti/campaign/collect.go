@@ -22,11 +22,12 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 	if seedRuns.err != nil {
 		return seedRuns.err
 	}
-	res := r.result
+	totals := r.result
 	record := seedRecord{Seed: seedRuns.seed, Plays: len(seedRuns.runs)}
 	var saveErr error
 	for i, run := range seedRuns.runs {
 		o := run.outcome
+
 		record.Events += o.Events
 		record.Virtual += o.Virtual
 		if run.repeated {
@@ -45,17 +46,20 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 			}
 		})
 		// Nondeterminism makes all results unreliable, so the first case of it ends the campaign.
-		if run.diverged != "" && res.Diverged == "" {
-			res.Diverged = fmt.Sprintf("seed %s, %s: %s", seedRuns.seed, o.Algorithm.Name, run.diverged)
+		if run.diverged != "" && totals.Diverged == "" {
+			totals.Diverged = fmt.Sprintf("seed %s, %s: %s", seedRuns.seed, o.Algorithm.Name, run.diverged)
 			r.closed = true
 		}
 		record.Shared += run.shared
+		// The witness builds the files in which the violations of this run are saved.
 		witness := corpus.NewWitness(o)
 		for _, v := range run.violations {
 			record.Violations = append(record.Violations, v)
 			saveErr = errors.Join(saveErr, r.handleViolation(ctx, seedRuns, witness, v))
 		}
 	}
+
+	// The pool has the scenarios that later seeds may mutate.
 	if record.isWorthMutating() {
 		r.pool = append(r.pool, seedRuns.plan)
 	}
@@ -70,8 +74,8 @@ func (r *runner) collect(ctx context.Context, n uint64, seedRuns seedResult) err
 	}
 	r.updateCoverage(n)
 	if r.config.Progress != nil {
-		res.Wall = time.Since(r.start)
-		r.config.Progress(res)
+		totals.Wall = time.Since(r.start)
+		r.config.Progress(totals)
 	}
 	return nil
 }

@@ -130,7 +130,7 @@ func pooledRun(pool *sync.Pool) func(p *plan.Plan, o play.Options) (*play.Outcom
 // to sweep. Unless the user set a limit, a sweep gets one seed per site.
 func (c *Config) prepareStrategy() error {
 	switch {
-	case c.Strategy == "stories" || c.Strategy == "portfolio":
+	case c.Strategy == "stories" || c.Strategy == "portfolio": // Both mutate built-in scenarios.
 		return c.loadBaseScenarios()
 	case c.Strategy == "sweep" && c.Scenario != nil:
 		if err := c.collectSites(); err != nil {

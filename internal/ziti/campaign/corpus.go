@@ -86,9 +86,9 @@ func makeDir(dir string) error {
 	return nil
 }
 
-// loadKnown reads the saved findings under dirs and makes them known. It returns the valid files; one whose scenario
-// no longer parses is known all the same. The error lists every unreadable file; a resumed campaign only warns about
-// them.
+// loadKnown reads the saved findings under dirs and adds them to r.known, so that the campaign does not report them as
+// new. It returns the valid files. A file whose scenario no longer parses is added, but not returned. The error lists
+// every unreadable file; a resumed campaign only warns about them.
 func (r *runner) loadKnown(dirs []string) (valid []corpus.File, err error) {
 	paths, err := corpus.Find(dirs)
 	if err != nil {
@@ -138,8 +138,8 @@ func (s *store) truncate(bytes int) error {
 	return err
 }
 
-// rewrite replaces a journal of an earlier version with one in the current format, then reopens and locks it. The
-// replacement is atomic, so a crash leaves one of the two intact.
+// rewrite replaces a journal (the campaign's progress log) of an earlier version with one in the current format, then
+// reopens and locks it. The replacement is atomic, so a crash leaves one of the two intact.
 func (s *store) rewrite(h header, j *Journal) error {
 	text, err := h.encode()
 	if err != nil {

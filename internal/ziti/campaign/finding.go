@@ -16,8 +16,9 @@ import (
 	"gyre/scenarios/shrink"
 )
 
-// handleViolation processes one violation of a run. If its cause is new, it creates a finding, saves it to the corpus
-// and queues it for shrinking.
+// handleViolation processes one violation of a property in a run. If no earlier violation had the same cause, it
+// creates a finding, saves it to the corpus directory and queues it for shrinking. If a saved file already has the
+// cause, the violation is no new finding, unless this very campaign saved that file before it was killed.
 func (r *runner) handleViolation(
 	ctx context.Context, seedRuns seedResult, run *corpus.Witness, v attribution.Violation,
 ) error {
@@ -27,21 +28,21 @@ func (r *runner) handleViolation(
 	if match, known := r.known.Lookup(v); known {
 		return r.reclaimFinding(seedRuns, v, match.File)
 	}
-	o, b := run.Outcome, v.Bucket
+	outcome, bucket := run.Outcome, v.Bucket
 	f := &Finding{Violation: v, Seed: seedRuns.seed, Plan: seedRuns.plan, Drawn: len(seedRuns.plan.Steps),
-		Text: violationText(o, b), story: seedRuns.plan.Story}
+		Text: violationText(outcome, bucket), story: seedRuns.plan.Story}
 	r.findings[v.Cause()] = f
 	r.result.Findings = append(r.result.Findings, f)
 	if r.config.StopFirst {
-		r.closed = true
+		r.closed = true // Ignore the results of all later seeds.
 	}
-	f.Diagram = Diagram(o, b.Property)
+	f.Diagram = Diagram(outcome, bucket.Property)
 	var saveErr error
 	if r.corpus != nil {
 		saveErr = r.save(f, run)
 	}
-	// what could not be saved is reported as it is
-	r.queueShrink(ctx, f, o.Algorithm, r.config.Shrink >= 0 && saveErr == nil)
+	// A finding that could not be saved is reported without shrinking. A negative budget turns shrinking off.
+	r.queueShrink(ctx, f, outcome.Algorithm, r.config.Shrink >= 0 && saveErr == nil)
 	return saveErr
 }
 
@@ -81,7 +82,8 @@ func violationText(o *play.Outcome, b verdict.Bucket) string {
 	return v.Text
 }
 
-// save writes a finding to a new file.
+// save writes a finding to a new file in the corpus directory, and records that in the journal (the progress log used
+// to resume). run is the run that showed the finding.
 func (r *runner) save(f *Finding, run *corpus.Witness) error {
 	e, err := run.Finding(f.Bucket, r.provenance(f, notShrunk))
 	if err != nil {
@@ -95,8 +97,8 @@ func (r *runner) save(f *Finding, run *corpus.Witness) error {
 	return r.corpus.recordFinding(f)
 }
 
-// Diagram draws the dispute of a spin in Mermaid. It returns an empty text for other violations, and if the dispute is
-// unknown.
+// Diagram returns a Mermaid diagram of one cycle of a spin (an endless loop that creates and deletes a terminator). It
+// returns "" for other violations, and if the cycle is unknown.
 func Diagram(o *play.Outcome, property string) string {
 	if o.Fault != nil {
 		return ""
@@ -145,6 +147,8 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 	if r.corpus == nil {
 		return nil
 	}
+
+	// Run the smaller scenario without the shortcuts, and replace the file with its result.
 	out, err := r.config.runPlan(small, options)
 	if err != nil {
 		return fmt.Errorf("seed %s: %w", f.Seed, err)
@@ -166,13 +170,15 @@ func (r *runner) shrink(ctx context.Context, f *Finding, a model.Algorithm) erro
 	return nil
 }
 
-// notes returns what people have written into the finding's file since it was saved, so that shrinking keeps it.
+// notes returns the comments that people have written into the finding's file since it was saved, so that shrinking
+// keeps them. These include new lines in the scenario's description (its Story).
 func (f *Finding) notes() []string {
 	e, err := corpus.Read(f.File)
 	if err != nil {
 		return nil
 	}
 	notes := e.Notes
+
 	// Shrinking keeps the first line of the description by itself.
 	for _, line := range e.Plan.Story[1:] {
 		if !slices.Contains(f.story, line) {

@@ -12,8 +12,8 @@ import (
 	"gyre/sim"
 )
 
-// ReadHistory merges the journals of all shards in a corpus directory into one history, in seed order. It returns
-// nil if no seed has finished.
+// ReadHistory merges the journals (progress logs) of all shards of the campaign in a corpus directory into one history,
+// in seed order. It returns nil if no seed has finished.
 func ReadHistory(dir string) (*ci.History, error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "campaign*.journal"))
 	if err != nil || len(paths) == 0 {
@@ -48,7 +48,7 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 	for _, share := range Strategies()[1:] { // the first, portfolio, only delegates to the others
 		h.Strategies = append(h.Strategies, ci.Share{Name: share[0]})
 	}
-	reached, found := map[int]bool{}, map[string]int{}
+	reached, indexByCause := map[int]bool{}, map[string]int{}
 	for n, record := range seeds {
 		name, _ := strategyOf(strategy, record.Seed)
 		i := slices.IndexFunc(h.Strategies, func(share ci.Share) bool { return share.Name == name })
@@ -57,9 +57,9 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 		}
 		share := &h.Strategies[i]
 		share.Seeds++
-		for _, t := range record.New {
-			if !reached[t] {
-				reached[t] = true
+		for _, transition := range record.New {
+			if !reached[transition] {
+				reached[transition] = true
 				share.Reached++
 			}
 		}
@@ -70,10 +70,10 @@ func buildHistory(strategy string, seeds []seedRecord) *ci.History {
 				continue
 			}
 			counted[v.Cause()] = true
-			at, known := found[v.Cause()]
+			at, known := indexByCause[v.Cause()]
 			if !known {
 				at = len(h.Found)
-				found[v.Cause()] = at
+				indexByCause[v.Cause()] = at
 				h.Found = append(h.Found, ci.First{Bucket: v.Labelled(), Seed: n + 1})
 				share.Found++
 			}

@@ -150,30 +150,34 @@ func FindJournal(dir, shard string) (*Journal, error) {
 	return parseJournal(paths[0], text)
 }
 
-// parseJournal parses a journal of the current or an earlier version. It ignores an incomplete last line, which a
-// killed campaign may leave, and stops at the first invalid line, whose number it records.
+// parseJournal parses a campaign's journal (its progress log), of the current or an earlier version. It ignores an
+// incomplete last line, which a killed campaign may leave, and stops at the first invalid line, whose number it
+// records.
 func parseJournal(path string, text []byte) (*Journal, error) {
 	j := &Journal{Path: path, findings: map[string]findingRecord{}}
-	number := 0
+	lineNumber := 0
 	peekLine := func() (line []byte, ok bool) {
 		line, _, ok = bytes.Cut(text[j.validBytes:], []byte("\n"))
-		number++
+		lineNumber++
 		return line, ok
 	}
+
+	// The first line has the version. Before version 3 it also has the header.
 	first, ok := peekLine()
 	if !ok {
 		return nil, fmt.Errorf("%s:1: truncated journal: no seed had finished (omit --resume)", path)
 	}
-	version, identity, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
+	version, legacyHeaderText, _ := strings.Cut(strings.TrimPrefix(string(first), journalMagic), " | ")
 	var err error
 	if j.version, err = strconv.Atoi(version); err != nil || j.version < 1 || j.version > journalVersion {
 		return nil, fmt.Errorf("%s:1: %w: this gyre reads versions up to %d (use the gyre that wrote it, or another "+
 			"--corpus)", path, errVersion, journalVersion)
 	}
 	j.validBytes = len(first) + 1
-	if j.version < 3 && !j.header.parseLegacy(identity) {
+	if j.version < 3 && !j.header.parseLegacy(legacyHeaderText) {
 		return nil, fmt.Errorf("%s:1: invalid journal header (omit --resume)", path)
 	}
+	// From version 2 on, the second line is JSON.
 	if j.version > 1 {
 		line, ok := peekLine()
 		var target any = &j.header
@@ -186,6 +190,8 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 		j.validBytes += len(line) + 1
 	}
 	j.Flags = j.header.Flags
+
+	// The other lines are records, up to the line that marks the end of the campaign.
 	for {
 		line, ok := peekLine()
 		if !ok {
@@ -196,15 +202,15 @@ func parseJournal(path string, text []byte) (*Journal, error) {
 			return j, nil
 		}
 		if !j.addLine(line) {
-			j.damagedLine = number
+			j.damagedLine = lineNumber
 			return j, nil
 		}
 		j.validBytes += len(line) + 1
 	}
 }
 
-// addLine parses a seed or finding record and adds it to j. It returns false if the line is malformed or its seed
-// is not the next one of this shard.
+// addLine parses a line of the journal, which is the record of a finished seed or of a finding, and adds it to j. It
+// returns false if the line is malformed, or if its seed is not the next one of this shard.
 func (j *Journal) addLine(line []byte) bool {
 	var read struct {
 		seedRecord
@@ -247,8 +253,8 @@ func (j *Journal) encodeRecords() string {
 	return b.String()
 }
 
-// checkOverwritable returns an error if the journal must not be overwritten, because it belongs to an unfinished
-// campaign or has an unknown version.
+// checkOverwritable returns an error if text, the content of the journal (progress log) at path, must not be
+// overwritten, because it belongs to an unfinished campaign or has an unknown version.
 func checkOverwritable(path string, text []byte) error {
 	j, err := parseJournal(path, text)
 	if errors.Is(err, errVersion) && bytes.HasPrefix(text, []byte(journalMagic)) {

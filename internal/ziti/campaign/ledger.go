@@ -23,8 +23,8 @@ type KnownFinding struct {
 	Buckets map[verdict.Bucket]uint64 // the same for each kind of violation
 }
 
-// countViolations counts the violations of one seed under their causes. A cause counts once for a run, however many
-// properties it breaks there.
+// countViolations adds the violations of one seed to the counts of their findings, which are either new in this
+// campaign or known from before. A cause counts once for a run, however many properties it breaks there.
 func (r *runner) countViolations(record *seedRecord) {
 	counted := map[string]bool{}
 	for _, v := range record.Violations {
@@ -45,8 +45,8 @@ func (r *runner) countViolations(record *seedRecord) {
 	}
 }
 
-// knownFinding returns the known finding to which a violation belongs, and adds it to the result if this is its first
-// occurrence.
+// knownFinding returns the entry of Result.Known for a violation whose cause was known before the campaign. It inserts
+// the entry, in order of cause, if this is the first such violation.
 func (r *runner) knownFinding(v attribution.Violation, seed sim.Seed) *KnownFinding {
 	match, ok := r.known.Lookup(v)
 	if !ok { // The violation comes from the journal, and the file that had it is no longer there.
@@ -67,12 +67,14 @@ func (r *Result) Violated(algorithm, property string) bool {
 	return r.violated[[2]string{algorithm, property}]
 }
 
-// settleStates gives each finding its state. With Config.Accept it first accepts the new findings, and those that
-// the campaign's own corpus has without a reason.
+// settleStates enters all findings into the result's ledger when the campaign ends. The ledger gives each its state,
+// such as new, known or fixed. With Config.Accept, the new findings are accepted, and so are those that the campaign's
+// own corpus has without a reason for accepting them.
 func (r *runner) settleStates() error {
 	ledger := &r.result.Ledger
 	for _, k := range r.result.Known {
 		reason := k.Accepted
+		// Being in a corpus is reason enough to be known, unless Accept is about to write its own reason into the file.
 		if reason == "" && (r.config.Accept == "" || !r.ownsFile(k.File)) {
 			reason = corpus.InCorpus
 		}
@@ -81,7 +83,7 @@ func (r *runner) settleStates() error {
 	}
 	for _, f := range r.result.Findings {
 		saved := finding.Saved{Path: f.File, Record: finding.Record{Cause: f.Cause(), Accepted: f.Accepted}}
-		if f.Gone {
+		if f.Gone { // It was found before the campaign was resumed, and does not occur any more.
 			ledger.NotReproduced(saved, "", f.replay)
 			continue
 		}

@@ -17,29 +17,32 @@ var legacyHeader = regexp.MustCompile(`^(.*) from (\S+) shard (\d+)/(\d+) (\S+) 
 // parseLegacy fills h from the one-line header of a journal before version 3 and reports whether the line is
 // valid.
 func (h *header) parseLegacy(text string) bool {
-	// The groups are 1 algorithms, 2 first seed, 3 shard, 4 number of shards, 5 strategy, 6 scenario, 7 generator
-	// options and settings, and 8 event limit.
-	part := legacyHeader.FindStringSubmatch(text)
-	if part == nil {
+	match := legacyHeader.FindStringSubmatch(text)
+	if match == nil {
 		return false
 	}
-	for _, name := range strings.Split(part[1], ",") {
-		if holds, compared := strings.CutPrefix(name, "not "); compared {
-			h.Holds = holds
+	algorithms, firstSeed, shard, shards := match[1], match[2], match[3], match[4]
+	strategy, scenario, options, events := match[5], match[6], match[7], match[8]
+
+	for _, name := range strings.Split(algorithms, ",") {
+		if baseline, isBaseline := strings.CutPrefix(name, "not "); isBaseline {
+			h.Holds = baseline
 		} else {
 			h.Algorithms = append(h.Algorithms, name)
 		}
 	}
 	var err error
-	h.First, err = sim.ParseSeed(part[2])
-	h.Shard, _ = strconv.Atoi(part[3])
-	h.Shards, _ = strconv.Atoi(part[4])
-	h.Strategy = part[5]
-	h.Events, _ = strconv.ParseUint(part[8], 10, 64)
-	if name, _, ok := strings.Cut(part[6], ":"); ok { // the hash of its text follows, which may have changed
+	h.First, err = sim.ParseSeed(firstSeed)
+	h.Shard, _ = strconv.Atoi(shard)
+	h.Shards, _ = strconv.Atoi(shards)
+	h.Strategy = strategy
+	h.Events, _ = strconv.ParseUint(events, 10, 64)
+	if name, _, ok := strings.Cut(scenario, ":"); ok { // the hash of its text follows, which may have changed
 		h.Scenario = name
 	}
-	without, set, ok := strings.Cut(part[7], " set ")
+
+	// The options have the form "DIRECTIVE,... fault-free set NAME=VALUE,...", and each part may be missing.
+	without, set, ok := strings.Cut(options, " set ")
 	if ok {
 		h.Set = strings.Split(set, ",")
 	}
@@ -62,8 +65,8 @@ func (j *Journal) recoverLegacyFindings(files []corpus.File) {
 		if _, known := j.findings[corpus.Cause(f.Entry)]; err != nil || known {
 			continue
 		}
-		s := recordFromFile(f, attribution.Violation{Bucket: f.Entry.Bucket()}, seed)
-		s.Shrunk = !strings.HasSuffix(f.Entry.Found, notShrunk)
-		j.findings[s.Violation.Cause()] = s
+		record := recordFromFile(f, attribution.Violation{Bucket: f.Entry.Bucket()}, seed)
+		record.Shrunk = !strings.HasSuffix(f.Entry.Found, notShrunk)
+		j.findings[record.Violation.Cause()] = record
 	}
 }

@@ -133,14 +133,16 @@ func (r *runner) restore(j *Journal, files []corpus.File) {
 }
 
 // restoreFinding turns a file that this campaign has saved back into a finding. generated is the scenario of its seed.
-func (r *runner) restoreFinding(s findingRecord, generated *plan.Plan) {
-	file, ok := r.files[s.File]
-	if !ok || r.findings[s.Violation.Cause()] != nil {
+func (r *runner) restoreFinding(record findingRecord, generated *plan.Plan) {
+	file, ok := r.files[record.File]
+	if !ok || r.findings[record.Violation.Cause()] != nil {
 		return
 	}
 	e := file.Entry
-	f := &Finding{Violation: s.Violation, Seed: s.Seed, Plan: e.Plan, Drawn: s.Drawn, Text: e.Why, File: file.Path,
-		Shrunk: s.Shrunk, Gone: s.Gone, Entry: e, Accepted: corpus.Record(e).Accepted, story: generated.Story}
+	f := &Finding{
+		Violation: record.Violation, Seed: record.Seed, Drawn: record.Drawn, Shrunk: record.Shrunk, Gone: record.Gone,
+		File: file.Path, Entry: e, Plan: e.Plan, Text: e.Why, Accepted: corpus.Record(e).Accepted, story: generated.Story,
+	}
 	r.findings[f.Cause()] = f
 	r.result.Findings = append(r.result.Findings, f)
 }
@@ -156,6 +158,7 @@ func (r *runner) reclaimFinding(result seedResult, v attribution.Violation, path
 		return nil
 	}
 	record, journaled := r.journaled[v.Cause()]
+
 	if !journaled {
 		file, ok := r.files[filepath.Base(path)]
 		if !ok || file.Path != path || file.Entry.Bucket() != v.Bucket || file.Entry.Seed != result.plan.Seed.String() {
@@ -178,7 +181,8 @@ func recordFromFile(f corpus.File, v attribution.Violation, seed sim.Seed) findi
 	return findingRecord{Violation: v, Seed: seed, File: filepath.Base(f.Path), Drawn: len(f.Entry.Plan.Steps)}
 }
 
-// recheckFindings queues a recheck of each finding restored from the journal, and reports those that it changes.
+// recheckFindings queues a job for each finding of a resumed campaign, which checks that it still occurs and finishes
+// shrinking it. A finding is reported again if that changes whether it is gone or fully shrunk.
 func (r *runner) recheckFindings(ctx context.Context) {
 	for _, f := range r.result.Findings {
 		i := slices.IndexFunc(r.config.Algorithms, func(a model.Algorithm) bool { return a.Name == f.Algorithm })
@@ -197,8 +201,9 @@ func (r *runner) recheckFindings(ctx context.Context) {
 	}
 }
 
-// recheck runs a restored finding again, because Gyre may have changed since. The finding may be gone, or belong to a
-// documented bug by now. If its shrinking was interrupted, it is shrunk further.
+// recheck runs the scenario of a finding again when a campaign is resumed, because Gyre may have changed since. It sets
+// f.Gone if the violation no longer occurs, even with neighbouring seeds, and f.Accepted if it belongs to a documented
+// bug by now. Otherwise, if shrinking was interrupted, it continues shrinking.
 func (r *runner) recheck(ctx context.Context, f *Finding, a model.Algorithm) error {
 	if ctx.Err() != nil {
 		return nil

@@ -121,8 +121,9 @@ type runner struct {
 	pools map[uint64]pool // the pool that the seeds of an epoch see
 }
 
-// Run runs a campaign. It returns an error if something is wrong with the configuration or the corpus. Interruptions,
-// findings and nondeterminism are in the result.
+// Run runs a fuzzing campaign: it generates a scenario from each seed, runs it, and saves and shrinks the failures. It
+// returns an error if something is wrong with the configuration or the corpus. Interruptions, findings and
+// nondeterminism are in the result.
 func Run(ctx context.Context, c Config) (*Result, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
@@ -216,19 +217,21 @@ func (r *runner) runSeed(n uint64) seedResult {
 func (c *Config) runAlgorithm(p *plan.Plan, a model.Algorithm, seed sim.Seed) (*algorithmRun, error) {
 	rng := seed.Stream("twice/" + a.Name)
 	run := &algorithmRun{repeated: c.Twice && rng.Chance(1, recheckEvery)}
-	o := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}
-	o.LateDigest = c.Corpus != "" // what is stored needs a digest
+	options := play.Options{Algorithm: a, Events: c.Events, Lean: true, Hush: true, NoDigest: !run.repeated}
+	options.LateDigest = c.Corpus != "" // A failure that is saved needs the hash of its events.
 	coverageObserver := generate.NewScout(p)
-	watched := o
+	watched := options
 	watched.Observers = []sim.Observer[model.Msg]{coverageObserver}
 	out, err := c.runPlan(p, watched)
 	if err != nil {
 		return nil, err
 	}
 	if run.repeated {
-		run.diverged = c.repeatRun(out, o)
-		out.Digest = 0 // it is not that of the whole run
+		run.diverged = c.repeatRun(out, options)
+		out.Digest = 0 // It is not the digest of a full run, so it must not be saved.
 	}
+
+	// Drop the violations that the baseline algorithm has too, and find the bug behind each of the others.
 	violated := out.Violated()
 	notInBaseline, err := c.dropShared(p, out, violated)
 	if err != nil {

@@ -70,17 +70,18 @@ func (c *Config) applySettings(p *plan.Plan) *plan.Plan {
 	return p
 }
 
-// generatePlan creates the scenario for a seed, with the strategy chosen for that seed. "sweep" injects a single
-// fault. "stories" mutates a built-in scenario. "coverage" mutates one from mutationPool, the scenarios that
-// reached new coverage. If the user gave a scenario, that one is mutated instead, unless the pool applies.
-// Otherwise a scenario is generated from scratch.
+// generatePlan creates the scenario for a seed, with the strategy that was chosen for that seed. "sweep" injects a
+// single fault. "coverage" mutates a scenario from mutationPool, which has those that reached new coverage. In the
+// other cases, and while the pool is empty, the user's scenario is mutated if there is one. Without one, "stories"
+// mutates a built-in scenario, and the remaining strategies generate a scenario from scratch.
 func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	strategy, rng := strategyOf(c.Strategy, seed)
-	if strategy == "sweep" && (c.Scenario == nil || len(c.sites) > 0) { // the portfolio mutates its scenario instead
+	// In a mix of strategies, the injection sites of the user's scenario are not collected, so it is mutated instead.
+	canSweep := c.Scenario == nil || len(c.sites) > 0
+	if strategy == "sweep" && canSweep {
 		return c.sweepPlan(seed, &rng)
 	}
-	genConfig := c.Generate
-	genConfig.SDKs, genConfig.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
+	genConfig := c.generatorConfig()
 	if strategy == "priority" {
 		// Depth turns on scheduling by random priorities.
 		genConfig.Depth = priorityDepth
@@ -95,12 +96,20 @@ func (c *Config) generatePlan(seed sim.Seed, mutationPool pool) *plan.Plan {
 	case strategy == "stories":
 		return generate.Mutate(c.baseScenario(&rng), generate.Plan(seed, genConfig), seed, name)
 	case strategy == "coverage" && len(mutationPool) > 0:
-		// prefer the newer half of the pool
+		// The larger of two random indexes favours the newer scenarios.
 		i := max(rng.Below(uint64(len(mutationPool))), rng.Below(uint64(len(mutationPool))))
 		other := mutationPool[rng.Below(uint64(len(mutationPool)))]
 		return generate.Mutate(mutationPool[i], other, seed, name)
 	}
 	return generate.Plan(seed, genConfig)
+}
+
+// generatorConfig returns the options of the scenario generator. They allow SDKs and upgrades only if every algorithm
+// of the campaign can run those.
+func (c *Config) generatorConfig() generate.Config {
+	config := c.Generate
+	config.SDKs, config.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
+	return config
 }
 
 // baseScenario picks a built-in scenario to mutate.
@@ -137,16 +146,14 @@ func reseed(p *plan.Plan, seed sim.Seed) *plan.Plan {
 func (c *Config) sweepPlan(seed sim.Seed, rng *sim.Stream) *plan.Plan {
 	name := "sweep-" + seed.String()
 	if c.Scenario != nil {
-		turn := uint64(seed - 1)
-		site := c.sites[turn%uint64(len(c.sites))]
-		if turn < uint64(len(c.sites)) {
+		index := uint64(seed - 1)
+		site := c.sites[index%uint64(len(c.sites))]
+		if index < uint64(len(c.sites)) {
 			return site.Disturb(c.Scenario, c.Scenario.Seed, name)
 		}
 		return site.Disturb(c.Scenario, seed, name) // all disturbances were tried: start again, with another seed
 	}
-	genConfig := c.Generate
-	genConfig.SDKs, genConfig.OneRelease = c.supports(withSDKs), !c.supports(upgraded)
-	p := generate.Plan(seed, genConfig)
+	p := generate.Plan(seed, c.generatorConfig())
 	a := c.Algorithms[rng.Below(uint64(len(c.Algorithms)))]
 	sites, err := c.sitesOf(p, a)
 	if err != nil || len(sites) == 0 {

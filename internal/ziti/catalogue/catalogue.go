@@ -39,26 +39,26 @@ const NoOps = "no-ops"
 
 // Show runs the scenario of a bug with and without the bug. It returns an error if the scenario cannot run, or if
 // the results contradict the catalogue entry.
-func Show(i model.BugInfo) (*Shown, error) {
-	file, ok := scenarios.Load(i.Scenario)
+func Show(bug model.BugInfo) (*Shown, error) {
+	file, ok := scenarios.Load(bug.Scenario)
 	if !ok {
-		return nil, fmt.Errorf("%s: no scenario is called %q", i.Bug, i.Scenario)
+		return nil, fmt.Errorf("%s: no scenario is called %q", bug.Bug, bug.Scenario)
 	}
 	plan, err := plan.Parse(file.Name, file.Text)
 	if err != nil {
 		return nil, err
 	}
-	s := &Shown{Bug: i}
-	if s.With, err = runWith(plan, i.ShownIn()); err != nil {
+	shown := &Shown{Bug: bug}
+	if shown.With, err = runWith(plan, bug.ShownIn()); err != nil {
 		return nil, err
 	}
-	if s.Without, err = runWith(plan, i.HoldsIn()); err != nil {
+	if shown.Without, err = runWith(plan, bug.HoldsIn()); err != nil {
 		return nil, err
 	}
-	if s.Violations, err = locateViolations(s.With); err != nil {
+	if shown.Violations, err = locateViolations(shown.With); err != nil {
 		return nil, err
 	}
-	return s, s.check()
+	return shown, shown.check()
 }
 
 // runWith runs p with the named algorithm. An internal fault or an exceeded limit is returned as an error.
@@ -79,8 +79,9 @@ func runWith(p *plan.Plan, algorithm string) (*play.Outcome, error) {
 	return o, nil
 }
 
-// locateViolations returns the violations of an outcome, including advisory ones that the scenario expects.
-// Verdicts carry only a time, so it repeats the run to find each one's event number.
+// locateViolations returns the violated properties of a run. It includes advisory properties, which normally decide
+// nothing, if the scenario has an expectation for them. Verdicts carry only a time, so it repeats the run to find the
+// number of the event at which each was violated.
 func locateViolations(o *play.Outcome) ([]Failed, error) {
 	var list []Failed
 	var times []sim.Time
@@ -110,17 +111,17 @@ func locateViolations(o *play.Outcome) ([]Failed, error) {
 // property with the stated kind of evidence (Rung), and the run without the bug must not. A bug whose evidence is
 // only a worse measurement (Score) is left to checkScore.
 func (s *Shown) check() error {
-	i := &s.Bug
-	if i.Rung == Score {
+	bug := &s.Bug
+	if bug.Rung == Score {
 		return s.checkScore()
 	}
-	v := s.With.Report.Verdict(i.Property)
-	if v.Status != verdict.Violated || v.Rung.String() != i.Rung {
-		return fmt.Errorf("%s: %s in %s is %s %s, the catalogue says violated %s", i.Bug, i.Property, s.With.Algorithm.Name,
-			v.Status, v.Rung, i.Rung)
+	v := s.With.Report.Verdict(bug.Property)
+	if v.Status != verdict.Violated || v.Rung.String() != bug.Rung {
+		return fmt.Errorf("%s: %s in %s is %s %s, the catalogue says violated %s", bug.Bug, bug.Property,
+			s.With.Algorithm.Name, v.Status, v.Rung, bug.Rung)
 	}
-	if v := s.Without.Report.Verdict(i.Property); v.Status != verdict.Holds && v.Status != verdict.NotJudged {
-		return fmt.Errorf("%s: %s in %s is %s: %s", i.Bug, i.Property, s.Without.Algorithm.Name, v.Status, v.Text)
+	if v := s.Without.Report.Verdict(bug.Property); v.Status != verdict.Holds && v.Status != verdict.NotJudged {
+		return fmt.Errorf("%s: %s in %s is %s: %s", bug.Bug, bug.Property, s.Without.Algorithm.Name, v.Status, v.Text)
 	}
 	return nil
 }
@@ -138,19 +139,19 @@ func (s *Shown) checkScore() error {
 // bug's property: milliseconds to converge for "converges", requests by routers for "no-storm", writes without
 // effect for NoOps, and otherwise the number of creates and deletes.
 func (s *Shown) Score() (with, without int64) {
-	a, b := &s.With.Report, &s.Without.Report
+	buggy, fixed := &s.With.Report, &s.Without.Report
 	switch s.Bug.Property {
 	case "converges":
+		slow, _ := buggy.Took()
+		quick, _ := fixed.Took()
+		return int64(slow / sim.Millisecond), int64(quick / sim.Millisecond)
 	case "no-storm":
-		return int64(a.Requests), int64(b.Requests)
+		return int64(buggy.Requests), int64(fixed.Requests)
 	case NoOps:
-		return int64(a.NoOps), int64(b.NoOps)
+		return int64(buggy.NoOps), int64(fixed.NoOps)
 	default:
-		return int64(a.Creates + a.Deletes), int64(b.Creates + b.Deletes)
+		return int64(buggy.Creates + buggy.Deletes), int64(fixed.Creates + fixed.Deletes)
 	}
-	slow, _ := s.With.Report.Took()
-	quick, _ := s.Without.Report.Took()
-	return int64(slow / sim.Millisecond), int64(quick / sim.Millisecond)
 }
 
 // Measured names the measurement that shows a bug which violates no property.

@@ -12,10 +12,12 @@ import (
 // seedsAround is the number of further seeds with which a scenario is run before its finding is called fixed.
 const seedsAround = 8
 
-// SearchAround decides what has become of the finding in e, whose replay no longer violates its property. If a
-// neighbouring seed still does, it returns that run. Otherwise the result is finding.Passed only if every run followed
-// the scenario and came to a verdict, and if the replay differs from the recorded run. An unchanged run without the
-// violation means that the checker has changed, and not the model.
+// SearchAround decides whether the saved failure e is fixed, given that its replay no longer violates its property. It
+// runs the scenario with a few neighbouring seeds. If one of them still fails, it returns that run.
+//
+// The result is finding.Passed only if the replay skipped no directive and differs from the recorded run, and if the
+// property holds in every run. An unchanged run without the violation means that the checker has changed, and not the
+// model. In all other cases the result is finding.Diverged.
 func SearchAround(e *corpusfile.Entry, replay *play.Outcome) (failing *play.Outcome, result finding.Replay) {
 	passed := attribution.Holds(replay, e.Property) && len(replay.Skipped) == 0 && replay.Digest != e.Digest
 	for n := range sim.Seed(seedsAround) {

@@ -59,6 +59,7 @@ func Find(paths []string) ([]string, error) {
 			return nil, err
 		}
 	}
+
 	var unique []string
 	seen := map[string]bool{}
 	resolvedDirs := map[string]string{}

@@ -79,10 +79,11 @@ func (k *Known) Add(f File) {
 	}
 }
 
-// Lookup reports whether a violation is known, and why.
+// Lookup reports whether a violation is known, and why: it belongs to a documented bug, or a corpus file has its cause.
 //
-// A file without a cause of its own stands for its bucket. That does not apply to a file that shows a documented bug:
-// it must not hide a violation that looks the same, but that the bug's fix does not remove.
+// A file that records no cause matches every violation of the same kind (its bucket). That does not apply to a file
+// that shows a documented bug: it must not hide a violation that looks the same, but that the bug's fix does not
+// remove.
 func (k *Known) Lookup(v attribution.Violation) (m Match, known bool) {
 	if bug, ok := v.KnownBug(); ok {
 		return Match{Cause: v.Cause(), Accepted: bug.Known}, true
@@ -95,18 +96,18 @@ func (k *Known) Lookup(v attribution.Violation) (m Match, known bool) {
 		return m, false
 	}
 	isAccepted := func(f File) bool { return Record(f.Entry).Accepted != "" }
-	f := files[max(0, slices.IndexFunc(files, isAccepted))]
+	f := files[max(0, slices.IndexFunc(files, isAccepted))] // the first accepted file, or else the first file
 	return Match{Cause: Cause(f.Entry), File: f.Path, Accepted: Record(f.Entry).Accepted}, true
 }
 
 func (k *Known) isOfKnownBug(f File) bool {
-	is, done := k.showsKnownBug[f.Path]
-	if !done {
-		is = isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), func(v attribution.Violation) bool {
+	shows, cached := k.showsKnownBug[f.Path]
+	if !cached {
+		shows = isAttributable(f.Entry) && slices.ContainsFunc(Attribute(f.Entry), func(v attribution.Violation) bool {
 			_, known := v.KnownBug()
 			return known
 		})
-		k.showsKnownBug[f.Path] = is
+		k.showsKnownBug[f.Path] = shows
 	}
-	return is
+	return shows
 }

@@ -27,21 +27,21 @@ const StatsSchema = "gyre.corpus/1"
 func Stats(w io.Writer, files []File, asJSON bool) error {
 	rows := [][]string{{"files", "size", "algorithm", "violates", "rung", "class", "smallest file"}}
 	groups := Group(files)
-	for _, g := range groups {
-		b, best := g[0].Entry.Bucket(), g[0]
-		directives, _ := best.Entry.Size()
+	for _, group := range groups {
+		b, smallest := group[0].Entry.Bucket(), group[0]
+		directives, _ := smallest.Entry.Size()
 		if asJSON {
 			err := json.NewEncoder(w).Encode(map[string]any{
 				"schema": StatsSchema, "algorithm": b.Algorithm, "property": b.Property, "rung": b.Rung, "class": b.Class,
-				"files": len(g), "directives": directives, "smallest": best.Path,
+				"files": len(group), "directives": directives, "smallest": smallest.Path,
 			})
 			if err != nil {
 				return err
 			}
 			continue
 		}
-		rows = append(rows, []string{strconv.Itoa(len(g)), strconv.Itoa(directives), b.Algorithm, b.Property, b.Rung,
-			b.Class, best.Path})
+		rows = append(rows, []string{strconv.Itoa(len(group)), strconv.Itoa(directives), b.Algorithm, b.Property, b.Rung,
+			b.Class, smallest.Path})
 	}
 	if asJSON {
 		return nil
@@ -52,16 +52,16 @@ func Stats(w io.Writer, files []File, asJSON bool) error {
 }
 
 // Minimise deletes redundant corpus files. Of each bucket (group of equal failures) it keeps the smallest file
-// that still reproduces and deletes the larger ones. If dry is set, it only lists them.
-func Minimise(w io.Writer, files []File, dry bool) error {
+// that still reproduces and deletes the larger ones. If dryRun is set, it only lists them.
+func Minimise(w io.Writer, files []File, dryRun bool) error {
 	groups := Group(files)
 	deleted, verb := 0, "deleted"
-	if dry {
+	if dryRun {
 		verb = "would delete"
 	}
 	for surplus := range parallel.Each(len(groups), func(i int) []File { return redundantFiles(groups[i]) }) {
 		for _, f := range surplus {
-			if !dry {
+			if !dryRun {
 				if err := os.Remove(f.Path); err != nil && !errors.Is(err, os.ErrNotExist) { // another process was faster
 					return cli.Usage("cannot delete %s: %w", f.Path, safefile.Reason(err))
 				}

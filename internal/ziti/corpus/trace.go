@@ -67,6 +67,7 @@ const leadEvents = 3000
 // enough lines. If not, o may come from the fast mode of a search, so it is rerun in full and must violate the
 // same properties.
 func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options play.Options) ([]string, uint64, error) {
+	// The collector keeps the last lines up to the anchor's time, and the first ones after it.
 	collector := &excerpt{at: max(1, anchor.at), past: window{limit: anchor.before},
 		next: window{limit: linesBefore + linesAfter - anchor.before}}
 	collector.Text = clustertrace.New(collector, trace.Options{Names: o.Plan.Names(), From: from})
@@ -78,14 +79,17 @@ func traceAround(o *play.Outcome, anchor traceAnchor, from sim.Time, options pla
 	if options.NoDigest {
 		options.Enough = collector.full
 	}
+
 	rerun, err := play.Run(o.Plan, options)
 	if err != nil {
 		return nil, 0, err
 	}
-	if o.Digest == 0 && o.Limit == nil && rerun.Limit == nil && !slices.Equal(o.Violated(), rerun.Violated()) {
+	bothComplete := o.Limit == nil && rerun.Limit == nil
+	if o.Digest == 0 && bothComplete && !slices.Equal(o.Violated(), rerun.Violated()) {
 		return nil, 0, sim.Fault{Text: fmt.Sprintf("%s violates %v in the fast mode of a search, but %v in a full run",
 			o.Plan.Name, o.Violated(), rerun.Violated())}
 	}
+	// Exactly one of the two runs has a digest, and that of the other is 0.
 	return append(collector.past.lines, collector.next.lines...), max(o.Digest, rerun.Digest), nil
 }
 

@@ -24,6 +24,7 @@ func (w *Witness) Finding(b verdict.Bucket, provenance string) (*corpusfile.Entr
 	if err != nil {
 		return nil, err
 	}
+	// Before a violation of linearizability is saved, a second checker (porcupine) must not contradict it.
 	if b.Property == play.Linearizable {
 		if fault := w.CrossCheck().Fault; fault != nil {
 			return nil, *fault

@@ -69,7 +69,8 @@ func (s *Job) Run(w, errs io.Writer) error {
 	if err := s.resume(w); err != nil {
 		return err
 	}
-	start, live := time.Now(), cli.NewLive(errs, false)
+
+	start, progress := time.Now(), cli.NewLive(errs, false)
 	ctx, stop := cli.Interruptible(errs, "finishing the current run; the best so far is saved",
 		"the best so far is saved, the same command resumes")
 	defer stop()
@@ -79,14 +80,14 @@ func (s *Job) Run(w, errs io.Writer) error {
 		Keep: attribution.SameCause(s.Bucket.Property, play.Run),
 		Stop: func() bool { return saveErr != nil || ctx.Err() != nil },
 		Progress: func(tried, kept int, p *plan.Plan) {
-			live.Show(func() string {
+			progress.Show(func() string {
 				return fmt.Sprintf("%s  %s  %s left", cli.Plural(tried, "run"), cli.Plural(kept, "step"),
 					cli.Plural(len(p.Steps), "directive"))
 			})
 			saveErr = s.save(p)
 		},
 	})
-	live.Clear()
+	progress.Clear()
 	if err != nil {
 		return cli.Usage("%w", err)
 	}
@@ -94,15 +95,16 @@ func (s *Job) Run(w, errs io.Writer) error {
 		fmt.Fprintf(w, "not saved; the smallest scenario so far is:\n\n%s", best)
 		return cli.Usage("%w", err)
 	}
-	end := "nothing is left to try"
+
+	whyEnded := "nothing is left to try"
 	switch {
 	case ctx.Err() != nil:
-		end = "interrupted: the same command resumes"
+		whyEnded = "interrupted: the same command resumes"
 	case !stats.Complete:
-		end = "the budget is used up: the same command resumes"
+		whyEnded = "the budget is used up: the same command resumes"
 	}
 	fmt.Fprintf(w, "%s became %d, %s, %d events, %s; %s\nsaved to %s\n\n%s", cli.Plural(stats.From, "directive"),
-		stats.To, cli.Plural(stats.Tried, "run"), stats.Events, cli.Wall(time.Since(start)), end, s.To, best)
+		stats.To, cli.Plural(stats.Tried, "run"), stats.Events, cli.Wall(time.Since(start)), whyEnded, s.To, best)
 	if ctx.Err() != nil {
 		return cli.Exit(cli.Interrupted, nil)
 	}
@@ -149,6 +151,8 @@ func (s *Job) resume(w io.Writer) error {
 		return cli.Usage("%s exists, and was shrunk before the scenario changed or for another algorithm (remove it, or "+
 			"save elsewhere with -o)", s.To)
 	}
+
+	// The file belongs to this job. Continue from it only if it still shows the violation.
 	o := play.Options{Algorithm: s.Options.Algorithm}
 	out, err := play.Run(p, o)
 	if err != nil {
@@ -192,6 +196,7 @@ func (s *Job) addNotes(notes []string) {
 // .trace it runs p once more and writes a corpus file, and otherwise it writes a scenario.
 func (s *Job) save(p *plan.Plan) error {
 	p = p.Clone()
+	// Story is the scenario's description. Keep only its title.
 	p.Story = append(p.Story[:min(1, len(p.Story))], s.origin)
 	if !strings.HasSuffix(s.To, corpus.Extension) {
 		for _, note := range s.Notes {
@@ -199,15 +204,17 @@ func (s *Job) save(p *plan.Plan) error {
 		}
 		return safefile.Replace(s.To, p.String())
 	}
+
 	out, err := play.Run(p, play.Options{Algorithm: s.Options.Algorithm, Events: s.Options.Events})
 	if err != nil {
 		return err
 	}
-	found := fmt.Sprintf("the scenario %s, shrunk from %s to %d", p.Name, cli.Plural(s.from, "directive"), len(p.Steps))
+	provenance := fmt.Sprintf("the scenario %s, shrunk from %s to %d",
+		p.Name, cli.Plural(s.from, "directive"), len(p.Steps))
 	if s.Entry != nil {
-		found = s.Entry.Found
+		provenance = s.Entry.Found
 	}
-	e, err := corpus.Finding(out, s.Bucket, found)
+	e, err := corpus.Finding(out, s.Bucket, provenance)
 	if err != nil {
 		return err
 	}
